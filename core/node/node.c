@@ -240,6 +240,8 @@ dispatch(OrrNode *node, const OrrEvent *event, OrrEffects *out)
     case ORR_EVENT_SEEDS:
         orr_node_on_seeds(node, event);
         return ORR_OK;
+    case ORR_EVENT_MEASURED:
+        return ORR_OK;
     case ORR_EVENT_CALL:
         orr_node_on_call(node, event, out);
         return ORR_OK;

@@ -29,6 +29,8 @@ enum {
     TAG_HELD = 17,
     TAG_DRAINED = 18,
     TAG_ELECTED = 19,
+    TAG_PLAN = 20, /* three tags, in the order of OrrPlanValue */
+    TAG_PLAN_LAST = 22,
     TAGS,           /* in STATE */
     TAG_OTHERS = 1, /* in CONFIG */
     TAG_OF = 2,     /* the cluster that they belong to */
@@ -323,6 +325,20 @@ void
 orr_persist_moves(OrrPersist *persist, OrrBytes table)
 {
     set(persist->state, TAG_MOVES, table.data, table.size);
+}
+
+G_STATIC_ASSERT(TAG_PLAN + ORR_PLAN_VALUES - 1 == TAG_PLAN_LAST);
+
+void
+orr_persist_plan(OrrPersist *persist, OrrPlanValue which, OrrBytes value)
+{
+    set(persist->state, (uint8_t)(TAG_PLAN + which), value.data, value.size);
+}
+
+OrrBytes
+orr_persist_get_plan(const OrrPersist *persist, OrrPlanValue which)
+{
+    return value_of(persist->state, (uint8_t)(TAG_PLAN + which)).rest;
 }
 
 static void

@@ -19,6 +19,14 @@ typedef struct OrrSavedVote {
     OrrId candidate;
 } OrrSavedVote;
 
+/* The values that rebalance/ stores. */
+typedef enum OrrPlanValue {
+    ORR_PLAN_VALUE_PLAN,
+    ORR_PLAN_VALUE_PROMISE,
+    ORR_PLAN_VALUE_HOURS,
+    ORR_PLAN_VALUES,
+} OrrPlanValue;
+
 /* What STATE held. `found` is false at the first boot of all. */
 typedef struct OrrSavedState {
     bool found;
@@ -93,6 +101,9 @@ void orr_persist_lease_length(OrrPersist *persist, uint64_t packed);
 void orr_persist_host_ahead(OrrPersist *persist, int64_t host_ahead_ms);
 void orr_persist_slots(OrrPersist *persist, const OrrSlotMap *map, const OrrId *shard);
 void orr_persist_moves(OrrPersist *persist, OrrBytes table);
+void orr_persist_plan(OrrPersist *persist, OrrPlanValue which, OrrBytes value);
+/* The value that was set or recovered last, or empty; lent. */
+OrrBytes orr_persist_get_plan(const OrrPersist *persist, OrrPlanValue which);
 
 /* Writes what was set since the last commit. The list that comes back is for what depends on
  * it: `out` itself when all of it is on disk already. `done` is called when it is (at once

@@ -11,6 +11,7 @@
 #define ADJUST_NS ORR_NS_PER_S
 #define LOOK_NS                                                                                \
     (60 * ORR_NS_PER_S) /* The wall clock may be set: look at it from time to time. */
+#define NOISE_NS (100 * ORR_NS_PER_US) /* a p99 varies by this much without any move */
 #define IDLE_STEPS 4u
 #define FIRST_BATCH 10u
 #define DAY_S 86400
@@ -38,6 +39,12 @@ orr_pace_settings(OrrPaceStrategy strategy)
         .p99_max_ns = 5 * ORR_NS_PER_MS,
         .idle_ppm = 500000,
     };
+}
+
+OrrTime
+orr_pace_target(OrrTime idle_ns)
+{
+    return idle_ns + MAX(idle_ns / 5, NOISE_NS);
 }
 
 const char *
@@ -91,7 +98,9 @@ zone_is_valid(const OrrPaceZone *zone)
 static bool
 windows_are_valid(const OrrPaceSettings *settings)
 {
-    if (settings->window_count == 0 || settings->window_count > ORR_PACE_WINDOWS_MAX) {
+    if ((settings->window_count == 0 && settings->quiet_hours == 0) ||
+        settings->quiet_hours >= ORR_PACE_HOURS ||
+        settings->window_count > ORR_PACE_WINDOWS_MAX) {
         return false;
     }
     for (uint32_t i = 0; i < settings->window_count; i++) {
@@ -110,8 +119,8 @@ rate_is_valid(uint64_t per_s)
     return per_s >= 1 && per_s <= ORR_PACE_RATE_MAX;
 }
 
-static bool
-settings_are_valid(const OrrPaceSettings *settings)
+bool
+orr_pace_settings_are_valid(const OrrPaceSettings *settings)
 {
     if (settings->strategy >= ORR_PACE_STRATEGIES || settings->slots_max == 0 ||
         settings->slots_max > ORR_PACE_SLOTS_MAX || settings->pause_ns < 1) {
@@ -137,7 +146,7 @@ orr_pace_new(const OrrPaceSettings *settings, OrrNow now, OrrPace **pace)
 {
     OrrPace *self = NULL;
 
-    if (!settings_are_valid(settings)) {
+    if (!orr_pace_settings_are_valid(settings)) {
         return ORR_INVALID;
     }
     self = g_new0(OrrPace, 1);
@@ -161,7 +170,7 @@ orr_pace_change(OrrPace *pace, OrrNow now, const OrrPaceSettings *settings)
 {
     bool had_feedback = has_feedback(pace);
 
-    if (!settings_are_valid(settings)) {
+    if (!orr_pace_settings_are_valid(settings)) {
         return ORR_INVALID;
     }
     pace->settings = *settings;

@@ -54,6 +54,13 @@ static const struct {
     [ORR_MESSAGE_MOVE_GIVEN] = {"move-given", ORR_BODY_MOVE},
     [ORR_MESSAGE_FORWARD] = {"forward", ORR_BODY_MOVE},
     [ORR_MESSAGE_FORWARDED] = {"forwarded", ORR_BODY_MOVE},
+    [ORR_MESSAGE_PLAN_PREPARE] = {"plan-prepare", ORR_BODY_MOVE},
+    [ORR_MESSAGE_PLAN_PROMISE] = {"plan-promise", ORR_BODY_MOVE},
+    [ORR_MESSAGE_PLAN] = {"plan", ORR_BODY_MOVE},
+    [ORR_MESSAGE_PLAN_STORED] = {"plan-stored", ORR_BODY_MOVE},
+    [ORR_MESSAGE_PLAN_FETCH] = {"plan-fetch", ORR_BODY_MOVE},
+    [ORR_MESSAGE_PLAN_REPORT] = {"plan-report", ORR_BODY_MOVE},
+    [ORR_MESSAGE_PLAN_HOURS] = {"plan-hours", ORR_BODY_MOVE},
 };
 
 const char *

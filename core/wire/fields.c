@@ -22,6 +22,7 @@ static const Field FIELDS[] = {
     FIELD(2, ORR_BODY_PULSE, pulse.voters_state),
     FIELD(11, ORR_BODY_PULSE, pulse.held),
     FIELD(3, ORR_BODY_PULSE, pulse.host_ahead_ms),
+    FIELD(16, ORR_BODY_PULSE, pulse.plan_stamp),
 };
 
 #define FIELD_SIZE_MAX (2u + ORR_ID_SIZE)

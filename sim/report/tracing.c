@@ -116,6 +116,10 @@ print_event(SimWorld *world, const OrrEvent *event)
     case ORR_EVENT_SETTINGS:
         fprintf(file, "settings\n");
         break;
+    case ORR_EVENT_MEASURED:
+        fprintf(file, "measured %" PRId64 " %" PRIu32 "\n", event->measured.p99_ns,
+                event->measured.load_ppm);
+        break;
     case ORR_EVENT_SEEDS:
         fprintf(file, "seeds\n");
         break;

@@ -104,6 +104,7 @@ cost_of(const SimHost *host, const OrrEvent *event)
     case ORR_EVENT_LINK:
     case ORR_EVENT_ANSWER:
     case ORR_EVENT_LEAVE:
+    case ORR_EVENT_MEASURED:
     case ORR_EVENT_SEEDS:
     case ORR_EVENT_SETTINGS:
         break;
@@ -239,6 +240,7 @@ inbox_put(SimInbox *inbox, const OrrEvent *event)
     case ORR_EVENT_BOOT:
     case ORR_EVENT_TIME:
     case ORR_EVENT_LEAVE:
+    case ORR_EVENT_MEASURED:
     case ORR_EVENT_SEEDS:
         break;
     }
@@ -305,6 +307,7 @@ inbox_take(SimInbox *inbox, OrrEvent *event, OrrSettings *settings)
     case ORR_EVENT_BOOT:
     case ORR_EVENT_TIME:
     case ORR_EVENT_LEAVE:
+    case ORR_EVENT_MEASURED:
     case ORR_EVENT_SEEDS:
         break;
     }

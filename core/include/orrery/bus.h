@@ -64,8 +64,10 @@ ORR_BEGIN_DECLS
 /* can read records with extras, and all kinds of records (record.h) */
 #define ORR_CAN_READ_EXTRAS (UINT64_C(1) << 1)
 #define ORR_CAN_READ_CLAIMS (UINT64_C(1) << 2) /* can read ORR_FACT_CLAIMS */
+#define ORR_CAN_KEEP_PLANS (UINT64_C(1) << 3)  /* can read ORR_MESSAGE_PLAN... */
 /* All capabilities of this release. */
-#define ORR_CAN_ALL (ORR_CAN_READ_FIELDS | ORR_CAN_READ_EXTRAS | ORR_CAN_READ_CLAIMS)
+#define ORR_CAN_ALL                                                                            \
+    (ORR_CAN_READ_FIELDS | ORR_CAN_READ_EXTRAS | ORR_CAN_READ_CLAIMS | ORR_CAN_KEEP_PLANS)
 
 typedef enum OrrMessageType {
     ORR_MESSAGE_PING = 1, /* a probe that expects a PONG; with gossip */
@@ -118,6 +120,14 @@ typedef enum OrrMessageType {
     ORR_MESSAGE_MOVE_GIVEN,
     ORR_MESSAGE_FORWARD,   /* execute this command for a client of the sender */
     ORR_MESSAGE_FORWARDED, /* the reply or a part of it; the last type of the first release */
+    /* Plans of rebalancing: node/rebalance/. Only for members with ORR_CAN_KEEP_PLANS. */
+    ORR_MESSAGE_PLAN_PREPARE, /* to voters: the sender wants to change the plan */
+    ORR_MESSAGE_PLAN_PROMISE, /* from a voter: it confirms no earlier change, or a refusal */
+    ORR_MESSAGE_PLAN,         /* the plan itself */
+    ORR_MESSAGE_PLAN_STORED,  /* the plan is on the sender's disk */
+    ORR_MESSAGE_PLAN_FETCH,   /* the sender has an older plan, and asks for the receiver's */
+    ORR_MESSAGE_PLAN_REPORT,  /* the progress of one shard */
+    ORR_MESSAGE_PLAN_HOURS,   /* from a primary to its replicas: its load by hour of the day */
     ORR_MESSAGE_TYPES,
 } OrrMessageType;
 
@@ -286,6 +296,7 @@ typedef struct OrrPulse {
     uint64_t held;
     OrrBytes facts;
     uint8_t voters_state; /* OrrVotersState; optional field */
+    uint64_t plan_stamp;  /* OrrContext.plan_stamp; optional field */
 } OrrPulse;
 
 typedef enum OrrRefusal {

@@ -70,6 +70,7 @@ typedef struct OrrContext {
     bool behind;
     bool claiming; /* the node has won an election, but its claim is not on disk yet */
     OrrLeaseLength lease_length;
+    uint64_t plan_stamp; /* grows with each change of the plan of rebalancing; 0: no plan */
 
     /* counters for OrrNodeView */
     uint64_t elections;

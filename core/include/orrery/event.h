@@ -26,6 +26,7 @@ typedef enum OrrEventType {
     ORR_EVENT_SETTINGS, /* new settings */
     ORR_EVENT_SEEDS,    /* new addresses to contact while the node knows no others */
     ORR_EVENT_CALL,     /* news of an outgoing connection (ORR_EFFECT_CALL) */
+    ORR_EVENT_MEASURED, /* optional, about once a second: how long clients had to wait */
 } OrrEventType;
 
 /* Two channels between nodes, so that bulk data does not delay control messages. A CONTROL
@@ -135,6 +136,11 @@ typedef struct OrrEvent {
             OrrCallState state;
             OrrBytes bytes; /* HEARD: the next part of the server's stream, of any length */
         } call;
+        /* Since the previous such event. The pace of rebalancing follows these values. */
+        struct {
+            OrrTime p99_ns;    /* of the requests that the node answered; 0: there were none */
+            uint32_t load_ppm; /* the part of the time in which the node was busy */
+        } measured;
     };
 } OrrEvent;
 

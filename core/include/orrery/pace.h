@@ -8,7 +8,8 @@
  *              it rises by a step every second while their p99 is below the target, by several
  *              steps if the nodes are idle, and halves when the p99 is above the target
  *   OFF_PEAK   as GRADUAL, but slots begin to move only in windows of local time. A slot that
- *              moves when its window ends is finished.
+ *              moves when its window ends is finished. The windows are given, or are the quiet
+ *              hours that OrrPaceHours has learned from the load.
  *
  * The machine moves nothing and needs no node. The mover asks before each request, and reports
  * what it did. The same settings and events give the same decisions.
@@ -26,7 +27,7 @@ ORR_BEGIN_DECLS
 
 #define ORR_PACE_SLOTS_MAX 16384u
 #define ORR_PACE_RATE_MAX (UINT64_C(1) << 40) /* keys or bytes per second */
-#define ORR_PACE_WINDOWS_MAX 32u
+#define ORR_PACE_WINDOWS_MAX 256u
 #define ORR_PACE_CHANGES_MAX 16u /* of the offset from UTC: eight years of daylight saving */
 #define ORR_PACE_STEPS 64u       /* from the lowest to the highest rate */
 #define ORR_PACE_FIRST_STEP 8u   /* where a rate begins that follows the latency */
@@ -74,7 +75,9 @@ typedef struct OrrPaceSettings {
     OrrTime
         p99_max_ns;    /* target for the latency of clients; 0: none, always the highest rate */
     uint32_t idle_ppm; /* a node with less load is idle */
-    /* OFF_PEAK needs at least one window. */
+    /* OFF_PEAK needs at least one window, or `quiet_hours`: 1 to 23 hours of each day, which
+     * orr_pace_hours_apply() turns into windows. Until then no slot begins. */
+    uint32_t quiet_hours;
     uint32_t window_count;
     OrrPaceWindow windows[ORR_PACE_WINDOWS_MAX];
     OrrPaceZone zone;
@@ -84,6 +87,33 @@ typedef struct OrrPaceSettings {
 ORR_API OrrPaceSettings orr_pace_settings(OrrPaceStrategy strategy);
 /* "immediate", "gradual", "off-peak". Never NULL. */
 ORR_API const char *orr_pace_strategy_name(OrrPaceStrategy strategy);
+/* True if all values that the strategy reads are within their ranges. */
+ORR_API bool orr_pace_settings_are_valid(const OrrPaceSettings *settings);
+/* The default target for clients whose p99 is `idle_ns` while nothing moves. */
+ORR_API OrrTime orr_pace_target(OrrTime idle_ns);
+/* Reads "22:00-06:00", "mon-fri,sun 22:00-06:00" or "mon-fri,sun/22:00-06:00". Returns ORR_OK
+ * or ORR_MALFORMED. */
+ORR_API ORR_MUST_USE OrrStatus orr_pace_window_parse(const char *text, OrrPaceWindow *window);
+
+#define ORR_PACE_HOURS 24u
+
+/* The usual load in each hour of the day, in UTC. Begin with all fields 0. */
+typedef struct OrrPaceHours {
+    uint64_t load[ORR_PACE_HOURS]; /* work per hour; the latest day counts half */
+    uint32_t known;                /* one bit for each hour that was measured */
+    int64_t hour;                  /* since 1970: the one that is being measured */
+    uint64_t work;                 /* in that hour so far ... */
+    int64_t measured_ms;           /* ... within this time */
+} OrrPaceHours;
+
+/* Counts `work`, in any unit, that was done in the `span_ms` before `wall_ms`. Call it at least
+ * once a minute. An hour counts if a quarter of it was measured. Returns true if `load` has
+ * changed. */
+ORR_API bool orr_pace_hours_add(OrrPaceHours *hours, int64_t wall_ms, int64_t span_ms,
+                                uint64_t work);
+/* Replaces windows and zone by the `settings->quiet_hours` hours with the least load. Returns
+ * false, and leaves no window, while an hour of the day has not been measured. */
+ORR_API bool orr_pace_hours_apply(const OrrPaceHours *hours, OrrPaceSettings *settings);
 
 typedef enum OrrPaceEventType {
     ORR_PACE_TIME,     /* nothing happened; the deadline has come */

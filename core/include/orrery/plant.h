@@ -64,6 +64,9 @@
       "a new primary serves a half-moved slot before it knows the copies")                     \
     X(ACK_BEFORE_DISK, "ack-before-disk",                                                      \
       "a replica acknowledges writes before they are on its disk")                             \
+    X(STALE_PLANS_RUN, "stale-plans-run", "a plan runs however late it arrives")               \
+    X(PLAN_NOT_KEPT, "plan-not-kept", "a plan is neither on disk nor at replicas")             \
+    X(PACE_IGNORED, "pace-ignored", "slots move at full speed under every strategy")           \
     X(HOLES_REFUSED, "holes-refused", "a log torn by a power cut counts as damaged")
 
 enum {
