@@ -10,6 +10,8 @@ orrery - simulate failures of a cluster
 
 *orrery* sweep [options] FILE...
 
+*orrery* compare [options] FILE...
+
 *orrery* naive [options] FILE...
 
 *orrery* shrink [options] FILE
@@ -58,6 +60,11 @@ _.yaml_ appended, comes first.
 	times, default settings, and only the check that failed. Random faults are first written out as the timeline that this
 	seed drew. The exit code is that of a *run* of the new file, or 0 if nothing fails with this seed. After Ctrl-C it
 	writes the smallest file so far.
+
+*compare*
+	Runs each variant that a file names under _variants:_ with the same seeds, and prints a table with a column for each:
+	the medians of the numbers under _measure:_, and the result of each expectation. The exit code is the worst of all
+	runs. The other commands use the first variant, or the one that _--set variant=NAME_ chooses.
 
 *naive*
 	Runs the naive variants that a file names under _naive:_. In at least one seed each variant must fail the expectation
@@ -123,14 +130,23 @@ _.yaml_ appended, comes first.
 	explore: stop at the first case that fails, which is the smallest.
 
 *--seeds* A..B
-	sweep, naive: the seeds; by default sweep runs those that the file names, and naive 1..20.
+	sweep, compare, naive: the seeds; by default sweep runs those that the file names, compare the first five of them, and
+	naive 1..20.
+
+*--vary* KEY=A,B,...
+	compare: use these values of a key or setting instead of the variants of the file. If it is repeated, all combinations
+	run, at most 32.
+
+*--measure* TEXT
+	compare: show this number instead of those under _measure:_. TEXT is an expectation without its bound, such as
+	_failover time_. May be repeated.
 
 *-j*, *--jobs* N
-	sweep, naive, shrink, explore: number of parallel processes; by default one for each processor. The result does not
+	sweep, compare, naive, shrink, explore: number of parallel processes; by default one for each processor. The result does not
 	depend on it.
 
 *--shard* I/N
-	sweep, naive, explore: run only every Nth seed or case, beginning with the Ith, to share the work between machines.
+	sweep, compare, naive, explore: run only every Nth seed or case, beginning with the Ith, to share the work between machines.
 
 *--set* KEY=VALUE
 	Change a key of the file, or a setting of the nodes. KEY is a dotted path (_cluster.settings.node-timeout=2s_,
@@ -181,7 +197,8 @@ _.yaml_ appended, comes first.
 	Print only the result.
 
 *-v*, *--verbose*
-	run: print every decision in the timeline; sweep: print a line for each seed.
+	run: print every decision in the timeline; sweep: print a line for each seed; compare: print the least and greatest
+	value beside each median.
 
 *--color* auto|always|never
 	Use colours; by default on a terminal, unless the variable NO_COLOR is set.

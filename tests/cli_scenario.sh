@@ -83,6 +83,35 @@ expect 64 'is not a range' "$orrery" sweep --seeds 5..1 "$first"
 expect 64 'is not I/N' "$orrery" sweep --shard 3/2 "$first"
 expect 64 'is not a number' "$orrery" sweep -j 0 "$first"
 
+variants=$dir/variants.yaml
+cat >"$variants" <<'END'
+version: 1
+seed: 1..2
+run: 8s
+cluster: {nodes: n1..n6, shards: 3 x 1 primary + 1 replica}
+timeline:
+  - 1s: power off n1
+variants:
+  quick: node-timeout=500ms
+  patient: [node-timeout=4s, run=9s]
+  calm: timeline=[]
+measure: [failover time]
+finally:
+  - variant quick: failover time <= 2s
+END
+expect 0 '^  failover time +[0-9.]+ m?s +[3-5]\.[0-9]+ s +–$' "$orrery" compare "$variants"
+expect 0 '"type":"measure","variant":"patient","text":"failover time","min":[3-5]' "$orrery" compare --json "$variants"
+expect 3 'failover time <= 2s +[0-9.]+ s ✗ 2/2 +– +–$' "$orrery" compare --set node-timeout=4s "$variants"
+expect 0 '^  promotions +1 +1 +1 +1$' "$orrery" compare --vary voters=all,primaries --vary run=3s,4s --measure promotions "$variants"
+expect 0 'node timeout 0.5 s' "$orrery" run "$variants"
+expect 0 'node timeout 4 s' "$orrery" run --set variant=patient "$variants"
+expect 65 'the file has quick, patient, calm' "$orrery" run --set variant=slow "$variants"
+expect 65 'did you mean .node-timeout' "$orrery" check --set variants.calm=node-timeot=1s "$variants"
+expect 65 'a measure has no bound' "$orrery" compare --measure 'elections = 0' "$variants"
+expect 65 'only a number can be measured' "$orrery" compare --measure 'all views agree' "$variants"
+expect 64 'has no .variants' "$orrery" compare "$first"
+expect 64 'wants KEY=A,B' "$orrery" compare --vary voters "$first"
+
 expect 64 'is not a range within 3..5' "$orrery" explore --nodes 2..9
 expect 64 'there is no "burn"' "$orrery" explore --events kill,burn
 expect 0 '^3 cases of up to 1 events: 3 held, 0 failed' "$orrery" explore -d 1 -n 3 -e cut
@@ -90,7 +119,7 @@ expect 0 '^3 cases of up to 1 events: 3 held, 0 failed' "$orrery" explore -d 1 -
 expect 0 'Usage: orrery COMMAND' "$orrery" help
 expect 64 'Usage: orrery COMMAND' "$orrery"
 expect 0 '^orrery [0-9]' "$orrery" --version
-for command in run sweep naive explore check scenarios explain place slot balance completion help; do
+for command in run sweep compare naive explore check scenarios explain place slot balance completion help; do
     expect 0 'Usage|orrery' "$orrery" help "$command"
     [ "$command" = help ] || expect 0 'Usage|orrery' "$orrery" "$command" --help
 done

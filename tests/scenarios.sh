@@ -18,7 +18,9 @@ for file in $(git ls-files 'scenarios/*.yaml'); do
     scenarios/scale/200-nodes.yaml) count=2 ;;
     scenarios/scale/1000-nodes.yaml) continue ;;
     esac
-    if timeout 600 "$orrery" sweep "$file" --seeds "1..$count" -j "$jobs" --progress=never >"$out" 2>&1; then
+    command=sweep
+    grep -q '^variants:' "$file" && command=compare
+    if timeout 600 "$orrery" "$command" "$file" --seeds "1..$count" -j "$jobs" --progress=never >"$out" 2>&1; then
         echo "ok scenario $name"
     else
         echo "bad scenario $name"

@@ -38,6 +38,7 @@ int sim_command_check(int count, char **words);
 int sim_command_explain(int count, char **words);
 int sim_command_scenarios(int count, char **words);
 int sim_command_sweep(int count, char **words);
+int sim_command_compare(int count, char **words);
 int sim_command_explore(int count, char **words);
 int sim_command_naive(int count, char **words);
 int sim_command_shrink(int count, char **words);

@@ -31,6 +31,28 @@ print_summary(const SimScenario *scenario)
     putchar('\n');
 }
 
+/* Reads the file once more for each variant, until one has a mistake. */
+static int
+check_variants(const char *path, const SimScenario *scenario, SimOverrides overrides,
+               bool color)
+{
+    g_autofree const char **sets = g_new(const char *, overrides.set_count + 1);
+    int exit_code = SIM_EXIT_HELD;
+
+    for (unsigned i = 0; i < overrides.set_count; i++) {
+        sets[i] = overrides.sets[i];
+    }
+    overrides.sets = sets;
+    overrides.set_count++;
+    for (unsigned i = 0; i < scenario->variant_count && exit_code == SIM_EXIT_HELD; i++) {
+        g_autofree char *choice = g_strconcat("variant=", scenario->variants[i], NULL);
+
+        sets[overrides.set_count - 1] = choice;
+        sim_scenario_free(sim_scenario_load(path, &overrides, stderr, color, &exit_code));
+    }
+    return exit_code;
+}
+
 int
 sim_command_check(int count, char **words)
 {
@@ -53,8 +75,12 @@ sim_command_check(int count, char **words)
         int exit_code = SIM_EXIT_HELD;
         SimScenario *scenario = sim_scenario_load(*path, &overrides, stderr, color, &exit_code);
 
+        if (scenario != NULL) {
+            exit_code = check_variants(*path, scenario, overrides, color);
+        }
         worst = MAX(worst, exit_code);
-        if (scenario != NULL && !sim_options_has(options, "quiet")) {
+        if (scenario != NULL && exit_code == SIM_EXIT_HELD &&
+            !sim_options_has(options, "quiet")) {
             print_summary(scenario);
         }
         sim_scenario_free(scenario);

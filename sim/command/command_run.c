@@ -88,6 +88,10 @@ run_one(const char *path, const SimOptions *options, const SimOverrides *overrid
                " are in the file: `%s sweep %s` runs them all\n",
                scenario->seed_first, scenario->seed_last, g_get_prgname(), path);
     }
+    if (run.output == SIM_OUTPUT_REPORT && run.verbosity >= 0 && scenario->variant_count > 1) {
+        printf("variant   %s is one of %u: `%s compare %s` shows them side by side\n",
+               scenario->variant, scenario->variant_count, g_get_prgname(), path);
+    }
     sim_run_result_clear(&result);
     sim_scenario_free(scenario);
     return exit_code;

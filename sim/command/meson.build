@@ -2,11 +2,13 @@
 sim_sources += files(
   'command_check.c',
   'command_common.c',
+  'command_compare.c',
   'command_naive.c',
   'command_run.c',
   'command_scenarios.c',
   'command_shrink.c',
   'command_sweep.c',
+  'comparison.c',
   'option.c',
   'run.c',
   'scenario_files.c',

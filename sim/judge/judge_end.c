@@ -5,13 +5,23 @@
 
 /* ---- the end */
 
+/* A line under `measure` never changes the exit code. */
+static SimVerdict
+without_value(const SimItem *item)
+{
+    return sim_sentence_only_measures(item->check) ? SIM_VERDICT_SKIPPED
+                                                   : SIM_VERDICT_UNDECIDED;
+}
+
 static void
 finish_agreement(SimWorld *world, SimItem *item)
 {
     OrrTime took = item->true_since_ns < 0 ? ORR_NEVER : item->true_since_ns - item->moment_ns;
 
     if (!item->started) {
-        sim_item_decide(item, SIM_VERDICT_UNDECIDED, -1, "its moment never came");
+        sim_item_decide(item, without_value(item), -1, "its moment never came");
+    } else if (took == ORR_NEVER && sim_sentence_only_measures(item->check)) {
+        sim_item_decide(item, SIM_VERDICT_SKIPPED, -1, "the views never agreed");
     } else if (took == ORR_NEVER) {
         sim_item_fail(world, item, "the views never agreed");
     } else if (!sim_bound_holds(&item->check->part[SIM_PART_BOUND].bound, took)) {
@@ -62,7 +72,7 @@ finish_number(SimWorld *world, SimItem *item)
     SimNumber number = sim_check_measure(world, item->check);
 
     if (!number.known) {
-        sim_item_decide(item, SIM_VERDICT_UNDECIDED, -1, number.note);
+        sim_item_decide(item, without_value(item), -1, number.note);
         return;
     }
     if (bound->type == SIM_VALUE_BOUND) {

@@ -69,6 +69,16 @@ const SimKeyRow sim_grammar_keys[] = {
      "agree`",
      NULL},
     {"finally", "Bounds for numbers, and states, that are checked at the end", NULL},
+    {"measure",
+     "Numbers that are reported and not judged, written as under `finally` without the bound: "
+     "`- failover time`, `- p99 of set relative to baseline`",
+     NULL},
+    {"variants",
+     "Named changes to the file, which `orrery compare` shows side by side: `NAME: KEY=VALUE` "
+     "as for --set, or a list of such changes. `- variant NAME: ...` limits an expectation to "
+     "one of them",
+     NULL},
+    {"variant", "The variant that `run` and `sweep` use; by default the first", "gradual"},
     {"naive",
      "Variants that bring the failure back, each with the expectation that must then fail: `- "
      "set KEY=VALUE fails: ...`, `- plant NAME fails: ...`",

@@ -16,6 +16,7 @@ sim_language_sources = files(
   'scenario_expect.c',
   'scenario_settings.c',
   'scenario_timeline.c',
+  'scenario_variants.c',
   'scenario_workload.c',
   'scenario_world.c',
   'target.c',

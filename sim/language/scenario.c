@@ -290,10 +290,10 @@ override_path(SimReader *self, const char *key, ConfigPlace place)
 }
 
 static void
-apply_override(SimReader *self, const char *text)
+apply_override(SimReader *self, const char *origin, const char *text)
 {
     const ConfigSource *source =
-        config_problems_source(self->problems, "--set", text, strlen(text));
+        config_problems_source(self->problems, origin, text, strlen(text));
     const char *equal = strchr(text, '=');
     g_autofree char *key = equal == NULL ? NULL : g_strndup(text, (size_t)(equal - text));
     g_autofree char *path = NULL;
@@ -316,11 +316,27 @@ apply_override(SimReader *self, const char *text)
 }
 
 static void
-apply_overrides(SimReader *self)
+apply_command_line(SimReader *self, bool of_variants)
 {
     for (unsigned i = 0; self->overrides != NULL && i < self->overrides->set_count; i++) {
-        apply_override(self, self->overrides->sets[i]);
+        if ((bool)g_str_has_prefix(self->overrides->sets[i], "variant") == of_variants) {
+            apply_override(self, "--set", self->overrides->sets[i]);
+        }
     }
+}
+
+/* The command line chooses the variant, and wins over its changes. */
+static void
+apply_overrides(SimReader *self)
+{
+    g_autoptr(GPtrArray) changes = NULL;
+
+    apply_command_line(self, true);
+    changes = sim_read_variant_changes(self);
+    for (guint i = 0; i < changes->len; i++) {
+        apply_override(self, "variants", changes->pdata[i]);
+    }
+    apply_command_line(self, false);
 }
 
 /* Keys that describe the world come before those that speak of it. */
@@ -334,6 +350,7 @@ read_all(SimReader *self)
         return;
     }
     read_plain_keys(self, root);
+    sim_read_variants(self);
     sim_read_cluster(self);
     sim_read_stores(self);
     sim_read_fleet_names(self);

@@ -23,6 +23,7 @@
 #define SIM_NODES_MAX 4096u
 #define SIM_CLIENTS_MAX 100000u
 #define SIM_TIMELINE_MAX 10000u
+#define SIM_VARIANTS_MAX 32u
 
 typedef struct SimNodeSpec {
     const char *name;
@@ -294,6 +295,9 @@ typedef struct SimScenario {
     uint64_t seed_last;
     OrrTime run_ns;
     SimStop stop;
+    const char *variant;                    /* the one that was read, or NULL */
+    const char *variants[SIM_VARIANTS_MAX]; /* names of all that the file has */
+    unsigned variant_count;
 
     const SimNodeSpec *nodes;
     unsigned node_count;
@@ -322,7 +326,7 @@ typedef struct SimScenario {
     unsigned action_count;
     SimChaos chaos;
     SimSettle settle;
-    const SimExpectation *expectations; /* always, then eventually, then finally */
+    const SimExpectation *expectations; /* always, eventually, finally, measure */
     unsigned expectation_count;
     const SimNaive *naives;
     unsigned naive_count;

@@ -14,6 +14,7 @@ typedef struct Frame {
     const char *condition;
     bool applies;
     bool timed;
+    bool measures; /* under `measure` */
     SimMoment since;
     OrrTime within_ns;
     const char *prefix; /* the keys, for the text */
@@ -102,6 +103,16 @@ belongs(SimReader *self, const Frame *frame, const SimRow *row, const SimSentenc
 {
     bool timed = frame->timed || sim_sentence_has(check, SIM_PART_WITHIN);
 
+    if (frame->measures) {
+        bool fine =
+            !timed && (row->flags & SIM_IS_STATE) == 0 && sim_sentence_only_measures(check);
+
+        if (!fine) {
+            sim_read_problem(self, place,
+                             "only a number can be measured, such as `failover time`");
+        }
+        return fine;
+    }
     if ((row->flags & SIM_IS_RULE) != 0 && frame->section != SIM_SECTION_ALWAYS) {
         sim_read_problem(self, place, "a rule of every moment belongs under `always`");
         return false;
@@ -158,6 +169,7 @@ read_sentence(SimReader *self, const Frame *frame, const ConfigNode *node)
     SimSentence check = {0};
     const SimRow *row = NULL;
 
+    words.unbounded = frame->measures;
     self->excused = !frame->applies;
     if (words.count == 0) {
         sim_read_problem(self, node->place, "an expectation is missing");
@@ -256,6 +268,15 @@ read_term(SimReader *self, const SimWords *words, size_t *at, bool *holds)
     int64_t value = 0;
 
     (*at)++;
+    if (strcmp(word, "variant") == 0 && *at < words->count) {
+        text = words->tokens[(*at)++].text;
+        *holds = g_strcmp0(self->scenario->variant, text) == 0;
+        if (self->scenario->variant == NULL) {
+            sim_read_problem(self, place, "there are no `variants` in this file");
+            return false;
+        }
+        return sim_read_variant_is_known(self, text, sim_words_place(words, *at - 1));
+    }
     if (g_strv_contains(later, word)) {
         *holds = false; /* a mode that this version does not have is not in use */
         return true;
@@ -353,12 +374,16 @@ read_expectation(SimReader *self, const Frame *frame, const ConfigNode *node)
 void
 sim_read_expectations(SimReader *self)
 {
-    static const char *const keys[] = {"always", "eventually", "finally"};
+    static const char *const keys[] = {"always", "eventually", "finally", "measure"};
     GArray *out = g_array_new(FALSE, TRUE, sizeof(SimExpectation));
 
     for (unsigned i = 0; i < G_N_ELEMENTS(keys); i++) {
         ConfigNode *node = sim_read_child(config_tree_root(self->tree), keys[i]);
-        Frame frame = {.section = (SimSection)i, .applies = true, .prefix = "", .out = out};
+        Frame frame = {.section = (SimSection)MIN(i, SIM_SECTION_FINALLY),
+                       .measures = i > SIM_SECTION_FINALLY,
+                       .applies = true,
+                       .prefix = "",
+                       .out = out};
 
         if (node != NULL && node->kind == CONFIG_NODE_TEXT) {
             sim_read_is(self, node, CONFIG_NODE_LIST);

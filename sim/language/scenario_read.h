@@ -6,7 +6,8 @@
  *     scenario_world.c     network, clocks, disks, backing stores
  *     scenario_workload.c  fleets of clients
  *     scenario_timeline.c  timeline, chaos, settle
- *     scenario_expect.c    always, eventually, finally, naive, report
+ *     scenario_expect.c    always, eventually, finally, measure, naive, report
+ *     scenario_variants.c  variants
  *
  * A reader reports problems and goes on; the scenario is handed out only if there were none.
  */
@@ -45,6 +46,11 @@ void sim_read_settle(SimReader *self);
 void sim_read_expectations(SimReader *self);
 void sim_read_naives(SimReader *self);
 void sim_read_report(SimReader *self);
+void sim_read_variants(SimReader *self);
+/* "KEY=VALUE" for each change that the chosen variant makes. Needs only tree and problems. */
+GPtrArray *sim_read_variant_changes(SimReader *self);
+/* False: a problem. */
+bool sim_read_variant_is_known(SimReader *self, const char *name, ConfigPlace place);
 
 /* The child of a map; NULL if it is not there. */
 ConfigNode *sim_read_child(const ConfigNode *map, const char *key);

@@ -98,6 +98,8 @@ typedef struct SimBound {
     int64_t value;
 } SimBound;
 
+#define SIM_UNBOUNDED INT64_MIN /* with SIM_OP_GE, the bound of a line under `measure` */
+
 /* A moment of the run that deadlines and periods count from. */
 typedef enum SimMomentKind {
     SIM_MOMENT_TIME,   /* the offset itself, from the start */
@@ -266,6 +268,13 @@ static inline const SimTarget *
 sim_sentence_target(const SimSentence *sentence, SimPart part)
 {
     return sentence->part[part].type == SIM_VALUE_TARGET ? sentence->part[part].target : NULL;
+}
+
+static inline bool
+sim_sentence_only_measures(const SimSentence *sentence)
+{
+    return sentence->part[SIM_PART_BOUND].type == SIM_VALUE_BOUND &&
+           sentence->part[SIM_PART_BOUND].bound.value == SIM_UNBOUNDED;
 }
 
 /* The enum's name in lower case with blanks, e.g. "partition", for reports. */

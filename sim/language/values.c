@@ -263,6 +263,19 @@ read_bound(SimParse *parse, ConfigQuantity quantity, SimUnit unit, SimValue *val
     size_t start = parse->at;
     SimBound bound = {.unit = unit};
 
+    if (parse->words->unbounded) {
+        if (take_op(parse, &bound.op)) {
+            parse->at = start;
+            return sim_parse_fail(
+                parse, g_strdup("a measure has no bound; with one it belongs under `finally`"));
+        }
+        if (!sim_parse_take(parse, "relative") || !sim_parse_take(parse, "to")) {
+            parse->at = start;
+        }
+        bound = (SimBound){SIM_OP_GE, unit, SIM_UNBOUNDED};
+        *value = (SimValue){.type = SIM_VALUE_BOUND, .unit = unit, .bound = bound};
+        return true;
+    }
     if (!take_op(parse, &bound.op)) {
         return false;
     }

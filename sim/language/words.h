@@ -23,6 +23,7 @@ typedef struct SimWords {
     const SimWordToken *tokens;
     size_t count;
     const char *text; /* blanks made single */
+    bool unbounded;   /* a line under `measure`, which leaves its bound out */
 } SimWords;
 
 /* Everything put here lives as long as the array. */

@@ -87,7 +87,8 @@ static SimDraft *
 to_the_point(const SimShrink *self, SimDraft *draft)
 {
     static const char *const sections[] = {"always", "eventually", "finally"};
-    static const char *const words[] = {"source", "shows", "holds", "stop", "naive", "report"};
+    static const char *const words[] = {"source", "shows",  "holds",   "stop",
+                                        "naive",  "report", "measure", "variants"};
 
     for (size_t i = 0; i < G_N_ELEMENTS(sections); i++) {
         SimDraft *section = sim_draft_find(draft, sections[i]);

@@ -1,0 +1,282 @@
+#include "comparison.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "command_common.h"
+#include "report.h"
+
+/* One row in one column, over all seeds. */
+typedef struct Cell {
+    unsigned verdicts[SIM_VERDICT_SKIPPED + 1];
+    bool has_value;
+    SimUnit unit;
+    int64_t least;
+    int64_t median;
+    int64_t greatest;
+} Cell;
+
+static gint
+compare_values(gconstpointer a, gconstpointer b)
+{
+    const int64_t *x = a;
+    const int64_t *y = b;
+
+    return (*x > *y) - (*x < *y);
+}
+
+static const SimSweepValue *
+find_value(const SimSweepSeed *seed, const char *text)
+{
+    for (unsigned i = 0; i < seed->value_count; i++) {
+        if (strcmp(seed->values[i].text, text) == 0) {
+            return &seed->values[i];
+        }
+    }
+    return NULL;
+}
+
+static Cell
+cell_of(const SimColumn *column, const char *text)
+{
+    g_autoptr(GArray) values = g_array_new(FALSE, FALSE, sizeof(int64_t));
+    Cell cell = {0};
+
+    for (guint i = 0; i < column->seeds->len; i++) {
+        const SimSweepValue *value = find_value(column->seeds->pdata[i], text);
+
+        if (value == NULL || value->verdict == SIM_VERDICT_SKIPPED) {
+            continue;
+        }
+        cell.verdicts[value->verdict]++;
+        if (value->has_value) {
+            cell.unit = value->unit;
+            g_array_append_val(values, value->value);
+        }
+    }
+    g_array_sort(values, compare_values);
+    cell.has_value = values->len > 0;
+    if (cell.has_value) {
+        cell.least = g_array_index(values, int64_t, 0);
+        cell.median = g_array_index(values, int64_t, (values->len - 1) / 2);
+        cell.greatest = g_array_index(values, int64_t, values->len - 1);
+    }
+    return cell;
+}
+
+/* The values of a seed begin with the expectations of the file, in their order. */
+static bool
+is_measure(const SimColumn *column, unsigned index)
+{
+    return index < column->scenario->expectation_count &&
+           sim_sentence_only_measures(&column->scenario->expectations[index].check);
+}
+
+static void
+add_rows(GPtrArray *rows, const SimColumn *column, SimSweepSeed *seed, bool measures)
+{
+    for (unsigned i = 0; i < seed->value_count; i++) {
+        SimSweepValue *value = &seed->values[i];
+
+        if (is_measure(column, i) == measures &&
+            !g_ptr_array_find_with_equal_func(rows, value->text, g_str_equal, NULL)) {
+            g_ptr_array_add(rows, value->text);
+        }
+    }
+}
+
+/* The texts of the measures, or of the expectations; lent by the columns. */
+static GPtrArray *
+rows_of(const GPtrArray *columns, bool measures)
+{
+    GPtrArray *rows = g_ptr_array_new();
+
+    for (guint i = 0; i < columns->len; i++) {
+        const SimColumn *column = columns->pdata[i];
+
+        for (guint k = 0; k < column->seeds->len; k++) {
+            add_rows(rows, column, column->seeds->pdata[k], measures);
+        }
+    }
+    return rows;
+}
+
+static void
+append_value(GString *text, const char *before, SimUnit unit, int64_t value)
+{
+    char shown[64];
+
+    sim_report_value(unit, value, shown, sizeof shown);
+    g_string_append_printf(text, "%s%s", before, shown);
+}
+
+static char *
+cell_text(const Cell *cell, bool measure, bool ranges)
+{
+    GString *text = g_string_new(NULL);
+    unsigned failed = cell->verdicts[SIM_VERDICT_FAILED];
+    unsigned undecided = cell->verdicts[SIM_VERDICT_UNDECIDED];
+    unsigned all = cell->verdicts[SIM_VERDICT_HELD] + failed + undecided;
+
+    if (cell->has_value) {
+        append_value(text, "", cell->unit, cell->median);
+    }
+    if (ranges && cell->least != cell->greatest) {
+        append_value(text, " (", cell->unit, cell->least);
+        append_value(text, " to ", cell->unit, cell->greatest);
+        g_string_append_c(text, ')');
+    }
+    if (all == 0) {
+        g_string_append(text, "–");
+    } else if (failed + undecided > 0) {
+        g_string_append_printf(text, " %s %u/%u", failed > 0 ? "✗" : "?",
+                               failed > 0 ? failed : undecided, all);
+    } else if (!measure) {
+        g_string_append(text, " ✓");
+    }
+    return g_string_free(text, FALSE);
+}
+
+/* A table is its texts row by row: a title, then one for each column. */
+static void
+add_section(GPtrArray *table, const GPtrArray *columns, bool measures, bool ranges)
+{
+    g_autoptr(GPtrArray) rows = rows_of(columns, measures);
+
+    if (rows->len == 0) {
+        return;
+    }
+    g_ptr_array_add(table, g_strdup(measures ? "measured" : "what had to hold"));
+    for (guint k = 0; k < columns->len; k++) {
+        g_ptr_array_add(table, g_strdup(((const SimColumn *)columns->pdata[k])->name));
+    }
+    for (guint i = 0; i < rows->len; i++) {
+        g_ptr_array_add(table, g_strconcat("  ", rows->pdata[i], NULL));
+        for (guint k = 0; k < columns->len; k++) {
+            Cell cell = cell_of(columns->pdata[k], rows->pdata[i]);
+
+            g_ptr_array_add(table, cell_text(&cell, measures, ranges));
+        }
+    }
+}
+
+static void
+print_table(const GPtrArray *table, unsigned row_length)
+{
+    g_autofree glong *widths = g_new0(glong, row_length);
+
+    for (guint i = 0; i < table->len; i++) {
+        glong width = g_utf8_strlen(table->pdata[i], -1);
+
+        widths[i % row_length] = MAX(widths[i % row_length], width);
+    }
+    for (guint i = 0; i < table->len; i++) {
+        const char *text = table->pdata[i];
+        int padding = (int)(widths[i % row_length] - g_utf8_strlen(text, -1));
+
+        if (i % row_length == 0) {
+            printf("%s%s%*s", text[0] == ' ' ? "" : "\n", text, padding, "");
+        } else {
+            printf("   %*s%s%s", padding, "", text, (i + 1) % row_length == 0 ? "\n" : "");
+        }
+    }
+}
+
+/* The number of seeds that did not hold; *repeat is the command for the first, or NULL. */
+static unsigned
+count_failed(const SimColumn *column, char **repeat)
+{
+    unsigned failed = 0;
+
+    *repeat = NULL;
+    for (guint i = 0; i < column->seeds->len; i++) {
+        const SimSweepSeed *seed = column->seeds->pdata[i];
+
+        if (seed->exit_code != SIM_EXIT_HELD && failed++ == 0) {
+            *repeat = sim_repeat_command(column->scenario->path, seed->seed, &column->overrides,
+                                         NULL);
+        }
+    }
+    return failed;
+}
+
+void
+sim_comparison_print(const GPtrArray *columns, bool ranges)
+{
+    const SimColumn *first = columns->pdata[0];
+    g_autoptr(GPtrArray) table = g_ptr_array_new_with_free_func(g_free);
+
+    printf("%s\n%s  medians of %u seed%s\n", first->scenario->name, first->scenario->path,
+           first->seeds->len, first->seeds->len == 1 ? "" : "s");
+    add_section(table, columns, true, ranges);
+    add_section(table, columns, false, ranges);
+    print_table(table, columns->len + 1);
+    putchar('\n');
+    for (guint i = 0; i < columns->len; i++) {
+        const SimColumn *column = columns->pdata[i];
+        g_autofree char *repeat = NULL;
+        unsigned failed = count_failed(column, &repeat);
+
+        printf("%s: %u of %u seeds held\n", column->name, column->seeds->len - failed,
+               column->seeds->len);
+        if (repeat != NULL) {
+            printf("    %s\n", repeat);
+        }
+    }
+}
+
+static void
+print_cells_json(const GPtrArray *columns, const SimColumn *column, bool measures)
+{
+    g_autoptr(GPtrArray) rows = rows_of(columns, measures);
+    g_autofree char *name = sim_json_quoted(column->name);
+
+    for (guint i = 0; i < rows->len; i++) {
+        g_autofree char *text = sim_json_quoted(rows->pdata[i]);
+        Cell cell = cell_of(column, rows->pdata[i]);
+
+        printf("{\"type\":\"%s\",\"variant\":%s,\"text\":%s",
+               measures ? "measure" : "expectation", name, text);
+        if (!measures) {
+            printf(",\"held\":%u,\"failed\":%u,\"undecided\":%u",
+                   cell.verdicts[SIM_VERDICT_HELD], cell.verdicts[SIM_VERDICT_FAILED],
+                   cell.verdicts[SIM_VERDICT_UNDECIDED]);
+        }
+        if (cell.has_value) {
+            printf(",\"min\":%" PRId64 ",\"p50\":%" PRId64 ",\"max\":%" PRId64, cell.least,
+                   cell.median, cell.greatest);
+        }
+        puts("}");
+    }
+}
+
+void
+sim_comparison_print_json(const GPtrArray *columns)
+{
+    for (guint i = 0; i < columns->len; i++) {
+        const SimColumn *column = columns->pdata[i];
+        g_autofree char *name = sim_json_quoted(column->name);
+        g_autofree char *repeat = NULL;
+
+        print_cells_json(columns, column, true);
+        print_cells_json(columns, column, false);
+        printf("{\"type\":\"variant\",\"variant\":%s,\"seeds\":%u,\"failed\":%u}\n", name,
+               column->seeds->len, count_failed(column, &repeat));
+    }
+    printf("{\"type\":\"verdict\",\"exit_code\":%d}\n", sim_comparison_exit_code(columns));
+}
+
+int
+sim_comparison_exit_code(const GPtrArray *columns)
+{
+    int worst = SIM_EXIT_HELD;
+
+    for (guint i = 0; i < columns->len; i++) {
+        const GPtrArray *seeds = ((const SimColumn *)columns->pdata[i])->seeds;
+
+        for (guint k = 0; k < seeds->len; k++) {
+            worst = sim_exit_worse(worst, ((const SimSweepSeed *)seeds->pdata[k])->exit_code);
+        }
+    }
+    return worst;
+}
