@@ -37,7 +37,8 @@
 
 static const char *const coordination_words[] = {"lowest-id", "epoch-vote", NULL};
 static const char *const voters_words[] = {"primaries", "all", NULL};
-static const char *const replication_words[] = {"async", "cache", NULL};
+static const char *const replication_words[] = {"async", "cache", "lww", NULL};
+static const char *const read_words[] = {"local", "majority", "all", NULL};
 static const char *const hash_slot_words[] = {"key", "field", NULL};
 static const char *const spread_words[] = {"gather", "refuse", NULL};
 static const char *const fsync_words[] = {"always", "everysec", "no", NULL};
@@ -102,9 +103,12 @@ const ConfigSetting config_setting_table[] = {
             "vote, as in Redis Cluster. Must be the same on all nodes"},
     {WORD("replication", NULL, replication_words, replication), .group = "Decisions", FIXED,
      .doc =
-         "How writes are copied: `async` to replicas, or `cache`: not at all. With `async` a "
+         "How writes are copied: `async` to replicas, `lww` among all members, or `cache`: not "
+         "at all. With `async` a "
          "primary acknowledges writes before its replicas have them; a failover can lose the "
-         "last ones, and lists them. With `cache` there are no replicas, and data may be lost"},
+         "last ones, and lists them. With `lww` every member of a shard accepts writes, also "
+         "when it is cut off, and the last write wins. With `cache` there are no replicas, and "
+         "data may be lost"},
     {WORD("hash-slot-by", NULL, hash_slot_words, hash_slot_by), .group = "Decisions", FIXED,
      .doc = "`key`: a hash is in the slot of its key, as in Redis; `field`: each field is in a "
             "slot of its own"},
@@ -180,6 +184,28 @@ const ConfigSetting config_setting_table[] = {
             "most a heartbeat"},
     {COUNT("min-replicas-to-write", "min-replicas-to-write", min_replicas_to_write, 0, 1000),
      .group = "Replication", .doc = "Refuse writes while fewer replicas are connected; 0: off"},
+
+    {YES_NO("active-replica", "active-replica", active_replica), .group = "Last write wins",
+     .doc = "As in KeyDB: `yes` makes replication `async` mean `lww`"},
+    {WORD("read-level", NULL, read_words, read_level), .group = "Last write wins",
+     .doc = "The members whose versions a read merges: `local`, a `majority` of the shard, or "
+            "`all`. A client chooses its own level with LWW READ"},
+    {DURATION("lww-clock-ahead", NULL, 0, lww_clock_ahead_ns, 10 * MS, DAY),
+     .group = "Last write wins",
+     .doc = "A write whose stamp is further ahead of this node's clock is refused until its "
+            "sender has stamped it anew"},
+    {DURATION("lww-compare-every", NULL, 0, lww_compare_ns, 0, 365 * DAY),
+     .group = "Last write wins",
+     .doc = "Time between two comparisons with another member in the background; 0: only after "
+            "writes were missed"},
+    {SIZE("lww-compare-rate", NULL, lww_compare_rate, 0, TB), .group = "Last write wins",
+     .doc = "Bytes per second that a comparison fetches at most; 0: no limit"},
+    {DURATION("lww-absent-max", NULL, 0, lww_absent_max_ns, 1 * SECOND, 3650 * DAY),
+     .group = "Last write wins",
+     .doc = "Time for which deletes are kept for a silent member. A member that returns later "
+            "is rebuilt"},
+    {COUNT("lww-conflicts-max", NULL, lww_conflicts_max, 1, 65536), .group = "Last write wins",
+     .doc = "Maximum number of entries in LWW CONFLICTS"},
 
     {WORD("appendfsync", "appendfsync", fsync_words, appendfsync), .group = "Data",
      .doc = "When writes are synced to disk: `always` before they are acknowledged, `everysec` "

@@ -564,6 +564,12 @@ orr_log_loader_free(OrrLogLoader *self)
 }
 
 void
+orr_log_loader_redirect(OrrLogLoader *loader, OrrKeyspace *keyspace)
+{
+    loader->keyspace = keyspace;
+}
+
+void
 orr_log_loader_refuse_holes(OrrLogLoader *self)
 {
     self->refuses_holes = true;

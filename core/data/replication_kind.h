@@ -63,6 +63,9 @@ typedef struct OrrReplicationKind {
     /* Data may be lost, as in a cache. So slots may go to another shard without their keys:
      * those of a dead node, and those of a slow one. */
     bool may_lose_data;
+    /* Once all members of a shard agree on it, they all take writes and merge them (node/lww/).
+     * `machine` then rests, and the functions below concern only the primary's other duties. */
+    bool merges;
     /* True if this member of a shard takes writes while nothing fences it (node/role.h). */
     bool (*may_write)(const OrrContext *context);
     /* Asked at a replica: whether its own data allow it to become primary. */

@@ -26,11 +26,22 @@ static const OrrReplicationKind kinds[] = {
             .is_fit = orr_fitness_of_candidate,
             .machine = &orr_replication_stream,
         },
+    [ORR_REPLICATION_LWW] =
+        {
+            .merges = true,
+            .may_write = is_primary,
+            .may_stand = orr_fitness_of_self,
+            .is_fit = orr_fitness_of_candidate,
+            .machine = &orr_replication_stream,
+        },
 };
 
 const OrrReplicationKind *
 orr_replication_kind(const OrrSettings *settings)
 {
     g_assert((unsigned)settings->replication < G_N_ELEMENTS(kinds));
+    if (settings->active_replica && settings->replication == ORR_REPLICATION_ASYNC) {
+        return &kinds[ORR_REPLICATION_LWW];
+    }
     return &kinds[settings->replication];
 }

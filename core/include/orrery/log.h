@@ -41,7 +41,8 @@
 
 ORR_BEGIN_DECLS
 
-#define ORR_LOG_META_MAX 1024u
+#define ORR_LOG_META_MAX (32u << 10)
+#define ORR_LOG_META_FIRST_MAX 1024u /* the first release refuses files with a longer one */
 
 /* Describes the records that follow it in the log. The log stores these bytes without
  * interpreting them; the node uses an encoded OrrLineage. Each generation and each snapshot
@@ -111,6 +112,8 @@ ORR_API void orr_log_loader_free(OrrLogLoader *loader);
 /* Reads about `budget` more bytes. Returns ORR_AGAIN if there is more to read; otherwise
  * ORR_OK or ORR_MALFORMED as above. */
 ORR_API ORR_MUST_USE OrrStatus orr_log_loader_step(OrrLogLoader *loader, size_t budget);
+/* The records from here on go into another keyspace. The sink's `meta` may call it. */
+ORR_API void orr_log_loader_redirect(OrrLogLoader *loader, OrrKeyspace *keyspace);
 /* For a planted bug (plant.h): treats damage in the middle of the unsynced part as a real
  * fault. */
 ORR_API void orr_log_loader_refuse_holes(OrrLogLoader *loader);

@@ -23,6 +23,7 @@ ORR_BEGIN_DECLS
 
 typedef struct OrrNode OrrNode;
 typedef struct OrrKeyspace OrrKeyspace;
+typedef struct OrrLww OrrLww;
 typedef struct OrrSlotMap OrrSlotMap;
 
 /* Creates a node that waits for its BOOT event. The configuration is copied; the caller frees
@@ -168,6 +169,10 @@ ORR_API size_t orr_node_info(OrrNode *node, char *text, size_t size);
 /* The node's data and slot map, for reading. They belong to the node. */
 ORR_API const OrrKeyspace *orr_node_keyspace(const OrrNode *node);
 ORR_API const OrrSlotMap *orr_node_slotmap(const OrrNode *node);
+/* The machine that has the versions of the data (lww.h), or NULL while the node's shard does
+ * not run `replication: lww`. It belongs to the node and is valid until the next step. A host
+ * may only read from it. */
+ORR_API OrrLww *orr_node_lww(const OrrNode *node);
 /* The cluster's common wall clock in ms since 1970, as this node computes it at `now`. */
 ORR_API int64_t orr_node_cluster_ms(const OrrNode *node, OrrNow now);
 

@@ -31,7 +31,17 @@ typedef enum OrrReplicationMode {
     ORR_REPLICATION_ASYNC,
     /* No replication: this is a cache, and data may be lost. */
     ORR_REPLICATION_CACHE,
+    /* Last write wins: every member of a shard accepts writes (lww.h). A shard changes between
+     * this and ORR_REPLICATION_ASYNC when all its members have the new setting. */
+    ORR_REPLICATION_LWW,
 } OrrReplicationMode;
+
+/* With ORR_REPLICATION_LWW: the members of a shard whose versions of a key a read merges. */
+typedef enum OrrReadLevel {
+    ORR_READ_LOCAL,
+    ORR_READ_MAJORITY,
+    ORR_READ_ALL,
+} OrrReadLevel;
 
 typedef enum OrrHashSlotBy {
     ORR_HASH_SLOT_BY_KEY,   /* a key has one slot, as in Redis */
@@ -150,6 +160,15 @@ struct OrrSettings {
     /* The longest time between two acknowledgements of a replica, but at most a heartbeat. */
     OrrTime replica_ack_ns;
     uint32_t min_replicas_to_write; /* as in Redis; 0: no minimum */
+
+    /* last write wins */
+    bool active_replica;     /* ORR_REPLICATION_ASYNC means ORR_REPLICATION_LWW, as in KeyDB */
+    OrrReadLevel read_level; /* of clients that have not chosen one */
+    OrrTime lww_clock_ahead_ns; /* stamps that are further ahead are refused */
+    OrrTime lww_compare_ns;     /* between two comparisons in the background; 0: none */
+    size_t lww_compare_rate;    /* bytes per second that a comparison fetches; 0: no limit */
+    OrrTime lww_absent_max_ns;  /* deletes are kept this long for a silent member */
+    uint32_t lww_conflicts_max; /* entries in the list of conflicts */
 
     /* data */
     OrrAppendFsync appendfsync;

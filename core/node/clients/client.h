@@ -76,6 +76,7 @@ typedef struct OrrClient {
     bool replicates;                 /* it said so by REPLCONF, and is refused */
     bool takes_marks;                /* REPLCONF capa eof: a file may end by a mark */
     OrrAhead *ahead;                 /* NULL: nothing of its command goes ahead */
+    struct OrrReads *reads;          /* client_lww.c; NULL: it reads what this node has */
     OrrOwed *owed;                   /* NULL: its answers are whole */
     bool gone;                       /* it has left; what it sent before is still run */
     bool refused;        /* too many bytes of requests: closed once it has its answers */
