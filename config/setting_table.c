@@ -60,6 +60,20 @@ check_hostname(const char *text)
                  "dots";
 }
 
+static const char *
+check_version(const char *text)
+{
+    for (int part = 0; part < 3; part++) {
+        size_t digits = strspn(text, "0123456789");
+
+        if (digits == 0 || digits > 3 || text[digits] != (part < 2 ? '.' : '\0')) {
+            return "is no version. Write three numbers below 1000, such as 8.4.0";
+        }
+        text += digits + 1;
+    }
+    return NULL;
+}
+
 /* Classes of events, in the order in which Redis names them; A is all of them. */
 #define EVENT_CLASSES "g$lshzxetd"
 #define EVENT_LETTERS EVENT_CLASSES "nKEm"
@@ -250,6 +264,13 @@ const ConfigSetting config_setting_table[] = {
     {YES_NO("migrate-outside", NULL, migrate_outside), .group = "Clients", FIXED,
      .doc = "Whether MIGRATE may send keys to servers outside the cluster; if so, clients can "
             "make this node connect to any host"},
+    {.name = "redis-version",
+     .type = CONFIG_SETTING_TEXT,
+     .check = check_version,
+     FIELD(redis_version),
+     .group = "Clients",
+     .doc = "Version of Redis that INFO and HELLO report. From 8.4.0 on, redis-cli moves whole "
+            "slots with CLUSTER MIGRATION"},
     {SECRET("requirepass", "requirepass", requirepass), .group = "Clients",
      .doc = "Password that clients must send with AUTH before other commands; empty: none"},
 
@@ -290,6 +311,10 @@ const ConfigSetting config_setting_table[] = {
     {COUNT("commandlog-large-reply-max-len", "commandlog-large-reply-max-len", reply_log_max, 0,
            100000),
      .group = "Observation", .doc = "Maximum number of large replies in COMMANDLOG"},
+    {COUNT("slot-migration-log-max-len", "cluster-slot-migration-log-max-len",
+           migration_log_max, 0, 100000),
+     .group = "Observation",
+     .doc = "Maximum number of finished moves in CLUSTER GETSLOTMIGRATIONS"},
     {COUNT("acllog-max-len", "acllog-max-len", acllog_max, 0, 100000), .group = "Observation",
      .doc = "Maximum number of refused logins in ACL LOG"},
     {.name = "notify-keyspace-events",

@@ -46,6 +46,8 @@ orr_settings_default(void)
         .clients_max = 10000,
         .debug_command = ORR_DEBUG_NO,
         .migrate_outside = true,
+        .redis_version = "7.0.15",
+        .migration_log_max = 1000,
         .client_timeout_ns = 0,
         .input_max = 1u << 30,
         .inputs_max = (size_t)4 << 30,

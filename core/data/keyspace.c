@@ -72,6 +72,7 @@ count_entry(OrrKeyspace *keyspace, const OrrCell *cell, int sign)
     uint8_t flags = cell->entry->flags;
     size_t page = cell->slot_number / ORR_PAGE_SLOTS;
     bool expires = (flags & ORR_ENTRY_EXPIRES) != 0;
+    int shown = orr_slot_is_hidden(keyspace, cell->slot_number) ? 0 : sign;
 
     if ((flags & ORR_ENTRY_TYPE) == ORR_ENTRY_DELETED) {
         orr_count_deleted(keyspace, cell->slot, sign);
@@ -81,18 +82,18 @@ count_entry(OrrKeyspace *keyspace, const OrrCell *cell, int sign)
     }
     /* unsigned arithmetic wraps, so adding (unsigned)-1 takes one away */
     cell->slot->live += (uint32_t)sign;
-    keyspace->page_live[page] += (uint32_t)sign;
-    keyspace->live += (size_t)(int64_t)sign;
+    keyspace->page_live[page] += (uint32_t)shown;
+    keyspace->live += (size_t)(int64_t)shown;
     if ((flags & ORR_ENTRY_FIELDS_EXPIRE) != 0) {
         cell->slot->with_expiring_fields += (uint32_t)sign;
         keyspace->with_expiring_fields += (size_t)(int64_t)sign;
     }
     if (expires) {
         cell->slot->expiring += (uint32_t)sign;
-        keyspace->page_expiring[page] += (uint32_t)sign;
-        keyspace->expiring += (size_t)(int64_t)sign;
+        keyspace->page_expiring[page] += (uint32_t)shown;
+        keyspace->expiring += (size_t)(int64_t)shown;
         cell->slot->expire_sum += (uint64_t)(sign * orr_entry_expire_ms(cell->entry));
-        keyspace->expire_sum += (uint64_t)(sign * orr_entry_expire_ms(cell->entry));
+        keyspace->expire_sum += (uint64_t)(shown * orr_entry_expire_ms(cell->entry));
     }
 }
 
@@ -471,7 +472,8 @@ orr_keyspace_next_slot(const OrrKeyspace *keyspace, uint32_t from)
 
         if (keyspace->page_live[page] == 0) {
             from = (page + 1) * ORR_PAGE_SLOTS;
-        } else if (keyspace->pages[page]->slots[from % ORR_PAGE_SLOTS].live > 0) {
+        } else if (keyspace->pages[page]->slots[from % ORR_PAGE_SLOTS].live > 0 &&
+                   !orr_slot_is_hidden(keyspace, from)) {
             return from;
         } else {
             from++;

@@ -94,6 +94,44 @@ orr_keyspace_is_freeing(const OrrKeyspace *keyspace)
     return keyspace->garbage_count > 0 || keyspace->dying_count > 0;
 }
 
+/* Adds the keys of a slot to the totals (`sign` 1), or subtracts them (-1). */
+static void
+count_slot(OrrKeyspace *keyspace, uint16_t slot, int64_t sign)
+{
+    const OrrSlotData *data = orr_slot_data(keyspace, slot);
+
+    if (data != NULL && !orr_slot_is_hidden(keyspace, slot)) {
+        keyspace->live += (size_t)(sign * data->live);
+        keyspace->expiring += (size_t)(sign * data->expiring);
+        keyspace->expire_sum += (uint64_t)sign * data->expire_sum;
+        keyspace->page_live[slot / ORR_PAGE_SLOTS] += (uint32_t)(sign * data->live);
+        keyspace->page_expiring[slot / ORR_PAGE_SLOTS] += (uint32_t)(sign * data->expiring);
+    }
+}
+
+void
+orr_keyspace_hide_slot(OrrKeyspace *keyspace, uint16_t slot, bool hidden)
+{
+    G_STATIC_ASSERT(ORR_PAGE_SLOTS == 64);
+
+    if (orr_slot_is_hidden(keyspace, slot) == hidden) {
+        return;
+    }
+    if (keyspace->hidden == NULL) {
+        keyspace->hidden = g_new0(uint64_t, ORR_SLOT_PAGES);
+    }
+    count_slot(keyspace, slot, -1);
+    keyspace->hidden[slot / ORR_PAGE_SLOTS] ^= UINT64_C(1) << (slot % ORR_PAGE_SLOTS);
+    count_slot(keyspace, slot, 1);
+    keyspace->pool_count = 0; /* a candidate for eviction may be in this slot */
+}
+
+bool
+orr_keyspace_is_hidden(const OrrKeyspace *keyspace, uint16_t slot)
+{
+    return orr_slot_is_hidden(keyspace, slot);
+}
+
 static size_t
 drop_slot(OrrKeyspace *keyspace, uint16_t slot)
 {
@@ -102,17 +140,12 @@ drop_slot(OrrKeyspace *keyspace, uint16_t slot)
     }
 
     OrrSlotData *data = orr_slot_data_make(keyspace, slot);
-    size_t page = slot / ORR_PAGE_SLOTS;
     size_t live = data->live;
 
     orr_garbage_add(keyspace, data->table);
-    keyspace->live -= data->live;
+    count_slot(keyspace, slot, -1);
     keyspace->deleted -= data->deleted;
-    keyspace->expiring -= data->expiring;
     keyspace->with_expiring_fields -= data->with_expiring_fields;
-    keyspace->expire_sum -= data->expire_sum;
-    keyspace->page_live[page] -= data->live;
-    keyspace->page_expiring[page] -= data->expiring;
     *data = (OrrSlotData){.live = 0};
     return live;
 }
@@ -191,6 +224,7 @@ orr_keyspace_free(OrrKeyspace *keyspace)
     g_free(keyspace->scratch);
     g_free(keyspace->parts_copy);
     g_free(keyspace->floors);
+    g_free(keyspace->hidden);
     g_free(keyspace);
 }
 

@@ -62,6 +62,9 @@ random_slot(const OrrKeyspace *keyspace, bool only_volatile, OrrRng *rng)
         const OrrSlotData *data = &keyspace->pages[page]->slots[slot];
         uint32_t count = only_volatile ? data->expiring : data->live;
 
+        if (orr_slot_is_hidden(keyspace, page * ORR_PAGE_SLOTS + slot)) {
+            continue;
+        }
         if (rank < count) {
             return (uint16_t)(page * ORR_PAGE_SLOTS + slot);
         }

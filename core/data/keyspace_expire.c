@@ -76,6 +76,9 @@ note_expired(OrrKeyspace *keyspace, const OrrEntry *entry, const OrrField *field
                           .slot = slot,
                           .is_field = field != NULL};
 
+    if (orr_slot_is_hidden(keyspace, slot)) {
+        return; /* its bucket stays due */
+    }
     if (keyspace->expired_count == keyspace->expired_room) {
         keyspace->expired_room = MAX((size_t)64, keyspace->expired_room * 2);
         keyspace->expired = g_renew(OrrExpired, keyspace->expired, keyspace->expired_room);

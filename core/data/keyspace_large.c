@@ -104,6 +104,14 @@ find_coming(const OrrKeyspace *keyspace, uint64_t number)
     return NULL;
 }
 
+OrrBlob *
+orr_keyspace_coming_blob(const OrrKeyspace *keyspace, uint64_t number)
+{
+    const OrrComing *coming = find_coming(keyspace, number);
+
+    return coming != NULL ? coming->blob : NULL;
+}
+
 static OrrComing *
 add_coming(OrrKeyspace *keyspace, uint64_t number)
 {

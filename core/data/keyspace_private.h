@@ -58,6 +58,9 @@ struct OrrKeyspace {
     size_t page_count;
     uint32_t page_live[ORR_SLOT_PAGES];
     uint32_t page_expiring[ORR_SLOT_PAGES];
+    /* A bit for each hidden slot, by page; NULL: there never was one. Hidden keys count in
+     * their slot, but not in `live`, `expiring` and `expire_sum` of pages and keyspace. */
+    uint64_t *hidden;
     size_t live;
     size_t deleted;
     size_t expiring;
@@ -171,6 +174,12 @@ void orr_cell_write(OrrKeyspace *keyspace, OrrTable *table, OrrCell *cell, OrrSh
 /* Takes the entry out and frees it, and a hash's fields with it, by and by. */
 void orr_cell_remove(OrrKeyspace *keyspace, OrrCell *cell);
 void orr_count_deleted(OrrKeyspace *keyspace, OrrSlotData *slot, int64_t change);
+static inline bool
+orr_slot_is_hidden(const OrrKeyspace *keyspace, size_t slot)
+{
+    return keyspace->hidden != NULL &&
+           (keyspace->hidden[slot / ORR_PAGE_SLOTS] >> (slot % ORR_PAGE_SLOTS) & 1u) != 0;
+}
 /* Up to this version everything in the slot was deleted at once. */
 static inline OrrVersion
 orr_slot_floor(const OrrKeyspace *keyspace, uint16_t slot)

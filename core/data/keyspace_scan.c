@@ -140,7 +140,9 @@ orr_keyspace_scan(const OrrKeyspace *keyspace, uint64_t cursor, size_t count, in
     uint32_t slot = (uint32_t)first;
 
     while (slot < ORR_KEYSPACE_SLOTS && !scan.stopped) {
-        position = scan_slot(&scan, (uint16_t)slot, position, count);
+        position = orr_slot_is_hidden(keyspace, slot)
+                       ? 0
+                       : scan_slot(&scan, (uint16_t)slot, position, count);
         if (position != 0) {
             return (uint64_t)slot << ORR_TABLE_BITS_MAX | position >> CURSOR_SHIFT;
         }
@@ -271,8 +273,15 @@ orr_keyspace_random(const OrrKeyspace *keyspace, OrrRng *rng, OrrValue *value)
     while (rank >= keyspace->page_live[page]) {
         rank -= keyspace->page_live[page++];
     }
-    while (rank >= keyspace->pages[page]->slots[slot].live) {
-        rank -= keyspace->pages[page]->slots[slot++].live;
+    for (;; slot++) {
+        uint32_t live = orr_slot_is_hidden(keyspace, page * ORR_PAGE_SLOTS + slot)
+                            ? 0
+                            : keyspace->pages[page]->slots[slot].live;
+
+        if (rank < live) {
+            break;
+        }
+        rank -= live;
     }
 
     const OrrEntry *entry =

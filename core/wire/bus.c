@@ -61,6 +61,18 @@ static const struct {
     [ORR_MESSAGE_PLAN_FETCH] = {"plan-fetch", ORR_BODY_MOVE},
     [ORR_MESSAGE_PLAN_REPORT] = {"plan-report", ORR_BODY_MOVE},
     [ORR_MESSAGE_PLAN_HOURS] = {"plan-hours", ORR_BODY_MOVE},
+    [ORR_MESSAGE_RANGE_REQUEST] = {"range-request", ORR_BODY_MOVE},
+    [ORR_MESSAGE_RANGE_BEGIN] = {"range-begin", ORR_BODY_MOVE},
+    [ORR_MESSAGE_RANGE_CHUNK] = {"range-chunk", ORR_BODY_MOVE},
+    [ORR_MESSAGE_RANGE_ACK] = {"range-ack", ORR_BODY_MOVE},
+    [ORR_MESSAGE_RANGE_SYNC] = {"range-sync", ORR_BODY_MOVE},
+    [ORR_MESSAGE_RANGE_STORED] = {"range-stored", ORR_BODY_MOVE},
+    [ORR_MESSAGE_RANGE_FAILED] = {"range-failed", ORR_BODY_MOVE},
+    [ORR_MESSAGE_RANGE_ASK] = {"range-ask", ORR_BODY_MOVE},
+    [ORR_MESSAGE_RANGE_OUTCOME] = {"range-outcome", ORR_BODY_MOVE},
+    [ORR_MESSAGE_RANGE_QUERY] = {"range-query", ORR_BODY_MOVE},
+    [ORR_MESSAGE_RANGE_OWNERS] = {"range-owners", ORR_BODY_MOVE},
+    [ORR_MESSAGE_RANGE_DONE] = {"range-done", ORR_BODY_MOVE},
 };
 
 const char *

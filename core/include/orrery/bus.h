@@ -65,9 +65,11 @@ ORR_BEGIN_DECLS
 #define ORR_CAN_READ_EXTRAS (UINT64_C(1) << 1)
 #define ORR_CAN_READ_CLAIMS (UINT64_C(1) << 2) /* can read ORR_FACT_CLAIMS */
 #define ORR_CAN_KEEP_PLANS (UINT64_C(1) << 3)  /* can read ORR_MESSAGE_PLAN... */
+#define ORR_CAN_MOVE_RANGES (UINT64_C(1) << 4) /* can read ORR_MESSAGE_RANGE_... */
 /* All capabilities of this release. */
 #define ORR_CAN_ALL                                                                            \
-    (ORR_CAN_READ_FIELDS | ORR_CAN_READ_EXTRAS | ORR_CAN_READ_CLAIMS | ORR_CAN_KEEP_PLANS)
+    (ORR_CAN_READ_FIELDS | ORR_CAN_READ_EXTRAS | ORR_CAN_READ_CLAIMS | ORR_CAN_MOVE_RANGES |   \
+     ORR_CAN_KEEP_PLANS)
 
 typedef enum OrrMessageType {
     ORR_MESSAGE_PING = 1, /* a probe that expects a PONG; with gossip */
@@ -128,6 +130,19 @@ typedef enum OrrMessageType {
     ORR_MESSAGE_PLAN_FETCH,   /* the sender has an older plan, and asks for the receiver's */
     ORR_MESSAGE_PLAN_REPORT,  /* the progress of one shard */
     ORR_MESSAGE_PLAN_HOURS,   /* from a primary to its replicas: its load by hour of the day */
+    /* Ranges of slots: node/moves/range.h. Only for members with ORR_CAN_MOVE_RANGES. */
+    ORR_MESSAGE_RANGE_REQUEST, /* from the target: send me these slots */
+    ORR_MESSAGE_RANGE_BEGIN,   /* from the source: prepare for these slots */
+    ORR_MESSAGE_RANGE_CHUNK,   /* from the source: records; without any, a probe */
+    ORR_MESSAGE_RANGE_ACK,     /* from the target: so many chunks are applied */
+    ORR_MESSAGE_RANGE_SYNC,    /* from the source: store and replicate these chunks */
+    ORR_MESSAGE_RANGE_STORED,  /* from the target: that is done */
+    ORR_MESSAGE_RANGE_FAILED,  /* from either side: there will be no hand-over */
+    ORR_MESSAGE_RANGE_ASK,     /* from the target: what is the outcome? */
+    ORR_MESSAGE_RANGE_OUTCOME, /* from the source: the owners of the slots */
+    ORR_MESSAGE_RANGE_QUERY,   /* from a restarted source: did a claim arrive? */
+    ORR_MESSAGE_RANGE_OWNERS,  /* from the target: the owners that it knows */
+    ORR_MESSAGE_RANGE_DONE,    /* from the target: it serves the slots that it got */
     ORR_MESSAGE_TYPES,
 } OrrMessageType;
 

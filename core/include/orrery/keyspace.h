@@ -106,6 +106,9 @@ ORR_API size_t orr_keyspace_coming(const OrrKeyspace *keyspace);
 /* The number (OrrRecord.number) of an incomplete value, in order of their first pieces. 0 if
  * `index` is too large. */
 ORR_API uint64_t orr_keyspace_coming_number(const OrrKeyspace *keyspace, size_t index);
+/* The bytes of an incomplete value so far, or NULL. Take a reference only after its last piece.
+ */
+ORR_API OrrBlob *orr_keyspace_coming_blob(const OrrKeyspace *keyspace, uint64_t number);
 /* Call it when an iteration in another keyspace, whose records this one receives, has ended.
  * Values that it did not complete, because their keys were changed meanwhile, are dropped. */
 ORR_API void orr_keyspace_told(OrrKeyspace *keyspace);
@@ -163,6 +166,12 @@ ORR_API int64_t orr_keyspace_mean_ttl_ms(const OrrKeyspace *keyspace, int64_t wa
 ORR_API OrrVersion orr_keyspace_version(const OrrKeyspace *keyspace);
 /* The first slot from `from` on that contains a key, or ORR_KEYSPACE_SLOTS. */
 ORR_API uint32_t orr_keyspace_next_slot(const OrrKeyspace *keyspace, uint32_t from);
+
+/* Hides the keys of a slot, or shows them again. Hidden keys do not exist for count,
+ * count_expiring, mean_ttl_ms, next_slot, scan, random, digest, eviction and the search for
+ * expired keys. Functions that are given the slot, and iterations, still see them. O(1). */
+ORR_API void orr_keyspace_hide_slot(OrrKeyspace *keyspace, uint16_t slot, bool hidden);
+ORR_API bool orr_keyspace_is_hidden(const OrrKeyspace *keyspace, uint16_t slot);
 
 /* For `hash-slot-by: field`: from now on the keyspace keeps a list of the slots in which each
  * hash has fields. The keyspace must be empty. Cost: about 30 bytes for each name, and two

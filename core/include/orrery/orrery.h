@@ -34,6 +34,7 @@
 #include <orrery/plan.h>
 #include <orrery/plant.h>
 #include <orrery/probe.h>
+#include <orrery/ranges.h>
 #include <orrery/rebalance.h>
 #include <orrery/reconcile.h>
 #include <orrery/record.h>

@@ -67,7 +67,12 @@
     X(STALE_PLANS_RUN, "stale-plans-run", "a plan runs however late it arrives")               \
     X(PLAN_NOT_KEPT, "plan-not-kept", "a plan is neither on disk nor at replicas")             \
     X(PACE_IGNORED, "pace-ignored", "slots move at full speed under every strategy")           \
-    X(HOLES_REFUSED, "holes-refused", "a log torn by a power cut counts as damaged")
+    X(HOLES_REFUSED, "holes-refused", "a log torn by a power cut counts as damaged")           \
+    X(RANGE_UNPAUSED, "range-unpaused", "a source takes writes while it hands slots over")     \
+    X(RANGE_UNBOUND, "range-unbound", "a hand-over of slots ignores the source's epoch")       \
+    X(RANGE_UNTHROTTLED, "range-unthrottled", "writes may outrun the move of their slots")     \
+    X(STAGED_VISIBLE, "staged-visible", "a target shows and evicts keys before they are its")  \
+    X(STAGED_DROPPED, "staged-dropped", "a target's new primary deletes a copy unasked")
 
 enum {
 #define ORR_PLANT_BIT(name, text, meaning) ORR_PLANT_BIT_##name,

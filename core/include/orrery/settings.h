@@ -90,8 +90,9 @@ typedef enum OrrEndpoint {
 
 #define ORR_HOSTNAME_SIZE 256u /* bytes, with the final NUL */
 
-#define ORR_EVENTS_SIZE 16u  /* letters of `keyspace_events`, with the final NUL */
-#define ORR_SECRET_SIZE 256u /* bytes of a password or key, with the final NUL */
+#define ORR_REDIS_VERSION_SIZE 16u /* bytes, with the final NUL */
+#define ORR_EVENTS_SIZE 16u        /* letters of `keyspace_events`, with the final NUL */
+#define ORR_SECRET_SIZE 256u       /* bytes of a password or key, with the final NUL */
 
 typedef enum OrrRole {
     ORR_ROLE_PRIMARY, /* starts as the primary of its shard */
@@ -193,6 +194,8 @@ struct OrrSettings {
     size_t inputs_max;
     size_t bulk_max;                   /* bytes of one argument of a request */
     char requirepass[ORR_SECRET_SIZE]; /* password of the default user; empty: no password */
+    /* The version of Redis that INFO and HELLO report. Clients choose commands by it. */
+    char redis_version[ORR_REDIS_VERSION_SIZE];
     OrrEndpoint preferred_endpoint;
     char hostname[ORR_HOSTNAME_SIZE]; /* the host name that clients get; empty: none */
     uint32_t announce_port; /* the port that clients get, if it is mapped; 0: the real port */
@@ -209,7 +212,8 @@ struct OrrSettings {
     int64_t reply_log_size;
     uint32_t request_log_max; /* entries for requests, and for replies */
     uint32_t reply_log_max;
-    uint32_t acllog_max; /* entries in ACL LOG */
+    uint32_t migration_log_max; /* finished moves of slots that a node lists */
+    uint32_t acllog_max;        /* entries in ACL LOG */
     /* The events of keys that subscribers hear of, in the letters of Redis. Empty: none. */
     char keyspace_events[ORR_EVENTS_SIZE];
 

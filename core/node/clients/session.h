@@ -5,8 +5,6 @@
 
 #include "node/clients/client.h"
 
-#define ORR_REPORTED_VERSION "7.0.15" /* of Redis: what clients compare features with */
-
 /* RESET: as if it had just connected; no transaction, no subscription, no name. */
 void orr_session_reset(OrrNode *node, OrrClient *client);
 /* CLIENT SETNAME; an empty name takes it away. False: not a name, and the client is told. */

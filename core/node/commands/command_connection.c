@@ -113,7 +113,7 @@ reply_hello(OrrCommandContext *context)
     orr_reply_bulk_string(reply, "server");
     orr_reply_bulk_string(reply, "redis");
     orr_reply_bulk_string(reply, "version");
-    orr_reply_bulk_string(reply, ORR_REPORTED_VERSION);
+    orr_reply_bulk_string(reply, node->config.settings.redis_version);
     orr_reply_bulk_string(reply, "proto");
     orr_reply_integer(reply, client->protocol);
     orr_reply_bulk_string(reply, "id");

@@ -31,7 +31,7 @@ add_run_id(OrrInfo *info)
 void
 orr_info_server(OrrInfo *info)
 {
-    orr_info_text(info, "redis_version", ORR_REPORTED_VERSION);
+    orr_info_text(info, "redis_version", info->node->config.settings.redis_version);
     orr_info_text(info, "orrery_version", "0.1.0");
     orr_info_number(info, "redis_git_sha1", 0);
     orr_info_number(info, "redis_git_dirty", 0);

@@ -1,0 +1,48 @@
+/* ranges.h - how any part of a node has ranges of slots moved to another shard.
+ *
+ *     orr_ranges_start() --> name --> orr_ranges_allow() ... orr_ranges_find(): DONE
+ *
+ * A move is one attempt: after a failure the caller decides whether to start another. The
+ * functions here only note what is wanted; the node acts in this step or, at once, in the next.
+ * range.h describes the protocol. */
+#ifndef ORR_NODE_MOVES_RANGES_H
+#define ORR_NODE_MOVES_RANGES_H
+
+#include <orrery/ranges.h>
+
+#define ORR_RANGE_MOVES_MAX 256u /* running at one node; further ones are refused */
+#define ORR_RANGE_UNLIMITED UINT64_MAX
+
+typedef struct OrrRangeOrder {
+    const OrrSlotRange *slots; /* in any order; borrowed for the call */
+    size_t range_count;
+    OrrId shard;  /* the target's shard; not read with `imports` */
+    bool imports; /* this node is the target, and asks the owner of the slots to send them */
+    bool paced;   /* the copy waits for orr_ranges_allow(), however long; not with `imports` */
+} OrrRangeOrder;
+
+typedef struct OrrRangeRefusal {
+    OrrRangeFailure failure;
+    char message[ORR_RANGE_MESSAGE_SIZE];
+} OrrRangeRefusal;
+
+/* True if orr_ranges_start() would accept the order; otherwise `refusal` says why not. */
+bool orr_ranges_check(const OrrNode *node, const OrrRangeOrder *order,
+                      OrrRangeRefusal *refusal);
+/* Starts a move and sets `name`; or returns false, sets `refusal` and changes nothing. */
+bool orr_ranges_start(OrrNode *node, const OrrRangeOrder *order, OrrId *name,
+                      OrrRangeRefusal *refusal);
+/* From now on the source may copy so many more keys and bytes. This replaces the last
+ * allowance, so 0 stops the copy. The source may exceed it by a bucket of about 12 keys; the
+ * view says what it has used. Writes of clients, empty slots and the hand-over need none. */
+void orr_ranges_allow(OrrNode *node, const OrrId *name, uint64_t keys, uint64_t bytes);
+/* Rolls the move back. False: it is unknown, over, or being handed over. At the target the
+ * source may still decide for the hand-over: the view tells the outcome. */
+bool orr_ranges_cancel(OrrNode *node, const OrrId *name);
+/* NULL: unknown, or dropped from the log of finished moves (`slot-migration-log-max-len`),
+ * which happens no sooner than a second after the end. Valid until the end of the step. */
+const OrrRangeView *orr_ranges_find(const OrrNode *node, const OrrId *name);
+/* The running move that has this slot, also one of an earlier primary; or NULL. */
+const OrrRangeView *orr_ranges_of_slot(const OrrNode *node, uint16_t slot);
+
+#endif
