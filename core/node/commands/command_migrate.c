@@ -193,6 +193,21 @@ must_wait(OrrCommandContext *context, const OrrMigrate *wish)
 }
 
 static void
+on_migrated(OrrNode *node, uint64_t client_id, const char *error)
+{
+    OrrClient *client = orr_client_find(node, client_id);
+
+    if (g_strcmp0(error, ORR_ERROR_MIGRATE_NO_KEY) == 0) {
+        orr_client_reply_later(node, client_id, orr_bytes_of_string("+NOKEY\r\n"));
+        return;
+    }
+    if (client != NULL) { /* a WAIT after MIGRATE covers the deletion of the keys */
+        client->written_offset = orr_replication_offset(node->replication);
+    }
+    orr_client_answer_later(node, client_id, error);
+}
+
+static void
 begin(OrrCommandContext *context, OrrMigrate *wish)
 {
     OrrNode *node = orr_command_node(context);
@@ -268,8 +283,9 @@ may_go_away(OrrCommandContext *context, const OrrMigrate *wish)
 static void
 run_migrate(OrrCommandContext *context)
 {
-    OrrMigrate wish = {
-        .client = orr_command_client(context)->id, .keys = context->args + 3, .key_count = 1};
+    OrrMigrate wish = {.receipt = {on_migrated, orr_command_client(context)->id},
+                       .keys = context->args + 3,
+                       .key_count = 1};
 
     if (!read_options(context, &wish) || !read_numbers(context, &wish) ||
         !slots_fit(context, &wish)) {

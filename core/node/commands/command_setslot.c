@@ -15,7 +15,7 @@ wait_for(OrrCommandContext *context, uint16_t slot, uint64_t number)
         orr_reply_ok(context->reply);
         return;
     }
-    orr_open_wait(node, client->id, slot, number);
+    orr_open_wait(node, (OrrReceipt){orr_client_answer_later, client->id}, slot, number);
     orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_PEER, ORR_NEVER);
 }
 

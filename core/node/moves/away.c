@@ -1,6 +1,5 @@
 #include "node/moves/away.h"
 
-#include "node/clients/client.h"
 #include "node/commands/command_util.h"
 #include "node/moves/dump.h"
 
@@ -20,7 +19,7 @@ typedef struct Asked {
 
 struct OrrAway {
     uint64_t number; /* of its call */
-    uint64_t client;
+    OrrReceipt receipt;
     AwayPhase phase;
     bool copy;
     bool replace;
@@ -107,9 +106,9 @@ finish(OrrNode *node, OrrAway *away, const char *error, OrrEffects *out)
         node->statistics.moves_given_up++;
     }
     if (away->error == NULL && error == NULL && away->asked->len == 0) {
-        orr_client_reply_later(node, away->client, orr_bytes_of_string("+NOKEY\r\n"));
+        orr_receipt_answer(node, &away->receipt, ORR_ERROR_MIGRATE_NO_KEY);
     } else {
-        orr_client_answer_later(node, away->client, away->error != NULL ? away->error : error);
+        orr_receipt_answer(node, &away->receipt, away->error != NULL ? away->error : error);
     }
     orr_effects_call_close(out, away->number);
     g_ptr_array_remove(node->moves->away, away);
@@ -236,16 +235,12 @@ on_taken(OrrNode *node, const OrrAway *away, guint index, OrrEffects *out)
 {
     GBytes *cell = cell_of(away, index);
     OrrCellName name = orr_cell_name(cell);
-    OrrClient *client = orr_client_find(node, away->client);
 
     if (away->copy) {
         return;
     }
     orr_move_delete(node, &name, out);
     node->statistics.keys_moved_out++;
-    if (client != NULL) {
-        client->written_offset = orr_replication_offset(node->replication);
-    }
     let_go(node, cell);
 }
 
@@ -447,7 +442,7 @@ orr_away_begin(OrrNode *node, const OrrMigrate *wish, OrrEffects *out)
     }
     away = g_new0(OrrAway, 1);
     away->number = orr_move_next_number(node);
-    away->client = wish->client;
+    away->receipt = wish->receipt;
     away->copy = wish->copy;
     away->replace = wish->replace;
     away->words = orr_reply_new();

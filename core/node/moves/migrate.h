@@ -1,13 +1,16 @@
-/* migrate.h - what a client's MIGRATE wants, for the files that hear and do it. Private. */
+/* migrate.h - an order to move keys to another node, as MIGRATE gives it. Private. */
 #ifndef ORR_NODE_MIGRATE_H
 #define ORR_NODE_MIGRATE_H
 
 #include "node/internal.h"
+#include "node/receipt.h"
 
 #define ORR_ERROR_MIGRATE_IO "IOERR error or timeout writing to target instance"
+/* For the receipt: all keys were gone when their turn came. */
+#define ORR_ERROR_MIGRATE_NO_KEY "NOKEY"
 
 typedef struct OrrMigrate {
-    uint64_t client;
+    OrrReceipt receipt;
     const OrrMember *target; /* NULL: no member, but whoever answers there: */
     OrrBytes host;           /* an ip or a name; lent, as all words are */
     uint16_t port;
@@ -22,7 +25,7 @@ typedef struct OrrMigrate {
 } OrrMigrate;
 
 typedef enum OrrMigrateStatus {
-    ORR_MIGRATE_BEGUN,  /* the client is answered later */
+    ORR_MIGRATE_BEGUN,  /* the receipt is answered later */
     ORR_MIGRATE_NO_KEY, /* none of them is here */
     ORR_MIGRATE_BUSY,   /* too many at once */
     ORR_MIGRATE_OLD,    /* the target cannot store when fields expire, and some of them do */

@@ -442,9 +442,9 @@ on_open_ack(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffect
 /* Whoever waits */
 
 void
-orr_open_wait(OrrNode *node, uint64_t client, uint16_t slot, uint64_t number)
+orr_open_wait(OrrNode *node, OrrReceipt receipt, uint16_t slot, uint64_t number)
 {
-    OrrOpenWait wait = {client, slot, number,
+    OrrOpenWait wait = {receipt, slot, number,
                         node->now.mono_ns + 2 * node->config.settings.node_timeout_ns};
 
     g_array_append_val(node->moves->waits, wait);
@@ -456,7 +456,7 @@ answer_wait(OrrNode *node, guint index, const char *error)
     OrrOpenWait wait = g_array_index(node->moves->waits, OrrOpenWait, index);
 
     g_array_remove_index(node->moves->waits, index);
-    orr_client_answer_later(node, wait.client, error);
+    orr_receipt_answer(node, &wait.receipt, error);
 }
 
 void

@@ -42,6 +42,7 @@
 #define ORR_NODE_MOVE_H
 
 #include "node/internal.h"
+#include "node/receipt.h"
 
 #define ORR_MOVE_CHUNK_SIZE (64u << 10) /* bytes of records read for one piece, about */
 #define ORR_MOVE_FRAME_MAX (1u << 20)   /* bytes of a frame; one larger record goes alone */
@@ -85,9 +86,9 @@ typedef struct OrrMate {
     uint64_t known;
 } OrrMate;
 
-/* A client that waits for an open slot to take effect, or for the slot itself. */
+/* A caller that waits for an open slot to take effect, or for the slot itself. */
 typedef struct OrrOpenWait {
-    uint64_t client;
+    OrrReceipt receipt;
     uint16_t slot;
     uint64_t
         number; /* SETSLOT IMPORTING and MIGRATING: of the table; 0: it waits for the slot */
@@ -112,7 +113,7 @@ typedef struct OrrCellName {
 
 typedef struct OrrTransfer {
     uint64_t number;
-    uint64_t client; /* 0: nobody waits any more */
+    OrrReceipt receipt;
     OrrId shard;
     OrrAddress to;
     OrrTransferPhase phase;
@@ -233,7 +234,7 @@ void orr_open_show(OrrNode *node, const OrrOpenSlot *open);
 void orr_open_hide(OrrNode *node, uint16_t slot);
 
 /* move.c */
-void orr_open_wait(OrrNode *node, uint64_t client, uint16_t slot, uint64_t number);
+void orr_open_wait(OrrNode *node, OrrReceipt receipt, uint16_t slot, uint64_t number);
 /* Answers whoever waits for this slot; `error` NULL: OK. */
 void orr_open_answer(OrrNode *node, uint16_t slot, const char *error);
 bool orr_open_is_known(OrrNode *node, uint64_t number);

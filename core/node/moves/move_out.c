@@ -2,7 +2,6 @@
  * arrived. */
 #include "node/moves/move.h"
 
-#include "node/clients/client.h"
 #include "node/commands/command_util.h"
 #include "node/moves/migrate.h"
 #include "wire/bytes.h"
@@ -38,19 +37,10 @@ thaw(OrrNode *node, OrrTransfer *transfer)
 }
 
 static void
-answer(OrrNode *node, OrrTransfer *transfer, const char *error)
-{
-    if (transfer->client != 0) {
-        orr_client_answer_later(node, transfer->client, error);
-        transfer->client = 0;
-    }
-}
-
-static void
 finish(OrrNode *node, OrrTransfer *transfer, const char *error)
 {
     thaw(node, transfer);
-    answer(node, transfer, error);
+    orr_receipt_answer(node, &transfer->receipt, error);
     g_ptr_array_remove(node->moves->out, transfer);
 }
 
@@ -247,7 +237,7 @@ give_up(OrrNode *node, OrrTransfer *transfer, const char *error, OrrEffects *out
     orr_node_trace(node, ORR_TRACE_NOTE, NULL, "gave up a transfer of keys", out);
     node->statistics.moves_given_up++;
     interrupt(node, transfer, out);
-    answer(node, transfer, error);
+    orr_receipt_answer(node, &transfer->receipt, error);
 }
 
 static void
@@ -405,7 +395,7 @@ orr_out_on_stored(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffect
     case ORR_MOVE_BUSY:
     case ORR_MOVE_NOT_HERE:
     case ORR_MOVE_NO_ROOM: /* it throws away what it had taken */
-        answer(node, transfer, error_of((OrrMoveVerdict)move->verdict));
+        orr_receipt_answer(node, &transfer->receipt, error_of((OrrMoveVerdict)move->verdict));
         interrupt(node, transfer, out);
         break;
     }
@@ -419,7 +409,7 @@ orr_out_on_aborted(OrrNode *node, OrrMember *peer, const OrrMove *move)
     orr_dead_forget(node, move->number);
     if (transfer != NULL && transfer->phase == ORR_TRANSFER_ABORTING &&
         orr_id_equal(&peer->shard->id, &transfer->shard)) {
-        if (transfer->client != 0 && node->now.mono_ns < transfer->until) {
+        if (transfer->receipt.done != NULL && node->now.mono_ns < transfer->until) {
             begin_anew(node, transfer, node->now.mono_ns);
         } else {
             finish(node, transfer, ORR_ERROR_MIGRATE_IO);
@@ -505,7 +495,7 @@ look_after(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
             ask_to_abort(node, transfer, out);
         }
         if (now_ns >= transfer->until) {
-            answer(node, transfer, ORR_ERROR_MIGRATE_IO);
+            orr_receipt_answer(node, &transfer->receipt, ORR_ERROR_MIGRATE_IO);
         }
         look_for_life(node, transfer);
         break;
@@ -607,7 +597,7 @@ orr_node_migrate(OrrNode *node, const OrrMigrate *wish, OrrEffects *out)
     }
     transfer = g_new0(OrrTransfer, 1);
     transfer->number = orr_move_next_number(node);
-    transfer->client = wish->client;
+    transfer->receipt = wish->receipt;
     transfer->shard = wish->target->shard->id;
     transfer->to = wish->target->address;
     transfer->copy = wish->copy;
