@@ -173,6 +173,7 @@ box_tests = [
   'enumeration',
   'machines',
   'voters',
+  'claims',
   'timeout',
   'clocks',
   'plants',

@@ -55,7 +55,7 @@ static Bench *
 bench_new(bool of_the_shard)
 {
     Bench *bench = calloc(1, sizeof *bench);
-    OrrElectionSink sink = {bench, on_won, persist};
+    OrrElectionSink sink = {bench, on_won, persist, NULL};
     OrrId shard = id_of(20);
     OrrId other = id_of(21);
     OrrId voter = id_of(VOTER);

@@ -105,6 +105,53 @@ orr_election_step(OrrElection *election, OrrNow now, const OrrElectionInput *inp
 }
 
 void
+orr_election_propose(OrrElection *election, OrrNow now, const OrrProposal *proposal,
+                     OrrEffects *out)
+{
+    election->kind->propose(election, now, proposal, out);
+}
+
+uint64_t
+orr_election_new_epoch(OrrElection *election)
+{
+    return ++election->context->current_epoch;
+}
+
+uint64_t
+orr_slots_version(const OrrSlotMap *map, const OrrSlotRange *range)
+{
+    uint64_t version = 0;
+    uint32_t cursor = range->first;
+    OrrSlotsRecord part;
+
+    while (orr_slotmap_next(map, &cursor, range->last, &part) == ORR_OK) {
+        version = MAX(version, part.version);
+    }
+    return version;
+}
+
+void
+orr_election_decide_alone(OrrElection *election, OrrNow now, const OrrProposal *proposal,
+                          OrrEffects *out)
+{
+    g_autofree OrrSlotsRecord *claims =
+        g_memdup2(proposal->claims, proposal->count * sizeof *claims);
+    uint64_t epoch = proposal->new_epoch ? orr_election_new_epoch(election) : 0;
+    OrrProposal decided = *proposal;
+    OrrStatus status = ORR_OK;
+
+    for (size_t i = 0; i < proposal->count; i++) {
+        if (orr_slots_version(election->context->slotmap, &claims[i].range) >=
+            claims[i].version) {
+            status = ORR_REFUSED;
+        }
+        claims[i].version = MAX(claims[i].version, epoch);
+    }
+    decided.claims = claims;
+    election->sink.decided(election->sink.owner, now, status, &decided, out);
+}
+
+void
 orr_election_time(OrrElection *election, OrrNow now, OrrEffects *out)
 {
     election->kind->time(election, now, out);

@@ -568,6 +568,10 @@ epoch_vote_step(OrrElection *election, OrrNow now, const OrrElectionInput *input
     case ORR_ELECTION_TAKE:
         take(self, now, out);
         break;
+    case ORR_ELECTION_BUMP:
+        election->sink.won(election->sink.owner, now, orr_election_new_epoch(election),
+                           ORR_NEVER, out);
+        break;
     }
     orr_epoch_vote_check_invariants(self);
 }
@@ -663,6 +667,7 @@ const OrrElectionKind orr_election_epoch_vote = {
     .step = epoch_vote_step,
     .time = epoch_vote_time,
     .deadline = epoch_vote_deadline,
+    .propose = orr_election_decide_alone,
     .lease = epoch_vote_lease,
     .digest = epoch_vote_digest,
 };

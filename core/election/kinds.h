@@ -7,4 +7,10 @@
 extern const OrrElectionKind orr_election_lowest_id;
 extern const OrrElectionKind orr_election_epoch_vote;
 
+/* `propose` for kinds in which a node decides about its own proposals, at once. */
+void orr_election_decide_alone(OrrElection *election, OrrNow now, const OrrProposal *proposal,
+                               OrrEffects *out);
+/* The greatest version among these slots. */
+uint64_t orr_slots_version(const OrrSlotMap *map, const OrrSlotRange *range);
+
 #endif

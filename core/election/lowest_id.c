@@ -62,6 +62,7 @@ lowest_id_step(OrrElection *election, OrrNow now, const OrrElectionInput *input,
         break;
     case ORR_ELECTION_STAND:
     case ORR_ELECTION_TAKE:
+    case ORR_ELECTION_BUMP:
         context->current_epoch++;
         election->sink.won(election->sink.owner, now, context->current_epoch, ORR_NEVER, out);
         break;
@@ -108,6 +109,7 @@ const OrrElectionKind orr_election_lowest_id = {
     .step = lowest_id_step,
     .time = lowest_id_time,
     .deadline = lowest_id_deadline,
+    .propose = orr_election_decide_alone,
     .lease = lowest_id_lease,
     .digest = lowest_id_digest,
 };

@@ -164,7 +164,7 @@ static void
 make_machines(OrrNode *node, const OrrSavedState *saved)
 {
     OrrContext *context = &node->context;
-    OrrElectionSink sink = {node, orr_node_on_won, save_vote};
+    OrrElectionSink sink = {node, orr_node_on_won, save_vote, orr_node_on_decided};
     OrrId id = first_of(&saved->id, &node->config.id, &context->rng);
     OrrId shard = first_of(&saved->shard, &node->config.shard, &context->rng);
     OrrId cluster = first_of(&saved->cluster, &node->config.cluster, &context->rng);

@@ -65,18 +65,17 @@ share_evenly(Receiver *receivers, size_t count, uint32_t slots)
 }
 
 static void
-give_range(OrrNode *node, OrrSlotRange range, uint64_t version, Receiver *receivers,
-           size_t count, OrrEffects *out)
+give_range(OrrSlotRange range, Receiver *receivers, size_t count, GArray *claims)
 {
     uint32_t first = range.first;
 
     for (size_t i = 0; i < count && first <= range.last; i++) {
         uint32_t size = MIN(receivers[i].share, range.last - first + 1u);
         OrrSlotsRecord claim = {
-            receivers[i].shard, version, {(uint16_t)first, (uint16_t)(first + size - 1)}};
+            receivers[i].shard, 0, {(uint16_t)first, (uint16_t)(first + size - 1)}};
 
         if (size > 0) {
-            orr_node_take_slots(node, &claim, true, out);
+            g_array_append_val(claims, claim);
             receivers[i].share -= size;
             first += size;
         }
@@ -90,25 +89,21 @@ orr_node_share_out(OrrNode *node, const OrrShard *from, OrrEffects *out)
     Receiver receivers[RECEIVERS_MAX];
     size_t count = pick_receivers(node, &owner, receivers);
     uint32_t cursor = 0;
-    uint64_t version;
+    g_autoptr(GArray) claims = g_array_new(false, false, sizeof(OrrSlotsRecord));
     OrrSlotsRecord part;
 
     if (count == 0) {
         return false;
     }
-    version = ++node->context.current_epoch;
     share_evenly(receivers, count, orr_slotmap_count(node->context.slotmap, &owner));
-    orr_node_begin_wishes(node);
     while (orr_slotmap_next(node->context.slotmap, &cursor, ORR_SLOT_COUNT - 1, &part) ==
            ORR_OK) {
         if (orr_id_equal(&part.shard, &owner)) {
-            OrrSlotRange range = part.range;
-
-            give_range(node, range, MAX(version, part.version + 1), receivers, count, out);
+            give_range(part.range, receivers, count, claims);
         }
     }
-    orr_node_end_wishes(node, out);
-    return true;
+    return orr_node_propose_all(node, claims, ORR_CLAIM_NEW_EPOCH, ORR_NO_RECEIPT, out) !=
+           ORR_REFUSED;
 }
 
 static void
@@ -159,9 +154,10 @@ drain(OrrNode *node, OrrEffects *out)
 }
 
 /* The owner of some of them is asked for them, and serves until it has agreed: two owners at
- * once would both take writes. True: they are here. */
+ * once would both take writes. True: they are here, or were added to `claims`. */
 static bool
-ask_back(OrrNode *node, const OrrSlotsRecord *part, uint64_t version, OrrEffects *out)
+ask_back(OrrNode *node, const OrrSlotsRecord *part, uint64_t version, GArray *claims,
+         OrrEffects *out)
 {
     const OrrShard *own = orr_node_self(node)->shard;
     const OrrMember *primary;
@@ -171,9 +167,9 @@ ask_back(OrrNode *node, const OrrSlotsRecord *part, uint64_t version, OrrEffects
     }
     if (orr_id_is_none(&part->shard) || orr_node_lease_is_over(node, &part->shard) ||
         ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
-        OrrSlotsRecord claim = {own->id, MAX(version, part->version + 1), part->range};
+        OrrSlotsRecord claim = {own->id, version, part->range};
 
-        orr_node_take_slots(node, &claim, true, out);
+        g_array_append_val(claims, claim);
         return true;
     }
     primary = orr_move_primary(node, &part->shard);
@@ -191,20 +187,20 @@ ask_back(OrrNode *node, const OrrSlotsRecord *part, uint64_t version, OrrEffects
 static void
 take_back(OrrNode *node, OrrEffects *out)
 {
-    uint64_t version = ++node->context.current_epoch;
+    g_autoptr(GArray) claims = g_array_new(false, false, sizeof(OrrSlotsRecord));
+    uint64_t version = orr_election_new_epoch(node->election);
     bool all = true;
 
-    orr_node_begin_wishes(node);
     for (size_t i = 0; i < node->drain.count; i++) {
         uint32_t cursor = node->drain.ranges[i].first;
         OrrSlotsRecord part;
 
         while (orr_slotmap_next(node->context.slotmap, &cursor, node->drain.ranges[i].last,
                                 &part) == ORR_OK) {
-            all &= ask_back(node, &part, version, out);
+            all &= ask_back(node, &part, version, claims, out);
         }
     }
-    orr_node_end_wishes(node, out);
+    all &= orr_node_propose_all(node, claims, 0, ORR_NO_RECEIPT, out) == ORR_OK;
     node->drain.returning = !all;
     if (all) {
         node->drain.count = 0;
@@ -219,21 +215,22 @@ orr_node_give_back(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
     OrrContext *context = &node->context;
     uint32_t last = (uint32_t)MIN(move->index, ORR_SLOT_COUNT - 1);
     uint32_t cursor = move->slot;
+    g_autoptr(GArray) claims = g_array_new(false, false, sizeof(OrrSlotsRecord));
     OrrSlotsRecord part;
 
     if (!orr_node_may_lose_data(node)) {
         return; /* there, keys move with their slots */
     }
-    context->current_epoch = MAX(context->current_epoch, move->version) + 1;
-    orr_node_begin_wishes(node);
+    context->current_epoch = MAX(context->current_epoch, move->version);
     while (orr_slotmap_next(context->slotmap, &cursor, (uint16_t)last, &part) == ORR_OK) {
-        OrrSlotsRecord claim = {peer->shard->id, context->current_epoch, part.range};
+        OrrSlotsRecord claim = {peer->shard->id, 0, part.range};
 
         if (orr_id_equal(&part.shard, &own->id)) {
-            orr_node_take_slots(node, &claim, true, out);
+            g_array_append_val(claims, claim);
         }
     }
-    orr_node_end_wishes(node, out);
+    /* the peer asks again until its map shows the slots */
+    (void)orr_node_propose_all(node, claims, ORR_CLAIM_NEW_EPOCH, ORR_NO_RECEIPT, out);
 }
 
 void

@@ -231,7 +231,7 @@ take_claims(OrrNode *node, OrrClaimsRecord *claims, OrrEffects *out)
 
     node->in_bulk = true;
     while (orr_claims_next(claims, &claim) == ORR_OK) {
-        orr_node_take_slots(node, &claim, false, out);
+        orr_node_hear_claim(node, &claim, out);
     }
     node->in_bulk = in_bulk;
 }
@@ -258,7 +258,7 @@ orr_node_take_facts(OrrNode *node, OrrBytes facts, OrrEffects *out)
             take_shard(node, &fact.shard, out);
             break;
         case ORR_FACT_SLOTS:
-            orr_node_take_slots(node, &fact.slots, false, out);
+            orr_node_hear_claim(node, &fact.slots, out);
             break;
         case ORR_FACT_DOUBT:
             doubted = orr_members_find(context->members, &fact.doubt.id);

@@ -13,7 +13,8 @@
  *   facts.c     what a fact of a peer changes here
  *   role.c      primary or replica, serving or fenced; promotion, demotion, hand-over
  *   leave.c     a primary that leaves hands over first
- *   slots.c     what becomes of slots: claims heard, slots lost and kept, the cluster's state
+ *   claims.c    proposes owners of slots, and obeys what is decided
+ *   slots.c     applies claims to the slot map and the keys; the state of the cluster
  *   drain.c     an owner of a cache that is slow gives its slots to others for a while
  *   heirs.c     the slots of a cache's dead node go to the living
  *   relief.c    a primary whose disk is slow, or full, has a healthy replica take over
@@ -43,6 +44,7 @@
 #include "data/replication_kind.h"
 #include "node/bonds.h"
 #include "node/boot.h"
+#include "node/claims.h"
 #include "node/clients/clients.h"
 #include "node/clock.h"
 #include "node/drain.h"
@@ -117,6 +119,7 @@ struct OrrNode {
 
     /* slots */
     OrrSlotsState slots;
+    OrrClaims claims;
     OrrHeirs heirs;
     OrrMoves *moves;
     OrrForwards forward;

@@ -3,6 +3,7 @@ core_sources += files(
   'ahead.c',
   'bonds.c',
   'boot.c',
+  'claims.c',
   'clock.c',
   'drain.c',
   'emptied.c',

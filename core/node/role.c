@@ -392,8 +392,9 @@ orr_node_on_won(void *owner, OrrNow now, uint64_t epoch, OrrTime until, OrrEffec
 void
 orr_node_bump_epoch(OrrNode *node, OrrEffects *out)
 {
-    node->context.current_epoch++;
-    orr_node_on_won(node, node->now, node->context.current_epoch, ORR_NEVER, out);
+    OrrElectionInput input = {.type = ORR_ELECTION_BUMP};
+
+    orr_election_step(node->election, node->now, &input, out);
 }
 
 /* Twins: two primaries of one shard in one epoch, after a TAKEOVER or a collision of numbers.

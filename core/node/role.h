@@ -84,7 +84,8 @@ typedef enum OrrFailoverWish {
     ORR_FAILOVER_TAKEOVER,
 } OrrFailoverWish;
 OrrStatus orr_node_failover(OrrNode *node, OrrFailoverWish wish, OrrEffects *out);
-/* Claims its shard in a new epoch without asking: BUMPEPOCH, and the winner among twins. */
+/* Asks the election for a new epoch of its shard: after BUMPEPOCH, and as the winner of two
+ * primaries with the same epoch. */
 void orr_node_bump_epoch(OrrNode *node, OrrEffects *out);
 void orr_node_role_time(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_role_deadline(const OrrNode *node);

@@ -1,12 +1,16 @@
-/* election.h - decides which node may become primary of a shard. One interface for several
- * algorithms.
+/* election.h - decides which node is primary of a shard, and which shard owns a slot. One
+ * interface for several algorithms.
  *
  *     members changed, votes, time, administrator ---> orr_election_step()
  *                                                               |
  *     the node claims the shard and informs the others <--- sink.won(epoch)
  *
- * An election never makes a node primary by itself: it reports the victory to its node, and
- * the node claims the shard. Each algorithm is a table of functions (OrrElectionKind).
+ *     the node wants other owners for some slots ---> orr_election_propose()
+ *                                                               |
+ *     the node changes its map and informs the others <--- sink.decided(claims)
+ *
+ * An election changes neither the members nor the slot map: it reports its decisions, and the
+ * node carries them out. Each algorithm is a table of functions (OrrElectionKind).
  *
  *   lowest-id   Naive on purpose: the connected node with the smallest id becomes primary. It
  *               needs no majority and has no leases, so a partition leads to two primaries.
@@ -95,6 +99,7 @@ typedef enum OrrElectionInputType {
     /* start an election now, even if the primary is alive; `flags` as in a vote request */
     ORR_ELECTION_STAND,
     ORR_ELECTION_TAKE, /* become primary without votes (TAKEOVER) */
+    ORR_ELECTION_BUMP, /* the primary wants a new epoch for its shard (BUMPEPOCH) */
 } OrrElectionInputType;
 
 typedef struct OrrElectionInput {
@@ -107,6 +112,17 @@ typedef struct OrrElectionInput {
     OrrTime until;
 } OrrElectionInput;
 
+/* New owners for some slots. All of the claims take effect, or none. */
+typedef struct OrrProposal {
+    uint64_t ticket; /* chosen by the node; sink.decided() gets it back */
+    /* The version of a claim is the least that it may get, and is above the versions that the
+     * node saw in these slots. If one of them has reached it when the decision is made, the
+     * proposal is out of date and is refused. */
+    const OrrSlotsRecord *claims;
+    size_t count;
+    bool new_epoch; /* the versions must be above all epochs and versions known so far */
+} OrrProposal;
+
 /* The functions that a node provides to its election. */
 typedef struct OrrElectionSink {
     void *owner;
@@ -118,6 +134,11 @@ typedef struct OrrElectionSink {
      * the returned list; they are performed when the write is stored. */
     OrrEffects *(*persist)(void *owner, OrrNow now, uint64_t vote_epoch, const OrrId *candidate,
                            OrrEffects *out);
+    /* The decision on a proposal. ORR_OK: the claims are valid from now on, with the versions
+     * that they have here. ORR_REFUSED: they will never be. May be NULL if the node proposes
+     * nothing. */
+    void (*decided)(void *owner, OrrNow now, OrrStatus status, const OrrProposal *proposal,
+                    OrrEffects *out);
 } OrrElectionSink;
 
 typedef struct OrrElectionKind {
@@ -127,6 +148,8 @@ typedef struct OrrElectionKind {
     void (*step)(OrrElection *self, OrrNow now, const OrrElectionInput *input, OrrEffects *out);
     void (*time)(OrrElection *self, OrrNow now, OrrEffects *out);
     OrrTime (*deadline)(const OrrElection *self);
+    void (*propose)(OrrElection *self, OrrNow now, const OrrProposal *proposal,
+                    OrrEffects *out);
     /* The time until which this node may serve as primary. */
     OrrTime (*lease)(OrrElection *self, OrrTime now_ns);
     uint64_t (*digest)(const OrrElection *self);
@@ -156,6 +179,14 @@ ORR_API void orr_election_restore(OrrElection *election, uint64_t vote_epoch,
 ORR_API void orr_election_stored(OrrElection *election, uint64_t vote_epoch);
 ORR_API void orr_election_step(OrrElection *election, OrrNow now, const OrrElectionInput *input,
                                OrrEffects *out);
+/* Asks for a decision. sink.decided() is called at most once: before this function returns, or
+ * in a later step. lowest-id and epoch-vote decide at once, because with them each shard
+ * decides about its own slots. The proposal is borrowed for the call. */
+ORR_API void orr_election_propose(OrrElection *election, OrrNow now,
+                                  const OrrProposal *proposal, OrrEffects *out);
+/* A number above all epochs and versions known so far. A node that asks another one for slots
+ * sends it as the least version of the claim. */
+ORR_API uint64_t orr_election_new_epoch(OrrElection *election);
 ORR_API void orr_election_time(OrrElection *election, OrrNow now, OrrEffects *out);
 ORR_API OrrTime orr_election_deadline(const OrrElection *election);
 ORR_API OrrTime orr_election_lease(OrrElection *election, OrrTime now_ns);

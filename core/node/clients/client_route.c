@@ -161,6 +161,16 @@ may_run_as_replica(OrrNode *node, const OrrCommandContext *context, uint16_t num
            may_run_migrating(node, context, number, &open->peer);
 }
 
+/* The command waits, or gets the error if it has waited too long. Returns false. */
+static bool
+park(OrrNode *node, const OrrCommandContext *context, const char *error)
+{
+    if (!orr_client_park(node, context->client)) {
+        orr_reply_error(node->reply, error);
+    }
+    return false;
+}
+
 /* The slot is this shard's, and this node is its primary. */
 static bool
 may_run_as_owner(OrrNode *node, const OrrCommandContext *context, const OrrSlotView *slot,
@@ -176,10 +186,11 @@ may_run_as_owner(OrrNode *node, const OrrCommandContext *context, const OrrSlotV
         return false;
     }
     if (orr_node_awaits_heritage(node, slot)) {
-        if (!orr_client_park(node, context->client)) {
-            orr_reply_error(node->reply, "TRYAGAIN The slot has just come to this node");
-        }
-        return false;
+        return park(node, context, "TRYAGAIN The slot has just come to this node");
+    }
+    if (node->claims.undecided->len > 0 &&
+        orr_node_is_proposed(node, (OrrSlotRange){number, number})) {
+        return park(node, context, "TRYAGAIN The owner of the slot is being decided");
     }
     if (must_wait(node, context, number)) {
         return false;

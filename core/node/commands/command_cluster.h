@@ -33,5 +33,8 @@ void orr_cluster_setslot(OrrCommandContext *context);
 void orr_cluster_countkeysinslot(OrrCommandContext *context);
 void orr_cluster_getkeysinslot(OrrCommandContext *context);
 void orr_cluster_slot_stats(OrrCommandContext *context);
+/* Calls orr_node_propose(), and answers the client when the claims are decided. */
+OrrStatus orr_cluster_propose(OrrCommandContext *context, const OrrSlotsRecord *claims,
+                              size_t count, unsigned flags);
 
 #endif

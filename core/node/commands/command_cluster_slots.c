@@ -1,22 +1,38 @@
 /* command_cluster_slots.c - CLUSTER ADDSLOTS, DELSLOTS, SETSLOT, ...: who owns slots, and what
  * is in them. */
+#include "node/clients/transaction.h"
 #include "node/commands/command_cluster.h"
 
-static void
-claim(OrrCommandContext *context, uint16_t first, uint16_t last, const OrrId *shard)
+OrrStatus
+orr_cluster_propose(OrrCommandContext *context, const OrrSlotsRecord *claims, size_t count,
+                    unsigned flags)
 {
     OrrNode *node = orr_command_node(context);
-    uint64_t version = MAX(node->context.current_epoch, 1);
-    uint32_t cursor = first;
-    OrrSlotsRecord part;
-    OrrSlotsRecord record = {*shard, version, {first, last}};
+    OrrClient *client = orr_command_client(context);
+    bool can_wait = !orr_transaction_is_running(client);
+    OrrReceipt receipt = {can_wait ? orr_client_answer_later : NULL, client->id};
+    OrrStatus status = orr_node_propose(node, claims, count, flags, receipt, node->out);
 
-    /* above whatever stands there */
-    while (orr_slotmap_next(node->context.slotmap, &cursor, last, &part) == ORR_OK) {
-        record.version = MAX(record.version, part.version + 1);
+    if (status == ORR_OK) {
+        orr_reply_ok(context->reply);
+    } else if (status != ORR_AGAIN) {
+        orr_reply_error(context->reply, ORR_ERROR_CLAIM_REFUSED);
+    } else if (can_wait) {
+        orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_PEER, ORR_NEVER);
+    } else {
+        orr_reply_error(
+            context->reply,
+            "ERR The change is proposed, but a transaction cannot wait for the decision");
     }
-    node->context.current_epoch = MAX(node->context.current_epoch, record.version);
-    orr_node_take_slots(node, &record, true, node->out);
+    return status;
+}
+
+static void
+add_claim(const OrrNode *node, OrrSlotRange range, const OrrId *shard, GArray *claims)
+{
+    OrrSlotsRecord claim = {*shard, node->context.current_epoch, range};
+
+    g_array_append_val(claims, claim);
 }
 
 /* Slots that a command has named so far. */
@@ -96,7 +112,8 @@ all_fit(OrrCommandContext *context, bool pairs, bool must_be_owned)
  * changed. Slots in a row are one range: redis-cli names 5,461 of them, one by one. */
 static bool
 for_each_range(OrrCommandContext *context, bool pairs, bool must_be_owned,
-               void (*use)(OrrCommandContext *context, uint16_t first, uint16_t last))
+               void (*use)(const OrrNode *node, OrrSlotRange range, GArray *claims),
+               GArray *claims)
 {
     OrrNode *node = orr_command_node(context);
     size_t step = pairs ? 2 : 1;
@@ -105,7 +122,6 @@ for_each_range(OrrCommandContext *context, bool pairs, bool must_be_owned,
     if (!all_fit(context, pairs, must_be_owned)) {
         return false;
     }
-    orr_node_begin_wishes(node);
     for (size_t i = 2; i < context->arg_count; i += step) {
         uint16_t first;
         uint16_t last;
@@ -117,49 +133,58 @@ for_each_range(OrrCommandContext *context, bool pairs, bool must_be_owned,
             last = end;
             i += step;
         }
-        use(context, first, last);
+        use(node, (OrrSlotRange){first, last}, claims);
     }
-    orr_node_end_wishes(node, node->out);
     return true;
 }
 
 static void
-add_range(OrrCommandContext *context, uint16_t first, uint16_t last)
+add_range(const OrrNode *node, OrrSlotRange range, GArray *claims)
 {
-    claim(context, first, last, &orr_node_self(orr_command_node(context))->shard->id);
+    add_claim(node, range, &orr_node_self(node)->shard->id, claims);
 }
 
 /* Nobody but its owner gives a slot up, or anybody when nobody of the owner's shard is left. */
 static void
-delete_range(OrrCommandContext *context, uint16_t first, uint16_t last)
+delete_range(const OrrNode *node, OrrSlotRange range, GArray *claims)
 {
-    OrrNode *node = orr_command_node(context);
-    uint32_t cursor = first;
+    uint32_t cursor = range.first;
     OrrSlotsRecord part;
 
-    while (orr_slotmap_next(node->context.slotmap, &cursor, last, &part) == ORR_OK) {
+    while (orr_slotmap_next(node->context.slotmap, &cursor, range.last, &part) == ORR_OK) {
         if (orr_id_equal(&part.shard, &orr_node_self(node)->shard->id) ||
             orr_node_shard_is_dead(node, &part.shard)) {
-            claim(context, part.range.first, part.range.last, &ORR_ID_NONE);
+            add_claim(node, part.range, &ORR_ID_NONE, claims);
         }
+    }
+}
+
+static void
+propose(OrrCommandContext *context, const GArray *claims)
+{
+    OrrNode *node = orr_command_node(context);
+    OrrStatus status = orr_cluster_propose(context, (const void *)claims->data, claims->len, 0);
+
+    orr_cluster_trace_admin(context);
+    if (status == ORR_OK) { /* the client's next command may run before this step ends */
+        orr_node_recount_slots(node);
+        orr_node_save_identity(node, node->out);
     }
 }
 
 static void
 change_slots(OrrCommandContext *context, bool pairs, bool add)
 {
-    OrrNode *node = orr_command_node(context);
+    g_autoptr(GArray) claims = g_array_new(false, false, sizeof(OrrSlotsRecord));
 
     if (pairs && context->arg_count % 2 != 0) {
         orr_command_reply_arity(context->reply, context->command);
         return;
     }
-    if (for_each_range(context, pairs, !add, add ? add_range : delete_range)) {
-        orr_cluster_trace_admin(context);
-        orr_node_recount_slots(node);
-        orr_node_save_identity(node, node->out);
-        orr_reply_ok(context->reply);
+    if (!for_each_range(context, pairs, !add, add ? add_range : delete_range, claims)) {
+        return;
     }
+    propose(context, claims);
 }
 
 void
@@ -193,22 +218,19 @@ orr_cluster_flushslots(OrrCommandContext *context)
     const OrrShard *own = orr_node_self(node)->shard;
     uint32_t cursor = 0;
     OrrSlotsRecord part;
+    g_autoptr(GArray) claims = g_array_new(false, false, sizeof(OrrSlotsRecord));
 
     if (orr_keyspace_count(context->keyspace) > 0) {
         orr_reply_error(context->reply, "ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
         return;
     }
-    orr_cluster_trace_admin(context);
-    orr_node_begin_wishes(node);
     while (orr_slotmap_next(node->context.slotmap, &cursor, ORR_SLOT_COUNT - 1, &part) ==
            ORR_OK) {
         if (orr_id_equal(&part.shard, &own->id)) {
-            delete_range(context, part.range.first, part.range.last);
+            delete_range(node, part.range, claims);
         }
     }
-    orr_node_end_wishes(node, node->out);
-    orr_node_save_identity(node, node->out);
-    orr_reply_ok(context->reply);
+    propose(context, claims);
 }
 
 /* What is in them */

@@ -74,10 +74,27 @@ give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
         return;
     }
     orr_cluster_trace_admin(context);
-    claim.version = MAX(++node->context.current_epoch, view.version + 1);
-    orr_node_take_slots(node, &claim, true, node->out);
-    orr_open_clear(node, slot, node->out);
-    orr_reply_ok(context->reply);
+    if (orr_cluster_propose(context, &claim, 1, ORR_CLAIM_NEW_EPOCH) == ORR_OK) {
+        orr_open_clear(node, slot,
+                       node->out); /* after a later decision, orr_take_settle() does */
+    }
+}
+
+static void
+take_slot(OrrCommandContext *context, uint16_t slot)
+{
+    OrrNode *node = orr_command_node(context);
+    OrrStatus status;
+
+    orr_cluster_trace_admin(context);
+    status = orr_node_take_slot(node, slot, node->out);
+    if (status == ORR_OK) {
+        orr_reply_ok(context->reply);
+    } else if (status == ORR_AGAIN) {
+        wait_for(context, slot, 0);
+    } else {
+        orr_reply_error(context->reply, ORR_ERROR_CLAIM_REFUSED);
+    }
 }
 
 static void
@@ -100,12 +117,7 @@ set_owner(OrrCommandContext *context, uint16_t slot, OrrBytes owner)
         orr_open_clear(node, slot, node->out);
         orr_reply_ok(context->reply);
     } else {
-        orr_cluster_trace_admin(context);
-        if (orr_node_take_slot(node, slot, node->out) == ORR_TAKE_DONE) {
-            orr_reply_ok(context->reply);
-        } else {
-            wait_for(context, slot, 0);
-        }
+        take_slot(context, slot);
     }
 }
 

@@ -369,7 +369,7 @@ learn_table(OrrNode *node, const OrrMove *move, OrrEffects *out)
     for (guint i = 0; i < moves->gifts->len; i++) {
         OrrSlotsRecord gift = g_array_index(moves->gifts, OrrSlotsRecord, i);
 
-        orr_node_take_slots(node, &gift, false, out);
+        orr_node_hear_claim(node, &gift, out);
     }
     moves->epoch = move->epoch;
     moves->number = move->number;

@@ -31,12 +31,12 @@ orr_node_shard_is_dead(const OrrNode *node, const OrrId *shard)
     return true;
 }
 
-static void
-own(OrrNode *node, uint16_t slot, uint64_t version, OrrEffects *out)
+static OrrStatus
+propose_own(OrrNode *node, uint16_t slot, uint64_t version, OrrReceipt receipt, OrrEffects *out)
 {
     OrrSlotsRecord claim = {orr_node_self(node)->shard->id, version, {slot, slot}};
 
-    orr_node_take_slots(node, &claim, true, out);
+    return orr_node_propose(node, &claim, 1, 0, receipt, out);
 }
 
 static void
@@ -56,7 +56,8 @@ ask_owner(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     OrrMove move = {.slot = open->slot, .version = open->version};
 
     if (orr_id_is_none(&view.shard) || orr_node_shard_is_dead(node, &view.shard)) {
-        own(node, open->slot, MAX(open->version, view.version + 1), out);
+        /* take() repeats this until it is decided */
+        (void)propose_own(node, open->slot, open->version, ORR_NO_RECEIPT, out);
     } else {
         ask(node, &view.shard, &move, out);
     }
@@ -200,7 +201,10 @@ give(OrrNode *node, const OrrMember *peer, OrrMove *answer, OrrEffects *out)
 {
     OrrSlotsRecord claim = {peer->shard->id, answer->version, {answer->slot, answer->slot}};
 
-    orr_node_hand_slot(node, &claim, out);
+    if (orr_node_propose(node, &claim, 1, ORR_CLAIM_AGREED, ORR_NO_RECEIPT, out) != ORR_OK) {
+        return; /* the target asks again, and is then answered from the map */
+    }
+    answer->version = orr_slotmap_get(node->context.slotmap, answer->slot).version;
     orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_GIVEN, answer,
                   orr_open_written(node, out));
 }
@@ -212,7 +216,7 @@ hear_of_gift(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffec
 {
     OrrSlotsRecord claim = {peer->shard->id, move->version, {move->slot, move->slot}};
 
-    orr_node_take_slots(node, &claim, false, out);
+    orr_node_hear_claim(node, &claim, out);
 }
 
 void
@@ -263,7 +267,7 @@ orr_take_on_given(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffect
     switch ((TakeVerdict)move->verdict) {
     case TAKE_YOURS:
         claim.version = move->version;
-        orr_node_hand_slot(node, &claim, out);
+        orr_node_accept_slots(node, &claim, 1, out);
         orr_given_note(node, open, move->epoch);
         return;
     case TAKE_HAS_KEYS:
@@ -277,21 +281,35 @@ orr_take_on_given(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffect
     orr_open_answer(node, move->slot, error);
 }
 
-OrrTakeStatus
+static void
+on_free_slot(OrrNode *node, uint64_t slot, const char *error)
+{
+    if (error == NULL) {
+        orr_node_slot_changed_hands(node, (uint16_t)slot, node->out);
+    }
+    orr_open_answer(node, (uint16_t)slot, error);
+}
+
+OrrStatus
 orr_node_take_slot(OrrNode *node, uint16_t slot, OrrEffects *out)
 {
     OrrContext *context = &node->context;
     OrrSlotView view = orr_slotmap_get(context->slotmap, slot);
     const OrrOpenSlot *open = orr_open_find(node->moves, slot);
-    uint64_t version = MAX(++context->current_epoch, view.version + 1);
+    uint64_t epoch = orr_election_new_epoch(node->election);
+    uint64_t version = MAX(epoch, view.version + 1);
 
     if (orr_id_is_none(&view.shard) || ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
-        own(node, slot, version, out);
-        orr_node_slot_changed_hands(node, slot, out);
-        return ORR_TAKE_DONE;
+        OrrStatus status =
+            propose_own(node, slot, version, (OrrReceipt){on_free_slot, slot}, out);
+
+        if (status == ORR_OK) {
+            orr_node_slot_changed_hands(node, slot, out);
+        }
+        return status;
     }
     if (open == NULL || open->state != ORR_OPEN_TAKING) {
         (void)orr_open_set(node, slot, ORR_OPEN_TAKING, &view.shard, version, out);
     }
-    return ORR_TAKE_BEGUN;
+    return ORR_AGAIN;
 }

@@ -43,13 +43,10 @@ bool orr_node_is_unchecked(const OrrNode *node, uint16_t slot);
 /* True while the slot is this shard's by the slot map, and a majority of the voters may not
  * know it: nobody serves it. */
 bool orr_node_awaits_accord(const OrrNode *node, uint16_t slot);
-typedef enum OrrTakeStatus {
-    ORR_TAKE_DONE,
-    ORR_TAKE_BEGUN, /* replicas and the owner are being asked */
-} OrrTakeStatus;
 /* Nobody of it is left who could give a slot away. */
 bool orr_node_shard_is_dead(const OrrNode *node, const OrrId *shard);
-/* An operator wants this shard to own a slot that it does not. */
-OrrTakeStatus orr_node_take_slot(OrrNode *node, uint16_t slot, OrrEffects *out);
+/* Makes this shard the owner of a slot. ORR_OK: it is. ORR_AGAIN: others are being asked, and
+ * orr_open_wait() brings the result. ORR_REFUSED: the election refused. */
+OrrStatus orr_node_take_slot(OrrNode *node, uint16_t slot, OrrEffects *out);
 
 #endif

@@ -1,0 +1,246 @@
+/* Nodes under an election that decides about slots later, or never, as a consensus log would;
+ * and moves that are ordered without a client. */
+#include "move_rig.h"
+
+#include "node/moves/migrate.h"
+
+static struct {
+    OrrElectionKind kind;
+    const OrrElectionKind *real;
+    OrrProposal proposal; /* undecided, if it has claims */
+    OrrSlotsRecord claims[8];
+    OrrStatus decision; /* ORR_AGAIN: none yet */
+} slow;
+
+static void
+slow_propose(OrrElection *election, OrrNow now, const OrrProposal *proposal, OrrEffects *out)
+{
+    (void)election;
+    (void)now;
+    (void)out;
+    T_REQUIRE(slow.proposal.count == 0 && proposal->count <= G_N_ELEMENTS(slow.claims));
+    memcpy(slow.claims, proposal->claims, proposal->count * sizeof slow.claims[0]);
+    slow.proposal = *proposal;
+    slow.proposal.claims = slow.claims;
+}
+
+static void
+slow_time(OrrElection *election, OrrNow now, OrrEffects *out)
+{
+    OrrProposal proposal = slow.proposal;
+
+    slow.real->time(election, now, out);
+    if (proposal.count == 0 || slow.decision == ORR_AGAIN) {
+        return;
+    }
+    slow.proposal.count = 0;
+    if (slow.decision == ORR_OK) {
+        slow.real->propose(election, now, &proposal, out);
+    } else {
+        election->sink.decided(election->sink.owner, now, slow.decision, &proposal, out);
+    }
+}
+
+static void
+decide_slowly(Box *box, size_t index)
+{
+    OrrElection *election = box->nodes[index].node->election;
+
+    slow.real = election->kind;
+    slow.kind = *election->kind;
+    slow.kind.propose = slow_propose;
+    slow.kind.time = slow_time;
+    slow.proposal.count = 0;
+    slow.decision = ORR_AGAIN;
+    election->kind = &slow.kind;
+}
+
+/* Returns the answer to the last command. */
+static const char *
+decide(Box *box, OrrStatus decision)
+{
+    T_TRUE(slow.proposal.count > 0);
+    slow.decision = decision;
+    box_run(box, ORR_NS_PER_S);
+    slow.decision = ORR_AGAIN;
+    return box->reply->str;
+}
+
+static void
+leave_waiting(Box *box, size_t index, const char *line)
+{
+    (void)box_command(box, index, line);
+    box_run(box, 500 * ORR_NS_PER_MS);
+    T_STR_EQ(box->reply->str, "");
+}
+
+static void
+name_target_as_owner(Box *box, size_t index)
+{
+    char line[96] = "CLUSTER SETSLOT " SLOT " NODE ";
+    OrrId id = box_view(box, TARGET).id;
+
+    orr_id_format(&id, line + strlen(line));
+    leave_waiting(box, index, line);
+}
+
+/* How many nodes have the shard of this one as the slot's owner. */
+static size_t
+believers(Box *box, size_t owner)
+{
+    const OrrId *shard = &orr_node_self(box->nodes[owner].node)->shard->id;
+    size_t count = 0;
+
+    for (size_t i = 0; i < box->count; i++) {
+        count += orr_slotmap_owns(box->nodes[i].node->context.slotmap, SLOT_NUMBER, shard);
+    }
+    return count;
+}
+
+/* No node sees a change of slots before it is decided, and the operator is answered then. */
+static void
+test_a_claim_takes_effect_when_it_is_decided(void)
+{
+    Box *box = rig();
+
+    decide_slowly(box, SOURCE);
+    leave_waiting(box, SOURCE, "CLUSTER DELSLOTS " SLOT);
+    T_EQ(believers(box, SOURCE), box->count);
+    T_STR_EQ(decide(box, ORR_OK), "+OK\r\n");
+    T_EQ(believers(box, SOURCE), 0);
+
+    leave_waiting(box, SOURCE, "CLUSTER ADDSLOTS " SLOT);
+    T_EQ(believers(box, SOURCE), 0);
+    T_STR_EQ(decide(box, ORR_OK), "+OK\r\n");
+    T_EQ(believers(box, SOURCE), box->count);
+    box_free(box);
+}
+
+/* A refused claim changes nothing, and the operator gets an error. */
+static void
+test_a_refused_claim_changes_nothing(void)
+{
+    Box *box = rig();
+
+    decide_slowly(box, SOURCE);
+    name_target_as_owner(box, SOURCE);
+
+    T_STR_EQ(decide(box, ORR_REFUSED), "-" ORR_ERROR_CLAIM_REFUSED "\r\n");
+    T_EQ(believers(box, SOURCE), box->count);
+    T_STR_EQ(ask(box, SOURCE, "SET {b} 1"), "+OK\r\n");
+    box_free(box);
+}
+
+/* An empty slot that is offered to another shard takes no write that would leave with it. */
+static void
+test_an_offered_slot_stays_empty(void)
+{
+    Box *box = rig();
+
+    decide_slowly(box, SOURCE);
+    name_target_as_owner(box, SOURCE);
+
+    T_TRUE(g_str_has_prefix(ask(box, SOURCE, "SET {b} 1"), "-TRYAGAIN"));
+    T_STR_EQ(ask(box, SOURCE, "SET f 1"), "+OK\r\n");
+    (void)decide(box, ORR_OK);
+    T_STR_EQ(ask(box, TARGET, "SET {b} 1"), "+OK\r\n");
+    box_free(box);
+}
+
+/* A move of a slot ends when the source's claim is decided, also after a refusal. */
+static void
+test_a_move_waits_for_the_decision(void)
+{
+    Box *box = rig();
+
+    set_keys(box, 1);
+    open_slot(box);
+    T_STR_EQ(migrate(box, "{b}0"), "+OK\r\n");
+    decide_slowly(box, SOURCE);
+    name_target_as_owner(box, TARGET);
+    T_STR_EQ(decide(box, ORR_REFUSED), "");
+    box_run(box, ORR_NS_PER_S);
+    T_EQ(believers(box, SOURCE), box->count);
+
+    T_STR_EQ(decide(box, ORR_OK), "+OK\r\n");
+    T_EQ(believers(box, TARGET), box->count);
+    T_STR_EQ(ask(box, TARGET, "GET {b}0"), "$6\r\nvalue0\r\n");
+    box_free(box);
+}
+
+/* A claim to a free slot is refused if another shard got the slot before the decision. */
+static void
+test_an_outdated_claim_is_refused(void)
+{
+    Box *box = rig();
+
+    T_STR_EQ(ask(box, SOURCE, "CLUSTER DELSLOTS " SLOT), "+OK\r\n");
+    box_run(box, ORR_NS_PER_S);
+    decide_slowly(box, TARGET);
+    name_target_as_owner(box, TARGET);
+    box_run(box, 3 * ORR_NS_PER_S);
+    T_STR_EQ(ask(box, OTHER, "CLUSTER ADDSLOTS " SLOT), "+OK\r\n");
+    box_run(box, ORR_NS_PER_S);
+
+    (void)decide(box, ORR_OK);
+    T_EQ(believers(box, OTHER), box->count);
+    box_free(box);
+}
+
+static uint64_t tickets_done;
+
+static void
+on_moved(OrrNode *node, uint64_t ticket, const char *error)
+{
+    (void)node;
+    T_TRUE(error == NULL);
+    tickets_done += ticket;
+}
+
+/* A part of the node can have a key moved, and is told once when it has arrived. */
+static void
+test_a_key_moves_without_a_client(void)
+{
+    Box *box = rig();
+    OrrNode *node = box->nodes[SOURCE].node;
+    OrrId target = box_view(box, TARGET).id;
+    OrrBytes key = orr_bytes_of_string("{b}0");
+    OrrMigrate order = {.receipt = {on_moved, 7},
+                        .target = orr_members_find(node->context.members, &target),
+                        .timeout_ns = 5 * ORR_NS_PER_S,
+                        .keys = &key,
+                        .key_count = 1};
+    OrrEffects *out = orr_effects_new();
+
+    set_keys(box, 1);
+    open_slot(box);
+    T_EQ(orr_node_migrate(node, &order, out), ORR_MIGRATE_BEGUN);
+    for (size_t i = 0; i < orr_effects_count(out); i++) {
+        OrrEffect effect = orr_effects_get(out, i);
+
+        if (effect.type == ORR_EFFECT_SEND) {
+            OrrEvent event = {.type = ORR_EVENT_RECEIVED};
+
+            event.received.from = box->nodes[SOURCE].address;
+            event.received.frame = effect.send.frame;
+            T_EQ(box_event(box, TARGET, &event), ORR_OK);
+        }
+    }
+    box_run(box, 2 * ORR_NS_PER_S);
+
+    T_EQ(tickets_done, 7);
+    T_STR_EQ(asking(box, TARGET, "GET {b}0"), "$6\r\nvalue0\r\n");
+    orr_effects_free(out);
+    box_free(box);
+}
+
+static const Test tests[] = {
+    TEST(test_a_claim_takes_effect_when_it_is_decided),
+    TEST(test_a_refused_claim_changes_nothing),
+    TEST(test_an_offered_slot_stays_empty),
+    TEST(test_a_move_waits_for_the_decision),
+    TEST(test_an_outdated_claim_is_refused),
+    TEST(test_a_key_moves_without_a_client),
+};
+
+T_MAIN("claims", tests)
