@@ -294,9 +294,6 @@ on_continue(OrrReplication *self, OrrNow now, const OrrSync *sync, const OrrLine
     if (self->asking == ASKING_LOADS) {
         uint64_t offset = self->copy.lineage.offset; /* the primary began an epoch meanwhile */
 
-        if (self->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
-            orr_keyspace_note_parts(self->copy.keyspace);
-        }
         self->copy.lineage = *theirs;
         self->copy.lineage.offset = offset;
         self->heard_ns = now.mono_ns;
@@ -359,6 +356,9 @@ on_full(OrrReplication *self, OrrNow now, const OrrSync *sync, const OrrLineage 
     orr_replica_drop_copy(self);
     self->copies++;
     self->copy.keyspace = orr_keyspace_new(self->config.keyspace_seed + self->copies);
+    if (self->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
+        orr_keyspace_note_parts(self->copy.keyspace);
+    }
     self->copy.lineage = *theirs;
     self->asking = ASKING_LOADS;
     self->copy.moved_ns = now.mono_ns;
