@@ -4,7 +4,8 @@ core_sources += files('arena.c', 'crc32c.c', 'keyspace.c', 'keyspace_access.c', 
   'record.c', 'table.c')
 # replication
 core_sources += files('backlog.c', 'ledger.c', 'lineage.c', 'replication.c', 'replication_kinds.c',
-  'replication_losses.c', 'replication_primary.c', 'replication_replica.c', 'replication_stream.c')
+  'replication_losses.c', 'replication_primary.c', 'replication_replica.c', 'replication_stream.c',
+  'sync_history.c')
 # log
 core_sources += files('frame.c', 'log.c', 'log_recovery.c', 'state.c')
 # what Redis exchanges

@@ -47,6 +47,7 @@ orr_replication_free(OrrReplication *self)
         orr_backlog_clear(&self->backlog);
         orr_ledger_free(self->ledger);
         g_free(self->replicas);
+        g_free(self->syncs.entries);
         g_free(self->chunk);
         g_free(self);
     }

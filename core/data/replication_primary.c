@@ -276,6 +276,23 @@ is_answered(OrrReplication *self, OrrNow now, const OrrId *id, const OrrAddress 
            orr_address_compare(&replica->address, from) == 0;
 }
 
+/* Adds to the history, unless the primary has refused the replica. */
+static void
+note_sync(OrrReplication *self, OrrNow now, const OrrId *id)
+{
+    size_t index = 0;
+    const Replica *replica = find_replica(self, id, &index);
+
+    if (replica != NULL) {
+        OrrSyncEntry entry = {.replica = *id, .began = now, .full = replica->copying};
+
+        entry.done = !entry.full;
+        entry.keys = entry.full ? orr_keyspace_count(self->config.keyspace) : 0;
+        entry.bytes = self->lineage.offset - replica->sent;
+        orr_sync_history_add(&self->syncs, &entry);
+    }
+}
+
 void
 orr_primary_on_request(OrrReplication *self, OrrNow now, const OrrAddress *from,
                        const OrrMessage *message, OrrEffects *out)
@@ -304,6 +321,7 @@ orr_primary_on_request(OrrReplication *self, OrrNow now, const OrrAddress *from,
         return;
     }
     answer(self, replica, &asker, message->sync.count == PARTIAL_ONLY, out);
+    note_sync(self, now, &message->sender);
 }
 
 /* Streaming */
@@ -552,6 +570,7 @@ orr_primary_on_ack(OrrReplication *self, OrrNow now, const OrrMessage *message, 
     } else if (replica->copying && replica->all_read) {
         replica->copying = false;
         self->counters.full_syncs_done++;
+        orr_sync_history_end(&self->syncs, now, &replica->id, replica->bytes_sent);
         orr_sync_trace(self, ORR_TRACE_SYNC_FULL_DONE, &replica->id, replica->bytes_sent,
                        replica->records_sent, NULL, out);
     }

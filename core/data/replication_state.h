@@ -11,6 +11,7 @@
 
 #include "data/backlog.h"
 #include "data/lineage.h"
+#include "data/sync_history.h"
 #include "wire/sender.h"
 
 #include <orrery/replication.h>
@@ -87,6 +88,7 @@ struct OrrReplication {
     uint8_t *chunk;
     size_t chunk_used;
     size_t chunk_room;
+    OrrSyncHistory syncs;
 
     /* following */
     Asking asking;

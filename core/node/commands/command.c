@@ -15,6 +15,7 @@ static const OrrCommand *const ARRAYS[] = {
     orr_commands_lcs,        orr_commands_observe, orr_commands_memory,
     orr_commands_process,    orr_commands_debug,   orr_commands_bitfield,
     orr_commands_export,     orr_commands_acl,     orr_commands_field_expiry,
+    orr_commands_audit,
 };
 
 #define COMMANDS_MAX 400u

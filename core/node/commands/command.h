@@ -237,6 +237,7 @@ extern const OrrCommand orr_commands_object[];
 extern const OrrCommand orr_commands_config[];
 extern const OrrCommand orr_commands_function[];
 extern const OrrCommand orr_commands_acl[];
+extern const OrrCommand orr_commands_audit[];
 extern const OrrCommand orr_commands_info[];
 extern const OrrCommand orr_commands_transaction[];
 extern const OrrCommand orr_commands_pubsub[];

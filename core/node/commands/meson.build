@@ -4,6 +4,8 @@ core_sources += files(
   'command.c',
   'command_absent.c',
   'command_acl.c',
+  'command_audit.c',
+  'command_audit_sync.c',
   'command_bitfield.c',
   'command_bits.c',
   'command_client.c',
