@@ -69,6 +69,9 @@ orr_election_new(OrrContext *context, OrrDetector *detector, const OrrElectionSi
     election->context = context;
     election->detector = detector;
     election->sink = *sink;
+    if (kind->init != NULL) {
+        kind->init(election);
+    }
     return election;
 }
 
@@ -166,7 +169,82 @@ orr_election_deadline(const OrrElection *election)
 OrrTime
 orr_election_lease(OrrElection *election, OrrTime now_ns)
 {
-    return election->kind->lease(election, now_ns);
+    return election->kind->leases == NULL ? ORR_NEVER
+                                          : election->kind->leases->end(election, now_ns);
+}
+
+void
+orr_election_renew(OrrElection *election, OrrTime now_ns)
+{
+    if (election->kind->leases != NULL) {
+        election->kind->leases->renew(election, now_ns);
+    }
+}
+
+void
+orr_election_step_down(OrrElection *election, OrrTime now_ns, OrrEffects *out)
+{
+    if (election->kind->leases != NULL) {
+        election->kind->leases->step_down(election, now_ns, out);
+    }
+}
+
+void
+orr_election_yield(OrrElection *election, uint64_t epoch)
+{
+    if (election->kind->leases != NULL) {
+        election->kind->leases->yield(election, epoch);
+    }
+}
+
+void
+orr_election_seek_accord(OrrElection *election, OrrTime now_ns, const OrrId *giver,
+                         uint64_t giver_epoch)
+{
+    if (election->kind->leases != NULL) {
+        election->kind->leases->seek_accord(election, now_ns, giver, giver_epoch);
+    }
+}
+
+bool
+orr_election_has_accord(OrrElection *election, OrrTime now_ns)
+{
+    return election->kind->leases == NULL ||
+           election->kind->leases->has_accord(election, now_ns);
+}
+
+void
+orr_election_end_accord(OrrElection *election)
+{
+    if (election->kind->leases != NULL) {
+        election->kind->leases->end_accord(election);
+    }
+}
+
+size_t
+orr_election_promises(OrrElection *election, OrrTime now_ns, const OrrId *except,
+                      OrrId *candidates, size_t room)
+{
+    return election->kind->leases == NULL
+               ? 0
+               : election->kind->leases->promises(election, now_ns, except, candidates, room);
+}
+
+size_t
+orr_election_electors(OrrElection *election, const OrrId **voters)
+{
+    return election->kind->leases == NULL ? 0
+                                          : election->kind->leases->electors(election, voters);
+}
+
+void
+orr_election_resume(OrrElection *election, OrrTime now_ns, const OrrId *candidates,
+                    size_t candidate_count, const OrrId *voters, size_t voter_count)
+{
+    if (election->kind->leases != NULL) {
+        election->kind->leases->resume(election, now_ns, candidates, candidate_count, voters,
+                                       voter_count);
+    }
 }
 
 uint64_t

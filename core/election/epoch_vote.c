@@ -164,7 +164,7 @@ can_still_win(EpochVote *self)
     return possible >= orr_members_majority(members);
 }
 
-/* Where primaries vote the claim that follows changes who has a vote: see detector.h. */
+/* Where primaries vote the claim that follows changes who has a vote: see election/lease.h. */
 static void
 elect(EpochVote *self, OrrTime now_ns, OrrTime until_ns)
 {
@@ -180,7 +180,7 @@ elect(EpochVote *self, OrrTime now_ns, OrrTime until_ns)
     if (self->base.context->settings->voters == ORR_VOTERS_ALL) {
         count = 0;
     }
-    orr_detector_elected(self->base.detector, now_ns, until_ns, voters, count);
+    orr_lease_elected(&self->leases, now_ns, until_ns, voters, count);
 }
 
 static void
@@ -225,7 +225,7 @@ withdraw(EpochVote *self, OrrEffects *out)
         return;
     }
     self->withdrawn = self->epoch;
-    orr_detector_release(members->self, self->epoch);
+    orr_lease_release(members->self, self->epoch);
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *voter = members->list[i];
         Ballot ballot = orr_epoch_vote_ballot(self, voter);
@@ -290,8 +290,8 @@ vote_for_self(EpochVote *self, OrrNow now, OrrEffects *held)
     self->base.vote_epoch = self->epoch;
     self->base.vote_for = me->id;
     orr_epoch_vote_put_ballot(self, me, BALLOT_GRANTED);
-    orr_detector_promise(self->base.detector, now.mono_ns, me, self->epoch,
-                         context->lease_length.own_ns);
+    orr_lease_promise(&self->leases, now.mono_ns, me, self->epoch,
+                      context->lease_length.own_ns);
     trace.shard = me->shard->id;
     trace.epoch = self->epoch;
     trace.other = me->id;
@@ -432,7 +432,7 @@ on_vote(EpochVote *self, OrrNow now, OrrMember *voter, const OrrVote *vote, OrrE
 
     context->current_epoch = MAX(context->current_epoch, vote->current_epoch);
     if (vote->verdict == ORR_VOTE_YIELDED) {
-        orr_detector_yield(voter, vote->epoch);
+        orr_lease_yield(voter, vote->epoch);
         if (self->state == ASKING && vote->epoch == self->epoch) {
             self->ask_again_at = now.mono_ns; /* it may be this node's own vote that waited */
         }
@@ -495,7 +495,7 @@ take(EpochVote *self, OrrNow now, OrrEffects *out)
     withdraw(self, out);
     move(self, IDLE);
     context->current_epoch++;
-    orr_detector_elected(self->base.detector, now.mono_ns, ORR_NEVER, NULL, 0);
+    orr_lease_elected(&self->leases, now.mono_ns, ORR_NEVER, NULL, 0);
     self->base.sink.won(self->base.sink.owner, now, context->current_epoch, ORR_NEVER, out);
     if (!gone) {
         elect(self, now.mono_ns, now.mono_ns + context->lease_length.longest_ns);
@@ -604,6 +604,9 @@ epoch_vote_time(OrrElection *election, OrrNow now, OrrEffects *out)
 {
     EpochVote *self = (EpochVote *)election;
 
+    if (now.mono_ns >= self->leases.hurry_at) {
+        orr_leases_time(&self->leases, now.mono_ns, out);
+    }
     switch (self->state) {
     case IDLE:
         break;
@@ -636,20 +639,23 @@ epoch_vote_deadline(const OrrElection *election)
     case IDLE:
         break;
     case WAITING:
-        return self->stand_at;
+        return MIN(self->leases.hurry_at, self->stand_at);
     case ASKING:
-        return MIN(self->expires_at, self->ask_again_at);
+        return MIN(self->leases.hurry_at, MIN(self->expires_at, self->ask_again_at));
     }
-    return ORR_NEVER;
+    return self->leases.hurry_at;
 }
 
-static OrrTime
-epoch_vote_lease(OrrElection *election, OrrTime now_ns)
+static void
+epoch_vote_init(OrrElection *election)
 {
-    if (ORR_PLANTED(election->context->settings, NO_FENCING)) {
-        return ORR_NEVER;
-    }
-    return orr_detector_lease(election->detector, now_ns);
+    orr_leases_init(&((EpochVote *)election)->leases, election->context, election->detector);
+}
+
+static void
+epoch_vote_clear(OrrElection *election)
+{
+    orr_leases_clear(&((EpochVote *)election)->leases);
 }
 
 static uint64_t
@@ -664,10 +670,12 @@ epoch_vote_digest(const OrrElection *election)
 const OrrElectionKind orr_election_epoch_vote = {
     .name = "epoch-vote",
     .size = sizeof(EpochVote),
+    .init = epoch_vote_init,
+    .clear = epoch_vote_clear,
     .step = epoch_vote_step,
     .time = epoch_vote_time,
     .deadline = epoch_vote_deadline,
     .propose = orr_election_decide_alone,
-    .lease = epoch_vote_lease,
+    .leases = &orr_epoch_vote_leases,
     .digest = epoch_vote_digest,
 };

@@ -3,11 +3,13 @@
  *   epoch_vote.c          the candidate: when to stand, asking, giving up
  *   epoch_vote_ballots.c  what the voters answered, and whether it is enough
  *   epoch_vote_voter.c    the voter: whom it votes for, and what that binds
+ *   epoch_vote_leases.c   the leases of lease.h, as the node sees them
  */
 #ifndef ORR_ELECTION_EPOCH_VOTE_H
 #define ORR_ELECTION_EPOCH_VOTE_H
 
 #include "election/kinds.h"
+#include "election/lease.h"
 
 typedef enum State {
     IDLE,
@@ -26,6 +28,7 @@ typedef enum Ballot {
 typedef struct EpochVote {
     OrrElection base;
     State state;
+    OrrLeases leases;
     OrrStanding standing; /* as judged last: traced when it changes */
     OrrTime stand_at;
     OrrTime asked_at;
@@ -47,6 +50,8 @@ typedef struct EpochVote {
     uint64_t denied_epoch;
     OrrVoteVerdict denied_verdict;
 } EpochVote;
+
+extern const OrrLeaseKind orr_epoch_vote_leases;
 
 /* True when the shard's primary is failed, or gone. */
 bool orr_epoch_vote_primary_failed(const OrrMembers *members, const OrrShard *shard);

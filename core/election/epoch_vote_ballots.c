@@ -64,7 +64,7 @@ has_old_votes(const EpochVote *self, OrrTime now_ns)
     return votes >= (members->seat_count + 1) / 2;
 }
 
-/* "Changes of voters" in detector.h. */
+/* "Changes of voters" in election/lease.h. */
 bool
 orr_epoch_vote_will_last(const EpochVote *self, OrrTime now_ns)
 {

@@ -26,8 +26,8 @@ has_just_booted(const OrrContext *context, OrrTime now_ns)
 }
 
 /* The last questions, which also a candidate that has a vote asks itself: "Changes of voters"
- * in detector.h. `agreed`: the primary consents, so its own lease is no obstacle; a promise
- * that this voter made to another candidate still is. */
+ * in election/lease.h. `agreed`: the primary consents, so its own lease is no obstacle; a
+ * promise that this voter made to another candidate still is. */
 OrrVoteVerdict
 orr_epoch_vote_decide_lease(const EpochVote *self, OrrTime now_ns, const OrrMember *candidate,
                             bool agreed)
@@ -35,8 +35,8 @@ orr_epoch_vote_decide_lease(const EpochVote *self, OrrTime now_ns, const OrrMemb
     const OrrContext *context = self->base.context;
     const OrrShard *shard = candidate->shard;
 
-    if (orr_detector_lease_stands(self->base.detector, now_ns, shard, &candidate->id,
-                                  agreed ? &shard->primary : NULL)) {
+    if (orr_lease_stands(&self->leases, now_ns, shard, &candidate->id,
+                         agreed ? &shard->primary : NULL)) {
         return ORR_VOTE_DENIED_LEASE;
     }
     return !agreed && has_just_booted(context, now_ns) ? ORR_VOTE_DENIED_JUST_BOOTED
@@ -67,7 +67,7 @@ decide(const EpochVote *self, OrrTime now_ns, const OrrMember *candidate,
     if (!orr_members_is_voter(members, members->self)) {
         return ORR_VOTE_DENIED_NOT_VOTER;
     }
-    if (!orr_detector_settled(self->base.detector)) {
+    if (!orr_lease_settled(&self->leases)) {
         return ORR_VOTE_DENIED_UNSETTLED;
     }
     if (!ORR_PLANTED(context->settings, VOTE_TWICE)) {
@@ -220,7 +220,7 @@ orr_epoch_vote_on_request(EpochVote *self, OrrNow now, OrrMember *candidate,
     OrrMember *primary = orr_members_primary_of(context->members, candidate->shard);
 
     if ((request->flags & ORR_VOTE_WITHDRAWN) != 0) {
-        orr_detector_release(candidate, request->epoch);
+        orr_lease_release(candidate, request->epoch);
         return;
     }
     if (candidate->probe.suspicion == ORR_SUSPICION_SILENT &&
@@ -240,11 +240,11 @@ orr_epoch_vote_on_request(EpochVote *self, OrrNow now, OrrMember *candidate,
         self->stand_at = MAX(self->stand_at, now.mono_ns + ORR_VOTE_COURTESY);
     }
     if (primary != NULL && is_agreed(candidate->shard, primary, request)) {
-        orr_detector_yield(primary, request->epoch);
+        orr_lease_yield(primary, request->epoch);
     }
     if (!ORR_PLANTED(context->settings, VOTE_TWICE)) {
-        orr_detector_promise(self->base.detector, now.mono_ns, candidate, request->epoch,
-                             orr_lease_length_asked(context, request->lease_ms));
+        orr_lease_promise(&self->leases, now.mono_ns, candidate, request->epoch,
+                          orr_lease_length_asked(context, request->lease_ms));
     }
     if (ORR_PLANTED(context->settings, VOTE_NOT_PERSISTED)) {
         orr_election_stored(&self->base, request->epoch);

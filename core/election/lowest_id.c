@@ -89,14 +89,6 @@ lowest_id_deadline(const OrrElection *election)
     return ((const LowestId *)election)->judge_at;
 }
 
-static OrrTime
-lowest_id_lease(OrrElection *election, OrrTime now_ns)
-{
-    (void)election;
-    (void)now_ns;
-    return ORR_NEVER;
-}
-
 static uint64_t
 lowest_id_digest(const OrrElection *election)
 {
@@ -110,6 +102,5 @@ const OrrElectionKind orr_election_lowest_id = {
     .time = lowest_id_time,
     .deadline = lowest_id_deadline,
     .propose = orr_election_decide_alone,
-    .lease = lowest_id_lease,
     .digest = lowest_id_digest,
 };

@@ -5,9 +5,6 @@
 
 #include <glib.h>
 
-#define LEASE_HURRY 20      /* times in a heartbeat that a primary without a lease asks */
-#define LEASE_ASKED_MAX 16u /* voters each time */
-
 OrrDetector *
 orr_detector_new(OrrContext *context)
 {
@@ -17,21 +14,22 @@ orr_detector_new(OrrContext *context)
     if (context->lease_length.own_ns == 0) {
         orr_lease_length_begin(context, 0, 0);
     }
-    detector->unknown = true;
     detector->tick_at = ORR_NEVER;
     detector->quick_at = ORR_NEVER;
-    detector->hurry_at = ORR_NEVER;
     return detector;
 }
 
 void
 orr_detector_free(OrrDetector *detector)
 {
-    if (detector != NULL) {
-        g_free(detector->scratch);
-        g_free(detector->electors);
-        g_free(detector);
-    }
+    g_free(detector);
+}
+
+void
+orr_detector_set_hooks(OrrDetector *detector, const OrrProbeHooks *hooks, void *owner)
+{
+    detector->hooks = hooks;
+    detector->owner = owner;
 }
 
 static OrrTime
@@ -45,16 +43,17 @@ orr_detector_boot(OrrDetector *detector, OrrTime now_ns)
 {
     OrrContext *context = detector->context;
 
-    orr_members_date_seats(context->members, 0);
     detector->last_time = now_ns;
     detector->tick_at = now_ns + orr_rng_between(&context->rng, 0, tick_ns(detector));
     detector->cursor = orr_rng_below(&context->rng, 1u << 16);
     detector->voter_cursor = detector->cursor;
-    detector->hurry_at = now_ns;
+    if (detector->hooks != NULL) {
+        detector->hooks->boot(detector->owner, now_ns);
+    }
 }
 
 void
-orr_lease_length_changed(OrrDetector *detector, OrrTime now_ns)
+orr_detector_on_settings(OrrDetector *detector, OrrTime now_ns)
 {
     orr_lease_length_doubt(detector->context, now_ns);
     if (detector->tick_at != ORR_NEVER) {
@@ -65,7 +64,7 @@ orr_lease_length_changed(OrrDetector *detector, OrrTime now_ns)
 OrrTime
 orr_detector_deadline(const OrrDetector *detector)
 {
-    return MIN(detector->tick_at, MIN(detector->quick_at, detector->hurry_at));
+    return MIN(detector->tick_at, detector->quick_at);
 }
 
 bool
@@ -259,9 +258,14 @@ tick(OrrDetector *detector, OrrTime now_ns, OrrEffects *out)
     if (detector->synced) {
         orr_members_watch_seats(members);
     }
-    orr_members_date_seats(members, now_ns);
     orr_members_firm_up(members, now_ns, detector->context->lease_length.longest_ns);
-    orr_lease_length_time(detector, now_ns, out);
+    if (detector->hooks != NULL) {
+        detector->hooks->tick(detector->owner, now_ns, out);
+    } else { /* without leases a changed timeout applies at once */
+        OrrLeaseLength *length = &detector->context->lease_length;
+
+        length->own_ns = length->longest_ns = orr_lease_length_wanted(detector->context);
+    }
     orr_quorum_time(detector, now_ns, out);
     judge_watched(detector, now_ns, out);
     probe_mates(detector, now_ns, out);
@@ -270,87 +274,6 @@ tick(OrrDetector *detector, OrrTime now_ns, OrrEffects *out)
         probe_in_turn(detector, now_ns, &detector->voter_cursor, voters_per_tick(detector),
                       true, out);
     }
-    detector->lease_stale = true;
-    if (detector->hurry_at == ORR_NEVER) {
-        detector->hurry_at = now_ns;
-    }
-}
-
-/* Whoever has granted a lease before this is asked again. */
-static OrrTime
-old_lease(const OrrDetector *detector, OrrTime now_ns)
-{
-    if (detector->accord_since != 0) {
-        return detector->accord_since + 1;
-    }
-    return orr_detector_settled(detector)
-               ? MAX(now_ns - detector->context->lease_length.own_ns / 2, 1)
-               : detector->elected_at + 1;
-}
-
-static bool
-ask_soon(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrTime soon, OrrEffects *out)
-{
-    bool lately = now_ns - peer->probe.sent < soon / 2 &&
-                  (detector->accord_since == 0 || peer->probe.sent > detector->accord_since);
-    bool ask = peer != detector->context->members->self && orr_member_answers(peer) && !lately;
-
-    if (ask) {
-        orr_detector_probe(detector, now_ns, peer, out);
-    }
-    return ask;
-}
-
-static bool
-is_content(OrrDetector *detector, OrrTime now_ns)
-{
-    return orr_detector_lease(detector, now_ns) > now_ns && orr_detector_settled(detector) &&
-           detector->accord_since == 0;
-}
-
-/* A primary without a lease, or whose election is not settled, or with slots that nobody may
- * know to be its own, does not wait for its next turn: it asks the voters again soon. For an
- * accord all at once: clients wait. Who has but to hear that it knows what the others know asks
- * one of them at a time. */
-static void
-ask_for_lease(OrrDetector *detector, OrrTime now_ns, OrrEffects *out)
-{
-    OrrMembers *members = detector->context->members;
-    OrrTime soon = orr_heartbeat_ns(detector->context) / LEASE_HURRY;
-    OrrTime old;
-    size_t most = detector->accord_since == 0 ? LEASE_ASKED_MAX : SIZE_MAX;
-    bool content;
-    size_t asked = 0;
-    size_t passed = 0;
-
-    if (detector->hurry_at > now_ns) {
-        return;
-    }
-    detector->hurry_at = detector->context->claiming ? now_ns + soon : ORR_NEVER;
-    if (!orr_member_is_primary(members->self) || !orr_lease_may_ask(detector)) {
-        return;
-    }
-    content = is_content(detector, now_ns);
-    if (content && detector->synced) {
-        return;
-    }
-    detector->hurry_at = now_ns + soon;
-    for (OrrMember *mate = members->self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate->probe.answered == 0) {
-            (void)ask_soon(detector, now_ns, mate, soon, out);
-        }
-    }
-    old = content ? ORR_NEVER : old_lease(detector, now_ns);
-    most = content ? 1 : most;
-    for (; passed < members->count && asked < most; passed++) {
-        size_t at = (detector->voter_cursor + passed) % members->count;
-        uint16_t place = members->keys[at].place;
-
-        if (place != ORR_NO_VOTE && members->grants[place].leased < old) {
-            asked += ask_soon(detector, now_ns, members->list[at], soon, out);
-        }
-    }
-    detector->voter_cursor += passed;
 }
 
 static void
@@ -388,9 +311,6 @@ orr_detector_time(OrrDetector *detector, OrrTime now_ns, OrrEffects *out)
         tick(detector, now_ns, out);
         detector->last_time = now_ns;
         detector->tick_at = now_ns + tick_ns(detector);
-    }
-    if (now_ns >= detector->hurry_at) { /* as each tick wishes: behind it, not in a step more */
-        ask_for_lease(detector, now_ns, out);
     }
     orr_detector_check_invariants(detector, ticks);
 }

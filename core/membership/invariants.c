@@ -53,7 +53,6 @@ orr_detector_check_invariants(const OrrDetector *detector, bool each)
     g_assert(members->voters <= members->counting);
     g_assert(members->voters_there <= members->voters);
     g_assert(members->watched_count <= members->count);
-    g_assert(detector->elector_count == 0 || detector->electors != NULL);
     if (each) {
         check_each(members);
     }

@@ -3,7 +3,8 @@
  * As a rule all nodes have one timeout N, and a lease lasts for it on both sides. But a new N
  * reaches them one after the other, and some of them later or never. An owner must not count on
  * a lease for longer than others wait for its end: whoever granted it, and also whoever has a
- * vote now and does not know (detector.h, "Changes of voters"). So each pulse tells, besides N:
+ * vote now and does not know (election/lease.h, "Changes of voters"). So each pulse tells,
+ * besides N:
  *
  *     lease     my leases are no longer than this: who grants me one waits so long
  *     patience  so long I wait where I do not know; it is on my disk
@@ -26,11 +27,11 @@
 
 /* The first moment of a life; what its last one had on disk, or 0: nothing. */
 void orr_lease_length_begin(OrrContext *context, OrrTime now_ns, uint64_t saved);
-/* What this node tells, and what it is told. */
+/* The node timeout in whole milliseconds, as probes announce it. */
+OrrTime orr_lease_length_wanted(const OrrContext *context);
+/* The lengths that this node announces. */
 void orr_lease_length_fill(const OrrContext *context, OrrPulse *pulse);
 uint32_t orr_lease_length_told(const OrrContext *context);
-void orr_lease_length_on_pulse(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
-                               const OrrMessage *message);
 /* How long a lease, or an attempt to be elected, lasts of whom that said so; 0: he said
  * nothing. */
 OrrTime orr_lease_length_asked(const OrrContext *context, uint32_t lease_ms);
@@ -41,10 +42,6 @@ OrrTime orr_lease_length_at_least(const OrrContext *context, uint32_t lease_ms);
 bool orr_lease_length_waits(const OrrContext *context, const OrrPulse *pulse);
 /* This node was away: what it takes for answers since then may be older. */
 void orr_lease_length_doubt(OrrContext *context, OrrTime now_ns);
-/* The settings are others: it looks at them soon, not when it would have by the old ones. */
-void orr_lease_length_changed(OrrDetector *detector, OrrTime now_ns);
-/* With each tick. */
-void orr_lease_length_time(OrrDetector *detector, OrrTime now_ns, OrrEffects *out);
 
 /* Both times as they go to disk, in one number; and what came to be there. */
 uint64_t orr_lease_length_pack(const OrrLeaseLength *length);

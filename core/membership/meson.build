@@ -1,5 +1,5 @@
-core_sources += files('accord.c', 'ahead.c', 'capabilities.c', 'detector.c', 'gossip.c',
-                      'invariants.c', 'late.c', 'lease.c', 'members.c', 'members_index.c',
+core_sources += files('ahead.c', 'capabilities.c', 'detector.c', 'gossip.c',
+                      'invariants.c', 'late.c', 'members.c', 'members_index.c',
                       'members_seats.c', 'members_tally.c', 'members_voters.c', 'probe.c',
                       'quorum.c', 'reports.c', 'rumours.c', 'slowness.c', 'lease_length.c',
                       'verdict.c')

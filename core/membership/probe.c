@@ -86,7 +86,7 @@ send_pulse(OrrDetector *detector, const OrrAddress *to, OrrMessage *message,
 /* What the receiver may have to know before it can answer as this node wishes. */
 static Extras
 tell_with_probe(const OrrDetector *detector, OrrTime now_ns, const OrrMember *peer,
-                bool wants_lease)
+                bool with_shard)
 {
     const OrrMember *self = detector->context->members->self;
     Extras extras = {.count = 0};
@@ -96,8 +96,7 @@ tell_with_probe(const OrrDetector *detector, OrrTime now_ns, const OrrMember *pe
     }
     if (peer->state == ORR_MEMBER_FAILED) { /* so that it can refute, should it live */
         extras.facts[extras.count++] = orr_member_fact(peer, now_ns);
-    } else if (wants_lease &&
-               (detector->lease_until <= now_ns || peer->probe.sent == 0)) { /* by what right */
+    } else if (with_shard) {
         extras.facts[extras.count++] = orr_shard_fact(self->shard);
     }
     return extras;
@@ -114,20 +113,15 @@ void
 orr_detector_probe(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrEffects *out)
 {
     OrrMessage message = {.type = ORR_MESSAGE_PING};
+    bool with_shard = false;
     Extras extras;
 
     message.pulse.probe = (uint64_t)now_ns;
     message.pulse.held = held_by_shard_of(peer);
-    if (orr_member_is_primary(detector->context->members->self) &&
-        orr_lease_may_ask(detector)) {
-        message.pulse.flags |= ORR_PULSE_LEASE;
-        if (detector->elector_count > 0) {
-            message.pulse.flags |= ORR_PULSE_ELECTED;
-        }
-        orr_accord_ask(detector, &message.pulse);
+    if (detector->hooks != NULL) {
+        with_shard = detector->hooks->fill_probe(detector->owner, now_ns, peer, &message.pulse);
     }
-    extras =
-        tell_with_probe(detector, now_ns, peer, (message.pulse.flags & ORR_PULSE_LEASE) != 0);
+    extras = tell_with_probe(detector, now_ns, peer, with_shard);
     peer->probe.sent = now_ns;
     orr_address_message(peer, &message);
     if (peer->probe.awaiting != 0) {
@@ -171,15 +165,9 @@ answer(OrrDetector *detector, OrrTime now_ns, const OrrAddress *to, OrrMember *p
 
     message.pulse.probe = question->pulse.probe;
     message.pulse.held = held_by_shard_of(peer);
-    if ((question->pulse.flags & ORR_PULSE_LEASE) != 0 &&
-        orr_lease_may_grant(detector, now_ns, peer, &question->pulse)) {
-        OrrTime until =
-            now_ns + orr_lease_length_asked(detector->context, question->pulse.lease_ms);
-
-        peer->probe.granted_until = MAX(peer->probe.granted_until, until);
-        peer->probe.promised = 0;
-        peer->probe.yielded = 0;
-        message.pulse.flags |= ORR_PULSE_LEASE;
+    if (detector->hooks != NULL) {
+        detector->hooks->fill_answer(detector->owner, now_ns, peer, &question->pulse,
+                                     &message.pulse);
     }
     if (question->type == ORR_MESSAGE_MEET) {
         extras.facts[extras.count++] =
@@ -205,11 +193,8 @@ on_answer(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const OrrMessa
         sent < detector->context->boot_ns) {
         return; /* doubled, late, or not ours */
     }
-    if ((message->pulse.flags & ORR_PULSE_LEASE) != 0 && sent > probe->leased &&
-        sent > detector->renewed_at &&
-        orr_lease_length_waits(detector->context, &message->pulse)) {
-        orr_members_set_leased(detector->context->members, peer, sent);
-        detector->lease_stale = true;
+    if (detector->hooks != NULL) {
+        detector->hooks->on_answer(detector->owner, sent, peer, &message->pulse);
     }
     ahead = message->pulse.cluster_ms + (now_ns - sent) / 2 / ORR_NS_PER_MS -
             detector->context->cluster_ms;
@@ -281,13 +266,14 @@ orr_detector_on_pulse(OrrDetector *detector, OrrTime now_ns, const OrrAddress *f
 {
     const OrrPulse *pulse = &message->pulse;
 
-    orr_lease_length_on_pulse(detector, now_ns, peer, message);
+    if (detector->hooks != NULL) {
+        detector->hooks->on_pulse(detector->owner, now_ns, peer, message);
+    }
     note_offset(detector, now_ns, peer, pulse);
     peer->shard_epoch = pulse->shard_epoch;
     peer->pulse_at = now_ns;
     orr_members_set_face(peer, pulse->hostname, pulse->tls_port,
                          (pulse->flags & ORR_PULSE_NO_FAILOVER) != 0);
-    orr_lease_note_follower(detector, peer, pulse);
     note_what_it_knows(detector, peer, pulse);
     if (message->type == ORR_MESSAGE_PONG) {
         on_answer(detector, now_ns, peer, message, out);

@@ -28,7 +28,7 @@ is_owner(const OrrDetector *detector)
     const OrrMember *self = context->members->self;
 
     return orr_member_is_primary(self) && self->shard->slot_count > 0 &&
-           context->settings->coordination == ORR_COORDINATION_EPOCH_VOTE &&
+           detector->hooks != NULL && detector->hooks->needs_quorum &&
            !ORR_PLANTED(context->settings, HEARD_IS_WELL);
 }
 

@@ -359,3 +359,10 @@ orr_verdict_answered(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, Orr
         orr_verdict_judge(detector, now_ns, peer, out);
     }
 }
+
+bool
+orr_detector_process_dead(const OrrDetector *detector, const OrrMember *member)
+{
+    (void)detector;
+    return member->probe.suspicion == ORR_SUSPICION_DEAD;
+}

@@ -24,7 +24,7 @@ orr_node_expect(const OrrNode *node, OrrBytes frame, unsigned stage)
         orr_fetch(node->context.slotmap, 64);
         orr_fetch(node->context.gossip, 64);
         orr_fetch(node->detector, 128);
-        orr_fetch(node->election, 128);
+        orr_fetch(node->election, 192);
         orr_fetch(node->moves, 192);
     } else if (frame.size == 0) {
         orr_detector_expect(node->detector, stage - 2);

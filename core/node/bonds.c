@@ -7,79 +7,35 @@
 #define NOT_SAVED UINT64_MAX /* the disk refused it */
 #define PROMISES_MAX 256u    /* on disk; of more at once a restart forgets the rest */
 
-/* Whom this node has promised their shards by a vote, and for how long yet: on disk with it. */
 void
 orr_node_save_promises(OrrNode *node, const OrrId *candidate)
 {
-    const OrrMembers *members = node->context.members;
-    g_autofree OrrId *ids = g_new(OrrId, members->count + 1);
-    size_t count = 0;
+    OrrId ids[PROMISES_MAX] = {*candidate};
+    size_t others = orr_election_promises(node->election, node->now.mono_ns, candidate, ids + 1,
+                                          PROMISES_MAX - 1);
 
-    ids[count++] = *candidate;
-    for (size_t i = 0; i < members->count && count < PROMISES_MAX; i++) {
-        const OrrMember *member = members->list[i];
-
-        if (member->probe.promised != 0 && member->probe.granted_until > node->now.mono_ns &&
-            !orr_id_equal(&member->id, candidate)) {
-            ids[count++] = member->id;
-        }
-    }
-    orr_persist_promises(node->persist, ids, count);
+    orr_persist_promises(node->persist, ids, 1 + others);
 }
 
-static OrrId
-take_id(OrrBytes *ids)
-{
-    OrrId id;
-
-    memcpy(id.bytes, ids->data, ORR_ID_SIZE);
-    *ids = orr_bytes(ids->data + ORR_ID_SIZE, ids->size - ORR_ID_SIZE);
-    return id;
-}
-
-static void
-restore_departed(OrrNode *node, OrrBytes departed)
-{
-    OrrMembers *members = node->context.members;
-    g_autofree OrrId *ids = g_new(OrrId, departed.size / ORR_ID_SIZE + 1);
-    size_t count = 0;
-
-    while (departed.size >= ORR_ID_SIZE) {
-        ids[count++] = take_id(&departed);
-    }
-    orr_members_restore_departed(members, ids, count);
-    members->departures_kept = members->departures;
-    node->bonds.departures_saved = members->departures;
-}
-
-/* What this node bound itself to, and by whom it was elected: a restart changes neither. */
 void
 orr_node_restore_bonds(OrrNode *node, const OrrSavedState *saved)
 {
-    OrrBytes promises = saved->promises;
-    OrrBytes electors = saved->electors;
-    g_autofree OrrId *voters = g_new(OrrId, electors.size / ORR_ID_SIZE + 1);
-    size_t count = 0;
+    OrrMembers *members = node->context.members;
+    g_autofree OrrId *candidates = g_memdup2(saved->promises.data, saved->promises.size);
+    g_autofree OrrId *electors = g_memdup2(saved->electors.data, saved->electors.size);
+    g_autofree OrrId *departed = g_memdup2(saved->departed.data, saved->departed.size);
 
     orr_lease_length_begin(&node->context, node->now.mono_ns, saved->lease_length);
-    while (promises.size >= ORR_ID_SIZE) {
-        OrrId id = take_id(&promises);
-        OrrMember *candidate = orr_members_find(node->context.members, &id);
-
-        if (candidate != NULL && !orr_member_is_primary(candidate)) {
-            orr_detector_promise(node->detector, node->now.mono_ns, candidate,
-                                 saved->vote.epoch, node->context.lease_length.longest_ns);
-        }
-    }
-    while (electors.size >= ORR_ID_SIZE) {
-        voters[count++] = take_id(&electors);
-    }
-    restore_departed(node, saved->departed);
+    orr_members_restore_departed(members, departed, saved->departed.size / sizeof(OrrId));
+    members->departures_kept = members->departures;
+    members->voters_once = saved->voters;
+    node->bonds.departures_saved = members->departures;
     node->bonds.voters_saved = saved->voters;
     node->bonds.new_voter_saved = saved->new_voter;
-    node->context.members->voters_once = saved->voters;
-    orr_detector_elected(node->detector, node->now.mono_ns, ORR_NEVER, voters, count);
-    node->bonds.electors_saved = count;
+    node->bonds.electors_saved = saved->electors.size / sizeof(OrrId);
+    orr_election_resume(node->election, node->now.mono_ns, candidates,
+                        saved->promises.size / sizeof(OrrId), electors,
+                        node->bonds.electors_saved);
 }
 
 /* True when all who voted before the restart are known again, or known to vote no more: a shard
@@ -141,7 +97,7 @@ on_departures_stored(void *owner, OrrStatus status, uint64_t departures, OrrNow 
     }
 }
 
-/* Who has gone counts until the others agree, and whoever agrees has it on disk. */
+/* A voter that has left counts until the others know it. A node confirms it only from disk. */
 void
 orr_node_save_departures(OrrNode *node, bool in_time, OrrEffects *out)
 {
@@ -176,10 +132,8 @@ on_claims_stored(void *owner, OrrStatus status, uint64_t argument, OrrNow now, O
     }
 }
 
-/* Who became primary elsewhere changes who has a vote. An owner that was elected counts on it
- * that its electors know of it for good (lease.c), so it goes to disk. All voters at once that
- * come back with what they knew before would be a majority of their own, and serve its slots.
- */
+/* A new primary of another shard changes who has a vote. If all voters restart with the old
+ * list, they form a majority that does not know the new primary. So the list goes to disk. */
 void
 orr_node_save_claims(OrrNode *node, bool in_time, OrrEffects *out)
 {
@@ -242,10 +196,10 @@ orr_node_save_lease_length(OrrNode *node, bool in_time, OrrEffects *out)
 void
 orr_node_forget_electors(OrrNode *node, OrrEffects *out)
 {
-    const OrrId *electors;
+    const OrrId *electors = NULL;
 
     if (node->bonds.electors_saved > 0 && !node->role.claim.pending &&
-        orr_detector_electorate(node->detector, &electors) == 0) {
+        orr_election_electors(node->election, &electors) == 0) {
         node->bonds.electors_saved = 0;
         orr_persist_electors(node->persist, NULL, 0);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);

@@ -10,8 +10,8 @@
  *
  * Somebody who is cut off may not know yet, and has a lease for a while. So who speaks has just
  * been heard by a majority of the voters, and slots that come from another shard are served
- * when a majority knows whose they are: "Accord" in detector.h. Clients wait for that, as a
- * rule for a round trip.
+ * when a majority knows whose they are: "Accord" in election/lease.h. Clients wait for that, as
+ * a rule for a round trip.
  *
  * When is the lease over? A voter that accuses the owner has not been answered by it for a node
  * timeout N, and stopped granting two heartbeats after the first unanswered probe; that one was
@@ -28,9 +28,8 @@ inherits(const OrrNode *node)
 {
     const OrrSettings *settings = &node->config.settings;
 
-    return orr_node_may_lose_data(node) &&
-           settings->coordination == ORR_COORDINATION_EPOCH_VOTE && settings->failover &&
-           !ORR_PLANTED(settings, NO_HEIRS);
+    return orr_node_may_lose_data(node) && node->election->kind->leases != NULL &&
+           settings->failover && !ORR_PLANTED(settings, NO_HEIRS);
 }
 
 static bool
@@ -119,7 +118,7 @@ ask_voters(OrrNode *node)
 {
     node->heirs.since = node->now.mono_ns;
     node->heirs.at = node->now.mono_ns + node->context.lease_length.own_ns / 4;
-    orr_detector_seek_accord(node->detector, node->now.mono_ns, &ORR_ID_NONE, 0);
+    orr_election_seek_accord(node->election, node->now.mono_ns, &ORR_ID_NONE, 0);
 }
 
 static void
@@ -127,7 +126,7 @@ stop_asking(OrrNode *node, OrrTime again_at)
 {
     node->heirs.since = 0;
     node->heirs.at = again_at;
-    orr_detector_end_accord(node->detector);
+    orr_election_end_accord(node->election);
 }
 
 void
@@ -177,7 +176,7 @@ orr_node_settle_heritage(OrrNode *node)
         if (now_ns >= node->heirs.at) {
             ask_voters(node);
         }
-    } else if (orr_detector_has_accord(node->detector, now_ns)) {
+    } else if (orr_election_has_accord(node->election, now_ns)) {
         stop_asking(node, ORR_NEVER);
         if (node->heirs.version != 0) {
             node->heirs.version = 0;

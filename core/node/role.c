@@ -200,7 +200,7 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
 
     orr_node_settle_heritage(node);
     if (node->context.behind && fence != ORR_FENCE_BEHIND) {
-        orr_detector_renew(node->detector, node->now.mono_ns); /* that was for its vote only */
+        orr_election_renew(node->election, node->now.mono_ns); /* that was for its vote only */
     }
     orr_node_warn_of_loss(node, out);
     node->context.behind = fence == ORR_FENCE_BEHIND;
@@ -245,7 +245,7 @@ demote(OrrNode *node, OrrEffects *out)
     node->role.behind = false;
     node->role.paused_until = 0;
     node->role.collision_until = 0;
-    orr_detector_step_down(node->detector, node->now.mono_ns, out);
+    orr_election_step_down(node->election, node->now.mono_ns, out);
 }
 
 static void
@@ -338,7 +338,7 @@ on_claim_stored(void *owner, OrrStatus status, uint64_t epoch, OrrNow now, OrrEf
     }
     orr_gossip_shout(node->context.gossip, facts, 1 + elected, out);
     if (again) { /* no majority may know of this epoch, and another node may take the same */
-        orr_detector_renew(node->detector, now.mono_ns);
+        orr_election_renew(node->election, now.mono_ns);
     }
     node->role.renewing_until = now.mono_ns + orr_heartbeat_ns(&node->context);
 }
@@ -370,7 +370,7 @@ orr_node_on_won(void *owner, OrrNow now, uint64_t epoch, OrrTime until, OrrEffec
     OrrNode *node = owner;
     const OrrMember *self = orr_node_self(node);
     OrrShard claim = *self->shard;
-    const OrrId *electors;
+    const OrrId *electors = NULL;
 
     claim.primary = self->id;
     claim.epoch = epoch;
@@ -384,7 +384,7 @@ orr_node_on_won(void *owner, OrrNow now, uint64_t epoch, OrrTime until, OrrEffec
     node->role.handover.waiting = false;
     orr_persist_epoch(node->persist, MAX(node->context.current_epoch, epoch));
     orr_persist_shard(node->persist, &claim);
-    node->bonds.electors_saved = orr_detector_electorate(node->detector, &electors);
+    node->bonds.electors_saved = orr_election_electors(node->election, &electors);
     orr_persist_electors(node->persist, electors, node->bonds.electors_saved);
     (void)orr_persist_commit(node->persist, now, on_claim_stored, node, epoch, out);
 }
@@ -507,7 +507,7 @@ orr_node_yield(OrrNode *node, const OrrMember *voter, const OrrVoteRequest *requ
     }
     node->role.paused_until =
         node->now.mono_ns + 2 * orr_lease_length_at_least(&node->context, request->lease_ms);
-    orr_detector_yield(orr_node_self(node), request->epoch);
+    orr_election_yield(node->election, request->epoch);
     answer.vote.shard = request->shard;
     answer.vote.epoch = request->epoch;
     answer.vote.verdict = ORR_VOTE_YIELDED;

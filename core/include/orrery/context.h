@@ -19,7 +19,7 @@ struct OrrSender;
 
 /* The length of leases. Usually it is the node timeout. While an operator changes the node
  * timeout, nodes have different values, and these fields apply: "Changing the node timeout" in
- * detector.h. */
+ * election/lease.h. */
 typedef struct OrrLeaseLength {
     OrrTime own_ns;       /* of this node's leases; 0: not determined yet */
     OrrTime longest_ns;   /* upper limit for the leases of all nodes */

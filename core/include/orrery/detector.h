@@ -1,5 +1,4 @@
-/* detector.h - finds out which nodes are alive: probes, suspicions, failures by majority, and
- * leases.
+/* detector.h - finds out which nodes are alive: probes, suspicions, and failures by majority.
  *
  *     no answer for N ---------> suspected (silent) --- report ---> the shard's replicas and
  *     host refuses for 0.3 s --> suspected (dead) ----- report ---> 5 voters, which count them
@@ -20,64 +19,8 @@
  * successor, and the primary itself may be part of that majority. It refutes the failure only
  * when a majority answers it again (quorum.c).
  *
- * Leases. Probes also carry leases. A primary requests a lease with each PING. A voter that
- * grants it does not vote for a successor until N has passed, unless the primary is known to
- * be dead or agrees. A primary stops serving when it has no lease from a majority of the
- * voters for a PING that it sent less than N ago. So the old primary has stopped before a new
- * one can be elected, whatever the network does, if monotonic clocks run at the same rate
- * within ORR_LEASE_MARGIN.
- *
- * Changes of voters. This is safe only if the voters that elect a successor and the voters
- * that granted the last lease have a member in common that remembers the lease. But votes move
- * to other nodes, which do not know what their predecessors granted. There are five cases. N
- * is long enough in each, because no lease is longer:
- *
- *   elected     If primaries vote, the winner of an election takes over the vote of the
- *               previous primary. It uses this vote only when its electors know of its victory
- *               (orr_detector_elected()) and not in the epoch that it won. For another N it
- *               does not vote against a primary that may be alive
- *               (orr_detector_lease_stands()).
- *   restarted   Votes are on disk, but leases are not. After a restart a voter elects nobody
- *               for N (epoch_vote_voter.c).
- *   max_voters  If more shards own slots than `max_voters`, a few of them vote, and others may
- *               take their votes when slots move. So half of the votes must come from shards
- *               that had their vote N ago (epoch_vote.c).
- *   added       A shard has a vote as soon as it has slots. Nodes that are cut off from it do
- *               not know of it and compute the majority without it. So a majority of the
- *               previous voters is needed too, for elections and for leases, until all voters
- *               know the new ones or a majority of the previous voters has known them for N
- *               (orr_members_firm_up()). The new voter stores on disk that it is new and
- *               reports it in its probes, so that nodes that restart or join meanwhile do not
- *               take it for an old one.
- *   removed     A voter that is forgotten or loses its last slots no longer votes. If a
- *               minority were told to forget the others, it would be a majority. So until a
- *               majority of the previous voters knows of the change, a majority of the
- *               previous voters is needed in addition to a majority of the present ones
- *               (members_voters.c).
- *
- * Accord: agreement on slots. A lease is for a shard and does not name its slots. But slots
- * move between shards, and a replica that is elected by voters that have not heard of a move
- * would serve a slot that its shard gave away. So a primary that was just elected or has just
- * received slots asks the voters for more than a lease. A voter then grants the lease only if
- * it knows the same slots of the shard and, if the slots came from another shard, knows no
- * later primary there than the one that gave them away. There are two possible results. Either
- * a majority knows of the move before a successor of the giving primary serves, and the
- * successor learns of it from them. Or the majority knows the successor first; then nobody
- * serves the slots because of the move, and the receiving shard must ask the successor for
- * them.
- *
- * Planned failover. A primary that agrees to be replaced stops serving before it says so.
- * Nobody waits for its lease, so a planned failover is fast. A failover after a crash is as
- * fast if the host refuses connections.
- *
- * Changing the node timeout. An administrator can change N while nodes run, but reaches them
- * one after the other, and some perhaps never. Suspicions use the new N at once. Leases do
- * not: each probe contains the length of the sender's leases and how long the sender waits for
- * leases that it may not know about. Leases become longer only when all members have reported
- * that they wait for the new length. A node with shorter leases reports it, and the others
- * wait for a shorter time. So in the rules above N is the longest lease of any node (OrrTerm
- * in context.h). A dead member reports nothing, so leases stay short until it returns or is
- * forgotten.
+ * Elections. An election may send its own data with the probes: OrrProbeHooks. epoch-vote
+ * requests and grants leases that way.
  *
  * Late messages. A link may hold messages back for minutes. Reports, vote requests and
  * hand-overs that were sent long ago, as far as the receiver can tell, are ignored (late.c).
@@ -93,8 +36,7 @@
  * voters probe a silent node even if each probes only a few nodes by itself.
  *
  * Sources: Redis Cluster specification, "Failure detection" (PFAIL, FAIL, expiry of reports);
- * Das, Gupta, Motivala, "SWIM", DSN 2002 (round-robin probing, incarnations); Gray and
- * Cheriton, "Leases", SOSP 1989.
+ * Das, Gupta, Motivala, "SWIM", DSN 2002 (round-robin probing, incarnations).
  */
 #ifndef ORRERY_DETECTOR_H
 #define ORRERY_DETECTOR_H
@@ -106,12 +48,34 @@ ORR_BEGIN_DECLS
 
 typedef struct OrrDetector OrrDetector;
 
-#define ORR_LEASE_MARGIN 50u /* a primary uses a lease for N - N / 50 */
-#define ORR_WITNESSES 5u     /* number of voters that count the reports about a node */
-#define ORR_REPORT_LIFE 2u   /* a report is valid for this many node timeouts */
+#define ORR_WITNESSES 5u   /* number of voters that count the reports about a node */
+#define ORR_REPORT_LIFE 2u /* a report is valid for this many node timeouts */
 
 ORR_API OrrDetector *orr_detector_new(OrrContext *context);
 ORR_API void orr_detector_free(OrrDetector *detector);
+
+/* Functions by which an election uses the probes. All must be set. */
+typedef struct OrrProbeHooks {
+    bool needs_quorum; /* a primary serves only while a majority of the voters answers it */
+    void (*boot)(void *owner, OrrTime now_ns);
+    /* Called four times in a heartbeat, before the probes that are due are sent. */
+    void (*tick)(void *owner, OrrTime now_ns, OrrEffects *out);
+    /* Adds to a PING. Returns true if the peer also needs the record of this node's shard. */
+    bool (*fill_probe)(void *owner, OrrTime now_ns, const OrrMember *peer, OrrPulse *probe);
+    /* Adds to the PONG that answers `probe`. */
+    void (*fill_answer)(void *owner, OrrTime now_ns, OrrMember *peer, const OrrPulse *probe,
+                        OrrPulse *answer);
+    /* Called first for each PING, PONG and MEET of a member. */
+    void (*on_pulse)(void *owner, OrrTime now_ns, OrrMember *peer, const OrrMessage *message);
+    /* Called for a PONG that answers a later probe than all before it. */
+    void (*on_answer)(void *owner, OrrTime sent_ns, OrrMember *peer, const OrrPulse *answer);
+} OrrProbeHooks;
+
+/* `hooks` must exist until the next call. NULL: none, as at first. */
+ORR_API void orr_detector_set_hooks(OrrDetector *detector, const OrrProbeHooks *hooks,
+                                    void *owner);
+/* Call it when the node timeout or the heartbeat in the settings has changed. */
+ORR_API void orr_detector_on_settings(OrrDetector *detector, OrrTime now_ns);
 
 /* Starts probing. */
 ORR_API void orr_detector_boot(OrrDetector *detector, OrrTime now_ns);
@@ -155,25 +119,6 @@ ORR_API void orr_detector_meet(OrrDetector *detector, OrrTime now_ns, const OrrA
 ORR_API void orr_detector_welcome(OrrDetector *detector, OrrTime now_ns, const OrrAddress *to,
                                   const OrrMessage *question, OrrEffects *out);
 
-/* The end of this node's lease from a majority of the voters. It may be in the past. */
-ORR_API OrrTime orr_detector_lease(OrrDetector *detector, OrrTime now_ns);
-/* True while a lease prevents this voter from voting for `candidate`: a lease that it granted
- * itself, or one that the previous holder of its vote may have granted. The lease of the
- * member `consenting`, which agreed to be replaced, is ignored. NULL: no member agreed. */
-ORR_API bool orr_detector_lease_stands(const OrrDetector *detector, OrrTime now_ns,
-                                       const OrrShard *shard, const OrrId *candidate,
-                                       const OrrId *consenting);
-/* Notes that the primary agreed to be replaced by the winner of `epoch`. Its lease no longer
- * prevents a lease for the winner. The primary itself has stopped serving
- * (OrrContext.yielding). */
-ORR_API void orr_detector_yield(OrrMember *owner, uint64_t epoch);
-/* Notes this node's vote for the candidate in `epoch`: for `lasts_ns` it grants no lease for
- * the shard to another member. */
-ORR_API void orr_detector_promise(OrrDetector *detector, OrrTime now_ns, OrrMember *candidate,
-                                  uint64_t epoch, OrrTime lasts_ns);
-/* Ends that obligation, because the candidate has given up the election of that epoch. */
-ORR_API void orr_detector_release(OrrMember *candidate, uint64_t epoch);
-
 /* True if this node is a primary that no majority of the voters has answered for N. It has
  * stopped serving, reports this to all nodes that it reaches, and votes for its successor. */
 ORR_API bool orr_detector_lost_quorum(const OrrDetector *detector, OrrTime now_ns);
@@ -185,42 +130,6 @@ ORR_API bool orr_detector_accused(OrrDetector *detector, OrrTime now_ns, OrrEffe
  * consider failed. */
 ORR_API bool orr_detector_acquitted(OrrDetector *detector);
 
-/* Call it when this node has won an election. `voters` are the voters at that time, with the
- * previous primary: the electors. The victory changes who has a vote, and a majority of the
- * voters before the change need not share a member with a majority after it. So the winner's
- * lease needs a majority of both until a majority of the electors has granted a lease for a
- * probe sent after `since_ns`, and therefore knows of the victory. Until then the winner does
- * not vote and grants no leases. Otherwise, if all electors restarted with old data, they
- * would form a majority that does not know the winner.
- *
- * Forgotten members do not count. The obligation ends at `until_ns` at the latest: ORR_NEVER
- * after a vote; if nobody was asked, after a node timeout, when the lease of the previous
- * primary has ended. If `count` is 0 there is no obligation: when all members vote, a victory
- * does not change the voters.
- *
- * Source: Ongaro, "Consensus: Bridging Theory and Practice", section 4.3 (joint consensus),
- * with one change of voters at a time.
- */
-ORR_API void orr_detector_elected(OrrDetector *detector, OrrTime since_ns, OrrTime until_ns,
-                                  const OrrId *voters, size_t count);
-/* False while this node is a primary whose electors may not know of its victory. */
-ORR_API bool orr_detector_settled(const OrrDetector *detector);
-/* Drops all leases of this node and requests new ones, because its epoch has changed. */
-ORR_API void orr_detector_renew(OrrDetector *detector, OrrTime now_ns);
-/* Call it when this node is no longer primary. Its leases end, and it informs the voters. */
-ORR_API void orr_detector_step_down(OrrDetector *detector, OrrTime now_ns, OrrEffects *out);
-/* Call it when this node has received slots that other nodes may not know to belong to it.
- * `giver` is the shard that gave them away, `giver_epoch` its epoch then. The detector asks
- * the voters to agree, now and repeatedly, until they do or until the next call. */
-ORR_API void orr_detector_seek_accord(OrrDetector *detector, OrrTime now_ns, const OrrId *giver,
-                                      uint64_t giver_epoch);
-/* True if a majority has agreed to the latest request, so that this node may serve the
- * slots. */
-ORR_API bool orr_detector_has_accord(OrrDetector *detector, OrrTime now_ns);
-/* Ends the request, whether the voters agreed or not. */
-ORR_API void orr_detector_end_accord(OrrDetector *detector);
-/* The electors of orr_detector_elected(), while they are needed. Returns their number. */
-ORR_API size_t orr_detector_electorate(const OrrDetector *detector, const OrrId **voters);
 /* True while this node believes that the member's process is not running. */
 ORR_API bool orr_detector_process_dead(const OrrDetector *detector, const OrrMember *member);
 /* True if the digests of a peer have been equal to those of this node since it started. */

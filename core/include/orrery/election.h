@@ -27,7 +27,7 @@
  *     replica if they know it.
  *   - If two primaries have the same epoch, the one with newer data remains.
  *   - If a victory changes who has a vote, the winner needs its electors until they know of the
- *     victory, and does not vote before (detector.h, "Changes of voters").
+ *     victory, and does not vote before (election/lease.h, "Changes of voters").
  *   - After TAKEOVER the new primary does not serve while the previous one may still do so.
  *   - With FORCE and a primary that is alive, the voters first ask it to step down.
  *
@@ -141,17 +141,35 @@ typedef struct OrrElectionSink {
                     OrrEffects *out);
 } OrrElectionSink;
 
+/* The functions of an algorithm with leases. orr_election_lease() and the functions after it
+ * describe them. */
+typedef struct OrrLeaseKind {
+    OrrTime (*end)(OrrElection *self, OrrTime now_ns);
+    void (*renew)(OrrElection *self, OrrTime now_ns);
+    void (*step_down)(OrrElection *self, OrrTime now_ns, OrrEffects *out);
+    void (*yield)(OrrElection *self, uint64_t epoch);
+    void (*seek_accord)(OrrElection *self, OrrTime now_ns, const OrrId *giver,
+                        uint64_t giver_epoch);
+    bool (*has_accord)(OrrElection *self, OrrTime now_ns);
+    void (*end_accord)(OrrElection *self);
+    size_t (*promises)(OrrElection *self, OrrTime now_ns, const OrrId *except,
+                       OrrId *candidates, size_t room);
+    size_t (*electors)(OrrElection *self, const OrrId **voters);
+    void (*resume)(OrrElection *self, OrrTime now_ns, const OrrId *candidates,
+                   size_t candidate_count, const OrrId *voters, size_t voter_count);
+} OrrLeaseKind;
+
 typedef struct OrrElectionKind {
     const char *name;
     size_t size; /* size of its state in bytes; the state begins with an OrrElection */
+    void (*init)(OrrElection *self);  /* or NULL: the state begins as zeros */
     void (*clear)(OrrElection *self); /* frees what the state contains; or NULL */
     void (*step)(OrrElection *self, OrrNow now, const OrrElectionInput *input, OrrEffects *out);
     void (*time)(OrrElection *self, OrrNow now, OrrEffects *out);
     OrrTime (*deadline)(const OrrElection *self);
     void (*propose)(OrrElection *self, OrrNow now, const OrrProposal *proposal,
                     OrrEffects *out);
-    /* The time until which this node may serve as primary. */
-    OrrTime (*lease)(OrrElection *self, OrrTime now_ns);
+    const OrrLeaseKind *leases; /* or NULL */
     uint64_t (*digest)(const OrrElection *self);
 } OrrElectionKind;
 
@@ -167,7 +185,7 @@ struct OrrElection {
 };
 
 /* Creates the election that settings.coordination selects. The caller frees it. `context` and
- * `detector` must exist as long as the election. */
+ * `detector` must exist as long as the election. Create it before orr_detector_boot(). */
 ORR_API OrrElection *orr_election_new(OrrContext *context, OrrDetector *detector,
                                       const OrrElectionSink *sink);
 ORR_API void orr_election_free(OrrElection *election);
@@ -189,8 +207,40 @@ ORR_API void orr_election_propose(OrrElection *election, OrrNow now,
 ORR_API uint64_t orr_election_new_epoch(OrrElection *election);
 ORR_API void orr_election_time(OrrElection *election, OrrNow now, OrrEffects *out);
 ORR_API OrrTime orr_election_deadline(const OrrElection *election);
-ORR_API OrrTime orr_election_lease(OrrElection *election, OrrTime now_ns);
 ORR_API uint64_t orr_election_digest(const OrrElection *election);
+
+/* Leases. With an algorithm that has none, a primary may always serve, and the functions below
+ * do nothing. */
+
+/* The time until which this node may serve as primary. It may be in the past. */
+ORR_API OrrTime orr_election_lease(OrrElection *election, OrrTime now_ns);
+/* Drops the lease of this node and requests a new one. */
+ORR_API void orr_election_renew(OrrElection *election, OrrTime now_ns);
+/* Call it when this node is no longer primary. */
+ORR_API void orr_election_step_down(OrrElection *election, OrrTime now_ns, OrrEffects *out);
+/* Call it when this primary has stopped serving in favour of the winner of `epoch`. */
+ORR_API void orr_election_yield(OrrElection *election, uint64_t epoch);
+/* Call it when this shard has received slots from the shard `giver`, whose epoch was
+ * `giver_epoch`. The election asks the voters to confirm that they know of it, so that no
+ * successor of the giving primary serves the slots. A new request replaces the previous one. */
+ORR_API void orr_election_seek_accord(OrrElection *election, OrrTime now_ns, const OrrId *giver,
+                                      uint64_t giver_epoch);
+/* True if this node may serve the slots of the latest request. */
+ORR_API bool orr_election_has_accord(OrrElection *election, OrrTime now_ns);
+/* Ends the request, whether the voters agreed or not. */
+ORR_API void orr_election_end_accord(OrrElection *election);
+/* Lists up to `room` candidates to which a vote still binds this node, and returns their
+ * number. The node stores them with each vote. */
+ORR_API size_t orr_election_promises(OrrElection *election, OrrTime now_ns, const OrrId *except,
+                                     OrrId *candidates, size_t room);
+/* Lends the voters that elected this node and may not know of its victory yet, and returns
+ * their number. The node stores them with its claim. */
+ORR_API size_t orr_election_electors(OrrElection *election, const OrrId **voters);
+/* Gives both lists back after a restart. Call it after orr_election_restore(), when the members
+ * are known. */
+ORR_API void orr_election_resume(OrrElection *election, OrrTime now_ns, const OrrId *candidates,
+                                 size_t candidate_count, const OrrId *voters,
+                                 size_t voter_count);
 
 ORR_END_DECLS
 

@@ -68,7 +68,7 @@ orr_node_on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out
         return ORR_REFUSED;
     }
     node->config.settings = *settings;
-    orr_lease_length_changed(node->detector, node->now.mono_ns);
+    orr_detector_on_settings(node->detector, node->now.mono_ns);
     node->housekeeping_at =
         MIN(node->housekeeping_at, node->now.mono_ns + orr_heartbeat_ns(&node->context));
     node->change++;

@@ -1,5 +1,6 @@
 /* move_given.c - a slot that was given to this shard is served when a majority of the voters
- * knows of it, so that whoever is elected at the other end hears of it: "Accord" in detector.h.
+ * knows of it, so that whoever is elected at the other end hears of it: "Accord" in
+ * election/lease.h.
  *
  *     here, says the slot map --> the giver is asked: in which epoch of his shard?
  *                             --> the voters agree --> served
@@ -53,7 +54,7 @@ has_voters(const OrrNode *node)
 static bool
 has_accord(OrrNode *node)
 {
-    return !has_voters(node) || orr_detector_has_accord(node->detector, node->now.mono_ns);
+    return !has_voters(node) || orr_election_has_accord(node->election, node->now.mono_ns);
 }
 
 /* Not in a cache: a slow node hands out thousands at once, and what it loses may be lost. */
@@ -97,7 +98,7 @@ end(OrrNode *node, OrrTime pause)
 {
     node->moves->accord_at = 0;
     node->moves->accord_next = node->now.mono_ns + pause;
-    orr_detector_end_accord(node->detector);
+    orr_election_end_accord(node->election);
 }
 
 /* Voters that do not agree do not renew the lease either: so for half of the time they are not
@@ -134,7 +135,7 @@ seek(OrrNode *node)
             moves->accord_at = node->now.mono_ns;
             moves->giver = open->peer;
             moves->given_in = open->given_in;
-            orr_detector_seek_accord(node->detector, moves->accord_at, &moves->giver,
+            orr_election_seek_accord(node->election, moves->accord_at, &moves->giver,
                                      moves->given_in);
             return;
         }

@@ -1,0 +1,107 @@
+/* epoch_vote_leases.c - the leases of epoch-vote, behind the interface that the node uses. */
+#include "election/epoch_vote.h"
+
+static OrrLeases *
+leases_of(OrrElection *election)
+{
+    return &((EpochVote *)election)->leases;
+}
+
+static OrrTime
+end(OrrElection *election, OrrTime now_ns)
+{
+    if (ORR_PLANTED(election->context->settings, NO_FENCING)) {
+        return ORR_NEVER;
+    }
+    return orr_lease_end(leases_of(election), now_ns);
+}
+
+static void
+renew(OrrElection *election, OrrTime now_ns)
+{
+    orr_lease_renew(leases_of(election), now_ns);
+}
+
+static void
+step_down(OrrElection *election, OrrTime now_ns, OrrEffects *out)
+{
+    orr_lease_step_down(leases_of(election), now_ns, out);
+}
+
+static void
+yield(OrrElection *election, uint64_t epoch)
+{
+    orr_lease_yield(election->context->members->self, epoch);
+}
+
+static void
+seek_accord(OrrElection *election, OrrTime now_ns, const OrrId *giver, uint64_t giver_epoch)
+{
+    orr_lease_seek_accord(leases_of(election), now_ns, giver, giver_epoch);
+}
+
+static bool
+has_accord(OrrElection *election, OrrTime now_ns)
+{
+    return orr_lease_has_accord(leases_of(election), now_ns);
+}
+
+static void
+end_accord(OrrElection *election)
+{
+    orr_lease_end_accord(leases_of(election));
+}
+
+static size_t
+promises(OrrElection *election, OrrTime now_ns, const OrrId *except, OrrId *candidates,
+         size_t room)
+{
+    const OrrMembers *members = election->context->members;
+    size_t count = 0;
+
+    for (size_t i = 0; i < members->count && count < room; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (member->probe.promised != 0 && member->probe.granted_until > now_ns &&
+            !orr_id_equal(&member->id, except)) {
+            candidates[count++] = member->id;
+        }
+    }
+    return count;
+}
+
+static size_t
+electors(OrrElection *election, const OrrId **voters)
+{
+    return orr_lease_electors(leases_of(election), voters);
+}
+
+static void
+resume(OrrElection *election, OrrTime now_ns, const OrrId *candidates, size_t candidate_count,
+       const OrrId *voters, size_t voter_count)
+{
+    const OrrContext *context = election->context;
+
+    for (size_t i = 0; i < candidate_count; i++) {
+        OrrMember *candidate = orr_members_find(context->members, &candidates[i]);
+
+        if (candidate != NULL && !orr_member_is_primary(candidate)) {
+            orr_lease_promise(leases_of(election), now_ns, candidate, election->vote_epoch,
+                              context->lease_length.longest_ns);
+        }
+    }
+    orr_lease_elected(leases_of(election), now_ns, ORR_NEVER, voters, voter_count);
+}
+
+const OrrLeaseKind orr_epoch_vote_leases = {
+    .end = end,
+    .renew = renew,
+    .step_down = step_down,
+    .yield = yield,
+    .seek_accord = seek_accord,
+    .has_accord = has_accord,
+    .end_accord = end_accord,
+    .promises = promises,
+    .electors = electors,
+    .resume = resume,
+};

@@ -1,0 +1,457 @@
+/* lease.c - the right to serve: what a voter grants, what a primary holds. */
+#include "election/lease.h"
+
+#include <glib.h>
+
+#define STEP_DOWN_TOLD 64u /* voters at once; the others hear of it in their turn */
+
+/* `epoch` is that of an owner who asks for a lease, 0 for a candidate. An owner that votes
+ * always grants to itself: majority_asked_at(). */
+static bool
+stands_in_the_way(const OrrLeases *leases, OrrTime now_ns, const OrrMember *holder,
+                  uint64_t epoch)
+{
+    const OrrProbe *probe = &holder->probe;
+
+    if (holder == leases->context->members->self && orr_member_is_primary(holder)) {
+        return true;
+    }
+    return probe->granted_until > now_ns &&
+           !orr_detector_process_dead(leases->detector, holder) &&
+           (epoch == 0 || probe->yielded != epoch);
+}
+
+static bool
+any_stands(const OrrLeases *leases, OrrTime now_ns, const OrrShard *shard,
+           const OrrId *candidate, const OrrId *consenting, uint64_t epoch)
+{
+    if (ORR_PLANTED(leases->context->settings, NO_LEASE)) {
+        return false;
+    }
+    for (const OrrMember *holder = shard->mates; holder != NULL; holder = holder->next_mate) {
+        if (!orr_id_equal(&holder->id, candidate) &&
+            !(consenting != NULL && orr_id_equal(&holder->id, consenting)) &&
+            stands_in_the_way(leases, now_ns, holder, epoch)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Where primaries vote, a winner has the vote of the one it replaced, not its memory. */
+static bool
+inherited_stands(const OrrLeases *leases, OrrTime now_ns, const OrrShard *shard)
+{
+    const OrrContext *context = leases->context;
+    const OrrMember *owner = orr_members_primary_of(context->members, shard);
+
+    return now_ns < leases->inherited_until &&
+           context->settings->voters == ORR_VOTERS_PRIMARIES &&
+           (owner == NULL || !orr_detector_process_dead(leases->detector, owner)) &&
+           !ORR_PLANTED(context->settings, NO_LEASE) &&
+           !ORR_PLANTED(context->settings, WINNERS_FORGET);
+}
+
+bool
+orr_lease_stands(const OrrLeases *leases, OrrTime now_ns, const OrrShard *shard,
+                 const OrrId *candidate, const OrrId *consenting)
+{
+    return any_stands(leases, now_ns, shard, candidate, consenting, 0) ||
+           (consenting == NULL && inherited_stands(leases, now_ns, shard));
+}
+
+void
+orr_lease_yield(OrrMember *owner, uint64_t epoch)
+{
+    owner->probe.yielded = epoch;
+}
+
+/* A voter grants a lease to the primary it knows of, in the epoch it knows of, as long as that
+ * primary answers it: one that does not hear us does not hear the grant either, and would only
+ * hold up its successor. */
+bool
+orr_lease_may_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
+                    const OrrPulse *pulse)
+{
+    const OrrMembers *members = leases->context->members;
+    OrrTime heartbeat = orr_heartbeat_ns(leases->context);
+    const OrrProbe *probe = &owner->probe;
+
+    bool elected = (pulse->flags & ORR_PULSE_ELECTED) != 0;
+
+    if (!orr_accord_agrees(leases, owner, pulse) || !orr_lease_settled(leases) ||
+        (elected && owner->shard->kept < pulse->shard_epoch)) {
+        return false; /* it must know of the claim for good: a restart would undo the grant */
+    }
+    if (!(orr_members_is_voter(members, members->self) || elected ||
+          orr_members_has_departed(members)) ||
+        !orr_member_is_primary(owner) || owner->shard->epoch != pulse->shard_epoch ||
+        owner->state != ORR_MEMBER_ALIVE) {
+        return false;
+    }
+    if (probe->refused_since != 0) {
+        return false; /* a vote may be given while its process seems dead: first it answers */
+    }
+    if (probe->awaiting != 0 && now_ns - probe->awaiting > 2 * heartbeat) {
+        return false;
+    }
+    return !any_stands(leases, now_ns, owner->shard, &owner->id, NULL, owner->shard->epoch);
+}
+
+void
+orr_lease_promise(OrrLeases *leases, OrrTime now_ns, OrrMember *candidate, uint64_t epoch,
+                  OrrTime lasts_ns)
+{
+    (void)leases;
+    candidate->probe.granted_until = now_ns + lasts_ns;
+    candidate->probe.promised = epoch;
+}
+
+void
+orr_lease_release(OrrMember *candidate, uint64_t epoch)
+{
+    if (candidate->probe.promised == epoch && !orr_member_is_primary(candidate)) {
+        candidate->probe.granted_until = 0;
+        candidate->probe.promised = 0;
+    }
+}
+
+static void
+settle(OrrLeases *leases, OrrTime now_ns)
+{
+    leases->elector_count = 0;
+    leases->inherited_until = now_ns + leases->context->lease_length.longest_ns;
+}
+
+void
+orr_lease_elected(OrrLeases *leases, OrrTime since_ns, OrrTime until_ns, const OrrId *voters,
+                  size_t count)
+{
+    g_free(leases->electors);
+    leases->electors = g_memdup2(voters, count * sizeof voters[0]);
+    leases->elector_count = count;
+    leases->elected_at = since_ns;
+    leases->electors_until = until_ns;
+    leases->inherited_until = since_ns + leases->context->lease_length.longest_ns;
+    leases->lease_until = 0; /* that of an earlier life as primary */
+    leases->unknown = true;
+    leases->lease_stale = true;
+    leases->hurry_at = MIN(leases->hurry_at, since_ns);
+}
+
+bool
+orr_lease_settled(const OrrLeases *leases)
+{
+    return leases->elector_count == 0 || !orr_member_is_primary(leases->context->members->self);
+}
+
+void
+orr_lease_renew(OrrLeases *leases, OrrTime now_ns)
+{
+    const OrrMembers *members = leases->context->members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        orr_members_set_leased(leases->context->members, members->list[i], 0);
+    }
+    leases->renewed_at = now_ns;
+    leases->lease_until = 0;
+    leases->lease_stale = true;
+    leases->hurry_at = MIN(leases->hurry_at, now_ns);
+}
+
+/* A primary that steps down requests no lease. Exception: until its own election is settled it
+ * cannot vote, and its successor may need that vote. */
+bool
+orr_lease_may_ask(const OrrLeases *leases)
+{
+    return !leases->context->yielding ||
+           (leases->context->behind && !orr_lease_settled(leases));
+}
+
+/* The leases of a primary end when it follows another one. The voters see that in its probes,
+ * and need not wait for the end of its lease. */
+void
+orr_lease_step_down(OrrLeases *leases, OrrTime now_ns, OrrEffects *out)
+{
+    OrrMembers *members = leases->context->members;
+    size_t told = 0;
+
+    orr_lease_renew(leases, now_ns);
+    leases->elector_count = 0;
+    for (size_t i = 0; i < members->count; i++) {
+        OrrMember *voter = members->list[i];
+
+        if (voter != members->self && voter->state == ORR_MEMBER_ALIVE &&
+            orr_members_is_voter(members, voter) && told < STEP_DOWN_TOLD) {
+            orr_detector_probe(leases->detector, now_ns, voter, out);
+            told++;
+        }
+    }
+}
+
+void
+orr_lease_note_follower(const OrrLeases *leases, OrrMember *peer, const OrrPulse *pulse)
+{
+    OrrProbe *probe = &peer->probe;
+
+    if ((pulse->flags & ORR_PULSE_PRIMARY) == 0 && probe->granted_until != 0 &&
+        !orr_member_is_primary(peer) && pulse->shard_epoch >= peer->shard->epoch &&
+        pulse->shard_epoch >= probe->promised &&
+        !ORR_PLANTED(leases->context->settings, NO_LEASE)) {
+        probe->granted_until = 0;
+        probe->promised = 0;
+    }
+}
+
+size_t
+orr_lease_electors(const OrrLeases *leases, const OrrId **voters)
+{
+    *voters = leases->electors;
+    return leases->elector_count;
+}
+
+/* The n-th latest of the times, counted from 0; moves them about. Hoare, "Find", 1961. */
+static OrrTime
+nth_latest(OrrTime *times, size_t count, size_t n)
+{
+    size_t low = 0;
+    size_t high = count - 1;
+
+    while (low < high) {
+        OrrTime pivot = times[(low + high) / 2];
+        size_t i = low;
+        size_t k = high;
+
+        for (;;) {
+            while (times[i] > pivot) {
+                i++;
+            }
+            while (times[k] < pivot) {
+                k--;
+            }
+            if (i >= k) {
+                break;
+            }
+            OrrTime other = times[i];
+
+            times[i++] = times[k];
+            times[k--] = other;
+        }
+        if (n <= k) {
+            high = k;
+        } else {
+            low = k + 1;
+        }
+    }
+    return times[n];
+}
+
+static void
+need_scratch(OrrLeases *leases, size_t count)
+{
+    if (leases->scratch_room < count) {
+        leases->scratch_room = count + 16;
+        leases->scratch = g_renew(OrrTime, leases->scratch, leases->scratch_room);
+    }
+}
+
+/* Of `count` moments in the scratch, the latest by which `majority` had been asked; or 0. */
+static OrrTime
+asked_by(OrrLeases *leases, size_t count, size_t majority)
+{
+    if (count < majority) {
+        return 0;
+    }
+    return nth_latest(leases->scratch, count, majority - 1);
+}
+
+/* The same of those who elected this node. Once they have granted by probes that were sent
+ * after the election, enough of them know of it, and it is settled. */
+static OrrTime
+electors_asked_at(OrrLeases *leases, OrrTime now_ns)
+{
+    OrrTime asked;
+    size_t count = 0;
+
+    need_scratch(leases, leases->elector_count);
+    for (size_t i = 0; i < leases->elector_count; i++) {
+        const OrrMember *voter =
+            orr_members_find(leases->context->members, &leases->electors[i]);
+
+        if (voter == NULL || voter->state != ORR_MEMBER_FORGOTTEN) {
+            leases->scratch[count++] = voter == NULL ? 0 : voter->probe.leased;
+        }
+    }
+    asked = asked_by(leases, count, count / 2 + 1);
+    if (asked > leases->elected_at) {
+        settle(leases, now_ns);
+    }
+    return asked;
+}
+
+/* While the set of voters changes: the same of those who voted before, and of all together. */
+static OrrTime
+electors_now_and_before(OrrLeases *leases, OrrTime now_ns, bool before)
+{
+    const OrrMembers *members = leases->context->members;
+    uint32_t electors = orr_members_electors(members);
+    size_t count = 0;
+
+    need_scratch(leases, electors);
+    for (uint32_t i = 0; i < electors; i++) {
+        OrrElector elector = orr_members_elector(members, i);
+
+        if (elector.before || !before) {
+            leases->scratch[count++] = elector.member == members->self ? now_ns
+                                       : elector.member == NULL        ? 0
+                                                                : elector.member->probe.leased;
+        }
+    }
+    return count == 0 ? now_ns : asked_by(leases, count, count / 2 + 1);
+}
+
+/* The moment by which a majority had been asked and has granted: its votes are the latest. */
+static OrrTime
+majority_asked_at(OrrLeases *leases, OrrTime now_ns)
+{
+    const OrrMembers *members = leases->context->members;
+    OrrTime asked;
+
+    need_scratch(leases, members->voters);
+    for (size_t i = 0; i < members->voters; i++) {
+        leases->scratch[i] = members->grants[i].leased;
+    }
+    if (members->self->place != ORR_NO_VOTE) { /* it grants to itself, always */
+        leases->scratch[members->self->place] = now_ns;
+    }
+    asked = asked_by(leases, members->voters, orr_members_majority_now(members));
+    if (!orr_members_is_settled(members)) {
+        asked = MIN(asked, electors_now_and_before(leases, now_ns, true));
+        asked = MIN(asked, electors_now_and_before(leases, now_ns, false));
+    }
+    return asked;
+}
+
+/* Where there are many voters, grants are counted now and then. */
+#define LEASE_MANY 64u
+#define LEASE_PAUSE (ORR_NS_PER_MS / 5) /* for each voter */
+
+/* The last count is still right, or errs on the safe side: grants that came since can
+ * only make the lease longer. */
+static bool
+count_will_do(const OrrLeases *leases, OrrTime now_ns, uint32_t voters)
+{
+    OrrTime length = leases->context->lease_length.own_ns;
+    OrrTime left = leases->lease_until - now_ns;
+
+    if (leases->elector_count > 0 && leases->lease_stale) {
+        return false; /* the sooner it is settled the sooner this node has a vote */
+    }
+    if (left <= 0) { /* none: and, where counting takes long, counted a moment ago */
+        return voters > LEASE_MANY && now_ns < leases->judged_at;
+    }
+    if (leases->lease_change != leases->context->members->voters_change) {
+        return false;
+    }
+    return !leases->lease_stale || left > length / 2 ||
+           (voters > LEASE_MANY && (left > length / 8 || now_ns < leases->judged_at));
+}
+
+/* The moment by which all whose word counts had been asked for what they have granted; or 0. */
+static OrrTime
+all_asked_at(OrrLeases *leases, OrrTime now_ns)
+{
+    OrrTime asked = majority_asked_at(leases, now_ns);
+    OrrTime electors_asked;
+
+    if (leases->elector_count > 0 && now_ns >= leases->electors_until) {
+        settle(leases, now_ns);
+    }
+    if (leases->elector_count == 0) {
+        return asked;
+    }
+    electors_asked = electors_asked_at(leases, now_ns);
+    return MIN(asked, electors_asked);
+}
+
+static OrrTime
+lease_end(OrrTime asked_ns, OrrTime length_ns)
+{
+    return asked_ns == 0 ? 0 : asked_ns + length_ns - length_ns / ORR_LEASE_MARGIN;
+}
+
+bool
+orr_lease_shorten(OrrLeases *leases, OrrTime now_ns, OrrTime length_ns)
+{
+    bool leads = orr_member_is_primary(leases->context->members->self);
+    OrrTime asked = leads ? all_asked_at(leases, now_ns) : 0;
+
+    if (lease_end(asked, length_ns) <= now_ns &&
+        lease_end(asked, leases->context->lease_length.own_ns) > now_ns) {
+        return false;
+    }
+    leases->lease_until = lease_end(asked, length_ns);
+    leases->lease_stale = true;
+    return true;
+}
+
+bool
+orr_lease_is_newer(OrrLeases *leases, OrrTime now_ns, OrrTime since_ns)
+{
+    return !orr_member_is_primary(leases->context->members->self) ||
+           all_asked_at(leases, now_ns) > since_ns;
+}
+
+void
+orr_lease_drop(OrrLeases *leases, OrrTime asked_ns)
+{
+    OrrMembers *members = leases->context->members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        if (members->list[i]->probe.leased != 0 && members->list[i]->probe.leased <= asked_ns) {
+            orr_members_set_leased(members, members->list[i], 0);
+        }
+    }
+    leases->lease_stale = true;
+}
+
+/* In its first life and so soon, nobody has taken anything from it: that takes a timeout of
+ * silence. But it learns of voters all the time. */
+static bool
+is_newborn(const OrrContext *context, OrrTime now_ns)
+{
+    return !context->rebooted && now_ns - context->boot_ns < context->settings->node_timeout_ns;
+}
+
+/* A primary without a lease may have lost slots meanwhile. So after a lapse, voters renew its
+ * lease only if their slot map agrees with the primary's. */
+static void
+note_lapse(OrrLeases *leases, OrrTime now_ns, bool had_one)
+{
+    if (leases->lease_until > now_ns) {
+        leases->unknown = false;
+    } else if (had_one && !leases->unknown && !is_newborn(leases->context, now_ns)) {
+        orr_lease_renew(leases, now_ns);
+        leases->unknown = true;
+    }
+}
+
+OrrTime
+orr_lease_end(OrrLeases *leases, OrrTime now_ns)
+{
+    bool had_one = leases->lease_until != 0;
+
+    if (!orr_member_is_primary(leases->context->members->self)) {
+        return 0; /* it has nothing to serve, and asks nobody */
+    }
+    if (count_will_do(leases, now_ns, orr_members_voters(leases->context->members))) {
+        return leases->lease_until;
+    }
+    leases->judged_at = now_ns + orr_members_voters(leases->context->members) * LEASE_PAUSE;
+    leases->lease_until =
+        lease_end(all_asked_at(leases, now_ns), leases->context->lease_length.own_ns);
+    leases->lease_stale = false;
+    leases->lease_change = leases->context->members->voters_change;
+    note_lapse(leases, now_ns, had_one);
+    return leases->lease_until;
+}

@@ -1,0 +1,177 @@
+/* lease.h - the leases of epoch-vote: a primary serves only while a majority of the voters
+ * lets it. Private.
+ *
+ *   lease.c         what a voter grants, and what a primary holds
+ *   lease_probes.c  requests and grants in the detector's probes
+ *   lease_change.c  the length of leases while the node timeout changes
+ *   accord.c        for which slots a lease is
+ *
+ * N is the node timeout. A primary requests a lease with each PING. A voter that
+ * grants it does not vote for a successor until N has passed, unless the primary is known to
+ * be dead or agrees. A primary stops serving when it has no lease from a majority of the
+ * voters for a PING that it sent less than N ago. So the old primary has stopped before a new
+ * one can be elected, whatever the network does, if monotonic clocks run at the same rate
+ * within ORR_LEASE_MARGIN.
+ *
+ * Changes of voters. This is safe only if the voters that elect a successor and the voters
+ * that granted the last lease have a member in common that remembers the lease. But votes move
+ * to other nodes, which do not know what their predecessors granted. There are five cases. N
+ * is long enough in each, because no lease is longer:
+ *
+ *   elected     If primaries vote, the winner of an election takes over the vote of the
+ *               previous primary. It uses this vote only when its electors know of its victory
+ *               (orr_lease_elected()) and not in the epoch that it won. For another N it
+ *               does not vote against a primary that may be alive
+ *               (orr_lease_stands()).
+ *   restarted   Votes are on disk, but leases are not. After a restart a voter elects nobody
+ *               for N (epoch_vote_voter.c).
+ *   max_voters  If more shards own slots than `max_voters`, a few of them vote, and others may
+ *               take their votes when slots move. So half of the votes must come from shards
+ *               that had their vote N ago (epoch_vote.c).
+ *   added       A shard has a vote as soon as it has slots. Nodes that are cut off from it do
+ *               not know of it and compute the majority without it. So a majority of the
+ *               previous voters is needed too, for elections and for leases, until all voters
+ *               know the new ones or a majority of the previous voters has known them for N
+ *               (orr_members_firm_up()). The new voter stores on disk that it is new and
+ *               reports it in its probes, so that nodes that restart or join meanwhile do not
+ *               take it for an old one.
+ *   removed     A voter that is forgotten or loses its last slots no longer votes. If a
+ *               minority were told to forget the others, it would be a majority. So until a
+ *               majority of the previous voters knows of the change, a majority of the
+ *               previous voters is needed in addition to a majority of the present ones
+ *               (members_voters.c).
+ *
+ * Accord: agreement on slots. A lease is for a shard and does not name its slots. But slots
+ * move between shards, and a replica that is elected by voters that have not heard of a move
+ * would serve a slot that its shard gave away. So a primary that was just elected or has just
+ * received slots asks the voters for more than a lease. A voter then grants the lease only if
+ * it knows the same slots of the shard and, if the slots came from another shard, knows no
+ * later primary there than the one that gave them away. There are two possible results. Either
+ * a majority knows of the move before a successor of the giving primary serves, and the
+ * successor learns of it from them. Or the majority knows the successor first; then nobody
+ * serves the slots because of the move, and the receiving shard must ask the successor for
+ * them.
+ *
+ * Planned failover. A primary that agrees to be replaced stops serving before it says so.
+ * Nobody waits for its lease, so a planned failover is fast. A failover after a crash is as
+ * fast if the host refuses connections.
+ *
+ * Changing the node timeout. An administrator can change N while nodes run, but reaches them
+ * one after the other, and some perhaps never. Suspicions use the new N at once. Leases do
+ * not: each probe contains the length of the sender's leases and how long the sender waits for
+ * leases that it may not know about. Leases become longer only when all members have reported
+ * that they wait for the new length. A node with shorter leases reports it, and the others
+ * wait for a shorter time. So in the rules above N is the longest lease of any node
+ * (OrrLeaseLength in context.h). A dead member reports nothing, so leases stay short until it
+ * returns or is forgotten.
+ *
+ * Source: Gray and Cheriton, "Leases", SOSP 1989.
+ */
+#ifndef ORR_ELECTION_LEASE_H
+#define ORR_ELECTION_LEASE_H
+
+#include "membership/detector.h"
+
+#define ORR_LEASE_MARGIN 50u /* a primary uses a lease for N - N / 50 */
+
+typedef struct OrrLeases {
+    OrrContext *context;
+    OrrDetector *detector;
+    OrrTime hurry_at;    /* when a primary without a lease asks again */
+    OrrTime lease_until; /* as computed last */
+    OrrTime judged_at;   /* with many voters, it is not computed again before this */
+    bool lease_stale;    /* grants have arrived since */
+    bool unknown;        /* the lease has lapsed: only voters with the same slot map renew it */
+    uint64_t lease_change; /* members->voters_change when it was computed */
+    size_t elector_count;  /* 0: no electors to wait for */
+    OrrTime renewed_at;    /* leases that were requested before this are void */
+    OrrTime accord_since;  /* probes sent after this ask for an accord; 0: none do */
+    OrrId *electors;       /* the voters that elected this node, until they know it */
+    OrrTime elected_at;
+    OrrTime electors_until;  /* the electors are not needed after this */
+    OrrTime inherited_until; /* end of the leases that this vote's previous holder granted */
+    OrrId giver;             /* the shard from which the slots of the accord came */
+    uint64_t giver_epoch;
+    OrrTime *scratch; /* one for each voter */
+    size_t scratch_room;
+} OrrLeases;
+
+/* Begins and ends the use of the detector's probes. */
+void orr_leases_init(OrrLeases *leases, OrrContext *context, OrrDetector *detector);
+void orr_leases_clear(OrrLeases *leases);
+/* Call it at `hurry_at`. */
+void orr_leases_time(OrrLeases *leases, OrrTime now_ns, OrrEffects *out);
+
+/* The end of this node's lease from a majority of the voters. It may be in the past. */
+OrrTime orr_lease_end(OrrLeases *leases, OrrTime now_ns);
+/* True while a lease prevents this voter from voting for `candidate`: a lease that it granted
+ * itself, or one that the previous holder of its vote may have granted. The lease of the
+ * member `consenting`, which agreed to be replaced, is ignored. NULL: no member agreed. */
+bool orr_lease_stands(const OrrLeases *leases, OrrTime now_ns, const OrrShard *shard,
+                      const OrrId *candidate, const OrrId *consenting);
+/* Notes that the primary agreed to be replaced by the winner of `epoch`. Its lease no longer
+ * prevents a lease for the winner. The primary itself has stopped serving
+ * (OrrContext.yielding). */
+void orr_lease_yield(OrrMember *owner, uint64_t epoch);
+/* Notes this node's vote for the candidate in `epoch`: for `lasts_ns` it grants no lease for
+ * the shard to another member. */
+void orr_lease_promise(OrrLeases *leases, OrrTime now_ns, OrrMember *candidate, uint64_t epoch,
+                       OrrTime lasts_ns);
+/* Ends that obligation, because the candidate has given up the election of that epoch. */
+void orr_lease_release(OrrMember *candidate, uint64_t epoch);
+/* Call it when this node has won an election. `voters` are the voters at that time, with the
+ * previous primary: the electors. The victory changes who has a vote, and a majority of the
+ * voters before the change need not share a member with a majority after it. So the winner's
+ * lease needs a majority of both until a majority of the electors has granted a lease for a
+ * probe sent after `since_ns`, and therefore knows of the victory. Until then the winner does
+ * not vote and grants no leases. Otherwise, if all electors restarted with old data, they
+ * would form a majority that does not know the winner.
+ *
+ * Forgotten members do not count. The obligation ends at `until_ns` at the latest: ORR_NEVER
+ * after a vote; if nobody was asked, after a node timeout, when the lease of the previous
+ * primary has ended. If `count` is 0 there is no obligation: when all members vote, a victory
+ * does not change the voters.
+ *
+ * Source: Ongaro, "Consensus: Bridging Theory and Practice", section 4.3 (joint consensus),
+ * with one change of voters at a time.
+ */
+void orr_lease_elected(OrrLeases *leases, OrrTime since_ns, OrrTime until_ns,
+                       const OrrId *voters, size_t count);
+/* False while this node is a primary whose electors may not know of its victory. */
+bool orr_lease_settled(const OrrLeases *leases);
+/* The electors of orr_lease_elected(), while they are needed. Returns their number. */
+size_t orr_lease_electors(const OrrLeases *leases, const OrrId **voters);
+/* Drops all leases of this node and requests new ones, because its epoch has changed. */
+void orr_lease_renew(OrrLeases *leases, OrrTime now_ns);
+/* Call it when this node is no longer primary. Its leases end, and it informs the voters. */
+void orr_lease_step_down(OrrLeases *leases, OrrTime now_ns, OrrEffects *out);
+/* Call it when this node has received slots that other nodes may not know to belong to it.
+ * `giver` is the shard that gave them away, `giver_epoch` its epoch then. This node asks
+ * the voters to agree, now and repeatedly, until they do or until the next call. */
+void orr_lease_seek_accord(OrrLeases *leases, OrrTime now_ns, const OrrId *giver,
+                           uint64_t giver_epoch);
+/* True if a majority has agreed to the latest request, so that this node may serve the
+ * slots. */
+bool orr_lease_has_accord(OrrLeases *leases, OrrTime now_ns);
+/* Ends the request, whether the voters agreed or not. */
+void orr_lease_end_accord(OrrLeases *leases);
+
+/* Between the files named above. */
+bool orr_lease_may_ask(const OrrLeases *leases);
+bool orr_lease_may_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
+                         const OrrPulse *pulse);
+void orr_accord_ask(const OrrLeases *leases, OrrPulse *pulse);
+bool orr_accord_agrees(const OrrLeases *leases, const OrrMember *owner, const OrrPulse *pulse);
+/* Ends the lease of a member whose pulse says that it is no primary. */
+void orr_lease_note_follower(const OrrLeases *leases, OrrMember *peer, const OrrPulse *pulse);
+/* Makes this node's leases shorter. False: it would have none left, and nothing has changed. */
+bool orr_lease_shorten(OrrLeases *leases, OrrTime now_ns, OrrTime length_ns);
+/* True if this node's lease was requested after `since_ns`, or if it needs none. */
+bool orr_lease_is_newer(OrrLeases *leases, OrrTime now_ns, OrrTime since_ns);
+/* Drops the grants that were requested at `asked_ns` or before. */
+void orr_lease_drop(OrrLeases *leases, OrrTime asked_ns);
+void orr_lease_change_on_pulse(OrrLeases *leases, OrrTime now_ns, OrrMember *peer,
+                               const OrrMessage *message);
+void orr_lease_change_time(OrrLeases *leases, OrrTime now_ns, OrrEffects *out);
+
+#endif

@@ -1,0 +1,183 @@
+/* lease_probes.c - requests for leases, and grants, travel in the detector's probes. */
+#include "election/lease.h"
+
+#include "membership/lease_length.h"
+
+#include <glib.h>
+
+#define LEASE_HURRY 20      /* times in a heartbeat that a primary without a lease asks */
+#define LEASE_ASKED_MAX 16u /* voters each time */
+
+static void
+boot(void *owner, OrrTime now_ns)
+{
+    OrrLeases *leases = owner;
+
+    orr_members_date_seats(leases->context->members, 0);
+    leases->hurry_at = now_ns;
+}
+
+static void
+tick(void *owner, OrrTime now_ns, OrrEffects *out)
+{
+    OrrLeases *leases = owner;
+
+    orr_members_date_seats(leases->context->members, now_ns);
+    orr_lease_change_time(leases, now_ns, out);
+    leases->lease_stale = true;
+    if (leases->hurry_at == ORR_NEVER) {
+        leases->hurry_at = now_ns;
+    }
+    g_assert(leases->elector_count == 0 || leases->electors != NULL);
+}
+
+static bool
+request(void *owner, OrrTime now_ns, const OrrMember *peer, OrrPulse *probe)
+{
+    const OrrLeases *leases = owner;
+
+    if (!orr_member_is_primary(leases->context->members->self) || !orr_lease_may_ask(leases)) {
+        return false;
+    }
+    probe->flags |= ORR_PULSE_LEASE;
+    if (leases->elector_count > 0) {
+        probe->flags |= ORR_PULSE_ELECTED;
+    }
+    orr_accord_ask(leases, probe);
+    /* the voter may not know yet that this node is primary */
+    return leases->lease_until <= now_ns || peer->probe.sent == 0;
+}
+
+static void
+grant(void *owner, OrrTime now_ns, OrrMember *peer, const OrrPulse *probe, OrrPulse *answer)
+{
+    const OrrLeases *leases = owner;
+
+    if ((probe->flags & ORR_PULSE_LEASE) != 0 &&
+        orr_lease_may_grant(leases, now_ns, peer, probe)) {
+        OrrTime until = now_ns + orr_lease_length_asked(leases->context, probe->lease_ms);
+
+        peer->probe.granted_until = MAX(peer->probe.granted_until, until);
+        peer->probe.promised = 0;
+        peer->probe.yielded = 0;
+        answer->flags |= ORR_PULSE_LEASE;
+    }
+}
+
+static void
+on_pulse(void *owner, OrrTime now_ns, OrrMember *peer, const OrrMessage *message)
+{
+    orr_lease_change_on_pulse(owner, now_ns, peer, message);
+    orr_lease_note_follower(owner, peer, &message->pulse);
+}
+
+static void
+on_answer(void *owner, OrrTime sent_ns, OrrMember *peer, const OrrPulse *answer)
+{
+    OrrLeases *leases = owner;
+
+    if ((answer->flags & ORR_PULSE_LEASE) != 0 && sent_ns > peer->probe.leased &&
+        sent_ns > leases->renewed_at && orr_lease_length_waits(leases->context, answer)) {
+        orr_members_set_leased(leases->context->members, peer, sent_ns);
+        leases->lease_stale = true;
+    }
+}
+
+static const OrrProbeHooks hooks = {
+    .needs_quorum = true,
+    .boot = boot,
+    .tick = tick,
+    .fill_probe = request,
+    .fill_answer = grant,
+    .on_pulse = on_pulse,
+    .on_answer = on_answer,
+};
+
+void
+orr_leases_init(OrrLeases *leases, OrrContext *context, OrrDetector *detector)
+{
+    *leases = (OrrLeases){
+        .context = context, .detector = detector, .hurry_at = ORR_NEVER, .unknown = true};
+    orr_detector_set_hooks(detector, &hooks, leases);
+}
+
+void
+orr_leases_clear(OrrLeases *leases)
+{
+    orr_detector_set_hooks(leases->detector, NULL, NULL);
+    g_free(leases->scratch);
+    g_free(leases->electors);
+}
+
+/* Voters whose last grant is older than this are asked again. */
+static OrrTime
+old_lease(const OrrLeases *leases, OrrTime now_ns)
+{
+    if (leases->accord_since != 0) {
+        return leases->accord_since + 1;
+    }
+    return orr_lease_settled(leases) ? MAX(now_ns - leases->context->lease_length.own_ns / 2, 1)
+                                     : leases->elected_at + 1;
+}
+
+static bool
+ask_soon(OrrLeases *leases, OrrTime now_ns, OrrMember *peer, OrrTime soon, OrrEffects *out)
+{
+    bool lately = now_ns - peer->probe.sent < soon / 2 &&
+                  (leases->accord_since == 0 || peer->probe.sent > leases->accord_since);
+    bool ask = peer != leases->context->members->self && orr_member_answers(peer) && !lately;
+
+    if (ask) {
+        orr_detector_probe(leases->detector, now_ns, peer, out);
+    }
+    return ask;
+}
+
+static bool
+is_content(OrrLeases *leases, OrrTime now_ns)
+{
+    return orr_lease_end(leases, now_ns) > now_ns && orr_lease_settled(leases) &&
+           leases->accord_since == 0;
+}
+
+/* A primary without a lease, or whose election is not settled, or with slots that nobody may
+ * know to be its own, does not wait for its next turn: it asks the voters again soon. For an
+ * accord all at once: clients wait. A primary that only has to compare its digests asks
+ * one of them at a time. */
+void
+orr_leases_time(OrrLeases *leases, OrrTime now_ns, OrrEffects *out)
+{
+    OrrMembers *members = leases->context->members;
+    OrrTime soon = orr_heartbeat_ns(leases->context) / LEASE_HURRY;
+    OrrTime old;
+    size_t most = leases->accord_since == 0 ? LEASE_ASKED_MAX : SIZE_MAX;
+    bool content;
+    size_t asked = 0;
+    size_t passed = 0;
+
+    leases->hurry_at = leases->context->claiming ? now_ns + soon : ORR_NEVER;
+    if (!orr_member_is_primary(members->self) || !orr_lease_may_ask(leases)) {
+        return;
+    }
+    content = is_content(leases, now_ns);
+    if (content && leases->detector->synced) {
+        return;
+    }
+    leases->hurry_at = now_ns + soon;
+    for (OrrMember *mate = members->self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate->probe.answered == 0) {
+            (void)ask_soon(leases, now_ns, mate, soon, out);
+        }
+    }
+    old = content ? ORR_NEVER : old_lease(leases, now_ns);
+    most = content ? 1 : most;
+    for (; passed < members->count && asked < most; passed++) {
+        size_t at = (leases->detector->voter_cursor + passed) % members->count;
+        uint16_t place = members->keys[at].place;
+
+        if (place != ORR_NO_VOTE && members->grants[place].leased < old) {
+            asked += ask_soon(leases, now_ns, members->list[at], soon, out);
+        }
+    }
+    leases->detector->voter_cursor += passed;
+}
