@@ -27,6 +27,8 @@
  *   expiry.c    keys whose time has come
  *   evict.c     keys that are given up for room
  *   view.c      what checks and operators see
+ *   copies.c    the other copies of the data: for WAIT, INFO and hand-overs
+ *   lww/        every member of a shard takes writes
  *   clients/    connections, pipelines, transactions, and where a command may run
  *   commands/   the table of commands, and what each does
  *   moves/      slots and keys on their way between shards; commands run for other nodes
@@ -56,6 +58,7 @@
 #include "node/gate.h"
 #include "node/heirs.h"
 #include "node/leave.h"
+#include "node/lww/state.h"
 #include "node/meet.h"
 #include "node/moves/forwards.h"
 #include "node/moves/moves.h"
@@ -127,6 +130,7 @@ struct OrrNode {
     /* data */
     OrrKeyspace *keyspace;
     OrrReplication *replication;
+    OrrLwwState lww;
     OrrDataState data;
     OrrExpiry expiry;
     OrrEvicting evict;
@@ -185,6 +189,9 @@ orr_node_leads(const OrrNode *node)
 static inline bool
 orr_node_may_write(const OrrNode *node)
 {
+    if (node->lww.writes != ORR_LWW_WRITES_AS_PRIMARY) {
+        return node->lww.writes == ORR_LWW_WRITES_ALWAYS;
+    }
     return node->role.fence == ORR_FENCE_NONE && orr_node_takes_writes(node);
 }
 

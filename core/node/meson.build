@@ -31,4 +31,5 @@ core_sources += files(
 )
 subdir('clients')
 subdir('commands')
+subdir('lww')
 subdir('moves')

@@ -54,6 +54,14 @@ uint32_t orr_node_drop_data(OrrNode *node, OrrEffects *out);
 /* The same for a replica that goes to another shard: its ledger of losses stays. */
 uint32_t orr_node_change_data(OrrNode *node, OrrEffects *out);
 void orr_node_write(OrrNode *node, OrrRecord *record, OrrEffects *out);
+/* For lww/: only appends to the log, as a part of the group under way if there is one. */
+void orr_node_log_record(OrrNode *node, const OrrRecord *record);
+/* The same for a meta, behind all records so far. */
+void orr_node_log_meta(OrrNode *node, const OrrLogMeta *meta);
+/* For lww/: changes only the keyspace, and tells clients that watch or cache the key. */
+void orr_node_show(OrrNode *node, const OrrRecord *record);
+/* Replaces the keyspace by an empty one. The caller passes it to the replication. */
+void orr_node_empty_keyspace(OrrNode *node);
 /* The version of the next write. */
 OrrVersion orr_node_next_version(const OrrNode *node);
 /* Between these, what is written becomes one record, so that neither a replica nor a recovery

@@ -73,6 +73,10 @@ static const struct {
     [ORR_MESSAGE_RANGE_QUERY] = {"range-query", ORR_BODY_MOVE},
     [ORR_MESSAGE_RANGE_OWNERS] = {"range-owners", ORR_BODY_MOVE},
     [ORR_MESSAGE_RANGE_DONE] = {"range-done", ORR_BODY_MOVE},
+    [ORR_MESSAGE_LWW_STATUS] = {"lww-status", ORR_BODY_MOVE},
+    [ORR_MESSAGE_LWW] = {"lww", ORR_BODY_MOVE},
+    [ORR_MESSAGE_LWW_READ] = {"lww-read", ORR_BODY_MOVE},
+    [ORR_MESSAGE_LWW_VERSIONS] = {"lww-versions", ORR_BODY_MOVE},
 };
 
 const char *

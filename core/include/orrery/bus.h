@@ -66,10 +66,11 @@ ORR_BEGIN_DECLS
 #define ORR_CAN_READ_CLAIMS (UINT64_C(1) << 2) /* can read ORR_FACT_CLAIMS */
 #define ORR_CAN_KEEP_PLANS (UINT64_C(1) << 3)  /* can read ORR_MESSAGE_PLAN... */
 #define ORR_CAN_MOVE_RANGES (UINT64_C(1) << 4) /* can read ORR_MESSAGE_RANGE_... */
+#define ORR_CAN_LWW (UINT64_C(1) << 5)         /* can read ORR_MESSAGE_LWW... */
 /* All capabilities of this release. */
 #define ORR_CAN_ALL                                                                            \
     (ORR_CAN_READ_FIELDS | ORR_CAN_READ_EXTRAS | ORR_CAN_READ_CLAIMS | ORR_CAN_MOVE_RANGES |   \
-     ORR_CAN_KEEP_PLANS)
+     ORR_CAN_KEEP_PLANS | ORR_CAN_LWW)
 
 typedef enum OrrMessageType {
     ORR_MESSAGE_PING = 1, /* a probe that expects a PONG; with gossip */
@@ -143,6 +144,11 @@ typedef enum OrrMessageType {
     ORR_MESSAGE_RANGE_QUERY,   /* from a restarted source: did a claim arrive? */
     ORR_MESSAGE_RANGE_OWNERS,  /* from the target: the owners that it knows */
     ORR_MESSAGE_RANGE_DONE,    /* from the target: it serves the slots that it got */
+    /* Last write wins: node/lww/. Within a shard, and only for members with ORR_CAN_LWW. */
+    ORR_MESSAGE_LWW_STATUS, /* the replication that the sender runs, and the one it is set to */
+    ORR_MESSAGE_LWW,        /* a message of lww.h */
+    ORR_MESSAGE_LWW_READ,   /* the sender wants the receiver's versions of some keys */
+    ORR_MESSAGE_LWW_VERSIONS, /* the answer */
     ORR_MESSAGE_TYPES,
 } OrrMessageType;
 

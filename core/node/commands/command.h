@@ -249,6 +249,7 @@ extern const OrrCommand orr_commands_process[];
 extern const OrrCommand orr_commands_bitfield[];
 extern const OrrCommand orr_commands_export[];
 extern const OrrCommand orr_commands_cluster[];
+extern const OrrCommand orr_commands_lww[];
 extern const OrrCommand orr_commands_server[];
 
 #endif
