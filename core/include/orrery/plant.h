@@ -62,6 +62,15 @@
     X(ANSWERS_ANSWERED, "answers-answered", "two nodes answer each other's refusals for ever") \
     X(COPIES_FORGOTTEN, "copies-forgotten",                                                    \
       "a new primary serves a half-moved slot before it knows the copies")                     \
+    X(WALL_CLOCK_ONLY, "wall-clock-only", "lww stamps are the time of the writer's clock")     \
+    X(TIES_BY_ARRIVAL, "ties-by-arrival",                                                      \
+      "of two writes in a millisecond the first to arrive stays")                              \
+    X(DELETES_GO_EARLY, "deletes-go-early", "an lww member drops a delete after two seconds")  \
+    X(SUMS_BY_XOR, "sums-by-xor", "the sum of a slot is the XOR of its keys and values")       \
+    X(NO_REBUILD, "no-rebuild", "an lww member that missed dropped deletes keeps its data")    \
+    X(COUNTS_OVERWRITE, "counts-overwrite", "an increment is replicated as its result")        \
+    X(EXPIRY_REWRITES, "expiry-rewrites",                                                      \
+      "a new expiry is replicated as a write of the value")                                    \
     X(ACK_BEFORE_DISK, "ack-before-disk",                                                      \
       "a replica acknowledges writes before they are on its disk")                             \
     X(STALE_PLANS_RUN, "stale-plans-run", "a plan runs however late it arrives")               \
