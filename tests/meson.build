@@ -13,7 +13,6 @@ unit_tests = [
   'plan',
   'members',
   'seats',
-  'election',
   'gossip',
   'gate',
   'placement_vectors',
@@ -57,6 +56,15 @@ foreach name : unit_tests
   test(name,
     executable('test_' + name, 'test_' + name + '.c', c_args: test_args,
       include_directories: test_includes, dependencies: test_deps),
+    protocol: 'exitcode', suite: 'unit', timeout: 120)
+endforeach
+
+# machines alone, as embedders have them: public headers and the shared library only
+foreach name : ['detector', 'election']
+  test(name,
+    executable('test_' + name, 'test_' + name + '.c', c_args: test_args,
+      include_directories: core_public_include, link_with: liborrery.get_shared_lib(),
+      dependencies: [cunit_dep, glib_dep]),
     protocol: 'exitcode', suite: 'unit', timeout: 120)
 endforeach
 

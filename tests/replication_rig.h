@@ -8,8 +8,6 @@
 #ifndef ORR_TESTS_REPLICATION_RIG_H
 #define ORR_TESTS_REPLICATION_RIG_H
 
-#include "wire/sender.h"
-
 #include <orrery/orrery.h>
 
 #include <glib.h>

@@ -3,7 +3,6 @@
 #include <orrery/election.h>
 
 #include "check.h"
-#include "wire/sender.h"
 
 #define N ORR_NS_PER_S
 #define NOW (100 * N)

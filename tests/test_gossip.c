@@ -4,7 +4,6 @@
 #include <orrery/orrery.h>
 
 #include "membership/rumours.h"
-#include "wire/sender.h"
 
 #include <glib.h>
 

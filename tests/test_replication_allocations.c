@@ -3,8 +3,6 @@
 #include "allocations.h"
 #include "check.h"
 
-#include "wire/sender.h"
-
 #include <orrery/orrery.h>
 
 typedef struct Side {

@@ -12,7 +12,6 @@
 #include "data/backlog.h"
 #include "data/lineage.h"
 #include "data/sync_history.h"
-#include "wire/sender.h"
 
 #include <orrery/replication.h>
 #include <orrery/rng.h>

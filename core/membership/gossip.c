@@ -2,7 +2,6 @@
 #include <orrery/slots.h>
 
 #include "membership/rumours.h"
-#include "wire/sender.h"
 
 #include <glib.h>
 

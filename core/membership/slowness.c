@@ -2,8 +2,6 @@
  */
 #include "membership/detector.h"
 
-#include "wire/sender.h"
-
 #include <glib.h>
 
 #define USUAL_FACTOR 5 /* times the median of all is late */

@@ -2,7 +2,7 @@
 #ifndef ORR_MEMBERSHIP_TELL_H
 #define ORR_MEMBERSHIP_TELL_H
 
-#include "wire/sender.h"
+#include <orrery/sender.h>
 
 #include <orrery/members.h>
 

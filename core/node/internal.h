@@ -71,7 +71,6 @@
 #include "node/seal.h"
 #include "node/slots.h"
 #include "node/write.h"
-#include "wire/sender.h"
 
 #include <glib.h>
 

@@ -24,7 +24,6 @@ orr_node_new(const OrrNodeConfig *config)
     node->context.sender = &node->sender;
     node->context.in_sync_ns = -1;
     node->gate = orr_gate_new();
-    node->context.gate = node->gate;
     node->persist = orr_persist_new(node->gate, &node->config.settings);
     node->housekeeping_at = ORR_NEVER;
     orr_parts_begin(node);

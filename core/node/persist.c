@@ -5,7 +5,6 @@
 #include "base/buffer.h"
 #include "base/fetch.h"
 #include "wire/bytes.h"
-#include "wire/sender.h"
 
 #include <glib.h>
 

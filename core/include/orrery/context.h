@@ -2,20 +2,21 @@
  *
  * A node consists of several machines. Each machine owns its state and reads that of the
  * others through this struct, so there is only one copy of each fact, such as the members, the
- * owners of slots and the epoch. To embed a single machine, fill in the parts that it reads.
+ * owners of slots and the epoch. To embed gossip, the detector or an election, begin with zeros
+ * and set the fields from `settings` to `boot_ns`. For elections also keep the state of the
+ * data up to date. docs/embedding.md has a whole program.
  */
 #ifndef ORRERY_CONTEXT_H
 #define ORRERY_CONTEXT_H
 
 #include <orrery/members.h>
 #include <orrery/rng.h>
+#include <orrery/sender.h>
 #include <orrery/slotmap.h>
 
 ORR_BEGIN_DECLS
 
 typedef struct OrrGossip OrrGossip;
-typedef struct OrrGate OrrGate;
-struct OrrSender;
 
 /* The length of leases. Usually it is the node timeout. While an operator changes the node
  * timeout, nodes have different values, and these fields apply: "Changing the node timeout" in
@@ -37,9 +38,8 @@ typedef struct OrrContext {
     const OrrSettings *settings;
     OrrMembers *members;
     OrrSlotMap *slotmap;
-    struct OrrSender *sender;
+    OrrSender *sender;
     OrrGossip *gossip;
-    OrrGate *gate;
     OrrRng rng;
 
     OrrTime boot_ns;

@@ -5,5 +5,5 @@ install_headers(
   'anchor.h', 'dx.h', 'jump.h', 'ketama.h', 'maglev.h', 'memento.h', 'multiprobe.h',
   'pace.h', 'placement.h', 'plan.h', 'rebalance.h', 'rendezvous.h', 'ring.h', 'slots.h',
   subdir: 'orrery') # placement, slots
-install_headers('context.h', 'detector.h', 'election.h', 'gossip.h', 'members.h', 'slotmap.h', subdir: 'orrery') # membership, election
+install_headers('context.h', 'detector.h', 'election.h', 'gossip.h', 'members.h', 'sender.h', 'slotmap.h', subdir: 'orrery') # membership, election
 install_headers('conflicts.h', 'hlc.h', 'lww.h', 'merge.h', 'reconcile.h', subdir: 'orrery') # last write wins

@@ -44,6 +44,7 @@
 #include <orrery/ring.h>
 #include <orrery/rng.h>
 #include <orrery/router.h>
+#include <orrery/sender.h>
 #include <orrery/settings.h>
 #include <orrery/slotmap.h>
 #include <orrery/slots.h>

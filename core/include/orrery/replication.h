@@ -32,16 +32,15 @@
 #ifndef ORRERY_REPLICATION_H
 #define ORRERY_REPLICATION_H
 
-#include <orrery/bus.h>
 #include <orrery/keyspace.h>
 #include <orrery/ledger.h>
 #include <orrery/record.h>
+#include <orrery/sender.h>
 #include <orrery/settings.h>
 
 ORR_BEGIN_DECLS
 
 typedef struct OrrReplication OrrReplication;
-typedef struct OrrSender OrrSender; /* sends frames with this node's id */
 
 /* replicas of one primary; others are refused with ORR_SYNC_BUSY */
 #define ORR_REPLICAS_MAX 64u
