@@ -205,3 +205,15 @@ orr_node_forget_electors(OrrNode *node, OrrEffects *out)
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
     }
 }
+
+/* Its primary, or its replicas, may go by another timeout than this node. */
+void
+orr_node_set_replication(OrrNode *node)
+{
+    OrrSettings settings = node->config.settings;
+
+    settings.heartbeat_ns = orr_heartbeat_ns(&node->context);
+    settings.node_timeout_ns =
+        MAX(settings.node_timeout_ns, node->context.lease_length.longest_ns);
+    orr_replication_set(node->replication, &settings);
+}

@@ -5,53 +5,10 @@
 #include "node/moves/move.h"
 #include "node/parts.h"
 
-/* Refutations of one life use up numbers without writing each of them to disk. */
-#define INCARNATION_BLOCK UINT64_C(1000000)
-
 #define LOAD_FIRST (4u << 20) /* bytes of data files that are read before anybody is served */
 #define LOAD_STEP (1u << 20)  /* and then at once, between other work: some 10 ms */
 
 /* Identity */
-
-static void
-on_identity_stored(void *owner, OrrStatus status, uint64_t shard_epoch, OrrNow now,
-                   OrrEffects *out)
-{
-    OrrNode *node = owner;
-
-    (void)now;
-    (void)out;
-    if (status == ORR_OK && shard_epoch == orr_node_self(node)->shard->epoch) {
-        node->role.followed.kept = shard_epoch;
-        node->change++;
-    }
-}
-
-void
-orr_node_save_identity(OrrNode *node, OrrEffects *out)
-{
-    const OrrMember *self = orr_node_self(node);
-
-    orr_persist_identity(node->persist, &self->id, &node->sender.cluster, &self->shard->id);
-    orr_persist_shard(node->persist, self->shard);
-    orr_persist_slots(node->persist, node->context.slotmap, &self->shard->id);
-    (void)orr_persist_commit(node->persist, node->now, on_identity_stored, node,
-                             self->shard->epoch, out);
-}
-
-void
-orr_node_set_incarnation(OrrNode *node, uint64_t incarnation, OrrEffects *out)
-{
-    const OrrMember *self = orr_node_self(node);
-
-    node->sender.incarnation = incarnation;
-    orr_members_set_self(node->context.members, incarnation, &self->address, &self->shard->id);
-    if (incarnation >= node->boot.incarnation_reserved) {
-        node->boot.incarnation_reserved = incarnation + INCARNATION_BLOCK;
-        orr_persist_life(node->persist, node->boot.incarnation_reserved, node->boot.count);
-        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
-    }
-}
 
 static OrrId
 random_id(OrrRng *rng)
@@ -293,7 +250,7 @@ orr_node_begin_life(OrrNode *node, OrrEffects *out)
 {
     node->life = ORR_LIFE_BOOTING;
     node->housekeeping_at = ORR_NEVER;
-    node->boot.incarnation_reserved = node->sender.incarnation + INCARNATION_BLOCK;
+    node->boot.incarnation_reserved = node->sender.incarnation + ORR_INCARNATION_BLOCK;
     orr_persist_life(node->persist, node->boot.incarnation_reserved, node->boot.count);
     orr_persist_epoch(node->persist, node->context.current_epoch);
     node->saved.epoch.saved = node->saved.epoch.saving = node->context.current_epoch;

@@ -5,6 +5,10 @@
 #include <orrery/log.h>
 #include <orrery/node.h>
 
+/* A node reserves this many incarnations on disk at once, so that a refutation needs no write.
+ */
+#define ORR_INCARNATION_BLOCK UINT64_C(1000000)
+
 typedef struct OrrBoots {
     uint64_t count;
     uint64_t reset_by; /* the client that waits for this life to begin, by CLUSTER RESET; 0 */

@@ -3,6 +3,8 @@
  *   node.c      life: new, step, deadline, digest
  *   parts.c     one row for each part: when it begins, steps, settles, resets
  *   boot.c      where a life comes from: identity and files; CLUSTER RESET
+ *   identity.c  changes of identity and clock, which go to disk
+ *   trace.c     traces in the name of this node
  *   bonds.c     what binds a node over its restarts: promises, electors, voters
  *   clock.c     the wall clock that the cluster agrees on
  *   meet.c      looks for company: seeds, and addresses that an operator named

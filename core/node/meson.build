@@ -13,6 +13,7 @@ core_sources += files(
   'facts.c',
   'gate.c',
   'heirs.c',
+  'identity.c',
   'large.c',
   'leave.c',
   'meet.c',
@@ -26,6 +27,7 @@ core_sources += files(
   'saved.c',
   'seal.c',
   'slots.c',
+  'trace.c',
   'view.c',
   'write.c',
 )

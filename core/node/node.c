@@ -55,47 +55,7 @@ orr_node_free(OrrNode *node)
     g_free(node);
 }
 
-void
-orr_node_trace(OrrNode *node, OrrTraceKind kind, const OrrId *other, const char *text,
-               OrrEffects *out)
-{
-    OrrTrace trace = orr_trace(kind);
-
-    if (other != NULL) {
-        trace.other = *other;
-    }
-    if (text != NULL) {
-        orr_trace_set_text(&trace, orr_bytes_of_string(text));
-    }
-    orr_context_trace(&node->context, out, &trace);
-}
-
-OrrTrace
-orr_node_shard_trace(const OrrNode *node, OrrTraceKind kind)
-{
-    OrrTrace trace = orr_trace(kind);
-
-    trace.shard = orr_node_self(node)->shard->id;
-    trace.epoch = orr_node_self(node)->shard->epoch;
-    return trace;
-}
-
 /* Time */
-
-void
-orr_node_set_clock(OrrNode *node, OrrEffects *out)
-{
-    int64_t before_ms = node->context.host_ahead_ms;
-
-    if (!ORR_PLANTED(&node->config.settings, WALL_CLOCK_TIMERS)) {
-        orr_cluster_clock_discipline(&node->clock, node->now, &node->context, out);
-        node->context.cluster_ms = orr_cluster_clock_ms(&node->clock, node->now);
-    }
-    if (node->context.host_ahead_ms != before_ms) {
-        orr_persist_host_ahead(node->persist, node->context.host_ahead_ms);
-        orr_persist_write(node->persist, node->now, out);
-    }
-}
 
 static void
 keep_house(OrrNode *node, OrrEffects *out)

@@ -73,8 +73,6 @@ void orr_node_clients_time(OrrNode *node, OrrEffects *out);
 void orr_node_idle_time(OrrNode *node, OrrEffects *out);
 /* ORR_REFUSED: this client does not wait for a host. */
 OrrStatus orr_node_on_answer(OrrNode *node, const OrrEvent *event, OrrEffects *out);
-/* What the settings mean to replication. */
-void orr_node_set_replication(OrrNode *node);
 OrrStatus orr_node_on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out);
 void orr_node_clients_up(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_clients_deadline(const OrrNode *node);

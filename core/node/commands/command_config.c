@@ -48,18 +48,6 @@ orr_node_on_answer(OrrNode *node, const OrrEvent *event, OrrEffects *out)
     return ORR_OK;
 }
 
-/* Its primary, or its replicas, may go by another timeout than this node. */
-void
-orr_node_set_replication(OrrNode *node)
-{
-    OrrSettings settings = node->config.settings;
-
-    settings.heartbeat_ns = orr_heartbeat_ns(&node->context);
-    settings.node_timeout_ns =
-        MAX(settings.node_timeout_ns, node->context.lease_length.longest_ns);
-    orr_replication_set(node->replication, &settings);
-}
-
 OrrStatus
 orr_node_on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out)
 {
