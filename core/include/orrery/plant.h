@@ -76,6 +76,7 @@
     X(STALE_PLANS_RUN, "stale-plans-run", "a plan runs however late it arrives")               \
     X(PLAN_NOT_KEPT, "plan-not-kept", "a plan is neither on disk nor at replicas")             \
     X(PACE_IGNORED, "pace-ignored", "slots move at full speed under every strategy")           \
+    X(OWNER_UNCHECKED, "owner-unchecked", "a primary serves any key, and never says MOVED")    \
     X(HOLES_REFUSED, "holes-refused", "a log torn by a power cut counts as damaged")           \
     X(RANGE_UNPAUSED, "range-unpaused", "a source takes writes while it hands slots over")     \
     X(RANGE_UNBOUND, "range-unbound", "a hand-over of slots ignores the source's epoch")       \

@@ -236,7 +236,8 @@ orr_route_slot(OrrNode *node, const OrrCommandContext *context, bool asking, uin
         orr_reply_error(node->reply, "CLUSTERDOWN The cluster is down");
         return false;
     }
-    if (orr_id_equal(&slot.shard, &own->id)) {
+    if (orr_id_equal(&slot.shard, &own->id) ||
+        ORR_PLANTED(&node->config.settings, OWNER_UNCHECKED)) {
         if (orr_node_takes_writes(node)) {
             return may_run_as_owner(node, context, &slot, number);
         }
