@@ -27,6 +27,7 @@ struct OrrLogLoader {
     OrrLogOwner owner;
     OrrHashSlotBy hash_slot_by;
     OrrKeyspace *keyspace;
+    void (*set_slot)(OrrRecord *record); /* or NULL */
     OrrLogRecoverySink sink;
     OrrLogRecovery result;
     Phase phase;
@@ -116,7 +117,11 @@ refuse_gap(OrrLogLoader *self, uint32_t generation)
 static void
 apply_record(OrrLogLoader *self, OrrRecord *record)
 {
-    orr_record_set_slot(record, self->hash_slot_by);
+    if (self->set_slot != NULL) {
+        self->set_slot(record);
+    } else {
+        orr_record_set_slot(record, self->hash_slot_by);
+    }
     (void)orr_keyspace_apply(self->keyspace, record); /* older than what is there: no matter */
     self->result.version = MAX(self->result.version, record->version);
 }
@@ -564,9 +569,11 @@ orr_log_loader_free(OrrLogLoader *self)
 }
 
 void
-orr_log_loader_redirect(OrrLogLoader *loader, OrrKeyspace *keyspace)
+orr_log_loader_redirect(OrrLogLoader *loader, OrrKeyspace *keyspace,
+                        void (*set_slot)(OrrRecord *record))
 {
     loader->keyspace = keyspace;
+    loader->set_slot = set_slot;
 }
 
 void

@@ -179,6 +179,8 @@ orr_replication_reset(OrrReplication *self, const OrrId *shard, OrrKeyspace *key
     self->lineage.count = 0;
     self->lineage.offset = 0;
     self->stored = 0;
+    self->restored = false;
+    self->broken_off = false;
     orr_backlog_restart(&self->backlog, 0);
 }
 

@@ -112,8 +112,10 @@ ORR_API void orr_log_loader_free(OrrLogLoader *loader);
 /* Reads about `budget` more bytes. Returns ORR_AGAIN if there is more to read; otherwise
  * ORR_OK or ORR_MALFORMED as above. */
 ORR_API ORR_MUST_USE OrrStatus orr_log_loader_step(OrrLogLoader *loader, size_t budget);
-/* The records from here on go into another keyspace. The sink's `meta` may call it. */
-ORR_API void orr_log_loader_redirect(OrrLogLoader *loader, OrrKeyspace *keyspace);
+/* The records from here on go into another keyspace. `set_slot` replaces
+ * orr_record_set_slot() unless it is NULL. The sink's `meta` may call this function. */
+ORR_API void orr_log_loader_redirect(OrrLogLoader *loader, OrrKeyspace *keyspace,
+                                     void (*set_slot)(OrrRecord *record));
 /* For a planted bug (plant.h): treats damage in the middle of the unsynced part as a real
  * fault. */
 ORR_API void orr_log_loader_refuse_holes(OrrLogLoader *loader);
