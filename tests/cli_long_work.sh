@@ -67,7 +67,7 @@ for trial in "run -q -o $dir/full $dir/red.yaml" "balance -q --keys 1000 --nodes
     # shellcheck disable=SC2086
     ends 74 "cannot write $dir/full/[a-z.]+: " 60 bash -c 'small_files "$@"' _ "$orrery" $trial
 done
-if find "$dir/full" -type f -size +1 | grep -q . || ls -A "$dir/full" | grep -q part; then
+if find "$dir/full" -type f -size +1 | grep -q . || find "$dir/full" -name "*part*" | grep -q .; then
     complain "half a file is left: $(ls -lA "$dir/full")"
 fi
 

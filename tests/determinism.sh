@@ -2,7 +2,7 @@
 # Same seed, same trace: each scenario twice with the first program, once with each other.
 #   tests/determinism.sh JOBS ORRERY...
 set -uo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit 2
 jobs=$1
 shift
 programs=("$@")

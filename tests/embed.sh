@@ -27,7 +27,7 @@ for program in c cxx; do
 done
 for compiler in gcc clang; do # the archive is for any of them, though ours optimised across files
     "$compiler" -std=c11 tests/embed/embedder.c -o "$root/static" $cflags \
-        "$root/sysroot/usr/lib/liborrery.a" $(pkg-config --libs glib-2.0) -lm
+        "$root/sysroot/usr/lib/liborrery.a" -lglib-2.0 -lm
     "$root/static"
 done
 

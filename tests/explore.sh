@@ -6,7 +6,7 @@ orrery=$1
 plant=$2
 file=$(mktemp)
 trap 'rm -f "$file"' EXIT
-args=(--nodes 3 --events cut,forget --depth 3)
+args=(--nodes 3 --events "cut,forget" --depth 3)
 
 code=0
 "$orrery" explore "${args[@]}" --first --plant "$plant" --progress never -o "$file" || code=$?

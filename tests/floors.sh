@@ -11,7 +11,8 @@ floors=("identity and disk" data rule moves clients commands node)
 floor_of() {
     case $1 in
     clock | gate | persist | face | seal | identity | trace) echo 0 ;;
-    write | large | expiry | evict | promise | emptied | lww_*) echo 1 ;;
+    commands_command_util) echo 1 ;; # helpers that read words and keys
+    write | transit | large | expiry | evict | promise | emptied | lww_*) echo 1 ;;
     bonds | role | leave | slots | claims | facts | relief | meet | saved) echo 2 ;;
     moves_forward*) echo 4 ;;
     moves_* | rebalance_* | drain | heirs) echo 3 ;;

@@ -7,7 +7,7 @@ set -u
 orrery=$1
 daemon=$2
 shift 2
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit 2
 [ $# -gt 0 ] || set -- scenarios/bcm5709-cut-primary.yaml scenarios/sentinel-2013-minority-master.yaml \
     scenarios/valkey-1018-mass-primary-kill.yaml scenarios/valkey-579-empty-reborn-primary.yaml
 work=$(mktemp -d)

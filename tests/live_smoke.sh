@@ -126,7 +126,7 @@ if [ "$ttl" -gt 80 ] && [ "$ttl" -le 100 ]; then note "ttl"; else bad "ttl: $ttl
 # all agree within a moment of the last one's start; a loaded machine makes it a long moment
 check_cluster() {
     local tries
-    for tries in $(seq 20); do
+    for _ in $(seq 20); do
         timeout 20 redis-cli --cluster check "127.0.0.1:$port" >"$work/check" 2>&1 &&
             grep -q 'All 16384 slots covered' "$work/check" && return 0
         sleep 0.5

@@ -4,7 +4,7 @@
 #   tests/report.sh ORRERY        ORR_UPDATE=1 writes the answers anew
 set -uo pipefail
 orrery=$(realpath "$1")
-cd "$(dirname "$0")"
+cd "$(dirname "$0")" || exit 2
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 status=0
