@@ -11,8 +11,8 @@ import sys
 import time
 
 # Valkey can do without what orreryd always does, or has more of it; those lines are left out.
-FIXED = {"appendonly", "cluster-enabled", "daemonize", "databases", "protected-mode", "replica-read-only", "save",
-         "slave-read-only", "supervised"}
+FIXED = {"appendonly", "cluster-databases", "cluster-enabled", "daemonize", "databases", "protected-mode",
+         "replica-read-only", "save", "slave-read-only", "supervised"}
 
 
 def read_redis_conf(path: str) -> dict[str, list[str]]:
@@ -22,6 +22,19 @@ def read_redis_conf(path: str) -> dict[str, list[str]]:
             if line.strip() and not line.startswith("#"):
                 name, *words = shlex.split(line)
                 settings[name.lower()] = words
+    return settings
+
+
+def read_options(words: list[str]) -> dict[str, list[str]]:
+    """`--name value...`, also in one word. A first value may begin with dashes."""
+    settings: dict[str, list[str]] = {}
+    name = ""
+    for word in words:
+        if not name or (word.startswith("--") and (settings[name] or name == "save")):
+            name, *values = word.removeprefix("--").split(" ")
+            settings[name] = values
+        else:
+            settings[name].append(word)
     return settings
 
 
@@ -58,12 +71,14 @@ def main() -> None:
     orreryd, names, path, *more = sys.argv[1:]
     with open(names, encoding="ascii") as file:
         known = set(file.read().split())
-    settings = read_redis_conf(path)
-    for option, value in zip(more[::2], more[1::2]):
-        settings[option.removeprefix("--")] = [value]
+    if not os.path.isfile(path):
+        sys.exit("a start without a configuration file is not supported")
+    settings = read_redis_conf(path) | read_options(more)
     folder = settings["dir"][0]
-    with open(path + ".yaml", "w", encoding="latin-1") as file:
-        file.write(as_yaml(settings, known))
+    translated = path + ".yaml"  # a restart keeps what CONFIG REWRITE has written there
+    if not os.path.exists(translated) or os.path.getmtime(translated) < os.path.getmtime(path):
+        with open(translated, "w", encoding="latin-1") as file:
+            file.write(as_yaml(settings, known))
     host = settings.get("bind", ["127.0.0.1"])[0]
     port = int(settings["port"][0])
     print(f"* PID: {os.getpid()}\n* Server initialized", flush=True)
@@ -71,7 +86,7 @@ def main() -> None:
     if os.fork() == 0:
         tell_when_ready(server, host, port)
         os._exit(0)
-    os.execv(orreryd, ["valkey-server", path + ".yaml", "--dir", folder])
+    os.execv(orreryd, ["valkey-server", translated, "--dir", folder])
 
 
 main()
