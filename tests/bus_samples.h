@@ -62,6 +62,9 @@ sample_fact(OrrRng *rng)
     case ORR_FACT_CAPABILITIES:
         fact.capabilities = orr_rng_next(rng) >> orr_rng_below(rng, 64);
         break;
+    case ORR_FACT_CONTACT:
+        fact.contact = orr_bytes_of_string("encoded");
+        break;
     case ORR_FACT_CLAIMS: /* has an encoder of its own */
         break;
     }

@@ -185,6 +185,7 @@ free_member(OrrMembers *members, OrrMember *member)
 {
     orr_reports_free(member->probe.reports);
     g_free(member->hostname);
+    g_free(member->contact);
     orr_pool_give(members->member_pool, member);
 }
 
@@ -393,6 +394,19 @@ static bool
 counts(const OrrMember *member)
 {
     return orr_member_counts(member);
+}
+
+void
+orr_members_set_contact(OrrMember *member, const OrrContact *contact)
+{
+    if (contact == NULL) {
+        g_clear_pointer(&member->contact, g_free);
+        return;
+    }
+    if (member->contact == NULL) {
+        member->contact = g_new(OrrContact, 1);
+    }
+    *member->contact = *contact;
 }
 
 void

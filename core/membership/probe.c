@@ -3,6 +3,7 @@
 
 #include "membership/lease_length.h"
 #include "membership/tell.h"
+#include "wire/contact.h"
 
 #include <glib.h>
 
@@ -55,7 +56,7 @@ typedef struct Extras {
     OrrFact facts[EXTRAS_MAX];
 } Extras;
 
-/* Last of all facts: nodes of the first release read no further. */
+/* After the rumours: nodes of the first release read no further. */
 static size_t
 put_capabilities(const OrrMember *self, uint8_t *facts, size_t room)
 {
@@ -64,21 +65,35 @@ put_capabilities(const OrrMember *self, uint8_t *facts, size_t room)
     return self->capabilities == 0 ? 0 : orr_fact_encode(&fact, facts, room);
 }
 
+static size_t
+put_contact(const OrrMember *self, uint8_t *facts, size_t room)
+{
+    uint8_t bytes[ORR_CONTACT_SIZE_MAX];
+    OrrFact fact = {.kind = ORR_FACT_CONTACT,
+                    .contact = orr_contact_encode(self->contact, bytes)};
+
+    return orr_fact_encode(&fact, facts, room);
+}
+
 static void
 send_pulse(OrrDetector *detector, const OrrAddress *to, OrrMessage *message,
            const Extras *extras, OrrEffects *out)
 {
     uint8_t facts[ORR_FACT_SIZE_MAX * (ORR_PULSE_FACTS_MAX + EXTRAS_MAX + 1)];
+    const OrrMember *self = detector->context->members->self;
+    bool has_contact = self->contact != NULL && self->capabilities != 0;
+    size_t reserved = ORR_FACT_SIZE_MAX + (has_contact ? ORR_CONTACT_SIZE_MAX : 0);
     size_t used = 0;
 
     for (size_t i = 0; i < extras->count; i++) {
         used += orr_fact_encode(&extras->facts[i], facts + used, sizeof facts - used);
     }
-    fill_pulse(detector, &message->pulse, facts + used,
-               sizeof facts - used - ORR_FACT_SIZE_MAX);
+    fill_pulse(detector, &message->pulse, facts + used, sizeof facts - used - reserved);
     used += message->pulse.facts.size;
-    used +=
-        put_capabilities(detector->context->members->self, facts + used, sizeof facts - used);
+    used += put_capabilities(self, facts + used, sizeof facts - used);
+    if (has_contact) {
+        used += put_contact(self, facts + used, sizeof facts - used);
+    }
     message->pulse.facts = orr_bytes(facts, used);
     orr_sender_send(detector->context->sender, out, to, message);
 }

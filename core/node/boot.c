@@ -103,6 +103,7 @@ restore_facts(OrrNode *node, OrrBytes facts, const OrrId *own)
             break;
         case ORR_FACT_DOUBT:
         case ORR_FACT_CAPABILITIES:
+        case ORR_FACT_CONTACT:
         case ORR_FACT_CLAIMS:
             break;
         }

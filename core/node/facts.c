@@ -217,6 +217,7 @@ expect_facts(const OrrMembers *members, OrrBytes facts, unsigned stage)
             orr_members_expect_shard(members, &fact.claims.shard, stage);
             break;
         case ORR_FACT_CAPABILITIES:
+        case ORR_FACT_CONTACT:
             break;
         }
     }
@@ -236,11 +237,11 @@ take_claims(OrrNode *node, OrrClaimsRecord *claims, OrrEffects *out)
     node->in_bulk = in_bulk;
 }
 
-uint64_t
+OrrSpeaker
 orr_node_take_facts(OrrNode *node, OrrBytes facts, OrrEffects *out)
 {
     OrrContext *context = &node->context;
-    uint64_t capabilities = 0;
+    OrrSpeaker speaker = {.capabilities = 0};
     OrrFact fact;
     OrrMember *doubted;
 
@@ -268,7 +269,10 @@ orr_node_take_facts(OrrNode *node, OrrBytes facts, OrrEffects *out)
             }
             break;
         case ORR_FACT_CAPABILITIES:
-            capabilities = fact.capabilities;
+            speaker.capabilities = fact.capabilities;
+            break;
+        case ORR_FACT_CONTACT:
+            speaker.contact = fact.contact;
             break;
         case ORR_FACT_CLAIMS:
             take_claims(node, &fact.claims, out);
@@ -276,5 +280,5 @@ orr_node_take_facts(OrrNode *node, OrrBytes facts, OrrEffects *out)
         }
     }
     node->in_bulk = false;
-    return capabilities;
+    return speaker;
 }

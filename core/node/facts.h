@@ -6,8 +6,13 @@
 #include <orrery/members.h>
 #include <orrery/node.h>
 
-/* Returns what the sender says it can, ORR_CAN_...; 0 if it does not say. */
-uint64_t orr_node_take_facts(OrrNode *node, OrrBytes facts, OrrEffects *out);
+/* The facts that a sender tells of itself. */
+typedef struct OrrSpeaker {
+    uint64_t capabilities; /* ORR_CAN_...; 0 if it does not say */
+    OrrBytes contact;      /* lent from the facts; empty if it does not say */
+} OrrSpeaker;
+
+OrrSpeaker orr_node_take_facts(OrrNode *node, OrrBytes facts, OrrEffects *out);
 /* An owner that was said to have failed, and that a majority has answered since, says so. */
 void orr_node_refute(OrrNode *node, OrrEffects *out);
 /* News that a peer told: tells it on. */

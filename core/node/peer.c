@@ -235,12 +235,13 @@ remind(OrrNode *node, const OrrAddress *from, const OrrMember *peer, const OrrMe
 /* What the sender says of itself, for what is sent to it from now on. */
 static void
 note_speaker(const OrrNode *node, OrrMember *peer, const OrrMessage *message,
-             uint64_t capabilities)
+             OrrSpeaker speaker)
 {
     bool restarted = message->incarnation != peer->capabilities_of;
 
     orr_members_set_capabilities(peer, message->incarnation,
-                                 capabilities & orr_node_self(node)->capabilities);
+                                 speaker.capabilities & orr_node_self(node)->capabilities);
+    orr_node_note_contact(peer, speaker.contact);
     if (restarted) {
         peer->pinged_ns = 0;
     }

@@ -45,6 +45,10 @@ put_fact(OrrWriter *writer, const OrrFact *fact)
         orr_put_u64(writer, fact->claims.version);
         orr_put_bytes(writer, fact->claims.list);
         break;
+    case ORR_FACT_CONTACT:
+        orr_put_u8(writer, (uint8_t)fact->contact.size);
+        orr_put_bytes(writer, fact->contact);
+        break;
     }
 }
 
@@ -93,6 +97,8 @@ take_sized(OrrReader *reader, OrrFact *fact)
         fact->capabilities = orr_load_short(orr_bytes(data, size));
     } else if (data != NULL && fact->kind == ORR_FACT_CLAIMS) {
         take_claims(reader, orr_bytes(data, size), &fact->claims);
+    } else if (data != NULL && fact->kind == ORR_FACT_CONTACT) {
+        fact->contact = orr_bytes(data, size);
     }
 }
 
@@ -130,6 +136,7 @@ take_fact(OrrReader *reader, OrrFact *fact)
         break;
     case ORR_FACT_CAPABILITIES:
     case ORR_FACT_CLAIMS:
+    case ORR_FACT_CONTACT:
     default:
         take_sized(reader, fact);
         break;
@@ -152,6 +159,6 @@ orr_fact_next(OrrBytes *rest, OrrFact *fact)
             return ORR_MALFORMED;
         }
         *rest = reader.rest;
-    } while (fact->kind > ORR_FACT_CLAIMS);
+    } while (fact->kind > ORR_FACT_CONTACT);
     return ORR_OK;
 }

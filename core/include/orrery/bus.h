@@ -220,6 +220,7 @@ typedef enum OrrFactKind {
     ORR_FACT_DOUBT,
     ORR_FACT_CAPABILITIES, /* ORR_CAN_... of the sender */
     ORR_FACT_CLAIMS,
+    ORR_FACT_CONTACT, /* the OrrContact of the sender of a pulse, unless it is empty */
 } OrrFactKind;
 
 typedef struct OrrFact {
@@ -231,10 +232,11 @@ typedef struct OrrFact {
         OrrDoubtRecord doubt;
         uint64_t capabilities;
         OrrClaimsRecord claims;
+        OrrBytes contact; /* encoded: wire/contact.h */
     };
 } OrrFact;
 
-#define ORR_FACT_SIZE_MAX 76u    /* bytes of the largest fact, except for ORR_FACT_CLAIMS */
+#define ORR_FACT_SIZE_MAX 76u    /* bytes of the largest fact, except claims and contacts */
 #define ORR_CLAIMS_SIZE_MAX 257u /* bytes of the largest ORR_FACT_CLAIMS */
 
 /* Encodes a fact into `buffer`. Returns its size in bytes, or 0 if it is larger than `room`. */

@@ -155,7 +155,8 @@ typedef struct OrrMember {
     /* A replica that does not have the data up to this offset may not replace the member. */
     uint64_t offset_then;
     uint64_t ballot_epoch;
-    OrrTime ban_until; /* FORGOTTEN: when it may join again */
+    OrrTime ban_until;   /* FORGOTTEN: when it may join again */
+    OrrContact *contact; /* from its latest pulse; NULL: an empty one */
 } OrrMember;
 
 /* The size of the part of an entry that is used while the member is healthy. */
@@ -327,6 +328,8 @@ ORR_API void orr_members_note_twin(OrrShard *shard, const OrrId *twin);
  * start elections. */
 ORR_API void orr_members_set_face(OrrMember *member, OrrBytes hostname, uint16_t tls_port,
                                   bool no_failover);
+/* Stores a copy of where clients find the member. NULL: where nodes find it. */
+ORR_API void orr_members_set_contact(OrrMember *member, const OrrContact *contact);
 /* Stores the capabilities that the member reported in this incarnation. */
 ORR_API void orr_members_set_capabilities(OrrMember *member, uint64_t incarnation,
                                           uint64_t capabilities);

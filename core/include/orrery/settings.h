@@ -100,6 +100,21 @@ typedef enum OrrRole {
     ORR_ROLE_WITNESS, /* holds no data; votes with ORR_VOTERS_ALL */
 } OrrRole;
 
+#define ORR_IPV4_SIZE 16u /* these four: bytes of a text, with the final NUL */
+#define ORR_IPV6_SIZE 46u
+#define ORR_ZONE_SIZE 64u
+#define ORR_PERCENTILES_SIZE 128u
+
+/* Where clients find a node, if other nodes find it elsewhere, and the zone that it is in.
+ * Empty and 0: the same as for nodes, and no zone. */
+typedef struct OrrContact {
+    char ipv4[ORR_IPV4_SIZE]; /* for clients that connect by IPv4 */
+    char ipv6[ORR_IPV6_SIZE];
+    char zone[ORR_ZONE_SIZE]; /* printable, without spaces */
+    uint32_t port;
+    uint32_t tls_port;
+} OrrContact;
+
 typedef struct OrrSettings OrrSettings;
 
 struct OrrSettings {
@@ -200,13 +215,25 @@ struct OrrSettings {
     char hostname[ORR_HOSTNAME_SIZE]; /* the host name that clients get; empty: none */
     uint32_t announce_port; /* the port that clients get, if it is mapped; 0: the real port */
     uint32_t announce_tls_port; /* the same for the TLS port */
+    OrrContact contact;
+    /* A host that moves to other ports while the node runs names all three here, as it
+     * would in OrrNodeConfig. `moved_port` 0: they stay as they are. */
+    uint16_t moved_port;
+    uint16_t moved_tls_port;
+    uint16_t moved_bus_port;
+    /* A tool copies data into this node: it neither deletes expired keys nor evicts keys. */
+    bool import_mode;
+    uint32_t tracked_keys_max;  /* keys that CLIENT TRACKING remembers; 0: no limit */
+    uint32_t rdb_check_relaxed; /* 1: RESTORE tries values of newer versions of the format */
 
     /* observation */
     /* SLOWLOG keeps commands that take longer than this. Negative: it keeps none. */
     OrrTime slowlog_slower_ns;
     /* LATENCY keeps events that take longer than this. 0: it keeps none. */
     OrrTime latency_threshold_ns;
-    uint32_t slowlog_max; /* entries in SLOWLOG */
+    uint32_t slowlog_max;  /* entries in SLOWLOG */
+    bool latency_tracking; /* keep a histogram of the durations of each command */
+    char percentiles[ORR_PERCENTILES_SIZE]; /* that INFO tells of it, with spaces between */
     /* COMMANDLOG keeps requests and replies of at least this many bytes. Negative: none. */
     int64_t request_log_size;
     int64_t reply_log_size;

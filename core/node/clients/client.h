@@ -60,6 +60,9 @@ typedef struct OrrClient {
     bool monitor;
     bool secure; /* by TLS */
     bool no_evict;
+    bool no_touch;        /* its commands do not count as use of a key, except TOUCH */
+    bool takes_redirects; /* CLIENT CAPA redirect */
+    bool import_source;   /* with `import_mode` no key or field is expired for it */
     OrrReplyMode reply_mode;
     char *name; /* these three: NULL if not set */
     char *library_name;
@@ -69,6 +72,8 @@ typedef struct OrrClient {
     OrrTime since;
     OrrTime active_at; /* when it last sent something */
     uint64_t commands;
+    uint64_t input_bytes;
+    uint64_t output_bytes;
     OrrTransaction *transaction;     /* NULL: neither MULTI nor WATCH */
     OrrSubscriptions *subscriptions; /* NULL: none */
     OrrTracker *tracker;             /* NULL: it does not track */
@@ -201,7 +206,11 @@ void orr_reply_cluster_replicas(const OrrCommandContext *context, const OrrMembe
 
 /* endpoint.c: where a client is told that a member is. */
 /* The port that takes this client as it is connected now, by TLS or not. */
-uint16_t orr_endpoint_port(const OrrClient *client, const OrrMember *member);
+uint16_t orr_endpoint_port(const OrrNode *node, const OrrClient *client,
+                           const OrrMember *member);
+/* The address for this client, by IPv4 or IPv6; `ip` is room for ORR_ADDRESS_TEXT_SIZE. */
+const char *orr_endpoint_ip(const OrrNode *node, const OrrClient *client,
+                            const OrrMember *member, char *ip);
 /* As settings.preferred_endpoint says; `ip` is room for ORR_ADDRESS_TEXT_SIZE. NULL: the client
  * knows. */
 const char *orr_endpoint_host(const OrrNode *node, const OrrClient *client,

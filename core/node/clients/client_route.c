@@ -21,7 +21,7 @@ redirect_to_shard(OrrNode *node, const OrrClient *client, const char *word, uint
     }
     host = orr_endpoint_host(node, client, primary, ip);
     g_snprintf(text, sizeof text, "%s %u %s:%u", word, slot, host == NULL ? "" : host,
-               orr_endpoint_port(client, primary));
+               orr_endpoint_port(node, client, primary));
     orr_reply_error(node->reply, text);
     return false;
 }

@@ -31,6 +31,8 @@ orr_latency_add(OrrLatency *latency, OrrLatencyEvent event, int64_t wall_s, uint
     size_t newest = (series->first + series->count - 1) % ORR_LATENCY_SAMPLES;
 
     series->longest_ms = MAX(series->longest_ms, ms);
+    series->total_ms += ms;
+    series->events++;
     if (series->count > 0 && series->samples[newest].wall_s == wall_s) {
         series->samples[newest].ms = MAX(series->samples[newest].ms, ms);
         return;

@@ -26,6 +26,8 @@ typedef struct OrrLatencySeries {
     size_t first;
     size_t count;
     uint32_t longest_ms;
+    uint64_t total_ms; /* of all events, and their number */
+    uint64_t events;
 } OrrLatencySeries;
 
 typedef struct OrrLatency {

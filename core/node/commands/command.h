@@ -105,9 +105,12 @@ struct OrrCommandContext {
     OrrHashSlotBy hash_slot_by;
     uint16_t slot; /* of the first key, where slot_known: saves computing it again */
     bool slot_known;
-    bool part;    /* of a key whose hash is spread by field: on all that this node has of it.
-                     Whether the keys are there was asked before, of all nodes */
-    bool primary; /* writes are allowed: expired keys that are met are deleted */
+    bool part;      /* of a key whose hash is spread by field: on all that this node has of it.
+                       Whether the keys are there was asked before, of all nodes */
+    bool primary;   /* writes are allowed: expired keys that are met are deleted */
+    bool no_touch;  /* a lookup does not count as use of the key */
+    bool importing; /* an expiry in the past is stored, and deletes nothing */
+    bool sees_expired;   /* lookups find keys and fields whose time is over */
     uint64_t made_ahead; /* number of the value that the command is to write, which has been
                             worked out already (large.h); 0: it has not */
     size_t writes;       /* records emitted by this command */

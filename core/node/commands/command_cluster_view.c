@@ -141,14 +141,13 @@ add_node_line(const OrrCommandContext *context, const GArray *runs, const OrrMem
     OrrTime asked = member->probe.awaiting;
 
     orr_id_format(&member->id, id);
-    orr_address_format_ip(&member->address, ip);
     if (!is_primary && !orr_id_is_none(&member->shard->primary)) {
         orr_id_format(&member->shard->primary, primary);
     }
-    g_string_append_printf(text, "%s %s:%u@%u%s%s ", id, ip,
-                           orr_endpoint_port(context->client, member), member->address.bus_port,
-                           member->hostname == NULL ? "" : ",",
-                           member->hostname == NULL ? "" : member->hostname);
+    g_string_append_printf(
+        text, "%s %s:%u@%u%s%s ", id, orr_endpoint_ip(node, context->client, member, ip),
+        orr_endpoint_port(node, context->client, member), member->address.bus_port,
+        member->hostname == NULL ? "" : ",", member->hostname == NULL ? "" : member->hostname);
     add_flags(node, member, text);
     g_string_append_printf(
         text, " %s %" G_GINT64_FORMAT " %" G_GINT64_FORMAT " %" G_GUINT64_FORMAT " %s", primary,
@@ -222,6 +221,21 @@ reply_host(const OrrCommandContext *context, const OrrMember *member)
     }
 }
 
+static bool
+has_zone(const OrrMember *member)
+{
+    return member->contact != NULL && member->contact->zone[0] != '\0';
+}
+
+static void
+reply_zone(OrrReply *reply, const OrrMember *member)
+{
+    if (has_zone(member)) {
+        orr_reply_bulk_string(reply, "availability-zone");
+        orr_reply_bulk_string(reply, member->contact->zone);
+    }
+}
+
 /* Last comes what else is known of where it is. */
 static void
 reply_slot_node(const OrrCommandContext *context, const OrrMember *member)
@@ -235,20 +249,20 @@ reply_slot_node(const OrrCommandContext *context, const OrrMember *member)
     char ip[ORR_ADDRESS_TEXT_SIZE];
 
     orr_id_format(&member->id, id);
-    orr_address_format_ip(&member->address, ip);
     orr_reply_array(reply, 4);
     reply_host(context, member);
-    orr_reply_integer(reply, orr_endpoint_port(context->client, member));
+    orr_reply_integer(reply, orr_endpoint_port(node, context->client, member));
     orr_reply_bulk_string(reply, id);
-    orr_reply_map(reply, (size_t)names_ip + names_host);
+    orr_reply_map(reply, (size_t)names_ip + names_host + has_zone(member));
     if (names_ip) {
         orr_reply_bulk_string(reply, "ip");
-        orr_reply_bulk_string(reply, ip);
+        orr_reply_bulk_string(reply, orr_endpoint_ip(node, context->client, member, ip));
     }
     if (names_host) {
         orr_reply_bulk_string(reply, "hostname");
         orr_reply_bulk_string(reply, member->hostname);
     }
+    reply_zone(reply, member);
 }
 
 static bool
@@ -314,22 +328,24 @@ reply_shard_node(const OrrCommandContext *context, const OrrMember *member)
     char id[ORR_ID_HEX_SIZE + 1];
     char ip[ORR_ADDRESS_TEXT_SIZE];
     bool self = member == orr_node_self(node);
+    uint32_t port = member->contact == NULL ? 0 : member->contact->port;
+    uint32_t tls_port = member->contact == NULL ? 0 : member->contact->tls_port;
 
     orr_id_format(&member->id, id);
-    orr_address_format_ip(&member->address, ip);
-    orr_reply_map(reply, 6u + plain + (member->tls_port != 0) + (member->hostname != NULL));
+    orr_reply_map(reply, 6u + plain + (member->tls_port != 0) + (member->hostname != NULL) +
+                             has_zone(member));
     orr_reply_bulk_string(reply, "id");
     orr_reply_bulk_string(reply, id);
     if (plain) {
         orr_reply_bulk_string(reply, "port");
-        orr_reply_integer(reply, member->address.port);
+        orr_reply_integer(reply, port != 0 ? port : member->address.port);
     }
     if (member->tls_port != 0) {
         orr_reply_bulk_string(reply, "tls-port");
-        orr_reply_integer(reply, member->tls_port);
+        orr_reply_integer(reply, tls_port != 0 ? tls_port : member->tls_port);
     }
     orr_reply_bulk_string(reply, "ip");
-    orr_reply_bulk_string(reply, ip);
+    orr_reply_bulk_string(reply, orr_endpoint_ip(node, context->client, member, ip));
     orr_reply_bulk_string(reply, "endpoint");
     reply_host(context, member);
     if (member->hostname != NULL) {
@@ -344,6 +360,7 @@ reply_shard_node(const OrrCommandContext *context, const OrrMember *member)
     orr_reply_bulk_string(reply, member->state == ORR_MEMBER_FAILED ? "fail"
                                  : self && node->context.loading    ? "loading"
                                                                     : "online");
+    reply_zone(reply, member);
 }
 
 static void
