@@ -85,7 +85,7 @@ file_with(const SimRow *row)
                     g_str_has_prefix(row->example, "workers")
                 ? ""
                 : "rate 10/s",
-            g_str_has_prefix(row->example, "keys") ? "" : "keys unique", row->example);
+            g_str_has_prefix(row->example, "keys") ? "" : "keys one", row->example);
     case SIM_CONTEXT_STORE:
         return g_strdup_printf(FIXTURE_CLUSTER "store:\n  db: %s\n", row->example);
     case SIM_CONTEXT_USE: {

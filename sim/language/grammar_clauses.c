@@ -122,6 +122,9 @@ const SimRow sim_grammar_clauses[] = {
      "stale map", 0, NULL},
     {K SIM_CLAUSE_PIPELINE, FLEET, "pipeline <count:count>",
      "Number of operations that are sent together", "pipeline 16", 0, NULL},
+    {K SIM_CLAUSE_BATCH, FLEET, "batch <count:count>",
+     "So many keys share a hash tag, and each set or get is one MSET or MGET of them all",
+     "batch 4", 0, NULL},
     {K SIM_CLAUSE_WAIT, FLEET, "wait <count:count> [for <within:duration>]",
      "WAIT for this number of replicas after each write, by default for 1 s. The write counts "
      "as acknowledged only if so many have it",

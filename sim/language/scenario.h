@@ -23,6 +23,7 @@
 #define SIM_NODES_MAX 4096u
 #define SIM_CLIENTS_MAX 100000u
 #define SIM_TIMELINE_MAX 10000u
+#define SIM_BATCH_MAX 64u
 #define SIM_VARIANTS_MAX 32u
 
 typedef struct SimNodeSpec {
@@ -167,6 +168,7 @@ typedef struct SimFleet {
     bool request_ids;       /* of increments, so that none counts twice */
     bool stale_map;         /* never refreshes its map by itself */
     uint32_t pipeline;      /* operations sent together */
+    uint32_t batch;         /* keys of one MSET or MGET; 0: single keys */
     uint32_t wait_replicas; /* WAIT after each write; 0: none */
     OrrTime wait_ns;
     unsigned store; /* index: a miss is fetched there and set; SIM_NONE: none */

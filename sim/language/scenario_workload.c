@@ -116,6 +116,9 @@ take_pace(const SimSentence *out, SimFleet *fleet)
     case SIM_CLAUSE_PIPELINE:
         fleet->pipeline = small(out);
         break;
+    case SIM_CLAUSE_BATCH:
+        fleet->batch = small(out);
+        break;
     case SIM_CLAUSE_WAIT:
         fleet->wait_replicas = small(out);
         fleet->wait_ns = sim_sentence_has(out, SIM_PART_WITHIN)
@@ -203,6 +206,18 @@ take_fleet(SimReader *self, const SimSentence *out, SimFleet *fleet, ConfigPlace
     }
 }
 
+static bool
+can_batch(const SimFleet *fleet)
+{
+    for (unsigned kind = 0; kind < SIM_OPERATIONS; kind++) {
+        if (fleet->mix[kind] > 0 && kind != SIM_DO_SET && kind != SIM_DO_GET) {
+            return false;
+        }
+    }
+    return fleet->keys != SIM_KEYS_UNIQUE && fleet->ttl.a == 0 && fleet->ttl.b == 0 &&
+           fleet->wait_replicas == 0 && fleet->store == SIM_NONE;
+}
+
 static void
 check_fleet(SimReader *self, const SimFleet *fleet, ConfigPlace place)
 {
@@ -229,6 +244,12 @@ check_fleet(SimReader *self, const SimFleet *fleet, ConfigPlace place)
                self->scenario->settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
         sim_read_problem(self, place,
                          "with `hash-slot-by: field` a counter of ids has no owner of its own");
+    } else if (fleet->batch > SIM_BATCH_MAX) {
+        sim_read_problem(self, place, "a batch has at most %u keys", SIM_BATCH_MAX);
+    } else if (fleet->batch > 0 && !can_batch(fleet)) {
+        sim_read_problem(
+            self, place,
+            "`batch` is for set and get, without `keys unique`, `ttl`, `wait` and `through`");
     } else if (fleet->timeout_ns == 0) {
         sim_read_problem(self, place, "a timeout of 0 lets nothing succeed");
     } else if (fleet->value_size > ORR_VALUE_SIZE_MAX) {

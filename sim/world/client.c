@@ -137,16 +137,14 @@ take_id(SimClient *client)
     return client->pending->len - 1;
 }
 
-bool
-sim_client_issue(SimWorld *world, SimClient *client, SimOperation kind, uint32_t key,
-                 bool preload, uint32_t worker)
+uint32_t
+sim_client_enter(SimWorld *world, SimClient *client, SimOperation kind, uint32_t key,
+                 uint32_t worker, SimWords *words)
 {
     SimClients *self = world->clients;
     bool write = sim_operation_is_write(kind);
     uint32_t number = write ? sim_history_next_number(world->history, key) : 0;
     uint32_t id = take_id(client);
-    SimWords words;
-    OrrRouterCommand command = {.id = id + 1};
     SimPending *pending = &g_array_index(client->pending, SimPending, id);
 
     uint16_t slot = sim_history_key_slot(world->history, key);
@@ -154,18 +152,14 @@ sim_client_issue(SimWorld *world, SimClient *client, SimOperation kind, uint32_t
     __builtin_prefetch(sim_history_key_text(world->history, key, NULL));
     orr_router_expect(client->router, slot);
     sim_world_expect_slot(world, slot);
-    sim_client_words(world, client, kind, key, number, &words);
-    command.args = words.word;
-    command.arg_count = words.count;
-    command.by_replica = !write && self->fleets[client->fleet].spec->read_replicas;
+    sim_client_words(world, client, kind, key, number, words);
     *pending = (SimPending){
         .op = sim_history_invoke(world->history, world->now_ns, (uint16_t)client->fleet,
                                  client->index, kind, key, number) +
               1,
         .key = key,
-        .preload = preload,
         .worker = worker,
-        .expires_ns = words.expires_ns,
+        .expires_ns = words->expires_ns,
     };
     client->under_way++;
     self->under_way++;
@@ -175,8 +169,16 @@ sim_client_issue(SimWorld *world, SimClient *client, SimOperation kind, uint32_t
     if (write) {
         set_busy(self, key, true);
     }
-    if (sim_client_submit(world, client, pending, &command, write && !preload) != ORR_OK) {
-        OrrRouterEffect refused = {.id = id + 1,
+    return id + 1;
+}
+
+bool
+sim_client_send(SimWorld *world, SimClient *client, const OrrRouterCommand *command, bool waits)
+{
+    SimPending *pending = &g_array_index(client->pending, SimPending, command->id - 1);
+
+    if (sim_client_submit(world, client, pending, command, waits) != ORR_OK) {
+        OrrRouterEffect refused = {.id = command->id,
                                    .type = ORR_ROUTER_DONE,
                                    .node = UINT32_MAX,
                                    .outcome = ORR_ROUTED_OVERLOAD};
@@ -187,6 +189,22 @@ sim_client_issue(SimWorld *world, SimClient *client, SimOperation kind, uint32_t
     sim_world_expect_more(world);
     sim_client_pump(world, client);
     return true;
+}
+
+bool
+sim_client_issue(SimWorld *world, SimClient *client, SimOperation kind, uint32_t key,
+                 bool preload, uint32_t worker)
+{
+    bool write = sim_operation_is_write(kind);
+    SimWords words;
+    OrrRouterCommand command = {.id =
+                                    sim_client_enter(world, client, kind, key, worker, &words)};
+
+    command.args = words.word;
+    command.arg_count = words.count;
+    command.by_replica = !write && world->clients->fleets[client->fleet].spec->read_replicas;
+    g_array_index(client->pending, SimPending, command.id - 1).preload = preload;
+    return sim_client_send(world, client, &command, write && !preload);
 }
 
 /* ---- its end */
@@ -376,7 +394,8 @@ sim_client_on_done(SimWorld *world, SimClient *client, const OrrRouterEffect *do
 {
     OrrRouterEffect whole;
 
-    if (sim_client_join(world, client, done, &whole)) {
+    if (!sim_batch_on_done(world, client, done) &&
+        sim_client_join(world, client, done, &whole)) {
         finish(world, client, &whole);
     }
 }
@@ -496,7 +515,11 @@ begin_operation(SimWorld *world, SimFleetState *fleet, SimClient *client, uint32
     if (key != SIM_NONE) {
         fleet->begun++;
         fleet->limit_ns = fleet->begun == fleet->spec->limit ? world->now_ns : fleet->limit_ns;
-        (void)sim_client_issue(world, client, kind, key, false, worker);
+        if (fleet->spec->batch > 0) {
+            sim_batch_issue(world, client, kind, key, worker);
+        } else {
+            (void)sim_client_issue(world, client, kind, key, false, worker);
+        }
     }
 }
 

@@ -127,6 +127,7 @@ add_key(SimWorld *world, const SimFleetState *fleet, const char *prefix, uint32_
     char key[96];
     char field[24] = "";
     uint32_t fields = MAX(spec->fields, 1);
+    uint32_t first = spec->batch > 0 ? sim_batch_first(spec, number) : number;
 
     for (uint32_t i = 0;; i++) {
         if (class == KEY_HASH) {
@@ -134,13 +135,15 @@ add_key(SimWorld *world, const SimFleetState *fleet, const char *prefix, uint32_
             g_snprintf(field, sizeof field, "f%u", *serial % fields);
         } else if (class == KEY_COUNTER) {
             g_snprintf(key, sizeof key, "%s:c%u", prefix, *serial);
+        } else if (spec->batch > 0) {
+            g_snprintf(key, sizeof key, "{%u.%u}%u:%s", first, i, number, prefix);
         } else {
             g_snprintf(key, sizeof key, "%s:%u", prefix, *serial);
         }
         (*serial)++;
         uint16_t slot = slot_of(world, orr_bytes_of_string(key), orr_bytes_of_string(field));
 
-        if (wants_slot(world, spec, number, slot) || i == NAME_TRIES) {
+        if (wants_slot(world, spec, first, slot) || i == NAME_TRIES) {
             return sim_history_add_key(world->history, orr_bytes_of_string(key),
                                        orr_bytes_of_string(field), client, slot);
         }

@@ -30,6 +30,9 @@ typedef struct SimPending {
     bool preload;
     uint32_t worker;    /* of a closed loop, from 1: it waits for this answer; 0: nobody does */
     OrrTime expires_ns; /* of the key, once this write is done; 0: as before */
+    /* client_batch.c */
+    bool leads_batch;       /* the router knows the batch by this id */
+    uint32_t next_in_batch; /* an id; 0: none */
     /* client_wait.c */
     unsigned parts;        /* answers under way, of a write and its WAIT; 0: there is no WAIT */
     uint32_t promised_by;  /* the node whose WAIT found enough replicas; or UINT32_MAX */
@@ -137,8 +140,22 @@ uint32_t sim_client_draw_key(SimWorld *world, SimClient *client, SimOperation ki
 /* Sends one operation. False when the router has no room: nothing was begun. */
 bool sim_client_issue(SimWorld *world, SimClient *client, SimOperation kind, uint32_t key,
                       bool preload, uint32_t worker);
+/* Its two halves: the operation enters the history and gets an id; its command is sent. */
+uint32_t sim_client_enter(SimWorld *world, SimClient *client, SimOperation kind, uint32_t key,
+                          uint32_t worker, SimWords *words);
+bool sim_client_send(SimWorld *world, SimClient *client, const OrrRouterCommand *command,
+                     bool waits);
 /* The router has finished a request. */
 void sim_client_on_done(SimWorld *world, SimClient *client, const OrrRouterEffect *done);
+
+/* client_batch.c */
+/* The rank of the first key in the batch of this one. The same client writes all of a batch. */
+uint32_t sim_batch_first(const SimFleet *spec, uint32_t rank);
+/* Sends one command for the batch of `key`. */
+void sim_batch_issue(SimWorld *world, SimClient *client, SimOperation kind, uint32_t key,
+                     uint32_t worker);
+/* Ends each operation of a batch. False: the request is no batch. */
+bool sim_batch_on_done(SimWorld *world, SimClient *client, const OrrRouterEffect *done);
 
 /* client_wait.c */
 /* Sends the command, and with `waits` a WAIT behind it if the fleet says so. ORR_OK, or

@@ -2,6 +2,7 @@
 sim_sources += files(
   'call.c',
   'client.c',
+  'client_batch.c',
   'client_keys.c',
   'client_link.c',
   'client_place.c',
@@ -20,6 +21,7 @@ sim_sources += files(
   'fault_node.c',
   'fault_trigger.c',
   'fault_wear.c',
+  'inbox.c',
   'memory.c',
   'mover.c',
   'network.c',

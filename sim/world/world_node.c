@@ -1,5 +1,6 @@
 #include "call.h"
 #include "fault.h"
+#include "inbox.h"
 #include "judge.h"
 #include "live.h"
 #include "mover.h"
@@ -175,145 +176,6 @@ step(SimHost *host, const OrrEvent *event)
 
 /* ---- the processor: one thing at a time, CONTROL frames before the others */
 
-typedef struct Waiting {
-    OrrEventType type;
-    OrrLane lane;
-    OrrAddress from;
-    uint64_t number; /* client, op or call */
-    uint32_t state;  /* OrrLinkState, OrrStatus or OrrCallState */
-    uint32_t size;
-} Waiting;
-
-static uint8_t *
-inbox_room(SimInbox *inbox, size_t size)
-{
-    if (inbox->tail + size > inbox->room && inbox->head > 0) {
-        memmove(inbox->data, inbox->data + inbox->head, inbox->tail - inbox->head);
-        inbox->tail -= inbox->head;
-        inbox->head = 0;
-    }
-    if (inbox->tail + size > inbox->room) {
-        inbox->room = MAX(inbox->room * 2, inbox->tail + size + 4096);
-        inbox->data = g_realloc(inbox->data, inbox->room);
-    }
-    inbox->tail += size;
-    return inbox->data + inbox->tail - size;
-}
-
-static void
-inbox_put(SimInbox *inbox, const OrrEvent *event)
-{
-    Waiting waiting = {.type = event->type};
-    OrrBytes bytes = ORR_BYTES_EMPTY;
-
-    switch (event->type) {
-    case ORR_EVENT_RECEIVED:
-        waiting.lane = event->received.lane;
-        waiting.from = event->received.from;
-        bytes = event->received.frame;
-        break;
-    case ORR_EVENT_REQUEST:
-        waiting.number = event->request.client;
-        bytes = event->request.bytes;
-        break;
-    case ORR_EVENT_STORED:
-        waiting.number = event->stored.op;
-        waiting.state = (uint32_t)event->stored.status;
-        break;
-    case ORR_EVENT_LINK:
-        waiting.number = event->link.client;
-        waiting.from = event->link.peer;
-        waiting.state = (uint32_t)event->link.state;
-        break;
-    case ORR_EVENT_ANSWER:
-        waiting.number = event->answer.client;
-        bytes = event->answer.bytes;
-        break;
-    case ORR_EVENT_CALL:
-        waiting.number = event->call.number;
-        waiting.state = (uint32_t)event->call.state;
-        bytes = event->call.bytes;
-        break;
-    case ORR_EVENT_SETTINGS:
-        bytes = orr_bytes(event->settings, sizeof *event->settings);
-        break;
-    case ORR_EVENT_BOOT:
-    case ORR_EVENT_TIME:
-    case ORR_EVENT_LEAVE:
-    case ORR_EVENT_MEASURED:
-    case ORR_EVENT_SEEDS:
-        break;
-    }
-    if (inbox->tail - inbox->head + bytes.size > SIM_INBOX_MAX) {
-        return; /* a socket buffer has an end, too */
-    }
-    waiting.size = (uint32_t)bytes.size;
-    uint8_t *room = inbox_room(inbox, sizeof waiting + bytes.size);
-
-    memcpy(room, &waiting, sizeof waiting);
-    if (bytes.size != 0) {
-        memcpy(room + sizeof waiting, bytes.data, bytes.size);
-    }
-}
-
-/* The first event of an inbox; its bytes stay there until something is put in, settings in
- * `settings`. */
-static bool
-inbox_take(SimInbox *inbox, OrrEvent *event, OrrSettings *settings)
-{
-    Waiting waiting;
-    OrrBytes bytes;
-
-    if (inbox->head == inbox->tail) {
-        inbox->head = inbox->tail = 0;
-        return false;
-    }
-    memcpy(&waiting, inbox->data + inbox->head, sizeof waiting);
-    bytes = orr_bytes(inbox->data + inbox->head + sizeof waiting, waiting.size);
-    inbox->head += sizeof waiting + waiting.size;
-    *event = (OrrEvent){.type = waiting.type};
-    switch (waiting.type) {
-    case ORR_EVENT_RECEIVED:
-        event->received.lane = waiting.lane;
-        event->received.from = waiting.from;
-        event->received.frame = bytes;
-        break;
-    case ORR_EVENT_REQUEST:
-        event->request.client = waiting.number;
-        event->request.bytes = bytes;
-        break;
-    case ORR_EVENT_STORED:
-        event->stored.op = waiting.number;
-        event->stored.status = (OrrStatus)waiting.state;
-        break;
-    case ORR_EVENT_LINK:
-        event->link.client = waiting.number;
-        event->link.peer = waiting.from;
-        event->link.state = (OrrLinkState)waiting.state;
-        break;
-    case ORR_EVENT_ANSWER:
-        event->answer.client = waiting.number;
-        event->answer.bytes = bytes;
-        break;
-    case ORR_EVENT_CALL:
-        event->call.number = waiting.number;
-        event->call.state = (OrrCallState)waiting.state;
-        event->call.bytes = bytes;
-        break;
-    case ORR_EVENT_SETTINGS:
-        memcpy(settings, bytes.data, sizeof *settings); /* bytes in an inbox are not aligned */
-        event->settings = settings;
-        break;
-    case ORR_EVENT_BOOT:
-    case ORR_EVENT_TIME:
-    case ORR_EVENT_LEAVE:
-    case ORR_EVENT_MEASURED:
-    case ORR_EVENT_SEEDS:
-        break;
-    }
-    return true;
-}
-
 /* The work on `event`, first in line, begins when the processor is free, and ends so much
  * later.
  */
@@ -337,7 +199,7 @@ plan_waiting(SimHost *host)
         OrrSettings settings;
         OrrEvent event;
 
-        if (inbox_take(&host->inbox[i], &event, &settings)) {
+        if (sim_inbox_take(&host->inbox[i], &event, &settings)) {
             host->inbox[i].head = before.head;
             host->inbox[i].tail = before.tail;
             plan_processor(host, &event);
@@ -368,7 +230,7 @@ sim_host_deliver(SimHost *host, const OrrEvent *event)
     if (control && event->type == ORR_EVENT_RECEIVED && host->asleep_ns != 0) {
         return; /* nothing listens for datagrams; connections try again */
     }
-    inbox_put(&host->inbox[control ? 0 : 1], event);
+    sim_inbox_put(&host->inbox[control ? 0 : 1], event);
     if (host->process == SIM_PROCESS_RUNNING) {
         plan_processor(host, event);
     }
@@ -385,8 +247,8 @@ sim_host_on_processor(SimHost *host)
         return;
     }
     /* the bytes stay where they are: nothing is put in while the node is stepped */
-    if (inbox_take(&host->inbox[0], &event, &settings) ||
-        inbox_take(&host->inbox[1], &event, &settings)) {
+    if (sim_inbox_take(&host->inbox[0], &event, &settings) ||
+        sim_inbox_take(&host->inbox[1], &event, &settings)) {
         step(host, &event);
     }
     if (sim_host_runs(host)) {
@@ -522,11 +384,11 @@ perform_ask(SimHost *host, const OrrEffect *effect)
         OrrEvent change = {.type = ORR_EVENT_SETTINGS, .settings = &settings};
 
         host->config.settings = settings;
-        inbox_put(&host->inbox[1], &change);
+        sim_inbox_put(&host->inbox[1], &change);
     }
     event.answer.client = effect->ask.client;
     event.answer.bytes = orr_reply_bytes(reply);
-    inbox_put(&host->inbox[1], &event);
+    sim_inbox_put(&host->inbox[1], &event);
     plan_processor(host, &event);
     orr_reply_free(reply);
 }
