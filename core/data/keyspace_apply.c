@@ -226,6 +226,12 @@ orr_apply_kind(OrrKeyspace *keyspace, const OrrRecord *record)
     return ORR_INVALID;
 }
 
+bool
+orr_keyspace_has_room(const OrrKeyspace *keyspace)
+{
+    return orr_arena_has_room(&keyspace->store.arena);
+}
+
 OrrStatus
 orr_keyspace_apply(OrrKeyspace *keyspace, const OrrRecord *record)
 {

@@ -191,7 +191,8 @@ keeps_slot(const OrrNode *node, const OrrSlotsRecord *rival, uint16_t slot)
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
 
     return view.version < rival->version && orr_id_equal(&view.shard, &own->id) &&
-           view.version < own->epoch && !orr_node_awaits_accord(node, slot);
+           view.version < own->epoch && !orr_node_awaits_accord(node, slot) &&
+           !orr_node_is_in_transit(node, slot, &rival->shard);
 }
 
 /* The claims with which a primary that has a lease answers a rival one; or NULL. */

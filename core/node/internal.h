@@ -72,6 +72,7 @@
 #include "node/saved.h"
 #include "node/seal.h"
 #include "node/slots.h"
+#include "node/transit.h"
 #include "node/write.h"
 
 #include <glib.h>
@@ -126,6 +127,7 @@ struct OrrNode {
     OrrClaims claims;
     OrrHeirs heirs;
     OrrMoves *moves;
+    OrrTransit transit;
     OrrForwards forward;
 
     /* data */
@@ -163,6 +165,13 @@ static inline bool
 orr_node_is_primary(const OrrNode *node)
 {
     return orr_member_is_primary(orr_node_self(node));
+}
+
+/* True if a move of ranges with that shard decides about the slot: transit.h. */
+static inline bool
+orr_node_is_in_transit(const OrrNode *node, uint32_t slot, const OrrId *shard)
+{
+    return node->transit.holds != NULL && node->transit.holds(node, (uint16_t)slot, shard);
 }
 
 /* Slots may change hands without their keys, as in a cache. */

@@ -369,7 +369,8 @@ is_going_ahead(const OrrNode *node, uint64_t number)
             return true;
         }
     }
-    return orr_in_brings(node, number);
+    return orr_in_brings(node, number) ||
+           (node->transit.brings != NULL && node->transit.brings(node, number));
 }
 
 void

@@ -3,6 +3,7 @@
 
 #include "node/internal.h"
 #include "node/moves/forward.h"
+#include "node/moves/ranges.h"
 
 /* NULL: the part has no need of it. */
 typedef struct Part {
@@ -69,6 +70,11 @@ static const Part parts[] = {
      .settle = orr_node_moves_settle,
      .waits = orr_node_moves_wait,
      .rest_deadline = orr_node_moves_deadline},
+    {.free = orr_ranges_free,
+     .reset = orr_ranges_reset,
+     .settle = orr_ranges_settle,
+     .waits = orr_ranges_wait,
+     .rest_deadline = orr_ranges_deadline},
     {.begin = orr_node_forward_begin,
      .free = orr_node_forward_free,
      .settle = orr_forward_settle,

@@ -594,7 +594,8 @@ orr_node_replicate(OrrNode *node, const OrrId *primary, OrrEffects *out)
         return ORR_OK; /* who of a shard is primary is settled by election, not by a wish */
     }
     if (orr_node_is_primary(node) &&
-        (self->shard->slot_count > 0 || orr_keyspace_count(node->keyspace) > 0)) {
+        (self->shard->slot_count > 0 || orr_keyspace_count(node->keyspace) > 0 ||
+         node->transit.holds != NULL)) {
         return ORR_REFUSED;
     }
     orr_members_set_self(node->context.members, self->incarnation + 1, &self->address,

@@ -58,10 +58,25 @@ orr_node_drop_strays(OrrNode *node, OrrEffects *out)
         OrrSlotRange range = {(uint16_t)slot, (uint16_t)slot};
 
         if (!orr_id_is_none(&view.shard) && !orr_id_equal(&view.shard, own) &&
-            orr_open_find(node->moves, (uint16_t)slot) == NULL) {
+            orr_open_find(node->moves, (uint16_t)slot) == NULL &&
+            !orr_node_is_in_transit(node, slot, &view.shard)) {
             drop_keys(node, &range, out);
         }
     }
+}
+
+/* Shortens `range` to slots that are all in transit with that shard, or all not. */
+static bool
+cut_at_transit(const OrrNode *node, OrrSlotRange *range, const OrrId *shard)
+{
+    bool in_transit = orr_node_is_in_transit(node, range->first, shard);
+    uint16_t last = range->first;
+
+    while (last < range->last && orr_node_is_in_transit(node, last + 1u, shard) == in_transit) {
+        last++;
+    }
+    range->last = last;
+    return in_transit;
 }
 
 /* The parts of `range` that this shard owns and that a claim would take away. */
@@ -79,10 +94,16 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
            ORR_OK) {
         if (orr_id_equal(&part.shard, &own->id) && part.version < claim->version) {
-            trace.count += part.range.last - part.range.first + 1u;
+            bool in_transit = cut_at_transit(node, &part.range, &claim->shard);
+
+            cursor = part.range.last + 1u;
             for (uint32_t slot = part.range.first; slot <= part.range.last; slot++) {
                 orr_slot_use_forget(node, (uint16_t)slot);
             }
+            if (in_transit) {
+                continue;
+            }
+            trace.count += part.range.last - part.range.first + 1u;
             if (!wanted) {
                 orr_node_note_heirs(node, &part.range);
                 orr_replication_lose_slots(node->replication, &part.range, out);

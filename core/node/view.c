@@ -1,5 +1,6 @@
 /* view.c - what checks and operators see of a node. */
 #include "node/internal.h"
+#include "node/moves/ranges.h"
 
 static OrrRole
 role_now(const OrrNode *node)
@@ -105,7 +106,7 @@ orr_node_serves_slot(const OrrNode *node, OrrTime now_ns, uint16_t slot, uint64_
     shard = orr_node_self(node)->shard;
     if (!orr_slotmap_owns(node->context.slotmap, slot, &shard->id) ||
         orr_node_fence_at(self, now_ns + node->wall_skew) != ORR_FENCE_NONE ||
-        orr_node_awaits_accord(node, slot)) {
+        orr_node_awaits_accord(node, slot) || orr_ranges_hold(node, slot) >= ORR_HOLD_WRITES) {
         return false;
     }
     if (node->heirs.version != 0) {

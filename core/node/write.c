@@ -294,6 +294,9 @@ gather(OrrNode *node, const OrrRecord *record, OrrEffects *out)
 static void
 apply(OrrNode *node, const OrrRecord *record)
 {
+    if (G_UNLIKELY(node->transit.on_write != NULL)) {
+        node->transit.on_write(node, record);
+    }
     (void)orr_keyspace_apply(node->keyspace, record);
     node->data.save.changes++;
     orr_transaction_note_write(node, record);
@@ -369,6 +372,9 @@ on_log_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects
 
     (void)now;
     orr_node_disk_answers(node, op);
+    if (node->data.log_file.sync_op == op) {
+        node->data.log_file.sync_op = 0;
+    }
     if (node->data.log_file.op == op) {
         node->data.log_file.op = 0;
     }
@@ -581,6 +587,7 @@ orr_node_sync_data(OrrNode *node, OrrEffects *out)
     orr_node_disk_begins(node, op);
     (void)orr_gate_hold(node->gate, op, on_log_stored, node, op);
     orr_node_promise_after(node, op);
+    node->data.log_file.sync_op = op;
     return op;
 }
 

@@ -16,6 +16,7 @@ typedef struct OrrDataState {
     OrrTime sync_at;
     struct {
         uint64_t op;      /* the last write under way that wants an answer */
+        uint64_t sync_op; /* the last sync of orr_node_sync_data() while it is under way */
         bool restart_due; /* the file cannot be written to any more */
         bool restarting;  /* it counts only with the snapshot that is being written */
         bool closing;     /* the process leaves */

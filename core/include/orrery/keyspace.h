@@ -91,6 +91,9 @@ ORR_API bool orr_keyspace_free_some(OrrKeyspace *keyspace);
  */
 ORR_API OrrStatus orr_keyspace_apply(OrrKeyspace *keyspace, const OrrRecord *record);
 
+/* False if orr_keyspace_apply() would return ORR_FULL. */
+ORR_API bool orr_keyspace_has_room(const OrrKeyspace *keyspace);
+
 /* Large values arrive in pieces. The keyspace collects them until the record with the key
  * arrives, and then uses them without copying. A piece that arrives twice changes nothing
  * (ORR_STALE). If pieces are missing when the record arrives, the result is ORR_INVALID. */

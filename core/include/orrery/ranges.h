@@ -1,7 +1,7 @@
 /* ranges.h - what a host can see of the ranges of slots that a node moves by itself.
  *
- *     STARTING -> COPYING -> FOLLOWING -> PAUSED -> HANDING_OVER -> DONE
- *         `----------`-----------`----------`-----------`--> (CLEANING) -> FAILED or CANCELLED
+ *     STARTING -> COPYING -> FOLLOWING -> PAUSED -> HANDING_OVER -> CLEANING -> DONE
+ *         `----------`-----------`----------`-----------`-------> CLEANING -> FAILED, CANCELLED
  *
  * Source and target know a move by the same name. Each has its own view of it, which does not
  * survive a restart. Commands start a move: CLUSTER MIGRATESLOTS at the source, or CLUSTER
@@ -21,7 +21,7 @@ typedef enum OrrRangeState {
     ORR_RANGE_PAUSED,    /* writes to these slots wait until the target has all earlier ones */
     /* The owner changes; or a new primary finds out whether it did. Too late to cancel. */
     ORR_RANGE_HANDING_OVER,
-    ORR_RANGE_CLEANING, /* the target deletes a copy that it will not serve */
+    ORR_RANGE_CLEANING, /* the node deletes the keys that it will not serve */
     ORR_RANGE_DONE,     /* the target serves the slots */
     ORR_RANGE_FAILED,
     ORR_RANGE_CANCELLED,

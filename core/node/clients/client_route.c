@@ -3,6 +3,7 @@
 #include "node/clients/transaction.h"
 #include "node/commands/command_util.h"
 #include "node/moves/move.h"
+#include "node/moves/ranges.h"
 
 static bool
 redirect_to_shard(OrrNode *node, const OrrClient *client, const char *word, uint16_t slot,
@@ -215,6 +216,58 @@ may_run_importing(OrrNode *node, const OrrCommandContext *context, uint16_t numb
     return true;
 }
 
+/* The slot is in a range that moves. True: the command waits, or has been answered. */
+static bool
+waits_for_range(OrrNode *node, const OrrCommandContext *context, uint16_t number, bool reads)
+{
+    OrrRangeHold hold = orr_ranges_hold(node, number);
+
+    if (hold == ORR_HOLD_NONE || (reads && hold != ORR_HOLD_ALL)) {
+        return false;
+    }
+    if (!orr_node_is_primary(node)) {
+        return !redirect_to_shard(node, context->client, "MOVED", number,
+                                  &orr_node_self(node)->shard->id);
+    }
+    if (hold == ORR_HOLD_SLOW) {
+        orr_ranges_count_delay(node);
+    }
+    if (orr_client_park(node, context->client)) {
+        return true;
+    }
+    if (hold == ORR_HOLD_SLOW && context->client != node->forward.guest) {
+        return false; /* it has waited long enough */
+    }
+    orr_reply_error(node->reply, "TRYAGAIN The slot is being handed over to another node");
+    return true;
+}
+
+static bool
+is_flush(const OrrCommand *command)
+{
+    return strcmp(command->name, "flushall") == 0 || strcmp(command->name, "flushdb") == 0;
+}
+
+/* FLUSHALL must not delete a copy of slots that may be this shard's in a moment. */
+static bool
+waits_to_flush(OrrNode *node, const OrrCommandContext *context)
+{
+    const OrrClient *client = context->client;
+    bool runs_queue =
+        orr_transaction_is_open(client) && orr_transaction_is_exec(context->command);
+    bool flushes = is_flush(context->command);
+
+    for (guint i = 0; runs_queue && i < client->transaction->queue->len; i++) {
+        const OrrQueued *queued = g_ptr_array_index(client->transaction->queue, i);
+
+        flushes |= is_flush(queued->command);
+    }
+    if (flushes && !orr_client_park(node, context->client)) {
+        orr_reply_error(node->reply, "TRYAGAIN Slots are being handed over to this node");
+    }
+    return flushes;
+}
+
 bool
 orr_route_slot(OrrNode *node, const OrrCommandContext *context, bool asking, uint16_t number)
 {
@@ -224,6 +277,10 @@ orr_route_slot(OrrNode *node, const OrrCommandContext *context, bool asking, uin
     uint32_t flags = orr_transaction_flags(client, context->command);
     bool reads = (flags & ORR_COMMAND_WRITE) == 0;
 
+    if (G_UNLIKELY(node->transit.holds != NULL) &&
+        waits_for_range(node, context, number, reads)) {
+        return false;
+    }
     if (slot.state == ORR_SLOT_IMPORTING && asking && orr_node_may_write(node)) {
         return may_run_importing(node, context, number);
     }
@@ -290,6 +347,10 @@ orr_route_command(OrrNode *node, const OrrCommandContext *context, OrrCommandSlo
 {
     if ((context->command->flags & ORR_COMMAND_ASKING) != 0) {
         asking = true;
+    }
+    if (G_UNLIKELY(node->transit.holds != NULL) && orr_ranges_guard_copy(node) &&
+        waits_to_flush(node, context)) {
+        return false;
     }
     switch (kind) {
     case ORR_SLOT_NONE:

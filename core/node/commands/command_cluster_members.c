@@ -1,6 +1,7 @@
 /* command_cluster_members.c - CLUSTER MEET, FORGET, REPLICATE, FAILOVER, RESET, ...: who
  * belongs to the cluster, and as what. */
 #include "node/commands/command_cluster.h"
+#include "node/moves/ranges.h"
 
 /* The port and, if it is not said, the one 10000 above it; false: no numbers, and the client is
  * told. */
@@ -124,7 +125,8 @@ orr_cluster_reset(OrrCommandContext *context)
         orr_reply_error(context->reply, "ERR syntax error");
         return;
     }
-    if (orr_node_is_primary(node) && orr_keyspace_count(context->keyspace) > 0) {
+    if (orr_node_is_primary(node) &&
+        (orr_keyspace_count(context->keyspace) > 0 || orr_ranges_guard_copy(node))) {
         orr_reply_error(context->reply, "ERR CLUSTER RESET can't be called with master nodes "
                                         "containing keys");
         return;

@@ -253,7 +253,8 @@ orr_cluster_countkeysinslot(OrrCommandContext *context)
      * fix would take this node for an owner */
     orr_reply_integer(context->reply,
                       orr_slotmap_get(orr_command_node(context)->context.slotmap, slot).state ==
-                              ORR_SLOT_IMPORTING
+                                  ORR_SLOT_IMPORTING ||
+                              orr_keyspace_is_hidden(context->keyspace, slot)
                           ? 0
                           : (int64_t)orr_keyspace_count_slot(context->keyspace, slot));
 }
@@ -292,7 +293,7 @@ orr_cluster_getkeysinslot(OrrCommandContext *context)
         orr_reply_error(context->reply, "ERR Invalid slot or number of keys");
         return;
     }
-    list.room = (size_t)room;
+    list.room = orr_keyspace_is_hidden(context->keyspace, (uint16_t)slot) ? 0 : (size_t)room;
     do {
         cursor = orr_keyspace_scan_slot(context->keyspace, (uint16_t)slot, cursor, 64,
                                         ORR_ANY_TIME, list_key, &list);

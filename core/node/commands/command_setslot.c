@@ -4,6 +4,7 @@
 #include "node/clients/transaction.h"
 #include "node/commands/command_cluster.h"
 #include "node/moves/move.h"
+#include "node/moves/ranges.h"
 
 static void
 wait_for(OrrCommandContext *context, uint16_t slot, uint64_t number)
@@ -145,6 +146,10 @@ orr_cluster_setslot(OrrCommandContext *context)
     }
     if (!orr_node_is_primary(node)) {
         orr_reply_error(context->reply, "ERR Please use SETSLOT only with masters.");
+    } else if (orr_ranges_reserve(node, slot)) {
+        orr_reply_error(context->reply, orr_ranges_of_slot(node, slot)->imports
+                                            ? "ERR Slot import in progress."
+                                            : "ERR Slot export in progress.");
     } else if (orr_node_awaits_accord(node, slot) && !orr_word_is(word, "node")) {
         orr_reply_error(context->reply, "ERR The slot is just changing hands; try again");
     } else if (orr_word_is(word, "stable") && context->arg_count == 4) {

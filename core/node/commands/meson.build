@@ -11,6 +11,7 @@ core_sources += files(
   'command_client.c',
   'command_cluster.c',
   'command_cluster_forget.c', 'command_cluster_members.c',
+  'command_cluster_migrate.c',
   'command_cluster_slots.c',
   'command_cluster_stats.c',
   'command_cluster_view.c',

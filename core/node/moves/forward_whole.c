@@ -12,6 +12,7 @@
 
 #include "node/clients/client.h"
 #include "node/commands/command_util.h"
+#include "node/moves/ranges.h"
 
 enum { SOURCE = 1, TARGET = 2 }; /* groups of the questions */
 
@@ -146,6 +147,9 @@ orr_whole_is_under_way(const OrrNode *node, const OrrPipelined *item)
 {
     bool writes = (item->command->flags & ORR_COMMAND_WRITE) != 0;
 
+    if (orr_ranges_hold_any(node) >= (writes ? ORR_HOLD_SLOW : ORR_HOLD_ALL)) {
+        return true;
+    }
     for (int i = 1; orr_node_moves_keys(node) && i <= item->command->last_key; i++) {
         OrrBytes key = item->args[i];
         uint32_t slot = next_object(node, key, 0);

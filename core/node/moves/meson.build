@@ -16,4 +16,13 @@ core_sources += files(
   'move_open.c',
   'move_out.c',
   'move_take.c',
+  'range.c',
+  'range_decide.c',
+  'range_in.c',
+  'range_order.c',
+  'range_out.c',
+  'range_stream.c',
+  'range_table.c',
+  'range_take.c',
+  'ranges.c',
 )

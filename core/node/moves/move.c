@@ -3,6 +3,7 @@
 
 #include "node/moves/away.h"
 #include "node/moves/forward.h"
+#include "node/moves/ranges.h"
 #include "wire/bytes.h"
 
 #define VERSION_FIELDS 10000u /* of a hash that are looked at for its version */
@@ -344,7 +345,7 @@ tell_mates(OrrNode *node, OrrEffects *out)
 {
     OrrMoves *moves = node->moves;
     const OrrMembers *members = node->context.members;
-    g_autoptr(GByteArray) table = orr_open_encode(moves);
+    g_autoptr(GByteArray) table = orr_open_encode(node);
     OrrMove move = {.number = moves->number, .body = orr_bytes(table->data, table->len)};
 
     moves->tell_at = ORR_NEVER;
@@ -371,11 +372,12 @@ learn_table(OrrNode *node, const OrrMove *move, OrrEffects *out)
 
         orr_node_hear_claim(node, &gift, out);
     }
+    orr_ranges_decode(node, move->body, false);
     moves->epoch = move->epoch;
     moves->number = move->number;
     moves->on_disk = 0;
     node->change++;
-    table = orr_open_encode(moves);
+    table = orr_open_encode(node);
     orr_persist_moves(node->persist, orr_bytes(table->data, table->len));
 }
 
@@ -659,6 +661,8 @@ orr_node_on_move(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrE
         orr_take_on_take(node, peer, move, out);
     } else if (message->type == ORR_MESSAGE_MOVE_GIVEN) {
         orr_take_on_given(node, peer, move, out);
+    } else {
+        orr_ranges_on_message(node, peer, message);
     }
 }
 

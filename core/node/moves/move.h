@@ -219,7 +219,9 @@ void orr_open_check_invariants(const OrrMoves *moves);
 /* Closes it, at once. */
 void orr_open_clear(OrrNode *node, uint16_t slot, OrrEffects *out);
 /* The table as bytes for disk and replicas; the caller frees. */
-GByteArray *orr_open_encode(const OrrMoves *moves);
+GByteArray *orr_open_encode(const OrrNode *node);
+void orr_open_add_entry(GByteArray *bytes, uint16_t slot, unsigned state, const OrrId *peer,
+                        uint64_t version);
 /* True if the bytes are a table; then it is the node's. What it says of gifts is still to be
  * claimed. */
 bool orr_open_decode(OrrNode *node, OrrBytes bytes);
@@ -357,6 +359,9 @@ bool orr_given_is_pending(const OrrNode *node, const OrrOpenSlot *open);
  * nobody asked for it, is taken like a slot that was. */
 void orr_given_expect(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out);
 void orr_given_note(OrrNode *node, OrrOpenSlot *open, uint64_t epoch);
+/* For ranges: asks the voters, unless they are being asked already. orr_ranges_on_accord() is
+ * called when they agree. */
+void orr_given_seek(OrrNode *node, const OrrId *giver, uint64_t epoch);
 void orr_given_settle(OrrNode *node, OrrEffects *out);
 OrrTime orr_given_deadline(const OrrNode *node);
 

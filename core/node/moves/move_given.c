@@ -9,6 +9,7 @@
  * Clients that come meanwhile wait, as a rule for a round trip. Slots of one giver are agreed
  * to together. */
 #include "node/moves/move.h"
+#include "node/moves/ranges.h"
 
 bool
 orr_given_is_pending(const OrrNode *node, const OrrOpenSlot *open)
@@ -76,7 +77,8 @@ orr_given_expect(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
             continue;
         }
         for (uint32_t slot = part.range.first; slot <= part.range.last; slot++) {
-            if (orr_open_find(node->moves, (uint16_t)slot) == NULL) {
+            if (orr_open_find(node->moves, (uint16_t)slot) == NULL &&
+                !orr_node_is_in_transit(node, slot, &part.shard)) {
                 (void)orr_open_set(node, (uint16_t)slot, ORR_OPEN_TAKING, &part.shard,
                                    claim->version, out);
             }
@@ -117,9 +119,32 @@ await(OrrNode *node, OrrEffects *out)
                 orr_node_slot_changed_hands(node, open->slot, out);
             }
         }
+        orr_ranges_on_accord(node);
         end(node, 0);
     } else if (node->now.mono_ns - moves->accord_at >= patience) {
         end(node, patience);
+    }
+}
+
+static void
+ask_voters(OrrNode *node, const OrrId *giver, uint64_t epoch)
+{
+    OrrMoves *moves = node->moves;
+
+    moves->accord_at = node->now.mono_ns;
+    moves->giver = *giver;
+    moves->given_in = epoch;
+    orr_election_seek_accord(node->election, moves->accord_at, giver, epoch);
+}
+
+void
+orr_given_seek(OrrNode *node, const OrrId *giver, uint64_t epoch)
+{
+    if (node->moves->accord_at == 0 && node->now.mono_ns >= node->moves->accord_next) {
+        ask_voters(node, giver, epoch);
+    }
+    if (node->moves->accord_at > 0 && !node->slots.changed) { /* the voters are counted */
+        await(node, node->out);
     }
 }
 
@@ -132,11 +157,7 @@ seek(OrrNode *node)
         const OrrOpenSlot *open = &g_array_index(moves->open, OrrOpenSlot, i);
 
         if (orr_given_is_pending(node, open) && open->given_in > 0) {
-            moves->accord_at = node->now.mono_ns;
-            moves->giver = open->peer;
-            moves->given_in = open->given_in;
-            orr_election_seek_accord(node->election, moves->accord_at, &moves->giver,
-                                     moves->given_in);
+            ask_voters(node, &open->peer, open->given_in);
             return;
         }
     }

@@ -6,6 +6,7 @@
  * the last gifts. */
 #include "node/moves/move.h"
 
+#include "node/moves/ranges.h"
 #include "wire/bytes.h"
 
 #define OPEN_FORMAT 1u                               /* the first byte of a table */
@@ -63,8 +64,9 @@ find_or_add(OrrMoves *moves, uint16_t slot)
     return &g_array_index(moves->open, OrrOpenSlot, at);
 }
 
-static void
-add_entry(GByteArray *bytes, uint16_t slot, unsigned state, const OrrId *peer, uint64_t version)
+void
+orr_open_add_entry(GByteArray *bytes, uint16_t slot, unsigned state, const OrrId *peer,
+                   uint64_t version)
 {
     uint8_t text[OPEN_ENTRY_SIZE];
     OrrWriter writer = {text, 0};
@@ -77,8 +79,9 @@ add_entry(GByteArray *bytes, uint16_t slot, unsigned state, const OrrId *peer, u
 }
 
 GByteArray *
-orr_open_encode(const OrrMoves *moves)
+orr_open_encode(const OrrNode *node)
 {
+    const OrrMoves *moves = node->moves;
     guint count = moves->open->len + moves->gifts->len;
     GByteArray *bytes = g_byte_array_sized_new(1 + count * OPEN_ENTRY_SIZE);
     uint8_t format = OPEN_FORMAT;
@@ -87,13 +90,14 @@ orr_open_encode(const OrrMoves *moves)
     for (guint i = 0; i < moves->open->len; i++) {
         const OrrOpenSlot *open = &g_array_index(moves->open, OrrOpenSlot, i);
 
-        add_entry(bytes, open->slot, open->state, &open->peer, open->version);
+        orr_open_add_entry(bytes, open->slot, open->state, &open->peer, open->version);
     }
     for (guint i = 0; i < moves->gifts->len; i++) {
         const OrrSlotsRecord *gift = &g_array_index(moves->gifts, OrrSlotsRecord, i);
 
-        add_entry(bytes, gift->range.first, GIVEN, &gift->shard, gift->version);
+        orr_open_add_entry(bytes, gift->range.first, GIVEN, &gift->shard, gift->version);
     }
+    orr_ranges_encode(node, bytes);
     return bytes;
 }
 
@@ -161,7 +165,9 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
 void
 orr_node_restore_moves(OrrNode *node, OrrBytes table)
 {
-    (void)orr_open_decode(node, table);
+    if (orr_open_decode(node, table)) {
+        orr_ranges_decode(node, table, true);
+    }
     for (guint i = 0; i < node->moves->gifts->len; i++) {
         (void)orr_slotmap_claim(node->context.slotmap,
                                 &g_array_index(node->moves->gifts, OrrSlotsRecord, i));
@@ -202,7 +208,7 @@ void
 orr_open_changed(OrrNode *node, OrrEffects *out)
 {
     OrrMoves *moves = node->moves;
-    g_autoptr(GByteArray) table = orr_open_encode(moves);
+    g_autoptr(GByteArray) table = orr_open_encode(node);
 
     moves->number = MAX(moves->number, node->boot.count << 32) + 1;
     moves->tell_at = node->now.mono_ns;

@@ -8,9 +8,13 @@
 #ifndef ORR_NODE_MOVES_RANGES_H
 #define ORR_NODE_MOVES_RANGES_H
 
+#include <orrery/members.h>
 #include <orrery/ranges.h>
 
+#include <glib.h>
+
 #define ORR_RANGE_MOVES_MAX 256u /* running at one node; further ones are refused */
+#define ORR_RANGE_TOO_MANY "Too many slot migrations at once. Wait until some have ended"
 #define ORR_RANGE_UNLIMITED UINT64_MAX
 
 typedef struct OrrRangeOrder {
@@ -29,6 +33,11 @@ typedef struct OrrRangeRefusal {
 /* True if orr_ranges_start() would accept the order; otherwise `refusal` says why not. */
 bool orr_ranges_check(const OrrNode *node, const OrrRangeOrder *order,
                       OrrRangeRefusal *refusal);
+/* The same for the slots alone, without `order->shard`. */
+bool orr_ranges_check_slots(const OrrNode *node, const OrrRangeOrder *order,
+                            OrrRangeRefusal *refusal);
+/* How many more moves may start. */
+size_t orr_ranges_room(const OrrNode *node);
 /* Starts a move and sets `name`; or returns false, sets `refusal` and changes nothing. */
 bool orr_ranges_start(OrrNode *node, const OrrRangeOrder *order, OrrId *name,
                       OrrRangeRefusal *refusal);
@@ -44,5 +53,37 @@ bool orr_ranges_cancel(OrrNode *node, const OrrId *name);
 const OrrRangeView *orr_ranges_find(const OrrNode *node, const OrrId *name);
 /* The running move that has this slot, also one of an earlier primary; or NULL. */
 const OrrRangeView *orr_ranges_of_slot(const OrrNode *node, uint16_t slot);
+
+/* What a move means for the commands of a slot. */
+typedef enum OrrRangeHold {
+    ORR_HOLD_NONE,
+    ORR_HOLD_SLOW,   /* writes should wait: the target is behind */
+    ORR_HOLD_WRITES, /* writes must wait */
+    ORR_HOLD_ALL,    /* the owner is in doubt */
+} OrrRangeHold;
+
+OrrRangeHold orr_ranges_hold(const OrrNode *node, uint16_t slot);
+/* The strongest hold of any slot. */
+OrrRangeHold orr_ranges_hold_any(const OrrNode *node);
+/* True while this node has a copy on which a source may rely: FLUSHALL must wait. */
+bool orr_ranges_guard_copy(const OrrNode *node);
+/* True if the slot is in a move with a shard that is alive: SETSLOT must leave it alone. */
+bool orr_ranges_reserve(const OrrNode *node, uint16_t slot);
+void orr_ranges_count_delay(OrrNode *node);
+
+/* For parts.c and the other files of moves/. */
+void orr_ranges_free(OrrNode *node);
+void orr_ranges_reset(OrrNode *node, OrrEffects *out);
+void orr_ranges_settle(OrrNode *node, OrrEffects *out);
+bool orr_ranges_wait(const OrrNode *node);
+OrrTime orr_ranges_deadline(const OrrNode *node);
+/* Ignores messages other than ORR_MESSAGE_RANGE_... */
+void orr_ranges_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *message);
+/* The voters have agreed to the request of orr_given_seek(). */
+void orr_ranges_on_accord(OrrNode *node);
+/* Appends the listed moves to the table of open slots. */
+void orr_ranges_encode(const OrrNode *node, GByteArray *table);
+/* Takes them from a table that orr_open_decode() has accepted. */
+void orr_ranges_decode(OrrNode *node, OrrBytes table, bool from_disk);
 
 #endif
