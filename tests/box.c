@@ -9,7 +9,8 @@ typedef struct BoxFile {
     OrrFileKind kind;
     uint32_t generation;
     GByteArray *bytes;
-    bool failed; /* as are all writes to it from then on */
+    bool failed;  /* as are all writes to it from then on */
+    guint synced; /* bytes */
 } BoxFile;
 
 typedef struct BoxEvent {
@@ -18,6 +19,7 @@ typedef struct BoxEvent {
     OrrNode *life; /* the life it is meant for, or NULL */
     OrrEvent event;
     uint8_t *bytes;
+    BoxFile synced; /* STORED: this file is synced so far */
 } BoxEvent;
 
 static gint
@@ -30,7 +32,7 @@ by_time(gconstpointer a, gconstpointer b, gpointer context)
     return x->at_ns <= y->at_ns ? -1 : 1; /* a new one goes after its equals */
 }
 
-static void
+static BoxEvent *
 schedule(Box *box, OrrTime at_ns, size_t to, const OrrEvent *event, OrrBytes bytes)
 {
     BoxEvent *entry = g_new0(BoxEvent, 1);
@@ -45,6 +47,7 @@ schedule(Box *box, OrrTime at_ns, size_t to, const OrrEvent *event, OrrBytes byt
         entry->life = NULL;
     }
     g_queue_insert_sorted(box->events, entry, by_time, NULL);
+    return entry;
 }
 
 static OrrId
@@ -250,8 +253,14 @@ perform_store(Box *box, size_t index, const OrrEffect *effect)
     if (effect->store.op != 0 && !node->disk_stalls) {
         stored.stored.op = effect->store.op;
         stored.stored.status = fails ? ORR_IO : ORR_OK;
-        schedule(box, box->now_ns + ORR_NS_PER_MS + node->disk_ns, index, &stored,
-                 ORR_BYTES_EMPTY);
+
+        BoxEvent *event = schedule(box, box->now_ns + ORR_NS_PER_MS + node->disk_ns, index,
+                                   &stored, ORR_BYTES_EMPTY);
+
+        if (effect->store.action == ORR_STORE_APPEND && effect->store.sync) {
+            event->synced = (BoxFile){
+                .kind = file->kind, .generation = file->generation, .synced = file->bytes->len};
+        }
     }
 }
 
@@ -292,6 +301,12 @@ perform_send(Box *box, size_t index, const OrrEffect *effect)
     }
     if (effect->send.lane == ORR_LANE_CONTROL) {
         jitter = orr_rng_between(&box->rng, 0, box->jitter_ns);
+    } else {
+        OrrTime *busy_until = &box->busy_until[index][to];
+
+        *busy_until =
+            MAX(*busy_until, box->now_ns) + box->byte_ns * (OrrTime)effect->send.frame.size;
+        jitter = *busy_until - box->now_ns;
     }
     event.received.from = box->nodes[index].address;
     event.received.lane = effect->send.lane;
@@ -352,6 +367,10 @@ perform(Box *box, size_t index)
             perform_store(box, index, &effect);
             break;
         case ORR_EFFECT_REPLY:
+            if (box->on_reply != NULL &&
+                box->on_reply(box, effect.reply.client, effect.reply.bytes)) {
+                break;
+            }
             g_string_append_len(box->reply, (const char *)effect.reply.bytes.data,
                                 (gssize)effect.reply.bytes.size);
             box->more = effect.reply.more ? effect.reply.client : 0;
@@ -517,6 +536,40 @@ box_kill(Box *box, size_t index)
     }
 }
 
+void
+box_cut_power(Box *box, size_t index)
+{
+    box_kill(box, index);
+    for (guint i = 0; i < box->nodes[index].files->len; i++) {
+        BoxFile *file = g_ptr_array_index(box->nodes[index].files, i);
+
+        g_byte_array_set_size(file->bytes, MIN(file->synced, file->bytes->len));
+    }
+}
+
+static void
+deliver(Box *box, const BoxEvent *event)
+{
+    BoxNode *node = &box->nodes[event->to];
+    OrrMessage message;
+    BoxFile *file;
+
+    if (box->on_frame != NULL && event->event.type == ORR_EVENT_RECEIVED &&
+        orr_bus_decode(event->event.received.frame, &message) == ORR_OK &&
+        !box->on_frame(box, (size_t)find_address(box, &event->event.received.from), event->to,
+                       &message)) {
+        return;
+    }
+    if (node->node == NULL || (event->life != NULL && event->life != node->node)) {
+        return;
+    }
+    file = find_file(node, event->synced.kind, event->synced.generation, false);
+    if (file != NULL) {
+        file->synced = MAX(file->synced, event->synced.synced);
+    }
+    (void)step(box, event->to, &event->event);
+}
+
 static int
 next_deadline(Box *box, OrrTime *at_ns)
 {
@@ -570,10 +623,7 @@ box_run(Box *box, OrrTime duration_ns)
                 g_queue_push_tail(box->held, head);
                 continue;
             }
-            if (box->nodes[head->to].node != NULL &&
-                (head->life == NULL || head->life == box->nodes[head->to].node)) {
-                (void)step(box, head->to, &head->event);
-            }
+            deliver(box, head);
             free_event(head);
         } else if (due >= 0 && deadline <= end) {
             box->now_ns = MAX(box->now_ns, deadline);
@@ -613,10 +663,7 @@ box_resume(Box *box, size_t index)
             g_queue_push_tail(box->held, event);
             continue;
         }
-        if (box->nodes[index].node != NULL &&
-            (event->life == NULL || event->life == box->nodes[index].node)) {
-            (void)step(box, index, &event->event);
-        }
+        deliver(box, event);
         free_event(event);
     }
 }

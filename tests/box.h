@@ -51,6 +51,13 @@ typedef struct Box {
     uint64_t steps;          /* of all nodes */
     uint64_t effects_digest; /* of all effects, in order */
     size_t frames;
+    /* Called before a node receives a frame; it may kill nodes. False: the frame is lost. */
+    bool (*on_frame)(struct Box *box, size_t from, size_t to, const OrrMessage *message);
+    /* True: the reply is dealt with, and does not go into `reply`. */
+    bool (*on_reply)(struct Box *box, uint64_t client, OrrBytes bytes);
+    void *context;   /* for these two */
+    OrrTime byte_ns; /* that a link of the data lane takes for each byte */
+    OrrTime busy_until[BOX_NODES_MAX][BOX_NODES_MAX];
 } Box;
 
 /* n1.. as primaries of shards of their own with even slots,
@@ -61,6 +68,8 @@ void box_boot(Box *box, size_t index);
 void box_boot_all(Box *box);
 void box_run(Box *box, OrrTime duration_ns);
 void box_kill(Box *box, size_t index);
+/* Kills the node; its files lose all that was not synced. */
+void box_cut_power(Box *box, size_t index);
 void box_wipe(Box *box, size_t index, bool keep_state);
 /* As if this kind of file had never been written. */
 void box_drop_file(Box *box, size_t index, OrrFileKind kind);

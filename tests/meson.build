@@ -204,6 +204,7 @@ box_tests = [
   'away',
   'move',
   'move_failures',
+  'ranges',
   'large_values',
   'node_allocations',
 ]
@@ -213,6 +214,14 @@ foreach name : box_tests
       include_directories: test_includes, dependencies: test_deps),
     protocol: 'exitcode', suite: 'unit', timeout: 120)
 endforeach
+
+# each fault at each message of a move of slot ranges; all cases in `./dev sweep`
+test_range_faults = executable('test_range_faults', 'test_range_faults.c', 'fault_rig.c',
+  c_args: test_args, link_with: box_lib, include_directories: test_includes, dependencies: test_deps)
+test('range_faults', test_range_faults, args: ['--stride', '13'], suite: 'unit', timeout: 300)
+if get_option('planted_bugs')
+  test('range_plants', test_range_faults, args: '--planted', suite: 'unit', timeout: 300)
+endif
 
 # every way in which the links of four and five nodes can be cut; one-way in `./dev sweep`
 test_patterns = executable('test_patterns', 'test_patterns.c', c_args: test_args,
