@@ -56,7 +56,7 @@ if get_option('simulator')
   gsl_dep = dependency('gsl', version: '>=2.7')
   subdir('sim')
   orrery_exe = executable('orrery', sim_main, dependencies: [sim_dep, sim_balance_dep, sim_top_dep, sim_plan_dep,
-    sim_rebalance_dep],
+    sim_rebalance_dep, sim_audit_dep],
     c_args: '-DORR_VERSION="@0@"'.format(meson.project_version()), install: true)
   # tells the program in this build directory where its scenarios are; not installed
   configure_file(output: 'orrery-sources', input: 'sim/command/sources.in',

@@ -30,6 +30,12 @@ orrery - simulate failures of a cluster
 
 *orrery* rebalance [options] HOST:PORT
 
+*orrery* audit [options] HOST:PORT [KEY]
+
+*orrery* keys [options] HOST:PORT
+
+*orrery* copy [options] HOST:PORT HOST:PORT
+
 *orrery* top [options] [HOST:PORT]
 
 *orrery* completion bash|zsh|fish
@@ -101,6 +107,18 @@ _.yaml_ appended, comes first.
 	or *orreryd*(1) cluster. Slots that an earlier run left half moved are finished first. After Ctrl-C, slots that are moving
 	are finished, and the same command goes on later; a second Ctrl-C stops at once and says which slots are half moved. The exit
 	code is 0 if all slots have moved, 1 if some could not, and 130 after Ctrl-C.
+
+*audit*
+	Compares the members of each shard of a Redis, Valkey or *orreryd*(1) cluster while clients go on, and lists the keys that
+	differ, with the value on each member. With KEY, it shows that key on all its nodes. The exit code is 0 if no difference was
+	found or all were repaired, 1 if differences remain, and 2 if a node or a slot could not be compared.
+
+*keys*
+	Counts keys by primary and by type, with their memory and their duplicates. The exit code is 2 if the count is incomplete.
+
+*copy*
+	Shows these counts, asks, and copies the keys from the first cluster to the second. Each may also be a single server. The
+	source does not change. The exit code is 1 if some keys could not be copied.
 
 *top*
 	Shows a live cluster in the terminal until q or Ctrl-C: nodes, roles, slots, operations, memory, replication lag and
@@ -284,6 +302,58 @@ but slots begin to move only in windows of time. *plan* estimates the time of ea
 
 *--time-zone* NAME
 	Time zone of the windows, such as _Europe/Berlin_ or _UTC_; by default that of this machine.
+
+# OPTIONS OF AUDIT, KEYS AND COPY
+
+All three take *--strategy*, *--keys-per-second*, *--bandwidth*, *--p99* (by default 5ms), *--window*, *--time-zone*, *--progress*,
+*--json* and the options of connections. The strategy is _immediate_, unless a rate, a latency or a window is given.
+
+*-m*, *--match* PATTERN
+	Only keys that match a pattern, as in SCAN.
+
+*--namespace* NAME
+	Only the hash NAME, on all nodes that have fields of it, and keys that begin with NAME and a colon.
+
+*--tag* TAG
+	Only keys with the hash tag {TAG}.
+
+*--slots* RANGES
+	Only keys in these slots, such as _0-99,500_. May be combined with one of the three above.
+
+*-n*, *--sample* N
+	*audit*: only N random keys.
+
+*--repair*
+	*audit*: make the copies of each key that differs equal, and compare them again. The copy of the primary counts, unless most
+	members disagree with it. With _replication: lww_ the members merge their versions.
+
+*--from* NODE
+	*audit*: in its shard, repair with the copies of this node. NODE is an address or the beginning of an id.
+
+*--by-values*
+	*audit*: read all values, as on Redis, although the servers can give digests.
+
+*--limit* N
+	*audit*: list at most N keys that differ; by default 100. All are counted and repaired.
+
+*-o*, *--output* FILE
+	*audit*: append the result to FILE, as one line of JSON.
+
+*--history*, *--node* NODE, *--since* TIME, *--until* TIME
+	*audit*: list the last synchronisations of *orreryd*(1) nodes; only those of one node, or of a period. TIME is an age such as
+	_2h_, or a time such as _2026-01-31T12:00:00Z_.
+
+*-l*, *--list*
+	*keys*: print the names, one on each line.
+
+*--replace*
+	*copy*: overwrite keys that the target has already. By default they are counted and kept.
+
+*--dry-run*, *-y*, *--yes*
+	*copy*: only show the counts; copy without asking.
+
+*--target-options* OPTIONS
+	*copy*: the options of connections for the target, as one word. By default the target gets those of the source.
 
 # OPTIONS OF TOP
 

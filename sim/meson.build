@@ -15,6 +15,7 @@ subdir('remote')
 subdir('top')
 subdir('plan')
 subdir('rebalance')
+subdir('audit')
 subdir('explore')
 
 sim_lib = static_library('sim', sim_sources,

@@ -32,6 +32,9 @@ extern const SimOption sim_command_balance_options[];
 extern const SimOption sim_command_top_options[];
 extern const SimOption sim_command_plan_options[];
 extern const SimOption sim_command_rebalance_options[];
+extern const SimOption sim_command_audit_options[];
+extern const SimOption sim_command_keys_options[];
+extern const SimOption sim_command_copy_options[];
 
 int sim_command_run(int count, char **words);
 int sim_command_check(int count, char **words);
@@ -48,6 +51,9 @@ int sim_command_balance(int count, char **words);
 int sim_command_top(int count, char **words);
 int sim_command_plan(int count, char **words);
 int sim_command_rebalance(int count, char **words);
+int sim_command_audit(int count, char **words);
+int sim_command_keys(int count, char **words);
+int sim_command_copy(int count, char **words);
 int sim_command_help(int count, char **words);
 int sim_command_completion(int count, char **words);
 

@@ -216,6 +216,12 @@ sim_options_all(const SimOptions *options, const char *name)
 }
 
 bool
+sim_options_offers(const SimOptions *options, const char *name)
+{
+    return find_row(options, name) != SIZE_MAX;
+}
+
+bool
 sim_options_has(const SimOptions *options, const char *name)
 {
     return sim_options_all(options, name)[0] != NULL;

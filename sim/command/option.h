@@ -29,6 +29,8 @@ SimOptions *sim_options_parse(const char *command, const SimOption *table, int c
                               char **words);
 void sim_options_free(SimOptions *options);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(SimOptions, sim_options_free)
+/* True if the table has this option. The functions below accept only those that it has. */
+bool sim_options_offers(const SimOptions *options, const char *name);
 bool sim_options_has(const SimOptions *options, const char *name);
 /* The last argument given, or NULL. */
 const char *sim_options_get(const SimOptions *options, const char *name);

@@ -89,3 +89,44 @@ sim_answer_text(const SimAnswer *answer, const char *name)
 
     return value != NULL && value->text != NULL ? value->text : "";
 }
+
+const SimAnswer sim_answer_none = {.type = ORR_ITEM_NULL};
+
+const SimAnswer *
+sim_answer_at(const SimAnswer *answer, size_t index)
+{
+    return answer != NULL && index < answer->count ? &answer->items[index] : &sim_answer_none;
+}
+
+const SimAnswer *
+sim_answer_get(const SimAnswer *answer, const char *name)
+{
+    const SimAnswer *value = sim_answer_field(answer, name);
+
+    return value != NULL ? value : &sim_answer_none;
+}
+
+const char *
+sim_answer_string(const SimAnswer *answer)
+{
+    return answer->text != NULL ? answer->text : "";
+}
+
+OrrBytes
+sim_answer_bytes(const SimAnswer *answer)
+{
+    return orr_bytes(sim_answer_string(answer), answer->size);
+}
+
+bool
+sim_answer_has_code(const SimAnswer *answer, const char *code)
+{
+    return sim_answer_is_error(answer) && g_str_has_prefix(answer->text, code) &&
+           answer->text[strlen(code)] == ' ';
+}
+
+const char *
+sim_answer_cursor(const SimAnswer *answer)
+{
+    return g_strcmp0(answer->text, "0") == 0 ? NULL : answer->text;
+}

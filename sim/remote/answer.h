@@ -37,4 +37,18 @@ const SimAnswer *sim_answer_field(const SimAnswer *answer, const char *name);
 /* Its text; "" if there is none. */
 const char *sim_answer_text(const SimAnswer *answer, const char *name);
 
+/* The following functions accept an answer of any shape, and never return NULL for a part that
+ * is missing: this answer stands for it, with no text, no items and the integer 0. */
+extern const SimAnswer sim_answer_none;
+const SimAnswer *sim_answer_at(const SimAnswer *answer,
+                               size_t index); /* `answer` may be NULL */
+const SimAnswer *sim_answer_get(const SimAnswer *answer, const char *name);
+const char *sim_answer_string(const SimAnswer *answer);
+OrrBytes sim_answer_bytes(const SimAnswer *answer);
+
+/* True for an error whose first word is `code`. */
+bool sim_answer_has_code(const SimAnswer *answer, const char *code);
+/* The text of a cursor of SCAN; NULL at the end, or if it is no cursor. */
+const char *sim_answer_cursor(const SimAnswer *answer);
+
 #endif

@@ -1,0 +1,220 @@
+#include "census.h"
+
+#include <string.h>
+
+typedef struct Row {
+    SimCensus *census;
+    SimServer *server;
+    bool measure;
+    uint64_t keys;
+    uint64_t bytes;
+} Row;
+
+static void
+measure_keys(Row *row, const OrrBytes *keys, size_t count)
+{
+    SimCensus *self = row->census;
+    SimServers *servers = self->walk->servers;
+    SimAnswer *types[SIM_WALK_BATCH_MAX] = {NULL};
+    SimAnswer *sizes[SIM_WALK_BATCH_MAX] = {NULL};
+
+    for (size_t i = 0; i < count; i++) {
+        SimServer *owner = servers->owner[orr_slot_of_key(keys[i])];
+
+        owner = owner != NULL ? owner : row->server;
+        sim_servers_ask(servers, owner, &types[i], "TYPE %b", keys[i]);
+        sim_servers_ask(servers, owner, &sizes[i], "MEMORY USAGE %b", keys[i]);
+    }
+    sim_servers_wait(servers);
+    for (size_t i = 0; i < count; i++) {
+        const char *type = types[i]->type == ORR_ITEM_SIMPLE ? types[i]->text : "unknown";
+        uint64_t *number = g_tree_lookup(self->types, type);
+
+        if (number == NULL) {
+            number = g_new0(uint64_t, 1);
+            g_tree_insert(self->types, g_strdup(type), number);
+        }
+        (*number)++;
+        row->bytes += (uint64_t)MAX(sizes[i]->integer, 0);
+        sim_answer_free(types[i]);
+        sim_answer_free(sizes[i]);
+    }
+}
+
+/* Returns true if the name is new. SCAN may return a key twice, which is no duplicate; nor are
+ * the parts of a hash that is spread by field. */
+static bool
+count_key(Row *row, OrrBytes key)
+{
+    SimCensus *self = row->census;
+    g_autoptr(GBytes) name = g_bytes_new(key.data, key.size);
+    const SimServer *holder = g_hash_table_lookup(self->holders, name);
+    uint16_t slot = orr_slot_of_key(key);
+
+    if (holder == row->server) {
+        return false;
+    }
+    row->keys++;
+    self->slots[slot] = true;
+    self->duplicates += !self->spread && holder != NULL;
+    self->misplaced += !self->spread && self->walk->servers->owner[slot] != row->server;
+    if (holder == NULL) {
+        g_ptr_array_add(self->keys, name);
+    }
+    g_hash_table_insert(self->holders, g_bytes_ref(name), row->server);
+    return holder == NULL;
+}
+
+static void
+on_keys(void *context, SimServer *server, const OrrBytes *keys, size_t count)
+{
+    Row *row = context;
+    SimCensus *self = row->census;
+    OrrBytes fresh[SIM_WALK_BATCH_MAX];
+    size_t fresh_count = 0;
+
+    if (self->keys->len + count > SIM_CENSUS_KEYS_MAX) {
+        sim_server_give_up(server, "too many keys; select fewer with --slots");
+        return;
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (count_key(row, keys[i])) {
+            fresh[fresh_count++] = keys[i];
+        }
+    }
+    if (row->measure) {
+        measure_keys(row, fresh, fresh_count);
+    }
+    g_snprintf(self->walk->status, sizeof self->walk->status, "%u keys found", self->keys->len);
+}
+
+static int
+compare_names(gconstpointer a, gconstpointer b, gpointer unused)
+{
+    (void)unused;
+    return strcmp(a, b);
+}
+
+/* After a failover, the failed node is still listed as a primary, but without slots. */
+static bool
+counts(const SimServers *servers, const SimServer *server)
+{
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        if (servers->owner[slot] == server) {
+            return true;
+        }
+    }
+    return server->is_primary && server->trouble == NULL;
+}
+
+SimCensus *
+sim_census_new(SimWalk *walk, bool measure)
+{
+    SimCensus *self = g_new0(SimCensus, 1);
+    uint64_t total = 0;
+
+    self->walk = walk;
+    self->keys = g_ptr_array_new();
+    self->warnings = g_ptr_array_new_with_free_func(g_free);
+    self->holders =
+        g_hash_table_new_full(g_bytes_hash, g_bytes_equal, (GDestroyNotify)g_bytes_unref, NULL);
+    self->rows = g_array_new(FALSE, FALSE, sizeof(Row));
+    self->types = g_tree_new_full(compare_names, NULL, g_free, g_free);
+    for (guint i = 0; i < walk->servers->all->len; i++) {
+        Row row = {.census = self, .server = sim_server(walk->servers, i), .measure = measure};
+
+        if (counts(walk->servers, row.server)) {
+            total += sim_walk_size(walk, row.server);
+            self->spread |= sim_walk_is_spread(walk, row.server);
+            g_array_append_val(self->rows, row);
+        }
+    }
+    sim_walk_begin(walk, total);
+    sim_walk_pace(walk, 0);
+    for (guint i = 0; i < self->rows->len; i++) {
+        Row *row = &g_array_index(self->rows, Row, i);
+
+        sim_walk_scan(walk, row->server, on_keys, row);
+        self->bytes += row->bytes;
+        if (row->server->trouble != NULL) {
+            g_ptr_array_add(self->warnings,
+                            g_strdup_printf("%s was not counted: %s", row->server->name,
+                                            row->server->trouble));
+        }
+    }
+    if (!sim_servers_are_unchanged(walk->servers)) {
+        g_ptr_array_add(
+            self->warnings,
+            g_strdup("slots may have changed their owner meanwhile; run the command again"));
+    }
+    sim_walk_clear(walk);
+    return self;
+}
+
+void
+sim_census_free(SimCensus *census)
+{
+    g_ptr_array_unref(census->keys);
+    g_ptr_array_unref(census->warnings);
+    g_hash_table_unref(census->holders);
+    g_array_unref(census->rows);
+    g_tree_unref(census->types);
+    g_free(census);
+}
+
+static void
+report_rows(const SimCensus *self, GString *text, GString *json)
+{
+    g_string_append_printf(text, "%-21s %12s %14s\n", "primary", "keys", "bytes");
+    g_string_append(json, ",\"nodes\":[");
+    for (guint i = 0; i < self->rows->len; i++) {
+        const Row *row = &g_array_index(self->rows, Row, i);
+
+        g_string_append_printf(text, "%-21s %12" G_GUINT64_FORMAT " %14" G_GUINT64_FORMAT "\n",
+                               row->server->name, row->keys, row->bytes);
+        sim_text_comma(json);
+        g_string_append_c(json, '{');
+        sim_text_member(json, "node", row->server->name);
+        sim_text_member_number(json, "keys", row->keys);
+        sim_text_member_number(json, "bytes", row->bytes);
+        g_string_append_c(json, '}');
+    }
+    g_string_append_c(json, ']');
+}
+
+void
+sim_census_report(const SimCensus *census, GString *text, GString *json)
+{
+    uint32_t slots = 0;
+
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        slots += census->slots[slot];
+    }
+    sim_text_member(json, "scope", census->walk->selection->text);
+    sim_text_member_number(json, "keys", census->keys->len);
+    sim_text_member_number(json, "bytes", census->bytes);
+    sim_text_member_number(json, "slots", slots);
+    sim_text_member_number(json, "duplicates", census->duplicates);
+    sim_text_member_number(json, "misplaced", census->misplaced);
+    report_rows(census, text, json);
+    g_string_append_printf(text, "\n%s: %u keys in %u slots, " SIM_U64 " bytes\n",
+                           census->walk->selection->text, census->keys->len, slots,
+                           census->bytes);
+    g_string_append(json, ",\"types\":{");
+    for (GTreeNode *at = g_tree_node_first(census->types); at != NULL;
+         at = g_tree_node_next(at)) {
+        const char *type = g_tree_node_key(at);
+        const uint64_t *number = g_tree_node_value(at);
+
+        g_string_append_printf(text, "  %-19s %12" G_GUINT64_FORMAT "\n", type, *number);
+        sim_text_comma(json);
+        sim_text_json(json, orr_bytes_of_string(type));
+        g_string_append_printf(json, ":" SIM_U64, *number);
+    }
+    g_string_append_c(json, '}');
+    g_string_append_printf(text,
+                           SIM_U64 " duplicates; " SIM_U64
+                                   " keys on a primary that does not own their slot\n",
+                           census->duplicates, census->misplaced);
+    sim_text_warnings(text, json, census->warnings);
+}

@@ -1,0 +1,36 @@
+/* census.h - counts the selected keys of a live cluster, by primary and by type, and finds
+ * duplicates: keys that two primaries have, as after a move that was broken off.
+ *
+ * Memory: each name, and about 80 bytes for it.
+ */
+#ifndef SIM_AUDIT_CENSUS_H
+#define SIM_AUDIT_CENSUS_H
+
+#include "text.h"
+#include "walk.h"
+
+#define SIM_CENSUS_KEYS_MAX 100000000u /* with more, the count is incomplete */
+
+typedef struct SimCensus {
+    SimWalk *walk;
+    GPtrArray *keys;     /* of GBytes: each name once */
+    GPtrArray *warnings; /* texts: why the count is incomplete */
+    uint64_t bytes;      /* of memory */
+    uint64_t duplicates; /* further copies of a name */
+    uint64_t misplaced;  /* copies on a primary that does not own their slot */
+    /* private */
+    GHashTable *holders; /* name to the last SimServer that had it */
+    GArray *rows;        /* one for each primary */
+    GTree *types;        /* name to a number of keys */
+    bool spread;         /* hash-slot-by: field */
+    bool slots[ORR_SLOT_COUNT];
+} SimCensus;
+
+/* `measure`: also ask for the type and the size of each key. */
+SimCensus *sim_census_new(SimWalk *walk, bool measure);
+void sim_census_free(SimCensus *census);
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(SimCensus, sim_census_free)
+/* Appends a table, and members of a JSON object. */
+void sim_census_report(const SimCensus *census, GString *text, GString *json);
+
+#endif

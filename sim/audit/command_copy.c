@@ -1,0 +1,191 @@
+/* orrery copy: shows how many keys are selected, asks, and copies them to another cluster. */
+#include <string.h>
+#include <unistd.h>
+
+#include "balance/arguments.h"
+#include "balance/fault.h"
+#include "census.h"
+#include "command.h"
+#include "copy.h"
+
+#define EXIT_NOT_ALL 1
+
+const SimOption sim_command_copy_options[] = {
+    SIM_SELECTION_OPTIONS,
+    {"replace", 0, NULL, "Overwrite keys that the target has already"},
+    {"dry-run", 0, NULL, "Only show the counts"},
+    {"yes", 'y', NULL, "Do not ask"},
+    {"target-options", 0, "OPTIONS", "User, password and TLS of the target, if they differ"},
+    SIM_WALK_OPTIONS,
+    {0},
+};
+
+/* NULL after a message; then `*status` is the exit code. */
+static SimAccess *
+read_target_access(const char *text, int *status)
+{
+    static const SimOption table[] = {SIM_ACCESS_OPTIONS, {0}};
+    g_autofree char *line = g_strconcat("copy ", text, NULL);
+    g_auto(GStrv) words = NULL;
+    g_autoptr(SimOptions) options = NULL;
+    SimAccess *access = NULL;
+    GError *error = NULL;
+    int count = 0;
+
+    if (g_shell_parse_argv(line, &count, &words, NULL)) {
+        options = sim_options_parse("copy", table, count - 1, words + 1);
+    }
+    if (options == NULL || sim_options_words(options)[0] != NULL) {
+        *status = sim_options_usage(
+            "copy", "--target-options wants a text such as '--tls --password-file FILE'");
+        return NULL;
+    }
+    access = sim_access_new(options, &error);
+    if (access == NULL) {
+        *status = sim_arguments_fault("copy", error);
+    }
+    return access;
+}
+
+static bool
+connect_target(SimWalk *walk, const SimAccess *access, const char *address, GError **error)
+{
+    walk->target = sim_servers_new(access, address, error);
+    if (walk->target == NULL) {
+        return false;
+    }
+
+    const SimServer *first = sim_server(walk->target, 0);
+
+    if (sim_servers_find(walk->servers, walk->target->standalone ? first->name : first->id,
+                         NULL) != NULL) {
+        g_set_error(
+            error, SIM_FAULT, SIM_FAULT_USAGE,
+            "source and target are the same cluster; `orrery rebalance` moves keys within one");
+        return false;
+    }
+    return true;
+}
+
+static bool
+is_confirmed(const SimOptions *options)
+{
+    char answer[16] = "";
+
+    if (sim_options_has(options, "yes")) {
+        return true;
+    }
+    fputs("Copy them now? [y/N] ", stdout);
+    fflush(stdout);
+    return fgets(answer, sizeof answer, stdin) != NULL && g_ascii_tolower(answer[0]) == 'y';
+}
+
+static int
+conclude(const SimCopy *copy, bool complete, bool started, GString *json)
+{
+    g_autoptr(GString) text = g_string_new("Nothing was copied.\n");
+    int status = complete && copy->failed == 0 ? SIM_EXIT_HELD : EXIT_NOT_ALL;
+    const char *result = started ? "done" : "counted";
+
+    if (sim_walk_is_interrupted()) {
+        status = SIM_EXIT_INTERRUPTED;
+        result = "interrupted";
+    } else if (status != SIM_EXIT_HELD) {
+        result = "failed";
+    }
+    if (started) {
+        g_string_printf(text,
+                        "%s: " SIM_U64 " keys and " SIM_U64 " bytes copied in %.1f s; " SIM_U64
+                        " duplicates at the target were %s, " SIM_U64
+                        " keys were gone, " SIM_U64 " failed\n",
+                        result, copy->copied, copy->bytes, sim_walk_seconds(copy->walk),
+                        copy->existing, copy->replace ? "replaced" : "kept", copy->gone,
+                        copy->failed);
+    }
+    sim_text_member(json, "result", result);
+    sim_text_member_number(json, "copied", copy->copied);
+    sim_text_member_number(json, "copied_bytes", copy->bytes);
+    sim_text_member_number(json, "existing", copy->existing);
+    sim_text_member_number(json, "gone", copy->gone);
+    sim_text_member_number(json, "failed", copy->failed);
+    sim_text_member_number(json, "retries", copy->retries);
+    if (copy->failed != 0) {
+        g_string_append_printf(text, "the last failure: %s\n", copy->last_reason->str);
+        sim_text_member(json, "last_reason", copy->last_reason->str);
+    }
+    g_string_append_printf(json, ",\"seconds\":%.3f}\n", sim_walk_seconds(copy->walk));
+    return sim_walk_print(copy->walk, text, json, status);
+}
+
+static int
+count_and_copy(SimWalk *walk, const SimOptions *options)
+{
+    g_autoptr(GString) text = g_string_new("");
+    g_autoptr(GString) json = g_string_new("{");
+    g_autoptr(GString) reason = g_string_new("");
+    g_autoptr(SimCensus) census = NULL;
+    SimCopy copy = {
+        .walk = walk, .replace = sim_options_has(options, "replace"), .last_reason = reason};
+
+    sim_walk_use_windows(walk, false); /* a person waits for the counts */
+    census = sim_census_new(walk, true);
+    sim_copy_look(&copy, census->keys);
+    sim_walk_use_windows(walk, true);
+    sim_census_report(census, text, json);
+    if (!walk->json && !sim_walk_is_interrupted()) {
+        printf(
+            "%sThe target has " SIM_U64 " of these keys already%s.\n", text->str, copy.existing,
+            copy.replace ? "; they will be overwritten" : "; only --replace overwrites them");
+        fflush(stdout);
+    }
+
+    bool complete = census->warnings->len == 0 && copy.failed == 0;
+    bool starts = complete && !sim_walk_is_interrupted() &&
+                  !sim_options_has(options, "dry-run") &&
+                  (census->keys->len == 0 || is_confirmed(options));
+
+    if (starts) {
+        sim_copy_run(&copy, census->keys);
+    }
+    return conclude(&copy, complete, starts, json);
+}
+
+int
+sim_command_copy(int count, char **words)
+{
+    g_autoptr(SimOptions) options =
+        sim_options_parse("copy", sim_command_copy_options, count, words);
+    g_autoptr(SimAccess) access = NULL;
+    g_autoptr(SimWalk) walk = NULL;
+    GError *error = NULL;
+    int status = SIM_EXIT_USAGE;
+
+    if (options == NULL) {
+        return status;
+    }
+
+    char *const *given = sim_options_words(options);
+
+    if (given[0] == NULL || given[1] == NULL || given[2] != NULL) {
+        return sim_options_usage(
+            "copy", "wants two addresses: a node of the source, and one of the target");
+    }
+    if (!sim_options_has(options, "yes") && !sim_options_has(options, "dry-run") &&
+        (sim_options_has(options, "json") || !isatty(STDIN_FILENO))) {
+        return sim_options_usage("copy", "nobody can be asked; add --yes or --dry-run");
+    }
+    if (sim_options_has(options, "target-options")) {
+        access = read_target_access(sim_options_get(options, "target-options"), &status);
+        if (access == NULL) {
+            return status;
+        }
+    }
+    walk = sim_walk_new("copy", options, given[0], &status);
+    if (walk == NULL) {
+        return status;
+    }
+    if (!connect_target(walk, access != NULL ? access : walk->access, given[1], &error)) {
+        return sim_arguments_fault("copy", error);
+    }
+    return count_and_copy(walk, options);
+}

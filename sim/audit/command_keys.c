@@ -1,0 +1,77 @@
+/* orrery keys: counts or lists the keys of a namespace, a pattern or a hash tag. */
+#include "census.h"
+#include "command.h"
+
+const SimOption sim_command_keys_options[] = {
+    SIM_SELECTION_OPTIONS,
+    {"list", 'l', NULL, "Print the names of the keys, one on each line"},
+    SIM_WALK_OPTIONS,
+    {0},
+};
+
+static int
+compare_keys(gconstpointer a, gconstpointer b)
+{
+    return g_bytes_compare(*(GBytes *const *)a, *(GBytes *const *)b);
+}
+
+static void
+list_names(const SimCensus *census, GString *text, GString *json)
+{
+    g_ptr_array_sort(census->keys, compare_keys);
+    g_string_truncate(text, 0);
+    g_string_append(json, ",\"names\":[");
+    for (guint i = 0; i < census->keys->len; i++) {
+        OrrBytes key = sim_bytes_of(g_ptr_array_index(census->keys, i));
+
+        if (census->walk->json) {
+            sim_text_comma(json);
+            sim_text_json(json, key);
+        } else {
+            sim_text_bytes(text, key);
+            g_string_append_c(text, '\n');
+        }
+    }
+    g_string_append_c(json, ']');
+    for (guint i = 0; i < census->warnings->len; i++) {
+        fprintf(stderr, "orrery keys: %s\n", (const char *)census->warnings->pdata[i]);
+    }
+}
+
+int
+sim_command_keys(int count, char **words)
+{
+    g_autoptr(SimOptions) options =
+        sim_options_parse("keys", sim_command_keys_options, count, words);
+    g_autoptr(GString) text = g_string_new("");
+    g_autoptr(GString) json = g_string_new("{");
+    g_autoptr(SimWalk) walk = NULL;
+    g_autoptr(SimCensus) census = NULL;
+    int status = SIM_EXIT_USAGE;
+
+    if (options == NULL) {
+        return status;
+    }
+
+    char *const *given = sim_options_words(options);
+    bool lists = sim_options_has(options, "list");
+
+    if (given[0] == NULL || given[1] != NULL) {
+        return sim_options_usage("keys", "wants the address of one node of the cluster");
+    }
+    walk = sim_walk_new("keys", options, given[0], &status);
+    if (walk == NULL) {
+        return status;
+    }
+    census = sim_census_new(walk, !lists || walk->json);
+    if (sim_walk_is_interrupted()) {
+        return SIM_EXIT_INTERRUPTED;
+    }
+    sim_census_report(census, text, json);
+    if (lists) {
+        list_names(census, text, json);
+    }
+    g_string_append(json, "}\n");
+    return sim_walk_print(walk, text, json,
+                          census->warnings->len == 0 ? SIM_EXIT_HELD : SIM_EXIT_UNDECIDED);
+}

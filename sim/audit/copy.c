@@ -1,0 +1,203 @@
+#include "copy.h"
+
+#include <string.h>
+
+#include "text.h"
+
+#define TRIES 10u /* of one step of a key; the waits between them add up to about 10 s */
+#define BACK_OFF_US 10000u
+#define ROUND_SIZE (8u << 20) /* bytes of dumps in one round, judged by the round before */
+#define FIRST_BATCH 4u
+
+typedef enum Stage { LOOK, READ, WRITE, REPLACE, DONE } Stage;
+
+typedef struct Job {
+    OrrBytes key;
+    Stage stage;
+    SimServer *server; /* that was asked last */
+    bool asking;       /* `server` imports the slot, and is to be asked next */
+    unsigned tries;
+    SimAnswer *dump;
+    SimAnswer *answer;
+    int64_t expire_us; /* by the monotonic clock here, so clocks need not agree; 0: never */
+} Job;
+
+static SimServers *
+side_of(const SimCopy *self, const Job *job)
+{
+    return job->stage == READ ? self->walk->servers : self->walk->target;
+}
+
+static void
+fail(SimCopy *self, Job *job, const char *why)
+{
+    self->failed++;
+    g_string_truncate(self->last_reason, 0);
+    sim_text_bytes(self->last_reason, job->key);
+    g_string_append_printf(
+        self->last_reason, " at the %s: %s%s", job->stage == READ ? "source" : "target", why,
+        strstr(why, "payload version") != NULL || strstr(why, "Bad data format") != NULL
+            ? " (the target lacks this type, or is an older release)"
+            : "");
+    job->stage = DONE;
+}
+
+static void
+say_asking(SimServers *side, const Job *job)
+{
+    if (job->asking) {
+        sim_servers_ask(side, job->server, NULL, "ASKING");
+    }
+}
+
+static void
+ask(SimCopy *self, Job *job)
+{
+    SimServers *side = side_of(self, job);
+    int64_t left_ms = (job->expire_us - g_get_monotonic_time()) / 1000;
+
+    if (!job->asking) {
+        job->server = side->owner[orr_slot_of_key(job->key)];
+    }
+    if (job->server == NULL) {
+        fail(self, job, "its slot has no owner");
+        return;
+    }
+    say_asking(side, job);
+    if (job->stage == LOOK) {
+        sim_servers_ask(side, job->server, &job->answer, "EXISTS %b", job->key);
+    } else if (job->stage == READ) {
+        sim_servers_ask(side, job->server, &job->dump, "DUMP %b", job->key);
+        say_asking(side, job);
+        sim_servers_ask(side, job->server, &job->answer, "PTTL %b", job->key);
+    } else {
+        sim_servers_ask(side, job->server, &job->answer,
+                        job->stage == WRITE ? "RESTORE %b %n %b" : "RESTORE %b %n %b REPLACE",
+                        job->key, job->expire_us == 0 ? 0 : MAX(left_ms, 1),
+                        sim_answer_bytes(job->dump));
+    }
+    job->asking = false;
+}
+
+static void
+on_error(SimCopy *self, Job *job, const SimAnswer *error)
+{
+    SimServer *other = sim_servers_follow(side_of(self, job), job->server, error);
+    bool passes = other != NULL || sim_answer_has_code(error, "TRYAGAIN") ||
+                  sim_answer_has_code(error, "CLUSTERDOWN") ||
+                  sim_answer_has_code(error, "LOADING");
+
+    if (sim_answer_has_code(error, "BUSYKEY") && job->stage == WRITE) {
+        self->existing++;
+        job->stage = self->replace ? REPLACE : DONE;
+    } else if (!passes || ++job->tries == TRIES) {
+        fail(self, job, error->text);
+    } else {
+        self->retries++;
+        job->asking = sim_answer_has_code(error, "ASK");
+        job->server = other;
+    }
+}
+
+static void
+take(SimCopy *self, Job *job)
+{
+    const SimAnswer *answer =
+        job->stage == READ && sim_answer_is_error(job->dump) ? job->dump : job->answer;
+    Stage stage = job->stage;
+
+    if (sim_answer_is_error(answer)) {
+        on_error(self, job, answer);
+        return;
+    }
+    job->tries = 0;
+    job->stage = DONE;
+    if (stage == LOOK) {
+        self->existing += answer->integer != 0;
+    } else if (stage != READ) {
+        self->copied++;
+        self->bytes += job->dump->size;
+    } else if (job->dump->text == NULL || answer->integer == -2) {
+        self->gone++;
+    } else {
+        job->stage = WRITE;
+        job->expire_us =
+            answer->integer < 0
+                ? 0
+                : g_get_monotonic_time() + MIN(answer->integer, INT64_MAX / 2000) * 1000;
+    }
+}
+
+static void
+run_batch(SimCopy *self, Job *jobs, size_t count)
+{
+    for (bool more = true; more;) {
+        unsigned tries = 0;
+
+        more = false;
+        for (size_t i = 0; i < count; i++) {
+            if (jobs[i].stage != DONE) {
+                ask(self, &jobs[i]);
+            }
+        }
+        sim_servers_wait(self->walk->servers);
+        sim_servers_wait(self->walk->target);
+        for (size_t i = 0; i < count; i++) {
+            if (jobs[i].stage != DONE) {
+                take(self, &jobs[i]);
+            }
+            if (jobs[i].stage != DONE) {
+                more = true;
+                tries = MAX(tries, jobs[i].tries);
+            }
+        }
+        if (tries > 1) {
+            g_usleep((gulong)(g_random_double_range(0.5, 1.5) * (BACK_OFF_US << tries)));
+        }
+    }
+    for (size_t i = 0; i < count; i++) {
+        sim_answer_free(jobs[i].dump);
+        sim_answer_free(jobs[i].answer);
+    }
+}
+
+static void
+run_all(SimCopy *self, const GPtrArray *keys, Stage first)
+{
+    SimWalk *walk = self->walk;
+    size_t batch = MIN(FIRST_BATCH, walk->batch);
+
+    self->existing = self->failed = self->retries = 0;
+    sim_walk_begin(walk, keys->len);
+    sim_walk_pace(walk, 0);
+    while (walk->done < keys->len && !sim_walk_is_interrupted()) {
+        Job jobs[SIM_WALK_BATCH_MAX];
+        size_t count = MIN(batch, keys->len - walk->done);
+        uint64_t before = walk->servers->received_bytes;
+
+        for (size_t i = 0; i < count; i++) {
+            jobs[i] = (Job){.key = sim_bytes_of(keys->pdata[walk->done + i]), .stage = first};
+        }
+        run_batch(self, jobs, count);
+        batch = count * ROUND_SIZE / (walk->servers->received_bytes - before + 1);
+        batch = CLAMP(batch, 1, MIN(2 * count, walk->batch));
+        walk->done += count;
+        g_snprintf(walk->status, sizeof walk->status,
+                   SIM_U64 " copied, " SIM_U64 " at the target already", self->copied,
+                   self->existing);
+        sim_walk_pace(walk, count);
+    }
+    sim_walk_clear(walk);
+}
+
+void
+sim_copy_look(SimCopy *copy, const GPtrArray *keys)
+{
+    run_all(copy, keys, LOOK);
+}
+
+void
+sim_copy_run(SimCopy *copy, const GPtrArray *keys)
+{
+    run_all(copy, keys, READ);
+}

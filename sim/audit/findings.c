@@ -1,0 +1,308 @@
+/* findings.c - the report of an audit, as text and as JSON. */
+#include "audit.h"
+
+#include <string.h>
+
+#include "run.h"
+
+#define PARTS_LISTED_MAX 20u /* of one key; further ones are counted */
+
+static const char *const KINDS[] = {
+    [SIM_AUDIT_PART_TYPE] = "type",     [SIM_AUDIT_PART_VALUE] = "value",
+    [SIM_AUDIT_PART_EXPIRY] = "expiry", [SIM_AUDIT_PART_PAGE] = "offset",
+    [SIM_AUDIT_PART_FIELD] = "field",   [SIM_AUDIT_PART_MEMBER] = "member",
+    [SIM_AUDIT_PART_INDEX] = "index",   [SIM_AUDIT_PART_ENTRY] = "entry",
+    [SIM_AUDIT_PART_GROUP] = "group",
+};
+
+static const struct {
+    const char *name;
+    const char *text;
+} VERDICTS[] = {
+    [SIM_AUDIT_OPEN] = {"undecided", "was not compared to the end"},
+    [SIM_AUDIT_EQUAL] = {"equal", "is equal"},
+    [SIM_AUDIT_DIFFERENT] = {"different", "differs"},
+    [SIM_AUDIT_CHANGING] = {"changing", "is written too often to be compared"},
+    [SIM_AUDIT_MOVING] = {"moving", "is moving to another shard"},
+    [SIM_AUDIT_TOO_LARGE] = {"too-large",
+                             "may differ, but has too many elements to be compared one by one"},
+};
+
+static SimAuditCounts
+sum_counts(const SimAudit *audit)
+{
+    SimAuditCounts sum = {0};
+
+    for (guint i = 0; i < audit->shards->len; i++) {
+        const SimAuditShard *shard = g_ptr_array_index(audit->shards, i);
+
+        sum.keys += shard->counts.keys;
+        sum.different += shard->counts.different;
+        sum.repaired += shard->counts.repaired;
+        sum.changing += shard->counts.changing;
+        sum.skipped += shard->counts.skipped;
+    }
+    return sum;
+}
+
+void
+sim_audit_count(SimAuditShard *shard, uint64_t keys)
+{
+    SimWalk *walk = shard->audit->walk;
+
+    shard->counts.keys += keys;
+    g_snprintf(walk->status, sizeof walk->status, "shard of %s: " SIM_U64 " differ",
+               shard->primary->name, shard->counts.different);
+}
+
+/* ---- one key */
+
+static void
+list_content(SimAudit *audit, const SimAuditPart *part, bool quoted)
+{
+    GString *text = audit->text;
+    OrrBytes shown = sim_bytes_of(part->shown);
+    g_autofree char *digest = g_strdup_printf("%016" G_GINT64_MODIFIER "x", part->digest);
+
+    g_string_append(text, quoted ? "\"" : "");
+    sim_text_bytes(text, shown);
+    g_string_append(text, quoted ? "\"" : "");
+    sim_text_member_bytes(audit->json, "value", shown);
+    if (shown.size < part->size) {
+        g_string_append_printf(text, "... (" SIM_U64 " bytes, digest %s)", part->size, digest);
+        sim_text_member_number(audit->json, "size", part->size);
+        sim_text_member(audit->json, "digest", digest);
+    }
+    if (part->expire_ms != 0) {
+        g_string_append(text, "  expires ");
+        sim_text_time(text, part->expire_ms);
+        sim_text_member_number(audit->json, "expires_ms", (uint64_t)part->expire_ms);
+    }
+    if (part->version[0] != '\0') {
+        g_string_append(text, "  version ");
+        sim_text_bytes(text, orr_bytes_of_string(part->version));
+        sim_text_member(audit->json, "version", part->version);
+    }
+}
+
+static void
+list_part(SimAudit *audit, const SimSuspect *suspect, GBytes *name)
+{
+    SimAuditPartKind kind = sim_part_kind(name);
+
+    g_string_append_printf(audit->text, "  %s", KINDS[kind]);
+    sim_text_comma(audit->json);
+    g_string_append_c(audit->json, '{');
+    sim_text_member(audit->json, "part", KINDS[kind]);
+    if (kind >= SIM_AUDIT_PART_PAGE) {
+        g_string_append_c(audit->text, ' ');
+        sim_text_bytes(audit->text, sim_part_name(name));
+        sim_text_member_bytes(audit->json, "name", sim_part_name(name));
+    }
+    g_string_append(audit->json, ",\"copies\":[");
+    for (guint i = 0; i < suspect->values->len; i++) {
+        const SimAuditValue *value = sim_suspect_value(suspect, i);
+
+        if (value == NULL) {
+            continue;
+        }
+        g_string_append_printf(audit->text, "\n    %-21s %s  ", value->server->name,
+                               value->server->is_primary ? "primary" : "replica");
+        sim_text_comma(audit->json);
+        g_string_append_c(audit->json, '{');
+        sim_text_member(audit->json, "node", value->server->name);
+        if (sim_value_part(value, name) == NULL) {
+            g_string_append(audit->text, "(none)");
+            g_string_append(audit->json, ",\"value\":null");
+        } else {
+            list_content(audit, sim_value_part(value, name),
+                         kind != SIM_AUDIT_PART_TYPE && kind != SIM_AUDIT_PART_EXPIRY &&
+                             kind != SIM_AUDIT_PART_MEMBER);
+        }
+        g_string_append_c(audit->json, '}');
+    }
+    g_string_append_c(audit->text, '\n');
+    g_string_append(audit->json, "]}");
+}
+
+/* The parts that differ; in the audit of one key all parts, if none differs. */
+static GPtrArray *
+parts_to_list(const SimAudit *audit, const SimSuspect *suspect)
+{
+    GPtrArray *names = g_ptr_array_new();
+
+    g_ptr_array_extend(names, suspect->parts, NULL, NULL);
+    for (guint i = 0; audit->key != NULL && names->len == 0 && i < suspect->values->len; i++) {
+        const SimAuditValue *value = sim_suspect_value(suspect, i);
+        g_autoptr(GList) all = value == NULL ? NULL : g_hash_table_get_keys(value->parts);
+
+        for (const GList *at = all; at != NULL; at = at->next) {
+            g_ptr_array_add(names, at->data);
+        }
+        g_ptr_array_sort(names, sim_part_compare);
+    }
+    return names;
+}
+
+static void
+list_key(SimAudit *audit, const SimSuspect *suspect)
+{
+    g_autoptr(GPtrArray) names = parts_to_list(audit, suspect);
+
+    g_string_append_c(audit->text, '"');
+    sim_text_bytes(audit->text, suspect->key);
+    g_string_append_printf(audit->text, "\" in slot %u %s\n", suspect->slot,
+                           VERDICTS[suspect->verdict].text);
+    sim_text_comma(audit->json);
+    g_string_append_c(audit->json, '{');
+    sim_text_member_bytes(audit->json, "key", suspect->key);
+    sim_text_member_number(audit->json, "slot", suspect->slot);
+    sim_text_member(audit->json, "verdict", VERDICTS[suspect->verdict].name);
+    sim_text_member_number(audit->json, "different_parts", suspect->parts->len);
+    g_string_append(audit->json, ",\"parts\":[");
+    for (guint i = 0; i < MIN(names->len, PARTS_LISTED_MAX); i++) {
+        list_part(audit, suspect, g_ptr_array_index(names, i));
+    }
+    if (names->len > PARTS_LISTED_MAX) {
+        g_string_append_printf(audit->text, "  and %u more\n", names->len - PARTS_LISTED_MAX);
+    }
+    g_string_append_printf(audit->json, "],\"repaired\":%s",
+                           suspect->repaired ? "true" : "false");
+    if (suspect->failure != NULL) {
+        g_string_append_printf(audit->text, "  not repaired: %s\n", suspect->failure);
+        sim_text_member(audit->json, "failure", suspect->failure);
+    }
+    g_string_append(audit->text, suspect->repaired ? "  repaired\n\n" : "\n");
+    g_string_append_c(audit->json, '}');
+}
+
+void
+sim_audit_report(SimAuditShard *shard, const SimSuspect *suspect)
+{
+    SimAudit *audit = shard->audit;
+    SimAuditVerdict verdict = suspect->verdict;
+    /* Other keys must not use up the room for differences. */
+    uint64_t *listed = verdict == SIM_AUDIT_DIFFERENT ? &audit->listed : &audit->others_listed;
+
+    shard->counts.different += verdict == SIM_AUDIT_DIFFERENT;
+    shard->counts.repaired += suspect->repaired;
+    shard->counts.changing += verdict == SIM_AUDIT_CHANGING;
+    shard->counts.skipped += verdict == SIM_AUDIT_MOVING || verdict == SIM_AUDIT_TOO_LARGE;
+    if (verdict != SIM_AUDIT_OPEN && (verdict != SIM_AUDIT_EQUAL || audit->key != NULL) &&
+        *listed < audit->limit) {
+        (*listed)++;
+        list_key(audit, suspect);
+    }
+}
+
+/* ---- the summary */
+
+static void
+add_counts(GString *json, const SimAuditCounts *counts)
+{
+    sim_text_member_number(json, "compared", counts->keys);
+    sim_text_member_number(json, "different", counts->different);
+    sim_text_member_number(json, "repaired", counts->repaired);
+    sim_text_member_number(json, "changing", counts->changing);
+    sim_text_member_number(json, "skipped", counts->skipped);
+}
+
+static void
+add_shards(const SimAudit *audit, GString *text, GString *json)
+{
+    g_string_append_printf(text, "%-21s %7s  %-11s %-7s %12s %9s %9s\n", "shard", "members",
+                           "replication", "by", "keys", "different", "repaired");
+    g_string_append(json, ",\"shards\":[");
+    for (guint i = 0; i < audit->shards->len; i++) {
+        const SimAuditShard *shard = g_ptr_array_index(audit->shards, i);
+        const char *replication = shard->lww ? "lww" : "async";
+        const char *method = shard->dialect.audit ? "digests" : "values";
+
+        g_string_append_printf(text,
+                               "%-21s %7zu  %-11s %-7s %12" G_GUINT64_FORMAT
+                               " %9" G_GUINT64_FORMAT " %9" G_GUINT64_FORMAT "\n",
+                               shard->primary->name, shard->count, replication, method,
+                               shard->counts.keys, shard->counts.different,
+                               shard->counts.repaired);
+        sim_text_comma(json);
+        g_string_append_c(json, '{');
+        sim_text_member(json, "primary", shard->primary->name);
+        sim_text_member(json, "replication", replication);
+        sim_text_member(json, "method", method);
+        add_counts(json, &shard->counts);
+        g_string_append(json, ",\"members\":[");
+        for (size_t k = 0; k < shard->count; k++) {
+            sim_text_comma(json);
+            sim_text_json(json, orr_bytes_of_string(shard->members[k]->name));
+        }
+        g_string_append(json, "]}");
+    }
+    g_string_append_c(text, '\n');
+    g_string_append_c(json, ']');
+}
+
+static int
+result_of(const SimAudit *audit, const SimAuditCounts *counts, const char **name)
+{
+    if (sim_walk_is_interrupted()) {
+        *name = "interrupted";
+        return SIM_EXIT_INTERRUPTED;
+    }
+    if (counts->different > counts->repaired) {
+        *name = "different";
+        return SIM_AUDIT_EXIT_DIFFERENT;
+    }
+    if (audit->gaps->len != 0) {
+        *name = "incomplete";
+        return SIM_AUDIT_EXIT_INCOMPLETE;
+    }
+    *name = counts->repaired != 0 ? "repaired" : "equal";
+    return SIM_EXIT_HELD;
+}
+
+static char *
+scope_of(const SimAudit *audit)
+{
+    if (audit->key != NULL) {
+        return g_strdup_printf("the key %s", audit->key);
+    }
+    return audit->sample != 0 ? g_strdup_printf("a sample of " SIM_U64 " keys", audit->sample)
+                              : g_strdup(audit->walk->selection->text);
+}
+
+int
+sim_audit_summary(const SimAudit *audit, GString *text, GString *json)
+{
+    SimAuditCounts counts = sum_counts(audit);
+    g_autofree char *scope = scope_of(audit);
+    g_autoptr(GString) began = g_string_new("");
+    double seconds = sim_walk_seconds(audit->walk);
+    const char *result = NULL;
+    int status = result_of(audit, &counts, &result);
+
+    sim_text_time(began, audit->began_ms);
+    g_string_append_printf(text, "Audit of %s, begun at %s\n\n%s", scope, began->str,
+                           audit->text->str);
+    if (counts.different > audit->listed) {
+        g_string_append_printf(text, SIM_U64 " more keys differ; --limit lists more.\n\n",
+                               counts.different - audit->listed);
+    }
+    g_string_append_c(json, '{');
+    sim_text_member(json, "result", result);
+    sim_text_member(json, "scope", scope);
+    sim_text_member(json, "began", began->str);
+    g_string_append_printf(json, ",\"seconds\":%.3f", seconds);
+    add_counts(json, &counts);
+    add_shards(audit, text, json);
+    sim_text_warnings(text, json, audit->gaps);
+    g_string_append_printf(json, ",\"keys\":[%s]}\n", audit->json->str);
+    g_string_append_printf(
+        text, "%s: " SIM_U64 " compared in %.1f s, " SIM_U64 " different, " SIM_U64 " repaired",
+        result, counts.keys, seconds, counts.different, counts.repaired);
+    if (counts.changing != 0) {
+        g_string_append_printf(text, ", " SIM_U64 " written too often to tell",
+                               counts.changing);
+    }
+    g_string_append_c(text, '\n');
+    return status;
+}

@@ -1,0 +1,20 @@
+# `orrery audit`, `orrery keys` and `orrery copy`: commands that go through the keys of a live cluster.
+sim_audit_lib = static_library('simaudit',
+  'census.c',
+  'command_audit.c',
+  'command_copy.c',
+  'command_keys.c',
+  'confirm.c',
+  'copy.c',
+  'findings.c',
+  'history.c',
+  'repair.c',
+  'search.c',
+  'selection.c',
+  'shard.c',
+  'text.c',
+  'value.c',
+  'walk.c',
+  include_directories: sim_include,
+  dependencies: [config_dep, orrery_dep, glib_dep, xxhash_dep, sim_balance_dep, sim_remote_dep, sim_rebalance_dep])
+sim_audit_dep = declare_dependency(link_with: sim_audit_lib, dependencies: sim_rebalance_dep)

@@ -1,0 +1,353 @@
+#include "servers.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "balance/fault.h"
+
+#define LANE 1u /* the probe of latency has lane 0 */
+
+/* Columns of CLUSTER NODES. */
+enum { ID, ADDRESS, FLAGS, PRIMARY, FIRST_SLOTS = 8 };
+
+/* ---- the map */
+
+static void
+server_free(gpointer data)
+{
+    SimServer *server = data;
+
+    g_free(server->trouble);
+    g_free(server);
+}
+
+static SimServer *
+add(SimServers *self, const char *host, uint16_t port, bool is_primary)
+{
+    SimServer *server = g_new0(SimServer, 1);
+
+    server->index = sim_hub_add(self->hub, host, port);
+    server->name = sim_hub_name(self->hub, server->index);
+    server->is_primary = is_primary;
+    server->primary = is_primary ? server : NULL;
+    g_ptr_array_add(self->all, server);
+    return server;
+}
+
+/* Reads "ip:port" or "ip:port@bus,name". Without an ip the host is that of the informant. */
+static char *
+read_address(const char *text, const char *informant, uint16_t *port)
+{
+    g_autofree char *address = g_strndup(text, strcspn(text, "@,"));
+    const char *colon = strrchr(address, ':');
+
+    *port = colon == NULL ? 0 : (uint16_t)g_ascii_strtoull(colon + 1, NULL, 10);
+    return colon == NULL || colon == address ? g_strdup(informant)
+                                             : g_strndup(address, (gsize)(colon - address));
+}
+
+static void
+read_line(SimServers *self, char **columns, const char *informant)
+{
+    uint16_t port = 0;
+    g_autofree char *host = read_address(columns[ADDRESS], informant, &port);
+    SimServer *server = add(self, host, port, strstr(columns[FLAGS], "master") != NULL);
+
+    g_strlcpy(server->id, columns[ID], sizeof server->id);
+    if (port == 0) {
+        sim_server_give_up(server, "it has no address");
+    }
+    for (char **range = columns + FIRST_SLOTS; server->is_primary && *range != NULL; range++) {
+        char *end = NULL;
+        uint64_t slot = g_ascii_strtoull(*range, &end, 10);
+        uint64_t last = *end == '-' ? g_ascii_strtoull(end + 1, NULL, 10) : slot;
+
+        for (; g_ascii_isdigit(**range) && slot <= last && slot < ORR_SLOT_COUNT; slot++) {
+            self->owner[slot] = server;
+        }
+    }
+}
+
+static int
+compare_addresses(gconstpointer a, gconstpointer b)
+{
+    return strcmp((*(char **const *)a)[ADDRESS], (*(char **const *)b)[ADDRESS]);
+}
+
+static void
+read_nodes(SimServers *self, const char *text, const char *informant)
+{
+    g_auto(GStrv) lines = g_strsplit_set(text, "\r\n", -1);
+    g_autoptr(GPtrArray) rows = g_ptr_array_new_with_free_func((GDestroyNotify)g_strfreev);
+
+    for (char **line = lines; *line != NULL; line++) {
+        g_auto(GStrv) columns = g_strsplit(*line, " ", -1);
+
+        if (g_strv_length(columns) >= FIRST_SLOTS &&
+            strstr(columns[FLAGS], "handshake") == NULL) {
+            g_ptr_array_add(rows, g_steal_pointer(&columns));
+        }
+    }
+    g_ptr_array_sort(rows, compare_addresses);
+    for (guint i = 0; i < rows->len; i++) {
+        read_line(self, g_ptr_array_index(rows, i), informant);
+    }
+    for (guint i = 0; i < rows->len; i++) {
+        char **columns = g_ptr_array_index(rows, i);
+
+        if (!sim_server(self, i)->is_primary) {
+            sim_server(self, i)->primary = sim_servers_find(self, columns[PRIMARY], NULL);
+        }
+    }
+}
+
+static SimServers *
+ask_map(const SimAccess *access, const char *host, uint16_t port, GError **error)
+{
+    g_autoptr(SimServers) self = g_new0(SimServers, 1);
+    g_autoptr(SimLink) link = sim_link_new(access, host, port);
+    g_autoptr(SimAnswer) answer = NULL;
+
+    self->host = g_strdup(host);
+    self->port = port;
+    self->hub = sim_hub_new(access);
+    self->all = g_ptr_array_new_with_free_func(server_free);
+    sim_link_say(link, "CLUSTER", "NODES", NULL);
+    answer = sim_link_await(link, error);
+    if (answer == NULL) {
+        return NULL;
+    }
+    if (!sim_answer_is_error(answer)) {
+        read_nodes(self, sim_answer_string(answer), host);
+    } else if (strstr(answer->text, "cluster support disabled") != NULL) {
+        SimServer *server = add(self, host, port, true);
+
+        self->standalone = true;
+        for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+            self->owner[slot] = server;
+        }
+    }
+    if (self->all->len == 0) {
+        g_set_error(error, SIM_FAULT, SIM_FAULT_IO, "%s: %s", sim_link_name(link),
+                    sim_answer_is_error(answer) ? answer->text : "CLUSTER NODES lists no node");
+        return NULL;
+    }
+    return g_steal_pointer(&self);
+}
+
+SimServers *
+sim_servers_new(const SimAccess *access, const char *address, GError **error)
+{
+    g_autofree char *host = NULL;
+    uint16_t port = 0;
+
+    return sim_access_read_address(address, &host, &port, error)
+               ? ask_map(access, host, port, error)
+               : NULL;
+}
+
+void
+sim_servers_free(SimServers *servers)
+{
+    if (servers != NULL) {
+        sim_servers_wait(servers);
+        sim_hub_free(servers->hub);
+        g_ptr_array_unref(servers->all);
+        sim_answer_free(servers->last);
+        g_free(servers->host);
+        g_free(servers);
+    }
+}
+
+SimServer *
+sim_servers_find(const SimServers *servers, const char *name, GError **error)
+{
+    SimServer *found = NULL;
+    unsigned count = 0;
+
+    for (guint i = 0; i < servers->all->len; i++) {
+        SimServer *server = sim_server(servers, i);
+
+        if (strcmp(server->name, name) == 0 || g_str_has_prefix(server->id, name)) {
+            found = server;
+            count++;
+        }
+    }
+    if (count != 1) {
+        g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
+                    "%s called '%s'; give an address or an id as CLUSTER NODES prints it",
+                    count == 0 ? "no node is" : "several nodes are", name);
+        return NULL;
+    }
+    return found;
+}
+
+SimServer *
+sim_servers_follow(SimServers *servers, const SimServer *from, const SimAnswer *answer)
+{
+    bool moved = sim_answer_has_code(answer, "MOVED");
+    uint16_t port = 0;
+
+    if (!moved && !sim_answer_has_code(answer, "ASK")) {
+        return NULL;
+    }
+
+    uint64_t slot = g_ascii_strtoull(strchr(answer->text, ' '), NULL, 10);
+    g_autofree char *host = read_address(strrchr(answer->text, ' ') + 1,
+                                         sim_hub_host(servers->hub, from->index), &port);
+    g_autofree char *name = g_strdup_printf("%s:%u", host, port);
+    SimServer *server = sim_servers_find(servers, name, NULL);
+
+    if (server == NULL) {
+        server = add(servers, host, port, true);
+    }
+    if (moved && slot < ORR_SLOT_COUNT) {
+        servers->owner[slot] = server;
+    }
+    return server;
+}
+
+static const char *
+owner_id(const SimServers *self, uint32_t slot)
+{
+    return self->owner[slot] == NULL ? "" : self->owner[slot]->id;
+}
+
+bool
+sim_servers_are_unchanged(const SimServers *servers)
+{
+    const SimHub *hub = servers->hub;
+    g_autoptr(SimServers) now =
+        ask_map(sim_hub_access(hub), servers->host, servers->port, NULL);
+
+    for (uint32_t slot = 0; now != NULL && slot < ORR_SLOT_COUNT; slot++) {
+        if (strcmp(owner_id(servers, slot), owner_id(now, slot)) != 0) {
+            return false;
+        }
+    }
+    return now != NULL;
+}
+
+void
+sim_server_give_up(SimServer *server, const char *why)
+{
+    if (server->trouble == NULL) {
+        server->trouble = g_strdup(why);
+    }
+}
+
+bool
+sim_server_check(SimServer *server, const SimAnswer *answer)
+{
+    if (sim_answer_is_error(answer)) {
+        sim_server_give_up(server, answer->text);
+    }
+    return !sim_answer_is_error(answer);
+}
+
+/* ---- questions */
+
+typedef struct Question {
+    SimServers *servers;
+    SimAnswer **answer;
+} Question;
+
+static void
+copy_answer(SimServers *self, const SimAnswer *from, SimAnswer *to)
+{
+    *to = *from;
+    to->text = g_memdup2(from->text, from->size + 1);
+    to->items = g_new(SimAnswer, from->count);
+    self->received_bytes += from->size;
+    for (size_t i = 0; i < from->count; i++) {
+        copy_answer(self, &from->items[i], &to->items[i]);
+    }
+}
+
+static void
+on_answer(void *context, uint32_t index, const SimAnswer *answer, const char *failure)
+{
+    g_autofree Question *question = context;
+    SimServer *server = sim_server(question->servers, index);
+    SimAnswer error = {.type = ORR_ITEM_ERROR};
+
+    if (answer == NULL) {
+        sim_server_give_up(server, failure);
+        error.text = server->trouble;
+        error.size = strlen(error.text);
+    }
+    if (question->answer != NULL) {
+        sim_answer_free(*question->answer);
+        *question->answer = g_new(SimAnswer, 1);
+        copy_answer(question->servers, answer != NULL ? answer : &error, *question->answer);
+    }
+}
+
+static void
+send_words(SimServers *self, SimServer *server, SimAnswer **answer, const char *format,
+           va_list arguments)
+{
+    g_autoptr(GArray) words = g_array_sized_new(FALSE, FALSE, sizeof(OrrBytes), 8);
+    g_autoptr(GPtrArray) numbers = g_ptr_array_new_with_free_func(g_free);
+    Question *question = g_memdup2(&(Question){self, answer}, sizeof *question);
+
+    for (const char *at = format; *at != '\0'; at += strspn(at, " ")) {
+        OrrBytes word = orr_bytes(at, strcspn(at, " "));
+        int letter = at[0] == '%' ? at[1] : 0;
+
+        at += word.size;
+        if (letter == 'v') {
+            const GArray *more = va_arg(arguments, const GArray *);
+
+            g_array_append_vals(words, more->data, more->len);
+            continue;
+        }
+        if (letter == 'b') {
+            word = va_arg(arguments, OrrBytes);
+        } else if (letter == 's') {
+            word = orr_bytes_of_string(va_arg(arguments, const char *));
+        } else if (letter == 'n') {
+            char *number = g_strdup_printf("%" G_GINT64_FORMAT, va_arg(arguments, int64_t));
+
+            g_ptr_array_add(numbers, number);
+            word = orr_bytes_of_string(number);
+        }
+        g_array_append_val(words, word);
+    }
+    if (server->trouble != NULL) {
+        on_answer(question, server->index, NULL, server->trouble);
+        return;
+    }
+    sim_hub_ask(self->hub, server->index, LANE,
+                (SimHubAsker){on_answer, question, server->index},
+                (const OrrBytes *)(const void *)words->data, words->len);
+}
+
+void
+sim_servers_ask(SimServers *servers, SimServer *server, SimAnswer **answer, const char *format,
+                ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    send_words(servers, server, answer, format, arguments);
+    va_end(arguments);
+}
+
+void
+sim_servers_wait(SimServers *servers)
+{
+    sim_hub_finish(servers->hub);
+}
+
+const SimAnswer *
+sim_servers_call(SimServers *servers, SimServer *server, const char *format, ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    send_words(servers, server, &servers->last, format, arguments);
+    va_end(arguments);
+    sim_servers_wait(servers);
+    return servers->last;
+}
