@@ -148,7 +148,7 @@ read_text(const ConfigSetting *setting, const char *text, int64_t *value, char *
         *why = g_strdup_printf("is longer than %zu characters", setting->size - 1);
         return false;
     }
-    for (const char *at = text; *at != '\0'; at++) {
+    for (const char *at = text; *at != '\0' && setting->tidy == NULL; at++) {
         if (!TEXT_PRINTABLE(*at)) {
             *why = g_strdup("has a space, or a character that is not plain ASCII, in it");
             return false;

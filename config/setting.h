@@ -20,8 +20,8 @@ typedef enum ConfigSettingType {
     CONFIG_SETTING_COUNT,
     CONFIG_SETTING_YES_NO,
     CONFIG_SETTING_WORD, /* one of `words`; the value is its index */
-    CONFIG_SETTING_TEXT, /* printable, no spaces; the value is an interned string
-                            (g_intern_string) as an integer, or 0: empty */
+    CONFIG_SETTING_TEXT, /* printable, no spaces (with `tidy`: as `check` says); the value is an
+                            interned string (g_intern_string) as an integer, or 0: empty */
 } ConfigSettingType;
 
 typedef struct ConfigSetting {

@@ -31,6 +31,8 @@
 #define SECRET(name_, redis_, field_)                                                          \
     .name = name_, .redis = redis_, .type = CONFIG_SETTING_TEXT, .secret = true, FIELD(field_)
 #define FIXED .fixed = true
+#define TEXT(name_, redis_, check_, field_)                                                    \
+    .name = name_, .redis = redis_, .type = CONFIG_SETTING_TEXT, .check = check_, FIELD(field_)
 #define NAME(name_, redis_, field_)                                                            \
     .name = name_, .redis = redis_, .type = CONFIG_SETTING_TEXT, .check = check_hostname,      \
     FIELD(field_)
@@ -45,6 +47,7 @@ static const char *const fsync_words[] = {"always", "everysec", "no", NULL};
 static const char *const eviction_words[] = {"noeviction",      "allkeys-lru",  "allkeys-lfu",
                                              "allkeys-random",  "volatile-lru", "volatile-lfu",
                                              "volatile-random", "volatile-ttl", NULL};
+static const char *const rdb_check_words[] = {"strict", "relaxed", NULL};
 static const char *const debug_words[] = {"no", "local", "yes", NULL};
 static const char *const endpoint_words[] = {"ip", "hostname", "unknown-endpoint", NULL};
 
@@ -72,6 +75,61 @@ check_version(const char *text)
         text += digits + 1;
     }
     return NULL;
+}
+
+static bool
+is_ip_or_empty(const char *text, bool v6)
+{
+    OrrAddress address;
+
+    return text[0] == '\0' ||
+           ((strchr(text, ':') != NULL) == v6 &&
+            orr_address_parse_ip(orr_bytes_of_string(text), &address) == ORR_OK);
+}
+
+static const char *
+check_ipv4(const char *text)
+{
+    return is_ip_or_empty(text, false) ? NULL : "is not like 192.0.2.7: Invalid IPv4 address";
+}
+
+static const char *
+check_ipv6(const char *text)
+{
+    return is_ip_or_empty(text, true) ? NULL : "is not like 2001:db8::7: Invalid IPv6 address";
+}
+
+/* Each number in its shortest form; NULL: a word is not a number from 0 to 100. */
+static char *
+tidy_percentiles(const char *text)
+{
+    g_auto(GStrv) words = g_strsplit(text, " ", -1);
+    g_autoptr(GString) tidy = g_string_new(NULL);
+
+    for (char **word = words; *word != NULL; word++) {
+        char shortest[G_ASCII_DTOSTR_BUF_SIZE];
+        char *end;
+        double number = g_ascii_strtod(*word, &end);
+
+        if (*end != '\0' || !(number >= 0 && number <= 100)) {
+            return NULL;
+        }
+        if (end != *word) {
+            g_string_append_printf(tidy, "%s%s", tidy->len > 0 ? " " : "",
+                                   g_ascii_formatd(shortest, sizeof shortest, "%g", number));
+        }
+    }
+    return g_strdup(tidy->str);
+}
+
+static const char *
+check_percentiles(const char *text)
+{
+    g_autofree char *tidy = tidy_percentiles(text);
+
+    return tidy != NULL && strlen(tidy) < ORR_PERCENTILES_SIZE
+               ? NULL
+               : "is not a short list of numbers from 0 to 100, such as `50 99 99.9`";
 }
 
 /* Classes of events, in the order in which Redis names them; A is all of them. */
@@ -271,6 +329,18 @@ const ConfigSetting config_setting_table[] = {
      .group = "Clients",
      .doc = "Version of Redis that INFO and HELLO report. From 8.4.0 on, redis-cli moves whole "
             "slots with CLUSTER MIGRATION"},
+    {YES_NO("import-mode", "import-mode", import_mode), .group = "Clients",
+     .doc = "Keep expired keys and evict none, while a tool copies data into this node. After "
+            "CLIENT IMPORT-SOURCE ON the tool also sees expired keys"},
+    {WORD("rdb-version-check", "rdb-version-check", rdb_check_words, rdb_check_relaxed),
+     .group = "Clients",
+     .doc = "Whether RESTORE refuses values of an unknown version of the format (`strict`), or "
+            "tries to read them (`relaxed`)"},
+    {COUNT("tracking-table-max-keys", "tracking-table-max-keys", tracked_keys_max, 0,
+           UINT32_MAX),
+     .group = "Clients",
+     .doc = "Maximum number of keys that CLIENT TRACKING remembers; the oldest are invalidated "
+            "first; 0: no limit"},
     {SECRET("requirepass", "requirepass", requirepass), .group = "Clients",
      .doc = "Password that clients must send with AUTH before other commands; empty: none"},
 
@@ -279,6 +349,23 @@ const ConfigSetting config_setting_table[] = {
      .doc = "Port that clients are told to use, if the port is mapped; 0: port"},
     {COUNT("announce-tls-port", "cluster-announce-tls-port", announce_tls_port, 0, UINT16_MAX),
      .group = "Clients", .doc = "The same for clients with TLS; 0: tls-port"},
+    {TEXT("announce-client-ipv4", "cluster-announce-client-ipv4", check_ipv4, contact.ipv4),
+     .group = "Clients",
+     .doc =
+         "Address that clients with IPv4 are told, if nodes use another; empty: announce-ip"},
+    {TEXT("announce-client-ipv6", "cluster-announce-client-ipv6", check_ipv6, contact.ipv6),
+     .group = "Clients",
+     .doc =
+         "Address that clients with IPv6 are told, if nodes use another; empty: announce-ip"},
+    {COUNT("announce-client-port", "cluster-announce-client-port", contact.port, 0, UINT16_MAX),
+     .group = "Clients",
+     .doc = "Port in redirections and in CLUSTER NODES, SLOTS and SHARDS; 0: announce-port"},
+    {COUNT("announce-client-tls-port", "cluster-announce-client-tls-port", contact.tls_port, 0,
+           UINT16_MAX),
+     .group = "Clients", .doc = "The same for clients with TLS; 0: announce-tls-port"},
+    {TEXT("availability-zone", "availability-zone", NULL, contact.zone), .group = "Clients",
+     .doc = "Zone of this node, for clients that read from replicas near them; HELLO, INFO, "
+            "CLUSTER SLOTS and SHARDS tell it"},
     {NAME("announce-hostname", "cluster-announce-hostname", hostname), .group = "Clients",
      .doc = "Host name of this node, for clients that connect by name"},
     {WORD("preferred-endpoint-type", "cluster-preferred-endpoint-type", endpoint_words,
@@ -326,6 +413,12 @@ const ConfigSetting config_setting_table[] = {
      .group = "Observation",
      .doc = "Publish events of keys to the subscribers of this node, as Redis does: K and E "
             "choose the channels, other letters the events, A most of them; empty: none"},
+    {YES_NO("latency-tracking", "latency-tracking", latency_tracking), .group = "Observation",
+     .doc = "Whether INFO latencystats and LATENCY HISTOGRAM tell the durations of commands"},
+    {TEXT("latency-tracking-info-percentiles", "latency-tracking-info-percentiles",
+          check_percentiles, percentiles),
+     .tidy = tidy_percentiles, .group = "Observation",
+     .doc = "Percentiles in INFO latencystats, with spaces between"},
     {DURATION("latency-threshold", "latency-monitor-threshold", MS, latency_threshold_ns, 0,
               DAY),
      .group = "Observation", .doc = "LATENCY records events that take longer; 0: none"},

@@ -17,10 +17,17 @@ typedef struct Client {
     OrrTime going_since; /* it is to close the connection, or we do; 0: it is not */
 } Client;
 
+/* One port, on all addresses of `bind`. */
+typedef struct Port {
+    uint16_t number; /* 0: none */
+    size_t count;
+    LiveListener *listeners[1 + LIVE_MORE_BINDS_MAX];
+} Port;
+
 struct LiveClients {
-    LiveListener *listener;     /* NULL: none */
-    LiveListener *tls_listener; /* NULL: none */
-    LiveTls *tls;               /* of those who come there */
+    Port plain;
+    Port secure;
+    LiveTls *tls; /* for clients of `secure` */
     LiveOutputLimit limits[LIVE_CLASSES];
     size_t waiting_max; /* bytes of all; 0: no limit */
     LiveTimer *check_timer;
@@ -377,29 +384,78 @@ live_clients_change(LiveClients *clients, const LiveOptions *options, LiveTls *t
     clients->tls = tls;
     clients->waiting_max = options->node.settings.inputs_max;
     memcpy(clients->limits, options->output, sizeof clients->limits);
-    if (clients->listener != NULL) {
-        live_listener_keepalive(clients->listener, options->keepalive_s);
+    for (size_t i = 0; i < clients->plain.count; i++) {
+        live_listener_keepalive(clients->plain.listeners[i], options->keepalive_s);
     }
-    if (clients->tls_listener != NULL) {
-        live_listener_keepalive(clients->tls_listener, options->keepalive_s);
+    for (size_t i = 0; i < clients->secure.count; i++) {
+        live_listener_keepalive(clients->secure.listeners[i], options->keepalive_s);
     }
 }
 
-static bool
-listen_to_all(LiveClients *clients, LiveLoop *loop, const LiveOptions *options, char **why)
+static void
+close_port(Port *port)
 {
-    const OrrAddress *bind = &options->bind;
+    while (port->count > 0) {
+        live_listener_close(port->listeners[--port->count]);
+    }
+}
 
-    if (bind->port != 0) {
-        clients->listener =
-            live_listen(loop, bind, bind->port, options->backlog, on_accepted, clients, why);
+/* NULL, or why not, owned by the caller. */
+static char *
+open_port(LiveClients *clients, LiveLoop *loop, const LiveOptions *options, bool secure,
+          Port *port)
+{
+    for (size_t i = 0; port->number != 0 && i <= options->more_bind_count; i++) {
+        LiveBind bind = i == 0 ? (LiveBind){options->bind, false} : options->more_binds[i - 1];
+        g_autofree char *why = NULL;
+        LiveListener *listener =
+            live_listen(loop, &bind.address, port->number, options->backlog,
+                        secure ? on_accepted_tls : on_accepted, clients, &why);
+
+        if (listener != NULL) {
+            port->listeners[port->count++] = listener;
+        } else if (bind.optional) {
+            live_log(LIVE_LOG_NOTICE, "%s", why);
+        } else {
+            return g_steal_pointer(&why);
+        }
     }
-    if (options->tls.port != 0 && (bind->port == 0 || clients->listener != NULL)) {
-        clients->tls_listener = live_listen(loop, bind, options->tls.port, options->backlog,
-                                            on_accepted_tls, clients, why);
+    return NULL;
+}
+
+static void
+replace_port(Port *port, const Port *next)
+{
+    if (port->number != next->number) {
+        close_port(port);
+        *port = *next;
     }
-    return (bind->port == 0 || clients->listener != NULL) &&
-           (options->tls.port == 0 || clients->tls_listener != NULL);
+}
+
+char *
+live_clients_listen(LiveClients *clients, LiveLoop *loop, const LiveOptions *options)
+{
+    Port plain = {.number = options->bind.port};
+    Port secure = {.number = options->tls.port};
+    char *why = NULL;
+
+    if (secure.number != 0 && clients->tls == NULL) {
+        return g_strdup("this node was started without TLS; a first tls-port takes a restart");
+    }
+    if (plain.number != clients->plain.number) {
+        why = open_port(clients, loop, options, false, &plain);
+    }
+    if (why == NULL && secure.number != clients->secure.number) {
+        why = open_port(clients, loop, options, true, &secure);
+    }
+    if (why != NULL) {
+        close_port(&plain);
+        close_port(&secure);
+        return why;
+    }
+    replace_port(&clients->plain, &plain);
+    replace_port(&clients->secure, &secure);
+    return NULL;
 }
 
 LiveClients *
@@ -414,7 +470,9 @@ live_clients_new(LiveLoop *loop, const LiveOptions *options, LiveTls *tls,
     clients->partly = g_ptr_array_new();
     clients->watched = g_ptr_array_new();
     clients->check_timer = live_timer_new(loop, on_check, clients);
-    if (!listen_to_all(clients, loop, options, why)) {
+    clients->tls = tls;
+    *why = live_clients_listen(clients, loop, options);
+    if (*why != NULL) {
         live_clients_free(clients);
         return NULL;
     }
@@ -425,9 +483,8 @@ live_clients_new(LiveLoop *loop, const LiveOptions *options, LiveTls *tls,
 void
 live_clients_stop(LiveClients *clients)
 {
-    live_listener_close(clients->listener);
-    live_listener_close(clients->tls_listener);
-    clients->listener = clients->tls_listener = NULL;
+    close_port(&clients->plain);
+    close_port(&clients->secure);
 }
 
 static void

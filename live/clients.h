@@ -37,6 +37,9 @@ typedef struct LiveClientsHandlers {
  * lent. NULL: *why, owned by the caller. */
 LiveClients *live_clients_new(LiveLoop *loop, const LiveOptions *options, LiveTls *tls,
                               const LiveClientsHandlers *handlers, void *user, char **why);
+/* Moves to the ports of `options`; clients stay connected. NULL, or why nothing has changed,
+ * owned by the caller. */
+char *live_clients_listen(LiveClients *clients, LiveLoop *loop, const LiveOptions *options);
 /* Other limits and certificates from now on. */
 void live_clients_change(LiveClients *clients, const LiveOptions *options, LiveTls *tls);
 void live_clients_free(LiveClients *clients);

@@ -203,6 +203,21 @@ keep_fixed(LiveRow row, const LiveOptions *before, LiveOptions *next)
     }
 }
 
+/* The node learns of other ports from its settings. */
+static void
+follow_ports(LiveOptions *next)
+{
+    OrrNodeConfig *node = &next->node;
+
+    node->address.port = next->bind.port != 0 ? next->bind.port : next->tls.port;
+    node->address.bus_port =
+        next->announce_bus_port != 0 ? next->announce_bus_port : next->bind.bus_port;
+    node->tls_port = next->tls.port;
+    node->settings.moved_port = node->address.port;
+    node->settings.moved_bus_port = node->address.bus_port;
+    node->settings.moved_tls_port = node->tls_port;
+}
+
 /* What follows from fixed rows is fixed, too. */
 static void
 keep_what_follows(const LiveOptions *before, LiveOptions *next)
@@ -315,12 +330,20 @@ check_access(const LiveConf *conf, LiveRow row, const char *value, bool local)
 {
     LiveAccess access = conf->options->protected_configs;
     g_autofree char *now = live_row_text(row, conf->options);
+    bool trusted = access == LIVE_ACCESS_YES || (access == LIVE_ACCESS_LOCAL && local);
 
+    if (row.key != NULL && row.key->movable) {
+        return trusted
+                   ? NULL
+                   : "can't set immutable config, unless enable-protected-configs allows it";
+    }
+    if (row.key != NULL && row.key->take == live_take_only && strcmp(now, value) == 0) {
+        return NULL;
+    }
     if (live_row_is_fixed(row) || (row.key != NULL && row.key->by_file)) {
         return "can't set immutable config";
     }
-    if (row.key != NULL && row.key->guarded && strcmp(now, value) != 0 &&
-        access != LIVE_ACCESS_YES && !(access == LIVE_ACCESS_LOCAL && local)) {
+    if (row.key != NULL && row.key->guarded && strcmp(now, value) != 0 && !trusted) {
         return "can't set protected config";
     }
     return NULL;
@@ -413,6 +436,25 @@ name_files(const LivePair *pairs, size_t count)
     return false;
 }
 
+/* A port changes only when CONFIG SET names it, not because the file has another one. Returns
+ * the name that an error is probably about. */
+static const char *
+move_ports(LiveOptions *next, const LivePair *pairs, size_t count)
+{
+    const char *name = pairs[0].name;
+
+    for (size_t i = 0; i < count; i++) {
+        const LiveKey *key = live_key_find(pairs[i].name);
+
+        if (key != NULL && key->movable) {
+            g_free(key->take(key, next, pairs[i].value));
+            follow_ports(next);
+            name = pairs[i].name;
+        }
+    }
+    return name;
+}
+
 char *
 live_conf_set(LiveConf *conf, const LivePair *pairs, size_t count, bool local)
 {
@@ -437,9 +479,10 @@ live_conf_set(LiveConf *conf, const LivePair *pairs, size_t count, bool local)
         if (!names_clients(pairs, count)) { /* a wish for more than there can be is refused */
             fit_clients(next, false);
         }
+        const char *suspect = move_ports(next, pairs, count);
         g_autofree char *obstacle = prepare(conf, next);
 
-        why = obstacle == NULL ? NULL : cannot_set(pairs[0].name, obstacle);
+        why = obstacle == NULL ? NULL : cannot_set(suspect, obstacle);
     }
     config_problems_free(problems);
     if (why != NULL) {

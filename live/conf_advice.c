@@ -32,8 +32,12 @@ warn_of_open_doors(const LiveOptions *options)
 {
     bool open = options->bind.port != 0 ||
                 (options->tls.port != 0 && options->tls.clients != LIVE_TLS_CLIENTS_YES);
+    bool local = is_loopback(&options->bind);
 
-    if (open && !is_loopback(&options->bind) && options->node.settings.requirepass[0] == '\0') {
+    for (size_t i = 0; i < options->more_bind_count; i++) {
+        local &= is_loopback(&options->more_binds[i].address);
+    }
+    if (open && !local && options->node.settings.requirepass[0] == '\0') {
         live_log(LIVE_LOG_WARNING,
                  "every host that reaches this one may read and write all data: "
                  "set `requirepass`, or `bind: 127.0.0.1`");

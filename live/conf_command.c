@@ -44,32 +44,49 @@ is_wanted(LiveRow row, const char *name, char **patterns)
     return false;
 }
 
-static size_t
-reply_row(const LiveConf *conf, LiveRow row, const char *name, char **patterns, OrrReply *reply)
-{
-    g_autofree char *value = NULL;
+/* Further names of settings; config_setting_find() knows which. */
+static const char *const SYNONYMS[] = {"cluster-slave-no-failover", "min-slaves-to-write",
+                                       "commandlog-execution-slower-than",
+                                       "commandlog-slow-execution-max-len"};
 
-    if (name == NULL || !is_wanted(row, name, patterns)) {
-        return 0;
+static void
+add_if_wanted(GPtrArray *names, LiveRow row, const char *name, char **patterns)
+{
+    if (name != NULL && is_wanted(row, name, patterns)) {
+        g_ptr_array_add(names, (gpointer)(uintptr_t)name);
     }
-    value = live_row_show(row, name, conf->options);
-    orr_reply_bulk_string(reply, name);
-    orr_reply_bulk_string(reply, value);
-    return 1;
+}
+
+static int
+compare_names(gconstpointer a, gconstpointer b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
 static void
 run_get(LiveConf *conf, char **patterns, OrrReply *reply)
 {
-    size_t at = orr_reply_size(reply);
-    size_t count = 0;
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
     LiveRow row;
 
     for (size_t i = 0; live_row_at(i, &row); i++) {
-        count += reply_row(conf, row, live_row_name(row), patterns, reply);
-        count += reply_row(conf, row, live_row_redis(row), patterns, reply);
+        add_if_wanted(names, row, live_row_name(row), patterns);
+        add_if_wanted(names, row, live_row_redis(row), patterns);
     }
-    orr_reply_insert_map(reply, at, count);
+    for (size_t i = 0; i < G_N_ELEMENTS(SYNONYMS) && live_row_find(SYNONYMS[i], &row); i++) {
+        add_if_wanted(names, row, SYNONYMS[i], patterns);
+    }
+    g_ptr_array_sort(names, compare_names);
+    orr_reply_map(reply, names->len);
+    for (guint i = 0; i < names->len; i++) {
+        const char *name = g_ptr_array_index(names, i);
+        g_autofree char *value = NULL;
+
+        (void)live_row_find(name, &row);
+        value = live_row_show(row, name, conf->options);
+        orr_reply_bulk_string(reply, name);
+        orr_reply_bulk_string(reply, value);
+    }
 }
 
 /* SET */

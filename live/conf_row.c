@@ -60,7 +60,8 @@ live_row_show(LiveRow row, const char *name, const LiveOptions *options)
 
     int64_t value = config_setting_get(row.setting, &options->node.settings);
 
-    return row.setting->redis != NULL && strcmp(name, row.setting->redis) == 0
+    return row.setting->redis != NULL && (strcmp(name, row.setting->redis) == 0 ||
+                                          strcmp(name, row.setting->name) != 0)
                ? config_setting_format_redis(row.setting, value)
                : config_setting_format(row.setting, value);
 }

@@ -309,6 +309,12 @@ on_prepare(void *user, const LiveOptions *next)
          !tls_is_as_before(&host->options->tls, &next->tls))) {
         host->next_tls = live_tls_new(&next->tls, &why);
     }
+    if (why == NULL && !host->leaving) { /* the last thing that can fail */
+        g_autofree char *obstacle = live_clients_listen(host->clients, host->loop, next);
+
+        why = obstacle == NULL ? NULL
+                               : g_strconcat("Unable to listen on this port: ", obstacle, NULL);
+    }
     return why;
 }
 
@@ -338,6 +344,7 @@ on_changed(void *user, const LiveOptions *before, const LiveOptions *now)
     if (memcmp(&before->node.settings, &now->node.settings, sizeof now->node.settings) != 0) {
         (void)deliver(host, &event);
     }
+    live_link_set_self(host->link, &now->node.address);
     take_tls(host);
     live_log_set_level(now->log_level);
     if (g_strcmp0(before->log_file, now->log_file) != 0 &&

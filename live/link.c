@@ -408,6 +408,12 @@ call(LiveLink *link, Peer *peer)
 }
 
 void
+live_link_set_self(LiveLink *link, const OrrAddress *self)
+{
+    link->self = *self;
+}
+
+void
 live_link_set_tls(LiveLink *link, LiveTls *tls)
 {
     link->tls = tls;

@@ -58,6 +58,8 @@ const LiveLinkStatistics *live_link_statistics(const LiveLink *link);
 /* From now on connections are by TLS, both those that are called and those that come; NULL:
  * not. It is lent. */
 void live_link_set_tls(LiveLink *link, LiveTls *tls);
+/* The address by which this node introduces itself on new connections. */
+void live_link_set_self(LiveLink *link, const OrrAddress *self);
 /* Never calls a handler from inside. */
 void live_link_send(LiveLink *link, const OrrAddress *to, OrrLane lane, OrrBytes frame);
 

@@ -75,9 +75,19 @@ typedef struct LiveTlsOptions {
     bool again;   /* CONFIG SET named one of the files: they are read anew */
 } LiveTlsOptions;
 
+#define LIVE_MORE_BINDS_MAX 15u
+
+/* An address of `bind` after the first: only clients connect there. */
+typedef struct LiveBind {
+    OrrAddress address;
+    bool optional; /* written with `-`: the node also starts if it cannot listen there */
+} LiveBind;
+
 typedef struct LiveOptions {
     OrrNodeConfig node; /* its arrays are seeds and slots below */
     OrrAddress bind;    /* ip to listen on, port for clients */
+    LiveBind more_binds[LIVE_MORE_BINDS_MAX];
+    size_t more_bind_count;
     uint16_t bus_port;
     char *directory;
     LiveLogLevel log_level;

@@ -28,11 +28,12 @@ static const char *const supervised_words[] = {"no", "systemd", "auto", NULL};
 
 static const LiveKey table[] = {
     {"port", NULL, "This node", .form = "a port; default 6379; 0 with tls-port: none",
-     .doc = "Port for clients", PORT(bind.port)},
+     .doc = "Port for clients", PORT(bind.port), .movable = true},
     {"bus-port", "cluster-port", "This node", .form = "a port; default port + 10000",
      .doc = "Port for other nodes, UDP and TCP", PORT(bus_port)},
-    {"bind", NULL, "This node", .form = "an IP address; default 127.0.0.1",
-     .doc = "Address to listen on. Everybody who can reach it can use this node, unless "
+    {"bind", NULL, "This node", .form = "IP addresses, with a space between; default 127.0.0.1",
+     .doc = "Addresses to listen on; other nodes and HTTP use the first. A later one with `-` "
+            "before it may be missing. Everybody who can reach one can use this node, unless "
             "`requirepass` is set",
      .take = live_take_bind, .show = live_show_bind},
     {"announce-ip", "cluster-announce-ip", "This node", .form = "an IP address; default bind",
@@ -41,7 +42,7 @@ static const LiveKey table[] = {
     {"announce-bus-port", "cluster-announce-bus-port", "This node",
      .form = "a port; default bus-port",
      .doc = "Port that other nodes are told to use, if bus-port is mapped",
-     PORT(announce_bus_port)},
+     PORT(announce_bus_port), .movable = true},
     {"dir", NULL, "This node", .form = "a path; default .",
      .doc = "Directory for the files of this node; no other node may use it", TEXT(directory)},
     {"seeds", NULL, "This node", LIST, .form = "host:port or host:port@busport, several",
@@ -103,12 +104,13 @@ static const LiveKey table[] = {
      .take = live_take_output, .show = live_show_output},
 
     {"enable-protected-configs", NULL, "Connections", .form = "no, local or yes; default no",
-     .doc = "Clients that may choose other files with CONFIG SET (tls-cert-file and similar): "
-            "`no` client, `local` ones on this machine, or all (`yes`)",
+     .doc = "Clients that may choose other files (tls-cert-file and similar) and ports (port, "
+            "tls-port, announce-bus-port) with CONFIG SET: `no` client, `local` ones on this "
+            "machine, or all (`yes`)",
      WORD(protected_configs, access_words)},
 
     {"tls-port", NULL, "TLS", .form = "a port; default 0, which is none",
-     .doc = "Port for clients with TLS", PORT(tls.port)},
+     .doc = "Port for clients with TLS", PORT(tls.port), .movable = true},
     {"tls-cert-file", NULL, "TLS", GUARDED, .form = "a path",
      .doc = "Certificate of this node and the chain to its CA, in PEM; read again on SIGHUP",
      TEXT(tls.cert_file)},

@@ -17,6 +17,7 @@ struct LiveKey {
     bool by_file; /* ... but by its file and SIGHUP only: a client could write files with it */
     bool guarded; /* ... and by clients if `enable-protected-configs` lets them: it names a
                      file that the node reads */
+    bool movable; /* a port that is not `live`, but that those clients may change */
     const char *unused; /* the default of a setting of Redis without effect here; or NULL */
     const char *form;   /* how a word is written */
     const char *doc;

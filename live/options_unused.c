@@ -42,7 +42,6 @@ static const LiveKey table[] = {
     PLAIN("lfu-decay-time", "1"),
     PLAIN("lfu-log-factor", "10"),
     PLAIN("maxmemory-eviction-tenacity", "10"),
-    PLAIN("tracking-table-max-keys", "1000000"),
     /* its files */
     PLAIN("dbfilename", "dump.rdb"),
     PLAIN("appenddirname", "appendonlydir"),
@@ -88,8 +87,6 @@ static const LiveKey table[] = {
     PLAIN("shutdown-on-sigint", "default"),
     PLAIN("shutdown-on-sigterm", "default"),
     PLAIN("shutdown-timeout", "10"),
-    PLAIN("latency-tracking", "yes"),
-    PLAIN("latency-tracking-info-percentiles", "50 99 99.9"),
     ROW("busy-reply-threshold", "lua-time-limit", "5000"),
     PLAIN("propagation-error-behavior", "ignore"),
     /* replication and cluster */
@@ -118,6 +115,27 @@ static const LiveKey table[] = {
     PLAIN("tls-session-cache-size", "20480"),
     PLAIN("tls-session-cache-timeout", "300"),
     PLAIN("tls-prefer-server-ciphers", "no"),
+    /* Valkey */
+    PLAIN("active-defrag-cycle-us", "500"),
+    PLAIN("cluster-blacklist-ttl", "60"),
+    PLAIN("cluster-config-save-behavior", "sync"),
+    PLAIN("cluster-manual-failover-timeout", "5000"),
+    PLAIN("cluster-ping-interval", "0"),
+    PLAIN("dual-channel-replication-enabled", "no"),
+    PLAIN("extended-redis-compatibility", "no"),
+    PLAIN("hash-seed", ""),
+    PLAIN("hide-user-data-from-log", "yes"),
+    PLAIN("locale-collate", ""),
+    PLAIN("log-format", "legacy"),
+    PLAIN("log-timestamp-format", "legacy"),
+    PLAIN("max-new-connections-per-cycle", "10"),
+    PLAIN("max-new-tls-connections-per-cycle", "1"),
+    PLAIN("min-string-size-avoid-copy-reply", "16384"),
+    PLAIN("mptcp", "no"),
+    PLAIN("prefetch-batch-max-size", "16"),
+    PLAIN("repl-mptcp", "no"),
+    PLAIN("set-max-listpack-entries", "128"),
+    PLAIN("set-max-listpack-value", "64"),
 };
 
 static_assert(G_N_ELEMENTS(table) <= LIVE_UNUSED_MAX, "room in LiveOptions");

@@ -228,17 +228,38 @@ format_ip(const OrrAddress *address)
 char *
 live_take_bind(const LiveKey *key, LiveOptions *options, const char *word)
 {
+    g_auto(GStrv) words = g_strsplit(word, " ", -1);
+    bool good = words[0] != NULL && read_ip(words[0], &options->bind);
+
     (void)key;
-    return read_ip(word, &options->bind) ? NULL
-                                         : g_strdup("is not an IP address; one is taken, "
-                                                    "0.0.0.0 or :: stands for all");
+    options->more_bind_count = 0;
+    for (size_t i = 1; good && words[i] != NULL; i++) {
+        LiveBind more = {.optional = words[i][0] == '-'};
+
+        if (options->more_bind_count == LIVE_MORE_BINDS_MAX) {
+            return g_strdup_printf("has more than %u addresses", LIVE_MORE_BINDS_MAX + 1);
+        }
+        good = read_ip(words[i] + more.optional, &more.address);
+        options->more_binds[options->more_bind_count++] = more;
+    }
+    return good ? NULL
+                : g_strdup("is not an IP address, or several with a space between; 0.0.0.0 or "
+                           ":: stands for all");
 }
 
 char *
 live_show_bind(const LiveKey *key, const LiveOptions *options)
 {
+    g_autofree char *first = format_ip(&options->bind);
+    GString *text = g_string_new(first);
+
     (void)key;
-    return format_ip(&options->bind);
+    for (size_t i = 0; i < options->more_bind_count; i++) {
+        g_autofree char *ip = format_ip(&options->more_binds[i].address);
+
+        g_string_append_printf(text, " %s%s", options->more_binds[i].optional ? "-" : "", ip);
+    }
+    return g_string_free(text, FALSE);
 }
 
 char *

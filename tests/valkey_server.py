@@ -13,6 +13,8 @@ import time
 # Valkey can do without what orreryd always does, or has more of it; those lines are left out.
 FIXED = {"appendonly", "cluster-databases", "cluster-enabled", "daemonize", "databases", "protected-mode",
          "replica-read-only", "save", "slave-read-only", "supervised"}
+# Defaults of Valkey that are not those of orreryd.
+DEFAULTS = {"cluster-require-full-coverage": ["yes"]}
 
 
 def read_redis_conf(path: str) -> dict[str, list[str]]:
@@ -73,7 +75,7 @@ def main() -> None:
         known = set(file.read().split())
     if not os.path.isfile(path):
         sys.exit("a start without a configuration file is not supported")
-    settings = read_redis_conf(path) | read_options(more)
+    settings = DEFAULTS | read_redis_conf(path) | read_options(more)
     folder = settings["dir"][0]
     translated = path + ".yaml"  # a restart keeps what CONFIG REWRITE has written there
     if not os.path.exists(translated) or os.path.getmtime(translated) < os.path.getmtime(path):

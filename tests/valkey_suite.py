@@ -8,8 +8,8 @@ default those of strings, hashes, keys, clients and cluster. A test is refused i
 command, option or setting.
 
 The tests of a file share servers and connections, and a test that breaks off leaves a transaction open or a server
-paused. So a file runs again without the tests that were refused, or that hung or stopped it, until no more of them
-turn up. They still count as refused or failed. A test that never ran is not counted.
+paused. So a file runs again without the tests that were refused, hung, stopped it or began a row of failures.
+They still count as refused or failed. A test that never ran is not counted.
 """
 import argparse
 import concurrent.futures
@@ -51,6 +51,7 @@ class Result:
     failed: list[str] = field(default_factory=list)
     refused: list[str] = field(default_factory=list)
     spoilers: list[str] = field(default_factory=list)  # names of tests that may have made later ones fail
+    suspects: list[str] = field(default_factory=list)  # names of tests that began a row of failures
 
 
 def lay_out(folder: pathlib.Path, checkout: pathlib.Path, orreryd: pathlib.Path, names: pathlib.Path) -> None:
@@ -78,12 +79,14 @@ def read(unit: str, output: str) -> Result:
     result = Result(unit)
     cause = ""  # an error in a test that starts a server comes without a name, before the test's own report
     lost = False
+    in_a_row: list[str] = []  # failures since the last test that passed
     for part in re.split(r"^(?=\[[a-zA-Z]+\]: |\*\*\* |\s+The End$)", output, flags=re.M):
         kind, _, text = part.strip().partition(": ")
         if kind.startswith("The End"):
             break
         if kind == "[ok]":
             result.passed.append(text)
+            in_a_row = []
         elif kind == "[TIMEOUT]":
             name = "".join(HUNG.findall(text)[:1])
             result.failed.append(f"{name} in tests/{unit}.tcl\nno end")
@@ -100,6 +103,9 @@ def read(unit: str, output: str) -> Result:
                 result.spoilers.append(name_of(text))
             else:
                 result.failed.append(text)
+                in_a_row.append(name_of(text))
+                if len(in_a_row) == 2:
+                    result.suspects.append(in_a_row[0])
     return result
 
 
@@ -133,7 +139,7 @@ def run(unit: str, folder: pathlib.Path, base_port: int, options: argparse.Names
         result = read(unit, text)
         if best is None or len(result.passed) >= len(best.passed):
             best = Result(unit, result.passed, left_out.failed + result.failed, left_out.refused + result.refused)
-        spoilers = sorted(set(result.spoilers) - set(skipped) - {""})
+        spoilers = sorted(set(result.spoilers) - {"", *skipped}) or sorted(set(result.suspects) - {"", *skipped})
         if not spoilers or not result.failed:
             break
         skipped += spoilers

@@ -65,16 +65,21 @@ orr_crc64(OrrBytes bytes)
 }
 
 OrrStatus
-orr_rdb_verify(OrrBytes payload)
+orr_rdb_verify_sum(OrrBytes payload)
 {
-    const uint8_t *footer;
-
-    if (payload.size < FOOTER_SIZE) {
+    if (payload.size < FOOTER_SIZE ||
+        orr_load_u64(payload.data + payload.size - 8) !=
+            orr_crc64(orr_bytes(payload.data, payload.size - 8))) {
         return ORR_MALFORMED;
     }
-    footer = payload.data + payload.size - FOOTER_SIZE;
-    if (orr_load_u16(footer) > ORR_RDB_VERSION_MAX ||
-        orr_load_u64(footer + 2) != orr_crc64(orr_bytes(payload.data, payload.size - 8))) {
+    return ORR_OK;
+}
+
+OrrStatus
+orr_rdb_verify(OrrBytes payload)
+{
+    if (orr_rdb_verify_sum(payload) != ORR_OK ||
+        orr_load_u16(payload.data + payload.size - FOOTER_SIZE) > ORR_RDB_VERSION_MAX) {
         return ORR_MALFORMED;
     }
     return ORR_OK;

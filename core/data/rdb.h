@@ -51,6 +51,8 @@ typedef struct OrrRdbSink {
 
 /* ORR_OK, or ORR_MALFORMED: the checksum is wrong, or the version is newer than any we know. */
 ORR_MUST_USE OrrStatus orr_rdb_verify(OrrBytes payload);
+/* The same for any version. */
+ORR_MUST_USE OrrStatus orr_rdb_verify_sum(OrrBytes payload);
 /* Reads a payload that was verified.
  *
  * ORR_OK

@@ -63,7 +63,8 @@ evict_one(OrrNode *node)
     OrrRecord record = {.kind = ORR_RECORD_DELETE};
     OrrValue victim;
 
-    if (!orr_node_may_write(node) || !find_victim(node, &victim)) {
+    if (!orr_node_may_write(node) || node->config.settings.import_mode ||
+        !find_victim(node, &victim)) {
         return false;
     }
     record.slot = victim.slot;
@@ -107,6 +108,10 @@ void
 orr_node_evict_time(OrrNode *node)
 {
     if (node->evict.at != ORR_NEVER && node->now.mono_ns < node->evict.at) {
+        return;
+    }
+    if (node->now.mono_ns < node->clients.paused_until) { /* CLIENT PAUSE: nothing changes */
+        node->evict.at = excess(node) > 0 ? node->clients.paused_until : ORR_NEVER;
         return;
     }
     node->evict.at =

@@ -53,7 +53,8 @@ pause_between(const OrrNode *node)
 static bool
 has_some(const OrrNode *node)
 {
-    return !node->expiry.off && orr_node_may_write(node) &&
+    return !node->expiry.off && !node->config.settings.import_mode &&
+           orr_node_may_write(node) &&
            orr_keyspace_count_expiring(node->keyspace) +
                    orr_keyspace_count_expiring_fields(node->keyspace) >
                0;

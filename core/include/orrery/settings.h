@@ -232,7 +232,7 @@ struct OrrSettings {
     /* LATENCY keeps events that take longer than this. 0: it keeps none. */
     OrrTime latency_threshold_ns;
     uint32_t slowlog_max;  /* entries in SLOWLOG */
-    bool latency_tracking; /* keep a histogram of the durations of each command */
+    bool latency_tracking; /* tell the distribution of durations of each command */
     char percentiles[ORR_PERCENTILES_SIZE]; /* that INFO tells of it, with spaces between */
     /* COMMANDLOG keeps requests and replies of at least this many bytes. Negative: none. */
     int64_t request_log_size;

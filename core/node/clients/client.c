@@ -377,9 +377,7 @@ process(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrEffects *out)
     }
     node->clients.running = client;
     orr_meter_begin(node->meter);
-    client->query_size = bytes.size;
     used = run_commands(node, client, bytes, &status);
-    client->query_size = 0;
     orr_meter_end(node->meter);
     if (node->tracking != NULL) {
         orr_tracking_deliver(node, out);
@@ -388,6 +386,7 @@ process(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrEffects *out)
     if (client->owed != NULL) {
         orr_client_keep_owed(node, client);
     }
+    client->output_bytes += orr_reply_left(node->reply);
     if (has_run_enough(node, used) && used < bytes.size && orr_client_reads(client)) {
         client->waiting = ORR_CLIENT_WAITS_FOR_ROOM;
     }
@@ -440,6 +439,7 @@ orr_node_on_request(OrrNode *node, const OrrEvent *event, OrrEffects *out)
         return ORR_REFUSED;
     }
     node->statistics.input_bytes += bytes.size;
+    client->input_bytes += bytes.size;
     client->active_at = node->now.mono_ns;
     if (client->refused) {
         end_refused(node, client, bytes.size, out);
@@ -570,6 +570,7 @@ orr_client_push(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrEffects *ou
         return;
     }
     node->statistics.pushed_bytes += bytes.size;
+    client->output_bytes += client == node->clients.running ? 0 : bytes.size;
     if (client == node->clients.running || client->rest != NULL) {
         orr_reply_raw(client->rest != NULL ? client->rest : node->reply, bytes);
     } else {

@@ -50,7 +50,6 @@ typedef struct OrrClient {
     OrrAddress local;
     GByteArray *input; /* what it sent and is still to be run, and before that ... */
     size_t input_at;   /* ... bytes that have been */
-    size_t query_size; /* of what is being read just now; 0: nothing is */
     OrrRequestParser *parser;
     int protocol;
     bool asking;   /* for the next command, or transaction, only */

@@ -148,11 +148,10 @@ value_fits(OrrCommandContext *context, OrrClientTrait trait, bool negated, OrrBy
 }
 
 /* Numbers from word `i` on, as many as there are; returns how many, 0: wrong, and the client is
- * told, in the words of Redis 7. */
+ * told. */
 static size_t
 read_ids(OrrCommandContext *context, size_t i, GArray **ids)
 {
-    bool kills = strcmp(context->command->name, "client|kill") == 0;
     size_t count = 0;
     int64_t id;
 
@@ -163,15 +162,14 @@ read_ids(OrrCommandContext *context, size_t i, GArray **ids)
          count++) {
         uint64_t number = (uint64_t)id;
 
-        if (kills && id < 1) { /* a list finds nobody of that name */
+        if (id < 1) {
             orr_reply_error(context->reply, "ERR client-id should be greater than 0");
             return 0;
         }
         g_array_append_val(*ids, number);
     }
     if (count == 0) {
-        orr_reply_error(context->reply, kills ? "ERR client-id should be greater than 0"
-                                              : "ERR Invalid client ID");
+        orr_reply_error(context->reply, ORR_ERROR_SYNTAX);
     }
     return count;
 }
@@ -299,7 +297,7 @@ has_trait(const OrrNode *node, const OrrClient *client, OrrClientTrait trait, Or
     case ORR_TRAIT_FLAGS:
         return has_flags(client, value);
     case ORR_TRAIT_CAPABILITIES:
-        return value.size == 0; /* no client can say that it has one */
+        return value.size == 0 || client->takes_redirects; /* the only capability */
     case ORR_TRAIT_AGE:
         return has_lasted(node, client->since, value);
     case ORR_TRAIT_IDLE:

@@ -95,6 +95,12 @@ orr_client_add_flags(const OrrClient *client, GString *text)
     if (client->no_evict) {
         g_string_append_c(text, 'e');
     }
+    if (client->no_touch) {
+        g_string_append_c(text, 'T');
+    }
+    if (client->import_source) {
+        g_string_append_c(text, 'I');
+    }
     if (text->len == before) {
         g_string_append_c(text, 'N');
     }
@@ -117,22 +123,27 @@ orr_client_line(const OrrNode *node, const OrrClient *client, GString *text)
                            (now_ns - client->since) / ORR_NS_PER_S,
                            (now_ns - client->active_at) / ORR_NS_PER_S);
     orr_client_add_flags(client, text);
-    g_string_append_printf(text, " db=0 sub=%zu psub=%zu ssub=%zu multi=%d",
+    g_string_append_printf(text, " capa=%s db=0 sub=%zu psub=%zu ssub=%zu multi=%d watch=%u",
+                           client->takes_redirects ? "r" : "",
                            orr_subscriptions_count(client, ORR_CHANNEL),
                            orr_subscriptions_count(client, ORR_CHANNEL_PATTERN),
                            orr_subscriptions_count(client, ORR_CHANNEL_SHARD),
-                           orr_transaction_count(client));
+                           orr_transaction_count(client), orr_transaction_watched(client));
     g_string_append_printf(
         text,
         " qbuf=%zu qbuf-free=0 argv-mem=0 multi-mem=%zu rbs=0 rbp=0 obl=0 "
         "oll=%d omem=%zu tot-mem=%zu events=%s cmd=%s user=default redir=%" G_GINT64_FORMAT " "
-        "resp=%d lib-name=%s lib-ver=%s\n",
-        client->query_size > 0 ? client->query_size : orr_client_input_size(client),
-        orr_transaction_size(client), client->rest != NULL, output,
+        "resp=%d lib-name=%s lib-ver=%s",
+        orr_client_input_size(client), orr_transaction_size(client), client->rest != NULL,
+        output,
         sizeof *client + orr_client_input_size(client) + orr_transaction_size(client) + output,
         client->waiting == ORR_CLIENT_WAITS_FOR_ROOM ? "rw" : "r",
         client->last_command == NULL ? "NULL" : client->last_command->name,
         client->tracker == NULL ? INT64_C(-1) : (int64_t)client->tracker->redirect,
         client->protocol, client->library_name == NULL ? "" : client->library_name,
         client->library_version == NULL ? "" : client->library_version);
+    g_string_append_printf(text,
+                           " tot-net-in=%" G_GUINT64_FORMAT " tot-net-out=%" G_GUINT64_FORMAT
+                           " tot-cmds=%" G_GUINT64_FORMAT "\n",
+                           client->input_bytes, client->output_bytes, client->commands);
 }

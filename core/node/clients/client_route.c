@@ -83,6 +83,9 @@ count_keys_of(const OrrNode *node, const OrrCommand *command, const OrrBytes *ar
     g_autofree size_t *many = count > G_N_ELEMENTS(few) ? g_new(size_t, count) : NULL;
     const size_t *words = many != NULL ? many : few;
 
+    if ((command->flags & ORR_COMMAND_ALL_NODES) != 0) {
+        return; /* a cursor is routed like a key, but is none */
+    }
     if (many != NULL) {
         (void)orr_command_keys(command, args, arg_count, many, count);
     }

@@ -63,6 +63,9 @@ orr_client_context(OrrNode *node, OrrClient *client, const OrrCommand *command,
             orr_node_wall_ms(node) * 1000 + orr_cluster_clock_us(&node->clock, node->now),
         .hash_slot_by = node->config.settings.hash_slot_by,
         .primary = orr_node_may_write(node) && node->now.mono_ns >= node->clients.paused_until,
+        .no_touch = client->no_touch,
+        .importing = node->config.settings.import_mode,
+        .sees_expired = node->config.settings.import_mode && client->import_source,
         .emit = emit,
         .may_expire_fields = may_expire_fields,
         .owner = node,
@@ -217,7 +220,8 @@ may_run_now(OrrNode *node, const OrrCommandContext *context)
     }
     if ((command->flags & (ORR_COMMAND_NO_MULTI | ORR_COMMAND_ALONE)) != 0 &&
         orr_transaction_is_open(context->client)) {
-        orr_reply_error(node->reply, "ERR Command not allowed inside a transaction");
+        orr_reply_error_about(node->reply, "ERR Command '", orr_bytes_of_string(command->name),
+                              "' not allowed inside a transaction");
         return false;
     }
     return true;

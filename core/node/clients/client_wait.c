@@ -16,6 +16,7 @@ orr_client_go_on(OrrNode *node, OrrClient *client, OrrEffects *out)
     (void)g_ptr_array_remove(node->clients.waiting, client);
     client->waiting = ORR_CLIENT_GOES_ON;
     if (orr_reply_size(node->reply) > 0) {
+        client->output_bytes += orr_reply_left(node->reply);
         orr_node_answer(node, client->id, false, out);
     }
     orr_client_process(node, client, out);
@@ -47,6 +48,7 @@ orr_clients_unpause(OrrNode *node)
 {
     node->clients.paused_until = 0;
     node->expiry.at = node->now.mono_ns;
+    node->evict.at = node->now.mono_ns;
     node->clients.pause_writes_only = false;
 }
 

@@ -97,9 +97,9 @@ orr_meter_bucket_ns(size_t bucket)
 }
 
 uint64_t
-orr_meter_quantile(const OrrMeterRow *row, unsigned per_mille)
+orr_meter_quantile(const OrrMeterRow *row, unsigned per_million)
 {
-    uint64_t wanted = (row->calls * per_mille + 999) / 1000;
+    uint64_t wanted = (row->calls * per_million + 999999) / 1000000;
     uint64_t seen = 0;
 
     for (size_t i = 0; row->buckets != NULL && i < ORR_METER_BUCKETS; i++) {

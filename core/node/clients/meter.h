@@ -60,8 +60,8 @@ typedef struct OrrMeterRow {
 const OrrMeterRow *orr_meter_row(const OrrMeter *meter, size_t id);
 /* The greatest duration that a bucket counts, ns. */
 uint64_t orr_meter_bucket_ns(size_t bucket);
-/* The duration that `per_mille` of the calls did not exceed, ns; 0 without calls. */
-uint64_t orr_meter_quantile(const OrrMeterRow *row, unsigned per_mille);
+/* The duration that `per_million` of the calls did not exceed, ns; 0 without calls. */
+uint64_t orr_meter_quantile(const OrrMeterRow *row, unsigned per_million);
 
 size_t orr_meter_error_count(const OrrMeter *meter);
 /* In order of codes; index < count. */

@@ -237,7 +237,7 @@ static void
 tell_deleted(OrrNode *node, const OrrCommandContext *context, const OrrRecord *record,
              OrrNotifyBefore before)
 {
-    if (before.expired) {
+    if (before.expired || is_one_of(context, " expire pexpire expireat pexpireat getex ")) {
         orr_notify_add(node, 'x', "expired", record->key);
     } else if (before.there && !is_one_of(context, " rename renamenx copy restore "
                                                    "restore-asking ")) {
@@ -327,7 +327,9 @@ orr_notify_misses(OrrNode *node, const OrrCommandContext *context)
     size_t count;
     OrrValue value;
 
-    if (!wants(node, 'm') || (command->flags & ORR_COMMAND_READONLY) == 0 ||
+    if (!wants(node, 'm') ||
+        (command->flags & (ORR_COMMAND_READONLY | ORR_COMMAND_ALL_NODES)) !=
+            ORR_COMMAND_READONLY ||
         orr_hashes_are_spread(context) || g_str_has_prefix(command->name, "object|")) {
         return;
     }

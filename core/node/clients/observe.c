@@ -11,6 +11,22 @@ orr_observe_needs_precision(const OrrNode *node)
     return slower_ns >= 0 && slower_ns < ORR_METER_PRECISE_NS;
 }
 
+static bool
+is_secret_setting(OrrBytes name)
+{
+    static const char *const NAMES[] = {
+        "requirepass", "masterauth",        "primaryauth",
+        "masteruser",  "primaryuser",       "bus-key",
+        "bus_key",     "tls-key-file-pass", "tls-client-key-file-pass"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(NAMES); i++) {
+        if (orr_word_is(name, NAMES[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Words that are secrets: a password is shown to nobody. */
 static bool
 is_secret(const OrrCommandContext *context, size_t word)
@@ -18,13 +34,12 @@ is_secret(const OrrCommandContext *context, size_t word)
     const char *name = context->command->name;
 
     return (strcmp(name, "auth") == 0 && word > 0) ||
-           (strcmp(name, "hello") == 0 && word > 1) ||
+           (strcmp(name, "hello") == 0 && word > 1 &&
+            (word > 2 || !orr_word_is(context->args[word], "auth"))) ||
            (strcmp(name, "acl|setuser") == 0 && word > 2) ||
            (strcmp(name, "migrate") == 0 && orr_migrate_is_secret(context->args, word)) ||
            (strcmp(name, "config|set") == 0 && word > 2 && word % 2 == 1 &&
-            (orr_word_is(context->args[word - 1], "requirepass") ||
-             orr_word_is(context->args[word - 1], "masterauth") ||
-             orr_word_is(context->args[word - 1], "bus-key")));
+            is_secret_setting(context->args[word - 1]));
 }
 
 static OrrBytes

@@ -17,6 +17,8 @@ orr_session_reset(OrrNode *node, OrrClient *client)
     client->readonly = false;
     client->monitor = false;
     client->no_evict = false;
+    client->no_touch = false;
+    client->import_source = false;
     client->reply_mode = ORR_REPLY_ON;
     orr_session_begin(node, client);
     client->protocol = 2;

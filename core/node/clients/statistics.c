@@ -78,9 +78,9 @@ orr_node_command_statistics(const OrrNode *node, size_t index, OrrCommandStatist
             .duration_ns = row->duration_ns,
             .rejected = row->rejected,
             .failed = row->failed,
-            .p50_ns = orr_meter_quantile(row, 500),
-            .p99_ns = orr_meter_quantile(row, 990),
-            .p999_ns = orr_meter_quantile(row, 999),
+            .p50_ns = orr_meter_quantile(row, 500000),
+            .p99_ns = orr_meter_quantile(row, 990000),
+            .p999_ns = orr_meter_quantile(row, 999000),
         };
         return ORR_OK;
     }

@@ -29,6 +29,7 @@ struct OrrTracking {
     GArray *due;
     GArray *changes;
     size_t clients;
+    size_t items;      /* readers of all entries */
     size_t broadcasts; /* clients with BCAST */
     OrrReply *message;
 };
@@ -147,6 +148,30 @@ orr_tracking_keys(const OrrNode *node)
     return node->tracking == NULL ? 0 : g_hash_table_size(node->tracking->entries);
 }
 
+size_t
+orr_tracking_items(const OrrNode *node)
+{
+    return node->tracking == NULL ? 0 : node->tracking->items;
+}
+
+size_t
+orr_tracking_prefixes(const OrrNode *node)
+{
+    g_autoptr(GHashTable) all = g_hash_table_new(orr_bytes_key_hash, g_bytes_equal);
+    GHashTableIter iter;
+    gpointer value;
+
+    g_hash_table_iter_init(&iter, node->clients.by_id);
+    while (g_hash_table_iter_next(&iter, NULL, &value)) {
+        const OrrTracker *tracker = ((const OrrClient *)value)->tracker;
+
+        for (guint i = 0; tracker != NULL && i < tracker->prefixes->len; i++) {
+            (void)g_hash_table_add(all, g_ptr_array_index(tracker->prefixes, i));
+        }
+    }
+    return g_hash_table_size(all);
+}
+
 /* What changes */
 
 static void
@@ -159,7 +184,7 @@ add_due(OrrTracking *tracking, uint64_t client, GBytes *key)
 
 /* Its readers are to be told, once: whoever reads it again is remembered again. */
 static void
-invalidate(OrrNode *node, Entry *entry)
+invalidate(OrrNode *node, Entry *entry, const OrrClient *writer)
 {
     OrrTracking *tracking = node->tracking;
 
@@ -169,12 +194,23 @@ invalidate(OrrNode *node, Entry *entry)
         const OrrTracker *tracker = client == NULL ? NULL : client->tracker;
 
         if (tracker != NULL && (tracker->modes & ORR_TRACKING_BCAST) == 0 &&
-            !((tracker->modes & ORR_TRACKING_NOLOOP) != 0 && client == node->clients.running)) {
+            !((tracker->modes & ORR_TRACKING_NOLOOP) != 0 && client == writer)) {
             add_due(tracking, id, entry->key);
         }
     }
+    tracking->items -= entry->readers->len;
     g_queue_unlink(&tracking->order, &entry->place);
     g_hash_table_remove(tracking->entries, entry->key);
+}
+
+void
+orr_tracking_make_room(OrrNode *node, size_t more)
+{
+    size_t limit = node->config.settings.tracked_keys_max;
+
+    while (limit > 0 && orr_tracking_keys(node) + more > limit) {
+        invalidate(node, node->tracking->order.head->data, NULL);
+    }
 }
 
 void
@@ -195,6 +231,7 @@ orr_tracking_note_replaced(OrrNode *node)
         }
     }
     g_queue_init(&tracking->order);
+    tracking->items = 0;
     g_hash_table_remove_all(tracking->entries);
 }
 
@@ -215,7 +252,7 @@ orr_tracking_note_write(OrrNode *node, const OrrRecord *record)
     key = g_bytes_new_static(record->key.data, record->key.size);
     entry = g_hash_table_lookup(tracking->entries, key);
     if (entry != NULL) {
-        invalidate(node, entry);
+        invalidate(node, entry, node->clients.running);
     }
     if (tracking->broadcasts > 0) {
         Change change = {g_bytes_new(record->key.data, record->key.size),
@@ -239,7 +276,7 @@ orr_tracking_slots_changed(OrrNode *node)
         at = at->next;
         if (!orr_slotmap_owns(node->context.slotmap,
                               orr_slot_of_key(orr_bytes_of_key(entry->key)), &own->id)) {
-            invalidate(node, entry);
+            invalidate(node, entry, NULL);
         }
     }
 }
@@ -274,9 +311,7 @@ remember(OrrNode *node, OrrBytes key, uint64_t client)
     Entry *entry = g_hash_table_lookup(tracking->entries, lent);
 
     if (entry == NULL) {
-        if (g_hash_table_size(tracking->entries) == ORR_TRACKED_KEYS_MAX) {
-            invalidate(node, tracking->order.head->data);
-        }
+        orr_tracking_make_room(node, 1);
         entry = g_new0(Entry, 1);
         entry->key = g_bytes_new(key.data, key.size);
         entry->readers = g_array_new(FALSE, FALSE, sizeof(uint64_t));
@@ -284,7 +319,9 @@ remember(OrrNode *node, OrrBytes key, uint64_t client)
         g_queue_push_tail_link(&tracking->order, &entry->place);
         g_hash_table_insert(tracking->entries, entry->key, entry);
     }
+    tracking->items -= entry->readers->len;
     add_reader(entry->readers, client);
+    tracking->items += entry->readers->len;
 }
 
 void
@@ -298,7 +335,8 @@ orr_tracking_note_read(OrrNode *node, const OrrCommandContext *context)
     size_t *words = few;
     size_t count;
 
-    if ((command->flags & ORR_COMMAND_READONLY) == 0 ||
+    if ((command->flags & (ORR_COMMAND_READONLY | ORR_COMMAND_ALL_NODES)) !=
+            ORR_COMMAND_READONLY ||
         (tracker->modes & ORR_TRACKING_BCAST) != 0 ||
         ((tracker->modes & ORR_TRACKING_OPTIN) != 0 && !tracker->caching) ||
         ((tracker->modes & ORR_TRACKING_OPTOUT) != 0 && tracker->caching)) {

@@ -16,8 +16,6 @@
 
 #include "node/clients/client.h"
 
-/* Keys that are remembered; one more, and the oldest is forgotten, and its readers are told. */
-#define ORR_TRACKED_KEYS_MAX 1000000u
 #define ORR_TRACKING_PREFIXES_MAX 1000u /* of one client */
 
 typedef enum OrrTrackingMode {
@@ -48,6 +46,8 @@ void orr_tracking_end(OrrNode *node, OrrClient *client);
 
 /* The client, which tracks, has run a command: its keys are remembered if it read them. */
 void orr_tracking_note_read(OrrNode *node, const OrrCommandContext *context);
+/* Invalidates the oldest keys until `more` new ones fit into `tracked_keys_max`. */
+void orr_tracking_make_room(OrrNode *node, size_t more);
 /* A record was applied here. */
 void orr_tracking_note_write(OrrNode *node, const OrrRecord *record);
 /* Everything may have changed: a copy of another node's data is the data now. */
@@ -63,5 +63,9 @@ void orr_tracking_deliver(OrrNode *node, OrrEffects *out);
 /* For INFO. */
 size_t orr_tracking_clients(const OrrNode *node);
 size_t orr_tracking_keys(const OrrNode *node);
+/* Pairs of a key and a client that has read it. */
+size_t orr_tracking_items(const OrrNode *node);
+/* Different prefixes of all clients. */
+size_t orr_tracking_prefixes(const OrrNode *node);
 
 #endif

@@ -188,6 +188,34 @@ orr_transaction_slot(const OrrClient *client, OrrHashSlotBy hash_slot_by, uint16
 
 /* Watching */
 
+unsigned
+orr_transaction_watched(const OrrClient *client)
+{
+    const OrrTransaction *transaction = client->transaction;
+
+    return transaction == NULL || transaction->watched == NULL
+               ? 0
+               : g_hash_table_size(transaction->watched);
+}
+
+unsigned
+orr_transactions_watched(const OrrNode *node)
+{
+    g_autoptr(GHashTable) all = g_hash_table_new(hash_of, is_same);
+
+    for (guint i = 0; i < node->clients.watchers->len; i++) {
+        const OrrClient *client = g_ptr_array_index(node->clients.watchers, i);
+        GHashTableIter iter;
+        gpointer key;
+
+        g_hash_table_iter_init(&iter, client->transaction->watched);
+        while (g_hash_table_iter_next(&iter, &key, NULL)) {
+            (void)g_hash_table_add(all, key);
+        }
+    }
+    return g_hash_table_size(all);
+}
+
 static OrrVersion
 version_now(OrrCommandContext *context, uint16_t slot, OrrBytes key)
 {
@@ -228,10 +256,6 @@ run_watch(OrrCommandContext *context)
     OrrTransaction *transaction = transaction_of(orr_command_client(context));
     OrrValue stale;
 
-    if (transaction->open) {
-        orr_reply_error(context->reply, "ERR WATCH inside MULTI is not allowed");
-        return;
-    }
     if (transaction->watched == NULL) {
         transaction->watched = g_hash_table_new_full(hash_of, is_same, g_free, NULL);
         g_ptr_array_add(orr_command_node(context)->clients.watchers,
@@ -309,10 +333,6 @@ run_multi(OrrCommandContext *context)
 {
     OrrTransaction *transaction = transaction_of(orr_command_client(context));
 
-    if (transaction->open) {
-        orr_reply_error(context->reply, "ERR MULTI calls can not be nested");
-        return;
-    }
     transaction->open = true;
     orr_reply_ok(context->reply);
 }
@@ -394,12 +414,13 @@ const OrrCommand orr_commands_transaction[] = {
     ROW("discard", 1, QUICK, "2.0.0", run_discard, "Forgets what was queued."),
     ROW("exec", 1, AT_ONCE | ORR_COMMAND_SKIP_SLOWLOG, "1.2.0", run_exec,
         "Runs what was queued, all at once."),
-    ROW("multi", 1, QUICK, "1.2.0", run_multi, "Queues commands from now on."),
+    ROW("multi", 1, QUICK | ORR_COMMAND_ALONE, "1.2.0", run_multi,
+        "Queues commands from now on."),
     ROW("unwatch", 1, QUICK & ~(uint32_t)ORR_COMMAND_AT_ONCE, "2.2.0", run_unwatch,
         "Forgets what is watched."),
     {.name = "watch",
      .arity = -2,
-     .flags = QUICK,
+     .flags = QUICK | ORR_COMMAND_ALONE,
      .first_key = 1,
      .last_key = -1,
      .key_step = 1,

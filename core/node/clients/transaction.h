@@ -65,4 +65,8 @@ orr_transaction_flags(const OrrClient *client, const OrrCommand *command)
 }
 bool orr_transaction_is_exec(const OrrCommand *command);
 
+/* The number of keys that a client watches, and of different keys that all clients watch. */
+unsigned orr_transaction_watched(const OrrClient *client);
+unsigned orr_transactions_watched(const OrrNode *node);
+
 #endif

@@ -381,6 +381,19 @@ first_field(const OrrCommand *command, const OrrBytes *args, size_t arg_count)
     return command->field > 0 ? (size_t)command->field : 0;
 }
 
+static OrrCommandSlot
+named_slot(const OrrCommand *command, const OrrBytes *args, size_t arg_count, uint16_t *slot)
+{
+    int64_t number;
+
+    if ((command->flags & ORR_COMMAND_NAMES_SLOT) == 0 || arg_count < 3 ||
+        !orr_parse_integer(args[2], &number) || (uint64_t)number >= ORR_SLOT_COUNT) {
+        return ORR_SLOT_NONE;
+    }
+    *slot = (uint16_t)number;
+    return ORR_SLOT_ONE;
+}
+
 OrrCommandSlot
 orr_command_slot(const OrrCommand *command, const OrrBytes *args, size_t arg_count,
                  OrrHashSlotBy hash_slot_by, uint16_t *slot)
@@ -393,7 +406,7 @@ orr_command_slot(const OrrCommand *command, const OrrBytes *args, size_t arg_cou
     }
     if (command->first_key == 0 || command->keys != NULL ||
         (size_t)command->first_key >= arg_count) {
-        return ORR_SLOT_NONE;
+        return named_slot(command, args, arg_count, slot);
     }
     if (hash_slot_by == ORR_HASH_SLOT_BY_FIELD && command->group == ORR_GROUP_HASH) {
         size_t field = first_field(command, args, arg_count);

@@ -28,6 +28,7 @@ static const Family FAMILIES[] = {
      "xrevrange xsetid xtrim "},
     {"this node keeps strings and hashes, no HyperLogLogs",
      " pfadd pfcount pfdebug pfmerge pfselftest "},
+    {"use WAIT, with `appendfsync always`", " waitaof "},
     {"this node runs no scripts", " eval eval_ro evalsha evalsha_ro fcall fcall_ro "},
     {"nodes replicate by CLUSTER REPLICATE, in a protocol of their own",
      " failover psync replicaof slaveof "},

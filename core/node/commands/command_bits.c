@@ -304,7 +304,7 @@ source(const OrrCommandContext *context, size_t index)
     OrrValue value = {.value = ORR_BYTES_EMPTY};
 
     (void)orr_keyspace_get(context->keyspace, orr_key_slot(context, context->args[index]),
-                           context->args[index], context->wall_ms, &value);
+                           context->args[index], orr_lookup_ms(context), &value);
     return value;
 }
 

@@ -220,7 +220,7 @@ run_reply(OrrCommandContext *context)
 }
 
 static void
-run_no_evict(OrrCommandContext *context)
+switch_mode(OrrCommandContext *context, bool *mode)
 {
     bool on = orr_arg_is(context->args[2], "on");
 
@@ -228,11 +228,42 @@ run_no_evict(OrrCommandContext *context)
         orr_reply_error(context->reply, ORR_ERROR_SYNTAX);
         return;
     }
-    orr_command_client(context)->no_evict = on;
+    *mode = on;
     orr_reply_ok(context->reply);
 }
 
-/* Tracking of what clients have cached: there is none, and whoever asks is told so. */
+static void
+run_no_evict(OrrCommandContext *context)
+{
+    switch_mode(context, &orr_command_client(context)->no_evict);
+}
+
+static void
+run_no_touch(OrrCommandContext *context)
+{
+    switch_mode(context, &orr_command_client(context)->no_touch);
+}
+
+static void
+run_import_source(OrrCommandContext *context)
+{
+    if (!context->importing && !orr_arg_is(context->args[2], "off")) {
+        orr_reply_error(context->reply, "ERR Server is not in import mode");
+        return;
+    }
+    switch_mode(context, &orr_command_client(context)->import_source);
+}
+
+/* A cluster redirects every client, so the capability only shows in CLIENT LIST. */
+static void
+run_capa(OrrCommandContext *context)
+{
+    for (size_t i = 2; i < context->arg_count; i++) {
+        orr_command_client(context)->takes_redirects |=
+            orr_arg_is(context->args[i], "redirect");
+    }
+    orr_reply_ok(context->reply);
+}
 
 #define OWN                                                                                    \
     (ORR_COMMAND_NOSCRIPT | ORR_COMMAND_LOADING | ORR_COMMAND_STALE | ORR_COMMAND_ON_CONNECTION)
@@ -254,10 +285,14 @@ run_no_evict(OrrCommandContext *context)
 static const OrrCommand SUBCOMMANDS[] = {
     ROW("caching", 3, OWN, "(YES|NO)", "6.0.0", orr_run_client_caching,
         "Whether what the next command reads is cached."),
+    ROW("capa", -3, OWN, "<capability> [<capability> ...]", "8.0.0", run_capa,
+        "Declares capabilities of this client."),
     ROW("getname", 2, OWN, NULL, "2.6.9", run_getname, "The name of this connection."),
     ROW("getredir", 2, OWN, NULL, "6.0.0", orr_run_client_getredir,
         "Which connection hears what tracking has to say."),
     ROW("id", 2, OWN, NULL, "5.0.0", run_id, "The number of this connection."),
+    ROW("import-source", 3, OWN, "(ON|OFF)", "8.1.0", run_import_source,
+        "Lets this connection see expired keys while import-mode is on."),
     ROW("info", 2, OWN, NULL, "6.2.0", run_info, "This connection, as a line of LIST."),
     ROW("kill", -3, ADMIN, "<ip:port>|(" FILTERS ")", "2.4.0", run_kill,
         "Closes the connections that pass all filters."),
@@ -265,9 +300,12 @@ static const OrrCommand SUBCOMMANDS[] = {
         "The connections that pass all filters, one a line."),
     ROW("no-evict", 3, ADMIN, "(ON|OFF)", "7.0.0", run_no_evict,
         "Whether this connection may be closed for want of memory."),
+    ROW("no-touch", 3, OWN, "(ON|OFF)", "7.2.0", run_no_touch,
+        "Keeps reads of this connection from counting as use of a key."),
     ROW("pause", -3, ADMIN, "<timeout> [WRITE|ALL]", "3.0.0", run_pause,
         "Holds commands of all clients back for so many milliseconds."),
-    ROW("reply", 3, OWN, "(ON|OFF|SKIP)", "3.2.0", run_reply, "Whether answers are wanted."),
+    ROW("reply", 3, OWN | ORR_COMMAND_ALONE, "(ON|OFF|SKIP)", "3.2.0", run_reply,
+        "Whether answers are wanted."),
     ROW("setinfo", 4, OWN, "(LIB-NAME|LIB-VER) <value>", "7.2.0", run_setinfo,
         "Which library speaks."),
     ROW("setname", 3, OWN, "<name>", "2.6.9", run_setname, "Names this connection."),

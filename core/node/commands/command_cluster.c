@@ -234,6 +234,10 @@ static const OrrCommand SUBCOMMANDS[] = {
         "Takes ranges of slots away from whoever owns them."),
     ROW("failover", -2, ROLE, "[FORCE|TAKEOVER]", "3.0.0", orr_cluster_failover,
         "Makes this replica the primary of its shard."),
+    ROW("flushslot", -3,
+        ORR_COMMAND_WRITE | ORR_COMMAND_ADMIN | ORR_COMMAND_ON_KEYSPACE |
+            ORR_COMMAND_NO_ASYNC_LOADING | ORR_COMMAND_NAMES_SLOT | ORR_COMMAND_ALONE,
+        "<slot> [ASYNC|SYNC]", "9.0.0", orr_cluster_flushslot, "Deletes all keys of a slot."),
     ROW("flushslots", 2, ROLE, NULL, "3.0.0", orr_cluster_flushslots,
         "Takes all slots away from this node's shard."),
     ROW("forget", 3, ROLE, "<node-id>", "3.0.0", orr_cluster_forget,

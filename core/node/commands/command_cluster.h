@@ -36,6 +36,7 @@ void orr_cluster_cancelslotmigrations(OrrCommandContext *context);
 void orr_cluster_migration(OrrCommandContext *context);
 void orr_cluster_countkeysinslot(OrrCommandContext *context);
 void orr_cluster_getkeysinslot(OrrCommandContext *context);
+void orr_cluster_flushslot(OrrCommandContext *context);
 void orr_cluster_slot_stats(OrrCommandContext *context);
 /* Calls orr_node_propose(), and answers the client when the claims are decided. */
 OrrStatus orr_cluster_propose(OrrCommandContext *context, const OrrSlotsRecord *claims,

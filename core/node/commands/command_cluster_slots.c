@@ -1,5 +1,6 @@
 /* command_cluster_slots.c - CLUSTER ADDSLOTS, DELSLOTS, SETSLOT, ...: who owns slots, and what
  * is in them. */
+#include "node/clients/bytes_key.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_cluster.h"
 
@@ -257,6 +258,42 @@ orr_cluster_countkeysinslot(OrrCommandContext *context)
                               orr_keyspace_is_hidden(context->keyspace, slot)
                           ? 0
                           : (int64_t)orr_keyspace_count_slot(context->keyspace, slot));
+}
+
+static bool
+copy_key(const OrrValue *value, void *keys)
+{
+    g_ptr_array_add(keys, g_bytes_new(value->key.data, value->key.size));
+    return true;
+}
+
+/* Deletes key by key, as DEL would, so that subscribers and caches hear of each. */
+void
+orr_cluster_flushslot(OrrCommandContext *context)
+{
+    g_autoptr(GPtrArray) keys = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
+    const OrrSlotMap *map = orr_command_node(context)->context.slotmap;
+    OrrBytes last = context->args[context->arg_count - 1];
+
+    if (!context->slot_known) {
+        orr_reply_error(context->reply, "ERR Invalid or out of range slot");
+        return;
+    }
+    if (context->arg_count != 3u + (orr_arg_is(last, "async") || orr_arg_is(last, "sync"))) {
+        orr_reply_error(context->reply, ORR_ERROR_SYNTAX);
+        return;
+    }
+    if (orr_slotmap_get(map, context->slot).state != ORR_SLOT_STABLE) {
+        orr_reply_error(context->reply,
+                        "TRYAGAIN Keys of this slot are on their way to another node");
+        return;
+    }
+    (void)orr_keyspace_scan_slot(context->keyspace, context->slot, 0, SIZE_MAX, ORR_ANY_TIME,
+                                 copy_key, keys);
+    for (guint i = 0; i < keys->len; i++) {
+        orr_emit_delete(context, context->slot, orr_bytes_of_key(g_ptr_array_index(keys, i)));
+    }
+    orr_reply_ok(context->reply);
 }
 
 typedef struct KeyList {

@@ -393,11 +393,12 @@ orr_reply_cluster_shards(const OrrCommandContext *context)
         const OrrShard *shard = members->shards[i];
         size_t nodes_at;
         size_t nodes = 0;
+        char id[ORR_ID_HEX_SIZE + 1];
 
         if (shard->epoch == 0) {
             continue;
         }
-        orr_reply_map(reply, 2);
+        orr_reply_map(reply, 3);
         orr_reply_bulk_string(reply, "slots");
         reply_shard_slots(runs, reply, shard);
         orr_reply_bulk_string(reply, "nodes");
@@ -409,9 +410,31 @@ orr_reply_cluster_shards(const OrrCommandContext *context)
             }
         }
         orr_reply_insert_array(reply, nodes_at, nodes);
+        orr_id_format(&shard->id, id);
+        orr_reply_bulk_string(reply, "id");
+        orr_reply_bulk_string(reply, id);
         shards++;
     }
     orr_reply_insert_array(reply, at, shards);
+}
+
+/* `of_owners`: only primaries with slots count, which are the nodes that vote in Valkey. */
+static void
+add_failures(const OrrMembers *members, const char *name, bool of_owners, GString *text)
+{
+    unsigned suspected = 0;
+    unsigned failed = 0;
+
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (!of_owners || (orr_member_is_primary(member) && member->shard->slot_count > 0)) {
+            suspected += member->state == ORR_MEMBER_ALIVE && !orr_member_answers(member);
+            failed += member->state == ORR_MEMBER_FAILED;
+        }
+    }
+    g_string_append_printf(text, "cluster_%s_pfail:%u\r\ncluster_%s_fail:%u\r\n", name,
+                           suspected, name, failed);
 }
 
 void
@@ -440,6 +463,8 @@ orr_reply_cluster_info(OrrNode *node, OrrReply *reply)
                            ORR_SLOT_COUNT - node->slots.uncovered);
     g_string_append_printf(text, "cluster_slots_fail:%u\r\n",
                            node->slots.uncovered - unassigned);
+    add_failures(members, "nodes", false, text);
+    add_failures(members, "voting_nodes", true, text);
     g_string_append_printf(text, "cluster_known_nodes:%u\r\ncluster_size:%u\r\n", known, size);
     g_string_append_printf(text,
                            "cluster_current_epoch:%" G_GUINT64_FORMAT

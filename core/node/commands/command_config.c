@@ -4,6 +4,7 @@
 #include "node/clients/client.h"
 #include "node/clients/meter.h"
 #include "node/clients/slot_use.h"
+#include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_util.h"
 
@@ -35,6 +36,10 @@ orr_node_on_answer(OrrNode *node, const OrrEvent *event, OrrEffects *out)
     if (client == NULL || client->waiting != ORR_CLIENT_WAITS_FOR_HOST) {
         return ORR_REFUSED;
     }
+    if (event->answer.bytes.size > 0 && event->answer.bytes.data[0] == '-') {
+        node->statistics.error_replies++;
+        orr_meter_error(node->meter, event->answer.bytes);
+    }
     if (client->owed != NULL) {
         if (!orr_client_pay(node, client, event->answer.bytes)) {
             return ORR_OK;
@@ -63,6 +68,7 @@ orr_node_on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out
     orr_node_show_face(node, out);
     orr_node_set_replication(node);
     orr_keyspace_set_piece_size(node->keyspace, settings->piece_size);
+    orr_tracking_make_room(node, 0);
     orr_client_idle_begin(node);
     orr_node_trace(node, ORR_TRACE_ADMIN, NULL, "other settings", out);
     return ORR_OK;

@@ -108,8 +108,9 @@ reply_hello(OrrCommandContext *context)
     OrrNode *node = orr_command_node(context);
     OrrClient *client = orr_command_client(context);
     OrrReply *reply = context->reply;
+    const char *zone = node->config.settings.contact.zone;
 
-    orr_reply_map(reply, 7);
+    orr_reply_map(reply, zone[0] == '\0' ? 7 : 8);
     orr_reply_bulk_string(reply, "server");
     orr_reply_bulk_string(reply, "redis");
     orr_reply_bulk_string(reply, "version");
@@ -124,6 +125,10 @@ reply_hello(OrrCommandContext *context)
     orr_reply_bulk_string(reply, orr_node_is_primary(node) ? "master" : "replica");
     orr_reply_bulk_string(reply, "modules");
     orr_reply_array(reply, 0);
+    if (zone[0] != '\0') {
+        orr_reply_bulk_string(reply, "availability_zone");
+        orr_reply_bulk_string(reply, zone);
+    }
 }
 
 /* [AUTH user password] [SETNAME name]; false: wrong, and the client is told. */

@@ -44,7 +44,7 @@ dump_hash(OrrCommandContext *context, const OrrValue *hash, GByteArray *out)
                      .wall_ahead_ms = context->wall_ahead_ms};
 
     (void)orr_keyspace_scan_fields_at(context->keyspace, hash->slot, context->args[1], 0,
-                                      SIZE_MAX, context->wall_ms, dump_field, &dump);
+                                      SIZE_MAX, orr_lookup_ms(context), dump_field, &dump);
     orr_rdb_begin(out, dump.expire ? ORR_RDB_HASH_EXPIRING : ORR_RDB_HASH);
     orr_rdb_put_length(out, dump.count);
     g_byte_array_append(out, fields->data, fields->len);
@@ -212,7 +212,7 @@ take_field(void *context, OrrBytes name, OrrBytes value, int64_t expire_ms)
 
     if (expire_ms != 0) {
         expire_ms -= wish->context->wall_ahead_ms;
-        if (expire_ms <= wish->context->wall_ms) {
+        if (orr_expires_at_once(wish->context, expire_ms)) {
             return;
         }
     }
@@ -226,9 +226,11 @@ static bool
 payload_is_good(OrrCommandContext *context, Restore *wish)
 {
     OrrRdbSink measure = {wish, measure_string, measure_field};
+    bool relaxed = orr_command_node(context)->config.settings.rdb_check_relaxed != 0;
 
     wish->fits = wish->key.size <= ORR_KEY_SIZE_MAX;
-    if (orr_rdb_verify(context->args[3]) != ORR_OK) {
+    if ((relaxed ? orr_rdb_verify_sum(context->args[3]) : orr_rdb_verify(context->args[3])) !=
+        ORR_OK) {
         orr_reply_error(context->reply, "ERR DUMP payload version or checksum are wrong");
         return false;
     }
@@ -256,7 +258,8 @@ restore(OrrCommandContext *context, Restore *wish, bool exists)
 {
     OrrNode *node = orr_command_node(context);
     OrrRdbSink take = {wish, take_string, take_field};
-    bool gone = wish->expire_ms != ORR_EXPIRE_NEVER && wish->expire_ms <= context->wall_ms;
+    bool gone =
+        wish->expire_ms != ORR_EXPIRE_NEVER && orr_expires_at_once(context, wish->expire_ms);
 
     orr_node_group_begin(node);
     if (context->part) {

@@ -65,8 +65,9 @@ expire(OrrCommandContext *context, OrrTimeUnit unit, bool absolute)
     bool sets = orr_find(context, context->args[1], &value) == ORR_OK &&
                 orr_expire_is_wanted(&options, value.expire_ms, expire_ms);
 
-    if (sets && expire_ms <= context->wall_ms) {
+    if (sets && orr_expires_at_once(context, expire_ms)) {
         orr_emit_delete(context, value.slot, context->args[1]);
+        context->expired++;
     } else if (sets) {
         orr_emit_expire(context, value.slot, context->args[1], expire_ms);
     }

@@ -108,7 +108,7 @@ find_field(const OrrCommandContext *context, OrrBytes name, OrrValue *field)
     OrrBytes key = context->args[1];
 
     return orr_keyspace_get_field(context->keyspace, orr_field_slot(context, key, name), key,
-                                  name, context->wall_ms, field) == ORR_OK;
+                                  name, orr_lookup_ms(context), field) == ORR_OK;
 }
 
 /* The time of this field is over. */
@@ -132,7 +132,7 @@ set_expiry(OrrCommandContext *context, OrrBytes name, const OrrExpireOptions *op
     if (!orr_expire_is_wanted(options, field.field_expire_ms, expire_ms)) {
         return ANSWER_CONDITION;
     }
-    if (expire_ms <= context->wall_ms) {
+    if (orr_expires_at_once(context, expire_ms)) {
         expire_now(context, &field, name);
         return ANSWER_DELETED;
     }
@@ -308,9 +308,9 @@ take_option(const OrrCommandContext *context, size_t i, size_t end, bool sets,
         return 2;
     }
     if (!sets) {
-        return choose(word, "persist", &options->persist, timed);
+        return choose(word, "persist", &options->persist, options->expires);
     }
-    return choose(word, "keepttl", &options->keep_ttl, timed) ||
+    return choose(word, "keepttl", &options->keep_ttl, options->expires) ||
            choose(word, "nx", &options->nx, options->xx) ||
            choose(word, "xx", &options->xx, options->nx) ||
            choose(word, "fnx", &options->fnx, options->fxx) ||
@@ -371,7 +371,7 @@ run_hgetex(OrrCommandContext *context)
         orr_reply_value(context, &field);
         if (options.persist) {
             (void)persist(context, &field, name);
-        } else if (options.expires && expire_ms <= context->wall_ms) {
+        } else if (options.expires && orr_expires_at_once(context, expire_ms)) {
             expire_now(context, &field, name);
         } else if (options.expires) {
             orr_emit_field_expiry(context, field.slot, context->args[1], name, expire_ms);
@@ -404,9 +404,9 @@ set_field(OrrCommandContext *context, size_t word, const OrrValue *hash,
     bool found = orr_keyspace_get_field(context->keyspace, slot, key, name, ORR_ANY_TIME,
                                         &old) == ORR_OK;
     bool expired = found && old.field_expire_ms != ORR_EXPIRE_NEVER &&
-                   old.field_expire_ms <= context->wall_ms;
+                   old.field_expire_ms <= orr_lookup_ms(context);
 
-    if (options->expires && expire_ms <= context->wall_ms) {
+    if (options->expires && orr_expires_at_once(context, expire_ms)) {
         context->expired_fields++;
         if (found) {
             orr_emit_delete_field(context, slot, key, name);

@@ -34,7 +34,7 @@ count_live(const OrrCommandContext *context, const OrrValue *hash)
         return hash->field_count;
     }
     (void)orr_keyspace_scan_fields_at(context->keyspace, hash->slot, context->args[1], 0,
-                                      SIZE_MAX, context->wall_ms, count_field, &count);
+                                      SIZE_MAX, orr_lookup_ms(context), count_field, &count);
     return count;
 }
 
@@ -86,7 +86,8 @@ list_all(OrrCommandContext *context, bool names, bool values)
     }
     if (status == ORR_OK) {
         (void)orr_keyspace_scan_fields_at(context->keyspace, hash.slot, context->args[1], 0,
-                                          SIZE_MAX, context->wall_ms, list_field, &listing);
+                                          SIZE_MAX, orr_lookup_ms(context), list_field,
+                                          &listing);
     }
 }
 
@@ -145,7 +146,7 @@ run_hscan(OrrCommandContext *context)
     /* the elements first, then what goes before them: the cursor is known only afterwards */
     cursor = status == ORR_OK
                  ? orr_keyspace_scan_fields_at(context->keyspace, hash.slot, context->args[1],
-                                               cursor, options.count, context->wall_ms,
+                                               cursor, options.count, orr_lookup_ms(context),
                                                list_field, &listing)
                  : 0;
     orr_reply_insert_array(context->reply, head, (values ? 2 : 1) * listing.count);
@@ -202,13 +203,13 @@ random_live_field(OrrCommandContext *context, const OrrValue *hash, uint64_t liv
         if (orr_keyspace_random_field(context->keyspace, hash->slot, context->args[1],
                                       context->rng, field) == ORR_OK &&
             (field->field_expire_ms == ORR_EXPIRE_NEVER ||
-             field->field_expire_ms > context->wall_ms)) {
+             field->field_expire_ms > orr_lookup_ms(context))) {
             return;
         }
     }
     pick.skip = orr_rng_below(context->rng, live);
     (void)orr_keyspace_scan_fields_at(context->keyspace, hash->slot, context->args[1], 0,
-                                      SIZE_MAX, context->wall_ms, pick_field, &pick);
+                                      SIZE_MAX, orr_lookup_ms(context), pick_field, &pick);
 }
 
 static void
@@ -227,7 +228,8 @@ reply_random_fields(OrrCommandContext *context, const OrrValue *hash, int64_t co
     orr_reply_array(context->reply, wanted * (values && !pairs ? 2 : 1));
     if (count > 0) {
         (void)orr_keyspace_scan_fields_at(context->keyspace, hash->slot, context->args[1], 0,
-                                          SIZE_MAX, context->wall_ms, sample_field, &sample);
+                                          SIZE_MAX, orr_lookup_ms(context), sample_field,
+                                          &sample);
     }
     for (; count < 0 && wanted > 0; wanted--) {
         OrrValue field;

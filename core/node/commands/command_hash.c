@@ -11,8 +11,9 @@ expiry_elsewhere(const OrrCommandContext *context, OrrBytes key)
     uint32_t slot = orr_keyspace_next_part(context->keyspace, key, 0);
     OrrValue part = {.expire_ms = ORR_EXPIRE_NEVER};
 
-    while (slot < ORR_KEYSPACE_SLOTS && orr_keyspace_get(context->keyspace, (uint16_t)slot, key,
-                                                         context->wall_ms, &part) != ORR_OK) {
+    while (slot < ORR_KEYSPACE_SLOTS &&
+           orr_keyspace_get(context->keyspace, (uint16_t)slot, key, orr_lookup_ms(context),
+                            &part) != ORR_OK) {
         slot = orr_keyspace_next_part(context->keyspace, key, slot + 1);
     }
     return part.expire_ms;
@@ -40,7 +41,7 @@ find_field_quietly(OrrCommandContext *context, OrrBytes field, OrrValue *value)
     OrrBytes key = context->args[1];
 
     return orr_keyspace_get_field(context->keyspace, orr_field_slot(context, key, field), key,
-                                  field, context->wall_ms, value);
+                                  field, orr_lookup_ms(context), value);
 }
 
 /* The same; if the key holds a string, the client is told. */
@@ -92,7 +93,7 @@ set_fields(OrrCommandContext *context)
 
         slot = orr_field_slot(context, key, context->args[i]);
         if (orr_keyspace_get_field(context->keyspace, slot, key, context->args[i],
-                                   context->wall_ms, &old) != ORR_OK) {
+                                   orr_lookup_ms(context), &old) != ORR_OK) {
             note_expired_field(context, slot, context->args[i]);
             created++;
         }
@@ -134,7 +135,7 @@ run_hsetnx(OrrCommandContext *context)
     }
 
     bool found = orr_keyspace_get_field(context->keyspace, slot, key, context->args[2],
-                                        context->wall_ms, &old) == ORR_OK;
+                                        orr_lookup_ms(context), &old) == ORR_OK;
 
     if (!found) {
         note_expired_field(context, slot, context->args[2]);
@@ -229,11 +230,11 @@ run_hgetdel(OrrCommandContext *context)
     size_t first = (size_t)context->command->field;
     int64_t count;
 
-    if (!orr_arg_is(context->args[first - 2], "fields")) {
-        orr_reply_error(context->reply, ORR_ERROR_SYNTAX);
+    if (!orr_integer_arg(context, first - 1, &count)) {
         return;
     }
-    if (!orr_integer_arg(context, first - 1, &count)) {
+    if (!orr_arg_is(context->args[first - 2], "fields")) {
+        orr_reply_error(context->reply, ORR_ERROR_SYNTAX);
         return;
     }
     if (count < 1 || (uint64_t)count != context->arg_count - first) {

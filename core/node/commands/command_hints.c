@@ -28,6 +28,7 @@ static const struct {
     {{ANY, SHARDS, SPECIAL},
      " function|stats info memory|doctor memory|malloc-stats memory|stats "},
     {{ANY, "request_policy:special"}, " scan "},
+    {{ANY, "request_policy:special", SPECIAL}, " clusterscan "},
     {{ANY_ORDER},
      " command command|docs command|info command|list function|list hgetall hkeys hvals "},
     {{NODES, ANY}, " slowlog|get commandlog|get "},

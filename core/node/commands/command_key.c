@@ -45,6 +45,7 @@ run_exists(OrrCommandContext *context)
 static void
 run_touch(OrrCommandContext *context)
 {
+    context->no_touch = false;
     count_keys(context, orr_find);
 }
 

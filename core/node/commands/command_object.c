@@ -46,7 +46,7 @@ static bool
 peek(OrrCommandContext *context, OrrValue *value)
 {
     if (orr_keyspace_get(context->keyspace, orr_key_slot(context, context->args[2]),
-                         context->args[2], context->wall_ms, value) == ORR_OK) {
+                         context->args[2], orr_lookup_ms(context), value) == ORR_OK) {
         return true;
     }
     orr_reply_null(context->reply);

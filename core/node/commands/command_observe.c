@@ -145,11 +145,13 @@ run_latest(OrrCommandContext *context)
 
         OrrLatencySample last = orr_latency_at(series, series->count - 1);
 
-        orr_reply_array(context->reply, 4);
+        orr_reply_array(context->reply, 6);
         orr_reply_bulk_string(context->reply, orr_latency_event_name((OrrLatencyEvent)i));
         orr_reply_integer(context->reply, last.wall_s);
         orr_reply_integer(context->reply, last.ms);
         orr_reply_integer(context->reply, series->longest_ms);
+        orr_reply_integer(context->reply, (int64_t)series->total_ms);
+        orr_reply_integer(context->reply, (int64_t)series->events);
         count++;
     }
     orr_reply_insert_array(context->reply, at, count);
@@ -202,6 +204,8 @@ run_graph(OrrCommandContext *context)
         event == ORR_LATENCY_EVENTS ? NULL
                                     : &orr_command_node(context)->observe.latency.series[event];
     g_autoptr(GString) text = NULL;
+    uint32_t high_ms = 0;
+    uint32_t low_ms = UINT32_MAX;
 
     if (series == NULL || series->count == 0) {
         orr_reply_error_about(context->reply, "ERR No samples available for event '",
@@ -209,8 +213,12 @@ run_graph(OrrCommandContext *context)
         return;
     }
     text = g_string_new(NULL);
-    g_string_append_printf(text, "%s - longest %u ms\n", orr_latency_event_name(event),
-                           series->longest_ms);
+    for (size_t i = 0; i < series->count; i++) {
+        high_ms = MAX(high_ms, orr_latency_at(series, i).ms);
+        low_ms = MIN(low_ms, orr_latency_at(series, i).ms);
+    }
+    g_string_append_printf(text, "%s - high %u ms, low %u ms (all time high %u ms)\n",
+                           orr_latency_event_name(event), high_ms, low_ms, series->longest_ms);
     for (size_t i = 0; i < series->count; i++) {
         OrrLatencySample sample = orr_latency_at(series, i);
         unsigned length = 1 + sample.ms * 50 / MAX(series->longest_ms, 1u);
@@ -293,7 +301,7 @@ reply_if_called(OrrNode *node, OrrReply *reply, const OrrCommand *command)
 {
     const OrrMeterRow *row = orr_meter_row(node->meter, orr_command_id(command));
 
-    if (row->calls == 0) {
+    if (row->calls == 0 || !node->config.settings.latency_tracking) {
         return 0;
     }
     reply_histogram(reply, command, row);

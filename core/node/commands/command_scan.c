@@ -1,12 +1,16 @@
-/* command_scan.c - keys of this node, whatever their slots: SCAN, KEYS, RANDOMKEY, DBSIZE. */
+/* command_scan.c - lists of keys: SCAN, KEYS, RANDOMKEY and DBSIZE for this node, CLUSTERSCAN
+ * for the cluster. */
+#include "node/commands/command_cluster.h"
 #include "node/commands/command_util.h"
+#include "node/commands/slot_cursor.h"
 
-#include <glib.h>
+#include <orrery/slots.h>
 
 typedef struct Listing {
     OrrReply *reply;
     OrrScanOptions options;
     size_t count;
+    size_t seen; /* also keys that the options leave out */
 } Listing;
 
 static bool
@@ -15,6 +19,7 @@ list_key(const OrrValue *value, void *context)
     Listing *listing = context;
     const char *type = value->type == ORR_KEY_STRING ? "string" : "hash";
 
+    listing->seen++;
     if ((listing->options.type.size > 0 && !orr_arg_is(listing->options.type, type)) ||
         (listing->options.has_pattern &&
          !orr_glob_matches(listing->options.pattern, value->key))) {
@@ -37,7 +42,7 @@ run_scan(OrrCommandContext *context)
         return;
     }
     cursor = orr_keyspace_scan(context->keyspace, cursor, listing.options.count,
-                               context->wall_ms, list_key, &listing);
+                               orr_lookup_ms(context), list_key, &listing);
     orr_reply_insert_array(context->reply, head, listing.count);
     orr_insert_cursor(context, head, cursor);
 }
@@ -49,9 +54,169 @@ run_keys(OrrCommandContext *context)
                        .options = {.pattern = context->args[1], .has_pattern = true}};
     size_t head = orr_reply_size(context->reply);
 
-    (void)orr_keyspace_scan(context->keyspace, 0, SIZE_MAX, context->wall_ms, list_key,
+    (void)orr_keyspace_scan(context->keyspace, 0, SIZE_MAX, orr_lookup_ms(context), list_key,
                             &listing);
     orr_reply_insert_array(context->reply, head, listing.count);
+}
+
+/* CLUSTERSCAN cursor [MATCH pattern] [COUNT count] [TYPE type] [SLOT slot] */
+
+#define ANY_SLOT UINT32_MAX
+#define FINGERPRINT_SIZE 12u /* hexadecimal digits */
+
+/* The keyspace has another order after each start and each full copy. */
+static void
+make_fingerprint(const OrrNode *node, char *text)
+{
+    char name[ORR_ID_HEX_SIZE + 64];
+    OrrReplicationView data;
+    OrrId id;
+
+    orr_replication_view(node->replication, &data);
+    orr_id_format(&node->sender.self, text);
+    g_snprintf(name, sizeof name, "%s %" G_GUINT64_FORMAT " %" G_GUINT64_FORMAT " %d", text,
+               node->boot.count, data.full_syncs_in, data.loading);
+    id = orr_id_of_name(orr_bytes_of_string(name));
+    orr_id_format(&id, text);
+    text[FINGERPRINT_SIZE] = '\0';
+}
+
+/* All keys that match are in one slot if no wildcard comes before the end of the hash tag. */
+static uint32_t
+slot_of_pattern(const OrrCommandContext *context, const OrrScanOptions *options)
+{
+    OrrBytes pattern = options->pattern;
+    size_t open = SIZE_MAX;
+    bool has_no_tag = false;
+
+    if (!options->has_pattern || orr_hashes_are_spread(context)) {
+        return ANY_SLOT;
+    }
+    for (size_t i = 0; i < pattern.size; i++) {
+        if (strchr("*?[\\", pattern.data[i]) != NULL) {
+            return ANY_SLOT;
+        }
+        if (pattern.data[i] == '{') {
+            open = MIN(open, i);
+        } else if (pattern.data[i] == '}' && open < i) {
+            has_no_tag |= i == open + 1;
+            if (!has_no_tag) {
+                break;
+            }
+        }
+    }
+    return orr_slot_of_key(pattern);
+}
+
+/* False: the option is wrong, and the client is told. */
+static bool
+slot_option(OrrCommandContext *context, uint32_t *slot)
+{
+    uint16_t number;
+
+    *slot = ANY_SLOT;
+    for (size_t i = 2; i + 1 < context->arg_count; i += 2) {
+        if (!orr_arg_is(context->args[i], "slot")) {
+            continue;
+        }
+        if (*slot != ANY_SLOT) {
+            orr_reply_error(context->reply, "ERR SLOT option can only be specified once");
+            return false;
+        }
+        if (!orr_cluster_parse_slot(context, context->args[i + 1], &number)) {
+            return false;
+        }
+        *slot = number;
+    }
+    return true;
+}
+
+/* Scans on through the slots of this shard. True: it has reached a slot of another shard. */
+static bool
+scan_slots(OrrCommandContext *context, bool one_slot, OrrSlotCursor *cursor, Listing *listing)
+{
+    const OrrNode *node = orr_command_node(context);
+    size_t count = listing->options.count;
+
+    do {
+        cursor->position = orr_keyspace_scan_slot(context->keyspace, (uint16_t)cursor->slot,
+                                                  cursor->position, count - listing->seen,
+                                                  orr_lookup_ms(context), list_key, listing);
+        if (cursor->position != 0) {
+            return false;
+        }
+        do {
+            cursor->slot = one_slot ? ORR_SLOT_COUNT : cursor->slot + 1;
+            if (cursor->slot == ORR_SLOT_COUNT ||
+                !orr_slotmap_owns(node->context.slotmap, (uint16_t)cursor->slot,
+                                  &orr_node_self(node)->shard->id)) {
+                return true;
+            }
+        } while (orr_keyspace_count_slot(context->keyspace, (uint16_t)cursor->slot) == 0);
+    } while (listing->seen < count);
+    return false;
+}
+
+static void
+insert_slot_cursor(OrrReply *reply, size_t head, OrrSlotCursor cursor, const char *fingerprint)
+{
+    char text[ORR_SLOT_CURSOR_SIZE];
+    char framed[ORR_SLOT_CURSOR_SIZE + 16];
+
+    orr_slot_cursor_format(cursor, fingerprint, text);
+    g_snprintf(framed, sizeof framed, "*2\r\n$%zu\r\n%s\r\n", strlen(text), text);
+    orr_reply_insert_raw(reply, head, orr_bytes_of_string(framed));
+}
+
+static void
+run_clusterscan(OrrCommandContext *context)
+{
+    Listing listing = {.reply = context->reply};
+    size_t head = orr_reply_size(context->reply);
+    bool begins = orr_arg_is(context->args[1], "0");
+    char fingerprint[ORR_ID_HEX_SIZE + 1];
+    OrrSlotCursor cursor = {0, 0};
+    bool elsewhere = true;
+    uint32_t named;
+    uint32_t only;
+
+    if (!orr_scan_options(context, 2, true, &listing.options) ||
+        !slot_option(context, &named)) {
+        return;
+    }
+    make_fingerprint(orr_command_node(context), fingerprint);
+    if (!begins && !orr_slot_cursor_parse(context->args[1], fingerprint, &cursor)) {
+        orr_reply_error(context->reply, "ERR Invalid cursor");
+        return;
+    }
+    if (!begins && named != ANY_SLOT && named != cursor.slot) {
+        orr_reply_error(context->reply, "ERR Cursor slot mismatch with SLOT argument");
+        return;
+    }
+    only = slot_of_pattern(context, &listing.options);
+    only = only == ANY_SLOT ? named : only;
+    if ((named != ANY_SLOT && named != only) || only < cursor.slot) {
+        cursor.slot = ORR_SLOT_COUNT;
+    } else if (only != ANY_SLOT && only > cursor.slot) {
+        cursor = (OrrSlotCursor){only, 0};
+    } else if (!begins) {
+        elsewhere = scan_slots(context, only != ANY_SLOT, &cursor, &listing);
+    }
+    orr_reply_insert_array(context->reply, head, listing.count);
+    insert_slot_cursor(context->reply, head, cursor, elsewhere ? "0" : fingerprint);
+}
+
+/* Any node answers the cursor "0"; others go to the owner of their slot. */
+static size_t
+cursor_as_key(const OrrBytes *args, size_t arg_count, size_t *words, size_t room)
+{
+    if (arg_count < 2 || orr_arg_is(args[1], "0")) {
+        return 0;
+    }
+    if (room > 0) {
+        words[0] = 1;
+    }
+    return 1;
 }
 
 #define RANDOM_TRIES 100u /* to meet a key that has not expired */
@@ -65,7 +230,7 @@ run_randomkey(OrrCommandContext *context)
         if (orr_keyspace_random(context->keyspace, context->rng, &value) != ORR_OK) {
             break;
         }
-        if (value.expire_ms == ORR_EXPIRE_NEVER || value.expire_ms > context->wall_ms) {
+        if (value.expire_ms == ORR_EXPIRE_NEVER || value.expire_ms > orr_lookup_ms(context)) {
             orr_reply_bulk(context->reply, value.key);
             return;
         }
@@ -87,6 +252,18 @@ run_dbsize(OrrCommandContext *context)
     }
 
 const OrrCommand orr_commands_scan[] = {
+    {.name = "clusterscan",
+     .arity = -2,
+     .flags = ORR_COMMAND_READONLY | ORR_COMMAND_ALL_NODES | ORR_COMMAND_ON_KEYSPACE,
+     .first_key = 1,
+     .last_key = 1,
+     .key_step = 1,
+     .keys = cursor_as_key,
+     .group = ORR_GROUP_CLUSTER,
+     .summary = "Keys of the whole cluster, some at a time.",
+     .syntax = "<cursor> [MATCH <pattern>] [COUNT <count>] [TYPE <type>] [SLOT <slot>]",
+     .since = "9.1.0",
+     .run = run_clusterscan},
     {.name = "dbsize",
      .arity = 1,
      .flags = ORR_COMMAND_READONLY | ORR_COMMAND_ALL_NODES | ORR_COMMAND_FAST |

@@ -284,19 +284,21 @@ run_getex(OrrCommandContext *context)
     OrrValue old;
     OrrStatus status;
 
-    if (!set_options(context, 2, OPTIONS_OF_GETEX, &options)) {
+    if (!set_options(context, 2, OPTIONS_OF_GETEX, &options) ||
+        !set_time(context, &options, &expire_ms)) {
         return;
     }
     status = orr_find_string(context, context->args[1], &old);
     if (status == ORR_NOT_FOUND) {
         orr_reply_null(context->reply);
     }
-    if (status != ORR_OK || !set_time(context, &options, &expire_ms)) {
+    if (status != ORR_OK) {
         return;
     }
     orr_reply_bulk(context->reply, old.value);
-    if (options.expires && expire_ms <= context->wall_ms) {
+    if (options.expires && orr_expires_at_once(context, expire_ms)) {
         orr_emit_delete(context, old.slot, context->args[1]);
+        context->expired++;
     } else if (options.expires || (options.persist && old.expire_ms != ORR_EXPIRE_NEVER)) {
         orr_emit_expire(context, old.slot, context->args[1], expire_ms);
     }

@@ -143,7 +143,7 @@ key_flags(const OrrCommand *command, bool second)
         const char *names;
     } SPECIAL[] = {
         {"OW insert", " msetnx renamenx* setnx "},
-        {"not_key", " spublish ssubscribe sunsubscribe "},
+        {"not_key", " clusterscan spublish ssubscribe sunsubscribe "},
         {"RM delete", " del unlink "},
         {"RM access delete", " delifeq "},
         {"RW access update variable_flags", " set bitfield "},

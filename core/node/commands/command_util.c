@@ -35,7 +35,8 @@ orr_field_slot(const OrrCommandContext *context, OrrBytes key, OrrBytes field)
     return orr_hashes_are_spread(context) ? orr_slot_of_key(field) : orr_key_slot(context, key);
 }
 
-/* Counts a lookup, and deletes what it missed only because its time is over. */
+/* Counts a lookup, and deletes what it missed only because its time is over. During an import
+ * only a write deletes it, so that the write does not revive old fields. */
 static OrrStatus
 account(OrrCommandContext *context, uint16_t slot, OrrBytes key, OrrStatus status)
 {
@@ -44,6 +45,7 @@ account(OrrCommandContext *context, uint16_t slot, OrrBytes key, OrrStatus statu
     context->hits += status == ORR_OK;
     context->misses += status != ORR_OK;
     if (status == ORR_NOT_FOUND && context->primary &&
+        (!context->importing || (context->command->flags & ORR_COMMAND_WRITE) != 0) &&
         orr_keyspace_count_expiring(context->keyspace) > 0 &&
         orr_keyspace_get(context->keyspace, slot, key, ORR_ANY_TIME, &expired) == ORR_OK) {
         orr_emit_delete(context, slot, key);
@@ -55,8 +57,11 @@ account(OrrCommandContext *context, uint16_t slot, OrrBytes key, OrrStatus statu
 OrrStatus
 orr_find_in(OrrCommandContext *context, uint16_t slot, OrrBytes key, OrrValue *value)
 {
-    return account(context, slot, key,
-                   orr_keyspace_read(context->keyspace, slot, key, context->wall_ms, value));
+    return account(
+        context, slot, key,
+        context->no_touch
+            ? orr_keyspace_get(context->keyspace, slot, key, orr_lookup_ms(context), value)
+            : orr_keyspace_read(context->keyspace, slot, key, orr_lookup_ms(context), value));
 }
 
 OrrStatus
@@ -70,8 +75,9 @@ orr_glance(OrrCommandContext *context, OrrBytes key, OrrValue *value)
 {
     uint16_t slot = orr_key_slot(context, key);
 
-    return account(context, slot, key,
-                   orr_keyspace_get(context->keyspace, slot, key, context->wall_ms, value));
+    return account(
+        context, slot, key,
+        orr_keyspace_get(context->keyspace, slot, key, orr_lookup_ms(context), value));
 }
 
 OrrStatus
@@ -459,6 +465,22 @@ orr_insert_cursor(OrrCommandContext *context, size_t head, uint64_t cursor)
     orr_reply_insert_raw(context->reply, head, orr_bytes(text, (size_t)written));
 }
 
+/* Types that this node does not store are valid, too: they match no key. */
+static bool
+type_arg(OrrCommandContext *context, size_t index, OrrBytes *type)
+{
+    static const char *const TYPES[] = {"string", "hash", "list", "set", "zset", "stream"};
+
+    *type = context->args[index];
+    for (size_t i = 0; i < G_N_ELEMENTS(TYPES); i++) {
+        if (orr_arg_is(*type, TYPES[i])) {
+            return true;
+        }
+    }
+    orr_reply_error_about(context->reply, "ERR unknown type name '", *type, "'");
+    return false;
+}
+
 bool
 orr_scan_options(OrrCommandContext *context, size_t from, bool of_keys, OrrScanOptions *options)
 {
@@ -481,7 +503,12 @@ orr_scan_options(OrrCommandContext *context, size_t from, bool of_keys, OrrScanO
             options->pattern = context->args[i + 1];
             options->has_pattern = !orr_bytes_equal(options->pattern, orr_bytes_of_string("*"));
         } else if (has_value && of_keys && orr_arg_is(word, "type")) {
-            options->type = context->args[i + 1];
+            if (!type_arg(context, i + 1, &options->type)) {
+                return false;
+            }
+        } else if (has_value && orr_arg_is(word, "slot") &&
+                   strcmp(context->command->name, "clusterscan") == 0) {
+            continue; /* that command reads it */
         } else if (orr_arg_is(word, "novalues")) {
             if (of_keys) {
                 orr_reply_error(context->reply,

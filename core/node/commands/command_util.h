@@ -149,4 +149,18 @@ typedef struct OrrScanOptions {
 bool orr_scan_options(OrrCommandContext *context, size_t from, bool of_keys,
                       OrrScanOptions *options);
 
+/* The time for lookups: the source of an import also sees keys and fields that have expired. */
+static inline int64_t
+orr_lookup_ms(const OrrCommandContext *context)
+{
+    return context->sees_expired ? ORR_ANY_TIME : context->wall_ms;
+}
+
+/* True if a key or field that gets this expiry is deleted at once. */
+static inline bool
+orr_expires_at_once(const OrrCommandContext *context, int64_t expire_ms)
+{
+    return expire_ms <= context->wall_ms && !context->importing;
+}
+
 #endif

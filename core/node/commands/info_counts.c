@@ -1,6 +1,8 @@
 #include "node/clients/tracking.h"
 #include "node/commands/info.h"
 
+#include <math.h>
+
 static void
 add_kilobytes(OrrInfo *info, const char *name, uint64_t bytes)
 {
@@ -68,6 +70,8 @@ orr_info_stats(OrrInfo *info)
     orr_info_number(info, "pubsub_patterns", counts->patterns);
     orr_info_number(info, "pubsubshard_channels", counts->shard_channels);
     orr_info_number(info, "tracking_total_keys", orr_tracking_keys(info->node));
+    orr_info_number(info, "tracking_total_items", orr_tracking_items(info->node));
+    orr_info_number(info, "tracking_total_prefixes", orr_tracking_prefixes(info->node));
     orr_info_zeros(info, NEVER);
     orr_info_number(info, "total_error_replies", counts->error_replies);
     orr_info_number(info, "acl_access_denied_auth", counts->auth_failures);
@@ -112,25 +116,31 @@ orr_info_errorstats(OrrInfo *info)
 }
 
 static void
-add_quantile(GString *text, const char *name, uint64_t ns)
+add_percentiles(GString *text, const OrrMeterRow *row, char **percentiles)
 {
-    g_string_append_printf(text, "%s=%" G_GUINT64_FORMAT ".%03" G_GUINT64_FORMAT, name,
-                           ns / 1000, ns % 1000);
+    for (size_t i = 0; percentiles[i] != NULL; i++) {
+        double percent = g_ascii_strtod(percentiles[i], NULL);
+        uint64_t ns = orr_meter_quantile(row, (unsigned)lround(percent * 10000));
+
+        g_string_append_printf(text, "%sp%s=%" G_GUINT64_FORMAT ".%03" G_GUINT64_FORMAT,
+                               i > 0 ? "," : "", percentiles[i], ns / 1000, ns % 1000);
+    }
 }
 
 void
 orr_info_latencystats(OrrInfo *info)
 {
-    OrrCommandStatistics row;
+    const OrrSettings *settings = &info->node->config.settings;
+    g_auto(GStrv) percentiles = g_strsplit(settings->percentiles, " ", -1);
 
-    for (size_t i = 0; orr_node_command_statistics(info->node, i, &row) == ORR_OK; i++) {
-        if (row.calls == 0) {
-            continue;
+    for (size_t id = 0; settings->latency_tracking && id < orr_command_id_count(); id++) {
+        const OrrMeterRow *row = orr_meter_row(info->node->meter, id);
+
+        if (row->calls > 0) {
+            g_string_append_printf(info->text,
+                                   "latency_percentiles_usec_%s:", orr_command_of_id(id)->name);
+            add_percentiles(info->text, row, percentiles);
+            g_string_append(info->text, "\r\n");
         }
-        g_string_append_printf(info->text, "latency_percentiles_usec_%s:", row.name);
-        add_quantile(info->text, "p50", row.p50_ns);
-        add_quantile(info->text, ",p99", row.p99_ns);
-        add_quantile(info->text, ",p99.9", row.p999_ns);
-        g_string_append(info->text, "\r\n");
     }
 }

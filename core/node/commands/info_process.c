@@ -1,5 +1,6 @@
 #include "node/clients/session.h"
 #include "node/clients/tracking.h"
+#include "node/clients/transaction.h"
 #include "node/commands/info.h"
 
 static void
@@ -50,6 +51,27 @@ orr_info_server(OrrInfo *info)
     orr_info_text(info, "executable", info->facts.executable);
     orr_info_text(info, "config_file", info->facts.config_file);
     orr_info_number(info, "io_threads_active", 0);
+    orr_info_text(info, "availability_zone", info->node->config.settings.contact.zone);
+}
+
+static void
+add_pause(OrrInfo *info)
+{
+    const OrrNode *node = info->node;
+    OrrTime left_ns = MAX(node->clients.paused_until - node->now.mono_ns, 0);
+    const char *reason = "none";
+    const char *actions = "none";
+
+    if (left_ns > 0) {
+        reason = "client_pause";
+        actions = node->clients.pause_writes_only ? "write" : "all";
+    } else if (node->role.fence == ORR_FENCE_PAUSED) {
+        reason = "failover_in_progress";
+        actions = "write";
+    }
+    orr_info_text(info, "paused_reason", reason);
+    orr_info_text(info, "paused_actions", actions);
+    orr_info_number(info, "paused_timeout_milliseconds", (uint64_t)(left_ns / ORR_NS_PER_MS));
 }
 
 void
@@ -72,6 +94,10 @@ orr_info_clients(OrrInfo *info)
     orr_info_number(info, "blocked_clients", info->statistics.blocked_clients);
     orr_info_number(info, "tracking_clients", orr_tracking_clients(info->node));
     orr_info_number(info, "clients_in_timeout_table", 0);
+    orr_info_number(info, "pubsub_clients", info->statistics.subscribers);
+    orr_info_number(info, "watching_clients", info->node->clients.watchers->len);
+    orr_info_number(info, "total_watched_keys", orr_transactions_watched(info->node));
+    add_pause(info);
     orr_info_number(info, "orrery_monitors", info->statistics.monitors);
     orr_info_number(info, "orrery_subscribers", info->statistics.subscribers);
 }

@@ -38,6 +38,7 @@ core_sources += files(
   'command_process.c',
   'command_pubsub.c',
   'command_scan.c',
+  'slot_cursor.c',
   'command_server.c',
   'command_setslot.c',
   'command_string.c',
