@@ -7,6 +7,7 @@
 
 #include <orrery/lww.h>
 #include <orrery/rng.h>
+#include <orrery/slots.h>
 
 #include <glib.h>
 
@@ -30,7 +31,7 @@ typedef struct RigMember {
     /* the disk */
     GByteArray *log; /* of records */
     GByteArray *marks;
-    unsigned returned; /* deleted keys that could be read again */
+    OrrKeyspace *visible; /* made of sink.changed() */
 } RigMember;
 
 typedef struct Rig {
@@ -72,11 +73,13 @@ rig_send(void *context, const OrrId *to, OrrBytes message)
 }
 
 static void
-rig_changed(void *context, OrrBytes key, const OrrVersioned *value)
+rig_changed(void *context, const OrrRecord *record)
 {
-    (void)context;
-    (void)key;
-    (void)value;
+    RigMember *member = (RigMember *)context;
+    OrrRecord copy = *record;
+
+    copy.version = orr_keyspace_version(member->visible) + 1;
+    (void)orr_keyspace_apply(member->visible, &copy);
 }
 
 static void
@@ -111,8 +114,9 @@ rig_start(Rig *rig, unsigned index)
     config.incarnation = ++member->incarnation;
     config.sink = (OrrLwwSink){member, rig_send, rig_changed, rig_store, rig_store_marks, NULL};
     member->lww = orr_lww_new(&config);
+    member->visible = orr_keyspace_new(1);
     while (orr_record_next(&rest, &record) == ORR_OK) {
-        orr_record_set_slot(&record, ORR_HASH_SLOT_BY_KEY);
+        orr_lww_set_slot(&record);
         (void)orr_keyspace_apply(orr_lww_store(member->lww), &record);
     }
     T_REQUIRE(orr_lww_start(member->lww, rig_now(member),
@@ -128,7 +132,9 @@ static void
 rig_stop(Rig *rig, unsigned index)
 {
     orr_lww_free(rig->members[index].lww);
+    orr_keyspace_free(rig->members[index].visible);
     rig->members[index].lww = NULL;
+    rig->members[index].visible = NULL;
     rig->members[index].down = true;
 }
 
@@ -168,7 +174,7 @@ rig_clear(Rig *rig)
         g_free(letter);
     }
     for (unsigned i = 0; i < rig->count; i++) {
-        orr_lww_free(rig->members[i].lww);
+        rig_stop(rig, i);
         g_byte_array_unref(rig->members[i].log);
         g_byte_array_unref(rig->members[i].marks);
     }
@@ -275,8 +281,6 @@ rig_get(Rig *rig, unsigned at, const char *key)
     switch (reading.kind) {
     case ORR_READING_NONE:
         return "-";
-    case ORR_READING_HASH:
-        return "{}";
     case ORR_READING_STRING:
         (void)g_snprintf(text, sizeof text, "%.*s", (int)value.write.bytes.size,
                          (const char *)value.write.bytes.data);

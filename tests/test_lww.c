@@ -330,6 +330,7 @@ count_wrong(Rig *rig, const Model *models, bool check_list)
             wrong += strcmp(rig_get(rig, i, name), sum) != 0 && model->sum != 0;
         }
         wrong += check_list && model->written[0] && model->written[1] &&
+                 strcmp(model->side[0], model->side[1]) != 0 && /* two deletes agree */
                  !is_listed(rig, key, model->side[loser]);
     }
     return wrong;

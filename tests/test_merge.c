@@ -33,25 +33,23 @@ static bool
 writes_equal(const OrrWrite *a, const OrrWrite *b)
 {
     return stamps_equal(a->stamp, b->stamp) && stamps_equal(a->replaced, b->replaced) &&
-           a->kind == b->kind && a->expire_ms == b->expire_ms &&
-           orr_bytes_equal(a->bytes, b->bytes);
+           stamps_equal(a->removed, b->removed) &&
+           orr_bytes_equal(a->ancestors, b->ancestors) && a->kind == b->kind &&
+           a->expire_ms == b->expire_ms && orr_bytes_equal(a->bytes, b->bytes);
 }
 
 static bool
 equal(OrrVersioned a, OrrVersioned b)
 {
-    bool same = writes_equal(&a.write, &b.write) && stamps_equal(a.cleared, b.cleared) &&
-                a.field_count == b.field_count && a.share_count == b.share_count;
+    bool same = writes_equal(&a.write, &b.write) &&
+                stamps_equal(a.expiry.stamp, b.expiry.stamp) &&
+                a.expiry.expire_ms == b.expiry.expire_ms && a.share_count == b.share_count;
 
-    for (size_t i = 0; same && i < a.field_count; i++) {
-        same = orr_bytes_equal(a.fields[i].name, b.fields[i].name) &&
-               writes_equal(&a.fields[i].write, &b.fields[i].write);
-    }
     for (size_t i = 0; same && i < a.share_count; i++) {
         const OrrCounterShare *x = &a.shares[i];
         const OrrCounterShare *y = &b.shares[i];
 
-        same = orr_id_equal(&x->node, &y->node) && x->incarnation == y->incarnation &&
+        same = stamps_equal(x->stamp, y->stamp) && x->number == y->number &&
                x->count == y->count && x->sum == y->sum && x->known_count == y->known_count &&
                x->known_sum == y->known_sum;
     }
@@ -60,7 +58,6 @@ equal(OrrVersioned a, OrrVersioned b)
 
 /* Any version of a key, of few different stamps and bytes, so that ties are frequent. */
 typedef struct Any {
-    OrrVersionedField fields[PARTS_MAX];
     OrrCounterShare shares[PARTS_MAX];
     OrrVersioned value;
 } Any;
@@ -74,13 +71,15 @@ any_stamp(OrrRng *rng)
 }
 
 static OrrWrite
-any_write(OrrRng *rng, uint64_t kinds)
+any_write(OrrRng *rng)
 {
     static const char *const texts[] = {"", "7", "8", "77"};
 
     return (OrrWrite){.stamp = any_stamp(rng),
                       .replaced = any_stamp(rng),
-                      .kind = (OrrWriteKind)orr_rng_below(rng, kinds),
+                      .ancestors = orr_bytes("sixteen bytes...", 16 * orr_rng_below(rng, 2)),
+                      .removed = {.wall_ms = orr_rng_between(rng, 0, 1)},
+                      .kind = (OrrWriteKind)orr_rng_below(rng, 2),
                       .expire_ms = orr_rng_between(rng, 0, 2),
                       .bytes = orr_bytes_of_string(texts[orr_rng_below(rng, 4)])};
 }
@@ -88,23 +87,20 @@ any_write(OrrRng *rng, uint64_t kinds)
 static void
 fill_any(Any *any, OrrRng *rng)
 {
-    static const char *const names[PARTS_MAX] = {"", "f", "fg"};
-
     memset(any, 0, sizeof *any);
-    any->value.write = any_write(rng, 3);
-    any->value.cleared = any_stamp(rng);
-    any->value.fields = any->fields;
+    any->value.write = any_write(rng);
+    any->value.expiry.stamp = any_stamp(rng);
+    any->value.expiry.expire_ms = orr_rng_between(rng, 0, 2);
     any->value.shares = any->shares;
     for (uint8_t i = 0; i < PARTS_MAX; i++) {
         if (orr_rng_below(rng, 2) == 0) {
-            any->fields[any->value.field_count++] =
-                (OrrVersionedField){orr_bytes_of_string(names[i]), any_write(rng, 2)};
-        }
-        if (orr_rng_below(rng, 2) == 0) {
-            any->shares[any->value.share_count++] =
-                (OrrCounterShare){{{(uint8_t)(i / 2)}},  i,
-                                  orr_rng_below(rng, 3), orr_rng_between(rng, -1, 1),
-                                  orr_rng_below(rng, 3), orr_rng_between(rng, -1, 1)};
+            any->shares[any->value.share_count++] = (OrrCounterShare){
+                {.wall_ms = orr_rng_between(rng, 0, 1), .node = i < 2 ? A : B},
+                i,
+                orr_rng_below(rng, 3),
+                orr_rng_between(rng, -1, 1),
+                orr_rng_below(rng, 3),
+                orr_rng_between(rng, -1, 1)};
         }
     }
 }
@@ -193,26 +189,31 @@ write_whole(Member *self, OrrWriteKind kind, const char *text)
 static OrrVersioned *
 increment(Member *self, int64_t by)
 {
+    OrrStamp stamp = orr_hlc_next(&self->clock, 100);
     OrrVersioned news;
 
-    T_REQUIRE(orr_merge_add(self->merger, self->value, &self->clock.last.node, 1, by, &news) ==
-              ORR_OK);
+    T_REQUIRE(orr_merge_add(self->merger, self->value, &stamp, 1, by, &news) == ORR_OK);
     OrrVersioned *copy = orr_versioned_copy(&news);
     receive(self, copy);
     return copy;
 }
 
 static OrrVersioned *
-write_field(Member *self, const char *name, OrrWriteKind kind, const char *text)
+expire(Member *self, int64_t expire_ms)
 {
-    OrrVersionedField field = {.name = orr_bytes_of_string(name)};
-    const OrrWrite *old = orr_versioned_field(self->value, field.name);
-    OrrVersioned news = {.fields = &field, .field_count = 1};
+    OrrVersioned news = {.expiry = {orr_hlc_next(&self->clock, 100), expire_ms}};
 
-    field.write.replaced = old != NULL ? old->stamp : self->value->cleared;
-    field.write.stamp = orr_hlc_next(&self->clock, 100);
-    field.write.kind = kind;
-    field.write.bytes = orr_bytes_of_string(text);
+    receive(self, &news);
+    return orr_versioned_copy(&news);
+}
+
+static OrrVersioned *
+remove_value(Member *self)
+{
+    OrrStamp stamp = orr_hlc_next(&self->clock, 100);
+    OrrVersioned news;
+
+    T_REQUIRE(orr_merge_remove(self->merger, self->value, &stamp, &news) == ORR_OK);
     OrrVersioned *copy = orr_versioned_copy(&news);
     receive(self, copy);
     return copy;
@@ -236,9 +237,9 @@ any_operation(Member *self, OrrRng *rng)
     case 1:
         return write_whole(self, ORR_WRITE_DELETE, "");
     case 2:
-        return write_field(self, "f", ORR_WRITE_STRING, "1");
+        return expire(self, orr_rng_between(rng, 0, 2));
     case 3:
-        return write_field(self, "f", ORR_WRITE_DELETE, "");
+        return remove_value(self);
     default:
         return increment(self, orr_rng_between(rng, -3, 3));
     }
@@ -342,49 +343,46 @@ test_merge_adds_up_counters(void)
     member_free(&b);
 }
 
-/* Both sides of a partition write the number that they see, as an expiry does. The increment
- * that only the loser knew is in its number, which is gone; so it must count again. */
+/* A new expiry keeps the increments of both sides, and does not undo an earlier delete. */
 static void
-test_merge_keeps_increments_that_the_winner_did_not_know(void)
+test_merge_keeps_expiry_apart_from_the_value(void)
 {
     Member a = member_of(A);
     Member b = member_of(B);
 
-    orr_versioned_free(write_whole(&a, ORR_WRITE_STRING, "10"));
-    exchange(&a, &b);
     orr_versioned_free(increment(&a, 5));
-    orr_versioned_free(write_whole(&a, ORR_WRITE_STRING, "15"));
-    b.clock.last.logical += 10;
-    orr_versioned_free(write_whole(&b, ORR_WRITE_STRING, "10"));
+    orr_versioned_free(expire(&a, 500));
+    orr_versioned_free(increment(&b, 2));
+    orr_versioned_free(expire(&b, 700));
     exchange(&a, &b);
+    check_number(&a, 7);
+    T_EQ(orr_versioned_expire_ms(a.value), 700);
 
-    check_number(&a, 15);
+    orr_versioned_free(write_whole(&a, ORR_WRITE_DELETE, ""));
+    b.clock.last.logical += 10;
+    orr_versioned_free(expire(&b, 0));
+    exchange(&a, &b);
+    T_EQ(orr_versioned_read(b.value, 100).kind, ORR_READING_NONE);
     member_free(&a);
     member_free(&b);
 }
 
-/* Fields written on both sides are all there; a delete removes only what is earlier. */
+/* A removal takes away the value that its member had, and no write that came after that. */
 static void
-test_merge_joins_hashes_by_field(void)
+test_merge_removes_only_what_was_there(void)
 {
     Member a = member_of(A);
     Member b = member_of(B);
 
-    orr_versioned_free(write_field(&a, "apples", ORR_WRITE_STRING, "1"));
-    orr_versioned_free(write_field(&b, "pears", ORR_WRITE_STRING, "2"));
+    orr_versioned_free(write_whole(&a, ORR_WRITE_STRING, "old"));
     exchange(&a, &b);
-    T_EQ(a.value->field_count, 2);
-    T_EQ(orr_versioned_read(a.value, 100).kind, ORR_READING_HASH);
-
-    orr_versioned_free(write_whole(&a, ORR_WRITE_DELETE, ""));
+    orr_versioned_free(write_whole(&b, ORR_WRITE_STRING, "new"));
+    a.clock.last.logical += 10;
+    orr_versioned_free(remove_value(&a));
     T_EQ(orr_versioned_read(a.value, 100).kind, ORR_READING_NONE);
-    b.clock.last.logical += 10;
-    orr_versioned_free(write_field(&b, "plums", ORR_WRITE_STRING, "3"));
     exchange(&a, &b);
 
-    T_EQ(a.value->field_count, 1);
-    T_TRUE(orr_versioned_field(a.value, orr_bytes_of_string("plums")) != NULL);
-    T_TRUE(orr_versioned_field(a.value, orr_bytes_of_string("pears")) == NULL);
+    T_TRUE(orr_bytes_equal(a.value->write.bytes, orr_bytes_of_string("new")));
     member_free(&a);
     member_free(&b);
 }
@@ -394,12 +392,10 @@ verdict_of(OrrMerger *merger, OrrWrite x, OrrWrite y)
 {
     OrrVersioned a = {.write = x};
     OrrVersioned b = {.write = y};
-    size_t count;
 
     (void)merged(merger, a, b);
-    const OrrMergeVerdict *verdicts = orr_merge_verdicts(merger, &count);
-    T_REQUIRE(count == 1);
-    return verdicts[0];
+    T_REQUIRE(orr_merge_verdict(merger) != NULL);
+    return *orr_merge_verdict(merger);
 }
 
 /* A merge says which write won, why, and whether its writer knew the other one. */
@@ -412,6 +408,8 @@ test_merge_explains_itself(void)
     OrrWrite next = first;
     OrrMergeVerdict verdict;
 
+    next.stamp.node = B;
+    T_EQ(verdict_of(merger, first, next).reason, ORR_MERGE_NODE);
     next.stamp.wall_ms = 5;
     verdict = verdict_of(merger, first, next);
     T_FALSE(verdict.first_won);
@@ -440,8 +438,10 @@ test_merge_explains_itself(void)
     orr_merger_free(merger);
 }
 
-/* Three members write and talk as chance has it. A merge calls a write replaced only if the
- * winner had heard of it, and concurrent only if not. */
+#define WRITES 12u
+
+/* Three members write and talk as chance has it. A merge calls two writes concurrent exactly if
+ * the winner descends neither from the loser nor from a later write of the loser's member. */
 static void
 test_merge_tells_conflicts_from_updates(void)
 {
@@ -452,33 +452,35 @@ test_merge_tells_conflicts_from_updates(void)
 
     for (unsigned round = 0; round < 200; round++) {
         Member members[3] = {member_of(A), member_of(B), member_of((OrrId){{3}})};
-        uint32_t heard[3] = {0}; /* by each member: a bit for each write */
-        uint32_t known[12];      /* by the writer of each write */
-        OrrWrite writes[12];
+        uint32_t made[3] = {0}; /* by each member: a bit for each write */
+        uint32_t known[WRITES]; /* by each write */
+        OrrVersioned *writes[WRITES];
 
-        for (unsigned i = 0; i < 12; i++) {
+        for (unsigned i = 0; i < WRITES; i++) {
             uint64_t at = orr_rng_below(&rng, 3);
-            uint64_t from = orr_rng_below(&rng, 3);
 
-            receive(&members[at], members[from].value);
-            heard[at] |= heard[from];
+            receive(&members[at], members[orr_rng_below(&rng, 3)].value);
             at = orr_rng_below(&rng, 3);
-            orr_versioned_free(write_whole(&members[at], ORR_WRITE_STRING, ""));
-            writes[i] = members[at].value->write;
-            known[i] = heard[at];
-            heard[at] |= 1u << i;
+            OrrBytes had = members[at].value->write.bytes;
+            made[at] |= 1u << i;
+            known[i] = made[at] | (had.size > 0 ? known[had.data[0] - 'a'] : 0);
+            writes[i] =
+                write_whole(&members[at], ORR_WRITE_STRING, (char[]){(char)('a' + i), 0});
         }
-        for (unsigned i = 0; i < 12 * 12; i++) {
-            unsigned won = i / 12;
-            unsigned lost = i % 12;
+        for (unsigned i = 0; i < WRITES * WRITES; i++) {
+            OrrWrite won = writes[i / WRITES]->write;
+            OrrWrite lost = writes[i % WRITES]->write;
 
-            if (orr_stamp_compare(&writes[won].stamp, &writes[lost].stamp) > 0) {
-                bool knew = (known[won] >> lost & 1) != 0;
-                OrrMergeVerdict verdict = verdict_of(merger, writes[lost], writes[won]);
+            if (orr_stamp_compare(&won.stamp, &lost.stamp) > 0) {
+                bool knew = (known[i / WRITES] >> i % WRITES & 1) != 0;
+                OrrMergeVerdict verdict = verdict_of(merger, lost, won);
 
                 seen[verdict.relation]++;
-                wrong += verdict.relation == (knew ? ORR_MERGE_CONCURRENT : ORR_MERGE_REPLACED);
+                wrong += knew == (verdict.relation == ORR_MERGE_CONCURRENT);
             }
+        }
+        for (unsigned i = 0; i < WRITES; i++) {
+            orr_versioned_free(writes[i]);
         }
         for (unsigned i = 0; i < 3; i++) {
             member_free(&members[i]);
@@ -490,84 +492,44 @@ test_merge_tells_conflicts_from_updates(void)
     orr_merger_free(merger);
 }
 
-/* A conflict between a string and a hash is reported once, and so is a field lost to a delete.
- */
-static void
-test_merge_reports_lost_strings_and_fields(void)
-{
-    Member a = member_of(A);
-    Member b = member_of(B);
-    OrrVersioned *text = write_whole(&a, ORR_WRITE_STRING, "text");
-    OrrVersioned *field = write_field(&b, "f", ORR_WRITE_STRING, "1");
-    OrrMerger *merger = orr_merger_new();
-    size_t count;
-
-    OrrVersioned both = merged(merger, *text, *field);
-    const OrrMergeVerdict *verdicts = orr_merge_verdicts(merger, &count);
-    T_REQUIRE(count == 1);
-    T_EQ(verdicts[0].reason, ORR_MERGE_TYPE);
-    T_EQ(verdicts[0].relation, ORR_MERGE_CONCURRENT);
-    T_FALSE(verdicts[0].first_won);
-    both = merged(merger, both, *field);
-    (void)orr_merge_verdicts(merger, &count);
-    T_EQ(count, 0);
-
-    orr_versioned_free(text);
-    a.clock.last.logical += 10;
-    text = write_whole(&a, ORR_WRITE_DELETE, "");
-    (void)merged(merger, *text, *field);
-    verdicts = orr_merge_verdicts(merger, &count);
-    T_REQUIRE(count == 1);
-    T_EQ(verdicts[0].reason, ORR_MERGE_CLEARED);
-    T_TRUE(verdicts[0].first_won && verdicts[0].is_field);
-    T_EQ(verdicts[0].relation, ORR_MERGE_CONCURRENT); /* it replaced the string alone */
-    orr_versioned_free(text);
-    orr_versioned_free(field);
-    orr_merger_free(merger);
-    member_free(&a);
-    member_free(&b);
-}
-
-/* Values expire by their own version, and numbers stop at the end of their range. */
+/* Values expire by their own version. A counter is right even if one share has overflowed. */
 static void
 test_merge_reads_what_is_there(void)
 {
-    OrrCounterShare shares[2] = {{.node = A, .count = 1, .sum = INT64_MAX},
-                                 {.node = B, .count = 1, .sum = INT64_MAX}};
     OrrVersioned value = {.write = {.kind = ORR_WRITE_STRING, .expire_ms = 50}};
-    OrrMerger *merger = orr_merger_new();
-    OrrVersioned result;
+    Member a = member_of(A);
 
     T_EQ(orr_versioned_read(&NOTHING, 0).kind, ORR_READING_NONE);
     T_EQ(orr_versioned_read(&value, 49).kind, ORR_READING_STRING);
     T_EQ(orr_versioned_read(&value, 50).kind, ORR_READING_NONE);
-    value = (OrrVersioned){.shares = shares, .share_count = 2};
-    T_EQ(orr_versioned_read(&value, 0).number, INT64_MAX);
-    T_EQ(orr_merge_add(merger, &value, &A, 0, 1, &result), ORR_FULL);
-    T_EQ(orr_merge_add(merger, &value, &A, 1, 1, &result), ORR_OK);
-    orr_merger_free(merger);
+    orr_versioned_free(increment(&a, INT64_MAX));
+    orr_versioned_free(write_whole(&a, ORR_WRITE_STRING, "-1"));
+    orr_versioned_free(increment(&a, INT64_MAX));
+    check_number(&a, INT64_MAX - 1);
+    member_free(&a);
 }
 
 /* Values from outside that are out of order or range are refused. */
 static void
 test_merge_refuses_what_is_malformed(void)
 {
-    OrrVersionedField fields[2] = {{.name = {(const uint8_t *)"b", 1}},
-                                   {.name = {(const uint8_t *)"a", 1}}};
-    OrrCounterShare shares[2] = {{.node = A}, {.node = A}};
+    OrrCounterShare shares[2] = {{.stamp.node = A}, {.stamp.node = A}};
     OrrVersioned bad[] = {
-        {.fields = fields, .field_count = 2},  {.shares = shares, .share_count = 2},
-        {.write = {.kind = (OrrWriteKind)3}},  {.write = {.expire_ms = -1}},
-        {.write = {.stamp = {.wall_ms = -1}}}, {.cleared = {.wall_ms = -1}},
+        {.write.ancestors = orr_bytes_of_string("odd")},
+        {.shares = shares, .share_count = 2},
+        {.write = {.kind = (OrrWriteKind)2}},
+        {.write = {.expire_ms = -1}},
+        {.write = {.stamp = {.wall_ms = -1}}},
+        {.expiry = {.expire_ms = -1}},
     };
     OrrMerger *merger = orr_merger_new();
-    OrrVersioned result = {.field_count = 77};
+    OrrVersioned result = {.share_count = 77};
 
     for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
         T_EQ(orr_merge(merger, &NOTHING, &bad[i], &result), ORR_MALFORMED);
         T_EQ(orr_merge(merger, &bad[i], &NOTHING, &result), ORR_MALFORMED);
     }
-    T_EQ(result.field_count, 77);
+    T_EQ(result.share_count, 77);
     orr_merger_free(merger);
 }
 
@@ -575,11 +537,10 @@ static const Test TESTS[] = {
     TEST(test_merge_is_commutative_associative_idempotent),
     TEST(test_merge_ends_equal_in_every_order),
     TEST(test_merge_adds_up_counters),
-    TEST(test_merge_keeps_increments_that_the_winner_did_not_know),
-    TEST(test_merge_joins_hashes_by_field),
+    TEST(test_merge_keeps_expiry_apart_from_the_value),
+    TEST(test_merge_removes_only_what_was_there),
     TEST(test_merge_explains_itself),
     TEST(test_merge_tells_conflicts_from_updates),
-    TEST(test_merge_reports_lost_strings_and_fields),
     TEST(test_merge_reads_what_is_there),
     TEST(test_merge_refuses_what_is_malformed),
 };

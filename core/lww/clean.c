@@ -1,266 +1,173 @@
+/* Dropping items: deletes that every member has, and evicted keys. */
 #include "lww/member.h"
 
-#define SWEEP_NS ORR_NS_PER_S
-#define SWEEP_MIN                                                                              \
-    1000u               /* keys in one step; more if there are many, so that a round is short  \
-                         */
-#define SWEEP_STEPS 30u /* of a round */
+#include <orrery/slots.h>
 
-/* Deletes that every member has */
+#define SWEEP_ITEMS 4096u                  /* in one step */
+#define SWEEP_STEP_NS (50 * ORR_NS_PER_MS) /* between two steps of a round */
+#define SWEEP_ROUND_NS ORR_NS_PER_S        /* between two rounds */
+#define NAIVE_KEEP_MS 2000
 
-static bool
-is_safe(const OrrLww *self, const OrrVersioned *value)
+static void
+drop(OrrLww *self, const Item *item, void *context)
 {
-    bool safe = orr_marks_have(&self->safe, &value->write.stamp) &&
-                orr_marks_have(&self->safe, &value->cleared);
+    (void)context;
+    (void)orr_lww_put(self, item, &(OrrVersioned){0}, ORR_LWW_DROPPED);
+}
 
-    for (size_t i = 0; safe && i < value->field_count; i++) {
-        safe = orr_marks_have(&self->safe, &value->fields[i].write.stamp);
+/* Deletes */
+
+/* Values that expired before this time have expired on every member, and no longer expiry is
+ * under way. */
+static int64_t
+expired_everywhere_ms(const OrrLww *self)
+{
+    return MIN(self->stable_ms, self->now.wall_ms) - self->clock.ahead_max_ms;
+}
+
+/* An absent member may add to its share. Only the delete says how much of the sum is old. */
+static bool
+has_share_of_absent(const OrrLww *self, const OrrVersioned *value)
+{
+    for (size_t i = 0; self->some_absent && i < value->share_count; i++) {
+        const Peer *peer = orr_lww_find_peer(self, &value->shares[i].stamp.node);
+
+        if (peer != NULL && !orr_lww_is_within(peer->confirmed, value)) {
+            return true;
+        }
     }
-    return safe;
-}
-
-/* An expired value counts as deleted when the clocks of all members say so. */
-static bool
-is_dead(const OrrLww *self, OrrNow now, const OrrVersioned *value)
-{
-    int64_t wall_ms = now.wall_ms - 2 * self->clock.ahead_max_ms;
-
-    return orr_versioned_read(value, wall_ms).kind == ORR_READING_NONE;
-}
-
-bool
-orr_lww_is_garbage(const OrrLww *self, OrrNow now, const OrrVersioned *value)
-{
-    return is_dead(self, now, value) && is_safe(self, value);
+    return false;
 }
 
 static bool
-is_waited_for(const OrrLww *self, OrrNow now, const Peer *peer)
+may_go(const OrrLww *self, const OrrVersioned *value)
 {
-    OrrTime since = peer->heard_at != ORR_NEVER ? peer->heard_at : peer->known_at;
-
-    return now.mono_ns - since < self->config.absent_max_ns;
-}
-
-/* True if this member may go on without those that are silent for too long. Only a majority
- * may. Otherwise both sides of a partition could drop deletes that the other side lacks. */
-static bool
-is_majority_here(const OrrLww *self, OrrNow now)
-{
-    guint here = 1;
-
-    for (guint i = 0; i < self->peers->len; i++) {
-        here += is_waited_for(self, now, (const Peer *)g_ptr_array_index(self->peers, i));
+    if (ORR_PLANTED(&self->config, DELETES_GO_EARLY)) {
+        return value->write.stamp.wall_ms + NAIVE_KEEP_MS < self->now.wall_ms;
     }
-    return here * 2 > self->peers->len + 1;
+    return orr_versioned_read(value, expired_everywhere_ms(self)).kind == ORR_READING_NONE &&
+           orr_lww_is_within(self->floor, value) && orr_lww_is_within(self->stable, value) &&
+           !has_share_of_absent(self, value);
 }
 
 static void
-lower(Marks *marks, const Marks *to)
+list_dead(OrrLww *self, const Item *item, void *names)
 {
-    for (guint i = 0; i < marks->list->len; i++) {
-        MarkOf *one = &g_array_index(marks->list, MarkOf, i);
-        Mark has = orr_marks_get(to, &one->member);
-
-        one->mark = orr_mark_compare(has, one->mark) < 0 ? has : one->mark;
+    if (orr_versioned_read(&item->value, self->now.wall_ms).kind == ORR_READING_NONE) {
+        orr_put_name(names, &item->name);
     }
 }
 
-void
-orr_lww_update_common(OrrLww *self, OrrNow now)
+static void
+check_stable(OrrLww *self, const Item *item, void *stable)
 {
-    bool majority = is_majority_here(self, now);
-    bool begins;
+    *(bool *)stable &= orr_lww_is_within(self->stable, &item->value);
+}
 
-    self->some_absent = false;
-    orr_marks_copy(&self->common, &self->seen);
-    for (guint i = 0; i < self->peers->len; i++) {
-        const Peer *peer = (const Peer *)g_ptr_array_index(self->peers, i);
+/* The fields of an expired hash go by operations: a member that fetched one of them without the
+ * expiry would bring it back. A field that is not stable may be the first of a new hash. */
+static void
+sweep_hash(OrrLww *self, const Item *head)
+{
+    bool stable = true;
 
-        if (!majority || is_waited_for(self, now, peer)) {
-            lower(&self->common, &peer->has);
-        } else {
-            self->some_absent = true;
-        }
-    }
-    begins = orr_marks_cover(&self->common, &self->barrier);
-    if (begins) {
-        orr_marks_copy(&self->safe, &self->asked);
-        orr_marks_copy(&self->asked, &self->common);
-        orr_marks_copy(&self->barrier, &self->seen);
-    }
-    for (guint i = 0; begins && i < self->peers->len; i++) {
-        const Peer *peer = (const Peer *)g_ptr_array_index(self->peers, i);
-
-        if (!majority || is_waited_for(self, now, peer)) {
-            orr_marks_join(&self->barrier, &peer->has);
+    if (lww_is_expired(&head->value, expired_everywhere_ms(self))) {
+        orr_lww_walk_fields(self, &head->name, check_stable, &stable);
+        if (stable) {
+            orr_lww_remove_key(self, &head->name);
         }
     }
 }
 
 static void
-raise_floor(OrrLww *self, const OrrStamp *stamp)
+sweep_item(OrrLww *self, const Item *item, void *context)
 {
-    if (!orr_id_is_none(&stamp->node) &&
-        orr_marks_raise(&self->floor, &stamp->node, orr_mark_of_stamp(stamp))) {
-        self->ack_at = MIN(self->ack_at, self->sweep_at);
-    }
-}
+    const OrrVersioned *value = &item->value;
+    int64_t since_ms = lww_has_value(value)
+                           ? orr_versioned_expire_ms(value)
+                           : MAX(lww_part(value, 0)->wall_ms, value->expiry.stamp.wall_ms);
 
-static void
-drop(OrrLww *self, OrrBytes key)
-{
-    uint64_t digest;
-    OrrVersioned value = orr_lww_read_value(self, key, &digest);
-
-    if (self->some_absent) {
-        orr_marks_join(&self->floor, &self->common); /* they may not continue where they were */
-    }
-    raise_floor(self, &value.write.stamp);
-    raise_floor(self, &value.cleared);
-    for (size_t i = 0; i < value.field_count; i++) {
-        raise_floor(self, &value.fields[i].write.stamp);
-    }
-    orr_lww_remove(self, key, digest);
-}
-
-typedef struct Sweep {
-    OrrLww *self;
-    OrrNow now;
-} Sweep;
-
-static bool
-sweep_value(const OrrValue *stored, void *context)
-{
-    const Sweep *sweep = (const Sweep *)context;
-    OrrLww *self = sweep->self;
-    uint64_t digest;
-    OrrVersioned value = orr_lww_decode_stored(&self->stored, stored->value, &digest);
-
-    if (!is_dead(self, sweep->now, &value)) {
-        return true;
-    }
-    if (is_safe(self, &value)) {
-        g_ptr_array_add(self->sweep.garbage, g_bytes_new(stored->key.data, stored->key.size));
+    if (!item->name.is_field && !lww_has_value(value) && orr_versioned_expire_ms(value) != 0 &&
+        orr_lww_has_fields(self, &item->name)) {
+        sweep_hash(self, item);
+    } else if (may_go(self, value)) {
+        drop(self, item, context);
     } else {
-        OrrStamp latest = orr_versioned_latest(&value);
-
+        self->sweep.oldest_ms =
+            self->sweep.deletes == 0 ? since_ms : MIN(self->sweep.oldest_ms, since_ms);
         self->sweep.deletes++;
-        if (self->sweep.oldest_ms == 0 || latest.wall_ms < self->sweep.oldest_ms) {
-            self->sweep.oldest_ms = latest.wall_ms;
-        }
     }
-    return true;
 }
 
-/* Drops deletes that every member has, and counts the others. */
 void
-orr_lww_sweep(OrrLww *self, OrrNow now)
+orr_lww_sweep(OrrLww *self)
 {
-    Sweep sweep = {self, now};
-    size_t budget = MAX(SWEEP_MIN, orr_keyspace_count(self->store) / SWEEP_STEPS);
+    self->sweep_at = self->now.mono_ns + SWEEP_STEP_NS;
+    if (self->mortal > 0) {
+        g_autoptr(GByteArray) names = g_byte_array_new();
+        size_t before = self->view.keys;
 
-    if (now.mono_ns < self->sweep_at) {
-        return;
-    }
-    self->sweep_at = now.mono_ns + SWEEP_NS;
-    orr_lww_update_common(self, now);
-    self->sweep.cursor = orr_keyspace_scan(self->store, self->sweep.cursor, budget,
-                                           ORR_ANY_TIME, sweep_value, &sweep);
-    for (guint i = 0; i < self->sweep.garbage->len; i++) {
-        GBytes *key = (GBytes *)g_ptr_array_index(self->sweep.garbage, i);
-        gsize size;
-        const void *data = g_bytes_get_data(key, &size);
-
-        drop(self, orr_bytes(data, size));
-    }
-    g_ptr_array_set_size(self->sweep.garbage, 0);
-    if (self->sweep.cursor == 0) {
-        self->view.deletes = self->sweep.deletes;
-        self->view.oldest_delete_ms = self->sweep.oldest_ms;
-        self->sweep.deletes = 0;
-        self->sweep.oldest_ms = 0;
-    }
-}
-
-/* Away too long */
-
-typedef struct Rebuild {
-    OrrLww *self;
-    const Marks *has;
-    GPtrArray *keys;   /* of GBytes */
-    GPtrArray *values; /* of OrrVersioned: own writes that the others lack */
-} Rebuild;
-
-static bool
-is_new(const Rebuild *rebuild, const OrrStamp *stamp)
-{
-    return orr_id_equal(&stamp->node, &rebuild->self->config.self) &&
-           !orr_marks_have(rebuild->has, stamp);
-}
-
-static bool
-select_value(const OrrValue *stored, void *context)
-{
-    Rebuild *rebuild = (Rebuild *)context;
-    uint64_t digest;
-    OrrVersioned value = orr_lww_decode_stored(&rebuild->self->stored, stored->value, &digest);
-    OrrVersioned own = {0};
-    GArray *fields = g_array_new(FALSE, FALSE, sizeof(OrrVersionedField));
-
-    if (is_new(rebuild, &value.write.stamp)) {
-        own.write = value.write;
-        own.cleared = value.cleared;
-    }
-    for (size_t i = 0; i < value.field_count; i++) {
-        if (is_new(rebuild, &value.fields[i].write.stamp)) {
-            g_array_append_vals(fields, &value.fields[i], 1);
+        orr_lww_walk(self, &self->sweep.cursor, SWEEP_ITEMS, list_dead, names);
+        if (names->len > 0) {
+            orr_lww_store_marks(
+                self); /* the floor reaches the disk before a delete leaves it */
+            orr_lww_each(self, names, sweep_item, NULL);
+        }
+        if (self->view.keys + SWEEP_ITEMS / 8 < before) {
+            self->sweep_at = self->now.mono_ns + SWEEP_STEP_NS / 10; /* much to drop */
         }
     }
-    own.fields = (const OrrVersionedField *)(void *)fields->data;
-    own.field_count = fields->len;
-    g_ptr_array_add(rebuild->keys, g_bytes_new(stored->key.data, stored->key.size));
-    g_ptr_array_add(rebuild->values, orr_versioned_copy(&own));
-    g_array_unref(fields);
-    return true;
+    if (self->mortal == 0 || self->sweep.cursor.done) {
+        self->view.deletes = self->sweep.deletes;
+        self->view.oldest_delete_ms = self->sweep.deletes > 0 ? self->sweep.oldest_ms : 0;
+        self->sweep.deletes = 0;
+        self->sweep.cursor = orr_keyspace_cursor(0, ORR_SLOT_COUNT - 1);
+        self->sweep_at = self->now.mono_ns + SWEEP_ROUND_NS;
+    }
+}
+
+/* Eviction */
+
+static bool
+peer_has(const OrrLww *self, const Peer *peer, const OrrStamp *stamp)
+{
+    if (orr_lww_same_origin(stamp, &self->clock.last)) {
+        return peer->acked >= orr_mark_of(stamp);
+    }
+    return orr_id_equal(&stamp->node, &peer->id) || orr_marks_have(self->floor, stamp) ||
+           orr_marks_have(peer->seen, stamp);
 }
 
 static void
-replace(Rebuild *rebuild, OrrNow now, OrrBytes key, const OrrVersioned *own)
+check_shared(OrrLww *self, const Item *item, void *shared)
 {
-    OrrLww *self = rebuild->self;
-    uint64_t digest;
+    for (guint i = 0; i < self->peers->len; i++) {
+        const Peer *peer = lww_peer_at(self, i);
 
-    (void)orr_lww_read_value(self, key, &digest);
-    if (own->field_count == 0 && orr_stamp_is_none(&own->write.stamp)) {
-        self->config.sink.changed(self->config.sink.context, key, own);
-        orr_lww_remove(self, key, digest);
-    } else {
-        OrrStamp stamp = orr_hlc_next(&self->clock, lww_wall_ms(self, now));
-
-        orr_lww_put(self, key, own, digest);
-        orr_lww_append(self, orr_mark_of_stamp(&stamp), key, own);
+        for (size_t part = 0; part < lww_part_count(&item->value); part++) {
+            *(bool *)shared &= peer_has(self, peer, lww_part(&item->value, part)) ||
+                               !orr_lww_is_waited_for(self, peer);
+        }
     }
 }
 
-void
-orr_lww_rebuild(OrrLww *self, OrrNow now, const Marks *has)
+OrrStatus
+orr_lww_evict(OrrLww *lww, OrrBytes key)
 {
-    Rebuild rebuild = {self, has, g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref),
-                       g_ptr_array_new_with_free_func((GDestroyNotify)orr_versioned_free)};
+    g_autoptr(GByteArray) names = g_byte_array_new();
+    bool shared = true;
 
-    self->rebuilding = true;
-    (void)orr_keyspace_scan(self->store, 0, SIZE_MAX, ORR_ANY_TIME, select_value, &rebuild);
-    g_array_set_size(self->seen.list, 0);
-    orr_lww_skip_backlog(self, now);
-    for (guint i = 0; i < rebuild.keys->len; i++) {
-        gsize size;
-        const void *data = g_bytes_get_data(g_ptr_array_index(rebuild.keys, i), &size);
-
-        replace(&rebuild, now, orr_bytes(data, size),
-                (const OrrVersioned *)g_ptr_array_index(rebuild.values, i));
+    orr_lww_walk_key(lww, key, orr_lww_list_valued, names);
+    orr_lww_each(lww, names, check_shared, &shared);
+    if (!shared) {
+        return ORR_AGAIN;
     }
-    g_ptr_array_unref(rebuild.keys);
-    g_ptr_array_unref(rebuild.values);
+    orr_lww_each(lww, names, drop, NULL);
+    return ORR_OK;
+}
+
+void
+orr_lww_set_full(OrrLww *lww, bool full)
+{
+    lww->full = full;
 }

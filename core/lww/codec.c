@@ -1,9 +1,22 @@
 #include "lww/codec.h"
 
-/* Parts of a write that are there. The lowest two bits are its kind. */
-#define HAS_STAMP 4u
-#define HAS_REPLACED 8u
-#define HAS_EXPIRY 16u
+#include "lww/versioned.h"
+
+/* The first number of a value says which parts follow, in this order. The string comes last. */
+enum {
+    IS_STRING = 1 << 0,
+    HAS_STAMP = 1 << 1,
+    HAS_REPLACED = 1 << 2,
+    HAS_OWN_REPLACED = 1 << 3, /* only its mark: it is of the incarnation in the stamp */
+    HAS_ANCESTORS = 1 << 4,
+    HAS_EXPIRE_MS = 1 << 5,
+    HAS_SHARES = 1 << 6,
+    HAS_EXPIRY = 1 << 7,
+    HAS_REMOVED = 1 << 8,
+    PARTS_END = 1 << 9,
+};
+
+#define TIME_MAX (UINT64_C(1) << 61)
 
 void
 orr_put_number(GByteArray *bytes, uint64_t value)
@@ -34,90 +47,103 @@ orr_put_bytes(GByteArray *bytes, OrrBytes value)
 }
 
 void
-orr_put_mark(GByteArray *bytes, Mark mark)
+orr_put_name(GByteArray *bytes, const OrrLwwName *name)
 {
-    orr_put_number(bytes, (uint64_t)mark.wall_ms);
-    orr_put_number(bytes, mark.logical);
-}
-
-static void
-put_id(GByteArray *bytes, const OrrId *id)
-{
-    g_byte_array_append(bytes, id->bytes, ORR_ID_SIZE);
+    orr_put_number(bytes, name->slot * 2u + name->is_field);
+    orr_put_bytes(bytes, name->key);
+    if (name->is_field) {
+        orr_put_bytes(bytes, name->field);
+    }
 }
 
 void
 orr_put_marks(GByteArray *bytes, const Marks *marks)
 {
-    orr_put_number(bytes, marks->list->len);
-    for (guint i = 0; i < marks->list->len; i++) {
-        const MarkOf *one = &g_array_index(marks->list, MarkOf, i);
+    orr_put_number(bytes, marks->len);
+    for (guint i = 0; i < marks->len; i++) {
+        const MarkOf *entry = orr_marks_at(marks, i);
 
-        put_id(bytes, &one->member);
-        orr_put_mark(bytes, one->mark);
+        g_byte_array_append(bytes, entry->node.bytes, ORR_ID_SIZE);
+        orr_put_number(bytes, entry->incarnation * 2 + entry->folded);
+        orr_put_number(bytes, entry->mark);
     }
 }
 
 static void
 put_stamp(GByteArray *bytes, const OrrStamp *stamp)
 {
-    orr_put_mark(bytes, orr_mark_of_stamp(stamp));
-    put_id(bytes, &stamp->node);
+    g_byte_array_append(bytes, stamp->node.bytes, ORR_ID_SIZE);
     orr_put_number(bytes, stamp->incarnation);
+    orr_put_number(bytes, orr_mark_of(stamp));
 }
 
 static void
-put_write(GByteArray *bytes, const OrrWrite *write)
+put_shares(GByteArray *bytes, const OrrVersioned *value)
 {
-    bool has_stamp = !orr_stamp_is_none(&write->stamp);
-    bool has_replaced = !orr_stamp_is_none(&write->replaced);
-    uint8_t head =
-        (uint8_t)((unsigned)write->kind | (has_stamp ? HAS_STAMP : 0) |
-                  (has_replaced ? HAS_REPLACED : 0) | (write->expire_ms != 0 ? HAS_EXPIRY : 0));
+    orr_put_number(bytes, value->share_count);
+    for (size_t i = 0; i < value->share_count; i++) {
+        const OrrCounterShare *share = &value->shares[i];
 
-    g_byte_array_append(bytes, &head, 1);
-    if (has_stamp) {
-        put_stamp(bytes, &write->stamp);
+        put_stamp(bytes, &share->stamp);
+        orr_put_number(bytes, share->number);
+        orr_put_number(bytes, share->count);
+        orr_put_number(bytes, (uint64_t)share->sum);
+        orr_put_number(bytes, share->known_count);
+        orr_put_number(bytes, (uint64_t)share->known_sum);
     }
-    if (has_replaced) {
-        put_stamp(bytes, &write->replaced);
-    }
-    if (write->expire_ms != 0) {
-        orr_put_number(bytes, (uint64_t)write->expire_ms);
-    }
-    orr_put_bytes(bytes, write->bytes);
 }
 
-/* Most values are cleared by their own last write. */
-static bool
-is_cleared_by_write(const OrrVersioned *value)
+static int
+parts_of(const OrrVersioned *value)
 {
-    return orr_stamp_compare(&value->cleared, &value->write.stamp) == 0;
+    const OrrWrite *write = &value->write;
+    int replaced =
+        orr_lww_same_origin(&write->stamp, &write->replaced) ? HAS_OWN_REPLACED : HAS_REPLACED;
+
+    return (write->kind == ORR_WRITE_STRING ? IS_STRING : 0) |
+           (orr_lww_is_set(&write->stamp) ? HAS_STAMP : 0) |
+           (orr_lww_is_set(&write->replaced) ? replaced : 0) |
+           (write->ancestors.size > 0 ? HAS_ANCESTORS : 0) |
+           (write->expire_ms != 0 ? HAS_EXPIRE_MS : 0) |
+           (value->share_count > 0 ? HAS_SHARES : 0) |
+           (orr_lww_is_set(&value->expiry.stamp) ? HAS_EXPIRY : 0) |
+           (orr_lww_is_set(&write->removed) ? HAS_REMOVED : 0);
 }
 
 void
 orr_put_versioned(GByteArray *bytes, const OrrVersioned *value)
 {
-    put_write(bytes, &value->write);
-    orr_put_number(bytes, is_cleared_by_write(value));
-    if (!is_cleared_by_write(value)) {
-        put_stamp(bytes, &value->cleared);
-    }
-    orr_put_number(bytes, value->field_count);
-    for (size_t i = 0; i < value->field_count; i++) {
-        orr_put_bytes(bytes, value->fields[i].name);
-        put_write(bytes, &value->fields[i].write);
-    }
-    orr_put_number(bytes, value->share_count);
-    for (size_t i = 0; i < value->share_count; i++) {
-        const OrrCounterShare *share = &value->shares[i];
+    const OrrWrite *write = &value->write;
+    int parts = parts_of(value);
 
-        put_id(bytes, &share->node);
-        orr_put_number(bytes, share->incarnation);
-        orr_put_number(bytes, share->count);
-        orr_put_number(bytes, (uint64_t)share->sum);
-        orr_put_number(bytes, share->known_count);
-        orr_put_number(bytes, (uint64_t)share->known_sum);
+    orr_put_number(bytes, (uint64_t)parts);
+    if (parts & HAS_STAMP) {
+        put_stamp(bytes, &write->stamp);
+    }
+    if (parts & HAS_REPLACED) {
+        put_stamp(bytes, &write->replaced);
+    }
+    if (parts & HAS_OWN_REPLACED) {
+        orr_put_number(bytes, orr_mark_of(&write->replaced));
+    }
+    if (parts & HAS_ANCESTORS) {
+        orr_put_bytes(bytes, write->ancestors);
+    }
+    if (parts & HAS_EXPIRE_MS) {
+        orr_put_number(bytes, (uint64_t)write->expire_ms);
+    }
+    if (parts & HAS_SHARES) {
+        put_shares(bytes, value);
+    }
+    if (parts & HAS_EXPIRY) {
+        put_stamp(bytes, &value->expiry.stamp);
+        orr_put_number(bytes, (uint64_t)value->expiry.expire_ms);
+    }
+    if (parts & HAS_REMOVED) {
+        put_stamp(bytes, &write->removed);
+    }
+    if (parts & IS_STRING) {
+        orr_put_bytes(bytes, write->bytes);
     }
 }
 
@@ -126,8 +152,8 @@ orr_get_raw(OrrLwwReader *reader, size_t size)
 {
     OrrBytes bytes = orr_bytes(reader->rest.data, size);
 
-    if (reader->failed || reader->rest.size < size) {
-        reader->failed = true;
+    reader->failed |= reader->rest.size < size;
+    if (reader->failed || size == 0) {
         return ORR_BYTES_EMPTY;
     }
     reader->rest = orr_bytes(reader->rest.data + size, reader->rest.size - size);
@@ -137,16 +163,14 @@ orr_get_raw(OrrLwwReader *reader, size_t size)
 uint64_t
 orr_get_number(OrrLwwReader *reader)
 {
+    OrrBytes rest = reader->rest;
+    size_t most = reader->failed ? 0 : MIN(rest.size, 10);
     uint64_t value = 0;
 
-    for (unsigned shift = 0; shift < 64; shift += 7) {
-        OrrBytes byte = orr_get_raw(reader, 1);
-
-        if (byte.size == 0) {
-            return 0;
-        }
-        value |= (uint64_t)(byte.data[0] & 0x7f) << shift;
-        if ((byte.data[0] & 0x80) == 0) {
+    for (size_t i = 0; i < most; i++) {
+        value |= (uint64_t)(rest.data[i] & 0x7f) << (7 * i);
+        if ((rest.data[i] & 0x80) == 0) {
+            reader->rest = orr_bytes(rest.data + i + 1, rest.size - i - 1);
             return value;
         }
     }
@@ -160,16 +184,26 @@ orr_get_bytes(OrrLwwReader *reader)
     return orr_get_raw(reader, orr_get_number(reader));
 }
 
-Mark
-orr_get_mark(OrrLwwReader *reader)
+int64_t
+orr_get_time(OrrLwwReader *reader)
 {
-    uint64_t wall_ms = orr_get_number(reader);
-    uint64_t logical = orr_get_number(reader);
+    uint64_t time = orr_get_number(reader);
 
-    if (wall_ms > (uint64_t)ORR_HLC_WALL_MAX_MS || logical > UINT32_MAX) {
-        reader->failed = true;
-    }
-    return reader->failed ? (Mark){0} : (Mark){(int64_t)wall_ms, (uint32_t)logical};
+    reader->failed |= time > TIME_MAX;
+    return reader->failed ? 0 : (int64_t)time;
+}
+
+OrrLwwName
+orr_get_name(OrrLwwReader *reader)
+{
+    uint64_t head = orr_get_number(reader);
+    OrrLwwName name = {.slot = (uint16_t)(head / 2 % ORR_KEYSPACE_SLOTS),
+                       .is_field = head % 2 != 0};
+
+    reader->failed |= head / 2 >= ORR_KEYSPACE_SLOTS;
+    name.key = orr_get_bytes(reader);
+    name.field = name.is_field ? orr_get_bytes(reader) : ORR_BYTES_EMPTY;
+    return name;
 }
 
 static OrrId
@@ -189,97 +223,85 @@ orr_get_marks(OrrLwwReader *reader, Marks *marks)
 {
     uint64_t count = orr_get_number(reader);
 
-    g_array_set_size(marks->list, 0);
+    reader->failed |= count > MARKS_MAX;
+    g_array_set_size(marks, 0);
     for (uint64_t i = 0; i < count && !reader->failed; i++) {
-        OrrId member = get_id(reader);
+        MarkOf entry = {.node = get_id(reader)};
+        uint64_t head = orr_get_number(reader);
 
-        orr_marks_set(marks, &member, orr_get_mark(reader));
+        entry.incarnation = head / 2;
+        entry.folded = head % 2 != 0;
+        entry.mark = orr_get_number(reader);
+        g_array_append_val(marks, entry);
     }
 }
 
 static OrrStamp
 get_stamp(OrrLwwReader *reader)
 {
-    Mark mark = orr_get_mark(reader);
-    OrrStamp stamp = {.wall_ms = mark.wall_ms, .logical = mark.logical};
+    OrrStamp stamp = {.node = get_id(reader)};
 
-    stamp.node = get_id(reader);
     stamp.incarnation = orr_get_number(reader);
+    orr_stamp_set_mark(&stamp, orr_get_number(reader));
     return stamp;
 }
 
-static OrrWrite
-get_write(OrrLwwReader *reader)
+static void
+get_shares(OrrLwwReader *reader, GArray *shares, OrrVersioned *value)
 {
-    OrrBytes head = orr_get_raw(reader, 1);
-    unsigned flags = head.size > 0 ? head.data[0] : 0;
-    OrrWrite write = {.kind = (OrrWriteKind)(flags & 3u)};
+    uint64_t count = orr_get_number(reader);
 
-    if ((flags & HAS_STAMP) != 0) {
-        write.stamp = get_stamp(reader);
+    g_array_set_size(shares, 0);
+    for (uint64_t i = 0; i < count && !reader->failed; i++) {
+        OrrCounterShare share = {.stamp = get_stamp(reader)};
+
+        share.number = orr_get_number(reader);
+        share.count = orr_get_number(reader);
+        share.sum = (int64_t)orr_get_number(reader);
+        share.known_count = orr_get_number(reader);
+        share.known_sum = (int64_t)orr_get_number(reader);
+        g_array_append_val(shares, share);
     }
-    if ((flags & HAS_REPLACED) != 0) {
-        write.replaced = get_stamp(reader);
-    }
-    if ((flags & HAS_EXPIRY) != 0) {
-        write.expire_ms = (int64_t)(orr_get_number(reader) & INT64_MAX);
-    }
-    write.bytes = orr_get_bytes(reader);
-    return write;
-}
-
-void
-orr_lww_parts_init(OrrLwwParts *parts)
-{
-    parts->fields = g_array_new(FALSE, FALSE, sizeof(OrrVersionedField));
-    parts->shares = g_array_new(FALSE, FALSE, sizeof(OrrCounterShare));
-}
-
-void
-orr_lww_parts_clear(OrrLwwParts *parts)
-{
-    g_array_unref(parts->fields);
-    g_array_unref(parts->shares);
-}
-
-static OrrCounterShare
-get_share(OrrLwwReader *reader)
-{
-    OrrCounterShare share = {.node = get_id(reader)};
-
-    share.incarnation = orr_get_number(reader);
-    share.count = orr_get_number(reader);
-    share.sum = (int64_t)orr_get_number(reader);
-    share.known_count = orr_get_number(reader);
-    share.known_sum = (int64_t)orr_get_number(reader);
-    return share;
+    orr_lww_lend_shares(shares, value);
 }
 
 OrrVersioned
-orr_get_versioned(OrrLwwReader *reader, OrrLwwParts *parts)
+orr_get_versioned(OrrLwwReader *reader, GArray *shares)
 {
-    OrrVersioned value = {.write = get_write(reader)};
-    uint64_t count;
+    uint64_t parts = orr_get_number(reader);
+    OrrVersioned value = {0};
+    OrrWrite *write = &value.write;
 
-    g_array_set_size(parts->fields, 0);
-    g_array_set_size(parts->shares, 0);
-    value.cleared = orr_get_number(reader) != 0 ? value.write.stamp : get_stamp(reader);
-    count = orr_get_number(reader);
-    for (uint64_t i = 0; i < count && !reader->failed; i++) {
-        OrrVersionedField field = {.name = orr_get_bytes(reader)};
-
-        field.write = get_write(reader);
-        g_array_append_val(parts->fields, field);
+    if (parts & HAS_STAMP) {
+        write->stamp = get_stamp(reader);
     }
-    count = orr_get_number(reader);
-    for (uint64_t i = 0; i < count && !reader->failed; i++) {
-        OrrCounterShare share = get_share(reader);
-
-        g_array_append_val(parts->shares, share);
+    if (parts & HAS_REPLACED) {
+        write->replaced = get_stamp(reader);
     }
-    value.fields = (const OrrVersionedField *)(void *)parts->fields->data;
-    value.field_count = parts->fields->len;
-    value.shares = (const OrrCounterShare *)(void *)parts->shares->data;
-    value.share_count = parts->shares->len;
+    if (parts & HAS_OWN_REPLACED) {
+        write->replaced = write->stamp;
+        orr_stamp_set_mark(&write->replaced, orr_get_number(reader));
+    }
+    if (parts & HAS_ANCESTORS) {
+        write->ancestors = orr_get_bytes(reader);
+    }
+    if (parts & HAS_EXPIRE_MS) {
+        write->expire_ms = (int64_t)orr_get_number(reader);
+    }
+    if (parts & HAS_SHARES) {
+        get_shares(reader, shares, &value);
+    }
+    if (parts & HAS_EXPIRY) {
+        value.expiry.stamp = get_stamp(reader);
+        value.expiry.expire_ms = (int64_t)orr_get_number(reader);
+    }
+    if (parts & HAS_REMOVED) {
+        write->removed = get_stamp(reader);
+    }
+    if (parts & IS_STRING) {
+        write->kind = ORR_WRITE_STRING;
+        write->bytes = orr_get_bytes(reader);
+    }
+    reader->failed |= parts >= PARTS_END || !orr_lww_is_valid(&value);
     return value;
 }

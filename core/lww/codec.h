@@ -7,12 +7,12 @@
 
 #include "lww/marks.h"
 
-#include <orrery/merge.h>
+#include <orrery/lww.h>
 
 void orr_put_number(GByteArray *bytes, uint64_t value);
 void orr_put_bytes(GByteArray *bytes, OrrBytes value); /* with their size */
 void orr_put_raw(GByteArray *bytes, OrrBytes value);   /* without */
-void orr_put_mark(GByteArray *bytes, Mark mark);
+void orr_put_name(GByteArray *bytes, const OrrLwwName *name);
 void orr_put_marks(GByteArray *bytes, const Marks *marks);
 void orr_put_versioned(GByteArray *bytes, const OrrVersioned *value);
 
@@ -26,18 +26,18 @@ typedef struct OrrLwwReader {
 uint64_t orr_get_number(OrrLwwReader *reader);
 OrrBytes orr_get_bytes(OrrLwwReader *reader);
 OrrBytes orr_get_raw(OrrLwwReader *reader, size_t size);
-Mark orr_get_mark(OrrLwwReader *reader);
-/* `marks` must be initialised. */
+/* A time or a duration, small enough to be added to a few others. */
+int64_t orr_get_time(OrrLwwReader *reader);
+OrrLwwName orr_get_name(OrrLwwReader *reader);
+/* Replaces the content of `marks`. */
 void orr_get_marks(OrrLwwReader *reader, Marks *marks);
+/* The shares of the result are in `shares`, an array of OrrCounterShare. */
+OrrVersioned orr_get_versioned(OrrLwwReader *reader, GArray *shares);
 
-/* The parts of a decoded value; reused by the next one. */
-typedef struct OrrLwwParts {
-    GArray *fields; /* of OrrVersionedField */
-    GArray *shares; /* of OrrCounterShare */
-} OrrLwwParts;
-
-void orr_lww_parts_init(OrrLwwParts *parts);
-void orr_lww_parts_clear(OrrLwwParts *parts);
-OrrVersioned orr_get_versioned(OrrLwwReader *reader, OrrLwwParts *parts);
+static inline OrrBytes
+orr_lww_bytes(const GByteArray *array)
+{
+    return orr_bytes(array->data, array->len);
+}
 
 #endif

@@ -1,472 +1,449 @@
+/* A comparison that this member asks for; answers.c has the messages. It only fetches: the peer
+ * gets what it lacks by a comparison of its own. */
 #include "lww/member.h"
 
 #include <orrery/slots.h>
 
-#define GIVE_UP_NS (5 * ORR_NS_PER_S) /* after the last message of the peer */
-#define WANTED_MAX 256u               /* keys in one request */
-#define SCAN_STEP 16u                 /* keys between two looks at the size of a message */
+#define GIVE_UP_NS (5 * ORR_NS_PER_S) /* after the last request */
+#define RETRY_NS (ORR_NS_PER_S / 2)
+/* Operations of a third member that a peer has should arrive from their writer in this time. */
+#define RELAY_NS (3 * ORR_NS_PER_S / 2)
+/* Digests differ for a shorter time because members drop a delete one after the other. */
+#define DIFFERS_NS (5 * ORR_NS_PER_S / 2)
+#define REPLIES_PER_S 10u /* at least, if the rate is limited */
 
-/* Our side of a comparison that reconcile.h makes */
-
-typedef struct Visit {
-    const OrrLww *self;
-    OrrReconcile *reconcile;
-} Visit;
-
-static bool
-visit_key(const OrrValue *value, void *context)
+static uint64_t
+rate_of(const OrrLww *self)
 {
-    const Visit *visit = (const Visit *)context;
-    OrrLwwReader reader = {.rest = value->value};
-    uint64_t digest = orr_lww_stored_digest(&reader);
+    return ORR_PLANTED(&self->config, SYNCS_UNLIMITED) ? 0 : self->config.compare_bytes_per_s;
+}
 
-    orr_reconcile_item(visit->reconcile, orr_reconcile_hash(visit->self->sums, value->key),
-                       digest);
-    return true;
+static void
+begin_request(OrrLww *self, MessageKind kind)
+{
+    orr_lww_begin_message(self, kind);
+    orr_put_number(self->message, ++self->compare.request);
+    if (kind != MESSAGE_ASK) {
+        orr_put_number(self->message, rate_of(self) > 0 ? rate_of(self) / REPLIES_PER_S
+                                                        : ORR_LWW_MESSAGE_SIZE);
+    }
+}
+
+static void
+send_request(OrrLww *self, const Peer *peer)
+{
+    self->compare.sync.bytes += self->message->len;
+    self->compare.sync.round_trips++;
+    self->compare.waits = true;
+    self->compare.next_at = self->now.mono_ns + GIVE_UP_NS;
+    orr_lww_send_message(self, peer);
+}
+
+static void
+ask(OrrLww *self, const Peer *peer, OrrBytes request)
+{
+    begin_request(self, MESSAGE_ASK);
+    orr_put_raw(self->message, request);
+    send_request(self, peer);
+}
+
+static void
+begin(OrrLww *self, Peer *peer, OrrLwwCause cause)
+{
+    Compare *compare = &self->compare;
+
+    compare->stage = COMPARE_ASKED;
+    compare->sync =
+        (OrrLwwSync){.peer = peer->id, .began_ms = self->now.wall_ms, .cause = cause};
+    compare->began_at = self->now.mono_ns;
+    compare->at = 0;
+    compare->continues = false;
+    peer->asked = false;
+    peer->looked_for = peer->difference;
+    ask(self, peer, orr_reconcile_start(self->reconcile));
 }
 
 void
-orr_lww_visit_slot(void *context, uint16_t slot, OrrReconcile *reconcile)
+orr_lww_plan_background(OrrLww *self)
 {
-    Visit visit = {(const OrrLww *)context, reconcile};
-
-    (void)orr_keyspace_scan_slot(visit.self->store, slot, 0, SIZE_MAX, ORR_ANY_TIME, visit_key,
-                                 &visit);
-}
-
-/* Answering */
-
-/* Values on their way into `blob`. */
-typedef struct Values {
-    const OrrLww *self;
-    GByteArray *blob;
-    const uint64_t *hashes; /* NULL: all keys */
-    size_t count;
-} Values;
-
-static bool
-is_wanted(const Values *values, OrrBytes key)
-{
-    uint64_t hash;
-
-    if (values->hashes == NULL) {
-        return true;
-    }
-    hash = orr_reconcile_hash(values->self->sums, key);
-    for (size_t i = 0; i < values->count; i++) {
-        if (values->hashes[i] == hash) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool
-put_value(const OrrValue *value, void *context)
-{
-    const Values *values = (const Values *)context;
-
-    if (is_wanted(values, value->key)) {
-        OrrLwwReader reader = {.rest = value->value};
-
-        (void)orr_lww_stored_digest(&reader);
-        orr_put_bytes(values->blob, value->key);
-        orr_put_bytes(values->blob, reader.rest);
-    }
-    return true;
-}
-
-static bool
-is_full(const OrrLww *self)
-{
-    return self->blob->len >= ORR_LWW_MESSAGE_SIZE;
-}
-
-/* Sends the values in `blob`, and two numbers from which the peer knows where to go on. */
-static void
-send_values(OrrLww *self, const Peer *peer, uint64_t next, uint64_t cursor)
-{
-    orr_lww_begin_message(self, MESSAGE_VALUES);
-    orr_put_marks(self->message, &self->seen);
-    orr_put_number(self->message, next);
-    orr_put_number(self->message, cursor);
-    orr_put_raw(self->message, orr_bytes(self->blob->data, self->blob->len));
-    orr_lww_send_message(self, peer, &self->view.compare_bytes);
-}
-
-/* The peer wants the values of some keys, in order of their hashes. */
-static OrrStatus
-on_want(OrrLww *self, const Peer *peer, OrrLwwReader *reader)
-{
-    uint64_t hashes[WANTED_MAX];
-    size_t count = 0;
-    size_t at = 0;
-
-    while (count < WANTED_MAX && reader->rest.size > 0) {
-        hashes[count++] = orr_get_number(reader);
-    }
-    if (reader->failed) {
-        return ORR_MALFORMED;
-    }
-    g_byte_array_set_size(self->blob, 0);
-    while (at < count && !is_full(self)) {
-        Values values = {self, self->blob, hashes + at, 1};
-        uint16_t slot = orr_reconcile_slot(hashes[at]);
-
-        while (at + values.count < count &&
-               orr_reconcile_slot(hashes[at + values.count]) == slot) {
-            values.count++;
-        }
-        (void)orr_keyspace_scan_slot(self->store, slot, 0, SIZE_MAX, ORR_ANY_TIME, put_value,
-                                     &values);
-        at += values.count;
-    }
-    send_values(self, peer, at, 0);
-    return ORR_OK;
-}
-
-/* The peer wants all values of the slots from `slot` to `last`. */
-static OrrStatus
-on_want_all(OrrLww *self, const Peer *peer, OrrLwwReader *reader)
-{
-    uint64_t slot = orr_get_number(reader);
-    uint64_t cursor = orr_get_number(reader);
-    uint64_t last = orr_get_number(reader);
-    Values values = {self, self->blob, NULL, 0};
-
-    if (reader->failed || last >= ORR_SLOT_COUNT) {
-        return ORR_MALFORMED;
-    }
-    g_byte_array_set_size(self->blob, 0);
-    while (slot <= last && !is_full(self)) {
-        cursor = orr_keyspace_scan_slot(self->store, (uint16_t)slot, cursor, SCAN_STEP,
-                                        ORR_ANY_TIME, put_value, &values);
-        slot += cursor == 0;
-    }
-    send_values(self, peer, slot, cursor);
-    return ORR_OK;
-}
-
-static OrrStatus
-on_ask(OrrLww *self, const Peer *peer, OrrBytes request)
-{
-    OrrBytes reply;
-    OrrStatus status = orr_reconcile_answer(self->reconcile, request, &reply);
-
-    if (status == ORR_OK) {
-        orr_lww_begin_message(self, MESSAGE_ANSWER);
-        orr_put_marks(self->message, &self->seen);
-        orr_put_raw(self->message, reply);
-        orr_lww_send_message(self, peer, &self->view.compare_bytes);
-    }
-    return status;
-}
-
-/* Asking */
-
-static void
-send_request(OrrLww *self, OrrNow now, const Peer *peer)
-{
-    orr_lww_send_message(self, peer, &self->view.compare_bytes);
-    self->compare.waits = true;
-    self->compare.next_at = now.mono_ns + GIVE_UP_NS;
-}
-
-static void
-ask(OrrLww *self, OrrNow now, const Peer *peer, OrrBytes request)
-{
-    orr_lww_begin_message(self, MESSAGE_ASK);
-    orr_put_raw(self->message, request);
-    send_request(self, now, peer);
-}
-
-static void
-begin(OrrLww *self, OrrNow now, const Peer *peer)
-{
-    self->compare.stage = COMPARE_ASKED;
-    self->compare.peer = peer->id;
-    self->compare.first = true;
-    self->compare.at = 0;
-    self->compare.slot = 0;
-    self->compare.cursor = 0;
-    ask(self, now, peer, orr_reconcile_start(self->reconcile));
-}
-
-static void
-end(OrrLww *self, OrrNow now)
-{
-    self->compare.stage = COMPARE_NONE;
-    self->compare.waits = false;
     self->compare.due_at =
-        self->config.compare_ns > 0 ? now.mono_ns + self->config.compare_ns : ORR_NEVER;
+        self->config.compare_ns > 0 ? self->now.mono_ns + self->config.compare_ns : ORR_NEVER;
+}
+
+/* `peer` is NULL if it has left the group. */
+static void
+end(OrrLww *self, Peer *peer, bool done)
+{
+    Compare *compare = &self->compare;
+
+    if (!done && peer != NULL) {
+        peer->retry_at = self->now.mono_ns + RETRY_NS;
+        peer->looked_for = 0;
+    }
+    compare->stage = COMPARE_NONE;
+    compare->waits = false;
+    compare->sync.done = done;
+    compare->sync.took_ns = self->now.mono_ns - compare->began_at;
+    if (compare->history->len == ORR_LWW_SYNCS_MAX) {
+        g_array_remove_index(compare->history, 0);
+    }
+    g_array_append_val(compare->history, compare->sync);
+    g_free(g_array_steal(compare->received, NULL));
+    orr_lww_plan_background(self);
+}
+
+void
+orr_lww_give_up(OrrLww *self)
+{
+    if (self->compare.stage != COMPARE_NONE) {
+        end(self, orr_lww_find_peer(self, &self->compare.sync.peer), false);
+    }
+}
+
+/* The end of a rebuild: the items that the peer did not send, though they differ */
+
+typedef struct Unsent {
+    GArray *differing; /* of uint64_t: hashes; NULL: all may differ */
+    GByteArray *names;
+} Unsent;
+
+static bool
+is_among(const GArray *hashes, uint64_t hash)
+{
+    return orr_lww_has_hash((const uint64_t *)(void *)hashes->data, hashes->len, hash);
+}
+
+static void
+list_unsent(OrrLww *self, const Item *item, void *context)
+{
+    const Unsent *unsent = context;
+    uint64_t hash = orr_lww_hash(self, &item->name);
+
+    if ((unsent->differing == NULL || is_among(unsent->differing, hash)) &&
+        !is_among(self->compare.received, hash)) {
+        orr_put_name(unsent->names, &item->name);
+    }
+}
+
+static void
+drop_seen(OrrLww *self, const Item *item, void *context)
+{
+    OrrVersioned rest = orr_lww_without_dropped(&item->value, &(OrrVersioned){0},
+                                                self->compare.theirs, self->shares.ours);
+
+    (void)context;
+    (void)orr_lww_put(self, item, &rest, ORR_LWW_DROPPED);
+}
+
+static int
+compare_hashes(gconstpointer a, gconstpointer b)
+{
+    return COMPARE(*(const uint64_t *)a, *(const uint64_t *)b);
+}
+
+static void
+finish_rebuild(OrrLww *self)
+{
+    g_autoptr(GArray) differing = g_array_new(FALSE, FALSE, sizeof(uint64_t));
+    g_autoptr(GByteArray) names = g_byte_array_new();
+    Unsent unsent = {self->compare.stage == COMPARE_ALL ? NULL : differing, names};
+    size_t count;
+    const OrrDifference *differences = orr_reconcile_differences(self->reconcile, &count);
+
+    for (size_t i = 0; i < count; i++) {
+        g_array_append_vals(differing, &differences[i].hash, 1);
+    }
+    g_array_sort(self->compare.received, compare_hashes);
+    for (uint16_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        if (orr_reconcile_has_slot(self->reconcile, slot)) {
+            orr_lww_walk_slots(self, slot, slot, list_unsent, &unsent);
+        }
+    }
+    orr_lww_each(self, names, drop_seen, NULL);
+    if (self->backlog.operations->len > 0) {
+        orr_lww_skip_backlog(self); /* its values may contain what was dropped */
+    }
+    self->view.rebuilds++;
 }
 
 /* All that the peer had when the comparison began is here. */
 static void
-finish(OrrLww *self, OrrNow now, Peer *peer)
+finish(OrrLww *self, Peer *peer)
 {
-    orr_marks_join(&self->seen, &self->compare.theirs);
-    self->ack_at = MIN(self->ack_at, now.mono_ns);
-    self->rebuilding = false;
+    if (self->compare.sync.cause == ORR_LWW_REBUILD) {
+        finish_rebuild(self);
+    }
+    orr_marks_join(self->seen, self->compare.theirs);
+    orr_marks_join(self->floor, self->compare.their_floor);
+    self->beat_at = self->now.mono_ns;
     self->view.comparisons++;
-    peer->gap = false;
-    end(self, now);
+    end(self, peer, true);
 }
 
-static uint16_t
-last_slot_of_run(const OrrLww *self, uint16_t slot)
+/* Fetching */
+
+/* Makes the request for the next run of slots that differ. False: there is none. */
+static bool
+want_slots(OrrLww *self)
 {
-    while (slot + 1u < ORR_SLOT_COUNT &&
-           orr_reconcile_has_slot(self->reconcile, (uint16_t)(slot + 1))) {
-        slot++;
+    size_t *slot = &self->compare.at;
+
+    while (*slot < ORR_SLOT_COUNT &&
+           !orr_reconcile_has_slot(self->reconcile, (uint16_t)*slot)) {
+        ++*slot;
     }
-    return slot;
+    if (*slot == ORR_SLOT_COUNT) {
+        return false;
+    }
+    begin_request(self, MESSAGE_WANT_ALL);
+    orr_put_number(self->message, *slot);
+    while (orr_reconcile_has_slot(self->reconcile, (uint16_t)*slot)) {
+        ++*slot;
+    }
+    orr_put_number(self->message, *slot - 1);
+    return true;
 }
 
-/* Requests the next keys, or finishes. */
-static void
-fetch_all(OrrLww *self, OrrNow now, Peer *peer)
-{
-    Compare *compare = &self->compare;
-
-    while (compare->slot < ORR_SLOT_COUNT &&
-           !orr_reconcile_has_slot(self->reconcile, compare->slot)) {
-        compare->slot++;
-    }
-    if (compare->slot == ORR_SLOT_COUNT) {
-        finish(self, now, peer);
-        return;
-    }
-    orr_lww_begin_message(self, MESSAGE_WANT_ALL);
-    orr_put_number(self->message, compare->slot);
-    orr_put_number(self->message, compare->cursor);
-    orr_put_number(self->message, last_slot_of_run(self, compare->slot));
-    send_request(self, now, peer);
-}
-
-/* `at` counts all differences, and the peer those that it was asked for. */
-static void
-fetch(OrrLww *self, OrrNow now, Peer *peer)
+/* The same for the next items in the list of differences. */
+static bool
+want_items(OrrLww *self)
 {
     size_t count;
     const OrrDifference *differences = orr_reconcile_differences(self->reconcile, &count);
     size_t wanted = 0;
 
-    orr_lww_begin_message(self, MESSAGE_WANT);
-    for (size_t i = self->compare.at; i < count && wanted < WANTED_MAX; i++) {
-        if (differences[i].theirs) {
-            orr_put_number(self->message, differences[i].hash);
+    begin_request(self, MESSAGE_WANT);
+    for (; self->compare.at < count && wanted < WANTED_MAX; self->compare.at++) {
+        if (differences[self->compare.at].theirs) {
+            orr_put_number(self->message, differences[self->compare.at].hash);
             wanted++;
         }
     }
-    if (wanted == 0) {
-        finish(self, now, peer);
-    } else {
-        send_request(self, now, peer);
-    }
+    return wanted > 0;
 }
 
 static void
-go_on(OrrLww *self, OrrNow now, Peer *peer)
+go_on(OrrLww *self, Peer *peer)
 {
-    if (self->compare.stage == COMPARE_ALL) {
-        fetch_all(self, now, peer);
-    } else {
-        fetch(self, now, peer);
+    if (self->compare.continues) {
+        begin_request(self, MESSAGE_WANT_MORE);
+    } else if (!(self->compare.stage == COMPARE_ALL ? want_slots(self) : want_items(self))) {
+        finish(self, peer);
+        return;
     }
+    send_request(self, peer);
+}
+
+/* Waits until the bytes so far are within the rate. */
+static void
+pause_for(OrrLww *self, size_t size)
+{
+    OrrTime asked_at = self->compare.next_at - GIVE_UP_NS;
+    uint64_t rate = rate_of(self);
+
+    self->compare.waits = false;
+    self->compare.next_at =
+        asked_at + (rate > 0 ? (OrrTime)(size * (uint64_t)ORR_NS_PER_S / rate) : 0);
 }
 
 static OrrStatus
-on_answer(OrrLww *self, OrrNow now, Peer *peer, OrrLwwReader *reader)
+on_answer(OrrLww *self, Peer *peer, OrrLwwReader *reader)
 {
+    Compare *compare = &self->compare;
     OrrBytes request;
     OrrStatus status;
-    Marks has;
+    size_t count;
 
-    orr_marks_init(&has);
-    orr_get_marks(reader, &has);
-    status = orr_reconcile_step(self->reconcile, reader->rest, &request);
+    orr_get_marks(reader, self->read[0]);
+    orr_get_marks(reader, self->read[1]);
+    status = reader->failed ? ORR_MALFORMED
+                            : orr_reconcile_step(self->reconcile, reader->rest, &request);
     if (status == ORR_STALE || status == ORR_MALFORMED) {
-        orr_marks_clear(&has);
         return status == ORR_STALE ? ORR_OK : status;
     }
-    if (self->compare.first) {
-        orr_marks_copy(&self->compare.theirs, &has);
-        self->compare.first = false;
+    if (compare->sync.round_trips == 1) {
+        orr_marks_copy(compare->theirs, self->read[0]);
+        orr_marks_copy(compare->their_floor, self->read[1]);
     }
-    orr_marks_clear(&has);
+    if (lww_is_outdated(self, self->seen, self->read[1])) {
+        compare->sync.cause = ORR_LWW_REBUILD;
+    }
     if (status == ORR_AGAIN) {
-        ask(self, now, peer, request);
-    } else {
-        self->compare.stage = status == ORR_FULL ? COMPARE_ALL : COMPARE_FETCHING;
-        go_on(self, now, peer);
+        ask(self, peer, request);
+        return ORR_OK;
     }
+    (void)orr_reconcile_differences(self->reconcile, &count);
+    compare->sync.differing = count;
+    compare->stage = status == ORR_FULL ? COMPARE_ALL : COMPARE_FETCHING;
+    pause_for(self, compare->sync.bytes);
     return ORR_OK;
 }
 
-/* Skips the differences that the peer has answered. */
-static void
-advance(OrrLww *self, uint64_t answered)
-{
-    size_t count;
-    const OrrDifference *differences = orr_reconcile_differences(self->reconcile, &count);
-
-    while (self->compare.at < count && answered > 0) {
-        answered -= differences[self->compare.at++].theirs;
-    }
-}
-
 static OrrStatus
-merge_values(OrrLww *self, OrrNow now, OrrLwwReader *reader, const Marks *has)
+on_values(OrrLww *self, Peer *peer, OrrLwwReader *reader)
 {
-    Source source = {NULL, has};
+    Compare *compare = &self->compare;
+    Source source = {.peer = peer,
+                     .outdated = lww_is_outdated(self, peer->seen, self->floor),
+                     .rebuild =
+                         compare->sync.cause == ORR_LWW_REBUILD ? compare->theirs : NULL};
 
-    while (reader->rest.size > 0 && !reader->failed) {
-        OrrBytes key = orr_get_bytes(reader);
-        OrrLwwReader value_reader = {.rest = orr_get_bytes(reader)};
-        OrrVersioned value = orr_get_versioned(&value_reader, &self->received);
-        OrrStamp latest = orr_versioned_latest(&value);
+    pause_for(self, reader->rest.size);
+    compare->continues = orr_get_number(reader) != 0;
+    while (reader->rest.size > 0 || reader->failed) {
+        uint64_t before = orr_lww_digest(self);
+        OrrLwwName name;
+        OrrStatus status = orr_lww_merge_in(self, reader, &source, &name);
 
-        if (reader->failed || value_reader.failed) {
-            return ORR_MALFORMED;
+        if (status != ORR_OK) {
+            end(self, peer, false);
+            return status == ORR_REFUSED ? ORR_OK : status;
         }
-        if (orr_hlc_observe(&self->clock, lww_wall_ms(self, now), &latest) != ORR_OK) {
-            self->view.refused++; /* the peer will give it a new stamp */
-            return ORR_REFUSED;
+        if (source.rebuild != NULL) {
+            uint64_t hash = orr_lww_hash(self, &name);
+
+            g_array_append_val(compare->received, hash);
         }
-        if (orr_lww_merge_in(self, now, key, &value, &source) != ORR_OK) {
-            return ORR_MALFORMED;
-        }
+        compare->sync.differing +=
+            compare->stage == COMPARE_ALL && orr_lww_digest(self) != before;
+        compare->sync.fetched++;
         self->view.fetched++;
     }
     return ORR_OK;
 }
 
-static OrrStatus
-on_values(OrrLww *self, OrrNow now, OrrLwwReader *reader)
+OrrStatus
+orr_lww_on_reply(OrrLww *self, Peer *peer, MessageKind kind, OrrLwwReader *reader)
 {
     Compare *compare = &self->compare;
-    size_t size = reader->rest.size;
-    OrrStatus status;
-    uint64_t next;
-    uint64_t cursor;
-    Marks has;
 
-    orr_marks_init(&has);
-    orr_get_marks(reader, &has);
-    next = orr_get_number(reader);
-    cursor = orr_get_number(reader);
-    status = merge_values(self, now, reader, &has);
-    orr_marks_clear(&has);
-    if (status != ORR_OK) {
-        end(self, now); /* and begins again, later */
-        return status == ORR_REFUSED ? ORR_OK : status;
+    if (orr_get_number(reader) != compare->request || !compare->waits ||
+        !orr_id_equal(&peer->id, &compare->sync.peer) ||
+        (kind == MESSAGE_ANSWER) != (compare->stage == COMPARE_ASKED)) {
+        return reader->failed ? ORR_MALFORMED : ORR_OK;
     }
-    if (compare->stage == COMPARE_ALL) {
-        compare->slot = (uint16_t)MIN(next, ORR_SLOT_COUNT);
-        compare->cursor = cursor;
-    } else {
-        advance(self, next);
-    }
-    compare->waits = false;
-    compare->next_at = now.mono_ns;
-    if (self->config.compare_bytes_per_s > 0) {
-        compare->next_at += (OrrTime)((uint64_t)size * (uint64_t)ORR_NS_PER_S /
-                                      self->config.compare_bytes_per_s);
-    }
-    return ORR_OK;
+    compare->sync.bytes += reader->rest.size;
+    return kind == MESSAGE_ANSWER ? on_answer(self, peer, reader)
+                                  : on_values(self, peer, reader);
 }
 
-OrrStatus
-orr_lww_on_compare(OrrLww *self, OrrNow now, Peer *peer, MessageKind kind, OrrLwwReader *reader)
-{
-    bool ours = self->compare.waits && orr_id_equal(&peer->id, &self->compare.peer);
+/* When, and with whom */
 
-    switch (kind) {
-    case MESSAGE_ASK:
-        return on_ask(self, peer, reader->rest);
-    case MESSAGE_WANT:
-        return on_want(self, peer, reader);
-    case MESSAGE_WANT_ALL:
-        return on_want_all(self, peer, reader);
-    case MESSAGE_ANSWER:
-        return ours && self->compare.stage == COMPARE_ASKED ? on_answer(self, now, peer, reader)
-                                                            : ORR_OK;
-    case MESSAGE_VALUES:
-        return ours && self->compare.stage >= COMPARE_FETCHING ? on_values(self, now, reader)
-                                                               : ORR_OK;
-    case MESSAGE_NEWS:
-        break;
-    }
-    return ORR_MALFORMED;
-}
-
-/* Time */
-
+/* True if the peer has operations that will not come by themselves. */
 static bool
-can_be_asked(const Peer *peer, OrrNow now)
+has_gap(const OrrLww *self, const Peer *peer)
 {
-    return peer->heard_at != ORR_NEVER && now.mono_ns - peer->heard_at < SILENT_NS &&
-           !peer->away_too_long;
+    if (peer->start > orr_marks_get(self->seen, &peer->id, peer->incarnation) ||
+        !orr_lww_has_earlier(self, peer->seen, &peer->id, peer->incarnation) ||
+        !orr_lww_has_earlier(self, peer->seen, &self->config.self, UINT64_MAX)) {
+        return true;
+    }
+    return peer->pending_at != ORR_NEVER && self->now.mono_ns - peer->pending_at >= RELAY_NS &&
+           !orr_marks_cover(self->seen, peer->pending);
 }
 
-/* The peer to compare with: one whose operations are missing, or else the next in turn. */
-static const Peer *
-choose(const OrrLww *self, OrrNow now)
+/* True if there is a reason to compare with the peer now. */
+static bool
+find_cause(const OrrLww *self, const Peer *peer, OrrLwwCause *cause)
 {
-    const Peer *next = NULL;
+    OrrTime now = self->now.mono_ns;
 
+    if (!lww_is_in_reach(self, peer) || !peer->knows_us || now < peer->retry_at) {
+        return false;
+    }
+    *cause = lww_is_outdated(self, self->seen, peer->floor) ? ORR_LWW_REBUILD
+             : peer->asked                                  ? ORR_LWW_ASKED
+             : has_gap(self, peer)                          ? ORR_LWW_GAP
+                                                            : ORR_LWW_BACKGROUND;
+    if (*cause == ORR_LWW_REBUILD || *cause == ORR_LWW_ASKED) {
+        return true;
+    }
+    if (lww_is_outdated(self, peer->seen, self->floor)) {
+        return false; /* it is rebuilt first */
+    }
+    return *cause == ORR_LWW_GAP ||
+           (self->config.compare_ns > 0 && !self->full &&
+            (now >= self->compare.due_at ||
+             (peer->difference != 0 && peer->difference != peer->looked_for &&
+              now - peer->differs_at >= DIFFERS_NS)));
+}
+
+/* Begins the most urgent comparison; peers take turns. */
+static void
+choose(OrrLww *self)
+{
+    OrrLwwCause most = ORR_LWW_BACKGROUND;
+    Peer *chosen = NULL;
+    guint first = 0;
+
+    while (first < self->peers->len &&
+           orr_id_compare(&lww_peer_at(self, first)->id, &self->compare.sync.peer) <= 0) {
+        first++;
+    }
     for (guint i = 0; i < self->peers->len; i++) {
-        const Peer *peer = (const Peer *)g_ptr_array_index(self->peers, i);
+        Peer *peer = lww_peer_at(self, (first + i) % self->peers->len);
+        OrrLwwCause cause;
 
-        if (can_be_asked(peer, now)) {
-            if (peer->gap || self->rebuilding) {
-                return peer;
-            }
-            if (next == NULL || (orr_id_compare(&next->id, &self->compare.peer) <= 0 &&
-                                 orr_id_compare(&peer->id, &self->compare.peer) > 0)) {
-                next = peer;
-            }
+        if (find_cause(self, peer, &cause) && (chosen == NULL || cause > most)) {
+            chosen = peer;
+            most = cause;
         }
     }
-    return now.mono_ns >= self->compare.due_at ? next : NULL;
+    if (chosen != NULL) {
+        begin(self, chosen, most);
+    } else if (self->now.mono_ns >= self->compare.due_at) {
+        orr_lww_plan_background(self);
+    }
 }
 
 void
-orr_lww_compare_step(OrrLww *self, OrrNow now)
+orr_lww_compare_step(OrrLww *self)
 {
     Compare *compare = &self->compare;
 
-    if (compare->stage == COMPARE_NONE) {
-        const Peer *peer = choose(self, now);
-
-        if (peer != NULL) {
-            begin(self, now, peer);
-        } else if (now.mono_ns >= compare->due_at) {
-            end(self, now);
-        }
-    } else if (now.mono_ns >= compare->next_at) {
-        Peer *peer = orr_lww_find_peer(self, &compare->peer);
+    if (compare->stage != COMPARE_NONE && self->now.mono_ns >= compare->next_at) {
+        Peer *peer = orr_lww_find_peer(self, &compare->sync.peer);
 
         if (peer == NULL || compare->waits) {
-            end(self, now);
+            end(self, peer, false);
         } else {
-            go_on(self, now, peer);
+            go_on(self, peer);
         }
+    }
+    if (compare->stage == COMPARE_NONE) {
+        choose(self);
     }
 }
 
-OrrTime
-orr_lww_compare_deadline(const OrrLww *self)
+void
+orr_lww_compare_now(OrrLww *lww, OrrNow now)
 {
-    return self->compare.stage == COMPARE_NONE ? self->compare.due_at : self->compare.next_at;
+    lww->now = now;
+    for (guint i = 0; i < lww->peers->len; i++) {
+        lww_peer_at(lww, i)->asked |= lww_is_in_reach(lww, lww_peer_at(lww, i));
+    }
+    orr_lww_compare_step(lww);
 }
 
 size_t
 orr_lww_compare_rest(const OrrLww *self)
 {
     size_t count;
+    const OrrDifference *differences = orr_reconcile_differences(self->reconcile, &count);
+    size_t theirs = 0;
 
-    (void)orr_reconcile_differences(self->reconcile, &count);
-    return self->compare.stage == COMPARE_FETCHING ? count - self->compare.at : 0;
+    for (size_t i = 0; self->compare.stage == COMPARE_FETCHING && i < count; i++) {
+        theirs += differences[i].theirs;
+    }
+    return theirs - MIN(theirs, self->compare.sync.fetched);
+}
+
+OrrStatus
+orr_lww_sync(const OrrLww *lww, size_t index, OrrLwwSync *sync)
+{
+    if (index >= lww->compare.history->len) {
+        return ORR_NOT_FOUND;
+    }
+    *sync = g_array_index(lww->compare.history, OrrLwwSync, index);
+    return ORR_OK;
 }

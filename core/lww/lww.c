@@ -1,16 +1,92 @@
 #include "lww/member.h"
+#include "lww/sums.h"
 
-#include <orrery/slots.h>
+#define BUFFER_SIZE 256u /* at first */
 
 /* Life */
 
-static void
-free_peer(gpointer data)
+static Peer *
+peer_new(const OrrLww *self, const OrrId *id)
 {
-    Peer *peer = (Peer *)data;
+    Peer *peer = g_new(Peer, 1);
 
-    orr_marks_clear(&peer->has);
+    *peer = (Peer){
+        .id = *id,
+        .known_at = self->now.mono_ns,
+        .heard_at = ORR_NEVER,
+        .seen = orr_marks_new(),
+        .stable = orr_marks_new(),
+        .floor = orr_marks_new(),
+        .pending = orr_marks_new(),
+        .pending_at = ORR_NEVER,
+        .confirmed = orr_marks_new(),
+        .lacks_at = ORR_NEVER,
+        .asked = self->imported, /* no vector tells whether two imports are equal */
+        .wanted = g_byte_array_new(),
+        .cursor.done = true,
+    };
+    return peer;
+}
+
+static void
+peer_free(gpointer data)
+{
+    Peer *peer = data;
+
+    g_array_unref(peer->seen);
+    g_array_unref(peer->stable);
+    g_array_unref(peer->floor);
+    g_array_unref(peer->pending);
+    g_array_unref(peer->confirmed);
+    g_byte_array_unref(peer->wanted);
     g_free(peer);
+}
+
+/* An array that is freed with the member. */
+static GArray *
+new_array(OrrLww *self, guint element_size)
+{
+    GArray *array = g_array_new(FALSE, FALSE, element_size);
+
+    g_ptr_array_add(self->arrays, array);
+    return array;
+}
+
+static void
+make_buffers(OrrLww *self)
+{
+    Marks **marks[] = {&self->seen,
+                       &self->stable,
+                       &self->floor,
+                       &self->shown,
+                       &self->folded,
+                       &self->compare.theirs,
+                       &self->compare.their_floor,
+                       &self->read[0],
+                       &self->read[1],
+                       &self->read[2],
+                       &self->read[3]};
+    GArray **shares[] = {&self->shares.item,     &self->shares.head, &self->shares.walked,
+                         &self->shares.received, &self->shares.ours, &self->shares.theirs};
+    GByteArray **bytes[] = {&self->stored_marks, &self->backlog.bytes, &self->key,
+                            &self->blob,         &self->input,         &self->message,
+                            &self->result};
+
+    self->arrays = g_ptr_array_new_with_free_func((GDestroyNotify)g_array_unref);
+    self->byte_arrays = g_ptr_array_new_with_free_func((GDestroyNotify)g_byte_array_unref);
+    for (size_t i = 0; i < G_N_ELEMENTS(marks); i++) {
+        *marks[i] = new_array(self, sizeof(MarkOf));
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(shares); i++) {
+        *shares[i] = new_array(self, sizeof(OrrCounterShare));
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(bytes); i++) {
+        *bytes[i] = g_byte_array_sized_new(BUFFER_SIZE);
+        g_ptr_array_add(self->byte_arrays, *bytes[i]);
+    }
+    self->backlog.operations = new_array(self, sizeof(Operation));
+    self->compare.received = new_array(self, sizeof(uint64_t));
+    self->compare.history = new_array(self, sizeof(OrrLwwSync));
 }
 
 OrrLww *
@@ -19,27 +95,17 @@ orr_lww_new(const OrrLwwConfig *config)
     OrrLww *self = g_new0(OrrLww, 1);
 
     self->config = *config;
+    self->clock.last.node = config->self;
     self->store = orr_keyspace_new(config->seed);
     self->merger = orr_merger_new();
     self->sums = orr_reconcile_sums_new(config->secret);
+    self->sums->planted = config->planted;
     self->reconcile = orr_reconcile_new(self->sums, orr_lww_visit_slot, self);
     self->conflicts = orr_conflicts_new();
-    self->peers = g_ptr_array_new_with_free_func(free_peer);
-    orr_marks_init(&self->seen);
-    orr_marks_init(&self->told);
-    orr_marks_init(&self->common);
-    orr_marks_init(&self->asked);
-    orr_marks_init(&self->barrier);
-    orr_marks_init(&self->safe);
-    orr_marks_init(&self->floor);
-    orr_marks_init(&self->compare.theirs);
-    self->backlog.bytes = g_byte_array_new();
-    self->backlog.operations = g_array_new(FALSE, FALSE, sizeof(Operation));
-    self->sweep.garbage = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
-    orr_lww_parts_init(&self->stored);
-    orr_lww_parts_init(&self->received);
-    self->blob = g_byte_array_new();
-    self->message = g_byte_array_new();
+    self->peers = g_ptr_array_new_with_free_func(peer_free);
+    self->sweep.cursor = orr_keyspace_cursor(0, ORR_SLOT_COUNT - 1);
+    make_buffers(self);
+    orr_lww_set(self, config);
     return self;
 }
 
@@ -55,21 +121,8 @@ orr_lww_free(OrrLww *lww)
     orr_reconcile_sums_free(lww->sums);
     orr_conflicts_free(lww->conflicts);
     g_ptr_array_unref(lww->peers);
-    orr_marks_clear(&lww->seen);
-    orr_marks_clear(&lww->told);
-    orr_marks_clear(&lww->common);
-    orr_marks_clear(&lww->asked);
-    orr_marks_clear(&lww->barrier);
-    orr_marks_clear(&lww->safe);
-    orr_marks_clear(&lww->floor);
-    orr_marks_clear(&lww->compare.theirs);
-    g_byte_array_unref(lww->backlog.bytes);
-    g_array_unref(lww->backlog.operations);
-    g_ptr_array_unref(lww->sweep.garbage);
-    orr_lww_parts_clear(&lww->stored);
-    orr_lww_parts_clear(&lww->received);
-    g_byte_array_unref(lww->blob);
-    g_byte_array_unref(lww->message);
+    g_ptr_array_unref(lww->arrays);
+    g_ptr_array_unref(lww->byte_arrays);
     g_free(lww);
 }
 
@@ -79,63 +132,40 @@ orr_lww_store(OrrLww *lww)
     return lww->store;
 }
 
-typedef struct Recovery {
-    OrrLww *self;
-    OrrStamp latest;
-    bool damaged;
-} Recovery;
-
-static bool
-recover_value(const OrrValue *stored, void *context)
+void
+orr_lww_set(OrrLww *lww, const OrrLwwConfig *config)
 {
-    Recovery *recovery = (Recovery *)context;
-    OrrLww *self = recovery->self;
-    OrrLwwReader reader = {.rest = stored->value};
-    uint64_t digest = orr_lww_stored_digest(&reader);
-    OrrVersioned value = orr_get_versioned(&reader, &self->stored);
-    OrrStamp latest = orr_versioned_latest(&value);
-
-    recovery->damaged |= reader.failed || digest == 0;
-    orr_reconcile_sums_add(self->sums, orr_reconcile_hash(self->sums, stored->key), digest);
-    if (orr_stamp_compare(&latest, &recovery->latest) > 0) {
-        recovery->latest = latest;
+    lww->clock.ahead_max_ms =
+        config->ahead_max_ms > 0 ? config->ahead_max_ms : ORR_HLC_AHEAD_MAX_MS;
+    lww->config.backlog_size = config->backlog_size;
+    lww->config.compare_bytes_per_s = config->compare_bytes_per_s;
+    lww->config.absent_max_ns = config->absent_max_ns;
+    orr_conflicts_set_max(lww->conflicts, config->conflicts_max);
+    if (lww->config.compare_ns != config->compare_ns) {
+        lww->config.compare_ns = config->compare_ns;
+        orr_lww_plan_background(lww);
     }
-    return true;
 }
 
 OrrStatus
 orr_lww_start(OrrLww *lww, OrrNow now, OrrBytes marks)
 {
-    Recovery recovery = {.self = lww};
-    OrrLwwReader reader = {.rest = marks};
+    uint64_t *incarnation = &lww->clock.last.incarnation;
 
-    if (marks.size > 0) {
-        orr_get_marks(&reader, &lww->seen);
-        orr_get_marks(&reader, &lww->floor);
-    }
-    (void)orr_keyspace_scan(lww->store, 0, SIZE_MAX, ORR_ANY_TIME, recover_value, &recovery);
-    for (guint i = 0; i < lww->seen.list->len; i++) {
-        Mark mark = g_array_index(lww->seen.list, MarkOf, i).mark;
-
-        if (orr_mark_compare(mark, orr_mark_of_stamp(&recovery.latest)) > 0) {
-            recovery.latest = (OrrStamp){.wall_ms = mark.wall_ms, .logical = mark.logical};
-        }
-    }
-    if (reader.failed || recovery.damaged ||
-        orr_hlc_start(&lww->clock, &lww->config.self, lww->config.incarnation,
-                      &recovery.latest) != ORR_OK) {
+    lww->now = now;
+    if (!orr_lww_load_marks(lww, marks) || !orr_lww_recover(lww)) {
         return ORR_MALFORMED;
     }
-    if (lww->config.ahead_max_ms > 0) {
-        lww->clock.ahead_max_ms = lww->config.ahead_max_ms;
-    }
-    lww->version = orr_keyspace_version(lww->store);
+    /* The sum also rises if the marks of the last start never reached the disk. */
+    *incarnation =
+        MAX(*incarnation + MAX(lww->config.incarnation, 1), (uint64_t)lww_wall_ms(lww));
+    lww->born_at = now.mono_ns;
     lww->beat_at = now.mono_ns;
     lww->ack_at = ORR_NEVER;
-    lww->sweep_at = now.mono_ns + ORR_NS_PER_S;
-    lww->compare.due_at =
-        lww->config.compare_ns > 0 ? now.mono_ns + lww->config.compare_ns : ORR_NEVER;
-    orr_lww_skip_backlog(lww, now);
+    lww->sweep_at = now.mono_ns + BEAT_NS;
+    lww->compare.request = *incarnation; /* late replies to an earlier one do not fit */
+    orr_lww_plan_background(lww);
+    orr_lww_store_marks(lww);
     return ORR_OK;
 }
 
@@ -177,193 +207,118 @@ is_listed(const OrrId *id, const OrrId *members, size_t count)
 void
 orr_lww_set_members(OrrLww *lww, OrrNow now, const OrrId *members, size_t count)
 {
-    for (guint i = lww->peers->len; i > 0; i--) {
-        const Peer *peer = (const Peer *)g_ptr_array_index(lww->peers, i - 1);
-
-        if (!is_listed(&peer->id, members, count)) {
-            g_ptr_array_remove_index(lww->peers, i - 1);
+    lww->now = now;
+    for (guint i = lww->peers->len; i-- > 0;) {
+        if (!is_listed(&lww_peer_at(lww, i)->id, members, count)) {
+            g_ptr_array_remove_index(lww->peers, i);
         }
     }
     for (size_t i = 0; i < count; i++) {
         if (orr_lww_find_peer(lww, &members[i]) == NULL &&
             !orr_id_equal(&members[i], &lww->config.self)) {
-            Peer *peer = g_new0(Peer, 1);
-
-            peer->id = members[i];
-            peer->known_at = now.mono_ns;
-            peer->heard_at = ORR_NEVER;
-            orr_marks_init(&peer->has);
-            g_ptr_array_add(lww->peers, peer);
+            g_ptr_array_add(lww->peers, peer_new(lww, &members[i]));
             lww->beat_at = now.mono_ns;
         }
     }
     g_ptr_array_sort(lww->peers, compare_peers);
-    orr_lww_update_common(lww, now);
 }
 
-/* Local writes */
+/* Messages: kind | incarnation of the sender | the rest */
 
-static bool
-is_too_large(const OrrVersioned *current, OrrBytes key, OrrBytes value)
+void
+orr_lww_begin_message(OrrLww *self, MessageKind kind)
 {
-    size_t size = key.size + value.size;
-
-    for (size_t i = 0; i < current->field_count; i++) {
-        size += current->fields[i].name.size + current->fields[i].write.bytes.size;
-    }
-    return size > ORR_LWW_VALUE_SIZE_MAX;
+    g_byte_array_set_size(self->message, 0);
+    orr_put_number(self->message, kind);
+    orr_put_number(self->message, self->clock.last.incarnation);
 }
 
-/* Stores an own operation and prepares it for the others. They get the value of the key without
- * the fields that the operation does not concern. */
+void
+orr_lww_send_message(OrrLww *self, const Peer *peer)
+{
+    bool compares = self->message->data[0] >= MESSAGE_ASK;
+
+    *(compares ? &self->view.compare_bytes : &self->view.stream_bytes) += self->message->len;
+    self->config.sink.send(self->config.sink.context, &peer->id, orr_lww_bytes(self->message));
+}
+
 static OrrStatus
-commit(OrrLww *self, OrrNow now, Mark mark, OrrBytes key, const OrrVersioned *news)
+dispatch(OrrLww *self, Peer *peer, MessageKind kind, uint64_t incarnation, OrrLwwReader *reader)
 {
-    OrrVersioned value;
-    uint64_t digest;
-    OrrStatus status = orr_lww_merge_in(self, now, key, news, NULL);
-
-    if (status == ORR_OK) {
-        value = orr_lww_read_value(self, key, &digest);
-        if (news->field_count > 0 || news->write.kind == ORR_WRITE_HASH) {
-            value.fields = news->fields;
-            value.field_count = news->field_count;
-        }
-        orr_lww_append(self, mark, key, &value);
+    switch (kind) {
+    case MESSAGE_BEAT:
+        return orr_lww_on_beat(self, peer, incarnation, reader);
+    case MESSAGE_OPERATIONS:
+        return orr_lww_on_operations(self, peer, reader);
+    case MESSAGE_ACK:
+        return orr_lww_on_ack(self, peer, reader);
+    case MESSAGE_ASK:
+    case MESSAGE_WANT:
+    case MESSAGE_WANT_ALL:
+    case MESSAGE_WANT_MORE:
+        return orr_lww_on_request(self, peer, kind, reader);
+    case MESSAGE_ANSWER:
+    case MESSAGE_VALUES:
+        return orr_lww_on_reply(self, peer, kind, reader);
     }
-    return status;
+    return ORR_MALFORMED;
 }
-
-OrrStatus
-orr_lww_write(OrrLww *lww, OrrNow now, OrrBytes key, OrrWriteKind kind, OrrBytes value,
-              int64_t expire_ms)
-{
-    uint64_t digest;
-    OrrVersioned current = orr_lww_read_value(lww, key, &digest);
-    OrrWrite write = {.kind = kind, .expire_ms = expire_ms, .bytes = value};
-    OrrVersioned news;
-    OrrStatus status;
-
-    if (kind != ORR_WRITE_DELETE && is_too_large(&current, key, value)) {
-        return ORR_FULL;
-    }
-    write.stamp = orr_hlc_next(&lww->clock, lww_wall_ms(lww, now));
-    status = orr_merge_write(lww->merger, &current, &write, &news);
-    return status == ORR_OK ? commit(lww, now, orr_mark_of_stamp(&write.stamp), key, &news)
-                            : status;
-}
-
-/* Fields and increments count from the last delete, and an expired value has none. */
-static OrrStatus
-delete_expired(OrrLww *self, OrrNow now, OrrBytes key)
-{
-    uint64_t digest;
-    OrrVersioned current = orr_lww_read_value(self, key, &digest);
-
-    if (current.write.expire_ms == 0 || current.write.expire_ms > now.wall_ms) {
-        return ORR_OK;
-    }
-    return orr_lww_write(self, now, key, ORR_WRITE_DELETE, ORR_BYTES_EMPTY, 0);
-}
-
-OrrStatus
-orr_lww_write_field(OrrLww *lww, OrrNow now, OrrBytes key, OrrBytes field, OrrWriteKind kind,
-                    OrrBytes value)
-{
-    OrrVersionedField new = {.name = field, .write = {.kind = kind, .bytes = value}};
-    OrrVersioned news = {.fields = &new, .field_count = 1};
-    OrrStatus status = delete_expired(lww, now, key);
-    uint64_t digest;
-    OrrVersioned current = orr_lww_read_value(lww, key, &digest);
-    const OrrWrite *old = orr_versioned_field(&current, field);
-
-    if (status != ORR_OK || is_too_large(&current, key, value)) {
-        return status != ORR_OK ? status : ORR_FULL;
-    }
-    new.write.replaced = old != NULL ? old->stamp : current.cleared;
-    new.write.stamp = orr_hlc_next(&lww->clock, lww_wall_ms(lww, now));
-    return commit(lww, now, orr_mark_of_stamp(&new.write.stamp), key, &news);
-}
-
-/* The share of this member in a counter. A new share gets a number that it has never had: other
- * members may still know the old one. */
-static uint64_t
-share_of(const OrrLww *self, const OrrVersioned *current, Mark mark)
-{
-    for (size_t i = current->share_count; i > 0; i--) {
-        if (orr_id_equal(&current->shares[i - 1].node, &self->config.self)) {
-            return current->shares[i - 1].incarnation;
-        }
-    }
-    return ((uint64_t)mark.wall_ms << 20) + mark.logical;
-}
-
-OrrStatus
-orr_lww_add(OrrLww *lww, OrrNow now, OrrBytes key, int64_t by)
-{
-    OrrStatus status = delete_expired(lww, now, key);
-    OrrStamp stamp = orr_hlc_next(&lww->clock, lww_wall_ms(lww, now));
-    Mark mark = orr_mark_of_stamp(&stamp);
-    uint64_t digest;
-    OrrVersioned current = orr_lww_read_value(lww, key, &digest);
-    OrrVersioned news;
-
-    if (status == ORR_OK) {
-        status = orr_merge_add(lww->merger, &current, &lww->config.self,
-                               share_of(lww, &current, mark), by, &news);
-    }
-    return status == ORR_OK ? commit(lww, now, mark, key, &news) : status;
-}
-
-OrrStatus
-orr_lww_get(OrrLww *lww, OrrBytes key, OrrVersioned *value)
-{
-    uint64_t digest;
-    OrrVersioned stored = orr_lww_read_value(lww, key, &digest);
-
-    if (digest == 0) {
-        return ORR_NOT_FOUND;
-    }
-    *value = stored;
-    return ORR_OK;
-}
-
-/* Events */
 
 OrrStatus
 orr_lww_received(OrrLww *lww, OrrNow now, const OrrId *from, OrrBytes message)
 {
     OrrLwwReader reader = {.rest = message};
     uint64_t kind = orr_get_number(&reader);
+    uint64_t incarnation = orr_get_number(&reader);
     Peer *peer = orr_lww_find_peer(lww, from);
     OrrStatus status;
 
     if (peer == NULL) {
         return ORR_NOT_FOUND;
     }
-    if (reader.failed || kind < MESSAGE_NEWS || kind > MESSAGE_VALUES) {
+    if (incarnation == 0 || kind < MESSAGE_BEAT || kind > MESSAGE_VALUES) {
         return ORR_MALFORMED;
     }
-    status = kind == MESSAGE_NEWS
-                 ? orr_lww_on_news(lww, now, peer, &reader)
-                 : orr_lww_on_compare(lww, now, peer, (MessageKind)kind, &reader);
-    orr_lww_compare_step(lww, now);
+    lww->now = now;
+    if (incarnation == peer->incarnation) {
+        peer->heard_at = now.mono_ns;
+    } else if (kind != MESSAGE_BEAT) {
+        return ORR_OK;
+    }
+    status = dispatch(lww, peer, (MessageKind)kind, incarnation, &reader);
+    if (kind != MESSAGE_OPERATIONS && kind != MESSAGE_ACK) {
+        orr_lww_compare_step(lww);
+    }
+    orr_lww_flush(lww, now);
     return status;
 }
+
+/* Time */
 
 void
 orr_lww_step(OrrLww *lww, OrrNow now)
 {
-    orr_lww_stream_step(lww, now);
-    orr_lww_compare_step(lww, now);
-    orr_lww_sweep(lww, now);
+    lww->now = now;
+    orr_lww_compare_step(lww);
+    if (now.mono_ns >= lww->ack_at) {
+        orr_lww_send_acks(lww);
+    }
+    if (now.mono_ns >= lww->beat_at) {
+        orr_lww_beat(lww);
+    }
+    if (now.mono_ns >= lww->sweep_at) {
+        orr_lww_sweep(lww);
+    }
+    orr_lww_flush(lww, now);
 }
 
 OrrTime
 orr_lww_deadline(const OrrLww *lww)
 {
-    return MIN(MIN(lww->beat_at, lww->ack_at),
-               MIN(lww->sweep_at, orr_lww_compare_deadline(lww)));
+    OrrTime compare_at =
+        lww->compare.stage == COMPARE_NONE ? lww->compare.due_at : lww->compare.next_at;
+
+    return MIN(MIN(lww->beat_at, lww->ack_at), MIN(lww->sweep_at, compare_at));
 }
 
 /* Views */
@@ -374,20 +329,48 @@ orr_lww_digest(const OrrLww *lww)
     return orr_reconcile_sums_digest(lww->sums);
 }
 
-const OrrConflicts *
+OrrConflicts *
 orr_lww_conflicts(const OrrLww *lww)
 {
     return lww->conflicts;
 }
 
 void
+orr_lww_watch(OrrLww *lww, OrrLwwWatchFunc watch, void *context)
+{
+    lww->watch = watch;
+    lww->watch_context = context;
+}
+
+static OrrTime
+unequal_ns(const OrrLww *self, const Peer *peer)
+{
+    OrrTime since = peer->lacks_at;
+
+    if (!orr_marks_cover(self->seen, peer->pending)) {
+        since = MIN(since, peer->pending_at);
+    }
+    if (peer->difference != 0 && !self->full) {
+        since = MIN(since, peer->differs_at);
+    }
+    return since != ORR_NEVER ? self->now.mono_ns - since : 0;
+}
+
+void
 orr_lww_view(const OrrLww *lww, OrrLwwView *view)
 {
     *view = lww->view;
-    view->keys = orr_keyspace_count(lww->store);
     view->behind = orr_lww_compare_rest(lww);
-    view->rebuilding = lww->rebuilding;
+    view->comparing = lww->compare.stage != COMPARE_NONE;
     view->clock_ahead_ms = lww->clock_ahead_ms;
+    for (guint i = 0; i < lww->peers->len; i++) {
+        const Peer *peer = lww_peer_at(lww, i);
+        OrrTime unequal = unequal_ns(lww, peer);
+
+        view->rebuilding |= lww_is_outdated(lww, lww->seen, peer->floor);
+        view->comparing |= peer->asked && lww_is_in_reach(lww, peer);
+        view->unequal_ns = MAX(view->unequal_ns, unequal);
+    }
 }
 
 OrrStatus
@@ -398,15 +381,25 @@ orr_lww_peer(const OrrLww *lww, size_t index, OrrLwwPeerView *view)
     if (index >= lww->peers->len) {
         return ORR_NOT_FOUND;
     }
-    peer = (const Peer *)g_ptr_array_index(lww->peers, index);
+    peer = lww_peer_at(lww, (guint)index);
     *view = (OrrLwwPeerView){
         .id = peer->id,
         .heard_ns = peer->heard_at,
         .refused = peer->refused,
-        .clock_ahead_ms = peer->clock_ahead_ms,
-        .has_all =
-            orr_mark_compare(peer->acked, orr_marks_get(&lww->seen, &lww->config.self)) >= 0,
-        .away_too_long = peer->away_too_long,
+        .clock_ahead_ms = orr_lww_peer_ahead_ms(lww, peer),
+        .acked = peer->position,
+        .unequal_ns = unequal_ns(lww, peer),
+        .has_all = peer->knows_us && peer->position == orr_lww_position(lww),
+        .away_too_long = peer->incarnation != 0 && lww_is_outdated(lww, peer->seen, lww->floor),
     };
+    for (guint i = 0; i < lww->seen->len; i++) {
+        const MarkOf *entry = orr_marks_at(lww->seen, i);
+
+        if (entry->incarnation < lww->clock.last.incarnation &&
+            orr_id_equal(&entry->node, &lww->config.self)) {
+            view->has_all &=
+                orr_marks_get(peer->seen, &entry->node, entry->incarnation) >= entry->mark;
+        }
+    }
     return ORR_OK;
 }

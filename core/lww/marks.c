@@ -1,117 +1,140 @@
 #include "lww/marks.h"
 
-#define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
-
-Mark
-orr_mark_of_stamp(const OrrStamp *stamp)
+/* Imported items have no node, and their version in place of the incarnation. */
+MarkOf
+orr_marks_entry(const OrrStamp *stamp)
 {
-    return (Mark){stamp->wall_ms, stamp->logical};
+    return (MarkOf){.node = stamp->node,
+                    .incarnation = orr_id_is_none(&stamp->node) ? 0 : stamp->incarnation,
+                    .mark = orr_mark_of(stamp)};
 }
 
-int
-orr_mark_compare(Mark a, Mark b)
+Marks *
+orr_marks_new(void)
 {
-    int order = COMPARE(a.wall_ms, b.wall_ms);
-
-    return order != 0 ? order : COMPARE(a.logical, b.logical);
+    return g_array_new(FALSE, FALSE, sizeof(MarkOf));
 }
 
-void
-orr_marks_init(Marks *marks)
+/* True if `wide` stands for all incarnations of `narrow`. */
+static bool
+spans(const MarkOf *wide, const MarkOf *narrow)
 {
-    marks->list = g_array_new(FALSE, FALSE, sizeof(MarkOf));
+    return (wide->folded ? wide->incarnation >= narrow->incarnation
+                         : wide->incarnation == narrow->incarnation && !narrow->folded) &&
+           orr_id_equal(&wide->node, &narrow->node);
 }
 
-void
-orr_marks_clear(Marks *marks)
+static Mark
+reach(const Marks *marks, const MarkOf *entry)
 {
-    g_array_unref(marks->list);
-}
+    Mark mark = 0;
 
-/* The place of a member, or where it would be. */
-static guint
-place(const Marks *marks, const OrrId *member, bool *found)
-{
-    guint at = 0;
-    int order = 1;
-
-    while (at < marks->list->len) {
-        order = orr_id_compare(&g_array_index(marks->list, MarkOf, at).member, member);
-        if (order >= 0) {
-            break;
+    for (guint i = 0; i < marks->len; i++) {
+        if (spans(orr_marks_at(marks, i), entry)) {
+            mark = MAX(mark, orr_marks_at(marks, i)->mark);
         }
-        at++;
     }
-    *found = at < marks->list->len && order == 0;
-    return at;
+    return mark;
 }
 
 Mark
-orr_marks_get(const Marks *marks, const OrrId *member)
+orr_marks_get(const Marks *marks, const OrrId *node, uint64_t incarnation)
 {
-    bool found;
-    guint at = place(marks, member, &found);
-
-    return found ? g_array_index(marks->list, MarkOf, at).mark : (Mark){0};
-}
-
-void
-orr_marks_set(Marks *marks, const OrrId *member, Mark mark)
-{
-    MarkOf new = {*member, mark};
-    bool found;
-    guint at = place(marks, member, &found);
-
-    if (found) {
-        g_array_index(marks->list, MarkOf, at).mark = mark;
-    } else if (marks->list->len < MARKS_MAX) {
-        g_array_insert_val(marks->list, at, new);
-    }
+    return reach(marks, &(MarkOf){.node = *node, .incarnation = incarnation});
 }
 
 bool
-orr_marks_raise(Marks *marks, const OrrId *member, Mark mark)
+orr_marks_imply(const Marks *marks, const MarkOf *entry)
 {
-    if (orr_mark_compare(mark, orr_marks_get(marks, member)) <= 0) {
-        return false;
-    }
-    orr_marks_set(marks, member, mark);
-    return true;
+    return entry->mark == 0 || reach(marks, entry) >= entry->mark;
 }
 
-void
-orr_marks_copy(Marks *to, const Marks *from)
+bool
+orr_marks_have(const Marks *marks, const OrrStamp *stamp)
 {
-    g_array_set_size(to->list, 0);
-    g_array_append_vals(to->list, from->list->data, from->list->len);
-}
+    MarkOf entry = orr_marks_entry(stamp);
 
-void
-orr_marks_join(Marks *to, const Marks *from)
-{
-    for (guint i = 0; i < from->list->len; i++) {
-        const MarkOf *one = &g_array_index(from->list, MarkOf, i);
-
-        (void)orr_marks_raise(to, &one->member, one->mark);
-    }
+    return orr_marks_imply(marks, &entry);
 }
 
 bool
 orr_marks_cover(const Marks *marks, const Marks *less)
 {
-    for (guint i = 0; i < less->list->len; i++) {
-        const MarkOf *one = &g_array_index(less->list, MarkOf, i);
-
-        if (orr_mark_compare(orr_marks_get(marks, &one->member), one->mark) < 0) {
+    for (guint i = 0; i < less->len; i++) {
+        if (!orr_marks_imply(marks, orr_marks_at(less, i))) {
             return false;
         }
     }
     return true;
 }
 
-bool
-orr_marks_have(const Marks *marks, const OrrStamp *stamp)
+void
+orr_marks_raise(Marks *marks, MarkOf entry)
 {
-    return orr_id_is_none(&stamp->node) ||
-           orr_mark_compare(orr_marks_get(marks, &stamp->node), orr_mark_of_stamp(stamp)) >= 0;
+    bool placed = false;
+
+    if (orr_marks_imply(marks, &entry)) {
+        return;
+    }
+    for (guint i = marks->len; i-- > 0;) {
+        MarkOf *old = &g_array_index(marks, MarkOf, i);
+
+        if (!spans(&entry, old) || old->mark > entry.mark) {
+            continue;
+        }
+        if (placed) {
+            g_array_remove_index(marks, i);
+        } else {
+            *old = entry;
+            placed = true;
+        }
+    }
+    if (!placed) {
+        g_array_append_val(marks, entry);
+    }
+}
+
+void
+orr_marks_copy(Marks *to, const Marks *from)
+{
+    g_array_set_size(to, 0);
+    g_array_append_vals(to, from->data, from->len);
+}
+
+void
+orr_marks_join(Marks *to, const Marks *from)
+{
+    for (guint i = 0; i < from->len; i++) {
+        orr_marks_raise(to, *orr_marks_at(from, i));
+    }
+}
+
+/* A folded entry that `with` does not have folded goes as a whole: too little is safe. */
+void
+orr_marks_meet(Marks *to, const Marks *with)
+{
+    for (guint i = to->len; i-- > 0;) {
+        MarkOf *entry = &g_array_index(to, MarkOf, i);
+        Mark mark = reach(with, entry);
+
+        entry->mark = MIN(entry->mark, mark);
+        if (entry->mark == 0) {
+            g_array_remove_index(to, i);
+        }
+    }
+}
+
+MarkOf
+orr_marks_fold(const Marks *marks)
+{
+    MarkOf all = {.folded = true};
+
+    for (guint i = 0; i < marks->len; i++) {
+        const MarkOf *entry = orr_marks_at(marks, i);
+
+        all.node = entry->node;
+        all.incarnation = MAX(all.incarnation, entry->incarnation);
+        all.mark = MAX(all.mark, entry->mark);
+    }
+    return all;
 }

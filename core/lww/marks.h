@@ -1,8 +1,9 @@
-/* marks.h - how much of each member's writes somebody has. Private to lww/.
+/* marks.h - version vectors: how many of each member's operations somebody has. Private to
+ * lww/.
  *
- * Each member numbers its operations with its hybrid clock. A mark (member, time) means: all
- * operations of that member up to this time. A set of marks is what others call a version
- * vector.
+ * A member numbers its operations with its hybrid clock. Each incarnation counts apart, since a
+ * crash may take operations from a member that others have. An entry (node, incarnation, mark)
+ * means: all operations of that incarnation up to this time, or later writes of their items.
  */
 #ifndef ORR_LWW_MARKS_H
 #define ORR_LWW_MARKS_H
@@ -11,41 +12,69 @@
 
 #include <glib.h>
 
-/* The time of a stamp. All zeros: nothing. */
-typedef struct Mark {
-    int64_t wall_ms;
-    uint32_t logical;
-} Mark;
+/* The time of a stamp as one number. 0: nothing. */
+typedef uint64_t Mark;
+
+#define MARK_LOGICAL_BITS 20u
+#define MARK_WALL_MAX_MS (INT64_C(1) << 43) /* in the year 2248 */
+
+static inline Mark
+orr_mark_of(const OrrStamp *stamp)
+{
+    return (uint64_t)stamp->wall_ms << MARK_LOGICAL_BITS | stamp->logical;
+}
+
+static inline int64_t
+orr_mark_ms(Mark mark)
+{
+    return (int64_t)(mark >> MARK_LOGICAL_BITS);
+}
+
+static inline void
+orr_stamp_set_mark(OrrStamp *stamp, Mark mark)
+{
+    stamp->wall_ms = orr_mark_ms(mark);
+    stamp->logical = (uint32_t)(mark & ORR_HLC_LOGICAL_MAX);
+}
 
 typedef struct MarkOf {
-    OrrId member;
+    OrrId node;
+    bool folded; /* the entry also stands for all earlier incarnations */
+    uint64_t incarnation;
     Mark mark;
 } MarkOf;
 
-/* More members than this have never written to one shard; further ones count as unknown. */
-#define MARKS_MAX 255u
+/* A vector has about two entries for each node that has ever written. Bytes with more are
+ * malformed. */
+#define MARKS_MAX 8192u
 
-/* Ordered by member. */
-typedef struct Marks {
-    GArray *list; /* of MarkOf */
-} Marks;
+/* Of MarkOf, in order of arrival. No entry implies another one. */
+typedef GArray Marks;
 
-Mark orr_mark_of_stamp(const OrrStamp *stamp);
-int orr_mark_compare(Mark a, Mark b);
+static inline const MarkOf *
+orr_marks_at(const Marks *marks, guint index)
+{
+    return &g_array_index(marks, MarkOf, index);
+}
 
-void orr_marks_init(Marks *marks);
-void orr_marks_clear(Marks *marks);
-/* The mark of a member; zeros if there is none. */
-Mark orr_marks_get(const Marks *marks, const OrrId *member);
-void orr_marks_set(Marks *marks, const OrrId *member, Mark mark);
-/* Sets the mark unless it is later already. Returns true if it changed. */
-bool orr_marks_raise(Marks *marks, const OrrId *member, Mark mark);
-void orr_marks_copy(Marks *to, const Marks *from);
-/* Raises all. */
-void orr_marks_join(Marks *to, const Marks *from);
+/* The entry for the operation with this stamp. */
+MarkOf orr_marks_entry(const OrrStamp *stamp);
+
+Marks *orr_marks_new(void);
+/* The mark of an incarnation; 0 if there is none. */
+Mark orr_marks_get(const Marks *marks, const OrrId *node, uint64_t incarnation);
+bool orr_marks_imply(const Marks *marks, const MarkOf *entry);
+/* True if the operation with this stamp is among them; also for no stamp. */
+bool orr_marks_have(const Marks *marks, const OrrStamp *stamp);
 /* True if `marks` has everything that `less` has. */
 bool orr_marks_cover(const Marks *marks, const Marks *less);
-/* True if the write with this stamp is among them; also for a stamp of no member. */
-bool orr_marks_have(const Marks *marks, const OrrStamp *stamp);
+
+void orr_marks_raise(Marks *marks, MarkOf entry);
+void orr_marks_copy(Marks *to, const Marks *from);
+/* Union and intersection. */
+void orr_marks_join(Marks *to, const Marks *from);
+void orr_marks_meet(Marks *to, const Marks *with);
+/* One entry for all of `marks`, which are of one node. */
+MarkOf orr_marks_fold(const Marks *marks);
 
 #endif

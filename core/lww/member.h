@@ -1,192 +1,400 @@
 /* member.h - the inside of a member (lww.h), for the files that make it up. Private to lww/.
  *
- *   lww.c       life, local writes, what others see
- *   values.c    storing and merging values; conflicts
+ *   lww.c       life, events, views
+ *   items.c     the store and its sums; what readers see
+ *   writes.c    local writes
+ *   values.c    merging the items of others; conflicts
  *   stream.c    operations to and from the others
- *   compare.c   comparisons, and fetching what differs
- *   clean.c     deletes that every member has; a member that was away too long
+ *   beats.c     heartbeats: which operations each member has
+ *   compare.c   asking for a comparison, and fetching what differs
+ *   answers.c   answering that
+ *   clean.c     deletes that every member has; eviction
  *   skew.c      the clocks of the others; new stamps
+ *   exchange.c  tokens; export of single keys
+ *
+ * An operation passes through three version vectors of a member:
+ *
+ *   seen    this member has it
+ *   stable  every member has it, and this member has all that they wrote before they had it.
+ *           So no concurrent write can arrive any more
+ *   floor   it is stable on every member. If it is a delete, it may be dropped. A member that
+ *           lacks an operation of another member's floor must be rebuilt
  */
 #ifndef ORR_LWW_MEMBER_H
 #define ORR_LWW_MEMBER_H
 
 #include "lww/codec.h"
-#include "lww/marks.h"
+#include "lww/versioned.h"
 
-#include <orrery/lww.h>
+#include <orrery/plant.h>
 #include <orrery/reconcile.h>
 
-#define BEAT_NS ORR_NS_PER_S         /* between two messages to a peer, at most */
-#define ACK_NS (100 * ORR_NS_PER_MS) /* from an operation to its acknowledgement, at most */
-#define SILENT_NS (5 * ORR_NS_PER_S) /* a peer is not asked for data after this time */
+#define BEAT_NS ORR_NS_PER_S         /* between two heartbeats */
+#define SILENT_NS (3 * ORR_NS_PER_S) /* after this silence a peer gets only heartbeats */
+#define WANTED_MAX 512u              /* items in one request */
 
 typedef enum MessageKind {
-    MESSAGE_NEWS = 1, /* operations, and what the sender has */
-    MESSAGE_ASK,      /* a request of reconcile.h */
-    MESSAGE_ANSWER,   /* the reply, with what the sender has */
-    MESSAGE_WANT,     /* hashes of keys whose values the sender wants */
-    MESSAGE_WANT_ALL, /* the same for all keys of some slots */
-    MESSAGE_VALUES,   /* the reply to both */
+    MESSAGE_BEAT = 1,
+    MESSAGE_OPERATIONS,
+    MESSAGE_ACK,
+    MESSAGE_ASK,       /* a request of reconcile.h */
+    MESSAGE_ANSWER,    /* the reply, with what the sender has */
+    MESSAGE_WANT,      /* hashes of items that the sender wants */
+    MESSAGE_WANT_ALL,  /* the same for all items of some slots */
+    MESSAGE_WANT_MORE, /* the rest of the last one */
+    MESSAGE_VALUES,    /* the reply to these three */
 } MessageKind;
 
 typedef struct Peer {
     OrrId id;
-    Marks has;        /* what it has, as of the last message without a gap before it */
-    Mark acked;       /* our own operations that it has, as of its last message */
-    Mark sent;        /* our own operations that were sent to it */
-    OrrTime moved_at; /* when `acked` or, after a pause, `sent` changed */
-    OrrTime known_at; /* when it became a peer */
-    OrrTime heard_at; /* ORR_NEVER: not yet */
-    bool away_too_long;
-    bool gap; /* it no longer has the operations that we need: compare */
-    /* its clocks */
-    OrrTime its_time; /* in its last message; we return it */
+    uint64_t incarnation; /* of its last heartbeat; 0: none has come */
+    OrrTime known_at;     /* when it became a peer */
+    OrrTime heard_at;     /* ORR_NEVER: not yet */
+
+    /* of its last heartbeat */
+    Marks *seen;
+    Marks *stable;
+    Marks *floor;
+    Mark start;    /* its backlog begins after this operation */
+    bool knows_us; /* in this incarnation */
+    bool settled;  /* as OrrLww.settled */
+    /* An earlier `seen` of it waits in `pending` until this member has all of it, too. */
+    Marks *pending;
+    OrrTime pending_at; /* ORR_NEVER: none waits */
+    int64_t pending_ms; /* by its wall clock */
+    Marks *confirmed;
+    int64_t confirmed_ms;
+    /* Both have seen the same operations, and yet their digests differ by this much. */
+    uint64_t difference;
+    OrrTime differs_at;  /* since when */
+    uint64_t looked_for; /* the difference at the last comparison */
+
+    /* our operations */
+    Mark sent;
+    Mark acked;
+    uint64_t position; /* of `acked` */
+    OrrTime moved_at;  /* when `acked` changed, or sending began again */
+    OrrTime lacks_at;  /* since when it has lacked some without progress; ORR_NEVER: none */
+    /* its operations */
+    bool needs_ack;
+    bool ignored; /* some, since the last heartbeat to it */
+
+    /* comparisons */
+    bool asked;               /* orr_lww_compare_now() */
+    OrrTime retry_at;         /* after one that was given up */
+    uint64_t request;         /* the number of its last request */
+    GByteArray *wanted;       /* names of the items that are yet to be sent for it */
+    OrrKeyspaceCursor cursor; /* and the slots after these */
+
+    /* clocks */
+    OrrTime its_time; /* in its last heartbeat; we return it */
+    OrrTime beat_at;  /* when that came */
     bool clock_known;
-    int64_t clock_ahead_ms;
+    int64_t clock_ms; /* its wall clock less our monotonic clock */
+    int64_t clock_error_ms;
+    bool refusing; /* it has yet to be told of a refusal */
     uint64_t refused;
 } Peer;
 
 typedef struct Operation {
     Mark mark;
-    size_t end; /* of its bytes in the backlog */
+    size_t end;      /* of its bytes in the backlog */
+    bool ends_group; /* the last before an orr_lww_flush() */
 } Operation;
 
 typedef enum CompareStage {
     COMPARE_NONE = 0,
     COMPARE_ASKED,
-    COMPARE_FETCHING, /* the keys in the list of differences */
-    COMPARE_ALL,      /* too many differ: all keys of some slots */
+    COMPARE_FETCHING, /* the items in the list of differences */
+    COMPARE_ALL,      /* too many differ: all items of some slots */
 } CompareStage;
 
 typedef struct Compare {
     CompareStage stage;
-    OrrId peer;
-    bool waits;      /* for a message of the peer */
-    bool first;      /* no answer has come yet */
-    OrrTime next_at; /* the next request, or giving up */
-    OrrTime due_at;  /* the next comparison in the background */
-    Marks theirs;    /* what the peer had when it answered first */
-    size_t at;       /* the next difference */
-    uint16_t slot;   /* COMPARE_ALL: where to go on */
-    uint64_t cursor;
+    OrrLwwSync sync; /* so far */
+    OrrTime began_at;
+    uint64_t request; /* the number of the last one */
+    bool waits;       /* for its reply */
+    OrrTime next_at;  /* the next request, or giving up */
+    OrrTime due_at;   /* the next comparison in the background */
+    Marks *theirs;    /* what the peer had seen when it answered first */
+    Marks *their_floor;
+    size_t at;        /* COMPARE_FETCHING: the next difference; COMPARE_ALL: the next slot */
+    bool continues;   /* the peer has more for the last request */
+    GArray *received; /* of uint64_t: hashes of the items that a rebuild has fetched */
+    GArray *history;  /* of OrrLwwSync */
 } Compare;
 
 struct OrrLww {
     OrrLwwConfig config;
-    OrrHlc clock;
+    OrrNow now;             /* of the last call */
+    OrrHlc clock;           /* with the incarnation */
     int64_t clock_ahead_ms; /* of our wall clock, as far as it is corrected */
-    OrrKeyspace *store;     /* key: digest u64, then the value as orr_put_versioned() has it */
-    OrrVersion version;     /* of the last record */
+    Mark firm;              /* the latest stamp that a member has accepted from another */
+
+    OrrKeyspace *store; /* items.c has the format */
+    OrrVersion version; /* of the last record */
+    size_t mortal;      /* items that are deleted or expire */
+    bool full;
+    bool imported;
     OrrMerger *merger;
     OrrReconcileSums *sums;
     OrrReconcile *reconcile;
     OrrConflicts *conflicts;
     GPtrArray *peers; /* of Peer, by id */
 
-    Marks seen;   /* what this member has; of itself the last operation */
-    Marks told;   /* what is on disk of it, and what the others are told */
-    Marks common; /* what every member has */
-    /* A delete may go when every member has it, and has also got all that the others wrote
-     * before they had it. `asked` was common to all when they had written up to `barrier`.
-     * Since then, that has become common, too, for `safe`. */
-    Marks asked;
-    Marks barrier;
-    Marks safe;
-    Marks floor;      /* a member that has less may have keys whose deletes are gone */
-    bool some_absent; /* a member has been silent for too long, and is not waited for */
-    bool rebuilding;
+    Marks *seen;
+    Marks *stable;
+    int64_t stable_ms; /* all that was written before this time is here */
+    bool some_absent;  /* `stable` leaves out a member that has been silent for too long */
+    Marks *floor;
+    Marks *shown; /* operations in the store that came without those before them */
+    /* This member has all operations of its earlier incarnations that anybody has. */
+    bool settled;
+    Marks *folded;   /* their entries, which `seen` now has as one */
+    OrrTime born_at; /* of this incarnation */
+    GByteArray *stored_marks;
 
     struct {
         GByteArray *bytes;
         GArray *operations; /* of Operation */
         Mark start;         /* the last operation before them */
+        uint64_t position;  /* of `start` */
     } backlog;
 
     Compare compare;
     struct {
-        uint64_t cursor;
-        size_t deletes; /* seen since the sweep began */
+        OrrKeyspaceCursor cursor;
+        size_t deletes; /* seen since the round began */
         int64_t oldest_ms;
-        GPtrArray *garbage; /* of GBytes: keys */
     } sweep;
     OrrTime ack_at; /* ORR_NEVER: nothing new */
     OrrTime beat_at;
     OrrTime sweep_at;
 
-    OrrLwwParts stored; /* of a value from the store */
-    OrrLwwParts received;
-    GByteArray *blob;
-    GByteArray *message;
+    OrrLwwWatchFunc watch;
+    void *watch_context;
     OrrLwwView view; /* the counters, and what the last sweep found */
+
+    /* buffers */
+    struct { /* of OrrCounterShare */
+        GArray *item;
+        GArray *head;
+        GArray *walked;
+        GArray *received;
+        GArray *ours;
+        GArray *theirs;
+    } shares;
+    Marks *read[4];
+    GByteArray *key;   /* in the store */
+    GByteArray *blob;  /* the item that was stored last */
+    GByteArray *input; /* a copy of the host's record */
+    GByteArray *message;
+    GByteArray *result; /* for the host */
+    GPtrArray *arrays;  /* all of the above, to be freed */
+    GPtrArray *byte_arrays;
 };
 
 /* The wall clock, corrected. */
 static inline int64_t
-lww_wall_ms(const OrrLww *self, OrrNow now)
+lww_wall_ms(const OrrLww *self)
 {
-    return now.wall_ms - self->clock_ahead_ms;
+    return CLAMP(self->now.wall_ms - self->clock_ahead_ms, 2, MARK_WALL_MAX_MS);
 }
 
+static inline Peer *
+lww_peer_at(const OrrLww *self, guint index)
+{
+    return g_ptr_array_index(self->peers, index);
+}
+
+static inline bool
+lww_is_in_reach(const OrrLww *self, const Peer *peer)
+{
+    return peer->heard_at != ORR_NEVER && self->now.mono_ns - peer->heard_at < SILENT_NS;
+}
+
+/* True if a member that has `seen` may have items whose deletes are gone below `floor`. */
+static inline bool
+lww_is_outdated(const OrrLww *self, const Marks *seen, const Marks *floor)
+{
+    return !orr_marks_cover(seen, floor) && !ORR_PLANTED(&self->config, NO_REBUILD);
+}
+
+/* True for a string or a counter, also an expired one. */
+static inline bool
+lww_has_value(const OrrVersioned *value)
+{
+    return value->write.kind == ORR_WRITE_STRING ||
+           (value->share_count > 0 && orr_versioned_read(value, -1).kind != ORR_READING_NONE);
+}
+
+static inline bool
+lww_is_expired(const OrrVersioned *value, int64_t wall_ms)
+{
+    int64_t expire_ms = orr_versioned_expire_ms(value);
+
+    return expire_ms != 0 && expire_ms <= wall_ms;
+}
+
+/* The stamps of the operations that make up a value: of write, expiry and each share. */
+static inline size_t
+lww_part_count(const OrrVersioned *value)
+{
+    return 2 + value->share_count;
+}
+
+static inline const OrrStamp *
+lww_part(const OrrVersioned *value, size_t index)
+{
+    if (index == 0) {
+        return orr_lww_is_set(&value->write.removed) ? &value->write.removed
+                                                     : &value->write.stamp;
+    }
+    return index == 1 ? &value->expiry.stamp : &value->shares[index - 2].stamp;
+}
+
+/* lww.c */
+
 Peer *orr_lww_find_peer(const OrrLww *self, const OrrId *id);
+void orr_lww_begin_message(OrrLww *self, MessageKind kind);
+void orr_lww_send_message(OrrLww *self, const Peer *peer);
+
+/* items.c */
+
+typedef struct Item {
+    OrrLwwName name;
+    OrrVersioned value; /* all zeros if nothing is stored */
+    uint64_t digest;    /* 0 if nothing is stored */
+    OrrBytes encoded;   /* the value, as orr_put_versioned() has it */
+} Item;
+
+typedef void (*ItemFunc)(OrrLww *self, const Item *item, void *context);
+
+OrrLwwName orr_lww_name(const OrrLww *self, OrrBytes key, const OrrBytes *field);
+bool orr_lww_fits(const OrrLwwName *name, OrrBytes value);
+uint64_t orr_lww_hash(const OrrLww *self, const OrrLwwName *name);
+/* An item, and the item of its whole key. Each is lent until the store changes or the same
+ * function is called again. */
+Item orr_lww_read(OrrLww *self, const OrrLwwName *name);
+Item orr_lww_read_head(OrrLww *self, const OrrLwwName *name);
+/* True if items of fields of this key are stored; or one that is visible at `wall_ms`. */
+bool orr_lww_has_fields(OrrLww *self, const OrrLwwName *name);
+bool orr_lww_has_live_field(OrrLww *self, const OrrLwwName *name, int64_t wall_ms);
+/* Replaces an item, whose name must not point into the store. An empty value drops it. Returns
+ * the encoded value, lent until the next call. */
+OrrBytes orr_lww_put(OrrLww *self, const Item *old, const OrrVersioned *value,
+                     OrrLwwChangeKind kind);
+/* Tells the host anew what readers see of a key. */
+void orr_lww_show_key(OrrLww *self, const OrrLwwName *name);
+/* Builds the sums from a recovered store. False if it is not the store of a member. */
+bool orr_lww_recover(OrrLww *self);
+
+/* These visit items; `visit` must not change the store. */
+void orr_lww_walk(OrrLww *self, OrrKeyspaceCursor *cursor, size_t budget, ItemFunc visit,
+                  void *context);
+void orr_lww_walk_slots(OrrLww *self, uint16_t first, uint16_t last, ItemFunc visit,
+                        void *context);
+void orr_lww_walk_fields(OrrLww *self, const OrrLwwName *name, ItemFunc visit, void *context);
+void orr_lww_walk_key(OrrLww *self, OrrBytes key, ItemFunc visit, void *context);
+/* To change items, first list their names with orr_put_name(), as this ItemFunc does for those
+ * with a value. Then orr_lww_each() reads them one by one, and its `visit` may change them. */
+void orr_lww_list_valued(OrrLww *self, const Item *item, void *names);
+void orr_lww_each(OrrLww *self, const GByteArray *names, ItemFunc visit, void *context);
+
+/* writes.c */
+
+/* An operation that removes what the item has now (orr_merge_remove()); an ItemFunc. */
+void orr_lww_remove(OrrLww *self, const Item *item, void *context);
+/* The same for all items of a key in one slot. */
+void orr_lww_remove_key(OrrLww *self, const OrrLwwName *name);
 
 /* values.c */
 
-/* Where news come from. */
+/* Where the item of another member comes from. */
 typedef struct Source {
-    const OrrId *writer; /* of the operation; NULL: the news are a whole value */
-    const Marks *knew;   /* what the writer, or the sender, had */
+    Peer *peer;    /* or NULL */
+    bool outdated; /* the sender may have versions whose deletes this member has dropped */
+    /* Not NULL if it is the other way round: what the sender has seen. */
+    const Marks *rebuild;
+    bool wanted; /* the host has asked for it, so it is stored also while the member is full */
 } Source;
 
-/* The value of a key, and its digest; all zeros if nothing is stored. Lent until the store
- * changes or another value is read. */
-OrrVersioned orr_lww_read_value(OrrLww *self, OrrBytes key, uint64_t *digest);
-/* Decodes what the store has of a key. */
-OrrVersioned orr_lww_decode_stored(OrrLwwParts *parts, OrrBytes stored, uint64_t *digest);
-/* Reads the digest in front of a stored value. */
-uint64_t orr_lww_stored_digest(OrrLwwReader *reader);
-/* Replaces the value of a key. `digest` is that of the old value, 0: there is none. */
-void orr_lww_put(OrrLww *self, OrrBytes key, const OrrVersioned *value, uint64_t digest);
-void orr_lww_remove(OrrLww *self, OrrBytes key, uint64_t digest);
-/* Merges news into the value of a key. `source` NULL: our own write. */
-OrrStatus orr_lww_merge_in(OrrLww *self, OrrNow now, OrrBytes key, const OrrVersioned *news,
-                           const Source *source);
+/* True if all operations of the value are in `marks`. */
+bool orr_lww_is_within(const Marks *marks, const OrrVersioned *value);
+/* Adds them to OrrLww.shown. */
+void orr_lww_note_shown(OrrLww *self, const OrrVersioned *value);
+/* `value` without the parts that a member has dropped, which has `seen` and holds `held`. */
+OrrVersioned orr_lww_without_dropped(const OrrVersioned *value, const OrrVersioned *held,
+                                     const Marks *seen, GArray *shares);
+/* Reads a name and a value, and merges them into the store. ORR_OK, ORR_MALFORMED, or
+ * ORR_REFUSED: the stamp is too far ahead. */
+OrrStatus orr_lww_merge_in(OrrLww *self, OrrLwwReader *reader, const Source *source,
+                           OrrLwwName *name);
 
 /* stream.c */
 
-/* Adds an operation to the backlog: the key now has this value. */
-void orr_lww_append(OrrLww *self, Mark mark, OrrBytes key, const OrrVersioned *value);
+/* Adds an operation to the backlog: the item now has this value. */
+void orr_lww_append(OrrLww *self, const OrrStamp *stamp, const OrrLwwName *name,
+                    OrrBytes encoded);
 /* Forgets the backlog, so that the others compare. */
-void orr_lww_skip_backlog(OrrLww *self, OrrNow now);
-void orr_lww_begin_message(OrrLww *self, MessageKind kind);
-void orr_lww_send_message(OrrLww *self, const Peer *peer, uint64_t *counter);
-OrrStatus orr_lww_on_news(OrrLww *self, OrrNow now, Peer *peer, OrrLwwReader *reader);
-void orr_lww_stream_step(OrrLww *self, OrrNow now);
+void orr_lww_skip_backlog(OrrLww *self);
+/* The peer has our operations up to `acked`. `repeat`: send those after it again now. */
+void orr_lww_acknowledge(OrrLww *self, Peer *peer, Mark acked, bool repeat);
+OrrStatus orr_lww_on_operations(OrrLww *self, Peer *peer, OrrLwwReader *reader);
+OrrStatus orr_lww_on_ack(OrrLww *self, Peer *peer, OrrLwwReader *reader);
+void orr_lww_send_acks(OrrLww *self);
+
+/* beats.c */
+
+void orr_lww_store_marks(OrrLww *self);
+/* Reads them back; the clock gets the incarnation that stored them. False: malformed. */
+bool orr_lww_load_marks(OrrLww *self, OrrBytes marks);
+/* False for a peer that has been silent for too long, if enough others are present. */
+bool orr_lww_is_waited_for(const OrrLww *self, const Peer *peer);
+/* True if this member has all that `marks` has of the node's earlier incarnations. */
+bool orr_lww_has_earlier(const OrrLww *self, const Marks *marks, const OrrId *node,
+                         uint64_t incarnation);
+void orr_lww_beat(OrrLww *self);
+OrrStatus orr_lww_on_beat(OrrLww *self, Peer *peer, uint64_t incarnation, OrrLwwReader *reader);
 
 /* compare.c */
 
-OrrStatus orr_lww_on_compare(OrrLww *self, OrrNow now, Peer *peer, MessageKind kind,
-                             OrrLwwReader *reader);
-void orr_lww_compare_step(OrrLww *self, OrrNow now);
-OrrTime orr_lww_compare_deadline(const OrrLww *self);
-/* The keys that are still to be fetched, as far as that is known. */
+OrrStatus orr_lww_on_reply(OrrLww *self, Peer *peer, MessageKind kind, OrrLwwReader *reader);
+void orr_lww_compare_step(OrrLww *self);
+/* Ends the comparison under way, if there is one. */
+void orr_lww_give_up(OrrLww *self);
+void orr_lww_plan_background(OrrLww *self);
+/* The items that are still to be fetched, as far as that is known. */
 size_t orr_lww_compare_rest(const OrrLww *self);
+
+/* answers.c */
+
+OrrStatus orr_lww_on_request(OrrLww *self, Peer *peer, MessageKind kind, OrrLwwReader *reader);
 void orr_lww_visit_slot(void *context, uint16_t slot, OrrReconcile *reconcile);
+/* An ItemFunc that appends name and value to a GByteArray, for orr_lww_merge_in(). */
+void orr_lww_put_item(OrrLww *self, const Item *item, void *bytes);
+/* True if the hash is among `count` ascending ones. */
+bool orr_lww_has_hash(const uint64_t *hashes, size_t count, uint64_t hash);
 
 /* clean.c */
 
-/* True if no reader sees the value, and every member has all of it. */
-bool orr_lww_is_garbage(const OrrLww *self, OrrNow now, const OrrVersioned *value);
-void orr_lww_update_common(OrrLww *self, OrrNow now);
-void orr_lww_sweep(OrrLww *self, OrrNow now);
-/* This member was away for too long: drops what it has, but not what `has` lacks of its own
- * writes. */
-void orr_lww_rebuild(OrrLww *self, OrrNow now, const Marks *has);
+/* Drops deletes that every member has, and counts the others. */
+void orr_lww_sweep(OrrLww *self);
 
 /* skew.c */
 
-/* Measures the peer's clock with a message that left at `its_time` and `its_wall_ms`. It had
- * got ours of `our_time` `held_ns` before. */
-void orr_lww_measure(OrrLww *self, OrrNow now, Peer *peer, int64_t its_wall_ms,
-                     OrrTime our_time, OrrTime held_ns);
+/* Measures the peer's clock with a heartbeat that left at `its_wall_ms`. */
+void orr_lww_measure(OrrLww *self, Peer *peer, int64_t its_wall_ms, OrrTime round_trip_ns);
+int64_t orr_lww_peer_ahead_ms(const OrrLww *self, const Peer *peer);
+/* Follows the median of the clocks. */
+void orr_lww_correct_clock(OrrLww *self);
+void orr_lww_raise_firm(OrrLww *self, Mark firm);
+/* Takes notice of a stamp that `peer`, which may be NULL, has sent. False: it is refused. */
+bool orr_lww_accept(OrrLww *self, Peer *peer, const OrrStamp *stamp);
+/* A peer has refused a stamp of this member. */
+void orr_lww_on_refusal(OrrLww *self);
+/* A peer knows a higher incarnation of this member, from before its disk was lost. */
+void orr_lww_outgrow(OrrLww *self, uint64_t incarnation);
 
 #endif

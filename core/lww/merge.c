@@ -1,22 +1,24 @@
 #include <orrery/merge.h>
 
+#include "lww/marks.h"
 #include "lww/versioned.h"
-
-#include <glib.h>
+#include "placement/bits.h"
+#include "placement/siphash.h"
 
 /* The parts of a result. There are several, used in turn, so that results can be arguments of
  * the next calls. */
 #define RESULTS 3u
 
 typedef struct Parts {
-    GArray *fields; /* of OrrVersionedField */
     GArray *shares; /* of OrrCounterShare */
+    uint8_t ancestors[ORR_ANCESTORS_MAX * ANCESTOR_SIZE];
 } Parts;
 
 struct OrrMerger {
     Parts parts[RESULTS];
     unsigned turn;
-    GArray *verdicts; /* of OrrMergeVerdict */
+    bool has_verdict;
+    OrrMergeVerdict verdict;
 };
 
 OrrMerger *
@@ -25,10 +27,8 @@ orr_merger_new(void)
     OrrMerger *self = g_new0(OrrMerger, 1);
 
     for (unsigned i = 0; i < RESULTS; i++) {
-        self->parts[i].fields = g_array_new(FALSE, FALSE, sizeof(OrrVersionedField));
         self->parts[i].shares = g_array_new(FALSE, FALSE, sizeof(OrrCounterShare));
     }
-    self->verdicts = g_array_new(FALSE, FALSE, sizeof(OrrMergeVerdict));
     return self;
 }
 
@@ -39,32 +39,80 @@ orr_merger_free(OrrMerger *merger)
         return;
     }
     for (unsigned i = 0; i < RESULTS; i++) {
-        g_array_unref(merger->parts[i].fields);
         g_array_unref(merger->parts[i].shares);
     }
-    g_array_unref(merger->verdicts);
     g_free(merger);
 }
 
 static Parts *
 next_parts(OrrMerger *self)
 {
-    Parts *parts = &self->parts[self->turn++ % RESULTS];
+    Parts *parts = &self->parts[self->turn];
 
-    g_array_set_size(parts->fields, 0);
-    g_array_set_size(parts->shares, 0);
-    g_array_set_size(self->verdicts, 0);
+    self->turn = (self->turn + 1) % RESULTS;
+    self->has_verdict = false;
+    if (parts->shares->len > 0) {
+        g_array_set_size(parts->shares, 0);
+    }
     return parts;
 }
 
-static void
-lend(const Parts *parts, OrrVersioned *result)
+/* Ancestors */
+
+static uint64_t
+tag_of(const OrrStamp *stamp)
 {
-    result->fields = (const OrrVersionedField *)(void *)parts->fields->data;
-    result->field_count = parts->fields->len;
-    result->shares = (const OrrCounterShare *)(void *)parts->shares->data;
-    result->share_count = parts->shares->len;
+    return orr_siphash_2_4(0, 0, orr_bytes(stamp->node.bytes, ORR_ID_SIZE));
 }
+
+/* The ancestors of a write that replaces `old`. The node of `old` needs no entry, since
+ * `replaced` has its latest write. So an item with one writer has none. */
+static OrrBytes
+inherit(const OrrWrite *old, Parts *parts)
+{
+    bool adds =
+        orr_lww_is_set(&old->replaced) && !orr_id_equal(&old->replaced.node, &old->stamp.node);
+    size_t size = 0;
+
+    if (adds) {
+        store_little_endian_64(parts->ancestors, tag_of(&old->replaced));
+        store_little_endian_64(parts->ancestors + 8, orr_mark_of(&old->replaced));
+        size = ANCESTOR_SIZE;
+    }
+    uint64_t own = old->ancestors.size > 0 ? tag_of(&old->stamp) : 0;
+
+    for (size_t at = 0; at < old->ancestors.size && size < sizeof parts->ancestors;
+         at += ANCESTOR_SIZE) {
+        if (little_endian_64(old->ancestors.data + at) != own) {
+            memcpy(parts->ancestors + size, old->ancestors.data + at, ANCESTOR_SIZE);
+            size += ANCESTOR_SIZE;
+        }
+    }
+    return orr_bytes(parts->ancestors, size);
+}
+
+static bool
+descends(const OrrWrite *won, const OrrStamp *lost)
+{
+    uint64_t tag;
+
+    if (orr_lww_same_origin(&won->stamp, lost) &&
+        orr_mark_of(&won->stamp) > orr_mark_of(lost)) {
+        return true;
+    }
+    if (orr_id_equal(&won->replaced.node, &lost->node)) {
+        return orr_stamp_compare(&won->replaced, lost) >= 0;
+    }
+    tag = won->ancestors.size > 0 ? tag_of(lost) : 0;
+    for (size_t at = 0; at < won->ancestors.size; at += ANCESTOR_SIZE) {
+        if (little_endian_64(won->ancestors.data + at) == tag) {
+            return little_endian_64(won->ancestors.data + at + 8) >= orr_mark_of(lost);
+        }
+    }
+    return false;
+}
+
+/* Merging */
 
 /* 0 only if the writes are equal in every respect. Otherwise two members could keep different
  * ones. */
@@ -73,10 +121,12 @@ compare_writes(const OrrWrite *a, const OrrWrite *b, OrrMergeReason *reason)
 {
     int order = orr_stamp_compare(&a->stamp, &b->stamp);
 
-    *reason = ORR_MERGE_LATER;
+    *reason =
+        orr_mark_of(&a->stamp) != orr_mark_of(&b->stamp) ? ORR_MERGE_LATER : ORR_MERGE_NODE;
     if (order == 0) {
         *reason = ORR_MERGE_KIND;
-        order = COMPARE(a->kind, b->kind);
+        order = orr_stamp_compare(&a->removed, &b->removed);
+        order = order != 0 ? order : COMPARE(a->kind, b->kind);
     }
     if (order == 0) {
         *reason = ORR_MERGE_EXPIRY;
@@ -86,132 +136,61 @@ compare_writes(const OrrWrite *a, const OrrWrite *b, OrrMergeReason *reason)
         *reason = ORR_MERGE_CONTENT;
         order = orr_lww_compare_bytes(a->bytes, b->bytes);
     }
-    return order != 0 ? order : orr_stamp_compare(&a->replaced, &b->replaced);
+    order = order != 0 ? order : orr_stamp_compare(&a->replaced, &b->replaced);
+    return order != 0 ? order : orr_lww_compare_bytes(a->ancestors, b->ancestors);
 }
 
-/* A writer replaces the latest write that it has. So it did not know any later one. */
-static OrrMergeRelation
-relation(const OrrStamp *replaced, const OrrStamp *lost)
-{
-    int order = orr_stamp_compare(replaced, lost);
-
-    return order == 0  ? ORR_MERGE_REPLACED
-           : order < 0 ? ORR_MERGE_CONCURRENT
-                       : ORR_MERGE_OVERTAKEN;
-}
-
-static void
-add_verdict(OrrMerger *self, const OrrBytes *field, bool first_won, OrrMergeReason reason,
-            const OrrWrite *won, const OrrWrite *lost)
-{
-    OrrMergeVerdict verdict = {
-        .first_won = first_won,
-        .is_field = field != NULL,
-        .field = field != NULL ? *field : ORR_BYTES_EMPTY,
-        .reason = reason,
-        .relation = relation(&won->replaced, &lost->stamp),
-        .lost = *lost,
-        .won = won->stamp,
-    };
-
-    if (!orr_stamp_is_none(&lost->stamp)) {
-        g_array_append_val(self->verdicts, verdict);
-    }
-}
-
-/* The later of two writes. Below 0 in `order`: `b` won; 0: they are equal. */
+/* Returns the later of two writes, and notes the verdict. */
 static const OrrWrite *
-contest(OrrMerger *self, const OrrBytes *field, const OrrWrite *a, const OrrWrite *b,
-        int *order)
+contest(OrrMerger *self, const OrrWrite *a, const OrrWrite *b)
 {
-    OrrMergeReason reason;
+    OrrMergeVerdict *verdict = &self->verdict;
+    int order = compare_writes(a, b, &verdict->reason);
+    const OrrWrite *won = order >= 0 ? a : b;
+    const OrrWrite *lost = order >= 0 ? b : a;
 
-    *order = compare_writes(a, b, &reason);
-    if (*order != 0) {
-        add_verdict(self, field, *order > 0, reason, *order > 0 ? a : b, *order > 0 ? b : a);
+    self->has_verdict = order != 0 && orr_lww_is_set(&lost->stamp);
+    if (self->has_verdict) {
+        verdict->first_won = order > 0;
+        verdict->lost = *lost;
+        verdict->relation = orr_stamp_compare(&won->replaced, &lost->stamp) == 0
+                                ? ORR_MERGE_REPLACED
+                            : descends(won, &lost->stamp) ? ORR_MERGE_OVERTAKEN
+                                                          : ORR_MERGE_CONCURRENT;
     }
-    return *order >= 0 ? a : b;
+    return won;
 }
 
-/* Fields with an earlier stamp are gone. */
-static OrrStamp
-clears(const OrrVersioned *value)
+static OrrNewExpiry
+merge_expiry(const OrrNewExpiry *a, const OrrNewExpiry *b, const OrrWrite *write)
 {
-    bool whole = value->write.kind != ORR_WRITE_HASH &&
-                 orr_stamp_compare(&value->write.stamp, &value->cleared) > 0;
+    int order = orr_stamp_compare(&a->stamp, &b->stamp);
 
-    return whole ? value->write.stamp : value->cleared;
+    if (order == 0) {
+        order = COMPARE((uint64_t)a->expire_ms - 1, (uint64_t)b->expire_ms - 1);
+    }
+    a = order >= 0 ? a : b;
+    return orr_stamp_compare(&a->stamp, &write->stamp) > 0 ? *a : (OrrNewExpiry){0};
 }
 
-/* Keeps the later of two versions of a field, one of which may be NULL, unless it was cleared.
- */
-static void
-merge_field(OrrMerger *self, const OrrVersionedField *x, const OrrVersionedField *y,
-            const OrrVersioned *result, GArray *fields)
-{
-    const OrrVersionedField *best = x != NULL ? x : y;
-    int order = x != NULL ? 1 : -1;
-
-    g_assert(best != NULL);
-    if (x != NULL && y != NULL) {
-        best = contest(self, &x->name, &x->write, &y->write, &order) == &x->write ? x : y;
-    }
-    if (orr_stamp_compare(&best->write.stamp, &result->cleared) >= 0) {
-        g_array_append_vals(fields, best, 1);
-    } else {
-        OrrWrite by = {.stamp = result->cleared, .replaced = result->cleared};
-
-        if (orr_stamp_compare(&result->write.stamp, &result->cleared) == 0) {
-            by = result->write;
-        }
-        add_verdict(self, &best->name, order < 0, ORR_MERGE_CLEARED, &by, &best->write);
-    }
-}
-
-static void
-merge_fields(OrrMerger *self, const OrrVersioned *a, const OrrVersioned *b,
-             const OrrVersioned *result, GArray *fields)
-{
-    size_t i = 0;
-    size_t j = 0;
-
-    while (i < a->field_count || j < b->field_count) {
-        int order = i == a->field_count ? 1
-                    : j == b->field_count
-                        ? -1
-                        : orr_lww_compare_bytes(a->fields[i].name, b->fields[j].name);
-
-        merge_field(self, order <= 0 ? &a->fields[i] : NULL, order >= 0 ? &b->fields[j] : NULL,
-                    result, fields);
-        i += order <= 0;
-        j += order >= 0;
-    }
-}
-
-/* Merges the shares of one node. The known part belongs to the write of the whole key, so it is
- * that of the winner: `order` is above 0 for x, below 0 for y, 0 if both have the same write.
- */
+/* Both parts of a share only grow, each by itself. */
 static OrrCounterShare
-merge_share(const OrrCounterShare *x, const OrrCounterShare *y, int order)
+merge_share(const OrrCounterShare *x, const OrrCounterShare *y)
 {
-    OrrCounterShare share = *x;
-    bool y_is_newer = y->count > x->count || (y->count == x->count && y->sum > x->sum);
+    int order = x->count != y->count ? COMPARE(x->count, y->count)
+                : x->sum != y->sum   ? COMPARE(x->sum, y->sum)
+                                     : orr_stamp_compare(&x->stamp, &y->stamp);
     bool y_knows_more = y->known_count > x->known_count ||
                         (y->known_count == x->known_count && y->known_sum > x->known_sum);
+    OrrCounterShare share = order >= 0 ? *x : *y;
 
-    if (y_is_newer) {
-        share.count = y->count;
-        share.sum = y->sum;
-    }
-    if (order < 0 || (order == 0 && y_knows_more)) {
-        share.known_count = y->known_count;
-        share.known_sum = y->known_sum;
-    }
+    share.known_count = y_knows_more ? y->known_count : x->known_count;
+    share.known_sum = y_knows_more ? y->known_sum : x->known_sum;
     return share;
 }
 
 static void
-merge_shares(const OrrVersioned *a, const OrrVersioned *b, int winner, GArray *shares)
+merge_shares(const OrrVersioned *a, const OrrVersioned *b, GArray *shares)
 {
     size_t i = 0;
     size_t j = 0;
@@ -221,10 +200,9 @@ merge_shares(const OrrVersioned *a, const OrrVersioned *b, int winner, GArray *s
                     : j == b->share_count
                         ? -1
                         : orr_lww_compare_shares(&a->shares[i], &b->shares[j]);
-        const OrrCounterShare *one = order <= 0 ? &a->shares[i] : &b->shares[j];
-        OrrCounterShare none = {.node = one->node, .incarnation = one->incarnation};
-        OrrCounterShare share = merge_share(order <= 0 ? &a->shares[i] : &none,
-                                            order >= 0 ? &b->shares[j] : &none, winner);
+        OrrCounterShare share = order < 0   ? a->shares[i]
+                                : order > 0 ? b->shares[j]
+                                            : merge_share(&a->shares[i], &b->shares[j]);
 
         g_array_append_val(shares, share);
         i += order <= 0;
@@ -232,58 +210,35 @@ merge_shares(const OrrVersioned *a, const OrrVersioned *b, int winner, GArray *s
     }
 }
 
-/* Reports a string that fields of the other side hide, when the two meet for the first time. */
-static void
-report_hidden_string(OrrMerger *self, const OrrVersioned *a, const OrrVersioned *b, int winner,
-                     const OrrVersioned *result)
-{
-    const OrrVersioned *side = winner >= 0 ? a : b;
-    const OrrWrite *latest = NULL;
-
-    if (result->write.kind != ORR_WRITE_STRING || side->field_count > 0) {
-        return;
-    }
-    for (size_t i = 0; i < result->field_count; i++) {
-        const OrrWrite *write = &result->fields[i].write;
-
-        if (latest == NULL || orr_stamp_compare(&write->stamp, &latest->stamp) > 0) {
-            latest = write;
-        }
-    }
-    if (latest != NULL) {
-        add_verdict(self, NULL, side == b, ORR_MERGE_TYPE, latest, &result->write);
-    }
-}
-
 OrrStatus
 orr_merge(OrrMerger *merger, const OrrVersioned *a, const OrrVersioned *b, OrrVersioned *result)
 {
-    OrrVersioned merged = {0};
-    OrrStamp a_clears = clears(a);
-    OrrStamp b_clears = clears(b);
+    OrrVersioned merged;
     Parts *parts;
-    int winner;
 
     if (!orr_lww_is_valid(a) || !orr_lww_is_valid(b)) {
         return ORR_MALFORMED;
     }
     parts = next_parts(merger);
-    merged.write = *contest(merger, NULL, &a->write, &b->write, &winner);
-    merged.cleared = orr_stamp_compare(&a_clears, &b_clears) >= 0 ? a_clears : b_clears;
-    merge_fields(merger, a, b, &merged, parts->fields);
-    merge_shares(a, b, winner, parts->shares);
-    lend(parts, &merged);
-    report_hidden_string(merger, a, b, winner, &merged);
+    merged.write = *contest(merger, &a->write, &b->write);
+    if (merged.write.ancestors.size > 0) { /* they may lie in an earlier result */
+        memcpy(parts->ancestors, merged.write.ancestors.data, merged.write.ancestors.size);
+        merged.write.ancestors.data = parts->ancestors;
+    }
+    merged.expiry = merge_expiry(&a->expiry, &b->expiry, &merged.write);
+    merge_shares(a, b, parts->shares);
+    orr_lww_lend_shares(parts->shares, &merged);
     *result = merged;
     return ORR_OK;
 }
 
 const OrrMergeVerdict *
-orr_merge_verdicts(const OrrMerger *merger, size_t *count)
+orr_merge_verdict(const OrrMerger *merger)
 {
-    *count = merger->verdicts->len;
-    return (const OrrMergeVerdict *)(void *)merger->verdicts->data;
+    return merger->has_verdict ? &merger->verdict : NULL;
 }
+
+/* New values */
 
 OrrStatus
 orr_merge_write(OrrMerger *merger, const OrrVersioned *current, const OrrWrite *write,
@@ -292,11 +247,12 @@ orr_merge_write(OrrMerger *merger, const OrrVersioned *current, const OrrWrite *
     OrrVersioned made = {.write = *write};
     Parts *parts;
 
-    made.write.replaced = orr_versioned_latest(current);
     if (!orr_lww_is_valid(current) || !orr_lww_is_valid(&made)) {
         return ORR_MALFORMED;
     }
     parts = next_parts(merger);
+    made.write.replaced = current->write.stamp;
+    made.write.ancestors = inherit(&current->write, parts);
     for (size_t i = 0; i < current->share_count; i++) {
         OrrCounterShare share = current->shares[i];
 
@@ -304,35 +260,32 @@ orr_merge_write(OrrMerger *merger, const OrrVersioned *current, const OrrWrite *
         share.known_sum = share.sum;
         g_array_append_val(parts->shares, share);
     }
-    lend(parts, &made);
+    orr_lww_lend_shares(parts->shares, &made);
     *result = made;
     return ORR_OK;
 }
 
 OrrStatus
-orr_merge_add(OrrMerger *merger, const OrrVersioned *current, const OrrId *node,
-              uint64_t incarnation, int64_t by, OrrVersioned *result)
+orr_merge_remove(OrrMerger *merger, const OrrVersioned *current, const OrrStamp *stamp,
+                 OrrVersioned *result)
 {
-    OrrCounterShare share = {.node = *node, .incarnation = incarnation};
-    OrrVersioned made = {0};
-    Parts *parts;
+    OrrWrite write = {.stamp = orr_versioned_latest(current), .removed = *stamp};
 
-    if (!orr_lww_is_valid(current)) {
-        return ORR_MALFORMED;
-    }
+    return orr_merge_write(merger, current, &write, result);
+}
+
+OrrStatus
+orr_merge_add(OrrMerger *merger, const OrrVersioned *current, const OrrStamp *stamp,
+              uint64_t number, int64_t by, OrrVersioned *result)
+{
+    OrrCounterShare share = {.stamp = *stamp, .number = number, .count = 1, .sum = by};
+    OrrVersioned news = {.shares = &share, .share_count = 1};
+
     for (size_t i = 0; i < current->share_count; i++) {
         if (orr_lww_compare_shares(&current->shares[i], &share) == 0) {
-            share.count = current->shares[i].count;
-            share.sum = current->shares[i].sum;
+            share.count = current->shares[i].count + 1;
+            share.sum = (int64_t)((uint64_t)current->shares[i].sum + (uint64_t)by);
         }
     }
-    if (__builtin_add_overflow(share.sum, by, &share.sum) || share.count == UINT64_MAX) {
-        return ORR_FULL;
-    }
-    share.count++;
-    parts = next_parts(merger);
-    g_array_append_val(parts->shares, share);
-    lend(parts, &made);
-    *result = made;
-    return ORR_OK;
+    return orr_merge(merger, current, &news, result);
 }

@@ -158,8 +158,10 @@ sample_slots(OrrReconcile *self)
 {
     memset(&self->sample, 0, sizeof self->sample);
     for (uint16_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
-        orr_sample_add(&self->sample, orr_symbols_seed(&self->slots_coding, slot),
-                       orr_sums_value_of_slot(self->sums, slot));
+        if (self->sums->counts[slot] != 0) {
+            orr_sample_add(&self->sample, orr_symbols_seed(&self->slots_coding, slot),
+                           orr_sums_value_of_slot(self->sums, slot));
+        }
     }
 }
 

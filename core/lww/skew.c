@@ -1,208 +1,229 @@
+/* Wrong clocks: measuring them, refusing their stamps, and giving new ones. */
 #include "lww/member.h"
+#include "placement/bits.h"
 
-#define ROUND_TRIP_MAX_NS (200 * ORR_NS_PER_MS) /* slower answers measure the network */
+#include <orrery/slots.h>
+
+#define ROUND_TRIP_MAX_NS (2 * ORR_NS_PER_S) /* slower answers measure only the network */
 #define PEERS_MEASURED 64u
-
-/* New stamps */
-
-/* The earliest stamp after `limit_ms` among the parts of a value, or NULL. */
-static const OrrStamp *
-earliest_after(const OrrVersioned *value, int64_t limit_ms)
-{
-    const OrrStamp *earliest =
-        value->write.stamp.wall_ms > limit_ms ? &value->write.stamp : NULL;
-
-    if (value->cleared.wall_ms > limit_ms &&
-        (earliest == NULL || orr_stamp_compare(&value->cleared, earliest) < 0)) {
-        earliest = &value->cleared;
-    }
-    for (size_t i = 0; i < value->field_count; i++) {
-        const OrrStamp *stamp = &value->fields[i].write.stamp;
-
-        if (stamp->wall_ms > limit_ms &&
-            (earliest == NULL || orr_stamp_compare(stamp, earliest) < 0)) {
-            earliest = stamp;
-        }
-    }
-    return earliest;
-}
-
-static void
-exchange(OrrStamp *stamp, const OrrStamp *old, const OrrStamp *new)
-{
-    if (orr_stamp_compare(stamp, old) == 0) {
-        *stamp = *new;
-    }
-}
-
-/* Forgets what a write replaced, if that has no such stamp any more. Nobody else had it. */
-static void
-forget_replaced(OrrWrite *write, int64_t limit_ms)
-{
-    if (write->replaced.wall_ms > limit_ms) {
-        write->replaced = (OrrStamp){0};
-    }
-}
-
-/* Gives new stamps to the parts after `limit_ms`, in the order of the old ones. `fields` are
- * those of the value. */
-static void
-restamp_value(OrrLww *self, OrrNow now, OrrVersioned *value, OrrVersionedField *fields,
-              int64_t limit_ms)
-{
-    const OrrStamp *earliest;
-
-    forget_replaced(&value->write, limit_ms);
-    for (size_t i = 0; i < value->field_count; i++) {
-        forget_replaced(&fields[i].write, limit_ms);
-    }
-    while ((earliest = earliest_after(value, limit_ms)) != NULL) {
-        OrrStamp old = *earliest;
-        OrrStamp new = orr_hlc_next(&self->clock, lww_wall_ms(self, now));
-
-        exchange(&value->write.stamp, &old, &new);
-        exchange(&value->cleared, &old, &new);
-        for (size_t i = 0; i < value->field_count; i++) {
-            exchange(&fields[i].write.stamp, &old, &new);
-        }
-        self->view.restamped++;
-    }
-}
-
-typedef struct Restamp {
-    OrrLww *self;
-    int64_t limit_ms;
-    OrrStamp latest; /* of the stamps that stay */
-    GPtrArray *keys; /* of GBytes: those with others */
-} Restamp;
-
-static bool
-select_value(const OrrValue *stored, void *context)
-{
-    Restamp *restamp = (Restamp *)context;
-    uint64_t digest;
-    OrrVersioned value = orr_lww_decode_stored(&restamp->self->stored, stored->value, &digest);
-    OrrStamp latest = orr_versioned_latest(&value);
-
-    if (latest.wall_ms > restamp->limit_ms) {
-        g_ptr_array_add(restamp->keys, g_bytes_new(stored->key.data, stored->key.size));
-    } else if (orr_stamp_compare(&latest, &restamp->latest) > 0) {
-        restamp->latest = latest;
-    }
-    return true;
-}
-
-static void
-restamp_key(OrrLww *self, OrrNow now, OrrBytes key, int64_t limit_ms)
-{
-    uint64_t digest;
-    OrrVersioned stored = orr_lww_read_value(self, key, &digest);
-    OrrVersioned *copy = orr_versioned_copy(&stored);
-    OrrVersionedField *fields = g_new(OrrVersionedField, copy->field_count);
-
-    for (size_t i = 0; i < copy->field_count; i++) {
-        fields[i] = copy->fields[i];
-    }
-    copy->fields = fields;
-    restamp_value(self, now, copy, fields, limit_ms);
-    orr_lww_put(self, key, copy, digest);
-    g_free(fields);
-    orr_versioned_free(copy);
-}
-
-/* The clock was ahead, and the others refuse its stamps. */
-static void
-restamp(OrrLww *self, OrrNow now)
-{
-    int64_t wall_ms = lww_wall_ms(self, now);
-    Restamp all = {self,
-                   wall_ms + self->clock.ahead_max_ms,
-                   {0},
-                   g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref)};
-
-    (void)orr_keyspace_scan(self->store, 0, SIZE_MAX, ORR_ANY_TIME, select_value, &all);
-    self->clock.last.wall_ms = MAX(all.latest.wall_ms, wall_ms);
-    self->clock.last.logical = all.latest.wall_ms >= wall_ms ? all.latest.logical : 0;
-    for (guint i = 0; i < all.keys->len; i++) {
-        gsize size;
-        const void *data = g_bytes_get_data(g_ptr_array_index(all.keys, i), &size);
-
-        restamp_key(self, now, orr_bytes(data, size), all.limit_ms);
-    }
-    g_ptr_array_unref(all.keys);
-    for (guint i = 0; i < self->seen.list->len; i++) {
-        Mark *mark = &g_array_index(self->seen.list, MarkOf, i).mark;
-
-        *mark = mark->wall_ms > wall_ms ? (Mark){wall_ms, 0} : *mark;
-    }
-    orr_lww_skip_backlog(self, now);
-}
 
 /* Clocks */
 
-static int
-compare_i64(const void *a, const void *b, void *context)
+int64_t
+orr_lww_peer_ahead_ms(const OrrLww *self, const Peer *peer)
 {
-    int64_t x = *(const int64_t *)a;
-    int64_t y = *(const int64_t *)b;
-
-    (void)context;
-    return (x > y) - (x < y);
+    return peer->clock_known
+               ? peer->clock_ms + self->now.mono_ns / ORR_NS_PER_MS - self->now.wall_ms
+               : 0;
 }
 
-/* By how much the clocks of most members are ahead of ours; 0 if there is no such majority. Of
- * two members, the one that is behind goes forward, since that costs nothing. */
-static int64_t
-median_ahead(const OrrLww *self)
+/* Of two clocks in the middle the earlier one counts: stamps can follow a clock that is too
+ * slow, but one that is too fast spoils them for as long as it was ahead. */
+void
+orr_lww_correct_clock(OrrLww *self)
 {
-    int64_t ahead[PEERS_MEASURED + 1] = {0}; /* our own is 0 */
+    int64_t sorted[PEERS_MEASURED + 1] = {0}; /* our own is 0 */
     size_t count = 1;
 
     for (guint i = 0; i < self->peers->len && count <= PEERS_MEASURED; i++) {
-        const Peer *peer = (const Peer *)g_ptr_array_index(self->peers, i);
+        const Peer *peer = lww_peer_at(self, i);
+        int64_t ahead_ms = orr_lww_peer_ahead_ms(self, peer);
+        size_t at = count;
 
-        if (peer->clock_known) {
-            ahead[count++] = peer->clock_ahead_ms;
+        if (!peer->clock_known) {
+            continue;
         }
+        if (ABS(ahead_ms) <= self->clock.ahead_max_ms / 2 + peer->clock_error_ms) {
+            ahead_ms = 0;
+        }
+        for (count++; at > 0 && sorted[at - 1] > ahead_ms; at--) {
+            sorted[at] = sorted[at - 1];
+        }
+        sorted[at] = ahead_ms;
     }
-    if (count * 2 <= self->peers->len + 1) {
-        return 0;
-    }
-    g_qsort_with_data(ahead, (gint)count, sizeof ahead[0], compare_i64, NULL);
-    int64_t low = ahead[(count - 1) / 2];
-    int64_t high = ahead[count / 2];
-    return self->peers->len == 1 ? high : ABS(low) <= ABS(high) ? low : high;
-}
-
-static void
-correct_clock(OrrLww *self, OrrNow now)
-{
-    int64_t ahead_ms = median_ahead(self);
-
-    if (ABS(ahead_ms) <= self->clock.ahead_max_ms / 2) {
-        return;
-    }
-    self->clock_ahead_ms -= ahead_ms;
-    for (guint i = 0; i < self->peers->len; i++) {
-        ((Peer *)g_ptr_array_index(self->peers, i))->clock_ahead_ms -= ahead_ms;
-    }
-    if (orr_hlc_ahead_ms(&self->clock, lww_wall_ms(self, now)) > self->clock.ahead_max_ms) {
-        restamp(self, now);
-    }
+    self->clock_ahead_ms =
+        ORR_PLANTED(&self->config, WALL_CLOCK_ONLY) ? 0 : -sorted[(count - 1) / 2];
 }
 
 void
-orr_lww_measure(OrrLww *self, OrrNow now, Peer *peer, int64_t its_wall_ms, OrrTime our_time,
-                OrrTime held_ns)
+orr_lww_measure(OrrLww *self, Peer *peer, int64_t its_wall_ms, OrrTime round_trip_ns)
 {
-    OrrTime round_trip_ns = now.mono_ns - our_time - held_ns;
-
-    if (our_time == 0 || held_ns < 0 || round_trip_ns < 0 ||
-        round_trip_ns > ROUND_TRIP_MAX_NS) {
-        return;
+    /* below 0 if the two monotonic clocks drift apart */
+    if (ABS(round_trip_ns) <= ROUND_TRIP_MAX_NS) {
+        peer->clock_error_ms = MAX(round_trip_ns, 0) / 2 / ORR_NS_PER_MS;
+        peer->clock_ms = its_wall_ms + peer->clock_error_ms - self->now.mono_ns / ORR_NS_PER_MS;
+        peer->clock_known = true;
     }
-    peer->clock_ahead_ms =
-        its_wall_ms + round_trip_ns / 2 / ORR_NS_PER_MS - lww_wall_ms(self, now);
-    peer->clock_known = true;
-    correct_clock(self, now);
+    orr_lww_correct_clock(self);
+}
+
+/* Refusing */
+
+void
+orr_lww_raise_firm(OrrLww *self, Mark firm)
+{
+    if (orr_mark_ms(firm) <= MARK_WALL_MAX_MS) {
+        self->firm = MAX(self->firm, firm);
+        orr_stamp_set_mark(&self->clock.last, MAX(orr_mark_of(&self->clock.last), self->firm));
+    }
+}
+
+/* The latest time that a stamp may have. A stamp that two members have cannot be taken back, so
+ * all accept it, also after their clocks were set back. */
+static int64_t
+limit_ms(const OrrLww *self)
+{
+    return MAX(lww_wall_ms(self), orr_mark_ms(self->firm)) + self->clock.ahead_max_ms;
+}
+
+bool
+orr_lww_accept(OrrLww *self, Peer *peer, const OrrStamp *stamp)
+{
+    if (stamp->wall_ms <= limit_ms(self) || ORR_PLANTED(&self->config, WALL_CLOCK_ONLY)) {
+        orr_lww_raise_firm(self, orr_mark_of(stamp));
+        return true;
+    }
+    self->view.refused++;
+    if (peer != NULL) {
+        peer->refused++;
+        peer->refusing = true;
+        self->beat_at = MIN(self->beat_at, self->now.mono_ns + BEAT_NS / 10);
+    }
+    return false;
+}
+
+/* New stamps */
+
+typedef struct Restamp {
+    int64_t limit_ms;     /* later stamps are replaced */
+    uint64_t incarnation; /* and all of this one; 0: none */
+    Mark kept;            /* the latest stamp that stays */
+    GByteArray *names;
+} Restamp;
+
+static bool
+is_outgrown(const OrrLww *self, const Restamp *restamp, const OrrStamp *stamp)
+{
+    return stamp->incarnation == restamp->incarnation &&
+           orr_id_equal(&stamp->node, &self->config.self);
+}
+
+static bool
+is_wrong(const OrrLww *self, const Restamp *restamp, const OrrStamp *stamp)
+{
+    return stamp->wall_ms > restamp->limit_ms || is_outgrown(self, restamp, stamp);
+}
+
+static void
+list_wrong(OrrLww *self, const Item *item, void *context)
+{
+    Restamp *restamp = context;
+    const OrrStamp *ordered[] = {&item->value.write.stamp, &item->value.expiry.stamp};
+    bool wrong = false;
+
+    for (size_t i = 0; i < G_N_ELEMENTS(ordered); i++) {
+        if (ordered[i]->wall_ms > restamp->limit_ms) {
+            wrong = true;
+        } else {
+            restamp->kept = MAX(restamp->kept, orr_mark_of(ordered[i]));
+        }
+    }
+    for (size_t i = 0; i < lww_part_count(&item->value); i++) {
+        wrong |= is_outgrown(self, restamp, lww_part(&item->value, i));
+    }
+    if (wrong) {
+        orr_put_name(restamp->names, &item->name);
+    }
+}
+
+/* The write descends from writes whose stamps were too late as well. They move to just before
+ * it, or else it would seem to descend from writes that are yet to come. */
+static void
+limit_ancestors(OrrWrite *write, uint8_t *room)
+{
+    Mark before = orr_mark_of(&write->stamp) - 1;
+
+    orr_stamp_set_mark(&write->replaced, MIN(orr_mark_of(&write->replaced), before));
+    for (size_t at = 0; at < write->ancestors.size; at += ANCESTOR_SIZE) {
+        memcpy(room + at, write->ancestors.data + at, ANCESTOR_SIZE);
+        store_little_endian_64(room + at + 8, MIN(little_endian_64(room + at + 8), before));
+    }
+    write->ancestors.data = room;
+}
+
+static void
+restamp_item(OrrLww *self, const Item *item, void *context)
+{
+    const Restamp *restamp = context;
+    uint8_t ancestors[ORR_ANCESTORS_MAX * ANCESTOR_SIZE];
+    OrrStamp stamp = orr_hlc_next(&self->clock, lww_wall_ms(self));
+    OrrVersioned value = item->value;
+    bool rewritten = is_wrong(self, restamp, &value.write.stamp);
+    GArray *shares = self->shares.ours;
+
+    if (rewritten) {
+        value.write.stamp = stamp;
+        limit_ancestors(&value.write, ancestors);
+    }
+    if (is_wrong(self, restamp, &value.write.removed)) {
+        value.write.removed = stamp;
+    }
+    if (is_wrong(self, restamp, &value.expiry.stamp) ||
+        (rewritten && orr_lww_is_set(&value.expiry.stamp))) {
+        value.expiry.stamp = orr_hlc_next(&self->clock, lww_wall_ms(self));
+    }
+    g_array_set_size(shares, 0);
+    for (size_t i = 0; i < value.share_count; i++) {
+        OrrCounterShare share = value.shares[i];
+
+        share.stamp = is_outgrown(self, restamp, &share.stamp) ? stamp : share.stamp;
+        g_array_append_val(shares, share);
+    }
+    orr_lww_lend_shares(shares, &value);
+    (void)orr_lww_put(self, item, &value, ORR_LWW_RESTAMPED);
+    self->view.restamped++;
+}
+
+/* Begins a new incarnation, so that the stamps of none go back. The others fetch the items with
+ * new stamps by a comparison. */
+static void
+restamp_all(OrrLww *self, uint64_t outgrown, uint64_t incarnation)
+{
+    g_autoptr(GByteArray) names = g_byte_array_new();
+    Restamp restamp = {limit_ms(self), outgrown, self->firm, names};
+
+    orr_lww_walk_slots(self, 0, ORR_SLOT_COUNT - 1, list_wrong, &restamp);
+    orr_stamp_set_mark(&self->clock.last, restamp.kept);
+    self->clock.last.incarnation = incarnation;
+    self->born_at = self->now.mono_ns;
+    self->settled = false;
+    orr_lww_store_marks(self);
+    orr_lww_each(self, names, restamp_item, &restamp);
+    for (guint i = 0; i < self->peers->len; i++) {
+        Peer *peer = lww_peer_at(self, i);
+
+        peer->knows_us = false;
+        peer->sent = peer->acked = 0;
+    }
+    orr_lww_skip_backlog(self);
+    orr_lww_give_up(self);
+}
+
+/* A stamp that is only a little too late is accepted when it is sent again. */
+void
+orr_lww_on_refusal(OrrLww *self)
+{
+    int64_t last_ms = self->clock.last.wall_ms;
+
+    if (last_ms > limit_ms(self) &&
+        last_ms > lww_wall_ms(self) + self->clock.ahead_max_ms + BEAT_NS / ORR_NS_PER_MS) {
+        restamp_all(self, 0, self->clock.last.incarnation + 1);
+    }
+}
+
+/* The others would take the operations of this incarnation for ones that they have. */
+void
+orr_lww_outgrow(OrrLww *self, uint64_t incarnation)
+{
+    restamp_all(self, self->clock.last.incarnation, incarnation + 1);
 }

@@ -1,22 +1,37 @@
+/* The operations of this member on their way to the others, and theirs to it.
+ *
+ *     OPERATIONS   mark of the operation before | (mark | name | value) ...
+ *     ACK          incarnation of the writer | mark | firm
+ *
+ * OPERATIONS without any asks for an ACK at once.
+ */
 #include "lww/member.h"
 
+#define ACK_NS (20 * ORR_NS_PER_MS) /* from an operation to its acknowledgement, at most */
 #define RESEND_NS ORR_NS_PER_S
 #define WINDOW_SIZE (1u << 20) /* bytes on their way to one peer */
+#define HEAD_SIZE_MAX 64u      /* of a message, before the operations */
+#define BACKLOG_SIZE_MAX (1u << 30)
 
-/* Operations */
+/* The backlog */
+
+static Operation *
+operation_at(const OrrLww *self, guint index)
+{
+    return &g_array_index(self->backlog.operations, Operation, index);
+}
 
 /* The index of the first operation after `mark`. */
 static guint
 first_after(const OrrLww *self, Mark mark)
 {
-    const GArray *operations = self->backlog.operations;
     guint low = 0;
-    guint high = operations->len;
+    guint high = self->backlog.operations->len;
 
     while (low < high) {
         guint middle = low + (high - low) / 2;
 
-        if (orr_mark_compare(g_array_index(operations, Operation, middle).mark, mark) <= 0) {
+        if (operation_at(self, middle)->mark <= mark) {
             low = middle + 1;
         } else {
             high = middle;
@@ -29,313 +44,248 @@ first_after(const OrrLww *self, Mark mark)
 static size_t
 begin_of(const OrrLww *self, guint index)
 {
-    return index == 0 ? 0 : g_array_index(self->backlog.operations, Operation, index - 1).end;
+    return index == 0 ? 0 : operation_at(self, index - 1)->end;
 }
 
-/* Drops the first operations. Half of the maximum goes at once, so that the rest is moved
- * rarely. */
+/* Drops the first operations if there are `slack` bytes too many. Half of the maximum goes at
+ * once, so that the rest is moved rarely. */
 static void
-trim_backlog(OrrLww *self)
+trim_backlog(OrrLww *self, size_t slack)
 {
     GArray *operations = self->backlog.operations;
-    size_t keep = self->config.backlog_size / 2;
-    guint count = 0;
+    size_t most = MIN(self->config.backlog_size, BACKLOG_SIZE_MAX);
+    guint count = 1;
     size_t gone;
 
-    if (self->backlog.bytes->len <= self->config.backlog_size) {
+    if (self->backlog.bytes->len <= most + slack) {
         return;
     }
-    while (count + 1 < operations->len &&
-           self->backlog.bytes->len - begin_of(self, count) > keep) {
+    while (self->backlog.bytes->len - begin_of(self, count) > most / 2) {
         count++;
     }
-    if (count == 0) {
-        return;
-    }
     gone = begin_of(self, count);
-    self->backlog.start = g_array_index(operations, Operation, count - 1).mark;
+    self->backlog.start = operation_at(self, count - 1)->mark;
+    self->backlog.position += count;
     g_array_remove_range(operations, 0, count);
     g_byte_array_remove_range(self->backlog.bytes, 0, (guint)gone);
     for (guint i = 0; i < operations->len; i++) {
-        g_array_index(operations, Operation, i).end -= gone;
+        operation_at(self, i)->end -= gone;
     }
 }
 
 void
-orr_lww_append(OrrLww *self, Mark mark, OrrBytes key, const OrrVersioned *value)
+orr_lww_append(OrrLww *self, const OrrStamp *stamp, const OrrLwwName *name, OrrBytes encoded)
 {
-    Operation operation = {.mark = mark};
+    Operation operation = {.mark = orr_mark_of(stamp)};
 
-    g_byte_array_set_size(self->blob, 0);
-    orr_put_mark(self->blob, mark);
-    orr_put_marks(self->blob, &self->seen);
-    orr_put_bytes(self->blob, key);
-    orr_put_versioned(self->blob, value);
-    orr_put_bytes(self->backlog.bytes, orr_bytes(self->blob->data, self->blob->len));
+    orr_put_number(self->backlog.bytes, operation.mark);
+    orr_put_name(self->backlog.bytes, name);
+    orr_put_raw(self->backlog.bytes, encoded);
     operation.end = self->backlog.bytes->len;
     g_array_append_val(self->backlog.operations, operation);
-    orr_marks_set(&self->seen, &self->config.self, mark);
-    trim_backlog(self);
+    orr_marks_raise(self->seen, orr_marks_entry(stamp));
+    trim_backlog(self, ORR_LWW_MESSAGE_SIZE_MAX); /* a group is sent before it is dropped */
 }
 
 void
-orr_lww_skip_backlog(OrrLww *self, OrrNow now)
+orr_lww_skip_backlog(OrrLww *self)
 {
-    OrrStamp stamp = orr_hlc_next(&self->clock, lww_wall_ms(self, now));
+    OrrStamp stamp = orr_hlc_next(&self->clock, lww_wall_ms(self));
 
+    self->backlog.position = orr_lww_position(self);
     g_array_set_size(self->backlog.operations, 0);
     g_byte_array_set_size(self->backlog.bytes, 0);
-    self->backlog.start = orr_mark_of_stamp(&stamp);
-    orr_marks_set(&self->seen, &self->config.self, self->backlog.start);
-    self->ack_at = MIN(self->ack_at, now.mono_ns);
+    self->backlog.start = orr_mark_of(&stamp);
+    orr_marks_raise(self->seen, orr_marks_entry(&stamp));
+    self->beat_at = self->now.mono_ns;
+}
+
+uint64_t
+orr_lww_position(const OrrLww *lww)
+{
+    return lww->backlog.position + lww->backlog.operations->len;
 }
 
 /* Sending */
 
-void
-orr_lww_begin_message(OrrLww *self, MessageKind kind)
-{
-    g_byte_array_set_size(self->message, 0);
-    orr_put_number(self->message, kind);
-}
-
-void
-orr_lww_send_message(OrrLww *self, const Peer *peer, uint64_t *counter)
-{
-    *counter += self->message->len;
-    self->config.sink.send(self->config.sink.context, &peer->id,
-                           orr_bytes(self->message->data, self->message->len));
-}
-
 static void
-send_news(OrrLww *self, OrrNow now, Peer *peer, guint from, guint to)
+send_operations(OrrLww *self, Peer *peer, guint from, guint to)
 {
-    Mark until = to > from ? g_array_index(self->backlog.operations, Operation, to - 1).mark
-                           : peer->sent;
-
-    orr_lww_begin_message(self, MESSAGE_NEWS);
-    orr_put_number(self->message, (uint64_t)lww_wall_ms(self, now));
-    orr_put_number(self->message, (uint64_t)now.mono_ns);
-    orr_put_number(self->message, (uint64_t)peer->its_time);
-    orr_put_number(self->message,
-                   peer->its_time != 0 ? (uint64_t)(now.mono_ns - peer->heard_at) : 0);
-    orr_put_marks(self->message, &self->told);
-    orr_put_marks(self->message, &self->floor);
-    orr_put_mark(self->message, self->backlog.start);
-    orr_put_mark(self->message, peer->sent);
+    orr_lww_begin_message(self, MESSAGE_OPERATIONS);
+    orr_put_number(self->message, peer->sent);
     if (to > from) {
         size_t begin = begin_of(self, from);
 
         orr_put_raw(self->message,
                     orr_bytes(self->backlog.bytes->data + begin, begin_of(self, to) - begin));
+        peer->sent = operation_at(self, to - 1)->mark;
     }
-    peer->sent = until;
-    orr_lww_send_message(self, peer, &self->view.stream_bytes);
+    orr_lww_send_message(self, peer);
 }
 
-/* Sends the operations that the peer has not got, and an empty message if there are none and
- * `beat` is set. */
+/* The end of the message that begins with operation `from`: that of a group, if one fits. */
+static guint
+end_of_message(const OrrLww *self, guint from)
+{
+    size_t begin = begin_of(self, from);
+    guint whole = 0;
+    guint to = from;
+
+    while (to < self->backlog.operations->len) {
+        size_t most =
+            whole != 0 ? ORR_LWW_MESSAGE_SIZE : ORR_LWW_MESSAGE_SIZE_MAX - HEAD_SIZE_MAX;
+
+        if (to > from && operation_at(self, to)->end - begin > most) {
+            return whole != 0 ? whole : to;
+        }
+        to++;
+        whole = operation_at(self, to - 1)->ends_group ? to : whole;
+    }
+    return to;
+}
+
 static void
-send_to(OrrLww *self, OrrNow now, Peer *peer, bool beat)
+send_to(OrrLww *self, Peer *peer)
 {
     guint count = self->backlog.operations->len;
-    guint acked = first_after(self, peer->acked);
-    guint from;
+    guint acked;
 
-    if (orr_mark_compare(peer->sent, self->backlog.start) < 0) {
-        peer->sent = self->backlog.start; /* the peer sees the gap, and compares */
+    if (peer->lacks_at == ORR_NEVER && peer->position < orr_lww_position(self)) {
+        peer->lacks_at = self->now.mono_ns;
     }
-    if (orr_mark_compare(peer->sent, peer->acked) <= 0) {
-        peer->moved_at = now.mono_ns;
+    /* A peer whose next operation is gone sees that in a heartbeat, and compares. */
+    if (!lww_is_in_reach(self, peer) || !peer->knows_us || peer->sent < self->backlog.start) {
+        return;
     }
-    from = first_after(self, peer->sent);
-    while (from < count &&
-           begin_of(self, from) - begin_of(self, MIN(acked, from)) < WINDOW_SIZE) {
-        guint to = from + 1;
+    if (peer->sent == peer->acked) {
+        peer->moved_at = self->now.mono_ns;
+    }
+    acked = first_after(self, peer->acked);
+    for (guint from = first_after(self, peer->sent);
+         from < count && begin_of(self, from) - begin_of(self, acked) < WINDOW_SIZE;) {
+        guint to = end_of_message(self, from);
 
-        while (to < count && begin_of(self, to) - begin_of(self, from) < ORR_LWW_MESSAGE_SIZE) {
-            to++;
-        }
-        send_news(self, now, peer, from, to);
+        send_operations(self, peer, from, to);
         from = to;
-        beat = false;
-    }
-    if (beat) {
-        send_news(self, now, peer, from, from);
     }
 }
 
 void
 orr_lww_flush(OrrLww *lww, OrrNow now)
 {
-    for (guint i = 0; i < lww->peers->len; i++) {
-        Peer *peer = (Peer *)g_ptr_array_index(lww->peers, i);
+    guint count = lww->backlog.operations->len;
 
-        if (peer->heard_at != ORR_NEVER && now.mono_ns - peer->heard_at < SILENT_NS) {
-            send_to(lww, now, peer, false);
-        }
-    }
-}
-
-/* What the others are told must be on disk, or else this member might ask for it again after
- * they have dropped the deletes. */
-static void
-tell(OrrLww *self)
-{
-    if (self->ack_at == ORR_NEVER) {
+    lww->now = now;
+    if (count == 0 || operation_at(lww, count - 1)->ends_group) {
         return;
     }
-    orr_marks_copy(&self->told, &self->seen);
-    g_byte_array_set_size(self->blob, 0);
-    orr_put_marks(self->blob, &self->seen);
-    orr_put_marks(self->blob, &self->floor);
-    self->config.sink.store_marks(self->config.sink.context,
-                                  orr_bytes(self->blob->data, self->blob->len));
-    self->ack_at = ORR_NEVER;
+    operation_at(lww, count - 1)->ends_group = true;
+    for (guint i = 0; i < lww->peers->len; i++) {
+        send_to(lww, lww_peer_at(lww, i));
+    }
+    trim_backlog(lww, 0);
 }
 
 void
-orr_lww_stream_step(OrrLww *self, OrrNow now)
+orr_lww_ask_acks(OrrLww *lww, OrrNow now)
 {
-    if (now.mono_ns < self->beat_at && now.mono_ns < self->ack_at) {
-        return;
-    }
-    tell(self);
-    self->beat_at = now.mono_ns + BEAT_NS;
-    for (guint i = 0; i < self->peers->len; i++) {
-        Peer *peer = (Peer *)g_ptr_array_index(self->peers, i);
+    orr_lww_flush(lww, now);
+    for (guint i = 0; i < lww->peers->len; i++) {
+        Peer *peer = lww_peer_at(lww, i);
 
-        if (orr_mark_compare(peer->acked, peer->sent) < 0 &&
-            now.mono_ns - peer->moved_at >= RESEND_NS) {
-            peer->sent = peer->acked; /* what was sent is lost, or was refused */
+        if (lww_is_in_reach(lww, peer) && peer->acked < peer->sent) {
+            send_operations(lww, peer, 0, 0);
         }
-        send_to(self, now, peer, true);
     }
+}
+
+void
+orr_lww_acknowledge(OrrLww *self, Peer *peer, Mark acked, bool repeat)
+{
+    if (acked != peer->acked) {
+        peer->acked = acked;
+        peer->moved_at = self->now.mono_ns;
+        peer->lacks_at = ORR_NEVER;
+    }
+    if (acked >= self->backlog.start) {
+        peer->position = self->backlog.position + first_after(self, acked);
+    }
+    if (repeat || peer->sent < acked || self->now.mono_ns - peer->moved_at >= RESEND_NS) {
+        peer->sent = acked; /* the rest was lost or refused */
+    }
+    send_to(self, peer);
+}
+
+OrrStatus
+orr_lww_on_ack(OrrLww *self, Peer *peer, OrrLwwReader *reader)
+{
+    uint64_t incarnation = orr_get_number(reader);
+    Mark acked = orr_get_number(reader);
+    Mark firm = orr_get_number(reader);
+
+    if (reader->failed) {
+        return ORR_MALFORMED;
+    }
+    orr_lww_raise_firm(self, firm);
+    if (incarnation == self->clock.last.incarnation && acked >= peer->acked) {
+        orr_lww_acknowledge(self, peer, acked, false);
+    }
+    return ORR_OK;
 }
 
 /* Receiving */
 
-/* An operation of the peer. ORR_REFUSED: its stamp is too far ahead. */
-static OrrStatus
-on_operation(OrrLww *self, OrrNow now, Peer *peer, OrrBytes bytes, Marks *knew)
+void
+orr_lww_send_acks(OrrLww *self)
 {
-    OrrLwwReader reader = {.rest = bytes};
-    Mark mark = orr_get_mark(&reader);
-    OrrStamp seen = {.wall_ms = mark.wall_ms, .logical = mark.logical};
-    Source source = {&peer->id, knew};
-    OrrVersioned value;
-    OrrStamp latest;
-    OrrStatus status;
-    OrrBytes key;
+    self->ack_at = ORR_NEVER;
+    for (guint i = 0; i < self->peers->len; i++) {
+        Peer *peer = lww_peer_at(self, i);
 
-    orr_get_marks(&reader, knew);
-    key = orr_get_bytes(&reader);
-    value = orr_get_versioned(&reader, &self->received);
-    if (reader.failed) {
-        return ORR_MALFORMED;
+        if (peer->needs_ack) {
+            peer->needs_ack = false;
+            orr_lww_begin_message(self, MESSAGE_ACK);
+            orr_put_number(self->message, peer->incarnation);
+            orr_put_number(self->message,
+                           orr_marks_get(self->seen, &peer->id, peer->incarnation));
+            orr_put_number(self->message, self->firm);
+            orr_lww_send_message(self, peer);
+        }
     }
-    if (orr_mark_compare(mark, orr_marks_get(&self->seen, &peer->id)) <= 0) {
-        return ORR_OK; /* repeated; a delete that replaced it may be gone already */
-    }
-    latest = orr_versioned_latest(&value);
-    if (orr_stamp_compare(&latest, &seen) > 0) {
-        seen = latest;
-    }
-    status = orr_hlc_observe(&self->clock, lww_wall_ms(self, now), &seen);
-    if (status == ORR_OK) {
-        status = orr_lww_merge_in(self, now, key, &value, &source);
-    }
-    if (status == ORR_OK && orr_marks_raise(&self->seen, &peer->id, mark)) {
-        self->ack_at = MIN(self->ack_at, now.mono_ns + ACK_NS);
-    }
-    return status;
-}
-
-/* Operations that follow the ones we have. The peer repeats from the first that was not taken.
- */
-static OrrStatus
-on_operations(OrrLww *self, OrrNow now, Peer *peer, OrrLwwReader *reader)
-{
-    OrrStatus status = ORR_OK;
-    Marks knew;
-
-    orr_marks_init(&knew);
-    while (status == ORR_OK && reader->rest.size > 0 && !reader->failed) {
-        status = on_operation(self, now, peer, orr_get_bytes(reader), &knew);
-    }
-    orr_marks_clear(&knew);
-    if (status == ORR_REFUSED) {
-        peer->refused++;
-        self->view.refused++;
-    }
-    return reader->failed ? ORR_MALFORMED : status;
-}
-
-/* The peer reports what it has. */
-static void
-on_marks(OrrLww *self, OrrNow now, Peer *peer, const Marks *has, const Marks *floor)
-{
-    Mark acked = orr_marks_get(has, &self->config.self);
-
-    if (orr_mark_compare(acked, peer->acked) != 0) {
-        peer->acked = acked;
-        peer->moved_at = now.mono_ns;
-    }
-    if (orr_mark_compare(acked, orr_marks_get(&self->seen, &self->config.self)) > 0) {
-        /* This member has lost its last operations. New ones must come after them. */
-        self->clock.last.wall_ms = MAX(self->clock.last.wall_ms, acked.wall_ms + 1);
-        orr_lww_skip_backlog(self, now);
-    }
-    peer->away_too_long = !orr_marks_cover(has, &self->floor);
-    if (peer->away_too_long) {
-        orr_marks_copy(&peer->has, has); /* so that no more deletes go until it is rebuilt */
-    }
-    if (!orr_marks_cover(&self->seen, floor) && !self->rebuilding && !peer->away_too_long) {
-        orr_lww_rebuild(self, now, has);
-    }
-}
-
-/* True if the operations in a message follow those that this member has. Otherwise the peer
- * repeats the ones between, or has forgotten them. */
-static bool
-follows(OrrLww *self, Peer *peer, Mark start, Mark after)
-{
-    Mark seen = orr_marks_get(&self->seen, &peer->id);
-
-    peer->gap = orr_mark_compare(start, seen) > 0;
-    return !peer->away_too_long && orr_mark_compare(after, seen) <= 0;
 }
 
 OrrStatus
-orr_lww_on_news(OrrLww *self, OrrNow now, Peer *peer, OrrLwwReader *reader)
+orr_lww_on_operations(OrrLww *self, Peer *peer, OrrLwwReader *reader)
 {
-    int64_t wall_ms = (int64_t)orr_get_number(reader);
-    OrrTime its_time = (OrrTime)orr_get_number(reader);
-    OrrTime our_time = (OrrTime)orr_get_number(reader);
-    OrrTime held_ns = (OrrTime)orr_get_number(reader);
-    OrrStatus status = ORR_MALFORMED;
-    Marks has;
-    Marks floor;
+    MarkOf seen = {.node = peer->id, .incarnation = peer->incarnation};
+    Mark after = orr_get_number(reader);
+    bool hurry = reader->rest.size == 0 || reader->rest.size >= ORR_LWW_MESSAGE_SIZE / 2;
+    Source source = {.peer = peer};
+    OrrStatus status = ORR_OK;
 
-    orr_marks_init(&has);
-    orr_marks_init(&floor);
-    orr_get_marks(reader, &has);
-    orr_get_marks(reader, &floor);
-    Mark start = orr_get_mark(reader);
-    Mark after = orr_get_mark(reader);
-    if (!reader->failed) {
-        status = ORR_OK;
-        peer->heard_at = now.mono_ns;
-        peer->its_time = its_time;
-        orr_lww_measure(self, now, peer, wall_ms, our_time, held_ns);
-        on_marks(self, now, peer, &has, &floor);
-        if (follows(self, peer, start, after)) {
-            status = on_operations(self, now, peer, reader);
-            orr_marks_copy(&peer->has, &has);
-        }
-        orr_lww_update_common(self, now);
+    seen.mark = orr_marks_get(self->seen, &peer->id, peer->incarnation);
+    if (after > seen.mark || lww_is_outdated(self, peer->seen, self->floor) ||
+        lww_is_outdated(self, self->seen, peer->floor)) {
+        peer->ignored = true;
+        return ORR_OK; /* the peer repeats them, or a comparison fetches them */
     }
-    orr_marks_clear(&has);
-    orr_marks_clear(&floor);
-    return status == ORR_REFUSED ? ORR_OK : status;
+    while (status == ORR_OK && reader->rest.size > 0 && !reader->failed) {
+        Mark mark = orr_get_number(reader);
+        OrrLwwName name;
+
+        if (mark > seen.mark) {
+            status = orr_lww_merge_in(self, reader, &source, &name);
+            seen.mark = status == ORR_OK ? mark : seen.mark;
+        } else { /* repeated; a delete that replaced it may be gone already */
+            (void)orr_get_name(reader);
+            (void)orr_get_versioned(reader, self->shares.received);
+        }
+    }
+    orr_marks_raise(self->seen, seen);
+    peer->needs_ack = true;
+    self->ack_at = MIN(self->ack_at, self->now.mono_ns + ACK_NS);
+    if (hurry) {
+        orr_lww_send_acks(self);
+    }
+    return reader->failed || status == ORR_MALFORMED ? ORR_MALFORMED : ORR_OK;
 }

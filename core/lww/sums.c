@@ -5,6 +5,7 @@
 #include "placement/siphash.h"
 
 #include <glib.h>
+#include <orrery/plant.h>
 
 /* Purposes 0 and 1 are the hashes of keys and the seeds of elements. */
 #define PURPOSE_KEY 2u
@@ -27,11 +28,21 @@ orr_reconcile_sums_free(OrrReconcileSums *sums)
 }
 
 uint64_t
-orr_reconcile_hash(const OrrReconcileSums *sums, OrrBytes key)
+orr_reconcile_hash_in(const OrrReconcileSums *sums, uint16_t slot, OrrBytes key,
+                      const OrrBytes *field)
 {
     uint64_t hash = orr_siphash_2_4(sums->secret[0], sums->secret[1], key);
 
-    return (uint64_t)orr_slot_of_key(key) << HASH_BITS | hash >> (64 - HASH_BITS);
+    if (field != NULL) {
+        hash = orr_siphash_2_4(sums->secret[0], sums->secret[1] ^ hash, *field);
+    }
+    return (uint64_t)slot << HASH_BITS | hash >> (64 - HASH_BITS);
+}
+
+uint64_t
+orr_reconcile_hash(const OrrReconcileSums *sums, OrrBytes key)
+{
+    return orr_reconcile_hash_in(sums, orr_slot_of_key(key), key, NULL);
 }
 
 uint16_t
@@ -76,30 +87,35 @@ orr_sums_value_of_slot(const OrrReconcileSums *self, uint16_t slot)
 uint64_t
 orr_reconcile_sums_digest(const OrrReconcileSums *sums)
 {
-    uint64_t digest = 0;
+    return sums->total;
+}
 
-    for (size_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
-        digest = digest * GOLDEN_64 + sums->sums[slot]; /* which are hashes already */
+/* `sign` is 1 or -1. */
+static void
+change(OrrReconcileSums *self, uint64_t hash, uint64_t version, int sign)
+{
+    uint16_t slot = orr_reconcile_slot(hash);
+    uint64_t sum =
+        self->sums[slot] + (uint64_t)sign * orr_sums_value_of_key(self, hash, version);
+
+    if (ORR_PLANTED(self, SUMS_BY_XOR)) {
+        sum = self->sums[slot] ^ hash ^ version;
     }
-    return digest;
+    self->total += sum - self->sums[slot];
+    self->sums[slot] = sum;
+    self->counts[slot] += (uint64_t)sign;
 }
 
 void
 orr_reconcile_sums_add(OrrReconcileSums *sums, uint64_t hash, uint64_t version)
 {
-    uint16_t slot = orr_reconcile_slot(hash);
-
     g_return_if_fail(hash < HASH_END);
-    sums->sums[slot] += orr_sums_value_of_key(sums, hash, version);
-    sums->counts[slot]++;
+    change(sums, hash, version, 1);
 }
 
 void
 orr_reconcile_sums_remove(OrrReconcileSums *sums, uint64_t hash, uint64_t version)
 {
-    uint16_t slot = orr_reconcile_slot(hash);
-
-    g_return_if_fail(hash < HASH_END && sums->counts[slot] > 0);
-    sums->sums[slot] -= orr_sums_value_of_key(sums, hash, version);
-    sums->counts[slot]--;
+    g_return_if_fail(hash < HASH_END && sums->counts[orr_reconcile_slot(hash)] > 0);
+    change(sums, hash, version, -1);
 }

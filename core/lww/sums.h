@@ -12,6 +12,8 @@ struct OrrReconcileSums {
     uint64_t secret[2];
     uint64_t sums[ORR_SLOT_COUNT]; /* of a secret function of hash and version, modulo 2^64 */
     uint64_t counts[ORR_SLOT_COUNT];
+    uint64_t total;   /* of `sums` */
+    uint64_t planted; /* plant.h */
 };
 
 /* Hashes numbers with the secret. `purpose` keeps the uses of the secret apart. */

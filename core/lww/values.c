@@ -1,164 +1,296 @@
+/* Merging the items of other members, and listing conflicts. */
 #include "lww/member.h"
-#include "placement/bits.h"
 
-#include <orrery/slots.h>
-
-#define DIGEST_SIZE 8u
-
-uint64_t
-orr_lww_stored_digest(OrrLwwReader *reader)
+bool
+orr_lww_is_within(const Marks *marks, const OrrVersioned *value)
 {
-    OrrBytes head = orr_get_raw(reader, DIGEST_SIZE);
-
-    return head.size > 0 ? little_endian_64(head.data) : 0;
-}
-
-OrrVersioned
-orr_lww_decode_stored(OrrLwwParts *parts, OrrBytes stored, uint64_t *digest)
-{
-    OrrLwwReader reader = {.rest = stored};
-
-    *digest = orr_lww_stored_digest(&reader);
-    return orr_get_versioned(&reader, parts);
-}
-
-OrrVersioned
-orr_lww_read_value(OrrLww *self, OrrBytes key, uint64_t *digest)
-{
-    OrrValue stored;
-
-    *digest = 0;
-    if (orr_keyspace_get(self->store, orr_slot_of_key(key), key, ORR_ANY_TIME, &stored) !=
-        ORR_OK) {
-        return (OrrVersioned){0};
+    for (size_t i = 0; i < lww_part_count(value); i++) {
+        if (orr_lww_is_set(lww_part(value, i)) && !orr_marks_have(marks, lww_part(value, i))) {
+            return false;
+        }
     }
-    return orr_lww_decode_stored(&self->stored, stored.value, digest);
-}
-
-static void
-apply(OrrLww *self, OrrRecord *record)
-{
-    record->version = ++self->version;
-    record->slot = orr_slot_of_key(record->key);
-    (void)orr_keyspace_apply(self->store, record);
-    self->config.sink.store(self->config.sink.context, record);
+    return true;
 }
 
 void
-orr_lww_put(OrrLww *self, OrrBytes key, const OrrVersioned *value, uint64_t digest)
+orr_lww_note_shown(OrrLww *self, const OrrVersioned *value)
 {
-    OrrRecord record = {.kind = ORR_RECORD_STRING, .key = key};
-    uint64_t hash = orr_reconcile_hash(self->sums, key);
-    uint64_t new_digest = orr_versioned_digest(value, self->config.secret);
-
-    new_digest = MAX(new_digest, 1); /* 0 means that there is no value */
-    g_byte_array_set_size(self->blob, DIGEST_SIZE);
-    store_little_endian_64(self->blob->data, new_digest);
-    orr_put_versioned(self->blob, value);
-    self->config.sink.changed(self->config.sink.context, key, value);
-    record.value = orr_bytes(self->blob->data, self->blob->len);
-    apply(self, &record);
-    if (digest != 0) {
-        orr_reconcile_sums_remove(self->sums, hash, digest);
-    }
-    orr_reconcile_sums_add(self->sums, hash, new_digest);
-}
-
-void
-orr_lww_remove(OrrLww *self, OrrBytes key, uint64_t digest)
-{
-    OrrRecord record = {.kind = ORR_RECORD_DELETE, .key = key};
-
-    orr_reconcile_sums_remove(self->sums, orr_reconcile_hash(self->sums, key), digest);
-    apply(self, &record);
-}
-
-/* The winner's value. It may be gone if it was a field that a third write removed. */
-static OrrConflictSide
-winner_of(const OrrMergeVerdict *verdict, const OrrVersioned *result)
-{
-    const OrrWrite *field =
-        verdict->is_field ? orr_versioned_field(result, verdict->field) : NULL;
-    OrrConflictSide side = {.stamp = verdict->won};
-
-    if (field != NULL && orr_stamp_compare(&field->stamp, &verdict->won) == 0) {
-        side.kind = field->kind;
-        side.value = field->bytes;
-    } else if (orr_stamp_compare(&result->write.stamp, &verdict->won) == 0) {
-        side.kind = result->write.kind;
-        side.value = result->write.bytes;
-    } else if (verdict->reason == ORR_MERGE_TYPE) {
-        side.kind = ORR_WRITE_HASH;
-    }
-    return side;
-}
-
-/* Decides whether the writer of the winner could know the loser. `certain` is false if a third
- * write stands between the two, and its writer cannot be asked. */
-static bool
-is_conflict(const OrrLww *self, const OrrMergeVerdict *verdict, const Source *source,
-            bool *certain)
-{
-    const OrrStamp *lost = &verdict->lost.stamp;
-    const OrrId *writer = verdict->first_won ? &self->config.self : source->writer;
-
-    if (verdict->relation == ORR_MERGE_REPLACED ||
-        orr_id_equal(&lost->node, &verdict->won.node)) {
-        return false;
-    }
-    *certain = verdict->relation == ORR_MERGE_CONCURRENT ||
-               (writer != NULL && orr_id_equal(writer, &verdict->won.node));
-    /* If the news lost, we have seen them before, or they are new to us. If they won, their
-     * writer had what we have, or not. */
-    return !orr_marks_have(verdict->first_won ? &self->seen : source->knew, lost);
-}
-
-static void
-list_conflicts(OrrLww *self, OrrBytes key, const OrrVersioned *result, const Source *source)
-{
-    size_t count;
-    const OrrMergeVerdict *verdicts = orr_merge_verdicts(self->merger, &count);
-
-    for (size_t i = 0; i < count; i++) {
-        const OrrMergeVerdict *verdict = &verdicts[i];
-        OrrConflict conflict = {
-            .key = key,
-            .is_field = verdict->is_field,
-            .field = verdict->field,
-            .lost = {verdict->lost.stamp, verdict->lost.kind, verdict->lost.bytes},
-            .reason = verdict->reason,
-        };
-
-        if (is_conflict(self, verdict, source, &conflict.certain)) {
-            conflict.won = winner_of(verdict, result);
-            (void)orr_conflicts_add(self->conflicts, &conflict);
-            if (self->config.sink.conflict != NULL) {
-                self->config.sink.conflict(self->config.sink.context, &conflict);
-            }
+    for (size_t i = 0; i < lww_part_count(value); i++) {
+        if (orr_lww_is_set(lww_part(value, i)) &&
+            !orr_marks_have(self->seen, lww_part(value, i))) {
+            orr_marks_raise(self->shown, orr_marks_entry(lww_part(value, i)));
         }
     }
 }
 
-OrrStatus
-orr_lww_merge_in(OrrLww *self, OrrNow now, OrrBytes key, const OrrVersioned *news,
-                 const Source *source)
-{
-    uint64_t digest;
-    OrrVersioned current = orr_lww_read_value(self, key, &digest);
-    OrrVersioned result;
+/* Dropped deletes */
 
-    if (orr_merge(self->merger, &current, news, &result) != ORR_OK) {
-        return ORR_MALFORMED;
+static bool
+has_share(const OrrVersioned *value, const OrrCounterShare *share)
+{
+    for (size_t i = 0; i < value->share_count; i++) {
+        if (orr_lww_compare_shares(&value->shares[i], share) == 0) {
+            return true;
+        }
     }
-    if (source != NULL) {
-        list_conflicts(self, key, &result, source);
+    return false;
+}
+
+/* A member that has seen an operation holds it or a later one, unless it has dropped a delete.
+ */
+OrrVersioned
+orr_lww_without_dropped(const OrrVersioned *value, const OrrVersioned *held, const Marks *seen,
+                        GArray *shares)
+{
+    OrrStamp latest = orr_versioned_latest(held);
+    OrrVersioned rest = *value;
+
+    if (orr_marks_have(seen, lww_part(value, 0)) &&
+        orr_stamp_compare(lww_part(held, 0), lww_part(value, 0)) != 0) {
+        rest.write = (OrrWrite){0};
     }
-    if (digest != 0 && orr_versioned_digest(&result, self->config.secret) == digest) {
+    if (orr_marks_have(seen, &value->expiry.stamp) &&
+        orr_stamp_compare(&latest, &value->expiry.stamp) < 0) {
+        rest.expiry = (OrrNewExpiry){0};
+    }
+    g_array_set_size(shares, 0);
+    for (size_t i = 0; i < value->share_count; i++) {
+        if (!orr_marks_have(seen, &value->shares[i].stamp) ||
+            has_share(held, &value->shares[i])) {
+            g_array_append_vals(shares, &value->shares[i], 1);
+        }
+    }
+    orr_lww_lend_shares(shares, &rest);
+    return rest;
+}
+
+/* True if `dead` is a delete or an expired value that all members have had, and `next` began
+ * after one of them had dropped it. Then they do not conflict, and `next` inherits no expiry.
+ */
+static bool
+is_outlived(OrrLww *self, const OrrLwwName *name, const OrrVersioned *dead,
+            const OrrVersioned *next)
+{
+    OrrStamp latest = orr_versioned_latest(dead);
+
+    if (orr_versioned_read(dead, self->now.wall_ms).kind != ORR_READING_NONE ||
+        (orr_lww_is_set(&next->write.stamp) &&
+         orr_stamp_compare(&next->write.stamp, &latest) <= 0) ||
+        !(orr_lww_is_within(self->floor, dead) || orr_lww_is_within(self->stable, dead))) {
+        return false;
+    }
+    for (size_t i = 0; i < dead->share_count; i++) {
+        if (has_share(next, &dead->shares[i])) {
+            return false;
+        }
+    }
+    /* the expiry of a hash has no value either, but it is no delete */
+    return name->is_field || lww_has_value(dead) || lww_has_value(next) ||
+           orr_versioned_expire_ms(dead) == 0;
+}
+
+/* Conflicts */
+
+static OrrConflictSide
+side_of(const OrrWrite *write)
+{
+    return (OrrConflictSide){write->stamp, write->kind, write->bytes};
+}
+
+/* An imported or damaged value is no write of a member. */
+static void
+list(OrrLww *self, const OrrLwwName *name, OrrConflict conflict)
+{
+    conflict.key = name->key;
+    conflict.is_field = name->is_field;
+    conflict.field = name->field;
+    if (!orr_id_is_none(&conflict.lost.stamp.node) &&
+        !ORR_PLANTED(&self->config, LEDGER_SILENT) &&
+        orr_conflicts_add(self->conflicts, &conflict) == ORR_OK &&
+        self->config.sink.conflict != NULL) {
+        self->config.sink.conflict(self->config.sink.context, &conflict);
+    }
+}
+
+static bool
+is_conflict(const OrrLww *self, const OrrMergeVerdict *verdict, const OrrWrite *won)
+{
+    const OrrWrite *lost = &verdict->lost;
+
+    if (verdict->relation != ORR_MERGE_CONCURRENT || orr_lww_is_set(&lost->removed) ||
+        (lost->kind == ORR_WRITE_DELETE && won->kind == ORR_WRITE_DELETE)) {
+        return false;
+    }
+    if (verdict->first_won) {
+        return !orr_marks_have(self->seen, &lost->stamp); /* or else it was settled before */
+    }
+    /* The writer had the loser, and has evicted it. */
+    return orr_lww_is_set(&won->replaced) || self->some_absent ||
+           !orr_marks_have(self->stable, &lost->stamp);
+}
+
+/* Increments do not count on top of a text. */
+static void
+list_hidden_increments(OrrLww *self, const OrrLwwName *name, const OrrVersioned *result)
+{
+    for (size_t i = 0; i < result->share_count; i++) {
+        const OrrCounterShare *share = &result->shares[i];
+        char text[24];
+
+        if (share->count != share->known_count) {
+            g_snprintf(text, sizeof text, "%+" G_GINT64_FORMAT,
+                       (int64_t)((uint64_t)share->sum - (uint64_t)share->known_sum));
+            list(self, name,
+                 (OrrConflict){
+                     .lost = {share->stamp, ORR_WRITE_STRING, orr_bytes_of_string(text)},
+                     .won = side_of(&result->write),
+                     .reason = ORR_MERGE_TYPE,
+                     .certain = true});
+        }
+    }
+}
+
+static void
+list_conflicts(OrrLww *self, const OrrLwwName *name, const OrrVersioned *result)
+{
+    const OrrMergeVerdict *verdict = orr_merge_verdict(self->merger);
+
+    if (verdict != NULL && is_conflict(self, verdict, &result->write)) {
+        list(self, name,
+             (OrrConflict){.lost = side_of(&verdict->lost),
+                           .won = side_of(&result->write),
+                           .reason = verdict->reason,
+                           .certain = true});
+    }
+    if (result->share_count > 0 && orr_versioned_read(result, -1).kind == ORR_READING_STRING) {
+        list_hidden_increments(self, name, result);
+    }
+}
+
+/* A string against a hash */
+
+/* The last write or increment of a value. */
+static OrrConflictSide
+last_of(const OrrVersioned *value)
+{
+    OrrConflictSide side = {value->write.stamp, ORR_WRITE_STRING, value->write.bytes};
+
+    for (size_t i = 0; i < value->share_count; i++) {
+        if (orr_stamp_compare(&value->shares[i].stamp, &side.stamp) > 0) {
+            side.stamp = value->shares[i].stamp;
+        }
+    }
+    return side;
+}
+
+static void
+contest_field(OrrLww *self, const Item *field, void *string_lost)
+{
+    Item head = orr_lww_read_head(self, &field->name);
+    OrrConflictSide of_string = last_of(&head.value);
+    OrrConflictSide of_field = last_of(&field->value);
+
+    if (orr_stamp_compare(&of_field.stamp, &of_string.stamp) > 0) {
+        list(self, &head.name,
+             (OrrConflict){.lost = of_string, .won = of_field, .reason = ORR_MERGE_TYPE});
+        *(bool *)string_lost = true;
+    } else {
+        list(self, &field->name,
+             (OrrConflict){.lost = of_field, .won = of_string, .reason = ORR_MERGE_CLEARED});
+        orr_lww_remove(self, field, NULL);
+    }
+}
+
+/* The item has got a value. If its key is now a string and a hash, the loser is removed by an
+ * operation. So it stays away when the winner is deleted. */
+static void
+settle_type(OrrLww *self, const OrrLwwName *name)
+{
+    g_autoptr(GByteArray) names = NULL;
+    bool string_lost = false;
+    Item head;
+
+    if (!name->is_field && !orr_lww_has_live_field(self, name, -1)) {
+        return;
+    }
+    head = orr_lww_read_head(self, name);
+    if (!lww_has_value(&head.value)) {
+        return;
+    }
+    names = g_byte_array_new();
+    orr_lww_walk_fields(self, name, orr_lww_list_valued, names);
+    orr_lww_each(self, names, contest_field, &string_lost);
+    if (string_lost) {
+        head = orr_lww_read(self, &head.name);
+        orr_lww_remove(self, &head, NULL);
+    }
+    orr_lww_show_key(self, name);
+}
+
+/* Merging */
+
+static bool
+is_ignored(OrrLww *self, const Item *item, const OrrVersioned *news, const Source *source)
+{
+    if (ORR_PLANTED(&self->config, TIES_BY_ARRIVAL) &&
+        item->value.write.stamp.wall_ms == news->write.stamp.wall_ms &&
+        !orr_lww_same_origin(&item->value.write.stamp, &news->write.stamp)) {
+        return true;
+    }
+    if (self->full && !source->wanted && item->digest == 0 &&
+        orr_lww_is_within(self->seen, news)) {
+        return true; /* evicted */
+    }
+    return is_outlived(self, &item->name, news, &item->value);
+}
+
+static OrrStatus
+merge_item(OrrLww *self, const OrrLwwName *name, const OrrVersioned *received,
+           const Source *source)
+{
+    Item item = orr_lww_read(self, name);
+    OrrVersioned ours = item.value;
+    OrrVersioned news = *received;
+    OrrVersioned result;
+    bool valued;
+
+    if (source->outdated) {
+        news = orr_lww_without_dropped(received, &item.value, self->seen, self->shares.theirs);
+    }
+    if (source->rebuild != NULL) {
+        ours =
+            orr_lww_without_dropped(&item.value, received, source->rebuild, self->shares.ours);
+    } else if (is_ignored(self, &item, &news, source)) {
         return ORR_OK;
     }
-    if (digest == 0 && orr_lww_is_garbage(self, now, &result)) {
-        return ORR_OK; /* a delete that all have had, from a member that has yet to drop it */
+    if (item.digest != 0 && is_outlived(self, name, &ours, &news)) {
+        ours = (OrrVersioned){0};
     }
-    orr_lww_put(self, key, &result, digest);
+    if (orr_merge(self->merger, &ours, &news, &result) != ORR_OK) {
+        return ORR_MALFORMED;
+    }
+    list_conflicts(self, name, &result);
+    orr_lww_note_shown(self, &news);
+    valued = lww_has_value(&result) && !lww_has_value(&item.value);
+    (void)orr_lww_put(self, &item, &result, ORR_LWW_MERGED);
+    if (valued) {
+        settle_type(self, name);
+    }
     return ORR_OK;
+}
+
+OrrStatus
+orr_lww_merge_in(OrrLww *self, OrrLwwReader *reader, const Source *source, OrrLwwName *name)
+{
+    OrrVersioned news;
+    OrrStamp latest;
+
+    *name = orr_get_name(reader);
+    news = orr_get_versioned(reader, self->shares.received);
+    if (reader->failed || !orr_lww_fits(name, news.write.bytes)) {
+        return ORR_MALFORMED;
+    }
+    latest = orr_versioned_latest(&news);
+    return orr_lww_accept(self, source->peer, &latest) ? merge_item(self, name, &news, source)
+                                                       : ORR_REFUSED;
 }

@@ -19,45 +19,26 @@ orr_lww_compare_bytes(OrrBytes a, OrrBytes b)
 int
 orr_lww_compare_shares(const OrrCounterShare *a, const OrrCounterShare *b)
 {
-    int order = orr_id_compare(&a->node, &b->node);
+    int order = orr_id_compare(&a->stamp.node, &b->stamp.node);
 
-    return order != 0 ? order : COMPARE(a->incarnation, b->incarnation);
-}
-
-static bool
-write_is_valid(const OrrWrite *write, OrrWriteKind most)
-{
-    return (unsigned)write->kind <= (unsigned)most && write->expire_ms >= 0 &&
-           write->stamp.wall_ms >= 0 && write->replaced.wall_ms >= 0;
+    return order != 0 ? order : COMPARE(a->number, b->number);
 }
 
 bool
 orr_lww_is_valid(const OrrVersioned *value)
 {
-    if (!write_is_valid(&value->write, ORR_WRITE_HASH) || value->cleared.wall_ms < 0) {
-        return false;
-    }
-    for (size_t i = 0; i < value->field_count; i++) {
-        const OrrVersionedField *field = &value->fields[i];
+    const OrrWrite *write = &value->write;
 
-        if (!write_is_valid(&field->write, ORR_WRITE_STRING) ||
-            (i > 0 && orr_lww_compare_bytes(field[-1].name, field->name) >= 0)) {
-            return false;
-        }
-    }
     for (size_t i = 1; i < value->share_count; i++) {
         if (orr_lww_compare_shares(&value->shares[i - 1], &value->shares[i]) >= 0) {
             return false;
         }
     }
-    return true;
-}
-
-static bool
-is_live(const OrrWrite *write, int64_t wall_ms)
-{
-    return write->kind != ORR_WRITE_DELETE &&
-           (write->expire_ms == 0 || write->expire_ms > wall_ms);
+    return (unsigned)write->kind <= ORR_WRITE_STRING && write->expire_ms >= 0 &&
+           write->stamp.wall_ms >= 0 && write->replaced.wall_ms >= 0 &&
+           write->removed.wall_ms >= 0 && write->ancestors.size % ANCESTOR_SIZE == 0 &&
+           write->ancestors.size / ANCESTOR_SIZE <= ORR_ANCESTORS_MAX &&
+           value->expiry.stamp.wall_ms >= 0 && value->expiry.expire_ms >= 0;
 }
 
 /* Reads a number as Redis does: no sign but '-', no zeros or spaces in front. */
@@ -83,85 +64,46 @@ parse_number(OrrBytes text, int64_t *number)
     return value >= INT64_MIN && value <= INT64_MAX;
 }
 
-static OrrReading
-read_hash(const OrrVersioned *value, int64_t wall_ms)
+static bool
+has_later_expiry(const OrrVersioned *value)
 {
-    const OrrWrite *whole = &value->write;
-
-    if (whole->kind != ORR_WRITE_HASH || is_live(whole, wall_ms)) {
-        for (size_t i = 0; i < value->field_count; i++) {
-            if (is_live(&value->fields[i].write, wall_ms)) {
-                return (OrrReading){ORR_READING_HASH, 0};
-            }
-        }
-    }
-    return (OrrReading){ORR_READING_NONE, 0};
+    return orr_stamp_compare(&value->expiry.stamp, &value->write.stamp) > 0;
 }
 
-OrrReading
-orr_versioned_read(const OrrVersioned *value, int64_t wall_ms)
+int64_t
+orr_versioned_expire_ms(const OrrVersioned *value)
 {
-    const OrrWrite *whole = &value->write;
-    bool counts = false;
-    int64_t base = 0;
-    Wide sum;
-
-    if (value->field_count > 0 || whole->kind == ORR_WRITE_HASH) {
-        return read_hash(value, wall_ms);
-    }
-    if (whole->kind == ORR_WRITE_STRING && !is_live(whole, wall_ms)) {
-        return (OrrReading){ORR_READING_NONE, 0};
-    }
-    if (whole->kind == ORR_WRITE_STRING && !parse_number(whole->bytes, &base)) {
-        return (OrrReading){ORR_READING_STRING, 0};
-    }
-    sum = base;
-    for (size_t i = 0; i < value->share_count; i++) {
-        const OrrCounterShare *share = &value->shares[i];
-
-        counts |= share->count != share->known_count;
-        sum += (Wide)share->sum - share->known_sum;
-    }
-    if (!counts) {
-        return (OrrReading){
-            whole->kind == ORR_WRITE_STRING ? ORR_READING_STRING : ORR_READING_NONE, 0};
-    }
-    return (OrrReading){ORR_READING_NUMBER, (int64_t)CLAMP(sum, INT64_MIN, INT64_MAX)};
-}
-
-const OrrWrite *
-orr_versioned_field(const OrrVersioned *value, OrrBytes name)
-{
-    size_t low = 0;
-    size_t high = value->field_count;
-
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        int order = orr_lww_compare_bytes(value->fields[middle].name, name);
-
-        if (order == 0) {
-            return &value->fields[middle].write;
-        }
-        low = order < 0 ? middle + 1 : low;
-        high = order < 0 ? high : middle;
-    }
-    return NULL;
+    return has_later_expiry(value) ? value->expiry.expire_ms : value->write.expire_ms;
 }
 
 OrrStamp
 orr_versioned_latest(const OrrVersioned *value)
 {
-    OrrStamp latest = value->write.stamp;
+    return has_later_expiry(value) ? value->expiry.stamp : value->write.stamp;
+}
 
-    if (orr_stamp_compare(&value->cleared, &latest) > 0) {
-        latest = value->cleared;
+OrrReading
+orr_versioned_read(const OrrVersioned *value, int64_t wall_ms)
+{
+    bool is_string = value->write.kind == ORR_WRITE_STRING;
+    int64_t expire_ms = orr_versioned_expire_ms(value);
+    bool counts = false;
+    int64_t base = 0;
+    uint64_t sum = 0;
+
+    if (expire_ms != 0 && expire_ms <= wall_ms) {
+        return (OrrReading){ORR_READING_NONE, 0};
     }
-    for (size_t i = 0; i < value->field_count; i++) {
-        if (orr_stamp_compare(&value->fields[i].write.stamp, &latest) > 0) {
-            latest = value->fields[i].write.stamp;
-        }
+    for (size_t i = 0; i < value->share_count; i++) {
+        const OrrCounterShare *share = &value->shares[i];
+
+        counts |= share->count != share->known_count;
+        sum += (uint64_t)share->sum - (uint64_t)share->known_sum;
     }
-    return latest;
+    if (!counts || (is_string && !parse_number(value->write.bytes, &base))) {
+        return (OrrReading){is_string ? ORR_READING_STRING : ORR_READING_NONE, 0};
+    }
+    return (OrrReading){ORR_READING_NUMBER, (int64_t)(sum + (uint64_t)base)};
 }
 
 /* A digest in the making: each part is hashed with the result of the parts before it. */
@@ -197,36 +139,27 @@ digest_stamp(Digest *self, const OrrStamp *stamp)
     digest_bytes(self, orr_bytes(stamp->node.bytes, ORR_ID_SIZE));
 }
 
-static void
-digest_write(Digest *self, const OrrWrite *write)
-{
-    uint64_t numbers[] = {(uint64_t)write->kind, (uint64_t)write->expire_ms};
-
-    digest_stamp(self, &write->stamp);
-    digest_stamp(self, &write->replaced);
-    digest_numbers(self, numbers, G_N_ELEMENTS(numbers));
-    digest_bytes(self, write->bytes);
-}
-
 uint64_t
 orr_versioned_digest(const OrrVersioned *value, const uint64_t secret[2])
 {
-    uint64_t counts[] = {value->field_count, value->share_count};
+    const OrrWrite *write = &value->write;
+    uint64_t head[] = {(uint64_t)write->kind, (uint64_t)write->expire_ms,
+                       (uint64_t)value->expiry.expire_ms, value->share_count};
     Digest digest = {secret, 0};
 
-    digest_numbers(&digest, counts, G_N_ELEMENTS(counts));
-    digest_write(&digest, &value->write);
-    digest_stamp(&digest, &value->cleared);
-    for (size_t i = 0; i < value->field_count; i++) {
-        digest_bytes(&digest, value->fields[i].name);
-        digest_write(&digest, &value->fields[i].write);
-    }
+    digest_numbers(&digest, head, G_N_ELEMENTS(head));
+    digest_stamp(&digest, &write->stamp);
+    digest_stamp(&digest, &write->replaced);
+    digest_stamp(&digest, &write->removed);
+    digest_stamp(&digest, &value->expiry.stamp);
+    digest_bytes(&digest, write->ancestors);
+    digest_bytes(&digest, write->bytes);
     for (size_t i = 0; i < value->share_count; i++) {
         const OrrCounterShare *share = &value->shares[i];
-        uint64_t numbers[] = {share->incarnation, share->count, (uint64_t)share->sum,
+        uint64_t numbers[] = {share->number, share->count, (uint64_t)share->sum,
                               share->known_count, (uint64_t)share->known_sum};
 
-        digest_bytes(&digest, orr_bytes(share->node.bytes, ORR_ID_SIZE));
+        digest_stamp(&digest, &share->stamp);
         digest_numbers(&digest, numbers, G_N_ELEMENTS(numbers));
     }
     return digest.value;
@@ -247,33 +180,15 @@ copy_bytes(uint8_t **end, OrrBytes bytes)
 OrrVersioned *
 orr_versioned_copy(const OrrVersioned *value)
 {
-    size_t fields_size = value->field_count * sizeof *value->fields;
-    size_t shares_size = value->share_count * sizeof *value->shares;
-    size_t size = sizeof *value + fields_size + shares_size + value->write.bytes.size;
-    OrrVersioned *copy;
-    OrrVersionedField *fields;
-    OrrCounterShare *shares;
-    uint8_t *end;
+    OrrBytes shares = orr_bytes(value->shares, value->share_count * sizeof *value->shares);
+    OrrVersioned *copy = g_malloc(sizeof *value + shares.size + value->write.ancestors.size +
+                                  value->write.bytes.size);
+    uint8_t *end = (uint8_t *)(copy + 1);
 
-    for (size_t i = 0; i < value->field_count; i++) {
-        size += value->fields[i].name.size + value->fields[i].write.bytes.size;
-    }
-    copy = g_malloc(size);
     *copy = *value;
-    fields = (OrrVersionedField *)(void *)(copy + 1);
-    shares = (OrrCounterShare *)(void *)(fields + value->field_count);
-    end = (uint8_t *)(shares + value->share_count);
-    copy->fields = fields;
-    copy->shares = shares;
+    copy->shares = (const OrrCounterShare *)(const void *)copy_bytes(&end, shares).data;
+    copy->write.ancestors = copy_bytes(&end, value->write.ancestors);
     copy->write.bytes = copy_bytes(&end, value->write.bytes);
-    for (size_t i = 0; i < value->field_count; i++) {
-        fields[i] = value->fields[i];
-        fields[i].name = copy_bytes(&end, value->fields[i].name);
-        fields[i].write.bytes = copy_bytes(&end, value->fields[i].write.bytes);
-    }
-    if (shares_size > 0) {
-        memcpy(shares, value->shares, shares_size);
-    }
     return copy;
 }
 

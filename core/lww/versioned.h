@@ -4,12 +4,38 @@
 
 #include <orrery/merge.h>
 
+#include <glib.h>
+
 #define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
 
 int orr_lww_compare_bytes(OrrBytes a, OrrBytes b);
-/* By node and incarnation. */
+/* By node and number. */
 int orr_lww_compare_shares(const OrrCounterShare *a, const OrrCounterShare *b);
 /* Checks what merge.h demands of an argument; it may come from outside. */
 bool orr_lww_is_valid(const OrrVersioned *value);
+
+/* OrrWrite.ancestors has entries of this size, the latest first: a hash of the node and the
+ * mark (marks.h) of its write, u64 each. */
+#define ANCESTOR_SIZE 16u
+
+/* True for a stamp that a clock gave. */
+static inline bool
+orr_lww_is_set(const OrrStamp *stamp)
+{
+    return stamp->wall_ms != 0 || stamp->logical != 0;
+}
+
+static inline bool
+orr_lww_same_origin(const OrrStamp *a, const OrrStamp *b)
+{
+    return a->incarnation == b->incarnation && orr_id_equal(&a->node, &b->node);
+}
+
+static inline void
+orr_lww_lend_shares(const GArray *shares, OrrVersioned *value)
+{
+    value->shares = (const OrrCounterShare *)(void *)shares->data;
+    value->share_count = shares->len;
+}
 
 #endif

@@ -4,7 +4,7 @@
  * If several members accept writes, one of two such writes replaces the other when they meet.
  * The list has both, so that an operator can see what was lost, and why.
  *
- * Memory: limited by the maxima below. Further conflicts are counted, but not listed.
+ * Memory: limited by the maxima below. At a limit the oldest conflicts go; all are counted.
  * Threads: one at a time.
  */
 #ifndef ORRERY_CONFLICTS_H
@@ -14,9 +14,9 @@
 
 ORR_BEGIN_DECLS
 
-#define ORR_CONFLICTS_MAX 65536u
-#define ORR_CONFLICT_BYTES_MAX (4u << 20) /* of keys, fields and values */
-#define ORR_CONFLICT_VALUE_MAX 128u       /* longer values are cut off */
+#define ORR_CONFLICTS_MAX 65536u           /* unless orr_conflicts_set_max() says otherwise */
+#define ORR_CONFLICT_BYTES_MAX (32u << 20) /* of keys, fields and values */
+#define ORR_CONFLICT_VALUE_MAX 128u        /* longer values are cut off */
 
 /* One of the two writes. */
 typedef struct OrrConflictSide {
@@ -32,8 +32,8 @@ typedef struct OrrConflict {
     OrrConflictSide lost;
     OrrConflictSide won;
     OrrMergeReason reason;
-    /* False if a third write had replaced the loser before they met. Then it is possible that
-     * the winner knew it. */
+    /* False between a string and a field of a hash. They are different items, so it is possible
+     * that the winner followed a delete of the loser that had not arrived yet. */
     bool certain;
 } OrrConflict;
 
@@ -41,14 +41,22 @@ typedef struct OrrConflicts OrrConflicts;
 
 ORR_API OrrConflicts *orr_conflicts_new(void);
 ORR_API void orr_conflicts_free(OrrConflicts *conflicts);
-/* Adds a copy. Returns ORR_OK, or ORR_FULL if the conflict was only counted. */
+/* Sets how many conflicts are listed; 0: ORR_CONFLICTS_MAX. */
+ORR_API void orr_conflicts_set_max(OrrConflicts *conflicts, size_t count);
+/* Empties the list. The total stays. */
+ORR_API void orr_conflicts_clear(OrrConflicts *conflicts);
+/* Adds a copy.
+ *
+ * ORR_OK
+ * ORR_EXISTS  the losing write is listed already; nothing changed
+ */
 ORR_API OrrStatus orr_conflicts_add(OrrConflicts *conflicts, const OrrConflict *conflict);
 /* The number of listed conflicts. */
 ORR_API size_t orr_conflicts_count(const OrrConflicts *conflicts);
 /* The number of conflicts, listed or not. */
 ORR_API uint64_t orr_conflicts_total(const OrrConflicts *conflicts);
-/* A listed conflict, in order of addition. `index` must be below the count. The byte strings
- * are valid until the next addition. */
+/* A listed conflict, in order of addition. `index` must be below the count. Its number
+ * among all is total - count + index. The byte strings are valid until the list changes. */
 ORR_API OrrConflict orr_conflicts_get(const OrrConflicts *conflicts, size_t index);
 
 ORR_END_DECLS

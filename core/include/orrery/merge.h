@@ -1,23 +1,30 @@
-/* merge.h - last write wins: merges two versions of a key into one.
+/* merge.h - last write wins: merges two versions of an item into one.
  *
- * The merge is commutative, associative and idempotent. So members that have received the same
+ * An item is a string, a counter, or one field of a hash: a hash is merged field by field. The
+ * merge is commutative, associative and idempotent. So members that have received the same
  * writes have the same value, whatever the order, and however often a write arrived.
  *
- *     whole key   the write with the later stamp wins
- *     hash        the same for each field; a write of the whole key removes earlier fields
- *     counter     adds up: each node has a share, and both sides of a partition count. A write
- *                 of the whole key replaces only the increments that its writer knew
+ *     write       the write with the later stamp wins, with its expiry. A delete is a write
+ *     expiry      a new expiry alone changes that of all earlier writes, and no value. So it
+ *                 does not bring back an item that another member has deleted
+ *     increments  add up: each node has a share, and both sides of a partition count. A write
+ *                 replaces only the increments that its writer knew. The others count on top
+ *                 of it, unless it is not a number
  *
- * Two different writes with the same stamp come from a broken clock or a lost disk. Their order
- * is fixed: a hash wins over a string, a string over a delete; then a value that stays over one
- * that expires, and a later expiry over an earlier; then the greater bytes.
+ * Stamps of the same time are ordered by node (hlc.h). Two different writes with the very same
+ * stamp come from damage. Their order is fixed, too: a removal (see below) wins over a string,
+ * a string over a delete; then a value that stays over one that expires, and a later expiry
+ * over an earlier; then the greater bytes.
  *
- * A key may have parts of several types after a partition. Fields later than a string make the
- * key a hash. Increments do not count while the value is a hash or not a number.
+ *     OrrVersioned ours = {0}, theirs = {0};
+ *     OrrWrite write = {.stamp = orr_hlc_next(&clock, wall_ms), .kind = ORR_WRITE_STRING, ...};
  *
- * An expiry is part of the write. It is no write itself: a member that adds a field or an
- * increment to an expired key must first delete the key. A delete is a value, too. It may be
- * dropped only when every member has it, or else an old copy brings the key back.
+ *     orr_merge_write(merger, &ours, &write, &ours);     keep a copy, and send it
+ *     orr_merge(merger, &ours, &theirs, &ours);          when `theirs` arrives
+ *     orr_merge_verdict(merger);                         was it a conflict?
+ *
+ * A delete may be dropped only when every member has it, or else an old copy brings the item
+ * back. lww.h does that.
  *
  * Memory: a merger keeps its buffers; a merge allocates nothing once they have grown. The
  * result refers to the bytes of the arguments. Threads: one at a time for each merger.
@@ -29,77 +36,79 @@
 
 ORR_BEGIN_DECLS
 
+/* Writers that a write remembers. If an item has had more, a write of the one that has been
+ * silent for longest counts as concurrent. */
+#define ORR_ANCESTORS_MAX 64u
+
 typedef enum OrrWriteKind {
     ORR_WRITE_DELETE = 0,
     ORR_WRITE_STRING,
-    ORR_WRITE_HASH, /* sets the expiry of a hash and keeps its fields */
 } OrrWriteKind;
 
-/* A write of a whole key or of one field. All zeros means "never written". */
+/* All zeros means "never written". */
 typedef struct OrrWrite {
     OrrStamp stamp;
-    /* The latest stamp that the writer had for this key or field; zeros if none. It tells
-     * whether a write that lost was known to the winner. */
-    OrrStamp replaced;
+    OrrStamp replaced; /* of the write that the writer had; zeros if none */
+    /* The writes before `replaced`: the time of the last one of each other node. With them a
+     * merge tells a conflict from an update. orr_merge_write() makes these bytes. */
+    OrrBytes ancestors;
+    OrrStamp removed; /* see orr_merge_remove(); otherwise zeros */
     OrrWriteKind kind;
     int64_t expire_ms; /* by the wall clock; 0: never */
     OrrBytes bytes;    /* of a string */
 } OrrWrite;
 
-typedef struct OrrVersionedField {
-    OrrBytes name;
-    OrrWrite write; /* ORR_WRITE_STRING or ORR_WRITE_DELETE */
-} OrrVersionedField;
+/* An expiry that was set after the last write. All zeros: none was. */
+typedef struct OrrNewExpiry {
+    OrrStamp stamp;
+    int64_t expire_ms; /* 0: never */
+} OrrNewExpiry;
 
-/* The increments of one node to a counter. */
+/* Increments of one node to a counter. Sums are modulo 2^64. */
 typedef struct OrrCounterShare {
-    OrrId node;
-    /* The incarnation in which the node began this share. A node that has lost its data begins
-     * a new share. */
-    uint64_t incarnation;
+    OrrStamp stamp; /* of the last increment, with the node */
+    /* Tells the shares of a node apart. A node that may have lost increments begins a share
+     * with a number that it has never used. */
+    uint64_t number;
     uint64_t count;       /* increments so far; only the node itself raises it */
     int64_t sum;          /* of these increments */
-    uint64_t known_count; /* the part that the last write of the whole key knew */
+    uint64_t known_count; /* the part that writes have replaced */
     int64_t known_sum;
 } OrrCounterShare;
 
-/* All versions of a key. All zeros means "never written", and merging that changes nothing. A
- * single new write has the same form, with only this write in it. */
+/* An item with its versions. All zeros means "never written", and merging that changes nothing.
+ * To set an expiry, merge a value that has only `expiry`. */
 typedef struct OrrVersioned {
-    OrrWrite write;   /* the last write of the whole key */
-    OrrStamp cleared; /* earlier fields are gone; orr_merge() maintains it */
-    const OrrVersionedField *fields;
-    size_t field_count; /* ascending by name, each name once */
+    OrrWrite write;
+    OrrNewExpiry expiry;
     const OrrCounterShare *shares;
-    size_t share_count; /* ascending by node and incarnation, each pair once */
+    size_t share_count; /* ascending by node and number, each pair once */
 } OrrVersioned;
 
 typedef enum OrrMergeReason {
-    ORR_MERGE_LATER = 0, /* the winner has the later stamp */
-    ORR_MERGE_KIND,      /* equal stamps; hash over string over delete */
+    ORR_MERGE_LATER = 0, /* the winner has the later time */
+    ORR_MERGE_NODE,      /* equal times; the winner has the greater node or incarnation */
+    ORR_MERGE_KIND,      /* equal stamps; removal over string over delete */
     ORR_MERGE_EXPIRY,    /* equal stamps; the winner stays longer */
     ORR_MERGE_CONTENT,   /* equal stamps; the winner has the greater bytes */
-    ORR_MERGE_CLEARED,   /* a later write of the whole key removed the field */
-    ORR_MERGE_TYPE,      /* later fields made a hash of the string */
+    /* only in lists of conflicts (lww.h) */
+    ORR_MERGE_CLEARED, /* a later string removed the field */
+    ORR_MERGE_TYPE,    /* a later field removed the string, or a text hides increments */
 } OrrMergeReason;
 
 typedef enum OrrMergeRelation {
-    ORR_MERGE_REPLACED = 0, /* the winner knew the loser and replaced it */
-    ORR_MERGE_CONCURRENT,   /* the winner did not know the loser: a conflict */
-    /* The winner replaced a third write, which is later than the loser. The merge of these two
-     * tells whether there was a conflict. */
+    ORR_MERGE_REPLACED = 0, /* the winner replaced the loser */
+    ORR_MERGE_CONCURRENT,   /* the winner does not descend from the loser: a conflict */
+    /* The winner descends from the loser, or from a later write of the loser's node. */
     ORR_MERGE_OVERTAKEN,
 } OrrMergeRelation;
 
-/* A write that lost in a merge, for a list of conflicts. */
+/* A write that lost in a merge, for a list of conflicts. The winner is in the result. */
 typedef struct OrrMergeVerdict {
     bool first_won; /* the winner was in the first argument of orr_merge() */
-    bool is_field;  /* `field` is the name; else the write was of the whole key */
-    OrrBytes field;
     OrrMergeReason reason;
     OrrMergeRelation relation;
     OrrWrite lost;
-    OrrStamp won;
 } OrrMergeVerdict;
 
 typedef struct OrrMerger OrrMerger;
@@ -107,9 +116,8 @@ typedef struct OrrMerger OrrMerger;
 ORR_API OrrMerger *orr_merger_new(void);
 ORR_API void orr_merger_free(OrrMerger *merger);
 
-/* Merges two versions of one key into `result`, which may be one of them. The arrays in a
- * result are valid during the next two calls with this merger, so it may be an argument there.
- * O(fields + shares).
+/* Merges two versions of one item into `result`, which may be one of them. A result is valid
+ * during the next two calls with this merger, so it may be an argument there. O(shares).
  *
  * ORR_OK
  * ORR_MALFORMED  an argument is not in order, or a kind, an expiry or a stamp is outside of its
@@ -118,44 +126,42 @@ ORR_API void orr_merger_free(OrrMerger *merger);
 ORR_API ORR_MUST_USE OrrStatus orr_merge(OrrMerger *merger, const OrrVersioned *a,
                                          const OrrVersioned *b, OrrVersioned *result);
 
-/* The writes that lost in the last successful orr_merge(). Valid until the next call with this
- * merger. */
-ORR_API const OrrMergeVerdict *orr_merge_verdicts(const OrrMerger *merger, size_t *count);
+/* The write that lost in the last successful orr_merge(), or NULL. Valid until the next call
+ * with this merger. */
+ORR_API const OrrMergeVerdict *orr_merge_verdict(const OrrMerger *merger);
 
-/* Makes a new write of the whole key, with all that its writer knows: sets `replaced` and the
- * known part of each share. Merge the result into `current` and send it to the other members.
- * Statuses and lifetime as with orr_merge(). */
+/* The next three functions make the value that follows `current`. Keep it and send it to the
+ * other members. The new stamp must be later than those in `current`. Statuses and lifetime as
+ * with orr_merge(). */
+
+/* A write. Sets `replaced`, `ancestors` and the known part of each share. */
 ORR_API ORR_MUST_USE OrrStatus orr_merge_write(OrrMerger *merger, const OrrVersioned *current,
                                                const OrrWrite *write, OrrVersioned *result);
-
-/* Makes an increment by `node`, which may be negative. Merge the result into `current` and send
- * it to the other members. Lifetime as with orr_merge().
- *
- * ORR_OK
- * ORR_MALFORMED  as with orr_merge()
- * ORR_FULL       the increments of this node would leave the range of int64_t; nothing changed
- */
+/* A removal: a delete that keeps the stamp of `current`, so that it wins over no later write.
+ * `stamp` becomes OrrWrite.removed. Remove an expired item before you add to it. */
+ORR_API ORR_MUST_USE OrrStatus orr_merge_remove(OrrMerger *merger, const OrrVersioned *current,
+                                                const OrrStamp *stamp, OrrVersioned *result);
+/* An increment, which may be negative, of the share `number` of the node in `stamp`. */
 ORR_API ORR_MUST_USE OrrStatus orr_merge_add(OrrMerger *merger, const OrrVersioned *current,
-                                             const OrrId *node, uint64_t incarnation,
-                                             int64_t by, OrrVersioned *result);
+                                             const OrrStamp *stamp, uint64_t number, int64_t by,
+                                             OrrVersioned *result);
 
 typedef enum OrrReadingKind {
     ORR_READING_NONE = 0, /* deleted, expired or never written */
     ORR_READING_STRING,   /* the value is write.bytes */
     ORR_READING_NUMBER,   /* the value is `number`: increments came after the last write */
-    ORR_READING_HASH,     /* orr_versioned_field() has the fields */
 } OrrReadingKind;
 
 typedef struct OrrReading {
     OrrReadingKind kind;
-    int64_t number; /* held at the end of its range if the sum is outside */
+    int64_t number; /* wraps around if increments of several nodes together leave its range */
 } OrrReading;
 
-/* The value that a client sees at the time `wall_ms`. `value` is the result of a merge. */
+/* The value that a client sees at the time `wall_ms`; with -1, also an expired one. */
 ORR_API OrrReading orr_versioned_read(const OrrVersioned *value, int64_t wall_ms);
-/* The last write of a field, or NULL. It may be a delete, or expired. O(log fields). */
-ORR_API const OrrWrite *orr_versioned_field(const OrrVersioned *value, OrrBytes name);
-/* The latest stamp in `value`. */
+/* When the value expires; 0: never. */
+ORR_API int64_t orr_versioned_expire_ms(const OrrVersioned *value);
+/* The later of the stamps of write and expiry. Pass it to orr_hlc_observe(). */
 ORR_API OrrStamp orr_versioned_latest(const OrrVersioned *value);
 /* A number that equal values have in common, and different ones practically never, as long as
  * `secret` is unknown to clients. It serves as the version in reconcile.h. */

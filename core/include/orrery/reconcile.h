@@ -48,6 +48,9 @@ ORR_API void orr_reconcile_sums_free(OrrReconcileSums *sums);
 /* The hash by which this module names a key. It contains the slot. Two keys of a slot have the
  * same hash with probability 2^-46; then both are found if one differs. */
 ORR_API uint64_t orr_reconcile_hash(const OrrReconcileSums *sums, OrrBytes key);
+/* The same for a key, or for one of its fields if `field` is not NULL, in a given slot. */
+ORR_API uint64_t orr_reconcile_hash_in(const OrrReconcileSums *sums, uint16_t slot,
+                                       OrrBytes key, const OrrBytes *field);
 /* The slot in a hash. */
 ORR_API uint16_t orr_reconcile_slot(uint64_t hash);
 /* Call these for each change of the data. For a new version, remove the old one and add the new

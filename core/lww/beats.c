@@ -1,0 +1,347 @@
+/* Heartbeats tell which operations a member has; the vectors of member.h follow from them. */
+#include "lww/member.h"
+
+#define MARKS_FORMAT 1u
+/* After a start the host may not know all members yet. So long no vector advances. */
+#define YOUNG_NS (2 * ORR_NS_PER_S)
+
+enum {
+    BEAT_REFUSING = 1 << 0, /* the sender has refused a stamp of the receiver */
+    BEAT_SETTLED = 1 << 1,
+    BEAT_REPEAT = 1 << 2, /* the sender has ignored operations of the receiver */
+};
+
+/* A heartbeat. Four vectors follow: seen, stable, floor, folded. */
+typedef struct Beat {
+    uint64_t flags;
+    uint64_t your_incarnation;
+    int64_t wall_ms; /* as the host has it, not corrected */
+    OrrTime time;
+    OrrTime your_time; /* of the receiver's last heartbeat, which came held_ns before */
+    OrrTime held_ns;
+    Mark firm;
+    Mark start;
+    uint64_t digest;
+} Beat;
+
+/* On disk */
+
+void
+orr_lww_store_marks(OrrLww *self)
+{
+    GByteArray *bytes = self->message;
+
+    g_byte_array_set_size(bytes, 0);
+    orr_put_number(bytes, MARKS_FORMAT);
+    orr_put_number(bytes, self->clock.last.incarnation);
+    orr_put_number(bytes, orr_mark_of(&self->clock.last));
+    orr_put_number(bytes, self->firm);
+    orr_put_marks(bytes, self->seen);
+    orr_put_marks(bytes, self->floor);
+    if (!orr_bytes_equal(orr_lww_bytes(bytes), orr_lww_bytes(self->stored_marks))) {
+        g_byte_array_set_size(self->stored_marks, 0);
+        orr_put_raw(self->stored_marks, orr_lww_bytes(bytes));
+        self->config.sink.store_marks(self->config.sink.context, orr_lww_bytes(bytes));
+    }
+}
+
+bool
+orr_lww_load_marks(OrrLww *self, OrrBytes marks)
+{
+    OrrLwwReader reader = {.rest = marks};
+
+    if (orr_get_number(&reader) != MARKS_FORMAT) {
+        return marks.size == 0;
+    }
+    self->clock.last.incarnation = (uint64_t)orr_get_time(&reader);
+    orr_stamp_set_mark(&self->clock.last, orr_get_number(&reader));
+    self->firm = orr_get_number(&reader);
+    orr_get_marks(&reader, self->seen);
+    orr_get_marks(&reader, self->floor);
+    return !reader.failed;
+}
+
+/* The vectors */
+
+static bool
+is_present(const OrrLww *self, const Peer *peer)
+{
+    OrrTime since = peer->heard_at != ORR_NEVER ? peer->heard_at : peer->known_at;
+
+    return self->now.mono_ns - since < MAX(self->config.absent_max_ns, SILENT_NS);
+}
+
+bool
+orr_lww_is_waited_for(const OrrLww *self, const Peer *peer)
+{
+    guint present = 1;
+
+    if (is_present(self, peer)) {
+        return true;
+    }
+    for (guint i = 0; i < self->peers->len; i++) {
+        present += is_present(self, lww_peer_at(self, i));
+    }
+    return present * 2 < self->peers->len + 1;
+}
+
+static void
+confirm(const OrrLww *self, Peer *peer)
+{
+    if (peer->pending_at != ORR_NEVER && orr_marks_cover(self->seen, peer->pending)) {
+        orr_marks_copy(peer->confirmed, peer->pending);
+        peer->confirmed_ms = peer->pending_ms;
+        peer->pending_at = ORR_NEVER;
+    }
+}
+
+/* `stable` falls back when a member joins or returns; the floor never does. */
+static void
+advance(OrrLww *self)
+{
+    Marks *everywhere = self->read[0];
+
+    orr_marks_copy(self->stable, self->seen);
+    orr_marks_copy(everywhere, self->seen);
+    self->stable_ms = self->now.wall_ms;
+    self->some_absent = false;
+    for (guint i = 0; i < self->peers->len; i++) {
+        Peer *peer = lww_peer_at(self, i);
+
+        confirm(self, peer);
+        if (orr_lww_is_waited_for(self, peer)) {
+            orr_marks_meet(self->stable, peer->confirmed);
+            orr_marks_meet(everywhere, peer->stable);
+            self->stable_ms = MIN(self->stable_ms, peer->confirmed_ms);
+        } else {
+            self->some_absent = true;
+        }
+    }
+    orr_marks_meet(everywhere, self->stable);
+    orr_marks_join(self->floor, everywhere);
+}
+
+static bool
+is_earlier(const MarkOf *entry, const OrrId *node, uint64_t incarnation)
+{
+    return entry->incarnation < incarnation && orr_id_equal(&entry->node, node);
+}
+
+bool
+orr_lww_has_earlier(const OrrLww *self, const Marks *marks, const OrrId *node,
+                    uint64_t incarnation)
+{
+    for (guint i = 0; i < marks->len; i++) {
+        const MarkOf *entry = orr_marks_at(marks, i);
+
+        if (is_earlier(entry, node, incarnation) && !orr_marks_imply(self->seen, entry)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A peer that knows this incarnation takes no more operations of earlier ones. Once this member
+ * has all that the peers have of them, one entry is enough; vectors do not grow with restarts.
+ */
+static void
+settle(OrrLww *self)
+{
+    const OrrStamp *own = &self->clock.last;
+
+    for (guint i = 0; i < self->peers->len; i++) {
+        const Peer *peer = lww_peer_at(self, i);
+
+        if (!peer->knows_us ||
+            !orr_lww_has_earlier(self, peer->seen, &own->node, own->incarnation)) {
+            return;
+        }
+    }
+    self->settled = true;
+    g_array_set_size(self->folded, 0);
+    for (guint i = 0; i < self->seen->len; i++) {
+        if (is_earlier(orr_marks_at(self->seen, i), &own->node, own->incarnation)) {
+            g_array_append_vals(self->folded, orr_marks_at(self->seen, i), 1);
+        }
+    }
+    orr_marks_raise(self->seen, orr_marks_fold(self->folded));
+}
+
+/* Sending */
+
+static void
+send_beat(OrrLww *self, Peer *peer)
+{
+    GByteArray *bytes = self->message;
+
+    orr_lww_begin_message(self, MESSAGE_BEAT);
+    orr_put_number(bytes, (uint64_t)((peer->refusing ? BEAT_REFUSING : 0) |
+                                     (self->settled ? BEAT_SETTLED : 0) |
+                                     (peer->ignored ? BEAT_REPEAT : 0)));
+    orr_put_number(bytes, peer->incarnation);
+    orr_put_number(bytes, (uint64_t)CLAMP(self->now.wall_ms, 0, MARK_WALL_MAX_MS));
+    orr_put_number(bytes, (uint64_t)(self->now.mono_ns - self->born_at));
+    orr_put_number(bytes, (uint64_t)peer->its_time);
+    orr_put_number(bytes,
+                   peer->incarnation != 0 ? (uint64_t)(self->now.mono_ns - peer->beat_at) : 0);
+    orr_put_number(bytes, self->firm);
+    orr_put_number(bytes, self->backlog.start);
+    orr_put_number(bytes, orr_lww_digest(self));
+    orr_put_marks(bytes, self->seen);
+    orr_put_marks(bytes, self->stable);
+    orr_put_marks(bytes, self->floor);
+    orr_put_marks(bytes, self->folded);
+    orr_lww_send_message(self, peer);
+    peer->refusing = false;
+    peer->ignored = false;
+}
+
+void
+orr_lww_beat(OrrLww *self)
+{
+    self->beat_at = self->now.mono_ns + BEAT_NS;
+    if (self->now.mono_ns - self->born_at >= YOUNG_NS) {
+        advance(self);
+        if (!self->settled) {
+            settle(self);
+        }
+    }
+    for (guint i = self->shown->len; i-- > 0;) {
+        if (orr_marks_imply(self->seen, orr_marks_at(self->shown, i))) {
+            g_array_remove_index(self->shown, i);
+        }
+    }
+    orr_lww_store_marks(self);
+    for (guint i = 0; i < self->peers->len; i++) {
+        send_beat(self, lww_peer_at(self, i));
+    }
+}
+
+/* Receiving */
+
+static Beat
+get_beat(OrrLww *self, OrrLwwReader *reader)
+{
+    Beat beat = {.flags = orr_get_number(reader)};
+
+    beat.your_incarnation = (uint64_t)orr_get_time(reader);
+    beat.wall_ms = orr_get_time(reader);
+    beat.time = orr_get_time(reader);
+    beat.your_time = orr_get_time(reader);
+    beat.held_ns = orr_get_time(reader);
+    beat.firm = orr_get_number(reader);
+    beat.start = orr_get_number(reader);
+    beat.digest = orr_get_number(reader);
+    for (size_t i = 0; i < G_N_ELEMENTS(self->read); i++) {
+        orr_get_marks(reader, self->read[i]);
+    }
+    return beat;
+}
+
+/* The peer has restarted, and may have lost operations. */
+static void
+meet_anew(OrrLww *self, Peer *peer, uint64_t incarnation)
+{
+    peer->incarnation = incarnation;
+    peer->pending_at = ORR_NEVER;
+    peer->position = 0;
+    peer->request = 0;
+    peer->clock_known = false;
+    peer->knows_us = false;
+    orr_marks_meet(peer->confirmed, self->read[0]);
+    if (orr_id_equal(&self->compare.sync.peer, &peer->id)) {
+        orr_lww_give_up(self);
+    }
+}
+
+static void
+take_vectors(OrrLww *self, Peer *peer, const Beat *beat)
+{
+    orr_marks_copy(peer->seen, self->read[0]);
+    orr_marks_copy(peer->stable, self->read[1]);
+    orr_marks_copy(peer->floor, self->read[2]);
+    if (orr_marks_cover(self->seen, self->read[3])) {
+        orr_marks_raise(self->seen, orr_marks_fold(self->read[3]));
+    }
+    if (orr_marks_cover(self->seen, peer->floor)) {
+        orr_marks_join(self->floor, peer->floor);
+    }
+    confirm(self, peer);
+    if (peer->pending_at == ORR_NEVER) {
+        orr_marks_copy(peer->pending, peer->seen);
+        peer->pending_at = self->now.mono_ns;
+        peer->pending_ms = beat->wall_ms;
+        confirm(self, peer);
+    }
+    if (orr_marks_cover(self->seen, peer->seen) && orr_marks_cover(peer->seen, self->seen)) {
+        uint64_t difference = beat->digest - orr_lww_digest(self);
+
+        peer->differs_at =
+            difference == peer->difference ? peer->differs_at : self->now.mono_ns;
+        peer->looked_for = difference != 0 ? peer->looked_for : 0;
+        peer->difference = difference;
+    } else {
+        peer->difference = 0;
+    }
+}
+
+/* The highest incarnation of this member that the peer knows. */
+static uint64_t
+known_incarnation(const OrrLww *self, const Beat *beat)
+{
+    uint64_t incarnation = beat->your_incarnation;
+
+    for (guint i = 0; i < self->read[0]->len; i++) {
+        if (orr_id_equal(&orr_marks_at(self->read[0], i)->node, &self->config.self)) {
+            incarnation = MAX(incarnation, orr_marks_at(self->read[0], i)->incarnation);
+        }
+    }
+    return incarnation;
+}
+
+OrrStatus
+orr_lww_on_beat(OrrLww *self, Peer *peer, uint64_t incarnation, OrrLwwReader *reader)
+{
+    Beat beat = get_beat(self, reader);
+    uint64_t known = known_incarnation(self, &beat);
+    bool returns = incarnation != peer->incarnation || !peer->knows_us ||
+                   self->now.mono_ns - peer->beat_at >= SILENT_NS;
+
+    if (reader->failed || incarnation == 0) {
+        return ORR_MALFORMED;
+    }
+    if (known > self->clock.last.incarnation) {
+        orr_lww_raise_firm(self, beat.firm);
+        orr_lww_outgrow(self, known);
+    }
+    if (incarnation < peer->incarnation ||
+        (incarnation == peer->incarnation && beat.time < peer->its_time)) {
+        return ORR_OK;
+    }
+    if (incarnation > peer->incarnation) {
+        meet_anew(self, peer, incarnation);
+        self->beat_at = self->now.mono_ns;
+    }
+    peer->heard_at = peer->beat_at = self->now.mono_ns;
+    peer->its_time = beat.time;
+    peer->start = beat.start;
+    peer->settled = (beat.flags & BEAT_SETTLED) != 0;
+    peer->knows_us = beat.your_incarnation == self->clock.last.incarnation;
+    take_vectors(self, peer, &beat);
+    orr_lww_raise_firm(self, beat.firm);
+    if (!peer->knows_us) {
+        return ORR_OK;
+    }
+    orr_lww_measure(self, peer, beat.wall_ms,
+                    self->now.mono_ns - self->born_at - beat.your_time - beat.held_ns);
+    if (returns) {
+        self->beat_at = self->now.mono_ns;
+    }
+    orr_lww_acknowledge(self, peer,
+                        orr_marks_get(peer->seen, &self->config.self, beat.your_incarnation),
+                        returns || (beat.flags & BEAT_REPEAT) != 0);
+    if ((beat.flags & BEAT_REFUSING) != 0) {
+        orr_lww_on_refusal(self);
+    }
+    return ORR_OK;
+}

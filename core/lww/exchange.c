@@ -1,0 +1,178 @@
+/* Bytes that the host carries from one member to another: tokens, and the items of one key. */
+#include "lww/member.h"
+
+#include <orrery/slots.h>
+
+static OrrBytes
+begin_result(OrrLww *self, const Marks *marks)
+{
+    g_byte_array_set_size(self->result, 0);
+    orr_put_marks(self->result, marks);
+    return orr_lww_bytes(self->result);
+}
+
+/* Tokens */
+
+static bool
+read_token(OrrBytes token, Marks *marks)
+{
+    OrrLwwReader reader = {.rest = token};
+
+    orr_get_marks(&reader, marks);
+    return token.size == 0 || (!reader.failed && reader.rest.size == 0);
+}
+
+OrrBytes
+orr_lww_token(OrrLww *lww)
+{
+    orr_marks_copy(lww->read[0], lww->seen);
+    orr_marks_join(lww->read[0], lww->shown);
+    return begin_result(lww, lww->read[0]);
+}
+
+OrrBytes
+orr_lww_token_join(OrrLww *lww, OrrBytes a, OrrBytes b)
+{
+    if (!read_token(a, lww->read[0]) || !read_token(b, lww->read[1])) {
+        return ORR_BYTES_EMPTY;
+    }
+    orr_marks_join(lww->read[0], lww->read[1]);
+    return begin_result(lww, lww->read[0]);
+}
+
+/* True if operations of the entry that this member lacks may still arrive. */
+static bool
+may_arrive(const OrrLww *self, const MarkOf *entry)
+{
+    const Peer *writer = orr_lww_find_peer(self, &entry->node);
+
+    if (orr_id_equal(&entry->node, &self->config.self)) {
+        return !self->settled;
+    }
+    if (writer != NULL) {
+        return entry->incarnation >= writer->incarnation || !writer->settled ||
+               !orr_lww_has_earlier(self, writer->seen, &writer->id, writer->incarnation);
+    }
+    for (guint i = 0; i < self->peers->len; i++) {
+        if (orr_marks_imply(lww_peer_at(self, i)->seen, entry)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+OrrStatus
+orr_lww_covers(OrrLww *lww, OrrBytes token)
+{
+    if (!read_token(token, lww->read[0])) {
+        return ORR_MALFORMED;
+    }
+    for (guint i = 0; i < lww->read[0]->len; i++) {
+        const MarkOf *entry = orr_marks_at(lww->read[0], i);
+
+        if (!orr_marks_imply(lww->seen, entry) && may_arrive(lww, entry)) {
+            return ORR_AGAIN;
+        }
+    }
+    return ORR_OK;
+}
+
+/* Exports: seen | items */
+
+OrrBytes
+orr_lww_export(OrrLww *lww, OrrBytes key)
+{
+    (void)begin_result(lww, lww->seen);
+    orr_lww_walk_key(lww, key, orr_lww_put_item, lww->result);
+    return orr_lww_bytes(lww->result);
+}
+
+OrrBytes
+orr_lww_export_field(OrrLww *lww, OrrBytes key, OrrBytes field)
+{
+    OrrLwwName name = orr_lww_name(lww, key, &field);
+    Item items[2];
+
+    items[0] = orr_lww_read_head(lww, &name);
+    items[1] = orr_lww_read(lww, &name);
+    (void)begin_result(lww, lww->seen);
+    for (size_t i = 0; i < G_N_ELEMENTS(items); i++) {
+        if (items[i].digest != 0) {
+            orr_lww_put_item(lww, &items[i], lww->result);
+        }
+    }
+    return orr_lww_bytes(lww->result);
+}
+
+OrrStatus
+orr_lww_absorb(OrrLww *lww, OrrNow now, const OrrId *from, OrrBytes items)
+{
+    OrrLwwReader reader = {.rest = items};
+    Source source = {.peer = from != NULL ? orr_lww_find_peer(lww, from) : NULL,
+                     .wanted = true};
+    OrrStatus status = ORR_OK;
+
+    lww->now = now;
+    orr_get_marks(&reader, lww->read[0]);
+    source.outdated = lww_is_outdated(lww, lww->read[0], lww->floor);
+    while (status == ORR_OK && (reader.rest.size > 0 || reader.failed)) {
+        OrrLwwName name;
+
+        status = orr_lww_merge_in(lww, &reader, &source, &name);
+    }
+    return status;
+}
+
+/* Reading items */
+
+static OrrStatus
+get(OrrLww *self, OrrLwwName name, OrrVersioned *value)
+{
+    Item item = orr_lww_read(self, &name);
+
+    if (item.digest == 0) {
+        return ORR_NOT_FOUND;
+    }
+    *value = item.value;
+    return ORR_OK;
+}
+
+OrrStatus
+orr_lww_get(OrrLww *lww, OrrBytes key, OrrVersioned *value)
+{
+    return get(lww, orr_lww_name(lww, key, NULL), value);
+}
+
+OrrStatus
+orr_lww_get_field(OrrLww *lww, OrrBytes key, OrrBytes field, OrrVersioned *value)
+{
+    return get(lww, orr_lww_name(lww, key, &field), value);
+}
+
+typedef struct Visitor {
+    OrrLwwItemFunc visit;
+    void *context;
+} Visitor;
+
+static void
+visit_item(OrrLww *self, const Item *item, void *context)
+{
+    const Visitor *visitor = context;
+
+    (void)self;
+    visitor->visit(visitor->context, &item->name, &item->value);
+}
+
+void
+orr_lww_items(OrrLww *lww, OrrBytes key, OrrLwwItemFunc visit, void *context)
+{
+    orr_lww_walk_key(lww, key, visit_item, &(Visitor){visit, context});
+}
+
+void
+orr_lww_slot_items(OrrLww *lww, uint16_t first, uint16_t last, OrrLwwItemFunc visit,
+                   void *context)
+{
+    g_return_if_fail(first <= last && last < ORR_SLOT_COUNT);
+    orr_lww_walk_slots(lww, first, last, visit_item, &(Visitor){visit, context});
+}

@@ -1,0 +1,554 @@
+/* The store has a string for the item of a key, and a hash for the items of its fields:
+ *
+ *     key     slot * 2 + 1 for fields, u16 | the client's key
+ *     value   digest u64 | the value, as orr_put_versioned() has it
+ *
+ * The digest needs no secret, since the sums hash it with theirs.
+ */
+#include "lww/member.h"
+#include "placement/bits.h"
+#include "placement/siphash.h"
+
+#include <orrery/slots.h>
+
+#define PREFIX_SIZE 2u
+#define DIGEST_SIZE 8u
+#define SCAN_STEP 8u /* fields at a time, in search of a live one */
+/* The host may have dropped a hash that expires this soon: its clock is read apart. */
+#define SOON_MS 1000
+
+/* Names */
+
+OrrLwwName
+orr_lww_name(const OrrLww *self, OrrBytes key, const OrrBytes *field)
+{
+    bool by_field = field != NULL && self->config.hash_slot_by == ORR_HASH_SLOT_BY_FIELD;
+
+    return (OrrLwwName){orr_slot_of_key(by_field ? *field : key), field != NULL, key,
+                        field != NULL ? *field : ORR_BYTES_EMPTY};
+}
+
+bool
+orr_lww_fits(const OrrLwwName *name, OrrBytes value)
+{
+    return name->key.size + PREFIX_SIZE <= ORR_KEY_SIZE_MAX &&
+           name->field.size <= ORR_KEY_SIZE_MAX &&
+           name->key.size + name->field.size + value.size <= ORR_LWW_VALUE_SIZE_MAX;
+}
+
+uint64_t
+orr_lww_hash(const OrrLww *self, const OrrLwwName *name)
+{
+    return orr_reconcile_hash_in(self->sums, name->slot, name->key,
+                                 name->is_field ? &name->field : NULL);
+}
+
+static OrrBytes
+stored_key(OrrLww *self, const OrrLwwName *name, bool of_fields)
+{
+    unsigned prefix = name->slot * 2u + of_fields;
+
+    g_byte_array_set_size(self->key, PREFIX_SIZE);
+    self->key->data[0] = (uint8_t)prefix;
+    self->key->data[1] = (uint8_t)(prefix >> 8);
+    orr_put_raw(self->key, name->key);
+    return orr_lww_bytes(self->key);
+}
+
+static unsigned
+prefix_of(OrrBytes key)
+{
+    return key.size >= PREFIX_SIZE ? key.data[0] + key.data[1] * 256u : UINT_MAX;
+}
+
+void
+orr_lww_set_slot(OrrRecord *record)
+{
+    record->slot = (uint16_t)(prefix_of(record->key) / 2 % ORR_SLOT_COUNT);
+}
+
+/* Reading */
+
+/* Returns false if the bytes are no value. */
+static bool
+decode(Item *item, OrrBytes stored, GArray *shares)
+{
+    OrrLwwReader reader = {.rest = stored};
+    OrrBytes digest = orr_get_raw(&reader, DIGEST_SIZE);
+
+    item->digest = digest.size > 0 ? little_endian_64(digest.data) : 0;
+    item->encoded = reader.rest;
+    item->value = orr_get_versioned(&reader, shares);
+    return !reader.failed;
+}
+
+static Item
+read_item(OrrLww *self, const OrrLwwName *name, GArray *shares)
+{
+    OrrBytes key = stored_key(self, name, name->is_field);
+    Item item = {.name = *name};
+    OrrValue stored;
+    OrrStatus status =
+        name->is_field ? orr_keyspace_get_field(self->store, name->slot, key, name->field,
+                                                ORR_ANY_TIME, &stored)
+                       : orr_keyspace_get(self->store, name->slot, key, ORR_ANY_TIME, &stored);
+
+    if (status == ORR_OK && !decode(&item, stored.value, shares)) {
+        item.value = (OrrVersioned){0}; /* damaged; only before the start */
+    }
+    return item;
+}
+
+Item
+orr_lww_read(OrrLww *self, const OrrLwwName *name)
+{
+    return read_item(self, name, self->shares.item);
+}
+
+Item
+orr_lww_read_head(OrrLww *self, const OrrLwwName *name)
+{
+    return read_item(self, &(OrrLwwName){.slot = name->slot, .key = name->key},
+                     self->shares.head);
+}
+
+static bool
+find_fields(OrrLww *self, const OrrLwwName *name, OrrValue *hash)
+{
+    return orr_keyspace_get(self->store, name->slot, stored_key(self, name, true), ORR_ANY_TIME,
+                            hash) == ORR_OK;
+}
+
+bool
+orr_lww_has_fields(OrrLww *self, const OrrLwwName *name)
+{
+    OrrValue hash;
+
+    return find_fields(self, name, &hash);
+}
+
+/* Walking */
+
+typedef struct Walk {
+    OrrLww *self;
+    ItemFunc visit;
+    void *context;
+    Item item;
+    bool foreign; /* a key was not written by this module */
+} Walk;
+
+static void
+walk_record(const OrrRecord *record, void *context)
+{
+    Walk *walk = context;
+    bool is_field = record->kind == ORR_RECORD_HASH_FIELD;
+
+    if (prefix_of(record->key) / 2 != record->slot) {
+        walk->foreign = true;
+    } else if (is_field || record->kind == ORR_RECORD_STRING) {
+        OrrBytes key =
+            orr_bytes(record->key.data + PREFIX_SIZE, record->key.size - PREFIX_SIZE);
+
+        walk->foreign |= prefix_of(record->key) % 2 != is_field;
+        walk->item.name = (OrrLwwName){record->slot, is_field, key, record->field};
+        if (!decode(&walk->item, record->value, walk->self->shares.walked)) {
+            walk->item.digest = 0;
+        }
+        walk->visit(walk->self, &walk->item, walk->context);
+    }
+}
+
+void
+orr_lww_walk(OrrLww *self, OrrKeyspaceCursor *cursor, size_t budget, ItemFunc visit,
+             void *context)
+{
+    Walk walk = {.self = self, .visit = visit, .context = context};
+
+    (void)orr_keyspace_iterate(self->store, cursor, budget, walk_record, &walk);
+}
+
+void
+orr_lww_walk_slots(OrrLww *self, uint16_t first, uint16_t last, ItemFunc visit, void *context)
+{
+    OrrKeyspaceCursor cursor = orr_keyspace_cursor(first, last);
+
+    orr_lww_walk(self, &cursor, SIZE_MAX, visit, context);
+}
+
+static bool
+walk_field(const OrrValue *stored, void *context)
+{
+    Walk *walk = context;
+
+    walk->item.name.field = stored->key;
+    (void)decode(&walk->item, stored->value, walk->self->shares.walked);
+    walk->visit(walk->self, &walk->item, walk->context);
+    return true;
+}
+
+/* Visits the fields of a key until `*enough` is true. */
+static void
+walk_fields(OrrLww *self, const OrrLwwName *name, ItemFunc visit, void *context,
+            const bool *enough)
+{
+    OrrValue hash;
+
+    if (find_fields(self, name, &hash)) {
+        Walk walk = {.self = self, .visit = visit, .context = context, .item.name = *name};
+        uint64_t cursor = 0;
+
+        walk.item.name.is_field = true;
+        do {
+            cursor = orr_keyspace_scan_fields(self->store, name->slot, hash.key, cursor,
+                                              SCAN_STEP, walk_field, &walk);
+        } while (cursor != 0 && !*enough);
+    }
+}
+
+void
+orr_lww_walk_fields(OrrLww *self, const OrrLwwName *name, ItemFunc visit, void *context)
+{
+    walk_fields(self, name, visit, context, &(bool){false});
+}
+
+typedef struct Search {
+    int64_t wall_ms;
+    bool found;
+} Search;
+
+static void
+search_live(OrrLww *self, const Item *item, void *context)
+{
+    Search *search = context;
+
+    (void)self;
+    search->found |= orr_versioned_read(&item->value, search->wall_ms).kind != ORR_READING_NONE;
+}
+
+bool
+orr_lww_has_live_field(OrrLww *self, const OrrLwwName *name, int64_t wall_ms)
+{
+    Search search = {wall_ms, false};
+
+    walk_fields(self, name, search_live, &search, &search.found);
+    return search.found;
+}
+
+static void
+walk_object(OrrLww *self, const OrrLwwName *name, ItemFunc visit, void *context)
+{
+    Item head = read_item(self, name, self->shares.walked);
+
+    if (head.digest != 0) {
+        visit(self, &head, context);
+    }
+    orr_lww_walk_fields(self, name, visit, context);
+}
+
+void
+orr_lww_walk_key(OrrLww *self, OrrBytes key, ItemFunc visit, void *context)
+{
+    OrrLwwName name = orr_lww_name(self, key, NULL);
+
+    if (self->config.hash_slot_by != ORR_HASH_SLOT_BY_FIELD) {
+        walk_object(self, &name, visit, context);
+        return;
+    }
+    for (uint32_t slot = orr_keyspace_next_slot(self->store, 0); slot < ORR_SLOT_COUNT;
+         slot = orr_keyspace_next_slot(self->store, slot + 1)) {
+        name.slot = (uint16_t)slot;
+        walk_object(self, &name, visit, context);
+    }
+}
+
+void
+orr_lww_list_valued(OrrLww *self, const Item *item, void *names)
+{
+    (void)self;
+    if (lww_has_value(&item->value)) {
+        orr_put_name(names, &item->name);
+    }
+}
+
+void
+orr_lww_each(OrrLww *self, const GByteArray *names, ItemFunc visit, void *context)
+{
+    OrrLwwReader reader = {.rest = orr_lww_bytes(names)};
+
+    while (reader.rest.size > 0) {
+        OrrLwwName name = orr_get_name(&reader);
+        Item item = orr_lww_read(self, &name);
+
+        visit(self, &item, context);
+    }
+}
+
+/* The readers' view */
+
+static void
+tell(OrrLww *self, const OrrLwwName *name, OrrRecord record)
+{
+    record.slot = name->slot;
+    record.key = name->key;
+    record.field = name->field;
+    if (self->config.sink.changed != NULL) {
+        self->config.sink.changed(self->config.sink.context, &record);
+    }
+}
+
+/* `hash_expire_ms`: for a field, the expiry of its hash; NULL: as it is stored. */
+static void
+show_value(OrrLww *self, const OrrLwwName *name, const OrrVersioned *value,
+           const int64_t *hash_expire_ms)
+{
+    OrrReading reading = orr_versioned_read(value, -1);
+    OrrRecord record = {.kind = ORR_RECORD_STRING,
+                        .value = value->write.bytes,
+                        .expire_ms = orr_versioned_expire_ms(value)};
+    char text[24];
+
+    if (reading.kind == ORR_READING_NUMBER) {
+        g_snprintf(text, sizeof text, "%" G_GINT64_FORMAT, reading.number);
+        record.value = orr_bytes_of_string(text);
+    }
+    if (name->is_field) {
+        Item head = orr_lww_read_head(self, name);
+
+        record.kind = ORR_RECORD_HASH_FIELD;
+        record.field_expire_ms = record.expire_ms;
+        record.expire_ms =
+            hash_expire_ms != NULL ? *hash_expire_ms : orr_versioned_expire_ms(&head.value);
+    }
+    tell(self, name, record);
+}
+
+static void
+show_item(OrrLww *self, const Item *item, void *hash_expire_ms)
+{
+    if (lww_has_value(&item->value)) {
+        show_value(self, &item->name, &item->value, hash_expire_ms);
+    }
+}
+
+static void
+show_change(OrrLww *self, const Item *old, const OrrVersioned *value)
+{
+    const OrrLwwName *name = &old->name;
+    int64_t expire_ms = orr_versioned_expire_ms(value);
+
+    if (lww_has_value(value)) {
+        show_value(self, name, value, NULL);
+    } else if (lww_has_value(&old->value)) {
+        tell(self, name,
+             (OrrRecord){.kind = name->is_field ? ORR_RECORD_DELETE_FIELD : ORR_RECORD_DELETE});
+    } else if (name->is_field || expire_ms == orr_versioned_expire_ms(&old->value)) {
+        return;
+    } else if (lww_is_expired(&old->value, self->now.wall_ms + SOON_MS)) {
+        orr_lww_walk_fields(self, name, show_item, &expire_ms);
+    } else {
+        tell(self, name, (OrrRecord){.kind = ORR_RECORD_EXPIRE, .expire_ms = expire_ms});
+    }
+}
+
+void
+orr_lww_show_key(OrrLww *self, const OrrLwwName *name)
+{
+    OrrLwwName whole = {.slot = name->slot, .key = name->key};
+
+    tell(self, &whole, (OrrRecord){.kind = ORR_RECORD_DELETE});
+    walk_object(self, &whole, show_item, NULL);
+}
+
+/* Writing */
+
+static bool
+is_empty(const OrrVersioned *value)
+{
+    return !orr_lww_is_set(lww_part(value, 0)) && !orr_lww_is_set(&value->expiry.stamp) &&
+           value->share_count == 0;
+}
+
+static bool
+is_mortal(const OrrVersioned *value)
+{
+    return !lww_has_value(value) || orr_versioned_expire_ms(value) != 0;
+}
+
+static uint64_t
+digest_of(const OrrLww *self, const OrrVersioned *value, OrrBytes encoded)
+{
+    return orr_siphash_2_4(
+               0, 0, ORR_PLANTED(&self->config, SUMS_BY_XOR) ? value->write.bytes : encoded) |
+           1;
+}
+
+/* Fills `blob` and returns the part behind the digest, which is empty for an empty value. */
+static OrrBytes
+encode(OrrLww *self, const OrrVersioned *value)
+{
+    OrrBytes encoded;
+
+    g_byte_array_set_size(self->blob, DIGEST_SIZE);
+    if (!is_empty(value)) {
+        orr_put_versioned(self->blob, value);
+    }
+    encoded = orr_bytes(self->blob->data + DIGEST_SIZE, self->blob->len - DIGEST_SIZE);
+    store_little_endian_64(self->blob->data, digest_of(self, value, encoded));
+    return encoded;
+}
+
+/* Applies `blob` to the store. */
+static OrrRecord
+store(OrrLww *self, const OrrLwwName *name)
+{
+    OrrRecord record = {.kind = name->is_field ? ORR_RECORD_DELETE_FIELD : ORR_RECORD_DELETE,
+                        .slot = name->slot,
+                        .version = ++self->version,
+                        .key = stored_key(self, name, name->is_field),
+                        .field = name->field};
+
+    if (self->blob->len > DIGEST_SIZE) {
+        record.kind = name->is_field ? ORR_RECORD_HASH_FIELD : ORR_RECORD_STRING;
+        record.value = orr_lww_bytes(self->blob);
+    }
+    (void)orr_keyspace_apply(self->store, &record);
+    return record;
+}
+
+static void
+count_in(OrrLww *self, uint64_t hash, uint64_t digest, const OrrVersioned *value)
+{
+    orr_reconcile_sums_add(self->sums, hash, digest);
+    self->mortal += is_mortal(value);
+    self->view.keys++;
+}
+
+OrrBytes
+orr_lww_put(OrrLww *self, const Item *old, const OrrVersioned *value, OrrLwwChangeKind kind)
+{
+    OrrBytes encoded = encode(self, value);
+    OrrRecord record;
+    uint64_t hash;
+
+    if (orr_bytes_equal(encoded, old->encoded)) {
+        return encoded;
+    }
+    hash = orr_lww_hash(self, &old->name);
+    if (old->digest != 0) {
+        orr_reconcile_sums_remove(self->sums, hash, old->digest);
+        self->mortal -= is_mortal(&old->value);
+        self->view.keys--;
+    }
+    if (encoded.size > 0) {
+        count_in(self, hash, little_endian_64(self->blob->data), value);
+    }
+    if (self->watch != NULL) {
+        self->watch(self->watch_context, &(OrrLwwChange){kind, old->name, old->value, *value});
+    }
+    show_change(self, old, value); /* before the store changes: `value` may point into it */
+    record = store(self, &old->name);
+    self->config.sink.store(self->config.sink.context, &record);
+    return encoded;
+}
+
+/* Before the start */
+
+OrrStatus
+orr_lww_import(OrrLww *lww, const OrrRecord *record)
+{
+    bool is_field = record->kind == ORR_RECORD_HASH_FIELD;
+    OrrLwwName name = {record->slot, is_field, record->key,
+                       is_field ? record->field : ORR_BYTES_EMPTY};
+    OrrVersioned value = {
+        .write = {.stamp = {.wall_ms = 1, .incarnation = record->version},
+                  .kind = ORR_WRITE_STRING,
+                  .expire_ms = is_field ? record->field_expire_ms : record->expire_ms,
+                  .bytes = record->value}};
+    OrrVersioned head = {.expiry = {{.wall_ms = 1}, record->expire_ms}};
+
+    if (record->kind == ORR_RECORD_EXPIRE) {
+        return ORR_OK; /* each field has told it */
+    }
+    if ((!is_field && record->kind != ORR_RECORD_STRING) || record->slot >= ORR_SLOT_COUNT ||
+        orr_record_is_in_pieces(record) || !orr_lww_is_valid(&value) ||
+        !orr_lww_is_valid(&head)) {
+        return ORR_INVALID;
+    }
+    if (!orr_lww_fits(&name, record->value)) {
+        return ORR_FULL;
+    }
+    (void)encode(lww, &value);
+    (void)store(lww, &name);
+    if (is_field && record->expire_ms != ORR_EXPIRE_NEVER) {
+        (void)encode(lww, &head);
+        (void)store(lww, &(OrrLwwName){.slot = name.slot, .key = name.key});
+    }
+    orr_marks_raise(lww->seen, orr_marks_entry(&value.write.stamp));
+    lww->imported = true;
+    return ORR_OK;
+}
+
+static void
+list_damaged(OrrLww *self, const Item *item, void *names)
+{
+    if (item->digest != digest_of(self, &item->value, item->encoded)) {
+        orr_put_name(names, &item->name);
+    }
+}
+
+/* A string stays for an audit to see, with the earliest of all stamps. */
+static void
+demote(OrrLww *self, const Item *item, void *context)
+{
+    OrrVersioned value = {0};
+
+    (void)context;
+    if (item->value.write.kind == ORR_WRITE_STRING) {
+        value.write = (OrrWrite){.stamp = {.logical = 1},
+                                 .kind = ORR_WRITE_STRING,
+                                 .expire_ms = orr_versioned_expire_ms(&item->value),
+                                 .bytes = item->value.write.bytes};
+    }
+    (void)encode(self, &value);
+    (void)store(self, &item->name);
+    self->view.damaged++;
+}
+
+static void
+recover_item(OrrLww *self, const Item *item, void *context)
+{
+    OrrStamp latest = orr_versioned_latest(&item->value);
+    OrrStamp *last = &self->clock.last;
+
+    (void)context;
+    count_in(self, orr_lww_hash(self, &item->name), item->digest, &item->value);
+    show_item(self, item, NULL);
+    if (!orr_id_equal(&latest.node, &self->config.self)) {
+        self->firm = MAX(self->firm, orr_mark_of(&latest));
+    }
+    orr_stamp_set_mark(last, MAX(orr_mark_of(last), orr_mark_of(&latest)));
+    for (size_t i = 0; i < lww_part_count(&item->value); i++) {
+        /* The log has this member's operations in order, also after the last marks. */
+        if (orr_lww_same_origin(lww_part(&item->value, i), last)) {
+            orr_marks_raise(self->seen, orr_marks_entry(lww_part(&item->value, i)));
+        }
+    }
+    orr_lww_note_shown(self, &item->value);
+}
+
+bool
+orr_lww_recover(OrrLww *self)
+{
+    g_autoptr(GByteArray) damaged = g_byte_array_new();
+    OrrKeyspaceCursor cursor = orr_keyspace_cursor(0, ORR_SLOT_COUNT - 1);
+    Walk walk = {.self = self, .visit = list_damaged, .context = damaged};
+
+    (void)orr_keyspace_iterate(self->store, &cursor, SIZE_MAX, walk_record, &walk);
+    if (walk.foreign) {
+        return false;
+    }
+    self->version = orr_keyspace_version(self->store);
+    orr_lww_each(self, damaged, demote, NULL);
+    orr_lww_walk_slots(self, 0, ORR_SLOT_COUNT - 1, recover_item, NULL);
+    return true;
+}

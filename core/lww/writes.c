@@ -1,0 +1,333 @@
+/* Local writes. Each change of an item is one operation with one stamp. */
+#include "lww/member.h"
+#include "placement/bits.h"
+
+#include <orrery/slots.h>
+
+/* Operations */
+
+static OrrStamp
+next_stamp(OrrLww *self)
+{
+    if (self->clock_ahead_ms != 0) {
+        orr_lww_correct_clock(self); /* the host may have set its clock right meanwhile */
+    }
+    return orr_hlc_next(&self->clock, lww_wall_ms(self));
+}
+
+/* `status` is that of making `value`, from a stored value and checked arguments. */
+static void
+commit(OrrLww *self, OrrStatus status, const OrrStamp *stamp, const Item *item,
+       const OrrVersioned *value)
+{
+    g_assert(status == ORR_OK);
+    orr_lww_append(self, stamp, &item->name, orr_lww_put(self, item, value, ORR_LWW_WRITTEN));
+}
+
+static void
+write_item(OrrLww *self, const Item *item, OrrWrite write)
+{
+    OrrStamp stamp = next_stamp(self);
+    OrrVersioned value;
+
+    write.stamp = stamp;
+    if (ORR_PLANTED(&self->config, WALL_CLOCK_ONLY)) {
+        write.stamp.wall_ms = lww_wall_ms(self);
+    }
+    commit(self, orr_merge_write(self->merger, &item->value, &write, &value), &stamp, item,
+           &value);
+}
+
+static void
+delete_item(OrrLww *self, const Item *item, void *context)
+{
+    (void)context;
+    write_item(self, item, (OrrWrite){.kind = ORR_WRITE_DELETE});
+}
+
+void
+orr_lww_remove(OrrLww *self, const Item *item, void *context)
+{
+    OrrStamp stamp = next_stamp(self);
+    OrrVersioned value;
+
+    (void)context;
+    commit(self, orr_merge_remove(self->merger, &item->value, &stamp, &value), &stamp, item,
+           &value);
+}
+
+static void
+set_expiry(OrrLww *self, const OrrLwwName *name, int64_t expire_ms)
+{
+    Item item = orr_lww_read(self, name);
+    OrrVersioned value = item.value;
+
+    if (ORR_PLANTED(&self->config, EXPIRY_REWRITES) && value.write.kind == ORR_WRITE_STRING) {
+        value.write.expire_ms = expire_ms;
+        write_item(self, &item, value.write);
+        return;
+    }
+    value.expiry = (OrrNewExpiry){next_stamp(self), expire_ms};
+    commit(self, ORR_OK, &value.expiry.stamp, &item, &value);
+}
+
+/* A share of an earlier incarnation may go on only if nobody has more of it. A new share gets a
+ * new number, since other members may still have one that this member has dropped. */
+static uint64_t
+share_number(const OrrLww *self, const OrrVersioned *value, const OrrStamp *stamp)
+{
+    uint64_t number = orr_mark_of(stamp) + stamp->incarnation * GOLDEN_64;
+
+    for (size_t i = 0; i < value->share_count; i++) {
+        const OrrCounterShare *share = &value->shares[i];
+
+        if (orr_lww_same_origin(&share->stamp, stamp)) {
+            return share->number;
+        }
+        if (self->settled && orr_id_equal(&share->stamp.node, &stamp->node)) {
+            number = share->number;
+        }
+    }
+    return number;
+}
+
+static void
+add_to_item(OrrLww *self, const OrrLwwName *name, int64_t by)
+{
+    Item item = orr_lww_read(self, name);
+    OrrVersioned value;
+    OrrStatus status;
+    OrrStamp stamp;
+    char text[24];
+
+    if (orr_versioned_expire_ms(&item.value) != 0 &&
+        orr_versioned_read(&item.value, self->now.wall_ms).kind == ORR_READING_NONE) {
+        orr_lww_remove(self, &item, NULL); /* a new counter has no expiry */
+        item = orr_lww_read(self, name);
+    }
+    stamp = next_stamp(self);
+    status = orr_merge_add(self->merger, &item.value, &stamp,
+                           share_number(self, &item.value, &stamp), by, &value);
+    if (ORR_PLANTED(&self->config, COUNTS_OVERWRITE)) {
+        g_snprintf(text, sizeof text, "%" G_GINT64_FORMAT,
+                   orr_versioned_read(&value, -1).number);
+        write_item(self, &item,
+                   (OrrWrite){.kind = ORR_WRITE_STRING, .bytes = orr_bytes_of_string(text)});
+        return;
+    }
+    commit(self, status, &stamp, &item, &value);
+}
+
+/* Keys with fields */
+
+static OrrLwwName
+whole_key(const OrrLwwName *name)
+{
+    return (OrrLwwName){.slot = name->slot, .key = name->key};
+}
+
+static void
+end_fields(OrrLww *self, const OrrLwwName *name, ItemFunc end)
+{
+    if (orr_lww_has_fields(self, name)) {
+        g_autoptr(GByteArray) names = g_byte_array_new();
+
+        orr_lww_walk_fields(self, name, orr_lww_list_valued, names);
+        orr_lww_each(self, names, end, NULL);
+    }
+}
+
+void
+orr_lww_remove_key(OrrLww *self, const OrrLwwName *name)
+{
+    OrrLwwName whole = whole_key(name);
+    Item head;
+
+    end_fields(self, name, orr_lww_remove);
+    head = orr_lww_read(self, &whole);
+    orr_lww_remove(self, &head, NULL);
+}
+
+/* Before a field is written: a string, an expired hash, or the expiry of an empty one goes.
+ * Returns the expiry of the hash. */
+static int64_t
+open_hash(OrrLww *self, const OrrLwwName *name)
+{
+    Item head = orr_lww_read_head(self, name);
+    int64_t expire_ms = orr_versioned_expire_ms(&head.value);
+
+    if (lww_has_value(&head.value) || lww_is_expired(&head.value, self->now.wall_ms) ||
+        (expire_ms != 0 && !orr_lww_has_live_field(self, name, self->now.wall_ms))) {
+        orr_lww_remove_key(self, name);
+        return 0;
+    }
+    return expire_ms;
+}
+
+/* `hash_expire_ms`: the new expiry of the hash of a field; NULL: it stays. */
+static void
+write_name(OrrLww *self, const OrrLwwName *name, OrrWrite write, const int64_t *hash_expire_ms)
+{
+    bool new_expiry = false;
+    Item item;
+
+    if (!name->is_field) {
+        end_fields(self, name, delete_item);
+    } else if (write.kind == ORR_WRITE_STRING) {
+        int64_t expire_ms = open_hash(self, name);
+
+        new_expiry = hash_expire_ms != NULL && *hash_expire_ms != expire_ms;
+    }
+    item = orr_lww_read(self, name);
+    write_item(self, &item, write.kind == ORR_WRITE_STRING ? write : (OrrWrite){0});
+    if (new_expiry) {
+        OrrLwwName whole = whole_key(name);
+
+        set_expiry(self, &whole, *hash_expire_ms);
+    }
+}
+
+static OrrStatus
+delete_slots(OrrLww *self, OrrBytes range)
+{
+    g_autoptr(GByteArray) names = g_byte_array_new();
+    uint32_t both = range.size == 4 ? little_endian_32(range.data) : UINT32_MAX;
+    uint16_t first = (uint16_t)both;
+    uint16_t last = (uint16_t)(both >> 16);
+
+    if (first > last || last >= ORR_SLOT_COUNT) {
+        return ORR_INVALID;
+    }
+    orr_lww_walk_slots(self, first, last, orr_lww_list_valued, names);
+    orr_lww_each(self, names, delete_item, NULL);
+    return ORR_OK;
+}
+
+/* The host's calls */
+
+/* Checks the arguments and copies their bytes, which may lie in the keyspace that
+ * sink.changed() alters. */
+static OrrStatus
+take(OrrLww *self, OrrNow now, OrrLwwName *name, OrrWrite *write)
+{
+    if (name->slot >= ORR_SLOT_COUNT || write->expire_ms < 0 ||
+        (unsigned)write->kind > ORR_WRITE_STRING) {
+        return ORR_INVALID;
+    }
+    if (!orr_lww_fits(name, write->bytes)) {
+        return ORR_FULL;
+    }
+    self->now = now;
+    g_byte_array_set_size(self->input, 0);
+    orr_put_raw(self->input, name->key);
+    orr_put_raw(self->input, name->field);
+    orr_put_raw(self->input, write->bytes);
+    name->key.data = self->input->data;
+    name->field.data = name->key.data + name->key.size;
+    write->bytes.data = name->field.data + name->field.size;
+    return ORR_OK;
+}
+
+static OrrStatus
+take_write(OrrLww *self, OrrNow now, OrrLwwName name, OrrWrite write,
+           const int64_t *hash_expire_ms)
+{
+    OrrStatus status = take(self, now, &name, &write);
+
+    if (status == ORR_OK) {
+        write_name(self, &name, write, hash_expire_ms);
+    }
+    return status;
+}
+
+static OrrStatus
+take_expiry(OrrLww *self, OrrNow now, OrrLwwName name, int64_t expire_ms)
+{
+    OrrStatus status = take(self, now, &name, &(OrrWrite){.expire_ms = expire_ms});
+
+    if (status == ORR_OK) {
+        set_expiry(self, &name, expire_ms);
+    }
+    return status;
+}
+
+static OrrStatus
+take_increment(OrrLww *self, OrrNow now, OrrLwwName name, int64_t by)
+{
+    OrrStatus status = take(self, now, &name, &(OrrWrite){0});
+
+    if (status != ORR_OK) {
+        return status;
+    }
+    if (name.is_field) {
+        (void)open_hash(self, &name);
+    } else {
+        end_fields(self, &name, orr_lww_remove); /* of a hash that has expired */
+    }
+    add_to_item(self, &name, by);
+    return ORR_OK;
+}
+
+OrrStatus
+orr_lww_apply(OrrLww *lww, OrrNow now, const OrrRecord *record)
+{
+    OrrLwwName field = {record->slot, true, record->key, record->field};
+    OrrLwwName key = whole_key(&field);
+    OrrWrite write = {
+        .kind = ORR_WRITE_STRING, .expire_ms = record->expire_ms, .bytes = record->value};
+
+    if (orr_record_is_in_pieces(record) || record->expire_ms < 0) {
+        return ORR_INVALID;
+    }
+    switch (record->kind) {
+    case ORR_RECORD_STRING:
+        return take_write(lww, now, key, write, NULL);
+    case ORR_RECORD_HASH_FIELD:
+        write.expire_ms = record->field_expire_ms;
+        return take_write(lww, now, field, write, &record->expire_ms);
+    case ORR_RECORD_DELETE:
+        return take_write(lww, now, key, (OrrWrite){0}, NULL);
+    case ORR_RECORD_DELETE_FIELD:
+        return take_write(lww, now, field, (OrrWrite){0}, NULL);
+    case ORR_RECORD_EXPIRE:
+        return take_expiry(lww, now, key, record->expire_ms);
+    case ORR_RECORD_EXPIRE_FIELD:
+        return take_expiry(lww, now, field, record->field_expire_ms);
+    case ORR_RECORD_FLUSH:
+        lww->now = now;
+        return delete_slots(lww, record->value);
+    case ORR_RECORD_GROUP:
+    case ORR_RECORD_PIECE:
+    case ORR_RECORD_OVERWRITE:
+        break;
+    }
+    return ORR_INVALID;
+}
+
+OrrStatus
+orr_lww_write(OrrLww *lww, OrrNow now, OrrBytes key, OrrWriteKind kind, OrrBytes value,
+              int64_t expire_ms)
+{
+    return take_write(lww, now, orr_lww_name(lww, key, NULL),
+                      (OrrWrite){.kind = kind, .expire_ms = expire_ms, .bytes = value}, NULL);
+}
+
+OrrStatus
+orr_lww_write_field(OrrLww *lww, OrrNow now, OrrBytes key, OrrBytes field, OrrWriteKind kind,
+                    OrrBytes value)
+{
+    return take_write(lww, now, orr_lww_name(lww, key, &field),
+                      (OrrWrite){.kind = kind, .bytes = value}, NULL);
+}
+
+OrrStatus
+orr_lww_add(OrrLww *lww, OrrNow now, OrrBytes key, int64_t by)
+{
+    return take_increment(lww, now, orr_lww_name(lww, key, NULL), by);
+}
+
+OrrStatus
+orr_lww_add_field(OrrLww *lww, OrrNow now, OrrBytes key, OrrBytes field, int64_t by)
+{
+    return take_increment(lww, now, orr_lww_name(lww, key, &field), by);
+}
