@@ -53,7 +53,7 @@ resident() { awk '/^VmRSS/ { print $2 * 1024 }' "/proc/$pid/status"; }
 cpu() { awk '{ print $14 + $15 }' "/proc/$pid/stat"; }
 row() { echo "$2,$1,$3,$4"; }
 probe_row() { # SERVER WHAT "p50 p99 p99.9 max"
-    local p50 p99 p999 worst
+    local p50 p999 worst
     read -r p50 _ p999 worst <<<"$3"
     row "$1" "$2: median of a PING" "$p50" us
     row "$1" "$2: p99.9" "$p999" us

@@ -206,7 +206,7 @@ live_ring_flush(LiveRing *ring, LiveStream *const *streams, size_t count)
         if (i + 1 == count || io_uring_sq_space_left(&ring->uring) < 2) {
             submit(ring);
             take_sent(ring);
-            while (ring->sending > 0) { /* answered, but behind those that found no room */
+            while (ring->sending > 0) { /* answered, but behind those that were not recorded */
                 wait_for_room(ring);
                 take_sent(ring);
             }

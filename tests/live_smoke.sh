@@ -125,7 +125,6 @@ ttl=$(cli -c -p "$port" ttl greeting)
 if [ "$ttl" -gt 80 ] && [ "$ttl" -le 100 ]; then note "ttl"; else bad "ttl: $ttl"; fi
 # all agree within a moment of the last one's start; a loaded machine makes it a long moment
 check_cluster() {
-    local tries
     for _ in $(seq 20); do
         timeout 20 redis-cli --cluster check "127.0.0.1:$port" >"$work/check" 2>&1 &&
             grep -q 'All 16384 slots covered' "$work/check" && return 0

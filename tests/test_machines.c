@@ -176,11 +176,11 @@ test_refusals(void)
     ask_vote(box, 3, 1, 9, 0);
     T_TRUE(box_traced(box, "2 vote-denied 4 epoch 9: denied: primary is alive"));
     ask_vote(box, 3, 1, 10, ORR_VOTE_FORCE);
-    T_TRUE(box_traced(box, "2 vote-denied 4 epoch 10: denied: the owner's lease stands"));
+    T_TRUE(box_traced(box, "2 vote-denied 4 epoch 10: denied: the primary still has a lease"));
     ask_vote(box, 3, 5, 11, ORR_VOTE_CONSENT);
     T_TRUE(box_traced(box, "6 vote-denied 4 epoch 11: denied: not a voter"));
     ask_vote(box, 0, 1, 12, ORR_VOTE_CONSENT);
-    T_TRUE(box_traced(box, "2 vote-denied 1 epoch 12: denied: not a replica of it"));
+    T_TRUE(box_traced(box, "2 vote-denied 1 epoch 12: denied: not a replica of that shard"));
     T_EQ(box_trace_count(box, "voted "), 0);
     box_free(box);
 }
@@ -197,7 +197,7 @@ test_consent_does_not_undo_a_promise(void)
     box_run(box, 5 * ORR_NS_PER_MS);
 
     T_EQ(box_trace_count(box, "2 voted 4 epoch 9"), 1);
-    T_TRUE(box_traced(box, "2 vote-denied 7 epoch 10: denied: the owner's lease stands"));
+    T_TRUE(box_traced(box, "2 vote-denied 7 epoch 10: denied: the primary still has a lease"));
     box_free(box);
 }
 

@@ -144,7 +144,7 @@ test_a_new_voter_is_no_error(void)
         T_STR_EQ(ask(box, SOURCE, "SET other value"), "+OK\r\n");
         box_run(box, ORR_NS_PER_MS);
     }
-    T_TRUE(box_traced(box, "asks for its lease anew"));
+    T_TRUE(box_traced(box, "is renewing its lease"));
     box_free(box);
 }
 

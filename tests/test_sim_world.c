@@ -179,7 +179,7 @@ test_undecided_is_two(void)
                           1, SIM_OUTPUT_REPORT, 0);
 
     T_EQ(outcome.result.exit_code, SIM_EXIT_UNDECIDED);
-    T_TRUE(says(&outcome, "its moment never came"));
+    T_TRUE(says(&outcome, "the event that starts it did not happen"));
     clear(&outcome);
 }
 

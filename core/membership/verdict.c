@@ -262,7 +262,7 @@ suspicion_text(OrrSuspicion suspicion)
     case ORR_SUSPICION_SILENT:
         return "silent";
     case ORR_SUSPICION_DEAD:
-        return "its host refuses";
+        return "its host refuses connections";
     case ORR_SUSPICION_SLOW:
         return "slow";
     case ORR_SUSPICION_FENCED:

@@ -226,7 +226,7 @@ end_contest(OrrNode *node, bool kept, OrrEffects *out)
     node->claims.contested.version = 0;
     if (kept) {
         orr_node_trace(node, ORR_TRACE_NOTE, NULL,
-                       "keeps slots that an owner before it had given away", out);
+                       "keeps slots that the previous primary had given away", out);
     }
     follow(node, &rival, out);
 }

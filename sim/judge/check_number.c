@@ -387,7 +387,7 @@ static SimNumber
 worst_second(SimWorld *world, const SimPeriod *period, bool bytes)
 {
     const SimTally *tally = sim_judge_tally(world);
-    SimNumber number = unknown("no second was whole");
+    SimNumber number = unknown("the run was shorter than a second");
 
     for (guint i = 0; i < tally->seconds->len; i++) {
         const SimSecond *second = &g_array_index(tally->seconds, SimSecond, i);
@@ -433,7 +433,7 @@ sim_check_measure(SimWorld *world, const SimSentence *check)
     SimPeriod period = sim_check_period(world, check);
 
     if (!period.decided) {
-        return unknown("a moment that it counts from never came");
+        return unknown("the event that starts it did not happen");
     }
     switch ((int)check->kind) {
     case SIM_CHECK_OWNERSHIP_CHANGES:

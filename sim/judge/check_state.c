@@ -26,7 +26,7 @@ static bool G_GNUC_PRINTF(2, 3) no(const Why *why, const char *format, ...)
 static bool
 somebody(const SimSet *viewers, const Why *why)
 {
-    return viewers->len > 0 || no(why, "nobody runs who could say");
+    return viewers->len > 0 || no(why, "no node is running");
 }
 
 static const char *
@@ -352,7 +352,7 @@ members_are(SimWorld *world, const SimSentence *check, const Why *why)
     }
     sim_set_free(viewers);
     sim_set_free(who);
-    return fine && (asked || no(why, "nobody else runs who could say"));
+    return fine && (asked || no(why, "no other node is running"));
 }
 
 /* The member lists of VIEW hold exactly WHO. */

@@ -19,7 +19,8 @@ finish_agreement(SimWorld *world, SimItem *item)
     OrrTime took = item->true_since_ns < 0 ? ORR_NEVER : item->true_since_ns - item->moment_ns;
 
     if (!item->started) {
-        sim_item_decide(item, without_value(item), -1, "its moment never came");
+        sim_item_decide(item, without_value(item), -1,
+                        "the event that starts it did not happen");
     } else if (took == ORR_NEVER && sim_sentence_only_measures(item->check)) {
         sim_item_decide(item, SIM_VERDICT_SKIPPED, -1, "the views never agreed");
     } else if (took == ORR_NEVER) {
@@ -39,7 +40,8 @@ finish_deadline(SimWorld *world, SimItem *item)
     char note[SIM_NOTE_SIZE] = "";
 
     if (!item->started) {
-        sim_item_decide(item, SIM_VERDICT_UNDECIDED, -1, "its moment never came");
+        sim_item_decide(item, SIM_VERDICT_UNDECIDED, -1,
+                        "the event that starts it did not happen");
     } else if (item->check->kind == SIM_CHECK_REQUESTS_SUCCEED) {
         sim_item_judge_requests(world, item, sim_item_deadline_ns(item), world->now_ns);
     } else if (sim_check_state(world, item->check, note, sizeof note)) {
@@ -191,7 +193,7 @@ finish_item(SimWorld *world, SimItem *item)
     if (world->never_formed) {
         sim_item_decide(item, SIM_VERDICT_UNDECIDED, -1, "the scenario never began");
     } else if (item->expect) {
-        sim_item_decide(item, SIM_VERDICT_UNDECIDED, -1, "its time never came");
+        sim_item_decide(item, SIM_VERDICT_UNDECIDED, -1, "the run ended before its time");
     } else if (item->check->kind == SIM_CHECK_AGREEMENT_TIME) {
         finish_agreement(world, item);
     } else if (item->has_deadline) {

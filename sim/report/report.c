@@ -144,7 +144,7 @@ print_timeline(FILE *out, const SimWorld *world, const SimReportFacts *facts)
         }
     }
     if (sim_story_dropped(world->story) > 0) {
-        fprintf(out, "%10s   … and %" PRIu64 " that found no room\n", "",
+        fprintf(out, "%10s   … and %" PRIu64 " that were not recorded\n", "",
                 sim_story_dropped(world->story));
     }
 }
