@@ -17,6 +17,7 @@
 #include "probe.h"
 #include "process.h"
 #include "seeds.h"
+#include "waits.h"
 
 struct LiveHost {
     LiveLoop *loop;
@@ -47,6 +48,7 @@ struct LiveHost {
     bool stepping;
     bool leaving;
     bool leave_told; /* the node knows */
+    LiveWaits waits;
 };
 
 static void perform(LiveHost *host, const OrrEffects *effects);
@@ -69,6 +71,7 @@ static OrrStatus
 deliver(LiveHost *host, const OrrEvent *event)
 {
     OrrNow now = live_loop_now();
+    OrrTime ended_ns;
     OrrStatus status;
 
     g_assert(!host->stepping); /* whatever is performed answers later, never from inside */
@@ -77,7 +80,9 @@ deliver(LiveHost *host, const OrrEvent *event)
     status = orr_node_step(host->node, now, event, host->effects);
     perform(host, host->effects);
     host->stepping = false;
-    live_histogram_add(&host->figures.steps, live_loop_mono_ns() - now.mono_ns);
+    ended_ns = live_loop_mono_ns();
+    live_histogram_add(&host->figures.steps, ended_ns - now.mono_ns);
+    live_waits_step(&host->waits, now.mono_ns, ended_ns, event->type == ORR_EVENT_REQUEST);
     plan_deadline(host);
     return status;
 }
@@ -436,7 +441,11 @@ static void
 before_wait(void *user)
 {
     LiveHost *host = user;
+    OrrEvent measured;
 
+    if (live_waits_turn(&host->waits, &measured)) {
+        (void)deliver(host, &measured);
+    }
     live_desk_work(host->desk);
     if (live_clients_resume(host->clients)) {
         live_timer_set(host->again, live_loop_now().mono_ns);

@@ -15,7 +15,7 @@ floor_of() {
     write | transit | large | expiry | evict | promise | emptied | lww_*) echo 1 ;;
     bonds | role | leave | slots | claims | facts | relief | meet | saved) echo 2 ;;
     moves_forward*) echo 4 ;;
-    moves_* | rebalance_* | drain | heirs) echo 3 ;;
+    moves_* | rebalance_* | map_plan | drain | heirs) echo 3 ;;
     clients_*) echo 4 ;;
     commands_*) echo 5 ;;
     *) echo 6 ;;

@@ -204,6 +204,7 @@ box_tests = [
   'away',
   'move',
   'move_failures',
+  'rebalance',
   'ranges',
   'large_values',
   'node_allocations',

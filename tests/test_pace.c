@@ -384,7 +384,45 @@ test_random_events_are_repeatable(void)
     T_TRUE(digest[0] == digest[1]);
 }
 
+/* A day of load with a quiet night from `first` o'clock, three hours long. */
+static void
+live_a_day(OrrPaceHours *hours, int64_t day, int64_t first)
+{
+    for (int64_t minute = 0; minute < 1440; minute++) {
+        bool quiet = (minute / 60 - first + 24) % 24 < 3;
+
+        (void)orr_pace_hours_add(hours, (day * 1440 + minute + 1) * 60000, 60000,
+                                 quiet ? 10 : 100);
+    }
+}
+
+/* Quiet hours are known after a day, also across midnight, and follow a lasting change. */
+static void
+test_quiet_hours_are_learned(void)
+{
+    const int64_t hour_ms = 3600000;
+    OrrPaceSettings settings = orr_pace_settings(ORR_PACE_OFF_PEAK);
+    OrrPaceHours hours = {0};
+    int64_t until_ms = 0;
+
+    settings.quiet_hours = 3;
+    T_FALSE(orr_pace_hours_apply(&hours, &settings));
+    T_FALSE(orr_pace_is_open(&settings, 0, &until_ms));
+
+    live_a_day(&hours, 100, 23);
+    T_TRUE(orr_pace_hours_apply(&hours, &settings));
+    T_TRUE(orr_pace_is_open(&settings, 23 * hour_ms, &until_ms));
+    T_EQ(until_ms, 26 * hour_ms);
+
+    live_a_day(&hours, 101, 4);
+    live_a_day(&hours, 102, 4);
+    T_TRUE(orr_pace_hours_apply(&hours, &settings));
+    T_FALSE(orr_pace_is_open(&settings, 23 * hour_ms, &until_ms));
+    T_EQ(until_ms, 28 * hour_ms);
+}
+
 static const Test tests[] = {
+    TEST(test_quiet_hours_are_learned),
     TEST(test_immediate_limits_concurrent_slots),
     TEST(test_requests_are_short),
     TEST(test_gradual_keeps_to_both_rates),

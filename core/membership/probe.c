@@ -25,6 +25,7 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
     pulse->voters_state =
         orr_members_is_settled(context->members) ? ORR_VOTERS_SETTLED : ORR_VOTERS_CHANGING;
     pulse->cluster_ms = context->cluster_ms;
+    pulse->plan_stamp = context->plan_stamp;
     pulse->host_ahead_ms = context->host_ahead_ms;
     orr_lease_length_fill(context, pulse);
     pulse->facts = orr_bytes(facts, orr_gossip_fill(context->gossip, facts, room));

@@ -4,6 +4,7 @@
 #include "node/internal.h"
 #include "node/moves/move.h"
 #include "node/parts.h"
+#include "node/rebalance/rebalance.h"
 
 #define LOAD_FIRST (4u << 20) /* bytes of data files that are read before anybody is served */
 #define LOAD_STEP (1u << 20)  /* and then at once, between other work: some 10 ms */
@@ -164,6 +165,7 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     }
     node->emptied.held = saved->held;
     node->role.elected = saved->elected;
+    orr_node_rebalance_restore(node);
     orr_node_restore_drained(node, saved->drained);
     orr_node_restore_bonds(node, saved);
     orr_node_recount_slots(node);

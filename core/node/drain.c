@@ -1,15 +1,10 @@
 /* drain.c - an owner of a cache that a majority finds slow gives its slots to the others while
  * it can still speak, and asks for them again when it has been well for long enough. */
 #include "node/internal.h"
+#include "node/map_plan.h"
 #include "node/moves/move.h"
 
-#define RECEIVERS_MAX 1024u /* of the slots of one node; more shards get none of them */
-
-typedef struct Receiver {
-    OrrId shard;
-    uint32_t owned;
-    uint32_t share; /* of what is given away */
-} Receiver;
+#define ANY_IMBALANCE_PPM 1000000u /* only the slots of the drained shard are to move */
 
 bool
 orr_node_takes_slots(const OrrMember *member)
@@ -19,87 +14,60 @@ orr_node_takes_slots(const OrrMember *member)
            member->probe.suspicion == ORR_SUSPICION_NONE;
 }
 
-static size_t
-pick_receivers(const OrrNode *node, const OrrId *from, Receiver *receivers)
+/* Lists the drained shard, and the healthy ones with at most `most` slots. Returns the share of
+ * each healthy one among them, rounded down. */
+static uint32_t
+list_shards(const OrrNode *node, const OrrShard *from, uint32_t most, GArray *shards)
 {
     const OrrMembers *members = node->context.members;
-    size_t count = 0;
+    uint32_t slots = 0;
 
-    for (size_t i = 0; i < members->shard_count && count < RECEIVERS_MAX; i++) {
+    g_array_set_size(shards, 0);
+    for (size_t i = 0; i < members->shard_count; i++) {
         const OrrShard *shard = members->shards[i];
         const OrrMember *primary = orr_members_primary_of(members, shard);
+        uint32_t owned = orr_slotmap_count(node->context.slotmap, &shard->id);
+        OrrPlanShard entry = {.id = shard->id,
+                              .weight = 1,
+                              .room_bytes = ORR_PLAN_ANY_ROOM,
+                              .state = shard == from ? ORR_PLAN_DRAINING : ORR_PLAN_NORMAL};
 
-        if (primary != NULL && !orr_id_equal(&shard->id, from) &&
-            orr_node_takes_slots(primary)) {
-            receivers[count++] = (Receiver){shard->id, shard->slot_count, 0};
+        if (shard == from ||
+            (primary != NULL && orr_node_takes_slots(primary) && owned <= most)) {
+            g_array_append_val(shards, entry);
+            slots += owned;
         }
     }
-    return count;
+    return shards->len > 1 ? slots / (shards->len - 1) : most;
 }
 
-/* Those who have least get most, until all have the same: the greatest number that each can be
- * brought to is looked for, and what is left goes one by one. */
-static void
-share_evenly(Receiver *receivers, size_t count, uint32_t slots)
-{
-    uint32_t level = 0;
-
-    for (uint32_t step = ORR_SLOT_COUNT; step > 0; step /= 2) {
-        uint64_t needed = 0;
-
-        for (size_t i = 0; i < count; i++) {
-            needed += level + step > receivers[i].owned ? level + step - receivers[i].owned : 0;
-        }
-        level += needed <= slots ? step : 0;
-    }
-    for (size_t i = 0; i < count; i++) {
-        receivers[i].share = level > receivers[i].owned ? level - receivers[i].owned : 0;
-        slots -= receivers[i].share;
-    }
-    for (size_t i = 0; i < count && slots > 0; i++) {
-        if (receivers[i].owned <= level) {
-            receivers[i].share++;
-            slots--;
-        }
-    }
-}
-
-static void
-give_range(OrrSlotRange range, Receiver *receivers, size_t count, GArray *claims)
-{
-    uint32_t first = range.first;
-
-    for (size_t i = 0; i < count && first <= range.last; i++) {
-        uint32_t size = MIN(receivers[i].share, range.last - first + 1u);
-        OrrSlotsRecord claim = {
-            receivers[i].shard, 0, {(uint16_t)first, (uint16_t)(first + size - 1)}};
-
-        if (size > 0) {
-            g_array_append_val(claims, claim);
-            receivers[i].share -= size;
-            first += size;
-        }
-    }
-}
-
+/* The planner decides where the slots go. They change hands at once and without their keys: a
+ * slow or dead node cannot copy them, and must not wait for a plan that an operator has paused.
+ */
 bool
 orr_node_share_out(OrrNode *node, const OrrShard *from, OrrEffects *out)
 {
-    OrrId owner = from->id; /* no slot is left to it in the end */
-    Receiver receivers[RECEIVERS_MAX];
-    size_t count = pick_receivers(node, &owner, receivers);
-    uint32_t cursor = 0;
+    g_autoptr(GArray) shards = g_array_new(false, false, sizeof(OrrPlanShard));
     g_autoptr(GArray) claims = g_array_new(false, false, sizeof(OrrSlotsRecord));
-    OrrSlotsRecord part;
+    g_autoptr(OrrPlan) plan = NULL;
+    uint32_t share = ORR_SLOT_COUNT;
+    uint32_t most = 0;
 
-    if (count == 0) {
+    do { /* Shards above the share keep their slots, so they take no part. */
+        most = share;
+        share = list_shards(node, from, most, shards);
+    } while (share < most);
+    plan = orr_map_plan(node->context.slotmap, shards, ANY_IMBALANCE_PPM);
+    if (plan == NULL) {
         return false;
     }
-    share_evenly(receivers, count, orr_slotmap_count(node->context.slotmap, &owner));
-    while (orr_slotmap_next(node->context.slotmap, &cursor, ORR_SLOT_COUNT - 1, &part) ==
-           ORR_OK) {
-        if (orr_id_equal(&part.shard, &owner)) {
-            give_range(part.range, receivers, count, claims);
+    for (size_t i = 0; i < plan->move_count; i++) {
+        const OrrPlanMove *move = &plan->moves[i];
+        OrrSlotsRecord claim = {
+            g_array_index(shards, OrrPlanShard, move->to).id, 0, {move->first, move->last}};
+
+        if (move->reason == ORR_PLAN_DRAINED) {
+            g_array_append_val(claims, claim);
         }
     }
     return orr_node_propose_all(node, claims, ORR_CLAIM_NEW_EPOCH, ORR_NO_RECEIPT, out) !=

@@ -129,6 +129,7 @@ struct OrrNode {
     OrrMoves *moves;
     OrrTransit transit;
     OrrForwards forward;
+    struct OrrRebalance *rebalance;
 
     /* data */
     OrrKeyspace *keyspace;

@@ -16,6 +16,7 @@ core_sources += files(
   'identity.c',
   'large.c',
   'leave.c',
+  'map_plan.c',
   'meet.c',
   'node.c',
   'parts.c',
@@ -35,3 +36,4 @@ subdir('clients')
 subdir('commands')
 subdir('lww')
 subdir('moves')
+subdir('rebalance')

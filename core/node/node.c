@@ -4,6 +4,7 @@
 #include "node/clients/tracking.h"
 #include "node/internal.h"
 #include "node/parts.h"
+#include "node/rebalance/rebalance.h"
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
@@ -200,6 +201,7 @@ dispatch(OrrNode *node, const OrrEvent *event, OrrEffects *out)
         orr_node_on_seeds(node, event);
         return ORR_OK;
     case ORR_EVENT_MEASURED:
+        orr_node_on_measured(node, event);
         return ORR_OK;
     case ORR_EVENT_CALL:
         orr_node_on_call(node, event, out);

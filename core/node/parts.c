@@ -4,6 +4,7 @@
 #include "node/internal.h"
 #include "node/moves/forward.h"
 #include "node/moves/ranges.h"
+#include "node/rebalance/rebalance.h"
 
 /* NULL: the part has no need of it. */
 typedef struct Part {
@@ -75,6 +76,13 @@ static const Part parts[] = {
      .settle = orr_ranges_settle,
      .waits = orr_ranges_wait,
      .rest_deadline = orr_ranges_deadline},
+    {.begin = orr_node_rebalance_begin,
+     .free = orr_node_rebalance_free,
+     .reset = orr_node_rebalance_reset,
+     .time = orr_node_rebalance_time,
+     .settle = orr_node_rebalance_settle,
+     .waits = orr_node_rebalance_waits,
+     .rest_deadline = orr_node_rebalance_deadline},
     {.begin = orr_node_forward_begin,
      .free = orr_node_forward_free,
      .settle = orr_forward_settle,

@@ -1,6 +1,7 @@
 /* peer.c - frames from peers: who may speak here, and which machine hears it. */
 #include "node/clients/pubsub.h"
 #include "node/moves/forward.h"
+#include "node/rebalance/rebalance.h"
 
 /* Only a probe is answered with a refusal, and a refusal is no probe: two nodes that refuse
  * each other would otherwise answer each other's answers for ever. A node that is up probes in
@@ -260,6 +261,9 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
 
     node->context.current_epoch = MAX(node->context.current_epoch, pulse->current_epoch);
     note_speaker(node, peer, message, orr_node_take_facts(node, pulse->facts, out));
+    if (pulse->plan_stamp > node->context.plan_stamp) {
+        orr_node_on_newer_plan(node, peer, out);
+    }
     orr_node_hear_of_data(node, pulse->held, out);
     orr_detector_on_pulse(node->detector, now_ns, from, peer, message, out);
     orr_node_refute(node, out);
@@ -317,6 +321,8 @@ on_move(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *o
 {
     if (message->type == ORR_MESSAGE_FORWARD) {
         orr_forward_on_request(node, peer, &message->move, out);
+    } else if (orr_message_is_of_plan(message->type)) {
+        orr_node_on_plan(node, peer, message, out);
     } else if (message->type == ORR_MESSAGE_FORWARDED) {
         orr_forward_on_answer(node, peer, &message->move, out);
     } else {

@@ -1,5 +1,6 @@
 /* command_cluster.c - CLUSTER and its subcommands: reading and changing the cluster. */
 #include "node/commands/command_cluster.h"
+#include "node/commands/command_rebalance.h"
 
 void
 orr_cluster_trace_admin(OrrCommandContext *context)
@@ -268,6 +269,10 @@ static const OrrCommand SUBCOMMANDS[] = {
     ROW("myid", 2, LOOK, NULL, "3.0.0", run_myid, "The id of this node."),
     ROW("myshardid", 2, LOOK, NULL, "7.2.0", run_myshardid, "The id of this node's shard."),
     ROW("nodes", 2, LOOK, NULL, "3.0.0", run_nodes, "All nodes, one a line."),
+    ROW("rebalance", -3, ROLE,
+        "(STATUS|MOVES|PLAN|START|PACE|PAUSE|RESUME|ABORT) [<option> ...]", "7.0.0",
+        orr_cluster_rebalance,
+        "Starts, steers or shows the plan by which the cluster moves slots."),
     ROW("replicas", 3, WATCH, "<node-id>", "5.0.0", run_replicas,
         "The replicas of a primary, as lines of NODES."),
     ROW("replicate", 3, ROLE, "<node-id>", "3.0.0", orr_cluster_replicate,

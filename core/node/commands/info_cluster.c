@@ -1,3 +1,4 @@
+#include "node/commands/command_rebalance.h"
 #include "node/commands/info.h"
 
 static uint64_t
@@ -81,6 +82,7 @@ void
 orr_info_cluster(OrrInfo *info)
 {
     orr_info_number(info, "cluster_enabled", 1);
+    orr_rebalance_info(info->node, info->text);
 }
 
 void

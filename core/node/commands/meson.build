@@ -37,6 +37,8 @@ core_sources += files(
   'command_observe.c',
   'command_process.c',
   'command_pubsub.c',
+  'command_rebalance.c',
+  'command_rebalance_options.c',
   'command_scan.c',
   'slot_cursor.c',
   'command_server.c',

@@ -1,0 +1,11 @@
+# The plan of rebalancing that the cluster keeps and carries out.
+core_sources += files(
+  'change.c',
+  'kept_plan.c',
+  'load.c',
+  'order.c',
+  'progress.c',
+  'rebalance.c',
+  'source.c',
+  'store.c',
+)

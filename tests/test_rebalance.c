@@ -1,0 +1,565 @@
+/* The plan that a cluster keeps: CLUSTER REBALANCE on nodes in a box. Nodes 0 to 2 are
+ * primaries, 3 to 5 their replicas. */
+#include "move_rig.h"
+
+#define S ORR_NS_PER_S
+#define MS ORR_NS_PER_MS
+#define HOUR_MS INT64_C(3600000)
+#define KEYS 600
+#define SLOW " KEYS-PER-SECOND 1000 P99 0" /* about 120 slots a second */
+#define SOME " MOVE 0 999 @0 @1"
+
+#define T_BEGINS(text, start)                                                                  \
+    do {                                                                                       \
+        g_autofree char *head_ = g_strndup(text, strlen(start));                               \
+        T_STR_EQ(head_, start);                                                                \
+    } while (0)
+
+/* "CLUSTER REBALANCE words", with the id of node N for @N. */
+static char *
+line_of(Box *box, const char *words)
+{
+    GString *line = g_string_new("CLUSTER REBALANCE ");
+
+    for (const char *at = words; *at != '\0'; at++) {
+        char hex[ORR_ID_HEX_SIZE + 1] = {*at};
+
+        if (*at == '@') {
+            OrrId id = box_view(box, (size_t)(*++at - '0')).id;
+
+            orr_id_format(&id, hex);
+        }
+        g_string_append(line, hex);
+    }
+    return g_string_free(line, false);
+}
+
+G_GNUC_PRINTF(3, 4)
+static const char *
+order(Box *box, size_t index, const char *format, ...)
+{
+    g_autofree char *words = NULL;
+    g_autofree char *line = NULL;
+    va_list arguments;
+
+    va_start(arguments, format);
+    words = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    line = line_of(box, words);
+    return ask(box, index, line);
+}
+
+/* Does not wait for the answer. */
+static void
+send_order(Box *box, size_t index, const char *words)
+{
+    g_autofree char *line = line_of(box, words);
+
+    (void)box_command(box, index, line);
+}
+
+static OrrRebalanceView
+plan_at(const Box *box, size_t index)
+{
+    OrrRebalanceView view;
+
+    orr_node_rebalance_view(box->nodes[index].node, &view);
+    return view;
+}
+
+static uint32_t
+slots_of(Box *box, size_t index)
+{
+    OrrId shard = box_view(box, index).shard;
+
+    return orr_slotmap_count(orr_node_slotmap(box->nodes[index].node), &shard);
+}
+
+/* The name of the state in which the plan ends, or that it has after `seconds`. */
+static const char *
+end_at(Box *box, size_t index, int seconds)
+{
+    for (int i = 0; i < 20 * seconds && orr_rebalance_is_active(plan_at(box, index).state);
+         i++) {
+        box_run(box, 50 * MS);
+    }
+    return orr_rebalance_state_name(plan_at(box, index).state);
+}
+
+static const char *
+on_key(Box *box, const char *command, int number, const char *rest)
+{
+    g_autofree char *key = g_strdup_printf("key%d", number);
+    g_autofree char *line = g_strdup_printf("%s %s%s", command, key, rest);
+    int owner = box_owner(box, orr_slot_of_key(orr_bytes_of_string(key)));
+
+    return owner < 0 ? "no owner" : ask(box, (size_t)owner, line);
+}
+
+static Box *
+filled(void)
+{
+    Box *box = rig();
+
+    for (int i = 0; i < KEYS; i++) {
+        T_STR_EQ(on_key(box, "SET", i, " v"), "+OK\r\n");
+    }
+    box_run(box, 2 * S);
+    return box;
+}
+
+static void
+check_keys_and_free(Box *box)
+{
+    int found = 0;
+
+    for (int i = 0; i < KEYS; i++) {
+        found += strcmp(on_key(box, "GET", i, ""), "$1\r\nv\r\n") == 0;
+    }
+    T_EQ(found, KEYS);
+    box_free(box);
+}
+
+static void
+isolate(Box *box, size_t index)
+{
+    for (size_t i = 0; i < box->count; i++) {
+        box_cut(box, index, i, true);
+    }
+}
+
+/* One command to any node empties a shard, and a second one fills it again. */
+static void
+test_drain_and_fill(void)
+{
+    Box *box = filled();
+    uint64_t keys = box_view(box, 2).key_count;
+
+    T_BEGINS(order(box, 4, "PLAN DRAIN @2"), "*2\r\n*4\r\n");
+    T_STR_EQ(order(box, 4, "START"), ":0\r\n");
+    T_STR_EQ(order(box, 4, "START STRATEGY immediate DRAIN @2"), ":1\r\n");
+    T_STR_EQ(end_at(box, 4, 5), "done");
+    T_EQ(slots_of(box, 0), 8192);
+    T_EQ(slots_of(box, 1), 8192);
+    T_EQ(plan_at(box, 4).keys, keys);
+
+    T_STR_EQ(order(box, 2, "START WEIGHT @2 2"), ":2\r\n");
+    T_STR_EQ(end_at(box, 2, 30), "done");
+    T_EQ(slots_of(box, 2), 8192);
+    T_EQ(plan_at(box, 2).retries, 0);
+    T_TRUE(strstr(ask(box, 2, "INFO cluster"), "rebalance_slots_done:8192\r\n") != NULL);
+    check_keys_and_free(box);
+}
+
+/* The plan ends although the source, the target, or the node that took the command dies. */
+static void
+test_any_node_may_die(void)
+{
+    for (size_t victim = 0; victim < 3; victim++) {
+        Box *box = filled();
+
+        T_STR_EQ(order(box, 2, "START" SLOW SOME), ":1\r\n");
+        box_run(box, 2 * S);
+        T_EQ(plan_at(box, 5).state, ORR_REBALANCE_RUNNING);
+        box_kill(box, victim);
+        T_STR_EQ(end_at(box, 5, 30), "done");
+        T_EQ(box_owner(box, 999), victim == 1 ? 4 : 1);
+        check_keys_and_free(box);
+    }
+}
+
+/* A paused plan stays paused over a restart of all nodes, and goes on with another strategy. */
+static void
+test_pause_survives_restart(void)
+{
+    Box *box = filled();
+    uint32_t done = 0;
+
+    T_STR_EQ(order(box, 0, "START" SLOW SOME), ":1\r\n");
+    box_run(box, S);
+    T_STR_EQ(order(box, 5, "PAUSE"), "+OK\r\n");
+    box_run(box, 4 * S);
+    done = plan_at(box, 2).slots_done;
+    T_TRUE(done > 0 && done < 500);
+    for (size_t i = 0; i < box->count; i++) {
+        box_kill(box, i);
+    }
+    box_boot_all(box);
+    T_STR_EQ(end_at(box, 2, 30), "paused");
+    T_EQ(plan_at(box, 2).slots_done, done);
+    T_TRUE(plan_at(box, 2).paused_ms > 30000);
+
+    T_STR_EQ(order(box, 1, "PACE STRATEGY immediate VERSION 1"), "+OK\r\n");
+    T_STR_EQ(order(box, 2, "RESUME"), "+OK\r\n");
+    T_STR_EQ(end_at(box, 2, 2), "done");
+    check_keys_and_free(box);
+}
+
+/* An abort finishes the slot under way or leaves it with its source, as asked. */
+static void
+test_abort(void)
+{
+    for (int back = 0; back < 2; back++) {
+        Box *box = rig();
+
+        set_keys(box, 500);
+        T_STR_EQ(order(box, 2, "START KEYS-PER-SECOND 100 P99 0 MOVE 3300 3400 @0 @1"),
+                 ":1\r\n");
+        box_run(box, 2 * S);
+        T_EQ(plan_at(box, 2).slots_moving, 1);
+        T_STR_EQ(order(box, 2, "ABORT %s", back ? "ROLLBACK" : "FINISH"), "+OK\r\n");
+        T_BEGINS(order(box, 2, "RESUME"), "-ERR ");
+        T_STR_EQ(end_at(box, 2, 10), "aborted");
+        box_run(box, 5 * S);
+        T_EQ(box_owner(box, 3300), !back);
+        T_EQ(box_owner(box, 3301), 0);
+        T_STR_EQ(ask(box, !back, "DBSIZE"), ":500\r\n");
+        T_STR_EQ(ask(box, (size_t)back, "DBSIZE"), ":0\r\n");
+        T_EQ(plan_at(box, 2).retries, 0);
+        box_free(box);
+    }
+}
+
+/* An old request is refused, even when all slots are back where they were. */
+static void
+test_stale_plans_are_refused(void)
+{
+    Box *box = rig();
+    uint64_t map = plan_at(box, 0).map;
+
+    T_BEGINS(order(box, 0, "START VERSION 2" SOME), "-STALE ");
+    T_STR_EQ(order(box, 0, "START VERSION 1" SLOW SOME), ":1\r\n");
+    T_STR_EQ(order(box, 1, "START VERSION 1" SLOW SOME), ":1\r\n");
+    T_BEGINS(order(box, 1, "START DRAIN @2"), "-BUSY ");
+    T_STR_EQ(end_at(box, 0, 20), "done");
+    T_BEGINS(order(box, 0, "START" SOME), "-STALE slot 0 ");
+    T_STR_EQ(order(box, 0, "START" SLOW " MOVE 0 999 @1 @0"), ":2\r\n");
+    T_BEGINS(order(box, 0, "ABORT VERSION 1"), "-STALE ");
+    T_STR_EQ(end_at(box, 0, 20), "done");
+
+    box_kill(box, 5);
+    box_wipe(box, 5, false);
+    box_boot(box, 5);
+    box_run(box, 20 * S);
+    T_BEGINS(order(box, 5, "START VERSION 1" SLOW SOME), "-STALE the latest plan");
+    T_BEGINS(order(box, 5, "START MAP %" G_GUINT64_FORMAT SOME, map), "-STALE the slot map");
+    box_free(box);
+}
+
+/* A source that was down while its plan was aborted moves nothing when it returns. */
+static void
+test_returning_source_obeys_abort(void)
+{
+    Box *box = rig_with(ORR_HASH_SLOT_BY_KEY, 0);
+    uint32_t slots = 0;
+
+    T_STR_EQ(order(box, 2, "START" SLOW SOME), ":1\r\n");
+    box_run(box, 1500 * MS);
+    box_kill(box, 0);
+    box_run(box, 6 * S);
+    T_EQ(plan_at(box, 2).waiting, ORR_REBALANCE_FOR_SOURCE);
+    T_TRUE(plan_at(box, 2).stalled_ms >= 3000);
+    T_STR_EQ(order(box, 2, "ABORT"), "+OK\r\n");
+    T_STR_EQ(end_at(box, 2, 30), "aborted");
+    slots = slots_of(box, 1);
+
+    box_boot(box, 0);
+    box_run(box, 20 * S);
+    T_STR_EQ(end_at(box, 0, 0), "aborted");
+    T_EQ(slots_of(box, 1), slots);
+    box_free(box);
+}
+
+/* The node with the command is cut off at each moment of a start. The plan then runs without
+ * that node, or never: not even when the node returns with it minutes later. */
+static void
+test_start_is_cut_at_any_moment(void)
+{
+    int ran = 0;
+    int refused = 0;
+
+    for (OrrTime at = 0; at < 14 * MS; at += MS / 2) {
+        Box *box = rig();
+        bool promised = false;
+        int owner = 0;
+
+        send_order(box, 5, "START STRATEGY immediate" SOME);
+        box_run(box, at);
+        isolate(box, 5);
+        box_run(box, 60 * S);
+        promised = box->reply->str[0] == ':';
+        owner = box_owner(box, 999);
+        T_TRUE(promised ? owner == 1 : box->reply->str[0] == '-');
+        box_heal(box);
+        box_run(box, 15 * S);
+        T_EQ(box_owner(box, 999), owner);
+        T_EQ(plan_at(box, 5).state, plan_at(box, 0).state);
+        T_TRUE(!orr_rebalance_is_active(plan_at(box, 0).state));
+        ran += owner == 1 && !promised;
+        refused += plan_at(box, 0).state == ORR_REBALANCE_FAILED;
+        box_free(box);
+    }
+    T_TRUE(ran > 0 && refused > 0);
+}
+
+/* Of two plans that are submitted at the same time, exactly one runs. */
+static void
+test_one_of_two_plans_wins(void)
+{
+    for (OrrTime gap = 0; gap < 10 * MS; gap += MS / 2) {
+        Box *box = rig();
+
+        send_order(box, 0, "START VERSION 1 STRATEGY immediate MOVE 0 9 @0 @1");
+        box_run(box, gap);
+        send_order(box, 2, "START VERSION 1 STRATEGY immediate MOVE 16000 16009 @2 @1");
+        box_run(box, 6 * S);
+        T_EQ((box_owner(box, 0) == 1) + (box_owner(box, 16000) == 1), 1);
+        T_STR_EQ(end_at(box, 3, 0), "done");
+        box_free(box);
+    }
+}
+
+/* The rate and the limit of concurrent slots hold for all sources together. */
+static void
+test_limits_are_shared(void)
+{
+    Box *box = rig();
+    uint32_t most = 0;
+
+    T_STR_EQ(order(box, 1, "START" SLOW SOME " MOVE 15000 15999 @2 @1"), ":1\r\n");
+    T_STR_EQ(end_at(box, 1, 30), "done");
+    T_TRUE(ABS(plan_at(box, 1).running_ms - INT64_C(2000) * ORR_PACE_SLOT_KEYS) < 2000);
+
+    T_STR_EQ(order(box, 1,
+                   "START STRATEGY immediate CONCURRENT 1 MOVE 1000 1009 @0 @1 MOVE 16000 "
+                   "16009 @2 @1"),
+             ":2\r\n");
+    for (int i = 0; i < 3000; i++) {
+        box_run(box, MS);
+        most = MAX(most, orr_node_range_totals(box->nodes[1].node).imports_running);
+    }
+    T_EQ(most, 1);
+    T_STR_EQ(end_at(box, 1, 0), "done");
+    box_free(box);
+}
+
+/* Source and target measure this for some seconds. Returns the source's level. */
+static uint32_t
+measure(Box *box, int seconds, OrrTime source_us, OrrTime target_us, uint32_t load_ppm)
+{
+    for (int i = 0; i < 2 * seconds; i++) {
+        OrrEvent event = {
+            .type = ORR_EVENT_MEASURED,
+            .measured = {(i % 2 == 0 ? source_us : target_us) * ORR_NS_PER_US, load_ppm}};
+
+        T_EQ(box_event(box, (size_t)i % 2, &event), ORR_OK);
+        box_run(box, S / 2);
+    }
+    return plan_at(box, 0).level;
+}
+
+/* Moves slow down when clients of either side wait a fifth longer than before, and speed up
+ * faster on idle nodes than on busy ones. */
+static void
+test_pace_follows_clients(void)
+{
+    Box *box = rig();
+    uint32_t level = 0;
+
+    (void)measure(box, 8, 1000, 1000, 0);
+    T_STR_EQ(order(box, 2, "START KEYS-PER-SECOND 500 MOVE 0 5000 @0 @1"), ":1\r\n");
+    level = measure(box, 8, 1190, 1190, 900000);
+    T_TRUE(level > ORR_PACE_FIRST_STEP && level <= ORR_PACE_FIRST_STEP + 12);
+    T_EQ(measure(box, 20, 1190, 1190, 100000), ORR_PACE_STEPS);
+    T_TRUE(measure(box, 4, 1210, 1000, 100000) <= ORR_PACE_STEPS / 4);
+    T_EQ(measure(box, 20, 1000, 1000, 100000), ORR_PACE_STEPS);
+    T_TRUE(measure(box, 5, 1000, 1210, 100000) <= ORR_PACE_STEPS / 4);
+    T_EQ(plan_at(box, 5).p99_ns, 1210 * ORR_NS_PER_US);
+
+    T_STR_EQ(order(box, 2, "PACE STRATEGY gradual KEYS-PER-SECOND 500 P99 500"), "+OK\r\n");
+    T_EQ(measure(box, 20, 1000, 1000, 100000), 1);
+    box_free(box);
+}
+
+/* Slots move only in the window, here one across midnight of a zone whose offset changes. */
+static void
+test_window(void)
+{
+    Box *box = rig();
+    int64_t now_s = box_now(box, 0).wall_ms / 1000;
+    int64_t offset_s = 86400 - 90 - now_s % 86400; /* it is 23:58:30 there */
+    uint32_t done = 0;
+
+    T_STR_EQ(order(box, 2,
+                   "START STRATEGY off-peak KEYS-PER-SECOND 40 P99 0 WINDOW 23:59-00:01 "
+                   "UTC-OFFSET %" G_GINT64_FORMAT " OFFSET-CHANGE %" G_GINT64_FORMAT
+                   " %" G_GINT64_FORMAT SOME,
+                   offset_s, now_s + 240, offset_s - 220),
+             ":1\r\n");
+    box_run(box, 28 * S);
+    T_EQ(plan_at(box, 2).slots_done, 0);
+    T_EQ(plan_at(box, 2).waiting, ORR_REBALANCE_FOR_WINDOW);
+    T_EQ(plan_at(box, 2).stalled_ms, 0);
+    box_run(box, 126 * S);
+    done = plan_at(box, 2).slots_done;
+    T_TRUE(done > 550 && done < 650);
+    box_run(box, 90 * S);
+    T_EQ(plan_at(box, 2).slots_done, done);
+    T_STR_EQ(end_at(box, 2, 100), "done");
+    box_free(box);
+}
+
+/* A plan waits for the hour in which clients were quiet, also after a failover. */
+static void
+test_quiet_hours(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = NULL;
+
+    settings.node_timeout_ns = 300 * S; /* few probes in a whole day */
+    box = box_new(3, 1, &settings);
+    box_boot_all(box);
+    box_run(box, (2 * HOUR_MS - box_now(box, 0).wall_ms % HOUR_MS) * MS + 1800 * S);
+    T_STR_EQ(order(box, 2, "START STRATEGY off-peak QUIET-HOURS 1" SOME), ":1\r\n");
+    box_run(box, 2 * S);
+    T_EQ(plan_at(box, 2).waiting, ORR_REBALANCE_FOR_LEARNING);
+    T_STR_EQ(order(box, 2, "ABORT"), "+OK\r\n");
+    for (int hour = 0; hour < 24; hour++) {
+        set_keys(box, hour == 1 ? 0 : 20);
+        box_run(box, 3600 * S);
+    }
+    T_STR_EQ(ask(box, 3, "CLUSTER FAILOVER"), "+OK\r\n");
+    box_run(box, 1700 * S);
+
+    T_EQ(box_owner(box, 0), 3);
+    T_STR_EQ(order(box, 2, "START STRATEGY off-peak QUIET-HOURS 1" SOME), ":2\r\n");
+    box_run(box, 80 * S);
+    T_EQ(plan_at(box, 2).waiting, ORR_REBALANCE_FOR_WINDOW);
+    T_EQ(plan_at(box, 2).slots_done, 0);
+    T_STR_EQ(end_at(box, 2, 40), "done");
+    box_free(box);
+}
+
+/* A source tries a dead target less and less often, serves other targets meanwhile, and
+ * finishes when the target is back. */
+static void
+test_target_gone(void)
+{
+    Box *box = rig_with(ORR_HASH_SLOT_BY_KEY, 0);
+    g_autofree char *line =
+        line_of(box, "START STRATEGY immediate MOVE 0 9 @0 @1 MOVE 10 29 @0 @2");
+    OrrRebalanceView view;
+
+    box_kill(box, 1);
+    box_run(box, 8 * S);
+    T_STR_EQ(ask(box, 2, line), ":1\r\n");
+    box_run(box, 30 * S);
+    view = plan_at(box, 2);
+    T_EQ(view.slots_done, 20);
+    T_EQ(view.waiting, ORR_REBALANCE_FOR_RETRY);
+    T_TRUE(view.retries >= 6 && view.retries <= 13 && view.last_reason[0] != '\0');
+    T_EQ(view.failures[ORR_REBALANCE_TARGET_GONE], view.retries);
+
+    box_boot(box, 1);
+    T_STR_EQ(end_at(box, 2, 30), "done");
+    box_free(box);
+}
+
+/* A plan fails, with the class of its failures, if a target stays full or a slot stays in
+ * another move. */
+static void
+test_giving_up(void)
+{
+    Box *box = rig();
+    OrrSettings full = box->nodes[1].config.settings;
+
+    set_keys(box, 50);
+    open_slot(box);
+    T_STR_EQ(order(box, 2, "START RETRIES 1 MOVE 3298 3300 @0 @2"), ":1\r\n");
+    T_STR_EQ(end_at(box, 2, 10), "failed");
+    T_EQ(plan_at(box, 2).slots_done, 2);
+    T_EQ(plan_at(box, 2).failures[ORR_REBALANCE_CONFLICT], 2);
+    T_STR_EQ(setslot(box, TARGET, "STABLE", -1), "+OK\r\n");
+    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), "+OK\r\n");
+
+    full.maxmemory = 1;
+    T_EQ(box_event(box, 1, &(OrrEvent){.type = ORR_EVENT_SETTINGS, .settings = &full}), ORR_OK);
+    T_STR_EQ(order(box, 2, "START RETRIES 2 MOVE 3300 3300 @0 @1"), ":2\r\n");
+    T_STR_EQ(end_at(box, 2, 10), "failed");
+    T_EQ(plan_at(box, 2).slots_given_up, 1);
+    T_EQ(plan_at(box, 2).failures[ORR_REBALANCE_TARGET_FULL], 3);
+    T_STR_EQ(ask(box, 0, "DBSIZE"), ":50\r\n");
+    box_free(box);
+}
+
+/* A wrong command gets an error that names the option, and changes nothing. */
+static void
+test_wrong_commands(void)
+{
+    static const char *const cases[][2] = {
+        {"GO", "-ERR the action must be"},
+        {"PAUSE", "-ERR no plan is under way"},
+        {"PAUSE ROLLBACK", "-ERR this action has no option 'ROLLBACK'"},
+        {"PACE CONCURRENT 3", "-ERR PACE needs STRATEGY"},
+        {"START CONCURRENT 0", "-ERR CONCURRENT needs a number from 1 to 16384"},
+        {"START P99 -1", "-ERR P99 needs a number"},
+        {"START STRATEGY quick", "-ERR STRATEGY needs"},
+        {"START STRATEGY off-peak", "-ERR STRATEGY off-peak needs"},
+        {"START WINDOW 01:00-02:00", "-ERR WINDOW needs STRATEGY off-peak"},
+        {"START WINDOW \"\"", "-ERR WINDOW is written as"},
+        {"START OFFSET-CHANGE 5 0 OFFSET-CHANGE 5 0",
+         "-ERR OFFSET-CHANGE needs a number from 6"},
+        {"START MOVE 0 1 @0", "-ERR MOVE needs 4 values"},
+        {"START MOVE 2 1 @0 @1", "-ERR MOVE needs a number from 2"},
+        {"START MOVE 0 1 @0 @3", "-ERR MOVE needs two different shards"},
+        {"START MOVE 0 1 @0 x", "-ERR Unknown node x"},
+        {"START MOVE 7 7 @0 @2" SOME, "-ERR MOVE names slot 7 twice"},
+        {"START DRAIN @2" SOME, "-ERR MOVE cannot be combined"},
+        {"START DRAIN @0 DRAIN @1 DRAIN @2", "-ERR no shard is left"},
+    };
+    Box *box = rig();
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        T_BEGINS(order(box, 0, "%s", cases[i][0]), cases[i][1]);
+    }
+    T_STR_EQ(end_at(box, 0, 0), "none");
+    box_free(box);
+}
+
+/* A node that is reset forgets the plan of its former cluster, also on disk. */
+static void
+test_reset_forgets(void)
+{
+    Box *box = rig();
+
+    T_STR_EQ(order(box, 5, "START" SLOW SOME), ":1\r\n");
+    isolate(box, 5);
+    T_STR_EQ(ask(box, 5, "CLUSTER RESET HARD"), "+OK\r\n");
+    box_run(box, S);
+    T_STR_EQ(end_at(box, 5, 0), "none");
+    box_kill(box, 5);
+    box_boot(box, 5);
+    T_STR_EQ(end_at(box, 5, 0), "none");
+    box_free(box);
+}
+
+static const Test tests[] = {
+    TEST(test_drain_and_fill),
+    TEST(test_any_node_may_die),
+    TEST(test_pause_survives_restart),
+    TEST(test_abort),
+    TEST(test_stale_plans_are_refused),
+    TEST(test_returning_source_obeys_abort),
+    TEST(test_start_is_cut_at_any_moment),
+    TEST(test_one_of_two_plans_wins),
+    TEST(test_limits_are_shared),
+    TEST(test_pace_follows_clients),
+    TEST(test_window),
+    TEST(test_quiet_hours),
+    TEST(test_target_gone),
+    TEST(test_giving_up),
+    TEST(test_wrong_commands),
+    TEST(test_reset_forgets),
+};
+
+T_MAIN("rebalance", tests)
