@@ -2,8 +2,9 @@
 
 #include <glib.h>
 
-#define AWAKE_NS (100 * ORR_NS_PER_US) /* a shorter gap is the writing of replies, not sleep   \
-                                        */
+#define AWAKE_NS                                                                               \
+    (100 * ORR_NS_PER_US) /* a shorter gap is the writing of replies, not sleep                \
+                           */
 
 /* The wait is shifted by one octave, so that the first buckets are 1 us wide. */
 static size_t

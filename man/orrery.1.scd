@@ -252,6 +252,9 @@ A NODE is an address, a host name with port, or the beginning of an id.
 *--by* slots|keys|bytes|load
 	What to balance; by default slots. _load_ is processor time and traffic.
 
+*--measure* TIME
+	With *--by* _load_ on a live cluster: count only the load of the next TIME, not all since each server got its slots.
+
 *--loads* FILE
 	For files: figures of the slots, a table with the columns _slot_, _keys_, _bytes_, _cpu_ and _traffic_, or some of them; or what
 	CLUSTER SLOT-STATS printed. May be repeated, for the files of several nodes.
@@ -264,21 +267,45 @@ A NODE is an address, a host name with port, or the beginning of an id.
 
 # OPTIONS OF REBALANCE
 
-*--drain*, *--weights*, *--zones*, *--room*, *--by* and *--threshold* are those of *plan*.
+*--drain*, *--weights*, *--zones*, *--room*, *--by*, *--measure* and *--threshold* are those of *plan*.
 
 *-s*, *--strategy* immediate|gradual|off-peak
 	How fast slots move; by default _gradual_. See OPTIONS OF PACE.
 
-*--method* auto|keys|servers
+*--method* auto|cluster|servers|keys
+	_cluster_: the nodes keep the plan and carry it out, also after Ctrl-C; that needs CLUSTER REBALANCE (*orreryd*) on all nodes.
 	_keys_: this program moves key by key, with CLUSTER SETSLOT and MIGRATE. _servers_: the servers move ranges of slots by
 	themselves, and go on if this program ends; that needs CLUSTER MIGRATESLOTS (Valkey 9) or CLUSTER MIGRATION (Redis 8.4) on
-	all nodes. _auto_, the default, is _servers_ if possible.
+	all nodes. _auto_, the default, is the first of _cluster_, _servers_ and _keys_ that is possible.
+
+*--retries* N
+	Give slots up after so many retries in a row; by default 100 with the method _cluster_, otherwise 10.
 
 *-y*, *--yes*
 	Do not ask.
 
 *--json*
 	Print only a JSON object at the end.
+
+The next options need a cluster that keeps the plan.
+
+*--detach*
+	Start or abort the plan, and do not wait for its end.
+
+*--status*
+	Show the present or latest plan once.
+
+*--attach*
+	Watch the present plan until it ends. With *--strategy*, first replace its whole pace; so do *--pause* and *--resume*.
+
+*--pause*, *--resume*
+	Finish the slots that are moving and begin no others; go on again.
+
+*--abort*
+	Finish the slots that are moving, and drop the rest of the plan.
+
+*--rollback*
+	With *--abort*: slots that are moving stay with their source. Slots that have arrived do not move back.
 
 # OPTIONS OF PACE
 
@@ -287,7 +314,7 @@ of it, rises step by step while clients are served quickly, and halves the rate 
 but slots begin to move only in windows of time. *plan* estimates the time of each strategy.
 
 *--concurrent* N
-	Number of slots that move at the same time; by default 8, or any number if the servers move them.
+	Number of slots that move at the same time; by default 1024 with the method _cluster_, any number with _servers_, 8 with _keys_.
 
 *--keys-per-second* N, *--bandwidth* RATE
 	Highest rate of _gradual_ and _off-peak_; by default _20k_ and _50MB/s_.
@@ -295,10 +322,15 @@ but slots begin to move only in windows of time. *plan* estimates the time of ea
 *--p99* TIME
 	Slow down if one in a hundred requests takes longer. *rebalance* sends a small request to each node that takes part, 100 times
 	a second. By default it measures before it begins, and allows a fifth more, at least 1ms. 0: always use the highest rate.
+	With the method _cluster_ the nodes measure how long their clients' requests wait, and allow a fifth more, at least 0.1ms.
 
 *--window* [DAYS] HH:MM-HH:MM
 	A window of _off-peak_, such as _22:00-06:00_ or _'mon-fri 22:00-06:00'_; the days are those on which it begins. May be
 	repeated. When it ends, slots that are moving are finished, and the others wait for the next window.
+
+*--quiet-hours* N
+	For _off-peak_, instead of windows: the N hours of each day that had the least load. *orreryd* always records its load by hour;
+	other servers are first watched for a day.
 
 *--time-zone* NAME
 	Time zone of the windows, such as _Europe/Berlin_ or _UTC_; by default that of this machine.

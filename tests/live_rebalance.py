@@ -2,7 +2,7 @@
 """`orrery plan` and `orrery rebalance` on real clusters under load: two empty nodes join, get their part of the slots and
 lose one of them again, while clients write, follow what they are told, and remember what was acknowledged.
 
-    live_rebalance.py ORRERY ORRERYD [orreryd|redis]          about 20 s each; skipped where there is no redis-server
+    live_rebalance.py ORRERY ORRERYD [orreryd|redis|valkey]       about 25 s each; skipped where that server is not on PATH
 """
 import json
 import os
@@ -12,6 +12,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import time
 
 from checks import check, failures, finish, note
 from live_cluster import Load, ask, cluster, is_whole, node_id, wait_for
@@ -19,16 +20,16 @@ from live_nodes import children, end_children, free_ports
 
 ORRERY, ORRERYD = (os.path.abspath(word) for word in sys.argv[1:3])
 KINDS = sys.argv[3:] or ["orreryd", "redis"]
-MISSING = {"orreryd": ["redis-cli"], "redis": ["redis-cli", "redis-server"]}
+MISSING = {"orreryd": ["redis-cli"], "redis": ["redis-cli", "redis-server"], "valkey": ["redis-cli", "valkey-server"]}
 WORK = tempfile.mkdtemp(prefix="rebalance-")
 SHARE = 40  # the old nodes have this weight, new ones 1: few slots move, and the test is short
 
 
 def start(kind, port):
     folder = os.path.join(WORK, f"{kind}-{port}")
-    os.mkdir(folder)
+    os.makedirs(folder, exist_ok=True)
     command = [ORRERYD, "--port", str(port), "--dir", folder, "--node-timeout", "5s"] if kind == "orreryd" else [
-        "redis-server", "--port", str(port), "--dir", folder, "--cluster-enabled", "yes", "--cluster-node-timeout", "5000", "--save", "",
+        f"{kind}-server", "--port", str(port), "--dir", folder, "--cluster-enabled", "yes", "--cluster-node-timeout", "5000", "--save", "",
         "--bind", "127.0.0.1"]
     with open(os.path.join(WORK, f"{kind}-{port}.log"), "wb") as log:
         children.append(subprocess.Popen(command, stdout=log, stderr=log))
@@ -87,10 +88,80 @@ def grow(kind, ports):
     check(not plan(ports)["moves"], f"{kind}: and nothing is left to move")
 
 
+def window(hours):
+    """Options for three hours that begin so many hours from now, in a zone that is not the machine's."""
+    begin, end = (time.strftime("%H:%M", time.gmtime(time.time() + (5.5 + at) * 3600)) for at in (hours, hours + 3))
+    return ["-s", "off-peak", "--p99", "0", "--time-zone", "+05:30", "--window", f"{begin}-{end}"]
+
+
+def steer(port, *words, code=0):
+    done = orrery("rebalance", "--json", *words, f"127.0.0.1:{port}")
+    if done.returncode != code:
+        check(False, f"rebalance {' '.join(words)}", done)
+    return json.loads(done.stdout)
+
+
+def kept(ports):
+    """The cluster keeps the plan: it goes on without the program, and any node steers it."""
+    at = f"127.0.0.1:{ports[0]}"
+    drain = ["--yes", "--drain", f"127.0.0.1:{ports[4]}", *weights(ports)]
+    before = owned(ports[4])
+    first = steer(ports[0], "--detach", *window(2), *drain)
+    check(wait_for(lambda: "waits for the next window" in orrery("rebalance", "--status", at).stdout, 10), "a plan waits for its window")
+    done = orrery("rebalance", *drain, at)
+    check(done.returncode == 65 and "--attach" in done.stderr, "a second plan is refused", done)
+    check(steer(ports[5], "--abort", "--rollback")["result"] == "aborted" and owned(ports[4]) == before, "aborted, nothing has moved")
+    steer(ports[0], "--attach", code=1)
+
+    run = subprocess.Popen([ORRERY, "rebalance", "--progress", "always", "--keys-per-second", "20", "--p99", "0", *drain, at],
+                           stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+    wait_for(lambda: owned(ports[4]) < before, 20)
+    run.send_signal(signal.SIGINT)
+    out, err = run.communicate(timeout=20)
+    check(run.returncode == 130 and "The cluster goes on" in err, "Ctrl-C ends only the program", out, err)
+    left = owned(ports[4])
+    check(wait_for(lambda: owned(ports[4]) < left, 20), "slots go on moving")
+    check(wait_for(lambda: re.search(rb"rebalance_p99_us:[1-9]", ask(ports[5], "INFO", "cluster")), 10), "nodes measure their clients")
+    check(steer(ports[2], "--pause")["result"] == "paused", "paused at another node")
+    said = steer(ports[0], "--resume", "--attach", "-s", "immediate")
+    check((said["result"], said["version"], said["moved_slots"], owned(ports[4])) == ("done", first["version"] + 1, before, 0),
+          "resumed with another strategy, it ends", said)
+    said = steer(ports[0], "--yes", *weights(ports))
+    check(said["result"] == "done" and not plan(ports)["moves"], "gradual with its defaults fills the node again", said)
+    check(steer(ports[0], "--yes", *weights(ports))["slots"] == 0, "JSON also if nothing has to move")
+
+
+def hot_key(kind, ports):
+    """A key that is hot by itself is named; --measure forgets it once it is cold."""
+    for port in ports:
+        ask(port, "CONFIG", "SET", "cluster-slot-stats-enabled", "yes")
+    for port in list(ports[:5]) * 5:
+        ask(port, "SET", "celebrity", "x" * 10000)
+    planned = plan(ports, "--by", "load")
+    slot = ask(ports[0], "CLUSTER", "KEYSLOT", "celebrity")
+    check({"slot": slot, "key": "celebrity"} in planned["hot_keys"] and not any(m["first"] <= slot <= m["last"] for m in planned["moves"]),
+          f"{kind}: a hot key is named, and stays", planned["hot_keys"])
+    check(slot not in plan(ports, "--by", "load", "--measure", "50ms")["hot_slots"], f"{kind}: --measure counts only the present")
+
+
+def watched_node_dies(ports):
+    """The program watches a plan through a node that dies, and goes on at another one."""
+    before = owned(ports[3])
+    with subprocess.Popen([ORRERY, "rebalance", "--yes", "--json", "--keys-per-second", "1000", "--p99", "0", "--drain",
+                           f"127.0.0.1:{ports[3]}", "--threshold", "100", f"127.0.0.1:{ports[4]}"], stdout=subprocess.PIPE) as run:
+        wait_for(lambda: owned(ports[3]) < before, 20)
+        children[4].kill()
+        children[4].wait()
+        start("orreryd", ports[4])
+        said = json.loads(run.communicate(timeout=100)[0])
+    check(said["result"] == "done" and said["slots"] == before > 0 and owned(ports[3]) == 0,
+          "the watched target is killed and restarts; the plan ends", said)
+
+
 def interrupted(kind, ports):
     """Killed in the middle, then stopped by Ctrl-C; each time the next run goes on."""
-    words = [ORRERY, "rebalance", "--yes", "-s", "gradual", "--keys-per-second", "400", "--p99", "0", "--drain", f"127.0.0.1:{ports[3]}",
-             *weights(ports), f"127.0.0.1:{ports[0]}"]
+    words = [ORRERY, "rebalance", "--yes", "-s", "gradual", "--keys-per-second", "200", "--p99", "0", "--drain", f"127.0.0.1:{ports[3]}",
+             *(["--method", "keys"] if kind == "orreryd" else []), *weights(ports), f"127.0.0.1:{ports[0]}"]
     before = owned(ports[3])
     first = subprocess.Popen(words, stdout=subprocess.DEVNULL)
     check(wait_for(lambda: owned(ports[3]) < before - 5, 20), f"{kind}: a node is drained")
@@ -104,8 +175,8 @@ def interrupted(kind, ports):
     check(second.returncode == 130 and "the same command goes on" in err and "half moved" not in err, f"{kind}: Ctrl-C finishes what moves",
           out, err)
     check(wait_for(lambda: is_whole(ports[0]), 10), f"{kind}: and leaves no slot open", cluster("check", f"127.0.0.1:{ports[0]}")[1])
-    done = orrery("rebalance", "--yes", "-s", "immediate", "--drain", f"127.0.0.1:{ports[3]}", *weights(ports), f"127.0.0.1:{ports[0]}",
-                  text=f"{kind}: the same command ends it")
+    done = orrery("rebalance", "--yes", *window(-1), "--drain", f"127.0.0.1:{ports[3]}", *weights(ports), f"127.0.0.1:{ports[0]}",
+                  text=f"{kind}: the same command ends it, in a window")
     check(wait_for(lambda: owned(ports[3]) == 0, 5), f"{kind}: the node is empty", done)
 
 
@@ -135,11 +206,16 @@ def failover(kind, ports):
           f"{kind}: the cluster is whole")
 
 
-def refusals(ports):
+def refusals(kind, ports):
     at = f"127.0.0.1:{ports[0]}"
     for words, part in (((at,), "add --yes"), (("--yes",), "address"), (("--yes", "-s", "quick", at), "not 'quick'"),
                         (("--yes", "-s", "off-peak", at), "wants --window"), (("--yes", "--window", "25:00-26:00", at), "is not written as"),
-                        (("--yes", "--time-zone", "Mars/Base", at), "knows no zone"), (("--yes", "--drain", "x", at), "no primary 'x'")):
+                        (("--yes", "--time-zone", "Mars/Base", at), "knows no zone"), (("--yes", "--drain", "x", at), "no primary 'x'"),
+                        (("--pause", "--abort", at), "only one of"), (("--rollback", at), "needs --abort"),
+                        (("--attach", "--drain", "x", at), "for a new plan"), (("--attach", "--p99", "1ms", at), "needs --strategy"),
+                        (("--yes", "--quiet-hours", "3", at), "need --strategy off-peak"),
+                        (("--yes", "--detach", "--method", "keys", at), "--detach needs"),
+                        *([(("--pause", at), "keeps no plans")] if kind != "orreryd" else [])):
         done = orrery("rebalance", *words)
         check(done.returncode == 64 and part in done.stderr, f"refused: {' '.join(words)}", done)
     done = orrery("plan", "--by", "load", at)
@@ -155,6 +231,8 @@ def scene(kind):
         load.start()
     wait_for(lambda: all(load.count >= 1200 for load in loads), 30)
     grow(kind, ports)
+    if kind == "orreryd":
+        kept(ports)
     interrupted(kind, ports)
     left_open(kind, ports)
     for load in loads:
@@ -166,8 +244,12 @@ def scene(kind):
           f"{kind}: {sum(load.count for load in loads)} requests, no error, nothing lost",
           [(load.lost[:3], load.dead, load.client.errors[:3]) for load in loads])
     check(told["MOVED"] > 0, f"{kind}: and the moves did meet the clients: {told}")
-    refusals(ports)
+    refusals(kind, ports)
+    if kind != "redis":
+        hot_key(kind, ports)
     failover(kind, ports)
+    if kind == "orreryd":
+        watched_node_dies(ports)
     for load in loads:
         load.client.ports = [ports[0]]
         load.client.owner.clear()

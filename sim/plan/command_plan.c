@@ -81,6 +81,9 @@ print_plan(const SimOptions *options, const SimPlanNodes *nodes, const OrrPlan *
         sim_plan_print_json(nodes, plan, survey, estimate, stdout);
     } else {
         sim_plan_print(nodes, plan, by == NULL || strcmp(by, "slots") == 0, stdout);
+        if (survey != NULL) {
+            sim_plan_print_hot_keys(survey, stdout);
+        }
         if (survey != NULL && plan->move_count != 0) {
             sim_estimate_print(survey, estimate, stdout);
         }
@@ -113,13 +116,6 @@ plan_file(const SimOptions *options, const char *path)
     return status;
 }
 
-static bool
-weighs_bytes(const SimOptions *options)
-{
-    return g_strcmp0(sim_options_get(options, "by"), "bytes") == 0 ||
-           sim_options_has(options, "room");
-}
-
 static int
 plan_cluster(const SimOptions *options, const char *address)
 {
@@ -138,10 +134,9 @@ plan_cluster(const SimOptions *options, const char *address)
     }
     if (!sim_access_read_address(address, &host, &port, &error) ||
         (access = sim_access_new(options, &error)) == NULL ||
-        (survey = sim_survey_new(access, host, port, weighs_bytes(options), &error)) == NULL ||
+        (survey = sim_planning_survey(options, access, host, port, &error)) == NULL ||
         !sim_planning_each(survey->nodes, options, "add", sim_plan_nodes_add, &error) ||
-        (plan = sim_planning_make(survey->nodes, survey->figures, options, "servers that count",
-                                  &error)) == NULL ||
+        (plan = sim_planning_live(survey, options, &error)) == NULL ||
         !sim_estimate(survey, plan, options, &estimate, &error)) {
         orr_plan_free(plan);
         return sim_arguments_fault("plan", error);
@@ -172,6 +167,9 @@ sim_command_plan(int count, char **words)
     if (given[0] != NULL && given[1] != NULL) {
         return sim_options_usage("plan", "one file or address, please, not '%s' as well",
                                  given[1]);
+    }
+    if (!is_cluster(given[0]) && sim_options_has(options, "measure")) {
+        return sim_options_usage("plan", "--measure needs the address of a cluster");
     }
     return is_cluster(given[0]) ? plan_cluster(options, given[0])
                                 : plan_file(options, given[0]);

@@ -1,5 +1,7 @@
 #include "estimate.h"
 
+#include <orrery/rebalance.h>
+
 #include "strategy.h"
 
 /* A slot needs six answers, one after the other. During one of them, MIGRATE, the source waits
@@ -13,6 +15,9 @@
 static OrrTime
 time_of_source(const SimSurvey *survey, uint32_t slots, uint64_t keys)
 {
+    if (survey->keeps_plans) {
+        return (OrrTime)keys * survey->key_ns; /* it streams them, and waits for nobody */
+    }
     return slots * survey->trip_ns * TRIPS_OF_SOURCE +
            (OrrTime)keys * survey->key_ns * DUMPS_OF_KEY;
 }
@@ -44,12 +49,25 @@ sim_estimate_work(const SimSurvey *survey, const OrrPlan *plan, uint32_t concurr
     return work;
 }
 
+OrrTime
+sim_estimate_time(const OrrPaceSettings *settings, const OrrPaceWork *work)
+{
+    OrrPaceSettings assumed = *settings;
+
+    if (settings->quiet_hours == 0) {
+        return orr_pace_estimate(settings, g_get_real_time() / 1000, work);
+    }
+    assumed.zone = (OrrPaceZone){0};
+    assumed.windows[0] =
+        (OrrPaceWindow){(uint16_t)((ORR_PACE_HOURS - settings->quiet_hours) * 60), 0, 0};
+    assumed.window_count = 1;
+    return orr_pace_estimate(&assumed, 0, work);
+}
+
 bool
 sim_estimate(const SimSurvey *survey, const OrrPlan *plan, const SimOptions *options,
              SimEstimate *estimate, GError **error)
 {
-    int64_t wall_ms = g_get_real_time() / 1000;
-
     for (int i = 0; i < ORR_PACE_STRATEGIES; i++) {
         OrrPaceSettings settings;
         bool windows = false;
@@ -57,10 +75,13 @@ sim_estimate(const SimSurvey *survey, const OrrPlan *plan, const SimOptions *opt
         if (!sim_strategy_read(options, (OrrPaceStrategy)i, &settings, &windows, error)) {
             return false;
         }
+        if (survey->keeps_plans && !sim_options_has(options, "concurrent")) {
+            settings.slots_max = ORR_REBALANCE_SLOTS;
+        }
         estimate->work = sim_estimate_work(survey, plan, settings.slots_max);
         estimate->known[i] = i != ORR_PACE_OFF_PEAK || windows;
         estimate->time_ns[i] =
-            estimate->known[i] ? orr_pace_estimate(&settings, wall_ms, &estimate->work) : 0;
+            estimate->known[i] ? sim_estimate_time(&settings, &estimate->work) : 0;
     }
     return true;
 }
@@ -68,7 +89,7 @@ sim_estimate(const SimSurvey *survey, const OrrPlan *plan, const SimOptions *opt
 char *
 sim_estimate_text(OrrTime time_ns)
 {
-    int64_t seconds = (time_ns + ORR_NS_PER_S - 1) / ORR_NS_PER_S;
+    int64_t seconds = time_ns / ORR_NS_PER_S + (time_ns % ORR_NS_PER_S != 0);
 
     if (time_ns == ORR_NEVER) {
         return g_strdup("more than a year");

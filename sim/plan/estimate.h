@@ -21,5 +21,7 @@ bool sim_estimate(const SimSurvey *survey, const OrrPlan *plan, const SimOptions
 void sim_estimate_print(const SimSurvey *survey, const SimEstimate *estimate, FILE *out);
 /* "1 h 20 min", with the precision that an estimate has. Owned by the caller. */
 char *sim_estimate_text(OrrTime time_ns);
+/* How long the work takes from now on. Quiet hours are assumed to have just ended. */
+OrrTime sim_estimate_time(const OrrPaceSettings *settings, const OrrPaceWork *work);
 
 #endif

@@ -137,6 +137,16 @@ sim_plan_print(const SimPlanNodes *nodes, const OrrPlan *plan, bool by_slots, FI
     print_hot(plan, out);
 }
 
+void
+sim_plan_print_hot_keys(const SimSurvey *survey, FILE *out)
+{
+    for (guint i = 0; i < survey->hot_keys->len; i++) {
+        const SimHotKey *hot = &g_array_index(survey->hot_keys, SimHotKey, i);
+
+        fprintf(out, "  slot %u has the key \"%s\"\n", hot->slot, hot->key);
+    }
+}
+
 static void
 print_json_shards(const SimPlanNodes *nodes, const OrrPlan *plan, FILE *out)
 {
@@ -177,7 +187,14 @@ print_json_estimate(const SimSurvey *survey, const SimEstimate *estimate, FILE *
             fputs("null", out);
         }
     }
-    fputs("},\"notes\":[", out);
+    fputs("},\"hot_keys\":[", out);
+    for (guint i = 0; i < survey->hot_keys->len; i++) {
+        const SimHotKey *hot = &g_array_index(survey->hot_keys, SimHotKey, i);
+        g_autofree char *key = sim_json_quoted(hot->key);
+
+        fprintf(out, "%s{\"slot\":%u,\"key\":%s}", i == 0 ? "" : ",", hot->slot, key);
+    }
+    fputs("],\"notes\":[", out);
     for (guint i = 0; i < survey->notes->len; i++) {
         g_autofree char *note = sim_json_quoted(g_ptr_array_index(survey->notes, i));
 

@@ -221,3 +221,41 @@ sim_planning_make(SimPlanNodes *nodes, const SimPlanFigures *figures, const SimO
     g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE, "no node is left that can take slots");
     return NULL;
 }
+
+SimSurvey *
+sim_planning_survey(const SimOptions *options, const SimAccess *access, const char *host,
+                    uint16_t port, GError **error)
+{
+    const char *by = sim_options_get(options, "by");
+    const char *span = sim_options_get(options, "measure");
+    g_autoptr(SimSurvey) survey = NULL;
+    g_autofree char *why = NULL;
+    int64_t span_ns = 0;
+
+    if (span != NULL && (!config_quantity_read(CONFIG_DURATION, span, &span_ns, &why) ||
+                         span_ns <= 0 || g_strcmp0(by, "load") != 0)) {
+        g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
+                    "--measure needs a time such as 30s, and --by load");
+        return NULL;
+    }
+    survey =
+        sim_survey_new(access, host, port,
+                       g_strcmp0(by, "bytes") == 0 || sim_options_has(options, "room"), error);
+    if (survey == NULL || (span != NULL && !sim_survey_measure(survey, span_ns, error))) {
+        return NULL;
+    }
+    return g_steal_pointer(&survey);
+}
+
+OrrPlan *
+sim_planning_live(SimSurvey *survey, const SimOptions *options, GError **error)
+{
+    OrrPlan *plan = sim_planning_make(
+        survey->nodes, survey->figures, options,
+        "servers that count (CONFIG SET cluster-slot-stats-enabled yes)", error);
+
+    if (plan != NULL) {
+        sim_survey_hot_keys(survey, plan);
+    }
+    return plan;
+}

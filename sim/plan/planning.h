@@ -5,6 +5,7 @@
 #include "figures.h"
 #include "nodes.h"
 #include "option.h"
+#include "survey.h"
 
 /* Rows for the option table of a command. */
 #define SIM_PLANNING_OPTIONS                                                                   \
@@ -14,6 +15,7 @@
         {"zones", 0, "NODE=ZONE,...", "Zones of nodes; slots stay in their zone if possible"}, \
         {"room", 0, "NODE=SIZE,...", "Bytes that nodes can take, such as 10GB"},               \
         {"by", 0, "slots|keys|bytes|load", "What to balance; by default slots"},               \
+        {"measure", 0, "TIME", "--by load: count the next TIME only, not all the past"},       \
     {                                                                                          \
         "threshold", 0, "PERCENT", "Move nothing if all nodes are this near to their share: 5" \
     }
@@ -22,6 +24,10 @@
  * not known, such as "--loads FILE with". NULL: *error says what a person has to repair. */
 OrrPlan *sim_planning_make(SimPlanNodes *nodes, const SimPlanFigures *figures,
                            const SimOptions *options, const char *missing, GError **error);
+/* Asks a live cluster for what the options need; then plans for it as sim_planning_make(). */
+SimSurvey *sim_planning_survey(const SimOptions *options, const SimAccess *access,
+                               const char *host, uint16_t port, GError **error);
+OrrPlan *sim_planning_live(SimSurvey *survey, const SimOptions *options, GError **error);
 /* Calls `each` for every item of a list that may be given several times. */
 bool sim_planning_each(SimPlanNodes *nodes, const SimOptions *options, const char *name,
                        bool (*each)(SimPlanNodes *, const char *, GError **), GError **error);

@@ -117,6 +117,7 @@ sim_strategy_read(const SimOptions *options, OrrPaceStrategy strategy,
     int64_t slots = 0;
     int64_t keys = 0;
     int64_t bytes = 0;
+    int64_t hours = 0;
 
     *settings = orr_pace_settings(strategy);
     slots = settings->slots_max;
@@ -130,6 +131,8 @@ sim_strategy_read(const SimOptions *options, OrrPaceStrategy strategy,
                        &bytes, error) ||
         !read_quantity(options, "p99", CONFIG_DURATION, 0, 3600 * ORR_NS_PER_S,
                        &settings->p99_max_ns, error) ||
+        !read_quantity(options, "quiet-hours", CONFIG_COUNT, 1, ORR_PACE_HOURS - 1, &hours,
+                       error) ||
         !read_zone(sim_options_get(options, "time-zone"), &settings->zone, error)) {
         return false;
     }
@@ -146,6 +149,11 @@ sim_strategy_read(const SimOptions *options, OrrPaceStrategy strategy,
             return false;
         }
     }
-    *windows = settings->window_count != 0;
+    if (hours != 0 && settings->window_count != 0) {
+        g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE, "give either --window or --quiet-hours");
+        return false;
+    }
+    settings->quiet_hours = (uint32_t)hours;
+    *windows = settings->window_count != 0 || hours != 0;
     return true;
 }

@@ -58,6 +58,7 @@ on_info(void *context, uint32_t index, const SimAnswer *answer, const char *fail
         fail(look, index, answer != NULL && answer->text != NULL ? answer->text : failure);
         return;
     }
+    look->survey->keeps_plans &= strstr(answer->text, "\nrebalance_state:") != NULL;
     policy = field(answer->text, "maxmemory_policy");
     zone = field(answer->text, "availability_zone");
     most = number(answer->text, "maxmemory");
@@ -127,6 +128,7 @@ ask_primaries(SimSurvey *self, const char *host, bool *disagree, GError **error)
 {
     Look look = {.survey = self};
 
+    self->keeps_plans = true;
     g_array_set_size(self->nodes->open, 0);
     for (uint32_t i = 0; i < self->nodes->nodes->len; i++) {
         const SimPlanNode *node = sim_plan_node(self->nodes, i);
@@ -213,5 +215,6 @@ sim_survey_free(SimSurvey *survey)
     if (survey->samples != NULL) {
         g_array_unref(survey->samples);
     }
+    g_clear_pointer(&survey->hot_keys, g_array_unref);
     g_free(survey);
 }

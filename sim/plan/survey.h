@@ -14,6 +14,13 @@
 #include "nodes.h"
 #include "remote/hub.h"
 
+#define SIM_HOT_KEYS_MAX 5u /* that are named of one slot */
+
+typedef struct SimHotKey {
+    uint16_t slot;
+    char *key; /* escaped as in C */
+} SimHotKey;
+
 typedef struct SimSurvey {
     SimPlanNodes *nodes; /* with the open slots of all primaries */
     SimPlanFigures *figures;
@@ -23,6 +30,8 @@ typedef struct SimSurvey {
     uint32_t sampled; /* keys whose size was measured */
     OrrTime trip_ns;  /* from here to a node and back */
     OrrTime key_ns;   /* to serialise a key; 0: there were too few */
+    bool keeps_plans; /* every primary has CLUSTER REBALANCE */
+    GArray *hot_keys; /* of SimHotKey, or NULL: sim_survey_hot_keys() */
 } SimSurvey;
 
 /* `by_bytes`: the size of each slot matters, not only their sum. `access` must live as long.
@@ -34,5 +43,10 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(SimSurvey, sim_survey_free)
 
 /* survey_figures.c */
 bool sim_survey_figures(SimSurvey *survey, bool by_bytes, GError **error);
+/* Replaces processor time and traffic, which the servers sum up since they got a slot, by those
+ * of the next `span_ns`. */
+bool sim_survey_measure(SimSurvey *survey, OrrTime span_ns, GError **error);
+/* Asks for keys of the slots that the plan finds too hot. */
+void sim_survey_hot_keys(SimSurvey *survey, const OrrPlan *plan);
 
 #endif

@@ -71,6 +71,99 @@ on_stats(void *context, uint32_t node, const SimAnswer *answer, const char *fail
     }
 }
 
+static void
+ask_stats(Count *count)
+{
+    SimSurvey *survey = count->survey;
+
+    for (uint32_t i = 0; i < survey->nodes->nodes->len; i++) {
+        if (!sim_plan_node(survey->nodes, i)->failed) {
+            sim_hub_say(survey->hub, i, 0, (SimHubAsker){on_stats, count, i}, "CLUSTER",
+                        "SLOT-STATS", "SLOTSRANGE", "0", "16383", NULL);
+        }
+    }
+    sim_hub_finish(survey->hub);
+}
+
+static void
+keep_growth(uint64_t *figure, uint64_t later)
+{
+    if (*figure != ORR_PLAN_UNKNOWN) {
+        *figure = later != ORR_PLAN_UNKNOWN && later >= *figure ? later - *figure : later;
+    }
+}
+
+bool
+sim_survey_measure(SimSurvey *survey, OrrTime span_ns, GError **error)
+{
+    SimPlanFigures *first = survey->figures;
+    g_autofree SimPlanFigures *second = sim_plan_figures_new();
+    Count count = {.survey = survey};
+
+    if (!first->known[ORR_PLAN_CPU] && !first->known[ORR_PLAN_TRAFFIC]) {
+        return true;
+    }
+    g_usleep((gulong)(span_ns / ORR_NS_PER_US));
+    survey->figures = second;
+    ask_stats(&count);
+    survey->figures = first;
+    if (count.failure != NULL || count.without_stats != 0) {
+        g_set_error(error, SIM_FAULT, SIM_FAULT_IO, "measuring the load: %s",
+                    count.failure != NULL ? count.failure
+                                          : "a node refuses CLUSTER SLOT-STATS");
+        g_free(count.failure);
+        return false;
+    }
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        for (int i = ORR_PLAN_CPU; i <= ORR_PLAN_TRAFFIC; i++) {
+            keep_growth(&first->slots[slot].figure[i], second->slots[slot].figure[i]);
+        }
+    }
+    return true;
+}
+
+/* ---- keys of hot slots */
+
+static void
+clear_hot_key(gpointer data)
+{
+    g_free(((SimHotKey *)data)->key);
+}
+
+static void
+on_hot_keys(void *context, uint32_t slot, const SimAnswer *answer, const char *failure)
+{
+    SimSurvey *self = context;
+
+    (void)failure; /* The plan still names the slot. */
+    for (size_t i = 0; answer != NULL && i < answer->count && answer->items[i].text != NULL;
+         i++) {
+        SimHotKey hot = {(uint16_t)slot, g_strescape(answer->items[i].text, NULL)};
+
+        g_array_append_val(self->hot_keys, hot);
+    }
+}
+
+void
+sim_survey_hot_keys(SimSurvey *survey, const OrrPlan *plan)
+{
+    g_autofree char *most = g_strdup_printf("%u", SIM_HOT_KEYS_MAX);
+
+    survey->hot_keys = g_array_new(FALSE, FALSE, sizeof(SimHotKey));
+    g_array_set_clear_func(survey->hot_keys, clear_hot_key);
+    for (size_t i = 0; i < plan->hot_count; i++) {
+        uint16_t slot = plan->hot_slots[i];
+        g_autofree char *text = g_strdup_printf("%u", slot);
+
+        if (survey->nodes->owner[slot] != ORR_SLOT_UNOWNED) {
+            sim_hub_say(survey->hub, survey->nodes->owner[slot], 0,
+                        (SimHubAsker){on_hot_keys, survey, slot}, "CLUSTER", "GETKEYSINSLOT",
+                        text, most, NULL);
+            sim_hub_finish(survey->hub);
+        }
+    }
+}
+
 /* ---- CLUSTER COUNTKEYSINSLOT */
 
 static void
@@ -257,13 +350,7 @@ sim_survey_figures(SimSurvey *survey, bool by_bytes, GError **error)
     Count count = {.survey = survey};
     bool has_bytes;
 
-    for (uint32_t i = 0; i < survey->nodes->nodes->len; i++) {
-        if (!sim_plan_node(survey->nodes, i)->failed) {
-            sim_hub_say(survey->hub, i, 0, (SimHubAsker){on_stats, &count, i}, "CLUSTER",
-                        "SLOT-STATS", "SLOTSRANGE", "0", "16383", NULL);
-        }
-    }
-    sim_hub_finish(survey->hub);
+    ask_stats(&count);
     if (count.without_stats != 0 && count.failure == NULL) {
         g_free(survey->figures); /* A part of the nodes would count in another way. */
         survey->figures = sim_plan_figures_new();

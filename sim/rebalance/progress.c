@@ -4,7 +4,6 @@
 #include "report.h"
 
 #define BAR_SIZE 20u
-#define SLOT_KEYS 8.0 /* a slot takes as long as this number of keys */
 
 static double
 seconds_of(const SimRebalanceFigures *figures)
@@ -19,21 +18,31 @@ size_text(uint64_t bytes)
                               : g_strdup_printf("%.2f GB", (double)bytes / 1e9);
 }
 
+static double
+rate_of(const SimRebalanceFigures *figures)
+{
+    return figures->version != 0 ? (double)figures->keys_per_s
+                                 : (double)figures->keys / seconds_of(figures);
+}
+
 /* The keys that are left are not known exactly, so slots stand for them. */
 static char *
 time_left(const SimRebalanceFigures *figures)
 {
     uint32_t left = figures->slots - figures->slots_done - figures->slots_given_up;
+    double spent_s = figures->keys > 0 && rate_of(figures) > 0
+                         ? (double)figures->keys / rate_of(figures)
+                         : seconds_of(figures);
 
-    return figures->slots_done == 0 ? g_strdup("?")
-                                    : sim_estimate_text((OrrTime)(seconds_of(figures) * left /
-                                                                  figures->slots_done * 1e9));
+    return figures->slots_done == 0
+               ? g_strdup("?")
+               : sim_estimate_text(
+                     (OrrTime)(MIN(spent_s * left / figures->slots_done, 1e9) * 1e9));
 }
 
 void
-sim_progress_draw(const SimRebalance *run, FILE *out)
+sim_progress_draw(const SimRebalanceFigures *figures, FILE *out)
 {
-    const SimRebalanceFigures *figures = sim_rebalance_figures(run);
     uint32_t done =
         figures->slots == 0 ? BAR_SIZE : figures->slots_done * BAR_SIZE / figures->slots;
     g_autofree char *size = size_text(figures->bytes);
@@ -44,16 +53,15 @@ sim_progress_draw(const SimRebalance *run, FILE *out)
         fputs(i < done ? "█" : "░", out);
     }
     fprintf(out, " %u/%u slots  %" G_GUINT64_FORMAT " keys  %s  %.0f keys/s",
-            figures->slots_done, figures->slots, figures->keys, size,
-            (double)figures->keys / seconds_of(figures));
+            figures->slots_done, figures->slots, figures->keys, size, rate_of(figures));
     if (figures->p99_ns != 0) {
         fprintf(out, "  p99 %.1f ms", (double)figures->p99_ns / 1e6);
     }
     if (figures->retries != 0) {
         fprintf(out, "  %u retries", figures->retries);
     }
-    if (sim_rebalance_reason(run) == ORR_PACE_CLOSED && sim_rebalance_moving(run) == 0) {
-        fputs("  waits for the next window", out);
+    if (figures->waiting != NULL) {
+        fprintf(out, "  %s", figures->waiting);
     } else {
         fprintf(out, "  %s left", left);
     }
@@ -79,14 +87,14 @@ print_failures(const SimRebalanceFigures *figures, FILE *out)
         }
     }
     if (figures->last_reason != NULL) {
-        fprintf(out, "\nthe last reason: %s\n", figures->last_reason);
+        fprintf(out, "%sthe last reason: %s\n", comma[0] == ',' ? "\n" : "",
+                figures->last_reason);
     }
 }
 
 void
-sim_progress_summary(const SimRebalance *run, FILE *out)
+sim_progress_summary(const SimRebalanceFigures *figures, FILE *out)
 {
-    const SimRebalanceFigures *figures = sim_rebalance_figures(run);
     g_autofree char *size = size_text(figures->bytes);
 
     fprintf(out,
@@ -98,10 +106,8 @@ sim_progress_summary(const SimRebalance *run, FILE *out)
 }
 
 void
-sim_progress_json(const SimRebalance *run, const char *result, FILE *out)
+sim_progress_json(const SimRebalanceFigures *figures, const char *result, FILE *out)
 {
-    const SimRebalanceFigures *figures = sim_rebalance_figures(run);
-
     fprintf(out,
             "{\"result\":\"%s\",\"slots\":%u,\"moved_slots\":%u,\"given_up_slots\":%u,\"moved_"
             "keys\":"
@@ -113,7 +119,11 @@ sim_progress_json(const SimRebalance *run, const char *result, FILE *out)
         fprintf(out, "%s\"%s\":%u", i == 0 ? "" : ",", sim_failure_name((SimFailure)i),
                 figures->failures[i]);
     }
-    fputs("},\"last_reason\":", out);
+    fputc('}', out);
+    if (figures->version != 0) {
+        fprintf(out, ",\"version\":%" G_GUINT64_FORMAT, figures->version);
+    }
+    fputs(",\"last_reason\":", out);
     if (figures->last_reason != NULL) {
         g_autofree char *reason = sim_json_quoted(figures->last_reason);
 

@@ -7,11 +7,11 @@
 #include "rebalance.h"
 
 /* Draws over the line before. */
-void sim_progress_draw(const SimRebalance *run, FILE *out);
+void sim_progress_draw(const SimRebalanceFigures *figures, FILE *out);
 /* Removes the line. */
 void sim_progress_clear(FILE *out);
 /* What was done, and what failed. */
-void sim_progress_summary(const SimRebalance *run, FILE *out);
-void sim_progress_json(const SimRebalance *run, const char *result, FILE *out);
+void sim_progress_summary(const SimRebalanceFigures *figures, FILE *out);
+void sim_progress_json(const SimRebalanceFigures *figures, const char *result, FILE *out);
 
 #endif

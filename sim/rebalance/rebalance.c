@@ -5,7 +5,8 @@
 #define BACK_OFF_MAX_US INT64_C(30000000)
 
 SimRebalance *
-sim_rebalance_new(SimSurvey *survey, const SimMover *mover, const OrrPaceSettings *settings)
+sim_rebalance_new(SimSurvey *survey, const SimMover *mover, const OrrPaceSettings *settings,
+                  uint32_t retries)
 {
     SimRebalance *self = g_new0(SimRebalance, 1);
     OrrNow now = {g_get_monotonic_time() * ORR_NS_PER_US, g_get_real_time() / 1000};
@@ -14,8 +15,9 @@ sim_rebalance_new(SimSurvey *survey, const SimMover *mover, const OrrPaceSetting
     g_assert(status == ORR_OK); /* strategy.c has checked them */
     self->survey = survey;
     self->mover = mover;
-    self->strategy = settings->strategy;
-    self->keys_per_s = settings->keys_per_s;
+    self->settings = *settings;
+    self->retries = retries;
+    self->measured_us = g_get_monotonic_time();
     self->probe = sim_probe_new(survey);
     self->waiting = g_array_new(FALSE, TRUE, sizeof(Piece));
     self->moves = g_ptr_array_new();
@@ -49,6 +51,8 @@ sim_rebalance_add(SimRebalance *run, const SimMoveRange *range)
 
     run->figures.slots += sim_move_slots(range);
     g_array_append_val(run->waiting, piece);
+    sim_probe_add(run->probe, range->from);
+    sim_probe_add(run->probe, range->to);
 }
 
 void
@@ -88,12 +92,6 @@ sim_rebalance_figures(const SimRebalance *run)
     return &run->figures;
 }
 
-OrrPaceReason
-sim_rebalance_reason(const SimRebalance *run)
-{
-    return run->decision.reason;
-}
-
 /* ---- the pace */
 
 static void
@@ -106,32 +104,60 @@ tell_pace(SimRebalance *self, OrrPaceEvent event)
 }
 
 static void
+change_pace(SimRebalance *self)
+{
+    OrrNow now = {g_get_monotonic_time() * ORR_NS_PER_US, g_get_real_time() / 1000};
+    OrrStatus status = orr_pace_change(self->pace, now, &self->settings);
+
+    g_assert(status == ORR_OK);
+}
+
+/* Learning ends before the first move, whose own load would spoil the quiet hours. */
+static void
+learn_hours(SimRebalance *self, uint32_t load_ppm)
+{
+    gint64 now_us = g_get_monotonic_time();
+    int64_t span_ms = (now_us - self->measured_us) / 1000;
+
+    self->measured_us = now_us;
+    if (self->settings.quiet_hours > 0 && self->settings.window_count == 0 &&
+        load_ppm != ORR_PACE_UNKNOWN &&
+        orr_pace_hours_add(&self->hours, g_get_real_time() / 1000, span_ms, load_ppm) &&
+        orr_pace_hours_apply(&self->hours, &self->settings)) {
+        change_pace(self);
+    }
+}
+
+static void
 measure(SimRebalance *self)
 {
     OrrPaceEvent event = {.type = ORR_PACE_MEASURED};
+    bool closed = self->decision.reason == ORR_PACE_CLOSED && self->moves->len == 0;
 
     sim_probe_step(self->probe);
     if (sim_probe_take(self->probe, &event.p99_ns, &event.load_ppm)) {
         self->figures.p99_ns = event.p99_ns;
-        tell_pace(self, event);
+        learn_hours(self, event.load_ppm);
+        if (!closed) { /* a window must not open at the highest rate */
+            tell_pace(self, event);
+        }
+    }
+    self->figures.waiting = NULL;
+    if (closed) {
+        self->figures.waiting =
+            self->settings.window_count > 0 ? SIM_WAITS_FOR_WINDOW : SIM_WAITS_FOR_LEARNING;
     }
 }
 
-/* Clients may wait a fifth longer than before. A millisecond more is noise. */
+/* The p99 of a few hundred probes varies by a millisecond without any move. */
 void
-sim_rebalance_set_goal(SimRebalance *run, OrrPaceSettings *settings)
+sim_rebalance_set_goal(SimRebalance *run)
 {
-    OrrNow now = {g_get_monotonic_time() * ORR_NS_PER_US, g_get_real_time() / 1000};
-    OrrTime idle_ns;
+    OrrTime idle_ns = sim_probe_idle(run->probe);
 
-    for (guint i = 0; i < run->waiting->len; i++) {
-        sim_probe_add(run->probe, g_array_index(run->waiting, Piece, i).range.from);
-        sim_probe_add(run->probe, g_array_index(run->waiting, Piece, i).range.to);
-    }
-    idle_ns = sim_probe_idle(run->probe);
-    settings->p99_max_ns = idle_ns + MAX(idle_ns / 5, ORR_NS_PER_MS);
+    run->settings.p99_max_ns = MAX(orr_pace_target(idle_ns), idle_ns + ORR_NS_PER_MS);
     run->figures.begun_us = g_get_monotonic_time();
-    g_assert(orr_pace_change(run->pace, now, settings) == ORR_OK);
+    change_pace(run);
 }
 
 /* ---- what ended */
@@ -148,7 +174,9 @@ trouble_of(SimRebalance *self, uint32_t node)
 static gint64
 back_off(uint32_t attempts)
 {
-    return MIN(BACK_OFF_US << MIN(attempts, 10), BACK_OFF_MAX_US);
+    gint64 wait_us = MIN(BACK_OFF_US << MIN(attempts, 10), BACK_OFF_MAX_US);
+
+    return wait_us * g_random_int_range(75, 126) / 100;
 }
 
 /* Several moves fail together when a node has gone; that is one failure. */
@@ -189,7 +217,7 @@ on_failed(SimRebalance *self, const SimMove *move, uint32_t attempts)
     case SIM_FAILURES:
         break;
     }
-    if (piece.attempts > SIM_REBALANCE_RETRIES) {
+    if (piece.attempts > self->retries) {
         self->figures.slots_given_up += sim_move_slots(&piece.range);
         return;
     }
@@ -275,8 +303,8 @@ send_keys(SimRebalance *self)
     for (guint i = 0; i < self->moves->len && self->decision.keys != 0; i++) {
         SimMove *move = g_ptr_array_index(self->moves, i);
 
-        if (move->state == SIM_MOVE_READY &&
-            (self->strategy == ORR_PACE_IMMEDIATE || !is_sending(self, move->range.from))) {
+        if (move->state == SIM_MOVE_READY && (self->settings.strategy == ORR_PACE_IMMEDIATE ||
+                                              !is_sending(self, move->range.from))) {
             move->mover->send(move, self->decision.keys, self->decision.bytes);
         }
     }
@@ -326,14 +354,14 @@ choose(SimRebalance *self, gint64 now_us)
 static uint32_t
 slots_within_rate(const SimRebalance *self, const SimMoveRange *range, uint32_t slots_max)
 {
-    uint64_t left = self->keys_per_s * orr_pace_level(self->pace) / ORR_PACE_STEPS;
+    uint64_t left = self->settings.keys_per_s * orr_pace_level(self->pace) / ORR_PACE_STEPS;
     uint32_t slots = 1;
 
-    for (; self->strategy != ORR_PACE_IMMEDIATE && slots < slots_max; slots++) {
+    for (; self->settings.strategy != ORR_PACE_IMMEDIATE && slots < slots_max; slots++) {
         uint64_t keys =
             self->survey->figures->slots[range->first + slots].figure[ORR_PLAN_KEYS];
 
-        keys = keys == ORR_PLAN_UNKNOWN ? 0 : keys;
+        keys = (keys == ORR_PLAN_UNKNOWN ? 0 : keys) + ORR_PACE_SLOT_KEYS;
         if (keys > left) {
             return slots;
         }
@@ -385,8 +413,8 @@ give_up(SimRebalance *self)
     for (guint i = self->waiting->len; i-- > 0;) {
         const SimMoveRange *range = &g_array_index(self->waiting, Piece, i).range;
 
-        if (trouble_of(self, range->from)->rounds > SIM_REBALANCE_RETRIES ||
-            trouble_of(self, range->to)->rounds > SIM_REBALANCE_RETRIES) {
+        if (trouble_of(self, range->from)->rounds > self->retries ||
+            trouble_of(self, range->to)->rounds > self->retries) {
             self->figures.slots_given_up += sim_move_slots(range);
             g_array_remove_index(self->waiting, i);
         }

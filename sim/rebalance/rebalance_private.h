@@ -22,8 +22,10 @@ struct SimRebalance {
     const SimMover *mover;
     OrrPace *pace;
     SimProbe *probe;
-    OrrPaceStrategy strategy;
-    uint64_t keys_per_s;
+    OrrPaceSettings settings;
+    OrrPaceHours hours;
+    gint64 measured_us;
+    uint32_t retries; /* in a row, at most */
     GArray *waiting;  /* of Piece */
     GPtrArray *moves; /* of SimMove */
     GArray *troubles; /* of Trouble, by node; as long as needed */

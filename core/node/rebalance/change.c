@@ -1,8 +1,9 @@
 /* change.c - changes the plan in two rounds with the voters: see keeper.h. */
 #include "node/rebalance/keeper.h"
 
-#define CHANCE_BITS 12u /* the low bits of a ballot, so that two nodes rarely choose the same  \
-                         */
+#define CHANCE_BITS                                                                            \
+    12u /* the low bits of a ballot, so that two nodes rarely choose the same                  \
+         */
 #define ATTEMPT_NS (500 * ORR_NS_PER_MS) /* for the first attempt; later ones get longer */
 #define YIELD_NS (20 * ORR_NS_PER_MS)    /* the same, after another node's ballot has won */
 #define DOUBLINGS_MAX 4u

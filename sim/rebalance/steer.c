@@ -1,0 +1,315 @@
+#include "steer.h"
+
+#include <signal.h>
+
+#include "balance/arguments.h"
+#include "balance/fault.h"
+#include "command.h"
+#include "plan/planning.h"
+#include "plan/strategy.h"
+#include "progress.h"
+
+#define LOOK_US 100000u
+#define SILENCE_MAX_US INT64_C(60000000) /* without an answer of any node */
+#define LOOKS_OF_NODE 50u /* without progress: the node may be cut off from the others */
+
+static volatile sig_atomic_t interrupts;
+
+static void
+on_signal(int number)
+{
+    (void)number;
+    interrupts++;
+}
+
+void
+sim_interrupts_catch(void)
+{
+    struct sigaction action = {.sa_handler = on_signal};
+
+    (void)sigaction(SIGINT, &action, NULL);
+    (void)sigaction(SIGTERM, &action, NULL);
+    (void)signal(SIGPIPE, SIG_IGN);
+}
+
+int
+sim_interrupts(void)
+{
+    return interrupts;
+}
+
+/* ---- showing */
+
+static const char *
+waiting_text(const OrrRebalanceView *view)
+{
+    static const char *const texts[ORR_REBALANCE_WAITS] = {
+        [ORR_REBALANCE_FOR_WINDOW] = SIM_WAITS_FOR_WINDOW,
+        [ORR_REBALANCE_FOR_LEARNING] = SIM_WAITS_FOR_LEARNING,
+        [ORR_REBALANCE_FOR_RETRY] = "waits to try again",
+        [ORR_REBALANCE_FOR_SOURCE] = "waits for a source",
+    };
+
+    return view->state == ORR_REBALANCE_RUNNING ? texts[view->waiting]
+                                                : orr_rebalance_state_name(view->state);
+}
+
+/* The figures borrow from the view. */
+static SimRebalanceFigures
+figures_of(OrrRebalanceView *view)
+{
+    SimRebalanceFigures figures = {
+        .version = view->version,
+        .slots = view->slots,
+        .slots_done = view->slots_done,
+        .slots_given_up = view->slots_given_up,
+        .keys = view->keys,
+        .bytes = view->bytes,
+        .keys_per_s = view->keys_per_s,
+        .retries = (uint32_t)view->retries,
+        .last_reason = view->last_reason[0] != '\0' ? view->last_reason : NULL,
+        .waiting = waiting_text(view),
+        .p99_ns = view->p99_ns,
+        .begun_us = g_get_monotonic_time() - view->running_ms * 1000,
+    };
+
+    figures.failures[SIM_FAILURE_TARGET_FULL] =
+        (uint32_t)view->failures[ORR_REBALANCE_TARGET_FULL];
+    figures.failures[SIM_FAILURE_TARGET_GONE] =
+        (uint32_t)view->failures[ORR_REBALANCE_TARGET_GONE];
+    figures.failures[SIM_FAILURE_MAP_CHANGED] =
+        (uint32_t)view->failures[ORR_REBALANCE_CONFLICT];
+    figures.failures[SIM_FAILURE_OTHER] = (uint32_t)view->failures[ORR_REBALANCE_OTHER];
+    return figures;
+}
+
+static void
+show(const SimSteer *self, OrrRebalanceView *view)
+{
+    SimRebalanceFigures figures = figures_of(view);
+    const char *state = orr_rebalance_state_name(view->state);
+    bool waits = view->state == ORR_REBALANCE_RUNNING && figures.waiting != NULL;
+
+    if (sim_options_has(self->options, "json")) {
+        sim_progress_json(&figures, state, stdout);
+    } else if (view->state == ORR_REBALANCE_NONE) {
+        fputs("The cluster has no plan.\n", stdout);
+    } else {
+        printf("plan %" G_GUINT64_FORMAT " (%s): %s\n", view->version,
+               orr_pace_strategy_name(view->strategy), waits ? figures.waiting : state);
+        sim_progress_summary(&figures, stdout);
+    }
+    fflush(stdout);
+}
+
+/* ---- watching */
+
+/* A retry is never silent, but the same reason is not repeated. */
+static void
+show_news(const SimSteer *self, const OrrRebalanceView *before, OrrRebalanceView *view)
+{
+    SimRebalanceFigures figures = figures_of(view);
+
+    if (self->progress) {
+        sim_progress_clear(stderr);
+    }
+    if (view->retries > before->retries &&
+        strcmp(view->last_reason, before->last_reason) != 0) {
+        fprintf(stderr, "A move failed: %s\n", view->last_reason);
+    }
+    if (self->progress) {
+        sim_progress_draw(&figures, stderr);
+    }
+}
+
+/* Follows the plan of `view` until its end or a signal. */
+static bool
+follow(const SimSteer *self, OrrRebalanceView *view, GError **error)
+{
+    gint64 heard_us = g_get_monotonic_time();
+    unsigned looks = 0;
+
+    while (orr_rebalance_is_active(view->state) && interrupts == 0) {
+        OrrRebalanceView next;
+
+        g_usleep(LOOK_US);
+        if (!sim_kept_status(self->kept, &next, error)) {
+            if (g_get_monotonic_time() - heard_us > SILENCE_MAX_US) {
+                return false;
+            }
+            g_clear_error(error);
+            sim_kept_turn(self->kept);
+            continue;
+        }
+        heard_us = g_get_monotonic_time();
+        looks = next.slots_done == view->slots_done ? looks + 1 : 0;
+        if (next.version > view->version) {
+            g_set_error(error, SIM_FAULT, SIM_FAULT_DATA,
+                        "the plan has ended, and a newer one has replaced it; see --status");
+            return false;
+        }
+        if (next.version < view->version || looks == LOOKS_OF_NODE) {
+            sim_kept_turn(self->kept);
+            looks = 0;
+            continue;
+        }
+        show_news(self, view, &next);
+        *view = next;
+    }
+    return true;
+}
+
+static int
+conclude(const SimSteer *self, bool watches)
+{
+    OrrRebalanceView view;
+    GError *error = NULL;
+    bool known =
+        sim_kept_status(self->kept, &view, &error) && (!watches || follow(self, &view, &error));
+
+    if (watches && self->progress) {
+        sim_progress_clear(stderr);
+    }
+    if (!known) {
+        return sim_arguments_fault("rebalance", error);
+    }
+    show(self, &view);
+    if (!watches) {
+        return SIM_EXIT_HELD;
+    }
+    if (orr_rebalance_is_active(view.state)) {
+        fprintf(stderr,
+                "The cluster goes on. To watch or stop it:\n  orrery rebalance "
+                "--attach|--pause|--abort %s\n",
+                self->address);
+        return SIM_EXIT_INTERRUPTED;
+    }
+    return view.slots_done == view.slots || sim_options_has(self->options, "abort")
+               ? SIM_EXIT_HELD
+               : SIM_EXIT_NOT_ALL;
+}
+
+int
+sim_steer_start(const SimSteer *steer, const OrrRebalanceStart *start)
+{
+    char **words = orr_rebalance_start_words(start);
+    GError *error = NULL;
+    bool started = false;
+
+    sim_interrupts_catch();
+    started = sim_kept_order(steer->kept, words, &error);
+    orr_rebalance_words_free(words);
+    return started ? conclude(steer, !sim_options_has(steer->options, "detach"))
+                   : sim_arguments_fault("rebalance", error);
+}
+
+/* ---- orders */
+
+static unsigned
+count_actions(const SimOptions *options)
+{
+    return (unsigned)(sim_options_has(options, "pause") + sim_options_has(options, "resume") +
+                      sim_options_has(options, "abort") + sim_options_has(options, "status"));
+}
+
+bool
+sim_steer_is_wanted(const SimOptions *options)
+{
+    return count_actions(options) > 0 || sim_options_has(options, "attach") ||
+           sim_options_has(options, "rollback");
+}
+
+static const char *
+first_given(const SimOptions *options, const SimOption *rows)
+{
+    while (rows->name != NULL && !sim_options_has(options, rows->name)) {
+        rows++;
+    }
+    return rows->name;
+}
+
+static int
+check_options(const SimOptions *options)
+{
+    static const SimOption of_plans[] = {
+        SIM_PLANNING_OPTIONS, {.name = "method"}, {.name = "retries"}, {0}};
+    static const SimOption of_paces[] = {SIM_STRATEGY_OPTIONS, {0}};
+    const char *planning = first_given(options, of_plans);
+    const char *pacing = first_given(options, of_paces);
+
+    if (count_actions(options) > 1) {
+        return sim_options_usage("rebalance",
+                                 "give only one of --status, --pause, --resume and --abort");
+    }
+    if (sim_options_has(options, "rollback") && !sim_options_has(options, "abort")) {
+        return sim_options_usage("rebalance", "--rollback needs --abort");
+    }
+    if (planning != NULL) {
+        return sim_options_usage("rebalance", "--%s is for a new plan, not for the present one",
+                                 planning);
+    }
+    if (sim_options_has(options, "status") && sim_options_has(options, "strategy")) {
+        return sim_options_usage(
+            "rebalance", "--status changes nothing; give --strategy with --attach or --resume");
+    }
+    if (pacing != NULL && !sim_options_has(options, "strategy")) {
+        return sim_options_usage(
+            "rebalance", "--%s needs --strategy, because the whole pace is replaced", pacing);
+    }
+    return SIM_EXIT_HELD;
+}
+
+static bool
+give_order(const SimSteer *self, const char *command, uint64_t version, GError **error)
+{
+    g_autofree char *line = g_strdup_printf("%s VERSION %" G_GUINT64_FORMAT, command, version);
+    g_auto(GStrv) words = g_strsplit(version != 0 ? line : command, " ", -1);
+
+    return sim_kept_order(self->kept, words, error);
+}
+
+static bool
+change_pace(const SimSteer *self, const OrrPaceSettings *pace, uint64_t version, GError **error)
+{
+    char **words = orr_rebalance_pace_words(pace);
+    g_autofree char *command = g_strjoinv(" ", words);
+
+    orr_rebalance_words_free(words);
+    return give_order(self, command, version, error);
+}
+
+static const char *
+command_of(const SimOptions *options)
+{
+    if (sim_options_has(options, "abort")) {
+        return sim_options_has(options, "rollback") ? "CLUSTER REBALANCE ABORT ROLLBACK"
+                                                    : "CLUSTER REBALANCE ABORT FINISH";
+    }
+    if (sim_options_has(options, "pause")) {
+        return "CLUSTER REBALANCE PAUSE";
+    }
+    return sim_options_has(options, "resume") ? "CLUSTER REBALANCE RESUME" : NULL;
+}
+
+int
+sim_steer(const SimSteer *steer, const OrrPaceSettings *pace)
+{
+    const SimOptions *options = steer->options;
+    const char *command = command_of(options);
+    bool watches = sim_options_has(options, "attach") || sim_options_has(options, "abort");
+    int status = check_options(options);
+    OrrRebalanceView view;
+    GError *error = NULL;
+
+    if (status != SIM_EXIT_HELD) {
+        return status;
+    }
+    if (!sim_kept_status(steer->kept, &view, &error) ||
+        (sim_options_has(options, "strategy") &&
+         !change_pace(steer, pace, view.version, &error)) ||
+        (command != NULL && !give_order(steer, command, view.version, &error))) {
+        return sim_arguments_fault("rebalance", error);
+    }
+    sim_interrupts_catch();
+    return conclude(steer, watches && !sim_options_has(options, "detach"));
+}

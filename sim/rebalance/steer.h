@@ -1,0 +1,28 @@
+/* steer.h - `orrery rebalance` on a cluster that keeps the plan: hands a plan over, watches it,
+ * and passes on --pause, --resume and --abort. Functions return the exit code. */
+#ifndef SIM_REBALANCE_STEER_H
+#define SIM_REBALANCE_STEER_H
+
+#include "kept.h"
+
+#define SIM_EXIT_NOT_ALL 1 /* slots have not moved */
+
+typedef struct SimSteer {
+    const SimOptions *options;
+    const char *address; /* as the person wrote it */
+    SimKept *kept;
+    bool progress;
+} SimSteer;
+
+/* Submits the plan, and watches it unless --detach is given. */
+int sim_steer_start(const SimSteer *steer, const OrrRebalanceStart *start);
+/* True if the options are about the cluster's present plan, not about a new one. */
+bool sim_steer_is_wanted(const SimOptions *options);
+/* Does what those options say. `pace` applies if --strategy is given. */
+int sim_steer(const SimSteer *steer, const OrrPaceSettings *pace);
+
+/* From now on SIGINT and SIGTERM are only counted. */
+void sim_interrupts_catch(void);
+int sim_interrupts(void);
+
+#endif
