@@ -46,6 +46,7 @@ static const Fault FAULTS[] = {
     {MUTE, FIRST},
     {POWER_CUT, FIRST | SECOND | FIRST_REPLICA | SECOND_REPLICA | OTHERS},
     /* with replicas only */
+    {ISOLATE, FIRST | SECOND | SECOND_REPLICA},
     {KILL, FIRST_REPLICA},
     {KILL, SECOND_REPLICA},
     {POWER_CUT, SECOND | SECOND_REPLICA},
@@ -53,7 +54,7 @@ static const Fault FAULTS[] = {
     {FAIL_OVER, FIRST_REPLICA},
     {FAIL_OVER, SECOND_REPLICA},
 };
-#define FAULTS_OF_REPLICAS 6u
+#define FAULTS_OF_REPLICAS 7u
 
 /* A fault in one case. */
 typedef struct Strike {
@@ -598,6 +599,10 @@ fault_enumerate(const FaultSubject *subject, const FaultOptions *options)
 
         if (options->only != 0 ? options->only != i + 1
                                : (i / faults + i % faults) % MAX(options->stride, 1) != 0) {
+            continue;
+        }
+        if (options->fault != NULL &&
+            !g_str_has_prefix(KIND_NAMES[run.strikes[0].fault->kind], options->fault)) {
             continue;
         }
         if (options->second_seed != 0) {

@@ -38,6 +38,7 @@ typedef struct FaultOptions {
     /* Not 0: each case has a second fault, drawn with this seed, at one of the next messages.
      */
     uint64_t second_seed;
+    const char *fault;    /* only faults whose name begins so; or NULL */
     bool expects_failure; /* it stops at the first case that fails, and prints only that */
 } FaultOptions;
 

@@ -37,6 +37,7 @@ start(Box *box)
     char id[ORR_ID_HEX_SIZE + 1];
     char line[160];
 
+    box->nodes[target].disk_ns = cluster->replicas == 0 ? 5 * ORR_NS_PER_MS : 0;
     orr_id_format(&box->nodes[target].config.id, id);
     snprintf(line, sizeof line, "CLUSTER MIGRATESLOTS SLOTSRANGE " SLOTS " NODE %s", id);
     if (cluster->imports) {
@@ -80,7 +81,7 @@ enumerate(const Cluster *which, uint64_t planted, const FaultOptions *options)
     FaultSubject subject = {.name = which->name,
                             .settings = orr_settings_default(),
                             .replicas = which->replicas,
-                            .empty = which->target == 3,
+                            .empty = which->target == 3 || which->voters == ORR_VOTERS_ALL,
                             .sides = {0, which->target},
                             .start = start,
                             .counts = counts,
@@ -101,15 +102,17 @@ miss_plants(FaultOptions options)
     static const struct {
         unsigned bit;
         size_t cluster;
-    } PLANTS[] = {{ORR_PLANT_BIT_RANGE_UNPAUSED, 0},
-                  {ORR_PLANT_BIT_STAGED_VISIBLE, 0},
-                  {ORR_PLANT_BIT_STAGED_DROPPED, 1},
-                  {ORR_PLANT_BIT_RANGE_UNBOUND, 2},
-                  {ORR_PLANT_BIT_MOVED_UNREPLICATED, 1}};
+        const char *fault;
+    } PLANTS[] = {{ORR_PLANT_BIT_RANGE_UNPAUSED, 0, "lose"},
+                  {ORR_PLANT_BIT_STAGED_VISIBLE, 0, "lose"},
+                  {ORR_PLANT_BIT_STAGED_DROPPED, 1, "restart"},
+                  {ORR_PLANT_BIT_RANGE_UNBOUND, 2, "isolate"},
+                  {ORR_PLANT_BIT_MOVED_UNREPLICATED, 1, "cut the power"}};
     size_t missed = 0;
 
     options.expects_failure = true;
     for (size_t i = 0; i < G_N_ELEMENTS(PLANTS); i++) {
+        options.fault = PLANTS[i].fault;
         printf("planted bug %u: ", PLANTS[i].bit);
         if (enumerate(&CLUSTERS[PLANTS[i].cluster], UINT64_C(1) << PLANTS[i].bit, &options)
                 .failures == 0) {

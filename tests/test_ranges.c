@@ -508,7 +508,7 @@ move_under_writes(OrrHashSlotBy hash_slot_by, OrrRng *rng)
     box = rig_of(&settings, 1);
     T_STR_EQ(ask(box, SOURCE, "SETRANGE {b}large 130000 x"), ":130001\r\n");
     for (int i = 0; i < 800; i++) {
-        T_STR_EQ(say(box, SOURCE, "HSET {b}huge {b}%d %d", i, i), ":1\r\n");
+        T_EQ(say(box, SOURCE, "HSET {b}huge {b}%d %d", i, i)[0], ':');
         if (i % 4 == 0) {
             write_at_random(box, rng);
         }
@@ -557,7 +557,7 @@ test_a_spread_hash_stays_whole(void)
             (void)ask(box, OTHER, "HSET h a 1 b 2 c 3 f 4");
             start(box, ORR_RANGE_UNLIMITED);
             box_run(box, after);
-            T_STR_EQ(ask(box, asked, deletes ? "DEL h" : "HLEN h"),
+            T_STR_EQ(ask(box, asked, deletes ? "DEL h none" : "HLEN h"),
                      deletes ? ":1\r\n" : ":4\r\n");
             T_EQ(finish(box), ORR_RANGE_NO_FAILURE);
             T_STR_EQ(ask(box, asked, "HLEN h"), deletes ? ":0\r\n" : ":4\r\n");

@@ -57,6 +57,7 @@ orr_forward_new(const OrrNode *node, OrrMergeKind merge)
 
     forward->protocol = 2;
     forward->merge = merge;
+    forward->map = orr_slotmap_change(node->context.slotmap);
     forward->until = orr_forward_patience(node);
     forward->parts = g_ptr_array_new_with_free_func(free_part);
     return forward;
@@ -333,6 +334,7 @@ fail_part(OrrForwardPart *part)
     g_byte_array_set_size(part->answer, 0);
     g_byte_array_append(part->answer, (const guint8 *)TEXT, sizeof TEXT - 1);
     part->done = true;
+    part->slots = 0;
 }
 
 /* "-ASK 3999 127.0.0.1:6381": that node, if it is a member. */
@@ -402,6 +404,7 @@ ask(OrrNode *node, OrrForward *forward, OrrForwardPart *part, OrrEffects *out)
     move.verdict = (uint8_t)protocol;
     if (!part->asking && owner == orr_node_self(node)) {
         orr_forward_run(node, move.body, move.flags, protocol, part->answer);
+        part->slots = orr_whole_slots(node);
         judge_answer(node, part);
         return;
     }
@@ -447,6 +450,7 @@ orr_forward_on_answer(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEf
     }
     g_byte_array_append(part->answer, move->body.data, (guint)move->body.size);
     if ((move->flags & ORR_FORWARD_LAST) != 0) {
+        part->slots = move->version;
         judge_answer(node, part);
     }
 }
@@ -528,7 +532,7 @@ look_after(OrrNode *node, OrrForward *forward, OrrEffects *out)
         }
         done &= part->done;
     }
-    return done;
+    return done && orr_whole_is_covered(node, forward);
 }
 
 void

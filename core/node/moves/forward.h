@@ -56,6 +56,7 @@ typedef struct OrrForwardPart {
     bool asking;
     OrrAddress to; /* whom it was asked of, or is to be with ASKING */
     OrrTime again_at;
+    uint64_t slots; /* orr_whole_slots() of the node that has answered */
 } OrrForwardPart;
 
 typedef struct OrrAsked OrrAsked;
@@ -66,6 +67,7 @@ typedef struct OrrForward {
     OrrMergeKind merge;
     bool writes;
     OrrTime until;
+    uint64_t map;     /* the change of the slot map when it began */
     GPtrArray *parts; /* of OrrForwardPart */
     GBytes *then;     /* what all are told when these are answered: forward_whole.c; or NULL */
     const OrrCommand *command; /* that is this one */
@@ -122,6 +124,12 @@ uint32_t orr_whole_next(const OrrNode *node, OrrBytes key, uint32_t from);
 void orr_whole_delete(OrrCommandContext *context, OrrBytes key);
 /* True if something of the keys is between two nodes, so that neither can say what it is. */
 bool orr_whole_is_under_way(const OrrNode *node, const OrrPipelined *item);
+
+/* A digest of the slots for which this node answers; 0 if it has never moved a range. */
+uint64_t orr_whole_slots(const OrrNode *node);
+/* All parts are answered. False if slots were handed over between two answers, so that some
+ * counted twice or not at all: the shards concerned are then asked again. */
+bool orr_whole_is_covered(const OrrNode *node, OrrForward *forward);
 
 /* forward_expiry.c */
 /* True if this record, which is about to be written, begins a hash on this node that other

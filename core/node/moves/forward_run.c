@@ -148,6 +148,7 @@ orr_forward_on_request(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrE
         size_t size = MIN(answer->len - at, (size_t)ORR_FORWARD_PIECE);
         OrrMove piece = {.number = move->number,
                          .slot = move->slot,
+                         .version = orr_whole_slots(node),
                          .body = orr_bytes(answer->data + at, size)};
 
         at += size;

@@ -14,6 +14,9 @@
 #include "node/commands/command_util.h"
 #include "node/moves/ranges.h"
 
+#define GOSSIP_TIME                                                                            \
+    (2 * ORR_NS_PER_MS) /* until this node has heard of a hand-over, as a rule */
+
 enum { SOURCE = 1, TARGET = 2 }; /* groups of the questions */
 
 static bool
@@ -97,6 +100,103 @@ orr_whole_is_refused(const OrrForward *forward, OrrReply *reply)
         orr_reply_error(reply, "BUSYKEY Target key name already exists.");
     }
     return orr_reply_size(reply) > 0;
+}
+
+/* Slots that move meanwhile */
+
+uint64_t
+orr_whole_slots(const OrrNode *node)
+{
+    if (node->transit.ranges == NULL) {
+        return 0;
+    }
+    return orr_slotmap_shard_digest(node->context.slotmap, &orr_node_self(node)->shard->id) |
+           1u;
+}
+
+static void
+ask_again(const OrrNode *node, OrrForward *forward, const OrrForwardPart *like,
+          const OrrId *shard)
+{
+    OrrForwardPart *part = orr_forward_add_words(forward, like->words, like->group);
+
+    part->all = true;
+    part->shard = *shard;
+    part->again_at = node->now.mono_ns + GOSSIP_TIME;
+}
+
+static gboolean
+is_for_shard(gconstpointer part, gconstpointer shard)
+{
+    return orr_id_equal(&((const OrrForwardPart *)part)->shard, shard);
+}
+
+/* A shard that has got its first slots gets the same questions as any other. */
+static void
+add_new_shards(const OrrNode *node, OrrForward *forward)
+{
+    const OrrMembers *members = node->context.members;
+    const OrrForwardPart *first = g_ptr_array_index(forward->parts, 0);
+    guint count = forward->parts->len;
+
+    for (size_t i = 0; i < members->shard_count; i++) {
+        const OrrId *shard = &members->shards[i]->id;
+
+        if (orr_slotmap_count(node->context.slotmap, shard) == 0 ||
+            g_ptr_array_find_with_equal_func(forward->parts, shard, is_for_shard, NULL)) {
+            continue;
+        }
+        for (guint k = 0; k < count; k++) {
+            if (is_for_shard(g_ptr_array_index(forward->parts, k), &first->shard)) {
+                ask_again(node, forward, g_ptr_array_index(forward->parts, k), shard);
+            }
+        }
+    }
+}
+
+static gint
+by_group(gconstpointer a, gconstpointer b)
+{
+    const OrrForwardPart *x = *(const OrrForwardPart *const *)a;
+    const OrrForwardPart *y = *(const OrrForwardPart *const *)b;
+
+    return (x->group > y->group) - (x->group < y->group);
+}
+
+/* The writes among these commands may be repeated, and the greatest answer counts. */
+bool
+orr_whole_is_covered(const OrrNode *node, OrrForward *forward)
+{
+    const OrrSlotMap *map = node->context.slotmap;
+    bool moved = false;
+    bool covered = true;
+    guint count;
+
+    for (guint i = forward->parts->len; i-- > 0;) {
+        OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
+
+        if (!part->all || part->slots == 0) {
+            continue;
+        }
+        moved = true;
+        if (part->slots != (orr_slotmap_shard_digest(map, &part->shard) | 1u)) {
+            covered = false;
+            part->slots = 0;
+            ask_again(node, forward, part, &part->shard);
+            if (!forward->writes) {
+                g_ptr_array_remove_index(forward->parts, i);
+            }
+        }
+    }
+    count = forward->parts->len;
+    if (moved && forward->map != orr_slotmap_change(map)) {
+        add_new_shards(node, forward);
+    }
+    if (covered && forward->parts->len == count) {
+        return true;
+    }
+    g_ptr_array_sort(forward->parts, by_group); /* stable */
+    return false;
 }
 
 /* Here */
