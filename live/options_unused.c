@@ -91,6 +91,7 @@ static const LiveKey table[] = {
     PLAIN("propagation-error-behavior", "ignore"),
     /* replication and cluster */
     ROW("replica-serve-stale-data", "slave-serve-stale-data", "yes"),
+    ROW("multi-master", NULL, "no"),
     ROW("replica-priority", "slave-priority", "100"),
     ROW("replica-lazy-flush", "slave-lazy-flush", "no"),
     ROW("replica-ignore-maxmemory", "slave-ignore-maxmemory", "yes"),

@@ -172,6 +172,9 @@ why_not_ready(const OrrNodeView *view)
     if (view->reading_files) {
         return "this node reads its files";
     }
+    if (view->merging && (view->cluster_ok || view->voter_count > 0)) {
+        return view->disk_failed ? "the disk takes no writes" : NULL;
+    }
     if (!view->cluster_ok) {
         return "the cluster is not ok";
     }

@@ -193,6 +193,8 @@ box_tests = [
   'silence',
   'forget',
   'leave',
+  'lww_node',
+  'lww_change',
   'loading',
   'leaving',
   'reset',
@@ -364,6 +366,7 @@ if get_option('daemon')
     is_parallel: false, timeout: 180)
   test('live_upgrade', find_program('live_upgrade.py'), args: [orreryd_exe, get_option('simulator') ? orrery_exe : []],
     suite: 'live', is_parallel: false, timeout: 900)
+  test('live_lww', find_program('live_lww.py'), args: orreryd_exe, suite: 'live', timeout: 300)
   test('live_kills', find_program('live_kills.py'), args: orreryd_exe, suite: 'live',
     is_parallel: false, timeout: 300)
   test('live_operate', find_program('live_operate.py'), args: orreryd_exe, suite: 'live',

@@ -1,7 +1,9 @@
 /* evict.c - keys that are given up for room: `maxmemory` and its policies.
  *
- * The primary decides, and deletes by records, as expiry does; replicas and the log follow. */
+ * The primary decides, and deletes by records, as expiry does; replicas and the log follow.
+ * With lww each member forgets only its own copy. */
 #include "node/clients/notify.h"
+#include "node/lww/lww_node.h"
 
 #define AT_ONCE 256u     /* keys that one command gives up at most, where little is missing */
 #define AT_MOST 16384u   /* the same where much is: a large value takes the room of many */
@@ -31,7 +33,7 @@ static size_t
 excess(const OrrNode *node)
 {
     size_t maxmemory = node->config.settings.maxmemory;
-    size_t used = maxmemory > 0 ? orr_keyspace_used(node->keyspace) : 0;
+    size_t used = maxmemory > 0 ? orr_node_data_used(node) : 0;
 
     return used > maxmemory ? used - maxmemory : 0;
 }
@@ -58,11 +60,29 @@ find_victim(OrrNode *node, OrrValue *victim)
 }
 
 static bool
+forget_one(OrrNode *node)
+{
+    OrrValue victim;
+
+    for (unsigned i = 0; i < TRIES_MAX && find_victim(node, &victim); i++) {
+        if (orr_node_lww_evict(node, &victim.key)) {
+            orr_notify_add(node, 'e', "evicted", victim.key);
+            node->statistics.evicted_keys++;
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
 evict_one(OrrNode *node)
 {
     OrrRecord record = {.kind = ORR_RECORD_DELETE};
     OrrValue victim;
 
+    if (node->lww.machine != NULL) {
+        return !node->config.settings.import_mode && forget_one(node);
+    }
     if (!orr_node_may_write(node) || node->config.settings.import_mode ||
         !find_victim(node, &victim)) {
         return false;

@@ -1,6 +1,7 @@
 /* leave.c - a primary that is asked to leave hands its shard to a replica first: it
  * acknowledges no more writes, waits until a replica has all of them, and lets that one stand
  * with its consent. Without a replica that follows, or a majority that votes, it just goes. */
+#include "node/copies.h"
 #include "node/internal.h"
 
 #define LEAVE_MAX (5 * ORR_NS_PER_S)   /* a process manager does not wait for ever */
@@ -17,7 +18,7 @@ look_at_replicas(const OrrNode *node)
     Replicas result = {NULL, 0};
     OrrReplicaView view;
 
-    for (size_t i = 0; orr_replication_replica(node->replication, i, &view) == ORR_OK; i++) {
+    for (size_t i = 0; orr_copies_get(node, i, &view) == ORR_OK; i++) {
         const OrrMember *member = orr_members_find(node->context.members, &view.id);
 
         if (member == NULL || view.copying || member->state != ORR_MEMBER_ALIVE ||
@@ -72,8 +73,7 @@ orr_node_leave_time(OrrNode *node, OrrEffects *out)
         orr_node_send_handover(node, ORR_MESSAGE_HANDOVER, replicas.ready, out);
         node->leaving.tell_at = now_ns + orr_heartbeat_ns(&node->context);
     } else if (replicas.ready == NULL) {
-        orr_replication_flush(node->replication, node->now, out);
-        orr_replication_ask_acks(node->replication, node->now, out);
+        orr_copies_ask_acks(node, out);
     }
     node->leaving.again_at = MIN(node->leaving.again_at, node->leaving.until);
 }

@@ -5,6 +5,7 @@ core_sources += files(
   'boot.c',
   'claims.c',
   'clock.c',
+  'copies.c',
   'drain.c',
   'emptied.c',
   'evict.c',

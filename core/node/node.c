@@ -3,6 +3,7 @@
 #include "node/clients/pubsub.h"
 #include "node/clients/tracking.h"
 #include "node/internal.h"
+#include "node/lww/lww_node.h"
 #include "node/parts.h"
 #include "node/rebalance/rebalance.h"
 
@@ -147,6 +148,9 @@ settle(OrrNode *node, OrrEffects *out)
         orr_tracking_slots_changed(node);
     }
     orr_node_update_fence(node, out);
+    if (node->lww.inside != NULL && orr_node_lww_settle(node, orr_node_moves_keys(node), out)) {
+        orr_node_lead_or_follow(node, out);
+    }
     if (changed || node->clients.kept || orr_parts_wait(node)) {
         orr_parts_settle(node, out);
     }
@@ -276,7 +280,8 @@ orr_node_digest(const OrrNode *node)
     parts[0] = orr_members_digest(node->context.members);
     parts[1] = orr_slotmap_digest(node->context.slotmap);
     parts[2] = orr_election_digest(node->election);
-    parts[3] = orr_replication_digest(node->replication);
+    parts[3] = orr_node_lww(node) != NULL ? orr_lww_digest(node->lww.machine)
+                                          : orr_replication_digest(node->replication);
     parts[4] = orr_keyspace_digest(node->keyspace);
     parts[5] = node->context.current_epoch;
     parts[6] = node->sender.incarnation;

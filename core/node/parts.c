@@ -2,6 +2,7 @@
 #include "node/parts.h"
 
 #include "node/internal.h"
+#include "node/lww/lww_node.h"
 #include "node/moves/forward.h"
 #include "node/moves/ranges.h"
 #include "node/rebalance/rebalance.h"
@@ -65,6 +66,10 @@ static const Part parts[] = {
      .free = orr_node_data_free,
      .time = orr_node_data_time,
      .rest_deadline = orr_node_data_deadline},
+    {.begin = orr_node_lww_configure,
+     .free = orr_node_lww_free,
+     .time = orr_node_lww_time,
+     .rest_deadline = orr_node_lww_deadline},
     {.begin = orr_node_moves_begin,
      .free = orr_node_moves_free,
      .reset = orr_node_moves_reset,

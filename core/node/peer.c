@@ -1,5 +1,7 @@
 /* peer.c - frames from peers: who may speak here, and which machine hears it. */
+#include "node/clients/client_lww.h"
 #include "node/clients/pubsub.h"
+#include "node/lww/lww_node.h"
 #include "node/moves/forward.h"
 #include "node/rebalance/rebalance.h"
 
@@ -325,6 +327,11 @@ on_move(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *o
         orr_node_on_plan(node, peer, message, out);
     } else if (message->type == ORR_MESSAGE_FORWARDED) {
         orr_forward_on_answer(node, peer, &message->move, out);
+    } else if (message->type == ORR_MESSAGE_LWW || message->type == ORR_MESSAGE_LWW_STATUS) {
+        orr_node_on_lww(node, peer, message);
+    } else if (message->type == ORR_MESSAGE_LWW_READ ||
+               message->type == ORR_MESSAGE_LWW_VERSIONS) {
+        orr_reads_on_message(node, peer, message);
     } else {
         orr_node_on_move(node, peer, message, out);
     }

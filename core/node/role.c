@@ -218,7 +218,7 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
             orr_context_trace(&node->context, out, &trace);
         }
     }
-    if (node->role.fence == ORR_FENCE_NONE) {
+    if (node->role.fence == ORR_FENCE_NONE && node->lww.writes != ORR_LWW_WRITES_ALWAYS) {
         orr_node_clients_fenced(node);
     }
     if (fence == ORR_FENCE_NONE) {
@@ -248,13 +248,16 @@ demote(OrrNode *node, OrrEffects *out)
     orr_election_step_down(node->election, node->now.mono_ns, out);
 }
 
-static void
-lead_or_follow(OrrNode *node, OrrEffects *out)
+void
+orr_node_lead_or_follow(OrrNode *node, OrrEffects *out)
 {
     const OrrMember *self = orr_node_self(node);
     const OrrShard *shard = self->shard;
     const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
 
+    if (node->lww.machine != NULL) {
+        return; /* the stream rests */
+    }
     if (obeys_itself(node)) {
         orr_replication_follow(node->replication, node->now, &self->id, &self->address,
                                shard->epoch, shard->start_offset, out);
@@ -299,7 +302,7 @@ orr_node_update_role(OrrNode *node, OrrEffects *out)
     node->role.followed.primary = shard->primary;
     node->role.followed.address = address;
     node->role.followed.was_primary = orr_node_is_primary(node);
-    lead_or_follow(node, out);
+    orr_node_lead_or_follow(node, out);
 }
 
 static void

@@ -1,4 +1,5 @@
 /* view.c - what checks and operators see of a node. */
+#include "node/copies.h"
 #include "node/internal.h"
 #include "node/moves/ranges.h"
 
@@ -16,7 +17,7 @@ view_data(const OrrNode *node, OrrNodeView *view)
 {
     OrrReplicationView data;
 
-    orr_replication_view(node->replication, &data);
+    orr_copies_view(node, &data);
     view->offset = data.offset;
     view->loading = data.loading;
     view->link_up = data.link_up;
@@ -58,6 +59,7 @@ orr_node_view(const OrrNode *node, OrrTime now_ns, OrrNodeView *view)
     view->lease_until_ns = orr_election_lease(node->election, now_ns);
     view->votes = orr_members_is_voter(context->members, context->members->self);
     view->serving = orr_node_fence_at(self, now_ns) == ORR_FENCE_NONE;
+    view->merging = node->lww.writes == ORR_LWW_WRITES_ALWAYS;
     view->handing_over = node->leaving.until != 0 && orr_node_is_primary(node);
     view->disk_failed = orr_node_refuses_writes(node);
     view->lost_data = orr_node_lost_data(node);
@@ -105,7 +107,9 @@ orr_node_serves_slot(const OrrNode *node, OrrTime now_ns, uint16_t slot, uint64_
     }
     shard = orr_node_self(node)->shard;
     if (!orr_slotmap_owns(node->context.slotmap, slot, &shard->id) ||
-        orr_node_fence_at(self, now_ns + node->wall_skew) != ORR_FENCE_NONE ||
+        node->lww.writes == ORR_LWW_WRITES_NEVER ||
+        (node->lww.writes == ORR_LWW_WRITES_AS_PRIMARY &&
+         orr_node_fence_at(self, now_ns + node->wall_skew) != ORR_FENCE_NONE) ||
         orr_node_awaits_accord(node, slot) || orr_ranges_hold(node, slot) >= ORR_HOLD_WRITES) {
         return false;
     }

@@ -4,16 +4,21 @@
 #include "node/clients/transaction.h"
 #include "node/internal.h"
 #include "node/large.h"
+#include "node/lww/lww_node.h"
 #include "node/moves/move.h"
 
 /* Machines of the data */
 
 static OrrLogMeta
-meta_of(const OrrLineage *lineage)
+meta_of(const OrrNode *node, const OrrLineage *lineage)
 {
     OrrLogMeta meta;
 
-    meta.size = orr_lineage_encode(lineage, meta.bytes);
+    if (node->lww.machine != NULL) {
+        orr_node_lww_meta(node, &meta);
+    } else {
+        meta.size = orr_lineage_encode(lineage, meta.bytes);
+    }
     return meta;
 }
 
@@ -59,7 +64,7 @@ static void
 on_lineage_changed(void *context, const OrrLineage *lineage)
 {
     OrrNode *node = context;
-    OrrLogMeta meta = meta_of(lineage);
+    OrrLogMeta meta = meta_of(node, lineage);
 
     orr_log_meta(node->data.log, &meta);
 }
@@ -79,7 +84,7 @@ static void
 on_replaced(void *context, OrrKeyspace *fresh, const OrrLineage *lineage)
 {
     OrrNode *node = context;
-    OrrLogMeta meta = meta_of(lineage);
+    OrrLogMeta meta = meta_of(node, lineage);
 
     g_ptr_array_add(node->data.old_keyspaces, node->keyspace);
     node->keyspace = fresh;
@@ -92,6 +97,7 @@ on_replaced(void *context, OrrKeyspace *fresh, const OrrLineage *lineage)
     node->data.save.op = 0;
     orr_node_promise_nothing(node);
     orr_log_restart(node->data.log, &meta, node->out);
+    orr_node_lww_note_generation(node);
 }
 
 /* This primary's replica has more of its own history: a disk was lost. It is the replica's
@@ -155,6 +161,8 @@ recover_meta(void *context, OrrBytes bytes)
 
     if (orr_lineage_decode(bytes, &lineage) == ORR_OK) {
         (void)orr_replication_restore(node->replication, &lineage);
+    } else {
+        orr_node_lww_recover(node, bytes);
     }
 }
 
@@ -163,7 +171,9 @@ recover_records(void *context, OrrBytes records)
 {
     OrrNode *node = context;
 
-    (void)orr_replication_replay(node->replication, records);
+    if (node->lww.machine == NULL) {
+        (void)orr_replication_replay(node->replication, records);
+    }
 }
 
 void
@@ -188,7 +198,7 @@ static void
 end_loading(OrrNode *node, const OrrLogRecovery *recovery, OrrEffects *out)
 {
     OrrTrace trace = orr_trace(ORR_TRACE_RECOVERED);
-    OrrLogMeta meta = meta_of(orr_replication_lineage(node->replication));
+    OrrLogMeta meta = meta_of(node, orr_replication_lineage(node->replication));
 
     node->data.version = MAX(recovery->version, orr_keyspace_version(node->keyspace));
     node->data.log = orr_log_new(&node->data.owner, recovery, &meta);
@@ -210,6 +220,11 @@ orr_node_load(OrrNode *node, size_t budget, OrrEffects *out)
     }
     if (status == ORR_OK) {
         end_loading(node, recovery, out);
+        if (!orr_node_lww_loaded(node)) {
+            orr_node_trace(node, ORR_TRACE_STATE_REFUSED, NULL,
+                           "the versions in the data files cannot be read", out);
+            status = ORR_MALFORMED;
+        }
     } else {
         orr_node_trace(node, ORR_TRACE_STATE_REFUSED, NULL, recovery->refused, out);
     }
@@ -281,7 +296,7 @@ gather(OrrNode *node, const OrrRecord *record, OrrEffects *out)
 
     if (buffer->len + size > orr_group_size(ORR_GROUP_SIZE_MAX)) {
 #ifdef ORR_PARANOID
-        g_assert(node->clients.running == NULL ||
+        g_assert(node->clients.running == NULL || node->lww.machine != NULL ||
                  !orr_transaction_is_running(node->clients.running));
 #endif
         close_group(node, out);
@@ -324,8 +339,44 @@ write_versioned(OrrNode *node, OrrRecord *record, OrrEffects *out)
 }
 
 void
+orr_node_show(OrrNode *node, const OrrRecord *record)
+{
+    OrrRecord shown = *record;
+
+    shown.version = orr_keyspace_version(node->keyspace) + 1;
+    apply(node, &shown);
+}
+
+void
+orr_node_log_record(OrrNode *node, const OrrRecord *record)
+{
+    OrrRecord dated = *record;
+
+    dated.wall_ms = node->context.cluster_ms;
+    if (node->data.group.depth > 0) {
+        gather(node, &dated, node->out);
+    } else {
+        (void)orr_log_record(node->data.log, &dated);
+    }
+    node->data.version = record->version;
+}
+
+void
+orr_node_log_meta(OrrNode *node, const OrrLogMeta *meta)
+{
+    if (node->data.group.depth > 0) {
+        close_group(node, node->out);
+    }
+    orr_log_meta(node->data.log, meta);
+}
+
+void
 orr_node_write(OrrNode *node, OrrRecord *record, OrrEffects *out)
 {
+    if (node->lww.machine != NULL) {
+        orr_node_lww_write(node, record);
+        return;
+    }
     if (node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD &&
         (record->kind == ORR_RECORD_DELETE || record->kind == ORR_RECORD_EXPIRE) &&
         orr_move_writes_fields(node, record, out)) {
@@ -399,13 +450,11 @@ on_rotation_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEf
     }
 }
 
-/* At the end of a step: what was written goes to the log, and to the replicas. */
-void
-orr_node_flush_data(OrrNode *node, OrrEffects *out)
+static void
+flush_log(OrrNode *node, OrrEffects *out)
 {
     bool always = node->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS;
 
-    orr_replication_flush(node->replication, node->now, out);
     if (orr_log_pending(node->data.log) == 0) {
         return;
     }
@@ -421,6 +470,20 @@ orr_node_flush_data(OrrNode *node, OrrEffects *out)
     } else {
         (void)orr_log_flush(node->data.log, 0, false, out);
     }
+}
+
+/* At the end of a step: what was written goes to the log, and to the replicas. */
+void
+orr_node_flush_data(OrrNode *node, OrrEffects *out)
+{
+    orr_replication_flush(node->replication, node->now, out);
+    if (node->lww.inside == NULL) {
+        flush_log(node, out);
+        return;
+    }
+    orr_node_lww_flush(node);
+    flush_log(node, out);
+    orr_node_lww_release(node, out);
 }
 
 static void
@@ -466,16 +529,17 @@ on_snapshot_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEf
 static void
 restart_log(OrrNode *node, OrrEffects *out)
 {
-    OrrLogMeta meta = meta_of(orr_replication_lineage(node->replication));
+    OrrLogMeta meta = meta_of(node, orr_replication_lineage(node->replication));
 
     node->data.log_file.restart_due = false;
     node->data.log_file.restarting = true;
     node->data.save.op = 0;
     orr_log_restart(node->data.log, &meta, out);
+    orr_node_lww_note_generation(node);
 }
 
-static void
-empty_keyspace(OrrNode *node)
+void
+orr_node_empty_keyspace(OrrNode *node)
 {
     g_ptr_array_add(node->data.old_keyspaces, node->keyspace);
     make_keyspace(node);
@@ -487,7 +551,9 @@ empty_keyspace(OrrNode *node)
 uint32_t
 orr_node_change_data(OrrNode *node, OrrEffects *out)
 {
-    empty_keyspace(node);
+    orr_node_lww_free(node);
+    orr_node_lww_configure(node);
+    orr_node_empty_keyspace(node);
     orr_replication_reset(node->replication, &orr_node_self(node)->shard->id, node->keyspace);
     restart_log(node, out);
     return orr_log_generation(node->data.log);
@@ -496,7 +562,9 @@ orr_node_change_data(OrrNode *node, OrrEffects *out)
 uint32_t
 orr_node_drop_data(OrrNode *node, OrrEffects *out)
 {
-    empty_keyspace(node);
+    orr_node_lww_free(node);
+    orr_node_lww_configure(node);
+    orr_node_empty_keyspace(node);
     orr_replication_free(node->replication);
     orr_node_new_replication(node);
     restart_log(node, out);
@@ -516,9 +584,10 @@ save_when_due(OrrNode *node)
         return;
     }
     node->data.save.due = false;
-    meta = meta_of(orr_replication_lineage(node->replication));
+    meta = meta_of(node, orr_replication_lineage(node->replication));
     op = orr_gate_next_op(node->gate);
     (void)orr_log_rotate(node->data.log, &meta, op, out);
+    orr_node_lww_note_generation(node);
     (void)orr_gate_hold(node->gate, op, on_rotation_stored, node, op);
     node->data.save.began_at = node->now.mono_ns;
     node->data.save.changes = 0;
@@ -549,8 +618,7 @@ is_log_long(const OrrNode *node)
 {
     size_t size = orr_log_size(node->data.log);
 
-    return size > node->config.settings.log_rotate_size &&
-           size > orr_keyspace_used(node->keyspace);
+    return size > node->config.settings.log_rotate_size && size > orr_node_data_used(node);
 }
 
 static void
@@ -562,8 +630,10 @@ rotate_or_snapshot(OrrNode *node, OrrEffects *out)
     save_when_due(node);
     if (orr_log_snapshotting(node->data.log) && node->data.save.op == 0) {
         uint64_t op = orr_gate_next_op(node->gate);
+        OrrKeyspace *stored =
+            node->lww.machine != NULL ? orr_lww_store(node->lww.machine) : node->keyspace;
 
-        if (orr_log_step(node->data.log, node->keyspace, 1000, op, out)) {
+        if (orr_log_step(node->data.log, stored, 1000, op, out)) {
             node->data.save.op = op;
             (void)orr_gate_hold(node->gate, op, on_snapshot_stored, node, op);
         }
@@ -654,6 +724,12 @@ orr_node_sync_data_view(OrrNode *node)
 {
     OrrReplicationState state = orr_replication_state(node->replication);
 
+    if (node->lww.machine != NULL) {
+        state = (OrrReplicationState){.offset = orr_node_lww_offset(node),
+                                      .data_epoch = orr_node_self(node)->shard->epoch,
+                                      .in_sync_ns = node->now.mono_ns,
+                                      .loading = node->lww.writes == ORR_LWW_WRITES_NEVER};
+    }
     node->context.offset = state.offset;
     node->context.data_epoch = state.data_epoch;
     node->context.in_sync_ns = state.in_sync_ns;

@@ -77,6 +77,7 @@ typedef struct OrrNodeView {
     OrrTime lease_until_ns;
     bool votes;   /* the node is a voter, as far as it knows */
     bool serving; /* it is a primary and would acknowledge a write now */
+    bool merging; /* with lww: it acknowledges writes, whatever its role and lease */
     /* The disk fails, so the node refuses writes of clients, even while `serving` is true. */
     bool disk_failed;
     /* Above 0: this primary has none of its shard's data, which once reached this replication

@@ -1,5 +1,6 @@
 /* client.c - connections: bytes in, whole commands out of them, answers. */
 #include "node/clients/client.h"
+#include "node/clients/client_lww.h"
 
 #include "node/clients/client_line.h"
 #include "node/clients/export.h"
@@ -24,6 +25,7 @@ static void
 free_client(OrrClient *client)
 {
     orr_ahead_free(client->ahead);
+    orr_reads_free(client->reads);
     orr_owed_free(client->owed);
     orr_reply_free(client->rest);
     g_byte_array_unref(client->input);

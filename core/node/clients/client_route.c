@@ -2,6 +2,7 @@
  * not here. */
 #include "node/clients/transaction.h"
 #include "node/commands/command_util.h"
+#include "node/copies.h"
 #include "node/moves/move.h"
 #include "node/moves/ranges.h"
 
@@ -13,8 +14,7 @@ redirect_to_shard(OrrNode *node, const OrrClient *client, const char *word, uint
     char text[ORR_HOSTNAME_SIZE + 32];
     const char *host;
     OrrShard *shard = orr_members_shard(node->context.members, shard_id);
-    OrrMember *primary =
-        shard == NULL ? NULL : orr_members_primary_of(node->context.members, shard);
+    OrrMember *primary = orr_copies_contact(node, shard);
 
     if (primary == NULL || primary == orr_node_self(node)) {
         orr_reply_error(node->reply, "CLUSTERDOWN Hash slot not served");
@@ -291,6 +291,11 @@ orr_route_slot(OrrNode *node, const OrrCommandContext *context, bool asking, uin
         orr_reply_error(node->reply, "CLUSTERDOWN Hash slot not served");
         return false;
     }
+    if (node->lww.writes != ORR_LWW_WRITES_AS_PRIMARY) {
+        return (node->lww.writes == ORR_LWW_WRITES_ALWAYS &&
+                orr_id_equal(&slot.shard, &own->id)) ||
+               redirect_to_shard(node, client, "MOVED", number, &slot.shard);
+    }
     if (node->config.settings.require_full_coverage && !node->slots.cluster_ok &&
         !(reads && node->config.settings.reads_when_down)) {
         orr_reply_error(node->reply, "CLUSTERDOWN The cluster is down");
@@ -317,7 +322,8 @@ orr_route_may_write(OrrNode *node, uint32_t flags)
     if ((flags & ORR_COMMAND_WRITE) == 0) {
         return true;
     }
-    if (!orr_node_takes_writes(node)) { /* FLUSHALL: a key would have sent the client there */
+    /* FLUSHALL: a key would have sent the client to the primary */
+    if (!orr_node_takes_writes(node) && node->lww.writes != ORR_LWW_WRITES_ALWAYS) {
         orr_reply_error(node->reply, ORR_ERROR_REPLICA);
         return false;
     }
@@ -332,8 +338,7 @@ orr_route_may_write(OrrNode *node, uint32_t flags)
         return false;
     }
     if (settings->min_replicas_to_write > 0 &&
-        orr_replication_good_replicas(node->replication, node->now, settings->node_timeout_ns) <
-            settings->min_replicas_to_write) {
+        orr_copies_good(node) < settings->min_replicas_to_write) {
         orr_reply_error(node->reply, "NOREPLICAS Not enough good replicas to write.");
         return false;
     }

@@ -1,5 +1,7 @@
 /* client_run.c - one command: may it run at all, running it, and what is counted of it. */
 #include "node/clients/client.h"
+#include "node/clients/client_lww.h"
+#include "node/copies.h"
 #include "node/large.h"
 #include "node/moves/forward.h"
 
@@ -27,7 +29,11 @@ emit(OrrCommandContext *context, const OrrRecord *record)
     if (record->kind == ORR_RECORD_FLUSH) {
         orr_node_moves_flush(node, node->out);
     }
-    orr_node_write(node, &stamped, node->out);
+    if (node->lww.machine != NULL) {
+        orr_client_lww_emit(node, context, &stamped);
+    } else {
+        orr_node_write(node, &stamped, node->out);
+    }
     if (asks) {
         orr_expiry_ask(node, &stamped);
     }
@@ -43,7 +49,8 @@ may_expire_fields(const OrrCommandContext *context)
 {
     const OrrNode *node = context->owner;
 
-    return orr_members_all_can(node->context.members, ORR_CAN_READ_EXTRAS);
+    return node->lww.machine != NULL ||
+           orr_members_all_can(node->context.members, ORR_CAN_READ_EXTRAS);
 }
 
 OrrCommandContext
@@ -118,6 +125,9 @@ orr_client_call(OrrNode *node, OrrCommandContext *context)
     }
     orr_meter_enter(node->meter, command, counts_slots || orr_observe_needs_precision(node));
     orr_command_run(context);
+    if (node->lww.machine != NULL) {
+        orr_client_lww_finish(node, context, at);
+    }
     span = orr_meter_leave(node->meter, command, context->extra_ns);
     if (several) {
         orr_node_group_end(node, node->out);
@@ -144,7 +154,7 @@ orr_client_call(OrrNode *node, OrrCommandContext *context)
     client->commands++;
     node->statistics.commands_processed++;
     if (context->writes > 0) {
-        client->written_offset = orr_replication_offset(node->replication);
+        client->written_offset = orr_copies_position(node);
     }
     if ((command->flags & ORR_COMMAND_READONLY) != 0) {
         node->statistics.keyspace_hits += context->hits;
@@ -292,7 +302,8 @@ is_admitted(OrrNode *node, OrrClient *client, OrrCommandContext *context,
         orr_forward_takes(node, context, kind)) {
         return false;
     }
-    if (!orr_route_command(node, context, kind, asking)) {
+    if (!orr_route_command(node, context, kind, asking) ||
+        (node->lww.machine != NULL && !orr_client_lww_admits(node, context))) {
         if (client->waiting == ORR_CLIENT_WAITS_FOR_KEY) {
             client->asking = asking; /* it is read once more */
             return false;
@@ -337,7 +348,7 @@ orr_client_execute(OrrNode *node, OrrClient *client, const OrrPipelined *item)
             return;
         }
         if (client->transaction == NULL || !orr_transaction_takes(client, &context)) {
-            if (orr_large_must_wait(node, &context)) {
+            if (node->lww.machine == NULL && orr_large_must_wait(node, &context)) {
                 client->asking = asking;
                 return;
             }

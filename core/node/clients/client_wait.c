@@ -1,6 +1,7 @@
 /* client_wait.c - clients that wait: for replicas (WAIT),
  * for the end of a pause, for a peer. */
 #include "node/clients/client.h"
+#include "node/copies.h"
 
 void
 orr_client_wait(OrrNode *node, OrrClient *client, OrrClientWait what, OrrTime until)
@@ -57,8 +58,7 @@ orr_clients_unpause(OrrNode *node)
 static bool
 has_replicas(const OrrNode *node, const OrrClient *client)
 {
-    return orr_replication_acked(node->replication, client->wait_offset) >=
-           client->wait_replicas;
+    return orr_copies_acked(node, client->wait_offset) >= client->wait_replicas;
 }
 
 static bool
@@ -94,8 +94,7 @@ orr_client_end_wait(OrrNode *node, OrrClient *client, OrrEffects *out)
             orr_reply_error(node->reply, "UNBLOCKED client unblocked via CLIENT UNBLOCK");
             break;
         }
-        orr_reply_integer(node->reply,
-                          orr_replication_acked(node->replication, client->wait_offset));
+        orr_reply_integer(node->reply, orr_copies_acked(node, client->wait_offset));
         break;
     case ORR_CLIENT_WAITS_FOR_SAVE:
         if (node->data.save.failed) {

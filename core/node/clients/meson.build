@@ -6,6 +6,8 @@ core_sources += files(
   'client_owed.c',
   'client_filter.c',
   'client_line.c',
+  'client_lww.c',
+  'client_reads.c',
   'client_route.c',
   'client_run.c',
   'client_wait.c',

@@ -1,4 +1,5 @@
 #include "node/clients/session.h"
+#include "node/clients/client_lww.h"
 
 #include "base/sha256.h"
 #include "node/clients/denials.h"
@@ -15,6 +16,7 @@ orr_session_reset(OrrNode *node, OrrClient *client)
     (void)g_ptr_array_remove(node->clients.monitors, client);
     client->asking = false;
     client->readonly = false;
+    g_clear_pointer(&client->reads, orr_reads_free);
     client->monitor = false;
     client->no_evict = false;
     client->no_touch = false;

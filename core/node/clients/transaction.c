@@ -2,6 +2,7 @@
 
 #include "node/clients/transaction_size.h"
 #include "node/commands/command_util.h"
+#include "node/copies.h"
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
@@ -391,12 +392,12 @@ run_exec(OrrCommandContext *context)
         orr_reply_error(context->reply,
                         "EXECABORT Transaction discarded: " TOO_MUCH "make it two");
     } else {
-        uint64_t before = orr_replication_offset(node->replication);
+        uint64_t before = orr_copies_position(node);
 
         transaction->running = true;
         run_queue(node, client, transaction);
         node->statistics.transactions++;
-        context->writes += orr_replication_offset(node->replication) != before;
+        context->writes += orr_copies_position(node) != before;
     }
     orr_transaction_end(node, client);
 }

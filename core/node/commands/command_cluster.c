@@ -1,6 +1,7 @@
 /* command_cluster.c - CLUSTER and its subcommands: reading and changing the cluster. */
 #include "node/commands/command_cluster.h"
 #include "node/commands/command_rebalance.h"
+#include "node/lww/lww_node.h"
 
 void
 orr_cluster_trace_admin(OrrCommandContext *context)
@@ -176,12 +177,47 @@ run_links(OrrCommandContext *context)
     orr_reply_insert_array(context->reply, at, count);
 }
 
+static void
+reply_loss(const OrrCommandContext *context, OrrLoss loss)
+{
+    orr_reply_array(context->reply, 4);
+    orr_reply_bulk(context->reply, loss.key);
+    orr_reply_bulk(context->reply, loss.field);
+    orr_reply_integer(context->reply, loss.wall_ms + context->wall_ahead_ms);
+    orr_reply_integer(context->reply, (int64_t)loss.version);
+}
+
+/* The writes that this node acknowledged and that lost a conflict. Returns their number. */
+static size_t
+reply_lost_conflicts(const OrrCommandContext *context)
+{
+    const OrrNode *node = orr_command_node(context);
+    const OrrConflicts *list =
+        node->lww.machine != NULL ? orr_lww_conflicts(node->lww.machine) : NULL;
+    size_t count = 0;
+
+    for (size_t i = 0; list != NULL && i < orr_conflicts_count(list); i++) {
+        OrrConflict conflict = orr_conflicts_get(list, i);
+        const OrrStamp *stamp = &conflict.lost.stamp;
+
+        if (orr_id_equal(&stamp->node, &node->sender.self)) {
+            reply_loss(context, (OrrLoss){.key = conflict.key,
+                                          .field = conflict.field,
+                                          .wall_ms = stamp->wall_ms,
+                                          .version = orr_version_of_stamp(stamp)});
+            count++;
+        }
+    }
+    return count;
+}
+
 /* The loss ledger, for an operator: not in Redis, which has none. */
 static void
 run_ledger(OrrCommandContext *context)
 {
     const OrrLedger *ledger = orr_replication_ledger(orr_command_node(context)->replication);
     size_t count = orr_ledger_count(ledger);
+    size_t at = orr_reply_size(context->reply);
 
     if (context->arg_count > 2) {
         if (!orr_word_is(context->args[2], "acknowledge")) {
@@ -192,16 +228,11 @@ run_ledger(OrrCommandContext *context)
         orr_reply_ok(context->reply);
         return;
     }
-    orr_reply_array(context->reply, count);
     for (size_t i = 0; i < count; i++) {
-        OrrLoss loss = orr_ledger_get(ledger, i);
-
-        orr_reply_array(context->reply, 4);
-        orr_reply_bulk(context->reply, loss.key);
-        orr_reply_bulk(context->reply, loss.field);
-        orr_reply_integer(context->reply, loss.wall_ms + context->wall_ahead_ms);
-        orr_reply_integer(context->reply, (int64_t)loss.version);
+        reply_loss(context, orr_ledger_get(ledger, i));
     }
+    count += reply_lost_conflicts(context);
+    orr_reply_insert_array(context->reply, at, count);
 }
 
 #define CHANGE (ORR_COMMAND_ADMIN | ORR_COMMAND_STALE | ORR_COMMAND_NO_ASYNC_LOADING)

@@ -1,5 +1,6 @@
 /* command_cluster_view.c - how a node shows the cluster to clients and operators' tools. */
 #include "node/clients/client.h"
+#include "node/copies.h"
 
 static void
 add_flags(const OrrNode *node, const OrrMember *member, GString *text)
@@ -306,8 +307,7 @@ orr_reply_cluster_slots(const OrrCommandContext *context)
 
     while (next_run(node, &cursor, &run)) {
         OrrShard *shard = orr_members_shard(node->context.members, &run.shard);
-        const OrrMember *primary =
-            shard == NULL ? NULL : orr_members_primary_of(node->context.members, shard);
+        const OrrMember *primary = orr_copies_contact(node, shard);
 
         if (primary != NULL) {
             reply_slot_range(context, &run.range, primary);
@@ -456,8 +456,12 @@ orr_reply_cluster_info(OrrNode *node, OrrReply *reply)
     /* an owner that is fenced refuses its slots: whoever waits for "ok" waits for that, too */
     fenced = orr_node_is_primary(node) && orr_node_self(node)->shard->slot_count > 0 &&
              !orr_node_may_write(node);
-    g_string_append_printf(text, "cluster_enabled:1\r\ncluster_state:%s\r\n",
-                           node->slots.cluster_ok && !fenced ? "ok" : "fail");
+    g_string_append_printf(
+        text, "cluster_enabled:1\r\ncluster_state:%s\r\n",
+        (node->slots.cluster_ok && !fenced) ||
+                (node->lww.writes == ORR_LWW_WRITES_ALWAYS && unassigned == 0)
+            ? "ok"
+            : "fail");
     g_string_append_printf(text, "cluster_slots_assigned:%u\r\n", ORR_SLOT_COUNT - unassigned);
     g_string_append_printf(text, "cluster_slots_ok:%u\r\ncluster_slots_pfail:0\r\n",
                            ORR_SLOT_COUNT - node->slots.uncovered);

@@ -7,6 +7,7 @@
 #include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_util.h"
+#include "node/lww/lww_node.h"
 
 static void
 ask_host(OrrCommandContext *context)
@@ -67,6 +68,7 @@ orr_node_on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out
     node->change++;
     orr_node_show_face(node, out);
     orr_node_set_replication(node);
+    orr_node_lww_configure(node);
     orr_keyspace_set_piece_size(node->keyspace, settings->piece_size);
     orr_tracking_make_room(node, 0);
     orr_client_idle_begin(node);

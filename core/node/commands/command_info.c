@@ -1,6 +1,7 @@
 /* command_info.c - INFO: what operators and their tools want to know of a node. */
 #include "node/commands/command_util.h"
 #include "node/commands/info.h"
+#include "node/copies.h"
 
 void
 orr_info_number(OrrInfo *info, const char *name, uint64_t value)
@@ -57,6 +58,7 @@ static const struct {
     {"persistence", "Persistence", DEFAULT, orr_info_persistence},
     {"stats", "Stats", DEFAULT, orr_info_stats},
     {"replication", "Replication", DEFAULT, orr_info_replication},
+    {"lww", "Lww", DEFAULT, orr_info_lww},
     {"cpu", "CPU", DEFAULT, orr_info_cpu},
     {"modules", "Modules", DEFAULT, add_nothing},
     {"commandstats", "Commandstats", ALL, orr_info_commandstats},
@@ -99,7 +101,7 @@ add_sections(const OrrNode *node, const OrrCommandContext *context, GString *tex
     OrrInfo info = {.node = node, .text = text};
 
     orr_node_statistics(node, &info.statistics);
-    orr_replication_view(node->replication, &info.data);
+    orr_copies_view(node, &info.data);
     if (probe->facts != NULL) {
         probe->facts(probe->user, &info.facts);
     }

@@ -2,6 +2,7 @@
 #include "node/clients/client.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_util.h"
+#include "node/copies.h"
 
 static void
 run_time(OrrCommandContext *context)
@@ -21,7 +22,7 @@ run_wait(OrrCommandContext *context)
     int64_t timeout_ms;
     uint32_t acked;
 
-    if (!orr_node_is_primary(node)) {
+    if (!orr_node_is_primary(node) && node->lww.machine == NULL) {
         orr_reply_error(context->reply,
                         "ERR WAIT cannot be used with replica instances. Please also note that "
                         "since Redis 4.0 if a replica is configured to be writable (which is "
@@ -41,9 +42,8 @@ run_wait(OrrCommandContext *context)
         return;
     }
     /* what it wrote before a CLUSTER RESET was of another history */
-    client->written_offset =
-        MIN(client->written_offset, orr_replication_offset(node->replication));
-    acked = orr_replication_acked(node->replication, client->written_offset);
+    client->written_offset = MIN(client->written_offset, orr_copies_position(node));
+    acked = orr_copies_acked(node, client->written_offset);
     if (acked >= replicas || orr_transaction_is_running(client)) {
         orr_reply_integer(context->reply, acked);
         return;
@@ -54,25 +54,24 @@ run_wait(OrrCommandContext *context)
                     timeout_ms == 0 || timeout_ms > (ORR_NEVER / 2 / ORR_NS_PER_MS)
                         ? ORR_NEVER
                         : node->now.mono_ns + (OrrTime)timeout_ms * ORR_NS_PER_MS);
-    orr_replication_flush(node->replication, node->now, node->out);
-    orr_replication_ask_acks(node->replication, node->now, node->out);
+    orr_copies_ask_acks(node, node->out);
 }
 
 /* Those that copy from this node: address, port and offset, all as words. */
 static void
 reply_replicas(OrrCommandContext *context)
 {
-    const OrrReplication *replication = orr_command_node(context)->replication;
+    const OrrNode *node = orr_command_node(context);
     OrrReplicaView replica;
     char ip[ORR_ADDRESS_TEXT_SIZE];
     size_t count = 0;
 
-    while (orr_replication_replica(replication, count, &replica) == ORR_OK) {
+    while (orr_copies_get(node, count, &replica) == ORR_OK) {
         count++;
     }
     orr_reply_array(context->reply, count);
     for (size_t i = 0; i < count; i++) {
-        (void)orr_replication_replica(replication, i, &replica);
+        (void)orr_copies_get(node, i, &replica);
         orr_address_format_ip(&replica.address, ip);
         orr_reply_array(context->reply, 3);
         orr_reply_bulk_string(context->reply, ip);

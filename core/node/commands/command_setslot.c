@@ -3,6 +3,7 @@
  * once. */
 #include "node/clients/transaction.h"
 #include "node/commands/command_cluster.h"
+#include "node/lww/lww_node.h"
 #include "node/moves/move.h"
 #include "node/moves/ranges.h"
 
@@ -134,6 +135,18 @@ close_slot(OrrCommandContext *context, uint16_t slot)
     orr_reply_ok(context->reply);
 }
 
+/* NODE moves nothing if no living shard owns the slot. */
+static bool
+would_move(const OrrNode *node, uint16_t slot, OrrBytes word)
+{
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
+
+    if (orr_word_is(word, "node")) {
+        return !orr_id_is_none(&view.shard) && !orr_node_shard_is_dead(node, &view.shard);
+    }
+    return orr_word_is(word, "migrating") || orr_word_is(word, "importing");
+}
+
 void
 orr_cluster_setslot(OrrCommandContext *context)
 {
@@ -146,6 +159,8 @@ orr_cluster_setslot(OrrCommandContext *context)
     }
     if (!orr_node_is_primary(node)) {
         orr_reply_error(context->reply, "ERR Please use SETSLOT only with masters.");
+    } else if (node->lww.machine != NULL && would_move(node, slot, word)) {
+        orr_reply_error(context->reply, ORR_ERROR_LWW_MOVES);
     } else if (orr_ranges_reserve(node, slot)) {
         orr_reply_error(context->reply, orr_ranges_of_slot(node, slot)->imports
                                             ? "ERR Slot import in progress."

@@ -37,6 +37,7 @@ void orr_info_commandstats(OrrInfo *info);
 void orr_info_errorstats(OrrInfo *info);
 void orr_info_latencystats(OrrInfo *info);
 void orr_info_replication(OrrInfo *info);
+void orr_info_lww(OrrInfo *info); /* command_lww.c */
 void orr_info_cluster(OrrInfo *info);
 void orr_info_keyspace(OrrInfo *info);
 

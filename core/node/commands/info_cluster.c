@@ -1,5 +1,6 @@
 #include "node/commands/command_rebalance.h"
 #include "node/commands/info.h"
+#include "node/copies.h"
 
 static uint64_t
 seconds_since(const OrrNode *node, OrrTime then_ns)
@@ -31,7 +32,7 @@ add_primary(OrrInfo *info)
     orr_info_number(info, "slave_read_repl_offset", info->data.offset);
     orr_info_number(info, "slave_repl_offset", info->data.offset);
     orr_info_number(info, "slave_priority", 100);
-    orr_info_number(info, "slave_read_only", 1);
+    orr_info_number(info, "slave_read_only", !orr_node_may_write(node));
     orr_info_number(info, "replica_announced", 1);
 }
 
@@ -43,7 +44,7 @@ add_replicas(OrrInfo *info)
     char ip[ORR_ADDRESS_TEXT_SIZE];
 
     orr_info_number(info, "connected_slaves", info->data.replica_count);
-    for (size_t i = 0; orr_replication_replica(node->replication, i, &replica) == ORR_OK; i++) {
+    for (size_t i = 0; orr_copies_get(node, i, &replica) == ORR_OK; i++) {
         orr_address_format_ip(&replica.address, ip);
         g_string_append_printf(info->text,
                                "slave%zu:ip=%s,port=%u,state=%s,offset=%" G_GUINT64_FORMAT

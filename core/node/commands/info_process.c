@@ -2,6 +2,7 @@
 #include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
 #include "node/commands/info.h"
+#include "node/lww/lww_node.h"
 
 static void
 add_times(OrrInfo *info)
@@ -172,7 +173,7 @@ void
 orr_info_memory(OrrInfo *info)
 {
     const OrrNode *node = info->node;
-    uint64_t used = orr_keyspace_used(node->keyspace);
+    uint64_t used = orr_node_data_used(node);
     uint64_t held = orr_keyspace_memory(node->keyspace);
     uint64_t resident = info->facts.resident_bytes;
 

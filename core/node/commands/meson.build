@@ -30,6 +30,7 @@ core_sources += files(
   'command_info.c',
   'command_key.c',
   'command_lcs.c',
+  'command_lww.c',
   'command_memory.c',
   'command_migrate.c',
   'command_number.c',

@@ -1,4 +1,7 @@
 # Every member of a shard takes writes.
 core_sources += files(
+  'era.c',
   'lww_node.c',
+  'storage.c',
+  'writes.c',
 )

@@ -1,0 +1,127 @@
+/* client_lww.c - commands mean more than their records say: an increment, or a delete of a key
+ * that only other members have. Some cannot be merged at all. */
+#include "node/clients/client_lww.h"
+
+#include "node/commands/command_util.h"
+#include "node/lww/lww_node.h"
+
+static bool
+is_named(const OrrCommandContext *context, const char *name)
+{
+    return context->command->name[0] == name[0] && strcmp(context->command->name, name) == 0;
+}
+
+static bool
+has_word(const OrrCommandContext *context, const char *word)
+{
+    for (size_t i = 2; i < context->arg_count; i++) {
+        if (orr_arg_is(context->args[i], word)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+#define UNMERGED(name_, why_) "ERR " name_ " is not available with replication lww: " why_
+
+static const char *
+refusal_of(const OrrCommandContext *context)
+{
+    if (is_named(context, "incrbyfloat")) {
+        return UNMERGED("INCRBYFLOAT", "rounded sums cannot be merged. Use INCRBY");
+    }
+    if (is_named(context, "hincrbyfloat")) {
+        return UNMERGED("HINCRBYFLOAT", "rounded sums cannot be merged. Use HINCRBY");
+    }
+    if (is_named(context, "bitfield") && has_word(context, "incrby")) {
+        return UNMERGED("BITFIELD INCRBY",
+                        "sums within a string cannot be merged. Use HINCRBY");
+    }
+    if (is_named(context, "migrate")) {
+        return UNMERGED("MIGRATE", "other members may write the keys meanwhile. Use DUMP and "
+                                   "RESTORE, or change to async");
+    }
+    for (size_t i = 1; i < context->arg_count; i++) {
+        if (context->args[i - 1].size + context->args[i].size > ORR_LWW_VALUE_SIZE_MAX &&
+            !is_named(context, "restore")) {
+            return ORR_ERROR_LWW_TOO_LARGE; /* before a part of an MSET is written */
+        }
+    }
+    return NULL;
+}
+
+bool
+orr_client_lww_admits(OrrNode *node, const OrrCommandContext *context)
+{
+    const char *refusal =
+        (context->command->flags & ORR_COMMAND_WRITE) != 0 ? refusal_of(context) : NULL;
+
+    if (refusal != NULL) {
+        orr_reply_error(node->reply, refusal);
+        return false;
+    }
+    return orr_reads_admit(node, context);
+}
+
+/* The command has checked its argument before it writes. */
+static bool
+find_increment(const OrrCommandContext *context, int64_t *by)
+{
+    *by = 1;
+    if (is_named(context, "incrby") || is_named(context, "decrby") ||
+        is_named(context, "hincrby")) {
+        (void)orr_parse_integer(context->args[context->arg_count - 1], by);
+    } else if (!is_named(context, "incr") && !is_named(context, "decr")) {
+        return false;
+    }
+    *by = context->command->name[0] == 'd' ? -*by : *by;
+    return true;
+}
+
+void
+orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *record)
+{
+    int64_t by;
+
+    if (orr_node_lww_has_failed(node)) {
+        return; /* RENAME must not delete a key that it could not copy */
+    }
+    if ((record->kind == ORR_RECORD_STRING || record->kind == ORR_RECORD_HASH_FIELD) &&
+        find_increment(context, &by)) {
+        orr_node_lww_add(node, record, by);
+    } else {
+        orr_node_write(node, record, node->out);
+    }
+}
+
+/* Other members may have a key that this one has not yet got, or has evicted. */
+static void
+delete_unseen(OrrNode *node, OrrCommandContext *context)
+{
+    size_t deleted = context->writes - context->expired;
+
+    for (size_t i = 1; i < context->arg_count && deleted < context->arg_count - 1; i++) {
+        OrrRecord record = {.kind = ORR_RECORD_DELETE, .key = context->args[i]};
+
+        record.slot = orr_key_slot(context, record.key);
+        if (record.key.size <= ORR_KEY_SIZE_MAX) {
+            orr_node_lww_write(node, &record);
+            context->writes++;
+        }
+    }
+}
+
+void
+orr_client_lww_finish(OrrNode *node, OrrCommandContext *context, size_t at)
+{
+    const char *failure;
+
+    if (is_named(context, "del") || is_named(context, "unlink")) {
+        delete_unseen(node, context);
+    }
+    failure = orr_node_lww_take_failure(node);
+    if (failure != NULL) {
+        orr_reply_truncate(context->reply, at);
+        orr_reply_error(context->reply, failure);
+    }
+}

@@ -1,0 +1,35 @@
+/* client_lww.h - a client's commands while the shard runs `replication: lww`.
+ *
+ *     client_lww.c     commands that are refused; counters and deletes
+ *     client_reads.c   read levels and tokens
+ */
+#ifndef ORR_NODE_CLIENT_LWW_H
+#define ORR_NODE_CLIENT_LWW_H
+
+#include "node/clients/client.h"
+
+#define ORR_TOKEN_SIZE_MAX (256u << 10) /* bytes of a client's token, for all shards */
+
+typedef struct OrrReads OrrReads;
+
+/* True if the command may run now. Otherwise the client has an error, or is parked. */
+bool orr_client_lww_admits(OrrNode *node, const OrrCommandContext *context);
+/* Writes a record of the command. */
+void orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *record);
+/* The command has run, and its reply begins at `at`. */
+void orr_client_lww_finish(OrrNode *node, OrrCommandContext *context, size_t at);
+
+void orr_reads_free(OrrReads *reads);
+/* The part of orr_client_lww_admits() that waits for other members. */
+bool orr_reads_admit(OrrNode *node, const OrrCommandContext *context);
+/* ORR_MESSAGE_LWW_READ and ORR_MESSAGE_LWW_VERSIONS. */
+void orr_reads_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *message);
+OrrReadLevel orr_reads_level(const OrrNode *node, const OrrClient *client);
+void orr_reads_set_level(OrrClient *client, OrrReadLevel level);
+/* Appends the token for all that the client has written, read or brought along. */
+void orr_reads_token(OrrNode *node, OrrClient *client, GString *text);
+/* Replaces the token that the client's commands wait for. False: it is none; nothing changed.
+ */
+bool orr_reads_set_token(OrrNode *node, OrrClient *client, OrrBytes text);
+
+#endif

@@ -1,0 +1,390 @@
+/* client_reads.c - read levels and tokens. In both cases the command is parked until this
+ * member has what it needs, and then runs on the local data.
+ *
+ * Levels. The node asks all mates for their versions of the keys, and merges the answers into
+ * its own data. A mate sends only its token if the versions are too large, or if the command
+ * names no key. The node then waits for all writes in that token.
+ *
+ *     LWW_READ       index: client, epoch: round, body: (size u32, key) ...
+ *     LWW_VERSIONS   the same,                    body: (size u32, token), (size u32, versions)
+ * ...
+ *
+ * Tokens. A client's token has one part for each shard, so that it needs only one:
+ *
+ *     SHARD-ERA-WRITES[.SHARD-ERA-WRITES ...]      all in hexadecimal
+ */
+#include "node/clients/client_lww.h"
+
+#include "node/lww/inside.h"
+#include "node/moves/forward.h"
+#include "wire/bytes.h"
+
+#define BODY_SIZE_MAX (2u << 20)
+#define ONE_FIELD 1u  /* flag of LWW_READ: a field follows the key */
+#define ONLY_TOKEN 1u /* flag of LWW_VERSIONS */
+#define SHARD_DIGITS 16u
+#define ERA_DIGITS 8u
+#define HEAD_SIZE (SHARD_DIGITS + 1 + ERA_DIGITS + 1)
+
+struct OrrReads {
+    bool has_level;
+    OrrReadLevel level;
+    uint64_t shard; /* of `after` and `seen` */
+    uint64_t era;
+    GByteArray *after;   /* commands wait for these writes; empty: for none */
+    GByteArray *seen;    /* writes of which a read may have shown some */
+    GString *others;     /* the parts of other shards, each with a dot before it */
+    uint64_t round;      /* of the read that waits; 0: none does */
+    GArray *answered;    /* of OrrId */
+    GByteArray *missing; /* the tokens of those that sent no versions */
+};
+
+static OrrReads *
+reads_of(OrrClient *client)
+{
+    if (client->reads == NULL) {
+        client->reads = g_new0(OrrReads, 1);
+        client->reads->after = g_byte_array_new();
+        client->reads->seen = g_byte_array_new();
+        client->reads->missing = g_byte_array_new();
+        client->reads->others = g_string_new(NULL);
+        client->reads->answered = g_array_new(false, false, sizeof(OrrId));
+    }
+    return client->reads;
+}
+
+void
+orr_reads_free(OrrReads *reads)
+{
+    if (reads != NULL) {
+        g_byte_array_unref(reads->after);
+        g_byte_array_unref(reads->seen);
+        g_byte_array_unref(reads->missing);
+        g_string_free(reads->others, true);
+        g_array_unref(reads->answered);
+        g_free(reads);
+    }
+}
+
+/* An era begins with all writes of the eras before it. */
+static OrrReads *
+present_reads(const OrrNode *node, OrrClient *client)
+{
+    OrrReads *reads = reads_of(client);
+
+    if (reads->era != node->lww.inside->era.number ||
+        reads->shard != orr_node_lww_shard(node)) {
+        reads->era = node->lww.inside->era.number;
+        reads->shard = orr_node_lww_shard(node);
+        g_byte_array_set_size(reads->after, 0);
+        g_byte_array_set_size(reads->seen, 0);
+    }
+    return reads;
+}
+
+OrrReadLevel
+orr_reads_level(const OrrNode *node, const OrrClient *client)
+{
+    return client->reads != NULL && client->reads->has_level ? client->reads->level
+                                                             : node->config.settings.read_level;
+}
+
+void
+orr_reads_set_level(OrrClient *client, OrrReadLevel level)
+{
+    reads_of(client)->has_level = true;
+    client->reads->level = level;
+}
+
+/* Tokens */
+
+static void
+join(OrrLww *machine, GByteArray *to, OrrBytes token)
+{
+    if (token.size > 0) {
+        orr_array_assign(
+            to, to->len == 0 ? token : orr_lww_token_join(machine, orr_array_bytes(to), token));
+    }
+}
+
+void
+orr_reads_token(OrrNode *node, OrrClient *client, GString *text)
+{
+    static const char DIGITS[] = "0123456789abcdef";
+    OrrReads *reads = present_reads(node, client);
+    g_autoptr(GByteArray) token = g_byte_array_new();
+
+    orr_array_assign(token, orr_lww_token(node->lww.machine));
+    join(node->lww.machine, token, orr_array_bytes(reads->after));
+    join(node->lww.machine, token, orr_array_bytes(reads->seen));
+    g_string_append_printf(text, "%016" G_GINT64_MODIFIER "x-%08" G_GINT64_MODIFIER "x-",
+                           reads->shard, reads->era);
+    for (guint i = 0; i < token->len; i++) {
+        g_string_append_c(text, DIGITS[token->data[i] >> 4]);
+        g_string_append_c(text, DIGITS[token->data[i] & 15]);
+    }
+    g_string_append(text, reads->others->str);
+}
+
+static uint64_t
+hex_number(const uint8_t *digits, size_t count)
+{
+    uint64_t number = 0;
+
+    for (size_t i = 0; i < count; i++) {
+        number = number << 4 | (uint64_t)g_ascii_xdigit_value((char)digits[i]);
+    }
+    return number;
+}
+
+static bool
+is_part(OrrBytes part)
+{
+    for (size_t i = 0; i < part.size; i++) {
+        bool is_dash = i == SHARD_DIGITS || i == HEAD_SIZE - 1;
+
+        if (is_dash ? part.data[i] != '-' : !g_ascii_isxdigit(part.data[i])) {
+            return false;
+        }
+    }
+    return part.size > HEAD_SIZE && (part.size - HEAD_SIZE) % 2 == 0;
+}
+
+static bool
+take_part(const OrrNode *node, OrrBytes part, GByteArray *after, GString *others)
+{
+    g_autoptr(GByteArray) token = g_byte_array_new();
+
+    if (!is_part(part)) {
+        return false;
+    }
+    if (hex_number(part.data, SHARD_DIGITS) != orr_node_lww_shard(node)) {
+        g_string_append_c(others, '.');
+        g_string_append_len(others, (const char *)part.data, (gssize)part.size);
+        return true;
+    }
+    if (hex_number(part.data + SHARD_DIGITS + 1, ERA_DIGITS) < node->lww.inside->era.number) {
+        return true;
+    }
+    for (size_t i = HEAD_SIZE; i < part.size; i += 2) {
+        uint8_t byte = (uint8_t)hex_number(part.data + i, 2);
+
+        g_byte_array_append(token, &byte, 1);
+    }
+    if (orr_lww_covers(node->lww.machine, orr_array_bytes(token)) == ORR_MALFORMED) {
+        return false;
+    }
+    join(node->lww.machine, after, orr_array_bytes(token));
+    return true;
+}
+
+bool
+orr_reads_set_token(OrrNode *node, OrrClient *client, OrrBytes text)
+{
+    OrrReads *reads = present_reads(node, client);
+    g_autoptr(GByteArray) after = g_byte_array_new();
+    g_autoptr(GString) others = g_string_new(NULL);
+
+    if (text.size > ORR_TOKEN_SIZE_MAX) {
+        return false;
+    }
+    for (size_t at = 0; at < text.size;) {
+        const uint8_t *dot = memchr(text.data + at, '.', text.size - at);
+        size_t end = dot != NULL ? (size_t)(dot - text.data) : text.size;
+
+        if (!take_part(node, orr_bytes(text.data + at, end - at), after, others)) {
+            return false;
+        }
+        at = end + 1;
+    }
+    orr_array_assign(reads->after, orr_array_bytes(after));
+    g_byte_array_set_size(reads->seen, 0);
+    g_string_assign(reads->others, others->str);
+    return true;
+}
+
+/* Asking the mates */
+
+static bool
+put_sized(GByteArray *body, OrrBytes bytes)
+{
+    uint8_t size[4];
+
+    if (body->len + sizeof size + bytes.size > BODY_SIZE_MAX) {
+        return false;
+    }
+    orr_store_u32(size, (uint32_t)bytes.size);
+    g_byte_array_append(body, size, sizeof size);
+    g_byte_array_append(body, bytes.data, (guint)bytes.size);
+    return true;
+}
+
+static OrrBytes
+take_sized(OrrReader *reader)
+{
+    size_t size = orr_take_u32(reader);
+    const uint8_t *data = orr_take(reader, size);
+
+    return reader->failed ? ORR_BYTES_EMPTY : orr_bytes(data, size);
+}
+
+static void
+ask_mates(OrrNode *node, const OrrCommandContext *context, OrrReads *reads)
+{
+    const GArray *mates = node->lww.inside->mates;
+    g_autofree size_t *words = g_new(size_t, context->arg_count);
+    size_t count = orr_command_keys(context->command, context->args, context->arg_count, words,
+                                    context->arg_count);
+    g_autoptr(GByteArray) body = g_byte_array_new();
+    OrrMove question = {.index = orr_command_client(context)->id};
+    bool fit = true;
+
+    for (size_t i = 0; i < count && fit; i++) {
+        fit = put_sized(body, context->args[words[i]]);
+    }
+    if (fit && context->command->field > 0 && context->command->field_step == 0) {
+        question.flags = ONE_FIELD;
+        fit = put_sized(body, context->args[context->command->field]);
+    }
+    reads->round = orr_rng_next(&node->context.rng) | 1; /* differs after a restart, too */
+    g_array_set_size(reads->answered, 0);
+    g_byte_array_set_size(reads->missing, 0);
+    question.epoch = reads->round;
+    question.body = fit ? orr_array_bytes(body) : ORR_BYTES_EMPTY;
+    for (guint i = 0; i < mates->len; i++) {
+        orr_node_lww_send(node, &g_array_index(mates, OrrLwwMate, i).id, ORR_MESSAGE_LWW_READ,
+                          question);
+    }
+}
+
+static void
+on_question(OrrNode *node, const OrrMember *peer, const OrrMove *question)
+{
+    g_autoptr(GByteArray) body = g_byte_array_new();
+    OrrMove answer = {.index = question->index, .epoch = question->epoch};
+    OrrReader keys = {question->body, false};
+    bool whole = keys.rest.size > 0;
+    size_t token_end;
+
+    if ((node->lww.inside->flags_told & ORR_ERA_FILLING) != 0) {
+        return; /* it may have lost writes that it has acknowledged */
+    }
+    (void)put_sized(body, orr_lww_token(node->lww.machine));
+    token_end = body->len;
+    while (whole && keys.rest.size > 0) {
+        OrrBytes key = take_sized(&keys);
+        OrrBytes versions =
+            (question->flags & ONE_FIELD) != 0
+                ? orr_lww_export_field(node->lww.machine, key, take_sized(&keys))
+                : orr_lww_export(node->lww.machine, key);
+
+        whole = !keys.failed && put_sized(body, versions);
+    }
+    answer.flags = (uint8_t)(whole ? 0 : ONLY_TOKEN);
+    answer.body = orr_bytes(body->data, whole ? body->len : token_end);
+    orr_node_lww_send(node, &peer->id, ORR_MESSAGE_LWW_VERSIONS, answer);
+}
+
+static bool
+has_answered(const OrrReads *reads, const OrrId *id)
+{
+    for (guint i = 0; i < reads->answered->len; i++) {
+        if (orr_id_equal(&g_array_index(reads->answered, OrrId, i), id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void
+on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer)
+{
+    OrrLww *machine = node->lww.machine;
+    const OrrClient *client = orr_client_find(node, answer->index);
+    OrrReads *reads = client != NULL ? client->reads : NULL;
+    OrrReader reader = {answer->body, false};
+    OrrBytes token = take_sized(&reader);
+    bool merged = (answer->flags & ONLY_TOKEN) == 0;
+
+    if (reads == NULL || reads->round == 0 || reads->round != answer->epoch || reader.failed ||
+        has_answered(reads, &peer->id) || orr_lww_covers(machine, token) == ORR_MALFORMED) {
+        return;
+    }
+    while (merged && reader.rest.size > 0) {
+        OrrBytes versions = take_sized(&reader);
+
+        merged = !reader.failed &&
+                 orr_lww_absorb(machine, orr_node_lww_now(node), &peer->id, versions) == ORR_OK;
+    }
+    join(machine, merged ? reads->seen : reads->missing, token);
+    g_array_append_val(reads->answered, peer->id);
+    orr_node_unpark(node);
+}
+
+void
+orr_reads_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *message)
+{
+    if (!orr_node_lww_accepts(node, peer, &message->move)) {
+        return;
+    }
+    if (message->type == ORR_MESSAGE_LWW_READ) {
+        on_question(node, peer, &message->move);
+    } else {
+        on_answer(node, peer, &message->move);
+    }
+}
+
+/* Admission */
+
+/* Empties the token once this member has its writes. */
+static bool
+has_writes(const OrrNode *node, GByteArray *token)
+{
+    if (token->len > 0 && orr_lww_covers(node->lww.machine, orr_array_bytes(token)) == ORR_OK) {
+        g_byte_array_set_size(token, 0);
+    }
+    return token->len == 0;
+}
+
+static guint
+answers_needed(const OrrNode *node, const OrrCommandContext *context)
+{
+    OrrReadLevel level = orr_reads_level(node, context->client);
+    guint mates = node->lww.inside->mates->len;
+
+    if (level == ORR_READ_LOCAL || (context->command->flags & ORR_COMMAND_READONLY) == 0) {
+        return 0;
+    }
+    return level == ORR_READ_ALL ? mates : (mates + 1) / 2;
+}
+
+bool
+orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
+{
+    OrrClient *client = context->client;
+    guint needed = answers_needed(node, context);
+    const char *error = NULL;
+    OrrReads *reads;
+
+    if ((needed == 0 && client->reads == NULL) || orr_forward_is_guest(node, client) ||
+        (context->command->flags & (ORR_COMMAND_READONLY | ORR_COMMAND_WRITE)) == 0) {
+        return true;
+    }
+    reads = present_reads(node, client);
+    if (needed > 0 && (reads->round == 0 || client->park_until == 0)) {
+        ask_mates(node, context, reads);
+    }
+    if (needed > 0 && (reads->answered->len < needed || !has_writes(node, reads->missing))) {
+        error = "NOREPLICAS Too few members of the shard answered for this read level";
+    } else if (!has_writes(node, reads->after)) {
+        error = "TRYAGAIN This node does not have all writes of the token yet";
+    }
+    if (error != NULL && orr_client_park(node, client)) {
+        return false;
+    }
+    reads->round = 0;
+    if (error != NULL) {
+        orr_reply_error(node->reply, error);
+    }
+    return error == NULL;
+}

@@ -1,0 +1,215 @@
+/* storage.c - the data in either form, in memory and on disk.
+ *
+ * A meta in the log says which form the records behind it have:
+ *
+ *     lineage, keys ... | era 1, versions ..., era 1 + marks, ... | era 2, lineage, keys ...
+ *
+ * Recovery converts the data at the same places as the running node did. So a change is as
+ * safe as any write, and needs no snapshot first.
+ *
+ *     meta: "ORRL" | number u64 | epoch u64 | offset u64 | base u64 | flags u8 |
+ *           size u32 | marks | zeros
+ */
+#include "node/lww/inside.h"
+#include "wire/bytes.h"
+
+#define MAGIC UINT32_C(0x4c52524f) /* no lineage has so many histories */
+#define AT_ONCE 1024u              /* records */
+
+/* Metas */
+
+static void
+encode(const OrrNode *node, OrrLogMeta *meta)
+{
+    const OrrLwwInside *self = node->lww.inside;
+    OrrWriter writer = {meta->bytes, 0};
+
+    orr_put_u32(&writer, MAGIC);
+    orr_put_u64(&writer, self->era.number);
+    orr_put_u64(&writer, self->era.epoch);
+    orr_put_u64(&writer, self->era.offset);
+    orr_put_u64(&writer, orr_replication_offset(node->replication));
+    orr_put_u8(&writer, self->filling ? ORR_ERA_FILLING : 0);
+    orr_put_u32(&writer, self->marks->len);
+    g_assert(writer.used + self->marks->len <= ORR_LOG_META_MAX);
+    orr_put_bytes(&writer, orr_array_bytes(self->marks));
+    meta->size = writer.used;
+}
+
+/* The first release would serve the stored versions as values. It refuses a meta this long. */
+void
+orr_node_lww_meta(const OrrNode *node, OrrLogMeta *meta)
+{
+    memset(meta->bytes, 0, ORR_LOG_META_FIRST_MAX + 1);
+    encode(node, meta);
+    meta->size = MAX(meta->size, ORR_LOG_META_FIRST_MAX + 1);
+}
+
+void
+orr_era_log(OrrNode *node)
+{
+    OrrLogMeta meta;
+
+    if (node->data.log == NULL) {
+        return; /* recovery repeats a change */
+    }
+    if (node->lww.machine != NULL && !node->lww.inside->started) {
+        orr_node_lww_meta(node, &meta);
+    } else {
+        encode(node, &meta);
+    }
+    orr_node_log_meta(node, &meta);
+}
+
+/* Without its era, a node would follow a mate that has missed the change to async. */
+void
+orr_node_lww_note_generation(OrrNode *node)
+{
+    if (node->lww.inside != NULL && node->lww.machine == NULL &&
+        node->lww.inside->era.number > 0) {
+        orr_era_log(node);
+    }
+}
+
+/* Converting */
+
+static void
+visit_all(const OrrNode *node, OrrRecordFunc visit, void *context)
+{
+    OrrKeyspaceCursor cursor = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
+
+    while (orr_keyspace_iterate(node->keyspace, &cursor, AT_ONCE, visit, context) > 0) {
+    }
+}
+
+static void
+measure(const OrrRecord *record, void *context)
+{
+    *(bool *)context &= orr_node_lww_fits(record);
+}
+
+bool
+orr_era_data_fit(const OrrNode *node)
+{
+    bool fit = true;
+
+    visit_all(node, measure, &fit);
+    return fit;
+}
+
+static void
+import(const OrrRecord *record, void *context)
+{
+    (void)orr_lww_import(context, record);
+}
+
+static void
+forget_stream(OrrNode *node)
+{
+    orr_replication_reset(node->replication, &orr_node_self(node)->shard->id, node->keyspace);
+    orr_node_promise_nothing(node);
+}
+
+/* The machine fills the keyspace again when it starts. */
+static void
+to_lww(OrrNode *node)
+{
+    orr_node_lww_create(node);
+    if (!node->lww.inside->filling) {
+        visit_all(node, import, node->lww.machine);
+    }
+    orr_node_empty_keyspace(node);
+    forget_stream(node);
+}
+
+/* The data stay, at offset `base` of no history. So a replica asks for a full copy. */
+static void
+to_async(OrrNode *node, uint64_t base)
+{
+    OrrLwwInside *self = node->lww.inside;
+    OrrLineage lineage = {.offset = base};
+
+    if (!self->started) {
+        orr_node_lww_start(node);
+    }
+    g_clear_pointer(&node->lww.machine, orr_lww_free);
+    self->started = false;
+    self->filling = false;
+    g_byte_array_set_size(self->marks, 0);
+    g_byte_array_set_size(self->needed, 0);
+    node->data.version = orr_keyspace_version(node->keyspace);
+    forget_stream(node);
+    (void)orr_replication_restore(node->replication, &lineage);
+}
+
+uint64_t
+orr_node_lww_offset(const OrrNode *node)
+{
+    return node->lww.inside->era.offset + 1; /* 0 would mean that the shard has no data */
+}
+
+void
+orr_era_enter(OrrNode *node, const OrrEra *era)
+{
+    node->lww.inside->era = *era;
+    if (orr_era_is_lww(era) && node->lww.machine == NULL) {
+        to_lww(node);
+        orr_era_log(node);
+        orr_node_lww_start(node);
+        return;
+    }
+    if (!orr_era_is_lww(era) && node->lww.machine != NULL) {
+        uint64_t end = MAX(orr_node_lww_offset(node), orr_node_self(node)->shard->start_offset);
+
+        to_async(node, end + orr_node_is_primary(node));
+    }
+    orr_era_log(node);
+}
+
+/* Recovery */
+
+void
+orr_node_lww_recover(OrrNode *node, OrrBytes meta)
+{
+    OrrReader reader = {meta, false};
+    OrrLwwInside *self;
+    OrrEra era;
+    OrrBytes marks;
+    uint64_t base;
+
+    if (orr_take_u32(&reader) != MAGIC) {
+        return;
+    }
+    self = orr_node_lww_inside(node);
+    era.number = orr_take_u64(&reader);
+    era.epoch = orr_take_u64(&reader);
+    era.offset = orr_take_u64(&reader);
+    base = orr_take_u64(&reader);
+    self->filling = (orr_take_u8(&reader) & ORR_ERA_FILLING) != 0 && orr_era_is_lww(&era);
+    marks.size = orr_take_u32(&reader);
+    marks.data = orr_take(&reader, marks.size);
+    if (reader.failed) {
+        self->damaged = true;
+        return;
+    }
+    self->era = era;
+    if (orr_era_is_lww(&era) && node->lww.machine == NULL) {
+        to_lww(node);
+        orr_log_loader_redirect(node->data.loader, orr_lww_store(node->lww.machine),
+                                orr_lww_set_slot);
+    } else if (!orr_era_is_lww(&era) && node->lww.machine != NULL) {
+        to_async(node, base);
+        orr_log_loader_redirect(node->data.loader, node->keyspace, NULL);
+    }
+    orr_array_assign(self->marks, marks);
+}
+
+bool
+orr_node_lww_loaded(OrrNode *node)
+{
+    if (node->lww.machine != NULL) {
+        orr_node_lww_start(node);
+    }
+    orr_node_lww_note_generation(node);
+    return node->lww.inside == NULL || !node->lww.inside->damaged;
+}
