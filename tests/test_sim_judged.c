@@ -163,6 +163,8 @@ part_of(const SimRow *row)
         return SIM_PART_TO;
     case SIM_SCOPE_OUTSIDE:
         return SIM_PART_OUTSIDE;
+    case SIM_SCOPE_MOVING:
+        return SIM_PART_MOVING;
     case SIM_SCOPE_OF:
         return SIM_PART_OF;
     case SIM_SCOPE_HOLD:

@@ -6,6 +6,7 @@
 #include "command_common.h"
 #include "command_options.h"
 #include "explore.h"
+#include "messages.h"
 #include "output.h"
 #include "sweep.h"
 
@@ -14,7 +15,9 @@
 const SimOption sim_explore_options[] = {
     {"depth", 'd', "N", "Number of events in a case, 1 to 4; by default 2"},
     {"nodes", 'n', "A..B", "Sizes of clusters, within 3..5; by default all"},
-    {"events", 'e', "LIST", "Some of forget, wipe, restart, hold, cut, kill; by default all"},
+    {"events", 'e', "LIST",
+     "Some of forget, wipe, restart, hold, cut, kill; with a file, of restart, kill, power, "
+     "cut, hold; by default all"},
     {"seed", 's', "N", "The seed of every case; by default 1"},
     {"jobs", 'j', "N", "Number of parallel processes; by default one for each processor"},
     {"shard", 0, "I/N",
@@ -247,10 +250,6 @@ read_options(const SimOptions *options, Explore *self)
     self->output = sim_options_get(options, "output");
     self->json = sim_options_has(options, "json");
     self->quiet = sim_options_has(options, "quiet");
-    if (sim_options_words(options)[0] != NULL) {
-        sim_options_usage("explore", "it makes its cases itself, and takes no file");
-        return false;
-    }
     return true;
 }
 
@@ -291,6 +290,9 @@ sim_command_explore(int count, char **words)
     SimSweepPlan plan = {0};
     int exit_code = SIM_EXIT_USAGE;
 
+    if (options != NULL && sim_options_words(options)[0] != NULL) {
+        return sim_explore_messages(options);
+    }
     if (options == NULL || !read_options(options, &self) ||
         !sim_sweep_share("explore", options, &plan)) {
         return exit_code;

@@ -1,2 +1,2 @@
 # `orrery explore`: all small cases.
-sim_sources += files('case_text.c', 'cases.c', 'command_explore.c')
+sim_sources += files('case_text.c', 'cases.c', 'command_explore.c', 'messages.c')

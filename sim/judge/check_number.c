@@ -1,7 +1,9 @@
 #include "check_number.h"
 
+#include "check_movement.h"
 #include "client.h"
 #include "fault.h"
+#include "movement.h"
 
 #define HEAL_MARGIN_NS (5 * ORR_NS_PER_S) /* and the node timeout: `outside faults` */
 #define SPELL_NS (10 * ORR_NS_PER_S)      /* verdicts on one node within it are one verdict */
@@ -47,6 +49,7 @@ sim_check_period(const SimWorld *world, const SimSentence *check)
         period.decided &= period.to_ns >= 0;
     }
     period.outside = sim_sentence_has(check, SIM_PART_OUTSIDE);
+    period.moving = sim_sentence_has(check, SIM_PART_MOVING);
     return period;
 }
 
@@ -54,6 +57,7 @@ bool
 sim_period_has(const SimWorld *world, const SimPeriod *period, OrrTime at)
 {
     return at >= period->from_ns && at < period->to_ns &&
+           (!period->moving || sim_movement_at(world, at)) &&
            !(period->outside &&
              sim_faults_any_at(world, at,
                                HEAL_MARGIN_NS + world->scenario->settings.node_timeout_ns));
@@ -488,6 +492,8 @@ sim_check_measure(SimWorld *world, const SimSentence *check)
     case SIM_CHECK_TTL_ERROR:
         return sim_check_measure_loss(world, check, &period);
     default:
-        return sim_check_measure_service(world, check, &period);
+        return sim_kind_is_of_rebalancing(check->kind)
+                   ? sim_check_movement(world, check, &period)
+                   : sim_check_measure_service(world, check, &period);
     }
 }

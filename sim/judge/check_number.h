@@ -20,6 +20,7 @@ typedef struct SimPeriod {
     OrrTime to_ns;
     bool outside; /* without the time of faults and what healing takes */
     bool decided; /* false: a moment that it counts from never came */
+    bool moving;  /* only while slots move */
 } SimPeriod;
 
 /* Virtual time of a moment, -1 while it has not come. */

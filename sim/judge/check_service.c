@@ -22,6 +22,7 @@ number_of(int64_t value)
     return (SimNumber){.known = true, .value = value, .at_ns = -1};
 }
 
+/* The baseline ends there. A plan ends it too, because its cost is compared with it. */
 static OrrTime
 first_fault(const SimWorld *world)
 {
@@ -30,7 +31,8 @@ first_fault(const SimWorld *world)
     for (size_t i = 0; i < sim_faults_span_count(world); i++) {
         const SimFaultSpan *span = sim_faults_span(world, i);
 
-        first = span->fault ? MIN(first, span->from_ns) : first;
+        first = span->fault || span->kind == SIM_COMMAND_REBALANCE ? MIN(first, span->from_ns)
+                                                                   : first;
     }
     return first;
 }
@@ -104,7 +106,7 @@ static SimNumber
 latency_ratio(SimWorld *world, const SimSentence *check, const SimPeriod *period)
 {
     OrrTime fault = first_fault(world);
-    SimPeriod before = {world->origin_ns, fault, false, true};
+    SimPeriod before = {.from_ns = world->origin_ns, .to_ns = fault, .decided = true};
     SimPeriod after = *period;
     SimNumber baseline = percentile(world, check, &before);
     SimNumber number;

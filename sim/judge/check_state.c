@@ -1,5 +1,6 @@
 #include "check_state.h"
 
+#include "check_movement.h"
 #include "judge.h"
 #include "mover.h"
 
@@ -584,10 +585,14 @@ sim_check_state(SimWorld *world, const SimSentence *check, char *text, size_t si
         return one_primary(world, check, 0, SIM_PART_WHO, &why);
     case SIM_CHECK_SLOTS_HAVE_OWNER:
         return slots_have_owner(world, check, &why);
+    case SIM_CHECK_REBALANCE_STATE:
+    case SIM_CHECK_NO_STRAY_KEYS:
+        return sim_check_movement_state(world, check, text, size);
     case SIM_CHECK_MOVES_DONE:
-        return sim_movers_are_done(world) ||
-               no(&why, "%" PRIu64 " slots have moved, others not yet",
-                  sim_movers_moved(world));
+        return sim_movers_are_done(world)
+                   ? sim_check_movement_state(world, check, text, size)
+                   : no(&why, "%" PRIu64 " slots have moved, others not yet",
+                        sim_movers_moved(world));
     case SIM_CHECK_SLOTS_HAVE_COPIES:
         return slots_have_copies(world, check, &why);
     case SIM_CHECK_VIEWS_AGREE:

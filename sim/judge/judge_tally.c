@@ -3,6 +3,7 @@
 #include "fault.h"
 #include "judge.h"
 #include "live.h"
+#include "movement.h"
 #include "mover.h"
 
 #include <orrery/keyspace.h>
@@ -423,6 +424,7 @@ find_outages(SimWorld *world, uint32_t shard)
             continue;
         }
         if (last != NULL && episode->from_ns > world->origin_ns &&
+            !sim_movement_emptied(world, shard, last->from_ns, episode->from_ns) &&
             (episode->node != last->node || episode->from_ns > last->to_ns)) {
             SimOutage outage = {shard,         last->node,
                                 episode->node, loss_of(world, last),
@@ -434,7 +436,8 @@ find_outages(SimWorld *world, uint32_t shard)
             last = episode;
         }
     }
-    if (last != NULL && last->to_ns < world->now_ns) {
+    if (last != NULL && last->to_ns < world->now_ns &&
+        !sim_movement_emptied(world, shard, last->from_ns, world->now_ns)) {
         SimOutage outage = {shard,       last->node, SIM_NONE, loss_of(world, last),
                             last->to_ns, ORR_NEVER};
 

@@ -4,6 +4,7 @@ sim_sources += files(
   'check_filter.c',
   'check_linear.c',
   'check_loss.c',
+  'check_movement.c',
   'check_number.c',
   'check_service.c',
   'check_state.c',
@@ -12,4 +13,5 @@ sim_sources += files(
   'judge.c',
   'judge_end.c',
   'judge_tally.c',
+  'movement.c',
 )

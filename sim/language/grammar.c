@@ -3,8 +3,8 @@
 #include <glib.h>
 
 static const SimRow *const tables[] = {
-    sim_grammar_commands, sim_grammar_triggers, sim_grammar_checks,
-    sim_grammar_numbers,  sim_grammar_clauses,
+    sim_grammar_commands, sim_grammar_triggers,  sim_grammar_checks,
+    sim_grammar_numbers,  sim_grammar_rebalance, sim_grammar_clauses,
 };
 
 const char *const sim_words_message[] = {"all",  "control", "data",   "ping", "pong",
@@ -78,6 +78,14 @@ const SimTypeRow sim_grammar_types[] = {
      "cut +5.5s"},
     {"action", "NAME", "Name of a line of the timeline, as given by `as`", "split"},
     {"slots", "SLOTS", "A slot, or a range of slots", "0..4095"},
+    {"numbers", "N or A..B", "A whole number, or a range of them", "1..40"},
+    {"pace", "STRATEGY",
+     "immediate, gradual (the default) or off-peak, and limits for the whole cluster. All take "
+     "`concurrent N` slots. The last two take `keys RATE`, `bandwidth BANDWIDTH` and `p99 "
+     "TIME`: they slow down while requests take longer at a node; 0s: never. off-peak needs "
+     "`quiet-hours N`, or any number of `window [mon-fri/]22:00-06:00`, with `utc-offset "
+     "TIME`. Nodes boot on a Wednesday at 00:00 UTC",
+     "gradual keys 5000/s p99 2ms"},
     {"store", "STORE", "Name of a backing store under `store`", "db"},
     {"settings", "SETTING=VALUE ...", "Settings of a node", "unsafe-promotion=yes"},
     {"bound-count", "<= N", "A comparison: <=, >=, =, <, >, `exactly`, `at most`, `at least`",

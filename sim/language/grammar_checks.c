@@ -67,7 +67,8 @@ const SimRow sim_grammar_checks[] = {
      "All live nodes know the same owner for each of the 16384 slots",
      "every slot has exactly one owner", STATE, NULL},
     {SIM_CHECK_MOVES_DONE, C, "moves of slots are done",
-     "Every `migrate slots` of the timeline has moved all of its slots",
+     "Every `migrate slots` of the timeline has moved all of its slots, and no running node "
+     "has a plan or a move of ranges that has not ended",
      "moves of slots are done", STATE, NULL},
     {SIM_CHECK_SLOTS_HAVE_COPIES, C, "every slot has an owner and <count:count> replicas",
      "The same, and each owner has this number of live replicas",

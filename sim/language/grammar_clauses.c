@@ -178,9 +178,10 @@ const SimRow sim_grammar_clauses[] = {
      "replication lww factor 3", 0, "replication `quorum` and `lww`"},
     {K SIM_CLAUSE_USE_REBALANCE, USE, "rebalance none",
      "Slots keep their owner unless it fails or is slow", "rebalance none", 0, NULL},
-    {K SIM_CLAUSE_USE_REBALANCE, USE, "rebalance bounded-load <amount:ratio>",
-     "Moves slots from busy owners to idle ones", "rebalance bounded-load 1.25", 0,
-     "rebalancing by load"},
+    {K SIM_CLAUSE_USE_REBALANCE, USE,
+     "rebalance bounded-load <amount:ratio> [over <hold:duration>] [strategy <pace:pace>]",
+     "As the command `rebalance bounded-load`, from the start", "rebalance bounded-load 1.25",
+     0, NULL},
 
     {K SIM_CLAUSE_REPORT_TRACE, REPORT, "trace text",
      "With -o: writes every decision of every node, one per line", "trace text", 0, NULL},

@@ -209,7 +209,8 @@ const SimRow sim_grammar_triggers[] = {
      "One of these nodes takes this decision; `orrery explain decisions` lists them",
      "n3 traces vote-denied", 0, NULL},
     {SIM_TRIGGER_MOVE_AT, SIM_CONTEXT_TRIGGER, "<action:action> at <amount:percent>",
-     "The `migrate slots` of this name has moved this share of its slots", "move at 50%", 0,
-     NULL},
+     "The `rebalance`, `drain` or `migrate slots` of this name has moved this share of its "
+     "slots",
+     "move at 50%", 0, NULL},
     {0},
 };

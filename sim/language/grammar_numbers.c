@@ -130,7 +130,7 @@ const SimRow sim_grammar_numbers[] = {
     {SIM_CHECK_LATENCY_RATIO, C,
      "<choice:percentile> of <count:operation> [of <of:target>] <bound:bound-factor> [(before "
      "| baseline)]",
-     "Latency of successful operations, relative to the time before the first fault",
+     "Latency of successful operations, relative to the time before the first fault or plan",
      "p99 of set <= 5x baseline", PERIOD | OF | OUTSIDE, NULL},
     {SIM_CHECK_THROUGHPUT_OTHERS, C, "throughput of the others <bound:bound-percent>",
      "Successful operations per second on nodes without a fault, relative to the time before "
@@ -187,9 +187,6 @@ const SimRow sim_grammar_numbers[] = {
     {SIM_CHECK_LOAD_MAX_MEAN, C, "load max/mean <bound:bound-ratio>",
      "Operations of the busiest owner, relative to the average", "load max/mean <= 1.25",
      PERIOD, NULL},
-    {SIM_CHECK_SLOTS_MOVED, C, "slots moved <bound:bound-ratio> x minimum",
-     "Number of slots that changed their owner, relative to the smallest possible number",
-     "slots moved <= 1.2 x minimum", NUMBER, "a planner of moves"},
     {SIM_CHECK_LINEARIZABLE, C, "history is linearizable [per key]",
      "All answers can be explained by one order of the operations on each key. Reads that find "
      "nothing are ignored for keys that are deleted, expire or are evicted",

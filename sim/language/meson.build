@@ -7,6 +7,7 @@ sim_language_sources = files(
   'grammar_commands.c',
   'grammar_keys.c',
   'grammar_numbers.c',
+  'grammar_rebalance.c',
   'manual.c',
   'names.c',
   'parse.c',
@@ -21,6 +22,7 @@ sim_language_sources = files(
   'scenario_world.c',
   'target.c',
   'values.c',
+  'values_pace.c',
   'words.c',
 )
 sim_sources += sim_language_sources

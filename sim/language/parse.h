@@ -62,6 +62,7 @@ bool sim_read_sides(SimParse *parse, SimValue *value);
 bool sim_read_shard(SimParse *parse, SimValue *value);
 bool sim_read_moment(SimParse *parse, SimValue *value);
 bool sim_read_store(SimParse *parse, SimValue *value);
+bool sim_read_pace(SimParse *parse, SimValue *value);
 bool sim_read_action(SimParse *parse, SimValue *value);
 /* Offers every word that can begin a target. */
 void sim_target_offer(const SimNames *names, ConfigNearest *nearest);

@@ -54,6 +54,9 @@ static const char *const part_names[SIM_PARTS] = {
     [SIM_PART_FOR] = "for",
     [SIM_PART_AS] = "as",
     [SIM_PART_ONCE] = "once",
+    [SIM_PART_PACE] = "pace",
+    [SIM_PART_RETRIES] = "retries",
+    [SIM_PART_MOVING] = "moving",
 };
 
 static Node *

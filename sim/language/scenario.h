@@ -310,7 +310,8 @@ typedef struct SimScenario {
     const SimClusterSpec *clusters; /* at least one */
     unsigned cluster_count;
     SimDeal deal;
-    OrrSettings settings; /* what nodes have unless they have their own */
+    SimSentence rebalance; /* SIM_COMMAND_REBALANCE_BOUNDED of `use`, or SIM_SENTENCE_NONE */
+    OrrSettings settings;  /* what nodes have unless they have their own */
     bool formed; /* nodes know each other at time 0; false: only seeds, and MEET does it */
 
     const SimLinkRule *links;

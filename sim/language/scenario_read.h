@@ -83,6 +83,8 @@ GPtrArray *sim_read_lines(SimReader *self, const ConfigNode *node);
 /* A command of the timeline; false: a problem. */
 bool sim_read_command(SimReader *self, const SimWords *words, size_t first,
                       SimSentence *command, SimSentence *check);
+/* The numbers of a command of rebalancing are within their ranges; false: a problem. */
+bool sim_read_rebalance_fits(SimReader *self, const SimSentence *command, ConfigPlace place);
 /* A check with its scopes; *row says what kind it is. False: a problem. */
 bool sim_read_check(SimReader *self, const SimWords *words, size_t first, SimSentence *check,
                     const SimRow **row);

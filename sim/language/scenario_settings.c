@@ -14,7 +14,7 @@ node_at(SimReader *self, unsigned index)
 }
 
 static void
-apply_use(SimReader *self, const SimSentence *out)
+apply_use(SimReader *self, const SimSentence *out, ConfigPlace place)
 {
     OrrSettings *settings = &self->scenario->settings;
 
@@ -24,6 +24,13 @@ apply_use(SimReader *self, const SimSentence *out)
         break;
     case SIM_CLAUSE_USE_REPLICATION:
         settings->replication = (OrrReplicationMode)out->part[SIM_PART_CHOICE].choice;
+        break;
+    case SIM_CLAUSE_USE_REBALANCE:
+        if (sim_sentence_has(out, SIM_PART_AMOUNT)) {
+            self->scenario->rebalance = *out;
+            self->scenario->rebalance.kind = SIM_COMMAND_REBALANCE_BOUNDED;
+            sim_read_rebalance_fits(self, &self->scenario->rebalance, place);
+        }
         break;
     case SIM_CLAUSE_USE_DETECTOR:
         if (sim_sentence_has(out, SIM_PART_CHOICE)) {
@@ -59,7 +66,7 @@ read_use_line(SimReader *self, const ConfigNode *node)
     row = sim_parse_sentence(self->arena, self->names, &words, 0, SIM_CONTEXT_USE, &out,
                              self->problems);
     if (row != NULL && sim_read_row_is_here(self, row, node->place)) {
-        apply_use(self, &out);
+        apply_use(self, &out, node->place);
     }
 }
 

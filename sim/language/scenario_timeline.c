@@ -1,4 +1,5 @@
 /* The sections `timeline`, `chaos` and `settle`: what is done to the cluster, and when. */
+#include <orrery/slots.h>
 #include <quantity.h>
 #include <string.h>
 
@@ -232,19 +233,33 @@ static bool
 can_be_undone(SimSentenceKind kind)
 {
     static const SimSentenceKind kinds[] = {
-        SIM_COMMAND_PARTITION,     SIM_COMMAND_PARTITION_RANDOM,
-        SIM_COMMAND_ISOLATE,       SIM_COMMAND_CUT,
-        SIM_COMMAND_CUT_INBOUND,   SIM_COMMAND_CUT_OUTBOUND,
-        SIM_COMMAND_HOLD,          SIM_COMMAND_DROP,
-        SIM_COMMAND_CORRUPT,       SIM_COMMAND_DUPLICATE,
-        SIM_COMMAND_REORDER,       SIM_COMMAND_LATENCY,
-        SIM_COMMAND_BANDWIDTH,     SIM_COMMAND_PAUSE,
-        SIM_COMMAND_SLOW,          SIM_COMMAND_DISK_FULL,
-        SIM_COMMAND_DISK_ERRORS,   SIM_COMMAND_DISK_SLOW,
-        SIM_COMMAND_LOSS,          SIM_COMMAND_FSYNC_LIES,
-        SIM_COMMAND_CLOCK_DRIFT,   SIM_COMMAND_RATE,
-        SIM_COMMAND_CLOCK_JUMP,    SIM_COMMAND_MIGRATE,
-        SIM_COMMAND_STORE_REFUSES, SIM_COMMAND_STORE_LATENCY,
+        SIM_COMMAND_PARTITION,
+        SIM_COMMAND_PARTITION_RANDOM,
+        SIM_COMMAND_ISOLATE,
+        SIM_COMMAND_CUT,
+        SIM_COMMAND_CUT_INBOUND,
+        SIM_COMMAND_CUT_OUTBOUND,
+        SIM_COMMAND_HOLD,
+        SIM_COMMAND_DROP,
+        SIM_COMMAND_CORRUPT,
+        SIM_COMMAND_DUPLICATE,
+        SIM_COMMAND_REORDER,
+        SIM_COMMAND_LATENCY,
+        SIM_COMMAND_BANDWIDTH,
+        SIM_COMMAND_PAUSE,
+        SIM_COMMAND_SLOW,
+        SIM_COMMAND_DISK_FULL,
+        SIM_COMMAND_DISK_ERRORS,
+        SIM_COMMAND_DISK_SLOW,
+        SIM_COMMAND_LOSS,
+        SIM_COMMAND_FSYNC_LIES,
+        SIM_COMMAND_CLOCK_DRIFT,
+        SIM_COMMAND_RATE,
+        SIM_COMMAND_CLOCK_JUMP,
+        SIM_COMMAND_MIGRATE,
+        SIM_COMMAND_STORE_REFUSES,
+        SIM_COMMAND_STORE_LATENCY,
+        SIM_COMMAND_REBALANCE_PAUSE,
     };
 
     for (size_t i = 0; i < G_N_ELEMENTS(kinds); i++) {
@@ -303,6 +318,24 @@ joins_as_a_spare(SimReader *self, const SimSentence *out, ConfigPlace place)
     return true;
 }
 
+bool
+sim_read_rebalance_fits(SimReader *self, const SimSentence *command, ConfigPlace place)
+{
+    int64_t count = command->part[SIM_PART_COUNT].number;
+
+    if (command->kind == SIM_COMMAND_REBALANCE_BOUNDED &&
+        command->part[SIM_PART_AMOUNT].number <= 1000000) {
+        sim_read_problem(self, place, "the bound is a multiple of the mean load above 1: 1.25");
+        return false;
+    }
+    if (command->kind == SIM_COMMAND_REBALANCE && sim_sentence_has(command, SIM_PART_COUNT) &&
+        (count < 1 || count > ORR_SLOT_COUNT)) {
+        sim_read_problem(self, place, "a range has 1 to %u slots", ORR_SLOT_COUNT);
+        return false;
+    }
+    return true;
+}
+
 static bool
 makes_sense(SimReader *self, const SimWords *words, size_t first, const SimSentence *out)
 {
@@ -319,7 +352,8 @@ makes_sense(SimReader *self, const SimWords *words, size_t first, const SimSente
         sim_read_problem(self, place, "say how slow: `cpu x4`, `disk x20`, or both");
         return false;
     }
-    return sides_are_apart(self, out, place) && joins_as_a_spare(self, out, place);
+    return sides_are_apart(self, out, place) && joins_as_a_spare(self, out, place) &&
+           sim_read_rebalance_fits(self, out, place);
 }
 
 bool
@@ -379,10 +413,11 @@ check_order(SimReader *self, const SimAction *action, const SimWords *words)
 static bool
 is_a_fault(SimSentenceKind kind)
 {
-    return (can_be_undone(kind) && kind != SIM_COMMAND_RATE) || kind == SIM_COMMAND_KILL ||
-           kind == SIM_COMMAND_POWER_OFF || kind == SIM_COMMAND_FLAP ||
-           kind == SIM_COMMAND_SWIZZLE || kind == SIM_COMMAND_TEAR_NEXT ||
-           kind == SIM_COMMAND_CRASH_AT;
+    return (can_be_undone(kind) && kind != SIM_COMMAND_RATE &&
+            kind != SIM_COMMAND_REBALANCE_PAUSE) ||
+           kind == SIM_COMMAND_KILL || kind == SIM_COMMAND_POWER_OFF ||
+           kind == SIM_COMMAND_FLAP || kind == SIM_COMMAND_SWIZZLE ||
+           kind == SIM_COMMAND_TEAR_NEXT || kind == SIM_COMMAND_CRASH_AT;
 }
 
 /* From `settle` on nothing goes wrong any more: that is what its deadlines rely on. */

@@ -160,6 +160,7 @@ typedef enum SimValueType {
     SIM_VALUE_SLOTS,    /* first, last */
     SIM_VALUE_SETTINGS, /* settings, setting_count */
     SIM_VALUE_WORDS,    /* words, word_count: pairs of a choice and a number, as in `mix` */
+    SIM_VALUE_PACE,     /* pace */
 } SimValueType;
 
 typedef struct SimWord {
@@ -183,6 +184,7 @@ typedef struct SimValue {
         unsigned choice;
         const char *text;
         SimMoment moment;
+        const struct OrrPaceSettings *pace;
         struct {
             uint16_t first;
             uint16_t last;
@@ -231,6 +233,9 @@ typedef enum SimPart {
     SIM_PART_FOR,          /* dist: a command is undone after it */
     SIM_PART_AS,           /* text: the name of a line */
     SIM_PART_ONCE,         /* flag: only the first time that the trigger holds */
+    SIM_PART_PACE,         /* a strategy of rebalancing */
+    SIM_PART_RETRIES,      /* number */
+    SIM_PART_MOVING,       /* flag: only the time in which slots move */
     SIM_PARTS,
 } SimPart;
 
@@ -275,6 +280,15 @@ sim_sentence_only_measures(const SimSentence *sentence)
 {
     return sentence->part[SIM_PART_BOUND].type == SIM_VALUE_BOUND &&
            sentence->part[SIM_PART_BOUND].bound.value == SIM_UNBOUNDED;
+}
+
+/* A command or expectation of grammar_rebalance.c. */
+static inline bool
+sim_kind_is_of_rebalancing(SimSentenceKind kind)
+{
+    return (kind >= SIM_COMMAND_REBALANCE && kind <= SIM_COMMAND_REBALANCE_PACE) ||
+           (kind >= SIM_CHECK_SLOTS_MOVED && kind <= SIM_CHECK_REBALANCE_TIME) ||
+           kind == SIM_CHECK_REBALANCE_STATE || kind == SIM_CHECK_NO_STRAY_KEYS;
 }
 
 /* The enum's name in lower case with blanks, e.g. "partition", for reports. */

@@ -64,8 +64,15 @@ typedef enum SimSentenceKind {
     SIM_COMMAND_STORE_LATENCY, /* NAME DIST */
     SIM_COMMAND_EXPECT,        /* see SimAction.check */
 
-    /* later issues; parsed and refused */
-    SIM_COMMAND_MIGRATE,
+    /* moving slots */
+    SIM_COMMAND_MIGRATE,   /* SLOT from WHO to WHOM, key by key */
+    SIM_COMMAND_REBALANCE, /* [WHO: drained] [CHOICE: by], or SLOT to WHOM, or COUNT; [PACE] */
+    SIM_COMMAND_REBALANCE_PLAN,    /* a dry run */
+    SIM_COMMAND_REBALANCE_BOUNDED, /* AMOUNT [PACE] */
+    SIM_COMMAND_REBALANCE_PAUSE,
+    SIM_COMMAND_REBALANCE_RESUME,
+    SIM_COMMAND_REBALANCE_ABORT, /* CHOICE: 0 finish, 1 roll back */
+    SIM_COMMAND_REBALANCE_PACE,  /* PACE */
 
     /* triggers: `when ...` */
     SIM_TRIGGER_LEADER_CHANGES, /* the primary of the first shard is another node */
@@ -80,7 +87,8 @@ typedef enum SimSentenceKind {
     SIM_TRIGGER_BEGINS,         /* ACTION happened */
     SIM_TRIGGER_ENDS,           /* ACTION was undone */
     SIM_TRIGGER_TRACE,          /* CHOICE (OrrTraceKind) at WHO */
-    SIM_TRIGGER_MOVE_AT,        /* later: ACTION at AMOUNT */
+    SIM_TRIGGER_MOVE_AT,        /* ACTION at AMOUNT */
+    SIM_TRIGGER_MOVE_MESSAGE,   /* DIST: its number */
     SIM_TRIGGER_CHECK,          /* see SimAction.check: a state becomes true */
 
     /* checks after every event */
@@ -100,6 +108,8 @@ typedef enum SimSentenceKind {
     SIM_CHECK_ONE_PRIMARY, /* OF shard [VIEW] */
     SIM_CHECK_ONE_LEADER,  /* [WHO: among] */
     SIM_CHECK_MOVES_DONE,
+    SIM_CHECK_REBALANCE_STATE, /* CHOICE (OrrRebalanceState) [VIEW] */
+    SIM_CHECK_NO_STRAY_KEYS,
     SIM_CHECK_SLOTS_HAVE_OWNER,  /* every slot exactly one, in every live view */
     SIM_CHECK_SLOTS_HAVE_COPIES, /* BOUND: an owner and so many replicas */
     SIM_CHECK_VIEWS_AGREE,       /* [WHO] */
@@ -170,7 +180,18 @@ typedef enum SimSentenceKind {
     SIM_CHECK_COMMITTED_NEVER_CHANGE,
     SIM_CHECK_LINEARIZABLE,
     SIM_CHECK_LWW_EQUAL,
-    SIM_CHECK_SLOTS_MOVED,
+
+    /* numbers of rebalancing, each with a BOUND */
+    SIM_CHECK_SLOTS_MOVED, /* ppm of the minimum */
+    SIM_CHECK_SLOTS_MOVED_COUNT,
+    SIM_CHECK_KEYS_MOVED, /* ppm of the minimum */
+    SIM_CHECK_KEYS_MOVED_SHARE,
+    SIM_CHECK_KEYS_MOVED_RATE,
+    SIM_CHECK_SLOTS_MOVING,
+    SIM_CHECK_FAILED_MOVES,
+    SIM_CHECK_WRITE_PAUSE,    /* [CHOICE: SimPercentile] */
+    SIM_CHECK_SHARE_MAX_MEAN, /* CHOICE: 0 slots, 1 keys */
+    SIM_CHECK_REBALANCE_TIME,
 
     SIM_SCOPE_VIEW,
     SIM_SCOPE_WITHIN,
@@ -178,6 +199,7 @@ typedef enum SimSentenceKind {
     SIM_SCOPE_FROM,
     SIM_SCOPE_UNTIL,
     SIM_SCOPE_OUTSIDE,
+    SIM_SCOPE_MOVING,
     SIM_SCOPE_OF,
     SIM_SCOPE_HOLD,
     SIM_SCOPE_AT,

@@ -474,6 +474,16 @@ read_reason(SimParse *parse, SimValue *value)
 }
 
 static bool
+read_numbers(SimParse *parse, SimValue *value)
+{
+    size_t start = parse->at;
+
+    *value = (SimValue){.type = SIM_VALUE_DIST, .unit = SIM_UNIT_COUNT};
+    return read_range(parse, CONFIG_COUNT, &value->dist) &&
+           dist_makes_sense(parse, start, &value->dist, false);
+}
+
+static bool
 read_slots(SimParse *parse, SimValue *value)
 {
     SimValue spread = {0};
@@ -580,6 +590,8 @@ sim_value_reader(const char *type)
         {"check", read_rest},
         {"moment", sim_read_moment},
         {"action", sim_read_action},
+        {"pace", sim_read_pace},
+        {"numbers", read_numbers},
         {"slots", read_slots},
         {"settings", read_settings},
         {"bound-count", read_bound_count},

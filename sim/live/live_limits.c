@@ -11,7 +11,7 @@ sim_live_unseen(SimSentenceKind check)
     case SIM_CHECK_BYTES_RATE:
         return "live, the network is the machine's own and is not looked into";
     default:
-        return NULL;
+        return sim_kind_is_of_rebalancing(check) ? "moves of processes are not recorded" : NULL;
     }
 }
 
@@ -61,7 +61,9 @@ sim_live_undoable(const SimSentence *command)
     case SIM_COMMAND_POWER_OFF:
         return undoable_death(command);
     default:
-        return NULL;
+        return sim_kind_is_of_rebalancing(command->kind)
+                   ? "say `admin NODE CLUSTER REBALANCE ...`, or use `orrery rebalance`"
+                   : NULL;
     }
 }
 
@@ -83,6 +85,11 @@ sim_live_check_limits(SimLive *live, bool skip)
                 "%s: %u nodes are too many to be processes of one machine; at most %u\n",
                 scenario->path, scenario->node_count, SIM_LIVE_NODES_MAX);
         return false;
+    }
+    if (scenario->rebalance.kind != SIM_SENTENCE_NONE && !skip) {
+        refuse(live, &scenario->rebalance.where, scenario->rebalance.text,
+               sim_live_undoable(&scenario->rebalance));
+        refused++;
     }
     for (unsigned i = 0; i < scenario->action_count; i++) {
         const SimAction *action = &scenario->timeline[i];

@@ -7,6 +7,7 @@ sim_sources += files(
   'recording.c',
   'report.c',
   'report_json.c',
+  'report_movement.c',
   'report_numbers.c',
   'report_strip.c',
   'story.c',

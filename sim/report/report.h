@@ -16,9 +16,10 @@ typedef struct SimReportFacts {
 
 /* The whole report, or with -q only the verdict. */
 void sim_report_text(FILE *out, SimWorld *world, const SimReportFacts *facts);
-/* Its parts; report_strip.c, report_numbers.c. */
+/* Its parts; report_strip.c, report_numbers.c, report_movement.c. */
 void sim_report_strips(FILE *out, SimWorld *world, bool color);
 void sim_report_numbers(FILE *out, SimWorld *world, const SimReportFacts *facts);
+void sim_report_movement(FILE *out, SimWorld *world);
 /* A measured value with its unit: "10.32 s", "99.12 %", "1700". */
 void sim_report_value(SimUnit unit, int64_t value, char *text, size_t size);
 /* Virtual time as people read it: "  20.000". */

@@ -187,6 +187,7 @@ sim_report_numbers(FILE *out, SimWorld *world, const SimReportFacts *facts)
     print_writes(out, world);
     print_orders(out, world);
     print_outages(out, world);
+    sim_report_movement(out, world);
     if (world->live != NULL) {
         fprintf(out, "  real time    %.3f s, %.3f s of it to form\n", result->real_s,
                 (double)world->origin_ns / 1e9);

@@ -29,7 +29,7 @@ is_fault(SimSentenceKind kind)
     case SIM_COMMAND_EXPECT:
         return false;
     default:
-        return true;
+        return !sim_kind_is_of_rebalancing(kind);
     }
 }
 
@@ -37,7 +37,8 @@ is_fault(SimSentenceKind kind)
 static bool
 lasts(SimSentenceKind kind)
 {
-    return is_fault(kind) || kind == SIM_COMMAND_RATE || kind == SIM_COMMAND_MIGRATE;
+    return is_fault(kind) || kind == SIM_COMMAND_RATE || kind == SIM_COMMAND_MIGRATE ||
+           kind == SIM_COMMAND_REBALANCE_PAUSE;
 }
 
 /* ---- strikes */
@@ -209,10 +210,16 @@ sim_fault_undo(SimWorld *world, SimStrike *strike, const char *why)
     } else {
         sim_fault_undo_node(world, strike);
     }
-    if (strike->span.action != SIM_NONE) {
-        world->faults->actions[strike->span.action].end_ns = world->now_ns;
-        sim_judge_on_moment(world, SIM_MOMENT_END, strike->span.action);
-        sim_triggers_on_action(world, strike->span.action, false);
+    sim_faults_on_end(world, strike->span.action);
+}
+
+void
+sim_faults_on_end(SimWorld *world, uint32_t action)
+{
+    if (action != SIM_NONE) {
+        world->faults->actions[action].end_ns = world->now_ns;
+        sim_judge_on_moment(world, SIM_MOMENT_END, action);
+        sim_triggers_on_action(world, action, false);
     }
 }
 

@@ -25,6 +25,10 @@ void sim_faults_on_event(SimWorld *world, const SimEvent *event);
 void sim_faults_on_trace(SimWorld *world, uint32_t node, const OrrTrace *trace);
 /* timeline[action] moves slots, and has just moved number `done` of `total`. */
 void sim_faults_on_move(SimWorld *world, uint32_t action, uint64_t done, uint64_t total);
+/* A node has sent this message of plans and moves, counted from 1. */
+void sim_faults_on_move_message(SimWorld *world, uint64_t number);
+/* timeline[action] was undone, or its plan has ended. SIM_NONE is ignored. */
+void sim_faults_on_end(SimWorld *world, uint32_t action);
 /* A check may have become true: triggers that wait for states; called after each event in which
  * a node's view changed. */
 void sim_faults_on_change(SimWorld *world);

@@ -5,6 +5,7 @@
 #include "live.h"
 #include "mover.h"
 #include "operator.h"
+#include "rebalancer.h"
 #include <setting.h>
 
 /* ---- death and return */
@@ -509,6 +510,11 @@ sim_fault_strike_node(SimWorld *world, SimStrike *strike)
 {
     const SimSentence *command = strike->command;
 
+    if (sim_kind_is_of_rebalancing(command->kind) && world->movement != NULL) {
+        sim_rebalancer_begin(world, command, strike->span.action, strike->span.nodes,
+                             &strike->rng);
+        return;
+    }
     switch ((int)command->kind) {
     case SIM_COMMAND_HEAL:
     case SIM_COMMAND_RELEASE:
@@ -569,6 +575,9 @@ sim_fault_undo_node(SimWorld *world, SimStrike *strike)
 {
     sim_fault_mend(world, strike);
     sim_fault_undo_clients(world, strike);
+    if (strike->command->kind == SIM_COMMAND_REBALANCE_PAUSE && world->movement != NULL) {
+        sim_rebalancer_resume(world, strike->command, strike->span.action, &strike->rng);
+    }
     if (strike->command->kind == SIM_COMMAND_MIGRATE) {
         sim_movers_kill(world, strike->span.action);
     }

@@ -154,6 +154,21 @@ sim_faults_on_move(SimWorld *world, uint32_t action, uint64_t done, uint64_t tot
 }
 
 void
+sim_faults_on_move_message(SimWorld *world, uint64_t number)
+{
+    for (uint32_t i = 0; i < world->scenario->action_count; i++) {
+        const SimWhen *when = &world->scenario->timeline[i].when;
+        const SimDist *range = &when->trigger.part[SIM_PART_DIST].dist;
+
+        if (when->triggered && when->trigger.kind == SIM_TRIGGER_MOVE_MESSAGE &&
+            number == (uint64_t)range->a +
+                          (world->options.seed - 1) % ((uint64_t)(range->b - range->a) + 1)) {
+            fire(world, i);
+        }
+    }
+}
+
+void
 sim_faults_on_change(SimWorld *world)
 {
     if (world->faults->state_trigger_count == 0 || !world->begun) {

@@ -2,11 +2,14 @@
 
 #include "client.h"
 #include "fault.h"
+#include "gauge.h"
 #include "judge.h"
 #include "live.h"
 #include "memory.h"
+#include "movement.h"
 #include "mover.h"
 #include "operator.h"
+#include "rebalancer.h"
 #include "recording.h"
 
 static bool
@@ -73,6 +76,8 @@ sim_world_new(const SimScenario *scenario, const SimWorldOptions *options)
     sim_world_lay_links(world);
     world->faults = sim_faults_new(world);
     world->movers = g_ptr_array_new_with_free_func(free_mover);
+    world->rebalancers = g_ptr_array_new_with_free_func(sim_rebalancer_free);
+    world->movement = sim_movement_new(world);
     world->recording = options->pictures ? sim_recording_new(scenario) : NULL;
     world->orders = g_array_new(FALSE, TRUE, sizeof(SimOrder));
     world->judge = sim_judge_new(world);
@@ -85,6 +90,7 @@ free_host(SimHost *host)
 {
     orr_node_free(host->node);
     sim_disk_free(host->disk);
+    sim_gauge_free(host->gauge);
     g_free(host->seeds);
     g_free(host->slots);
     g_array_unref(host->calls);
@@ -106,6 +112,8 @@ sim_world_free(SimWorld *world)
     sim_faults_free(world->faults);
     sim_clients_free(world->clients);
     g_ptr_array_unref(world->movers);
+    g_ptr_array_unref(world->rebalancers);
+    sim_movement_free(world->movement);
     g_array_unref(world->orders);
     sim_recording_free(world->recording);
     sim_network_free(world->network);
@@ -166,6 +174,8 @@ on_world_event(SimWorld *world, const SimEvent *event)
         sim_world_on_phase(world);
     } else if (event->target & SIM_MOVER) {
         sim_mover_on_event(world, event->target & ~SIM_MOVER, event->arg[0]);
+    } else if (event->target & SIM_REBALANCER) {
+        sim_rebalancer_on_event(world, event->target & ~SIM_REBALANCER, event->arg[0]);
     } else if (event->target & SIM_BOOT) {
         sim_host_boot(&world->hosts[event->target & ~SIM_BOOT]);
     } else if (event->target & SIM_MORE) {

@@ -33,6 +33,8 @@
 #include "story.h"
 
 typedef struct SimWorld SimWorld;
+typedef struct SimGauge SimGauge;       /* gauge.h */
+typedef struct SimMovement SimMovement; /* movement.h */
 typedef struct SimLive SimLive;         /* live.h: nodes are processes on this machine */
 typedef struct SimShadow SimShadow;     /* live.h: what is known of such a process */
 __extension__ typedef __int128 SimWide; /* for products of times */
@@ -54,6 +56,7 @@ typedef struct SimInbox {
 } SimInbox;
 
 #define SIM_STORE_FAILED (1u << 31) /* of a WORLD event's target: a full disk queue */
+#define SIM_REBALANCER (1u << 25)   /* the tool in the other bits has its turn */
 #define SIM_ROOM (1u << 26)         /* a call of the host in the other bits has room */
 #define SIM_MOVER (1u << 27)        /* the mover of slots in the other bits has its turn */
 #define SIM_MORE (1u << 28)         /* a client of the host in the other bits has room */
@@ -86,7 +89,9 @@ typedef struct SimHost {
     OrrTime busy_until_ns;
     SimEventHandle processor_event;
     SimInbox inbox[SIM_INBOXES];
-    GArray *calls; /* of SimOwnCall: call.h */
+    GArray *calls;   /* of SimOwnCall: call.h */
+    SimGauge *gauge; /* or NULL */
+    uint64_t stopwatch_ns;
     /* the deadline */
     SimEventHandle deadline_event;
     OrrTime deadline_ns; /* virtual; ORR_NEVER: none is planned */
@@ -168,6 +173,8 @@ struct SimWorld {
     uint64_t torn_writes;
     struct SimRecording *recording; /* for pictures, or NULL */
     GPtrArray *movers;              /* of SimMover: mover.h */
+    GPtrArray *rebalancers;         /* rebalancer.h */
+    SimMovement *movement;          /* or NULL */
     GArray *orders;                 /* of SimOrder: operator.h */
     uint32_t *by_address;           /* address number -> host index, SIM_NONE for nobody */
     uint32_t address_count;

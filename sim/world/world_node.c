@@ -1,10 +1,13 @@
 #include "call.h"
 #include "fault.h"
+#include "gauge.h"
 #include "inbox.h"
 #include "judge.h"
 #include "live.h"
+#include "movement.h"
 #include "mover.h"
 #include "operator.h"
+#include "rebalancer.h"
 #include "tracing.h"
 #include "world.h"
 
@@ -16,7 +19,6 @@
  * not measured: what matters is that a slow node is slow by the right factor. */
 #define COST_CONTROL_NS INT64_C(20000)
 #define COST_DATA_NS INT64_C(20000)
-#define COST_REQUEST_NS INT64_C(40000)
 #define COST_TIME_NS INT64_C(1000)
 #define COST_STORED_NS INT64_C(1000)
 #define COST_PER_BYTE_PS INT64_C(300) /* picoseconds */
@@ -92,10 +94,11 @@ cost_of(const SimHost *host, const OrrEvent *event)
         cost += (OrrTime)event->received.frame.size * COST_PER_BYTE_PS / 1000;
         break;
     case ORR_EVENT_REQUEST:
-        cost = COST_REQUEST_NS + (OrrTime)event->request.bytes.size * COST_PER_BYTE_PS / 1000;
+        cost =
+            SIM_COST_REQUEST_NS + (OrrTime)event->request.bytes.size * COST_PER_BYTE_PS / 1000;
         break;
     case ORR_EVENT_CALL:
-        cost = COST_REQUEST_NS + (OrrTime)event->call.bytes.size * COST_PER_BYTE_PS / 1000;
+        cost = SIM_COST_REQUEST_NS + (OrrTime)event->call.bytes.size * COST_PER_BYTE_PS / 1000;
         break;
     case ORR_EVENT_STORED:
         cost = COST_STORED_NS;
@@ -168,6 +171,9 @@ step(SimHost *host, const OrrEvent *event)
         return; /* it died at one of its own writes */
     }
     note_change(host, now.mono_ns);
+    if (host->gauge != NULL) {
+        sim_gauge_on_step(host, event, cost_of(host, event));
+    }
     if (world->watches_keys) {
         sim_judge_on_keys(world, host);
     }
@@ -221,6 +227,9 @@ sim_host_deliver(SimHost *host, const OrrEvent *event)
     if (host->node == NULL) {
         return;
     }
+    if (host->gauge != NULL) {
+        sim_gauge_on_arrival(host, event);
+    }
     if (host->process == SIM_PROCESS_RUNNING && host->busy_until_ns <= now &&
         host->slow_milli == 1000 && host->processor_event == SIM_NO_EVENT) {
         host->busy_until_ns = now + cost_of(host, event);
@@ -272,6 +281,9 @@ sim_host_on_deadline(SimHost *host)
         plan_deadline(host); /* it was put off meanwhile */
         return;
     }
+    if (host->gauge != NULL && sim_gauge_queues_deadline(host)) {
+        return;
+    }
     if (++host->spins == SPINS_MAX) {
         sim_judge_on_spin(host->world, host);
     }
@@ -288,6 +300,9 @@ perform_send(SimHost *host, const OrrEffect *effect)
 
     if (to == NULL) {
         return; /* nobody has this address: silence */
+    }
+    if (world->movement != NULL) {
+        sim_movement_on_send(host, to, effect->send.frame);
     }
     (void)sim_network_send(world->network, world->now_ns, host->endpoint, to->endpoint,
                            effect->send.lane, effect->send.frame);
@@ -324,6 +339,11 @@ perform_reply(SimHost *host, const OrrEffect *effect)
     if (effect->reply.more) { /* its network is a queue that grows: there is room at once */
         (void)sim_world_plan(world, world->now_ns, SIM_EVENT_WORLD, host->index | SIM_MORE,
                              effect->reply.client);
+    }
+    if (effect->reply.client >= SIM_REBALANCER_FIRST) {
+        sim_rebalancer_on_reply(world, effect->reply.client, effect->reply.bytes,
+                                effect->reply.more);
+        return;
     }
     if (effect->reply.client >= SIM_MOVER_FIRST) {
         sim_mover_on_reply(world, effect->reply.client, effect->reply.bytes);
@@ -460,6 +480,7 @@ sim_host_boot(SimHost *host)
         host->config.seed = orr_rng_next(&host->rng);
     }
     host->node = orr_node_new(&host->config);
+    sim_gauge_on_boot(host);
     files = sim_disk_boot(host->disk, &file_count);
     step(host, &(OrrEvent){.type = ORR_EVENT_BOOT,
                            .boot = {.files = files, .file_count = file_count}});
@@ -515,6 +536,9 @@ sim_host_kill(SimHost *host, bool power)
         sim_network_set_host(world->network, world->now_ns, host->endpoint, false);
     } else {
         sim_network_set_process(world->network, world->now_ns, host->endpoint, false);
+    }
+    if (world->movement != NULL) {
+        sim_movement_on_death(host);
     }
     if (!power) {
         sim_movers_on_death(world, host);

@@ -9,6 +9,7 @@
 #include "client.h"
 #include "fault.h"
 #include "judge.h"
+#include "rebalancer.h"
 #include "tracing.h"
 #include "world.h"
 
@@ -115,6 +116,9 @@ begin(SimWorld *world)
     sim_tracing_begin(world);
     sim_faults_begin(world);
     sim_judge_begin(world);
+    if (world->movement != NULL) {
+        sim_rebalancers_begin(world);
+    }
 }
 
 static void
