@@ -76,8 +76,7 @@ greet(SimWalk *self)
     if (self->settings.strategy == ORR_PACE_IMMEDIATE || self->settings.p99_max_ns == 0) {
         return;
     }
-    self->survey.hub = self->servers->hub;
-    self->probe = sim_probe_new(&self->survey);
+    self->probe = sim_probe_new(self->servers->hub);
     for (guint i = 0; i < self->servers->all->len; i++) {
         if (sim_server(self->servers, i)->is_primary &&
             sim_server(self->servers, i)->trouble == NULL) {

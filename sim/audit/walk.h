@@ -9,7 +9,6 @@
 
 #include <orrery/pace.h>
 
-#include "plan/survey.h"
 #include "remote/servers.h"
 #include "selection.h"
 
@@ -24,7 +23,6 @@
         {"p99", 0, "TIME", "Slow down if clients wait longer; by default 5ms; 0: never"},      \
         {"window", 0, "[DAYS] HH:MM-HH:MM", "When off-peak works; may be repeated"},           \
         {"time-zone", 0, "NAME", "Time zone of windows; by default that of this machine"},     \
-        {"concurrent", 0, "N", NULL}, {"quiet-hours", 0, "N", NULL},                           \
         {"progress", 0, "auto|always|never", "Show the progress on standard error"},           \
         SIM_ACCESS_OPTIONS, {"json", 0, NULL, "Print the result as one JSON object"},          \
     {                                                                                          \
@@ -45,7 +43,6 @@ typedef struct SimWalk {
     char status[96];
     /* private */
     OrrPace *pace;
-    SimSurvey survey;
     struct SimProbe *probe; /* or NULL */
     uint64_t paid_bytes;
     gint64 begun_us;

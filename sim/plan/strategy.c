@@ -95,7 +95,8 @@ static bool
 read_quantity(const SimOptions *options, const char *name, ConfigQuantity quantity, int64_t low,
               int64_t high, int64_t *value, GError **error)
 {
-    const char *text = sim_options_get(options, name);
+    const char *text =
+        sim_options_offers(options, name) ? sim_options_get(options, name) : NULL;
     g_autofree char *why = NULL;
 
     if (text == NULL) {

@@ -19,18 +19,18 @@ typedef struct Target {
 } Target;
 
 struct SimProbe {
-    SimSurvey *survey;
+    SimHub *hub;
     GPtrArray *targets; /* of Target */
     GArray *times_us;   /* of gint64: answers of this second */
     gint64 since_us;
 };
 
 SimProbe *
-sim_probe_new(SimSurvey *survey)
+sim_probe_new(SimHub *hub)
 {
     SimProbe *self = g_new0(SimProbe, 1);
 
-    self->survey = survey;
+    self->hub = hub;
     self->targets = g_ptr_array_new_with_free_func(g_free);
     self->times_us = g_array_new(FALSE, FALSE, sizeof(gint64));
     self->since_us = g_get_monotonic_time();
@@ -41,7 +41,7 @@ void
 sim_probe_free(SimProbe *probe)
 {
     for (guint i = 0; i < probe->targets->len; i++) {
-        sim_hub_forget(probe->survey->hub, g_ptr_array_index(probe->targets, i));
+        sim_hub_forget(probe->hub, g_ptr_array_index(probe->targets, i));
     }
     g_ptr_array_unref(probe->targets);
     g_array_unref(probe->times_us);
@@ -127,8 +127,8 @@ sim_probe_step(SimProbe *probe)
 
         if (target->asked_us == 0 && now_us >= target->next_us) {
             target->asked_us = now_us;
-            sim_hub_say(probe->survey->hub, target->node, LANE,
-                        (SimHubAsker){on_ping, target, 0}, "PING", NULL);
+            sim_hub_say(probe->hub, target->node, LANE, (SimHubAsker){on_ping, target, 0},
+                        "PING", NULL);
         }
     }
 }
@@ -194,8 +194,8 @@ sim_probe_take(SimProbe *probe, OrrTime *p99_ns, uint32_t *load_ppm)
             *load_ppm = *load_ppm == ORR_PACE_UNKNOWN ? target->load_ppm
                                                       : MAX(*load_ppm, target->load_ppm);
         }
-        sim_hub_say(probe->survey->hub, target->node, LANE, (SimHubAsker){on_cpu, target, 0},
-                    "INFO", "cpu", NULL);
+        sim_hub_say(probe->hub, target->node, LANE, (SimHubAsker){on_cpu, target, 0}, "INFO",
+                    "cpu", NULL);
     }
     return true;
 }
@@ -210,9 +210,8 @@ sim_probe_idle(SimProbe *probe)
         uint32_t load_ppm = 0;
 
         sim_probe_step(probe);
-        sim_hub_wait(probe->survey->hub,
-                     MAX(sim_probe_deadline_us(probe) - g_get_monotonic_time(), 0) *
-                         ORR_NS_PER_US);
+        sim_hub_wait(probe->hub, MAX(sim_probe_deadline_us(probe) - g_get_monotonic_time(), 0) *
+                                     ORR_NS_PER_US);
         if (sim_probe_take(probe, &p99_ns, &load_ppm)) {
             worst_ns = MAX(worst_ns, p99_ns);
             seconds++;

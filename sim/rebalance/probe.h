@@ -6,11 +6,11 @@
 #ifndef SIM_REBALANCE_PROBE_H
 #define SIM_REBALANCE_PROBE_H
 
-#include "plan/survey.h"
+#include "remote/hub.h"
 
 typedef struct SimProbe SimProbe;
 
-SimProbe *sim_probe_new(SimSurvey *survey);
+SimProbe *sim_probe_new(SimHub *hub);
 void sim_probe_free(SimProbe *probe);
 /* From now on this node takes part. */
 void sim_probe_add(SimProbe *probe, uint32_t node);

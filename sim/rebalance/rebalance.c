@@ -18,7 +18,7 @@ sim_rebalance_new(SimSurvey *survey, const SimMover *mover, const OrrPaceSetting
     self->settings = *settings;
     self->retries = retries;
     self->measured_us = g_get_monotonic_time();
-    self->probe = sim_probe_new(survey);
+    self->probe = sim_probe_new(survey->hub);
     self->waiting = g_array_new(FALSE, TRUE, sizeof(Piece));
     self->moves = g_ptr_array_new();
     self->troubles = g_array_new(FALSE, TRUE, sizeof(Trouble));
