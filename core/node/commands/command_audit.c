@@ -197,6 +197,8 @@ run_digests(OrrCommandContext *context)
 
 typedef struct Shown {
     OrrReply *reply;
+    OrrLww *lww; /* or NULL */
+    OrrBytes key;
     size_t fields;
 } Shown;
 
@@ -205,7 +207,11 @@ reply_version(const Shown *shown, const OrrValue *value, bool is_field)
 {
     char text[48] = "";
 
-    (void)is_field;
+    if (shown->lww != NULL) {
+        orr_audit_reply_stamps(shown->reply, shown->lww, shown->key,
+                               is_field ? &value->key : NULL);
+        return;
+    }
     if (value->version != 0) {
         g_snprintf(text, sizeof text, "%" G_GUINT64_FORMAT ".%" G_GUINT64_FORMAT,
                    value->version >> ORR_VERSION_EPOCH_SHIFT,
@@ -272,7 +278,7 @@ run_key(OrrCommandContext *context)
     OrrNode *node = orr_command_node(context);
     OrrReply *reply = context->reply;
     OrrBytes key = context->args[2];
-    Shown shown = {.reply = reply};
+    Shown shown = {.reply = reply, .lww = orr_node_lww(node), .key = key};
     OrrValue value = {.type = ORR_KEY_STRING};
     uint16_t slot = orr_slot_of_key(key);
     uint64_t cursor = 0;
@@ -350,10 +356,14 @@ run_randomkey(OrrCommandContext *context)
 static const OrrCommand SUBCOMMANDS[] = {
     {ROW("digests", -4, READS, "<slot> <cursor> [MATCH <pattern>] [COUNT <count>]", run_digests,
          "Keys of a slot with digests of their values, some at a time.")},
+    {ROW("export", -3, READS, "<key> [<field>]", orr_audit_run_export,
+         "lww: all versions of a key or a field, for AUDIT MERGE.")},
     {ROW("history", -2, READS, "[NODE <id>] [SINCE <ms>] [UNTIL <ms>]", orr_audit_run_history,
          "The last synchronisations of this node with other members of its shard.")},
     {ROW("key", -3, READS, "<key> [SLOT <slot>] [CURSOR <cursor>]", run_key,
          "This node's copy of a key, with versions.")},
+    {ROW("merge", 3, WRITES | ORR_COMMAND_ADMIN, "<export>", orr_audit_run_merge,
+         "lww: merges versions of another member of this shard.")},
     {ROW("randomkey", 2, READS, NULL, run_randomkey,
          "A random key of this node, and its slot.")},
     {ROW("rewrite", 3, WRITES, "<key>", orr_audit_run_rewrite,
@@ -362,7 +372,7 @@ static const OrrCommand SUBCOMMANDS[] = {
     {.name = "audit|rewritefields",
      .arity = -4,
      .flags = WRITES,
-     .syntax = "<key> <field> [<field> ...]",
+     .syntax = "<key> <field> ...",
      .group = ORR_GROUP_HASH,
      .summary = "The same for fields of a hash. Fields that this node lacks are deleted.",
      .since = "7.0.0",
@@ -376,6 +386,8 @@ static const OrrCommand SUBCOMMANDS[] = {
          "The kind of replication, and whether writes are on their way.")},
     {ROW("sums", -3, READS, "<cursor> [MATCH <pattern>] [COUNT <count>]", run_sums,
          "Slots with their numbers of keys and sums of digests, some at a time.")},
+    {ROW("sync", 2, READS, NULL, orr_audit_run_sync,
+         "lww: compares with each member in reach now, and fetches what differs.")},
     ORR_COMMAND_HELP_ROW("audit", ORR_COMMAND_LOADING | ORR_COMMAND_STALE),
     ORR_COMMANDS_END,
 };

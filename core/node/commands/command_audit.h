@@ -3,6 +3,7 @@
  *
  *   command_audit.c       the table; sums of slots, digests of keys, one key with its versions
  *   command_audit_sync.c  repair, and the history of synchronisations
+ *   command_audit_lww.c   stamps, merges and comparisons of `replication: lww`
  *
  * Each member answers from its own data, whatever its role. Digests cover the data that clients
  * see, and no versions. They are the same in all releases and on all machines.
@@ -27,6 +28,12 @@ orr_audit_reply_number(OrrReply *reply, const char *name, int64_t number)
     orr_reply_integer(reply, number);
 }
 
+/* The version of a key, or of one of its fields, as a bulk string. */
+void orr_audit_reply_stamps(OrrReply *reply, OrrLww *lww, OrrBytes key, const OrrBytes *field);
+
+void orr_audit_run_export(OrrCommandContext *context);
+void orr_audit_run_merge(OrrCommandContext *context);
+void orr_audit_run_sync(OrrCommandContext *context);
 void orr_audit_run_state(OrrCommandContext *context);
 void orr_audit_run_history(OrrCommandContext *context);
 void orr_audit_run_rewrite(OrrCommandContext *context);

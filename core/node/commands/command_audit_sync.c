@@ -2,12 +2,7 @@
 
 #include "data/sync_history.h"
 
-void
-orr_audit_run_state(OrrCommandContext *context)
-{
-    orr_reply_map(context->reply, 1);
-    orr_audit_reply_number(context->reply, "lww", 0);
-}
+#include <orrery/lww.h>
 
 /* AUDIT REWRITE and REWRITEFIELDS. Values are copied first, because the write replaces the
  * memory that holds them. A hash is never deleted in between: a failover could keep only that.
@@ -82,6 +77,11 @@ orr_audit_run_rewrite(OrrCommandContext *context)
         rewrite_hash(context, slot, key);
     } else {
         orr_emit_delete(context, slot, key);
+    }
+    /* With lww, the expiry of a hash has a version of its own. */
+    if (found && value.type == ORR_KEY_HASH &&
+        orr_node_lww(orr_command_node(context)) != NULL) {
+        orr_emit_expire(context, slot, key, value.expire_ms);
     }
     orr_reply_ok(context->reply);
 }
@@ -168,6 +168,26 @@ reply_streams(Query *query, const OrrNode *node)
     }
 }
 
+static void
+reply_comparisons(Query *query, const OrrLww *lww, int64_t wall_ahead_ms)
+{
+    static const char *const causes[] = {[ORR_LWW_BACKGROUND] = "background",
+                                         [ORR_LWW_ASKED] = "asked",
+                                         [ORR_LWW_GAP] = "gap",
+                                         [ORR_LWW_REBUILD] = "rebuild"};
+    OrrLwwSync sync;
+
+    for (size_t i = 0; lww != NULL && orr_lww_sync(lww, i, &sync) == ORR_OK; i++) {
+        reply_row(query, &(Row){.peer = sync.peer,
+                                .began_ms = sync.began_ms + wall_ahead_ms,
+                                .took_ns = sync.took_ns,
+                                .kind = causes[sync.cause],
+                                .outcome = sync.done ? "done" : "given-up",
+                                .keys = sync.fetched,
+                                .bytes = sync.bytes});
+    }
+}
+
 void
 orr_audit_run_history(OrrCommandContext *context)
 {
@@ -176,6 +196,8 @@ orr_audit_run_history(OrrCommandContext *context)
 
     if (read_query(context, &query)) {
         reply_streams(&query, orr_command_node(context));
+        reply_comparisons(&query, orr_node_lww(orr_command_node(context)),
+                          context->wall_ahead_ms);
         orr_reply_insert_array(context->reply, head, query.rows);
     }
 }

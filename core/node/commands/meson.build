@@ -5,6 +5,7 @@ core_sources += files(
   'command_absent.c',
   'command_acl.c',
   'command_audit.c',
+  'command_audit_lww.c',
   'command_audit_sync.c',
   'command_bitfield.c',
   'command_bits.c',
