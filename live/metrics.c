@@ -27,6 +27,29 @@ live_metric_line(GString *out, const char *name, const char *labels, double valu
 }
 
 void
+live_metric_labelled(GString *out, const char *name, const char *label, const char *text,
+                     double value)
+{
+    g_autofree char *labels = g_strdup_printf("%s=\"%s\"", label, text);
+
+    live_metric_line(out, name, labels, value);
+}
+
+void
+live_metric_gauge(GString *out, const char *name, const char *help, double value)
+{
+    live_metric_family(out, name, "gauge", help);
+    live_metric_line(out, name, NULL, value);
+}
+
+void
+live_metric_counter(GString *out, const char *name, const char *help, uint64_t value)
+{
+    live_metric_family(out, name, "counter", help);
+    live_metric_line(out, name, NULL, (double)value);
+}
+
+void
 live_metric_escape(GString *out, const char *text, size_t size)
 {
     for (size_t i = 0; i < size; i++) {
@@ -48,4 +71,6 @@ live_metrics_write(const LiveFigures *figures, OrrTime now_ns, GString *out)
     live_metrics_of_info(info, out);
     live_metrics_of_statistics(figures->node, out);
     live_metrics_own(figures, &view, now_ns, out);
+    live_metrics_of_moves(figures->node, out);
+    live_metrics_of_lww(figures->node, (OrrNow){now_ns, g_get_real_time() / 1000}, out);
 }

@@ -18,6 +18,10 @@ void live_metrics_write(const LiveFigures *figures, OrrTime now_ns, GString *out
 void live_metrics_of_info(const char *info, GString *out);
 /* What it counts of clients and commands; metrics_statistics.c. */
 void live_metrics_of_statistics(const OrrNode *node, GString *out);
+/* Plans, moves of slots and redirects; metrics_moves.c. */
+void live_metrics_of_moves(const OrrNode *node, GString *out);
+/* metrics_lww.c */
+void live_metrics_of_lww(const OrrNode *node, OrrNow now, GString *out);
 /* Its own part; metrics_own.c. */
 void live_metrics_own(const LiveFigures *figures, const OrrNodeView *view, OrrTime now_ns,
                       GString *out);
@@ -26,6 +30,12 @@ void live_metrics_own(const LiveFigures *figures, const OrrNodeView *view, OrrTi
 void live_metric_family(GString *out, const char *name, const char *type, const char *help);
 /* One line; labels as `cmd="get"`, without braces, or NULL. */
 void live_metric_line(GString *out, const char *name, const char *labels, double value);
+/* One line with one label, whose text needs no escaping. */
+void live_metric_labelled(GString *out, const char *name, const char *label, const char *text,
+                          double value);
+/* A family of one line. */
+void live_metric_gauge(GString *out, const char *name, const char *help, double value);
+void live_metric_counter(GString *out, const char *name, const char *help, uint64_t value);
 /* A label's value, escaped. */
 void live_metric_escape(GString *out, const char *text, size_t size);
 

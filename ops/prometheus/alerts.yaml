@@ -199,3 +199,95 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its connections in use"
           description: "One more than maxclients is turned away."
+
+  - name: orrery-rebalancing
+    rules:
+      - alert: OrreryRebalanceStalled
+        expr: max by (job) (orrery_rebalance_stalled_seconds) > 300
+        labels: {severity: warning}
+        annotations:
+          summary: "The rebalancing plan stands still"
+          description: "No key or slot has moved for five minutes. CLUSTER REBALANCE STATUS says what it waits for, and the last reason."
+
+      - alert: OrreryRebalanceFailed
+        expr: max by (job) (delta(orrery_rebalance_slots_given_up[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The rebalancing plan has given up slots"
+          description: "They stay at their source. CLUSTER REBALANCE STATUS has the reason; remove it, and start a new plan."
+
+      - alert: OrreryMigrationStalled
+        expr: orrery_migration_running{direction="out"} > 0 and on (instance) increase(orrery_migration_keys_total[5m]) + increase(orrery_migration_slots_total[5m]) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A move of slots from {{ $labels.instance }} stands still"
+          description: "It has sent no key and handed over no slot for five minutes. See CLUSTER GETSLOTMIGRATIONS."
+
+      - alert: OrreryWritePauseLong
+        expr: increase(orrery_migration_write_pause_seconds_sum[5m]) / increase(orrery_migration_write_pause_seconds_count[5m]) > 0.25
+        labels: {severity: warning}
+        annotations:
+          summary: "Moves from {{ $labels.instance }} pause writes for long"
+          description: "The mean pause is above 250 ms. Look at the disks of source and target, and at the way to the voters."
+
+      - alert: OrreryManyMoved
+        expr: sum by (job) (rate(orrery_redirects_total{kind="MOVED"}[2m])) > 1 + 0.05 * sum by (job) (rate(redis_commands_processed_total[2m]))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "More than one command in twenty gets MOVED"
+          description: "Clients do not refresh their slot map, or the nodes disagree about it. Each such command costs two round trips."
+
+      - alert: OrrerySlotMapChurns
+        expr: count_over_time((max by (job) (increase(orrery_slot_map_changes_total[2m])) > 0 unless max by (job) (orrery_rebalance_state{state="running"}) == 1)[30m:1m]) > 20
+        labels: {severity: warning}
+        annotations:
+          summary: "The slot map changes all the time"
+          description: "It has changed in most of the last 30 minutes, while no plan ran. Look for a tool that reshards, or a cache node that fails again and again."
+
+  - name: orrery-lww
+    rules:
+      - alert: OrreryReplicasUnequal
+        expr: orrery_lww_unequal_seconds > 120
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} and another member do not become equal"
+          description: "One has lacked writes for two minutes, so clients read different values. LWW PEERS names the member; orrery audit lists the keys."
+
+      - alert: OrreryRepairsDoNotEnd
+        expr: increase(orrery_lww_keys_fetched_total[15m]) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has been fetching keys that differ for an hour"
+          description: "Its comparisons never find it equal. Look for a broken link, a small backlog or a low lww-compare-rate; see orrery audit --history."
+
+      - alert: OrreryConflicts
+        expr: increase(orrery_lww_conflicts_total[10m]) > 0
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.instance }} has settled conflicts"
+          description: "Of two concurrent writes, one was overwritten. LWW CONFLICTS lists both."
+
+      - alert: OrreryStampsRefused
+        expr: increase(orrery_lww_peer_stamps_refused_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses stamps of {{ $labels.peer }}"
+          description: "One of the two clocks is wrong. The writes arrive later, with new stamps."
+
+      - alert: OrreryTombstonesOld
+        expr: orrery_lww_oldest_tombstone_seconds > 1800
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has kept deletes for half an hour"
+          description: "They take memory until every member has confirmed them. Bring the absent member back, or remove it by CLUSTER FORGET."
+
+      - alert: OrreryDataDamaged
+        expr: orrery_lww_damaged_total > 0 and orrery_uptime_seconds < 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} found altered values in its files"
+          description: "It takes the copies of other members. Check its disk, and run orrery audit."

@@ -520,3 +520,293 @@ tests:
       - eval_time: 4m
         alertname: OrreryClientsNearMax
         exp_alerts: []
+  - name: OrreryRebalanceStalled
+    interval: 1m
+    input_series:
+      - {series: 'orrery_rebalance_stalled_seconds{instance="a:9121",job="orrery"}', values: '0+60x10'}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: OrreryRebalanceStalled
+        exp_alerts:
+          - exp_labels: {job: "orrery", severity: "warning"}
+            exp_annotations:
+              description: "No key or slot has moved for five minutes. CLUSTER REBALANCE STATUS says what it waits for, and the last reason."
+              summary: "The rebalancing plan stands still"
+  - name: OrreryRebalanceStalled, short waits
+    interval: 1m
+    input_series:
+      - {series: 'orrery_rebalance_stalled_seconds{instance="a:9121",job="orrery"}', values: '30x10'}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: OrreryRebalanceStalled
+        exp_alerts: []
+  - name: OrreryRebalanceFailed
+    interval: 1m
+    input_series:
+      - {series: 'orrery_rebalance_slots_given_up{instance="a:9121",job="orrery"}', values: '0 0 100x10'}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: OrreryRebalanceFailed
+        exp_alerts:
+          - exp_labels: {job: "orrery", severity: "warning"}
+            exp_annotations:
+              description: "They stay at their source. CLUSTER REBALANCE STATUS has the reason; remove it, and start a new plan."
+              summary: "The rebalancing plan has given up slots"
+  - name: OrreryRebalanceFailed, an old plan
+    interval: 1m
+    input_series:
+      - {series: 'orrery_rebalance_slots_given_up{instance="a:9121",job="orrery"}', values: '100x10'}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: OrreryRebalanceFailed
+        exp_alerts: []
+  - name: OrreryMigrationStalled
+    interval: 1m
+    input_series:
+      - {series: 'orrery_migration_running{instance="a:9121",job="orrery",direction="out"}', values: '1x10'}
+      - {series: 'orrery_migration_keys_total{instance="a:9121",job="orrery"}', values: '7x10'}
+      - {series: 'orrery_migration_slots_total{instance="a:9121",job="orrery"}', values: '0x10'}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: OrreryMigrationStalled
+        exp_alerts:
+          - exp_labels: {instance: "a:9121", job: "orrery", direction: "out", severity: "warning"}
+            exp_annotations:
+              description: "It has sent no key and handed over no slot for five minutes. See CLUSTER GETSLOTMIGRATIONS."
+              summary: "A move of slots from a:9121 stands still"
+  - name: OrreryMigrationStalled, a slow copy
+    interval: 1m
+    input_series:
+      - {series: 'orrery_migration_running{instance="a:9121",job="orrery",direction="out"}', values: '1x10'}
+      - {series: 'orrery_migration_keys_total{instance="a:9121",job="orrery"}', values: '0+1x10'}
+      - {series: 'orrery_migration_slots_total{instance="a:9121",job="orrery"}', values: '0x10'}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: OrreryMigrationStalled
+        exp_alerts: []
+  - name: OrreryMigrationStalled, empty slots
+    interval: 1m
+    input_series:
+      - {series: 'orrery_migration_running{instance="a:9121",job="orrery",direction="out"}', values: '1x10'}
+      - {series: 'orrery_migration_keys_total{instance="a:9121",job="orrery"}', values: '7x10'}
+      - {series: 'orrery_migration_slots_total{instance="a:9121",job="orrery"}', values: '0+1x10'}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: OrreryMigrationStalled
+        exp_alerts: []
+  - name: OrreryMigrationStalled, no move
+    interval: 1m
+    input_series:
+      - {series: 'orrery_migration_running{instance="a:9121",job="orrery",direction="out"}', values: '0x10'}
+      - {series: 'orrery_migration_keys_total{instance="a:9121",job="orrery"}', values: '7x10'}
+      - {series: 'orrery_migration_slots_total{instance="a:9121",job="orrery"}', values: '0x10'}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: OrreryMigrationStalled
+        exp_alerts: []
+  - name: OrreryWritePauseLong
+    interval: 1m
+    input_series:
+      - {series: 'orrery_migration_write_pause_seconds_sum{instance="a:9121",job="orrery"}', values: '0+5x10'}
+      - {series: 'orrery_migration_write_pause_seconds_count{instance="a:9121",job="orrery"}', values: '0+10x10'}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: OrreryWritePauseLong
+        exp_alerts:
+          - exp_labels: {instance: "a:9121", job: "orrery", severity: "warning"}
+            exp_annotations:
+              description: "The mean pause is above 250 ms. Look at the disks of source and target, and at the way to the voters."
+              summary: "Moves from a:9121 pause writes for long"
+  - name: OrreryWritePauseLong, many short pauses
+    interval: 1m
+    input_series:
+      - {series: 'orrery_migration_write_pause_seconds_sum{instance="a:9121",job="orrery"}', values: '0+5x10'}
+      - {series: 'orrery_migration_write_pause_seconds_count{instance="a:9121",job="orrery"}', values: '0+1000x10'}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: OrreryWritePauseLong
+        exp_alerts: []
+  - name: OrreryManyMoved
+    interval: 1m
+    input_series:
+      - {series: 'orrery_redirects_total{instance="a:9121",job="orrery",kind="MOVED"}', values: '0+6000x10'}
+      - {series: 'redis_commands_processed_total{instance="a:9121",job="orrery"}', values: '0+60000x10'}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: OrreryManyMoved
+        exp_alerts:
+          - exp_labels: {job: "orrery", severity: "warning"}
+            exp_annotations:
+              description: "Clients do not refresh their slot map, or the nodes disagree about it. Each such command costs two round trips."
+              summary: "More than one command in twenty gets MOVED"
+  - name: OrreryManyMoved, one burst
+    interval: 1m
+    input_series:
+      - {series: 'orrery_redirects_total{instance="a:9121",job="orrery",kind="MOVED"}', values: '0x7 60000x3'}
+      - {series: 'redis_commands_processed_total{instance="a:9121",job="orrery"}', values: '0+60000x10'}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: OrreryManyMoved
+        exp_alerts: []
+  - name: OrreryManyMoved, a small share
+    interval: 1m
+    input_series:
+      - {series: 'orrery_redirects_total{instance="a:9121",job="orrery",kind="MOVED"}', values: '0+600x10'}
+      - {series: 'redis_commands_processed_total{instance="a:9121",job="orrery"}', values: '0+60000x10'}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: OrreryManyMoved
+        exp_alerts: []
+  - name: OrrerySlotMapChurns
+    interval: 1m
+    input_series:
+      - {series: 'orrery_slot_map_changes_total{instance="a:9121",job="orrery"}', values: '0+3x30'}
+      - {series: 'orrery_rebalance_state{instance="a:9121",job="orrery",state="running"}', values: '0x30'}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: OrrerySlotMapChurns
+        exp_alerts:
+          - exp_labels: {job: "orrery", severity: "warning"}
+            exp_annotations:
+              description: "It has changed in most of the last 30 minutes, while no plan ran. Look for a tool that reshards, or a cache node that fails again and again."
+              summary: "The slot map changes all the time"
+  - name: OrrerySlotMapChurns, a plan runs
+    interval: 1m
+    input_series:
+      - {series: 'orrery_slot_map_changes_total{instance="a:9121",job="orrery"}', values: '0+3x30'}
+      - {series: 'orrery_rebalance_state{instance="a:9121",job="orrery",state="running"}', values: '1x30'}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: OrrerySlotMapChurns
+        exp_alerts: []
+  - name: OrrerySlotMapChurns, one large change
+    interval: 1m
+    input_series:
+      - {series: 'orrery_slot_map_changes_total{instance="a:9121",job="orrery"}', values: '0x9 5000x21'}
+      - {series: 'orrery_rebalance_state{instance="a:9121",job="orrery",state="running"}', values: '0x30'}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: OrrerySlotMapChurns
+        exp_alerts: []
+  - name: OrreryReplicasUnequal
+    interval: 1m
+    input_series:
+      - {series: 'orrery_lww_unequal_seconds{instance="a:9121",job="orrery"}', values: '0+60x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: OrreryReplicasUnequal
+        exp_alerts:
+          - exp_labels: {instance: "a:9121", job: "orrery", severity: "warning"}
+            exp_annotations:
+              description: "One has lacked writes for two minutes, so clients read different values. LWW PEERS names the member; orrery audit lists the keys."
+              summary: "a:9121 and another member do not become equal"
+  - name: OrreryReplicasUnequal, writes in flight
+    interval: 1m
+    input_series:
+      - {series: 'orrery_lww_unequal_seconds{instance="a:9121",job="orrery"}', values: '0.5x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: OrreryReplicasUnequal
+        exp_alerts: []
+  - name: OrreryRepairsDoNotEnd
+    interval: 1m
+    input_series:
+      - {series: 'orrery_lww_keys_fetched_total{instance="a:9121",job="orrery"}', values: '0+5x70'}
+    alert_rule_test:
+      - eval_time: 70m
+        alertname: OrreryRepairsDoNotEnd
+        exp_alerts:
+          - exp_labels: {instance: "a:9121", job: "orrery", severity: "warning"}
+            exp_annotations:
+              description: "Its comparisons never find it equal. Look for a broken link, a small backlog or a low lww-compare-rate; see orrery audit --history."
+              summary: "a:9121 has been fetching keys that differ for an hour"
+  - name: OrreryRepairsDoNotEnd, one heal
+    interval: 1m
+    input_series:
+      - {series: 'orrery_lww_keys_fetched_total{instance="a:9121",job="orrery"}', values: '0 9000x70'}
+    alert_rule_test:
+      - eval_time: 70m
+        alertname: OrreryRepairsDoNotEnd
+        exp_alerts: []
+  - name: OrreryConflicts
+    interval: 1m
+    input_series:
+      - {series: 'orrery_lww_conflicts_total{instance="a:9121",job="orrery"}', values: '0 0 3x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: OrreryConflicts
+        exp_alerts:
+          - exp_labels: {instance: "a:9121", job: "orrery", severity: "info"}
+            exp_annotations:
+              description: "Of two concurrent writes, one was overwritten. LWW CONFLICTS lists both."
+              summary: "a:9121 has settled conflicts"
+  - name: OrreryConflicts, old ones
+    interval: 1m
+    input_series:
+      - {series: 'orrery_lww_conflicts_total{instance="a:9121",job="orrery"}', values: '3x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: OrreryConflicts
+        exp_alerts: []
+  - name: OrreryStampsRefused
+    interval: 1m
+    input_series:
+      - {series: 'orrery_lww_peer_stamps_refused_total{instance="a:9121",job="orrery",peer="07c3"}', values: '0 0 3x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: OrreryStampsRefused
+        exp_alerts:
+          - exp_labels: {instance: "a:9121", job: "orrery", peer: "07c3", severity: "warning"}
+            exp_annotations:
+              description: "One of the two clocks is wrong. The writes arrive later, with new stamps."
+              summary: "a:9121 refuses stamps of 07c3"
+  - name: OrreryStampsRefused, old ones
+    interval: 1m
+    input_series:
+      - {series: 'orrery_lww_peer_stamps_refused_total{instance="a:9121",job="orrery",peer="07c3"}', values: '3x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: OrreryStampsRefused
+        exp_alerts: []
+  - name: OrreryTombstonesOld
+    interval: 1m
+    input_series:
+      - {series: 'orrery_lww_oldest_tombstone_seconds{instance="a:9121",job="orrery"}', values: '1800+60x10'}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: OrreryTombstonesOld
+        exp_alerts:
+          - exp_labels: {instance: "a:9121", job: "orrery", severity: "warning"}
+            exp_annotations:
+              description: "They take memory until every member has confirmed them. Bring the absent member back, or remove it by CLUSTER FORGET."
+              summary: "a:9121 has kept deletes for half an hour"
+  - name: OrreryTombstonesOld, all well
+    interval: 1m
+    input_series:
+      - {series: 'orrery_lww_oldest_tombstone_seconds{instance="a:9121",job="orrery"}', values: '20x10'}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: OrreryTombstonesOld
+        exp_alerts: []
+  - name: OrreryDataDamaged
+    interval: 1m
+    input_series:
+      - {series: 'orrery_lww_damaged_total{instance="a:9121",job="orrery"}', values: '1x10'}
+      - {series: 'orrery_uptime_seconds{instance="a:9121",job="orrery"}', values: '0+60x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: OrreryDataDamaged
+        exp_alerts:
+          - exp_labels: {instance: "a:9121", job: "orrery", severity: "warning"}
+            exp_annotations:
+              description: "It takes the copies of other members. Check its disk, and run orrery audit."
+              summary: "a:9121 found altered values in its files"
+  - name: OrreryDataDamaged, all well
+    interval: 1m
+    input_series:
+      - {series: 'orrery_lww_damaged_total{instance="a:9121",job="orrery"}', values: '0x10'}
+      - {series: 'orrery_uptime_seconds{instance="a:9121",job="orrery"}', values: '0+60x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: OrreryDataDamaged
+        exp_alerts: []
