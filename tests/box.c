@@ -506,7 +506,10 @@ box_boot(Box *box, size_t index)
     event.boot.in_steps = box->boots_in_steps;
     OrrStatus status = step(box, index, &event);
 
-    g_assert(status == ORR_OK || (status == ORR_AGAIN && box->boots_in_steps));
+    if (status != ORR_OK && (status != ORR_AGAIN || !box->boots_in_steps)) {
+        g_printerr("%s", box->traces->str);
+        g_error("node %zu does not boot", index + 1);
+    }
 }
 
 void

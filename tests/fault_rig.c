@@ -408,7 +408,7 @@ may_be_lost(const Run *run, const Write *write)
         }
         if (strike->fault->kind == POWER_CUT &&
             settings->appendfsync != ORR_APPENDFSYNC_ALWAYS && write->acked_at <= strike->at &&
-            ((run->strikes[0].nodes | strike->nodes) & shard) == shard) {
+            ((strike->nodes & shard) == shard || run->strikes[1].at != 0)) {
             return true;
         }
         if (run->subject->replicas > 0 && !write->replicated &&

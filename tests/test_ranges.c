@@ -647,6 +647,89 @@ test_a_shard_is_emptied_and_filled(void)
     box_free(box);
 }
 
+/* A target without replicas dies for good in the hand-over. The source has kept the keys, and
+ * serves them when an operator gives the slot back. */
+static void
+test_the_source_outlives_a_lost_target(void)
+{
+    Box *box = rig_with(ORR_HASH_SLOT_BY_KEY, 0);
+
+    set_keys(box, 10);
+    (void)ask(box, TARGET, "CLUSTER MIGRATION IMPORT " SLOT " " SLOT);
+    box_run(box, MS);
+    await_state(box, SOURCE, ORR_RANGE_HANDING_OVER);
+    box_kill(box, TARGET);
+    box_run(box, 10 * SECOND);
+    T_STR_EQ(ask(box, SOURCE, "DBSIZE"), ":0\r\n");
+
+    T_STR_EQ(setslot(box, SOURCE, "NODE", SOURCE), OK);
+    T_EQ(finish(box), ORR_RANGE_CONFLICT);
+    T_STR_EQ(ask(box, SOURCE, "GET {b}7"), "$6\r\nvalue7\r\n");
+    box_free(box);
+}
+
+/* The source deletes the moved keys without disturbing a transaction on a slot that stays. */
+static void
+test_other_slots_notice_nothing(void)
+{
+    Box *box = rig();
+    OrrEvent rest = {.type = ORR_EVENT_REQUEST};
+
+    set_keys(box, 10);
+    T_STR_EQ(ask(box, SOURCE, "SET bar 1\r\nWATCH bar"), OK OK);
+    rest.request.client = box->next_client;
+    rest.request.bytes = orr_bytes_of_string("MULTI\r\nINCR bar\r\nEXEC\r\n");
+    start(box, 0);
+    T_EQ(finish(box), ORR_RANGE_NO_FAILURE);
+    (void)box_event(box, SOURCE, &rest);
+    T_STR_EQ(box->reply->str, OK OK OK "+QUEUED\r\n*1\r\n:2\r\n");
+    box_free(box);
+}
+
+/* Before some messages of a move, the receiver gets one that is cut short or of another type.
+ */
+static bool
+add_damaged(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    OrrMessage damaged = *message;
+    g_autofree uint8_t *frame = g_malloc(orr_bus_size_max(message));
+    OrrEvent event = {.type = ORR_EVENT_RECEIVED,
+                      .received = {.from = box->nodes[from].address, .lane = ORR_LANE_DATA}};
+
+    if (message->type >= ORR_MESSAGE_RANGE_REQUEST && message->type <= ORR_MESSAGE_RANGE_DONE &&
+        orr_rng_below(&box->rng, 3) == 0) {
+        damaged.type = (OrrMessageType)orr_rng_between(&box->rng, ORR_MESSAGE_RANGE_REQUEST,
+                                                       ORR_MESSAGE_RANGE_DONE);
+        damaged.move.body.size -= orr_rng_below(&box->rng, 2);
+        damaged.move.flags = (uint8_t)orr_rng_next(&box->rng);
+        damaged.move.verdict = (uint8_t)orr_rng_next(&box->rng);
+        event.received.frame = orr_bytes(frame, orr_bus_encode(&damaged, frame));
+        (void)box_event(box, to, &event);
+    }
+    return true;
+}
+
+/* Messages that make no sense stop no node, and leave no move running. */
+static void
+test_nonsense_ends_a_move_at_worst(void)
+{
+    Box *box = rig();
+
+    box->rng = orr_rng_new(t_seed(1));
+    for (int i = 0; i < 60; i++) {
+        int owner = box_owner(box, SLOT_NUMBER);
+
+        T_REQUIRE(owner == SOURCE || owner == TARGET);
+        T_STR_EQ(ask(box, (size_t)owner, "SET {b} 1"), OK);
+        box->on_frame = add_damaged;
+        T_EQ(ask(box, (size_t)(1 - owner), "CLUSTER MIGRATION IMPORT " SLOT " " SLOT)[0], '$');
+        box_run(box, 20 * MS);
+        box->on_frame = NULL;
+        box_run(box, 12 * SECOND);
+    }
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_both_dialects_move_slots),
     TEST(test_wrong_orders_are_refused),
@@ -665,6 +748,9 @@ static const Test tests[] = {
     TEST(test_a_cache_moves_its_keys),
     TEST(test_moves_run_side_by_side),
     TEST(test_a_shard_is_emptied_and_filled),
+    TEST(test_the_source_outlives_a_lost_target),
+    TEST(test_other_slots_notice_nothing),
+    TEST(test_nonsense_ends_a_move_at_worst),
 };
 
 T_MAIN("ranges", tests)

@@ -286,7 +286,7 @@ find_live(const OrrKeyspace *keyspace, uint16_t slot, OrrBytes key, int64_t wall
     const OrrSlotData *data = orr_slot_data(keyspace, slot);
     OrrSpot spot;
 
-    if (data == NULL) {
+    if (data == NULL || orr_slot_is_hidden(keyspace, slot)) {
         return NULL;
     }
 

@@ -56,6 +56,10 @@ orr_keyspace_next_part(const OrrKeyspace *keyspace, OrrBytes key, uint32_t from)
     OrrBytes slots = cell.entry != NULL ? orr_entry_value(cell.entry) : ORR_BYTES_EMPTY;
     size_t index = index_of(slots, from);
 
+    while (index * sizeof(uint16_t) < slots.size &&
+           orr_slot_is_hidden(keyspace, slot_at(slots, index))) {
+        index++;
+    }
     return index * sizeof(uint16_t) < slots.size ? slot_at(slots, index) : ORR_KEYSPACE_SLOTS;
 }
 

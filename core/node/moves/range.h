@@ -48,6 +48,7 @@
 #define ORR_RANGE_BACKLOG_MAX (64u << 20)
 #define ORR_RANGE_PAUSE_MAX ORR_NS_PER_S /* then writes go on, and the source tries again */
 #define ORR_RANGE_RETRIES_MAX 5u         /* of the pause; then the move fails */
+#define ORR_RANGE_NOT_AGREED "The cluster did not agree to the hand-over"
 
 enum {
     ORR_RANGE_LAST = 1u << 0,      /* SYNC: the source has paused */
@@ -251,6 +252,8 @@ OrrTime orr_stream_stalled_ns(const OrrNode *node, const OrrRangeStream *stream)
 void orr_range_out_begin(OrrNode *node, OrrRangeMove *move, bool paced);
 void orr_range_out_settle(OrrNode *node, OrrRangeMove *move);
 void orr_range_out_on_write(OrrNode *node, OrrRangeMove *move, const OrrRecord *record);
+/* After a failure, while it is certain that there is no claim. */
+void orr_range_roll_back(OrrNode *node, OrrRangeMove *move);
 void orr_range_end_pause(OrrNode *node, OrrRangeMove *move);
 void orr_range_on_ack(OrrNode *node, OrrRangeMessage *message);
 void orr_range_on_stored(OrrNode *node, OrrRangeMessage *message);

@@ -78,6 +78,11 @@ orr_range_decide_settle(OrrNode *node, OrrRangeMove *move)
         !complete_claim(node, move)) {
         return;
     }
+    if (!move->inherited && !move->out.given) { /* this very process has heard the refusal */
+        orr_range_fail(node, move, ORR_RANGE_CONFLICT, ORR_RANGE_NOT_AGREED);
+        orr_range_roll_back(node, move);
+        return;
+    }
     kept = orr_range_count_owned(node, move, orr_range_own_shard(node), 0) > 0;
     if (kept && (!orr_node_leads(node) || !keep_slots(node, move))) {
         return;

@@ -187,8 +187,7 @@ hand_over(OrrNode *node, OrrRangeMove *move)
     }
     if (orr_range_propose(node, move, &move->shard, move->version, ORR_CLAIM_AGREED) ==
         ORR_REFUSED) {
-        orr_range_fail(node, move, ORR_RANGE_CONFLICT,
-                       "The cluster did not agree to the hand-over");
+        orr_range_fail(node, move, ORR_RANGE_CONFLICT, ORR_RANGE_NOT_AGREED);
     } else {
         orr_range_enter(node, move, ORR_RANGE_HANDING_OVER);
     }
@@ -259,19 +258,22 @@ go_on(OrrNode *node, OrrRangeMove *move)
 }
 
 void
+orr_range_roll_back(OrrNode *node, OrrRangeMove *move)
+{
+    OrrMove head = {.verdict = (uint8_t)move->view.failure, .version = move->version};
+
+    orr_range_tell_failure(node, &move->shard, &move->view.name, head, move->view.message);
+    orr_range_clean(node, move, false);
+}
+
+void
 orr_range_out_settle(OrrNode *node, OrrRangeMove *move)
 {
-    const OrrRangeView *view = &move->view;
-
     watch(node, move);
-    if (view->failure == ORR_RANGE_NO_FAILURE) {
+    if (move->view.failure == ORR_RANGE_NO_FAILURE) {
         go_on(node, move);
     }
-    if (view->failure != ORR_RANGE_NO_FAILURE) {
-        orr_range_tell_failure(
-            node, &move->shard, &view->name,
-            (OrrMove){.verdict = (uint8_t)view->failure, .version = move->version},
-            view->message);
-        orr_range_clean(node, move, false);
+    if (move->view.failure != ORR_RANGE_NO_FAILURE) {
+        orr_range_roll_back(node, move);
     }
 }
