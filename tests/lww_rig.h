@@ -31,6 +31,8 @@ typedef struct RigMember {
     /* the disk */
     GByteArray *log; /* of records */
     GByteArray *marks;
+    guint synced_size; /* of the log, at the last rig_sync() */
+    GByteArray *synced_marks;
     OrrKeyspace *visible; /* made of sink.changed() */
 } RigMember;
 
@@ -40,7 +42,11 @@ typedef struct Rig {
     RigMember members[RIG_MAX];
     bool cut[RIG_MAX][RIG_MAX];
     uint32_t loss_ppm;
-    GQueue letters; /* of Letter, by time */
+    uint32_t repeat_ppm;
+    uint32_t damage_ppm; /* one byte of a message changes */
+    unsigned malformed;  /* messages that a member has called so */
+    OrrTime tick_ns;     /* a message takes one */
+    GQueue letters;      /* of Letter, by time */
     OrrRng rng;
     OrrLwwConfig config; /* for all */
     uint64_t bytes;
@@ -63,7 +69,12 @@ rig_send(void *context, const OrrId *to, OrrBytes message)
     unsigned other = to->bytes[0] - 1u;
 
     rig->bytes += message.size;
-    if (!rig->cut[member->index][other] && !orr_rng_chance_ppm(&rig->rng, rig->loss_ppm)) {
+    T_REQUIRE(message.size <= ORR_LWW_MESSAGE_SIZE_MAX);
+    if (rig->cut[member->index][other] || orr_rng_chance_ppm(&rig->rng, rig->loss_ppm)) {
+        return;
+    }
+    for (int copies = 1 + orr_rng_chance_ppm(&rig->rng, rig->repeat_ppm); copies > 0;
+         copies--) {
         Letter *letter = g_new(Letter, 1);
 
         *letter = (Letter){member->index, other, rig->now_ns + ORR_NS_PER_MS,
@@ -138,12 +149,48 @@ rig_stop(Rig *rig, unsigned index)
     rig->members[index].down = true;
 }
 
+/* Starts all members again, with the configuration as it is now. */
+static inline void
+rig_restart_all(Rig *rig)
+{
+    for (unsigned i = 0; i < rig->count; i++) {
+        rig_stop(rig, i);
+        rig_start(rig, i);
+    }
+}
+
+static inline void
+rig_sync(RigMember *member)
+{
+    member->synced_size = member->log->len;
+    g_byte_array_set_size(member->synced_marks, 0);
+    g_byte_array_append(member->synced_marks, member->marks->data, member->marks->len);
+}
+
+/* Restarts a member without what it wrote since rig_sync(), or with an empty disk. */
+static inline void
+rig_crash(Rig *rig, unsigned index, bool wipe)
+{
+    RigMember *member = &rig->members[index];
+
+    rig_stop(rig, index);
+    if (wipe) {
+        member->incarnation = 0;
+        member->synced_size = 0;
+        g_byte_array_set_size(member->synced_marks, 0);
+    }
+    g_byte_array_set_size(member->log, member->synced_size);
+    rig_store_marks(member, orr_bytes(member->synced_marks->data, member->synced_marks->len));
+    rig_start(rig, index);
+}
+
 /* `rig` must stay where it is. */
 static void
 rig_fill(Rig *rig, unsigned count, uint64_t seed)
 {
     memset(rig, 0, sizeof *rig);
     rig->count = count;
+    rig->tick_ns = ORR_NS_PER_MS;
     rig->now_ns = ORR_NS_PER_S;
     rig->rng = orr_rng_new(seed);
     rig->config = (OrrLwwConfig){
@@ -158,6 +205,7 @@ rig_fill(Rig *rig, unsigned count, uint64_t seed)
         rig->members[i] = (RigMember){.rig = rig, .index = i, .id = {{(uint8_t)(i + 1)}}};
         rig->members[i].log = g_byte_array_new();
         rig->members[i].marks = g_byte_array_new();
+        rig->members[i].synced_marks = g_byte_array_new();
     }
     for (unsigned i = 0; i < count; i++) {
         rig_start(rig, i);
@@ -177,6 +225,7 @@ rig_clear(Rig *rig)
         rig_stop(rig, i);
         g_byte_array_unref(rig->members[i].log);
         g_byte_array_unref(rig->members[i].marks);
+        g_byte_array_unref(rig->members[i].synced_marks);
     }
 }
 
@@ -192,12 +241,18 @@ rig_deliver(Rig *rig)
         (void)g_queue_pop_head(&rig->letters);
         RigMember *to = &rig->members[letter->to];
         if (!to->down && !rig->cut[letter->from][letter->to]) {
-            gsize size;
-            const void *data = g_bytes_get_data(letter->bytes, &size);
+            gsize size = g_bytes_get_size(letter->bytes);
+            g_autofree uint8_t *data = g_memdup2(g_bytes_get_data(letter->bytes, NULL), size);
 
-            T_EQ(orr_lww_received(to->lww, rig_now(to), &rig->members[letter->from].id,
-                                  orr_bytes(data, size)),
-                 ORR_OK);
+            if (orr_rng_chance_ppm(&rig->rng, rig->damage_ppm)) {
+                uint64_t at = orr_rng_below(&rig->rng, size);
+
+                data[at] = (uint8_t)orr_rng_next(&rig->rng);
+            }
+            rig->malformed +=
+                orr_lww_received(to->lww, rig_now(to), &rig->members[letter->from].id,
+                                 orr_bytes(data, size)) != ORR_OK;
+            T_REQUIRE(rig->malformed == 0 || rig->damage_ppm > 0);
         }
         g_bytes_unref(letter->bytes);
         g_free(letter);
@@ -211,7 +266,7 @@ rig_run(Rig *rig, OrrTime ns)
     OrrTime end = rig->now_ns + ns;
 
     while (rig->now_ns < end) {
-        rig->now_ns += ORR_NS_PER_MS;
+        rig->now_ns += rig->tick_ns;
         rig_deliver(rig);
         for (unsigned i = 0; i < rig->count; i++) {
             RigMember *member = &rig->members[i];
@@ -268,28 +323,80 @@ rig_add(Rig *rig, unsigned at, const char *key, int64_t by)
               ORR_OK);
 }
 
-/* What a client reads: a string, a number, or "-". Valid until the next call. */
+/* `value` NULL: deletes the field. */
+static inline void
+rig_hset(Rig *rig, unsigned at, const char *key, const char *field, const char *value)
+{
+    RigMember *member = &rig->members[at];
+
+    T_REQUIRE(orr_lww_write_field(member->lww, rig_now(member), orr_bytes_of_string(key),
+                                  orr_bytes_of_string(field),
+                                  value != NULL ? ORR_WRITE_STRING : ORR_WRITE_DELETE,
+                                  value != NULL ? orr_bytes_of_string(value)
+                                                : ORR_BYTES_EMPTY) == ORR_OK);
+}
+
+static inline void
+rig_hadd(Rig *rig, unsigned at, const char *key, const char *field, int64_t by)
+{
+    RigMember *member = &rig->members[at];
+
+    T_REQUIRE(orr_lww_add_field(member->lww, rig_now(member), orr_bytes_of_string(key),
+                                orr_bytes_of_string(field), by) == ORR_OK);
+}
+
+/* `in_ms` 0: the key stays. */
+static inline void
+rig_expire(Rig *rig, unsigned at, const char *key, int64_t in_ms)
+{
+    OrrNow now = rig_now(&rig->members[at]);
+    OrrRecord record = {.kind = ORR_RECORD_EXPIRE,
+                        .key = orr_bytes_of_string(key),
+                        .expire_ms = in_ms != 0 ? now.wall_ms + in_ms : 0};
+
+    record.slot = orr_slot_of_key(record.key);
+    T_REQUIRE(orr_lww_apply(rig->members[at].lww, now, &record) == ORR_OK);
+}
+
+/* What a client reads of a field, or with NULL of the key: the value, "{}" for a hash, or "-".
+ * Valid until the next call. */
+static inline const char *
+rig_hget(Rig *rig, unsigned at, const char *key, const char *field)
+{
+    static char text[64];
+    const RigMember *member = &rig->members[at];
+    OrrBytes name = orr_bytes_of_string(key);
+    uint16_t slot = orr_slot_of_key(name);
+    int64_t wall_ms = rig_now(member).wall_ms;
+    OrrValue value;
+
+    if ((field != NULL
+             ? orr_keyspace_get_field(member->visible, slot, name, orr_bytes_of_string(field),
+                                      wall_ms, &value)
+             : orr_keyspace_get(member->visible, slot, name, wall_ms, &value)) != ORR_OK) {
+        return "-";
+    }
+    if (field == NULL && value.type == ORR_KEY_HASH) {
+        return "{}";
+    }
+    (void)g_snprintf(text, sizeof text, "%.*s", (int)MIN(value.value.size, sizeof text),
+                     (const char *)value.value.data);
+    return text;
+}
+
 static inline const char *
 rig_get(Rig *rig, unsigned at, const char *key)
 {
-    static char text[64];
-    OrrVersioned value = {0};
-    OrrReading reading;
+    return rig_hget(rig, at, key, NULL);
+}
 
-    (void)orr_lww_get(rig->members[at].lww, orr_bytes_of_string(key), &value);
-    reading = orr_versioned_read(&value, rig_now(&rig->members[at]).wall_ms);
-    switch (reading.kind) {
-    case ORR_READING_NONE:
-        return "-";
-    case ORR_READING_STRING:
-        (void)g_snprintf(text, sizeof text, "%.*s", (int)value.write.bytes.size,
-                         (const char *)value.write.bytes.data);
-        break;
-    case ORR_READING_NUMBER:
-        (void)g_snprintf(text, sizeof text, "%" PRId64, reading.number);
-        break;
-    }
-    return text;
+static inline OrrLwwView
+rig_view(const Rig *rig, unsigned at)
+{
+    OrrLwwView view;
+
+    orr_lww_view(rig->members[at].lww, &view);
+    return view;
 }
 
 static inline uint64_t

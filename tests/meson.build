@@ -29,6 +29,8 @@ unit_tests = [
   'merge',
   'reconcile',
   'lww',
+  'lww_faults',
+  'lww_items',
   'replication_parts',
   'replication_allocations',
   'bus',

@@ -131,10 +131,7 @@ test_lww_rebuilds_who_was_away_too_long(void)
 
     rig_fill(&rig, 3, 1);
     rig.config.absent_max_ns = 30 * S;
-    for (unsigned i = 0; i < 3; i++) {
-        rig_stop(&rig, i);
-        rig_start(&rig, i);
-    }
+    rig_restart_all(&rig);
     rig_set(&rig, 0, "x", "1");
     rig_set(&rig, 0, "stays", "1");
     rig_run(&rig, 2 * S);
@@ -164,10 +161,7 @@ test_lww_compares_after_a_long_partition(void)
 
     rig_fill(&rig, 3, 1);
     rig.config.backlog_size = 4096;
-    for (unsigned i = 0; i < 3; i++) {
-        rig_stop(&rig, i);
-        rig_start(&rig, i);
-    }
+    rig_restart_all(&rig);
     rig_run(&rig, 2 * S);
     rig_cut(&rig, 1, true);
     for (unsigned i = 0; i < 500; i++) {

@@ -163,8 +163,19 @@ orr_lww_walk(OrrLww *self, OrrKeyspaceCursor *cursor, size_t budget, ItemFunc vi
              void *context)
 {
     Walk walk = {.self = self, .visit = visit, .context = context};
+    uint16_t last = cursor->last;
 
-    (void)orr_keyspace_iterate(self->store, cursor, budget, walk_record, &walk);
+    /* slot by slot, since orr_keyspace_next_slot() passes empty ones much faster */
+    for (size_t count = 0; !cursor->done && count < budget;) {
+        cursor->last = cursor->slot;
+        count += orr_keyspace_iterate(self->store, cursor, budget - count, walk_record, &walk);
+        cursor->last = last;
+        if (cursor->done && cursor->slot < last) {
+            uint32_t next = orr_keyspace_next_slot(self->store, cursor->slot + 1u);
+
+            *cursor = orr_keyspace_cursor((uint16_t)MIN(next, last), last);
+        }
+    }
 }
 
 void

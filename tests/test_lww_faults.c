@@ -1,0 +1,284 @@
+/* Members of a group (lww.h) under all faults at once. The first argument is the number of
+ * runs. */
+#include "lww_rig.h"
+
+#include <orrery/plant.h>
+
+#define S ORR_NS_PER_S
+#define MS ORR_NS_PER_MS
+#define KEYS 6u
+#define STEPS 150u
+
+static unsigned runs = 48;
+
+typedef struct Run {
+    Rig rig;
+    /* which faults there are */
+    bool crashes;
+    bool clocks;
+    bool impatient; /* absent members are not waited for */
+    /* A write's value is its step. Keys "s" are only set and deleted, "n" only counted, "r"
+     * counted and deleted; anything happens to keys "m". */
+    bool replaced[STEPS]; /* a writer saw this value and wrote another */
+    int64_t sums[KEYS];
+    /* An increment of a key "r" sets a bit of its own. */
+    unsigned bits[KEYS];
+    uint64_t deleted_bits[KEYS];
+    unsigned wrong;
+} Run;
+
+static unsigned
+below(Run *run, unsigned end)
+{
+    return (unsigned)orr_rng_below(&run->rig.rng, end);
+}
+
+static const char *
+key_of(char kind, unsigned number)
+{
+    static char text[16];
+
+    g_snprintf(text, sizeof text, "%c%u", kind, number);
+    return text;
+}
+
+static int64_t
+number_at(Run *run, unsigned at, char kind, unsigned key)
+{
+    return g_ascii_strtoll(rig_get(&run->rig, at, key_of(kind, key)), NULL, 10);
+}
+
+static void
+write_anything(Run *run, unsigned at, const char *key, const char *value)
+{
+    const char *field = below(run, 2) == 0 ? "f" : "g";
+
+    switch (below(run, 6)) {
+    case 0:
+        rig_set(&run->rig, at, key, value);
+        break;
+    case 1:
+        rig_add(&run->rig, at, key, 1);
+        break;
+    case 2:
+        rig_hadd(&run->rig, at, key, field, 1);
+        break;
+    case 3:
+        rig_expire(&run->rig, at, key, (int64_t)below(run, 4) * 1000);
+        break;
+    default:
+        rig_hset(&run->rig, at, key, field, value);
+    }
+}
+
+static void
+write_something(Run *run, unsigned step)
+{
+    unsigned at = below(run, run->rig.count);
+    unsigned key = below(run, KEYS);
+    bool deletes = below(run, 3) == 0;
+    unsigned kind = below(run, 6);
+    char value[16];
+
+    g_snprintf(value, sizeof value, "%u", step);
+    if (kind == 0) {
+        rig_add(&run->rig, at, key_of('n', key), step);
+        run->sums[key] += step;
+    } else if (kind == 1 && deletes) {
+        run->deleted_bits[key] |= (uint64_t)number_at(run, at, 'r', key);
+        rig_set(&run->rig, at, key_of('r', key), NULL);
+    } else if (kind == 1) {
+        rig_add(&run->rig, at, key_of('r', key), INT64_C(1) << run->bits[key]++);
+    } else if (kind == 2) {
+        run->replaced[number_at(run, at, 's', key)] = true;
+        rig_set(&run->rig, at, key_of('s', key), deletes ? NULL : value);
+    } else {
+        write_anything(run, at, key_of('m', key), deletes ? NULL : value);
+    }
+}
+
+static void
+break_something(Run *run)
+{
+    static const int64_t errors_ms[] = {0, 0, 0, 200, 700, -3000, 300000, -300000};
+    Rig *rig = &run->rig;
+    unsigned at = below(run, rig->count);
+    unsigned kind = below(run, 40);
+
+    if (kind < 2) {
+        rig_cut(rig, at, true);
+    } else if (kind < 4) {
+        rig->cut[at][below(run, rig->count)] ^= true;
+    } else if (kind == 4) {
+        rig_stop(rig, at);
+        rig_start(rig, at);
+    } else if (kind == 5 && run->crashes) {
+        rig_crash(rig, at, below(run, 3) == 0);
+    } else if (kind == 6 && run->clocks) {
+        rig->members[at].clock_ahead_ms = errors_ms[below(run, G_N_ELEMENTS(errors_ms))];
+    } else {
+        rig_sync(&rig->members[at]);
+    }
+}
+
+static void
+expect(Run *run, bool holds, const char *what)
+{
+    if (!holds) {
+        printf("wrong: %s\n", what);
+        run->wrong++;
+    }
+}
+
+/* All that readers of a member see, as a text. */
+static char *
+visible_at(Rig *rig, unsigned at)
+{
+    static const char *const fields[] = {NULL, "f", "g"};
+    GString *text = g_string_new("");
+
+    for (unsigned i = 0; i < 4 * KEYS * 3; i++) {
+        g_string_append_printf(
+            text, "%s ",
+            rig_hget(rig, at, key_of("snrm"[i / 3 / KEYS], i / 3 % KEYS), fields[i % 3]));
+    }
+    return g_string_free(text, FALSE);
+}
+
+static void
+check_end(Run *run)
+{
+    Rig *rig = &run->rig;
+    g_autofree char *first = visible_at(rig, 0);
+
+    expect(run, rig_is_equal(rig), "digests");
+    for (unsigned i = 0; i < rig->count; i++) {
+        OrrBytes token = orr_lww_token(rig->members[(i + 1) % rig->count].lww);
+
+        expect(run, orr_lww_covers(rig->members[i].lww, token) == ORR_OK, "token");
+        expect(run, run->crashes || rig_view(rig, i).deletes == 0, "deletes are kept");
+    }
+    for (unsigned key = 0; key < KEYS && !run->crashes; key++) {
+        int64_t value = number_at(run, 0, 's', key);
+        uint64_t kept = ((UINT64_C(1) << run->bits[key]) - 1) & ~run->deleted_bits[key];
+
+        expect(run, value == 0 || !run->replaced[value], key_of('s', key));
+        expect(run, number_at(run, 0, 'n', key) == run->sums[key], key_of('n', key));
+        expect(run, number_at(run, 0, 'r', key) == (int64_t)kept, key_of('r', key));
+    }
+    rig_stop(rig, 0); /* its view is made anew */
+    rig_start(rig, 0);
+    for (unsigned i = 0; i < rig->count; i++) {
+        g_autofree char *visible = visible_at(rig, i);
+
+        expect(run, strcmp(visible, first) == 0, "readers see different data");
+    }
+}
+
+static bool
+run_holds(uint64_t seed, uint64_t planted)
+{
+    Run run = {
+        .crashes = (seed & 1) != 0, .clocks = (seed & 2) != 0, .impatient = (seed & 4) != 0};
+    Rig *rig = &run.rig;
+
+    rig_fill(rig, 2 + (unsigned)(seed % 3), seed);
+    rig->tick_ns = 20 * MS;
+    rig->config.planted = planted;
+    rig->config.absent_max_ns = run.impatient ? 4 * S : 3600 * S;
+    rig->config.backlog_size = below(&run, 2) == 0 ? 500 : 1u << 20;
+    rig->config.compare_bytes_per_s = below(&run, 2) == 0 ? 4000 : 0;
+    rig->loss_ppm = rig->repeat_ppm = below(&run, 2) * 50000;
+    rig_restart_all(rig);
+    for (unsigned step = 1; step < STEPS; step++) {
+        write_something(&run, step);
+        rig_run(rig, below(&run, 3) == 0 ? 1500 * MS : rig->tick_ns);
+        break_something(&run);
+    }
+    rig_cut(rig, 0, false);
+    rig->loss_ppm = 0;
+    for (unsigned i = 0; i < rig->count; i++) {
+        rig->members[i].clock_ahead_ms = 0;
+    }
+    rig_run(rig, 30 * S);
+    check_end(&run);
+    rig_clear(rig);
+    return run.wrong == 0;
+}
+
+/* Links fail in one or both directions, messages are lost and repeated, members restart, lose
+ * their disks, stay away too long and have wrong clocks. In the end all are equal. Unless a
+ * disk has lost writes, no replaced value is back, and each increment counts until it was
+ * deleted. */
+static void
+test_lww_ends_equal_under_all_faults(void)
+{
+    uint64_t first = t_seed(0);
+    unsigned failed = 0;
+
+    for (uint64_t seed = first; seed < first + runs; seed++) {
+        if (!run_holds(seed, 0)) {
+            printf("in the run with seed %" PRIu64 "\n", seed);
+            failed++;
+        }
+    }
+    T_EQ(failed, 0);
+}
+
+#ifdef ORR_PLANTED_BUGS
+/* These runs notice naive members. */
+static void
+test_lww_faults_catch_planted_bugs(void)
+{
+    static const unsigned bugs[] = {ORR_PLANT_BIT_DELETES_GO_EARLY, ORR_PLANT_BIT_NO_REBUILD,
+                                    ORR_PLANT_BIT_COUNTS_OVERWRITE};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(bugs); i++) {
+        uint64_t seed = 4; /* and every eighth: impatient, without crashes */
+
+        while (seed < 800 && run_holds(seed, UINT64_C(1) << bugs[i])) {
+            seed += 8;
+        }
+        T_TRUE(seed < 800);
+    }
+}
+#endif
+
+/* A member survives any damage to a message. */
+static void
+test_lww_survives_damaged_messages(void)
+{
+    uint64_t first = t_seed(0);
+    unsigned malformed = 0;
+
+    for (uint64_t seed = first; seed < first + runs / 2 + 1; seed++) {
+        Run run = {0};
+        Rig *rig = &run.rig;
+
+        rig_fill(rig, 3, seed);
+        rig->tick_ns = 100 * MS;
+        rig->damage_ppm = 100000;
+        for (unsigned step = 1; step < STEPS; step++) {
+            write_anything(&run, step % 3, key_of('m', step % 5), "1");
+            rig_run(rig, rig->tick_ns);
+        }
+        malformed += rig->malformed;
+        rig_clear(rig);
+    }
+    T_TRUE(malformed > 0);
+}
+
+static const Test TESTS[] = {
+    TEST(test_lww_ends_equal_under_all_faults),
+    TEST(test_lww_survives_damaged_messages),
+#ifdef ORR_PLANTED_BUGS
+    TEST(test_lww_faults_catch_planted_bugs),
+#endif
+};
+
+int
+main(int argc, char **argv)
+{
+    runs = argc > 1 ? (unsigned)strtoul(argv[1], NULL, 10) : runs;
+    return t_main("lww under faults", TESTS, G_N_ELEMENTS(TESTS));
+}

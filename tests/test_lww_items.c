@@ -1,0 +1,361 @@
+/* Members of a group (lww.h): hashes, expiry, tokens, repair, eviction, and what a host asks.
+ */
+#include "lww_rig.h"
+
+#define S ORR_NS_PER_S
+#define MS ORR_NS_PER_MS
+
+static void
+begin(Rig *rig, unsigned count)
+{
+    rig_fill(rig, count, 1);
+    rig->tick_ns = 10 * MS;
+    rig_run(rig, 3 * S);
+}
+
+/* Member 0 is cut off, after all have got what was written. */
+static void
+part(Rig *rig)
+{
+    rig_run(rig, S);
+    rig_cut(rig, 1, true);
+}
+
+static void
+heal(Rig *rig)
+{
+    rig_cut(rig, 1, false);
+    rig_run(rig, 8 * S);
+    T_TRUE(rig_is_equal(rig));
+}
+
+static bool
+all_read(Rig *rig, const char *key, const char *field, const char *expected)
+{
+    for (unsigned i = 0; i < rig->count; i++) {
+        if (strcmp(rig_hget(rig, i, key, field), expected) != 0) {
+            printf("member %u reads %s\n", i, rig_hget(rig, i, key, field));
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Fields of both sides are all there, their increments add up, and deleting a hash leaves the
+ * field that the other side has added. */
+static void
+test_lww_merges_hashes_by_field(void)
+{
+    Rig rig;
+
+    begin(&rig, 3);
+    rig_hset(&rig, 0, "h", "n", "10");
+    rig_hset(&rig, 0, "gone", "old", "1");
+    part(&rig);
+    rig_hset(&rig, 0, "h", "left", "1");
+    rig_hset(&rig, 1, "h", "right", "2");
+    rig_hadd(&rig, 0, "h", "n", 5);
+    rig_hadd(&rig, 2, "h", "n", 7);
+    rig_hset(&rig, 0, "gone", "new", "3");
+    rig_run(&rig, S);
+    rig_set(&rig, 1, "gone", NULL);
+    heal(&rig);
+
+    T_TRUE(all_read(&rig, "h", "left", "1") && all_read(&rig, "h", "right", "2"));
+    T_TRUE(all_read(&rig, "h", "n", "22"));
+    T_TRUE(all_read(&rig, "gone", "old", "-") && all_read(&rig, "gone", "new", "3"));
+    T_EQ(rig_conflicts(&rig, 0), 0);
+    rig_clear(&rig);
+}
+
+/* Of a string and a hash the later one stays. The other is listed, and does not come back. */
+static void
+test_lww_settles_a_string_against_a_hash(void)
+{
+    Rig rig;
+
+    begin(&rig, 2);
+    part(&rig);
+    rig_set(&rig, 0, "a", "text");
+    rig_hset(&rig, 0, "b", "f", "1");
+    rig_add(&rig, 0, "c", 4);
+    rig_run(&rig, S);
+    rig_hset(&rig, 1, "a", "f", "1");
+    rig_set(&rig, 1, "b", "text");
+    rig_set(&rig, 1, "c", "text");
+    heal(&rig);
+    T_TRUE(all_read(&rig, "a", "f", "1") && all_read(&rig, "b", NULL, "text") &&
+           all_read(&rig, "c", NULL, "text"));
+    T_EQ(rig_conflicts(&rig, 0), 3);
+
+    rig_hset(&rig, 0, "a", "f", NULL);
+    rig_set(&rig, 0, "b", NULL);
+    heal(&rig);
+    T_TRUE(all_read(&rig, "a", NULL, "-") && all_read(&rig, "b", NULL, "-"));
+    rig_clear(&rig);
+}
+
+/* Expired hashes and counters begin anew, or leave nothing behind. */
+static void
+test_lww_expires_hashes_and_counters(void)
+{
+    Rig rig;
+
+    begin(&rig, 3);
+    rig_hset(&rig, 0, "h", "old", "1");
+    rig_hset(&rig, 0, "left alone", "f", "1");
+    rig_add(&rig, 0, "n", 5);
+    rig_expire(&rig, 0, "h", 1000);
+    rig_expire(&rig, 0, "left alone", 1000);
+    rig_expire(&rig, 0, "n", 1000);
+    rig_run(&rig, 1100 * MS);
+    rig_hset(&rig, 1, "h", "new", "2");
+    rig_add(&rig, 1, "n", 1);
+    rig_add(&rig, 2, "n", 1);
+    rig_run(&rig, 10 * S);
+
+    T_TRUE(all_read(&rig, "h", "old", "-") && all_read(&rig, "h", "new", "2"));
+    T_TRUE(all_read(&rig, "n", NULL, "2"));
+    T_EQ(rig_view(&rig, 0).keys, 2);
+    rig_clear(&rig);
+}
+
+/* A member loses increments and a delete that only one other member has got. They count all the
+ * same, and so do its new increments. */
+static void
+test_lww_gets_lost_operations_back(void)
+{
+    Rig rig;
+
+    begin(&rig, 3);
+    rig_add(&rig, 0, "n", 1);
+    rig_set(&rig, 0, "x", "1");
+    rig_run(&rig, 2 * S);
+    rig_sync(&rig.members[0]);
+    rig.cut[0][2] = true;
+    rig_add(&rig, 0, "n", 10);
+    rig_set(&rig, 0, "x", NULL);
+    rig_run(&rig, 50 * MS);
+    rig_crash(&rig, 0, false);
+    rig_add(&rig, 0, "n", 100);
+    heal(&rig);
+
+    T_TRUE(all_read(&rig, "n", NULL, "111") && all_read(&rig, "x", NULL, "-"));
+    rig_clear(&rig);
+}
+
+/* A member loses its disk, and its clock is behind. What it writes at once is kept. */
+static void
+test_lww_outgrows_a_forgotten_incarnation(void)
+{
+    Rig rig;
+
+    begin(&rig, 3);
+    rig_add(&rig, 0, "n", 1);
+    rig_restart_all(&rig);
+    rig_run(&rig, 8 * S);
+    rig.members[0].clock_ahead_ms = -300000;
+    rig_crash(&rig, 0, true);
+    rig_add(&rig, 0, "n", 10);
+    rig_set(&rig, 0, "x", "1");
+    heal(&rig);
+
+    T_TRUE(all_read(&rig, "n", NULL, "11") && all_read(&rig, "x", NULL, "1"));
+    rig_clear(&rig);
+}
+
+/* Tokens and counters do not grow with the number of restarts. */
+static void
+test_lww_stays_small_over_restarts(void)
+{
+    OrrVersioned value;
+    Rig rig;
+
+    begin(&rig, 2);
+    for (unsigned i = 0; i < 30; i++) {
+        rig_restart_all(&rig);
+        rig_run(&rig, 4 * S);
+        rig_add(&rig, 0, "n", 1);
+    }
+    heal(&rig);
+
+    T_TRUE(all_read(&rig, "n", NULL, "30"));
+    T_TRUE(orr_lww_token(rig.members[1].lww).size < 160);
+    T_REQUIRE(orr_lww_get(rig.members[1].lww, orr_bytes_of_string("n"), &value) == ORR_OK);
+    T_EQ(value.share_count, 1);
+    rig_clear(&rig);
+}
+
+/* A token is covered when its writes have arrived, also by way of a third member. */
+static void
+test_lww_covers_a_token_when_it_has_the_writes(void)
+{
+    Rig rig;
+
+    begin(&rig, 3);
+    rig.cut[0][2] = rig.cut[2][0] = true;
+    rig_set(&rig, 0, "x", "1");
+    rig_run(&rig, 100 * MS);
+    T_EQ(orr_lww_covers(rig.members[1].lww, orr_lww_token(rig.members[0].lww)), ORR_OK);
+    T_EQ(orr_lww_covers(rig.members[2].lww, orr_lww_token(rig.members[1].lww)), ORR_AGAIN);
+    rig_run(&rig, 4 * S);
+
+    T_EQ(orr_lww_covers(rig.members[2].lww, orr_lww_token(rig.members[0].lww)), ORR_OK);
+    T_STR_EQ(rig_get(&rig, 2, "x"), "1");
+    T_EQ(orr_lww_covers(rig.members[2].lww, orr_bytes_of_string("nonsense")), ORR_MALFORMED);
+    rig_clear(&rig);
+}
+
+/* A repair reads a key, which is then deleted. Long after, the repair writes: nothing returns.
+ */
+static void
+test_lww_ignores_a_repair_from_before_a_delete(void)
+{
+    Rig rig;
+
+    begin(&rig, 3);
+    part(&rig);
+    rig_set(&rig, 1, "x", "1");
+    OrrBytes items = orr_lww_export(rig.members[1].lww, orr_bytes_of_string("x"));
+    g_autofree uint8_t *copy = g_memdup2(items.data, items.size);
+    items.data = copy;
+    T_EQ(orr_lww_absorb(rig.members[0].lww, rig_now(&rig.members[0]), NULL, items), ORR_OK);
+    T_STR_EQ(rig_get(&rig, 0, "x"), "1");
+    rig_set(&rig, 1, "x", NULL);
+    heal(&rig);
+    T_EQ(rig_view(&rig, 0).keys, 0);
+
+    T_EQ(orr_lww_absorb(rig.members[0].lww, rig_now(&rig.members[0]), NULL, items), ORR_OK);
+    T_STR_EQ(rig_get(&rig, 0, "x"), "-");
+    rig_clear(&rig);
+}
+
+/* A value that was altered on disk loses, though its bytes are greater. The history shows the
+ * comparison that has repaired it. */
+static void
+test_lww_repairs_damage(void)
+{
+    OrrRecord record;
+    OrrLwwSync sync;
+    Rig rig;
+
+    begin(&rig, 2);
+    rig_set(&rig, 1, "x", "good");
+    rig_run(&rig, 5 * S);
+    OrrBytes log = orr_bytes(rig.members[0].log->data, rig.members[0].log->len);
+    T_REQUIRE(orr_record_next(&log, &record) == ORR_OK);
+    g_autofree uint8_t *key = g_memdup2(record.key.data, record.key.size);
+    g_autofree uint8_t *value = g_memdup2(record.value.data, record.value.size);
+    value[record.value.size - 1] = 'f';
+    record.key.data = key;
+    record.value.data = value;
+    (void)orr_record_encode(&record, rig.members[0].log->data);
+    rig_restart_all(&rig);
+    T_STR_EQ(rig_get(&rig, 0, "x"), "goof");
+    T_EQ(rig_view(&rig, 0).damaged, 1);
+    heal(&rig);
+
+    T_TRUE(all_read(&rig, "x", NULL, "good"));
+    T_REQUIRE(orr_lww_sync(rig.members[0].lww, 0, &sync) == ORR_OK);
+    T_TRUE(sync.done && sync.fetched == 1 && sync.round_trips == 3 && sync.bytes < 4200);
+    rig_clear(&rig);
+}
+
+/* A key is evicted only when the others have it. They keep it; it returns when there is room.
+ */
+static void
+test_lww_evicts_without_deleting(void)
+{
+    OrrBytes key = orr_bytes_of_string("x");
+    Rig rig;
+
+    begin(&rig, 2);
+    orr_lww_set_full(rig.members[0].lww, true);
+    rig_set(&rig, 0, "x", "1");
+    T_EQ(orr_lww_evict(rig.members[0].lww, key), ORR_AGAIN);
+    rig_run(&rig, 100 * MS);
+    T_EQ(orr_lww_evict(rig.members[0].lww, key), ORR_OK);
+    rig_run(&rig, 30 * S);
+    T_STR_EQ(rig_get(&rig, 0, "x"), "-");
+    T_STR_EQ(rig_get(&rig, 1, "x"), "1");
+
+    orr_lww_set_full(rig.members[0].lww, false);
+    heal(&rig);
+    T_STR_EQ(rig_get(&rig, 0, "x"), "1");
+    rig_clear(&rig);
+}
+
+/* A member has missed more than a reconciliation can tell, and the largest values. It fetches
+ * them at the set rate, and drops a key that was deleted meanwhile. */
+static void
+test_lww_rebuilds_much_at_the_set_rate(void)
+{
+    g_autofree char *large = g_strnfill(ORR_LWW_VALUE_SIZE_MAX - 4, 'v');
+    OrrLwwSync sync;
+    char field[16];
+    Rig rig;
+
+    begin(&rig, 2);
+    rig.config.absent_max_ns = 4 * S;
+    rig.config.compare_bytes_per_s = 2u << 20;
+    rig_restart_all(&rig);
+    rig_set(&rig, 1, "x", "1");
+    part(&rig);
+    rig_set(&rig, 1, "x", NULL);
+    rig_run(&rig, 8 * S);
+    rig_set(&rig, 1, "{h}1", large);
+    rig_set(&rig, 1, "{h}2", large);
+    for (unsigned i = 0; i < 60000; i++) {
+        g_snprintf(field, sizeof field, "%u", i);
+        rig_hset(&rig, 1, "h", field, "v");
+    }
+    heal(&rig);
+
+    T_EQ(rig_view(&rig, 0).keys, 60002);
+    T_REQUIRE(orr_lww_sync(rig.members[0].lww, 0, &sync) == ORR_OK);
+    T_EQ(sync.cause, ORR_LWW_REBUILD);
+    T_TRUE(sync.took_ns > 3 * S);
+    T_EQ(orr_lww_write(rig.members[0].lww, rig_now(&rig.members[0]),
+                       orr_bytes_of_string("{h}33"), ORR_WRITE_STRING,
+                       orr_bytes_of_string(large), 0),
+         ORR_FULL);
+    rig_clear(&rig);
+}
+
+/* A full list drops its oldest conflicts and counts all. It lists no loser twice. */
+static void
+test_conflicts_are_bounded(void)
+{
+    OrrConflicts *conflicts = orr_conflicts_new();
+    OrrConflict conflict = {.key = orr_bytes_of_string("x")};
+
+    orr_conflicts_set_max(conflicts, 3);
+    for (conflict.lost.stamp.wall_ms = 0; conflict.lost.stamp.wall_ms < 10;
+         conflict.lost.stamp.wall_ms++) {
+        T_EQ(orr_conflicts_add(conflicts, &conflict), ORR_OK);
+        T_EQ(orr_conflicts_add(conflicts, &conflict), ORR_EXISTS);
+    }
+    T_EQ(orr_conflicts_count(conflicts), 3);
+    T_EQ(orr_conflicts_get(conflicts, 0).lost.stamp.wall_ms, 7);
+    orr_conflicts_clear(conflicts);
+    T_EQ(orr_conflicts_count(conflicts), 0);
+    T_EQ(orr_conflicts_total(conflicts), 10);
+    orr_conflicts_free(conflicts);
+}
+
+static const Test TESTS[] = {
+    TEST(test_lww_merges_hashes_by_field),
+    TEST(test_lww_settles_a_string_against_a_hash),
+    TEST(test_lww_expires_hashes_and_counters),
+    TEST(test_lww_gets_lost_operations_back),
+    TEST(test_lww_outgrows_a_forgotten_incarnation),
+    TEST(test_lww_stays_small_over_restarts),
+    TEST(test_lww_covers_a_token_when_it_has_the_writes),
+    TEST(test_lww_ignores_a_repair_from_before_a_delete),
+    TEST(test_lww_repairs_damage),
+    TEST(test_lww_evicts_without_deleting),
+    TEST(test_lww_rebuilds_much_at_the_set_rate),
+    TEST(test_conflicts_are_bounded),
+};
+
+T_MAIN("items of lww", TESTS)
