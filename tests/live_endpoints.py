@@ -14,7 +14,8 @@ from live_nodes import Connection, children, end_children, free_ports, wait_for
 
 ORRERYD = os.path.abspath(sys.argv[1])
 COUNT = 3
-FIRST = free_ports(2 * COUNT)
+FIRST = free_ports(2 * COUNT + 1)
+SPARE = FIRST + 2 * COUNT
 PORTS = range(FIRST, FIRST + COUNT)
 TLS = range(FIRST + COUNT, FIRST + 2 * COUNT)
 SLOTS = ["0-5460", "5461-10922", "10923-16383"]  # of `a` the last, of `b` the first, of `c` the second
@@ -38,7 +39,7 @@ def start(folder, index):
     with open(name, "w") as file:
         file.write(f"port: {PORTS[index]}\ntls-port: {TLS[index]}\ndir: {folder}/{index}\nslots: {SLOTS[index]}\nseeds: [{seeds}]\n"
                    f"cluster: endpoints\nnode-timeout: 2s   # for now\ntls-cert-file: {folder}/node.crt\ntls-key-file: {folder}/node.key\n"
-                   f"tls-auth-clients: no\n")
+                   f"tls-auth-clients: no\nbind: 127.0.0.1 127.0.0.2 -::1\nenable-protected-configs: local\n")
     with open(os.path.join(folder, f"{index}.log"), "w") as log:
         children.append(subprocess.Popen([ORRERYD, name], stdout=log, stderr=log))
 
@@ -125,6 +126,68 @@ def mapped():
               cli("-p", PORTS[0], "cluster", "nodes"))
 
 
+def contacts():
+    """Clients may get other addresses than nodes use, and the zone of each node."""
+    names = ["cluster-announce-client-" + end for end in ("ipv4", "ipv6", "port", "tls-port")] + ["availability-zone"]
+    link, owner = Connection(PORTS[0]), Connection(PORTS[1])
+    owner.ask("config", "set", *sum(zip(names, ["192.0.2.7", "2001:db8::7", 7, 8, "eu-1a"]), ()))
+    check(wait_for(lambda: link.ask("get", "c") == "-MOVED 7365 192.0.2.7:7", 10), "MOVED has the clients' address", link.ask("get", "c"))
+    check(cli("-p", TLS[0], "get", "c", tls=True) == "MOVED 7365 192.0.2.7:8", "and their TLS port")
+    check(cli("-h", "127.0.0.2", "-p", PORTS[0], "ping") == "PONG", "a node listens on all addresses of bind")
+    if "cannot listen on ::1" not in open(os.path.join(work, "0.log")).read():
+        check(cli("-h", "::1", "-p", PORTS[0], "get", "c") == "MOVED 7365 2001:db8::7:7", "clients with IPv6 get that address")
+    for command in "slots", "shards":
+        said = cli("-p", PORTS[0], "cluster", command)
+        check("availability-zone\neu-1a" in said and "192.0.2.7" in said, f"CLUSTER {command.upper()} has zone and address", said)
+    check(owner.ask("hello")[-2:] == [b"availability_zone", b"eu-1a"], "HELLO has the zone")
+    check("Invalid IPv4" in owner.ask("config", "set", names[0], "::1"), "an address of the other family is refused")
+    owner.ask("config", "set", *sum(zip(names, ["", "", 0, 0, ""]), ()))
+    check(wait_for(lambda: link.ask("get", "c") == f"-MOVED 7365 127.0.0.1:{PORTS[1]}", 10), "all can be taken back")
+
+
+def other_port():
+    """A node moves to another port, and keeps its clients."""
+    link, owner = Connection(PORTS[0]), Connection(PORTS[1])
+    refused = owner.ask("config", "set", "port", PORTS[0])
+    check("Unable to listen" in refused and cli("-p", PORTS[1], "ping") == "PONG", "a port in use changes nothing", refused)
+    for old, new in (PORTS[1], SPARE), (SPARE, PORTS[1]):
+        check(owner.ask("config", "set", "port", new) == "OK" and owner.ask("config", "set", "maxclients", 99) == "OK", "CONFIG SET port")
+        check(cli("-p", new, "ping") == "PONG" and "refused" in cli("-p", old, "ping"), "it listens on the new port only")
+        check(wait_for(lambda: link.ask("get", "c") == f"-MOVED 7365 127.0.0.1:{new}", 10), "others send clients there")
+
+
+def scan():
+    """CLUSTERSCAN leads from node to node, and lists each key once."""
+    links = {port: Connection(port) for port in PORTS}
+
+    def ask(*words):
+        answer = links[PORTS[0]].ask(*words)
+        return links[int(answer.split(":")[-1])].ask(*words) if answer[:6] == "-MOVED" else answer
+
+    keys = [b"scan%d" % i for i in range(200)] + [b"scan{b}%d" % i for i in range(200)]
+    for key in keys:
+        ask("set", key, 1)
+    cursor, found = ask("clusterscan", 0)
+    longest = 0
+    while cursor != b"0":
+        cursor, more = ask("clusterscan", cursor, "match", "scan*", "count", 7)
+        found += more
+        longest = max(longest, len(more))
+    check(sorted(found) == sorted(keys) and longest < 100, "CLUSTERSCAN finds all keys, in parts", (len(found), longest))
+
+
+def logged():
+    """SLOWLOG shows no password, by whichever name it is set."""
+    link = Connection(PORTS[0])
+    link.ask("config", "set", "commandlog-execution-slower-than", 0, "latency-tracking-info-percentiles", "0.0 99.99")
+    link.ask("config", "set", "primaryauth", "hunter2")
+    link.ask("acl", "setuser", "bob", ">hunter2")
+    said = str(link.ask("slowlog", "get"))
+    check("primaryauth" in said and "setuser" in said and "hunter2" not in said, "passwords are redacted", said)
+    check(link.ask("config", "get", "commandlog-exec*") == [b"commandlog-execution-slower-than", b"0"], "CONFIG GET knows Valkey's names")
+    check(b",p99.99=" in link.ask("info", "latencystats"), "INFO has the percentiles that were asked for")
+
+
 def timeout():
     """redis-cli sets it node by node, and asks each to keep it."""
     said = cli("--cluster", "set-timeout", f"127.0.0.1:{PORTS[0]}", 3000)
@@ -156,8 +219,12 @@ with tempfile.TemporaryDirectory() as work:
         check(wait_for(formed, 20), "three files form a cluster")
         ports()
         counts()
+        scan()
         names()
         mapped()
+        contacts()
+        other_port()
+        logged()
         timeout()
         user()
     finally:

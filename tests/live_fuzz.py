@@ -168,6 +168,23 @@ def range_is_read_alike(words):
         (len(words) < 3 or words[2].lower() in (b"bit", b"byte"))
 
 
+def valkey_disagrees(call):
+    """Valkey checks these arguments earlier or more strictly than Redis 7.0; transcripts/valkey.txt has its answers."""
+    words = [word.lower() for word in call]
+
+    def after(*options):
+        return [value for option, value in zip(words[1:], words[2:]) if option in options]
+
+    def positive(values):
+        return all(re.fullmatch(rb"[1-9][0-9]{0,13}", value) for value in values)
+
+    if words[:2] == [b"client", b"list"] and b"id" in words:
+        return not positive(words[words.index(b"id") + 1:])
+    if words[0] == b"scan":
+        return bool(set(after(b"type")) - {b"string", b"hash", b"list", b"set", b"zset", b"stream"})
+    return words[0] == b"getex" and not positive(after(b"ex", b"px", b"exat", b"pxat"))
+
+
 def harmless(call):
     """Not a thousand million random fields, nor half a gigabyte of zeros."""
     name = call[0].lower()
@@ -180,7 +197,7 @@ def harmless(call):
     if name == b"client" and len(call) > 1 and call[1].lower() == b"list" and \
             sum(word.lower() in (b"type", b"id") for word in call) > 1:
         return False  # redis-server takes one filter, this node several, as Valkey does
-    if name in ABSENT:
+    if name in ABSENT or valkey_disagrees(call):
         return False
     if name in (b"bitcount", b"bitpos") and not range_is_read_alike(call[2 if name == b"bitcount" else 3:]):
         return False
@@ -217,6 +234,7 @@ class Session:
         self.common = [n for n in names if docs[n]["group"] in ("string", "bitmap", "hash", "generic")]
         self.how = {}  # by connection: how answers to what it queued may differ
         self.soon = set()  # connections that may have queued what makes a key expire in a moment
+        self.in_multi = set()  # connections that may have a transaction open
         self.last = ""
         self.strangers = 0
         self.next = []  # steps that the last connection goes on with
@@ -246,11 +264,23 @@ class Session:
             return [call for call in calls if not expires_soon(call)] or [[b"ping"]]
         return [self.call()]
 
+    def unnested(self, name, call):
+        """MULTI and WATCH spoil an open transaction here, as in Valkey, but not in Redis 7.0."""
+        words = [word.lower() for word in call]
+        if name in self.in_multi and words[0] in (b"multi", b"watch"):
+            return [b"ping"]
+        if words == [b"multi"]:
+            self.in_multi.add(name)
+        elif words in ([b"exec"], [b"discard"], [b"reset"]):
+            self.in_multi.discard(name)
+        return call
+
     def step(self):
         if not self.next and self.rng.random() < 0.04:
             return self.broken()
         name = self.last if self.next else self.rng.choice(CONNECTIONS)
         calls = self.next.pop(0) if self.next else self.calls()
+        calls = [self.unnested(name, call) for call in calls]
         self.last = name
         data = b"".join(encode(self.rng, call) for call in calls)
         cuts = sorted(self.rng.randrange(len(data)) for _ in range(self.rng.choice([0, 0, 0, 0, 1, 2])))

@@ -5,6 +5,7 @@ transcripts/sessions.golden, which test_conversations replays. Run it only to ad
 Redis, and explain each line that changes.
 
     tests/record_sessions.py                 record
+    tests/record_sessions.py --valkey        record transcripts/valkey.txt from a valkey-server 9.1
     tests/record_sessions.py --port N        play to the node at that port, print to stdout
 """
 import os
@@ -85,9 +86,9 @@ class Play:
         self.line("Z " + text)
 
 
-def play(port, out):
+def play(port, out, transcript="sessions"):
     playing = Play(port)
-    with open(HERE + "/transcripts/sessions.txt") as lines:
+    with open(f"{HERE}/transcripts/{transcript}.txt") as lines:
         for line in lines:
             line = line.rstrip("\n")
             if not line or line.startswith("#"):
@@ -104,10 +105,11 @@ def main():
     if len(sys.argv) == 3:
         play(int(sys.argv[2]), sys.stdout)
         return
+    program, transcript = ("valkey-server", "valkey") if "--valkey" in sys.argv else ("redis-server", "sessions")
     port = free_port()
     with tempfile.TemporaryDirectory() as folder:
         server = subprocess.Popen(
-            ["redis-server", "--port", str(port), "--dir", folder, "--cluster-enabled", "yes",
+            [program, "--bind", "127.0.0.1", "--port", str(port), "--dir", folder, "--cluster-enabled", "yes",
              "--cluster-port", str(free_port()), "--save", "", "--daemonize", "no"],
             stdout=subprocess.DEVNULL)
         try:
@@ -115,8 +117,8 @@ def main():
             setup.ask("cluster addslotsrange 0 16383")
             time.sleep(2.5)
             setup.open.pop("Z").close()
-            with open(HERE + "/transcripts/sessions.golden", "w") as golden:
-                play(port, golden)
+            with open(f"{HERE}/transcripts/{transcript}.golden", "w") as golden:
+                play(port, golden, transcript)
         finally:
             server.terminate()
             server.wait()

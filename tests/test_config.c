@@ -187,7 +187,8 @@ test_setting_rows_fit_the_struct(void)
         int64_t value = 0;
 
         T_TRUE(about[0] != '\0');
-        T_TRUE(standard >= setting->min && standard <= setting->max);
+        T_TRUE(setting->type == CONFIG_SETTING_TEXT ||
+               (standard >= setting->min && standard <= setting->max));
         T_TRUE(config_setting_read(setting, text, &value, &why));
         T_EQ(value, standard);
         config_setting_apply(setting, setting->max, &settings);

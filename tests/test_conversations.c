@@ -246,18 +246,15 @@ play(Rig *rig, const char *line)
     return g_string_free(text, FALSE);
 }
 
-/* Nine hundred lines, right and wrong ones, of several connections are answered byte by byte as
- * redis-server 7.0.15 answered them when tests/record_sessions.py asked it. */
 static void
-test_sessions_are_those_of_redis(void)
+replay(const char *path, size_t lines_min)
 {
     OrrSettings settings = orr_settings_default();
     Rig *rig = rig_new(&settings);
     g_autofree char *text = NULL;
     size_t compared = 0;
 
-    T_REQUIRE(
-        g_file_get_contents(ORR_TESTS_DIR "/transcripts/sessions.golden", &text, NULL, NULL));
+    T_REQUIRE(g_file_get_contents(path, &text, NULL, NULL));
     g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
 
     for (size_t i = 0; lines[i] != NULL && lines[i][0] != '\0';) {
@@ -277,7 +274,100 @@ test_sessions_are_those_of_redis(void)
         compared++;
     }
     printf("%zu lines compared\n", compared);
-    T_TRUE(compared > 850);
+    T_TRUE(compared > lines_min);
+    rig_free(rig);
+}
+
+/* Over a thousand lines, right and wrong ones, of several connections are answered byte by byte
+ * as redis-server 7.0.15 answered them when tests/record_sessions.py asked it. */
+static void
+test_sessions_are_those_of_redis(void)
+{
+    replay(ORR_TESTS_DIR "/transcripts/sessions.golden", 1000);
+}
+
+/* Newer commands, and those on which the two servers disagree, are answered as by Valkey 9.1.0.
+ */
+static void
+test_sessions_are_those_of_valkey(void)
+{
+    replay(ORR_TESTS_DIR "/transcripts/valkey.golden", 90);
+}
+
+/* The cursor for each slot leads to that slot. */
+static void
+test_each_slot_has_a_cursor(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Rig *rig = rig_new(&settings);
+
+    for (unsigned slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        g_autofree char *line = g_strdup_printf("clusterscan 0 slot %u", slot);
+
+        T_EQ(orr_slot_of_key(orr_bytes_of_string(ask(rig, 'A', line))), slot);
+    }
+    rig_free(rig);
+}
+
+/* A client in no-touch mode reads a key without making it look used; TOUCH still does. */
+static void
+test_reads_need_not_touch(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Rig *rig = rig_new(&settings);
+
+    say(rig, 'A', "set k 1");
+    say(rig, 'A', "client no-touch on");
+    wait_ns(rig, 5500 * ORR_NS_PER_MS);
+
+    T_STR_EQ(ask(rig, 'A', "get k"), "$1\r\n1\r\n");
+
+    T_STR_EQ(ask(rig, 'A', "object idletime k"), ":5\r\n");
+    say(rig, 'A', "touch k");
+    T_STR_EQ(ask(rig, 'A', "object idletime k"), ":0\r\n");
+    rig_free(rig);
+}
+
+/* During an import expired keys stay, and only the importing client sees them. */
+static void
+test_an_import_keeps_expired_keys(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Rig *rig;
+
+    settings.import_mode = true;
+    rig = rig_new(&settings);
+    say(rig, 'A', "client import-source on");
+    say(rig, 'A', "set k 1 px 1");
+    say(rig, 'A', "hset h old 1");
+    say(rig, 'A', "pexpireat h 1");
+
+    wait_ns(rig, 3 * ORR_NS_PER_S);
+
+    T_STR_EQ(ask(rig, 'B', "get k"), "$-1\r\n");
+    T_STR_EQ(ask(rig, 'A', "incr k"), ":2\r\n");
+    T_STR_EQ(ask(rig, 'A', "hget h old"), "$1\r\n1\r\n");
+    T_STR_EQ(ask(rig, 'B', "hset h new 1"), ":1\r\n");
+    T_STR_EQ(ask(rig, 'B', "hlen h"), ":1\r\n");
+    rig_free(rig);
+}
+
+/* A key that no longer fits into the table of tracking is invalidated, also for the client
+ * whose read has pushed it out. */
+static void
+test_tracking_has_a_limit(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Rig *rig;
+
+    settings.tracked_keys_max = 1;
+    rig = rig_new(&settings);
+    say(rig, 'A', "hello 3");
+    say(rig, 'A', "client tracking on noloop");
+    say(rig, 'A', "get a");
+
+    T_STR_EQ(ask(rig, 'A', "get b"), "_\r\n>2\r\n$10\r\ninvalidate\r\n*1\r\n$1\r\na\r\n");
+    T_TRUE(strstr(ask(rig, 'A', "info stats"), "tracking_total_items:1\r\n") != NULL);
     rig_free(rig);
 }
 
@@ -559,7 +649,9 @@ static const Test TESTS[] = {
     TEST(test_a_waiting_client_is_unblocked), TEST(test_wishes_go_to_the_host),
     TEST(test_save_waits_for_the_snapshot),   TEST(test_slow_commands_of_transactions_are_kept),
     TEST(test_slow_commands_are_kept),        TEST(test_what_happens_is_counted),
-    TEST(test_a_lost_redirection_is_told),
+    TEST(test_a_lost_redirection_is_told),    TEST(test_sessions_are_those_of_valkey),
+    TEST(test_each_slot_has_a_cursor),        TEST(test_reads_need_not_touch),
+    TEST(test_an_import_keeps_expired_keys),  TEST(test_tracking_has_a_limit),
 };
 
 T_MAIN("conversations", TESTS)

@@ -317,7 +317,7 @@ test_a_transaction_stays_in_its_slot(void)
     T_STR_EQ(say(box, 2, FIRST + 2, "exec"), "-ERR EXEC without MULTI\r\n");
     T_STR_EQ(say(box, 2, FIRST + 2, "multi"), "+OK\r\n"); /* no change of the node itself */
     T_STR_EQ(say(box, 2, FIRST + 2, "cluster reset"),
-             "-ERR Command not allowed inside a transaction\r\n");
+             "-ERR Command 'cluster|reset' not allowed inside a transaction\r\n");
     box_free(box);
 }
 
