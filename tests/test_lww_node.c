@@ -32,13 +32,17 @@ test_both_sides_merge(void)
     T_STR_EQ(say(box, 2, "SET s right;DEL gone;DECRBY n 30;HDEL h old;HINCRBY h n 3"),
              "OK 1 70 1 3");
     T_STR_EQ(say(box, 2, "DEL unseen;INCR rate;EXPIRE rate 100"), "0 1 1");
+    (void)say(box, 0, "HSET h unseen 1");
+    T_STR_EQ(say(box, 2, "HDEL h unseen"), "0");
     heal(box);
+    T_EVERYWHERE(box, "HLEN h", "2");
     T_EVERYWHERE(box, "GET s;GET gone;GET n;HMGET h old a n;GET unseen;GET rate",
                  "right nil 74 nil 1 5 nil 2");
     box_free(box);
 }
 
-/* The list has both sides of a conflict. It can be searched, and keeps only the newest. */
+/* The list has both sides of a conflict. It survives restarts, can be searched, and keeps only
+ * the newest. */
 static void
 test_conflicts_are_listed(void)
 {
@@ -51,6 +55,9 @@ test_conflicts_are_listed(void)
     (void)say(box, 1, "SET a 1;SET b \"q\\\"\\xff\";HSET c f 1");
     (void)say(box, 0, "SET a 2;SET b 2;HSET c f 2");
     heal(box);
+    restart(box, 1);
+    T_STR_EQ(say(box, 1, "SAVE"), "OK");
+    restart(box, 1);
     T_HAS(say(box, 1, "INFO lww"), "lww_conflicts:3 lww_conflicts_listed:2");
     T_HAS(say(box, 1, "LWW CONFLICTS FROM 2"), "id 2 key c field f won_write set won_value 2");
     T_HAS(say(box, 1, "LWW CONFLICTS MATCH b JSON"), "\"lost_value\":\"q\\\"\\u00ff\"");
@@ -62,6 +69,8 @@ test_conflicts_are_listed(void)
     T_HAS(box_command(box, 1, "CLUSTER LEDGER"), "*2\r\n*4\r\n$1\r\nb\r\n$0\r\n\r\n:");
     T_STR_EQ(say(box, 0, "CLUSTER LEDGER"), "");
     T_STR_EQ(say(box, 1, "LWW RESET;LWW CONFLICTS"), "OK");
+    restart(box, 1);
+    T_STR_EQ(say(box, 1, "LWW CONFLICTS"), "");
     box_free(box);
 }
 
@@ -206,6 +215,7 @@ test_eviction_is_no_delete(void)
     settings.maxmemory = 1u << 20;
     settings.maxmemory_policy = ORR_EVICTION_ALLKEYS_LRU;
     T_EQ(box_event(box, 1, &change), ORR_OK);
+    (void)say(box, 1, "HSET h f v;INCR n");
     for (int i = 0; i < 100; i++) {
         T_STR_EQ(say(box, 1, "SETRANGE k%d 9999 x", i), "10000");
     }
@@ -213,6 +223,7 @@ test_eviction_is_no_delete(void)
     kept = box_view(box, 1).key_count;
     T_TRUE(kept > 10 && kept < 55);
     T_HAS(say(box, 1, "INFO lww"), "lww_keys_fetched:0 ");
+    T_STR_EQ(say(box, 1, "EXISTS h;EXISTS n;DEL h;DEL n"), "0 0 1 1");
     T_STR_EQ(say(box, 0, "DBSIZE"), "100");
     T_STR_EQ(say(box, 1, "LWW READ ALL;STRLEN k0"), "OK 10000");
     settings.maxmemory = 0;

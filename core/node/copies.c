@@ -24,6 +24,9 @@ orr_copies_acked(const OrrNode *node, uint64_t position)
     OrrLwwPeerView peer;
     uint32_t count = 0;
 
+    if (node->lww.inside != NULL) { /* the position may be from before a change of the shard */
+        position = MIN(position, orr_copies_position(node));
+    }
     if (node->lww.machine == NULL) {
         return orr_replication_acked(node->replication, position);
     }

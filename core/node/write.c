@@ -616,7 +616,7 @@ orr_node_save(OrrNode *node, OrrEffects *out)
 static bool
 is_log_long(const OrrNode *node)
 {
-    size_t size = orr_log_size(node->data.log);
+    size_t size = orr_node_log_growth(node);
 
     return size > node->config.settings.log_rotate_size && size > orr_node_data_used(node);
 }

@@ -111,6 +111,26 @@ delete_unseen(OrrNode *node, OrrCommandContext *context)
     }
 }
 
+static void
+delete_unseen_fields(OrrNode *node, OrrCommandContext *context)
+{
+    size_t deleted = context->writes - context->expired - context->expired_fields;
+
+    for (size_t i = 2; i < context->arg_count && deleted < context->arg_count - 2; i++) {
+        OrrRecord record = {.kind = ORR_RECORD_DELETE_FIELD,
+                            .key = context->args[1],
+                            .field = context->args[i]};
+
+        record.slot = orr_field_slot(context, record.key, record.field);
+        if (record.key.size + record.field.size <= ORR_KEY_SIZE_MAX &&
+            orr_slotmap_owns(node->context.slotmap, record.slot,
+                             &orr_node_self(node)->shard->id)) {
+            orr_node_lww_write(node, &record);
+            context->writes++;
+        }
+    }
+}
+
 void
 orr_client_lww_finish(OrrNode *node, OrrCommandContext *context, size_t at)
 {
@@ -118,6 +138,9 @@ orr_client_lww_finish(OrrNode *node, OrrCommandContext *context, size_t at)
 
     if (is_named(context, "del") || is_named(context, "unlink")) {
         delete_unseen(node, context);
+    } else if (is_named(context, "hdel") &&
+               orr_reply_since(context->reply, at).data[0] != '-') {
+        delete_unseen_fields(node, context);
     }
     failure = orr_node_lww_take_failure(node);
     if (failure != NULL) {

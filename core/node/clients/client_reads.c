@@ -15,6 +15,8 @@
  */
 #include "node/clients/client_lww.h"
 
+#include "node/commands/command_util.h"
+#include "node/copies.h"
 #include "node/lww/inside.h"
 #include "node/moves/forward.h"
 #include "wire/bytes.h"
@@ -358,12 +360,37 @@ answers_needed(const OrrNode *node, const OrrCommandContext *context)
     return level == ORR_READ_ALL ? mates : (mates + 1) / 2;
 }
 
+/* A delete removes only the fields and increments that its member has. So a member that may
+ * have evicted the key first fetches it from the mates in reach. */
+static bool
+may_delete_evicted(const OrrNode *node, const OrrCommandContext *context)
+{
+    const OrrSettings *settings = &node->config.settings;
+    const char *name = context->command->name;
+    OrrValue value;
+
+    if (settings->maxmemory == 0 || settings->maxmemory_policy == ORR_EVICTION_NONE ||
+        (strcmp(name, "del") != 0 && strcmp(name, "unlink") != 0)) {
+        return false;
+    }
+    for (size_t i = 1; i < context->arg_count; i++) {
+        if (orr_keyspace_get(node->keyspace, orr_key_slot(context, context->args[i]),
+                             context->args[i], ORR_ANY_TIME, &value) != ORR_OK ||
+            value.type == ORR_KEY_HASH) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool
 orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
 {
     OrrClient *client = context->client;
-    guint needed = answers_needed(node, context);
+    bool optional = may_delete_evicted(node, context);
+    guint needed = optional ? orr_copies_good(node) : answers_needed(node, context);
     const char *error = NULL;
+    bool waits;
     OrrReads *reads;
 
     if ((needed == 0 && client->reads == NULL) || orr_forward_is_guest(node, client) ||
@@ -374,12 +401,13 @@ orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
     if (needed > 0 && (reads->round == 0 || client->park_until == 0)) {
         ask_mates(node, context, reads);
     }
-    if (needed > 0 && (reads->answered->len < needed || !has_writes(node, reads->missing))) {
+    waits = needed > 0 && (reads->answered->len < needed || !has_writes(node, reads->missing));
+    if (waits && !optional) {
         error = "NOREPLICAS Too few members of the shard answered for this read level";
     } else if (!has_writes(node, reads->after)) {
         error = "TRYAGAIN This node does not have all writes of the token yet";
     }
-    if (error != NULL && orr_client_park(node, client)) {
+    if ((waits || error != NULL) && orr_client_park(node, client)) {
         return false;
     }
     reads->round = 0;

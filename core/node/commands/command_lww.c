@@ -252,7 +252,7 @@ run_conflicts(OrrCommandContext *context)
     }
 
     const OrrConflicts *list = orr_lww_conflicts(machine);
-    uint64_t total = orr_conflicts_total(list);
+    uint64_t total = orr_conflict_log_next_id(orr_command_node(context));
     uint64_t first = total - orr_conflicts_count(list);
 
     for (uint64_t id = MAX(first, (uint64_t)query.from);
@@ -274,6 +274,7 @@ run_reset(OrrCommandContext *context)
 
     if (machine != NULL) {
         orr_conflicts_clear(orr_lww_conflicts(machine));
+        orr_conflict_log_all(orr_command_node(context));
         orr_reply_ok(context->reply);
     }
 }
@@ -384,7 +385,7 @@ add_machine(OrrInfo *info, const OrrLww *machine)
     orr_info_number(info, "lww_items_damaged", view.damaged);
     orr_info_number(info, "lww_tombstones", view.deletes);
     orr_info_number(info, "lww_oldest_tombstone_seconds", (uint64_t)MAX(oldest_ms, 0) / 1000);
-    orr_info_number(info, "lww_conflicts", orr_conflicts_total(orr_lww_conflicts(machine)));
+    orr_info_number(info, "lww_conflicts", orr_conflict_log_next_id(node));
     orr_info_number(info, "lww_conflicts_listed",
                     orr_conflicts_count(orr_lww_conflicts(machine)));
     orr_info_number(info, "lww_stamps_refused", view.refused);

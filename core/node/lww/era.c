@@ -193,7 +193,7 @@ static void
 enter(OrrNode *node, const OrrEra *era, OrrEffects *out)
 {
     bool converts = orr_era_is_lww(era) != (node->lww.machine != NULL);
-    bool has_files = orr_era_is_lww(era) ? node->context.offset > 0 : true;
+    bool has_files = !orr_era_is_lww(era) || node->context.offset > 0;
 
     orr_era_enter(node, era);
     orr_era_tell_again(node);

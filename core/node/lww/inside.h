@@ -4,6 +4,7 @@
  *   era.c       the change of a shard from async to lww, and back
  *   storage.c   the data in either form, in memory and on disk
  *   writes.c    from the records of commands to operations of the machine
+ *   conflict_log.c  the list of conflicts on disk
  */
 #ifndef ORR_NODE_LWW_INSIDE_H
 #define ORR_NODE_LWW_INSIDE_H
@@ -53,9 +54,14 @@ typedef struct OrrLwwInside {
     GByteArray *marks;  /* the last ones of the machine */
     OrrEffects *outbox; /* messages that wait until the log is written */
     GByteArray *scratch;
-    const char *failure;     /* the error for the command that runs; or NULL */
-    uint64_t conflicts_told; /* in traces */
-    OrrTime conflicts_at;    /* no such trace before */
+    const char *failure;  /* the error for the command that runs; or NULL */
+    size_t log_head_size; /* bytes with which this generation of the log began */
+    struct {
+        uint64_t base;   /* added to the machine's numbers, so that ids go on after a restart */
+        uint64_t logged; /* the machine's total when the log last got the new ones */
+        uint64_t traced; /* the same for traces */
+        OrrTime trace_at; /* no trace before */
+    } conflicts;
 } OrrLwwInside;
 
 static inline bool
@@ -101,5 +107,14 @@ void orr_era_enter(OrrNode *node, const OrrEra *era);
 void orr_era_log(OrrNode *node);
 /* False if a value in the keyspace is too large for lww. O(keys). */
 bool orr_era_data_fit(const OrrNode *node);
+
+/* conflict_log.c; only while node->lww.machine exists */
+uint64_t orr_conflict_log_next_id(const OrrNode *node);
+/* Appends the conflicts that the log does not have yet. */
+void orr_conflict_log_new(OrrNode *node);
+/* Appends the whole list, which replaces earlier ones. */
+void orr_conflict_log_all(OrrNode *node);
+/* Ignores other metas. */
+void orr_conflict_log_recover(OrrNode *node, OrrBytes meta);
 
 #endif

@@ -7,7 +7,8 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-#define STATUS_MAX_NS ORR_NS_PER_S /* between two statuses */
+#define STATUS_MAX_NS ORR_NS_PER_S         /* between two statuses */
+#define TRACE_EVERY_NS (60 * ORR_NS_PER_S) /* of new conflicts */
 #define FULL_EIGHTHS 7u /* of maxmemory: above it, evicted keys are not fetched again */
 
 OrrLww *
@@ -129,6 +130,7 @@ orr_node_lww_create(OrrNode *node)
     config.secret[1] = orr_load_u64(secret + 8);
     config.seed = orr_rng_next(&node->context.rng);
     node->lww.machine = orr_lww_new(&config);
+    memset(&node->lww.inside->conflicts, 0, sizeof node->lww.inside->conflicts);
 }
 
 void
@@ -147,7 +149,6 @@ orr_node_lww_start(OrrNode *node)
     }
     self->started = true;
     self->source_at = now.mono_ns;
-    self->conflicts_told = 0;
     self->members_seen = UINT64_MAX;
     orr_node_lww_update_mates(node);
 }
@@ -286,6 +287,7 @@ void
 orr_node_lww_flush(OrrNode *node)
 {
     if (node->lww.inside->started && node->data.group.depth == 0) {
+        orr_conflict_log_new(node);
         orr_lww_flush(node->lww.machine, orr_node_lww_now(node));
     }
 }
@@ -322,13 +324,13 @@ trace_conflicts(OrrNode *node, OrrEffects *out)
     uint64_t total = orr_conflicts_total(orr_lww_conflicts(node->lww.machine));
     char text[64];
 
-    if (total > self->conflicts_told && node->now.mono_ns >= self->conflicts_at) {
+    if (total > self->conflicts.traced && node->now.mono_ns >= self->conflicts.trace_at) {
         g_snprintf(text, sizeof text,
                    "conflicts settled: %" G_GUINT64_FORMAT " (LWW CONFLICTS)",
-                   total - self->conflicts_told);
+                   total - self->conflicts.traced);
         orr_node_trace(node, ORR_TRACE_NOTE, NULL, text, out);
-        self->conflicts_told = total;
-        self->conflicts_at = node->now.mono_ns + 60 * ORR_NS_PER_S;
+        self->conflicts.traced = total;
+        self->conflicts.trace_at = node->now.mono_ns + TRACE_EVERY_NS;
     }
 }
 

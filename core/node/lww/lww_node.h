@@ -90,6 +90,8 @@ size_t orr_node_data_used(const OrrNode *node);
 void orr_node_lww_meta(const OrrNode *node, OrrLogMeta *meta);
 /* A generation of the log has begun. */
 void orr_node_lww_note_generation(OrrNode *node);
+/* The size of the log without the conflicts with which every generation begins. */
+size_t orr_node_log_growth(const OrrNode *node);
 /* Recovery has read a meta that is no lineage. */
 void orr_node_lww_recover(OrrNode *node, OrrBytes meta);
 /* All files are read, and the log exists. False: the versions in them are damaged. */

@@ -1,5 +1,6 @@
 # Every member of a shard takes writes.
 core_sources += files(
+  'conflict_log.c',
   'era.c',
   'lww_node.c',
   'storage.c',

@@ -65,10 +65,20 @@ orr_era_log(OrrNode *node)
 void
 orr_node_lww_note_generation(OrrNode *node)
 {
-    if (node->lww.inside != NULL && node->lww.machine == NULL &&
-        node->lww.inside->era.number > 0) {
+    if (node->lww.machine != NULL) {
+        orr_conflict_log_all(node);
+        node->lww.inside->log_head_size = orr_log_size(node->data.log);
+    } else if (node->lww.inside != NULL && node->lww.inside->era.number > 0) {
         orr_era_log(node);
     }
+}
+
+size_t
+orr_node_log_growth(const OrrNode *node)
+{
+    size_t size = orr_log_size(node->data.log);
+
+    return node->lww.machine == NULL ? size : size - MIN(size, node->lww.inside->log_head_size);
 }
 
 /* Converting */
@@ -178,6 +188,9 @@ orr_node_lww_recover(OrrNode *node, OrrBytes meta)
     uint64_t base;
 
     if (orr_take_u32(&reader) != MAGIC) {
+        if (node->lww.machine != NULL) {
+            orr_conflict_log_recover(node, meta);
+        }
         return;
     }
     self = orr_node_lww_inside(node);
@@ -209,7 +222,8 @@ orr_node_lww_loaded(OrrNode *node)
 {
     if (node->lww.machine != NULL) {
         orr_node_lww_start(node);
+    } else {
+        orr_node_lww_note_generation(node);
     }
-    orr_node_lww_note_generation(node);
     return node->lww.inside == NULL || !node->lww.inside->damaged;
 }

@@ -1,4 +1,5 @@
 #include "node/moves/forward.h"
+#include "node/copies.h"
 
 #include "node/clients/client.h"
 #include "node/clients/transaction.h"
@@ -238,7 +239,7 @@ forward_whole(OrrNode *node, const OrrCommandContext *context)
     OrrForward *forward;
 
     if (orr_slotmap_owns(map, context->slot, &orr_node_self(node)->shard->id) &&
-        orr_node_is_primary(node)) {
+        (orr_node_is_primary(node) || orr_node_may_write(node))) {
         return false; /* its own: runs as any command does, unless it has gone already */
     }
     forward = forward_new(node, context, ORR_MERGE_NONE);
@@ -380,14 +381,27 @@ judge_answer(const OrrNode *node, OrrForwardPart *part)
 }
 
 static const OrrMember *
+contact_of(const OrrNode *node, const OrrId *shard)
+{
+    const OrrMember *member =
+        orr_copies_contact(node, orr_members_shard(node->context.members, shard));
+
+    if (node->lww.writes == ORR_LWW_WRITES_ALWAYS &&
+        orr_id_equal(shard, &orr_node_self(node)->shard->id)) {
+        return orr_node_self(node); /* so that a client reads its own writes */
+    }
+    return member != NULL && member->state == ORR_MEMBER_ALIVE ? member : NULL;
+}
+
+static const OrrMember *
 owner_of(const OrrNode *node, const OrrForwardPart *part)
 {
     if (part->all) {
-        return orr_move_primary(node, &part->shard);
+        return contact_of(node, &part->shard);
     }
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, part->slot);
 
-    return orr_id_is_none(&view.shard) ? NULL : orr_move_primary(node, &view.shard);
+    return orr_id_is_none(&view.shard) ? NULL : contact_of(node, &view.shard);
 }
 
 static void
