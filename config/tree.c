@@ -479,6 +479,10 @@ config_tree_set(ConfigTree *tree, const char *path, const ConfigSource *source, 
             replace_node(next, value);
             return true;
         }
+        if (next == NULL && at->kind == CONFIG_NODE_LIST && rest[0] == '+' && size == 1) {
+            next = last ? value : node_new(tree, CONFIG_NODE_MAP, key_place);
+            add_child(at, next);
+        }
         if (next == NULL && at->kind != CONFIG_NODE_MAP) {
             config_problems_add(problems, key_place, "there is nothing at `%s`", path);
             return false;

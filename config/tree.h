@@ -54,6 +54,7 @@ char *config_node_path(const ConfigNode *node);
 /* Puts what `source` holds from byte `offset` on (a value in YAML's words) at the dotted path
  * `path`, in place of what was there; maps on the way are made where they are missing. In a
  * list of `- NAME: ...` a step may be the name instead of the position, if it is there once.
+ * The step `+` appends an item to a list.
  * False, and one problem more at `key_place`, when the path leads through something that is no
  * map. */
 bool config_tree_set(ConfigTree *tree, const char *path, const ConfigSource *source,

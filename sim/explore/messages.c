@@ -79,7 +79,7 @@ case_of(const Enumeration *self, uint64_t number)
     const char *to = self->scenario->nodes[one.message.to].name;
 
     one.line = g_strdup_printf(
-        "timeline.0.when move message %" PRIu64 "=%s %s%s%s %s %" PRId64 "ms", index + 1,
+        "timeline.+.when move message %" PRIu64 "=%s %s%s%s %s %" PRId64 "ms", index + 1,
         fault->command, fault->side == RECEIVER ? "" : from,
         fault->side == LINK   ? " <-> "
         : fault->side == BOTH ? " "

@@ -337,6 +337,9 @@ sim_movement_on_send(SimHost *host, const SimHost *to, OrrBytes frame)
     bool of_range =
         message.type >= ORR_MESSAGE_RANGE_REQUEST && message.type <= ORR_MESSAGE_RANGE_DONE;
 
+    if (of_plan) {
+        look_at_plan(host); /* so its start and end are known at once */
+    }
     if ((of_plan || of_range) && world->begun && sim_faults_settled_ns(world) < 0) {
         g_array_append_val(world->movement->messages, message);
         sim_faults_on_move_message(world, world->movement->messages->len);

@@ -85,6 +85,9 @@ likeness(const OrrTrace *trace)
         hash = (hash ^ trace->other.bytes[i]) * UINT64_C(0x100000001b3);
         hash = (hash ^ trace->shard.bytes[i]) * UINT64_C(0x100000001b3);
     }
+    if (trace->kind == ORR_TRACE_NOTE) { /* only their texts tell notes apart */
+        hash = (hash ^ g_str_hash(trace->text)) * UINT64_C(0x100000001b3);
+    }
     hash = (hash ^ trace->epoch) * UINT64_C(0x9e3779b97f4a7c15);
     return (gpointer)(uintptr_t)(hash ^ hash >> 29);
 }

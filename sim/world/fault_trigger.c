@@ -153,6 +153,26 @@ sim_faults_on_move(SimWorld *world, uint32_t action, uint64_t done, uint64_t tot
     }
 }
 
+static uint64_t
+common_divisor(uint64_t a, uint64_t b)
+{
+    return b == 0 ? a : common_divisor(b, a % b);
+}
+
+/* Any N seeds in a row take each of N numbers once. Their steps are near the golden ratio, so
+ * that a few seeds are spread over the range. */
+static uint64_t
+number_of_seed(const SimDist *range, uint64_t seed)
+{
+    uint64_t count = (uint64_t)(range->b - range->a) + 1;
+    uint64_t step = (uint64_t)((SimWide)count * 618 / 1000);
+
+    while (common_divisor(count, step) != 1) {
+        step++;
+    }
+    return (uint64_t)range->a + (uint64_t)((SimWide)(seed % count) * step % count);
+}
+
 void
 sim_faults_on_move_message(SimWorld *world, uint64_t number)
 {
@@ -161,8 +181,7 @@ sim_faults_on_move_message(SimWorld *world, uint64_t number)
         const SimDist *range = &when->trigger.part[SIM_PART_DIST].dist;
 
         if (when->triggered && when->trigger.kind == SIM_TRIGGER_MOVE_MESSAGE &&
-            number == (uint64_t)range->a +
-                          (world->options.seed - 1) % ((uint64_t)(range->b - range->a) + 1)) {
+            number == number_of_seed(range, world->options.seed)) {
             fire(world, i);
         }
     }
