@@ -256,11 +256,11 @@ groups:
           description: "One has lacked writes for two minutes, so clients read different values. LWW PEERS names the member; orrery audit lists the keys."
 
       - alert: OrreryRepairsDoNotEnd
-        expr: increase(orrery_lww_keys_fetched_total[15m]) > 0
-        for: 1h
+        expr: increase(orrery_lww_keys_fetched_total[10m]) > 0
+        for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has been fetching keys that differ for an hour"
+          summary: "{{ $labels.instance }} has been fetching keys that differ for half an hour"
           description: "Its comparisons never find it equal. Look for a broken link, a small backlog or a low lww-compare-rate; see orrery audit --history."
 
       - alert: OrreryConflicts
@@ -271,11 +271,11 @@ groups:
           description: "Of two concurrent writes, one was overwritten. LWW CONFLICTS lists both."
 
       - alert: OrreryStampsRefused
-        expr: increase(orrery_lww_peer_stamps_refused_total[10m]) > 0
+        expr: increase(orrery_lww_stamps_refused_total[10m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses stamps of {{ $labels.peer }}"
-          description: "One of the two clocks is wrong. The writes arrive later, with new stamps."
+          summary: "{{ $labels.instance }} refuses stamps that are too far ahead"
+          description: "A clock is wrong; LWW PEERS names the sender. The writes arrive later, with new stamps."
 
       - alert: OrreryTombstonesOld
         expr: orrery_lww_oldest_tombstone_seconds > 1800

@@ -711,21 +711,21 @@ tests:
   - name: OrreryRepairsDoNotEnd
     interval: 1m
     input_series:
-      - {series: 'orrery_lww_keys_fetched_total{instance="a:9121",job="orrery"}', values: '0+5x70'}
+      - {series: 'orrery_lww_keys_fetched_total{instance="a:9121",job="orrery"}', values: '0+5x35'}
     alert_rule_test:
-      - eval_time: 70m
+      - eval_time: 33m
         alertname: OrreryRepairsDoNotEnd
         exp_alerts:
           - exp_labels: {instance: "a:9121", job: "orrery", severity: "warning"}
             exp_annotations:
               description: "Its comparisons never find it equal. Look for a broken link, a small backlog or a low lww-compare-rate; see orrery audit --history."
-              summary: "a:9121 has been fetching keys that differ for an hour"
+              summary: "a:9121 has been fetching keys that differ for half an hour"
   - name: OrreryRepairsDoNotEnd, one heal
     interval: 1m
     input_series:
-      - {series: 'orrery_lww_keys_fetched_total{instance="a:9121",job="orrery"}', values: '0 9000x70'}
+      - {series: 'orrery_lww_keys_fetched_total{instance="a:9121",job="orrery"}', values: '0 9000x35'}
     alert_rule_test:
-      - eval_time: 70m
+      - eval_time: 33m
         alertname: OrreryRepairsDoNotEnd
         exp_alerts: []
   - name: OrreryConflicts
@@ -751,19 +751,19 @@ tests:
   - name: OrreryStampsRefused
     interval: 1m
     input_series:
-      - {series: 'orrery_lww_peer_stamps_refused_total{instance="a:9121",job="orrery",peer="07c3"}', values: '0 0 3x10'}
+      - {series: 'orrery_lww_stamps_refused_total{instance="a:9121",job="orrery"}', values: '0 0 3x10'}
     alert_rule_test:
       - eval_time: 5m
         alertname: OrreryStampsRefused
         exp_alerts:
-          - exp_labels: {instance: "a:9121", job: "orrery", peer: "07c3", severity: "warning"}
+          - exp_labels: {instance: "a:9121", job: "orrery", severity: "warning"}
             exp_annotations:
-              description: "One of the two clocks is wrong. The writes arrive later, with new stamps."
-              summary: "a:9121 refuses stamps of 07c3"
+              description: "A clock is wrong; LWW PEERS names the sender. The writes arrive later, with new stamps."
+              summary: "a:9121 refuses stamps that are too far ahead"
   - name: OrreryStampsRefused, old ones
     interval: 1m
     input_series:
-      - {series: 'orrery_lww_peer_stamps_refused_total{instance="a:9121",job="orrery",peer="07c3"}', values: '3x10'}
+      - {series: 'orrery_lww_stamps_refused_total{instance="a:9121",job="orrery"}', values: '3x10'}
     alert_rule_test:
       - eval_time: 5m
         alertname: OrreryStampsRefused
