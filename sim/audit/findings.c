@@ -252,7 +252,7 @@ result_of(const SimAudit *audit, const SimAuditCounts *counts, const char **name
         *name = "different";
         return SIM_AUDIT_EXIT_DIFFERENT;
     }
-    if (audit->gaps->len != 0) {
+    if (audit->gaps->len != 0 || (counts->changing != 0 && counts->changing >= counts->keys)) {
         *name = "incomplete";
         return SIM_AUDIT_EXIT_INCOMPLETE;
     }
