@@ -446,6 +446,8 @@ key, a tab and its slot.
 
 *-n*, *--nodes* FILE|N
 	A file with a line _name[:port] [weight] [zone]_ for each node, or a number of nodes.
+	Also a table with a heading, JSON, YAML, one variable of the environment, the options of libmemcached, or the configuration
+	of twemproxy or mcrouter; _FILE#POOL_ chooses one of its pools. A line on standard error says what was understood.
 
 *-r*, *--replicas* R
 	Number of distinct nodes for each key, in different zones if there are enough.
@@ -493,7 +495,8 @@ key, a tab and its slot.
 
 *-k*, *--keys* SOURCE
 	_words_, _packages_, _paths_, a number of random keys, or a file: _keys:FILE_ has one key per line, _counts:FILE_ keys and
-	counts, _trace:FILE_ a binary trace of requests.
+	counts, _trace:FILE_ a little-endian 32-bit id for each request. A table with the columns _key_ and _requests_ and a JSON list
+	are recognised, also on the standard input of *place* and *slot*.
 
 *--zipf* S,...
 	Exponents of Zipf's law for the popularity of keys.

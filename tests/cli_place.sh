@@ -45,8 +45,8 @@ same 'slots of NUL-ended keys' wanted got
 
 printf '\357\273\277foo \r\n{user1000}.following\t\n\n' | "$orrery" slot | cut -f2 > got
 same 'slots of keys that an editor has saved' wanted got
-printf '\377\376f\0\n\0' | "$orrery" slot > got 2>&1
-[ $? -eq 65 ] && grep -q 'UTF-16' got || fail "keys in UTF-16: $(cat got)"
+printf 'foo\r\n{user1000}.following\r\n' | iconv -t UTF-16 | "$orrery" slot | cut -f2 > got
+same 'slots of keys in UTF-16' wanted got
 
 # every algorithm: one line a key, the empty key too; the same from arguments; a digest
 for algorithm in $("$orrery" place --list | cut -d' ' -f1); do

@@ -40,7 +40,7 @@ COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 # These tests would open the server to the network.
 BEYOND_LOOPBACK = ["Default bind address configuration handling", "Protected mode works as expected",
                    "cannot modify protected configuration - local"]
-ROUNDS_MAX = 8
+ROUNDS_MAX = 12
 TIMEOUT = 600  # seconds for one round of a file
 
 
@@ -51,7 +51,7 @@ class Result:
     failed: list[str] = field(default_factory=list)
     refused: list[str] = field(default_factory=list)
     spoilers: list[str] = field(default_factory=list)  # names of tests that may have made later ones fail
-    suspects: list[str] = field(default_factory=list)  # names of tests that began a row of failures
+    suspects: list[str] = field(default_factory=list)  # tests that hung or began a row of failures: left out next
 
 
 def lay_out(folder: pathlib.Path, checkout: pathlib.Path, orreryd: pathlib.Path, names: pathlib.Path) -> None:
@@ -90,7 +90,7 @@ def read(unit: str, output: str) -> Result:
         elif kind == "[TIMEOUT]":
             name = "".join(HUNG.findall(text)[:1])
             result.failed.append(f"{name} in tests/{unit}.tcl\nno end")
-            result.spoilers.append(name)
+            result.suspects.append(name)
         elif kind in ("[err]", "[exception]"):
             if SERVER_LOST.search(text) and cause and not lost:
                 lost = True

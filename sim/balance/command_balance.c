@@ -271,11 +271,18 @@ read_request(Request *request, const SimOptions *options, GError **error)
         return false;
     }
     request->timed = !sim_options_has(options, "no-time");
-    return read_algorithms(request, sim_options_get(options, "algorithms"), error) &&
-           read_numbers(request, options, error) &&
-           read_nodes(request, sim_options_get(options, "nodes"), error) &&
-           read_changes(request, options, error) &&
-           read_keys(request, sim_options_get(options, "keys"), error);
+    if (!read_algorithms(request, sim_options_get(options, "algorithms"), error) ||
+        !read_numbers(request, options, error) ||
+        !read_nodes(request, sim_options_get(options, "nodes"), error) ||
+        !read_changes(request, options, error) ||
+        !read_keys(request, sim_options_get(options, "keys"), error)) {
+        return false;
+    }
+    if (!sim_options_has(options, "quiet")) {
+        fputs(request->roster == NULL ? "" : request->roster->notes->str, stderr);
+        fputs(request->keys->notes == NULL ? "" : request->keys->notes, stderr);
+    }
+    return true;
 }
 
 /* Ketama's points are part of its definition, and multi-probe is about having only one. */

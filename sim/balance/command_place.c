@@ -114,6 +114,7 @@ static SimRoster *
 read_nodes(const char *nodes, const char **path, GError **error)
 {
     uint64_t count = NODES_DEFAULT;
+    SimRoster *roster;
 
     *path = NULL;
     if (nodes == NULL || is_number(nodes)) {
@@ -123,7 +124,11 @@ read_nodes(const char *nodes, const char **path, GError **error)
                    : NULL;
     }
     *path = nodes;
-    return sim_roster_load(nodes, error);
+    roster = sim_roster_load(nodes, error);
+    if (roster != NULL) {
+        fputs(roster->notes->str, stderr);
+    }
+    return roster;
 }
 
 static bool

@@ -1,7 +1,6 @@
 #include "fault.h"
 
-#include <stdbool.h>
-#include <string.h>
+#include "sheet.h"
 
 GQuark
 sim_fault_quark(void)
@@ -31,26 +30,7 @@ sim_fault_read_file(const char *path, size_t *size, GError **error)
 char *
 sim_fault_read_text(const char *path, size_t *size, GError **error)
 {
-    g_autofree char *text = sim_fault_read_file(path, size, error);
-    g_autoptr(GError) cause = NULL;
-    bool little = text != NULL && *size >= 2 && memcmp(text, "\xff\xfe", 2) == 0;
-    bool big = text != NULL && *size >= 2 && memcmp(text, "\xfe\xff", 2) == 0;
-    char *plain = NULL;
-    gsize length = 0;
+    char *bytes = sim_fault_read_file(path, size, error);
 
-    if (text != NULL && *size >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0) {
-        *size -= 3;
-        memmove(text, text + 3, *size + 1);
-    }
-    if (!little && !big) {
-        return g_steal_pointer(&text);
-    }
-    plain = g_convert(text + 2, (gssize)*size - 2, "UTF-8", little ? "UTF-16LE" : "UTF-16BE",
-                      NULL, &length, &cause);
-    if (plain == NULL) {
-        g_set_error(error, SIM_FAULT, SIM_FAULT_DATA,
-                    "%s:1:1: begins as UTF-16, and is not: %s", path, cause->message);
-    }
-    *size = length;
-    return plain;
+    return bytes == NULL ? NULL : sim_sheet_decode(path, bytes, size, error);
 }

@@ -1,6 +1,7 @@
 #include "keyset.h"
 
 #include "fault.h"
+#include "keytable.h"
 #include <orrery/rng.h>
 
 #define WORDS_FILE "/usr/share/dict/words"
@@ -195,19 +196,20 @@ split_count(const char *line, size_t size, size_t *key_size, uint64_t *count,
     return 0;
 }
 
-/* The first line of a table names its columns: `key,requests`. */
+/* The first line of a table names its two columns, also by words that keytable.h does not know:
+ * `url,views`. */
 static bool
 is_heading(const char *line, size_t size)
 {
-    const char *comma = memchr(line, ',', size);
-    size_t at = comma == NULL ? size : (size_t)(comma + 1 - line);
+    size_t separators = 0;
 
     for (size_t i = 0; i < size; i++) {
         if (g_ascii_isdigit(line[i])) {
             return false;
         }
+        separators += line[i] != ' ' && is_between(line[i]);
     }
-    return at < size && memchr(line + at, ',', size - at) == NULL;
+    return separators == 1;
 }
 
 /* "a,b" is the key a,b of a table. */
@@ -318,53 +320,98 @@ typedef enum Format {
     FORMAT_KEYS,
     FORMAT_COUNTS,
     FORMAT_TRACE,
+    FORMAT_TABLE,
 } Format;
 
 static Format
-guess_format(const char *data, size_t size)
+choose_format(const SimSheet *sheet, Format named)
 {
-    if (memchr(data, 0, MIN(size, 65536)) != NULL) {
+    if (named == FORMAT_GUESS && memchr(sheet->text, 0, MIN(sheet->size, 65536)) != NULL) {
         return FORMAT_TRACE;
     }
-    return looks_like_counts(data, size) ? FORMAT_COUNTS : FORMAT_KEYS;
+    if ((named == FORMAT_GUESS || named == FORMAT_COUNTS) && sim_keytable_is(sheet)) {
+        return FORMAT_TABLE;
+    }
+    if (named != FORMAT_GUESS) {
+        return named;
+    }
+    return looks_like_counts(sheet->text, sheet->size) ? FORMAT_COUNTS : FORMAT_KEYS;
+}
+
+static void
+add_row(void *builder, const char *key, uint32_t requests)
+{
+    if (requests > 0) {
+        builder_add(builder, key, strlen(key), requests);
+    }
+}
+
+static bool
+add_sheet(Builder *builder, const SimSheet *sheet, Format format)
+{
+    switch (format) {
+    case FORMAT_COUNTS:
+        return add_counts(builder, sheet->path, sheet->text, sheet->size, sheet->error);
+    case FORMAT_TRACE:
+        return add_trace(builder, sheet->path, sheet->text, sheet->size, sheet->error);
+    case FORMAT_TABLE:
+        return sim_keytable_read(sheet, add_row, builder);
+    case FORMAT_KEYS:
+    case FORMAT_GUESS:
+        break;
+    }
+    add_lines(builder, sheet->text, sheet->size);
+    return true;
+}
+
+#define SHOWN_MAX 60u /* bytes of the first key */
+
+static char *
+describe(const SimSheet *sheet, Format format, const SimKeyset *keyset)
+{
+    static const char *const FORMS[] = {[FORMAT_KEYS] = "one key a line",
+                                        [FORMAT_COUNTS] = "a key and a count a line",
+                                        [FORMAT_TRACE] = "a binary trace",
+                                        [FORMAT_TABLE] = "a table or list"};
+    g_autofree char *first =
+        g_utf8_make_valid(keyset->bytes, (gssize)MIN(keyset->offsets[1], SHOWN_MAX));
+    g_autofree char *visible = config_visible(first);
+
+    fprintf(
+        stderr, "%s%s: %s; keys: %zu, requests: %" G_GUINT64_FORMAT "; the first key is '%s'\n",
+        sheet->notes->str, sheet->path, FORMS[format], keyset->count, keyset->total, visible);
 }
 
 static SimKeyset *
 load_file(const char *name, const char *path, Format format, GError **error)
 {
     static const char xz_magic[] = {(char)0xFD, '7', 'z', 'X', 'Z', 0};
-    Builder builder;
     size_t size = 0;
     g_autofree char *data = format == FORMAT_TRACE ? sim_fault_read_file(path, &size, error)
                                                    : sim_fault_read_text(path, &size, error);
-    bool fine = true;
+    g_autoptr(GString) notes = g_string_new(NULL);
+    SimSheet sheet = {path, data, size, notes, error};
+    SimKeyset *keyset;
+    Builder builder;
 
     if (data == NULL) {
         return NULL;
     }
     if (size >= sizeof xz_magic && memcmp(data, xz_magic, sizeof xz_magic) == 0) {
-        g_set_error(error, SIM_FAULT, SIM_FAULT_DATA,
-                    "%s:1:1: compressed by xz; unpack it first: xz -dk %s", path, path);
+        sim_sheet_refuse(&sheet, 1, 1, "compressed by xz; unpack it first: xz -dk %s", path);
         return NULL;
     }
     builder = builder_new();
-    switch (format == FORMAT_GUESS ? guess_format(data, size) : format) {
-    case FORMAT_COUNTS:
-        fine = add_counts(&builder, path, data, size, error);
-        break;
-    case FORMAT_TRACE:
-        fine = add_trace(&builder, path, data, size, error);
-        break;
-    case FORMAT_KEYS:
-    case FORMAT_GUESS:
-        add_lines(&builder, data, size);
-        break;
-    }
-    if (!fine) {
+    format = choose_format(&sheet, format);
+    if (!add_sheet(&builder, &sheet, format)) {
         builder_clear(&builder);
         return NULL;
     }
-    return builder_finish(&builder, name, error);
+    keyset = builder_finish(&builder, name, error);
+    if (keyset != NULL && strcmp(path, WORDS_FILE) != 0) {
+        keyset->notes = describe(&sheet, format, keyset);
+    }
+    return keyset;
 }
 
 static SimKeyset *
@@ -490,6 +537,7 @@ void
 sim_keyset_free(SimKeyset *keyset)
 {
     if (keyset != NULL) {
+        g_free(keyset->notes);
         g_free(keyset->name);
         g_free(keyset->bytes);
         g_free(keyset->offsets);

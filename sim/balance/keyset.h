@@ -10,7 +10,7 @@
  *     counts:FILE  lines of a key, blanks, and how often it is asked for
  *     trace:FILE   a recorded request trace: little-endian 32-bit ids, one a request
  *     FILE         any of the last three: NUL bytes make a trace, a number at the end of every
- *                  line makes counts
+ *                  line makes counts; or a table or a JSON list, see keytable.h
  *
  * The ids of a trace become keys as decimal text. Keys keep the order of their first
  * appearance. Memory: one block for the bytes and one for the offsets. Threads: read-only once
@@ -24,6 +24,7 @@
 
 typedef struct SimKeyset {
     char *name;       /* as the user said it */
+    char *notes;      /* lines about how a file was read; or NULL */
     char *bytes;      /* all keys, one behind the other */
     size_t *offsets;  /* count + 1 of them */
     uint64_t *counts; /* how often each is asked for, at least once */

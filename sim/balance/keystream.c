@@ -1,6 +1,7 @@
 #include "keystream.h"
 
 #include "fault.h"
+#include "keytable.h"
 #include <errno.h>
 #include <unistd.h>
 
@@ -86,14 +87,71 @@ read_more(SimKeystream *self, GError **error)
     }
     self->ended = got == 0;
     self->end += (size_t)got;
-    if (self->number == 0 && self->ending == '\n' && self->end >= 2 &&
-        (memcmp(self->buffer, "\xff\xfe", 2) == 0 ||
-         memcmp(self->buffer, "\xfe\xff", 2) == 0)) {
-        g_set_error(error, SIM_FAULT, SIM_FAULT_DATA,
-                    "standard input:1:1: UTF-16; put `iconv -f UTF-16 -t UTF-8` before it");
+    return true;
+}
+
+static void
+add_key(void *keys, const char *key, uint32_t requests)
+{
+    (void)requests;
+    g_string_append_len(keys, key, (gssize)strlen(key) + 1);
+}
+
+/* Replaces the table in the buffer by its keys, each ended by a NUL. */
+static bool
+keep_keys_of_table(SimKeystream *self, SimSheet sheet)
+{
+    g_autoptr(GString) keys = g_string_new(NULL);
+    g_autoptr(GString) notes = g_string_new(NULL);
+
+    sheet.notes = notes;
+    if (!sim_keytable_read(&sheet, add_key, keys)) {
         return false;
     }
+    fprintf(stderr, "%s%s: read as a table or list of keys; -0 takes keys as they are\n",
+            notes->str, sheet.path);
+    g_free(self->buffer);
+    self->ending = '\0';
+    self->capacity = self->end = keys->len;
+    self->buffer = g_string_free(g_steal_pointer(&keys), FALSE);
     return true;
+}
+
+static SimSheet
+as_sheet(const SimKeystream *self, GError **error)
+{
+    size_t mark = self->end >= 3 && memcmp(self->buffer, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+
+    return (SimSheet){"standard input", self->buffer + mark, self->end - mark, NULL, error};
+}
+
+/* An export of another program is read to its end, like a file; plain lines are not. */
+static bool
+convert_export(SimKeystream *self, GError **error)
+{
+    SimSheet sheet = as_sheet(self, error);
+
+    if (!sim_sheet_is_encoded(self->buffer, self->end) && !sim_keytable_is(&sheet)) {
+        return true;
+    }
+    while (!self->ended) {
+        if (self->end >= SIM_KEYSTREAM_KEY_MAX) {
+            return sim_sheet_refuse(&sheet, 1, 1,
+                                    "more than %u bytes must be plain UTF-8, one key a line",
+                                    SIM_KEYSTREAM_KEY_MAX);
+        }
+        if (!read_more(self, error)) {
+            return false;
+        }
+    }
+    self->buffer[self->end] = '\0'; /* the last read had room, and got nothing */
+    self->buffer = sim_sheet_decode(sheet.path, self->buffer, &self->end, error);
+    if (self->buffer == NULL) {
+        self->end = 0;
+        return false;
+    }
+    sheet = as_sheet(self, error);
+    return !sim_keytable_is(&sheet) || keep_keys_of_table(self, sheet);
 }
 
 static bool
@@ -237,7 +295,9 @@ sim_keystream_next(SimKeystream *self, const OrrBytes **keys, const OrrBytes **s
     size_t count = self->word_count > 0 ? take_words(self) : take_from_buffer(self);
 
     while (count == 0 && !self->ended) {
-        if (!read_more(self, error)) {
+        bool at_start = self->number == 0 && self->ending == '\n' && self->end < READ_SIZE;
+
+        if (!read_more(self, error) || (at_start && !convert_export(self, error))) {
             return 0;
         }
         count = take_from_buffer(self);

@@ -7,8 +7,9 @@
  *
  * Every byte string can be a key where a NUL ends it. Where lines are keys, blanks and a
  * carriage return at their end, a byte-order mark and empty lines at the end of the input
- * belong to none; an empty line before others is the empty key. Memory: one buffer, which grows
- * up to the longest key. Threads: one user at a time.
+ * belong to none; an empty line before others is the empty key. UTF-16 and the tables of
+ * keytable.h are read to their end first. Memory: one buffer, which grows up to the longest
+ * key. Threads: one user at a time.
  */
 #ifndef SIM_BALANCE_KEYSTREAM_H
 #define SIM_BALANCE_KEYSTREAM_H

@@ -1,296 +1,8 @@
-#include "roster.h"
+#include "roster_private.h"
 
 #include "fault.h"
 #include <stdio.h>
 #include <string.h>
-
-#define FIELDS_MAX 3u
-
-typedef struct Field {
-    const char *begin;
-    size_t size;
-    size_t column; /* from 1 */
-} Field;
-
-/* Where a fault is, for messages of the form file:line:column. */
-typedef struct Place {
-    const char *path;
-    size_t line;
-    size_t shift; /* columns before the piece of the line that is read */
-} Place;
-
-static bool G_GNUC_PRINTF(4, 5)
-    refuse(GError **error, const Place *place, size_t column, const char *format, ...)
-{
-    va_list arguments;
-    g_autofree char *message = NULL;
-
-    va_start(arguments, format);
-    message = g_strdup_vprintf(format, arguments);
-    va_end(arguments);
-    g_set_error(error, SIM_FAULT, SIM_FAULT_DATA, "%s:%zu:%zu: %s", place->path, place->line,
-                column + place->shift, message);
-    return false;
-}
-
-static bool
-is_blank(char byte)
-{
-    return byte == ' ' || byte == '\t' || byte == '\r';
-}
-
-/* Splits a line into at most FIELDS_MAX + 1 fields, the last one telling that there are too
- * many. Returns how many. */
-static size_t
-split_fields(const char *line, size_t size, Field *fields)
-{
-    size_t count = 0;
-    size_t at = 0;
-
-    while (at < size && count <= FIELDS_MAX) {
-        size_t begin;
-
-        while (at < size && is_blank(line[at])) {
-            at++;
-        }
-        begin = at;
-        while (at < size && !is_blank(line[at])) {
-            at++;
-        }
-        if (at > begin) {
-            fields[count++] = (Field){line + begin, at - begin, begin + 1};
-        }
-    }
-    return count;
-}
-
-/* Digits only, at most `limit`. */
-static bool
-parse_number(const Field *field, uint64_t limit, uint64_t *number)
-{
-    uint64_t value = 0;
-
-    for (size_t i = 0; i < field->size; i++) {
-        if (!g_ascii_isdigit(field->begin[i])) {
-            return false;
-        }
-        value = value * 10 + (uint64_t)(field->begin[i] - '0');
-        if (value > limit) {
-            return false;
-        }
-    }
-    *number = value;
-    return field->size > 0;
-}
-
-static bool
-parse_port(const Place *place, const Field *name, size_t colon, uint16_t *port, GError **error)
-{
-    Field digits = {name->begin + colon + 1, name->size - colon - 1, name->column + colon + 1};
-    uint64_t number = 0;
-
-    if (!parse_number(&digits, 65535, &number) || number == 0) {
-        return refuse(error, place, digits.column, "port '%.*s' of %.*s is not 1 to 65535",
-                      (int)digits.size, digits.begin, (int)name->size, name->begin);
-    }
-    *port = (uint16_t)number;
-    return true;
-}
-
-static bool
-check_bytes(const Place *place, const Field *field, GError **error)
-{
-    if (field->size > SIM_ROSTER_NAME_SIZE_MAX) {
-        return refuse(error, place, field->column, "a name of %zu bytes; at most %u",
-                      field->size, SIM_ROSTER_NAME_SIZE_MAX);
-    }
-    for (size_t i = 0; i < field->size; i++) {
-        if ((unsigned char)field->begin[i] < 0x20 || field->begin[i] == 0x7f) {
-            return refuse(error, place, field->column + i, "control byte 0x%02x in a name",
-                          (unsigned char)field->begin[i]);
-        }
-    }
-    return true;
-}
-
-/* A number after `colon`, up to the end of the field or `end`. */
-static Field
-behind(const Field *field, const char *colon, const char *end)
-{
-    size_t at = (size_t)(colon + 1 - field->begin);
-
-    return (Field){colon + 1, (size_t)(end - colon - 1), field->column + at};
-}
-
-/* host:port:weight, as clients of memcached and proxies write it: exactly two colons with
- * numbers behind them. An IPv6 address has more of them, or two in a row. */
-static bool
-has_weight_inside(const Field *field, Field *port, Field *weight)
-{
-    const char *end = field->begin + field->size;
-    const char *first = memchr(field->begin, ':', field->size);
-    const char *second =
-        first == NULL ? NULL : memchr(first + 1, ':', (size_t)(end - first - 1));
-    uint64_t number = 0;
-
-    if (field->begin[0] == '[') {
-        const char *bracket = memchr(field->begin, ']', field->size);
-
-        first = bracket == NULL || bracket + 1 == end || bracket[1] != ':' ? NULL : bracket + 1;
-        second = first == NULL ? NULL : memchr(first + 1, ':', (size_t)(end - first - 1));
-    }
-    if (second == NULL || first == field->begin ||
-        memchr(second + 1, ':', (size_t)(end - second - 1)) != NULL) {
-        return false;
-    }
-    *port = behind(field, first, second);
-    *weight = behind(field, second, end);
-    return parse_number(port, 65535, &number) && parse_number(weight, UINT64_MAX / 16, &number);
-}
-
-/* name[:port]. The last colon begins a port where it is the only one or follows a bracket: an
- * IPv6 address without brackets has several and is a name as it stands. `*name_size` is what
- * comes before the port. */
-static bool
-parse_name(const Place *place, const Field *name, size_t *name_size, uint16_t *port,
-           GError **error)
-{
-    const char *colon = memchr(name->begin, ':', name->size);
-    const char *bracket = memchr(name->begin, ']', name->size);
-    size_t at = colon != NULL ? (size_t)(colon - name->begin) : name->size;
-
-    *name_size = name->size;
-    if (!check_bytes(place, name, error)) {
-        return false;
-    }
-    if (at == 0 && memchr(colon + 1, ':', name->size - 1) == NULL) { /* "::1" is an address */
-        return refuse(error, place, name->column, "a port without a name before it");
-    }
-    if (name->begin[0] == '[' && bracket != NULL) {
-        at = (size_t)(bracket + 1 - name->begin);
-        if (at < name->size && name->begin[at] != ':') {
-            return refuse(error, place, name->column + at, "expected ':' and a port after ']'");
-        }
-    } else if (at < name->size && memchr(colon + 1, ':', name->size - at - 1) != NULL) {
-        return true;
-    }
-    if (at == name->size) {
-        return true;
-    }
-    *name_size = at;
-    return parse_port(place, name, at, port, error);
-}
-
-static bool
-parse_weight(const Place *place, const Field *field, uint32_t *weight, GError **error)
-{
-    uint64_t number = 0;
-
-    if (!parse_number(field, SIM_ROSTER_WEIGHT_MAX, &number)) {
-        return refuse(error, place, field->column,
-                      "weight '%.*s' is not a whole number of 0 to %u%s", (int)field->size,
-                      field->begin, SIM_ROSTER_WEIGHT_MAX,
-                      memchr(field->begin, '.', field->size) != NULL
-                          ? "; multiply all weights by 10 or 100"
-                          : "");
-    }
-    *weight = (uint32_t)number;
-    return true;
-}
-
-static bool
-is_digits(const Field *field)
-{
-    uint64_t number = 0;
-
-    return parse_number(field, UINT64_MAX / 16, &number);
-}
-
-/* `host:port:weight [name]`; a proxy places keys by the name, if there is one. */
-static bool
-parse_compact(const Place *place, const Field *fields, size_t count, const Field *port,
-              const Field *weight, SimMember *member, GError **error)
-{
-    size_t host_size = (size_t)(port->begin - 1 - fields[0].begin);
-    uint64_t number = 0;
-
-    if (count > 1 && is_digits(&fields[1])) {
-        return refuse(error, place, fields[1].column,
-                      "a second weight; %.*s ends with one already", (int)fields[0].size,
-                      fields[0].begin);
-    }
-    if (count > 2) {
-        return refuse(error, place, fields[2].column, "nothing is known to follow the name");
-    }
-    if (!parse_weight(place, weight, &member->weight, error) ||
-        (count > 1 && !check_bytes(place, &fields[1], error))) {
-        return false;
-    }
-    if (!parse_number(port, 65535, &number) || number == 0) {
-        return refuse(error, place, port->column, "port '%.*s' is not 1 to 65535",
-                      (int)port->size, port->begin);
-    }
-    member->port = count > 1 ? 0 : (uint16_t)number;
-    member->name = count > 1 ? g_strndup(fields[1].begin, fields[1].size)
-                             : g_strndup(fields[0].begin, host_size);
-    member->label = count > 1 ? g_strdup(member->name)
-                              : g_strndup(fields[0].begin, host_size + 1 + port->size);
-    return true;
-}
-
-static bool
-parse_member(const Place *place, const char *line, size_t size, SimMember *member,
-             GError **error)
-{
-    Field fields[FIELDS_MAX + 1];
-    Field port;
-    Field weight;
-    size_t count = split_fields(line, size, fields);
-    size_t name_size = 0;
-
-    if (count > FIELDS_MAX) {
-        return refuse(error, place, fields[FIELDS_MAX].column,
-                      "a fourth field '%.*s'; a node is: name[:port] [weight] [zone]",
-                      (int)fields[FIELDS_MAX].size, fields[FIELDS_MAX].begin);
-    }
-    *member = (SimMember){.weight = 1, .line = place->line};
-    if (has_weight_inside(&fields[0], &port, &weight)) {
-        return check_bytes(place, &fields[0], error) &&
-               parse_compact(place, fields, count, &port, &weight, member, error);
-    }
-    if (!parse_name(place, &fields[0], &name_size, &member->port, error) ||
-        (count > 1 && !parse_weight(place, &fields[1], &member->weight, error)) ||
-        (count > 2 && !check_bytes(place, &fields[2], error))) {
-        return false;
-    }
-    member->label = g_strndup(fields[0].begin, fields[0].size);
-    member->name = g_strndup(fields[0].begin, name_size);
-    member->zone = count > 2 ? g_strndup(fields[2].begin, fields[2].size) : NULL;
-    return true;
-}
-
-/* The line without its comment. `#` counts where a field could begin, so "rack#7" is a name. */
-static size_t
-size_without_comment(const char *line, size_t size)
-{
-    for (size_t i = 0; i < size; i++) {
-        if (line[i] == '#' && (i == 0 || is_blank(line[i - 1]))) {
-            return i;
-        }
-    }
-    return size;
-}
-
-static bool
-is_empty_line(const char *line, size_t size)
-{
-    for (size_t i = 0; i < size; i++) {
-        if (!is_blank(line[i])) {
-            return false;
-        }
-    }
-    return true;
-}
 
 static void
 member_clear(gpointer data)
@@ -302,159 +14,31 @@ member_clear(gpointer data)
     g_free(member->zone);
 }
 
-/* What is read so far. */
-typedef struct Reader {
-    Place place;
-    GArray *members;   /* SimMember */
-    GHashTable *lines; /* label to line */
-    GError **error;
-} Reader;
-
-/* One node; a name that was there before is refused with the line of the first. */
+/* There must be a node, and no name twice. */
 static bool
-add_member(Reader *self, const char *piece, size_t size)
+check_members(const SimSheet *sheet, const GArray *members)
 {
-    SimMember member = {0};
-    size_t first;
+    g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
+    size_t last_line = 1;
 
-    if (is_empty_line(piece, size)) {
-        return true;
-    }
-    if (!parse_member(&self->place, piece, size, &member, self->error)) {
-        return false;
-    }
-    g_array_append_val(self->members, member);
-    first = GPOINTER_TO_SIZE(g_hash_table_lookup(self->lines, member.label));
-    if (first > 0) {
-        return refuse(self->error, &self->place, 1,
-                      "%s is on line %zu already; a heavier node has a"
-                      " higher weight, not two lines",
-                      member.label, first);
-    }
-    if (self->members->len > SIM_ROSTER_NODES_MAX) {
-        return refuse(self->error, &self->place, 1, "more than %u nodes", SIM_ROSTER_NODES_MAX);
-    }
-    g_hash_table_insert(self->lines, member.label, GSIZE_TO_POINTER(self->place.line));
-    return true;
-}
+    for (guint i = 0; i < members->len; i++) {
+        SimMember *member = &g_array_index(members, SimMember, i);
+        const SimMember *first = g_hash_table_lookup(seen, member->label);
 
-/* Blanks in place of what only encloses nodes: quotes, the brackets of a JSON list, the dash of
- * a YAML list. Columns stay. */
-static void
-unwrap(char *line, size_t size)
-{
-    size_t at = 0;
-
-    while (at < size && is_blank(line[at])) {
-        at++;
-    }
-    if (at + 1 < size && line[at] == '-' && is_blank(line[at + 1])) {
-        line[at] = ' ';
-    }
-    if (at < size && line[at] == '[' &&
-        (at + 1 == size || line[at + 1] == '"' || is_blank(line[at + 1]))) {
-        line[at] = ' ';
-    }
-    while (size > at && is_blank(line[size - 1])) {
-        size--;
-    }
-    if (size > at && line[size - 1] == ']' && memchr(line, '[', size) == NULL) {
-        line[size - 1] = ' ';
-    }
-    for (size_t i = 0; i < size; i++) {
-        line[i] = line[i] == '"' ? ' ' : line[i];
-    }
-}
-
-/* `cache-1,600,rack-a`, a row of a table: its second field is a weight. */
-static bool
-is_row(const char *line, size_t size)
-{
-    const char *comma = memchr(line, ',', size);
-    size_t at = comma == NULL ? size : (size_t)(comma + 1 - line);
-    size_t digits = 0;
-
-    while (at < size && is_blank(line[at])) {
-        at++;
-    }
-    for (; at < size && g_ascii_isdigit(line[at]); at++) {
-        digits++;
-    }
-    while (at < size && is_blank(line[at])) {
-        at++;
-    }
-    return digits > 0 && (at == size || line[at] == ',');
-}
-
-/* `a:11211 b:11211`: the second field has a port, so it is a node of its own. */
-static bool
-is_list(const char *line, size_t size)
-{
-    Field fields[FIELDS_MAX + 1];
-    size_t count = split_fields(line, size, fields);
-    const char *colon = count < 2 ? NULL : memchr(fields[1].begin, ':', fields[1].size);
-
-    return colon != NULL && colon + 1 < fields[1].begin + fields[1].size &&
-           g_ascii_isdigit(colon[1]);
-}
-
-static bool
-add_line(Reader *self, const char *original, size_t size)
-{
-    g_autofree char *line = g_malloc(size + 1);
-    const char *separators = ",;";
-    size_t at = 0;
-
-    memcpy(line, original, size);
-    line[size] = '\0';
-    unwrap(line, size);
-    if (is_row(line, size)) {
-        for (size_t i = 0; i < size; i++) {
-            line[i] = line[i] == ',' ? ' ' : line[i];
+        if (first != NULL) {
+            return sim_sheet_refuse(
+                sheet, member->line, 1,
+                "%s is on line %zu already; a heavier node has a higher weight, not two lines",
+                member->label, first->line);
         }
-    } else if (is_list(line, size)) {
-        separators = ",; \t";
+        g_hash_table_insert(seen, member->label, member);
     }
-    while (at <= size) {
-        size_t end = at;
-
-        while (end < size && memchr(separators, line[end], strlen(separators)) == NULL) {
-            end++;
-        }
-        self->place.shift = at;
-        if (!add_member(self, line + at, end - at)) {
-            return false;
-        }
-        at = end + 1;
+    for (size_t i = 0; i + 1 < sheet->size; i++) {
+        last_line += sheet->text[i] == '\n';
     }
-    self->place.shift = 0;
-    return true;
-}
-
-static bool
-parse_lines(const char *path, const char *text, size_t size, GArray *members, GError **error)
-{
-    g_autoptr(GHashTable) lines = g_hash_table_new(g_str_hash, g_str_equal);
-    const char *end = text + size;
-    Reader reader = {{path, 0, 0}, members, lines, error};
-
-    while (text < end) {
-        const char *newline = memchr(text, '\n', (size_t)(end - text));
-        const char *line = text;
-        size_t length = (size_t)((newline != NULL ? newline : end) - line);
-
-        text = newline != NULL ? newline + 1 : end;
-        reader.place.line++;
-        if (!add_line(&reader, line, size_without_comment(line, length))) {
-            return false;
-        }
-    }
-    if (members->len == 0) {
-        reader.place.line = MAX(reader.place.line, 1);
-        return refuse(error, &reader.place, 1,
-                      "no nodes; write one a line: name[:port] [weight] [zone]");
-    }
-    return true;
+    return members->len > 0 ||
+           sim_sheet_refuse(sheet, last_line, 1,
+                            "no nodes; write one a line: name[:port] [weight] [zone]");
 }
 
 static void G_GNUC_PRINTF(2, 3) note(GString *notes, const char *format, ...)
@@ -523,23 +107,20 @@ doubt_weights(const char *path, const GArray *members, GString *notes)
          first->label, first->label, first->weight);
 }
 
-SimRoster *
-sim_roster_parse(const char *path, const char *text, size_t size, GError **error)
+static SimRoster *
+parse_pool(const char *path, const char *pool, const char *text, size_t size, GError **error)
 {
     GArray *members = g_array_new(FALSE, FALSE, sizeof(SimMember));
-    GString *notes;
+    GString *notes = g_string_new(NULL);
+    SimSheet sheet = {path, text, size, notes, error};
     SimRoster *roster;
 
     g_array_set_clear_func(members, member_clear);
-    if (size >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0) { /* some editors put a mark first */
-        text += 3;
-        size -= 3;
-    }
-    if (!parse_lines(path, text, size, members, error)) {
+    if (!sim_roster_read_forms(&sheet, pool, members) || !check_members(&sheet, members)) {
         g_array_unref(members);
+        g_string_free(notes, TRUE);
         return NULL;
     }
-    notes = g_string_new(NULL);
     leave_out_rows(path, members, notes);
     doubt_weights(path, members, notes);
     g_array_set_clear_func(members, NULL);
@@ -555,15 +136,49 @@ sim_roster_parse(const char *path, const char *text, size_t size, GError **error
 }
 
 SimRoster *
+sim_roster_parse(const char *path, const char *text, size_t size, GError **error)
+{
+    return parse_pool(path, NULL, text, size, error);
+}
+
+static void
+note_understood(const char *path, const SimRoster *roster)
+{
+    g_autoptr(GHashTable) zones = g_hash_table_new(g_str_hash, g_str_equal);
+    uint32_t least = UINT32_MAX;
+    uint32_t most = 0;
+    size_t ports = 0;
+
+    for (size_t i = 0; i < roster->count; i++) {
+        const SimMember *member = &roster->members[i];
+
+        least = MIN(least, member->weight);
+        most = MAX(most, member->weight);
+        ports += member->port != 0;
+        if (member->zone != NULL) {
+            g_hash_table_add(zones, member->zone);
+        }
+    }
+    fprintf(stderr,
+            "%s: nodes: %zu (%s to %s), with a port: %zu, weights: %u to %u, zones: %u\n", path,
+            roster->count, roster->members[0].label, roster->members[roster->count - 1].label,
+            ports, least, most, g_hash_table_size(zones));
+}
+
+SimRoster *
 sim_roster_load(const char *path, GError **error)
 {
+    const char *mark = g_file_test(path, G_FILE_TEST_EXISTS) ? NULL : strrchr(path, '#');
+    g_autofree char *file =
+        mark == NULL ? g_strdup(path) : g_strndup(path, (gsize)(mark - path));
     size_t size = 0;
-    g_autofree char *text = sim_fault_read_text(path, &size, error);
-
-    SimRoster *roster = text != NULL ? sim_roster_parse(path, text, size, error) : NULL;
+    g_autofree char *text = sim_fault_read_text(file, &size, error);
+    SimRoster *roster =
+        text != NULL ? parse_pool(file, mark == NULL ? NULL : mark + 1, text, size, error)
+                     : NULL;
 
     if (roster != NULL) {
-        fputs(roster->notes->str, stderr);
+        note_understood(path, roster);
     }
     return roster;
 }

@@ -12,6 +12,11 @@
  *     10.0.1.1:11211:600 cache-1         host:port:weight, and the name that keys go by
  *     10.0.1.1:11211, 10.0.1.2:11211     several on a line; a YAML or JSON list of them
  *     cache-2,300,a                      a row of a table
+ *     Host;Port;Weight;Zone              a table with a heading, see sheet.h
+ *     export SERVERS="a:11211,b:11211"   one variable of the environment
+ *     --SERVER=a:11211/?2 --SERVER=b     the options of libmemcached
+ *     {"pools": {"A": {"servers": ...    JSON or YAML with a list `servers`: mcrouter,
+ * twemproxy
  *
  * Weight 1 and no zone where they are left out. A node of weight 0 stands by and is given no
  * keys. The order of the lines is the order of the nodes.
@@ -46,6 +51,8 @@ typedef struct SimRoster {
 
 /* `text` of `size` bytes is what the file `path` holds; the name is for messages only. */
 SimRoster *sim_roster_parse(const char *path, const char *text, size_t size, GError **error);
+/* Adds a line to the notes that says what was understood. FILE#POOL chooses one pool of
+ * several. */
 SimRoster *sim_roster_load(const char *path, GError **error);
 /* `count` nodes "node-0".. of weight 1. With `salt` other than 0, names no other salt has:
  * a ring of other names is another draw of the same law. */
