@@ -64,6 +64,28 @@ it has not heard of its primary yet: for example, all machines lost power, and o
 _replica-validity_. Then decide yourself: bring the primary back, or send *CLUSTER FAILOVER FORCE* to the replica, which drops the
 data that only the primary had. Use *TAKEOVER* if a majority of the primaries is gone.
 
+# LAST WRITE WINS
+
+With _replication: lww_, or _active-replica: yes_, every member of a shard accepts writes, also while it is cut off. The later
+write wins, hashes merge by field, and increments add up. A shard changes from _async_ to _lww_, or back, when all its members
+have the new setting; *INFO lww* shows which it runs.
+
+*LWW CONFLICTS* [FROM _id_] [COUNT _n_] [MATCH _pattern_] [NODE _id_] [SINCE _ms_] [JSON]
+	Lists writes that did not know of each other, with values, stamps, nodes and the winner. *LWW RESET* empties the list.
+
+*LWW PEERS*
+	Shows how far each other member of the shard is behind.
+
+*LWW READ* [LOCAL|MAJORITY|ALL]
+	Sets the members whose versions the reads of this connection merge. The default is _read-level_.
+
+*LWW TOKEN*, *LWW AFTER* _token_
+	The first returns a token for all that the connection has written and read. After the second, commands at another member
+	wait until it has these writes.
+
+*INCRBYFLOAT*, *HINCRBYFLOAT*, *BITFIELD INCRBY*, *MIGRATE*, values above 2 MiB and moves of slots are refused. *SET NX* and
+*WATCH* hold for one member only. Eviction removes only the member's own copy.
+
 # CLOCKS
 
 Leases and timeouts use a clock that also counts while the host is suspended. A primary that wakes up after the end of its lease

@@ -168,7 +168,11 @@ test_a_replica_is_behind(void)
     want(box, 0, true);
     box_run(box, 5 * SECOND);
     T_EQ(count_lww(box), 2);
-    heal(box);
+    box_heal(box);
+    for (int i = 0; i < 4000; i++) { /* nor does it answer before it has fetched the data */
+        T_REQUIRE(strcmp(box_command(box, 2, "GET s"), "$-1\r\n") != 0);
+        box_run(box, MS);
+    }
     T_EVERYWHERE(box, "GET gone;GET s", "nil v");
     box_free(box);
 }
@@ -222,11 +226,51 @@ test_reset_deletes_nothing(void)
     box_free(box);
 }
 
+/* Members change their settings at random, among cuts and restarts. Once they agree, the shard
+ * runs what they want, all have the same data, and the old data are still there. */
+static void
+test_random_changes(void)
+{
+    OrrRng rng = orr_rng_new(t_seed(1));
+    Box *box = boot_async();
+
+    for (int round = 0; round < 20; round++) {
+        bool lww = round % 2 == 0;
+
+        for (int i = 0; i < 25; i++) {
+            size_t index = orr_rng_below(&rng, 3);
+            uint64_t event = orr_rng_below(&rng, 12);
+
+            (void)box_command(box, orr_rng_below(&rng, 3), "INCR n");
+            if (event == 0) {
+                isolate(box, index);
+            } else if (event < 3) {
+                box_heal(box);
+            } else if (event == 3) {
+                restart(box, index);
+            } else if (event == 4) {
+                (void)box_command(box, index, "CLUSTER FAILOVER");
+            } else {
+                want(box, index, event == 5 ? !lww : lww);
+            }
+            box_run(box, MS << orr_rng_below(&rng, 13));
+        }
+        all_want(box, lww);
+        heal(box);
+        box_run(box, 12 * SECOND);
+        T_EQ(count_lww(box), lww ? 3 : 0);
+        T_TRUE(box_owner(box, 0) != -1);
+        check_data(
+            box, (int)g_ascii_strtoll(say(box, 0, "READONLY;GET n") + strlen("OK"), NULL, 10));
+    }
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_rolling_restarts),          TEST(test_change_without_restart),
     TEST(test_crashes_during_a_change),   TEST(test_a_replica_is_behind),
     TEST(test_back_waits_for_all_writes), TEST(test_a_large_value_is_not_lost),
-    TEST(test_reset_deletes_nothing),
+    TEST(test_reset_deletes_nothing),     TEST(test_random_changes),
 };
 
 T_MAIN("lww_change", tests)

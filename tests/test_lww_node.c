@@ -41,6 +41,23 @@ test_both_sides_merge(void)
     box_free(box);
 }
 
+/* The rows of the table in docs/lww.md that mix different kinds of writes. */
+static void
+test_different_writes_merge(void)
+{
+    Box *box = boot(1, lww_settings());
+
+    (void)say(box, 0, "HSET h old 1;SET e 1;SET a x");
+    isolate(box, 0);
+    (void)say(box, 0, "INCRBY n 5;HSET h new 1;SET k a;DEL e;APPEND a 1");
+    (void)say(box, 1, "SET n 100;DEL h;HSET k f 1;EXPIRE e 60;APPEND a 2");
+    heal(box);
+    T_EVERYWHERE(box, "GET n;HKEYS h;TYPE k;GET e;GET a", "105 new hash nil x2");
+    T_HAS(say(box, 0, "LWW CONFLICTS MATCH k"), "reason later-field-over-string");
+    T_HAS(say(box, 0, "LWW CONFLICTS MATCH a"), "lost_value x1");
+    box_free(box);
+}
+
 /* The list has both sides of a conflict. It survives restarts, can be searched, and keeps only
  * the newest. */
 static void
@@ -316,6 +333,7 @@ test_hashes_spread_by_field(void)
     restart(box, 5);
     heal(box);
     T_EVERYWHERE(box, "HLEN users;HMGET users a b c d x", "5 1 1 2 2 3");
+    T_HAS(say(box, 3, "LWW READ ALL;HGET users x;HLEN users"), "OK 3 -ERR a read with a level");
     T_STR_EQ(say(box, 3, "DEL users"), "1");
     T_EVERYWHERE(box, "DBSIZE", "0");
     box_free(box);
@@ -435,6 +453,7 @@ test_random_faults_end_equal(void)
 static const Test tests[] = {
     TEST(test_every_member_writes),
     TEST(test_both_sides_merge),
+    TEST(test_different_writes_merge),
     TEST(test_conflicts_are_listed),
     TEST(test_writes_survive_restarts),
     TEST(test_written_before_told),

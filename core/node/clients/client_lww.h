@@ -22,6 +22,8 @@ void orr_client_lww_finish(OrrNode *node, OrrCommandContext *context, size_t at)
 void orr_reads_free(OrrReads *reads);
 /* The part of orr_client_lww_admits() that waits for other members. */
 bool orr_reads_admit(OrrNode *node, const OrrCommandContext *context);
+/* False: other nodes would run the read without its level or token; the client is told. */
+bool orr_reads_may_forward(OrrNode *node, const OrrCommandContext *context);
 /* ORR_MESSAGE_LWW_READ and ORR_MESSAGE_LWW_VERSIONS. */
 void orr_reads_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *message);
 OrrReadLevel orr_reads_level(const OrrNode *node, const OrrClient *client);

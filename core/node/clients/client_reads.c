@@ -30,6 +30,7 @@
 
 struct OrrReads {
     bool has_level;
+    bool has_token;
     OrrReadLevel level;
     uint64_t shard; /* of `after` and `seen` */
     uint64_t era;
@@ -96,6 +97,22 @@ orr_reads_set_level(OrrClient *client, OrrReadLevel level)
 {
     reads_of(client)->has_level = true;
     client->reads->level = level;
+}
+
+bool
+orr_reads_may_forward(OrrNode *node, const OrrCommandContext *context)
+{
+    const OrrClient *client = context->client;
+
+    if (node->lww.machine == NULL || (context->command->flags & ORR_COMMAND_READONLY) == 0 ||
+        (orr_reads_level(node, client) == ORR_READ_LOCAL &&
+         (client->reads == NULL || !client->reads->has_token))) {
+        return true;
+    }
+    orr_reply_error(context->reply,
+                    "ERR a read with a level or a token cannot be forwarded (hash-slot-by: "
+                    "field): ask for one field, at a member of its shard");
+    return false;
 }
 
 /* Tokens */
@@ -201,6 +218,7 @@ orr_reads_set_token(OrrNode *node, OrrClient *client, OrrBytes text)
     }
     orr_array_assign(reads->after, orr_array_bytes(after));
     g_byte_array_set_size(reads->seen, 0);
+    reads->has_token = text.size > 0;
     g_string_assign(reads->others, others->str);
     return true;
 }

@@ -1,4 +1,5 @@
 #include "node/moves/forward.h"
+#include "node/clients/client_lww.h"
 #include "node/copies.h"
 
 #include "node/clients/client.h"
@@ -211,6 +212,10 @@ fits_frames(const OrrForward *forward)
 static bool
 begin(OrrNode *node, const OrrCommandContext *context, OrrForward *forward)
 {
+    if (!orr_reads_may_forward(node, context)) {
+        orr_forward_free(forward);
+        return true;
+    }
     if (!fits_frames(forward)) {
         orr_reply_error(context->reply,
                         "ERR more than 4 MiB at once cannot be forwarded to the "
