@@ -377,8 +377,8 @@ describe(const SimSheet *sheet, Format format, const SimKeyset *keyset)
         g_utf8_make_valid(keyset->bytes, (gssize)MIN(keyset->offsets[1], SHOWN_MAX));
     g_autofree char *visible = config_visible(first);
 
-    fprintf(
-        stderr, "%s%s: %s; keys: %zu, requests: %" G_GUINT64_FORMAT "; the first key is '%s'\n",
+    return g_strdup_printf(
+        "%s%s: %s; keys: %zu, requests: %" G_GUINT64_FORMAT "; the first key is '%s'\n",
         sheet->notes->str, sheet->path, FORMS[format], keyset->count, keyset->total, visible);
 }
 

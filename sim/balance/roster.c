@@ -159,10 +159,10 @@ note_understood(const char *path, const SimRoster *roster)
             g_hash_table_add(zones, member->zone);
         }
     }
-    fprintf(stderr,
-            "%s: nodes: %zu (%s to %s), with a port: %zu, weights: %u to %u, zones: %u\n", path,
-            roster->count, roster->members[0].label, roster->members[roster->count - 1].label,
-            ports, least, most, g_hash_table_size(zones));
+    note(roster->notes,
+         "%s: nodes: %zu (%s to %s), with a port: %zu, weights: %u to %u, zones: %u\n", path,
+         roster->count, roster->members[0].label, roster->members[roster->count - 1].label,
+         ports, least, most, g_hash_table_size(zones));
 }
 
 SimRoster *
