@@ -223,6 +223,7 @@ test_lww_ends_equal_under_all_faults(void)
         }
     }
     T_EQ(failed, 0);
+    T_TRUE(run_holds(1428, 0)); /* deletes a write that a broken-off comparison has fetched */
 }
 
 #ifdef ORR_PLANTED_BUGS

@@ -39,6 +39,28 @@ has_share_of_absent(const OrrLww *self, const OrrVersioned *value)
     return false;
 }
 
+/* A write of an absent member may have come without those before it, so that `seen` lacks it.
+ * If it was deleted, a rebuild would take it for new. */
+static bool
+replaces_unseen(const OrrLww *self, const OrrWrite *write)
+{
+    for (guint i = 0; self->some_absent && i < self->peers->len; i++) {
+        OrrStamp unseen = {.node = lww_peer_at(self, i)->id};
+        Mark seen = 0;
+
+        for (guint k = 0; k < self->floor->len; k++) {
+            if (orr_id_equal(&orr_marks_at(self->floor, k)->node, &unseen.node)) {
+                seen = MAX(seen, orr_marks_at(self->floor, k)->mark);
+            }
+        }
+        orr_stamp_set_mark(&unseen, seen + 1);
+        if (orr_lww_descends(write, &unseen)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool
 may_go(const OrrLww *self, const OrrVersioned *value)
 {
@@ -47,7 +69,7 @@ may_go(const OrrLww *self, const OrrVersioned *value)
     }
     return orr_versioned_read(value, expired_everywhere_ms(self)).kind == ORR_READING_NONE &&
            orr_lww_is_within(self->floor, value) && orr_lww_is_within(self->stable, value) &&
-           !has_share_of_absent(self, value);
+           !has_share_of_absent(self, value) && !replaces_unseen(self, &value->write);
 }
 
 static void

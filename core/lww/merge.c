@@ -91,8 +91,8 @@ inherit(const OrrWrite *old, Parts *parts)
     return orr_bytes(parts->ancestors, size);
 }
 
-static bool
-descends(const OrrWrite *won, const OrrStamp *lost)
+bool
+orr_lww_descends(const OrrWrite *won, const OrrStamp *lost)
 {
     uint64_t tag;
 
@@ -155,8 +155,8 @@ contest(OrrMerger *self, const OrrWrite *a, const OrrWrite *b)
         verdict->lost = *lost;
         verdict->relation = orr_stamp_compare(&won->replaced, &lost->stamp) == 0
                                 ? ORR_MERGE_REPLACED
-                            : descends(won, &lost->stamp) ? ORR_MERGE_OVERTAKEN
-                                                          : ORR_MERGE_CONCURRENT;
+                            : orr_lww_descends(won, &lost->stamp) ? ORR_MERGE_OVERTAKEN
+                                                                  : ORR_MERGE_CONCURRENT;
     }
     return won;
 }

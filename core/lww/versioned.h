@@ -18,6 +18,9 @@ bool orr_lww_is_valid(const OrrVersioned *value);
  * mark (marks.h) of its write, u64 each. */
 #define ANCESTOR_SIZE 16u
 
+/* True if `won` descends from the write `lost`, or from a later one of its node. */
+bool orr_lww_descends(const OrrWrite *won, const OrrStamp *lost);
+
 /* True for a stamp that a clock gave. */
 static inline bool
 orr_lww_is_set(const OrrStamp *stamp)
