@@ -22,6 +22,8 @@ NODES_MAX = 30
 PATIENCE = 120  # seconds for a run, which takes one or two
 SHRINK_PATIENCE = 900  # for up to 300 of them
 FIRST_FAULT = 8  # seconds
+PLAN_TIME = 30  # seconds more, for plans to end
+REBALANCE_EVERY = 4  # files whose number is a multiple of it rebalance
 
 
 class Draw:
@@ -105,6 +107,9 @@ class Draw:
         last = first + self.pick([0, 0, 3, 9, 20])
         return f"{first}..{last} from {self.primaries[one]} to {self.primaries[other]}"
 
+    def strategy(self):
+        return "strategy " + self.fill(self.pick(words.STRATEGIES))
+
     def a_while(self):
         t = self.timeout
         return self.pick(["500ms", "2s", "8s", "20s", f"{t}s", f"{2 * t}s", f"{t * 1000 - 200}ms"])
@@ -167,6 +172,21 @@ def timeline_of(draw, end):
     return [line for _, line in sorted(lines)], spared
 
 
+def plans_of(draw, timeline, settle):
+    """Lines that rebalance, with faults at their messages. From `settle` on nothing holds a plan back."""
+    lines, spared = [], set()
+    times = [float(at) for at in re.findall(r"- ([0-9.]+)s:", "".join(timeline))] + [FIRST_FAULT]
+    for _ in range(draw.pick([1, 2, 4])):
+        at = draw.pick(times) - draw.pick([0.01, 0.03, 0.1, 2])
+        lines.append(f"  - {at:.2f}s: {draw.fill(draw.pick(words.PLANS))}")
+        if draw.chance(40):
+            lines.append(f"  - {at + draw.pick([0.02, 0.5, 3]):.2f}s: {draw.fill(draw.pick(words.ORDERS))}")
+        fault, spares = fault_of(draw)
+        spared.add(spares)
+        lines.append(f"  - when move message {draw.luck.randrange(1, 150)}: {fault}")
+    return lines + [f"  - {settle}s..{settle + 30}s/10s: rebalance change strategy immediate"], spared
+
+
 def rules_of(draw, text, spared):
     """What must hold. `memory`: a node forgot what it had promised; `winners`: an operator chose.
     Of writes on slow disks nobody knows when they are safe."""
@@ -174,6 +194,8 @@ def rules_of(draw, text, spared):
     many = voters >= 3 and "max-voters: 2" not in text
     always = ["at most one owner per slot and version"]
     finally_ = ["replicas converge"]
+    if "rebalance" in text and not re.search("migrate|replication: cache", text):
+        finally_.append("no key is outside its shard")
     if "winners" not in spared or many:
         always.append("at most one node serves writes of a slot")
     if "memory" not in spared:
@@ -188,7 +210,9 @@ def states_of(draw, text):
     states = [(by, "all slots served"), (by, "every slot has exactly one owner"), (by, "all views agree")]
     if not re.search(r"default: .*(loss|corrupt)", text):
         states.append((by, "all requests succeed for 5s"))
-    if "migrate" in text:
+    if "rebalance" in text:
+        states.append((by + PLAN_TIME, "moves of slots are done"))
+    elif "migrate" in text:
         states.append((by + 5, "moves of slots are done"))
     return [f"  - within {seconds}s of settle: {state}" for seconds, state in states]
 
@@ -197,13 +221,17 @@ def scenario(number):
     draw = Draw(number)
     faults_end = draw.pick([40, 60, 90]) + 2 * draw.timeout
     settle = faults_end + 5 + draw.pick([0, 2 * draw.timeout])
-    end = settle + 3 * draw.timeout + 22
+    rebalances = number % REBALANCE_EVERY == 0 and draw.shards > 1
+    end = settle + 3 * draw.timeout + 22 + rebalances * PLAN_TIME
     lines = [f"scenario: random {number}", "version: 1", f"run: {end}s", "cluster:"] + cluster_of(draw)
     lines += ["network:", "  default: " + draw.pick(words.NETWORKS)]
     if draw.chance(50):
         lines += ["disk:", f"  default: sync exp {draw.pick([1, 2, 10, 30])}ms  torn {draw.pick([0, 20, 100])}%"]
     lines += ["workload:"] + fleets_of(draw, end - 2)
     timeline, spared = timeline_of(draw, faults_end)
+    if rebalances:
+        plans, spares = plans_of(draw, timeline, settle)
+        timeline, spared = timeline + plans, spared | spares
     lines += ["timeline:"] + timeline
     if draw.chance(20):
         lines += ["chaos:", f"  during: {FIRST_FAULT}s..{faults_end}s", "  every: exp 6s", "  swarm: yes", "  pick:"]
@@ -266,12 +294,13 @@ def hunt(orrery, numbers, seconds):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("numbers", help="N, or FIRST..LAST")
+    parser.add_argument("numbers", help="N, FIRST..LAST, or FIRST..LAST/STEP; multiples of 4 rebalance")
     parser.add_argument("--orrery", help="the program; without it the files are printed")
     parser.add_argument("--minutes", type=float, default=1e6)
     args = parser.parse_args()
-    first, _, last = args.numbers.partition("..")
-    numbers = range(int(first), int(last or first) + 1)
+    span, _, step = args.numbers.partition("/")
+    first, _, last = span.partition("..")
+    numbers = range(int(first), int(last or first) + 1, int(step or 1))
     if args.orrery is None:
         print("\n".join(scenario(number) for number in numbers), end="")
         return 0

@@ -47,6 +47,17 @@ FAULTS = [
     (1, "rate clients {20|1000}/s", "for", ""),
 ]
 
+# Some files also rebalance: these plans start just before a fault, and these orders come at any time.
+PLANS = [
+    "rebalance {1|100|2000} random slots {strategy}",
+    "rebalance {1|100|2000} random slots {strategy} via {node}",
+    "rebalance 500 random slots {strategy} delayed {a_while}",
+    "rebalance by {slots|keys|bytes|load} weight {0.5|2} of {primary} {strategy}",
+    "drain {primary} {strategy}",
+]
+STRATEGIES = ["immediate", "immediate concurrent {200|16384}", "gradual", "gradual keys {2000|10000}/s p99 0s"]
+ORDERS = ["rebalance pause  for {a_while}", "rebalance abort {finish|rollback}", "rebalance change {strategy}"]
+
 CHAOS = [
     "3 x partition random halves  for exp 3s",
     "2 x partition majorities-ring  for 4s",
