@@ -16,12 +16,12 @@
 static const char *const FENCE_NAMES[] = {
     [ORR_FENCE_NONE] = "serves",
     [ORR_FENCE_NOT_PRIMARY] = "not the primary",
-    [ORR_FENCE_BOOTING] = "has not compared itself with the others yet",
+    [ORR_FENCE_BOOTING] = "is still learning the state of the cluster",
     [ORR_FENCE_NO_LEASE] = "no majority of the voters answers",
     [ORR_FENCE_BEHIND] = "its data is behind its replica's",
     [ORR_FENCE_PAUSED] = "hands over",
-    [ORR_FENCE_RENEWING] = "asks for its lease anew",
-    [ORR_FENCE_COLLISION] = "a twin claims the same epoch",
+    [ORR_FENCE_RENEWING] = "is renewing its lease",
+    [ORR_FENCE_COLLISION] = "another primary claims the same epoch",
     [ORR_FENCE_FORGOTTEN] = "forgotten by the cluster",
 };
 
@@ -266,8 +266,8 @@ orr_node_lead_or_follow(OrrNode *node, OrrEffects *out)
                                                 shard->start_offset, out);
 
         if (status == ORR_REFUSED) {
-            orr_node_trace(node, ORR_TRACE_NOTE, NULL, "leads with less data than it once had",
-                           out);
+            orr_node_trace(node, ORR_TRACE_NOTE, NULL,
+                           "is primary with less data than it once had", out);
         }
     } else if (primary != NULL && self->role != ORR_ROLE_WITNESS) {
         orr_replication_follow(node->replication, node->now, &primary->id, &primary->address,
