@@ -362,6 +362,14 @@ live_clients_push(LiveClients *clients, uint64_t id, OrrBytes bytes)
     (void)is_cut_off(client);
 }
 
+size_t
+live_clients_unread_size(void *clients, uint64_t id)
+{
+    const Client *client = g_hash_table_lookup(((LiveClients *)clients)->by_id, &id);
+
+    return client == NULL ? 0 : live_stream_pending(client->stream);
+}
+
 bool
 live_clients_is_local(const LiveClients *clients, uint64_t id)
 {

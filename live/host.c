@@ -587,6 +587,8 @@ boot(LiveHost *host, char **why)
     }
     config.settings.planted = live_planted();
     host->node = orr_node_new(&config);
+    probe.connections = host->clients;
+    probe.unread_size = live_clients_unread_size;
     orr_node_set_probe(host->node, &probe);
     status = deliver(host, &event);
     host->loading = status == ORR_AGAIN;

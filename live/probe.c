@@ -81,5 +81,6 @@ take_facts(void *user, OrrHostFacts *facts)
 OrrHostProbe
 live_probe(const LiveLoop *loop)
 {
-    return (OrrHostProbe){(void *)(uintptr_t)loop, stopwatch_ns, take_facts};
+    return (OrrHostProbe){
+        .user = (void *)(uintptr_t)loop, .stopwatch_ns = stopwatch_ns, .facts = take_facts};
 }

@@ -201,6 +201,31 @@ def timeout():
     check(cli("-c", "-p", PORTS[0], "get", "a") == "1", "and serve")
 
 
+def at_once():
+    """A setting shows in the next command, also within a transaction."""
+    link = Connection(PORTS[0])
+    for line in "multi", "cluster nodes", "config set cluster-announce-hostname new.example", "cluster nodes", "config get cluster-databases":
+        link.ask(*line.split())
+    before, _, after, databases = link.ask("exec")
+    check(b"new.example" not in before and b"new.example" in after, "CLUSTER NODES follows CONFIG SET within MULTI", before, after)
+    check(databases == [b"cluster-databases", b"1"], "valkey-cli learns that there is one database", databases)
+    link.ask("cluster", "delslots", 0)
+    for wanted, state in ("no", b"ok"), ("yes", b"fail"), ("no", b"ok"):
+        link.ask("config", "set", "cluster-require-full-coverage", wanted)
+        check(wait_for(lambda: b"cluster_state:" + state in link.ask("cluster", "info"), 10), f"full coverage {wanted}: {state}")
+
+
+def unread():
+    """CLIENT LIST shows which client does not read."""
+    link, slow = Connection(PORTS[2]), Connection(PORTS[2])
+    slow.ask("ssubscribe", "a")
+    for _ in range(300):
+        link.ask("spublish", "a", "x" * 50000)
+    line = dict(word.split(b"=") for word in link.ask("client", "list", "type", "pubsub").split())
+    check(int(line[b"omem"]) > 1000000 and line[b"events"] == b"rw", "CLIENT LIST has omem and events", line)
+    check(int(line[b"tot-net-out"]) > 15000000 and line[b"tot-cmds"] == b"1", "and totals", line)
+
+
 def user():
     """One password, and one user who has it."""
     link = Connection(PORTS[0])
@@ -227,6 +252,8 @@ with tempfile.TemporaryDirectory() as work:
         logged()
         timeout()
         user()
+        unread()
+        at_once()
     finally:
         end_children()
 finish()

@@ -265,9 +265,10 @@ class Session:
         return [self.call()]
 
     def unnested(self, name, call):
-        """MULTI and WATCH spoil an open transaction here, as in Valkey, but not in Redis 7.0."""
+        """MULTI and WATCH spoil an open transaction here, as in Valkey, but not in Redis 7.0. That also puts a
+        message to the client itself into the middle of the answer of EXEC."""
         words = [word.lower() for word in call]
-        if name in self.in_multi and words[0] in (b"multi", b"watch"):
+        if name in self.in_multi and words[0] in (b"multi", b"watch", b"publish", b"spublish"):
             return [b"ping"]
         if words == [b"multi"]:
             self.in_multi.add(name)

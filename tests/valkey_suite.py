@@ -32,7 +32,7 @@ UNITS = """unit/type/string unit/type/incr unit/type/hash unit/hashexpire unit/b
     unit/obuf-limits unit/client-eviction unit/replybufsize unit/latency-monitor unit/lazyfree unit/wait unit/tracking
     unit/pubsub unit/pubsubshard unit/shutdown unit/other unit/maxmemory unit/violations unit/cluster""".split()
 REFUSED = re.compile(r"unknown (sub)?command|unknown option or number|there is (no|one user)|not supported|no effect|"
-                     r"runs no functions|not allowed in cluster mode|set immutable config", re.I)
+                     r"runs no (functions|scripts)|not allowed in cluster mode|set immutable config", re.I)
 TEST_NAME = re.compile(r"(.*?) in tests/\S+\.tcl$", re.M)
 HUNG = re.compile(r"\(IN PROGRESS\) (.*)")
 SERVER_LOST = re.compile(r'key "\w+" not known in dictionary')
@@ -137,10 +137,11 @@ def run(unit: str, folder: pathlib.Path, base_port: int, options: argparse.Names
     for _ in range(options.rounds):
         text = run_once(unit, folder, base_port, options.patience, skipped)
         result = read(unit, text)
+        in_vain = best is not None and len(result.passed) <= len(best.passed) and "[TIMEOUT]" not in text
         if best is None or len(result.passed) >= len(best.passed):
             best = Result(unit, result.passed, left_out.failed + result.failed, left_out.refused + result.refused)
         spoilers = sorted(set(result.spoilers) - {"", *skipped}) or sorted(set(result.suspects) - {"", *skipped})
-        if not spoilers or not result.failed:
+        if not spoilers or not result.failed or (in_vain and not result.spoilers):
             break
         skipped += spoilers
         left_out.failed += [report for report in result.failed if name_of(report) in spoilers]

@@ -38,9 +38,13 @@ typedef struct OrrHostProbe {
     /* Sets the facts that the host knows; all others are zero before the call. Called for INFO
      * and MEMORY. */
     void (*facts)(void *user, OrrHostFacts *facts);
+    void *connections;
+    /* Bytes of replies that the host holds because the client has not read them. Called for
+     * CLIENT LIST and CLIENT INFO. */
+    size_t (*unread_size)(void *connections, uint64_t client);
 } OrrHostProbe;
 
-/* Sets the probe, which is copied. NULL removes it. Either function in it may be NULL. */
+/* Sets the probe, which is copied. NULL removes it. Each function in it may be NULL. */
 ORR_API void orr_node_set_probe(OrrNode *node, const OrrHostProbe *probe);
 
 ORR_END_DECLS

@@ -573,7 +573,14 @@ orr_client_push(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrEffects *ou
     }
     node->statistics.pushed_bytes += bytes.size;
     client->output_bytes += client == node->clients.running ? 0 : bytes.size;
-    if (client == node->clients.running || client->rest != NULL) {
+    if (orr_transaction_is_running(client)) {
+        OrrTransaction *transaction = client->transaction;
+
+        if (transaction->pushed == NULL) {
+            transaction->pushed = orr_reply_new();
+        }
+        orr_reply_raw(transaction->pushed, bytes);
+    } else if (client == node->clients.running || client->rest != NULL) {
         orr_reply_raw(client->rest != NULL ? client->rest : node->reply, bytes);
     } else {
         orr_effects_push(list_for(node, client->id, out), client->id, bytes);

@@ -185,6 +185,9 @@ void orr_clients_unpause(OrrNode *node);
 /* client_owed.c */
 /* Here in node->reply belongs what the host will say; the client waits for that. */
 void orr_client_owe(OrrNode *node, OrrClient *client);
+/* Here belongs the answer of a command without arguments, which runs when the gaps before it
+ * are filled. There must be such a gap. */
+void orr_client_owe_command(OrrNode *node, OrrClient *client, const OrrCommand *command);
 /* Something is missing in node->reply, so it does not go out yet. */
 void orr_client_keep_owed(OrrNode *node, OrrClient *client);
 /* Fills the first gap. True when it was the last: the answer is in node->reply. */

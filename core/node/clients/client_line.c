@@ -1,5 +1,6 @@
 #include "node/clients/client_line.h"
 
+#include "node/clients/meter.h"
 #include "node/clients/pubsub.h"
 #include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
@@ -111,8 +112,10 @@ orr_client_line(const OrrNode *node, const OrrClient *client, GString *text)
 {
     char place[ORR_CLIENT_PLACE_SIZE];
     OrrTime now_ns = node->now.mono_ns;
-    /* answers that the host has taken are the host's */
-    size_t output = client->rest == NULL ? 0 : orr_reply_left(client->rest);
+    const OrrHostProbe *probe = orr_meter_probe(node->meter);
+    size_t output =
+        (client->rest == NULL ? 0 : orr_reply_left(client->rest)) +
+        (probe->unread_size == NULL ? 0 : probe->unread_size(probe->connections, client->id));
 
     orr_client_format_place(&client->remote, place);
     g_string_append_printf(text, "id=%" G_GUINT64_FORMAT " addr=%s", client->id, place);
@@ -134,10 +137,9 @@ orr_client_line(const OrrNode *node, const OrrClient *client, GString *text)
         " qbuf=%zu qbuf-free=0 argv-mem=0 multi-mem=%zu rbs=0 rbp=0 obl=0 "
         "oll=%d omem=%zu tot-mem=%zu events=%s cmd=%s user=default redir=%" G_GINT64_FORMAT " "
         "resp=%d lib-name=%s lib-ver=%s",
-        orr_client_input_size(client), orr_transaction_size(client), client->rest != NULL,
-        output,
+        orr_client_input_size(client), orr_transaction_size(client), output > 0, output,
         sizeof *client + orr_client_input_size(client) + orr_transaction_size(client) + output,
-        client->waiting == ORR_CLIENT_WAITS_FOR_ROOM ? "rw" : "r",
+        output > 0 || client->waiting == ORR_CLIENT_WAITS_FOR_ROOM ? "rw" : "r",
         client->last_command == NULL ? "NULL" : client->last_command->name,
         client->tracker == NULL ? INT64_C(-1) : (int64_t)client->tracker->redirect,
         client->protocol, client->library_name == NULL ? "" : client->library_name,

@@ -6,23 +6,34 @@
  */
 #include "node/clients/client.h"
 
+typedef struct Gap {
+    size_t at;                 /* in the reply, as it was written */
+    const OrrCommand *command; /* that fills it; NULL: the host does */
+} Gap;
+
 struct OrrOwed {
     OrrReply *reply; /* NULL: the command that makes it is still running */
-    GArray *gaps;    /* of size_t: where in the reply, as it was written */
+    GArray *gaps;    /* of Gap */
     size_t filled;   /* bytes that were put in since */
 };
 
 void
 orr_client_owe(OrrNode *node, OrrClient *client)
 {
-    size_t at = orr_reply_size(node->reply);
-
     if (client->owed == NULL) {
         client->owed = g_new0(OrrOwed, 1);
-        client->owed->gaps = g_array_new(false, false, sizeof(size_t));
+        client->owed->gaps = g_array_new(false, false, sizeof(Gap));
         orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_HOST, ORR_NEVER);
     }
-    g_array_append_val(client->owed->gaps, at);
+    orr_client_owe_command(node, client, NULL);
+}
+
+void
+orr_client_owe_command(OrrNode *node, OrrClient *client, const OrrCommand *command)
+{
+    Gap gap = {orr_reply_size(node->reply), command};
+
+    g_array_append_val(client->owed->gaps, gap);
 }
 
 void
@@ -32,15 +43,30 @@ orr_client_keep_owed(OrrNode *node, OrrClient *client)
     node->reply = orr_reply_new();
 }
 
+static void
+fill(OrrOwed *owed, OrrBytes bytes)
+{
+    orr_reply_insert_raw(owed->reply, g_array_index(owed->gaps, Gap, 0).at + owed->filled,
+                         bytes);
+    owed->filled += bytes.size;
+    g_array_remove_index(owed->gaps, 0);
+}
+
 bool
 orr_client_pay(OrrNode *node, OrrClient *client, OrrBytes bytes)
 {
     OrrOwed *owed = client->owed;
 
-    orr_reply_insert_raw(owed->reply, g_array_index(owed->gaps, size_t, 0) + owed->filled,
-                         bytes);
-    owed->filled += bytes.size;
-    g_array_remove_index(owed->gaps, 0);
+    fill(owed, bytes);
+    while (owed->gaps->len > 0 && g_array_index(owed->gaps, Gap, 0).command != NULL) {
+        OrrCommandContext context = orr_client_context(
+            node, client, g_array_index(owed->gaps, Gap, 0).command, NULL, 0);
+
+        orr_reply_clear(node->reply);
+        orr_reply_set_protocol(node->reply, client->protocol);
+        orr_command_run(&context);
+        fill(owed, orr_reply_bytes(node->reply));
+    }
     if (owed->gaps->len > 0) {
         return false;
     }

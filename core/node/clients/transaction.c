@@ -42,6 +42,7 @@ orr_transaction_free(OrrTransaction *transaction)
     if (transaction != NULL) {
         g_ptr_array_unref(transaction->queue);
         g_clear_pointer(&transaction->watched, g_hash_table_unref);
+        g_clear_pointer(&transaction->pushed, orr_reply_free);
         g_free(transaction);
     }
 }
@@ -357,6 +358,17 @@ static_assert(ORR_PART_SIZE_MAX == 3u << 20 && ORR_TRANSACTION_SIZE_MAX == 1u <<
 #define TOO_MUCH                                                                               \
     "a transaction writes at most 3 MiB in small values, so that nobody sees half of it; "
 
+/* These commands read no data and take no arguments, so they can wait until the host has
+ * applied a CONFIG SET before them. */
+static bool
+shows_addresses(const OrrCommand *command)
+{
+    static const char *const NAMES[] = {"cluster|nodes", "cluster|shards", "cluster|slots",
+                                        NULL};
+
+    return g_strv_contains(NAMES, command->name);
+}
+
 static void
 run_queue(OrrNode *node, OrrClient *client, OrrTransaction *transaction)
 {
@@ -367,9 +379,16 @@ run_queue(OrrNode *node, OrrClient *client, OrrTransaction *transaction)
         OrrCommandContext inner =
             orr_client_context(node, client, queued->command, queued->args, queued->arg_count);
 
-        orr_client_call(node, &inner);
+        if (client->owed != NULL && shows_addresses(queued->command)) {
+            orr_client_owe_command(node, client, queued->command);
+        } else {
+            orr_client_call(node, &inner);
+        }
     }
     orr_node_group_end(node, node->out);
+    if (transaction->pushed != NULL) {
+        orr_reply_raw(node->reply, orr_reply_bytes(transaction->pushed));
+    }
 }
 
 static void

@@ -33,6 +33,8 @@ struct OrrTransaction {
     size_t size;         /* bytes of words */
     GPtrArray *queue;    /* of OrrQueued */
     GHashTable *watched; /* of OrrWatched; NULL: nothing */
+    OrrReply
+        *pushed; /* messages for its own client, which follow the answer of EXEC; or NULL */
 };
 
 /* What CLIENT LIST shows, also of clients without a transaction. */
