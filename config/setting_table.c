@@ -377,7 +377,7 @@ const ConfigSetting config_setting_table[] = {
 
     {YES_NO("slot-stats", "cluster-slot-stats-enabled", slot_stats), .group = "Observation",
      .doc = "Whether CLUSTER SLOT-STATS also tells processor time and bytes of each slot's "
-            "commands. Each command is then timed alone, which makes short ones slower"},
+            "commands; `orrery plan --by load` needs them"},
     {DURATION("slowlog-slower-than", "slowlog-log-slower-than", ORR_NS_PER_US,
               slowlog_slower_ns, -1 * SECOND, 365 * DAY),
      .group = "Observation",

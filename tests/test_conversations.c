@@ -607,6 +607,25 @@ test_slow_commands_of_transactions_are_kept(void)
     rig_free(rig);
 }
 
+/* Statistics of slots need no more readings of the clock: a pipeline's time is shared out. */
+static void
+test_slots_share_the_time_of_a_pipeline(void)
+{
+    OrrSettings settings = orr_settings_default();
+    OrrHostProbe probe = {.stopwatch_ns = read_watch};
+    Rig *rig;
+
+    settings.slot_stats = true;
+    rig = rig_new(&settings);
+    orr_node_set_probe(rig->node, &probe);
+    watch_step_ns = 90000;
+    say(rig, 'A', "get b\r\nget a\r\nget b");
+    watch_step_ns = 0;
+    T_TRUE(strstr(ask(rig, 'A', "cluster slot-stats slotsrange 3300 3300"),
+                  "cpu-usec\r\n:60\r\n") != NULL);
+    rig_free(rig);
+}
+
 /* What is counted: calls, errors by code, hits and misses. */
 static void
 test_what_happens_is_counted(void)
@@ -648,10 +667,11 @@ static const Test TESTS[] = {
     TEST(test_monitors_see_commands),         TEST(test_clients_are_killed),
     TEST(test_a_waiting_client_is_unblocked), TEST(test_wishes_go_to_the_host),
     TEST(test_save_waits_for_the_snapshot),   TEST(test_slow_commands_of_transactions_are_kept),
-    TEST(test_slow_commands_are_kept),        TEST(test_what_happens_is_counted),
-    TEST(test_a_lost_redirection_is_told),    TEST(test_sessions_are_those_of_valkey),
-    TEST(test_each_slot_has_a_cursor),        TEST(test_reads_need_not_touch),
-    TEST(test_an_import_keeps_expired_keys),  TEST(test_tracking_has_a_limit),
+    TEST(test_slow_commands_are_kept),        TEST(test_slots_share_the_time_of_a_pipeline),
+    TEST(test_what_happens_is_counted),       TEST(test_a_lost_redirection_is_told),
+    TEST(test_sessions_are_those_of_valkey),  TEST(test_each_slot_has_a_cursor),
+    TEST(test_reads_need_not_touch),          TEST(test_an_import_keeps_expired_keys),
+    TEST(test_tracking_has_a_limit),
 };
 
 T_MAIN("conversations", TESTS)

@@ -123,7 +123,7 @@ orr_client_call(OrrNode *node, OrrCommandContext *context)
     if (several) {
         orr_node_group_begin(node);
     }
-    orr_meter_enter(node->meter, command, counts_slots || orr_observe_needs_precision(node));
+    orr_meter_enter(node->meter, command, orr_observe_needs_precision(node));
     orr_command_run(context);
     if (node->lww.machine != NULL) {
         orr_client_lww_finish(node, context, at);
@@ -137,7 +137,7 @@ orr_client_call(OrrNode *node, OrrCommandContext *context)
     }
     left = orr_reply_left(context->reply) - left;
     if (use.counts) {
-        orr_slot_use_leave(node, &use, span.duration_ns, left);
+        orr_slot_use_leave(node, &use, span, left);
     }
     if (orr_observe_is_large(node, context, left)) {
         orr_observe_sizes(node, context, left);

@@ -29,7 +29,7 @@ orr_node_observe_free(OrrNode *node)
     orr_slowlog_free(node->observe.slowlog);
     orr_slowlog_free(node->observe.request_log);
     orr_slowlog_free(node->observe.reply_log);
-    orr_slot_use_reset(node);
+    g_free(node->observe.slot_uses);
 }
 
 void

@@ -17,11 +17,14 @@ struct OrrMeter {
     uint64_t alone_ns; /* where the command that is timed alone began */
     size_t pending[PENDING_MAX];
     size_t pending_count;
+    uint64_t part_ns; /* of each command in the previous run */
+    size_t sum_count;
     unsigned depth;
     bool alone;
     uint64_t inner_ns; /* the same for one inside of another, as EXEC runs them; 0: not timed */
     ErrorCount errors[ORR_METER_ERRORS_MAX];
     size_t error_count;
+    uint64_t *sums[PENDING_MAX]; /* that get the part of a pending command, too */
 };
 
 OrrMeter *
@@ -135,6 +138,10 @@ settle(OrrMeter *meter, uint64_t now_ns)
     for (size_t i = 0; i < meter->pending_count; i++) {
         count(meter, meter->pending[i], part);
     }
+    while (meter->sum_count > 0) {
+        *meter->sums[--meter->sum_count] += part;
+    }
+    meter->part_ns = part;
     meter->pending_count = 0;
     meter->since_ns = now_ns;
 }
@@ -144,6 +151,7 @@ orr_meter_begin(OrrMeter *meter)
 {
     meter->since_ns = read_clock(meter);
     meter->pending_count = 0;
+    meter->sum_count = 0;
     meter->depth = 0;
 }
 
@@ -204,6 +212,18 @@ orr_meter_leave(OrrMeter *meter, const OrrCommand *command, uint64_t extra_ns)
         settle(meter, read_clock(meter));
     }
     return span;
+}
+
+void
+orr_meter_charge(OrrMeter *meter, OrrMeterSpan span, uint64_t *sum_ns)
+{
+    if (span.alone || meter->depth > 0) {
+        *sum_ns += span.duration_ns;
+    } else if (meter->sum_count < meter->pending_count) {
+        meter->sums[meter->sum_count++] = sum_ns;
+    } else {
+        *sum_ns += meter->part_ns; /* this command has ended a run */
+    }
 }
 
 void

@@ -37,6 +37,9 @@ void orr_meter_end(OrrMeter *meter);
 /* Around one; `alone` forces a reading of its own. Spans nest: EXEC and what it runs. */
 void orr_meter_enter(OrrMeter *meter, const OrrCommand *command, bool alone);
 OrrMeterSpan orr_meter_leave(OrrMeter *meter, const OrrCommand *command, uint64_t extra_ns);
+/* Adds the duration of the command that has just left to `*sum_ns`, as soon as it is known.
+ * `sum_ns` must live as long as the meter. */
+void orr_meter_charge(OrrMeter *meter, OrrMeterSpan span, uint64_t *sum_ns);
 
 void orr_meter_rejected(OrrMeter *meter, const OrrCommand *command);
 void orr_meter_failed(OrrMeter *meter, const OrrCommand *command);

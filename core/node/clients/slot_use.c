@@ -38,7 +38,7 @@ orr_slot_use_enter(OrrNode *node, const OrrCommandContext *context)
 }
 
 void
-orr_slot_use_leave(OrrNode *node, const OrrSlotUseSpan *span, uint64_t duration_ns,
+orr_slot_use_leave(OrrNode *node, const OrrSlotUseSpan *span, OrrMeterSpan time,
                    size_t reply_size)
 {
     uint64_t written = orr_replication_offset(node->replication) - span->offset;
@@ -51,7 +51,7 @@ orr_slot_use_leave(OrrNode *node, const OrrSlotUseSpan *span, uint64_t duration_
         node->observe.slot_uses = g_new0(OrrSlotUse, ORR_SLOT_COUNT);
     }
     use = &node->observe.slot_uses[span->slot];
-    use->duration_ns += duration_ns;
+    orr_meter_charge(node->meter, time, &use->duration_ns);
     use->bytes_in += span->bytes_in;
     use->bytes_out += reply_size;
     if (written > 0) {
@@ -79,5 +79,7 @@ orr_slot_use_forget(OrrNode *node, uint16_t slot)
 void
 orr_slot_use_reset(OrrNode *node)
 {
-    g_clear_pointer(&node->observe.slot_uses, g_free);
+    if (node->observe.slot_uses != NULL) { /* not freed: the meter may point into it */
+        memset(node->observe.slot_uses, 0, ORR_SLOT_COUNT * sizeof(OrrSlotUse));
+    }
 }

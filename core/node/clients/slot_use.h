@@ -1,9 +1,10 @@
 /* slot_use.h - processor time and bytes of the commands on each slot, for CLUSTER SLOT-STATS.
  * Private to a node.
  *
- * They are counted while the setting `slot-stats` is on, because each command must then be
- * timed alone. A command counts for the slot of its keys, and a transaction for that of all its
- * commands. A command without keys, or with keys in several slots, is not counted.
+ * They are counted while the setting `slot-stats` is on. Cheap commands of one pipeline get
+ * equal parts of its time, as in meter.h. A command counts for the slot of its keys, and a
+ * transaction for that of all its commands. A command without keys, or with keys in several
+ * slots, is not counted.
  */
 #ifndef ORR_NODE_SLOT_USE_H
 #define ORR_NODE_SLOT_USE_H
@@ -25,7 +26,7 @@ typedef struct OrrSlotUseSpan {
 } OrrSlotUseSpan;
 
 OrrSlotUseSpan orr_slot_use_enter(OrrNode *node, const OrrCommandContext *context);
-void orr_slot_use_leave(OrrNode *node, const OrrSlotUseSpan *span, uint64_t duration_ns,
+void orr_slot_use_leave(OrrNode *node, const OrrSlotUseSpan *span, OrrMeterSpan time,
                         size_t reply_size);
 /* All zero if nothing was counted. */
 OrrSlotUse orr_slot_use_get(const OrrNode *node, uint16_t slot);
