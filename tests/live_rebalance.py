@@ -200,8 +200,11 @@ def failover(kind, ports):
                             f"127.0.0.1:{ports[0]}"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     wait_for(lambda: owned(ports[4]) > before + 5, 20)
     children[1].kill()
-    out = run.communicate(timeout=100)[0]
-    check(run.returncode == 0 and "failed and tried again" in out, f"{kind}: the source dies, and all slots move", out[-1500:])
+    if not wait_for(lambda: run.poll() is not None, 80):
+        run.terminate()
+    out = run.communicate(timeout=20)[0]
+    check(run.returncode == 0 and "failed and tried again" in out, f"{kind}: the source dies, and all slots move", out[-1500:],
+          *(ask(port, "CLUSTER", "NODES") for port in (ports[0], ports[5])))
     check(wait_for(lambda: all(b"cluster_state:ok" in ask(port, "CLUSTER", "INFO") for port in ports if port != ports[1]), 20),
           f"{kind}: the cluster is whole")
 

@@ -9,6 +9,7 @@
 typedef struct Place {
     const char *path;
     size_t line;
+    bool broken; /* a failed node may own slots */
 } Place;
 
 static void
@@ -169,7 +170,7 @@ read_node(SimPlanNodes *self, char **fields, guint count, const Place *place, GE
             return false;
         }
     }
-    if (node.failed && count > FIRST_SLOT_FIELD) {
+    if (node.failed && count > FIRST_SLOT_FIELD && !place->broken) {
         g_set_error(error, SIM_FAULT, SIM_FAULT_DATA,
                     "%s:%zu:1: %s has failed and owns slots; repair the cluster first",
                     place->path, place->line, node.address);
@@ -178,15 +179,15 @@ read_node(SimPlanNodes *self, char **fields, guint count, const Place *place, GE
     return true;
 }
 
-SimPlanNodes *
-sim_plan_nodes_parse(const char *path, const char *text, GError **error)
+static SimPlanNodes *
+parse(const char *path, const char *text, bool broken, GError **error)
 {
     g_autoptr(SimPlanNodes) self = nodes_new();
     g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
 
     for (size_t i = 0; lines[i] != NULL; i++) {
         g_auto(GStrv) words = g_strsplit_set(lines[i], " \t\r", -1);
-        Place place = {path, i + 1};
+        Place place = {path, i + 1, broken};
         guint count = 0;
 
         for (size_t k = 0; words[k] != NULL; k++) {
@@ -207,6 +208,18 @@ sim_plan_nodes_parse(const char *path, const char *text, GError **error)
         return NULL;
     }
     return g_steal_pointer(&self);
+}
+
+SimPlanNodes *
+sim_plan_nodes_parse(const char *path, const char *text, GError **error)
+{
+    return parse(path, text, false, error);
+}
+
+SimPlanNodes *
+sim_plan_nodes_parse_broken(const char *text)
+{
+    return parse("CLUSTER NODES", text, true, NULL);
 }
 
 static bool

@@ -41,6 +41,8 @@ typedef struct SimPlanNodes {
 /* Reads `text`. A mistake is a fault of the kind SIM_FAULT_DATA that begins with path:line:1.
  */
 SimPlanNodes *sim_plan_nodes_parse(const char *path, const char *text, GError **error);
+/* The same, but failed nodes may own slots: only to learn of nodes. NULL after a mistake. */
+SimPlanNodes *sim_plan_nodes_parse_broken(const char *text);
 void sim_plan_nodes_free(SimPlanNodes *self);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(SimPlanNodes, sim_plan_nodes_free)
 

@@ -76,7 +76,7 @@ open_link(SimKept *self, GError **error)
     self->link = sim_link_new(self->access, place.host, place.port);
     answer = sim_link_ask(self->link, error, "CLUSTER", "NODES", NULL);
     if (answer != NULL && answer->text != NULL) {
-        nodes = sim_plan_nodes_parse("CLUSTER NODES", answer->text, NULL);
+        nodes = sim_plan_nodes_parse_broken(answer->text);
     }
     for (uint32_t i = 0; nodes != NULL && i < nodes->nodes->len; i++) {
         const SimPlanNode *node = sim_plan_node(nodes, i);

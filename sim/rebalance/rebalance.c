@@ -421,6 +421,18 @@ give_up(SimRebalance *self)
     }
 }
 
+/* Half moved slots should not wait for the end of a long back-off once a successor is there. */
+static void
+watch_for_failover(SimRebalance *self, gint64 now_us)
+{
+    for (guint i = 0; i < self->troubles->len && now_us - self->map_asked_us >= G_USEC_PER_SEC;
+         i++) {
+        if (now_us < trouble_of(self, i)->until_us) {
+            sim_rebalance_ask_map(self);
+        }
+    }
+}
+
 bool
 sim_rebalance_step(SimRebalance *run)
 {
@@ -431,6 +443,7 @@ sim_rebalance_step(SimRebalance *run)
     measure(run);
     look_at_moves(run);
     give_up(run);
+    watch_for_failover(run, now_us);
     tell_pace(run, (OrrPaceEvent){.type = ORR_PACE_TIME});
     send_keys(run);
     while (!run->stopping && run->decision.slots > 0 && (next = choose(run, now_us)) >= 0) {

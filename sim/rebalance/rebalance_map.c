@@ -45,6 +45,7 @@ follow(SimRebalance *self, const Piece *piece, const uint32_t *heir, GArray *wai
             last->range.last++;
         } else {
             part.range.from = from;
+            part.after_us = from == piece->range.from ? piece->after_us : 0;
             part.range.first = part.range.last = (uint16_t)slot;
             g_array_append_val(waiting, part);
         }
@@ -93,7 +94,9 @@ take_map(SimRebalance *self, const SimPlanNodes *fresh)
     self->waiting = waiting;
 }
 
-/* While a failed node still owns slots, the map is no use; a later failure asks again. */
+/* While a failed node still owns slots, the map is no use. A Redis node that imports a slot
+ * keeps its failed owner for ever, so perhaps only the successor has a good map: new primaries
+ * are noted, and asked next time. */
 static void
 on_map(void *context, uint32_t node, const SimAnswer *answer, const char *failure)
 {
@@ -110,6 +113,11 @@ on_map(void *context, uint32_t node, const SimAnswer *answer, const char *failur
     if (fresh != NULL) {
         self->map_taken = true;
         take_map(self, fresh);
+        return;
+    }
+    fresh = sim_plan_nodes_parse_broken(answer->text);
+    for (uint32_t i = 0; fresh != NULL && i < fresh->nodes->len; i++) {
+        (void)number_of(self->survey, sim_plan_node(fresh, i));
     }
 }
 
@@ -120,6 +128,7 @@ sim_rebalance_ask_map(SimRebalance *run)
         return;
     }
     run->map_taken = false;
+    run->map_asked_us = g_get_monotonic_time();
     for (uint32_t i = 0; i < run->survey->nodes->nodes->len; i++) {
         if (!sim_plan_node(run->survey->nodes, i)->failed) {
             run->map_due++;

@@ -33,6 +33,7 @@ struct SimRebalance {
     bool stopping;
     uint32_t map_due; /* answers about the map that are still to come */
     bool map_taken;   /* one of them was good */
+    gint64 map_asked_us;
     OrrPaceDecision decision;
     SimRebalanceFigures figures;
 };
