@@ -300,6 +300,10 @@ if get_option('daemon')
     executable('test_live_metrics', 'test_live_metrics.c', c_args: test_args,
       include_directories: test_includes, dependencies: test_deps + [live_dep]),
     protocol: 'exitcode', suite: 'unit', timeout: 60)
+  test('live_waits',
+    executable('test_live_waits', 'test_live_waits.c', c_args: test_args,
+      include_directories: test_includes, dependencies: test_deps + [live_dep]),
+    protocol: 'exitcode', suite: 'unit', timeout: 60)
   test('live_disk_errors',
     executable('test_live_disk_errors', 'test_live_disk_errors.c', c_args: test_args,
       include_directories: test_includes, dependencies: test_deps + [live_dep]),

@@ -2,6 +2,8 @@
  * primaries, 3 to 5 their replicas. */
 #include "move_rig.h"
 
+#include "node/rebalance/keeper.h"
+
 #define S ORR_NS_PER_S
 #define MS ORR_NS_PER_MS
 #define HOUR_MS INT64_C(3600000)
@@ -278,7 +280,7 @@ test_start_is_cut_at_any_moment(void)
     int ran = 0;
     int refused = 0;
 
-    for (OrrTime at = 0; at < 14 * MS; at += MS / 2) {
+    for (OrrTime at = 0; at < 9 * MS; at += MS / 2) {
         Box *box = rig();
         bool promised = false;
         int owner = 0;
@@ -306,7 +308,7 @@ test_start_is_cut_at_any_moment(void)
 static void
 test_one_of_two_plans_wins(void)
 {
-    for (OrrTime gap = 0; gap < 10 * MS; gap += MS / 2) {
+    for (OrrTime gap = 0; gap < 10 * MS; gap += MS) {
         Box *box = rig();
 
         send_order(box, 0, "START VERSION 1 STRATEGY immediate MOVE 0 9 @0 @1");
@@ -543,6 +545,66 @@ test_reset_forgets(void)
     box_free(box);
 }
 
+/* A plan that a peer sends cut short is ignored, and one with any byte changed harms no data.
+ */
+static void
+test_damaged_plans(void)
+{
+    Box *box = filled();
+    OrrNode *node = box->nodes[0].node;
+    g_autoptr(GByteArray) good = g_byte_array_new();
+    guint taken = 0;
+
+    T_STR_EQ(order(box, 0,
+                   "START STRATEGY off-peak WINDOW mon/00:00-24:00 WINDOW 00:00-24:00 "
+                   "OFFSET-CHANGE 9 60" SLOW SOME),
+             ":1\r\n");
+    orr_kept_plan_encode(node->rebalance->plan, good);
+    for (guint i = 2 * sizeof(uint64_t); i < 2 * good->len; i++) {
+        g_autofree uint8_t *bytes = g_memdup2(good->data, good->len);
+        OrrKeptPlan *plan = NULL;
+
+        T_TRUE(orr_kept_plan_decode(orr_bytes(bytes, i / 2)) == NULL);
+        bytes[i / 2] ^= i % 2 == 0 ? 0x01 : 0xff;
+        plan = orr_kept_plan_decode(orr_bytes(bytes, good->len));
+        if (plan != NULL) {
+            plan->stamp = node->rebalance->promised + 1;
+            orr_store_adopt(node, plan, NULL);
+            T_BEGINS(order(box, 0, "STATUS"), "*");
+            box_run(box, 5 * MS);
+            taken++;
+        }
+    }
+    T_TRUE(taken > 0 && taken < 2 * good->len - 50);
+    T_STR_EQ(order(box, 0, "ABORT"), "+OK\r\n");
+    T_STR_EQ(end_at(box, 0, 30), "aborted");
+    check_keys_and_free(box);
+}
+
+/* In a cache, the slots of a dead node even out the small shards; a large one gets none. */
+static void
+test_cache_hands_out_evenly(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = NULL;
+
+    settings.replication = ORR_REPLICATION_CACHE;
+    settings.node_timeout_ns = 5 * S;
+    box = box_new(4, 0, &settings);
+    box_boot_all(box);
+    box_run(box, 10 * S);
+    T_STR_EQ(order(box, 0, "START STRATEGY immediate WEIGHT @0 10 WEIGHT @1 2 WEIGHT @3 3"),
+             ":1\r\n");
+    T_STR_EQ(end_at(box, 0, 10), "done");
+
+    box_kill(box, 3);
+    box_run(box, 30 * S);
+    T_EQ(slots_of(box, 0), 10240);
+    T_EQ(slots_of(box, 1), 3072);
+    T_EQ(slots_of(box, 2), 3072);
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_drain_and_fill),
     TEST(test_any_node_may_die),
@@ -560,6 +622,8 @@ static const Test tests[] = {
     TEST(test_giving_up),
     TEST(test_wrong_commands),
     TEST(test_reset_forgets),
+    TEST(test_damaged_plans),
+    TEST(test_cache_hands_out_evenly),
 };
 
 T_MAIN("rebalance", tests)

@@ -220,20 +220,35 @@ give_order(const OrrRebalanceOptions *options, OrrOrderKind kind)
     orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_PEER, ORR_NEVER);
 }
 
-/* A node that has not spoken since it started is not held against the plan. */
+/* A member of the shard whose release keeps no plans, or NULL. A node that has not spoken since
+ * it started is not held against the plan. */
+static const OrrMember *
+find_old_member(const OrrNode *node, const OrrId *id)
+{
+    const OrrShard *shard = orr_members_shard(node->context.members, id);
+
+    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate->state == ORR_MEMBER_ALIVE && mate->capabilities_of == mate->incarnation &&
+            !orr_member_can(mate, ORR_CAN_KEEP_PLANS)) {
+            return mate;
+        }
+    }
+    return NULL;
+}
+
 static bool
 shards_can_take_part(OrrCommandContext *context, const OrrKeptPlan *plan)
 {
     for (guint i = 0; i < plan->shards->len; i++) {
-        const OrrMember *primary =
-            primary_of(orr_command_node(context), orr_kept_shard(plan, i));
+        const OrrMember *old =
+            find_old_member(orr_command_node(context), orr_kept_shard(plan, i));
         char hex[ORR_ID_HEX_SIZE + 1];
 
-        if (primary != NULL && primary->capabilities_of == primary->incarnation &&
-            !orr_member_can(primary, ORR_CAN_KEEP_PLANS)) {
-            orr_id_format(&primary->id, hex);
-            orr_reply_error_about(context->reply, "ERR the release of node ",
-                                  orr_bytes_of_string(hex), " cannot keep plans; upgrade it");
+        if (old != NULL) {
+            orr_id_format(&old->id, hex);
+            orr_reply_error_about(
+                context->reply, "ERR the release of node ", orr_bytes_of_string(hex),
+                " cannot keep plans; upgrade it, or use orrery rebalance --method keys");
             return false;
         }
     }

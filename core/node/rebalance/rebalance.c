@@ -50,6 +50,9 @@ orr_node_rebalance_reset(OrrNode *node, OrrEffects *out)
 {
     (void)out;
     orr_change_clear(node, "ERR this node has left the cluster");
+    for (OrrPlanValue which = 0; which < ORR_PLAN_VALUES; which++) {
+        orr_persist_plan(node->persist, which, ORR_BYTES_EMPTY); /* restore() follows */
+    }
     orr_node_rebalance_free(node);
     orr_node_rebalance_begin(node);
 }
