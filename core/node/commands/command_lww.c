@@ -418,8 +418,8 @@ orr_info_lww(OrrInfo *info)
 #define WATCH (ORR_COMMAND_ADMIN | ORR_COMMAND_STALE)
 #define ROW(name_, arity_, flags_, syntax_, run_, summary_)                                    \
     {                                                                                          \
-        .name = "lww|" name_, .arity = arity_, .flags = flags_, .syntax = syntax_,             \
-        .group = ORR_GROUP_SERVER, .summary = summary_, .since = "7.0.0", .run = run_          \
+        .name = "lww|" name_, .arity = (arity_), .flags = (flags_), .syntax = (syntax_),       \
+        .group = ORR_GROUP_SERVER, .summary = (summary_), .since = "7.0.0", .run = (run_)      \
     }
 
 static const OrrCommand SUBCOMMANDS[] = {

@@ -241,22 +241,27 @@ follow_era(OrrNode *node, OrrEffects *out)
 
 /* Serving */
 
+/* Until the machine itself has heard of a mate, it takes converted data and the writes of
+ * former members for lost, and covers a token without them. */
 static void
 end_filling(OrrNode *node)
 {
     OrrLwwInside *self = node->lww.inside;
     OrrLww *machine = node->lww.machine;
-    bool filled = self->needed->len > 0 &&
-                  orr_lww_covers(machine, orr_array_bytes(self->needed)) == ORR_OK;
+    bool has_source = false;
     bool has_all = true; /* of every mate; then there is nothing more to fetch */
+    OrrLwwPeerView peer;
 
-    for (guint i = 0; i < self->mates->len && has_all; i++) {
-        const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
+    for (size_t i = 0; orr_lww_peer(machine, i, &peer) == ORR_OK; i++) {
+        const OrrLwwMate *mate = orr_node_lww_mate(node, &peer.id);
+        bool heard =
+            peer.heard_ns != ORR_NEVER && mate != NULL && mate->era == self->era.number;
 
-        has_all = mate->era == self->era.number &&
-                  orr_lww_covers(machine, orr_array_bytes(mate->token)) == ORR_OK;
+        has_source |= heard && (mate->flags & ORR_ERA_FILLING) == 0;
+        has_all &= heard && orr_lww_covers(machine, orr_array_bytes(mate->token)) == ORR_OK;
     }
-    if (filled || has_all) {
+    if (has_all ||
+        (has_source && orr_lww_covers(machine, orr_array_bytes(self->needed)) == ORR_OK)) {
         self->filling = false;
         orr_era_log(node);
     }

@@ -142,7 +142,8 @@ to_async(OrrNode *node, uint64_t base)
     if (!self->started) {
         orr_node_lww_start(node);
     }
-    g_clear_pointer(&node->lww.machine, orr_lww_free);
+    orr_lww_free(node->lww.machine);
+    node->lww.machine = NULL;
     self->started = false;
     self->filling = false;
     g_byte_array_set_size(self->marks, 0);
