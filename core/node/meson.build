@@ -6,6 +6,7 @@ core_sources += files(
   'claims.c',
   'clock.c',
   'copies.c',
+  'data.c',
   'drain.c',
   'emptied.c',
   'evict.c',
