@@ -458,7 +458,38 @@ test_replication_twins_are_settled(void)
     rig_clear(&rig);
 }
 
+/* A new primary loses the end of its log and then takes a write. The old primary, which has
+ * more data, follows it all the same, and lists what it drops. */
+static void
+test_replication_torn_successor_that_wrote_is_followed(void)
+{
+    OrrSettings settings = rig_settings();
+    Rig rig;
+
+    begin(&rig, 2, &settings);
+    put_keys(&rig, 100);
+    rig_run(&rig, 100 * MS);
+    rig_cut(&rig, A, B, true);
+    rig.primary = B; /* its claim is on disk, but not its log */
+    rig.epoch++;
+    rig.start_offset = orr_replication_offset(rig.machines[B].replication);
+    rig_kill(&rig, B);
+    rig_restart(&rig, B, 30, false);
+    T_EQ(rig_lead(&rig, B, rig.epoch, rig.start_offset), ORR_REFUSED);
+    rig_put(&rig, B, ORR_RECORD_STRING, "new", "", "value", 0);
+
+    rig_cut(&rig, A, B, false);
+    rig_follow(&rig, A);
+    rig_run(&rig, 10 * S);
+
+    T_TRUE(rig_settled(&rig));
+    T_TRUE(rig_has(&rig, A, "new"));
+    T_EQ(rig_silent_losses(&rig), 0);
+    rig_clear(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_replication_torn_successor_that_wrote_is_followed),
     TEST(test_replication_lists_what_it_drops),
     TEST(test_replication_lists_what_it_drops_after_a_restart),
     TEST(test_replication_ledger_says_when_it_is_short),

@@ -317,16 +317,23 @@ is_older_generation(const OrrReplication *self, const OrrSync *sync, const OrrLi
 {
     const OrrHistory *mine = orr_lineage_newest(&self->lineage);
     const OrrHistory *newest = orr_lineage_newest(theirs);
+    OrrBranch branch = orr_lineage_compare(&self->lineage, theirs);
     bool more = self->lineage.offset > theirs->offset;
 
     if (ORR_PLANTED(&self->config.settings, NO_GENERATION_CHECK)) {
+        return false;
+    }
+    /* The primary has taken writes in a later epoch, so it will not hand over. This replica
+     * follows, and lists in its ledger what the primary has lost. */
+    if (branch.kinship == ORR_KINSHIP_DIVERGED && newest->epoch > mine->epoch &&
+        theirs->offset > branch.offset) {
         return false;
     }
     if (newest == NULL ||
         (more && sync->epoch <= self->epoch && theirs->offset < self->start_offset)) {
         return true;
     }
-    switch (orr_lineage_compare(&self->lineage, theirs).kinship) {
+    switch (branch.kinship) {
     case ORR_KINSHIP_AHEAD:
         return true;
     case ORR_KINSHIP_UNRELATED:
