@@ -179,7 +179,7 @@ orr_keyspace_drop_all(OrrKeyspace *keyspace)
 static bool
 must_free_entries(const OrrKeyspace *keyspace)
 {
-    return keyspace->store.arena.big_size > 0 || keyspace->large_size > 0;
+    return keyspace->store.arena.big_size > 0 || keyspace->large_count > 0;
 }
 
 bool

@@ -34,6 +34,7 @@ void
 orr_large_keep(OrrKeyspace *keyspace, OrrBlob *blob)
 {
     keyspace->large_size += orr_blob_bytes(blob).size;
+    keyspace->large_count++;
     (void)orr_blob_ref(blob);
 }
 
@@ -55,6 +56,7 @@ orr_large_release(OrrKeyspace *keyspace, OrrBlob *blob)
     size_t size = orr_blob_bytes(blob).size;
 
     keyspace->large_size -= size;
+    keyspace->large_count--;
     if (size > FREED_AT_ONCE && !orr_blob_is_shared(blob)) {
         let_die(keyspace, blob);
     } else {
@@ -123,6 +125,7 @@ add_coming(OrrKeyspace *keyspace, uint64_t number)
     }
     coming = &keyspace->coming[keyspace->coming_count++];
     *coming = (OrrComing){number, orr_blob_new()};
+    keyspace->large_count++;
     return coming;
 }
 

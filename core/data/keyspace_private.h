@@ -105,8 +105,9 @@ struct OrrKeyspace {
     OrrComing *coming; /* in order of beginning */
     size_t coming_count;
     size_t coming_room;
-    size_t large_size; /* bytes of all blobs */
-    OrrBlob **dying;   /* very large ones that nobody wants any more, being freed */
+    size_t large_count; /* blobs that are kept or coming; some may be empty */
+    size_t large_size;  /* bytes of all blobs */
+    OrrBlob **dying;    /* very large ones that nobody wants any more, being freed */
     size_t dying_count;
     size_t dying_room;
     size_t piece_size;
