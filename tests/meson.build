@@ -387,6 +387,13 @@ if get_option('daemon')
       test('live_rebalance_' + kind, find_program('live_rebalance.py'),
         args: [orrery_exe, orreryd_exe, kind], suite: 'live', is_parallel: false, timeout: 180)
     endforeach
+    foreach kind : ['async', 'spread', 'lww', 'lww-spread', 'redis']
+      test('live_audit_' + kind, find_program('live_audit.py'),
+        args: [orrery_exe, orreryd_exe, kind], suite: 'live', timeout: 240)
+    endforeach
+    foreach name : ['live_copy', 'live_metrics']
+      test(name, find_program(name + '.py'), args: [orrery_exe, orreryd_exe], suite: 'live', timeout: 240)
+    endforeach
     test('live_remote', find_program('live_remote.py'), args: [orrery_exe, orreryd_exe],
       suite: 'live', is_parallel: false, timeout: 60)
     test('live_scenario', find_program('live_scenario.sh'), args: [orrery_exe, orreryd_exe],
