@@ -48,3 +48,7 @@ benchmark('eviction', executable('eviction', 'eviction.c', dependencies: [orrery
 
 # reconcile: bytes and time to find the keys that differ between two members
 benchmark('reconcile', executable('reconcile', 'reconcile.c', dependencies: [orrery_dep]), timeout: 120)
+
+# lww: merges, running sums, and the bytes and time of a heal
+benchmark('lww', executable('bench_lww', 'lww.c', include_directories: core_private_include,
+  dependencies: [orrery_dep, glib_dep]), timeout: 600)
