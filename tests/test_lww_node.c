@@ -129,6 +129,25 @@ test_written_before_told(void)
     box_free(box);
 }
 
+/* A member whose disk fails refuses writes. When the disk works again, it stores all data anew.
+ */
+static void
+test_a_disk_fails_for_a_while(void)
+{
+    Box *box = boot(1, lww_settings());
+
+    box->nodes[1].disk_fails = true;
+    (void)say(box, 0, "INCR n");
+    box_run(box, 3 * SECOND);
+    T_HAS(say(box, 1, "INCR n"), "-MISCONF");
+    box->nodes[1].disk_fails = false;
+    box_run(box, 4 * SECOND);
+    isolate(box, 1);
+    restart(box, 1);
+    T_STR_EQ(say(box, 1, "INCR n"), "2");
+    box_free(box);
+}
+
 /* A member that has lost its disk never answers from its empty data while others have them. */
 static void
 test_a_lost_disk_is_filled(void)
@@ -457,6 +476,7 @@ static const Test tests[] = {
     TEST(test_conflicts_are_listed),
     TEST(test_writes_survive_restarts),
     TEST(test_written_before_told),
+    TEST(test_a_disk_fails_for_a_while),
     TEST(test_a_lost_disk_is_filled),
     TEST(test_expiry_is_no_write),
     TEST(test_flushall),
