@@ -73,6 +73,15 @@ explain_key(const LiveKey *key, FILE *out)
             out);
 }
 
+static void
+list_unused(FILE *out)
+{
+    (void)fputs("Accepted from Redis and Valkey, without effect:\n", out);
+    for (size_t i = 0; live_unused_at(i) != NULL; i++) {
+        (void)fprintf(out, "  %s\n", live_unused_at(i)->name);
+    }
+}
+
 bool
 live_options_explain(const char *name, FILE *out)
 {
@@ -93,5 +102,6 @@ live_options_explain(const char *name, FILE *out)
     for (size_t i = 0; config_setting_at(i) != NULL; i++) {
         explain_setting(config_setting_at(i), out);
     }
+    list_unused(out);
     return true;
 }

@@ -102,6 +102,10 @@ if command -v gnuplot > /dev/null; then
         done
     done
     [ "$(find made/here -name '*.svg' -o -name '*.png' | wc -l)" -eq 20 ] || fail 'not 20 pictures'
+    printf 'a 1\nb 2\nc 5\n' > unequal
+    "$orrery" balance -q --no-time --seeds 3 --keys 1000 --algorithms ring,jump --nodes unequal -o weighed > out 2> err
+    ! grep -i warning err || fail 'gnuplot warns of unequal weights'
+    [ "$(wc -c < weighed/shares-light.svg)" -gt 5000 ] || fail 'no picture of unequal weights'
 else
     echo 'skipped: no gnuplot'
 fi

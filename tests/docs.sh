@@ -54,7 +54,11 @@ done < <(tr -d '*_' <man/orreryd.1.scd | sed 's/--KEY//g; s/--key//g' | options_
 for page in docs/*.md; do
     first=$(grep -m 1 -E '^    [a-z./]' "$page" | sed -E 's/^ +//; s/  .*//')
     case "$first" in
-    *...* | *'<'*) [ "$page" = docs/failover.md ] || complain "$page: \`$first\` cannot be typed as it stands" ;;
+    *...* | *'<'*) complain "$page: \`$first\` cannot be typed as it stands" ;;
+    'orrery run '* | 'orrery balance'*)
+        read -ra words <<<"$first"
+        (cd "$work" && "$orrery" "${words[@]:1}" >out 2>&1) || complain "$page: \`$first\` fails: $(tail -3 "$work/out")"
+        ;;
     '' | ./dev* | orrery* | redis-cli*) ;;
     *) complain "$page begins with \`$first\`, which not everybody has" ;;
     esac

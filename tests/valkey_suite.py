@@ -10,6 +10,7 @@ command, option or setting.
 The tests of a file share servers and connections, and a test that breaks off leaves a transaction open or a server
 paused. So a file runs again without the tests that were refused, hung, stopped it or began a row of failures.
 They still count as refused or failed. A test that never ran is not counted.
+Tests of Valkey's own replication (the tag needs:repl) do not run.
 """
 import argparse
 import concurrent.futures
@@ -112,7 +113,7 @@ def read(unit: str, output: str) -> Result:
 def run_once(unit: str, folder: pathlib.Path, base_port: int, patience: int, skipped: list[str]) -> str:
     words = ["tclsh", "tests/test_helper.tcl", "--single", unit, "--clients", "1", "--durable", "--singledb",
              "--timeout", str(patience), "--baseport", str(base_port), "--portcount", "300", "--ignore-encoding",
-             "--ignore-digest"]
+             "--ignore-digest", "--tags", "-needs:repl"]
     for name in skipped:
         words += ["--skiptest", name]
     if not unit.startswith("unit/cluster/"):
@@ -154,9 +155,9 @@ def run(unit: str, folder: pathlib.Path, base_port: int, options: argparse.Names
 
 
 def settings_of(orreryd: pathlib.Path) -> str:
-    """The names of all settings, also Redis's, which are in the lines that are not indented."""
+    """The names of all settings, also Redis's, which are not indented or stand alone."""
     said = subprocess.run([orreryd, "--explain"], capture_output=True, text=True, check=True).stdout
-    return "\n".join(re.findall(r"[a-z][a-z0-9-]+", "\n".join(re.findall(r"^[a-z].*", said, re.M))))
+    return "\n".join(re.findall(r"[a-z][a-z0-9-]+", "\n".join(re.findall(r"^[a-z].*|^  [a-z0-9-]+$", said, re.M))))
 
 
 def main() -> int:

@@ -70,6 +70,7 @@ orr_node_on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out
     orr_node_set_replication(node);
     orr_node_lww_configure(node);
     orr_keyspace_set_piece_size(node->keyspace, settings->piece_size);
+    orr_node_update_cluster_state(node, out);
     orr_tracking_make_room(node, 0);
     orr_client_idle_begin(node);
     orr_node_trace(node, ORR_TRACE_ADMIN, NULL, "other settings", out);
