@@ -335,11 +335,14 @@ orr_lww_conflicts(const OrrLww *lww)
     return lww->conflicts;
 }
 
-void
+bool
 orr_lww_watch(OrrLww *lww, OrrLwwWatchFunc watch, void *context)
 {
+    bool watched = lww->watch != NULL;
+
     lww->watch = watch;
     lww->watch_context = context;
+    return watched;
 }
 
 static OrrTime

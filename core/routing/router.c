@@ -368,12 +368,18 @@ static Group *
 add_request(OrrRouter *self, const OrrRouterCommand *command, Group *before)
 {
     uint16_t slot =
-        orr_router_slot_of(command->args, command->arg_count, self->config.hash_slot_by);
+        command->slot != NULL
+            ? *command->slot % ORR_SLOT_COUNT
+            : orr_router_slot_of(command->args, command->arg_count, self->config.hash_slot_by);
     Group *group = before != NULL && slot == NO_SLOT && orr_router_follows(command->args)
                        ? before
                        : group_of(self, slot, command->by_replica && self->reader != NULL);
     Request *request = orr_router_request_take(self);
 
+    if (command->to != NULL) {
+        group->target = orr_router_node_get(self, command->to);
+        group->chosen = group->target;
+    }
     request->id = command->id;
     request->group = group;
     write_command(&request->wire, command);

@@ -391,7 +391,7 @@ reroute_list(OrrRouter *self, GQueue *list)
         uint16_t owner =
             group->slot != NO_SLOT && !group->reads ? self->owner[group->slot] : NO_NODE;
         bool moved = owner != NO_NODE && node_at(self, owner) != group->node &&
-                     !group->asking && group->sent == 0;
+                     !group->asking && group->sent == 0 && group->node != group->chosen;
 
         next = link->next;
         if (moved) {

@@ -98,6 +98,7 @@ orr_router_group_take(OrrRouter *self, uint16_t slot)
     group->serial = ++self->serial;
     group->node = NULL;
     group->target = NULL;
+    group->chosen = NULL;
     group->admitted = false;
     group->asking = false;
     group->reads = false;

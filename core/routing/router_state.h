@@ -85,6 +85,7 @@ struct Group {
     uint64_t serial;
     Node *node;    /* that its members count for, if `admitted` */
     Node *target;  /* where it must go next, whatever the map says; or NULL */
+    Node *chosen;  /* by the caller: a new map does not take the group away from it */
     bool admitted; /* counted in node->held */
     bool asking;   /* each command behind an ASKING */
     bool reads;    /* a replica may answer */

@@ -107,6 +107,38 @@ sim_check_fetches_refused(SimWorld *world, const SimPeriod *period)
     return number;
 }
 
+SimNumber
+sim_check_unavailable_time(SimWorld *world, const SimSentence *check, const SimPeriod *period)
+{
+    SimFilter filter = sim_filter_of(world, check);
+    g_autofree OrrTime *next_ns = g_new0(OrrTime, sim_clients_count(world) + 1);
+    g_autofree OrrTime *sum_ns = g_new0(OrrTime, sim_clients_count(world) + 1);
+    SimNumber number = {.at_ns = -1, .note = "no client asked"};
+
+    for (size_t i = sim_history_count(world->history); i-- > 0;) {
+        const SimCall *call = sim_history_at(world->history, i);
+
+        if (call->outcome == SIM_OUTCOME_PENDING || !sim_filter_passes(world, &filter, call)) {
+            continue;
+        }
+        if (sim_period_has(world, period, call->invoked_ns)) {
+            OrrTime until_ns =
+                next_ns[call->client] != 0 ? next_ns[call->client] : call->done_ns;
+
+            sum_ns[call->client] +=
+                call->outcome != SIM_OUTCOME_OK ? until_ns - call->invoked_ns : 0;
+            if (!number.known || sum_ns[call->client] > number.value) {
+                number.known = true;
+                number.value = sum_ns[call->client];
+                sim_clients_name(world, call->client, number.note, sizeof number.note);
+            }
+        }
+        next_ns[call->client] = call->invoked_ns;
+    }
+    sim_filter_clear(&filter);
+    return number;
+}
+
 /* ---- old values */
 
 /* The writes of all keys side by side: write `number` of a key is at first[key] + number. */
@@ -182,6 +214,7 @@ sim_check_staleness(SimWorld *world, const SimSentence *check, const SimPeriod *
 {
     SimFilter filter = sim_filter_of(world, check);
     Writes writes = writes_of(world->history);
+    int64_t stale = 0;
     SimNumber number = {.at_ns = -1, .note = "nobody read"};
 
     for (size_t i = 0; i < sim_history_count(world->history); i++) {
@@ -195,8 +228,11 @@ sim_check_staleness(SimWorld *world, const SimSentence *check, const SimPeriod *
             continue;
         }
         number.known = true;
-        if (!writes.late[place] && !may_be_gone(world, &writes, call) &&
-            call->invoked_ns - writes.newer_ns[place] > number.value) {
+        if (writes.late[place] || may_be_gone(world, &writes, call)) {
+            continue;
+        }
+        stale += call->invoked_ns > writes.newer_ns[place];
+        if (call->invoked_ns - writes.newer_ns[place] > number.value) {
             number.value = call->invoked_ns - writes.newer_ns[place];
             number.at_ns = call->invoked_ns;
             g_snprintf(number.note, sizeof number.note, "%s of %s, at %s",
@@ -205,6 +241,7 @@ sim_check_staleness(SimWorld *world, const SimSentence *check, const SimPeriod *
                        sim_check_node_name(world, call->node));
         }
     }
+    number.value = check->kind == SIM_CHECK_STALE_READS ? stale : number.value;
     g_free(writes.first);
     g_free(writes.newer_ns);
     g_free(writes.late);

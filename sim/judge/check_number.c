@@ -3,6 +3,7 @@
 #include "check_movement.h"
 #include "client.h"
 #include "fault.h"
+#include "lww_judge.h"
 #include "movement.h"
 
 #define HEAL_MARGIN_NS (5 * ORR_NS_PER_S) /* and the node timeout: `outside faults` */
@@ -439,6 +440,9 @@ sim_check_measure(SimWorld *world, const SimSentence *check)
     if (!period.decided) {
         return unknown("the event that starts it did not happen");
     }
+    if (check->kind >= SIM_CHECK_CONFLICTS && check->kind <= SIM_CHECK_SESSION_VIOLATIONS) {
+        return sim_lww_measure(world, check, &period);
+    }
     switch ((int)check->kind) {
     case SIM_CHECK_OWNERSHIP_CHANGES:
         return ownership_changes(world, check, &period);
@@ -473,7 +477,10 @@ sim_check_measure(SimWorld *world, const SimSentence *check)
     case SIM_CHECK_LINEARIZABLE:
         return sim_check_linearizable(world);
     case SIM_CHECK_STALENESS:
+    case SIM_CHECK_STALE_READS:
         return sim_check_staleness(world, check, &period);
+    case SIM_CHECK_UNAVAILABLE_TIME:
+        return sim_check_unavailable_time(world, check, &period);
     case SIM_CHECK_COUNTED_TWICE:
         return number_of((int64_t)sim_judge_tally(world)->losses.counted_twice);
     case SIM_CHECK_FETCHES_REFUSED:

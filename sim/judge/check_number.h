@@ -43,6 +43,8 @@ SimVerdict sim_check_requests(SimWorld *world, const SimSentence *check, OrrTime
 /* check_answers.c */
 SimNumber sim_check_refusals(SimWorld *world, const SimSentence *check,
                              const SimPeriod *period);
+SimNumber sim_check_unavailable_time(SimWorld *world, const SimSentence *check,
+                                     const SimPeriod *period);
 /* check_linear.c; yes or no: 1 or 0. */
 SimNumber sim_check_linearizable(SimWorld *world);
 SimNumber sim_check_fetches_refused(SimWorld *world, const SimPeriod *period);

@@ -2,6 +2,7 @@
 
 #include "check_movement.h"
 #include "judge.h"
+#include "lww_judge.h"
 #include "mover.h"
 
 #include <inttypes.h>
@@ -97,6 +98,30 @@ serves_now(SimWorld *world, uint32_t node)
            host->view.serving && host->view.lease_until_ns > sim_host_now(host).mono_ns;
 }
 
+/* Also true for a member of an lww shard. */
+static bool
+takes_writes(SimWorld *world, uint32_t node)
+{
+    return serves_now(world, node) ||
+           (sim_host_runs(&world->hosts[node]) && world->hosts[node].view.merging);
+}
+
+/* A node that takes the writes of a shard, or SIM_ROSTER_NONE. */
+static uint32_t
+server_of(SimWorld *world, uint32_t shard)
+{
+    uint32_t server = sim_invariants_server(world->invariants, world->now_ns, shard);
+
+    for (uint32_t i = 0;
+         server == SIM_ROSTER_NONE && sim_lww_is_used(world) && i < world->host_count; i++) {
+        if (takes_writes(world, i) && sim_roster_index(world->names, SIM_ROSTER_SHARD,
+                                                       &world->hosts[i].view.shard) == shard) {
+            server = i;
+        }
+    }
+    return server;
+}
+
 static uint32_t
 count_primaries(SimWorld *world, uint32_t shard, const SimSet *among)
 {
@@ -126,7 +151,7 @@ one_primary(SimWorld *world, const SimSentence *check, uint32_t shard, SimPart a
 static bool
 shard_is_served(SimWorld *world, uint32_t shard)
 {
-    return sim_invariants_server(world->invariants, world->now_ns, shard) != SIM_ROSTER_NONE;
+    return server_of(world, shard) != SIM_ROSTER_NONE;
 }
 
 /* All that run agree that its slots, if it ever had any, are others' now. */
@@ -169,9 +194,7 @@ static bool
 slots_not_served(SimWorld *world, const SimSentence *check, const Why *why)
 {
     uint32_t shard = shard_of(world, check);
-    uint32_t server = shard != SIM_NONE
-                          ? sim_invariants_server(world->invariants, world->now_ns, shard)
-                          : SIM_ROSTER_NONE;
+    uint32_t server = shard != SIM_NONE ? server_of(world, shard) : SIM_ROSTER_NONE;
 
     return server == SIM_ROSTER_NONE || no(why, "%s serves them", name_of(world, server));
 }
@@ -475,9 +498,9 @@ node_state(SimWorld *world, const SimSentence *check, uint32_t node, const Why *
     case SIM_CHECK_IS_DOWN:
         return !runs || no(why, "%s is running", name);
     case SIM_CHECK_SERVES_WRITES:
-        return serves_now(world, node) || no(why, "%s does not", name);
+        return takes_writes(world, node) || no(why, "%s does not", name);
     case SIM_CHECK_REFUSES_WRITES:
-        return !serves_now(world, node) || no(why, "%s serves", name);
+        return !takes_writes(world, node) || no(why, "%s serves", name);
     case SIM_CHECK_OWNS_NO_SLOT:
         return owns_no_slot(world, node, why);
     case SIM_CHECK_EPOCH_OF:
@@ -555,6 +578,12 @@ converged(SimWorld *world, const SimSentence *check, const Why *why)
         if (shard == SIM_ROSTER_NONE || (only != SIM_NONE && shard != only)) {
             continue;
         }
+        if (host->node != NULL && orr_node_lww(host->node) != NULL) {
+            if (!sim_lww_are_equal(world, shard, why->text, why->size)) {
+                return false;
+            }
+            continue;
+        }
         primary = sim_shard_primary(world, shard);
         if (primary == SIM_NONE || primary == i) {
             return no(why, "shard %s has no primary",
@@ -613,6 +642,10 @@ sim_check_state(SimWorld *world, const SimSentence *check, char *text, size_t si
         return members_exactly(world, check, &why);
     case SIM_CHECK_CLUSTER_STATE:
         return cluster_state(world, check, &why);
+    case SIM_CHECK_LWW_EQUAL:
+        return sim_lww_are_equal(world, shard_of(world, check), text, size);
+    case SIM_CHECK_LAST_WRITE_WINS:
+        return sim_lww_last_write_wins(world, text, size);
     case SIM_CHECK_REPLICAS_CONVERGE:
         return converged(world, check, &why);
     case SIM_CHECK_SLOTS_UNCOVERED:

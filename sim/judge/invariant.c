@@ -210,6 +210,11 @@ examine_slot(SimInvariants *self, OrrTime now, uint32_t node, uint16_t slot)
                 node_name(self, node));
         return false;
     }
+    if (self->nodes[node].shard == self->nodes[before.node].shard &&
+        self->sources.merges != NULL &&
+        self->sources.merges(self->sources.context, before.node)) {
+        return true;
+    }
     if (self->sources.serves(self->sources.context, before.node, slot, &ignored)) {
         violate(self, now, SIM_CHECK_ONE_SERVER_PER_SLOT,
                 "slot %u is served by %s and by %s at the same time", slot,

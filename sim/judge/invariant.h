@@ -53,6 +53,8 @@ typedef struct SimInvariantSources {
     bool (*next_range)(void *context, uint32_t node, uint32_t *cursor, OrrSlotRange *range);
     SimViolationFunc violated;
     void *context;
+    /* Does the node take writes beside the other members of its shard (lww)? May be NULL. */
+    bool (*merges)(void *context, uint32_t node);
 } SimInvariantSources;
 
 SimInvariants *sim_invariants_new(const SimRoster *names, const SimInvariantSources *sources);

@@ -5,6 +5,7 @@
 #include "fault.h"
 #include "grammar.h"
 #include "live.h"
+#include "lww_judge.h"
 
 #define POLL_NS (20 * ORR_NS_PER_MS)
 #define GUARD_POLL_NS (200 * ORR_NS_PER_MS)
@@ -195,6 +196,7 @@ sim_judge_free(SimJudge *self)
         g_free((char *)(uintptr_t)self->items[i].measured.note);
     }
     sim_tally_free(self->tally);
+    sim_lww_free(self->lww);
     g_free(self->items);
     g_free(self);
 }
@@ -366,6 +368,7 @@ void
 sim_judge_on_call(SimWorld *world, size_t op)
 {
     sim_tally_on_call(world, op);
+    sim_lww_on_call(world, op);
 }
 
 void
@@ -588,6 +591,7 @@ static void
 on_second(SimWorld *world)
 {
     sim_tally_on_second(world);
+    sim_lww_on_second(world);
     for (uint32_t i = 0; i < world->host_count; i++) {
         sim_judge_on_keys(world, &world->hosts[i]);
     }

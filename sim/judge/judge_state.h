@@ -31,6 +31,7 @@ struct SimJudge {
     SimItem *items;
     uint32_t count;
     SimTally *tally;
+    struct SimLww *lww; /* lww_judge.h; NULL until a node runs lww */
     bool unsafe;
 };
 

@@ -3,8 +3,11 @@
 #include "fault.h"
 #include "judge.h"
 #include "live.h"
+#include "lww_judge.h"
 #include "movement.h"
 #include "mover.h"
+
+#include "data/replication_kind.h"
 
 #include <orrery/keyspace.h>
 #include <orrery/slots.h>
@@ -305,6 +308,14 @@ note_ttl(const SimWorld *world, const SimCall *call)
     tally->ttl_error_ns = MAX(tally->ttl_error_ns, error);
 }
 
+/* An lww member may answer with a value whose delete has yet to reach it. */
+static bool
+merges(const SimWorld *world, const SimCall *call)
+{
+    return call->node != SIM_NODE_NONE &&
+           orr_replication_kind(&world->hosts[call->node].config.settings)->merges;
+}
+
 void
 sim_tally_on_call(SimWorld *world, size_t op)
 {
@@ -327,7 +338,7 @@ sim_tally_on_call(SimWorld *world, size_t op)
                             sim_history_expiry(world->history, call->key) == 0;
     } else if (call->number < call->expected) {
         tally->stale_reads++;
-        if (sim_history_deleted(world->history, call->key) &&
+        if (!merges(world, call) && sim_history_deleted(world->history, call->key) &&
             sim_history_acknowledged(world->history, call->key) == call->expected) {
             g_array_append_val(tally->returned, op);
         }
@@ -569,10 +580,11 @@ on_loss(const SimLoss *loss, void *context)
 {
     Finals *finals = context;
     SimTally *tally = sim_judge_tally(finals->world);
+    SimLoss judged = {loss->op, loss->in_ledger || sim_lww_is_listed(finals->world, loss->op)};
 
-    g_array_append_val(tally->lost, *loss);
+    g_array_append_val(tally->lost, judged);
     reach(tally, SIM_REACHED_WRITES_LOST);
-    tally->lost_silently += !loss->in_ledger;
+    tally->lost_silently += !judged.in_ledger;
 }
 
 /* Keys that clients wrote, never removed, and that their owner does not have. */
@@ -623,6 +635,7 @@ sim_tally_finish(SimWorld *world)
     find_owners(&finals);
     tally->losses =
         sim_history_judge(world->history, world->now_ns, final_of, &finals, on_loss, &finals);
+    tally->losses.lost_in_ledger = tally->losses.lost - tally->lost_silently;
     find_gone_keys(&finals);
     if (world->torn_writes > 0) {
         reach(tally, SIM_REACHED_TORN_WRITE);

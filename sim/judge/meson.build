@@ -13,5 +13,7 @@ sim_sources += files(
   'judge.c',
   'judge_end.c',
   'judge_tally.c',
+  'lww_check.c',
+  'lww_watch.c',
   'movement.c',
 )

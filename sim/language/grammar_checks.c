@@ -15,7 +15,7 @@
 const SimRow sim_grammar_checks[] = {
     /* rules */
     {SIM_CHECK_ONE_SERVER_PER_SLOT, C, "at most one node serves writes of a slot",
-     "No two nodes accept writes to the same slot at the same time",
+     "No two nodes accept writes to the same slot at the same time; with lww, no two shards",
      "at most one node serves writes of a slot", RULE | SAFETY, NULL},
     {SIM_CHECK_ONE_OWNER_PER_VERSION, C, "at most one owner per slot and (version | epoch)",
      "No two nodes ever act as owner of a slot with the same version",
@@ -34,7 +34,8 @@ const SimRow sim_grammar_checks[] = {
      "epochs never go down", RULE | SAFETY, NULL},
     {SIM_CHECK_NO_DELETED_KEY_RETURNS, C, "no deleted key returns",
      "No client reads a value after its deletion was acknowledged, unless a loss ledger lists "
-     "the deletion as lost",
+     "the deletion as lost. With lww: no member that has had a delete gets a value back that "
+     "this delete replaced",
      "no deleted key returns", RULE | SAFETY, NULL},
     {SIM_CHECK_MESSAGES_IN_FLIGHT, C, "messages in flight <bound:bound-count>",
      "Messages that are on their way at the same time, in the whole network",
@@ -130,9 +131,6 @@ const SimRow sim_grammar_checks[] = {
      "slots uncovered = 0", STATE | VIEW, NULL},
     {SIM_CHECK_EPOCH_OF, C, "epoch of <who:target> <bound:bound-count>",
      "The highest epoch that each of these nodes knows", "epoch of n3 >= 9", STATE, NULL},
-    {SIM_CHECK_LWW_EQUAL, C, "lww replicas are equal",
-     "All members, which all accept writes, have the same data", "lww replicas are equal",
-     STATE | SAFETY, "replication `lww`"},
 
     /* scopes */
     {SIM_SCOPE_VIEW, S, "in view of <view:target>",

@@ -6,6 +6,7 @@ sim_language_sources = files(
   'grammar_clauses.c',
   'grammar_commands.c',
   'grammar_keys.c',
+  'grammar_lww.c',
   'grammar_numbers.c',
   'grammar_rebalance.c',
   'manual.c',

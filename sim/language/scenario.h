@@ -139,6 +139,13 @@ typedef enum SimKeys {
     SIM_KEYS_ONE,     /* always the same */
 } SimKeys;
 
+/* The member of a shard that a client asks, if all accept writes. */
+typedef enum SimAsks {
+    SIM_ASKS_PRIMARY,
+    SIM_ASKS_NEAREST,
+    SIM_ASKS_ANY,
+} SimAsks;
+
 typedef struct SimFleet {
     const char *name;
     uint32_t clients;    /* each a client of its own, with its own map and connections */
@@ -158,14 +165,17 @@ typedef struct SimFleet {
     const SimTarget *keys_of;     /* keys of these shards only; NULL: all */
     uint32_t mix[SIM_OPERATIONS]; /* weights */
     OrrTime timeout_ns;
-    uint32_t retries;       /* after a failure, with back-off and jitter, inside of `timeout` */
-    int64_t value_size;     /* bytes */
-    uint32_t fields;        /* of a hash */
-    uint64_t preload;       /* keys written before time 0 */
-    uint64_t limit;         /* operations after which it stops; 0: never */
-    SimDist ttl;            /* of written keys, ns; 0: none */
-    bool read_replicas;     /* READONLY */
-    bool request_ids;       /* of increments, so that none counts twice */
+    uint32_t retries;   /* after a failure, with back-off and jitter, inside of `timeout` */
+    int64_t value_size; /* bytes */
+    uint32_t fields;    /* of a hash */
+    uint64_t preload;   /* keys written before time 0 */
+    uint64_t limit;     /* operations after which it stops; 0: never */
+    SimDist ttl;        /* of written keys, ns; 0: none */
+    bool read_replicas; /* READONLY */
+    bool request_ids;   /* of increments, so that none counts twice */
+    bool shared;        /* all its clients, and those of other such fleets, write all keys */
+    bool tokens;        /* of lww */
+    SimAsks asks;
     bool stale_map;         /* never refreshes its map by itself */
     uint32_t pipeline;      /* operations sent together */
     uint32_t batch;         /* keys of one MSET or MGET; 0: single keys */

@@ -194,6 +194,15 @@ take_fleet(SimReader *self, const SimSentence *out, SimFleet *fleet, ConfigPlace
     case SIM_CLAUSE_REQUEST_IDS:
         fleet->request_ids = true;
         break;
+    case SIM_CLAUSE_SHARED:
+        fleet->shared = true;
+        break;
+    case SIM_CLAUSE_ASKS:
+        fleet->asks = (SimAsks)(out->part[SIM_PART_CHOICE].choice + 1);
+        break;
+    case SIM_CLAUSE_TOKENS:
+        fleet->tokens = true;
+        break;
     case SIM_CLAUSE_STALE_MAP:
         fleet->stale_map = true;
         break;
@@ -259,6 +268,42 @@ check_fleet(SimReader *self, const SimFleet *fleet, ConfigPlace place)
     }
 }
 
+/* `fleets` are those before it. */
+static void
+check_lww_fleet(SimReader *self, const SimFleet *fleet, const GArray *fleets, ConfigPlace place)
+{
+    if (fleet->tokens &&
+        (fleet->workers != 1 || fleet->pipeline > 1 || fleet->batch > 0 ||
+         fleet->wait_replicas > 0 || fleet->read_replicas || fleet->store != SIM_NONE)) {
+        sim_read_problem(
+            self, place,
+            "a client with `tokens` does one operation after the other: say `think 10ms`, "
+            "without `rate`, `workers`, `pipeline`, `batch`, `wait`, `read replicas` and "
+            "`through`");
+    }
+    if (fleet->shared && (fleet->keys == SIM_KEYS_UNIQUE || fleet->batch > 0)) {
+        sim_read_problem(self, place,
+                         "`shared` needs single keys that are written again: `keys uniform "
+                         "100`, without `batch`");
+    }
+    for (guint i = 0; fleet->shared && i < fleets->len; i++) {
+        const SimFleet *first = &g_array_index(fleets, SimFleet, i);
+
+        if (first->shared &&
+            (first->key_count != fleet->key_count || first->fields != fleet->fields ||
+             first->request_ids != fleet->request_ids || fleet->preload > 0 ||
+             fleet->keys_of != NULL || fleet->hot_on != NULL)) {
+            sim_read_problem(
+                self, place,
+                "this fleet shares the keys of `%s`: give it the same number of keys, `fields` "
+                "and "
+                "`request ids`, and leave `preload`, `only` and `hot ... on` to that one",
+                first->name);
+            return;
+        }
+    }
+}
+
 static void
 read_fleet(SimReader *self, const ConfigNode *node, GArray *fleets)
 {
@@ -305,6 +350,7 @@ read_fleet(SimReader *self, const ConfigNode *node, GArray *fleets)
     fleet.workers =
         fleet.rate == 0 && fleet.workers == 0 && fleet.think.a > 0 ? 1 : fleet.workers;
     check_fleet(self, &fleet, node->key_place);
+    check_lww_fleet(self, &fleet, fleets, node->key_place);
     g_array_append_val(fleets, fleet);
 }
 

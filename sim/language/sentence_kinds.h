@@ -98,6 +98,9 @@ typedef enum SimSentenceKind {
     SIM_CHECK_ONE_VOTE_PER_EPOCH,
     SIM_CHECK_EPOCHS_NEVER_DOWN,
     SIM_CHECK_NO_DELETED_KEY_RETURNS,
+    SIM_CHECK_STAMPS_RISE,
+    SIM_CHECK_CONFLICTS_LISTED,
+    SIM_CHECK_SUMS_AGREE,
     SIM_CHECK_MESSAGES_IN_FLIGHT, /* BOUND */
     SIM_CHECK_BYTES_PER_LINK,     /* BOUND: queued on any one link */
     SIM_CHECK_MEMORY_PER_NODE,    /* BOUND */
@@ -110,6 +113,8 @@ typedef enum SimSentenceKind {
     SIM_CHECK_MOVES_DONE,
     SIM_CHECK_REBALANCE_STATE, /* CHOICE (OrrRebalanceState) [VIEW] */
     SIM_CHECK_NO_STRAY_KEYS,
+    SIM_CHECK_LWW_EQUAL, /* [OF shard] */
+    SIM_CHECK_LAST_WRITE_WINS,
     SIM_CHECK_SLOTS_HAVE_OWNER,  /* every slot exactly one, in every live view */
     SIM_CHECK_SLOTS_HAVE_COPIES, /* BOUND: an owner and so many replicas */
     SIM_CHECK_VIEWS_AGREE,       /* [WHO] */
@@ -170,6 +175,8 @@ typedef enum SimSentenceKind {
     SIM_CHECK_STORE_LOAD,        /* BOUND, ppm of the time before the first fault */
     SIM_CHECK_LOAD_MAX_MEAN,     /* BOUND, ppm */
     SIM_CHECK_STALENESS,         /* [OF] BOUND: the worst read */
+    SIM_CHECK_STALE_READS,       /* [OF] BOUND */
+    SIM_CHECK_UNAVAILABLE_TIME,  /* [OF] BOUND: of the worst client */
     SIM_CHECK_COUNTED_TWICE,     /* BOUND: increments */
     SIM_CHECK_FETCHES_REFUSED,   /* BOUND: by backing stores */
     SIM_CHECK_REFUSALS,          /* [NAME: reason] [OF] BOUND: of clients' operations */
@@ -179,7 +186,14 @@ typedef enum SimSentenceKind {
     /* later issues; parsed and refused */
     SIM_CHECK_COMMITTED_NEVER_CHANGE,
     SIM_CHECK_LINEARIZABLE,
-    SIM_CHECK_LWW_EQUAL,
+
+    /* numbers of lww, each with a BOUND */
+    SIM_CHECK_CONFLICTS,
+    SIM_CHECK_TIES,
+    SIM_CHECK_REFUSED_STAMPS,
+    SIM_CHECK_REBUILDS,
+    SIM_CHECK_TOMBSTONES,
+    SIM_CHECK_SESSION_VIOLATIONS, /* [OF] */
 
     /* numbers of rebalancing, each with a BOUND */
     SIM_CHECK_SLOTS_MOVED, /* ppm of the minimum */

@@ -10,6 +10,18 @@ sim_live_unseen(SimSentenceKind check)
     case SIM_CHECK_MESSAGES_RATE:
     case SIM_CHECK_BYTES_RATE:
         return "live, the network is the machine's own and is not looked into";
+    case SIM_CHECK_STAMPS_RISE:
+    case SIM_CHECK_CONFLICTS_LISTED:
+    case SIM_CHECK_SUMS_AGREE:
+    case SIM_CHECK_LWW_EQUAL:
+    case SIM_CHECK_LAST_WRITE_WINS:
+    case SIM_CHECK_CONFLICTS:
+    case SIM_CHECK_TIES:
+    case SIM_CHECK_REFUSED_STAMPS:
+    case SIM_CHECK_REBUILDS:
+    case SIM_CHECK_TOMBSTONES:
+    case SIM_CHECK_SESSION_VIOLATIONS:
+        return "live, the versions inside of lww members are not watched; use `orrery audit`";
     default:
         return sim_kind_is_of_rebalancing(check) ? "moves of processes are not recorded" : NULL;
     }

@@ -1,4 +1,5 @@
 #include "client.h"
+#include "lww_judge.h"
 #include "operator.h"
 #include "report.h"
 
@@ -185,6 +186,7 @@ sim_report_numbers(FILE *out, SimWorld *world, const SimReportFacts *facts)
     fprintf(out, "\nnumbers\n");
     print_operations(out, world);
     print_writes(out, world);
+    sim_lww_report(out, world);
     print_orders(out, world);
     print_outages(out, world);
     sim_report_movement(out, world);

@@ -430,7 +430,7 @@ preload_one(SimWorld *world, SimClient *client)
             fleet->preload_left--;
             return true;
         }
-        key = fleet->first_key + rank;
+        key = sim_fleet_first_key(fleet, kind) + rank;
     }
     (void)sim_client_issue(world, client, kind, key, true, 0);
     return true;

@@ -105,9 +105,15 @@ first_of_class(const SimFleetState *fleet, KeyClass class)
     uint32_t first = fleet->first_key;
 
     for (KeyClass before = KEY_STRING; before < class; before++) {
-        first += has_class(fleet->spec, before) ? fleet->key_count : 0;
+        first += (fleet->classes >> before & 1) * fleet->key_count;
     }
     return first;
+}
+
+uint32_t
+sim_fleet_first_key(const SimFleetState *fleet, SimOperation kind)
+{
+    return first_of_class(fleet, class_of(fleet->spec, kind));
 }
 
 SimOperation
@@ -166,21 +172,44 @@ zipf_sums(uint32_t count, uint32_t zipf_ppm)
     return sums;
 }
 
+/* Finds the classes of keys that the fleet needs, together with those that it shares them with.
+ * Returns the first of these fleets, which makes the keys. */
+static const SimFleetState *
+find_classes(const SimClients *clients, SimFleetState *fleet)
+{
+    const SimFleetState *maker = fleet;
+
+    for (uint32_t i = clients->fleet_count; i-- > 0;) {
+        const SimFleetState *other = &clients->fleets[i];
+
+        if (other == fleet || (other->spec->shared && fleet->spec->shared)) {
+            maker = other;
+            for (unsigned k = 0; k < KEY_CLASSES; k++) {
+                fleet->classes |= (unsigned)has_class(other->spec, (KeyClass)k) << k;
+            }
+        }
+    }
+    return maker;
+}
+
 void
 sim_fleet_make_keys(SimWorld *world, SimFleetState *fleet)
 {
     const SimFleet *spec = fleet->spec;
+    const SimFleetState *maker = find_classes(world->clients, fleet);
     uint32_t count = spec->keys == SIM_KEYS_ONE ? 1 : spec->key_count;
 
     if (spec->keys == SIM_KEYS_UNIQUE) {
         count = 0;
     }
-    fleet->first_key = sim_history_key_count(world->history);
+    fleet->first_key =
+        maker == fleet ? sim_history_key_count(world->history) : maker->first_key;
     fleet->key_count = count;
     for (KeyClass class = KEY_STRING; class < KEY_CLASSES; class ++) {
         uint32_t serial = 0;
 
-        for (uint32_t i = 0; i < count && has_class(spec, class); i++) {
+        for (uint32_t i = 0; i < count && maker == fleet && (fleet->classes >> class & 1) != 0;
+             i++) {
             uint32_t key = add_key(world, fleet, spec->name, i,
                                    fleet->first_client + i % spec->clients, class, &serial);
 
@@ -292,7 +321,8 @@ sim_client_draw_key(SimWorld *world, SimClient *client, SimOperation kind)
 {
     const SimFleetState *fleet = &world->clients->fleets[client->fleet];
     const SimFleet *spec = fleet->spec;
-    uint32_t clients = spec->clients;
+    uint32_t clients = spec->shared ? 1 : spec->clients;
+    uint32_t own = spec->shared ? 0 : client->number;
     uint32_t first;
 
     if (fleet->key_count == 0) {
@@ -306,10 +336,10 @@ sim_client_draw_key(SimWorld *world, SimClient *client, SimOperation kind)
         return first + rank;
     }
     /* of the keys around it, the one that this client writes */
-    rank = rank - rank % clients + client->number;
+    rank = rank - rank % clients + own;
     for (unsigned i = 0; i < KEY_TRIES; i++, rank += clients) {
         if (rank >= fleet->key_count) {
-            rank = client->number;
+            rank = own;
         }
         if (rank < fleet->key_count && !sim_client_key_is_busy(world->clients, first + rank)) {
             return first + rank;

@@ -85,6 +85,11 @@ sim_client_open(SimWorld *world, SimClient *client)
         spec->retries > 0 ? MIN(spec->timeout_ns, ATTEMPT_MAX_NS) : spec->timeout_ns;
     config.attempts_max = spec->retries + 6; /* redirections are attempts, too */
     config.retry_unanswered = spec->retries > 0;
+    if (sim_client_has_tokens(world, client)) {
+        config.requests_max = SIM_TOKEN_REQUESTS;
+        config.attempts_max = 1; /* another node would not have got the token */
+        config.attempt_ns = spec->timeout_ns;
+    }
     config.read_replicas = spec->read_replicas;
     config.refresh_ns = spec->stale_map ? 0 : config.refresh_ns;
     if (ORR_PLANTED(&world->scenario->settings, NO_BULKHEAD)) {
@@ -101,6 +106,8 @@ sim_client_close(SimClient *client)
 {
     orr_router_free(client->router);
     client->router = NULL;
+    g_clear_pointer(&client->token, g_free);
+    g_clear_pointer(&client->reply, g_free);
 }
 
 static SimPeer *

@@ -30,6 +30,7 @@ typedef struct SimPending {
     bool preload;
     uint32_t worker;    /* of a closed loop, from 1: it waits for this answer; 0: nobody does */
     OrrTime expires_ns; /* of the key, once this write is done; 0: as before */
+    bool token_failed;  /* client_lww.c */
     /* client_batch.c */
     bool leads_batch;       /* the router knows the batch by this id */
     uint32_t next_in_batch; /* an id; 0: none */
@@ -73,6 +74,8 @@ typedef struct SimClient {
     uint32_t cluster;
     GArray *turns;    /* of uint32_t, by worker - 1: answers that it waits for */
     GArray *own_keys; /* of uint32_t: history keys that it wrote with SIM_KEYS_UNIQUE */
+    char *token;      /* of lww, or NULL */
+    uint8_t *reply;   /* that waits for the token */
 } SimClient;
 
 typedef struct SimFleetState {
@@ -80,9 +83,10 @@ typedef struct SimFleetState {
     uint32_t first_client;
     uint32_t first_key; /* of its fixed keys in the history */
     uint32_t key_count;
-    uint64_t *zipf; /* running sums of weights, or NULL */
-    OrrRng rng;     /* arrivals */
-    int64_t rate;   /* per 1,000,000 s, of the whole fleet */
+    unsigned classes; /* bits: strings, hashes, counters; it has key_count of each */
+    uint64_t *zipf;   /* running sums of weights, or NULL */
+    OrrRng rng;       /* arrivals */
+    int64_t rate;     /* per 1,000,000 s, of the whole fleet */
     uint32_t turn;
     uint64_t begun;   /* operations */
     OrrTime limit_ns; /* when the last of `limit` was begun */
@@ -132,6 +136,8 @@ void sim_fleet_make_keys(SimWorld *world, SimFleetState *fleet);
 void sim_fleet_free_keys(SimFleetState *fleet);
 /* What writes the first of its keys: SET, HSET or INCR. */
 SimOperation sim_fleet_first_write(const SimFleet *spec);
+/* The first of the keys that this operation uses. */
+uint32_t sim_fleet_first_key(const SimFleetState *fleet, SimOperation kind);
 SimOperation sim_fleet_draw_operation(const SimFleetState *fleet, OrrRng *rng);
 /* A key for `kind`, or SIM_NONE: none is free to be written. */
 uint32_t sim_client_draw_key(SimWorld *world, SimClient *client, SimOperation kind);
@@ -156,6 +162,16 @@ void sim_batch_issue(SimWorld *world, SimClient *client, SimOperation kind, uint
                      uint32_t worker);
 /* Ends each operation of a batch. False: the request is no batch. */
 bool sim_batch_on_done(SimWorld *world, SimClient *client, const OrrRouterEffect *done);
+
+/* client_lww.c */
+#define SIM_TOKEN_REQUESTS 3u /* for one operation */
+/* The member that a fleet which `asks` or is pinned chooses for a slot; NULL: the owner. */
+const OrrAddress *sim_client_member(SimWorld *world, SimClient *client, uint16_t slot);
+bool sim_client_has_tokens(const SimWorld *world, const SimClient *client);
+/* sim_client_submit() and sim_client_join() for such a client. */
+OrrStatus sim_token_submit(SimWorld *world, SimClient *client, SimPending *pending,
+                           const OrrRouterCommand *command);
+bool sim_token_join(SimClient *client, const OrrRouterEffect *done, OrrRouterEffect *whole);
 
 /* client_wait.c */
 /* Sends the command, and with `waits` a WAIT behind it if the fleet says so. ORR_OK, or

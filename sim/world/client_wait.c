@@ -20,8 +20,15 @@ sim_client_submit(SimWorld *world, SimClient *client, SimPending *pending,
     OrrRouterCommand both[2] = {*command, {.id = command->id | OF_WAIT, .args = words}};
     OrrStatus status;
 
+    if (spec->asks != SIM_ASKS_PRIMARY || spec->pinned) {
+        both[0].to = sim_client_member(world, client,
+                                       sim_history_key_slot(world->history, pending->key));
+    }
+    if (spec->tokens && sim_client_has_tokens(world, client) && !pending->preload) {
+        return sim_token_submit(world, client, pending, both);
+    }
     if (!waits || spec->wait_replicas == 0) {
-        return orr_router_submit(client->router, world->now_ns, command, 1);
+        return orr_router_submit(client->router, world->now_ns, both, 1);
     }
     g_snprintf(replicas, sizeof replicas, "%u", spec->wait_replicas);
     g_snprintf(timeout, sizeof timeout, "%" G_GINT64_FORMAT,
@@ -58,6 +65,9 @@ sim_client_join(SimWorld *world, SimClient *client, const OrrRouterEffect *done,
     SimPending *pending =
         &g_array_index(client->pending, SimPending, (guint)(done->id & ~OF_WAIT) - 1);
 
+    if (spec->tokens) {
+        return sim_token_join(client, done, whole);
+    }
     *whole = *done;
     if (pending->parts == 0) {
         return true;

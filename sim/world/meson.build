@@ -5,6 +5,7 @@ sim_sources += files(
   'client_batch.c',
   'client_keys.c',
   'client_link.c',
+  'client_lww.c',
   'client_place.c',
   'client_query.c',
   'client_wait.c',

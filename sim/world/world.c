@@ -21,6 +21,14 @@ ask_serves(void *context, uint32_t node, uint16_t slot, uint64_t *version)
 }
 
 static bool
+ask_merges(void *context, uint32_t node)
+{
+    const SimHost *host = &((SimWorld *)context)->hosts[node];
+
+    return host->node != NULL && orr_node_lww(host->node) != NULL;
+}
+
+static bool
 ask_next_range(void *context, uint32_t node, uint32_t *cursor, OrrSlotRange *range)
 {
     SimWorld *world = context;
@@ -68,7 +76,8 @@ sim_world_new(const SimScenario *scenario, const SimWorldOptions *options)
     if (options->live != NULL) {
         sim_live_adopt(options->live, world);
     }
-    SimInvariantSources sources = {ask_serves, ask_next_range, sim_judge_on_violation, world};
+    SimInvariantSources sources = {ask_serves, ask_next_range, sim_judge_on_violation, world,
+                                   ask_merges};
 
     world->invariants = sim_invariants_new(world->names, &sources);
     world->story = sim_story_new(world->names);

@@ -4,6 +4,7 @@
 #include "inbox.h"
 #include "judge.h"
 #include "live.h"
+#include "lww_judge.h"
 #include "movement.h"
 #include "mover.h"
 #include "operator.h"
@@ -162,6 +163,7 @@ step(SimHost *host, const OrrEvent *event)
     orr_effects_clear(world->effects);
     status = orr_node_step(host->node, now, event, world->effects);
     world->steps++;
+    sim_lww_on_step(world, host);
     if (event->type == ORR_EVENT_BOOT && status != ORR_OK) {
         sim_story_addf(world->story, SIM_LINE_DECIDED, world->now_ns, "%s does not start: %s",
                        host->spec->name, orr_status_name(status));

@@ -9,6 +9,7 @@
 #include "client.h"
 #include "fault.h"
 #include "judge.h"
+#include "lww_judge.h"
 #include "rebalancer.h"
 #include "tracing.h"
 #include "world.h"
@@ -156,7 +157,7 @@ sim_world_start(SimWorld *world)
 void
 sim_world_on_phase(SimWorld *world)
 {
-    if (!world->formed && sim_world_is_formed(world)) {
+    if (!world->formed && sim_world_is_formed(world) && sim_lww_is_ready(world)) {
         note_formed(world);
     }
     if (world->formed && !world->clients_open) {
@@ -164,7 +165,7 @@ sim_world_on_phase(SimWorld *world)
         sim_clients_preload(world);
     }
     if (world->clients_open && !world->clients_begun && sim_clients_preloaded(world) &&
-        (world->begun || copies_caught_up(world))) {
+        (world->begun || (copies_caught_up(world) && sim_lww_is_ready(world)))) {
         world->clients_begun = true;
         if (!world->begun) {
             begin(world);

@@ -307,9 +307,9 @@ typedef struct OrrLwwChange {
 } OrrLwwChange;
 
 /* For checkers and change feeds: `watch` is called for each change from now on, and must not
- * call the machine. NULL ends that. */
+ * call the machine. NULL ends that. Returns true if the member was watched before. */
 typedef void (*OrrLwwWatchFunc)(void *context, const OrrLwwChange *change);
-ORR_API void orr_lww_watch(OrrLww *lww, OrrLwwWatchFunc watch, void *context);
+ORR_API bool orr_lww_watch(OrrLww *lww, OrrLwwWatchFunc watch, void *context);
 
 ORR_END_DECLS
 

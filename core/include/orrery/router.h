@@ -100,6 +100,11 @@ typedef struct OrrRouterCommand {
     /* For reads that may return old data. The owner answers if `read_replicas` is false or
      * there is no replica. */
     bool by_replica;
+    /* The node to ask first, in place of the owner: with `replication: lww` any member of the
+     * shard. It counts for all commands of this slot in the pipeline. NULL: the owner. */
+    const OrrAddress *to;
+    /* For a command without a key: it travels with the commands of this slot. Or NULL. */
+    const uint16_t *slot;
 } OrrRouterCommand;
 
 /* Submits a pipeline of commands, which are copied. Exactly one DONE effect follows for each.

@@ -1,0 +1,573 @@
+/* States and numbers of lww (lww_judge.h), and the rules that are checked each second. */
+#include "client.h"
+#include "lww_state.h"
+
+#include "data/replication_kind.h"
+
+#include <inttypes.h>
+
+#define UNDER_WAY_NS ORR_NS_PER_S /* a write may take this long to reach all members */
+#define EXPIRY_SLACK_MS 1000      /* a key that expires this soon may be there or not */
+
+static bool G_GNUC_PRINTF(3, 4) no(char *why, size_t size, const char *format, ...)
+{
+    va_list arguments;
+
+    if (why != NULL) {
+        va_start(arguments, format);
+        g_vsnprintf(why, (gulong)size, format, arguments);
+        va_end(arguments);
+    }
+    return false;
+}
+
+/* The next running member of a shard from host `from` on, or NULL. */
+static LwwMember *
+next_member(const SimWorld *world, uint32_t shard, uint32_t from)
+{
+    for (uint32_t i = from; i < world->host_count; i++) {
+        LwwMember *member = &world->judge->lww->members[i];
+
+        if (member->shard == shard && lww_machine(&world->hosts[i]) != NULL &&
+            !world->hosts[i].left) {
+            return member;
+        }
+    }
+    return NULL;
+}
+
+#define EACH_MEMBER(member, world, shard)                                                      \
+    for (LwwMember * (member) = next_member(world, shard, 0); (member) != NULL;                \
+         (member) = next_member(world, shard, (member)->host + 1))
+
+static SimHost *
+host_of(const LwwMember *member)
+{
+    return &member->world->hosts[member->host];
+}
+
+static int64_t
+clock_of(const LwwMember *member)
+{
+    return orr_node_cluster_ms(host_of(member)->node, sim_host_now(host_of(member)));
+}
+
+/* An item as a member shows it to clients. */
+typedef struct Shown {
+    bool present;
+    OrrBytes value;
+    int64_t expire_ms;
+} Shown;
+
+static Shown
+shown_at(const LwwMember *member, const OrrLwwName *name, int64_t wall_ms)
+{
+    const OrrKeyspace *keyspace = orr_node_keyspace(host_of(member)->node);
+    OrrValue value;
+    OrrStatus status = name->is_field
+                           ? orr_keyspace_get_field(keyspace, name->slot, name->key,
+                                                    name->field, wall_ms, &value)
+                           : orr_keyspace_get(keyspace, name->slot, name->key, wall_ms, &value);
+
+    if (status != ORR_OK || (!name->is_field && value.type != ORR_KEY_STRING)) {
+        return (Shown){0};
+    }
+    return (Shown){true, value.value, value.expire_ms};
+}
+
+/* The item with the expiry of a field's hash, or NULL. */
+static const LwwItem *
+hash_of(const SimLww *self, const LwwItem *item)
+{
+    return item->name.is_field ? sim_lww_find_item(self, item->shard,
+                                                   &(OrrLwwName){.slot = item->name.slot,
+                                                                 .key = item->name.key})
+                               : NULL;
+}
+
+bool
+sim_lww_has_expiry(const SimLww *self, const LwwItem *item)
+{
+    const LwwItem *hash = hash_of(self, item);
+
+    return item->expires || (hash != NULL && hash->expires);
+}
+
+static bool
+is_under_way(const SimWorld *world, const LwwItem *item)
+{
+    const LwwItem *hash = hash_of(world->judge->lww, item);
+
+    return world->begun &&
+           world->now_ns - MAX(item->written_ns, hash != NULL ? hash->written_ns : 0) <
+               UNDER_WAY_NS;
+}
+
+/* ---- equal members */
+
+/* Of an item that clients are writing, each member has what the others had a second ago. */
+static bool
+keeps_up(SimWorld *world, LwwItem *item, char *why, size_t size)
+{
+    const LwwWrite *due = NULL;
+
+    EACH_MEMBER(member, world, item->shard)
+    {
+        const LwwWrite *write = sim_lww_copy(item, member)->held;
+
+        while (write != NULL &&
+               (world->now_ns - write->at_ns < UNDER_WAY_NS || write->outdated)) {
+            write = write->parent;
+        }
+        due = sim_lww_order(write, due) > 0 ? write : due;
+    }
+    EACH_MEMBER(member, world, item->shard)
+    {
+        if (due != NULL && !due->dropped &&
+            sim_lww_order(sim_lww_copy(item, member)->latest, due) < 0) {
+            return no(why, size, "%s lacks the write to %s of %.3f s",
+                      host_of(member)->spec->name, item->text,
+                      (double)sim_world_scenario_ns(world, due->at_ns) / 1e9);
+        }
+    }
+    return true;
+}
+
+static bool
+is_equal(SimWorld *world, LwwItem *item, char *why, size_t size)
+{
+    const LwwMember *first = next_member(world, item->shard, 0);
+
+    if (first == NULL || is_under_way(world, item)) {
+        return keeps_up(world, item, why, size);
+    }
+    int64_t wall_ms = clock_of(first) + EXPIRY_SLACK_MS;
+    Shown expected = shown_at(first, &item->name, wall_ms);
+
+    EACH_MEMBER(member, world, item->shard)
+    {
+        Shown shown = shown_at(member, &item->name, wall_ms);
+
+        if (shown.present != expected.present || shown.expire_ms != expected.expire_ms ||
+            !orr_bytes_equal(shown.value, expected.value)) {
+            return no(why, size, "%s and %s differ in %s", host_of(first)->spec->name,
+                      host_of(member)->spec->name, item->text);
+        }
+    }
+    item->equal_in = world->judge->lww->epoch;
+    return true;
+}
+
+/* Items that were equal are read again when they change, when other members run, and at the
+ * end. */
+static void
+note_running(SimWorld *world)
+{
+    SimLww *self = world->judge->lww;
+    uint64_t running = 1;
+
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        running = running * 1000003 +
+                  (lww_machine(&world->hosts[i]) != NULL ? self->members[i].life : 0);
+    }
+    self->epoch += running != self->running || world->ended;
+    self->running = running;
+}
+
+static bool
+items_are_equal(SimWorld *world, uint32_t shard, char *why, size_t size)
+{
+    SimLww *self = world->judge->lww;
+
+    note_running(world);
+    for (guint i = 0; i < self->items->len; i++) {
+        LwwItem *item = g_ptr_array_index(self->items, i);
+
+        if (item->equal_in != self->epoch && (shard == SIM_NONE || item->shard == shard) &&
+            !is_equal(world, item, why, size)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* True for a running node in a shard that has slots. */
+static bool
+has_data(SimHost *host)
+{
+    return host->node != NULL && sim_host_runs(host) && !host->left &&
+           orr_slotmap_count(sim_host_slotmap(host), &sim_host_view(host)->shard) > 0;
+}
+
+static bool
+all_run_lww(SimWorld *world, uint32_t shard, char *why, size_t size)
+{
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        SimHost *host = &world->hosts[i];
+
+        if (lww_machine(host) == NULL && has_data(host) &&
+            (shard == SIM_NONE ||
+             sim_roster_index(world->names, SIM_ROSTER_SHARD, &host->view.shard) == shard)) {
+            return no(why, size, "%s does not run lww", host->spec->name);
+        }
+    }
+    return sim_lww_is_used(world) || no(why, size, "no node runs lww");
+}
+
+bool
+sim_lww_are_equal(SimWorld *world, uint32_t shard, char *why, size_t size)
+{
+    return all_run_lww(world, shard, why, size) && items_are_equal(world, shard, why, size);
+}
+
+bool
+sim_lww_is_ready(SimWorld *world)
+{
+    bool waits = false;
+
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        SimHost *host = &world->hosts[i];
+
+        if (!orr_replication_kind(&host->config.settings)->merges) {
+            return true; /* a shard changes only when all its members want lww */
+        }
+        host->dirty = true;
+        waits |= has_data(host) && !host->view.merging;
+    }
+    return !waits && (!sim_lww_is_used(world) || items_are_equal(world, SIM_NONE, NULL, 0));
+}
+
+/* ---- the last write */
+
+/* A write may outlast a later one that was dropped while its member was away (lww.h). */
+static bool
+may_stay(const SimLww *self, const LwwWrite *held, const LwwWrite *latest)
+{
+    return self->rebuilds > 0 && latest->dropped && held != NULL &&
+           !sim_lww_descends(latest, held);
+}
+
+/* `expiry` is the latest that was set by itself. */
+static bool
+shows(const LwwMember *member, const LwwWrite *write, const OrrNewExpiry *expiry)
+{
+    const LwwItem *hash = hash_of(member->world->judge->lww, write->item);
+    int64_t expire_ms = sim_lww_order_stamps(&expiry->stamp, &write->stamp) > 0
+                            ? expiry->expire_ms
+                            : write->expire_ms;
+    Shown shown = shown_at(member, &write->item->name, clock_of(member));
+
+    if (shown.present) {
+        return sim_client_number_of_value(shown.value) == write->number &&
+               (write->item->name.is_field || shown.expire_ms == expire_ms);
+    }
+    return write->is_delete ||
+           (expire_ms != 0 && expire_ms <= clock_of(member) + EXPIRY_SLACK_MS) ||
+           (hash != NULL && hash->expires) ||
+           (write->dropped && host_of(member)->config.settings.maxmemory > 0);
+}
+
+static bool
+last_wins(SimWorld *world, LwwItem *item, char *why, size_t size)
+{
+    const LwwWrite *last = NULL;
+    OrrNewExpiry expiry = {0};
+
+    EACH_MEMBER(member, world, item->shard)
+    {
+        const LwwCopy *copy = sim_lww_copy(item, member);
+
+        last = sim_lww_order(copy->latest, last) > 0 ? copy->latest : last;
+        expiry = sim_lww_order_stamps(&copy->expiry.stamp, &expiry.stamp) > 0 ? copy->expiry
+                                                                              : expiry;
+    }
+    for (guint i = last != NULL ? last->index + 1 : item->writes->len; i < item->writes->len;
+         i++) {
+        const LwwWrite *write = lww_write_at(item, i);
+
+        if (write->parent == last && sim_lww_order(write, last) < 0 &&
+            write->removed.wall_ms == 0) {
+            return no(why, size, "the write to %s of %.3f s loses to the one that it replaced",
+                      item->text, (double)sim_world_scenario_ns(world, write->at_ns) / 1e9);
+        }
+    }
+    EACH_MEMBER(member, world, item->shard)
+    {
+        if (last != NULL && !shows(member, last, &expiry) &&
+            !may_stay(world->judge->lww, sim_lww_copy(item, member)->held, last)) {
+            return no(why, size, "%s does not show the %s %s of %.3f s",
+                      host_of(member)->spec->name, last->is_delete ? "delete of" : "write to",
+                      item->text, (double)sim_world_scenario_ns(world, last->at_ns) / 1e9);
+        }
+    }
+    return true;
+}
+
+/* Adds what the members have counted since the last call. */
+static void
+count(SimWorld *world)
+{
+    SimLww *self = world->judge->lww;
+
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        OrrLww *machine = lww_machine(&world->hosts[i]);
+        OrrLwwView view;
+
+        if (machine != NULL) {
+            orr_lww_view(machine, &view);
+            self->refused += view.refused - self->members[i].counted.refused;
+            self->rebuilds += view.rebuilds - self->members[i].counted.rebuilds;
+            self->members[i].counted = view;
+        }
+    }
+}
+
+bool
+sim_lww_last_write_wins(SimWorld *world, char *why, size_t size)
+{
+    if (!all_run_lww(world, SIM_NONE, why, size)) {
+        return false;
+    }
+    count(world);
+    for (guint i = 0; i < world->judge->lww->items->len; i++) {
+        LwwItem *item = g_ptr_array_index(world->judge->lww->items, i);
+
+        if (!item->counts && !is_under_way(world, item) && !last_wins(world, item, why, size)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool
+sim_lww_is_listed(const SimWorld *world, size_t op)
+{
+    const LwwItem *item = sim_lww_is_used(world)
+                              ? sim_lww_item_of_call(world, sim_history_at(world->history, op))
+                              : NULL;
+    const LwwWrite *own = NULL;
+
+    for (guint i = 0; item != NULL && i < item->writes->len; i++) {
+        const LwwWrite *write = lww_write_at(item, i);
+
+        own = write->op == op + 1 ? write : own;
+        if (own != NULL && (write->listed || write->agreed_with) &&
+            sim_lww_descends(write, own)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- each second */
+
+static void
+add_to_fingerprint(void *context, const OrrLwwName *name, const OrrVersioned *value)
+{
+    uint64_t of_name[2] = {name->slot, name->is_field};
+
+    for (size_t i = 0; i < name->key.size; i++) {
+        of_name[0] = of_name[0] * 1000003 + name->key.data[i];
+    }
+    for (size_t i = 0; i < name->field.size; i++) {
+        of_name[1] = of_name[1] * 1000003 + name->field.data[i];
+    }
+    ((LwwMember *)context)->fingerprint += orr_versioned_digest(value, of_name);
+}
+
+/* A hash of all items, made by reading them. Members make their sums otherwise. */
+static uint64_t
+fingerprint_of(LwwMember *member)
+{
+    if (member->changed) {
+        member->changed = false;
+        member->fingerprint = 0;
+        orr_lww_slot_items(member->machine, 0, ORR_SLOT_COUNT - 1, add_to_fingerprint, member);
+    }
+    return member->fingerprint;
+}
+
+static void
+check_sums(SimWorld *world, LwwMember *a, LwwMember *b)
+{
+    bool agree = orr_lww_digest(a->machine) == orr_lww_digest(b->machine);
+
+    if (agree != (fingerprint_of(a) == fingerprint_of(b))) {
+        sim_lww_violate(world, SIM_CHECK_SUMS_AGREE, "%s and %s have %s",
+                        host_of(a)->spec->name, host_of(b)->spec->name,
+                        agree ? "equal sums of different data"
+                              : "different sums of equal data");
+    }
+}
+
+/* invariant.h watches primaries. Other members serve without a lease, so they are compared with
+ * each node of another shard that has another map of slots. */
+static void
+check_one_shard(SimWorld *world, SimHost *member, SimHost *other)
+{
+    const OrrNodeView *ours = sim_host_view(member);
+    const OrrNodeView *theirs = sim_host_view(other);
+    uint64_t version;
+
+    if (theirs == NULL || ours->slots_digest == theirs->slots_digest ||
+        orr_id_equal(&ours->shard, &theirs->shard) ||
+        member->spec->cluster != other->spec->cluster) {
+        return;
+    }
+    OrrSlotsRecord claim;
+
+    for (uint32_t cursor = 0;
+         cursor < ORR_SLOT_COUNT && orr_slotmap_next(sim_host_slotmap(member), &cursor,
+                                                     ORR_SLOT_COUNT - 1, &claim) == ORR_OK;) {
+        OrrSlotsRecord rival;
+
+        for (uint32_t at = claim.range.first;
+             orr_id_equal(&claim.shard, &ours->shard) && at <= claim.range.last &&
+             orr_slotmap_next(sim_host_slotmap(other), &at, claim.range.last, &rival) ==
+                 ORR_OK;) {
+            if (sim_host_serves(other, rival.range.first, &version) &&
+                sim_host_serves(member, rival.range.first, &version)) {
+                sim_lww_violate(world, SIM_CHECK_ONE_SERVER_PER_SLOT,
+                                "slot %u is served by %s and by %s of another shard",
+                                rival.range.first, member->spec->name, other->spec->name);
+            }
+        }
+    }
+}
+
+void
+sim_lww_on_second(SimWorld *world)
+{
+    bool checks_sums = false;
+
+    if (!sim_lww_is_used(world)) {
+        return;
+    }
+    count(world);
+    for (uint32_t i = 0; i < world->judge->count; i++) {
+        checks_sums |= world->judge->items[i].check->kind == SIM_CHECK_SUMS_AGREE;
+    }
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        LwwMember *members = world->judge->lww->members;
+
+        for (uint32_t k = 0; lww_machine(&world->hosts[i]) != NULL && k < world->host_count;
+             k++) {
+            check_one_shard(world, &world->hosts[i], &world->hosts[k]);
+            if (checks_sums && k > i && members[k].shard == members[i].shard &&
+                lww_machine(&world->hosts[k]) != NULL) {
+                check_sums(world, &members[i], &members[k]);
+            }
+        }
+    }
+}
+
+/* ---- numbers */
+
+typedef struct Tombstones {
+    const LwwMember *member;
+    int64_t count;
+} Tombstones;
+
+static void
+count_tombstone(void *context, const OrrLwwName *name, const OrrVersioned *value)
+{
+    Tombstones *tombstones = context;
+    const LwwMember *member = tombstones->member;
+    OrrValue key;
+
+    (void)value;
+    tombstones->count +=
+        name->is_field ? !shown_at(member, name, clock_of(member)).present
+                       : orr_keyspace_get(orr_node_keyspace(host_of(member)->node), name->slot,
+                                          name->key, clock_of(member), &key) != ORR_OK;
+}
+
+static int64_t
+most_tombstones(SimWorld *world)
+{
+    int64_t most = 0;
+
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        Tombstones tombstones = {&world->judge->lww->members[i], 0};
+
+        if (lww_machine(&world->hosts[i]) != NULL) {
+            orr_lww_slot_items(tombstones.member->machine, 0, ORR_SLOT_COUNT - 1,
+                               count_tombstone, &tombstones);
+            most = MAX(most, tombstones.count);
+        }
+    }
+    return most;
+}
+
+static void
+count_violations(SimWorld *world, const SimSentence *check, const SimPeriod *period,
+                 SimNumber *number)
+{
+    const GArray *violations = world->judge->lww->violations;
+    SimFilter filter = sim_filter_of(world, check);
+
+    for (guint i = 0; i < violations->len; i++) {
+        const SimCall *call =
+            sim_history_at(world->history, g_array_index(violations, size_t, i));
+
+        if (sim_period_has(world, period, call->invoked_ns) &&
+            sim_filter_passes(world, &filter, call) && number->value++ == 0) {
+            number->at_ns = call->invoked_ns;
+            g_snprintf(number->note, sizeof number->note, "the first: %s of %s, at %s",
+                       sim_operation_name((SimOperation)call->kind),
+                       sim_history_key_text(world->history, call->key, NULL),
+                       sim_check_node_name(world, call->node));
+        }
+    }
+    sim_filter_clear(&filter);
+}
+
+SimNumber
+sim_lww_measure(SimWorld *world, const SimSentence *check, const SimPeriod *period)
+{
+    const SimLww *self = world->judge->lww;
+    SimNumber number = {.known = true, .at_ns = -1};
+
+    if (self == NULL) {
+        return check->kind != SIM_CHECK_SESSION_VIOLATIONS
+                   ? number
+                   : (SimNumber){.at_ns = -1, .note = "no node runs lww"};
+    }
+    count(world);
+    switch ((int)check->kind) {
+    case SIM_CHECK_REFUSED_STAMPS:
+        number.value = (int64_t)self->refused;
+        break;
+    case SIM_CHECK_REBUILDS:
+        number.value = (int64_t)self->rebuilds;
+        break;
+    case SIM_CHECK_TOMBSTONES:
+        number.value = most_tombstones(world);
+        break;
+    case SIM_CHECK_SESSION_VIOLATIONS:
+        count_violations(world, check, period, &number);
+        break;
+    default:
+        for (guint i = 0; i < self->conflicts->len; i++) {
+            const LwwConflict *conflict = &g_array_index(self->conflicts, LwwConflict, i);
+
+            number.value += sim_period_has(world, period, conflict->at_ns) &&
+                            (check->kind == SIM_CHECK_CONFLICTS || conflict->is_tie);
+        }
+    }
+    return number;
+}
+
+void
+sim_lww_report(FILE *out, SimWorld *world)
+{
+    const SimLww *self = world->judge->lww;
+
+    if (self != NULL) {
+        count(world);
+        fprintf(out,
+                "  lww          %u conflicts listed, %" PRIu64 " refused stamps, %" PRIu64
+                " rebuilds, %" PRId64 " tombstones left\n",
+                self->conflicts->len, self->refused, self->rebuilds, most_tombstones(world));
+    }
+}

@@ -1,0 +1,46 @@
+/* lww_judge.h - the checks of `replication: lww`.
+ *
+ * The judge sees each change of an item on each member (orr_lww_watch()), and keeps its own
+ * tree of the writes to that item: the parent of a write is the write that its node held then.
+ *
+ *     1 (n1) --- 2 (n1) --- 4 (n1)       4 knows 2 and 1. 3 and 4 are concurrent: the member
+ *         `----- 3 (n2)                  that replaces 3 by 4 must list a conflict
+ *
+ * It takes stamps as the names of writes and orders them itself. It does not use what members
+ * say about causes (`replaced`, ancestors, version vectors), nor their merge. It reads values
+ * where clients read them, in the node's keyspace. Whether acknowledged writes and increments
+ * are there at the end is for history.h, as with every kind of replication.
+ *
+ *     lww_watch.c   the trees; rules that are checked at each change
+ *     lww_check.c   states, numbers, and rules that are checked each second
+ */
+#ifndef SIM_LWW_JUDGE_H
+#define SIM_LWW_JUDGE_H
+
+#include "check_number.h"
+
+typedef struct SimLww SimLww;
+
+void sim_lww_free(SimLww *lww);
+/* True once a node has run lww. */
+bool sim_lww_is_used(const SimWorld *world);
+
+/* A node was stepped; its effects have yet to be performed. */
+void sim_lww_on_step(SimWorld *world, SimHost *host);
+/* A client's operation has ended: its place in the history. */
+void sim_lww_on_call(SimWorld *world, size_t op);
+void sim_lww_on_second(SimWorld *world);
+
+/* True if every running member that is set to lww takes writes, and all are equal. */
+bool sim_lww_is_ready(SimWorld *world);
+/* True if the running members of a shard, or of all (SIM_NONE), run lww and are equal. */
+bool sim_lww_are_equal(SimWorld *world, uint32_t shard, char *why, size_t size);
+bool sim_lww_last_write_wins(SimWorld *world, char *why, size_t size);
+/* True if the write of this operation, or one that replaced it, lost in a listed conflict. */
+bool sim_lww_is_listed(const SimWorld *world, size_t op);
+/* SIM_CHECK_CONFLICTS to SIM_CHECK_SESSION_VIOLATIONS. */
+SimNumber sim_lww_measure(SimWorld *world, const SimSentence *check, const SimPeriod *period);
+/* A line of the report, if lww was used. */
+void sim_lww_report(FILE *out, SimWorld *world);
+
+#endif

@@ -1,0 +1,121 @@
+/* lww_state.h - the records that lww_watch.c keeps and lww_check.c reads. */
+#ifndef SIM_LWW_STATE_H
+#define SIM_LWW_STATE_H
+
+#include "judge_state.h"
+#include "lww_judge.h"
+
+#include <orrery/lww.h>
+#include <orrery/slots.h>
+
+typedef struct LwwItem LwwItem;
+
+/* A SET or a delete of one item. */
+typedef struct LwwWrite {
+    LwwItem *item;
+    guint index; /* among the writes of the item, in order of time */
+    const struct LwwWrite *parent;
+    OrrStamp stamp;
+    OrrStamp removed; /* OrrWrite.removed */
+    OrrTime at_ns;
+    size_t op;       /* that was under way for the key: its place in the history + 1; or 0 */
+    uint32_t number; /* in the value; 0 for a delete */
+    int64_t expire_ms;
+    bool is_delete;
+    bool is_copy; /* of the parent's value: the client asked only for an expiry */
+    bool unseen;  /* found on a disk; its parent is unknown */
+    bool has_child;
+    bool outdated;    /* its stamp was refused, and a descendant got an earlier one */
+    bool dropped;     /* by some member */
+    bool listed;      /* as a loser, by some member */
+    bool agreed_with; /* a delete that lost to another one */
+} LwwWrite;
+
+/* An item on one host since its last boot. */
+typedef struct LwwCopy {
+    uint32_t host;
+    uint32_t life;          /* LwwMember.life */
+    const LwwWrite *held;   /* now, or until it was dropped */
+    const LwwWrite *latest; /* by stamp, of all that it has held */
+    OrrNewExpiry expiry;    /* the latest that it has held */
+} LwwCopy;
+
+struct LwwItem {
+    uint32_t shard;
+    OrrLwwName name;
+    char *text;        /* for messages */
+    uint32_t key;      /* of the history, or SIM_NONE */
+    GPtrArray *writes; /* of LwwWrite */
+    GArray *copies;    /* of LwwCopy */
+    OrrTime written_ns;
+    bool expires;      /* it has had an expiry by itself */
+    bool counts;       /* it has had increments */
+    uint64_t equal_in; /* SimLww.epoch in which it was found equal on all members; or 0 */
+};
+
+typedef struct LwwMember {
+    SimWorld *world;
+    uint32_t host;
+    OrrLww *machine; /* as of the last step; see lww_machine() */
+    uint32_t life;   /* counts its machines */
+    uint32_t shard;
+    OrrStamp last;      /* that it gave, or found on its disk */
+    uint64_t conflicts; /* of its list, that were checked */
+    OrrLwwView counted; /* its counters that are in SimLww */
+    bool changed;       /* since `fingerprint` was made */
+    uint64_t fingerprint;
+} LwwMember;
+
+typedef struct LwwConflict {
+    OrrTime at_ns;
+    bool is_tie;
+} LwwConflict;
+
+struct SimLww {
+    LwwMember *members; /* by host */
+    GPtrArray *items;
+    /* These tables are looked up, never walked. */
+    GHashTable *by_name;  /* the items */
+    GHashTable *stamps;   /* all that were given */
+    GHashTable *keys;     /* LwwItem.text -> key of the history + 1 */
+    GHashTable *sessions; /* of a client and a key */
+    GArray *ops;          /* of size_t, by key: the last write that began, as LwwWrite.op */
+    size_t ops_read;
+    GPtrArray *unlisted; /* of LwwWrite: lost a conflict in this step */
+    GArray *conflicts;   /* of LwwConflict, one for each loser */
+    GArray *violations;  /* of size_t: operations that broke their session */
+    uint64_t epoch;      /* rises when the members that run change */
+    uint64_t running;    /* a hash of these */
+    uint64_t refused;
+    uint64_t rebuilds;
+};
+
+/* The machine of a running host, or NULL. */
+static inline OrrLww *
+lww_machine(const SimHost *host)
+{
+    return host->node != NULL && sim_host_runs(host) ? orr_node_lww(host->node) : NULL;
+}
+
+static inline LwwWrite *
+lww_write_at(const LwwItem *item, guint index)
+{
+    return g_ptr_array_index(item->writes, index);
+}
+
+/* The order that hlc.h and merge.h document. NULL is before all writes. */
+int sim_lww_order_stamps(const OrrStamp *a, const OrrStamp *b);
+int sim_lww_order(const LwwWrite *a, const LwwWrite *b);
+/* True if `later` is `earlier`, or descends from it. */
+bool sim_lww_descends(const LwwWrite *later, const LwwWrite *earlier);
+/* Lent until the next call for this item. */
+LwwCopy *sim_lww_copy(LwwItem *item, const LwwMember *member);
+LwwItem *sim_lww_find_item(const SimLww *self, uint32_t shard, const OrrLwwName *name);
+/* The item of an operation that a node has answered, or NULL. */
+LwwItem *sim_lww_item_of_call(const SimWorld *world, const SimCall *call);
+/* True if the item, or its hash, has had an expiry by itself. */
+bool sim_lww_has_expiry(const SimLww *self, const LwwItem *item);
+void sim_lww_violate(SimWorld *world, SimSentenceKind check, const char *format, ...)
+    G_GNUC_PRINTF(3, 4);
+
+#endif
