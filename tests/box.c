@@ -250,6 +250,10 @@ perform_store(Box *box, size_t index, const OrrEffect *effect)
         g_byte_array_append(file->bytes, effect->store.bytes.data,
                             (guint)effect->store.bytes.size);
     }
+    if (effect->store.action == ORR_STORE_APPEND && effect->store.sync &&
+        effect->store.op == 0) {
+        file->synced = file->bytes->len;
+    }
     if (effect->store.op != 0 && !node->disk_stalls) {
         stored.stored.op = effect->store.op;
         stored.stored.status = fails ? ORR_IO : ORR_OK;

@@ -403,7 +403,7 @@ may_be_lost(const Run *run, const Write *write)
             shard |= 1u << k;
         }
         if (strike->at == 0 || (strike->nodes & shard) == 0 ||
-            write->acked_at < strike->at - 1100 * MS) {
+            write->acked_at < run->strikes[0].at - 1100 * MS) {
             continue;
         }
         if (strike->fault->kind == POWER_CUT &&

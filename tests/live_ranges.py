@@ -90,14 +90,15 @@ def under_a_flood():
 
 def by_valkey_cli():
     option = "--cluster-use-atomic-slot-migration"
-    if not shutil.which("valkey-cli") or option not in subprocess.getoutput("valkey-cli --cluster help"):
+    if not shutil.which("valkey-cli") or subprocess.run(["valkey-cli", option, "--version"], capture_output=True,
+                                                        check=False).returncode != 0:
         note("(no valkey-cli that moves whole slots)")
         return
     result = subprocess.run(["valkey-cli", "--cluster", "reshard", f"127.0.0.1:{FIRST}", "--cluster-from", node_id(PORTS[2]),
                              "--cluster-to", node_id(FIRST), "--cluster-slots", "2000", "--cluster-yes", option],
                             capture_output=True, timeout=60, check=False)
     check(result.returncode == 0 and [move["state"] for move in moves(PORTS[2])] == [b"completed"],
-          "valkey-cli reshards with one move", result.stdout, result.stderr)
+          "valkey-cli reshards with one move", result.stdout[-600:], result.stderr[-300:])
 
 
 def with_kills():
@@ -125,7 +126,7 @@ def main():
     load = Load(0, PORTS, 100)
     load.start()
     wait_for(lambda: load.count > 200, 10)
-    ask(FIRST, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", 0, 5000, "NODE", node_id(PORTS[1]))
+    ask(FIRST, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE\0", 0, 5000, "NODE", node_id(PORTS[1]))  # as valkey-cli 9.1.0 does
     expect_owner([1], "MIGRATESLOTS moves 5001 slots")
     under_a_flood()
     by_valkey_cli()

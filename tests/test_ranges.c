@@ -730,6 +730,35 @@ test_nonsense_ends_a_move_at_worst(void)
     box_free(box);
 }
 
+/* Seven primaries send to one at about the same time, so voters hear of the claims in any
+ * order. The voters confirm one source at a time, in two round trips of 2 ms at most. */
+static void
+test_many_sources_pause_briefly(void)
+{
+    for (int always = 0; always < 2; always++) {
+        OrrSettings settings = orr_settings_default();
+        Box *box;
+
+        settings.appendfsync = always ? ORR_APPENDFSYNC_ALWAYS : ORR_APPENDFSYNC_EVERYSEC;
+        box = box_new(8, 0, &settings);
+        box_boot_all(box);
+        box_run(box, 20 * SECOND);
+        box->jitter_ns = MS / 2;
+        box->byte_ns = 2000;
+        for (size_t turn = 0; turn < 140; turn++) {
+            size_t slot = (1 + turn % 7) * 2048 + turn;
+
+            T_EQ(say(box, 0, "CLUSTER MIGRATION IMPORT %zu %zu", slot, slot)[0], '$');
+            box_run(box, turn % 7 == 6 ? SECOND : orr_rng_between(&box->rng, 0, 2 * MS));
+        }
+        for (size_t i = 1; i < 8; i++) {
+            T_EQ(orr_node_range_totals(box->nodes[i].node).done, 20);
+            T_EQ(MAX(orr_node_range_totals(box->nodes[i].node).pause_max_ns / MS, 30), 30);
+        }
+        box_free(box);
+    }
+}
+
 static const Test tests[] = {
     TEST(test_both_dialects_move_slots),
     TEST(test_wrong_orders_are_refused),
@@ -751,6 +780,7 @@ static const Test tests[] = {
     TEST(test_the_source_outlives_a_lost_target),
     TEST(test_other_slots_notice_nothing),
     TEST(test_nonsense_ends_a_move_at_worst),
+    TEST(test_many_sources_pause_briefly),
 };
 
 T_MAIN("ranges", tests)

@@ -5,8 +5,9 @@
 
 #include <glib.h>
 
-#define LEASE_HURRY 20      /* times in a heartbeat that a primary without a lease asks */
-#define LEASE_ASKED_MAX 16u /* voters each time */
+#define LEASE_HURRY 20 /* times in a heartbeat that a primary without a lease asks */
+#define ACCORD_AGAIN ORR_NS_PER_MS /* at least, after a refusal */
+#define LEASE_ASKED_MAX 16u        /* voters each time */
 
 static void
 boot(void *owner, OrrTime now_ns)
@@ -80,6 +81,11 @@ on_answer(void *owner, OrrTime sent_ns, OrrMember *peer, const OrrPulse *answer)
         sent_ns > leases->renewed_at && orr_lease_length_waits(leases->context, answer)) {
         orr_members_set_leased(leases->context->members, peer, sent_ns);
         leases->lease_stale = true;
+    } else if (leases->accord_since != 0 && sent_ns > leases->accord_since) {
+        /* As a rule a claim is just on its way to one of the two, and clients wait. The time
+         * until the next request doubles with each refusal. */
+        leases->hurry_at =
+            MIN(leases->hurry_at, sent_ns + MAX(sent_ns - leases->accord_since, ACCORD_AGAIN));
     }
 }
 
@@ -124,7 +130,8 @@ static bool
 ask_soon(OrrLeases *leases, OrrTime now_ns, OrrMember *peer, OrrTime soon, OrrEffects *out)
 {
     bool lately = now_ns - peer->probe.sent < soon / 2 &&
-                  (leases->accord_since == 0 || peer->probe.sent > leases->accord_since);
+                  (leases->accord_since == 0 || (peer->probe.sent > leases->accord_since &&
+                                                 peer->probe.answered < peer->probe.sent));
     bool ask = peer != leases->context->members->self && orr_member_answers(peer) && !lately;
 
     if (ask) {

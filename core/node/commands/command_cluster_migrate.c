@@ -119,6 +119,14 @@ mark_slots(const OrrRangeOrder *order, bool *named)
     return true;
 }
 
+/* valkey-cli 9.1.0 sends this word with a NUL at its end. */
+static bool
+is_slotsrange(OrrBytes word)
+{
+    word.size -= word.size > 0 && word.data[word.size - 1] == '\0';
+    return orr_word_is(word, "slotsrange");
+}
+
 static bool
 parse_orders(OrrCommandContext *context, OrrSlotRange *slots, GArray *orders)
 {
@@ -129,7 +137,7 @@ parse_orders(OrrCommandContext *context, OrrSlotRange *slots, GArray *orders)
     for (size_t at = 2; at < context->arg_count;) {
         OrrRangeOrder order = {.imports = false};
 
-        if (!orr_word_is(context->args[at++], "slotsrange")) {
+        if (!is_slotsrange(context->args[at++])) {
             return refuse(context, "syntax error");
         }
         if (!parse_ranges(context, &at, slots, &order)) {

@@ -206,7 +206,8 @@ struct OrrMoves {
     GPtrArray *in;         /* of OrrArrival, in order of coming */
     GHashTable *staged;    /* GBytes -> OrrArrival; looked up, never iterated */
     GArray *done;          /* of OrrMate: the last transfer of each sender that is over */
-    bool stir;             /* something changed for those who wait */
+    bool in_batch;
+    bool stir; /* something changed for those who wait */
 };
 
 /* move_open.c */
@@ -227,6 +228,9 @@ void orr_open_add_entry(GByteArray *bytes, uint16_t slot, unsigned state, const 
 bool orr_open_decode(OrrNode *node, OrrBytes bytes);
 /* Writes the table, and has the replicas told. */
 void orr_open_changed(OrrNode *node, OrrEffects *out);
+/* Changes between these two calls are written once, at the end. They do not nest. */
+uint64_t orr_open_begin_batch(OrrNode *node);
+void orr_open_end_batch(OrrNode *node, uint64_t batch, OrrEffects *out);
 /* The list for what may be told as soon as the table, or a slot's new owner, is as safe as an
  * acknowledged write: when a killed process would still know it, or with `appendfsync: always`
  * when it is on disk. */

@@ -65,11 +65,13 @@ orr_given_expect(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
     const OrrId *own = &orr_node_self(node)->shard->id;
     uint32_t cursor = claim->range.first;
     OrrSlotsRecord part;
+    uint64_t batch;
 
     if (!orr_id_equal(&claim->shard, own) || !orr_node_is_primary(node) || !has_voters(node) ||
         orr_node_may_lose_data(node)) {
         return;
     }
+    batch = orr_open_begin_batch(node);
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
            ORR_OK) {
         if (orr_id_is_none(&part.shard) || orr_id_equal(&part.shard, own) ||
@@ -84,6 +86,7 @@ orr_given_expect(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
             }
         }
     }
+    orr_open_end_batch(node, batch, out);
 }
 
 static bool
@@ -112,6 +115,8 @@ await(OrrNode *node, OrrEffects *out)
     OrrTime patience = node->context.lease_length.own_ns / 4;
 
     if (has_accord(node)) {
+        uint64_t batch = orr_open_begin_batch(node);
+
         for (guint i = moves->open->len; i-- > 0;) {
             const OrrOpenSlot *open = &g_array_index(moves->open, OrrOpenSlot, i);
 
@@ -119,6 +124,7 @@ await(OrrNode *node, OrrEffects *out)
                 orr_node_slot_changed_hands(node, open->slot, out);
             }
         }
+        orr_open_end_batch(node, batch, out);
         orr_ranges_on_accord(node);
         end(node, 0);
     } else if (node->now.mono_ns - moves->accord_at >= patience) {

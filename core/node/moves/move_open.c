@@ -13,17 +13,33 @@
 #define OPEN_ENTRY_SIZE (2u + 1u + ORR_ID_SIZE + 8u) /* bytes of one, encoded */
 #define GIVEN 4u                                     /* for a state: a gift */
 
+/* The first index whose slot is not below `slot`. */
+static guint
+index_of(const OrrMoves *moves, uint16_t slot)
+{
+    guint low = 0;
+    guint high = moves->open->len;
+
+    while (low < high) {
+        guint middle = (low + high) / 2;
+
+        if (g_array_index(moves->open, OrrOpenSlot, middle).slot < slot) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
 OrrOpenSlot *
 orr_open_find(const OrrMoves *moves, uint16_t slot)
 {
-    for (guint i = 0; i < moves->open->len; i++) {
-        OrrOpenSlot *open = &g_array_index(moves->open, OrrOpenSlot, i);
+    guint at = index_of(moves, slot);
+    OrrOpenSlot *open =
+        at < moves->open->len ? &g_array_index(moves->open, OrrOpenSlot, at) : NULL;
 
-        if (open->slot == slot) {
-            return open;
-        }
-    }
-    return NULL;
+    return open != NULL && open->slot == slot ? open : NULL;
 }
 
 /* O(n): each slot is in the table once, in order, and on its way somewhere. */
@@ -53,11 +69,8 @@ static OrrOpenSlot *
 find_or_add(OrrMoves *moves, uint16_t slot)
 {
     OrrOpenSlot fresh = {.slot = slot};
-    guint at = 0;
+    guint at = index_of(moves, slot);
 
-    while (at < moves->open->len && g_array_index(moves->open, OrrOpenSlot, at).slot < slot) {
-        at++;
-    }
     if (at == moves->open->len || g_array_index(moves->open, OrrOpenSlot, at).slot != slot) {
         g_array_insert_val(moves->open, at, fresh);
     }
@@ -204,21 +217,47 @@ orr_node_moves_sync(OrrNode *node, OrrEffects *out)
                              node->moves->number, out);
 }
 
-void
-orr_open_changed(OrrNode *node, OrrEffects *out)
+static void
+write_table(OrrNode *node, OrrEffects *out)
 {
-    OrrMoves *moves = node->moves;
     g_autoptr(GByteArray) table = orr_open_encode(node);
 
-    moves->number = MAX(moves->number, node->boot.count << 32) + 1;
-    moves->tell_at = node->now.mono_ns;
-    moves->stir = true;
-    node->change++;
     orr_persist_moves(node->persist, orr_bytes(table->data, table->len));
     if (node->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS) {
         orr_node_moves_sync(node, out);
     } else {
         orr_persist_write(node->persist, node->now, out);
+    }
+}
+
+void
+orr_open_changed(OrrNode *node, OrrEffects *out)
+{
+    OrrMoves *moves = node->moves;
+
+    moves->number = MAX(moves->number, node->boot.count << 32) + 1;
+    moves->tell_at = node->now.mono_ns;
+    moves->stir = true;
+    node->change++;
+    if (!moves->in_batch) {
+        write_table(node, out);
+    }
+}
+
+uint64_t
+orr_open_begin_batch(OrrNode *node)
+{
+    g_assert(!node->moves->in_batch);
+    node->moves->in_batch = true;
+    return node->moves->number;
+}
+
+void
+orr_open_end_batch(OrrNode *node, uint64_t batch, OrrEffects *out)
+{
+    node->moves->in_batch = false;
+    if (node->moves->number != batch) {
+        write_table(node, out);
     }
 }
 
@@ -256,7 +295,7 @@ orr_open_clear(OrrNode *node, uint16_t slot, OrrEffects *out)
     OrrSlotsRecord gift = {view.shard, view.version, {slot, slot}};
 
     orr_open_hide(node, slot);
-    for (guint i = 0; i < moves->open->len; i++) {
+    for (guint i = index_of(moves, slot); i < moves->open->len; i++) {
         const OrrOpenSlot *open = &g_array_index(moves->open, OrrOpenSlot, i);
 
         if (open->slot == slot) {

@@ -168,8 +168,8 @@ orr_range_end(OrrNode *node, OrrRangeMove *move)
 /* Deleting */
 
 /* The keyspace drops the slots at once, and frees their memory a little in each step. */
-static void
-flush_range(OrrNode *node, OrrSlotRange range)
+void
+orr_range_flush(OrrNode *node, OrrSlotRange range)
 {
     uint8_t text[4];
     OrrRecord record = {.kind = ORR_RECORD_FLUSH, .value = {text, sizeof text}};
@@ -195,7 +195,7 @@ orr_range_delete(OrrNode *node, const OrrRangeMove *move, bool all)
                      (orr_id_is_none(&owner->shard) && !move->view.imports);
 
         if (all || !stays) {
-            flush_range(node, owner->range);
+            orr_range_flush(node, owner->range);
         }
     }
 }

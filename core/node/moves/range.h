@@ -54,7 +54,8 @@ enum {
     ORR_RANGE_LAST = 1u << 0,      /* SYNC: the source has paused */
     ORR_RANGE_GAP = 1u << 1,       /* ACK: the next chunk is lost */
     ORR_RANGE_NOT_READY = 1u << 2, /* ACK: the target still prepares itself */
-    ORR_RANGE_ON_DISK = 1u << 3,   /* DONE: the target will not forget that it owns the slots */
+    ORR_RANGE_UNKNOWN = 1u << 3,   /* FAILED: the source does not know the move */
+    ORR_RANGE_ON_DISK = 1u << 4,   /* DONE: the target will not forget that it owns the slots */
 };
 
 typedef struct OrrRangeStream OrrRangeStream;
@@ -111,6 +112,7 @@ typedef struct OrrRanges {
     OrrId shard;    /* of this node */
     uint64_t reign; /* the epoch in which this node is primary; or 0 */
     bool due;       /* a step is wanted at once */
+    bool swept;     /* in this reign */
     OrrTime tick_at;
     uint64_t change_seen; /* of the node */
 } OrrRanges;
@@ -171,6 +173,7 @@ void orr_range_fail(OrrNode *node, OrrRangeMove *move, OrrRangeFailure failure,
 void orr_range_forget_failure(OrrRangeMove *move);
 /* Ends the move in the state that its failure says. */
 void orr_range_end(OrrNode *node, OrrRangeMove *move);
+void orr_range_flush(OrrNode *node, OrrSlotRange range);
 /* Deletes the keys of slots that other shards own, or with `all` of all its slots. */
 void orr_range_delete(OrrNode *node, const OrrRangeMove *move, bool all);
 /* The same; the move ends when disk and replicas have that. */
@@ -224,6 +227,8 @@ void orr_range_list(OrrNode *node, OrrRangeMove *move);
 bool orr_range_is_listed_safely(OrrNode *node, const OrrRangeMove *move);
 /* Ends the move, and writes the table without it. */
 void orr_range_unlist(OrrNode *node, OrrRangeMove *move);
+/* A new primary may have got the end of a move as a replica, but not its deletions. */
+void orr_ranges_sweep(OrrNode *node);
 /* This node no longer knows how far the move had come. */
 void orr_range_inherit(OrrNode *node, OrrRangeMove *move);
 

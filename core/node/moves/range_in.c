@@ -17,8 +17,11 @@ static void
 tell_ack(OrrNode *node, OrrRangeMove *move, uint8_t flags, uint64_t round)
 {
     move->in.owes_ack = false;
-    orr_range_tell(node, move, ORR_MESSAGE_RANGE_ACK,
-                   (OrrMove){.index = move->in.next, .number = round, .flags = flags}, false);
+    orr_range_tell(
+        node, move, ORR_MESSAGE_RANGE_ACK,
+        (OrrMove){
+            .index = move->in.next, .number = round, .version = move->version, .flags = flags},
+        false);
 }
 
 /* The source speaks of a move that this node does not receive. */
@@ -232,7 +235,7 @@ orr_range_on_sync(OrrNode *node, OrrRangeMessage *message)
     }
 }
 
-/* The source sends FAILED only if it has made no claim. */
+/* The source sends FAILED if it has made no claim, or knows nothing of the move. */
 void
 orr_range_in_on_failed(OrrNode *node, OrrRangeMessage *message)
 {
@@ -243,7 +246,8 @@ orr_range_in_on_failed(OrrNode *node, OrrRangeMessage *message)
         return;
     }
     orr_range_hear_failure(node, message);
-    if (may_receive(node) && !move->inherited) {
+    if (may_receive(node) && !move->inherited &&
+        (message->head->flags & ORR_RANGE_UNKNOWN) == 0) {
         orr_range_clean(node, move, true);
     }
 }
@@ -293,6 +297,10 @@ answer(OrrNode *node, OrrRangeMove *move)
     if (move->view.state == ORR_RANGE_STARTING && orr_range_is_listed_safely(node, move)) {
         orr_range_enter(node, move, ORR_RANGE_COPYING);
         move->in.owes_ack = true;
+    }
+    if (move->view.state != ORR_RANGE_STARTING &&
+        node->now.mono_ns - move->heard_at > ORR_MOVE_SILENCE) {
+        move->in.owes_ack |= orr_range_is_time(node, move); /* a restarted source answers it */
     }
     /* A late ACK slows the source down to the speed of this shard's replicas. */
     if (move->in.owes_ack && orr_replication_has_room(node->replication, node->now)) {

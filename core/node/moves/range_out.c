@@ -59,6 +59,14 @@ orr_range_on_ack(OrrNode *node, OrrRangeMessage *message)
 {
     OrrRangeMove *move = sending_move(message);
 
+    if (message->move == NULL) {
+        OrrMove head = {.verdict = ORR_RANGE_SOURCE_GONE,
+                        .flags = ORR_RANGE_UNKNOWN,
+                        .version = message->head->version};
+
+        orr_range_tell_failure(node, &message->peer->shard->id, &message->name, head,
+                               "The source has given up, restarted or failed over");
+    }
     if (move == NULL || (message->head->flags & ORR_RANGE_NOT_READY) != 0) {
         return;
     }

@@ -56,12 +56,31 @@ orr_range_unlist(OrrNode *node, OrrRangeMove *move)
     }
     keep_last(claims, CLAIMS_KEPT);
     for (guint i = 0; i < owners->len; i++) {
-        if (g_array_index(owners, OrrSlotsRecord, i).version >= move->version) {
+        if (g_array_index(owners, OrrSlotsRecord, i).version > 0) {
             g_array_append_val(claims, g_array_index(owners, OrrSlotsRecord, i));
         }
     }
     keep_last(claims, CLAIMS_MAX);
     orr_open_changed(node, node->out);
+}
+
+void
+orr_ranges_sweep(OrrNode *node)
+{
+    const GArray *claims = node->transit.ranges->claims;
+
+    for (guint i = 0; i < claims->len; i++) {
+        const OrrSlotsRecord *claim = &g_array_index(claims, OrrSlotsRecord, i);
+
+        for (uint16_t slot = claim->range.first; slot <= claim->range.last; slot++) {
+            OrrId owner = orr_slotmap_get(node->context.slotmap, slot).shard;
+
+            if (!orr_id_is_none(&owner) && !orr_id_equal(&owner, orr_range_own_shard(node)) &&
+                orr_open_find(node->moves, slot) == NULL && orr_ranges_at(node, slot) == NULL) {
+                orr_range_flush(node, (OrrSlotRange){slot, slot});
+            }
+        }
+    }
 }
 
 void
