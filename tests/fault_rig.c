@@ -273,7 +273,8 @@ on_frame(Box *box, size_t from, size_t to, const OrrMessage *message)
         if (strike->fault != NULL && counts && strike->message == run->messages) {
             strike->type = message->type;
             begin_fault(run, strike);
-            arrives &= strike->fault->kind != LOSE;
+            arrives &= strike->fault->kind != LOSE &&
+                       !(strike->fault->kind == KILL && strikes_node(strike, from));
         }
         if (strike->until != 0 && strikes_node(strike, from)) { /* also frames under way */
             arrives &= strike->fault->kind != POWER_CUT &&
@@ -497,6 +498,22 @@ boot(Run *run)
     box->on_frame = on_frame;
 }
 
+/* The cluster must not need a killed node to come back, if a replica can take its place. */
+static void
+check_without_victim(Run *run, const Strike *strike)
+{
+    if ((strike->fault->kind != KILL && strike->fault->kind != MUTE) ||
+        run->box->now_ns < strike->until || run->subject->replicas == 0 ||
+        __builtin_popcount(strike->nodes) != 1 || run->strikes[1].at != 0) {
+        return;
+    }
+    for (const char *tag = FAULT_TAGS; *tag != '\0'; tag++) {
+        if (box_owner(run->box, slot_of(*tag)) < 0) {
+            wrong(run, "slot %u is not served while one node is down", slot_of(*tag));
+        }
+    }
+}
+
 /* Clients write often while messages flow, and now and then while nodes wait. */
 static void
 operate(Run *run)
@@ -523,6 +540,7 @@ operate(Run *run)
             if (run->strikes[i].until != 0) {
                 busy_until = MAX(busy_until, run->strikes[i].at + 20 * MS);
                 healed_at = box->now_ns;
+                check_without_victim(run, &run->strikes[i]);
                 continue_fault(box, &run->strikes[i]);
             }
         }

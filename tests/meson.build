@@ -211,6 +211,7 @@ box_tests = [
   'move_failures',
   'rebalance',
   'ranges',
+  'range_writes',
   'large_values',
   'node_allocations',
 ]
@@ -224,7 +225,7 @@ endforeach
 # each fault at each message of a move of slot ranges; all cases in `./dev sweep`
 test_range_faults = executable('test_range_faults', 'test_range_faults.c', 'fault_rig.c',
   c_args: test_args, link_with: box_lib, include_directories: test_includes, dependencies: test_deps)
-test('range_faults', test_range_faults, args: ['--stride', '13'], suite: 'unit', timeout: 300)
+test('range_faults', test_range_faults, args: ['--stride', '19'], suite: 'unit', timeout: 300)
 if get_option('planted_bugs')
   test('range_plants', test_range_faults, args: '--planted', suite: 'unit', timeout: 300)
 endif
@@ -370,6 +371,8 @@ if get_option('daemon')
   test('live_clocks', find_program('live_clocks.py'), args: [orreryd_exe, other_clock], suite: 'live',
     is_parallel: false, timeout: 90)
   test('live_reshard', find_program('live_reshard.py'), args: orreryd_exe, suite: 'live',
+    is_parallel: false, timeout: 180)
+  test('live_ranges', find_program('live_ranges.py'), args: orreryd_exe, suite: 'live',
     is_parallel: false, timeout: 180)
   test('live_upgrade', find_program('live_upgrade.py'), args: [orreryd_exe, get_option('simulator') ? orrery_exe : []],
     suite: 'live', is_parallel: false, timeout: 900)

@@ -17,14 +17,16 @@ typedef struct Cluster {
     OrrAppendFsync appendfsync;
     OrrVoters voters;
     bool imports;
+    const char *slots;
 } Cluster;
 
 static const Cluster CLUSTERS[] = {
-    {"replicas", 1, 1, ORR_APPENDFSYNC_EVERYSEC, ORR_VOTERS_PRIMARIES, false},
-    {"no-replicas", 0, 1, ORR_APPENDFSYNC_EVERYSEC, ORR_VOTERS_PRIMARIES, true},
-    {"all-vote", 1, 1, ORR_APPENDFSYNC_EVERYSEC, ORR_VOTERS_ALL, false},
-    {"empty-target", 1, 3, ORR_APPENDFSYNC_EVERYSEC, ORR_VOTERS_PRIMARIES, false},
-    {"always", 1, 1, ORR_APPENDFSYNC_ALWAYS, ORR_VOTERS_PRIMARIES, true},
+    {"replicas", 1, 1, ORR_APPENDFSYNC_EVERYSEC, ORR_VOTERS_PRIMARIES, false, SLOTS},
+    {"no-replicas", 0, 1, ORR_APPENDFSYNC_EVERYSEC, ORR_VOTERS_PRIMARIES, true, SLOTS},
+    {"all-vote", 1, 1, ORR_APPENDFSYNC_EVERYSEC, ORR_VOTERS_ALL, false, SLOTS},
+    {"empty-target", 1, 3, ORR_APPENDFSYNC_EVERYSEC, ORR_VOTERS_PRIMARIES, false, SLOTS},
+    {"always", 1, 1, ORR_APPENDFSYNC_ALWAYS, ORR_VOTERS_PRIMARIES, true, SLOTS},
+    {"all-slots", 1, 3, ORR_APPENDFSYNC_EVERYSEC, ORR_VOTERS_PRIMARIES, false, "0 5460"},
 };
 
 static const Cluster *cluster;
@@ -39,9 +41,11 @@ start(Box *box)
 
     box->nodes[target].disk_ns = cluster->replicas == 0 ? 5 * ORR_NS_PER_MS : 0;
     orr_id_format(&box->nodes[target].config.id, id);
-    snprintf(line, sizeof line, "CLUSTER MIGRATESLOTS SLOTSRANGE " SLOTS " NODE %s", id);
+    snprintf(line, sizeof line, "CLUSTER MIGRATESLOTS SLOTSRANGE %s NODE %s", cluster->slots,
+             id);
     if (cluster->imports) {
-        (void)box_command(box, target, "CLUSTER MIGRATION IMPORT " SLOTS);
+        snprintf(line, sizeof line, "CLUSTER MIGRATION IMPORT %s", cluster->slots);
+        (void)box_command(box, target, line);
     } else {
         (void)box_command(box, (size_t)fault_primary(box, 0), line);
     }

@@ -21,19 +21,18 @@ orr_range_out_begin(OrrNode *node, OrrRangeMove *move, bool paced)
     }
 }
 
-/* During the pause only expiry and eviction delete keys; the target does both by itself. */
+/* During the pause only expiry and eviction delete keys; the target does both by itself. These
+ * deletions are sent only if the pause is given up. */
 void
 orr_range_out_on_write(OrrNode *node, OrrRangeMove *move, const OrrRecord *record)
 {
     if (move->out.stream == NULL || move->view.failure != ORR_RANGE_NO_FAILURE) {
         return;
     }
-    if (move->view.state != ORR_RANGE_PAUSED) {
+    if (move->view.state != ORR_RANGE_PAUSED ||
+        ((record->kind == ORR_RECORD_DELETE || record->kind == ORR_RECORD_DELETE_FIELD) &&
+         !orr_node_is_frozen(node, record->slot, record->key))) { /* not by MIGRATE */
         orr_stream_add_write(node, move->out.stream, record);
-    } else if ((record->kind == ORR_RECORD_DELETE || record->kind == ORR_RECORD_DELETE_FIELD) &&
-               !orr_node_is_frozen(node, record->slot, record->key)) { /* not by MIGRATE */
-        orr_stream_add_write(node, move->out.stream,
-                             record); /* sent if the pause is given up */
     } else if (!ORR_PLANTED(&node->config.settings, RANGE_UNPAUSED)) {
         orr_range_fail(node, move, ORR_RANGE_CONFLICT, "A key was written during the pause");
     }
