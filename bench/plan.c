@@ -1,4 +1,4 @@
-/* The planner of slot moves: ms for a plan. */
+/* The planner of slot moves: ms for a plan, and its movement against the lower bound. */
 #include "bench.h"
 
 #include <orrery/orrery.h>
@@ -6,6 +6,29 @@
 #include <stdlib.h>
 
 volatile uint64_t bench_sink;
+
+/* A plan by slots spares slots; the others spare bytes. */
+static double
+moved_to_least(const OrrPlan *plan, OrrPlanMeasure by)
+{
+    return by == ORR_PLAN_SLOTS ? (double)plan->moved_slots / plan->least_slots
+                                : (double)plan->moved_bytes / (double)plan->least_bytes;
+}
+
+static double
+hottest_to_share(const OrrPlan *plan)
+{
+    double most = 0;
+
+    for (size_t i = 0; i < plan->shard_count; i++) {
+        const OrrPlanBalance *shard = &plan->shards[i];
+
+        if (shard->share > 0 && (double)shard->load_after > most * (double)shard->share) {
+            most = (double)shard->load_after / (double)shard->share;
+        }
+    }
+    return most;
+}
 
 /* A tenth of the shards joins, one in fifty is drained. */
 static void
@@ -39,7 +62,8 @@ measure(uint32_t count, OrrPlanMeasure by, const char *name)
         orr_plan_free(plan);
         bench_sink += (uint64_t)orr_plan_new(&input, &plan);
     });
-    printf("%s,%u,%.1f,%u,%u\n", name, count, ns / 1e6, plan->moved_slots, plan->least_slots);
+    printf("%s,%u,%.1f,%u,%u,%.3f,%.3f\n", name, count, ns / 1e6, plan->moved_slots,
+           plan->least_slots, moved_to_least(plan, by), hottest_to_share(plan));
     orr_plan_free(plan);
     free(shards);
     free(owner);
@@ -51,7 +75,7 @@ main(void)
 {
     static const uint32_t counts[] = {10, 100, 1000};
 
-    printf("by,shards,ms,moved_slots,least_slots\n");
+    printf("by,shards,ms,moved_slots,least_slots,moved_to_least,hottest_to_share\n");
     for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
         measure(counts[i], ORR_PLAN_SLOTS, "slots");
         measure(counts[i], ORR_PLAN_BYTES, "bytes");

@@ -16,7 +16,7 @@ orrery - simulate failures of a cluster
 
 *orrery* shrink [options] FILE
 
-*orrery* explore [options]
+*orrery* explore [options] [FILE...]
 
 *orrery* check [options] FILE...
 
@@ -85,6 +85,11 @@ _.yaml_ appended, comes first.
 	from the loss ledger, unless a disk was lost or a node forgotten. Cases that differ only in the names of nodes run once.
 	*explore* prints the smallest case that fails as a file for *orrery run*. Ctrl-C ends it with a summary.
 
+	With a file whose timeline rebalances, *explore* lists the messages of its plans and moves. Then it runs the file once
+	for each message and each of 13 faults: the sender, the receiver or both restart at once, are killed for three node
+	timeouts, or lose power; the sender or the receiver is isolated; the link between them is cut, or delays messages. The
+	expectations of the file judge each case. It prints the number of cases, and commands that repeat those that fail.
+
 *check*
 	Checks files without running them, and reports every mistake with its place and the nearest known word.
 
@@ -142,7 +147,7 @@ _.yaml_ appended, comes first.
 	explore: sizes of clusters, within 3..5.
 
 *-e*, *--events* LIST
-	explore: some of _forget,wipe,restart,hold,cut,kill_; by default all.
+	explore: some of _forget,wipe,restart,hold,cut,kill_; with a file, of _restart,kill,power,cut,hold_; by default all.
 
 *-f*, *--first*
 	explore: stop at the first case that fails, which is the smallest.
@@ -168,7 +173,8 @@ _.yaml_ appended, comes first.
 
 *--set* KEY=VALUE
 	Change a key of the file, or a setting of the nodes. KEY is a dotted path (_cluster.settings.node-timeout=2s_,
-	_timeline.0.20s=kill n2_), or its last part if that is unique. May be repeated.
+	_timeline.0.20s=kill n2_), or its last part if that is unique. The step + appends to a list
+	(_timeline.+.30s=kill n3_). May be repeated.
 
 *--plant* NAME
 	Reintroduce a known bug, to check that it is caught; only in builds with -Dplanted_bugs=true. *orrery explain plants*

@@ -112,6 +112,15 @@ expect 65 'only a number can be measured' "$orrery" compare --measure 'all views
 expect 64 'has no .variants' "$orrery" compare "$first"
 expect 64 'wants KEY=A,B' "$orrery" compare --vary voters "$first"
 
+plan=$root/scenarios/rebalance/every-message.yaml
+expect 0 'cases .3 faults at each of [0-9]+ messages.: [1-9][0-9]* held, 0 failed' "$orrery" explore -e kill --shard 100/200 "$plan"
+# The command that is printed for a failed case fails in the same way.
+expect 1 'when move message 1=kill n1' "$orrery" explore -e kill --first -j 1 --set 'finally.+=no promotion' "$plan"
+expect 1 '✗ no promotion' bash -c "$(grep -m 1 'when move message' "$dir/out")"
+expect 3 'even without a further fault' "$orrery" explore --set 'finally.+=slots moved = 1' "$plan"
+expect 64 'moves no slots' "$orrery" explore "$first"
+expect 64 'with a file, some of' "$orrery" explore -e wipe "$plan"
+
 expect 64 'is not a range within 3..5' "$orrery" explore --nodes 2..9
 expect 64 'there is no "burn"' "$orrery" explore --events kill,burn
 expect 0 '^3 cases of up to 1 events: 3 held, 0 failed' "$orrery" explore -d 1 -n 3 -e cut

@@ -210,7 +210,9 @@ def states_of(draw, text):
     states = [(by, "all slots served"), (by, "every slot has exactly one owner"), (by, "all views agree")]
     if not re.search(r"default: .*(loss|corrupt)", text):
         states.append((by, "all requests succeed for 5s"))
-    if "rebalance" in text:
+    if "rebalance" in text and "bus-extensions: no" in text:
+        pass  # a plan waits until the old nodes are upgraded
+    elif "rebalance" in text:
         states.append((by + PLAN_TIME, "moves of slots are done"))
     elif "migrate" in text:
         states.append((by + 5, "moves of slots are done"))
