@@ -13,7 +13,7 @@
 #include <orrery/event.h>
 
 #define LIVE_WAITS_OCTAVE 16u /* buckets for each power of two: an error of 6 % at most */
-#define LIVE_WAITS_BUCKETS (32u * LIVE_WAITS_OCTAVE)
+#define LIVE_WAITS_BUCKETS ((size_t)32 * LIVE_WAITS_OCTAVE)
 
 /* Begin with all fields 0. */
 typedef struct LiveWaits {

@@ -109,9 +109,10 @@ _.yaml_ appended, comes first.
 
 *rebalance*
 	Shows the plan for a live cluster, asks, and moves the slots, while clients go on. HOST:PORT is any node of a Redis 7, Valkey
-	or *orreryd*(1) cluster. Slots that an earlier run left half moved are finished first. After Ctrl-C, slots that are moving
+	or *orreryd*(1) cluster. Slots that an earlier run left half moved are finished first. A cluster of *orreryd* keeps the
+	plan and goes on after Ctrl-C; see *--attach*, *--pause* and *--abort*. On other servers, after Ctrl-C, slots that are moving
 	are finished, and the same command goes on later; a second Ctrl-C stops at once and says which slots are half moved. The exit
-	code is 0 if all slots have moved, 1 if some could not, and 130 after Ctrl-C.
+	code is 0 if all slots have moved, 1 if some could not, 65 if the cluster refuses the plan or has another, and 130 after Ctrl-C.
 
 *audit*
 	Compares the members of each shard of a Redis, Valkey or *orreryd*(1) cluster while clients go on, and lists the keys that

@@ -209,6 +209,7 @@ test_abort(void)
                  ":1\r\n");
         box_run(box, 2 * S);
         T_EQ(plan_at(box, 2).slots_moving, 1);
+        T_TRUE(plan_at(box, 2).left_ms > 9000 && plan_at(box, 2).left_ms < 15000);
         T_STR_EQ(order(box, 2, "ABORT %s", back ? "ROLLBACK" : "FINISH"), "+OK\r\n");
         T_BEGINS(order(box, 2, "RESUME"), "-ERR ");
         T_STR_EQ(end_at(box, 2, 10), "aborted");
@@ -427,7 +428,9 @@ test_quiet_hours(void)
     T_EQ(plan_at(box, 2).waiting, ORR_REBALANCE_FOR_LEARNING);
     T_STR_EQ(order(box, 2, "ABORT"), "+OK\r\n");
     for (int hour = 0; hour < 24; hour++) {
-        set_keys(box, hour == 1 ? 0 : 20);
+        for (int i = 0; i < 20 && hour != 1; i++) {
+            (void)ask(box, 0, "GET b");
+        }
         box_run(box, 3600 * S);
     }
     T_STR_EQ(ask(box, 3, "CLUSTER FAILOVER"), "+OK\r\n");

@@ -204,6 +204,7 @@ sim_kept_status(SimKept *kept, OrrRebalanceView *view, GError **error)
         .keys_per_s = number(answer, "keys_per_second"),
         .retries = number(answer, "retries"),
         .p99_ns = (OrrTime)MIN(number(answer, "p99_us"), UINT32_MAX) * ORR_NS_PER_US,
+        .left_ms = (int64_t)number(answer, "left_ms"),
         .running_ms = (int64_t)MIN(number(answer, "running_ms"), INT64_MAX / 1000),
     };
     read_names(answer, view);

@@ -25,19 +25,20 @@ rate_of(const SimRebalanceFigures *figures)
                                  : (double)figures->keys / seconds_of(figures);
 }
 
-/* The keys that are left are not known exactly, so slots stand for them. */
 static char *
 time_left(const SimRebalanceFigures *figures)
 {
-    uint32_t left = figures->slots - figures->slots_done - figures->slots_given_up;
-    double spent_s = figures->keys > 0 && rate_of(figures) > 0
-                         ? (double)figures->keys / rate_of(figures)
-                         : seconds_of(figures);
+    uint64_t slots = figures->slots - figures->slots_done - figures->slots_given_up;
+    uint64_t left = figures->keys_expected - MIN(figures->keys_expected, figures->keys) +
+                    slots * ORR_PACE_SLOT_KEYS;
+    uint64_t done = figures->keys + (uint64_t)figures->slots_done * ORR_PACE_SLOT_KEYS;
+    double left_s = (double)figures->left_ms / 1e3;
 
-    return figures->slots_done == 0
-               ? g_strdup("?")
-               : sim_estimate_text(
-                     (OrrTime)(MIN(spent_s * left / figures->slots_done, 1e9) * 1e9));
+    if (figures->version == 0 && done > 0) {
+        left_s = seconds_of(figures) * (double)left / (double)done;
+    }
+    return left_s > 0 || slots == 0 ? sim_estimate_text((OrrTime)(MIN(left_s, 1e9) * 1e9))
+                                    : g_strdup("?");
 }
 
 void

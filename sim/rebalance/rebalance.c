@@ -50,6 +50,11 @@ sim_rebalance_add(SimRebalance *run, const SimMoveRange *range)
     Piece piece = {.range = *range};
 
     run->figures.slots += sim_move_slots(range);
+    for (uint32_t slot = range->first; slot <= range->last; slot++) {
+        uint64_t keys = run->survey->figures->slots[slot].figure[ORR_PLAN_KEYS];
+
+        run->figures.keys_expected += keys != ORR_PLAN_UNKNOWN ? keys : 0;
+    }
     g_array_append_val(run->waiting, piece);
     sim_probe_add(run->probe, range->from);
     sim_probe_add(run->probe, range->to);

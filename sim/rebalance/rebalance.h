@@ -27,8 +27,10 @@ typedef struct SimRebalanceFigures {
     uint32_t slots_given_up;
     uint64_t keys;
     uint64_t bytes;
-    uint64_t keys_per_s; /* at present; only with `version` */
-    const char *waiting; /* why nothing moves; or NULL */
+    uint64_t keys_per_s;    /* at present; only with `version` */
+    int64_t left_ms;        /* the same; 0: not known */
+    uint64_t keys_expected; /* only without `version` */
+    const char *waiting;    /* why nothing moves; or NULL */
     uint32_t retries;
     uint32_t failures[SIM_FAILURES];
     char *last_reason; /* or NULL */

@@ -66,6 +66,7 @@ figures_of(OrrRebalanceView *view)
         .keys = view->keys,
         .bytes = view->bytes,
         .keys_per_s = view->keys_per_s,
+        .left_ms = view->left_ms,
         .retries = (uint32_t)view->retries,
         .last_reason = view->last_reason[0] != '\0' ? view->last_reason : NULL,
         .waiting = waiting_text(view),

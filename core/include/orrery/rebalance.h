@@ -118,6 +118,7 @@ typedef struct OrrRebalanceView {
     int64_t paused_ms;
     /* Time since a key or slot last moved, while the plan runs and waits for no window. */
     int64_t stalled_ms;
+    int64_t left_ms; /* until the end, at the rate of the last seconds; 0: not known */
 } OrrRebalanceView;
 
 /* O(shards of the plan). */

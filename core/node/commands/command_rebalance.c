@@ -77,6 +77,7 @@ add_status(const OrrNode *node, Fields *fields)
     add_number(fields, "running_ms", (uint64_t)view.running_ms);
     add_number(fields, "paused_ms", (uint64_t)view.paused_ms);
     add_number(fields, "stalled_ms", (uint64_t)view.stalled_ms);
+    add_number(fields, "left_ms", (uint64_t)view.left_ms);
 }
 
 void

@@ -90,6 +90,7 @@ typedef struct OrrPlanReport {
     uint32_t load_ppm;
     OrrTime p99_ns;
     OrrTime idle_ns; /* its p99 while nothing moves; 0: not known */
+    uint64_t keys_left;
 } OrrPlanReport;
 
 /* One shard of the plan. */
@@ -120,6 +121,8 @@ typedef struct OrrPlanProgress {
     uint32_t slots;
     uint64_t keys_per_s;
     uint64_t bytes_per_s;
+    uint64_t work_per_s; /* in keys, with ORR_PACE_SLOT_KEYS for a slot; smoothed */
+    uint64_t own_keys;   /* in the slots that this node's shard still has to give */
 } OrrPlanProgress;
 
 typedef struct OrrPlanSource {
@@ -187,7 +190,7 @@ void orr_plan_send(OrrNode *node, const OrrMember *to, OrrMessageType type, cons
 /* The node takes the plan over; the caller commits it to disk. `out` is NULL at boot. */
 void orr_store_adopt(OrrNode *node, OrrKeptPlan *plan, OrrEffects *out);
 /* Adopts and commits a peer's plan, if it is newer. */
-void orr_store_offer(OrrNode *node, OrrBytes encoded, OrrEffects *out);
+void orr_store_offer(OrrNode *node, OrrBytes bytes, OrrEffects *out);
 void orr_store_promise(OrrNode *node, uint64_t ballot);
 /* Sends the plan to the members; voters answer when they have stored it. */
 void orr_store_spread(OrrNode *node, OrrEffects *out);

@@ -31,6 +31,17 @@ orr_progress_renew(OrrNode *node)
     }
 }
 
+static uint64_t
+keys_in(const OrrNode *node, OrrSlotRange range)
+{
+    uint64_t keys = 0;
+
+    for (uint16_t slot = range.first; slot <= range.last; slot++) {
+        keys += orr_keyspace_count_slot(node->keyspace, slot);
+    }
+    return keys;
+}
+
 static void
 count_move(OrrNode *node, const OrrKeptMove *move)
 {
@@ -51,6 +62,8 @@ count_move(OrrNode *node, const OrrKeptMove *move)
         } else if (!orr_id_equal(&part.shard, orr_kept_shard(plan, move->from))) {
             self->elsewhere += size;
             left -= size;
+        } else if (self->own == &self->rows[move->from]) {
+            self->own_keys += keys_in(node, part.range);
         }
     }
     self->rows[move->from].gives = true;
@@ -75,6 +88,7 @@ orr_progress_count(OrrNode *node)
     self->counted_change = change;
     self->counted_shard = *shard;
     self->done = self->elsewhere = 0;
+    self->own_keys = 0;
     for (size_t i = 0; i < row_count(node); i++) {
         self->rows[i].left = self->rows[i].owed = 0;
     }
@@ -120,6 +134,7 @@ send_row(OrrNode *node, const OrrMember *to, const OrrPlanRow *row, uint8_t flag
     orr_put_u32(&writer, row->report.load_ppm);
     orr_put_u64(&writer, (uint64_t)row->report.p99_ns);
     orr_put_u64(&writer, (uint64_t)row->report.idle_ns);
+    orr_put_u64(&writer, row->report.keys_left);
     move.body = orr_bytes(text, writer.used);
     orr_plan_send(node, to, ORR_MESSAGE_PLAN_REPORT, &move, out);
 }
@@ -138,6 +153,7 @@ take_report(OrrReader *reader)
     report.load_ppm = orr_take_u32(reader);
     report.p99_ns = (OrrTime)orr_take_kept_number(reader);
     report.idle_ns = (OrrTime)orr_take_kept_number(reader);
+    report.keys_left = orr_take_kept_number(reader);
     reader->failed |= report.waiting >= ORR_REBALANCE_WAITS;
     return report;
 }
@@ -269,10 +285,14 @@ orr_progress_counts(const OrrNode *node)
 static void
 view_rows(const OrrNode *node, OrrRebalanceView *view)
 {
+    uint64_t work_per_s = node->rebalance->progress.work_per_s;
+    uint64_t work = 0;
+
     for (size_t i = 0; i < row_count(node); i++) {
         const OrrPlanRow *row = &node->rebalance->progress.rows[i];
         const OrrPlanReport *report = &row->report;
 
+        work += report->keys_left + (uint64_t)row->left * ORR_PACE_SLOT_KEYS;
         view->slots_given_up += MIN(report->given_up, row->left);
         if (!orr_progress_hears(node, row)) {
             view->waiting = row->left > 0 ? ORR_REBALANCE_FOR_SOURCE : view->waiting;
@@ -284,6 +304,9 @@ view_rows(const OrrNode *node, OrrRebalanceView *view)
         if (report->level > 0 && (view->level == 0 || report->level < view->level)) {
             view->level = report->level;
         }
+    }
+    if (work_per_s > 0) {
+        view->left_ms = (int64_t)(MIN(work, ORR_KEPT_NUMBER_MAX) * 1000 / work_per_s);
     }
     if (view->slots_moving > 0 || view->state != ORR_REBALANCE_RUNNING) {
         view->waiting = ORR_REBALANCE_NO_WAIT;
@@ -330,11 +353,17 @@ sample(OrrNode *node)
 {
     OrrPlanProgress *self = &node->rebalance->progress;
     uint64_t span_ms = (uint64_t)((node->now.mono_ns - self->sampled_at) / ORR_NS_PER_MS);
+    uint64_t slots = 0;
+    uint64_t work_per_s = 0;
     OrrRebalanceView view;
 
     orr_node_rebalance_view(node, &view);
     self->keys_per_s = (view.keys - self->keys) * 1000 / span_ms;
     self->bytes_per_s = (view.bytes - self->bytes) * 1000 / span_ms;
+    slots = view.slots_done - MIN(view.slots_done, self->slots);
+    work_per_s = self->keys_per_s + slots * ORR_PACE_SLOT_KEYS * 1000 / span_ms;
+    self->work_per_s =
+        self->work_per_s == 0 ? work_per_s : (2 * self->work_per_s + work_per_s) / 3;
     if (view.bytes != self->bytes || view.slots_done != self->slots ||
         view.state != ORR_REBALANCE_RUNNING || view.waiting == ORR_REBALANCE_FOR_WINDOW ||
         view.waiting == ORR_REBALANCE_FOR_LEARNING) {

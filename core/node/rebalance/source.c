@@ -403,7 +403,9 @@ void
 orr_source_report(const OrrNode *node, OrrPlanReport *report)
 {
     const OrrRebalance *self = node->rebalance;
+    uint64_t copied = self->source.slots > 0 ? self->source.keys : 0;
 
+    report->keys_left = self->progress.own_keys - MIN(self->progress.own_keys, copied);
     report->moving = self->source.slots;
     report->waiting = self->source.waiting;
     report->level = self->source.pace != NULL ? orr_pace_level(self->source.pace) : 0;
