@@ -57,7 +57,7 @@ void live_clients_push(LiveClients *clients, uint64_t client, OrrBytes bytes);
 /* True if the client is on this machine, by its address. */
 bool live_clients_is_local(const LiveClients *clients, uint64_t client);
 /* Bytes of replies that wait for a client. `clients` is a LiveClients: see OrrHostProbe. */
-size_t live_clients_unread_size(void *clients, uint64_t client);
+size_t live_clients_unread_size(void *clients, uint64_t id);
 /* Takes no new ones. */
 void live_clients_stop(LiveClients *clients);
 

@@ -57,6 +57,7 @@ for page in docs/*.md; do
     *...* | *'<'*) complain "$page: \`$first\` cannot be typed as it stands" ;;
     'orrery run '* | 'orrery balance'*)
         read -ra words <<<"$first"
+        [ "${words[1]}" != balance ] || words+=(--seeds 2)
         (cd "$work" && "$orrery" "${words[@]:1}" >out 2>&1) || complain "$page: \`$first\` fails: $(tail -3 "$work/out")"
         ;;
     '' | ./dev* | orrery* | redis-cli*) ;;

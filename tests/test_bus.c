@@ -1,6 +1,7 @@
 /* What nodes say to each other, in bytes: nothing is lost on the way, and nothing damaged gets
  * through. */
 #include "check.h"
+#include "wire/contact.h"
 
 #include "bus_samples.h"
 
@@ -514,7 +515,33 @@ test_bus_tells_the_size_of_a_frame_from_its_header(void)
     T_EQ(orr_bus_frame_size(orr_bytes(frame, whole), &size), ORR_MALFORMED);
 }
 
+/* Addresses for clients arrive as they were sent. They are refused if they are cut off, or if
+ * they would end a line of an answer. */
+static void
+test_bus_carries_contacts(void)
+{
+    OrrContact sent = {
+        .ipv4 = "192.0.2.7", .ipv6 = "2001:db8::7", .port = 7, .tls_port = 65535};
+    OrrContact got;
+    uint8_t room[ORR_CONTACT_SIZE_MAX];
+    OrrBytes bytes;
+
+    memset(sent.zone, 'z', sizeof sent.zone - 1);
+    bytes = orr_contact_encode(&sent, room);
+
+    T_TRUE(orr_contact_decode(bytes, &got));
+    T_STR_EQ(got.ipv6, sent.ipv6);
+    T_STR_EQ(got.zone, sent.zone);
+    T_EQ(got.tls_port, 65535);
+    for (size_t size = 0; size < bytes.size; size++) {
+        T_TRUE(!orr_contact_decode(orr_bytes(room, size), &got));
+    }
+    room[bytes.size - 1] = '\n';
+    T_TRUE(!orr_contact_decode(bytes, &got));
+}
+
 static const Test TESTS[] = {
+    TEST(test_bus_carries_contacts),
     TEST(test_bus_messages_arrive_as_they_were_sent),
     TEST(test_bus_refuses_every_flipped_bit),
     TEST(test_bus_refuses_every_other_length),
