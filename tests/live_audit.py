@@ -225,6 +225,7 @@ def across_cut(cluster):
     first, _, last = cluster.servers
     last.cut_off(cluster.servers[:2])
     for member in (first, last):
+        member.ask("LWW", "RESET")  # the load has filled the list of conflicts
         member.ask("SET", "{b}both", member.name)
     last.ask("DEL", "{b}lost")
     said = audit(cluster, "--timeout", "2s", "--repair")
