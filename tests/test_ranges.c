@@ -99,6 +99,23 @@ test_old_nodes_are_named(void)
     }
 }
 
+/* With last write wins all members take writes, so no primary could pause them. */
+static void
+test_last_write_wins_is_refused(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.replication = ORR_REPLICATION_LWW;
+    box = rig_of(&settings, 0);
+    T_TRUE(
+        g_pattern_match_simple("-ERR *lww*", ask(box, TARGET, "CLUSTER MIGRATION IMPORT 0 5")));
+    T_TRUE(g_pattern_match_simple(
+        "-ERR *lww*",
+        say(box, SOURCE, "CLUSTER MIGRATESLOTS SLOTSRANGE 0 5 NODE %s", id_of(box, TARGET))));
+    box_free(box);
+}
+
 /* The copy goes as far as it is allowed, and waits there for any length of time. */
 static void
 test_the_caller_sets_the_pace(void)
@@ -341,6 +358,7 @@ static const Test tests[] = {
     TEST(test_both_dialects_move_slots),
     TEST(test_wrong_orders_are_refused),
     TEST(test_old_nodes_are_named),
+    TEST(test_last_write_wins_is_refused),
     TEST(test_the_caller_sets_the_pace),
     TEST(test_staged_keys_are_invisible),
     TEST(test_staged_keys_do_not_expire),

@@ -184,6 +184,9 @@ bool orr_range_barrier_passed(const OrrNode *node, const OrrRangeMove *move);
 bool orr_range_is_time(const OrrNode *node, OrrRangeMove *move);
 /* True if the other primary was silent for long, has failed, or leads in a later epoch. */
 bool orr_range_peer_is_gone(const OrrNode *node, const OrrRangeMove *move, uint64_t epoch);
+/* True if no member of the other shard will answer: all have failed, or the primary has and the
+ * shard owns no slots, so that no replica takes over. */
+bool orr_range_peer_is_lost(const OrrNode *node, const OrrRangeMove *move);
 /* True if the slot map has changed since the last call. */
 bool orr_range_sees_new_map(const OrrNode *node, OrrRangeMove *move);
 /* Asks the voters to confirm this shard's slots; true once they have. */

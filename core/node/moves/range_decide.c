@@ -42,7 +42,7 @@ keep_slots(OrrNode *node, OrrRangeMove *move)
     uint64_t epoch = orr_node_self(node)->shard->epoch;
 
     if (move->inherited && epoch == move->epoch && !move->out.queried &&
-        !orr_node_shard_is_dead(node, &move->shard)) {
+        !orr_range_peer_is_lost(node, move)) {
         if (orr_range_is_time(node, move)) {
             orr_range_tell(node, move, ORR_MESSAGE_RANGE_QUERY, (OrrMove){0}, true);
         }

@@ -137,7 +137,7 @@ has_outcome(OrrNode *node, OrrRangeMove *move)
         move->in.given == orr_range_count_owned(node, move, orr_range_own_shard(node), 0)) {
         return true;
     }
-    if (orr_node_shard_is_dead(node, &move->shard) &&
+    if (orr_range_peer_is_lost(node, move) &&
         orr_range_count_owned(node, move, &move->shard, 0) == 0) {
         note_outcome(node, move, epoch);
         return true;
