@@ -164,7 +164,7 @@ move_under_writes(OrrHashSlotBy hash_slot_by, OrrRng *rng)
 static void
 test_all_kinds_of_data_move_under_writes(void)
 {
-    OrrRng rng = orr_rng_new(t_seed(1));
+    OrrRng rng = orr_rng_new(t_seed(4));
 
     move_under_writes(ORR_HASH_SLOT_BY_KEY, &rng);
     move_under_writes(ORR_HASH_SLOT_BY_FIELD, &rng);
@@ -177,7 +177,7 @@ test_a_spread_hash_stays_whole(void)
     Box *box = rig_with(ORR_HASH_SLOT_BY_FIELD, 1);
 
     for (size_t asked = SOURCE; asked <= OTHER; asked++) {
-        for (OrrTime after = 4 * MS; after < 12 * MS; after += MS / 8) {
+        for (OrrTime after = 6 * MS; after < 14 * MS; after += MS / 8) {
             bool deletes = after / (MS / 8) % 2 == 0;
 
             (void)ask(box, OTHER, "HSET h a 1 b 2 c 3 f 4");

@@ -226,6 +226,22 @@ test_a_full_target(void)
     box_free(box);
 }
 
+/* When the source deletes the keys, they are also on the disk of the target's replica. */
+static void
+test_replicas_sync_the_copy(void)
+{
+    Box *box = rig();
+
+    set_keys(box, 10);
+    box_run(box, 100 * MS);
+    start(box, ORR_RANGE_UNLIMITED);
+    await_state(box, SOURCE, ORR_RANGE_CLEANING);
+    box_cut_power(box, TARGET_REPLICA);
+    box_boot(box, TARGET_REPLICA);
+    T_EQ(orr_keyspace_count_slot(keys_of(box, TARGET_REPLICA), SLOT_NUMBER), 10);
+    box_free(box);
+}
+
 /* A target whose disk fails does not get the slots. */
 static void
 test_a_failed_disk_at_the_target(void)
@@ -254,7 +270,7 @@ test_flushall_and_cancel_at_any_moment(void)
         size_t outcomes[2] = {0, 0};
         Box *box = rig();
 
-        for (OrrTime after = MS; after < 14 * MS; after += MS / 2) {
+        for (OrrTime after = MS; after < 16 * MS; after += MS / 2) {
             size_t owner;
 
             set_keys(box, 20);
@@ -363,6 +379,7 @@ static const Test tests[] = {
     TEST(test_staged_keys_are_invisible),
     TEST(test_staged_keys_do_not_expire),
     TEST(test_a_full_target),
+    TEST(test_replicas_sync_the_copy),
     TEST(test_a_failed_disk_at_the_target),
     TEST(test_flushall_and_cancel_at_any_moment),
     TEST(test_the_source_outlives_a_lost_target),

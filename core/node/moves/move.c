@@ -403,7 +403,7 @@ on_open(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffects *o
     }
     answer.number = moves->number;
     orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_OPEN_ACK, &answer,
-                  orr_open_written(node, out));
+                  orr_ranges_table_taken(node, out));
 }
 
 /* What this node has told since its restart is no news to a replica that knows a later number,

@@ -99,6 +99,8 @@ typedef struct OrrRangeMove {
         uint64_t next;  /* chunk */
         uint64_t piece; /* our number of the large value that is arriving; or 0 */
         bool owes_ack;
+        bool replicas_sync; /* the table asks the replicas to sync their logs */
+        bool replicas_synced;
         uint64_t given_in; /* the source's epoch in its last OUTCOME; or 0 */
         uint32_t given;    /* slots that this shard owned then */
     } in;

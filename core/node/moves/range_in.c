@@ -291,6 +291,26 @@ give_up(OrrNode *node, OrrRangeMove *move)
     }
 }
 
+/* The keys may be years old, and the source deletes them. So the replicas sync the copy, too:
+ * one that takes over and loses its power then loses only the last second of writes. */
+static bool
+replicas_have_synced(OrrNode *node, OrrRangeMove *move)
+{
+    const OrrMember *self = orr_node_self(node);
+
+    if (move->in.replicas_synced || move->view.bytes == 0 || orr_node_may_lose_data(node) ||
+        (self->shard->mates == self && self->next_mate == NULL)) {
+        move->in.replicas_synced = true;
+    } else if (!move->in.replicas_sync) {
+        move->in.replicas_sync = true;
+        orr_range_list(node, move);
+    } else if (orr_range_is_listed_safely(node, move)) {
+        move->in.replicas_sync = false;
+        move->in.replicas_synced = true;
+    }
+    return move->in.replicas_synced;
+}
+
 static void
 answer(OrrNode *node, OrrRangeMove *move)
 {
@@ -308,7 +328,8 @@ answer(OrrNode *node, OrrRangeMove *move)
     }
     if (move->sync > 0 && !move->stored && orr_node_leads(node) &&
         (!node->data.log_file.restarting || orr_node_may_lose_data(node)) &&
-        orr_range_barrier_passed(node, move) && orr_range_is_listed_safely(node, move)) {
+        orr_range_barrier_passed(node, move) && replicas_have_synced(node, move) &&
+        orr_range_is_listed_safely(node, move)) {
         move->stored = true;
         orr_range_tell(node, move, ORR_MESSAGE_RANGE_STORED, (OrrMove){.number = move->sync},
                        false);

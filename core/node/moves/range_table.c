@@ -15,7 +15,7 @@
 #define CLAIMS_MAX 4096u /* with those of the last one; the oldest are dropped */
 
 enum { SLOTS = 5, PEER, MOVE, CLAIM };
-enum { IMPORTS = 1u << 0, GIVEN = 1u << 1 };
+enum { IMPORTS = 1u << 0, GIVEN = 1u << 1, SYNC = 1u << 2 };
 
 void
 orr_range_list(OrrNode *node, OrrRangeMove *move)
@@ -117,9 +117,11 @@ orr_ranges_encode(const OrrNode *node, GByteArray *table)
                                view->slots[k].last);
         }
         orr_open_add_entry(table, 0, PEER, &move->shard, move->epoch);
-        orr_open_add_entry(
-            table, (uint16_t)((view->imports ? IMPORTS : 0) | (move->out.given ? GIVEN : 0)),
-            MOVE, &view->name, move->version);
+        orr_open_add_entry(table,
+                           (uint16_t)((view->imports ? IMPORTS : 0) |
+                                      (move->out.given ? GIVEN : 0) |
+                                      (move->in.replicas_sync ? SYNC : 0)),
+                           MOVE, &view->name, move->version);
     }
 }
 
@@ -200,6 +202,7 @@ learn_move(OrrNode *node, const Reading *reading, bool from_disk)
     move->version = entry->number;
     move->epoch = reading->peer.number;
     move->listed = true;
+    move->in.replicas_sync = (entry->slot & SYNC) != 0;
     move->out.given = (entry->slot & GIVEN) != 0;
     orr_range_inherit(node, move);
     for (size_t i = 0; move->out.given && i < move->view.range_count; i++) {
@@ -267,4 +270,23 @@ orr_ranges_decode(OrrNode *node, OrrBytes table, bool from_disk)
             learn_move(node, &reading, from_disk);
         }
     }
+}
+
+OrrEffects *
+orr_ranges_table_taken(OrrNode *node, OrrEffects *out)
+{
+    const OrrRanges *ranges = node->transit.ranges;
+    bool everysec = node->config.settings.appendfsync == ORR_APPENDFSYNC_EVERYSEC;
+    OrrEffects *written = orr_open_written(node, out);
+
+    for (guint i = 0; everysec && ranges != NULL && i < ranges->running->len; i++) {
+        if (((const OrrRangeMove *)g_ptr_array_index(ranges->running, i))->in.replicas_sync) {
+            uint64_t op;
+
+            (void)orr_node_sync_data(node, out);
+            op = node->data.log_file.sync_op;
+            return op != 0 ? orr_gate_hold(node->gate, op, NULL, NULL, 0) : written;
+        }
+    }
+    return written;
 }
