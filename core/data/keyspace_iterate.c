@@ -215,6 +215,10 @@ walk_hash(Walk *walk, const OrrEntry *entry)
     while (hash.small && orr_small_field_next(&hash.fields, &field)) {
         (void)tell_field(walk, entry, &field);
     }
+    if (walk->keyspace->notes_parts && !walk->cursor->with_deleted) {
+        return true; /* an EXPIRE would reach the slot of the hash's name; the fields have it
+                        too */
+    }
     /* an expiry that is set, or was taken away after all fields were written, has a version of
      * its own */
     if ((walk->cursor->with_deleted && entry->version > 0) ||

@@ -172,7 +172,7 @@ ORR_API uint32_t orr_keyspace_next_slot(const OrrKeyspace *keyspace, uint32_t fr
 
 /* Hides the keys of a slot, or shows them again. Hidden keys do not exist for count,
  * count_expiring, mean_ttl_ms, next_slot, scan, random, digest, eviction and the search for
- * expired keys. Functions that are given the slot, and iterations, still see them. O(1). */
+ * expired keys, nor for lookups. Iterations and functions on a whole slot see them. O(1). */
 ORR_API void orr_keyspace_hide_slot(OrrKeyspace *keyspace, uint16_t slot, bool hidden);
 ORR_API bool orr_keyspace_is_hidden(const OrrKeyspace *keyspace, uint16_t slot);
 

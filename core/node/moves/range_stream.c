@@ -39,7 +39,6 @@ struct OrrRangeStream {
     size_t sent_size;
     size_t range; /* that the cursor is in */
     OrrKeyspaceCursor cursor;
-    bool by_field;
     GByteArray *last_hash; /* its name, to count it once */
     uint32_t last_slot;
     uint64_t keys_end; /* the allowance ends when the view has these counts */
@@ -65,7 +64,6 @@ orr_stream_new(const OrrNode *node, OrrRangeMove *move, bool paced)
     stream->move = move;
     stream->window = CLAMP(share, WINDOW_MIN, WINDOW_MAX);
     stream->cursor = orr_keyspace_cursor(move->view.slots[0].first, move->view.slots[0].last);
-    stream->by_field = node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD;
     stream->last_hash = g_byte_array_new();
     stream->last_slot = ORR_SLOT_COUNT;
     stream->keys_end = stream->bytes_end = paced ? 0 : ORR_RANGE_UNLIMITED;
@@ -168,9 +166,6 @@ copy_record(const OrrRecord *record, void *context)
 {
     OrrRangeStream *stream = context;
 
-    if (stream->by_field && record->kind == ORR_RECORD_EXPIRE) {
-        return; /* it would reach the slot of the hash's name; the fields have the expiry too */
-    }
     stream->move->view.keys += begins_key(stream, record);
     add(stream, record, record->value.size > ORR_RANGE_CHUNK_SIZE ? record->blob : NULL, false);
 }
