@@ -364,6 +364,33 @@ test_loads_are_balanced(void)
     check_loads(113, 39);
 }
 
+/* Slots that differ only by chance move in long ranges, not one here and one there. */
+static void
+test_noise_does_not_cut_the_map_up(void)
+{
+    OrrRng rng = orr_rng_new(t_seed(3));
+    Cluster *cluster = cluster_of(5);
+
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        uint64_t keys = 1 + orr_rng_below(&rng, 12);
+
+        cluster->owner[slot] = (uint16_t)(slot * 3 / ORR_SLOT_COUNT);
+        cluster->slots[slot].figure[ORR_PLAN_KEYS] = keys;
+        cluster->slots[slot].figure[ORR_PLAN_BYTES] = keys * (MB + orr_rng_below(&rng, MB / 4));
+    }
+    for (int by = ORR_PLAN_KEYS; by <= ORR_PLAN_BYTES; by++) {
+        OrrPlan *plan = NULL;
+
+        memset(cluster->input.mix, 0, sizeof cluster->input.mix);
+        cluster->input.mix[by] = 1;
+        plan = plan_of(cluster);
+        expect(cluster, plan, "");
+        T_TRUE(plan->move_count <= plan->moved_slots / 50);
+        orr_plan_free(plan);
+    }
+    free(cluster);
+}
+
 /* The checker rejects plans that are wrong in one way each. */
 static void
 test_wrong_plans_are_rejected(void)
@@ -673,11 +700,17 @@ test_bad_input_is_refused(void)
 }
 
 static const Test TESTS[] = {
-    TEST(test_counts_move_the_least),    TEST(test_loads_are_balanced),
-    TEST(test_wrong_plans_are_rejected), TEST(test_order_of_shards_does_not_matter),
-    TEST(test_room_is_never_exceeded),   TEST(test_unknown_sizes_need_any_room),
-    TEST(test_hot_slot_stays),           TEST(test_threshold),
-    TEST(test_slots_stay_in_their_zone), TEST(test_bound_holds_on_small_clusters),
+    TEST(test_counts_move_the_least),
+    TEST(test_loads_are_balanced),
+    TEST(test_wrong_plans_are_rejected),
+    TEST(test_order_of_shards_does_not_matter),
+    TEST(test_room_is_never_exceeded),
+    TEST(test_unknown_sizes_need_any_room),
+    TEST(test_hot_slot_stays),
+    TEST(test_noise_does_not_cut_the_map_up),
+    TEST(test_threshold),
+    TEST(test_slots_stay_in_their_zone),
+    TEST(test_bound_holds_on_small_clusters),
     TEST(test_bad_input_is_refused),
 };
 

@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#define BLOCK_SHARDS_MAX 256u /* more shards have short ranges anyway */
+
 static int
 compare_shards(gconstpointer a, gconstpointer b, gpointer data)
 {
@@ -322,21 +324,69 @@ is_better(const Planner *self, const Planner *than)
                                                   : moved_bytes(self) < moved_bytes(than);
 }
 
-/* The first search keeps neighbouring slots together. If that costs too much, a second one
- * takes each slot by itself, and the better plan counts. */
+/* Orders the slots by the load for the cost of their whole block. */
+static void
+sort_blocks(Planner *self, uint32_t size)
+{
+    g_autofree int64_t *load = g_new0(int64_t, ORR_SLOT_COUNT);
+    g_autofree int64_t *cost = g_new0(int64_t, ORR_SLOT_COUNT);
+
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        load[slot - slot % size] += self->load[slot];
+        cost[slot - slot % size] += self->cost[slot];
+    }
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        load[slot] = load[slot - slot % size];
+        cost[slot] = cost[slot - slot % size];
+    }
+    orr_planner_sort(load, cost, false, self->order);
+}
+
+/* Every client loads the slot map, so thousands of ranges cost more than a few bytes. This
+ * searches with ever smaller blocks of slots, and takes the first plan that is not poor. */
+static bool
+rebalance_blocks(Planner *self, uint64_t least_bytes)
+{
+    static const uint32_t sizes[] = {ORR_SLOT_COUNT, 32, 4};
+    size_t shards_size = (self->count + 1) * sizeof *self->shards;
+
+    for (size_t i = 0; i < G_N_ELEMENTS(sizes); i++) {
+        g_autofree Planner *trial = g_memdup2(self, sizeof *self);
+        g_autofree Shard *shards = g_memdup2(self->shards, shards_size);
+
+        trial->shards = shards;
+        sort_blocks(trial, sizes[i]);
+        orr_planner_rebalance(trial);
+        if (!is_poor(trial, least_bytes)) {
+            memcpy(self->owner, trial->owner, sizeof self->owner);
+            memcpy(self->shards, shards, shards_size);
+            return true;
+        }
+    }
+    return false;
+}
+
+/* If blocks fail, one search keeps similar neighbours together. If that costs too much, a
+ * second one takes each slot by itself, and the better plan counts. */
 static void
 rebalance(Planner *self)
 {
     g_autofree uint64_t *cost = g_new(uint64_t, ORR_SLOT_COUNT);
     g_autofree Planner *other = g_memdup2(self, sizeof *self);
     size_t shards_size = (self->count + 1) * sizeof *self->shards;
+    uint64_t least_bytes = 0;
 
-    other->shards = g_memdup2(self->shards, shards_size);
     for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
         cost[slot] = orr_planner_bytes(self, slot);
     }
+    least_bytes = self->counts ? 0 : orr_planner_bound(self, cost, true);
+    if (least_bytes > 0 && self->count <= BLOCK_SHARDS_MAX &&
+        rebalance_blocks(self, least_bytes)) {
+        return;
+    }
+    other->shards = g_memdup2(self->shards, shards_size);
     orr_planner_rebalance(self);
-    if (!self->counts && is_poor(self, orr_planner_bound(self, cost, true))) {
+    if (!self->counts && is_poor(self, least_bytes)) {
         orr_planner_sort(other->load, other->cost, false, other->order);
         orr_planner_rebalance(other);
         if (is_better(other, self)) {
