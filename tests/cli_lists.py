@@ -88,6 +88,6 @@ with tempfile.TemporaryDirectory() as work:
         check(run("", "slot", keys=as_bytes(form))[1] == slots, f"slot finds the keys of {form[:40]!r}")
         said = run(form, "balance", "--keys", "list", "--algorithms", "jump", "--nodes", "2", "--csv")[2]
         check(said.endswith(f"keys: 2, requests: {1502 if form in COUNTS else 2}; the first key is 'foo'"), "and so does balance", said)
-    for form in b"key\ncount\n", b'["a",1]\n["a",2]\n', b"a,b\nkey,b\n", b"key|a\nkey|b\n":
+    for form in b"key\ncount\n", b'["a",1]\n["a",2]\n', b"a,b\nkey,b\n", b"key|a\nkey|b\n", b'type;"key\nhash;foo\n':
         check(run("", "slot", keys=form)[1] == run("", "slot", *form.split())[1], f"these stay keys: {form!r}")
 finish()

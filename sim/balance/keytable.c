@@ -43,9 +43,10 @@ sim_keytable_is(const SimSheet *sheet)
     const char *newline = memchr(sheet->text, '\n', sheet->size);
     SimSheet first = {.text = sheet->text,
                       .size = newline == NULL ? 0 : (size_t)(newline - sheet->text)};
+    size_t columns = sim_sheet_count_columns(sheet, COLUMNS);
 
-    return is_json_list(sheet) || sim_sheet_count_columns(sheet, COLUMNS) == 2 ||
-           (sim_sheet_count_columns(&first, COLUMNS) == 1 &&
+    return is_json_list(sheet) || columns == 2 ||
+           (columns == 1 && sim_sheet_count_columns(&first, COLUMNS) == 1 &&
             memchr(first.text, '|', first.size) == NULL);
 }
 

@@ -279,7 +279,7 @@ static Heading
 find_heading(const SimSheet *sheet, SimColumnNames names)
 {
     Cursor cursor = {sheet->text, sheet->text + MIN(sheet->size, SAMPLE_SIZE), 1, 0, false};
-    Heading best = {.count = 0};
+    Heading best = {.start = cursor};
 
     for (; cursor.line <= SIM_SHEET_TITLES_MAX + 1 && cursor.at < cursor.end; cursor.line++) {
         const char *newline = memchr(cursor.at, '\n', (size_t)(cursor.end - cursor.at));
