@@ -251,9 +251,10 @@ def test_lww():
     members[1].plant({b"{b}lost": b"{b}more", b"name-1": b"name-2"})
     said = audit(cluster, "{b}lost", "--repair")
     check(said["result"] == "repaired" and members[1].ask("GET", "{b}lost") == b"here", "a member gets back a key that it has lost", said)
+    check(members[1].says("lww_items_damaged:2", "INFO", "lww"), "altered names are counted as damage")
     said = audit(cluster, "--repair", "--from", members[0])
     check(said["result"] == "repaired" and members[1].ask("GET", "{b}more") is None and
-          members[1].ask("HMGET", "{b}hash", "name-1", "name-2") == [b"v", None], "--from removes what only another member has", said)
+          members[1].ask("HMGET", "{b}hash", "name-1", "name-2") == [b"v", None], "--from restores the field, and no altered name stays", said)
     check(members[0].says("no export", "AUDIT", "MERGE", "\x07junk"), "AUDIT MERGE refuses other bytes")
     check(members[0].ask("AUDIT", "SYNC") == b"OK", "AUDIT SYNC")
     need(lambda: members[0].says("asked", "AUDIT", "HISTORY"), "it compares")

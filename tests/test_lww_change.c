@@ -196,6 +196,132 @@ test_back_waits_for_all_writes(void)
     box_free(box);
 }
 
+/* A replica is set back to lww at each moment of a change to async, also while it is cut off
+ * and with a restart. No write that it acknowledges is lost, and in the end it takes writes
+ * again. */
+static void
+test_a_replica_is_set_back(void)
+{
+    int taken = 0;
+
+    for (int run = 0; run < 15; run++) {
+        Box *box = boot_async();
+        int count = 0;
+
+        all_want(box, true);
+        box_run(box, 2 * SECOND);
+        all_want(box, false);
+        box_run(box, run / 3 * MS);
+        if (run % 3 > 0) {
+            isolate(box, 2);
+        }
+        want(box, 2, true);
+        if (run % 3 == 2) {
+            restart(box, 2);
+        }
+        for (int i = 0; i < 10; i++) {
+            count += box_command(box, 2, "INCR n")[0] == ':';
+            box_run(box, MS);
+        }
+        heal(box);
+        check_data(box, count);
+        T_EQ(say(box, 2, "SET k v")[0] == 'O', count_lww(box) == 3);
+        taken += count;
+        box_free(box);
+    }
+    T_TRUE(taken > 0);
+}
+
+/* The same while another member keeps the shard from changing. */
+static void
+test_a_promise_is_recalled(void)
+{
+    Box *box = boot_async();
+
+    all_want(box, true);
+    box_run(box, 2 * SECOND);
+    want(box, 0, false);
+    want(box, 2, false);
+    box_run(box, SECOND);
+    want(box, 2, true);
+    T_HAS(say(box, 2, "INCR n"), "MOVED");
+    T_STR_EQ(say(box, 2, "INCR n"), "1");
+    box_free(box);
+}
+
+static void
+write_at_random(Box *box, OrrRng *rng)
+{
+    static const char *const LINES[] = {"SET k# 1",
+                                        "SET k# 2 EX 9000",
+                                        "APPEND k# 3",
+                                        "INCR k#",
+                                        "DEL k#",
+                                        "EXPIRE k# 8000",
+                                        "PERSIST k#",
+                                        "HSET k# a 1 b 2",
+                                        "HSET k# c 3",
+                                        "HDEL k# a",
+                                        "HDEL k# b c",
+                                        "HEXPIRE k# 7000 FIELDS 1 a",
+                                        "DEL k#\nHSET k# d 4 a 5",
+                                        "HDEL big #",
+                                        "HSET big # new",
+                                        "EXPIRE big 900#"};
+    g_autoptr(GString) line = g_string_new(LINES[orr_rng_below(rng, G_N_ELEMENTS(LINES))]);
+    g_autofree char *number = g_strdup_printf("%u", (unsigned)orr_rng_below(rng, 40));
+
+    g_string_replace(line, "#", number, 0);
+    (void)box_command(box, 0, line->str);
+}
+
+/* Members convert their data in many steps, and serve meanwhile. All get the items that
+ * recovery makes of the same data at once. */
+static void
+test_conversion_in_steps(void)
+{
+    OrrRng rng = orr_rng_new(t_seed(1));
+
+    for (int by_field = 0; by_field < 2; by_field++) {
+        OrrSettings settings = lww_settings();
+        uint64_t digest;
+        Box *box;
+
+        settings.replication = ORR_REPLICATION_ASYNC;
+        settings.hash_slot_by = by_field ? ORR_HASH_SLOT_BY_FIELD : ORR_HASH_SLOT_BY_KEY;
+        box = boot(1, settings);
+        want(box, 1, true);
+        (void)say(box, 0, "SET flushed 1");
+        (void)say(box, 0, "FLUSHALL");
+        for (int i = 0; i < 2500; i++) {
+            g_autofree char *line =
+                g_strdup_printf("SET s%d v\nHSET %s %d v", i, i < 200 ? "big" : "bigger", i);
+
+            (void)box_command(box, 0, line);
+        }
+        want(box, 0, true);
+        for (int i = 0; i < 600; i++) {
+            write_at_random(box, &rng);
+            box_run(box, MS / 50);
+        }
+        box_run(box, SECOND);
+        want(box, 2, true);
+        box_run(box, 3 * MS);
+        T_HAS(box_command(box, 0, "INFO lww"), "a member still converts its data");
+        for (int i = 0; i < 100 && count_lww(box) < 3; i++) {
+            box_run(box, MS / 2);
+        }
+        T_REQUIRE(count_lww(box) == 3);
+        digest = orr_lww_digest(orr_node_lww(box->nodes[2].node));
+        T_EQ(orr_lww_digest(orr_node_lww(box->nodes[0].node)), digest);
+        T_EQ(orr_lww_digest(orr_node_lww(box->nodes[1].node)), digest);
+        isolate(box, 0);
+        restart(box, 0);
+        T_EQ(orr_lww_digest(orr_node_lww(box->nodes[0].node)), digest);
+        box_free(box);
+    }
+}
+
 /* A value that lww cannot hold keeps the shard async, and INFO says so. */
 static void
 test_a_large_value_is_not_lost(void)
@@ -271,6 +397,8 @@ static const Test tests[] = {
     TEST(test_crashes_during_a_change),   TEST(test_a_replica_is_behind),
     TEST(test_back_waits_for_all_writes), TEST(test_a_large_value_is_not_lost),
     TEST(test_reset_deletes_nothing),     TEST(test_random_changes),
+    TEST(test_a_replica_is_set_back),     TEST(test_a_promise_is_recalled),
+    TEST(test_conversion_in_steps),
 };
 
 T_MAIN("lww_change", tests)

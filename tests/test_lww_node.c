@@ -269,6 +269,64 @@ test_eviction_is_no_delete(void)
     box_free(box);
 }
 
+/* FLUSHALL also deletes the keys that its member has evicted, at once or after a cut. It keeps
+ * the writes that this member had not seen. */
+static void
+test_flushall_of_evicted_keys(void)
+{
+    for (int cut = 0; cut < 2; cut++) {
+        OrrSettings settings = lww_settings();
+        Box *box = boot(1, settings);
+
+        settings.maxmemory = 1u << 20;
+        settings.maxmemory_policy = ORR_EVICTION_ALLKEYS_LRU;
+        T_EQ(box_event(box, 1, &(OrrEvent){.type = ORR_EVENT_SETTINGS, .settings = &settings}),
+             ORR_OK);
+        (void)say(box, 1, "HSET h f v;INCRBY n 5;SET s old");
+        for (int i = 0; i < 100; i++) {
+            (void)say(box, 1, "SETRANGE k%d 9999 x", i);
+        }
+        T_STR_EQ(say(box, 1, "EXISTS h;EXISTS n;EXISTS s"), "0 0 0");
+        if (cut) {
+            isolate(box, 1);
+        }
+        (void)box_command(box, 0, "SET k0 unseen");
+        T_STR_EQ(say(box, 1, "FLUSHALL;HSET h g w;INCR n;SET s new"), "OK 1 1 OK");
+        heal(box);
+        restart(box, 2);
+        box_run(box, 5 * SECOND);
+        T_EVERYWHERE(box, "DBSIZE;HKEYS h;GET n;GET s;GET k0", "4 g 1 new unseen");
+        box_free(box);
+    }
+}
+
+/* A member makes room for the writes of others as fast as they arrive. */
+static void
+test_eviction_keeps_up_with_mates(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box = box_new(1, 1, &settings);
+    uint64_t most = 0;
+
+    box->nodes[1].config.settings.maxmemory = 1u << 20;
+    box->nodes[1].config.settings.maxmemory_policy = ORR_EVICTION_ALLKEYS_LRU;
+    box_boot_all(box);
+    box_run(box, 6 * SECOND);
+    for (int i = 0; i < 12; i++) {
+        g_autoptr(GString) line = g_string_new("MSET");
+
+        for (int k = 0; k < 1000; k++) {
+            g_string_append_printf(line, " {a}%d:%d %040d", i, k, k);
+        }
+        T_STR_EQ(box_command(box, 0, line->str), "+OK\r\n");
+        box_run(box, MS);
+        most = MAX(most, box_view(box, 1).key_count);
+    }
+    box_run(box, SECOND);
+    T_TRUE(most > 1000 && most < box_view(box, 1).key_count * 5 / 4);
+    box_free(box);
+}
+
 /* On the small side of a cut, where no election is possible, clients are sent to members on
  * that side. */
 static void
@@ -483,6 +541,8 @@ static const Test tests[] = {
     TEST(test_transactions),
     TEST(test_refusals),
     TEST(test_eviction_is_no_delete),
+    TEST(test_flushall_of_evicted_keys),
+    TEST(test_eviction_keeps_up_with_mates),
     TEST(test_clients_get_reachable_members),
     TEST(test_read_levels),
     TEST(test_tokens),

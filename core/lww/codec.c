@@ -16,19 +16,30 @@ enum {
     PARTS_END = 1 << 9,
 };
 
+#define NUMBER_SIZE_MAX 10u
+#define STAMP_SIZE_MAX (ORR_ID_SIZE + 2 * NUMBER_SIZE_MAX)
+#define SHARE_SIZE_MAX (STAMP_SIZE_MAX + 5 * NUMBER_SIZE_MAX)
+/* of a value without its shares, ancestors and string */
+#define FRAME_SIZE_MAX (4 * STAMP_SIZE_MAX + 6 * NUMBER_SIZE_MAX)
 #define TIME_MAX (UINT64_C(1) << 61)
+
+/* Returns the end of the number. */
+static uint8_t *
+write_number(uint8_t *to, uint64_t value)
+{
+    for (; value > 0x7f; value >>= 7) {
+        *to++ = (uint8_t)(value | 0x80);
+    }
+    *to = (uint8_t)value;
+    return to + 1;
+}
 
 void
 orr_put_number(GByteArray *bytes, uint64_t value)
 {
-    uint8_t all[10];
-    guint size = 0;
+    uint8_t all[NUMBER_SIZE_MAX];
 
-    do {
-        all[size++] = (uint8_t)((value & 0x7f) | (value > 0x7f ? 0x80 : 0));
-        value >>= 7;
-    } while (value != 0);
-    g_byte_array_append(bytes, all, size);
+    g_byte_array_append(bytes, all, (guint)(write_number(all, value) - all));
 }
 
 void
@@ -69,28 +80,41 @@ orr_put_marks(GByteArray *bytes, const Marks *marks)
     }
 }
 
-static void
-put_stamp(GByteArray *bytes, const OrrStamp *stamp)
+static uint8_t *
+write_bytes(uint8_t *to, OrrBytes value)
 {
-    g_byte_array_append(bytes, stamp->node.bytes, ORR_ID_SIZE);
-    orr_put_number(bytes, stamp->incarnation);
-    orr_put_number(bytes, orr_mark_of(stamp));
+    to = write_number(to, value.size);
+    if (value.size > 0) {
+        memcpy(to, value.data, value.size);
+    }
+    return to + value.size;
 }
 
-static void
-put_shares(GByteArray *bytes, const OrrVersioned *value)
+static uint8_t *
+write_stamp(uint8_t *to, const OrrStamp *stamp)
 {
-    orr_put_number(bytes, value->share_count);
+    memcpy(to, stamp->node.bytes, ORR_ID_SIZE);
+    to += ORR_ID_SIZE;
+    to = write_number(to, stamp->incarnation);
+    to = write_number(to, orr_mark_of(stamp));
+    return to;
+}
+
+static uint8_t *
+write_shares(uint8_t *to, const OrrVersioned *value)
+{
+    to = write_number(to, value->share_count);
     for (size_t i = 0; i < value->share_count; i++) {
         const OrrCounterShare *share = &value->shares[i];
 
-        put_stamp(bytes, &share->stamp);
-        orr_put_number(bytes, share->number);
-        orr_put_number(bytes, share->count);
-        orr_put_number(bytes, (uint64_t)share->sum);
-        orr_put_number(bytes, share->known_count);
-        orr_put_number(bytes, (uint64_t)share->known_sum);
+        to = write_stamp(to, &share->stamp);
+        to = write_number(to, share->number);
+        to = write_number(to, share->count);
+        to = write_number(to, (uint64_t)share->sum);
+        to = write_number(to, share->known_count);
+        to = write_number(to, (uint64_t)share->known_sum);
     }
+    return to;
 }
 
 static int
@@ -115,36 +139,42 @@ orr_put_versioned(GByteArray *bytes, const OrrVersioned *value)
 {
     const OrrWrite *write = &value->write;
     int parts = parts_of(value);
+    size_t most = FRAME_SIZE_MAX + value->share_count * SHARE_SIZE_MAX + write->ancestors.size +
+                  write->bytes.size;
+    uint8_t *to;
 
-    orr_put_number(bytes, (uint64_t)parts);
+    g_byte_array_set_size(bytes, bytes->len + (guint)most);
+    to = bytes->data + bytes->len - most;
+    to = write_number(to, (uint64_t)parts);
     if (parts & HAS_STAMP) {
-        put_stamp(bytes, &write->stamp);
+        to = write_stamp(to, &write->stamp);
     }
     if (parts & HAS_REPLACED) {
-        put_stamp(bytes, &write->replaced);
+        to = write_stamp(to, &write->replaced);
     }
     if (parts & HAS_OWN_REPLACED) {
-        orr_put_number(bytes, orr_mark_of(&write->replaced));
+        to = write_number(to, orr_mark_of(&write->replaced));
     }
     if (parts & HAS_ANCESTORS) {
-        orr_put_bytes(bytes, write->ancestors);
+        to = write_bytes(to, write->ancestors);
     }
     if (parts & HAS_EXPIRE_MS) {
-        orr_put_number(bytes, (uint64_t)write->expire_ms);
+        to = write_number(to, (uint64_t)write->expire_ms);
     }
     if (parts & HAS_SHARES) {
-        put_shares(bytes, value);
+        to = write_shares(to, value);
     }
     if (parts & HAS_EXPIRY) {
-        put_stamp(bytes, &value->expiry.stamp);
-        orr_put_number(bytes, (uint64_t)value->expiry.expire_ms);
+        to = write_stamp(to, &value->expiry.stamp);
+        to = write_number(to, (uint64_t)value->expiry.expire_ms);
     }
     if (parts & HAS_REMOVED) {
-        put_stamp(bytes, &write->removed);
+        to = write_stamp(to, &write->removed);
     }
     if (parts & IS_STRING) {
-        orr_put_bytes(bytes, write->bytes);
+        to = write_bytes(to, write->bytes);
     }
+    g_byte_array_set_size(bytes, (guint)(to - bytes->data));
 }
 
 OrrBytes
@@ -164,7 +194,7 @@ uint64_t
 orr_get_number(OrrLwwReader *reader)
 {
     OrrBytes rest = reader->rest;
-    size_t most = reader->failed ? 0 : MIN(rest.size, 10);
+    size_t most = reader->failed ? 0 : MIN(rest.size, NUMBER_SIZE_MAX);
     uint64_t value = 0;
 
     for (size_t i = 0; i < most; i++) {

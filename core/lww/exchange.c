@@ -77,6 +77,36 @@ orr_lww_covers(OrrLww *lww, OrrBytes token)
     return ORR_OK;
 }
 
+/* Deleting the keys that another member has evicted */
+
+OrrBytes
+orr_lww_seen(OrrLww *lww)
+{
+    return begin_result(lww, lww->seen);
+}
+
+static void
+list_seen(OrrLww *self, const Item *item, void *names)
+{
+    if (orr_lww_is_within(self->read[0], &item->value)) {
+        orr_lww_list_valued(self, item, names);
+    }
+}
+
+OrrStatus
+orr_lww_remove_seen(OrrLww *lww, OrrNow now, OrrBytes seen)
+{
+    g_autoptr(GByteArray) names = g_byte_array_new();
+
+    if (!read_token(seen, lww->read[0])) {
+        return ORR_MALFORMED;
+    }
+    lww->now = now;
+    orr_lww_walk_slots(lww, 0, ORR_SLOT_COUNT - 1, list_seen, names);
+    orr_lww_each(lww, names, orr_lww_remove, NULL);
+    return ORR_OK;
+}
+
 /* Exports: seen | items */
 
 OrrBytes

@@ -3,17 +3,25 @@
  *     key     slot * 2 + 1 for fields, u16 | the client's key
  *     value   digest u64 | the value, as orr_put_versioned() has it
  *
- * The digest needs no secret, since the sums hash it with theirs.
+ * The digest needs no secret, since the sums hash it with theirs. Its first 16 bits depend
+ * only on the name, so that recovery can tell a damaged name from a damaged value.
  */
 #include "lww/member.h"
+#include "lww/sums.h"
 #include "placement/bits.h"
 #include "placement/siphash.h"
+#include "wire/decimal.h"
 
 #include <orrery/slots.h>
 
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
+#define NAME_BITS (UINT64_C(0xffff) << 48) /* of a digest */
 #define PREFIX_SIZE 2u
 #define DIGEST_SIZE 8u
-#define SCAN_STEP 8u /* fields at a time, in search of a live one */
+#define PREFETCH_KEY_SIZE 128u /* longer keys are not prefetched */
+#define SCAN_STEP 8u           /* fields at a time, in search of a live one */
 /* The host may have dropped a hash that expires this soon: its clock is read apart. */
 #define SOON_MS 1000
 
@@ -31,8 +39,7 @@ orr_lww_name(const OrrLww *self, OrrBytes key, const OrrBytes *field)
 bool
 orr_lww_fits(const OrrLwwName *name, OrrBytes value)
 {
-    return name->key.size + PREFIX_SIZE <= ORR_KEY_SIZE_MAX &&
-           name->field.size <= ORR_KEY_SIZE_MAX &&
+    return name->key.size <= ORR_LWW_KEY_SIZE_MAX && name->field.size <= ORR_KEY_SIZE_MAX &&
            name->key.size + name->field.size + value.size <= ORR_LWW_VALUE_SIZE_MAX;
 }
 
@@ -43,14 +50,18 @@ orr_lww_hash(const OrrLww *self, const OrrLwwName *name)
                                  name->is_field ? &name->field : NULL);
 }
 
+static void
+put_prefix(uint8_t *key, unsigned prefix)
+{
+    key[0] = (uint8_t)prefix;
+    key[1] = (uint8_t)(prefix >> 8);
+}
+
 static OrrBytes
 stored_key(OrrLww *self, const OrrLwwName *name, bool of_fields)
 {
-    unsigned prefix = name->slot * 2u + of_fields;
-
     g_byte_array_set_size(self->key, PREFIX_SIZE);
-    self->key->data[0] = (uint8_t)prefix;
-    self->key->data[1] = (uint8_t)(prefix >> 8);
+    put_prefix(self->key->data, name->slot * 2u + of_fields);
     orr_put_raw(self->key, name->key);
     return orr_lww_bytes(self->key);
 }
@@ -125,6 +136,29 @@ orr_lww_has_fields(OrrLww *self, const OrrLwwName *name)
     OrrValue hash;
 
     return find_fields(self, name, &hash);
+}
+
+void
+orr_lww_prefetch(OrrLww *lww, const OrrKeyRef *keys, size_t count)
+{
+    uint8_t bytes[ORR_PREFETCH_MAX][PREFIX_SIZE + PREFETCH_KEY_SIZE];
+    OrrKeyRef stored[ORR_PREFETCH_MAX] = {0};
+    size_t used = 0;
+
+    for (size_t i = 0; i < MIN(count, ORR_PREFETCH_MAX); i++) {
+        uint16_t slot = keys[i].slot % ORR_SLOT_COUNT;
+        OrrBytes key = keys[i].key;
+
+        if (key.size > 0 && key.size <= PREFETCH_KEY_SIZE) {
+            put_prefix(bytes[used], slot * 2u);
+            memcpy(bytes[used] + PREFIX_SIZE, key.data, key.size);
+            stored[used] = (OrrKeyRef){{bytes[used], PREFIX_SIZE + key.size}, slot};
+            used++;
+            __builtin_prefetch(&lww->sums->sums[slot]);
+            __builtin_prefetch(&lww->sums->counts[slot]);
+        }
+    }
+    orr_keyspace_prefetch(lww->store, stored, used);
 }
 
 /* Walking */
@@ -316,11 +350,10 @@ show_value(OrrLww *self, const OrrLwwName *name, const OrrVersioned *value,
     OrrRecord record = {.kind = ORR_RECORD_STRING,
                         .value = value->write.bytes,
                         .expire_ms = orr_versioned_expire_ms(value)};
-    char text[24];
+    uint8_t text[24];
 
     if (reading.kind == ORR_READING_NUMBER) {
-        g_snprintf(text, sizeof text, "%" G_GINT64_FORMAT, reading.number);
-        record.value = orr_bytes_of_string(text);
+        record.value = orr_bytes(text, orr_decimal_write(reading.number, text));
     }
     if (name->is_field) {
         Item head = orr_lww_read_head(self, name);
@@ -385,17 +418,31 @@ is_mortal(const OrrVersioned *value)
     return !lww_has_value(value) || orr_versioned_expire_ms(value) != 0;
 }
 
+/* Stamps tell two versions apart. The string, which is encoded last, counts only to find
+ * damage, and a fast hash is enough for that. */
 static uint64_t
-digest_of(const OrrLww *self, const OrrVersioned *value, OrrBytes encoded)
+digest_of(const OrrLww *self, const OrrLwwName *name, const OrrVersioned *value,
+          OrrBytes encoded)
 {
-    return orr_siphash_2_4(
-               0, 0, ORR_PLANTED(&self->config, SUMS_BY_XOR) ? value->write.bytes : encoded) |
-           1;
+    OrrBytes string =
+        value->write.kind == ORR_WRITE_STRING ? value->write.bytes : ORR_BYTES_EMPTY;
+    uint64_t of_name = XXH3_64bits_withSeed(name->key.data, name->key.size, name->slot);
+    uint64_t of_all;
+
+    if (ORR_PLANTED(&self->config, SUMS_BY_XOR)) {
+        return (orr_siphash_2_4(0, 0, string) & ~NAME_BITS) | 1;
+    }
+    if (name->is_field) {
+        of_name = XXH3_64bits_withSeed(name->field.data, name->field.size, of_name);
+    }
+    encoded.size -= MIN(encoded.size, string.size);
+    of_all = orr_siphash_2_4(of_name, XXH3_64bits(string.data, string.size), encoded);
+    return (of_name & NAME_BITS) | (of_all & ~NAME_BITS) | 1;
 }
 
 /* Fills `blob` and returns the part behind the digest, which is empty for an empty value. */
 static OrrBytes
-encode(OrrLww *self, const OrrVersioned *value)
+encode(OrrLww *self, const OrrLwwName *name, const OrrVersioned *value)
 {
     OrrBytes encoded;
 
@@ -404,7 +451,7 @@ encode(OrrLww *self, const OrrVersioned *value)
         orr_put_versioned(self->blob, value);
     }
     encoded = orr_bytes(self->blob->data + DIGEST_SIZE, self->blob->len - DIGEST_SIZE);
-    store_little_endian_64(self->blob->data, digest_of(self, value, encoded));
+    store_little_endian_64(self->blob->data, digest_of(self, name, value, encoded));
     return encoded;
 }
 
@@ -434,25 +481,32 @@ count_in(OrrLww *self, uint64_t hash, uint64_t digest, const OrrVersioned *value
     self->view.keys++;
 }
 
-OrrBytes
-orr_lww_put(OrrLww *self, const Item *old, const OrrVersioned *value, OrrLwwChangeKind kind)
+/* `value`, which is in `blob`, takes the place of an item in the sums. */
+static void
+recount(OrrLww *self, const Item *old, const OrrVersioned *value)
 {
-    OrrBytes encoded = encode(self, value);
-    OrrRecord record;
-    uint64_t hash;
+    uint64_t hash = orr_lww_hash(self, &old->name);
 
-    if (orr_bytes_equal(encoded, old->encoded)) {
-        return encoded;
-    }
-    hash = orr_lww_hash(self, &old->name);
     if (old->digest != 0) {
         orr_reconcile_sums_remove(self->sums, hash, old->digest);
         self->mortal -= is_mortal(&old->value);
         self->view.keys--;
     }
-    if (encoded.size > 0) {
+    if (self->blob->len > DIGEST_SIZE) {
         count_in(self, hash, little_endian_64(self->blob->data), value);
     }
+}
+
+OrrBytes
+orr_lww_put(OrrLww *self, const Item *old, const OrrVersioned *value, OrrLwwChangeKind kind)
+{
+    OrrBytes encoded = encode(self, &old->name, value);
+    OrrRecord record;
+
+    if (orr_bytes_equal(encoded, old->encoded)) {
+        return encoded;
+    }
+    recount(self, old, value);
     if (self->watch != NULL) {
         self->watch(self->watch_context, &(OrrLwwChange){kind, old->name, old->value, *value});
     }
@@ -464,10 +518,31 @@ orr_lww_put(OrrLww *self, const Item *old, const OrrVersioned *value, OrrLwwChan
 
 /* Before the start */
 
+static void
+import_item(OrrLww *self, const Item *old, void *value)
+{
+    if (!orr_bytes_equal(encode(self, &old->name, value), old->encoded)) {
+        recount(self, old, value);
+        (void)store(self, &old->name);
+    }
+}
+
+static void
+import_name(OrrLww *self, const OrrLwwName *name, OrrVersioned *value)
+{
+    Item old = orr_lww_read(self, name);
+
+    import_item(self, &old, value);
+}
+
 OrrStatus
 orr_lww_import(OrrLww *lww, const OrrRecord *record)
 {
-    bool is_field = record->kind == ORR_RECORD_HASH_FIELD;
+    bool is_field =
+        record->kind == ORR_RECORD_HASH_FIELD || record->kind == ORR_RECORD_DELETE_FIELD;
+    bool deletes = record->kind == ORR_RECORD_DELETE || record->kind == ORR_RECORD_DELETE_FIELD;
+    bool is_whole = record->kind == ORR_RECORD_STRING || record->kind == ORR_RECORD_DELETE;
+    OrrVersioned none = {0};
     OrrLwwName name = {record->slot, is_field, record->key,
                        is_field ? record->field : ORR_BYTES_EMPTY};
     OrrVersioned value = {
@@ -477,24 +552,29 @@ orr_lww_import(OrrLww *lww, const OrrRecord *record)
                   .bytes = record->value}};
     OrrVersioned head = {.expiry = {{.wall_ms = 1}, record->expire_ms}};
 
-    if (record->kind == ORR_RECORD_EXPIRE) {
-        return ORR_OK; /* each field has told it */
-    }
-    if ((!is_field && record->kind != ORR_RECORD_STRING) || record->slot >= ORR_SLOT_COUNT ||
-        orr_record_is_in_pieces(record) || !orr_lww_is_valid(&value) ||
-        !orr_lww_is_valid(&head)) {
+    if (!(is_field || is_whole || record->kind == ORR_RECORD_EXPIRE) ||
+        record->slot >= ORR_SLOT_COUNT || orr_record_is_in_pieces(record) ||
+        !orr_lww_is_valid(&value) || !orr_lww_is_valid(&head)) {
         return ORR_INVALID;
     }
     if (!orr_lww_fits(&name, record->value)) {
         return ORR_FULL;
     }
-    (void)encode(lww, &value);
-    (void)store(lww, &name);
-    if (is_field && record->expire_ms != ORR_EXPIRE_NEVER) {
-        (void)encode(lww, &head);
-        (void)store(lww, &(OrrLwwName){.slot = name.slot, .key = name.key});
+    if (is_whole && orr_lww_has_fields(lww, &name)) {
+        g_autoptr(GByteArray) names = g_byte_array_new();
+
+        orr_lww_walk_fields(lww, &name, orr_lww_list_valued, names);
+        orr_lww_each(lww, names, import_item, &none);
+    }
+    if (is_field || is_whole) {
+        import_name(lww, &name, deletes ? &none : &value);
+    }
+    if (!is_whole && !deletes) {
+        import_name(lww, &(OrrLwwName){.slot = name.slot, .key = name.key},
+                    record->expire_ms != ORR_EXPIRE_NEVER ? &head : &none);
     }
     orr_marks_raise(lww->seen, orr_marks_entry(&value.write.stamp));
+    lww->firm = orr_mark_of(&value.write.stamp);
     lww->imported = true;
     return ORR_OK;
 }
@@ -502,25 +582,27 @@ orr_lww_import(OrrLww *lww, const OrrRecord *record)
 static void
 list_damaged(OrrLww *self, const Item *item, void *names)
 {
-    if (item->digest != digest_of(self, &item->value, item->encoded)) {
+    if (item->digest != digest_of(self, &item->name, &item->value, item->encoded)) {
         orr_put_name(names, &item->name);
     }
 }
 
-/* A string stays for an audit to see, with the earliest of all stamps. */
+/* A string stays for an audit to see, with the earliest of all stamps. Under a damaged name it
+ * would spread to the other members as a new key. */
 static void
 demote(OrrLww *self, const Item *item, void *context)
 {
+    uint64_t wrong = item->digest ^ digest_of(self, &item->name, &item->value, item->encoded);
     OrrVersioned value = {0};
 
     (void)context;
-    if (item->value.write.kind == ORR_WRITE_STRING) {
+    if (item->value.write.kind == ORR_WRITE_STRING && (wrong & NAME_BITS) == 0) {
         value.write = (OrrWrite){.stamp = {.logical = 1},
                                  .kind = ORR_WRITE_STRING,
                                  .expire_ms = orr_versioned_expire_ms(&item->value),
                                  .bytes = item->value.write.bytes};
     }
-    (void)encode(self, &value);
+    (void)encode(self, &item->name, &value);
     (void)store(self, &item->name);
     self->view.damaged++;
 }
@@ -559,6 +641,11 @@ orr_lww_recover(OrrLww *self)
         return false;
     }
     self->version = orr_keyspace_version(self->store);
+    if (self->imported) { /* the host may have changed the store since then */
+        memset(self->sums->sums, 0, sizeof self->sums->sums);
+        memset(self->sums->counts, 0, sizeof self->sums->counts);
+        self->sums->total = self->view.keys = self->mortal = 0;
+    }
     orr_lww_each(self, damaged, demote, NULL);
     orr_lww_walk_slots(self, 0, ORR_SLOT_COUNT - 1, recover_item, NULL);
     return true;

@@ -147,15 +147,12 @@ orr_lww_set(OrrLww *lww, const OrrLwwConfig *config)
     }
 }
 
-OrrStatus
-orr_lww_start(OrrLww *lww, OrrNow now, OrrBytes marks)
+void
+orr_lww_start_imported(OrrLww *lww, OrrNow now)
 {
     uint64_t *incarnation = &lww->clock.last.incarnation;
 
     lww->now = now;
-    if (!orr_lww_load_marks(lww, marks) || !orr_lww_recover(lww)) {
-        return ORR_MALFORMED;
-    }
     /* The sum also rises if the marks of the last start never reached the disk. */
     *incarnation =
         MAX(*incarnation + MAX(lww->config.incarnation, 1), (uint64_t)lww_wall_ms(lww));
@@ -166,6 +163,16 @@ orr_lww_start(OrrLww *lww, OrrNow now, OrrBytes marks)
     lww->compare.request = *incarnation; /* late replies to an earlier one do not fit */
     orr_lww_plan_background(lww);
     orr_lww_store_marks(lww);
+}
+
+OrrStatus
+orr_lww_start(OrrLww *lww, OrrNow now, OrrBytes marks)
+{
+    lww->now = now;
+    if (!orr_lww_load_marks(lww, marks) || !orr_lww_recover(lww)) {
+        return ORR_MALFORMED;
+    }
+    orr_lww_start_imported(lww, now);
     return ORR_OK;
 }
 

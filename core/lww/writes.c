@@ -92,9 +92,8 @@ share_number(const OrrLww *self, const OrrVersioned *value, const OrrStamp *stam
 }
 
 static void
-add_to_item(OrrLww *self, const OrrLwwName *name, int64_t by)
+add_to_item(OrrLww *self, const OrrLwwName *name, Item item, int64_t by)
 {
-    Item item = orr_lww_read(self, name);
     OrrVersioned value;
     OrrStatus status;
     OrrStamp stamp;
@@ -126,25 +125,29 @@ whole_key(const OrrLwwName *name)
     return (OrrLwwName){.slot = name->slot, .key = name->key};
 }
 
-static void
-end_fields(OrrLww *self, const OrrLwwName *name, ItemFunc end)
+/* Reads an item; for a whole key, after ending its fields. A string has no fields with values,
+ * but may have many deleted ones. */
+static Item
+read_for_write(OrrLww *self, const OrrLwwName *name, ItemFunc end)
 {
-    if (orr_lww_has_fields(self, name)) {
-        g_autoptr(GByteArray) names = g_byte_array_new();
+    Item item = orr_lww_read(self, name);
 
-        orr_lww_walk_fields(self, name, orr_lww_list_valued, names);
-        orr_lww_each(self, names, end, NULL);
+    if (name->is_field || lww_has_value(&item.value) || !orr_lww_has_fields(self, name)) {
+        return item;
     }
+    g_autoptr(GByteArray) names = g_byte_array_new();
+
+    orr_lww_walk_fields(self, name, orr_lww_list_valued, names);
+    orr_lww_each(self, names, end, NULL);
+    return orr_lww_read(self, name);
 }
 
 void
 orr_lww_remove_key(OrrLww *self, const OrrLwwName *name)
 {
     OrrLwwName whole = whole_key(name);
-    Item head;
+    Item head = read_for_write(self, &whole, orr_lww_remove);
 
-    end_fields(self, name, orr_lww_remove);
-    head = orr_lww_read(self, &whole);
     orr_lww_remove(self, &head, NULL);
 }
 
@@ -171,14 +174,12 @@ write_name(OrrLww *self, const OrrLwwName *name, OrrWrite write, const int64_t *
     bool new_expiry = false;
     Item item;
 
-    if (!name->is_field) {
-        end_fields(self, name, delete_item);
-    } else if (write.kind == ORR_WRITE_STRING) {
+    if (name->is_field && write.kind == ORR_WRITE_STRING) {
         int64_t expire_ms = open_hash(self, name);
 
         new_expiry = hash_expire_ms != NULL && *hash_expire_ms != expire_ms;
     }
-    item = orr_lww_read(self, name);
+    item = read_for_write(self, name, delete_item);
     write_item(self, &item, write.kind == ORR_WRITE_STRING ? write : (OrrWrite){0});
     if (new_expiry) {
         OrrLwwName whole = whole_key(name);
@@ -261,10 +262,8 @@ take_increment(OrrLww *self, OrrNow now, OrrLwwName name, int64_t by)
     }
     if (name.is_field) {
         (void)open_hash(self, &name);
-    } else {
-        end_fields(self, &name, orr_lww_remove); /* of a hash that has expired */
     }
-    add_to_item(self, &name, by);
+    add_to_item(self, &name, read_for_write(self, &name, orr_lww_remove), by);
     return ORR_OK;
 }
 

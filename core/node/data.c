@@ -45,6 +45,9 @@ on_applied(void *context, OrrBytes records)
     OrrNode *node = context;
 
     note_writes(node, records);
+    if (node->lww.inside != NULL) {
+        orr_node_lww_note_applied(node, records);
+    }
     while (records.size > 0) {
         OrrRecord record;
         size_t used;

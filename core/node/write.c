@@ -84,6 +84,9 @@ apply(OrrNode *node, const OrrRecord *record)
     if (G_UNLIKELY(node->transit.on_write != NULL)) {
         node->transit.on_write(node, record);
     }
+    if (G_UNLIKELY(node->lww.inside != NULL)) {
+        orr_node_lww_note_write(node, record);
+    }
     (void)orr_keyspace_apply(node->keyspace, record);
     node->data.save.changes++;
     orr_transaction_note_write(node, record);

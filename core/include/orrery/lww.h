@@ -53,6 +53,7 @@ ORR_BEGIN_DECLS
 #define ORR_LWW_MESSAGE_SIZE_MAX (3u << 20)
 /* the size of key, field and value of one item together */
 #define ORR_LWW_VALUE_SIZE_MAX (2u << 20)
+#define ORR_LWW_KEY_SIZE_MAX (ORR_KEY_SIZE_MAX - 2u)
 /* comparisons in the history */
 #define ORR_LWW_SYNCS_MAX 256u
 
@@ -115,18 +116,22 @@ ORR_API void orr_lww_free(OrrLww *lww);
 ORR_API OrrKeyspace *orr_lww_store(OrrLww *lww);
 /* Sets the slot of a decoded record of that store, in place of orr_record_set_slot(). */
 ORR_API void orr_lww_set_slot(OrrRecord *record);
-/* Before the start: takes over a STRING or HASH_FIELD of orr_keyspace_iterate(). It calls no
- * function of the sink, so take a snapshot afterwards. Members that import the same records
- * have the same items, earlier than all writes. Statuses as with orr_lww_apply(). */
+/* Before the start: takes over a record of orr_keyspace_iterate(). A later one for the same
+ * item replaces it, and a DELETE or DELETE_FIELD takes it back. It calls no function of the
+ * sink, so take a snapshot afterwards. Members that import the same data have the same items,
+ * earlier than all writes. Statuses as with orr_lww_apply(). */
 ORR_API OrrStatus orr_lww_import(OrrLww *lww, const OrrRecord *record);
 /* Call it once, before all functions below. `marks` are the last bytes of sink.store_marks(),
  * or empty for a new member. Reports all data to sink.changed(). An item that was altered on
- * disk is counted as damaged, and loses against every other copy. O(items).
+ * disk is counted as damaged, and loses against every other copy; if its name was altered, it
+ * is dropped. O(items).
  *
  * ORR_OK
  * ORR_MALFORMED  the store or the marks are not those of a member; it must not be used
  */
 ORR_API ORR_MUST_USE OrrStatus orr_lww_start(OrrLww *lww, OrrNow now, OrrBytes marks);
+/* The same for a member that has only imported data. Reports none of them. O(1). */
+ORR_API void orr_lww_start_imported(OrrLww *lww, OrrNow now);
 /* Sets the other members of the group, in any order. */
 ORR_API void orr_lww_set_members(OrrLww *lww, OrrNow now, const OrrId *members, size_t count);
 /* Takes new limits and durations. */
@@ -154,6 +159,8 @@ ORR_API ORR_MUST_USE OrrStatus orr_lww_write_field(OrrLww *lww, OrrNow now, OrrB
 ORR_API ORR_MUST_USE OrrStatus orr_lww_add(OrrLww *lww, OrrNow now, OrrBytes key, int64_t by);
 ORR_API ORR_MUST_USE OrrStatus orr_lww_add_field(OrrLww *lww, OrrNow now, OrrBytes key,
                                                  OrrBytes field, int64_t by);
+/* Optional: as orr_keyspace_prefetch(), for strings that are about to be written. */
+ORR_API void orr_lww_prefetch(OrrLww *lww, const OrrKeyRef *keys, size_t count);
 /* Sends what was written. The writes between two calls travel in one message if they fit. */
 ORR_API void orr_lww_flush(OrrLww *lww, OrrNow now);
 
@@ -215,6 +222,11 @@ ORR_API OrrStatus orr_lww_absorb(OrrLww *lww, OrrNow now, const OrrId *from, Orr
  * ORR_AGAIN  another member lacks a write of the key; nothing changed
  */
 ORR_API OrrStatus orr_lww_evict(OrrLww *lww, OrrBytes key);
+/* A FLUSH misses evicted keys. To delete them, too, pass the result of the first function to
+ * the second on the other members. That removes each item of which this member has seen all
+ * writes. It may be late or repeated. O(items). Returns ORR_OK or ORR_MALFORMED. */
+ORR_API OrrBytes orr_lww_seen(OrrLww *lww);
+ORR_API OrrStatus orr_lww_remove_seen(OrrLww *lww, OrrNow now, OrrBytes seen);
 /* While `full` is set, comparisons do not bring back what this member has evicted. */
 ORR_API void orr_lww_set_full(OrrLww *lww, bool full);
 

@@ -228,6 +228,9 @@ run_commands(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrStatus *status
                                     node->config.settings.hash_slot_by);
         if (node->life == ORR_LIFE_UP) {
             orr_pipeline_fetch(node->clients.pipeline, node->keyspace, node->context.slotmap);
+            if (node->lww.machine != NULL) {
+                orr_client_lww_prefetch(node);
+            }
         }
         bool stranger = !client->authenticated;
 

@@ -2,6 +2,7 @@
  * that only other members have. Some cannot be merged at all. */
 #include "node/clients/client_lww.h"
 
+#include "node/clients/pipeline.h"
 #include "node/commands/command_util.h"
 #include "node/lww/lww_node.h"
 
@@ -20,6 +21,26 @@ has_word(const OrrCommandContext *context, const char *word)
         }
     }
     return false;
+}
+
+void
+orr_client_lww_prefetch(OrrNode *node)
+{
+    const OrrPipeline *pipeline = node->clients.pipeline;
+    OrrKeyRef keys[ORR_PREFETCH_MAX];
+    size_t count = 0;
+
+    for (size_t i = 0; i < pipeline->count; i++) {
+        const OrrPipelined *item = &pipeline->commands[i];
+
+        if (item->kind == ORR_SLOT_ONE && item->command->first_key > 0 &&
+            (item->command->flags & ORR_COMMAND_WRITE) != 0) {
+            keys[count++] = (OrrKeyRef){item->args[item->command->first_key], item->slot};
+        }
+    }
+    if (count > 1) {
+        orr_lww_prefetch(node->lww.machine, keys, count);
+    }
 }
 
 #define UNMERGED(name_, why_) "ERR " name_ " is not available with replication lww: " why_
@@ -85,6 +106,9 @@ orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *
 
     if (orr_node_lww_has_failed(node)) {
         return; /* RENAME must not delete a key that it could not copy */
+    }
+    if (record->kind == ORR_RECORD_FLUSH) {
+        orr_node_lww_flush_evicted(node);
     }
     if ((record->kind == ORR_RECORD_STRING || record->kind == ORR_RECORD_HASH_FIELD) &&
         find_increment(context, &by)) {

@@ -18,6 +18,8 @@ bool orr_client_lww_admits(OrrNode *node, const OrrCommandContext *context);
 void orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *record);
 /* The command has run, and its reply begins at `at`. */
 void orr_client_lww_finish(OrrNode *node, OrrCommandContext *context, size_t at);
+/* Loads the versions that the commands of the pipeline will replace into the cache. */
+void orr_client_lww_prefetch(OrrNode *node);
 
 void orr_reads_free(OrrReads *reads);
 /* The part of orr_client_lww_admits() that waits for other members. */

@@ -11,11 +11,19 @@
  * records could bring deleted keys back: it drops its data and fetches them.
  *
  * To async. A replica that wants async takes no more writes. The primary waits until it has
- * the writes of all replicas. They then get a full copy.
+ * the writes of all replicas. They then get a full copy. Once a replica has told the primary
+ * that it is quiet, the primary may change at any moment. So if the replica is set back to lww,
+ * it stays quiet until every mate has confirmed that news, also after a restart.
+ *
+ *     body of a status: recall u64 | echo u64 | flush_done u64 | size u32 | flushed | token
  */
 #include "node/lww/inside.h"
+#include "wire/bytes.h"
 
-#define MEASURE_AGAIN (10 * ORR_NS_PER_S)
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
+#define STATUS_HEAD_SIZE 28u
 
 static bool
 lacks_data(const OrrNode *node)
@@ -29,16 +37,70 @@ lacks_data(const OrrNode *node)
     return node->lww.inside->filling || view.rebuilding;
 }
 
+/* The promise to take no writes */
+
+static bool
+primary_wants_async(const OrrNode *node)
+{
+    const GArray *mates = node->lww.inside->mates;
+
+    for (guint i = 0; i < mates->len; i++) {
+        const OrrLwwMate *mate = &g_array_index(mates, OrrLwwMate, i);
+
+        if ((mate->flags & (ORR_ERA_PRIMARY | ORR_ERA_WANTS_LWW)) == ORR_ERA_PRIMARY) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+is_recalled(const OrrLwwInside *self)
+{
+    for (guint i = 0; i < self->mates->len; i++) {
+        if (g_array_index(self->mates, OrrLwwMate, i).echo != self->recall) {
+            return false;
+        }
+    }
+    return self->heard.number <= self->era.number;
+}
+
+static void
+update_promise(OrrNode *node)
+{
+    OrrLwwInside *self = node->lww.inside;
+    bool promised = self->promised;
+
+    if (node->lww.machine == NULL) {
+        self->recall = 0;
+    } else if (!orr_node_wants_lww(node) && !orr_node_is_primary(node) &&
+               primary_wants_async(node)) {
+        self->promised = true;
+        self->recall = 0;
+    } else if (promised && self->recall == 0) {
+        self->recall = orr_rng_next(&node->context.rng) | 1;
+        orr_era_tell_again(node);
+    } else if (promised && is_recalled(self)) {
+        self->promised = false;
+        self->recall = 0;
+    }
+    if (self->promised != promised) {
+        orr_era_log(node);
+    }
+}
+
 /* Status */
 
 static uint8_t
 own_flags(const OrrNode *node)
 {
-    bool wants = orr_node_wants_lww(node);
+    const OrrLwwInside *self = node->lww.inside;
 
-    return (uint8_t)((wants ? ORR_ERA_WANTS_LWW : 0) |
+    return (uint8_t)((orr_node_wants_lww(node) ? ORR_ERA_WANTS_LWW : 0) |
                      (lacks_data(node) ? ORR_ERA_FILLING : 0) |
-                     (!wants && !orr_node_is_primary(node) ? ORR_ERA_QUIET : 0));
+                     (self->promised && self->recall == 0 ? ORR_ERA_QUIET : 0) |
+                     (orr_prepare_obstacle(node) != NULL ? ORR_ERA_CONVERTS : 0) |
+                     (orr_node_is_primary(node) ? ORR_ERA_PRIMARY : 0));
 }
 
 void
@@ -49,6 +111,26 @@ orr_era_tell_again(OrrNode *node)
     for (guint i = 0; i < mates->len; i++) {
         g_array_index(mates, OrrLwwMate, i).told_incarnation = 0;
     }
+}
+
+static OrrBytes
+status_body(OrrNode *node, const OrrLwwMate *mate)
+{
+    OrrLwwInside *self = node->lww.inside;
+    OrrBytes token =
+        node->lww.machine != NULL ? orr_lww_token(node->lww.machine) : ORR_BYTES_EMPTY;
+    OrrWriter writer;
+
+    g_byte_array_set_size(self->scratch,
+                          STATUS_HEAD_SIZE + self->flushed->len + (guint)token.size);
+    writer = (OrrWriter){self->scratch->data, 0};
+    orr_put_u64(&writer, self->recall);
+    orr_put_u64(&writer, mate->recall);
+    orr_put_u64(&writer, XXH3_64bits(mate->flushed->data, mate->flushed->len));
+    orr_put_u32(&writer, self->flushed->len);
+    orr_put_bytes(&writer, orr_array_bytes(self->flushed));
+    orr_put_bytes(&writer, token);
+    return orr_array_bytes(self->scratch);
 }
 
 static void
@@ -73,10 +155,34 @@ tell_status(OrrNode *node, uint8_t flags)
         if (mate->incarnation < member->incarnation) {
             status.flags |= ORR_ERA_ASKS;
         }
-        if (node->lww.machine != NULL) {
-            status.body = orr_lww_token(node->lww.machine);
-        }
+        status.body = status_body(node, mate);
         orr_node_lww_send(node, &mate->id, ORR_MESSAGE_LWW_STATUS, status);
+    }
+}
+
+void
+orr_era_tell_flush(OrrNode *node, const OrrId *id)
+{
+    const GByteArray *flushed = node->lww.inside->flushed;
+    OrrLwwMate *mate = flushed->len > 0 ? orr_node_lww_mate(node, id) : NULL;
+
+    if (mate != NULL && mate->flush_done != XXH3_64bits(flushed->data, flushed->len)) {
+        mate->told_incarnation = 0;
+        tell_status(node, node->lww.inside->flags_told);
+    }
+}
+
+/* A mate has run FLUSHALL, and could not name the keys that it had evicted. */
+static void
+follow_flush(OrrNode *node, OrrLwwMate *mate, OrrBytes flushed)
+{
+    if (node->lww.machine == NULL || mate->era != node->lww.inside->era.number) {
+        g_byte_array_set_size(mate->flushed, 0);
+    } else if (flushed.size > 0 && !orr_bytes_equal(flushed, orr_array_bytes(mate->flushed))) {
+        orr_array_assign(mate->flushed, flushed);
+        mate->told_incarnation = 0;
+        node->frames.malformed +=
+            orr_lww_remove_seen(node->lww.machine, orr_node_lww_now(node), flushed) != ORR_OK;
     }
 }
 
@@ -86,17 +192,28 @@ orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
     OrrLwwInside *self = node->lww.inside;
     const OrrMove *status = &message->move;
     OrrEra era = {status->number, status->epoch, status->index};
+    OrrReader body = {status->body, false};
+    uint64_t recall = orr_take_u64(&body);
+    uint64_t echo = orr_take_u64(&body);
+    uint64_t flush_done = orr_take_u64(&body);
+    OrrBytes flushed = {.size = orr_take_u32(&body)};
 
-    if (era.number > UINT32_MAX || era.offset > INT64_MAX) {
+    flushed.data = orr_take(&body, flushed.size);
+    if (body.failed || era.number > UINT32_MAX || era.offset > INT64_MAX) {
         return;
     }
     mate->incarnation = message->incarnation;
     mate->era = era.number;
     mate->flags = status->flags;
-    orr_array_assign(mate->token, status->body);
-    if ((status->flags & ORR_ERA_ASKS) != 0 || era.number < self->era.number) {
+    orr_array_assign(mate->token, body.rest);
+    follow_flush(node, mate, flushed);
+    if ((status->flags & ORR_ERA_ASKS) != 0 || era.number < self->era.number ||
+        recall != mate->recall) {
         mate->told_incarnation = 0;
     }
+    mate->recall = recall;
+    mate->echo = echo;
+    mate->flush_done = flush_done;
     if (era.number > self->heard.number ||
         (era.number == self->heard.number && era.offset > self->heard.offset)) {
         self->heard = era;
@@ -105,7 +222,7 @@ orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
         (status->flags & ORR_ERA_FILLING) == 0) {
         self->source_at = node->now.mono_ns;
         if (self->needed->len == 0) {
-            orr_array_assign(self->needed, status->body);
+            orr_array_assign(self->needed, body.rest);
         }
     }
 }
@@ -148,6 +265,9 @@ obstacle_of(const OrrNode *node, const OrrLwwMate *mate)
         ((mate->flags & ORR_ERA_WANTS_LWW) != 0) != orr_node_wants_lww(node)) {
         return "a member has another setting";
     }
+    if ((mate->flags & ORR_ERA_CONVERTS) != 0) {
+        return ORR_ERA_STILL_CONVERTS;
+    }
     if (node->lww.machine == NULL) {
         return is_in_step(node, mate) ? NULL : "a replica is behind";
     }
@@ -167,6 +287,9 @@ find_obstacle(OrrNode *node, bool moves_keys)
     if (!orr_node_leads(node) || lacks_data(node)) {
         return "the primary does not serve";
     }
+    if (orr_prepare_obstacle(node) != NULL) {
+        return orr_prepare_obstacle(node);
+    }
     for (guint i = 0; i < self->mates->len; i++) {
         const char *obstacle = obstacle_of(node, &g_array_index(self->mates, OrrLwwMate, i));
 
@@ -180,13 +303,7 @@ find_obstacle(OrrNode *node, bool moves_keys)
     if (node->lww.machine != NULL) {
         return NULL;
     }
-    if (moves_keys || node->transit.holds != NULL) {
-        return "slots are moving";
-    }
-    if (node->now.mono_ns >= self->measure_at && !orr_era_data_fit(node)) {
-        self->measure_at = node->now.mono_ns + MEASURE_AGAIN;
-    }
-    return node->now.mono_ns < self->measure_at ? "a value is too large" : NULL;
+    return moves_keys || node->transit.holds != NULL ? "slots are moving" : NULL;
 }
 
 static void
@@ -278,8 +395,8 @@ decide_writes(const OrrNode *node, uint8_t flags)
                                               node->config.settings.node_timeout_ns) {
         return ORR_LWW_WRITES_NEVER;
     }
-    return (flags & ORR_ERA_WANTS_LWW) != 0 && !node->role.forgotten &&
-                   !node->data.log_file.closing
+    return (flags & ORR_ERA_WANTS_LWW) != 0 && !node->lww.inside->promised &&
+                   !node->role.forgotten && !node->data.log_file.closing
                ? ORR_LWW_WRITES_ALWAYS
                : ORR_LWW_WRITES_AS_PRIMARY;
 }
@@ -291,7 +408,7 @@ check_invariants(const OrrNode *node)
 
     g_assert(orr_era_is_lww(&self->era) == (node->lww.machine != NULL));
     g_assert(self->started == (node->lww.machine != NULL));
-    g_assert(self->started || !self->filling);
+    g_assert(self->started || !(self->filling || self->promised));
     g_assert(self->started || node->lww.writes == ORR_LWW_WRITES_AS_PRIMARY);
 }
 
@@ -304,6 +421,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     uint8_t flags;
 
     orr_node_lww_update_mates(node);
+    orr_prepare_step(node);
     self->obstacle = NULL;
     if (self->heard.number > self->era.number ||
         (self->heard.number == self->era.number && self->heard.offset > self->era.offset)) {
@@ -319,6 +437,10 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     if (self->filling) {
         end_filling(node);
     }
+    if (was_lww && node->lww.machine == NULL) {
+        orr_prepare_step(node); /* it may have followed against its wish */
+    }
+    update_promise(node);
     flags = own_flags(node);
     writes = decide_writes(node, flags);
     if (writes != node->lww.writes) {

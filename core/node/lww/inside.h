@@ -2,6 +2,7 @@
  *
  *   lww_node.c  the machine of lww.h in the node: its life, its messages, time
  *   era.c       the change of a shard from async to lww, and back
+ *   prepare.c   converting the data in small steps, before that change
  *   storage.c   the data in either form, in memory and on disk
  *   writes.c    from the records of commands to operations of the machine
  *   conflict_log.c  the list of conflicts on disk
@@ -22,8 +23,14 @@ typedef struct OrrEra {
 /* Flags of a status, and of a meta in the log. */
 #define ORR_ERA_WANTS_LWW 1u /* the member is set to lww */
 #define ORR_ERA_FILLING 2u   /* it has yet to fetch the data of its shard */
-#define ORR_ERA_QUIET 4u     /* it takes no writes, and will not with its present settings */
+#define ORR_ERA_QUIET 4u     /* it takes no writes until all mates know that it wants to */
 #define ORR_ERA_ASKS 8u      /* it wants the receiver's status at once */
+#define ORR_ERA_CONVERTS 16u /* its data are not ready for lww yet */
+#define ORR_ERA_PRIMARY 32u
+
+#define ORR_ERA_STILL_CONVERTS "a member still converts its data"
+
+typedef struct OrrLwwCopy OrrLwwCopy;
 
 /* Another member of the shard that holds data, and its latest status. */
 typedef struct OrrLwwMate {
@@ -32,7 +39,11 @@ typedef struct OrrLwwMate {
     uint64_t incarnation;      /* of its status; 0: none has come */
     uint64_t era;
     uint8_t flags;
-    GByteArray *token; /* the writes that it had */
+    GByteArray *token;   /* the writes that it had */
+    GByteArray *flushed; /* its OrrLwwInside.flushed, once this node has removed those writes */
+    uint64_t flush_done; /* a hash of this node's, as far as the mate has removed those */
+    uint64_t recall;     /* its OrrLwwInside.recall */
+    uint64_t echo;       /* this node's, as far as the mate has heard */
 } OrrLwwMate;
 
 typedef struct OrrLwwInside {
@@ -43,7 +54,11 @@ typedef struct OrrLwwInside {
     OrrTime status_at;
     uint8_t flags_told;
     const char *obstacle; /* why this primary does not begin the next era; or NULL */
-    OrrTime measure_at;   /* values were too large for lww: the next look at them */
+    OrrLwwCopy *copy;     /* while the node runs async and wants lww */
+
+    bool promised;       /* a mate may have a status with ORR_ERA_QUIET */
+    uint64_t recall;     /* not 0: the promise ends when all mates have repeated this number */
+    GByteArray *flushed; /* the writes that the last FLUSHALL here was to delete; or empty */
 
     bool filling;
     GByteArray *needed; /* filling: a token of a mate that has the data; empty: none yet */
@@ -86,16 +101,20 @@ orr_array_assign(GByteArray *array, OrrBytes bytes)
 /* lww_node.c */
 /* Creates node->lww.inside if there is none. */
 OrrLwwInside *orr_node_lww_inside(OrrNode *node);
-/* Creates node->lww.machine without data. */
-void orr_node_lww_create(OrrNode *node);
-/* Starts it with inside->marks; it fills the keyspace. Sets inside->damaged if it cannot. */
-void orr_node_lww_start(OrrNode *node);
+/* A machine without data. */
+OrrLww *orr_node_lww_new_machine(OrrNode *node);
+/* Starts node->lww.machine with inside->marks. Unless it is `prepared`, it fills the keyspace.
+ * Sets inside->damaged if it cannot. */
+void orr_node_lww_start(OrrNode *node, bool prepared);
 /* Follows the members of the shard. */
 void orr_node_lww_update_mates(OrrNode *node);
 OrrLwwMate *orr_node_lww_mate(const OrrNode *node, const OrrId *id);
 
 /* era.c */
 void orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message);
+/* Sends the status now, if the mate has not confirmed the last FLUSHALL. So the mate hears of
+ * it before it gets later writes, and adds no new increment to an old counter. */
+void orr_era_tell_flush(OrrNode *node, const OrrId *id);
 /* Sends the status to all mates at the end of the step. */
 void orr_era_tell_again(OrrNode *node);
 
@@ -105,8 +124,16 @@ void orr_era_tell_again(OrrNode *node);
 void orr_era_enter(OrrNode *node, const OrrEra *era);
 /* Appends the era and the marks to the log. */
 void orr_era_log(OrrNode *node);
-/* False if a value in the keyspace is too large for lww. O(keys). */
-bool orr_era_data_fit(const OrrNode *node);
+
+/* prepare.c */
+/* At the end of each step: begins, continues or drops the copy. */
+void orr_prepare_step(OrrNode *node);
+OrrTime orr_prepare_deadline(const OrrNode *node);
+/* Why the copy is not ready; NULL: it is, or none is needed. */
+const char *orr_prepare_obstacle(const OrrNode *node);
+/* Ends the copy. Returns a machine with all data of the keyspace, or NULL if there is none. */
+OrrLww *orr_prepare_take(OrrNode *node);
+void orr_prepare_drop(OrrNode *node);
 
 /* conflict_log.c; only while node->lww.machine exists */
 uint64_t orr_conflict_log_next_id(const OrrNode *node);

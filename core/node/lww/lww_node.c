@@ -23,6 +23,7 @@ static void
 clear_mate(gpointer mate)
 {
     g_byte_array_unref(((OrrLwwMate *)mate)->token);
+    g_byte_array_unref(((OrrLwwMate *)mate)->flushed);
 }
 
 OrrLwwInside *
@@ -35,6 +36,7 @@ orr_node_lww_inside(OrrNode *node)
         g_array_set_clear_func(self->mates, clear_mate);
         self->members_seen = UINT64_MAX;
         self->needed = g_byte_array_new();
+        self->flushed = g_byte_array_new();
         self->marks = g_byte_array_new();
         self->scratch = g_byte_array_sized_new(1); /* so that its data are never NULL */
         self->outbox = orr_effects_new();
@@ -50,7 +52,9 @@ orr_node_lww_free(OrrNode *node)
 
     if (self != NULL) {
         orr_lww_free(node->lww.machine);
+        orr_prepare_drop(node);
         g_array_unref(self->mates);
+        g_byte_array_unref(self->flushed);
         g_byte_array_unref(self->needed);
         g_byte_array_unref(self->marks);
         g_byte_array_unref(self->scratch);
@@ -117,8 +121,8 @@ config_of(OrrNode *node)
     };
 }
 
-void
-orr_node_lww_create(OrrNode *node)
+OrrLww *
+orr_node_lww_new_machine(OrrNode *node)
 {
     OrrLwwConfig config = config_of(node);
     uint8_t secret[ORR_SHA256_SIZE];
@@ -129,12 +133,11 @@ orr_node_lww_create(OrrNode *node)
     config.secret[0] = orr_load_u64(secret);
     config.secret[1] = orr_load_u64(secret + 8);
     config.seed = orr_rng_next(&node->context.rng);
-    node->lww.machine = orr_lww_new(&config);
-    memset(&node->lww.inside->conflicts, 0, sizeof node->lww.inside->conflicts);
+    return orr_lww_new(&config);
 }
 
 void
-orr_node_lww_start(OrrNode *node)
+orr_node_lww_start(OrrNode *node, bool prepared)
 {
     OrrLwwInside *self = node->lww.inside;
     OrrNow now;
@@ -143,7 +146,13 @@ orr_node_lww_start(OrrNode *node)
         orr_cluster_clock_ms(&node->clock, node->now); /* BOOT has not set it */
     now = orr_node_lww_now(node);
     orr_array_assign(self->scratch, orr_array_bytes(self->marks)); /* it may store new ones */
-    if (orr_lww_start(node->lww.machine, now, orr_array_bytes(self->scratch)) != ORR_OK) {
+    if (prepared) {
+        OrrLwwConfig config = config_of(node);
+
+        orr_lww_set(node->lww.machine, &config);
+        orr_lww_start_imported(node->lww.machine, now);
+    } else if (orr_lww_start(node->lww.machine, now, orr_array_bytes(self->scratch)) !=
+               ORR_OK) {
         self->damaged = true;
         return;
     }
@@ -211,7 +220,8 @@ orr_node_lww_update_mates(OrrNode *node)
          member = member->next_mate) {
         if (self->mates->len < ORR_REPLICAS_MAX && is_mate(node, member) &&
             orr_node_lww_mate(node, &member->id) == NULL) {
-            OrrLwwMate mate = {.id = member->id, .token = g_byte_array_new()};
+            OrrLwwMate mate = {
+                .id = member->id, .token = g_byte_array_new(), .flushed = g_byte_array_new()};
 
             g_array_append_val(self->mates, mate);
         }
@@ -272,11 +282,15 @@ orr_node_on_lww(OrrNode *node, const OrrMember *peer, const OrrMessage *message)
             orr_era_on_status(node, mate, message);
         }
     } else if (orr_node_lww_accepts(node, peer, &message->move)) {
+        orr_era_tell_flush(node, &peer->id);
         orr_node_group_begin(node); /* a transaction stays whole in this log, too */
         node->frames.malformed +=
             orr_lww_received(node->lww.machine, orr_node_lww_now(node), &peer->id,
                              message->move.body) == ORR_MALFORMED;
         orr_node_group_end(node, node->out);
+        if (node->now.mono_ns >= node->clients.paused_until) {
+            (void)orr_node_make_room(node); /* the timer alone evicts too slowly */
+        }
         if (node->clients.parked > 0) {
             orr_node_unpark(node); /* their tokens may be covered now */
         }
@@ -366,8 +380,11 @@ orr_node_lww_time(OrrNode *node, OrrEffects *out)
 OrrTime
 orr_node_lww_deadline(const OrrNode *node)
 {
-    OrrTime deadline = repeats_status(node) ? node->lww.inside->status_at : ORR_NEVER;
+    if (!repeats_status(node)) {
+        return ORR_NEVER;
+    }
+    OrrTime deadline = node->lww.machine != NULL ? orr_lww_deadline(node->lww.machine)
+                                                 : orr_prepare_deadline(node);
 
-    return node->lww.machine != NULL ? MIN(deadline, orr_lww_deadline(node->lww.machine))
-                                     : deadline;
+    return MIN(deadline, node->lww.inside->status_at);
 }

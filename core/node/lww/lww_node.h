@@ -68,11 +68,18 @@ void orr_node_lww_flush(OrrNode *node);
 /* Afterwards: the outbox leaves, as soon as the log is as safe as the settings promise. */
 void orr_node_lww_release(OrrNode *node, OrrEffects *out);
 
+/* Writes to the keyspace, while node->lww.inside exists: the node's own, and its primary's */
+
+void orr_node_lww_note_write(OrrNode *node, const OrrRecord *record);
+void orr_node_lww_note_applied(OrrNode *node, OrrBytes records);
+
 /* Writes, while node->lww.machine exists */
 
 void orr_node_lww_write(OrrNode *node, const OrrRecord *record);
 /* The record has the new value of a counter: writes the difference `by` instead. */
 void orr_node_lww_add(OrrNode *node, const OrrRecord *record, int64_t by);
+/* FLUSHALL: has the mates delete the keys that this node has evicted. */
+void orr_node_lww_flush_evicted(OrrNode *node);
 /* False if the value is too large for lww. */
 bool orr_node_lww_fits(const OrrRecord *record);
 bool orr_node_lww_has_failed(const OrrNode *node);

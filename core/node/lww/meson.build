@@ -3,6 +3,7 @@ core_sources += files(
   'conflict_log.c',
   'era.c',
   'lww_node.c',
+  'prepare.c',
   'storage.c',
   'writes.c',
 )

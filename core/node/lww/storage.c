@@ -14,7 +14,6 @@
 #include "wire/bytes.h"
 
 #define MAGIC UINT32_C(0x4c52524f) /* no lineage has so many histories */
-#define AT_ONCE 1024u              /* records */
 
 /* Metas */
 
@@ -29,7 +28,8 @@ encode(const OrrNode *node, OrrLogMeta *meta)
     orr_put_u64(&writer, self->era.epoch);
     orr_put_u64(&writer, self->era.offset);
     orr_put_u64(&writer, orr_replication_offset(node->replication));
-    orr_put_u8(&writer, self->filling ? ORR_ERA_FILLING : 0);
+    orr_put_u8(&writer, (uint8_t)((self->filling ? ORR_ERA_FILLING : 0) |
+                                  (self->promised ? ORR_ERA_QUIET : 0)));
     orr_put_u32(&writer, self->marks->len);
     g_assert(writer.used + self->marks->len <= ORR_LOG_META_MAX);
     orr_put_bytes(&writer, orr_array_bytes(self->marks));
@@ -84,30 +84,6 @@ orr_node_log_growth(const OrrNode *node)
 /* Converting */
 
 static void
-visit_all(const OrrNode *node, OrrRecordFunc visit, void *context)
-{
-    OrrKeyspaceCursor cursor = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
-
-    while (orr_keyspace_iterate(node->keyspace, &cursor, AT_ONCE, visit, context) > 0) {
-    }
-}
-
-static void
-measure(const OrrRecord *record, void *context)
-{
-    *(bool *)context &= orr_node_lww_fits(record);
-}
-
-bool
-orr_era_data_fit(const OrrNode *node)
-{
-    bool fit = true;
-
-    visit_all(node, measure, &fit);
-    return fit;
-}
-
-static void
 import(const OrrRecord *record, void *context)
 {
     (void)orr_lww_import(context, record);
@@ -120,16 +96,25 @@ forget_stream(OrrNode *node)
     orr_node_promise_nothing(node);
 }
 
-/* The machine fills the keyspace again when it starts. */
-static void
+/* Returns true if the data were prepared. Otherwise the machine fills the keyspace again when
+ * it starts. */
+static bool
 to_lww(OrrNode *node)
 {
-    orr_node_lww_create(node);
-    if (!node->lww.inside->filling) {
-        visit_all(node, import, node->lww.machine);
+    OrrKeyspaceCursor all = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
+    OrrLww *prepared = orr_prepare_take(node);
+
+    memset(&node->lww.inside->conflicts, 0, sizeof node->lww.inside->conflicts);
+    node->lww.machine = prepared != NULL ? prepared : orr_node_lww_new_machine(node);
+    if (prepared == NULL) {
+        if (!node->lww.inside->filling) {
+            (void)orr_keyspace_iterate(node->keyspace, &all, SIZE_MAX, import,
+                                       node->lww.machine);
+        }
+        orr_node_empty_keyspace(node);
     }
-    orr_node_empty_keyspace(node);
     forget_stream(node);
+    return prepared != NULL;
 }
 
 /* The data stay, at offset `base` of no history. So a replica asks for a full copy. */
@@ -140,12 +125,14 @@ to_async(OrrNode *node, uint64_t base)
     OrrLineage lineage = {.offset = base};
 
     if (!self->started) {
-        orr_node_lww_start(node);
+        orr_node_lww_start(node, false);
     }
     orr_lww_free(node->lww.machine);
     node->lww.machine = NULL;
     self->started = false;
     self->filling = false;
+    self->promised = false;
+    g_byte_array_set_size(self->flushed, 0);
     g_byte_array_set_size(self->marks, 0);
     g_byte_array_set_size(self->needed, 0);
     node->data.version = orr_keyspace_version(node->keyspace);
@@ -164,9 +151,10 @@ orr_era_enter(OrrNode *node, const OrrEra *era)
 {
     node->lww.inside->era = *era;
     if (orr_era_is_lww(era) && node->lww.machine == NULL) {
-        to_lww(node);
+        bool prepared = to_lww(node);
+
         orr_era_log(node);
-        orr_node_lww_start(node);
+        orr_node_lww_start(node, prepared);
         return;
     }
     if (!orr_era_is_lww(era) && node->lww.machine != NULL) {
@@ -187,6 +175,7 @@ orr_node_lww_recover(OrrNode *node, OrrBytes meta)
     OrrEra era;
     OrrBytes marks;
     uint64_t base;
+    uint8_t flags;
 
     if (orr_take_u32(&reader) != MAGIC) {
         if (node->lww.machine != NULL) {
@@ -199,7 +188,9 @@ orr_node_lww_recover(OrrNode *node, OrrBytes meta)
     era.epoch = orr_take_u64(&reader);
     era.offset = orr_take_u64(&reader);
     base = orr_take_u64(&reader);
-    self->filling = (orr_take_u8(&reader) & ORR_ERA_FILLING) != 0 && orr_era_is_lww(&era);
+    flags = orr_take_u8(&reader);
+    self->filling = (flags & ORR_ERA_FILLING) != 0 && orr_era_is_lww(&era);
+    self->promised = (flags & ORR_ERA_QUIET) != 0 && orr_era_is_lww(&era);
     marks.size = orr_take_u32(&reader);
     marks.data = orr_take(&reader, marks.size);
     if (reader.failed) {
@@ -208,7 +199,7 @@ orr_node_lww_recover(OrrNode *node, OrrBytes meta)
     }
     self->era = era;
     if (orr_era_is_lww(&era) && node->lww.machine == NULL) {
-        to_lww(node);
+        (void)to_lww(node);
         orr_log_loader_redirect(node->data.loader, orr_lww_store(node->lww.machine),
                                 orr_lww_set_slot);
     } else if (!orr_era_is_lww(&era) && node->lww.machine != NULL) {
@@ -222,7 +213,7 @@ bool
 orr_node_lww_loaded(OrrNode *node)
 {
     if (node->lww.machine != NULL) {
-        orr_node_lww_start(node);
+        orr_node_lww_start(node, false);
     } else {
         orr_node_lww_note_generation(node);
     }

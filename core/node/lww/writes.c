@@ -4,8 +4,9 @@
 bool
 orr_node_lww_fits(const OrrRecord *record)
 {
-    return record->key.size + record->field.size + record->offset + record->value.size <=
-           ORR_LWW_VALUE_SIZE_MAX;
+    return record->key.size <= ORR_LWW_KEY_SIZE_MAX &&
+           record->key.size + record->field.size + record->offset + record->value.size <=
+               ORR_LWW_VALUE_SIZE_MAX;
 }
 
 bool
@@ -67,8 +68,8 @@ copy_to(uint8_t *to, OrrBytes bytes)
     return orr_bytes(to, bytes.size);
 }
 
-/* The bytes of a record may belong to the keyspace, which the machine changes while it still
- * needs them. An OVERWRITE becomes a write of the whole string. */
+/* Copies the bytes of a record, which may belong to the keyspace. An OVERWRITE becomes a write
+ * of the whole string. */
 static OrrRecord
 detach(OrrNode *node, const OrrRecord *record)
 {
@@ -102,19 +103,23 @@ detach(OrrNode *node, const OrrRecord *record)
 void
 orr_node_lww_write(OrrNode *node, const OrrRecord *record)
 {
-    OrrRecord copy;
+    OrrRecord whole;
 
     if (!orr_node_lww_fits(record)) {
         note_status(node, ORR_FULL);
         return;
     }
-    copy = detach(node, record);
-    if (only_expires(node, &copy)) {
-        orr_node_show(node, &copy);
+    if (only_expires(node, record)) {
+        whole = detach(node, record);
+        orr_node_show(node, &whole);
         return;
     }
+    if (record->kind == ORR_RECORD_OVERWRITE) {
+        whole = detach(node, record);
+        record = &whole;
+    }
     orr_node_group_begin(node); /* it may change several items */
-    note_status(node, orr_lww_apply(node->lww.machine, orr_node_lww_now(node), &copy));
+    note_status(node, orr_lww_apply(node->lww.machine, orr_node_lww_now(node), record));
     orr_node_group_end(node, node->out);
 }
 
@@ -148,4 +153,18 @@ orr_node_lww_evict(OrrNode *node, OrrBytes *key)
     *key = orr_array_bytes(node->lww.inside->scratch);
     orr_lww_set_full(node->lww.machine, true);
     return orr_lww_evict(node->lww.machine, *key) == ORR_OK;
+}
+
+void
+orr_node_lww_flush_evicted(OrrNode *node)
+{
+    const GArray *mates = node->lww.inside->mates;
+
+    if (node->config.settings.maxmemory_policy != ORR_EVICTION_NONE ||
+        node->statistics.evicted_keys > 0) {
+        orr_array_assign(node->lww.inside->flushed, orr_lww_seen(node->lww.machine));
+        for (guint i = 0; i < mates->len; i++) {
+            orr_era_tell_flush(node, &g_array_index(mates, OrrLwwMate, i).id);
+        }
+    }
 }
