@@ -249,6 +249,7 @@ typedef struct Search {
     const Dialect *dialect;
     SimSurvey *survey;
     GPtrArray *found;
+    const uint16_t *surveyed; /* the owners before the search */
 } Search;
 
 static int
@@ -286,8 +287,32 @@ on_list(void *context, uint32_t node, const SimAnswer *answer, const char *failu
         move = move_new(dialect, search->survey, &range, 1);
         move->id = is_valkey ? NULL : g_strdup(sim_answer_text(entry, "id"));
         g_ptr_array_add(search->found, move);
-        for (uint32_t slot = range.first; slot <= range.last; slot++) {
-            search->survey->nodes->owner[slot] = (uint16_t)range.to;
+    }
+}
+
+/* A move may have ended since the survey. The node that has listed it knows the new owner. */
+static void
+on_map(void *context, uint32_t node, const SimAnswer *answer, const char *failure)
+{
+    Search *search = context;
+    const SimPlanNodes *nodes = search->survey->nodes;
+    g_autoptr(SimPlanNodes) fresh = answer != NULL && answer->text != NULL
+                                        ? sim_plan_nodes_parse_broken(answer->text)
+                                        : NULL;
+
+    (void)failure;
+    for (uint32_t slot = 0; fresh != NULL && slot < ORR_SLOT_COUNT; slot++) {
+        uint16_t before = search->surveyed[slot];
+        const char *id = fresh->owner[slot] != ORR_SLOT_UNOWNED
+                             ? sim_plan_node(fresh, fresh->owner[slot])->id
+                             : "";
+        int owner = -1;
+
+        if (before != ORR_SLOT_UNOWNED && strcmp(id, sim_plan_node(nodes, before)->id) != 0) {
+            owner = node_of(search->survey, id);
+        }
+        if (owner >= 0 && (search->dialect->at_target ? (uint32_t)owner : before) == node) {
+            search->survey->nodes->owner[slot] = (uint16_t)owner;
         }
     }
 }
@@ -295,7 +320,10 @@ on_list(void *context, uint32_t node, const SimAnswer *answer, const char *failu
 GPtrArray *
 sim_mover_under_way(const SimMover *mover, SimSurvey *survey)
 {
-    Search search = {mover == &sim_mover_valkey ? &valkey : &redis, survey, g_ptr_array_new()};
+    g_autofree uint16_t *surveyed =
+        g_memdup2(survey->nodes->owner, sizeof survey->nodes->owner);
+    Search search = {mover == &sim_mover_valkey ? &valkey : &redis, survey, g_ptr_array_new(),
+                     surveyed};
 
     for (uint32_t i = 0; i < survey->nodes->nodes->len && mover != &sim_mover_keys; i++) {
         if (sim_plan_node(survey->nodes, i)->failed) {
@@ -308,7 +336,16 @@ sim_mover_under_way(const SimMover *mover, SimSurvey *survey)
             sim_hub_say(survey->hub, i, 0, (SimHubAsker){on_list, &search, i}, "CLUSTER",
                         "MIGRATION", "STATUS", "ALL", NULL);
         }
+        sim_hub_say(survey->hub, i, 0, (SimHubAsker){on_map, &search, i}, "CLUSTER", "NODES",
+                    NULL);
     }
     sim_hub_finish(survey->hub);
+    for (guint i = 0; i < search.found->len; i++) {
+        const SimMove *move = g_ptr_array_index(search.found, i);
+
+        for (uint32_t slot = move->range.first; slot <= move->range.last; slot++) {
+            survey->nodes->owner[slot] = (uint16_t)move->range.to;
+        }
+    }
     return search.found;
 }
