@@ -29,7 +29,8 @@ struct LiveClients {
     Port secure;
     LiveTls *tls; /* for clients of `secure` */
     LiveOutputLimit limits[LIVE_CLASSES];
-    size_t waiting_max; /* bytes of all; 0: no limit */
+    size_t waiting_max;   /* bytes of all; 0: no limit */
+    size_t uncounted_max; /* bytes that may wait for a client before any limit applies */
     LiveTimer *check_timer;
     GPtrArray *watched; /* of Client: those over a soft limit, and those that are to go */
     LiveClientsHandlers handlers;
@@ -312,7 +313,8 @@ live_clients_reply(LiveClients *clients, uint64_t id, OrrBytes bytes, bool close
     }
     if (bytes.size > 0) {
         live_stream_write(client->stream, bytes);
-        if (client->counted > 0 || live_stream_pending(client->stream) > LIVE_CLIENT_PAUSE) {
+        if (client->counted > 0 ||
+            live_stream_pending(client->stream) > clients->uncounted_max) {
             count_waiting(client);
         }
     }
@@ -356,7 +358,7 @@ live_clients_push(LiveClients *clients, uint64_t id, OrrBytes bytes)
     }
     client->class = LIVE_CLASS_PUBSUB;
     live_stream_write(client->stream, bytes);
-    if (client->counted > 0 || live_stream_pending(client->stream) > LIVE_CLIENT_PAUSE) {
+    if (client->counted > 0 || live_stream_pending(client->stream) > clients->uncounted_max) {
         count_waiting(client);
     }
     (void)is_cut_off(client);
@@ -392,6 +394,15 @@ live_clients_change(LiveClients *clients, const LiveOptions *options, LiveTls *t
     clients->tls = tls;
     clients->waiting_max = options->node.settings.inputs_max;
     memcpy(clients->limits, options->output, sizeof clients->limits);
+    clients->uncounted_max = LIVE_CLIENT_PAUSE;
+    for (size_t i = 0; i < LIVE_CLASSES; i++) {
+        const LiveOutputLimit *limit = &clients->limits[i];
+
+        clients->uncounted_max =
+            MIN(clients->uncounted_max, limit->hard > 0 ? limit->hard : SIZE_MAX);
+        clients->uncounted_max =
+            MIN(clients->uncounted_max, limit->soft > 0 ? limit->soft : SIZE_MAX);
+    }
     for (size_t i = 0; i < clients->plain.count; i++) {
         live_listener_keepalive(clients->plain.listeners[i], options->keepalive_s);
     }

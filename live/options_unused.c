@@ -132,6 +132,7 @@ static const LiveKey table[] = {
     PLAIN("max-new-connections-per-cycle", "10"),
     PLAIN("max-new-tls-connections-per-cycle", "1"),
     PLAIN("min-string-size-avoid-copy-reply", "16384"),
+    PLAIN("min-string-size-avoid-copy-reply-threaded", "65536"),
     PLAIN("min-io-threads-avoid-copy-reply", "7"),
     PLAIN("mptcp", "no"),
     PLAIN("prefetch-batch-max-size", "16"),

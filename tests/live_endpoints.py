@@ -224,6 +224,11 @@ def unread():
     line = dict(word.split(b"=") for word in link.ask("client", "list", "type", "pubsub").split())
     check(int(line[b"omem"]) > 1000000 and line[b"events"] == b"rw", "CLIENT LIST has omem and events", line)
     check(int(line[b"tot-net-out"]) > 15000000 and line[b"tot-cmds"] == b"1", "and totals", line)
+    link.ask("config", "set", "client-output-buffer-limit", "pubsub 100kb 0 0")
+    late = Connection(PORTS[2])
+    late.ask("ssubscribe", "a")
+    link.ask("spublish", "a", "x" * 200000)
+    check(wait_for(lambda: link.ask("client", "list", "type", "pubsub") == b"", 10), "a small limit on unread replies holds, too")
 
 
 def user():

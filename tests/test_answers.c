@@ -90,7 +90,6 @@ test_connections_are_filtered(void)
     static const char *const LISTS[][2] = {
         {"id 1 3", "1 3 "},
         {"id 1 id 2", "1 2 "},
-        {"id 1 -100 3", "1 3 "},
         {"not-id 1 3", "2 "},
         {"skipme yes", "2 3 "},
         {"skipme no type normal user default db 0", "1 2 3 "},
@@ -117,6 +116,7 @@ test_connections_are_filtered(void)
         {"not-capa r", "1 2 3 "},
     };
     static const char *const ERRORS[][2] = {
+        {"id 1 -100 3", "-ERR client-id should be greater than 0\r\n"},
         {"flags NZ", "-ERR Unknown flags found in the provided filter: NZ\r\n"},
         {"not-flags Q", "-ERR Unknown flags found in the NOT-FLAGS filter: Q\r\n"},
         {"capa x", "-ERR Unknown capa found in the provided filter: x\r\n"},
@@ -258,6 +258,27 @@ test_new_commands_work_in_transactions(void)
     T_TRUE(g_str_has_prefix(say(box, 0, 1, "msetex 1 foo x"), "-MOVED 12182 "));
     T_STR_EQ(say(box, 0, 1, "msetex 2 {b}1 x foo x"),
              "-CROSSSLOT Keys in request don't hash to the same slot\r\n");
+    box_free(box);
+}
+
+/* SETSLOT waits for a silent replica only as long as its TIMEOUT says. */
+static void
+test_setslot_has_a_timeout(void)
+{
+    Box *box = box_ready(2, 1);
+    OrrId target = box_view(box, 1).id;
+    char id[ORR_ID_HEX_SIZE + 1];
+    g_autofree char *line = NULL;
+
+    orr_id_format(&target, id);
+    line = g_strdup_printf("cluster setslot 0 migrating %s timeout 100", id);
+    connect(box, 0, 1);
+    box_cut(box, 0, 2, true);
+
+    T_STR_EQ(say(box, 0, 1, line), "");
+    box_run(box, 300 * ORR_NS_PER_MS);
+
+    T_TRUE(box->reply->str[0] == '-');
     box_free(box);
 }
 
@@ -408,7 +429,7 @@ test_subscribers_hear_of_keys(void)
         {"del k l{k} m{k}", "del:k del:l{k} "},
         {"msetex 2 k 1 l{k} 2 px 100000", "set:k expire:k set:l{k} expire:l{k} "},
         {"delifeq k 1", "del:k "},
-        {"expire l{k} -1", "del:l{k} "},
+        {"expire l{k} -1", "expired:l{k} "},
         {"hset h f 1 g 2 i 3", "hset:h "},
         {"hincrby h f 1", "hincrby:h "},
         {"hincrbyfloat h f 1", "hincrbyfloat:h "},
@@ -495,6 +516,7 @@ static const Test TESTS[] = {
     TEST(test_ranges_of_bits),
     TEST(test_new_commands_work_in_transactions),
     TEST(test_links_go_both_ways),
+    TEST(test_setslot_has_a_timeout),
     TEST(test_many_keys_are_watched),
     TEST(test_large_words_are_logged),
     TEST(test_a_file_has_its_size),

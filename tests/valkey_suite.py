@@ -111,6 +111,7 @@ def read(unit: str, output: str) -> Result:
 
 
 def run_once(unit: str, folder: pathlib.Path, base_port: int, patience: int, skipped: list[str]) -> str:
+    patience *= 4 if unit.startswith("unit/cluster/") else 1  # Tcl takes a minute to read large slot maps
     words = ["tclsh", "tests/test_helper.tcl", "--single", unit, "--clients", "1", "--durable", "--singledb",
              "--timeout", str(patience), "--baseport", str(base_port), "--portcount", "300", "--ignore-encoding",
              "--ignore-digest", "--tags", "-needs:repl"]
@@ -168,7 +169,8 @@ def main() -> int:
     parser.add_argument("--jobs", type=int, default=3, choices=range(1, 9), help="files that run at the same time")
     parser.add_argument("--rounds", type=int, default=ROUNDS_MAX, choices=range(1, ROUNDS_MAX + 1),
                         help="runs of a file, at most")
-    parser.add_argument("--patience", type=int, default=90, help="seconds after which a test counts as hung")
+    parser.add_argument("--patience", type=int, default=40,
+                        help="seconds after which a test counts as hung; four times as many for tests of clusters")
     parser.add_argument("units", nargs="*", default=UNITS)
     options = parser.parse_intermixed_args()
     checkout, orreryd = options.checkout.resolve(), options.orreryd.resolve()

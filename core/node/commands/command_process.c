@@ -56,7 +56,7 @@ run_lastsave(OrrCommandContext *context)
 /* SHUTDOWN [NOSAVE|SAVE] [NOW] [FORCE] [ABORT] */
 
 static bool
-shutdown_options(OrrCommandContext *context, uint64_t *how)
+shutdown_options(OrrCommandContext *context, uint64_t *how, bool *safe)
 {
     bool abort = false;
 
@@ -72,7 +72,9 @@ shutdown_options(OrrCommandContext *context, uint64_t *how)
             *how |= ORR_SHUTDOWN_FORCE;
         } else if (orr_arg_is(word, "abort")) {
             abort = true;
-        } else if (!orr_arg_is(word, "now")) {
+        } else if (orr_arg_is(word, "safe")) {
+            *safe = true;
+        } else if (!orr_arg_is(word, "now") && !orr_arg_is(word, "failover")) {
             orr_reply_error(context->reply, ORR_ERROR_SYNTAX);
             return false;
         }
@@ -94,8 +96,16 @@ run_shutdown(OrrCommandContext *context)
 {
     OrrNode *node = orr_command_node(context);
     uint64_t how;
+    bool safe = false;
 
-    if (!shutdown_options(context, &how)) {
+    if (!shutdown_options(context, &how, &safe)) {
+        return;
+    }
+    if (safe && (how & ORR_SHUTDOWN_FORCE) == 0 && orr_node_is_primary(node) &&
+        orr_node_self(node)->shard->slot_count > 0) {
+        orr_node_trace(node, ORR_TRACE_ADMIN, NULL,
+                       "SHUTDOWN SAFE is refused: this primary has slots", node->out);
+        orr_reply_error(context->reply, "ERR Errors trying to SHUTDOWN. Check logs.");
         return;
     }
     if (node->data.disk_failed && (how & (ORR_SHUTDOWN_FORCE | ORR_SHUTDOWN_NOSAVE)) == 0) {

@@ -3,21 +3,58 @@
  * once. */
 #include "node/clients/transaction.h"
 #include "node/commands/command_cluster.h"
+#include "node/commands/command_util.h"
 #include "node/lww/lww_node.h"
 #include "node/moves/move.h"
 #include "node/moves/ranges.h"
+
+#define TIMEOUT_MAX_MS INT64_C(86400000)
+
+/* The number of words before `TIMEOUT ms`, or of all words. */
+static size_t
+count_action(const OrrCommandContext *context)
+{
+    size_t at = orr_word_is(context->args[3], "stable") ? 4 : 5;
+
+    return at < context->arg_count && context->arg_count <= at + 2 &&
+                   orr_word_is(context->args[at], "timeout")
+               ? at
+               : context->arg_count;
+}
+
+/* Returns an error, or NULL. 0: no timeout is given. */
+static const char *
+read_timeout(const OrrCommandContext *context, int64_t *timeout_ms)
+{
+    size_t at = count_action(context);
+
+    *timeout_ms = 0;
+    if (at + 1 >= context->arg_count) {
+        return at == context->arg_count ? NULL : "ERR Missing timeout value";
+    }
+    if (!orr_parse_integer(context->args[at + 1], timeout_ms)) {
+        return "ERR timeout is not an integer or out of range";
+    }
+    return *timeout_ms < 0 ? "ERR timeout is negative" : NULL;
+}
 
 static void
 wait_for(OrrCommandContext *context, uint16_t slot, uint64_t number)
 {
     OrrNode *node = orr_command_node(context);
     OrrClient *client = orr_command_client(context);
+    GArray *waits = node->moves->waits;
+    int64_t timeout_ms;
 
     if ((number > 0 && orr_open_is_known(node, number)) || orr_transaction_is_running(client)) {
         orr_reply_ok(context->reply);
         return;
     }
     orr_open_wait(node, (OrrReceipt){orr_client_answer_later, client->id}, slot, number);
+    if (read_timeout(context, &timeout_ms) == NULL && timeout_ms > 0) {
+        g_array_index(waits, OrrOpenWait, waits->len - 1).until =
+            node->now.mono_ns + MIN(timeout_ms, TIMEOUT_MAX_MS) * ORR_NS_PER_MS;
+    }
     orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_PEER, ORR_NEVER);
 }
 
@@ -44,6 +81,8 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
                          : "ERR I'm not the owner of hash slot %u",
                    slot);
         orr_reply_error(context->reply, text);
+    } else if (member == orr_node_self(node)) {
+        orr_reply_error(context->reply, "ERR Target node is myself");
     } else if (member->shard == own || !orr_member_is_primary(member)) {
         orr_reply_error(context->reply, "ERR Target node is not a master of another shard");
     } else {
@@ -152,6 +191,8 @@ orr_cluster_setslot(OrrCommandContext *context)
 {
     OrrNode *node = orr_command_node(context);
     OrrBytes word = context->args[3];
+    int64_t timeout_ms;
+    const char *error = read_timeout(context, &timeout_ms);
     uint16_t slot;
 
     if (!orr_cluster_parse_slot(context, context->args[2], &slot)) {
@@ -159,6 +200,8 @@ orr_cluster_setslot(OrrCommandContext *context)
     }
     if (!orr_node_is_primary(node)) {
         orr_reply_error(context->reply, "ERR Please use SETSLOT only with masters.");
+    } else if (error != NULL) {
+        orr_reply_error(context->reply, error);
     } else if (node->lww.machine != NULL && would_move(node, slot, word)) {
         orr_reply_error(context->reply, ORR_ERROR_LWW_MOVES);
     } else if (orr_ranges_reserve(node, slot)) {
@@ -167,13 +210,13 @@ orr_cluster_setslot(OrrCommandContext *context)
                                             : "ERR Slot export in progress.");
     } else if (orr_node_awaits_accord(node, slot) && !orr_word_is(word, "node")) {
         orr_reply_error(context->reply, "ERR The slot is just changing hands; try again");
-    } else if (orr_word_is(word, "stable") && context->arg_count == 4) {
+    } else if (orr_word_is(word, "stable") && count_action(context) == 4) {
         close_slot(context, slot);
-    } else if (orr_word_is(word, "migrating") && context->arg_count == 5) {
+    } else if (orr_word_is(word, "migrating") && count_action(context) == 5) {
         open_slot(context, slot, ORR_OPEN_MIGRATING, context->args[4]);
-    } else if (orr_word_is(word, "importing") && context->arg_count == 5) {
+    } else if (orr_word_is(word, "importing") && count_action(context) == 5) {
         open_slot(context, slot, ORR_OPEN_IMPORTING, context->args[4]);
-    } else if (orr_word_is(word, "node") && context->arg_count == 5) {
+    } else if (orr_word_is(word, "node") && count_action(context) == 5) {
         set_owner(context, slot, context->args[4]);
     } else {
         orr_reply_error(context->reply, "ERR Invalid CLUSTER SETSLOT action or number of "
