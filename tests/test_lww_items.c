@@ -164,6 +164,33 @@ test_lww_outgrows_a_forgotten_incarnation(void)
     rig_clear(&rig);
 }
 
+/* A member that was away too long overwrites a delete that the others still have: a conflict.
+ */
+static void
+test_lww_lists_a_conflict_with_an_absent_member(void)
+{
+    Rig rig;
+
+    begin(&rig, 3);
+    rig.config.absent_max_ns = 4 * S;
+    rig_restart_all(&rig);
+    rig_add(&rig, 0, "x", 1); /* so the delete is kept */
+    part(&rig);
+    rig_set(&rig, 1, "x", NULL);
+    rig_run(&rig, 10 * S);
+    rig_crash(&rig, 0, true);
+    rig_set(&rig, 0, "x", "new");
+    rig_run(&rig, S);
+    T_EQ(orr_lww_absorb(rig.members[1].lww, rig_now(&rig.members[1]), NULL,
+                        orr_lww_export(rig.members[0].lww, orr_bytes_of_string("x"))),
+         ORR_OK);
+    heal(&rig);
+
+    T_TRUE(all_read(&rig, "x", NULL, "new"));
+    T_EQ(rig_conflicts(&rig, 1), 1);
+    rig_clear(&rig);
+}
+
 /* Tokens and counters do not grow with the number of restarts. */
 static void
 test_lww_stays_small_over_restarts(void)
@@ -349,6 +376,7 @@ static const Test TESTS[] = {
     TEST(test_lww_expires_hashes_and_counters),
     TEST(test_lww_gets_lost_operations_back),
     TEST(test_lww_outgrows_a_forgotten_incarnation),
+    TEST(test_lww_lists_a_conflict_with_an_absent_member),
     TEST(test_lww_stays_small_over_restarts),
     TEST(test_lww_covers_a_token_when_it_has_the_writes),
     TEST(test_lww_ignores_a_repair_from_before_a_delete),

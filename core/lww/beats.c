@@ -115,6 +115,7 @@ advance(OrrLww *self)
             self->stable_ms = MIN(self->stable_ms, peer->confirmed_ms);
         } else {
             self->some_absent = true;
+            peer->was_absent = true;
         }
     }
     orr_marks_meet(everywhere, self->stable);
@@ -334,6 +335,10 @@ orr_lww_on_beat(OrrLww *self, Peer *peer, uint64_t incarnation, OrrLwwReader *re
     }
     orr_lww_measure(self, peer, beat.wall_ms,
                     self->now.mono_ns - self->born_at - beat.your_time - beat.held_ns);
+    if (self->compare.waits && orr_id_equal(&self->compare.sync.peer, &peer->id) &&
+        self->born_at + beat.your_time > self->compare.asked_at) {
+        orr_lww_give_up(self); /* the reply would have come before this heartbeat */
+    }
     if (returns) {
         self->beat_at = self->now.mono_ns;
     }

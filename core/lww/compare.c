@@ -4,7 +4,8 @@
 
 #include <orrery/slots.h>
 
-#define GIVE_UP_NS (5 * ORR_NS_PER_S) /* after the last request */
+#define GIVE_UP_NS                                                                             \
+    (5 * ORR_NS_PER_S) /* after a request, if no heartbeat tells that it is lost */
 #define RETRY_NS (ORR_NS_PER_S / 2)
 /* Operations of a third member that a peer has should arrive from their writer in this time. */
 #define RELAY_NS (3 * ORR_NS_PER_S / 2)
@@ -35,6 +36,7 @@ send_request(OrrLww *self, const Peer *peer)
     self->compare.sync.bytes += self->message->len;
     self->compare.sync.round_trips++;
     self->compare.waits = true;
+    self->compare.asked_at = self->now.mono_ns;
     self->compare.next_at = self->now.mono_ns + GIVE_UP_NS;
     orr_lww_send_message(self, peer);
 }
@@ -238,12 +240,11 @@ go_on(OrrLww *self, Peer *peer)
 static void
 pause_for(OrrLww *self, size_t size)
 {
-    OrrTime asked_at = self->compare.next_at - GIVE_UP_NS;
     uint64_t rate = rate_of(self);
 
     self->compare.waits = false;
-    self->compare.next_at =
-        asked_at + (rate > 0 ? (OrrTime)(size * (uint64_t)ORR_NS_PER_S / rate) : 0);
+    self->compare.next_at = self->compare.asked_at +
+                            (rate > 0 ? (OrrTime)(size * (uint64_t)ORR_NS_PER_S / rate) : 0);
 }
 
 static OrrStatus

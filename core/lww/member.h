@@ -64,6 +64,7 @@ typedef struct Peer {
     int64_t pending_ms; /* by its wall clock */
     Marks *confirmed;
     int64_t confirmed_ms;
+    bool was_absent; /* `stable` has once left it out */
     /* Both have seen the same operations, and yet their digests differ by this much. */
     uint64_t difference;
     OrrTime differs_at;  /* since when */
@@ -115,6 +116,7 @@ typedef struct Compare {
     OrrTime began_at;
     uint64_t request; /* the number of the last one */
     bool waits;       /* for its reply */
+    OrrTime asked_at; /* when it left */
     OrrTime next_at;  /* the next request, or giving up */
     OrrTime due_at;   /* the next comparison in the background */
     Marks *theirs;    /* what the peer had seen when it answered first */

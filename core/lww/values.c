@@ -64,6 +64,17 @@ orr_lww_without_dropped(const OrrVersioned *value, const OrrVersioned *held, con
     return rest;
 }
 
+/* True if the writer of `next` is a member that has not confirmed an operation. That may be
+ * stable all the same, since the member was absent. */
+static bool
+has_missed(const OrrLww *self, const OrrWrite *next, const OrrStamp *operation)
+{
+    const Peer *writer = orr_lww_find_peer(self, &next->stamp.node);
+
+    return writer != NULL && (writer->confirmed_ms != 0 || writer->was_absent) &&
+           !orr_marks_have(writer->confirmed, operation);
+}
+
 /* True if `dead` is a delete or an expired value that all members have had, and `next` began
  * after one of them had dropped it. Then they do not conflict, and `next` inherits no expiry.
  */
@@ -76,7 +87,8 @@ is_outlived(OrrLww *self, const OrrLwwName *name, const OrrVersioned *dead,
     if (orr_versioned_read(dead, self->now.wall_ms).kind != ORR_READING_NONE ||
         (orr_lww_is_set(&next->write.stamp) &&
          orr_stamp_compare(&next->write.stamp, &latest) <= 0) ||
-        !(orr_lww_is_within(self->floor, dead) || orr_lww_is_within(self->stable, dead))) {
+        !(orr_lww_is_within(self->floor, dead) || orr_lww_is_within(self->stable, dead)) ||
+        has_missed(self, &next->write, lww_part(dead, 0))) {
         return false;
     }
     for (size_t i = 0; i < dead->share_count; i++) {
@@ -125,7 +137,7 @@ is_conflict(const OrrLww *self, const OrrMergeVerdict *verdict, const OrrWrite *
         return !orr_marks_have(self->seen, &lost->stamp); /* or else it was settled before */
     }
     /* The writer had the loser, and has evicted it. */
-    return orr_lww_is_set(&won->replaced) || self->some_absent ||
+    return orr_lww_is_set(&won->replaced) || has_missed(self, won, &lost->stamp) ||
            !orr_marks_have(self->stable, &lost->stamp);
 }
 
