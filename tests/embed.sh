@@ -85,7 +85,7 @@ else
 fi
 
 # Each ```c block of the documentation is a whole program, in the order of `says`.
-says=('^cache-[abc]$' '^earth.?$' '^suspected after [45]\.[0-9] s$' '^5 visits$')
+says=('^cache-[abc]$' '^earth.?$' '^suspected after [45]\.[0-9] s$' '^5 visits$' '^tea lost$')
 awk -v to="$root/readme" '
     /^```c$/ { inside = 1; count++; next }
     /^```/ { inside = 0 }

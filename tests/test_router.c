@@ -205,6 +205,23 @@ test_wait_goes_where_the_write_went(void)
     rig_free(&rig);
 }
 
+/* The caller may choose the node, and send a command without a key along with one that has. */
+static void
+test_caller_chooses_the_member(void)
+{
+    OrrAddress other = orr_address_v4(10, 0, 0, 2, 7000, 0);
+    OrrBytes ping[] = {orr_bytes_of_string("PING")};
+    OrrBytes get[] = {orr_bytes_of_string("GET"), orr_bytes_of_string("b")};
+    uint16_t slot = 3300; /* of b, at node 0 */
+    OrrRouterCommand both[] = {{.id = 1, .args = ping, .arg_count = 1, .slot = &slot},
+                               {.id = 2, .args = get, .arg_count = 2, .to = &other}};
+    Rig rig = rig_new();
+
+    T_EQ(orr_router_submit(rig.router, rig.now_ns, both, 2), ORR_OK);
+    WANTS(&rig, "send 1 [PING] [GET b]\n");
+    rig_free(&rig);
+}
+
 /* The commands of a pipeline that share a slot travel together: when one has to be tried again,
  * those behind it that were refused go with it, in order; those that were executed do not. */
 static void
@@ -501,6 +518,7 @@ static const Test TESTS[] = {
     TEST(test_tryagain_asks_the_same_node_again),
     TEST(test_down_is_tried_a_bounded_number_of_times),
     TEST(test_wait_goes_where_the_write_went),
+    TEST(test_caller_chooses_the_member),
     TEST(test_group_is_tried_again_as_one_piece),
     TEST(test_first_refusal_decides_for_the_group),
     TEST(test_lost_connection_repeats_nothing_that_may_have_happened),

@@ -580,8 +580,12 @@ on_loss(const SimLoss *loss, void *context)
 {
     Finals *finals = context;
     SimTally *tally = sim_judge_tally(finals->world);
-    SimLoss judged = {loss->op, loss->in_ledger || sim_lww_is_listed(finals->world, loss->op)};
+    SimLwwFate fate = sim_lww_fate(finals->world, loss->op);
+    SimLoss judged = {loss->op, loss->in_ledger || fate == SIM_LWW_LISTED};
 
+    if (fate == SIM_LWW_REPLACED) {
+        return;
+    }
     g_array_append_val(tally->lost, judged);
     reach(tally, SIM_REACHED_WRITES_LOST);
     tally->lost_silently += !judged.in_ledger;
@@ -635,6 +639,8 @@ sim_tally_finish(SimWorld *world)
     find_owners(&finals);
     tally->losses =
         sim_history_judge(world->history, world->now_ns, final_of, &finals, on_loss, &finals);
+    tally->losses.ambiguous += tally->losses.lost - tally->lost->len;
+    tally->losses.lost = tally->lost->len;
     tally->losses.lost_in_ledger = tally->losses.lost - tally->lost_silently;
     find_gone_keys(&finals);
     if (world->torn_writes > 0) {

@@ -285,6 +285,10 @@ last_wins(SimWorld *world, LwwItem *item, char *why, size_t size)
          i++) {
         const LwwWrite *write = lww_write_at(item, i);
 
+        if (write->dropped && last->dropped && sim_lww_order(write, last) > 0) {
+            last = write; /* the members that had it have restarted; a rebuild has told the
+                             others */
+        }
         if (write->parent == last && sim_lww_order(write, last) < 0 &&
             write->removed.wall_ms == 0) {
             return no(why, size, "the write to %s of %.3f s loses to the one that it replaced",
@@ -339,24 +343,33 @@ sim_lww_last_write_wins(SimWorld *world, char *why, size_t size)
     return true;
 }
 
-bool
-sim_lww_is_listed(const SimWorld *world, size_t op)
+SimLwwFate
+sim_lww_fate(const SimWorld *world, size_t op)
 {
-    const LwwItem *item = sim_lww_is_used(world)
-                              ? sim_lww_item_of_call(world, sim_history_at(world->history, op))
-                              : NULL;
+    const SimCall *call = sim_history_at(world->history, op);
+    LwwItem *item = sim_lww_is_used(world) ? sim_lww_item_of_call(world, call) : NULL;
+    bool deletes = call->kind == SIM_DO_DEL || call->kind == SIM_DO_HDEL;
     const LwwWrite *own = NULL;
 
     for (guint i = 0; item != NULL && i < item->writes->len; i++) {
         const LwwWrite *write = lww_write_at(item, i);
 
-        own = write->op == op + 1 ? write : own;
+        if (write->op == op + 1 && write->at_ns <= call->done_ns &&
+            write->number == (deletes ? 0 : call->number)) {
+            own = write;
+        }
         if (own != NULL && (write->listed || write->agreed_with) &&
             sim_lww_descends(write, own)) {
-            return true;
+            return SIM_LWW_LISTED;
         }
     }
-    return false;
+    const LwwMember *member = own != NULL ? next_member(world, item->shard, 0) : NULL;
+    const LwwWrite *held = member != NULL ? sim_lww_copy(item, member)->held : NULL;
+
+    return held != NULL && held != own && !held->is_copy && held->removed.wall_ms == 0 &&
+                   (held->is_delete || !held->dropped) && sim_lww_descends(held, own)
+               ? SIM_LWW_REPLACED
+               : SIM_LWW_GONE;
 }
 
 /* ---- each second */

@@ -36,8 +36,15 @@ bool sim_lww_is_ready(SimWorld *world);
 /* True if the running members of a shard, or of all (SIM_NONE), run lww and are equal. */
 bool sim_lww_are_equal(SimWorld *world, uint32_t shard, char *why, size_t size);
 bool sim_lww_last_write_wins(SimWorld *world, char *why, size_t size);
-/* True if the write of this operation, or one that replaced it, lost in a listed conflict. */
-bool sim_lww_is_listed(const SimWorld *world, size_t op);
+
+typedef enum SimLwwFate {
+    SIM_LWW_GONE,
+    SIM_LWW_LISTED,   /* it, or a write that replaced it, lost in a listed conflict */
+    SIM_LWW_REPLACED, /* by an earlier request, which reached its node late */
+} SimLwwFate;
+
+/* The fate of an acknowledged write that history.h misses at the end. */
+SimLwwFate sim_lww_fate(const SimWorld *world, size_t op);
 /* SIM_CHECK_CONFLICTS to SIM_CHECK_SESSION_VIOLATIONS. */
 SimNumber sim_lww_measure(SimWorld *world, const SimSentence *check, const SimPeriod *period);
 /* A line of the report, if lww was used. */

@@ -1,6 +1,7 @@
 /* The trees of writes (lww_judge.h), and the rules that are checked at each change. */
 #include "client.h"
 #include "lww_state.h"
+#include "tracing.h"
 
 #define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
 
@@ -352,6 +353,16 @@ stamp_of_other(const OrrVersioned *before, const OrrVersioned *after)
     return &after->expiry.stamp;
 }
 
+/* False if the request of this write may have been executed twice. */
+static bool
+was_sent_once(const SimWorld *world, const LwwWrite *write)
+{
+    const SimCall *call = write->op != 0 ? sim_history_at(world->history, write->op - 1) : NULL;
+
+    return write->is_copy ||
+           (call != NULL && call->number == write->number && call->attempts == 1);
+}
+
 static void
 on_written(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
 {
@@ -375,7 +386,7 @@ on_written(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     if (parent != NULL) {
         lww_write_at(item, parent->index)->has_child = true;
         write->is_copy = !write->is_delete && write->number == parent->number &&
-                         write->op != 0 &&
+                         was_sent_once(world, parent) && write->op != 0 &&
                          sim_history_at(world->history, write->op - 1)->kind == SIM_DO_EXPIRE;
     }
 }
@@ -445,6 +456,7 @@ on_change(void *context, const OrrLwwChange *change)
     LwwItem *item = get_item(member, &change->name);
     LwwWrite *dropped;
 
+    sim_tracing_item(member->world, &member->world->hosts[member->host], item->text, change);
     switch (change->kind) {
     case ORR_LWW_WRITTEN:
         on_written(member, item, change);

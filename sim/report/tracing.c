@@ -243,3 +243,42 @@ sim_tracing_effect(SimWorld *world, const SimHost *host, const OrrEffect *effect
         print_effect(world, effect);
     }
 }
+
+static void
+print_version(const SimWorld *world, const OrrVersioned *value)
+{
+    const OrrStamp *stamp = &value->write.stamp;
+    uint32_t node = sim_roster_index(world->names, SIM_ROSTER_NODE, &stamp->node);
+    FILE *out = world->options.trace;
+
+    if (stamp->wall_ms == 0) {
+        fputs("no write", out);
+    } else {
+        fprintf(out, "%s %" PRId64 "-%u of %s",
+                value->write.kind == ORR_WRITE_DELETE ? "delete" : "set", stamp->wall_ms,
+                stamp->logical,
+                node < world->host_count ? world->hosts[node].spec->name : "nobody");
+    }
+    if (value->share_count > 0) {
+        fprintf(out, ", counts %" PRId64, orr_versioned_read(value, ORR_ANY_TIME).number);
+    }
+    if (orr_versioned_expire_ms(value) != 0) {
+        fprintf(out, ", expires %" PRId64, orr_versioned_expire_ms(value));
+    }
+}
+
+void
+sim_tracing_item(SimWorld *world, const SimHost *host, const char *name,
+                 const OrrLwwChange *change)
+{
+    static const char *const kinds[] = {"writes", "merges", "restamps", "drops"};
+
+    if (world->options.trace != NULL) {
+        print_head(world, host);
+        fprintf(world->options.trace, "%s %s: ", kinds[change->kind], name);
+        print_version(world, &change->before);
+        fputs(" -> ", world->options.trace);
+        print_version(world, &change->after);
+        fputc('\n', world->options.trace);
+    }
+}

@@ -10,6 +10,7 @@
 #define SIM_TRACING_H
 
 #include <orrery/bus.h>
+#include <orrery/lww.h>
 
 #include "world.h"
 
@@ -20,5 +21,8 @@ void sim_tracing_begin(const SimWorld *world);
 OrrMessageType sim_tracing_message(OrrBytes frame);
 void sim_tracing_event(SimWorld *world, const SimHost *host, const OrrEvent *event);
 void sim_tracing_effect(SimWorld *world, const SimHost *host, const OrrEffect *effect);
+/* An item of an lww member has changed. It is not part of the digest. */
+void sim_tracing_item(SimWorld *world, const SimHost *host, const char *name,
+                      const OrrLwwChange *change);
 
 #endif
