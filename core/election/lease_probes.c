@@ -140,6 +140,23 @@ ask_soon(OrrLeases *leases, OrrTime now_ns, OrrMember *peer, OrrTime soon, OrrEf
     return ask;
 }
 
+/* A voter that has just lost its last slots still counts: "removed" in lease.h. */
+static void
+ask_previous_voters(OrrLeases *leases, OrrTime now_ns, OrrTime old, OrrTime soon,
+                    OrrEffects *out)
+{
+    const OrrMembers *members = leases->context->members;
+    uint32_t count = orr_members_electors(members);
+
+    for (uint32_t i = count - members->departed_count; i < count; i++) {
+        OrrMember *voter = orr_members_elector(members, i).member;
+
+        if (voter != NULL && voter->probe.leased < old) {
+            (void)ask_soon(leases, now_ns, voter, soon, out);
+        }
+    }
+}
+
 static bool
 is_content(OrrLeases *leases, OrrTime now_ns)
 {
@@ -187,4 +204,7 @@ orr_leases_time(OrrLeases *leases, OrrTime now_ns, OrrEffects *out)
         }
     }
     leases->detector->voter_cursor += passed;
+    if (!content) {
+        ask_previous_voters(leases, now_ns, old, soon, out);
+    }
 }

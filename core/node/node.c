@@ -147,6 +147,10 @@ settle(OrrNode *node, OrrEffects *out)
         orr_pubsub_slots_changed(node, out);
         orr_tracking_slots_changed(node);
     }
+    if (!node->slots.cluster_ok && node->slots.state_traced) {
+        orr_node_update_cluster_state(node, out); /* previous voters may no longer count */
+        node->change += node->slots.cluster_ok;
+    }
     orr_node_update_fence(node, out);
     if (node->lww.inside != NULL && orr_node_lww_settle(node, orr_node_moves_keys(node), out)) {
         orr_node_lead_or_follow(node, out);

@@ -157,11 +157,28 @@ is_still_learning(const OrrNode *node)
            node->now.mono_ns - node->context.boot_ns < node->config.settings.node_timeout_ns;
 }
 
+static bool
+answers(const OrrMembers *members, const OrrMember *voter, const void *context)
+{
+    (void)members;
+    (void)context;
+    return orr_member_answers(voter);
+}
+
+/* Primaries that were just drained still count for a majority, and still grant leases. */
+static bool
+has_majority(const OrrMembers *members)
+{
+    return members->voters_there >= orr_members_majority(members) ||
+           (members->voters_there >= orr_members_majority_now(members) &&
+            orr_members_agree(members, answers, NULL));
+}
+
 void
 orr_node_update_cluster_state(OrrNode *node, OrrEffects *out)
 {
     const OrrMembers *members = node->context.members;
-    bool majority = members->voters_there >= orr_members_majority(members);
+    bool majority = has_majority(members);
     bool ok;
     OrrTrace trace = orr_trace(ORR_TRACE_CLUSTER_STATE);
 
