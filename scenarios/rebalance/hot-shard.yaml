@@ -20,9 +20,9 @@ network:
   default: latency lognormal 500us p99 3ms
   clients: latency 500us
 
-workload:
-  - shop: clients 2  rate 200/s  keys uniform 200  preload 200  mix set 1 get 4
-  - sale: clients 2  rate 400/s  keys zipf 100 0.5  only shard n1  preload 100  mix set 1 get 4
+workload:   # few keys, so that three seconds show the load of each slot
+  - shop: clients 2  rate 200/s  keys uniform 40  preload 40  mix set 1 get 4
+  - sale: clients 2  rate 400/s  keys zipf 30 0.5  only shard n1  preload 30  mix set 1 get 4
 
 always:
   - at most one node serves writes of a slot

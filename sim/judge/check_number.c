@@ -170,7 +170,8 @@ ownership_changes(SimWorld *world, const SimSentence *check, const SimPeriod *pe
     uint32_t only = sim_target_shard(world, sim_sentence_target(check, SIM_PART_OF));
     bool per_shard = check->part[SIM_PART_CHOICE].type == SIM_VALUE_CHOICE &&
                      check->part[SIM_PART_CHOICE].choice == 1;
-    g_autofree int64_t *count = g_new0(int64_t, world->scenario->shard_count + 1);
+    g_autofree int64_t *count =
+        g_new0(int64_t, sim_roster_count(world->names, SIM_ROSTER_SHARD) + 1);
     SimNumber number = number_of(0);
 
     for (guint i = 0; i < tally->outages->len; i++) {

@@ -3,6 +3,7 @@
 #include "check_movement.h"
 #include "judge.h"
 #include "lww_judge.h"
+#include "movement.h"
 #include "mover.h"
 
 #include <inttypes.h>
@@ -181,10 +182,12 @@ slots_served(SimWorld *world, const SimSentence *check, const Why *why)
 {
     uint32_t only = shard_of(world, check);
 
-    for (uint32_t i = 0; i < world->scenario->shard_count; i++) {
-        if ((only == SIM_NONE || only == i) && !shard_is_served(world, i) &&
-            !has_no_slots(world, i)) {
-            return no(why, "nobody serves shard %s", world->scenario->shards[i].name);
+    for (uint32_t i = 0; i < sim_roster_count(world->names, SIM_ROSTER_SHARD); i++) {
+        if ((only == SIM_NONE || only == i) &&
+            (i < world->scenario->shard_count || sim_movement_has_slots(world, i)) &&
+            !shard_is_served(world, i) && !has_no_slots(world, i)) {
+            return no(why, "nobody serves shard %s",
+                      sim_roster_text(world->names, SIM_ROSTER_SHARD, i));
         }
     }
     return true;
@@ -241,7 +244,8 @@ slots_have_copies(SimWorld *world, const SimSentence *check, const Why *why)
     if (!slots_have_owner(world, check, why)) {
         return false;
     }
-    for (uint32_t shard = 0; shard < world->scenario->shard_count; shard++) {
+    for (uint32_t shard = 0; shard < sim_roster_count(world->names, SIM_ROSTER_SHARD);
+         shard++) {
         int64_t copies = 0;
 
         for (uint32_t i = 0; i < world->host_count; i++) {
@@ -251,9 +255,9 @@ slots_have_copies(SimWorld *world, const SimSentence *check, const Why *why)
             copies += view != NULL && view->role == ORR_ROLE_REPLICA && view->link_up &&
                       sim_roster_index(world->names, SIM_ROSTER_SHARD, &view->shard) == shard;
         }
-        if (copies < wanted) {
+        if (copies < wanted && sim_movement_has_slots(world, shard)) {
             return no(why, "shard %s has %" G_GINT64_FORMAT " replicas",
-                      world->scenario->shards[shard].name, copies);
+                      sim_roster_text(world->names, SIM_ROSTER_SHARD, shard), copies);
         }
     }
     return true;

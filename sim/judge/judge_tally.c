@@ -629,7 +629,8 @@ sim_tally_finish(SimWorld *world)
     g_array_set_size(tally->keys_unserved, 0);
     tally->lost_silently = 0;
 
-    for (uint32_t shard = 0; shard < world->scenario->shard_count; shard++) {
+    for (uint32_t shard = 0; shard < sim_roster_count(world->names, SIM_ROSTER_SHARD);
+         shard++) {
         find_outages(world, shard);
     }
     for (uint32_t i = 0; i < world->host_count; i++) {

@@ -375,6 +375,13 @@ sim_movement_at(const SimWorld *world, OrrTime at_ns)
 }
 
 bool
+sim_movement_has_slots(const SimWorld *world, uint32_t shard)
+{
+    return world->movement != NULL ? world->movement->slot_count[shard] > 0
+                                   : shard < world->scenario->shard_count;
+}
+
+bool
 sim_movement_emptied(const SimWorld *world, uint32_t shard, OrrTime from_ns, OrrTime to_ns)
 {
     for (guint i = 0; world->movement != NULL && i < world->movement->hand_overs->len; i++) {

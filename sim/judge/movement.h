@@ -83,6 +83,9 @@ void sim_movement_look(SimWorld *world);
 
 /* For any world. Slots moved then, or the last range had ended a moment before the next. */
 bool sim_movement_at(const SimWorld *world, OrrTime at_ns);
+/* The shard owns slots now. Without a record: the file lists it, so it is not that of a spare.
+ */
+bool sim_movement_has_slots(const SimWorld *world, uint32_t shard);
 /* The shard gave its last slot away in this period. */
 bool sim_movement_emptied(const SimWorld *world, uint32_t shard, OrrTime from_ns,
                           OrrTime to_ns);

@@ -96,7 +96,7 @@ print_outages(FILE *out, const SimWorld *world)
 
         sim_report_time(world, outage->lost_ns, lost, sizeof lost);
         fprintf(out, "  shard %-6s lost %s at %s s, ",
-                world->scenario->shards[outage->shard].name,
+                sim_roster_text(world->names, SIM_ROSTER_SHARD, outage->shard),
                 world->hosts[outage->from].spec->name, lost);
         if (outage->to == SIM_NONE) {
             fprintf(out, "never served again\n");

@@ -1,5 +1,6 @@
 /* Strips: time from left to right, who served each shard, and how clients fared. */
 #include "client.h"
+#include "movement.h"
 #include "report.h"
 
 #include <glib.h>
@@ -33,11 +34,20 @@ column_start(const Window *window, unsigned column)
            (OrrTime)((SimWide)(window->to_ns - window->from_ns) * column / COLUMNS);
 }
 
+/* The file lists no nodes for the shard that a spare founds. */
+static const SimShardSpec *
+spec_of(const SimWorld *world, uint32_t shard)
+{
+    static const SimShardSpec of_spare = {.node_count = 0};
+
+    return shard < world->scenario->shard_count ? &world->scenario->shards[shard] : &of_spare;
+}
+
 /* The sign of a node: the last character of its name where the shard's nodes differ there. */
 static char
 sign_of(const SimWorld *world, uint32_t shard, uint32_t node)
 {
-    const SimShardSpec *spec = &world->scenario->shards[shard];
+    const SimShardSpec *spec = spec_of(world, shard);
     const char *name = world->hosts[node].spec->name;
     char last = name[strlen(name) - 1];
 
@@ -78,9 +88,9 @@ served_by(const SimWorld *world, uint32_t shard, OrrTime at)
 static void
 print_shard(FILE *out, const SimWorld *world, const Window *window, uint32_t shard, bool color)
 {
-    const SimShardSpec *spec = &world->scenario->shards[shard];
+    const SimShardSpec *spec = spec_of(world, shard);
 
-    fprintf(out, "  %-6.6s ", spec->name);
+    fprintf(out, "  %-6.6s ", sim_roster_text(world->names, SIM_ROSTER_SHARD, shard));
     for (unsigned column = 0; column < COLUMNS; column++) {
         OrrTime middle = (column_start(window, column) + column_start(window, column + 1)) / 2;
         char sign = served_by(world, shard, middle);
@@ -173,8 +183,12 @@ sim_report_strips(FILE *out, SimWorld *world, bool color)
             "\nwho served, %s s to %s s (a column is %.3g s; '.' nobody, '!' more than one)\n",
             from, to, (double)(window.to_ns - window.from_ns) / 1e9 / COLUMNS);
     if (world->scenario->shard_count <= SHARDS_SHOWN) {
-        for (uint32_t shard = 0; shard < world->scenario->shard_count; shard++) {
-            print_shard(out, world, &window, shard, color);
+        for (uint32_t shard = 0;
+             shard < MIN(sim_roster_count(world->names, SIM_ROSTER_SHARD), SHARDS_SHOWN);
+             shard++) {
+            if (shard < world->scenario->shard_count || sim_movement_has_slots(world, shard)) {
+                print_shard(out, world, &window, shard, color);
+            }
         }
     } else {
         print_all_shards(out, world, &window);

@@ -41,7 +41,7 @@ sim_gauge_free(SimGauge *self)
     }
 }
 
-/* With `slot-stats` the node reads it before and after each command. */
+/* With `slot-stats` the node reads it before and after the commands of a request. */
 static uint64_t
 read_stopwatch(void *user)
 {

@@ -145,6 +145,7 @@ struct SimWorld {
     bool formed;
     bool begun; /* the scenario's clock runs */
     bool ended;
+    bool performing; /* `effects` are in use, so events for nodes wait */
     OrrTime formed_ns;
     uint64_t events;
     uint64_t steps;

@@ -168,7 +168,9 @@ step(SimHost *host, const OrrEvent *event)
         sim_story_addf(world->story, SIM_LINE_DECIDED, world->now_ns, "%s does not start: %s",
                        host->spec->name, orr_status_name(status));
     }
+    world->performing = true;
     perform(host, world->effects);
+    world->performing = false;
     if (!sim_host_runs(host)) {
         return; /* it died at one of its own writes */
     }
@@ -233,7 +235,8 @@ sim_host_deliver(SimHost *host, const OrrEvent *event)
         sim_gauge_on_arrival(host, event);
     }
     if (host->process == SIM_PROCESS_RUNNING && host->busy_until_ns <= now &&
-        host->slow_milli == 1000 && host->processor_event == SIM_NO_EVENT) {
+        host->slow_milli == 1000 && !host->world->performing &&
+        host->processor_event == SIM_NO_EVENT) {
         host->busy_until_ns = now + cost_of(host, event);
         step(host, event);
         return;
