@@ -84,7 +84,8 @@ file_with(const SimRow *row)
             g_str_has_prefix(row->example, "rate") || g_str_has_prefix(row->example, "think") ||
                     g_str_has_prefix(row->example, "workers")
                 ? ""
-                : "rate 10/s",
+            : strcmp(row->example, "tokens") == 0 ? "think 10ms"
+                                                  : "rate 10/s",
             g_str_has_prefix(row->example, "keys") ? "" : "keys one", row->example);
     case SIM_CONTEXT_STORE:
         return g_strdup_printf(FIXTURE_CLUSTER "store:\n  db: %s\n", row->example);

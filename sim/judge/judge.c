@@ -7,6 +7,8 @@
 #include "live.h"
 #include "lww_judge.h"
 
+#include "data/replication_kind.h"
+
 #define POLL_NS (20 * ORR_NS_PER_MS)
 #define GUARD_POLL_NS (200 * ORR_NS_PER_MS)
 #define SECOND_TICK UINT32_MAX
@@ -119,7 +121,7 @@ init_item(SimItem *item, const SimSentence *check, const char *text, bool safety
 }
 
 static void
-init_expectation(SimItem *item, const SimExpectation *spec, bool live)
+init_expectation(SimItem *item, const SimExpectation *spec)
 {
     init_item(item, &spec->check, spec->text, spec->safety);
     item->section = spec->section;
@@ -132,8 +134,20 @@ init_expectation(SimItem *item, const SimExpectation *spec, bool live)
     if (!spec->applies) {
         sim_item_decide(item, SIM_VERDICT_SKIPPED, -1, spec->condition);
     }
-    if (live && sim_live_unseen(spec->check.kind) != NULL) {
-        sim_item_decide(item, SIM_VERDICT_SKIPPED, -1, sim_live_unseen(spec->check.kind));
+}
+
+/* Skips what cannot be seen from outside of real processes. */
+static void
+skip_unseen(const SimScenario *scenario, SimItem *item)
+{
+    SimSentenceKind kind = item->check->kind;
+    /* with lww a read may be old, so only the members' versions tell that a key has returned */
+    bool needs_versions = kind == SIM_CHECK_NO_DELETED_KEY_RETURNS &&
+                          orr_replication_kind(&scenario->settings)->merges;
+    const char *why = sim_live_unseen(needs_versions ? SIM_CHECK_LAST_WRITE_WINS : kind);
+
+    if (why != NULL) {
+        sim_item_decide(item, SIM_VERDICT_SKIPPED, -1, why);
     }
 }
 
@@ -157,8 +171,7 @@ sim_judge_new(SimWorld *world)
     self->items = g_new0(SimItem, scenario->expectation_count + G_N_ELEMENTS(IMPLIED) +
                                       scenario->action_count + 1);
     for (unsigned i = 0; i < scenario->expectation_count; i++) {
-        init_expectation(&self->items[self->count++], &scenario->expectations[i],
-                         world->live != NULL);
+        init_expectation(&self->items[self->count++], &scenario->expectations[i]);
     }
     world->watches_keys = is_listed(scenario, SIM_CHECK_NEVER_EMPTIED);
     for (size_t i = 0; i < G_N_ELEMENTS(IMPLIED); i++) {
@@ -181,6 +194,9 @@ sim_judge_new(SimWorld *world)
             item->has_deadline = false;
             item->since.index = i;
         }
+    }
+    for (uint32_t i = 0; world->live != NULL && i < self->count; i++) {
+        skip_unseen(scenario, &self->items[i]);
     }
     self->tally = sim_tally_new(world);
     return self;

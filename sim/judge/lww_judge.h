@@ -12,6 +12,7 @@
  * are there at the end is for history.h, as with every kind of replication.
  *
  *     lww_watch.c   the trees; rules that are checked at each change
+ *     lww_session.c the order of each client's operations
  *     lww_check.c   states, numbers, and rules that are checked each second
  */
 #ifndef SIM_LWW_JUDGE_H

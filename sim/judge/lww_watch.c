@@ -408,6 +408,19 @@ check_return(LwwMember *member, const LwwWrite *latest, const LwwWrite *got)
     }
 }
 
+/* True if `won` is, or descends from, a later delete than the delete `lost`. Two deletes agree.
+ */
+static bool
+agrees(const LwwWrite *won, const LwwWrite *lost)
+{
+    for (; lost->is_delete && sim_lww_order(won, lost) > 0; won = won->parent) {
+        if (won->is_delete) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
 {
@@ -422,7 +435,7 @@ on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
         may_know(won, lost)) {
         return;
     }
-    if (lost->is_delete && won->is_delete) {
+    if (agrees(won, lost)) {
         lost->agreed_with = true;
     } else if (!lost->dropped && !lost->has_child && !lost->agreed_with) {
         g_ptr_array_add(member->world->judge->lww->unlisted, lost);
@@ -601,107 +614,4 @@ sim_lww_on_step(SimWorld *world, SimHost *host)
         begin_watching(member, host);
     }
     check_conflicts(member);
-}
-
-/* ---- sessions */
-
-LwwItem *
-sim_lww_item_of_call(const SimWorld *world, const SimCall *call)
-{
-    OrrLwwName name = {.slot = sim_history_key_slot(world->history, call->key)};
-    size_t cluster = sim_clients_cluster_of_key(world, call->key);
-    LwwItem *item = NULL;
-
-    name.key.data =
-        (const uint8_t *)sim_history_key_text(world->history, call->key, &name.key.size);
-    name.field.data =
-        (const uint8_t *)sim_history_key_field(world->history, call->key, &name.field.size);
-    name.is_field = name.field.data != NULL;
-    if (call->node != SIM_NODE_NONE) {
-        item = sim_lww_find_item(world->judge->lww,
-                                 world->judge->lww->members[call->node].shard, &name);
-    }
-    /* the node may have forwarded the command */
-    return item != NULL
-               ? item
-               : sim_lww_find_item(world->judge->lww,
-                                   world->first_owner[cluster * ORR_SLOT_COUNT + name.slot],
-                                   &name);
-}
-
-/* The latest write of a key that a client has made or read. */
-typedef struct Session {
-    uint64_t client_and_key;
-    const LwwWrite *write;
-    OrrTime since_ns;
-} Session;
-
-/* The write that an operation made or found. NULL also if it is ambiguous: a request that was
- * sent twice makes two. */
-static const LwwWrite *
-write_of_call(const LwwItem *item, const SimCall *call, size_t op)
-{
-    bool deletes = call->kind == SIM_DO_DEL || call->kind == SIM_DO_HDEL;
-    const LwwWrite *found = NULL;
-
-    for (guint i = item->writes->len; i-- > 0;) {
-        const LwwWrite *write = lww_write_at(item, i);
-
-        if (deletes ? write->is_delete && write->op == op + 1
-                    : !write->is_delete && write->number == call->number) {
-            if (found != NULL) {
-                return NULL;
-            }
-            found = write;
-        } else if (found != NULL && write->op != found->op) {
-            break;
-        }
-    }
-    return found;
-}
-
-/* True if a reader may find nothing after this write. */
-static bool
-may_be_gone(const LwwWrite *known)
-{
-    const LwwItem *item = known->item;
-
-    for (guint i = item->writes->len; i-- > 0;) {
-        const LwwWrite *write = lww_write_at(item, i);
-
-        if ((write->is_delete || write->expire_ms != 0) && sim_lww_order(write, known) >= 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-void
-sim_lww_on_call(SimWorld *world, size_t op)
-{
-    const SimCall *call = sim_history_at(world->history, op);
-    SimLww *self = world->judge->lww;
-    uint64_t id = (uint64_t)call->key << 24 | call->client;
-    const LwwWrite *write;
-    Session *session;
-    LwwItem *item;
-
-    if (self == NULL || call->outcome != SIM_OUTCOME_OK || call->kind == SIM_DO_HGETALL ||
-        call->kind == SIM_DO_EXPIRE || call->kind == SIM_DO_INCR) {
-        return;
-    }
-    item = sim_lww_item_of_call(world, call);
-    write = item != NULL && call->number != 0 ? write_of_call(item, call, op) : NULL;
-    session = g_hash_table_lookup(self->sessions, &id);
-    if (session != NULL && !session->write->outdated && session->since_ns <= call->invoked_ns &&
-        (write != NULL ? sim_lww_order(write, session->write) < 0
-                       : call->number == 0 && !may_be_gone(session->write) &&
-                             !sim_lww_has_expiry(self, session->write->item))) {
-        g_array_append_val(self->violations, op);
-    }
-    if (write != NULL && (session == NULL || session->write->outdated ||
-                          sim_lww_order(write, session->write) > 0)) {
-        g_hash_table_add(self->sessions,
-                         g_memdup2(&(Session){id, write, world->now_ns}, sizeof(Session)));
-    }
 }

@@ -14,6 +14,7 @@ sim_sources += files(
   'judge_end.c',
   'judge_tally.c',
   'lww_check.c',
+  'lww_session.c',
   'lww_watch.c',
   'movement.c',
 )
