@@ -2,6 +2,8 @@
  */
 #include "lww_rig.h"
 
+#include <time.h>
+
 #define S ORR_NS_PER_S
 #define MS ORR_NS_PER_MS
 
@@ -288,6 +290,101 @@ test_lww_repairs_damage(void)
     rig_clear(&rig);
 }
 
+/* An item whose key was altered on disk does not spread, and the right one comes back. */
+static void
+test_lww_drops_a_damaged_name(void)
+{
+    OrrRecord record;
+    Rig rig;
+
+    begin(&rig, 2);
+    rig_set(&rig, 1, "{a}x", "good");
+    rig_run(&rig, 5 * S);
+    OrrBytes log = orr_bytes(rig.members[0].log->data, rig.members[0].log->len);
+    T_REQUIRE(orr_record_next(&log, &record) == ORR_OK);
+    g_autofree uint8_t *key = g_memdup2(record.key.data, record.key.size);
+    g_autofree uint8_t *value = g_memdup2(record.value.data, record.value.size);
+    key[record.key.size - 1] = 'y';
+    record.key.data = key;
+    record.value.data = value;
+    (void)orr_record_encode(&record, rig.members[0].log->data);
+    rig_restart_all(&rig);
+    T_EQ(rig_view(&rig, 0).damaged, 1);
+    heal(&rig);
+    T_TRUE(all_read(&rig, "{a}x", NULL, "good"));
+    T_EQ(rig_view(&rig, 1).keys, 1);
+    rig_clear(&rig);
+}
+
+static void
+set_fields(Rig *rig, unsigned from, unsigned to)
+{
+    for (unsigned i = from; i < to; i++) {
+        char field[16];
+
+        g_snprintf(field, sizeof field, "%u", i);
+        rig_hset(rig, 0, "h", field, "v");
+    }
+}
+
+/* The fields that differ in a large hash are asked for together. */
+static void
+test_lww_repairs_a_large_hash(void)
+{
+    OrrLwwSync sync = {0};
+    Rig rig;
+
+    begin(&rig, 2);
+    set_fields(&rig, 0, 20000);
+    heal(&rig);
+    rig_cut(&rig, 1, true);
+    set_fields(&rig, 0, 4000);
+    rig_restart_all(&rig);
+    heal(&rig);
+    T_TRUE(rig_is_equal(&rig));
+    T_REQUIRE(orr_lww_sync(rig.members[1].lww, 0, &sync) == ORR_OK);
+    T_EQ(sync.fetched, 4000);
+    T_TRUE(sync.round_trips < 4000 / 512);
+    rig_clear(&rig);
+}
+
+/* Processor time for writes to a key that had so many fields. It keeps its expiry. */
+static clock_t
+time_among_deletes(unsigned count)
+{
+    OrrVersioned head;
+    clock_t took;
+    Rig rig;
+
+    begin(&rig, 1);
+    set_fields(&rig, 0, count);
+    rig_set(&rig, 0, "h", "string");
+    took = -clock();
+    for (unsigned i = 0; i < 1000; i++) {
+        rig_set(&rig, 0, "h", "string");
+    }
+    for (unsigned field = 0; field < 4; field++) {
+        rig_set(&rig, 0, "h", "string");
+        set_fields(&rig, field, field + 1);
+        rig_expire(&rig, 0, "h", 5000);
+        for (unsigned i = 0; i < 1000; i++) {
+            set_fields(&rig, field, field + 1);
+        }
+        T_REQUIRE(orr_lww_get(rig.members[0].lww, orr_bytes_of_string("h"), &head) == ORR_OK);
+        T_TRUE(orr_versioned_expire_ms(&head) != 0);
+    }
+    took += clock();
+    rig_clear(&rig);
+    return took;
+}
+
+/* A write that read all deleted fields would take over a hundred times as long. */
+static void
+test_lww_writes_pass_deleted_fields(void)
+{
+    T_TRUE(time_among_deletes(10000) < 30 * time_among_deletes(4));
+}
+
 /* A key is evicted only when the others have it. They keep it; it returns when there is room.
  */
 static void
@@ -381,6 +478,9 @@ static const Test TESTS[] = {
     TEST(test_lww_covers_a_token_when_it_has_the_writes),
     TEST(test_lww_ignores_a_repair_from_before_a_delete),
     TEST(test_lww_repairs_damage),
+    TEST(test_lww_drops_a_damaged_name),
+    TEST(test_lww_repairs_a_large_hash),
+    TEST(test_lww_writes_pass_deleted_fields),
     TEST(test_lww_evicts_without_deleting),
     TEST(test_lww_rebuilds_much_at_the_set_rate),
     TEST(test_conflicts_are_bounded),

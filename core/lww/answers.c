@@ -67,10 +67,11 @@ list_wanted(OrrLww *self, const Item *item, void *context)
 static void
 find_wanted(OrrLww *self, Peer *peer, OrrLwwReader *reader)
 {
-    uint64_t hashes[WANTED_MAX];
+    size_t most = MIN(reader->rest.size, WANTED_OF_SLOT_MAX);
+    g_autofree uint64_t *hashes = g_new(uint64_t, most);
     Wanted wanted = {peer->wanted, hashes, 0};
 
-    while (wanted.count < WANTED_MAX && reader->rest.size > 0 && !reader->failed) {
+    while (wanted.count < most && reader->rest.size > 0 && !reader->failed) {
         hashes[wanted.count++] = orr_get_number(reader);
     }
     for (size_t i = 0; i < wanted.count; i++) {

@@ -215,7 +215,12 @@ want_items(OrrLww *self)
     size_t wanted = 0;
 
     begin_request(self, MESSAGE_WANT);
-    for (; self->compare.at < count && wanted < WANTED_MAX; self->compare.at++) {
+    for (; self->compare.at < count && wanted < WANTED_OF_SLOT_MAX; self->compare.at++) {
+        if (wanted >= WANTED_MAX &&
+            orr_reconcile_slot(differences[self->compare.at].hash) !=
+                orr_reconcile_slot(differences[self->compare.at - 1].hash)) {
+            break;
+        }
         if (differences[self->compare.at].theirs) {
             orr_put_number(self->message, differences[self->compare.at].hash);
             wanted++;

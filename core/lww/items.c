@@ -231,29 +231,32 @@ walk_field(const OrrValue *stored, void *context)
     return true;
 }
 
-/* Visits the fields of a key until `*enough` is true. */
-static void
-walk_fields(OrrLww *self, const OrrLwwName *name, ItemFunc visit, void *context,
-            const bool *enough)
+/* Visits the fields of a key from `cursor` on, until `*enough` is true. Returns the cursor of
+ * its last step. */
+static uint64_t
+walk_fields(Walk *walk, uint64_t cursor, const bool *enough)
 {
+    OrrLwwName *name = &walk->item.name;
+    uint64_t next = cursor;
     OrrValue hash;
 
-    if (find_fields(self, name, &hash)) {
-        Walk walk = {.self = self, .visit = visit, .context = context, .item.name = *name};
-        uint64_t cursor = 0;
-
-        walk.item.name.is_field = true;
+    if (find_fields(walk->self, name, &hash)) {
+        name->is_field = true;
         do {
-            cursor = orr_keyspace_scan_fields(self->store, name->slot, hash.key, cursor,
-                                              SCAN_STEP, walk_field, &walk);
-        } while (cursor != 0 && !*enough);
+            cursor = next;
+            next = orr_keyspace_scan_fields(walk->self->store, name->slot, hash.key, cursor,
+                                            SCAN_STEP, walk_field, walk);
+        } while (next != 0 && !*enough);
     }
+    return cursor;
 }
 
 void
 orr_lww_walk_fields(OrrLww *self, const OrrLwwName *name, ItemFunc visit, void *context)
 {
-    walk_fields(self, name, visit, context, &(bool){false});
+    Walk walk = {.self = self, .visit = visit, .context = context, .item.name = *name};
+
+    (void)walk_fields(&walk, 0, &(bool){false});
 }
 
 typedef struct Search {
@@ -270,12 +273,20 @@ search_live(OrrLww *self, const Item *item, void *context)
     search->found |= orr_versioned_read(&item->value, search->wall_ms).kind != ORR_READING_NONE;
 }
 
+/* A hash may have few values among many deletes, so the search begins where it last ended. */
 bool
 orr_lww_has_live_field(OrrLww *self, const OrrLwwName *name, int64_t wall_ms)
 {
     Search search = {wall_ms, false};
+    Walk walk = {.self = self, .visit = search_live, .context = &search, .item.name = *name};
+    uint64_t *hint =
+        &self->live_hints[XXH3_64bits(name->key.data, name->key.size) % LIVE_HINTS];
+    uint64_t cursor = walk_fields(&walk, *hint, &search.found);
 
-    walk_fields(self, name, search_live, &search, &search.found);
+    if (!search.found && *hint != 0) {
+        cursor = walk_fields(&walk, 0, &search.found);
+    }
+    *hint = search.found && cursor != 0 ? cursor : *hint;
     return search.found;
 }
 

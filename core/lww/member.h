@@ -32,6 +32,9 @@
 #define BEAT_NS ORR_NS_PER_S         /* between two heartbeats */
 #define SILENT_NS (3 * ORR_NS_PER_S) /* after this silence a peer gets only heartbeats */
 #define WANTED_MAX 512u              /* items in one request */
+/* The same if they are of one slot: the peer reads all of a slot for each request. */
+#define WANTED_OF_SLOT_MAX 32768u
+#define LIVE_HINTS 64u
 
 typedef enum MessageKind {
     MESSAGE_BEAT = 1,
@@ -139,6 +142,7 @@ struct OrrLww {
     size_t mortal;      /* items that are deleted or expire */
     bool full;
     bool imported;
+    uint64_t live_hints[LIVE_HINTS]; /* by hash of a key: a cursor near a field with a value */
     OrrMerger *merger;
     OrrReconcileSums *sums;
     OrrReconcile *reconcile;

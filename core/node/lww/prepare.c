@@ -25,8 +25,6 @@ struct OrrLwwCopy {
     OrrTime step_at;
     bool flushed;
     GByteArray *written;
-    /* With `hash-slot-by: field`: a field in each slot in which a hash was imported. */
-    OrrKeyspace *parts;
     /* Not empty: the name of a value that is too large. There is no machine until it fits. */
     GByteArray *too_large;
 };
@@ -101,12 +99,6 @@ import(const OrrRecord *record, void *context)
     if (orr_lww_import(self->machine, record) == ORR_FULL && self->too_large->len == 0) {
         put_name(self->too_large, record);
     }
-    if (self->parts != NULL && record->kind == ORR_RECORD_HASH_FIELD) {
-        OrrRecord part = {
-            .kind = record->kind, .slot = record->slot, .key = record->key, .version = 1};
-
-        (void)orr_keyspace_apply(self->parts, &part);
-    }
 }
 
 typedef struct Hash {
@@ -152,15 +144,6 @@ import_written(OrrLwwCopy *self)
         OrrRecord name = take_name(self->written, &at);
 
         import_again(self, &name);
-        if (self->parts == NULL || is_of_field(&name)) {
-            continue;
-        }
-        for (uint32_t slot = orr_keyspace_next_part(self->parts, name.key, 0);
-             slot < ORR_KEYSPACE_SLOTS;
-             slot = orr_keyspace_next_part(self->parts, name.key, slot + 1)) {
-            name.slot = (uint16_t)slot;
-            import_again(self, &name);
-        }
     }
     g_byte_array_set_size(self->written, 0);
 }
@@ -201,10 +184,6 @@ copy_new(OrrNode *node)
     self->cursor = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
     self->written = g_byte_array_new();
     self->too_large = g_byte_array_new();
-    if (node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
-        self->parts = orr_keyspace_new(orr_rng_next(&node->context.rng));
-        orr_keyspace_note_parts(self->parts);
-    }
     return self;
 }
 
@@ -215,7 +194,6 @@ orr_prepare_drop(OrrNode *node)
 
     if (self != NULL) {
         orr_lww_free(self->machine);
-        orr_keyspace_free(self->parts);
         g_byte_array_unref(self->written);
         g_byte_array_unref(self->too_large);
         g_free(self);
@@ -261,7 +239,8 @@ orr_prepare_step(OrrNode *node)
         self->step_at = node->now.mono_ns + PAUSE;
     }
     if (self->too_large->len > 0) {
-        g_clear_pointer(&self->machine, orr_lww_free);
+        orr_lww_free(self->machine);
+        self->machine = NULL;
     }
 }
 
