@@ -386,7 +386,7 @@ rebalance(Planner *self)
     }
     other->shards = g_memdup2(self->shards, shards_size);
     orr_planner_rebalance(self);
-    if (!self->counts && is_poor(self, least_bytes)) {
+    if (!self->counts && self->count <= BLOCK_SHARDS_MAX && is_poor(self, least_bytes)) {
         orr_planner_sort(other->load, other->cost, false, other->order);
         orr_planner_rebalance(other);
         if (is_better(other, self)) {
@@ -423,6 +423,7 @@ orr_plan_new(const OrrPlanInput *input, OrrPlan **plan)
     uneven = orr_planner_is_uneven(self);
     if (uneven) {
         rebalance(self);
+        orr_planner_swap(self);
     }
     write_moves(self, made);
     write_balance(self, made);

@@ -57,8 +57,8 @@ needs_room(const Planner *self, const Shard *shard, uint32_t slot)
     return shard->room != ORR_PLAN_ANY_ROOM && &self->shards[self->origin[slot]] != shard;
 }
 
-static bool
-has_room(const Planner *self, const Shard *shard, uint32_t slot, uint64_t taken)
+bool
+orr_planner_has_room(const Planner *self, const Shard *shard, uint32_t slot, uint64_t taken)
 {
     const OrrPlanSlot *slots = self->input->slots;
 
@@ -69,8 +69,8 @@ has_room(const Planner *self, const Shard *shard, uint32_t slot, uint64_t taken)
            taken <= shard->room && orr_planner_bytes(self, slot) <= shard->room - taken;
 }
 
-static void
-move_slot(Planner *self, uint32_t slot, Shard *to)
+void
+orr_planner_move(Planner *self, uint32_t slot, Shard *to)
 {
     Shard *from = &self->shards[self->owner[slot]];
 
@@ -90,7 +90,7 @@ fit_of(const Planner *self, const Shard *from, const Shard *to, uint32_t slot)
 {
     int64_t after = to->load + self->load[slot];
 
-    if (!to->takes || to == from || !has_room(self, to, slot, 0)) {
+    if (!to->takes || to == from || !orr_planner_has_room(self, to, slot, 0)) {
         return FIT_NONE;
     }
     if (after > to->high) {
@@ -166,7 +166,7 @@ orr_planner_place_forced(Planner *self)
         if (target == NULL) {
             stuck++;
         } else {
-            move_slot(self, slots[i], target);
+            orr_planner_move(self, slots[i], target);
         }
     }
     return stuck;
@@ -189,7 +189,7 @@ may_leave(const Planner *self, uint32_t slot, const Need *need, int64_t taken, u
         return true;
     }
     return from != need->to && from->takes && !from->took &&
-           has_room(self, need->to, slot, bytes) &&
+           orr_planner_has_room(self, need->to, slot, bytes) &&
            (need->to->load + taken + load) * from->due <= from->before * need->to->due;
 }
 
@@ -285,7 +285,7 @@ relieve(Planner *self, Shard *from, const uint16_t *slots, uint32_t count, uint1
         Shard *target = find_target(self, chosen[i], worst);
 
         if (target != NULL) {
-            move_slot(self, chosen[i], target);
+            orr_planner_move(self, chosen[i], target);
             target->took = true;
             moved = true;
         }
@@ -387,7 +387,7 @@ fill_all(Planner *self, Search *search)
         uint32_t found = choose(self, self->order, ORR_SLOT_COUNT, &need);
 
         for (uint32_t i = 0; i < found; i++) {
-            move_slot(self, search->chosen[i], shard);
+            orr_planner_move(self, search->chosen[i], shard);
         }
         shard->took = true;
         search->done[shard - self->shards] = true;

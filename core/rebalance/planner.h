@@ -3,6 +3,7 @@
  *     plan.c         reads the input, writes the result
  *     plan_goal.c    the load that each shard should have: from `low` to `high`
  *     plan_search.c  chooses the slots that move, and their targets
+ *     plan_swap.c    exchanges slots where they are too large to fit anywhere
  *     plan_bound.c   what has to move at least
  *
  * Slots are counted or weighed by the same code: if they are counted, each has a load of 1 and
@@ -83,6 +84,12 @@ bool orr_planner_is_uneven(const Planner *self);
  * helps. Returns the number of slots that must move and cannot. */
 uint32_t orr_planner_place_forced(Planner *self);
 void orr_planner_rebalance(Planner *self);
+/* Relieves the shards that are still above their goal. */
+void orr_planner_swap(Planner *self);
+/* True if the shard has room for the slot beside `taken` other bytes. */
+bool orr_planner_has_room(const Planner *self, const Shard *shard, uint32_t slot,
+                          uint64_t taken);
+void orr_planner_move(Planner *self, uint32_t slot, Shard *to);
 /* The least sum of `cost` that any plan with these goals moves. */
 uint64_t orr_planner_bound(const Planner *self, const uint64_t *cost, bool uneven);
 
