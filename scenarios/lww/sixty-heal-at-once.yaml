@@ -4,13 +4,14 @@
 # repeat. All sixty compare and fetch at once.
 #
 # Must hold: the traffic of a node stays near lww-compare-rate, and all become equal.
+# Connections take up to 4 s to resume, and 250 kB take 5 s at this rate.
 
 scenario: sixty nodes heal at once
 version: 1
 shows: all nodes repair at full speed at the same time
 holds: each fetches at the set rate, and all end equal
 seed: 1..200
-run: 16s
+run: 20s
 
 cluster:
   nodes: n1..n60
@@ -61,7 +62,7 @@ always:
   - every conflict is listed
 
 eventually:
-  - within 8s of heal cut: lww replicas are equal
+  - within 12s of heal cut: lww replicas are equal
 
 finally:
   - bytes per second per node <= 70kB after heal cut
