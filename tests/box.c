@@ -5,14 +5,6 @@
 #define LATENCY (ORR_NS_PER_MS / 2)
 #define WALL_START INT64_C(1700000000000)
 
-typedef struct BoxFile {
-    OrrFileKind kind;
-    uint32_t generation;
-    GByteArray *bytes;
-    bool failed;  /* as are all writes to it from then on */
-    guint synced; /* bytes */
-} BoxFile;
-
 typedef struct BoxEvent {
     OrrTime at_ns;
     size_t to;
@@ -104,60 +96,6 @@ box_new(size_t primaries, size_t replicas, const OrrSettings *settings)
 }
 
 static void
-drop_files(BoxNode *node, bool keep_state)
-{
-    for (guint i = 0; i < node->files->len;) {
-        BoxFile *file = g_ptr_array_index(node->files, i);
-
-        if (keep_state && (file->kind == ORR_FILE_STATE || file->kind == ORR_FILE_CONFIG)) {
-            i++;
-            continue;
-        }
-        g_byte_array_unref(file->bytes);
-        g_free(file);
-        g_ptr_array_remove_index(node->files, i);
-    }
-}
-
-void
-box_wipe(Box *box, size_t index, bool keep_state)
-{
-    drop_files(&box->nodes[index], keep_state);
-}
-
-void
-box_drop_file(Box *box, size_t index, OrrFileKind kind)
-{
-    GPtrArray *files = box->nodes[index].files;
-
-    for (guint i = files->len; i-- > 0;) {
-        BoxFile *file = g_ptr_array_index(files, i);
-
-        if (file->kind == kind) {
-            g_byte_array_unref(file->bytes);
-            g_free(file);
-            g_ptr_array_remove_index(files, i);
-        }
-    }
-}
-
-void
-box_damage(Box *box, size_t index, OrrFileKind kind, size_t at)
-{
-    GPtrArray *files = box->nodes[index].files;
-
-    for (guint i = 0; i < files->len; i++) {
-        BoxFile *file = g_ptr_array_index(files, i);
-
-        if (file->kind == kind) {
-            g_assert(at < file->bytes->len);
-            file->bytes->data[at] ^= 1;
-            return;
-        }
-    }
-}
-
-static void
 free_event(gpointer data)
 {
     BoxEvent *event = data;
@@ -171,7 +109,7 @@ box_free(Box *box)
 {
     for (size_t i = 0; i < box->count; i++) {
         orr_node_free(box->nodes[i].node);
-        drop_files(&box->nodes[i], false);
+        box_wipe(box, i, false);
         g_ptr_array_unref(box->nodes[i].files);
         g_free((void *)(uintptr_t)box->nodes[i].config.slots);
         g_free((void *)(uintptr_t)box->nodes[i].config.seeds);
@@ -188,28 +126,6 @@ box_free(Box *box)
 
 /* Effects */
 
-static BoxFile *
-find_file(BoxNode *node, OrrFileKind kind, uint32_t generation, bool make)
-{
-    BoxFile *file;
-
-    for (guint i = 0; i < node->files->len; i++) {
-        file = g_ptr_array_index(node->files, i);
-        if (file->kind == kind && file->generation == generation) {
-            return file;
-        }
-    }
-    if (!make) {
-        return NULL;
-    }
-    file = g_new0(BoxFile, 1);
-    file->kind = kind;
-    file->generation = generation;
-    file->bytes = g_byte_array_new();
-    g_ptr_array_add(node->files, file);
-    return file;
-}
-
 /* What is on disk when the process ends in the middle of its n-th write. */
 static bool
 disk_takes(BoxNode *node, const OrrEffect *effect)
@@ -218,7 +134,7 @@ disk_takes(BoxNode *node, const OrrEffect *effect)
         node->disk_ended = true;
         if (effect->store.action == ORR_STORE_APPEND) {
             g_byte_array_append(
-                find_file(node, effect->store.kind, effect->store.generation, true)->bytes,
+                box_find_file(node, effect->store.kind, effect->store.generation, true)->bytes,
                 effect->store.bytes.data, (guint)effect->store.bytes.size / 2);
         }
     }
@@ -234,8 +150,8 @@ perform_store(Box *box, size_t index, const OrrEffect *effect)
         return;
     }
 
-    BoxFile *file = find_file(node, effect->store.kind, effect->store.generation,
-                              effect->store.action == ORR_STORE_APPEND);
+    BoxFile *file = box_find_file(node, effect->store.kind, effect->store.generation,
+                                  effect->store.action == ORR_STORE_APPEND);
     OrrEvent stored = {.type = ORR_EVENT_STORED};
     bool fails = node->disk_fails || (file != NULL && file->failed);
 
@@ -543,17 +459,6 @@ box_kill(Box *box, size_t index)
     }
 }
 
-void
-box_cut_power(Box *box, size_t index)
-{
-    box_kill(box, index);
-    for (guint i = 0; i < box->nodes[index].files->len; i++) {
-        BoxFile *file = g_ptr_array_index(box->nodes[index].files, i);
-
-        g_byte_array_set_size(file->bytes, MIN(file->synced, file->bytes->len));
-    }
-}
-
 static void
 deliver(Box *box, const BoxEvent *event)
 {
@@ -570,7 +475,7 @@ deliver(Box *box, const BoxEvent *event)
     if (node->node == NULL || (event->life != NULL && event->life != node->node)) {
         return;
     }
-    file = find_file(node, event->synced.kind, event->synced.generation, false);
+    file = box_find_file(node, event->synced.kind, event->synced.generation, false);
     if (file != NULL) {
         file->synced = MAX(file->synced, event->synced.synced);
     }

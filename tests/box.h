@@ -9,6 +9,14 @@
 
 #define BOX_NODES_MAX 16
 
+typedef struct BoxFile {
+    OrrFileKind kind;
+    uint32_t generation;
+    GByteArray *bytes;
+    bool failed;  /* as are all writes to it from then on */
+    guint synced; /* bytes */
+} BoxFile;
+
 typedef struct BoxNode {
     OrrNodeConfig config;
     OrrNode *node;
@@ -71,6 +79,8 @@ void box_kill(Box *box, size_t index);
 /* Kills the node; its files lose all that was not synced. */
 void box_cut_power(Box *box, size_t index);
 void box_wipe(Box *box, size_t index, bool keep_state);
+/* A file of the node; NULL if there is none and `make` is false. */
+BoxFile *box_find_file(BoxNode *node, OrrFileKind kind, uint32_t generation, bool make);
 /* As if this kind of file had never been written. */
 void box_drop_file(Box *box, size_t index, OrrFileKind kind);
 /* Flips a bit of the first file of this kind. */

@@ -177,7 +177,7 @@ test('placement_ketama',
     include_directories: test_includes, dependencies: test_deps + [ketama_peer_dep]),
   protocol: 'exitcode', suite: 'unit', timeout: 120)
 # nodes: whole clusters in a box
-box_lib = static_library('box', 'box.c', c_args: test_args, include_directories: test_includes,
+box_lib = static_library('box', 'box.c', 'box_files.c', c_args: test_args, include_directories: test_includes,
   dependencies: test_deps)
 box_tests = [
   'node',
