@@ -31,6 +31,10 @@ timeline:
   - when move message 1..64: power off n2
   - 2s: power off n2                                        # if there were fewer messages
 
+variants:
+  lagging: []
+  deaf: 0s=drop n2 -> n5 append 100% for 2s                 # it gets no keys at all
+
 always:
   - at most one node serves writes of a slot
 
@@ -44,5 +48,4 @@ finally:
   - replicas converge
 
 naive:
-  # the window is one message wide, so the target dies there at the latest
-  - set timeline.+.when n1 traces slots-lost=power off n2 plant staged-dropped fails: no acknowledged write is lost
+  - set variant=deaf plant moved-unreplicated fails: no acknowledged write is lost

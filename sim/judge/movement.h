@@ -69,7 +69,7 @@ struct SimMovement {
 
 /* NULL if the scenario needs none. Otherwise the hosts get gauges (gauge.h). */
 SimMovement *sim_movement_new(SimWorld *world);
-void sim_movement_free(SimMovement *movement);
+void sim_movement_free(SimMovement *self);
 
 /* Only for a world with a record. */
 void sim_movement_on_step(SimHost *host, const OrrRangeTotals *totals);

@@ -18,7 +18,7 @@
 #define SIM_COST_COPIED_BYTE_NS INT64_C(2)
 
 SimGauge *sim_gauge_new(void);
-void sim_gauge_free(SimGauge *gauge);
+void sim_gauge_free(SimGauge *self);
 
 /* The host has a new node. This one is for every host: it gives the node a stopwatch by which
  * each command takes what the processor charges for a request. */
