@@ -185,6 +185,9 @@ def logged():
     said = str(link.ask("slowlog", "get"))
     check("primaryauth" in said and "setuser" in said and "hunter2" not in said, "passwords are redacted", said)
     check(link.ask("config", "get", "commandlog-exec*") == [b"commandlog-execution-slower-than", b"0"], "CONFIG GET knows Valkey's names")
+    link.ask("config", "set", "lazyfree-lazy-expire", "yes")
+    check(link.ask("config", "get", "lazyfree-lazy-expire")[1] == b"yes" and
+          wait_for(lambda: "has no effect here" in open(os.path.join(work, "0.log")).read(), 10), "a setting without effect is taken, and named")
     check(b",p99.99=" in link.ask("info", "latencystats"), "INFO has the percentiles that were asked for")
 
 

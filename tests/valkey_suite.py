@@ -34,6 +34,8 @@ UNITS = """unit/type/string unit/type/incr unit/type/hash unit/hashexpire unit/b
     unit/pubsub unit/pubsubshard unit/shutdown unit/other unit/maxmemory unit/violations unit/cluster""".split()
 REFUSED = re.compile(r"unknown (sub)?command|unknown option or number|there is (no|one user)|not supported|no effect|"
                      r"runs no (functions|scripts)|not allowed in cluster mode|set immutable config", re.I)
+# Some tests print dots as they wait, so a report may begin in the middle of a line.
+REPORT = re.compile(r"(?=\[(?:ok|err|exception|TIMEOUT|skip|ignore)\]: |^\*\*\* |^\s+The End$)", re.M)
 TEST_NAME = re.compile(r"(.*?) in tests/\S+\.tcl$", re.M)
 HUNG = re.compile(r"\(IN PROGRESS\) (.*)")
 SERVER_LOST = re.compile(r'key "\w+" not known in dictionary')
@@ -81,7 +83,7 @@ def read(unit: str, output: str) -> Result:
     cause = ""  # an error in a test that starts a server comes without a name, before the test's own report
     lost = False
     in_a_row: list[str] = []  # failures since the last test that passed
-    for part in re.split(r"^(?=\[[a-zA-Z]+\]: |\*\*\* |\s+The End$)", output, flags=re.M):
+    for part in REPORT.split(output):
         kind, _, text = part.strip().partition(": ")
         if kind.startswith("The End"):
             break
