@@ -1,4 +1,4 @@
-/* lww_state.h - the records that lww_watch.c keeps and lww_check.c reads. */
+/* lww_state.h - the records that lww_watch.c fills and lww_check.c reads. */
 #ifndef SIM_LWW_STATE_H
 #define SIM_LWW_STATE_H
 
@@ -111,6 +111,18 @@ bool sim_lww_descends(const LwwWrite *later, const LwwWrite *earlier);
 /* Lent until the next call for this item. */
 LwwCopy *sim_lww_copy(LwwItem *item, const LwwMember *member);
 LwwItem *sim_lww_find_item(const SimLww *self, uint32_t shard, const OrrLwwName *name);
+SimLww *sim_lww_new(SimWorld *world);
+gboolean sim_lww_same_stamp(gconstpointer a, gconstpointer b);
+/* Creates the item if it is new. */
+LwwItem *sim_lww_get_item(const LwwMember *member, const OrrLwwName *name);
+bool sim_lww_is_written(const OrrWrite *write);
+/* The client's number in a value; 0 for a delete. */
+uint32_t sim_lww_number_in(OrrWriteKind kind, OrrBytes value);
+LwwWrite *sim_lww_add_write(const SimWorld *world, LwwItem *item, const OrrWrite *made);
+/* The write in a value; NULL if it has none. */
+LwwWrite *sim_lww_write_in(const SimWorld *world, LwwItem *item, const OrrVersioned *value);
+/* Notes that the member has this value now. */
+void sim_lww_hold(LwwMember *member, LwwItem *item, const OrrVersioned *value);
 /* The item of an operation that a node has answered, or NULL. */
 LwwItem *sim_lww_item_of_call(const SimWorld *world, const SimCall *call);
 /* True if the item, or its hash, has had an expiry by itself. */

@@ -1,9 +1,6 @@
-/* The trees of writes (lww_judge.h), and the rules that are checked at each change. */
-#include "client.h"
+/* The rules that are checked at each change of an item (lww_judge.h). */
 #include "lww_state.h"
 #include "tracing.h"
-
-#define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
 
 void
 sim_lww_violate(SimWorld *world, SimSentenceKind check, const char *format, ...)
@@ -25,297 +22,6 @@ static const char *
 name_of(const LwwMember *member)
 {
     return member->world->hosts[member->host].spec->name;
-}
-
-/* ---- order and descent */
-
-int
-sim_lww_order_stamps(const OrrStamp *a, const OrrStamp *b)
-{
-    int order = a->wall_ms != b->wall_ms ? ORDER(a->wall_ms, b->wall_ms)
-                                         : ORDER(a->logical, b->logical);
-
-    order = order != 0 ? order : memcmp(&a->node, &b->node, sizeof a->node);
-    return order != 0 ? order : ORDER(a->incarnation, b->incarnation);
-}
-
-int
-sim_lww_order(const LwwWrite *a, const LwwWrite *b)
-{
-    int order;
-
-    if (a == NULL || b == NULL) {
-        return ORDER(a != NULL, b != NULL);
-    }
-    order = sim_lww_order_stamps(&a->stamp, &b->stamp);
-    return order != 0 ? order : sim_lww_order_stamps(&a->removed, &b->removed);
-}
-
-bool
-sim_lww_descends(const LwwWrite *later, const LwwWrite *earlier)
-{
-    while (later != NULL && later->index > earlier->index) {
-        later = later->parent;
-    }
-    return later == earlier;
-}
-
-/* Also true if `later` descends from a later write of the same node. That node may have lost
- * `earlier` to a third write, or in a crash. */
-static bool
-may_know(const LwwWrite *later, const LwwWrite *earlier)
-{
-    for (; later != NULL && later->index >= earlier->index; later = later->parent) {
-        if (later->unseen || orr_id_equal(&later->stamp.node, &earlier->stamp.node)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* ---- records */
-
-static guint
-hash_item(gconstpointer data)
-{
-    const OrrLwwName *name = &((const LwwItem *)data)->name;
-    guint hash = 0;
-
-    for (size_t i = 0; i < name->key.size + name->field.size; i++) {
-        hash = hash * 33 +
-               (i < name->key.size ? name->key.data[i] : name->field.data[i - name->key.size]);
-    }
-    return hash + name->slot;
-}
-
-static gboolean
-same_item(gconstpointer x, gconstpointer y)
-{
-    const LwwItem *a = x;
-    const LwwItem *b = y;
-
-    return a->shard == b->shard && a->name.slot == b->name.slot &&
-           a->name.is_field == b->name.is_field && orr_bytes_equal(a->name.key, b->name.key) &&
-           orr_bytes_equal(a->name.field, b->name.field);
-}
-
-static void
-free_item(gpointer data)
-{
-    LwwItem *item = data;
-
-    g_ptr_array_unref(item->writes);
-    g_array_unref(item->copies);
-    g_free(item->text);
-    g_free(item);
-}
-
-static guint
-hash_stamp(gconstpointer data)
-{
-    const OrrStamp *stamp = data;
-
-    return (guint)stamp->wall_ms * 4099u + stamp->logical * 257u + stamp->node.bytes[0];
-}
-
-static gboolean
-same_stamp(gconstpointer a, gconstpointer b)
-{
-    return sim_lww_order_stamps(a, b) == 0;
-}
-
-static SimLww *
-lww_new(SimWorld *world)
-{
-    SimLww *self = g_new0(SimLww, 1);
-
-    self->members = g_new0(LwwMember, world->host_count);
-    for (uint32_t i = 0; i < world->host_count; i++) {
-        self->members[i] = (LwwMember){.world = world, .host = i};
-    }
-    self->items = g_ptr_array_new_with_free_func(free_item);
-    self->by_name = g_hash_table_new(hash_item, same_item);
-    self->stamps = g_hash_table_new_full(hash_stamp, same_stamp, g_free, NULL);
-    self->keys = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    self->sessions = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
-    self->ops = g_array_new(FALSE, TRUE, sizeof(size_t));
-    self->unlisted = g_ptr_array_new();
-    self->conflicts = g_array_new(FALSE, FALSE, sizeof(LwwConflict));
-    self->violations = g_array_new(FALSE, FALSE, sizeof(size_t));
-    return self;
-}
-
-void
-sim_lww_free(SimLww *lww)
-{
-    if (lww == NULL) {
-        return;
-    }
-    g_hash_table_unref(lww->by_name);
-    g_hash_table_unref(lww->stamps);
-    g_hash_table_unref(lww->keys);
-    g_hash_table_unref(lww->sessions);
-    g_ptr_array_unref(lww->items);
-    g_ptr_array_unref(lww->unlisted);
-    g_array_unref(lww->ops);
-    g_array_unref(lww->conflicts);
-    g_array_unref(lww->violations);
-    g_free(lww->members);
-    g_free(lww);
-}
-
-bool
-sim_lww_is_used(const SimWorld *world)
-{
-    return world->judge->lww != NULL;
-}
-
-/* Takes notice of the keys and writes that clients have begun. */
-static void
-read_history(SimLww *self, const SimHistory *history)
-{
-    for (uint32_t key = self->ops->len; key < sim_history_key_count(history); key++) {
-        char *text = g_strjoin(" ", sim_history_key_text(history, key, NULL),
-                               sim_history_key_field(history, key, NULL), NULL);
-
-        g_hash_table_insert(self->keys, text, GUINT_TO_POINTER(key + 1));
-        g_array_set_size(self->ops, key + 1);
-    }
-    while (self->ops_read < sim_history_count(history)) {
-        const SimCall *call = sim_history_at(history, self->ops_read++);
-
-        if (sim_operation_is_write((SimOperation)call->kind)) {
-            g_array_index(self->ops, size_t, call->key) = self->ops_read;
-        }
-    }
-}
-
-LwwItem *
-sim_lww_find_item(const SimLww *self, uint32_t shard, const OrrLwwName *name)
-{
-    return g_hash_table_lookup(self->by_name, &(LwwItem){.shard = shard, .name = *name});
-}
-
-static LwwItem *
-get_item(const LwwMember *member, const OrrLwwName *name)
-{
-    SimLww *self = member->world->judge->lww;
-    LwwItem *item = sim_lww_find_item(self, member->shard, name);
-    GString *text;
-
-    read_history(self, member->world->history);
-    if (item != NULL) {
-        return item;
-    }
-    text = g_string_new_len((const char *)name->key.data, (gssize)name->key.size);
-    g_string_append_c(text, name->is_field ? ' ' : '\0');
-    g_string_append_len(text, (const char *)name->field.data, (gssize)name->field.size);
-    item = g_new(LwwItem, 1);
-    *item = (LwwItem){.shard = member->shard,
-                      .name = *name,
-                      .text = g_string_free(text, FALSE),
-                      .writes = g_ptr_array_new_with_free_func(g_free),
-                      .copies = g_array_new(FALSE, TRUE, sizeof(LwwCopy))};
-    item->name.key.data = (const uint8_t *)item->text;
-    item->name.field.data = item->name.key.data + name->key.size + 1;
-    item->key = GPOINTER_TO_UINT(g_hash_table_lookup(self->keys, item->text)) - 1;
-    g_ptr_array_add(self->items, item);
-    g_hash_table_add(self->by_name, item);
-    return item;
-}
-
-LwwCopy *
-sim_lww_copy(LwwItem *item, const LwwMember *member)
-{
-    LwwCopy *copy;
-    guint at = 0;
-
-    while (at < item->copies->len &&
-           g_array_index(item->copies, LwwCopy, at).host != member->host) {
-        at++;
-    }
-    if (at == item->copies->len) {
-        g_array_set_size(item->copies, at + 1);
-    }
-    copy = &g_array_index(item->copies, LwwCopy, at);
-    if (copy->life != member->life) {
-        *copy = (LwwCopy){.host = member->host, .life = member->life};
-    }
-    return copy;
-}
-
-static bool
-is_written(const OrrWrite *write)
-{
-    return write->stamp.wall_ms != 0 || write->removed.wall_ms != 0;
-}
-
-static LwwWrite *
-find_write(const LwwItem *item, const OrrWrite *wanted)
-{
-    for (guint i = is_written(wanted) ? item->writes->len : 0; i-- > 0;) {
-        LwwWrite *write = lww_write_at(item, i);
-
-        if (write->stamp.wall_ms == wanted->stamp.wall_ms &&
-            same_stamp(&write->stamp, &wanted->stamp) &&
-            same_stamp(&write->removed, &wanted->removed)) {
-            return write;
-        }
-    }
-    return NULL;
-}
-
-static uint32_t
-number_in(OrrWriteKind kind, OrrBytes value)
-{
-    return kind == ORR_WRITE_DELETE ? 0 : sim_client_number_of_value(value);
-}
-
-static LwwWrite *
-add_write(const SimWorld *world, LwwItem *item, const OrrWrite *made)
-{
-    LwwWrite *write = g_new(LwwWrite, 1);
-
-    *write = (LwwWrite){.item = item,
-                        .index = item->writes->len,
-                        .stamp = made->stamp,
-                        .removed = made->removed,
-                        .at_ns = world->now_ns,
-                        .number = number_in(made->kind, made->bytes),
-                        .expire_ms = made->expire_ms,
-                        .is_delete = made->kind == ORR_WRITE_DELETE};
-    g_ptr_array_add(item->writes, write);
-    return write;
-}
-
-/* The write in a value; NULL if it has none. */
-static LwwWrite *
-write_in(const SimWorld *world, LwwItem *item, const OrrVersioned *value)
-{
-    LwwWrite *write = find_write(item, &value->write);
-
-    if (write == NULL && is_written(&value->write)) {
-        write = add_write(world, item, &value->write);
-        write->unseen = true;
-    }
-    return write;
-}
-
-static void
-hold(LwwMember *member, LwwItem *item, const OrrVersioned *value)
-{
-    const LwwWrite *write = write_in(member->world, item, value);
-    LwwCopy *copy = sim_lww_copy(item, member);
-
-    copy->held = write != NULL ? write : copy->held;
-    copy->latest = sim_lww_order(write, copy->latest) > 0 ? write : copy->latest;
-    if (sim_lww_order_stamps(&value->expiry.stamp, &copy->expiry.stamp) > 0) {
-        copy->expiry = value->expiry;
-    }
-    item->expires |= value->expiry.expire_ms != 0;
-    item->counts |= value->share_count > 0;
-    item->equal_in = 0;
-    member->changed = true;
 }
 
 /* ---- changes */
@@ -346,7 +52,7 @@ stamp_of_other(const OrrVersioned *before, const OrrVersioned *after)
 {
     for (size_t i = 0; i < after->share_count; i++) {
         if (i == before->share_count ||
-            !same_stamp(&after->shares[i].stamp, &before->shares[i].stamp)) {
+            !sim_lww_same_stamp(&after->shares[i].stamp, &before->shares[i].stamp)) {
             return &after->shares[i].stamp;
         }
     }
@@ -372,14 +78,14 @@ on_written(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     LwwWrite *write;
 
     item->written_ns = world->now_ns;
-    if (same_stamp(&made->stamp, &change->before.write.stamp) &&
-        same_stamp(&made->removed, &change->before.write.removed)) {
+    if (sim_lww_same_stamp(&made->stamp, &change->before.write.stamp) &&
+        sim_lww_same_stamp(&made->removed, &change->before.write.removed)) {
         check_stamp(member, item, stamp_of_other(&change->before, &change->after), parent);
         return;
     }
     check_stamp(member, item, made->removed.wall_ms != 0 ? &made->removed : &made->stamp,
                 parent);
-    write = add_write(world, item, made);
+    write = sim_lww_add_write(world, item, made);
     write->parent = parent;
     write->op =
         item->key != SIM_NONE ? g_array_index(world->judge->lww->ops, size_t, item->key) : 0;
@@ -408,6 +114,19 @@ check_return(LwwMember *member, const LwwWrite *latest, const LwwWrite *got)
     }
 }
 
+/* Also true if `later` descends from a later write of the same node. That node may have lost
+ * `earlier` to a third write, or in a crash. */
+static bool
+may_know(const LwwWrite *later, const LwwWrite *earlier)
+{
+    for (; later != NULL && later->index >= earlier->index; later = later->parent) {
+        if (later->unseen || orr_id_equal(&later->stamp.node, &earlier->stamp.node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* True if `won` is, or descends from, a later delete than the delete `lost`. Two deletes agree.
  */
 static bool
@@ -424,8 +143,8 @@ agrees(const LwwWrite *won, const LwwWrite *lost)
 static void
 on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
 {
-    LwwWrite *lost = write_in(member->world, item, &change->before);
-    LwwWrite *won = write_in(member->world, item, &change->after);
+    LwwWrite *lost = sim_lww_write_in(member->world, item, &change->before);
+    LwwWrite *won = sim_lww_write_in(member->world, item, &change->after);
 
     if (won == lost || won == NULL) {
         return;
@@ -446,7 +165,7 @@ on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
 static void
 on_restamped(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
 {
-    LwwWrite *write = write_in(member->world, item, &change->before);
+    LwwWrite *write = sim_lww_write_in(member->world, item, &change->before);
     LwwCopy *copy = sim_lww_copy(item, member);
 
     item->written_ns = member->world->now_ns;
@@ -466,7 +185,7 @@ static void
 on_change(void *context, const OrrLwwChange *change)
 {
     LwwMember *member = context;
-    LwwItem *item = get_item(member, &change->name);
+    LwwItem *item = sim_lww_get_item(member, &change->name);
     LwwWrite *dropped;
 
     sim_tracing_item(member->world, &member->world->hosts[member->host], item->text, change);
@@ -482,13 +201,13 @@ on_change(void *context, const OrrLwwChange *change)
         member->last = (OrrStamp){0}; /* refused stamps are void */
         break;
     case ORR_LWW_DROPPED:
-        dropped = write_in(member->world, item, &change->before);
-        if (dropped != NULL && !is_written(&change->after.write)) {
+        dropped = sim_lww_write_in(member->world, item, &change->before);
+        if (dropped != NULL && !sim_lww_is_written(&change->after.write)) {
             dropped->dropped = true;
         }
         break;
     }
-    hold(member, item, &change->after);
+    sim_lww_hold(member, item, &change->after);
 }
 
 /* ---- lists of conflicts */
@@ -501,8 +220,8 @@ write_of_side(const LwwItem *item, const OrrConflictSide *side)
         LwwWrite *write = lww_write_at(item, i);
 
         if (write->stamp.wall_ms == side->stamp.wall_ms &&
-            same_stamp(&write->stamp, &side->stamp) &&
-            write->number == number_in(side->kind, side->value)) {
+            sim_lww_same_stamp(&write->stamp, &side->stamp) &&
+            write->number == sim_lww_number_in(side->kind, side->value)) {
             return write;
         }
     }
@@ -517,7 +236,7 @@ check_listed(LwwMember *member, const OrrConflict *conflict)
         conflict->is_field && world->scenario->settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD;
     OrrLwwName name = {orr_slot_of_key(by_field ? conflict->field : conflict->key),
                        conflict->is_field, conflict->key, conflict->field};
-    LwwItem *item = get_item(member, &name);
+    LwwItem *item = sim_lww_get_item(member, &name);
     LwwWrite *lost = write_of_side(item, &conflict->lost);
     const LwwWrite *won = write_of_side(item, &conflict->won);
     LwwConflict entry = {world->now_ns,
@@ -575,7 +294,7 @@ on_found(void *context, const OrrLwwName *name, const OrrVersioned *value)
 {
     LwwMember *member = context;
 
-    hold(member, get_item(member, name), value);
+    sim_lww_hold(member, sim_lww_get_item(member, name), value);
     if (sim_lww_order_stamps(&value->write.stamp, &member->last) > 0) {
         member->last = value->write.stamp;
     }
@@ -606,7 +325,7 @@ sim_lww_on_step(SimWorld *world, SimHost *host)
         return;
     }
     if (world->judge->lww == NULL) {
-        world->judge->lww = lww_new(world);
+        world->judge->lww = sim_lww_new(world);
     }
     member = &world->judge->lww->members[host->index];
     member->machine = machine;

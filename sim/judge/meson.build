@@ -15,6 +15,7 @@ sim_sources += files(
   'judge_tally.c',
   'lww_check.c',
   'lww_session.c',
+  'lww_state.c',
   'lww_watch.c',
   'movement.c',
 )
