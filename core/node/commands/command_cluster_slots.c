@@ -3,6 +3,9 @@
 #include "node/clients/bytes_key.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_cluster.h"
+#include "node/lww/lww_node.h"
+
+#define LWW_SILENT_NS (2 * ORR_NS_PER_S) /* two heartbeats of an lww member */
 
 OrrStatus
 orr_cluster_propose(OrrCommandContext *context, const OrrSlotsRecord *claims, size_t count,
@@ -160,12 +163,62 @@ delete_range(const OrrNode *node, OrrSlotRange range, GArray *claims)
     }
 }
 
+static bool
+gives_up_own_slots(const OrrNode *node, const GArray *claims)
+{
+    for (guint i = 0; i < claims->len; i++) {
+        const OrrSlotsRecord *claim = &g_array_index(claims, OrrSlotsRecord, i);
+
+        if (orr_id_is_none(&claim->shard) &&
+            orr_slotmap_owns(node->context.slotmap, claim->range.first,
+                             &orr_node_self(node)->shard->id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* With lww, a member that is cut off keeps accepting writes to the slots that it knows. False:
+ * there is such a member, and the client is told. */
+static bool
+reaches_all_writers(OrrCommandContext *context)
+{
+    const OrrNode *node = orr_command_node(context);
+    const OrrLww *machine = orr_node_lww(node);
+    OrrLwwPeerView peer;
+
+    for (size_t i = 0; machine != NULL && orr_lww_peer(machine, i, &peer) == ORR_OK; i++) {
+        const OrrMember *member = orr_members_find(node->context.members, &peer.id);
+        char id[ORR_ID_HEX_SIZE + 1];
+        char text[256];
+
+        if (member == NULL || !orr_member_counts(member) ||
+            (orr_member_answers(member) && peer.heard_ns != ORR_NEVER &&
+             node->now.mono_ns - peer.heard_ns < LWW_SILENT_NS)) {
+            continue;
+        }
+        orr_id_format(&peer.id, id);
+        g_snprintf(
+            text, sizeof text,
+            "ERR member %s is out of reach, and with replication lww it may still accept "
+            "writes to these slots: wait until it is back, or stop it and run CLUSTER FORGET",
+            id);
+        orr_reply_error(context->reply, text);
+        return false;
+    }
+    return true;
+}
+
 static void
 propose(OrrCommandContext *context, const GArray *claims)
 {
     OrrNode *node = orr_command_node(context);
-    OrrStatus status = orr_cluster_propose(context, (const void *)claims->data, claims->len, 0);
+    OrrStatus status;
 
+    if (gives_up_own_slots(node, claims) && !reaches_all_writers(context)) {
+        return;
+    }
+    status = orr_cluster_propose(context, (const void *)claims->data, claims->len, 0);
     orr_cluster_trace_admin(context);
     if (status == ORR_OK) { /* the client's next command may run before this step ends */
         orr_node_recount_slots(node);
