@@ -358,7 +358,7 @@ rig_expire(Rig *rig, unsigned at, const char *key, int64_t in_ms)
     T_REQUIRE(orr_lww_apply(rig->members[at].lww, now, &record) == ORR_OK);
 }
 
-/* What a client reads of a field, or with NULL of the key: the value, "{}" for a hash, or "-".
+/* Reads a field, or with NULL the key, as a client does: the value, "{}" for a hash, or "-".
  * Valid until the next call. */
 static inline const char *
 rig_hget(Rig *rig, unsigned at, const char *key, const char *field)

@@ -198,6 +198,7 @@ box_tests = [
   'leave',
   'lww_node',
   'lww_change',
+  'lww_limits',
   'loading',
   'leaving',
   'reset',

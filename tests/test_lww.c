@@ -123,7 +123,7 @@ test_lww_keeps_deletes_until_all_have_them(void)
 }
 
 /* A member was away for so long that the others have dropped the delete. It brings nothing
- * back, and what it wrote meanwhile is kept. */
+ * back, and its new writes are kept. */
 static void
 test_lww_rebuilds_who_was_away_too_long(void)
 {

@@ -146,7 +146,7 @@ test_lww_gets_lost_operations_back(void)
     rig_clear(&rig);
 }
 
-/* A member loses its disk, and its clock is behind. What it writes at once is kept. */
+/* A member loses its disk, and its clock is behind. Its first writes are kept. */
 static void
 test_lww_outgrows_a_forgotten_incarnation(void)
 {

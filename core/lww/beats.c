@@ -1,5 +1,6 @@
 /* Heartbeats tell which operations a member has; the vectors of member.h follow from them. */
 #include "lww/member.h"
+#include "lww/writers.h"
 
 #define MARKS_FORMAT 1u
 /* After a start the host may not know all members yet. So long no vector advances. */
@@ -62,6 +63,15 @@ orr_lww_load_marks(OrrLww *self, OrrBytes marks)
 }
 
 /* The vectors */
+
+G_STATIC_ASSERT(4 * ORR_LWW_WRITERS_MAX <= MARKS_MAX);
+
+bool
+orr_lww_may_write(const OrrLww *lww)
+{
+    return lww->seen->len < ORR_LWW_WRITERS_MAX ||
+           orr_marks_get(lww->seen, &lww->config.self, lww->clock.last.incarnation) != 0;
+}
 
 static bool
 is_present(const OrrLww *self, const Peer *peer)

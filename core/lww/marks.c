@@ -57,11 +57,21 @@ orr_marks_have(const Marks *marks, const OrrStamp *stamp)
     return orr_marks_imply(marks, &entry);
 }
 
+/* True if the entry of `marks` at this index implies that of `other`. Vectors have their old
+ * entries mostly in the same order, so this saves most searches. */
+static bool
+implies_at(const Marks *marks, const Marks *other, guint index)
+{
+    return index < marks->len &&
+           spans(orr_marks_at(marks, index), orr_marks_at(other, index)) &&
+           orr_marks_at(marks, index)->mark >= orr_marks_at(other, index)->mark;
+}
+
 bool
 orr_marks_cover(const Marks *marks, const Marks *less)
 {
     for (guint i = 0; i < less->len; i++) {
-        if (!orr_marks_imply(marks, orr_marks_at(less, i))) {
+        if (!implies_at(marks, less, i) && !orr_marks_imply(marks, orr_marks_at(less, i))) {
             return false;
         }
     }
@@ -105,7 +115,9 @@ void
 orr_marks_join(Marks *to, const Marks *from)
 {
     for (guint i = 0; i < from->len; i++) {
-        orr_marks_raise(to, *orr_marks_at(from, i));
+        if (!implies_at(to, from, i)) {
+            orr_marks_raise(to, *orr_marks_at(from, i));
+        }
     }
 }
 
@@ -115,7 +127,7 @@ orr_marks_meet(Marks *to, const Marks *with)
 {
     for (guint i = to->len; i-- > 0;) {
         MarkOf *entry = &g_array_index(to, MarkOf, i);
-        Mark mark = reach(with, entry);
+        Mark mark = implies_at(with, to, i) ? entry->mark : reach(with, entry);
 
         entry->mark = MIN(entry->mark, mark);
         if (entry->mark == 0) {

@@ -44,8 +44,8 @@ typedef struct MarkOf {
     Mark mark;
 } MarkOf;
 
-/* A vector has about two entries for each node that has ever written. Bytes with more are
- * malformed. */
+/* A vector has about two entries for each node that has ever written. Bytes with more than
+ * this are malformed; writers.h keeps vectors shorter. */
 #define MARKS_MAX 8192u
 
 /* Of MarkOf, in order of arrival. No entry implies another one. */

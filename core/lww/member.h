@@ -1,7 +1,7 @@
 /* member.h - the inside of a member (lww.h), for the files that make it up. Private to lww/.
  *
  *   lww.c       life, events, views
- *   items.c     the store and its sums; what readers see
+ *   items.c     the store and its sums; the values for readers
  *   writes.c    local writes
  *   values.c    merging the items of others; conflicts
  *   stream.c    operations to and from the others
@@ -122,7 +122,7 @@ typedef struct Compare {
     OrrTime asked_at; /* when it left */
     OrrTime next_at;  /* the next request, or giving up */
     OrrTime due_at;   /* the next comparison in the background */
-    Marks *theirs;    /* what the peer had seen when it answered first */
+    Marks *theirs;    /* the peer's `seen` when it answered first */
     Marks *their_floor;
     size_t at;        /* COMPARE_FETCHING: the next difference; COMPARE_ALL: the next slot */
     bool continues;   /* the peer has more for the last request */
@@ -321,7 +321,7 @@ void orr_lww_remove_key(OrrLww *self, const OrrLwwName *name);
 typedef struct Source {
     Peer *peer;    /* or NULL */
     bool outdated; /* the sender may have versions whose deletes this member has dropped */
-    /* Not NULL if it is the other way round: what the sender has seen. */
+    /* Not NULL if it is the other way round: the sender's `seen`. */
     const Marks *rebuild;
     bool wanted; /* the host has asked for it, so it is stored also while the member is full */
 } Source;

@@ -2,6 +2,7 @@
  * that only other members have. Some cannot be merged at all. */
 #include "node/clients/client_lww.h"
 
+#include "lww/writers.h"
 #include "node/clients/pipeline.h"
 #include "node/commands/command_util.h"
 #include "node/lww/lww_node.h"
@@ -45,9 +46,16 @@ orr_client_lww_prefetch(OrrNode *node)
 
 #define UNMERGED(name_, why_) "ERR " name_ " is not available with replication lww: " why_
 
+#define WRITERS_MAX_TEXT G_STRINGIFY(ORR_LWW_WRITERS_MAX)
+
 static const char *
-refusal_of(const OrrCommandContext *context)
+refusal_of(const OrrNode *node, const OrrCommandContext *context)
 {
+    if (!orr_lww_may_write(node->lww.machine)) {
+        return "ERR this shard has had " WRITERS_MAX_TEXT
+               " writers, the limit of replication lww: bring back or forget absent members; "
+               "if that is not enough, change the shard to async and back";
+    }
     if (is_named(context, "incrbyfloat")) {
         return UNMERGED("INCRBYFLOAT", "rounded sums cannot be merged. Use INCRBY");
     }
@@ -75,7 +83,7 @@ bool
 orr_client_lww_admits(OrrNode *node, const OrrCommandContext *context)
 {
     const char *refusal =
-        (context->command->flags & ORR_COMMAND_WRITE) != 0 ? refusal_of(context) : NULL;
+        (context->command->flags & ORR_COMMAND_WRITE) != 0 ? refusal_of(node, context) : NULL;
 
     if (refusal != NULL) {
         orr_reply_error(node->reply, refusal);

@@ -67,6 +67,7 @@ typedef struct OrrLwwInside {
     bool started;       /* orr_lww_start() was called */
     bool damaged;       /* and has refused the files */
     GByteArray *marks;  /* the last ones of the machine */
+    GByteArray *pieces; /* recovery: the beginning of long marks */
     OrrEffects *outbox; /* messages that wait until the log is written */
     GByteArray *scratch;
     const char *failure;  /* the error for the command that runs; or NULL */

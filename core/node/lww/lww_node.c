@@ -37,6 +37,7 @@ orr_node_lww_inside(OrrNode *node)
         self->members_seen = UINT64_MAX;
         self->needed = g_byte_array_new();
         self->flushed = g_byte_array_new();
+        self->pieces = g_byte_array_new();
         self->marks = g_byte_array_new();
         self->scratch = g_byte_array_sized_new(1); /* so that its data are never NULL */
         self->outbox = orr_effects_new();
@@ -57,6 +58,7 @@ orr_node_lww_free(OrrNode *node)
         g_byte_array_unref(self->flushed);
         g_byte_array_unref(self->needed);
         g_byte_array_unref(self->marks);
+        g_byte_array_unref(self->pieces);
         g_byte_array_unref(self->scratch);
         orr_effects_free(self->outbox);
         g_free(self);

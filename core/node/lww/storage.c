@@ -9,18 +9,51 @@
  *
  *     meta: "ORRL" | number u64 | epoch u64 | offset u64 | base u64 | flags u8 |
  *           size u32 | marks | zeros
+ *
+ * Long marks have metas of their own. They replace the earlier marks with their last piece.
+ *
+ *     piece: "ORRM" | size of the marks u32 | position u32 | bytes
  */
 #include "node/lww/inside.h"
 #include "wire/bytes.h"
 
 #define MAGIC UINT32_C(0x4c52524f) /* no lineage has so many histories */
+#define MAGIC_PIECE UINT32_C(0x4d52524f)
+#define PIECE_SIZE_MAX (ORR_LOG_META_MAX - 64u) /* leaves room for either head */
+#define MARKS_APART 128u /* a flag beside ORR_ERA_*: the marks are in pieces */
 
 /* Metas */
+
+static bool
+has_long_marks(const OrrLwwInside *self)
+{
+    return self->marks->len > PIECE_SIZE_MAX;
+}
+
+/* Encodes the piece at `*at`, and advances. False: none is left, or the marks are short. */
+static bool
+next_piece(const OrrLwwInside *self, guint *at, OrrLogMeta *meta)
+{
+    guint size = MIN(self->marks->len - *at, PIECE_SIZE_MAX);
+    OrrWriter writer = {meta->bytes, 0};
+
+    if (size == 0 || !has_long_marks(self)) {
+        return false;
+    }
+    orr_put_u32(&writer, MAGIC_PIECE);
+    orr_put_u32(&writer, self->marks->len);
+    orr_put_u32(&writer, *at);
+    orr_put_bytes(&writer, orr_bytes(self->marks->data + *at, size));
+    meta->size = writer.used;
+    *at += size;
+    return true;
+}
 
 static void
 encode(const OrrNode *node, OrrLogMeta *meta)
 {
     const OrrLwwInside *self = node->lww.inside;
+    OrrBytes marks = has_long_marks(self) ? ORR_BYTES_EMPTY : orr_array_bytes(self->marks);
     OrrWriter writer = {meta->bytes, 0};
 
     orr_put_u32(&writer, MAGIC);
@@ -29,10 +62,10 @@ encode(const OrrNode *node, OrrLogMeta *meta)
     orr_put_u64(&writer, self->era.offset);
     orr_put_u64(&writer, orr_replication_offset(node->replication));
     orr_put_u8(&writer, (uint8_t)((self->filling ? ORR_ERA_FILLING : 0) |
-                                  (self->promised ? ORR_ERA_QUIET : 0)));
-    orr_put_u32(&writer, self->marks->len);
-    g_assert(writer.used + self->marks->len <= ORR_LOG_META_MAX);
-    orr_put_bytes(&writer, orr_array_bytes(self->marks));
+                                  (self->promised ? ORR_ERA_QUIET : 0) |
+                                  (has_long_marks(self) ? MARKS_APART : 0)));
+    orr_put_u32(&writer, (uint32_t)marks.size);
+    orr_put_bytes(&writer, marks);
     meta->size = writer.used;
 }
 
@@ -53,6 +86,9 @@ orr_era_log(OrrNode *node)
     if (node->data.log == NULL) {
         return; /* recovery repeats a change */
     }
+    for (guint at = 0; next_piece(node->lww.inside, &at, &meta);) {
+        orr_node_log_meta(node, &meta);
+    }
     if (node->lww.machine != NULL && !node->lww.inside->started) {
         orr_node_lww_meta(node, &meta);
     } else {
@@ -66,6 +102,12 @@ void
 orr_node_lww_note_generation(OrrNode *node)
 {
     if (node->lww.machine != NULL) {
+        OrrLogMeta meta;
+
+        /* Older files stay until these pieces are synced, at the end of the snapshot. */
+        for (guint at = 0; next_piece(node->lww.inside, &at, &meta);) {
+            orr_log_meta(node->data.log, &meta);
+        }
         orr_conflict_log_all(node);
         node->lww.inside->log_head_size = orr_log_size(node->data.log);
     } else if (node->lww.inside != NULL && node->lww.inside->era.number > 0) {
@@ -167,17 +209,41 @@ orr_era_enter(OrrNode *node, const OrrEra *era)
 
 /* Recovery */
 
+static void
+recover_piece(OrrLwwInside *self, OrrReader *reader)
+{
+    uint32_t size = orr_take_u32(reader);
+    uint32_t at = orr_take_u32(reader);
+
+    if (at == 0) {
+        g_byte_array_set_size(self->pieces, 0); /* a crash may have cut the last ones short */
+    }
+    if (reader->failed || at != self->pieces->len || at + reader->rest.size > size) {
+        self->damaged = true;
+        return;
+    }
+    g_byte_array_append(self->pieces, reader->rest.data, (guint)reader->rest.size);
+    if (self->pieces->len == size) {
+        orr_array_assign(self->marks, orr_array_bytes(self->pieces));
+    }
+}
+
 void
 orr_node_lww_recover(OrrNode *node, OrrBytes meta)
 {
     OrrReader reader = {meta, false};
+    uint32_t magic = orr_take_u32(&reader);
     OrrLwwInside *self;
     OrrEra era;
     OrrBytes marks;
     uint64_t base;
     uint8_t flags;
 
-    if (orr_take_u32(&reader) != MAGIC) {
+    if (magic == MAGIC_PIECE) {
+        recover_piece(orr_node_lww_inside(node), &reader);
+        return;
+    }
+    if (magic != MAGIC) {
         if (node->lww.machine != NULL) {
             orr_conflict_log_recover(node, meta);
         }
@@ -206,7 +272,9 @@ orr_node_lww_recover(OrrNode *node, OrrBytes meta)
         to_async(node, base);
         orr_log_loader_redirect(node->data.loader, node->keyspace, NULL);
     }
-    orr_array_assign(self->marks, marks);
+    if ((flags & MARKS_APART) == 0) {
+        orr_array_assign(self->marks, marks);
+    }
 }
 
 bool

@@ -1,0 +1,158 @@
+/* Nodes with `replication: lww`: long version vectors, giving up slots, unlisted losses. */
+#include "lww_box.h"
+
+#include "lww/member.h"
+
+static OrrLww *
+machine_of(const Box *box, size_t index)
+{
+    return orr_node_lww(box->nodes[index].node);
+}
+
+/* As if so many members had written and left. */
+static void
+add_former_writers(Box *box, unsigned count)
+{
+    for (size_t index = 0; index < box->count; index++) {
+        OrrLww *lww = machine_of(box, index);
+
+        for (unsigned i = 0; i < count; i++) {
+            MarkOf entry = {.node.bytes = {0xee, (uint8_t)(i >> 8), (uint8_t)i},
+                            .incarnation = UINT64_C(1700000000000) + i,
+                            .mark = UINT64_C(1700000000000) << MARK_LOGICAL_BITS};
+
+            g_array_append_val(lww->seen, entry);
+            g_array_append_val(lww->floor, entry);
+        }
+    }
+}
+
+/* The member is cut off, so the vectors can only come from its files. */
+static void
+test_long_vectors_survive_restarts(void)
+{
+    static const char *const BEFORE[] = {"PING", "PING", "BGSAVE", "MULTI;BGSAVE;EXEC"};
+    Box *box = boot(1, lww_settings());
+
+    add_former_writers(box, 1000);
+    T_STR_EQ(say(box, 1, "SET k v"), "OK");
+    box_run(box, 5 * SECOND);
+    isolate(box, 1);
+    for (size_t i = 0; i < G_N_ELEMENTS(BEFORE); i++) {
+        (void)say(box, 1, "%s", BEFORE[i]);
+        box_run(box, 200 * MS);
+        restart(box, 1);
+        T_EQ(machine_of(box, 1)->seen->len, 1001);
+        T_EQ(machine_of(box, 1)->floor->len, 1001);
+    }
+
+    /* A crash between two pieces leaves the earlier vectors. */
+    box_kill(box, 1);
+    for (guint i = box->nodes[1].files->len; i-- > 0;) {
+        BoxFile *file = g_ptr_array_index(box->nodes[1].files, i);
+
+        if (file->kind == ORR_FILE_LOG) {
+            T_REQUIRE(file->bytes->len > 70000);
+            g_byte_array_set_size(file->bytes, 50000);
+            break;
+        }
+    }
+    box_boot(box, 1);
+    box_run(box, 50 * MS);
+    T_EQ(machine_of(box, 1)->floor->len, 1001);
+    T_STR_EQ(say(box, 1, "APPEND k w"), "2");
+    heal(box);
+    T_EVERYWHERE(box, "GET k", "vw");
+    box_free(box);
+}
+
+static void
+test_too_many_writers_are_refused(void)
+{
+    Box *box = boot(1, lww_settings());
+
+    add_former_writers(box, 2047);
+    T_STR_EQ(say(box, 0, "INCR n;INCR n"), "1 2");
+    T_HAS(say(box, 1, "INCR n"), "-ERR this shard has had 2048 writers");
+    T_HAS(say(box, 1, "DEL n"), "-ERR this shard has had 2048 writers");
+    T_EVERYWHERE(box, "GET n", "2");
+
+    /* The advice of the error works. */
+    for (int round = 0; round < 2; round++) {
+        for (size_t i = 0; i < box->count; i++) {
+            box->nodes[i].config.settings.replication =
+                round == 0 ? ORR_REPLICATION_ASYNC : ORR_REPLICATION_LWW;
+            restart(box, i);
+            box_run(box, SECOND);
+        }
+        box_run(box, 8 * SECOND);
+    }
+    T_STR_EQ(say(box, 1, "INCR n"), "3");
+    T_EVERYWHERE(box, "GET n", "3");
+    box_free(box);
+}
+
+static void
+test_slots_stay_while_a_member_is_away(void)
+{
+    Box *box = boot(2, lww_settings());
+    g_autofree char *id = NULL;
+
+    isolate(box, 2);
+    for (int round = 0; round < 2; round++) { /* also when it counts as failed */
+        box_run(box, (round == 0 ? 2 : 10) * SECOND);
+        T_HAS(say(box, 0, "CLUSTER DELSLOTS 0"), "is out of reach");
+        T_HAS(say(box, 4, "CLUSTER DELSLOTS 0"), "is out of reach");
+        T_HAS(say(box, 0, "CLUSTER DELSLOTSRANGE 1 9"), "is out of reach");
+        T_HAS(say(box, 0, "CLUSTER FLUSHSLOTS"), "is out of reach");
+        T_HAS(say(box, 1, "CLUSTER DELSLOTS 0;CLUSTER ADDSLOTS 0"), "already busy");
+    }
+    T_STR_EQ(say(box, 1, "CLUSTER DELSLOTS 16383"), "OK");
+    box_run(box, SECOND);
+    T_STR_EQ(say(box, 0, "CLUSTER ADDSLOTS 16383"), "OK");
+    heal(box);
+    T_STR_EQ(say(box, 0, "CLUSTER DELSLOTS 0"), "OK");
+
+    id = g_strdup(say(box, 2, "CLUSTER MYID"));
+    box_kill(box, 2);
+    box_run(box, 6 * SECOND);
+    T_HAS(say(box, 0, "CLUSTER DELSLOTS 1"), id);
+    (void)say(box, 0, "CLUSTER FORGET %s", id);
+    box_run(box, 2 * SECOND);
+    T_STR_EQ(say(box, 0, "CLUSTER DELSLOTS 1"), "OK");
+    box_free(box);
+}
+
+/* The cases that docs/lww.md names as unlisted. */
+static void
+test_unlisted_losses(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box;
+
+    settings.lww_absent_max_ns = 10 * SECOND;
+    box = boot(1, settings);
+    (void)say(box, 0, "SET gone v;SET timed v;SET k old");
+    isolate(box, 2);
+    T_STR_EQ(say(box, 2, "DEL gone;EXPIREAT timed 4000000002"), "1 1");
+    T_STR_EQ(say(box, 0, "DEL gone;EXPIREAT timed 4000000001"), "1 1");
+    heal(box);
+    T_EVERYWHERE(box, "GET gone;EXPIRETIME timed;LWW CONFLICTS", "nil 4000000001");
+
+    isolate(box, 2);
+    T_STR_EQ(say(box, 2, "SET k new"), "OK");
+    T_STR_EQ(say(box, 0, "DEL k"), "1");
+    box_run(box, 20 * SECOND);
+    heal(box);
+    T_EVERYWHERE(box, "GET k;LWW CONFLICTS", "new");
+    box_free(box);
+}
+
+static const Test tests[] = {
+    TEST(test_slots_stay_while_a_member_is_away),
+    TEST(test_long_vectors_survive_restarts),
+    TEST(test_too_many_writers_are_refused),
+    TEST(test_unlisted_losses),
+};
+
+T_MAIN("lww_limits", tests)
