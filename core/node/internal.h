@@ -17,6 +17,7 @@
  *   leave.c     a primary that leaves hands over first
  *   claims.c    proposes owners of slots, and obeys what is decided
  *   slots.c     applies claims to the slot map and the keys; the state of the cluster
+ *   map_plan.c  a plan by number of slots, for this node's slot map
  *   drain.c     an owner of a cache that is slow gives its slots to others for a while
  *   heirs.c     the slots of a cache's dead node go to the living
  *   relief.c    a primary whose disk is slow, or full, has a healthy replica take over
@@ -24,7 +25,8 @@
  *   gate.c      effects that wait until what they depend on is stored
  *   promise.c   when a client or a peer may hear what the data are
  *   persist.c   what is remembered besides data
- *   write.c     a write's way: version, keyspace, log, replicas; data files
+ *   write.c     a write's way: version, keyspace, log, replicas
+ *   data.c      recovery, flushes of the log, snapshots
  *   large.c     values too large for one record go ahead of it, in pieces
  *   expiry.c    keys whose time has come
  *   evict.c     keys that are given up for room
@@ -34,6 +36,7 @@
  *   clients/    connections, pipelines, transactions, and where a command may run
  *   commands/   the table of commands, and what each does
  *   moves/      slots and keys on their way between shards; commands run for other nodes
+ *   rebalance/  the plan that the cluster keeps, and its pace
  */
 #ifndef ORR_NODE_INTERNAL_H
 #define ORR_NODE_INTERNAL_H
@@ -85,8 +88,7 @@ typedef enum OrrLife {
     ORR_LIFE_BROKEN, /* its files are damaged: it does nothing */
 } OrrLife;
 
-/* What every file reads, and one member for each part of the node: its header says what is in
- * it. */
+/* The fields that every file reads, and one member for each part of the node. */
 struct OrrNode {
     OrrNodeConfig config;
     OrrAddress *seeds;

@@ -270,14 +270,14 @@ ORR_API ORR_MUST_USE OrrStatus orr_fact_next(OrrBytes *rest, OrrFact *fact);
 #define ORR_PULSE_NEW_VOTER 4u
 #define ORR_PULSE_FOUNDING 8u /* the sender is alone, or was until recently: context.h */
 /* With LEASE: the voters that elected the sender may have lost their votes since; see
- * detector.h. */
+ * election/lease.h. */
 #define ORR_PULSE_ELECTED 16u
 #define ORR_PULSE_BLANK 32u       /* the sender knows no slot with an owner */
 #define ORR_PULSE_NO_FAILOVER 64u /* the sender never starts an election by itself */
 /* With LEASE: the sender requests the lease for the slots that `accord` describes. */
 #define ORR_PULSE_ACCORD 128u
 
-/* A primary asks the voters to agree to this before it serves new slots: detector.h,
+/* A primary asks the voters to agree to this before it serves new slots: election/lease.h,
  * "Accord". */
 typedef struct OrrAccord {
     uint64_t slots; /* digest of the slots of its shard: orr_slotmap_shard_digest() */
@@ -306,7 +306,7 @@ typedef struct OrrPulse {
     /* optional field: jumps of its host's wall clock, see node/clock.h */
     int64_t host_ahead_ms;
     /* The next three durations usually equal the node timeout. The last two differ from it for
-     * a while after an operator has changed it: detector.h. */
+     * a while after an operator has changed it: election/lease.h. */
     uint32_t timeout_ms;
     uint32_t lease_ms;    /* the maximum length of the sender's leases */
     uint32_t patience_ms; /* how long the sender waits for a lease that it may not know about */

@@ -189,7 +189,7 @@ ORR_API uint64_t orr_pace_digest(const OrrPace *pace);
 ORR_API bool orr_pace_is_open(const OrrPaceSettings *settings, int64_t wall_ms,
                               int64_t *until_ms);
 
-/* What has to move, and how long that takes without any limit. */
+/* The amount that has to move, and how long that takes without any limit. */
 typedef struct OrrPaceWork {
     uint32_t slots;
     uint64_t keys;

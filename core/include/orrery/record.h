@@ -3,10 +3,8 @@
  * A record contains the new state of a key or of one field of a hash, and a version. So
  * applying a record twice, or an old one after a newer one, changes nothing.
  *
- *     +--------+---------+---------+------+---------+-----------+-----+-------+-------+--------+
- *     | size   | crc32c  | version | kind | wall ms | expire ms | key | field | value | extras
- * | | u32    | u32     | u64     | u8   | i64     | i64       | u32 + bytes each    |        |
- *     +--------+---------+---------+------+---------+-----------+-----+-------+-------+--------+
+ *     size   crc32c   version   kind   wall ms   expire ms   key   field   value   extras
+ *     u32    u32      u64       u8     i64       i64         u32 + bytes each
  *
  * All integers are little endian. `size` counts everything after itself, and the checksum
  * covers everything after itself. The replication offset of a shard counts these bytes.

@@ -73,7 +73,7 @@ orr_node_on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out
     orr_node_update_cluster_state(node, out);
     orr_tracking_make_room(node, 0);
     orr_client_idle_begin(node);
-    orr_node_trace(node, ORR_TRACE_ADMIN, NULL, "other settings", out);
+    orr_node_trace(node, ORR_TRACE_ADMIN, NULL, "change of settings", out);
     return ORR_OK;
 }
 
