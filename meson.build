@@ -14,7 +14,9 @@ add_project_arguments(
     # floating point is the same on every compiler and level: no fused operations
     '-ffp-contract=off', '-fno-strict-overflow',
     # a library's own functions are what it calls: they may be inlined
-    '-fno-semantic-interposition'),
+    '-fno-semantic-interposition', '-fno-plt',
+    # gcc would clear and copy structs with `rep`, which is slow to start
+    '-mstringop-strategy=libcall'),
   language: 'c')
 if get_option('b_lto')
   # what other compilers read, too: an embedder links the static library with his own

@@ -162,7 +162,7 @@ put_sized(OrrWriter *writer, OrrBytes bytes)
     orr_put_bytes(writer, bytes);
 }
 
-static OrrBytes
+static inline OrrBytes
 take_sized(OrrReader *reader, size_t size_max)
 {
     size_t size = orr_take_u32(reader);
@@ -398,6 +398,36 @@ decode_body(OrrBytes body, OrrRecord *record)
     return ORR_OK;
 }
 
+/* Most records are strings without extras. They need no other checks, and no copy. */
+static bool
+decode_plain_string(OrrBytes body, OrrRecord *record)
+{
+    OrrReader reader = {body, false};
+    OrrVersion version = orr_take_u64(&reader);
+
+    if (orr_take_u8(&reader) != ORR_RECORD_STRING) {
+        return false;
+    }
+
+    int64_t wall_ms = (int64_t)orr_take_u64(&reader);
+    int64_t expire_ms = (int64_t)orr_take_u64(&reader);
+    OrrBytes key = take_sized(&reader, ORR_KEY_SIZE_MAX);
+    OrrBytes field = take_sized(&reader, 0);
+    OrrBytes value = take_sized(&reader, ORR_PART_SIZE_MAX);
+
+    if (reader.failed || reader.rest.size != 0) {
+        return false;
+    }
+    *record = (OrrRecord){.kind = ORR_RECORD_STRING,
+                          .version = version,
+                          .wall_ms = wall_ms,
+                          .expire_ms = expire_ms,
+                          .key = key,
+                          .field = field,
+                          .value = value};
+    return true;
+}
+
 OrrStatus
 orr_record_decode(OrrBytes bytes, OrrRecord *record, size_t *used)
 {
@@ -417,7 +447,7 @@ orr_record_decode(OrrBytes bytes, OrrRecord *record, size_t *used)
     OrrBytes body = orr_bytes(bytes.data + FRAME_SIZE, size - 4);
 
     if (orr_crc32c(0, body) != orr_load_u32(bytes.data + 4) ||
-        decode_body(body, record) != ORR_OK) {
+        (!decode_plain_string(body, record) && decode_body(body, record) != ORR_OK)) {
         return ORR_MALFORMED;
     }
     *used = 4 + size;

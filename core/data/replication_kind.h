@@ -1,7 +1,6 @@
 /* replication_kind.h - the kinds of replication, and what each decides. Private.
  *
- *     node, election, detector --- "may I write?", "may data be lost?", "may this copy
- * succeed?"
+ *     node, election, detector --- who may write? may data be lost? may this copy succeed?
  *                                         |
  *     settings.replication ---> OrrReplicationKind, a row of replication_kinds.c
  *                                         |
@@ -18,8 +17,8 @@
  *      (replication_state.h), whose common part works for every machine: the offset and the
  *      backlog (orr_sync_advance()), the ledger, recovery, and the array `replicas`, from which
  *      WAIT, INFO and orr_replication_replica() take what each copy has acknowledged.
- *   3. If copies other than the primary may write, say so in may_write(). The node then serves
- *      writes there (orr_node_may_write()). What only one member of a shard may do, such as
+ *   3. If copies other than the primary may write, set `merges`. The node then serves
+ *      writes there (orr_node_may_write()). Work for one member of a shard only, such as
  *      claiming slots, asks orr_node_leads() and needs no change.
  *   4. Answers to clients and peers leave when orr_node_promised() says so (node/promise.h).
  *      If they must wait for other copies, too, add the question for the safe offset here, and
@@ -63,11 +62,10 @@ typedef struct OrrReplicationKind {
     /* Data may be lost, as in a cache. So slots may go to another shard without their keys:
      * those of a dead node, and those of a slow one. */
     bool may_lose_data;
-    /* Once all members of a shard agree on it, they all take writes and merge them (node/lww/).
-     * `machine` then rests, and the functions below concern only the primary's other duties. */
+    /* False: only the primary may write. True: once all members of a shard agree on it, they
+     * all take writes and merge them (node/lww/). `machine` then rests, and the functions below
+     * concern only the primary's other duties. */
     bool merges;
-    /* True if this member of a shard takes writes while nothing fences it (node/role.h). */
-    bool (*may_write)(const OrrContext *context);
     /* Asked at a replica: whether its own data allow it to become primary. */
     OrrStanding (*may_stand)(const OrrContext *context);
     /* Asked at a voter: whether the candidate's data allow it to become primary. The answer is

@@ -4,16 +4,9 @@
 
 #include <glib.h>
 
-static bool
-is_primary(const OrrContext *context)
-{
-    return orr_member_is_primary(context->members->self);
-}
-
 static const OrrReplicationKind kinds[] = {
     [ORR_REPLICATION_ASYNC] =
         {
-            .may_write = is_primary,
             .may_stand = orr_fitness_of_self,
             .is_fit = orr_fitness_of_candidate,
             .machine = &orr_replication_stream,
@@ -21,7 +14,6 @@ static const OrrReplicationKind kinds[] = {
     [ORR_REPLICATION_CACHE] =
         {
             .may_lose_data = true,
-            .may_write = is_primary,
             .may_stand = orr_fitness_of_self,
             .is_fit = orr_fitness_of_candidate,
             .machine = &orr_replication_stream,
@@ -29,7 +21,6 @@ static const OrrReplicationKind kinds[] = {
     [ORR_REPLICATION_LWW] =
         {
             .merges = true,
-            .may_write = is_primary,
             .may_stand = orr_fitness_of_self,
             .is_fit = orr_fitness_of_candidate,
             .machine = &orr_replication_stream,

@@ -558,8 +558,8 @@ orr_replica_deadline(const OrrReplication *self)
     case ASKING_ASKED:
         return self->retry_ns;
     case ASKING_LOADS:
-        return MIN(MIN(self->ack_due_ns, self->copy.moved_ns + stall_ns(self)),
-                   self->heard_ns + self->config.settings.node_timeout_ns);
+        return orr_earlier(orr_earlier(self->ack_due_ns, self->copy.moved_ns + stall_ns(self)),
+                           self->heard_ns + self->config.settings.node_timeout_ns);
     case ASKING_FOLLOWS:
         break;
     }

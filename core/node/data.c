@@ -551,8 +551,8 @@ orr_node_data_deadline(const OrrNode *node)
     OrrTime deadline = orr_replication_deadline(node->replication);
 
     deadline = MIN(deadline, node->data.sync_at);
-    deadline = MIN(deadline, orr_node_expiry_deadline(node));
-    deadline = MIN(deadline, orr_node_evict_deadline(node));
+    deadline = orr_earlier(deadline, orr_node_expiry_deadline(node));
+    deadline = orr_earlier(deadline, orr_node_evict_deadline(node));
     if ((orr_log_snapshotting(node->data.log) && node->data.save.op == 0) ||
         node->data.save.due || orr_keyspace_is_freeing(node->keyspace) ||
         node->data.old_keyspaces->len > 0) {

@@ -167,7 +167,9 @@ orr_node_self(const OrrNode *node)
 static inline bool
 orr_node_is_primary(const OrrNode *node)
 {
-    return orr_member_is_primary(orr_node_self(node));
+    const OrrMember *self = orr_node_self(node);
+
+    return orr_id_equal(&self->shard->primary, &self->id);
 }
 
 /* True if a move of ranges with that shard decides about the slot: transit.h. */
@@ -184,13 +186,6 @@ orr_node_may_lose_data(const OrrNode *node)
     return orr_replication_kind(&node->config.settings)->may_lose_data;
 }
 
-/* Of the members of its shard, this is one that takes writes; it may be fenced just now. */
-static inline bool
-orr_node_takes_writes(const OrrNode *node)
-{
-    return orr_replication_kind(&node->config.settings)->may_write(&node->context);
-}
-
 /* It serves as the primary of its shard: it may claim slots, and move keys to and from it. */
 static inline bool
 orr_node_leads(const OrrNode *node)
@@ -205,7 +200,7 @@ orr_node_may_write(const OrrNode *node)
     if (node->lww.writes != ORR_LWW_WRITES_AS_PRIMARY) {
         return node->lww.writes == ORR_LWW_WRITES_ALWAYS;
     }
-    return node->role.fence == ORR_FENCE_NONE && orr_node_takes_writes(node);
+    return orr_node_leads(node);
 }
 
 void orr_node_trace(OrrNode *node, OrrTraceKind kind, const OrrId *other, const char *text,

@@ -268,7 +268,8 @@ orr_node_deadline(const OrrNode *node)
         return node->now.mono_ns - node->wall_skew; /* as soon as there is time */
     }
     if (node->life == ORR_LIFE_UP) {
-        deadline = MIN(deadline, MIN(node->rest_deadline, orr_parts_deadline(node)));
+        deadline =
+            orr_earlier(deadline, orr_earlier(node->rest_deadline, orr_parts_deadline(node)));
     }
     return deadline == ORR_NEVER ? ORR_NEVER : deadline - node->wall_skew;
 }

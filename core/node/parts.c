@@ -135,9 +135,13 @@ orr_parts_reset(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* The loops below run in every step. Unrolled, they become direct calls. */
+#define UNROLLED _Pragma("GCC unroll 32")
+
 void
 orr_parts_time(OrrNode *node, OrrEffects *out)
 {
+    UNROLLED
     for (size_t i = 0; i < G_N_ELEMENTS(parts); i++) {
         if (parts[i].time != NULL) {
             parts[i].time(node, out);
@@ -148,6 +152,7 @@ orr_parts_time(OrrNode *node, OrrEffects *out)
 bool
 orr_parts_wait(const OrrNode *node)
 {
+    UNROLLED
     for (size_t i = 0; i < G_N_ELEMENTS(parts); i++) {
         if (parts[i].waits != NULL && parts[i].waits(node)) {
             return true;
@@ -159,6 +164,7 @@ orr_parts_wait(const OrrNode *node)
 void
 orr_parts_settle(OrrNode *node, OrrEffects *out)
 {
+    UNROLLED
     for (size_t i = 0; i < G_N_ELEMENTS(parts); i++) {
         if (parts[i].settle != NULL) {
             parts[i].settle(node, out);
@@ -171,9 +177,10 @@ orr_parts_deadline(const OrrNode *node)
 {
     OrrTime deadline = ORR_NEVER;
 
+    UNROLLED
     for (size_t i = 0; i < G_N_ELEMENTS(parts); i++) {
         if (parts[i].deadline != NULL) {
-            deadline = MIN(deadline, parts[i].deadline(node));
+            deadline = orr_earlier(deadline, parts[i].deadline(node));
         }
     }
     return deadline;
@@ -184,9 +191,10 @@ orr_parts_rest_deadline(const OrrNode *node)
 {
     OrrTime deadline = ORR_NEVER;
 
+    UNROLLED
     for (size_t i = 0; i < G_N_ELEMENTS(parts); i++) {
         if (parts[i].rest_deadline != NULL) {
-            deadline = MIN(deadline, parts[i].rest_deadline(node));
+            deadline = orr_earlier(deadline, parts[i].rest_deadline(node));
         }
     }
     return deadline;

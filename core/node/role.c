@@ -147,7 +147,7 @@ has_compared(OrrNode *node, OrrTime now_ns)
 OrrFence
 orr_node_fence_at(OrrNode *node, OrrTime now_ns)
 {
-    if (!orr_node_takes_writes(node) || node->life != ORR_LIFE_UP || obeys_itself(node)) {
+    if (!orr_node_is_primary(node) || node->life != ORR_LIFE_UP || obeys_itself(node)) {
         return ORR_FENCE_NOT_PRIMARY;
     }
     if (node->role.forgotten) {

@@ -280,16 +280,18 @@ orr_router_deadline(const OrrRouter *router)
         due = MIN(due, ((const Request *)router->hurried.head->data)->hurry_ns);
     }
     if (router->by_sent.length > 0) {
-        due = MIN(due, after(((const Request *)router->by_sent.head->data)->sent_ns, wait));
+        due = orr_earlier(due,
+                          after(((const Request *)router->by_sent.head->data)->sent_ns, wait));
     }
     if (router->connecting.length > 0) {
-        due = MIN(due, after(((const Node *)router->connecting.head->data)->connect_ns, wait));
+        due = orr_earlier(
+            due, after(((const Node *)router->connecting.head->data)->connect_ns, wait));
     }
     if (router->outside.length > 0) {
         due = MIN(due, ((const Group *)router->outside.head->data)->until_ns);
     }
     if (router->heap->len > 0) {
-        due = MIN(due, ((const Group *)g_ptr_array_index(router->heap, 0))->until_ns);
+        due = orr_earlier(due, ((const Group *)g_ptr_array_index(router->heap, 0))->until_ns);
     }
     return due;
 }

@@ -51,9 +51,9 @@ orr_load_short(OrrBytes bytes)
 }
 
 static bool
-belongs(const Field *field, const OrrMessage *message)
+belongs(const Field *field, OrrBody kind)
 {
-    return field->body == ANY_BODY || field->body == orr_message_body(message->type);
+    return field->body == ANY_BODY || field->body == kind;
 }
 
 /* The value of an integer, whatever its width. */
@@ -118,12 +118,14 @@ void
 orr_put_fields(OrrWriter *writer, const OrrMessage *message)
 {
     size_t start = writer->used;
+    OrrBody kind = orr_message_body(message->type);
 
+#pragma GCC unroll 16 /* makes sizes and offsets constants */
     for (size_t i = 0; i < G_N_ELEMENTS(FIELDS); i++) {
         const Field *field = &FIELDS[i];
         size_t size = 0;
 
-        if (belongs(field, message)) {
+        if (belongs(field, kind)) {
             size = put_value(field, (const uint8_t *)message + field->at,
                              writer->buffer + writer->used + 2);
         }
@@ -175,9 +177,11 @@ void
 orr_take_fields(OrrReader *body, OrrBytes fields, OrrMessage *message)
 {
     OrrReader reader = {fields, false};
+    OrrBody kind = orr_message_body(message->type);
 
+#pragma GCC unroll 16 /* makes sizes and offsets constants */
     for (size_t i = 0; i < G_N_ELEMENTS(FIELDS); i++) {
-        if (belongs(&FIELDS[i], message)) {
+        if (belongs(&FIELDS[i], kind)) {
             memset((uint8_t *)message + FIELDS[i].at, 0, FIELDS[i].size);
         }
     }
@@ -187,7 +191,7 @@ orr_take_fields(OrrReader *body, OrrBytes fields, OrrMessage *message)
         const uint8_t *data = orr_take(&reader, size);
 
         for (size_t i = 0; i < G_N_ELEMENTS(FIELDS) && data != NULL; i++) {
-            if (FIELDS[i].tag == tag && belongs(&FIELDS[i], message)) {
+            if (FIELDS[i].tag == tag && belongs(&FIELDS[i], kind)) {
                 reader.failed |= !take_value(&FIELDS[i], orr_bytes(data, size),
                                              (uint8_t *)message + FIELDS[i].at);
             }

@@ -59,6 +59,13 @@ typedef int64_t OrrTime;
 #define ORR_NS_PER_MS INT64_C(1000000)
 #define ORR_NS_PER_S INT64_C(1000000000)
 
+/* The earlier of two times. Unlike a macro, it evaluates each argument once. */
+static inline OrrTime
+orr_earlier(OrrTime a, OrrTime b)
+{
+    return a < b ? a : b;
+}
+
 /* The two clocks of a host. Timers use only the monotonic clock; the wall clock dates data. */
 typedef struct OrrNow {
     OrrTime mono_ns; /* never goes back while the node runs */

@@ -303,7 +303,7 @@ orr_route_slot(OrrNode *node, const OrrCommandContext *context, bool asking, uin
     }
     if (orr_id_equal(&slot.shard, &own->id) ||
         ORR_PLANTED(&node->config.settings, OWNER_UNCHECKED)) {
-        if (orr_node_takes_writes(node)) {
+        if (orr_node_is_primary(node)) {
             return may_run_as_owner(node, context, &slot, number);
         }
         if ((client->readonly || (flags & ORR_COMMAND_PUBSUB) != 0) && reads &&
@@ -323,7 +323,7 @@ orr_route_may_write(OrrNode *node, uint32_t flags)
         return true;
     }
     /* FLUSHALL: a key would have sent the client to the primary */
-    if (!orr_node_takes_writes(node) && node->lww.writes != ORR_LWW_WRITES_ALWAYS) {
+    if (!orr_node_is_primary(node) && node->lww.writes != ORR_LWW_WRITES_ALWAYS) {
         orr_reply_error(node->reply, ORR_ERROR_REPLICA);
         return false;
     }

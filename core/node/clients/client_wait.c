@@ -155,7 +155,7 @@ orr_clients_wait_deadline(const OrrNode *node)
     for (guint i = 0; i < node->clients.waiting->len; i++) {
         const OrrClient *client = g_ptr_array_index(node->clients.waiting, i);
 
-        deadline = MIN(deadline, due_at(node, client));
+        deadline = orr_earlier(deadline, due_at(node, client));
     }
     return deadline;
 }

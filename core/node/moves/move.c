@@ -1,5 +1,4 @@
 #include "node/moves/move.h"
-#include "node/parts.h"
 
 #include "node/moves/away.h"
 #include "node/moves/forward.h"
@@ -616,22 +615,22 @@ orr_node_moves_deadline(const OrrNode *node)
     const OrrMoves *moves = node->moves;
     OrrTime deadline = moves->reign > 0 ? moves->tell_at : ORR_NEVER;
 
-    if (!orr_parts_wait(node)) {
+    if (!orr_node_moves_wait(node)) {
         return ORR_NEVER;
     }
     for (guint i = 0; i < moves->waits->len; i++) {
-        deadline = MIN(deadline, g_array_index(moves->waits, OrrOpenWait, i).until);
+        deadline = orr_earlier(deadline, g_array_index(moves->waits, OrrOpenWait, i).until);
     }
     if (moves->reign > 0 && moves->open->len > 0) {
-        deadline = MIN(deadline, orr_take_deadline(node));
-        deadline = MIN(deadline, orr_check_deadline(node));
+        deadline = orr_earlier(deadline, orr_take_deadline(node));
+        deadline = orr_earlier(deadline, orr_check_deadline(node));
     }
-    deadline = MIN(deadline, orr_out_deadline(node));
+    deadline = orr_earlier(deadline, orr_out_deadline(node));
     if (moves->dead->len > 0) {
         deadline = MIN(deadline, moves->dead_at);
     }
-    deadline = MIN(deadline, orr_away_deadline(node));
-    return MIN(deadline, orr_in_deadline(node));
+    deadline = orr_earlier(deadline, orr_away_deadline(node));
+    return orr_earlier(deadline, orr_in_deadline(node));
 }
 
 void

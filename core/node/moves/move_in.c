@@ -525,7 +525,8 @@ orr_in_deadline(const OrrNode *node)
     OrrTime deadline = ORR_NEVER;
 
     for (guint i = 0; i < arrivals->len; i++) {
-        deadline = MIN(deadline, ((OrrArrival *)g_ptr_array_index(arrivals, i))->again_at);
+        deadline =
+            orr_earlier(deadline, ((OrrArrival *)g_ptr_array_index(arrivals, i))->again_at);
     }
     return deadline;
 }

@@ -136,7 +136,7 @@ orr_take_deadline(const OrrNode *node)
             deadline = MIN(deadline, open->again_at);
         }
     }
-    return MIN(deadline, orr_given_deadline(node));
+    return orr_earlier(deadline, orr_given_deadline(node));
 }
 
 /* The owner */
