@@ -426,11 +426,16 @@ is_newborn(const OrrContext *context, OrrTime now_ns)
 /* A primary without a lease may have lost slots meanwhile. So after a lapse, voters renew its
  * lease only if their slot map agrees with the primary's. */
 static void
-note_lapse(OrrLeases *leases, OrrTime now_ns, bool had_one)
+note_lapse(OrrLeases *leases, OrrTime now_ns, OrrTime before)
 {
+    if (leases->lease_until <= now_ns && before > now_ns) { /* clients wait for new voters */
+        leases->cut_short_at = now_ns;
+        leases->hurry_at = MIN(leases->hurry_at, now_ns + 1);
+    }
     if (leases->lease_until > now_ns) {
         leases->unknown = false;
-    } else if (had_one && !leases->unknown && !is_newborn(leases->context, now_ns)) {
+        leases->cut_short_at = 0;
+    } else if (before != 0 && !leases->unknown && !is_newborn(leases->context, now_ns)) {
         orr_lease_renew(leases, now_ns);
         leases->unknown = true;
     }
@@ -439,7 +444,7 @@ note_lapse(OrrLeases *leases, OrrTime now_ns, bool had_one)
 OrrTime
 orr_lease_end(OrrLeases *leases, OrrTime now_ns)
 {
-    bool had_one = leases->lease_until != 0;
+    OrrTime before = leases->lease_until;
 
     if (!orr_member_is_primary(leases->context->members->self)) {
         return 0; /* it has nothing to serve, and asks nobody */
@@ -452,6 +457,6 @@ orr_lease_end(OrrLeases *leases, OrrTime now_ns)
         lease_end(all_asked_at(leases, now_ns), leases->context->lease_length.own_ns);
     leases->lease_stale = false;
     leases->lease_change = leases->context->members->voters_change;
-    note_lapse(leases, now_ns, had_one);
+    note_lapse(leases, now_ns, before);
     return leases->lease_until;
 }

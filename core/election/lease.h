@@ -86,6 +86,7 @@ typedef struct OrrLeases {
     size_t elector_count;  /* 0: no electors to wait for */
     OrrTime renewed_at;    /* leases that were requested before this are void */
     OrrTime accord_since;  /* probes sent after this ask for an accord; 0: none do */
+    OrrTime cut_short_at;  /* when a change of voters ended the lease early; 0: it has not */
     OrrId *electors;       /* the voters that elected this node, until they know it */
     OrrTime elected_at;
     OrrTime electors_until;  /* the electors are not needed after this */

@@ -72,6 +72,13 @@ on_pulse(void *owner, OrrTime now_ns, OrrMember *peer, const OrrMessage *message
     orr_lease_note_follower(owner, peer, &message->pulse);
 }
 
+/* Since when clients wait for the voters; or 0. */
+static OrrTime
+urgent_since(const OrrLeases *leases)
+{
+    return leases->accord_since != 0 ? leases->accord_since : leases->cut_short_at;
+}
+
 static void
 on_answer(void *owner, OrrTime sent_ns, OrrMember *peer, const OrrPulse *answer)
 {
@@ -81,11 +88,11 @@ on_answer(void *owner, OrrTime sent_ns, OrrMember *peer, const OrrPulse *answer)
         sent_ns > leases->renewed_at && orr_lease_length_waits(leases->context, answer)) {
         orr_members_set_leased(leases->context->members, peer, sent_ns);
         leases->lease_stale = true;
-    } else if (leases->accord_since != 0 && sent_ns > leases->accord_since) {
+    } else if (urgent_since(leases) != 0 && sent_ns >= urgent_since(leases)) {
         /* As a rule a claim is just on its way to one of the two, and clients wait. The time
          * until the next request doubles with each refusal. */
         leases->hurry_at =
-            MIN(leases->hurry_at, sent_ns + MAX(sent_ns - leases->accord_since, ACCORD_AGAIN));
+            MIN(leases->hurry_at, sent_ns + MAX(sent_ns - urgent_since(leases), ACCORD_AGAIN));
     }
 }
 
@@ -130,7 +137,7 @@ static bool
 ask_soon(OrrLeases *leases, OrrTime now_ns, OrrMember *peer, OrrTime soon, OrrEffects *out)
 {
     bool lately = now_ns - peer->probe.sent < soon / 2 &&
-                  (leases->accord_since == 0 || (peer->probe.sent > leases->accord_since &&
+                  (urgent_since(leases) == 0 || (peer->probe.sent > urgent_since(leases) &&
                                                  peer->probe.answered < peer->probe.sent));
     bool ask = peer != leases->context->members->self && orr_member_answers(peer) && !lately;
 
