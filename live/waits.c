@@ -2,9 +2,8 @@
 
 #include <glib.h>
 
-#define AWAKE_NS                                                                               \
-    (100 * ORR_NS_PER_US) /* a shorter gap is the writing of replies, not sleep                \
-                           */
+/* A shorter gap is the writing of replies, not sleep. */
+#define AWAKE_NS (100 * ORR_NS_PER_US)
 
 /* The wait is shifted by one octave, so that the first buckets are 1 us wide. */
 static size_t
@@ -33,7 +32,7 @@ p99_of(const LiveWaits *waits)
 
     for (size_t i = LIVE_WAITS_BUCKETS; i-- > 0;) {
         slower += waits->buckets[i];
-        if (slower > waits->count / 100) {
+        if (slower > MAX(waits->count / 100, 1)) { /* one slow request among few is no p99 */
             return end_of(i);
         }
     }

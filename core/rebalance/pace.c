@@ -11,7 +11,7 @@
 #define ADJUST_NS ORR_NS_PER_S
 #define LOOK_NS                                                                                \
     (60 * ORR_NS_PER_S) /* The wall clock may be set: look at it from time to time. */
-#define NOISE_NS (100 * ORR_NS_PER_US) /* a p99 varies by this much without any move */
+#define NOISE_NS (200 * ORR_NS_PER_US) /* a p99 varies by this much without any move */
 #define IDLE_STEPS 4u
 #define FIRST_BATCH 10u
 #define DAY_S 86400
@@ -252,14 +252,25 @@ batch_of(const OrrPace *self)
                : (uint64_t)CLAMP(self->settings.pause_ns / self->key_ns, 1, ORR_PACE_BATCH_MAX);
 }
 
-/* What may be sent now at this rate; 0: nothing. */
+/* The unused time from which keys are sent. Small batches go one by one, evenly spaced. */
+static OrrTime
+begin_ns(const OrrPace *self)
+{
+    OrrTime batch_ns =
+        orr_pace_time_of(batch_of(self), rate_of(self, self->settings.keys_per_s));
+
+    return self->key_ns == 0 ? BEGIN_NS : CLAMP(batch_ns, 1, BEGIN_NS);
+}
+
+/* The amount that may be sent now at this rate; 0: nothing. */
 static uint64_t
 amount_now(const OrrPace *self, OrrTime now_ns, uint64_t highest, OrrTime paid_ns)
 {
     OrrTime unused_ns = MIN(now_ns - paid_ns, BURST_NS);
 
-    return unused_ns < BEGIN_NS ? 0
-                                : MAX(orr_pace_amount_of(unused_ns, rate_of(self, highest)), 1);
+    return unused_ns < begin_ns(self)
+               ? 0
+               : MAX(orr_pace_amount_of(unused_ns, rate_of(self, highest)), 1);
 }
 
 static void
@@ -277,7 +288,7 @@ decide(OrrPace *self, OrrNow now, OrrPaceDecision *decision)
             decision->keys, amount_now(self, now.mono_ns, settings->keys_per_s, self->keys_ns));
     }
     if (decision->keys == 0 || decision->bytes == 0) {
-        self->deadline_ns = MAX(self->keys_ns, self->bytes_ns) + BEGIN_NS;
+        self->deadline_ns = MAX(self->keys_ns, self->bytes_ns) + begin_ns(self);
         decision->keys = decision->bytes = 0;
     }
     if (!open) {

@@ -13,6 +13,7 @@
 #define BATCH_KEYS UINT64_C(250000)
 #define BATCH_BYTES (UINT64_C(128) << 20)
 #define KEY_NS 1000             /* assumed time to copy a key; the move limits its own steps */
+#define PAUSE_NS (32 * KEY_NS)  /* of clients by one portion of a paced copy */
 #define TARGET_NS ORR_NS_PER_MS /* for the pace machine; latencies are scaled to it */
 
 static bool
@@ -67,6 +68,7 @@ own_settings(const OrrNode *node)
     settings.keys_per_s = MAX(settings.keys_per_s / self->source.sharers, 1);
     settings.bytes_per_s = MAX(settings.bytes_per_s / self->source.sharers, 1);
     settings.p99_max_ns = settings.p99_max_ns != 0 ? TARGET_NS : 0;
+    settings.pause_ns = MIN(settings.pause_ns, PAUSE_NS);
     if (settings.quiet_hours > 0) {
         (void)orr_pace_hours_apply(&self->load.hours, &settings);
     }
