@@ -329,7 +329,7 @@ but slots begin to move only in windows of time. *plan* estimates the time of ea
 *--p99* TIME
 	Slow down if one in a hundred requests takes longer. *rebalance* sends a small request to each node that takes part, 100 times
 	a second. By default it measures before it begins, and allows a fifth more, at least 1ms. 0: always use the highest rate.
-	With the method _cluster_ the nodes measure how long their clients' requests wait, and allow a fifth more, at least 0.1ms.
+	With the method _cluster_ the nodes measure how long their clients' requests wait, and allow a fifth more, at least 0.2ms.
 
 *--window* [DAYS] HH:MM-HH:MM
 	A window of _off-peak_, such as _22:00-06:00_ or _'mon-fri 22:00-06:00'_; the days are those on which it begins. May be
