@@ -199,7 +199,8 @@ orr_cell_write(OrrKeyspace *keyspace, OrrTable *table, OrrCell *cell, OrrShape s
     }
 }
 
-void
+/* Every write passes here, so the calls in this file are inlined. */
+__attribute__((flatten)) void
 orr_cell_put(OrrKeyspace *keyspace, OrrCell *cell, OrrShape shape, OrrBytes value)
 {
     bool was_hash = keyspace->notes_parts && cell->entry != NULL &&

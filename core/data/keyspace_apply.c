@@ -137,7 +137,8 @@ apply_write(OrrKeyspace *keyspace, uint16_t slot, OrrBytes key, const OrrField *
     return ORR_OK;
 }
 
-static OrrStatus
+/* SET is the most frequent write, so the calls in this file are inlined into it. */
+__attribute__((flatten)) static OrrStatus
 apply_string(OrrKeyspace *keyspace, const OrrRecord *record)
 {
     OrrField write = {.version = record->version,

@@ -17,10 +17,18 @@ static_assert(sizeof(OrrBucket) == 64, "a bucket is a cache line");
  * it again. */
 #define MERGE_MAX 8u
 
-uint64_t
-orr_store_hash(const OrrStore *store, OrrBytes key)
+G_GNUC_NO_INLINE static uint64_t
+hash_long(const OrrStore *store, OrrBytes key)
 {
     return XXH3_64bits_withSeed(key.data, key.size, store->seed);
+}
+
+/* The same hash for all sizes. The compiler makes much shorter code for short keys. */
+__attribute__((flatten)) uint64_t
+orr_store_hash(const OrrStore *store, OrrBytes key)
+{
+    return key.size <= 32 ? XXH3_64bits_withSeed(key.data, key.size, store->seed)
+                          : hash_long(store, key);
 }
 
 static uint8_t

@@ -349,9 +349,9 @@ orr_route_may_write(OrrNode *node, uint32_t flags)
     return true;
 }
 
-bool
-orr_route_command(OrrNode *node, const OrrCommandContext *context, OrrCommandSlot kind,
-                  bool asking)
+G_GNUC_NO_INLINE static bool
+route_by_all_rules(OrrNode *node, const OrrCommandContext *context, OrrCommandSlot kind,
+                   bool asking)
 {
     if ((context->command->flags & ORR_COMMAND_ASKING) != 0) {
         asking = true;
@@ -373,4 +373,25 @@ orr_route_command(OrrNode *node, const OrrCommandContext *context, OrrCommandSlo
         break;
     }
     return orr_route_slot(node, context, asking, context->slot);
+}
+
+/* The usual case: this node serves as a primary, and no slot or key is changing hands. */
+static bool
+serves_undisturbed(const OrrNode *node)
+{
+    return orr_node_leads(node) && node->lww.writes == ORR_LWW_WRITES_AS_PRIMARY &&
+           node->slots.cluster_ok && node->transit.holds == NULL && node->heirs.version == 0 &&
+           node->claims.undecided->len == 0 && !orr_node_moves_keys(node);
+}
+
+bool
+orr_route_command(OrrNode *node, const OrrCommandContext *context, OrrCommandSlot kind,
+                  bool asking)
+{
+    if (kind == ORR_SLOT_ONE && serves_undisturbed(node) &&
+        orr_slotmap_owns(node->context.slotmap, context->slot,
+                         &orr_node_self(node)->shard->id)) {
+        return true;
+    }
+    return route_by_all_rules(node, context, kind, asking);
 }

@@ -342,13 +342,16 @@ orr_client_execute(OrrNode *node, OrrClient *client, const OrrPipelined *item)
         return;
     }
     if (is_admitted(node, client, &context, item, asking)) {
-        if (orr_client_is_paused(node, orr_transaction_flags(client, context.command))) {
+        uint32_t flags = orr_transaction_flags(client, context.command);
+
+        if (orr_client_is_paused(node, flags)) {
             orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_UNPAUSE, ORR_NEVER);
             client->asking = asking;
             return;
         }
         if (client->transaction == NULL || !orr_transaction_takes(client, &context)) {
-            if (node->lww.machine == NULL && orr_large_must_wait(node, &context)) {
+            if ((flags & ORR_COMMAND_WRITE) != 0 && node->lww.machine == NULL &&
+                orr_large_must_wait(node, &context)) {
                 client->asking = asking;
                 return;
             }
