@@ -50,7 +50,7 @@ orr_late_heard(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrEffect
     OrrProbe *probe = &peer->probe;
     bool was_silent =
         now_ns - probe->heard >= timeout && owes_answer(probe, now_ns, timeout / 2);
-    bool was_away = detector->tick_at != ORR_NEVER &&
+    bool was_away = now_ns > detector->tick_at &&
                     now_ns - detector->tick_at > orr_heartbeat_ns(detector->context);
 
     probe->heard = now_ns;
@@ -68,14 +68,13 @@ orr_detector_is_late(const OrrDetector *detector, OrrTime now_ns, const OrrMembe
 {
     const OrrProbe *probe = &peer->probe;
     bool returned = probe->back != 0 && probe->answered < probe->back;
-    OrrTime heartbeat = orr_heartbeat_ns(detector->context);
 
     if (is_planted(detector)) {
         return false;
     }
     switch ((int)orr_message_body(message->type)) {
     case ORR_BODY_REPORT:
-        returned = returned && now_ns - probe->back <= heartbeat;
+        returned = returned && now_ns - probe->back <= orr_heartbeat_ns(detector->context);
         break;
     case ORR_BODY_VOTE_REQUEST:
     case ORR_BODY_HANDOVER:

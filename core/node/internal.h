@@ -106,6 +106,8 @@ struct OrrNode {
     OrrNow now;
     OrrEffects *out; /* for callbacks */
     bool still;      /* its frame concerns neither data, clients nor this shard */
+    bool keys_only;  /* it has only read, written or replicated keys */
+    bool calm;       /* the last step that settled all parts left none of them waiting */
     bool in_bulk;    /* its facts are of an exchange: rumours of them are not needed */
     OrrTime
         rest_deadline; /* of data, clients and moves, as of the last step that was not still */

@@ -105,7 +105,36 @@ stayed_still(OrrNode *node, OrrEffects *out)
     return node->change == change;
 }
 
-/* What follows from what changed, at the end of every step. */
+/* True if only a change of members, slots or role, or a deadline, can give the parts work. */
+static bool
+is_calm(const OrrNode *node)
+{
+    return (node->role.fence == ORR_FENCE_NONE || node->role.fence == ORR_FENCE_NOT_PRIMARY) &&
+           node->slots.cluster_ok && node->lww.inside == NULL && node->transit.holds == NULL &&
+           node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_KEY &&
+           node->clients.waiting->len == 0 && !node->clients.kept;
+}
+
+/* Most steps concern keys only, and then only the data have to settle. `change` is that of the
+ * node before the step. Returns false if all parts have to. */
+static bool
+settle_keys(OrrNode *node, uint64_t change, OrrEffects *out)
+{
+    if (!node->keys_only || !node->calm || node->change != change || !is_calm(node) ||
+        node->change_seen != node->context.members->change || node->slots.changed ||
+        orr_node_clients_wait(node)) {
+        return false;
+    }
+#ifdef ORR_PARANOID
+    g_assert(node->now.mono_ns >= node->rest_deadline || !orr_parts_wait(node));
+#endif
+    orr_node_sync_data_view(node);
+    orr_node_flush_data(node, out);
+    node->rest_deadline = orr_earlier(node->rest_deadline, orr_node_data_deadline(node));
+    return true;
+}
+
+/* Draws the consequences of all changes, at the end of a step. */
 static void
 settle(OrrNode *node, OrrEffects *out)
 {
@@ -155,7 +184,8 @@ settle(OrrNode *node, OrrEffects *out)
     if (node->lww.inside != NULL && orr_node_lww_settle(node, orr_node_moves_keys(node), out)) {
         orr_node_lead_or_follow(node, out);
     }
-    if (changed || node->clients.kept || orr_parts_wait(node)) {
+    node->calm = !changed && !orr_parts_wait(node) && !node->clients.kept;
+    if (!node->calm) {
         orr_parts_settle(node, out);
     }
     orr_node_forget_electors(node, out);
@@ -167,6 +197,7 @@ settle(OrrNode *node, OrrEffects *out)
     orr_node_hurry_members(node);
     orr_node_flush_data(node, out);
     node->rest_deadline = orr_parts_rest_deadline(node);
+    node->calm = node->calm && is_calm(node);
 }
 
 static OrrStatus
@@ -221,6 +252,7 @@ dispatch(OrrNode *node, const OrrEvent *event, OrrEffects *out)
 OrrStatus
 orr_node_step(OrrNode *node, OrrNow now, const OrrEvent *event, OrrEffects *out)
 {
+    uint64_t change = node->change;
     OrrStatus status;
 
     if (ORR_PLANTED(&node->config.settings, WALL_CLOCK_TIMERS)) {
@@ -230,6 +262,7 @@ orr_node_step(OrrNode *node, OrrNow now, const OrrEvent *event, OrrEffects *out)
     node->now = now;
     node->out = out;
     node->still = false;
+    node->keys_only = event->type == ORR_EVENT_REQUEST; /* until another command runs */
     if (event->type != ORR_EVENT_BOOT &&
         (node->life == ORR_LIFE_NEW || node->life == ORR_LIFE_BROKEN)) {
         return ORR_REFUSED;
@@ -247,7 +280,8 @@ orr_node_step(OrrNode *node, OrrNow now, const OrrEvent *event, OrrEffects *out)
         orr_node_mark_use(node);
     }
     status = dispatch(node, event, out);
-    if (node->life == ORR_LIFE_UP && status != ORR_REFUSED && status != ORR_MALFORMED) {
+    if (node->life == ORR_LIFE_UP && status != ORR_REFUSED && status != ORR_MALFORMED &&
+        !settle_keys(node, change, out)) {
         settle(node, out);
     }
     if (node->notices != NULL) {

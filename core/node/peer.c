@@ -464,6 +464,8 @@ orr_node_on_received(OrrNode *node, const OrrEvent *event, OrrEffects *out)
         node->frames.late++;
         return ORR_OK;
     }
+    node->keys_only =
+        message.type == ORR_MESSAGE_STREAM || message.type == ORR_MESSAGE_STREAM_ACK;
     node->still = is_still(node, peer, message.type);
     dispatch(node, from, peer, &message, out);
     return ORR_OK;

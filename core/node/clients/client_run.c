@@ -335,6 +335,9 @@ orr_client_execute(OrrNode *node, OrrClient *client, const OrrPipelined *item)
     bool asking = client->asking;
     size_t at = orr_reply_size(node->reply);
 
+    node->keys_only &=
+        item->kind == ORR_SLOT_ONE &&
+        (item->command->flags & (ORR_COMMAND_ADMIN | ORR_COMMAND_DANGEROUS)) == 0;
     client->asking = false;
     client->last_command = context.command;
     if (is_browser(item)) {
