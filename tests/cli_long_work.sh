@@ -74,6 +74,7 @@ fi
 # SIGTERM and Ctrl-C end the workers, too, and tell what is there.
 for signal in TERM INT; do
     before=$SECONDS
+    : >"$dir/out" # the loop below must not see the previous summary
     setsid "$orrery" sweep -j 2 --seeds 1..100 --progress never "$dir/red.yaml" "$dir/long.yaml" >"$dir/out" 2>&1 &
     sweep=$!
     until grep -q '100 of 100 seeds held' "$dir/out" || [ $((SECONDS - before)) -gt 60 ]; do sleep 0.2; done

@@ -243,7 +243,7 @@ read_stats(Reader *reader, char **lines)
 bool
 sim_plan_figures_read(SimPlanFigures *self, const char *path, const char *text, GError **error)
 {
-    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+    g_auto(GStrv) lines = g_strsplit_set(text, "\n", -1);
     Reader reader = {self, path, 1, error};
 
     return strstr(text, "key-count") != NULL && strstr(text, "slot") == NULL
