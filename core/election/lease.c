@@ -428,7 +428,10 @@ is_newborn(const OrrContext *context, OrrTime now_ns)
 static void
 note_lapse(OrrLeases *leases, OrrTime now_ns, OrrTime before)
 {
-    if (leases->lease_until <= now_ns && before > now_ns) { /* clients wait for new voters */
+    /* Clients wait for the new voters. A node that has just started learns of voters all the
+     * time, and keeps its usual pace: those probes also spread the news of members. */
+    if (leases->lease_until <= now_ns && before > now_ns &&
+        now_ns - leases->context->boot_ns > orr_heartbeat_ns(leases->context)) {
         leases->cut_short_at = now_ns;
         leases->hurry_at = MIN(leases->hurry_at, now_ns + 1);
     }
