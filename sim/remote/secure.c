@@ -81,7 +81,9 @@ sim_secure_new(void *context, int fd, const char *sni)
     self->ssl = SSL_new(context);
     (void)SSL_set_fd(self->ssl, fd);
     if (sni != NULL) {
-        (void)SSL_set_tlsext_host_name(self->ssl, sni);
+        g_autofree char *copy = g_strdup(sni); /* the macro casts const away */
+
+        (void)SSL_set_tlsext_host_name(self->ssl, copy);
     }
     SSL_set_connect_state(self->ssl);
     return self;
