@@ -30,7 +30,8 @@ def start(kind, port):
     os.makedirs(folder, exist_ok=True)
     command = [ORRERYD, "--port", str(port), "--dir", folder, "--node-timeout", "5s"] if kind == "orreryd" else [
         f"{kind}-server", "--port", str(port), "--dir", folder, "--cluster-enabled", "yes", "--cluster-node-timeout", "5000", "--save", "",
-        "--bind", "127.0.0.1"]
+        "--bind", "127.0.0.1", "--repl-diskless-sync-delay", "0",
+        "--cluster-migration-barrier", "9"]  # the replica stays with the primary that will die
     with open(os.path.join(WORK, f"{kind}-{port}.log"), "wb") as log:
         children.append(subprocess.Popen(command, stdout=log, stderr=log))
 
@@ -250,6 +251,7 @@ def scene(kind):
     refusals(kind, ports)
     if kind != "redis":
         hot_key(kind, ports)
+    check(wait_for(lambda: b"master_link_status:up" in ask(ports[5], "INFO", "replication"), 30), f"{kind}: the replica has its copy")
     failover(kind, ports)
     if kind == "orreryd":
         watched_node_dies(ports)
