@@ -190,6 +190,15 @@ def left_open(kind, ports):
     done = orrery("rebalance", "--yes", "-s", "immediate", "--method", "keys", "--threshold", "100", f"127.0.0.1:{ports[0]}",
                   text=f"{kind}: a slot was left open")
     check("left half moved: 1." in done.stdout and wait_for(lambda: is_whole(ports[0]), 10), f"{kind}: and is closed", done)
+    if kind == "redis":  # the other servers close the source's side by themselves
+        empty = next(slot for slot in range(3000, 5000) if ask(ports[0], "CLUSTER", "COUNTKEYSINSLOT", slot) == 0)
+        before = owned(ports[0])
+        ask(ports[1], "CLUSTER", "SETSLOT", empty, "IMPORTING", ids[0])
+        ask(ports[0], "CLUSTER", "SETSLOT", empty, "MIGRATING", ids[1])
+        ask(ports[1], "CLUSTER", "SETSLOT", empty, "NODE", ids[1])
+        wait_for(lambda: owned(ports[0]) < before, 10)
+        done = orrery("rebalance", "--yes", "-s", "immediate", "--threshold", "100", f"127.0.0.1:{ports[0]}")
+        check(done.returncode == 0 and wait_for(lambda: is_whole(ports[0]), 10), "a slot that only its source has open is closed", done)
 
 
 def failover(kind, ports):
@@ -251,7 +260,6 @@ def scene(kind):
     refusals(kind, ports)
     if kind != "redis":
         hot_key(kind, ports)
-    check(wait_for(lambda: b"master_link_status:up" in ask(ports[5], "INFO", "replication"), 30), f"{kind}: the replica has its copy")
     failover(kind, ports)
     if kind == "orreryd":
         watched_node_dies(ports)

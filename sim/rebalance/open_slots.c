@@ -20,16 +20,22 @@ sim_open_slots_take(SimSurvey *survey)
 {
     SimPlanNodes *nodes = survey->nodes;
     GArray *moves = g_array_new(FALSE, FALSE, sizeof(SimMoveRange));
+    g_autofree bool *taken = g_new0(bool, ORR_SLOT_COUNT);
 
     for (guint i = 0; i < nodes->open->len; i++) {
         const SimPlanOpen *open = &g_array_index(nodes->open, SimPlanOpen, i);
         int to = open->importing ? (int)open->node : find_node(nodes, open->peer);
         uint16_t owner = nodes->owner[open->slot];
 
+        if (owner == to && !open->importing && !taken[open->slot]) {
+            owner =
+                (uint16_t)open->node; /* the target has the slot, but the source was not told */
+        }
         if (to >= 0 && owner != ORR_SLOT_UNOWNED && owner != to) {
             SimMoveRange range = {open->slot, open->slot, owner, (uint32_t)to, true};
 
             nodes->owner[open->slot] = (uint16_t)to;
+            taken[open->slot] = true;
             g_array_append_val(moves, range);
         }
     }
