@@ -140,8 +140,11 @@ def few_descriptors():
     check(wait_for(lambda: is_whole(node.port), 10), "a node with 260 descriptors starts")
     room = int(ask(node.port, "CONFIG", "GET", "maxclients")[1])
     check(room == 68, "and lowers maxclients to what fits", room)
-    links = [Connection(node.port) for _ in range(room + 2)]  # those of before may still be going
-    check(links[0].ask("SET", "a", "b") == b"OK", "who is connected may write, however many come")
+    links = [Connection(node.port)]
+    # The node may accept new connections before it sees that earlier ones have closed.
+    check(wait_for(lambda: b"connected_clients:1\r" in links[0].ask("INFO", "clients"), 10), "earlier clients are gone")
+    links += [Connection(node.port) for _ in range(room - 1)]
+    check(all(link.ask("SET", "a", "b") == b"OK" for link in links), "exactly so many clients can write")
     try:
         late = Connection(node.port).read()
     except ConnectionError as error:
