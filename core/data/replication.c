@@ -72,8 +72,10 @@ void
 orr_sync_send(OrrReplication *self, const OrrAddress *to, OrrMessageType type,
               const OrrSync *sync, OrrEffects *out)
 {
-    OrrMessage message = {.type = type, .sync = *sync};
+    OrrMessage message;
 
+    orr_message_begin(&message, type, 0);
+    message.sync = *sync;
     orr_sender_send(self->config.sender, out, to, &message);
 }
 

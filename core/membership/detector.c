@@ -157,9 +157,9 @@ probe_in_turn(OrrDetector *detector, OrrTime now_ns, size_t *cursor, size_t want
     size_t probed = 0;
 
     for (size_t i = 0; i < members->count && probed < wanted; i++) {
-        size_t at = *cursor % members->count;
+        size_t at = *cursor < members->count ? *cursor : *cursor % members->count;
 
-        *cursor = (at + 1) % members->count;
+        *cursor = at + 1 < members->count ? at + 1 : 0;
         if (voters_only && members->keys[at].place == ORR_NO_VOTE) {
             continue;
         }

@@ -128,10 +128,11 @@ held_by_shard_of(const OrrMember *peer)
 void
 orr_detector_probe(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrEffects *out)
 {
-    OrrMessage message = {.type = ORR_MESSAGE_PING};
+    OrrMessage message;
     bool with_shard = false;
     Extras extras;
 
+    orr_message_begin(&message, ORR_MESSAGE_PING, sizeof message.pulse);
     message.pulse.probe = (uint64_t)now_ns;
     message.pulse.held = held_by_shard_of(peer);
     if (detector->hooks != NULL) {
@@ -176,9 +177,11 @@ static void
 answer(OrrDetector *detector, OrrTime now_ns, const OrrAddress *to, OrrMember *peer,
        const OrrMessage *question, OrrEffects *out)
 {
-    OrrMessage message = {.type = ORR_MESSAGE_PONG};
-    Extras extras = {.count = 0};
+    OrrMessage message;
+    Extras extras;
 
+    extras.count = 0;
+    orr_message_begin(&message, ORR_MESSAGE_PONG, sizeof message.pulse);
     message.pulse.probe = question->pulse.probe;
     message.pulse.held = held_by_shard_of(peer);
     if (detector->hooks != NULL) {

@@ -37,7 +37,7 @@ void
 orr_slowness_probe(const OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
                    OrrEffects *out)
 {
-    OrrMessage message = {.type = ORR_MESSAGE_ECHO, .echo = (uint64_t)now_ns};
+    OrrMessage message;
     OrrProbe *probe = &peer->probe;
 
     if (!orr_watches_slowness(detector->context->settings) || is_away(detector, now_ns, peer)) {
@@ -50,6 +50,8 @@ orr_slowness_probe(const OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
         }
     }
     probe->echo_last = now_ns;
+    orr_message_begin(&message, ORR_MESSAGE_ECHO, 0);
+    message.echo = (uint64_t)now_ns;
     orr_sender_send(detector->context->sender, out, &peer->address, &message);
 }
 

@@ -190,7 +190,11 @@ orr_take_fields(OrrReader *body, OrrBytes fields, OrrMessage *message)
         size_t size = orr_take_u8(&reader);
         const uint8_t *data = orr_take(&reader, size);
 
-        for (size_t i = 0; i < G_N_ELEMENTS(FIELDS) && data != NULL; i++) {
+        if (data == NULL) {
+            break;
+        }
+#pragma GCC unroll 16
+        for (size_t i = 0; i < G_N_ELEMENTS(FIELDS); i++) {
             if (FIELDS[i].tag == tag && belongs(&FIELDS[i], kind)) {
                 reader.failed |= !take_value(&FIELDS[i], orr_bytes(data, size),
                                              (uint8_t *)message + FIELDS[i].at);

@@ -31,6 +31,15 @@ orr_sender_of(const OrrId *cluster, const OrrId *self, uint64_t incarnation)
     return sender;
 }
 
+/* Sets the type, and clears the header and the first `body_size` bytes of the body. An
+ * initializer would clear all bodies, and that of digests has more than a kilobyte. */
+static inline void
+orr_message_begin(OrrMessage *message, OrrMessageType type, size_t body_size)
+{
+    memset(message, 0, offsetof(OrrMessage, pulse) + body_size);
+    message->type = type;
+}
+
 /* Fills in the header of `message` and appends the frame to `out`. */
 static inline void
 orr_sender_send(OrrSender *sender, OrrEffects *out, const OrrAddress *to, OrrMessage *message)
