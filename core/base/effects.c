@@ -2,10 +2,9 @@
 
 #include <glib.h>
 
-/* Bytes live in one arena that may move while it grows, so effects keep offsets into it and
- * orr_effects_get() turns them into pointers. */
+/* Bytes live in one arena that may move while it grows, so each effect also keeps an offset. */
 typedef struct Entry {
-    OrrEffect effect; /* its OrrBytes hold no pointer yet, only a size */
+    OrrEffect effect;
     size_t offset;
 } Entry;
 
@@ -47,39 +46,47 @@ orr_effects_count(const OrrEffects *effects)
     return effects->count;
 }
 
+const OrrEffect *
+orr_effects_at(const OrrEffects *effects, size_t index)
+{
+    g_assert(index < effects->count);
+    return &effects->entries[index].effect;
+}
+
 OrrEffect
 orr_effects_get(const OrrEffects *effects, size_t index)
 {
-    g_assert(index < effects->count);
+    return *orr_effects_at(effects, index);
+}
 
-    const Entry *entry = &effects->entries[index];
+static inline void
+point_into_arena(const OrrEffects *effects, Entry *entry)
+{
     const uint8_t *data = effects->arena == NULL ? NULL : effects->arena + entry->offset;
-    OrrEffect effect = entry->effect;
 
-    switch (effect.type) {
+    switch (entry->effect.type) {
     case ORR_EFFECT_SEND:
-        effect.send.frame.data = data;
+        entry->effect.send.frame.data = data;
         break;
     case ORR_EFFECT_STORE:
-        effect.store.bytes.data = data;
+        entry->effect.store.bytes.data = data;
         break;
     case ORR_EFFECT_REPLY:
-        effect.reply.bytes.data = data;
+        entry->effect.reply.bytes.data = data;
         break;
     case ORR_EFFECT_ASK:
-        effect.ask.words.data = data;
+        entry->effect.ask.words.data = data;
         break;
     case ORR_EFFECT_CALL:
-        effect.call.bytes.data = data;
+        entry->effect.call.bytes.data = data;
         break;
     case ORR_EFFECT_TRACE:
     case ORR_EFFECT_HOST:
         break;
     }
-    return effect;
 }
 
-static Entry *
+static inline Entry *
 append(OrrEffects *effects, OrrEffectType type, size_t size)
 {
     if (effects->count == effects->entry_room) {
@@ -91,16 +98,26 @@ append(OrrEffects *effects, OrrEffectType type, size_t size)
 
     entry->effect.type = type;
     entry->offset = effects->used;
+    point_into_arena(effects, entry);
     effects->used += size;
     return entry;
+}
+
+G_GNUC_NO_INLINE static void
+grow_arena(OrrEffects *effects, size_t size)
+{
+    effects->arena_room = MAX(4096, MAX(effects->arena_room * 2, effects->used + size));
+    effects->arena = g_realloc(effects->arena, effects->arena_room);
+    for (size_t i = 0; i < effects->count; i++) {
+        point_into_arena(effects, &effects->entries[i]);
+    }
 }
 
 uint8_t *
 orr_effects_reserve(OrrEffects *effects, size_t size)
 {
     if (effects->arena_room - effects->used < size) {
-        effects->arena_room = MAX(4096, MAX(effects->arena_room * 2, effects->used + size));
-        effects->arena = g_realloc(effects->arena, effects->arena_room);
+        grow_arena(effects, size);
     }
     return effects->arena + effects->used;
 }
@@ -253,8 +270,11 @@ orr_effects_append(OrrEffects *effects, const OrrEffects *other)
 
     copy_in(effects, orr_bytes(other->arena, other->used));
     for (size_t i = 0; i < other->count; i++) {
-        append(effects, other->entries[i].effect.type, 0)->effect = other->entries[i].effect;
-        effects->entries[effects->count - 1].offset = base + other->entries[i].offset;
+        Entry *entry = append(effects, other->entries[i].effect.type, 0);
+
+        entry->effect = other->entries[i].effect;
+        entry->offset = base + other->entries[i].offset;
+        point_into_arena(effects, entry);
     }
     effects->used = base + other->used;
 }

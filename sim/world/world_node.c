@@ -428,32 +428,32 @@ perform(SimHost *host, OrrEffects *effects)
         return;
     }
     for (size_t i = 0; i < count; i++) {
-        OrrEffect effect = orr_effects_get(effects, i);
+        const OrrEffect *effect = orr_effects_at(effects, i);
 
-        sim_tracing_effect(host->world, host, &effect);
-        switch (effect.type) {
+        sim_tracing_effect(host->world, host, effect);
+        switch (effect->type) {
         case ORR_EFFECT_SEND:
-            perform_send(host, &effect);
+            perform_send(host, effect);
             break;
         case ORR_EFFECT_STORE:
-            if (!perform_store(host, &effect)) {
+            if (!perform_store(host, effect)) {
                 return;
             }
             break;
         case ORR_EFFECT_REPLY:
-            perform_reply(host, &effect);
+            perform_reply(host, effect);
             break;
         case ORR_EFFECT_TRACE:
-            sim_host_trace(host, &effect.trace);
+            sim_host_trace(host, &effect->trace);
             break;
         case ORR_EFFECT_HOST:
-            perform_wish(host, &effect);
+            perform_wish(host, effect);
             break;
         case ORR_EFFECT_ASK:
-            perform_ask(host, &effect);
+            perform_ask(host, effect);
             break;
         case ORR_EFFECT_CALL:
-            sim_call_perform(host, &effect);
+            sim_call_perform(host, effect);
             break;
         }
     }

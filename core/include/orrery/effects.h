@@ -124,6 +124,8 @@ ORR_API size_t orr_effects_count(const OrrEffects *effects);
 /* The effect at `index`, in the order in which effects were appended. `index` must be below
  * the count. */
 ORR_API OrrEffect orr_effects_get(const OrrEffects *effects, size_t index);
+/* The same without a copy. The effect is lent until `effects` is changed. */
+ORR_API const OrrEffect *orr_effects_at(const OrrEffects *effects, size_t index);
 
 /* Functions with which machines append effects. They copy the bytes. */
 ORR_API void orr_effects_send(OrrEffects *effects, const OrrAddress *to, OrrLane lane,
