@@ -73,6 +73,14 @@ orr_crc32c_sse42(uint32_t crc, const uint8_t *at, size_t size)
     for (; size >= 8; size -= 8, at += 8) {
         sum = _mm_crc32_u64(sum, word_at(at, 0));
     }
+    if (size >= sizeof(uint32_t)) {
+        uint32_t half;
+
+        memcpy(&half, at, sizeof half);
+        sum = _mm_crc32_u32((uint32_t)sum, half);
+        size -= sizeof half;
+        at += sizeof half;
+    }
     for (; size > 0; size--, at++) {
         sum = _mm_crc32_u8((uint32_t)sum, *at);
     }

@@ -199,7 +199,25 @@ orr_cell_write(OrrKeyspace *keyspace, OrrTable *table, OrrCell *cell, OrrShape s
     }
 }
 
-/* Every write passes here, so the calls in this file are inlined. */
+__attribute__((flatten)) bool
+orr_cell_overwrite(OrrKeyspace *keyspace, const OrrCell *cell, OrrVersion version,
+                   OrrBytes value)
+{
+    OrrShape shape = {
+        .type = ORR_ENTRY_STRING, .expire_ms = ORR_EXPIRE_NEVER, .version = version};
+    OrrEntry *entry = cell->entry;
+
+    if (entry == NULL || entry->flags != ORR_ENTRY_STRING || entry->version >= version ||
+        flags_of(shape, cell->key, value) != ORR_ENTRY_STRING ||
+        !fits_in_place(entry, ORR_ENTRY_STRING,
+                       orr_entry_header_size(ORR_ENTRY_STRING) + cell->key.size + value.size)) {
+        return false;
+    }
+    write_in_place(keyspace, entry, ORR_ENTRY_STRING, shape, value);
+    return true;
+}
+
+/* All other writes pass here, so the calls in this file are inlined. */
 __attribute__((flatten)) void
 orr_cell_put(OrrKeyspace *keyspace, OrrCell *cell, OrrShape shape, OrrBytes value)
 {
@@ -313,7 +331,8 @@ orr_keyspace_get(const OrrKeyspace *keyspace, uint16_t slot, OrrBytes key, int64
     return ORR_OK;
 }
 
-OrrStatus
+/* Every GET passes here, so the calls in this file are inlined. */
+__attribute__((flatten)) OrrStatus
 orr_keyspace_read(OrrKeyspace *keyspace, uint16_t slot, OrrBytes key, int64_t wall_ms,
                   OrrValue *value)
 {

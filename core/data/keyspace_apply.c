@@ -120,6 +120,12 @@ static OrrStatus
 apply_write(OrrKeyspace *keyspace, uint16_t slot, OrrBytes key, const OrrField *write)
 {
     OrrCell cell = orr_cell_find(keyspace, slot, key);
+
+    if (!write->deleted && write->blob == NULL && write->expire_ms == ORR_EXPIRE_NEVER &&
+        orr_cell_overwrite(keyspace, &cell, write->version, write->value)) {
+        return ORR_OK;
+    }
+
     OrrVersion latest = cell.entry != NULL ? orr_entry_expire_version(cell.entry)
                                            : orr_slot_floor(keyspace, slot);
     OrrField state = *write;

@@ -167,6 +167,10 @@ OrrStatus orr_apply_delete(OrrKeyspace *keyspace, uint16_t slot, OrrBytes key,
 const OrrSlotData *orr_slot_data(const OrrKeyspace *keyspace, uint16_t slot); /* or NULL */
 OrrSlotData *orr_slot_data_make(OrrKeyspace *keyspace, uint16_t slot);
 OrrCell orr_cell_find(OrrKeyspace *keyspace, uint16_t slot, OrrBytes key);
+/* The most frequent write: a short string without expiry replaces an older one of about its
+ * size, and no count changes. False: it is another case, and nothing has changed. */
+bool orr_cell_overwrite(OrrKeyspace *keyspace, const OrrCell *cell, OrrVersion version,
+                        OrrBytes value);
 /* Writes the entry; `value` may be lent from the old one. The cell then is where it is. */
 void orr_cell_put(OrrKeyspace *keyspace, OrrCell *cell, OrrShape shape, OrrBytes value);
 /* The same in any table, uncounted; cell->slot is not looked at. */
