@@ -77,7 +77,6 @@ run(Rig *rig, const char *line)
                                  .reply = rig->reply,
                                  .rng = &rig->rng,
                                  .wall_ms = rig->wall_ms,
-                                 .wall_us = rig->wall_ms * 1000,
                                  .hash_slot_by = rig->hash_slot_by,
                                  .primary = true,
                                  .emit = emit,

@@ -312,11 +312,11 @@ orr_large_must_wait(OrrNode *node, OrrCommandContext *context)
 {
     OrrClient *client = context->client;
 
-    if (orr_forward_is_guest(node, client)) {
-        return false; /* nobody there could wait */
-    }
     if (client->ahead == NULL && !is_much(node, context)) {
         return false;
+    }
+    if (orr_forward_is_guest(node, client)) {
+        return false; /* nobody there could wait */
     }
     if (client->ahead != NULL && client->ahead->epoch != orr_node_self(node)->shard->epoch) {
         orr_large_end(node, client);

@@ -17,8 +17,10 @@ OrrClient *
 orr_client_find(const OrrNode *node, uint64_t id)
 {
     gint64 key = (gint64)id;
+    OrrClient *newest = node->clients.newest[id % ORR_NEWEST_CLIENTS];
 
-    return g_hash_table_lookup(node->clients.by_id, &key);
+    return newest != NULL && newest->id == id ? newest
+                                              : g_hash_table_lookup(node->clients.by_id, &key);
 }
 
 static void
@@ -50,6 +52,7 @@ on_client_down(OrrNode *node, OrrClient *client)
     orr_pubsub_drop_client(node, client);
     orr_tracking_end(node, client);
     orr_transaction_end(node, client);
+    node->clients.newest[client->id % ORR_NEWEST_CLIENTS] = NULL;
     g_hash_table_remove(node->clients.by_id, &client->id);
     free_client(client);
     return ORR_OK;
@@ -125,6 +128,7 @@ orr_node_on_client_link(OrrNode *node, const OrrEvent *event)
     orr_session_begin(node, client);
     orr_client_idle_begin(node);
     node->statistics.connections_received++;
+    node->clients.newest[client->id % ORR_NEWEST_CLIENTS] = client;
     g_hash_table_insert(node->clients.by_id, &client->id, client);
     return ORR_OK;
 }
@@ -143,6 +147,7 @@ free_each(gpointer key, gpointer value, gpointer node)
 void
 orr_clients_free_all(OrrNode *node)
 {
+    memset(node->clients.newest, 0, ORR_NEWEST_CLIENTS * sizeof(OrrClient *));
     g_hash_table_foreach_remove(node->clients.by_id, free_each, node);
 }
 

@@ -178,7 +178,15 @@ void orr_client_wait(OrrNode *node, OrrClient *client, OrrClientWait what, OrrTi
 void orr_client_end_wait(OrrNode *node, OrrClient *client, OrrEffects *out);
 void orr_client_go_on(OrrNode *node, OrrClient *client, OrrEffects *out);
 /* True if CLIENT PAUSE holds such a command back. */
-bool orr_client_is_paused(const OrrNode *node, uint32_t flags);
+static inline bool
+orr_client_is_paused(const OrrNode *node, uint32_t flags)
+{
+    const uint32_t writes = ORR_COMMAND_WRITE | ORR_COMMAND_PUBSUB;
+
+    return node->now.mono_ns < node->clients.paused_until &&
+           (!node->clients.pause_writes_only || (flags & writes) != 0);
+}
+
 void orr_clients_pause(OrrNode *node, OrrTime until, bool writes_only);
 void orr_clients_unpause(OrrNode *node);
 

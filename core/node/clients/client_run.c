@@ -53,6 +53,14 @@ may_expire_fields(const OrrCommandContext *context)
            orr_members_all_can(node->context.members, ORR_CAN_READ_EXTRAS);
 }
 
+static int64_t
+wall_us(const OrrCommandContext *context)
+{
+    const OrrNode *node = context->owner;
+
+    return orr_node_wall_ms(node) * 1000 + orr_cluster_clock_us(&node->clock, node->now);
+}
+
 OrrCommandContext
 orr_client_context(OrrNode *node, OrrClient *client, const OrrCommand *command,
                    const OrrBytes *args, size_t arg_count)
@@ -66,8 +74,7 @@ orr_client_context(OrrNode *node, OrrClient *client, const OrrCommand *command,
         .rng = &node->context.rng,
         .wall_ms = node->context.cluster_ms,
         .wall_ahead_ms = node->context.wall_ahead_ms,
-        .wall_us =
-            orr_node_wall_ms(node) * 1000 + orr_cluster_clock_us(&node->clock, node->now),
+        .wall_us = wall_us,
         .hash_slot_by = node->config.settings.hash_slot_by,
         .primary = orr_node_may_write(node) && node->now.mono_ns >= node->clients.paused_until,
         .no_touch = client->no_touch,
@@ -216,8 +223,9 @@ static bool
 may_run_now(OrrNode *node, const OrrCommandContext *context)
 {
     const OrrCommand *command = context->command;
+    uint32_t flags = orr_transaction_flags(context->client, command);
 
-    if (!orr_route_may_write(node, orr_transaction_flags(context->client, command))) {
+    if ((flags & ORR_COMMAND_WRITE) != 0 && !orr_route_may_write(node, flags)) {
         return false;
     }
     if ((command->flags & ORR_COMMAND_WHILE_SUBSCRIBED) == 0 &&

@@ -25,15 +25,6 @@ orr_client_go_on(OrrNode *node, OrrClient *client, OrrEffects *out)
 
 /* Pauses */
 
-bool
-orr_client_is_paused(const OrrNode *node, uint32_t flags)
-{
-    const uint32_t writes = ORR_COMMAND_WRITE | ORR_COMMAND_PUBSUB;
-
-    return node->now.mono_ns < node->clients.paused_until &&
-           (!node->clients.pause_writes_only || (flags & writes) != 0);
-}
-
 void
 orr_clients_pause(OrrNode *node, OrrTime until, bool writes_only)
 {

@@ -35,6 +35,7 @@ orr_node_observe_free(OrrNode *node)
 void
 orr_node_clients_begin(OrrNode *node)
 {
+    node->clients.newest = g_new0(OrrClient *, ORR_NEWEST_CLIENTS);
     node->clients.by_id = g_hash_table_new(g_int64_hash, g_int64_equal);
     node->clients.waiting = g_ptr_array_new();
     node->clients.monitors = g_ptr_array_new();
@@ -50,6 +51,7 @@ orr_node_clients_free(OrrNode *node)
 {
     orr_clients_free_all(node);
     g_hash_table_unref(node->clients.by_id);
+    g_free(node->clients.newest);
     g_clear_pointer(&node->clients.answers, g_array_unref);
     g_ptr_array_unref(node->clients.waiting);
     g_ptr_array_unref(node->clients.monitors);

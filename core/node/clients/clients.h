@@ -21,7 +21,11 @@ typedef struct OrrRates {
     uint64_t output_bytes_per_s;
 } OrrRates;
 
+#define ORR_NEWEST_CLIENTS 256u
+
 typedef struct OrrClients {
+    /* the newest client for each remainder of an id: saves most lookups in `by_id` */
+    struct OrrClient **newest;
     GHashTable *by_id;  /* id -> OrrClient; never iterated for effects */
     size_t input_size;  /* bytes of requests that all of them have here */
     GPtrArray *waiting; /* of OrrClient, in order of beginning to wait */

@@ -115,16 +115,16 @@ orr_meter_quantile(const OrrMeterRow *row, unsigned per_million)
 }
 
 static void
-count(OrrMeter *meter, size_t id, uint64_t duration_ns)
+count(OrrMeter *meter, size_t id, uint32_t calls, uint64_t duration_ns)
 {
     OrrMeterRow *row = &meter->rows[id];
 
     if (row->buckets == NULL) {
         row->buckets = g_new0(uint32_t, ORR_METER_BUCKETS);
     }
-    row->calls++;
-    row->duration_ns += duration_ns;
-    row->buckets[bucket_of(duration_ns)]++;
+    row->calls += calls;
+    row->duration_ns += calls * duration_ns;
+    row->buckets[bucket_of(duration_ns)] += calls;
 }
 
 /* Timing */
@@ -135,8 +135,11 @@ settle(OrrMeter *meter, uint64_t now_ns)
     uint64_t part =
         meter->pending_count == 0 ? 0 : (now_ns - meter->since_ns) / meter->pending_count;
 
-    for (size_t i = 0; i < meter->pending_count; i++) {
-        count(meter, meter->pending[i], part);
+    for (uint32_t first = 0, end = 0; first < meter->pending_count; first = end) {
+        while (end < meter->pending_count && meter->pending[end] == meter->pending[first]) {
+            end++;
+        }
+        count(meter, meter->pending[first], end - first, part);
     }
     while (meter->sum_count > 0) {
         *meter->sums[--meter->sum_count] += part;
@@ -195,7 +198,7 @@ orr_meter_leave(OrrMeter *meter, const OrrCommand *command, uint64_t extra_ns)
             span.alone = true;
             span.duration_ns = read_clock(meter) - meter->inner_ns + extra_ns;
         }
-        count(meter, orr_command_id(command), span.duration_ns);
+        count(meter, orr_command_id(command), 1, span.duration_ns);
         return span;
     }
     if (meter->alone) {
@@ -203,7 +206,7 @@ orr_meter_leave(OrrMeter *meter, const OrrCommand *command, uint64_t extra_ns)
 
         span.alone = true;
         span.duration_ns = now_ns - meter->alone_ns + extra_ns;
-        count(meter, orr_command_id(command), span.duration_ns);
+        count(meter, orr_command_id(command), 1, span.duration_ns);
         meter->since_ns = now_ns;
         return span;
     }

@@ -3,14 +3,6 @@
 #include "node/clients/client_line.h"
 #include "node/moves/migrate.h"
 
-bool
-orr_observe_needs_precision(const OrrNode *node)
-{
-    OrrTime slower_ns = node->config.settings.slowlog_slower_ns;
-
-    return slower_ns >= 0 && slower_ns < ORR_METER_PRECISE_NS;
-}
-
 static bool
 is_secret_setting(OrrBytes name)
 {
@@ -167,7 +159,8 @@ orr_observe_monitors(OrrNode *node, const OrrCommandContext *context)
     orr_client_format_place(&client->remote, place);
     text = g_string_new(NULL);
     g_string_append_printf(text, "+%" G_GINT64_FORMAT ".%06" G_GINT64_FORMAT " [0 %s]",
-                           context->wall_us / 1000000, context->wall_us % 1000000, place);
+                           orr_command_wall_us(context) / 1000000,
+                           orr_command_wall_us(context) % 1000000, place);
     for (size_t i = 0; i < context->arg_count; i++) {
         g_string_append_c(text, ' ');
         add_quoted(text, shown_word(context, i));

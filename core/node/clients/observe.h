@@ -11,7 +11,13 @@
 #define ORR_REQUEST_WORD_EXTRA 32u /* bytes around a word of a request, at most */
 
 /* True if the settings are such that every command must be timed alone. */
-bool orr_observe_needs_precision(const OrrNode *node);
+static inline bool
+orr_observe_needs_precision(const OrrNode *node)
+{
+    OrrTime slower_ns = node->config.settings.slowlog_slower_ns;
+
+    return slower_ns >= 0 && slower_ns < ORR_METER_PRECISE_NS;
+}
 /* Notes a command that took `span`. */
 void orr_observe_span(OrrNode *node, const OrrCommandContext *context, OrrMeterSpan span);
 /* Bytes of a request as clients send it, with these words. */

@@ -1,5 +1,7 @@
 #include "node/clients/pipeline.h"
 
+#include <orrery/slots.h>
+
 #include <glib.h>
 
 /* Most pipelines say the same word again and again: it is looked up once. */
@@ -16,13 +18,29 @@ resolve(const OrrPipeline *pipeline, const OrrPipelined *item)
     return orr_command_resolve(item->args, item->arg_count);
 }
 
+/* True if the second word alone decides the slot, as for most commands. */
+static bool
+has_one_key(const OrrPipelined *item, OrrHashSlotBy hash_slot_by)
+{
+    const OrrCommand *command = item->command;
+
+    return command->first_key == 1 && command->last_key == 1 && command->keys == NULL &&
+           item->arg_count > 1 && hash_slot_by == ORR_HASH_SLOT_BY_KEY;
+}
+
 /* Where the command goes, as far as its words tell. */
 static void
 find_way(const OrrPipeline *pipeline, OrrPipelined *item, OrrHashSlotBy hash_slot_by)
 {
     item->command = resolve(pipeline, item);
     item->kind = ORR_SLOT_NONE;
-    if (item->command != NULL && orr_command_arity_fits(item->command, item->arg_count)) {
+    if (item->command == NULL || !orr_command_arity_fits(item->command, item->arg_count)) {
+        return;
+    }
+    if (has_one_key(item, hash_slot_by)) {
+        item->kind = ORR_SLOT_ONE;
+        item->slot = orr_slot_of_key(item->args[1]);
+    } else {
         item->kind = orr_command_slot(item->command, item->args, item->arg_count, hash_slot_by,
                                       &item->slot);
     }

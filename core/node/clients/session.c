@@ -130,14 +130,6 @@ orr_session_is_authenticated(const OrrCommandContext *context)
     return client == NULL || client->authenticated || !has_password(orr_command_node(context));
 }
 
-bool
-orr_session_is_subscribed(const OrrCommandContext *context)
-{
-    const OrrClient *client = orr_command_client(context);
-
-    return client != NULL && client->subscriptions != NULL && client->protocol == 2;
-}
-
 void
 orr_session_hold_reply(OrrNode *node, OrrClient *client, const OrrCommand *command, size_t at)
 {

@@ -24,6 +24,12 @@ void orr_session_hold_reply(OrrNode *node, OrrClient *client, const OrrCommand *
                             size_t at);
 /* True for a client of RESP2 that has subscriptions: it may do little else. Also false for
  * commands that run without a client. */
-bool orr_session_is_subscribed(const OrrCommandContext *context);
+static inline bool
+orr_session_is_subscribed(const OrrCommandContext *context)
+{
+    const OrrClient *client = orr_command_client(context);
+
+    return client != NULL && client->subscriptions != NULL && client->protocol == 2;
+}
 
 #endif

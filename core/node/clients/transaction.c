@@ -95,12 +95,6 @@ orr_transaction_end(OrrNode *node, OrrClient *client)
     }
 }
 
-bool
-orr_transaction_is_exec(const OrrCommand *command)
-{
-    return strcmp(command->name, "exec") == 0;
-}
-
 uint32_t
 orr_transaction_all_flags(const OrrClient *client, const OrrCommand *command)
 {

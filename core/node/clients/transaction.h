@@ -65,7 +65,11 @@ orr_transaction_flags(const OrrClient *client, const OrrCommand *command)
     return client->transaction == NULL ? command->flags
                                        : orr_transaction_all_flags(client, command);
 }
-bool orr_transaction_is_exec(const OrrCommand *command);
+static inline bool
+orr_transaction_is_exec(const OrrCommand *command)
+{
+    return (command->flags & ORR_COMMAND_AT_ONCE) != 0 && strcmp(command->name, "exec") == 0;
+}
 
 /* The number of keys that a client watches, and of different keys that all clients watch. */
 unsigned orr_transaction_watched(const OrrClient *client);

@@ -307,15 +307,6 @@ orr_command_flag_names(const OrrCommand *command, void (*name)(const char *flag,
     }
 }
 
-bool
-orr_command_arity_fits(const OrrCommand *command, size_t arg_count)
-{
-    if (command->arity >= 0) {
-        return arg_count == (size_t)command->arity;
-    }
-    return arg_count >= (size_t)-command->arity;
-}
-
 size_t
 orr_command_keys(const OrrCommand *command, const OrrBytes *args, size_t arg_count,
                  size_t *words, size_t room)

@@ -102,7 +102,7 @@ struct OrrCommandContext {
     OrrRng *rng;
     int64_t wall_ms;       /* the cluster clock: what "expired" and "in 5 seconds" mean */
     int64_t wall_ahead_ms; /* moments that clients name or read are so far ahead of it */
-    int64_t wall_us;       /* the wall clock, for TIME, in microseconds */
+    int64_t (*wall_us)(const OrrCommandContext *context); /* NULL: only `wall_ms` is known */
     OrrHashSlotBy hash_slot_by;
     uint16_t slot; /* of the first key, where slot_known: saves computing it again */
     bool slot_known;
@@ -131,6 +131,13 @@ struct OrrCommandContext {
     void *owner; /* the node's */
     void *client;
 };
+
+/* The wall clock in microseconds. Few commands need it, so it is computed on demand. */
+static inline int64_t
+orr_command_wall_us(const OrrCommandContext *context)
+{
+    return context->wall_us != NULL ? context->wall_us(context) : context->wall_ms * 1000;
+}
 
 /* The row called `text`, in any case, or NULL. O(1). */
 const OrrCommand *orr_command_find(OrrBytes text);
@@ -164,7 +171,14 @@ void orr_command_flag_names(const OrrCommand *command,
 const char *const *orr_command_hints(const OrrCommand *command);
 
 /* True if so many words are right for this command. */
-bool orr_command_arity_fits(const OrrCommand *command, size_t arg_count);
+static inline bool
+orr_command_arity_fits(const OrrCommand *command, size_t arg_count)
+{
+    if (command->arity >= 0) {
+        return arg_count == (size_t)command->arity;
+    }
+    return arg_count >= (size_t)-command->arity;
+}
 
 /* Word indices of the keys of this call, written to `words`, at most `room`; returns how many
  * there are. */

@@ -224,7 +224,8 @@ run_graph(OrrCommandContext *context)
         unsigned length = 1 + sample.ms * 50 / MAX(series->longest_ms, 1u);
 
         g_string_append_printf(text, "%6" G_GINT64_FORMAT " s ago %6u ms ",
-                               context->wall_us / 1000000 - sample.wall_s, sample.ms);
+                               orr_command_wall_us(context) / 1000000 - sample.wall_s,
+                               sample.ms);
         for (unsigned k = 0; k < length; k++) {
             g_string_append_c(text, '#');
         }

@@ -8,8 +8,8 @@ static void
 run_time(OrrCommandContext *context)
 {
     orr_reply_array(context->reply, 2);
-    orr_reply_bulk_integer(context->reply, context->wall_us / 1000000);
-    orr_reply_bulk_integer(context->reply, context->wall_us % 1000000);
+    orr_reply_bulk_integer(context->reply, orr_command_wall_us(context) / 1000000);
+    orr_reply_bulk_integer(context->reply, orr_command_wall_us(context) % 1000000);
 }
 
 /* WAIT numreplicas timeout */
