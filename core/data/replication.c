@@ -327,6 +327,12 @@ orr_replication_state(const OrrReplication *self)
 }
 
 uint64_t
+orr_replication_bytes_since(const OrrReplication *self, uint64_t offset)
+{
+    return (self->lineage.offset - offset) * self->replica_count;
+}
+
+uint64_t
 orr_replication_offset(const OrrReplication *self)
 {
     return self->lineage.offset;

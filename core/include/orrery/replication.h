@@ -260,6 +260,8 @@ typedef struct OrrReplicationState {
 
 ORR_API OrrReplicationState orr_replication_state(const OrrReplication *self);
 ORR_API uint64_t orr_replication_offset(const OrrReplication *self);
+/* The bytes of records behind `offset` that all replicas together get. */
+ORR_API uint64_t orr_replication_bytes_since(const OrrReplication *self, uint64_t offset);
 /* The lineage of this node's data. It belongs to the machine. */
 ORR_API const OrrLineage *orr_replication_lineage(const OrrReplication *self);
 

@@ -7,6 +7,7 @@
 #include "node/clients/meter.h"
 #include "node/clients/pubsub.h"
 #include "node/clients/session.h"
+#include "node/clients/slot_use.h"
 #include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
 #include "node/large.h"
@@ -232,6 +233,9 @@ run_commands(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrStatus *status
         *status = orr_pipeline_read(node->clients.pipeline, client->parser, rest,
                                     node->config.settings.hash_slot_by);
         if (node->life == ORR_LIFE_UP) {
+            if (node->config.settings.slot_stats) {
+                orr_slot_use_prefetch(node);
+            }
             orr_pipeline_fetch(node->clients.pipeline, node->keyspace, node->context.slotmap);
             if (node->lww.machine != NULL) {
                 orr_client_lww_prefetch(node);

@@ -119,13 +119,10 @@ orr_client_call(OrrNode *node, OrrCommandContext *context)
     size_t at = orr_reply_size(context->reply);
     size_t left = orr_reply_left(context->reply);
     bool several = may_write_several(command);
-    bool counts_slots = node->config.settings.slot_stats;
-    OrrSlotUseSpan use = {.counts = false};
+    OrrSlotUse *use =
+        node->config.settings.slot_stats ? orr_slot_use_enter(node, context) : NULL;
+    uint64_t offset = use != NULL ? orr_replication_offset(node->replication) : 0;
     OrrMeterSpan span;
-
-    if (counts_slots) {
-        use = orr_slot_use_enter(node, context);
-    }
 
     if (several) {
         orr_node_group_begin(node);
@@ -143,8 +140,9 @@ orr_client_call(OrrNode *node, OrrCommandContext *context)
         orr_observe_span(node, context, span);
     }
     left = orr_reply_left(context->reply) - left;
-    if (use.counts) {
-        orr_slot_use_leave(node, &use, span, left);
+    if (use != NULL) {
+        orr_meter_charge(node->meter, span, &use->duration_ns);
+        use->bytes_out += left + orr_replication_bytes_since(node->replication, offset);
     }
     if (orr_observe_is_large(node, context, left)) {
         orr_observe_sizes(node, context, left);
@@ -346,6 +344,7 @@ orr_client_execute(OrrNode *node, OrrClient *client, const OrrPipelined *item)
     node->keys_only &=
         item->kind == ORR_SLOT_ONE &&
         (item->command->flags & (ORR_COMMAND_ADMIN | ORR_COMMAND_DANGEROUS)) == 0;
+    context.request_size = item->size;
     client->asking = false;
     client->last_command = context.command;
     if (is_browser(item)) {

@@ -87,7 +87,8 @@ orr_pipeline_read(OrrPipeline *pipeline, OrrRequestParser *parser, OrrBytes byte
             (OrrPipelined){.args = request.args, .arg_count = request.arg_count, .used = used};
         pipeline->count++;
         if (request.arg_count > 0) {
-            more = keep_words(pipeline, item, rest.data[0] == '*');
+            item->size = rest.data[0] == '*' ? request.used : 0;
+            more = keep_words(pipeline, item, item->size > 0);
             find_way(pipeline, item, hash_slot_by);
         }
     }

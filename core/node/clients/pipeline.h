@@ -20,6 +20,7 @@ typedef struct OrrPipelined {
     const OrrBytes *args;
     size_t arg_count;          /* 0: an empty command */
     size_t used;               /* bytes up to its end, from the beginning of the pipeline */
+    size_t size;               /* its own bytes; 0: it did not come as an array */
     const OrrCommand *command; /* NULL: unknown, or empty */
     OrrCommandSlot kind;       /* good where the number of words fits the command */
     uint16_t slot;

@@ -19,46 +19,52 @@ queue_size(const OrrTransaction *transaction)
     return size;
 }
 
-OrrSlotUseSpan
-orr_slot_use_enter(OrrNode *node, const OrrCommandContext *context)
+/* The rare cases: transactions, inline commands, and the first command of all. */
+G_GNUC_NO_INLINE static OrrSlotUse *
+enter_slowly(OrrNode *node, const OrrCommandContext *context)
 {
     const OrrClient *client = context->client;
-    OrrSlotUseSpan span = {.counts = context->slot_known, .slot = context->slot};
+    uint64_t size = orr_request_size(context->args, context->arg_count);
+    uint16_t slot = context->slot;
+    bool counts = context->slot_known;
 
     if (orr_transaction_is_exec(context->command) && orr_transaction_is_open(client)) {
-        span.counts = orr_transaction_slot(client, node->config.settings.hash_slot_by,
-                                           &span.slot) == ORR_SLOT_ONE;
-        span.bytes_in = queue_size(client->transaction);
+        counts = orr_transaction_slot(client, node->config.settings.hash_slot_by, &slot) ==
+                 ORR_SLOT_ONE;
+        size += queue_size(client->transaction);
     }
-    if (span.counts) {
-        span.bytes_in += orr_request_size(context->args, context->arg_count);
-        span.offset = orr_replication_offset(node->replication);
-    }
-    return span;
-}
-
-void
-orr_slot_use_leave(OrrNode *node, const OrrSlotUseSpan *span, OrrMeterSpan time,
-                   size_t reply_size)
-{
-    uint64_t written = orr_replication_offset(node->replication) - span->offset;
-    OrrSlotUse *use;
-
-    if (!span->counts) {
-        return;
+    if (!counts) {
+        return NULL;
     }
     if (node->observe.slot_uses == NULL) {
         node->observe.slot_uses = g_new0(OrrSlotUse, ORR_SLOT_COUNT);
     }
-    use = &node->observe.slot_uses[span->slot];
-    orr_meter_charge(node->meter, time, &use->duration_ns);
-    use->bytes_in += span->bytes_in;
-    use->bytes_out += reply_size;
-    if (written > 0) {
-        OrrReplicationView view;
+    node->observe.slot_uses[slot].bytes_in += size;
+    return &node->observe.slot_uses[slot];
+}
 
-        orr_replication_view(node->replication, &view);
-        use->bytes_out += written * view.replica_count;
+OrrSlotUse *
+orr_slot_use_enter(OrrNode *node, const OrrCommandContext *context)
+{
+    OrrSlotUse *uses = node->observe.slot_uses;
+
+    if (uses == NULL || !context->slot_known || context->request_size == 0) {
+        return enter_slowly(node, context);
+    }
+    uses[context->slot].bytes_in += context->request_size;
+    return &uses[context->slot];
+}
+
+void
+orr_slot_use_prefetch(const OrrNode *node)
+{
+    const OrrPipeline *pipeline = node->clients.pipeline;
+
+    for (size_t i = 0; node->observe.slot_uses != NULL && i < pipeline->count; i++) {
+        const OrrSlotUse *use = &node->observe.slot_uses[pipeline->commands[i].slot];
+
+        __builtin_prefetch(&use->duration_ns, 1);
+        __builtin_prefetch(&use->bytes_out, 1); /* it may lie in the next cache line */
     }
 }
 

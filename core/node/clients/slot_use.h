@@ -17,17 +17,11 @@ typedef struct OrrSlotUse {
     uint64_t bytes_out; /* to clients and replicas */
 } OrrSlotUse;
 
-/* What is known of a command before it runs. */
-typedef struct OrrSlotUseSpan {
-    bool counts;
-    uint16_t slot;
-    uint64_t bytes_in;
-    uint64_t offset;
-} OrrSlotUseSpan;
-
-OrrSlotUseSpan orr_slot_use_enter(OrrNode *node, const OrrCommandContext *context);
-void orr_slot_use_leave(OrrNode *node, const OrrSlotUseSpan *span, OrrMeterSpan time,
-                        size_t reply_size);
+/* Counts the request before the command runs. Returns the counters of its slot, to which the
+ * caller adds time and reply; they live as long as the node. NULL: it counts for no slot. */
+OrrSlotUse *orr_slot_use_enter(OrrNode *node, const OrrCommandContext *context);
+/* Fetches the counters for the node's current pipeline into the cache. */
+void orr_slot_use_prefetch(const OrrNode *node);
 /* All zero if nothing was counted. */
 OrrSlotUse orr_slot_use_get(const OrrNode *node, uint16_t slot);
 /* Counts from 0 again: one slot that this node has lost, or all. */

@@ -97,6 +97,7 @@ struct OrrCommandContext {
     const OrrCommand *command;
     const OrrBytes *args;
     size_t arg_count;
+    size_t request_size; /* bytes of the words as an array; 0: not known */
     OrrKeyspace *keyspace;
     OrrReply *reply;
     OrrRng *rng;
