@@ -666,7 +666,7 @@ orr_node_role_deadline(const OrrNode *node)
     if (node->role.renewing_until > now_ns) {
         deadline = MIN(deadline, node->role.renewing_until);
     }
-    if (!node->role.ready && orr_node_is_primary(node) && ready_by > now_ns) {
+    if (!node->role.ready && ready_by > now_ns && orr_node_is_primary(node)) {
         deadline = MIN(deadline, ready_by);
     }
     if ((node->role.behind && orr_node_is_primary(node)) || node->role.handover.waiting) {

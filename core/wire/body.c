@@ -39,31 +39,29 @@ take_hostname(OrrReader *reader)
     return name;
 }
 
-static OrrPulse
-take_pulse(OrrReader *reader)
+static void
+take_pulse(OrrReader *reader, OrrPulse *pulse)
 {
-    OrrPulse pulse = {.probe = 0};
-
-    pulse.probe = orr_take_u64(reader);
-    pulse.flags = orr_take_u8(reader);
-    pulse.current_epoch = orr_take_u64(reader);
-    pulse.shard_epoch = orr_take_u64(reader);
-    pulse.offset = orr_take_u64(reader);
-    pulse.members_digest = orr_take_u64(reader);
-    pulse.slots_digest = orr_take_u64(reader);
-    pulse.cluster_ms = (int64_t)orr_take_u64(reader);
-    pulse.timeout_ms = orr_take_u32(reader);
-    pulse.lease_ms = orr_take_u32(reader);
-    pulse.patience_ms = orr_take_u32(reader);
-    pulse.tls_port = orr_take_u16(reader);
-    pulse.hostname = take_hostname(reader);
-    if ((pulse.flags & ORR_PULSE_ACCORD) != 0) {
-        pulse.accord.slots = orr_take_u64(reader);
-        pulse.accord.giver = orr_take_id(reader);
-        pulse.accord.giver_epoch = orr_take_u64(reader);
+    *pulse = (OrrPulse){.probe = 0};
+    pulse->probe = orr_take_u64(reader);
+    pulse->flags = orr_take_u8(reader);
+    pulse->current_epoch = orr_take_u64(reader);
+    pulse->shard_epoch = orr_take_u64(reader);
+    pulse->offset = orr_take_u64(reader);
+    pulse->members_digest = orr_take_u64(reader);
+    pulse->slots_digest = orr_take_u64(reader);
+    pulse->cluster_ms = (int64_t)orr_take_u64(reader);
+    pulse->timeout_ms = orr_take_u32(reader);
+    pulse->lease_ms = orr_take_u32(reader);
+    pulse->patience_ms = orr_take_u32(reader);
+    pulse->tls_port = orr_take_u16(reader);
+    pulse->hostname = take_hostname(reader);
+    if ((pulse->flags & ORR_PULSE_ACCORD) != 0) {
+        pulse->accord.slots = orr_take_u64(reader);
+        pulse->accord.giver = orr_take_id(reader);
+        pulse->accord.giver_epoch = orr_take_u64(reader);
     }
-    pulse.facts = orr_take_rest(reader);
-    return pulse;
+    pulse->facts = orr_take_rest(reader);
 }
 
 static void
@@ -190,20 +188,17 @@ put_sync(OrrWriter *writer, const OrrSync *sync)
     orr_put_bytes(writer, sync->records);
 }
 
-static OrrSync
-take_sync(OrrReader *reader)
+static void
+take_sync(OrrReader *reader, OrrSync *sync)
 {
-    OrrSync sync;
-
-    sync.shard = orr_take_id(reader);
-    sync.history = orr_take_u64(reader);
-    sync.offset = orr_take_u64(reader);
-    sync.epoch = orr_take_u64(reader);
-    sync.count = orr_take_u64(reader);
-    sync.digest = orr_take_u64(reader);
-    sync.refusal = orr_take_u8(reader);
-    sync.records = orr_take_rest(reader);
-    return sync;
+    sync->shard = orr_take_id(reader);
+    sync->history = orr_take_u64(reader);
+    sync->offset = orr_take_u64(reader);
+    sync->epoch = orr_take_u64(reader);
+    sync->count = orr_take_u64(reader);
+    sync->digest = orr_take_u64(reader);
+    sync->refusal = orr_take_u8(reader);
+    sync->records = orr_take_rest(reader);
 }
 
 static void
@@ -305,7 +300,7 @@ orr_take_body(OrrReader *reader, OrrMessage *message)
 {
     switch (orr_message_body(message->type)) {
     case ORR_BODY_PULSE:
-        message->pulse = take_pulse(reader);
+        take_pulse(reader, &message->pulse);
         break;
     case ORR_BODY_REFUSAL:
         message->refusal = (OrrRefusal)orr_take_u8(reader);
@@ -329,7 +324,7 @@ orr_take_body(OrrReader *reader, OrrMessage *message)
         message->handover = take_handover(reader);
         break;
     case ORR_BODY_SYNC:
-        message->sync = take_sync(reader);
+        take_sync(reader, &message->sync);
         break;
     case ORR_BODY_ECHO:
         message->echo = orr_take_u64(reader);

@@ -141,6 +141,13 @@ sim_history_key_field(const SimHistory *history, uint32_t key, size_t *size)
     return key_at(history, key)->field;
 }
 
+void
+sim_history_expect_key(const SimHistory *history, uint32_t key)
+{
+    __builtin_prefetch(key_at(history, key));
+    __builtin_prefetch(&key_at(history, key)->deleted); /* it may lie in the next cache line */
+}
+
 uint16_t
 sim_history_key_slot(const SimHistory *history, uint32_t key)
 {

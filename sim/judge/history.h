@@ -97,6 +97,8 @@ uint32_t sim_history_key_count(const SimHistory *history);
 const char *sim_history_key_text(const SimHistory *history, uint32_t key, size_t *size);
 const char *sim_history_key_field(const SimHistory *history, uint32_t key, size_t *size);
 uint16_t sim_history_key_slot(const SimHistory *history, uint32_t key);
+/* Fetches the record of the key into the cache. */
+void sim_history_expect_key(const SimHistory *history, uint32_t key);
 uint32_t sim_history_key_client(const SimHistory *history, uint32_t key);
 /* Places for a value of each write: that of `number` of a key is at [key] + number, that of
  * nothing yet at [key] + 0; behind the last key stands how many there are. To be freed. */

@@ -147,11 +147,7 @@ sim_client_enter(SimWorld *world, SimClient *client, SimOperation kind, uint32_t
     uint32_t id = take_id(client);
     SimPending *pending = &g_array_index(client->pending, SimPending, id);
 
-    uint16_t slot = sim_history_key_slot(world->history, key);
-
-    __builtin_prefetch(sim_history_key_text(world->history, key, NULL));
-    orr_router_expect(client->router, slot);
-    sim_world_expect_slot(world, slot);
+    sim_client_expect_key(world, client, key, write);
     sim_client_words(world, client, kind, key, number, words);
     *pending = (SimPending){
         .op = sim_history_invoke(world->history, world->now_ns, (uint16_t)client->fleet,
@@ -392,10 +388,13 @@ finish(SimWorld *world, SimClient *client, const OrrRouterEffect *done)
 void
 sim_client_on_done(SimWorld *world, SimClient *client, const OrrRouterEffect *done)
 {
+    const SimFleet *spec = world->clients->fleets[client->fleet].spec;
     OrrRouterEffect whole;
 
-    if (!sim_batch_on_done(world, client, done) &&
-        sim_client_join(world, client, done, &whole)) {
+    if (spec->batch == 0 && spec->wait_replicas == 0 && !spec->tokens) {
+        finish(world, client, done);
+    } else if (!sim_batch_on_done(world, client, done) &&
+               sim_client_join(world, client, done, &whole)) {
         finish(world, client, &whole);
     }
 }
@@ -566,6 +565,7 @@ on_arrival(SimWorld *world, uint32_t index)
     }
     fleet->turn++;
     begin_pipeline(world, fleet, client, 0);
+    sim_fleet_expect_arrivals(world, fleet);
     plan_arrival(world, index);
 }
 

@@ -347,3 +347,18 @@ sim_client_draw_key(SimWorld *world, SimClient *client, SimOperation kind)
     }
     return SIM_NONE;
 }
+
+uint32_t
+sim_client_guess_key(const SimFleetState *fleet, const SimClient *client, bool *writes)
+{
+    const SimFleet *spec = fleet->spec;
+    OrrRng rng = client->rng;
+    SimOperation kind = sim_fleet_draw_operation(fleet, &rng);
+    uint32_t rank = draw_rank(fleet, &rng);
+
+    *writes = sim_operation_is_write(kind);
+    if (*writes && !spec->shared) {
+        rank = MIN(rank - rank % spec->clients + client->number, fleet->key_count - 1);
+    }
+    return first_of_class(fleet, class_of(spec, kind)) + rank;
+}

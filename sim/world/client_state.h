@@ -88,6 +88,8 @@ typedef struct SimFleetState {
     OrrRng rng;       /* arrivals */
     int64_t rate;     /* per 1,000,000 s, of the whole fleet */
     uint32_t turn;
+    uint32_t guessed_key; /* of the next arrival; 0: none */
+    bool guessed_write;
     uint64_t begun;   /* operations */
     OrrTime limit_ns; /* when the last of `limit` was begun */
     uint32_t mix_total;
@@ -141,6 +143,13 @@ uint32_t sim_fleet_first_key(const SimFleetState *fleet, SimOperation kind);
 SimOperation sim_fleet_draw_operation(const SimFleetState *fleet, OrrRng *rng);
 /* A key for `kind`, or SIM_NONE: none is free to be written. */
 uint32_t sim_client_draw_key(SimWorld *world, SimClient *client, SimOperation kind);
+/* world_ahead.c: fetches into the cache what an operation on this key will touch, and the same
+ * for the next arrivals of a fleet. */
+void sim_client_expect_key(SimWorld *world, const SimClient *client, uint32_t key, bool writes);
+void sim_fleet_expect_arrivals(SimWorld *world, SimFleetState *fleet);
+/* The key that the client will probably draw next. The fleet has fixed keys. */
+uint32_t sim_client_guess_key(const SimFleetState *fleet, const SimClient *client,
+                              bool *writes);
 
 /* client.c */
 /* Sends one operation. False when the router has no room: nothing was begun. */

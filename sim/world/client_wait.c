@@ -17,9 +17,15 @@ sim_client_submit(SimWorld *world, SimClient *client, SimPending *pending,
     char replicas[16];
     char timeout[24];
     OrrBytes words[3];
-    OrrRouterCommand both[2] = {*command, {.id = command->id | OF_WAIT, .args = words}};
+    OrrRouterCommand both[2];
     OrrStatus status;
 
+    if (spec->asks == SIM_ASKS_PRIMARY && !spec->pinned && !spec->tokens &&
+        spec->wait_replicas == 0) {
+        return orr_router_submit(client->router, world->now_ns, command, 1);
+    }
+    both[0] = *command;
+    both[1] = (OrrRouterCommand){.id = command->id | OF_WAIT, .args = words};
     if (spec->asks != SIM_ASKS_PRIMARY || spec->pinned) {
         both[0].to = sim_client_member(world, client,
                                        sim_history_key_slot(world->history, pending->key));

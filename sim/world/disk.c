@@ -221,7 +221,6 @@ sim_disk_new(SimQueue *queue, uint64_t seed, const char *name, const SimDiskMode
     disk->user = user;
     disk->seed = orr_rng_next(&rng);
     disk->files = g_ptr_array_new_with_free_func(file_free);
-    disk->spare = g_ptr_array_new();
     disk->boot_files = g_array_new(FALSE, FALSE, sizeof(OrrFile));
     sim_disk_set_model(disk, model);
     return disk;
@@ -236,6 +235,20 @@ waiting_free(void *data)
     g_free(waiting);
 }
 
+static Waiting *
+take_spare(SimHostDisk *disk)
+{
+    Waiting *waiting = disk->spare;
+
+    if (waiting != NULL) {
+        disk->spare = waiting->next_spare;
+    } else {
+        waiting = g_new0(Waiting, 1);
+        waiting->bytes = g_byte_array_new();
+    }
+    return waiting;
+}
+
 void
 sim_disk_free(SimHostDisk *disk)
 {
@@ -245,8 +258,9 @@ sim_disk_free(SimHostDisk *disk)
     while (disk->waiting.length != 0) {
         waiting_free(sim_disk_take_waiting(disk));
     }
-    g_ptr_array_set_free_func(disk->spare, waiting_free);
-    g_ptr_array_free(disk->spare, TRUE);
+    while (disk->spare != NULL) {
+        waiting_free(take_spare(disk));
+    }
     g_ptr_array_free(disk->files, TRUE);
     g_array_free(disk->boot_files, TRUE);
     g_free(disk);
@@ -363,22 +377,11 @@ void
 sim_disk_spare(SimHostDisk *disk, Waiting *waiting)
 {
     if (waiting->bytes->len <= SPARE_BYTES) {
-        g_ptr_array_add(disk->spare, waiting);
+        waiting->next_spare = disk->spare;
+        disk->spare = waiting;
     } else {
         waiting_free(waiting);
     }
-}
-
-static Waiting *
-take_spare(SimHostDisk *disk)
-{
-    if (disk->spare->len != 0) {
-        return g_ptr_array_steal_index_fast(disk->spare, disk->spare->len - 1);
-    }
-    Waiting *waiting = g_new0(Waiting, 1);
-
-    waiting->bytes = g_byte_array_new();
-    return waiting;
 }
 
 OrrStatus

@@ -26,6 +26,7 @@ typedef struct Waiting {
     GList link;   /* in disk->waiting */
     SimDiskOp op; /* op.bytes.data is replaced by `bytes` */
     GByteArray *bytes;
+    struct Waiting *next_spare;
     uint64_t number; /* names its draws */
     OrrTime begins_ns;
     OrrTime written_ns;
@@ -49,7 +50,7 @@ struct SimHostDisk {
     uint64_t next_number;
     GPtrArray *files; /* File, sorted by kind and generation */
     GQueue waiting;   /* Waiting, in order of submission */
-    GPtrArray *spare; /* Waiting, for use again */
+    Waiting *spare;   /* a list, for use again */
     bool completing;
     bool quiet; /* nobody waits for the group that is being performed: no event is planned */
     unsigned group_count; /* the first so many of `waiting` are being performed */

@@ -301,6 +301,7 @@ arm(SimWorld *world, SimStrike *strike, SimHost *host)
     const SimSentence *command = strike->command;
     SimTear *tear = &world->faults->tears[host->index];
 
+    world->tears_at_trace |= command->kind == SIM_COMMAND_CRASH_AT;
     *tear = (SimTear){
         .armed = true,
         .at_trace = command->kind == SIM_COMMAND_CRASH_AT,

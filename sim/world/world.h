@@ -116,6 +116,12 @@ typedef struct SimHost {
     OrrNodeView before;
 } SimHost;
 
+/* The hosts that probably have keys in a range of slots: see world_ahead.c. */
+typedef struct SimHolders {
+    uint16_t hosts; /* a bit for each */
+    uint16_t uses;
+} SimHolders;
+
 typedef struct SimClients SimClients;
 typedef struct SimFaults SimFaults;
 typedef struct SimJudge SimJudge;
@@ -164,6 +170,9 @@ struct SimWorld {
     uint16_t expected_slot; /* that a client asks for */
     uint8_t expected_stage; /* of what is fetched for it */
     uint16_t expected_by;   /* a bit for each host that holds keys there */
+    uint16_t ahead_serving; /* a bit for each host that served when world_ahead.c looked last */
+    SimHolders holders[32]; /* of equal ranges of slots */
+    bool tears_at_trace;    /* some host was ever told to die at a decision */
     bool broken;            /* a node broke the contract of node.h: no verdict can be trusted */
     uint64_t ahead[3 + ORR_EXPECT_STAGES]; /* how far each stage has looked ahead */
     uint64_t messages_before;              /* sent until the last full second */
@@ -208,8 +217,7 @@ void sim_world_on_phase(SimWorld *world);
 void sim_world_lay_links(SimWorld *world);
 /* world_ahead.c: fetches into the cache what the next events will touch. */
 void sim_world_look_ahead(SimWorld *world);
-/* A client is about to ask for a key of this slot; and its command is on its way. */
-void sim_world_expect_slot(SimWorld *world, uint16_t slot);
+/* Fetches the next stage for the key that a client asks for. */
 void sim_world_expect_more(SimWorld *world);
 /* True when all running members of each cluster see the same members and slots, every slot is
  * covered and served. */

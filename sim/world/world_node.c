@@ -424,7 +424,7 @@ perform(SimHost *host, OrrEffects *effects)
 {
     size_t count = orr_effects_count(effects);
 
-    if (sim_faults_on_effects(host->world, host, effects)) {
+    if (host->world->tears_at_trace && sim_faults_on_effects(host->world, host, effects)) {
         return;
     }
     for (size_t i = 0; i < count; i++) {
