@@ -62,7 +62,6 @@ orr_router_new(const OrrRouterConfig *config)
     self->heap = g_ptr_array_new();
     self->fresh = g_ptr_array_new();
     self->by_slot = g_array_new(FALSE, FALSE, sizeof(Group *));
-    self->effects = g_array_new(FALSE, FALSE, sizeof(Effect));
     self->arena = g_byte_array_new();
     memset(self->owner, 0xff, sizeof self->owner);
     if (config->read_replicas) {
@@ -105,7 +104,7 @@ orr_router_free(OrrRouter *router)
     g_ptr_array_free(router->fresh, TRUE);
     g_array_free(router->primaries, TRUE);
     g_array_free(router->by_slot, TRUE);
-    g_array_free(router->effects, TRUE);
+    g_free(router->effects);
     g_byte_array_free(router->arena, TRUE);
     g_free(router->node_table);
     g_free(router->reader);
@@ -242,9 +241,9 @@ static void
 begin(OrrRouter *self, OrrTime now)
 {
     self->now_ns = MAX(self->now_ns, now);
-    if (self->effect_next == self->effects->len) {
-        self->effects->len = 0; /* all that GLib would do, without its doing */
-        self->arena->len = 0;
+    if (self->effect_next == self->effect_count) {
+        self->effect_count = 0;
+        self->arena->len = 0; /* all that GLib would do */
         self->effect_next = 0;
     }
 }
@@ -479,10 +478,10 @@ OrrStatus
 orr_router_next(OrrRouter *router, OrrRouterEffect *effect)
 {
     g_return_val_if_fail(router != NULL && effect != NULL, ORR_INVALID);
-    if (router->effect_next == router->effects->len) {
+    if (router->effect_next == router->effect_count) {
         return ORR_NOT_FOUND;
     }
-    const Effect *entry = &g_array_index(router->effects, Effect, router->effect_next++);
+    const Effect *entry = &router->effects[router->effect_next++];
 
     *effect = entry->effect;
     effect->bytes = entry->size > 0

@@ -200,26 +200,35 @@ orr_router_heap_remove(OrrRouter *self, Group *group)
  * ----------------------------------------------------------------------------------
  */
 
+static Effect *
+add_effect(OrrRouter *self, size_t offset, size_t size)
+{
+    if (self->effect_count == self->effect_room) {
+        self->effect_room = MAX(4, self->effect_room * 2);
+        self->effects = g_renew(Effect, self->effects, self->effect_room);
+    }
+
+    Effect *entry = &self->effects[self->effect_count++];
+
+    entry->offset = offset;
+    entry->size = size;
+    return entry;
+}
+
 void
 orr_router_emit(OrrRouter *self, const OrrRouterEffect *effect, OrrBytes bytes)
 {
-    Effect entry = {.effect = *effect, .offset = self->arena->len, .size = bytes.size};
-
+    add_effect(self, self->arena->len, bytes.size)->effect = *effect;
     if (bytes.size > 0) {
         g_byte_array_append(self->arena, bytes.data, (guint)bytes.size);
     }
-    g_array_append_val(self->effects, entry);
 }
 
 void
 orr_router_emit_send(OrrRouter *self, const Node *node, size_t offset)
 {
-    Effect entry = {
-        .effect = {.type = ORR_ROUTER_SEND, .node = node->index, .address = node->address},
-        .offset = offset,
-        .size = self->arena->len - offset};
-
-    if (entry.size > 0) {
-        g_array_append_val(self->effects, entry);
+    if (self->arena->len > offset) {
+        add_effect(self, offset, self->arena->len - offset)->effect = (OrrRouterEffect){
+            .type = ORR_ROUTER_SEND, .node = node->index, .address = node->address};
     }
 }

@@ -175,7 +175,9 @@ struct OrrRouter {
     OrrTime refresh_ns; /* when the next one begins */
     OrrTime refreshed_ns;
 
-    GArray *effects;
+    Effect *effects;
+    size_t effect_count;
+    size_t effect_room;
     guint effect_next;
     GByteArray *arena;
 };
