@@ -8,7 +8,7 @@
 #include <string.h>
 #include <sys/resource.h>
 
-#define FEW_HOSTS 64u         /* the state of so many fits the caches that pages have */
+#define FEW_HOSTS 64u         /* with fewer, the keys take more memory than the nodes */
 #define PER_HOST (192u << 10) /* bytes: slots, queues, counters */
 #define PER_ACQUAINTANCE 960u /* what one host knows of another, in memory and on disk */
 
@@ -56,21 +56,22 @@ sim_memory_free(void)
 #include <malloc.h>
 #include <sys/mman.h>
 
-#define MAPPINGS 65536         /* the library's own limit */
-#define MAPPED_FROM (32 << 20) /* bytes: whole files of what a node knows come and go */
+#define MAPPINGS 65536              /* the library's own limit */
+#define MAPPED_FROM (32 << 20)      /* bytes: whole files of what a node knows come and go */
+#define FOR_KEYS ((size_t)48 << 20) /* bytes: keys, logs and history of a small cluster */
 #define SMALL_PAGE ((size_t)4096)
 
 /* The heap grows by one block, which is told to be of large pages; when that is given back, the
  * heap keeps it, and all that follows is cut from it. There is no more of it than the nodes
  * need to know each other: what comes then is in part room for keys that never come, and a
- * large page is cleared as a whole. */
+ * large page is cleared as a whole. A small cluster gets a fixed amount. */
 void
 sim_memory_prepare(size_t host_count)
 {
-    size_t size = sim_memory_of(host_count);
+    size_t size = host_count < FEW_HOSTS ? FOR_KEYS : sim_memory_of(host_count);
     char *block;
 
-    if (host_count < FEW_HOSTS || mallopt(M_MMAP_MAX, 0) == 0) {
+    if (mallopt(M_MMAP_MAX, 0) == 0) {
         return;
     }
     (void)mallopt(M_TRIM_THRESHOLD, INT_MAX);

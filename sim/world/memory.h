@@ -1,4 +1,4 @@
-/* memory.h - large pages for the memory of large clusters.
+/* memory.h - large pages for the memory of the simulated world.
  *
  * Each event is about another node, and a thousand nodes have a gigabyte of state: in pages of
  * 4 KiB nearly every step begins with a walk through page tables, which takes longer than the
