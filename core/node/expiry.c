@@ -53,8 +53,8 @@ pause_between(const OrrNode *node)
 static bool
 has_some(const OrrNode *node)
 {
-    return !node->expiry.off && !node->config.settings.import_mode &&
-           orr_node_may_write(node) &&
+    return orr_node_may_write(node) && !node->expiry.off &&
+           !node->config.settings.import_mode &&
            orr_keyspace_count_expiring(node->keyspace) +
                    orr_keyspace_count_expiring_fields(node->keyspace) >
                0;

@@ -113,9 +113,10 @@ static int
 compare(OrrBytes name, const char *row)
 {
     for (size_t i = 0; i < name.size; i++) {
-        int letter = g_ascii_tolower((char)name.data[i]);
+        int letter = name.data[i] >= 'A' && name.data[i] <= 'Z' ? name.data[i] - 'A' + 'a'
+                                                                : name.data[i];
 
-        if (letter != row[i]) {
+        if (letter != row[i] || letter == '\0') {
             return (unsigned char)letter < (unsigned char)row[i] ? -1 : 1;
         }
     }
