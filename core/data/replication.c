@@ -115,14 +115,6 @@ orr_sync_trace(const OrrReplication *self, OrrTraceKind kind, const OrrId *other
     orr_effects_trace(out, &trace);
 }
 
-OrrTime
-orr_sync_heartbeat(const OrrReplication *self)
-{
-    const OrrSettings *settings = &self->config.settings;
-
-    return settings->heartbeat_ns > 0 ? settings->heartbeat_ns : settings->node_timeout_ns / 5;
-}
-
 /* Recovery */
 
 /* A copy that had begun its log anew and was killed before its snapshot was whole: what follows

@@ -123,7 +123,13 @@ void orr_sync_advance(OrrReplication *self, OrrBytes records);
 uint64_t orr_sync_digest_of(OrrBytes record);
 void orr_sync_trace(const OrrReplication *self, OrrTraceKind kind, const OrrId *other,
                     uint64_t value, uint64_t count, const char *text, OrrEffects *out);
-OrrTime orr_sync_heartbeat(const OrrReplication *self);
+static inline OrrTime
+orr_sync_heartbeat(const OrrReplication *self)
+{
+    const OrrSettings *settings = &self->config.settings;
+
+    return settings->heartbeat_ns > 0 ? settings->heartbeat_ns : settings->node_timeout_ns / 5;
+}
 
 /* primary */
 void orr_primary_on_request(OrrReplication *self, OrrNow now, const OrrAddress *from,

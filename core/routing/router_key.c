@@ -129,6 +129,9 @@ find(OrrBytes name)
     size_t low = 0;
     size_t high = G_N_ELEMENTS(ROWS);
 
+    if (name.size == 3 && (compare(name, "get") == 0 || compare(name, "set") == 0)) {
+        return NULL; /* the most frequent commands need no row */
+    }
     while (low < high) {
         size_t middle = (low + high) / 2;
         int order = compare(name, ROWS[middle].name);

@@ -278,12 +278,6 @@ sim_history_at(const SimHistory *history, size_t op)
     return &g_array_index(history->ops, SimCall, op);
 }
 
-bool
-sim_operation_is_write(SimOperation kind)
-{
-    return kind != SIM_DO_GET && kind != SIM_DO_HGET && kind != SIM_DO_HGETALL;
-}
-
 const char *
 sim_operation_name(SimOperation kind)
 {

@@ -134,7 +134,12 @@ void sim_history_complete(SimHistory *history, size_t op, OrrTime now,
                           const SimCompletion *completion);
 size_t sim_history_count(const SimHistory *history);
 const SimCall *sim_history_at(const SimHistory *history, size_t op);
-bool sim_operation_is_write(SimOperation kind);
+static inline bool
+sim_operation_is_write(SimOperation kind)
+{
+    return kind != SIM_DO_GET && kind != SIM_DO_HGET && kind != SIM_DO_HGETALL;
+}
+
 const char *sim_operation_name(SimOperation kind);
 const char *sim_outcome_name(SimOutcome outcome);
 

@@ -26,7 +26,7 @@ void sim_lww_free(SimLww *lww);
 /* True once a node has run lww. */
 bool sim_lww_is_used(const SimWorld *world);
 
-/* A node was stepped; its effects have yet to be performed. */
+/* A node that runs last write wins was stepped; its effects have yet to be performed. */
 void sim_lww_on_step(SimWorld *world, SimHost *host);
 /* A client's operation has ended: its place in the history. */
 void sim_lww_on_call(SimWorld *world, size_t op);

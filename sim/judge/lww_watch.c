@@ -321,9 +321,6 @@ sim_lww_on_step(SimWorld *world, SimHost *host)
     OrrLww *machine = orr_node_lww(host->node);
     LwwMember *member;
 
-    if (machine == NULL) {
-        return;
-    }
     if (world->judge->lww == NULL) {
         world->judge->lww = sim_lww_new(world);
     }

@@ -301,7 +301,7 @@ arm(SimWorld *world, SimStrike *strike, SimHost *host)
     const SimSentence *command = strike->command;
     SimTear *tear = &world->faults->tears[host->index];
 
-    world->tears_at_trace |= command->kind == SIM_COMMAND_CRASH_AT;
+    world->tears = true;
     *tear = (SimTear){
         .armed = true,
         .at_trace = command->kind == SIM_COMMAND_CRASH_AT,

@@ -42,18 +42,6 @@ sim_frame_new(FramePool *pool, FrameKind kind, OrrBytes bytes)
 }
 
 void
-sim_frame_release(FramePool *pool, Frame *frame)
-{
-    g_assert(frame->references > 0);
-    if (--frame->references != 0) {
-        return;
-    }
-    pool->live--;
-    frame->next = pool->free[frame->size_class];
-    pool->free[frame->size_class] = frame;
-}
-
-void
 sim_frame_pool_free(FramePool *pool)
 {
     while (pool->newest != NULL) {

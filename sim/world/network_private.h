@@ -55,7 +55,18 @@ typedef struct FrameList {
 
 /* One reference, a copy of the bytes. */
 Frame *sim_frame_new(FramePool *pool, FrameKind kind, OrrBytes bytes);
-void sim_frame_release(FramePool *pool, Frame *frame);
+static inline void
+sim_frame_release(FramePool *pool, Frame *frame)
+{
+    g_assert(frame->references > 0);
+    if (--frame->references != 0) {
+        return;
+    }
+    pool->live--;
+    frame->next = pool->free[frame->size_class];
+    pool->free[frame->size_class] = frame;
+}
+
 void sim_frame_pool_free(FramePool *pool);
 void sim_frame_append(FrameList *list, Frame *frame);
 /* By number; usually at the end. */
@@ -281,7 +292,6 @@ void sim_net_kick_streams(SimNetwork *net, OrrTime now_ns);
 /* Between network_stream.c and network_arrive.c; the comments are at the definitions. `end` is
  * the one that acts or sends. */
 uint64_t sim_net_key_of(const Connection *self);
-bool sim_net_leads_there(SimNetwork *net, const Connection *self, unsigned end);
 OrrTime sim_net_packet_latency(SimNetwork *net, const Connection *self, unsigned end);
 void sim_net_break_connection(SimNetwork *net, OrrTime now_ns, Connection *self, unsigned end);
 void sim_net_transmit_kind(SimNetwork *net, OrrTime now_ns, Connection *self, unsigned end,
@@ -297,5 +307,16 @@ void sim_net_put_on_wire(SimNetwork *net, OrrTime now_ns, Connection *self, unsi
                          Frame *frame);
 /* Events of connections. */
 void sim_net_stream_event(SimNetwork *net, const SimEvent *event);
+
+/* A frame may still arrive although its sender's host has died meanwhile. */
+static inline bool
+sim_net_leads_there(SimNetwork *net, const Connection *self, unsigned end)
+{
+    Link *link = sim_net_link_at(net, self->link[end]);
+    uint32_t set = sim_net_effective(net, link)->rule.set;
+
+    return (set & (SIM_RULE_CUT | SIM_RULE_HOLD)) == 0 &&
+           sim_net_endpoint(net, self->at[1 - end])->host_up;
+}
 
 #endif

@@ -150,17 +150,6 @@ sim_net_tell(SimNetwork *net, OrrTime now_ns, const Connection *self, unsigned e
 
 /* ------- sending */
 
-/* A frame may still arrive although its sender's host has died meanwhile. */
-bool
-sim_net_leads_there(SimNetwork *net, const Connection *self, unsigned end)
-{
-    Link *link = sim_net_link_at(net, self->link[end]);
-    uint32_t set = sim_net_effective(net, link)->rule.set;
-
-    return (set & (SIM_RULE_CUT | SIM_RULE_HOLD)) == 0 &&
-           sim_net_endpoint(net, self->at[1 - end])->host_up;
-}
-
 /* One message number of the link, for a packet that is no frame. */
 OrrTime
 sim_net_packet_latency(SimNetwork *net, const Connection *self, unsigned end)

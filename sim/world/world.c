@@ -160,17 +160,6 @@ sim_world_plan(SimWorld *world, OrrTime at_ns, SimEventKind kind, uint32_t targe
 }
 
 void
-sim_world_digest(SimWorld *world, uint64_t what, uint64_t value)
-{
-    uint64_t digest = world->digest;
-
-    digest = (digest ^ what) * UINT64_C(0xff51afd7ed558ccd);
-    digest ^= digest >> 32;
-    digest = (digest ^ value) * UINT64_C(0xc4ceb9fe1a85ec53);
-    world->digest = digest ^ digest >> 29;
-}
-
-void
 sim_world_stop(SimWorld *world)
 {
     world->end_ns = world->now_ns;

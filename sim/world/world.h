@@ -172,7 +172,7 @@ struct SimWorld {
     uint16_t expected_by;   /* a bit for each host that holds keys there */
     uint16_t ahead_serving; /* a bit for each host that served when world_ahead.c looked last */
     SimHolders holders[32]; /* of equal ranges of slots */
-    bool tears_at_trace;    /* some host was ever told to die at a decision */
+    bool tears;             /* some host was ever told to die at a decision or a write */
     bool broken;            /* a node broke the contract of node.h: no verdict can be trusted */
     uint64_t ahead[3 + ORR_EXPECT_STAGES]; /* how far each stage has looked ahead */
     uint64_t messages_before;              /* sent until the last full second */
@@ -205,7 +205,16 @@ OrrTime sim_world_virtual_ns(const SimWorld *world, OrrTime scenario_ns);
 SimEventHandle sim_world_plan(SimWorld *world, OrrTime at_ns, SimEventKind kind,
                               uint32_t target, uint64_t arg);
 /* Makes the digest of the run depend on these. */
-void sim_world_digest(SimWorld *world, uint64_t what, uint64_t value);
+static inline void
+sim_world_digest(SimWorld *world, uint64_t what, uint64_t value)
+{
+    uint64_t digest = world->digest;
+
+    digest = (digest ^ what) * UINT64_C(0xff51afd7ed558ccd);
+    digest ^= digest >> 32;
+    digest = (digest ^ value) * UINT64_C(0xc4ceb9fe1a85ec53);
+    world->digest = digest ^ digest >> 29;
+}
 
 /* A scenario's spread quantity as the engine wants it. */
 SimDistribution sim_distribution_of(const SimDist *dist);
@@ -227,9 +236,19 @@ void sim_world_stop(SimWorld *world);
 
 /* ------- nodes: world_node.c */
 
-bool sim_host_runs(const SimHost *host);
 /* It runs or is paused: there is a node with a memory. */
-bool sim_host_lives(const SimHost *host);
+static inline bool
+sim_host_lives(const SimHost *host)
+{
+    return host->node != NULL || host->shadow != NULL;
+}
+
+static inline bool
+sim_host_runs(const SimHost *host)
+{
+    return sim_host_lives(host) && host->process == SIM_PROCESS_RUNNING;
+}
+
 /* What the node knows, whether it is simulated or a process; only while it lives. */
 const OrrSlotMap *sim_host_slotmap(const SimHost *host);
 OrrStatus sim_host_member(const SimHost *host, size_t index, OrrMemberView *member);

@@ -4,18 +4,6 @@
 
 #include <orrery/keyspace.h>
 
-bool
-sim_host_lives(const SimHost *host)
-{
-    return host->node != NULL || host->shadow != NULL;
-}
-
-bool
-sim_host_runs(const SimHost *host)
-{
-    return sim_host_lives(host) && host->process == SIM_PROCESS_RUNNING;
-}
-
 const OrrSlotMap *
 sim_host_slotmap(const SimHost *host)
 {

@@ -163,7 +163,9 @@ step(SimHost *host, const OrrEvent *event)
     orr_effects_clear(world->effects);
     status = orr_node_step(host->node, now, event, world->effects);
     world->steps++;
-    sim_lww_on_step(world, host);
+    if (orr_node_lww(host->node) != NULL) {
+        sim_lww_on_step(world, host);
+    }
     if (event->type == ORR_EVENT_BOOT && status != ORR_OK) {
         sim_story_addf(world->story, SIM_LINE_DECIDED, world->now_ns, "%s does not start: %s",
                        host->spec->name, orr_status_name(status));
@@ -326,7 +328,7 @@ perform_store(SimHost *host, const OrrEffect *effect)
         .bytes = effect->store.bytes,
     };
 
-    if (sim_faults_on_store(host->world, host, &op)) {
+    if (host->world->tears && sim_faults_on_store(host->world, host, &op)) {
         return false;
     }
     if (sim_disk_submit(host->disk, host->world->now_ns, &op) != ORR_OK) {
@@ -424,7 +426,7 @@ perform(SimHost *host, OrrEffects *effects)
 {
     size_t count = orr_effects_count(effects);
 
-    if (host->world->tears_at_trace && sim_faults_on_effects(host->world, host, effects)) {
+    if (host->world->tears && sim_faults_on_effects(host->world, host, effects)) {
         return;
     }
     for (size_t i = 0; i < count; i++) {
