@@ -48,6 +48,9 @@ else
 fi
 begin refused "$here/live/clock.yaml"
 begin many "$here/../scenarios/scale/1000-nodes.yaml"
+printf '#!/bin/sh\necho "orreryd: no luck" >&2\nexit 9\n' >"$work/dies"
+chmod +x "$work/dies"
+daemon=$work/dies begin dies "$here/live/members.yaml"
 begin skipped --skip "$here/live/clock.yaml"
 wait
 expect holds 0 'all held'
@@ -64,6 +67,8 @@ if [ -e "$work/no-fencing.code" ]; then
 fi
 expect refused 65 'clock.yaml:12:.*the clock is the machine'
 expect many 65 'too many to be processes'
+expect dies 1 'ended by itself, with exit code 9'
+expect dies 1 'orreryd: no luck'
 expect skipped 0 'left out: .*clock'
 for file in report.txt history.jsonl nodes/n1.log nodes/n6.log; do
     [ -s "$work/holds/$file" ] || bad "with -o there is no $file"

@@ -20,41 +20,40 @@
 
 /* ---- ports */
 
-static bool
-can_bind(uint16_t port, int type)
+/* A socket that is bound to the port, or -1. */
+static int
+bind_to(uint16_t port, int type)
 {
     struct sockaddr_in name = {
         .sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(INADDR_LOOPBACK)}};
     int fd = socket(AF_INET, type | SOCK_CLOEXEC, 0);
-    bool fine = fd >= 0 && bind(fd, (struct sockaddr *)&name, sizeof name) == 0;
 
+    if (fd >= 0 && bind(fd, (struct sockaddr *)&name, sizeof name) != 0) {
+        (void)close(fd);
+        return -1;
+    }
+    return fd;
+}
+
+/* Reserves a port for the whole run by a socket that never listens; -1 if the port is taken.
+ * The node can bind it as well, because both set SO_REUSEADDR. Another run cannot, because it
+ * sets that option only after it has bound. While the node is dead, connections are refused. */
+static int
+hold_port(uint16_t port)
+{
+    int fd = bind_to(port, SOCK_STREAM);
+    int datagrams = fd >= 0 ? bind_to(port, SOCK_DGRAM) : -1;
+    int yes = 1;
+
+    if (datagrams >= 0) {
+        (void)close(datagrams);
+        (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
+        return fd;
+    }
     if (fd >= 0) {
         (void)close(fd);
     }
-    return fine;
-}
-
-/* Bound, and nobody listens: others do not get the port, and who connects is refused, as by the
- * host of a dead process. */
-static void
-hold_ports(SimProcessState *process)
-{
-    const uint16_t ports[SIM_LIVE_PORTS] = {process->address.port, process->address.bus_port,
-                                            process->metrics_port};
-
-    for (unsigned i = 0; i < SIM_LIVE_PORTS; i++) {
-        struct sockaddr_in name = {.sin_family = AF_INET,
-                                   .sin_port = htons(ports[i]),
-                                   .sin_addr = {htonl(INADDR_LOOPBACK)}};
-        int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-
-        if (fd >= 0 && bind(fd, (struct sockaddr *)&name, sizeof name) != 0) {
-            (void)close(
-                fd); /* connections of before are not over: nobody else gets it either */
-            fd = -1;
-        }
-        process->held[i] = fd;
-    }
+    return -1;
 }
 
 void
@@ -69,12 +68,13 @@ sim_live_release_ports(SimProcessState *process)
 }
 
 static uint16_t
-next_port(uint32_t *cursor)
+next_port(uint32_t *cursor, int *held)
 {
     for (uint32_t i = 0; i < PORT_TRIES; i++) {
         uint16_t port = (uint16_t)(PORT_FIRST + (*cursor)++ % (PORT_LAST - PORT_FIRST));
 
-        if (can_bind(port, SOCK_STREAM) && can_bind(port, SOCK_DGRAM)) {
+        *held = hold_port(port);
+        if (*held >= 0) {
             return port;
         }
     }
@@ -89,18 +89,17 @@ sim_live_find_ports(SimLive *live)
     for (unsigned i = 0; i < live->scenario->node_count; i++) {
         SimProcessState *process = &live->processes[i];
         const char *name = live->scenario->nodes[i].name;
-        uint16_t port = next_port(&cursor);
-        uint16_t bus_port = next_port(&cursor);
+        uint16_t port = next_port(&cursor, &process->held[0]);
+        uint16_t bus_port = next_port(&cursor, &process->held[1]);
 
         process->address = orr_address_v4(127, 0, 0, 1, port, bus_port);
-        process->metrics_port = next_port(&cursor);
+        process->metrics_port = next_port(&cursor, &process->held[2]);
         process->directory = g_build_filename(live->directory, name, NULL);
         process->filter = g_strdup_printf("%s.cuts", process->directory);
         if (process->metrics_port == 0) {
             fprintf(stderr, "orrery: no free ports for the nodes\n");
             return false;
         }
-        hold_ports(process);
     }
     return true;
 }
@@ -249,7 +248,6 @@ spawn(SimHost *host)
         g_error("pipe: %s", g_strerror(errno));
     }
     export_plants(&host->config.settings); /* the daemon inherits it */
-    sim_live_release_ports(process);
     process->pid = fork();
     if (process->pid == 0) {
         become((char **)words->pdata, ends[1], parent);
@@ -269,7 +267,6 @@ end_old(SimProcessState *process)
         (void)waitpid(process->pid, NULL, 0);
         process->pid = 0;
         process->stopped = false;
-        hold_ports(process);
     }
 }
 
@@ -335,7 +332,6 @@ sim_live_stop(SimHost *host)
     for (unsigned waited = 0; waited < STOP_MAX_MS; waited += 5) {
         if (waitpid(process->pid, &status, WNOHANG) == process->pid) {
             process->pid = 0;
-            hold_ports(process);
             break;
         }
         g_usleep(5000);
@@ -400,5 +396,9 @@ sim_live_reap(SimWorld *world)
                        WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
         world->broken = true;
         sim_host_kill(host, false);
+        if (!world->begun) {
+            world->never_formed = true;
+            sim_world_stop(world);
+        }
     }
 }

@@ -33,7 +33,7 @@ typedef struct SimProcessState {
     bool stopped;
     OrrAddress address;
     uint16_t metrics_port;
-    int held[SIM_LIVE_PORTS]; /* sockets that keep its ports while it does not run; -1: none */
+    int held[SIM_LIVE_PORTS]; /* sockets that keep its ports during the run; -1: none */
     char *directory;
     char *filter; /* path of its link filter */
     char *cuts;   /* what that says now */
@@ -85,7 +85,7 @@ void sim_live_file(const SimHost *host, const char *name, char *path, size_t siz
 /* live_process.c */
 /* Chooses addresses for all. False after a message. */
 bool sim_live_find_ports(SimLive *live);
-/* Gives the ports of a process free, for it or for good. */
+/* Frees the ports of a process at the end of the run. */
 void sim_live_release_ports(SimProcessState *process);
 /* Processes that ended without having been told to. */
 void sim_live_reap(SimWorld *world);
