@@ -5,6 +5,8 @@
 #include <glib.h>
 
 #define ROOM_MIN 4096u
+#define AHEAD 512u /* bytes */
+#define CACHE_LINE 64u
 #define LENGTH_SIZE 4u /* of the size field that begins a record and does not count itself */
 
 void
@@ -127,6 +129,10 @@ orr_backlog_append(OrrBacklog *backlog, OrrBytes record)
     }
     copy_in(backlog, backlog->end, record);
     backlog->end += record.size;
+    /* Later appends read the sizes of the oldest records there, and write over them. */
+    for (uint64_t at = AHEAD; at < AHEAD + MIN(record.size, AHEAD); at += CACHE_LINE) {
+        __builtin_prefetch(backlog->ring + place_of(backlog, backlog->end + at), 1);
+    }
 }
 
 bool

@@ -513,7 +513,12 @@ orr_bucket_prefetch_entry(const OrrStore *store, const OrrBucket *bucket, uint64
     uint32_t bits = match(bucket, tag_of(hash));
 
     if (bits != 0) {
-        __builtin_prefetch(
-            orr_arena_small(&store->arena, bucket->refs[(unsigned)__builtin_ctz(bits)]));
+        uintptr_t entry = (uintptr_t)orr_arena_small(
+            &store->arena, bucket->refs[(unsigned)__builtin_ctz(bits)]);
+
+        /* The size is not known yet. Three cache lines hold the key and a usual value. */
+        for (uintptr_t line = 0; line < 3; line++) {
+            __builtin_prefetch((const void *)(entry + 64 * line));
+        }
     }
 }
