@@ -202,6 +202,10 @@ test_slots_tell_their_traffic(void)
     T_TRUE(strstr(say(box, 0, 1, "cluster slot-stats slotsrange 12539 12539"),
                   "$16\r\nnetwork-bytes-in\r\n:33\r\n$17\r\nnetwork-bytes-out\r\n:5\r\n") !=
            NULL);
+    (void)say(box, 0, 1, "*2\r\n$3\r\nget\r\n$3\r\nkey\r\n*2\r\n$3\r\nget\r\n$3\r\nkey");
+    T_TRUE(strstr(say(box, 0, 1, "cluster slot-stats slotsrange 12539 12539"),
+                  "$16\r\nnetwork-bytes-in\r\n:77\r\n$17\r\nnetwork-bytes-out\r\n:27\r\n") !=
+           NULL);
     (void)say(box, 0, 1, "config resetstat");
     (void)say(box, 0, 1, "multi");
     (void)say(box, 0, 1, "set key value");

@@ -49,20 +49,30 @@ static void
 test_effects_keep_their_order(void)
 {
     OrrEffects *effects = orr_effects_new();
+    OrrEffects *twice = orr_effects_new();
     OrrAddress to = orr_address_v4(10, 0, 0, 1, 7000, 17000);
 
-    for (unsigned i = 0; i < 1000; i++) {
+    for (unsigned i = 0; i < 5000; i++) {
         orr_effects_send(effects, &to, ORR_LANE_CONTROL, orr_bytes(&i, sizeof i));
     }
+    orr_effects_append(twice, effects);
+    orr_effects_append(twice, effects);
 
-    T_EQ(orr_effects_count(effects), 1000);
-    for (unsigned i = 0; i < 1000; i++) {
+    T_EQ(orr_effects_count(effects), 5000);
+    for (unsigned i = 0; i < 5000; i++) {
         OrrEffect effect = orr_effects_get(effects, i);
 
         T_REQUIRE(effect.type == ORR_EFFECT_SEND);
         T_TRUE(orr_bytes_equal(effect.send.frame, orr_bytes(&i, sizeof i)));
     }
     orr_effects_free(effects);
+    for (unsigned i = 0; i < 10000; i++) {
+        unsigned sent = i % 5000;
+
+        T_TRUE(orr_bytes_equal(orr_effects_at(twice, i)->send.frame,
+                               orr_bytes(&sent, sizeof sent)));
+    }
+    orr_effects_free(twice);
 }
 
 /* An id survives being written and read; anything that is not 40 hex digits is refused. */

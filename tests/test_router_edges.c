@@ -327,7 +327,22 @@ test_nonsense_settings_are_refused(void)
     rig_free(&rig);
 }
 
+/* A known name with zero bytes behind it is an unknown command. */
+static void
+test_zero_bytes_do_not_end_a_name(void)
+{
+    OrrBytes words[] = {orr_bytes("bitop\0\0\0", 8), orr_bytes("a", 1), orr_bytes("b", 1)};
+    OrrRouterCommand command = {.id = 1, .args = words, .arg_count = G_N_ELEMENTS(words)};
+    Rig rig = rig_new();
+
+    T_EQ(orr_router_submit(rig.router, rig.now_ns, &command, 1), ORR_OK);
+
+    T_TRUE(g_str_has_prefix(wants(&rig), "send 1"));
+    rig_free(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_zero_bytes_do_not_end_a_name),
     TEST(test_nonsense_ends_the_connection),
     TEST(test_pauses_double_and_differ),
     TEST(test_addresses_of_redirections),
