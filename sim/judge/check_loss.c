@@ -5,12 +5,6 @@
 
 #define EVERYSEC_NS (INT64_C(1100) * ORR_NS_PER_MS) /* a second, and a sync */
 
-static SimNumber
-number_of(int64_t value)
-{
-    return (SimNumber){.known = true, .value = value, .at_ns = -1};
-}
-
 /* How long a write that was acknowledged may be on no disk. */
 static OrrTime
 unsynced_for(const SimWorld *world)
@@ -94,7 +88,7 @@ writes_lost(SimWorld *world, const SimSentence *check, const SimPeriod *period)
     const SimTally *tally = sim_judge_tally(world);
     SimFilter filter = sim_filter_of(world, check);
     bool unless_unsynced = is_unless_unsynced(check);
-    SimNumber number = number_of(0);
+    SimNumber number = sim_number_of(0);
 
     for (guint i = 0; i < tally->lost->len; i++) {
         const SimCall *call =
@@ -136,7 +130,7 @@ lost_in_ledger(SimWorld *world, const SimSentence *check)
     const SimTally *tally = sim_judge_tally(world);
     uint64_t unsynced = tally->lost_silently > 0 ? count_unsynced(world) : 0;
     uint64_t allowed = is_unless_unsynced(check) ? unsynced : 0;
-    SimNumber number = number_of(tally->lost_silently == allowed);
+    SimNumber number = sim_number_of(tally->lost_silently == allowed);
     int used = 0;
 
     if (tally->lost_silently > 0) {
@@ -168,7 +162,7 @@ static SimNumber
 ledger_count(SimWorld *world)
 {
     GPtrArray *lines = g_ptr_array_new();
-    SimNumber number = number_of(0);
+    SimNumber number = sim_number_of(0);
 
     for (size_t i = 0; i < sim_history_ledger_count(world->history); i++) {
         g_ptr_array_add(lines, (gpointer)(uintptr_t)sim_history_ledger_at(world->history, i));
@@ -188,7 +182,7 @@ lost_between(SimWorld *world, const SimSentence *check, const SimPeriod *period)
 {
     const SimTally *tally = sim_judge_tally(world);
     SimFilter filter = sim_filter_of(world, check);
-    SimNumber number = number_of(1);
+    SimNumber number = sim_number_of(1);
 
     for (guint i = 0; i < tally->lost->len; i++) {
         const SimCall *call =
@@ -212,7 +206,7 @@ acknowledges_nothing(SimWorld *world, const SimSentence *check, const SimPeriod 
     const SimTarget *target = sim_sentence_target(check, SIM_PART_WHO);
     OrrRng rng = orr_rng_new(world->options.seed);
     SimSet *who = sim_target_nodes(world, target, &rng, NULL);
-    SimNumber number = number_of(1);
+    SimNumber number = sim_number_of(1);
 
     for (size_t i = 0; i < sim_history_count(world->history); i++) {
         const SimCall *call = sim_history_at(world->history, i);
@@ -234,7 +228,7 @@ keys_gone(SimWorld *world, const SimSentence *check)
 {
     const SimTally *tally = sim_judge_tally(world);
     SimFilter filter = sim_filter_of(world, check);
-    SimNumber number = number_of(0);
+    SimNumber number = sim_number_of(0);
 
     for (guint i = 0; i < tally->keys_gone->len; i++) {
         uint32_t key = g_array_index(tally->keys_gone, uint32_t, i);
@@ -270,7 +264,7 @@ sim_check_measure_loss(SimWorld *world, const SimSentence *check, const SimPerio
     case SIM_CHECK_ACKNOWLEDGES_NOTHING:
         return acknowledges_nothing(world, check, period);
     case SIM_CHECK_TTL_ERROR:
-        return number_of(sim_judge_tally(world)->ttl_error_ns);
+        return sim_number_of(sim_judge_tally(world)->ttl_error_ns);
     default:
         return keys_gone(world, check);
     }

@@ -140,24 +140,9 @@ sim_check_movement_state(SimWorld *world, const SimSentence *check, char *why, s
 /* ---- numbers */
 
 static SimNumber
-number_of(int64_t value)
-{
-    return (SimNumber){.known = true, .value = value, .at_ns = -1};
-}
-
-static SimNumber
-unknown(const char *why)
-{
-    SimNumber number = {.known = false, .at_ns = -1};
-
-    g_strlcpy(number.note, why, sizeof number.note);
-    return number;
-}
-
-static SimNumber
 rebalance_time(const SimWorld *world, const SimPeriod *period)
 {
-    SimNumber number = unknown("no plan has started");
+    SimNumber number = sim_number_unknown("no plan has started");
 
     for (guint i = 0; i < world->movement->plans->len; i++) {
         const SimPlanRecord *plan = &g_array_index(world->movement->plans, SimPlanRecord, i);
@@ -166,7 +151,7 @@ rebalance_time(const SimWorld *world, const SimPeriod *period)
             continue;
         }
         if (!number.known) {
-            number = number_of(0);
+            number = sim_number_of(0);
         }
         number.value = MAX(number.value, MIN(plan->end_ns, world->now_ns) - plan->begin_ns);
         if (plan->end_ns == ORR_NEVER) {
@@ -226,7 +211,7 @@ write_pause(const SimWorld *world, const SimSentence *check, const SimPeriod *pe
     SimSample sample;
 
     if (samples->len == 0) {
-        return unknown("no range was handed over");
+        return sim_number_unknown("no range was handed over");
     }
     g_array_sort(samples, compare_samples);
     sample = g_array_index(samples, SimSample,
@@ -239,7 +224,7 @@ busiest_second(const SimWorld *world, const SimPeriod *period)
 {
     g_autoptr(GArray) all = samples_of(world, SIM_SERIES_COPIED, period);
     const SimSample *samples = (const void *)all->data;
-    SimNumber number = number_of(0);
+    SimNumber number = sim_number_of(0);
     int64_t keys = 0;
 
     for (guint first = 0, last = 0; last < all->len; last++) {
@@ -259,7 +244,7 @@ static SimNumber
 slots_moving(const SimWorld *world, const SimPeriod *period)
 {
     const GArray *all = world->movement->series[SIM_SERIES_MOVING];
-    SimNumber number = number_of(0);
+    SimNumber number = sim_number_of(0);
 
     for (guint i = 0; i < all->len; i++) {
         const SimSample *sample = &g_array_index(all, SimSample, i);
@@ -306,7 +291,7 @@ moved_to_minimum(const SimWorld *world, const SimPeriod *period, bool keys)
 {
     int64_t least = 0;
     int64_t sum = moved(world, period, keys, &least);
-    SimNumber number = number_of(sum == 0 ? PPM : sum * PPM / MAX(least, 1));
+    SimNumber number = sim_number_of(sum == 0 ? PPM : sum * PPM / MAX(least, 1));
 
     g_snprintf(number.note, sizeof number.note, "%" PRId64 " moved, %" PRId64 " had to", sum,
                least);
@@ -346,7 +331,7 @@ sim_check_movement(SimWorld *world, const SimSentence *check, const SimPeriod *p
     Shares shares;
 
     if (world->movement == NULL) {
-        return unknown("moves are recorded only in a simulation");
+        return sim_number_unknown("moves are recorded only in a simulation");
     }
     switch ((int)check->kind) {
     case SIM_CHECK_REBALANCE_TIME:
@@ -357,22 +342,22 @@ sim_check_movement(SimWorld *world, const SimSentence *check, const SimPeriod *p
     case SIM_CHECK_KEYS_MOVED:
         return moved_to_minimum(world, period, check->kind == SIM_CHECK_KEYS_MOVED);
     case SIM_CHECK_SLOTS_MOVED_COUNT:
-        return number_of(moved(world, period, false, &least));
+        return sim_number_of(moved(world, period, false, &least));
     case SIM_CHECK_KEYS_MOVED_SHARE:
         shares = shares_of(world, true);
         return shares.sum == 0
-                   ? unknown("there are no keys")
-                   : number_of(moved(world, period, true, &least) * PPM / shares.sum);
+                   ? sim_number_unknown("there are no keys")
+                   : sim_number_of(moved(world, period, true, &least) * PPM / shares.sum);
     case SIM_CHECK_KEYS_MOVED_RATE:
         return busiest_second(world, period);
     case SIM_CHECK_SLOTS_MOVING:
         return slots_moving(world, period);
     case SIM_CHECK_FAILED_MOVES:
-        return number_of(sum_of(world, SIM_SERIES_FAILED, period));
+        return sim_number_of(sum_of(world, SIM_SERIES_FAILED, period));
     case SIM_CHECK_SHARE_MAX_MEAN:
         shares = shares_of(world, check->part[SIM_PART_CHOICE].choice == 1);
-        return shares.sum == 0 ? unknown("no shard has any")
-                               : number_of(shares.most * shares.shards * PPM / shares.sum);
+        return shares.sum == 0 ? sim_number_unknown("no shard has any")
+                               : sim_number_of(shares.most * shares.shards * PPM / shares.sum);
     default:
         g_assert_not_reached();
     }

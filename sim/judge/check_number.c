@@ -66,21 +66,6 @@ sim_period_has(const SimWorld *world, const SimPeriod *period, OrrTime at)
 
 /* ---- measures of decisions */
 
-static SimNumber
-number_of(int64_t value)
-{
-    return (SimNumber){.known = true, .value = value, .at_ns = -1};
-}
-
-static SimNumber
-unknown(const char *why)
-{
-    SimNumber number = {.known = false, .at_ns = -1};
-
-    g_strlcpy(number.note, why, sizeof number.note);
-    return number;
-}
-
 static void
 worsen(SimNumber *number, int64_t value, OrrTime at, const char *note)
 {
@@ -128,7 +113,7 @@ count_marks(SimWorld *world, const SimSentence *check, const SimPeriod *period,
 {
     const SimTally *tally = sim_judge_tally(world);
     SimSet *who = nodes_of(world, check, SIM_PART_WHO);
-    SimNumber number = number_of(0);
+    SimNumber number = sim_number_of(0);
 
     for (guint i = 0; i < tally->marks->len; i++) {
         const SimMark *mark = &g_array_index(tally->marks, SimMark, i);
@@ -149,7 +134,7 @@ worst_of_each(SimWorld *world, const SimPeriod *period, OrrTraceKind kind)
 {
     const SimTally *tally = sim_judge_tally(world);
     g_autofree int64_t *count = g_new0(int64_t, world->host_count + 1);
-    SimNumber number = number_of(0);
+    SimNumber number = sim_number_of(0);
 
     for (guint i = 0; i < tally->marks->len; i++) {
         const SimMark *mark = &g_array_index(tally->marks, SimMark, i);
@@ -172,7 +157,7 @@ ownership_changes(SimWorld *world, const SimSentence *check, const SimPeriod *pe
                      check->part[SIM_PART_CHOICE].choice == 1;
     g_autofree int64_t *count =
         g_new0(int64_t, sim_roster_count(world->names, SIM_ROSTER_SHARD) + 1);
-    SimNumber number = number_of(0);
+    SimNumber number = sim_number_of(0);
 
     for (guint i = 0; i < tally->outages->len; i++) {
         const SimOutage *outage = &g_array_index(tally->outages, SimOutage, i);
@@ -197,7 +182,7 @@ failover_time(SimWorld *world, const SimSentence *check, const SimPeriod *period
 {
     const SimTally *tally = sim_judge_tally(world);
     uint32_t only = sim_target_shard(world, sim_sentence_target(check, SIM_PART_OF));
-    SimNumber number = unknown("no shard lost its primary");
+    SimNumber number = sim_number_unknown("no shard lost its primary");
 
     for (guint i = 0; i < tally->outages->len; i++) {
         const SimOutage *outage = &g_array_index(tally->outages, SimOutage, i);
@@ -286,7 +271,7 @@ detection_time(SimWorld *world, const SimSentence *check, const SimPeriod *perio
 {
     const SimTally *tally = sim_judge_tally(world);
     SimSet *who = nodes_of(world, check, SIM_PART_WHO);
-    SimNumber number = unknown("nobody was declared failed");
+    SimNumber number = sim_number_unknown("nobody was declared failed");
     g_autofree OrrTime *seen = g_new(OrrTime, world->host_count + 1);
 
     for (uint32_t i = 0; i < world->host_count; i++) {
@@ -323,7 +308,7 @@ static SimNumber
 false_verdicts(SimWorld *world, const SimPeriod *period)
 {
     const SimTally *tally = sim_judge_tally(world);
-    SimNumber number = number_of(0);
+    SimNumber number = sim_number_of(0);
     g_autofree OrrTime *last = g_new0(OrrTime, world->host_count + 1);
 
     for (guint i = 0; i < tally->marks->len; i++) {
@@ -352,7 +337,7 @@ fence_time(SimWorld *world, const SimSentence *check, const SimPeriod *period)
 {
     const SimTally *tally = sim_judge_tally(world);
     SimSet *who = nodes_of(world, check, SIM_PART_WHO);
-    SimNumber number = unknown("no owner was fenced");
+    SimNumber number = sim_number_unknown("no owner was fenced");
 
     for (guint i = 0; i < tally->marks->len; i++) {
         const SimMark *mark = &g_array_index(tally->marks, SimMark, i);
@@ -393,7 +378,7 @@ static SimNumber
 worst_second(SimWorld *world, const SimPeriod *period, bool bytes)
 {
     const SimTally *tally = sim_judge_tally(world);
-    SimNumber number = unknown("the run was shorter than a second");
+    SimNumber number = sim_number_unknown("the run was shorter than a second");
 
     for (guint i = 0; i < tally->seconds->len; i++) {
         const SimSecond *second = &g_array_index(tally->seconds, SimSecond, i);
@@ -411,7 +396,7 @@ static SimNumber
 refused_frames(SimWorld *world, const SimSentence *check)
 {
     SimSet *who = nodes_of(world, check, SIM_PART_WHO);
-    SimNumber number = number_of(0);
+    SimNumber number = sim_number_of(0);
 
     for (uint32_t i = 0; i < world->host_count; i++) {
         const OrrNodeView *view = sim_host_view(&world->hosts[i]);
@@ -430,7 +415,7 @@ reached(SimWorld *world, const SimSentence *check)
 {
     unsigned what = check->part[SIM_PART_CHOICE].choice;
 
-    return number_of((int64_t)(sim_judge_tally(world)->reached >> what & 1));
+    return sim_number_of((int64_t)(sim_judge_tally(world)->reached >> what & 1));
 }
 
 SimNumber
@@ -439,7 +424,7 @@ sim_check_measure(SimWorld *world, const SimSentence *check)
     SimPeriod period = sim_check_period(world, check);
 
     if (!period.decided) {
-        return unknown("the event that starts it did not happen");
+        return sim_number_unknown("the event that starts it did not happen");
     }
     if (check->kind >= SIM_CHECK_CONFLICTS && check->kind <= SIM_CHECK_SESSION_VIOLATIONS) {
         return sim_lww_measure(world, check, &period);
@@ -458,7 +443,7 @@ sim_check_measure(SimWorld *world, const SimSentence *check)
     case SIM_CHECK_FULL_SYNCS_PER_REPLICA:
         return worst_of_each(world, &period, ORR_TRACE_SYNC_FULL_BEGUN);
     case SIM_CHECK_FULL_SYNCS_AT_ONCE:
-        return number_of(sim_judge_tally(world)->syncs_peak);
+        return sim_number_of(sim_judge_tally(world)->syncs_peak);
     case SIM_CHECK_FALSE_VERDICTS:
         return false_verdicts(world, &period);
     case SIM_CHECK_FAILOVER_TIME:
@@ -483,7 +468,7 @@ sim_check_measure(SimWorld *world, const SimSentence *check)
     case SIM_CHECK_UNAVAILABLE_TIME:
         return sim_check_unavailable_time(world, check, &period);
     case SIM_CHECK_COUNTED_TWICE:
-        return number_of((int64_t)sim_judge_tally(world)->losses.counted_twice);
+        return sim_number_of((int64_t)sim_judge_tally(world)->losses.counted_twice);
     case SIM_CHECK_FETCHES_REFUSED:
         return sim_check_fetches_refused(world, &period);
     case SIM_CHECK_REFUSALS:

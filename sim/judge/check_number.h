@@ -14,6 +14,21 @@ typedef struct SimNumber {
     char note[160];
 } SimNumber;
 
+static inline SimNumber
+sim_number_of(int64_t value)
+{
+    return (SimNumber){.known = true, .value = value, .at_ns = -1};
+}
+
+static inline SimNumber
+sim_number_unknown(const char *why)
+{
+    SimNumber number = {.known = false, .at_ns = -1};
+
+    g_strlcpy(number.note, why, sizeof number.note);
+    return number;
+}
+
 /* A part of the run, virtual time: from <= t < to. */
 typedef struct SimPeriod {
     OrrTime from_ns;

@@ -7,21 +7,6 @@
 
 /* ---- measures */
 
-static SimNumber
-unknown(const char *why)
-{
-    SimNumber number = {.known = false, .at_ns = -1};
-
-    g_strlcpy(number.note, why, sizeof number.note);
-    return number;
-}
-
-static SimNumber
-number_of(int64_t value)
-{
-    return (SimNumber){.known = true, .value = value, .at_ns = -1};
-}
-
 /* The baseline ends there. A plan ends it too, because its cost is compared with it. */
 static OrrTime
 first_fault(const SimWorld *world)
@@ -55,7 +40,8 @@ availability(SimWorld *world, const SimSentence *check, const SimPeriod *period)
         }
     }
     sim_filter_clear(&filter);
-    return all == 0 ? unknown("nobody asked") : number_of((int64_t)(fine * 1000000 / all));
+    return all == 0 ? sim_number_unknown("nobody asked")
+                    : sim_number_of((int64_t)(fine * 1000000 / all));
 }
 
 static gint
@@ -79,7 +65,7 @@ percentile(SimWorld *world, const SimSentence *check, const SimPeriod *period)
                             : SIM_DO_ANY;
     SimFilter filter = sim_filter_of(world, check);
     GArray *times = g_array_new(FALSE, FALSE, sizeof(int64_t));
-    SimNumber number = unknown("no such operation succeeded");
+    SimNumber number = sim_number_unknown("no such operation succeeded");
 
     for (size_t i = 0; i < sim_history_count(world->history); i++) {
         const SimCall *call = sim_history_at(world->history, i);
@@ -95,7 +81,7 @@ percentile(SimWorld *world, const SimSentence *check, const SimPeriod *period)
         guint place = (guint)(((uint64_t)times->len * share + 999) / 1000);
 
         g_array_sort(times, compare_times);
-        number = number_of(g_array_index(times, int64_t, MAX(place, 1) - 1));
+        number = sim_number_of(g_array_index(times, int64_t, MAX(place, 1) - 1));
     }
     g_array_unref(times);
     sim_filter_clear(&filter);
@@ -114,7 +100,7 @@ latency_ratio(SimWorld *world, const SimSentence *check, const SimPeriod *period
     after.from_ns = MAX(after.from_ns, fault);
     number = percentile(world, check, &after);
     if (!baseline.known || !number.known || baseline.value == 0) {
-        return unknown("there is nothing to compare with");
+        return sim_number_unknown("there is nothing to compare with");
     }
     number.value = (int64_t)((SimWide)number.value * 1000000 / baseline.value);
     return number;
@@ -225,7 +211,7 @@ throughput(SimWorld *world, const SimSentence *check, const SimPeriod *period)
     uint32_t fleet_count = world->scenario->fleet_count;
     FleetSeconds *fleets =
         fleets_by_second(world, &filter, check->kind == SIM_CHECK_THROUGHPUT_OTHERS, fault);
-    SimNumber number = unknown("there is nothing to compare with");
+    SimNumber number = sim_number_unknown("there is nothing to compare with");
 
     sim_filter_clear(&filter);
     for (uint32_t i = fault; i + WINDOW_S <= second_of(world, world->now_ns); i++) {
@@ -234,7 +220,7 @@ throughput(SimWorld *world, const SimSentence *check, const SimPeriod *period)
 
         if (ratio >= 0 && sim_period_has(world, period, at) &&
             (!number.known || ratio < number.value)) {
-            number = number_of(ratio);
+            number = sim_number_of(ratio);
             number.at_ns = at;
         }
     }
@@ -286,7 +272,7 @@ blocked_workers(SimWorld *world, const SimSentence *check, const SimPeriod *peri
     GArray *edges = g_array_new(FALSE, FALSE, sizeof(Edge));
     int64_t workers = (int64_t)MAX(count_workers(world, &filter), 1);
     int64_t now = 0;
-    SimNumber number = number_of(0);
+    SimNumber number = sim_number_of(0);
 
     for (size_t i = 0; i < sim_history_count(world->history); i++) {
         const SimCall *call = sim_history_at(world->history, i);
@@ -321,7 +307,7 @@ static SimNumber
 redirects(SimWorld *world, const SimSentence *check, const SimPeriod *period)
 {
     SimFilter filter = sim_filter_of(world, check);
-    SimNumber number = number_of(0);
+    SimNumber number = sim_number_of(0);
 
     for (size_t i = 0; i < sim_history_count(world->history); i++) {
         const SimCall *call = sim_history_at(world->history, i);
@@ -357,7 +343,8 @@ hit_rate(SimWorld *world, const SimSentence *check, const SimPeriod *period)
         }
     }
     sim_filter_clear(&filter);
-    return reads == 0 ? unknown("nobody read") : number_of((int64_t)(hits * 1000000 / reads));
+    return reads == 0 ? sim_number_unknown("nobody read")
+                      : sim_number_of((int64_t)(hits * 1000000 / reads));
 }
 
 static SimNumber
@@ -366,13 +353,13 @@ store_load(SimWorld *world, const SimPeriod *period)
     const GArray *seconds = sim_clients_store_seconds(world);
     uint32_t fault = second_of(world, first_fault(world));
     uint64_t before = 0;
-    SimNumber number = number_of(0);
+    SimNumber number = sim_number_of(0);
 
     for (uint32_t i = 1; i < fault && i < seconds->len; i++) {
         before += g_array_index(seconds, uint32_t, i);
     }
     if (before == 0 || fault < 2) {
-        return unknown("the store was not used before the first fault");
+        return sim_number_unknown("the store was not used before the first fault");
     }
     for (uint32_t i = fault; i < seconds->len; i++) {
         OrrTime at = world->origin_ns + (OrrTime)i * ORR_NS_PER_S;
@@ -406,8 +393,8 @@ load_max_mean(SimWorld *world, const SimPeriod *period)
             all++;
         }
     }
-    return all == 0 ? unknown("nobody asked")
-                    : number_of((int64_t)(most * owners * 1000000 / all));
+    return all == 0 ? sim_number_unknown("nobody asked")
+                    : sim_number_of((int64_t)(most * owners * 1000000 / all));
 }
 
 SimVerdict
@@ -461,6 +448,6 @@ sim_check_measure_service(SimWorld *world, const SimSentence *check, const SimPe
     case SIM_CHECK_LOAD_MAX_MEAN:
         return load_max_mean(world, period);
     default:
-        return unknown("this build cannot measure it");
+        return sim_number_unknown("this build cannot measure it");
     }
 }
