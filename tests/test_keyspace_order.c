@@ -250,7 +250,7 @@ copy_record(const OrrRecord *record, void *context)
     (void)orr_keyspace_apply(context, &copy);
 }
 
-/* What an iteration produces is the whole state, whatever comes later. */
+/* An iteration produces the whole state, whatever comes later. */
 static void
 check_copy(const OrrKeyspace *keyspace, const char *expected)
 {

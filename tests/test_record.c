@@ -163,7 +163,7 @@ test_groups_hold_whole_records(void)
     T_EQ(orr_record_decode(orr_bytes(outer, grouped), &read, &used), ORR_MALFORMED);
 }
 
-/* What the first release cannot read is behind what it can, in the documented layout; without
+/* The extension of a record follows the bytes of format 1, in the documented layout; without
  * it, a record is what it always was. */
 static void
 test_extras_are_behind_the_rest(void)

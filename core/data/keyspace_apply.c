@@ -193,7 +193,7 @@ apply_expire(OrrKeyspace *keyspace, const OrrRecord *record)
 
 /* Records */
 
-/* What keyspace_large.c is for. */
+/* True if keyspace_large.c applies the record. */
 static bool
 is_large(const OrrRecord *record)
 {

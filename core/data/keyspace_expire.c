@@ -91,7 +91,7 @@ note_expired(OrrKeyspace *keyspace, const OrrEntry *entry, const OrrField *field
     keyspace->expired[keyspace->expired_count++] = expired;
 }
 
-/* What one step of the sweep looks for. */
+/* The state of one step of the sweep. */
 typedef struct Look {
     OrrKeyspace *keyspace;
     const OrrEntry *hash; /* whose fields are looked at */

@@ -308,7 +308,7 @@ count_field(OrrKeyspace *keyspace, OrrSlotData *slot, OrrHash *hash, const OrrFi
 
 /* One field */
 
-/* What the record says of its field. */
+/* The field as the record writes it. */
 static OrrField
 field_of_record(const OrrRecord *record)
 {
@@ -409,7 +409,7 @@ orr_hash_apply(OrrKeyspace *keyspace, const OrrRecord *record)
 
 /* All fields */
 
-/* What becomes of fields when a whole key is written, or deletions are forgotten. */
+/* Decides which fields stay when a whole key is written, or deletions are forgotten. */
 typedef struct Sieve {
     OrrVersion version;
     bool forgets; /* deletions up to this version; else everything before it is deleted */

@@ -272,7 +272,7 @@ walk_bucket(Walk *walk, const OrrTable *table)
     cursor->inside = false;
 }
 
-/* What a FLUSH deleted, and was not purged. */
+/* Emits the slot's FLUSH, unless it was purged. */
 static void
 tell_floor(Walk *walk)
 {

@@ -156,7 +156,7 @@ OrrField orr_field_deleted(OrrVersion version);
 bool orr_field_merge(OrrField *field, const OrrField *write);
 /* The same for the expiry alone. */
 bool orr_field_merge_expiry(OrrField *field, OrrVersion version, int64_t expire_ms);
-/* What the cell says about the key itself. Of a hash that is when it was last deleted. */
+/* The state of the key itself. Of a hash that is when it was last deleted. */
 OrrField orr_cell_state(const OrrKeyspace *keyspace, const OrrCell *cell);
 /* The key becomes this string or deletion, whatever it was. */
 void orr_cell_become(OrrKeyspace *keyspace, OrrCell *cell, const OrrField *state);

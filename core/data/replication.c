@@ -178,7 +178,7 @@ orr_replication_reset(OrrReplication *self, const OrrId *shard, OrrKeyspace *key
     orr_backlog_restart(&self->backlog, 0);
 }
 
-/* What the machine does */
+/* Inputs of the machine */
 
 OrrStatus
 orr_replication_lead(OrrReplication *self, OrrNow now, uint64_t epoch, uint64_t start_offset,

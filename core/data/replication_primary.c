@@ -222,7 +222,7 @@ judge(const OrrReplication *self, const OrrLineage *asker)
     return VERDICT_COPY;
 }
 
-/* What a replica has applied may not be on its disk yet: its first acknowledgement says so. */
+/* A replica may have applied more than its disk has: its first acknowledgement says so. */
 static bool
 waits_for_disks(const OrrReplication *self)
 {

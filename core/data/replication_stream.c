@@ -8,7 +8,7 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-/* What must hold between two calls, whatever came in. */
+/* These conditions hold between two calls, for any input. */
 static void
 check_invariants(const OrrReplication *self)
 {

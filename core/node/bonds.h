@@ -27,7 +27,7 @@ void orr_node_save_claims(OrrNode *node, bool in_time, OrrEffects *out);
 void orr_node_save_voters(OrrNode *node, bool in_time, OrrEffects *out);
 void orr_node_save_departures(OrrNode *node, bool in_time, OrrEffects *out);
 void orr_node_save_lease_length(OrrNode *node, bool in_time, OrrEffects *out);
-/* What the settings mean to replication. */
+/* Applies the node's settings to replication. */
 void orr_node_set_replication(OrrNode *node);
 
 #endif

@@ -22,7 +22,7 @@ bool orr_node_takes_slots(const OrrMember *member);
 /* Gives all slots of a shard to those who take them, so that in the end all have as many as can
  * be. False: nobody does. */
 bool orr_node_share_out(OrrNode *node, const OrrShard *from, OrrEffects *out);
-/* What the disk says of slots that others have for a while. */
+/* Restores from disk the list of slots that other nodes serve for a while. */
 void orr_node_restore_drained(OrrNode *node, OrrBytes facts);
 
 #endif

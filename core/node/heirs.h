@@ -7,7 +7,7 @@
 
 typedef struct OrrHeirs {
     OrrTime inherit_at; /* when slots of dead nodes are due; ORR_NEVER */
-    /* What a majority of the voters has to agree to: slots that came by this version, or
+    /* The version that awaits a majority of the voters: slots that came by this version, or
      * later, are not served yet; or 0. */
     uint64_t version;
     bool speaks;    /* this node wants to give away the slots of the dead */

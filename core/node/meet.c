@@ -69,7 +69,7 @@ orr_node_note_founding(OrrNode *node)
                   node->meets.alone_at != 0 && now_ns - node->meets.alone_at < founding);
 }
 
-/* Who is alone looks for company more often: its seeds may have begun a moment later. */
+/* A node that is alone asks its seeds more often: they may have started a moment later. */
 #define ALONE_HURRY 8
 
 OrrTime

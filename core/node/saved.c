@@ -1,7 +1,7 @@
 /* saved.c - what is heard of the cluster goes to disk when there is time. */
 #include "node/internal.h"
 
-/* What is known of the others is written the more rarely the more there are. */
+/* The larger the cluster, the less often a node stores its list of members. */
 #define CONFIG_PAUSE (100 * ORR_NS_PER_MS) /* for each member, between two writes of CONFIG */
 #define CONFIG_SOON (10 * ORR_NS_PER_MS)   /* for each member, once there is another */
 #define CONFIG_FEW 64u                     /* but not of more than these: they have seeds */

@@ -179,7 +179,7 @@ orr_pace_change(OrrPace *pace, OrrNow now, const OrrPaceSettings *settings)
     } else if (!had_feedback) {
         pace->level = ORR_PACE_FIRST_STEP; /* what clients bear is not known yet */
     }
-    /* What was sent at another rate is not made up for. */
+    /* The new rate does not make up for data sent at the old one. */
     pace->keys_ns = MIN(pace->keys_ns, now.mono_ns);
     pace->bytes_ns = MIN(pace->bytes_ns, now.mono_ns);
     pace->adjusted_ns = now.mono_ns;

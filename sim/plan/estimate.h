@@ -13,7 +13,7 @@ typedef struct SimEstimate {
     bool known[ORR_PACE_STRATEGIES];      /* off-peak needs a window */
 } SimEstimate;
 
-/* What moves, and how long it takes at full speed by what the survey measured. */
+/* Estimates from the survey how much the plan moves, and its time at full speed. */
 OrrPaceWork sim_estimate_work(const SimSurvey *survey, const OrrPlan *plan,
                               uint32_t concurrent);
 bool sim_estimate(const SimSurvey *survey, const OrrPlan *plan, const SimOptions *options,

@@ -51,7 +51,7 @@ typedef struct SimMover {
     void (*free)(SimMove *move);
 } SimMover;
 
-/* What all moves have. The mover writes it; rebalance.c sets the counters to 0. */
+/* The common part of all moves. The mover writes it; rebalance.c sets the counters to 0. */
 struct SimMove {
     const SimMover *mover;
     SimSurvey *survey;

@@ -20,7 +20,7 @@ void sim_probe_step(SimProbe *probe);
 gint64 sim_probe_deadline_us(const SimProbe *probe);
 /* True once after each second: `*p99_ns` and `*load_ppm`, which may be ORR_PACE_UNKNOWN. */
 bool sim_probe_take(SimProbe *probe, OrrTime *p99_ns, uint32_t *load_ppm);
-/* What clients feel now: the worst of two seconds. The probe is as new afterwards. */
+/* The current latency of clients: the worst of two seconds. The probe is as new afterwards. */
 OrrTime sim_probe_idle(SimProbe *probe);
 
 #endif

@@ -10,7 +10,7 @@
 void sim_progress_draw(const SimRebalanceFigures *figures, FILE *out);
 /* Removes the line. */
 void sim_progress_clear(FILE *out);
-/* What was done, and what failed. */
+/* Prints the totals and the failures. */
 void sim_progress_summary(const SimRebalanceFigures *figures, FILE *out);
 void sim_progress_json(const SimRebalanceFigures *figures, const char *result, FILE *out);
 

@@ -155,7 +155,7 @@ on_connected(SimLink *self)
     }
 }
 
-/* What a plain socket did, in the words of a secure one. */
+/* Translates the result of a plain socket into that of a TLS connection. */
 static SimSecureResult
 plain_result(ssize_t size, SimSecureResult again, size_t *used)
 {

@@ -10,7 +10,7 @@ struct SimSecure {
     char reason[160];
 };
 
-/* What OpenSSL has to say; its queue is empty afterwards. */
+/* Copies OpenSSL's error text; its queue is empty afterwards. */
 static void
 take_reason(char *text, size_t size)
 {

@@ -43,7 +43,7 @@ typedef struct OrrClients {
     GPtrArray *monitors;       /* of OrrClient, in order of saying MONITOR */
 } OrrClients;
 
-/* What operators and subscribers hear of clients and their commands. */
+/* Logs and counters about clients and their commands. */
 typedef struct OrrObserved {
     struct OrrSlowlog *slowlog;
     struct OrrSlowlog *request_log; /* of large ones, and ... */
@@ -80,7 +80,7 @@ OrrStatus orr_node_on_answer(OrrNode *node, const OrrEvent *event, OrrEffects *o
 OrrStatus orr_node_on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out);
 void orr_node_clients_up(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_clients_deadline(const OrrNode *node);
-/* What is not told yet may not be promised any more: this node no longer owns the slots. */
+/* Replies that are still held must not promise anything: this node no longer owns the slots. */
 void orr_node_clients_fenced(OrrNode *node);
 /* Sends what is in node->reply to a client, as soon as it may be told; or closes the
  * connection, when what it was to tell has not been stored, or may no longer be promised. */

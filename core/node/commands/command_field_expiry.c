@@ -9,7 +9,7 @@
 #define ERROR_NUMFIELDS                                                                        \
     "ERR numfields should be greater than 0 and match the provided number of fields"
 
-/* What HEXPIRE and its relatives answer for a field. */
+/* The answers of HEXPIRE and its relatives for a field. */
 typedef enum FieldAnswer {
     ANSWER_NO_FIELD = -2,
     ANSWER_NO_EXPIRY = -1,

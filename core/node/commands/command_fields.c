@@ -174,7 +174,7 @@ sample_field(const OrrValue *field, void *context)
     return sample->wanted > 0;
 }
 
-/* What is left to skip before the field that is wanted. */
+/* Counts the fields to skip before the field that is wanted. */
 typedef struct Pick {
     uint64_t skip;
     OrrValue *field;

@@ -121,7 +121,7 @@ bool orr_expire_options(OrrCommandContext *context, size_t from, size_t to,
 bool orr_expire_is_wanted(const OrrExpireOptions *options, int64_t old_ms, int64_t new_ms);
 /* False: a node of this cluster cannot store when fields expire, and the client is told. */
 bool orr_fields_may_expire(OrrCommandContext *context);
-/* What TTL and its relatives answer: the time left, or with `absolute` when it is over. */
+/* The answer of TTL and its relatives: the time left, or with `absolute` when it is over. */
 int64_t orr_time_left(const OrrCommandContext *context, int64_t expire_ms, OrrTimeUnit unit,
                       bool absolute);
 

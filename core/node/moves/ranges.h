@@ -54,7 +54,7 @@ const OrrRangeView *orr_ranges_find(const OrrNode *node, const OrrId *name);
 /* The running move that has this slot, also one of an earlier primary; or NULL. */
 const OrrRangeView *orr_ranges_of_slot(const OrrNode *node, uint16_t slot);
 
-/* What a move means for the commands of a slot. */
+/* The effect of a move on the commands of a slot. */
 typedef enum OrrRangeHold {
     ORR_HOLD_NONE,
     ORR_HOLD_SLOW,   /* writes should wait: the target is behind */
