@@ -356,7 +356,38 @@ test_a_majority_goes_on_without_the_forgotten(void)
     orr_members_free(members);
 }
 
+static bool
+is_among(const OrrMembers *members, const OrrMember *voter, const void *set)
+{
+    (void)members;
+    return (*(const unsigned *)set >> voter->id.bytes[5] & 1) != 0;
+}
+
+/* Two of seven voters lose their slots and get them back. Three of the other five may have
+ * settled the first change, and be a majority: so the remaining four are none. */
+static void
+test_a_vote_that_returns_is_new(void)
+{
+    OrrMembers *members = table();
+
+    for (unsigned i = 0; i < 7; i++) {
+        give_slots(members, i, 7);
+    }
+    orr_members_watch_seats(members);
+    T_TRUE(orr_members_agree(members, is_among, &(unsigned){0x0f}));
+
+    give_slots(members, 0, 0);
+    give_slots(members, 1, 0);
+    give_slots(members, 0, 7);
+    give_slots(members, 1, 7);
+
+    T_TRUE(!orr_members_agree(members, is_among, &(unsigned){0x0f}));
+    T_TRUE(orr_members_agree(members, is_among, &(unsigned){0x1e}));
+    orr_members_free(members);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_vote_that_returns_is_new),
     TEST(test_the_forgotten_count_until_a_majority_knows),
     TEST(test_a_majority_goes_on_without_the_forgotten),
     TEST(test_whoever_comes_later_is_told_of_new_votes),

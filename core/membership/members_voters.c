@@ -14,6 +14,9 @@
  * when such a majority has known it for as long as leases last. Who knows the same as this
  * node (by its digests) and says that it is settled has found that out for both.
  *
+ * A shard that loses its vote and gets it back is a new voter, even if the first change is not
+ * settled here. Other nodes may have settled it, and count their majority without that shard.
+ *
  * Source: Ongaro, "Consensus: Bridging Theory and Practice", section 4.3 (joint consensus);
  * departure: there is no leader, so nothing orders the changes. Those that were settled are in
  * order all the same, as two majorities share a voter that knew one of them first: Aguilera,
@@ -85,7 +88,7 @@ orr_members_vote_begins(OrrMembers *members, const OrrId *id, const OrrMember *h
 {
     uint32_t at = find_departed(members, id);
     bool before = at < members->departed_count && members->departed[at].before;
-    bool fresh = notes_new_voters(members) && !before &&
+    bool fresh = notes_new_voters(members) && !(before && all_vote(members)) &&
                  (members->seats_watched || (holder != NULL && holder->probe.new_voter));
 
     if (at < members->departed_count) {
