@@ -39,12 +39,22 @@ majority_answered(const OrrDetector *detector, OrrTime since_ns)
 {
     const OrrMembers *members = detector->context->members;
     uint32_t majority = orr_members_majority(members);
+    uint32_t electors = orr_members_electors(members);
     uint32_t count = 0;
 
     for (size_t i = 0; i < members->voters && count < majority; i++) {
         const OrrMember *voter = members->grants[i].voter;
 
         count += voter == members->self || voter->probe.answered >= since_ns;
+    }
+    if (count < orr_members_majority_now(members)) {
+        return false;
+    }
+    /* While the voters change, `majority` is one of the previous voters, too. */
+    for (uint32_t i = electors - members->departed_count; i < electors; i++) {
+        const OrrMember *voter = orr_members_elector(members, i).member;
+
+        count += voter != NULL && (voter == members->self || voter->probe.answered >= since_ns);
     }
     return count >= majority;
 }
