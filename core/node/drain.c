@@ -52,6 +52,7 @@ orr_node_share_out(OrrNode *node, const OrrShard *from, OrrEffects *out)
     g_autoptr(OrrPlan) plan = NULL;
     uint32_t share = ORR_SLOT_COUNT;
     uint32_t most = 0;
+    bool inherited = from != orr_node_self(node)->shard;
 
     do { /* Shards above the share keep their slots, so they take no part. */
         most = share;
@@ -70,8 +71,11 @@ orr_node_share_out(OrrNode *node, const OrrShard *from, OrrEffects *out)
             g_array_append_val(claims, claim);
         }
     }
-    return orr_node_propose_all(node, claims, ORR_CLAIM_NEW_EPOCH, ORR_NO_RECEIPT, out) !=
-           ORR_REFUSED;
+    if (inherited) {
+        (void)orr_election_new_epoch(node->election); /* skips the version of a last gift */
+    }
+    return orr_node_propose_all(node, claims, inherited ? ORR_CLAIM_NEW_EPOCH : 0,
+                                ORR_NO_RECEIPT, out) != ORR_REFUSED;
 }
 
 static void
@@ -133,7 +137,7 @@ ask_back(OrrNode *node, const OrrSlotsRecord *part, uint64_t version, GArray *cl
     if (orr_id_equal(&part->shard, &own->id)) {
         return true;
     }
-    if (orr_id_is_none(&part->shard) || orr_node_lease_is_over(node, &part->shard) ||
+    if (orr_id_is_none(&part->shard) || orr_node_dies_without_heirs(node, &part->shard) ||
         ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
         OrrSlotsRecord claim = {own->id, version, part->range};
 
@@ -176,6 +180,30 @@ take_back(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* An owner and its heir that were both away have lost the same slots. If the one that gives
+ * them back went on asking, they would pass the slots to and fro. */
+static void
+stop_wanting(OrrDrain *drain, OrrSlotRange given)
+{
+    for (size_t i = drain->count; i-- > 0;) {
+        OrrSlotRange range = drain->ranges[i];
+
+        if (range.last < given.first || range.first > given.last) {
+            continue;
+        }
+        drain->ranges[i] = drain->ranges[--drain->count];
+        if (range.first < given.first) {
+            drain->ranges[drain->count++] =
+                (OrrSlotRange){range.first, (uint16_t)(given.first - 1)};
+        }
+        if (range.last > given.last && drain->count < ORR_DRAINED_RANGES_MAX) {
+            drain->ranges[drain->count++] =
+                (OrrSlotRange){(uint16_t)(given.last + 1), range.last};
+        }
+    }
+    drain->returning &= drain->count > 0;
+}
+
 void
 orr_node_give_back(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
@@ -192,13 +220,15 @@ orr_node_give_back(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
     context->current_epoch = MAX(context->current_epoch, move->version);
     while (orr_slotmap_next(context->slotmap, &cursor, (uint16_t)last, &part) == ORR_OK) {
         OrrSlotsRecord claim = {peer->shard->id, 0, part.range};
+        OrrSlotView view = orr_slotmap_get(context->slotmap, part.range.first);
 
-        if (orr_id_equal(&part.shard, &own->id)) {
+        if (orr_id_equal(&part.shard, &own->id) && !orr_node_awaits_heritage(node, &view)) {
+            stop_wanting(&node->drain, part.range);
             g_array_append_val(claims, claim);
         }
     }
     /* the peer asks again until its map shows the slots */
-    (void)orr_node_propose_all(node, claims, ORR_CLAIM_NEW_EPOCH, ORR_NO_RECEIPT, out);
+    (void)orr_node_propose_all(node, claims, 0, ORR_NO_RECEIPT, out);
 }
 
 void
@@ -210,7 +240,7 @@ orr_node_drain_time(OrrNode *node, OrrEffects *out)
         !orr_node_is_primary(node)) {
         return;
     }
-    if (self->probe.slow && self->shard->slot_count > 0 &&
+    if (self->probe.slow && self->shard->slot_count > 0 && node->heirs.version == 0 &&
         (node->drain.count == 0 || node->drain.returning)) {
         drain(node, out);
     } else if (!self->probe.slow && node->drain.count > 0 && orr_node_leads(node)) {

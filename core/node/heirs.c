@@ -13,6 +13,11 @@
  * when a majority knows whose they are: "Accord" in election/lease.h. Clients wait for that, as
  * a rule for a round trip.
  *
+ * An owner that is cut off may give slots away while its lease lasts. That gift must lose when
+ * the cut heals, because an heir serves the slots by then. So a gift raises the version by one
+ * and an inheritance by two or more, and a node passes on no slot before a majority knows that
+ * it has it.
+ *
  * When is the lease over? A voter that accuses the owner has not been answered by it for a node
  * timeout N, and stopped granting two heartbeats after the first unanswered probe; that one was
  * sent N less a heartbeat before the verdict, or earlier. So the last lease ends three
@@ -100,15 +105,9 @@ orr_node_note_dead_shards(OrrNode *node)
 }
 
 bool
-orr_node_lease_is_over(const OrrNode *node, const OrrId *shard_id)
+orr_node_dies_without_heirs(const OrrNode *node, const OrrId *shard)
 {
-    const OrrShard *shard = orr_members_shard(node->context.members, shard_id);
-
-    if (!orr_node_shard_is_dead(node, shard_id)) {
-        return false;
-    }
-    return !inherits(node) || shard == NULL || !is_dead(node, shard) ||
-           (shard->dead_since != 0 && due_at(node, shard) <= node->now.mono_ns);
+    return !inherits(node) && orr_node_shard_is_dead(node, shard);
 }
 
 /* Accord */

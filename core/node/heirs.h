@@ -28,8 +28,8 @@ void orr_node_expect_heritage(OrrNode *node, const OrrSlotsRecord *claim);
 void orr_node_settle_heritage(OrrNode *node);
 /* True while this shard's slot is not served, because a majority may not know of it. */
 bool orr_node_awaits_heritage(const OrrNode *node, const OrrSlotView *slot);
-/* Nobody of the shard lives, and its lease has ended. */
-bool orr_node_lease_is_over(const OrrNode *node, const OrrId *shard);
+/* True if no member of the shard lives, and no node will share out its slots. */
+bool orr_node_dies_without_heirs(const OrrNode *node, const OrrId *shard);
 /* This node's shard has lost slots by a claim that it heard. */
 void orr_node_note_heirs(OrrNode *node, const OrrSlotRange *range);
 
