@@ -182,6 +182,8 @@ orr_node_update_cluster_state(OrrNode *node, OrrEffects *out)
     bool ok;
     OrrTrace trace = orr_trace(ORR_TRACE_CLUSTER_STATE);
 
+    node->slots.majority_since =
+        majority ? MIN(node->slots.majority_since, node->now.mono_ns) : ORR_NEVER;
     node->slots.uncovered =
         orr_slotmap_uncovered(node->context.slotmap) + members->slots_unserved;
     ok = majority &&

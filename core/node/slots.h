@@ -11,6 +11,7 @@ typedef struct OrrSlotsState {
     bool changed;
     bool own_changed; /* of this node's shard: they go to disk */
     uint32_t uncovered;
+    OrrTime majority_since; /* a majority of the voters answers; ORR_NEVER: it does not */
     bool cluster_ok;
     bool state_traced;
 } OrrSlotsState;

@@ -9,6 +9,8 @@
  * know, to forget who. */
 #include "node/moves/move.h"
 
+#define REFUTE_HEARTBEATS 2
+
 typedef enum TakeVerdict {
     TAKE_YOURS,
     TAKE_HAS_KEYS,
@@ -25,6 +27,28 @@ orr_node_shard_is_dead(const OrrNode *node, const OrrId *shard)
 
         if (orr_id_equal(&member->shard->id, shard) && orr_member_counts(member) &&
             member->state == ORR_MEMBER_ALIVE) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* When a partition heals, each side brings verdicts about nodes that lived on the other side.
+ * Their keys would be lost with the slot. So this node must have found them silent itself, and
+ * have been in touch with the majority long enough to hear them refute. */
+static bool
+is_surely_dead(const OrrNode *node, const OrrId *shard_id)
+{
+    const OrrShard *shard = orr_members_shard(node->context.members, shard_id);
+    OrrTime since = node->now.mono_ns - REFUTE_HEARTBEATS * orr_heartbeat_ns(&node->context);
+
+    if (!orr_node_shard_is_dead(node, shard_id)) {
+        return false;
+    }
+    for (const OrrMember *mate = shard != NULL ? shard->mates : NULL; mate != NULL;
+         mate = mate->next_mate) {
+        if (orr_member_counts(mate) && !orr_detector_process_dead(node->detector, mate) &&
+            (mate->probe.answered > since || node->slots.majority_since > since)) {
             return false;
         }
     }
@@ -55,7 +79,7 @@ ask_owner(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, open->slot);
     OrrMove move = {.slot = open->slot, .version = open->version};
 
-    if (orr_id_is_none(&view.shard) || orr_node_shard_is_dead(node, &view.shard)) {
+    if (orr_id_is_none(&view.shard) || is_surely_dead(node, &view.shard)) {
         /* take() repeats this until it is decided */
         (void)propose_own(node, open->slot, open->version, ORR_NO_RECEIPT, out);
     } else {
@@ -70,7 +94,7 @@ ask_giver(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, open->slot);
     OrrMove move = {.slot = open->slot, .version = view.version, .flags = ORR_TAKE_GIVEN};
 
-    if (orr_node_shard_is_dead(node, &open->peer)) {
+    if (is_surely_dead(node, &open->peer)) {
         orr_given_note(node, open,
                        orr_members_shard(node->context.members, &open->peer)->epoch);
     } else {
