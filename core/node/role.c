@@ -474,7 +474,12 @@ orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message, 
         return;
     }
     if (orr_node_is_primary(node)) {
-        if (message->type == ORR_MESSAGE_HANDOVER && orr_node_leads(node)) {
+        const OrrId *electors;
+
+        /* Until its electors know of its victory, a primary could not vote for its successor,
+         * and during a pause they would not learn of it. The replica asks again. */
+        if (message->type == ORR_MESSAGE_HANDOVER && orr_node_leads(node) &&
+            orr_election_electors(node->election, &electors) == 0) {
             node->role.paused_until =
                 node->now.mono_ns +
                 2 * orr_lease_length_at_least(&node->context, handover->lease_ms);
