@@ -141,6 +141,12 @@ sim_history_key_field(const SimHistory *history, uint32_t key, size_t *size)
     return key_at(history, key)->field;
 }
 
+bool
+sim_history_has_later_write(const SimHistory *history, uint32_t key, uint32_t number)
+{
+    return key_at(history, key)->next_number > number + 1;
+}
+
 void
 sim_history_expect_key(const SimHistory *history, uint32_t key)
 {

@@ -97,6 +97,8 @@ uint32_t sim_history_key_count(const SimHistory *history);
 const char *sim_history_key_text(const SimHistory *history, uint32_t key, size_t *size);
 const char *sim_history_key_field(const SimHistory *history, uint32_t key, size_t *size);
 uint16_t sim_history_key_slot(const SimHistory *history, uint32_t key);
+/* True if a write of the key has begun after the one with this number. */
+bool sim_history_has_later_write(const SimHistory *history, uint32_t key, uint32_t number);
 /* Fetches the record of the key into the cache. */
 void sim_history_expect_key(const SimHistory *history, uint32_t key);
 uint32_t sim_history_key_client(const SimHistory *history, uint32_t key);

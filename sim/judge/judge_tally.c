@@ -302,6 +302,7 @@ note_ttl(const SimWorld *world, const SimCall *call)
     } else if (call->number == 0 && call->done_ns < expires && call->expected != 0 &&
                !sim_history_removed(history, call->key) && !call->was_removed &&
                sim_history_acknowledged(history, call->key) == call->expected &&
+               !sim_history_has_later_write(history, call->key, call->expected) &&
                expires - call->done_ns > tally->ttl_error_ns && !may_be_lost(world, call)) {
         error = expires - call->done_ns;
     }
