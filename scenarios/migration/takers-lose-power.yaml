@@ -6,7 +6,7 @@ source: power cuts while slots move
 shows: keys that were synced long ago are lost by one power cut of a whole shard, in no ledger
 holds: the taker has them on its disk before the source deletes them
 seed: 1..100
-run: 15s
+run: 30s    # the tool may wait 8 s for an answer, and then still has to finish
 
 cluster:
   nodes: n1..n5
