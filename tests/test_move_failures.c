@@ -564,7 +564,35 @@ test_a_newcomer_takes_the_slot_of_somebody_forgotten(void)
     box_free(box);
 }
 
+/* A source loses power some time after a key has left, and returns with an old table of open
+ * slots. Its shard still sends clients after that key. */
+static void
+test_a_power_cut_closes_no_slot(void)
+{
+    for (OrrTime wait_ms = 0; wait_ms <= 2000; wait_ms += 250) {
+        Box *box = rig();
+
+        set_keys(box, 2);
+        open_slot(box);
+        T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), "+OK\r\n");
+        box_run(box, 3 * ORR_NS_PER_S);
+        open_slot(box);
+        T_STR_EQ(migrate(box, "{b}0"), "+OK\r\n");
+        box_run(box, wait_ms * ORR_NS_PER_MS);
+
+        box_cut_power(box, SOURCE);
+        box_boot(box, SOURCE);
+        box_run(box, 3 * ORR_NS_PER_S);
+
+        T_REQUIRE(box_owner(box, SLOT_NUMBER) >= 0);
+        T_STR_EQ(ask(box, (size_t)box_owner(box, SLOT_NUMBER), "SET {b}0 new"),
+                 "-ASK 3300 10.0.0.2:7000\r\n");
+        box_free(box);
+    }
+}
+
 static const Test tests[] = {
+    TEST(test_a_power_cut_closes_no_slot),
     TEST(test_what_was_given_away_stays_away),
     TEST(test_a_transfer_begins_anew_at_the_successor),
     TEST(test_a_replica_learns_of_slots_after_a_restart),

@@ -349,6 +349,11 @@ tell_mates(OrrNode *node, OrrEffects *out)
 
     moves->tell_at = ORR_NEVER;
     moves->members_seen = members->change;
+    /* After a power cut a replica may have newer data, and needs its own table for them. */
+    if (!node->role.ready || node->role.behind) {
+        moves->tell_at = node->now.mono_ns + ORR_MOVE_AGAIN;
+        return;
+    }
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];
 
