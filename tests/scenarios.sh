@@ -27,6 +27,16 @@ for file in $(git ls-files 'scenarios/*.yaml'); do
         { echo "--- $name"; tail -30 "$out"; } >&2
     fi
 done
+grep -v '^#' tests/seeds.txt | while read -r name numbers; do
+    for seed in $numbers; do
+        if timeout 600 "$orrery" run --seed "$seed" "scenarios/$name.yaml" >"$out" 2>&1; then
+            echo "ok scenario $name, seed $seed"
+        else
+            echo "bad scenario $name, seed $seed"
+            tail -30 "$out" >&2
+        fi
+    done
+done
 timeout 900 "$planted" naive --list >/dev/null 2>&1 || exit 0
 for file in $(git ls-files 'scenarios/*.yaml' | xargs grep -l '^naive:'); do
     # most bugs show in the first seeds; those that hide get the usual twenty
