@@ -373,7 +373,7 @@ test_a_vote_that_returns_is_new(void)
     for (unsigned i = 0; i < 7; i++) {
         give_slots(members, i, 7);
     }
-    orr_members_watch_seats(members);
+    members->seats_watched = true;
     T_TRUE(orr_members_agree(members, is_among, &(unsigned){0x0f}));
 
     give_slots(members, 0, 0);
