@@ -1,5 +1,5 @@
 project('orrery', 'c',
-  version: '0.1.0',
+  version: '0.3.0', # also in core/include/orrery/version.h
   license: 'MIT',
   meson_version: '>=1.0.0',
   # `lib` is where Debian's linker and pkg-config look; left alone meson takes lib64 without dpkg-dev
@@ -58,8 +58,7 @@ if get_option('simulator')
   gsl_dep = dependency('gsl', version: '>=2.7')
   subdir('sim')
   orrery_exe = executable('orrery', sim_main, dependencies: [sim_dep, sim_balance_dep, sim_top_dep, sim_plan_dep,
-    sim_rebalance_dep, sim_audit_dep],
-    c_args: '-DORR_VERSION="@0@"'.format(meson.project_version()), install: true)
+    sim_rebalance_dep, sim_audit_dep], install: true)
   # tells the program in this build directory where its scenarios are; not installed
   configure_file(output: 'orrery-sources', input: 'sim/command/sources.in',
     configuration: {'sources': meson.project_source_root()})

@@ -19,7 +19,8 @@ liborrery = both_libraries('orrery', core_sources,
   include_directories: [core_public_include, core_private_include],
   dependencies: [glib_dep, libm_dep, xxhash_dep],
   gnu_symbol_visibility: 'hidden',
-  version: '0.1.0', soversion: '0',
+  version: meson.project_version(),
+  soversion: '0.3', # the last release that changed the ABI
   install: true)
 
 orrery_dep = declare_dependency(include_directories: core_public_include,

@@ -1,5 +1,6 @@
 #include "conf.h"
 
+#include <orrery/version.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -54,7 +55,7 @@ answer_at_once(int argc, char **argv, LiveConfResult *result)
 
     *result = LIVE_CONF_DONE;
     if (argc >= 2 && (strcmp(argv[1], "--version") == 0 || strcmp(argv[1], "-V") == 0)) {
-        (void)printf("orreryd %s\n", ORR_VERSION);
+        (void)printf("orreryd %s\n", ORR_VERSION_STRING);
         return true;
     }
     if (argc >= 2 && (strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "-h") == 0)) {

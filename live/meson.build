@@ -40,7 +40,6 @@ live_lib = static_library('live',
   'seeds.c',
   'tls.c',
   'waits.c',
-  c_args: '-DORR_VERSION="@0@"'.format(meson.project_version()),
   dependencies: [orrery_dep, config_dep, glib_dep, uv_dep, uring_dep, ssl_dep])
 live_dep = declare_dependency(include_directories: include_directories('.'), link_with: live_lib,
   dependencies: [orrery_dep, config_dep, glib_dep, uv_dep, uring_dep, ssl_dep])

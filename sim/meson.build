@@ -19,7 +19,6 @@ subdir('audit')
 subdir('explore')
 
 sim_lib = static_library('sim', sim_sources,
-  c_args: '-DORR_VERSION="@0@"'.format(meson.project_version()),
   include_directories: [sim_include, core_private_include],
   dependencies: [config_dep, orrery_dep, glib_dep, gsl_dep, libm_dep, yaml_dep])
 sim_dep = declare_dependency(include_directories: sim_include, link_with: sim_lib,

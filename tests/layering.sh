@@ -30,7 +30,7 @@ while read -r symbol; do
 done < <(nm --defined-only "$library" 2>/dev/null | awk '$2 ~ /^[A-TV-Z]$/ {print $3}' | sort -u)
 while read -r symbol; do
     grep -qE '^orr_' <<<"$symbol" || complain "liborrery.so exports $symbol"
-done < <(nm -D --defined-only "$1"/core/liborrery.so.0.1.0 | awk '{print $3}' | grep -vE '^_(init|fini)$')
+done < <(nm -D --defined-only "$1"/core/liborrery.so | awk '{print $3}' | grep -vE '^_(init|fini)$')
 
 # Includes point one way.
 includes() { git grep -nE "$1" -- "$2" | grep -v '^tests/'; }

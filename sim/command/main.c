@@ -2,6 +2,7 @@
 #include <glib.h>
 #include <locale.h>
 #include <nearest.h>
+#include <orrery/version.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -163,7 +164,7 @@ main(int argc, char **argv)
         return SIM_EXIT_HELD;
     }
     if (strcmp(argv[1], "--version") == 0 || strcmp(argv[1], "-V") == 0) {
-        printf("orrery %s\n", ORR_VERSION);
+        printf("orrery %s\n", ORR_VERSION_STRING);
         return SIM_EXIT_HELD;
     }
     command = sim_command_find(argv[1]);

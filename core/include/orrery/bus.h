@@ -18,21 +18,21 @@
  * half of the XXH3-64 hash of header and body without the checksum itself. The tag is the
  * HMAC-SHA-256 of header and body. It exists if the flag ORR_BUS_SEALED is set, that is, if
  * the sender has a key (`bus-key`, settings.h). The tag proves that the sender has the key;
- * wire/replay.h detects repeated frames. orr_bus_decode() rejects a frame that is too short,
+ * the node detects repeated frames. orr_bus_decode() rejects a frame that is too short,
  * too long, damaged or of another version with ORR_MALFORMED.
  *
  * CONTROL frames (probes, gossip, reports, votes) fit into a datagram of ORR_CONTROL_FRAME_MAX
  * bytes. Replication uses the DATA lane.
  *
- * Extending the protocol. During an upgrade, nodes of different releases form one cluster. The
- * first release drops frames that have an unknown type, an unknown flag or extra bytes.
+ * Extending the protocol. During an upgrade, nodes of different releases form one cluster.
+ * Release 0.1.0 drops frames that have an unknown type, an unknown flag or extra bytes.
  * Therefore each node announces its capabilities in its probes, after all other facts
- * (ORR_FACT_CAPABILITIES, which the first release ignores). members.h stores them for each
+ * (ORR_FACT_CAPABILITIES, which 0.1.0 ignores). members.h stores them for each
  * member and incarnation. New protocol elements are sent only to members that can read them:
  *
  *   field         A new field of an existing message is encoded after the body. Add it to the
- *                 struct of the body below and to the table in wire/fields.c, and send the
- *                 message with orr_tell_member() of membership/tell.h. If the sender does not
+ *                 struct of the body below and to the codec's table of fields. The message
+ *                 carries it only to members that can read fields. If the sender does not
  *                 know the field, its value is 0; a receiver skips fields that it does not
  *                 know. All flags of OrrPulse are in use, so a new flag must be a field.
  *   message type  Needs a capability of its own: add ORR_CAN_..., and send the message only to
@@ -56,7 +56,7 @@ ORR_BEGIN_DECLS
 #define ORR_BUS_HEADER_SIZE 72u /* bytes */
 #define ORR_BUS_TAG_SIZE 32u    /* bytes */
 #define ORR_BUS_SEALED 1u       /* flag: a tag follows the body */
-#define ORR_BUS_FIELDS 2u       /* flag: the body ends with optional fields (wire/fields.c) */
+#define ORR_BUS_FIELDS 2u       /* flag: the body ends with optional fields */
 
 /* The capabilities that a node announces in its probes. Each has one bit, which is never
  * reused. */
@@ -131,7 +131,7 @@ typedef enum OrrMessageType {
     ORR_MESSAGE_PLAN_FETCH,   /* the sender has an older plan, and asks for the receiver's */
     ORR_MESSAGE_PLAN_REPORT,  /* the progress of one shard */
     ORR_MESSAGE_PLAN_HOURS,   /* from a primary to its replicas: its load by hour of the day */
-    /* Ranges of slots: node/moves/range.h. Only for members with ORR_CAN_MOVE_RANGES. */
+    /* Ranges of slots (ranges.h). Only for members with ORR_CAN_MOVE_RANGES. */
     ORR_MESSAGE_RANGE_REQUEST, /* from the target: send me these slots */
     ORR_MESSAGE_RANGE_BEGIN,   /* from the source: prepare for these slots */
     ORR_MESSAGE_RANGE_CHUNK,   /* from the source: records; without any, a probe */
@@ -232,7 +232,7 @@ typedef struct OrrFact {
         OrrDoubtRecord doubt;
         uint64_t capabilities;
         OrrClaimsRecord claims;
-        OrrBytes contact; /* encoded: wire/contact.h */
+        OrrBytes contact; /* encoded; only the node reads it */
     };
 } OrrFact;
 
@@ -269,16 +269,14 @@ ORR_API ORR_MUST_USE OrrStatus orr_fact_next(OrrBytes *rest, OrrFact *fact);
 /* earlier voters may not know yet that the sender is a voter */
 #define ORR_PULSE_NEW_VOTER 4u
 #define ORR_PULSE_FOUNDING 8u /* the sender is alone, or was until recently: context.h */
-/* With LEASE: the voters that elected the sender may have lost their votes since; see
- * election/lease.h. */
+/* With LEASE: the voters that elected the sender may have lost their votes since. */
 #define ORR_PULSE_ELECTED 16u
 #define ORR_PULSE_BLANK 32u       /* the sender knows no slot with an owner */
 #define ORR_PULSE_NO_FAILOVER 64u /* the sender never starts an election by itself */
 /* With LEASE: the sender requests the lease for the slots that `accord` describes. */
 #define ORR_PULSE_ACCORD 128u
 
-/* A primary asks the voters to agree to this before it serves new slots: election/lease.h,
- * "Accord". */
+/* A primary asks the voters to agree to this before it serves new slots. */
 typedef struct OrrAccord {
     uint64_t slots; /* digest of the slots of its shard: orr_slotmap_shard_digest() */
     OrrId giver;    /* the shard that owned some of them before, or none */
@@ -286,7 +284,7 @@ typedef struct OrrAccord {
     uint64_t giver_epoch;
 } OrrAccord;
 
-/* Whether the set of voters is changing, as the sender sees it: members_voters.c. */
+/* Whether the set of voters is changing, as the sender sees it. */
 typedef enum OrrVotersState {
     ORR_VOTERS_UNKNOWN = 0, /* the sender does not report it */
     ORR_VOTERS_SETTLED,
@@ -303,10 +301,10 @@ typedef struct OrrPulse {
     uint64_t members_digest;
     uint64_t slots_digest;
     int64_t cluster_ms;
-    /* optional field: jumps of its host's wall clock, see node/clock.h */
+    /* optional field: jumps of its host's wall clock */
     int64_t host_ahead_ms;
     /* The next three durations usually equal the node timeout. The last two differ from it for
-     * a while after an operator has changed it: election/lease.h. */
+     * a while after an operator has changed it. */
     uint32_t timeout_ms;
     uint32_t lease_ms;    /* the maximum length of the sender's leases */
     uint32_t patience_ms; /* how long the sender waits for a lease that it may not know about */
@@ -435,8 +433,8 @@ typedef struct OrrPublication {
     OrrBytes message;
 } OrrPublication;
 
-/* All messages that move slots or forward commands. The files that send them define the
- * content of `body`: core/node/moves/. */
+/* All messages that move slots or forward commands. The content of `body` is private to
+ * the node. */
 typedef struct OrrMove {
     uint64_t number;  /* of the transfer, the request, or the list of moving slots */
     uint64_t index;   /* of the chunk, or the last slot of a range */

@@ -4,7 +4,7 @@
  * others through this struct, so there is only one copy of each fact, such as the members, the
  * owners of slots and the epoch. To embed gossip, the detector or an election, begin with zeros
  * and set the fields from `settings` to `boot_ns`. For elections also keep the state of the
- * data up to date. docs/embedding.md has a whole program.
+ * data up to date.
  */
 #ifndef ORRERY_CONTEXT_H
 #define ORRERY_CONTEXT_H
@@ -19,8 +19,7 @@ ORR_BEGIN_DECLS
 typedef struct OrrGossip OrrGossip;
 
 /* The length of leases. Usually it is the node timeout. While an operator changes the node
- * timeout, nodes have different values, and these fields apply: "Changing the node timeout" in
- * election/lease.h. */
+ * timeout, nodes have different values, and these fields apply. */
 typedef struct OrrLeaseLength {
     OrrTime own_ns;       /* of this node's leases; 0: not determined yet */
     OrrTime longest_ns;   /* upper limit for the leases of all nodes */
@@ -48,8 +47,8 @@ typedef struct OrrContext {
     uint64_t current_epoch; /* the greatest epoch seen from any node; also on disk */
     int64_t cluster_ms;     /* the common clock of the cluster in this step; expiry uses it */
     bool clocks_differ;     /* the clock of a peer differs by more than ORR_CLOCK_STEP_MS */
-    /* The sum of the jumps of this host's wall clock, which the cluster clock did not follow:
-     * node/clock.h. */
+    /* The sum of the jumps of this host's wall clock, which the cluster clock did not follow.
+     */
     int64_t host_ahead_ms;
     int64_t wall_ahead_ms; /* clients see cluster_ms + wall_ahead_ms as the wall clock */
     bool walls_differ;     /* a peer reported jumps of its wall clock */

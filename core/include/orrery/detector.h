@@ -17,13 +17,13 @@
  * no majority of the voters has answered a primary for N, it reports this to all nodes that it
  * reaches, and they suspect it like those that do not reach it. So a majority can elect a
  * successor, and the primary itself may be part of that majority. It refutes the failure only
- * when a majority answers it again (quorum.c).
+ * when a majority answers it again.
  *
  * Elections. An election may send its own data with the probes: OrrProbeHooks. epoch-vote
  * requests and grants leases that way.
  *
  * Late messages. A link may hold messages back for minutes. Reports, vote requests and
- * hand-overs that were sent long ago, as far as the receiver can tell, are ignored (late.c).
+ * hand-overs that were sent long ago, as far as the receiver can tell, are ignored.
  *
  * Slow nodes. A node that answers probes in time may still be slow, because probes have their
  * own lane. In a cache with `slow_threshold_ns` set, the detector also sends ECHO messages on

@@ -27,7 +27,7 @@
  *     replica if they know it.
  *   - If two primaries have the same epoch, the one with newer data remains.
  *   - If a victory changes who has a vote, the winner needs its electors until they know of the
- *     victory, and does not vote before (election/lease.h, "Changes of voters").
+ *     victory, and does not vote before.
  *   - After TAKEOVER the new primary does not serve while the previous one may still do so.
  *   - With FORCE and a primary that is alive, the voters first ask it to step down.
  *

@@ -21,8 +21,8 @@
  * algorithms (ketama-libketama, ...); the functions here are for programs that store the
  * points themselves.
  *
- * Source: Jones, RJ/ketama, 2007, ketama.c; libmemcached 1.1.4, libmemcached/hosts.cc; npm
- * hashring 3.2, index.js. MD5: RFC 1321. Memory: none. Threads: any.
+ * Source: Jones, RJ/ketama, 2007; libmemcached 1.1.4; npm
+ * hashring 3.2. MD5: RFC 1321. Memory: none. Threads: any.
  */
 #ifndef ORRERY_KETAMA_H
 #define ORRERY_KETAMA_H

@@ -45,7 +45,7 @@ typedef struct OrrShard {
     OrrId id;
     OrrId primary;
     uint64_t epoch;
-    uint64_t kept; /* the latest epoch that is on this node's disk: node/bonds.c */
+    uint64_t kept; /* the latest epoch that is on this node's disk */
     /* Its members, ordered by id, with forgotten ones. Linked by `next_mate`. */
     struct OrrMember *mates;
     /* the epoch that is being written to disk */
@@ -53,9 +53,9 @@ typedef struct OrrShard {
     /* replication offset at which `epoch` began */
     uint64_t start_offset;
     uint32_t slot_count; /* set by orr_members_set_slot_count() */
-    uint32_t unserved;   /* of these slots, those without a working primary: members_tally.c */
-    bool can_vote;       /* it has slots and a primary: members_seats.c */
-    bool ownerless;      /* it has slots but no primary: members_tally.c */
+    uint32_t unserved;   /* of these slots, those without a working primary */
+    bool can_vote;       /* it has slots and a primary */
+    bool ownerless;      /* it has slots but no primary */
     bool seated;         /* its primary is a voter */
     /* The epoch in which the present primary became primary. The primary may take later epochs
      * without an election (BUMPEPOCH, or to settle a conflict with `twin`). Replicas with data
@@ -64,8 +64,7 @@ typedef struct OrrShard {
     OrrId twin; /* another node that claimed the shard in the same `epoch`; or none */
     /* the greatest replication offset that a member of the shard has reported */
     uint64_t filled;
-    /* With a cache: when all members of the shard were first found dead. 0: one is alive. See
-     * node/heirs.c. */
+    /* With a cache: when all members of the shard were first found dead. 0: one is alive. */
     OrrTime dead_since;
 } OrrShard;
 
@@ -86,7 +85,7 @@ typedef struct OrrProbe {
      * prevent that. 0: it did not agree. */
     uint64_t yielded;
     OrrTime probe_again; /* when to probe a refusing host again; or ORR_NEVER */
-    /* Used to recognise messages that were sent long ago: membership/late.c. Both are times of
+    /* Used to recognise messages that were sent long ago. Both are times of
      * probes that the member has answered. */
     OrrTime proving; /* at least a node timeout after `proven` */
     OrrTime proven; /* messages that were sent before the member received this probe are late */
@@ -116,9 +115,9 @@ typedef struct OrrProbe {
 
 typedef struct OrrMember {
     OrrId id;
-    uint8_t tally;        /* how it is counted in OrrMembers: members_tally.c */
-    bool watched;         /* it is in OrrMembers.watched: members_tally.c */
-    uint16_t place;       /* its index in OrrMembers.grants, or ORR_NO_VOTE: members_tally.c */
+    uint8_t tally;        /* how it is counted in OrrMembers */
+    bool watched;         /* it is in OrrMembers.watched */
+    uint16_t place;       /* its index in OrrMembers.grants, or ORR_NO_VOTE */
     OrrMemberState state; /* never SUSPECTED; probe.suspicion has this node's suspicion */
     OrrRole role;         /* as configured: WITNESS or not */
     OrrShard *shard;      /* never NULL */
@@ -229,19 +228,19 @@ typedef struct OrrMembers {
     uint32_t can_vote; /* shards with slots and a primary; may be more than `seat_count` */
     uint32_t seat_count;
     uint32_t seat_room;
-    OrrSeat *seats;     /* the shards whose primaries vote, ordered by rank: members_seats.c */
+    OrrSeat *seats;     /* the shards whose primaries vote, ordered by rank */
     bool seats_undated; /* votes have changed since the last call of orr_members_date_seats() */
     /* the number of `fresh` voters */
     uint32_t fresh_seats;
     uint32_t seats_change; /* grows with each change of the voters */
     /* Since when a majority of the voters knows the present voters. 0: it does not. */
     OrrTime firm_since;
-    OrrDeparted *departed; /* former voters that still count: members_voters.c */
+    OrrDeparted *departed; /* former voters that still count */
     uint32_t departed_count;
     uint32_t departed_room;
     uint32_t departed_before; /* of these, those with `before` */
     uint64_t departures;      /* grows with each change of `departed` */
-    /* `departures` when the list was last stored on disk: node/bonds.c */
+    /* `departures` when the list was last stored on disk */
     uint64_t departures_kept;
     /* true: new voters are `fresh`. false: this node is still learning who the voters are. See
      * orr_members_watch_seats(). */
@@ -386,7 +385,7 @@ ORR_API void orr_members_date_seats(OrrMembers *members, OrrTime now_ns);
  * that have just started may agree because both know very little. */
 ORR_API void orr_members_watch_seats(OrrMembers *members);
 
-/* Changes of the set of voters: members_voters.c. Until a change is settled, both the previous
+/* Changes of the set of voters. Until a change is settled, both the previous
  * and the present voters count. */
 typedef struct OrrElector {
     OrrMember *member; /* NULL: the voter is no longer a member, so it cannot agree */

@@ -14,6 +14,7 @@
 #include <orrery/detector.h>
 #include <orrery/dx.h>
 #include <orrery/effects.h>
+#include <orrery/election.h>
 #include <orrery/event.h>
 #include <orrery/gossip.h>
 #include <orrery/hlc.h>
@@ -51,5 +52,6 @@
 #include <orrery/statistics.h>
 #include <orrery/trace.h>
 #include <orrery/types.h>
+#include <orrery/version.h>
 
 #endif

@@ -9,7 +9,7 @@
  *
  * Every member stores the plan. The primary of each source shard moves its own slots, so no
  * node is needed for the others to go on. A command that changes the plan is answered when a
- * majority of the voters has the change on disk. docs/rebalancing.md lists the commands.
+ * majority of the voters has the change on disk. CLUSTER HELP lists the commands.
  *
  * Memory: lists of words are allocated. Threads: any; a node by one at a time.
  */

@@ -2,8 +2,7 @@
  * names.
  *
  * OrrSettings is a plain struct: fill it with orr_settings_default(), then change single
- * fields. The table in config/setting_table.c has the name, range and documentation of each
- * setting; hosts that read text use it.
+ * fields. `orreryd --help` gives the name and the meaning of each setting.
  */
 #ifndef ORRERY_SETTINGS_H
 #define ORRERY_SETTINGS_H

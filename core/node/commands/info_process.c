@@ -1,3 +1,5 @@
+#include <orrery/version.h>
+
 #include "node/clients/session.h"
 #include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
@@ -34,7 +36,7 @@ void
 orr_info_server(OrrInfo *info)
 {
     orr_info_text(info, "redis_version", info->node->config.settings.redis_version);
-    orr_info_text(info, "orrery_version", "0.1.0");
+    orr_info_text(info, "orrery_version", ORR_VERSION_STRING);
     orr_info_number(info, "redis_git_sha1", 0);
     orr_info_number(info, "redis_git_dirty", 0);
     orr_info_text(info, "redis_build_id", "orrery");
