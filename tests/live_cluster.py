@@ -1,5 +1,6 @@
 """A client of a cluster that follows what it is told, and what tests ask its nodes and redis-cli; for
 those in which slots move. Nodes are started by live_nodes.py, or by the test itself."""
+import binascii
 import functools
 import random
 import re
@@ -48,12 +49,7 @@ class Connection:
 
 
 def crc16(data):
-    crc = 0
-    for byte in data:
-        crc ^= byte << 8
-        for _ in range(8):
-            crc = (crc << 1 ^ 0x1021 if crc & 0x8000 else crc << 1) & 0xFFFF
-    return crc
+    return binascii.crc_hqx(data, 0)
 
 
 @functools.lru_cache(maxsize=None)
@@ -65,8 +61,9 @@ def slot_of(key):
 class Client:
     """Routes by what it was told; counts what it was told."""
 
-    def __init__(self, ports):
+    def __init__(self, ports, connect=Connection):
         self.ports = ports
+        self.connect = connect
         self.owner = {}
         self.connections = {}
         self.last = None  # the connection that gave the last answer
@@ -75,7 +72,7 @@ class Client:
 
     def connection(self, port):
         if port not in self.connections:
-            self.connections[port] = Connection(port)
+            self.connections[port] = self.connect(port)
         return self.connections[port]
 
     def run(self, key, *words, patience=15.0):

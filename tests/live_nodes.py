@@ -1,5 +1,6 @@
 """Nodes of orreryd on free ports, for tests in Python."""
 import os
+import random
 import socket
 import subprocess
 import threading
@@ -37,10 +38,12 @@ def reserve(name):
 
 
 def free_port():
-    while True:
-        port = 31000 + int.from_bytes(os.urandom(2), "little") % 1700
+    """ORR_TEST_PORTS=FIRST-LAST names another range for single ports."""
+    first, last = map(int, os.environ.get("ORR_TEST_PORTS", "31000-32699").split("-"))
+    for port in random.SystemRandom().sample(range(first, last + 1), last + 1 - first):
         if is_free(port) and reserve(port):
             return port
+    raise OSError(f"no port from {first} to {last} is free")
 
 
 def free_ports(count):
