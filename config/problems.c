@@ -3,6 +3,8 @@
 #include <glib.h>
 #include <string.h>
 
+#include "brief.h"
+
 typedef struct Problem {
     ConfigPlace place;
     char *message;
@@ -94,7 +96,7 @@ config_problems_add(ConfigProblems *problems, ConfigPlace place, const char *for
     va_start(arguments, format);
     message = g_strdup_vprintf(format, arguments);
     va_end(arguments);
-    problem.message = config_visible(message);
+    problem.message = config_brief(message);
     g_array_append_val(problems->problems, problem);
 }
 

@@ -1,5 +1,6 @@
 #include "conf.h"
 
+#include <input.h>
 #include <orrery/version.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -82,12 +83,8 @@ read_text(LiveConf *conf)
     char *text = NULL;
     gsize size = 0;
 
-    if (!g_file_get_contents(conf->path, &text, &size, &error)) {
-        return g_strdup(error->message);
-    }
-    if (size > LIVE_CONF_FILE_MAX) {
-        g_free(text);
-        return g_strdup_printf("%s is larger than %u bytes", conf->name, LIVE_CONF_FILE_MAX);
+    if (!config_read_file(conf->path, LIVE_CONF_FILE_MAX, &text, &size, &error)) {
+        return g_strdup_printf("%s: %s", conf->name, error->message);
     }
     g_free(conf->text);
     conf->text = text;

@@ -1,6 +1,7 @@
 /* conf_file.c - CONFIG REWRITE: what counts now becomes what the file says. */
 #include <errno.h>
 #include <fcntl.h>
+#include <input.h>
 #include <rewrite.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -214,7 +215,7 @@ live_conf_rewrite(LiveConf *conf)
         return g_strdup("ERR The server is running without a config file");
     }
     /* what somebody wrote into it meanwhile, comments above all, is not taken back */
-    if (g_file_get_contents(conf->path, &now, &size, NULL) && size <= LIVE_CONF_FILE_MAX) {
+    if (config_read_file(conf->path, LIVE_CONF_FILE_MAX, &now, &size, NULL)) {
         g_free(conf->text);
         conf->text = g_steal_pointer(&now);
         conf->text_size = size;

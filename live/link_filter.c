@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 #include <glib.h>
+#include <input.h>
 
 typedef struct Cut {
     OrrAddress peer;
@@ -62,7 +63,7 @@ live_link_filter_read(LiveLinkFilter *filter, char **why)
     g_auto(GStrv) lines = NULL;
     GArray *cuts = g_array_new(FALSE, TRUE, sizeof(Cut));
 
-    if (!g_file_get_contents(filter->path, &text, NULL, NULL)) {
+    if (!config_read_file(filter->path, CONFIG_INPUT_MAX, &text, NULL, NULL)) {
         text = g_strdup("");
     }
     lines = g_strsplit(text, "\n", -1);

@@ -1,6 +1,7 @@
 #include "options.h"
 
 #include <errno.h>
+#include <input.h>
 #include <nearest.h>
 #include <setting.h>
 #include <sys/random.h>
@@ -14,6 +15,7 @@
 #define PORT_MAX 65535u
 #define KEYS_MAX 256u
 #define BUS_KEY_SHORTEST 16u
+#define BUS_KEY_FILE_MAX 65536u /* bytes */
 
 typedef struct Reader {
     LiveOptions *options;
@@ -364,8 +366,8 @@ finish_bus_key(Reader *self)
                ORR_SECRET_SIZE);
         return;
     }
-    if (!g_file_get_contents(path, &text, &size, &error)) {
-        config_problems_add(self->problems, place, "%s", error->message);
+    if (!config_read_file(path, BUS_KEY_FILE_MAX, &text, &size, &error)) {
+        config_problems_add(self->problems, place, "%s: %s", path, error->message);
     } else if (strlen(text) != size) {
         config_problems_add(self->problems, place, "the key in `%s` holds a NUL byte", path);
     } else if (!config_setting_read(setting, g_strstrip(text), &value, &why)) {

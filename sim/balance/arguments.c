@@ -2,8 +2,10 @@
 
 #include "fault.h"
 #include "option.h"
+#include <brief.h>
 #include <math.h>
 #include <nearest.h>
+#include <problems.h>
 #include <stdio.h>
 
 const char *
@@ -21,12 +23,14 @@ int
 sim_arguments_fault(const char *command, GError *error)
 {
     int code = error->code;
+    g_autofree char *message = code == SIM_FAULT_DATA || code == SIM_FAULT_USAGE
+                                   ? config_brief(error->message)
+                                   : config_visible(error->message);
 
     if (code == SIM_FAULT_DATA) {
-        fprintf(stderr, "%s\n",
-                error->message); /* file:line:column first: editors jump there */
+        fprintf(stderr, "%s\n", message); /* file:line:column first: editors jump there */
     } else {
-        fprintf(stderr, "orrery %s: %s\n", command, error->message);
+        fprintf(stderr, "orrery %s: %s\n", command, message);
     }
     g_error_free(error);
     return code;

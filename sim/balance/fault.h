@@ -19,7 +19,10 @@ typedef enum SimFault {
 GQuark sim_fault_quark(void);
 
 /* Reads a whole file. Free with g_free(). A NUL follows the last byte, not counted in `size`.
- * A missing or forbidden file is NO_FILE, a failing one IO. */
+ * A missing or forbidden file is NO_FILE, a failing one IO, one above `limit` bytes DATA.
+ * A `path` of NULL is standard input. */
+char *sim_fault_read_up_to(const char *path, size_t limit, size_t *size, GError **error);
+/* The same with the limit CONFIG_INPUT_MAX. */
 char *sim_fault_read_file(const char *path, size_t *size, GError **error);
 /* The same for texts: without a byte-order mark, and UTF-8 also where the file is UTF-16. */
 char *sim_fault_read_text(const char *path, size_t *size, GError **error);

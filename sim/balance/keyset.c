@@ -3,6 +3,7 @@
 #include "fault.h"
 #include "keytable.h"
 #include <orrery/rng.h>
+#include <sys/stat.h>
 
 #define WORDS_FILE "/usr/share/dict/words"
 #define DPKG_STATUS_FILE "/var/lib/dpkg/status"
@@ -382,13 +383,25 @@ describe(const SimSheet *sheet, Format format, const SimKeyset *keyset)
         sheet->notes->str, sheet->path, FORMS[format], keyset->count, keyset->total, visible);
 }
 
+/* A regular file has an end, so it may be of any size. */
+static char *
+read_keys(const char *path, Format format, size_t *size, GError **error)
+{
+    struct stat status;
+    bool regular = stat(path, &status) == 0 && S_ISREG(status.st_mode);
+    char *bytes = sim_fault_read_up_to(
+        path, SIM_KEYSET_PIPE_MAX + (regular ? (size_t)status.st_size : 0), size, error);
+
+    return bytes == NULL || format == FORMAT_TRACE ? bytes
+                                                   : sim_sheet_decode(path, bytes, size, error);
+}
+
 static SimKeyset *
 load_file(const char *name, const char *path, Format format, GError **error)
 {
     static const char xz_magic[] = {(char)0xFD, '7', 'z', 'X', 'Z', 0};
     size_t size = 0;
-    g_autofree char *data = format == FORMAT_TRACE ? sim_fault_read_file(path, &size, error)
-                                                   : sim_fault_read_text(path, &size, error);
+    g_autofree char *data = read_keys(path, format, &size, error);
     g_autoptr(GString) notes = g_string_new(NULL);
     SimSheet sheet = {path, data, size, notes, error};
     SimKeyset *keyset;

@@ -34,6 +34,7 @@ typedef struct SimKeyset {
 } SimKeyset;
 
 #define SIM_KEYSET_SYNTHETIC_MAX 100000000u
+#define SIM_KEYSET_PIPE_MAX ((size_t)256 << 20) /* bytes from a pipe or a device */
 
 /* NULL and `error` (fault.h) where there is no such source or it has no keys. */
 SimKeyset *sim_keyset_load(const char *source, uint64_t seed, GError **error);

@@ -1,6 +1,7 @@
 #include "sheet.h"
 
 #include "fault.h"
+#include <brief.h>
 #include <string.h>
 
 #define SAMPLE_SIZE 4096u /* bytes by which an encoding or a heading is recognised */
@@ -111,7 +112,7 @@ sim_sheet_refuse(const SimSheet *sheet, size_t line, size_t column, const char *
     va_start(arguments, format);
     message = g_strdup_vprintf(format, arguments);
     va_end(arguments);
-    visible = config_visible(message);
+    visible = config_brief(message);
     g_set_error(sheet->error, SIM_FAULT, SIM_FAULT_DATA, "%s:%zu:%zu: %s", sheet->path, line,
                 column, visible);
     return false;
@@ -219,6 +220,48 @@ text_at(const GArray *cells, size_t index)
     return index < cells->len ? g_array_index(cells, SimCell, index).text : "";
 }
 
+/* Finds the separator of a row without a heading. Commas and blanks come last, because they
+ * also occur inside of numbers. */
+static char
+separator_of(Cursor row)
+{
+    const char *separators = "\t;|, ";
+    const char *best = strchr(separators, ' ');
+    bool quoted = false;
+
+    while (row.at < row.end && g_ascii_isspace(*row.at) && *row.at != '\n') {
+        row.at++;
+    }
+    for (; row.at < row.end && *row.at != '\n'; row.at++) {
+        const char *found = strchr(separators, *row.at);
+        bool pads =
+            *row.at == '\t' && (strchr(";|,", row.at[-1]) != NULL || row.at + 1 == row.end ||
+                                strchr("\r\n", row.at[1]) != NULL);
+
+        quoted ^= *row.at == '"';
+        if (!quoted && !pads && found != NULL && found < best) {
+            best = found;
+        }
+    }
+    return *best;
+}
+
+char **
+sim_sheet_split(const char *line)
+{
+    Cursor cursor = {.at = line, .end = line + strlen(line)};
+    g_autoptr(GArray) cells = NULL;
+    char **words;
+
+    cursor.separator = separator_of(cursor);
+    cells = take_row(&cursor);
+    words = g_new0(char *, cells->len + 1);
+    for (guint i = 0; i < cells->len; i++) {
+        words[i] = g_strdup(text_at(cells, i));
+    }
+    return words;
+}
+
 /* Headings */
 
 typedef struct Heading {
@@ -303,10 +346,18 @@ sim_sheet_count_columns(const SimSheet *sheet, SimColumnNames names)
     return find_heading(sheet, names).count;
 }
 
+bool
+sim_sheet_has_column(const SimSheet *sheet, SimColumnNames names, size_t index)
+{
+    Heading heading = find_heading(sheet, names);
+
+    return heading.count > 0 && heading.index[index] != NO_COLUMN;
+}
+
 static void
 note_left_out(const SimSheet *sheet, size_t line, const char *what, const char *text)
 {
-    g_autofree char *visible = config_visible(text);
+    g_autofree char *visible = config_brief(text);
 
     g_string_append_printf(sheet->notes, "%s:%zu: left out, %s: %s\n", sheet->path, line, what,
                            visible);
@@ -373,15 +424,24 @@ sim_sheet_read_rows(const SimSheet *sheet, SimColumnNames names, SimRowFunc take
 {
     Heading heading = find_heading(sheet, names);
     Cursor cursor = heading.start;
-    g_autoptr(GArray) titles = take_row(&cursor);
+    g_autoptr(GArray) titles =
+        heading.count > 0 ? take_row(&cursor) : g_array_new(FALSE, FALSE, sizeof(SimCell));
+    guint width = titles->len;
 
+    for (; heading.count == 0 && names[width] != NULL; width++) {
+        heading.index[width] = width;
+    }
     note_unused(sheet, &heading, names, titles);
     while (cursor.at < cursor.end) {
         size_t line = cursor.line;
-        g_autoptr(GArray) cells = take_row(&cursor);
+        g_autoptr(GArray) cells = NULL;
         SimCell wanted[SIM_SHEET_COLUMNS_MAX];
         const char *total;
 
+        if (heading.count == 0) {
+            cursor.separator = separator_of(cursor);
+        }
+        cells = take_row(&cursor);
         if (cursor.unclosed) {
             return sim_sheet_refuse(sheet, line, 1, "a quote is opened and never closed");
         }
@@ -393,11 +453,11 @@ sim_sheet_read_rows(const SimSheet *sheet, SimColumnNames names, SimRowFunc take
             note_left_out(sheet, line, "a row of sums", total);
             continue;
         }
-        if (cells->len > titles->len) {
+        if (cells->len > width) {
             return sim_sheet_refuse(
-                sheet, line, 1,
-                "%u cells below a heading of %u; put quotes around a cell with '%c' in it",
-                cells->len, titles->len, cursor.separator);
+                sheet, line, 1, "%u cells %s of %u; put quotes around a cell with '%c' in it",
+                cells->len, heading.count > 0 ? "below a heading" : "in a table", width,
+                cursor.separator);
         }
         for (size_t k = 0; names[k] != NULL; k++) {
             wanted[k] = heading.index[k] < cells->len
@@ -429,23 +489,25 @@ thousands_size(const char *text, bool by_points)
     return 0;
 }
 
-/* 1.5E+03 */
+/* 1.5E+03 or 1,5E+03 */
 static bool
-read_scientific(const char *text, uint32_t *number)
+read_scientific(const char *text, uint64_t max, uint64_t *number)
 {
+    g_autofree char *with_point = g_strdelimit(g_strdup(text), ",", '.');
     char *end;
-    double value = g_ascii_strtod(text, &end);
+    double value = g_ascii_strtod(with_point, &end);
 
     if (*end != '\0' || strpbrk(text, "eE") == NULL || strpbrk(text, "xX") != NULL ||
-        !(value >= 0 && value <= UINT32_MAX)) {
+        !(value >= 0 && value < 0x1p64)) {
         return false;
     }
-    *number = (uint32_t)value;
-    return *number >= value;
+    *number = (uint64_t)value;
+    return *number <= max && (double)*number >= value;
 }
 
 bool
-sim_sheet_number(const SimSheet *sheet, const SimCell *cell, const char *what, uint32_t *number)
+sim_sheet_large_number(const SimSheet *sheet, const SimCell *cell, const char *what,
+                       uint64_t max, uint64_t *number)
 {
     const char *at = cell->text + (cell->text[0] == '+');
     const char *point = strchr(at, '.');
@@ -454,20 +516,33 @@ sim_sheet_number(const SimSheet *sheet, const SimCell *cell, const char *what, u
     bool has_digits = g_ascii_isdigit(*at);
     uint64_t value = 0;
 
-    if (read_scientific(at, number)) {
+    if (read_scientific(at, max, number)) {
         return true;
     }
-    while (g_ascii_isdigit(*at) && value <= UINT32_MAX) {
+    while (g_ascii_isdigit(*at) && value <= (UINT64_MAX - (uint64_t)(*at - '0')) / 10) {
         value = value * 10 + (uint64_t)(*at++ - '0');
         at += value > 0 ? thousands_size(at, by_points) : 0;
     }
     if ((*at == '.' || *at == ',') && strlen(at + 1) != 3) {
         at += 1 + strspn(at + 1, "0");
     }
-    if (!has_digits || *at != '\0' || value > UINT32_MAX) {
+    if (!has_digits || *at != '\0' || value > max) {
         return sim_sheet_refuse(sheet, cell->line, cell->column,
-                                "%s '%s' is not a whole number of 0 to %u; write digits only",
-                                what, cell->text, UINT32_MAX);
+                                "%s '%s' is not a whole number of 0 to %" G_GUINT64_FORMAT
+                                "; write digits only",
+                                what, cell->text, max);
+    }
+    *number = value;
+    return true;
+}
+
+bool
+sim_sheet_number(const SimSheet *sheet, const SimCell *cell, const char *what, uint32_t *number)
+{
+    uint64_t value = 0;
+
+    if (!sim_sheet_large_number(sheet, cell, what, UINT32_MAX, &value)) {
+        return false;
     }
     *number = (uint32_t)value;
     return true;

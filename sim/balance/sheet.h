@@ -1,5 +1,5 @@
 /* sheet.h - texts and tables as editors and spreadsheets save them: the reader below node
- * files, key files and keys on standard input.
+ * files, key files, loads of slots and keys on standard input.
  *
  *     Cache servers, March            a title: left out, and named in the notes
  *     Host;Port;Weight;Owner          the heading gives the separator and the columns
@@ -16,7 +16,7 @@
 #include <stdint.h>
 #include <tree.h>
 
-#define SIM_SHEET_COLUMNS_MAX 4u /* that a caller can ask for */
+#define SIM_SHEET_COLUMNS_MAX 8u /* that a caller can ask for */
 #define SIM_SHEET_TITLES_MAX 10u /* lines before the heading */
 
 /* A text, and where its reader reports. */
@@ -55,13 +55,21 @@ bool sim_sheet_refuse(const SimSheet *sheet, size_t line, size_t column, const c
 size_t sim_sheet_rank(const char *names, const char *title);
 /* The number of wanted columns in the heading; 0 if there is no heading. */
 size_t sim_sheet_count_columns(const SimSheet *sheet, SimColumnNames names);
-/* Reads a sheet that has a heading. False: its error is set. */
+/* True if the heading has the wanted column number `index`. */
+bool sim_sheet_has_column(const SimSheet *sheet, SimColumnNames names, size_t index);
+/* The cells of one line, without empty ones at its end. Free with g_strfreev(). */
+char **sim_sheet_split(const char *line);
+/* Reads all rows. A sheet without a heading has its columns in the order of `names`.
+ * False: its error is set. */
 bool sim_sheet_read_rows(const SimSheet *sheet, SimColumnNames names, SimRowFunc take,
                          void *user);
 /* A whole number up to UINT32_MAX: 1234, 1,234, 1 234, 1234.00. `what` names it in the error.
  */
 bool sim_sheet_number(const SimSheet *sheet, const SimCell *cell, const char *what,
                       uint32_t *number);
+/* The same up to `max`. */
+bool sim_sheet_large_number(const SimSheet *sheet, const SimCell *cell, const char *what,
+                            uint64_t max, uint64_t *number);
 
 /* Reads YAML, or JSON with comments, and lends the root to `take`. False: the error is set. */
 bool sim_sheet_read_tree(const SimSheet *sheet,
