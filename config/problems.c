@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "brief.h"
+#include "secret.h"
 
 typedef struct Problem {
     ConfigPlace place;
@@ -154,11 +155,13 @@ compare_problems(gconstpointer a, gconstpointer b)
     return x->number < y->number ? -1 : 1;
 }
 
-/* The line without its end; NULL when the text has no such line. */
+/* The line without its end and its secrets; NULL when the text has no such line. */
 static char *
 line_of(const ConfigSource *source, unsigned line)
 {
     const char *begin = source->text;
+    const char *key = begin; /* of the entry that an indented line continues */
+    char *text;
 
     for (unsigned i = 1; i < line; i++) {
         begin = strchr(begin, '\n');
@@ -166,8 +169,14 @@ line_of(const ConfigSource *source, unsigned line)
             return NULL;
         }
         begin++;
+        key = g_ascii_isalpha(*begin) ? begin : key;
     }
-    return g_strndup(begin, strcspn(begin, "\r\n"));
+    text = g_strndup(begin, strcspn(begin, "\r\n"));
+    if (key != begin && config_names_secret(key)) {
+        config_hide(text + strspn(text, " \t"));
+    }
+    config_hide_secrets(text);
+    return text;
 }
 
 /* Left-to-right overrides and their relatives: text that is not what it seems. */

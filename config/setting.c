@@ -3,6 +3,7 @@
 #include <glib.h>
 #include <string.h>
 
+#include "boolean.h"
 #include "nearest.h"
 #include "quantity.h"
 #include "setting_table.h"
@@ -94,7 +95,7 @@ read_word(const ConfigSetting *setting, const char *text, int64_t *value, char *
     g_autofree char *words = NULL;
 
     for (size_t i = 0; setting->words[i] != NULL; i++) {
-        if (strcmp(setting->words[i], text) == 0) {
+        if (strcmp(config_yes_no(setting->words[i]), config_yes_no(text)) == 0) {
             *value = (int64_t)i;
             return true;
         }
@@ -110,11 +111,8 @@ read_word(const ConfigSetting *setting, const char *text, int64_t *value, char *
 static bool
 read_yes_no(const char *text, int64_t *value, char **why)
 {
-    static const char *const yes[] = {"yes", "true", "on", NULL};
-    static const char *const no[] = {"no", "false", "off", NULL};
-
-    *value = g_strv_contains(yes, text);
-    if (*value == 0 && !g_strv_contains(no, text)) {
+    *value = strcmp(config_yes_no(text), "yes") == 0;
+    if (*value == 0 && strcmp(config_yes_no(text), "no") != 0) {
         *why = g_strdup("is neither yes nor no");
         return false;
     }

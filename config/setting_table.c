@@ -51,6 +51,16 @@ static const char *const rdb_check_words[] = {"strict", "relaxed", NULL};
 static const char *const debug_words[] = {"no", "local", "yes", NULL};
 static const char *const endpoint_words[] = {"ip", "hostname", "unknown-endpoint", NULL};
 
+/* A passphrase may have spaces. CONFIG REWRITE must be able to write it as one line of YAML. */
+static const char *
+check_password(const char *text)
+{
+    return g_utf8_validate(text, -1, NULL) &&
+                   !g_regex_match_simple("[\\p{Cc}\\p{Cn}\\p{Zl}\\p{Zp}]", text, 0, 0)
+               ? NULL
+               : "has a control character in it, or is not UTF-8";
+}
+
 static const char *
 check_hostname(const char *text)
 {
@@ -241,9 +251,8 @@ const ConfigSetting config_setting_table[] = {
     {DURATION("forget", NULL, 0, forget_ns, 0, 365 * DAY), .group = "Membership",
      .doc = "Time for which a forgotten node cannot come back by itself"},
     {YES_NO("bus-extensions", NULL, bus_extensions), .group = "Membership", FIXED,
-     .doc =
-         "Use protocol features that the first release does not know, with nodes that support "
-         "them; `no` makes this node behave like the first release, to test upgrades"},
+     .doc = "Use protocol features that release 0.1.0 does not know, with nodes that support "
+            "them; `no` makes this node behave like release 0.1.0, to test upgrades"},
 
     {SIZE("backlog-size", "repl-backlog-size", backlog_size, 1024, TB), .group = "Replication",
      FIXED, .doc = "Bytes of recent writes that a primary keeps for partial resynchronisation"},
@@ -341,7 +350,8 @@ const ConfigSetting config_setting_table[] = {
      .group = "Clients",
      .doc = "Maximum number of keys that CLIENT TRACKING remembers; the oldest are invalidated "
             "first; 0: no limit"},
-    {SECRET("requirepass", "requirepass", requirepass), .group = "Clients",
+    {SECRET("requirepass", "requirepass", requirepass), .check = check_password,
+     .tidy = g_strdup, .group = "Clients",
      .doc = "Password that clients must send with AUTH before other commands; empty: none"},
 
     {COUNT("announce-port", "cluster-announce-port", announce_port, 0, UINT16_MAX),

@@ -63,6 +63,10 @@ answer_at_once(int argc, char **argv, LiveConfResult *result)
         live_options_help(stdout);
         return true;
     }
+    if (argc >= 2 && strcmp(argv[1], "--translate") == 0) {
+        *result = live_conf_translate(argc - 2, argv + 2);
+        return true;
+    }
     if (argc < 2 || strcmp(argv[1], "--explain") != 0) {
         return false;
     }

@@ -44,4 +44,7 @@ LiveLayers live_conf_layers(const LiveConf *conf, const GArray *pairs);
 void live_pairs_add(GArray *pairs, const char *name, const char *value);
 GArray *live_pairs_new(void);
 
+/* Runs `orreryd --translate`; `words` are the arguments after it. */
+LiveConfResult live_conf_translate(int count, char **words);
+
 #endif

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <input.h>
 #include <nearest.h>
+#include <secret.h>
 #include <setting.h>
 #include <sys/random.h>
 #include <tree.h>
@@ -206,8 +207,8 @@ static void
 end_key(Reader *self, const Arguments *arguments)
 {
     if (arguments->key != NULL && arguments->given == 0) {
-        config_problems_add(self->problems, arguments->key_place, "`--%s` wants a value",
-                            arguments->key);
+        config_problems_add(self->problems, arguments->key_place, "`--%.*s` wants a value",
+                            (int)strcspn(arguments->key, " "), arguments->key);
     }
 }
 
@@ -245,10 +246,32 @@ begin_key(Reader *self, Arguments *arguments, const char *word, ConfigPlace plac
     }
 }
 
+/* Joins the words for messages, with stars in place of secrets. */
+static char *
+show_arguments(char **words)
+{
+    g_auto(GStrv) shown = g_strdupv(words);
+    bool secret = false;
+
+    for (char **word = shown; *word != NULL; word++) {
+        char *value = *word;
+
+        if (g_str_has_prefix(*word, "--")) {
+            secret = config_names_secret(*word + 2);
+            value += strcspn(value, "= ");
+            value += *value != '\0';
+        }
+        if (secret) {
+            config_hide(value);
+        }
+    }
+    return g_strjoinv(" ", shown);
+}
+
 static void
 read_arguments(Reader *self, int count, char **words)
 {
-    g_autofree char *text = g_strjoinv(" ", words);
+    g_autofree char *text = show_arguments(words);
     Arguments arguments = {
         .source = config_problems_source(self->problems, "command line", text, strlen(text))};
     unsigned column = 1;

@@ -29,6 +29,7 @@ live_options_help(FILE *out)
 
     (void)fputs(
         "usage: orreryd [FILE.yaml] [--KEY VALUE...]...\n"
+        "       orreryd --translate redis.conf NEW.yaml\n"
         "       orreryd --explain [KEY] | --help | --version\n"
         "\n`orreryd --explain KEY` says more about a key, with its unit, range and default.\n",
         out);

@@ -1,9 +1,12 @@
 #include "options_redis.h"
 
 #include <rewrite.h>
+#include <secret.h>
 #include <setting.h>
 
 #include "options_key.h"
+
+#define NO_EFFECT "it has no effect here"
 
 /* Words that begin a line of redis.conf, and are no keys here. */
 static const struct {
@@ -89,27 +92,70 @@ is_redis_file(char **lines)
     return false;
 }
 
-/* Without the quotes that Redis takes around a word. */
+/* Removes the quotes around a word, and reads its escapes as Redis does. */
 static char *
 unquote(const char *value)
 {
+    static const char LETTERS[] = "nrtba";
     size_t size = strlen(value);
+    GString *text;
 
-    if (size >= 2 && value[0] == value[size - 1] && (value[0] == '"' || value[0] == '\'')) {
-        g_autofree char *inside = g_strndup(value + 1, size - 2);
-
-        return value[0] == '"' ? g_strcompress(inside) : g_steal_pointer(&inside);
+    if (size < 2 || value[0] != value[size - 1] || (value[0] != '"' && value[0] != '\'')) {
+        return g_strdup(value);
     }
-    return g_strdup(value);
+    text = g_string_new(NULL);
+    for (size_t i = 1; i + 1 < size; i++) {
+        char byte = value[i];
+
+        if (byte == '\\' && (value[0] == '"' || value[i + 1] == '\'')) {
+            byte = value[++i];
+            if (byte == 'x' && g_ascii_isxdigit(value[i + 1]) &&
+                g_ascii_isxdigit(value[i + 2])) {
+                int code = g_ascii_xdigit_value(value[i + 1]) * 16 +
+                           g_ascii_xdigit_value(value[i + 2]);
+
+                /* A NUL would cut a password short. Another control byte gets it refused. */
+                byte = (char)MAX(code, 1);
+                i += 2;
+            } else if (strchr(LETTERS, byte) != NULL) {
+                byte = "\n\r\t\b\a"[strchr(LETTERS, byte) - LETTERS];
+            }
+        }
+        g_string_append_c(text, byte);
+    }
+    return g_string_free(text, FALSE);
 }
 
-/* Of several addresses the first is taken, one that may be missing (-::1) too. */
+/* Redis ignores the case of words and units, so its 1GB is 1gb and not 10^9 bytes. */
 static char *
-first_address(const char *value)
+value_of(const char *key, const char *words)
 {
-    g_auto(GStrv) words = g_strsplit(value + (value[0] == '-'), " ", 2);
+    const ConfigSetting *setting = config_setting_find(key);
+    const LiveKey *row = live_key_find(key);
+    g_autofree char *value = unquote(words + (strcmp(key, "bind") == 0 && words[0] == '-'));
 
-    return g_strdup(words[0] == NULL ? "" : words[0]);
+    return (setting != NULL && setting->type != CONFIG_SETTING_TEXT) ||
+                   (row != NULL && row->words != NULL)
+               ? g_ascii_strdown(value, -1)
+               : g_steal_pointer(&value);
+}
+
+/* The value that the last of these lines gives to a key, or NULL. */
+static char *
+last_value(char **lines, const char *name)
+{
+    char *found = NULL;
+
+    for (; *lines != NULL; lines++) {
+        g_autofree char *key = NULL;
+        g_autofree char *value = NULL;
+
+        if (split_line(*lines, &key, &value) && strcmp(key, name) == 0) {
+            g_free(found);
+            found = value_of(key, value);
+        }
+    }
+    return found;
 }
 
 /* A redis.conf has a line for each class of clients, and a file here one for all. */
@@ -147,7 +193,7 @@ static char *
 translate(const char *key, const char *words, char **why)
 {
     const LiveKey *row = live_key_find(key);
-    g_autofree char *value = strcmp(key, "bind") == 0 ? first_address(words) : unquote(words);
+    g_autofree char *value = value_of(key, words);
     g_autofree char *text = NULL;
     g_autofree char *problem = NULL;
 
@@ -160,7 +206,7 @@ translate(const char *key, const char *words, char **why)
         return NULL;
     }
     if (row != NULL && row->unused != NULL) {
-        *why = g_strdup("it has no effect here");
+        *why = g_strdup(NO_EFFECT);
         return NULL;
     }
     if (is_so_anyway(key, value)) {
@@ -176,60 +222,178 @@ translate(const char *key, const char *words, char **why)
     return g_strdup_printf("%s: %s", key, text);
 }
 
-/* `limits`: those that are to be said, or empty if they have been. */
-static void
-tell(const ConfigSource *source, unsigned number, const char *line, char *limits,
-     ConfigProblems *problems)
+typedef struct Translator {
+    const ConfigSource *source;
+    ConfigProblems *problems;
+    char **lines;
+    GHashTable *last; /* for each key its last line, the one that counts in Redis */
+    char *limits;
+    bool has_password;
+    bool is_local;    /* the node would listen on loopback only */
+    bool checks_only; /* only lines that prevent the translation get a message */
+    GString *yaml;    /* NULL: each translation is a message */
+} Translator;
+
+/* Returns what the operator must do if the node would be less protected without this line.
+ * Otherwise returns NULL. */
+static const char *
+remedy_for(const Translator *self, const char *key, const char *words)
 {
-    ConfigPlace place = {source, number, 1, (unsigned)g_utf8_strlen(line, -1)};
+    g_autofree char *value = unquote(words);
+    bool guards = (strcmp(key, "aclfile") == 0 && value[0] != '\0') ||
+                  (strcmp(key, "user") == 0 &&
+                   !g_regex_match_simple("^default on .*\\bnopass\\b.* \\+@all$", value,
+                                         G_REGEX_RAW, 0)) ||
+                  (strcmp(key, "protected-mode") == 0 && !self->is_local);
+
+    if (strcmp(key, "include") == 0) {
+        return "replace it by the lines of that file";
+    }
+    if (strcmp(key, "requirepass") == 0 || (!is_known(key) && config_names_secret(key))) {
+        return "correct it";
+    }
+    return guards && !self->has_password ? "set `requirepass` in its place" : NULL;
+}
+
+/* Returns false if the line can be neither translated nor left out. */
+static bool
+take_line(const Translator *self, unsigned index)
+{
+    const char *line = self->lines[index];
+    ConfigPlace place = {self->source, index + 1, 1, (unsigned)g_utf8_strlen(line, -1)};
+    const char *intro = self->yaml == NULL ? "this is a line of a redis.conf; " : "";
+    const char *remedy = NULL;
     g_autofree char *key = NULL;
     g_autofree char *value = NULL;
     g_autofree char *text = NULL;
     g_autofree char *why = NULL;
 
     if (!split_line(line, &key, &value)) {
-        config_problems_add(problems, place,
-                            "this is a line of a redis.conf, and has no value: leave it out");
-        return;
+        config_problems_add(self->problems, place, "%sexpected a key, a space and a value",
+                            intro);
+        return false;
     }
-    if (strcmp(key, LIMITS) != 0 || is_so_anyway(key, value)) {
-        text = translate(key, value, &why);
-    } else if (limits[0] != '\0') {
-        text = translate(key, limits, &why);
-        limits[0] = '\0';
+    if (reason_of(key) == NULL && g_hash_table_lookup(self->last, key) != line) {
+        why = g_strdup("the last line with this key stands for all");
     } else {
-        why = g_strdup("the line for another class has it, too");
+        text = translate(
+            key, strcmp(key, LIMITS) == 0 && self->limits[0] != '\0' ? self->limits : value,
+            &why);
+        remedy = text == NULL ? remedy_for(self, key, value) : NULL;
+    }
+    if (self->checks_only && remedy == NULL) {
+        return true;
     }
     if (text == NULL) {
-        config_problems_add(problems, place, "this is a line of a redis.conf; leave it out: %s",
-                            why);
+        if (self->yaml != NULL && remedy == NULL) {
+            g_autofree char *note = g_strdup_printf("%s is left out: %s", key, why);
+            g_autofree char *escaped = g_strescape(note, "\"");
+
+            g_string_append_printf(self->yaml, "# %s\n", escaped);
+        }
+        if (self->yaml == NULL || strcmp(why, NO_EFFECT) != 0) {
+            const char *drop = self->yaml == NULL ? "leave it out" : "left out";
+
+            config_problems_add(self->problems, place, "%s%s: %s", intro,
+                                remedy != NULL ? remedy : drop, why);
+        }
+    } else if (self->yaml != NULL) {
+        g_string_append_printf(self->yaml, "%s\n", text);
+    } else if (config_names_secret(key)) {
+        config_problems_add(self->problems, place,
+                            "%sorreryd reads YAML: put a colon after `%s`", intro, key);
     } else {
-        config_problems_add(problems, place,
-                            "this is a line of a redis.conf; orreryd reads YAML: `%s`", text);
+        config_problems_add(self->problems, place, "%sorreryd reads YAML: `%s`", intro, text);
     }
+    return remedy == NULL;
+}
+
+static bool
+take_each(const Translator *self)
+{
+    bool complete = true;
+
+    for (unsigned i = 0; self->lines[i] != NULL; i++) {
+        if (self->lines[i][0] != '\0' && self->lines[i][0] != '#') {
+            complete &= take_line(self, i);
+        }
+    }
+    return complete;
+}
+
+static bool
+take_lines(const ConfigSource *source, char **lines, GString *yaml, ConfigProblems *problems)
+{
+    g_autoptr(GHashTable) last = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autofree char *limits = join_limits(lines);
+    g_autofree char *password = last_value(lines, "requirepass");
+    g_autofree char *bind = last_value(lines, "bind");
+    Translator self = {.source = source,
+                       .problems = problems,
+                       .lines = lines,
+                       .last = last,
+                       .limits = limits,
+                       .has_password = password != NULL && password[0] != '\0',
+                       .is_local = bind == NULL ||
+                                   g_regex_match_simple("^(-?(127\\.[0-9.]+|::1)( +|$))+$",
+                                                        bind, G_REGEX_RAW, 0),
+                       .checks_only = true,
+                       .yaml = yaml};
+
+    for (unsigned i = 0; lines[i] != NULL; i++) {
+        g_hash_table_insert(last, g_ascii_strdown(lines[i], (gssize)strcspn(lines[i], " \t")),
+                            lines[i]);
+    }
+    if (yaml != NULL && !take_each(&self)) {
+        return false;
+    }
+    self.checks_only = false;
+    return take_each(&self);
+}
+
+/* Returns NULL if the text is no redis.conf. */
+static char **
+lines_of(const ConfigSource *source)
+{
+    g_auto(GStrv) lines = NULL;
+
+    if (!g_utf8_validate(source->text, (gssize)source->size, NULL)) {
+        return NULL;
+    }
+    lines = g_strsplit(source->text + (g_str_has_prefix(source->text, "\xef\xbb\xbf") ? 3 : 0),
+                       "\n", -1);
+    for (unsigned i = 0; lines[i] != NULL; i++) {
+        g_strstrip(lines[i]);
+    }
+    return is_redis_file(lines) ? g_steal_pointer(&lines) : NULL;
 }
 
 bool
 live_options_refuse_redis(const ConfigSource *source, ConfigProblems *problems)
 {
-    g_autofree char *text = g_strndup(source->text, source->size);
-    g_auto(GStrv) lines = NULL;
-    g_autofree char *limits = NULL;
+    g_auto(GStrv) lines = lines_of(source);
 
-    if (!g_utf8_validate(text, -1, NULL)) {
-        return false;
+    if (lines != NULL) {
+        config_problems_add(problems, (ConfigPlace){.source = source},
+                            "`orreryd --translate %s NEW.yaml` writes this file as YAML",
+                            source->name);
+        (void)take_lines(source, lines, NULL, problems);
     }
-    lines = g_strsplit(text, "\n", -1);
-    if (!is_redis_file(lines)) {
-        return false; /* whatever it is, the reader of YAML says what is wrong with it */
-    }
-    limits = join_limits(lines);
-    for (unsigned i = 0; lines[i] != NULL; i++) {
-        char *line = g_strchomp(lines[i]);
+    return lines != NULL;
+}
 
-        if (line[0] != '\0' && line[strspn(line, " \t")] != '#') {
-            tell(source, i + 1, line, limits, problems);
-        }
+char *
+live_options_translate_redis(const ConfigSource *source, ConfigProblems *problems)
+{
+    g_auto(GStrv) lines = lines_of(source);
+    GString *yaml;
+
+    if (lines == NULL) {
+        config_problems_add(
+            problems, (ConfigPlace){.source = source},
+            "is no redis.conf: expected UTF-8 that begins with a setting like `port 6379`");
+        return NULL;
     }
-    return true;
+    yaml = g_string_new(NULL);
+    return g_string_free(yaml, !take_lines(source, lines, yaml, problems));
 }

@@ -1,4 +1,4 @@
-/* options_redis.h - a redis.conf, given where YAML is wanted. Private to options*.c. */
+/* options_redis.h - a redis.conf, given where YAML is wanted. */
 #ifndef LIVE_OPTIONS_REDIS_H
 #define LIVE_OPTIONS_REDIS_H
 
@@ -8,5 +8,9 @@
  * True, and a problem for each line with how it is written here, or why it is to be left out,
  * if the text is a redis.conf. */
 bool live_options_refuse_redis(const ConfigSource *source, ConfigProblems *problems);
+/* Returns the YAML for a redis.conf, owned by the caller, and adds a problem for each line that
+ * is left out. Returns NULL if a line cannot be read, or if the node would lose its protection.
+ */
+char *live_options_translate_redis(const ConfigSource *source, ConfigProblems *problems);
 
 #endif

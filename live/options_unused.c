@@ -1,6 +1,8 @@
 /* options_unused.c - names of Redis's settings that clients, tools and old files set, and that
  * have nothing to change here. They are taken, kept for CONFIG GET, and said to have no effect.
  */
+#include <boolean.h>
+
 #include <assert.h>
 
 #include "options_key.h"
@@ -165,6 +167,7 @@ live_take_unused(const LiveKey *key, LiveOptions *options, const char *word)
     char **value = &options->unused[key - table];
     bool yes_no = strcmp(key->unused, "yes") == 0 || strcmp(key->unused, "no") == 0;
 
+    word = yes_no ? config_yes_no(word) : word;
     if (yes_no && strcmp(word, "yes") != 0 && strcmp(word, "no") != 0 &&
         strcmp(key->name, "oom-score-adj") != 0) {
         return g_strdup("is neither yes nor no");

@@ -1,5 +1,6 @@
 /* options_value.c - how words become values of options, and back. */
 #include <arpa/inet.h>
+#include <boolean.h>
 #include <quantity.h>
 #include <setting.h>
 #include <stdlib.h>
@@ -142,7 +143,7 @@ live_take_word(const LiveKey *key, LiveOptions *options, const char *word)
         word = "info"; /* Redis's level between debug and notice */
     }
     for (unsigned i = 0; key->words[i] != NULL; i++) {
-        if (strcmp(key->words[i], word) == 0) {
+        if (strcmp(config_yes_no(key->words[i]), config_yes_no(word)) == 0) {
             *(unsigned *)field(key, options) = i;
             return NULL;
         }
@@ -159,9 +160,9 @@ live_show_word(const LiveKey *key, const LiveOptions *options)
 char *
 live_take_yes_no(const LiveKey *key, LiveOptions *options, const char *word)
 {
-    bool yes = strcmp(word, "yes") == 0 || strcmp(word, "true") == 0;
+    bool yes = strcmp(config_yes_no(word), "yes") == 0;
 
-    if (!yes && strcmp(word, "no") != 0 && strcmp(word, "false") != 0) {
+    if (!yes && strcmp(config_yes_no(word), "no") != 0) {
         return g_strdup("is neither yes nor no");
     }
     *(bool *)field(key, options) = yes;
@@ -179,7 +180,7 @@ char *
 live_take_only(const LiveKey *key, LiveOptions *options, const char *word)
 {
     (void)options;
-    if (g_strv_contains(key->words, word)) {
+    if (g_strv_contains(key->words, config_yes_no(word))) {
         return NULL;
     }
     g_autofree char *words = g_strjoinv(", ", (char **)(uintptr_t)key->words);

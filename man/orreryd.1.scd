@@ -8,6 +8,8 @@ orreryd - a cache node that speaks the Redis Cluster protocol
 
 *orreryd* [FILE.yaml] [--KEY VALUE...]...
 
+*orreryd* --translate redis.conf NEW.yaml
+
 *orreryd* --explain [KEY]
 
 *orreryd* --help | --version
@@ -28,14 +30,17 @@ Redis's name of a setting works if the meaning is the same, such as _cluster-nod
 number may stand without a unit, as in Redis (_cluster-node-timeout: 5000_), and sizes may be written _1gb_, _100mb_, _64kb_. With
 our names a number needs its unit (_5s_, _300ms_, _100MB_, _1GiB_).
 
-A configuration file in Redis's own format is refused, with a translation of each line. Settings of Redis that have no function here
-(_hz_, _hash-max-listpack-entries_, ...) are accepted and shown, and the log says that they have no effect. *orreryd* _redis.conf_
-explains each line of such a file: how to write it here, or why to leave it out.
+Settings of Redis that have no function here (_hz_, _hash-max-listpack-entries_, ...) are accepted and shown, and the log says that
+they have no effect. A configuration file has at most 1 MiB.
+
+A node does not start from a file in Redis's own format. *--translate* writes its settings into a new YAML file that only you can
+read, and names each line that it leaves out. It writes nothing if the file has an _include_ or a password that cannot be kept, or
+if only ACL users or _protected-mode_ keep strangers out: set _requirepass_ first.
 
 A list (_seeds_, _slots_, _client-output-buffer-limit_) is a YAML list, or one text with several words. On the command line it
 goes on until the next _--key_.
 
-Mistakes are reported with file, line, column, the line itself and the nearest known word.
+Mistakes are reported with file, line, column, the line itself and the nearest known word. Stars stand for passwords and keys.
 
 A cluster forms by itself if its nodes have the same _cluster_, each primary names its _slots_, and each node names some _seeds_.
 Without these settings nodes are empty and wait for *redis-cli --cluster create*.

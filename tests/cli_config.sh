@@ -66,4 +66,37 @@ sed -n 's/.*orreryd reads YAML: `\(.*\)`$/\1/p' "$work/said" >"$work/new.yaml"
 timeout 5 "$orreryd" "$work/new.yaml" --port 0 >"$work/out" 2>&1
 [ "$(grep -c '^[^ ].*:[0-9]*:[0-9]*: ' "$work/out")" -eq 1 ] && grep -q 'nobody could connect' "$work/out" ||
     bad "what is advised is refused: $(cat "$work/out")"
+
+# --translate writes a private file that a node accepts, and never replaces one.
+translate() { rm -f "$work/new.yaml"; "$orreryd" --translate "$1" "$work/new.yaml" >"$work/out" 2>&1; }
+{ grep -v ^include ../redis.lines; printf '%s\n' '  requirepass "horse b\xc3\xa4ttery \"#"' 'maxmemory 1GB'; } >"$work/redis.conf"
+translate "$work/redis.conf" || bad "--translate: $(cat "$work/out")"
+for line in 'requirepass: "horse bättery \"#"' 'maxmemory: 1gb'; do
+    grep -qxF "$line" "$work/new.yaml" || bad "the translation lacks $line"
+done
+[ "$(stat -c %a "$work/new.yaml")" = 600 ] || bad "others can read the translation"
+refuses 'nobody could connect' "$work/new.yaml" --port 0
+refuses 'File exists' --translate "$work/redis.conf" "$work/new.yaml"
+refuses 'usage: orreryd --translate' --translate "$work/redis.conf"
+
+# A line that protects the node is never dropped, and no message shows a secret.
+for line in 'requirepass "\x00horse"' 'requirepas horse' 'requirepass: horse' 'user default on >horse ~* +@all' \
+    'aclfile users.acl' 'include more.conf' $'bind 10.0.0.1\nprotected-mode yes'; do
+    printf 'port 0\n%s\n' "$line" >"$work/redis.conf"
+    ! translate "$work/redis.conf" && [ ! -e "$work/new.yaml" ] || bad "translated without $line"
+    "$orreryd" "$work/redis.conf" >>"$work/out" 2>&1
+    ! grep -E 'horse|leave it out' "$work/out" || bad "$line is shown, or advised away"
+done
+for text in 'requirepass "a horse"' 'masterauth horse' 'tls-key-file-pass horse' 'require-pass: horse' 'requirepass:horse' \
+    'requirepass: *horse' $'bus-key:\n  a horse' '{"prt": 1, "requirepass": "horse"}'; do
+    echo "$text" >"$work/secret"
+    ! "$orreryd" "$work/secret" --port 0 2>&1 | grep horse || bad "the secret of $text is shown"
+done
+refuses 'is not a port' --port x --requirepass 'a --horse' --bus-key=horse --masterauth a horse '--primaryauth horse'
+! grep horse "$work/out" || bad "a secret of the command line is shown"
+
+refuses 'nobody could connect' --port 0 --failover TRUE --tls-cluster False --appendonly True --activedefrag NO \
+    --tls-auth-clients false --appendfsync No
+refuses 'is larger than 65536 bytes' --bus-key-file /dev/zero
+"$orreryd" /dev/zero 2>&1 | grep -q 'is larger than 1048576 bytes' || bad "an endless file is not refused"
 exit $failed

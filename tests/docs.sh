@@ -20,7 +20,7 @@ for program in "$orrery" "$orreryd" ./dev; do
 done
 awk '/^  [a-z]/ { print $1 }' "$work/orrery" >"$work/commands"
 awk '/^  [a-z]/ { print $1 }' "$work/dev" >"$work/dev-commands"
-{ options_in <"$work/orreryd"; printf '%s\n' --explain --help --version; } | sort -u >"$work/orreryd-options"
+{ options_in <"$work/orreryd"; printf '%s\n' --explain --translate --help --version; } | sort -u >"$work/orreryd-options"
 echo --version >"$work/options"
 while read -r command; do
     "$orrery" help "$command" | options_in >"$work/options-$command"

@@ -254,7 +254,7 @@ test_settings_read_redis_forms(void)
     }
 }
 
-/* A password is kept as it is written, and one with spaces, or too long, is refused. */
+/* A password is kept as it is written, and one of two lines, or too long, is refused. */
 static void
 test_settings_keep_texts(void)
 {
@@ -271,7 +271,7 @@ test_settings_keep_texts(void)
     config_setting_apply(setting, value, &settings);
     T_STR_EQ(settings.requirepass, "secret");
     T_EQ(config_setting_get(setting, &settings), value);
-    T_FALSE(config_setting_read(setting, "two words", &value, &why));
+    T_FALSE(config_setting_read(setting, "two\nlines", &value, &why));
     g_clear_pointer(&why, g_free);
     T_FALSE(config_setting_read(setting, long_text, &value, &why));
     g_clear_pointer(&why, g_free);

@@ -1,2 +1,2 @@
-requirepass: "two words"
+requirepass: "two\nlines"
 bus-key: "a\tb"
