@@ -184,6 +184,7 @@ box_tests = [
   'enumeration',
   'machines',
   'voters',
+  'handover',
   'claims',
   'timeout',
   'clocks',

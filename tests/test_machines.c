@@ -49,6 +49,12 @@ ask_vote(Box *box, size_t candidate, size_t voter, uint64_t epoch, uint8_t flags
 {
     OrrMessage message = {.type = ORR_MESSAGE_VOTE_REQUEST};
 
+    if (flags == ORR_VOTE_CONSENT && candidate != 0) { /* the primary confirms it */
+        OrrMessage word = {.type = ORR_MESSAGE_VOTE,
+                           .vote = {.epoch = epoch, .verdict = ORR_VOTE_YIELDED}};
+
+        T_EQ(inject(box, 0, voter, &word), ORR_OK);
+    }
     message.vote_request.shard = box->nodes[candidate].config.shard;
     message.vote_request.epoch = epoch;
     message.vote_request.shard_epoch = 1;

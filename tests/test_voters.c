@@ -205,6 +205,76 @@ test_alone_with_a_part_of_the_slots(void)
     box_free(box);
 }
 
+/* The nodes in the mask of `context` hear of everything but elections. */
+static bool
+hide_elections(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    OrrBody body = orr_message_body(message->type);
+    OrrBytes facts = body == ORR_BODY_PULSE ? message->pulse.facts : message->facts;
+    OrrFact fact;
+
+    (void)from;
+    if ((*(const unsigned *)box->context >> to & 1u) == 0 ||
+        (body != ORR_BODY_PULSE && body != ORR_BODY_FACTS)) {
+        return true;
+    }
+    while (orr_fact_next(&facts, &fact) == ORR_OK) {
+        if (fact.kind == ORR_FACT_SHARD && fact.shard.epoch > 1) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void
+give_slot(Box *box, size_t from, size_t to, unsigned slot)
+{
+    char id[ORR_ID_HEX_SIZE + 1];
+    char line[100];
+
+    orr_id_format(&box->nodes[from].config.id, id);
+    g_snprintf(line, sizeof line, "CLUSTER SETSLOT %u IMPORTING %s", slot, id);
+    (void)box_command(box, to, line);
+    orr_id_format(&box->nodes[to].config.id, id);
+    g_snprintf(line, sizeof line, "CLUSTER SETSLOT %u MIGRATING %s", slot, id);
+    (void)box_command(box, from, line);
+    g_snprintf(line, sizeof line, "CLUSTER SETSLOT %u NODE %s", slot, id);
+    (void)box_command(box, to, line);
+    box_run(box, N / 20);
+}
+
+/* Two of five voters are cut off, and make two more. The other three replace the first. After
+ * the heal the news of the voters travels faster than that of the election. */
+static void
+test_new_voters_count_when_they_know_of_earlier_elections(void)
+{
+    unsigned minority = 1u << 0 | 1u << 4 | 1u << 5 | 1u << 6;
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.node_timeout_ns = N;
+    box = box_new(7, 1, &settings);
+    ((OrrSlotRange *)(uintptr_t)box->nodes[4].config.slots)->last = ORR_SLOT_COUNT - 1;
+    box->nodes[5].config.slot_range_count = box->nodes[6].config.slot_range_count = 0;
+    for (size_t i = 0; i < 8; i++) {
+        box_boot(box, i);
+    }
+    box_run(box, 3 * N);
+    part(box, minority);
+    give_slot(box, 4, 5, 16000);
+    give_slot(box, 4, 6, 16001);
+    box_run(box, 5 * N);
+    T_EQ(box_view(box, 0).voter_count, 7);
+    T_EQ(box_owner(box, 0), 7);
+
+    box->context = &minority;
+    box->on_frame = hide_elections;
+    box_heal(box);
+
+    T_EQ(instants_of_two(box, 6 * N), 0);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
     TEST(test_a_voter_falls_in_with_the_old_primary),
     TEST(test_a_voter_of_two_winners_hears_of_neither),
@@ -214,6 +284,7 @@ static const Test TESTS[] = {
     TEST(test_two_candidates_do_not_hold_each_other_up),
     TEST(test_voters_that_were_more_are_remembered),
     TEST(test_alone_with_a_part_of_the_slots),
+    TEST(test_new_voters_count_when_they_know_of_earlier_elections),
 };
 
 T_MAIN("voters", TESTS)

@@ -120,6 +120,15 @@ orr_election_new_epoch(OrrElection *election)
     return ++election->context->current_epoch;
 }
 
+bool
+orr_election_would_replace(const OrrMember *member, const OrrVoteRequest *request)
+{
+    const OrrShard *shard = member->shard;
+
+    return orr_member_is_primary(member) && orr_id_equal(&request->shard, &shard->id) &&
+           request->shard_epoch == shard->epoch && request->epoch > shard->epoch;
+}
+
 uint64_t
 orr_slots_version(const OrrSlotMap *map, const OrrSlotRange *range)
 {

@@ -273,8 +273,7 @@ has_own_vote(const EpochVote *self, OrrTime now_ns)
 {
     const OrrMembers *members = self->base.context->members;
     const OrrMember *owner = orr_members_primary_of(members, members->self->shard);
-    bool agreed = (self->flags & ORR_VOTE_CONSENT) != 0 ||
-                  (owner != NULL && owner->probe.yielded == self->epoch);
+    bool agreed = orr_epoch_vote_has_yielded(owner, self->epoch);
 
     return orr_members_is_voter(members, members->self) &&
            orr_epoch_vote_decide_lease(self, now_ns, members->self, agreed) == ORR_VOTE_GRANTED;
@@ -432,8 +431,11 @@ on_vote(EpochVote *self, OrrNow now, OrrMember *voter, const OrrVote *vote, OrrE
 
     context->current_epoch = MAX(context->current_epoch, vote->current_epoch);
     if (vote->verdict == ORR_VOTE_YIELDED) {
-        orr_lease_yield(voter, vote->epoch);
-        if (self->state == ASKING && vote->epoch == self->epoch) {
+        bool known = orr_epoch_vote_has_yielded(voter, vote->epoch);
+
+        orr_epoch_vote_on_yield(self, now, voter, vote->epoch, out);
+        if (!known && self->state == ASKING && vote->epoch == self->epoch &&
+            orr_members_is_voter(members, members->self)) {
             self->ask_again_at = now.mono_ns; /* it may be this node's own vote that waited */
         }
         return;

@@ -49,12 +49,20 @@ typedef struct EpochVote {
     OrrId denied;              /* the candidate that was refused last, and why: traced once */
     uint64_t denied_epoch;
     OrrVoteVerdict denied_verdict;
+    /* The latest request that waits for the owner to yield. Other candidates ask again. */
+    OrrVoteRequest deferred;
+    OrrId deferred_for;
 } EpochVote;
 
 extern const OrrLeaseKind orr_epoch_vote_leases;
 
 /* True when the shard's primary is failed, or gone. */
 bool orr_epoch_vote_primary_failed(const OrrMembers *members, const OrrShard *shard);
+/* True if the primary, which may be NULL, gives way to the winner of this epoch. */
+bool orr_epoch_vote_has_yielded(const OrrMember *primary, uint64_t epoch);
+/* The owner has said so. */
+void orr_epoch_vote_on_yield(EpochVote *self, OrrNow now, OrrMember *owner, uint64_t epoch,
+                             OrrEffects *out);
 /* Whether a promise or a boot stands in the way of a vote for the candidate. */
 OrrVoteVerdict orr_epoch_vote_decide_lease(const EpochVote *self, OrrTime now_ns,
                                            const OrrMember *candidate, bool agreed);

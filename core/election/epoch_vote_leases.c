@@ -85,7 +85,9 @@ resume(OrrElection *election, OrrTime now_ns, const OrrId *candidates, size_t ca
     for (size_t i = 0; i < candidate_count; i++) {
         OrrMember *candidate = orr_members_find(context->members, &candidates[i]);
 
-        if (candidate != NULL && !orr_member_is_primary(candidate)) {
+        if (candidate == NULL) { /* the promise may be for any shard */
+            leases_of(election)->bound_until = now_ns + context->lease_length.longest_ns;
+        } else if (!orr_member_is_primary(candidate)) {
             orr_lease_promise(leases_of(election), now_ns, candidate, election->vote_epoch,
                               context->lease_length.longest_ns);
         }

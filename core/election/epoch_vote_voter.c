@@ -43,15 +43,12 @@ orr_epoch_vote_decide_lease(const EpochVote *self, OrrTime now_ns, const OrrMemb
                                                        : ORR_VOTE_GRANTED;
 }
 
-/* The primary that this voter knows of said so to the candidate, or to this voter: see
- * ask_owner(). Not one that it has not heard of yet, or has not asked. */
-static bool
-is_agreed(const OrrShard *shard, const OrrMember *primary, const OrrVoteRequest *request)
+/* Only the primary's own word counts, and only until this voter grants it the next lease. The
+ * consent that a candidate reports may be older than that lease. */
+bool
+orr_epoch_vote_has_yielded(const OrrMember *primary, uint64_t epoch)
 {
-    if ((request->flags & ORR_VOTE_CONSENT) != 0) {
-        return request->shard_epoch == shard->epoch;
-    }
-    return primary != NULL && primary->probe.yielded == request->epoch;
+    return primary != NULL && primary->probe.yielded == epoch;
 }
 
 static OrrVoteVerdict
@@ -62,7 +59,7 @@ decide(const EpochVote *self, OrrTime now_ns, const OrrMember *candidate,
     const OrrMembers *members = context->members;
     const OrrShard *shard = candidate->shard;
     const OrrMember *primary = orr_members_primary_of(members, shard);
-    bool agreed = is_agreed(shard, primary, request);
+    bool agreed = orr_epoch_vote_has_yielded(primary, request->epoch);
 
     if (!orr_members_is_voter(members, members->self)) {
         return ORR_VOTE_DENIED_NOT_VOTER;
@@ -168,21 +165,80 @@ send_vote(EpochVote *self, OrrVoteVerdict verdict, const OrrMember *candidate,
     orr_tell_member(context->sender, out, candidate, &message);
 }
 
-/* An administrator forces a failover, or the owner says that no majority answers it, and only
- * its lease is in the way. No voter can go back on that, but the owner can. The candidate does
- * not hear it; this voter may. It stops serving for twice N, and an attempt lasts for N:
- * whoever votes in this epoch has granted the owner no lease that is longer than its pause. */
+/* A voter cannot take a lease back, but the owner can give it up. The voter asks it to if the
+ * candidate reports its consent, an administrator forces the failover, or the owner has said
+ * that no majority answers it. */
+static bool
+should_ask_owner(const EpochVote *self, OrrVoteVerdict verdict, const OrrMember *primary,
+                 const OrrVoteRequest *request)
+{
+    if (primary == NULL || primary == self->base.context->members->self ||
+        orr_epoch_vote_has_yielded(primary, request->epoch)) {
+        return false;
+    }
+    if ((request->flags & ORR_VOTE_CONSENT) != 0) {
+        return verdict == ORR_VOTE_DENIED_LEASE || verdict == ORR_VOTE_DENIED_JUST_BOOTED;
+    }
+    return verdict == ORR_VOTE_DENIED_LEASE &&
+           ((request->flags & ORR_VOTE_PASS_ON) != 0 ||
+            primary->probe.suspicion == ORR_SUSPICION_FENCED);
+}
+
 static void
-ask_owner(const EpochVote *self, const OrrMember *primary, const OrrVoteRequest *request,
-          OrrEffects *out)
+ask_owner(EpochVote *self, const OrrMember *primary, const OrrMember *candidate,
+          const OrrVoteRequest *request, OrrEffects *out)
 {
     OrrMessage message = {.type = ORR_MESSAGE_VOTE_REQUEST, .vote_request = *request};
 
     message.vote_request.flags = ORR_VOTE_PASSED_ON;
-    if (primary->probe.suspicion == ORR_SUSPICION_FENCED) {
+    if (primary->probe.suspicion == ORR_SUSPICION_FENCED &&
+        (request->flags & ORR_VOTE_CONSENT) == 0) {
         message.vote_request.flags |= ORR_VOTE_PASS_ON; /* unless a majority answers it again */
     }
     orr_tell_member(self->base.context->sender, out, primary, &message);
+    self->deferred = *request;
+    self->deferred_for = candidate->id;
+}
+
+/* The owner answers a candidate or a voter that it has stopped serving. */
+static void
+confirm_yield(const EpochVote *self, const OrrMember *asker, const OrrVoteRequest *request,
+              OrrEffects *out)
+{
+    const OrrContext *context = self->base.context;
+    OrrMember *me = context->members->self;
+    OrrMessage answer = {.type = ORR_MESSAGE_VOTE};
+    bool asked = (request->flags & (ORR_VOTE_CONSENT | ORR_VOTE_PASSED_ON)) != 0;
+
+    if (!orr_election_would_replace(me, request) ||
+        !(orr_epoch_vote_has_yielded(me, request->epoch) || (asked && context->yielding))) {
+        return;
+    }
+    orr_lease_yield(me, request->epoch);
+    answer.vote.shard = request->shard;
+    answer.vote.epoch = request->epoch;
+    answer.vote.verdict = ORR_VOTE_YIELDED;
+    answer.vote.current_epoch = context->current_epoch;
+    orr_tell_member(context->sender, out, asker, &answer);
+}
+
+void
+orr_epoch_vote_on_yield(EpochVote *self, OrrNow now, OrrMember *owner, uint64_t epoch,
+                        OrrEffects *out)
+{
+    OrrMember *candidate = orr_members_find(self->base.context->members, &self->deferred_for);
+    OrrVoteRequest request = self->deferred;
+
+    if (owner->probe.answered == 0) {
+        /* This voter may have restarted, and cannot tell the owner's present process yet. */
+        orr_detector_probe(self->base.detector, now.mono_ns, owner, out);
+        return;
+    }
+    orr_lease_yield(owner, epoch);
+    if (candidate != NULL && candidate->shard == owner->shard && request.epoch == epoch) {
+        self->deferred_for = ORR_ID_NONE;
+        orr_epoch_vote_on_request(self, now, candidate, &request, out);
+    }
 }
 
 static void
@@ -192,17 +248,18 @@ refuse(EpochVote *self, OrrVoteVerdict verdict, const OrrMember *candidate,
     const OrrMembers *members = self->base.context->members;
     const OrrMember *primary = orr_members_primary_of(members, candidate->shard);
 
+    if (should_ask_owner(self, verdict, primary, request)) {
+        ask_owner(self, primary, candidate, request, out);
+        if ((request->flags & ORR_VOTE_CONSENT) != 0) {
+            return; /* the vote follows the owner's answer */
+        }
+    }
     if (!orr_id_equal(&self->denied, &candidate->id) || self->denied_epoch != request->epoch ||
         self->denied_verdict != verdict) {
         self->denied = candidate->id;
         self->denied_epoch = request->epoch;
         self->denied_verdict = verdict;
         trace_vote(self, verdict, candidate, request, out);
-    }
-    if (verdict == ORR_VOTE_DENIED_LEASE && primary != NULL && primary != members->self &&
-        ((request->flags & ORR_VOTE_PASS_ON) != 0 ||
-         primary->probe.suspicion == ORR_SUSPICION_FENCED)) {
-        ask_owner(self, primary, request, out);
     }
     send_vote(self, verdict, candidate, request, out);
 }
@@ -217,10 +274,13 @@ orr_epoch_vote_on_request(EpochVote *self, OrrNow now, OrrMember *candidate,
                  self->base.told_epoch == request->epoch &&
                  orr_id_equal(&self->base.vote_for, &candidate->id);
     OrrEffects *held = out;
-    OrrMember *primary = orr_members_primary_of(context->members, candidate->shard);
 
     if ((request->flags & ORR_VOTE_WITHDRAWN) != 0) {
         orr_lease_release(candidate, request->epoch);
+        return;
+    }
+    confirm_yield(self, candidate, request, out);
+    if ((request->flags & ORR_VOTE_PASSED_ON) != 0) {
         return;
     }
     if (candidate->probe.suspicion == ORR_SUSPICION_SILENT &&
@@ -238,9 +298,6 @@ orr_epoch_vote_on_request(EpochVote *self, OrrNow now, OrrMember *candidate,
     self->base.vote_for = candidate->id;
     if (self->state == WAITING && candidate->shard == context->members->self->shard) {
         self->stand_at = MAX(self->stand_at, now.mono_ns + ORR_VOTE_COURTESY);
-    }
-    if (primary != NULL && is_agreed(candidate->shard, primary, request)) {
-        orr_lease_yield(primary, request->epoch);
     }
     if (!ORR_PLANTED(context->settings, VOTE_TWICE)) {
         orr_lease_promise(&self->leases, now.mono_ns, candidate, request->epoch,

@@ -10,6 +10,8 @@ extern const OrrElectionKind orr_election_epoch_vote;
 /* `propose` for kinds in which a node decides about its own proposals, at once. */
 void orr_election_decide_alone(OrrElection *election, OrrNow now, const OrrProposal *proposal,
                                OrrEffects *out);
+/* True if the member is the primary that the candidate of this request wants to replace. */
+bool orr_election_would_replace(const OrrMember *member, const OrrVoteRequest *request);
 /* The greatest version among these slots. */
 uint64_t orr_slots_version(const OrrSlotMap *map, const OrrSlotRange *range);
 

@@ -89,6 +89,9 @@ orr_lease_may_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *ow
         owner->state != ORR_MEMBER_ALIVE) {
         return false;
     }
+    if (now_ns < leases->bound_until) {
+        return false;
+    }
     if (probe->refused_since != 0) {
         return false; /* a vote may be given while its process seems dead: first it answers */
     }
@@ -357,11 +360,27 @@ count_will_do(const OrrLeases *leases, OrrTime now_ns, uint32_t voters)
            (voters > LEASE_MANY && (left > length / 8 || now_ns < leases->judged_at));
 }
 
+/* A primary that has voted for a successor is bound like every other voter, also after a
+ * restart. */
+static bool
+is_bound_by_vote(const OrrLeases *leases, OrrTime now_ns)
+{
+    const OrrMember *self = leases->context->members->self;
+
+    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != self && mate->probe.promised > self->shard->since &&
+            stands_in_the_way(leases, now_ns, mate, 0)) {
+            return true;
+        }
+    }
+    return now_ns < leases->bound_until;
+}
+
 /* The moment by which all whose word counts had been asked for what they have granted; or 0. */
 static OrrTime
 all_asked_at(OrrLeases *leases, OrrTime now_ns)
 {
-    OrrTime asked = majority_asked_at(leases, now_ns);
+    OrrTime asked = is_bound_by_vote(leases, now_ns) ? 0 : majority_asked_at(leases, now_ns);
     OrrTime electors_asked;
 
     if (leases->elector_count > 0 && now_ns >= leases->electors_until) {

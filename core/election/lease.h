@@ -52,9 +52,11 @@
  * serves the slots because of the move, and the receiving shard must ask the successor for
  * them.
  *
- * Planned failover. A primary that agrees to be replaced stops serving before it says so.
- * Nobody waits for its lease, so a planned failover is fast. A failover after a crash is as
- * fast if the host refuses connections.
+ * Planned failover. A primary that agrees to be replaced stops serving before it says so. Each
+ * voter asks the primary itself, because it may have restarted and got a new lease since it
+ * told the candidate. The answer counts until that voter grants it another lease, so a consent
+ * need not be on disk. Nobody waits for the lease, and a planned failover is fast. A failover
+ * after a crash is as fast if the host refuses connections.
  *
  * Changing the node timeout. An administrator can change N while nodes run, but reaches them
  * one after the other, and some perhaps never. Suspicions use the new N at once. Leases do
@@ -91,6 +93,7 @@ typedef struct OrrLeases {
     OrrTime elected_at;
     OrrTime electors_until;  /* the electors are not needed after this */
     OrrTime inherited_until; /* end of the leases that this vote's previous holder granted */
+    OrrTime bound_until;     /* end of a stored promise to a candidate that is not known */
     OrrId giver;             /* the shard from which the slots of the accord came */
     uint64_t giver_epoch;
     OrrTime *scratch; /* one for each voter */

@@ -15,6 +15,21 @@ orr_node_save_promises(OrrNode *node, const OrrId *candidate)
                                           PROMISES_MAX - 1);
 
     orr_persist_promises(node->persist, ids, 1 + others);
+    node->bonds.promised_at = node->now.mono_ns;
+}
+
+void
+orr_node_forget_promises(OrrNode *node, OrrEffects *out)
+{
+    OrrTime now_ns = node->now.mono_ns;
+    OrrId candidate;
+
+    if (now_ns - node->context.lease_length.longest_ns > node->bonds.promised_at &&
+        orr_election_promises(node->election, now_ns, &ORR_ID_NONE, &candidate, 1) == 0) {
+        node->bonds.promised_at = ORR_NEVER;
+        orr_persist_promises(node->persist, NULL, 0);
+        orr_persist_write(node->persist, node->now, out);
+    }
 }
 
 void
@@ -30,6 +45,7 @@ orr_node_restore_bonds(OrrNode *node, const OrrSavedState *saved)
     members->departures_kept = members->departures;
     members->voters_once = saved->voters;
     node->bonds.departures_saved = members->departures;
+    node->bonds.promised_at = saved->promises.size > 0 ? node->now.mono_ns : ORR_NEVER;
     node->bonds.voters_saved = saved->voters;
     node->bonds.new_voter_saved = saved->new_voter;
     node->bonds.electors_saved = saved->electors.size / sizeof(OrrId);

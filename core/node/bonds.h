@@ -14,7 +14,8 @@ typedef struct OrrBonds {
     size_t electors_saved;     /* what the disk says of who elected it; election.h */
     OrrTime own_length;        /* how long leases were, when it was written last */
     OrrTime longest_length;
-    bool writing; /* claims */
+    OrrTime promised_at; /* of the last promise on disk; ORR_NEVER: there is none */
+    bool writing;        /* claims */
     bool failed;
 } OrrBonds;
 
@@ -27,6 +28,8 @@ void orr_node_save_claims(OrrNode *node, bool in_time, OrrEffects *out);
 void orr_node_save_voters(OrrNode *node, bool in_time, OrrEffects *out);
 void orr_node_save_departures(OrrNode *node, bool in_time, OrrEffects *out);
 void orr_node_save_lease_length(OrrNode *node, bool in_time, OrrEffects *out);
+/* Removes promises that have ended from the disk, so that a restart does not renew them. */
+void orr_node_forget_promises(OrrNode *node, OrrEffects *out);
 /* Applies the node's settings to replication. */
 void orr_node_set_replication(OrrNode *node);
 

@@ -69,6 +69,7 @@ keep_house(OrrNode *node, OrrEffects *out)
     node->housekeeping_at = orr_node_next_round(node);
     orr_node_note_founding(node);
     orr_node_set_clock(node, out);
+    orr_node_forget_promises(node, out);
     orr_node_save_voters(node, true, out);
     orr_node_save_departures(node, true, out);
     orr_node_save_claims(node, true, out);

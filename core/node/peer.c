@@ -337,18 +337,6 @@ on_move(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *o
     }
 }
 
-/* The request is for the shard of this owner, which yields where the candidate asks for its
- * consent or has it: after a restart the owner has forgotten that, and would serve beside the
- * candidate that it votes for. An owner that no majority answers yields unasked. */
-static bool
-must_yield(const OrrNode *node, const OrrVoteRequest *request)
-{
-    return (request->flags & ORR_VOTE_PASS_ON) != 0 ||
-           orr_detector_lost_quorum(node->detector, node->now.mono_ns) ||
-           ((request->flags & ORR_VOTE_CONSENT) != 0 &&
-            node->role.paused_until <= node->now.mono_ns);
-}
-
 /* False: a replica of the first release would lose when fields expire. One that has just
  * restarted may be of another release than before, and asks again when it has said what it can.
  */
@@ -365,7 +353,7 @@ dispatch(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
          OrrEffects *out)
 {
     OrrTime now_ns = node->now.mono_ns;
-    OrrElectionInput input = {.message = message, .peer = peer};
+    OrrElectionInput input = {.type = ORR_ELECTION_VOTE, .message = message, .peer = peer};
 
     switch (orr_message_body(message->type)) {
     case ORR_BODY_PULSE:
@@ -389,22 +377,10 @@ dispatch(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
         orr_detector_on_report(node->detector, now_ns, peer, &message->report, out);
         break;
     case ORR_BODY_VOTE_REQUEST:
-        if ((message->vote_request.flags & ORR_VOTE_PASSED_ON) != 0) {
-            if ((message->vote_request.flags & ORR_VOTE_PASS_ON) == 0 ||
-                orr_detector_lost_quorum(node->detector, now_ns)) {
-                orr_node_yield(node, peer, &message->vote_request, out);
-            }
-            break;
-        }
-        if (must_yield(node, &message->vote_request)) {
-            orr_node_yield(node, peer, &message->vote_request, out);
-        }
-        input.type = ORR_ELECTION_VOTE_REQUEST;
-        orr_election_step(node->election, node->now, &input, out);
+        orr_node_on_vote_request(node, peer, message, out);
         break;
     case ORR_BODY_VOTE:
         (void)orr_node_take_facts(node, message->vote.facts, out);
-        input.type = ORR_ELECTION_VOTE;
         orr_election_step(node->election, node->now, &input, out);
         break;
     case ORR_BODY_HANDOVER:

@@ -4,6 +4,7 @@
  *        ^                                  ^                             |
  *        `---- a newer claim is heard ------+------- lease ran out -------'
  */
+#include "election/kinds.h"
 #include "membership/lease_length.h"
 #include "membership/tell.h"
 #include "node/internal.h"
@@ -502,25 +503,43 @@ orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message, 
     }
 }
 
-void
-orr_node_yield(OrrNode *node, const OrrMember *voter, const OrrVoteRequest *request,
-               OrrEffects *out)
+/* An owner yields to a request that reports its consent, also if it has restarted since. An
+ * owner that no majority answers yields to any request. */
+static bool
+must_yield(const OrrNode *node, const OrrVoteRequest *request)
 {
-    const OrrShard *shard = orr_node_self(node)->shard;
-    OrrMessage answer = {.type = ORR_MESSAGE_VOTE};
+    bool pass_on = (request->flags & ORR_VOTE_PASS_ON) != 0;
 
-    if (!orr_node_is_primary(node) || !orr_id_equal(&request->shard, &shard->id) ||
-        request->shard_epoch != shard->epoch || request->epoch <= shard->epoch) {
+    if (orr_detector_lost_quorum(node->detector, node->now.mono_ns)) {
+        return true;
+    }
+    if ((request->flags & ORR_VOTE_PASSED_ON) != 0) {
+        return !pass_on;
+    }
+    return pass_on || (request->flags & ORR_VOTE_CONSENT) != 0;
+}
+
+/* The pause outlasts the attempt and the leases that this owner has. */
+void
+orr_node_on_vote_request(OrrNode *node, OrrMember *peer, const OrrMessage *message,
+                         OrrEffects *out)
+{
+    const OrrMember *self = orr_node_self(node);
+    const OrrVoteRequest *request = &message->vote_request;
+    OrrElectionInput input = {
+        .type = ORR_ELECTION_VOTE_REQUEST, .message = message, .peer = peer};
+    OrrTime now_ns = node->now.mono_ns;
+
+    if (orr_election_would_replace(self, request) && must_yield(node, request)) {
+        if (self->probe.yielded != request->epoch || node->role.paused_until <= now_ns) {
+            node->role.paused_until =
+                now_ns + 2 * orr_lease_length_at_least(&node->context, request->lease_ms);
+        }
+        orr_election_yield(node->election, request->epoch);
+    } else if ((request->flags & ORR_VOTE_PASSED_ON) != 0) {
         return;
     }
-    node->role.paused_until =
-        node->now.mono_ns + 2 * orr_lease_length_at_least(&node->context, request->lease_ms);
-    orr_election_yield(node->election, request->epoch);
-    answer.vote.shard = request->shard;
-    answer.vote.epoch = request->epoch;
-    answer.vote.verdict = ORR_VOTE_YIELDED;
-    answer.vote.current_epoch = node->context.current_epoch;
-    orr_tell_member(&node->sender, out, voter, &answer);
+    orr_election_step(node->election, node->now, &input, out);
 }
 
 /* Again and again: a datagram may be lost, and an owner that asks for its own lease anew, as

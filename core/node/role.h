@@ -74,9 +74,9 @@ bool orr_node_is_part_of_more(const OrrNode *node);
 void orr_node_forget_role(OrrNode *node, OrrEffects *out);
 void orr_node_on_won(void *owner, OrrNow now, uint64_t epoch, OrrTime until, OrrEffects *out);
 void orr_node_on_collision(OrrNode *node, const OrrShardRecord *record, OrrEffects *out);
-/* A voter asks this primary to give way to a replica of its own that it may not hear. */
-void orr_node_yield(OrrNode *node, const OrrMember *voter, const OrrVoteRequest *request,
-                    OrrEffects *out);
+/* A candidate asks for a vote, or a voter asks this primary to give way to the candidate. */
+void orr_node_on_vote_request(OrrNode *node, OrrMember *peer, const OrrMessage *message,
+                              OrrEffects *out);
 void orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message,
                           OrrEffects *out);
 /* A replica's administrator wants it to be primary. ORR_OK or ORR_REFUSED. */

@@ -1,0 +1,145 @@
+/* Planned hand-overs that are interrupted: never two owners, and soon one. */
+#include "box.h"
+#include "check.h"
+
+#define N ORR_NS_PER_S
+#define STEP (ORR_NS_PER_MS / 4)
+
+static Box *
+formed(size_t primaries, size_t replicas)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.node_timeout_ns = N;
+    box = box_new(primaries, replicas, &settings);
+    box_boot_all(box);
+    box_run(box, 3 * N);
+    return box;
+}
+
+static bool
+run_until_traced(Box *box, const char *text)
+{
+    OrrTime end = box->now_ns + 5 * N;
+
+    while (box->now_ns < end && !box_traced(box, text)) {
+        box_run(box, STEP);
+    }
+    return box_traced(box, text);
+}
+
+/* Ends all faults after a while. The first slot never has two owners, and at last one. */
+static void
+finish_with_one_owner(Box *box)
+{
+    int instants_of_two = 0;
+
+    for (int i = 0; i < 300; i++) {
+        box_run(box, N / 100);
+        instants_of_two += box_owner(box, 0) == -2;
+    }
+    T_EQ(instants_of_two, 0);
+    box->on_frame = NULL;
+    box_heal(box);
+    box_run(box, 5 * N);
+    T_TRUE(box_owner(box, 0) >= 0);
+    box_free(box);
+}
+
+static void
+isolate(Box *box, size_t index)
+{
+    for (size_t i = 0; i < box->count; i++) {
+        box_cut(box, index, i, true);
+    }
+    box_run(box, N / 100); /* frames on their way still arrive */
+}
+
+static void
+restart(Box *box, size_t index)
+{
+    box_kill(box, index);
+    box_boot(box, index);
+}
+
+static bool
+lose_vote_requests(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    (void)box;
+    (void)from;
+    (void)to;
+    return message->type != ORR_MESSAGE_VOTE_REQUEST;
+}
+
+/* A primary consents, restarts, and gets a new lease. The voters hear of the consent only then,
+ * and it does not count against that lease. */
+static void
+test_consent_does_not_count_against_a_later_lease(void)
+{
+    Box *box = formed(3, 1);
+
+    box->on_frame = lose_vote_requests;
+    (void)box_command(box, 3, "CLUSTER FAILOVER");
+    T_TRUE(run_until_traced(box, "4 stood"));
+    restart(box, 0);
+    box_run(box, N / 2);
+    T_EQ(box_owner(box, 0), 0);
+
+    isolate(box, 0);
+    box->on_frame = NULL;
+
+    finish_with_one_owner(box);
+}
+
+/* The same without a restart: a second CLUSTER FAILOVER comes just before the pause for the
+ * first one ends. */
+static void
+test_consent_does_not_outlast_its_pause(void)
+{
+    Box *box = formed(3, 1);
+
+    box->on_frame = lose_vote_requests;
+    (void)box_command(box, 3, "CLUSTER FAILOVER");
+    box_run(box, 2 * N - N / 10);
+    (void)box_command(box, 3, "CLUSTER FAILOVER");
+    box_run(box, N / 2);
+
+    isolate(box, 0);
+    box->on_frame = NULL;
+
+    finish_with_one_owner(box);
+}
+
+/* A primary that has voted for its successor restarts while the successor stores its victory.
+ * The primary and the one voter that has heard nothing are no majority. */
+static void
+test_a_primary_is_bound_by_its_own_vote(void)
+{
+    for (int knows_members = 0; knows_members <= 1; knows_members++) {
+        Box *box = formed(3, 1);
+
+        box_cut(box, 3, 2, true);
+        box->nodes[3].disk_ns = N / 3;
+        (void)box_command(box, 3, "CLUSTER FAILOVER");
+        T_TRUE(run_until_traced(box, "1 voted 4"));
+        T_TRUE(run_until_traced(box, "2 voted 4"));
+
+        if (!knows_members) {
+            box_drop_file(box, 0, ORR_FILE_CONFIG);
+        }
+        restart(box, 0);
+        box_run(box, N * 3 / 10);
+
+        T_EQ(box_owner(box, 0), -1);
+        finish_with_one_owner(box);
+    }
+}
+
+static const Test TESTS[] = {
+    TEST(test_consent_does_not_count_against_a_later_lease),
+    TEST(test_consent_does_not_outlast_its_pause),
+    TEST(test_a_primary_is_bound_by_its_own_vote),
+};
+
+T_MAIN("handover", TESTS)
