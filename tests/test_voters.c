@@ -241,12 +241,14 @@ give_slot(Box *box, size_t from, size_t to, unsigned slot)
     g_snprintf(line, sizeof line, "CLUSTER SETSLOT %u NODE %s", slot, id);
     (void)box_command(box, to, line);
     box_run(box, N / 20);
+    box_kill(box, to); /* its disk says that its vote is new */
+    box_boot(box, to);
 }
 
 /* Two of five voters are cut off, and make two more. The other three replace the first. After
  * the heal the news of the voters travels faster than that of the election. */
 static void
-test_new_voters_count_when_they_know_of_earlier_elections(void)
+heal_with_new_voters(bool restarts, unsigned uninformed)
 {
     unsigned minority = 1u << 0 | 1u << 4 | 1u << 5 | 1u << 6;
     OrrSettings settings = orr_settings_default();
@@ -263,16 +265,29 @@ test_new_voters_count_when_they_know_of_earlier_elections(void)
     part(box, minority);
     give_slot(box, 4, 5, 16000);
     give_slot(box, 4, 6, 16001);
+    if (restarts) {
+        box_kill(box, 0);
+        box_boot(box, 0);
+    }
     box_run(box, 5 * N);
     T_EQ(box_view(box, 0).voter_count, 7);
     T_EQ(box_owner(box, 0), 7);
 
-    box->context = &minority;
+    box->context = &uninformed;
     box->on_frame = hide_elections;
     box_heal(box);
 
     T_EQ(instants_of_two(box, 6 * N), 0);
     box_free(box);
+}
+
+/* The old primary does not count on the new voters by its own judgement, nor after a restart
+ * by theirs. */
+static void
+test_new_voters_count_when_they_know_of_earlier_elections(void)
+{
+    heal_with_new_voters(false, 1u << 0 | 1u << 4 | 1u << 5 | 1u << 6);
+    heal_with_new_voters(true, 1u << 0);
 }
 
 static const Test TESTS[] = {

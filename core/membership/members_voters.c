@@ -14,6 +14,9 @@
  * when such a majority has known it for as long as leases last. Who knows the same as this
  * node (by its digests) and says that it is settled has found that out for both.
  *
+ * To know a change, a voter must know the same primaries, too. The previous voters may have
+ * elected one, and a majority of the present voters need not include any of them.
+ *
  * A shard that loses its vote and gets it back is a new voter, even if the first change is not
  * settled here. Other nodes may have settled it, and count their majority without that shard.
  *
@@ -292,9 +295,7 @@ void
 orr_members_note_knowing(OrrMembers *members, OrrMember *peer, bool same_members,
                          bool same_slots, bool settled)
 {
-    bool by_members = all_vote(members) || members->departed_count > 0;
-
-    if ((!by_members || same_members) && (all_vote(members) || same_slots)) {
+    if (same_members && (all_vote(members) || same_slots)) {
         peer->seats_known = members->seats_change;
     }
     if (settled && same_members && same_slots && !orr_members_is_settled(members)) {

@@ -264,8 +264,12 @@ note_what_it_knows(OrrDetector *detector, OrrMember *peer, const OrrPulse *pulse
     OrrMembers *members = detector->context->members;
     bool same_members = pulse->members_digest == orr_members_digest(members);
     bool same_slots = pulse->slots_digest == orr_slotmap_digest(detector->context->slotmap);
+    bool is_new = (pulse->flags & ORR_PULSE_NEW_VOTER) != 0;
 
-    orr_members_note_voter(members, peer, (pulse->flags & ORR_PULSE_NEW_VOTER) != 0);
+    /* A voter that is no longer new may have learned of elections since its last grant. */
+    if (is_new || same_members) {
+        orr_members_note_voter(members, peer, is_new);
+    }
     orr_members_note_knowing(members, peer, same_members, same_slots,
                              pulse->voters_state == ORR_VOTERS_SETTLED);
     detector->synced |= same_members && same_slots;
