@@ -13,7 +13,7 @@ floor_of() {
     clock | gate | persist | face | seal | identity | trace) echo 0 ;;
     commands_command_util) echo 1 ;; # helpers that read words and keys
     write | transit | large | expiry | evict | promise | emptied | copies | data | lww_*) echo 1 ;;
-    bonds | role | leave | slots | claims | facts | relief | meet | saved) echo 2 ;;
+    bonds | role | handover | leave | slots | claims | facts | relief | meet | saved) echo 2 ;;
     moves_forward*) echo 4 ;;
     moves_* | rebalance_* | map_plan | drain | heirs) echo 3 ;;
     clients_*) echo 4 ;;

@@ -13,7 +13,8 @@
  *   seal.c      whether a frame is by somebody who has the key, and new
  *   face.c      where and by what name others, and clients, find it
  *   facts.c     what a fact of a peer changes here
- *   role.c      primary or replica, serving or fenced; promotion, demotion, hand-over
+ *   role.c      primary or replica, serving or fenced; promotion, demotion
+ *   handover.c  a living primary gives its shard to a replica
  *   leave.c     a primary that leaves hands over first
  *   claims.c    proposes owners of slots, and obeys what is decided
  *   slots.c     applies claims to the slot map and the keys; the state of the cluster

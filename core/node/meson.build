@@ -14,6 +14,7 @@ core_sources += files(
   'face.c',
   'facts.c',
   'gate.c',
+  'handover.c',
   'heirs.c',
   'identity.c',
   'large.c',

@@ -53,7 +53,7 @@ static const Part parts[] = {
     {.time = detector_time, .deadline = detector_deadline},
     {.time = election_time, .deadline = election_deadline},
     {.reset = orr_node_forget_role,
-     .time = orr_node_role_time,
+     .time = orr_node_handover_time,
      .deadline = orr_node_role_deadline},
     {.begin = orr_node_claims_begin,
      .free = orr_node_claims_free,

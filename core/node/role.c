@@ -1,18 +1,10 @@
-/* role.c - primary or replica, serving or fenced; promotion, demotion, hand-over.
+/* role.c - primary or replica, serving or fenced; promotion, demotion.
  *
  *     replica --won, claim on disk--> primary, fenced --lease, ready--> serving
  *        ^                                  ^                             |
  *        `---- a newer claim is heard ------+------- lease ran out -------'
  */
-#include "election/kinds.h"
-#include "membership/lease_length.h"
-#include "membership/tell.h"
 #include "node/internal.h"
-
-/* An owner that is asked to hand over by force has so long to answer; then the voters ask it.
- */
-#define FORCE_PATIENCE (500 * ORR_NS_PER_MS)
-#define HANDOVER_AGAIN (50 * ORR_NS_PER_MS) /* until it is asked once more */
 
 static const char *const FENCE_NAMES[] = {
     [ORR_FENCE_NONE] = "serves",
@@ -440,167 +432,6 @@ orr_node_on_collision(OrrNode *node, const OrrShardRecord *record, OrrEffects *o
     }
 }
 
-/* Hand-over */
-
-void
-orr_node_send_handover(OrrNode *node, OrrMessageType type, const OrrMember *to, OrrEffects *out)
-{
-    OrrMessage message = {.type = type};
-
-    message.handover.shard = orr_node_self(node)->shard->id;
-    message.handover.shard_epoch = orr_node_self(node)->shard->epoch;
-    message.handover.offset = node->context.offset;
-    message.handover.lease_ms = orr_lease_length_told(&node->context);
-    orr_tell_member(&node->sender, out, to, &message);
-}
-
-static void
-stand(OrrNode *node, uint8_t flags, OrrTime until, OrrEffects *out)
-{
-    OrrElectionInput input = {.type = ORR_ELECTION_STAND, .flags = flags, .until = until};
-
-    node->role.handover.waiting = false;
-    orr_election_step(node->election, node->now, &input, out);
-}
-
-void
-orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *out)
-{
-    const OrrShard *shard = orr_node_self(node)->shard;
-    const OrrHandover *handover = &message->handover;
-    bool from_primary = orr_id_equal(&shard->primary, &peer->id);
-
-    if (!orr_id_equal(&handover->shard, &shard->id) || peer->shard != shard ||
-        handover->shard_epoch != shard->epoch) {
-        return;
-    }
-    if (orr_node_is_primary(node)) {
-        const OrrId *electors;
-
-        /* Until its electors know of its victory, a primary could not vote for its successor,
-         * and during a pause they would not learn of it. The replica asks again. */
-        if (message->type == ORR_MESSAGE_HANDOVER && orr_node_leads(node) &&
-            orr_election_electors(node->election, &electors) == 0) {
-            node->role.paused_until =
-                node->now.mono_ns +
-                2 * orr_lease_length_at_least(&node->context, handover->lease_ms);
-        }
-        if (node->role.paused_until > node->now.mono_ns) {
-            orr_node_send_handover(node, ORR_MESSAGE_HANDOVER_READY, peer, out);
-        }
-    } else if (from_primary && message->type == ORR_MESSAGE_HANDOVER) {
-        if (!node->context.loading) {
-            stand(node, ORR_VOTE_CONSENT, node->now.mono_ns + node->context.lease_length.own_ns,
-                  out);
-        }
-    } else if (from_primary && node->role.handover.waiting) {
-        if (node->role.handover.forced &&
-            !node->role.handover.ready) { /* for its last writes */
-            node->role.handover.until += orr_heartbeat_ns(&node->context);
-        }
-        node->role.handover.ready = true;
-        node->role.handover.offset = handover->offset;
-    }
-}
-
-/* An owner yields to a request that reports its consent, also if it has restarted since. An
- * owner that no majority answers yields to any request. */
-static bool
-must_yield(const OrrNode *node, const OrrVoteRequest *request)
-{
-    bool pass_on = (request->flags & ORR_VOTE_PASS_ON) != 0;
-
-    if (orr_detector_lost_quorum(node->detector, node->now.mono_ns)) {
-        return true;
-    }
-    if ((request->flags & ORR_VOTE_PASSED_ON) != 0) {
-        return !pass_on;
-    }
-    return pass_on || (request->flags & ORR_VOTE_CONSENT) != 0;
-}
-
-/* The pause outlasts the attempt and the leases that this owner has. */
-void
-orr_node_on_vote_request(OrrNode *node, OrrMember *peer, const OrrMessage *message,
-                         OrrEffects *out)
-{
-    const OrrMember *self = orr_node_self(node);
-    const OrrVoteRequest *request = &message->vote_request;
-    OrrElectionInput input = {
-        .type = ORR_ELECTION_VOTE_REQUEST, .message = message, .peer = peer};
-    OrrTime now_ns = node->now.mono_ns;
-
-    if (orr_election_would_replace(self, request) && must_yield(node, request)) {
-        if (self->probe.yielded != request->epoch || node->role.paused_until <= now_ns) {
-            node->role.paused_until =
-                now_ns + 2 * orr_lease_length_at_least(&node->context, request->lease_ms);
-        }
-        orr_election_yield(node->election, request->epoch);
-    } else if ((request->flags & ORR_VOTE_PASSED_ON) != 0) {
-        return;
-    }
-    orr_election_step(node->election, node->now, &input, out);
-}
-
-/* Again and again: a datagram may be lost, and an owner that asks for its own lease anew, as
- * all do when other shards have changed hands, gives nothing away until it has it. */
-static void
-go_on_asking(OrrNode *node, OrrEffects *out)
-{
-    const OrrMember *primary =
-        orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
-
-    node->role.handover.again_at = node->now.mono_ns + HANDOVER_AGAIN;
-    if (primary != NULL && primary != orr_node_self(node)) {
-        orr_node_send_handover(node, ORR_MESSAGE_HANDOVER, primary, out);
-    }
-}
-
-static void
-ask_for_handover(OrrNode *node, OrrTime patience_ns, OrrEffects *out)
-{
-    node->role.handover.waiting = true;
-    node->role.handover.ready = false;
-    node->role.handover.until = node->now.mono_ns + patience_ns;
-    go_on_asking(node, out);
-}
-
-OrrStatus
-orr_node_failover(OrrNode *node, OrrFailoverWish wish, OrrEffects *out)
-{
-    const OrrShard *shard = orr_node_self(node)->shard;
-    const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
-    OrrElectionInput take = {.type = ORR_ELECTION_TAKE};
-
-    if (orr_node_is_primary(node) || orr_node_self(node)->role == ORR_ROLE_WITNESS) {
-        return ORR_REFUSED;
-    }
-    bool there = primary != NULL && primary->state != ORR_MEMBER_FAILED;
-
-    switch (wish) {
-    case ORR_FAILOVER_NORMAL:
-        if (!there) {
-            return ORR_REFUSED;
-        }
-        ask_for_handover(node, node->context.lease_length.own_ns, out);
-        node->role.handover.forced = false;
-        break;
-    case ORR_FAILOVER_FORCE:
-        /* an owner that lives has a lease that no voter can go back on: but it can itself */
-        if (there && primary->probe.suspicion == ORR_SUSPICION_NONE) {
-            ask_for_handover(node, MIN(orr_heartbeat_ns(&node->context), FORCE_PATIENCE), out);
-            node->role.handover.forced = true;
-        } else {
-            stand(node, ORR_VOTE_FORCE, ORR_NEVER, out);
-        }
-        break;
-    case ORR_FAILOVER_TAKEOVER:
-        orr_election_step(node->election, node->now, &take, out);
-        break;
-    }
-    return ORR_OK;
-}
-
 OrrStatus
 orr_node_replicate(OrrNode *node, const OrrId *primary, OrrEffects *out)
 {
@@ -636,40 +467,6 @@ orr_node_replicate(OrrNode *node, const OrrId *primary, OrrEffects *out)
     return ORR_OK;
 }
 
-/* Time */
-
-void
-orr_node_role_time(OrrNode *node, OrrEffects *out)
-{
-    OrrTime now_ns = node->now.mono_ns;
-
-    if (node->role.behind && orr_node_is_primary(node)) {
-        const OrrMember *replica =
-            orr_members_find(node->context.members, &node->role.behind_replica);
-
-        if (now_ns >= node->role.handover.until) {
-            node->role.handover.until = now_ns + orr_heartbeat_ns(&node->context);
-            if (replica != NULL) { /* it may have been forgotten meanwhile */
-                orr_node_send_handover(node, ORR_MESSAGE_HANDOVER, replica, out);
-            }
-        }
-    }
-    if (!node->role.handover.waiting) {
-        return;
-    }
-    if (node->role.handover.ready && node->context.offset >= node->role.handover.offset) {
-        stand(node, ORR_VOTE_CONSENT, node->role.handover.until, out);
-    } else if (now_ns >= node->role.handover.until && node->role.handover.forced) {
-        stand(node, ORR_VOTE_FORCE, ORR_NEVER, out);
-    } else if (now_ns >= node->role.handover.until) {
-        node->role.handover.waiting = false;
-        orr_node_trace(node, ORR_TRACE_NOTE, NULL, "gave up a manual failover: out of time",
-                       out);
-    } else if (!node->role.handover.ready && now_ns >= node->role.handover.again_at) {
-        go_on_asking(node, out);
-    }
-}
-
 /* The next moment at which something of a role ends by itself: a lease, a pause, a wait. */
 OrrTime
 orr_node_role_deadline(const OrrNode *node)
@@ -693,13 +490,5 @@ orr_node_role_deadline(const OrrNode *node)
     if (!node->role.ready && ready_by > now_ns && orr_node_is_primary(node)) {
         deadline = MIN(deadline, ready_by);
     }
-    if ((node->role.behind && orr_node_is_primary(node)) || node->role.handover.waiting) {
-        deadline = MIN(deadline, MAX(node->role.handover.until, now_ns));
-    }
-    if (node->role.handover.waiting && node->role.handover.ready) {
-        deadline = MIN(deadline, now_ns + 10 * ORR_NS_PER_MS);
-    } else if (node->role.handover.waiting) {
-        deadline = MIN(deadline, MAX(node->role.handover.again_at, now_ns));
-    }
-    return deadline;
+    return orr_earlier(deadline, orr_node_handover_deadline(node));
 }

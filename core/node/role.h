@@ -89,7 +89,8 @@ OrrStatus orr_node_failover(OrrNode *node, OrrFailoverWish wish, OrrEffects *out
 /* Asks the election for a new epoch of its shard: after BUMPEPOCH, and as the winner of two
  * primaries with the same epoch. */
 void orr_node_bump_epoch(OrrNode *node, OrrEffects *out);
-void orr_node_role_time(OrrNode *node, OrrEffects *out);
+void orr_node_handover_time(OrrNode *node, OrrEffects *out);
+OrrTime orr_node_handover_deadline(const OrrNode *node);
 OrrTime orr_node_role_deadline(const OrrNode *node);
 /* This node becomes a replica of that member's shard. ORR_OK, ORR_REFUSED, ORR_NOT_FOUND. */
 OrrStatus orr_node_replicate(OrrNode *node, const OrrId *primary, OrrEffects *out);
