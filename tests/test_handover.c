@@ -136,10 +136,42 @@ test_a_primary_is_bound_by_its_own_vote(void)
     }
 }
 
+static uint64_t
+effects_of_a_handover(bool observed)
+{
+    Box *box = formed(3, 1);
+    uint64_t digest;
+
+    (void)box_command(box, 3, "CLUSTER FAILOVER");
+    for (int round = 0; round < 200; round++) {
+        box_run(box, N / 100);
+        for (size_t i = 0; observed && i < box->count; i++) {
+            OrrTime later_ns = box_now(box, i).mono_ns + round % 3 * N;
+            OrrNodeView view;
+            uint64_t version;
+
+            orr_node_view(box->nodes[i].node, later_ns, &view);
+            (void)orr_node_lease_until(box->nodes[i].node, later_ns);
+            (void)orr_node_serves_slot(box->nodes[i].node, later_ns, 0, &version);
+        }
+    }
+    digest = box->effects_digest;
+    box_free(box);
+    return digest;
+}
+
+/* Nodes do the same whether or not a host looks at them, for whatever time it asks. */
+static void
+test_observing_changes_nothing(void)
+{
+    T_TRUE(effects_of_a_handover(true) == effects_of_a_handover(false));
+}
+
 static const Test TESTS[] = {
     TEST(test_consent_does_not_count_against_a_later_lease),
     TEST(test_consent_does_not_outlast_its_pause),
     TEST(test_a_primary_is_bound_by_its_own_vote),
+    TEST(test_observing_changes_nothing),
 };
 
 T_MAIN("handover", TESTS)

@@ -137,8 +137,8 @@ has_compared(OrrNode *node, OrrTime now_ns)
     return node->role.ready;
 }
 
-OrrFence
-orr_node_fence_at(OrrNode *node, OrrTime now_ns)
+static OrrFence
+fence_at(OrrNode *node, OrrTime now_ns)
 {
     if (!orr_node_is_primary(node) || node->life != ORR_LIFE_UP || obeys_itself(node)) {
         return ORR_FENCE_NOT_PRIMARY;
@@ -172,7 +172,7 @@ static OrrFence
 look_at_fence(OrrNode *node)
 {
     OrrTime now_ns = node->now.mono_ns;
-    OrrFence fence = orr_node_fence_at(node, now_ns);
+    OrrFence fence = fence_at(node, now_ns);
 
     if (fence == ORR_FENCE_NO_LEASE && node->role.fence == ORR_FENCE_NONE &&
         node->role.serves_until > now_ns) {
@@ -180,6 +180,7 @@ look_at_fence(OrrNode *node)
         fence = ORR_FENCE_RENEWING;
     }
     if (fence == ORR_FENCE_NONE) {
+        node->change += node->role.serves_until <= now_ns; /* views said that it had stopped */
         node->role.serves_until = node->role.lease_until;
     }
     return fence;

@@ -65,7 +65,6 @@ void orr_node_update_role(OrrNode *node, OrrEffects *out);
 /* Tells the replication whether this node is primary or replica. */
 void orr_node_lead_or_follow(OrrNode *node, OrrEffects *out);
 void orr_node_update_fence(OrrNode *node, OrrEffects *out);
-OrrFence orr_node_fence_at(OrrNode *node, OrrTime now_ns);
 /* True while it knows only itself, but owns a part of the slots as one among others. */
 bool orr_node_is_part_of_more(const OrrNode *node);
 /* Of a claim that is known from a pulse only. */

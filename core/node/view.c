@@ -12,6 +12,15 @@ role_now(const OrrNode *node)
     return orr_node_is_primary(node) ? ORR_ROLE_PRIMARY : ORR_ROLE_REPLICA;
 }
 
+/* Views report the decision of the last step. Counting the grants anew could settle an election
+ * or drop a lease, so that an observer would change what the node does. */
+static bool
+serves(const OrrNode *node, OrrTime now_ns)
+{
+    return node->life == ORR_LIFE_UP && orr_node_leads(node) &&
+           now_ns + node->wall_skew < node->role.lease_until;
+}
+
 static void
 view_data(const OrrNode *node, OrrNodeView *view)
 {
@@ -35,7 +44,6 @@ view_data(const OrrNode *node, OrrNodeView *view)
 void
 orr_node_view(const OrrNode *node, OrrTime now_ns, OrrNodeView *view)
 {
-    OrrNode *self = (OrrNode *)(uintptr_t)node; /* computing a lease fills a cache */
     const OrrContext *context = &node->context;
 
     memset(view, 0, sizeof *view);
@@ -44,7 +52,6 @@ orr_node_view(const OrrNode *node, OrrTime now_ns, OrrNodeView *view)
         view->id = node->config.id;
         return;
     }
-    now_ns += node->wall_skew;
     view->id = node->sender.self;
     view->cluster = node->sender.cluster;
     view->shard = orr_node_self(node)->shard->id;
@@ -56,9 +63,9 @@ orr_node_view(const OrrNode *node, OrrTime now_ns, OrrNodeView *view)
     /* of a shard that it has left the epoch may be greater */
     view->shard_epoch_kept = MIN(node->role.followed.kept, view->shard_epoch);
     view->vote_epoch = node->election->told_epoch;
-    view->lease_until_ns = orr_election_lease(node->election, now_ns);
+    view->lease_until_ns = orr_node_lease_until(node, now_ns);
     view->votes = orr_members_is_voter(context->members, context->members->self);
-    view->serving = orr_node_fence_at(self, now_ns) == ORR_FENCE_NONE;
+    view->serving = serves(node, now_ns);
     view->merging = node->lww.writes == ORR_LWW_WRITES_ALWAYS;
     view->handing_over = node->leaving.until != 0 && orr_node_is_primary(node);
     view->disk_failed = orr_node_refuses_writes(node);
@@ -90,16 +97,19 @@ orr_node_change(const OrrNode *node)
 OrrTime
 orr_node_lease_until(const OrrNode *node, OrrTime now_ns)
 {
+    (void)now_ns;
     if (node->life == ORR_LIFE_NEW || node->life == ORR_LIFE_BROKEN) {
         return 0;
     }
-    return orr_election_lease(node->election, now_ns + node->wall_skew);
+    if (node->election->kind->leases == NULL) {
+        return ORR_NEVER;
+    }
+    return orr_node_is_primary(node) ? node->role.lease_until : 0;
 }
 
 bool
 orr_node_serves_slot(const OrrNode *node, OrrTime now_ns, uint16_t slot, uint64_t *version)
 {
-    OrrNode *self = (OrrNode *)(uintptr_t)node;
     const OrrShard *shard;
 
     if (node->life != ORR_LIFE_UP) {
@@ -108,8 +118,7 @@ orr_node_serves_slot(const OrrNode *node, OrrTime now_ns, uint16_t slot, uint64_
     shard = orr_node_self(node)->shard;
     if (!orr_slotmap_owns(node->context.slotmap, slot, &shard->id) ||
         node->lww.writes == ORR_LWW_WRITES_NEVER ||
-        (node->lww.writes == ORR_LWW_WRITES_AS_PRIMARY &&
-         orr_node_fence_at(self, now_ns + node->wall_skew) != ORR_FENCE_NONE) ||
+        (node->lww.writes == ORR_LWW_WRITES_AS_PRIMARY && !serves(node, now_ns)) ||
         orr_node_awaits_accord(node, slot) || orr_ranges_hold(node, slot) >= ORR_HOLD_WRITES) {
         return false;
     }
