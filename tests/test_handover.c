@@ -167,11 +167,78 @@ test_observing_changes_nothing(void)
     T_TRUE(effects_of_a_handover(true) == effects_of_a_handover(false));
 }
 
+static bool
+info_has(Box *box, size_t index, const char *text)
+{
+    return strstr(box_command(box, index, "INFO replication"), text) != NULL;
+}
+
+/* The first primary restarts with less data than its replica, which dies before it is elected.
+ */
+static Box *
+behind_a_dead_replica(bool loses_all)
+{
+    Box *box = formed(3, 1);
+
+    T_STR_EQ(box_command(box, 0, "SET b old"), "+OK\r\n");
+    box_run(box, 2 * N + N / 2);
+    T_STR_EQ(box_command(box, 0, "SET b new"), "+OK\r\n");
+    box_run(box, N / 100);
+    box->on_frame = lose_vote_requests;
+    box_cut_power(box, 0);
+    if (loses_all) {
+        box_wipe(box, 0, true);
+    }
+    box_boot(box, 0);
+    T_TRUE(run_until_traced(box, "4 stood"));
+    T_TRUE(info_has(box, 3, "serving_waits_because:too few voters have answered"));
+    box_kill(box, 3);
+    return box;
+}
+
+/* A primary that lacks the last writes does not wait for ever for a replica that is gone. */
+static void
+test_the_wait_for_a_silent_replica_ends(void)
+{
+    Box *box = behind_a_dead_replica(false);
+
+    box_run(box, 5 * N);
+    T_TRUE(info_has(box, 0, "serving_waits_because:its data is behind"));
+    box_run(box, 6 * N);
+
+    T_STR_EQ(box_command(box, 0, "GET b"), "$3\r\nold\r\n");
+    T_FALSE(info_has(box, 0, "serving_waits"));
+    box_free(box);
+}
+
+/* A primary without any data names the replica, and waits until an operator forgets it. */
+static void
+test_the_wait_for_a_forgotten_replica_ends(void)
+{
+    Box *box = behind_a_dead_replica(true);
+    char id[ORR_ID_HEX_SIZE + 1];
+    char line[100];
+
+    orr_id_format(&box->nodes[3].config.id, id);
+    box_run(box, 15 * N);
+    T_EQ(box_owner(box, 0), -1);
+    T_TRUE(info_has(box, 0, id));
+
+    g_snprintf(line, sizeof line, "CLUSTER FORGET %s", id);
+    (void)box_command(box, 1, line);
+    box_run(box, N);
+
+    T_EQ(box_owner(box, 0), 0);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
     TEST(test_consent_does_not_count_against_a_later_lease),
     TEST(test_consent_does_not_outlast_its_pause),
     TEST(test_a_primary_is_bound_by_its_own_vote),
     TEST(test_observing_changes_nothing),
+    TEST(test_the_wait_for_a_silent_replica_ends),
+    TEST(test_the_wait_for_a_forgotten_replica_ends),
 };
 
 T_MAIN("handover", TESTS)

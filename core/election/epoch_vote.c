@@ -28,6 +28,9 @@ move(EpochVote *self, State to)
 
     g_assert((allowed[self->state] >> to & 1u) != 0);
     self->state = to;
+    if (to == IDLE) {
+        self->refusal = ORR_VOTE_GRANTED;
+    }
 }
 
 /* Whether to stand, and when */
@@ -479,6 +482,7 @@ on_vote(EpochVote *self, OrrNow now, OrrMember *voter, const OrrVote *vote, OrrE
     case ORR_VOTE_VERDICTS:
         break; /* it may think otherwise soon: asked again */
     }
+    self->refusal = (OrrVoteVerdict)vote->verdict;
     give_up_if_lost(self, now.mono_ns, out);
 }
 
@@ -658,6 +662,25 @@ static void
 epoch_vote_clear(OrrElection *election)
 {
     orr_leases_clear(&((EpochVote *)election)->leases);
+}
+
+const char *
+orr_election_wait_reason(const OrrElection *election)
+{
+    const EpochVote *self = (const EpochVote *)election;
+
+    if (election->kind != &orr_election_epoch_vote) {
+        return NULL;
+    }
+    if (self->state == IDLE) {
+        return self->standing > ORR_STANDING_PRIMARY_ALIVE ? orr_standing_name(self->standing)
+                                                           : NULL;
+    }
+    if (self->refusal != ORR_VOTE_GRANTED) {
+        return orr_vote_verdict_name(self->refusal);
+    }
+    return self->state == ASKING ? "too few voters have answered"
+                                 : "other candidates ask first";
 }
 
 static uint64_t

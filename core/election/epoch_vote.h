@@ -42,8 +42,9 @@ typedef struct EpochVote {
     uint64_t wished_in; /* the shard's epoch then: a wish is about the primary of that epoch */
     bool passed_on;     /* the voters were asked to have the owner yield, in this epoch */
     bool outdone;       /* a voter knows of newer data, in this epoch */
-    OrrTime consent_until; /* when flags say CONSENT: no attempt begins after this */
-    uint32_t lost;         /* attempts in a row */
+    OrrTime consent_until;  /* when flags say CONSENT: no attempt begins after this */
+    uint32_t lost;          /* attempts in a row */
+    OrrVoteVerdict refusal; /* the last one that this candidate got; GRANTED: none */
     uint32_t rank;
     uint32_t ballots[BALLOTS]; /* how many came in this epoch, of voters or not */
     OrrId denied;              /* the candidate that was refused last, and why: traced once */

@@ -12,6 +12,8 @@ void orr_election_decide_alone(OrrElection *election, OrrNow now, const OrrPropo
                                OrrEffects *out);
 /* True if the member is the primary that the candidate of this request wants to replace. */
 bool orr_election_would_replace(const OrrMember *member, const OrrVoteRequest *request);
+/* Says why this replica has not replaced its primary; NULL if it has no cause to. */
+const char *orr_election_wait_reason(const OrrElection *election);
 /* The greatest version among these slots. */
 uint64_t orr_slots_version(const OrrSlotMap *map, const OrrSlotRange *range);
 

@@ -170,21 +170,43 @@ orr_node_failover(OrrNode *node, OrrFailoverWish wish, OrrEffects *out)
 
 /* Time */
 
+/* A primary that has lost all its data would serve an empty shard, so only an operator ends its
+ * wait. Otherwise the last writes are at stake, as in any failover. */
+bool
+orr_node_waits_for_copy(const OrrNode *node, const OrrMember *replica)
+{
+    if (replica == NULL || !orr_member_counts(replica) ||
+        replica->shard != orr_node_self(node)->shard) {
+        return false;
+    }
+    return node->context.offset == 0 || node->emptied.held != 0 ||
+           node->now.mono_ns - replica->probe.heard <
+               orr_replica_validity_ns(&node->config.settings);
+}
+
+static void
+offer_to_fuller_replica(OrrNode *node, OrrEffects *out)
+{
+    const OrrMember *replica =
+        orr_members_find(node->context.members, &node->role.behind_replica);
+
+    node->role.handover.until = node->now.mono_ns + orr_heartbeat_ns(&node->context);
+    if (orr_node_waits_for_copy(node, replica)) {
+        orr_node_send_handover(node, ORR_MESSAGE_HANDOVER, replica, out);
+        return;
+    }
+    node->role.behind = false;
+    orr_node_trace(node, ORR_TRACE_NOTE, &node->role.behind_replica,
+                   "gave up waiting for a replica with newer data", out);
+}
+
 void
 orr_node_handover_time(OrrNode *node, OrrEffects *out)
 {
     OrrTime now_ns = node->now.mono_ns;
 
-    if (node->role.behind && orr_node_is_primary(node)) {
-        const OrrMember *replica =
-            orr_members_find(node->context.members, &node->role.behind_replica);
-
-        if (now_ns >= node->role.handover.until) {
-            node->role.handover.until = now_ns + orr_heartbeat_ns(&node->context);
-            if (replica != NULL) { /* it may have been forgotten meanwhile */
-                orr_node_send_handover(node, ORR_MESSAGE_HANDOVER, replica, out);
-            }
-        }
+    if (node->role.behind && orr_node_is_primary(node) && now_ns >= node->role.handover.until) {
+        offer_to_fuller_replica(node, out);
     }
     if (!node->role.handover.waiting) {
         return;

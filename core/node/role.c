@@ -4,6 +4,7 @@
  *        ^                                  ^                             |
  *        `---- a newer claim is heard ------+------- lease ran out -------'
  */
+#include "election/kinds.h"
 #include "node/internal.h"
 
 static const char *const FENCE_NAMES[] = {
@@ -69,6 +70,7 @@ fuller_mate(const OrrNode *node)
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
         if (mate != self && mate->state == ORR_MEMBER_ALIVE && mate->pulse_at != 0 &&
             mate->shard_epoch == self->shard->epoch && mate->offset > node->context.offset &&
+            orr_node_waits_for_copy(node, mate) &&
             (fullest == NULL || mate->offset > fullest->offset)) {
             fullest = mate;
         }
@@ -224,6 +226,36 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
     }
     node->role.fence = fence;
     node->change++;
+}
+
+const char *
+orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
+{
+    *awaited = NULL;
+    if (node->role.forgotten) {
+        return orr_fence_name(ORR_FENCE_FORGOTTEN);
+    }
+    if (node->role.claim.pending) {
+        return "its victory is not on disk yet";
+    }
+    if (!orr_node_is_primary(node)) {
+        if (node->role.handover.waiting) {
+            return node->role.handover.ready ? "lacks the primary's last writes"
+                                             : "the primary has not consented";
+        }
+        return orr_election_wait_reason(node->election);
+    }
+    if (node->role.fence == ORR_FENCE_BEHIND) {
+        *awaited = orr_members_find(node->context.members, &node->role.behind_replica);
+    } else if (node->role.fence == ORR_FENCE_BOOTING) {
+        *awaited = fuller_mate(node);
+    } else if (node->role.fence == ORR_FENCE_NO_LEASE && node->bonds.electors_saved > 0) {
+        return "no majority of the voters has confirmed its election";
+    }
+    if (*awaited != NULL) {
+        return orr_fence_name(ORR_FENCE_BEHIND);
+    }
+    return node->role.fence == ORR_FENCE_NONE ? NULL : orr_fence_name(node->role.fence);
 }
 
 /* Roles */

@@ -65,6 +65,11 @@ void orr_node_update_role(OrrNode *node, OrrEffects *out);
 /* Tells the replication whether this node is primary or replica. */
 void orr_node_lead_or_follow(OrrNode *node, OrrEffects *out);
 void orr_node_update_fence(OrrNode *node, OrrEffects *out);
+/* Says why this primary does not serve, or why this replica has not taken over; NULL if it does
+ * not wait. `*awaited` is the replica with newer data, or NULL. */
+const char *orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited);
+/* True while this primary must leave the shard to that replica, which has newer data. */
+bool orr_node_waits_for_copy(const OrrNode *node, const OrrMember *replica);
 /* True while it knows only itself, but owns a part of the slots as one among others. */
 bool orr_node_is_part_of_more(const OrrNode *node);
 /* Of a claim that is known from a pulse only. */

@@ -55,6 +55,22 @@ add_replicas(OrrInfo *info)
     }
 }
 
+static void
+add_wait(OrrInfo *info)
+{
+    const OrrMember *awaited;
+    const char *reason = orr_node_wait_reason(info->node, &awaited);
+    char id[ORR_ID_HEX_SIZE + 1];
+
+    if (reason != NULL) {
+        orr_info_text(info, "serving_waits_because", reason);
+    }
+    if (awaited != NULL) {
+        orr_id_format(&awaited->id, id);
+        orr_info_text(info, "serving_waits_for", id);
+    }
+}
+
 void
 orr_info_replication(OrrInfo *info)
 {
@@ -65,6 +81,7 @@ orr_info_replication(OrrInfo *info)
         add_primary(info);
     }
     add_replicas(info);
+    add_wait(info);
     orr_info_text(info, "master_failover_state",
                   info->node->role.fence == ORR_FENCE_PAUSED ? "failover-in-progress"
                                                              : "no-failover");
