@@ -232,6 +232,86 @@ test_the_wait_for_a_forgotten_replica_ends(void)
     box_free(box);
 }
 
+/* Does what a server does on SIGTERM. */
+static void
+terminate(Box *box, size_t index)
+{
+    OrrTime began_ns = box->now_ns;
+
+    (void)box_event(box, index, &(OrrEvent){.type = ORR_EVENT_LEAVE});
+    while (box_view(box, index).handing_over) {
+        box_run(box, STEP);
+    }
+    T_TRUE(box->now_ns - began_ns < N / 5);
+    box_kill(box, index);
+}
+
+static void
+finish_with_owner(Box *box, int owner)
+{
+    box_run(box, 5 * N);
+    T_EQ(box_owner(box, 0), owner);
+    box_free(box);
+}
+
+/* The successor of a stopped primary goes on serving, also where the electors have no majority
+ * without that primary. */
+static void
+test_a_successor_outlives_a_stopped_primary(void)
+{
+    for (size_t shards = 1; shards <= 3; shards++) {
+        Box *box = formed(shards, 1);
+
+        terminate(box, 0);
+
+        finish_with_owner(box, (int)shards);
+    }
+}
+
+/* Either node may be stopped at the end of a manual failover, and the primary also before. */
+static void
+test_a_node_is_stopped_during_a_failover(void)
+{
+    static const struct {
+        const char *moment;
+        size_t stopped;
+    } cases[] = {{"2 stood", 0}, {"2 promoted", 0}, {"1 demoted", 0}, {"2 sync-partial 1", 1}};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        Box *box = formed(1, 1);
+
+        g_string_truncate(box->traces, 0);
+        (void)box_command(box, 1, "CLUSTER FAILOVER");
+        T_TRUE(run_until_traced(box, cases[i].moment));
+
+        terminate(box, cases[i].stopped);
+
+        finish_with_owner(box, cases[i].stopped == 0);
+    }
+}
+
+/* The only elector dies before it has confirmed the victory. The winner says so, and serves
+ * when an operator forgets that node. */
+static void
+test_a_winner_does_not_wait_for_forgotten_electors(void)
+{
+    Box *box = formed(1, 1);
+    char id[ORR_ID_HEX_SIZE + 1];
+    char line[100];
+
+    (void)box_command(box, 1, "CLUSTER FAILOVER");
+    T_TRUE(run_until_traced(box, "2 promoted"));
+    box_kill(box, 0);
+    box_run(box, 3 * N);
+    T_TRUE(info_has(box, 1, "has confirmed its election"));
+
+    orr_id_format(&box->nodes[0].config.id, id);
+    g_snprintf(line, sizeof line, "CLUSTER FORGET %s", id);
+    (void)box_command(box, 1, line);
+
+    finish_with_owner(box, 1);
+}
+
 static const Test TESTS[] = {
     TEST(test_consent_does_not_count_against_a_later_lease),
     TEST(test_consent_does_not_outlast_its_pause),
@@ -239,6 +319,9 @@ static const Test TESTS[] = {
     TEST(test_observing_changes_nothing),
     TEST(test_the_wait_for_a_silent_replica_ends),
     TEST(test_the_wait_for_a_forgotten_replica_ends),
+    TEST(test_a_successor_outlives_a_stopped_primary),
+    TEST(test_a_node_is_stopped_during_a_failover),
+    TEST(test_a_winner_does_not_wait_for_forgotten_electors),
 };
 
 T_MAIN("handover", TESTS)

@@ -285,7 +285,7 @@ electors_asked_at(OrrLeases *leases, OrrTime now_ns)
             leases->scratch[count++] = voter == NULL ? 0 : voter->probe.leased;
         }
     }
-    asked = asked_by(leases, count, count / 2 + 1);
+    asked = count == 0 ? now_ns : asked_by(leases, count, count / 2 + 1);
     if (asked > leases->elected_at) {
         settle(leases, now_ns);
     }

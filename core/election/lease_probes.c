@@ -196,7 +196,9 @@ orr_leases_time(OrrLeases *leases, OrrTime now_ns, OrrEffects *out)
     }
     leases->hurry_at = now_ns + soon;
     for (OrrMember *mate = members->self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate->probe.answered == 0) {
+        /* the previous primary is an elector, but no voter any more */
+        if (mate->probe.answered == 0 ||
+            (!orr_lease_settled(leases) && mate->probe.leased <= leases->elected_at)) {
             (void)ask_soon(leases, now_ns, mate, soon, out);
         }
     }

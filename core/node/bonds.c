@@ -208,6 +208,22 @@ orr_node_save_lease_length(OrrNode *node, bool in_time, OrrEffects *out)
     orr_node_set_replication(node);
 }
 
+/* The previous primary may wait for this probe before it leaves. */
+static void
+on_settled_stored(void *owner, OrrStatus status, uint64_t argument, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+    const OrrMember *self = orr_node_self(node);
+
+    (void)status;
+    (void)argument;
+    for (OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != self && orr_member_answers(mate)) {
+            orr_detector_probe(node->detector, now.mono_ns, mate, out);
+        }
+    }
+}
+
 /* Those who elected this node know it by now: a restart need not ask them again. */
 void
 orr_node_forget_electors(OrrNode *node, OrrEffects *out)
@@ -218,7 +234,7 @@ orr_node_forget_electors(OrrNode *node, OrrEffects *out)
         orr_election_electors(node->election, &electors) == 0) {
         node->bonds.electors_saved = 0;
         orr_persist_electors(node->persist, NULL, 0);
-        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+        (void)orr_persist_commit(node->persist, node->now, on_settled_stored, node, 0, out);
     }
 }
 

@@ -274,6 +274,9 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
         (pulse->flags & ORR_PULSE_PRIMARY) != 0) {
         orr_replication_pulse(node->replication, node->now, &peer->id, pulse->shard_epoch,
                               pulse->offset);
+        if (message->type == ORR_MESSAGE_PING && (pulse->flags & ORR_PULSE_LEASE) != 0) {
+            node->role.successor_unsettled = (pulse->flags & ORR_PULSE_ELECTED) != 0;
+        }
     }
     if (peer->shard == self->shard && (pulse->flags & ORR_PULSE_PRIMARY) != 0 &&
         orr_node_is_primary(node) && pulse->shard_epoch == self->shard->epoch) {

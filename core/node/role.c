@@ -271,6 +271,8 @@ demote(OrrNode *node, OrrEffects *out)
     node->role.behind = false;
     node->role.paused_until = 0;
     node->role.collision_until = 0;
+    node->role.successor_unsettled = node->config.settings.voters == ORR_VOTERS_PRIMARIES &&
+                                     node->election->kind->leases != NULL;
     orr_election_step_down(node->election, node->now.mono_ns, out);
 }
 

@@ -67,7 +67,7 @@ orr_node_view(const OrrNode *node, OrrTime now_ns, OrrNodeView *view)
     view->votes = orr_members_is_voter(context->members, context->members->self);
     view->serving = serves(node, now_ns);
     view->merging = node->lww.writes == ORR_LWW_WRITES_ALWAYS;
-    view->handing_over = node->leaving.until != 0 && orr_node_is_primary(node);
+    view->handing_over = node->leaving.until != 0;
     view->disk_failed = orr_node_refuses_writes(node);
     view->lost_data = orr_node_lost_data(node);
     view->cluster_ok = node->slots.cluster_ok;
