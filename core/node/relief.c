@@ -5,10 +5,10 @@
  *     replica: its own disk is healthy                    --> asks for the shard, as it would
  *                                                             for CLUSTER FAILOVER
  *
- * So the primary serves until a replica is ready to follow it, loses nothing, and where all
- * disks are slow nobody hands over. A replica whose disk was slow lately does not ask, so a
- * shard does not go to and fro. The word is a report of the primary about itself, which nodes
- * of older versions do not count.
+ * So the primary serves until a replica is ready to follow it, and loses nothing. A replica
+ * compares its own worst latency of late with the primary's best. Then equal disks never hand
+ * over, however slow they are, and a shard does not go to and fro. The word is a report of the
+ * primary about itself, which nodes of older versions do not count.
  *
  * Only disks that clients wait for: with `appendfsync: everysec` one is slow when a sync takes
  * longer than the second between two of them. */
@@ -17,7 +17,7 @@
 #include "membership/tell.h"
 
 #define TIMES_FASTER 4       /* a replica's disk must be */
-#define COUNTED_MOST 8       /* times the threshold: one stall alone makes no disk slow */
+#define COUNTED_MOST 8       /* times the usual time: one stall alone makes no disk slow */
 #define NO_WRITES UINT64_MAX /* as the latency of a disk that takes nothing */
 
 /* What takes longer is slow; or 0: nobody looks. */
@@ -54,7 +54,7 @@ orr_node_disk_answers(OrrNode *node, uint64_t op)
     if (op != node->disk.op) {
         return;
     }
-    took = MIN(took, COUNTED_MOST * threshold(&node->config.settings));
+    took = MIN(took, COUNTED_MOST * MAX(threshold(&node->config.settings), node->disk.took_ns));
     node->disk.op = 0;
     node->disk.took_ns = node->disk.took_ns == 0 ? took : (node->disk.took_ns * 3 + took) / 4;
 }
@@ -68,21 +68,44 @@ latency_now(const OrrNode *node)
     return MAX(node->disk.took_ns, open);
 }
 
+static OrrTime
+worst_of_late(const OrrNode *node)
+{
+    bool recent =
+        node->now.mono_ns - node->disk.worst_at < node->config.settings.slow_return_ns;
+
+    return MAX(latency_now(node), recent ? node->disk.worst_ns : 0);
+}
+
 /* While it writes a snapshot a disk may be slow by its node's own doing: that ends by itself.
  */
 static void
 judge(OrrNode *node)
 {
+    OrrDiskHealth *disk = &node->disk;
     OrrTime limit = threshold(&node->config.settings);
+    OrrTime latency = latency_now(node);
+    OrrTime now_ns = node->now.mono_ns;
 
-    if (limit == 0 || latency_now(node) <= limit || orr_log_snapshotting(node->data.log)) {
-        node->disk.slow_since = 0;
-        node->disk.told = node->data.disk_failed ? node->disk.told : 0;
+    if (limit == 0 || latency <= limit || orr_log_snapshotting(node->data.log)) {
+        disk->slow_since = disk->lasting_ns = 0;
+        disk->told = node->data.disk_failed ? disk->told : 0;
         return;
     }
-    node->disk.slow_last = node->now.mono_ns;
-    if (node->disk.slow_since == 0) {
-        node->disk.slow_since = node->now.mono_ns;
+    if (latency > worst_of_late(node) / 2) {
+        disk->worst_ns = worst_of_late(node);
+        disk->worst_at = now_ns;
+    }
+    if (disk->slow_since == 0) {
+        disk->slow_since = now_ns;
+        disk->least_ns = latency;
+    }
+    disk->least_ns = MIN(disk->least_ns, latency);
+    disk->lasting_ns = MIN(disk->lasting_ns, latency);
+    if (now_ns - disk->slow_since >= node->config.settings.slow_window_ns) {
+        disk->lasting_ns = disk->least_ns;
+        disk->slow_since = now_ns;
+        disk->least_ns = latency;
     }
 }
 
@@ -96,8 +119,7 @@ static bool
 wants_relief(const OrrNode *node)
 {
     const OrrSettings *settings = &node->config.settings;
-    bool slow = node->disk.slow_since != 0 &&
-                node->now.mono_ns - node->disk.slow_since >= settings->slow_window_ns;
+    bool slow = node->disk.lasting_ns != 0;
 
     return (slow || orr_node_refuses_writes(node)) && orr_node_leads(node) &&
            orr_node_self(node)->shard->slot_count > 0 &&
@@ -146,7 +168,7 @@ orr_node_relief_time(OrrNode *node, OrrEffects *out)
         message.report.incarnation = self->incarnation;
         message.report.suspicion = ORR_SUSPICION_SLOW;
         message.report.latency_ns =
-            node->data.disk_failed ? NO_WRITES : (uint64_t)latency_now(node);
+            node->data.disk_failed ? NO_WRITES : (uint64_t)node->disk.lasting_ns;
         orr_tell_member(&node->sender, out, replica, &message);
     }
 }
@@ -154,11 +176,8 @@ orr_node_relief_time(OrrNode *node, OrrEffects *out)
 static bool
 is_healthy(const OrrNode *node, uint64_t latency_ns)
 {
-    OrrTime pause = node->config.settings.slow_return_ns;
-
-    return !node->data.disk_failed && node->disk.slow_since == 0 &&
-           (node->disk.slow_last == 0 || node->now.mono_ns - node->disk.slow_last >= pause) &&
-           (uint64_t)latency_now(node) <= latency_ns / TIMES_FASTER;
+    return !node->data.disk_failed &&
+           (uint64_t)worst_of_late(node) <= latency_ns / TIMES_FASTER;
 }
 
 void

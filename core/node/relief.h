@@ -11,8 +11,11 @@ typedef struct OrrDiskHealth {
     uint64_t op;        /* the write that is timed; 0: none is */
     OrrTime since;      /* it was given to the disk */
     OrrTime took_ns;    /* smoothed */
-    OrrTime slow_since; /* 0: it is not slow */
-    OrrTime slow_last;  /* 0: it never was */
+    OrrTime slow_since; /* the start of the present slow-window; 0: it is not slow */
+    OrrTime least_ns;   /* the least latency in that window */
+    OrrTime lasting_ns; /* the least in that window and the one before; 0: this is the first */
+    OrrTime worst_ns;   /* the greatest latency of late */
+    OrrTime worst_at;   /* when the latency was last above half of that */
     uint32_t told;      /* how often replicas were told, since it is slow or full */
 } OrrDiskHealth;
 
