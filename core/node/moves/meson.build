@@ -13,6 +13,7 @@ core_sources += files(
   'move_given.c',
   'move_in.c',
   'move_large.c',
+  'move_mates.c',
   'move_open.c',
   'move_out.c',
   'move_take.c',

@@ -24,7 +24,9 @@
  * when the source deletes them. A power cut of all of these within a second takes them, however
  * old they are. A target without a replica syncs them first.
  *
- *   move.c       the table of open slots, and what replicas know of it
+ *   move.c       steps and messages
+ *   move_open.c  the table of open slots
+ *   move_mates.c what replicas have of the table and of the keys
  *   move_out.c   transfers of a source
  *   move_in.c    arrivals at a target
  *   move_large.c large values of both, in pieces
@@ -243,9 +245,6 @@ void orr_open_hide(OrrNode *node, uint16_t slot);
 void orr_open_wait(OrrNode *node, OrrReceipt receipt, uint16_t slot, uint64_t number);
 /* Answers whoever waits for this slot; `error` NULL: OK. */
 void orr_open_answer(OrrNode *node, uint16_t slot, const char *error);
-bool orr_open_is_known(OrrNode *node, uint64_t number);
-/* True if every replica that might take over has the data up to `offset`. */
-bool orr_mates_have(const OrrNode *node, uint64_t offset);
 /* The primary of a shard, as far as it is known and alive; or NULL. */
 OrrMember *orr_move_primary(const OrrNode *node, const OrrId *shard);
 void orr_move_send(OrrNode *node, const OrrAddress *to, OrrMessageType type,
@@ -262,6 +261,16 @@ void orr_move_delete(OrrNode *node, const OrrCellName *cell, OrrEffects *out);
 bool orr_move_writes_fields(OrrNode *node, const OrrRecord *record, OrrEffects *out);
 /* The greatest version of a key and of some of its fields; false: it is not there. */
 bool orr_move_version(const OrrNode *node, const OrrCellName *cell, OrrVersion *version);
+
+/* move_mates.c */
+bool orr_open_is_known(OrrNode *node, uint64_t number);
+/* True if every replica that might take over has the data up to `offset`. */
+bool orr_mates_have(const OrrNode *node, uint64_t offset);
+void orr_mates_tell(OrrNode *node, OrrEffects *out);
+void orr_mates_on_table(OrrNode *node, const OrrMember *peer, const OrrMove *move,
+                        OrrEffects *out);
+void orr_mates_on_ack(OrrNode *node, const OrrMember *peer, const OrrMove *move,
+                      OrrEffects *out);
 
 /* move_out.c */
 void orr_out_on_stored(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
