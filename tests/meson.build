@@ -211,6 +211,7 @@ box_tests = [
   'away',
   'move',
   'move_failures',
+  'move_copies',
   'rebalance',
   'ranges',
   'range_writes',

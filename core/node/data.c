@@ -83,11 +83,25 @@ free_old_keyspaces(OrrNode *node)
     }
 }
 
+/* The new log begins with a snapshot. When that is stored, the disk has all data so far, and a
+ * replica acknowledges them even if no further write comes. */
+static void
+begin_new_log(OrrNode *node, const OrrLineage *lineage, OrrEffects *out)
+{
+    OrrLogMeta meta = meta_of(node, lineage);
+
+    node->data.log_file.restart_due = false;
+    node->data.log_file.restarting = true;
+    node->data.log_file.offset = lineage->offset;
+    node->data.save.op = 0;
+    orr_log_restart(node->data.log, &meta, out);
+    orr_node_lww_note_generation(node);
+}
+
 static void
 on_replaced(void *context, OrrKeyspace *fresh, const OrrLineage *lineage)
 {
     OrrNode *node = context;
-    OrrLogMeta meta = meta_of(node, lineage);
 
     g_ptr_array_add(node->data.old_keyspaces, node->keyspace);
     node->keyspace = fresh;
@@ -95,12 +109,8 @@ on_replaced(void *context, OrrKeyspace *fresh, const OrrLineage *lineage)
     orr_keyspace_set_piece_size(fresh, node->config.settings.piece_size);
     node->data.save.due = false;
     node->data.version = orr_keyspace_version(fresh);
-    node->data.log_file.restart_due = false;
-    node->data.log_file.restarting = true;
-    node->data.save.op = 0;
     orr_node_promise_nothing(node);
-    orr_log_restart(node->data.log, &meta, node->out);
-    orr_node_lww_note_generation(node);
+    begin_new_log(node, lineage, node->out);
 }
 
 /* This primary's replica has more of its own history: a disk was lost. It is the replica's
@@ -372,13 +382,7 @@ on_snapshot_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEf
 static void
 restart_log(OrrNode *node, OrrEffects *out)
 {
-    OrrLogMeta meta = meta_of(node, orr_replication_lineage(node->replication));
-
-    node->data.log_file.restart_due = false;
-    node->data.log_file.restarting = true;
-    node->data.save.op = 0;
-    orr_log_restart(node->data.log, &meta, out);
-    orr_node_lww_note_generation(node);
+    begin_new_log(node, orr_replication_lineage(node->replication), out);
 }
 
 void
