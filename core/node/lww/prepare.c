@@ -19,7 +19,7 @@ typedef struct Written {
 
 struct OrrLwwCopy {
     OrrLww *machine;
-    const OrrKeyspace *source;
+    OrrKeyspace *source;
     uint64_t shard; /* the machine's secret depends on it */
     OrrKeyspaceCursor cursor;
     OrrTime step_at;
@@ -60,6 +60,17 @@ is_of_field(const OrrRecord *record)
 {
     return record->kind == ORR_RECORD_HASH_FIELD || record->kind == ORR_RECORD_DELETE_FIELD ||
            record->kind == ORR_RECORD_EXPIRE_FIELD;
+}
+
+/* Lookups do not see the keys of a slot that is arriving, but the copy needs them. Returns
+ * whether the slot was hidden; the caller restores that. */
+static bool
+show_slot(const OrrLwwCopy *self, uint16_t slot)
+{
+    bool hidden = orr_keyspace_is_hidden(self->source, slot);
+
+    orr_keyspace_hide_slot(self->source, slot, false);
+    return hidden;
 }
 
 /* The record for the present state of a key or a field; for a whole hash, its EXPIRE. */
@@ -142,8 +153,10 @@ import_written(OrrLwwCopy *self)
 {
     for (size_t at = 0; at < self->written->len;) {
         OrrRecord name = take_name(self->written, &at);
+        bool hidden = show_slot(self, name.slot);
 
         import_again(self, &name);
+        orr_keyspace_hide_slot(self->source, name.slot, hidden);
     }
     g_byte_array_set_size(self->written, 0);
 }
@@ -156,8 +169,11 @@ orr_node_lww_note_write(OrrNode *node, const OrrRecord *record)
     if (self == NULL || self->machine == NULL || record->kind == ORR_RECORD_PIECE) {
         return;
     }
-    self->flushed |= record->kind == ORR_RECORD_FLUSH;
-    put_name(self->written, record);
+    if (record->kind == ORR_RECORD_FLUSH) {
+        self->flushed = true;
+    } else {
+        put_name(self->written, record);
+    }
 }
 
 void
@@ -204,6 +220,7 @@ static bool
 must_begin_again(const OrrNode *node, const OrrLwwCopy *self)
 {
     OrrRecord record;
+    bool hidden;
 
     if (self->flushed || self->source != node->keyspace ||
         self->shard != orr_node_lww_shard(node)) {
@@ -213,7 +230,9 @@ must_begin_again(const OrrNode *node, const OrrLwwCopy *self)
         return false;
     }
     record = take_name(self->too_large, &(size_t){0});
+    hidden = show_slot(self, record.slot);
     record = look_up(self, &record);
+    orr_keyspace_hide_slot(self->source, record.slot, hidden);
     return record.kind == ORR_RECORD_DELETE || orr_node_lww_fits(&record);
 }
 
