@@ -98,6 +98,21 @@ check_rolled_back(Box *box, size_t keys)
     T_FALSE(orr_keyspace_is_hidden(keys_of(box, TARGET_REPLICA), SLOT_NUMBER));
 }
 
+/* Cuts a node off until the others count it as failed. */
+static inline void
+lose_contact(Box *box, size_t index)
+{
+    box->nodes[index].silent = true;
+    box_run(box, 9 * SECOND);
+}
+
+static inline void
+regain_contact(Box *box, size_t index)
+{
+    box->nodes[index].silent = false;
+    box_run(box, 5 * SECOND);
+}
+
 static inline void
 limit_memory(Box *box, size_t more, OrrEviction policy)
 {

@@ -30,8 +30,139 @@ test_a_repaired_disk_is_acknowledged(void)
     box_free(box);
 }
 
+/* No range moves to a shard whose replica is cut off, until an operator forgets that replica.
+ */
+static void
+test_a_range_needs_the_replica_of_the_target(void)
+{
+    Box *box = rig();
+
+    set_keys(box, 3);
+    lose_contact(box, TARGET_REPLICA);
+
+    start(box, 0);
+    T_REQUIRE(finish(box) == ORR_RANGE_TARGET_GONE);
+    T_TRUE(strstr(newest(box, SOURCE)->message, id_of(box, TARGET_REPLICA)) != NULL);
+    check_rolled_back(box, 3);
+
+    T_STR_EQ(say(box, TARGET, "CLUSTER FORGET %s", id_of(box, TARGET_REPLICA)), OK);
+    start(box, 0);
+    T_EQ(finish(box), ORR_RANGE_NO_FAILURE);
+    box_free(box);
+}
+
+/* No slot opens and no key moves while a replica of either side is cut off. */
+static void
+test_keys_need_the_replicas_of_both_sides(void)
+{
+    for (size_t away = SOURCE_REPLICA; away <= TARGET_REPLICA; away++) {
+        Box *box = rig();
+
+        set_keys(box, 1);
+        open_slot(box);
+        lose_contact(box, away);
+
+        T_TRUE(migrate(box, "{b}0")[0] == '-');
+        T_STR_EQ(ask(box, SOURCE, "SET {b}0 new"), OK);
+        T_TRUE(strstr(away == SOURCE_REPLICA ? setslot(box, SOURCE, "MIGRATING", TARGET)
+                                             : setslot(box, TARGET, "IMPORTING", SOURCE),
+                      id_of(box, away)) != NULL);
+
+        regain_contact(box, away);
+        T_STR_EQ(migrate(box, "{b}0"), OK);
+        box_free(box);
+    }
+}
+
+/* The source's replica falls silent just when a key leaves. Clients cannot delete the key at
+ * the target while that replica could bring it back. */
+static void
+test_a_key_waits_for_the_replica_of_the_source(void)
+{
+    Box *box = rig();
+
+    set_keys(box, 1);
+    open_slot(box);
+    box->nodes[SOURCE_REPLICA].silent = true;
+
+    T_TRUE(g_str_has_prefix(migrate(box, "{b}0"), "-IOERR"));
+    T_TRUE(g_str_has_prefix(ask(box, SOURCE, "DEL {b}0"), "-TRYAGAIN"));
+
+    regain_contact(box, SOURCE_REPLICA);
+    T_STR_EQ(asking(box, TARGET, "DEL {b}0"), ":1\r\n");
+    box_free(box);
+}
+
+static bool
+lose_full_copies(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    (void)box;
+    (void)from;
+    (void)to;
+    return message->type != ORR_MESSAGE_SYNC_DONE;
+}
+
+/* A replica has a moved key only when its full copy is complete. */
+static void
+test_half_a_full_copy_does_not_count(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.backlog_size = 4096;
+    box = rig_of(&settings, 1);
+    set_keys(box, 1);
+    open_slot(box);
+    lose_contact(box, TARGET_REPLICA);
+    for (int i = 0; i < 20; i++) {
+        T_STR_EQ(say(box, TARGET, "SET c %0500d", i), OK);
+    }
+    box->on_frame = lose_full_copies;
+    regain_contact(box, TARGET_REPLICA);
+    T_REQUIRE(box->nodes[TARGET_REPLICA].node->context.loading);
+
+    T_TRUE(migrate(box, "{b}0")[0] == '-');
+    T_EQ(box_view(box, SOURCE).key_count, 1);
+    box_free(box);
+}
+
+/* Slots move without a primary that was replaced, and it is not elected without their keys. */
+static void
+test_a_replaced_primary_is_not_elected(void)
+{
+    Box *box = rig();
+
+    set_keys(box, 1);
+    T_STR_EQ(ask(box, TARGET_REPLICA, "CLUSTER FAILOVER"), OK);
+    box_run(box, 3 * SECOND);
+    for (size_t i = 0; i < box->count; i++) {
+        box_cut(box, TARGET_REPLICA, i, true);
+    }
+    for (int i = 0; i < 3; i++) { /* its offset is then not below that of its successor */
+        T_STR_EQ(say(box, TARGET_REPLICA, "SET c %0500d", i), OK);
+    }
+    box_run(box, 12 * SECOND);
+    start(box, 0);
+    T_EQ(finish(box), ORR_RANGE_NO_FAILURE);
+
+    box_kill(box, TARGET);
+    box_heal(box);
+    box_run(box, 15 * SECOND);
+    T_EQ(box_owner(box, SLOT_NUMBER), -1);
+
+    box_boot(box, TARGET);
+    box_run(box, 8 * SECOND);
+    T_STR_EQ(ask(box, TARGET, "EXISTS {b}0"), ":1\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_a_repaired_disk_is_acknowledged),
+    TEST(test_a_range_needs_the_replica_of_the_target),
+    TEST(test_keys_need_the_replicas_of_both_sides),
+    TEST(test_a_key_waits_for_the_replica_of_the_source),
+    TEST(test_half_a_full_copy_does_not_count),
+    TEST(test_a_replaced_primary_is_not_elected),
 };
 
 T_MAIN("copies during moves", tests)

@@ -55,12 +55,21 @@ attach(OrrReplication *self, OrrNow now, const OrrId *id, const OrrAddress *addr
         memmove(replica + 1, replica, (self->replica_count - index) * sizeof *replica);
         self->replica_count++;
     }
+    if (orr_id_equal(id, &self->replaced)) {
+        self->replaced = ORR_ID_NONE;
+    }
     *replica = (Replica){.id = *id,
                          .address = *address,
                          .heard_ns = now.mono_ns,
                          .sent_ns = now.mono_ns,
                          .moved_ns = now.mono_ns};
     return replica;
+}
+
+bool
+orr_replication_has_replaced(const OrrReplication *self, const OrrId *member)
+{
+    return self->role == ORR_REPLICATION_LEADING && orr_id_equal(member, &self->replaced);
 }
 
 static void

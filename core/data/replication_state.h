@@ -11,6 +11,7 @@
 
 #include "data/backlog.h"
 #include "data/lineage.h"
+#include "data/replication_node.h"
 #include "data/sync_history.h"
 
 #include <orrery/replication.h>
@@ -88,6 +89,7 @@ struct OrrReplication {
     size_t chunk_used;
     size_t chunk_room;
     OrrSyncHistory syncs;
+    OrrId replaced; /* the previous primary, until it asks for data; or none */
 
     /* following */
     Asking asking;

@@ -67,6 +67,8 @@ stream_lead(OrrReplication *self, OrrNow now, uint64_t epoch, uint64_t start_off
     if (leading) {
         orr_primary_flush(self, now, false, out);
     } else {
+        self->replaced = self->role == ORR_REPLICATION_FOLLOWING ? self->primary : ORR_ID_NONE;
+        self->in_sync_ns = -1; /* it says nothing about the data of a later primary */
         stream_rest(self);
     }
     self->role = ORR_REPLICATION_LEADING;

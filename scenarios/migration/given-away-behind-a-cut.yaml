@@ -4,7 +4,7 @@
 #   and nobody waits for it. Ongaro and Ousterhout, "Raft", 2014, section 5.4: what a majority does
 #   not know, a new leader need not know.
 #
-# Shows: n3 gives a slot to n4 just as the network parts. Its replica n9, which was out of reach for
+# Shows: n3 gives an empty slot to n4 just as the network parts. Its replica n9, which was out of reach for
 # a while, is on the other side. There it is elected, with the slot still in its map, while n4 has
 # leases that it got before the cut.
 #
@@ -33,15 +33,19 @@ network:
 
 workload:
   - kv: clients 8  attached to n1..n9  rate 100/s  keys uniform 500  mix set 5 get 5  timeout 1s  until 55s
-  - gifts: clients 4  attached to n1..n9  rate 50/s  keys uniform 6  mix set 8 get 2  timeout 1s  until 29s
+  - gifts: clients 4  attached to n1..n9  rate 50/s  keys uniform 6  mix set 8 get 2  timeout 1s  from 11s  until 29s
 
 timeline:
   - 3s: isolate n9                              for 7s
   - 10s: partition n1 n2 n9 | n3..n8            for 20s   as cut
-  - 10.5s: migrate slots 15404 from n3 to n4
-  - 10.5s: migrate slots 11277 from n3 to n5
-  - 10.5s: migrate slots 15528 from n3 to n6
-  - 10.5s: migrate slots 11401 from n3 to n7
+  - 10.5s: admin n4 CLUSTER SETSLOT 15404 NODE n4
+  - 11s: migrate slots 15404 from n3 to n4
+  - 10.5s: admin n5 CLUSTER SETSLOT 11277 NODE n5
+  - 11s: migrate slots 11277 from n3 to n5
+  - 10.5s: admin n6 CLUSTER SETSLOT 15528 NODE n6
+  - 11s: migrate slots 15528 from n3 to n6
+  - 10.5s: admin n7 CLUSTER SETSLOT 11401 NODE n7
+  - 11s: migrate slots 11401 from n3 to n7
 
 settle:
   at: 35s

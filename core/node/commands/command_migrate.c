@@ -5,6 +5,7 @@
 #include "node/commands/command_util.h"
 #include "node/moves/away.h"
 #include "node/moves/migrate.h"
+#include "node/moves/move.h"
 
 #define FIRST_OPTION 6u
 
@@ -240,6 +241,7 @@ static bool
 member_takes(OrrCommandContext *context, const OrrMigrate *wish)
 {
     const OrrMember *self = orr_node_self(orr_command_node(context));
+    char absent[ORR_ID_HEX_SIZE + 1];
 
     if (wish->database != 0) {
         orr_reply_error(context->reply, "ERR Target instance replied with error: ERR DB index "
@@ -249,6 +251,10 @@ member_takes(OrrCommandContext *context, const OrrMigrate *wish)
     } else if (!orr_member_is_primary(wish->target)) {
         orr_reply_error(context->reply,
                         "ERR Target instance replied with error: " ORR_ERROR_REPLICA);
+    } else if (orr_mates_find_absent(orr_command_node(context), absent)) {
+        g_autofree char *error = g_strdup_printf("ERR " ORR_MATE_ABSENT, absent);
+
+        orr_reply_error(context->reply, error);
     } else {
         return true;
     }

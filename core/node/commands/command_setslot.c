@@ -46,7 +46,8 @@ wait_for(OrrCommandContext *context, uint16_t slot, uint64_t number)
     GArray *waits = node->moves->waits;
     int64_t timeout_ms;
 
-    if ((number > 0 && orr_open_is_known(node, number)) || orr_transaction_is_running(client)) {
+    if ((number > 0 && orr_open_is_known(node, ORR_MATES_ELECTABLE, number)) ||
+        orr_transaction_is_running(client)) {
         orr_reply_ok(context->reply);
         return;
     }
@@ -66,7 +67,8 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
     bool owned = orr_slotmap_owns(node->context.slotmap, slot, &own->id);
     OrrMember *member = NULL;
     const OrrOpenSlot *open;
-    char text[80];
+    char absent[ORR_ID_HEX_SIZE + 1];
+    char text[sizeof "ERR " ORR_MATE_ABSENT + ORR_ID_HEX_SIZE];
 
     if (owned == (state == ORR_OPEN_MIGRATING)) {
         member = orr_cluster_find_node(context, peer);
@@ -85,6 +87,9 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
         orr_reply_error(context->reply, "ERR Target node is myself");
     } else if (member->shard == own || !orr_member_is_primary(member)) {
         orr_reply_error(context->reply, "ERR Target node is not a master of another shard");
+    } else if (orr_mates_find_absent(node, absent)) {
+        g_snprintf(text, sizeof text, "ERR " ORR_MATE_ABSENT, absent);
+        orr_reply_error(context->reply, text);
     } else {
         orr_cluster_trace_admin(context);
         open = orr_open_set(node, slot, state, &member->shard->id, 0, node->out);

@@ -296,7 +296,8 @@ look_after_waits(OrrNode *node, OrrEffects *out)
 
         if (!orr_node_is_primary(node)) {
             answer_wait(node, i, "ERR this node is no longer the primary");
-        } else if (wait.number > 0 && orr_open_is_known(node, wait.number)) {
+        } else if (wait.number > 0 &&
+                   orr_open_is_known(node, ORR_MATES_ELECTABLE, wait.number)) {
             answer_wait(node, i, NULL);
         } else if (node->now.mono_ns >= wait.until && wait.number > 0) {
             answer_wait(node, i, "ERR the replicas of this shard do not answer; try again");
@@ -371,7 +372,8 @@ put_into_effect(OrrNode *node)
     for (guint i = 0; i < moves->open->len; i++) {
         OrrOpenSlot *open = &g_array_index(moves->open, OrrOpenSlot, i);
 
-        if (open->effective ? !is_shown(node, open) : orr_open_is_known(node, open->number)) {
+        if (open->effective ? !is_shown(node, open)
+                            : orr_open_is_known(node, ORR_MATES_ELECTABLE, open->number)) {
             open->effective = true;
             orr_open_show(node, open);
             node->change++;

@@ -263,9 +263,21 @@ bool orr_move_writes_fields(OrrNode *node, const OrrRecord *record, OrrEffects *
 bool orr_move_version(const OrrNode *node, const OrrCellName *cell, OrrVersion *version);
 
 /* move_mates.c */
-bool orr_open_is_known(OrrNode *node, uint64_t number);
-/* True if every replica that might take over has the data up to `offset`. */
-bool orr_mates_have(const OrrNode *node, uint64_t offset);
+typedef enum OrrMateSet {
+    ORR_MATES_ALIVE,
+    ORR_MATES_ELECTABLE, /* also failed replicas that could return and win an election */
+} OrrMateSet;
+
+#define ORR_MATE_ABSENT                                                                        \
+    "Replica %s does not answer, and could be elected without the moved keys. Bring it back, " \
+    "or CLUSTER FORGET it"
+
+/* True if these replicas have the table of this number. */
+bool orr_open_is_known(OrrNode *node, OrrMateSet set, uint64_t number);
+/* True if these replicas have the data up to `offset`. */
+bool orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset);
+/* True if an electable replica has failed, so that a move would wait for it. Sets `id`. */
+bool orr_mates_find_absent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1]);
 void orr_mates_tell(OrrNode *node, OrrEffects *out);
 void orr_mates_on_table(OrrNode *node, const OrrMember *peer, const OrrMove *move,
                         OrrEffects *out);

@@ -138,7 +138,8 @@ delete_copy(OrrNode *node, const OrrCellName *cell, OrrEffects *out)
 bool
 orr_in_is_clean(OrrNode *node, OrrEffects *out)
 {
-    if (node->moves->thrown > 0 && !orr_mates_have(node, node->moves->thrown)) {
+    if (node->moves->thrown > 0 &&
+        !orr_mates_have(node, ORR_MATES_ELECTABLE, node->moves->thrown)) {
         orr_replication_ask_acks(node->replication, node->now, out);
         return false;
     }
@@ -256,9 +257,11 @@ admit(OrrNode *node, const OrrMember *peer, uint16_t slot)
     const OrrOpenSlot *open = orr_open_find(node->moves, slot);
     bool imports = open != NULL && open->state != ORR_OPEN_MIGRATING &&
                    orr_id_equal(&open->peer, &peer->shard->id);
+    char absent[ORR_ID_HEX_SIZE + 1];
 
     if (!orr_node_leads(node) || node->moves->in->len >= ORR_TRANSFERS_MAX ||
-        (open != NULL && !open->checked)) {
+        (open != NULL && !(open->checked && open->effective)) ||
+        orr_mates_find_absent(node, absent)) {
         return ORR_MOVE_LATER;
     }
     if (!imports &&
@@ -492,7 +495,7 @@ tell_when_safe(OrrNode *node, OrrArrival *arrival, OrrEffects *out)
     OrrMove move = {.number = arrival->number, .index = arrival->next, .slot = arrival->slot};
 
     if (sender != NULL && arrival->on_disk &&
-        (naive || orr_mates_have(node, arrival->offset))) {
+        (naive || orr_mates_have(node, ORR_MATES_ELECTABLE, arrival->offset))) {
         move.verdict = ORR_MOVE_KEPT;
         arrival->told = true;
         arrival->again_at = node->now.mono_ns + ORR_MOVE_SILENCE;

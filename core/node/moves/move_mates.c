@@ -1,5 +1,6 @@
 /* move_mates.c - a primary sends its table of open slots to its replicas, and waits for them.
  */
+#include "data/replication_node.h"
 #include "node/moves/move.h"
 #include "node/moves/ranges.h"
 
@@ -22,18 +23,44 @@ find_mate(OrrMoves *moves, const OrrMember *member)
     return &g_array_index(moves->mates, OrrMate, moves->mates->len - 1);
 }
 
-/* Those that may become primary of this shard. */
+/* A failed replica may only be cut off, and win the next election. But a new process and a
+ * former primary start no election before they have caught up (election/fitness.c). */
 static bool
-is_mate(const OrrNode *node, const OrrMember *member)
+could_be_elected(const OrrNode *node, const OrrMember *failed)
+{
+    return failed->probe.refused_since == 0 &&
+           !orr_replication_has_replaced(node->replication, &failed->id);
+}
+
+static bool
+is_mate(const OrrNode *node, OrrMateSet set, const OrrMember *member)
 {
     const OrrMember *self = orr_node_self(node);
 
-    return member != self && member->shard == self->shard && orr_member_counts(member) &&
-           member->role != ORR_ROLE_WITNESS && member->state == ORR_MEMBER_ALIVE;
+    if (member == self || member->shard != self->shard || !orr_member_counts(member) ||
+        member->role == ORR_ROLE_WITNESS) {
+        return false;
+    }
+    return member->state == ORR_MEMBER_ALIVE ||
+           (set == ORR_MATES_ELECTABLE && !orr_node_may_lose_data(node) &&
+            could_be_elected(node, member));
 }
 
 bool
-orr_open_is_known(OrrNode *node, uint64_t number)
+orr_mates_find_absent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1])
+{
+    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (mate->state != ORR_MEMBER_ALIVE && is_mate(node, ORR_MATES_ELECTABLE, mate)) {
+            orr_id_format(&mate->id, id);
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+orr_open_is_known(OrrNode *node, OrrMateSet set, uint64_t number)
 {
     const OrrMembers *members = node->context.members;
 
@@ -47,7 +74,7 @@ orr_open_is_known(OrrNode *node, uint64_t number)
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];
 
-        if (is_mate(node, member) && find_mate(node->moves, member)->known < number) {
+        if (is_mate(node, set, member) && find_mate(node->moves, member)->known < number) {
             return false;
         }
     }
@@ -61,14 +88,15 @@ mate_has(const OrrNode *node, const OrrMember *mate, uint64_t offset)
 
     for (size_t i = 0; orr_replication_replica(node->replication, i, &view) == ORR_OK; i++) {
         if (orr_id_equal(&view.id, &mate->id)) {
-            return view.copying || view.acked_offset >= offset;
+            /* A replica keeps its old data if a full copy breaks off. */
+            return !view.copying && view.acked_offset >= offset;
         }
     }
-    return false; /* alive, and not attached: it will be soon, or is found dead */
+    return false;
 }
 
 bool
-orr_mates_have(const OrrNode *node, uint64_t offset)
+orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset)
 {
     const OrrMembers *members = node->context.members;
 
@@ -76,7 +104,7 @@ orr_mates_have(const OrrNode *node, uint64_t offset)
         return true;
     }
     for (size_t i = 0; i < members->count; i++) {
-        if (is_mate(node, members->list[i]) && !mate_has(node, members->list[i], offset)) {
+        if (is_mate(node, set, members->list[i]) && !mate_has(node, members->list[i], offset)) {
             return false;
         }
     }
@@ -102,7 +130,8 @@ orr_mates_tell(OrrNode *node, OrrEffects *out)
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];
 
-        if (is_mate(node, member) && find_mate(moves, member)->known < moves->number &&
+        if (is_mate(node, ORR_MATES_ALIVE, member) &&
+            find_mate(moves, member)->known < moves->number &&
             !ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
             orr_move_send(node, &member->address, ORR_MESSAGE_MOVE_OPEN, &move, out);
             moves->tell_at = node->now.mono_ns + ORR_MOVE_AGAIN;

@@ -445,6 +445,16 @@ delete_cells(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
     orr_replication_ask_acks(node->replication, node->now, out);
 }
 
+/* Until an open slot takes effect, clients are not sent after keys that have left. */
+static bool
+may_send(const OrrNode *node, const OrrTransfer *transfer)
+{
+    const OrrOpenSlot *open =
+        orr_open_find(node->moves, orr_cell_name(g_ptr_array_index(transfer->cells, 0)).slot);
+
+    return (open == NULL || open->effective) && !orr_dead_holds(node, transfer);
+}
+
 /* To whoever is primary there now. */
 static void
 go_on(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
@@ -455,7 +465,7 @@ go_on(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
         finish(node, transfer, ORR_ERROR_MIGRATE_IO); /* nothing of it is anywhere else */
     } else if (node->now.mono_ns >= transfer->again_at) {
         transfer->again_at = node->now.mono_ns + ORR_MOVE_AGAIN;
-        if (primary != NULL && !orr_dead_holds(node, transfer)) {
+        if (primary != NULL && may_send(node, transfer)) {
             transfer->to = primary->address;
             transfer->phase = ORR_TRANSFER_SENDING;
             pump(node, transfer, out);
@@ -486,8 +496,14 @@ look_after(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
         }
         break;
     case ORR_TRANSFER_DELETED:
-        if (now_ns >= transfer->until || orr_mates_have(node, transfer->offset)) {
+        if (orr_mates_have(node, ORR_MATES_ELECTABLE, transfer->offset)) {
             commit(node, transfer, out);
+        } else if (now_ns >= transfer->until) {
+            transfer->until =
+                ORR_NEVER; /* the keys wait on: a successor could bring them back */
+            orr_receipt_answer(
+                node, &transfer->receipt,
+                "IOERR a replica of this node does not answer; see moves_waiting in INFO");
         }
         break;
     case ORR_TRANSFER_ABORTING:
@@ -613,7 +629,7 @@ orr_node_migrate(OrrNode *node, const OrrMigrate *wish, OrrEffects *out)
     if (before != 0) {
         transfer->number = before;
         interrupt(node, transfer, out);
-    } else if (orr_dead_holds(node, transfer)) {
+    } else if (!may_send(node, transfer)) {
         transfer->phase = ORR_TRANSFER_WAITING;
     } else {
         pump(node, transfer, out);

@@ -106,7 +106,7 @@ static void
 take(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 {
     if (!orr_node_leads(node) || node->now.mono_ns < open->again_at ||
-        !orr_open_is_known(node, open->number)) {
+        !orr_open_is_known(node, ORR_MATES_ALIVE, open->number)) {
         return;
     }
     open->again_at = node->now.mono_ns + ORR_MOVE_AGAIN;

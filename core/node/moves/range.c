@@ -255,7 +255,8 @@ bool
 orr_range_barrier_passed(const OrrNode *node, const OrrRangeMove *move)
 {
     return ORR_PLANTED(&node->config.settings, MOVED_UNREPLICATED) ||
-           (move->barrier.op == 0 && orr_mates_have(node, move->barrier.offset));
+           (move->barrier.op == 0 &&
+            orr_mates_have(node, orr_range_mates(move), move->barrier.offset));
 }
 
 bool

@@ -142,6 +142,15 @@ orr_range_ballot(const OrrRangeMove *move, uint64_t epoch)
     return move->version + 2 * (MAX(epoch, move->epoch) - move->epoch);
 }
 
+/* A successor of the target needs the copy. A successor of the source learns the outcome from
+ * the voters, and any successor deletes the keys of other shards' slots. */
+static inline OrrMateSet
+orr_range_mates(const OrrRangeMove *move)
+{
+    return move->view.imports && move->view.state != ORR_RANGE_CLEANING ? ORR_MATES_ELECTABLE
+                                                                        : ORR_MATES_ALIVE;
+}
+
 /* ranges.c */
 OrrRanges *orr_ranges_get(OrrNode *node);
 OrrRangeMove *orr_ranges_running(const OrrNode *node, const OrrId *name);

@@ -40,6 +40,15 @@ tell_unknown(OrrNode *node, const OrrRangeMessage *message)
 /* The beginning */
 
 static bool
+has_all_replicas(const OrrNode *node, OrrRangeRefusal *refusal)
+{
+    char absent[ORR_ID_HEX_SIZE + 1];
+
+    return !orr_mates_find_absent(node, absent) ||
+           orr_range_refuse(refusal, ORR_RANGE_TARGET_GONE, ORR_MATE_ABSENT, absent);
+}
+
+static bool
 admits(OrrNode *node, const OrrRangeMessage *message, const GArray *slots,
        OrrRangeRefusal *refusal)
 {
@@ -52,7 +61,7 @@ admits(OrrNode *node, const OrrRangeMessage *message, const GArray *slots,
                                 "The target runs too many migrations");
     }
     return orr_range_is_supported(node, &message->peer->shard->id, refusal) &&
-           orr_range_is_closed(node, slots, refusal);
+           orr_range_is_closed(node, slots, refusal) && has_all_replicas(node, refusal);
 }
 
 /* False while this node has another move of these slots to end, or knows another owner. */
@@ -257,11 +266,15 @@ orr_range_in_on_failed(OrrNode *node, OrrRangeMessage *message)
 static void
 watch(OrrNode *node, OrrRangeMove *move)
 {
+    OrrRangeRefusal refusal;
+
     if (orr_range_peer_is_gone(node, move, move->listed ? move->epoch : UINT64_MAX)) {
         orr_range_fail(node, move, ORR_RANGE_SOURCE_GONE,
                        "The source does not answer, or is no longer the primary");
     } else if (node->data.disk_failed && !orr_node_may_lose_data(node)) {
         orr_range_fail(node, move, ORR_RANGE_TARGET_FULL, NO_DISK);
+    } else if (move->view.state != ORR_RANGE_PAUSED && !has_all_replicas(node, &refusal)) {
+        orr_range_fail(node, move, refusal.failure, refusal.message);
     } else if (orr_range_sees_new_map(node, move) &&
                orr_range_count_owned(node, move, &move->shard, 0) < move->view.slot_count) {
         if (move->view.state == ORR_RANGE_PAUSED) { /* gossip was faster than the OUTCOME */

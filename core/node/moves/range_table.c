@@ -33,7 +33,7 @@ bool
 orr_range_is_listed_safely(OrrNode *node, const OrrRangeMove *move)
 {
     return (node->moves->on_disk >= move->table || orr_node_may_lose_data(node)) &&
-           orr_open_is_known(node, move->table);
+           orr_open_is_known(node, orr_range_mates(move), move->table);
 }
 
 static void

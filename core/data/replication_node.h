@@ -1,0 +1,11 @@
+/* replication_node.h - functions of the replication that only the node of this library uses. */
+#ifndef ORR_DATA_REPLICATION_NODE_H
+#define ORR_DATA_REPLICATION_NODE_H
+
+#include <orrery/replication.h>
+
+/* True if this primary has replaced that member as primary, and the member has not asked for
+ * data since. The member then does not know the age of its data, and starts no election. */
+bool orr_replication_has_replaced(const OrrReplication *self, const OrrId *member);
+
+#endif
