@@ -156,6 +156,71 @@ test_a_replaced_primary_is_not_elected(void)
     box_free(box);
 }
 
+/* Both nodes of the target's shard lose power right after a key has come. The slot is still
+ * open, and clients find the key. */
+static void
+test_the_table_is_on_disk_before_the_keys(void)
+{
+    Box *box = rig();
+
+    set_keys(box, 1);
+    box_run(box, 100 * MS);
+    open_slot(box);
+    T_STR_EQ(migrate(box, "{b}0"), OK);
+
+    box_cut_power(box, TARGET);
+    box_cut_power(box, TARGET_REPLICA);
+    box_boot(box, TARGET_REPLICA);
+    T_TRUE(orr_node_moves_keys(box->nodes[TARGET_REPLICA].node));
+    box_boot(box, TARGET);
+    box_run(box, 3 * SECOND);
+
+    T_STR_EQ(asking(box, TARGET, "GET {b}0"), "$6\r\nvalue0\r\n");
+    box_free(box);
+}
+
+/* The target has the key on its disk, and the source never hears that. */
+static Box *
+rig_with_unconfirmed_copy(void)
+{
+    Box *box = rig_with(ORR_HASH_SLOT_BY_KEY, 0);
+    g_autofree char *line = migrate_line_to(box, TARGET, 50, "{b}0");
+
+    set_keys(box, 1);
+    box_run(box, 100 * MS);
+    open_slot(box);
+    box_cut(box, TARGET, SOURCE, false);
+    (void)box_command(box, SOURCE, line);
+    box_run(box, 20 * MS);
+    box_heal(box);
+    T_EQ(box_view(box, TARGET).key_count, 1);
+    return box;
+}
+
+static void
+restart_after_power_cut(Box *box, size_t index)
+{
+    box_cut_power(box, index);
+    box_boot(box, index);
+    box_run(box, 3 * SECOND);
+}
+
+/* The target loses power with a copy that was never handed over. A client deletes the key at
+ * the source, and it stays deleted. */
+static void
+test_a_power_cut_leaves_no_copy(void)
+{
+    Box *box = rig_with_unconfirmed_copy();
+
+    restart_after_power_cut(box, TARGET);
+    T_STR_EQ(ask(box, SOURCE, "DEL {b}0"), ":1\r\n");
+
+    open_slot(box);
+    box_run(box, SECOND);
+    T_STR_EQ(asking(box, TARGET, "GET {b}0"), "$-1\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_a_repaired_disk_is_acknowledged),
     TEST(test_a_range_needs_the_replica_of_the_target),
@@ -163,6 +228,8 @@ static const Test tests[] = {
     TEST(test_a_key_waits_for_the_replica_of_the_source),
     TEST(test_half_a_full_copy_does_not_count),
     TEST(test_a_replaced_primary_is_not_elected),
+    TEST(test_the_table_is_on_disk_before_the_keys),
+    TEST(test_a_power_cut_leaves_no_copy),
 };
 
 T_MAIN("copies during moves", tests)

@@ -16,13 +16,11 @@
  * (MOVE_ABORT), and a target that cannot know, because it or the source has a new primary, asks
  * before it serves (MOVE_CHECK); so long a new primary of the source does not serve the slot
  * either. Keys may go back the same way, and then the target has the say. Which slots are open
- * is written down by both ends and their replicas (MOVE_OPEN) before it takes effect, so a
- * failover forgets nothing; nobody waits for a disk to sync it, unless that is so for all
- * writes (`appendfsync: always`).
+ * is synced to disk by both ends and their replicas (MOVE_OPEN) before it takes effect, so
+ * neither a failover nor a power cut forgets it.
  *
- * With `appendfsync: everysec` keys that come are in the memory of the target and its replicas
- * when the source deletes them. A power cut of all of these within a second takes them, however
- * old they are. A target without a replica syncs them first.
+ * With `appendfsync: everysec` keys that come are on the disk of the target and in the memory
+ * of its replicas when the source deletes them.
  *
  *   move.c       steps and messages
  *   move_open.c  the table of open slots
@@ -230,6 +228,9 @@ void orr_open_add_entry(GByteArray *bytes, uint16_t slot, unsigned state, const 
 bool orr_open_decode(OrrNode *node, OrrBytes bytes);
 /* Writes the table, and has the replicas told. */
 void orr_open_changed(OrrNode *node, OrrEffects *out);
+/* True if the table counts only when it is synced. The log may reach the disk at any moment,
+ * and must not have keys that came or left through a slot that is closed after a power cut. */
+bool orr_open_needs_sync(const OrrNode *node);
 /* Changes between these two calls are written once, at the end. They do not nest. */
 uint64_t orr_open_begin_batch(OrrNode *node);
 void orr_open_end_batch(OrrNode *node, uint64_t batch, OrrEffects *out);

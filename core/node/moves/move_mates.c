@@ -67,8 +67,7 @@ orr_open_is_known(OrrNode *node, OrrMateSet set, uint64_t number)
     if (ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
         return true;
     }
-    if (node->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS &&
-        node->moves->on_disk < number) {
+    if (node->moves->on_disk < number && orr_open_needs_sync(node)) {
         return false;
     }
     for (size_t i = 0; i < members->count; i++) {
@@ -159,6 +158,25 @@ learn_table(OrrNode *node, const OrrMove *move, OrrEffects *out)
     orr_persist_moves(node->persist, orr_bytes(table->data, table->len));
 }
 
+static void
+acknowledge(void *owner, OrrStatus status, uint64_t number, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+    const OrrShard *shard = orr_node_self(node)->shard;
+    const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
+    OrrEffects *safe;
+
+    (void)now;
+    if (status != ORR_OK || primary == NULL || shard->epoch != node->moves->epoch) {
+        return;
+    }
+    safe = orr_ranges_table_taken(node, out);
+    if (safe != NULL) {
+        orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_OPEN_ACK,
+                      &(OrrMove){.number = number}, safe);
+    }
+}
+
 /* A replica learns the table, keeps it on disk, and says so. An older one than it knows is
  * late; or its primary has forgotten in a restart how far it, or the one before it, had
  * counted. */
@@ -167,11 +185,13 @@ orr_mates_on_table(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
 {
     const OrrShard *shard = orr_node_self(node)->shard;
     OrrMoves *moves = node->moves;
-    OrrMove answer = {.number = 0};
 
     if (orr_node_is_primary(node) || !orr_id_equal(&shard->primary, &peer->id) ||
         move->epoch != shard->epoch) {
         return;
+    }
+    if (move->epoch != moves->epoch) {
+        orr_gate_doom(node->gate, acknowledge); /* those numbers belong to another primary */
     }
     if (move->epoch != moves->epoch || move->number >= moves->number) {
         if (!orr_open_decode(node, move->body)) {
@@ -179,9 +199,14 @@ orr_mates_on_table(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
         }
         learn_table(node, move, out);
     }
-    answer.number = moves->number;
-    orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_OPEN_ACK, &answer,
-                  orr_ranges_table_taken(node, out));
+    if (orr_open_needs_sync(node) ||
+        (orr_node_range_totals(node).imports_running > 0 && !orr_node_may_lose_data(node))) {
+        (void)orr_persist_commit(node->persist, node->now, acknowledge, node, moves->number,
+                                 out);
+    } else {
+        orr_persist_write(node->persist, node->now, out);
+        acknowledge(node, ORR_OK, moves->number, node->now, out);
+    }
 }
 
 /* What this node has told since its restart is no news to a replica that knows a later number,

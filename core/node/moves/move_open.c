@@ -217,13 +217,24 @@ orr_node_moves_sync(OrrNode *node, OrrEffects *out)
                              node->moves->number, out);
 }
 
+bool
+orr_open_needs_sync(const OrrNode *node)
+{
+    for (guint i = 0; i < node->moves->open->len && !orr_node_may_lose_data(node); i++) {
+        if (g_array_index(node->moves->open, OrrOpenSlot, i).state != ORR_OPEN_TAKING) {
+            return true;
+        }
+    }
+    return node->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS;
+}
+
 static void
 write_table(OrrNode *node, OrrEffects *out)
 {
     g_autoptr(GByteArray) table = orr_open_encode(node);
 
     orr_persist_moves(node->persist, orr_bytes(table->data, table->len));
-    if (node->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS) {
+    if (orr_open_needs_sync(node)) {
         orr_node_moves_sync(node, out);
     } else {
         orr_persist_write(node->persist, node->now, out);

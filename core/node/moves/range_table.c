@@ -277,16 +277,18 @@ orr_ranges_table_taken(OrrNode *node, OrrEffects *out)
 {
     const OrrRanges *ranges = node->transit.ranges;
     bool everysec = node->config.settings.appendfsync == ORR_APPENDFSYNC_EVERYSEC;
-    OrrEffects *written = orr_open_written(node, out);
 
     for (guint i = 0; everysec && ranges != NULL && i < ranges->running->len; i++) {
         if (((const OrrRangeMove *)g_ptr_array_index(ranges->running, i))->in.replicas_sync) {
             uint64_t op;
 
+            if (node->data.disk_failed || node->data.log_file.restarting) {
+                return NULL;
+            }
             (void)orr_node_sync_data(node, out);
             op = node->data.log_file.sync_op;
-            return op != 0 ? orr_gate_hold(node->gate, op, NULL, NULL, 0) : written;
+            return op != 0 ? orr_gate_hold(node->gate, op, NULL, NULL, 0) : out;
         }
     }
-    return written;
+    return out;
 }

@@ -85,8 +85,8 @@ void orr_ranges_on_accord(OrrNode *node);
 void orr_ranges_encode(const OrrNode *node, GByteArray *table);
 /* Takes them from a table that orr_open_decode() has accepted. */
 void orr_ranges_decode(OrrNode *node, OrrBytes table, bool from_disk);
-/* As orr_open_written(), for the answer of a replica: it also syncs its log if a move asks for
- * that. */
+/* The list for a replica's answer to the table. It waits for a sync of the log if a move asks
+ * for that. NULL: the log is not usable now, and the primary has to ask again. */
 OrrEffects *orr_ranges_table_taken(OrrNode *node, OrrEffects *out);
 
 #endif
