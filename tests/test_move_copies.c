@@ -221,6 +221,22 @@ test_a_power_cut_leaves_no_copy(void)
     box_free(box);
 }
 
+/* The same if the power fails just after the target has discarded its copy. */
+static void
+test_a_power_cut_restores_no_copy(void)
+{
+    Box *box = rig_with_unconfirmed_copy();
+
+    box_run(box, 200 * MS);
+    T_STR_EQ(ask(box, SOURCE, "DEL {b}0"), ":1\r\n");
+    restart_after_power_cut(box, TARGET);
+
+    open_slot(box);
+    box_run(box, SECOND);
+    T_STR_EQ(asking(box, TARGET, "GET {b}0"), "$-1\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_a_repaired_disk_is_acknowledged),
     TEST(test_a_range_needs_the_replica_of_the_target),
@@ -230,6 +246,7 @@ static const Test tests[] = {
     TEST(test_a_replaced_primary_is_not_elected),
     TEST(test_the_table_is_on_disk_before_the_keys),
     TEST(test_a_power_cut_leaves_no_copy),
+    TEST(test_a_power_cut_restores_no_copy),
 };
 
 T_MAIN("copies during moves", tests)

@@ -322,7 +322,7 @@ bool orr_in_brings(const OrrNode *node, uint64_t number);
 void orr_in_on_chunk(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
 void orr_in_on_commit(OrrNode *node, OrrMember *peer, const OrrMove *move);
 void orr_in_on_abort(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
-/* True if no replica has a copy any more that this node threw away. */
+/* True if no disk or replica has a copy any more that this node threw away. */
 bool orr_in_is_clean(OrrNode *node, OrrEffects *out);
 /* Asks the shard at once about what has come of that slot, if anything has and is not handed
  * over yet. */
