@@ -237,6 +237,41 @@ test_a_power_cut_restores_no_copy(void)
     box_free(box);
 }
 
+/* A primary drops more than its backlog holds, and the backlog begins with keys from another
+ * shard. The primary lists its older write, and says that the list is incomplete. */
+static void
+test_the_ledger_says_when_it_is_incomplete(void)
+{
+    static const char COMPLETE[] = "orrery_ledger_incomplete_from:0\r\n";
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.backlog_size = 4096;
+    box = rig_of(&settings, 1);
+    fill_hash(box, 20);
+    for (int i = 0; i < 30; i++) {
+        T_STR_EQ(ask(box, TARGET, "SET c 1"), OK);
+    }
+    start(box, 0);
+    box_run(box, 100 * MS);
+    box_cut(box, TARGET, TARGET_REPLICA, true);
+    T_STR_EQ(ask(box, TARGET, "SET {c}lost 1"), OK);
+    allow(box, ORR_RANGE_UNLIMITED, ORR_RANGE_UNLIMITED);
+    box_run(box, 100 * MS);
+    T_TRUE(strstr(ask(box, TARGET, "INFO stats"), COMPLETE) != NULL);
+
+    box_kill(box, TARGET);
+    box_run(box, 8 * SECOND);
+    box_heal(box);
+    box_boot(box, TARGET);
+    box_run(box, 3 * SECOND);
+
+    T_TRUE(strstr(ask(box, TARGET, "CLUSTER LEDGER"), "{c}lost") != NULL);
+    T_TRUE(strstr(ask(box, TARGET, "INFO stats"), COMPLETE) == NULL);
+    T_TRUE(box_traced(box, "incomplete ledger"));
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_a_repaired_disk_is_acknowledged),
     TEST(test_a_range_needs_the_replica_of_the_target),
@@ -247,6 +282,7 @@ static const Test tests[] = {
     TEST(test_the_table_is_on_disk_before_the_keys),
     TEST(test_a_power_cut_leaves_no_copy),
     TEST(test_a_power_cut_restores_no_copy),
+    TEST(test_the_ledger_says_when_it_is_incomplete),
 };
 
 T_MAIN("copies during moves", tests)

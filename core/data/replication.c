@@ -37,6 +37,12 @@ orr_replication_set(OrrReplication *self, const OrrSettings *settings)
 }
 
 void
+orr_replication_expect_replicas(OrrReplication *self)
+{
+    self->backlog.limit = self->config.settings.backlog_size;
+}
+
+void
 orr_replication_free(OrrReplication *self)
 {
     if (self != NULL) {

@@ -9,11 +9,23 @@
 typedef struct Listing {
     OrrReplication *self;
     OrrEffects *out;
-    OrrVersion after;  /* the scan lists versions beyond this ... */
-    OrrVersion before; /* ... and below this */
+    OrrVersion after;       /* the scan lists versions beyond this, */
+    GHashTable *in_backlog; /* unless they are in this set of name_of(); or NULL */
     OrrSlotRange slots;
     uint64_t count;
 } Listing;
+
+static void
+note_gap(OrrReplication *self, OrrVersion from)
+{
+    self->ledger_gap = self->ledger_gap == 0 ? from : MIN(self->ledger_gap, from);
+}
+
+OrrVersion
+orr_replication_ledger_gap(const OrrReplication *self)
+{
+    return self->ledger_gap;
+}
 
 static void
 list(Listing *listing, const OrrRecord *record)
@@ -26,7 +38,9 @@ list(Listing *listing, const OrrRecord *record)
                     .key = record->key,
                     .field = record->field};
 
-    (void)orr_ledger_add(self->ledger, &loss); /* full: it counts, and the trace still tells */
+    if (orr_ledger_add(self->ledger, &loss) != ORR_OK) {
+        note_gap(self, record->version); /* it is counted, and the trace still names it */
+    }
     trace.node = self->config.self;
     trace.shard = self->config.shard;
     trace.epoch = record->version;
@@ -36,12 +50,30 @@ list(Listing *listing, const OrrRecord *record)
     listing->count++;
 }
 
+/* Keys from another shard keep their versions. So versions are neither unique nor in the order
+ * of the backlog. */
+static uint64_t
+name_of(const OrrRecord *record)
+{
+    return orr_sync_digest_of(record->key) ^ record->version;
+}
+
+static void
+note_in_backlog(Listing *listing, const OrrRecord *record)
+{
+    uint64_t name = name_of(record);
+
+    g_hash_table_add(listing->in_backlog, g_memdup2(&name, sizeof name));
+}
+
 static void
 scan_record(const OrrRecord *record, void *context)
 {
     Listing *listing = context;
 
-    if (record->version > listing->after && record->version < listing->before) {
+    if (record->version > listing->after &&
+        (listing->in_backlog == NULL ||
+         !g_hash_table_contains(listing->in_backlog, &(uint64_t){name_of(record)}))) {
         list(listing, record);
     }
 }
@@ -58,21 +90,9 @@ list_from_keyspace(Listing *listing)
     }
 }
 
-static OrrVersion
-version_at(OrrReplication *self, uint64_t offset)
-{
-    OrrBytes bytes;
-    OrrRecord record;
-
-    if (offset >= self->backlog.end) {
-        return UINT64_MAX;
-    }
-    bytes = orr_backlog_read(&self->backlog, offset, 1);
-    return orr_record_next(&bytes, &record) == ORR_OK ? record.version : UINT64_MAX;
-}
-
 static void
-list_from_backlog(Listing *listing, uint64_t from, uint64_t to)
+walk_backlog(Listing *listing, uint64_t from, uint64_t to,
+             void (*visit)(Listing *listing, const OrrRecord *record))
 {
     OrrBacklog *backlog = &listing->self->backlog;
 
@@ -83,7 +103,7 @@ list_from_backlog(Listing *listing, uint64_t from, uint64_t to)
 
         while (orr_record_next(&bytes, &record) == ORR_OK) {
             if (record.kind != ORR_RECORD_PIECE) { /* the record that names its value counts */
-                list(listing, &record);
+                visit(listing, &record);
             }
         }
         if (size == 0 || bytes.size > 0) {
@@ -106,7 +126,7 @@ settled_from(const OrrReplication *self)
 static void
 close_ledger(const Listing *listing, bool cut_short)
 {
-    const OrrReplication *self = listing->self;
+    OrrReplication *self = listing->self;
     OrrTrace trace = orr_trace(ORR_TRACE_LEDGER_CLOSED);
 
     trace.node = self->config.self;
@@ -116,6 +136,15 @@ close_ledger(const Listing *listing, bool cut_short)
     trace.count = listing->count;
     trace.value = cut_short;
     orr_effects_trace(listing->out, &trace);
+    if (cut_short) {
+        char text[80];
+
+        note_gap(self, listing->after + 1);
+        g_snprintf(text, sizeof text,
+                   "has an incomplete ledger from version %" G_GUINT64_FORMAT " on",
+                   listing->after + 1);
+        orr_sync_trace(self, ORR_TRACE_NOTE, &ORR_ID_NONE, 0, 0, text, listing->out);
+    }
 }
 
 void
@@ -145,10 +174,12 @@ orr_losses_settle(OrrReplication *self, const OrrLineage *theirs, OrrEffects *ou
         return;
     }
     if (cut_short) {
-        listing.before = version_at(self, self->backlog.start);
+        listing.in_backlog = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
+        walk_backlog(&listing, self->backlog.start, self->backlog.end, note_in_backlog);
         list_from_keyspace(&listing);
+        g_hash_table_unref(listing.in_backlog);
     }
-    list_from_backlog(&listing, from, to);
+    walk_backlog(&listing, from, to, list);
     /* so many promotions ago that nobody knows where they parted: some may not be lost */
     close_ledger(&listing, cut_short || beyond_memory);
 }
@@ -157,7 +188,7 @@ void
 orr_replication_lose_slots(OrrReplication *self, const OrrSlotRange *range, OrrEffects *out)
 {
     const OrrHistory *history = orr_lineage_newest(&self->lineage);
-    Listing listing = {.self = self, .out = out, .before = UINT64_MAX, .slots = *range};
+    Listing listing = {.self = self, .out = out, .slots = *range};
 
     if (history == NULL || ORR_PLANTED(&self->config.settings, LEDGER_SILENT)) {
         return;

@@ -8,4 +8,11 @@
  * data since. The member then does not know the age of its data, and starts no election. */
 bool orr_replication_has_replaced(const OrrReplication *self, const OrrId *member);
 
+/* The shard has other members, so the backlog may grow to its full size. The loss ledger is
+ * made from it. */
+void orr_replication_expect_replicas(OrrReplication *self);
+/* 0: the loss ledger lists every write that this node has dropped. Otherwise writes of this
+ * version or a later one may be missing. */
+OrrVersion orr_replication_ledger_gap(const OrrReplication *self);
+
 #endif

@@ -73,6 +73,7 @@ struct OrrReplication {
     OrrLineage lineage;
     OrrBacklog backlog;
     OrrLedger *ledger;
+    OrrVersion ledger_gap; /* orr_replication_ledger_gap() */
     OrrRng rng;
     OrrReplicationView counters;
     bool restored;   /* recovery has begun */

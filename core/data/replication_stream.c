@@ -96,7 +96,7 @@ stream_follow(OrrReplication *self, OrrNow now, const OrrId *primary, const OrrA
         return;
     }
     stream_rest(self);
-    self->backlog.limit = MAX(self->backlog.limit, self->config.settings.backlog_size);
+    orr_replication_expect_replicas(self);
     self->role = ORR_REPLICATION_FOLLOWING;
     self->primary = *primary;
     self->address = *address;

@@ -1,5 +1,6 @@
 /* data.c - the data of a node as a whole: recovery, flushes of the log, snapshots. See write.h.
  */
+#include "data/replication_node.h"
 #include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
 #include "node/internal.h"
@@ -154,6 +155,16 @@ orr_node_new_replication(OrrNode *node)
     node->replication = orr_replication_new(&config);
 }
 
+static void
+size_backlog(OrrNode *node)
+{
+    const OrrMember *self = orr_node_self(node);
+
+    if (self->shard->mates != self || self->next_mate != NULL) {
+        orr_replication_expect_replicas(node->replication);
+    }
+}
+
 /* Recovery */
 
 static void
@@ -196,6 +207,7 @@ orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *
 
     make_keyspace(node);
     orr_node_new_replication(node);
+    size_backlog(node);
     node->data.save.last_s = node->now.wall_ms / 1000;
     node->data.owner = owner->node;
     node->data.loader =
@@ -523,6 +535,7 @@ each_second(OrrNode *node, OrrEffects *out)
 {
     node->data.sync_at = node->now.mono_ns + ORR_NS_PER_S;
     orr_node_measure_rates(node);
+    size_backlog(node);
     if (orr_node_sync_data(node, out) == 0) {
         (void)orr_log_flush(node->data.log, 0, false, out); /* says how far it was synced */
     }

@@ -1,3 +1,4 @@
+#include "data/replication_node.h"
 #include "node/clients/tracking.h"
 #include "node/commands/info.h"
 
@@ -82,6 +83,8 @@ orr_info_stats(OrrInfo *info)
     orr_info_number(info, "orrery_writes_fenced", info->node->role.writes_fenced);
     orr_info_number(info, "orrery_writes_dropped",
                     orr_ledger_total(orr_replication_ledger(info->node->replication)));
+    orr_info_number(info, "orrery_ledger_incomplete_from",
+                    orr_replication_ledger_gap(info->node->replication));
 }
 
 void
