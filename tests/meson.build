@@ -212,6 +212,7 @@ box_tests = [
   'move',
   'move_failures',
   'move_copies',
+  'strays',
   'rebalance',
   'ranges',
   'range_writes',

@@ -185,17 +185,30 @@ orr_losses_settle(OrrReplication *self, const OrrLineage *theirs, OrrEffects *ou
 }
 
 void
-orr_replication_lose_slots(OrrReplication *self, const OrrSlotRange *range, OrrEffects *out)
+orr_replication_lose_keys(OrrReplication *self, const OrrSlotRange *range, OrrVersion after,
+                          OrrEffects *out)
 {
-    const OrrHistory *history = orr_lineage_newest(&self->lineage);
-    Listing listing = {.self = self, .out = out, .slots = *range};
+    Listing listing = {.self = self, .out = out, .after = after, .slots = *range};
 
-    if (history == NULL || ORR_PLANTED(&self->config.settings, LEDGER_SILENT)) {
+    if (ORR_PLANTED(&self->config.settings, LEDGER_SILENT)) {
         return;
     }
-    listing.after = history->start_version;
     list_from_keyspace(&listing);
     if (listing.count > 0) {
         close_ledger(&listing, true); /* the new owner may have some of them */
+    }
+    if (after > 0 &&
+        orr_keyspace_next_slot(self->config.keyspace, range->first) <= range->last) {
+        note_gap(self, 1); /* older keys are not listed */
+    }
+}
+
+void
+orr_replication_lose_slots(OrrReplication *self, const OrrSlotRange *range, OrrEffects *out)
+{
+    const OrrHistory *history = orr_lineage_newest(&self->lineage);
+
+    if (history != NULL) {
+        orr_replication_lose_keys(self, range, history->start_version, out);
     }
 }

@@ -11,6 +11,9 @@ bool orr_replication_has_replaced(const OrrReplication *self, const OrrId *membe
 /* The shard has other members, so the backlog may grow to its full size. The loss ledger is
  * made from it. */
 void orr_replication_expect_replicas(OrrReplication *self);
+/* As orr_replication_lose_slots(), for the keys with a version above `after`. */
+void orr_replication_lose_keys(OrrReplication *self, const OrrSlotRange *range,
+                               OrrVersion after, OrrEffects *out);
 /* 0: the loss ledger lists every write that this node has dropped. Otherwise writes of this
  * version or a later one may be missing. */
 OrrVersion orr_replication_ledger_gap(const OrrReplication *self);

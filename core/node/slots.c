@@ -1,4 +1,5 @@
 /* slots.c - applies decided claims to the slot map and the keys; the state of the cluster. */
+#include "data/replication_node.h"
 #include "node/clients/slot_use.h"
 #include "node/internal.h"
 #include "node/moves/move.h"
@@ -22,9 +23,7 @@ orr_node_recount_slots(OrrNode *node)
     node->slots.changed = false;
 }
 
-/* The keys of slots that another shard owns now: a FLUSH record, so that replicas and the log
- * follow. A primary that has just started writes nothing before it knows whether a replica has
- * newer data, because a write would make their histories differ. */
+/* Writes a FLUSH record, so that replicas and the log follow. */
 static void
 drop_keys(OrrNode *node, const OrrSlotRange *range, OrrEffects *out)
 {
@@ -32,10 +31,6 @@ drop_keys(OrrNode *node, const OrrSlotRange *range, OrrEffects *out)
                        (uint8_t)range->last, (uint8_t)(range->last >> 8)};
     OrrRecord record = {.kind = ORR_RECORD_FLUSH, .value = orr_bytes(text, sizeof text)};
 
-    if (!node->role.ready) {
-        node->role.strays = true;
-        return;
-    }
     for (uint32_t slot = range->first; slot <= range->last; slot++) {
         if (orr_keyspace_count_slot(node->keyspace, (uint16_t)slot) > 0) {
             orr_node_write(node, &record, out);
@@ -44,23 +39,103 @@ drop_keys(OrrNode *node, const OrrSlotRange *range, OrrEffects *out)
     }
 }
 
+/* A slot may come back at once, and a power cut must not bring its old keys back then. */
+static void
+sync_drops(OrrNode *node, OrrVersion before, OrrEffects *out)
+{
+    if (node->data.version != before) {
+        orr_node_flush_data(node, out);
+        (void)orr_node_sync_data(node, out);
+    }
+}
+
+/* True if a move has brought keys of the slot, or still needs them. */
+static bool
+is_moving(const OrrNode *node, uint16_t slot)
+{
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+
+    return (open != NULL && open->state != ORR_OPEN_MIGRATING) ||
+           orr_node_is_in_transit(node, slot, NULL);
+}
+
+bool
+orr_node_is_foreign(const OrrNode *node, uint16_t slot)
+{
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
+
+    return !orr_id_is_none(&view.shard) &&
+           !orr_id_equal(&view.shard, &orr_node_self(node)->shard->id) &&
+           !is_moving(node, slot) && !orr_slot_set_has(&node->moves->called_off, slot);
+}
+
 void
 orr_node_drop_strays(OrrNode *node, OrrEffects *out)
 {
-    const OrrId *own = &orr_node_self(node)->shard->id;
+    OrrMoves *moves = node->moves;
+    uint64_t epoch = orr_node_self(node)->shard->epoch;
+    OrrVersion before = node->data.version;
+    bool lists = moves->taken_in == epoch;
 
-    if (!node->role.strays) {
+    if (!node->role.strays && moves->swept_in == epoch) {
         return;
     }
     node->role.strays = false;
-    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
-        OrrSlotView view = orr_slotmap_get(node->context.slotmap, (uint16_t)slot);
+    moves->swept_in = epoch;
+    for (uint32_t slot = orr_keyspace_next_slot(node->keyspace, 0); slot < ORR_SLOT_COUNT;) {
         OrrSlotRange range = {(uint16_t)slot, (uint16_t)slot};
+        bool taken = orr_slot_set_has(&moves->taken, slot);
 
-        if (!orr_id_is_none(&view.shard) && !orr_id_equal(&view.shard, own) &&
-            orr_open_find(node->moves, (uint16_t)slot) == NULL &&
-            !orr_node_is_in_transit(node, slot, &view.shard)) {
+        if (orr_node_is_foreign(node, range.first)) {
+            while (range.last + 1u < ORR_SLOT_COUNT &&
+                   orr_node_is_foreign(node, (uint16_t)(range.last + 1)) &&
+                   orr_slot_set_has(&moves->taken, range.last + 1u) == taken) {
+                range.last++;
+            }
+            if (taken && lists) {
+                orr_replication_lose_keys(node->replication, &range, 0, out);
+            }
             drop_keys(node, &range, out);
+        }
+        /* This node has yet to learn the owner. */
+        node->role.strays |= orr_slotmap_get(node->context.slotmap, range.first).version == 0;
+        slot = orr_keyspace_next_slot(node->keyspace, range.last + 1u);
+    }
+    moves->taken = (OrrSlotSet){0};
+    sync_drops(node, before, out);
+}
+
+/* A primary that has just started writes nothing before it knows whether a replica has newer
+ * data, because a write would make their histories differ. It also lists nothing yet: its
+ * successor may have moved the keys. */
+static void
+lose_keys(OrrNode *node, const OrrSlotRange *range, bool wanted, OrrEffects *out)
+{
+    if (node->role.ready && !node->role.behind) {
+        if (!wanted) {
+            orr_replication_lose_slots(node->replication, range, out);
+        }
+        drop_keys(node, range, out);
+        return;
+    }
+    node->role.strays = true;
+    node->moves->taken_in = orr_node_self(node)->shard->epoch;
+    for (uint32_t slot = range->first; slot <= range->last; slot++) {
+        orr_slot_set_put(&node->moves->taken, slot,
+                         !wanted && !orr_node_may_lose_data(node) &&
+                             orr_open_find(node->moves, (uint16_t)slot) == NULL);
+    }
+}
+
+/* The slots of a cache come without keys. Keys that are here are from an earlier time, also if
+ * this node has missed that the slots were away. */
+static void
+empty_gained_slots(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
+{
+    for (uint16_t slot = claim->range.first; slot <= claim->range.last; slot++) {
+        if (orr_slotmap_get(node->context.slotmap, slot).version < claim->version &&
+            !is_moving(node, slot)) {
+            drop_keys(node, &(OrrSlotRange){slot, slot}, out);
         }
     }
 }
@@ -106,10 +181,9 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
             trace.count += part.range.last - part.range.first + 1u;
             if (!wanted) {
                 orr_node_note_heirs(node, &part.range);
-                orr_replication_lose_slots(node->replication, &part.range, out);
             }
             if (!orr_id_is_none(&claim->shard)) { /* given up, they have no better place */
-                drop_keys(node, &part.range, out);
+                lose_keys(node, &part.range, wanted, out);
             }
         }
     }
@@ -127,11 +201,17 @@ orr_node_apply_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, Or
     uint64_t before = orr_slotmap_change(context->slotmap);
     const OrrId *own = &orr_node_self(node)->shard->id;
     uint32_t owned = orr_slotmap_count(context->slotmap, own);
+    OrrVersion written = node->data.version;
 
     context->current_epoch = MAX(context->current_epoch, claim->version);
     (void)orr_members_shard(context->members, &claim->shard);
     orr_node_expect_heritage(node, claim);
     lose_slots(node, claim, wanted, out);
+    if (!wanted && orr_node_may_lose_data(node) && orr_node_is_primary(node) &&
+        orr_id_equal(&claim->shard, own)) {
+        empty_gained_slots(node, claim, out);
+    }
+    sync_drops(node, written, out);
     if (ORR_PLANTED(&node->config.settings, CLAIMS_UNVERSIONED)) {
         (void)orr_slotmap_overwrite(context->slotmap, claim);
     } else {
@@ -143,6 +223,9 @@ orr_node_apply_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, Or
     node->slots.changed = true;
     node->slots.own_changed |=
         orr_id_equal(&claim->shard, own) || orr_slotmap_count(context->slotmap, own) != owned;
+    if (node->role.strays && orr_node_leads(node)) {
+        orr_node_drop_strays(node, out);
+    }
     return true;
 }
 

@@ -20,7 +20,10 @@ typedef struct OrrSlotsState {
  * Returns true if the map has changed. */
 bool orr_node_apply_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted,
                           OrrEffects *out);
-/* At the beginning of service: keys of slots that were lost before. */
+/* True if another shard owns the slot, and no move explains keys of it at this node. */
+bool orr_node_is_foreign(const OrrNode *node, uint16_t slot);
+/* A primary that begins to serve deletes the keys of such slots. It may have missed their
+ * deletion as a replica, or lost it in a restart. */
 void orr_node_drop_strays(OrrNode *node, OrrEffects *out);
 void orr_node_recount_slots(OrrNode *node);
 void orr_node_update_cluster_state(OrrNode *node, OrrEffects *out);

@@ -12,7 +12,7 @@ typedef struct OrrTransit {
     /* The primary is about to apply this record. */
     void (*on_write)(OrrNode *node, const OrrRecord *record);
     /* True if a move with that shard decides what becomes of the slot and its keys. A claim of
-     * that shard then neither deletes the keys nor is contested. */
+     * that shard then neither deletes the keys nor is contested. NULL: with any shard. */
     bool (*holds)(const OrrNode *node, uint16_t slot, const OrrId *shard);
     /* True if more pieces of this large value will come. */
     bool (*brings)(const OrrNode *node, uint64_t number);

@@ -87,6 +87,10 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
         orr_reply_error(context->reply, "ERR Target node is myself");
     } else if (member->shard == own || !orr_member_is_primary(member)) {
         orr_reply_error(context->reply, "ERR Target node is not a master of another shard");
+    } else if (!orr_node_leads(node) && orr_node_is_foreign(node, slot) &&
+               orr_keyspace_count_slot(node->keyspace, slot) > 0) {
+        orr_reply_error(context->reply,
+                        "TRYAGAIN This node has yet to delete old keys of the slot");
     } else if (orr_mates_find_absent(node, absent)) {
         g_snprintf(text, sizeof text, "ERR " ORR_MATE_ABSENT, absent);
         orr_reply_error(context->reply, text);

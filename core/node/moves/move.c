@@ -238,6 +238,7 @@ orr_node_moves_reset(OrrNode *node, OrrEffects *out)
     while (moves->open->len > 0) {
         orr_open_clear(node, g_array_index(moves->open, OrrOpenSlot, 0).slot, out);
     }
+    moves->called_off = (OrrSlotSet){0};
 }
 
 void

@@ -43,6 +43,7 @@
 
 #include "node/internal.h"
 #include "node/receipt.h"
+#include "node/slot_set.h"
 
 #define ORR_MOVE_CHUNK_SIZE (64u << 10) /* bytes of records read for one piece, about */
 #define ORR_MOVE_FRAME_MAX (1u << 20)   /* bytes of a frame; one larger record goes alone */
@@ -207,7 +208,14 @@ struct OrrMoves {
     GHashTable *staged;    /* GBytes -> OrrArrival; looked up, never iterated */
     GArray *done;          /* of OrrMate: the last transfer of each sender that is over */
     bool in_batch;
-    bool stir; /* something changed for those who wait */
+    bool stir;         /* something changed for those who wait */
+    uint64_t swept_in; /* slots.c: the shard epoch in which stray keys were last deleted */
+    OrrSlotSet
+        taken; /* slots.c: lost during the boot; their keys are yet to go into the ledger */
+    uint64_t taken_in; /* the shard epoch of that boot */
+    /* An operator has closed these slots after keys had come. They may be the only copies, so
+     * they stay until the slot is opened again. This is a part of the table. */
+    OrrSlotSet called_off;
 };
 
 /* move_open.c */

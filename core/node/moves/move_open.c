@@ -12,6 +12,7 @@
 #define OPEN_FORMAT 1u                               /* the first byte of a table */
 #define OPEN_ENTRY_SIZE (2u + 1u + ORR_ID_SIZE + 8u) /* bytes of one, encoded */
 #define GIVEN 4u                                     /* for a state: a gift */
+#define CALLED_OFF 9u                                /* for a state; range_table.c has 5 to 8 */
 
 /* The first index whose slot is not below `slot`. */
 static guint
@@ -110,6 +111,11 @@ orr_open_encode(const OrrNode *node)
 
         orr_open_add_entry(bytes, gift->range.first, GIVEN, &gift->shard, gift->version);
     }
+    for (uint16_t slot = 0; moves->called_off.count > 0 && slot < ORR_SLOT_COUNT; slot++) {
+        if (orr_slot_set_has(&moves->called_off, slot)) {
+            orr_open_add_entry(bytes, slot, CALLED_OFF, &ORR_ID_NONE, 0);
+        }
+    }
     orr_ranges_encode(node, bytes);
     return bytes;
 }
@@ -154,6 +160,7 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
     }
     g_array_set_size(moves->open, 0);
     g_array_set_size(moves->gifts, 0);
+    moves->called_off = (OrrSlotSet){0};
     while (reader.rest.size > 0) {
         uint16_t slot = orr_take_u16(&reader);
         unsigned state = orr_take_u8(&reader);
@@ -170,6 +177,8 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
             OrrSlotsRecord gift = {peer, version, {slot, slot}};
 
             add_gift(moves, &gift);
+        } else if (slot < ORR_SLOT_COUNT && state == CALLED_OFF) {
+            orr_slot_set_put(&moves->called_off, slot, true);
         }
     }
     return true;
@@ -313,6 +322,10 @@ orr_open_clear(OrrNode *node, uint16_t slot, OrrEffects *out)
             if (open->state == ORR_OPEN_MIGRATING && orr_id_equal(&view.shard, &open->peer)) {
                 add_gift(moves, &gift);
             }
+            orr_slot_set_put(&moves->called_off, slot,
+                             open->state != ORR_OPEN_MIGRATING &&
+                                 !orr_id_equal(&view.shard, &orr_node_self(node)->shard->id) &&
+                                 orr_keyspace_count_slot(node->keyspace, slot) > 0);
             g_array_remove_index(moves->open, i);
             orr_open_changed(node, out);
             return;

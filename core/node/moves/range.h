@@ -114,7 +114,6 @@ typedef struct OrrRanges {
     OrrId shard;    /* of this node */
     uint64_t reign; /* the epoch in which this node is primary; or 0 */
     bool due;       /* a step is wanted at once */
-    bool swept;     /* in this reign */
     OrrTime tick_at;
     uint64_t change_seen; /* of the node */
 } OrrRanges;
@@ -241,8 +240,6 @@ void orr_range_list(OrrNode *node, OrrRangeMove *move);
 bool orr_range_is_listed_safely(OrrNode *node, const OrrRangeMove *move);
 /* Ends the move, and writes the table without it. */
 void orr_range_unlist(OrrNode *node, OrrRangeMove *move);
-/* A new primary may have got the end of a move as a replica, but not its deletions. */
-void orr_ranges_sweep(OrrNode *node);
 /* This node no longer knows how far the move had come. */
 void orr_range_inherit(OrrNode *node, OrrRangeMove *move);
 

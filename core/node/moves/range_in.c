@@ -1,5 +1,6 @@
 /* range_in.c - the target of a move until the source decides: it writes the records to hidden
  * slots of its keyspace, to its log and to its replicas. */
+#include "data/replication_node.h"
 #include "node/large.h"
 #include "node/moves/range.h"
 
@@ -85,6 +86,22 @@ is_free(const OrrNode *node, const OrrRangeMessage *message, const GArray *slots
            memcmp(move->slots->data, slots->data, slots->len * sizeof(OrrSlotRange)) == 0;
 }
 
+/* The source's data replace the keys that a move key by key has left here. */
+static void
+list_called_off(OrrNode *node, const GArray *slots)
+{
+    OrrSlotSet *called_off = &node->moves->called_off;
+
+    for (uint16_t slot = 0; called_off->count > 0 && slot < ORR_SLOT_COUNT; slot++) {
+        OrrSlotRange one = {slot, slot};
+
+        if (orr_slot_set_has(called_off, slot) && orr_range_first_in(slots, one) == slot) {
+            orr_slot_set_put(called_off, slot, false);
+            orr_replication_lose_keys(node->replication, &one, 0, node->out);
+        }
+    }
+}
+
 static void
 begin(OrrNode *node, const OrrRangeMessage *message, GArray *slots)
 {
@@ -98,7 +115,8 @@ begin(OrrNode *node, const OrrRangeMessage *message, GArray *slots)
     move->view.source = message->peer->id;
     move->view.keys_expected = message->head->number;
     node->context.current_epoch = MAX(node->context.current_epoch, move->version + 1);
-    orr_range_delete(node, move, true); /* left by a move key by key that was given up */
+    list_called_off(node, slots);
+    orr_range_delete(node, move, true);
     orr_range_list(node, move);
 }
 

@@ -65,25 +65,6 @@ orr_range_unlist(OrrNode *node, OrrRangeMove *move)
 }
 
 void
-orr_ranges_sweep(OrrNode *node)
-{
-    const GArray *claims = node->transit.ranges->claims;
-
-    for (guint i = 0; i < claims->len; i++) {
-        const OrrSlotsRecord *claim = &g_array_index(claims, OrrSlotsRecord, i);
-
-        for (uint16_t slot = claim->range.first; slot <= claim->range.last; slot++) {
-            OrrId owner = orr_slotmap_get(node->context.slotmap, slot).shard;
-
-            if (!orr_id_is_none(&owner) && !orr_id_equal(&owner, orr_range_own_shard(node)) &&
-                orr_open_find(node->moves, slot) == NULL && orr_ranges_at(node, slot) == NULL) {
-                orr_range_flush(node, (OrrSlotRange){slot, slot});
-            }
-        }
-    }
-}
-
-void
 orr_range_inherit(OrrNode *node, OrrRangeMove *move)
 {
     orr_range_end_pause(node, move);

@@ -288,7 +288,7 @@ holds(const OrrNode *node, uint16_t slot, const OrrId *shard)
     const OrrRangeMove *move = orr_ranges_at(node, slot);
 
     return move != NULL && move->listed && move->view.state != ORR_RANGE_CLEANING &&
-           orr_id_equal(&move->shard, shard);
+           (shard == NULL || orr_id_equal(&move->shard, shard));
 }
 
 static bool
@@ -407,7 +407,6 @@ follow_role(OrrNode *node, OrrRanges *ranges)
         return;
     }
     ranges->reign = reign_of(node);
-    ranges->swept = false;
     for (guint i = running_count(node); i-- > 0;) {
         OrrRangeMove *move = running_at(node, i);
 
@@ -522,10 +521,6 @@ orr_ranges_settle(OrrNode *node, OrrEffects *out)
         return;
     }
     follow_role(node, ranges);
-    if (!ranges->swept && orr_node_leads(node)) {
-        ranges->swept = true;
-        orr_ranges_sweep(node);
-    }
     tick = running_count(node) > 0 && node->now.mono_ns >= ranges->tick_at;
     if (tick) {
         ranges->tick_at = node->now.mono_ns + TICK;
