@@ -87,8 +87,12 @@ def secure():
     wait_for(lambda: node.get("/readyz")[0] == 200, 8)
     shown = ["--cert", own[0], "--key", own[1]]
     holds(top(port, "--cacert", f"{WORK}/ours.crt", *shown), "TLS with certificates on both sides")
-    holds(top(port, "--insecure", "--sni", "node", *shown), "and without looking at the server's")
+    holds(top(port, "--insecure", "--sni", "other", *shown), "and without looking at the server's")
     fails(top(port, "--cacert", f"{WORK}/other.crt", *shown), 74, "TLS: ", "signed by another authority")
+    holds(top(port, "--cacert", f"{WORK}/ours.crt", "--sni", "node", *shown), "issued for the name that was asked for")
+    for name in ("other", "127.0.0.1"):
+        fails(top(port, "--cacert", f"{WORK}/ours.crt", "--sni", name, *shown), 74, "name of --sni", f"not issued for {name}")
+    fails(top(port, "--sni", ""), 64, "--sni", "an empty name")
     fails(top(port, "--tls", *shown), 74, "TLS: ", "signed by nobody that the system trusts")
     fails(top(port, "--cacert", f"{WORK}/ours.crt"), 74, str(port), "without a certificate, which the server wants")
     fails(top(port, "--cacert", f"{WORK}/nowhere"), 66, "--cacert: cannot use", "no such file")

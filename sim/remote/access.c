@@ -84,6 +84,7 @@ read_tls(SimAccess *self, const SimOptions *options, GError **error)
         .ca_folder = sim_options_get(options, "cacertdir"),
         .cert_file = sim_options_get(options, "cert"),
         .key_file = sim_options_get(options, "key"),
+        .name = sim_options_get(options, "sni"),
         .insecure = sim_options_has(options, "insecure"),
     };
 

@@ -22,7 +22,7 @@
         {"cacertdir", 0, "DIR", "TLS: folder with such certificates; default: the system's"},  \
         {"cert", 0, "FILE", "TLS: certificate to show to servers"},                            \
         {"key", 0, "FILE", "TLS: private key of --cert"},                                      \
-        {"sni", 0, "NAME", "TLS: host name to ask for"},                                       \
+        {"sni", 0, "NAME", "TLS: host name to ask for; certificates must have it"},            \
         {"insecure", 0, NULL, "TLS: accept any certificate"},                                  \
     {                                                                                          \
         "timeout", 0, "TIME", "Longest wait for an answer; by default 5s"                      \

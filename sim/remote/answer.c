@@ -130,3 +130,79 @@ sim_answer_cursor(const SimAnswer *answer)
 {
     return g_strcmp0(answer->text, "0") == 0 ? NULL : answer->text;
 }
+
+/* ---- INFO */
+
+char *
+sim_answer_info(const SimAnswer *info, const char *name)
+{
+    const char *text = sim_answer_string(info);
+    size_t size = strlen(name);
+
+    for (const char *at = strstr(text, name); at != NULL; at = strstr(at + 1, name)) {
+        if ((at == text || at[-1] == '\n') && at[size] == ':') {
+            return g_strndup(at + size + 1, strcspn(at + size + 1, "\r\n"));
+        }
+    }
+    return NULL;
+}
+
+uint64_t
+sim_answer_info_number(const SimAnswer *info, const char *name)
+{
+    g_autofree char *value = sim_answer_info(info, name);
+
+    return value != NULL ? g_ascii_strtoull(value, NULL, 10) : 0;
+}
+
+void
+sim_databases_add(GArray *databases, uint32_t database)
+{
+    guint at = databases->len;
+
+    while (at > 0 && g_array_index(databases, uint32_t, at - 1) > database) {
+        at--;
+    }
+    if (at == 0 || g_array_index(databases, uint32_t, at - 1) != database) {
+        g_array_insert_val(databases, at, database);
+    }
+}
+
+void
+sim_answer_databases(const SimAnswer *info, GArray *databases)
+{
+    for (const char *at = strstr(sim_answer_string(info), "\ndb"); at != NULL;
+         at = strstr(at + 1, "\ndb")) {
+        char *end = NULL;
+        uint64_t database = g_ascii_strtoull(at + strlen("\ndb"), &end, 10);
+
+        if (g_str_has_prefix(end, ":keys=") && database <= INT32_MAX) {
+            sim_databases_add(databases, (uint32_t)database);
+        }
+    }
+}
+
+SimMemory
+sim_answer_memory(const SimAnswer *info)
+{
+    static const char *const others[] = {"used_memory_startup", "mem_replication_backlog",
+                                         "mem_clients_slaves",  "mem_clients_normal",
+                                         "mem_cluster_links",   "mem_aof_buffer"};
+    g_autofree char *policy = sim_answer_info(info, "maxmemory_policy");
+    uint64_t most = sim_answer_info_number(info, "maxmemory");
+    uint64_t used = sim_answer_info_number(info, "used_memory");
+    uint64_t usable = most - most / 100 * SIM_HEADROOM_PERCENT;
+    SimMemory memory = {.limited = most != 0,
+                        .evicts = most != 0 && g_strcmp0(policy, "noeviction") != 0,
+                        .room_bytes = usable - MIN(usable, used),
+                        .data_bytes = used};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(others); i++) {
+        uint64_t other = sim_answer_info_number(info, others[i]);
+
+        memory.data_bytes -= MIN(memory.data_bytes, other);
+    }
+    memory.data_bytes =
+        MAX(memory.data_bytes, sim_answer_info_number(info, "used_memory_dataset"));
+    return memory;
+}

@@ -51,4 +51,24 @@ bool sim_answer_has_code(const SimAnswer *answer, const char *code);
 /* The text of a cursor of SCAN; NULL at the end, or if it is no cursor. */
 const char *sim_answer_cursor(const SimAnswer *answer);
 
+/* The value of a field of INFO, owned by the caller; or NULL. */
+char *sim_answer_info(const SimAnswer *info, const char *name);
+/* The same as a number; 0 if there is none. */
+uint64_t sim_answer_info_number(const SimAnswer *info, const char *name);
+/* Adds the databases that INFO lists to a sorted set of uint32_t. */
+void sim_answer_databases(const SimAnswer *info, GArray *databases);
+void sim_databases_add(GArray *databases, uint32_t database);
+
+/* This part of maxmemory stays free for clients' writes and for buffers. */
+#define SIM_HEADROOM_PERCENT 10u
+
+typedef struct SimMemory {
+    bool limited;        /* the server has maxmemory */
+    bool evicts;         /* it deletes keys at that limit */
+    uint64_t room_bytes; /* up to the headroom; 0 without a limit */
+    uint64_t data_bytes; /* in use, without buffers and what an empty server needs */
+} SimMemory;
+
+SimMemory sim_answer_memory(const SimAnswer *info);
+
 #endif

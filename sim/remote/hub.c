@@ -12,6 +12,7 @@ typedef struct Node {
     char *host;
     char *name;
     uint16_t port;
+    bool password_accepted;
     Lane lanes[SIM_HUB_LANES];
 } Node;
 
@@ -99,6 +100,24 @@ sim_hub_access(const SimHub *hub)
     return hub->access;
 }
 
+bool
+sim_hub_password_accepted(const SimHub *hub, uint32_t node)
+{
+    return node_at(hub, node)->password_accepted;
+}
+
+void
+sim_hub_hang_up(SimHub *hub, uint32_t lane)
+{
+    for (uint32_t i = 0; i < hub->nodes->len; i++) {
+        Lane *on = &node_at(hub, i)->lanes[lane];
+
+        if (on->askers.length == 0) {
+            g_clear_pointer(&on->link, sim_link_free);
+        }
+    }
+}
+
 void
 sim_hub_ask(SimHub *hub, uint32_t node, uint32_t lane, SimHubAsker asker, const OrrBytes *words,
             size_t count)
@@ -183,7 +202,7 @@ fail(SimHub *self, Lane *lane)
 }
 
 static void
-take_answers(SimHub *self, Lane *lane)
+take_answers(SimHub *self, Node *node, Lane *lane)
 {
     while (lane->link != NULL && lane->askers.length > 0) {
         g_autoptr(SimAnswer) answer = sim_link_take(lane->link);
@@ -191,6 +210,7 @@ take_answers(SimHub *self, Lane *lane)
         if (answer == NULL) {
             break;
         }
+        node->password_accepted = sim_link_password_accepted(lane->link);
         lane->since_us = g_get_monotonic_time();
         pass_on(self, g_queue_pop_head(&lane->askers), answer, NULL);
     }
@@ -224,7 +244,7 @@ sim_hub_wait(SimHub *hub, int64_t wait_ns)
     sim_links_wait((SimLink *const *)links->pdata, links->len, wait_ns);
     for (uint32_t i = 0; i < hub->nodes->len; i++) {
         for (uint32_t lane = 0; lane < SIM_HUB_LANES; lane++) {
-            take_answers(hub, &node_at(hub, i)->lanes[lane]);
+            take_answers(hub, node_at(hub, i), &node_at(hub, i)->lanes[lane]);
         }
     }
 }

@@ -32,6 +32,11 @@ const char *sim_hub_name(const SimHub *hub, uint32_t node); /* host:port */
 const char *sim_hub_host(const SimHub *hub, uint32_t node);
 uint16_t sim_hub_port(const SimHub *hub, uint32_t node);
 const SimAccess *sim_hub_access(const SimHub *hub);
+/* True if the node accepted the password on the connection that it answered last. */
+bool sim_hub_password_accepted(const SimHub *hub, uint32_t node);
+/* Closes the idle connections of a lane, which servers may have dropped during a long pause.
+ * The next question opens a new one, without the effects of SELECT or READONLY. */
+void sim_hub_hang_up(SimHub *hub, uint32_t lane);
 
 typedef struct SimHubAsker {
     SimHubFunc func; /* or NULL: the answer does not matter */

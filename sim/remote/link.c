@@ -30,6 +30,7 @@ struct SimLink {
     size_t taken;
     OrrReplyScanner scanner;
     bool logging_in; /* the answer to AUTH comes first */
+    bool password_accepted;
     unsigned due;
 };
 
@@ -347,6 +348,7 @@ static void
 on_logged_in(SimLink *self, const SimAnswer *answer)
 {
     self->logging_in = false;
+    self->password_accepted = !sim_answer_is_error(answer);
     if (sim_answer_is_error(answer) && (g_str_has_prefix(answer->text, "WRONGPASS") ||
                                         strstr(answer->text, "invalid password") != NULL)) {
         sim_link_close(self, answer->text);
@@ -386,6 +388,12 @@ sim_link_take(SimLink *link)
         }
     }
     return NULL;
+}
+
+bool
+sim_link_password_accepted(const SimLink *link)
+{
+    return link->password_accepted;
 }
 
 const char *

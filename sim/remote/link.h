@@ -31,6 +31,8 @@ void sim_link_say(SimLink *link, ...) G_GNUC_NULL_TERMINATED;
 unsigned sim_link_due(const SimLink *link);
 /* The next answer, owned by the caller; NULL if it has not come yet. */
 SimAnswer *sim_link_take(SimLink *link);
+/* True once the server has answered AUTH with OK. */
+bool sim_link_password_accepted(const SimLink *link);
 /* NULL while the link works. */
 const char *sim_link_error(const SimLink *link);
 /* Closes it for a reason of the caller, such as "no answer". */

@@ -33,6 +33,17 @@ refuse(SSL_CTX *context, const char *option, const char *path, GError **error)
     return NULL;
 }
 
+/* OpenSSL takes an empty name for "any", and one that begins with a dot for a whole domain. */
+static bool
+expect_name(SSL_CTX *context, const char *name)
+{
+    X509_VERIFY_PARAM *rules = SSL_CTX_get0_param(context);
+
+    return name[0] != '\0' && name[0] != '.' &&
+           (X509_VERIFY_PARAM_set1_ip_asc(rules, name) == 1 ||
+            X509_VERIFY_PARAM_set1_host(rules, name, 0) == 1);
+}
+
 void *
 sim_secure_context(const SimSecureFiles *files, GError **error)
 {
@@ -44,6 +55,11 @@ sim_secure_context(const SimSecureFiles *files, GError **error)
     (void)SSL_CTX_set_mode(context,
                            SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
     SSL_CTX_set_verify(context, files->insecure ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, NULL);
+    if (files->name != NULL && !expect_name(context, files->name)) {
+        SSL_CTX_free(context);
+        g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE, "--sni wants a host name");
+        return NULL;
+    }
     if (!named) {
         (void)SSL_CTX_set_default_verify_paths(context);
     } else if (SSL_CTX_load_verify_locations(context, files->ca_file, files->ca_folder) != 1) {
@@ -118,7 +134,11 @@ result_of(SimSecure *self, int status)
     default:
         verdict = SSL_get_verify_result(self->ssl);
         take_reason(self->reason, sizeof self->reason);
-        if (verdict != X509_V_OK) {
+        if (verdict == X509_V_ERR_HOSTNAME_MISMATCH ||
+            verdict == X509_V_ERR_IP_ADDRESS_MISMATCH) {
+            (void)g_strlcpy(self->reason, "the certificate is not for the name of --sni",
+                            sizeof self->reason);
+        } else if (verdict != X509_V_OK) {
             (void)g_strlcpy(self->reason, X509_verify_cert_error_string(verdict),
                             sizeof self->reason);
         }

@@ -1,7 +1,8 @@
 /* secure.h - TLS of a client, by OpenSSL, on a socket that does not block.
  *
- * The certificate of a server must be signed by a known authority. As in redis-cli, its host
- * name is not compared: the nodes of a cluster are known by their addresses.
+ * The certificate of a server must be signed by a known authority. If the user names a host,
+ * it must also be issued for that name. Otherwise no name is compared, as in redis-cli, because
+ * the nodes of a cluster are known by their addresses.
  */
 #ifndef SIM_REMOTE_SECURE_H
 #define SIM_REMOTE_SECURE_H
@@ -14,6 +15,7 @@ typedef struct SimSecureFiles {
     const char *ca_folder; /* or NULL */
     const char *cert_file; /* or NULL */
     const char *key_file;  /* or NULL */
+    const char *name;      /* a host or an address that certificates must have; or NULL */
     bool insecure;         /* accept any certificate */
 } SimSecureFiles;
 
