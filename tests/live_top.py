@@ -96,6 +96,7 @@ def check_screen(nodes):
     check(screen.shows(rf"127\.0\.0\.1:{nodes[0].port} .*refused"), "a dead node is shown as such", screen.text)
     check(screen.shows(rf"127\.0\.0\.1:{nodes[3].port} became primary", 8), "its replica becomes primary", screen.text)
     check(screen.shows(rf"127\.0\.0\.1:{nodes[3].port} +primary +ok +5461"), "and is shown with the slots", screen.text)
+    check(screen.shows(rf":{nodes[0].port} was replaced by") and "became a replica" not in screen.text, "the dead node was replaced", screen.text)
     nodes[1].process.send_signal(signal.SIGSTOP)
     check(screen.shows(rf"127\.0\.0\.1:{nodes[1].port} .*no answer", 4), "a paused node does not hold it up", screen.text)
     nodes[1].process.send_signal(signal.SIGCONT)

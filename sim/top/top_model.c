@@ -121,7 +121,6 @@ read_facts(TopNode *node)
     const char *info = node->text[TOP_ANSWER_INFO];
     const char *cluster =
         node->text[TOP_ANSWER_CLUSTER_INFO] != NULL ? node->text[TOP_ANSWER_CLUSTER_INFO] : "";
-    const char *keys = field(info, "db0");
 
     node->facts = (TopFacts){
         .commands = number(info, "total_commands_processed"),
@@ -140,8 +139,12 @@ read_facts(TopNode *node)
     if (field(info, "slave_repl_offset") != NULL) {
         node->facts.offset = number(info, "slave_repl_offset");
     }
-    if (keys != NULL && strncmp(keys, "keys=", 5) == 0) {
-        node->facts.keys = g_ascii_strtoull(keys + 5, NULL, 10);
+    for (const char *at = strstr(info, "\ndb"); at != NULL; at = strstr(at + 1, "\ndb")) {
+        const char *keys = at + 1 + strspn(at + 1, "db0123456789");
+
+        if (g_str_has_prefix(keys, ":keys=")) {
+            node->facts.keys += g_ascii_strtoull(keys + strlen(":keys="), NULL, 10);
+        }
     }
 }
 
@@ -282,7 +285,10 @@ tell_changes(Top *top, const TopNode *node, const char *state, const char *prima
     if (node->primary[0] != '\0' && primary[0] == '\0') {
         tell(top, "%s became primary, epoch %" G_GUINT64_FORMAT, name, epoch);
     } else if (node->primary[0] == '\0' && primary[0] != '\0') {
-        tell(top, "%s became a replica of %.8s", name, primary);
+        /* The others list a dead primary as a replica of its successor. */
+        tell(top, "%s %s %.8s", name,
+             node->answered && node->facts.replica ? "became a replica of" : "was replaced by",
+             primary);
     } else if (strcmp(node->primary, primary) != 0) {
         tell(top, "%s now follows %.8s", name, primary);
     }
