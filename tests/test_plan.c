@@ -328,6 +328,69 @@ test_hot_slot_stays(void)
     free(cluster);
 }
 
+/* Three large slots of one shard end on three shards, and then nothing more moves. */
+static void
+test_large_slots_are_separated(void)
+{
+    static const uint64_t sizes[][3] = {{250, 150, 120}, {250, 250, 20}, {170, 170, 170}};
+
+    for (size_t run = 0; run < sizeof sizes / sizeof *sizes; run++) {
+        Cluster *cluster = cluster_of(3);
+        OrrPlan *plan = NULL;
+        Outcome out;
+
+        cluster->input.mix[ORR_PLAN_SLOTS] = 0;
+        cluster->input.mix[ORR_PLAN_BYTES] = 1;
+        for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+            cluster->slots[slot].figure[ORR_PLAN_BYTES] =
+                slot < 3 ? sizes[run][slot] * MB : 3000;
+        }
+        plan = plan_of(cluster);
+
+        T_TRUE(apply(cluster, plan, &out) == NULL);
+        (void)weigh(cluster, &out);
+        T_TRUE(out.after[0] < 1.35 && out.after[1] < 1.35 && out.after[2] < 1.35);
+        orr_plan_free(plan);
+        memcpy(cluster->owner, out.owner, sizeof out.owner);
+        plan = plan_of(cluster);
+        T_EQ(plan->move_count, 0);
+        orr_plan_free(plan);
+        free(cluster);
+    }
+}
+
+/* A shard with little room gets a few long ranges that fill it, and no scattered empty slots.
+ * The other shards divide the rest evenly. */
+static void
+test_full_shard_gets_no_scattered_slots(void)
+{
+    static const uint64_t rooms[] = {0, MB / 2, 1000 * MB};
+
+    for (size_t run = 0; run < 12; run++) {
+        Cluster *cluster = cluster_of(4);
+        OrrPlan *plan = NULL;
+        Outcome out;
+
+        cluster->input.mix[ORR_PLAN_SLOTS] = run % 2;
+        cluster->input.mix[ORR_PLAN_BYTES] = 1 - run % 2;
+        cluster->shards[2].state = run < 6 ? ORR_PLAN_NORMAL : ORR_PLAN_DRAINING;
+        cluster->shards[3].room_bytes = rooms[run % 3];
+        for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+            cluster->owner[slot] %= 3;
+            cluster->slots[slot].figure[ORR_PLAN_BYTES] = slot % 10 == 0 ? 0 : MB;
+        }
+        plan = plan_of(cluster);
+
+        T_TRUE(apply(cluster, plan, &out) == NULL);
+        T_EQ(plan->stuck_slots, 0);
+        T_EQ(plan->move_count / 20, 0);
+        T_TRUE(out.arrived[3] + MB > rooms[run % 3] * 95 / 100);
+        T_TRUE(out.slots[0] < out.slots[1] * 105 / 100);
+        orr_plan_free(plan);
+        free(cluster);
+    }
+}
+
 /* Below the threshold nothing moves; above it, everything that it takes for an even balance. */
 static void
 test_threshold(void)
@@ -478,6 +541,8 @@ static const Test TESTS[] = {
     TEST(test_unknown_sizes_need_any_room),
     TEST(test_hot_slot_stays),
     TEST(test_noise_does_not_cut_the_map_up),
+    TEST(test_large_slots_are_separated),
+    TEST(test_full_shard_gets_no_scattered_slots),
     TEST(test_threshold),
     TEST(test_slots_stay_in_their_zone),
     TEST(test_bound_holds_on_small_clusters),

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #define BLOCK_SHARDS_MAX 256u /* more shards have short ranges anyway */
+#define CAP_ROUNDS_MAX 3u     /* the load that one shard cannot take may fill the next */
 
 static int
 compare_shards(gconstpointer a, gconstpointer b, gpointer data)
@@ -397,12 +398,83 @@ rebalance(Planner *self)
     g_free(other->shards);
 }
 
+/* Forgets all moves, and searches from the beginning. */
+static void
+search(Planner *self, bool spreads)
+{
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        orr_planner_move(self, slot, &self->shards[self->origin[slot]]);
+    }
+    for (uint32_t i = 0; i < self->count; i++) {
+        self->shards[i].took = false;
+    }
+    orr_planner_set_goals(self);
+    self->stuck = orr_planner_place_forced(self);
+    orr_planner_set_goals(self); /* a hot slot may have found a new owner */
+    self->uneven = orr_planner_is_uneven(self);
+    if (self->uneven && spreads) {
+        orr_planner_spread_large(self);
+        orr_planner_set_goals(self);
+    }
+    if (self->uneven) {
+        rebalance(self);
+        orr_planner_swap(self);
+    }
+}
+
+/* The load of all shards above their shares by weight. */
+static int64_t
+excess_of(const Planner *self)
+{
+    int64_t weights = 0;
+    int64_t whole = 0;
+    int64_t excess = 0;
+
+    for (uint32_t i = 0; i < self->count; i++) {
+        const Shard *shard = &self->shards[i];
+
+        if (shard->takes && !shard->capped) {
+            weights += shard->given->weight;
+            whole += shard->load;
+        }
+    }
+    for (uint32_t i = 0; i < self->count; i++) {
+        const Shard *shard = &self->shards[i];
+
+        if (shard->takes && !shard->capped) {
+            excess += MAX(shard->load - whole * shard->given->weight / weights, 0);
+        }
+    }
+    return excess;
+}
+
+/* Large slots are costly to move, so they are spread only if that gains more than the margin of
+ * a goal. */
+static void
+solve(Planner *self)
+{
+    search(self, false);
+    for (uint32_t round = 0; round < CAP_ROUNDS_MAX && (self->uneven || self->stuck != 0) &&
+                             orr_planner_cap_full(self);
+         round++) {
+        search(self, false);
+    }
+    if (!self->counts && self->count <= BLOCK_SHARDS_MAX && orr_planner_is_uneven(self)) {
+        int64_t wanted = excess_of(self) - WHOLE / self->count * ORR_PLAN_GOAL_PPM / 1000000;
+
+        search(self, true);
+        if (excess_of(self) > wanted) {
+            search(self, false);
+        }
+    }
+    orr_planner_drop_useless(self);
+}
+
 OrrStatus
 orr_plan_new(const OrrPlanInput *input, OrrPlan **plan)
 {
     g_autofree Planner *self = NULL;
     OrrPlan *made = NULL;
-    bool uneven = false;
 
     g_return_val_if_fail(input != NULL && plan != NULL, ORR_INVALID);
     if (!input_is_valid(input)) {
@@ -417,17 +489,11 @@ orr_plan_new(const OrrPlanInput *input, OrrPlan **plan)
     read_loads(self);
     orr_planner_sort(self->load, self->cost, true, self->order);
     made = g_new0(OrrPlan, 1);
-    orr_planner_set_goals(self);
-    made->stuck_slots = orr_planner_place_forced(self);
-    orr_planner_set_goals(self); /* a hot slot may have found a new owner */
-    uneven = orr_planner_is_uneven(self);
-    if (uneven) {
-        rebalance(self);
-        orr_planner_swap(self);
-    }
+    solve(self);
+    made->stuck_slots = self->stuck;
     write_moves(self, made);
     write_balance(self, made);
-    write_bounds(self, made, uneven);
+    write_bounds(self, made, self->uneven);
     g_free(self->shards);
     *plan = made;
     return ORR_OK;

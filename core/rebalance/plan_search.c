@@ -65,8 +65,9 @@ orr_planner_has_room(const Planner *self, const Shard *shard, uint32_t slot, uin
     if (!needs_room(self, shard, slot)) {
         return true;
     }
-    return slots != NULL && slots[slot].figure[ORR_PLAN_BYTES] != ORR_PLAN_UNKNOWN &&
-           taken <= shard->room && orr_planner_bytes(self, slot) <= shard->room - taken;
+    return shard->given->room_bytes != 0 && slots != NULL &&
+           slots[slot].figure[ORR_PLAN_BYTES] != ORR_PLAN_UNKNOWN && taken <= shard->room &&
+           orr_planner_bytes(self, slot) <= shard->room - taken;
 }
 
 void

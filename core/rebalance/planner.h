@@ -4,6 +4,7 @@
  *     plan_goal.c    the load that each shard should have: from `low` to `high`
  *     plan_search.c  chooses the slots that move, and their targets
  *     plan_swap.c    exchanges slots where they are too large to fit anywhere
+ *     plan_limits.c  full shards and large slots, which keep a search from its goals
  *     plan_bound.c   what has to move at least
  *
  * Slots are counted or weighed by the same code: if they are counted, each has a load of 1 and
@@ -30,6 +31,9 @@ typedef struct Shard {
     int64_t high;
     int64_t leaving; /* load that a search has chosen so far */
     uint64_t room;
+    bool full;   /* it lacks the room for its share */
+    bool capped; /* its goal is `cap`, and the others divide the rest */
+    int64_t cap; /* load */
 } Shard;
 
 typedef struct Planner {
@@ -44,6 +48,8 @@ typedef struct Planner {
     uint16_t order[ORR_SLOT_COUNT]; /* the slots with the most load for their cost first */
     int64_t hot_load;               /* a slot with more is hot by itself */
     int64_t fine_load;              /* a slot with less fits anywhere: the order is free */
+    bool uneven;                    /* after the moves of slots that must move */
+    uint32_t stuck;                 /* slots that must move and cannot */
 } Planner;
 
 static inline bool
@@ -90,6 +96,14 @@ void orr_planner_swap(Planner *self);
 bool orr_planner_has_room(const Planner *self, const Shard *shard, uint32_t slot,
                           uint64_t taken);
 void orr_planner_move(Planner *self, uint32_t slot, Shard *to);
+/* Finds the shards that a search has left below their goal for lack of room, and caps their
+ * goals. If it returns true, the moves so far are spoilt and the search must be repeated. */
+bool orr_planner_cap_full(Planner *self);
+/* Takes back the moves to full shards that would only cut the slot map up. */
+void orr_planner_drop_useless(Planner *self);
+/* Separates large slots that together exceed their shard's goal, whatever small slots the
+ * targets have. A search then moves those. */
+void orr_planner_spread_large(Planner *self);
 /* The least sum of `cost` that any plan with these goals moves. */
 uint64_t orr_planner_bound(const Planner *self, const uint64_t *cost, bool uneven);
 
