@@ -242,7 +242,7 @@ _.yaml_ appended, comes first.
 A NODE is an address, a host name with port, or the beginning of an id.
 
 *--add* NODE,...
-	These nodes join. A primary without slots joins by itself.
+	These nodes join. A primary without slots joins by itself, unless an *orreryd* cluster remembers that it was drained.
 
 *--drain* NODE,...
 	These nodes give all their slots away.
@@ -254,7 +254,10 @@ A NODE is an address, a host name with port, or the beginning of an id.
 	Zones of nodes, by any names. Slots stay in their zone if there is a choice. A live cluster of Valkey tells its zones.
 
 *--room* NODE=SIZE,...
-	Bytes that nodes can take, such as _10GB_. Live nodes with _maxmemory_ that evict nothing tell it.
+	Bytes that nodes can take, such as _10GB_. Live nodes with _maxmemory_ tell it, and keep a tenth of that limit free.
+
+*--evict*
+	Give nodes with an eviction policy their share even if they must delete keys for it. The plan estimates how many.
 
 *--by* slots|keys|bytes|load
 	What to balance; by default slots. _load_ is processor time and traffic.
@@ -274,7 +277,7 @@ A NODE is an address, a host name with port, or the beginning of an id.
 
 # OPTIONS OF REBALANCE
 
-*--drain*, *--weights*, *--zones*, *--room*, *--by*, *--measure* and *--threshold* are those of *plan*.
+*--add* (only members of the cluster), *--drain*, *--weights*, *--zones*, *--room*, *--evict*, *--by*, *--measure* and *--threshold* are those of *plan*.
 
 *-s*, *--strategy* immediate|gradual|off-peak
 	How fast slots move; by default _gradual_. See OPTIONS OF PACE.
@@ -340,7 +343,7 @@ but slots begin to move only in windows of time. *plan* estimates the time of ea
 	other servers are first watched for a day.
 
 *--time-zone* NAME
-	Time zone of the windows, such as _Europe/Berlin_ or _UTC_; by default that of this machine.
+	Time zone of the windows, such as _Europe/Berlin_, _UTC_ or _+02:00_; by default that of this machine. _UTC+2_ is refused as ambiguous.
 
 # OPTIONS OF AUDIT, KEYS AND COPY
 
@@ -435,7 +438,7 @@ them turns TLS on. HOST:PORT is a host name, an IPv4 address, or an IPv6 address
 	Certificate and private key to show to the nodes.
 
 *--sni* NAME
-	Host name to ask for.
+	Host name to ask for. The certificate of every node must be issued for it. Without this option no name is compared.
 
 *--insecure*
 	Accept any certificate.

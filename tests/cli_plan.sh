@@ -69,6 +69,43 @@ prints 'the threshold' 'Nothing has to move.' \
 sed 's/^7,20,/7,900000,/' table > hot
 prints 'a hot slot' 'Slot 7 alone has more load' "$orrery" plan --by keys --loads hot nodes
 
+prints 'large slots are the reason' '"kind":"large_slots"' "$orrery" plan --json --by keys --loads hot nodes
+prints 'no room is the reason' '"kind":"no_room"' "$orrery" plan --json --add n:1 --room n:1=1MB --loads table nodes
+prints 'no room at all' 'No move would help' "$orrery" plan --add n:1 --room n:1=0 --loads table nodes
+prints 'room without sizes' 'slots of unknown size' "$orrery" plan --add n:1 --room n:1=1GB nodes
+prints 'a drain without room' '"stuck_slots":5462' "$orrery" plan --json --drain 67ed --room 292f=0,e7d1=0 --loads table nodes
+
+# Lists as people paste them and as servers store them give the same plan.
+"$orrery" plan --drain 67ed nodes > wanted
+{ echo '127.0.0.1:30001> cluster nodes'; cat nodes; } > prompt
+{ printf '%s\n' 'C:\new>redis-cli.exe cluster nodes'; cat nodes; printf '%s\n' 'C:\new>'; } | sed 's/$/\r/' > windows
+{ echo 'Defaulted container "cache" out of: cache, exporter'; cat nodes; } > kubectl
+{ sed 's/,hostname./,,tls-port=0/' nodes; echo 'vars currentEpoch 6 lastVoteEpoch 0'; } > nodes.conf
+awk 'BEGIN { printf "\"" } { printf "%s\\n", $0 } END { print "\"" }' nodes > quoted
+for form in prompt windows kubectl nodes.conf quoted; do
+    "$orrery" plan --drain 67ed $form 2>&1 | cmp -s wanted - || fail "a list of the form $form"
+done
+sed 's/ 5461-/\n5461-/' nodes > wrapped
+refuses 'a wrapped line' 65 'wrapped:3:1: this is no line' "$orrery" plan wrapped
+sed '2s/^.\{30\}//' nodes > clipped
+refuses 'a clipped line' 65 'clipped:2:1: this is no line' "$orrery" plan clipped
+
+# with_entry PORT FLAGS: prints the list with one more primary, which has no slots.
+with_entry() {
+    printf '%040d 127.0.0.1:%d@1 %s - 0 0 0 disconnected\n' 1 "$1" "$2"
+    cat nodes
+}
+with_entry 30002 master,fail > replaced
+prints 'an address names the living node' '5462 slots move' "$orrery" plan --drain 127.0.0.1:30002 replaced
+with_entry 30002 master > shared
+refuses 'an address of two nodes' 64 'names several' "$orrery" plan --drain 127.0.0.1:30002 shared
+with_entry 30009 'master,fail?' > suspect
+prints 'a suspected node gets nothing' 'Nothing has to move.' "$orrery" plan suspect
+prints 'and is named' 'is suspected' "$orrery" plan suspect
+prints 'a new node at its address' '4096 slots move' "$orrery" plan --add 127.0.0.1:30009 suspect
+sed 's/hostname3 master/&,fail?/' nodes > suspect
+prints 'a suspected owner gets no more' '"slots_before":5461,"slots_after":5461' "$orrery" plan --json --drain 67ed suspect
+
 refuses 'no such file' 66 'nowhere' "$orrery" plan nowhere
 refuses 'an empty file' 65 'there is no primary' "$orrery" plan
 refuses 'another file' 65 'table:1:1: this is no line of CLUSTER NODES' "$orrery" plan table

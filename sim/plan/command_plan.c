@@ -11,7 +11,6 @@
 #include <string.h>
 
 const SimOption sim_command_plan_options[] = {
-    {"add", 0, "NODE,...", "Nodes that join, such as 10.0.0.4:6379"},
     SIM_PLANNING_OPTIONS,
     {"loads", 0, "FILE", "For files: figures of the slots, a table or CLUSTER SLOT-STATS"},
     SIM_STRATEGY_OPTIONS,

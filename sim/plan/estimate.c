@@ -78,6 +78,9 @@ sim_estimate(const SimSurvey *survey, const OrrPlan *plan, const SimOptions *opt
         if (survey->keeps_plans && !sim_options_has(options, "concurrent")) {
             settings.slots_max = ORR_REBALANCE_SLOTS;
         }
+        if (i == ORR_PACE_OFF_PEAK) {
+            estimate->off_peak = settings;
+        }
         estimate->work = sim_estimate_work(survey, plan, settings.slots_max);
         estimate->known[i] = i != ORR_PACE_OFF_PEAK || windows;
         estimate->time_ns[i] =
@@ -123,4 +126,5 @@ sim_estimate_print(const SimSurvey *survey, const SimEstimate *estimate, FILE *o
         fprintf(out, ", %.0f us to serialise a key", (double)survey->key_ns / 1e3);
     }
     fputc('\n', out);
+    sim_strategy_print_window(&estimate->off_peak, out);
 }

@@ -9,6 +9,7 @@
 
 typedef struct SimEstimate {
     OrrPaceWork work;
+    OrrPaceSettings off_peak;
     OrrTime time_ns[ORR_PACE_STRATEGIES]; /* ORR_NEVER: more than a year */
     bool known[ORR_PACE_STRATEGIES];      /* off-peak needs a window */
 } SimEstimate;

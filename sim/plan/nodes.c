@@ -4,6 +4,7 @@
 #include <string.h>
 
 #define FIRST_SLOT_FIELD 8u /* id, address, flags, primary, ping, pong, epoch, link */
+#define LINE_SIZE_MAX (4u << 20)
 
 /* The line that is being read, for messages. */
 typedef struct Place {
@@ -22,6 +23,12 @@ clear_node(gpointer data)
     g_free(node->ip);
 }
 
+static void
+clear_warning(gpointer data)
+{
+    g_free(((SimPlanWarning *)data)->text);
+}
+
 static SimPlanNodes *
 nodes_new(void)
 {
@@ -32,6 +39,8 @@ nodes_new(void)
     self->shards = g_array_new(FALSE, TRUE, sizeof(OrrPlanShard));
     self->zones = g_ptr_array_new_with_free_func(g_free);
     self->open = g_array_new(FALSE, TRUE, sizeof(SimPlanOpen));
+    self->warnings = g_array_new(FALSE, TRUE, sizeof(SimPlanWarning));
+    g_array_set_clear_func(self->warnings, clear_warning);
     memset(self->owner, 0xff, sizeof self->owner);
     return self;
 }
@@ -43,6 +52,7 @@ sim_plan_nodes_free(SimPlanNodes *self)
         g_array_unref(self->nodes);
         g_array_unref(self->shards);
         g_array_unref(self->open);
+        g_array_unref(self->warnings);
         g_ptr_array_unref(self->zones);
         g_free(self);
     }
@@ -161,8 +171,10 @@ read_node(SimPlanNodes *self, char **fields, guint count, const Place *place, GE
     }
     orr_id_format(&shard.id, node.id);
     read_address(&node, fields[1]);
-    node.failed = g_strv_contains(words, "fail") || g_strv_contains(words, "noaddr");
     node.new = count == FIRST_SLOT_FIELD;
+    node.suspected = g_strv_contains(words, "fail?");
+    node.failed = g_strv_contains(words, "fail") || g_strv_contains(words, "noaddr") ||
+                  (node.suspected && node.new);
     g_array_append_val(self->nodes, node);
     g_array_append_val(self->shards, shard);
     for (guint i = FIRST_SLOT_FIELD; i < count; i++) {
@@ -179,28 +191,68 @@ read_node(SimPlanNodes *self, char **fields, guint count, const Place *place, GE
     return true;
 }
 
+/* Splits a line at blanks and quotes. */
+static char **
+words_of(const char *line, guint *count)
+{
+    char **words = g_strsplit_set(line, " \t\r\"", -1);
+
+    *count = 0;
+    for (size_t k = 0; words[k] != NULL; k++) {
+        if (words[k][0] == '\0') {
+            g_free(words[k]);
+        } else {
+            words[(*count)++] = words[k];
+        }
+    }
+    words[*count] = NULL;
+    return words;
+}
+
+/* Some clients print the whole list in quotes on one line, with \n between the nodes. */
+static bool
+read_line(SimPlanNodes *self, const char *line, const Place *place, GError **error)
+{
+    g_auto(GStrv) entries = g_strsplit(line, "\\n", -1);
+
+    for (char **entry = entries; *entry != NULL; entry++) {
+        guint count = 0;
+        g_auto(GStrv) words = words_of(*entry, &count);
+
+        if (count != 0 && !read_node(self, words, count, place, error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Prompts and notices are skipped. A line that may be a piece of an entry is not: it begins
+ * with an id, has an epoch and the state of a link, or has only slots. Skipping it would lose a
+ * node or its slots. */
+#define PIECE_OF_ENTRY "^[\\s\"]*[0-9a-f]{20}|\\d (dis)?connected\\b|^[\\s\\d-]++$"
+
 static SimPlanNodes *
 parse(const char *path, const char *text, bool broken, GError **error)
 {
     g_autoptr(SimPlanNodes) self = nodes_new();
-    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+    g_autoptr(GRegex) piece = g_regex_new(PIECE_OF_ENTRY, G_REGEX_RAW, 0, NULL);
+    bool has_entries = strstr(text, "connected") != NULL;
+    Place place = {path, 1, broken};
 
-    for (size_t i = 0; lines[i] != NULL; i++) {
-        g_auto(GStrv) words = g_strsplit_set(lines[i], " \t\r", -1);
-        Place place = {path, i + 1, broken};
-        guint count = 0;
+    for (const char *at = text; *at != '\0'; place.line++) {
+        size_t size = strcspn(at, "\n");
+        g_autofree char *line = g_strndup(at, size);
 
-        for (size_t k = 0; words[k] != NULL; k++) {
-            if (words[k][0] == '\0') {
-                g_free(words[k]);
-            } else {
-                words[count++] = words[k];
-            }
-        }
-        words[count] = NULL;
-        if (count != 0 && !read_node(self, words, count, &place, error)) {
+        if (size > LINE_SIZE_MAX) {
+            g_set_error(error, SIM_FAULT, SIM_FAULT_DATA,
+                        "%s:%zu:1: this line is too long for CLUSTER NODES", path, place.line);
             return NULL;
         }
+        if ((!has_entries || g_regex_match(piece, line, 0, NULL)) &&
+            !read_line(self, line, &place, error)) {
+            return NULL;
+        }
+        at += size + (at[size] != '\0');
     }
     if (self->nodes->len == 0) {
         g_set_error(error, SIM_FAULT, SIM_FAULT_DATA, "%s:1:1: there is no primary in it",
@@ -222,33 +274,40 @@ sim_plan_nodes_parse_broken(const char *text)
     return parse("CLUSTER NODES", text, true, NULL);
 }
 
-static bool
-is_called(const SimPlanNode *node, const char *name)
+/* A better match hides the worse ones. */
+typedef enum Match { MATCH_NONE, MATCH_PREFIX, MATCH_FAILED, MATCH_EXACT } Match;
+
+static Match
+match_of(const SimPlanNode *node, const char *name)
 {
-    return strcmp(node->address, name) == 0 || g_strcmp0(node->host, name) == 0 ||
-           strcmp(node->id, name) == 0;
+    if (strcmp(node->id, name) == 0) {
+        return MATCH_EXACT;
+    }
+    if (strcmp(node->address, name) == 0 || g_strcmp0(node->host, name) == 0) {
+        return node->failed ? MATCH_FAILED : MATCH_EXACT;
+    }
+    return name[0] != '\0' && g_str_has_prefix(node->id, name) ? MATCH_PREFIX : MATCH_NONE;
 }
 
 int
 sim_plan_nodes_find(const SimPlanNodes *self, const char *name, GError **error)
 {
+    Match best = MATCH_NONE;
     int found = -1;
     bool several = false;
 
     for (uint32_t i = 0; i < self->nodes->len; i++) {
-        const SimPlanNode *node = sim_plan_node(self, i);
+        Match match = match_of(sim_plan_node(self, i), name);
 
-        if (is_called(node, name)) {
-            return (int)i;
-        }
-        if (name[0] != '\0' && g_str_has_prefix(node->id, name)) {
-            several = found != -1;
+        if (match != MATCH_NONE && match >= best) {
+            several = match == best;
+            best = match;
             found = (int)i;
         }
     }
     if (found == -1 || several) {
         g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
-                    several ? "several primaries have an id that begins with '%s'"
+                    several ? "'%s' names several primaries; give the whole id"
                             : "there is no primary '%s'; give its address or id",
                     name);
         return -1;
@@ -265,7 +324,10 @@ sim_plan_nodes_add(SimPlanNodes *self, const char *name, GError **error)
     SimPlanNode node = {.new = true};
 
     for (uint32_t i = 0; i < self->nodes->len; i++) {
-        if (is_called(sim_plan_node(self, i), name)) {
+        Match match = match_of(sim_plan_node(self, i), name);
+
+        if (match == MATCH_EXACT ||
+            (match == MATCH_PREFIX && sim_plan_node(self, i)->drained)) {
             sim_plan_node(self, i)->new = true;
             return true;
         }

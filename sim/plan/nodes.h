@@ -16,8 +16,15 @@ typedef struct SimPlanNode {
     char *ip;      /* where it can be reached; NULL: at the address of whoever told of it */
     uint16_t port; /* 0: it has no address */
     char id[ORR_ID_HEX_SIZE + 1];
-    bool failed;
-    bool new; /* by --add, or without slots */
+    bool failed;    /* also a suspected node without slots */
+    bool suspected; /* flagged `fail?` */
+    /* The next five are known only of a live node. */
+    bool drained;          /* an earlier plan took all its slots, and it was not added since */
+    bool evicts;           /* it deletes keys when it is full */
+    uint64_t evicted_keys; /* so far */
+    uint64_t data_bytes;   /* of memory */
+    uint64_t room_bytes;   /* with `evicts`: it takes so much before it may evict */
+    bool new;              /* by --add, or without slots */
 } SimPlanNode;
 
 /* A slot that a node is giving away or taking, as the node itself says: [93->-id] or
@@ -29,6 +36,12 @@ typedef struct SimPlanOpen {
     char peer[ORR_ID_HEX_SIZE + 1]; /* empty: not known */
 } SimPlanOpen;
 
+typedef struct SimPlanWarning {
+    uint32_t node;
+    const char *kind; /* for programs, such as "no_room" */
+    char *text;
+} SimPlanWarning;
+
 /* The primaries. `nodes` and `shards` have the same order. */
 typedef struct SimPlanNodes {
     GArray *nodes;  /* of SimPlanNode */
@@ -36,10 +49,11 @@ typedef struct SimPlanNodes {
     uint16_t owner[ORR_SLOT_COUNT];
     GPtrArray *zones; /* names */
     GArray *open;     /* of SimPlanOpen; only of the node that told */
+    GArray *warnings; /* of SimPlanWarning, about the latest plan */
 } SimPlanNodes;
 
-/* Reads `text`. A mistake is a fault of the kind SIM_FAULT_DATA that begins with path:line:1.
- */
+/* Reads `text`, which may be a nodes.conf, or have prompts and notices around the list. A
+ * mistake is a fault of the kind SIM_FAULT_DATA that begins with path:line:1. */
 SimPlanNodes *sim_plan_nodes_parse(const char *path, const char *text, GError **error);
 /* The same, but failed nodes may own slots: only to learn of nodes. NULL after a mistake. */
 SimPlanNodes *sim_plan_nodes_parse_broken(const char *text);
@@ -47,7 +61,8 @@ void sim_plan_nodes_free(SimPlanNodes *self);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(SimPlanNodes, sim_plan_nodes_free)
 
 /* Finds a node by address, host name, or the beginning of its id. Returns -1 after a usage
- * fault if there is none or more than one. */
+ * fault if there is none or more than one. An address names a failed node only if no other
+ * node has it. */
 int sim_plan_nodes_find(const SimPlanNodes *self, const char *name, GError **error);
 /* Adds a node that is not yet in the cluster; its id is made from its name. One that is in the
  * cluster only counts as new. Returns false after a usage fault if there are too many. */

@@ -1,6 +1,7 @@
 #include "plan_report.h"
 
 #include "report.h"
+#include "warnings.h"
 #include <string.h>
 
 #define BAR_SIZE 16u  /* characters */
@@ -95,8 +96,8 @@ print_hot(const OrrPlan *plan, FILE *out)
 {
     for (size_t i = 0; i < plan->hot_count && i < HOT_SHOWN; i++) {
         fprintf(out,
-                "\nSlot %u alone has more load than a node should have. It stays where it is: "
-                "moving it\nwould not help, only spreading its keys over several slots.\n",
+                "\nSlot %u alone has more load than a node should have. No move can change "
+                "that;\nspread its keys over several slots.\n",
                 plan->hot_slots[i]);
     }
     if (plan->hot_count > HOT_SHOWN) {
@@ -111,7 +112,9 @@ sim_plan_print(const SimPlanNodes *nodes, const OrrPlan *plan, bool by_slots, FI
 
     print_balance(nodes, plan, out);
     if (plan->move_count == 0) {
-        fputs("\nNothing has to move.\n", out);
+        fputs(sim_plan_misses_goal(nodes) ? "\nNo move would help.\n"
+                                          : "\nNothing has to move.\n",
+              out);
     } else {
         fprintf(out, "\n%u slots move", plan->moved_slots);
         if (plan->moved_bytes != 0) {
@@ -135,6 +138,24 @@ sim_plan_print(const SimPlanNodes *nodes, const OrrPlan *plan, bool by_slots, FI
                 width, address_of(nodes, move->to), orr_plan_reason_name(move->reason));
     }
     print_hot(plan, out);
+    for (guint i = 0; i < nodes->warnings->len; i++) {
+        fprintf(out, "%swarning: %s\n", i == 0 ? "\n" : "",
+                g_array_index(nodes->warnings, SimPlanWarning, i).text);
+    }
+}
+
+void
+sim_plan_print_json_warnings(const SimPlanNodes *nodes, FILE *out)
+{
+    fputs(",\"plan_warnings\":[", out);
+    for (guint i = 0; i < nodes->warnings->len; i++) {
+        const SimPlanWarning *warning = &g_array_index(nodes->warnings, SimPlanWarning, i);
+        g_autofree char *text = sim_json_quoted(warning->text);
+
+        fprintf(out, "%s{\"kind\":\"%s\",\"node\":\"%s\",\"text\":%s}", i == 0 ? "" : ",",
+                warning->kind, sim_plan_node(nodes, warning->node)->id, text);
+    }
+    fputc(']', out);
 }
 
 void
@@ -232,6 +253,8 @@ sim_plan_print_json(const SimPlanNodes *nodes, const OrrPlan *plan, const SimSur
             "],\"moved_slots\":%u,\"least_slots\":%u,\"moved_bytes\":%" G_GUINT64_FORMAT
             ",\"least_bytes\":%" G_GUINT64_FORMAT,
             plan->moved_slots, plan->least_slots, plan->moved_bytes, plan->least_bytes);
+    fprintf(out, ",\"stuck_slots\":%u", plan->stuck_slots);
+    sim_plan_print_json_warnings(nodes, out);
     if (survey != NULL) {
         print_json_estimate(survey, estimate, out);
     }

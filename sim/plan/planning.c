@@ -5,6 +5,7 @@
 
 #include "balance/arguments.h"
 #include "balance/fault.h"
+#include "warnings.h"
 
 #define DEFAULT_THRESHOLD_PPM 50000u
 
@@ -39,6 +40,7 @@ set_weight(SimPlanNodes *nodes, const char *text, GError **error)
         return false;
     }
     shard->weight = (uint32_t)weight;
+    sim_plan_node(nodes, (uint32_t)(shard - sim_plan_shard(nodes, 0)))->drained = false;
     return true;
 }
 
@@ -85,6 +87,17 @@ drain(SimPlanNodes *nodes, const char *name, GError **error)
     return index >= 0;
 }
 
+static bool
+add_again(SimPlanNodes *nodes, const char *name, GError **error)
+{
+    int index = sim_plan_nodes_find(nodes, name, error);
+
+    if (index >= 0) {
+        sim_plan_node(nodes, (uint32_t)index)->drained = false;
+    }
+    return index >= 0;
+}
+
 bool
 sim_planning_each(SimPlanNodes *nodes, const SimOptions *options, const char *name,
                   bool (*each)(SimPlanNodes *, const char *, GError **), GError **error)
@@ -110,15 +123,22 @@ apply_changes(SimPlanNodes *nodes, const SimOptions *options, GError **error)
         if (sim_plan_node(nodes, i)->new) {
             sim_plan_shard(nodes, i)->state = ORR_PLAN_JOINING;
         }
+        if (sim_plan_node(nodes, i)->evicts && sim_options_has(options, "evict")) {
+            sim_plan_shard(nodes, i)->room_bytes = ORR_PLAN_ANY_ROOM;
+        }
     }
-    if (!sim_planning_each(nodes, options, "weights", set_weight, error) ||
+    if (!sim_planning_each(nodes, options, "add", add_again, error) ||
+        !sim_planning_each(nodes, options, "weights", set_weight, error) ||
         !sim_planning_each(nodes, options, "zones", set_zone, error) ||
         !sim_planning_each(nodes, options, "room", set_room, error) ||
         !sim_planning_each(nodes, options, "drain", drain, error)) {
         return false;
     }
     for (uint32_t i = 0; i < nodes->nodes->len; i++) {
-        if (sim_plan_node(nodes, i)->failed) {
+        if (sim_plan_node(nodes, i)->suspected) {
+            sim_plan_shard(nodes, i)->room_bytes = 0;
+        }
+        if (sim_plan_node(nodes, i)->failed || sim_plan_node(nodes, i)->drained) {
             sim_plan_shard(nodes, i)->state = ORR_PLAN_DRAINING; /* and it owns no slots */
         }
     }
@@ -204,6 +224,7 @@ sim_planning_make(SimPlanNodes *nodes, const SimPlanFigures *figures, const SimO
     input.threshold_ppm = (uint32_t)(percent * 1e4 + 0.5);
     switch (orr_plan_new(&input, &plan)) {
     case ORR_OK:
+        sim_plan_warn(nodes, &input, plan);
         return plan;
     case ORR_EXISTS:
         g_set_error(error, SIM_FAULT, SIM_FAULT_DATA, "two primaries have the same id");

@@ -9,11 +9,13 @@
 
 /* Rows for the option table of a command. */
 #define SIM_PLANNING_OPTIONS                                                                   \
-    {"drain", 0, "NODE,...", "Nodes that give all their slots away"},                          \
+    {"add", 0, "NODE,...", "Nodes that join, or take slots again after a drain"},              \
+        {"drain", 0, "NODE,...", "Nodes that give all their slots away"},                      \
         {"weights", 0, "NODE=W,...",                                                           \
          "Parts of the load that nodes should have; by default 1"},                            \
         {"zones", 0, "NODE=ZONE,...", "Zones of nodes; slots stay in their zone if possible"}, \
         {"room", 0, "NODE=SIZE,...", "Bytes that nodes can take, such as 10GB"},               \
+        {"evict", 0, NULL, "Let nodes with an eviction policy delete keys to make room"},      \
         {"by", 0, "slots|keys|bytes|load", "What to balance; by default slots"},               \
         {"measure", 0, "TIME", "--by load: count the next TIME only, not all the past"},       \
     {                                                                                          \

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "balance/fault.h"
+#include "estimate.h"
 
 #define DAY_S 86400
 #define YEARS 8
@@ -60,8 +61,19 @@ read_rules(GTimeZone *zone, int64_t now_s, OrrPaceZone *rules)
 static bool
 read_zone(const char *name, OrrPaceZone *rules, GError **error)
 {
-    GTimeZone *zone = name != NULL ? g_time_zone_new_identifier(name) : g_time_zone_new_local();
+    GTimeZone *zone = NULL;
 
+    /* POSIX counts the hours of UTC+2 westwards, and most people count them eastwards. */
+    if (name != NULL &&
+        g_regex_match_simple("^[A-Za-z]+ ?[+-]?[0:]*[1-9][0-9:]*$", name, 0, 0)) {
+        g_set_error(
+            error, SIM_FAULT, SIM_FAULT_USAGE,
+            "--time-zone %s is ambiguous; write +02:00 for two hours ahead of UTC, -02:00 "
+            "for two hours behind, or a name such as Europe/Berlin",
+            name);
+        return false;
+    }
+    zone = name != NULL ? g_time_zone_new_identifier(name) : g_time_zone_new_local();
     if (zone == NULL) {
         g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
                     "--time-zone: this machine knows no zone '%s'; write it as Europe/Berlin, "
@@ -87,6 +99,25 @@ read_window(const char *text, OrrPaceWindow *window, GError **error)
         return false;
     }
     return true;
+}
+
+void
+sim_strategy_print_window(const OrrPaceSettings *settings, FILE *out)
+{
+    int64_t now_ms = g_get_real_time() / 1000;
+    int64_t until_ms = ORR_NEVER;
+    bool open = orr_pace_is_open(settings, now_ms, &until_ms);
+
+    if (settings->window_count == 0 || until_ms == ORR_NEVER) {
+        return;
+    }
+
+    g_autoptr(GDateTime) time = g_date_time_new_from_unix_utc(until_ms / 1000);
+    g_autofree char *when = g_date_time_format(time, "%Y-%m-%d %H:%M");
+    g_autofree char *left = sim_estimate_text((until_ms - now_ms) * ORR_NS_PER_MS);
+
+    fprintf(out, "%s in %s, at %s UTC.\n",
+            open ? "The window is open, and closes" : "The next window opens", left, when);
 }
 
 /* ---- all */

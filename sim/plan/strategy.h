@@ -4,6 +4,7 @@
 
 #include <glib.h>
 #include <orrery/pace.h>
+#include <stdio.h>
 
 #include "option.h"
 
@@ -23,6 +24,9 @@
  * nor quiet hours; then they are incomplete. False: *error says what a person has to repair. */
 bool sim_strategy_read(const SimOptions *options, OrrPaceStrategy strategy,
                        OrrPaceSettings *settings, bool *windows, GError **error);
+/* Prints a line that says when the next window opens, or the present one closes; nothing if
+ * there are no windows. */
+void sim_strategy_print_window(const OrrPaceSettings *settings, FILE *out);
 /* "immediate", "gradual" or "off-peak". */
 bool sim_strategy_parse(const char *name, OrrPaceStrategy *strategy, GError **error);
 

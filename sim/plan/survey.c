@@ -13,28 +13,6 @@ typedef struct Look {
     char *failure; /* the first, or NULL */
 } Look;
 
-static char *
-field(const char *text, const char *name)
-{
-    g_auto(GStrv) lines = g_strsplit_set(text, "\r\n", -1);
-    size_t size = strlen(name);
-
-    for (size_t i = 0; lines[i] != NULL; i++) {
-        if (strncmp(lines[i], name, size) == 0 && lines[i][size] == ':') {
-            return g_strdup(lines[i] + size + 1);
-        }
-    }
-    return NULL;
-}
-
-static uint64_t
-number(const char *text, const char *name)
-{
-    g_autofree char *value = field(text, name);
-
-    return value != NULL ? g_ascii_strtoull(value, NULL, 10) : 0;
-}
-
 static void
 fail(Look *look, uint32_t node, const char *why)
 {
@@ -43,29 +21,28 @@ fail(Look *look, uint32_t node, const char *why)
     }
 }
 
-/* A node that evicts keys takes any number of slots. */
 static void
 on_info(void *context, uint32_t index, const SimAnswer *answer, const char *failure)
 {
     Look *look = context;
     OrrPlanShard *shard = sim_plan_shard(look->survey->nodes, index);
-    g_autofree char *policy = NULL;
+    SimPlanNode *node = sim_plan_node(look->survey->nodes, index);
     g_autofree char *zone = NULL;
-    uint64_t most;
-    uint64_t used;
+    SimMemory memory;
 
     if (answer == NULL || answer->text == NULL || sim_answer_is_error(answer)) {
         fail(look, index, answer != NULL && answer->text != NULL ? answer->text : failure);
         return;
     }
     look->survey->keeps_plans &= strstr(answer->text, "\nrebalance_state:") != NULL;
-    policy = field(answer->text, "maxmemory_policy");
-    zone = field(answer->text, "availability_zone");
-    most = number(answer->text, "maxmemory");
-    used = number(answer->text, "used_memory");
-    if (most != 0 && g_strcmp0(policy, "noeviction") == 0) {
-        shard->room_bytes = most > used ? most - used : 0;
-    }
+    sim_answer_databases(answer, look->survey->databases);
+    zone = sim_answer_info(answer, "availability_zone");
+    memory = sim_answer_memory(answer);
+    shard->room_bytes = memory.limited ? memory.room_bytes : ORR_PLAN_ANY_ROOM;
+    node->evicts = memory.evicts;
+    node->data_bytes = memory.data_bytes;
+    node->evicted_keys = sim_answer_info_number(answer, "evicted_keys");
+    node->drained = sim_answer_info_number(answer, "rebalance_drained") != 0;
     if (zone != NULL && zone[0] != '\0') {
         shard->zone = sim_plan_nodes_zone(look->survey->nodes, zone);
     }
@@ -194,6 +171,8 @@ sim_survey_new(const SimAccess *access, const char *host, uint16_t port, bool by
     g_autoptr(SimSurvey) self = g_new0(SimSurvey, 1);
 
     self->notes = g_ptr_array_new_with_free_func(g_free);
+    self->databases = g_array_new(FALSE, FALSE, sizeof(uint32_t));
+    sim_databases_add(self->databases, 0);
     self->figures = sim_plan_figures_new();
     if (!look_around(self, access, host, port, error) ||
         !sim_survey_figures(self, by_bytes, error)) {
@@ -212,6 +191,7 @@ sim_survey_free(SimSurvey *survey)
     sim_plan_nodes_free(survey->nodes);
     g_free(survey->figures);
     g_ptr_array_unref(survey->notes);
+    g_array_unref(survey->databases);
     if (survey->samples != NULL) {
         g_array_unref(survey->samples);
     }

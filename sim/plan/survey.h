@@ -24,14 +24,16 @@ typedef struct SimHotKey {
 typedef struct SimSurvey {
     SimPlanNodes *nodes; /* with the open slots of all primaries */
     SimPlanFigures *figures;
-    SimHub *hub;      /* its nodes have the numbers of `nodes` */
-    GPtrArray *notes; /* texts: what could not be learned */
-    GArray *samples;  /* of keys; private */
-    uint32_t sampled; /* keys whose size was measured */
-    OrrTime trip_ns;  /* from here to a node and back */
-    OrrTime key_ns;   /* to serialise a key; 0: there were too few */
-    bool keeps_plans; /* every primary has CLUSTER REBALANCE */
-    GArray *hot_keys; /* of SimHotKey, or NULL: sim_survey_hot_keys() */
+    SimHub *hub;       /* its nodes have the numbers of `nodes` */
+    GPtrArray *notes;  /* texts: what could not be learned */
+    GArray *databases; /* of uint32_t, sorted: 0, and the others that have keys */
+    bool unmeasured;   /* a server has refused MEMORY USAGE */
+    GArray *samples;   /* of keys; private */
+    uint32_t sampled;  /* keys whose size was measured */
+    OrrTime trip_ns;   /* from here to a node and back */
+    OrrTime key_ns;    /* to serialise a key; 0: there were too few */
+    bool keeps_plans;  /* every primary has CLUSTER REBALANCE */
+    GArray *hot_keys;  /* of SimHotKey, or NULL: sim_survey_hot_keys() */
 } SimSurvey;
 
 /* `by_bytes`: the size of each slot matters, not only their sum. `access` must live as long.

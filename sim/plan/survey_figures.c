@@ -46,6 +46,23 @@ note(SimSurvey *self, const char *text)
     g_ptr_array_add(self->notes, g_strdup(text));
 }
 
+/* CLUSTER SLOT-STATS counts all databases. The other commands see only the selected one. */
+static void
+select_database(SimSurvey *self, guint index)
+{
+    g_autofree char *text =
+        g_strdup_printf("%u", g_array_index(self->databases, uint32_t, index));
+
+    for (uint32_t i = 0; self->databases->len > 1 && i < self->nodes->nodes->len; i++) {
+        const SimPlanNode *node = sim_plan_node(self->nodes, i);
+
+        if (!node->failed && node->port != 0) {
+            sim_hub_say(self->hub, i, 0, (SimHubAsker){0}, "SELECT", text, NULL);
+        }
+    }
+    sim_hub_finish(self->hub);
+}
+
 /* ---- CLUSTER SLOT-STATS */
 
 static void
@@ -104,6 +121,7 @@ sim_survey_measure(SimSurvey *survey, OrrTime span_ns, GError **error)
         return true;
     }
     g_usleep((gulong)(span_ns / ORR_NS_PER_US));
+    sim_hub_hang_up(survey->hub, 0);
     survey->figures = second;
     ask_stats(&count);
     survey->figures = first;
@@ -227,6 +245,8 @@ on_size(void *context, uint32_t index, const SimAnswer *answer, const char *fail
     SimSurvey *self = context;
 
     (void)failure;
+    self->unmeasured |= answer != NULL && (sim_answer_has_code(answer, "NOPERM") ||
+                                           sim_answer_has_code(answer, "ERR"));
     if (answer != NULL && answer->type == ORR_ITEM_INTEGER && answer->integer > 0) {
         sample_at(self, index)->bytes = (uint64_t)answer->integer;
         self->sampled++;
@@ -274,13 +294,89 @@ ask_of_key(SimSurvey *self, uint32_t index, SimHubFunc func, const char *name, c
     sim_hub_ask(self->hub, sample->node, 0, (SimHubAsker){func, self, index}, words, count);
 }
 
+/* Database 0 comes last, and stays selected. */
+static void
+measure_samples(SimSurvey *self, bool of_all)
+{
+    for (guint database = self->databases->len; database-- > 0;) {
+        uint32_t first = self->samples->len;
+
+        select_database(self, database);
+        take_samples(self, of_all);
+        for (uint32_t i = first; i < self->samples->len; i++) {
+            ask_of_key(self, i, on_size, "MEMORY", "USAGE");
+            if (sim_hub_due(self->hub) >= GROUP_MAX) {
+                sim_hub_finish(self->hub);
+            }
+        }
+        sim_hub_finish(self->hub);
+    }
+}
+
+static uint64_t
+sum_of(const SimSurvey *self, OrrPlanMeasure measure)
+{
+    uint64_t sum = 0;
+
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        uint64_t figure = self->figures->slots[slot].figure[measure];
+
+        sum += figure != ORR_PLAN_UNKNOWN ? figure : 0;
+    }
+    return sum;
+}
+
+static uint64_t
+data_bytes(const SimSurvey *self)
+{
+    uint64_t sum = 0;
+
+    for (uint32_t i = 0; i < self->nodes->nodes->len; i++) {
+        const SimPlanNode *node = sim_plan_node(self->nodes, i);
+
+        sum += node->new ? 0 : node->data_bytes;
+    }
+    return sum;
+}
+
+static bool
+has_limits(const SimSurvey *self)
+{
+    for (uint32_t i = 0; i < self->nodes->nodes->len; i++) {
+        if (sim_plan_shard(self->nodes, i)->room_bytes != ORR_PLAN_ANY_ROOM) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Keys need more memory than their sizes say, because of hash tables and rounded allocations.
+ * The room of each node shrinks by the ratio that the cluster has now. */
+static void
+discount_room(SimSurvey *self)
+{
+    uint64_t counted = sum_of(self, ORR_PLAN_BYTES);
+    uint64_t used = data_bytes(self);
+
+    for (uint32_t i = 0; i < self->nodes->nodes->len; i++) {
+        uint64_t *room = &sim_plan_shard(self->nodes, i)->room_bytes;
+
+        if (*room != ORR_PLAN_ANY_ROOM && counted != 0 && counted < used) {
+            *room = (uint64_t)((double)*room * (double)counted / (double)used);
+        }
+        sim_plan_node(self->nodes, i)->room_bytes = *room;
+    }
+}
+
 /* The bytes of a slot are those of its sampled keys, for as many keys as it has. Slots without
- * a sample get the mean of all. */
+ * a sample get the mean of all; without any sample, the nodes' memory gives the mean. */
 static void
 estimate_bytes(SimSurvey *self)
 {
     g_autofree uint64_t *bytes = g_new0(uint64_t, ORR_SLOT_COUNT);
     g_autofree uint64_t *keys = g_new0(uint64_t, ORR_SLOT_COUNT);
+    uint64_t all_keys = sum_of(self, ORR_PLAN_KEYS);
+    uint64_t mean_bytes = data_bytes(self) / MAX(all_keys, 1);
     uint64_t all_bytes = 0;
 
     for (uint32_t i = 0; i < self->samples->len; i++) {
@@ -294,7 +390,7 @@ estimate_bytes(SimSurvey *self)
         uint64_t count = self->figures->slots[slot].figure[ORR_PLAN_KEYS];
         uint64_t size = keys[slot] != 0      ? bytes[slot] / keys[slot]
                         : self->sampled != 0 ? all_bytes / self->sampled
-                                             : 0;
+                                             : mean_bytes;
 
         if (count != ORR_PLAN_UNKNOWN) {
             sim_plan_figures_add(self->figures, slot, "memory-bytes",
@@ -354,7 +450,10 @@ sim_survey_figures(SimSurvey *survey, bool by_bytes, GError **error)
     if (count.without_stats != 0 && count.failure == NULL) {
         g_free(survey->figures); /* A part of the nodes would count in another way. */
         survey->figures = sim_plan_figures_new();
-        count_keys(&count);
+        for (guint i = survey->databases->len; i-- > 0;) {
+            select_database(survey, i);
+            count_keys(&count);
+        }
     }
     if (count.failure != NULL) {
         g_set_error(error, SIM_FAULT, SIM_FAULT_IO, "counting keys: %s", count.failure);
@@ -364,18 +463,14 @@ sim_survey_figures(SimSurvey *survey, bool by_bytes, GError **error)
     has_bytes = survey->figures->known[ORR_PLAN_BYTES];
     survey->samples = g_array_new(FALSE, TRUE, sizeof(Sample));
     g_array_set_clear_func(survey->samples, clear_sample);
-    take_samples(survey, by_bytes && !has_bytes);
-    for (uint32_t i = 0; i < survey->samples->len; i++) {
-        ask_of_key(survey, i, on_size, "MEMORY", "USAGE");
-        if (sim_hub_due(survey->hub) >= GROUP_MAX) {
-            sim_hub_finish(survey->hub);
-        }
-    }
-    sim_hub_finish(survey->hub);
+    measure_samples(survey, (by_bytes || has_limits(survey)) && !has_bytes);
     if (!has_bytes) {
         estimate_bytes(survey);
-        note(survey, "Bytes are estimated from the size of sampled keys.");
+        note(survey, survey->unmeasured ? "A server refuses MEMORY USAGE, so its keys are "
+                                          "assumed to have the mean size."
+                                        : "Bytes are estimated from the size of sampled keys.");
     }
+    discount_room(survey);
     if (!survey->figures->known[ORR_PLAN_CPU] && !survey->figures->known[ORR_PLAN_TRAFFIC]) {
         note(survey,
              "The servers do not count processor time and traffic of slots, so --by load "
