@@ -382,6 +382,7 @@ test_full_shard_gets_no_scattered_slots(void)
         plan = plan_of(cluster);
 
         T_TRUE(apply(cluster, plan, &out) == NULL);
+        (void)weigh(cluster, &out);
         T_EQ(plan->stuck_slots, 0);
         T_EQ(plan->move_count / 20, 0);
         T_TRUE(out.arrived[3] + MB > rooms[run % 3] * 95 / 100);

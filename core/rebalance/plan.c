@@ -145,7 +145,7 @@ read_loads(Planner *self)
             load += orr_planner_scale(figure_of(input, slot, i), sums[i]) * input->mix[i];
         }
         /* empty slots have a load and a cost, too, or one shard would get them all */
-        self->load[slot] = load / parts + WHOLE / ORR_SLOT_COUNT / 1024;
+        self->load[slot] = load / parts + EMPTY_LOAD;
         self->cost[slot] =
             orr_planner_scale(figure_of(input, slot, ORR_PLAN_BYTES), sums[ORR_PLAN_BYTES]) +
             WHOLE / ORR_SLOT_COUNT / 64;
@@ -407,6 +407,7 @@ search(Planner *self, bool spreads)
     }
     for (uint32_t i = 0; i < self->count; i++) {
         self->shards[i].took = false;
+        self->shards[i].spread = 0;
     }
     orr_planner_set_goals(self);
     self->stuck = orr_planner_place_forced(self);
@@ -454,7 +455,8 @@ static void
 solve(Planner *self)
 {
     search(self, false);
-    for (uint32_t round = 0; round < CAP_ROUNDS_MAX && (self->uneven || self->stuck != 0) &&
+    for (uint32_t round = 0; round < CAP_ROUNDS_MAX &&
+                             (self->uneven || self->stuck != 0 || moved_bytes(self) != 0) &&
                              orr_planner_cap_full(self);
          round++) {
         search(self, false);

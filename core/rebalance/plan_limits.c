@@ -1,12 +1,38 @@
 /* plan_limits.c - full shards and large slots, which keep a search from its goals. */
 #include "rebalance/planner.h"
 
-/* True if the shard is below its goal, and only its room keeps some slot away. */
+/* If slots are counted, a full shard can reach its goal with empty slots alone. True if it got
+ * a run of them between two slots for which it has no room. */
+static bool
+got_gaps(const Planner *self, const Shard *shard)
+{
+    uint32_t refused = ORR_SLOT_COUNT;
+
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        bool owned = &self->shards[self->owner[slot]] == shard;
+
+        if (!owned && !orr_planner_has_room(self, shard, slot, 0)) {
+            if (refused + 1 < slot) {
+                return true;
+            }
+            refused = slot;
+        } else if (!owned || self->owner[slot] == self->origin[slot] ||
+                   orr_planner_bytes(self, slot) != 0) {
+            refused = ORR_SLOT_COUNT;
+        }
+    }
+    return false;
+}
+
+/* True if the shard misses its goal, and only its room keeps some slot away. */
 static bool
 lacks_room(const Planner *self, const Shard *shard)
 {
-    if (!shard->takes || shard->room == ORR_PLAN_ANY_ROOM || shard->load >= shard->low) {
+    if (!shard->takes || shard->room == ORR_PLAN_ANY_ROOM) {
         return false;
+    }
+    if (shard->load >= shard->low) {
+        return self->counts && shard->load > shard->before && got_gaps(self, shard);
     }
     for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
         if (&self->shards[self->owner[slot]] != shard &&
@@ -138,6 +164,9 @@ orr_planner_spread_large(Planner *self)
         uint32_t target = find_lightest(self, large, slots[i]);
 
         large[target] += self->load[slots[i]];
+        if (target != self->owner[slots[i]]) {
+            self->shards[target].spread += self->load[slots[i]];
+        }
         orr_planner_move(self, slots[i], &self->shards[target]);
     }
 }

@@ -191,7 +191,8 @@ may_leave(const Planner *self, uint32_t slot, const Need *need, int64_t taken, u
     }
     return from != need->to && from->takes && !from->took &&
            orr_planner_has_room(self, need->to, slot, bytes) &&
-           (need->to->load + taken + load) * from->due <= from->before * need->to->due;
+           (need->to->load + taken + load) * from->due <=
+               (from->before + from->spread) * need->to->due;
 }
 
 #define NOWHERE UINT32_MAX
@@ -209,6 +210,7 @@ take_in_order(Planner *self, const uint16_t *slots, uint32_t count, const Need *
     int64_t best = INT64_MAX;
     uint64_t bytes = 0;
     uint32_t found = 0;
+    bool completed = false;
 
     for (uint32_t i = 0; i < self->count; i++) {
         self->shards[i].leaving = 0;
@@ -217,7 +219,8 @@ take_in_order(Planner *self, const uint16_t *slots, uint32_t count, const Need *
         uint16_t slot = slots[i];
         int64_t load = self->load[slot];
 
-        if (!may_leave(self, slot, need, taken, bytes)) {
+        /* Scattered empty slots are no substitute for one slot that completes the need. */
+        if (!may_leave(self, slot, need, taken, bytes) || (completed && load == EMPTY_LOAD)) {
             continue;
         }
         if (i == end) {
@@ -225,6 +228,7 @@ take_in_order(Planner *self, const uint16_t *slots, uint32_t count, const Need *
             return found;
         }
         if (taken + load >= need->want) {
+            completed |= taken + load <= need->most;
             if (end == NOWHERE && taken + load <= need->most &&
                 cost + self->cost[slot] < best) {
                 best = cost + self->cost[slot];

@@ -18,6 +18,7 @@
 
 /* The whole of each measure, after scaling. So the product of two loads fits into 63 bits. */
 #define WHOLE (INT64_C(1) << 31)
+#define EMPTY_LOAD (WHOLE / ORR_SLOT_COUNT / 1024) /* of a weighed slot without any figures */
 
 typedef struct Shard {
     const OrrPlanShard *given;
@@ -30,6 +31,7 @@ typedef struct Shard {
     int64_t low;
     int64_t high;
     int64_t leaving; /* load that a search has chosen so far */
+    int64_t spread;  /* load of the large slots that it got before the search */
     uint64_t room;
     bool full;   /* it lacks the room for its share */
     bool capped; /* its goal is `cap`, and the others divide the rest */
