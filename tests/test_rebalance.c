@@ -153,6 +153,36 @@ test_drain_and_fill(void)
     check_keys_and_free(box);
 }
 
+/* A drained shard stays empty over restarts and other plans, until a plan names it. */
+static void
+test_drain_is_remembered(void)
+{
+    Box *box = filled();
+
+    T_STR_EQ(order(box, 0, "START STRATEGY immediate DRAIN @2"), ":1\r\n");
+    T_STR_EQ(end_at(box, 0, 5), "done");
+    box_run(box, 2 * S);
+    T_STR_EQ(order(box, 0, "START STRATEGY immediate" SOME), ":2\r\n");
+    T_STR_EQ(end_at(box, 0, 5), "done");
+    box_run(box, 2 * S);
+    for (size_t i = 0; i < box->count; i++) {
+        box_kill(box, i);
+    }
+    box_boot_all(box);
+    box_run(box, 10 * S);
+
+    T_STR_EQ(order(box, 1, "START STRATEGY immediate"), ":3\r\n");
+    T_STR_EQ(end_at(box, 1, 5), "done");
+    T_EQ(slots_of(box, 2), 0);
+    T_TRUE(strstr(ask(box, 2, "INFO cluster"), "rebalance_drained:1") != NULL);
+
+    T_STR_EQ(order(box, 1, "START STRATEGY immediate WEIGHT @2 1"), ":4\r\n");
+    T_STR_EQ(end_at(box, 1, 5), "done");
+    T_EQ(slots_of(box, 2), 5461);
+    T_TRUE(strstr(ask(box, 2, "INFO cluster"), "rebalance_drained:0") != NULL);
+    check_keys_and_free(box);
+}
+
 /* The plan ends although the source, the target, or the node that took the command dies. */
 static void
 test_any_node_may_die(void)
@@ -610,6 +640,7 @@ test_cache_hands_out_evenly(void)
 
 static const Test tests[] = {
     TEST(test_drain_and_fill),
+    TEST(test_drain_is_remembered),
     TEST(test_any_node_may_die),
     TEST(test_pause_survives_restart),
     TEST(test_abort),

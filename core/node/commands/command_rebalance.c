@@ -45,6 +45,7 @@ add_number(Fields *fields, const char *name, uint64_t number)
 static void
 add_status(const OrrNode *node, Fields *fields)
 {
+    const OrrShard *shard = orr_node_self(node)->shard;
     OrrRebalanceView view;
 
     orr_node_rebalance_view(node, &view);
@@ -78,6 +79,9 @@ add_status(const OrrNode *node, Fields *fields)
     add_number(fields, "paused_ms", (uint64_t)view.paused_ms);
     add_number(fields, "stalled_ms", (uint64_t)view.stalled_ms);
     add_number(fields, "left_ms", (uint64_t)view.left_ms);
+    add_number(fields, "drained",
+               shard->slot_count == 0 &&
+                   orr_kept_plan_has_drained(node->rebalance->plan, &shard->id));
 }
 
 void

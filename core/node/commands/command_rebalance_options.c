@@ -1,6 +1,7 @@
 /* command_rebalance_options.c - reads the options of CLUSTER REBALANCE. */
 #include "node/commands/command_rebalance.h"
 #include "node/map_plan.h"
+#include "node/rebalance/keeper.h"
 
 #define THRESHOLD_PPM 50000u
 #define OFFSET_MAX_S 86399
@@ -88,12 +89,13 @@ read_number(const OrrRebalanceOptions *self, Name name, OrrBytes word, int64_t l
 
 /* Shards */
 
-/* A shard without slots takes part if its primary lives. Explicit moves may also name others.
- */
+/* A shard without slots takes part if its primary lives; after a drain only if WEIGHT names it.
+ * Explicit moves may also name others. */
 static void
 list_shards(OrrRebalanceOptions *self)
 {
-    const OrrMembers *members = orr_command_node(self->context)->context.members;
+    const OrrNode *node = orr_command_node(self->context);
+    const OrrMembers *members = node->context.members;
 
     for (size_t i = 0; i < members->shard_count; i++) {
         const OrrShard *shard = members->shards[i];
@@ -105,6 +107,7 @@ list_shards(OrrRebalanceOptions *self)
                 primary->role == ORR_ROLE_WITNESS) {
                 continue;
             }
+            entry.weight = !orr_kept_plan_has_drained(node->rebalance->plan, &shard->id);
             entry.state =
                 primary->state == ORR_MEMBER_ALIVE ? ORR_PLAN_JOINING : ORR_PLAN_DRAINING;
         }

@@ -9,6 +9,7 @@ orr_kept_plan_new(void)
     plan->pace = orr_rebalance_pace(ORR_PACE_GRADUAL);
     plan->shards = g_array_new(false, false, sizeof(OrrId));
     plan->moves = g_array_new(false, false, sizeof(OrrKeptMove));
+    plan->drained = g_array_new(false, false, sizeof(OrrId));
     return plan;
 }
 
@@ -19,6 +20,7 @@ orr_kept_plan_copy(const OrrKeptPlan *plan)
 
     copy->shards = g_array_copy(plan->shards);
     copy->moves = g_array_copy(plan->moves);
+    copy->drained = g_array_copy(plan->drained);
     return copy;
 }
 
@@ -28,6 +30,7 @@ orr_kept_plan_free(OrrKeptPlan *plan)
     if (plan != NULL) {
         g_array_unref(plan->shards);
         g_array_unref(plan->moves);
+        g_array_unref(plan->drained);
         g_free(plan);
     }
 }
@@ -41,6 +44,17 @@ orr_kept_plan_find(const OrrKeptPlan *plan, const OrrId *shard)
         }
     }
     return -1;
+}
+
+bool
+orr_kept_plan_has_drained(const OrrKeptPlan *plan, const OrrId *shard)
+{
+    for (guint i = 0; i < plan->drained->len; i++) {
+        if (orr_id_equal(&g_array_index(plan->drained, OrrId, i), shard)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static uint16_t
@@ -141,8 +155,9 @@ orr_kept_plan_encode(const OrrKeptPlan *plan, GByteArray *bytes)
     OrrWriter writer = {NULL, 0};
 
     /* No field takes more room here than in memory. */
-    g_byte_array_set_size(bytes, (guint)(sizeof *plan + plan->shards->len * sizeof(OrrId) +
-                                         plan->moves->len * sizeof(OrrKeptMove)));
+    g_byte_array_set_size(
+        bytes, (guint)(sizeof *plan + (plan->shards->len + plan->drained->len) * sizeof(OrrId) +
+                       plan->moves->len * sizeof(OrrKeptMove)));
     writer.buffer = bytes->data;
     orr_put_u64(&writer, plan->stamp);
     orr_put_u64(&writer, plan->version);
@@ -172,6 +187,12 @@ orr_kept_plan_encode(const OrrKeptPlan *plan, GByteArray *bytes)
         orr_put_u16(&writer, move->range.last);
         orr_put_u16(&writer, move->from);
         orr_put_u16(&writer, move->to);
+    }
+    if (plan->drained->len != 0) {
+        orr_put_u16(&writer, (uint16_t)plan->drained->len);
+    }
+    for (guint i = 0; i < plan->drained->len; i++) {
+        orr_put_id(&writer, &g_array_index(plan->drained, OrrId, i));
     }
     g_byte_array_set_size(bytes, (guint)writer.used);
 }
@@ -235,17 +256,23 @@ take_pace(OrrReader *reader, OrrPaceSettings *pace)
 }
 
 static void
+take_ids(OrrReader *reader, size_t count, GArray *ids)
+{
+    for (size_t i = 0; i < count && !reader->failed; i++) {
+        OrrId id = orr_take_id(reader);
+
+        g_array_append_val(ids, id);
+    }
+}
+
+static void
 take_moves(OrrReader *reader, OrrKeptPlan *plan)
 {
     size_t shards = orr_take_u16(reader);
     size_t moves = orr_take_u16(reader);
 
     reader->failed |= shards > ORR_PLAN_SHARDS_MAX;
-    for (size_t i = 0; i < shards && !reader->failed; i++) {
-        OrrId id = orr_take_id(reader);
-
-        g_array_append_val(plan->shards, id);
-    }
+    take_ids(reader, shards, plan->shards);
     for (size_t i = 0; i < moves && !reader->failed; i++) {
         OrrKeptMove move;
 
@@ -283,6 +310,9 @@ orr_kept_plan_decode(OrrBytes bytes)
     plan->counts = orr_plan_counts_take(&reader);
     take_pace(&reader, &plan->pace);
     take_moves(&reader, plan);
+    if (reader.rest.size != 0) {
+        take_ids(&reader, orr_take_u16(&reader), plan->drained);
+    }
     if (reader.failed || plan->state == ORR_REBALANCE_NONE ||
         plan->state >= ORR_REBALANCE_STATES || !orr_kept_pace_is_valid(&plan->pace) ||
         orr_kept_plan_overlap(plan) >= 0) {

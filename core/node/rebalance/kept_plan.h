@@ -44,6 +44,9 @@ typedef struct OrrKeptPlan {
     /* Empty once the plan has ended. No slot is in two moves. */
     GArray *shards; /* of OrrId */
     GArray *moves;  /* of OrrKeptMove */
+    /* Of OrrId: shards that this plan or an earlier one was to leave without slots, and that no
+     * plan has given slots since. Release 0.2.0 drops the list. */
+    GArray *drained;
     /* Set when the plan ends. */
     uint32_t slots_done;
     uint32_t slots_given_up;
@@ -59,6 +62,7 @@ void orr_kept_plan_add(OrrKeptPlan *plan, OrrSlotRange range, const OrrId *from,
                        const OrrId *to);
 /* The index of a shard, or -1. O(shards). */
 int orr_kept_plan_find(const OrrKeptPlan *plan, const OrrId *shard);
+bool orr_kept_plan_has_drained(const OrrKeptPlan *plan, const OrrId *shard);
 /* A slot that is in two moves, or -1. */
 int orr_kept_plan_overlap(const OrrKeptPlan *plan);
 /* As orr_pace_settings_are_valid(), with ORR_REBALANCE_P99_AUTO. */

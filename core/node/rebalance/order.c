@@ -88,6 +88,32 @@ why_stale(const OrrNode *node, const OrrOrder *order)
     return NULL;
 }
 
+/* Lists the shards that the new plan empties, and the drained ones that it leaves empty. */
+static void
+list_drained(const OrrNode *node, OrrKeptPlan *plan)
+{
+    const OrrMembers *members = node->context.members;
+    g_autofree int64_t *gain = g_new0(int64_t, plan->shards->len);
+
+    for (guint i = 0; i < plan->moves->len; i++) {
+        const OrrKeptMove *step = orr_kept_move(plan, i);
+        int count = step->range.last + 1 - step->range.first;
+
+        gain[step->from] -= count;
+        gain[step->to] += count;
+    }
+    for (size_t i = 0; i < members->shard_count; i++) {
+        const OrrShard *shard = members->shards[i];
+        int index = orr_kept_plan_find(plan, &shard->id);
+
+        if (index >= 0 ? shard->slot_count + gain[index] == 0
+                       : shard->slot_count == 0 &&
+                             orr_kept_plan_has_drained(node->rebalance->plan, &shard->id)) {
+            g_array_append_val(plan->drained, shard->id);
+        }
+    }
+}
+
 static OrrKeptPlan *
 start(const OrrNode *node, OrrOrder *order, char **error)
 {
@@ -116,6 +142,7 @@ start(const OrrNode *node, OrrOrder *order, char **error)
     plan->version = order->version = present->version + 1;
     plan->map = orr_rebalance_map(node);
     plan->started_ms = orr_rebalance_now_ms(node);
+    list_drained(node, plan);
     move(node, plan, ORR_REBALANCE_STARTING);
     return plan;
 }
