@@ -106,6 +106,28 @@ prints 'a new node at its address' '4096 slots move' "$orrery" plan --add 127.0.
 sed 's/hostname3 master/&,fail?/' nodes > suspect
 prints 'a suspected owner gets no more' '"slots_before":5461,"slots_after":5461' "$orrery" plan --json --drain 67ed suspect
 
+prints 'a weight with a fraction' '"slots_after":3277' "$orrery" plan --json --weights 67ed=0.5 nodes
+sed 's/127.0.0.1/::1/' nodes > six
+prints 'IPv6 in brackets' '5462 slots move' "$orrery" plan --drain '[::1]:30002' six
+sed 's/127.0.0.1/a\x1bb/' nodes > escapes
+"$orrery" plan escapes | grep -q "$(printf '\033')" && fail 'an escape code reaches the terminal'
+
+# by_bytes TEXT: plans with a table that begins with TEXT.
+by_bytes() {
+    printf '%b\n6000,30000\n12000,450000\n' "$1" > sheet
+    "$orrery" plan --by bytes --loads sheet nodes 2> err
+}
+by_bytes 'slot,bytes\n1,2500000' > wanted || fail 'a plain table'
+for form in '"Slot","Bytes"\n1,"2,500,000"' 'slot,bytes\n1,2.5E+06' 'Sizes in March\nslot,bytes\n1,2500000.0' '#note\nslot bytes\n1;2500000'; do
+    by_bytes "$form" | cmp -s wanted - || fail "a table that begins with $form: $(cat err)"
+done
+by_bytes 'slot,bytes\n1' > out && fail 'a row without its figure is accepted'
+head -c 100000 /dev/zero | tr '\0' a > word
+refuses 'one long word' 65 'word:1:' "$orrery" plan --loads word nodes
+[ "$(wc -c < err)" -lt 2000 ] || fail 'the message repeats the file'
+refuses 'endless loads' 65 'the limit' "$orrery" plan --loads /dev/zero nodes
+"$orrery" plan < /dev/zero 2>&1 | grep -q 'the limit' || fail 'an endless list'
+
 refuses 'no such file' 66 'nowhere' "$orrery" plan nowhere
 refuses 'an empty file' 65 'there is no primary' "$orrery" plan
 refuses 'another file' 65 'table:1:1: this is no line of CLUSTER NODES' "$orrery" plan table

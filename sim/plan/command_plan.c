@@ -20,30 +20,12 @@ const SimOption sim_command_plan_options[] = {
     {NULL, 0, NULL, NULL},
 };
 
-static char *
-read_stdin(GError **error)
-{
-    GString *text = g_string_new(NULL);
-    char part[4096];
-    size_t size = 0;
-
-    while ((size = fread(part, 1, sizeof part, stdin)) != 0) {
-        g_string_append_len(text, part, (gssize)size);
-    }
-    if (ferror(stdin)) {
-        g_set_error(error, SIM_FAULT, SIM_FAULT_IO, "standard input cannot be read");
-        g_string_free(text, TRUE);
-        return NULL;
-    }
-    return g_string_free(text, FALSE);
-}
-
 static SimPlanNodes *
 read_nodes(const char *path, GError **error)
 {
     bool piped = path == NULL || strcmp(path, "-") == 0;
     size_t size = 0;
-    g_autofree char *text = piped ? read_stdin(error) : sim_fault_read_text(path, &size, error);
+    g_autofree char *text = sim_fault_read_text(piped ? NULL : path, &size, error);
 
     return text == NULL ? NULL
                         : sim_plan_nodes_parse(piped ? "standard input" : path, text, error);

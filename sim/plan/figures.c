@@ -1,18 +1,31 @@
 #include "figures.h"
 
-#include "balance/fault.h"
+#include "balance/sheet.h"
+#include <stdio.h>
 #include <string.h>
 
-#define COLUMNS_MAX 16u
-#define SLOT_COLUMN (-2)
-#define UNUSED_COLUMN (-1)
+#define SEPARATORS ",; \t\r"
+
+/* The columns of a table and the fields of SLOT-STATS, and the measure of each. */
+static const char *const NAMES[] = {
+    " slot ",    " keys keycount ",  " bytes memorybytes ", " cpu cpuusec ",
+    " traffic ", " networkbytesin ", " networkbytesout ",   NULL};
+static const int MEASURES[] = {-1,
+                               ORR_PLAN_KEYS,
+                               ORR_PLAN_BYTES,
+                               ORR_PLAN_CPU,
+                               ORR_PLAN_TRAFFIC,
+                               ORR_PLAN_TRAFFIC,
+                               ORR_PLAN_TRAFFIC};
+#define PLAIN_COLUMNS 3u /* of a table without a heading */
 
 /* The reader of one file. */
 typedef struct Reader {
     SimPlanFigures *figures;
-    const char *path;
+    SimSheet sheet;
     size_t line;
-    GError **error;
+    size_t width;                        /* columns that were asked for */
+    bool needed[G_N_ELEMENTS(MEASURES)]; /* the heading or an earlier row has that column */
 } Reader;
 
 SimPlanFigures *
@@ -24,50 +37,32 @@ sim_plan_figures_new(void)
     return self;
 }
 
-/* The measure of a column or of a field of SLOT-STATS. */
+/* The measure of a field of SLOT-STATS, or -1. */
 static int
 measure_of(const char *name)
 {
-    static const struct {
-        const char *name;
-        int measure;
-    } names[] = {
-        {"slot", SLOT_COLUMN},
-        {"keys", ORR_PLAN_KEYS},
-        {"key-count", ORR_PLAN_KEYS},
-        {"bytes", ORR_PLAN_BYTES},
-        {"memory-bytes", ORR_PLAN_BYTES},
-        {"cpu", ORR_PLAN_CPU},
-        {"cpu-usec", ORR_PLAN_CPU},
-        {"traffic", ORR_PLAN_TRAFFIC},
-        {"network-bytes-in", ORR_PLAN_TRAFFIC},
-        {"network-bytes-out", ORR_PLAN_TRAFFIC},
-    };
-
-    for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
-        if (g_ascii_strcasecmp(names[i].name, name) == 0) {
-            return names[i].measure;
+    for (size_t i = 1; NAMES[i] != NULL; i++) {
+        if (sim_sheet_rank(NAMES[i], name) != SIZE_MAX) {
+            return MEASURES[i];
         }
     }
-    return UNUSED_COLUMN;
+    return -1;
 }
 
 static bool
 wrong(const Reader *reader, const char *what, const char *text)
 {
-    g_set_error(reader->error, SIM_FAULT, SIM_FAULT_DATA, "%s:%zu:1: '%s' %s", reader->path,
-                reader->line, text, what);
-    return false;
+    return sim_sheet_refuse(&reader->sheet, reader->line, 1, "'%s' %s", text, what);
 }
 
 static bool
-begin_slot(const Reader *reader, const char *text, uint64_t *slot)
+begin_slot(const Reader *reader, const SimCell *cell, uint64_t *slot)
 {
-    if (!g_ascii_string_to_unsigned(text, 10, 0, ORR_SLOT_COUNT - 1, slot, NULL)) {
-        return wrong(reader, "is no slot: they are 0 to 16383", text);
+    if (!sim_sheet_large_number(&reader->sheet, cell, "slot", ORR_SLOT_COUNT - 1, slot)) {
+        return false;
     }
     if (reader->figures->listed[*slot]) {
-        return wrong(reader, "is a slot that is listed twice", text);
+        return wrong(reader, "is a slot that is listed twice", cell->text);
     }
     reader->figures->listed[*slot] = true;
     return true;
@@ -79,14 +74,14 @@ add_value(SimPlanFigures *self, uint64_t slot, int measure, uint64_t value)
 {
     uint64_t *figure = &self->slots[slot].figure[measure];
 
-    *figure = *figure == ORR_PLAN_UNKNOWN ? value : *figure + value;
+    *figure = *figure == ORR_PLAN_UNKNOWN ? value : MIN(*figure + value, ORR_PLAN_FIGURE_MAX);
     self->known[measure] = true;
 }
 
 void
 sim_plan_figures_add(SimPlanFigures *self, uint32_t slot, const char *name, uint64_t value)
 {
-    int measure = name == NULL ? UNUSED_COLUMN : measure_of(name);
+    int measure = name == NULL ? -1 : measure_of(name);
 
     self->listed[slot] = true;
     if (measure >= 0) {
@@ -95,12 +90,13 @@ sim_plan_figures_add(SimPlanFigures *self, uint32_t slot, const char *name, uint
 }
 
 static bool
-add_figure(const Reader *reader, uint64_t slot, int measure, const char *text)
+add_figure(const Reader *reader, uint64_t slot, int measure, const SimCell *cell)
 {
     uint64_t value = 0;
 
-    if (!g_ascii_string_to_unsigned(text, 10, 0, ORR_PLAN_FIGURE_MAX / 2, &value, NULL)) {
-        return wrong(reader, "is not a whole number, or too large", text);
+    if (!sim_sheet_large_number(&reader->sheet, cell, "figure", ORR_PLAN_FIGURE_MAX / 2,
+                                &value)) {
+        return false;
     }
     if (measure >= 0) {
         add_value(reader->figures, slot, measure, value);
@@ -108,77 +104,68 @@ add_figure(const Reader *reader, uint64_t slot, int measure, const char *text)
     return true;
 }
 
-/* Splits a line of a table; returns the number of fields. */
-static guint
-split(char *line, char **fields)
-{
-    guint count = 0;
-    char *rest = NULL;
-
-    for (char *field = strtok_r(line, ",; \t\r", &rest); field != NULL && count < COLUMNS_MAX;
-         field = strtok_r(NULL, ",; \t\r", &rest)) {
-        fields[count++] = field;
-    }
-    return count;
-}
-
 static bool
-read_row(const Reader *reader, char **fields, guint count, const int *columns, guint width)
+take_row(void *user, const SimCell *cells)
 {
+    Reader *reader = user;
     uint64_t slot = 0;
-    guint at = 0;
 
-    if (count != width) {
-        return wrong(reader, "begins a row with another number of columns", fields[0]);
-    }
-    while (columns[at] != SLOT_COLUMN) {
-        at++;
-    }
-    if (!begin_slot(reader, fields[at], &slot)) {
+    reader->line = cells[0].line;
+    if (!begin_slot(reader, &cells[0], &slot)) {
         return false;
     }
-    for (guint i = 0; i < count; i++) {
-        if (i != at && columns[i] != UNUSED_COLUMN &&
-            !add_figure(reader, slot, columns[i], fields[i])) {
+    for (size_t i = 1; i < reader->width; i++) {
+        reader->needed[i] |= cells[i].text[0] != '\0';
+        if (reader->needed[i] && !add_figure(reader, slot, MEASURES[i], &cells[i])) {
             return false;
         }
     }
     return true;
 }
 
-/* A table without a header has the columns slot, keys and bytes. */
+/* Empties the comments. If all other lines have the same number of words and no quotes, the
+ * table may mix its separators, and they all become blanks. */
+static char *
+tidy(char **lines)
+{
+    size_t width = 0;
+    bool plain = true;
+    char *text = NULL;
+
+    for (char **line = lines; *line != NULL; line++) {
+        char *at = *line + strspn(*line, SEPARATORS);
+        size_t count = 0;
+
+        if (*at == '#') {
+            *at = **line = '\0';
+        }
+        plain &= strchr(at, '"') == NULL;
+        for (; *at != '\0'; count++) {
+            at += strcspn(at, SEPARATORS);
+            at += strspn(at, SEPARATORS);
+        }
+        width = width == 0 ? count : width;
+        plain &= count == 0 || count == width;
+    }
+    text = g_strjoinv("\n", lines);
+    return plain ? g_strdelimit(text, SEPARATORS, ' ') : text;
+}
+
 static bool
 read_table(Reader *reader, char **lines)
 {
-    int columns[COLUMNS_MAX] = {SLOT_COLUMN, ORR_PLAN_KEYS, ORR_PLAN_BYTES};
-    guint width = 0;
+    const char *const plain[PLAIN_COLUMNS + 1] = {NAMES[0], NAMES[1], NAMES[2], NULL};
+    g_autofree char *text = tidy(lines);
+    bool headed = false;
 
-    for (size_t i = 0; lines[i] != NULL; i++) {
-        char *fields[COLUMNS_MAX];
-        guint count = split(lines[i], fields);
-        bool has_slot = false;
-
-        reader->line = i + 1;
-        if (count == 0 || fields[0][0] == '#') {
-            continue;
-        }
-        if (width == 0 && !g_ascii_isdigit(fields[0][0])) {
-            for (guint k = 0; k < count; k++) {
-                columns[k] = measure_of(fields[k]);
-                has_slot = has_slot || columns[k] == SLOT_COLUMN;
-            }
-            if (!has_slot) {
-                return wrong(reader, "begins a header without a column `slot`", fields[0]);
-            }
-            width = count;
-            continue;
-        }
-        width = width == 0 ? MIN(count, 3) : width;
-        if (!read_row(reader, fields, count, columns, width)) {
-            return false;
-        }
+    reader->sheet.text = text;
+    reader->sheet.size = strlen(text);
+    headed = sim_sheet_count_columns(&reader->sheet, NAMES) != 0;
+    reader->width = headed ? G_N_ELEMENTS(MEASURES) : PLAIN_COLUMNS;
+    for (size_t i = 0; headed && i < reader->width; i++) {
+        reader->needed[i] = sim_sheet_has_column(&reader->sheet, NAMES, i);
     }
-    return true;
+    return sim_sheet_read_rows(&reader->sheet, headed ? NAMES : plain, take_row, reader);
 }
 
 /* The next name or number of SLOT-STATS, without what redis-cli adds on a terminal: "1)",
@@ -218,6 +205,7 @@ read_stats(Reader *reader, char **lines)
 
         reader->line = i + 1;
         while ((token = next_token(&cursor)) != NULL) {
+            SimCell cell = {token, reader->line, 1};
             bool number = g_ascii_isdigit(token[0]);
 
             if (!number && (name != NULL || slot == ORR_SLOT_COUNT)) {
@@ -226,11 +214,11 @@ read_stats(Reader *reader, char **lines)
             if (!number) {
                 name = token;
             } else if (name == NULL) {
-                if (!begin_slot(reader, token, &slot)) {
+                if (!begin_slot(reader, &cell, &slot)) {
                     return false;
                 }
             } else {
-                if (!add_figure(reader, slot, measure_of(name), token)) {
+                if (!add_figure(reader, slot, measure_of(name), &cell)) {
                     return false;
                 }
                 name = NULL;
@@ -244,9 +232,12 @@ bool
 sim_plan_figures_read(SimPlanFigures *self, const char *path, const char *text, GError **error)
 {
     g_auto(GStrv) lines = g_strsplit_set(text, "\n", -1);
-    Reader reader = {self, path, 1, error};
+    g_autoptr(GString) notes = g_string_new("");
+    Reader reader = {.figures = self, .sheet = {.path = path, .notes = notes, .error = error}};
+    bool good = strstr(text, "key-count") != NULL && strstr(text, "slot") == NULL
+                    ? read_stats(&reader, lines)
+                    : read_table(&reader, lines);
 
-    return strstr(text, "key-count") != NULL && strstr(text, "slot") == NULL
-               ? read_stats(&reader, lines)
-               : read_table(&reader, lines);
+    fputs(notes->str, stderr);
+    return good;
 }

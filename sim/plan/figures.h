@@ -5,7 +5,7 @@
  * (integer) 7
  *
  * The last three are SLOT-STATS as redis-cli prints it: into a file, on a terminal, as JSON.
- * Columns of a table are separated by commas, semicolons or blanks, and may have any order.
+ * balance/sheet.h reads the table; its columns may have any order.
  */
 #ifndef SIM_PLAN_FIGURES_H
 #define SIM_PLAN_FIGURES_H

@@ -1,6 +1,8 @@
 #include "nodes.h"
 
 #include "balance/fault.h"
+#include "remote/access.h"
+#include <brief.h>
 #include <string.h>
 
 #define FIRST_SLOT_FIELD 8u /* id, address, flags, primary, ping, pong, epoch, link */
@@ -124,9 +126,10 @@ static void
 read_address(SimPlanNode *node, const char *field)
 {
     g_auto(GStrv) parts = g_strsplit(field, ",", 3);
+    g_autofree char *address = g_strndup(parts[0], strcspn(parts[0], "@"));
     const char *port = NULL;
 
-    node->address = g_strndup(parts[0], strcspn(parts[0], "@"));
+    node->address = config_brief(address);
     port = strrchr(node->address, ':');
     if (port != NULL) {
         node->ip = port == node->address
@@ -283,7 +286,7 @@ match_of(const SimPlanNode *node, const char *name)
     if (strcmp(node->id, name) == 0) {
         return MATCH_EXACT;
     }
-    if (strcmp(node->address, name) == 0 || g_strcmp0(node->host, name) == 0) {
+    if (sim_access_same_address(node->address, name) || g_strcmp0(node->host, name) == 0) {
         return node->failed ? MATCH_FAILED : MATCH_EXACT;
     }
     return name[0] != '\0' && g_str_has_prefix(node->id, name) ? MATCH_PREFIX : MATCH_NONE;
@@ -339,7 +342,7 @@ sim_plan_nodes_add(SimPlanNodes *self, const char *name, GError **error)
         return false;
     }
     orr_id_format(&shard.id, node.id);
-    node.address = g_strdup(name);
+    node.address = config_brief(name);
     g_array_append_val(self->nodes, node);
     g_array_append_val(self->shards, shard);
     return true;

@@ -147,7 +147,7 @@ sim_plan_print(const SimPlanNodes *nodes, const OrrPlan *plan, bool by_slots, FI
 void
 sim_plan_print_json_warnings(const SimPlanNodes *nodes, FILE *out)
 {
-    fputs(",\"plan_warnings\":[", out);
+    fputs(",\"warnings\":[", out);
     for (guint i = 0; i < nodes->warnings->len; i++) {
         const SimPlanWarning *warning = &g_array_index(nodes->warnings, SimPlanWarning, i);
         g_autofree char *text = sim_json_quoted(warning->text);

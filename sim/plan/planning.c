@@ -8,6 +8,7 @@
 #include "warnings.h"
 
 #define DEFAULT_THRESHOLD_PPM 50000u
+#define WEIGHT_UNIT 1000u /* weights are read in thousandths */
 
 /* Reads "NODE=VALUE". NULL after a fault. */
 static OrrPlanShard *
@@ -33,13 +34,13 @@ set_weight(SimPlanNodes *nodes, const char *text, GError **error)
 {
     const char *value = NULL;
     OrrPlanShard *shard = read_pair(nodes, "weights", text, &value, error);
-    uint64_t weight = 0;
+    double weight = 0;
 
     if (shard == NULL ||
-        !sim_arguments_number("weight", value, 0, ORR_PLAN_WEIGHT_MAX, &weight, error)) {
+        !sim_arguments_decimal("weight", value, 0, ORR_PLAN_WEIGHT_MAX, &weight, error)) {
         return false;
     }
-    shard->weight = (uint32_t)weight;
+    shard->weight = weight > 0 ? MAX((uint32_t)(weight * WEIGHT_UNIT + 0.5), 1) : 0;
     sim_plan_node(nodes, (uint32_t)(shard - sim_plan_shard(nodes, 0)))->drained = false;
     return true;
 }
@@ -116,6 +117,35 @@ sim_planning_each(SimPlanNodes *nodes, const SimOptions *options, const char *na
     return true;
 }
 
+/* The planner gets whole numbers, with as few decimal places as the weights need. */
+static bool
+read_weights(SimPlanNodes *nodes, const SimOptions *options, GError **error)
+{
+    OrrPlanShard *shards = sim_plan_shard(nodes, 0);
+    uint32_t unit = WEIGHT_UNIT;
+
+    for (guint i = 0; i < nodes->shards->len; i++) {
+        shards[i].weight = WEIGHT_UNIT;
+    }
+    if (!sim_planning_each(nodes, options, "weights", set_weight, error)) {
+        return false;
+    }
+    for (guint i = 0; i < nodes->shards->len; i++) {
+        while (shards[i].weight % unit != 0) {
+            unit /= 10;
+        }
+    }
+    for (guint i = 0; i < nodes->shards->len; i++) {
+        shards[i].weight /= unit;
+        if (shards[i].weight > ORR_PLAN_WEIGHT_MAX) {
+            g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
+                        "--weights span more than six digits; round the fractions");
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool
 apply_changes(SimPlanNodes *nodes, const SimOptions *options, GError **error)
 {
@@ -128,7 +158,7 @@ apply_changes(SimPlanNodes *nodes, const SimOptions *options, GError **error)
         }
     }
     if (!sim_planning_each(nodes, options, "add", add_again, error) ||
-        !sim_planning_each(nodes, options, "weights", set_weight, error) ||
+        !read_weights(nodes, options, error) ||
         !sim_planning_each(nodes, options, "zones", set_zone, error) ||
         !sim_planning_each(nodes, options, "room", set_room, error) ||
         !sim_planning_each(nodes, options, "drain", drain, error)) {

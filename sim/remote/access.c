@@ -137,6 +137,18 @@ sim_access_is_address(const char *text)
 }
 
 bool
+sim_access_same_address(const char *one, const char *other)
+{
+    for (;; one++, other++) {
+        one += strspn(one, "[]");
+        other += strspn(other, "[]");
+        if (*one != *other || *one == '\0') {
+            return *one == *other;
+        }
+    }
+}
+
+bool
 sim_access_read_address(const char *text, char **host, uint16_t *port, GError **error)
 {
     const char *colon = strrchr(text, ':');

@@ -44,6 +44,8 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(SimAccess, sim_access_free)
 
 /* True for "HOST:PORT" or "[IPv6]:PORT". */
 bool sim_access_is_address(const char *text);
+/* True if both texts are equal but for the brackets around an IPv6 address. */
+bool sim_access_same_address(const char *one, const char *other);
 /* Reads HOST:PORT, HOST or :PORT, where the host is a name, IPv4, or IPv6 with or without
  * brackets. By default 127.0.0.1 and 6379. `*host` is owned by the caller. */
 bool sim_access_read_address(const char *text, char **host, uint16_t *port, GError **error);
