@@ -248,7 +248,7 @@ A NODE is an address, a host name with port, or the beginning of an id.
 	These nodes give all their slots away.
 
 *--weights* NODE=W,...
-	Parts of the load that nodes should have; by default 1. A node of weight 0 gives its slots away.
+	Parts of the load that nodes should have, such as _2_ or _0.5_; by default 1. A node of weight 0 gives its slots away.
 
 *--zones* NODE=ZONE,...
 	Zones of nodes, by any names. Slots stay in their zone if there is a choice. A live cluster of Valkey tells its zones.
@@ -362,6 +362,9 @@ All three take *--strategy*, *--keys-per-second*, *--bandwidth*, *--p99* (by def
 *--slots* RANGES
 	Only keys in these slots, such as _0-99,500_. May be combined with one of the three above.
 
+*--db* N
+	Only keys in this database; by default those of all databases.
+
 *-n*, *--sample* N
 	*audit*: only N random keys.
 
@@ -390,6 +393,9 @@ All three take *--strategy*, *--keys-per-second*, *--bandwidth*, *--p99* (by def
 
 *--replace*
 	*copy*: overwrite keys that the target has already. By default they are counted and kept.
+
+*--evict*
+	*copy*: go on even if the target must evict keys to make room.
 
 *--dry-run*, *-y*, *--yes*
 	*copy*: only show the counts; copy without asking.

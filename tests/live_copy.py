@@ -56,6 +56,15 @@ def asks_first():
     check(closed.wait(60) == 130 and report("keys", target)["keys"] == 1, "and nothing was copied so far")
 
 
+def names_the_window():
+    check("ambiguous" in orrery("keys", source, "--window", "1:00-2:00", "--time-zone", "UTC+2").stderr, "UTC+2 is refused")
+    hour = (time.gmtime().tm_hour + 12) % 24
+    window = ["--window", f"{hour}:00-{hour}:30", "--time-zone", "+02:00"]
+    wanted = f" {(hour - 2) % 24:02}:00 UTC"
+    check(wanted in orrery("copy", source, target, "--dry-run", *window).stderr, "a copy says when its window opens")
+    check(wanted in orrery("plan", target, "--add", "new:1", *window).stdout, "and so does a plan")
+
+
 def copies():
     said = report("copy", source, target, "--namespace", "user", "-y", "--keys-per-second", 1000, "--p99", 0)
     has(said, "a namespace is copied", code=0, result="done", copied=302, existing=1, failed=0)
@@ -93,6 +102,7 @@ source.run("SET", "us*:\n", 1)
 leave_slot_half_moved()
 counts()
 asks_first()
+names_the_window()
 copies()
 to_single_server()
 finish()

@@ -401,6 +401,10 @@ if get_option('daemon')
     foreach name : ['live_copy', 'live_metrics']
       test(name, find_program(name + '.py'), args: [orrery_exe, orreryd_exe], suite: 'live', timeout: 240)
     endforeach
+    foreach part : ['databases', 'formats', 'vectors', 'limits', 'members']
+      test('peers_tools_' + part, find_program('peers_tools.py'),
+        args: [orrery_exe, orreryd_exe, part], suite: 'live', timeout: 240)
+    endforeach
     test('live_remote', find_program('live_remote.py'), args: [orrery_exe, orreryd_exe],
       suite: 'live', is_parallel: false, timeout: 60)
     test('live_scenario', find_program('live_scenario.sh'), args: [orrery_exe, orreryd_exe],

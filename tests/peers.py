@@ -81,7 +81,7 @@ class Server:
             "--cluster-migration-barrier", 99,  # A replica stays with its primary.
             *(["--requirepass", password, "--masterauth", password] if password else []), *words]
         self.start()
-        self.id = self.must("CLUSTER", "MYID").decode()
+        self.id = self.must("CLUSTER", "MYID").decode() if self.info("cluster")["cluster_enabled"] == "1" else None
 
     def __str__(self):
         return f"127.0.0.1:{self.port}"

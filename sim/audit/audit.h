@@ -22,7 +22,7 @@ typedef struct SimAuditCounts {
     uint64_t different;
     uint64_t repaired;
     uint64_t changing; /* written so often that they could not be compared */
-    uint64_t skipped;  /* moving to another shard, or too large */
+    uint64_t skipped;  /* moving to another shard, too large, or unreadable */
 } SimAuditCounts;
 
 typedef struct SimAudit {
@@ -53,7 +53,7 @@ typedef struct SimAuditShard {
     bool spread;    /* hash-slot-by: field */
     bool apart;     /* the members did not get each other's writes in time */
     int64_t offset; /* of the primary at the last sim_audit_settle() */
-    uint64_t size;  /* keys of the member that has the most */
+    uint64_t size;  /* keys of the member that has the most, in the present database */
     SimAuditCounts counts;
     GHashTable *seen;    /* slots and names of all keys that were suspected */
     GPtrArray *suspects; /* of SimSuspect: the next batch */
@@ -66,6 +66,7 @@ typedef enum SimAuditVerdict {
     SIM_AUDIT_CHANGING,
     SIM_AUDIT_MOVING,
     SIM_AUDIT_TOO_LARGE,
+    SIM_AUDIT_UNREADABLE,
 } SimAuditVerdict;
 
 /* A key that may differ. */

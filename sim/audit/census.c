@@ -10,6 +10,7 @@ typedef struct Row {
     uint64_t bytes;
 } Row;
 
+/* The keys are the last `count` of the census. */
 static void
 measure_keys(Row *row, const OrrBytes *keys, size_t count)
 {
@@ -28,6 +29,7 @@ measure_keys(Row *row, const OrrBytes *keys, size_t count)
     sim_servers_wait(servers);
     for (size_t i = 0; i < count; i++) {
         const char *type = types[i]->type == ORR_ITEM_SIMPLE ? types[i]->text : "unknown";
+        SimCensusKey *key = sim_census_key(self, self->keys->len - count + i);
         uint64_t *number = g_tree_lookup(self->types, type);
 
         if (number == NULL) {
@@ -35,7 +37,9 @@ measure_keys(Row *row, const OrrBytes *keys, size_t count)
             g_tree_insert(self->types, g_strdup(type), number);
         }
         (*number)++;
-        row->bytes += (uint64_t)MAX(sizes[i]->integer, 0);
+        key->bytes = (uint64_t)MAX(sizes[i]->integer, 0);
+        row->bytes += key->bytes;
+        self->unmeasured += sim_answer_is_error(sizes[i]);
         sim_answer_free(types[i]);
         sim_answer_free(sizes[i]);
     }
@@ -59,7 +63,10 @@ count_key(Row *row, OrrBytes key)
     self->duplicates += !self->spread && holder != NULL;
     self->misplaced += !self->spread && self->walk->servers->owner[slot] != row->server;
     if (holder == NULL) {
-        g_ptr_array_add(self->keys, name);
+        SimCensusKey entry = {.name = g_bytes_ref(name),
+                              .database = self->walk->servers->database};
+
+        g_array_append_val(self->keys, entry);
     }
     g_hash_table_insert(self->holders, g_bytes_ref(name), row->server);
     return holder == NULL;
@@ -107,14 +114,45 @@ counts(const SimServers *servers, const SimServer *server)
     return server->is_primary && server->trouble == NULL;
 }
 
+static void
+clear_key(gpointer data)
+{
+    g_bytes_unref(((SimCensusKey *)data)->name);
+}
+
+static void
+scan_databases(SimCensus *self)
+{
+    SimWalk *walk = self->walk;
+    uint64_t total = 0;
+
+    for (guint database = 0; database < walk->databases->len; database++) {
+        sim_walk_select(walk, database);
+        for (guint i = 0; i < self->rows->len; i++) {
+            total += sim_walk_size(walk, g_array_index(self->rows, Row, i).server);
+        }
+    }
+    sim_walk_begin(walk, total);
+    sim_walk_pace(walk, 0);
+    for (guint database = 0; database < walk->databases->len; database++) {
+        sim_walk_select(walk, database);
+        for (guint i = 0; i < self->rows->len; i++) {
+            Row *row = &g_array_index(self->rows, Row, i);
+
+            sim_walk_scan(walk, row->server, on_keys, row);
+        }
+        g_hash_table_remove_all(self->holders);
+    }
+}
+
 SimCensus *
 sim_census_new(SimWalk *walk, bool measure)
 {
     SimCensus *self = g_new0(SimCensus, 1);
-    uint64_t total = 0;
 
     self->walk = walk;
-    self->keys = g_ptr_array_new();
+    self->keys = g_array_new(FALSE, FALSE, sizeof(SimCensusKey));
+    g_array_set_clear_func(self->keys, clear_key);
     self->warnings = g_ptr_array_new_with_free_func(g_free);
     self->holders =
         g_hash_table_new_full(g_bytes_hash, g_bytes_equal, (GDestroyNotify)g_bytes_unref, NULL);
@@ -124,17 +162,14 @@ sim_census_new(SimWalk *walk, bool measure)
         Row row = {.census = self, .server = sim_server(walk->servers, i), .measure = measure};
 
         if (counts(walk->servers, row.server)) {
-            total += sim_walk_size(walk, row.server);
             self->spread |= sim_walk_is_spread(walk, row.server);
             g_array_append_val(self->rows, row);
         }
     }
-    sim_walk_begin(walk, total);
-    sim_walk_pace(walk, 0);
+    scan_databases(self);
     for (guint i = 0; i < self->rows->len; i++) {
         Row *row = &g_array_index(self->rows, Row, i);
 
-        sim_walk_scan(walk, row->server, on_keys, row);
         self->bytes += row->bytes;
         if (row->server->trouble != NULL) {
             g_ptr_array_add(self->warnings,
@@ -154,7 +189,7 @@ sim_census_new(SimWalk *walk, bool measure)
 void
 sim_census_free(SimCensus *census)
 {
-    g_ptr_array_unref(census->keys);
+    g_array_unref(census->keys);
     g_ptr_array_unref(census->warnings);
     g_hash_table_unref(census->holders);
     g_array_unref(census->rows);
@@ -182,6 +217,25 @@ report_rows(const SimCensus *self, GString *text, GString *json)
     g_string_append_c(json, ']');
 }
 
+static void
+report_databases(const SimCensus *self, GString *text, GString *json)
+{
+    g_string_append(json, ",\"databases\":{");
+    for (guint first = 0, end = 0; first < self->keys->len; first = end) {
+        uint32_t database = sim_census_key(self, first)->database;
+
+        while (end < self->keys->len && sim_census_key(self, end)->database == database) {
+            end++;
+        }
+        sim_text_comma(json);
+        g_string_append_printf(json, "\"%u\":%u", database, end - first);
+        if (self->walk->databases->len > 1) {
+            g_string_append_printf(text, "  in database %-7u %12u\n", database, end - first);
+        }
+    }
+    g_string_append_c(json, '}');
+}
+
 void
 sim_census_report(const SimCensus *census, GString *text, GString *json)
 {
@@ -193,13 +247,21 @@ sim_census_report(const SimCensus *census, GString *text, GString *json)
     sim_text_member(json, "scope", census->walk->selection->text);
     sim_text_member_number(json, "keys", census->keys->len);
     sim_text_member_number(json, "bytes", census->bytes);
+    sim_text_member_number(json, "unmeasured", census->unmeasured);
     sim_text_member_number(json, "slots", slots);
     sim_text_member_number(json, "duplicates", census->duplicates);
     sim_text_member_number(json, "misplaced", census->misplaced);
     report_rows(census, text, json);
-    g_string_append_printf(text, "\n%s: %u keys in %u slots, " SIM_U64 " bytes\n",
-                           census->walk->selection->text, census->keys->len, slots,
-                           census->bytes);
+    g_string_append_c(text, '\n');
+    sim_text_bytes(text, orr_bytes_of_string(census->walk->selection->text));
+    g_string_append_printf(text, ": %u keys in %u slots, " SIM_U64 " bytes\n",
+                           census->keys->len, slots, census->bytes);
+    if (census->unmeasured != 0) {
+        g_string_append_printf(
+            text, "The bytes leave out " SIM_U64 " keys for which MEMORY USAGE was refused.\n",
+            census->unmeasured);
+    }
+    report_databases(census, text, json);
     g_string_append(json, ",\"types\":{");
     for (GTreeNode *at = g_tree_node_first(census->types); at != NULL;
          at = g_tree_node_next(at)) {

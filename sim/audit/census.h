@@ -1,7 +1,7 @@
 /* census.h - counts the selected keys of a live cluster, by primary and by type, and finds
  * duplicates: keys that two primaries have, as after a move that was broken off.
  *
- * Memory: each name, and about 80 bytes for it.
+ * Memory: each name, and about 100 bytes for it.
  */
 #ifndef SIM_AUDIT_CENSUS_H
 #define SIM_AUDIT_CENSUS_H
@@ -11,20 +11,33 @@
 
 #define SIM_CENSUS_KEYS_MAX 100000000u /* with more, the count is incomplete */
 
+typedef struct SimCensusKey {
+    GBytes *name;
+    uint64_t bytes; /* of memory; 0: not measured */
+    uint32_t database;
+} SimCensusKey;
+
 typedef struct SimCensus {
     SimWalk *walk;
-    GPtrArray *keys;     /* of GBytes: each name once */
+    GArray *keys;        /* of SimCensusKey, by database: each name once in each */
     GPtrArray *warnings; /* texts: why the count is incomplete */
     uint64_t bytes;      /* of memory */
+    uint64_t unmeasured; /* keys whose size a server did not tell */
     uint64_t duplicates; /* further copies of a name */
     uint64_t misplaced;  /* copies on a primary that does not own their slot */
     /* private */
-    GHashTable *holders; /* name to the last SimServer that had it */
+    GHashTable *holders; /* name to the last SimServer that had it, in the present database */
     GArray *rows;        /* one for each primary */
     GTree *types;        /* name to a number of keys */
     bool spread;         /* hash-slot-by: field */
     bool slots[ORR_SLOT_COUNT];
 } SimCensus;
+
+static inline SimCensusKey *
+sim_census_key(const SimCensus *census, size_t index)
+{
+    return &g_array_index(census->keys, SimCensusKey, index);
+}
 
 /* `measure`: also ask for the type and the size of each key. */
 SimCensus *sim_census_new(SimWalk *walk, bool measure);

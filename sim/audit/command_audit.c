@@ -122,27 +122,62 @@ note_members(SimAudit *self, const SimAuditShard *shard)
                             shard->primary->name));
     }
     if (shard->counts.skipped != 0) {
-        g_ptr_array_add(
-            self->gaps,
-            g_strdup_printf(
-                "%s: " SIM_U64
-                " keys were skipped: they are moving, in slots of other shards, or too large",
-                shard->primary->name, shard->counts.skipped));
+        g_ptr_array_add(self->gaps,
+                        g_strdup_printf("%s: " SIM_U64
+                                        " keys were skipped: they are moving, in slots of "
+                                        "other shards, too large or unreadable",
+                                        shard->primary->name, shard->counts.skipped));
     }
 }
 
-/* Each shard gets a part of the sample in proportion to its keys. */
+/* Selects a database, and sets the size of each shard in it. */
+static void
+enter_database(SimAudit *self, guint index)
+{
+    sim_walk_select(self->walk, index);
+    for (guint i = 0; i < self->shards->len; i++) {
+        SimAuditShard *shard = g_ptr_array_index(self->shards, i);
+
+        shard->size = 0;
+        for (size_t k = 0; k < shard->count; k++) {
+            uint64_t size = sim_walk_size(self->walk, shard->members[k]);
+
+            shard->size = MAX(shard->size, size);
+        }
+    }
+}
+
+static void
+compare_shard(SimAuditShard *shard, bool samples, uint64_t share)
+{
+    sim_audit_count(shard, 0);
+    sim_audit_settle(shard);
+    if (shard->audit->key != NULL) {
+        sim_audit_search_key(shard, orr_bytes_of_string(shard->audit->key));
+    } else if (samples) {
+        sim_audit_search_sample(shard, share);
+    } else {
+        sim_audit_search_all(shard);
+    }
+    sim_audit_conclude(shard);
+    g_hash_table_remove_all(shard->seen);
+}
+
+/* Each database of each shard gets a part of the sample in proportion to its keys. */
 static void
 compare_shards(SimAudit *self)
 {
     uint64_t keys = 0;
     uint64_t copies = 0;
 
-    for (guint i = 0; i < self->shards->len; i++) {
-        const SimAuditShard *shard = g_ptr_array_index(self->shards, i);
+    for (guint database = 0; database < self->walk->databases->len; database++) {
+        enter_database(self, database);
+        for (guint i = 0; i < self->shards->len; i++) {
+            const SimAuditShard *shard = g_ptr_array_index(self->shards, i);
 
-        keys += shard->size;
-        copies += shard->size * shard->count;
+            keys += shard->size;
+            copies += shard->size * shard->count;
+        }
     }
 
     bool samples = self->sample != 0 && self->sample < keys;
@@ -150,24 +185,22 @@ compare_shards(SimAudit *self)
 
     sim_walk_begin(self->walk, samples ? wanted : copies);
     sim_walk_pace(self->walk, 0);
-    for (guint i = 0; i < self->shards->len; i++) {
-        SimAuditShard *shard = g_ptr_array_index(self->shards, i);
-        uint64_t share = keys == 0 ? 0 : wanted * shard->size / keys;
-
-        wanted -= share;
-        keys -= shard->size;
-        sim_audit_count(shard, 0);
-        sim_audit_settle(shard);
-        if (self->key != NULL) {
-            sim_audit_search_key(shard, orr_bytes_of_string(self->key));
-        } else if (samples) {
-            sim_audit_search_sample(shard, share);
-        } else {
-            sim_audit_search_all(shard);
+    for (guint database = 0; database < self->walk->databases->len; database++) {
+        if (self->walk->databases->len > 1) {
+            enter_database(self, database);
         }
-        sim_audit_conclude(shard);
-        g_hash_table_remove_all(shard->seen);
-        note_members(self, shard);
+        for (guint i = 0; i < self->shards->len; i++) {
+            SimAuditShard *shard = g_ptr_array_index(self->shards, i);
+            uint64_t size = MIN(shard->size, keys);
+            uint64_t share = keys == 0 ? 0 : wanted * size / keys;
+
+            wanted -= share;
+            keys -= size;
+            compare_shard(shard, samples, share);
+        }
+    }
+    for (guint i = 0; i < self->shards->len; i++) {
+        note_members(self, g_ptr_array_index(self->shards, i));
     }
     sim_walk_clear(self->walk);
 }

@@ -13,6 +13,7 @@
 const SimOption sim_command_copy_options[] = {
     SIM_SELECTION_OPTIONS,
     {"replace", 0, NULL, "Overwrite keys that the target has already"},
+    {"evict", 0, NULL, "Copy even if the target must delete keys to make room"},
     {"dry-run", 0, NULL, "Only show the counts"},
     {"yes", 'y', NULL, "Do not ask"},
     {"target-options", 0, "OPTIONS", "User, password and TLS of the target, if they differ"},
@@ -67,6 +68,70 @@ connect_target(SimWalk *walk, const SimAccess *access, const char *address, GErr
     return true;
 }
 
+/* Warns of each primary of the target that lacks the room for its new keys. Returns true if one
+ * of them may evict keys for that. */
+static bool
+warn_of_room(const SimCopy *copy, const SimCensus *census)
+{
+    SimServers *target = copy->walk->target;
+    bool evicts = false;
+
+    for (guint i = 0; i < target->all->len; i++) {
+        SimServer *server = sim_server(target, i);
+        const SimAnswer *info = sim_servers_call(target, server, "INFO memory");
+        SimMemory memory = sim_answer_memory(info);
+        uint64_t bytes = 0;
+        char *warning = NULL;
+
+        for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+            bytes += target->owner[slot] == server ? copy->new_bytes[slot] : 0;
+        }
+        if (!server->is_primary || server->trouble != NULL) {
+            continue;
+        }
+        if (sim_answer_is_error(info)) {
+            warning = g_strdup_printf(
+                "%s refuses INFO, so its room and its evictions are unknown", server->name);
+        } else if (memory.limited && (bytes > memory.room_bytes || census->unmeasured != 0)) {
+            warning = g_strdup_printf(
+                "%s has room for %.1f MB and gets %.1f MB%s; beyond that it %s", server->name,
+                (double)memory.room_bytes / 1e6, (double)bytes / 1e6,
+                census->unmeasured != 0 ? " and keys of unknown size" : "",
+                memory.evicts ? "evicts keys, so the copy needs --evict" : "refuses writes");
+            evicts |= memory.evicts;
+        }
+        if (warning != NULL) {
+            g_ptr_array_add(census->warnings, warning);
+        }
+    }
+    return evicts;
+}
+
+static uint64_t
+count_evictions(SimServers *target, guint index)
+{
+    return sim_answer_info_number(
+        sim_servers_call(target, sim_server(target, index), "INFO stats"), "evicted_keys");
+}
+
+static void
+copy_and_count_evictions(SimCopy *copy, const SimCensus *census)
+{
+    SimServers *target = copy->walk->target;
+    guint count = target->all->len;
+    g_autofree uint64_t *before = g_new(uint64_t, count);
+
+    for (guint i = 0; i < count; i++) {
+        before[i] = count_evictions(target, i);
+    }
+    sim_copy_run(copy, census);
+    for (guint i = 0; i < count; i++) {
+        uint64_t after = count_evictions(target, i);
+
+        copy->evicted += after - MIN(after, before[i]);
+    }
+}
+
 static bool
 is_confirmed(const SimOptions *options)
 {
@@ -102,9 +167,15 @@ conclude(const SimCopy *copy, bool complete, bool started, GString *json)
                         copy->existing, copy->replace ? "replaced" : "kept", copy->gone,
                         copy->failed);
     }
+    if (copy->evicted != 0) {
+        g_string_append_printf(text, "the target evicted " SIM_U64 " keys meanwhile\n",
+                               copy->evicted);
+    }
     sim_text_member(json, "result", result);
     sim_text_member_number(json, "copied", copy->copied);
     sim_text_member_number(json, "copied_bytes", copy->bytes);
+    sim_text_member_number(json, "by_values", copy->by_values);
+    sim_text_member_number(json, "evicted_keys", copy->evicted);
     sim_text_member_number(json, "existing", copy->existing);
     sim_text_member_number(json, "gone", copy->gone);
     sim_text_member_number(json, "failed", copy->failed);
@@ -124,12 +195,19 @@ count_and_copy(SimWalk *walk, const SimOptions *options)
     g_autoptr(GString) json = g_string_new("{");
     g_autoptr(GString) reason = g_string_new("");
     g_autoptr(SimCensus) census = NULL;
-    SimCopy copy = {
-        .walk = walk, .replace = sim_options_has(options, "replace"), .last_reason = reason};
+    g_autofree uint64_t *new_bytes = g_new0(uint64_t, ORR_SLOT_COUNT);
+    bool may_evict = sim_options_has(options, "evict");
+    bool complete = false;
+    SimCopy copy = {.walk = walk,
+                    .replace = sim_options_has(options, "replace"),
+                    .last_reason = reason,
+                    .new_bytes = new_bytes};
 
     sim_walk_use_windows(walk, false); /* a person waits for the counts */
     census = sim_census_new(walk, true);
-    sim_copy_look(&copy, census->keys);
+    sim_copy_look(&copy, census);
+    complete = census->warnings->len == 0 && copy.failed == 0;
+    complete &= !warn_of_room(&copy, census) || may_evict;
     sim_walk_use_windows(walk, true);
     sim_census_report(census, text, json);
     if (!walk->json && !sim_walk_is_interrupted()) {
@@ -139,13 +217,14 @@ count_and_copy(SimWalk *walk, const SimOptions *options)
         fflush(stdout);
     }
 
-    bool complete = census->warnings->len == 0 && copy.failed == 0;
     bool starts = complete && !sim_walk_is_interrupted() &&
                   !sim_options_has(options, "dry-run") &&
                   (census->keys->len == 0 || is_confirmed(options));
 
     if (starts) {
-        sim_copy_run(&copy, census->keys);
+        sim_walk_reconnect(walk);
+        copy_and_count_evictions(&copy, census);
+        complete = copy.evicted == 0 || may_evict;
     }
     return conclude(&copy, complete, starts, json);
 }

@@ -12,22 +12,33 @@ const SimOption sim_command_keys_options[] = {
 static int
 compare_keys(gconstpointer a, gconstpointer b)
 {
-    return g_bytes_compare(*(GBytes *const *)a, *(GBytes *const *)b);
+    const SimCensusKey *one = a;
+    const SimCensusKey *other = b;
+
+    if (one->database != other->database) {
+        return one->database < other->database ? -1 : 1;
+    }
+    return g_bytes_compare(one->name, other->name);
 }
 
 static void
 list_names(const SimCensus *census, GString *text, GString *json)
 {
-    g_ptr_array_sort(census->keys, compare_keys);
+    g_array_sort(census->keys, compare_keys);
     g_string_truncate(text, 0);
     g_string_append(json, ",\"names\":[");
     for (guint i = 0; i < census->keys->len; i++) {
-        OrrBytes key = sim_bytes_of(g_ptr_array_index(census->keys, i));
+        OrrBytes key = sim_bytes_of(sim_census_key(census, i)->name);
+        uint32_t database = sim_census_key(census, i)->database;
 
         if (census->walk->json) {
             sim_text_comma(json);
             sim_text_json(json, key);
         } else {
+            if (database != 0 && census->walk->selection->database < 0) {
+                g_string_append_printf(text, "db%u\t",
+                                       database); /* A tab in a name is escaped. */
+            }
             sim_text_bytes(text, key);
             g_string_append_c(text, '\n');
         }

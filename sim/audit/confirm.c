@@ -119,6 +119,9 @@ begin_doubts(SimSuspect *self)
 static bool
 is_readable(SimSuspect *self)
 {
+    const char *type = NULL;
+    bool one_type = true;
+    bool listed = true;
     bool readable = true;
 
     for (guint i = 0; i < self->values->len; i++) {
@@ -127,7 +130,15 @@ is_readable(SimSuspect *self)
         if (value != NULL && (value->moved || value->too_large)) {
             self->verdict = value->moved ? SIM_AUDIT_MOVING : SIM_AUDIT_TOO_LARGE;
         }
-        readable &= value == NULL || !value->torn;
+        if (value != NULL) {
+            readable &= !value->torn;
+            listed &= !value->unreadable;
+            one_type &= type == NULL || strcmp(type, value->type) == 0;
+            type = value->type;
+        }
+    }
+    if (!listed && one_type) {
+        self->verdict = SIM_AUDIT_UNREADABLE;
     }
     return readable && self->verdict == SIM_AUDIT_OPEN;
 }

@@ -2,18 +2,27 @@
 
 #include <string.h>
 
+#include "data/rdb.h"
+#include "recipe.h"
 #include "text.h"
 
 #define TRIES 10u /* of one step of a key; the waits between them add up to about 10 s */
 #define BACK_OFF_US 10000u
 #define ROUND_SIZE (8u << 20) /* bytes of dumps in one round, judged by the round before */
 #define FIRST_BATCH 4u
+#define FOOTER_SIZE 10u      /* of a dump: its version and its checksum */
+#define LAST_COMMON_TYPE 21u /* Redis and Valkey give later numbers different meanings */
 
 typedef enum Stage { LOOK, READ, WRITE, REPLACE, DONE } Stage;
 
 typedef struct Job {
     OrrBytes key;
+    uint64_t bytes;
     Stage stage;
+    bool existed; /* at the target */
+    bool relabelled;
+    bool by_values;
+    GPtrArray *recipe; /* or NULL */
     SimServer *server; /* that was asked last */
     bool asking;       /* `server` imports the slot, and is to be asked next */
     unsigned tries;
@@ -34,11 +43,13 @@ fail(SimCopy *self, Job *job, const char *why)
     self->failed++;
     g_string_truncate(self->last_reason, 0);
     sim_text_bytes(self->last_reason, job->key);
-    g_string_append_printf(
-        self->last_reason, " at the %s: %s%s", job->stage == READ ? "source" : "target", why,
-        strstr(why, "payload version") != NULL || strstr(why, "Bad data format") != NULL
-            ? " (the target lacks this type, or is an older release)"
-            : "");
+    g_string_append_printf(self->last_reason,
+                           " at the %s: ", job->stage == READ ? "source" : "target");
+    if (job->by_values &&
+        (strstr(why, "unknown command") != NULL || strstr(why, "not supported") != NULL)) {
+        g_string_append(self->last_reason, "it lacks this type, or is an older release: ");
+    }
+    sim_text_bytes(self->last_reason, orr_bytes_of_string(why));
     job->stage = DONE;
 }
 
@@ -48,6 +59,40 @@ say_asking(SimServers *side, const Job *job)
     if (job->asking) {
         sim_servers_ask(side, job->server, NULL, "ASKING");
     }
+}
+
+/* A server refuses every dump of a newer or foreign version, although the first byte alone
+ * fixes the encoding. Under an old version it reads the dump if it knows that byte. */
+static void
+relabel(Job *job)
+{
+    SimAnswer *dump = job->dump;
+
+    if (dump->size > FOOTER_SIZE && (uint8_t)dump->text[0] <= LAST_COMMON_TYPE &&
+        orr_rdb_verify_sum(sim_answer_bytes(dump)) == ORR_OK) {
+        g_autoptr(GByteArray) footer = g_byte_array_new();
+        size_t size = dump->size - FOOTER_SIZE;
+
+        orr_rdb_put_footer(footer, orr_crc64(orr_bytes(dump->text, size)), ORR_RDB_STRING);
+        memcpy(dump->text + size, footer->data, FOOTER_SIZE);
+    }
+    job->relabelled = true;
+}
+
+/* This waits for the servers, and leaves the outcome in `answer`. */
+static void
+ask_by_values(SimServers *side, Job *job)
+{
+    SimKeyPlace place = {side, job->server, job->key, job->asking};
+    SimAnswer *error = NULL;
+
+    if (job->stage == READ) {
+        job->recipe = sim_recipe_read(place, &error);
+    } else {
+        error = sim_recipe_write(place, job->recipe, job->stage == REPLACE);
+    }
+    sim_answer_free(job->answer);
+    job->answer = error != NULL ? error : g_memdup2(&sim_answer_none, sizeof sim_answer_none);
 }
 
 static void
@@ -64,13 +109,18 @@ ask(SimCopy *self, Job *job)
         return;
     }
     say_asking(side, job);
-    if (job->stage == LOOK) {
+    if (job->by_values) {
+        ask_by_values(side, job);
+    } else if (job->stage == LOOK) {
         sim_servers_ask(side, job->server, &job->answer, "EXISTS %b", job->key);
     } else if (job->stage == READ) {
         sim_servers_ask(side, job->server, &job->dump, "DUMP %b", job->key);
         say_asking(side, job);
         sim_servers_ask(side, job->server, &job->answer, "PTTL %b", job->key);
     } else {
+        if (self->relabels && !job->relabelled) {
+            relabel(job);
+        }
         sim_servers_ask(side, job->server, &job->answer,
                         job->stage == WRITE ? "RESTORE %b %n %b" : "RESTORE %b %n %b REPLACE",
                         job->key, job->expire_us == 0 ? 0 : MAX(left_ms, 1),
@@ -86,10 +136,18 @@ on_error(SimCopy *self, Job *job, const SimAnswer *error)
     bool passes = other != NULL || sim_answer_has_code(error, "TRYAGAIN") ||
                   sim_answer_has_code(error, "CLUSTERDOWN") ||
                   sim_answer_has_code(error, "LOADING");
+    bool foreign = strstr(error->text, "payload version") != NULL;
 
     if (sim_answer_has_code(error, "BUSYKEY") && job->stage == WRITE) {
-        self->existing++;
+        self->existing += !job->existed;
+        job->existed = true;
         job->stage = self->replace ? REPLACE : DONE;
+    } else if (foreign && !job->relabelled && !job->by_values && job->stage >= WRITE) {
+        self->relabels = true;
+    } else if ((foreign || strstr(error->text, "Bad data format") != NULL) && !job->by_values &&
+               job->stage >= WRITE) {
+        job->by_values = true;
+        job->stage = READ;
     } else if (!passes || ++job->tries == TRIES) {
         fail(self, job, error->text);
     } else {
@@ -114,10 +172,13 @@ take(SimCopy *self, Job *job)
     job->stage = DONE;
     if (stage == LOOK) {
         self->existing += answer->integer != 0;
+        self->new_bytes[orr_slot_of_key(job->key)] += answer->integer == 0 ? job->bytes : 0;
     } else if (stage != READ) {
         self->copied++;
+        self->by_values += job->by_values;
         self->bytes += job->dump->size;
-    } else if (job->dump->text == NULL || answer->integer == -2) {
+    } else if (job->by_values ? job->recipe->len == 0
+                              : job->dump->text == NULL || answer->integer == -2) {
         self->gone++;
     } else {
         job->stage = WRITE;
@@ -158,12 +219,14 @@ run_batch(SimCopy *self, Job *jobs, size_t count)
     for (size_t i = 0; i < count; i++) {
         sim_answer_free(jobs[i].dump);
         sim_answer_free(jobs[i].answer);
+        g_clear_pointer(&jobs[i].recipe, g_ptr_array_unref);
     }
 }
 
 static void
-run_all(SimCopy *self, const GPtrArray *keys, Stage first)
+run_all(SimCopy *self, const SimCensus *census, Stage first)
 {
+    const GArray *keys = census->keys;
     SimWalk *walk = self->walk;
     size_t batch = MIN(FIRST_BATCH, walk->batch);
 
@@ -172,12 +235,19 @@ run_all(SimCopy *self, const GPtrArray *keys, Stage first)
     sim_walk_pace(walk, 0);
     while (walk->done < keys->len && !sim_walk_is_interrupted()) {
         Job jobs[SIM_WALK_BATCH_MAX];
-        size_t count = MIN(batch, keys->len - walk->done);
+        const SimCensusKey *next = sim_census_key(census, walk->done);
+        size_t count = 0;
         uint64_t before = walk->servers->received_bytes;
 
-        for (size_t i = 0; i < count; i++) {
-            jobs[i] = (Job){.key = sim_bytes_of(keys->pdata[walk->done + i]), .stage = first};
+        for (; count < MIN(batch, keys->len - walk->done) &&
+               next[count].database == next->database;
+             count++) {
+            jobs[count] = (Job){.key = sim_bytes_of(next[count].name),
+                                .bytes = next[count].bytes,
+                                .stage = first};
         }
+        sim_servers_select(walk->servers, next->database);
+        sim_servers_select(walk->target, next->database);
         run_batch(self, jobs, count);
         batch = count * ROUND_SIZE / (walk->servers->received_bytes - before + 1);
         batch = CLAMP(batch, 1, MIN(2 * count, walk->batch));
@@ -191,13 +261,13 @@ run_all(SimCopy *self, const GPtrArray *keys, Stage first)
 }
 
 void
-sim_copy_look(SimCopy *copy, const GPtrArray *keys)
+sim_copy_look(SimCopy *copy, const SimCensus *census)
 {
-    run_all(copy, keys, LOOK);
+    run_all(copy, census, LOOK);
 }
 
 void
-sim_copy_run(SimCopy *copy, const GPtrArray *keys)
+sim_copy_run(SimCopy *copy, const SimCensus *census)
 {
-    run_all(copy, keys, READ);
+    run_all(copy, census, READ);
 }

@@ -26,6 +26,8 @@ static const struct {
     [SIM_AUDIT_MOVING] = {"moving", "is moving to another shard"},
     [SIM_AUDIT_TOO_LARGE] = {"too-large",
                              "may differ, but has too many elements to be compared one by one"},
+    [SIM_AUDIT_UNREADABLE] =
+        {"unreadable", "cannot be compared: a server does not list the elements of this type"},
 };
 
 static SimAuditCounts
@@ -148,15 +150,20 @@ static void
 list_key(SimAudit *audit, const SimSuspect *suspect)
 {
     g_autoptr(GPtrArray) names = parts_to_list(audit, suspect);
+    uint32_t database = audit->walk->servers->database;
 
     g_string_append_c(audit->text, '"');
     sim_text_bytes(audit->text, suspect->key);
-    g_string_append_printf(audit->text, "\" in slot %u %s\n", suspect->slot,
-                           VERDICTS[suspect->verdict].text);
+    g_string_append_printf(audit->text, "\" in slot %u", suspect->slot);
+    if (database != 0) {
+        g_string_append_printf(audit->text, " of database %u", database);
+    }
+    g_string_append_printf(audit->text, " %s\n", VERDICTS[suspect->verdict].text);
     sim_text_comma(audit->json);
     g_string_append_c(audit->json, '{');
     sim_text_member_bytes(audit->json, "key", suspect->key);
     sim_text_member_number(audit->json, "slot", suspect->slot);
+    sim_text_member_number(audit->json, "database", database);
     sim_text_member(audit->json, "verdict", VERDICTS[suspect->verdict].name);
     sim_text_member_number(audit->json, "different_parts", suspect->parts->len);
     g_string_append(audit->json, ",\"parts\":[");
@@ -187,7 +194,8 @@ sim_audit_report(SimAuditShard *shard, const SimSuspect *suspect)
     shard->counts.different += verdict == SIM_AUDIT_DIFFERENT;
     shard->counts.repaired += suspect->repaired;
     shard->counts.changing += verdict == SIM_AUDIT_CHANGING;
-    shard->counts.skipped += verdict == SIM_AUDIT_MOVING || verdict == SIM_AUDIT_TOO_LARGE;
+    shard->counts.skipped += verdict == SIM_AUDIT_MOVING || verdict == SIM_AUDIT_TOO_LARGE ||
+                             verdict == SIM_AUDIT_UNREADABLE;
     if (verdict != SIM_AUDIT_OPEN && (verdict != SIM_AUDIT_EQUAL || audit->key != NULL) &&
         *listed < audit->limit) {
         (*listed)++;
@@ -281,8 +289,9 @@ sim_audit_summary(const SimAudit *audit, GString *text, GString *json)
     int status = result_of(audit, &counts, &result);
 
     sim_text_time(began, audit->began_ms);
-    g_string_append_printf(text, "Audit of %s, begun at %s\n\n%s", scope, began->str,
-                           audit->text->str);
+    g_string_append(text, "Audit of ");
+    sim_text_bytes(text, orr_bytes_of_string(scope));
+    g_string_append_printf(text, ", begun at %s\n\n%s", began->str, audit->text->str);
     if (counts.different > audit->listed) {
         g_string_append_printf(text, SIM_U64 " more keys differ; --limit lists more.\n\n",
                                counts.different - audit->listed);

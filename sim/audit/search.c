@@ -40,7 +40,8 @@ compare_values(SimAuditShard *shard, const Batch *batch)
         const SimAuditValue *value = &values[i];
 
         if (value->server->trouble == NULL &&
-            (value->moved || value->sum != values[i - i % shard->count].sum)) {
+            (value->moved || value->unreadable ||
+             value->sum != values[i - i % shard->count].sum)) {
             (void)sim_audit_suspect(shard, value->slot, value->key);
         }
     }

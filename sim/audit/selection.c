@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "balance/arguments.h"
 #include "balance/fault.h"
 
 static void
@@ -88,10 +89,14 @@ sim_selection_new(const SimOptions *options, GError **error)
 {
     SimSelection *self = g_new0(SimSelection, 1);
     const char *slots = sim_options_get(options, "slots");
+    const char *database = sim_options_get(options, "db");
+    uint64_t number = 0;
     g_autoptr(GString) text = g_string_new("all keys");
 
     self->patterns = g_ptr_array_new_with_free_func(g_free);
     if (!read_names(self, options, text, error) ||
+        (database != NULL &&
+         !sim_arguments_number("--db", database, 0, INT32_MAX, &number, error)) ||
         !read_slots(self, slots != NULL ? slots : "0-16383", error)) {
         sim_selection_free(self);
         return NULL;
@@ -99,6 +104,10 @@ sim_selection_new(const SimOptions *options, GError **error)
     if (slots != NULL) {
         self->all = false;
         g_string_append_printf(text, " in slots %s", slots);
+    }
+    self->database = database != NULL ? (int64_t)number : -1;
+    if (database != NULL) {
+        g_string_append_printf(text, " in database %s", database);
     }
     self->text = g_strdup(text->str);
     return self;

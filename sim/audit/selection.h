@@ -11,6 +11,7 @@
 #define SIM_SELECTION_OPTIONS                                                                  \
     {"match", 'm', "PATTERN", "Only keys that match a pattern, as in SCAN"},                   \
         {"namespace", 0, "NAME", "Only the hash NAME, and keys that begin with NAME:"},        \
+        {"db", 0, "N", "Only keys in this database; by default all databases"},                \
         {"tag", 0, "TAG", "Only keys with the hash tag {TAG}"},                                \
     {                                                                                          \
         "slots", 0, "RANGES", "Only keys in these slots, such as 0-99,500"                     \
@@ -20,6 +21,7 @@ typedef struct SimSelection {
     GPtrArray *patterns; /* texts for MATCH; no key matches two of them */
     char *tag;           /* or NULL */
     char *text;          /* for people: "keys that match a*" */
+    int64_t database;    /* -1: all */
     bool all;
     bool slots[ORR_SLOT_COUNT];
 } SimSelection;

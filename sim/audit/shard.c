@@ -18,7 +18,6 @@ static void
 add_member(SimAuditShard *self, SimServer *server)
 {
     SimServers *servers = self->audit->walk->servers;
-    uint64_t size = sim_walk_size(self->audit->walk, server);
     const SimAnswer *state = NULL;
 
     if (!sim_server_check(server, sim_servers_call(servers, server, "READONLY"))) {
@@ -26,7 +25,6 @@ add_member(SimAuditShard *self, SimServer *server)
     }
     self->members = g_renew(SimServer *, self->members, self->count + 1);
     self->members[self->count++] = server;
-    self->size = MAX(self->size, size);
     self->spread |= sim_walk_is_spread(self->audit->walk, server);
     state = sim_servers_call(servers, server, "AUDIT STATE");
     self->lww |= sim_answer_get(state, "lww")->integer != 0;

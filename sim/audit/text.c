@@ -85,7 +85,9 @@ sim_text_warnings(GString *text, GString *json, const GPtrArray *warnings)
     for (guint i = 0; i < warnings->len; i++) {
         const char *warning = g_ptr_array_index(warnings, i);
 
-        g_string_append_printf(text, "warning: %s\n", warning);
+        g_string_append(text, "warning: ");
+        sim_text_bytes(text, orr_bytes_of_string(warning));
+        g_string_append_c(text, '\n');
         sim_text_comma(json);
         sim_text_json(json, orr_bytes_of_string(warning));
     }

@@ -21,6 +21,7 @@ struct Reader {
     Step next; /* NULL: done */
     SimAnswer *page;
     SimAnswer *extra;
+    SimAnswer **details; /* of a vector set: two for each element of the page; or NULL */
     int64_t offset;
 };
 
@@ -346,6 +347,57 @@ on_stream(Reader *self)
     }
 }
 
+static bool is_usable(SimAuditValue *value, const SimAnswer *answer);
+static void on_vector_set(Reader *self);
+
+static void
+add_vector(Reader *self, OrrBytes name, const SimAnswer *vector, const SimAnswer *attributes)
+{
+    g_autoptr(GString) text = g_string_new("");
+
+    for (size_t i = 0; i < vector->count; i++) {
+        g_string_append_printf(text, "%s ", sim_answer_string(&vector->items[i]));
+    }
+    g_string_append_len(text, sim_answer_string(attributes), (gssize)attributes->size);
+    add(self, SIM_AUDIT_PART_MEMBER, name, orr_bytes(text->str, text->len));
+}
+
+static void
+on_vectors(Reader *self)
+{
+    g_autofree SimAnswer **details = g_steal_pointer(&self->details);
+
+    for (size_t i = 0; i < self->page->count; i++) {
+        g_autoptr(SimAnswer) vector = details[2 * i];
+        g_autoptr(SimAnswer) attributes = details[2 * i + 1];
+
+        if (is_usable(self->value, vector) && is_usable(self->value, attributes)) {
+            add_vector(self, sim_answer_bytes(&self->page->items[i]), vector, attributes);
+        }
+    }
+    if (self->page->count == PAGE_ITEMS) {
+        const SimAnswer *last = &self->page->items[PAGE_ITEMS - 1];
+        g_autoptr(GString) after = g_string_new("(");
+
+        g_string_append_len(after, sim_answer_string(last), (gssize)last->size);
+        ASK(self, on_vector_set, page, "VRANGE %b %b + %n", self->value->key,
+            orr_bytes(after->str, after->len), PAGE_ITEMS);
+    }
+}
+
+/* Each server builds its own graph of a vector set, so the dumps of equal sets differ. */
+static void
+on_vector_set(Reader *self)
+{
+    self->details = g_new0(SimAnswer *, 2 * self->page->count);
+    for (size_t i = 0; i < self->page->count; i++) {
+        OrrBytes name = sim_answer_bytes(&self->page->items[i]);
+
+        ASK(self, on_vectors, details[2 * i], "VEMB %b %b", self->value->key, name);
+        ASK(self, on_vectors, details[2 * i + 1], "VGETATTR %b %b", self->value->key, name);
+    }
+}
+
 /* The type of a module. The end of a dump has the version of the format and a checksum. */
 static void
 on_dump(Reader *self)
@@ -371,6 +423,7 @@ on_type(Reader *self)
         {"set", on_set, "SSCAN %b 0 COUNT %n", PAGE_ITEMS},
         {"zset", on_sorted_set, "ZSCAN %b 0 COUNT %n", PAGE_ITEMS},
         {"stream", on_stream, "XRANGE %b - + COUNT %n", PAGE_ITEMS},
+        {"vectorset", on_vector_set, "VRANGE %b - + %n", PAGE_ITEMS},
         {NULL, on_dump, "DUMP %b", 0},
     };
     int64_t expire_ms = self->extra->integer;
@@ -417,6 +470,8 @@ is_usable(SimAuditValue *value, const SimAnswer *answer)
     } else if (sim_answer_has_code(answer, "WRONGTYPE") ||
                strstr(answer->text, "no such key") != NULL) {
         value->torn = true;
+    } else if (strcmp(value->type, "vectorset") == 0) {
+        value->unreadable = true; /* Early releases of Redis 8 lack VRANGE. */
     } else {
         sim_server_give_up(value->server, answer->text);
     }

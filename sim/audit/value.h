@@ -55,6 +55,7 @@ typedef struct SimAuditValue {
     GHashTable *parts; /* GBytes to SimAuditPart; NULL if they were not asked for */
     bool moved;        /* the server does not serve the key now */
     bool torn;         /* the type changed while it was read */
+    bool unreadable;   /* the server has refused to list its elements */
     bool too_large;    /* `parts` is incomplete */
 } SimAuditValue;
 

@@ -11,7 +11,7 @@
 #include "rebalance/probe.h"
 
 #define DRAW_US INT64_C(200000)
-#define PING_US INT64_C(5000000) /* servers may close connections that are idle */
+#define PING_US INT64_C(800000) /* servers may close connections that are idle for a second */
 #define WAIT_MAX_NS (100 * ORR_NS_PER_MS)
 #define ROUNDS_PER_S 50u /* at the highest rate, at least */
 #define BAR_SIZE 20u
@@ -73,6 +73,21 @@ greet(SimWalk *self)
                         "CLIENT NO-TOUCH ON");
     }
     sim_servers_wait(self->servers);
+}
+
+static void
+find_databases(SimWalk *self)
+{
+    self->databases = g_array_new(FALSE, FALSE, sizeof(uint32_t));
+    sim_databases_add(self->databases, (uint32_t)MAX(self->selection->database, 0));
+    if (self->selection->database < 0) {
+        sim_servers_databases(self->servers, self->databases);
+    }
+}
+
+static void
+start_probe(SimWalk *self)
+{
     if (self->settings.strategy == ORR_PACE_IMMEDIATE || self->settings.p99_max_ns == 0) {
         return;
     }
@@ -111,6 +126,9 @@ sim_walk_new(const char *command, const SimOptions *options, const char *address
     self->json = sim_options_has(options, "json");
     self->pinged_us = g_get_monotonic_time();
     greet(self);
+    find_databases(self);
+    start_probe(self);
+    sim_strategy_print_window(&self->settings, stderr);
     sim_walk_begin(self, 0);
     (void)sigaction(SIGINT, &action, NULL);
     (void)sigaction(SIGTERM, &action, NULL);
@@ -126,9 +144,24 @@ sim_walk_free(SimWalk *walk)
         sim_servers_free(walk->target);
         g_clear_pointer(&walk->access, sim_access_free);
         sim_selection_free(walk->selection);
+        g_clear_pointer(&walk->databases, g_array_unref);
         orr_pace_free(walk->pace);
         g_free(walk);
     }
+}
+
+void
+sim_walk_select(SimWalk *walk, guint index)
+{
+    sim_servers_select(walk->servers, g_array_index(walk->databases, uint32_t, index));
+}
+
+void
+sim_walk_reconnect(SimWalk *walk)
+{
+    sim_servers_hang_up(walk->servers);
+    sim_servers_hang_up(walk->target);
+    greet(walk);
 }
 
 /* ---- progress */

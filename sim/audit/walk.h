@@ -34,6 +34,7 @@ typedef struct SimWalk {
     SimServers *servers;
     SimServers *target; /* of a copy, or NULL; the walk frees it */
     SimSelection *selection;
+    GArray *databases; /* of uint32_t, sorted: that of --db, or 0 and all that have keys */
     OrrPaceSettings settings;
     uint32_t batch; /* 1 to SIM_WALK_BATCH_MAX */
     bool json;
@@ -58,6 +59,10 @@ SimWalk *sim_walk_new(const char *command, const SimOptions *options, const char
 void sim_walk_free(SimWalk *walk);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(SimWalk, sim_walk_free)
 
+/* Makes the source work in the database at this index of `databases`. */
+void sim_walk_select(SimWalk *walk, guint index);
+/* Opens all connections anew, after a pause in which servers may have closed them. */
+void sim_walk_reconnect(SimWalk *walk);
 /* Starts the progress bar and the stopwatch anew. */
 void sim_walk_begin(SimWalk *walk, uint64_t total);
 /* Removes the progress bar. */
@@ -71,7 +76,7 @@ void sim_walk_use_windows(SimWalk *walk, bool use);
 int sim_walk_print(const SimWalk *walk, const GString *text, const GString *json, int status);
 /* True after Ctrl-C. A second one ends the process. */
 bool sim_walk_is_interrupted(void);
-/* The number of all keys of a server, selected or not. */
+/* The number of all keys of a server in the present database, selected or not. */
 uint64_t sim_walk_size(SimWalk *walk, SimServer *server);
 /* True if the server has `hash-slot-by: field`. */
 bool sim_walk_is_spread(SimWalk *walk, SimServer *server);

@@ -6,6 +6,7 @@
 #include "balance/fault.h"
 
 #define LANE 1u /* the probe of latency has lane 0 */
+#define TRIED_DATABASES_MAX 65536u
 
 /* Columns of CLUSTER NODES. */
 enum { ID, ADDRESS, FLAGS, PRIMARY, FIRST_SLOTS = 8 };
@@ -74,6 +75,23 @@ compare_addresses(gconstpointer a, gconstpointer b)
     return strcmp((*(char **const *)a)[ADDRESS], (*(char **const *)b)[ADDRESS]);
 }
 
+/* A node that comes back without its disk has a new id, and its old entry stays in the list
+ * with the same address. The node must not be visited twice. `rows` is ordered by address. */
+static void
+drop_replaced(GPtrArray *rows)
+{
+    for (guint i = rows->len; i-- > 1;) {
+        char **pair[] = {rows->pdata[i - 1], rows->pdata[i]};
+        guint dead = strstr(pair[1][FLAGS], "fail") != NULL;
+
+        if (strncmp(pair[0][ADDRESS], pair[1][ADDRESS], strcspn(pair[0][ADDRESS], "@") + 1) ==
+                0 &&
+            strstr(pair[dead][FLAGS], "fail") != NULL && pair[dead][FIRST_SLOTS] == NULL) {
+            g_ptr_array_remove_index(rows, i - 1 + dead);
+        }
+    }
+}
+
 static void
 read_nodes(SimServers *self, const char *text, const char *informant)
 {
@@ -89,6 +107,7 @@ read_nodes(SimServers *self, const char *text, const char *informant)
         }
     }
     g_ptr_array_sort(rows, compare_addresses);
+    drop_replaced(rows);
     for (guint i = 0; i < rows->len; i++) {
         read_line(self, g_ptr_array_index(rows, i), informant);
     }
@@ -168,7 +187,7 @@ sim_servers_find(const SimServers *servers, const char *name, GError **error)
     for (guint i = 0; i < servers->all->len; i++) {
         SimServer *server = sim_server(servers, i);
 
-        if (strcmp(server->name, name) == 0 || g_str_has_prefix(server->id, name)) {
+        if (sim_access_same_address(server->name, name) || g_str_has_prefix(server->id, name)) {
             found = server;
             count++;
         }
@@ -180,6 +199,77 @@ sim_servers_find(const SimServers *servers, const char *name, GError **error)
         return NULL;
     }
     return found;
+}
+
+/* This waits for the answer, so that no command can run in the wrong database. */
+static void
+select_on(SimServers *self, SimServer *server)
+{
+    g_autoptr(SimAnswer) answer = NULL;
+
+    sim_servers_ask(self, server, &answer, "SELECT %n", (int64_t)self->database);
+    sim_servers_wait(self);
+    if (sim_answer_is_error(answer)) {
+        g_autofree char *why =
+            g_strdup_printf("database %u is refused (%s); choose another with --db",
+                            self->database, answer->text);
+
+        sim_server_give_up(server, why);
+    }
+}
+
+void
+sim_servers_select(SimServers *servers, uint32_t database)
+{
+    bool changes = servers->database != database;
+
+    servers->database = database;
+    for (guint i = 0; changes && i < servers->all->len; i++) {
+        select_on(servers, sim_server(servers, i));
+    }
+}
+
+/* A user who may not call INFO can still try each database. */
+static void
+try_databases(SimServers *self, SimServer *server, GArray *databases)
+{
+    uint32_t next = 1;
+
+    for (; next < TRIED_DATABASES_MAX &&
+           !sim_answer_is_error(sim_servers_call(self, server, "SELECT %n", (int64_t)next));
+         next++) {
+        if (sim_servers_call(self, server, "DBSIZE")->integer > 0) {
+            sim_databases_add(databases, next);
+        }
+    }
+    if (next > 1) {
+        select_on(self, server);
+    }
+}
+
+void
+sim_servers_databases(SimServers *servers, GArray *databases)
+{
+    for (guint i = 0; i < servers->all->len; i++) {
+        const SimAnswer *info =
+            sim_servers_call(servers, sim_server(servers, i), "INFO keyspace");
+
+        if (sim_answer_is_error(info)) {
+            try_databases(servers, sim_server(servers, i), databases);
+        } else {
+            sim_answer_databases(info, databases);
+        }
+    }
+}
+
+void
+sim_servers_hang_up(SimServers *servers)
+{
+    sim_servers_wait(servers);
+    for (uint32_t lane = 0; lane < SIM_HUB_LANES; lane++) {
+        sim_hub_hang_up(servers->hub, lane);
+    }
+    servers->database = 0;
 }
 
 SimServer *
@@ -200,6 +290,9 @@ sim_servers_follow(SimServers *servers, const SimServer *from, const SimAnswer *
 
     if (server == NULL) {
         server = add(servers, host, port, true);
+        if (servers->database != 0) {
+            select_on(servers, server);
+        }
     }
     if (moved && slot < ORR_SLOT_COUNT) {
         servers->owner[slot] = server;

@@ -33,6 +33,7 @@ typedef struct SimServers {
     GPtrArray *all;                   /* of SimServer, ordered by address */
     SimServer *owner[ORR_SLOT_COUNT]; /* a primary, or NULL */
     bool standalone;                  /* one server without cluster mode; it owns all slots */
+    uint32_t database;                /* that is selected */
     uint64_t received_bytes;          /* of the texts in all answers */
     SimAnswer *last;                  /* of sim_servers_call() */
 } SimServers;
@@ -55,6 +56,12 @@ SimServer *sim_servers_follow(SimServers *servers, const SimServer *from,
                               const SimAnswer *answer);
 /* Asks again; false if a slot has another owner now, or if no answer comes. */
 bool sim_servers_are_unchanged(const SimServers *servers);
+/* Adds the databases in which a server has keys to a sorted set of uint32_t. */
+void sim_servers_databases(SimServers *servers, GArray *databases);
+/* Selects a database on all servers, and gives those up that refuse. */
+void sim_servers_select(SimServers *servers, uint32_t database);
+/* Closes all connections. The next questions open new ones, in database 0. */
+void sim_servers_hang_up(SimServers *servers);
 /* The first reason stays. */
 void sim_server_give_up(SimServer *server, const char *why);
 /* Gives the server up if the answer is an error; then the result is false. */
