@@ -87,6 +87,7 @@ test_a_key_waits_for_the_replica_of_the_source(void)
 
     T_TRUE(g_str_has_prefix(migrate(box, "{b}0"), "-IOERR"));
     T_TRUE(g_str_has_prefix(ask(box, SOURCE, "DEL {b}0"), "-TRYAGAIN"));
+    T_TRUE(strstr(ask(box, SOURCE, "INFO stats"), id_of(box, SOURCE_REPLICA)) != NULL);
 
     regain_contact(box, SOURCE_REPLICA);
     T_STR_EQ(asking(box, TARGET, "DEL {b}0"), ":1\r\n");
@@ -272,6 +273,26 @@ test_the_ledger_says_when_it_is_incomplete(void)
     box_free(box);
 }
 
+/* The disk of the source's replica fails for good during the hand-over. INFO says what the move
+ * waits for, and the move ends. */
+static void
+test_a_move_ends_without_a_sick_replica(void)
+{
+    Box *box = rig_always();
+
+    set_keys(box, 3);
+    start(box, ORR_RANGE_UNLIMITED);
+    await_state(box, SOURCE, ORR_RANGE_HANDING_OVER);
+    box->nodes[SOURCE_REPLICA].disk_fails = true;
+    box_run(box, SECOND);
+
+    T_TRUE(strstr(ask(box, SOURCE, "INFO stats"),
+                  "orrery_moves_waiting:slot 0 waits for a replica") != NULL);
+    T_EQ(finish(box), ORR_RANGE_NO_FAILURE);
+    T_TRUE(strstr(ask(box, SOURCE, "INFO stats"), "orrery_moves_waiting:no\r\n") != NULL);
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_a_repaired_disk_is_acknowledged),
     TEST(test_a_range_needs_the_replica_of_the_target),
@@ -283,6 +304,7 @@ static const Test tests[] = {
     TEST(test_a_power_cut_leaves_no_copy),
     TEST(test_a_power_cut_restores_no_copy),
     TEST(test_the_ledger_says_when_it_is_incomplete),
+    TEST(test_a_move_ends_without_a_sick_replica),
 };
 
 T_MAIN("copies during moves", tests)

@@ -1,6 +1,7 @@
 #include "data/replication_node.h"
 #include "node/clients/tracking.h"
 #include "node/commands/info.h"
+#include "node/moves/move.h"
 
 #include <math.h>
 
@@ -58,6 +59,7 @@ static const char *const NEVER[] = {"evicted_clients",
 void
 orr_info_stats(OrrInfo *info)
 {
+    g_autofree char *waiting = orr_moves_describe_wait(info->node);
     const OrrStatistics *counts = &info->statistics;
 
     add_traffic(info);
@@ -85,6 +87,7 @@ orr_info_stats(OrrInfo *info)
                     orr_ledger_total(orr_replication_ledger(info->node->replication)));
     orr_info_number(info, "orrery_ledger_incomplete_from",
                     orr_replication_ledger_gap(info->node->replication));
+    orr_info_text(info, "orrery_moves_waiting", waiting);
 }
 
 void

@@ -17,6 +17,7 @@ core_sources += files(
   'move_open.c',
   'move_out.c',
   'move_take.c',
+  'move_waits.c',
   'range.c',
   'range_decide.c',
   'range_in.c',

@@ -32,6 +32,7 @@
  *   move_dead.c  what was sent to a shard that died
  *   move_take.c  the last step: the slot changes hands
  *   move_given.c and is served, once a majority of the voters knows
+ *   move_waits.c what a move waits for, for INFO
  *   away.c       keys that go to servers outside of the cluster
  *
  * Source of the steps: Redis Cluster specification, "Live resharding"; departures: everything
@@ -282,7 +283,7 @@ typedef enum OrrMateSet {
     "or CLUSTER FORGET it"
 
 /* True if these replicas have the table of this number. */
-bool orr_open_is_known(OrrNode *node, OrrMateSet set, uint64_t number);
+bool orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number);
 /* True if these replicas have the data up to `offset`. */
 bool orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset);
 /* True if an electable replica has failed, so that a move would wait for it. Sets `id`. */
@@ -357,6 +358,10 @@ OrrTime orr_check_deadline(const OrrNode *node);
 void orr_check_arrival(OrrNode *node, OrrArrival *arrival, OrrEffects *out);
 void orr_check_on_check(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
 void orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
+
+/* move_waits.c */
+/* For INFO: the wait of the oldest range or the first open slot, or "no". The caller frees. */
+char *orr_moves_describe_wait(const OrrNode *node);
 
 /* move_dead.c */
 /* True if nobody of the shard is alive. */

@@ -60,7 +60,7 @@ orr_mates_find_absent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1])
 }
 
 bool
-orr_open_is_known(OrrNode *node, OrrMateSet set, uint64_t number)
+orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number)
 {
     const OrrMembers *members = node->context.members;
 

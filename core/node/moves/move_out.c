@@ -501,9 +501,9 @@ look_after(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
         } else if (now_ns >= transfer->until) {
             transfer->until =
                 ORR_NEVER; /* the keys wait on: a successor could bring them back */
-            orr_receipt_answer(
-                node, &transfer->receipt,
-                "IOERR a replica of this node does not answer; see moves_waiting in INFO");
+            orr_receipt_answer(node, &transfer->receipt,
+                               "IOERR a replica of this node does not answer; see "
+                               "orrery_moves_waiting in INFO");
         }
         break;
     case ORR_TRANSFER_ABORTING:

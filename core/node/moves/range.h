@@ -237,7 +237,7 @@ void orr_range_hear_failure(OrrNode *node, OrrRangeMessage *message);
 /* range_table.c */
 /* Writes the table with this move, syncs it, and has the replicas told. */
 void orr_range_list(OrrNode *node, OrrRangeMove *move);
-bool orr_range_is_listed_safely(OrrNode *node, const OrrRangeMove *move);
+bool orr_range_is_listed_safely(const OrrNode *node, const OrrRangeMove *move);
 /* Ends the move, and writes the table without it. */
 void orr_range_unlist(OrrNode *node, OrrRangeMove *move);
 /* This node no longer knows how far the move had come. */

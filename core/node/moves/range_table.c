@@ -30,7 +30,7 @@ orr_range_list(OrrNode *node, OrrRangeMove *move)
 }
 
 bool
-orr_range_is_listed_safely(OrrNode *node, const OrrRangeMove *move)
+orr_range_is_listed_safely(const OrrNode *node, const OrrRangeMove *move)
 {
     return (node->moves->on_disk >= move->table || orr_node_may_lose_data(node)) &&
            orr_open_is_known(node, orr_range_mates(move), move->table);

@@ -444,6 +444,15 @@ hide_slots(OrrNode *node, OrrRangeMove *move)
     }
 }
 
+/* A replica that misses the deletion makes up for it when it becomes primary (slots.c). */
+static bool
+is_cleaned(const OrrNode *node, const OrrRangeMove *move)
+{
+    return orr_range_barrier_passed(node, move) ||
+           (move->barrier.op == 0 && node->now.mono_ns - move->view.state_since_ns >=
+                                         node->config.settings.node_timeout_ns);
+}
+
 /* A hand-over reads the owners of all its slots, so it is stepped only if there is `news`. */
 static void
 step_move(OrrNode *node, OrrRangeMove *move, bool news)
@@ -453,7 +462,7 @@ step_move(OrrNode *node, OrrRangeMove *move, bool news)
     if (move->view.state <= ORR_RANGE_PAUSED) {
         (imports ? orr_range_in_settle : orr_range_out_settle)(node, move);
     } else if (move->view.state == ORR_RANGE_CLEANING) {
-        if (orr_range_barrier_passed(node, move)) {
+        if (is_cleaned(node, move)) {
             orr_range_unlist(node, move);
         }
     } else if (orr_range_sees_new_map(node, move) || news) {
