@@ -3,21 +3,28 @@
 #include "node/internal.h"
 #include "node/map_plan.h"
 #include "node/moves/move.h"
+#include "node/rebalance/keeper.h"
 
 #define ANY_IMBALANCE_PPM 1000000u /* only the slots of the drained shard are to move */
+
+static bool
+is_well(const OrrMember *member)
+{
+    return member->state == ORR_MEMBER_ALIVE && !member->probe.slow &&
+           member->probe.suspicion == ORR_SUSPICION_NONE;
+}
 
 bool
 orr_node_takes_slots(const OrrMember *member)
 {
-    return member->shard->slot_count > 0 && orr_member_is_primary(member) &&
-           member->state == ORR_MEMBER_ALIVE && !member->probe.slow &&
-           member->probe.suspicion == ORR_SUSPICION_NONE;
+    return member->shard->slot_count > 0 && orr_member_is_primary(member) && is_well(member);
 }
 
 /* Lists the drained shard, and the healthy ones with at most `most` slots. Returns the share of
  * each healthy one among them, rounded down. */
 static uint32_t
-list_shards(const OrrNode *node, const OrrShard *from, uint32_t most, GArray *shards)
+list_shards(const OrrNode *node, const OrrSlotMap *map, const OrrShard *from, uint32_t most,
+            GArray *shards)
 {
     const OrrMembers *members = node->context.members;
     uint32_t slots = 0;
@@ -26,7 +33,7 @@ list_shards(const OrrNode *node, const OrrShard *from, uint32_t most, GArray *sh
     for (size_t i = 0; i < members->shard_count; i++) {
         const OrrShard *shard = members->shards[i];
         const OrrMember *primary = orr_members_primary_of(members, shard);
-        uint32_t owned = orr_slotmap_count(node->context.slotmap, &shard->id);
+        uint32_t owned = orr_slotmap_count(map, &shard->id);
         OrrPlanShard entry = {.id = shard->id,
                               .weight = 1,
                               .room_bytes = ORR_PLAN_ANY_ROOM,
@@ -41,6 +48,48 @@ list_shards(const OrrNode *node, const OrrShard *from, uint32_t most, GArray *sh
     return shards->len > 1 ? slots / (shards->len - 1) : most;
 }
 
+/* Slots that the cluster's plan takes from that shard go to their targets, if those are well.
+ * Adds the claims to `claims`, and applies them to `map`. */
+static void
+follow_plan(const OrrNode *node, const OrrShard *from, OrrSlotMap *map, GArray *claims)
+{
+    const OrrKeptPlan *plan = node->rebalance->plan;
+
+    for (guint i = 0; i < plan->moves->len; i++) {
+        const OrrKeptMove *move = orr_kept_move(plan, i);
+        const OrrMember *target = orr_move_primary(node, orr_kept_shard(plan, move->to));
+        uint32_t cursor = move->range.first;
+        OrrSlotsRecord part;
+
+        if (target == NULL || target->shard == from || !is_well(target)) {
+            continue;
+        }
+        while (orr_slotmap_next(node->context.slotmap, &cursor, move->range.last, &part) ==
+               ORR_OK) {
+            OrrSlotsRecord claim = {target->shard->id, 0, part.range};
+
+            if (orr_id_equal(&part.shard, &from->id)) {
+                g_array_append_val(claims, claim);
+                claim.version = part.version + 1;
+                (void)orr_slotmap_claim(map, &claim);
+            }
+        }
+    }
+}
+
+static OrrSlotMap *
+copy_map(const OrrSlotMap *map)
+{
+    OrrSlotMap *copy = orr_slotmap_new();
+    uint32_t cursor = 0;
+    OrrSlotsRecord part;
+
+    while (orr_slotmap_next(map, &cursor, ORR_SLOT_COUNT - 1, &part) == ORR_OK) {
+        (void)orr_slotmap_claim(copy, &part);
+    }
+    return copy;
+}
+
 /* The planner decides where the slots go. They change hands at once and without their keys: a
  * slow or dead node cannot copy them, and must not wait for a plan that an operator has paused.
  */
@@ -50,15 +99,18 @@ orr_node_share_out(OrrNode *node, const OrrShard *from, OrrEffects *out)
     g_autoptr(GArray) shards = g_array_new(false, false, sizeof(OrrPlanShard));
     g_autoptr(GArray) claims = g_array_new(false, false, sizeof(OrrSlotsRecord));
     g_autoptr(OrrPlan) plan = NULL;
+    OrrSlotMap *map = copy_map(node->context.slotmap);
     uint32_t share = ORR_SLOT_COUNT;
     uint32_t most = 0;
     bool inherited = from != orr_node_self(node)->shard;
 
+    follow_plan(node, from, map, claims);
     do { /* Shards above the share keep their slots, so they take no part. */
         most = share;
-        share = list_shards(node, from, most, shards);
+        share = list_shards(node, map, from, most, shards);
     } while (share < most);
-    plan = orr_map_plan(node->context.slotmap, shards, ANY_IMBALANCE_PPM);
+    plan = orr_map_plan(map, shards, ANY_IMBALANCE_PPM);
+    orr_slotmap_free(map);
     if (plan == NULL) {
         return false;
     }
@@ -231,6 +283,32 @@ orr_node_give_back(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
     (void)orr_node_propose_all(node, claims, 0, ORR_NO_RECEIPT, out);
 }
 
+/* A plan decides about its slots, also if it has ended while this node was away. With a lease,
+ * this node has heard of all slots that it lost. */
+static void
+leave_to_plan(OrrNode *node, OrrEffects *out)
+{
+    OrrSlotSet *sent_away = &node->rebalance->sent_away;
+
+    if (node->drain.count > 0) {
+        for (uint16_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+            uint16_t first = slot;
+
+            while (slot < ORR_SLOT_COUNT && orr_slot_set_has(sent_away, slot)) {
+                slot++;
+            }
+            if (slot > first) {
+                stop_wanting(&node->drain, (OrrSlotRange){first, (uint16_t)(slot - 1)});
+            }
+        }
+        orr_persist_drained(node->persist, node->drain.ranges, node->drain.count);
+        orr_persist_write(node->persist, node->now, out);
+    }
+    if (orr_node_leads(node) && !orr_rebalance_is_active(node->rebalance->plan->state)) {
+        *sent_away = (OrrSlotSet){0};
+    }
+}
+
 void
 orr_node_drain_time(OrrNode *node, OrrEffects *out)
 {
@@ -240,10 +318,14 @@ orr_node_drain_time(OrrNode *node, OrrEffects *out)
         !orr_node_is_primary(node)) {
         return;
     }
+    if (node->rebalance->sent_away.count > 0) {
+        leave_to_plan(node, out);
+    }
     if (self->probe.slow && self->shard->slot_count > 0 && node->heirs.version == 0 &&
         (node->drain.count == 0 || node->drain.returning)) {
         drain(node, out);
-    } else if (!self->probe.slow && node->drain.count > 0 && orr_node_leads(node)) {
+    } else if (!self->probe.slow && node->drain.count > 0 && orr_node_leads(node) &&
+               node->now.mono_ns >= node->rebalance->behind_until) {
         take_back(node, out);
     }
 }

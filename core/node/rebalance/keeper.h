@@ -36,6 +36,7 @@
 #include "node/internal.h"
 #include "node/rebalance/kept_plan.h"
 #include "node/rebalance/rebalance.h"
+#include "node/slot_set.h"
 
 #define ORR_ORDERS_MAX 16u /* that wait at one node; more are refused */
 #define ORR_IDLE_SAMPLES 8u
@@ -162,6 +163,8 @@ typedef struct OrrRebalance {
     OrrChange change;
     OrrPlanProgress progress;
     OrrPlanLoad load;
+    /* Slots that recent plans send to other shards. A cache does not ask for them again. */
+    OrrSlotSet sent_away;
 } OrrRebalance;
 
 /* Settle runs at that time or earlier. */

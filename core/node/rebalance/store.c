@@ -47,6 +47,28 @@ has_same_moves(const OrrKeptPlan *a, const OrrKeptPlan *b)
            a->shards->len == b->shards->len && orr_rebalance_is_active(b->state);
 }
 
+static void
+note_sent_away(OrrNode *node, const OrrKeptPlan *plan, uint64_t version_before)
+{
+    OrrSlotSet *sent_away = &node->rebalance->sent_away;
+
+    /* An ended plan names no moves. If this node has missed it, it may have moved any slot. */
+    if (plan->version != version_before && plan->slots_done > 0) {
+        for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+            orr_slot_set_put(sent_away, slot, true);
+        }
+    }
+    for (guint i = 0; i < plan->moves->len; i++) {
+        const OrrKeptMove *move = orr_kept_move(plan, i);
+        bool away =
+            !orr_id_equal(orr_kept_shard(plan, move->to), &orr_node_self(node)->shard->id);
+
+        for (uint32_t slot = move->range.first; slot <= move->range.last; slot++) {
+            orr_slot_set_put(sent_away, slot, away);
+        }
+    }
+}
+
 void
 orr_store_adopt(OrrNode *node, OrrKeptPlan *plan, OrrEffects *out)
 {
@@ -61,6 +83,9 @@ orr_store_adopt(OrrNode *node, OrrKeptPlan *plan, OrrEffects *out)
     if (!has_same_moves(old, plan)) {
         orr_source_stop(node);
         orr_progress_renew(node);
+    }
+    if (orr_node_may_lose_data(node)) {
+        note_sent_away(node, plan, out != NULL ? old->version : plan->version);
     }
     self->progress.report_at = node->now.mono_ns;
     orr_kept_plan_encode(plan, self->encoded);
