@@ -213,6 +213,7 @@ box_tests = [
   'move_failures',
   'move_copies',
   'strays',
+  'slot_claims',
   'rebalance',
   'ranges',
   'range_writes',

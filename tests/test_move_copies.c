@@ -293,6 +293,25 @@ test_a_move_ends_without_a_sick_replica(void)
     box_free(box);
 }
 
+/* A primary returns from a power cut with an old table and less data than its replica. The
+ * replica takes over with its own table, in which the slot is closed. */
+static void
+test_a_primary_that_is_behind_sends_no_table(void)
+{
+    Box *box = rig();
+
+    box_run(box, 100 * MS);
+    open_slot(box);
+    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
+    set_keys(box, 1);
+    box_run(box, 20 * MS);
+
+    restart_after_power_cut(box, SOURCE);
+
+    T_STR_EQ(ask(box, SOURCE_REPLICA, "SET {b}new 1"), OK);
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_a_repaired_disk_is_acknowledged),
     TEST(test_a_range_needs_the_replica_of_the_target),
@@ -305,6 +324,7 @@ static const Test tests[] = {
     TEST(test_a_power_cut_restores_no_copy),
     TEST(test_the_ledger_says_when_it_is_incomplete),
     TEST(test_a_move_ends_without_a_sick_replica),
+    TEST(test_a_primary_that_is_behind_sends_no_table),
 };
 
 T_MAIN("copies during moves", tests)

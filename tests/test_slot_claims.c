@@ -1,0 +1,135 @@
+/* Slots that change their owner without their keys: those of dead nodes, and those of caches.
+ */
+#include "node/internal.h"
+#include "range_rig.h"
+
+/* The target hears an old verdict that the source has failed, and is told to take its slot. */
+static void
+take_on_a_verdict(Box *box)
+{
+    OrrMembers *members = box->nodes[TARGET].node->context.members;
+    g_autofree char *line =
+        g_strdup_printf("CLUSTER SETSLOT " SLOT " NODE %s", id_of(box, TARGET));
+
+    orr_members_set_state(members, orr_members_find(members, &box->nodes[SOURCE].config.id),
+                          ORR_MEMBER_FAILED);
+    (void)box_command(box, TARGET, line);
+    box_heal(box);
+    box_run(box, 5 * SECOND);
+}
+
+/* A node takes no slot from an owner that has just answered it, whatever others say. */
+static void
+test_an_owner_that_answers_keeps_its_slot(void)
+{
+    Box *box = rig_with(ORR_HASH_SLOT_BY_KEY, 0);
+
+    set_keys(box, 1);
+
+    take_on_a_verdict(box);
+
+    T_STR_EQ(ask(box, SOURCE, "EXISTS {b}0"), ":1\r\n");
+    box_free(box);
+}
+
+/* A node that returns from a cut gives the owner time to refute a verdict. */
+static void
+test_a_verdict_from_before_a_heal_takes_no_slot(void)
+{
+    Box *box = rig_with(ORR_HASH_SLOT_BY_KEY, 0);
+
+    set_keys(box, 1);
+    lose_contact(box, TARGET);
+    box_cut(box, SOURCE, TARGET, true);
+    box->nodes[TARGET].silent = false;
+    for (int i = 0; i < 1000 && !orr_node_leads(box->nodes[TARGET].node); i++) {
+        box_run(box, 10 * MS);
+    }
+
+    take_on_a_verdict(box);
+
+    T_STR_EQ(ask(box, SOURCE, "EXISTS {b}0"), ":1\r\n");
+    box_free(box);
+}
+
+/* Seven nodes, of which the first owns slot 0. The first `apart` ones are cut off together. */
+static Box *
+cache(size_t apart)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.replication = ORR_REPLICATION_CACHE;
+    settings.node_timeout_ns = 5 * SECOND;
+    box = box_new(7, 0, &settings);
+    box_boot_all(box);
+    box_run(box, 5 * SECOND);
+    for (size_t i = 0; i < apart; i++) {
+        for (size_t k = apart; k < box->count; k++) {
+            box_cut(box, i, k, true);
+        }
+    }
+    return box;
+}
+
+/* The node asks for slot 0, as if it had lost that slot while it was away. */
+static void
+ask_back(Box *box, size_t index)
+{
+    OrrNode *node = box->nodes[index].node;
+
+    node->drain.ranges[node->drain.count++] = (OrrSlotRange){0, 0};
+    node->drain.returning = true;
+    node->housekeeping_at = 0;
+    (void)box_event(box, index, &(OrrEvent){.type = ORR_EVENT_TIME});
+}
+
+static OrrSlotView
+seen_by(const Box *box, size_t index)
+{
+    return orr_slotmap_get(box->nodes[index].node->context.slotmap, 0);
+}
+
+/* An owner gives a slot away behind a cut, and the receiver does not pass it on. The majority
+ * gives the slot to an heir, whose claim is the newer one. */
+static void
+test_an_inheritance_beats_a_gift_behind_a_cut(void)
+{
+    Box *box = cache(3);
+
+    ask_back(box, 1);
+    box_run(box, 50 * MS);
+    ask_back(box, 2);
+    box_run(box, 15 * SECOND);
+
+    T_TRUE(
+        orr_slotmap_owns(box->nodes[1].node->context.slotmap, 0, &box->nodes[1].config.shard));
+    T_TRUE(box_owner(box, 0) >= 3);
+    T_TRUE(seen_by(box, 3).version > seen_by(box, 1).version);
+    box_free(box);
+}
+
+/* Two nodes have lost the same slot. The one that gives it to the other stops asking for it. */
+static void
+test_a_slot_does_not_go_to_and_fro(void)
+{
+    Box *box = cache(0);
+
+    ask_back(box, 1);
+    box_run(box, 50 * MS);
+    ask_back(box, 2);
+    box_run(box, 10 * SECOND);
+
+    T_EQ(box_owner(box, 0), 2);
+    T_EQ(seen_by(box, 2).version, 3);
+    box_free(box);
+}
+
+static const Test tests[] = {
+    TEST(test_an_owner_that_answers_keeps_its_slot),
+    TEST(test_a_verdict_from_before_a_heal_takes_no_slot),
+    TEST(test_an_inheritance_beats_a_gift_behind_a_cut),
+    TEST(test_a_slot_does_not_go_to_and_fro),
+};
+
+T_MAIN("claims without keys", tests)
