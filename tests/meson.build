@@ -199,6 +199,7 @@ box_tests = [
   'leave',
   'lww_node',
   'lww_change',
+  'lww_clocks',
   'lww_limits',
   'loading',
   'leaving',

@@ -143,7 +143,9 @@ on_want(OrrLww *self, Peer *peer, MessageKind kind, OrrLwwReader *reader)
     if (reader->failed) {
         return ORR_MALFORMED;
     }
-    send_values(self, peer, CLAMP(size, 1, ORR_LWW_MESSAGE_SIZE));
+    if (orr_lww_offer(self, peer)) { /* otherwise the peer gives up, and compares again */
+        send_values(self, peer, CLAMP(size, 1, ORR_LWW_MESSAGE_SIZE));
+    }
     return ORR_OK;
 }
 

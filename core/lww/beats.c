@@ -355,8 +355,7 @@ orr_lww_on_beat(OrrLww *self, Peer *peer, uint64_t incarnation, OrrLwwReader *re
     orr_lww_acknowledge(self, peer,
                         orr_marks_get(peer->seen, &self->config.self, beat.your_incarnation),
                         returns || (beat.flags & BEAT_REPEAT) != 0);
-    if ((beat.flags & BEAT_REFUSING) != 0) {
-        orr_lww_on_refusal(self);
-    }
+    orr_lww_on_verdict(self, peer, self->born_at + beat.your_time,
+                       (beat.flags & BEAT_REFUSING) != 0);
     return ORR_OK;
 }

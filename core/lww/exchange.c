@@ -114,7 +114,7 @@ orr_lww_export(OrrLww *lww, OrrBytes key)
 {
     (void)begin_result(lww, lww->seen);
     orr_lww_walk_key(lww, key, orr_lww_put_item, lww->result);
-    return orr_lww_bytes(lww->result);
+    return orr_lww_offer(lww, NULL) ? orr_lww_bytes(lww->result) : ORR_BYTES_EMPTY;
 }
 
 OrrBytes
@@ -131,7 +131,7 @@ orr_lww_export_field(OrrLww *lww, OrrBytes key, OrrBytes field)
             orr_lww_put_item(lww, &items[i], lww->result);
         }
     }
-    return orr_lww_bytes(lww->result);
+    return orr_lww_offer(lww, NULL) ? orr_lww_bytes(lww->result) : ORR_BYTES_EMPTY;
 }
 
 OrrStatus

@@ -630,6 +630,9 @@ recover_item(OrrLww *self, const Item *item, void *context)
     if (!orr_id_equal(&latest.node, &self->config.self)) {
         self->firm = MAX(self->firm, orr_mark_of(&latest));
     }
+    if (!orr_id_equal(&item->value.write.replaced.node, &self->config.self)) {
+        self->firm = MAX(self->firm, orr_mark_of(&item->value.write.replaced));
+    }
     orr_stamp_set_mark(last, MAX(orr_mark_of(last), orr_mark_of(&latest)));
     for (size_t i = 0; i < lww_part_count(&item->value); i++) {
         /* The log has this member's operations in order, also after the last marks. */

@@ -21,6 +21,7 @@ peer_new(const OrrLww *self, const OrrId *id)
         .pending_at = ORR_NEVER,
         .confirmed = orr_marks_new(),
         .lacks_at = ORR_NEVER,
+        .offered = self->recovered,
         .asked = self->imported, /* no vector tells whether two imports are equal */
         .wanted = g_byte_array_new(),
         .cursor.done = true,
@@ -157,6 +158,7 @@ orr_lww_start_imported(OrrLww *lww, OrrNow now)
     *incarnation =
         MAX(*incarnation + MAX(lww->config.incarnation, 1), (uint64_t)lww_wall_ms(lww));
     lww->born_at = now.mono_ns;
+    lww->recovered = orr_mark_of(&lww->clock.last);
     lww->beat_at = now.mono_ns;
     lww->ack_at = ORR_NEVER;
     lww->sweep_at = now.mono_ns + BEAT_NS;
@@ -306,6 +308,7 @@ void
 orr_lww_step(OrrLww *lww, OrrNow now)
 {
     lww->now = now;
+    orr_lww_clock_step(lww);
     orr_lww_compare_step(lww);
     if (now.mono_ns >= lww->ack_at) {
         orr_lww_send_acks(lww);

@@ -98,6 +98,8 @@ typedef struct Peer {
     int64_t clock_error_ms;
     bool refusing; /* it has yet to be told of a refusal */
     uint64_t refused;
+    Mark offered; /* it may have accepted our stamps up to here, and has not said so yet */
+    OrrTime offered_at;
 } Peer;
 
 typedef struct Operation {
@@ -136,6 +138,8 @@ struct OrrLww {
     OrrHlc clock;           /* with the incarnation */
     int64_t clock_ahead_ms; /* of our wall clock, as far as it is corrected */
     Mark firm;              /* the latest stamp that a member has accepted from another */
+    Mark recovered;         /* the latest stamp at the start */
+    OrrTime restamp_by;     /* not 0: no item leaves, and by then wrong stamps are replaced */
 
     OrrKeyspace *store; /* items.c has the format */
     OrrVersion version; /* of the last record */
@@ -398,8 +402,11 @@ void orr_lww_correct_clock(OrrLww *self);
 void orr_lww_raise_firm(OrrLww *self, Mark firm);
 /* Takes notice of a stamp that `peer`, which may be NULL, has sent. False: it is refused. */
 bool orr_lww_accept(OrrLww *self, Peer *peer, const OrrStamp *stamp);
-/* A peer has refused a stamp of this member. */
-void orr_lww_on_refusal(OrrLww *self);
+/* Call it before items go to the peer; NULL: to any in reach. False: they must not go now. */
+bool orr_lww_offer(OrrLww *self, Peer *peer);
+/* A heartbeat has told the `firm` of a peer that had read our messages up to `read_ns`. */
+void orr_lww_on_verdict(OrrLww *self, Peer *peer, OrrTime read_ns, bool refused);
+void orr_lww_clock_step(OrrLww *self);
 /* A peer knows a higher incarnation of this member, from before its disk was lost. */
 void orr_lww_outgrow(OrrLww *self, uint64_t incarnation);
 

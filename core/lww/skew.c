@@ -1,4 +1,9 @@
-/* Wrong clocks: measuring them, refusing their stamps, and giving new ones. */
+/* Wrong clocks: measuring them, refusing their stamps, and giving new ones.
+ *
+ * A member replaces only stamps that no other member has. Otherwise an old value there would
+ * win over the write that replaced it here. So after a refusal the member sends no more items,
+ * and waits until each peer has said what it has accepted. Stamps that a silent peer may have
+ * become firm instead: all members accept them, however far ahead they are. */
 #include "lww/member.h"
 #include "placement/bits.h"
 
@@ -197,6 +202,7 @@ restamp_all(OrrLww *self, uint64_t outgrown, uint64_t incarnation)
     self->clock.last.incarnation = incarnation;
     self->born_at = self->now.mono_ns;
     self->settled = false;
+    self->recovered = MIN(self->recovered, restamp.kept);
     orr_lww_store_marks(self);
     orr_lww_each(self, names, restamp_item, &restamp);
     for (guint i = 0; i < self->peers->len; i++) {
@@ -210,20 +216,78 @@ restamp_all(OrrLww *self, uint64_t outgrown, uint64_t incarnation)
 }
 
 /* A stamp that is only a little too late is accepted when it is sent again. */
-void
-orr_lww_on_refusal(OrrLww *self)
+static bool
+has_wrong_stamps(const OrrLww *self)
 {
     int64_t last_ms = self->clock.last.wall_ms;
 
-    if (last_ms > limit_ms(self) &&
-        last_ms > lww_wall_ms(self) + self->clock.ahead_max_ms + BEAT_NS / ORR_NS_PER_MS) {
+    return last_ms > limit_ms(self) &&
+           last_ms > lww_wall_ms(self) + self->clock.ahead_max_ms + BEAT_NS / ORR_NS_PER_MS;
+}
+
+/* The latest stamp that a peer may have accepted without saying so. */
+static Mark
+latest_offered(const OrrLww *self)
+{
+    Mark latest = 0;
+
+    for (guint i = 0; i < self->peers->len; i++) {
+        latest = MAX(latest, lww_peer_at(self, i)->offered);
+    }
+    return latest;
+}
+
+bool
+orr_lww_offer(OrrLww *self, Peer *peer)
+{
+    for (guint i = 0; i < self->peers->len && self->restamp_by == 0; i++) {
+        Peer *other = lww_peer_at(self, i);
+
+        if (peer != NULL ? other == peer : lww_is_in_reach(self, other)) {
+            other->offered = orr_mark_of(&self->clock.last);
+            other->offered_at = self->now.mono_ns;
+        }
+    }
+    return self->restamp_by == 0;
+}
+
+static void
+restamp_when_safe(OrrLww *self)
+{
+    if (self->restamp_by == 0 || (self->now.mono_ns < self->restamp_by &&
+                                  orr_mark_ms(latest_offered(self)) > limit_ms(self))) {
+        return;
+    }
+    self->restamp_by = 0;
+    orr_lww_raise_firm(self, latest_offered(self));
+    if (has_wrong_stamps(self)) {
         restamp_all(self, 0, self->clock.last.incarnation + 1);
     }
+}
+
+void
+orr_lww_on_verdict(OrrLww *self, Peer *peer, OrrTime read_ns, bool refused)
+{
+    if (read_ns > peer->offered_at) {
+        peer->offered = 0;
+    }
+    if (refused && self->restamp_by == 0 && has_wrong_stamps(self)) {
+        self->restamp_by = self->now.mono_ns + SILENT_NS;
+        self->beat_at = self->now.mono_ns + 1; /* later than all offers */
+    }
+    restamp_when_safe(self);
+}
+
+void
+orr_lww_clock_step(OrrLww *self)
+{
+    restamp_when_safe(self);
 }
 
 /* The others would take the operations of this incarnation for ones that they have. */
 void
 orr_lww_outgrow(OrrLww *self, uint64_t incarnation)
 {
+    orr_lww_raise_firm(self, latest_offered(self));
     restamp_all(self, self->clock.last.incarnation, incarnation + 1);
 }

@@ -165,6 +165,9 @@ send_to(OrrLww *self, Peer *peer)
          from < count && begin_of(self, from) - begin_of(self, acked) < WINDOW_SIZE;) {
         guint to = end_of_message(self, from);
 
+        if (!orr_lww_offer(self, peer)) {
+            return;
+        }
         send_operations(self, peer, from, to);
         from = to;
     }

@@ -1,0 +1,96 @@
+/* Last write wins with wrong clocks: a write stays after those that it knew, and keys that have
+ * time to live can be read. */
+#include "lww_box.h"
+#include "lww_rig.h"
+
+#define HOUR_MS INT64_C(3600000)
+
+static void
+link_only(Rig *rig, unsigned a, unsigned b)
+{
+    memset(rig->cut, true, sizeof rig->cut);
+    rig->cut[a][b] = rig->cut[b][a] = false;
+}
+
+/* A member deletes its value after another one has received it, and restarts. It then meets
+ * only a member with a slow clock, which refuses the delete. The value does not return. */
+static void
+test_a_new_stamp_stays_after_writes_that_others_have(void)
+{
+    Rig rig;
+
+    rig_fill(&rig, 3, 1);
+    rig_run(&rig, 2 * SECOND);
+    link_only(&rig, 0, 1);
+    rig.members[2].clock_ahead_ms = -100000;
+    rig_run(&rig, 5 * SECOND + 500 * MS);
+    rig_set(&rig, 0, "x", "old");
+    rig_run(&rig, 5 * MS);
+    T_STR_EQ(rig_get(&rig, 1, "x"), "old");
+
+    link_only(&rig, 0, 2);
+    rig_set(&rig, 0, "x", NULL);
+    rig_set(&rig, 0, "y", "new");
+    rig_restart_all(&rig);
+    rig_run(&rig, 12 * SECOND);
+    T_STR_EQ(rig_get(&rig, 2, "y"), "new");
+    rig_cut(&rig, 0, false);
+    rig_run(&rig, 10 * SECOND);
+
+    T_TRUE(rig_is_equal(&rig));
+    T_STR_EQ(rig_get(&rig, 0, "x"), "-");
+    rig_clear(&rig);
+}
+
+/* Two of four clocks are fast. The second of them gets a value, and is cut off before it can
+ * say so. The next write of the first still replaces that value. */
+static void
+test_a_new_stamp_stays_after_unacknowledged_writes(void)
+{
+    Rig rig;
+
+    rig_fill(&rig, 4, 1);
+    link_only(&rig, 0, 1);
+    rig.members[0].clock_ahead_ms = rig.members[1].clock_ahead_ms = HOUR_MS;
+    rig_run(&rig, 2 * SECOND + 500 * MS);
+    rig_set(&rig, 0, "x", "old");
+    rig_run(&rig, 5 * MS);
+
+    link_only(&rig, 0, 2);
+    rig.cut[0][3] = rig.cut[3][0] = false;
+    rig_set(&rig, 0, "x", "new");
+    rig_run(&rig, 12 * SECOND);
+    rig_cut(&rig, 0, false);
+    rig_run(&rig, 10 * SECOND);
+
+    T_TRUE(rig_is_equal(&rig));
+    T_STR_EQ(rig_get(&rig, 0, "x"), "new");
+    rig_clear(&rig);
+}
+
+/* An absent member that cannot have the wrong stamps does not keep them from being replaced. */
+static void
+test_stamps_are_replaced_while_a_member_is_away(void)
+{
+    Rig rig;
+
+    rig_fill(&rig, 3, 1);
+    link_only(&rig, 0, 0);
+    rig.members[0].clock_ahead_ms = HOUR_MS;
+    rig_set(&rig, 0, "x", "1");
+
+    link_only(&rig, 0, 1);
+    rig_run(&rig, 8 * SECOND);
+
+    T_EQ(rig_view(&rig, 0).restamped, 1);
+    T_STR_EQ(rig_get(&rig, 1, "x"), "1");
+    rig_clear(&rig);
+}
+
+static const Test TESTS[] = {
+    TEST(test_a_new_stamp_stays_after_writes_that_others_have),
+    TEST(test_a_new_stamp_stays_after_unacknowledged_writes),
+    TEST(test_stamps_are_replaced_while_a_member_is_away),
+};
+
+T_MAIN("lww_clocks", TESTS)
