@@ -87,10 +87,58 @@ test_stamps_are_replaced_while_a_member_is_away(void)
     rig_clear(&rig);
 }
 
+/* A member starts alone with a clock an hour ahead, and takes keys for expired. It has them
+ * again when its clock is right, also if only one other node can confirm that. */
+static void
+test_keys_return_when_a_fast_clock_is_corrected(void)
+{
+    for (size_t others = 1; others <= 2; others++) {
+        OrrSettings settings = lww_settings();
+        Box *box = box_new(1, others, &settings);
+
+        box_boot_all(box);
+        box_run(box, 6 * SECOND);
+        (void)say(box, 0,
+                  "SET s 1 EX 1800;HSET h f 2;EXPIRE h 1800;HSET g f 3 e 4 d 5;"
+                  "HEXPIRE g 1800 FIELDS 2 f e;SET short 6 EX 2");
+        isolate(box, 1);
+        box->nodes[1].wall_ms = HOUR_MS;
+        restart(box, 1);
+        box_run(box, 3 * SECOND);
+        T_STR_EQ(say(box, 1, "GET s"), "nil");
+
+        box->nodes[1].wall_ms = 0;
+        heal(box);
+
+        T_EVERYWHERE(box, "GET s;HGET h f;HMGET g f e d;GET short", "1 2 3 4 5 nil");
+        box_free(box);
+    }
+}
+
+/* A member that starts with a slow clock follows the others with their first answers, so that
+ * the keys of its first clients do not expire early. */
+static void
+test_a_slow_clock_is_corrected_at_once(void)
+{
+    Box *box = boot(1, lww_settings());
+
+    box->nodes[1].wall_ms = -HOUR_MS;
+    restart(box, 1);
+    box_run(box, 100 * MS);
+
+    T_STR_EQ(say(box, 1, "SET s 1 EX 1800"), "OK");
+    box_run(box, 3 * SECOND);
+
+    T_EVERYWHERE(box, "GET s", "1");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
     TEST(test_a_new_stamp_stays_after_writes_that_others_have),
     TEST(test_a_new_stamp_stays_after_unacknowledged_writes),
     TEST(test_stamps_are_replaced_while_a_member_is_away),
+    TEST(test_keys_return_when_a_fast_clock_is_corrected),
+    TEST(test_a_slow_clock_is_corrected_at_once),
 };
 
 T_MAIN("lww_clocks", TESTS)

@@ -158,6 +158,7 @@ orr_lww_start_imported(OrrLww *lww, OrrNow now)
     *incarnation =
         MAX(*incarnation + MAX(lww->config.incarnation, 1), (uint64_t)lww_wall_ms(lww));
     lww->born_at = now.mono_ns;
+    lww->latest_ms = now.wall_ms;
     lww->recovered = orr_mark_of(&lww->clock.last);
     lww->beat_at = now.mono_ns;
     lww->ack_at = ORR_NEVER;

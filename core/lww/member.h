@@ -138,8 +138,10 @@ struct OrrLww {
     OrrHlc clock;           /* with the incarnation */
     int64_t clock_ahead_ms; /* of our wall clock, as far as it is corrected */
     Mark firm;              /* the latest stamp that a member has accepted from another */
-    Mark recovered;         /* the latest stamp at the start */
-    OrrTime restamp_by;     /* not 0: no item leaves, and by then wrong stamps are replaced */
+    int64_t
+        latest_ms;  /* of the wall clock: the host may have dropped keys that expire by then */
+    Mark recovered; /* the latest stamp at the start */
+    OrrTime restamp_by; /* not 0: no item leaves, and by then wrong stamps are replaced */
 
     OrrKeyspace *store; /* items.c has the format */
     OrrVersion version; /* of the last record */
@@ -406,6 +408,7 @@ bool orr_lww_accept(OrrLww *self, Peer *peer, const OrrStamp *stamp);
 bool orr_lww_offer(OrrLww *self, Peer *peer);
 /* A heartbeat has told the `firm` of a peer that had read our messages up to `read_ns`. */
 void orr_lww_on_verdict(OrrLww *self, Peer *peer, OrrTime read_ns, bool refused);
+/* Replaces wrong stamps when it is time, and shows keys again after the clock was set back. */
 void orr_lww_clock_step(OrrLww *self);
 /* A peer knows a higher incarnation of this member, from before its disk was lost. */
 void orr_lww_outgrow(OrrLww *self, uint64_t incarnation);

@@ -278,16 +278,58 @@ orr_lww_on_verdict(OrrLww *self, Peer *peer, OrrTime read_ns, bool refused)
     restamp_when_safe(self);
 }
 
-void
-orr_lww_clock_step(OrrLww *self)
-{
-    restamp_when_safe(self);
-}
-
 /* The others would take the operations of this incarnation for ones that they have. */
 void
 orr_lww_outgrow(OrrLww *self, uint64_t incarnation)
 {
     orr_lww_raise_firm(self, latest_offered(self));
     restamp_all(self, self->clock.last.incarnation, incarnation + 1);
+}
+
+/* A clock that was set back */
+
+typedef struct Revived {
+    GByteArray *names;
+    guint last_at; /* where the last name begins */
+} Revived;
+
+/* Lists each key once: the walk visits its items one after the other. */
+static void
+list_revived(OrrLww *self, const Item *item, void *context)
+{
+    Revived *revived = context;
+    GByteArray *names = revived->names;
+    guint at = names->len;
+
+    if (lww_is_expired(&item->value, self->now.wall_ms) ||
+        !lww_is_expired(&item->value, self->latest_ms)) {
+        return;
+    }
+    orr_put_name(names, &(OrrLwwName){.slot = item->name.slot, .key = item->name.key});
+    if (orr_bytes_equal(orr_bytes(names->data + revived->last_at, at - revived->last_at),
+                        orr_bytes(names->data + at, names->len - at))) {
+        g_byte_array_set_size(names, at);
+    } else {
+        revived->last_at = at;
+    }
+}
+
+static void
+show_revived(OrrLww *self, const Item *item, void *context)
+{
+    (void)context;
+    orr_lww_show_key(self, &item->name);
+}
+
+void
+orr_lww_clock_step(OrrLww *self)
+{
+    restamp_when_safe(self);
+    if (self->now.wall_ms < self->latest_ms - ORR_HLC_AHEAD_MAX_MS) {
+        g_autoptr(GByteArray) names = g_byte_array_new();
+
+        orr_lww_walk_slots(self, 0, ORR_SLOT_COUNT - 1, list_revived, &(Revived){names, 0});
+        orr_lww_each(self, names, show_revived, NULL);
+        self->latest_ms = self->now.wall_ms;
+    }
 }

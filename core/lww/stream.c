@@ -179,6 +179,7 @@ orr_lww_flush(OrrLww *lww, OrrNow now)
     guint count = lww->backlog.operations->len;
 
     lww->now = now;
+    lww->latest_ms = MAX(lww->latest_ms, now.wall_ms);
     if (count == 0 || operation_at(lww, count - 1)->ends_group) {
         return;
     }

@@ -10,6 +10,7 @@
 void
 orr_cluster_clock_boot(OrrClusterClock *clock, OrrNow now, int64_t host_ahead_ms)
 {
+    clock->confirmed = false;
     clock->base_mono_ns = now.mono_ns;
     clock->base_ms = now.wall_ms - host_ahead_ms;
 }
@@ -62,9 +63,11 @@ is_heard(const OrrMembers *members, const OrrMember *member)
            member->probe.answered != 0;
 }
 
-/* By how much the median of all, this node included, is ahead of this node. */
+/* By how much the median of all, this node included, is ahead of this node. A clock that
+ * no peer has confirmed has only the host's word from the start. If the host has been corrected
+ * since, its present time breaks the tie between two nodes. */
 static int64_t
-median_ahead(const OrrMembers *members, bool *differ)
+median_ahead(OrrClusterClock *clock, OrrNow now, const OrrMembers *members, bool *differ)
 {
     int64_t ahead[HOSTS_MAX];
     size_t count = 0;
@@ -77,7 +80,12 @@ median_ahead(const OrrMembers *members, bool *differ)
         if (is_heard(members, member)) {
             ahead[count++] = member->clock_ahead_ms;
             *differ |= is_step(member->clock_ahead_ms);
+            clock->confirmed |= !is_step(member->clock_ahead_ms);
         }
+    }
+    if (!clock->confirmed && count == 2 &&
+        !is_step(now.wall_ms - orr_cluster_clock_ms(clock, now) - ahead[1])) {
+        return ahead[1];
     }
     return median_of(ahead, count);
 }
@@ -137,8 +145,8 @@ orr_cluster_clock_discipline(OrrClusterClock *clock, OrrNow now, OrrContext *con
 {
     int64_t drift;
 
-    if (context->clocks_differ) { /* as a rule none does, and nobody needs to be looked at */
-        int64_t ahead = median_ahead(context->members, &context->clocks_differ);
+    if (context->clocks_differ || !clock->confirmed) {
+        int64_t ahead = median_ahead(clock, now, context->members, &context->clocks_differ);
 
         if (is_step(ahead)) {
             step_by(clock, context, ahead);

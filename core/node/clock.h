@@ -23,6 +23,7 @@
 typedef struct OrrClusterClock {
     OrrTime base_mono_ns;
     int64_t base_ms;
+    bool confirmed; /* it has agreed with a peer since the start */
 } OrrClusterClock;
 
 /* `host_ahead_ms`, of context.h, is what the disk has of the life before, or 0. */

@@ -268,6 +268,10 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     }
     orr_node_hear_of_data(node, pulse->held, out);
     orr_detector_on_pulse(node->detector, now_ns, from, peer, message, out);
+    if (node->context.clocks_differ && !node->clock.confirmed &&
+        message->type == ORR_MESSAGE_PONG) {
+        orr_node_set_clock(node, out); /* a member of lww already serves by this clock */
+    }
     orr_node_refute(node, out);
     orr_gossip_compare(node->context.gossip, now_ns, from, pulse, out);
     if (peer->shard == self->shard && orr_id_equal(&self->shard->primary, &peer->id) &&
