@@ -185,6 +185,7 @@ box_tests = [
   'machines',
   'voters',
   'handover',
+  'wide_hash',
   'claims',
   'timeout',
   'clocks',

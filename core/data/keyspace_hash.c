@@ -507,6 +507,10 @@ orr_hash_merge(OrrKeyspace *keyspace, OrrCell *cell, const OrrField *write)
         orr_cell_become(keyspace, cell, &key);
         return ORR_OK;
     }
+    if (key.version == hash.floor && !hash.small) { /* only the expiry has changed */
+        hash_put(keyspace, cell, &hash, &key, NULL, 0);
+        return ORR_OK;
+    }
     /* a string that is not newer than all fields is not seen, but deletes those before it */
     hash.floor = key.version;
     sift_hash(keyspace, cell, &hash, &key, &(Sieve){.version = key.version});

@@ -1,4 +1,5 @@
 #include "data/keyspace_private.h"
+#include "data/keyspace_sample.h"
 
 #include <glib.h>
 
@@ -430,8 +431,9 @@ weigh_fields(const OrrKeyspace *keyspace, uint16_t slot, OrrBytes key, const Orr
     return weight.size / weight.count * orr_hash_read(entry).live;
 }
 
-static size_t
-weigh_key(const OrrKeyspace *keyspace, uint16_t slot, OrrBytes key, size_t fields)
+size_t
+orr_keyspace_sample_memory(const OrrKeyspace *keyspace, uint16_t slot, OrrBytes key,
+                           size_t fields)
 {
     const OrrSlotData *data = orr_slot_data(keyspace, slot);
     size_t size = 0;
@@ -456,7 +458,7 @@ weigh_key(const OrrKeyspace *keyspace, uint16_t slot, OrrBytes key, size_t field
 size_t
 orr_keyspace_key_memory(const OrrKeyspace *keyspace, uint16_t slot, OrrBytes key)
 {
-    return weigh_key(keyspace, slot, key, SIZE_MAX);
+    return orr_keyspace_sample_memory(keyspace, slot, key, SIZE_MAX);
 }
 
 #define WEIGHED 32u /* keys of a slot, and fields of a hash */
@@ -472,7 +474,8 @@ weigh_value(const OrrValue *value, void *context)
 {
     SlotWeight *slot = context;
 
-    slot->weight.size += weigh_key(slot->keyspace, slot->slot, value->key, WEIGHED);
+    slot->weight.size +=
+        orr_keyspace_sample_memory(slot->keyspace, slot->slot, value->key, WEIGHED);
     slot->weight.count++;
     return true;
 }

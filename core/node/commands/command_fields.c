@@ -191,25 +191,63 @@ pick_field(const OrrValue *field, void *context)
 
 #define TRIES 100u
 
-/* One of `live` fields that have not expired; there is one. Most have not, so that the first
- * that is drawn is right. */
-static void
-random_live_field(OrrCommandContext *context, const OrrValue *hash, uint64_t live,
-                  OrrValue *field)
+/* False: all fields that were drawn have expired. */
+static bool
+draw_live_field(OrrCommandContext *context, const OrrValue *hash, OrrValue *field)
 {
-    Pick pick = {0, field};
-
     for (unsigned i = 0; i < TRIES; i++) {
         if (orr_keyspace_random_field(context->keyspace, hash->slot, context->args[1],
                                       context->rng, field) == ORR_OK &&
             (field->field_expire_ms == ORR_EXPIRE_NEVER ||
              field->field_expire_ms > orr_lookup_ms(context))) {
-            return;
+            return true;
         }
     }
-    pick.skip = orr_rng_below(context->rng, live);
-    (void)orr_keyspace_scan_fields_at(context->keyspace, hash->slot, context->args[1], 0,
-                                      SIZE_MAX, orr_lookup_ms(context), pick_field, &pick);
+    return false;
+}
+
+/* False: all fields have expired. Only a hash of which nearly all have is read whole. */
+static bool
+random_live_field(OrrCommandContext *context, const OrrValue *hash, OrrValue *field)
+{
+    uint64_t live;
+
+    if (draw_live_field(context, hash, field)) {
+        return true;
+    }
+    live = count_live(context, hash);
+    if (live > 0) {
+        Pick pick = {orr_rng_below(context->rng, live), field};
+
+        (void)orr_keyspace_scan_fields_at(context->keyspace, hash->slot, context->args[1], 0,
+                                          SIZE_MAX, orr_lookup_ms(context), pick_field, &pick);
+    }
+    return live > 0;
+}
+
+#define DRAWN_SHARE 16u /* for more than one field in so many, reading all is faster */
+
+/* Lists `wanted` different fields. False: too few were found, and nothing is listed. */
+static bool
+list_drawn_fields(OrrCommandContext *context, const OrrValue *hash, uint64_t wanted,
+                  Listing *listing)
+{
+    g_autoptr(GHashTable) seen = g_hash_table_new(NULL, NULL); /* by the address of the name */
+    g_autoptr(GArray) fields = g_array_new(false, false, sizeof(OrrValue));
+    OrrValue field;
+
+    for (uint64_t i = 0; fields->len < wanted; i++) {
+        if (i == 2 * wanted + TRIES || !draw_live_field(context, hash, &field)) {
+            return false;
+        }
+        if (g_hash_table_add(seen, (void *)(uintptr_t)field.key.data)) {
+            g_array_append_val(fields, field);
+        }
+    }
+    for (guint i = 0; i < fields->len; i++) {
+        (void)list_field(&g_array_index(fields, OrrValue, i), listing);
+    }
+    return true;
 }
 
 static void
@@ -217,26 +255,27 @@ reply_random_fields(OrrCommandContext *context, const OrrValue *hash, int64_t co
                     bool values)
 {
     bool pairs = values && orr_reply_protocol(context->reply) >= 3;
-    uint64_t live = count_live(context, hash);
-    uint64_t wanted = live == 0 ? 0 : count < 0 ? -(uint64_t)count : MIN((uint64_t)count, live);
+    size_t head = orr_reply_size(context->reply);
     Sample sample = {
         .listing = {.reply = context->reply, .names = true, .values = values, .pairs = pairs},
         .rng = context->rng,
-        .left = live,
-        .wanted = wanted};
+        .wanted = (uint64_t)ABS(count)};
+    OrrValue field;
 
-    orr_reply_array(context->reply, wanted * (values && !pairs ? 2 : 1));
-    if (count > 0) {
+    if (count <= 0) {
+        while (sample.listing.count < sample.wanted &&
+               random_live_field(context, hash, &field)) {
+            (void)list_field(&field, &sample.listing);
+        }
+    } else if (sample.wanted > hash->field_count / DRAWN_SHARE ||
+               !list_drawn_fields(context, hash, sample.wanted, &sample.listing)) {
+        sample.left = count_live(context, hash);
         (void)orr_keyspace_scan_fields_at(context->keyspace, hash->slot, context->args[1], 0,
                                           SIZE_MAX, orr_lookup_ms(context), sample_field,
                                           &sample);
     }
-    for (; count < 0 && wanted > 0; wanted--) {
-        OrrValue field;
-
-        random_live_field(context, hash, live, &field);
-        (void)list_field(&field, &sample.listing);
-    }
+    orr_reply_insert_array(context->reply, head,
+                           sample.listing.count * (values && !pairs ? 2 : 1));
 }
 
 #define RANDOM_FIELDS_MAX (INT64_C(1) << 20) /* of one call: the reply is in memory */
@@ -280,8 +319,7 @@ run_hrandfield(OrrCommandContext *context)
         reply_random_fields(context, &hash, count, context->arg_count == 4);
     } else if (context->arg_count > 2) {
         orr_reply_array(context->reply, 0);
-    } else if (status == ORR_OK && count_live(context, &hash) > 0) {
-        random_live_field(context, &hash, count_live(context, &hash), &field);
+    } else if (status == ORR_OK && random_live_field(context, &hash, &field)) {
         orr_reply_bulk(context->reply, field.key);
     } else {
         orr_reply_null(context->reply);

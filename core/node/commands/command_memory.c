@@ -1,12 +1,15 @@
 /* command_memory.c - MEMORY: what takes room. */
+#include "data/keyspace_sample.h"
 #include "node/clients/client.h"
 #include "node/clients/meter.h"
 #include "node/commands/command_util.h"
 
+#define SAMPLES_MIN 1024 /* fields: the size of a hash up to here is exact */
+
 static void
 run_usage(OrrCommandContext *context)
 {
-    int64_t samples;
+    int64_t samples = SAMPLES_MIN;
     size_t size;
 
     for (size_t i = 3; i < context->arg_count; i++) {
@@ -17,13 +20,14 @@ run_usage(OrrCommandContext *context)
         if (!orr_integer_arg(context, ++i, &samples)) {
             return;
         }
-        if (samples < 0) { /* the size is known without samples */
+        if (samples < 0) {
             orr_reply_error(context->reply, ORR_ERROR_SYNTAX);
             return;
         }
     }
-    size = orr_keyspace_key_memory(context->keyspace, orr_key_slot(context, context->args[2]),
-                                   context->args[2]);
+    size = orr_keyspace_sample_memory(
+        context->keyspace, orr_key_slot(context, context->args[2]), context->args[2],
+        samples == 0 ? SIZE_MAX : (size_t)CLAMP(samples, SAMPLES_MIN, UINT32_MAX));
     if (size == 0) {
         orr_reply_null(context->reply);
     } else {

@@ -47,39 +47,7 @@ run_scan(OrrCommandContext *context)
     orr_insert_cursor(context, head, cursor);
 }
 
-static void
-run_keys(OrrCommandContext *context)
-{
-    Listing listing = {.reply = context->reply,
-                       .options = {.pattern = context->args[1], .has_pattern = true}};
-    size_t head = orr_reply_size(context->reply);
-
-    (void)orr_keyspace_scan(context->keyspace, 0, SIZE_MAX, orr_lookup_ms(context), list_key,
-                            &listing);
-    orr_reply_insert_array(context->reply, head, listing.count);
-}
-
-/* CLUSTERSCAN cursor [MATCH pattern] [COUNT count] [TYPE type] [SLOT slot] */
-
 #define ANY_SLOT UINT32_MAX
-#define FINGERPRINT_SIZE 12u /* hexadecimal digits */
-
-/* The keyspace has another order after each start and each full copy. */
-static void
-make_fingerprint(const OrrNode *node, char *text)
-{
-    char name[ORR_ID_HEX_SIZE + 64];
-    OrrReplicationView data;
-    OrrId id;
-
-    orr_replication_view(node->replication, &data);
-    orr_id_format(&node->sender.self, text);
-    g_snprintf(name, sizeof name, "%s %" G_GUINT64_FORMAT " %" G_GUINT64_FORMAT " %d", text,
-               node->boot.count, data.full_syncs_in, data.loading);
-    id = orr_id_of_name(orr_bytes_of_string(name));
-    orr_id_format(&id, text);
-    text[FINGERPRINT_SIZE] = '\0';
-}
 
 /* All keys that match are in one slot if no wildcard comes before the end of the hash tag. */
 static uint32_t
@@ -106,6 +74,45 @@ slot_of_pattern(const OrrCommandContext *context, const OrrScanOptions *options)
         }
     }
     return orr_slot_of_key(pattern);
+}
+
+static void
+run_keys(OrrCommandContext *context)
+{
+    Listing listing = {.reply = context->reply,
+                       .options = {.pattern = context->args[1], .has_pattern = true}};
+    size_t head = orr_reply_size(context->reply);
+    uint32_t slot = slot_of_pattern(context, &listing.options);
+
+    if (slot == ANY_SLOT) {
+        (void)orr_keyspace_scan(context->keyspace, 0, SIZE_MAX, orr_lookup_ms(context),
+                                list_key, &listing);
+    } else if (!orr_keyspace_is_hidden(context->keyspace, (uint16_t)slot)) {
+        (void)orr_keyspace_scan_slot(context->keyspace, (uint16_t)slot, 0, SIZE_MAX,
+                                     orr_lookup_ms(context), list_key, &listing);
+    }
+    orr_reply_insert_array(context->reply, head, listing.count);
+}
+
+/* CLUSTERSCAN cursor [MATCH pattern] [COUNT count] [TYPE type] [SLOT slot] */
+
+#define FINGERPRINT_SIZE 12u /* hexadecimal digits */
+
+/* The keyspace has another order after each start and each full copy. */
+static void
+make_fingerprint(const OrrNode *node, char *text)
+{
+    char name[ORR_ID_HEX_SIZE + 64];
+    OrrReplicationView data;
+    OrrId id;
+
+    orr_replication_view(node->replication, &data);
+    orr_id_format(&node->sender.self, text);
+    g_snprintf(name, sizeof name, "%s %" G_GUINT64_FORMAT " %" G_GUINT64_FORMAT " %d", text,
+               node->boot.count, data.full_syncs_in, data.loading);
+    id = orr_id_of_name(orr_bytes_of_string(name));
+    orr_id_format(&id, text);
+    text[FINGERPRINT_SIZE] = '\0';
 }
 
 /* False: the option is wrong, and the client is told. */
