@@ -117,11 +117,30 @@ test_a_clock_that_comes_back(void)
     box_free(box);
 }
 
+/* The greatest time of expiry stays the greatest: in seconds, and after the clocks were set. */
+static void
+test_the_greatest_expiry_does_not_overflow(void)
+{
+    Box *box = box_of_three();
+
+    (void)box_command(box, 2, "HSET a f 1");
+    T_EQ(number(box, "PEXPIREAT a 9223372036854775807"), 1);
+    (void)box_command(box, 2, "HPEXPIREAT a 9223372036854775807 FIELDS 1 f");
+    T_EQ(number(box, "EXPIRETIME a"), INT64_MAX / 1000 + 1);
+    T_STR_EQ(box_command(box, 2, "HEXPIRETIME a FIELDS 1 f"), "*1\r\n:9223372036854776\r\n");
+
+    box->nodes[0].wall_ms = box->nodes[1].wall_ms = HOUR_MS;
+    box_run(box, 5 * ORR_NS_PER_S);
+
+    T_EQ(number(box, "PEXPIRETIME a"), INT64_MAX);
+    T_TRUE(strstr(box_command(box, 2, "DUMP a"), "\xff\xff\xff\xff\xff\xff\xff\x7f") != NULL);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
-    TEST(test_one_wrong_clock_is_outvoted),
-    TEST(test_a_majority_sets_the_clock),
-    TEST(test_a_set_clock_outlives_a_restart),
-    TEST(test_a_clock_that_comes_back),
+    TEST(test_one_wrong_clock_is_outvoted),           TEST(test_a_majority_sets_the_clock),
+    TEST(test_a_set_clock_outlives_a_restart),        TEST(test_a_clock_that_comes_back),
+    TEST(test_the_greatest_expiry_does_not_overflow),
 };
 
 T_MAIN("clocks", TESTS)

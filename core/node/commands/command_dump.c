@@ -1,5 +1,6 @@
 /* command_dump.c - DUMP and RESTORE: values in the form in which Redis exchanges them, so that
  * nodes of other kinds can be filled from here, and this one from them. */
+#include "base/moment.h"
 #include "data/rdb.h"
 #include "node/clients/client.h"
 #include "node/commands/command_util.h"
@@ -26,9 +27,8 @@ dump_field(const OrrValue *field, void *context)
     orr_rdb_put_string(dump->fields, field->key);
     orr_rdb_put_string(dump->fields, field->value);
     if (dump->expire) {
-        orr_rdb_put_expiry(dump->fields, field->field_expire_ms == ORR_EXPIRE_NEVER
-                                             ? 0
-                                             : field->field_expire_ms + dump->wall_ahead_ms);
+        orr_rdb_put_expiry(dump->fields,
+                           orr_expiry_shift(field->field_expire_ms, dump->wall_ahead_ms));
     }
     dump->count++;
     return dump->fields->len <= DUMP_MAX;
@@ -170,7 +170,7 @@ read_ttl(OrrCommandContext *context, Restore *wish)
         return false;
     }
     wish->expire_ms = ttl == 0         ? ORR_EXPIRE_NEVER
-                      : wish->absolute ? ttl - context->wall_ahead_ms
+                      : wish->absolute ? orr_expiry_shift(ttl, -context->wall_ahead_ms)
                                        : context->wall_ms + ttl;
     return true;
 }
@@ -211,7 +211,7 @@ take_field(void *context, OrrBytes name, OrrBytes value, int64_t expire_ms)
     uint16_t slot = orr_field_slot(wish->context, wish->key, name);
 
     if (expire_ms != 0) {
-        expire_ms -= wish->context->wall_ahead_ms;
+        expire_ms = orr_expiry_shift(expire_ms, -wish->context->wall_ahead_ms);
         if (orr_expires_at_once(wish->context, expire_ms)) {
             return;
         }

@@ -1,4 +1,5 @@
 /* command_expire.c - when keys go by themselves: EXPIRE, TTL and their relatives. */
+#include "base/moment.h"
 #include "node/commands/command_util.h"
 
 #include <glib.h>
@@ -102,10 +103,10 @@ int64_t
 orr_time_left(const OrrCommandContext *context, int64_t expire_ms, OrrTimeUnit unit,
               bool absolute)
 {
-    int64_t left_ms = expire_ms + (absolute ? context->wall_ahead_ms : -context->wall_ms);
+    int64_t left_ms = absolute ? orr_expiry_shift(expire_ms, context->wall_ahead_ms)
+                               : MAX(expire_ms - context->wall_ms, 0);
 
-    left_ms = MAX(left_ms, 0);
-    return unit == ORR_UNIT_SECONDS ? (left_ms + 500) / 1000 : left_ms;
+    return unit == ORR_UNIT_SECONDS ? left_ms / 1000 + (left_ms % 1000 >= 500) : left_ms;
 }
 
 static void
