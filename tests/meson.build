@@ -201,6 +201,7 @@ box_tests = [
   'lww_node',
   'lww_change',
   'lww_clocks',
+  'lww_map',
   'lww_limits',
   'loading',
   'leaving',

@@ -119,10 +119,6 @@ run_replicas(OrrCommandContext *context)
     if (member == NULL) {
         return;
     }
-    if (!orr_member_is_primary(member)) {
-        orr_reply_error(context->reply, "ERR The specified node is not a master");
-        return;
-    }
     orr_reply_cluster_replicas(context, member);
 }
 

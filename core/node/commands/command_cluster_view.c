@@ -2,6 +2,22 @@
 #include "node/clients/client.h"
 #include "node/copies.h"
 
+/* Clients write to the node that is shown as primary. With lww that is another member while the
+ * elected one is out of reach. */
+static const OrrId *
+shown_primary(const OrrNode *node, const OrrShard *shard)
+{
+    const OrrMember *contact = shard->slot_count > 0 ? orr_copies_contact(node, shard) : NULL;
+
+    return contact != NULL ? &contact->id : &shard->primary;
+}
+
+static bool
+is_shown_primary(const OrrNode *node, const OrrMember *member)
+{
+    return orr_id_equal(shown_primary(node, member->shard), &member->id);
+}
+
 static void
 add_flags(const OrrNode *node, const OrrMember *member, GString *text)
 {
@@ -10,7 +26,7 @@ add_flags(const OrrNode *node, const OrrMember *member, GString *text)
     if (member == orr_node_self(node)) {
         g_string_append(text, "myself,");
     }
-    g_string_append(text, orr_member_is_primary(member) || member->role == ORR_ROLE_WITNESS
+    g_string_append(text, is_shown_primary(node, member) || member->role == ORR_ROLE_WITNESS
                               ? "master"
                               : "slave");
     if (member->state == ORR_MEMBER_FAILED) {
@@ -137,13 +153,13 @@ add_node_line(const OrrCommandContext *context, const GArray *runs, const OrrMem
     char id[ORR_ID_HEX_SIZE + 1];
     char ip[ORR_ADDRESS_TEXT_SIZE];
     char primary[ORR_ID_HEX_SIZE + 1] = "-";
-    bool is_primary = orr_member_is_primary(member) || member->role == ORR_ROLE_WITNESS;
+    bool is_primary = is_shown_primary(node, member) || member->role == ORR_ROLE_WITNESS;
     bool linked = member == orr_node_self(node) || orr_member_answers(member);
     OrrTime asked = member->probe.awaiting;
 
     orr_id_format(&member->id, id);
-    if (!is_primary && !orr_id_is_none(&member->shard->primary)) {
-        orr_id_format(&member->shard->primary, primary);
+    if (!is_primary && !orr_id_is_none(shown_primary(node, member->shard))) {
+        orr_id_format(shown_primary(node, member->shard), primary);
     }
     g_string_append_printf(
         text, "%s %s:%u@%u%s%s ", id, orr_endpoint_ip(node, context->client, member, ip),
@@ -155,7 +171,7 @@ add_node_line(const OrrCommandContext *context, const GArray *runs, const OrrMem
         wall_of(node, asked), wall_of(node, member->probe.answered),
         orr_epoch_for_redis(member->shard->epoch),
         linked && member->state == ORR_MEMBER_ALIVE ? "connected" : "disconnected");
-    if (orr_member_is_primary(member)) {
+    if (is_shown_primary(node, member)) {
         add_slots(runs, member, text);
     }
     if (member == orr_node_self(node)) {
@@ -193,6 +209,10 @@ orr_reply_cluster_replicas(const OrrCommandContext *context, const OrrMember *pr
     size_t at = orr_reply_size(reply);
     size_t count = 0;
 
+    if (!is_shown_primary(orr_command_node(context), primary)) {
+        orr_reply_error(reply, "ERR The specified node is not a master");
+        return;
+    }
     for (const OrrMember *mate = primary->shard->mates; mate != NULL; mate = mate->next_mate) {
         if (mate != primary && orr_member_counts(mate)) {
             g_autoptr(GString) text = g_string_new(NULL);
@@ -353,7 +373,7 @@ reply_shard_node(const OrrCommandContext *context, const OrrMember *member)
         orr_reply_bulk_string(reply, member->hostname);
     }
     orr_reply_bulk_string(reply, "role");
-    orr_reply_bulk_string(reply, orr_member_is_primary(member) ? "master" : "replica");
+    orr_reply_bulk_string(reply, is_shown_primary(node, member) ? "master" : "replica");
     orr_reply_bulk_string(reply, "replication-offset");
     orr_reply_integer(reply, (int64_t)(self ? node->context.offset : member->offset));
     orr_reply_bulk_string(reply, "health");
