@@ -312,6 +312,25 @@ test_a_winner_does_not_wait_for_forgotten_electors(void)
     finish_with_owner(box, 1);
 }
 
+/* A primary is asked to hand over before its own election is settled. It goes on serving until
+ * it can vote for its successor. */
+static void
+test_an_unsettled_primary_does_not_pause(void)
+{
+    Box *box = formed(1, 2);
+
+    (void)box_command(box, 1, "CLUSTER FAILOVER");
+    T_TRUE(run_until_traced(box, "1 voted 2"));
+    box->nodes[0].disk_ns = N / 5; /* the elector is slow to store the victory */
+    box_run(box, N / 20);
+
+    (void)box_command(box, 2, "CLUSTER FAILOVER");
+    box_run(box, N / 20);
+
+    T_EQ(box_owner(box, 0), 1);
+    finish_with_owner(box, 2);
+}
+
 static const Test TESTS[] = {
     TEST(test_consent_does_not_count_against_a_later_lease),
     TEST(test_consent_does_not_outlast_its_pause),
@@ -322,6 +341,7 @@ static const Test TESTS[] = {
     TEST(test_a_successor_outlives_a_stopped_primary),
     TEST(test_a_node_is_stopped_during_a_failover),
     TEST(test_a_winner_does_not_wait_for_forgotten_electors),
+    TEST(test_an_unsettled_primary_does_not_pause),
 };
 
 T_MAIN("handover", TESTS)

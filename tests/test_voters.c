@@ -3,6 +3,9 @@
 #include "box.h"
 #include "check.h"
 
+#include "membership/detector.h"
+#include "node/internal.h"
+
 #define N ORR_NS_PER_S
 #define STEP (ORR_NS_PER_MS / 4)
 
@@ -290,6 +293,26 @@ test_new_voters_count_when_they_know_of_earlier_elections(void)
     heal_with_new_voters(true, 1u << 0);
 }
 
+/* One of two voters has lost its slots, and still counts. While it answers, the other one does
+ * not believe that it has lost its majority. */
+static void
+test_a_previous_voter_counts_towards_the_majority(void)
+{
+    Box *box = formed(2, 0, ORR_VOTERS_PRIMARIES);
+    OrrNode *node = box->nodes[0].node;
+    OrrMembers *members = node->context.members;
+    OrrTime now_ns = box_now(box, 0).mono_ns;
+
+    orr_members_set_slot_count(members, orr_members_shard(members, &box->nodes[1].config.shard),
+                               0);
+    T_EQ(orr_members_majority(members), 2);
+
+    orr_quorum_time(node->detector, now_ns, box->effects);
+
+    T_FALSE(orr_detector_lost_quorum(node->detector, now_ns + N / 4));
+    box_free(box);
+}
+
 static const Test TESTS[] = {
     TEST(test_a_voter_falls_in_with_the_old_primary),
     TEST(test_a_voter_of_two_winners_hears_of_neither),
@@ -300,6 +323,7 @@ static const Test TESTS[] = {
     TEST(test_voters_that_were_more_are_remembered),
     TEST(test_alone_with_a_part_of_the_slots),
     TEST(test_new_voters_count_when_they_know_of_earlier_elections),
+    TEST(test_a_previous_voter_counts_towards_the_majority),
 };
 
 T_MAIN("voters", TESTS)
