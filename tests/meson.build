@@ -29,6 +29,7 @@ unit_tests = [
   'merge',
   'reconcile',
   'lww',
+  'lww_expiry',
   'lww_faults',
   'lww_items',
   'replication_parts',

@@ -83,16 +83,26 @@ find_wanted(OrrLww *self, Peer *peer, OrrLwwReader *reader)
     }
 }
 
-/* Adds listed items to the message until it has `size` bytes. */
+/* Adds listed items to the message until it has `size` bytes. The item of a key precedes its
+ * fields, or else the receiver would take them for part of an earlier life. */
 static void
 put_wanted(OrrLww *self, Peer *peer, size_t size)
 {
     OrrLwwReader names = {.rest = orr_lww_bytes(peer->wanted)};
+    OrrLwwName last = {.slot = ORR_SLOT_COUNT};
 
     while (names.rest.size > 0 && self->message->len < size) {
         OrrLwwName name = orr_get_name(&names);
         Item item = orr_lww_read(self, &name);
 
+        if (name.is_field && (name.slot != last.slot || !orr_bytes_equal(name.key, last.key))) {
+            Item head = orr_lww_read_head(self, &name);
+
+            if (head.digest != 0 && !lww_has_value(&head.value)) {
+                orr_lww_put_item(self, &head, self->message);
+            }
+        }
+        last = name;
         if (item.digest != 0) {
             orr_lww_put_item(self, &item, self->message);
         }

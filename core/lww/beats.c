@@ -10,6 +10,7 @@ enum {
     BEAT_REFUSING = 1 << 0, /* the sender has refused a stamp of the receiver */
     BEAT_SETTLED = 1 << 1,
     BEAT_REPEAT = 1 << 2, /* the sender has ignored operations of the receiver */
+    BEAT_LIVES = 1 << 3,  /* it follows life.c; stable_ms and parted_ms follow the vectors */
 };
 
 /* A heartbeat. Four vectors follow: seen, stable, floor, folded. */
@@ -23,6 +24,8 @@ typedef struct Beat {
     Mark firm;
     Mark start;
     uint64_t digest;
+    int64_t stable_ms;
+    int64_t parted_ms;
 } Beat;
 
 /* On disk */
@@ -73,12 +76,16 @@ orr_lww_may_write(const OrrLww *lww)
            orr_marks_get(lww->seen, &lww->config.self, lww->clock.last.incarnation) != 0;
 }
 
+static OrrTime
+silent_ns(const OrrLww *self, const Peer *peer)
+{
+    return self->now.mono_ns - (peer->heard_at != ORR_NEVER ? peer->heard_at : peer->known_at);
+}
+
 static bool
 is_present(const OrrLww *self, const Peer *peer)
 {
-    OrrTime since = peer->heard_at != ORR_NEVER ? peer->heard_at : peer->known_at;
-
-    return self->now.mono_ns - since < MAX(self->config.absent_max_ns, SILENT_NS);
+    return silent_ns(self, peer) < MAX(self->config.absent_max_ns, SILENT_NS);
 }
 
 bool
@@ -115,6 +122,7 @@ advance(OrrLww *self)
     orr_marks_copy(everywhere, self->seen);
     self->stable_ms = self->now.wall_ms;
     self->some_absent = false;
+    self->parted_ms = 0;
     for (guint i = 0; i < self->peers->len; i++) {
         Peer *peer = lww_peer_at(self, i);
 
@@ -124,6 +132,10 @@ advance(OrrLww *self)
             orr_marks_meet(everywhere, peer->stable);
             self->stable_ms = MIN(self->stable_ms, peer->confirmed_ms);
         } else {
+            int64_t now_ms = MAX(lww_wall_ms(self), self->clock.last.wall_ms);
+            int64_t sent_ms = now_ms - (silent_ns(self, peer) - SILENT_NS) / ORR_NS_PER_MS;
+
+            self->parted_ms = MAX(self->parted_ms, sent_ms + self->clock.ahead_max_ms);
             self->some_absent = true;
             peer->was_absent = true;
         }
@@ -186,7 +198,7 @@ send_beat(OrrLww *self, Peer *peer)
     GByteArray *bytes = self->message;
 
     orr_lww_begin_message(self, MESSAGE_BEAT);
-    orr_put_number(bytes, (uint64_t)((peer->refusing ? BEAT_REFUSING : 0) |
+    orr_put_number(bytes, (uint64_t)(BEAT_LIVES | (peer->refusing ? BEAT_REFUSING : 0) |
                                      (self->settled ? BEAT_SETTLED : 0) |
                                      (peer->ignored ? BEAT_REPEAT : 0)));
     orr_put_number(bytes, peer->incarnation);
@@ -202,6 +214,8 @@ send_beat(OrrLww *self, Peer *peer)
     orr_put_marks(bytes, self->stable);
     orr_put_marks(bytes, self->floor);
     orr_put_marks(bytes, self->folded);
+    orr_put_number(bytes, (uint64_t)CLAMP(self->stable_ms, 0, MARK_WALL_MAX_MS));
+    orr_put_number(bytes, (uint64_t)self->parted_ms);
     orr_lww_send_message(self, peer);
     peer->refusing = false;
     peer->ignored = false;
@@ -245,6 +259,11 @@ get_beat(OrrLww *self, OrrLwwReader *reader)
     beat.digest = orr_get_number(reader);
     for (size_t i = 0; i < G_N_ELEMENTS(self->read); i++) {
         orr_get_marks(reader, self->read[i]);
+    }
+    beat.stable_ms = beat.wall_ms;
+    if ((beat.flags & BEAT_LIVES) != 0) {
+        beat.stable_ms = orr_get_time(reader);
+        beat.parted_ms = orr_get_time(reader);
     }
     return beat;
 }
@@ -336,6 +355,9 @@ orr_lww_on_beat(OrrLww *self, Peer *peer, uint64_t incarnation, OrrLwwReader *re
     peer->heard_at = peer->beat_at = self->now.mono_ns;
     peer->its_time = beat.time;
     peer->start = beat.start;
+    peer->is_old = (beat.flags & BEAT_LIVES) == 0;
+    peer->stable_ms = beat.stable_ms;
+    peer->parted_ms = beat.parted_ms;
     peer->settled = (beat.flags & BEAT_SETTLED) != 0;
     peer->knows_us = beat.your_incarnation == self->clock.last.incarnation;
     take_vectors(self, peer, &beat);

@@ -18,11 +18,40 @@ drop(OrrLww *self, const Item *item, void *context)
 /* Deletes */
 
 /* Values that expired before this time have expired on every member, and no longer expiry is
- * under way. */
+ * under way. A member that is absent here may still reach another one. */
 static int64_t
 expired_everywhere_ms(const OrrLww *self)
 {
-    return MIN(self->stable_ms, self->now.wall_ms) - self->clock.ahead_max_ms;
+    int64_t stable_ms = MIN(self->stable_ms, self->now.wall_ms);
+
+    for (guint i = 0; self->some_absent && i < self->peers->len; i++) {
+        if (orr_lww_is_waited_for(self, lww_peer_at(self, i))) {
+            stable_ms = MIN(stable_ms, lww_peer_at(self, i)->stable_ms);
+        }
+    }
+    return stable_ms - self->clock.ahead_max_ms;
+}
+
+/* True if an absent member may have some of the value. New keys do not add to these. */
+static bool
+is_known_to_absent(const OrrLww *self, const OrrVersioned *value)
+{
+    Mark first = UINT64_MAX;
+    int64_t parted_ms = self->parted_ms;
+
+    if (!self->some_absent) {
+        return false;
+    }
+    if (value->write.kind == ORR_WRITE_STRING) {
+        first = orr_mark_of(&value->write.stamp);
+    }
+    for (size_t i = 0; i < value->share_count; i++) {
+        first = MIN(first, orr_lww_start_of(&value->shares[i]));
+    }
+    for (guint i = 0; i < self->peers->len; i++) {
+        parted_ms = MAX(parted_ms, lww_peer_at(self, i)->parted_ms);
+    }
+    return orr_mark_ms(first) <= parted_ms;
 }
 
 /* An absent member may add to its share. Only the delete says how much of the sum is old. */
@@ -61,6 +90,8 @@ replaces_unseen(const OrrLww *self, const OrrWrite *write)
     return false;
 }
 
+/* An absent member may renew an expired value, and its rebuild would take a dropped one for
+ * deleted. It may also add to an expiring key, and needs the delete to keep that expiry. */
 static bool
 may_go(const OrrLww *self, const OrrVersioned *value)
 {
@@ -69,7 +100,8 @@ may_go(const OrrLww *self, const OrrVersioned *value)
     }
     return orr_versioned_read(value, expired_everywhere_ms(self)).kind == ORR_READING_NONE &&
            orr_lww_is_within(self->floor, value) && orr_lww_is_within(self->stable, value) &&
-           !has_share_of_absent(self, value) && !replaces_unseen(self, &value->write);
+           !has_share_of_absent(self, value) && !replaces_unseen(self, &value->write) &&
+           !is_known_to_absent(self, value);
 }
 
 static void
@@ -83,7 +115,8 @@ list_dead(OrrLww *self, const Item *item, void *names)
 static void
 check_stable(OrrLww *self, const Item *item, void *stable)
 {
-    *(bool *)stable &= orr_lww_is_within(self->stable, &item->value);
+    *(bool *)stable &= orr_lww_is_within(self->stable, &item->value) &&
+                       !is_known_to_absent(self, &item->value);
 }
 
 /* The fields of an expired hash go by operations: a member that fetched one of them without the
@@ -93,10 +126,11 @@ sweep_hash(OrrLww *self, const Item *head)
 {
     bool stable = true;
 
-    if (lww_is_expired(&head->value, expired_everywhere_ms(self))) {
+    if (lww_is_expired(&head->value, expired_everywhere_ms(self)) &&
+        !is_known_to_absent(self, &head->value)) {
         orr_lww_walk_fields(self, &head->name, check_stable, &stable);
         if (stable) {
-            orr_lww_remove_key(self, &head->name);
+            (void)orr_lww_read_current(self, &head->name);
         }
     }
 }
@@ -112,6 +146,10 @@ sweep_item(OrrLww *self, const Item *item, void *context)
     if (!item->name.is_field && !lww_has_value(value) && orr_versioned_expire_ms(value) != 0 &&
         orr_lww_has_fields(self, &item->name)) {
         sweep_hash(self, item);
+    } else if (orr_lww_has_next_life(self, value, self->now.wall_ms)) {
+        if (may_go(self, value)) {
+            (void)orr_lww_read_current(self, &item->name);
+        }
     } else if (may_go(self, value)) {
         drop(self, item, context);
     } else {

@@ -10,7 +10,6 @@
 #include "lww/sums.h"
 #include "placement/bits.h"
 #include "placement/siphash.h"
-#include "wire/decimal.h"
 
 #include <orrery/slots.h>
 
@@ -22,8 +21,6 @@
 #define DIGEST_SIZE 8u
 #define PREFETCH_KEY_SIZE 128u /* longer keys are not prefetched */
 #define SCAN_STEP 8u           /* fields at a time, in search of a live one */
-/* The host may have dropped a hash that expires this soon: its clock is read apart. */
-#define SOON_MS 1000
 
 /* Names */
 
@@ -269,8 +266,7 @@ search_live(OrrLww *self, const Item *item, void *context)
 {
     Search *search = context;
 
-    (void)self;
-    search->found |= orr_versioned_read(&item->value, search->wall_ms).kind != ORR_READING_NONE;
+    search->found |= orr_lww_is_live(self, &item->value, search->wall_ms);
 }
 
 /* A hash may have few values among many deletes, so the search begins where it last ended. */
@@ -337,81 +333,6 @@ orr_lww_each(OrrLww *self, const GByteArray *names, ItemFunc visit, void *contex
 
         visit(self, &item, context);
     }
-}
-
-/* The readers' view */
-
-static void
-tell(OrrLww *self, const OrrLwwName *name, OrrRecord record)
-{
-    record.slot = name->slot;
-    record.key = name->key;
-    record.field = name->field;
-    if (self->config.sink.changed != NULL) {
-        self->config.sink.changed(self->config.sink.context, &record);
-    }
-}
-
-/* `hash_expire_ms`: for a field, the expiry of its hash; NULL: as it is stored. */
-static void
-show_value(OrrLww *self, const OrrLwwName *name, const OrrVersioned *value,
-           const int64_t *hash_expire_ms)
-{
-    OrrReading reading = orr_versioned_read(value, -1);
-    OrrRecord record = {.kind = ORR_RECORD_STRING,
-                        .value = value->write.bytes,
-                        .expire_ms = orr_versioned_expire_ms(value)};
-    uint8_t text[24];
-
-    if (reading.kind == ORR_READING_NUMBER) {
-        record.value = orr_bytes(text, orr_decimal_write(reading.number, text));
-    }
-    if (name->is_field) {
-        Item head = orr_lww_read_head(self, name);
-
-        record.kind = ORR_RECORD_HASH_FIELD;
-        record.field_expire_ms = record.expire_ms;
-        record.expire_ms =
-            hash_expire_ms != NULL ? *hash_expire_ms : orr_versioned_expire_ms(&head.value);
-    }
-    tell(self, name, record);
-}
-
-static void
-show_item(OrrLww *self, const Item *item, void *hash_expire_ms)
-{
-    if (lww_has_value(&item->value)) {
-        show_value(self, &item->name, &item->value, hash_expire_ms);
-    }
-}
-
-static void
-show_change(OrrLww *self, const Item *old, const OrrVersioned *value)
-{
-    const OrrLwwName *name = &old->name;
-    int64_t expire_ms = orr_versioned_expire_ms(value);
-
-    if (lww_has_value(value)) {
-        show_value(self, name, value, NULL);
-    } else if (lww_has_value(&old->value)) {
-        tell(self, name,
-             (OrrRecord){.kind = name->is_field ? ORR_RECORD_DELETE_FIELD : ORR_RECORD_DELETE});
-    } else if (name->is_field || expire_ms == orr_versioned_expire_ms(&old->value)) {
-        return;
-    } else if (lww_is_expired(&old->value, self->now.wall_ms + SOON_MS)) {
-        orr_lww_walk_fields(self, name, show_item, &expire_ms);
-    } else {
-        tell(self, name, (OrrRecord){.kind = ORR_RECORD_EXPIRE, .expire_ms = expire_ms});
-    }
-}
-
-void
-orr_lww_show_key(OrrLww *self, const OrrLwwName *name)
-{
-    OrrLwwName whole = {.slot = name->slot, .key = name->key};
-
-    tell(self, &whole, (OrrRecord){.kind = ORR_RECORD_DELETE});
-    walk_object(self, &whole, show_item, NULL);
 }
 
 /* Writing */
@@ -490,6 +411,7 @@ count_in(OrrLww *self, uint64_t hash, uint64_t digest, const OrrVersioned *value
     orr_reconcile_sums_add(self->sums, hash, digest);
     self->mortal += is_mortal(value);
     self->view.keys++;
+    self->last_increment = MAX(self->last_increment, lww_last_increment(value));
 }
 
 /* `value`, which is in `blob`, takes the place of an item in the sums. */
@@ -521,7 +443,7 @@ orr_lww_put(OrrLww *self, const Item *old, const OrrVersioned *value, OrrLwwChan
     if (self->watch != NULL) {
         self->watch(self->watch_context, &(OrrLwwChange){kind, old->name, old->value, *value});
     }
-    show_change(self, old, value); /* before the store changes: `value` may point into it */
+    orr_lww_show_change(self, old, value); /* first: `value` may point into the store */
     record = store(self, &old->name);
     self->config.sink.store(self->config.sink.context, &record);
     return encoded;
@@ -626,7 +548,7 @@ recover_item(OrrLww *self, const Item *item, void *context)
 
     (void)context;
     count_in(self, orr_lww_hash(self, &item->name), item->digest, &item->value);
-    show_item(self, item, NULL);
+    orr_lww_show_item(self, item);
     if (!orr_id_equal(&latest.node, &self->config.self)) {
         self->firm = MAX(self->firm, orr_mark_of(&latest));
     }

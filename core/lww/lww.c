@@ -68,7 +68,8 @@ make_buffers(OrrLww *self)
                        &self->read[2],
                        &self->read[3]};
     GArray **shares[] = {&self->shares.item,     &self->shares.head, &self->shares.walked,
-                         &self->shares.received, &self->shares.ours, &self->shares.theirs};
+                         &self->shares.received, &self->shares.ours, &self->shares.theirs,
+                         &self->shares.rest};
     GByteArray **bytes[] = {&self->stored_marks, &self->backlog.bytes, &self->key,
                             &self->blob,         &self->input,         &self->message,
                             &self->result};

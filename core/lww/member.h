@@ -1,7 +1,9 @@
 /* member.h - the inside of a member (lww.h), for the files that make it up. Private to lww/.
  *
  *   lww.c       life, events, views
- *   items.c     the store and its sums; the values for readers
+ *   items.c     the store and its sums
+ *   show.c      the values for readers
+ *   life.c      expiry: which writes a deadline takes
  *   writes.c    local writes
  *   values.c    merging the items of others; conflicts
  *   stream.c    operations to and from the others
@@ -48,6 +50,16 @@ typedef enum MessageKind {
     MESSAGE_VALUES,    /* the reply to these three */
 } MessageKind;
 
+/* A share without increments is a note of its node, with one of these numbers and a mark as its
+ * sum. It outlasts deletes, and members of 0.2.0 store, merge and pass it on unchanged. */
+typedef enum Note {
+    /* The stamp is that of the node's last expiry for a counter or hash that had none. The mark
+     * is that of the first such expiry. */
+    NOTE_FIRST_EXPIRY = 0,
+    /* Writes up to the mark came before the deadline, even if their stamps are past it. */
+    NOTE_TIMELY,
+} Note;
+
 typedef struct Peer {
     OrrId id;
     uint64_t incarnation; /* of its last heartbeat; 0: none has come */
@@ -58,9 +70,12 @@ typedef struct Peer {
     Marks *seen;
     Marks *stable;
     Marks *floor;
-    Mark start;    /* its backlog begins after this operation */
-    bool knows_us; /* in this incarnation */
-    bool settled;  /* as OrrLww.settled */
+    Mark start;        /* its backlog begins after this operation */
+    bool knows_us;     /* in this incarnation */
+    bool settled;      /* as OrrLww.settled */
+    bool is_old;       /* it runs 0.2.0 */
+    int64_t stable_ms; /* as in OrrLww */
+    int64_t parted_ms;
     /* An earlier `seen` of it waits in `pending` until this member has all of it, too. */
     Marks *pending;
     OrrTime pending_at; /* ORR_NEVER: none waits */
@@ -149,6 +164,8 @@ struct OrrLww {
     bool full;
     bool imported;
     uint64_t live_hints[LIVE_HINTS]; /* by hash of a key: a cursor near a field with a value */
+    uint64_t cleared[LIVE_HINTS]; /* expired hashes whose old fields the host does not have */
+    Mark last_increment;          /* the clock does not follow the stamps of increments */
     OrrMerger *merger;
     OrrReconcileSums *sums;
     OrrReconcile *reconcile;
@@ -159,6 +176,7 @@ struct OrrLww {
     Marks *stable;
     int64_t stable_ms; /* all that was written before this time is here */
     bool some_absent;  /* `stable` leaves out a member that has been silent for too long */
+    int64_t parted_ms; /* such members have no write of the others from after this time */
     Marks *floor;
     Marks *shown; /* operations in the store that came without those before them */
     /* This member has all operations of its earlier incarnations that anybody has. */
@@ -196,6 +214,7 @@ struct OrrLww {
         GArray *received;
         GArray *ours;
         GArray *theirs;
+        GArray *rest;
     } shares;
     Marks *read[4];
     GByteArray *key;   /* in the store */
@@ -249,6 +268,40 @@ lww_is_expired(const OrrVersioned *value, int64_t wall_ms)
     return expire_ms != 0 && expire_ms <= wall_ms;
 }
 
+/* True if the last change of value or expiry was a client's delete. */
+static inline bool
+lww_is_deleted(const OrrVersioned *value)
+{
+    return value->write.kind == ORR_WRITE_DELETE && orr_lww_is_set(&value->write.stamp) &&
+           !orr_lww_is_set(&value->write.removed) && !orr_lww_is_set(&value->expiry.stamp);
+}
+
+/* True if the share has increments that no write has replaced. */
+static inline bool
+lww_counts(const OrrCounterShare *share)
+{
+    return share->count != share->known_count;
+}
+
+static inline Mark
+lww_last_increment(const OrrVersioned *value)
+{
+    Mark last = 0;
+
+    for (size_t i = 0; i < value->share_count; i++) {
+        if (lww_counts(&value->shares[i])) {
+            last = MAX(last, orr_mark_of(&value->shares[i].stamp));
+        }
+    }
+    return last;
+}
+
+static inline OrrLwwName
+lww_whole_key(const OrrLwwName *name)
+{
+    return (OrrLwwName){.slot = name->slot, .key = name->key};
+}
+
 /* The stamps of the operations that make up a value: of write, expiry and each share. */
 static inline size_t
 lww_part_count(const OrrVersioned *value)
@@ -297,8 +350,6 @@ bool orr_lww_has_live_field(OrrLww *self, const OrrLwwName *name, int64_t wall_m
  * the encoded value, lent until the next call. */
 OrrBytes orr_lww_put(OrrLww *self, const Item *old, const OrrVersioned *value,
                      OrrLwwChangeKind kind);
-/* Tells the host anew what readers see of a key. */
-void orr_lww_show_key(OrrLww *self, const OrrLwwName *name);
 /* Builds the sums from a recovered store. False if it is not the store of a member. */
 bool orr_lww_recover(OrrLww *self);
 
@@ -314,12 +365,47 @@ void orr_lww_walk_key(OrrLww *self, OrrBytes key, ItemFunc visit, void *context)
 void orr_lww_list_valued(OrrLww *self, const Item *item, void *names);
 void orr_lww_each(OrrLww *self, const GByteArray *names, ItemFunc visit, void *context);
 
+/* show.c */
+
+/* Tells the host that an item is about to get this value. */
+void orr_lww_show_change(OrrLww *self, const Item *old, const OrrVersioned *value);
+/* Tells it of an item that it does not have. */
+void orr_lww_show_item(OrrLww *self, const Item *item);
+/* Tells the host anew what readers see of a key. */
+void orr_lww_show_key(OrrLww *self, const OrrLwwName *name);
+
+/* life.c */
+
+/* `value` with a note of the operation `stamp`; a result of OrrLww.merger. */
+OrrVersioned orr_lww_with_note(OrrLww *self, const OrrVersioned *value, const OrrStamp *stamp,
+                               Note kind, Mark mark);
+/* The expiry of the value takes the writes up to this mark. */
+Mark orr_lww_end_of(const OrrVersioned *value);
+/* `value` with only the writes after `end`, lent until the next call. */
+OrrVersioned orr_lww_after(OrrLww *self, const OrrVersioned *value, Mark end);
+/* True if the value has expired, and has increments from after its deadline. */
+bool orr_lww_has_next_life(OrrLww *self, const OrrVersioned *value, int64_t wall_ms);
+/* True if readers see something of the value, unless its hash has expired. */
+bool orr_lww_is_live(OrrLww *self, const OrrVersioned *value, int64_t wall_ms);
+/* Removes the writes to the fields of a key up to a mark: `own` for this member's fields. */
+void orr_lww_end_fields(OrrLww *self, const OrrLwwName *name, Mark own, Mark others);
+/* Reads an item. If it has expired, operations first remove that life, with its fields. */
+Item orr_lww_read_current(OrrLww *self, const OrrLwwName *name);
+/* The item has expired. Removes that life if a merge with `news` would bring it back. */
+void orr_lww_end_before_merge(OrrLww *self, const Item *item, const OrrVersioned *news);
+/* A delete of another member has taken this expiry. Gives it back to own writes that stay. */
+void orr_lww_restore_expiry(OrrLww *self, const OrrLwwName *name, int64_t expire_ms);
+
 /* writes.c */
 
 /* An operation that removes what the item has now (orr_merge_remove()); an ItemFunc. */
 void orr_lww_remove(OrrLww *self, const Item *item, void *context);
-/* The same for all items of a key in one slot. */
-void orr_lww_remove_key(OrrLww *self, const OrrLwwName *name);
+/* The same, but the increments in `rest` stay, with this expiry. If `rest` is still a string,
+ * the item keeps its write and its expiry. */
+void orr_lww_keep_only(OrrLww *self, const Item *item, const OrrVersioned *rest,
+                       int64_t expire_ms);
+/* The mark of the first operation of a share, or an earlier one. */
+Mark orr_lww_start_of(const OrrCounterShare *share);
 
 /* values.c */
 

@@ -1,5 +1,8 @@
 /* Merging the items of other members, and listing conflicts. */
 #include "lww/member.h"
+#include "wire/decimal.h"
+
+#define NUMBER_TEXT_SIZE 24u
 
 bool
 orr_lww_is_within(const Marks *marks, const OrrVersioned *value)
@@ -25,17 +28,6 @@ orr_lww_note_shown(OrrLww *self, const OrrVersioned *value)
 
 /* Dropped deletes */
 
-static bool
-has_share(const OrrVersioned *value, const OrrCounterShare *share)
-{
-    for (size_t i = 0; i < value->share_count; i++) {
-        if (orr_lww_compare_shares(&value->shares[i], share) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* A member that has seen an operation holds it or a later one, unless it has dropped a delete.
  */
 OrrVersioned
@@ -56,7 +48,7 @@ orr_lww_without_dropped(const OrrVersioned *value, const OrrVersioned *held, con
     g_array_set_size(shares, 0);
     for (size_t i = 0; i < value->share_count; i++) {
         if (!orr_marks_have(seen, &value->shares[i].stamp) ||
-            has_share(held, &value->shares[i])) {
+            orr_lww_find_share(held, &value->shares[i]) != NULL) {
             g_array_append_vals(shares, &value->shares[i], 1);
         }
     }
@@ -67,9 +59,9 @@ orr_lww_without_dropped(const OrrVersioned *value, const OrrVersioned *held, con
 /* True if the writer of `next` is a member that has not confirmed an operation. That may be
  * stable all the same, since the member was absent. */
 static bool
-has_missed(const OrrLww *self, const OrrWrite *next, const OrrStamp *operation)
+has_missed(const OrrLww *self, const OrrStamp *next, const OrrStamp *operation)
 {
-    const Peer *writer = orr_lww_find_peer(self, &next->stamp.node);
+    const Peer *writer = orr_lww_find_peer(self, &next->node);
 
     return writer != NULL && (writer->confirmed_ms != 0 || writer->was_absent) &&
            !orr_marks_have(writer->confirmed, operation);
@@ -84,15 +76,22 @@ is_outlived(OrrLww *self, const OrrLwwName *name, const OrrVersioned *dead,
 {
     OrrStamp latest = orr_versioned_latest(dead);
 
-    if (orr_versioned_read(dead, self->now.wall_ms).kind != ORR_READING_NONE ||
+    if (orr_lww_is_live(self, dead, self->now.wall_ms) ||
         (orr_lww_is_set(&next->write.stamp) &&
          orr_stamp_compare(&next->write.stamp, &latest) <= 0) ||
-        !(orr_lww_is_within(self->floor, dead) || orr_lww_is_within(self->stable, dead)) ||
-        has_missed(self, &next->write, lww_part(dead, 0))) {
+        (orr_lww_is_set(&next->expiry.stamp) &&
+         orr_stamp_compare(&next->expiry.stamp, &latest) <= 0) ||
+        !(orr_lww_is_within(self->floor, dead) || orr_lww_is_within(self->stable, dead))) {
         return false;
     }
+    for (size_t i = 0; i < lww_part_count(next); i++) {
+        if (has_missed(self, lww_part(next, i), lww_part(dead, 0)) ||
+            has_missed(self, lww_part(next, i), &dead->expiry.stamp)) {
+            return false;
+        }
+    }
     for (size_t i = 0; i < dead->share_count; i++) {
-        if (has_share(next, &dead->shares[i])) {
+        if (dead->shares[i].count > 0 && orr_lww_find_share(next, &dead->shares[i]) != NULL) {
             return false;
         }
     }
@@ -137,7 +136,7 @@ is_conflict(const OrrLww *self, const OrrMergeVerdict *verdict, const OrrWrite *
         return !orr_marks_have(self->seen, &lost->stamp); /* or else it was settled before */
     }
     /* The writer had the loser, and has evicted it. */
-    return orr_lww_is_set(&won->replaced) || has_missed(self, won, &lost->stamp) ||
+    return orr_lww_is_set(&won->replaced) || has_missed(self, &won->stamp, &lost->stamp) ||
            !orr_marks_have(self->stable, &lost->stamp);
 }
 
@@ -181,31 +180,45 @@ list_conflicts(OrrLww *self, const OrrLwwName *name, const OrrVersioned *result)
 
 /* A string against a hash */
 
-/* The last write or increment of a value. */
+/* The value with the stamp of its last write or increment. `text` is room for a count. */
 static OrrConflictSide
-last_of(const OrrVersioned *value)
+last_of(const OrrVersioned *value, uint8_t *text)
 {
     OrrConflictSide side = {value->write.stamp, ORR_WRITE_STRING, value->write.bytes};
+    OrrReading reading = orr_versioned_read(value, -1);
 
     for (size_t i = 0; i < value->share_count; i++) {
-        if (orr_stamp_compare(&value->shares[i].stamp, &side.stamp) > 0) {
+        if (value->shares[i].count > 0 &&
+            orr_stamp_compare(&value->shares[i].stamp, &side.stamp) > 0) {
             side.stamp = value->shares[i].stamp;
         }
+    }
+    if (reading.kind == ORR_READING_NUMBER) {
+        side.value = orr_bytes(text, orr_decimal_write(reading.number, text));
     }
     return side;
 }
 
+typedef struct Contest {
+    bool string_lost;
+    bool hash_expires; /* the expiry of the key is from the writer of a field that stays */
+} Contest;
+
 static void
-contest_field(OrrLww *self, const Item *field, void *string_lost)
+contest_field(OrrLww *self, const Item *field, void *context)
 {
+    Contest *contest = context;
+    uint8_t texts[2][NUMBER_TEXT_SIZE];
     Item head = orr_lww_read_head(self, &field->name);
-    OrrConflictSide of_string = last_of(&head.value);
-    OrrConflictSide of_field = last_of(&field->value);
+    OrrConflictSide of_string = last_of(&head.value, texts[0]);
+    OrrConflictSide of_field = last_of(&field->value, texts[1]);
 
     if (orr_stamp_compare(&of_field.stamp, &of_string.stamp) > 0) {
         list(self, &head.name,
              (OrrConflict){.lost = of_string, .won = of_field, .reason = ORR_MERGE_TYPE});
-        *(bool *)string_lost = true;
+        contest->string_lost = true;
+        contest->hash_expires |=
+            orr_id_equal(&head.value.expiry.stamp.node, &of_field.stamp.node);
     } else {
         list(self, &field->name,
              (OrrConflict){.lost = of_field, .won = of_string, .reason = ORR_MERGE_CLEARED});
@@ -219,7 +232,7 @@ static void
 settle_type(OrrLww *self, const OrrLwwName *name)
 {
     g_autoptr(GByteArray) names = NULL;
-    bool string_lost = false;
+    Contest contest = {false, false};
     Item head;
 
     if (!name->is_field && !orr_lww_has_live_field(self, name, -1)) {
@@ -231,10 +244,13 @@ settle_type(OrrLww *self, const OrrLwwName *name)
     }
     names = g_byte_array_new();
     orr_lww_walk_fields(self, name, orr_lww_list_valued, names);
-    orr_lww_each(self, names, contest_field, &string_lost);
-    if (string_lost) {
+    orr_lww_each(self, names, contest_field, &contest);
+    if (contest.string_lost) {
         head = orr_lww_read(self, &head.name);
-        orr_lww_remove(self, &head, NULL);
+        OrrVersioned rest = orr_lww_after(self, &head.value, UINT64_MAX);
+
+        orr_lww_keep_only(self, &head, &rest,
+                          contest.hash_expires ? head.value.expiry.expire_ms : 0);
     }
     orr_lww_show_key(self, name);
 }
@@ -261,20 +277,27 @@ merge_item(OrrLww *self, const OrrLwwName *name, const OrrVersioned *received,
            const Source *source)
 {
     Item item = orr_lww_read(self, name);
-    OrrVersioned ours = item.value;
     OrrVersioned news = *received;
+    OrrVersioned ours;
     OrrVersioned result;
+    int64_t lost_expire_ms = 0;
     bool valued;
 
     if (source->outdated) {
         news = orr_lww_without_dropped(received, &item.value, self->seen, self->shares.theirs);
     }
-    if (source->rebuild != NULL) {
-        ours =
-            orr_lww_without_dropped(&item.value, received, source->rebuild, self->shares.ours);
-    } else if (is_ignored(self, &item, &news, source)) {
+    if (source->rebuild == NULL && is_ignored(self, &item, &news, source)) {
         return ORR_OK;
     }
+    if (lww_is_expired(&item.value, self->now.wall_ms) &&
+        !is_outlived(self, name, &item.value, &news)) {
+        orr_lww_end_before_merge(self, &item, &news);
+        item = orr_lww_read(self, name);
+    }
+    ours = source->rebuild == NULL
+               ? item.value
+               : orr_lww_without_dropped(&item.value, received, source->rebuild,
+                                         self->shares.ours);
     if (item.digest != 0 && is_outlived(self, name, &ours, &news)) {
         ours = (OrrVersioned){0};
     }
@@ -284,7 +307,13 @@ merge_item(OrrLww *self, const OrrLwwName *name, const OrrVersioned *received,
     list_conflicts(self, name, &result);
     orr_lww_note_shown(self, &news);
     valued = lww_has_value(&result) && !lww_has_value(&item.value);
+    if (lww_is_deleted(&result) && !lww_is_expired(&item.value, self->now.wall_ms)) {
+        lost_expire_ms = orr_versioned_expire_ms(&item.value);
+    }
     (void)orr_lww_put(self, &item, &result, ORR_LWW_MERGED);
+    if (lost_expire_ms != 0) {
+        orr_lww_restore_expiry(self, name, lost_expire_ms);
+    }
     if (valued) {
         settle_type(self, name);
     }

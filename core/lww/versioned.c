@@ -24,6 +24,17 @@ orr_lww_compare_shares(const OrrCounterShare *a, const OrrCounterShare *b)
     return order != 0 ? order : COMPARE(a->number, b->number);
 }
 
+const OrrCounterShare *
+orr_lww_find_share(const OrrVersioned *value, const OrrCounterShare *share)
+{
+    for (size_t i = 0; i < value->share_count; i++) {
+        if (orr_lww_compare_shares(&value->shares[i], share) == 0) {
+            return &value->shares[i];
+        }
+    }
+    return NULL;
+}
+
 bool
 orr_lww_is_valid(const OrrVersioned *value)
 {

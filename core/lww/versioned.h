@@ -11,6 +11,9 @@
 int orr_lww_compare_bytes(OrrBytes a, OrrBytes b);
 /* By node and number. */
 int orr_lww_compare_shares(const OrrCounterShare *a, const OrrCounterShare *b);
+/* The share of `value` with the node and number of `share`, or NULL. */
+const OrrCounterShare *orr_lww_find_share(const OrrVersioned *value,
+                                          const OrrCounterShare *share);
 /* Checks what merge.h demands of an argument; it may come from outside. */
 bool orr_lww_is_valid(const OrrVersioned *value);
 

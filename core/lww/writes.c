@@ -24,25 +24,38 @@ commit(OrrLww *self, OrrStatus status, const OrrStamp *stamp, const Item *item,
     orr_lww_append(self, stamp, &item->name, orr_lww_put(self, item, value, ORR_LWW_WRITTEN));
 }
 
+/* Stamps can be ahead of the wall clock. Without a note, a write shortly before the deadline
+ * would then count as the beginning of the next life. */
 static void
-write_item(OrrLww *self, const Item *item, OrrWrite write)
+note_timely(OrrLww *self, OrrVersioned *value, const OrrStamp *stamp, Mark mark,
+            int64_t expire_ms)
+{
+    if (expire_ms != 0 && orr_mark_ms(mark) >= expire_ms) {
+        *value = orr_lww_with_note(self, value, stamp, NOTE_TIMELY, mark);
+    }
+}
+
+static void
+write_item(OrrLww *self, const Item *item, OrrWrite write, int64_t hash_expire_ms)
 {
     OrrStamp stamp = next_stamp(self);
-    OrrVersioned value;
+    OrrVersioned value = {0};
+    OrrStatus status;
 
     write.stamp = stamp;
     if (ORR_PLANTED(&self->config, WALL_CLOCK_ONLY)) {
         write.stamp.wall_ms = lww_wall_ms(self);
     }
-    commit(self, orr_merge_write(self->merger, &item->value, &write, &value), &stamp, item,
-           &value);
+    status = orr_merge_write(self->merger, &item->value, &write, &value);
+    note_timely(self, &value, &stamp, orr_mark_of(&stamp), hash_expire_ms);
+    commit(self, status, &stamp, item, &value);
 }
 
 static void
 delete_item(OrrLww *self, const Item *item, void *context)
 {
     (void)context;
-    write_item(self, item, (OrrWrite){.kind = ORR_WRITE_DELETE});
+    write_item(self, item, (OrrWrite){.kind = ORR_WRITE_DELETE}, 0);
 }
 
 void
@@ -56,19 +69,74 @@ orr_lww_remove(OrrLww *self, const Item *item, void *context)
            &value);
 }
 
+void
+orr_lww_keep_only(OrrLww *self, const Item *item, const OrrVersioned *rest, int64_t expire_ms)
+{
+    OrrStamp stamp = next_stamp(self);
+    OrrVersioned value = {0};
+    OrrStatus status;
+
+    if (rest->write.kind == ORR_WRITE_STRING) {
+        /* The note only carries the stamp of the operation. */
+        value = orr_lww_with_note(self, rest, &stamp, NOTE_TIMELY, 0);
+        commit(self, ORR_OK, &stamp, item, &value);
+        return;
+    }
+    status = orr_merge_remove(self->merger, &item->value, &stamp, &value);
+    value.write.expire_ms = expire_ms;
+    if (status == ORR_OK) { /* this copies the shares, whose buffer show.c uses, too */
+        value.share_count = 0;
+        status = orr_merge(
+            self->merger, &value,
+            &(OrrVersioned){.shares = rest->shares, .share_count = rest->share_count}, &value);
+    }
+    commit(self, status, &stamp, item, &value);
+}
+
+/* True if a new counter or hash could inherit an expiry from this empty item. */
+static bool
+has_past(const OrrVersioned *value)
+{
+    return orr_versioned_expire_ms(value) != 0 || lww_is_deleted(value);
+}
+
+/* A removal whose stamp follows that of the item directly. So it wins over an expiry that
+ * another member restores after a delete (life.c), and over no later write. */
+static void
+begin_life(OrrLww *self, const Item *item)
+{
+    OrrStamp stamp = next_stamp(self);
+    OrrWrite write = {.stamp = orr_versioned_latest(&item->value), .removed = stamp};
+    OrrVersioned value;
+
+    write.stamp.incarnation++;
+    commit(self, orr_merge_write(self->merger, &item->value, &write, &value), &stamp, item,
+           &value);
+}
+
 static void
 set_expiry(OrrLww *self, const OrrLwwName *name, int64_t expire_ms)
 {
-    Item item = orr_lww_read(self, name);
+    Item item = orr_lww_read_current(self, name);
     OrrVersioned value = item.value;
+    bool is_first = value.write.kind != ORR_WRITE_STRING && value.write.expire_ms == 0 &&
+                    !orr_lww_is_set(&value.expiry.stamp);
+    OrrStamp stamp;
 
     if (ORR_PLANTED(&self->config, EXPIRY_REWRITES) && value.write.kind == ORR_WRITE_STRING) {
         value.write.expire_ms = expire_ms;
-        write_item(self, &item, value.write);
+        write_item(self, &item, value.write, 0);
         return;
     }
-    value.expiry = (OrrNewExpiry){next_stamp(self), expire_ms};
-    commit(self, ORR_OK, &value.expiry.stamp, &item, &value);
+    stamp = next_stamp(self);
+    value.expiry = (OrrNewExpiry){stamp, expire_ms};
+    if (is_first) {
+        value = orr_lww_with_note(self, &value, &stamp, NOTE_FIRST_EXPIRY, orr_mark_of(&stamp));
+    }
+    note_timely(self, &value, &stamp,
+                lww_has_value(&value) ? lww_last_increment(&value) : self->last_increment,
+                expire_ms);
+    commit(self, ORR_OK, &stamp, &item, &value);
 }
 
 /* A share of an earlier incarnation may go on only if nobody has more of it. A new share gets a
@@ -81,6 +149,9 @@ share_number(const OrrLww *self, const OrrVersioned *value, const OrrStamp *stam
     for (size_t i = 0; i < value->share_count; i++) {
         const OrrCounterShare *share = &value->shares[i];
 
+        if (share->count == 0) {
+            continue; /* a note */
+        }
         if (orr_lww_same_origin(&share->stamp, stamp)) {
             return share->number;
         }
@@ -91,17 +162,29 @@ share_number(const OrrLww *self, const OrrVersioned *value, const OrrStamp *stam
     return number;
 }
 
-static void
-add_to_item(OrrLww *self, const OrrLwwName *name, Item item, int64_t by)
+/* This inverts share_number(). For a share of an earlier incarnation the result is arbitrary,
+ * and practically never as late as its first increment. */
+Mark
+orr_lww_start_of(const OrrCounterShare *share)
 {
-    OrrVersioned value;
+    Mark mark = share->count == 0 ? (Mark)share->sum
+                                  : share->number - share->stamp.incarnation * GOLDEN_64;
+
+    return mark <= orr_mark_of(&share->stamp) ? mark : 0;
+}
+
+static void
+add_to_item(OrrLww *self, const OrrLwwName *name, Item item, int64_t by, int64_t hash_expire_ms)
+{
+    OrrVersioned value = {0};
     OrrStatus status;
     OrrStamp stamp;
     char text[24];
 
-    if (orr_versioned_expire_ms(&item.value) != 0 &&
-        orr_versioned_read(&item.value, self->now.wall_ms).kind == ORR_READING_NONE) {
-        orr_lww_remove(self, &item, NULL); /* a new counter has no expiry */
+    if (lww_is_expired(&item.value, self->now.wall_ms)) {
+        item = orr_lww_read_current(self, name);
+    } else if (!lww_has_value(&item.value) && has_past(&item.value)) {
+        begin_life(self, &item);
         item = orr_lww_read(self, name);
     }
     stamp = next_stamp(self);
@@ -111,19 +194,15 @@ add_to_item(OrrLww *self, const OrrLwwName *name, Item item, int64_t by)
         g_snprintf(text, sizeof text, "%" G_GINT64_FORMAT,
                    orr_versioned_read(&value, -1).number);
         write_item(self, &item,
-                   (OrrWrite){.kind = ORR_WRITE_STRING, .bytes = orr_bytes_of_string(text)});
+                   (OrrWrite){.kind = ORR_WRITE_STRING, .bytes = orr_bytes_of_string(text)}, 0);
         return;
     }
+    note_timely(self, &value, &stamp, orr_mark_of(&stamp), orr_versioned_expire_ms(&value));
+    note_timely(self, &value, &stamp, orr_mark_of(&stamp), hash_expire_ms);
     commit(self, status, &stamp, &item, &value);
 }
 
 /* Keys with fields */
-
-static OrrLwwName
-whole_key(const OrrLwwName *name)
-{
-    return (OrrLwwName){.slot = name->slot, .key = name->key};
-}
 
 /* Reads an item; for a whole key, after ending its fields. A string has no fields with values,
  * but may have many deleted ones. */
@@ -142,29 +221,20 @@ read_for_write(OrrLww *self, const OrrLwwName *name, ItemFunc end)
     return orr_lww_read(self, name);
 }
 
-void
-orr_lww_remove_key(OrrLww *self, const OrrLwwName *name)
-{
-    OrrLwwName whole = whole_key(name);
-    Item head = read_for_write(self, &whole, orr_lww_remove);
-
-    orr_lww_remove(self, &head, NULL);
-}
-
 /* Before a field is written: a string, an expired hash, or the expiry of an empty one goes.
  * Returns the expiry of the hash. */
 static int64_t
 open_hash(OrrLww *self, const OrrLwwName *name)
 {
-    Item head = orr_lww_read_head(self, name);
-    int64_t expire_ms = orr_versioned_expire_ms(&head.value);
+    OrrLwwName whole = lww_whole_key(name);
+    Item head = orr_lww_read_current(self, &whole);
 
-    if (lww_has_value(&head.value) || lww_is_expired(&head.value, self->now.wall_ms) ||
-        (expire_ms != 0 && !orr_lww_has_live_field(self, name, self->now.wall_ms))) {
-        orr_lww_remove_key(self, name);
+    if (lww_has_value(&head.value) ||
+        (has_past(&head.value) && !orr_lww_has_live_field(self, name, self->now.wall_ms))) {
+        begin_life(self, &head);
         return 0;
     }
-    return expire_ms;
+    return orr_versioned_expire_ms(&head.value);
 }
 
 /* `hash_expire_ms`: the new expiry of the hash of a field; NULL: it stays. */
@@ -172,17 +242,17 @@ static void
 write_name(OrrLww *self, const OrrLwwName *name, OrrWrite write, const int64_t *hash_expire_ms)
 {
     bool new_expiry = false;
+    int64_t expire_ms = 0;
     Item item;
 
     if (name->is_field && write.kind == ORR_WRITE_STRING) {
-        int64_t expire_ms = open_hash(self, name);
-
+        expire_ms = open_hash(self, name);
         new_expiry = hash_expire_ms != NULL && *hash_expire_ms != expire_ms;
     }
     item = read_for_write(self, name, delete_item);
-    write_item(self, &item, write.kind == ORR_WRITE_STRING ? write : (OrrWrite){0});
+    write_item(self, &item, write.kind == ORR_WRITE_STRING ? write : (OrrWrite){0}, expire_ms);
     if (new_expiry) {
-        OrrLwwName whole = whole_key(name);
+        OrrLwwName whole = lww_whole_key(name);
 
         set_expiry(self, &whole, *hash_expire_ms);
     }
@@ -260,10 +330,9 @@ take_increment(OrrLww *self, OrrNow now, OrrLwwName name, int64_t by)
     if (status != ORR_OK) {
         return status;
     }
-    if (name.is_field) {
-        (void)open_hash(self, &name);
-    }
-    add_to_item(self, &name, read_for_write(self, &name, orr_lww_remove), by);
+    int64_t hash_expire_ms = name.is_field ? open_hash(self, &name) : 0;
+
+    add_to_item(self, &name, read_for_write(self, &name, orr_lww_remove), by, hash_expire_ms);
     return ORR_OK;
 }
 
@@ -271,7 +340,7 @@ OrrStatus
 orr_lww_apply(OrrLww *lww, OrrNow now, const OrrRecord *record)
 {
     OrrLwwName field = {record->slot, true, record->key, record->field};
-    OrrLwwName key = whole_key(&field);
+    OrrLwwName key = lww_whole_key(&field);
     OrrWrite write = {
         .kind = ORR_WRITE_STRING, .expire_ms = record->expire_ms, .bytes = record->value};
 

@@ -42,7 +42,9 @@ orr_audit_reply_stamps(OrrReply *reply, OrrLww *lww, OrrBytes key, const OrrByte
                   &item.write.stamp);
         add_stamp(text, "expiry ", &item.expiry.stamp);
         for (size_t i = 0; i < item.share_count; i++) {
-            add_stamp(text, "added ", &item.shares[i].stamp);
+            if (item.shares[i].count > 0) {
+                add_stamp(text, "added ", &item.shares[i].stamp);
+            }
         }
     }
     orr_reply_bulk_string(reply, text->str);
