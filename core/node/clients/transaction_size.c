@@ -22,6 +22,7 @@ typedef struct Sizing {
     GHashTable
         *held;   /* of keys that were written: GBytes -> Held; NULL: nothing builds on data */
     size_t size; /* bytes of records so far */
+    bool copies; /* a command copies a key: only that needs the size of a whole hash */
 } Sizing;
 
 typedef enum Way {
@@ -94,7 +95,8 @@ look_up(Sizing *sizing, OrrBytes key)
         return (Held){true, true, 1, value.value.size};
     }
     return (Held){false, false, value.field_count,
-                  orr_keyspace_key_memory(keyspace, slot, key)};
+                  sizing->copies ? orr_keyspace_key_memory(keyspace, slot, key)
+                                 : ORR_INTEGER_TEXT_SIZE};
 }
 
 static void
@@ -402,6 +404,11 @@ orr_transaction_fits(OrrNode *node, OrrClient *client)
     if (transaction->builds_on_data) {
         sizing.held = g_hash_table_new_full(g_bytes_hash, g_bytes_equal,
                                             (GDestroyNotify)g_bytes_unref, g_free);
+        for (guint i = 0; i < transaction->queue->len; i++) {
+            const OrrQueued *queued = g_ptr_array_index(transaction->queue, i);
+
+            sizing.copies |= way_of(queued->command) == WAY_COPY;
+        }
     }
     for (guint i = 0; i < transaction->queue->len && sizing.size <= ORR_GROUP_SIZE_MAX; i++) {
         const OrrQueued *queued = g_ptr_array_index(transaction->queue, i);
