@@ -44,7 +44,7 @@ newest(const Box *box, size_t index)
 {
     const OrrRangeView *view = orr_node_range_move(box->nodes[index].node, 0);
 
-    T_REQUIRE(view != NULL);
+    g_assert(view != NULL);
     return view;
 }
 
