@@ -312,6 +312,28 @@ test_a_primary_that_is_behind_sends_no_table(void)
     box_free(box);
 }
 
+/* The target dies after a key has come, and its replica loses power just after its election.
+ * The key, which may be years old, is still there. */
+static void
+test_a_successor_has_moved_keys_on_disk(void)
+{
+    Box *box = rig();
+
+    set_keys(box, 1);
+    box_run(box, 2100 * MS);
+    open_slot(box);
+    T_STR_EQ(migrate(box, "{b}0"), OK);
+    box_kill(box, TARGET);
+    for (int i = 0; i < 3000 && !orr_node_is_primary(box->nodes[TARGET_REPLICA].node); i++) {
+        box_run(box, MS);
+    }
+
+    restart_after_power_cut(box, TARGET_REPLICA);
+
+    T_EQ(box_view(box, TARGET_REPLICA).key_count, 1);
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_a_repaired_disk_is_acknowledged),
     TEST(test_a_range_needs_the_replica_of_the_target),
@@ -325,6 +347,7 @@ static const Test tests[] = {
     TEST(test_the_ledger_says_when_it_is_incomplete),
     TEST(test_a_move_ends_without_a_sick_replica),
     TEST(test_a_primary_that_is_behind_sends_no_table),
+    TEST(test_a_successor_has_moved_keys_on_disk),
 };
 
 T_MAIN("copies during moves", tests)

@@ -8,6 +8,11 @@
  * data since. The member then does not know the age of its data, and starts no election. */
 bool orr_replication_has_replaced(const OrrReplication *self, const OrrId *member);
 
+/* While `on`, replicas acknowledge only what they have synced, as with `appendfsync: always`.
+ */
+void orr_replication_sync_acks(OrrReplication *self, bool on);
+/* True if the primary waits for an acknowledgement that needs a sync of this replica's log. */
+bool orr_replication_owes_sync(const OrrReplication *self);
 /* The shard has other members, so the backlog may grow to its full size. The loss ledger is
  * made from it. */
 void orr_replication_expect_replicas(OrrReplication *self);

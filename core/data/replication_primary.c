@@ -235,7 +235,7 @@ judge(const OrrReplication *self, const OrrLineage *asker)
 static bool
 waits_for_disks(const OrrReplication *self)
 {
-    return self->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS;
+    return self->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS || self->syncs_acks;
 }
 
 static void

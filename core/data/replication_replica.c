@@ -76,8 +76,20 @@ ask(OrrReplication *self, OrrNow now, OrrEffects *out)
 static bool
 waits_for_disk(const OrrReplication *self)
 {
-    return self->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS &&
+    return (self->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS || self->syncs_acks) &&
            !ORR_PLANTED(&self->config.settings, ACK_BEFORE_DISK);
+}
+
+void
+orr_replication_sync_acks(OrrReplication *self, bool on)
+{
+    self->syncs_acks = on;
+}
+
+bool
+orr_replication_owes_sync(const OrrReplication *self)
+{
+    return self->asking == ASKING_FOLLOWS && self->owed > self->stored;
 }
 
 static bool

@@ -76,6 +76,7 @@ struct OrrReplication {
     OrrVersion ledger_gap; /* orr_replication_ledger_gap() */
     OrrRng rng;
     OrrReplicationView counters;
+    bool syncs_acks; /* orr_replication_sync_acks() */
     bool restored;   /* recovery has begun */
     bool broken_off; /* and ended early */
 

@@ -1,5 +1,6 @@
 #include "node/moves/move.h"
 
+#include "data/replication_node.h"
 #include "node/moves/away.h"
 #include "node/moves/forward.h"
 #include "node/moves/ranges.h"
@@ -382,12 +383,29 @@ put_into_effect(OrrNode *node)
     }
 }
 
+/* Moved keys may be years old, so a replica that takes over must not lose them in a power cut.
+ * It syncs when its primary asks for an acknowledgement, at the same time as the primary. */
+static void
+sync_for_primary(OrrNode *node, OrrEffects *out)
+{
+    orr_replication_sync_acks(node->replication,
+                              node->config.settings.appendfsync == ORR_APPENDFSYNC_EVERYSEC &&
+                                  orr_open_needs_sync(node));
+    if (node->config.settings.appendfsync == ORR_APPENDFSYNC_EVERYSEC &&
+        node->data.log_file.sync_op == 0 && !node->data.disk_failed &&
+        orr_replication_owes_sync(node->replication)) {
+        orr_node_flush_data(node, out);
+        (void)orr_node_sync_data(node, out);
+    }
+}
+
 void
 orr_node_moves_settle(OrrNode *node, OrrEffects *out)
 {
     OrrMoves *moves = node->moves;
 
     follow_role(node, out);
+    sync_for_primary(node, out);
     if (moves->reign > 0 && moves->number > 0) {
         if (node->now.mono_ns >= moves->tell_at ||
             moves->members_seen != node->context.members->change) {

@@ -19,8 +19,8 @@
  * is synced to disk by both ends and their replicas (MOVE_OPEN) before it takes effect, so
  * neither a failover nor a power cut forgets it.
  *
- * With `appendfsync: everysec` keys that come are on the disk of the target and in the memory
- * of its replicas when the source deletes them.
+ * Also with `appendfsync: everysec`, the target and its replicas sync the keys before the
+ * source deletes them.
  *
  *   move.c       steps and messages
  *   move_open.c  the table of open slots
