@@ -68,10 +68,10 @@ test_a_replica_sends_readers_after_keys(void)
     box_free(box);
 }
 
-/* A move waits for one sync to open each side, and for one for all keys of a command. The
- * hand-over waits for none. */
+/* Each side syncs once to open the slot, and once for all keys of a command. The hand-over
+ * waits for no sync. */
 static void
-test_a_move_waits_for_three_syncs(void)
+test_a_move_waits_for_few_syncs(void)
 {
     Box *box = rig();
     OrrTime begun_ns;
@@ -85,10 +85,10 @@ test_a_move_waits_for_three_syncs(void)
     T_TRUE(box->now_ns - begun_ns < 450 * ORR_NS_PER_MS);
     begun_ns = box->now_ns;
     T_STR_EQ(migrate(box, "{b}0 {b}1 {b}2 {b}3 {b}4"), "+OK\r\n");
-    T_TRUE(box->now_ns - begun_ns >= 200 * ORR_NS_PER_MS);
+    T_TRUE(box->now_ns - begun_ns >= 400 * ORR_NS_PER_MS);
     T_STR_EQ(setslot(box, TARGET, "NODE", TARGET), "+OK\r\n");
 
-    T_TRUE(box->now_ns - begun_ns < 300 * ORR_NS_PER_MS);
+    T_TRUE(box->now_ns - begun_ns < 500 * ORR_NS_PER_MS);
     box_kill(box, SOURCE); /* and what nobody has synced is known to a killed process */
     box_kill(box, TARGET);
     box_boot(box, SOURCE);
@@ -392,7 +392,7 @@ test_moved_fields_are_still_their_hash(void)
 static const Test tests[] = {
     TEST(test_a_slot_moves_with_its_keys),
     TEST(test_a_replica_sends_readers_after_keys),
-    TEST(test_a_move_waits_for_three_syncs),
+    TEST(test_a_move_waits_for_few_syncs),
     TEST(test_a_move_waits_for_syncs_where_all_writes_do),
     TEST(test_a_new_voter_is_no_error),
     TEST(test_full_caches_exchange_slots),

@@ -334,6 +334,25 @@ test_a_successor_has_moved_keys_on_disk(void)
     box_free(box);
 }
 
+/* A key moves, a client deletes it at the target, and the source loses power. The key stays
+ * deleted. */
+static void
+test_a_power_cut_returns_no_key_to_the_source(void)
+{
+    Box *box = rig_with(ORR_HASH_SLOT_BY_KEY, 0);
+
+    set_keys(box, 1);
+    box_run(box, 2100 * MS);
+    open_slot(box);
+    T_STR_EQ(migrate(box, "{b}0"), OK);
+    T_STR_EQ(asking(box, TARGET, "DEL {b}0"), ":1\r\n");
+
+    restart_after_power_cut(box, SOURCE);
+
+    T_TRUE(g_str_has_prefix(ask(box, SOURCE, "GET {b}0"), "-ASK"));
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_a_repaired_disk_is_acknowledged),
     TEST(test_a_range_needs_the_replica_of_the_target),
@@ -348,6 +367,7 @@ static const Test tests[] = {
     TEST(test_a_move_ends_without_a_sick_replica),
     TEST(test_a_primary_that_is_behind_sends_no_table),
     TEST(test_a_successor_has_moved_keys_on_disk),
+    TEST(test_a_power_cut_returns_no_key_to_the_source),
 };
 
 T_MAIN("copies during moves", tests)

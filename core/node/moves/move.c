@@ -153,6 +153,21 @@ orr_move_delete(OrrNode *node, const OrrCellName *cell, OrrEffects *out)
     }
 }
 
+bool
+orr_move_is_synced(OrrNode *node, uint64_t offset, OrrEffects *out)
+{
+    if (orr_node_may_lose_data(node) ||
+        node->config.settings.appendfsync == ORR_APPENDFSYNC_NO ||
+        (node->data.log_file.offset >= offset && !node->data.log_file.restarting)) {
+        return true;
+    }
+    orr_node_flush_data(node, out);
+    if (node->data.log_file.sync_op == 0 && !node->data.disk_failed) {
+        (void)orr_node_sync_data(node, out);
+    }
+    return false;
+}
+
 /* One field says when all expire. */
 static bool
 expire_by_field(const OrrValue *field, void *context)

@@ -265,6 +265,9 @@ OrrCellName orr_cell_name(GBytes *bytes);
 /* A number that no transfer or question of this node ever had. */
 uint64_t orr_move_next_number(OrrNode *node);
 void orr_move_delete(OrrNode *node, const OrrCellName *cell, OrrEffects *out);
+/* True if a power cut would not undo the data up to `offset`, or the settings allow that. If
+ * not, it starts a sync. */
+bool orr_move_is_synced(OrrNode *node, uint64_t offset, OrrEffects *out);
 /* With `hash-slot-by: field` the slot of a record is that of its field, so DELETE and EXPIRE of
  * a hash are written as records of fields. False: the key holds no hash, and nothing was done.
  */

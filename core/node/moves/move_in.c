@@ -135,25 +135,11 @@ delete_copy(OrrNode *node, const OrrCellName *cell, OrrEffects *out)
     node->moves->thrown = orr_replication_offset(node->replication);
 }
 
-/* A power cut would bring a copy back, too. */
-static bool
-is_synced(OrrNode *node, uint64_t offset, OrrEffects *out)
-{
-    if (orr_node_may_lose_data(node) ||
-        node->config.settings.appendfsync == ORR_APPENDFSYNC_NO ||
-        (node->data.log_file.offset >= offset && !node->data.log_file.restarting)) {
-        return true;
-    }
-    orr_node_flush_data(node, out);
-    (void)orr_node_sync_data(node, out);
-    return false;
-}
-
 bool
 orr_in_is_clean(OrrNode *node, OrrEffects *out)
 {
     if (node->moves->thrown > 0 &&
-        (!is_synced(node, node->moves->thrown, out) ||
+        (!orr_move_is_synced(node, node->moves->thrown, out) ||
          !orr_mates_have(node, ORR_MATES_ELECTABLE, node->moves->thrown))) {
         orr_replication_ask_acks(node->replication, node->now, out);
         return false;

@@ -442,6 +442,7 @@ delete_cells(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
     transfer->phase = ORR_TRANSFER_DELETED;
     transfer->until = node->now.mono_ns + 2 * node->config.settings.node_timeout_ns;
     orr_node_flush_data(node, out);
+    (void)orr_move_is_synced(node, transfer->offset, out);
     orr_replication_ask_acks(node->replication, node->now, out);
 }
 
@@ -496,13 +497,14 @@ look_after(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
         }
         break;
     case ORR_TRANSFER_DELETED:
-        if (orr_mates_have(node, ORR_MATES_ELECTABLE, transfer->offset)) {
+        if (orr_move_is_synced(node, transfer->offset, out) &&
+            orr_mates_have(node, ORR_MATES_ELECTABLE, transfer->offset)) {
             commit(node, transfer, out);
         } else if (now_ns >= transfer->until) {
             transfer->until =
                 ORR_NEVER; /* the keys wait on: a successor could bring them back */
             orr_receipt_answer(node, &transfer->receipt,
-                               "IOERR a replica of this node does not answer; see "
+                               "IOERR a disk or replica does not answer; see "
                                "orrery_moves_waiting in INFO");
         }
         break;

@@ -36,7 +36,11 @@ wait_of_slot(const OrrNode *node, const OrrOpenSlot *open)
         const OrrTransfer *transfer = g_ptr_array_index(moves->out, i);
 
         if (orr_cell_name(g_ptr_array_index(transfer->cells, 0)).slot == open->slot) {
-            return transfer->phase == ORR_TRANSFER_DELETED ? OWN_REPLICA : OTHER_SHARD;
+            if (transfer->phase != ORR_TRANSFER_DELETED) {
+                return OTHER_SHARD;
+            }
+            return orr_mates_have(node, ORR_MATES_ELECTABLE, transfer->offset) ? OWN_DISK
+                                                                               : OWN_REPLICA;
         }
     }
     for (guint i = 0; i < moves->in->len; i++) {
