@@ -125,11 +125,37 @@ test_a_slot_does_not_go_to_and_fro(void)
     box_free(box);
 }
 
+/* SETSLOT NODE times out while the voters cannot confirm the new owner. The hand-over goes on.
+ */
+static void
+test_a_hand_over_outlasts_its_command(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.node_timeout_ns = 5 * SECOND;
+    box = box_new(5, 0, &settings);
+    box_boot_all(box);
+    box_run(box, 5 * SECOND);
+    for (size_t i = OTHER; i < box->count; i++) {
+        box_cut(box, TARGET, i, true);
+    }
+
+    T_TRUE(say(box, TARGET, "CLUSTER SETSLOT 0 NODE %s TIMEOUT 150", id_of(box, TARGET))[0] ==
+           '-');
+    box_heal(box);
+    box_run(box, 5 * SECOND);
+
+    T_EQ(box_owner(box, 0), TARGET);
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_an_owner_that_answers_keeps_its_slot),
     TEST(test_a_verdict_from_before_a_heal_takes_no_slot),
     TEST(test_an_inheritance_beats_a_gift_behind_a_cut),
     TEST(test_a_slot_does_not_go_to_and_fro),
+    TEST(test_a_hand_over_outlasts_its_command),
 };
 
 T_MAIN("claims without keys", tests)

@@ -321,7 +321,8 @@ look_after_waits(OrrNode *node, OrrEffects *out)
         } else if (node->now.mono_ns >= wait.until) {
             OrrOpenSlot *open = orr_open_find(node->moves, wait.slot);
 
-            if (open != NULL && open->state == ORR_OPEN_TAKING) {
+            if (open != NULL && open->state == ORR_OPEN_TAKING &&
+                !orr_given_is_pending(node, open)) {
                 (void)orr_open_set(node, wait.slot, ORR_OPEN_IMPORTING, &open->peer, 0, out);
             }
             answer_wait(node, i, "ERR the owner of the slot does not answer; try again");
