@@ -1,5 +1,6 @@
 #include "node/moves/dump.h"
 
+#include "base/moment.h"
 #include "data/rdb.h"
 
 #define FIELDS_AT_ONCE 64u
@@ -87,9 +88,8 @@ add_field(const OrrValue *field, void *context)
         append_to_body(dump, field->value);
     }
     if (dump->type == ORR_RDB_HASH_EXPIRING) {
-        orr_rdb_put_expiry(dump->fields, field->field_expire_ms == ORR_EXPIRE_NEVER
-                                             ? 0
-                                             : field->field_expire_ms + dump->wall_ahead_ms);
+        orr_rdb_put_expiry(dump->fields,
+                           orr_expiry_shift(field->field_expire_ms, dump->wall_ahead_ms));
     }
     return field->blob == NULL || body_size(dump) <= ORR_DUMP_SIZE_MAX;
 }
