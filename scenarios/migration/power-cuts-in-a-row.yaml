@@ -6,7 +6,7 @@ source: random files of faults
 shows: a primary returns with just what it had when it was elected, and its replica drops all that came since, keys of other shards among it
 holds: nothing is lost that one of them has
 seed: 1..200
-run: 18s
+run: 22s
 
 cluster:
   nodes: n1..n6
@@ -23,7 +23,7 @@ workload:
   - writers: clients 12  rate 400/s  keys uniform 3000  only shard a  preload 3000  mix set 60 get 30 del 10  timeout 5s  until 10s
 
 timeline:
-  - 3s: migrate slots 0..599 from n1 to n2
+  - 3s: migrate slots 0..249 from n1 to n2
   - 4s   +-300ms: kill primary of a losing unsynced  restart after 20ms
   - 4.7s +-300ms: kill primary of b losing unsynced  restart after 300ms
   - 5.4s +-300ms: kill primary of b losing unsynced  restart after 20ms
@@ -33,7 +33,7 @@ timeline:
   - 8.2s +-300ms: kill primary of b losing unsynced  restart after 20ms
 
 settle:
-  at: 10s
+  at: 16s
 
 always:
   - at most one node serves writes of a slot

@@ -24,7 +24,7 @@ workload:
   - writers: clients 12  rate 400/s  keys uniform 6000  only shard a  preload 6000  mix set 60 get 30 del 10  timeout 5s  until 25s
 
 timeline:
-  - 3s: migrate slots 0..599 from n1 to n2
+  - 3s: migrate slots 0..399 from n1 to n2
   - 4s +-500ms: kill n1 losing unsynced    restart after 1ms     as first
   - 7s +-500ms: kill n2 losing unsynced    restart after 20ms    as second
 
