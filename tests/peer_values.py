@@ -1,9 +1,12 @@
 """Values of every data type for the tests on real servers, and a way to read them that is the same on all servers."""
+import functools
+
 from live_cluster import Refused
 
 LATER_MS = 4102444800000  # the year 2100
 
 
+@functools.lru_cache(maxsize=None)
 def makers(kind, size):
     """Returns, for each sort of value that the server has, the commands that build one. K stands for its key."""
     numbers = range(1, size + 1)

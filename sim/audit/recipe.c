@@ -157,7 +157,8 @@ build_hash(Session *self, const SimAnswer *pairs)
         }
         times = ask(self, "HPTTL %b FIELDS %n %v", names);
         if (strstr(sim_answer_string(times), "unknown command") != NULL) {
-            g_clear_pointer(&self->error, sim_answer_free); /* Fields never expire there. */
+            sim_answer_free(self->error);
+            self->error = NULL; /* Fields never expire there. */
             return;
         }
         for (size_t i = 0; i < times->count; i++) {
