@@ -200,6 +200,7 @@ box_tests = [
   'forget',
   'leave',
   'lww_node',
+  'lww_cache',
   'lww_change',
   'lww_clocks',
   'lww_map',

@@ -289,6 +289,7 @@ test_flushall_of_evicted_keys(void)
         T_STR_EQ(say(box, 1, "EXISTS h;EXISTS n;EXISTS s"), "0 0 0");
         if (cut) {
             isolate(box, 1);
+            box_run(box, 3 * SECOND); /* until then, writes wait for their evicted keys */
         }
         (void)box_command(box, 0, "SET k0 unseen");
         T_STR_EQ(say(box, 1, "FLUSHALL;HSET h g w;INCR n;SET s new"), "OK 1 1 OK");

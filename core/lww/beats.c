@@ -11,6 +11,16 @@ enum {
     BEAT_SETTLED = 1 << 1,
     BEAT_REPEAT = 1 << 2, /* the sender has ignored operations of the receiver */
     BEAT_LIVES = 1 << 3,  /* it follows life.c; stable_ms and parted_ms follow the vectors */
+    BEAT_CACHE = 1 << 4,
+    BEAT_FULL = 1 << 5,
+    BEAT_EVICTED = 1 << 6,
+    BEAT_HURRY = 1 << 7, /* it asks for a heartbeat soon */
+};
+
+/* These flags follow the stored vectors, where 0.2.0 stops reading. */
+enum {
+    STORED_EVICTED = 1 << 0,
+    STORED_AMONG_OTHERS = 1 << 1,
 };
 
 /* A heartbeat. Four vectors follow: seen, stable, floor, folded. */
@@ -30,6 +40,18 @@ typedef struct Beat {
 
 /* On disk */
 
+static uint64_t
+stored_flags(const OrrLww *self)
+{
+    bool among_others = self->peers->len == 0 && self->cache.among_others;
+
+    for (guint i = 0; i < self->peers->len; i++) {
+        among_others |= !lww_peer_at(self, i)->is_cache;
+    }
+    return (uint64_t)((self->cache.evicted ? STORED_EVICTED : 0) |
+                      (among_others ? STORED_AMONG_OTHERS : 0));
+}
+
 void
 orr_lww_store_marks(OrrLww *self)
 {
@@ -42,6 +64,7 @@ orr_lww_store_marks(OrrLww *self)
     orr_put_number(bytes, self->firm);
     orr_put_marks(bytes, self->seen);
     orr_put_marks(bytes, self->floor);
+    orr_put_number(bytes, stored_flags(self));
     if (!orr_bytes_equal(orr_lww_bytes(bytes), orr_lww_bytes(self->stored_marks))) {
         g_byte_array_set_size(self->stored_marks, 0);
         orr_put_raw(self->stored_marks, orr_lww_bytes(bytes));
@@ -53,6 +76,7 @@ bool
 orr_lww_load_marks(OrrLww *self, OrrBytes marks)
 {
     OrrLwwReader reader = {.rest = marks};
+    uint64_t flags;
 
     if (orr_get_number(&reader) != MARKS_FORMAT) {
         return marks.size == 0;
@@ -62,6 +86,10 @@ orr_lww_load_marks(OrrLww *self, OrrBytes marks)
     self->firm = orr_get_number(&reader);
     orr_get_marks(&reader, self->seen);
     orr_get_marks(&reader, self->floor);
+    self->cache.has_old_marks = reader.rest.size == 0;
+    flags = self->cache.has_old_marks ? STORED_AMONG_OTHERS : orr_get_number(&reader);
+    self->cache.evicted = (flags & STORED_EVICTED) != 0;
+    self->cache.among_others = (flags & STORED_AMONG_OTHERS) != 0;
     return !reader.failed;
 }
 
@@ -93,6 +121,9 @@ orr_lww_is_waited_for(const OrrLww *self, const Peer *peer)
 {
     guint present = 1;
 
+    if (peer->is_cache && silent_ns(self, peer) >= SILENT_NS && orr_lww_is_pressed(self)) {
+        return false;
+    }
     if (is_present(self, peer)) {
         return true;
     }
@@ -192,15 +223,25 @@ settle(OrrLww *self)
 
 /* Sending */
 
+static int
+cache_flags(const OrrLww *self)
+{
+    return (self->cache.is_one ? BEAT_CACHE : 0) |
+           (self->cache.is_one && self->full ? BEAT_FULL : 0) |
+           (self->cache.evicted ? BEAT_EVICTED : 0) |
+           (self->cache.hurry_beats > 0 ? BEAT_HURRY : 0);
+}
+
 static void
 send_beat(OrrLww *self, Peer *peer)
 {
     GByteArray *bytes = self->message;
 
     orr_lww_begin_message(self, MESSAGE_BEAT);
-    orr_put_number(bytes, (uint64_t)(BEAT_LIVES | (peer->refusing ? BEAT_REFUSING : 0) |
-                                     (self->settled ? BEAT_SETTLED : 0) |
-                                     (peer->ignored ? BEAT_REPEAT : 0)));
+    orr_put_number(
+        bytes,
+        (uint64_t)(BEAT_LIVES | cache_flags(self) | (peer->refusing ? BEAT_REFUSING : 0) |
+                   (self->settled ? BEAT_SETTLED : 0) | (peer->ignored ? BEAT_REPEAT : 0)));
     orr_put_number(bytes, peer->incarnation);
     orr_put_number(bytes, (uint64_t)CLAMP(self->now.wall_ms, 0, MARK_WALL_MAX_MS));
     orr_put_number(bytes, (uint64_t)(self->now.mono_ns - self->born_at));
@@ -224,7 +265,8 @@ send_beat(OrrLww *self, Peer *peer)
 void
 orr_lww_beat(OrrLww *self)
 {
-    self->beat_at = self->now.mono_ns + BEAT_NS;
+    self->cache.hurry_beats -= self->cache.hurry_beats > 0;
+    self->beat_at = self->now.mono_ns + (self->cache.hurry_beats > 0 ? HURRY_NS : BEAT_NS);
     if (self->now.mono_ns - self->born_at >= YOUNG_NS) {
         advance(self);
         if (!self->settled) {
@@ -281,6 +323,22 @@ meet_anew(OrrLww *self, Peer *peer, uint64_t incarnation)
     orr_marks_meet(peer->confirmed, self->read[0]);
     if (orr_id_equal(&self->compare.sync.peer, &peer->id)) {
         orr_lww_give_up(self);
+    }
+}
+
+static void
+take_state(OrrLww *self, Peer *peer, const Beat *beat)
+{
+    peer->start = beat->start;
+    peer->is_old = (beat->flags & BEAT_LIVES) == 0;
+    peer->stable_ms = beat->stable_ms;
+    peer->parted_ms = beat->parted_ms;
+    peer->settled = (beat->flags & BEAT_SETTLED) != 0;
+    peer->is_cache = (beat->flags & BEAT_CACHE) != 0;
+    peer->is_full = (beat->flags & BEAT_FULL) != 0;
+    peer->has_evicted = (beat->flags & BEAT_EVICTED) != 0;
+    if ((beat->flags & BEAT_HURRY) != 0) {
+        self->beat_at = MIN(self->beat_at, self->now.mono_ns + HURRY_NS / 2);
     }
 }
 
@@ -354,11 +412,7 @@ orr_lww_on_beat(OrrLww *self, Peer *peer, uint64_t incarnation, OrrLwwReader *re
     }
     peer->heard_at = peer->beat_at = self->now.mono_ns;
     peer->its_time = beat.time;
-    peer->start = beat.start;
-    peer->is_old = (beat.flags & BEAT_LIVES) == 0;
-    peer->stable_ms = beat.stable_ms;
-    peer->parted_ms = beat.parted_ms;
-    peer->settled = (beat.flags & BEAT_SETTLED) != 0;
+    take_state(self, peer, &beat);
     peer->knows_us = beat.your_incarnation == self->clock.last.incarnation;
     take_vectors(self, peer, &beat);
     orr_lww_raise_firm(self, beat.firm);
@@ -372,6 +426,7 @@ orr_lww_on_beat(OrrLww *self, Peer *peer, uint64_t incarnation, OrrLwwReader *re
         orr_lww_give_up(self); /* the reply would have come before this heartbeat */
     }
     if (returns) {
+        peer->asked |= self->cache.evicted; /* it may have the rest of keys written meanwhile */
         self->beat_at = self->now.mono_ns;
     }
     orr_lww_acknowledge(self, peer,

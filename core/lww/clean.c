@@ -1,4 +1,4 @@
-/* Dropping items: deletes that every member has, and evicted keys. */
+/* Dropping the deletes and expired values that every member has. */
 #include "lww/member.h"
 
 #include <orrery/slots.h>
@@ -8,14 +8,12 @@
 #define SWEEP_ROUND_NS ORR_NS_PER_S        /* between two rounds */
 #define NAIVE_KEEP_MS 2000
 
-static void
-drop(OrrLww *self, const Item *item, void *context)
+void
+orr_lww_drop(OrrLww *self, const Item *item, void *context)
 {
     (void)context;
     (void)orr_lww_put(self, item, &(OrrVersioned){0}, ORR_LWW_DROPPED);
 }
-
-/* Deletes */
 
 /* Values that expired before this time have expired on every member, and no longer expiry is
  * under way. A member that is absent here may still reach another one. */
@@ -32,14 +30,15 @@ expired_everywhere_ms(const OrrLww *self)
     return stable_ms - self->clock.ahead_max_ms;
 }
 
-/* True if an absent member may have some of the value. New keys do not add to these. */
+/* True if an absent member may have some of the value. New keys do not add to these. A full
+ * cache needs the room. */
 static bool
 is_known_to_absent(const OrrLww *self, const OrrVersioned *value)
 {
     Mark first = UINT64_MAX;
     int64_t parted_ms = self->parted_ms;
 
-    if (!self->some_absent) {
+    if (!self->some_absent || orr_lww_is_pressed(self)) {
         return false;
     }
     if (value->write.kind == ORR_WRITE_STRING) {
@@ -151,7 +150,7 @@ sweep_item(OrrLww *self, const Item *item, void *context)
             (void)orr_lww_read_current(self, &item->name);
         }
     } else if (may_go(self, value)) {
-        drop(self, item, context);
+        orr_lww_drop(self, item, context);
     } else {
         self->sweep.oldest_ms =
             self->sweep.deletes == 0 ? since_ms : MIN(self->sweep.oldest_ms, since_ms);
@@ -184,50 +183,4 @@ orr_lww_sweep(OrrLww *self)
         self->sweep.cursor = orr_keyspace_cursor(0, ORR_SLOT_COUNT - 1);
         self->sweep_at = self->now.mono_ns + SWEEP_ROUND_NS;
     }
-}
-
-/* Eviction */
-
-static bool
-peer_has(const OrrLww *self, const Peer *peer, const OrrStamp *stamp)
-{
-    if (orr_lww_same_origin(stamp, &self->clock.last)) {
-        return peer->acked >= orr_mark_of(stamp);
-    }
-    return orr_id_equal(&stamp->node, &peer->id) || orr_marks_have(self->floor, stamp) ||
-           orr_marks_have(peer->seen, stamp);
-}
-
-static void
-check_shared(OrrLww *self, const Item *item, void *shared)
-{
-    for (guint i = 0; i < self->peers->len; i++) {
-        const Peer *peer = lww_peer_at(self, i);
-
-        for (size_t part = 0; part < lww_part_count(&item->value); part++) {
-            *(bool *)shared &= peer_has(self, peer, lww_part(&item->value, part)) ||
-                               !orr_lww_is_waited_for(self, peer);
-        }
-    }
-}
-
-OrrStatus
-orr_lww_evict(OrrLww *lww, OrrBytes key)
-{
-    g_autoptr(GByteArray) names = g_byte_array_new();
-    bool shared = true;
-
-    orr_lww_walk_key(lww, key, orr_lww_list_valued, names);
-    orr_lww_each(lww, names, check_shared, &shared);
-    if (!shared) {
-        return ORR_AGAIN;
-    }
-    orr_lww_each(lww, names, drop, NULL);
-    return ORR_OK;
-}
-
-void
-orr_lww_set_full(OrrLww *lww, bool full)
-{
-    lww->full = full;
 }

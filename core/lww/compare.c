@@ -60,6 +60,7 @@ begin(OrrLww *self, Peer *peer, OrrLwwCause cause)
     compare->began_at = self->now.mono_ns;
     compare->at = 0;
     compare->continues = false;
+    compare->refills = !self->full;
     peer->asked = false;
     peer->looked_for = peer->difference;
     ask(self, peer, orr_reconcile_start(self->reconcile));
@@ -179,6 +180,7 @@ finish(OrrLww *self, Peer *peer)
     orr_marks_join(self->floor, self->compare.their_floor);
     self->beat_at = self->now.mono_ns;
     self->view.comparisons++;
+    orr_lww_note_refill(self, peer);
     end(self, peer, true);
 }
 

@@ -134,6 +134,21 @@ orr_lww_export_field(OrrLww *lww, OrrBytes key, OrrBytes field)
     return orr_lww_offer(lww, NULL) ? orr_lww_bytes(lww->result) : ORR_BYTES_EMPTY;
 }
 
+bool
+orr_lww_export_has_fields(OrrLww *lww, OrrBytes items)
+{
+    OrrLwwReader reader = {.rest = items};
+
+    orr_get_marks(&reader, lww->read[0]);
+    while (reader.rest.size > 0 && !reader.failed) {
+        if (orr_get_name(&reader).is_field) {
+            return true;
+        }
+        (void)orr_get_versioned(&reader, lww->shares.received);
+    }
+    return false;
+}
+
 OrrStatus
 orr_lww_absorb(OrrLww *lww, OrrNow now, const OrrId *from, OrrBytes items)
 {

@@ -23,6 +23,7 @@ peer_new(const OrrLww *self, const OrrId *id)
         .lacks_at = ORR_NEVER,
         .offered = self->recovered,
         .asked = self->imported, /* no vector tells whether two imports are equal */
+        .is_cache = !self->cache.among_others,
         .wanted = g_byte_array_new(),
         .cursor.done = true,
     };
@@ -67,9 +68,9 @@ make_buffers(OrrLww *self)
                        &self->read[1],
                        &self->read[2],
                        &self->read[3]};
-    GArray **shares[] = {&self->shares.item,     &self->shares.head, &self->shares.walked,
-                         &self->shares.received, &self->shares.ours, &self->shares.theirs,
-                         &self->shares.rest};
+    GArray **shares[] = {&self->shares.item,     &self->shares.head,   &self->shares.walked,
+                         &self->shares.received, &self->shares.ours,   &self->shares.theirs,
+                         &self->shares.rest,     &self->shares.evicted};
     GByteArray **bytes[] = {&self->stored_marks, &self->backlog.bytes, &self->key,
                             &self->blob,         &self->input,         &self->message,
                             &self->result};

@@ -10,7 +10,8 @@
  *   beats.c     heartbeats: which operations each member has
  *   compare.c   asking for a comparison, and fetching what differs
  *   answers.c   answering that
- *   clean.c     deletes that every member has; eviction
+ *   clean.c     deletes that every member has
+ *   evict.c     eviction
  *   skew.c      the clocks of the others; new stamps
  *   exchange.c  tokens; export of single keys
  *
@@ -26,14 +27,16 @@
 #define ORR_LWW_MEMBER_H
 
 #include "lww/codec.h"
+#include "lww/host.h"
 #include "lww/versioned.h"
 
 #include <orrery/plant.h>
 #include <orrery/reconcile.h>
 
-#define BEAT_NS ORR_NS_PER_S         /* between two heartbeats */
-#define SILENT_NS (3 * ORR_NS_PER_S) /* after this silence a peer gets only heartbeats */
-#define WANTED_MAX 512u              /* items in one request */
+#define BEAT_NS ORR_NS_PER_S          /* between two heartbeats */
+#define HURRY_NS (25 * ORR_NS_PER_MS) /* the same while a member lacks room */
+#define SILENT_NS (3 * ORR_NS_PER_S)  /* after this silence a peer gets only heartbeats */
+#define WANTED_MAX 512u               /* items in one request */
 /* The same if they are of one slot: the peer reads all of a slot for each request. */
 #define WANTED_OF_SLOT_MAX 32768u
 #define LIVE_HINTS 64u
@@ -76,6 +79,9 @@ typedef struct Peer {
     bool is_old;       /* it runs 0.2.0 */
     int64_t stable_ms; /* as in OrrLww */
     int64_t parted_ms;
+    bool is_cache;
+    bool is_full; /* and a cache */
+    bool has_evicted;
     /* An earlier `seen` of it waits in `pending` until this member has all of it, too. */
     Marks *pending;
     OrrTime pending_at; /* ORR_NEVER: none waits */
@@ -100,6 +106,7 @@ typedef struct Peer {
 
     /* comparisons */
     bool asked;               /* orr_lww_compare_now() */
+    bool refilled;            /* one has fetched all that this member had evicted */
     OrrTime retry_at;         /* after one that was given up */
     uint64_t request;         /* the number of its last request */
     GByteArray *wanted;       /* names of the items that are yet to be sent for it */
@@ -143,6 +150,7 @@ typedef struct Compare {
     Marks *their_floor;
     size_t at;        /* COMPARE_FETCHING: the next difference; COMPARE_ALL: the next slot */
     bool continues;   /* the peer has more for the last request */
+    bool refills;     /* the member has had room since the beginning */
     GArray *received; /* of uint64_t: hashes of the items that a rebuild has fetched */
     GArray *history;  /* of OrrLwwSync */
 } Compare;
@@ -192,6 +200,15 @@ struct OrrLww {
         uint64_t position;  /* of `start` */
     } backlog;
 
+    struct {
+        bool is_one;        /* the host has an eviction policy */
+        bool among_others;  /* before this start, some peer was no cache */
+        bool has_old_marks; /* those of 0.2.0 do not tell whether it has evicted */
+        bool evicted;
+        unsigned hurry_beats;
+        OrrLwwPartFunc on_part;
+    } cache;
+
     Compare compare;
     struct {
         OrrKeyspaceCursor cursor;
@@ -215,6 +232,7 @@ struct OrrLww {
         GArray *ours;
         GArray *theirs;
         GArray *rest;
+        GArray *evicted;
     } shares;
     Marks *read[4];
     GByteArray *key;   /* in the store */
@@ -404,6 +422,8 @@ void orr_lww_remove(OrrLww *self, const Item *item, void *context);
  * the item keeps its write and its expiry. */
 void orr_lww_keep_only(OrrLww *self, const Item *item, const OrrVersioned *rest,
                        int64_t expire_ms);
+/* An operation that stores `value`, which differs only in the increments that are replaced. */
+void orr_lww_pass_on(OrrLww *self, const Item *item, const OrrVersioned *value);
 /* The mark of the first operation of a share, or an earlier one. */
 Mark orr_lww_start_of(const OrrCounterShare *share);
 
@@ -448,7 +468,8 @@ void orr_lww_send_acks(OrrLww *self);
 void orr_lww_store_marks(OrrLww *self);
 /* Reads them back; the clock gets the incarnation that stored them. False: malformed. */
 bool orr_lww_load_marks(OrrLww *self, OrrBytes marks);
-/* False for a peer that has been silent for too long, if enough others are present. */
+/* False for a peer that has been silent for too long, if enough others are present; and for a
+ * silent cache while orr_lww_is_pressed(). */
 bool orr_lww_is_waited_for(const OrrLww *self, const Peer *peer);
 /* True if this member has all that `marks` has of the node's earlier incarnations. */
 bool orr_lww_has_earlier(const OrrLww *self, const Marks *marks, const OrrId *node,
@@ -477,8 +498,23 @@ bool orr_lww_has_hash(const uint64_t *hashes, size_t count, uint64_t hash);
 
 /* clean.c */
 
+/* An ItemFunc that forgets an item on this member. */
+void orr_lww_drop(OrrLww *self, const Item *item, void *context);
 /* Drops deletes that every member has, and counts the others. */
 void orr_lww_sweep(OrrLww *self);
+
+/* evict.c */
+
+/* True if this member, or one in reach, is a full cache. */
+bool orr_lww_is_pressed(const OrrLww *self);
+/* A comparison with the peer has finished. */
+void orr_lww_note_refill(OrrLww *self, Peer *peer);
+/* `won` has the winning write of a merge. Replaces the increments in `result` that its writer
+ * may have evicted. Returns false if there are none. */
+bool orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, OrrVersioned *result);
+/* For the delete of a key whose writer may have evicted its fields, the mark up to which they
+ * go. Otherwise 0. */
+Mark orr_lww_clears_evicted(const OrrLww *self, const OrrWrite *write);
 
 /* skew.c */
 

@@ -266,10 +266,66 @@ is_ignored(OrrLww *self, const Item *item, const OrrVersioned *news, const Sourc
         return true;
     }
     if (self->full && !source->wanted && item->digest == 0 &&
-        orr_lww_is_within(self->seen, news)) {
+        orr_lww_is_within(self->seen, news) && !orr_lww_has_live_field(self, &item->name, -1)) {
         return true; /* evicted */
     }
     return is_outlived(self, &item->name, news, &item->value);
+}
+
+/* The corrections that a merge needs, as operations of this member. */
+typedef struct Sequel {
+    bool replaced; /* increments that the winner had evicted */
+    Mark cleared;  /* fields up to this mark, likewise */
+    int64_t lost_expire_ms;
+    bool valued; /* the item has got a value */
+} Sequel;
+
+static void
+follow_merge(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
+{
+    if (sequel->replaced) {
+        Item item = orr_lww_read(self, name);
+
+        orr_lww_pass_on(self, &item, &item.value);
+    }
+    if (sequel->cleared != 0) {
+        orr_lww_end_fields(self, name, sequel->cleared, sequel->cleared);
+    }
+    if (sequel->lost_expire_ms != 0) {
+        orr_lww_restore_expiry(self, name, sequel->lost_expire_ms);
+    }
+    if (sequel->valued) {
+        settle_type(self, name);
+    }
+}
+
+static OrrStatus
+merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const OrrVersioned *news,
+             const Source *source)
+{
+    const OrrLwwName *name = &item->name;
+    int order = orr_stamp_compare(&news->write.stamp, &ours->write.stamp);
+    Sequel sequel = {.cleared = order > 0 ? orr_lww_clears_evicted(self, &news->write) : 0};
+    OrrVersioned result;
+
+    if (orr_merge(self->merger, ours, news, &result) != ORR_OK) {
+        return ORR_MALFORMED;
+    }
+    sequel.replaced =
+        order != 0 && orr_lww_replace_evicted(self, order > 0 ? news : ours, &result);
+    list_conflicts(self, name, &result);
+    orr_lww_note_shown(self, news);
+    sequel.valued = lww_has_value(&result) && !lww_has_value(&item->value);
+    if (lww_is_deleted(&result) && !lww_is_expired(&item->value, self->now.wall_ms)) {
+        sequel.lost_expire_ms = orr_versioned_expire_ms(&item->value);
+    }
+    if (sequel.valued && name->is_field && self->cache.evicted && self->cache.on_part != NULL &&
+        source->peer != NULL && !orr_lww_has_live_field(self, name, -1)) {
+        self->cache.on_part(self->config.sink.context, &source->peer->id, name->key);
+    }
+    (void)orr_lww_put(self, item, &result, ORR_LWW_MERGED);
+    follow_merge(self, name, &sequel);
+    return ORR_OK;
 }
 
 static OrrStatus
@@ -279,9 +335,6 @@ merge_item(OrrLww *self, const OrrLwwName *name, const OrrVersioned *received,
     Item item = orr_lww_read(self, name);
     OrrVersioned news = *received;
     OrrVersioned ours;
-    OrrVersioned result;
-    int64_t lost_expire_ms = 0;
-    bool valued;
 
     if (source->outdated) {
         news = orr_lww_without_dropped(received, &item.value, self->seen, self->shares.theirs);
@@ -301,23 +354,7 @@ merge_item(OrrLww *self, const OrrLwwName *name, const OrrVersioned *received,
     if (item.digest != 0 && is_outlived(self, name, &ours, &news)) {
         ours = (OrrVersioned){0};
     }
-    if (orr_merge(self->merger, &ours, &news, &result) != ORR_OK) {
-        return ORR_MALFORMED;
-    }
-    list_conflicts(self, name, &result);
-    orr_lww_note_shown(self, &news);
-    valued = lww_has_value(&result) && !lww_has_value(&item.value);
-    if (lww_is_deleted(&result) && !lww_is_expired(&item.value, self->now.wall_ms)) {
-        lost_expire_ms = orr_versioned_expire_ms(&item.value);
-    }
-    (void)orr_lww_put(self, &item, &result, ORR_LWW_MERGED);
-    if (lost_expire_ms != 0) {
-        orr_lww_restore_expiry(self, name, lost_expire_ms);
-    }
-    if (valued) {
-        settle_type(self, name);
-    }
-    return ORR_OK;
+    return merge_values(self, &item, &ours, &news, source);
 }
 
 OrrStatus

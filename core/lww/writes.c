@@ -69,19 +69,28 @@ orr_lww_remove(OrrLww *self, const Item *item, void *context)
            &value);
 }
 
+/* The note only carries the stamp of the operation. */
+void
+orr_lww_pass_on(OrrLww *self, const Item *item, const OrrVersioned *value)
+{
+    OrrStamp stamp = next_stamp(self);
+    OrrVersioned noted = orr_lww_with_note(self, value, &stamp, NOTE_TIMELY, 0);
+
+    commit(self, ORR_OK, &stamp, item, &noted);
+}
+
 void
 orr_lww_keep_only(OrrLww *self, const Item *item, const OrrVersioned *rest, int64_t expire_ms)
 {
-    OrrStamp stamp = next_stamp(self);
     OrrVersioned value = {0};
     OrrStatus status;
+    OrrStamp stamp;
 
     if (rest->write.kind == ORR_WRITE_STRING) {
-        /* The note only carries the stamp of the operation. */
-        value = orr_lww_with_note(self, rest, &stamp, NOTE_TIMELY, 0);
-        commit(self, ORR_OK, &stamp, item, &value);
+        orr_lww_pass_on(self, item, rest);
         return;
     }
+    stamp = next_stamp(self);
     status = orr_merge_remove(self->merger, &item->value, &stamp, &value);
     value.write.expire_ms = expire_ms;
     if (status == ORR_OK) { /* this copies the shares, whose buffer show.c uses, too */

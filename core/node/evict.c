@@ -65,9 +65,7 @@ forget_one(OrrNode *node)
     OrrValue victim;
 
     for (unsigned i = 0; i < TRIES_MAX && find_victim(node, &victim); i++) {
-        if (orr_node_lww_evict(node, &victim.key)) {
-            orr_notify_add(node, 'e', "evicted", victim.key);
-            node->statistics.evicted_keys++;
+        if (orr_node_lww_evict(node, victim.key)) {
             return true;
         }
     }
@@ -112,7 +110,11 @@ bool
 orr_node_make_room(OrrNode *node)
 {
     size_t much = node->config.settings.maxmemory / MUCH_DIVISOR;
+    bool has_room;
 
+    if (node->lww.machine != NULL && orr_node_lww_take_room(node, &has_room)) {
+        return has_room;
+    }
     if (excess(node) == 0) {
         return true;
     }

@@ -4,8 +4,9 @@
 
 #include "lww/writers.h"
 #include "node/clients/pipeline.h"
+#include "node/clients/transaction.h"
 #include "node/commands/command_util.h"
-#include "node/lww/lww_node.h"
+#include "node/lww/inside.h"
 
 static bool
 is_named(const OrrCommandContext *context, const char *name)
@@ -79,17 +80,41 @@ refusal_of(const OrrNode *node, const OrrCommandContext *context)
     return NULL;
 }
 
+/* The wait for room does not shorten a later wait for keys. */
+static bool
+waits_for_room(OrrNode *node, OrrClient *client)
+{
+    OrrTime until = orr_lww_cache_make_room(node);
+    bool waits;
+
+    if (until == 0) {
+        return false;
+    }
+    client->park_until = until;
+    waits = orr_client_park(node, client);
+    client->park_until = 0;
+    return waits;
+}
+
 bool
 orr_client_lww_admits(OrrNode *node, const OrrCommandContext *context)
 {
     const char *refusal =
         (context->command->flags & ORR_COMMAND_WRITE) != 0 ? refusal_of(node, context) : NULL;
+    OrrClient *client = context->client;
+    bool needs_room =
+        node->config.settings.maxmemory > 0 &&
+        (orr_transaction_flags(client, context->command) & ORR_COMMAND_DENYOOM) != 0;
 
     if (refusal != NULL) {
         orr_reply_error(node->reply, refusal);
         return false;
     }
-    return orr_reads_admit(node, context);
+    if ((needs_room && waits_for_room(node, client)) || !orr_reads_admit(node, context)) {
+        return false;
+    }
+    node->lww.inside->cache.has_verdict = needs_room;
+    return true;
 }
 
 /* The command has checked its argument before it writes. */

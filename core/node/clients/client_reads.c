@@ -9,21 +9,25 @@
  *     LWW_VERSIONS   the same,                    body: (size u32, token), (size u32, versions)
  * ...
  *
+ * Evicted keys. A write asks the mates in the same way for the keys that are not here. It
+ * merges their answers just before it runs, so that no eviction comes in between.
+ *
  * Tokens. A client's token has one part for each shard, so that it needs only one:
  *
  *     SHARD-ERA-WRITES[.SHARD-ERA-WRITES ...]      all in hexadecimal
  */
 #include "node/clients/client_lww.h"
 
+#include "node/clients/transaction.h"
 #include "node/commands/command_util.h"
-#include "node/copies.h"
 #include "node/lww/inside.h"
 #include "node/moves/forward.h"
 #include "wire/bytes.h"
 
 #define BODY_SIZE_MAX (2u << 20)
-#define ONE_FIELD 1u  /* flag of LWW_READ: a field follows the key */
-#define ONLY_TOKEN 1u /* flag of LWW_VERSIONS */
+#define ONE_FIELD 1u                /* flag of LWW_READ: a field follows the key */
+#define ONLY_TOKEN 1u               /* flag of LWW_VERSIONS */
+#define REACH_NS (2 * ORR_NS_PER_S) /* two heartbeats of a mate */
 #define SHARD_DIGITS 16u
 #define ERA_DIGITS 8u
 #define HEAD_SIZE (SHARD_DIGITS + 1 + ERA_DIGITS + 1)
@@ -40,6 +44,9 @@ struct OrrReads {
     uint64_t round;      /* of the read that waits; 0: none does */
     GArray *answered;    /* of OrrId */
     GByteArray *missing; /* the tokens of those that sent no versions */
+    bool one_field;
+    GByteArray *asked;   /* the question of a write; NULL: a read waits */
+    GByteArray *fetched; /* the versions for that write */
 };
 
 static OrrReads *
@@ -56,10 +63,19 @@ reads_of(OrrClient *client)
     return client->reads;
 }
 
+static void
+end_round(OrrReads *reads)
+{
+    reads->round = 0;
+    g_clear_pointer(&reads->asked, g_byte_array_unref);
+    g_clear_pointer(&reads->fetched, g_byte_array_unref);
+}
+
 void
 orr_reads_free(OrrReads *reads)
 {
     if (reads != NULL) {
+        end_round(reads);
         g_byte_array_unref(reads->after);
         g_byte_array_unref(reads->seen);
         g_byte_array_unref(reads->missing);
@@ -249,32 +265,39 @@ take_sized(OrrReader *reader)
 }
 
 static void
-ask_mates(OrrNode *node, const OrrCommandContext *context, OrrReads *reads)
+ask_mates(OrrNode *node, OrrClient *client, OrrBytes body, bool one_field)
 {
     const GArray *mates = node->lww.inside->mates;
+    OrrReads *reads = client->reads;
+    OrrMove question = {.index = client->id, .flags = one_field ? ONE_FIELD : 0, .body = body};
+
+    end_round(reads);
+    reads->round = orr_rng_next(&node->context.rng) | 1; /* differs after a restart, too */
+    reads->one_field = one_field;
+    g_array_set_size(reads->answered, 0);
+    g_byte_array_set_size(reads->missing, 0);
+    question.epoch = reads->round;
+    for (guint i = 0; i < mates->len; i++) {
+        orr_node_lww_send(node, &g_array_index(mates, OrrLwwMate, i).id, ORR_MESSAGE_LWW_READ,
+                          question);
+    }
+}
+
+static void
+ask_for_read(OrrNode *node, const OrrCommandContext *context)
+{
     g_autofree size_t *words = g_new(size_t, context->arg_count);
     size_t count = orr_command_keys(context->command, context->args, context->arg_count, words,
                                     context->arg_count);
     g_autoptr(GByteArray) body = g_byte_array_new();
-    OrrMove question = {.index = orr_command_client(context)->id};
+    bool one_field = context->command->field > 0 && context->command->field_step == 0;
     bool fit = true;
 
     for (size_t i = 0; i < count && fit; i++) {
         fit = put_sized(body, context->args[words[i]]);
     }
-    if (fit && context->command->field > 0 && context->command->field_step == 0) {
-        question.flags = ONE_FIELD;
-        fit = put_sized(body, context->args[context->command->field]);
-    }
-    reads->round = orr_rng_next(&node->context.rng) | 1; /* differs after a restart, too */
-    g_array_set_size(reads->answered, 0);
-    g_byte_array_set_size(reads->missing, 0);
-    question.epoch = reads->round;
-    question.body = fit ? orr_array_bytes(body) : ORR_BYTES_EMPTY;
-    for (guint i = 0; i < mates->len; i++) {
-        orr_node_lww_send(node, &g_array_index(mates, OrrLwwMate, i).id, ORR_MESSAGE_LWW_READ,
-                          question);
-    }
+    fit = fit && (!one_field || put_sized(body, context->args[context->command->field]));
+    ask_mates(node, context->client, fit ? orr_array_bytes(body) : ORR_BYTES_EMPTY, one_field);
 }
 
 static void
@@ -316,6 +339,23 @@ has_answered(const OrrReads *reads, const OrrId *id)
     return false;
 }
 
+static bool
+absorb(OrrNode *node, const OrrReads *reads, const OrrId *from, OrrBytes all)
+{
+    OrrReader reader = {all, false};
+    bool merged = true;
+
+    node->lww.inside->cache.takes_whole = !reads->one_field;
+    while (!reader.failed && reader.rest.size > 0) {
+        OrrBytes versions = take_sized(&reader);
+
+        merged &= !reader.failed && orr_lww_absorb(node->lww.machine, orr_node_lww_now(node),
+                                                   from, versions) == ORR_OK;
+    }
+    node->lww.inside->cache.takes_whole = false;
+    return merged;
+}
+
 static void
 on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer)
 {
@@ -326,15 +366,18 @@ on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer)
     OrrBytes token = take_sized(&reader);
     bool merged = (answer->flags & ONLY_TOKEN) == 0;
 
+    if (answer->index == ORR_LWW_FOR_PART) {
+        orr_lww_cache_on_rest(node, answer->epoch, take_sized(&reader));
+        return;
+    }
     if (reads == NULL || reads->round == 0 || reads->round != answer->epoch || reader.failed ||
         has_answered(reads, &peer->id) || orr_lww_covers(machine, token) == ORR_MALFORMED) {
         return;
     }
-    while (merged && reader.rest.size > 0) {
-        OrrBytes versions = take_sized(&reader);
-
-        merged = !reader.failed &&
-                 orr_lww_absorb(machine, orr_node_lww_now(node), &peer->id, versions) == ORR_OK;
+    if (reads->asked != NULL) {
+        g_byte_array_append(reads->fetched, reader.rest.data, (guint)reader.rest.size);
+    } else {
+        merged = merged && absorb(node, reads, &peer->id, reader.rest);
     }
     join(machine, merged ? reads->seen : reads->missing, token);
     g_array_append_val(reads->answered, peer->id);
@@ -350,7 +393,9 @@ orr_reads_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *mes
     if (message->type == ORR_MESSAGE_LWW_READ) {
         on_question(node, peer, &message->move);
     } else {
+        orr_node_group_begin(node); /* a crash leaves no part of a hash */
         on_answer(node, peer, &message->move);
+        orr_node_group_end(node, node->out);
     }
 }
 
@@ -378,57 +423,198 @@ answers_needed(const OrrNode *node, const OrrCommandContext *context)
     return level == ORR_READ_ALL ? mates : (mates + 1) / 2;
 }
 
-/* A delete removes only the fields and increments that its member has. So a member that may
- * have evicted the key first fetches it from the mates in reach. */
+/* The keys of a command, or of a transaction, that eviction concerns. */
+typedef struct Evicted {
+    GByteArray *absent; /* the question for the keys that are written and not here; or NULL */
+    bool one_field;
+    bool needs_them; /* some command is no delete */
+    bool has_part;
+} Evicted;
+
+/* True if neither the effect nor the reply of a write depends on the old value. */
 static bool
-may_delete_evicted(const OrrNode *node, const OrrCommandContext *context)
+overwrites(const OrrCommand *command, const OrrBytes *args, size_t count)
 {
-    const OrrSettings *settings = &node->config.settings;
-    const char *name = context->command->name;
+    if (strcmp(command->name, "set") == 0) {
+        return count == 3 ||
+               (count == 5 && (orr_arg_is(args[3], "ex") || orr_arg_is(args[3], "px") ||
+                               orr_arg_is(args[3], "exat") || orr_arg_is(args[3], "pxat")));
+    }
+    return strcmp(command->name, "setex") == 0 || strcmp(command->name, "psetex") == 0 ||
+           strcmp(command->name, "mset") == 0;
+}
+
+static void
+add_absent(Evicted *evicted, OrrBytes name)
+{
+    if (evicted->absent == NULL) {
+        evicted->absent = g_byte_array_new();
+    }
+    (void)put_sized(evicted->absent, name);
+}
+
+static void
+check_keys(const OrrNode *node, const OrrCommand *command, const OrrBytes *args, size_t count,
+           Evicted *evicted)
+{
+    bool deletes = strcmp(command->name, "del") == 0 || strcmp(command->name, "unlink") == 0;
+    bool writes = (command->flags & ORR_COMMAND_WRITE) != 0;
+    g_autofree size_t *words = NULL;
     OrrValue value;
 
-    if (settings->maxmemory == 0 || settings->maxmemory_policy == ORR_EVICTION_NONE ||
-        (strcmp(name, "del") != 0 && strcmp(name, "unlink") != 0)) {
-        return false;
+    if (writes ? overwrites(command, args, count) : node->lww.inside->cache.due.length == 0) {
+        return;
     }
-    for (size_t i = 1; i < context->arg_count; i++) {
-        if (orr_keyspace_get(node->keyspace, orr_key_slot(context, context->args[i]),
-                             context->args[i], ORR_ANY_TIME, &value) != ORR_OK ||
-            value.type == ORR_KEY_HASH) {
+    words = g_new(size_t, count);
+    for (size_t i = orr_command_keys(command, args, count, words, count); i-- > 0;) {
+        OrrBytes key = args[words[i]];
+
+        evicted->has_part |= !deletes && orr_lww_cache_is_part(node, key);
+        if (writes && orr_keyspace_get(node->keyspace, orr_slot_of_key(key), key, ORR_ANY_TIME,
+                                       &value) != ORR_OK) {
+            add_absent(evicted, key);
+            evicted->needs_them |= !deletes;
+        }
+    }
+}
+
+static void
+check_spread_fields(const OrrNode *node, const OrrCommandContext *context, Evicted *evicted)
+{
+    const OrrCommand *command = context->command;
+    size_t step = command->field_step > 0 ? (size_t)command->field_step : context->arg_count;
+    size_t first = command->field > 0 ? (size_t)command->field : 4;
+    OrrValue value;
+
+    while (command->field == ORR_FIELDS_NAMED && first < context->arg_count &&
+           !orr_arg_is(context->args[first - 2], "fields")) {
+        first++;
+    }
+    evicted->one_field = true;
+    for (size_t i = first; i < context->arg_count; i += step) {
+        if (orr_keyspace_get_field(node->keyspace, orr_slot_of_key(context->args[i]),
+                                   context->args[1], context->args[i], ORR_ANY_TIME,
+                                   &value) != ORR_OK) {
+            add_absent(evicted, context->args[1]);
+            add_absent(evicted, context->args[i]);
+        }
+    }
+}
+
+/* A transaction fetches its keys at EXEC, but spread fields when their commands are queued. */
+static Evicted
+find_evicted(const OrrNode *node, const OrrCommandContext *context)
+{
+    bool spread = node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD;
+    const OrrClient *client = context->client;
+    const OrrCommand *command = context->command;
+    Evicted evicted = {0};
+
+    if (!orr_lww_has_evicted(node->lww.machine) || orr_forward_is_guest(node, client)) {
+        return evicted;
+    }
+    if (spread && command->field != 0 && (command->flags & ORR_COMMAND_WRITE) != 0) {
+        check_spread_fields(node, context, &evicted);
+    } else if (!orr_transaction_is_open(client)) {
+        check_keys(node, command, context->args, context->arg_count, &evicted);
+    } else if (orr_transaction_is_exec(command)) {
+        for (guint i = 0; i < client->transaction->queue->len; i++) {
+            const OrrQueued *queued = g_ptr_array_index(client->transaction->queue, i);
+
+            if (!spread || queued->command->field == 0) {
+                check_keys(node, queued->command, queued->args, queued->arg_count, &evicted);
+            }
+        }
+    }
+    return evicted;
+}
+
+static bool
+expects_answer(const OrrNode *node, const OrrReads *reads)
+{
+    OrrLwwPeerView peer;
+
+    for (size_t i = 0; orr_lww_peer(node->lww.machine, i, &peer) == ORR_OK; i++) {
+        const OrrLwwMate *mate = orr_node_lww_mate(node, &peer.id);
+
+        if (peer.heard_ns != ORR_NEVER && node->now.mono_ns - peer.heard_ns <= REACH_NS &&
+            mate != NULL && (mate->flags & ORR_ERA_FILLING) == 0 &&
+            !has_answered(reads, &peer.id)) {
             return true;
         }
     }
     return false;
 }
 
+/* Returns true while the write should wait for answers. */
+static bool
+fetch_evicted(OrrNode *node, OrrClient *client, const Evicted *evicted)
+{
+    OrrBytes question = orr_array_bytes(evicted->absent);
+    OrrReads *reads = client->reads;
+
+    if (reads->asked == NULL || client->park_until == 0 ||
+        !orr_bytes_equal(question, orr_array_bytes(reads->asked))) {
+        ask_mates(node, client, question, evicted->one_field);
+        reads->asked = g_byte_array_ref(evicted->absent);
+        reads->fetched = g_byte_array_new();
+    }
+    return expects_answer(node, reads);
+}
+
+/* The reason why the command cannot run yet, or NULL. A read of one field that has asked the
+ * mates needs no more of its hash. */
+static const char *
+find_obstacle(OrrNode *node, const OrrCommandContext *context, guint needed, bool has_part)
+{
+    const OrrClient *client = context->client;
+    OrrReads *reads = client->reads;
+
+    if (needed > 0 && (reads->round == 0 || client->park_until == 0)) {
+        ask_for_read(node, context);
+    }
+    if (needed > 0 && (reads->answered->len < needed || !has_writes(node, reads->missing))) {
+        return "NOREPLICAS Too few members of the shard answered for this read level";
+    }
+    if (has_part && !(needed > 0 && reads->one_field)) {
+        return "TRYAGAIN This node has evicted the hash, and has only a part of it again";
+    }
+    return has_writes(node, reads->after)
+               ? NULL
+               : "TRYAGAIN This node does not have all writes of the token yet";
+}
+
 bool
 orr_reads_admit(OrrNode *node, const OrrCommandContext *context)
 {
     OrrClient *client = context->client;
-    bool optional = may_delete_evicted(node, context);
-    guint needed = optional ? orr_copies_good(node) : answers_needed(node, context);
-    const char *error = NULL;
-    bool waits;
+    Evicted evicted = find_evicted(node, context);
+    g_autoptr(GByteArray) absent = evicted.absent;
+    guint needed = answers_needed(node, context);
+    const char *error;
     OrrReads *reads;
 
-    if ((needed == 0 && client->reads == NULL) || orr_forward_is_guest(node, client) ||
-        (context->command->flags & (ORR_COMMAND_READONLY | ORR_COMMAND_WRITE)) == 0) {
+    if (absent == NULL && !evicted.has_part &&
+        ((needed == 0 && client->reads == NULL) || orr_forward_is_guest(node, client) ||
+         (context->command->flags & (ORR_COMMAND_READONLY | ORR_COMMAND_WRITE)) == 0)) {
         return true;
     }
     reads = present_reads(node, client);
-    if (needed > 0 && (reads->round == 0 || client->park_until == 0)) {
-        ask_mates(node, context, reads);
-    }
-    waits = needed > 0 && (reads->answered->len < needed || !has_writes(node, reads->missing));
-    if (waits && !optional) {
-        error = "NOREPLICAS Too few members of the shard answered for this read level";
-    } else if (!has_writes(node, reads->after)) {
-        error = "TRYAGAIN This node does not have all writes of the token yet";
-    }
-    if ((waits || error != NULL) && orr_client_park(node, client)) {
+    error = find_obstacle(node, context, needed, evicted.has_part);
+    if (((absent != NULL && fetch_evicted(node, client, &evicted)) || error != NULL) &&
+        orr_client_park(node, client)) {
         return false;
     }
-    reads->round = 0;
+    if (absent != NULL) {
+        orr_node_group_begin(node);
+        (void)absorb(node, reads, NULL, orr_array_bytes(reads->fetched));
+        orr_node_group_end(node, node->out);
+        if (evicted.needs_them && reads->missing->len > 0) {
+            error = "ERR this member has evicted the key, and cannot fetch more than 2 MiB: "
+                    "write it at another member, or delete it";
+        }
+    }
+    end_round(reads);
     if (error != NULL) {
         orr_reply_error(node->reply, error);
     }

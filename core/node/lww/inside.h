@@ -5,11 +5,13 @@
  *   prepare.c   converting the data in small steps, before that change
  *   storage.c   the data in either form, in memory and on disk
  *   writes.c    from the records of commands to operations of the machine
+ *   cache.c     eviction: waiting for room, and hashes of which only a part is here
  *   conflict_log.c  the list of conflicts on disk
  */
 #ifndef ORR_NODE_LWW_INSIDE_H
 #define ORR_NODE_LWW_INSIDE_H
 
+#include "lww/host.h"
 #include "node/lww/lww_node.h"
 
 /* A period in which a shard runs one kind of replication. Only its primary begins a new one. */
@@ -78,6 +80,14 @@ typedef struct OrrLwwInside {
         uint64_t traced; /* the same for traces */
         OrrTime trace_at; /* no trace before */
     } conflicts;
+    struct {
+        GHashTable *parts;  /* of cache.c, by a hash of the key; never walked; or NULL */
+        GQueue due;         /* the same parts, by time */
+        bool takes_whole;   /* the machine merges whole keys now */
+        OrrTime wait_until; /* commands wait for room until then; 0: there was room */
+        bool has_verdict;   /* for the command that is being admitted */
+        bool has_room;
+    } cache;
 } OrrLwwInside;
 
 static inline bool
@@ -135,6 +145,23 @@ const char *orr_prepare_obstacle(const OrrNode *node);
 /* Ends the copy. Returns a machine with all data of the keyspace, or NULL if there is none. */
 OrrLww *orr_prepare_take(OrrNode *node);
 void orr_prepare_drop(OrrNode *node);
+
+/* cache.c */
+/* In place of a client, in LWW_READ and LWW_VERSIONS. */
+#define ORR_LWW_FOR_PART UINT64_MAX
+
+/* Tells the machine the eviction policy, and whether the node is full. */
+void orr_lww_cache_update(OrrNode *node);
+void orr_lww_cache_clear(OrrNode *node);
+/* Makes room for a command. Returns until when it should wait for more, or 0. */
+OrrTime orr_lww_cache_make_room(OrrNode *node);
+/* An OrrLwwPartFunc for a node. */
+void orr_lww_cache_on_part(void *context, const OrrId *from, OrrBytes key);
+bool orr_lww_cache_is_part(const OrrNode *node, OrrBytes key);
+/* The answer for a part. `versions` is empty if the hash is too large. */
+void orr_lww_cache_on_rest(OrrNode *node, uint64_t hash, OrrBytes versions);
+/* Evicts the parts whose rest has not come. */
+void orr_lww_cache_time(OrrNode *node);
 
 /* conflict_log.c; only while node->lww.machine exists */
 uint64_t orr_conflict_log_next_id(const OrrNode *node);

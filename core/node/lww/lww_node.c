@@ -9,7 +9,6 @@
 
 #define STATUS_MAX_NS ORR_NS_PER_S         /* between two statuses */
 #define TRACE_EVERY_NS (60 * ORR_NS_PER_S) /* of new conflicts */
-#define FULL_EIGHTHS 7u /* of maxmemory: above it, evicted keys are not fetched again */
 
 OrrLww *
 orr_node_lww(const OrrNode *node)
@@ -54,6 +53,7 @@ orr_node_lww_free(OrrNode *node)
     if (self != NULL) {
         orr_lww_free(node->lww.machine);
         orr_prepare_drop(node);
+        orr_lww_cache_clear(node);
         g_array_unref(self->mates);
         g_byte_array_unref(self->flushed);
         g_byte_array_unref(self->needed);
@@ -159,6 +159,9 @@ orr_node_lww_start(OrrNode *node, bool prepared)
         return;
     }
     self->started = true;
+    orr_lww_cache_clear(node);
+    orr_lww_cache_update(node);
+    orr_lww_watch_parts(node->lww.machine, orr_lww_cache_on_part);
     self->source_at = now.mono_ns;
     self->members_seen = UINT64_MAX;
     orr_node_lww_update_mates(node);
@@ -291,7 +294,7 @@ orr_node_on_lww(OrrNode *node, const OrrMember *peer, const OrrMessage *message)
                              message->move.body) == ORR_MALFORMED;
         orr_node_group_end(node, node->out);
         if (node->now.mono_ns >= node->clients.paused_until) {
-            (void)orr_node_make_room(node); /* the timer alone evicts too slowly */
+            (void)orr_lww_cache_make_room(node); /* the timer alone evicts too slowly */
         }
         if (node->clients.parked > 0) {
             orr_node_unpark(node); /* their tokens may be covered now */
@@ -361,7 +364,6 @@ void
 orr_node_lww_time(OrrNode *node, OrrEffects *out)
 {
     OrrLww *machine = node->lww.machine;
-    size_t maxmemory = node->config.settings.maxmemory;
 
     if (repeats_status(node) && node->now.mono_ns >= node->lww.inside->status_at) {
         node->lww.inside->status_at =
@@ -371,10 +373,13 @@ orr_node_lww_time(OrrNode *node, OrrEffects *out)
     if (machine == NULL) {
         return;
     }
-    orr_lww_set_full(machine,
-                     maxmemory > 0 && orr_node_data_used(node) > maxmemory / 8 * FULL_EIGHTHS);
+    orr_lww_cache_time(node);
+    orr_lww_cache_update(node);
     if (node->now.mono_ns >= orr_lww_deadline(machine)) {
         orr_lww_step(machine, orr_node_lww_now(node));
+        if (node->clients.parked > 0) {
+            orr_node_unpark(node); /* there may be room now */
+        }
     }
     trace_conflicts(node, out);
 }

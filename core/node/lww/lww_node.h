@@ -85,9 +85,11 @@ bool orr_node_lww_fits(const OrrRecord *record);
 bool orr_node_lww_has_failed(const OrrNode *node);
 /* The error of the first write that failed since the last call, or NULL. */
 const char *orr_node_lww_take_failure(OrrNode *node);
-/* Forgets this node's copy of a key. False: other members still lack a write to it. `key`
- * then points to a copy, valid until the next write. */
-bool orr_node_lww_evict(OrrNode *node, OrrBytes *key);
+/* Forgets this node's copy of a key. False: other members still lack a write to it. */
+bool orr_node_lww_evict(OrrNode *node, OrrBytes key);
+/* True, once, if room was made for this command before it fetched its keys. Another eviction
+ * could take these keys away again. */
+bool orr_node_lww_take_room(OrrNode *node, bool *has_room);
 /* The bytes that `maxmemory` limits: the keyspace, and with lww also the versions. */
 size_t orr_node_data_used(const OrrNode *node);
 

@@ -1,5 +1,6 @@
 # Every member of a shard takes writes.
 core_sources += files(
+  'cache.c',
   'conflict_log.c',
   'era.c',
   'lww_node.c',

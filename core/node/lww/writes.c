@@ -1,4 +1,5 @@
 /* writes.c - from the records of commands to operations of the machine. */
+#include "node/clients/notify.h"
 #include "node/lww/inside.h"
 
 bool
@@ -147,12 +148,17 @@ orr_node_lww_add(OrrNode *node, const OrrRecord *record, int64_t by)
 }
 
 bool
-orr_node_lww_evict(OrrNode *node, OrrBytes *key)
+orr_node_lww_evict(OrrNode *node, OrrBytes key)
 {
-    orr_array_assign(node->lww.inside->scratch, *key);
-    *key = orr_array_bytes(node->lww.inside->scratch);
-    orr_lww_set_full(node->lww.machine, true);
-    return orr_lww_evict(node->lww.machine, *key) == ORR_OK;
+    orr_array_assign(node->lww.inside->scratch, key); /* it may lie in the keyspace */
+    key = orr_array_bytes(node->lww.inside->scratch);
+    orr_lww_cache_update(node);
+    if (orr_lww_evict(node->lww.machine, key) != ORR_OK) {
+        return false;
+    }
+    orr_notify_add(node, 'e', "evicted", key);
+    node->statistics.evicted_keys++;
+    return true;
 }
 
 void
@@ -160,8 +166,7 @@ orr_node_lww_flush_evicted(OrrNode *node)
 {
     const GArray *mates = node->lww.inside->mates;
 
-    if (node->config.settings.maxmemory_policy != ORR_EVICTION_NONE ||
-        node->statistics.evicted_keys > 0) {
+    if (orr_lww_has_evicted(node->lww.machine)) {
         orr_array_assign(node->lww.inside->flushed, orr_lww_seen(node->lww.machine));
         for (guint i = 0; i < mates->len; i++) {
             orr_era_tell_flush(node, &g_array_index(mates, OrrLwwMate, i).id);

@@ -1,0 +1,189 @@
+/* Eviction: a member forgets its own copy of a key (docs/lww.md, "Eviction"). */
+#include "lww/member.h"
+
+#define HURRY_BEATS 6 /* enough for a write to reach the floor */
+
+/* Evicting */
+
+/* A peer that still has operations to send may have an earlier, concurrent write among them,
+ * which would take the place of the evicted one. A peer that lacks a write of the floor is
+ * rebuilt, and so drops the value that this write has replaced. */
+static bool
+peer_has(const OrrLww *self, const Peer *peer, const OrrStamp *stamp)
+{
+    if (!orr_lww_is_set(stamp) || orr_id_equal(&stamp->node, &peer->id) ||
+        orr_marks_have(self->floor, stamp) || orr_marks_have(peer->confirmed, stamp)) {
+        return true;
+    }
+    if (orr_marks_get(self->seen, &peer->id, peer->incarnation) <
+        orr_marks_get(peer->seen, &peer->id, peer->incarnation)) {
+        return false;
+    }
+    return orr_lww_same_origin(stamp, &self->clock.last) ? peer->acked >= orr_mark_of(stamp)
+                                                         : orr_marks_have(peer->seen, stamp);
+}
+
+static void
+check_shared(OrrLww *self, const Item *item, void *shared)
+{
+    for (guint i = 0; i < self->peers->len; i++) {
+        for (size_t part = 0; part < lww_part_count(&item->value); part++) {
+            *(bool *)shared &=
+                peer_has(self, lww_peer_at(self, i), lww_part(&item->value, part));
+        }
+    }
+}
+
+static void
+forget_refills(OrrLww *self)
+{
+    self->compare.refills = false;
+    for (guint i = 0; i < self->peers->len; i++) {
+        lww_peer_at(self, i)->refilled = false;
+    }
+}
+
+OrrStatus
+orr_lww_evict(OrrLww *lww, OrrBytes key)
+{
+    g_autoptr(GByteArray) names = g_byte_array_new();
+    bool shared = true;
+
+    orr_lww_walk_key(lww, key, orr_lww_list_valued, names);
+    orr_lww_each(lww, names, check_shared, &shared);
+    if (!shared) {
+        return ORR_AGAIN;
+    }
+    forget_refills(lww);
+    if (!lww->cache.evicted) {
+        lww->cache.evicted = true;
+        orr_lww_store_marks(lww);
+        if (lww->cache.is_one) { /* then `now` is fresh; the others hear of it before a write */
+            orr_lww_beat(lww);
+        }
+    }
+    orr_lww_each(lww, names, orr_lww_drop, NULL);
+    return ORR_OK;
+}
+
+bool
+orr_lww_has_evicted(const OrrLww *lww)
+{
+    return lww->cache.evicted;
+}
+
+void
+orr_lww_note_refill(OrrLww *self, Peer *peer)
+{
+    peer->refilled = self->compare.refills;
+    for (guint i = 0; i < self->peers->len; i++) {
+        if (!lww_peer_at(self, i)->refilled) {
+            return;
+        }
+    }
+    self->cache.evicted = false;
+}
+
+/* Lack of room */
+
+void
+orr_lww_set_cache(OrrLww *lww, OrrNow now, bool is_cache)
+{
+    lww->now = now;
+    lww->cache.is_one = is_cache;
+    lww->cache.evicted |= is_cache && lww->cache.has_old_marks;
+    lww->cache.has_old_marks = false;
+}
+
+void
+orr_lww_set_full(OrrLww *lww, bool full)
+{
+    lww->full = full;
+    if (full) {
+        forget_refills(lww);
+    }
+}
+
+bool
+orr_lww_is_pressed(const OrrLww *self)
+{
+    for (guint i = 0; i < self->peers->len; i++) {
+        if (lww_peer_at(self, i)->is_full && lww_is_in_reach(self, lww_peer_at(self, i))) {
+            return true;
+        }
+    }
+    return self->cache.is_one && self->full;
+}
+
+void
+orr_lww_hurry(OrrLww *lww, OrrNow now)
+{
+    lww->cache.hurry_beats = HURRY_BEATS;
+    lww->beat_at = MIN(lww->beat_at, now.mono_ns + HURRY_NS);
+    lww->sweep_at = MIN(lww->sweep_at, now.mono_ns + HURRY_NS);
+}
+
+/* Writes to evicted keys */
+
+void
+orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part)
+{
+    lww->cache.on_part = on_part;
+}
+
+/* The operations that a member has had, if it may have evicted some of them; or NULL. */
+static const Marks *
+seen_by_evicting(const OrrLww *self, const OrrId *member)
+{
+    const Peer *peer = orr_lww_find_peer(self, member);
+
+    if (peer != NULL) {
+        return peer->has_evicted ? peer->seen : NULL;
+    }
+    return self->cache.evicted && orr_id_equal(member, &self->config.self) ? self->seen : NULL;
+}
+
+bool
+orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, OrrVersioned *result)
+{
+    const Marks *seen =
+        result->share_count > 0 ? seen_by_evicting(self, &won->write.stamp.node) : NULL;
+    Mark written = orr_mark_of(&won->write.stamp);
+    GArray *shares = self->shares.evicted;
+    bool changed = false;
+
+    if (seen == NULL) {
+        return false;
+    }
+    g_array_set_size(shares, 0);
+    for (size_t i = 0; i < result->share_count; i++) {
+        OrrCounterShare share = result->shares[i];
+        OrrStamp first = share.stamp;
+
+        orr_stamp_set_mark(&first, orr_lww_start_of(&share));
+        if (lww_counts(&share) && orr_lww_find_share(won, &share) == NULL &&
+            (orr_mark_of(&share.stamp) <= written ||
+             (orr_mark_of(&first) <= written && orr_marks_have(seen, &first)))) {
+            share.known_count = share.count;
+            share.known_sum = share.sum;
+            changed = true;
+        }
+        g_array_append_val(shares, share);
+    }
+    orr_lww_lend_shares(shares, result);
+    return changed;
+}
+
+/* A new life may have followed the delete: begin_life() in writes.c. */
+Mark
+orr_lww_clears_evicted(const OrrLww *self, const OrrWrite *write)
+{
+    bool deletes = write->kind == ORR_WRITE_DELETE &&
+                   (!orr_lww_is_set(&write->removed) ||
+                    (write->stamp.incarnation == write->replaced.incarnation + 1 &&
+                     orr_mark_of(&write->stamp) == orr_mark_of(&write->replaced)));
+
+    return deletes && seen_by_evicting(self, &write->stamp.node) != NULL
+               ? orr_mark_of(&write->stamp)
+               : 0;
+}

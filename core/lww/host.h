@@ -1,0 +1,22 @@
+/* host.h - calls of a member (lww.h) that only the node makes. */
+#ifndef ORR_LWW_HOST_H
+#define ORR_LWW_HOST_H
+
+#include <orrery/lww.h>
+
+/* Eviction */
+
+/* A full member waits only for seconds for a silent one, if both are caches. */
+void orr_lww_set_cache(OrrLww *lww, OrrNow now, bool is_cache);
+/* True from an eviction until the member has fetched all keys again; also after a restart. */
+bool orr_lww_has_evicted(const OrrLww *lww);
+/* The host needs room and can evict nothing. Members then exchange heartbeats faster. */
+void orr_lww_hurry(OrrLww *lww, OrrNow now);
+/* `on_part` gets the context of the sink when the first field of a hash arrives from another
+ * member, and the other fields may have been evicted. It must not call the machine. */
+typedef void (*OrrLwwPartFunc)(void *context, const OrrId *from, OrrBytes key);
+void orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part);
+/* True if a result of orr_lww_export() has a field, or the delete of one. */
+bool orr_lww_export_has_fields(OrrLww *lww, OrrBytes items);
+
+#endif

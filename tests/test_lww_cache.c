@@ -1,0 +1,258 @@
+/* The rules of docs/lww.md for eviction, with whole nodes. The first argument is the number of
+ * random runs. */
+#include "lww_box.h"
+
+#include <orrery/rng.h>
+
+static unsigned runs = 2;
+
+/* The first `caches` of three members have room for about 45 values of 10 kB. */
+static Box *
+boot_caches(size_t caches)
+{
+    OrrSettings settings = lww_settings();
+    Box *box = box_new(1, 2, &settings);
+
+    for (size_t i = 0; i < caches; i++) {
+        box->nodes[i].config.settings.maxmemory = 1u << 20;
+        box->nodes[i].config.settings.maxmemory_policy = ORR_EVICTION_ALLKEYS_LRU;
+    }
+    box_boot_all(box);
+    box_run(box, 6 * SECOND);
+    return box;
+}
+
+/* As say(), for one command that may wait. */
+static const char *
+await(Box *box, size_t index, const char *command)
+{
+    (void)say(box, index, "%s", command);
+    for (int i = 0; i < 1000 && *heard(box) == '\0'; i++) {
+        box_run(box, 10 * MS);
+    }
+    return heard(box);
+}
+
+/* Writes four times as much as a cache holds. Returns the number of refusals. */
+static unsigned
+flood(Box *box, size_t index, const char *options)
+{
+    unsigned refused = 0;
+
+    box_run(box, 2 * SECOND);
+    for (int i = 0; i < 180; i++) {
+        g_autofree char *line = g_strdup_printf("SET filler%d %010000d %s", i, 0, options);
+
+        refused += strcmp(await(box, index, line), "OK") != 0;
+    }
+    return refused;
+}
+
+/* A write to an evicted key answers and acts as if the member had the key, also in a
+ * transaction and after a restart. */
+static void
+test_writes_see_evicted_keys(void)
+{
+    static const char *const cases[][5] = {
+        {"INCRBY a 100", "SET a 7", "OK", "GET a", "7"},
+        {"SET b x", "GETDEL b", "x", "GET b", "nil"},
+        {"SET c x", "EXPIRE c 900", "1", "EXPIRE c 900 NX", "0"},
+        {"SET d x", "APPEND d y", "2", "GET d", "xy"},
+        {"SET e x", "SET e y NX", "nil", "GET e", "x"},
+        {"INCRBY f 5", "MULTI;INCR f;EXEC", "OK QUEUED 6", "GET f", "6"},
+        {"HSET g a 1", "HSET g a 2 b 2", "1", "HLEN g", "2"},
+        {"HSET {h} a 1", "RENAME {h} {h}2", "OK", "HLEN {h};HLEN {h}2", "0 1"},
+    };
+
+    for (int restarts = 0; restarts < 2; restarts++) {
+        Box *box = boot_caches(1);
+
+        for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+            (void)say(box, i % 2, "%s", cases[i][0]);
+        }
+        T_EQ(flood(box, 0, ""), 0);
+        if (restarts) {
+            restart(box, 0);
+            box_run(box, 3 * SECOND);
+        }
+        T_STR_EQ(say(box, 0, "KEYS ?"), "");
+        for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+            T_STR_EQ(say(box, 0, "%s", cases[i][1]), cases[i][2]);
+            T_STR_EQ(say(box, 2, "%s", cases[i][3]), cases[i][4]);
+        }
+        box_free(box);
+    }
+}
+
+/* SET and DEL replace an evicted key also from behind a cut. Other writes merge with it. */
+static void
+test_writes_to_evicted_keys_behind_a_cut(void)
+{
+    Box *box = boot_caches(1);
+
+    (void)say(box, 1, "INCRBY a 100;INCRBY b 100;INCRBY c 100;HSET g a 1;HSET h a 1");
+    T_EQ(flood(box, 0, ""), 0);
+    isolate(box, 0);
+    box_run(box, 4 * SECOND);
+    T_STR_EQ(say(box, 0, "SET a 7;DEL b;INCR c;DEL g;HSET h b 2"), "OK 0 1 0 1");
+    heal(box);
+
+    T_EVERYWHERE(box, "GET a;GET b;GET c;HLEN g;HLEN h", "7 nil 101 0 2");
+    box_free(box);
+}
+
+/* Readers see all of a hash or nothing, when another member adds to an evicted one. */
+static void
+test_a_part_is_not_the_whole(void)
+{
+    for (int cut = 0; cut < 2; cut++) {
+        Box *box = boot_caches(1);
+        OrrVersioned field;
+
+        (void)say(box, 1, "HSET h a 1 b 2;EXPIRE h 900");
+        T_EQ(flood(box, 0, ""), 0);
+        box_run(box, 5 * SECOND);
+        (void)box_command(box, 1, "HSET h c 3");
+        while (orr_lww_get_field(orr_node_lww(box->nodes[0].node), orr_bytes_of_string("h"),
+                                 orr_bytes_of_string("c"), &field) != ORR_OK) {
+            box_run(box, MS / 100);
+        }
+        box_cut(box, 0, 1, cut);
+
+        T_STR_EQ(await(box, 0, "HLEN h"), cut ? "0" : "3");
+        T_STR_EQ(await(box, 0, "PERSIST h"), "1");
+        box_free(box);
+    }
+}
+
+/* An evicted hash that is too large to fetch can only be deleted. */
+static void
+test_a_large_evicted_hash(void)
+{
+    Box *box = boot_caches(1);
+
+    for (int i = 0; i < 45; i++) {
+        (void)say(box, 1, "HSET h %d %050000d", i, 0);
+    }
+    T_EQ(flood(box, 0, ""), 0);
+    box_run(box, 5 * SECOND);
+
+    T_HAS(await(box, 0, "HSET h a 1"), "cannot fetch");
+    T_STR_EQ(await(box, 0, "DEL h"), "0");
+    T_EVERYWHERE(box, "EXISTS h", "0");
+    box_free(box);
+}
+
+/* Both sides of a cut take writes, with and without an expiry. Afterwards no member has a value
+ * that was replaced or deleted. */
+static void
+test_a_cache_stays_writable(void)
+{
+    for (size_t writer = 0; writer < 2; writer++) {
+        Box *box = boot_caches(3);
+
+        (void)say(box, 0, "SET a old;SET b old");
+        isolate(box, 0);
+        (void)say(box, writer, "SET a new;DEL b");
+        T_EQ(flood(box, writer, ""), 0);
+        T_EQ(flood(box, writer, "PX 200"), 0);
+        heal(box);
+
+        T_EVERYWHERE(box, "LWW READ ALL;GET a;GET b", "OK nil nil");
+        box_free(box);
+    }
+}
+
+/* A member without an eviction policy loses no key to caches, also if they restart meanwhile.
+ */
+static void
+test_caches_wait_for_a_full_copy(void)
+{
+    Box *box = boot_caches(2);
+
+    (void)say(box, 0, "SET a kept");
+    isolate(box, 2);
+    restart(box, 0);
+    restart(box, 1);
+    T_TRUE(flood(box, 0, "") > 0);
+    heal(box);
+
+    T_STR_EQ(say(box, 2, "GET a"), "kept");
+    box_free(box);
+}
+
+/* Two members evict at random, and one keeps all keys. Each write, at any member, gets the
+ * reply that a single server gives. */
+static void
+test_random_writes_answer_as_one_server(void)
+{
+    static const char *const commands[] = {"SET @ 5",
+                                           "SET @ 6 NX",
+                                           "SET @ 7 GET",
+                                           "INCR @",
+                                           "INCR @",
+                                           "GETDEL @",
+                                           "DEL @",
+                                           "APPEND @ 1",
+                                           "EXPIRE @ 9000 NX",
+                                           "PERSIST @",
+                                           "HSET @ a 1",
+                                           "HSETNX @ b 2",
+                                           "HDEL @ a",
+                                           "HINCRBY @ c 1",
+                                           "HINCRBY @ c 1",
+                                           "RENAME @ {k}0",
+                                           "MULTI;HDEL @ b;HLEN @;EXEC",
+                                           "DEL @"};
+    uint64_t first = t_seed(0);
+
+    for (uint64_t seed = first; seed < first + runs; seed++) {
+        OrrSettings plain = orr_settings_default();
+        Box *single = box_new(1, 0, &plain);
+        Box *box = boot_caches(2);
+        OrrRng rng = orr_rng_new(seed);
+
+        box_boot_all(single);
+        box_run(single, 6 * SECOND);
+        T_EQ(flood(box, 0, ""), 0);
+        for (int step = 0; step < 600; step++) {
+            g_autoptr(GString) line =
+                g_string_new(commands[orr_rng_below(&rng, G_N_ELEMENTS(commands))]);
+            char key[] = {'{', 'k', '}', (char)('0' + orr_rng_below(&rng, 8)), '\0'};
+            size_t evicting = orr_rng_below(&rng, 2);
+            size_t at = orr_rng_below(&rng, 3);
+            g_autofree char *expected = NULL;
+
+            (void)g_string_replace(line, "@", key, 0);
+            expected = g_strdup(say(single, 0, "%s", line->str));
+            (void)orr_lww_evict(orr_node_lww(box->nodes[evicting].node),
+                                orr_bytes_of_string(key));
+            (void)say(box, at, "%s", line->str);
+            box_run(box, 200 * MS);
+            if (strcmp(heard(box), expected) != 0) {
+                printf("seed %" PRIu64 ", step %d at %zu: %s\n", seed, step, at, line->str);
+                T_STR_EQ(heard(box), expected);
+                break;
+            }
+        }
+        box_free(single);
+        box_free(box);
+    }
+}
+
+static const Test TESTS[] = {
+    TEST(test_writes_see_evicted_keys),
+    TEST(test_writes_to_evicted_keys_behind_a_cut),
+    TEST(test_a_part_is_not_the_whole),
+    TEST(test_a_large_evicted_hash),
+    TEST(test_a_cache_stays_writable),
+    TEST(test_caches_wait_for_a_full_copy),
+    TEST(test_random_writes_answer_as_one_server),
+};
+
+int
+main(int argc, char **argv)
+{
+    runs = argc > 1 ? (unsigned)strtoul(argv[1], NULL, 10) : runs;
+    return t_main("eviction under lww", TESTS, G_N_ELEMENTS(TESTS));
+}
