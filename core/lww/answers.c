@@ -93,8 +93,10 @@ put_wanted(OrrLww *self, Peer *peer, size_t size)
 
     while (names.rest.size > 0 && self->message->len < size) {
         OrrLwwName name = orr_get_name(&names);
-        Item item = orr_lww_read(self, &name);
+        Item item;
 
+        orr_lww_purge_item(self, &name);
+        item = orr_lww_read(self, &name);
         if (name.is_field && (name.slot != last.slot || !orr_bytes_equal(name.key, last.key))) {
             Item head = orr_lww_read_head(self, &name);
 

@@ -17,7 +17,7 @@ enum {
     BEAT_HURRY = 1 << 7, /* it asks for a heartbeat soon */
 };
 
-/* These flags follow the stored vectors, where 0.2.0 stops reading. */
+/* These flags and the purges follow the stored vectors, where 0.2.0 stops reading. */
 enum {
     STORED_EVICTED = 1 << 0,
     STORED_AMONG_OTHERS = 1 << 1,
@@ -65,6 +65,7 @@ orr_lww_store_marks(OrrLww *self)
     orr_put_marks(bytes, self->seen);
     orr_put_marks(bytes, self->floor);
     orr_put_number(bytes, stored_flags(self));
+    orr_lww_put_purges(self, bytes);
     if (!orr_bytes_equal(orr_lww_bytes(bytes), orr_lww_bytes(self->stored_marks))) {
         g_byte_array_set_size(self->stored_marks, 0);
         orr_put_raw(self->stored_marks, orr_lww_bytes(bytes));
@@ -90,6 +91,7 @@ orr_lww_load_marks(OrrLww *self, OrrBytes marks)
     flags = self->cache.has_old_marks ? STORED_AMONG_OTHERS : orr_get_number(&reader);
     self->cache.evicted = (flags & STORED_EVICTED) != 0;
     self->cache.among_others = (flags & STORED_AMONG_OTHERS) != 0;
+    orr_lww_get_purges(self, &reader);
     return !reader.failed;
 }
 

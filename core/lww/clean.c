@@ -111,11 +111,22 @@ list_dead(OrrLww *self, const Item *item, void *names)
     }
 }
 
+typedef struct Expired {
+    Mark end;
+    size_t count; /* of fields with values from before that */
+    bool must_stay;
+} Expired;
+
 static void
-check_stable(OrrLww *self, const Item *item, void *stable)
+check_expired(OrrLww *self, const Item *field, void *context)
 {
-    *(bool *)stable &= orr_lww_is_within(self->stable, &item->value) &&
-                       !is_known_to_absent(self, &item->value);
+    Expired *expired = context;
+
+    expired->count +=
+        lww_has_value(&field->value) && lww_last_write(&field->value) <= expired->end;
+    expired->must_stay |= !orr_lww_is_within(self->stable, &field->value) ||
+                          is_known_to_absent(self, &field->value) ||
+                          orr_lww_is_purged(self, &field->name, &field->value);
 }
 
 /* The fields of an expired hash go by operations: a member that fetched one of them without the
@@ -123,14 +134,16 @@ check_stable(OrrLww *self, const Item *item, void *stable)
 static void
 sweep_hash(OrrLww *self, const Item *head)
 {
-    bool stable = true;
+    Expired expired = {.end = orr_lww_end_of(&head->value)};
 
-    if (lww_is_expired(&head->value, expired_everywhere_ms(self)) &&
-        !is_known_to_absent(self, &head->value)) {
-        orr_lww_walk_fields(self, &head->name, check_stable, &stable);
-        if (stable) {
-            (void)orr_lww_read_current(self, &head->name);
-        }
+    if (!lww_is_expired(&head->value, expired_everywhere_ms(self)) ||
+        is_known_to_absent(self, &head->value)) {
+        return;
+    }
+    orr_lww_walk_fields(self, &head->name, check_expired, &expired);
+    if (!expired.must_stay && (expired.count <= PURGE_ITEMS ||
+                               !orr_lww_purge(self, &head->name, NULL, expired.end))) {
+        (void)orr_lww_read_current(self, &head->name);
     }
 }
 

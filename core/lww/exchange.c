@@ -102,6 +102,9 @@ orr_lww_remove_seen(OrrLww *lww, OrrNow now, OrrBytes seen)
         return ORR_MALFORMED;
     }
     lww->now = now;
+    if (orr_lww_purge(lww, NULL, lww->read[0], UINT64_MAX)) {
+        return ORR_OK;
+    }
     orr_lww_walk_slots(lww, 0, ORR_SLOT_COUNT - 1, list_seen, names);
     orr_lww_each(lww, names, orr_lww_remove, NULL);
     return ORR_OK;
@@ -112,6 +115,7 @@ orr_lww_remove_seen(OrrLww *lww, OrrNow now, OrrBytes seen)
 OrrBytes
 orr_lww_export(OrrLww *lww, OrrBytes key)
 {
+    orr_lww_purge_key(lww, key);
     (void)begin_result(lww, lww->seen);
     orr_lww_walk_key(lww, key, orr_lww_put_item, lww->result);
     return orr_lww_offer(lww, NULL) ? orr_lww_bytes(lww->result) : ORR_BYTES_EMPTY;
@@ -123,6 +127,7 @@ orr_lww_export_field(OrrLww *lww, OrrBytes key, OrrBytes field)
     OrrLwwName name = orr_lww_name(lww, key, &field);
     Item items[2];
 
+    orr_lww_purge_item(lww, &name);
     items[0] = orr_lww_read_head(lww, &name);
     items[1] = orr_lww_read(lww, &name);
     (void)begin_result(lww, lww->seen);

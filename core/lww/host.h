@@ -19,4 +19,14 @@ void orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part);
 /* True if a result of orr_lww_export() has a field, or the delete of one. */
 bool orr_lww_export_has_fields(OrrLww *lww, OrrBytes items);
 
+/* Removing many items in the background */
+
+/* Without this, or once it is taken back, all items are removed at once. */
+void orr_lww_allow_purges(OrrLww *lww, bool allowed);
+/* While this is set, a large DELETE or a FLUSH of all slots goes to sink.changed() as it is,
+ * and the items are removed later. */
+void orr_lww_set_unlinking(OrrLww *lww, bool unlinks);
+/* True until then. A token does not cover these deletes yet. */
+bool orr_lww_is_unlinking(const OrrLww *lww);
+
 #endif

@@ -135,6 +135,14 @@ orr_lww_has_fields(OrrLww *self, const OrrLwwName *name)
     return find_fields(self, name, &hash);
 }
 
+size_t
+orr_lww_count_fields(OrrLww *self, const OrrLwwName *name)
+{
+    OrrValue hash;
+
+    return find_fields(self, name, &hash) ? hash.field_count : 0;
+}
+
 void
 orr_lww_prefetch(OrrLww *lww, const OrrKeyRef *keys, size_t count)
 {
@@ -256,6 +264,20 @@ orr_lww_walk_fields(OrrLww *self, const OrrLwwName *name, ItemFunc visit, void *
     (void)walk_fields(&walk, 0, &(bool){false});
 }
 
+uint64_t
+orr_lww_walk_some_fields(OrrLww *self, const OrrLwwName *name, uint64_t cursor, size_t budget,
+                         ItemFunc visit, void *context)
+{
+    Walk walk = {.self = self, .visit = visit, .context = context, .item.name = *name};
+    OrrValue hash;
+
+    walk.item.name.is_field = true;
+    return find_fields(self, name, &hash)
+               ? orr_keyspace_scan_fields(self->store, name->slot, hash.key, cursor, budget,
+                                          walk_field, &walk)
+               : 0;
+}
+
 typedef struct Search {
     int64_t wall_ms;
     bool found;
@@ -266,7 +288,8 @@ search_live(OrrLww *self, const Item *item, void *context)
 {
     Search *search = context;
 
-    search->found |= orr_lww_is_live(self, &item->value, search->wall_ms);
+    search->found |= orr_lww_is_live(self, &item->value, search->wall_ms) &&
+                     !orr_lww_is_purged(self, &item->name, &item->value);
 }
 
 /* A hash may have few values among many deletes, so the search begins where it last ended. */

@@ -107,6 +107,7 @@ orr_lww_new(const OrrLwwConfig *config)
     self->conflicts = orr_conflicts_new();
     self->peers = g_ptr_array_new_with_free_func(peer_free);
     self->sweep.cursor = orr_keyspace_cursor(0, ORR_SLOT_COUNT - 1);
+    self->purge.all = g_ptr_array_new_with_free_func(orr_lww_purge_free);
     make_buffers(self);
     orr_lww_set(self, config);
     return self;
@@ -124,6 +125,7 @@ orr_lww_free(OrrLww *lww)
     orr_reconcile_sums_free(lww->sums);
     orr_conflicts_free(lww->conflicts);
     g_ptr_array_unref(lww->peers);
+    g_ptr_array_unref(lww->purge.all);
     g_ptr_array_unref(lww->arrays);
     g_ptr_array_unref(lww->byte_arrays);
     g_free(lww);
@@ -319,6 +321,9 @@ orr_lww_step(OrrLww *lww, OrrNow now)
     if (now.mono_ns >= lww->beat_at) {
         orr_lww_beat(lww);
     }
+    if (lww->purge.all->len > 0 && now.mono_ns >= lww->purge.at) {
+        orr_lww_purge_step(lww);
+    }
     if (now.mono_ns >= lww->sweep_at) {
         orr_lww_sweep(lww);
     }
@@ -330,8 +335,9 @@ orr_lww_deadline(const OrrLww *lww)
 {
     OrrTime compare_at =
         lww->compare.stage == COMPARE_NONE ? lww->compare.due_at : lww->compare.next_at;
+    OrrTime clean_at = MIN(lww->sweep_at, lww->purge.all->len > 0 ? lww->purge.at : ORR_NEVER);
 
-    return MIN(MIN(lww->beat_at, lww->ack_at), MIN(lww->sweep_at, compare_at));
+    return MIN(MIN(lww->beat_at, lww->ack_at), MIN(clean_at, compare_at));
 }
 
 /* Views */
@@ -403,9 +409,11 @@ orr_lww_peer(const OrrLww *lww, size_t index, OrrLwwPeerView *view)
         .heard_ns = peer->heard_at,
         .refused = peer->refused,
         .clock_ahead_ms = orr_lww_peer_ahead_ms(lww, peer),
-        .acked = peer->position,
+        .acked = peer->position >= lww->purge.end ? peer->position
+                                                  : MIN(peer->position, peer->before_purge),
         .unequal_ns = unequal_ns(lww, peer),
-        .has_all = peer->knows_us && peer->position == orr_lww_position(lww),
+        .has_all = peer->knows_us && peer->position == orr_lww_position(lww) &&
+                   lww->purge.all->len == 0,
         .away_too_long = peer->incarnation != 0 && lww_is_outdated(lww, peer->seen, lww->floor),
     };
     for (guint i = 0; i < lww->seen->len; i++) {

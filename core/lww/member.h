@@ -11,6 +11,7 @@
  *   compare.c   asking for a comparison, and fetching what differs
  *   answers.c   answering that
  *   clean.c     deletes that every member has
+ *   purge.c     removing many items in the background
  *   evict.c     eviction
  *   skew.c      the clocks of the others; new stamps
  *   exchange.c  tokens; export of single keys
@@ -39,6 +40,7 @@
 #define WANTED_MAX 512u               /* items in one request */
 /* The same if they are of one slot: the peer reads all of a slot for each request. */
 #define WANTED_OF_SLOT_MAX 32768u
+#define PURGE_ITEMS 1024u /* removed in one step */
 #define LIVE_HINTS 64u
 
 typedef enum MessageKind {
@@ -97,9 +99,10 @@ typedef struct Peer {
     /* our operations */
     Mark sent;
     Mark acked;
-    uint64_t position; /* of `acked` */
-    OrrTime moved_at;  /* when `acked` changed, or sending began again */
-    OrrTime lacks_at;  /* since when it has lacked some without progress; ORR_NEVER: none */
+    uint64_t position;     /* of `acked` */
+    uint64_t before_purge; /* the host sees no later position until it reaches purge.end */
+    OrrTime moved_at;      /* when `acked` changed, or sending began again */
+    OrrTime lacks_at;      /* since when it has lacked some without progress; ORR_NEVER: none */
     /* its operations */
     bool needs_ack;
     bool ignored; /* some, since the last heartbeat to it */
@@ -208,6 +211,13 @@ struct OrrLww {
         unsigned hurry_beats;
         OrrLwwPartFunc on_part;
     } cache;
+    struct {
+        GPtrArray *all; /* of purge.c, the oldest first */
+        OrrTime at;     /* the next step */
+        uint64_t end;   /* the position after the last unlink; UINT64_MAX: it goes on */
+        bool allowed;
+        bool unlinks;
+    } purge;
 
     Compare compare;
     struct {
@@ -314,6 +324,12 @@ lww_last_increment(const OrrVersioned *value)
     return last;
 }
 
+static inline Mark
+lww_last_write(const OrrVersioned *value)
+{
+    return MAX(orr_mark_of(&value->write.stamp), lww_last_increment(value));
+}
+
 static inline OrrLwwName
 lww_whole_key(const OrrLwwName *name)
 {
@@ -364,6 +380,7 @@ Item orr_lww_read_head(OrrLww *self, const OrrLwwName *name);
 /* True if items of fields of this key are stored; or one that is visible at `wall_ms`. */
 bool orr_lww_has_fields(OrrLww *self, const OrrLwwName *name);
 bool orr_lww_has_live_field(OrrLww *self, const OrrLwwName *name, int64_t wall_ms);
+size_t orr_lww_count_fields(OrrLww *self, const OrrLwwName *name); /* with deletes */
 /* Replaces an item, whose name must not point into the store. An empty value drops it. Returns
  * the encoded value, lent until the next call. */
 OrrBytes orr_lww_put(OrrLww *self, const Item *old, const OrrVersioned *value,
@@ -378,6 +395,9 @@ void orr_lww_walk_slots(OrrLww *self, uint16_t first, uint16_t last, ItemFunc vi
                         void *context);
 void orr_lww_walk_fields(OrrLww *self, const OrrLwwName *name, ItemFunc visit, void *context);
 void orr_lww_walk_key(OrrLww *self, OrrBytes key, ItemFunc visit, void *context);
+/* Returns the next cursor; the first and the last are 0. */
+uint64_t orr_lww_walk_some_fields(OrrLww *self, const OrrLwwName *name, uint64_t cursor,
+                                  size_t budget, ItemFunc visit, void *context);
 /* To change items, first list their names with orr_put_name(), as this ItemFunc does for those
  * with a value. Then orr_lww_each() reads them one by one, and its `visit` may change them. */
 void orr_lww_list_valued(OrrLww *self, const Item *item, void *names);
@@ -502,6 +522,23 @@ bool orr_lww_has_hash(const uint64_t *hashes, size_t count, uint64_t hash);
 void orr_lww_drop(OrrLww *self, const Item *item, void *context);
 /* Drops deletes that every member has, and counts the others. */
 void orr_lww_sweep(OrrLww *self);
+
+/* purge.c */
+
+/* Begins to remove the fields of a hash, or with NULL all items, that have only `writes` (NULL:
+ * all so far) up to the mark `until`. False: the caller must remove them at once. */
+bool orr_lww_purge(OrrLww *self, const OrrLwwName *hash, const Marks *writes, Mark until);
+/* The same for a record of the host, whose readers see the result at once. */
+bool orr_lww_unlink(OrrLww *self, const OrrLwwName *hash, const OrrRecord *record);
+bool orr_lww_is_purged(const OrrLww *self, const OrrLwwName *name, const OrrVersioned *value);
+/* Removes an item, or the items of a key, now if a purge is about to. */
+void orr_lww_purge_item(OrrLww *self, const OrrLwwName *name);
+void orr_lww_purge_key(OrrLww *self, OrrBytes key);
+/* Only while there is a purge. */
+void orr_lww_purge_step(OrrLww *self);
+void orr_lww_purge_free(void *data);
+void orr_lww_put_purges(const OrrLww *self, GByteArray *bytes);
+void orr_lww_get_purges(OrrLww *self, OrrLwwReader *reader);
 
 /* evict.c */
 

@@ -56,6 +56,9 @@ show_value(OrrLww *self, const OrrLwwName *name, const OrrVersioned *value,
     uint8_t text[24];
     Mark end = hash->end;
 
+    if (orr_lww_is_purged(self, name, value)) {
+        return false;
+    }
     if (orr_lww_has_next_life(self, value, self->now.wall_ms)) {
         end = MAX(end, orr_lww_end_of(value));
         record.expire_ms = 0;

@@ -283,12 +283,14 @@ typedef struct Sequel {
 static void
 follow_merge(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
 {
+    orr_lww_purge_item(self, name); /* an evicted one may have come back */
     if (sequel->replaced) {
         Item item = orr_lww_read(self, name);
 
         orr_lww_pass_on(self, &item, &item.value);
     }
-    if (sequel->cleared != 0) {
+    if (sequel->cleared != 0 && !name->is_field &&
+        !orr_lww_purge(self, name, NULL, sequel->cleared)) {
         orr_lww_end_fields(self, name, sequel->cleared, sequel->cleared);
     }
     if (sequel->lost_expire_ms != 0) {
@@ -368,6 +370,7 @@ orr_lww_merge_in(OrrLww *self, OrrLwwReader *reader, const Source *source, OrrLw
     if (reader->failed || !orr_lww_fits(name, news.write.bytes)) {
         return ORR_MALFORMED;
     }
+    orr_lww_purge_item(self, name);
     latest = orr_versioned_latest(&news);
     return orr_lww_accept(self, source->peer, &latest) ? merge_item(self, name, &news, source)
                                                        : ORR_REFUSED;

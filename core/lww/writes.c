@@ -258,7 +258,14 @@ write_name(OrrLww *self, const OrrLwwName *name, OrrWrite write, const int64_t *
         expire_ms = open_hash(self, name);
         new_expiry = hash_expire_ms != NULL && *hash_expire_ms != expire_ms;
     }
-    item = read_for_write(self, name, delete_item);
+    if (!name->is_field && write.kind == ORR_WRITE_DELETE &&
+        orr_lww_unlink(
+            self, name,
+            &(OrrRecord){.kind = ORR_RECORD_DELETE, .slot = name->slot, .key = name->key})) {
+        item = orr_lww_read(self, name);
+    } else {
+        item = read_for_write(self, name, delete_item);
+    }
     write_item(self, &item, write.kind == ORR_WRITE_STRING ? write : (OrrWrite){0}, expire_ms);
     if (new_expiry) {
         OrrLwwName whole = lww_whole_key(name);
@@ -277,6 +284,10 @@ delete_slots(OrrLww *self, OrrBytes range)
 
     if (first > last || last >= ORR_SLOT_COUNT) {
         return ORR_INVALID;
+    }
+    if (first == 0 && last == ORR_SLOT_COUNT - 1 &&
+        orr_lww_unlink(self, NULL, &(OrrRecord){.kind = ORR_RECORD_FLUSH, .value = range})) {
+        return ORR_OK;
     }
     orr_lww_walk_slots(self, first, last, orr_lww_list_valued, names);
     orr_lww_each(self, names, delete_item, NULL);
@@ -305,6 +316,7 @@ take(OrrLww *self, OrrNow now, OrrLwwName *name, OrrWrite *write)
     name->key.data = self->input->data;
     name->field.data = name->key.data + name->key.size;
     write->bytes.data = name->field.data + name->field.size;
+    orr_lww_purge_item(self, name);
     return ORR_OK;
 }
 

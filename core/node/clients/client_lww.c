@@ -110,6 +110,14 @@ orr_client_lww_admits(OrrNode *node, const OrrCommandContext *context)
         orr_reply_error(node->reply, refusal);
         return false;
     }
+    if (orr_lww_is_unlinking(node->lww.machine) && is_named(context, "lww|token")) {
+        if (!orr_client_park(node, client)) {
+            orr_reply_error(
+                node->reply,
+                "TRYAGAIN This node still writes the deletes of UNLINK or FLUSHALL ASYNC");
+        }
+        return false;
+    }
     if ((needs_room && waits_for_room(node, client)) || !orr_reads_admit(node, context)) {
         return false;
     }
@@ -132,6 +140,17 @@ find_increment(const OrrCommandContext *context, int64_t *by)
     return true;
 }
 
+static void
+write_record(OrrNode *node, const OrrCommandContext *context, const OrrRecord *record)
+{
+    orr_lww_set_unlinking(node->lww.machine,
+                          record->kind == ORR_RECORD_FLUSH
+                              ? orr_arg_is(context->args[context->arg_count - 1], "async")
+                              : is_named(context, "unlink"));
+    orr_node_lww_write(node, record);
+    orr_lww_set_unlinking(node->lww.machine, false);
+}
+
 void
 orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *record)
 {
@@ -147,7 +166,7 @@ orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *
         find_increment(context, &by)) {
         orr_node_lww_add(node, record, by);
     } else {
-        orr_node_write(node, record, node->out);
+        write_record(node, context, record);
     }
 }
 
@@ -162,7 +181,7 @@ delete_unseen(OrrNode *node, OrrCommandContext *context)
 
         record.slot = orr_key_slot(context, record.key);
         if (record.key.size <= ORR_KEY_SIZE_MAX) {
-            orr_node_lww_write(node, &record);
+            write_record(node, context, &record);
             context->writes++;
         }
     }

@@ -161,6 +161,7 @@ orr_node_lww_start(OrrNode *node, bool prepared)
     self->started = true;
     orr_lww_cache_clear(node);
     orr_lww_cache_update(node);
+    orr_lww_allow_purges(node->lww.machine, orr_node_wants_lww(node));
     orr_lww_watch_parts(node->lww.machine, orr_lww_cache_on_part);
     self->source_at = now.mono_ns;
     self->members_seen = UINT64_MAX;
@@ -177,6 +178,8 @@ orr_node_lww_configure(OrrNode *node)
         OrrLwwConfig config = config_of(node);
 
         orr_lww_set(node->lww.machine, &config);
+        /* A change to async waits only for the deletes that are written. */
+        orr_lww_allow_purges(node->lww.machine, orr_node_wants_lww(node));
     }
 }
 
