@@ -364,6 +364,31 @@ test_a_large_hash_expires(void)
     box_free(box);
 }
 
+/* A member returns with an empty directory. The log and LWW PEERS name the command that lets
+ * the deletes go. */
+static void
+test_advice_for_a_replaced_member(void)
+{
+    Box *box = boot(1, lww_settings());
+    g_autofree char *forget = g_strdup_printf("CLUSTER FORGET %s", say(box, 2, "CLUSTER MYID"));
+
+    box_kill(box, 2);
+    box_wipe(box, 2, false);
+    box->nodes[2].config.id.bytes[1] ^= 0xff;
+    box_boot(box, 2);
+    (void)say(box, 0, "DEL x");
+    box_run(box, 15 * SECOND);
+    T_HAS(say(box, 0, "INFO lww"), "lww_tombstones:1 ");
+    T_HAS(say(box, 0, "LWW PEERS"), forget);
+    T_EQ(box_trace_count(box, forget), 3);
+
+    T_STR_EQ(say(box, 0, "%s", forget), "OK");
+    box_run(box, 10 * SECOND);
+    T_HAS(say(box, 0, "INFO lww"), "lww_tombstones:0 ");
+    T_TRUE(strstr(say(box, 1, "LWW PEERS"), "FORGET") == NULL);
+    box_free(box);
+}
+
 /* A member makes room for the writes of others as fast as they arrive. */
 static void
 test_eviction_keeps_up_with_mates(void)
@@ -608,6 +633,7 @@ static const Test tests[] = {
     TEST(test_flushall_of_evicted_keys),
     TEST(test_unlink_in_the_background),
     TEST(test_a_large_hash_expires),
+    TEST(test_advice_for_a_replaced_member),
     TEST(test_eviction_keeps_up_with_mates),
     TEST(test_clients_get_reachable_members),
     TEST(test_read_levels),

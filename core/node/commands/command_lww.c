@@ -295,6 +295,7 @@ run_peers(OrrCommandContext *context)
     }
     for (; orr_lww_peer(machine, count, &peer) == ORR_OK; count++) {
         Entry entry = begin_entry(context->reply, NULL);
+        char advice[ORR_TRACE_TEXT_MAX + 1];
 
         put_id(&entry, "id", &peer.id);
         put_number(&entry, "silent_ms",
@@ -306,6 +307,7 @@ run_peers(OrrCommandContext *context)
         put_number(&entry, "clock_ahead_ms", peer.clock_ahead_ms);
         put_number(&entry, "stamps_refused", (int64_t)peer.refused);
         put_number(&entry, "away_too_long", peer.away_too_long);
+        put_text(&entry, "advice", orr_node_lww_advise(node, &peer, advice) ? advice : "");
         end_entry(&entry);
     }
     orr_reply_insert_array(context->reply, at, count);

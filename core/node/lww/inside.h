@@ -46,6 +46,7 @@ typedef struct OrrLwwMate {
     uint64_t flush_done; /* a hash of this node's, as far as the mate has removed those */
     uint64_t recall;     /* its OrrLwwInside.recall */
     uint64_t echo;       /* this node's, as far as the mate has heard */
+    bool advised;        /* the log says that it should be forgotten */
 } OrrLwwMate;
 
 typedef struct OrrLwwInside {
@@ -66,7 +67,8 @@ typedef struct OrrLwwInside {
     GByteArray *needed; /* filling: a token of a mate that has the data; empty: none yet */
     OrrTime source_at;  /* when such a mate was last heard */
 
-    bool started;       /* orr_lww_start() was called */
+    bool started; /* orr_lww_start() was called */
+    OrrTime started_at;
     bool damaged;       /* and has refused the files */
     GByteArray *marks;  /* the last ones of the machine */
     GByteArray *pieces; /* recovery: the beginning of long marks */
@@ -120,6 +122,9 @@ void orr_node_lww_start(OrrNode *node, bool prepared);
 /* Follows the members of the shard. */
 void orr_node_lww_update_mates(OrrNode *node);
 OrrLwwMate *orr_node_lww_mate(const OrrNode *node, const OrrId *id);
+/* True if the peer seems gone for good. `text`, with room for a trace, then names the command
+ * that removes it. */
+bool orr_node_lww_advise(const OrrNode *node, const OrrLwwPeerView *peer, char *text);
 
 /* era.c */
 void orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message);

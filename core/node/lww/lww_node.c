@@ -7,7 +7,11 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-#define STATUS_MAX_NS ORR_NS_PER_S         /* between two statuses */
+#define STATUS_MAX_NS ORR_NS_PER_S /* between two statuses */
+#define REPLACED_NS                                                                            \
+    (3 * ORR_NS_PER_S)              /* of silence, if another node has the mate's address      \
+                                     */
+#define GONE_NS (60 * ORR_NS_PER_S) /* otherwise */
 #define TRACE_EVERY_NS (60 * ORR_NS_PER_S) /* of new conflicts */
 
 OrrLww *
@@ -163,7 +167,7 @@ orr_node_lww_start(OrrNode *node, bool prepared)
     orr_lww_cache_update(node);
     orr_lww_allow_purges(node->lww.machine, orr_node_wants_lww(node));
     orr_lww_watch_parts(node->lww.machine, orr_lww_cache_on_part);
-    self->source_at = now.mono_ns;
+    self->started_at = self->source_at = now.mono_ns;
     self->members_seen = UINT64_MAX;
     orr_node_lww_update_mates(node);
 }
@@ -356,6 +360,61 @@ trace_conflicts(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* A member that returns with an empty directory has a new id. */
+static bool
+is_replaced(const OrrNode *node, const OrrId *id)
+{
+    const OrrMember *old = orr_members_find(node->context.members, id);
+    const OrrMember *self = orr_node_self(node);
+
+    for (const OrrMember *member = self->shard->mates; member != NULL && old != NULL;
+         member = member->next_mate) {
+        if (member != old &&
+            (member == self || (is_mate(node, member) && orr_member_answers(member))) &&
+            orr_address_compare(&member->address, &old->address) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+orr_node_lww_advise(const OrrNode *node, const OrrLwwPeerView *peer, char *text)
+{
+    OrrTime silent_ns =
+        node->now.mono_ns -
+        (peer->heard_ns != ORR_NEVER ? peer->heard_ns : node->lww.inside->started_at);
+    const OrrMember *member = orr_members_find(node->context.members, &peer->id);
+    char id[ORR_ID_HEX_SIZE + 1];
+    bool replaced;
+
+    if (silent_ns < REPLACED_NS || member == NULL || orr_member_answers(member)) {
+        return false;
+    }
+    replaced = is_replaced(node, &peer->id);
+    orr_id_format(&peer->id, id);
+    g_snprintf(text, ORR_TRACE_TEXT_MAX + 1, "deletes are kept for a %s run CLUSTER FORGET %s",
+               replaced ? "replaced member:" : "silent member; if it is gone,", id);
+    return replaced || silent_ns >= GONE_NS;
+}
+
+static void
+trace_advice(OrrNode *node, OrrEffects *out)
+{
+    char text[ORR_TRACE_TEXT_MAX + 1];
+    OrrLwwPeerView peer;
+
+    for (size_t i = 0; orr_lww_peer(node->lww.machine, i, &peer) == ORR_OK; i++) {
+        OrrLwwMate *mate = orr_node_lww_mate(node, &peer.id);
+        bool advises = orr_node_lww_advise(node, &peer, text);
+
+        if (advises && !mate->advised) {
+            orr_node_trace(node, ORR_TRACE_NOTE, NULL, text, out);
+        }
+        mate->advised = advises;
+    }
+}
+
 /* A node that runs and wants async only answers. */
 static bool
 repeats_status(const OrrNode *node)
@@ -372,6 +431,9 @@ orr_node_lww_time(OrrNode *node, OrrEffects *out)
         node->lww.inside->status_at =
             node->now.mono_ns + MIN(STATUS_MAX_NS, node->config.settings.node_timeout_ns / 2);
         orr_era_tell_again(node);
+        if (orr_node_lww(node) != NULL) {
+            trace_advice(node, out);
+        }
     }
     if (machine == NULL) {
         return;
