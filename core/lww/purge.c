@@ -37,7 +37,9 @@ orr_lww_purge_free(void *data)
     Purge *purge = data;
 
     g_array_unref(purge->writes);
-    g_clear_pointer(&purge->key, g_byte_array_unref);
+    if (purge->key != NULL) {
+        g_byte_array_unref(purge->key);
+    }
     g_free(purge);
 }
 

@@ -110,7 +110,9 @@ orr_node_lww_take_room(OrrNode *node, bool *has_room)
 void
 orr_lww_cache_clear(OrrNode *node)
 {
-    g_clear_pointer(&node->lww.inside->cache.parts, g_hash_table_unref);
+    if (node->lww.inside->cache.parts != NULL) {
+        g_hash_table_unref(node->lww.inside->cache.parts);
+    }
     memset(&node->lww.inside->cache, 0, sizeof node->lww.inside->cache);
 }
 
