@@ -2,6 +2,8 @@
  * runs. */
 #include "lww_rig.h"
 
+#include "lww/host.h"
+
 #include <orrery/plant.h>
 
 #define S ORR_NS_PER_S
@@ -17,6 +19,7 @@ typedef struct Run {
     bool crashes;
     bool clocks;
     bool impatient; /* absent members are not waited for */
+    bool caches;    /* all members are full, and evict */
     /* A write's value is its step. Keys "s" are only set and deleted, "n" only counted, "r"
      * counted and deleted; anything happens to keys "m". */
     bool replaced[STEPS]; /* a writer saw this value and wrote another */
@@ -122,6 +125,19 @@ break_something(Run *run)
 }
 
 static void
+evict_something(Run *run)
+{
+    for (unsigned i = 0; run->caches && i < run->rig.count; i++) {
+        RigMember *member = &run->rig.members[i];
+        char kind = "srm"[below(run, 3)];
+
+        orr_lww_set_cache(member->lww, rig_now(member), true);
+        orr_lww_set_full(member->lww, true);
+        (void)orr_lww_evict(member->lww, orr_bytes_of_string(key_of(kind, below(run, KEYS))));
+    }
+}
+
+static void
 expect(Run *run, bool holds, const char *what)
 {
     if (!holds) {
@@ -160,11 +176,12 @@ check_end(Run *run)
     }
     for (unsigned key = 0; key < KEYS && !run->crashes; key++) {
         int64_t value = number_at(run, 0, 's', key);
+        uint64_t bits = (uint64_t)number_at(run, 0, 'r', key);
         uint64_t kept = ((UINT64_C(1) << run->bits[key]) - 1) & ~run->deleted_bits[key];
 
         expect(run, value == 0 || !run->replaced[value], key_of('s', key));
         expect(run, number_at(run, 0, 'n', key) == run->sums[key], key_of('n', key));
-        expect(run, number_at(run, 0, 'r', key) == (int64_t)kept, key_of('r', key));
+        expect(run, run->caches ? (bits & ~kept) == 0 : bits == kept, key_of('r', key));
     }
     rig_stop(rig, 0); /* its view is made anew */
     rig_start(rig, 0);
@@ -178,8 +195,10 @@ check_end(Run *run)
 static bool
 run_holds(uint64_t seed, uint64_t planted)
 {
-    Run run = {
-        .crashes = (seed & 1) != 0, .clocks = (seed & 2) != 0, .impatient = (seed & 4) != 0};
+    Run run = {.crashes = (seed & 1) != 0,
+               .clocks = (seed & 2) != 0,
+               .impatient = (seed & 4) != 0,
+               .caches = (seed & 32) != 0};
     Rig *rig = &run.rig;
 
     rig_fill(rig, 2 + (unsigned)(seed % 3), seed);
@@ -194,11 +213,13 @@ run_holds(uint64_t seed, uint64_t planted)
         write_something(&run, step);
         rig_run(rig, below(&run, 3) == 0 ? 1500 * MS : rig->tick_ns);
         break_something(&run);
+        evict_something(&run);
     }
     rig_cut(rig, 0, false);
     rig->loss_ppm = 0;
     for (unsigned i = 0; i < rig->count; i++) {
         rig->members[i].clock_ahead_ms = 0;
+        orr_lww_set_full(rig->members[i].lww, false);
     }
     rig_run(rig, 30 * S);
     check_end(&run);
@@ -207,9 +228,9 @@ run_holds(uint64_t seed, uint64_t planted)
 }
 
 /* Links fail in one or both directions, messages are lost and repeated, members restart, lose
- * their disks, stay away too long and have wrong clocks. In the end all are equal. Unless a
- * disk has lost writes, no replaced value is back, and each increment counts until it was
- * deleted. */
+ * their disks, stay away too long, evict and have wrong clocks. In the end all are equal.
+ * Unless a disk has lost writes, no replaced value is back, and each increment counts until it
+ * was deleted or evicted. */
 static void
 test_lww_ends_equal_under_all_faults(void)
 {

@@ -15,6 +15,10 @@
  * adds meanwhile stays. If a key has become a string on one member and a hash on another, the
  * string removes earlier fields, and a later field removes the string.
  *
+ * Expiry. A deadline takes the writes before it. Fields and increments from after it, by a
+ * member that lacked the expiry, stay without one. Expired data is stored until no renewal can
+ * arrive; for an absent member that is until it returns or leaves the group.
+ *
  * Deletes. Each member knows which operations the others have (version vectors). It keeps a
  * delete until every member has confirmed it; otherwise a member that missed it would bring the
  * key back. If at least half of the members are present, they stop waiting for a member after
@@ -166,7 +170,9 @@ ORR_API void orr_lww_flush(OrrLww *lww, OrrNow now);
 
 /* The item of a key, or of a field; read it with orr_versioned_read(). Returns ORR_OK, or
  * ORR_NOT_FOUND if nothing is stored. Valid until the next call with this member. A field is
- * visible only until orr_versioned_expire_ms() of the item of its key. */
+ * visible only until orr_versioned_expire_ms() of the item of its key. Only sink.changed()
+ * shows writes from after a deadline while the expired data is still stored. Shares with the
+ * count 0 are notes of this module, and no increments. */
 ORR_API OrrStatus orr_lww_get(OrrLww *lww, OrrBytes key, OrrVersioned *value);
 ORR_API OrrStatus orr_lww_get_field(OrrLww *lww, OrrBytes key, OrrBytes field,
                                     OrrVersioned *value);
@@ -216,7 +222,8 @@ ORR_API OrrBytes orr_lww_export_field(OrrLww *lww, OrrBytes key, OrrBytes field)
  */
 ORR_API OrrStatus orr_lww_absorb(OrrLww *lww, OrrNow now, const OrrId *from, OrrBytes items);
 
-/* Forgets a key on this member only, to save memory. This is no delete.
+/* Forgets a key on this member only, to save memory. This is no delete. Until the member has
+ * fetched its keys again, its writes also replace earlier increments and fields that it lacks.
  *
  * ORR_OK
  * ORR_AGAIN  another member lacks a write of the key; nothing changed
