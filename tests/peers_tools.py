@@ -65,6 +65,8 @@ def databases():
 
         cluster[0].must("ACL", "SETUSER", "default", "-cluster|slot-stats")
         has(report(*drain), "a plan counts them without SLOT-STATS", moved_keys=101)
+        cluster.fill([("SETRANGE", "{3560}", 1000000, "x")], db=2)
+        has(report("plan", cluster, "--add", "new:1", "--by", "bytes"), "and names their hot keys", hot_keys=[{"slot": 0, "key": "{3560}"}])
         target.must("ACL", "SETUSER", "default", "-info")
         has(report("keys", target), "they are found without INFO", keys=101)
 

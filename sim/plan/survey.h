@@ -14,7 +14,7 @@
 #include "nodes.h"
 #include "remote/hub.h"
 
-#define SIM_HOT_KEYS_MAX 5u /* that are named of one slot */
+#define SIM_HOT_KEYS_MAX 5u /* that are named of one slot in each database */
 
 typedef struct SimHotKey {
     uint16_t slot;

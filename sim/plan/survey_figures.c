@@ -162,13 +162,11 @@ on_hot_keys(void *context, uint32_t slot, const SimAnswer *answer, const char *f
     }
 }
 
-void
-sim_survey_hot_keys(SimSurvey *survey, const OrrPlan *plan)
+static void
+ask_hot_keys(SimSurvey *survey, const OrrPlan *plan)
 {
     g_autofree char *most = g_strdup_printf("%u", SIM_HOT_KEYS_MAX);
 
-    survey->hot_keys = g_array_new(FALSE, FALSE, sizeof(SimHotKey));
-    g_array_set_clear_func(survey->hot_keys, clear_hot_key);
     for (size_t i = 0; i < plan->hot_count; i++) {
         uint16_t slot = plan->hot_slots[i];
         g_autofree char *text = g_strdup_printf("%u", slot);
@@ -179,6 +177,17 @@ sim_survey_hot_keys(SimSurvey *survey, const OrrPlan *plan)
                         text, most, NULL);
             sim_hub_finish(survey->hub);
         }
+    }
+}
+
+void
+sim_survey_hot_keys(SimSurvey *survey, const OrrPlan *plan)
+{
+    survey->hot_keys = g_array_new(FALSE, FALSE, sizeof(SimHotKey));
+    g_array_set_clear_func(survey->hot_keys, clear_hot_key);
+    for (guint i = survey->databases->len; i-- > 0;) {
+        select_database(survey, i);
+        ask_hot_keys(survey, plan);
     }
 }
 

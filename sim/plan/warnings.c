@@ -113,7 +113,9 @@ warn_of_node(const Subject *self)
         warn_of_room(self);
     }
     if ((shard->weight == 0 || shard->state == ORR_PLAN_DRAINING) && slots != 0) {
-        warn(self, "stuck", "keeps %u slots that have to move, but no node has room for them.",
+        warn(self, "stuck",
+             "keeps %u slots that have to move, but no node has room for them. Add memory, or "
+             "for a cache give --evict.",
              slots);
     }
     if (node->evicts && self->bytes > node->room_bytes) {
