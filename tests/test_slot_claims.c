@@ -150,12 +150,49 @@ test_a_hand_over_outlasts_its_command(void)
     box_free(box);
 }
 
+static bool
+lose_grants_to_the_target(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    (void)box;
+    (void)from;
+    return to != TARGET || message->type != ORR_MESSAGE_PONG;
+}
+
+static void
+promote(Box *box, size_t index, OrrTime wait_ns)
+{
+    T_STR_EQ(ask(box, index, "CLUSTER FAILOVER"), OK);
+    box_run(box, wait_ns);
+    T_TRUE(orr_node_is_primary(box->nodes[index].node));
+}
+
+/* A primary is replaced while the voters are to confirm a new slot. Later the giver fails over,
+ * and the node becomes primary again. It gets its leases. */
+static void
+test_an_old_hand_over_blocks_no_lease(void)
+{
+    Box *box = rig();
+
+    box->on_frame = lose_grants_to_the_target;
+    (void)say(box, TARGET, "CLUSTER SETSLOT 0 NODE %s TIMEOUT 50", id_of(box, TARGET));
+    promote(box, TARGET_REPLICA, 500 * MS);
+    box->on_frame = NULL;
+    box_run(box, 10 * SECOND);
+
+    promote(box, SOURCE_REPLICA, 10 * SECOND);
+    promote(box, TARGET, 10 * SECOND);
+
+    T_EQ(box_owner(box, 0), TARGET);
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_an_owner_that_answers_keeps_its_slot),
     TEST(test_a_verdict_from_before_a_heal_takes_no_slot),
     TEST(test_an_inheritance_beats_a_gift_behind_a_cut),
     TEST(test_a_slot_does_not_go_to_and_fro),
     TEST(test_a_hand_over_outlasts_its_command),
+    TEST(test_an_old_hand_over_blocks_no_lease),
 };
 
 T_MAIN("claims without keys", tests)

@@ -344,7 +344,7 @@ follow_role(OrrNode *node, OrrEffects *out)
         return;
     }
     moves->reign = reign;
-    moves->accord_at = 0;
+    orr_given_reset(node);
     moves->thrown = 0;
     g_array_set_size(moves->mates, 0);
     orr_out_drop_all(node);

@@ -404,6 +404,9 @@ void orr_given_note(OrrNode *node, OrrOpenSlot *open, uint64_t epoch);
 /* For ranges: asks the voters, unless they are being asked already. orr_ranges_on_accord() is
  * called when they agree. */
 void orr_given_seek(OrrNode *node, const OrrId *giver, uint64_t epoch);
+/* Stops asking the voters. They would refuse every later lease once the giver has a new epoch.
+ */
+void orr_given_reset(OrrNode *node);
 void orr_given_settle(OrrNode *node, OrrEffects *out);
 OrrTime orr_given_deadline(const OrrNode *node);
 

@@ -106,6 +106,14 @@ end(OrrNode *node, OrrTime pause)
     orr_election_end_accord(node->election);
 }
 
+void
+orr_given_reset(OrrNode *node)
+{
+    if (node->moves->accord_at > 0) {
+        end(node, 0);
+    }
+}
+
 /* Voters that do not agree do not renew the lease either: so for half of the time they are not
  * asked to. */
 static void
