@@ -186,6 +186,24 @@ test_an_old_hand_over_blocks_no_lease(void)
     box_free(box);
 }
 
+/* Behind a cut, a cache gets one slot by a move and another one back. It serves neither, also
+ * when one of its two waits for the voters times out. */
+static void
+test_two_waits_make_no_majority(void)
+{
+    Box *box = cache(2);
+
+    T_STR_EQ(say(box, 0, "CLUSTER MIGRATESLOTS SLOTSRANGE 1 1 NODE %s", id_of(box, 1)), OK);
+    box_run(box, 500 * MS);
+    ask_back(box, 1);
+
+    for (int i = 0; i < 40; i++) {
+        box_run(box, 100 * MS);
+        T_REQUIRE(box_owner(box, 0) < 0 && box_owner(box, 1) < 0);
+    }
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_an_owner_that_answers_keeps_its_slot),
     TEST(test_a_verdict_from_before_a_heal_takes_no_slot),
@@ -193,6 +211,7 @@ static const Test tests[] = {
     TEST(test_a_slot_does_not_go_to_and_fro),
     TEST(test_a_hand_over_outlasts_its_command),
     TEST(test_an_old_hand_over_blocks_no_lease),
+    TEST(test_two_waits_make_no_majority),
 };
 
 T_MAIN("claims without keys", tests)

@@ -112,12 +112,19 @@ orr_node_dies_without_heirs(const OrrNode *node, const OrrId *shard)
 
 /* Accord */
 
+/* The election has one request, which moves/move_given.c uses too. Without a request, any lease
+ * counts as accord. So it ends when neither needs it. */
 static void
 ask_voters(OrrNode *node)
 {
+    const OrrMoves *moves = node->moves;
+    bool shared = moves->accord_at > 0;
+
     node->heirs.since = node->now.mono_ns;
     node->heirs.at = node->now.mono_ns + node->context.lease_length.own_ns / 4;
-    orr_election_seek_accord(node->election, node->now.mono_ns, &ORR_ID_NONE, 0);
+    orr_election_seek_accord(node->election, node->now.mono_ns,
+                             shared ? &moves->giver : &ORR_ID_NONE,
+                             shared ? moves->given_in : 0);
 }
 
 static void
@@ -125,7 +132,9 @@ stop_asking(OrrNode *node, OrrTime again_at)
 {
     node->heirs.since = 0;
     node->heirs.at = again_at;
-    orr_election_end_accord(node->election);
+    if (node->moves->accord_at == 0) {
+        orr_election_end_accord(node->election);
+    }
 }
 
 void

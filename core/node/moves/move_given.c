@@ -103,7 +103,9 @@ end(OrrNode *node, OrrTime pause)
 {
     node->moves->accord_at = 0;
     node->moves->accord_next = node->now.mono_ns + pause;
-    orr_election_end_accord(node->election);
+    if (node->heirs.since == 0) { /* heirs.c shares the request */
+        orr_election_end_accord(node->election);
+    }
 }
 
 void
