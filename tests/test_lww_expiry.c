@@ -196,7 +196,7 @@ test_only_old_keys_are_kept_for_the_absent(void)
     Rig rig;
 
     begin(&rig, 2, BY_REBUILD, 1);
-    rig_set(&rig, 0, "login", "ada");
+    rig_set(&rig, 0, "login", "1");
     rig_expire(&rig, 0, "login", 4000);
     rig_run(&rig, 2 * S);
     rig_cut(&rig, 1, true);
@@ -211,8 +211,8 @@ test_only_old_keys_are_kept_for_the_absent(void)
 
     rig_cut(&rig, 1, false);
     rig_run(&rig, 10 * S);
-    T_STR_EQ(rig_get(&rig, 0, "login"), "ada");
-    T_STR_EQ(rig_get(&rig, 1, "login"), "ada");
+    T_STR_EQ(rig_get(&rig, 0, "login"), "1");
+    T_STR_EQ(rig_get(&rig, 1, "login"), "1");
     rig_clear(&rig);
 }
 
