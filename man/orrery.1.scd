@@ -148,7 +148,9 @@ _.yaml_ appended, comes first.
 	explore: sizes of clusters, within 3..5.
 
 *-e*, *--events* LIST
-	explore: some of _forget,wipe,restart,hold,cut,kill_; with a file, of _restart,kill,power,cut,hold_; by default all.
+	explore: some of _forget,wipe,restart,hold,cut,kill_; with a file, of _restart,kill,power,cut,hold,failover,tool_; by default all.
+	_tool_ kills the tool of a line _migrate slots ... as NAME_ and runs it again, or runs it twice. Without such a line the default
+	leaves out _failover_ and _tool_.
 
 *-f*, *--first*
 	explore: stop at the first case that fails, which is the smallest.
@@ -289,7 +291,21 @@ A NODE is an address, a host name with port, or the beginning of an id.
 	all nodes. _auto_, the default, is the first of _cluster_, _servers_ and _keys_ that is possible.
 
 *--retries* N
-	Give slots up after so many retries in a row; by default 100 with the method _cluster_, otherwise 10.
+	Give slots up after so many retries in a row; by default 100 with the method _cluster_, otherwise 10, or 3 for a full target.
+
+*--check*
+	Only run the check that precedes every run: other runs, nodes, open slots, rights, login and TLS, dump versions, databases,
+	room and large keys. It changes nothing. A refusal has the exit status 65.
+
+*--allow* LIST
+	Accept what the check would refuse. _large-keys_: keys that block two nodes while they move. _stray-keys_: keys on a node that
+	does not own their slot; that slot counts as half moved. _no-lock_: the user may not look for other runs.
+
+*--keep* source|target
+	The copy that wins if a key has different values at both ends of a move. By default the run stops and leaves both.
+
+*--take-back*
+	Make no plan; return the keys of half-moved slots to their owner. On Redis and Valkey, clients do not find a key until it is back.
 
 *-y*, *--yes*
 	Do not ask.

@@ -38,7 +38,7 @@ def servers_of(dialect, **more):
 def moves(dialect):
     servers = servers_of(dialect, failures=2)
     said, _ = ended(begin(servers, "-s", "immediate"), 0, f"{dialect}: the servers move the slots")
-    orders = [words for words in servers.asked if "MIGRATESLOTS" in words or "IMPORT" in words]
+    orders = [words for words in servers.asked if ("MIGRATESLOTS" in words or "IMPORT" in words) and "-1" not in words]
     check(servers.owner.count(servers.ports[3]) == 4096 and said["moved_slots"] == 4096, f"{dialect}: all of them", said)
     check(5 <= len(orders) <= 9 and not any("SETSLOT" in words for words in servers.asked), f"{dialect}: in a few ranges", orders)
     check(said["failures"]["target full"] == 2 and said["retries"] == 2 and "OOM" in said["last_reason"],

@@ -127,7 +127,7 @@ def kept(ports):
     said = steer(ports[0], "--resume", "--attach", "-s", "immediate")
     check((said["result"], said["version"], said["moved_slots"], owned(ports[4])) == ("done", first["version"] + 1, before, 0),
           "resumed with another strategy, it ends", said)
-    said = steer(ports[0], "--yes", *weights(ports))
+    said = steer(ports[0], "--yes", "--add", f"127.0.0.1:{ports[4]}", *weights(ports))
     check(said["result"] == "done" and not plan(ports)["moves"], "gradual with its defaults fills the node again", said)
     check(steer(ports[0], "--yes", *weights(ports))["slots"] == 0, "JSON also if nothing has to move")
 
@@ -206,6 +206,7 @@ def failover(kind, ports):
     wait_for(lambda: b"master_link_status:up" in ask(ports[5], "INFO", "replication"), 10)
     before = owned(ports[4])
     run = subprocess.Popen([ORRERY, "rebalance", "--yes", "-s", "gradual", "--keys-per-second", "400", "--p99", "0", "--method", "keys",
+                            *(["--add", f"127.0.0.1:{ports[3]}"] if kind == "orreryd" else []),
                             "--timeout", "2s", "--weights", f"127.0.0.1:{ports[1]}=19,127.0.0.1:{ports[0]}=20,127.0.0.1:{ports[2]}=20",
                             f"127.0.0.1:{ports[0]}"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     wait_for(lambda: owned(ports[4]) > before + 5, 20)

@@ -411,6 +411,8 @@ if get_option('daemon')
       test('peers_tools_' + part, find_program('peers_tools.py'),
         args: [orrery_exe, orreryd_exe, part], suite: 'live', timeout: 240)
     endforeach
+    test('peers_rebalance', find_program('peers_rebalance.py'), args: orrery_exe, suite: 'live',
+      timeout: 300)
     test('live_remote', find_program('live_remote.py'), args: [orrery_exe, orreryd_exe],
       suite: 'live', is_parallel: false, timeout: 60)
     test('live_scenario', find_program('live_scenario.sh'), args: [orrery_exe, orreryd_exe],

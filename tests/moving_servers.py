@@ -101,6 +101,8 @@ class Servers:
                  "message", task.reason or ""] for task in self.tasks if port in (task.source, task.target)]
 
     def redis(self, port, words):
+        if words[2] == "CANCEL":
+            return 1
         if words[2] == "IMPORT":
             first, last = int(words[3]), int(words[4])
             return self.begin(first, last, self.owner[first], port).id
@@ -115,6 +117,10 @@ class Servers:
             return self.nodes(port)
         if words[:2] == ["CLUSTER", "SLOT-STATS"]:
             return []
+        if words[0] == "CLIENT":
+            return ""
+        if "-1" in words:
+            return "-ERR Invalid or out of range slot"
         if words[0] == "PING":
             return "+PONG"
         if words[0] == "INFO":

@@ -11,6 +11,8 @@ run: 30s    # the tool may wait 8 s for an answer, and then still has to finish
 cluster:
   nodes: n1..n5
   shards: {a: n1 n4, b: n2 n5, c: n3}
+  slots: weights
+  weights: {n1: 1}             # 82 slots with many keys each, so that the power fails within a slot
   settings: {node-timeout: 3s}
 
 network:
@@ -23,7 +25,7 @@ workload:
   - writers: clients 12  rate 400/s  keys uniform 3000  only shard a  preload 3000  mix set 60 get 30 del 10  timeout 5s  until 7s
 
 timeline:
-  - 3s: migrate slots 0..299 from n1 to n2
+  - 3s: migrate slots 0..79 from n1 to n2
   - 4s: power off n2 n5        restart after 20ms
 
 settle:

@@ -166,7 +166,8 @@ const SimRow sim_grammar_commands[] = {
      "expect exactly one primary of shard a", 0, NULL},
     {SIM_COMMAND_MIGRATE, C, "migrate slots <slot:slots> from <who:target> to <whom:target>",
      "An operator's tool moves slots with their keys between the shards of two nodes, step by "
-     "step like redis-cli --cluster reshard. If a step fails, it starts again with that slot. "
+     "step as `orrery rebalance --method keys`. If a step fails, it starts again with that "
+     "slot. "
      "With `for` the tool is killed after that time",
      "migrate slots 0..4095 from n1 to n5", 0, NULL},
 

@@ -52,7 +52,8 @@ const SimRow sim_grammar_rebalance[] = {
 
     {SIM_TRIGGER_MOVE_MESSAGE, SIM_CONTEXT_TRIGGER, "move message <dist:numbers>",
      "A node has sent the message of this number, counting all messages of plans and of moves "
-     "of ranges from 1. With a range of N numbers, N seeds in a row take each number once",
+     "and the steps of `migrate slots` from 1. With a range of N numbers, N seeds in a row "
+     "take each number once",
      "move message 1..40", 0, NULL},
 
     {SIM_CHECK_REBALANCE_STATE, CHECK,

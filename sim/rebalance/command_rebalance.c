@@ -1,20 +1,22 @@
 /* orrery rebalance: shows a plan, asks, and moves the slots. */
+#include <poll.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "balance/arguments.h"
 #include "balance/fault.h"
 #include "command.h"
-#include "open_slots.h"
 #include "plan/estimate.h"
 #include "plan/plan_report.h"
 #include "plan/planning.h"
 #include "plan/strategy.h"
+#include "preflight.h"
 #include "progress.h"
 #include "steer.h"
 
 #define DRAW_US INT64_C(200000)
 #define RETRIES_MAX 1000000u
+#define EXIT_REFUSED 65 /* by the check, as for other bad data */
 
 const SimOption sim_command_rebalance_options[] = {
     {"strategy", 's', "immediate|gradual|off-peak", "How fast slots move; by default gradual"},
@@ -22,6 +24,10 @@ const SimOption sim_command_rebalance_options[] = {
     SIM_STRATEGY_OPTIONS,
     {"method", 0, "auto|cluster|servers|keys", "How slots move; auto: the first that works"},
     {"retries", 0, "N", "Give slots up after so many retries in a row"},
+    {"check", 0, NULL, "Only check whether the slots can move"},
+    {"allow", 0, "LIST", "Accept some of large-keys, stray-keys, no-lock"},
+    {"keep", 0, "source|target", "The copy that wins if a key differs at both ends"},
+    {"take-back", 0, NULL, "Only return the keys of half-moved slots to their owner"},
     {"detach", 0, NULL, "orreryd: leave the plan to the cluster and do not watch"},
     {"attach", 0, NULL, "orreryd: watch the present plan; --strategy changes its pace"},
     {"status", 0, NULL, "orreryd: show the present plan once"},
@@ -41,7 +47,11 @@ typedef struct Rebalance {
     const SimOptions *options;
     SimSurvey *survey;
     const SimMover *mover;
-    OrrPlan *plan;
+    SimShards *shards;
+    SimPreflight check;
+    SimSide keep;
+    OrrPlan *plan;        /* NULL with --take-back, or after an early refusal */
+    GArray *planned;      /* of SimMoveRange */
     GArray *open;         /* of SimMoveRange: left open by an earlier run */
     GPtrArray *under_way; /* of SimMove: the servers go on with them since an earlier run */
     OrrPaceSettings settings;
@@ -51,32 +61,78 @@ typedef struct Rebalance {
     bool by_cluster;          /* the cluster keeps the plan and carries it out */
     bool progress;
     bool json;
+    bool only_checks;
+    guint notes_told;
 } Rebalance;
 
 /* ---- before */
 
 static bool
-find_mover(Rebalance *self, GError **error)
+is_method(const Rebalance *self, const char *name)
 {
     const char *method = sim_options_get(self->options, "method");
 
-    if (method != NULL && strcmp(method, "keys") == 0) {
-        self->mover = &sim_mover_keys;
-        return true;
+    return strcmp(method != NULL ? method : "auto", name) == 0;
+}
+
+static bool
+read_allowances(Rebalance *self, GError **error)
+{
+    char *const *lists = sim_options_all(self->options, "allow");
+
+    for (size_t i = 0; lists != NULL && lists[i] != NULL; i++) {
+        g_auto(GStrv) words = g_strsplit(lists[i], ",", -1);
+
+        for (char **word = words; *word != NULL; word++) {
+            if (strcmp(*word, "large-keys") == 0) {
+                self->check.allows_large_keys = true;
+            } else if (strcmp(*word, "stray-keys") == 0) {
+                self->check.allows_strays = true;
+            } else if (strcmp(*word, "no-lock") == 0) {
+                self->check.allows_no_lock = true;
+            } else {
+                g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
+                            "--allow wants large-keys, stray-keys or no-lock, not '%s'", *word);
+                return false;
+            }
+        }
     }
-    if (method != NULL && strcmp(method, "auto") != 0 && strcmp(method, "servers") != 0 &&
-        strcmp(method, "cluster") != 0) {
-        g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
-                    "--method wants auto, cluster, servers or keys, not '%s'", method);
-        return false;
-    }
-    self->mover = sim_mover_find(self->survey);
-    if (method != NULL && strcmp(method, "servers") == 0 && self->mover == &sim_mover_keys) {
-        g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
-                    "--method servers: not all nodes can move slots by themselves");
-        return false;
-    }
+    self->check.allows_eviction = sim_options_has(self->options, "evict");
     return true;
+}
+
+static bool
+read_choices(Rebalance *self, GError **error)
+{
+    static const SimOption of_plans[] = {SIM_PLANNING_OPTIONS, {.name = "detach"}};
+    const char *keep = sim_options_get(self->options, "keep");
+
+    self->keep = g_strcmp0(keep, "source") == 0   ? SIM_SIDE_SOURCE
+                 : g_strcmp0(keep, "target") == 0 ? SIM_SIDE_TARGET
+                                                  : SIM_SIDE_NONE;
+    if (keep != NULL && self->keep == SIM_SIDE_NONE) {
+        g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
+                    "--keep wants source or target, not '%s'", keep);
+        return false;
+    }
+    if (!is_method(self, "auto") && !is_method(self, "cluster") &&
+        !is_method(self, "servers") && !is_method(self, "keys")) {
+        g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
+                    "--method wants auto, cluster, servers or keys, not '%s'",
+                    sim_options_get(self->options, "method"));
+        return false;
+    }
+    self->check.takes_back = sim_options_has(self->options, "take-back");
+    for (size_t i = 0; self->check.takes_back && i < G_N_ELEMENTS(of_plans); i++) {
+        if (sim_options_has(self->options, of_plans[i].name) &&
+            strcmp(of_plans[i].name, "evict") != 0) {
+            g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
+                        "--take-back makes no plan; give --%s in a later run",
+                        of_plans[i].name);
+            return false;
+        }
+    }
+    return read_allowances(self, error);
 }
 
 static bool
@@ -84,7 +140,7 @@ read_pace(Rebalance *self, GError **error)
 {
     const char *name = sim_options_get(self->options, "strategy");
     const char *retries = sim_options_get(self->options, "retries");
-    OrrPaceStrategy strategy = ORR_PACE_GRADUAL;
+    OrrPaceStrategy strategy = self->check.takes_back ? ORR_PACE_IMMEDIATE : ORR_PACE_GRADUAL;
     bool windows = false;
 
     if ((name != NULL && !sim_strategy_parse(name, &strategy, error)) ||
@@ -104,22 +160,6 @@ read_pace(Rebalance *self, GError **error)
     }
     return retries == NULL ||
            sim_arguments_number("--retries", retries, 1, RETRIES_MAX, &self->retries, error);
-}
-
-static bool
-is_covered(const SimPlanNodes *nodes, GError **error)
-{
-    uint32_t missing = 0;
-
-    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
-        missing += nodes->owner[slot] == ORR_SLOT_UNOWNED;
-    }
-    if (missing != 0) {
-        g_set_error(error, SIM_FAULT, SIM_FAULT_DATA,
-                    "%u slots have no owner; repair that first: redis-cli --cluster fix",
-                    missing);
-    }
-    return missing == 0;
 }
 
 /* The settings with the defaults of a cluster that keeps the plan. */
@@ -159,22 +199,57 @@ has_no_plan(Rebalance *self, GError **error)
     return true;
 }
 
+static void
+avoid_servers(Rebalance *self, SimTopic topic, const char *reason)
+{
+    if (is_method(self, "servers")) {
+        sim_preflight_refuse(&self->check, topic, "%s. Use --method keys", reason);
+    } else {
+        self->mover = &sim_mover_keys;
+        g_ptr_array_add(self->shards->notes,
+                        g_strdup_printf("slots move key by key, because %s", reason));
+    }
+}
+
+static void
+check_migrateslots(Rebalance *self)
+{
+    const char *node = sim_preflight_without_login(&self->check);
+
+    sim_preflight_begin(&self->check, SIM_TOPIC_LINKS);
+    if (node != NULL) {
+        g_autofree char *reason =
+            g_strdup_printf("%s has no primaryauth to log in at other nodes", node);
+
+        avoid_servers(self, SIM_TOPIC_LINKS, reason);
+    }
+    /* Valkey 9.1.0 applies writes to database 0 in the last database of the snapshot. */
+    if (self->survey->databases->len > 1) {
+        avoid_servers(self, SIM_TOPIC_DATABASES,
+                      "there are keys outside database 0, and MIGRATESLOTS can put clients' "
+                      "writes into the wrong database");
+    }
+}
+
 /* Moves that an earlier run has begun are finished in the way in which they began. */
 static bool
 choose_method(Rebalance *self, GError **error)
 {
-    const char *method = sim_options_get(self->options, "method");
-    bool demanded = g_strcmp0(method, "cluster") == 0;
-    bool automatic = method == NULL || strcmp(method, "auto") == 0;
-    bool begun = false;
+    bool demanded = is_method(self, "cluster");
+    bool begun = self->open->len != 0 || self->under_way->len != 0;
 
-    self->open = sim_open_slots_take(self->survey);
-    if (automatic && self->open->len != 0) {
-        self->mover = &sim_mover_keys;
+    if (is_method(self, "servers") && self->mover == &sim_mover_keys) {
+        g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
+                    "--method servers: not all nodes can move slots by themselves");
+        return false;
     }
-    self->under_way = sim_mover_under_way(self->mover, self->survey);
-    begun = self->open->len != 0 || self->under_way->len != 0;
-    self->by_cluster = (demanded || automatic) && self->survey->keeps_plans && !begun;
+    if (is_method(self, "keys") || self->check.takes_back) {
+        self->mover = &sim_mover_keys;
+    } else if (self->mover == &sim_mover_valkey) {
+        check_migrateslots(self);
+    }
+    self->by_cluster =
+        (demanded || is_method(self, "auto")) && self->survey->keeps_plans && !begun;
     if (!self->by_cluster && (demanded || sim_options_has(self->options, "detach"))) {
         g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE, "%s needs %s",
                     demanded ? "--method cluster" : "--detach",
@@ -188,20 +263,73 @@ choose_method(Rebalance *self, GError **error)
     return true;
 }
 
+/* The survey would fail or mislead while another run changes the map, so this comes first. */
+static bool
+is_alone(Rebalance *self, const SimAccess *access, const char *host, uint16_t port)
+{
+    g_autoptr(SimHub) hub = sim_hub_new(access);
+    g_autoptr(GArray) nodes = g_array_new(FALSE, FALSE, sizeof(uint32_t));
+    uint32_t node = sim_hub_add(hub, host, port);
+    SimLock *lock = sim_lock_new(hub);
+
+    g_array_append_val(nodes, node);
+    if (sim_lock_try(lock, nodes, false) == SIM_LOCK_TAKEN) {
+        sim_preflight_lock(&self->check, lock, SIM_LOCK_TAKEN);
+    }
+    sim_lock_free(lock);
+    return sim_preflight_has_passed(&self->check);
+}
+
+static bool
+make_plan(Rebalance *self, GError **error)
+{
+    self->plan = sim_planning_live(self->survey, self->options, error);
+    if (self->plan == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < self->plan->move_count; i++) {
+        const OrrPlanMove *move = &self->plan->moves[i];
+        SimMoveRange range = {move->first, move->last, move->from, move->to, false, false};
+
+        g_array_append_val(self->planned, range);
+    }
+    sim_preflight_begin(&self->check, SIM_TOPIC_ROOM);
+    if (self->only_checks && self->plan->stuck_slots != 0) {
+        sim_preflight_refuse(&self->check, SIM_TOPIC_ROOM,
+                             "no node has room for %u slots, so a run would move only the "
+                             "others. Add a node, or raise maxmemory",
+                             self->plan->stuck_slots);
+    }
+    sim_preflight_moves(&self->check, self->mover, self->planned);
+    return true;
+}
+
+/* A refusal of the check is no error; it ends the preparation early. */
 static bool
 prepare(Rebalance *self, SimAccess *access, const char *host, uint16_t port, GError **error)
 {
-    if (!has_no_plan(self, error)) {
-        return false;
+    if (!has_no_plan(self, error) || !is_alone(self, access, host, port)) {
+        return *error == NULL;
     }
     self->survey = sim_planning_survey(self->options, access, host, port, error);
-    /* The survey waits until the nodes agree, so the digest of the map is taken again. */
-    if (self->survey == NULL || !is_covered(self->survey->nodes, error) ||
-        !find_mover(self, error) || !choose_method(self, error) || !has_no_plan(self, error)) {
+    if (self->survey == NULL) {
         return false;
     }
-    self->plan = sim_planning_live(self->survey, self->options, error);
-    return self->plan != NULL;
+    self->shards = self->check.shards = sim_shards_new(self->survey);
+    sim_preflight_lock(&self->check, self->shards->lock,
+                       sim_shards_lock(self->shards, !self->only_checks));
+    /* The survey waits until the nodes agree, so the digest of the map is taken again. */
+    if (!sim_preflight_has_passed(&self->check) || !has_no_plan(self, error)) {
+        return *error == NULL;
+    }
+    self->mover = sim_mover_find(self->survey);
+    self->under_way = sim_mover_under_way(self->mover, self->shards);
+    sim_preflight_cluster(&self->check, self->under_way, self->open);
+    if (!sim_preflight_has_passed(&self->check) || !choose_method(self, error)) {
+        return *error == NULL;
+    }
+    sim_preflight_moves(&self->check, &sim_mover_keys, self->open);
+    return self->check.takes_back || make_plan(self, error);
 }
 
 static void
@@ -217,6 +345,9 @@ print_plan(const Rebalance *self)
     sim_plan_print(self->survey->nodes, self->plan, by == NULL || strcmp(by, "slots") == 0,
                    stdout);
     sim_plan_print_hot_keys(self->survey, stdout);
+    for (guint i = 0; self->survey->unmeasured && i < self->survey->notes->len; i++) {
+        puts(g_ptr_array_index(self->survey->notes, i));
+    }
     if (self->open->len != 0) {
         printf("\nSlots that an earlier run left half moved: %u. They move first.\n",
                self->open->len);
@@ -224,10 +355,6 @@ print_plan(const Rebalance *self)
     if (self->under_way->len != 0) {
         printf("\nThe servers are moving slots since an earlier run: %u ranges.\n",
                self->under_way->len);
-    }
-    if (self->plan->stuck_slots != 0) {
-        printf("\n%u slots have to move, but no node has room for them.\n",
-               self->plan->stuck_slots);
     }
     if (self->plan->move_count != 0) {
         printf("\nThey move %s, %s, in about %s.\n",
@@ -247,6 +374,9 @@ is_confirmed(const Rebalance *self)
     }
     fputs("Move them now? [y/N] ", stdout);
     fflush(stdout);
+    while (poll(&(struct pollfd){.fd = STDIN_FILENO, .events = POLLIN}, 1, 0) == 0) {
+        sim_shards_wait(self->shards, DRAW_US); /* The lock needs its renewals. */
+    }
     return fgets(answer, sizeof answer, stdin) != NULL &&
            (answer[0] == 'y' || answer[0] == 'Y');
 }
@@ -262,24 +392,55 @@ fill(const Rebalance *self, SimRebalance *run)
     for (guint i = 0; i < self->open->len; i++) {
         sim_rebalance_add(run, &g_array_index(self->open, SimMoveRange, i));
     }
-    for (size_t i = 0; i < self->plan->move_count; i++) {
-        const OrrPlanMove *move = &self->plan->moves[i];
+    for (guint i = 0; i < self->planned->len; i++) {
+        sim_rebalance_add(run, &g_array_index(self->planned, SimMoveRange, i));
+    }
+}
 
-        sim_rebalance_add(
-            run, &(SimMoveRange){move->first, move->last, move->from, move->to, false});
+static void
+tell(const Rebalance *self, const char *label, const char *text)
+{
+    if (self->progress) {
+        sim_progress_clear(stderr);
+    }
+    fprintf(stderr, "%s: %s\n", label, text);
+}
+
+static void
+tell_notes(Rebalance *self)
+{
+    while (self->shards != NULL && self->notes_told < self->shards->notes->len) {
+        tell(self, "Note", g_ptr_array_index(self->shards->notes, self->notes_told++));
+    }
+}
+
+/* A retry is never silent, but the same reason is not repeated for each slot. */
+static void
+tell_failure(const Rebalance *self, const SimRebalanceFigures *figures, char **told)
+{
+    const char *cause =
+        figures->last_reason != NULL ? strstr(figures->last_reason, ": ") : NULL;
+
+    if (g_strcmp0(cause, *told) != 0 && figures->outcome->error == NULL) {
+        g_free(*told);
+        *told = g_strdup(cause);
+        tell(self, "A move failed", figures->last_reason);
     }
 }
 
 /* Runs until the end, or until the second signal. */
 static void
-carry_out(const Rebalance *self, SimRebalance *run)
+carry_out(Rebalance *self, SimRebalance *run)
 {
+    g_autofree char *cause = NULL;
     gint64 drawn_us = 0;
     bool told = false;
 
     while (sim_rebalance_step(run) && sim_interrupts() < 2) {
         gint64 now_us = g_get_monotonic_time();
 
+        tell_failure(self, sim_rebalance_figures(run), &cause);
+        tell_notes(self);
         if (sim_interrupts() == 1 && !told) {
             told = true;
             sim_rebalance_stop(run);
@@ -304,8 +465,8 @@ conclude(const Rebalance *self, const SimRebalance *run)
 {
     const SimRebalanceFigures *figures = sim_rebalance_figures(run);
     uint32_t left = figures->slots - figures->slots_done;
-    g_autofree char *moving = sim_rebalance_moving_text(run);
-    const char *result = left == 0 ? "done" : sim_interrupts() != 0 ? "interrupted" : "failed";
+    bool failed = figures->outcome->error != NULL;
+    const char *result = failed ? "failed" : left == 0 ? "done" : "interrupted";
 
     if (self->json) {
         sim_progress_json(figures, result, stdout);
@@ -313,27 +474,21 @@ conclude(const Rebalance *self, const SimRebalance *run)
         sim_progress_summary(figures, stdout);
     }
     fflush(stdout);
-    if (moving[0] != '\0') {
-        fprintf(stderr,
-                self->mover->leaves_slots_open
-                    ? "These slots are half moved, and work, but more slowly: %s\n"
-                    : "The servers go on moving these slots by themselves: %s\n",
-                moving);
-    }
+    sim_progress_advise(figures->outcome, self->steer.address, stderr);
     if (left != 0) {
-        fprintf(stderr, "%u slots have not moved; the same command goes on\n", left);
+        fprintf(stderr, "%u slots have not moved; %sthe same command goes on\n", left,
+                failed ? "after the repair, " : "");
     }
-    return left == 0               ? SIM_EXIT_HELD
-           : sim_interrupts() != 0 ? SIM_EXIT_INTERRUPTED
-                                   : SIM_EXIT_NOT_ALL;
+    return failed ? SIM_EXIT_NOT_ALL : left == 0 ? SIM_EXIT_HELD : SIM_EXIT_INTERRUPTED;
 }
 
 static int
 run(Rebalance *self)
 {
+    SimRebalanceRules rules = {self->mover, (uint32_t)self->retries, self->keep,
+                               self->check.allows_eviction};
     SimRebalance *run =
-        sim_rebalance_new(self->survey, self->mover, &self->settings,
-                          self->retries != 0 ? (uint32_t)self->retries : SIM_REBALANCE_RETRIES);
+        sim_rebalance_new(self->shards, self->check.inspection->owner, &self->settings, &rules);
     int status;
 
     sim_interrupts_catch();
@@ -343,13 +498,15 @@ run(Rebalance *self)
         sim_rebalance_set_goal(run);
     }
     carry_out(self, run);
+    sim_rebalance_conclude(run);
+    tell_notes(self);
     status = conclude(self, run);
     sim_rebalance_free(run);
     return status;
 }
 
 static int
-hand_over(const Rebalance *self)
+hand_over(Rebalance *self)
 {
     OrrPaceSettings pace = cluster_pace(self);
     OrrRebalanceStart start = {.version = self->present.version + 1,
@@ -359,7 +516,48 @@ hand_over(const Rebalance *self)
                                .pace = &pace,
                                .retries = (uint32_t)self->retries};
 
+    self->steer.shards = self->shards;
+    self->steer.plan = self->plan;
     return sim_steer_start(&self->steer, &start);
+}
+
+static int
+show_check(const Rebalance *self)
+{
+    bool passed = sim_preflight_has_passed(&self->check);
+
+    if (self->json) {
+        fputc('{', stdout);
+        sim_preflight_print_json(&self->check, stdout);
+        if (self->plan != NULL) {
+            sim_plan_print_json_warnings(self->survey->nodes, stdout);
+        }
+        fputs("}\n", stdout);
+    } else if (self->only_checks) {
+        fputs(self->plan != NULL ? "\n" : "", stdout);
+        sim_preflight_print(&self->check, true, stdout);
+    }
+    if (!self->only_checks) {
+        sim_preflight_print(&self->check, false, stderr);
+        fputs("Nothing has moved.\n", stderr);
+    }
+    return passed ? SIM_EXIT_HELD : EXIT_REFUSED;
+}
+
+static void
+show_intent(Rebalance *self)
+{
+    if (!self->json && self->plan != NULL) {
+        print_plan(self);
+    } else if (!self->json && sim_preflight_has_passed(&self->check)) {
+        printf("Half-moved slots whose keys return to their owner: %u.\n", self->open->len);
+        if (self->open->len != 0 && self->shards->is_redis) {
+            fputs("Clients do not find these keys until they are back.\n", stdout);
+        }
+    }
+    sim_strategy_print_window(&self->settings, self->json ? stderr : stdout);
+    fflush(stdout);
+    tell_notes(self);
 }
 
 static int
@@ -367,20 +565,25 @@ show_and_move(Rebalance *self)
 {
     int status = SIM_EXIT_HELD;
 
-    if (!self->json) {
-        print_plan(self);
+    show_intent(self);
+    if (self->only_checks || !sim_preflight_has_passed(&self->check)) {
+        return show_check(self);
     }
-    if (self->plan->move_count == 0 && self->open->len == 0 && self->under_way->len == 0) {
+    if (self->planned->len == 0 && self->open->len == 0 && self->under_way->len == 0) {
+        g_autofree SimRebalanceOutcome *none = g_new0(SimRebalanceOutcome, 1);
+
+        none->nodes = self->survey->nodes;
         if (self->json) {
-            sim_progress_json(&(SimRebalanceFigures){.begun_us = g_get_monotonic_time()},
-                              "done", stdout);
+            sim_progress_json(
+                &(SimRebalanceFigures){.begun_us = g_get_monotonic_time(), .outcome = none},
+                "done", stdout);
         }
     } else if (!is_confirmed(self)) {
         fputs("Nothing has moved.\n", stdout);
     } else {
         status = self->by_cluster ? hand_over(self) : run(self);
     }
-    if (status == SIM_EXIT_HELD && self->plan->stuck_slots != 0) {
+    if (status == SIM_EXIT_HELD && self->plan != NULL && self->plan->stuck_slots != 0) {
         fprintf(stderr, "%u slots stay, because no node has room for them\n",
                 self->plan->stuck_slots);
         return SIM_EXIT_NOT_ALL;
@@ -397,12 +600,13 @@ rebalance(Rebalance *self, const char *address)
     GError *error = NULL;
     uint16_t port = 0;
 
-    if (!read_pace(self, &error) || !sim_access_read_address(address, &host, &port, &error) ||
+    if (!read_choices(self, &error) || !read_pace(self, &error) ||
+        !sim_access_read_address(address, &host, &port, &error) ||
         (access = sim_access_new(self->options, &error)) == NULL) {
         return sim_arguments_fault("rebalance", error);
     }
     kept = sim_kept_new(access, host, port);
-    self->steer = (SimSteer){self->options, address, kept, self->progress};
+    self->steer = (SimSteer){self->options, address, kept, self->progress, NULL, NULL};
     if (sim_steer_is_wanted(self->options)) {
         OrrPaceSettings pace = cluster_pace(self);
 
@@ -426,20 +630,26 @@ sim_command_rebalance(int count, char **words)
     char *const *given = sim_options_words(options);
 
     self.json = sim_options_has(options, "json");
+    self.only_checks = sim_options_has(options, "check");
     if (given[0] == NULL || given[1] != NULL) {
         return sim_options_usage("rebalance", "wants the address of one node of the cluster");
     }
-    if (!sim_options_has(options, "yes") && !sim_steer_is_wanted(options) &&
-        (self.json || !isatty(STDIN_FILENO))) {
+    if (!sim_options_has(options, "yes") && !self.only_checks &&
+        !sim_steer_is_wanted(options) && (self.json || !isatty(STDIN_FILENO))) {
         return sim_options_usage("rebalance", "nobody can be asked; add --yes");
     }
+    self.open = g_array_new(FALSE, FALSE, sizeof(SimMoveRange));
+    self.planned = g_array_new(FALSE, FALSE, sizeof(SimMoveRange));
     status = rebalance(&self, given[0]);
-    if (self.open != NULL) {
-        g_array_unref(self.open);
-    }
+    g_array_unref(self.open);
+    g_array_unref(self.planned);
     for (guint i = 0; self.under_way != NULL && i < self.under_way->len; i++) {
-        self.mover->free(g_ptr_array_index(self.under_way, i));
+        SimMove *move = g_ptr_array_index(self.under_way, i);
+
+        move->mover->free(move);
     }
+    sim_preflight_clear(&self.check);
+    sim_shards_free(self.shards);
     g_clear_pointer(&self.under_way, g_ptr_array_unref);
     orr_plan_free(self.plan);
     sim_survey_free(self.survey);

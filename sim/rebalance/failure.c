@@ -57,3 +57,38 @@ sim_failure_of(const char *text, bool at_target)
     }
     return has_any(text, changed) ? SIM_FAILURE_MAP_CHANGED : SIM_FAILURE_OTHER;
 }
+
+const char *
+sim_failure_remedy(const char *text)
+{
+    static const struct {
+        const char *parts[5];
+        const char *remedy;
+    } lasting[] = {
+        {{SIM_FAILURE_DIFFERS},
+         "Both copies still exist. Run again with --keep source or --keep target; after a "
+         "failover of the source, the target has the value from before it"},
+        {{"NOPERM"},
+         "Give the user this right on all nodes, or choose another one with --user"},
+        {{"NOAUTH", "WRONGPASS", "AUTH"},
+         "All nodes must accept the same login. Valkey's own moves log in with primaryuser and "
+         "primaryauth; --method keys does not need them"},
+        {{"DUMP payload", "Bad data format", "upgrade that node"},
+         "Give the target the release and the modules of the source"},
+        {{"DB index", "SELECT is not allowed"},
+         "Give the target as many cluster-databases as the source has"},
+        {{"Protocol error"},
+         "Raise proto-max-bulk-len and client-query-buffer-limit at the target"},
+        {{"unknown command", "unknown subcommand"},
+         "Enable the command on that node, or choose another --method"},
+        {{"MISCONF"}, "Repair the disk of that node"},
+        {{"lww"}, "Slots move only with replication async or cache"},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(lasting); i++) {
+        if (has_any(text, lasting[i].parts)) {
+            return lasting[i].remedy;
+        }
+    }
+    return NULL;
+}

@@ -13,9 +13,13 @@ typedef enum SimFailure {
     SIM_FAILURES,
 } SimFailure;
 
+#define SIM_FAILURE_DIFFERS "has different values at both ends"
+
 /* "target full" */
 const char *sim_failure_name(SimFailure failure);
 /* The class of an error of a server. `at_target`: the target was asked, not the source. */
 SimFailure sim_failure_of(const char *text, bool at_target);
+/* The remedy for an error that no retry can mend; NULL for other errors. */
+const char *sim_failure_remedy(const char *text);
 
 #endif

@@ -12,7 +12,7 @@ sim_move_fail(SimMove *move, SimFailure failure, const char *text)
 void
 sim_move_clear(SimMove *move)
 {
-    sim_hub_forget(move->survey->hub, move);
+    sim_hub_forget(move->shards->hub, move);
     g_free(move->reason);
 }
 

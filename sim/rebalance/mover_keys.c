@@ -1,217 +1,96 @@
-/* Moves a slot key by key, with commands that every server of Redis Cluster has:
- *
- *   target  SETSLOT IMPORTING    takes requests for keys that have moved
- *   source  SETSLOT MIGRATING    sends clients there for keys that it has not
- *   source  GETKEYSINSLOT, MEMORY USAGE, MIGRATE ... KEYS      until no key is left
- *   target  SETSLOT NODE         owns the slot from here on
- *   source, then all others      SETSLOT NODE
- *
- * Each step is asked for again without harm, so a slot that was left open is simply moved once
- * more. MIGRATE replaces keys at the target: while the source has a key, no client can change
- * it elsewhere. */
-#include <orrery/pace.h>
-#include <string.h>
-
+/* Runs the machine of slot_move.h on the connections of a hub. */
 #include "mover.h"
 
 #define TIMEOUT_PARTS 5 /* MIGRATE gives up after 4 of them, before we do */
 
-typedef enum Step {
-    OPEN_TARGET,
-    RENEW_TARGET,
-    OPEN_SOURCE,
-    LIST,
-    SIZES,
-    SEND,
-    CLOSE_TARGET,
-    CLOSE_SOURCE,
-} Step;
-
-typedef struct Key {
-    char *name;
-    size_t size;
-    uint64_t bytes; /* in memory */
-} Key;
-
 typedef struct KeyMove {
     SimMove move;
-    char slot[8];
-    GArray *keys; /* of Key: the next ones */
-    uint32_t due; /* answers of this step */
-    bool renewed;
-    uint32_t list_max; /* keys that may be sent at once, as far as known */
-    uint64_t sending_keys;
-    uint64_t sending_bytes;
-    gint64 since_us; /* of the request under way */
+    SimSlotMove *machine;
+    uint32_t nodes[2];     /* of the hub, by side: the primaries at the last start */
+    uint64_t counted_keys; /* of the machine's totals */
+    uint64_t counted_bytes;
+    OrrTime since_ns; /* of the MIGRATE under way */
 } KeyMove;
 
-static void on_answer(void *context, uint32_t tag, const SimAnswer *answer,
-                      const char *failure);
-
-static void
-clear_key(gpointer data)
+static OrrTime
+now_ns(void)
 {
-    g_free(((Key *)data)->name);
+    return g_get_monotonic_time() * ORR_NS_PER_US;
 }
 
-static const char *
-id_of(const KeyMove *self, uint32_t node)
+SimSlotEnd
+sim_mover_end(const SimShards *shards, uint32_t shard)
 {
-    return sim_plan_node(self->move.survey->nodes, node)->id;
-}
+    uint32_t node = shards->all[shard].node;
+    SimSlotEnd end = {.host = sim_hub_host(shards->hub, node),
+                      .port = sim_hub_port(shards->hub, node)};
 
-static SimHubAsker
-asker_of(KeyMove *self, Step step)
-{
-    self->due++;
-    return (SimHubAsker){on_answer, self, step};
-}
-
-static void
-set_slot(KeyMove *self, Step step, uint32_t node, const char *state, uint32_t peer)
-{
-    sim_hub_say(self->move.survey->hub, node, self->move.lane, asker_of(self, step), "CLUSTER",
-                "SETSLOT", self->slot, state, id_of(self, peer), NULL);
-}
-
-static void
-list_keys(KeyMove *self)
-{
-    char count[16];
-
-    (void)g_snprintf(count, sizeof count, "%u", self->list_max);
-    sim_hub_say(self->move.survey->hub, self->move.range.from, self->move.lane,
-                asker_of(self, LIST), "CLUSTER", "GETKEYSINSLOT", self->slot, count, NULL);
-}
-
-/* ---- answers */
-
-static void
-on_list(KeyMove *self, const SimAnswer *answer)
-{
-    g_array_set_size(self->keys, 0);
-    for (size_t i = 0; i < answer->count; i++) {
-        const SimAnswer *name = &answer->items[i];
-        Key key = {g_memdup2(name->text, name->size + 1), name->size, 0};
-
-        g_array_append_val(self->keys, key);
+    g_strlcpy(end.id, shards->all[shard].id, sizeof end.id);
+    if (shards->all[shard].has_password) {
+        end.user = sim_hub_access(shards->hub)->user;
+        end.password = sim_hub_access(shards->hub)->password;
     }
-    if (self->keys->len == 0) {
-        set_slot(self, CLOSE_TARGET, self->move.range.to, "NODE", self->move.range.to);
-        return;
-    }
-    for (guint i = 0; i < self->keys->len; i++) {
-        const Key *key = &g_array_index(self->keys, Key, i);
-        const OrrBytes words[] = {orr_bytes_of_string("MEMORY"), orr_bytes_of_string("USAGE"),
-                                  orr_bytes(key->name, key->size)};
-
-        sim_hub_ask(self->move.survey->hub, self->move.range.from, self->move.lane,
-                    asker_of(self, SIZES), words, G_N_ELEMENTS(words));
-    }
+    return end;
 }
 
-/* Answers come in the order of the keys. */
-static void
-on_size(KeyMove *self, const SimAnswer *answer)
+/* A Redis source answers nobody while it waits, and must not be taken for failed. */
+uint32_t
+sim_mover_timeout_ms(const SimShards *shards)
 {
-    Key *key = &g_array_index(self->keys, Key, self->keys->len - self->due - 1);
+    int64_t ms = sim_hub_access(shards->hub)->timeout_ns / ORR_NS_PER_MS / TIMEOUT_PARTS *
+                 (TIMEOUT_PARTS - 1);
+    int64_t most_ms = shards->is_redis ? shards->node_timeout_ms / 2 : INT32_MAX;
 
-    key->bytes = answer->type == ORR_ITEM_INTEGER ? (uint64_t)MAX(answer->integer, 0) : 0;
-    if (self->due == 0) {
-        self->move.state = SIM_MOVE_READY;
-    }
-}
-
-static void
-on_sent(KeyMove *self)
-{
-    self->move.sending = false;
-    self->move.keys += self->sending_keys;
-    self->move.bytes += self->sending_bytes;
-    self->move.took_ns = (g_get_monotonic_time() - self->since_us) * ORR_NS_PER_US;
+    return (uint32_t)MAX(MIN(ms, most_ms), 1);
 }
 
 /* The slot has moved; the others would hear of it by gossip, too, a little later. */
 static void
-tell_rest(KeyMove *self)
+tell_rest(const SimMove *move)
 {
-    const SimPlanNodes *nodes = self->move.survey->nodes;
+    const SimShards *shards = move->shards;
+    g_autofree char *slot = g_strdup_printf("%u", move->range.first);
 
-    for (uint32_t i = 0; i < nodes->nodes->len; i++) {
-        if (i != self->move.range.from && i != self->move.range.to &&
-            !sim_plan_node(nodes, i)->failed) {
-            sim_hub_say(self->move.survey->hub, i, self->move.lane, (SimHubAsker){0}, "CLUSTER",
-                        "SETSLOT", self->slot, "NODE", id_of(self, self->move.range.to), NULL);
+    for (uint32_t i = 0; i < shards->count && !sim_lock_is_lost(shards->lock); i++) {
+        if (i != move->range.from && i != move->range.to && !shards->all[i].absent) {
+            sim_hub_say(shards->hub, shards->all[i].node, sim_move_lane(move), (SimHubAsker){0},
+                        "CLUSTER", "SETSLOT", slot, "NODE", shards->all[move->range.to].id,
+                        NULL);
         }
     }
-    self->move.state = SIM_MOVE_DONE;
-}
-
-/* Redis keeps the owner of a slot that it imports, also if that node has failed and a replica
- * has taken over; then it thinks that the cluster is down. So it has to be told the owner. */
-static void
-renew_target(KeyMove *self)
-{
-    self->renewed = true;
-    set_slot(self, RENEW_TARGET, self->move.range.to, "NODE", self->move.range.from);
-    set_slot(self, OPEN_TARGET, self->move.range.to, "IMPORTING", self->move.range.from);
-}
-
-static bool
-is_at_target(Step step)
-{
-    return step == OPEN_TARGET || step == RENEW_TARGET || step == CLOSE_TARGET;
-}
-
-/* An earlier run got as far as this; a key came back between two steps; or a source without
- * slots has become a replica already, as Redis does. */
-static bool
-is_expected(KeyMove *self, Step step, const char *error)
-{
-    if (step == OPEN_TARGET && strstr(error, "already the owner") != NULL) {
-        set_slot(self, CLOSE_SOURCE, self->move.range.from, "NODE", self->move.range.to);
-        return true;
-    }
-    if (step == CLOSE_SOURCE && strstr(error, "still hold keys") != NULL) {
-        list_keys(self);
-        return true;
-    }
-    if (step == CLOSE_SOURCE && strstr(error, "SETSLOT only with") != NULL) {
-        tell_rest(self);
-        return true;
-    }
-    return false;
 }
 
 static void
-go_on(KeyMove *self, Step step, const SimAnswer *answer)
+follow_machine(KeyMove *self)
 {
-    switch (step) {
-    case OPEN_TARGET:
-        if (self->move.range.again && !self->renewed) {
-            renew_target(self);
-            break;
-        }
-        set_slot(self, OPEN_SOURCE, self->move.range.from, "MIGRATING", self->move.range.to);
-        list_keys(self);
+    const SimSlotStatus *status = sim_slot_move_status(self->machine);
+    SimMove *move = &self->move;
+
+    if (move->sending && !status->sending) {
+        move->took_ns = now_ns() - self->since_ns;
+    }
+    move->sending = status->sending;
+    move->unsure = status->unsure;
+    move->keys += status->keys - self->counted_keys;
+    move->bytes += status->bytes - self->counted_bytes;
+    self->counted_keys = status->keys;
+    self->counted_bytes = status->bytes;
+    switch (status->state) {
+    case SIM_SLOT_ASKS:
+        move->state = SIM_MOVE_RUNS;
         break;
-    case RENEW_TARGET:
-    case OPEN_SOURCE:
-        break; /* The next answer is under way. */
-    case LIST:
-        on_list(self, answer);
+    case SIM_SLOT_READY:
+        move->state = SIM_MOVE_READY;
         break;
-    case SIZES:
-        on_size(self, answer);
+    case SIM_SLOT_FAILED:
+        sim_move_fail(move, status->failure, status->reason);
         break;
-    case SEND:
-        on_sent(self);
+    case SIM_SLOT_MOVED:
+        tell_rest(move);
+        move->state = SIM_MOVE_DONE;
         break;
-    case CLOSE_TARGET:
-        set_slot(self, CLOSE_SOURCE, self->move.range.from, "NODE", self->move.range.to);
-        break;
-    case CLOSE_SOURCE:
-        tell_rest(self);
+    case SIM_SLOT_STAYED:
+        move->state = SIM_MOVE_STAYED;
         break;
     }
 }
@@ -220,123 +99,85 @@ static void
 on_answer(void *context, uint32_t tag, const SimAnswer *answer, const char *failure)
 {
     KeyMove *self = context;
-    Step step = (Step)tag;
 
-    self->due--;
-    if (self->move.state == SIM_MOVE_FAILED) {
-        return;
-    }
-    if (answer == NULL) {
-        sim_move_fail(&self->move,
-                      is_at_target(step) ? SIM_FAILURE_TARGET_GONE : SIM_FAILURE_SOURCE_GONE,
-                      failure);
-    } else if (step == SIZES || !sim_answer_is_error(answer)) {
-        go_on(self, step, answer); /* An unknown size is no failure. */
-    } else if (!is_expected(self, step, answer->text)) {
-        sim_move_fail(&self->move, sim_failure_of(answer->text, is_at_target(step)),
-                      answer->text);
+    (void)tag;
+    sim_slot_move_answer(self->machine, now_ns(), answer, failure);
+    follow_machine(self);
+}
+
+static void
+send_command(void *context, SimSide side, const OrrBytes *words, size_t count)
+{
+    KeyMove *self = context;
+
+    if (!sim_lock_is_lost(self->move.shards->lock)) {
+        sim_hub_ask(self->move.shards->hub, self->nodes[side], sim_move_lane(&self->move),
+                    (SimHubAsker){on_answer, self, 0}, words, count);
     }
 }
 
-/* ---- the interface */
+static void
+start(SimMove *move)
+{
+    KeyMove *self = (KeyMove *)move;
+    SimSlotEnd source = sim_mover_end(move->shards, move->range.from);
+    SimSlotEnd target = sim_mover_end(move->shards, move->range.to);
+
+    self->nodes[SIM_SIDE_SOURCE] = move->shards->all[move->range.from].node;
+    self->nodes[SIM_SIDE_TARGET] = move->shards->all[move->range.to].node;
+    sim_slot_move_start(self->machine, &source, &target);
+    follow_machine(self);
+}
 
 static SimMove *
-begin(SimSurvey *survey, const SimMoveRange *range, uint32_t lane)
+begin(SimShards *shards, const SimMoveRange *range, SimSide keep)
 {
     KeyMove *self = g_new0(KeyMove, 1);
+    SimSlotOrder order = {.slot = range->first,
+                          .was_open = range->again,
+                          .back = range->back,
+                          .is_redis = shards->is_redis,
+                          .keep = keep,
+                          .timeout_ms = sim_mover_timeout_ms(shards)};
 
-    self->move =
-        (SimMove){.mover = &sim_mover_keys, .survey = survey, .range = *range, .lane = lane};
-    (void)g_snprintf(self->slot, sizeof self->slot, "%u", range->first);
-    self->keys = g_array_new(FALSE, TRUE, sizeof(Key));
-    g_array_set_clear_func(self->keys, clear_key);
-    self->list_max = 10;
-    set_slot(self, OPEN_TARGET, range->to, "IMPORTING", range->from);
+    self->move = (SimMove){.mover = &sim_mover_keys, .shards = shards, .range = *range};
+    self->machine = sim_slot_move_new(&order, send_command, self);
+    start(&self->move);
     return &self->move;
-}
-
-static void
-add_word(GArray *words, OrrBytes word)
-{
-    g_array_append_val(words, word);
-}
-
-static void
-add_text(GArray *words, const char *text)
-{
-    add_word(words, orr_bytes_of_string(text));
-}
-
-static void
-add_password(GArray *words, const SimAccess *access)
-{
-    if (access->password == NULL) {
-        return;
-    }
-    add_text(words, access->user != NULL ? "AUTH2" : "AUTH");
-    if (access->user != NULL) {
-        add_text(words, access->user);
-    }
-    add_text(words, access->password);
 }
 
 static void
 send_keys(SimMove *move, uint64_t keys, uint64_t bytes)
 {
     KeyMove *self = (KeyMove *)move;
-    const SimHub *hub = move->survey->hub;
-    const SimAccess *access = sim_hub_access(hub);
-    g_autoptr(GArray) words = g_array_new(FALSE, FALSE, sizeof(OrrBytes));
-    g_autofree char *port = g_strdup_printf("%u", sim_hub_port(hub, move->range.to));
-    g_autofree char *timeout = g_strdup_printf(
-        "%d", (int)(access->timeout_ns / ORR_NS_PER_MS / TIMEOUT_PARTS * (TIMEOUT_PARTS - 1)));
 
-    add_text(words, "MIGRATE");
-    add_text(words, sim_hub_host(hub, move->range.to));
-    add_text(words, port);
-    add_text(words, "");
-    add_text(words, "0");
-    add_text(words, timeout);
-    add_text(words, "REPLACE");
-    add_password(words, access);
-    add_text(words, "KEYS");
-    self->sending_keys = 0;
-    self->sending_bytes = 0;
-    for (guint i = 0; i < self->keys->len && i < keys; i++) {
-        const Key *key = &g_array_index(self->keys, Key, i);
+    self->since_ns = now_ns();
+    sim_slot_move_send(self->machine, self->since_ns, keys, bytes);
+    follow_machine(self);
+}
 
-        if (i != 0 && self->sending_bytes + key->bytes > bytes) {
-            break;
-        }
-        add_word(words, orr_bytes(key->name, key->size));
-        self->sending_keys++;
-        self->sending_bytes += key->bytes;
-    }
-    self->list_max = (uint32_t)CLAMP(keys, 1, ORR_PACE_BATCH_MAX);
-    self->since_us = g_get_monotonic_time();
-    move->state = SIM_MOVE_RUNS;
-    move->sending = true;
-    sim_hub_ask(move->survey->hub, move->range.from, move->lane, asker_of(self, SEND),
-                (const OrrBytes *)(const void *)words->data, words->len);
-    list_keys(self); /* what is left then */
+static void
+give_up(SimMove *move)
+{
+    sim_slot_move_give_up(((KeyMove *)move)->machine);
+    follow_machine((KeyMove *)move);
 }
 
 static void
 free_move(SimMove *move)
 {
-    KeyMove *self = (KeyMove *)move;
-
-    g_array_unref(self->keys);
+    sim_slot_move_free(((KeyMove *)move)->machine);
     sim_move_clear(move);
-    g_free(self);
+    g_free(move);
 }
 
 const SimMover sim_mover_keys = {
     .name = "key by key",
     .slots_max = 1,
     .concurrent = 8,
-    .leaves_slots_open = true,
     .begin = begin,
+    .retry = start,
+    .give_up = give_up,
     .send = send_keys,
     .free = free_move,
 };

@@ -5,6 +5,10 @@
  *   begin        source: MIGRATESLOTS SLOTSRANGE ...      target: MIGRATION IMPORT ...
  *   how it goes  source: GETSLOTMIGRATIONS                target: MIGRATION STATUS ID ...
  *   our move is  the newest EXPORT with these slots       the one with the id that IMPORT told
+ *   give up      source: CANCELSLOTMIGRATIONS             target: MIGRATION CANCEL ID ...
+ *
+ * A move that seems to have failed may have ended well, or still run: Redis retries by itself.
+ * So a retry first asks for the owner and for the state.
  */
 #include <string.h>
 
@@ -13,7 +17,7 @@
 #define RANGE_MAX 1024u /* slots: after a failure, a whole range begins anew */
 #define LOOK_US INT64_C(50000)
 
-typedef enum Step { BEGIN, STATUS } Step;
+typedef enum Step { BEGIN, STATUS, OWNER, REVIEW, CANCEL } Step;
 
 typedef struct Dialect {
     const SimMover *mover;
@@ -21,7 +25,6 @@ typedef struct Dialect {
     const char *slots;         /* names of fields */
     const char *reason;
     bool at_target; /* which node is asked */
-    void (*begin)(SimMove *move, const char *first, const char *last, SimHubAsker asker);
 } Dialect;
 
 typedef struct ServerMove {
@@ -35,25 +38,75 @@ typedef struct ServerMove {
 static void on_answer(void *context, uint32_t tag, const SimAnswer *answer,
                       const char *failure);
 
-static void
-begin_valkey(SimMove *move, const char *first, const char *last, SimHubAsker asker)
+static const Dialect valkey = {&sim_mover_valkey, "EXPORT", "slot_ranges", "message", false};
+static const Dialect redis = {&sim_mover_redis, "import", "slots", "last_error", true};
+
+static bool
+is_at_target(const ServerMove *self, Step step)
 {
-    sim_hub_say(move->survey->hub, move->range.from, move->lane, asker, "CLUSTER",
-                "MIGRATESLOTS", "SLOTSRANGE", first, last, "NODE",
-                sim_plan_node(move->survey->nodes, move->range.to)->id, NULL);
+    return step == OWNER || self->dialect->at_target;
+}
+
+/* Sends CLUSTER and the words up to the first NULL. */
+static void
+say(ServerMove *self, Step step, const char *const words[6])
+{
+    SimMove *move = &self->move;
+    uint32_t shard = is_at_target(self, step) ? move->range.to : move->range.from;
+
+    move->state = SIM_MOVE_RUNS;
+    self->asking = true;
+    if (!sim_lock_is_lost(move->shards->lock)) {
+        sim_hub_say(move->shards->hub, move->shards->all[shard].node, sim_move_lane(move),
+                    (SimHubAsker){on_answer, self, step}, "CLUSTER", words[0], words[1],
+                    words[2], words[3], words[4], words[5], NULL);
+    }
 }
 
 static void
-begin_redis(SimMove *move, const char *first, const char *last, SimHubAsker asker)
+ask_to_begin(ServerMove *self)
 {
-    sim_hub_say(move->survey->hub, move->range.to, move->lane, asker, "CLUSTER", "MIGRATION",
-                "IMPORT", first, last, NULL);
+    const SimMove *move = &self->move;
+    g_autofree char *first = g_strdup_printf("%u", move->range.first);
+    g_autofree char *last = g_strdup_printf("%u", move->range.last);
+
+    g_clear_pointer(&self->id, g_free);
+    if (self->dialect == &valkey) {
+        say(self, BEGIN,
+            (const char *[6]){"MIGRATESLOTS", "SLOTSRANGE", first, last, "NODE",
+                              move->shards->all[move->range.to].id});
+    } else {
+        say(self, BEGIN, (const char *[6]){"MIGRATION", "IMPORT", first, last});
+    }
 }
 
-static const Dialect valkey = {&sim_mover_valkey, "EXPORT", "slot_ranges",
-                               "message",         false,    begin_valkey};
-static const Dialect redis = {&sim_mover_redis, "import", "slots",
-                              "last_error",     true,     begin_redis};
+static void
+ask_status(ServerMove *self, Step step)
+{
+    if (self->dialect == &valkey) {
+        say(self, step, (const char *[6]){"GETSLOTMIGRATIONS"});
+    } else {
+        say(self, step,
+            (const char *[6]){"MIGRATION", "STATUS", self->id != NULL ? "ID" : "ALL",
+                              self->id});
+    }
+}
+
+static void
+ask_owner(SimMove *move)
+{
+    say((ServerMove *)move, OWNER, (const char *[6]){"NODES"});
+}
+
+static void
+cancel(ServerMove *self)
+{
+    if (self->dialect == &valkey) {
+        say(self, CANCEL, (const char *[6]){"CANCELSLOTMIGRATIONS"});
+    } else {
+        say(self, CANCEL, (const char *[6]){"MIGRATION", "CANCEL", "ID", self->id});
+    }
+}
 
 /* ---- how it goes */
 
@@ -98,46 +151,85 @@ is_ours(const ServerMove *self, const SimAnswer *entry)
 }
 
 static void
-count_sent(SimMove *move)
+finish(SimMove *move)
 {
+    move->state = SIM_MOVE_DONE;
     for (uint32_t slot = move->range.first; slot <= move->range.last; slot++) {
-        const uint64_t *figure = move->survey->figures->slots[slot].figure;
+        const uint64_t *figure = move->shards->survey->figures->slots[slot].figure;
 
         move->keys += figure[ORR_PLAN_KEYS] == ORR_PLAN_UNKNOWN ? 0 : figure[ORR_PLAN_KEYS];
         move->bytes += figure[ORR_PLAN_BYTES] == ORR_PLAN_UNKNOWN ? 0 : figure[ORR_PLAN_BYTES];
     }
 }
 
-/* The newest comes first. */
-static void
-on_status(ServerMove *self, const SimAnswer *answer)
+/* The newest comes first. NULL: the server does not know the move. */
+static const SimAnswer *
+find_ours(const ServerMove *self, const SimAnswer *answer)
 {
     for (size_t i = 0; i < answer->count; i++) {
-        const SimAnswer *entry = &answer->items[i];
-        const char *state = sim_answer_text(entry, "state");
-
-        if (!is_ours(self, entry)) {
-            continue;
+        if (is_ours(self, &answer->items[i])) {
+            return &answer->items[i];
         }
-        if (has_ended_well(state)) {
-            count_sent(&self->move);
-            self->move.state = SIM_MOVE_DONE;
-        } else if (has_ended(state)) {
-            const char *reason = sim_answer_text(entry, self->dialect->reason);
-
-            sim_move_fail(&self->move, sim_failure_of(reason, false),
-                          reason[0] != '\0' ? reason : state);
-        }
-        return;
     }
-    sim_move_fail(&self->move, SIM_FAILURE_MAP_CHANGED, "the server has forgotten the move");
+    return NULL;
+}
+
+static void
+on_status(ServerMove *self, const SimAnswer *entry)
+{
+    const char *state = entry != NULL ? sim_answer_text(entry, "state") : NULL;
+
+    if (state == NULL) {
+        sim_move_fail(&self->move, SIM_FAILURE_MAP_CHANGED,
+                      "the server has forgotten the move");
+    } else if (has_ended_well(state)) {
+        finish(&self->move);
+    } else if (has_ended(state)) {
+        const char *reason = sim_answer_text(entry, self->dialect->reason);
+
+        sim_move_fail(&self->move, sim_failure_of(reason, false),
+                      reason[0] != '\0' ? reason : state);
+    }
+}
+
+static void
+on_review(ServerMove *self, const SimAnswer *entry)
+{
+    const char *state = entry != NULL ? sim_answer_text(entry, "state") : "cancelled";
+    bool runs = !has_ended(state);
+
+    if (entry != NULL && self->dialect == &redis && self->id == NULL) {
+        self->id = g_strdup(sim_answer_text(entry, "id"));
+    }
+    if (runs ? self->move.given_up : self->dialect == &redis && strcmp(state, "failed") == 0) {
+        cancel(self);
+    } else if (!runs) {
+        ask_owner(&self->move);
+    }
+}
+
+static void
+on_owner(ServerMove *self, const SimAnswer *answer)
+{
+    SimMove *move = &self->move;
+    g_autoptr(SimPlanNodes) view = sim_plan_nodes_parse_broken(sim_answer_string(answer));
+
+    if (view != NULL &&
+        view->owner[move->range.first] ==
+            sim_plan_nodes_find(view, move->shards->all[move->range.to].id, NULL)) {
+        finish(move);
+    } else if (move->given_up) {
+        move->state = SIM_MOVE_STAYED;
+    } else {
+        ask_to_begin(self);
+    }
 }
 
 static void
 on_answer(void *context, uint32_t tag, const SimAnswer *answer, const char *failure)
 {
     ServerMove *self = context;
-    bool at_target = self->dialect->at_target;
+    bool at_target = is_at_target(self, (Step)tag);
 
     self->asking = false;
     if (answer == NULL) {
@@ -146,7 +238,13 @@ on_answer(void *context, uint32_t tag, const SimAnswer *answer, const char *fail
     } else if (sim_answer_is_error(answer)) {
         sim_move_fail(&self->move, sim_failure_of(answer->text, at_target), answer->text);
     } else if (tag == STATUS) {
-        on_status(self, answer);
+        on_status(self, find_ours(self, answer));
+    } else if (tag == REVIEW) {
+        on_review(self, find_ours(self, answer));
+    } else if (tag == CANCEL) {
+        ask_owner(&self->move);
+    } else if (tag == OWNER) {
+        on_owner(self, answer);
     } else if (at_target) {
         self->id = g_strdup(answer->text);
     }
@@ -157,60 +255,51 @@ look(SimMove *move)
 {
     ServerMove *self = (ServerMove *)move;
     gint64 now_us = g_get_monotonic_time();
-    SimHubAsker asker = {on_answer, self, STATUS};
 
-    if (self->asking || now_us - self->looked_us < LOOK_US || move->state != SIM_MOVE_RUNS) {
-        return;
-    }
-    self->looked_us = now_us;
-    self->asking = true;
-    if (self->dialect == &valkey) {
-        sim_hub_say(move->survey->hub, move->range.from, move->lane, asker, "CLUSTER",
-                    "GETSLOTMIGRATIONS", NULL);
-    } else {
-        sim_hub_say(move->survey->hub, move->range.to, move->lane, asker, "CLUSTER",
-                    "MIGRATION", "STATUS", self->id != NULL ? "ID" : "ALL", self->id, NULL);
+    if (!self->asking && now_us - self->looked_us >= LOOK_US && move->state == SIM_MOVE_RUNS) {
+        self->looked_us = now_us;
+        ask_status(self, STATUS);
     }
 }
 
 /* ---- the interface */
 
+static void
+review(SimMove *move)
+{
+    ask_status((ServerMove *)move, REVIEW);
+}
+
 static ServerMove *
-move_new(const Dialect *dialect, SimSurvey *survey, const SimMoveRange *range, uint32_t lane)
+move_new(const Dialect *dialect, SimShards *shards, const SimMoveRange *range)
 {
     ServerMove *self = g_new0(ServerMove, 1);
 
-    self->move =
-        (SimMove){.mover = dialect->mover, .survey = survey, .range = *range, .lane = lane};
+    self->move = (SimMove){.mover = dialect->mover, .shards = shards, .range = *range};
     self->dialect = dialect;
     self->looked_us = g_get_monotonic_time();
     return self;
 }
 
 static SimMove *
-begin(const Dialect *dialect, SimSurvey *survey, const SimMoveRange *range, uint32_t lane)
+begin(ServerMove *self)
 {
-    ServerMove *self = move_new(dialect, survey, range, lane);
-    char first[8];
-    char last[8];
-
-    (void)g_snprintf(first, sizeof first, "%u", range->first);
-    (void)g_snprintf(last, sizeof last, "%u", range->last);
-    self->asking = true;
-    dialect->begin(&self->move, first, last, (SimHubAsker){on_answer, self, BEGIN});
+    ask_to_begin(self);
     return &self->move;
 }
 
 static SimMove *
-begin_by_valkey(SimSurvey *survey, const SimMoveRange *range, uint32_t lane)
+begin_by_valkey(SimShards *shards, const SimMoveRange *range, SimSide keep)
 {
-    return begin(&valkey, survey, range, lane);
+    (void)keep;
+    return begin(move_new(&valkey, shards, range));
 }
 
 static SimMove *
-begin_by_redis(SimSurvey *survey, const SimMoveRange *range, uint32_t lane)
+begin_by_redis(SimShards *shards, const SimMoveRange *range, SimSide keep)
 {
-    return begin(&redis, survey, range, lane);
+    (void)keep;
+    return begin(move_new(&redis, shards, range));
 }
 
 static void
@@ -229,6 +318,8 @@ const SimMover sim_mover_valkey = {
     .concurrent = ORR_SLOT_COUNT,
     .one_by_one = true,
     .begin = begin_by_valkey,
+    .retry = review,
+    .give_up = review,
     .look = look,
     .free = free_move,
 };
@@ -238,7 +329,10 @@ const SimMover sim_mover_redis = {
     .slots_max = RANGE_MAX,
     .concurrent = ORR_SLOT_COUNT,
     .one_by_one = true,
+    .one_import = true,
     .begin = begin_by_redis,
+    .retry = review,
+    .give_up = review,
     .look = look,
     .free = free_move,
 };
@@ -247,20 +341,18 @@ const SimMover sim_mover_redis = {
 
 typedef struct Search {
     const Dialect *dialect;
-    SimSurvey *survey;
+    SimShards *shards;
     GPtrArray *found;
-    const uint16_t *surveyed; /* the owners before the search */
 } Search;
 
-static int
-node_of(const SimSurvey *survey, const char *id)
+/* Redis goes on trying a failed import until the task gets an end time. */
+static bool
+is_alive(const Dialect *dialect, const SimAnswer *entry)
 {
-    for (uint32_t i = 0; i < survey->nodes->nodes->len; i++) {
-        if (strcmp(sim_plan_node(survey->nodes, i)->id, id) == 0) {
-            return (int)i;
-        }
-    }
-    return -1;
+    const char *state = sim_answer_text(entry, "state");
+
+    return !has_ended(state) || (dialect == &redis && strcmp(state, "failed") == 0 &&
+                                 sim_answer_get(entry, "end_time")->integer < 0);
 }
 
 static void
@@ -273,79 +365,43 @@ on_list(void *context, uint32_t node, const SimAnswer *answer, const char *failu
     for (size_t i = 0; answer != NULL && i < answer->count; i++) {
         const SimAnswer *entry = &answer->items[i];
         bool is_valkey = dialect == &valkey;
-        int peer = node_of(search->survey,
-                           sim_answer_text(entry, is_valkey ? "target_node" : "source"));
+        int peer = sim_shards_find(
+            search->shards, sim_answer_text(entry, is_valkey ? "target_node" : "source"));
         SimMoveRange range = {.from = is_valkey ? node : (uint32_t)peer,
-                              .to = is_valkey ? (uint32_t)peer : node};
+                              .to = is_valkey ? (uint32_t)peer : node,
+                              .again = true};
         ServerMove *move;
 
-        if (peer < 0 || has_ended(sim_answer_text(entry, "state")) ||
+        if (peer < 0 || !is_alive(dialect, entry) ||
             strcmp(sim_answer_text(entry, "operation"), dialect->own_operation) != 0 ||
             !read_range(sim_answer_text(entry, dialect->slots), &range.first, &range.last)) {
             continue;
         }
-        move = move_new(dialect, search->survey, &range, 1);
+        move = move_new(dialect, search->shards, &range);
         move->id = is_valkey ? NULL : g_strdup(sim_answer_text(entry, "id"));
         g_ptr_array_add(search->found, move);
     }
 }
 
-/* A move may have ended since the survey. The node that has listed it knows the new owner. */
-static void
-on_map(void *context, uint32_t node, const SimAnswer *answer, const char *failure)
-{
-    Search *search = context;
-    const SimPlanNodes *nodes = search->survey->nodes;
-    g_autoptr(SimPlanNodes) fresh = answer != NULL && answer->text != NULL
-                                        ? sim_plan_nodes_parse_broken(answer->text)
-                                        : NULL;
-
-    (void)failure;
-    for (uint32_t slot = 0; fresh != NULL && slot < ORR_SLOT_COUNT; slot++) {
-        uint16_t before = search->surveyed[slot];
-        const char *id = fresh->owner[slot] != ORR_SLOT_UNOWNED
-                             ? sim_plan_node(fresh, fresh->owner[slot])->id
-                             : "";
-        int owner = -1;
-
-        if (before != ORR_SLOT_UNOWNED && strcmp(id, sim_plan_node(nodes, before)->id) != 0) {
-            owner = node_of(search->survey, id);
-        }
-        if (owner >= 0 && (search->dialect->at_target ? (uint32_t)owner : before) == node) {
-            search->survey->nodes->owner[slot] = (uint16_t)owner;
-        }
-    }
-}
-
 GPtrArray *
-sim_mover_under_way(const SimMover *mover, SimSurvey *survey)
+sim_mover_under_way(const SimMover *mover, SimShards *shards)
 {
-    g_autofree uint16_t *surveyed =
-        g_memdup2(survey->nodes->owner, sizeof survey->nodes->owner);
-    Search search = {mover == &sim_mover_valkey ? &valkey : &redis, survey, g_ptr_array_new(),
-                     surveyed};
+    Search search = {mover == &sim_mover_valkey ? &valkey : &redis, shards, g_ptr_array_new()};
 
-    for (uint32_t i = 0; i < survey->nodes->nodes->len && mover != &sim_mover_keys; i++) {
-        if (sim_plan_node(survey->nodes, i)->failed) {
+    for (uint32_t i = 0; i < shards->count && mover != &sim_mover_keys; i++) {
+        SimHubAsker asker = {on_list, &search, i};
+
+        if (shards->all[i].absent) {
             continue;
         }
         if (mover == &sim_mover_valkey) {
-            sim_hub_say(survey->hub, i, 0, (SimHubAsker){on_list, &search, i}, "CLUSTER",
+            sim_hub_say(shards->hub, shards->all[i].node, 0, asker, "CLUSTER",
                         "GETSLOTMIGRATIONS", NULL);
         } else {
-            sim_hub_say(survey->hub, i, 0, (SimHubAsker){on_list, &search, i}, "CLUSTER",
-                        "MIGRATION", "STATUS", "ALL", NULL);
-        }
-        sim_hub_say(survey->hub, i, 0, (SimHubAsker){on_map, &search, i}, "CLUSTER", "NODES",
-                    NULL);
-    }
-    sim_hub_finish(survey->hub);
-    for (guint i = 0; i < search.found->len; i++) {
-        const SimMove *move = g_ptr_array_index(search.found, i);
-
-        for (uint32_t slot = move->range.first; slot <= move->range.last; slot++) {
-            survey->nodes->owner[slot] = (uint16_t)move->range.to;
+            sim_hub_say(shards->hub, shards->all[i].node, 0, asker, "CLUSTER", "MIGRATION",
+                        "STATUS", "ALL", NULL);
         }
     }
+    sim_hub_finish(shards->hub);
     return search.found;
 }

@@ -1,44 +1,124 @@
-#include "open_slots.h"
+/* Finds the other end of each half-moved slot. After a failover only one end may know of the
+ * move, or neither, so keys count as evidence, too. */
+#include <inttypes.h>
 
-#include <string.h>
+#include "preflight.h"
 
-static int
-find_node(const SimPlanNodes *nodes, const char *id)
+typedef struct Evidence {
+    uint32_t others;  /* shards besides the owner that are involved: 0, 1 or more */
+    uint32_t other;   /* one of them */
+    uint32_t third;   /* another one */
+    uint64_t keys;    /* that they hold */
+    bool marked;      /* A node lists the slot as open. */
+    bool handed_over; /* `other` is the former owner, and was not told. */
+} Evidence;
+
+static void
+involve(Evidence *evidence, uint32_t owner, int shard)
 {
-    for (uint32_t i = 0; i < nodes->nodes->len; i++) {
-        if (strcmp(sim_plan_node(nodes, i)->id, id) == 0 && !sim_plan_node(nodes, i)->failed) {
-            return (int)i;
-        }
+    if (shard >= 0 && (uint32_t)shard != owner &&
+        (evidence->others == 0 || evidence->other != (uint32_t)shard)) {
+        evidence->others++;
+        evidence->third = evidence->other;
+        evidence->other = (uint32_t)shard;
     }
-    return -1;
 }
 
-/* Both ends of a move may say so, or only one. The source may have failed since; the present
- * owner has taken over from it. */
-GArray *
-sim_open_slots_take(SimSurvey *survey)
+static Evidence *
+gather(const SimInspection *inspection)
 {
-    SimPlanNodes *nodes = survey->nodes;
-    GArray *moves = g_array_new(FALSE, FALSE, sizeof(SimMoveRange));
-    g_autofree bool *taken = g_new0(bool, ORR_SLOT_COUNT);
+    Evidence *all = g_new0(Evidence, ORR_SLOT_COUNT);
 
-    for (guint i = 0; i < nodes->open->len; i++) {
-        const SimPlanOpen *open = &g_array_index(nodes->open, SimPlanOpen, i);
-        int to = open->importing ? (int)open->node : find_node(nodes, open->peer);
-        uint16_t owner = nodes->owner[open->slot];
+    for (guint i = 0; i < inspection->open->len; i++) {
+        const SimPlanOpen *open = &g_array_index(inspection->open, SimPlanOpen, i);
+        uint32_t owner = inspection->owner[open->slot];
 
-        if (owner == to && !open->importing && !taken[open->slot]) {
-            owner =
-                (uint16_t)open->node; /* the target has the slot, but the source was not told */
-        }
-        if (to >= 0 && owner != ORR_SLOT_UNOWNED && owner != to) {
-            SimMoveRange range = {open->slot, open->slot, owner, (uint32_t)to, true};
-
-            nodes->owner[open->slot] = (uint16_t)to;
-            taken[open->slot] = true;
-            g_array_append_val(moves, range);
+        all[open->slot].marked = true;
+        all[open->slot].handed_over |= !open->importing && open->node != owner;
+        involve(&all[open->slot], owner, (int)open->node);
+        if (open->node == owner && !open->importing) {
+            involve(&all[open->slot], owner, sim_shards_find(inspection->shards, open->peer));
         }
     }
-    g_array_set_size(nodes->open, 0);
-    return moves;
+    for (guint i = 0; i < inspection->strays->len; i++) {
+        const SimStray *stray = &g_array_index(inspection->strays, SimStray, i);
+
+        all[stray->slot].keys += stray->keys;
+        involve(&all[stray->slot], inspection->owner[stray->slot], (int)stray->shard);
+    }
+    return all;
+}
+
+static bool
+is_clear(SimPreflight *self, uint16_t slot, const Evidence *evidence)
+{
+    uint32_t owner = self->inspection->owner[slot];
+    const char *name = sim_shards_name(self->shards, owner);
+    const char *other = sim_shards_name(self->shards, evidence->other);
+
+    if (evidence->others == 0) {
+        sim_preflight_refuse(
+            self, SIM_TOPIC_OPEN_SLOTS,
+            "%s has slot %u open towards a node that is gone, and that may have some of its "
+            "keys. Start that node, or send its successor CLUSTER SETSLOT %u IMPORTING %s. To "
+            "give those keys up, send %s CLUSTER SETSLOT %u STABLE",
+            name, slot, slot, self->shards->all[owner].id, name, slot);
+    } else if (evidence->others > 1) {
+        sim_preflight_refuse(
+            self, SIM_TOPIC_OPEN_SLOTS,
+            "slot %u of %s is half moved to both %s and %s. Repair that first: "
+            "redis-cli --cluster fix",
+            slot, name, other, sim_shards_name(self->shards, evidence->third));
+    } else if (!evidence->marked && !self->allows_strays) {
+        sim_preflight_refuse(self, SIM_TOPIC_OPEN_SLOTS,
+                             "%s holds %" PRIu64
+                             " keys of slot %u, which %s owns, so no client "
+                             "sees them. Add --allow stray-keys to unite them with their slot",
+                             other, evidence->keys, slot, name);
+    } else {
+        return true;
+    }
+    return false;
+}
+
+static void
+check_room(SimPreflight *self, const SimMoveRange *range)
+{
+    SimMemory memory = sim_answer_memory(self->inspection->nodes[range->to].info);
+
+    if (!range->back && memory.limited && memory.room_bytes == 0 &&
+        !(memory.evicts && self->allows_eviction)) {
+        sim_preflight_refuse(self, SIM_TOPIC_ROOM,
+                             "slot %u is half moved to %s, which is full. Raise its maxmemory, "
+                             "or return the keys: orrery rebalance --take-back %s",
+                             range->first, sim_shards_name(self->shards, range->to),
+                             sim_shards_name(self->shards, range->from));
+    }
+}
+
+void
+sim_preflight_open_slots(SimPreflight *self, const bool *moving, GArray *open)
+{
+    g_autofree Evidence *all = gather(self->inspection);
+
+    sim_preflight_begin(self, SIM_TOPIC_OPEN_SLOTS);
+    for (uint32_t i = 0; i < ORR_SLOT_COUNT; i++) {
+        uint16_t slot = (uint16_t)i;
+        const Evidence *evidence = &all[slot];
+        uint32_t owner = self->inspection->owner[slot];
+        SimMoveRange range = {slot, slot, owner, evidence->other, true, self->takes_back};
+
+        if (moving[slot] || (!evidence->marked && evidence->keys == 0) ||
+            !is_clear(self, slot, evidence)) {
+            continue;
+        }
+        if (evidence->handed_over && evidence->keys == 0) {
+            range = (SimMoveRange){slot, slot, evidence->other, owner, true, false};
+        } else {
+            check_room(self, &range);
+        }
+        self->shards->survey->nodes->owner[slot] =
+            (uint16_t)(range.back ? range.from : range.to);
+        g_array_append_val(open, range);
+    }
 }

@@ -1,6 +1,7 @@
 #include "progress.h"
 
 #include "plan/estimate.h"
+#include "plan/plan_report.h"
 #include "report.h"
 
 #define BAR_SIZE 20u
@@ -78,7 +79,7 @@ sim_progress_clear(FILE *out)
 static void
 print_failures(const SimRebalanceFigures *figures, FILE *out)
 {
-    const char *comma = "failed and tried again: ";
+    const char *comma = figures->retries != 0 ? "failed and tried again: " : "failed: ";
 
     for (int i = 0; i < SIM_FAILURES; i++) {
         if (figures->failures[i] != 0) {
@@ -104,6 +105,88 @@ sim_progress_summary(const SimRebalanceFigures *figures, FILE *out)
             figures->slots_done, figures->slots, figures->keys, size, seconds_of(figures),
             (double)figures->keys / seconds_of(figures));
     print_failures(figures, out);
+    if (figures->outcome != NULL && figures->outcome->evicted_keys != 0) {
+        fprintf(out, "evicted_keys: the targets have evicted %" G_GUINT64_FORMAT " keys\n",
+                figures->outcome->evicted_keys);
+    }
+    if (figures->outcome != NULL && figures->outcome->missing_keys != 0) {
+        fprintf(out, "missing_keys: the targets lack %" G_GUINT64_FORMAT " keys\n",
+                figures->outcome->missing_keys);
+    }
+}
+
+/* "5 100-200", or "[5,5],[100,200]". */
+static char *
+slots_text(const bool *set, bool json)
+{
+    GString *text = g_string_new(NULL);
+
+    for (uint32_t first = 0, last = 0; first < ORR_SLOT_COUNT; first = ++last) {
+        if (!set[first]) {
+            continue;
+        }
+        while (last + 1 < ORR_SLOT_COUNT && set[last + 1]) {
+            last++;
+        }
+        g_string_append(text, text->len == 0 ? "" : json ? "," : " ");
+        g_string_append_printf(text,
+                               json            ? "[%u,%u]"
+                               : first == last ? "%u"
+                                               : "%u-%u",
+                               first, last);
+    }
+    return g_string_free(text, FALSE);
+}
+
+void
+sim_progress_advise(const SimRebalanceOutcome *outcome, const char *address, FILE *out)
+{
+    g_autofree char *open = slots_text(outcome->open, false);
+    g_autofree char *moving = slots_text(outcome->moving, false);
+    g_autofree char *unsure = slots_text(outcome->unsure, false);
+
+    if (outcome->error != NULL) {
+        fprintf(out, "orrery rebalance: %s.\n", outcome->error);
+    }
+    if (unsure[0] != '\0') {
+        fprintf(out,
+                "A failover, a restart or a broken MIGRATE met these slots, so the servers may "
+                "have lost writes or revived deleted keys: %s\n",
+                unsure);
+    }
+    if (moving[0] != '\0') {
+        fprintf(out, "The servers go on moving these slots by themselves: %s\n", moving);
+    }
+    if (open[0] != '\0') {
+        fprintf(out,
+                "These slots are half moved: %s\nThe next run finishes them. To return their "
+                "keys instead:\n  orrery rebalance --take-back %s\n",
+                open, address);
+    }
+}
+
+static void
+print_outcome(const SimRebalanceOutcome *outcome, FILE *out)
+{
+    g_autofree char *open = slots_text(outcome->open, true);
+    g_autofree char *unsure = slots_text(outcome->unsure, true);
+    g_autofree char *error =
+        outcome->error != NULL ? sim_json_quoted(outcome->error) : g_strdup("null");
+
+    fprintf(out,
+            ",\"error\":%s,\"evicted_keys\":%" G_GUINT64_FORMAT
+            ",\"missing_keys\":%" G_GUINT64_FORMAT
+            ",\"open_slots\":[%s],\"unsure_slots\":[%s],\"notes\":[",
+            error, outcome->evicted_keys, outcome->missing_keys, open, unsure);
+    for (guint i = 0; outcome->notes != NULL && i < outcome->notes->len; i++) {
+        g_autofree char *note = sim_json_quoted(g_ptr_array_index(outcome->notes, i));
+
+        fprintf(out, "%s%s", i == 0 ? "" : ",", note);
+    }
+    fputc(']', out);
+    if (outcome->nodes != NULL) {
+        sim_plan_print_json_warnings(outcome->nodes, out);
+    }
 }
 
 void
@@ -123,6 +206,9 @@ sim_progress_json(const SimRebalanceFigures *figures, const char *result, FILE *
     fputc('}', out);
     if (figures->version != 0) {
         fprintf(out, ",\"version\":%" G_GUINT64_FORMAT, figures->version);
+    }
+    if (figures->outcome != NULL) {
+        print_outcome(figures->outcome, out);
     }
     fputs(",\"last_reason\":", out);
     if (figures->last_reason != NULL) {

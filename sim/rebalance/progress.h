@@ -13,5 +13,7 @@ void sim_progress_clear(FILE *out);
 /* Prints the totals and the failures. */
 void sim_progress_summary(const SimRebalanceFigures *figures, FILE *out);
 void sim_progress_json(const SimRebalanceFigures *figures, const char *result, FILE *out);
+/* Prints the error of a run, and the slots that need attention. `address` is that of a node. */
+void sim_progress_advise(const SimRebalanceOutcome *outcome, const char *address, FILE *out);
 
 #endif

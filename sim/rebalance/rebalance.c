@@ -1,27 +1,34 @@
 #include "rebalance_private.h"
 
 #define LOOK_NS (20 * ORR_NS_PER_MS) /* longest wait of a step */
-#define BACK_OFF_US INT64_C(250000)
-#define BACK_OFF_MAX_US INT64_C(30000000)
+#define REOPENED_MAX 64u             /* slots of an earlier run that move at a time */
 
 SimRebalance *
-sim_rebalance_new(SimSurvey *survey, const SimMover *mover, const OrrPaceSettings *settings,
-                  uint32_t retries)
+sim_rebalance_new(SimShards *shards, const uint16_t *owner, const OrrPaceSettings *settings,
+                  const SimRebalanceRules *rules)
 {
     SimRebalance *self = g_new0(SimRebalance, 1);
     OrrNow now = {g_get_monotonic_time() * ORR_NS_PER_US, g_get_real_time() / 1000};
     OrrStatus status = orr_pace_new(settings, now, &self->pace);
 
     g_assert(status == ORR_OK); /* strategy.c has checked them */
-    self->survey = survey;
-    self->mover = mover;
+    self->survey = shards->survey;
+    self->shards = shards;
     self->settings = *settings;
-    self->retries = retries;
+    self->rules = *rules;
     self->measured_us = g_get_monotonic_time();
-    self->probe = sim_probe_new(survey->hub);
-    self->waiting = g_array_new(FALSE, TRUE, sizeof(Piece));
+    self->probe = sim_probe_new(shards->hub);
+    self->waiting = g_array_new(FALSE, TRUE, sizeof(SimMoveRange));
     self->moves = g_ptr_array_new();
-    self->troubles = g_array_new(FALSE, TRUE, sizeof(Trouble));
+    self->by_shard = g_new0(ShardRecord, shards->count);
+    for (uint32_t i = 0; i < ORR_SLOT_COUNT; i++) {
+        self->slots[i].owner =
+            owner[i] != ORR_SLOT_UNOWNED ? owner[i] : self->survey->nodes->owner[i];
+        self->by_shard[self->slots[i].owner].slots++;
+    }
+    self->outcome.notes = shards->notes;
+    self->outcome.nodes = self->survey->nodes;
+    self->figures.outcome = &self->outcome;
     self->figures.begun_us = g_get_monotonic_time();
     return self;
 }
@@ -34,12 +41,12 @@ sim_rebalance_free(SimRebalance *run)
 
         move->mover->free(move);
     }
-    sim_hub_forget(run->survey->hub, run);
     sim_probe_free(run->probe);
     orr_pace_free(run->pace);
     g_ptr_array_unref(run->moves);
     g_array_unref(run->waiting);
-    g_array_unref(run->troubles);
+    g_free(run->by_shard);
+    g_free(run->outcome.error);
     g_free(run->figures.last_reason);
     g_free(run);
 }
@@ -47,17 +54,16 @@ sim_rebalance_free(SimRebalance *run)
 void
 sim_rebalance_add(SimRebalance *run, const SimMoveRange *range)
 {
-    Piece piece = {.range = *range};
-
+    run->outcome.open[range->first] |= range->again;
     run->figures.slots += sim_move_slots(range);
     for (uint32_t slot = range->first; slot <= range->last; slot++) {
         uint64_t keys = run->survey->figures->slots[slot].figure[ORR_PLAN_KEYS];
 
         run->figures.keys_expected += keys != ORR_PLAN_UNKNOWN ? keys : 0;
     }
-    g_array_append_val(run->waiting, piece);
-    sim_probe_add(run->probe, range->from);
-    sim_probe_add(run->probe, range->to);
+    g_array_append_val(run->waiting, *range);
+    sim_probe_add(run->probe, run->shards->all[range->from].node);
+    sim_probe_add(run->probe, run->shards->all[range->to].node);
 }
 
 void
@@ -77,20 +83,6 @@ sim_rebalance_moving(const SimRebalance *run)
     return slots;
 }
 
-char *
-sim_rebalance_moving_text(const SimRebalance *run)
-{
-    GString *text = g_string_new(NULL);
-
-    for (guint i = 0; i < run->moves->len; i++) {
-        const SimMoveRange *range = &((SimMove *)g_ptr_array_index(run->moves, i))->range;
-
-        g_string_append_printf(text, range->first == range->last ? "%s%u" : "%s%u-%u",
-                               i == 0 ? "" : " ", range->first, range->last);
-    }
-    return g_string_free(text, FALSE);
-}
-
 const SimRebalanceFigures *
 sim_rebalance_figures(const SimRebalance *run)
 {
@@ -99,11 +91,11 @@ sim_rebalance_figures(const SimRebalance *run)
 
 /* ---- the pace */
 
-static void
-tell_pace(SimRebalance *self, OrrPaceEvent event)
+void
+sim_rebalance_tell_pace(SimRebalance *run, OrrPaceEvent event)
 {
     OrrNow now = {g_get_monotonic_time() * ORR_NS_PER_US, g_get_real_time() / 1000};
-    OrrStatus status = orr_pace_step(self->pace, now, &event, &self->decision);
+    OrrStatus status = orr_pace_step(run->pace, now, &event, &run->decision);
 
     g_assert(status == ORR_OK);
 }
@@ -133,6 +125,33 @@ learn_hours(SimRebalance *self, uint32_t load_ppm)
     }
 }
 
+/* The p99 of a few hundred probes varies by a millisecond without any move. */
+static void
+set_goal(SimRebalance *self, OrrTime idle_ns)
+{
+    self->settings.p99_max_ns = MAX(orr_pace_target(idle_ns), idle_ns + ORR_NS_PER_MS);
+    change_pace(self);
+}
+
+/* At the lowest rate, moves are not the cause of latency: the clients' own load has grown. */
+static void
+on_lowest_rate(SimRebalance *self, OrrTime p99_ns)
+{
+    if (!self->crawled) {
+        self->crawled = true;
+        g_ptr_array_add(
+            self->shards->notes,
+            g_strdup_printf(
+                "the p99 is %.1f ms even at the lowest rate, above the target of %.1f ms; %s",
+                (double)p99_ns / 1e6, (double)self->settings.p99_max_ns / 1e6,
+                self->sets_goal ? "the target follows it"
+                                : "a higher --p99 lets slots move faster"));
+    }
+    if (self->sets_goal) {
+        set_goal(self, p99_ns);
+    }
+}
+
 static void
 measure(SimRebalance *self)
 {
@@ -143,8 +162,11 @@ measure(SimRebalance *self)
     if (sim_probe_take(self->probe, &event.p99_ns, &event.load_ppm)) {
         self->figures.p99_ns = event.p99_ns;
         learn_hours(self, event.load_ppm);
+        if (orr_pace_level(self->pace) == 1 && event.p99_ns > self->settings.p99_max_ns) {
+            on_lowest_rate(self, event.p99_ns);
+        }
         if (!closed) { /* a window must not open at the highest rate */
-            tell_pace(self, event);
+            sim_rebalance_tell_pace(self, event);
         }
     }
     self->figures.waiting = NULL;
@@ -154,202 +176,127 @@ measure(SimRebalance *self)
     }
 }
 
-/* The p99 of a few hundred probes varies by a millisecond without any move. */
 void
 sim_rebalance_set_goal(SimRebalance *run)
 {
-    OrrTime idle_ns = sim_probe_idle(run->probe);
-
-    run->settings.p99_max_ns = MAX(orr_pace_target(idle_ns), idle_ns + ORR_NS_PER_MS);
+    run->sets_goal = true;
+    set_goal(run, sim_probe_idle(run->probe));
     run->figures.begun_us = g_get_monotonic_time();
-    change_pace(run);
-}
-
-/* ---- what ended */
-
-static Trouble *
-trouble_of(SimRebalance *self, uint32_t node)
-{
-    if (node >= self->troubles->len) {
-        g_array_set_size(self->troubles, node + 1);
-    }
-    return &g_array_index(self->troubles, Trouble, node);
-}
-
-static gint64
-back_off(uint32_t attempts)
-{
-    gint64 wait_us = MIN(BACK_OFF_US << MIN(attempts, 10), BACK_OFF_MAX_US);
-
-    return wait_us * g_random_int_range(75, 126) / 100;
-}
-
-/* Several moves fail together when a node has gone; that is one failure. */
-static void
-blame(SimRebalance *self, uint32_t node, gint64 now_us)
-{
-    Trouble *trouble = trouble_of(self, node);
-
-    if (now_us >= trouble->until_us) {
-        trouble->rounds++;
-        trouble->until_us = now_us + back_off(trouble->rounds);
-    }
-}
-
-static void
-on_failed(SimRebalance *self, const SimMove *move, uint32_t attempts)
-{
-    gint64 now_us = g_get_monotonic_time();
-    Piece piece = {move->range, attempts + 1, now_us + back_off(attempts)};
-
-    piece.range.again = true;
-    self->figures.failures[move->failure]++;
-    g_free(self->figures.last_reason);
-    self->figures.last_reason = g_strdup_printf(
-        "slot %u, %s to %s: %s", move->range.first,
-        sim_plan_node(self->survey->nodes, move->range.from)->address,
-        sim_plan_node(self->survey->nodes, move->range.to)->address, move->reason);
-    switch (move->failure) {
-    case SIM_FAILURE_TARGET_FULL:
-    case SIM_FAILURE_TARGET_GONE:
-        blame(self, move->range.to, now_us);
-        break;
-    case SIM_FAILURE_SOURCE_GONE:
-        blame(self, move->range.from, now_us);
-        break;
-    case SIM_FAILURE_MAP_CHANGED:
-    case SIM_FAILURE_OTHER:
-    case SIM_FAILURES:
-        break;
-    }
-    if (piece.attempts > self->retries) {
-        self->figures.slots_given_up += sim_move_slots(&piece.range);
-        return;
-    }
-    g_array_prepend_val(self->waiting, piece); /* It may be half moved: it goes first. */
-    if (move->failure != SIM_FAILURE_TARGET_FULL) {
-        sim_rebalance_ask_map(self);
-    }
-}
-
-static void
-on_done(SimRebalance *self, const SimMove *move)
-{
-    for (uint32_t slot = move->range.first; slot <= move->range.last; slot++) {
-        self->survey->nodes->owner[slot] = (uint16_t)move->range.to;
-    }
-    self->figures.slots_done += sim_move_slots(&move->range);
-    trouble_of(self, move->range.from)->rounds = 0;
-    trouble_of(self, move->range.to)->rounds = 0;
-}
-
-static void
-count_sent(SimRebalance *self, SimMove *move)
-{
-    if (move->keys == 0 && move->took_ns == 0) {
-        return;
-    }
-    self->figures.keys += move->keys;
-    self->figures.bytes += move->bytes;
-    tell_pace(self, (OrrPaceEvent){.type = ORR_PACE_SENT,
-                                   .keys = move->keys,
-                                   .bytes = move->bytes,
-                                   .took_ns = move->took_ns});
-    move->keys = move->bytes = 0;
-    move->took_ns = 0;
-}
-
-/* Looks at all moves, and removes those that have ended. */
-static void
-look_at_moves(SimRebalance *self)
-{
-    for (guint i = self->moves->len; i-- > 0;) {
-        SimMove *move = g_ptr_array_index(self->moves, i);
-
-        if (move->mover->look != NULL) {
-            move->mover->look(move);
-        }
-        count_sent(self, move);
-        if (move->state != SIM_MOVE_DONE && move->state != SIM_MOVE_FAILED) {
-            continue;
-        }
-        if (move->state == SIM_MOVE_DONE) {
-            on_done(self, move);
-        } else {
-            on_failed(self, move, move->attempts);
-        }
-        tell_pace(self, (OrrPaceEvent){.type = ORR_PACE_ENDED,
-                                       .slots = sim_move_slots(&move->range)});
-        move->mover->free(move);
-        g_ptr_array_remove_index(self->moves, i);
-    }
 }
 
 /* ---- what begins */
 
-static bool
-is_sending(const SimRebalance *self, uint32_t source)
+static uint32_t
+sender_of(const SimMoveRange *range)
 {
-    for (guint i = 0; i < self->moves->len; i++) {
-        const SimMove *move = g_ptr_array_index(self->moves, i);
-
-        if (move->sending && move->range.from == source) {
-            return true;
-        }
-    }
-    return false;
+    return range->back ? range->to : range->from;
 }
 
-/* If clients matter, a source gets one request at a time: it would carry out several in a row
- * before it turns to them. */
+static uint32_t
+receiver_of(const SimMoveRange *range)
+{
+    return range->back ? range->from : range->to;
+}
+
+/* A node gets one MIGRATE at a time: it would run several in a row before it turns to clients
+ * and peers. After a failure, one move tries the receiver for all. */
+static bool
+may_send(const SimRebalance *self, const SimMove *move)
+{
+    const SimMove *scout = NULL;
+
+    for (guint i = 0; i < self->moves->len; i++) {
+        const SimMove *other = g_ptr_array_index(self->moves, i);
+
+        if (other->sending && sender_of(&other->range) == sender_of(&move->range)) {
+            return false;
+        }
+        if (scout == NULL && other->attempts != 0 &&
+            other->failure != SIM_FAILURE_SOURCE_GONE &&
+            receiver_of(&other->range) == receiver_of(&move->range)) {
+            scout = other;
+        }
+    }
+    return scout == NULL || scout == move;
+}
+
 static void
 send_keys(SimRebalance *self)
 {
     for (guint i = 0; i < self->moves->len && self->decision.keys != 0; i++) {
         SimMove *move = g_ptr_array_index(self->moves, i);
 
-        if (move->state == SIM_MOVE_READY && (self->settings.strategy == ORR_PACE_IMMEDIATE ||
-                                              !is_sending(self, move->range.from))) {
+        if (move->state == SIM_MOVE_READY && self->outcome.error == NULL &&
+            may_send(self, move)) {
             move->mover->send(move, self->decision.keys, self->decision.bytes);
         }
     }
 }
 
-/* How many moves the node has, and whether it is free for another one. */
-static uint32_t
-moves_of(const SimRebalance *self, uint32_t node, bool as_source, bool *free)
+static const SimMoveRange *
+waiting_at(const SimRebalance *self, guint index)
 {
-    uint32_t count = 0;
+    return &g_array_index(self->waiting, SimMoveRange, index);
+}
+
+static bool
+is_in_the_way(const SimMove *move, const SimMoveRange *range)
+{
+    const SimMoveRange *own = &move->range;
+    bool failing = move->attempts != 0 && !range->again;
+
+    return (own->again && !range->again) || own->from == range->to || own->to == range->from ||
+           (own->from == range->from && (failing || move->mover->one_by_one)) ||
+           (own->to == range->to && (failing || move->mover->one_import));
+}
+
+/* The number of slots of a range that may begin now; `*load` counts the moves of its nodes. A
+ * Redis node that loses its last slot becomes a replica and drops all keys, so it keeps one
+ * while slots are still to come. */
+static uint32_t
+slots_free(const SimRebalance *self, const SimMoveRange *range, uint32_t *load)
+{
+    uint32_t slots = sim_move_slots(range);
+    int64_t spare = (int64_t)self->by_shard[range->from].slots - 1;
 
     for (guint i = 0; i < self->moves->len; i++) {
-        const SimMoveRange *range = &((SimMove *)g_ptr_array_index(self->moves, i))->range;
+        const SimMove *move = g_ptr_array_index(self->moves, i);
 
-        count += range->from == node || range->to == node;
-        *free = *free && (as_source ? range->to : range->from) != node &&
-                !(as_source && self->mover->one_by_one && range->from == node);
+        if (is_in_the_way(move, range)) {
+            return 0;
+        }
+        *load += (uint32_t)(move->range.from == range->from) + (move->range.to == range->to);
+        spare -= move->range.from == range->from ? sim_move_slots(&move->range) : 0;
     }
-    return count;
+    if (spare >= slots || !self->shards->is_redis || range->back) {
+        return slots;
+    }
+    for (guint i = 0; i < self->waiting->len; i++) {
+        if (waiting_at(self, i)->to == range->from &&
+            waiting_at(self, i)->again == range->again) {
+            return (uint32_t)MAX(spare, 0);
+        }
+    }
+    return slots;
 }
 
 /* The first range of those whose nodes have the least to do; -1 if none can begin now. */
 static int
-choose(SimRebalance *self, gint64 now_us)
+choose(const SimRebalance *self, uint32_t *slots)
 {
-    uint32_t least = UINT32_MAX;
+    bool settles = self->waiting->len != 0 && waiting_at(self, 0)->again;
+    uint32_t least = settles && self->moves->len >= REOPENED_MAX ? 0 : UINT32_MAX;
     int chosen = -1;
 
-    for (guint i = 0; i < self->waiting->len && least != 0; i++) {
-        const Piece *piece = &g_array_index(self->waiting, Piece, i);
-        const SimMoveRange *range = &piece->range;
-        bool free = true;
-        uint32_t load = moves_of(self, range->from, true, &free);
+    for (guint i = 0;
+         i < self->waiting->len && least != 0 && waiting_at(self, i)->again == settles; i++) {
+        uint32_t load = 0;
+        uint32_t count = slots_free(self, waiting_at(self, i), &load);
 
-        load += moves_of(self, range->to, false, &free);
-        if (free && load < least && now_us >= piece->after_us &&
-            now_us >= trouble_of(self, range->from)->until_us &&
-            now_us >= trouble_of(self, range->to)->until_us) {
+        if (count != 0 && load < least) {
             least = load;
             chosen = (int)i;
+            *slots = count;
         }
     }
     return chosen;
@@ -376,84 +323,99 @@ slots_within_rate(const SimRebalance *self, const SimMoveRange *range, uint32_t 
 }
 
 static void
-begin(SimRebalance *self, guint index)
+add_move(SimRebalance *self, SimMove *move)
 {
-    Piece *piece = &g_array_index(self->waiting, Piece, index);
-    SimMoveRange range = piece->range;
-    uint32_t slots = MIN(sim_move_slots(&range), self->mover->slots_max);
-    SimMove *move;
+    const SimMoveRange *range = &move->range;
+    bool *marks = move->mover == &sim_mover_keys ? self->outcome.open : self->outcome.moving;
 
+    for (uint32_t i = range->first; i <= range->last; i++) {
+        self->slots[i] = (SlotRecord){.owner = self->slots[i].owner,
+                                      .from = (uint16_t)sender_of(range),
+                                      .to = (uint16_t)receiver_of(range),
+                                      .ended_us = INT64_MAX};
+        marks[i] = true;
+    }
+    self->by_shard[receiver_of(range)].receives = true;
+    g_ptr_array_add(self->moves, move);
+    sim_probe_add(self->probe, self->shards->all[range->from].node);
+    sim_probe_add(self->probe, self->shards->all[range->to].node);
+    sim_rebalance_tell_pace(
+        self, (OrrPaceEvent){.type = ORR_PACE_BEGAN, .slots = sim_move_slots(range)});
+}
+
+static void
+begin(SimRebalance *self, guint index, uint32_t slots)
+{
+    SimMoveRange *rest = &g_array_index(self->waiting, SimMoveRange, index);
+    SimMoveRange range = *rest;
+    const SimMover *mover = range.again ? &sim_mover_keys : self->rules.mover;
+
+    slots = MIN(slots, mover->slots_max);
     slots = slots_within_rate(self, &range, MIN(slots, self->decision.slots));
     range.last = (uint16_t)(range.first + slots - 1);
-    move =
-        self->mover->begin(self->survey, &range, 1 + self->next_lane++ % (SIM_HUB_LANES - 1));
-    move->attempts = piece->attempts;
-    self->figures.retries += piece->attempts != 0;
-    g_ptr_array_add(self->moves, move);
-    sim_probe_add(self->probe, range.from);
-    sim_probe_add(self->probe, range.to);
-    if (range.last == piece->range.last) {
+    if (range.last == rest->last) {
         g_array_remove_index(self->waiting, index);
     } else {
-        piece->range.first = (uint16_t)(range.last + 1);
+        rest->first = (uint16_t)(range.last + 1);
     }
-    tell_pace(self, (OrrPaceEvent){.type = ORR_PACE_BEGAN, .slots = slots});
+    add_move(self, mover->begin(self->shards, &range, self->rules.keep));
+}
+
+static void
+begin_moves(SimRebalance *self)
+{
+    while (!self->stopping && self->decision.slots > 0 && self->waiting->len != 0) {
+        uint32_t slots = 0;
+        int next = choose(self, &slots);
+
+        if (next < 0 && self->moves->len == 0) {
+            sim_rebalance_halt(self,
+                               "%s would lose its last slot, and become a replica, before it "
+                               "gets others. Give it one more slot first",
+                               sim_shards_name(self->shards, waiting_at(self, 0)->from));
+        }
+        if (next < 0) {
+            return;
+        }
+        begin(self, (guint)next, slots);
+    }
 }
 
 void
 sim_rebalance_adopt(SimRebalance *run, SimMove *move)
 {
     run->figures.slots += sim_move_slots(&move->range);
-    g_ptr_array_add(run->moves, move);
-    sim_probe_add(run->probe, move->range.from);
-    sim_probe_add(run->probe, move->range.to);
-    tell_pace(run,
-              (OrrPaceEvent){.type = ORR_PACE_BEGAN, .slots = sim_move_slots(&move->range)});
+    add_move(run, move);
 }
 
-/* A node that fails again and again is left alone for good. */
-static void
-give_up(SimRebalance *self)
+static bool
+is_failing(const SimRebalance *self)
 {
-    for (guint i = self->waiting->len; i-- > 0;) {
-        const SimMoveRange *range = &g_array_index(self->waiting, Piece, i).range;
-
-        if (trouble_of(self, range->from)->rounds > self->retries ||
-            trouble_of(self, range->to)->rounds > self->retries) {
-            self->figures.slots_given_up += sim_move_slots(range);
-            g_array_remove_index(self->waiting, i);
+    for (guint i = 0; i < self->moves->len; i++) {
+        if (((const SimMove *)g_ptr_array_index(self->moves, i))->attempts != 0) {
+            return true;
         }
     }
-}
-
-/* Half moved slots should not wait for the end of a long back-off once a successor is there. */
-static void
-watch_for_failover(SimRebalance *self, gint64 now_us)
-{
-    for (guint i = 0; i < self->troubles->len && now_us - self->map_asked_us >= G_USEC_PER_SEC;
-         i++) {
-        if (now_us < trouble_of(self, i)->until_us) {
-            sim_rebalance_ask_map(self);
-        }
-    }
+    return false;
 }
 
 bool
 sim_rebalance_step(SimRebalance *run)
 {
-    gint64 now_us = g_get_monotonic_time();
     OrrTime wait_ns;
-    int next;
 
-    measure(run);
-    look_at_moves(run);
-    give_up(run);
-    watch_for_failover(run, now_us);
-    tell_pace(run, (OrrPaceEvent){.type = ORR_PACE_TIME});
-    send_keys(run);
-    while (!run->stopping && run->decision.slots > 0 && (next = choose(run, now_us)) >= 0) {
-        begin(run, (guint)next);
+    if (sim_lock_is_lost(run->shards->lock)) {
+        sim_rebalance_halt(run, "this run was out of touch with the cluster, and another one "
+                                "may have begun. Run it again");
+        return false;
     }
+    measure(run);
+    sim_shards_step(run->shards, is_failing(run));
+    sim_rebalance_look_at_shards(run);
+    sim_rebalance_look_at_moves(run);
+    sim_rebalance_tell_pace(run, (OrrPaceEvent){.type = ORR_PACE_TIME});
+    send_keys(run);
+    begin_moves(run);
     if (run->moves->len == 0 && (run->stopping || run->waiting->len == 0)) {
         sim_hub_finish(run->survey->hub); /* what the other nodes are still told */
         return false;

@@ -2,9 +2,11 @@
  * it.
  *
  *     ranges --> waiting --> moves, as many as the pace allows --> done
- *                   ^                   |
- *                   `--- after a while -+-- failed
+ *                              ^                   |
+ *                              `-- after a while --+-- failed --> given up; the run stops
  *
+ * A failed move keeps its place, so failures open no further slots. Moves of an earlier run end
+ * before the first new one begins.
  * A node is never the source of one move and the target of another at the same time: servers
  * that block during MIGRATE would wait for each other.
  */
@@ -16,9 +18,29 @@
 #include "mover.h"
 #include "probe.h"
 
-#define SIM_REBALANCE_RETRIES 10u /* in a row: about two minutes */
+#define SIM_EVICTS                                                                             \
+    "has evicted keys while slots came. Raise its maxmemory, or accept that with --evict"
 #define SIM_WAITS_FOR_WINDOW "waits for the next window"
 #define SIM_WAITS_FOR_LEARNING "learns the quiet hours, for up to a day"
+
+/* The effects of a run besides its figures. The sets have an item for each slot. */
+typedef struct SimRebalanceOutcome {
+    char *error;                 /* why the run has failed, and the remedy; or NULL */
+    const GPtrArray *notes;      /* texts; or NULL */
+    const SimPlanNodes *nodes;   /* with the warnings of the plan; or NULL */
+    uint64_t evicted_keys;       /* by targets */
+    uint64_t missing_keys;       /* at targets that have failed over or restarted */
+    bool open[ORR_SLOT_COUNT];   /* half moved */
+    bool moving[ORR_SLOT_COUNT]; /* The servers may go on with them. */
+    bool unsure[ORR_SLOT_COUNT]; /* A server may have lost writes, or revived keys. */
+} SimRebalanceOutcome;
+
+typedef struct SimRebalanceRules {
+    const SimMover *mover; /* of new moves; open slots move key by key */
+    uint32_t retries;      /* in a row, at most; 0: the default */
+    SimSide keep;          /* as in SimSlotOrder */
+    bool may_evict;
+} SimRebalanceRules;
 
 typedef struct SimRebalanceFigures {
     uint64_t version; /* of a plan that the cluster keeps; or 0 */
@@ -36,13 +58,15 @@ typedef struct SimRebalanceFigures {
     char *last_reason; /* or NULL */
     OrrTime p99_ns;    /* of the last second; 0: not measured yet */
     gint64 begun_us;
+    const SimRebalanceOutcome *outcome; /* or NULL */
 } SimRebalanceFigures;
 
 typedef struct SimRebalance SimRebalance;
 
-/* The survey must live as long. */
-SimRebalance *sim_rebalance_new(SimSurvey *survey, const SimMover *mover,
-                                const OrrPaceSettings *settings, uint32_t retries);
+/* The shards must live as long. `owner` has the present shard of each slot, if there is one. */
+SimRebalance *sim_rebalance_new(SimShards *shards, const uint16_t *owner,
+                                const OrrPaceSettings *settings,
+                                const SimRebalanceRules *rules);
 void sim_rebalance_free(SimRebalance *run);
 /* Slots to move, after those that were added before. */
 void sim_rebalance_add(SimRebalance *run, const SimMoveRange *range);
@@ -57,8 +81,8 @@ bool sim_rebalance_step(SimRebalance *run);
 void sim_rebalance_stop(SimRebalance *run);
 /* Slots that are moving now. */
 uint32_t sim_rebalance_moving(const SimRebalance *run);
-/* Their numbers, such as "5 17 100-200"; owned by the caller. */
-char *sim_rebalance_moving_text(const SimRebalance *run);
+/* After the last step: asks the nodes whether slots and keys are where they should be. */
+void sim_rebalance_conclude(SimRebalance *run);
 const SimRebalanceFigures *sim_rebalance_figures(const SimRebalance *run);
 
 #endif

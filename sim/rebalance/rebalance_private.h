@@ -1,45 +1,57 @@
-/* rebalance_private.h - what rebalance.c and rebalance_map.c share. */
+/* rebalance_private.h - the state of a run.
+ *
+ *   rebalance.c        the pace, and the moves that begin or send
+ *   rebalance_moves.c  moves that fail or end, and events in the cluster
+ *   rebalance_end.c    the check of the result
+ */
 #ifndef SIM_REBALANCE_PRIVATE_H
 #define SIM_REBALANCE_PRIVATE_H
 
 #include "rebalance.h"
 
-/* A range that has not begun, or that is to be tried again. */
-typedef struct Piece {
-    SimMoveRange range;
-    uint32_t attempts; /* that failed */
-    gint64 after_us;   /* not earlier */
-} Piece;
+typedef struct SlotRecord {
+    uint16_t owner; /* a shard */
+    uint16_t from;  /* the ends of its last move */
+    uint16_t to;
+    bool recount;    /* The target has failed over or restarted since keys arrived. */
+    gint64 ended_us; /* 0: it has not moved; INT64_MAX: it is moving */
+    uint64_t keys;   /* that were sent */
+} SlotRecord;
 
-/* A node that does not take part well. */
-typedef struct Trouble {
-    uint32_t rounds; /* of failures without a success in between */
-    gint64 until_us; /* it is left alone until then */
-} Trouble;
+typedef struct ShardRecord {
+    uint32_t slots;          /* that it owns */
+    uint32_t changes;        /* that the run has dealt with */
+    bool receives;           /* Keys have been sent to it. */
+    uint64_t evicted_before; /* that time */
+} ShardRecord;
 
 struct SimRebalance {
     SimSurvey *survey;
-    const SimMover *mover;
+    SimShards *shards;
+    SimRebalanceRules rules;
     OrrPace *pace;
     SimProbe *probe;
     OrrPaceSettings settings;
     OrrPaceHours hours;
     gint64 measured_us;
-    uint32_t retries; /* in a row, at most */
-    GArray *waiting;  /* of Piece */
-    GPtrArray *moves; /* of SimMove */
-    GArray *troubles; /* of Trouble, by node; as long as needed */
-    uint32_t next_lane;
-    bool stopping;
-    uint32_t map_due; /* answers about the map that are still to come */
-    bool map_taken;   /* one of them was good */
-    gint64 map_asked_us;
+    bool sets_goal;   /* of the p99 by itself */
+    bool crawled;     /* The user has been told of the lowest rate. */
+    GArray *waiting;  /* of SimMoveRange */
+    GPtrArray *moves; /* of SimMove, also those that wait for a retry */
+    SlotRecord slots[ORR_SLOT_COUNT];
+    ShardRecord *by_shard;
+    bool stopping; /* No move begins, and none is tried again. */
     OrrPaceDecision decision;
     SimRebalanceFigures figures;
+    SimRebalanceOutcome outcome;
 };
 
-/* rebalance_map.c: asks the nodes who owns what now. The ranges that wait follow their slots to
- * new owners, for example after a failover. */
-void sim_rebalance_ask_map(SimRebalance *run);
+void sim_rebalance_tell_pace(SimRebalance *run, OrrPaceEvent event);
+/* Ends the run as failed; no more keys are sent. The first reason stays. */
+void sim_rebalance_halt(SimRebalance *run, const char *format, ...) G_GNUC_PRINTF(2, 3);
+/* Deals with failovers, restarts and evictions. */
+void sim_rebalance_look_at_shards(SimRebalance *run);
+/* Retries moves or gives them up, and removes those that have ended. */
+void sim_rebalance_look_at_moves(SimRebalance *run);
 
 #endif

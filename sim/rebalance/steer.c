@@ -85,12 +85,13 @@ figures_of(OrrRebalanceView *view)
 }
 
 static void
-show(const SimSteer *self, OrrRebalanceView *view)
+show(const SimSteer *self, OrrRebalanceView *view, const SimRebalanceOutcome *outcome)
 {
     SimRebalanceFigures figures = figures_of(view);
     const char *state = orr_rebalance_state_name(view->state);
     bool waits = view->state == ORR_REBALANCE_RUNNING && figures.waiting != NULL;
 
+    figures.outcome = outcome;
     if (sim_options_has(self->options, "json")) {
         sim_progress_json(&figures, state, stdout);
     } else if (view->state == ORR_REBALANCE_NONE) {
@@ -160,6 +161,30 @@ follow(const SimSteer *self, OrrRebalanceView *view, GError **error)
     return true;
 }
 
+/* The caller frees the result and its error. */
+static SimRebalanceOutcome *
+outcome_of(const SimSteer *self)
+{
+    SimRebalanceOutcome *outcome = g_new0(SimRebalanceOutcome, 1);
+    g_autofree bool *counted = g_new0(bool, self->shards->count);
+
+    sim_shards_refresh(self->shards);
+    outcome->nodes = self->shards->survey->nodes;
+    outcome->notes = self->shards->notes;
+    for (size_t i = 0; i < self->plan->move_count; i++) {
+        uint32_t to = self->plan->moves[i].to;
+
+        outcome->evicted_keys += counted[to] ? 0 : self->shards->all[to].evicted_keys;
+        counted[to] = true;
+        if (outcome->evicted_keys != 0 && outcome->error == NULL &&
+            !sim_options_has(self->options, "evict")) {
+            outcome->error =
+                g_strdup_printf("%s " SIM_EVICTS, sim_shards_name(self->shards, to));
+        }
+    }
+    return outcome;
+}
+
 static int
 conclude(const SimSteer *self, bool watches)
 {
@@ -174,7 +199,14 @@ conclude(const SimSteer *self, bool watches)
     if (!known) {
         return sim_arguments_fault("rebalance", error);
     }
-    show(self, &view);
+
+    g_autofree SimRebalanceOutcome *outcome = self->plan != NULL ? outcome_of(self) : NULL;
+    g_autofree char *harm = outcome != NULL ? outcome->error : NULL;
+
+    show(self, &view, outcome);
+    if (harm != NULL) {
+        sim_progress_advise(outcome, self->address, stderr);
+    }
     if (!watches) {
         return SIM_EXIT_HELD;
     }
@@ -185,7 +217,8 @@ conclude(const SimSteer *self, bool watches)
                 self->address);
         return SIM_EXIT_INTERRUPTED;
     }
-    return view.slots_done == view.slots || sim_options_has(self->options, "abort")
+    return (view.slots_done == view.slots && harm == NULL) ||
+                   sim_options_has(self->options, "abort")
                ? SIM_EXIT_HELD
                : SIM_EXIT_NOT_ALL;
 }
@@ -200,6 +233,7 @@ sim_steer_start(const SimSteer *steer, const OrrRebalanceStart *start)
     sim_interrupts_catch();
     started = sim_kept_order(steer->kept, words, &error);
     orr_rebalance_words_free(words);
+    sim_lock_release(steer->shards->lock); /* The plan itself keeps other runs out. */
     return started ? conclude(steer, !sim_options_has(steer->options, "detach"))
                    : sim_arguments_fault("rebalance", error);
 }
@@ -233,7 +267,8 @@ static int
 check_options(const SimOptions *options)
 {
     static const SimOption of_plans[] = {
-        SIM_PLANNING_OPTIONS, {.name = "method"}, {.name = "retries"}, {0}};
+        SIM_PLANNING_OPTIONS,  {.name = "method"}, {.name = "retries"}, {.name = "check"},
+        {.name = "take-back"}, {.name = "keep"},   {.name = "allow"},   {0}};
     static const SimOption of_paces[] = {SIM_STRATEGY_OPTIONS, {0}};
     const char *planning = first_given(options, of_plans);
     const char *pacing = first_given(options, of_paces);

@@ -4,6 +4,7 @@
 #define SIM_REBALANCE_STEER_H
 
 #include "kept.h"
+#include "shards.h"
 
 #define SIM_EXIT_NOT_ALL 1 /* slots have not moved */
 
@@ -12,6 +13,8 @@ typedef struct SimSteer {
     const char *address; /* as the person wrote it */
     SimKept *kept;
     bool progress;
+    SimShards *shards;   /* of a new plan; or NULL */
+    const OrrPlan *plan; /* the same */
 } SimSteer;
 
 /* Submits the plan, and watches it unless --detach is given. */

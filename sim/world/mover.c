@@ -1,27 +1,20 @@
 #include "mover.h"
 
-#include "fault.h"
-
-#include <orrery/resp.h>
-
-#include <glib.h>
 #include <inttypes.h>
+#include <orrery/slotmap.h>
+
+#include "fault.h"
+#include "movement.h"
+#include "rebalance/slot_move.h"
+#include "rebalancer.h"
 
 #define REACTION_NS ORR_NS_PER_MS      /* of the tool, to an answer */
 #define PATIENCE_NS (8 * ORR_NS_PER_S) /* with a step */
 #define PAUSE_NS (200 * ORR_NS_PER_MS) /* before a slot is begun anew */
+#define MIGRATE_MS 5000u
 #define KEYS_AT_ONCE 10u
 #define DISOWNED_MAX 5u /* times that a source says so of one slot, before that is believed */
 #define MOVER_BIT (UINT64_C(1) << 32) /* client numbers: mover, then turn */
-
-typedef enum Step {
-    STEP_IMPORTING,
-    STEP_MIGRATING,
-    STEP_LIST,
-    STEP_KEYS,
-    STEP_NODE,
-    STEP_TELL, /* the source, that it is the owner no longer */
-} Step;
 
 struct SimMover {
     uint32_t index;
@@ -31,51 +24,33 @@ struct SimMover {
     uint32_t last;
     uint32_t from; /* shards */
     uint32_t to;
-    Step step;
+    SimSlotMove *machine; /* of `slot`; or NULL */
+    uint32_t shards[2];   /* of the machine, by side */
+    uint32_t holder;      /* the shard that has `slot`: `from`, unless a detour has moved it */
+    SimHost *hosts[2];
+    char ips[2][ORR_ADDRESS_TEXT_SIZE];
     uint64_t turn; /* events and answers of other turns are late */
     SimHost *asked;
     uint64_t client;
-    bool answered;
-    GString *answer;
-    GPtrArray *keys; /* of GString */
+    GString *request; /* the commands of a round */
+    uint32_t due;     /* their number */
+    GString *input;
+    OrrReplyScanner scanner;
+    GPtrArray *answers; /* of SimAnswer */
     uint64_t moved;
     uint64_t repeats;
     uint32_t disowned; /* times, of this slot */
     bool done;
 };
 
-static void
-free_key(gpointer key)
-{
-    g_string_free(key, TRUE);
-}
-
 void
 sim_mover_free(SimMover *mover)
 {
-    g_string_free(mover->answer, TRUE);
-    g_ptr_array_unref(mover->keys);
+    sim_slot_move_free(mover->machine);
+    g_string_free(mover->request, TRUE);
+    g_string_free(mover->input, TRUE);
+    g_ptr_array_unref(mover->answers);
     g_free(mover);
-}
-
-/* Who is primary of a shard: the one that says so with the greatest epoch. */
-static SimHost *
-primary_of(SimWorld *world, uint32_t shard)
-{
-    SimHost *best = NULL;
-    uint64_t epoch = 0;
-
-    for (uint32_t i = 0; i < world->host_count; i++) {
-        SimHost *host = &world->hosts[i];
-        const OrrNodeView *view = sim_host_runs(host) ? sim_host_view(host) : NULL;
-
-        if (view != NULL && host->spec->shard == shard && view->role == ORR_ROLE_PRIMARY &&
-            (best == NULL || view->shard_epoch > epoch)) {
-            best = host;
-            epoch = view->shard_epoch;
-        }
-    }
-    return best;
 }
 
 static void
@@ -86,80 +61,153 @@ wake(SimWorld *world, SimMover *mover, OrrTime after_ns)
                    mover->turn);
 }
 
-/* Sends a command to a console; the answer comes in a later turn, or does not. */
 static void
-send_words(SimWorld *world, SimMover *mover, SimHost *host, const GString *const *words,
-           size_t count)
+add_command(void *context, SimSide side, const OrrBytes *words, size_t count)
 {
-    g_autoptr(GString) text = g_string_new(NULL);
+    SimMover *mover = context;
+
+    (void)side;
+    mover->due++;
+    g_string_append_printf(mover->request, "*%zu\r\n", count);
+    for (size_t i = 0; i < count; i++) {
+        g_string_append_printf(mover->request, "$%zu\r\n", words[i].size);
+        g_string_append_len(mover->request, (const char *)words[i].data, (gssize)words[i].size);
+        g_string_append(mover->request, "\r\n");
+    }
+}
+
+static void
+count_step(SimWorld *world, const SimMover *mover)
+{
+    SimMoveMessage step = {SIM_MOVER_STEP, mover->hosts[SIM_SIDE_SOURCE]->index,
+                           mover->hosts[SIM_SIDE_TARGET]->index};
+
+    if (world->movement != NULL && sim_faults_settled_ns(world) < 0) {
+        g_array_append_val(world->movement->messages, step);
+        sim_faults_on_move_message(world, world->movement->messages->len);
+    }
+}
+
+/* Sends the round to a console; the answers come in a later turn, or do not. */
+static void
+send_round(SimWorld *world, SimMover *mover)
+{
+    SimHost *host = mover->hosts[sim_slot_move_status(mover->machine)->side];
     OrrEvent event = {.type = ORR_EVENT_LINK};
 
-    wake(world, mover, PATIENCE_NS);
+    wake(world, mover, sim_host_runs(host) ? PATIENCE_NS : REACTION_NS);
     mover->client = SIM_MOVER_FIRST + mover->index * MOVER_BIT + mover->turn;
     mover->asked = host;
-    mover->answered = false;
-    g_string_truncate(mover->answer, 0);
-    g_string_append_printf(text, "*%zu\r\n", count);
-    for (size_t i = 0; i < count; i++) {
-        g_string_append_printf(text, "$%zu\r\n", words[i]->len);
-        g_string_append_len(text, words[i]->str, (gssize)words[i]->len);
-        g_string_append(text, "\r\n");
+    count_step(world, mover);
+    if (!sim_host_runs(host)) {
+        return;
     }
     event.link.state = ORR_LINK_CLIENT_UP;
     event.link.client = mover->client;
     sim_host_deliver(host, &event);
     event.type = ORR_EVENT_REQUEST;
     event.request.client = mover->client;
-    event.request.bytes = orr_bytes(text->str, text->len);
+    event.request.bytes = orr_bytes(mover->request->str, mover->request->len);
     sim_host_deliver(host, &event);
 }
 
-static void
-send_line(SimWorld *world, SimMover *mover, SimHost *host, const char *line,
-          const GPtrArray *more)
+/* The real tool's lock admits one run at a time. Here it only keeps two tools from moving one
+ * slot in different directions, so that scenarios cover more than the lock permits. */
+static bool
+is_locked(const SimWorld *world, const SimMover *mover)
 {
-    g_auto(GStrv) parts = g_strsplit(line, " ", -1);
-    g_autoptr(GPtrArray) words = g_ptr_array_new();
-    guint own = 0;
+    for (guint i = 0; i < world->movers->len; i++) {
+        const SimMover *other = g_ptr_array_index(world->movers, i);
 
-    for (; parts[own] != NULL; own++) {
-        g_ptr_array_add(words, g_string_new(strcmp(parts[own], "\"\"") == 0 ? "" : parts[own]));
+        if (!other->done && other->machine != NULL && other->slot == mover->slot &&
+            memcmp(other->shards, mover->shards, sizeof mover->shards) != 0) {
+            return true;
+        }
     }
-    for (guint i = 0; more != NULL && i < more->len; i++) {
-        g_ptr_array_add(words, g_ptr_array_index(more, i));
+    return false;
+}
+
+/* The real tool first finishes a slot that an earlier run left open towards another shard. */
+static uint32_t
+next_target(SimWorld *world, const SimMover *mover, const SimHost *source)
+{
+    OrrSlotView view = orr_slotmap_get(orr_node_slotmap(source->node), (uint16_t)mover->slot);
+
+    for (uint32_t shard = 0; view.state == ORR_SLOT_MIGRATING &&
+                             shard < sim_roster_count(world->names, SIM_ROSTER_SHARD);
+         shard++) {
+        if (orr_id_equal(&view.peer, sim_roster_id(world->names, SIM_ROSTER_SHARD, shard))) {
+            return shard;
+        }
     }
-    send_words(world, mover, host, (const GString *const *)(void *)words->pdata, words->len);
-    for (guint i = 0; i < own; i++) {
-        g_string_free(g_ptr_array_index(words, i), TRUE);
+    return mover->to;
+}
+
+static bool
+make_machine(SimWorld *world, SimMover *mover)
+{
+    SimHost *source = sim_rebalancer_primary(world, mover->holder);
+    SimSlotOrder order = {
+        .slot = (uint16_t)mover->slot, .keep = SIM_SIDE_NONE, .timeout_ms = MIGRATE_MS};
+
+    if (source == NULL) {
+        return false;
     }
+    mover->shards[SIM_SIDE_SOURCE] = mover->holder;
+    mover->shards[SIM_SIDE_TARGET] = next_target(world, mover, source);
+    if (is_locked(world, mover)) {
+        return false;
+    }
+    order.was_open =
+        orr_slotmap_get(orr_node_slotmap(source->node), order.slot).state != ORR_SLOT_STABLE;
+    mover->machine = sim_slot_move_new(&order, add_command, mover);
+    return true;
+}
+
+static bool
+find_end(SimWorld *world, SimMover *mover, SimSide side, SimSlotEnd *end)
+{
+    SimHost *host = sim_rebalancer_primary(world, mover->shards[side]);
+
+    if (host == NULL) {
+        return false;
+    }
+    mover->hosts[side] = host;
+    orr_address_format_ip(&host->address, mover->ips[side]);
+    *end = (SimSlotEnd){.host = mover->ips[side], .port = host->address.port};
+    orr_id_format(sim_roster_id(world->names, SIM_ROSTER_NODE, host->index), end->id);
+    return true;
 }
 
 static void
-set_slot(SimWorld *world, SimMover *mover, SimHost *host, const char *action,
-         const SimHost *peer)
+start(SimWorld *world, SimMover *mover)
 {
-    char hex[ORR_ID_HEX_SIZE + 1];
-    g_autofree char *line = NULL;
+    SimSlotEnd source;
+    SimSlotEnd target;
 
-    orr_id_format(sim_roster_id(world->names, SIM_ROSTER_NODE, peer->index), hex);
-    line = g_strdup_printf("CLUSTER SETSLOT %u %s %s", mover->slot, action, hex);
-    send_line(world, mover, host, line, NULL);
+    if ((mover->machine == NULL && !make_machine(world, mover)) ||
+        !find_end(world, mover, SIM_SIDE_SOURCE, &source) ||
+        !find_end(world, mover, SIM_SIDE_TARGET, &target)) {
+        wake(world, mover, PAUSE_NS);
+        return;
+    }
+    sim_slot_move_start(mover->machine, &source, &target);
+    send_round(world, mover);
 }
 
 static void
-send_keys(SimWorld *world, SimMover *mover, SimHost *source, const SimHost *target)
+next_slot(SimWorld *world, SimMover *mover)
 {
-    char ip[ORR_ADDRESS_TEXT_SIZE];
-    g_autofree char *line = NULL;
-
-    orr_address_format_ip(&target->address, ip);
-    line = g_strdup_printf("MIGRATE %s %u \"\" 0 5000 KEYS", ip, target->address.port);
-    send_line(world, mover, source, line, mover->keys);
-}
-
-static void
-finish(SimWorld *world, SimMover *mover)
-{
+    g_clear_pointer(&mover->machine, sim_slot_move_free);
+    mover->slot++;
+    mover->disowned = 0;
+    mover->holder = mover->from;
+    sim_faults_on_move(world, mover->action, mover->slot - mover->first,
+                       mover->last - mover->first + 1);
+    if (mover->slot <= mover->last) {
+        start(world, mover);
+        return;
+    }
     mover->done = true;
     sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
                    "slots %u..%u have moved; %" PRIu64 " steps were repeated", mover->first,
@@ -167,129 +215,39 @@ finish(SimWorld *world, SimMover *mover)
 }
 
 static void
-take_step(SimWorld *world, SimMover *mover)
+on_moved(SimWorld *world, SimMover *mover)
 {
-    SimHost *source = primary_of(world, mover->from);
-    SimHost *target = primary_of(world, mover->to);
-    g_autofree char *line = NULL;
-
-    if (source == NULL || target == NULL) {
-        mover->step = STEP_IMPORTING;
-        wake(world, mover, PAUSE_NS);
-        return;
-    }
-    switch (mover->step) {
-    case STEP_IMPORTING:
-        set_slot(world, mover, target, "IMPORTING", source);
-        break;
-    case STEP_MIGRATING:
-        set_slot(world, mover, source, "MIGRATING", target);
-        break;
-    case STEP_LIST:
-        line = g_strdup_printf("CLUSTER GETKEYSINSLOT %u %u", mover->slot, KEYS_AT_ONCE);
-        send_line(world, mover, source, line, NULL);
-        break;
-    case STEP_KEYS:
-        send_keys(world, mover, source, target);
-        break;
-    case STEP_NODE:
-        set_slot(world, mover, target, "NODE", target);
-        break;
-    case STEP_TELL:
-        set_slot(world, mover, source, "NODE", target);
-        break;
+    mover->holder = mover->shards[SIM_SIDE_TARGET];
+    if (mover->holder == mover->to) {
+        mover->moved++;
+        next_slot(world, mover);
+    } else {
+        g_clear_pointer(&mover->machine, sim_slot_move_free);
+        start(world, mover);
     }
 }
 
-/* Answers */
-
+/* The file may name slots that the source never had; a plan of the real tool does not. */
 static void
-read_keys(SimMover *mover)
+on_failed(SimWorld *world, SimMover *mover, const char *reason)
 {
-    OrrBytes rest = orr_bytes(mover->answer->str, mover->answer->len);
-    OrrItem item;
-
-    g_ptr_array_set_size(mover->keys, 0);
-    if (orr_item_read(&rest, &item) != ORR_OK) {
+    if (g_str_has_prefix(reason, "ERR I'm not the owner") &&
+        ++mover->disowned >= DISOWNED_MAX) {
+        sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
+                       "slot %u is neither here nor there, and stays", mover->slot);
+        next_slot(world, mover);
         return;
     }
-    while (orr_item_read(&rest, &item) == ORR_OK && item.type == ORR_ITEM_BULK) {
-        g_ptr_array_add(mover->keys,
-                        g_string_new_len((const char *)item.text.data, (gssize)item.text.size));
-    }
-}
-
-static void
-next_slot(SimWorld *world, SimMover *mover)
-{
-    mover->moved++;
-    mover->slot++;
-    mover->disowned = 0;
-    mover->step = STEP_IMPORTING;
-    sim_faults_on_move(world, mover->action, mover->slot - mover->first,
-                       mover->last - mover->first + 1);
-    if (mover->slot > mover->last) {
-        finish(world, mover);
-    }
+    mover->repeats++;
+    sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
+                   "the move of slot %u begins anew: %s", mover->slot, reason);
+    wake(world, mover, PAUSE_NS);
 }
 
 static bool
-says(const SimMover *mover, const char *begin)
+is_answered(const SimMover *mover)
 {
-    return strncmp(mover->answer->str, begin, strlen(begin)) == 0;
-}
-
-/* A step is done: what comes next? */
-static void
-go_on(SimWorld *world, SimMover *mover)
-{
-    switch (mover->step) {
-    case STEP_IMPORTING:
-        mover->step = STEP_MIGRATING;
-        break;
-    case STEP_MIGRATING:
-        mover->step = STEP_LIST;
-        break;
-    case STEP_LIST:
-        read_keys(mover);
-        mover->step = mover->keys->len > 0 ? STEP_KEYS : STEP_NODE;
-        break;
-    case STEP_KEYS:
-        mover->step = STEP_LIST;
-        break;
-    case STEP_NODE:
-        mover->step = STEP_TELL;
-        break;
-    case STEP_TELL:
-        next_slot(world, mover);
-        break;
-    }
-    if (!mover->done) {
-        take_step(world, mover);
-    }
-}
-
-/* The file asks for what the source never had: a person would see that, and go on. */
-static void
-skip_slot(SimWorld *world, SimMover *mover)
-{
-    sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
-                   "slot %u is neither here nor there, and stays", mover->slot);
-    next_slot(world, mover);
-    mover->moved--;
-    if (!mover->done) {
-        take_step(world, mover);
-    }
-}
-
-static void
-begin_anew(SimWorld *world, SimMover *mover, const char *why)
-{
-    mover->repeats++;
-    sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
-                   "the move of slot %u begins anew: %s", mover->slot, why);
-    mover->step = STEP_IMPORTING;
-    wake(world, mover, PAUSE_NS);
+    return mover->answers->len >= mover->due;
 }
 
 void
@@ -298,13 +256,20 @@ sim_mover_on_reply(SimWorld *world, uint64_t client, OrrBytes bytes)
     uint32_t index = (uint32_t)((client - SIM_MOVER_FIRST) / MOVER_BIT);
     SimMover *mover =
         index < world->movers->len ? g_ptr_array_index(world->movers, index) : NULL;
+    size_t used = 0;
 
-    if (mover == NULL || client != mover->client || mover->answered) {
+    if (mover == NULL || client != mover->client || mover->asked == NULL) {
         return;
     }
-    mover->answered = true;
-    g_string_append_len(mover->answer, (const char *)bytes.data, (gssize)bytes.size);
-    wake(world, mover, REACTION_NS);
+    g_string_append_len(mover->input, (const char *)bytes.data, (gssize)bytes.size);
+    while (orr_reply_scan(&mover->scanner, orr_bytes(mover->input->str, mover->input->len),
+                          &used) == ORR_OK) {
+        g_ptr_array_add(mover->answers, sim_answer_read(orr_bytes(mover->input->str, used)));
+        g_string_erase(mover->input, 0, (gssize)used);
+    }
+    if (is_answered(mover)) {
+        wake(world, mover, REACTION_NS);
+    }
 }
 
 void
@@ -313,23 +278,40 @@ sim_movers_on_death(SimWorld *world, const SimHost *host)
     for (guint i = 0; i < world->movers->len; i++) {
         SimMover *mover = g_ptr_array_index(world->movers, i);
 
-        if (mover->asked == host && !mover->answered && !mover->done) {
+        if (mover->asked == host && !is_answered(mover)) {
             wake(world, mover, REACTION_NS);
         }
     }
 }
 
-/* The console is left alone. */
 static void
 hang_up(SimMover *mover)
 {
     OrrEvent down = {.type = ORR_EVENT_LINK,
                      .link = {.state = ORR_LINK_CLIENT_DOWN, .client = mover->client}};
+    SimHost *host = g_steal_pointer(&mover->asked);
 
-    if (mover->asked != NULL && sim_host_runs(mover->asked) && mover->answered) {
-        sim_host_deliver(mover->asked, &down);
+    if (host != NULL && sim_host_runs(host) && (is_answered(mover) || mover->done)) {
+        sim_host_deliver(host, &down);
     }
-    mover->asked = NULL;
+}
+
+static void
+pass_answers(SimWorld *world, SimMover *mover)
+{
+    uint32_t due = mover->due;
+
+    hang_up(mover);
+    mover->due = 0;
+    mover->scanner = (OrrReplyScanner){0};
+    g_string_truncate(mover->request, 0);
+    g_string_truncate(mover->input, 0);
+    for (uint32_t i = 0; i < due; i++) {
+        sim_slot_move_answer(mover->machine, world->now_ns,
+                             i < mover->answers->len ? mover->answers->pdata[i] : NULL,
+                             "no answer");
+    }
+    g_ptr_array_set_size(mover->answers, 0);
 }
 
 void
@@ -341,29 +323,25 @@ sim_mover_on_event(SimWorld *world, uint32_t index, uint64_t turn)
         return;
     }
     if (mover->asked == NULL) {
-        take_step(world, mover);
+        start(world, mover);
         return;
     }
-    hang_up(mover);
-    if (!mover->answered) {
-        begin_anew(world, mover, "no answer");
-    } else if (mover->step == STEP_IMPORTING && says(mover, "-ERR I'm already the owner")) {
-        next_slot(world, mover);
-        if (!mover->done) {
-            take_step(world, mover);
-        }
-    } else if (mover->step == STEP_MIGRATING && says(mover, "-ERR I'm not the owner") &&
-               ++mover->disowned >= DISOWNED_MAX) {
-        skip_slot(world, mover);
-    } else if (says(mover, "-")) {
-        char *end = strchr(mover->answer->str, '\r');
-
-        if (end != NULL) {
-            *end = '\0';
-        }
-        begin_anew(world, mover, mover->answer->str + 1);
-    } else {
-        go_on(world, mover);
+    pass_answers(world, mover);
+    switch (sim_slot_move_status(mover->machine)->state) {
+    case SIM_SLOT_READY:
+        sim_slot_move_send(mover->machine, world->now_ns, KEYS_AT_ONCE, UINT64_MAX);
+        G_GNUC_FALLTHROUGH;
+    case SIM_SLOT_ASKS:
+        send_round(world, mover);
+        break;
+    case SIM_SLOT_FAILED:
+        on_failed(world, mover, sim_slot_move_status(mover->machine)->reason);
+        break;
+    case SIM_SLOT_MOVED:
+        on_moved(world, mover);
+        break;
+    case SIM_SLOT_STAYED:
+        g_assert_not_reached(); /* This host never gives up. */
     }
 }
 
@@ -379,9 +357,11 @@ sim_mover_begin(SimWorld *world, uint32_t action, uint16_t first, uint16_t last,
     mover->first = first;
     mover->last = last;
     mover->from = from_shard;
+    mover->holder = from_shard;
     mover->to = to_shard;
-    mover->answer = g_string_new(NULL);
-    mover->keys = g_ptr_array_new_with_free_func(free_key);
+    mover->request = g_string_new(NULL);
+    mover->input = g_string_new(NULL);
+    mover->answers = g_ptr_array_new_with_free_func((GDestroyNotify)sim_answer_free);
     g_ptr_array_add(world->movers, mover);
     wake(world, mover, 0);
 }
@@ -395,7 +375,6 @@ sim_movers_kill(SimWorld *world, uint32_t action)
 
         if (mover->action == action && !mover->done) {
             mover->done = true;
-            mover->answered = true;
             hang_up(mover);
         }
     }

@@ -1,11 +1,9 @@
-/* mover.h - `migrate slots`: an operator's tool that moves slots, step by step.
+/* mover.h - `migrate slots`: the simulator's host of the machine with which `orrery rebalance`
+ * moves a slot key by key (rebalance/slot_move.h).
  *
- *     SETSLOT IMPORTING --> SETSLOT MIGRATING --> GETKEYSINSLOT, MIGRATE, again and again
- *                                             --> SETSLOT NODE --> the next slot
- *
- * What redis-cli --cluster reshard does, at the consoles of the two primaries (operator.h).
- * When a step is refused, or not answered in time, it looks who is primary now, and begins the
- * slot anew, as a person with redis-cli --cluster fix would.
+ * The host sends the machine's commands to the consoles of the two primaries (operator.h), one
+ * slot after the other. After a failure it finds the present primaries and starts the machine
+ * again, without a limit.
  */
 #ifndef SIM_MOVER_H
 #define SIM_MOVER_H
@@ -13,6 +11,7 @@
 #include "world.h"
 
 #define SIM_MOVER_FIRST (UINT64_C(3) << 61) /* client numbers from here on are movers' */
+#define SIM_MOVER_STEP ORR_MESSAGE_TYPES    /* the type of a step among the move messages */
 
 typedef struct SimMover SimMover;
 

@@ -1,0 +1,372 @@
+#!/usr/bin/env python3
+"""`orrery rebalance` does no harm on real Redis and Valkey clusters. Each case has a cluster of its own.
+
+    peers_rebalance.py ORRERY [slow | CASE...]      the quick cases; `slow` adds the others, and all kinds of server
+"""
+import concurrent.futures
+import contextlib
+import json
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+import traceback
+
+import peers
+from checks import check, finish
+from live_nodes import children, free_port
+from peers import Cluster, tag_of, until
+
+ORRERY = os.path.abspath(sys.argv[1])
+ENVIRONMENT = {name: value for name, value in os.environ.items() if name != "REDISCLI_AUTH"}
+KEYS = ["--method", "keys"]
+FAST = ["-s", "immediate"]
+SLOW = [*KEYS, "--p99", "0", "--keys-per-second", "1000"]
+TAG = tag_of(0)
+CASES = []
+
+
+def case(*kinds, slow=False):
+    """Registers a case. A quick run uses only the first kind."""
+    return lambda function: CASES.append((function, kinds or tuple(peers.KINDS), slow))
+
+
+def begin(cluster, *words, **environment):
+    run = subprocess.Popen([ORRERY, "rebalance", "--yes", "--json", *map(str, words), str(cluster)], stdout=subprocess.PIPE,
+                           stderr=subprocess.PIPE, text=True, env={**ENVIRONMENT, **environment})
+    children.append(run)
+    return run
+
+
+def ends(run, code, *parts):
+    out, err = run.communicate(timeout=100)
+    assert run.returncode == code and all(part in out + err for part in parts), (run.returncode, out, err)
+    return json.loads(out)
+
+
+def share(cluster, target, slots=16):
+    """Returns options by which the target gets about so many slots. A source gives its lowest ones."""
+    others = [server for server in cluster.primaries() if server is not target]
+    return ["--threshold", "0", "--weights", ",".join(f"{server}={16384 // slots // len(others)}" for server in others)]
+
+
+def fill(cluster, count, slots=1, db=0):
+    cluster.fill((("HSET", f"{tag_of(slot)}{n}", "old", 1) for slot in range(slots) for n in range(count)), db)
+
+
+def half_move(source, target, keys, *how):
+    target.must("CLUSTER", "SETSLOT", 0, "IMPORTING", source.id)
+    source.must("CLUSTER", "SETSLOT", 0, "MIGRATING", target.id)
+    source.must("MIGRATE", "127.0.0.1", target.port, "", 0, 60000, *how, "KEYS", *(f"{TAG}{key}" for key in keys))
+
+
+def asking(server, *words):
+    return server.ask_all([("ASKING",), words])[1]
+
+
+def is_whole(cluster, count):
+    assert (cluster.key_count(), [slot for server in cluster.primaries() for slot in server.open_slots()]) == (count, []), cluster.key_count()
+
+
+@contextlib.contextmanager
+def frozen(run, target, keys=1):
+    """Holds the program still once the target has so many keys."""
+    until(lambda: run.poll() is not None or target.key_count() >= keys, "keys arrive")
+    assert run.poll() is None, run.communicate()
+    run.send_signal(signal.SIGSTOP)
+    yield
+    run.send_signal(signal.SIGCONT)
+
+
+@case("valkey9")
+def databases(kind):
+    """the keys of all databases move, and a target with too few is refused"""
+    with Cluster(kind, 1, 1, words=["--cluster-databases", 4]) as cluster:
+        for db in (0, 2, 3):
+            fill(cluster, 30, 4, db)
+        half_move(cluster[0], cluster[1], range(5))
+        ends(begin(cluster, "--method", "servers"), 65, "wrong database")
+        ends(begin(cluster, *FAST, *share(cluster, cluster[1])), 0, "key by key")
+        assert cluster[1].key_count() == 360 and cluster[1].must("DBSIZE", db=2) == 120
+        half_move(cluster[1], cluster[0], range(5))
+        ends(begin(cluster, "--take-back"), 0)
+        cluster.add(words=["--cluster-databases", 2])
+        ends(begin(cluster, "--drain", cluster[1]), 65, "cluster-databases")
+        is_whole(cluster, 360)
+
+
+@case()
+def two_runs(kind):
+    """a second run gives way, a killed one blocks nobody, and an unneeded password is not passed on"""
+    with Cluster(kind, 1, 1) as cluster:
+        fill(cluster, 2000, 4)
+        words = share(cluster, cluster[1])
+        assert ends(begin(cluster, "--check", *KEYS, *words), 0)["result"] == "ready" and cluster[1].key_count() == 0
+        is_whole(cluster, 8000)
+        first = begin(cluster, *SLOW, *words)
+        with frozen(first, cluster[1]):
+            ends(begin(cluster[1], *FAST), 65, "another run", f"pid-{first.pid}")
+        first.kill()
+        first.wait()
+        assert ends(begin(cluster, *FAST, *words, REDISCLI_AUTH="unneeded"), 0)["last_reason"] is None
+        is_whole(cluster, 8000)
+
+
+@case("redis7", slow=True)
+def frozen_run(kind):
+    """a frozen run loses the lock, and changes nothing when it wakes"""
+    with Cluster(kind, 1, 1) as cluster:
+        fill(cluster, 3000)
+        first = begin(cluster, *SLOW, *share(cluster, cluster[1]))
+        with frozen(first, cluster[1]):
+            until(lambda: all(any(int(word[5:]) > 30 for line in server.must("CLIENT", "LIST").split(b"\n") if b"name=orrery" in line
+                                  for word in line.split() if word.startswith(b"idle=")) for server in cluster.servers), "it is idle")
+            ends(begin(cluster, "--take-back"), 0)
+        ends(first, 1, "out of touch")
+        is_whole(cluster, 3000)
+
+
+@case()
+def both_ends(kind):
+    """a key at both ends is replaced only if its copies are equal, or if --keep says so"""
+    with Cluster(kind, 2) as cluster:
+        source, target = cluster.servers
+        fill(cluster, 20)
+        source.must("HSET", f"{TAG}hash", *range(2000))
+        source.must("SADD", f"{TAG}set", *(f"m{n}" for n in range(1000)))
+        half_move(source, target, [1, "hash", "set"], "COPY")
+        ends(begin(cluster, *FAST), 0)
+        for keep in ("source", "target"):
+            source, target = target, source
+            source.must("HSET", f"{TAG}1", "side", "target")
+            half_move(source, target, [1], "COPY")
+            source.must("HSET", f"{TAG}1", "side", "source")
+            assert ends(begin(cluster, *FAST), 1, f'"{TAG}1"', "--keep", "--take-back")["open_slots"] == [[0, 0]]
+            assert [asking(server, "HGET", f"{TAG}1", "side") for server in (source, target)] == [b"source", b"target"]
+            ends(begin(cluster, *FAST, "--keep", keep), 0)
+            assert target.must("HGET", f"{TAG}1", "side") == keep.encode()
+        is_whole(cluster, 22)
+
+
+@case("redis7", "redis8")
+def source_fails_over(kind):
+    """a hash that a client makes anew at the source's successor does not overwrite the whole one"""
+    with Cluster(kind, 1, 1) as cluster:
+        successor = cluster.add(replica_of=cluster[0])
+        fill(cluster, 1500)
+        run = begin(cluster, *SLOW, *share(cluster, cluster[1]))
+        with frozen(run, cluster[1]):
+            key = cluster[1].must("CLUSTER", "GETKEYSINSLOT", 0, 1)[0]
+            cluster.fail_over(successor)
+            assert successor.must("HSET", key, "new", 1) == 1
+        assert ends(run, 1, "different values", "has taken over")["unsure_slots"][0][0] == 0
+        assert asking(cluster[1], "HGET", key, "old") == b"1"
+        ends(begin(cluster, *FAST, "--keep", "target", *share(cluster, cluster[1])), 0)
+        is_whole(cluster, 1500)
+
+
+@case()
+def target_fails_over(kind):
+    """the run follows the target's successor"""
+    with Cluster(kind, 1, 1) as cluster:
+        successor = cluster.add(replica_of=cluster[1])
+        fill(cluster, 1500)
+        run = begin(cluster, *SLOW, *share(cluster, cluster[1]))
+        until(lambda: successor.view()[cluster[1].id][8:], "the target has a slot")
+        with frozen(run, cluster[1]):
+            cluster.fail_over(successor)
+        ends(run, 0, "has taken over")
+        assert successor.key_count() == 1500
+        is_whole(cluster, 1500)
+
+
+@case(slow=True)
+def target_forgets(kind):
+    """keys that a restarted target has lost are reported"""
+    with Cluster(kind, 1, 1) as cluster:
+        fill(cluster, 1500)
+        run = begin(cluster, *SLOW, *share(cluster, cluster[1]))
+        with frozen(run, cluster[1], 100):
+            cluster[1].kill()
+            cluster[1].start()
+        assert 0 < ends(run, 1, "has restarted")["missing_keys"] <= 1500 - cluster.key_count()
+
+
+@case()
+def drain_with_open_slot(kind):
+    """a node is drained only after its open slot is settled, back or forward"""
+    with Cluster(kind, 1, 1) as cluster:
+        first, second = cluster.servers
+        ends(begin(cluster, *FAST, *share(cluster, second)), 0)
+        fill(cluster, 100)
+        half_move(second, first, range(50))
+        ends(begin(cluster, *FAST, "--threshold", 100, *share(cluster, second)[2:]), 0)
+        half_move(first, second, range(50))
+        second.must("CONFIG", "SET", "maxmemory", 1)
+        ends(begin(cluster, *FAST, "--drain", second), 65, "--take-back")
+        ends(begin(cluster, "--take-back"), 0)
+        assert first.key_count() == 100
+        is_whole(cluster, 100)
+        second.must("CONFIG", "SET", "maxmemory", 0)
+        half_move(first, second, range(50))
+        ends(begin(cluster, *FAST, "--drain", second), 0)
+        assert first.key_count() == 100 and len(first.slots()) == peers.SLOTS
+
+
+@case("redis8", "redis7", "valkey9")
+def strays(kind):
+    """keys on a node that does not own their slot are found"""
+    with Cluster(kind, 2) as cluster:
+        fill(cluster, 100)
+        half_move(cluster[0], cluster[1], range(50))
+        for server in cluster.servers:
+            server.must("CLUSTER", "SETSLOT", 0, "STABLE")
+        ends(begin(cluster), 65, "50 keys", "--allow stray-keys")
+        ends(begin(cluster, "--allow", "stray-keys", "--take-back"), 0)
+        assert cluster[0].key_count() == 100
+
+
+@case()
+def lasting_errors(kind):
+    """missing rights and huge keys are found before a slot opens, and a later error stops the run at once"""
+    with Cluster(kind, 1, 1) as cluster:
+        fill(cluster, 1000, 4)
+        words = share(cluster, cluster[1], 1024)
+        for server, right in ((0, "migrate"), (1, "restore-asking"), (1, "cluster|setslot"), (1, "select"), (0, "client|list")):
+            cluster[server].must("ACL", "SETUSER", "default", f"-{right}")
+            ends(begin(cluster, *FAST, *KEYS, *words), 65, "NOPERM", right)
+            cluster[server].must("ACL", "SETUSER", "default", "+@all")
+        cluster[0].must("SETRANGE", tag_of(9), 140 << 20, "x")
+        ends(begin(cluster, *KEYS, *words), 65, tag_of(9), "--allow large-keys")
+        cluster[0].must("DEL", tag_of(9))
+        is_whole(cluster, 4000)
+        run = begin(cluster, *SLOW, *words)
+        with frozen(run, cluster[1]):
+            cluster[0].must("ACL", "SETUSER", "default", "-migrate")
+        said = ends(run, 1, "NOPERM", "--take-back")
+        named = [slot for first, last in said["open_slots"] for slot in range(first, last + 1)]
+        assert said["retries"] == 0 and named == cluster[0].open_slots() == cluster[1].open_slots(), said
+        assert all(cluster[1].must("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in named)
+
+
+@case("redis8")
+def older_target(kind):
+    """a target that cannot read the source's dumps is refused"""
+    if peers.available("redis7"):
+        with Cluster(kind, 1) as cluster:
+            cluster.add("redis7")
+            ends(begin(cluster), 65, "dumps of version")
+
+
+@case()
+def eviction(kind):
+    """evictions at a target stop the run, unless --evict accepts them, and are counted"""
+    with Cluster(kind, 1, 1) as cluster:
+        cluster.fill(("SET", f"{TAG}{n}", "x" * 1000) for n in range(5000))
+        words = share(cluster, cluster[1])
+        run = begin(cluster, *SLOW, *words)
+        with frozen(run, cluster[1], 300):
+            cluster[1].must("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", int(cluster[1].info()["used_memory"]) + 300000)
+        assert ends(run, 1, "--evict")["evicted_keys"] > 0 and cluster[0].key_count() > 0
+        cluster[1].must("CONFIG", "SET", "maxmemory", int(cluster[1].info()["used_memory"]) + 1500000)
+        assert ends(begin(cluster, *FAST, *KEYS, "--evict", *words), 0)["evicted_keys"] > 0
+
+
+@case("valkey9")
+def no_primaryauth(kind):
+    """without primaryauth, slots move key by key"""
+    with Cluster(kind, 1, 1, password="sesame", words=["--masterauth", ""]) as cluster:
+        fill(cluster, 10)
+        ends(begin(cluster, "--method", "servers", REDISCLI_AUTH="sesame"), 65, "primaryauth")
+        ends(begin(cluster, *FAST, *share(cluster, cluster[1]), REDISCLI_AUTH="sesame"), 0, "primaryauth")
+        assert cluster[1].key_count() == 10
+
+
+@case()
+def plain_port(kind):
+    """the plain port of a cluster with TLS is refused, and its TLS port works"""
+    with tempfile.TemporaryDirectory() as work:
+        key, cert, port = f"{work}/key", f"{work}/cert", free_port()
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", key,
+                        "-out", cert, "-subj", "/CN=node"], check=True, capture_output=True)
+        with Cluster(kind, 1, words=["--tls-cluster", "yes", "--tls-cert-file", cert, "--tls-ca-cert-file", cert, "--tls-key-file", key,
+                                     "--tls-port", port]) as cluster:
+            cluster.add(words=["--tls-port", free_port()])
+            fill(cluster, 10)
+            ends(begin(cluster, *KEYS), 65, "add --tls")
+            is_whole(cluster, 10)
+            ends(begin(f"127.0.0.1:{port}", *FAST, *KEYS, "--cacert", cert, "--cert", cert, "--key", key, "--weights", f"{cluster[0].id}=999"), 0)
+            assert cluster[1].key_count() == 10
+
+
+@case()
+def paused_target(kind):
+    """a target that takes no writes blocks the source for one MIGRATE only"""
+    with Cluster(kind, 1, 1) as cluster:
+        cluster[0].must("DEBUG", "POPULATE", 20000, TAG)
+        fill(cluster, 2000, 8)
+        words = [*FAST, *KEYS, *share(cluster, cluster[1])]
+        run = begin(cluster, *words, "--timeout", "2s", "--retries", 1)
+        while cluster[1].key_count() == 0 and run.poll() is None:
+            pass
+        cluster[1].must("CLIENT", "PAUSE", 100000, "WRITE")
+        ends(run, 1, "target gone")
+        assert cluster[0].info("errorstats")["errorstat_IOERR"] == "count=1"
+        cluster[1].must("CLIENT", "UNPAUSE")
+        ends(begin(cluster, *words), 0)
+        is_whole(cluster, 36000)
+
+
+@case("redis8")
+def one_import(kind):
+    """ranges for one target wait for their turn"""
+    with Cluster(kind, 3, 1) as cluster:
+        cluster.fill(("SET", str(n), n) for n in range(3000))
+        assert ends(begin(cluster, *FAST), 0)["last_reason"] is None
+        is_whole(cluster, 3000)
+
+
+@case("redis8")
+def failing_import(kind):
+    """an import that is given up is cancelled, so that the server does not go on with it"""
+    with Cluster(kind, 1, 1) as cluster:
+        cluster[1].must("DEBUG", "ASM-FAILPOINT", "import-main-channel", "handshake-reply")
+        ends(begin(cluster, *FAST, "--retries", 1), 1)
+        assert cluster[1].must("CLUSTER", "MIGRATION", "CANCEL", "ALL") == 0
+        cluster[1].must("CLUSTER", "MIGRATION", "IMPORT", 5, 9)
+        ends(begin(cluster, *FAST, "--retries", 1), 1, "slot 5,")
+
+
+@case("redis7", slow=True)
+def slower_clients(kind):
+    """`gradual` recovers when the clients themselves have become slower"""
+    with Cluster(kind, 1, 1) as cluster:
+        cluster[0].must("DEBUG", "POPULATE", 6000, TAG)
+        run = begin(cluster, "--keys-per-second", 2000, *share(cluster, cluster[1]))
+        until(cluster[1].key_count, "keys arrive")
+        until(lambda: cluster[0].must("DEBUG", "SLEEP", 0.02) and run.poll() is not None, "the run ends")
+        ends(run, 0, "the target follows it")
+
+
+def attempt(function, kind):
+    try:
+        function(kind)
+    except Exception:
+        return traceback.format_exc()
+    return None
+
+
+def main():
+    names, installed = sys.argv[2:], peers.available()
+    chosen = [(function, kind) for function, kinds, slow in CASES for kind in (kinds if names else kinds[:1])
+              if kind in installed and (function.__name__ in names or "slow" in names or not (names or slow))]
+    if not chosen:
+        sys.exit(77)
+    with concurrent.futures.ThreadPoolExecutor(5) as pool:  # Most of the time goes to waiting for gossip.
+        for (function, kind), error in zip(chosen, pool.map(lambda pair: attempt(*pair), chosen)):
+            check(error is None, f"{kind}: {function.__doc__}", error)
+    finish()
+
+
+main()
