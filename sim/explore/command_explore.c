@@ -17,7 +17,7 @@ const SimOption sim_explore_options[] = {
     {"nodes", 'n', "A..B", "Sizes of clusters, within 3..5; by default all"},
     {"events", 'e', "LIST",
      "Some of forget, wipe, restart, hold, cut, kill; with a file, of restart, kill, power, "
-     "cut, hold; by default all"},
+     "cut, hold, failover, tool; by default all that fit"},
     {"seed", 's', "N", "The seed of every case; by default 1"},
     {"jobs", 'j', "N", "Number of parallel processes; by default one for each processor"},
     {"shard", 0, "I/N",

@@ -6,6 +6,7 @@
 #include "command_common.h"
 #include "judge.h"
 #include "movement.h"
+#include "mover.h"
 #include "report.h"
 #include "scenario_files.h"
 #include "sweep.h"
@@ -17,14 +18,16 @@ typedef enum Side {
     RECEIVER,
     BOTH,
     LINK,
+    TOOL,        /* is killed, and runs again later */
+    SECOND_TOOL, /* runs beside the first */
 } Side;
 
 typedef struct Fault {
     const char *event; /* its name for --events */
     const char *command;
     Side side;
-    const char *until;
-    int64_t percent; /* of the node timeout: how long it lasts */
+    const char *until; /* or NULL */
+    int64_t percent;   /* of the node timeout: how long it lasts */
 } Fault;
 
 static const Fault FAULTS[] = {
@@ -41,12 +44,18 @@ static const Fault FAULTS[] = {
     {"cut", "isolate", RECEIVER, "for", 300},
     {"cut", "cut", LINK, "for", 300},
     {"hold", "hold", LINK, "for", 300},
+    {"failover", "failover", SENDER, NULL, 0},
+    {"failover", "failover", RECEIVER, NULL, 0},
+    {"tool", "heal", TOOL, NULL, 50},
+    {"tool", NULL, SECOND_TOOL, NULL, 0},
 };
 
 typedef struct Enumeration {
     const char *path;
     SimOverrides overrides;
     SimScenario *scenario;
+    const SimAction *tool; /* the first `migrate slots` that has a name; or NULL */
+    const char *events;    /* of the command line; or NULL */
     uint64_t seed;
     GArray *messages; /* of SimMoveMessage */
     const Fault *faults[G_N_ELEMENTS(FAULTS)];
@@ -59,39 +68,79 @@ typedef struct Enumeration {
     int worst;
 } Enumeration;
 
-/* One case: the command line's overrides, and one that adds the line. */
+/* One case: the command line's overrides, and those that add its lines. */
 typedef struct Case {
     SimMoveMessage message;
-    char *line;
-    const char **sets;
+    GPtrArray *sets;
     SimOverrides overrides;
 } Case;
 
-/* `number` counts from 0. Free `line` and `sets`. */
+static const char *
+name_of(OrrMessageType type)
+{
+    return type == SIM_MOVER_STEP ? "step of the tool" : orr_message_name(type);
+}
+
+/* Another node of the same shard; the node itself if it is alone. */
+static uint32_t
+successor_of(const SimScenario *scenario, uint32_t node)
+{
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        if (i != node && scenario->nodes[i].shard == scenario->nodes[node].shard) {
+            return i;
+        }
+    }
+    return node;
+}
+
+static char *
+command_of(const Enumeration *self, const Fault *fault, SimMoveMessage message, int64_t ms)
+{
+    const SimScenario *scenario = self->scenario;
+    uint32_t node = fault->side == RECEIVER ? message.to : message.from;
+    const char *between = fault->side == LINK ? " <-> " : fault->side == BOTH ? " " : "";
+
+    if (fault->side == TOOL) {
+        return g_strjoin(" ", fault->command, self->tool->name, NULL);
+    }
+    if (fault->until == NULL) {
+        return g_strjoin(" ", fault->command,
+                         scenario->nodes[successor_of(scenario, node)].name, NULL);
+    }
+    return g_strdup_printf(
+        "%s %s%s%s %s %" PRId64 "ms", fault->command, scenario->nodes[node].name, between,
+        between[0] != '\0' ? scenario->nodes[message.to].name : "", fault->until, ms);
+}
+
+/* `number` counts from 0. Free `sets`. */
 static Case
 case_of(const Enumeration *self, uint64_t number)
 {
     uint64_t index = number / self->fault_count;
     const Fault *fault = self->faults[number % self->fault_count];
+    int64_t ms =
+        self->scenario->settings.node_timeout_ns / ORR_NS_PER_MS * fault->percent / 100;
+    g_autofree char *when = g_strdup_printf("timeline.+.when move message %" PRIu64, index + 1);
     Case one = {.message = g_array_index(self->messages, SimMoveMessage, index),
+                .sets = g_ptr_array_new_with_free_func(g_free),
                 .overrides = self->overrides};
-    const char *from = self->scenario->nodes[one.message.from].name;
-    const char *to = self->scenario->nodes[one.message.to].name;
 
-    one.line = g_strdup_printf(
-        "timeline.+.when move message %" PRIu64 "=%s %s%s%s %s %" PRId64 "ms", index + 1,
-        fault->command, fault->side == RECEIVER ? "" : from,
-        fault->side == LINK   ? " <-> "
-        : fault->side == BOTH ? " "
-                              : "",
-        fault->side == SENDER ? "" : to, fault->until,
-        self->scenario->settings.node_timeout_ns / ORR_NS_PER_MS * fault->percent / 100);
-    one.sets = g_new(const char *, self->overrides.set_count + 1);
     for (unsigned i = 0; i < self->overrides.set_count; i++) {
-        one.sets[i] = self->overrides.sets[i];
+        g_ptr_array_add(one.sets, g_strdup(self->overrides.sets[i]));
     }
-    one.sets[one.overrides.set_count++] = one.line;
-    one.overrides.sets = one.sets;
+    if (fault->command != NULL) {
+        g_autofree char *command = command_of(self, fault, one.message, ms);
+
+        g_ptr_array_add(one.sets, g_strjoin("=", when, command, NULL));
+    }
+    if (fault->side >= TOOL) {
+        g_auto(GStrv) words =
+            g_regex_split_simple(" (as|for|once)( |$)", self->tool->command.text, 0, 0);
+
+        g_ptr_array_add(one.sets, g_strdup_printf("%s +%" PRId64 "ms=%s", when, ms, words[0]));
+    }
+    one.overrides.sets = (const char **)one.sets->pdata;
+    one.overrides.set_count = one.sets->len;
     return one;
 }
 
@@ -108,8 +157,7 @@ scenario_of(uint64_t number, void *context)
     if (scenario == NULL) {
         _exit(exit_code);
     }
-    g_free(one.line);
-    g_free(one.sets);
+    g_ptr_array_unref(one.sets);
     scenario->seed_first = self->seed;
     return scenario;
 }
@@ -140,15 +188,14 @@ print_failure(const Enumeration *self, const SimSweepSeed *run)
     if (self->json) {
         printf("{\"type\":\"case\",\"exit_code\":%d,\"message\":\"%s\",\"failed\":%s,"
                "\"repeat\":%s}\n",
-               run->exit_code, orr_message_name(one.message.type), reason_json, repeat_json);
+               run->exit_code, name_of(one.message.type), reason_json, repeat_json);
     } else {
         fputs(self->progress ? "\r\033[K" : "", stderr);
-        printf("%s from %s to %s: %s\n    %s\n", orr_message_name(one.message.type),
+        printf("%s from %s to %s: %s\n    %s\n", name_of(one.message.type),
                self->scenario->nodes[one.message.from].name,
                self->scenario->nodes[one.message.to].name, reason, repeat);
     }
-    g_free(one.line);
-    g_free(one.sets);
+    g_ptr_array_unref(one.sets);
 }
 
 static void
@@ -178,7 +225,7 @@ on_progress(uint64_t finished, uint64_t total, uint64_t failed, void *context)
 static void
 print_summary(const Enumeration *self)
 {
-    unsigned counts[ORR_MESSAGE_TYPES] = {0};
+    unsigned counts[SIM_MOVER_STEP + 1] = {0};
     unsigned all = self->messages->len * self->fault_count;
 
     fputs(self->progress ? "\r\033[K" : "", stderr);
@@ -191,9 +238,9 @@ print_summary(const Enumeration *self)
     for (guint i = 0; i < self->messages->len; i++) {
         counts[g_array_index(self->messages, SimMoveMessage, i).type]++;
     }
-    for (unsigned type = 0; type < ORR_MESSAGE_TYPES && !self->quiet; type++) {
+    for (unsigned type = 0; type <= SIM_MOVER_STEP && !self->quiet; type++) {
         if (counts[type] > 0) {
-            printf("%6u %s\n", counts[type], orr_message_name((OrrMessageType)type));
+            printf("%6u %s\n", counts[type], name_of((OrrMessageType)type));
         }
     }
     printf("%s: %u of %u cases (%u faults at each of %u messages): %u held, %u failed\n",
@@ -212,9 +259,11 @@ list_messages(Enumeration *self)
     }
     if (world->movement == NULL || world->movement->messages->len == 0 ||
         self->scenario->action_count == 0) {
-        exit_code = sim_options_usage(
-            "explore", "the timeline of %s moves no slots by `rebalance` or `drain`",
-            self->path);
+        exit_code =
+            sim_options_usage("explore",
+                              "the timeline of %s moves no slots by `rebalance` or `drain`; "
+                              "with `migrate slots`, expect `no key is outside its shard`",
+                              self->path);
     } else if (sim_judge_exit_code(world) != SIM_EXIT_HELD) {
         g_autofree char *repeat =
             sim_repeat_command(self->path, self->seed, &self->overrides, NULL);
@@ -229,6 +278,40 @@ list_messages(Enumeration *self)
     return exit_code;
 }
 
+/* Without --events, `failover` and `tool` apply to files that run the tool. */
+static bool
+choose_faults(Enumeration *self)
+{
+    static const char *const known[] = {"restart",  "kill", "power", "cut", "hold",
+                                        "failover", "tool", "",      NULL};
+    g_auto(GStrv) words = g_strsplit_set(self->events != NULL ? self->events : "", ", ", -1);
+    bool fine = true;
+
+    for (unsigned i = self->scenario->action_count; i-- > 0;) {
+        const SimAction *action = &self->scenario->timeline[i];
+
+        if (action->command.kind == SIM_COMMAND_MIGRATE && action->name != NULL) {
+            self->tool = action;
+        }
+    }
+    for (char **word = words; *word != NULL; word++) {
+        fine = fine && g_strv_contains(known, *word);
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(FAULTS); i++) {
+        if (self->events != NULL ? g_strv_contains((const char *const *)words, FAULTS[i].event)
+                                 : FAULTS[i].until != NULL || self->tool != NULL) {
+            self->faults[self->fault_count++] = &FAULTS[i];
+            fine = fine && (FAULTS[i].side < TOOL || self->tool != NULL);
+        }
+    }
+    if (!fine || self->fault_count == 0) {
+        sim_options_usage("explore",
+                          "--events: with a file, some of restart, kill, power, cut, hold, "
+                          "failover; and tool if it has `migrate slots ... as NAME`");
+    }
+    return fine && self->fault_count > 0;
+}
+
 static int
 enumerate(Enumeration *self, const SimOptions *options)
 {
@@ -241,7 +324,8 @@ enumerate(Enumeration *self, const SimOptions *options)
     int exit_code = SIM_EXIT_HELD;
 
     self->seed = self->scenario->seed_first;
-    if (!sim_options_number(options, "seed", 0, UINT64_MAX - 1, &self->seed) ||
+    if (!choose_faults(self) ||
+        !sim_options_number(options, "seed", 0, UINT64_MAX - 1, &self->seed) ||
         !sim_sweep_share("explore", options, &plan)) {
         return SIM_EXIT_USAGE;
     }
@@ -258,32 +342,11 @@ enumerate(Enumeration *self, const SimOptions *options)
                                      : self->worst;
 }
 
-static bool
-choose_faults(Enumeration *self, const char *events)
-{
-    static const char *const known[] = {"restart", "kill", "power", "cut", "hold", "", NULL};
-    g_auto(GStrv) words = g_strsplit_set(events != NULL ? events : "", ", ", -1);
-    bool fine = true;
-
-    for (char **word = words; *word != NULL; word++) {
-        fine = fine && g_strv_contains(known, *word);
-    }
-    for (size_t i = 0; i < G_N_ELEMENTS(FAULTS); i++) {
-        if (events == NULL || g_strv_contains((const char *const *)words, FAULTS[i].event)) {
-            self->faults[self->fault_count++] = &FAULTS[i];
-        }
-    }
-    if (!fine || self->fault_count == 0) {
-        sim_options_usage("explore",
-                          "--events: with a file, some of restart, kill, power, cut, hold");
-    }
-    return fine && self->fault_count > 0;
-}
-
 int
 sim_explore_messages(const SimOptions *options)
 {
-    Enumeration common = {.json = sim_options_has(options, "json"),
+    Enumeration common = {.events = sim_options_get(options, "events"),
+                          .json = sim_options_has(options, "json"),
                           .quiet = sim_options_has(options, "quiet")};
     g_auto(GStrv) paths = NULL;
     int worst = SIM_EXIT_HELD;
@@ -293,8 +356,7 @@ sim_explore_messages(const SimOptions *options)
         return sim_options_usage("explore", "--depth, --nodes and --output are not for a file");
     }
     if (!sim_overrides_of("explore", options, &common.overrides) ||
-        !sim_options_when(options, "progress", stderr, &common.progress) ||
-        !choose_faults(&common, sim_options_get(options, "events"))) {
+        !sim_options_when(options, "progress", stderr, &common.progress)) {
         return SIM_EXIT_USAGE;
     }
     paths = sim_scenario_paths(sim_options_words(options), &worst);
