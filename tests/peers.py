@@ -221,7 +221,7 @@ class Cluster:
         for server in running:
             view = server.view()
             lines = [view.get(other.id) for other in running]
-            if not all(line and line[7] == "connected" and "fail" not in line[2] for line in lines):
+            if not all(line and line[7] == "connected" and ",fail" not in line[2] for line in lines):
                 return False
             if b"cluster_state:ok" not in server.must("CLUSTER", "INFO") or server.info("replication").get("master_link_status") == "down":
                 return False

@@ -37,14 +37,14 @@ def write_behind_replicas(cluster, *words, db=0):
 def databases():
     """Every command sees all databases of a Valkey cluster."""
     peers.require("valkey9")
-    with peers.Cluster("valkey9", 1, replicas=1, words=["--cluster-databases", 4]) as cluster:
+    with peers.Cluster("valkey9", 1, replicas=1, words=["--cluster-databases", 4, "--cluster-replica-no-failover", "yes"]) as cluster:
         cluster.fill([("SET", "k0", "zero")])
         cluster.fill((("SET", f"k{n}", "x" * 1000) for n in range(100)), db=2)
         cluster.catch_up()
         has(report("keys", cluster), "keys counts them", keys=101, duplicates=0, databases={"0": 1, "2": 100})
         check(orrery("keys", cluster, "-l", "-m", "k0").stdout == "k0\ndb2\tk0\n", "and lists them")
-        check(json.loads(orrery("top", "--once", "--json", "--interval", "100ms", "--timeout", "30s", cluster).stdout)["nodes"][0]["keys"] == 101,
-              "top counts them")
+        said = json.loads(orrery("top", "--once", "--json", "--interval", "100ms", "--timeout", "30s", cluster).stdout)
+        has(said["nodes"][0], "top counts them, and does not read the flag nofailover as fail", keys=101, state="ok")
         drain = ["plan", cluster, "--add", "new:1", "--drain", cluster]
         check(report(*drain)["moved_bytes"] > 90000, "a plan weighs them")
 

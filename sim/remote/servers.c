@@ -82,11 +82,11 @@ drop_replaced(GPtrArray *rows)
 {
     for (guint i = rows->len; i-- > 1;) {
         char **pair[] = {rows->pdata[i - 1], rows->pdata[i]};
-        guint dead = strstr(pair[1][FLAGS], "fail") != NULL;
+        guint dead = strstr(pair[1][FLAGS], ",fail") != NULL;
 
         if (strncmp(pair[0][ADDRESS], pair[1][ADDRESS], strcspn(pair[0][ADDRESS], "@") + 1) ==
                 0 &&
-            strstr(pair[dead][FLAGS], "fail") != NULL && pair[dead][FIRST_SLOTS] == NULL) {
+            strstr(pair[dead][FLAGS], ",fail") != NULL && pair[dead][FIRST_SLOTS] == NULL) {
             g_ptr_array_remove_index(rows, i - 1 + dead);
         }
     }

@@ -224,9 +224,10 @@ static const char *
 state_of(const char *flags)
 {
     static const char *const names[] = {"handshake", "noaddr", "fail?", "fail"};
+    g_auto(GStrv) words = g_strsplit(flags, ",", -1);
 
     for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
-        if (strstr(flags, names[i]) != NULL) {
+        if (g_strv_contains((const char *const *)words, names[i])) {
             return names[i];
         }
     }
