@@ -11,16 +11,18 @@ A key that ends wrong is the tool's fault, unless the test itself has seen one o
 
     unreplicated   a killed primary had the only copy of the key, or had acknowledged a write that its replica lacked
     revived        a client deleted the key after a failover, at a primary that did not know of the open slot
+    deposed        a killed primary came back empty and took its shard back by itself, as its log shows
     contested      a client wrote the key in that situation, so that two primaries had it, and the tool asked for --keep
     dangling       a stream lacks only the pending ids of deleted entries, which Valkey's own migration drops
 
-The tool must name the slots of the first two in `unsure_slots`, except for writes that any failover loses.
+The tool must name the slots of the first three in `unsure_slots`, except for writes that any failover loses.
 """
 import argparse
 import collections
 import json
 import random
 import re
+import shutil
 import signal
 import subprocess
 import sys
@@ -97,6 +99,15 @@ def primary_of(shard):
     return next(server for server in shard if server.is_running() and server.is_primary())
 
 
+def has_deposed_by_itself(server):
+    """A restarted server raises its epoch unasked after a collision, and Valkey also for an import that it finds in its
+    nodes.conf. Any other new epoch comes from a command of the tool."""
+    with open(server.log, encoding="latin-1") as log:
+        since_start = log.read().rsplit("Server initialized", 1)[1]
+    first = re.search("no longer being imported|configEpoch collision|New configEpoch", since_start)
+    return server.is_primary() and not (first and first.group() == "New configEpoch")
+
+
 class Round:
     def __init__(self, orrery, cluster, seed, fault):
         self.orrery, self.cluster, self.seed = orrery, cluster, seed
@@ -109,7 +120,8 @@ class Round:
         self.runs, self.story, self.problems = [], [], []
         self.unsure, self.unreplicated, self.contested = set(), set(), set()
         self.doubted = None  # the port of a killed primary, and the first write that its replica may lack
-        self.injected = self.failed_over = False
+        self.restarted = None
+        self.injected = self.failed_over = self.deposed = False
 
     def goal(self):
         weights = ",".join(f"{primary_of(shard)}={count}" for shard, count in zip(self.shards, self.counts))
@@ -122,7 +134,7 @@ class Round:
 
     def await_tool(self, run):
         out, err = run.communicate(timeout=300)
-        self.story.append(f"exit code {run.returncode}: {out}{err}")
+        self.story.append(f"exit code {run.returncode}: {err}")
         said = json.loads(out) if out else {}
         self.unsure |= {slot for first, last in said.get("unsure_slots", []) for slot in range(first, last + 1)}
         if run.returncode < 0 and -run.returncode not in (signal.SIGKILL, signal.SIGINT):
@@ -196,6 +208,7 @@ class Round:
             self.signal_tool(signal.SIGCONT)
         self.cluster.fail_over(replica, "FORCE")
         primary.start()
+        self.restarted = primary
 
     def change_primary(self):
         shard = self.shards["target" in self.fault]
@@ -223,11 +236,14 @@ class Round:
 
     def finish_moves(self, code):
         self.cluster.settle()
+        allowed = []
         while code != 0 and len(self.story) < RUNS_MAX:
+            if self.failed_over and "--allow stray-keys" in self.story[-1]:
+                allowed = ["--allow", "stray-keys"]
             asks = "--keep" in self.story[-1]
             if asks:
                 self.contested |= {name for name, count in self.names(self.cluster.primaries()).items() if count > 1}
-            code = self.await_tool(self.start_tool(*(["--keep", self.random.choice(["source", "target"])] if asks else [])))
+            code = self.await_tool(self.start_tool(*allowed, *(["--keep", self.random.choice(["source", "target"])] if asks else [])))
             self.cluster.settle()
         if code != 0:
             self.problems.append("the tool does not finish")
@@ -245,6 +261,8 @@ class Round:
             return "dangling"
         if not self.failed_over:
             return None
+        if self.deposed:
+            return "deposed" + reported
         if self.doubted:
             port, first = self.doubted
             writes = {number: write._replace(port=None) if write.port == port and number >= first else write for number, write in writes.items()}
@@ -262,13 +280,14 @@ class Round:
         after, writes, causes = self.values(), collections.defaultdict(dict), collections.Counter()
         for number, write in enumerate(self.writer.writes):
             writes[0, write.key][number] = write
+        self.deposed = self.restarted and has_deposed_by_itself(self.restarted)
         if self.cluster.key_count() != len(after):
             self.problems.append("primaries have keys outside of their slots")
         for name in sorted({*self.before, *after}):
             if not fits(self.before.get(name), writes[name].values(), after.get(name)):
                 cause = self.cause_of(name, writes[name], after.get(name)) or "spoilt by the tool"
                 causes[cause] += 1
-                if cause not in ("unreplicated", "revived", "contested", "dangling") and causes[cause] <= 2:
+                if cause not in ("unreplicated", "revived", "deposed", "contested", "dangling") and causes[cause] <= 2:
                     self.problems.append(f"{name} in slot {slot_of(name[1])} is {cause}: {after.get(name)!s:.150} "
                                          f"after {[write[1:] for write in writes[name].values()][-5:]}")
         return causes
@@ -305,11 +324,12 @@ def soak(options, kind):
             game.problems.append(str(error))
         totals.update(causes, rounds=1, faults=int(game.injected and game.fault != "none"))
         title = f"{kind} --seed {seed}: {game.fault if game.injected else 'ended before its fault'}, method {game.method}, {len(game.story)} runs"
-        if not check(not game.problems, f"{title} {dict(causes) or ''}", "\n".join(["", *game.story, *game.problems])):
+        if not check(not game.problems, f"{title} {dict(causes) or ''}", "\n".join(["", *dict.fromkeys(game.story), *game.problems])):
             for run in game.runs:
                 run.kill()
             for server in cluster.running():
-                print(server, *server.view()[server.id][2:], flush=True)
+                print(server, server.id, *server.view()[server.id][2:], flush=True)
+            note(f"logs: {shutil.copytree(cluster.work.name, cluster.work.name + '-failed', ignore=shutil.ignore_patterns('*.rdb'))}")
             cluster.close()
             cluster = None
         if len(failures) >= options.failures:
