@@ -12,14 +12,16 @@ A key that ends wrong is the tool's fault, unless the test itself has seen one o
     unreplicated   a killed primary had the only copy of the key, or had acknowledged a write that its replica lacked
     revived        a client deleted the key after a failover, at a primary that did not know of the open slot
     deposed        a killed primary came back empty and took its shard back by itself, as its log shows
+    trimmed        a new primary of Redis 8 deleted the keys of a slot that its shard was importing, as its log shows
     contested      a client wrote the key in that situation, so that two primaries had it, and the tool asked for --keep
     dangling       a stream lacks only the pending ids of deleted entries, which Valkey's own migration drops
 
-The tool must name the slots of the first three in `unsure_slots`, except for writes that any failover loses.
+The tool must name the slots of the first four in `unsure_slots`, except for writes that any failover loses.
 """
 import argparse
 import collections
 import json
+import os
 import random
 import re
 import shutil
@@ -120,6 +122,8 @@ class Round:
         self.runs, self.story, self.problems = [], [], []
         self.unsure, self.unreplicated, self.contested = set(), set(), set()
         self.doubted = None  # the port of a killed primary, and the first write that its replica may lack
+        self.log_sizes = {server: os.path.getsize(server.log) for server in self.shards[1]}
+        self.trimmed = set()
         self.restarted = None
         self.injected = self.failed_over = self.deposed = False
 
@@ -270,13 +274,24 @@ class Round:
                 return "unreplicated"
         if name in self.unreplicated and (found is None or "growing" in name[1]):
             return "unreplicated" + reported
+        if slot_of(name[1]) in self.trimmed and (found is None or "growing" in name[1]):
+            return "trimmed" + reported
         if writes and found and name in self.contested:
             return "contested"
         if writes and found and fits(self.before[name], writes.values(), None):
             return "revived" + reported
         return None
 
+    def find_trimmed(self):
+        for server, size in self.log_sizes.items():
+            with open(server.log, encoding="latin-1") as log:
+                log.seek(size)
+                lists = re.findall("do not belong to this node.* in slots: (.*)", log.read())
+            self.trimmed |= {slot for first, last in re.findall(r"(\d+)-(\d+)", " ".join(lists)) for slot in range(int(first), int(last) + 1)}
+
     def compare(self):
+        if self.method == "keys":
+            self.find_trimmed()
         after, writes, causes = self.values(), collections.defaultdict(dict), collections.Counter()
         for number, write in enumerate(self.writer.writes):
             writes[0, write.key][number] = write
@@ -287,12 +302,22 @@ class Round:
             if not fits(self.before.get(name), writes[name].values(), after.get(name)):
                 cause = self.cause_of(name, writes[name], after.get(name)) or "spoilt by the tool"
                 causes[cause] += 1
-                if cause not in ("unreplicated", "revived", "deposed", "contested", "dangling") and causes[cause] <= 2:
+                if cause not in ("unreplicated", "revived", "deposed", "trimmed", "contested", "dangling") and causes[cause] <= 2:
                     self.problems.append(f"{name} in slot {slot_of(name[1])} is {cause}: {after.get(name)!s:.150} "
                                          f"after {[write[1:] for write in writes[name].values()][-5:]}")
         return causes
 
+    def regroup(self):
+        """A restarted source follows the node that it sees taking its last slot, which may be in another shard."""
+        for shard in self.shards:
+            primary = primary_of(shard)
+            replica = shard[shard[0] is primary]
+            if replica.view()[replica.id][3] != primary.id:
+                self.cluster.replicate(replica, primary)
+                self.cluster.settle()
+
     def play(self):
+        self.regroup()
         written = self.fill()
         self.before = self.values()
         self.writer = Writer(self.cluster, written, self.seed)
