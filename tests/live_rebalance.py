@@ -185,6 +185,13 @@ def left_open(kind, ports):
     """A slot that another tool left open is finished, with its keys."""
     loaded = next(slot for slot in range(16384) if ask(ports[0], "CLUSTER", "COUNTKEYSINSLOT", slot) not in (0, None))
     ids = [node_id(port) for port in ports[:2]]
+    if kind == "orreryd":  # Only there clients find all keys while they return.
+        ask(ports[1], "CLUSTER", "SETSLOT", loaded, "IMPORTING", ids[0])
+        ask(ports[0], "CLUSTER", "SETSLOT", loaded, "MIGRATING", ids[1])
+        ask(ports[0], "MIGRATE", "127.0.0.1", ports[1], "", 0, 5000, "KEYS", *ask(ports[0], "CLUSTER", "GETKEYSINSLOT", loaded, 9))
+        before = owned(ports[0])
+        done = orrery("rebalance", "--yes", "--take-back", f"127.0.0.1:{ports[0]}", text="a half-moved slot is taken back")
+        check(owned(ports[0]) == before and "1 of 1 slots" in done.stdout, "and stays with its owner", done)
     ask(ports[1], "CLUSTER", "SETSLOT", loaded, "IMPORTING", ids[0])
     ask(ports[0], "CLUSTER", "SETSLOT", loaded, "MIGRATING", ids[1])
     done = orrery("rebalance", "--yes", "-s", "immediate", "--method", "keys", "--threshold", "100", f"127.0.0.1:{ports[0]}",
@@ -225,6 +232,8 @@ def refusals(kind, ports):
     for words, part in (((at,), "add --yes"), (("--yes",), "address"), (("--yes", "-s", "quick", at), "not 'quick'"),
                         (("--yes", "-s", "off-peak", at), "wants --window"), (("--yes", "--window", "25:00-26:00", at), "is not written as"),
                         (("--yes", "--time-zone", "Mars/Base", at), "knows no zone"), (("--yes", "--drain", "x", at), "no primary 'x'"),
+                        (("--check", "--keep", "both", at), "source or target"), (("--check", "--allow", "all", at), "not 'all'"),
+                        (("--yes", "--take-back", "--drain", "x", at), "makes no plan"), (("--check", "--abort", at), "for a new plan"),
                         (("--pause", "--abort", at), "only one of"), (("--rollback", at), "needs --abort"),
                         (("--attach", "--drain", "x", at), "for a new plan"), (("--attach", "--p99", "1ms", at), "needs --strategy"),
                         (("--yes", "--quiet-hours", "3", at), "need --strategy off-peak"),

@@ -226,6 +226,7 @@ sim_shards_new(SimSurvey *survey)
 {
     SimShards *self = g_new0(SimShards, 1);
 
+    sim_hub_hang_up(survey->hub, LANE); /* The survey may have paused for long. */
     self->survey = survey;
     self->hub = survey->hub;
     self->lock = sim_lock_new(survey->hub);

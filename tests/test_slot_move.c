@@ -1,0 +1,181 @@
+/* The machine that moves a slot, in the races that real servers do not produce on demand. */
+#include <string.h>
+
+#include "rebalance/slot_move.h"
+
+#define OK "+OK\r\n"
+#define NO_KEYS "*0\r\n"
+#define ONE_KEY "*1\r\n$1\r\nk\r\n"
+#define BUSY "-ERR Target instance replied with error: BUSYKEY\r\n"
+
+typedef struct Rig {
+    SimSlotMove *move;
+    GQueue asked; /* texts: the side, then the words */
+    OrrTime now_ns;
+} Rig;
+
+static void
+record(void *context, SimSide side, const OrrBytes *words, size_t count)
+{
+    GString *line = g_string_new(side == SIM_SIDE_SOURCE ? "source" : "target");
+
+    for (size_t i = 0; i < count; i++) {
+        g_string_append_printf(line, " %.*s", (int)words[i].size, (const char *)words[i].data);
+    }
+    g_queue_push_tail(&((Rig *)context)->asked, g_string_free(line, FALSE));
+}
+
+/* Expects the next command to begin so, and answers it. Without a reply the connection fails.
+ */
+static void
+serve(Rig *rig, const char *begin, const char *reply)
+{
+    g_autofree char *line = g_queue_pop_head(&rig->asked);
+    g_autofree char *head = g_strndup(line, strlen(begin));
+    g_autoptr(SimAnswer) answer =
+        reply != NULL ? sim_answer_read(orr_bytes_of_string(reply)) : NULL;
+
+    g_assert_cmpstr(head, ==, begin);
+    sim_slot_move_answer(rig->move, rig->now_ns, answer, "closed");
+}
+
+static void
+serve_opening(Rig *rig)
+{
+    serve(rig, "target CLUSTER SETSLOT 7 IMPORTING", OK);
+    serve(rig, "source CLUSTER SETSLOT 7 MIGRATING", OK);
+}
+
+static void
+start(Rig *rig, char source, const char *keys)
+{
+    SimSlotOrder order = {.slot = 7, .keep = SIM_SIDE_NONE, .timeout_ms = 9};
+
+    if (rig->move == NULL) {
+        rig->move = sim_slot_move_new(&order, record, rig);
+    }
+    sim_slot_move_start(rig->move, &(SimSlotEnd){.id = {source}},
+                        &(SimSlotEnd){.id = "t", .host = "t", .port = 1});
+    serve_opening(rig);
+    serve(rig, "source INFO", OK);
+    serve(rig, "source CLUSTER GETKEYSINSLOT", keys);
+}
+
+static void
+fail_to_send(Rig *rig, char source, const char *error)
+{
+    start(rig, source, ONE_KEY);
+    serve(rig, "source MEMORY USAGE k", ":1\r\n");
+    sim_slot_move_send(rig->move, rig->now_ns, 1, 1);
+    serve(rig, "source MIGRATE t 1  0 9 KEYS k", error);
+    serve(rig, "source CLUSTER GETKEYSINSLOT", ONE_KEY);
+}
+
+static void
+serve_different_copies(Rig *rig)
+{
+    serve(rig, "source", "+one value and its footer\r\n");
+    serve(rig, "target ASKING", OK);
+    serve(rig, "target", "+two value and its footer\r\n");
+}
+
+static void
+ends_in(Rig *rig, SimSlotState state)
+{
+    g_assert_null(g_queue_peek_head(&rig->asked));
+    g_assert_cmpint(sim_slot_move_status(rig->move)->state, ==, state);
+    sim_slot_move_free(rig->move);
+}
+
+/* The source's value replaces a copy that a timed-out MIGRATE has left at the target. */
+static void
+test_remainder_is_replaced(void)
+{
+    Rig rig = {0};
+
+    fail_to_send(&rig, 'a', "-IOERR timeout\r\n");
+    fail_to_send(&rig, 'a', BUSY);
+    serve_different_copies(&rig);
+    sim_slot_move_send(rig.move, 0, 1, 1);
+    serve(&rig, "source MIGRATE t 1  0 9 REPLACE KEYS k", OK);
+    serve(&rig, "source CLUSTER GETKEYSINSLOT", NO_KEYS);
+    serve(&rig, "target CLUSTER SETSLOT 7 NODE t", OK);
+    serve(&rig, "source CLUSTER SETSLOT 7 NODE t", OK);
+    ends_in(&rig, SIM_SLOT_MOVED);
+}
+
+/* It does not if the source has a successor, or may have restarted. */
+static void
+test_successor_replaces_nothing(void)
+{
+    for (int restarts = 0; restarts < 2; restarts++) {
+        Rig rig = {0};
+
+        fail_to_send(&rig, 'a', restarts ? NULL : "-IOERR timeout\r\n");
+        fail_to_send(&rig, restarts ? 'a' : 'b', BUSY);
+        while (rig.asked.length != 0) {
+            serve_different_copies(&rig);
+        }
+        g_assert_nonnull(strstr(sim_slot_move_status(rig.move)->reason, SIM_FAILURE_DIFFERS));
+        ends_in(&rig, SIM_SLOT_FAILED);
+    }
+}
+
+/* A tool that has stood still does not hand the slot over on the word of a replaced source. */
+static void
+test_old_list_is_not_trusted(void)
+{
+    Rig rig = {0};
+
+    start(&rig, 'a', ONE_KEY);
+    serve(&rig, "source MEMORY USAGE", ":1\r\n");
+    sim_slot_move_send(rig.move, 0, 1, 1);
+    rig.now_ns = 5 * ORR_NS_PER_S;
+    serve(&rig, "source MIGRATE", OK);
+    serve(&rig, "source CLUSTER GETKEYSINSLOT", NO_KEYS);
+    serve(&rig, "source CLUSTER SETSLOT 7 MIGRATING",
+          "-ERR Please use SETSLOT only with masters.\r\n");
+    ends_in(&rig, SIM_SLOT_FAILED);
+}
+
+/* If a client writes at the target while a move is called off, the slot stays open. */
+static void
+test_late_key_keeps_slot_open(void)
+{
+    Rig rig = {0};
+
+    fail_to_send(&rig, 'a', "-NOPERM\r\n");
+    sim_slot_move_give_up(rig.move);
+    serve(&rig, "target CLUSTER SETSLOT 7 IMPORTING", OK);
+    serve(&rig, "target INFO", OK);
+    serve(&rig, "target CLUSTER GETKEYSINSLOT", NO_KEYS);
+    serve(&rig, "target CLUSTER GETKEYSINSLOT", ONE_KEY);
+    serve(&rig, "target CLUSTER SETSLOT 7 STABLE", OK);
+    serve_opening(&rig);
+    ends_in(&rig, SIM_SLOT_FAILED);
+}
+
+/* A slot whose hand-over got no answer is not closed at the source. */
+static void
+test_unanswered_claim_is_not_undone(void)
+{
+    Rig rig = {0};
+
+    start(&rig, 'a', NO_KEYS);
+    serve(&rig, "target CLUSTER SETSLOT 7 NODE t", NULL);
+    sim_slot_move_give_up(rig.move);
+    serve_opening(&rig);
+    ends_in(&rig, SIM_SLOT_FAILED);
+}
+
+int
+main(int argc, char **argv)
+{
+    g_test_init(&argc, &argv, NULL);
+    g_test_add_func("/slot-move/remainder", test_remainder_is_replaced);
+    g_test_add_func("/slot-move/successor", test_successor_replaces_nothing);
+    g_test_add_func("/slot-move/old-list", test_old_list_is_not_trusted);
+    g_test_add_func("/slot-move/late-key", test_late_key_keeps_slot_open);
+    g_test_add_func("/slot-move/unanswered-claim", test_unanswered_claim_is_not_undone);
+    return g_test_run();
+}
