@@ -57,6 +57,14 @@ def takes_up(dialect):
     check(len(orders) == 1 and servers.owner.count(servers.ports[3]) == 4096, f"{dialect}: waits for the moves of the first", said)
 
 
+def out_of_touch():
+    for number in (0, 3):
+        servers = servers_of("redis")
+        servers.down = servers.ports[number]
+        _, err = ended(begin(servers, "-s", "immediate", "--retries", "1"), 1, "a node whose cluster_state is not ok")
+        check("cluster_state" in err and all(servers.down not in (task.source, task.target) for task in servers.tasks), "takes no part", err)
+
+
 def windows():
     servers = servers_of("valkey")
     now = datetime.datetime.now(datetime.timezone.utc)
@@ -75,5 +83,6 @@ def windows():
 for name in ("valkey", "redis"):
     moves(name)
     takes_up(name)
+out_of_touch()
 windows()
 finish()

@@ -40,6 +40,7 @@ class Servers:
         self.owner = [owners[slot * len(owners) // 16384] for slot in range(16384)]
         self.tasks = []
         self.asked = []
+        self.down = None  # the port of a node that is out of touch with the cluster
         self.lock = threading.Lock()
         for port in ports:
             server = socketserver.ThreadingTCPServer(("127.0.0.1", port), self.handler(port), bind_and_activate=False)
@@ -117,6 +118,8 @@ class Servers:
             return self.nodes(port)
         if words[:2] == ["CLUSTER", "SLOT-STATS"]:
             return []
+        if words[:2] == ["CLUSTER", "INFO"]:
+            return f"cluster_state:{'fail' if port == self.down else 'ok'}\r\n"
         if words[0] == "CLIENT":
             return ""
         if "-1" in words:

@@ -7,6 +7,7 @@ import concurrent.futures
 import contextlib
 import json
 import os
+import pathlib
 import signal
 import subprocess
 import sys
@@ -154,8 +155,8 @@ def source_fails_over(kind):
     """a hash that a client makes anew at the source's successor does not overwrite the whole one"""
     with Cluster(kind, 1, 1) as cluster:
         successor = cluster.add(replica_of=cluster[0])
-        fill(cluster, 1500)
-        run = begin(cluster, *SLOW, *share(cluster, cluster[1]))
+        fill(cluster, 3000)
+        run = begin(cluster, *SLOW, "--concurrent", 1, *share(cluster, cluster[1]))
         with frozen(run, cluster[1]):
             key = cluster[1].must("CLUSTER", "GETKEYSINSLOT", 0, 1)[0]
             cluster.fail_over(successor)
@@ -163,34 +164,49 @@ def source_fails_over(kind):
         assert ends(run, 1, "different values", "has taken over")["unsure_slots"][0][0] == 0
         assert asking(cluster[1], "HGET", key, "old") == b"1"
         ends(begin(cluster, *FAST, "--keep", "target", *share(cluster, cluster[1])), 0)
-        is_whole(cluster, 1500)
+        is_whole(cluster, 3000)
 
 
 @case()
 def target_fails_over(kind):
     """the run follows the target's successor"""
-    with Cluster(kind, 1, 1) as cluster:
+    with Cluster(kind, 2) as cluster:
         successor = cluster.add(replica_of=cluster[1])
-        fill(cluster, 1500)
-        run = begin(cluster, *SLOW, *share(cluster, cluster[1]))
-        until(lambda: successor.view()[cluster[1].id][8:], "the target has a slot")
-        with frozen(run, cluster[1]):
+        fill(cluster, 3000)
+        half_move(cluster[0], cluster[1], [0])
+        run = begin(cluster, *SLOW)
+        with frozen(run, cluster[1], 2):
             cluster.fail_over(successor)
-        ends(run, 0, "has taken over")
-        assert successor.key_count() == 1500
-        is_whole(cluster, 1500)
+        ends(run, 0, "has taken over", "nodes.conf" if kind == "valkey9" else "")
+        assert successor.key_count() == 3000
+        is_whole(cluster, 3000)
 
 
 @case(slow=True)
 def target_forgets(kind):
     """keys that a restarted target has lost are reported"""
     with Cluster(kind, 1, 1) as cluster:
-        fill(cluster, 1500)
+        fill(cluster, 3000)
         run = begin(cluster, *SLOW, *share(cluster, cluster[1]))
         with frozen(run, cluster[1], 100):
             cluster[1].kill()
             cluster[1].start()
-        assert 0 < ends(run, 1, "has restarted")["missing_keys"] <= 1500 - cluster.key_count()
+        assert 0 < ends(run, 1, "has restarted")["missing_keys"] <= 3000 - cluster.key_count()
+
+
+@case("redis7", slow=True)
+def owner_imports(kind):
+    """an owner that still imports its own slot, as a successor may, is put right"""
+    with Cluster(kind, 2) as cluster:
+        cluster[0].must("CLUSTER", "SAVECONFIG")
+        cluster[0].kill()
+        stored = pathlib.Path(cluster[0].folder, "nodes.conf")
+        stored.write_text(stored.read_text().replace(" 0-8191", f" 0-8191 [0-<-{cluster[1].id}]"))
+        cluster[0].start()
+        cluster.settle()
+        fill(cluster, 10)
+        assert ends(begin(cluster, *FAST), 0)["slots"] == 1
+        is_whole(cluster, 10)
 
 
 @case()

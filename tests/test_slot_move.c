@@ -168,6 +168,48 @@ test_unanswered_claim_is_not_undone(void)
     ends_in(&rig, SIM_SLOT_FAILED);
 }
 
+static void
+start_on_redis(Rig *rig, bool was_open)
+{
+    SimSlotOrder order = {.slot = 7, .was_open = was_open, .is_redis = true};
+
+    rig->move = sim_slot_move_new(&order, record, rig);
+    sim_slot_move_start(rig->move, &(SimSlotEnd){.id = "a"}, &(SimSlotEnd){.id = "t"});
+}
+
+/* A Redis node that has just restarted may have a successor, so it gives and takes no slot. */
+static void
+test_restarted_node_is_not_trusted(void)
+{
+    for (int at_target = 0; at_target < 2; at_target++) {
+        Rig rig = {0};
+
+        start_on_redis(&rig, false);
+        serve_opening(&rig);
+        serve(&rig, "source CLUSTER INFO",
+              at_target ? "+cluster_state:ok\r\n" : "+cluster_state:fail\r\n");
+        serve(&rig, "source INFO", OK);
+        serve(&rig, "source CLUSTER GETKEYSINSLOT", NO_KEYS);
+        if (at_target) {
+            serve(&rig, "target CLUSTER INFO", "+cluster_state:fail\r\n");
+        }
+        ends_in(&rig, SIM_SLOT_FAILED);
+    }
+}
+
+/* A target that owns the slot already is told to stop importing it. */
+static void
+test_owner_stops_importing(void)
+{
+    Rig rig = {0};
+
+    start_on_redis(&rig, true);
+    serve(&rig, "target CLUSTER SETSLOT 7 IMPORTING", "-ERR I'm already the owner\r\n");
+    serve(&rig, "source CLUSTER SETSLOT 7 NODE t", OK);
+    serve(&rig, "target CLUSTER SETSLOT 7 STABLE", OK);
+    ends_in(&rig, SIM_SLOT_MOVED);
+}
+
 int
 main(int argc, char **argv)
 {
@@ -177,5 +219,7 @@ main(int argc, char **argv)
     g_test_add_func("/slot-move/old-list", test_old_list_is_not_trusted);
     g_test_add_func("/slot-move/late-key", test_late_key_keeps_slot_open);
     g_test_add_func("/slot-move/unanswered-claim", test_unanswered_claim_is_not_undone);
+    g_test_add_func("/slot-move/restarted", test_restarted_node_is_not_trusted);
+    g_test_add_func("/slot-move/owner-imports", test_owner_stops_importing);
     return g_test_run();
 }

@@ -139,7 +139,7 @@ case_of(const Enumeration *self, uint64_t number)
 
         g_ptr_array_add(one.sets, g_strdup_printf("%s +%" PRId64 "ms=%s", when, ms, words[0]));
     }
-    one.overrides.sets = (const char **)one.sets->pdata;
+    one.overrides.sets = (const char *const *)one.sets->pdata;
     one.overrides.set_count = one.sets->len;
     return one;
 }

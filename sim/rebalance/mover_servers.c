@@ -17,7 +17,7 @@
 #define RANGE_MAX 1024u /* slots: after a failure, a whole range begins anew */
 #define LOOK_US INT64_C(50000)
 
-typedef enum Step { BEGIN, STATUS, OWNER, REVIEW, CANCEL } Step;
+typedef enum Step { SOURCE_STATE, TARGET_STATE, BEGIN, STATUS, OWNER, REVIEW, CANCEL } Step;
 
 typedef struct Dialect {
     const SimMover *mover;
@@ -44,7 +44,8 @@ static const Dialect redis = {&sim_mover_redis, "import", "slots", "last_error",
 static bool
 is_at_target(const ServerMove *self, Step step)
 {
-    return step == OWNER || self->dialect->at_target;
+    return step == OWNER || step == TARGET_STATE ||
+           (step != SOURCE_STATE && self->dialect->at_target);
 }
 
 /* Sends CLUSTER and the words up to the first NULL. */
@@ -78,6 +79,12 @@ ask_to_begin(ServerMove *self)
     } else {
         say(self, BEGIN, (const char *[6]){"MIGRATION", "IMPORT", first, last});
     }
+}
+
+static void
+ask_state(ServerMove *self, Step step)
+{
+    say(self, step, (const char *[6]){"INFO"});
 }
 
 static void
@@ -221,7 +228,7 @@ on_owner(ServerMove *self, const SimAnswer *answer)
     } else if (move->given_up) {
         move->state = SIM_MOVE_STAYED;
     } else {
-        ask_to_begin(self);
+        ask_state(self, SOURCE_STATE);
     }
 }
 
@@ -237,6 +244,14 @@ on_answer(void *context, uint32_t tag, const SimAnswer *answer, const char *fail
                       at_target ? SIM_FAILURE_TARGET_GONE : SIM_FAILURE_SOURCE_GONE, failure);
     } else if (sim_answer_is_error(answer)) {
         sim_move_fail(&self->move, sim_failure_of(answer->text, at_target), answer->text);
+    } else if (tag <= TARGET_STATE &&
+               strstr(sim_answer_string(answer), "cluster_state:ok") == NULL) {
+        sim_move_fail(&self->move, sim_failure_of(SIM_FAILURE_NOT_OK, at_target),
+                      SIM_FAILURE_NOT_OK);
+    } else if (tag == SOURCE_STATE) {
+        ask_state(self, TARGET_STATE);
+    } else if (tag == TARGET_STATE) {
+        ask_to_begin(self);
     } else if (tag == STATUS) {
         on_status(self, find_ours(self, answer));
     } else if (tag == REVIEW) {
@@ -284,7 +299,7 @@ move_new(const Dialect *dialect, SimShards *shards, const SimMoveRange *range)
 static SimMove *
 begin(ServerMove *self)
 {
-    ask_to_begin(self);
+    ask_state(self, SOURCE_STATE);
     return &self->move;
 }
 

@@ -46,6 +46,16 @@ gather(const SimInspection *inspection)
         all[stray->slot].keys += stray->keys;
         involve(&all[stray->slot], inspection->owner[stray->slot], (int)stray->shard);
     }
+    for (guint i = 0; i < inspection->open->len; i++) {
+        const SimPlanOpen *open = &g_array_index(inspection->open, SimPlanOpen, i);
+        Evidence *evidence = &all[open->slot];
+
+        /* Only the owner's own mark is left, so it stands for both ends. */
+        if (open->importing && evidence->others == 0) {
+            *evidence = (Evidence){
+                .others = 1, .other = open->node, .marked = true, .handed_over = true};
+        }
+    }
     return all;
 }
 

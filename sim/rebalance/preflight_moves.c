@@ -97,6 +97,8 @@ static void
 check_rights(Trials *self, SimServer *from, SimServer *to)
 {
     sim_preflight_begin(self->check, SIM_TOPIC_RIGHTS);
+    try_command(self, from, "CLUSTER INFO");
+    try_command(self, to, "CLUSTER INFO");
     if (self->mover == &sim_mover_valkey) {
         try_command(self, from, "CLUSTER MIGRATESLOTS SLOTSRANGE -1 -1 NODE none");
     } else if (self->mover == &sim_mover_redis) {
@@ -350,7 +352,7 @@ sim_preflight_moves(SimPreflight *self, const SimMover *mover, const GArray *ran
         uint32_t from = range->back ? range->to : range->from;
         uint32_t to = range->back ? range->from : range->to;
 
-        if (!tried[from * count + to]) {
+        if (from != to && !tried[from * count + to]) {
             tried[from * count + to] = true;
             check_pair(&trials, from, to);
             sim_shards_wait(self->shards, 0);

@@ -336,6 +336,7 @@ add_move(SimRebalance *self, SimMove *move)
         marks[i] = true;
     }
     self->by_shard[receiver_of(range)].receives = true;
+    self->shards->all[range->to].imports |= move->mover == &sim_mover_keys;
     g_ptr_array_add(self->moves, move);
     sim_probe_add(self->probe, self->shards->all[range->from].node);
     sim_probe_add(self->probe, self->shards->all[range->to].node);
@@ -351,7 +352,7 @@ begin(SimRebalance *self, guint index, uint32_t slots)
     const SimMover *mover = range.again ? &sim_mover_keys : self->rules.mover;
 
     slots = MIN(slots, mover->slots_max);
-    slots = slots_within_rate(self, &range, MIN(slots, self->decision.slots));
+    slots = slots_within_rate(self, &range, CLAMP(self->decision.slots, 1, slots));
     range.last = (uint16_t)(range.first + slots - 1);
     if (range.last == rest->last) {
         g_array_remove_index(self->waiting, index);
@@ -361,10 +362,19 @@ begin(SimRebalance *self, guint index, uint32_t slots)
     add_move(self, mover->begin(self->shards, &range, self->rules.keep));
 }
 
+/* Open slots do not wait for each other: after a failover of their source, a Redis target takes
+ * no key until it has been told the new owner of each. */
+static bool
+may_begin(const SimRebalance *self)
+{
+    return self->decision.slots > 0 ||
+           (waiting_at(self, 0)->again && self->decision.reason == ORR_PACE_BUSY);
+}
+
 static void
 begin_moves(SimRebalance *self)
 {
-    while (!self->stopping && self->decision.slots > 0 && self->waiting->len != 0) {
+    while (!self->stopping && self->waiting->len != 0 && may_begin(self)) {
         uint32_t slots = 0;
         int next = choose(self, &slots);
 

@@ -59,6 +59,7 @@ on_info(void *context, uint32_t node, const SimAnswer *answer, const char *failu
     shard->has_password = sim_hub_password_accepted(self->hub, node);
     shard->evicted_total = evicted;
     shard->heard_us = g_get_monotonic_time();
+    shard->is_valkey = strstr(sim_answer_string(answer), "valkey_version:") != NULL;
     self->is_redis |= strstr(sim_answer_string(answer), "orrery_version:") == NULL;
 }
 
@@ -81,6 +82,15 @@ promote(SimShards *self, SimLiveShard *shard, const SimPlanNode *successor)
     g_ptr_array_add(self->notes,
                     g_strdup_printf("%s has taken over from %s", sim_hub_name(self->hub, node),
                                     sim_hub_name(self->hub, shard->node)));
+    if (self->is_redis && shard->is_valkey && shard->imports) {
+        g_ptr_array_add(
+            self->notes,
+            g_strdup_printf(
+                "if %s is down, do not restart it with its nodes.conf: a Valkey node that was "
+                "importing a slot can depose its successor, and the shard loses its data. Add "
+                "it again as a new replica, with an empty directory",
+                sim_hub_name(self->hub, shard->node)));
+    }
     g_strlcpy(shard->id, successor->id, sizeof shard->id);
     shard->node = node;
     shard->info_due = false;

@@ -14,8 +14,10 @@ typedef struct SimLiveShard {
     char id[ORR_ID_HEX_SIZE + 1]; /* of the primary */
     uint32_t node;                /* its number in the hub */
     uint64_t epoch;
-    bool absent;           /* It had failed at the survey, and has no slots. */
-    bool has_password;     /* The primary has accepted ours. */
+    bool absent;       /* It had failed at the survey, and has no slots. */
+    bool has_password; /* The primary has accepted ours. */
+    bool imports;      /* The run has sent it slots key by key. */
+    bool is_valkey;
     uint32_t changes;      /* failovers and restarts since the survey */
     gint64 heard_us;       /* the last INFO of the primary */
     gint64 changed_us;     /* The last change happened after this time. */

@@ -105,7 +105,10 @@ fail(SimSlotMove *self, SimFailure failure, const char *reason)
 static void
 on_empty(SimSlotMove *self, OrrTime now_ns)
 {
-    if (self->goal == FORWARD && now_ns - self->confirmed_ns > FRESH_NS && !self->rechecked) {
+    if (self->goal == FORWARD && self->order.is_redis && self->step != CONFIRM_TARGET) {
+        sim_slot_round_begin(self, CONFIRM_TARGET);
+    } else if (self->goal == FORWARD && now_ns - self->confirmed_ns > FRESH_NS &&
+               !self->rechecked) {
         self->rechecked = true;
         sim_slot_round_begin(self, OPEN_SOURCE);
     } else if (self->goal == FORWARD) {
@@ -259,6 +262,16 @@ on_opened(SimSlotMove *self)
 }
 
 static void
+on_closed(SimSlotMove *self)
+{
+    if (self->step == CLOSE_SOURCE && self->again && self->order.is_redis) {
+        sim_slot_round_begin(self, TIDY_TARGET);
+    } else {
+        self->status.state = SIM_SLOT_MOVED;
+    }
+}
+
+static void
 go_on(SimSlotMove *self, OrrTime now_ns)
 {
     switch (self->step) {
@@ -295,11 +308,15 @@ go_on(SimSlotMove *self, OrrTime now_ns)
     case DROP:
         skip_key(self);
         break;
+    case CONFIRM_TARGET:
+        on_empty(self, now_ns);
+        break;
     case CLOSE_TARGET:
         sim_slot_round_begin(self, CLOSE_SOURCE);
         break;
     case CLOSE_SOURCE:
-        self->status.state = SIM_SLOT_MOVED;
+    case TIDY_TARGET:
+        on_closed(self);
         break;
     case SHUT_TARGET:
         if (self->listed->len != 0) {
@@ -344,7 +361,7 @@ on_error(SimSlotMove *self)
         self->claimed = true;
         sim_slot_round_begin(self, CLOSE_SOURCE);
     } else if (says(self, CLOSE_SOURCE, "SETSLOT only with")) {
-        self->status.state = SIM_SLOT_MOVED; /* A Redis node without slots becomes a replica. */
+        on_closed(self); /* A Redis node without slots becomes a replica. */
     } else if (says(self, CLOSE_SOURCE, "still hold keys") && self->order.is_redis) {
         sim_slot_round_begin(self, OPEN_SOURCE);
     } else if (says(self, SEND, "BUSYKEY")) {

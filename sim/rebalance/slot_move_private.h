@@ -19,9 +19,11 @@ typedef enum Step {
     SEND,
     READ_HOLDER, /* one key, which may be at both ends */
     READ_RECEIVER,
-    DROP, /* the holder's copy of that key */
+    DROP,           /* the holder's copy of that key */
+    CONFIRM_TARGET, /* tests whether it is in touch with the cluster */
     CLOSE_TARGET,
     CLOSE_SOURCE,
+    TIDY_TARGET, /* Valkey: a successor may own the slot, and still import it. */
     SHUT_TARGET, /* SETSLOT STABLE */
     SHUT_SOURCE,
 } Step;

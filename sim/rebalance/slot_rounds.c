@@ -5,7 +5,7 @@
 
 #define DUMP_FOOTER_SIZE 10u /* version and checksum */
 
-typedef enum Kind { PLAIN, DATABASES, NAMES, SIZE, VALUE, TRIAL } Kind;
+typedef enum Kind { PLAIN, STATE, DATABASES, NAMES, SIZE, VALUE, TRIAL } Kind;
 
 /* Two servers dump an equal hash table in different orders, so unequal dumps prove nothing. */
 static const struct {
@@ -132,6 +132,9 @@ say_step(SimSlotMove *self)
         }
         break;
     case SURVEY:
+        if (self->order.is_redis && self->goal == FORWARD) {
+            say(self, STATE, "CLUSTER INFO");
+        }
         say(self, DATABASES, "INFO keyspace");
         G_GNUC_FALLTHROUGH;
     case LIST:
@@ -157,6 +160,9 @@ say_step(SimSlotMove *self)
     case DROP:
         say_about_key(self, VALUE, "UNLINK");
         break;
+    case CONFIRM_TARGET:
+        say(self, STATE, "CLUSTER INFO");
+        break;
     case CLOSE_TARGET:
     case CLOSE_SOURCE:
         set_slot(self, "NODE", SIM_SIDE_TARGET);
@@ -165,6 +171,7 @@ say_step(SimSlotMove *self)
         list(self); /* Redis 8 lists no keys of a slot that it has stopped importing. */
         G_GNUC_FALLTHROUGH;
     case SHUT_SOURCE:
+    case TIDY_TARGET:
         set_slot(self, "STABLE", SIM_SIDE_NONE);
         break;
     }
@@ -242,6 +249,10 @@ take(SimSlotMove *self, Kind kind, const SimAnswer *answer)
     switch (kind) {
     case PLAIN:
         break;
+    case STATE:
+        return error == NULL && strstr(sim_answer_string(answer), "cluster_state:ok") == NULL
+                   ? SIM_FAILURE_NOT_OK
+                   : error;
     case DATABASES:
         g_array_set_size(self->databases, 0);
         sim_answer_databases(answer, self->databases);
