@@ -243,6 +243,11 @@ choose_method(Rebalance *self, GError **error)
                     "--method servers: not all nodes can move slots by themselves");
         return false;
     }
+    if (is_method(self, "keys") && self->mover == &sim_mover_redis) {
+        g_ptr_array_add(self->shards->notes,
+                        g_strdup("on Redis 8, even a planned failover of a target can delete "
+                                 "the moved keys of open slots; --method servers opens none"));
+    }
     if (is_method(self, "keys") || self->check.takes_back) {
         self->mover = &sim_mover_keys;
     } else if (self->mover == &sim_mover_valkey) {
