@@ -146,6 +146,15 @@ void sim_disk_wipe(SimHostDisk *disk, SimWipe what);
 /* Flips `bits` drawn bits in files of `kind`, 0 when they are empty. Returns how many. */
 uint32_t sim_disk_rot(SimHostDisk *disk, OrrFileKind kind, uint32_t bits);
 
+typedef enum SimDiskHarm {
+    SIM_HARM_NONE,
+    SIM_HARM_UNSYNCED, /* a power cut */
+    SIM_HARM_SYNCED,   /* a wipe, flipped bits, or a power cut after a sync that lied */
+} SimDiskHarm;
+
+/* The worst that has happened to the files since the last call. */
+SimDiskHarm sim_disk_take_harm(SimHostDisk *disk);
+
 /* ------- restart */
 
 /* What is on the disk, sorted by kind and generation, for BOOT; lent until the next call on

@@ -236,9 +236,22 @@ sim_disk_stop(SimHostDisk *disk, OrrTime now_ns)
     crash_files(disk, SIM_POWER_KEEP);
 }
 
+SimDiskHarm
+sim_disk_take_harm(SimHostDisk *disk)
+{
+    SimDiskHarm harm = disk->harm;
+
+    disk->harm = SIM_HARM_NONE;
+    return harm;
+}
+
 void
 sim_disk_power_cut(SimHostDisk *disk, OrrTime now_ns, const SimPowerCut *cut)
 {
+    disk->harm = MAX(disk->harm, SIM_HARM_UNSYNCED);
+    for (unsigned i = 0; i < disk->files->len; i++) {
+        disk->harm = sim_disk_file_at(disk, i)->lied_of ? SIM_HARM_SYNCED : disk->harm;
+    }
     sim_disk_write_until(disk, now_ns);
     if (cut->mode == SIM_POWER_TEAR || cut->mode == SIM_POWER_LOSE) {
         finish_writes(disk, now_ns, false); /* the write in flight is what is torn or lost */
@@ -270,6 +283,7 @@ sim_disk_newest_append_size(const SimHostDisk *disk, OrrFileKind kind)
 void
 sim_disk_wipe(SimHostDisk *disk, SimWipe what)
 {
+    disk->harm = SIM_HARM_SYNCED;
     for (unsigned i = disk->files->len; i-- > 0;) {
         OrrFileKind kind = sim_disk_file_at(disk, i)->kind;
 
@@ -295,6 +309,7 @@ size_of_kind(const SimHostDisk *disk, OrrFileKind kind)
 static void
 flip_bit(SimHostDisk *disk, OrrFileKind kind, uint64_t bit)
 {
+    disk->harm = SIM_HARM_SYNCED;
     for (unsigned i = 0; i < disk->files->len; i++) {
         const File *file = sim_disk_file_at(disk, i);
 

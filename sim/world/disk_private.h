@@ -55,6 +55,7 @@ struct SimHostDisk {
     bool quiet; /* nobody waits for the group that is being performed: no event is planned */
     unsigned group_count; /* the first so many of `waiting` are being performed */
     uint64_t life;        /* counts crashes: events of an earlier one are void */
+    SimDiskHarm harm;
     Newest newest[ORR_FILE_KINDS];
     GArray *boot_files; /* OrrFile */
 };

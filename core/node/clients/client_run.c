@@ -10,6 +10,7 @@
 #include "node/clients/observe.h"
 #include "node/clients/session.h"
 #include "node/clients/slot_use.h"
+#include "node/clients/tap.h"
 #include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
 
@@ -124,6 +125,9 @@ orr_client_call(OrrNode *node, OrrCommandContext *context)
     uint64_t offset = use != NULL ? orr_replication_offset(node->replication) : 0;
     OrrMeterSpan span;
 
+    if (G_UNLIKELY(node->clients.tap != NULL)) {
+        orr_tap_before(node, context);
+    }
     if (several) {
         orr_node_group_begin(node);
     }
@@ -140,6 +144,9 @@ orr_client_call(OrrNode *node, OrrCommandContext *context)
         orr_observe_span(node, context, span);
     }
     left = orr_reply_left(context->reply) - left;
+    if (G_UNLIKELY(node->clients.tap != NULL)) {
+        orr_tap_after(node, context, orr_reply_since(context->reply, at), left);
+    }
     if (use != NULL) {
         orr_meter_charge(node->meter, span, &use->duration_ns);
         use->bytes_out += left + orr_replication_bytes_since(node->replication, offset);

@@ -41,6 +41,7 @@ typedef struct OrrClients {
     struct OrrClient *running; /* whose commands run just now, or NULL */
     GPtrArray *watchers;       /* of OrrClient that watch keys, in any order */
     GPtrArray *monitors;       /* of OrrClient, in order of saying MONITOR */
+    const struct OrrTap *tap;  /* tap.h; NULL outside of the simulator */
 } OrrClients;
 
 /* Logs and counters about clients and their commands. */

@@ -24,6 +24,7 @@ core_sources += files(
   'slot_use.c',
   'slowlog.c',
   'statistics.c',
+  'tap.c',
   'tracking.c',
   'transaction.c',
   'transaction_size.c',

@@ -1,0 +1,52 @@
+#include "node/clients/tap.h"
+
+#include "node/clients/client.h"
+
+void
+orr_tap_attach(OrrNode *node, const OrrTap *tap)
+{
+    node->clients.tap = tap;
+}
+
+uint64_t
+orr_tap_evictions(const OrrNode *node)
+{
+    return node->statistics.evicted_keys;
+}
+
+static OrrTapCommand
+command_of(const OrrCommandContext *context)
+{
+    const OrrCommand *command = context->command;
+    const OrrClient *client = context->client;
+
+    return (OrrTapCommand){
+        .name = command->name,
+        .args = context->args,
+        .arg_count = context->arg_count,
+        .first_key = (size_t)command->first_key,
+        .last_key = command->last_key < 0 ? context->arg_count - (size_t)-command->last_key
+                                          : (size_t)command->last_key,
+        .key_step = (size_t)command->key_step,
+        .writes = (command->flags & ORR_COMMAND_WRITE) != 0,
+        .client = client->id,
+        .now_ms = context->wall_ms,
+    };
+}
+
+void
+orr_tap_before(const OrrNode *node, const OrrCommandContext *context)
+{
+    OrrTapCommand command = command_of(context);
+
+    node->clients.tap->before(node->clients.tap->context, &command);
+}
+
+void
+orr_tap_after(const OrrNode *node, const OrrCommandContext *context, OrrBytes reply,
+              size_t size)
+{
+    OrrTapCommand command = command_of(context);
+
+    node->clients.tap->after(node->clients.tap->context, &command, reply, reply.size == size);
+}

@@ -1,0 +1,42 @@
+/* tap.h - shows a checker each command at the moment at which a node executes it.
+ *
+ * The simulator's model of the data learns from it in which order commands took effect, also
+ * those that were repeated or never answered. This header is not installed.
+ */
+#ifndef ORR_NODE_TAP_H
+#define ORR_NODE_TAP_H
+
+#include <orrery/node.h>
+
+typedef struct OrrTapCommand {
+    const char *name; /* in lower case, such as "get" or "cluster|reset" */
+    const OrrBytes *args;
+    size_t arg_count;
+    size_t first_key; /* index in `args`; 0: the command has no keys */
+    size_t last_key;
+    size_t key_step;
+    bool writes;
+    uint64_t client;
+    int64_t now_ms; /* the cluster clock */
+} OrrTapCommand;
+
+/* The functions may only read from the node. The commands of a transaction come between the
+ * two calls for its EXEC. `reply` lacks the bytes of large values unless `is_whole` is set. */
+typedef struct OrrTap {
+    void (*before)(void *context, const OrrTapCommand *command);
+    void (*after)(void *context, const OrrTapCommand *command, OrrBytes reply, bool is_whole);
+    void *context;
+} OrrTap;
+
+/* The node borrows the tap for the rest of its life. */
+void orr_tap_attach(OrrNode *node, const OrrTap *tap);
+/* The number of keys that the node has evicted. */
+uint64_t orr_tap_evictions(const OrrNode *node);
+
+/* For client_run.c. `size` is that of the whole reply. */
+struct OrrCommandContext;
+void orr_tap_before(const OrrNode *node, const struct OrrCommandContext *context);
+void orr_tap_after(const OrrNode *node, const struct OrrCommandContext *context, OrrBytes reply,
+                   size_t size);
+
+#endif
