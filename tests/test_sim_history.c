@@ -64,6 +64,24 @@ test_the_last_write_is_there(void)
     sim_history_free(rig.history);
 }
 
+/* A deletion without an answer may arrive after all later writes, so a missing key is no loss.
+ */
+static void
+test_a_late_deletion_is_no_loss(void)
+{
+    Rig rig;
+
+    rig_init(&rig);
+    call(&rig, SIM_DO_DEL, SIM_OUTCOME_UNKNOWN);
+    call(&rig, SIM_DO_SET, SIM_OUTCOME_OK);
+    call(&rig, SIM_DO_DEL, SIM_OUTCOME_OK);
+    call(&rig, SIM_DO_SET, SIM_OUTCOME_OK);
+
+    T_EQ(judge(&rig, false, 0).lost, 0);
+    T_EQ(judge(&rig, true, 2).lost, 2);
+    sim_history_free(rig.history);
+}
+
 /* A key that was deleted twice was deleted once: one loss, and one line of the ledger, is all.
  * Found by five shards that were cut off with clients who deleted again (seed 1). */
 static void
@@ -214,6 +232,7 @@ test_expired_keys_are_not_lost(void)
 
 static const Test TESTS[] = {
     TEST(test_the_last_write_is_there),
+    TEST(test_a_late_deletion_is_no_loss),
     TEST(test_a_second_deletion_is_no_second_loss),
     TEST(test_later_writes_are_lost),
     TEST(test_a_list_may_not_be_exact),

@@ -123,6 +123,24 @@ count_unsynced(const SimWorld *world)
     return count;
 }
 
+/* The earliest lost write that no ledger lists; one that was on a disk, if there is any. */
+static const SimCall *
+first_unlisted(const SimWorld *world, bool all_unsynced)
+{
+    const GArray *lost = sim_judge_tally(world)->lost;
+    size_t first = SIZE_MAX;
+
+    for (guint i = 0; i < lost->len; i++) {
+        const SimLoss *loss = &g_array_index(lost, SimLoss, i);
+
+        if (!loss->in_ledger && loss->op < first &&
+            (all_unsynced || !was_unsynced(world, sim_history_at(world->history, loss->op)))) {
+            first = loss->op;
+        }
+    }
+    return sim_history_at(world->history, first);
+}
+
 /* Yes or no: value 1 or 0. */
 static SimNumber
 lost_in_ledger(SimWorld *world, const SimSentence *check)
@@ -134,12 +152,19 @@ lost_in_ledger(SimWorld *world, const SimSentence *check)
     int used = 0;
 
     if (tally->lost_silently > 0) {
-        used = g_snprintf(number.note, sizeof number.note,
-                          "%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT
-                          " lost writes are in no ledger",
-                          tally->lost_silently, tally->losses.lost);
+        const SimCall *call = first_unlisted(world, unsynced == tally->lost_silently);
+
+        used = g_snprintf(
+            number.note, sizeof number.note,
+            "%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT
+            " lost writes are in no ledger, first the %s of %s that %s acknowledged at %.3f s",
+            tally->lost_silently, tally->losses.lost,
+            sim_operation_name((SimOperation)call->kind),
+            sim_history_key_text(world->history, call->key, NULL),
+            sim_check_node_name(world, call->node),
+            (double)sim_world_scenario_ns(world, call->done_ns) / 1e9);
     }
-    if (unsynced > 0) {
+    if (unsynced > 0 && (size_t)used < sizeof number.note) {
         g_snprintf(number.note + used, sizeof number.note - (gulong)used,
                    "; %" G_GUINT64_FORMAT " were on no disk when power or process went",
                    unsynced);

@@ -11,7 +11,7 @@ typedef struct SimNumber {
     int64_t value;
     int64_t doubt; /* it may be so much more: nobody can tell */
     OrrTime at_ns; /* of the worst; -1: of the whole */
-    char note[160];
+    char note[240];
 } SimNumber;
 
 static inline SimNumber

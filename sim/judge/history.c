@@ -17,6 +17,8 @@ typedef struct Key {
     uint8_t counting; /* SimCounting */
     bool removed;     /* the last write begun is a removal */
     bool deleted;     /* the last acknowledged write is a deletion */
+    bool late_delete; /* a deletion may still take effect */
+    bool late_expiry; /* of the first key of this text: an expiry may still take effect */
 } Key;
 
 #define TEXTS_CHUNK 65536u
@@ -211,6 +213,14 @@ sim_history_removed(const SimHistory *history, uint32_t key)
 }
 
 bool
+sim_history_may_vanish(const SimHistory *history, uint32_t key)
+{
+    const Key *entry = key_at(history, key);
+
+    return entry->late_delete || key_at(history, entry->first)->late_expiry;
+}
+
+bool
 sim_history_deleted(const SimHistory *history, uint32_t key)
 {
     return key_at(history, key)->deleted;
@@ -262,6 +272,10 @@ sim_history_complete(SimHistory *history, size_t op, OrrTime now,
     call->attempts = completion->attempts;
     call->may_linger = completion->may_linger;
     call->refusal = completion->refusal;
+    if (sim_call_may_be_late(call)) {
+        key->late_delete |= removes((SimOperation)call->kind);
+        key_at(history, key->first)->late_expiry |= completion->expires;
+    }
     if (!sim_operation_is_write((SimOperation)call->kind)) {
         call->number = completion->number;
     } else if (completion->outcome == SIM_OUTCOME_OK && call->kind != SIM_DO_EXPIRE &&
@@ -381,7 +395,7 @@ may_be_late(const SimHistory *history, const Chains *chains, uint32_t key, uint3
         const SimCall *op = sim_history_at(history, at - 1);
 
         if (op->number == number) {
-            return op->outcome != SIM_OUTCOME_OK || op->may_linger;
+            return sim_call_may_be_late(op);
         }
     }
     return false;
@@ -523,7 +537,8 @@ judge_key(Judge *judge, uint32_t key, SimFinal final)
             returned |= removes((SimOperation)op->kind) && final.present;
         }
     }
-    if (may_be_late(judge->history, &judge->chains, key, explained)) {
+    if (may_be_late(judge->history, &judge->chains, key, explained) ||
+        (!final.present && sim_history_may_vanish(judge->history, key))) {
         judge->verdict.ambiguous += judge->lost->len;
         return;
     }

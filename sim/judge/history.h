@@ -117,6 +117,17 @@ OrrTime sim_history_expiry(const SimHistory *history, uint32_t key);
 /* True when a removal of the key was asked for that may have happened. */
 bool sim_history_removed(const SimHistory *history, uint32_t key);
 
+/* True if a removal or an expiry of the key has had no answer, or was sent twice. It may take
+ * effect at any later time, so the key may vanish after later writes. */
+bool sim_history_may_vanish(const SimHistory *history, uint32_t key);
+/* True if this write may take effect after later ones, for the same reasons. */
+static inline bool
+sim_call_may_be_late(const SimCall *call)
+{
+    return call->outcome != SIM_OUTCOME_REFUSED &&
+           (call->outcome != SIM_OUTCOME_OK || call->may_linger);
+}
+
 /* True when the last acknowledged write of the key is a deletion. */
 bool sim_history_deleted(const SimHistory *history, uint32_t key);
 
@@ -131,15 +142,18 @@ typedef struct SimCompletion {
     uint8_t attempts;
     bool may_linger;
     uint8_t refusal;
+    bool expires; /* the write sets an expiry */
 } SimCompletion;
 void sim_history_complete(SimHistory *history, size_t op, OrrTime now,
                           const SimCompletion *completion);
 size_t sim_history_count(const SimHistory *history);
 const SimCall *sim_history_at(const SimHistory *history, size_t op);
+/* The history numbers these writes. Only model.h judges the commands of a family. */
 static inline bool
 sim_operation_is_write(SimOperation kind)
 {
-    return kind != SIM_DO_GET && kind != SIM_DO_HGET && kind != SIM_DO_HGETALL;
+    return kind != SIM_DO_GET && kind != SIM_DO_HGET && kind != SIM_DO_HGETALL &&
+           kind < SIM_DO_STRINGS;
 }
 
 const char *sim_operation_name(SimOperation kind);

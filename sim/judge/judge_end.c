@@ -95,16 +95,16 @@ finish_number(SimWorld *world, SimItem *item)
     sim_item_decide(item, SIM_VERDICT_HELD, number.at_ns, NULL);
 }
 
-/* The deletion that a read should have seen: the last write that was acknowledged before it. */
+/* The write with this number of the key that a read asked for, or NULL. */
 static const SimCall *
-deletion_before(const SimHistory *history, size_t read)
+write_before(const SimHistory *history, size_t read, uint32_t number)
 {
     const SimCall *call = sim_history_at(history, read);
 
     while (read-- > 0) {
         const SimCall *write = sim_history_at(history, read);
 
-        if (write->key == call->key && write->number == call->expected &&
+        if (write->key == call->key && write->number == number &&
             sim_operation_is_write((SimOperation)write->kind)) {
             return write;
         }
@@ -128,10 +128,12 @@ finish_returned(SimWorld *world, SimItem *item)
     for (guint i = 0; i < returned->len; i++) {
         size_t place = g_array_index(returned, size_t, i);
         const SimCall *read = sim_history_at(world->history, place);
-        const SimCall *deletion = deletion_before(world->history, place);
+        const SimCall *deletion = write_before(world->history, place, read->expected);
+        const SimCall *found = write_before(world->history, place, read->number);
         char note[SIM_NOTE_SIZE];
 
-        if (deletion == NULL || was_lost_openly(world, deletion)) {
+        if (deletion == NULL || was_lost_openly(world, deletion) ||
+            (found != NULL && sim_call_may_be_late(found))) {
             continue;
         }
         g_snprintf(note, sizeof note, "%s was deleted by %s at %.3f s, and %s had it again",

@@ -294,7 +294,7 @@ note_ttl(const SimWorld *world, const SimCall *call)
     OrrTime expires = sim_history_expiry(history, call->key);
     OrrTime error = 0;
 
-    if (expires == 0 || expires == ORR_NEVER) {
+    if (expires == 0 || expires == ORR_NEVER || sim_history_may_vanish(history, call->key)) {
         return;
     }
     if (call->number != 0 && call->invoked_ns > expires && call->number == call->expected) {
@@ -605,7 +605,8 @@ find_gone_keys(Finals *finals)
 
         if (sim_history_acknowledged(world->history, key) == 0 ||
             sim_history_removed(world->history, key) ||
-            sim_history_deleted(world->history, key) || expires == ORR_NEVER ||
+            sim_history_deleted(world->history, key) ||
+            sim_history_may_vanish(world->history, key) || expires == ORR_NEVER ||
             (expires != 0 && expires <= world->now_ns)) {
             continue;
         }

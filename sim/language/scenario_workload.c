@@ -304,6 +304,22 @@ check_lww_fleet(SimReader *self, const SimFleet *fleet, const GArray *fleets, Co
     }
 }
 
+/* A client needs a node from which it can learn the slot map. */
+static void
+check_seeds(SimReader *self, ConfigPlace place)
+{
+    for (unsigned i = 0; i < self->scenario->node_count; i++) {
+        if (!self->scenario->nodes[i].spare) {
+            return;
+        }
+    }
+    if (self->scenario->node_count > 0) {
+        sim_read_problem(self, place,
+                         "these clients have no node to ask: all nodes are spares or `join` "
+                         "later; add one that runs from the start");
+    }
+}
+
 static void
 read_fleet(SimReader *self, const ConfigNode *node, GArray *fleets)
 {
@@ -350,6 +366,7 @@ read_fleet(SimReader *self, const ConfigNode *node, GArray *fleets)
     fleet.workers =
         fleet.rate == 0 && fleet.workers == 0 && fleet.think.a > 0 ? 1 : fleet.workers;
     check_fleet(self, &fleet, node->key_place);
+    check_seeds(self, node->key_place);
     check_lww_fleet(self, &fleet, fleets, node->key_place);
     g_array_append_val(fleets, fleet);
 }

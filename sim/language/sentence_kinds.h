@@ -115,6 +115,7 @@ typedef enum SimSentenceKind {
     SIM_CHECK_NO_STRAY_KEYS,
     SIM_CHECK_LWW_EQUAL, /* [OF shard] */
     SIM_CHECK_LAST_WRITE_WINS,
+    SIM_CHECK_RUNS,              /* [OF shard] CHOICE: 0 async, 1 cache, 2 lww */
     SIM_CHECK_SLOTS_HAVE_OWNER,  /* every slot exactly one, in every live view */
     SIM_CHECK_SLOTS_HAVE_COPIES, /* BOUND: an owner and so many replicas */
     SIM_CHECK_VIEWS_AGREE,       /* [WHO] */
@@ -181,6 +182,8 @@ typedef enum SimSentenceKind {
     SIM_CHECK_FETCHES_REFUSED,   /* BOUND: by backing stores */
     SIM_CHECK_REFUSALS,          /* [NAME: reason] [OF] BOUND: of clients' operations */
     SIM_CHECK_COMMANDS_REFUSED,  /* [NAME: reason] [ACTION] BOUND: of operators' commands */
+    SIM_CHECK_EXPLAINED,         /* by the model of the data */
+    SIM_CHECK_ANSWERS,           /* WHO TEXT: a script */
     SIM_CHECK_REACHED,           /* CHOICE: SimReached; one per word */
 
     /* later issues; parsed and refused */
@@ -252,6 +255,14 @@ typedef enum SimOperation {
     SIM_DO_EXPIRE,
     SIM_DO_INCR, /* of a counter */
     SIM_DO_CAS,  /* later */
+    /* families of commands: client_family.c */
+    SIM_DO_STRINGS,
+    SIM_DO_HASHES,
+    SIM_DO_COUNTERS,
+    SIM_DO_EXPIRIES,
+    SIM_DO_RENAMES,
+    SIM_DO_TRANSACTIONS,
+    SIM_DO_LARGE,
     SIM_OPERATIONS,
 } SimOperation;
 

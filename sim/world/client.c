@@ -353,6 +353,7 @@ finish(SimWorld *world, SimClient *client, const OrrRouterEffect *done)
         .attempts = (uint8_t)MIN(done->attempts, 255),
         .may_linger = done->attempts > 1 && self->fleets[client->fleet].spec->retries > 0,
         .refusal = sim_refusal_of(done->bytes),
+        .expires = pending.expires_ns != 0,
     };
     bool fetching = false;
 

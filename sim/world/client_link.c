@@ -49,6 +49,11 @@ fill_seeds(SimWorld *world, const SimClient *client, OrrAddress *seeds)
             seeds[count++] = host->address;
         }
     }
+    for (uint32_t i = 0; i < world->host_count && count == 0; i++) {
+        if (world->hosts[i].spec->cluster == cluster) {
+            seeds[count++] = world->hosts[i].address; /* The cluster has only spares so far. */
+        }
+    }
     return count;
 }
 
