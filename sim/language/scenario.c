@@ -1,6 +1,7 @@
 /* From a file to a scenario: overrides, plain keys,
  * and the order in which sections are read. */
 #include <errno.h>
+#include <input.h>
 #include <nearest.h>
 #include <orrery/plant.h>
 #include <quantity.h>
@@ -454,7 +455,7 @@ sim_scenario_load(const char *path, const SimOverrides *overrides, FILE *err, bo
     g_autoptr(GError) error = NULL;
     gsize size = 0;
 
-    if (!g_file_get_contents(path, &text, &size, &error)) {
+    if (!config_read_file(path, CONFIG_INPUT_MAX, &text, &size, &error)) {
         bool absent = g_error_matches(error, G_FILE_ERROR, G_FILE_ERROR_NOENT) ||
                       g_error_matches(error, G_FILE_ERROR, G_FILE_ERROR_NOTDIR) ||
                       g_error_matches(error, G_FILE_ERROR, G_FILE_ERROR_ISDIR) ||

@@ -1,4 +1,5 @@
 /* The section `cluster`: nodes, sites, clusters, shards, and how slots are dealt. */
+#include <boolean.h>
 #include <orrery/plant.h>
 #include <quantity.h>
 #include <string.h>
@@ -497,7 +498,7 @@ read_word(SimReader *self, const ConfigNode *map, const char *key, const char *c
         return standard;
     }
     for (unsigned i = 0; words[i] != NULL; i++) {
-        if (strcmp(words[i], node->text) == 0) {
+        if (strcmp(words[i], config_yes_no(node->text)) == 0) {
             return i;
         }
     }

@@ -1,4 +1,5 @@
 /* The sections `timeline`, `chaos` and `settle`: what is done to the cluster, and when. */
+#include <boolean.h>
 #include <orrery/slots.h>
 #include <quantity.h>
 #include <string.h>
@@ -603,7 +604,7 @@ sim_read_chaos(SimReader *self)
     swarm = sim_read_text(self, map, "swarm");
     pick = sim_read_child(map, "pick");
     chaos->keep_quorum = keep != NULL && strcmp(keep, "quorum") == 0;
-    chaos->swarm = swarm != NULL && strcmp(swarm, "yes") == 0;
+    chaos->swarm = swarm != NULL && strcmp(config_yes_no(swarm), "yes") == 0;
     if (keep != NULL && !chaos->keep_quorum && strcmp(keep, "nothing") != 0) {
         sim_read_problem(self, config_node_find(map, "keep")->place,
                          "`%s` is neither `quorum` nor `nothing`", keep);
@@ -663,7 +664,7 @@ sim_read_settle(SimReader *self)
         sim_read_problem(self, config_node_find(map, "at")->place, "after the end of the run");
     }
     down = sim_read_text(self, map, "leave down");
-    settle->leave_down = down != NULL && strcmp(down, "yes") == 0;
+    settle->leave_down = down != NULL && strcmp(config_yes_no(down), "yes") == 0;
     read_broken(self, map);
     sim_read_refuse_unknown(self, map, "settle");
 }
