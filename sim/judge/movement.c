@@ -30,6 +30,7 @@ is_about_moves(const SimSentence *sentence)
                g_str_has_prefix(words, "CLUSTER MIGRAT");
     }
     return sim_kind_is_of_rebalancing(sentence->kind) ||
+           sentence->kind == SIM_TRIGGER_MOVE_MESSAGE ||
            sim_sentence_has(sentence, SIM_PART_MOVING);
 }
 
@@ -42,7 +43,7 @@ any_sentence(const SimScenario *scenario, bool (*is_meant)(const SimSentence *))
         const SimAction *action = &scenario->timeline[i];
 
         found |= is_meant(&action->command) || is_meant(&action->check) ||
-                 is_meant(&action->when.check);
+                 is_meant(&action->when.check) || is_meant(&action->when.trigger);
     }
     for (unsigned i = 0; i < scenario->chaos.line_count; i++) {
         found |= is_meant(&scenario->chaos.lines[i].command);
@@ -336,11 +337,13 @@ sim_movement_on_send(SimHost *host, const SimHost *to, OrrBytes frame)
         message.type >= ORR_MESSAGE_PLAN_PREPARE && message.type <= ORR_MESSAGE_PLAN_REPORT;
     bool of_range =
         message.type >= ORR_MESSAGE_RANGE_REQUEST && message.type <= ORR_MESSAGE_RANGE_DONE;
+    bool of_keys =
+        message.type >= ORR_MESSAGE_MOVE_OPEN && message.type <= ORR_MESSAGE_MOVE_GIVEN;
 
     if (of_plan) {
         look_at_plan(host); /* so its start and end are known at once */
     }
-    if ((of_plan || of_range) && world->begun && sim_faults_settled_ns(world) < 0) {
+    if ((of_plan || of_range || of_keys) && world->begun && sim_faults_settled_ns(world) < 0) {
         g_array_append_val(world->movement->messages, message);
         sim_faults_on_move_message(world, world->movement->messages->len);
     }
