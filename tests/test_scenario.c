@@ -59,6 +59,9 @@ file_with(const SimRow *row)
     case SIM_CONTEXT_TIME:
         return g_strdup_printf(FIXTURE "  - %s: pause n9\n", row->example);
     case SIM_CONTEXT_CHECK:
+        if (row->kind == SIM_CHECK_ANSWERS) {
+            return g_strdup_printf(FIXTURE "  - 50s: expect %s\n", row->example);
+        }
         return g_strdup_printf(FIXTURE "%s:\n  - %s\n",
                                (row->flags & SIM_IS_RULE) != 0 ? "always" : "finally",
                                row->example);
@@ -148,7 +151,9 @@ test_grammar_examples_mean_their_row(void)
         }
         text = file_with(row);
         scenario = read_text(text);
-        if (row->context == SIM_CONTEXT_CHECK) {
+        if (row->kind == SIM_CHECK_ANSWERS) {
+            kind = scenario->timeline[scenario->action_count - 1].check.kind;
+        } else if (row->context == SIM_CONTEXT_CHECK) {
             kind = scenario->expectations[0].check.kind;
         } else if (row->context == SIM_CONTEXT_COMMAND) {
             kind = scenario->timeline[scenario->action_count - 1].command.kind;

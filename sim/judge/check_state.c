@@ -648,6 +648,9 @@ sim_check_state(SimWorld *world, const SimSentence *check, char *text, size_t si
         return cluster_state(world, check, &why);
     case SIM_CHECK_LWW_EQUAL:
         return sim_lww_are_equal(world, shard_of(world, check), text, size);
+    case SIM_CHECK_RUNS:
+        return sim_lww_runs(world, shard_of(world, check), check->part[SIM_PART_CHOICE].choice,
+                            text, size);
     case SIM_CHECK_LAST_WRITE_WINS:
         return sim_lww_last_write_wins(world, text, size);
     case SIM_CHECK_REPLICAS_CONVERGE:

@@ -6,6 +6,7 @@
 #include "grammar.h"
 #include "live.h"
 #include "lww_judge.h"
+#include "script.h"
 
 #include "data/replication_kind.h"
 
@@ -146,6 +147,9 @@ skip_unseen(const SimScenario *scenario, SimItem *item)
                           orr_replication_kind(&scenario->settings)->merges;
     const char *why = sim_live_unseen(needs_versions ? SIM_CHECK_LAST_WRITE_WINS : kind);
 
+    if (kind == SIM_CHECK_ANSWERS || kind == SIM_CHECK_EXPLAINED || kind == SIM_CHECK_RUNS) {
+        why = "it needs simulated nodes";
+    }
     if (why != NULL) {
         sim_item_decide(item, SIM_VERDICT_SKIPPED, -1, why);
     }
@@ -213,6 +217,7 @@ sim_judge_free(SimJudge *self)
     }
     sim_tally_free(self->tally);
     sim_lww_free(self->lww);
+    g_clear_pointer(&self->scripts, g_ptr_array_unref);
     g_free(self->items);
     g_free(self);
 }
@@ -647,7 +652,9 @@ sim_judge_expect(SimWorld *world, uint32_t action)
         if (!item->expect || item->since.index != action || item->decided) {
             continue;
         }
-        if (!sim_check_is_state(item->check->kind)) {
+        if (item->check->kind == SIM_CHECK_ANSWERS) {
+            sim_script_begin(world, item);
+        } else if (!sim_check_is_state(item->check->kind)) {
             sim_tally_finish(world);
             poll_number(world, item);
         } else if (sim_check_state(world, item->check, note, sizeof note)) {

@@ -327,6 +327,35 @@ count(SimWorld *world)
 }
 
 bool
+sim_lww_runs(SimWorld *world, uint32_t shard, unsigned choice, char *why, size_t size)
+{
+    static const char *const names[] = {"async", "cache", "lww"};
+    bool found = false;
+
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        SimHost *host = &world->hosts[i];
+        const OrrNodeView *view = sim_host_runs(host) ? sim_host_view(host) : NULL;
+        bool is_cache = orr_replication_kind(&host->config.settings)->may_lose_data;
+        unsigned runs = lww_machine(host) != NULL ? 2 : is_cache;
+
+        if (view == NULL || view->role == ORR_ROLE_WITNESS ||
+            (shard != SIM_NONE &&
+             shard != sim_roster_index(world->names, SIM_ROSTER_SHARD, &view->shard))) {
+            continue;
+        }
+        if (runs != choice) {
+            g_snprintf(why, size, "%s runs %s", host->spec->name, names[runs]);
+            return false;
+        }
+        found = true;
+    }
+    if (!found) {
+        g_strlcpy(why, "no member is running", size);
+    }
+    return found;
+}
+
+bool
 sim_lww_last_write_wins(SimWorld *world, char *why, size_t size)
 {
     if (!all_run_lww(world, SIM_NONE, why, size)) {

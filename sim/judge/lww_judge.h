@@ -36,6 +36,8 @@ void sim_lww_on_second(SimWorld *world);
 bool sim_lww_is_ready(SimWorld *world);
 /* True if the running members of a shard, or of all (SIM_NONE), run lww and are equal. */
 bool sim_lww_are_equal(SimWorld *world, uint32_t shard, char *why, size_t size);
+/* True if these members run the replication that is the choice of SIM_CHECK_RUNS. */
+bool sim_lww_runs(SimWorld *world, uint32_t shard, unsigned choice, char *why, size_t size);
 bool sim_lww_last_write_wins(SimWorld *world, char *why, size_t size);
 
 typedef enum SimLwwFate {

@@ -18,4 +18,6 @@ sim_sources += files(
   'lww_state.c',
   'lww_watch.c',
   'movement.c',
+  'script.c',
+  'short_text.c',
 )

@@ -31,6 +31,11 @@ const SimRow sim_grammar_lww[] = {
      "last second are left out",
      "the last write wins", STATE, NULL},
 
+    {SIM_CHECK_RUNS, C, "replication [of <of:shard>] is <choice=async | cache | lww>",
+     "The live members of this shard, or of all, run this replication now, whatever they are "
+     "set to",
+     "replication of shard a is lww", SIM_IS_STATE | SIM_TAKES_WITHIN, NULL},
+
     {SIM_CHECK_CONFLICTS, C, "conflicts <bound:bound-count>",
      "Number of writes that some member has listed as the loser of a conflict",
      "conflicts >= 1", NUMBER | SIM_TAKES_PERIOD, NULL},

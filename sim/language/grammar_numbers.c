@@ -191,6 +191,12 @@ const SimRow sim_grammar_numbers[] = {
      "All answers can be explained by one order of the operations on each key. Reads that find "
      "nothing are ignored for keys that are deleted, expire or are evicted",
      "history is linearizable per key", NUMBER | SAFETY, NULL},
+    {SIM_CHECK_ANSWERS, C, "<who:target> answers <text:command>",
+     "Only after `expect`. A client on the node's host sends these commands as one pipeline; "
+     "commas separate them. After `->` stands the answer: a value, nil, the elements of a "
+     "list, empty, or the first word of an error; `*` and `?` are wildcards. A command without "
+     "`->` must not fail",
+     "n1 answers SET k 1, INCR k -> 2, HGET k f -> WRONGTYPE", NUMBER | SAFETY, NULL},
     {SIM_CHECK_REACHED, C,
      "reached <choice=leader changed | view split | fenced | writes lost | full sync | partial "
      "sync | epoch collision | probe refuted | vote denied | torn write | frame refused | "

@@ -103,6 +103,12 @@ belongs(SimReader *self, const Frame *frame, const SimRow *row, const SimSentenc
 {
     bool timed = frame->timed || sim_sentence_has(check, SIM_PART_WITHIN);
 
+    if (row->kind == SIM_CHECK_ANSWERS) {
+        sim_read_problem(
+            self, place,
+            "a script belongs in the timeline: `5s: expect n1 answers GET k -> 1`");
+        return false;
+    }
     if (frame->measures) {
         bool fine =
             !timed && (row->flags & SIM_IS_STATE) == 0 && sim_sentence_only_measures(check);

@@ -374,6 +374,12 @@ sim_read_command(SimReader *self, const SimWords *words, size_t first, SimSenten
         if (!sim_read_check(self, words, first + 1, check, &check_row)) {
             return false;
         }
+        if (check->kind == SIM_CHECK_ANSWERS &&
+            g_regex_match_simple("(^|,|->) *(,|->|$)", check->part[SIM_PART_TEXT].text, 0, 0)) {
+            sim_read_problem(self, place,
+                             "a step of a script is `COMMAND` or `COMMAND -> ANSWER`");
+            return false;
+        }
         if ((check_row->flags & (SIM_IS_STATE | SIM_IS_NUMBER)) == 0) {
             sim_read_problem(self, place, "a rule of every moment belongs under `always`");
             return false;

@@ -2,6 +2,7 @@
 
 #include "fault.h"
 #include "live.h"
+#include "script.h"
 
 #include <glib.h>
 
@@ -121,6 +122,10 @@ sim_operator_on_reply(SimWorld *world, SimHost *host, uint64_t client, OrrBytes 
     char text[100];
     size_t used = 0;
 
+    if (client >= SIM_SCRIPT_FIRST) {
+        sim_script_on_reply(world, client, bytes);
+        return;
+    }
     note_reply(world, host, client, bytes);
 
     for (size_t i = 1; i < bytes.size && used + 1 < sizeof text; i++) {
