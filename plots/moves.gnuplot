@@ -14,7 +14,7 @@ set ylabel "keys moved, %"
 set xrange [0.3:words(names) + 0.7]
 set xtics rotate by -40 left scale 0 (word(names, 1) 1) # a list: no numbers between the names
 do for [i = 1:words(names)] { set xtics add (word(names, i) i) }
-set key top left maxrows 1
+set key outside right top reverse Left samplen 1 box linecolor rgb soft width 1 height 0.5
 set grid noxtics
 plot for [j = 1:k] optimum(word(changes, j)) with lines linecolor rgb color(j) dashtype 2 notitle, \
      for [j = 1:k] "< awk 'NR == 0' /dev/null; echo 0,0" using (NaN):(NaN) with points pointtype mark(j) pointsize 1.3 linecolor rgb color(j) title word(changes, j), \
