@@ -500,7 +500,8 @@ key, a tab and its slot.
 	The arguments are hashes of keys.
 
 *--hash* NAME
-	xxh3, xxh32, siphash, md5 or fnv1a; by default that of the algorithm.
+	xxh3, xxh32, siphash, md5 or fnv1a; by default that of the algorithm. _ketama-libmemcached_ with _fnv1a_ places keys
+	as twemproxy does by default.
 
 *-s*, *--seed* N
 	Seed of the hash function.
@@ -529,6 +530,9 @@ key, a tab and its slot.
 	_words_, _packages_, _paths_, a number of random keys, or a file: _keys:FILE_ has one key per line, _counts:FILE_ keys and
 	counts, _trace:FILE_ a little-endian 32-bit id for each request. A table with the columns _key_ and _requests_ and a JSON list
 	are recognised, also on the standard input of *place* and *slot*.
+
+*--hash* NAME
+	The hash function of all chosen algorithms, as for *place*.
 
 *--zipf* S,...
 	Exponents of Zipf's law for the popularity of keys.

@@ -35,6 +35,7 @@ SERVERS = {
         "a:11211;1\nb:11212;2000,00\n", "server weight\na:11211 1\nb:11212 2000\nTotal 2001\n",
         "```csv\nnode,weight\na:11211,1\nb:11212,2.0E+03\n```\n"],
     "a:11211 1 x\nb:11212 2000 y\n": [
+        "a\t11211\t1\tx\nb\t11212\t2,0E+03\ty\n", 'a:11211,1,x\nb:11212,"2,000",y\n', "a;11 211;1;x\nb;11 212;2 000;y\nTotal;22 423;2 001\n",
         "a,11211,1,x\nb,11212,2000,y\n", "#\tname\tweight\tzone\na:11211\t1\tx\nb:11212\t2000\ty\n",
         'Our caches;;\r\n\r\nZone;Host name;Port;Weight (MB);Note\r\nx;a;11211;1;"a;\n""b"""\r\ny;b;11212;2 000\r\n;Total;;2001\r\n',
         "| host | weight | rack |\n|---|--:|---|\n| a:11211 | 1 | x |\n| b:11212 | 2,000 | y |\n",
@@ -52,7 +53,14 @@ REFUSED = [
     (b"PK\3\4\0\0", "save the sheet as CSV"), (gzip.compress(b"a\n"), "gzip -dk")]
 COUNTS = ['key,requests\nfoo,1500\n"a,b",2\n', "\ufeffHits;Key;Size\r\n1 500;foo;9\r\n2;a,b;9\r\n1502;Total;\r\n",
           "Top keys\n\nkey\tcount\nfoo\t1,500\na,b\t2\n".encode("utf-16")]
-PLAIN = ["foo\ra,b\r", "foo\r\na,b\r\n".encode("utf-16-le"), '["foo", "a,b"]\n', '[\n "foo",\n "a,b"\n]', "type;key\nhash;foo\nhash;a,b\n"]
+PLAIN = ["foo\ra,b\r", "foo\r\na,b\r\n".encode("utf-16-le"), '["foo", "a,b"]\n', '[\n "foo",\n "a,b"\n]', "type;key\nhash;foo\nhash;a,b\n",
+         'Trace of Monday\n\ntimestamp,obj_id,size\n1,foo,9\n2,"a,b",9\n']
+BARE_COUNTS = ['"foo","1,500"\n"a,b","2"\n', "foo;1 500\na,b;2\nTotal;1 502\n", "page\tvisits\nfoo\t1.5E+03\na,b\t2.0\n"]
+# The servers to which twemproxy 0.5.0 on x86-64 sent POOL_KEYS, by their position in POOL.
+POOL = {"127.0.0.1:27001:1": "127.0.0.1:27001", "127.0.0.1:27002:3 7": "7", "::1:27003:2": "::1:27003",
+        "/run/a.sock:4": "/run/a.sock", "/run/b.sock:2 8": "8"}
+POOL_KEYS = [f"{i}:{word}" for i in range(40) for word in ("user", "größe")]
+POOL_OWNERS = "13120041112333333243113333222331233334111112303334212230321343313303343343133133"
 
 
 def as_bytes(content):
@@ -90,4 +98,16 @@ with tempfile.TemporaryDirectory() as work:
         check(said.endswith(f"keys: 2, requests: {1502 if form in COUNTS else 2}; the first key is 'foo'"), "and so does balance", said)
     for form in b"key\ncount\n", b'["a",1]\n["a",2]\n', b"a,b\nkey,b\n", b"key|a\nkey|b\n", b'type;"key\nhash;foo\n':
         check(run("", "slot", keys=form)[1] == run("", "slot", *form.split())[1], f"these stay keys: {form!r}")
+    for form in BARE_COUNTS:
+        said = run(form, "balance", "--keys", "list", "--algorithms", "jump", "--nodes", "2", "--csv", "--no-time")[2]
+        check(said.endswith("keys: 2, requests: 1502; the first key is 'foo'"), f"balance reads the counts of {form!r}", said)
+    pool = "p:\n  listen: 127.0.0.1:22121\n  servers:\n" + "".join(f"   - {server}\n" for server in POOL)
+    as_twemproxy = ["-a", "ketama-libmemcached", "--hash", "fnv1a_64", "--nodes", "list"]
+    wanted = [list(POOL.values())[int(digit)] for digit in POOL_OWNERS]
+    for copies in "1", "2":
+        _, out, said = run(pool, "place", *as_twemproxy, "--replicas", copies, *POOL_KEYS)
+        check([line.split("\t")[1] for line in out.decode().splitlines()] == wanted, "keys go where twemproxy sends them", said)
+    few = ["--keys", "100", "--seeds", "1", "--no-time"]
+    fnv, md5 = run(pool, "balance", *as_twemproxy, *few), run(pool, "balance", *as_twemproxy[:2], *as_twemproxy[4:], *few)
+    check(fnv[0] == md5[0] == 0 and fnv[1] != md5[1], "balance takes that hash, too", fnv[2])
 finish()

@@ -79,6 +79,7 @@ if get_option('simulator')
         include_directories: test_includes, dependencies: test_deps + [sim_balance_dep, sim_dep]),
       protocol: 'exitcode', suite: 'unit', timeout: 120)
   endforeach
+  test('cli_text', find_program('cli_text.py'), args: orrery_exe, suite: 'unit', timeout: 120)
   test('cli_lists', find_program('cli_lists.py'), args: orrery_exe, suite: 'unit', timeout: 120)
   foreach name : ['cli_place', 'cli_balance']
     test(name, find_program(name + '.sh'), suite: 'unit', timeout: 120,

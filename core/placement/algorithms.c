@@ -187,7 +187,10 @@ orr_algorithm_complete(OrrPlacementOptions *options)
     options->probes = options->probes != 0 ? options->probes : standard.probes;
     options->table_size = options->table_size != 0 ? options->table_size : standard.table_size;
     options->bound_ppm = options->bound_ppm != 0 ? options->bound_ppm : standard.bound_ppm;
-    if (ALGORITHMS[options->algorithm].hash_is_fixed && options->hash != standard.hash) {
+    bool is_twemproxy = options->algorithm == ORR_PLACEMENT_KETAMA_LIBMEMCACHED &&
+                        options->hash == ORR_PLACEMENT_HASH_FNV1A;
+    if (ALGORITHMS[options->algorithm].hash_is_fixed && !is_twemproxy &&
+        options->hash != standard.hash) {
         return ORR_REFUSED;
     }
     bool fits = options->points <= ALGORITHM_PARAMETER_MAX &&

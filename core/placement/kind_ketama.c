@@ -118,11 +118,26 @@ hashring_change(OrrPlacement *placement, const Change *change)
     orr_circle_change(placement->state, &HASHRING, placement, change);
 }
 
+/* twemproxy's fnv1a_64 departs from FNV-1a: it keeps the low 32 bits, it reads bytes as signed
+ * (on x86), and the empty key has the hash 0. */
+static uint32_t
+hash_twemproxy(OrrBytes key)
+{
+    uint32_t hash = 0x84222325u;
+
+    for (size_t i = 0; i < key.size; i++) {
+        uint32_t byte = key.data[i];
+
+        hash = (hash ^ (byte < 0x80 ? byte : byte | 0xffffff00u)) * 0x1b3u;
+    }
+    return key.size == 0 ? 0 : hash;
+}
+
 static uint64_t
 ketama_hash(const OrrPlacement *placement, OrrBytes key)
 {
-    (void)placement;
-    return orr_ketama_hash(key);
+    return placement->options.hash == ORR_PLACEMENT_HASH_FNV1A ? hash_twemproxy(key)
+                                                               : orr_ketama_hash(key);
 }
 
 static void
@@ -131,7 +146,12 @@ ketama_hash_many(const OrrPlacement *placement, const OrrBytes *keys, size_t cou
 {
     Md5 digests[BATCH];
 
-    (void)placement;
+    if (placement->options.hash == ORR_PLACEMENT_HASH_FNV1A) {
+        for (size_t i = 0; i < count; i++) {
+            hashes[i] = hash_twemproxy(keys[i]);
+        }
+        return;
+    }
     for (size_t i = 0; i < count; i += BATCH) {
         size_t now = MIN(BATCH, count - i);
 

@@ -61,6 +61,7 @@ sim_cluster_hash(const char *name, OrrPlacementHash *hash, GError **error)
         [ORR_PLACEMENT_HASH_MD5] = "md5",         [ORR_PLACEMENT_HASH_FNV1A] = "fnv1a",
     };
 
+    name = g_strcmp0(name, "fnv1a_64") == 0 ? "fnv1a" : name; /* twemproxy's name for it */
     for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
         if (g_strcmp0(name, names[i]) == 0) {
             *hash = (OrrPlacementHash)i;
@@ -78,6 +79,7 @@ sim_cluster_check_options(const OrrPlacementOptions *options, GError **error)
 {
     OrrPlacement *placement = NULL;
     OrrStatus status = orr_placement_new(options, &placement);
+    size_t count = 0;
 
     if (status == ORR_OK) {
         orr_placement_free(placement);
@@ -85,7 +87,9 @@ sim_cluster_check_options(const OrrPlacementOptions *options, GError **error)
     }
     if (status == ORR_REFUSED) {
         g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
-                    "this algorithm is defined with its own hash; leave --hash out");
+                    "%s is defined with its own hash; leave --hash out, or choose another "
+                    "algorithm (twemproxy has ketama-libmemcached)",
+                    orr_placement_algorithms(&count)[options->algorithm].name);
     } else {
         g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
                     "out of range: --points and --probes are at most 65536, --bound at most"

@@ -29,6 +29,7 @@ const SimOption sim_command_balance_options[] = {
     {"change", 'c', "CHANGE,...",
      "Changes to measure: add:1, remove:10%, reweigh:1x2 (add:1,remove:1,reweigh:1)"},
     {"bound", 0, "E", "Load above the due share that ring-bounded allows (0.25)"},
+    {"hash", 0, "NAME", "xxh3, xxh32, siphash, md5, fnv1a (each algorithm's own)"},
     {"seed", 's', "N", "Seed of all random choices (1)"},
     {"output", 'o', "DIR",
      "Write CSV files to this directory, and pictures if gnuplot is installed"},
@@ -56,6 +57,7 @@ typedef struct Request {
     double zipf[LIST_MAX];
     size_t zipf_count;
     uint32_t bound_ppm; /* 0: the default */
+    OrrPlacementHash hash;
     SimChange changes[SIM_CHANGES_MAX];
     SimKeyset *keys;
     OrrBytes *key_bytes;
@@ -214,6 +216,7 @@ read_numbers(Request *request, const SimOptions *options, GError **error)
     const char *points = sim_options_get(options, "points");
     const char *zipf = sim_options_get(options, "zipf");
     const char *bound = sim_options_get(options, "bound");
+    const char *hash = sim_options_get(options, "hash");
     uint64_t seeds = SEEDS_DEFAULT;
     double excess = 0;
 
@@ -236,7 +239,7 @@ read_numbers(Request *request, const SimOptions *options, GError **error)
     }
     request->study.seeds = seeds;
     request->study.change_seeds = MIN(seeds, CHANGE_SEEDS_DEFAULT);
-    return true;
+    return hash == NULL || sim_cluster_hash(hash, &request->hash, error);
 }
 
 static bool
@@ -323,6 +326,13 @@ make_cases(const Request *request, size_t *count, GError **error)
         }
         if (request->bound_ppm > 0) {
             one->options.bound_ppm = request->bound_ppm;
+        }
+        if (request->hash != ORR_PLACEMENT_HASH_DEFAULT) {
+            one->options.hash = request->hash;
+            if (!sim_cluster_check_options(&one->options, error)) {
+                g_free(cases);
+                return NULL;
+            }
         }
         one->nodes = (size_t)request->nodes[rest / request->points_count];
         one->roster = request->roster;

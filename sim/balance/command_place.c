@@ -232,8 +232,8 @@ write_owner(const Placer *self, SimWriter *out, uint32_t number)
     uint32_t member = sim_cluster_member(self->cluster, number);
 
     sim_writer_add_byte(out, '\t');
-    sim_writer_add(out, self->cluster->roster->members[member].label,
-                   self->label_sizes[member]);
+    sim_writer_add_text(out, self->cluster->roster->members[member].label,
+                        self->label_sizes[member]);
 }
 
 /* One owner each. Where find() depends on the load, every key counts as one unit of it. */
@@ -255,7 +255,7 @@ place_single(Placer *self, const OrrBytes *keys, const OrrBytes *shown, size_t c
                                   ? orr_placement_assign_hash(placement, self->hash[i], 1)
                                   : orr_placement_assign(placement, keys[i], 1);
         }
-        sim_writer_add(out, shown[i].data, shown[i].size);
+        sim_writer_add_text(out, shown[i].data, shown[i].size);
         write_owner(self, out, self->owners[i]);
         sim_writer_add_byte(out, '\n');
     }
@@ -274,7 +274,7 @@ place_copies(Placer *self, const OrrBytes *keys, const OrrBytes *shown, size_t c
                                                    self->copies)
                 : orr_placement_find_replicas(placement, keys[i], self->replicas, self->copies);
 
-        sim_writer_add(out, shown[i].data, shown[i].size);
+        sim_writer_add_text(out, shown[i].data, shown[i].size);
         for (size_t copy = 0; copy < copies; copy++) {
             write_owner(self, out, self->copies[copy]);
         }

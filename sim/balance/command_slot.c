@@ -28,7 +28,7 @@ write_slot(SimWriter *out, OrrBytes shown, uint16_t slot)
         rest /= 10;
     } while (rest > 0);
     digits[--at] = '\t';
-    sim_writer_add(out, shown.data, shown.size);
+    sim_writer_add_text(out, shown.data, shown.size);
     sim_writer_add(out, digits + at, sizeof digits - at);
 }
 

@@ -74,7 +74,7 @@ builder_finish(Builder *self, const char *name, GError **error)
     }
     g_array_append_val(self->offsets, end);
     keyset = g_new0(SimKeyset, 1);
-    keyset->name = g_strdup(name);
+    keyset->name = config_visible(name);
     keyset->count = self->counts->len;
     keyset->bytes = g_string_free(g_steal_pointer(&self->bytes), FALSE);
     keyset->offsets = (size_t *)(void *)g_array_free(self->offsets, FALSE);
@@ -213,23 +213,42 @@ is_heading(const char *line, size_t size)
     return separators == 1;
 }
 
-/* "a,b" is the key a,b of a table. */
-static void
-add_counted(Builder *builder, const char *key, size_t size, uint64_t count)
+/* Reads a line of two cells, which may have quotes and a spreadsheet's number, with the reader
+ * of tables. Any other line is a key up to its last digits. Returns as split_count() does. */
+static size_t
+read_count(const char *line, size_t size, GString *key, uint64_t *count, const char **wrong)
 {
-    bool quoted = size > 1 && key[0] == '"' && key[size - 1] == '"';
+    size_t key_size = 0;
+    size_t column;
 
-    builder_add(builder, key + quoted, size - 2 * quoted, count);
+    g_string_append_len(g_string_truncate(key, 0), line, (gssize)size);
+    if (strpbrk(key->str, "\t;,\"") != NULL &&
+        (line[0] == '"' || strchr(key->str, '|') == NULL)) {
+        g_auto(GStrv) cells = sim_sheet_split(key->str);
+        uint32_t number = 0;
+
+        if (g_strv_length(cells) == 2 && cells[0][0] != '\0' &&
+            sim_sheet_is_number(cells[1], &number) && number > 0) {
+            *count = number;
+            g_string_assign(key, cells[0]);
+            return 0;
+        }
+    }
+    column = split_count(line, size, &key_size, count, wrong);
+    g_string_truncate(key, key_size);
+    return column;
 }
 
 static bool
-add_counts(Builder *builder, const char *path, const char *text, size_t size, GError **error)
+add_counts(Builder *builder, const SimSheet *sheet)
 {
-    const char *end = text + size;
+    const char *text = sheet->text;
+    const char *end = text + sheet->size;
+    uint64_t sum = 0;
+    g_autoptr(GString) key = g_string_new(NULL);
 
     for (size_t number = 1; text < end; number++) {
         size_t length = 0;
-        size_t key_size = 0;
         uint64_t count = 0;
         const char *wrong = NULL;
         const char *line = next_line(&text, end, &length);
@@ -238,13 +257,17 @@ add_counts(Builder *builder, const char *path, const char *text, size_t size, GE
         if (length == 0 || (number == 1 && is_heading(line, length))) {
             continue;
         }
-        column = split_count(line, length, &key_size, &count, &wrong);
+        column = read_count(line, length, key, &count, &wrong);
         if (column > 0) {
-            g_set_error(error, SIM_FAULT, SIM_FAULT_DATA, "%s:%zu:%zu: %s", path, number,
-                        column, wrong);
-            return false;
+            return sim_sheet_refuse(sheet, number, column, "%s", wrong);
         }
-        add_counted(builder, line, key_size, count);
+        if (count == sum && sim_sheet_rank(" total total: sum ", key->str) != SIZE_MAX) {
+            g_string_append_printf(sheet->notes, "%s:%zu: left out, a row of sums\n",
+                                   sheet->path, number);
+            continue;
+        }
+        sum += count;
+        builder_add(builder, key->str, key->len, count);
     }
     return true;
 }
@@ -253,18 +276,18 @@ static bool
 looks_like_counts(const char *text, size_t size)
 {
     const char *end = text + size;
+    g_autoptr(GString) key = g_string_new(NULL);
     size_t lines = 0;
     bool first = true;
 
     while (text < end) {
         size_t length = 0;
-        size_t key_size = 0;
         uint64_t count = 0;
         const char *wrong = NULL;
         const char *line = next_line(&text, end, &length);
 
         if (length > 0 && !(first && is_heading(line, length))) {
-            if (split_count(line, length, &key_size, &count, &wrong) > 0) {
+            if (read_count(line, length, key, &count, &wrong) > 0) {
                 return false;
             }
             lines++;
@@ -327,11 +350,11 @@ typedef enum Format {
 static Format
 choose_format(const SimSheet *sheet, Format named)
 {
-    if (named == FORMAT_GUESS && memchr(sheet->text, 0, MIN(sheet->size, 65536)) != NULL) {
-        return FORMAT_TRACE;
-    }
     if ((named == FORMAT_GUESS || named == FORMAT_COUNTS) && sim_keytable_is(sheet)) {
         return FORMAT_TABLE;
+    }
+    if (named == FORMAT_GUESS && memchr(sheet->text, 0, MIN(sheet->size, 65536)) != NULL) {
+        return FORMAT_TRACE;
     }
     if (named != FORMAT_GUESS) {
         return named;
@@ -352,7 +375,7 @@ add_sheet(Builder *builder, const SimSheet *sheet, Format format)
 {
     switch (format) {
     case FORMAT_COUNTS:
-        return add_counts(builder, sheet->path, sheet->text, sheet->size, sheet->error);
+        return add_counts(builder, sheet);
     case FORMAT_TRACE:
         return add_trace(builder, sheet->path, sheet->text, sheet->size, sheet->error);
     case FORMAT_TABLE:
@@ -363,6 +386,13 @@ add_sheet(Builder *builder, const SimSheet *sheet, Format format)
     }
     add_lines(builder, sheet->text, sheet->size);
     return true;
+}
+
+static bool
+has_cells(OrrBytes key)
+{
+    return memchr(key.data, ',', key.size) != NULL || memchr(key.data, ';', key.size) != NULL ||
+           memchr(key.data, '\t', key.size) != NULL;
 }
 
 #define SHOWN_MAX 60u /* bytes of the first key */
@@ -376,11 +406,16 @@ describe(const SimSheet *sheet, Format format, const SimKeyset *keyset)
                                         [FORMAT_TABLE] = "a table or list"};
     g_autofree char *first =
         g_utf8_make_valid(keyset->bytes, (gssize)MIN(keyset->offsets[1], SHOWN_MAX));
-    g_autofree char *visible = config_visible(first);
 
+    if (format != FORMAT_TABLE && has_cells(sim_keyset_key(keyset, keyset->count / 2))) {
+        g_string_append_printf(
+            sheet->notes,
+            "%s: if this is a table, name its columns in a first line, such as time,key,size\n",
+            sheet->path);
+    }
     return g_strdup_printf(
         "%s%s: %s; keys: %zu, requests: %" G_GUINT64_FORMAT "; the first key is '%s'\n",
-        sheet->notes->str, sheet->path, FORMS[format], keyset->count, keyset->total, visible);
+        sheet->notes->str, sheet->path, FORMS[format], keyset->count, keyset->total, first);
 }
 
 /* A regular file has an end, so it may be of any size. */
@@ -422,7 +457,9 @@ load_file(const char *name, const char *path, Format format, GError **error)
     }
     keyset = builder_finish(&builder, name, error);
     if (keyset != NULL && strcmp(path, WORDS_FILE) != 0) {
-        keyset->notes = describe(&sheet, format, keyset);
+        g_autofree char *description = describe(&sheet, format, keyset);
+
+        keyset->notes = config_visible(description);
     }
     return keyset;
 }

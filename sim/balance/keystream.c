@@ -327,6 +327,7 @@ sim_writer_new(int descriptor)
     writer->descriptor = descriptor;
     writer->size = 0;
     writer->failed = false;
+    writer->is_terminal = isatty(descriptor) != 0;
     return writer;
 }
 
@@ -365,4 +366,29 @@ sim_writer_add(SimWriter *self, const void *bytes, size_t size)
     }
     memcpy(self->buffer + self->size, bytes, size);
     self->size += size;
+}
+
+void
+sim_writer_add_text(SimWriter *self, const void *bytes, size_t size)
+{
+    const char *text = bytes;
+
+    if (!self->is_terminal) {
+        sim_writer_add(self, bytes, size);
+        return;
+    }
+    for (size_t at = 0; at < size;) {
+        gunichar letter = g_utf8_get_char_validated(text + at, (gssize)(size - at));
+        char shown[8];
+
+        if (g_unichar_validate(letter) && g_unichar_isprint(letter)) {
+            size_t length = (size_t)g_unichar_to_utf8(letter, shown);
+
+            sim_writer_add(self, shown, length);
+            at += length;
+        } else {
+            g_snprintf(shown, sizeof shown, "\\x%02x", (unsigned char)text[at++]);
+            sim_writer_add(self, shown, strlen(shown));
+        }
+    }
 }

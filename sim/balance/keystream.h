@@ -41,11 +41,15 @@ typedef struct SimWriter {
     int descriptor;
     size_t size; /* bytes waiting */
     bool failed; /* a write failed; later bytes are dropped */
+    bool is_terminal;
     char buffer[1 << 16];
 } SimWriter;
 
 SimWriter *sim_writer_new(int descriptor);
 void sim_writer_add(SimWriter *writer, const void *bytes, size_t size);
+/* Adds a key or a name. A terminal gets its control characters as escapes; a pipe or a file
+ * gets the bytes as they are. */
+void sim_writer_add_text(SimWriter *writer, const void *bytes, size_t size);
 static inline void
 sim_writer_add_byte(SimWriter *writer, char byte)
 {

@@ -2,9 +2,15 @@
 
 #include <string.h>
 
+#define KEY_NAMES " key keys keyname cachekey objid objectid url "
+
 static const char *const COLUMNS[] = {
-    " key keys keyname cachekey ",
-    " requests count counts hits accesses frequency freq calls ops ", NULL};
+    KEY_NAMES, " requests count counts hits accesses frequency freq calls ops views ", NULL};
+/* A trace has a row for each request. Its other columns only help to recognise the heading. */
+static const char *const TRACE_COLUMNS[] = {
+    KEY_NAMES,
+    " time timestamp ts date op operation command type size keysize valuesize objsize ttl ",
+    NULL};
 
 typedef struct Reader {
     const SimSheet *sheet;
@@ -36,7 +42,7 @@ is_json_list(const SimSheet *sheet)
              (sheet->text[size - 1] != ']' || sheet->text[size - 2] == '"')));
 }
 
-/* Any line can be a key, so a heading without a column of requests must be the first line. */
+/* Any line can be a key, so a heading with no other known column must be the first line. */
 bool
 sim_keytable_is(const SimSheet *sheet)
 {
@@ -46,6 +52,7 @@ sim_keytable_is(const SimSheet *sheet)
     size_t columns = sim_sheet_count_columns(sheet, COLUMNS);
 
     return is_json_list(sheet) || columns == 2 ||
+           (columns == 1 && sim_sheet_count_columns(sheet, TRACE_COLUMNS) == 2) ||
            (columns == 1 && sim_sheet_count_columns(&first, COLUMNS) == 1 &&
             memchr(first.text, '|', first.size) == NULL);
 }

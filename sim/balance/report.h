@@ -12,6 +12,9 @@
 /* One object, or one line, for each case. CSV begins with its header. */
 void sim_report_json(const SimStudy *study, const SimFigures *figures, size_t count, FILE *out);
 void sim_report_csv(const SimStudy *study, const SimFigures *figures, size_t count, FILE *out);
+/* Writes a cell that needs no quotes, because awk and gnuplot split at every comma. An
+ * apostrophe keeps a spreadsheet from running it as a formula. */
+void sim_report_csv_text(const char *text, FILE *out);
 
 /* A table for each situation (nodes, points, popularity), one row for each algorithm. */
 void sim_report_table(const SimStudy *study, const SimFigures *figures, size_t count,

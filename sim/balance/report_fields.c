@@ -2,6 +2,7 @@
 #include "report.h"
 
 #include <math.h>
+#include <problems.h>
 
 typedef struct Walk {
     void (*text)(struct Walk *walk, const char *name, const char *value);
@@ -186,19 +187,29 @@ csv_comma(Walk *walk)
     walk->first = false;
 }
 
-/* A text is made to need no quotes: awk and gnuplot split lines at every comma. */
+void
+sim_report_csv_text(const char *text, FILE *out)
+{
+    g_autofree char *cell = config_visible(text);
+    bool at_start = true;
+
+    g_strdelimit(g_strdelimit(g_strdelimit(cell, ",", ';'), "\"", '\''), "\n\t", ' ');
+    for (const char *at = cell; *at != '\0'; at++) {
+        if (at_start && strchr("=+-@", *at) != NULL) {
+            fputc('\'', out);
+        }
+        fputc(*at, out);
+        /* Spreadsheets of some countries begin a new cell at a semicolon. */
+        at_start = *at == ';' || (at_start && *at == ' ');
+    }
+}
+
 static void
 csv_text(Walk *walk, const char *name, const char *value)
 {
     (void)name;
     csv_comma(walk);
-    for (const char *at = value; *at != '\0'; at++) {
-        fputc(*at == ','                   ? ';'
-              : *at == '"'                 ? '\''
-              : *at == '\r' || *at == '\n' ? ' '
-                                           : *at,
-              walk->out);
-    }
+    sim_report_csv_text(value, walk->out);
 }
 
 static void

@@ -36,20 +36,38 @@ put_situation(FILE *out, const SimFigures *figures)
     put(out, figures->situation.zipf, ',');
 }
 
+/* Ends a line with the name of the next node that has a weight: a trial counts no others. */
+static void
+put_next_name(FILE *out, const SimRoster *roster, size_t *member)
+{
+    if (roster == NULL) {
+        fprintf(out, "node-%zu", *member);
+    } else {
+        while (roster->members[*member].weight == 0) {
+            ++*member;
+        }
+        sim_report_csv_text(roster->members[*member].label, out);
+    }
+    ++*member;
+    fputc('\n', out);
+}
+
 static void
 fill_shares(const SimStudy *study, const SimFigures *figures, size_t count, FILE *out)
 {
-    fputs("algorithm,nodes,points,zipf,trial,node,by_keys,by_load,exact\n", out);
+    fputs("algorithm,nodes,points,zipf,trial,node,by_keys,by_load,exact,name\n", out);
     for (size_t i = 0; i < count; i++) {
         for (size_t t = 0; t < study->seeds && figures[i].refusal == NULL; t++) {
             const SimTrial *trial = &figures[i].trials[t];
+            size_t member = 0;
 
             for (size_t node = 0; node < trial->nodes; node++) {
                 put_situation(out, &figures[i]);
                 fprintf(out, "%zu,%zu,", t, node);
                 put(out, trial->by_keys[node], ',');
                 put(out, trial->by_load[node], ',');
-                put(out, trial->by_exact != NULL ? trial->by_exact[node] : NAN, '\n');
+                put(out, trial->by_exact != NULL ? trial->by_exact[node] : NAN, ',');
+                put_next_name(out, figures[i].situation.roster, &member);
             }
         }
     }

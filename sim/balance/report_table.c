@@ -33,6 +33,9 @@ static void G_GNUC_PRINTF(4, 5)
     va_start(arguments, format);
     text = g_strdup_vprintf(format, arguments);
     va_end(arguments);
+    if (width > 0) {
+        width = MAX(width, (int)strlen(text) + 1); /* a blank always separates two cells */
+    }
     if (table->color && color != NULL) {
         fprintf(table->out, "%s%*s%s", color, width, text, PLAIN);
     } else {
@@ -44,6 +47,9 @@ static void
 cell_number(const Table *table, const char *color, int width, int decimals, double value)
 {
     if (isfinite(value)) {
+        while (decimals > 0 && snprintf(NULL, 0, "%.*f", decimals, value) >= width) {
+            decimals--;
+        }
         cell(table, color, width, "%.*f", decimals, value);
     } else {
         cell(table, DIM, width, "-");
@@ -167,8 +173,8 @@ print_moves(const Table *table, int width, const SimMoves *moves)
     if (!isfinite(moves->moved)) {
         cell(table, DIM, width, "-");
     } else {
-        cell(table, color, width, "%s%s%.2f", moves->wasted > WASTE_SEEN ? "w" : "",
-             moves->lost > WASTE_SEEN ? "l" : "", moves->moved * 100);
+        cell(table, color, width, "%s%s %.2f", moves->wasted > WASTE_SEEN ? "w" : "",
+             moves->lost > WASTE_SEEN ? "u" : "", moves->moved * 100);
     }
 }
 
@@ -258,7 +264,7 @@ print_notes(const Table *table, const SimFigures *figures, size_t count)
               table->out);
     }
     if (lost) {
-        fputs("l: after the change was undone, keys were not back where they had been\n",
+        fputs("u: after the change was undone, keys were not back where they had been\n",
               table->out);
     }
 }

@@ -59,8 +59,9 @@ is_no_node(const GArray *members, guint index)
     static const char *const headings[] = {"server", "servers", "host",  "hosts",   "hostname",
                                            "name",   "node",    "nodes", "address", NULL};
     const SimMember *member = &g_array_index(members, SimMember, index);
-    g_autofree char *word = g_ascii_strdown(member->label, -1);
-    bool heading = index == 0 && member->weight == 1 && g_strv_contains(headings, word);
+    g_autofree char *word = g_ascii_strdown(member->name, -1);
+    bool heading = index == 0 && member->port == 0 && member->weight == 1 &&
+                   g_strv_contains(headings, word);
     uint64_t sum = 0;
 
     for (guint i = 0; i < members->len; i++) {
@@ -178,7 +179,11 @@ sim_roster_load(const char *path, GError **error)
                      : NULL;
 
     if (roster != NULL) {
+        g_autofree char *visible = NULL;
+
         note_understood(path, roster);
+        visible = config_visible(roster->notes->str);
+        g_string_assign(roster->notes, visible);
     }
     return roster;
 }

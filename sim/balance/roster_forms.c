@@ -24,6 +24,7 @@ typedef struct Reader {
     const char *pool;
     GArray *members;
     size_t variable_line; /* of NAME=..., or 0 */
+    bool in_twemproxy;
 } Reader;
 
 static bool
@@ -59,7 +60,7 @@ last_member(const Reader *self)
 static bool
 add_node(Reader *self, SimCell cell, size_t size)
 {
-    SimRosterPlace place = {self->sheet->path, cell.line, cell.column - 1};
+    SimRosterPlace place = {self->sheet->path, cell.line, cell.column - 1, self->in_twemproxy};
     SimMember member = {0};
 
     if (strspn(cell.text, BLANKS) >= size) {
@@ -157,10 +158,10 @@ static bool
 add_bare_row(Reader *self, char **words, size_t line)
 {
     size_t count = g_strv_length(words);
-    bool has_port =
-        count > 2 && is_number(words[2]) &&
-        g_ascii_string_to_unsigned(words[1], 10, PORT_USUAL_MIN, UINT16_MAX, NULL, NULL) &&
-        strchr(words[0], ':') == NULL;
+    uint32_t number = 0;
+    bool has_port = count > 2 && sim_sheet_is_number(words[2], &number) &&
+                    sim_sheet_is_number(words[1], &number) && number >= PORT_USUAL_MIN &&
+                    number <= UINT16_MAX && strchr(words[0], ':') == NULL;
     SimCell cells[COLUMN_COUNT];
 
     clear_row(cells, line, 1);
@@ -260,13 +261,39 @@ is_numeric(const char *text)
            strchr(text, '.') == strrchr(text, '.');
 }
 
+/* The cells of a line that a spreadsheet may have written: a name, then a number. Otherwise
+ * NULL. */
+static char **
+split_row(const char *text)
+{
+    g_auto(GStrv) cells = NULL;
+    uint32_t number = 0;
+
+    if (strpbrk(text, ",;\t") == NULL || strpbrk(text, "#'") != NULL) {
+        return NULL;
+    }
+    cells = sim_sheet_split(text);
+    if (g_strv_length(cells) == 3 && strchr(text, '\t') != NULL && is_number(cells[2])) {
+        return NULL; /* the plain form, with a number as the zone */
+    }
+    return g_strv_length(cells) > 1 && strpbrk(cells[0], BLANKS ",;") == NULL &&
+                   !matches("^[-*]?$|:\\d+:\\d+$", cells[0]) &&
+                   !matches("^\\d+(\\.\\d+){3}$", cells[1]) &&
+                   sim_sheet_is_number(cells[1], &number)
+               ? g_steal_pointer(&cells)
+               : NULL;
+}
+
 static bool
 add_line(Reader *self, char *text, size_t line)
 {
-    g_auto(GStrv) words = NULL;
+    g_auto(GStrv) words = split_row(text);
     const char *separators;
     bool is_row = false;
 
+    if (words != NULL) {
+        return add_bare_row(self, words, line);
+    }
     unwrap(text);
     if (g_str_has_prefix(text + strspn(text, BLANKS), "--")) {
         return add_options(self, text, line);
@@ -410,7 +437,7 @@ pool_of(const ConfigNode *list)
 
 /* Breadth first: all nodes with a key like `servers`. */
 static GPtrArray *
-find_lists(const Reader *self, const ConfigNode *root)
+find_lists(const ConfigNode *root)
 {
     GPtrArray *lists = g_ptr_array_new();
     g_autoptr(GPtrArray) queue = g_ptr_array_new();
@@ -424,13 +451,6 @@ find_lists(const Reader *self, const ConfigNode *root)
             const char *key = child->key == NULL ? "" : child->key;
 
             g_ptr_array_add(sim_sheet_rank(LISTS, key) != SIZE_MAX ? lists : queue, child);
-            if (sim_sheet_rank(" hash hashtag distribution ", key) != SIZE_MAX &&
-                self->sheet->notes->len == 0) {
-                g_string_append_printf(self->sheet->notes,
-                                       "%s:%u: left out, how the proxy hashes keys: options of "
-                                       "this command choose that\n",
-                                       self->sheet->path, child->key_place.line);
-            }
         }
     }
     return lists;
@@ -440,7 +460,7 @@ find_lists(const Reader *self, const ConfigNode *root)
 static const ConfigNode *
 choose_list(const Reader *self, const ConfigNode *root)
 {
-    g_autoptr(GPtrArray) lists = find_lists(self, root);
+    g_autoptr(GPtrArray) lists = find_lists(root);
     g_autoptr(GString) names = g_string_new(NULL);
 
     for (guint i = 0; i < lists->len; i++) {
@@ -472,12 +492,51 @@ choose_list(const Reader *self, const ConfigNode *root)
     return root;
 }
 
+static const char *
+setting_of(const ConfigNode *pool, const char *key, const char *otherwise)
+{
+    const ConfigNode *node = config_node_find(pool, key);
+
+    return node == NULL ? otherwise : cell_of(node).text;
+}
+
+/* Recognises a pool of twemproxy, and says which options place keys as that pool does. */
+static void
+note_proxy(Reader *self, const ConfigNode *pool)
+{
+    const char *hash = setting_of(pool, "hash", "fnv1a_64");
+    GString *notes = self->sheet->notes;
+
+    for (size_t i = 0; i < pool->child_count; i++) {
+        self->in_twemproxy |= sim_sheet_rank(" listen hash hashtag distribution ",
+                                             pool->children[i]->key) != SIZE_MAX;
+    }
+    if (!self->in_twemproxy) {
+        return;
+    }
+    g_string_append_printf(notes, "%s:%u: ", self->sheet->path, pool->place.line);
+    if (strcmp(setting_of(pool, "distribution", "ketama"), "ketama") != 0 ||
+        (strcmp(hash, "fnv1a_64") != 0 && strcmp(hash, "md5") != 0)) {
+        g_string_append(notes, "left out, how the proxy hashes keys: only ketama with fnv1a_64 "
+                               "or md5 can be reproduced\n");
+        return;
+    }
+    g_string_append_printf(
+        notes, "twemproxy places keys as with -a ketama-libmemcached --hash %s%s\n", hash,
+        config_node_find(pool, "hash_tag") == NULL
+            ? ""
+            : "; for a key with a hash tag, give only the text inside the tag");
+}
+
 static bool
 add_tree(void *user, const ConfigNode *root)
 {
     Reader *self = user;
     const ConfigNode *list = choose_list(self, root);
 
+    if (list != NULL && list->parent != NULL) {
+        note_proxy(self, list->parent);
+    }
     if (list != NULL && list->kind == CONFIG_NODE_TEXT) {
         g_autofree char *text = g_strdup(list->text);
 
@@ -510,7 +569,7 @@ is_tree(const SimSheet *sheet)
 bool
 sim_roster_read_forms(const SimSheet *sheet, const char *pool, GArray *members)
 {
-    Reader reader = {sheet, pool, members, 0};
+    Reader reader = {sheet, pool, members, 0, false};
     size_t columns = sim_sheet_count_columns(sheet, COLUMNS);
 
     if (columns < 2 && is_tree(sheet)) {

@@ -117,30 +117,31 @@ behind(const Field *field, const char *colon, const char *end)
     return (Field){colon + 1, (size_t)(end - colon - 1), field->column + at};
 }
 
-/* host:port:weight, as clients of memcached and proxies write it: exactly two colons with
- * numbers behind them. An IPv6 address has more of them, or two in a row. */
+/* Finds the numbers of host:port:weight or /socket:weight, as proxies and clients of memcached
+ * write them. A socket has an empty `port`. */
 static bool
-has_weight_inside(const Field *field, Field *port, Field *weight)
+has_weight_inside(const Place *place, const Field *field, Field *port, Field *weight)
 {
-    const char *end = field->begin + field->size;
-    const char *first = memchr(field->begin, ':', field->size);
-    const char *second =
-        first == NULL ? NULL : memchr(first + 1, ':', (size_t)(end - first - 1));
+    const char *second = memrchr(field->begin, ':', field->size);
+    const char *first;
     uint64_t number = 0;
 
-    if (field->begin[0] == '[') {
-        const char *bracket = memchr(field->begin, ']', field->size);
-
-        first = bracket == NULL || bracket + 1 == end || bracket[1] != ':' ? NULL : bracket + 1;
-        second = first == NULL ? NULL : memchr(first + 1, ':', (size_t)(end - first - 1));
-    }
-    if (second == NULL || first == field->begin ||
-        memchr(second + 1, ':', (size_t)(end - second - 1)) != NULL) {
+    if (second == NULL) {
         return false;
     }
-    *port = behind(field, first, second);
-    *weight = behind(field, second, end);
-    return parse_number(port, 65535, &number) && parse_number(weight, UINT64_MAX / 16, &number);
+    first = memrchr(field->begin, ':', (size_t)(second - field->begin));
+    *weight = behind(field, second, field->begin + field->size);
+    *port = first == NULL ? behind(field, second, second + 1) : behind(field, first, second);
+    if (first == field->begin || !parse_number(weight, UINT64_MAX / 16, &number)) {
+        return false;
+    }
+    if (first == NULL) {
+        return field->begin[0] == '/';
+    }
+    /* A bare IPv6 address can also end with two numbers, but not with one of five digits. */
+    return parse_number(port, 65535, &number) &&
+           (place->in_twemproxy || first[-1] == ']' || port->size > 4 ||
+            memchr(field->begin, ':', field->size) == first);
 }
 
 /* name[:port]. The last colon begins a port where it is the only one or follows a bracket: an
@@ -209,7 +210,7 @@ parse_compact(const Place *place, const Field *fields, size_t count, const Field
     size_t host_size = (size_t)(port->begin - 1 - fields[0].begin);
     uint64_t number = 0;
 
-    if (count > 1 && is_digits(&fields[1])) {
+    if (count > 1 && is_digits(&fields[1]) && !place->in_twemproxy) {
         return refuse(error, place, fields[1].column,
                       "a second weight; %.*s ends with one already", (int)fields[0].size,
                       fields[0].begin);
@@ -221,15 +222,17 @@ parse_compact(const Place *place, const Field *fields, size_t count, const Field
         (count > 1 && !check_bytes(place, &fields[1], error))) {
         return false;
     }
-    if (!parse_number(port, 65535, &number) || number == 0) {
+    if (port->size > 0 && (!parse_number(port, 65535, &number) || number == 0)) {
         return refuse(error, place, port->column, "port '%.*s' is not 1 to 65535",
                       (int)port->size, port->begin);
     }
     member->port = count > 1 ? 0 : (uint16_t)number;
+    /* twemproxy hashes the path of a socket together with the colon after it. */
     member->name = count > 1 ? g_strndup(fields[1].begin, fields[1].size)
-                             : g_strndup(fields[0].begin, host_size);
-    member->label = count > 1 ? g_strdup(member->name)
-                              : g_strndup(fields[0].begin, host_size + 1 + port->size);
+                             : g_strndup(fields[0].begin, host_size + (port->size == 0));
+    member->label = count > 1
+                        ? g_strdup(member->name)
+                        : g_strndup(fields[0].begin, host_size + (port->size > 0) + port->size);
     return true;
 }
 
@@ -249,7 +252,7 @@ sim_roster_read_node(const SimRosterPlace *place, const char *line, size_t size,
                       (int)fields[FIELDS_MAX].size, fields[FIELDS_MAX].begin);
     }
     *member = (SimMember){.weight = 1, .line = place->line};
-    if (has_weight_inside(&fields[0], &port, &weight)) {
+    if (has_weight_inside(place, &fields[0], &port, &weight)) {
         return check_bytes(place, &fields[0], error) &&
                parse_compact(place, fields, count, &port, &weight, member, error);
     }

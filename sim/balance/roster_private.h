@@ -9,7 +9,8 @@
 typedef struct SimRosterPlace {
     const char *path;
     size_t line;
-    size_t shift; /* columns before the piece of the line that is read */
+    size_t shift;      /* columns before the piece of the line that is read */
+    bool in_twemproxy; /* the node is in a pool of twemproxy, so it has a weight */
 } SimRosterPlace;
 
 /* Reads one node from a piece of a line that is not blank. */

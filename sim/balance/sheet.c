@@ -548,6 +548,12 @@ sim_sheet_number(const SimSheet *sheet, const SimCell *cell, const char *what, u
     return true;
 }
 
+bool
+sim_sheet_is_number(const char *text, uint32_t *number)
+{
+    return sim_sheet_number(&(SimSheet){.path = ""}, &(SimCell){.text = text}, "", number);
+}
+
 /* Trees */
 
 /* mcrouter allows the comments of C++ in JSON. Blanks replace them, so columns stay. */

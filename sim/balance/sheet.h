@@ -70,6 +70,8 @@ bool sim_sheet_number(const SimSheet *sheet, const SimCell *cell, const char *wh
 /* The same up to `max`. */
 bool sim_sheet_large_number(const SimSheet *sheet, const SimCell *cell, const char *what,
                             uint64_t max, uint64_t *number);
+/* Like sim_sheet_number(), without a message. */
+bool sim_sheet_is_number(const char *text, uint32_t *number);
 
 /* Reads YAML, or JSON with comments, and lends the root to `take`. False: the error is set. */
 bool sim_sheet_read_tree(const SimSheet *sheet,

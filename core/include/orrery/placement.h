@@ -160,7 +160,9 @@ ORR_API OrrPlacementOptions orr_placement_options(OrrPlacementAlgorithm algorith
  * ORR_OK
  * ORR_INVALID   unknown algorithm or hash; points or probes above 65,536; bound_ppm above
  *               1,000,000,000; a maglev table that is not a prime or above 2^26
- * ORR_REFUSED   this algorithm is defined with another hash (ketama: MD5, slots: CRC16)
+ * ORR_REFUSED   this algorithm is defined with another hash (ketama: MD5, slots: CRC16).
+ *               ketama-libmemcached also takes FNV1A, and then places keys as twemproxy does
+ *               by default on x86
  */
 ORR_API ORR_MUST_USE OrrStatus orr_placement_new(const OrrPlacementOptions *options,
                                                  OrrPlacement **placement);
