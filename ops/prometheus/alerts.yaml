@@ -210,7 +210,10 @@ groups:
           description: "No key or slot has moved for five minutes. CLUSTER REBALANCE STATUS says what it waits for, and the last reason."
 
       - alert: OrreryRebalanceFailed
-        expr: max by (job) (delta(orrery_rebalance_slots_given_up[1h])) > 0
+        # The gauge belongs to the latest plan. A new plan may give up as many slots as the one before, or fewer.
+        expr: >-
+          max by (job) (orrery_rebalance_slots_given_up > 0
+          and (changes(orrery_rebalance_slots_given_up[1h]) > 0 or changes(orrery_rebalance_version[1h]) > 0))
         labels: {severity: warning}
         annotations:
           summary: "The rebalancing plan has given up slots"

@@ -552,6 +552,32 @@ tests:
             exp_annotations:
               description: "They stay at their source. CLUSTER REBALANCE STATUS has the reason; remove it, and start a new plan."
               summary: "The rebalancing plan has given up slots"
+  - name: OrreryRebalanceFailed, a second plan with fewer slots
+    interval: 1m
+    input_series:
+      - {series: 'orrery_rebalance_slots_given_up{instance="a:9121",job="orrery"}', values: '100 100 0 40x10'}
+      - {series: 'orrery_rebalance_version{instance="a:9121",job="orrery"}', values: '1 1 2x10'}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: OrreryRebalanceFailed
+        exp_alerts:
+          - exp_labels: {job: "orrery", severity: "warning"}
+            exp_annotations:
+              description: "They stay at their source. CLUSTER REBALANCE STATUS has the reason; remove it, and start a new plan."
+              summary: "The rebalancing plan has given up slots"
+  - name: OrreryRebalanceFailed, a second plan with the same slots
+    interval: 1m
+    input_series:
+      - {series: 'orrery_rebalance_slots_given_up{instance="a:9121",job="orrery"}', values: '100x12'}
+      - {series: 'orrery_rebalance_version{instance="a:9121",job="orrery"}', values: '1 1 2x10'}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: OrreryRebalanceFailed
+        exp_alerts:
+          - exp_labels: {job: "orrery", severity: "warning"}
+            exp_annotations:
+              description: "They stay at their source. CLUSTER REBALANCE STATUS has the reason; remove it, and start a new plan."
+              summary: "The rebalancing plan has given up slots"
   - name: OrreryRebalanceFailed, an old plan
     interval: 1m
     input_series:
