@@ -8,7 +8,7 @@ orreryd=$(realpath "$2")
 cd "$(dirname "$0")/.." || exit
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-pages=(README.md CONTRIBUTING.md plots/README.md docs/*.md)
+pages=(README.md CHANGELOG.md CONTRIBUTING.md plots/README.md docs/*.md)
 status=0
 complain() { printf '%s\n' "$*"; status=1; }
 options_in() { grep -oE -- '(^|[^a-zA-Z0-9-])--[a-z][a-z-]+' | grep -oE -- '--[a-z-]+' | sort -u; }
@@ -83,6 +83,10 @@ for page in "${pages[@]}"; do
         [ -e "$(dirname "$page")/$file" ] || complain "$page: there is no $file"
     done < <(grep -oE '\]\([^)#]+|srcset="[^"]+"|src="[^"]+"' "$page" |
         sed -E 's/^(\]\(|srcset="|src=")//; s/"$//' | grep -v '^http' | sort -u)
+    while IFS='#' read -r file anchor; do
+        sed -nE 's/^#+ //p' "$(dirname "$page")/${file:-${page##*/}}" | tr 'A-Z ' 'a-z-' | tr -cd 'a-z0-9_\n-' >"$work/anchors"
+        knows "$anchor" "$work/anchors" || complain "$page: there is no heading $file#$anchor"
+    done < <(grep -oE '\]\([^):]*#[^)]+' "$page" | cut -c3- | sort -u)
 done
 while read -r file; do
     [ -e "$file" ] || complain "the documentation names $file; there is no such"
