@@ -20,8 +20,14 @@ liborrery = both_libraries('orrery', core_sources,
   dependencies: [glib_dep, libm_dep, xxhash_dep],
   gnu_symbol_visibility: 'hidden',
   version: meson.project_version(),
-  soversion: '0.3', # the last release that changed the ABI
+  soversion: '0.3', # the last release that changed the ABI; tests/abi.sh says when to raise it
   install: true)
+if get_option('b_lto') and cc.get_id() == 'gcc'
+  # With its bytecode in the archive, gcc would optimise the library again in each link of an embedder.
+  meson.add_install_script('sh', '-c',
+    '[ ! -f "$DESTDIR$1" ] || "$0" -R ".gnu.lto_*" -R ".gnu.debuglto_*" "$DESTDIR$1"',
+    find_program('objcopy').full_path(), get_option('prefix') / get_option('libdir') / 'liborrery.a')
+endif
 
 orrery_dep = declare_dependency(include_directories: core_public_include,
   link_with: liborrery.get_static_lib(), dependencies: [glib_dep, libm_dep])

@@ -15,6 +15,19 @@ config() { pkg-config --define-variable=prefix="$root/sysroot/usr" "$@" orrery; 
 cflags=$(config --cflags)
 flags="$cflags $(config --libs)"
 case "$flags" in *glib*) echo "an embedder must not need GLib's flags: $flags"; exit 1 ;; esac
+fail() { echo "$*"; exit 1; }
+include=$root/sysroot/usr/include/orrery
+! readelf -SW "$root/sysroot/usr/lib/liborrery.a" | grep -c '\.gnu\.lto_' >/dev/null ||
+    fail "liborrery.a has gcc's bytecode, which makes each link slow"
+for header in core/include/orrery/*.h; do
+    [ "${header##*/}" = orrery.h ] || grep -qF "<orrery/${header##*/}>" "$include/orrery.h" || fail "orrery.h lacks $header"
+done
+while read -r cited; do
+    [ -e "$include/$cited" ] || fail "a public header cites $cited, which is not installed"
+done < <(grep -hv '^#include' "$include"/*.h | grep -oE '[a-z_/-]{2,}\.(c|h|md)\b' | sort -u)
+version=$(config --modversion)
+macros=$(echo ORR_VERSION_MAJOR.ORR_VERSION_MINOR.ORR_VERSION_PATCH ORR_VERSION_STRING | gcc -E -P -include "$include/version.h" -)
+[ "$(tr -d ' \n' <<<"$macros")" = "$version\"$version\"" ] || fail "version.h says $macros, and meson.build $version"
 for header in "$root"/sysroot/usr/include/orrery/*.h; do
     printf '#include <orrery/%s>\nint main(void) { return 0; }\n' "$(basename "$header")" >"$root/one.c"
     gcc -std=c11 -pedantic -Wall -Wextra -Werror -fsyntax-only "$root/one.c" $cflags
@@ -67,13 +80,17 @@ if command -v cmake >/dev/null; then
     cat >"$root/cmake/CMakeLists.txt" <<'END'
 cmake_minimum_required(VERSION 3.16)
 project(parent C)
+find_package(orrery 0.999 QUIET)
+if(orrery_FOUND)
+  message(FATAL_ERROR "an older library satisfies the wish for a newer one")
+endif()
 find_package(orrery 0.1 REQUIRED)
 add_executable(parent embedder.c)
 target_link_libraries(parent orrery::orrery)
 END
     for static in OFF ON; do
         { cmake -S "$root/cmake" -B "$root/cmake/$static" -DCMAKE_PREFIX_PATH="$root/sysroot/usr" \
-            -DCMAKE_C_FLAGS=-fno-lto -Dorrery_USE_STATIC_LIBS=$static && cmake --build "$root/cmake/$static"; } >"$root/said" 2>&1 ||
+            -Dorrery_USE_STATIC_LIBS=$static && cmake --build "$root/cmake/$static"; } >"$root/said" 2>&1 ||
             { cat "$root/said"; exit 1; }
         "$root/cmake/$static/parent"
         needed=$(objdump -p "$root/cmake/$static/parent" | grep -c 'NEEDED.*liborrery') || true

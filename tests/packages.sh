@@ -17,6 +17,14 @@ lib=$root/usr/lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH)
 mkdir -p "$work/packages" "$work/else where" "$root/etc" "$root"/var/lib/dpkg/{info,updates}
 DPKG_DEB_COMPRESSOR_TYPE=none "$sources/ops/debian/make" "$build" "$work/packages" >"$work/made" || exit 1
 [ "$(wc -l <"$work/made")" -eq 3 ] || complain "there are not three packages"
+for needed in passwd procps; do # useradd in postinst, and kill in the unit
+    dpkg-deb -f "$work"/packages/orrery_*.deb Depends | grep -qw $needed || complain "orrery does not depend on $needed"
+done
+if command -v lintian >/dev/null; then
+    lintian --fail-on error,warning "$work"/packages/*.deb || complain "lintian has objections"
+else
+    echo "skipped: lintian is not installed"
+fi
 
 touch "$root"/etc/{passwd,group,shadow,gshadow}
 awk -v RS= -v ORS='\n\n' '!/^Package: (lib)?orrery/' /var/lib/dpkg/status >"$root/var/lib/dpkg/status"
@@ -69,6 +77,8 @@ END
         { complain "a project of CMake:"; cat "$work/out"; }
 fi
 
-packages -P liborrery-dev liborrery0 || { complain "they are not removed:"; cat "$work/log"; }
+soversion=$(objdump -p "$lib/liborrery.so" | sed -n 's/^ *SONAME *liborrery\.so\.//p')
+[ ! -e "$lib/liborrery.so.0" ] || complain "programs of 0.1.0 and 0.2.0 would load this library"
+packages -P liborrery-dev "liborrery$soversion" || { complain "they are not removed:"; cat "$work/log"; }
 [ -z "$(find "$root/usr" -type f 2>/dev/null)" ] || complain "files stay behind: $(find "$root/usr" -type f | head -3)"
 exit $status
