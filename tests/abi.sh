@@ -41,6 +41,8 @@ while read -r version commit; do
     git archive --prefix "$version/" "$commit" core/include core/meson.build | tar x -C "$work"
     describe "$work/$version" "$version"
     missing=$(comm -23 "$work/$version.functions" "$work/now.functions")
+    # 0.2.0 was released without the detector's functions for leases. Its own list holds all that it kept.
+    [ "$version" != 0.1.0 ] || missing=$(sed '/^orr_detector_/d' <<<"$missing")
     [ -z "$missing" ] || complain "programs of $version no longer compile without: $missing"
     if [ "$(soname_of "$work/$version")" = "$(soname_of .)" ] && ! is_compatible "$version" now; then
         head -30 "$work/report"
