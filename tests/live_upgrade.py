@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
-"""A cluster of the first release is upgraded node by node while clients write: the old program is built from
+"""A cluster of an earlier release is upgraded node by node while clients write: the old program is built from
 history, and both run side by side on the same folders.
 
-    live_upgrade.py ORRERYD [ORRERY]   about 10 s, and half a minute to build the old program, once, in
-                                       build-78bfeee/; SKIPs where redis-cli, git or the history is missing, as in
-                                       a shallow clone
+    live_upgrade.py VERSION ORRERYD [ORRERY]   VERSION is in tests/releases. The old program is built once, in build-COMMIT/,
+                                               unless ORR_OLD_ORRERYD names it. SKIPs without redis-cli, git or the history
 
 Old nodes are the majority first, then new ones: each time a primary dies and slots move. At the end nothing is
 lost and all agree, and one node goes back to the old program.
@@ -20,15 +19,17 @@ import tempfile
 
 from checks import check, finish, note
 from live_cluster import Client, Load, ask, cluster, is_primary, is_whole, node_id, wait_for
-from live_nodes import Node, children, end_children, free_ports
+from live_nodes import Node, children, end_children
 
-FIRST_RELEASE = "78bfeee"
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-NEW = os.path.abspath(sys.argv[1])
-ORRERY = os.path.abspath(sys.argv[2]) if len(sys.argv) > 2 else None
+VERSION = sys.argv[1]
+with open(os.path.join(ROOT, "tests", "releases")) as releases:
+    COMMIT = dict(line.split() for line in releases)[VERSION]
+NEW = os.path.abspath(sys.argv[2])
+ORRERY = os.path.abspath(sys.argv[3]) if len(sys.argv) > 3 else None
 WORK = tempfile.mkdtemp(prefix="upgrade-")
 RANGES = ["0-5460", "5461-10922", "10923-16383"]
-# as an operator of the first release wrote them
+# as an operator of 0.1.0 wrote them
 SETTINGS = """
 slots: 0-16383
 cluster: main
@@ -57,24 +58,25 @@ def run(*words, **more):
 
 def old_program():
     """(its source, the daemon), built where that has not been done."""
-    folder = os.path.join(ROOT, f"build-{FIRST_RELEASE}")
+    folder = os.path.join(ROOT, f"build-{COMMIT}")
     source, build = os.path.join(folder, "source"), os.path.join(folder, "build")
-    daemon = os.path.join(build, "orreryd")
-    if not shutil.which("git") or run("git", "-C", ROOT, "cat-file", "-e", FIRST_RELEASE + "^{tree}").returncode != 0:
-        skip(f"{FIRST_RELEASE} is not in the history here")
+    daemon = os.environ.get("ORR_OLD_ORRERYD", os.path.join(build, "orreryd"))
+    if not shutil.which("git") or run("git", "-C", ROOT, "cat-file", "-e", COMMIT + "^{tree}").returncode != 0:
+        skip(f"{COMMIT} is not in the history here")
     os.makedirs(source, exist_ok=True)
     with open(os.path.join(folder, "lock"), "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if not os.path.exists(daemon):
-            note("building the first release")
-            archive = subprocess.run(["git", "-C", ROOT, "archive", FIRST_RELEASE], stdout=subprocess.PIPE, check=True)
+        if not os.path.exists(os.path.join(source, "tests")):
+            archive = subprocess.run(["git", "-C", ROOT, "archive", COMMIT], stdout=subprocess.PIPE, check=True)
             subprocess.run(["tar", "x", "-C", source], input=archive.stdout, check=True)
+        if not os.path.exists(daemon):
+            note(f"building {VERSION}")
             shutil.rmtree(build, ignore_errors=True)
-            done = run("meson", "setup", build, source, "--buildtype", "plain", "-Doptimization=1", "-Dwerror=false",
+            done = run("meson", "setup", build, source, "--buildtype", "plain", "-Doptimization=0", "-Dwerror=false",
                        "-Dsimulator=false", "-Dtests=false", "-Dbench=false")
             if done.returncode == 0:
                 done = run("ninja", "-C", build, "orreryd")
-            check(done.returncode == 0, "the first release builds", done.stdout.decode(errors="replace"))
+            check(done.returncode == 0, "the old release builds", done.stdout.decode(errors="replace"))
     return source, daemon
 
 
@@ -83,11 +85,11 @@ def old_program():
 
 def check_folder(old):
     """What the old program stored by log and snapshot, the new one has."""
-    port = free_ports(1)
     settings = os.path.join(WORK, "alone.yaml")
     with open(settings, "w") as file:
         file.write(SETTINGS)
-    node = Node(old, WORK, "alone", [], port)
+    node = Node(old, WORK, "alone", [])
+    port = node.port
     node.files = [settings]
     node.start()
     wait_for(lambda: b"cluster_state:ok" in ask(port, "CLUSTER", "INFO"), 10)
@@ -106,7 +108,7 @@ def check_folder(old):
     node.start()
     wait_for(lambda: b"cluster_state:ok" in ask(port, "CLUSTER", "INFO"), 10)
     after = contents(Client([port]))
-    check(len(before) == 1649 and before == after, "a folder of the first release opens whole, by its configuration file",
+    check(len(before) == 1649 and before == after, "a folder of the old release opens whole, by its configuration file",
           [(key, str(before[key])[:80], str(after.get(key))[:80]) for key in before if before[key] != after.get(key)][:5])
     stop(node)
 
@@ -124,11 +126,11 @@ def contents(client):
 
 
 def check_files(source):
-    """Scenarios and settings that were written for the first release are understood."""
+    """Scenarios and settings that were written for the old release are understood."""
     if ORRERY:
         files = sorted(glob.glob(os.path.join(source, "scenarios", "**", "*.yaml"), recursive=True))
         done = run(ORRERY, "check", *files)
-        check(len(files) > 50 and done.returncode == 0, f"{len(files)} scenarios of the first release are valid",
+        check(len(files) > 50 and done.returncode == 0, f"{len(files)} scenarios of the old release are valid",
               done.stdout.decode(errors="replace"))
 
 
@@ -191,15 +193,20 @@ def move_slots(nodes, old):
           text)
 
 
+def start_cluster(program, name, ranges, count, *words):
+    """Starts a primary for each range, and replicas up to `count` nodes."""
+    nodes = [Node(program, WORK, f"{name}{i}", [], node_timeout="2s") for i in range(count)]
+    seeds = [f"127.0.0.1:{node.port}@{node.bus}" for node in nodes]
+    for i, node in enumerate(nodes):
+        role = ["--slots", ranges[i]] if i < len(ranges) else ["--role", "replica"]
+        node.words = ["--cluster", name, "--shard", f"s{i % len(ranges)}", *role, "--seeds", *seeds, *words]
+        node.start()
+    return nodes
+
+
 def upgrade(old):
-    first = free_ports(6)
-    seeds = ["--seeds", *[f"127.0.0.1:{first + i}" for i in range(6)]]
-    nodes = []
-    for i in range(6):
-        role = ["--slots", RANGES[i]] if i < 3 else ["--role", "replica"]
-        nodes.append(Node(old, WORK, f"n{i}", ["--cluster", "up", "--shard", f"s{i % 3}", *role, *seeds], first + i, "2s"))
-        nodes[-1].start()
-    check(wait_for(lambda: agree(nodes), 20), "six nodes of the first release form a cluster")
+    nodes = start_cluster(old, "up", RANGES, 6)
+    check(wait_for(lambda: agree(nodes), 20), "six nodes of the old release form a cluster")
     loads = [Load(number, [node.port for node in nodes], 100) for number in range(2)]
     for load in loads:
         load.start()
@@ -219,7 +226,57 @@ def upgrade(old):
         load.verify()
     check(all(load.dead is None and not load.lost and load.count > 500 for load in loads),
           f"{sum(load.count for load in loads)} writes and reads, none lost", [(load.dead, load.lost[:5]) for load in loads])
-    check(wait_for(lambda: is_whole(first), 10), "all nodes agree, and every slot has an owner")
+    check(wait_for(lambda: is_whole(nodes[0].port), 10), "all nodes agree, and every slot has an owner")
+
+
+# --- last write wins
+
+
+def write_at(node, wanted):
+    """Makes each kind of write at one member, and records in `wanted` what all members must then answer."""
+    turn = int(wanted.get(("GET", "visits"), 0)) + 1
+    expiry = 4_000_000_000_000 + turn
+    writes = [("INCR", "visits"), ("SET", f"session:{turn}", "open", "PXAT", expiry), ("HSET", "cart", f"item:{turn}", "tea"),
+              ("PEXPIREAT", "cart", expiry), ("SET", f"note:{turn}", "new"), ("DEL", f"note:{turn - 1}")]
+    for words in writes:
+        answer = ask(node.port, *words)
+        assert not isinstance(answer, Exception), (words, answer)
+    wanted.update({("GET", "visits"): b"%d" % turn, ("PEXPIRETIME", f"session:{turn}"): expiry, ("HLEN", "cart"): turn,
+                   ("PEXPIRETIME", "cart"): expiry, ("GET", f"note:{turn}"): b"new", ("GET", f"note:{turn - 1}"): None})
+
+
+def write_at_each(nodes, wanted, text):
+    def differences():
+        return [(node.orreryd, words, got, value) for node in nodes for words, value in wanted.items()
+                if (got := ask(node.port, *words)) != value]
+
+    def settled():
+        return all(ask(node.port, "SET", "probe", "1") == b"OK" for node in nodes) and not differences()
+
+    for node in nodes:
+        assert wait_for(settled, 60), (text, differences())
+        write_at(node, wanted)
+    check(wait_for(settled, 60), text, differences())
+
+
+def upgrade_lww(old):
+    nodes = start_cluster(old, "lww", ["0-16383"], 3, "--replication", "lww")
+    wanted = {}
+    write_at_each(nodes, wanted, "lww: three old members take writes")
+    ask(nodes[2].port, "SAVE")
+    for index, program in (2, NEW), (0, NEW), (1, NEW), (2, old):
+        node = nodes[index]
+        check(unread([node]) == 0, "lww: a member could read all that it was sent")
+        stop(node)
+        write_at_each([one for one in nodes if one is not node], wanted, "lww: the others write while it is away")
+        node.orreryd = program
+        node.start()
+        write_at_each(nodes, wanted, f"lww: it returns with the {'new' if program == NEW else 'old'} program, and all are equal")
+    for node in nodes:
+        stop(node)
+    nodes[2].orreryd = NEW
+    nodes[2].start()
+    write_at_each([nodes[2]], wanted, "lww: the new program alone has all data from the old program's folder")
 
 
 def main():
@@ -230,6 +287,9 @@ def main():
         check_files(source)
         check_folder(old)
         upgrade(old)
+        end_children()
+        if VERSION != "0.1.0":
+            upgrade_lww(old)
     finally:
         end_children()
         children.clear()

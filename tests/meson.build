@@ -385,8 +385,10 @@ if get_option('daemon')
     is_parallel: false, timeout: 180)
   test('live_ranges', find_program('live_ranges.py'), args: orreryd_exe, suite: 'live',
     is_parallel: false, timeout: 180)
-  test('live_upgrade', find_program('live_upgrade.py'), args: [orreryd_exe, get_option('simulator') ? orrery_exe : []],
-    suite: 'live', is_parallel: false, timeout: 900)
+  foreach release : ['0.1.0', '0.2.0']
+    test('live_upgrade_' + release, find_program('live_upgrade.py'),
+      args: [release, orreryd_exe, get_option('simulator') ? orrery_exe : []], suite: 'live', is_parallel: false, timeout: 900)
+  endforeach
   test('live_lww', find_program('live_lww.py'), args: orreryd_exe, suite: 'live', timeout: 300)
   test('live_kills', find_program('live_kills.py'), args: orreryd_exe, suite: 'live',
     is_parallel: false, timeout: 300)
