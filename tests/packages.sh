@@ -15,7 +15,7 @@ complain() { printf '%s\n' "$*"; status=1; }
 root=$work/root
 lib=$root/usr/lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH)
 mkdir -p "$work/packages" "$work/else where" "$root/etc" "$root"/var/lib/dpkg/{info,updates}
-DPKG_DEB_COMPRESSOR_TYPE=none "$sources/ops/debian/make" "$build" "$work/packages" >"$work/made" || exit 1
+DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1 "$sources/ops/debian/make" "$build" "$work/packages" >"$work/made" || exit 1
 [ "$(wc -l <"$work/made")" -eq 3 ] || complain "there are not three packages"
 for needed in passwd procps; do # useradd in postinst, and kill in the unit
     dpkg-deb -f "$work"/packages/orrery_*.deb Depends | grep -qw $needed || complain "orrery does not depend on $needed"
