@@ -87,7 +87,9 @@ check_answer(SimWorld *world, const Script *script, OrrBytes reply)
     if (orr_item_read(&rest, &item) == ORR_OK && item.type == ORR_ITEM_BULK) {
         g_string_append_len(text, (const char *)item.text.data, (gssize)item.text.size);
         for (size_t i = 0; i < text->len; i++) {
-            text->str[i] = (uint8_t)text->str[i] < ' ' ? (char)' ' : text->str[i];
+            if ((uint8_t)text->str[i] < ' ') {
+                text->str[i] = ' ';
+            }
         }
     } else {
         sim_texts_read(reply, answer);
