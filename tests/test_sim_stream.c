@@ -169,6 +169,52 @@ test_power_cut_is_found_out_late(void)
     rig_free(rig);
 }
 
+/* A host loses power before its FIN is through a cut. When it is back, it resets the peer. */
+static void
+test_lost_fin_is_replaced_by_a_reset(void)
+{
+    Rig *rig = connected_rig();
+
+    cut(rig, 1, B, A);
+    sim_network_set_process(rig->net, now(rig), B, false);
+    run_until(rig, 2 * S);
+    sim_network_set_host(rig->net, now(rig), B, false);
+    sim_network_set_host(rig->net, now(rig), B, true);
+    run_until(rig, 3 * S);
+    heal(rig, 1);
+
+    say(rig, A, B, ORR_LANE_DATA, "2");
+    run_until(rig, 4 * S);
+
+    heard(rig, "3020ms a: b DOWN\n");
+    check_conserved(rig);
+    rig_free(rig);
+}
+
+/* Both dial at once, and one loses power before it hears the other. Its next process is not
+ * joined to the connection of the dead one, but resets it. */
+static void
+test_late_dial_does_not_reach_the_next_process(void)
+{
+    Rig *rig = rig_new();
+
+    cut(rig, 1, B, A);
+    say(rig, A, B, ORR_LANE_DATA, "1");
+    say(rig, B, A, ORR_LANE_DATA, "2");
+    run_until(rig, 300 * MS);
+    heard(rig, "10ms b: a UP\n");
+
+    sim_network_set_host(rig->net, now(rig), A, false);
+    sim_network_set_host(rig->net, now(rig), A, true);
+    sim_network_set_process(rig->net, now(rig), A, true);
+    heal(rig, 1);
+    run_until(rig, 2 * S);
+
+    heard(rig, "630ms b: a DOWN\n");
+    check_conserved(rig);
+    rig_free(rig);
+}
+
 /* What a host had still to send again dies with it, and so does what came after the gap. */
 static void
 test_gap_of_a_dead_host_is_never_filled(void)
@@ -329,6 +375,63 @@ test_clients_of_the_dead(void)
     rig_free(rig);
 }
 
+static void
+disturb(Rig *rig, OrrRng *rng)
+{
+    SimEndpoint one = (SimEndpoint)orr_rng_below(rng, 2);
+    uint64_t what = orr_rng_below(rng, 9);
+
+    if (what == 0) {
+        sim_network_set_process(rig->net, now(rig), one, false);
+    } else if (what == 1) {
+        sim_network_set_host(rig->net, now(rig), one, false);
+    } else if (what <= 3) {
+        sim_network_set_host(rig->net, now(rig), one, true);
+        sim_network_set_process(rig->net, now(rig), one, true);
+    } else if (what == 4) {
+        cut(rig, 1 + one, one, 1 - one);
+    } else if (what == 5) {
+        (void)sim_network_heal(rig->net, now(rig), 1 + one);
+    } else {
+        (void)sim_network_send(rig->net, now(rig), one, 1 - one, ORR_LANE_DATA,
+                               orr_bytes_of_string("x"));
+    }
+}
+
+/* After any series of cuts, restarts and power cuts, a node that keeps sending is heard. */
+static void
+test_no_connection_stays_dead(void)
+{
+    uint64_t first = t_seed(1);
+
+    for (uint64_t seed = first; seed < first + 10000; seed++) {
+        OrrRng rng = orr_rng_new(seed);
+        Rig *rig = rig_new();
+        SimEndpoint sender = (SimEndpoint)orr_rng_below(&rng, 2);
+
+        rig->quiet = true;
+        for (uint64_t i = 4 + orr_rng_below(&rng, 30); i > 0; i--) {
+            disturb(rig, &rng);
+            run_until(rig, now(rig) + (MS << orr_rng_below(&rng, 13)));
+        }
+        for (SimEndpoint one = A; one <= B; one++) {
+            (void)sim_network_heal(rig->net, now(rig), 1 + one);
+            sim_network_set_host(rig->net, now(rig), one, true);
+            sim_network_set_process(rig->net, now(rig), one, true);
+        }
+        for (int second = 0; second < 25; second++) {
+            rig->frames = 0;
+            say(rig, sender, 1 - sender, ORR_LANE_DATA, "x");
+            run_until(rig, now(rig) + S);
+        }
+        if (rig->frames == 0) {
+            fprintf(stderr, "dead with seed=%" PRIu64 "\n", seed);
+        }
+        T_TRUE(rig->frames > 0);
+        rig_free(rig);
+    }
+}
+
 static const Test TESTS[] = {
     TEST(test_data_comes_in_order_whatever_is_lost),
     TEST(test_both_dial_at_once),
@@ -337,6 +440,8 @@ static const Test TESTS[] = {
     TEST(test_lost_acknowledgements_break_data_too),
     TEST(test_killed_process_resets_its_connections),
     TEST(test_power_cut_is_found_out_late),
+    TEST(test_lost_fin_is_replaced_by_a_reset),
+    TEST(test_late_dial_does_not_reach_the_next_process),
     TEST(test_gap_of_a_dead_host_is_never_filled),
     TEST(test_reborn_node_replaces_its_old_connection),
     TEST(test_held_data_goes_on_at_once),
@@ -344,6 +449,7 @@ static const Test TESTS[] = {
     TEST(test_full_buffer_breaks_data),
     TEST(test_client_talks_and_leaves),
     TEST(test_clients_of_the_dead),
+    TEST(test_no_connection_stays_dead),
 };
 
 T_MAIN("sim_stream", TESTS)

@@ -112,11 +112,16 @@ hand_over(SimNetwork *net, OrrTime now_ns, Connection *self, unsigned end, Frame
         way->unacknowledged_size += frame->size + 1;
         stall(net, now_ns, self, end);
     }
-    if (frame->kind == FRAME_DIAL) {
+    /* Both ends dialled at once, and the sender is connected to a process that has died since.
+     * The sender's late SYN must not join that connection to the next process. */
+    bool orphaned = self->state[end] == END_UP && self->state[here] == END_CLOSED;
+
+    if (frame->kind == FRAME_DIAL && !orphaned) {
         on_dial(net, now_ns, self, end);
     } else if (self->state[here] == END_CLOSED) {
-        /* with a FIN under way the sender will hear of it; otherwise this end knows nothing */
-        if (!self->way[here].finished) {
+        /* A FIN under way tells the sender, unless a power cut has ended its retransmission. */
+        if (!self->way[here].finished ||
+            sim_net_endpoint(net, self->at[here])->host_boot != self->host_boot[here]) {
             sim_net_plan(net, now_ns + sim_net_packet_latency(net, self, here), HAPPENS_RESET,
                          sim_net_key_of(self), end | NEEDS_A_WAY, NULL);
         }
