@@ -11,7 +11,13 @@
 #define GAP_NS                                                                                 \
     ORR_NS_PER_S /* a pace waits between two ranges; so long still counts as moving */
 
+typedef struct SeenMove {
+    OrrId name;
+    OrrRangeState state;
+} SeenMove;
+
 typedef struct SimSource {
+    GArray *running; /* of SeenMove; or NULL */
     OrrRangeTotals totals;
     uint64_t failed;
     uint64_t own_slots;
@@ -31,6 +37,7 @@ is_about_moves(const SimSentence *sentence)
     }
     return sim_kind_is_of_rebalancing(sentence->kind) ||
            sentence->kind == SIM_TRIGGER_MOVE_MESSAGE ||
+           sentence->kind == SIM_TRIGGER_MOVE_PHASE ||
            sim_sentence_has(sentence, SIM_PART_MOVING);
 }
 
@@ -80,6 +87,7 @@ sim_movement_new(SimWorld *world)
     self->slot_count = g_new0(uint32_t, self->shard_count + 1);
     self->drained = g_new0(bool, self->shard_count + 1);
     self->sources = g_new0(SimSource, world->host_count);
+    self->source_count = world->host_count;
     for (size_t i = 0; i < slots; i++) {
         self->slot_count[MIN(self->owner[i], self->shard_count)]++;
     }
@@ -101,6 +109,9 @@ sim_movement_free(SimMovement *self)
     }
     for (unsigned i = 0; i < SIM_SERIES; i++) {
         g_array_unref(self->series[i]);
+    }
+    for (uint32_t i = 0; i < self->source_count; i++) {
+        g_clear_pointer(&self->sources[i].running, g_array_unref);
     }
     g_array_unref(self->hand_overs);
     g_array_unref(self->plans);
@@ -263,17 +274,52 @@ add_sample(SimWorld *world, SimSeries series, int64_t value)
     g_array_append_val(world->movement->series[series], sample);
 }
 
+/* Takes the move out of `before`. One step of a node may pass through several states. */
+static void
+tell_phases(SimHost *host, const OrrRangeView *move, GArray *before)
+{
+    uint32_t target = sim_roster_index(host->world->names, SIM_ROSTER_NODE, &move->target);
+    unsigned first = move->state;
+
+    for (guint i = 0; before != NULL && i < before->len; i++) {
+        const SeenMove *seen = &g_array_index(before, SeenMove, i);
+
+        if (orr_id_equal(&seen->name, &move->name)) {
+            if (seen->state <= move->state && move->failure == ORR_RANGE_NO_FAILURE) {
+                first = seen->state + 1u;
+            }
+            g_array_remove_index_fast(before, i);
+            break;
+        }
+    }
+    for (; first <= move->state && first < ORR_RANGE_DONE; first++) {
+        sim_faults_on_move_phase(host->world, (SimMovePhase)first, host->index, target);
+    }
+}
+
 static void
 note_moving(SimHost *host, uint32_t running)
 {
     SimMovement *self = host->world->movement;
     SimSource *seen = &self->sources[host->index];
+    g_autoptr(GArray) before = g_steal_pointer(&seen->running);
     const OrrRangeView *move = NULL;
     int64_t slots = 0;
 
-    for (size_t i = 0; running > 0 && (move = orr_node_range_move(host->node, i)) != NULL;
+    if (running > 0) {
+        seen->running = g_array_new(FALSE, FALSE, sizeof(SeenMove));
+    }
+    for (size_t i = 0; (running > 0 || (before != NULL && before->len > 0)) &&
+                       (move = orr_node_range_move(host->node, i)) != NULL;
          i++) {
-        if (!move->imports && move->state < ORR_RANGE_DONE) {
+        SeenMove now = {move->name, move->state};
+
+        if (move->imports) {
+            continue;
+        }
+        tell_phases(host, move, before);
+        if (running > 0 && move->state < ORR_RANGE_DONE) {
+            g_array_append_val(seen->running, now);
             slots += move->slot_count;
             running--;
         }
@@ -325,6 +371,7 @@ sim_movement_on_death(SimHost *host)
         self->moving -= self->sources[host->index].moving;
         add_sample(host->world, SIM_SERIES_MOVING, self->moving);
     }
+    g_clear_pointer(&self->sources[host->index].running, g_array_unref);
     self->sources[host->index] = (SimSource){.moving = 0};
 }
 
@@ -342,6 +389,13 @@ sim_movement_on_send(SimHost *host, const SimHost *to, OrrBytes frame)
 
     if (of_plan) {
         look_at_plan(host); /* so its start and end are known at once */
+    }
+    if (message.type == ORR_MESSAGE_MOVE_CHUNK) {
+        sim_faults_on_move_phase(world, SIM_MOVE_SENDING, host->index, to->index);
+    } else if (message.type == ORR_MESSAGE_MOVE_STORED) {
+        sim_faults_on_move_phase(world, SIM_MOVE_STORED, to->index, host->index);
+    } else if (message.type == ORR_MESSAGE_MOVE_COMMIT) {
+        sim_faults_on_move_phase(world, SIM_MOVE_COMMITTING, host->index, to->index);
     }
     if ((of_plan || of_range || of_keys) && world->begun && sim_faults_settled_ns(world) < 0) {
         g_array_append_val(world->movement->messages, message);

@@ -65,6 +65,7 @@ struct SimMovement {
     bool *drained;              /* by shard: an operator wants it empty */
     int64_t moving;             /* slots, now */
     struct SimSource *sources;  /* by host: what was seen of it last */
+    uint32_t source_count;
 };
 
 /* NULL if the scenario needs none. Otherwise the hosts get gauges (gauge.h). */

@@ -55,6 +55,15 @@ const SimRow sim_grammar_rebalance[] = {
      "and the steps of `migrate slots` from 1. With a range of N numbers, N seeds in a row "
      "take each number once",
      "move message 1..40", 0, NULL},
+    {SIM_TRIGGER_MOVE_PHASE, SIM_CONTEXT_TRIGGER,
+     "move reaches <choice=starting | copying | following | paused | handing-over | cleaning | "
+     "importing | migrating | sending | stored | committing | assigning | releasing> "
+     "[from <who:target>] [to <whom:target>]",
+     "A move enters this phase. The first six are the states of a range at its source. The "
+     "others belong to a move key by key: the tool sends SETSLOT IMPORTING and MIGRATING; the "
+     "source sends keys, the target confirms them, the source has deleted them; the tool sends "
+     "SETSLOT NODE to the target and to the source. `from` and `to` name the two primaries",
+     "move reaches handing-over from n1", 0, NULL},
 
     {SIM_CHECK_REBALANCE_STATE, CHECK,
      "rebalance is <choice=- | - | running | paused | - | done | aborted | failed>",

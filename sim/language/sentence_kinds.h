@@ -89,6 +89,7 @@ typedef enum SimSentenceKind {
     SIM_TRIGGER_TRACE,          /* CHOICE (OrrTraceKind) at WHO */
     SIM_TRIGGER_MOVE_AT,        /* ACTION at AMOUNT */
     SIM_TRIGGER_MOVE_MESSAGE,   /* DIST: its number */
+    SIM_TRIGGER_MOVE_PHASE,     /* CHOICE (SimMovePhase) of a move from WHO to WHOM */
     SIM_TRIGGER_CHECK,          /* see SimAction.check: a state becomes true */
 
     /* checks after every event */

@@ -27,6 +27,25 @@ void sim_faults_on_trace(SimWorld *world, uint32_t node, const OrrTrace *trace);
 void sim_faults_on_move(SimWorld *world, uint32_t action, uint64_t done, uint64_t total);
 /* A node has sent this message of plans and moves, counted from 1. */
 void sim_faults_on_move_message(SimWorld *world, uint64_t number);
+/* The first six are the running states of OrrRangeState; the others move a slot key by key. */
+typedef enum SimMovePhase {
+    SIM_MOVE_STARTING,
+    SIM_MOVE_COPYING,
+    SIM_MOVE_FOLLOWING,
+    SIM_MOVE_PAUSED,
+    SIM_MOVE_HANDING_OVER,
+    SIM_MOVE_CLEANING,
+    SIM_MOVE_IMPORTING,
+    SIM_MOVE_MIGRATING,
+    SIM_MOVE_SENDING,
+    SIM_MOVE_STORED,
+    SIM_MOVE_COMMITTING,
+    SIM_MOVE_ASSIGNING,
+    SIM_MOVE_RELEASING,
+} SimMovePhase;
+/* A move between these two nodes has entered a phase. An unknown node is SIM_ROSTER_NONE. */
+void sim_faults_on_move_phase(SimWorld *world, SimMovePhase phase, uint32_t source,
+                              uint32_t target);
 /* timeline[action] was undone, or its plan has ended. SIM_NONE is ignored. */
 void sim_faults_on_end(SimWorld *world, uint32_t action);
 /* A check may have become true: triggers that wait for states; called after each event in which

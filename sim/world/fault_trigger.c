@@ -188,6 +188,21 @@ sim_faults_on_move_message(SimWorld *world, uint64_t number)
 }
 
 void
+sim_faults_on_move_phase(SimWorld *world, SimMovePhase phase, uint32_t source, uint32_t target)
+{
+    for (uint32_t i = 0; world->begun && i < world->scenario->action_count; i++) {
+        const SimWhen *when = &world->scenario->timeline[i].when;
+
+        if (when->triggered && when->trigger.kind == SIM_TRIGGER_MOVE_PHASE &&
+            (SimMovePhase)when->trigger.part[SIM_PART_CHOICE].choice == phase &&
+            means(world, &when->trigger, SIM_PART_WHO, source) &&
+            means(world, &when->trigger, SIM_PART_WHOM, target)) {
+            fire(world, i);
+        }
+    }
+}
+
+void
 sim_faults_on_change(SimWorld *world)
 {
     if (world->faults->state_trigger_count == 0 || !world->begun) {

@@ -88,6 +88,25 @@ count_step(SimWorld *world, const SimMover *mover)
     }
 }
 
+/* The phases between these steps are messages of the nodes (movement.c). */
+static void
+tell_phase(SimWorld *world, const SimMover *mover)
+{
+    bool at_target = sim_slot_move_status(mover->machine)->side == SIM_SIDE_TARGET;
+    SimMovePhase phase = SIM_MOVE_IMPORTING;
+
+    if (strstr(mover->request->str, "\r\nSETSLOT\r\n") == NULL) {
+        return;
+    }
+    if (strstr(mover->request->str, "\r\nNODE\r\n") != NULL) {
+        phase = at_target ? SIM_MOVE_ASSIGNING : SIM_MOVE_RELEASING;
+    } else if (!at_target) {
+        phase = SIM_MOVE_MIGRATING;
+    }
+    sim_faults_on_move_phase(world, phase, mover->hosts[SIM_SIDE_SOURCE]->index,
+                             mover->hosts[SIM_SIDE_TARGET]->index);
+}
+
 /* Sends the round to a console; the answers come in a later turn, or do not. */
 static void
 send_round(SimWorld *world, SimMover *mover)
@@ -99,6 +118,7 @@ send_round(SimWorld *world, SimMover *mover)
     mover->client = SIM_MOVER_FIRST + mover->index * MOVER_BIT + mover->turn;
     mover->asked = host;
     count_step(world, mover);
+    tell_phase(world, mover);
     if (!sim_host_runs(host)) {
         return;
     }
