@@ -63,7 +63,8 @@ _.yaml_ appended, comes first.
 
 *shrink*
 	Writes the smallest scenario that still fails for the same reason: fewer faults, nodes and clients, shorter and rounder
-	times, default settings, and only the check that failed. Random faults are first written out as the timeline that this
+	times, default settings, and only the check that failed. The settings, repairs and quiet time that this check
+	presupposes stay. Random faults are first written out as the timeline that this
 	seed drew. The exit code is that of a *run* of the new file, or 0 if nothing fails with this seed. After Ctrl-C it
 	writes the smallest file so far.
 
@@ -213,6 +214,10 @@ _.yaml_ appended, comes first.
 
 *--check* TEXT
 	shrink: if several checks fail, keep the one that contains this text; by default the worst.
+
+*--pin* TEXT
+	shrink: keep the lines that contain this text, with their clauses and nodes; their times may change. May be repeated.
+	Expectations and the lines of _chaos_ cannot be pinned.
 
 *--runs* N
 	shrink: maximum number of simulations; by default 300.

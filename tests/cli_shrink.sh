@@ -74,4 +74,75 @@ if "$orrery" naive --list 2>/dev/null | grep -q no-fencing &&
     ! "$orrery" run --plant no-fencing "$dir/long.yaml" 2>&1 | grep -q 'only in builds'; then
     shrinks 1 'at most one node serves writes of a slot' --plant no-fencing --plant no-lease
 fi
+
+cat >"$dir/premises.yaml" <<'EOT'
+scenario: premises
+version: 1
+run: 60s
+cluster:
+  nodes: n1..n6
+  shards: 3 x 1 primary + 1 replica
+  settings: {node-timeout: 2s, appendfsync: always, slowlog-max: 7}
+workload:
+  - kv: clients 2  rate 20/s  keys unique  mix set 1  until 25s
+timeline:
+  - 3s: clock n3 wall jump 1s  for 1s
+  - 24s: power off n1 n4 losing data  restart after 1s
+chaos:
+  during: 2s..22s
+  every: exp 2s
+  pick:
+    - 1 x power off random 2  restart after exp 500ms
+    - 1 x cut random 1 <-> random 1  for exp 2s
+    - 1 x clock random 2 jump -2s..2s
+    - 1 x rebalance 100 random slots strategy immediate
+settle: {at: 28s}
+finally:
+  - no acknowledged write is lost
+EOT
+cat >"$dir/heal.yaml" <<'EOT'
+scenario: a check that comes after a heal
+version: 1
+run: 30s
+cluster:
+  nodes: n1..n4
+  shards: {a: n1 n4, b: n2, c: n3}
+  settings: {node-timeout: 2s}
+timeline:
+  - 1s: pause n2  for 100ms
+  - 5s: hold n1 <-> any  as held
+  - 15s: heal held
+finally:
+  - n4 is a replica
+EOT
+cat >"$dir/script.yaml" <<'EOT'
+scenario: a script that depends on an earlier one
+version: 1
+run: 9s
+cluster: {nodes: n1}
+timeline:
+  - 1s: expect n1 answers SET k 1 -> OK
+  - 3s: expect n1 answers GET k -> 1
+  - 5s: expect n1 answers INCR k -> 3
+EOT
+
+# keeps FILE MUST MUST-NOT ARGUMENTS...: the new file matches each line of MUST, and not MUST-NOT
+keeps() {
+    local file=$1 must=$2 must_not=$3 pattern
+    shift 3
+    "$orrery" shrink "$@" "$dir/$file.yaml" >"$dir/small.yaml" 2>"$dir/out"
+    while read -r pattern; do
+        grep -qE -- "$pattern" "$dir/small.yaml" || { complain "$file $*: \`$pattern\` is gone"; cat "$dir/small.yaml"; }
+    done <<<"$must"
+    ! grep -E -- "$must_not" "$dir/small.yaml" || complain "$file $*: these lines are left"
+}
+
+keeps premises $'appendfsync: always\n^settle:\nuntil' 'slowlog|clock|rebalance'
+keeps premises $'clock n. wall jump 1s for\nslowlog-max' 'rebalance' --pin 'clock n3  wall' --pin slowlog-max
+# With so few runs, chance is written out and nothing else happens.
+keeps premises $'rebalance slots [0-9.]+ to n\nmono jump\ncut n. <-> n' 'random|exp |[0-9](m|ns)( |:|$)' --runs 2
+keeps heal $'hold n1\nheal held' 'pause'
+keeps script $'SET k 1\nINCR k' 'run: 9s'
+"$orrery" shrink --pin 'kill n9' "$dir/heal.yaml" >"$dir/out" 2>&1
+[ $? -eq 64 ] && grep -q 'no line of .* contains `kill n9`' "$dir/out" || complain "a pin without a line is accepted"
 exit $status

@@ -158,7 +158,29 @@ test_phrases_lose_nodes(void)
     expect_without("forget n2 n3 on n1", "n1", "nothing");
 }
 
+/* A smaller run is no fair test if it leaves the cluster broken, or gives it less time. */
+static void
+test_unfair_runs_are_told_apart(void)
+{
+    SimReason first = {
+        .faults = 2, .down = 1, .quiet_ns = 20 * ORR_NS_PER_S, .idle_ns = 8 * ORR_NS_PER_S};
+    SimReason better = {.quiet_ns = 30 * ORR_NS_PER_S, .idle_ns = ORR_NEVER};
+    SimReason worse[] = {first, first, first, first};
+
+    worse[0].faults = 4;
+    worse[1].down = 2;
+    worse[2].quiet_ns = 10 * ORR_NS_PER_S;
+    worse[3].idle_ns = ORR_NS_PER_S;
+
+    T_TRUE(sim_reason_as_fair(&first, &first));
+    T_TRUE(sim_reason_as_fair(&first, &better));
+    for (size_t i = 0; i < G_N_ELEMENTS(worse); i++) {
+        T_FALSE(sim_reason_as_fair(&first, &worse[i]));
+    }
+}
+
 static const Test tests[] = {
+    TEST(test_unfair_runs_are_told_apart),
     TEST(test_chaos_written_out_is_the_same_run),
     TEST(test_draft_reads_back),
     TEST(test_phrases_lose_nodes),

@@ -16,6 +16,7 @@ const SimOption sim_shrink_options[] = {
      "The seed with which the file fails; by default the first that it names"},
     {"output", 'o', "FILE", "The new file; by default standard output"},
     {"check", 0, "TEXT", "If several checks fail, keep the one that contains this text"},
+    {"pin", 0, "TEXT", "Keep the lines that contain this text; may be repeated"},
     {"runs", 0, "N", "Maximum number of simulations; by default 300"},
     {"jobs", 'j', "N", "Number of parallel processes; by default one for each processor"},
     {"set", 0, "KEY=VALUE", "First change a key of the file, or a setting of the nodes"},
@@ -194,6 +195,16 @@ sim_command_shrink(int count, char **words)
     if (exit_code == SIM_EXIT_HELD &&
         !sim_options_number(options, "seed", 0, UINT64_MAX, &shrink.seed)) {
         exit_code = SIM_EXIT_USAGE;
+    }
+    shrink.pins = (const char *const *)sim_options_all(options, "pin");
+    for (size_t i = 0; exit_code == SIM_EXIT_HELD && shrink.pins[i] != NULL; i++) {
+        if (!sim_shrink_pin(shrink.draft, shrink.pins[i])) {
+            exit_code =
+                sim_options_usage("shrink",
+                                  "--pin: no line of %s contains `%s`; give a part of a line "
+                                  "that is not an expectation and not in `chaos`",
+                                  paths[0], shrink.pins[i]);
+        }
     }
     if (exit_code == SIM_EXIT_HELD) {
         shrink.plants =

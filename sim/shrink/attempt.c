@@ -157,7 +157,8 @@ is_decided(const SimWorld *world, const SimReason *wanted)
     for (uint32_t i = 0; i < world->judge->count; i++) {
         const SimItem *item = &world->judge->items[i];
 
-        if (item->check->kind == wanted->check && item->decided) {
+        if (item->check->kind == wanted->check && item->decided &&
+            (!item->expect || item->measured.verdict == SIM_VERDICT_FAILED)) {
             return true;
         }
     }
@@ -185,7 +186,7 @@ write_drawn(const SimWorld *world, size_t told, int fd)
 
     for (guint i = 0; i < all->len; i++) {
         const SimDrawn *drawn = all->pdata[i];
-        g_autofree char *text = g_strdup_printf("%d\x1f%s\x1f%s\x1e", drawn->chaos,
+        g_autofree char *text = g_strdup_printf("%u\x1f%s\x1f%s\x1e", drawn->source,
                                                 drawn->line == NULL ? "" : drawn->line,
                                                 drawn->plain == NULL ? "" : drawn->plain);
 
@@ -220,6 +221,10 @@ run_child(const SimScenario *scenario, uint64_t seed, const SimReason *wanted, i
         more = more && (wanted == NULL || !is_decided(world, wanted));
     }
     sim_reason_look(world, &witness, seen, reasons);
+    /* An operator draws the slots of a plan only some time after its command. */
+    if (wanted == NULL && ftruncate(drawn_fd, 0) == 0 && lseek(drawn_fd, 0, SEEK_SET) == 0) {
+        write_drawn(world, 0, drawn_fd);
+    }
     if (world->broken) {
         add_ending(world, SIM_ENDING_SPIN, "a node asks to be stepped again and again",
                    reasons);
@@ -376,7 +381,8 @@ judge(const SimShrink *self, Attempt *attempt)
     for (guint i = 0; i < reasons->len; i++) {
         const SimReason *reason = &g_array_index(reasons, SimReason, i);
 
-        if (attempt->state != STATE_FAILS_ALIKE && sim_reason_same(&self->reason, reason)) {
+        if (attempt->state != STATE_FAILS_ALIKE && sim_reason_same(&self->reason, reason) &&
+            sim_reason_as_fair(&self->reason, reason)) {
             attempt->state = STATE_FAILS_ALIKE;
             attempt->reason = *reason;
         }
@@ -400,7 +406,8 @@ fill(SimShrink *self, GPtrArray *attempts, guint *next)
         attempt->state = STATE_DOES_NOT;
         attempt->text = scenario == NULL ? NULL : key_of(self, attempt->draft);
         if (scenario != NULL && !g_hash_table_contains(self->failed, attempt->text) &&
-            self->runs + active < self->runs_max &&
+            sim_shrink_count_pinned(attempt->draft) == sim_shrink_count_pinned(self->draft) &&
+            self->runs + self->runs_reserved + active < self->runs_max &&
             start(self, attempt, scenario, &self->reason)) {
             active++;
         }
@@ -543,7 +550,7 @@ read_drawn(FILE *file)
         g_auto(GStrv) fields = g_strsplit(records[i], "\x1f", 3);
         SimDrawn *drawn = g_new0(SimDrawn, 1);
 
-        drawn->chaos = fields[0][0] == '1';
+        drawn->source = (unsigned)g_ascii_strtoull(fields[0], NULL, 10);
         drawn->line = fields[1][0] == '\0' ? NULL : g_strdup(fields[1]);
         drawn->plain = fields[2][0] == '\0' ? NULL : g_strdup(fields[2]);
         g_ptr_array_add(all, drawn);

@@ -33,6 +33,8 @@ sim_draft_copy(const SimDraft *draft)
     SimDraft *copy = sim_draft_new(draft->kind, draft->key, draft->text);
 
     copy->line = draft->line;
+    copy->pinned = draft->pinned;
+    copy->premise = draft->premise;
     for (guint i = 0; i < draft->children->len; i++) {
         g_ptr_array_add(copy->children, sim_draft_copy(sim_draft_at(draft, i)));
     }

@@ -20,6 +20,8 @@ typedef struct SimDraft {
     char *text;          /* TEXT */
     GPtrArray *children; /* of SimDraft; empty for a text */
     unsigned line;       /* in the text written last */
+    bool pinned;         /* the text stays with all its words; its times may move */
+    bool premise;        /* the setting stays as long as the nodes that it is for */
 } SimDraft;
 
 SimDraft *sim_draft_of(const ConfigNode *node);

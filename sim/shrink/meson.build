@@ -2,6 +2,7 @@
 sim_sources += files(
   'attempt.c',
   'draft.c',
+  'keep.c',
   'phrase.c',
   'reason.c',
   'shrink.c',

@@ -246,6 +246,45 @@ is_about_losses(SimSentenceKind kind)
            kind == SIM_CHECK_KEYS_LOST || kind == SIM_CHECK_REPLICAS_CONVERGE;
 }
 
+/* Chance that is written out may turn one fault of the network into several of another kind. */
+static uint64_t
+bit_of_fault(SimSentenceKind kind)
+{
+    if (kind == SIM_COMMAND_SWIZZLE || kind == SIM_COMMAND_KILL ||
+        kind == SIM_COMMAND_POWER_OFF || kind == SIM_COMMAND_STOP) {
+        return 0; /* A swizzle only starts other faults, and `down` counts the dead. */
+    }
+    return UINT64_C(1) << (sim_fault_is_network(kind) ? 0 : 1 + (unsigned)kind % 63);
+}
+
+static void
+set_state(const SimWorld *world, SimReason *reason)
+{
+    size_t calls = sim_history_count(world->history);
+    OrrTime last_ns = MAX(sim_faults_settled_ns(world), world->origin_ns);
+
+    for (size_t i = 0; i < sim_faults_span_count(world); i++) {
+        const SimFaultSpan *span = sim_faults_span(world, i);
+
+        if (span->kind != SIM_COMMAND_EXPECT) {
+            last_ns = MAX(last_ns, span->to_ns != ORR_NEVER ? span->to_ns : span->from_ns);
+        }
+        if (span->fault && span->to_ns == ORR_NEVER) {
+            reason->faults |= bit_of_fault(span->kind);
+        }
+    }
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        const SimHost *host = &world->hosts[i];
+
+        reason->down += host->boots > 0 && !host->left && !sim_host_lives(host);
+    }
+    reason->quiet_ns = world->now_ns - last_ns;
+    reason->idle_ns = ORR_NEVER;
+    if (calls > 0) {
+        reason->idle_ns = world->now_ns - sim_history_at(world->history, calls - 1)->invoked_ns;
+    }
+}
+
 /* A rule of every moment has no excuse, so it needs no signs. */
 static void
 set_signs(SimWorld *world, const SimItem *item, const SimWitness *witness, SimReason *reason)
@@ -253,6 +292,7 @@ set_signs(SimWorld *world, const SimItem *item, const SimWitness *witness, SimRe
     if (sim_check_is_rule(item->check->kind)) {
         return;
     }
+    set_state(world, reason);
     reason->signs |= are_servable(world, item->check) ? SIM_SIGN_SERVABLE : 0;
     reason->signs |= is_whole(world) ? SIM_SIGN_WHOLE : 0;
     reason->signs |= is_calm(world) ? SIM_SIGN_CALM : 0;
@@ -313,6 +353,17 @@ sim_reason_same(const SimReason *first, const SimReason *other)
            first->check == other->check && strcmp(first->detail, other->detail) == 0 &&
            (first->signs & ~other->signs) == 0 &&
            (first->lost == 0 || (first->lost & other->lost) != 0);
+}
+
+bool
+sim_reason_as_fair(const SimReason *first, const SimReason *other)
+{
+    /* The last request comes at a random moment, so a short pause means nothing. */
+    bool idled = first->idle_ns != ORR_NEVER && first->idle_ns >= ORR_NS_PER_S / 2;
+
+    return (other->faults & ~first->faults) == 0 && other->down <= first->down &&
+           other->quiet_ns >= first->quiet_ns / 10 * 9 &&
+           (!idled || other->idle_ns >= first->idle_ns / 4 * 3);
 }
 
 gint

@@ -40,7 +40,12 @@ typedef struct SimReason {
     unsigned signs; /* SIM_SIGN_* */
     unsigned lost;  /* a bit for each SimOperation of which a write was lost */
     OrrTime at_ns;  /* of the scenario, when it was seen */
-    bool at_end;    /* only the end of the run showed it */
+    /* The state of the cluster then; all zero for a rule, which holds in any state. */
+    uint64_t faults;                  /* a bit for each kind of fault that had not ended */
+    unsigned down;                    /* nodes that did not run */
+    OrrTime quiet_ns;                 /* since a command or a repair */
+    OrrTime idle_ns;                  /* since a client's request */
+    bool at_end;                      /* only the end of the run showed it */
     char text[SIM_REASON_TEXT_MAX];   /* of the expectation */
     char note[SIM_REASON_TEXT_MAX];   /* why it failed */
     char detail[SIM_REASON_TEXT_MAX]; /* the note without names and numbers */
@@ -59,6 +64,9 @@ void sim_reason_watch(SimWorld *world, SimWitness *witness);
 void sim_reason_look(SimWorld *world, const SimWitness *witness, bool *seen, GArray *reasons);
 /* `other` fails for the reason `first`. */
 bool sim_reason_same(const SimReason *first, const SimReason *other);
+/* The cluster of `other` was in no worse a state to pass the check: no more faults lasted, and
+ * it had about as much time to recover from the others and from its clients' requests. */
+bool sim_reason_as_fair(const SimReason *first, const SimReason *other);
 /* Worse first: unsafe before late, then the earlier. */
 gint sim_reason_compare(gconstpointer a, gconstpointer b);
 

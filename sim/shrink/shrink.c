@@ -19,7 +19,12 @@ sim_shrink_leave_out(SimShrink *self, SimCountFunc count, SimWithoutFunc without
             int taken = 0;
 
             for (guint from = at; from < total; from += size) {
-                g_ptr_array_add(drafts, without(self->draft, from, MIN(from + size, total)));
+                SimDraft *draft = without(self->draft, from, MIN(from + size, total));
+
+                if (draft != NULL && count(draft) == total) { /* All of them are pinned. */
+                    g_clear_pointer(&draft, sim_draft_free);
+                }
+                g_ptr_array_add(drafts, draft);
             }
             taken = sim_shrink_take(self, drafts);
             if (taken < 0) {
@@ -76,7 +81,7 @@ drop_expects(SimDraft *draft, unsigned line)
         const SimDraft *only = item->children->len == 1 ? sim_draft_at(item, 0) : NULL;
 
         if (only != NULL && only->text != NULL && g_str_has_prefix(only->text, "expect ") &&
-            only->line != line) {
+            only->line != line && !only->pinned) {
             g_ptr_array_remove_index(timeline->children, i);
         }
     }
@@ -177,6 +182,7 @@ reduce(SimShrink *self)
 {
     guint before = G_MAXUINT;
 
+    self->runs_reserved = self->runs_max / 5;
     sim_shrink_end(self, MARGIN_NS);
     sim_shrink_to_the_last(self);
     sim_shrink_fleets(self); /* without clients all else takes a tenth of the time */
@@ -191,6 +197,8 @@ reduce(SimShrink *self)
         sim_shrink_gaps(self);
         sim_shrink_clauses(self);
     }
+    self->runs_reserved = 0;
+    sim_shrink_last_chance(self);
     sim_shrink_end(self, 0);
     sim_shrink_round(self);
 }
@@ -268,6 +276,7 @@ sim_shrink(SimShrink *self, void (*found)(const SimShrink *))
         return status;
     }
     found(self);
+    sim_shrink_mark_kept(self);
     sim_shrink_to_the_point(self);
     sim_shrink_spread_nodes(self);
     reduce(self);

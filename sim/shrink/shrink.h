@@ -25,6 +25,7 @@ typedef struct SimShrink {
     SimOverrides plants; /* of the command line; --set is in the draft already */
     uint64_t seed;
     const char *check; /* a part of the expectation that is meant; NULL: the worst that fails */
+    const char *const *pins; /* for sim_shrink_pin(), NULL-terminated; or NULL */
     unsigned jobs;
     unsigned runs_max;
     void (*progress)(const struct SimShrink *shrink); /* after each run; or NULL */
@@ -36,8 +37,9 @@ typedef struct SimShrink {
     unsigned other_count;
     GPtrArray *drawn; /* of SimDrawn: by chance, in the file */
     unsigned runs;
-    double run_s;       /* real time of the first */
-    GHashTable *failed; /* texts that do not fail alike */
+    unsigned runs_reserved; /* of runs_max, for the passes that are still to come */
+    double run_s;           /* real time of the first */
+    GHashTable *failed;     /* texts that do not fail alike */
 } SimShrink;
 
 typedef enum SimShrinkStatus {
@@ -67,6 +69,18 @@ bool sim_shrink_try(SimShrink *self, SimDraft *draft);
  */
 bool sim_shrink_check(SimShrink *self);
 
+/* ------- keep.c: the parts that stay */
+
+/* Pins each line that contains `text`, in the sections from `cluster` to `settle` but not in
+ * `chaos`. Returns false if there is no such line. */
+bool sim_shrink_pin(SimDraft *draft, const char *text);
+/* After the survey: marks the pins, and the premises of the check that failed. */
+void sim_shrink_mark_kept(SimShrink *self);
+/* Counts the pinned pieces in and below `draft`. */
+guint sim_shrink_count_pinned(const SimDraft *draft);
+/* Removes children `from` to `to` - 1, except those that hold a pin. */
+void sim_shrink_remove_unpinned(SimDraft *list, guint from, guint to);
+
 /* ------- shrink.c: leaving out */
 
 typedef guint (*SimCountFunc)(const SimDraft *draft);
@@ -78,6 +92,7 @@ void sim_shrink_leave_out(SimShrink *self, SimCountFunc count, SimWithoutFunc wi
 /* Passes: each leaves self->draft smaller, or as it was. */
 void sim_shrink_to_the_point(SimShrink *self); /* only what the failure is about */
 SimDraft *sim_shrink_without_chance(const SimShrink *self, bool plain); /* shrink_lines.c */
+void sim_shrink_last_chance(SimShrink *self);  /* writes out a `random` that is still there */
 void sim_shrink_lines(SimShrink *self);        /* fewer lines in the timeline */
 void sim_shrink_commands(SimShrink *self);     /* simpler ones */
 void sim_shrink_sections(SimShrink *self);     /* shrink_parts.c: settings, network, ... */

@@ -5,6 +5,7 @@
 #include "shrink.h"
 
 #define SEEDS_TRIED 4u
+#define CHANCE_SEEDS_TRIED 12u
 
 /* ---- chance */
 
@@ -19,8 +20,31 @@ line_of(const char *text)
     return item;
 }
 
+/* Writes 0.125m as 7.5s. */
 static void
-add_lines(SimDraft *timeline, const char *text, OrrTime until)
+put_in_seconds(char **text)
+{
+    g_autoptr(GPtrArray) phrase = sim_phrase_of(*text);
+
+    for (guint i = 0; i < phrase->len; i++) {
+        const char *word = sim_phrase_at(phrase, i);
+        bool minus = word[0] == '-';
+        OrrTime time = 0;
+
+        if (strlen(word) > strlen("500us") && sim_phrase_time(word + minus, &time)) {
+            g_autofree char *size = sim_phrase_time_text(time);
+            g_autofree char *whole = g_strconcat(minus ? "-" : "", size, NULL);
+
+            sim_phrase_put(phrase, i, whole);
+        }
+    }
+    g_free(*text);
+    *text = sim_phrase_text(phrase);
+}
+
+/* The luck of a line depends on its text, so only a `plain` one may be written differently. */
+static void
+add_lines(SimDraft *timeline, const char *text, OrrTime until, bool plain)
 {
     g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
 
@@ -29,6 +53,10 @@ add_lines(SimDraft *timeline, const char *text, OrrTime until)
         OrrTime at = 0;
 
         if (item != NULL && sim_phrase_time(sim_draft_at(item, 0)->key, &at) && at <= until) {
+            if (plain) {
+                put_in_seconds(&sim_draft_at(item, 0)->key);
+                put_in_seconds(&sim_draft_at(item, 0)->text);
+            }
             g_ptr_array_add(timeline->children, item);
         } else {
             sim_draft_free(item);
@@ -81,9 +109,20 @@ keep_expects(SimDraft *timeline)
         const char *text = item->children->len == 1 ? sim_draft_at(item, 0)->text : NULL;
 
         if (text == NULL || !g_str_has_prefix(text, "expect ")) {
-            g_ptr_array_remove_index(timeline->children, i);
+            sim_shrink_remove_unpinned(timeline, i, i + 1);
         }
     }
+}
+
+static bool
+has_line(const SimDraft *draft, unsigned line)
+{
+    for (guint i = 0; i < draft->children->len; i++) {
+        if (sim_draft_at(draft, i)->line == line || has_line(sim_draft_at(draft, i), line)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 SimDraft *
@@ -101,13 +140,59 @@ sim_shrink_without_chance(const SimShrink *self, bool plain)
         const SimDrawn *drawn = self->drawn->pdata[i];
         const char *text = plain && drawn->plain != NULL ? drawn->plain : drawn->line;
 
-        if (text != NULL && (plain || drawn->chaos)) {
-            add_lines(timeline, text, until);
+        if (text != NULL &&
+            (drawn->source == 0 || (plain && !has_line(timeline, drawn->source)))) {
+            add_lines(timeline, text, until, plain);
         }
     }
     sim_draft_remove(draft, "chaos");
     g_ptr_array_sort(timeline->children, compare_times);
     return draft;
+}
+
+static void
+look_for_chance(SimDraft *piece, void *context)
+{
+    static const char *const words[] = {"random",          "swizzle", "exp",
+                                        "majorities-ring", "bridge",  NULL};
+    g_autoptr(GPtrArray) phrase = sim_phrase_of(piece->text != NULL ? piece->text : "");
+    bool *found = context;
+
+    for (guint i = 0; i < phrase->len && !piece->pinned; i++) {
+        const char *word = sim_phrase_at(phrase, i);
+
+        *found |= g_strv_contains(words, word) || strstr(word, "s..") != NULL;
+    }
+}
+
+/* The first attempt to write chance out fails where some line lives on the luck of its text.
+ * With few lines left, the same seed or one of the first few usually has that luck. */
+void
+sim_shrink_last_chance(SimShrink *self)
+{
+    SimShrink survey = {.plants = self->plants, .seed = self->seed};
+    SimDraft *timeline = sim_draft_find(self->draft, "timeline");
+    bool found = sim_draft_find(self->draft, "chaos") != NULL;
+
+    if (timeline != NULL) {
+        sim_draft_walk(timeline, look_for_chance, &found);
+    }
+    if (!found || self->runs >= self->runs_max) {
+        return;
+    }
+    survey.draft = sim_draft_copy(self->draft);
+    self->runs++;
+    if (sim_shrink_survey(&survey) == SIM_SHRINK_DONE) {
+        bool taken = false;
+
+        survey.reason = self->last;
+        for (uint64_t other = 0; other <= CHANCE_SEEDS_TRIED && !taken; other++) {
+            self->seed = other == 0 ? survey.seed : other;
+            taken = sim_shrink_try(self, sim_shrink_without_chance(&survey, true));
+        }
+        self->seed = taken ? self->seed : survey.seed;
+    }
+    sim_shrink_clear(&survey);
 }
 
 /* ---- fewer lines */
@@ -125,7 +210,7 @@ without_lines(const SimDraft *draft, guint from, guint to)
 {
     SimDraft *copy = sim_draft_copy(draft);
 
-    g_ptr_array_remove_range(sim_draft_find(copy, "timeline")->children, from, to - from);
+    sim_shrink_remove_unpinned(sim_draft_find(copy, "timeline"), from, to);
     return copy;
 }
 
@@ -221,6 +306,27 @@ offer_without_nodes(const SimDraft *draft, guint line, const char *text,
     }
 }
 
+/* A clock that jumps by whole seconds. */
+static void
+offer_rounder_jump(const SimDraft *draft, guint line, const char *text, GPtrArray *drafts)
+{
+    g_autoptr(GPtrArray) phrase = sim_phrase_of(text);
+
+    for (guint i = 1; i < phrase->len; i++) {
+        const char *word = sim_phrase_at(phrase, i);
+        OrrTime step = 0;
+
+        if (strcmp(sim_phrase_at(phrase, i - 1), "jump") == 0 &&
+            sim_phrase_time(word + (word[0] == '-'), &step) && step % ORR_NS_PER_S != 0) {
+            g_autofree char *round = g_strdup_printf(
+                "%s%" G_GINT64_FORMAT "s", word[0] == '-' ? "-" : "", step / ORR_NS_PER_S + 1);
+
+            sim_phrase_put(phrase, i, round);
+            offer(draft, line, phrase, drafts);
+        }
+    }
+}
+
 static GPtrArray *
 simpler_lines(const SimDraft *draft, guint line)
 {
@@ -229,10 +335,11 @@ simpler_lines(const SimDraft *draft, guint line)
     g_autoptr(GHashTable) nodes = sim_shrink_names(draft);
     GPtrArray *drafts = g_ptr_array_new();
 
-    if (command != NULL && command->text != NULL &&
+    if (command != NULL && command->text != NULL && !command->pinned &&
         !g_str_has_prefix(command->text, "expect ")) {
         offer_without_clauses(draft, line, command->text, drafts);
         offer_without_nodes(draft, line, command->text, nodes, drafts);
+        offer_rounder_jump(draft, line, command->text, drafts);
     }
     return drafts;
 }

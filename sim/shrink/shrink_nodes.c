@@ -92,7 +92,7 @@ write_out_shards(SimDraft *draft, const SimOverrides *plants)
     g_autofree char *text = sim_draft_write(draft, false);
     int exit_code = 0;
     SimScenario *scenario =
-        shards == NULL || shards->text == NULL
+        shards == NULL || shards->text == NULL || shards->pinned
             ? NULL
             : sim_scenario_parse("draft", text, strlen(text), plants, NULL, false, &exit_code);
 
@@ -138,8 +138,9 @@ drop_names(SimDraft *draft, const SimNameSet *nodes, const SimNameSet *gone, boo
 
     for (size_t i = 0; i < G_N_ELEMENTS(texts); i++) {
         g_autoptr(GPtrArray) phrase = sim_phrase_of(*texts[i] == NULL ? "" : *texts[i]);
+        guint words = phrase->len;
 
-        if (!sim_phrase_drop(phrase, nodes, gone)) {
+        if (!sim_phrase_drop(phrase, nodes, gone) || (draft->pinned && phrase->len != words)) {
             return false;
         }
         if (*texts[i] != NULL) {

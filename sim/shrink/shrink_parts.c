@@ -17,7 +17,8 @@ may_go(const SimDraft *piece)
 {
     static const char *const stay[] = {"nodes",    "shards", "node-timeout",
                                        "detector", "at",     NULL};
-    bool may = piece->key == NULL || !g_strv_contains(stay, piece->key);
+    bool may = !piece->pinned && !piece->premise &&
+               (piece->key == NULL || !g_strv_contains(stay, piece->key));
 
     for (guint i = 0; i < piece->children->len; i++) {
         may = may && may_go(sim_draft_at(piece, i));
@@ -49,7 +50,9 @@ pieces_of(SimDraft *draft)
         Piece piece = {draft, sim_draft_find(draft, sections[i])};
 
         if (piece.child != NULL) { /* `at` alone does not keep a whole `settle` */
-            g_array_append_val(pieces, piece);
+            if (sim_shrink_count_pinned(piece.child) == 0) {
+                g_array_append_val(pieces, piece);
+            }
             add_pieces(piece.child, pieces);
         }
     }
@@ -186,7 +189,7 @@ typedef struct Leaves {
 static void
 add_leaf(SimDraft *draft, void *context)
 {
-    if (draft->kind == CONFIG_NODE_TEXT) {
+    if (draft->kind == CONFIG_NODE_TEXT && !draft->pinned) {
         g_ptr_array_add(((Leaves *)context)->texts, draft);
     }
 }
@@ -258,7 +261,7 @@ without_fleets(const SimDraft *draft, guint from, guint to)
 {
     SimDraft *copy = sim_draft_copy(draft);
 
-    g_ptr_array_remove_range(sim_draft_find(copy, "workload")->children, from, to - from);
+    sim_shrink_remove_unpinned(sim_draft_find(copy, "workload"), from, to);
     return copy;
 }
 

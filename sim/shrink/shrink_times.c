@@ -280,7 +280,7 @@ to_grid(OrrTime at, void *context)
 void
 sim_shrink_round(SimShrink *self)
 {
-    static const OrrTime steps[] = {10000, 5000, 1000, 100, 10};
+    static const OrrTime steps[] = {10000, 5000, 1000, 100, 10, 1};
     GPtrArray *drafts = g_ptr_array_new();
 
     for (size_t i = 0; i < G_N_ELEMENTS(steps); i++) {

@@ -65,6 +65,9 @@ free_strike(gpointer data)
     if (strike->cuts != NULL) {
         g_array_unref(strike->cuts);
     }
+    g_clear_pointer(&strike->draws, g_array_unref);
+    g_clear_pointer(&strike->whom, sim_set_free);
+    g_free(strike->plan);
     g_free(strike);
 }
 
@@ -160,7 +163,7 @@ sim_fault_strike(SimWorld *world, const SimSentence *command, uint32_t action, u
 
     strike->command = command;
     strike->only = only;
-    strike->lasts_ns = strike->restart_ns = -1;
+    strike->lasts_ns = -1;
     strike->rng = orr_rng_new(orr_rng_next(rng));
     strike->saved = g_array_new(FALSE, TRUE, sizeof(SimSaved));
     strike->held = sim_set_new();

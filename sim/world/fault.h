@@ -80,9 +80,14 @@ const SimFaultSpan *sim_faults_span(const SimWorld *world, size_t index);
 /* True when some fault was on at `at`, or ended less than `margin` before. */
 bool sim_faults_any_at(const SimWorld *world, OrrTime at, OrrTime margin);
 
+bool sim_fault_is_network(SimSentenceKind kind);
+
+/* The plan of span number `index` moves these slots to the shard of `host`. */
+void sim_faults_note_plan(SimWorld *world, size_t index, uint32_t first, uint32_t last,
+                          uint32_t host);
 /* One execution of a line, without chance. */
 typedef struct SimDrawn {
-    bool chaos;  /* the timeline does not have it */
+    unsigned source; /* the number of its line in the file; 0: chaos */
     char *line;  /* "24.387s: kill random 1 restart after exp 3s": with the same seed and in a
                     timeline, it does the same again; NULL: another line's did this, too */
     char *plain; /* "24.387s: kill n3 restart after 2.71s": what it did, several lines where one

@@ -17,6 +17,36 @@ sim_strike_note_cut(SimStrike *strike, uint32_t a, uint32_t b)
     g_array_append_val(strike->cuts, b);
 }
 
+void
+sim_strike_note_draw(SimStrike *strike, SimDraw draw)
+{
+    if (strike->draws == NULL) {
+        strike->draws = g_array_new(FALSE, FALSE, sizeof(SimDraw));
+    }
+    g_array_append_val(strike->draws, draw);
+}
+
+SimSet *
+sim_strike_note_whom(SimStrike *strike, SimSet *whom)
+{
+    if (strike->whom == NULL) {
+        strike->whom = sim_set_new();
+        sim_set_add_all(strike->whom, whom);
+    }
+    return whom;
+}
+
+void
+sim_faults_note_plan(SimWorld *world, size_t index, uint32_t first, uint32_t last,
+                     uint32_t host)
+{
+    SimStrike *strike = sim_strike_at(world->faults, (uint32_t)index);
+
+    g_free(strike->plan);
+    strike->plan =
+        g_strdup_printf("slots %u..%u to %s", first, last, world->hosts[host].spec->name);
+}
+
 static char *
 line_text(const SimWorld *world, OrrTime at, const char *command)
 {
@@ -35,7 +65,7 @@ sim_chaos_line_text(const SimWorld *world, const SimChaosLine *line, OrrTime at)
 static void
 append_names(const SimWorld *world, const SimSet *set, GString *text)
 {
-    for (guint i = 0; i < set->len; i++) {
+    for (guint i = 0; i < set->len && sim_set_at(set, i) < world->host_count; i++) {
         g_string_append_printf(text, " %s", world->hosts[sim_set_at(set, i)].spec->name);
     }
 }
@@ -50,7 +80,7 @@ with_drawn(char *text, const char *word, OrrTime value)
 
     for (guint i = 0; words[i] != NULL; i++) {
         g_string_append_printf(out, "%s%s", i == 0 ? "" : " ", words[i]);
-        if (value >= 0 && strcmp(words[i], word) == 0 && words[i + 1] != NULL) {
+        if (strcmp(words[i], word) == 0 && words[i + 1] != NULL) {
             g_string_append_printf(out, " %s", drawn);
             i += sim_words_of_spread(words + i + 1);
         }
@@ -59,12 +89,13 @@ with_drawn(char *text, const char *word, OrrTime value)
     return g_string_free(out, FALSE);
 }
 
-/* A sentence that ends, restarts and is named like that of the strike. */
+/* A sentence that ends and is named like that of the strike. */
 static char *
 finish(const SimStrike *strike, char *text)
 {
-    text = with_drawn(text, "for", strike->lasts_ns);
-    text = with_drawn(text, "after", strike->restart_ns);
+    if (strike->lasts_ns >= 0) {
+        text = with_drawn(text, "for", strike->lasts_ns);
+    }
     if (g_str_has_suffix(text, " once")) {
         text[strlen(text) - strlen(" once")] = '\0';
     }
@@ -242,25 +273,98 @@ plain_cut_off(const SimWorld *world, const SimStrike *strike)
     return line_text(world, strike->span.from_ns, text);
 }
 
+/* Puts names in the place of a target that stands at `from` or later; returns their end. */
+static size_t
+name_target(const SimWorld *world, GString *line, size_t from, const SimTarget *target,
+            const SimSet *nodes)
+{
+    const char *found =
+        target == NULL || target->text == NULL ? NULL : strstr(line->str + from, target->text);
+    g_autoptr(GString) names = g_string_new(NULL);
+    size_t at = 0;
+
+    if (found == NULL) {
+        return from;
+    }
+    at = (size_t)(found - line->str);
+    if (nodes == NULL) {
+        return at + strlen(target->text);
+    }
+    append_names(world, nodes, names);
+    g_string_erase(line, (gssize)at, (gssize)strlen(target->text));
+    g_string_insert(line, (gssize)at, names->str + (names->len > 0));
+    return at + names->len - (names->len > 0);
+}
+
+/* The command with `who` as its first target; NULL leaves that target as it is written. */
+static char *
+with_names(const SimWorld *world, const SimStrike *strike, const SimSet *who)
+{
+    const SimSentence *command = strike->command;
+    const SimTarget *first = sim_sentence_target(command, SIM_PART_WHO);
+    const SimTarget *second = sim_sentence_target(command, SIM_PART_WHOM);
+    const SimSet *whom = is_fixed(world, second) ? NULL : strike->whom;
+    GString *line = g_string_new(command->text);
+    size_t verb = strcspn(command->text, " ");
+
+    if (command->kind == SIM_COMMAND_FORGET || command->kind == SIM_COMMAND_MEET) {
+        name_target(world, line, name_target(world, line, verb, second, whom), first, who);
+    } else {
+        name_target(world, line, name_target(world, line, verb, first, who), second, whom);
+    }
+    return finish(strike, g_string_free(line, FALSE));
+}
+
+/* One line for each host, with the time that was drawn for it. */
+static char *
+plain_draws(const SimWorld *world, const SimStrike *strike)
+{
+    GString *lines = g_string_new(NULL);
+
+    for (guint i = 0; i < strike->draws->len; i++) {
+        const SimDraw *draw = &g_array_index(strike->draws, SimDraw, i);
+        g_autoptr(GArray) host = sim_set_new();
+        g_autofree char *text = NULL;
+        g_autofree char *line = NULL;
+
+        sim_set_add(host, draw->host);
+        if (draw->clock == NULL) {
+            text = with_drawn(with_names(world, strike, host), "after", draw->time_ns);
+        } else {
+            text = g_strdup_printf("clock %s %s jump 0s%s", world->hosts[draw->host].spec->name,
+                                   draw->clock, tail_of(strike->command->text));
+            text = with_drawn(finish(strike, text), "jump", draw->time_ns);
+        }
+        if (i > 0 && strstr(text, " as ") != NULL) {
+            *strstr(text, " as ") = '\0'; /* Only one line can have the name. */
+        }
+        line = line_text(world, strike->span.from_ns, text);
+        g_string_append_printf(lines, "%s%s", i > 0 ? "\n" : "", line);
+    }
+    return g_string_free(lines, FALSE);
+}
+
 static char *
 plain_command(const SimWorld *world, const SimStrike *strike)
 {
-    const SimTarget *who = sim_sentence_target(strike->command, SIM_PART_WHO);
-    const char *text = strike->command->text;
-    const char *named = who == NULL || who->text == NULL ? NULL : strstr(text, who->text);
-    GString *line = g_string_new(NULL);
+    const SimSentence *command = strike->command;
+    const SimTarget *who = sim_sentence_target(command, SIM_PART_WHO);
+    SimPart drawn = command->kind == SIM_COMMAND_CLOCK_JUMP ? SIM_PART_DIST : SIM_PART_RESTART;
+    g_autofree char *text = NULL;
 
-    if (!is_fixed(world, who) && named != NULL) {
-        g_string_append_len(line, text, named - text);
-        g_string_truncate(line, line->len > 0 ? line->len - 1 : 0); /* the blank */
-        append_names(world, strike->span.nodes, line);
-        g_string_append(line, named + strlen(who->text));
-    } else {
-        g_string_append(line, text);
+    if (strike->draws != NULL && command->part[drawn].dist.kind != SIM_DIST_FIXED) {
+        return plain_draws(world, strike);
     }
-    g_autofree char *whole = finish(strike, g_string_free(line, FALSE));
+    if (strike->plan != NULL) {
+        const char *rest = strstr(command->text, " slots") + strlen(" slots");
 
-    return line_text(world, strike->span.from_ns, whole);
+        text = finish(strike, g_strconcat("rebalance ", strike->plan, rest, NULL));
+    } else {
+        bool as_written = is_fixed(world, who) && strike->only == SIM_NONE;
+
+        text = with_names(world, strike, as_written ? NULL : strike->span.nodes);
+    }
+    return line_text(world, strike->span.from_ns, text);
 }
 
 static char *
@@ -274,15 +378,9 @@ plain_of(const SimWorld *world, const SimStrike *strike)
     case SIM_COMMAND_PARTITION_RANDOM:
         return plain_partition(world, strike);
     case SIM_COMMAND_SWIZZLE:
-        return NULL;             /* told by the nodes that it cuts off */
-    case SIM_COMMAND_CLOCK_JUMP: /* one step for each clock */
-        return strike->command->part[SIM_PART_DIST].dist.kind == SIM_DIST_FIXED
-                   ? plain_command(world, strike)
-                   : NULL;
+        return g_strdup("\n"); /* The nodes that it cuts off have their own lines. */
     default:
-        return is_fixed(world, sim_sentence_target(strike->command, SIM_PART_WHOM))
-                   ? plain_command(world, strike)
-                   : NULL;
+        return plain_command(world, strike);
     }
 }
 
@@ -311,7 +409,9 @@ sim_faults_drawn(const SimWorld *world, size_t first)
             continue;
         }
         drawn = g_new0(SimDrawn, 1);
-        drawn->chaos = strike->span.action == SIM_NONE;
+        if (strike->span.action != SIM_NONE) {
+            drawn->source = world->scenario->timeline[strike->span.action].where.line;
+        }
         drawn->line = sim_strike_is_of_swizzle(strike)
                           ? NULL
                           : line_text(world, strike->span.from_ns, strike->command->text);

@@ -123,7 +123,7 @@ far_side(SimWorld *world, SimStrike *strike, SimSet *who)
     if (target == NULL || target->kind == SIM_TARGET_ALL || target->kind == SIM_TARGET_OTHERS) {
         return sim_set_others(world, who);
     }
-    whom = sim_target_resolve(world, target, &strike->rng, who);
+    whom = sim_strike_note_whom(strike, sim_target_resolve(world, target, &strike->rng, who));
     if (strike->command->kind == SIM_COMMAND_CUT) {
         sim_set_add_attached(world, who);
         sim_set_add_attached(world, whom);

@@ -140,8 +140,10 @@ end_process(SimWorld *world, SimStrike *strike, SimHost *host)
         strike_disk(world, host, command, fate, &strike->rng);
     }
     if (sim_sentence_has(command, SIM_PART_RESTART)) {
-        strike->restart_ns =
+        OrrTime delay_ns =
             plan_restart(world, host, &command->part[SIM_PART_RESTART].dist, &strike->rng);
+
+        sim_strike_note_draw(strike, (SimDraw){host->index, NULL, delay_ns});
     }
 }
 
@@ -188,7 +190,8 @@ start(SimWorld *world, SimStrike *strike, SimHost *host)
         }
     }
     if (primary != NULL && command->kind != SIM_COMMAND_JOIN) {
-        SimSet *whom = sim_target_nodes(world, primary, &strike->rng, NULL);
+        SimSet *whom =
+            sim_strike_note_whom(strike, sim_target_nodes(world, primary, &strike->rng, NULL));
 
         host->config.replica_of =
             whom->len > 0 ? world->hosts[sim_set_at(whom, 0)].config.id : ORR_ID_NONE;
@@ -338,7 +341,8 @@ move_address(SimWorld *world, SimStrike *strike, SimHost *host)
     bool runs = host->node != NULL;
 
     if (from != NULL) {
-        SimSet *whom = sim_target_nodes(world, from, &strike->rng, NULL);
+        SimSet *whom =
+            sim_strike_note_whom(strike, sim_target_nodes(world, from, &strike->rng, NULL));
 
         address = whom->len > 0 ? world->hosts[sim_set_at(whom, 0)].address : address;
         sim_set_free(whom);
@@ -362,7 +366,8 @@ static void
 send_for_each(SimWorld *world, SimStrike *strike, SimHost *host, const char *command)
 {
     const SimTarget *target = sim_sentence_target(strike->command, SIM_PART_WHOM);
-    SimSet *whom = sim_target_nodes(world, target, &strike->rng, NULL);
+    SimSet *whom =
+        sim_strike_note_whom(strike, sim_target_nodes(world, target, &strike->rng, NULL));
 
     for (guint i = 0; i < whom->len; i++) {
         SimHost *other = &world->hosts[sim_set_at(whom, i)];
@@ -487,7 +492,7 @@ shard_of(SimWorld *world, SimStrike *strike, SimPart part)
     uint32_t shard =
         nodes->len == 0 ? SIM_NONE : world->hosts[sim_set_at(nodes, 0)].spec->shard;
 
-    sim_set_free(nodes);
+    sim_set_free(part == SIM_PART_WHOM ? sim_strike_note_whom(strike, nodes) : nodes);
     return shard;
 }
 

@@ -26,10 +26,19 @@ typedef struct SimStrike {
     OrrRng rng;
     uint32_t only; /* of its targets this one alone; SIM_NONE: all */
     /* what chance made of it, for fault_drawn.c */
-    GArray *cuts;       /* of uint32_t, in pairs: hosts that a partition keeps apart; or NULL */
-    OrrTime lasts_ns;   /* until it is undone; -1: it is not */
-    OrrTime restart_ns; /* until the last of its hosts starts again; -1: none does */
+    GArray *cuts;     /* of uint32_t, in pairs: hosts that a partition keeps apart; or NULL */
+    SimSet *whom;     /* the nodes of its second target; or NULL */
+    GArray *draws;    /* of SimDraw; or NULL */
+    char *plan;       /* "slots 0..99 to n2" of a rebalance of random slots; or NULL */
+    OrrTime lasts_ns; /* until it is undone; -1: it is not */
 } SimStrike;
+
+/* A time that a strike drew for one host: until its restart, or the step of a clock. */
+typedef struct SimDraw {
+    uint32_t host;
+    const char *clock; /* "wall", "mono"; NULL for a restart */
+    OrrTime time_ns;
+} SimDraw;
 
 typedef struct SimSaved {
     uint32_t host;
@@ -103,13 +112,15 @@ SimFaultName sim_strike_name(const SimWorld *world, const SimStrike *strike);
 SimSet *sim_strike_who(SimWorld *world, SimStrike *strike);
 
 /* fault_network.c */
-bool sim_fault_is_network(SimSentenceKind kind);
 void sim_fault_strike_network(SimWorld *world, SimStrike *strike);
 
 /* It cuts off one node of a swizzle: no line of its own says so. */
 bool sim_strike_is_of_swizzle(const SimStrike *strike);
 
 /* fault_drawn.c */
+void sim_strike_note_draw(SimStrike *strike, SimDraw draw);
+/* Notes the nodes of the second target, and returns `whom`. */
+SimSet *sim_strike_note_whom(SimStrike *strike, SimSet *whom);
 /* A partition keeps these two hosts apart. */
 void sim_strike_note_cut(SimStrike *strike, uint32_t a, uint32_t b);
 /* The line of a timeline that does what `line` of the chaos does at `at`, virtual, with the

@@ -83,6 +83,7 @@ change_clock(SimWorld *world, SimStrike *strike, SimHost *host)
             if (!wall && step < 0) {
                 continue; /* a monotonic clock cannot */
             }
+            sim_strike_note_draw(strike, (SimDraw){host->index, wall ? "wall" : "mono", step});
             status = sim_clock_step(&host->clock, (SimHostClockId)id, world->now_ns, step);
             if (wall && status == ORR_OK) {
                 g_array_index(strike->saved, SimSaved, strike->saved->len - 1).wall_step_ns =

@@ -458,6 +458,7 @@ sim_rebalancer_begin(SimWorld *world, const SimSentence *command, uint32_t actio
     self->action = action;
     self->kind = command->kind;
     self->goal = (SimGoal){.command = command, .drained = sim_set_new(), .rng = *rng};
+    self->goal.spans = sim_faults_span_count(world);
     self->nodes = nodes_to_ask(world, &self->goal, who);
     self->request = g_string_new(NULL);
     self->answer = g_string_new(NULL);

@@ -2,6 +2,7 @@
 
 #include <orrery/resp.h>
 
+#include "fault.h"
 #include "movement.h"
 
 #define THRESHOLD_PPM 50000
@@ -234,7 +235,7 @@ plan_named(const Survey *survey, SimGoal *goal, SimWorld *world)
 }
 
 static GArray *
-plan_random(const Survey *survey, SimGoal *goal)
+plan_random(const Survey *survey, SimGoal *goal, SimWorld *world)
 {
     uint32_t count = (uint32_t)goal->command->part[SIM_PART_COUNT].number;
     uint32_t first = (uint32_t)orr_rng_below(&goal->rng, ORR_SLOT_COUNT - count + 1);
@@ -245,6 +246,12 @@ plan_random(const Survey *survey, SimGoal *goal)
     }
     to = (uint32_t)orr_rng_below(&goal->rng, survey->count - 1);
     to += to >= survey->owner[first];
+    for (uint32_t i = 0; goal->spans > 0 && i < world->host_count; i++) {
+        if (sim_goal_shard_of(&world->hosts[i]) == survey->numbers[to]) {
+            sim_faults_note_plan(world, goal->spans - 1, first, first + count - 1, i);
+            break;
+        }
+    }
     return plan_range(survey, first, first + count - 1, survey->numbers[to]);
 }
 
@@ -361,7 +368,7 @@ sim_goal_plan(SimGoal *goal, SimHost *host)
     if (sim_sentence_has(goal->command, SIM_PART_SLOT)) {
         moves = plan_named(&survey, goal, world);
     } else if (sim_sentence_has(goal->command, SIM_PART_COUNT)) {
-        moves = plan_random(&survey, goal);
+        moves = plan_random(&survey, goal, host->world);
     } else {
         apply_wishes(&survey, goal, world);
         moves = plan_balance(&survey, goal, world);

@@ -19,6 +19,7 @@ typedef struct SimGoal {
     SimSet *drained;      /* shards */
     OrrPlanSlot *figures; /* of each slot; NULL: it plans by slots */
     OrrRng rng;
+    size_t spans; /* of faults and commands when it began; the last is its own */
 } SimGoal;
 
 SimBalanceBy sim_goal_by(const SimSentence *command);
