@@ -113,7 +113,7 @@ timeline:
   - 5s: hold n1 <-> any  as held
   - 15s: heal held
 finally:
-  - n4 is a replica
+  - ownership changes = 0
 EOT
 cat >"$dir/script.yaml" <<'EOT'
 scenario: a script that depends on an earlier one
