@@ -2,7 +2,9 @@
 #
 # Clients on both coasts use the same keys. With `async`, one coast cannot write: west if the
 # primaries vote, east if all nodes vote; then east also loses its last writes. With `lww` both
-# coasts go on. They pay with old reads during the cut, and with conflicts after it.
+# coasts go on. They pay with old reads during the cut, and with conflicts after it. Clients
+# that ask the nearest member notice nothing. Ordinary cluster clients (`plain`) ask the member
+# that the slot map names, and fail until the map names one that they can reach.
 #
 # The table: orrery compare scenarios/lww/github-async-or-lww.yaml
 
@@ -41,6 +43,7 @@ network:
 workload:
   - hub:     clients 3  at east  asks nearest member  rate 30/s  keys uniform 1000  shared  mix set 1 get 1  until 55s
   - outside: clients 2  at west  asks nearest member  rate 20/s  keys uniform 1000  shared  mix set 1 get 1  until 55s
+  - plain:   clients 2  at west                       rate 20/s  keys uniform 1000          mix set 1 get 1  until 55s
 
 timeline:
   - 3s:  cut east <-> west cloud   as cut
@@ -49,6 +52,7 @@ timeline:
 measure:
   - unavailable time of hub
   - unavailable time of outside
+  - unavailable time of plain
   - writes lost
   - conflicts
   - stale reads
@@ -63,7 +67,9 @@ finally:
   - replicas converge
   - every lost write is in the ledger
   - lww:
-      - availability >= 100%
+      - availability of hub >= 100%
+      - availability of outside >= 100%
+      - unavailable time of plain <= 10s
       - the last write wins
 
 naive:
