@@ -110,8 +110,8 @@ cluster:
   settings: {node-timeout: 2s}
 timeline:
   - 1s: pause n2  for 100ms
-  - 5s: hold n1 <-> any  as held
-  - 15s: heal held
+  - 5s: loss n1 <-> any 100%  as lossy
+  - 15s: heal lossy
 finally:
   - ownership changes = 0
 EOT
@@ -141,7 +141,7 @@ keeps premises $'appendfsync: always\n^settle:\nuntil' 'slowlog|clock|rebalance'
 keeps premises $'clock n. wall jump 1s for\nslowlog-max' 'rebalance' --pin 'clock n3  wall' --pin slowlog-max
 # With so few runs, chance is written out and nothing else happens.
 keeps premises $'rebalance slots [0-9.]+ to n\nmono jump\ncut n. <-> n' 'random|exp |[0-9](m|ns)( |:|$)' --runs 2
-keeps heal $'hold n1\nheal held' 'pause'
+keeps heal $'loss n1\nheal lossy' 'pause'
 keeps script $'SET k 1\nINCR k' 'run: 9s'
 "$orrery" shrink --pin 'kill n9' "$dir/heal.yaml" >"$dir/out" 2>&1
 [ $? -eq 64 ] && grep -q 'no line of .* contains `kill n9`' "$dir/out" || complain "a pin without a line is accepted"

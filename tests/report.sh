@@ -32,6 +32,33 @@ same held 0
 same failed 1 --set coordination=lowest-id
 same quiet 0 -q
 
+# says COUNT PATTERN: so many lines of the last report match
+says() {
+    [ "$(grep -cE -- "$2" "$dir/out")" -eq "$1" ] || { echo "not $1 lines match: $2"; cat "$dir/out"; status=1; }
+}
+
+# A long story loses decisions, but no fault, and not the steps and waits before a failed check.
+"$orrery" run reports/story.yaml >"$dir/out"
+says 24 '! kill n4'
+says 1 '! over: isolate .* n2$'
+says 1 '▸ n2 does not serve shard b: no majority'
+says 1 '▸ n2 waits: no majority'
+grep -q 'more lines' "$dir/out" || { echo "the long story is not shortened"; status=1; }
+# Decisions that are 0.9 s apart have their own lines, and new stamps are told.
+"$orrery" run -v reports/restamp.yaml >"$dir/out"
+says 2 '^ +(1\.0|1\.9)[0-9]+ ▸ n2 booted'
+says 1 '▸ n1 gave a write a new stamp'
+
+# The verdict does not hide a dead cluster, or a file that asks for nothing.
+printf '%s\n' 'scenario: down' 'version: 1' 'run: 5s' 'cluster: {nodes: n1..n3}' 'timeline: [1s: kill n1]' >"$dir/down.yaml"
+"$orrery" run -q "$dir/down.yaml" >"$dir/out" || { echo "down: exit $?"; status=1; }
+says 1 '^all held .*nobody serves shard n1 at the end, and the file has no expectations'
+
+# A loss that no ledger lists is named with its key, node and time.
+printf '%s\n' 'workload: [kv: clients 1 rate 20/s keys unique]' 'finally: [every lost write is in the ledger]' >>"$dir/down.yaml"
+"$orrery" run --set 'timeline.1s=kill n1 losing data restart after 1s' "$dir/down.yaml" >"$dir/out"
+says 2 'are in no ledger, first the [A-Za-z]+ of kv[^ ]+ that n1 acknowledged at 0\.[0-9]+ s'
+
 # JSON Lines: the types of lines, and the last one's keys.
 "$orrery" run --json reports/cut.yaml >"$dir/json" || status=1
 {

@@ -9,6 +9,7 @@
 #include "script.h"
 
 #include "data/replication_kind.h"
+#include "waits.h"
 
 #define POLL_NS (20 * ORR_NS_PER_MS)
 #define GUARD_POLL_NS (200 * ORR_NS_PER_MS)
@@ -52,6 +53,7 @@ sim_item_fail(SimWorld *world, SimItem *item, const char *note)
     if (item->decided) {
         return;
     }
+    sim_waits_tell(world, true);
     sim_story_addf(world->story, SIM_LINE_FAILED, world->now_ns, "%s%s%s", item->measured.text,
                    note[0] != '\0' ? ": " : "", note);
     if (item->measured.safety) {
@@ -612,6 +614,7 @@ static void
 on_second(SimWorld *world)
 {
     sim_tally_on_second(world);
+    sim_waits_tell(world, false);
     sim_lww_on_second(world);
     for (uint32_t i = 0; i < world->host_count; i++) {
         sim_judge_on_keys(world, &world->hosts[i]);

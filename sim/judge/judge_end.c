@@ -223,6 +223,8 @@ sim_judge_finish(SimWorld *world)
             finish_item(world, &world->judge->items[i]);
         }
     }
+    (void)sim_check_state(world, &(SimSentence){.kind = SIM_CHECK_SLOTS_SERVED},
+                          world->judge->unserved, sizeof world->judge->unserved);
     sim_invariants_finish(world->invariants, world->now_ns);
     sim_tally_finish(world);
     for (uint32_t i = 0; i < world->judge->count; i++) {

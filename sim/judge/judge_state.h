@@ -28,6 +28,7 @@ typedef struct SimItem {
 } SimItem;
 
 struct SimJudge {
+    char unserved[96]; /* after the end: "nobody serves shard a"; or empty */
     SimItem *items;
     uint32_t count;
     SimTally *tally;

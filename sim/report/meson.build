@@ -12,4 +12,5 @@ sim_sources += files(
   'report_strip.c',
   'story.c',
   'tracing.c',
+  'waits.c',
 )

@@ -1,12 +1,16 @@
 #include "report.h"
 #include "client.h"
+#include "judge_state.h"
 #include "live.h"
 #include "setting.h"
 
 #include <glib.h>
 #include <inttypes.h>
 
-#define TIMELINE_MAX 70u /* lines shown without -v: the first and the last of them */
+/* Without -v, a long story keeps all faults, and so many decisions: */
+#define FIRST_SHOWN 40u  /* at its start */
+#define BEFORE_SHOWN 30u /* before each failed check, and before its end */
+#define GAP_MIN 4u       /* Fewer lines than this are not left out. */
 
 static const char *
 paint(bool color, const char *code)
@@ -112,35 +116,62 @@ print_line(FILE *out, const SimWorld *world, const SimLine *line, bool color)
 
     sim_story_tell(world->story, line, text, sizeof text);
     sim_report_time(world, line->at_ns, time, sizeof time);
-    fprintf(out, "%s%10s %s %s%s\n", paint(color, colors[line->kind]), time, marks[line->kind],
-            text, paint(color, SIM_COLOR_OFF));
+    fprintf(out, "%s%10s %s %s", paint(color, colors[line->kind]), time, marks[line->kind],
+            text);
+    if (line->last_ns - line->at_ns > SIM_STORY_MOMENT_NS) {
+        sim_report_time(world, line->last_ns, time, sizeof time);
+        fprintf(out, ", until %s", time);
+    }
+    fprintf(out, "%s\n", paint(color, SIM_COLOR_OFF));
+}
+
+/* For each of the lines: a short report keeps it. */
+static bool *
+choose_lines(const GPtrArray *lines)
+{
+    bool *kept = g_new0(bool, lines->len + 1);
+    unsigned wanted = BEFORE_SHOWN;
+
+    for (guint i = lines->len; i-- > 0;) {
+        const SimLine *line = lines->pdata[i];
+
+        kept[i] = line->kind != SIM_LINE_DECIDED || i < FIRST_SHOWN || wanted > 0;
+        if (line->kind == SIM_LINE_FAILED) {
+            wanted = BEFORE_SHOWN;
+        } else if (line->kind == SIM_LINE_DECIDED && wanted > 0) {
+            wanted--;
+        }
+    }
+    return kept;
 }
 
 static void
 print_timeline(FILE *out, const SimWorld *world, const SimReportFacts *facts)
 {
-    size_t count = sim_story_count(world->story);
     int verbosity = facts->options->verbosity;
-    size_t shown = 0;
-    size_t at = 0;
+    g_autoptr(GPtrArray) lines = g_ptr_array_new();
+    g_autofree bool *kept = NULL;
 
-    for (size_t i = 0; i < count; i++) {
-        shown += is_shown(sim_story_at(world->story, i), verbosity);
-    }
-    fprintf(out, "\nwhat happened (seconds)\n");
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < sim_story_count(world->story); i++) {
         const SimLine *line = sim_story_at(world->story, i);
 
-        if (!is_shown(line, verbosity)) {
-            continue;
+        if (is_shown(line, verbosity)) {
+            g_ptr_array_add(lines, (gpointer)(uintptr_t)line);
         }
-        at++;
-        if (verbosity > 0 || shown <= TIMELINE_MAX || at <= TIMELINE_MAX * 2 / 3 ||
-            shown - at < TIMELINE_MAX / 3) {
-            print_line(out, world, line, facts->options->color);
-        } else if (at == TIMELINE_MAX * 2 / 3 + 1) {
-            fprintf(out, "%10s   … and %zu more lines (-v shows them all)\n", "",
-                    shown - TIMELINE_MAX);
+    }
+    kept = choose_lines(lines);
+    fprintf(out, "\nwhat happened (seconds)\n");
+    for (guint i = 0; i < lines->len;) {
+        guint gap = 0;
+
+        while (verbosity <= 0 && i + gap < lines->len && !kept[i + gap]) {
+            gap++;
+        }
+        if (gap >= GAP_MIN) {
+            fprintf(out, "%10s   … and %u more lines (-v shows them all)\n", "", gap);
+            i += gap;
+        } else {
+            print_line(out, world, lines->pdata[i++], facts->options->color);
         }
     }
     if (sim_story_dropped(world->story) > 0) {
@@ -208,16 +239,48 @@ verdict_text(int exit_code)
     }
 }
 
+static bool
+expects_something(const SimScenario *scenario)
+{
+    bool expects = false;
+
+    for (unsigned i = 0; i < scenario->expectation_count; i++) {
+        expects |= !sim_sentence_only_measures(&scenario->expectations[i].check);
+    }
+    for (unsigned i = 0; i < scenario->action_count; i++) {
+        expects |= scenario->timeline[i].command.kind == SIM_COMMAND_EXPECT;
+    }
+    return expects;
+}
+
+/* "All held" alone would hide that the cluster is down, or that nothing was asked of it. */
 static void
-print_verdict(FILE *out, const SimReportFacts *facts)
+print_doubts(FILE *out, const SimWorld *world)
+{
+    const char *joint = ", but";
+
+    if (world->judge->unserved[0] != '\0') {
+        fprintf(out, "%s %s at the end", joint, world->judge->unserved);
+        joint = ", and";
+    }
+    if (!expects_something(world->scenario)) {
+        fprintf(out, "%s the file has no expectations of its own", joint);
+    }
+}
+
+static void
+print_verdict(FILE *out, const SimWorld *world, const SimReportFacts *facts)
 {
     const SimRunResult *result = facts->result;
     bool color = facts->options->color;
     const char *code = result->exit_code == 0 ? SIM_COLOR_GREEN : SIM_COLOR_RED;
 
-    fprintf(out, "%s%s%s (exit code %d)  seed %" PRIu64 "  digest %016" PRIx64 "\n",
-            paint(color, code), verdict_text(result->exit_code), paint(color, SIM_COLOR_OFF),
-            result->exit_code, result->seed, result->digest);
+    fprintf(out, "%s%s%s (exit code %d)", paint(color, code), verdict_text(result->exit_code),
+            paint(color, SIM_COLOR_OFF), result->exit_code);
+    if (result->exit_code == SIM_EXIT_HELD) {
+        print_doubts(out, world);
+    }
+    fprintf(out, "  seed %" PRIu64 "  digest %016" PRIx64 "\n", result->seed, result->digest);
     if (facts->options->repeat != NULL) {
         fprintf(out, "again: %s\n", facts->options->repeat);
     }
@@ -234,5 +297,5 @@ sim_report_text(FILE *out, SimWorld *world, const SimReportFacts *facts)
         print_expectations(out, world, facts);
         fputc('\n', out);
     }
-    print_verdict(out, facts);
+    print_verdict(out, world, facts);
 }

@@ -2,10 +2,17 @@
 
 #include <glib.h>
 
+typedef struct Wait {
+    char *reason;
+    bool told;
+} Wait;
+
 struct SimStory {
     const SimRoster *names;
     GArray *lines;      /* of SimLine */
     GHashTable *recent; /* hash of what is alike -> line + 1; looked up, never walked */
+    GArray *waits;      /* of Wait */
+    uint32_t sealed;    /* lines up to the last that is no decision; nothing joins them */
     uint64_t decisions[ORR_TRACE_KINDS];
     uint64_t dropped;
     SimStoryFunc listener;
@@ -18,6 +25,12 @@ clear_line(gpointer data)
     g_free(((SimLine *)data)->text);
 }
 
+static void
+clear_wait(gpointer data)
+{
+    g_free(((Wait *)data)->reason);
+}
+
 SimStory *
 sim_story_new(const SimRoster *names)
 {
@@ -27,6 +40,8 @@ sim_story_new(const SimRoster *names)
     story->lines = g_array_new(FALSE, TRUE, sizeof(SimLine));
     g_array_set_clear_func(story->lines, clear_line);
     story->recent = g_hash_table_new(NULL, NULL);
+    story->waits = g_array_new(FALSE, TRUE, sizeof(Wait));
+    g_array_set_clear_func(story->waits, clear_wait);
     return story;
 }
 
@@ -36,6 +51,7 @@ sim_story_free(SimStory *story)
     if (story != NULL) {
         g_hash_table_unref(story->recent);
         g_array_unref(story->lines);
+        g_array_unref(story->waits);
         g_free(story);
     }
 }
@@ -61,6 +77,7 @@ sim_story_add(SimStory *story, SimLineKind kind, OrrTime at_ns, const char *text
     }
     line.text = g_strdup(text);
     g_array_append_val(story->lines, line);
+    story->sealed = story->lines->len;
 }
 
 void
@@ -85,7 +102,7 @@ likeness(const OrrTrace *trace)
         hash = (hash ^ trace->other.bytes[i]) * UINT64_C(0x100000001b3);
         hash = (hash ^ trace->shard.bytes[i]) * UINT64_C(0x100000001b3);
     }
-    if (trace->kind == ORR_TRACE_NOTE) { /* only their texts tell notes apart */
+    if (trace->kind != ORR_TRACE_WRITE_DROPPED && trace->kind != ORR_TRACE_CLIENT_REFUSED) {
         hash = (hash ^ g_str_hash(trace->text)) * UINT64_C(0x100000001b3);
     }
     hash = (hash ^ trace->epoch) * UINT64_C(0x9e3779b97f4a7c15);
@@ -107,12 +124,35 @@ join_line(SimLine *line, OrrTime at_ns, uint32_t who)
     }
 }
 
+/* A node may repeat these for as long as their cause lasts, and they change no state. */
+static bool
+is_repeated(OrrTraceKind kind)
+{
+    return kind == ORR_TRACE_FRAME_REFUSED || kind == ORR_TRACE_CLIENT_REFUSED ||
+           kind == ORR_TRACE_SYNC_REFUSED || kind == ORR_TRACE_DISK_FAILED ||
+           kind == ORR_TRACE_WRITE_DROPPED;
+}
+
+static bool
+may_join(const SimLine *line, OrrTime at_ns, uint32_t who)
+{
+    bool named = false;
+
+    for (uint32_t i = 0; i < line->who_count; i++) {
+        named |= line->who[i] == who;
+    }
+    if (line->who_count == SIM_STORY_WHO_MAX || (named && is_repeated(line->trace.kind))) {
+        return at_ns - line->last_ns <= SIM_STORY_FOLD_NS;
+    }
+    return named ? at_ns == line->last_ns : at_ns - line->at_ns <= SIM_STORY_MOMENT_NS;
+}
+
 static SimLine *
-alike(SimStory *story, gpointer key, OrrTime at_ns, const OrrTrace *trace)
+alike(SimStory *story, gpointer key, OrrTime at_ns, uint32_t who, const OrrTrace *trace)
 {
     uint32_t found = GPOINTER_TO_UINT(g_hash_table_lookup(story->recent, key));
 
-    if (found == 0) {
+    if (found <= story->sealed) {
         return NULL;
     }
     SimLine *line = &g_array_index(story->lines, SimLine, found - 1);
@@ -120,14 +160,14 @@ alike(SimStory *story, gpointer key, OrrTime at_ns, const OrrTrace *trace)
                 orr_id_equal(&line->trace.other, &trace->other) &&
                 orr_id_equal(&line->trace.shard, &trace->shard);
 
-    return same && at_ns - line->last_ns <= SIM_STORY_FOLD_NS ? line : NULL;
+    return same && may_join(line, at_ns, who) ? line : NULL;
 }
 
 void
 sim_story_decide(SimStory *story, OrrTime at_ns, uint32_t who, const OrrTrace *trace)
 {
     gpointer key = likeness(trace);
-    SimLine *known = alike(story, key, at_ns, trace);
+    SimLine *known = alike(story, key, at_ns, who, trace);
 
     if ((unsigned)trace->kind < ORR_TRACE_KINDS) {
         story->decisions[trace->kind]++;
@@ -155,6 +195,36 @@ sim_story_decide(SimStory *story, OrrTime at_ns, uint32_t who, const OrrTrace *t
 
     g_array_append_val(story->lines, line);
     g_hash_table_insert(story->recent, key, GUINT_TO_POINTER(story->lines->len));
+}
+
+void
+sim_story_note(SimStory *story, OrrTime at_ns, uint32_t who, const char *text)
+{
+    OrrTrace trace = orr_trace(ORR_TRACE_NOTE);
+
+    trace.node = *sim_roster_id(story->names, SIM_ROSTER_NODE, who);
+    orr_trace_set_text(&trace, orr_bytes_of_string(text));
+    sim_story_decide(story, at_ns, who, &trace);
+}
+
+bool
+sim_story_wait_is_news(SimStory *story, size_t index, const char *reason, bool at_once)
+{
+    Wait *wait = NULL;
+    bool lasts = false;
+
+    g_array_set_size(story->waits, MAX(story->waits->len, (guint)index + 1));
+    wait = &g_array_index(story->waits, Wait, index);
+    lasts = g_strcmp0(wait->reason, reason) == 0;
+    if (!lasts) {
+        g_free(wait->reason);
+        *wait = (Wait){.reason = g_strdup(reason)};
+    }
+    if (wait->told || reason[0] == '\0' || !(lasts || at_once)) {
+        return false;
+    }
+    wait->told = true;
+    return true;
 }
 
 size_t

@@ -1,9 +1,10 @@
 /* story.h - what happened, line by line: what was injected, what the cluster decided, what
  * failed.
  *
- * Floods are folded where they arise: a decision of the same kind about the same thing within
- * two seconds joins the line of the first ("n1, n2, n3 ... and 31 more: n4 has failed"), so the
- * memory of a story depends on what happened, not on the number of nodes.
+ * Equal decisions of several nodes within 50 ms share a line. Floods are folded further, while
+ * their decisions are less than two seconds apart ("n1, n2, n3 ... and 31 more: n4 has
+ * failed"), so the memory of a story depends on what happened, not on the number of nodes. No
+ * line spans a fault or a failed check.
  *
  * Threads: one at a time.
  */
@@ -23,6 +24,7 @@ typedef enum SimLineKind {
 } SimLineKind;
 
 #define SIM_STORY_WHO_MAX 6u /* nodes of a folded line that are named */
+#define SIM_STORY_MOMENT_NS (INT64_C(50) * ORR_NS_PER_MS)
 #define SIM_STORY_FOLD_NS (INT64_C(2) * ORR_NS_PER_S)
 #define SIM_STORY_LINES_MAX 200000u /* further ones are only counted */
 
@@ -53,6 +55,11 @@ void sim_story_addf(SimStory *story, SimLineKind kind, OrrTime at_ns, const char
     __attribute__((format(printf, 4, 5)));
 /* A decision of node `who`. */
 void sim_story_decide(SimStory *story, OrrTime at_ns, uint32_t who, const OrrTrace *trace);
+/* As a decision: something that the simulator has seen node `who` do. */
+void sim_story_note(SimStory *story, OrrTime at_ns, uint32_t who, const char *text);
+/* Remembers the reason of wait number `index`; "" is none. Returns true once for each reason:
+ * when it is given for the second time in a row, or with `at_once` for the first. */
+bool sim_story_wait_is_news(SimStory *story, size_t index, const char *reason, bool at_once);
 size_t sim_story_count(const SimStory *story);
 const SimLine *sim_story_at(const SimStory *story, size_t index);
 /* How many decisions of a kind there were. */

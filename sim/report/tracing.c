@@ -273,6 +273,9 @@ sim_tracing_item(SimWorld *world, const SimHost *host, const char *name,
 {
     static const char *const kinds[] = {"writes", "merges", "restamps", "drops"};
 
+    if (change->kind == ORR_LWW_RESTAMPED) {
+        sim_story_note(world->story, world->now_ns, host->index, "gave a write a new stamp");
+    }
     if (world->options.trace != NULL) {
         print_head(world, host);
         fprintf(world->options.trace, "%s %s: ", kinds[change->kind], name);

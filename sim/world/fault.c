@@ -88,12 +88,15 @@ sim_strike_who(SimWorld *world, SimStrike *strike)
 
 /* Lines of what was struck, where the sentence itself does not name it. */
 static void
-tell_strike(SimWorld *world, const SimStrike *strike)
+tell_strike(SimWorld *world, const SimStrike *strike, const char *why)
 {
     const SimTarget *target = sim_sentence_target(strike->command, SIM_PART_WHO);
     GString *text = g_string_new(strike->command->text);
     bool named = target == NULL || target->kind == SIM_TARGET_NODE;
 
+    if (why != NULL) {
+        g_string_printf(text, "%s: %s", why, strike->command->text);
+    }
     if (strike->span.nodes->len > 0 && strike->span.nodes->len <= 8 && !named) {
         g_string_append(text, "  →");
         for (guint i = 0; i < strike->span.nodes->len; i++) {
@@ -185,7 +188,7 @@ sim_fault_strike(SimWorld *world, const SimSentence *command, uint32_t action, u
     strike->rng = before;
     note_struck(world, strike, action);
     if (command->kind != SIM_COMMAND_EXPECT) {
-        tell_strike(world, strike);
+        tell_strike(world, strike, NULL);
     }
     world->faults->acting = action;
     carry_out(world, strike, action);
@@ -205,8 +208,7 @@ sim_fault_undo(SimWorld *world, SimStrike *strike, const char *why)
     }
     strike->active = false;
     strike->span.to_ns = world->now_ns;
-    sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns, "%s: %s", why,
-                   strike->command->text);
+    tell_strike(world, strike, why);
     if (sim_fault_is_network(strike->command->kind)) {
         (void)sim_network_heal(world->network, world->now_ns, sim_strike_name(world, strike));
         sim_live_apply_cuts(world);
