@@ -85,8 +85,11 @@ const SimRow sim_grammar_commands[] = {
     {SIM_COMMAND_START, C,
      "start <who:target> [with replica-of <whom:target>] [with <settings:settings>]",
      "Starts a process that does not run", "start n1 with unsafe-promotion=yes", 0, NULL},
-    {SIM_COMMAND_STOP, C, "stop <who:target> [restart after <restart:dist>]",
-     "Stops the process cleanly, with everything synced", "stop n3", 0, NULL},
+    {SIM_COMMAND_STOP, C,
+     "stop <who:target> [<choice=gracefully>] [restart after <restart:dist>]",
+     "Stops the process cleanly, with everything synced. With `gracefully` a primary first "
+     "hands over to a replica, as orreryd does on SIGTERM",
+     "stop n3 gracefully", 0, NULL},
     {SIM_COMMAND_PAUSE, C, "pause <who:target> [<choice=- | asleep>]",
      "Suspends the process, as a long garbage collection does. `asleep`: suspends its whole "
      "host, which then loses datagrams",

@@ -435,7 +435,8 @@ check_settled(SimReader *self, const SimAction *action, ConfigPlace place)
     OrrTime last = MAX(action->when.at_ns, action->when.until_ns);
 
     if (settle->given && !action->when.triggered && last >= settle->at_ns &&
-        settle->at_ns > 0 && is_a_fault(action->command.kind)) {
+        settle->at_ns > 0 && is_a_fault(action->command.kind) &&
+        (action->command.kind != SIM_COMMAND_MIGRATE || action->undone)) {
         g_autofree char *at = config_quantity_format(CONFIG_DURATION, settle->at_ns);
         sim_read_problem(self, place, "a fault after `settle`, when all is healed (at %s)", at);
     }

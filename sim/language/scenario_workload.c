@@ -57,7 +57,10 @@ take_keys(const SimSentence *out, SimFleet *fleet)
         fleet->key_count = 1;
         break;
     case SIM_CLAUSE_KEYS_OF:
-        fleet->keys_of = out->part[SIM_PART_OF].target;
+        fleet->keys_of = sim_sentence_target(out, SIM_PART_OF);
+        fleet->has_slots = sim_sentence_has(out, SIM_PART_SLOT);
+        fleet->slots =
+            (OrrSlotRange){out->part[SIM_PART_SLOT].first, out->part[SIM_PART_SLOT].last};
         break;
     case SIM_CLAUSE_HOT:
         fleet->hot_ppm = (uint32_t)out->part[SIM_PART_AMOUNT].number;
@@ -292,7 +295,7 @@ check_lww_fleet(SimReader *self, const SimFleet *fleet, const GArray *fleets, Co
         if (first->shared &&
             (first->key_count != fleet->key_count || first->fields != fleet->fields ||
              first->request_ids != fleet->request_ids || fleet->preload > 0 ||
-             fleet->keys_of != NULL || fleet->hot_on != NULL)) {
+             fleet->keys_of != NULL || fleet->has_slots || fleet->hot_on != NULL)) {
             sim_read_problem(
                 self, place,
                 "this fleet shares the keys of `%s`: give it the same number of keys, `fields` "

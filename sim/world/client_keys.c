@@ -48,6 +48,9 @@ wants_slot(SimWorld *world, const SimFleet *spec, uint32_t number, uint16_t slot
     if (number == 0 && spec->hot_on != NULL && spec->keys != SIM_KEYS_UNIQUE) {
         return is_of(world, spec->hot_on, slot);
     }
+    if (spec->has_slots) {
+        return slot >= spec->slots.first && slot <= spec->slots.last;
+    }
     return spec->keys_of == NULL || is_of(world, spec->keys_of, slot);
 }
 

@@ -147,6 +147,50 @@ end_process(SimWorld *world, SimStrike *strike, SimHost *host)
     }
 }
 
+static void
+plan_exit(SimWorld *world, uint32_t strike, const SimHost *host)
+{
+    SimEvent event = {.at_ns = world->now_ns + ORR_NS_PER_MS,
+                      .kind = SIM_EVENT_TIMELINE,
+                      .target = host->index,
+                      .arg = {SIM_FAULT_EXIT, strike}};
+
+    sim_queue_schedule(world->queue, &event);
+}
+
+void
+sim_fault_try_exit(SimWorld *world, uint32_t index, SimHost *host)
+{
+    SimStrike *strike = sim_strike_at(world->faults, index);
+    OrrNodeView view;
+
+    if (host->node == NULL || host->stopped_ns >= strike->span.from_ns) {
+        return; /* Another fault has ended the process. */
+    }
+    orr_node_view(host->node, sim_host_now(host).mono_ns, &view);
+    if (!sim_host_runs(host) || host->processor_event != SIM_NO_EVENT || view.handing_over) {
+        plan_exit(world, index, host);
+        return;
+    }
+    sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns, "%s exits",
+                   host->spec->name);
+    end_process(world, strike, host);
+    if (!strike->active) {
+        sim_fault_restart(world, host, host->boots);
+    }
+}
+
+static void
+stop_process(SimWorld *world, SimStrike *strike, SimHost *host)
+{
+    if (host->node == NULL || !sim_sentence_has(strike->command, SIM_PART_CHOICE)) {
+        end_process(world, strike, host);
+        return;
+    }
+    sim_host_deliver(host, &(OrrEvent){.type = ORR_EVENT_LEAVE});
+    plan_exit(world, sim_strike_name(world, strike) - 1, host);
+}
+
 void
 sim_fault_restart(SimWorld *world, SimHost *host, uint64_t boots)
 {
@@ -410,8 +454,10 @@ strike_host(SimWorld *world, SimStrike *strike, SimHost *host)
     switch ((int)strike->command->kind) {
     case SIM_COMMAND_KILL:
     case SIM_COMMAND_POWER_OFF:
-    case SIM_COMMAND_STOP:
         end_process(world, strike, host);
+        break;
+    case SIM_COMMAND_STOP:
+        stop_process(world, strike, host);
         break;
     case SIM_COMMAND_RESTART:
     case SIM_COMMAND_START:
