@@ -447,6 +447,11 @@ perform(SimHost *host, OrrEffects *effects)
             break;
         case ORR_EFFECT_TRACE:
             sim_host_trace(host, &effect->trace);
+            if (effect->trace.kind == ORR_TRACE_STATE_REFUSED) { /* orreryd exits, too. */
+                sim_host_kill(host, false);
+                sim_disk_kill(host->disk, host->world->now_ns);
+                return;
+            }
             break;
         case ORR_EFFECT_HOST:
             perform_wish(host, effect);
