@@ -18,6 +18,8 @@ orrery - simulate failures of a cluster
 
 *orrery* explore [options] [FILE...]
 
+*orrery* hunt [options] [FILE]
+
 *orrery* check [options] FILE...
 
 *orrery* scenarios [options]
@@ -91,6 +93,12 @@ _.yaml_ appended, comes first.
 	timeouts, or lose power; the sender or the receiver is isolated; the link between them is cut, or delays messages. The
 	expectations of the file judge each case. It prints the number of cases, and commands that repeat those that fail.
 
+*hunt*
+	Draws a whole scenario from each seed: cluster, settings, clients, faults and operators' commands. With FILE it keeps
+	that file's cluster and clients. It checks what the settings promise, groups failures by cause, and shrinks one of each
+	to a file for *orrery run*. At the end it names the pairs of activities that never overlapped, and the decisions that
+	no node took. Ctrl-C ends it with this summary.
+
 *check*
 	Checks files without running them, and reports every mistake with its place and the nearest known word.
 
@@ -141,6 +149,16 @@ _.yaml_ appended, comes first.
 
 *-s*, *--seed* N
 	run, shrink: the seed; by default the first that the file names. explore: the seed of every case; by default 1.
+	hunt: the seed of the first scenario; by default 1.
+
+*--for* TIME
+	hunt: begin new runs for this time; by default 1m, or no limit with _--runs_.
+
+*--print*
+	hunt: print the scenario of _--seed_, and run nothing.
+
+*--shrink-runs* N
+	hunt: maximum number of simulations that shrink one failure; by default 300.
 
 *-d*, *--depth* N
 	explore: number of events in a case, 1 to 4; by default 2. Each further event takes about 100 times longer.
@@ -169,11 +187,11 @@ _.yaml_ appended, comes first.
 	_failover time_. May be repeated.
 
 *-j*, *--jobs* N
-	sweep, compare, naive, shrink, explore: number of parallel processes; by default one for each processor. The result does not
+	sweep, compare, naive, shrink, explore, hunt: number of parallel processes; by default one for each processor. The result does not
 	depend on it.
 
 *--shard* I/N
-	sweep, compare, naive, explore: run only every Nth seed or case, beginning with the Ith, to share the work between machines.
+	sweep, compare, naive, explore, hunt: run only every Nth seed or case, beginning with the Ith, to share the work between machines.
 
 *--set* KEY=VALUE
 	Change a key of the file, or a setting of the nodes. KEY is a dotted path (_cluster.settings.node-timeout=2s_,
@@ -205,7 +223,7 @@ _.yaml_ appended, comes first.
 	lines is refused.
 
 *-o*, *--output* DIR
-	run: write report, trace, history, and the pictures that _report_ in the file asks for; with --live also files and logs
+	hunt: the directory for scenarios that fail; by default _hunt-failures_. run: write report, trace, history, and the pictures that _report_ in the file asks for; with --live also files and logs
 	of the nodes.
 
 *-o*, *--output* FILE
@@ -220,7 +238,7 @@ _.yaml_ appended, comes first.
 	Expectations and the lines of _chaos_ cannot be pinned.
 
 *--runs* N
-	shrink: maximum number of simulations; by default 300.
+	shrink: maximum number of simulations; by default 300. hunt: number of scenarios.
 
 *--list*
 	naive: only list the variants.
@@ -230,7 +248,7 @@ _.yaml_ appended, comes first.
 
 *-v*, *--verbose*
 	run: print every decision in the timeline; sweep: print a line for each seed; compare: print the least and greatest
-	value beside each median.
+	value beside each median; hunt: print how often each pair of activities overlapped.
 
 *--color* auto|always|never
 	Use colours; by default on a terminal, unless the variable NO_COLOR is set.

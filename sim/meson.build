@@ -1,7 +1,7 @@
 # The simulating host: the library behind the program `orrery`, a folder for each idea. The program
 # itself is linked by the top-level meson.build, so that it is build/orrery.
 sim_include = include_directories('.', 'language', 'world', 'judge', 'report', 'live', 'shrink',
-                                  'explore', 'command')
+                                  'explore', 'hunt', 'command')
 sim_sources = []
 subdir('language')
 subdir('world')
@@ -17,6 +17,7 @@ subdir('plan')
 subdir('rebalance')
 subdir('audit')
 subdir('explore')
+subdir('hunt')
 
 sim_lib = static_library('sim', sim_sources,
   include_directories: [sim_include, core_private_include],

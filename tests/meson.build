@@ -251,7 +251,7 @@ endforeach
 
 # the language of scenarios, and what hosts read
 if get_option('simulator')
-  foreach name : ['scenario', 'config', 'explore', 'shrink', 'slot_move', 'sweep']
+  foreach name : ['scenario', 'config', 'explore', 'hunt', 'shrink', 'slot_move', 'sweep']
     test(name,
       executable('test_' + name, 'test_' + name + '.c', c_args: test_args,
         include_directories: test_includes, dependencies: test_deps + [sim_dep]),

@@ -113,27 +113,12 @@ static int
 read_draft(const char *path, const SimOverrides *overrides, SimShrink *shrink)
 {
     int exit_code = SIM_EXIT_HELD;
-    SimScenario *scenario = sim_scenario_load(path, overrides, stderr, false, &exit_code);
-    ConfigProblems *problems = config_problems_new();
-    g_autofree char *text = NULL;
-    gsize size = 0;
+    SimScenario *scenario = sim_draft_load(path, overrides, &shrink->draft, &exit_code);
 
-    if (scenario == NULL) {
-        config_problems_free(problems);
-        return exit_code;
+    if (scenario != NULL) {
+        shrink->seed = scenario->seed_first;
     }
-    shrink->seed = scenario->seed_first;
     sim_scenario_free(scenario);
-    if (g_file_get_contents(path, &text, &size, NULL)) {
-        ConfigTree *tree = sim_scenario_tree(path, text, size, overrides, problems);
-
-        shrink->draft = sim_draft_of(config_tree_root(tree));
-        config_tree_free(tree);
-    } else {
-        fprintf(stderr, "%s: cannot be read a second time\n", path);
-        exit_code = SIM_EXIT_IO;
-    }
-    config_problems_free(problems);
     return exit_code;
 }
 

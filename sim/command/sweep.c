@@ -67,6 +67,7 @@ seed_free(gpointer data)
     if (seed != NULL) {
         g_free(seed->values);
         g_free(seed->note);
+        g_free(seed->result);
         g_free(seed);
     }
 }
@@ -162,6 +163,14 @@ run_numbered(const SimSweepPlan *plan, uint64_t number, int fd)
 {
     const SimScenario *scenario = plan->scenario;
 
+    if (plan->run != NULL) {
+        void *result = g_malloc0(plan->result_size);
+        Header header = {.exit_code = plan->run(number, result, plan->context)};
+
+        write_all(fd, &header, sizeof header);
+        write_all(fd, result, plan->result_size);
+        _exit(0);
+    }
     if (plan->scenario_of != NULL) {
         scenario = plan->scenario_of(number, plan->context);
         number = scenario->seed_first;
@@ -198,7 +207,7 @@ start_child(Sweep *self, Child *child)
 }
 
 static SimSweepSeed *
-decode(const GByteArray *bytes)
+decode(const GByteArray *bytes, size_t result_size)
 {
     SimSweepSeed *seed = g_new0(SimSweepSeed, 1);
     Header header;
@@ -210,7 +219,7 @@ decode(const GByteArray *bytes)
     }
     memcpy(&header, bytes->data, sizeof header);
     values = header.value_count * sizeof(SimSweepValue);
-    if (bytes->len != sizeof header + values + header.note_size) {
+    if (bytes->len != sizeof header + values + header.note_size + result_size) {
         seed->signal = SIGKILL;
         return seed;
     }
@@ -226,13 +235,14 @@ decode(const GByteArray *bytes)
         header.note_size == 0
             ? NULL
             : g_strndup((const char *)bytes->data + sizeof header + values, header.note_size);
+    seed->result = g_memdup2(bytes->data + bytes->len - result_size, result_size);
     return seed;
 }
 
 static void
 finish_child(Sweep *self, Child *child)
 {
-    SimSweepSeed *seed = decode(child->bytes);
+    SimSweepSeed *seed = decode(child->bytes, self->plan->result_size);
     int status = 0;
 
     close(child->fd);
@@ -292,6 +302,8 @@ read_child(Sweep *self, Child *child)
 static bool
 fill(Sweep *self)
 {
+    self->stopping |=
+        self->plan->until_us != 0 && g_get_monotonic_time() >= self->plan->until_us;
     for (unsigned i = 0; i < self->plan->jobs; i++) {
         if (self->children[i].fd < 0 && self->started < self->total && !self->stopping &&
             !start_child(self, &self->children[i])) {

@@ -34,13 +34,19 @@ typedef struct SimSweepSeed {
     SimSweepValue
         *values; /* one for each expectation, as sim_run() tells; NULL after a signal */
     unsigned value_count;
-    char *note; /* why the first failed expectation failed, or NULL */
+    char *note;   /* why the first failed expectation failed, or NULL */
+    void *result; /* The plan's `run` has filled this in. It is NULL after a signal. */
 } SimSweepSeed;
 
 typedef struct SimSweepPlan {
     const SimScenario *scenario;
     /* Or NULL: another scenario for each number, made in the process that runs it. */
     const SimScenario *(*scenario_of)(uint64_t number, void *context);
+    /* If this is set, each process calls it in place of sim_run(). It fills in `result_size`
+     * bytes, which begin as zeros, and returns an exit code. */
+    int (*run)(uint64_t number, void *result, void *context);
+    size_t result_size;
+    gint64 until_us; /* No seed begins after this monotonic time, unless it is 0. */
     uint64_t first;
     uint64_t last;
     unsigned jobs;

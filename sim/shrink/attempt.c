@@ -165,19 +165,6 @@ is_decided(const SimWorld *world, const SimReason *wanted)
     return false;
 }
 
-static void
-add_ending(const SimWorld *world, SimEnding ending, const char *note, GArray *reasons)
-{
-    SimReason reason;
-
-    memset(&reason, 0, sizeof reason);
-    reason.ending = ending;
-    reason.safety = ending == SIM_ENDING_SPIN;
-    reason.at_ns = sim_world_scenario_ns(world, world->now_ns);
-    g_strlcpy(reason.note, note, sizeof reason.note);
-    g_array_append_val(reasons, reason);
-}
-
 /* At once, so that a crash does not take it away. */
 static size_t
 write_drawn(const SimWorld *world, size_t told, int fd)
@@ -220,16 +207,10 @@ run_child(const SimScenario *scenario, uint64_t seed, const SimReason *wanted, i
         }
         more = more && (wanted == NULL || !is_decided(world, wanted));
     }
-    sim_reason_look(world, &witness, seen, reasons);
+    sim_reason_finish(world, &witness, seen, reasons);
     /* An operator draws the slots of a plan only some time after its command. */
     if (wanted == NULL && ftruncate(drawn_fd, 0) == 0 && lseek(drawn_fd, 0, SEEK_SET) == 0) {
         write_drawn(world, 0, drawn_fd);
-    }
-    if (world->broken) {
-        add_ending(world, SIM_ENDING_SPIN, "a node asks to be stepped again and again",
-                   reasons);
-    } else if (world->never_formed) {
-        add_ending(world, SIM_ENDING_UNFORMED, "the cluster never formed", reasons);
     }
     count = reasons->len;
     write_all(fd, &count, sizeof count);

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "run.h"
+
 #define WIDTH_MAX 96u /* of a line with a whole map on it */
 
 SimDraft *
@@ -25,6 +27,42 @@ sim_draft_of(const ConfigNode *node)
         g_ptr_array_add(draft->children, sim_draft_of(node->children[i]));
     }
     return draft;
+}
+
+SimDraft *
+sim_draft_parse(const char *text, size_t size, const SimOverrides *overrides)
+{
+    ConfigProblems *problems = config_problems_new();
+    ConfigTree *tree = sim_scenario_tree("draft", text, size, overrides, problems);
+    SimDraft *draft = tree == NULL || config_tree_root(tree) == NULL
+                          ? NULL
+                          : sim_draft_of(config_tree_root(tree));
+
+    g_clear_pointer(&tree, config_tree_free);
+    config_problems_free(problems);
+    return draft;
+}
+
+SimScenario *
+sim_draft_load(const char *path, const SimOverrides *overrides, SimDraft **draft,
+               int *exit_code)
+{
+    SimScenario *scenario = sim_scenario_load(path, overrides, stderr, false, exit_code);
+    g_autofree char *text = NULL;
+    gsize size = 0;
+
+    if (scenario == NULL) {
+        return NULL;
+    }
+    *draft = g_file_get_contents(path, &text, &size, NULL) && size > 0
+                 ? sim_draft_parse(text, size, overrides)
+                 : NULL;
+    if (*draft == NULL) {
+        fprintf(stderr, "%s: cannot be read a second time\n", path);
+        *exit_code = SIM_EXIT_IO;
+        g_clear_pointer(&scenario, sim_scenario_free);
+    }
+    return scenario;
 }
 
 SimDraft *

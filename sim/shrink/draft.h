@@ -14,6 +14,8 @@
 #include <stdbool.h>
 #include <tree.h>
 
+#include "scenario.h"
+
 typedef struct SimDraft {
     ConfigNodeKind kind;
     char *key;           /* of a map's child, or NULL */
@@ -25,6 +27,12 @@ typedef struct SimDraft {
 } SimDraft;
 
 SimDraft *sim_draft_of(const ConfigNode *node);
+/* Makes a draft of a scenario that sim_scenario_parse() has accepted with these overrides. */
+SimDraft *sim_draft_parse(const char *text, size_t size, const SimOverrides *overrides);
+/* Reads a file both as a scenario and as a draft. The result is NULL after messages on standard
+ * error, with an exit code as from sim_scenario_load(). */
+SimScenario *sim_draft_load(const char *path, const SimOverrides *overrides, SimDraft **draft,
+                            int *exit_code);
 SimDraft *sim_draft_new(ConfigNodeKind kind, const char *key, const char *text);
 SimDraft *sim_draft_copy(const SimDraft *draft);
 void sim_draft_free(SimDraft *draft);

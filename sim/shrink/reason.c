@@ -346,6 +346,31 @@ sim_reason_look(SimWorld *world, const SimWitness *witness, bool *seen, GArray *
     }
 }
 
+static void
+add_ending(const SimWorld *world, SimEnding ending, const char *note, GArray *reasons)
+{
+    SimReason reason;
+
+    memset(&reason, 0, sizeof reason);
+    reason.ending = ending;
+    reason.safety = ending == SIM_ENDING_SPIN;
+    reason.at_ns = sim_world_scenario_ns(world, world->now_ns);
+    g_strlcpy(reason.note, note, sizeof reason.note);
+    g_array_append_val(reasons, reason);
+}
+
+void
+sim_reason_finish(SimWorld *world, const SimWitness *witness, bool *seen, GArray *reasons)
+{
+    sim_reason_look(world, witness, seen, reasons);
+    if (world->broken) {
+        add_ending(world, SIM_ENDING_SPIN, "a node asks to be stepped again and again",
+                   reasons);
+    } else if (world->never_formed) {
+        add_ending(world, SIM_ENDING_UNFORMED, "the cluster never formed", reasons);
+    }
+}
+
 bool
 sim_reason_same(const SimReason *first, const SimReason *other)
 {

@@ -62,6 +62,8 @@ void sim_reason_watch(SimWorld *world, SimWitness *witness);
 /* Appends a SimReason to `reasons` for each check that has failed and is not yet in `seen`,
  * which has room for sim_judge_count(). */
 void sim_reason_look(SimWorld *world, const SimWitness *witness, bool *seen, GArray *reasons);
+/* Does the same when the run is over, and adds a reason if the run itself went wrong. */
+void sim_reason_finish(SimWorld *world, const SimWitness *witness, bool *seen, GArray *reasons);
 /* `other` fails for the reason `first`. */
 bool sim_reason_same(const SimReason *first, const SimReason *other);
 /* The cluster of `other` was in no worse a state to pass the check: no more faults lasted, and

@@ -1,0 +1,397 @@
+/* orrery hunt: runs random scenarios, and reports each cause of failure with a small file. */
+#include <quantity.h>
+#include <string.h>
+#include <sys/resource.h>
+
+#include "causes.h"
+#include "command.h"
+#include "command_common.h"
+#include "command_options.h"
+#include "coverage.h"
+#include "draw.h"
+#include "judge.h"
+#include "report.h"
+#include "scenario_files.h"
+#include "shrink.h"
+#include "sweep.h"
+
+#define BATCH_RUNS 2000u     /* The sweep keeps the results of this many runs in memory. */
+#define PROCESSOR_MAX_S 120u /* A run that needs more, and a second a node, counts as a hang.  \
+                              */
+#define NUMBER_MAX (UINT64_C(1) << 62)
+
+const SimOption sim_hunt_options[] = {
+    {"for", 0, "TIME", "Begin new runs for this time; by default 1m, or no limit with --runs"},
+    {"runs", 0, "N", "Number of scenarios; each has the next seed"},
+    {"seed", 's', "N", "The seed of the first scenario; by default 1"},
+    {"jobs", 'j', "N", "Number of parallel processes; by default one for each processor"},
+    {"shard", 0, "I/N",
+     "Run only every Nth seed, beginning with the Ith, to share the work between machines"},
+    {"output", 'o', "DIR", "The directory for scenarios that fail; by default hunt-failures"},
+    {"shrink-runs", 0, "N",
+     "Maximum number of simulations that shrink one failure; by default 300"},
+    {"print", 0, NULL, "Print the scenario of --seed, and run nothing"},
+    {"set", 0, "KEY=VALUE", "Change a key of each cluster, or a setting of its nodes"},
+    {"plant", 0, "NAME", "Reintroduce a known bug (only in builds for tests)"},
+    {"json", 0, NULL,
+     "Print JSON Lines: one for each run that fails, the coverage, and the overall result"},
+    {"quiet", 'q', NULL, "Print only the result"},
+    {"verbose", 'v', NULL, "Print how often each pair of activities overlapped"},
+    {"progress", 0, "auto|always|never", "Show the progress on standard error"},
+    {"help", 'h', NULL, NULL},
+    {0},
+};
+
+typedef struct Hunt {
+    SimDraft *file; /* It is NULL if the hunt draws the clusters. */
+    SimOverrides sets;
+    SimCauses causes;
+    SimCoverage coverage;
+    uint64_t finished;
+    uint64_t failed;
+    uint64_t next_seed;
+    int worst;
+    bool json;
+    bool quiet;
+    bool verbose;
+    bool progress;
+    gint64 begun_us;
+} Hunt;
+
+typedef struct Outcome {
+    SimReason reason; /* This is the worst one, if the run failed. */
+    SimCoverage coverage;
+} Outcome;
+
+/* ---- one run, in a process of its own, which frees nothing */
+
+static void
+choose_reason(GArray *reasons, Outcome *outcome, int *exit_code)
+{
+    g_array_sort(reasons, sim_reason_compare);
+    for (guint i = 0; i < reasons->len && *exit_code == SIM_EXIT_HELD; i++) {
+        const SimReason *reason = &g_array_index(reasons, SimReason, i);
+
+        if (!reason->implied) { /* The scenario lists each rule that its settings promise. */
+            outcome->reason = *reason;
+            *exit_code = reason->safety ? SIM_EXIT_UNSAFE : SIM_EXIT_LATE;
+        }
+    }
+}
+
+static int
+run_number(uint64_t number, void *result, void *context)
+{
+    const Hunt *self = context;
+    SimDraft *drawn = sim_hunt_draw(number, self->file, &self->sets);
+    char *text = drawn == NULL ? NULL : sim_draft_write(drawn, true);
+    int exit_code = SIM_EXIT_HELD;
+    const SimScenario *scenario =
+        text == NULL ? NULL
+                     : sim_scenario_parse("drawn", text, strlen(text), &self->causes.plants,
+                                          stderr, false, &exit_code);
+    SimCoverageWatch watch = {0};
+    GArray *reasons = g_array_new(FALSE, FALSE, sizeof(SimReason));
+    SimWorld *world = NULL;
+    bool *seen = NULL;
+
+    if (scenario == NULL) {
+        return SIM_EXIT_BAD_SCENARIO;
+    }
+    (void)setrlimit(RLIMIT_CPU, &(struct rlimit){PROCESSOR_MAX_S + scenario->node_count,
+                                                 2 * PROCESSOR_MAX_S + scenario->node_count});
+    (void)setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
+    if (freopen("/dev/null", "w", stderr) == NULL) { /* causes.c repeats a run that crashes. */
+        return SIM_EXIT_IO;
+    }
+    world = sim_world_new(scenario, &(SimWorldOptions){.seed = number});
+    seen = g_new0(bool, sim_judge_count(world) + 1);
+    while (sim_world_step(world)) {
+        sim_coverage_watch(&watch, world);
+        if (reasons->len == 0 && sim_judge_unsafe(world)) {
+            sim_reason_look(world, &(SimWitness){0}, seen, reasons);
+        }
+    }
+    sim_reason_finish(world, &(SimWitness){0}, seen, reasons);
+    choose_reason(reasons, result, &exit_code);
+    ((Outcome *)result)->coverage = watch.coverage;
+    return exit_code;
+}
+
+/* ---- output */
+
+static double
+seconds_of(const Hunt *self)
+{
+    return (double)(g_get_monotonic_time() - self->begun_us) / 1e6;
+}
+
+static guint
+cause_count(const Hunt *self)
+{
+    return self->causes.list == NULL ? 0 : self->causes.list->len;
+}
+
+static void
+show_progress(const Hunt *self, const char *doing)
+{
+    if (self->progress) {
+        fprintf(stderr,
+                "\r\033[K%.0f s, %" G_GUINT64_FORMAT " runs, %" G_GUINT64_FORMAT " failed%s",
+                seconds_of(self), self->finished, self->failed, doing);
+        fflush(stderr);
+    }
+}
+
+static void
+clear_progress(const Hunt *self)
+{
+    fputs(self->progress ? "\r\033[K" : "", stderr);
+}
+
+static const char *
+verdict_of(const SimReason *reason)
+{
+    return reason->ending == SIM_ENDING_CRASH ? "crashed" : reason->safety ? "unsafe" : "late";
+}
+
+static void
+print_failure_json(const SimSweepSeed *run, const SimCause *cause)
+{
+    const SimReason *reason =
+        run->result != NULL ? &((const Outcome *)run->result)->reason : &cause->reason;
+    g_autofree char *check = sim_json_quoted(reason->text);
+    g_autofree char *note = sim_json_quoted(reason->note);
+    g_autofree char *path =
+        cause->path == NULL ? g_strdup("null") : sim_json_quoted(cause->path);
+
+    printf("{\"type\":\"failure\",\"seed\":%" G_GUINT64_FORMAT
+           ",\"verdict\":\"%s\",\"check\":%s,\"note\":%s,\"cause\":%" G_GUINT64_FORMAT
+           ",\"file\":%s}\n",
+           run->seed, verdict_of(reason), check, note, cause->runs[0], path);
+}
+
+static void
+print_new_cause(const Hunt *self, const SimCause *cause, double found_s)
+{
+    const SimReason *reason = &cause->reason;
+    g_autoptr(GString) plants = g_string_new(NULL);
+
+    for (unsigned i = 0; i < self->causes.plants.plant_count; i++) {
+        g_string_append_printf(plants, " --plant %s", self->causes.plants.plants[i]);
+    }
+    printf("seed %" G_GUINT64_FORMAT " %s after %.0f s: %s%s%s\n", cause->runs[0],
+           verdict_of(reason), found_s, reason->text,
+           reason->text[0] != '\0' && reason->note[0] != '\0' ? "\n    " : "", reason->note);
+    if (cause->path != NULL) {
+        g_autofree char *quoted = g_shell_quote(cause->path);
+
+        printf("    orrery run%s %s\n", plants->str,
+               strpbrk(cause->path, " \t\n'\"\\$`*?;&|<>()[]{}#~!") == NULL ? cause->path
+                                                                            : quoted);
+    }
+}
+
+static void
+on_run(const SimSweepSeed *run, void *context)
+{
+    Hunt *self = context;
+    const Outcome *outcome = run->result;
+    g_autoptr(SimDraft) drawn = NULL;
+    const SimCause *cause = NULL;
+    double found_s = seconds_of(self);
+
+    self->finished++;
+    self->next_seed = run->seed + 1;
+    self->failed += run->exit_code != SIM_EXIT_HELD;
+    self->worst = sim_exit_worse(self->worst, run->exit_code);
+    if (outcome != NULL) {
+        sim_coverage_add(&self->coverage, &outcome->coverage);
+    }
+    if (run->exit_code != SIM_EXIT_UNSAFE && run->exit_code != SIM_EXIT_LATE) {
+        show_progress(self, "");
+        return;
+    }
+    show_progress(self, "; shrinking a failure");
+    drawn = sim_hunt_draw(run->seed, self->file, &self->sets);
+    cause = sim_causes_add(&self->causes, run->seed, drawn,
+                           outcome != NULL ? &outcome->reason : NULL, run->signal);
+    self->worst = cause->path == NULL ? SIM_EXIT_IO : self->worst;
+    clear_progress(self);
+    if (self->json) {
+        print_failure_json(run, cause);
+    } else if (cause->count == 1 && !self->quiet) {
+        print_new_cause(self, cause, found_s);
+    }
+    fflush(stdout);
+}
+
+static void
+print_causes(const Hunt *self)
+{
+    for (guint i = 0; i < cause_count(self); i++) {
+        const SimCause *cause = self->causes.list->pdata[i];
+
+        printf("%s%6" G_GUINT64_FORMAT " %-7s %s, seeds",
+               i == 0 ? "\nruns of each cause\n" : "", cause->count, verdict_of(&cause->reason),
+               cause->path != NULL ? cause->path : "no file");
+        for (uint64_t k = 0; k < MIN(cause->count, SIM_CAUSE_RUNS_MAX); k++) {
+            printf(" %" G_GUINT64_FORMAT, cause->runs[k]);
+        }
+        puts(cause->count > SIM_CAUSE_RUNS_MAX ? " ..." : "");
+    }
+}
+
+static void
+print_summary(const Hunt *self)
+{
+    if (self->json) {
+        sim_coverage_print_json(&self->coverage, stdout);
+        printf("{\"type\":\"verdict\",\"exit_code\":%d,\"runs\":%" G_GUINT64_FORMAT
+               ",\"failed\":%" G_GUINT64_FORMAT
+               ",\"causes\":%u,\"next_seed\":%" G_GUINT64_FORMAT ",\"seconds\":%.1f}\n",
+               self->worst, self->finished, self->failed, cause_count(self), self->next_seed,
+               seconds_of(self));
+        return;
+    }
+    if (!self->quiet) {
+        print_causes(self);
+        sim_coverage_print(&self->coverage, self->verbose, stdout);
+    }
+    printf("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs held, %" G_GUINT64_FORMAT
+           " failed, causes: %u (%.1f s); continue with --seed %" G_GUINT64_FORMAT "\n",
+           self->finished - self->failed, self->finished, self->failed, cause_count(self),
+           seconds_of(self), self->next_seed);
+}
+
+/* ---- the command */
+
+static int
+hunt(Hunt *self, SimSweepPlan *plan, uint64_t runs)
+{
+    uint64_t last = self->next_seed + runs - 1;
+
+    plan->run = run_number;
+    plan->result_size = sizeof(Outcome);
+    plan->done = on_run;
+    plan->context = self;
+    for (plan->first = self->next_seed;
+         plan->first <= last && !sim_sweep_interrupted() &&
+         (plan->until_us == 0 || g_get_monotonic_time() < plan->until_us);
+         plan->first = plan->last + 1) {
+        g_autoptr(GPtrArray) done = NULL;
+
+        plan->last = MIN(plan->first + (uint64_t)BATCH_RUNS * plan->shards - 1, last);
+        done = sim_sweep(plan);
+        if (done == NULL) {
+            return SIM_EXIT_IO;
+        }
+    }
+    clear_progress(self);
+    print_summary(self);
+    return sim_sweep_interrupted() ? SIM_EXIT_INTERRUPTED : self->worst;
+}
+
+static bool
+read_time(const SimOptions *options, const Hunt *self, SimSweepPlan *plan)
+{
+    const char *text = sim_options_get(options, "for");
+    g_autofree char *why = NULL;
+    int64_t span_ns = 60 * ORR_NS_PER_S;
+
+    if (text != NULL &&
+        (!config_quantity_read(CONFIG_DURATION, text, &span_ns, &why) || span_ns <= 0)) {
+        sim_options_usage("hunt", "--for: \"%s\" is not a time such as 30s, 10m or 8h", text);
+        return false;
+    }
+    if (text != NULL || !sim_options_has(options, "runs")) {
+        plan->until_us = self->begun_us + span_ns / 1000;
+    }
+    return true;
+}
+
+static bool
+read_options(const SimOptions *options, Hunt *self, SimSweepPlan *plan, uint64_t *runs)
+{
+    SimOverrides overrides = {0};
+    uint64_t shrink_runs = SIM_SHRINK_RUNS;
+    const char *directory = sim_options_get(options, "output");
+
+    if (!sim_overrides_of("hunt", options, &overrides) ||
+        !sim_sweep_share("hunt", options, plan) ||
+        !sim_options_when(options, "progress", stderr, &self->progress) ||
+        !sim_options_number(options, "seed", 0, NUMBER_MAX, &self->next_seed) ||
+        !sim_options_number(options, "runs", 1, NUMBER_MAX, runs) ||
+        !sim_options_number(options, "shrink-runs", 0, 1000000, &shrink_runs) ||
+        !read_time(options, self, plan)) {
+        return false;
+    }
+    self->sets = (SimOverrides){.sets = overrides.sets, .set_count = overrides.set_count};
+    self->causes = (SimCauses){
+        .directory = directory != NULL ? directory : "hunt-failures",
+        .plants = {.plants = overrides.plants, .plant_count = overrides.plant_count},
+        .jobs = plan->jobs,
+        .shrink_runs = (unsigned)shrink_runs,
+    };
+    self->json = sim_options_has(options, "json");
+    self->quiet = sim_options_has(options, "quiet");
+    self->verbose = sim_options_has(options, "verbose");
+    return true;
+}
+
+static int
+read_file(char *const *words, Hunt *self, SimSweepPlan *plan)
+{
+    int exit_code = SIM_EXIT_HELD;
+    g_auto(GStrv) paths = NULL;
+    SimScenario *scenario = NULL;
+
+    if (words[0] == NULL) {
+        return SIM_EXIT_HELD;
+    }
+    if (words[1] != NULL) {
+        return sim_options_usage("hunt", "name one file, or none");
+    }
+    paths = sim_scenario_paths(words, &exit_code);
+    if (paths[0] != NULL) {
+        scenario = sim_draft_load(paths[0], &self->sets, &self->file, &exit_code);
+    }
+    self->sets = (SimOverrides){0}; /* The draft has them now. */
+    if (scenario != NULL && scenario->cluster_count > 1) {
+        fprintf(stderr, "%s: has several clusters; give the hunt a file with one\n", paths[0]);
+        exit_code = SIM_EXIT_BAD_SCENARIO;
+    } else if (scenario != NULL && !sim_fits_memory(scenario, &plan->jobs)) {
+        exit_code = SIM_EXIT_BAD_SCENARIO;
+    }
+    sim_scenario_free(scenario);
+    return exit_code;
+}
+
+int
+sim_command_hunt(int count, char **words)
+{
+    g_autoptr(SimOptions) options = sim_options_parse("hunt", sim_hunt_options, count, words);
+    Hunt self = {.next_seed = 1, .begun_us = g_get_monotonic_time()};
+    SimSweepPlan plan = {0};
+    uint64_t runs = NUMBER_MAX;
+    g_autoptr(SimDraft) first = NULL;
+    int exit_code = SIM_EXIT_USAGE;
+
+    if (options != NULL && read_options(options, &self, &plan, &runs)) {
+        exit_code = read_file(sim_options_words(options), &self, &plan);
+    }
+    if (exit_code == SIM_EXIT_HELD) {
+        first = sim_hunt_draw(self.next_seed, self.file, &self.sets);
+        exit_code = first == NULL ? SIM_EXIT_BAD_SCENARIO : SIM_EXIT_HELD;
+    }
+    if (first != NULL && sim_options_has(options, "print")) {
+        g_autofree char *text = sim_draft_write(first, true);
+
+        fputs(text, stdout);
+    } else if (first != NULL) {
+        exit_code = hunt(&self, &plan, runs);
+    }
+    sim_causes_clear(&self.causes);
+    sim_draft_free(self.file);
+    return fflush(stdout) != 0 || ferror(stdout) != 0 ? SIM_EXIT_IO : exit_code;
+}

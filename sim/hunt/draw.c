@@ -1,0 +1,194 @@
+#include "draw.h"
+
+#include <string.h>
+
+#include "phrase.h"
+
+#define PROBE_MS 3000u
+#define MOVES_MS 15000u
+
+SimDraft *
+sim_draw_section(SimDraft *draft, const char *path, ConfigNodeKind kind)
+{
+    g_auto(GStrv) keys = g_strsplit(path, ".", -1);
+
+    for (char **key = keys; *key != NULL; key++) {
+        SimDraft *child = sim_draft_find(draft, *key);
+
+        if (child == NULL) {
+            child = sim_draft_new(key[1] == NULL ? kind : CONFIG_NODE_MAP, *key, NULL);
+            g_ptr_array_add(draft->children, child);
+        }
+        draft = child;
+    }
+    return draft;
+}
+
+void
+sim_draw_append(SimDraw *self, const char *list, const char *text)
+{
+    g_auto(GStrv) parts = g_strsplit(text, ": ", 2);
+    SimDraft *item = parts[1] == NULL ? sim_draft_new(CONFIG_NODE_TEXT, NULL, text)
+                                      : sim_draft_new(CONFIG_NODE_MAP, NULL, NULL);
+
+    if (parts[1] != NULL) {
+        sim_draft_set(item, parts[0], parts[1]);
+    }
+    g_ptr_array_add(sim_draw_section(self->draft, list, CONFIG_NODE_LIST)->children, item);
+}
+
+void
+sim_draw_each(SimDraw *self, const SimHuntRow *table,
+              void (*add)(SimDraw *self, const char *key, const char *value))
+{
+    for (const SimHuntRow *row = table; row->weight != 0; row++) {
+        if (sim_draw_fits(self, row) && sim_templates_chance(&self->templates, row->weight)) {
+            g_autofree char *text = sim_templates_expand(&self->templates, row->text);
+            g_auto(GStrv) parts = g_strsplit(text, ": ", 2);
+
+            self->traits |= row->adds;
+            add(self, parts[0], parts[1]);
+        }
+    }
+}
+
+static void
+keep_set_up(SimDraw *self, const SimDraft *file)
+{
+    static const char *const kept[] = {"cluster", "network", "clocks",
+                                       "disk",    "store",   "workload"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(kept); i++) {
+        const SimDraft *section = sim_draft_find(file, kept[i]);
+
+        if (section != NULL) {
+            g_ptr_array_add(self->draft->children, sim_draft_copy(section));
+        }
+    }
+}
+
+/* Applies `sets` to the draft, and learns the traits of the result. */
+static bool
+parse(SimDraw *self, const SimOverrides *sets)
+{
+    g_autofree char *text = sim_draft_write(self->draft, true);
+    int exit_code = 0;
+
+    sim_scenario_free(self->cluster);
+    self->cluster =
+        sim_scenario_parse("drawn", text, strlen(text), sets, stderr, false, &exit_code);
+    if (self->cluster == NULL) {
+        return false;
+    }
+    sim_draft_free(self->draft);
+    self->draft = sim_draft_parse(text, strlen(text), sets);
+    self->traits |= sim_draw_traits_of(self->cluster);
+    self->timeout_ms = (unsigned)(self->cluster->settings.node_timeout_ns / ORR_NS_PER_MS);
+    return true;
+}
+
+/* A fleet runs from the start until the faults are over, whatever its file says. */
+static void
+set_period(const SimDraw *self, SimDraft *fleet)
+{
+    g_autoptr(GPtrArray) words = sim_phrase_of(fleet->text);
+    g_autofree char *text = NULL;
+    OrrTime time = 0;
+
+    for (guint i = words->len; i-- > 0;) {
+        const char *word = sim_phrase_at(words, i);
+
+        if ((strcmp(word, "from") == 0 || strcmp(word, "until") == 0) &&
+            sim_phrase_time(sim_phrase_at(words, i + 1), &time)) {
+            sim_phrase_cut(words, i, 2);
+        }
+    }
+    text = sim_phrase_text(words);
+    g_free(fleet->text);
+    fleet->text = g_strdup_printf("%s until %ums", text, self->settle_ms + 1000);
+}
+
+static void
+set_milliseconds(SimDraft *map, const char *key, unsigned ms)
+{
+    g_autofree char *text = g_strdup_printf("%ums", ms);
+
+    sim_draft_set(map, key, text);
+}
+
+static void
+add_expectation(SimDraw *self, const char *section, const char *text)
+{
+    sim_draw_append(self, section, text);
+}
+
+static void
+finish(SimDraw *self)
+{
+    SimDraft *fleets = sim_draw_section(self->draft, "workload", CONFIG_NODE_LIST);
+    unsigned calm_ms = self->closed_ms - self->settle_ms + 5000 + 4 * self->timeout_ms;
+    unsigned moved_ms =
+        calm_ms + ((self->traits & (HUNT_PLANS | HUNT_KEY_MOVES)) ? MOVES_MS : 0);
+    unsigned probe_ms = self->settle_ms + moved_ms;
+    g_autofree char *probe = g_strdup_printf(
+        "probe: clients 1 rate 10/s keys uniform 20 mix set 1 from %ums until %ums",
+        probe_ms - 500, probe_ms + 1000);
+
+    for (guint i = 0; i < fleets->children->len; i++) {
+        set_period(self, sim_draft_at(sim_draft_at(fleets, i), 0));
+    }
+    sim_draw_append(self, "workload", probe);
+    set_milliseconds(self->draft, "run", probe_ms + PROBE_MS);
+    set_milliseconds(sim_draw_section(self->draft, "settle", CONFIG_NODE_MAP), "at",
+                     self->settle_ms);
+    sim_templates_add(&self->templates, "calm", "%ums", calm_ms);
+    sim_templates_add(&self->templates, "moved", "%ums", moved_ms);
+    sim_draw_each(self, sim_hunt_expectations, add_expectation);
+}
+
+static bool
+draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
+{
+    if (file != NULL) {
+        keep_set_up(self, file);
+    } else {
+        sim_draw_cluster(self);
+    }
+    if (!parse(self, sets)) {
+        return false;
+    }
+    sim_draw_targets(self);
+    if (self->cluster->fleet_count == 0) {
+        sim_draw_fleets(self);
+        if (!parse(self, NULL)) {
+            return false;
+        }
+    }
+    sim_draw_timeline(self);
+    finish(self);
+    return true;
+}
+
+SimDraft *
+sim_hunt_draw(uint64_t number, const SimDraft *file, const SimOverrides *sets)
+{
+    SimDraw self = {.draft = sim_draft_new(CONFIG_NODE_MAP, NULL, NULL)};
+    g_autofree char *seed = g_strdup_printf("%" G_GUINT64_FORMAT, number);
+    g_autofree char *name = g_strconcat("hunt ", seed, NULL);
+
+    sim_templates_init(&self.templates, number);
+    for (const SimHuntWord *list = sim_hunt_lists; list->name != NULL; list++) {
+        sim_templates_add(&self.templates, list->name, "%s", list->text);
+    }
+    sim_draft_set(self.draft, "scenario", name);
+    sim_draft_set(self.draft, "version", "1");
+    sim_draft_set(self.draft, "seed", seed);
+    sim_draft_set(self.draft, "run", "1d");
+    if (!draw(&self, file, sets)) {
+        sim_draft_free(self.draft);
+        self.draft = NULL;
+    }
+    sim_scenario_free(self.cluster);
+    sim_templates_clear(&self.templates);
+    return self.draft;
+}

@@ -1,0 +1,57 @@
+/* draw.h - draws a whole scenario from a number.
+ *
+ *     number --> cluster and clients (or those of a file) --> timeline --> expectations
+ *
+ * Each run uses only some features, and only some commands of these, because features that are
+ * always on suppress each other's faults: Groce et al., "Swarm Testing", ISSTA 2012.
+ */
+#ifndef SIM_DRAW_H
+#define SIM_DRAW_H
+
+#include "draft.h"
+#include "scenario.h"
+#include "template.h"
+#include "vocabulary.h"
+
+/* Draws the scenario of this number, whose seed is the same number. `file` is a scenario whose
+ * cluster, machines and clients are kept, or NULL. `sets` changes the cluster before the
+ * timeline is drawn. The result is NULL after a message if the cluster is not valid then. */
+SimDraft *sim_hunt_draw(uint64_t number, const SimDraft *file, const SimOverrides *sets);
+
+/* The rest of this header is for draw*.c. */
+
+typedef struct SimDraw {
+    SimTemplates templates;
+    SimDraft *draft;
+    SimScenario *cluster; /* The draft is parsed into this as soon as it has a cluster. */
+    uint32_t traits;
+    unsigned timeout_ms;
+    unsigned settle_ms;
+    unsigned closed_ms; /* The operators have given their last commands by then. */
+} SimDraw;
+
+static inline bool
+sim_draw_fits(const SimDraw *self, const SimHuntRow *row)
+{
+    return (row->needs & ~self->traits) == 0 && (row->unless & self->traits) == 0;
+}
+
+/* Returns the section at a dotted path, and makes it of this kind if it is missing. */
+SimDraft *sim_draw_section(SimDraft *draft, const char *path, ConfigNodeKind kind);
+/* Appends `text`, or `KEY: TEXT`, to a list. */
+void sim_draw_append(SimDraw *self, const char *list, const char *text);
+/* Draws each row of the table by its chance, and gives its key and value to `add`. */
+void sim_draw_each(SimDraw *self, const SimHuntRow *table,
+                   void (*add)(SimDraw *self, const char *key, const char *value));
+
+/* draw_setup.c */
+void sim_draw_cluster(SimDraw *self);
+void sim_draw_fleets(SimDraw *self);
+uint32_t sim_draw_traits_of(const SimScenario *scenario);
+
+/* draw_timeline.c */
+/* Defines the lists of nodes and slots that fleets and commands name. */
+void sim_draw_targets(SimDraw *self);
+void sim_draw_timeline(SimDraw *draw);
+
+#endif

@@ -1,0 +1,173 @@
+/* The hunt draws a cluster, its machines and its clients here, and finds their traits. */
+#include "draw.h"
+
+#include <string.h>
+
+#define NODES_MAX 16u
+
+static void G_GNUC_PRINTF(3, 4)
+    set_key(SimDraw *self, const char *path, const char *format, ...)
+{
+    SimDraft *value = sim_draw_section(self->draft, path, CONFIG_NODE_TEXT);
+    va_list arguments;
+
+    va_start(arguments, format);
+    g_free(value->text);
+    value->text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+}
+
+static void
+add_machine(SimDraw *self, const char *path, const char *value)
+{
+    set_key(self, path, "%s", value);
+}
+
+static void
+add_setting(SimDraw *self, const char *name, const char *value)
+{
+    sim_draft_set(sim_draw_section(self->draft, "cluster.settings", CONFIG_NODE_MAP), name,
+                  value);
+}
+
+/* Returns the number of nodes in the shards. In some clusters the shards differ in size. */
+static unsigned
+draw_shards(SimDraw *self)
+{
+    SimTemplates *templates = &self->templates;
+    unsigned shards = sim_templates_number(templates, "{1|1|1|2|2|2|3|3|3|3|3|3|4|5}");
+    unsigned replicas = sim_templates_number(templates, "{0|1|1|1|1|1|2|2|2|3}");
+    bool is_uneven = sim_templates_chance(templates, 40);
+    unsigned nodes = 0;
+
+    for (unsigned shard = 0; shard < shards; shard++) {
+        g_autofree char *path = g_strdup_printf("cluster.shards.%c", 'a' + shard);
+        unsigned size =
+            1 +
+            (is_uneven && shard > 0 ? sim_templates_below(templates, replicas + 1) : replicas);
+
+        size = MIN(size, NODES_MAX / shards);
+        set_key(self, path, size == 1 ? "n%u" : "n%u..n%u", nodes + 1, nodes + size);
+        nodes += size;
+        self->traits |= size > 1 ? HUNT_REPLICAS : 0;
+    }
+    return nodes;
+}
+
+void
+sim_draw_cluster(SimDraw *self)
+{
+    SimTemplates *templates = &self->templates;
+    unsigned spares = sim_templates_number(templates, "{0|0|1|2}");
+    unsigned nodes = 0;
+
+    self->traits |= HUNT_DRAWN;
+    set_key(self, "cluster.nodes", "n1");
+    nodes = draw_shards(self);
+    set_key(self, "cluster.nodes", "n1..n%u", nodes + spares);
+    if (spares > 0) {
+        set_key(self, "cluster.spares", "n%u..n%u", nodes + 1, nodes + spares);
+    }
+    sim_draw_each(self, sim_hunt_settings, add_setting);
+    if (sim_templates_chance(templates, 10)) {
+        set_key(self, "cluster.witnesses",
+                sim_templates_chance(templates, 50) ? "w1" : "w1 w2");
+        add_setting(self, "voters", "all");
+    }
+    /* In a rolling upgrade a node behaves as release 0.1.0, which cannot begin with lww. */
+    if (sim_templates_chance(templates, 5) &&
+        strcmp(sim_draft_get(self->draft, "cluster.settings.replication")->text, "lww") != 0 &&
+        sim_draft_get(self->draft, "cluster.settings.active-replica") == NULL) {
+        g_autofree char *path = g_strdup_printf("cluster.settings.n%u.bus-extensions",
+                                                1 + sim_templates_below(templates, nodes));
+
+        set_key(self, path, "no");
+    }
+    sim_draw_each(self, sim_hunt_machines, add_machine);
+}
+
+static void
+add_fleet(SimDraw *self, const char *name, const char *clauses)
+{
+    g_autofree char *text = g_strdup_printf("%s: %s", name, clauses);
+
+    sim_draw_append(self, "workload", text);
+}
+
+void
+sim_draw_fleets(SimDraw *self)
+{
+    while (sim_draft_find(self->draft, "workload") == NULL) {
+        sim_draw_each(self, sim_hunt_fleets, add_fleet);
+    }
+}
+
+static uint32_t
+traits_of_settings(const OrrSettings *settings)
+{
+    bool is_cache = settings->replication == ORR_REPLICATION_CACHE;
+    bool is_lww =
+        settings->replication == ORR_REPLICATION_LWW || (settings->active_replica && !is_cache);
+    uint32_t traits = is_lww ? HUNT_LWW | HUNT_ENDS_LWW : HUNT_PRIMARY;
+
+    traits |= is_cache ? HUNT_CACHE : 0;
+    traits |= settings->coordination == ORR_COORDINATION_LOWEST_ID ? HUNT_LOWEST_ID : 0;
+    traits |= settings->maxmemory != 0 ? HUNT_MAXMEMORY : 0;
+    traits |= settings->appendfsync != ORR_APPENDFSYNC_ALWAYS ? HUNT_UNSYNCED : 0;
+    traits |= !settings->bus_extensions ? HUNT_OLD_NODES : 0;
+    traits |= settings->unsafe_promotion ? HUNT_FORCED : 0;
+    traits |= settings->min_replicas_to_write != 0 ? HUNT_REFUSALS : 0;
+    return traits;
+}
+
+static uint32_t
+traits_of_machines(const SimScenario *scenario)
+{
+    uint32_t traits = scenario->store_count > 0 ? HUNT_STORE : 0;
+
+    for (unsigned i = 0; i < scenario->link_count; i++) {
+        const SimLinkSpec *link = &scenario->links[i].link;
+
+        traits |= link->loss_ppm != 0 || link->corrupt_ppm != 0 ? HUNT_REFUSALS : 0;
+    }
+    for (unsigned i = 0; i < scenario->disk_count; i++) {
+        const SimDiskSpec *disk = &scenario->disks[i];
+
+        traits |= disk->bitrot_ppm != 0 ? HUNT_WIPED | HUNT_AMNESIA | HUNT_NEEDS_REPAIR : 0;
+        traits |= disk->size != 0 ? HUNT_SLOW_DISK | HUNT_NEEDS_REPAIR : 0;
+    }
+    for (unsigned i = 0; i < scenario->fleet_count; i++) {
+        const SimFleet *fleet = &scenario->fleets[i];
+
+        traits |= HUNT_CLIENTS;
+        traits |= fleet->mix[SIM_DO_INCR] != 0 && fleet->retries != 0 && !fleet->request_ids
+                      ? HUNT_RESENDS
+                      : 0;
+    }
+    return traits;
+}
+
+uint32_t
+sim_draw_traits_of(const SimScenario *scenario)
+{
+    uint32_t traits = traits_of_machines(scenario);
+    unsigned members = 0;
+    unsigned voters = 0;
+
+    for (unsigned i = 0; i < scenario->node_count; i++) {
+        const SimNodeSpec *node = &scenario->nodes[i];
+
+        traits |= traits_of_settings(&node->settings);
+        traits |= node->spare                      ? HUNT_SPARES
+                  : node->role == ORR_ROLE_REPLICA ? HUNT_REPLICAS
+                                                   : 0;
+        members += !node->spare;
+    }
+    voters = scenario->settings.voters == ORR_VOTERS_ALL ? members : scenario->shard_count;
+    if (scenario->settings.max_voters != 0) {
+        voters = MIN(voters, scenario->settings.max_voters);
+    }
+    traits |= members > 1 ? HUNT_NODES : 0;
+    traits |= scenario->shard_count > 1 ? HUNT_SHARDS : 0;
+    return traits | (voters < 3 ? HUNT_FEW_VOTERS : 0);
+}

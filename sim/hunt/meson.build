@@ -1,0 +1,12 @@
+# `orrery hunt`: random scenarios that combine all features.
+sim_sources += files(
+  'causes.c',
+  'command_hunt.c',
+  'coverage.c',
+  'draw.c',
+  'draw_setup.c',
+  'draw_timeline.c',
+  'template.c',
+  'vocabulary.c',
+  'vocabulary_commands.c',
+)

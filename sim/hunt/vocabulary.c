@@ -1,0 +1,211 @@
+/* The settings, machines, clients and expectations that the hunt draws. */
+#include "vocabulary.h"
+
+#include <stddef.h>
+
+const SimHuntWord sim_hunt_lists[] = {
+    {"arrow", "{->|<->}"},
+    {"fsync", "{always|everysec|no}"},
+    {"policy", "{allkeys-lru|allkeys-lru|allkeys-lfu|allkeys-random|volatile-lru|volatile-lfu|"
+               "volatile-random|volatile-ttl|noeviction}"},
+    {"strategy", "strategy {immediate|immediate|immediate concurrent {20|16384}|gradual|"
+                 "gradual keys {200|10000}/s p99 0s|off-peak window 00:00-06:00}"},
+    {"decision", "{voted|stood|promoted|demoted|booted|failed|fenced|serving|sync-full-begun|"
+                 "sync-full-done|sync-partial|slots-claimed|slots-lost|joined|member-added|"
+                 "member-forgotten|epoch-collision|ledger-closed|admin|note}"},
+    {"delay", "+{0|0|1|3|10|30|100|300}ms"},
+    {"rate", "rate {10|30|60}/s"},
+    {"timeout", "timeout {300ms|1s}"},
+    {"place", "{||attached to {members}}"},
+    {"any-member", "{pinned to {members}|pinned to {members}|asks any member|"
+                   "attached to {members}  asks nearest member}"},
+    {NULL, NULL},
+};
+
+/* A later row replaces an earlier one of the same setting. */
+const SimHuntRow sim_hunt_settings[] = {
+    {100, "node-timeout: {500ms|1s|1s|2s|2s|2s|5s}", 0, 0, 0, NULL},
+    {100, "appendfsync: {always|always|always|everysec|everysec|no}", 0, 0, 0, NULL},
+    {100, "replication: {async|async|async|async|async|async|lww|lww|lww|cache}", 0, 0, 0,
+     NULL},
+    {2, "active-replica: yes", 0, 0, 0, NULL},
+    {3, "coordination: lowest-id", 0, 0, 0, NULL},
+    {35, "voters: all", 0, 0, 0, NULL},
+    {5, "max-voters: {2|4}", 0, 0, 0, NULL},
+    {6, "hash-slot-by: field", 0, 0, 0, NULL},
+    {2, "spread-commands: refuse", 0, 0, 0, NULL},
+    {8, "require-full-coverage: yes", 0, 0, 0, NULL},
+    {4, "reads-when-down: yes", 0, 0, 0, NULL},
+    {2, "unsafe-promotion: yes", 0, 0, 0, NULL},
+    {5, "heartbeat: {50|100}ms", 0, 0, 0, NULL},
+    {10, "process-evidence: no", 0, 0, 0, NULL},
+    {8, "process-grace: {0|1|3}s", 0, 0, 0, NULL},
+    {5, "probe-fanout: 2", 0, 0, 0, NULL},
+    {4, "slow-threshold: {0|50}ms", 0, 0, 0, NULL},
+    {25, "slow-window: {500ms|2s}", 0, 0, 0, NULL},
+    {25, "slow-return: {1|3}s", 0, 0, 0, NULL},
+    {6, "replica-validity: {2|10|60}s", 0, 0, 0, NULL},
+    {10, "rank-delay: {0|100|2000}ms", 0, 0, 0, NULL},
+    {4, "failover: no", 0, 0, 0, NULL},
+    {3, "forget: {2|60}s", 0, 0, 0, NULL},
+    {25, "backlog-size: {2|16|64}KiB", 0, 0, 0, NULL},
+    {8, "full-syncs-max: 1", 0, 0, 0, NULL},
+    {8, "sync-window-size: {4|32}KiB", 0, 0, 0, NULL},
+    {5, "replica-ack: {10|100}ms", 0, 0, 0, NULL},
+    {3, "min-replicas-to-write: 1", HUNT_REPLICAS, 0, 0, NULL},
+    {8, "read-level: {majority|all}", 0, 0, 0, NULL},
+    {8, "lww-clock-ahead: {100ms|5s}", 0, 0, 0, NULL},
+    {15, "lww-compare-every: {0|1|3}s", 0, 0, 0, NULL},
+    {8, "lww-compare-rate: {0|256KiB}", 0, 0, 0, NULL},
+    {15, "lww-absent-max: {1|4}s", 0, 0, 0, NULL},
+    {3, "lww-conflicts-max: 8", 0, 0, 0, NULL},
+    {30, "log-rotate-size: {4|16|64}KiB", 0, 0, 0, NULL},
+    {10, "piece-size: {64B|1KiB}", 0, 0, 0, NULL},
+    {15, "maxmemory: {8|16|32|64}KiB", 0, 0, HUNT_MAXMEMORY, NULL},
+    {100, "maxmemory-policy: {policy}", HUNT_MAXMEMORY, 0, 0, NULL},
+    {20, "maxmemory-samples: {1|16}", HUNT_MAXMEMORY, 0, 0, NULL},
+    {3, "timeout: 1s", 0, 0, 0, NULL},
+    {4, "bus-key: secret", 0, 0, 0, NULL},
+    {0},
+};
+
+/* Each text is a key of the file and its value. */
+const SimHuntRow sim_hunt_machines[] = {
+    {85,
+     "network.default: latency {lognormal 500us p99 3ms|lognormal 1ms p99 8ms|normal 5ms 1ms|"
+     "lognormal 500us p99 3ms  bandwidth 100Mbit}",
+     0, 0, 0, NULL},
+    {10,
+     "network.default: latency lognormal 2ms p99 30ms  "
+     "{loss 0.5%|loss 2%  duplicate 1%  reorder 2%|corrupt 0.05%}",
+     0, 0, 0, NULL},
+    {70, "disk.default: sync exp {1|1|2|10}ms  torn {0|50|100}%", 0, 0, 0, NULL},
+    {1, "disk.default: sync exp 1ms  bitrot 10%", 0, 0, 0, NULL},
+    {25, "clocks.default: skew uniform -50ms 50ms{|  drift normal 0ppm 100ppm}", 0, 0, 0, NULL},
+    {4, "store.db: capacity 500/s  latency exp 5ms", 0, 0, 0, NULL},
+    {0},
+};
+
+/* The list `{only}` often confines a fleet to the slots that the timeline moves. */
+const SimHuntRow sim_hunt_fleets[] = {
+    {50,
+     "old: clients 1  rate 2/s  keys uniform 100  preload 100  {only}  mix get 1  "
+     "value {16B|16B|2kB|20kB}",
+     0, HUNT_MAXMEMORY, HUNT_OLD_KEYS, NULL},
+    {45,
+     "kv: clients {2|4}  {place}  {rate}  keys {uniform 20|uniform 100|zipf 100 0.99}  {only}  "
+     "mix {set 5 get 4 del 1|set 2 get 3 del 2|set 4 get 5 expire 1|"
+     "hset 5 hget 3 hdel 1 hgetall 1|set 1 get 1 incr 2}  {timeout}  "
+     "{||||ttl 1s..5s|value 2kB|pipeline 4|stale map|retries 0|read replicas|wait 1 for 100ms}",
+     0, 0, 0, NULL},
+    {8, "many: clients 2  think exp 100ms  keys uniform 40  batch 4  {only}  mix set 1 get 1",
+     0, 0, 0, NULL},
+    {25, "log: clients 2  {place}  {rate}  keys unique  mix set 1  {timeout}", 0, 0, 0, NULL},
+    {12, "big: clients 1  rate 20/s  keys uniform 20  {only}  mix set 1  value {20|100}kB", 0,
+     HUNT_MAXMEMORY, 0, NULL},
+    {100, "cached: clients 2  {rate}  keys uniform 50  mix get 1  through db", HUNT_STORE, 0, 0,
+     NULL},
+    {60,
+     "all: clients {3|6}  {any-member}  {rate}  keys uniform {10|40}  shared  "
+     "mix set 4 del 2 get 2 hset 3 hdel 1 incr 2  retries 0  timeout 300ms",
+     HUNT_LWW, 0, 0, NULL},
+    {20,
+     "carts: clients 2  asks any member  tokens  think 200ms  keys uniform 10  mix set 1 get 2",
+     HUNT_LWW, 0, HUNT_TOKENS, NULL},
+    {0},
+};
+
+/* No ledger can list the writes that these traits take away. */
+#define UNLISTED (HUNT_CACHE | HUNT_LOWEST_ID | HUNT_MAXMEMORY | HUNT_WIPED | HUNT_REMOVED)
+/* The checks of lww follow each member's writes, and know no member that starts afresh. */
+#define NOT_PLAIN_LWW (HUNT_PRIMARY | HUNT_LOWEST_ID | HUNT_WIPED)
+
+/* `{calm}` is the time in which a cluster must recover, and `{moved}` that for all moves. */
+const SimHuntRow sim_hunt_expectations[] = {
+    {100, "always: at most one node serves writes of a slot", 0,
+     HUNT_LOWEST_ID | HUNT_TIMERS | HUNT_UNVOTED, 0, NULL},
+    {100, "always: at most one node serves writes of a slot", HUNT_UNVOTED,
+     HUNT_LOWEST_ID | HUNT_TIMERS | HUNT_FEW_VOTERS, 0, NULL},
+    {100, "always: at most one owner per slot and version", 0, HUNT_LOWEST_ID, 0, NULL},
+    {100, "always: at most one winner per epoch", 0, HUNT_LOWEST_ID, 0, NULL},
+    {100, "always: at most one vote per voter and epoch", 0, 0, 0, NULL},
+    {100, "always: epochs never go down", 0, 0, 0, NULL},
+    {100, "always: no deleted key returns", 0, UNLISTED | HUNT_UNSYNCED, 0, NULL},
+    {100, "always: no stamp repeats or goes back", HUNT_LWW, NOT_PLAIN_LWW, 0, NULL},
+    {100, "always: every conflict is listed", HUNT_LWW, NOT_PLAIN_LWW, 0, NULL},
+    {100, "always: sums agree exactly when data do", HUNT_LWW, NOT_PLAIN_LWW, 0, NULL},
+    {100, "eventually: within {calm} of settle: all slots served", 0, HUNT_NEEDS_REPAIR, 0,
+     NULL},
+    {100, "eventually: within {moved} of settle: every slot has exactly one owner", 0,
+     HUNT_NEEDS_REPAIR, 0, NULL},
+    {100, "eventually: within {moved} of settle: all views agree", 0, HUNT_NEEDS_REPAIR, 0,
+     NULL},
+    {100, "eventually: within {moved} of settle: moves of slots are done", 0,
+     HUNT_NEEDS_REPAIR | HUNT_OLD_NODES | HUNT_ENDS_LWW, 0, NULL},
+    {100, "eventually: within {moved} of settle: all requests of probe succeed for 1s", 0,
+     HUNT_NEEDS_REPAIR | HUNT_REFUSALS | HUNT_MAXMEMORY, 0, NULL},
+    {100, "finally: replicas converge", 0, HUNT_NEEDS_REPAIR | HUNT_LWW, 0, NULL},
+    {100, "finally: replicas converge", HUNT_LWW, HUNT_NEEDS_REPAIR | HUNT_MAXMEMORY, 0, NULL},
+    {100, "finally: no key is outside its shard", 0, HUNT_NEEDS_REPAIR | HUNT_ENDS_LWW, 0,
+     NULL},
+    {100, "finally: every lost write is in the ledger", 0, UNLISTED | HUNT_UNSYNCED, 0, NULL},
+    {100, "finally: every lost write is in the ledger", HUNT_UNSYNCED,
+     UNLISTED | HUNT_POWER | HUNT_SLOW_DISK, 0, NULL},
+    {100, "finally: keys lost of old = 0", HUNT_OLD_KEYS,
+     UNLISTED | HUNT_FORCED | HUNT_UNSYNCED, 0, NULL},
+    {100, "finally: keys lost of old = 0", HUNT_OLD_KEYS | HUNT_UNSYNCED,
+     UNLISTED | HUNT_FORCED | HUNT_POWER, 0, NULL},
+    {100, "finally: no increment is applied twice", 0, HUNT_RESENDS, 0, NULL},
+    {100, "finally: the last write wins", HUNT_LWW, NOT_PLAIN_LWW | UNLISTED, 0, NULL},
+    {100, "finally: session violations of carts = 0", HUNT_TOKENS, NOT_PLAIN_LWW | UNLISTED, 0,
+     NULL},
+    {0},
+};
+
+#define ONE_CONNECTION "it concerns one client's connection, and no decision of the cluster"
+#define NOT_SENT "simulated clients send no command that it affects"
+#define ANNOUNCED "it changes only the addresses that clients are told"
+#define OBSERVES "it only observes"
+
+const SimHuntWord sim_hunt_left_out[] = {
+    {"heal", "every drawn fault has a duration, and `settle` heals the rest"},
+    {"release", "every drawn `hold` has a duration"},
+    {"expect", "it is an expectation"},
+    {"delete key", "fleets delete keys"},
+    {"rebalance bounded-load", "it starts plans by load for ever, so the moves never end"},
+    {"cas", "the language does not have it yet"},
+    {"clients-max", ONE_CONNECTION},
+    {"input-max", ONE_CONNECTION},
+    {"inputs-max", ONE_CONNECTION},
+    {"bulk-max", ONE_CONNECTION},
+    {"requirepass", ONE_CONNECTION},
+    {"enable-debug-command", NOT_SENT},
+    {"migrate-outside", NOT_SENT},
+    {"redis-version", NOT_SENT},
+    {"rdb-version-check", NOT_SENT},
+    {"tracking-table-max-keys", NOT_SENT},
+    {"import-mode", "it suspends expiry and eviction on purpose, for a tool's import"},
+    {"announce-port", ANNOUNCED},
+    {"announce-tls-port", ANNOUNCED},
+    {"announce-client-ipv4", ANNOUNCED},
+    {"announce-client-ipv6", ANNOUNCED},
+    {"announce-client-port", ANNOUNCED},
+    {"announce-client-tls-port", ANNOUNCED},
+    {"availability-zone", ANNOUNCED},
+    {"announce-hostname", ANNOUNCED},
+    {"preferred-endpoint-type", ANNOUNCED},
+    {"slot-stats", OBSERVES},
+    {"slowlog-slower-than", OBSERVES},
+    {"slowlog-max", OBSERVES},
+    {"commandlog-request-larger-than", OBSERVES},
+    {"commandlog-large-request-max-len", OBSERVES},
+    {"commandlog-reply-larger-than", OBSERVES},
+    {"commandlog-large-reply-max-len", OBSERVES},
+    {"slot-migration-log-max-len", OBSERVES},
+    {"acllog-max-len", OBSERVES},
+    {"notify-keyspace-events", OBSERVES},
+    {"latency-tracking", OBSERVES},
+    {"latency-tracking-info-percentiles", OBSERVES},
+    {"latency-threshold", OBSERVES},
+    {NULL, NULL},
+};

@@ -1,0 +1,166 @@
+/* The faults, operators' commands and triggers that the hunt draws. draw_timeline.c defines the
+ * lists that depend on the cluster, such as `{node}`. */
+#include "vocabulary.h"
+
+#include <stddef.h>
+
+#define FOR "  for {lasts}"
+#define RESTART "  restart after {lasts}"
+
+static const SimHuntRow cuts[] = {
+    {5, "partition {split}" FOR, HUNT_NODES, 0, 0, NULL},
+    {3, "partition {random halves|majorities-ring|bridge|one node}" FOR, HUNT_NODES, 0, 0,
+     NULL},
+    {8, "isolate {who}{| with its clients}" FOR, 0, 0, 0, NULL},
+    {3, "cut {inbound|outbound} of {who}" FOR, 0, 0, 0, NULL},
+    {4, "cut {link}" FOR, HUNT_NODES, 0, 0, NULL},
+    {4, "{cut|hold} {insider} {arrow} {outsiders}" FOR, HUNT_SHARDS, 0, 0, NULL},
+    {3, "hold {link}" FOR, HUNT_NODES, 0, 0, NULL},
+    {1, "flap {link} down 300ms", HUNT_NODES, 0, 0, NULL},
+    {1, "swizzle any over {lasts}", HUNT_NODES, 0, 0, NULL},
+    {0},
+};
+
+static const SimHuntRow links[] = {
+    {4, "drop {link} {all|control|vote|update|data|append|ack} {5|30|100}%" FOR, HUNT_NODES, 0,
+     0, NULL},
+    {4, "{loss|duplicate|reorder|corrupt} any <-> any {1|5|20}%" FOR, HUNT_NODES, 0, 0, NULL},
+    {2, "latency {any <-> any|{link}} normal {50|200}ms 20ms" FOR, HUNT_NODES, 0, 0, NULL},
+    {1, "bandwidth {link} {1|10}Mbit" FOR, HUNT_NODES, 0, 0, NULL},
+    {0},
+};
+
+static const SimHuntRow processes[] = {
+    {8, "kill {who}" RESTART, 0, 0, 0, NULL},
+    {5, "restart {who}", 0, 0, 0, NULL},
+    {1, "start {node}", 0, 0, 0, NULL},
+    {1, "stop {who}" RESTART, 0, 0, 0, NULL},
+    {4, "stop {who} gracefully" RESTART, 0, 0, 0, NULL},
+    {3, "crash {node} at {decision}" RESTART, 0, 0, 0, NULL},
+    {1, "rebind {node} to a new address", 0, 0, 0, NULL},
+    {0},
+};
+
+static const SimHuntRow power[] = {
+    {8, "power off {who}{| tearing| tearing at byte seed}" RESTART, 0, 0, HUNT_POWER, NULL},
+    {1, "power off {members}" RESTART, 0, 0, HUNT_POWER, NULL},
+    {3, "tear {node} next {state|config|log|snapshot|any} write at byte {seed|3|17}" RESTART, 0,
+     0, HUNT_POWER, NULL},
+    {0},
+};
+
+static const SimHuntRow stalls[] = {
+    {4, "pause {who}{|| asleep}" FOR, 0, 0, 0, NULL},
+    {2, "slow {who} cpu x{10|50|200} disk x{2|20}" FOR, 0, 0, HUNT_SLOW_DISK, NULL},
+    {0},
+};
+
+static const SimHuntRow disks[] = {
+    {3, "disk full {who}" FOR, 0, 0, HUNT_SLOW_DISK, NULL},
+    {2, "disk errors {who} {1|10|50}%" FOR, 0, 0, HUNT_SLOW_DISK, NULL},
+    {2, "disk slow {who} sync exp {50|500}ms" FOR, 0, 0, HUNT_SLOW_DISK, NULL},
+    {0},
+};
+
+static const SimHuntRow lost_disks[] = {
+    {3, "kill {node} losing data" RESTART, 0, 0, HUNT_WIPED, NULL},
+    {2, "kill {node} losing disk" RESTART, 0, 0, HUNT_WIPED | HUNT_AMNESIA, NULL},
+    {1, "fsync lies {node}" FOR, 0, 0, HUNT_WIPED | HUNT_AMNESIA, NULL},
+    {0},
+};
+
+static const SimHuntRow clocks[] = {
+    {12, "clock {who} wall jump {-2s..2s|-60s..60s|-3600s..3600s}{|" FOR "}", 0, 0, 0, NULL},
+    {3, "clock {who} drift {-400|400|-9000|9000}ppm" FOR, 0, 0, 0, NULL},
+    {1, "clock {node} mono jump {100ms|10s}", 0, 0, HUNT_TIMERS, NULL},
+    {0},
+};
+
+static const SimHuntRow failovers[] = {
+    {10, "failover {replica}", HUNT_REPLICAS, 0, 0, NULL},
+    {3, "failover {replica} force", HUNT_REPLICAS, 0, HUNT_FORCED, NULL},
+    {0},
+};
+
+static const SimHuntRow overrides[] = {
+    {2, "failover {replica} takeover", HUNT_REPLICAS, 0, HUNT_UNVOTED | HUNT_FORCED, NULL},
+    {2, "bump-epoch {node}", 0, 0, HUNT_UNVOTED, NULL},
+    {1, "admin {replica} CLUSTER REPLICATE {primary}", HUNT_REPLICAS, 0, HUNT_REMOVED, NULL},
+    {0},
+};
+
+static const SimHuntRow members[] = {
+    {3, "join {spare}", HUNT_SPARES, 0, 0, NULL},
+    {4, "join {spare} as replica of shard {shard}", HUNT_SPARES, 0, 0, NULL},
+    {1, "meet {node} via {node}", HUNT_NODES, 0, 0, NULL},
+    {2, "leave {leaver}", HUNT_REPLICAS, 0, HUNT_REMOVED, "leave {leaver}"},
+    {1, "forget {leaver} on {who}", HUNT_REPLICAS, 0, HUNT_REMOVED, "leave {leaver}"},
+    {0},
+};
+
+#define FINISH_PLAN "rebalance change strategy immediate"
+
+static const SimHuntRow plans[] = {
+    {10, "rebalance slots {slots} to {primary} {strategy}{||| via {node}| delayed {lasts}}",
+     HUNT_SHARDS, 0, HUNT_PLANS, FINISH_PLAN},
+    {3, "rebalance {1|100|2000} random slots {strategy}", HUNT_SHARDS, 0, HUNT_PLANS,
+     FINISH_PLAN},
+    {3, "rebalance by {slots|keys|bytes|load}{| weight {0.5|2} of {primary}} {strategy}", 0, 0,
+     HUNT_PLANS, FINISH_PLAN},
+    {3, "drain {primary} {strategy}", HUNT_SHARDS, 0, HUNT_PLANS, FINISH_PLAN},
+    {1, "rebalance plan", 0, 0, 0, NULL},
+    {1, "rebalance pause" FOR, HUNT_PLANS, 0, 0, "rebalance resume"},
+    {1, "rebalance abort {finish|rollback}", HUNT_PLANS, 0, 0, NULL},
+    {1, "rebalance change {strategy}", HUNT_PLANS, 0, 0, NULL},
+    {0},
+};
+
+static const SimHuntRow key_moves[] = {
+    {10, "migrate slots {few-slots} {between}", HUNT_SHARDS, 0, HUNT_KEY_MOVES, NULL},
+    {3, "migrate slots {few-slots} {between}" FOR, HUNT_SHARDS, 0, HUNT_KEY_MOVES, "{again}"},
+    {0},
+};
+
+#define BOTH_KINDS (HUNT_LWW | HUNT_PRIMARY)
+#define LAST_KIND "restart {nodes} with replication={last-kind} active-replica=no"
+
+static const SimHuntRow changes[] = {
+    {4, "restart {{members}|{members}|{node}} with replication={lww|lww|async}", HUNT_DRAWN,
+     HUNT_CACHE, BOTH_KINDS, LAST_KIND},
+    {6, "admin {{members}|{members}|{node}} CONFIG SET active-replica {yes|yes|no}", HUNT_DRAWN,
+     HUNT_CACHE, BOTH_KINDS, LAST_KIND},
+    {0},
+};
+
+static const SimHuntRow tuning[] = {
+    {2, "admin {who} CONFIG SET appendfsync {fsync}", HUNT_DRAWN, 0, HUNT_UNSYNCED, NULL},
+    {1, "admin {who} CONFIG SET maxmemory {0|16kb|64kb}", HUNT_DRAWN | HUNT_MAXMEMORY, 0, 0,
+     NULL},
+    {2, "admin {who} BGSAVE", 0, 0, 0, NULL},
+    {2, "rate clients {5|200}/s" FOR, HUNT_CLIENTS, 0, 0, NULL},
+    {4, "store {store} {refuses 50%|latency 2s}" FOR, HUNT_STORE, 0, 0, NULL},
+    {0},
+};
+
+const SimHuntFeature sim_hunt_features[] = {
+    {70, cuts},      {20, links},    {60, processes}, {35, power},
+    {20, stalls},    {15, disks},    {8, lost_disks}, {25, clocks},
+    {35, failovers}, {6, overrides}, {15, members},   {40, plans},
+    {25, key_moves}, {20, changes},  {12, tuning},    {0},
+};
+
+const SimHuntRow sim_hunt_triggers[] = {
+    {3, "when any {stands|votes|is promoted|is fenced|is declared failed|restarts} {delay}", 0,
+     0, 0, NULL},
+    {1, "when {leader changes|full sync begins} {delay}", 0, 0, 0, NULL},
+    {3, "when {node} traces {decision} {delay}", 0, 0, 0, NULL},
+    {4, "when move message {1..15|1..60|1..200} {delay}", HUNT_PLANS, 0, 0, NULL},
+    {4, "when move message {1..15|1..60|1..200} {delay}", HUNT_KEY_MOVES, 0, 0, NULL},
+    {6, "when move reaches {starting|copying|following|paused|handing-over|cleaning} {delay}",
+     HUNT_PLANS, 0, 0, NULL},
+    {6,
+     "when move reaches {importing|migrating|sending|stored|committing|assigning|releasing} "
+     "{delay}",
+     HUNT_KEY_MOVES, 0, 0, NULL},
+    {0},
+};
