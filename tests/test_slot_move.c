@@ -197,6 +197,45 @@ test_restarted_node_is_not_trusted(void)
     }
 }
 
+static void
+serve_empty_redis(Rig *rig, OrrTime round_ns, OrrTime stall_ns)
+{
+    rig->now_ns += round_ns;
+    serve(rig, "source CLUSTER SETSLOT 7 MIGRATING", OK);
+    rig->now_ns += round_ns;
+    serve(rig, "source CLUSTER INFO", "+cluster_state:ok\r\n");
+    serve(rig, "source INFO", OK);
+    serve(rig, "source CLUSTER GETKEYSINSLOT", NO_KEYS);
+    rig->now_ns += round_ns + stall_ns;
+    serve(rig, "target CLUSTER INFO", "+cluster_state:ok\r\n");
+}
+
+/* A Redis source can be replaced within milliseconds, so even short stalls void the list of its
+ * keys, also twice in a row. A distant cluster is no stall, and constant stalls end, too. */
+static void
+test_short_stall_voids_the_list(void)
+{
+    static const struct {
+        OrrTime round_ms;
+        OrrTime stall_ms;
+        int lists;
+    } cases[] = {{0, 0, 1}, {0, 30, 4}, {100, 0, 1}, {100, 300, 2}};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        Rig rig = {0};
+
+        start_on_redis(&rig, false);
+        serve(&rig, "target CLUSTER SETSLOT 7 IMPORTING", OK);
+        for (int list = 0; list < cases[i].lists; list++) {
+            serve_empty_redis(&rig, cases[i].round_ms * ORR_NS_PER_MS,
+                              cases[i].stall_ms * ORR_NS_PER_MS);
+        }
+        serve(&rig, "target CLUSTER SETSLOT 7 NODE t", OK);
+        serve(&rig, "source CLUSTER SETSLOT 7 NODE t", OK);
+        ends_in(&rig, SIM_SLOT_MOVED);
+    }
+}
+
 /* A target that owns the slot already is told to stop importing it. */
 static void
 test_owner_stops_importing(void)
@@ -217,6 +256,7 @@ main(int argc, char **argv)
     g_test_add_func("/slot-move/remainder", test_remainder_is_replaced);
     g_test_add_func("/slot-move/successor", test_successor_replaces_nothing);
     g_test_add_func("/slot-move/old-list", test_old_list_is_not_trusted);
+    g_test_add_func("/slot-move/short-stall", test_short_stall_voids_the_list);
     g_test_add_func("/slot-move/late-key", test_late_key_keeps_slot_open);
     g_test_add_func("/slot-move/unanswered-claim", test_unanswered_claim_is_not_undone);
     g_test_add_func("/slot-move/restarted", test_restarted_node_is_not_trusted);

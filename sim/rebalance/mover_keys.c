@@ -95,6 +95,8 @@ follow_machine(KeyMove *self)
     }
 }
 
+/* The machine orders the hand-over only while its list of keys is fresh, so no round waits in
+ * the hub's buffer. */
 static void
 on_answer(void *context, uint32_t tag, const SimAnswer *answer, const char *failure)
 {
@@ -102,6 +104,9 @@ on_answer(void *context, uint32_t tag, const SimAnswer *answer, const char *fail
 
     (void)tag;
     sim_slot_move_answer(self->machine, now_ns(), answer, failure);
+    sim_hub_flush(self->move.shards->hub,
+                  self->nodes[sim_slot_move_status(self->machine)->side],
+                  sim_move_lane(&self->move));
     follow_machine(self);
 }
 

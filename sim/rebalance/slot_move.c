@@ -5,7 +5,12 @@
 #include "slot_move_private.h"
 
 #define FIRST_LIST_MAX 10u
-#define FRESH_NS ORR_NS_PER_S /* An older list of keys does not justify the hand-over. */
+/* An older list of keys does not justify the hand-over. A planned failover of Redis takes a few
+ * round trips, and its successor does not know of the open slot. */
+#define FRESH_NS ORR_NS_PER_S
+#define REDIS_FRESH_NS (5 * ORR_NS_PER_MS)
+#define FRESH_ROUNDS 4   /* from OPEN_SOURCE to CONFIRM_TARGET */
+#define RECHECKS_MAX 16u /* that double the limit */
 #define NAME_SHOWN_MAX 100u
 
 static void
@@ -39,6 +44,7 @@ sim_slot_move_new(const SimSlotOrder *order, SimSlotSend send, void *context)
     self->doubted =
         g_hash_table_new_full(g_bytes_hash, g_bytes_equal, (GDestroyNotify)g_bytes_unref, NULL);
     self->list_max = FIRST_LIST_MAX;
+    self->round_ns = FRESH_NS;
     self->opened = order->was_open;
     self->unbroken = !order->was_open;
     return self;
@@ -100,6 +106,17 @@ fail(SimSlotMove *self, SimFailure failure, const char *reason)
     }
 }
 
+/* The limit doubles with each recheck, so a busy source cannot put the hand-over off for ever.
+ */
+static bool
+is_list_fresh(const SimSlotMove *self, OrrTime now_ns)
+{
+    OrrTime limit_ns =
+        self->order.is_redis ? REDIS_FRESH_NS + FRESH_ROUNDS * self->round_ns : FRESH_NS;
+
+    return now_ns - self->confirmed_ns <= limit_ns << MIN(self->rechecks, RECHECKS_MAX);
+}
+
 /* The source deletes its keys of the slot when it hears the target's claim. So a host that has
  * stood still since the last list asks again: the source may have a successor with new keys. */
 static void
@@ -107,9 +124,9 @@ on_empty(SimSlotMove *self, OrrTime now_ns)
 {
     if (self->goal == FORWARD && self->order.is_redis && self->step != CONFIRM_TARGET) {
         sim_slot_round_begin(self, CONFIRM_TARGET);
-    } else if (self->goal == FORWARD && now_ns - self->confirmed_ns > FRESH_NS &&
-               !self->rechecked) {
-        self->rechecked = true;
+    } else if (self->goal == FORWARD && !is_list_fresh(self, now_ns)) {
+        self->rechecks++;
+        self->confirmed_ns = now_ns;
         sim_slot_round_begin(self, OPEN_SOURCE);
     } else if (self->goal == FORWARD) {
         self->claimed = true;
@@ -390,7 +407,7 @@ sim_slot_move_start(SimSlotMove *self, const SimSlotEnd *source, const SimSlotEn
     self->unproven = self->again && self->order.is_redis;
     self->started = true;
     self->shut = false;
-    self->rechecked = false;
+    self->rechecks = 0;
     sim_slot_round_begin(self, OPEN_TARGET);
 }
 
@@ -403,6 +420,10 @@ sim_slot_move_answer(SimSlotMove *self, OrrTime now_ns, const SimAnswer *answer,
         return;
     }
     self->status.sending = false;
+    if (self->step != OPEN_TARGET) {
+        self->round_ns = MIN(self->round_ns, now_ns - self->answered_ns);
+    }
+    self->answered_ns = now_ns;
     if (self->error != NULL) {
         on_error(self);
     } else {
@@ -424,7 +445,7 @@ sim_slot_move_send(SimSlotMove *self, OrrTime now_ns, uint64_t keys, uint64_t by
     g_array_set_size(self->keys, count);
     self->list_max = (uint32_t)CLAMP(keys, 1, ORR_PACE_BATCH_MAX);
     self->confirmed_ns = now_ns;
-    self->rechecked = false;
+    self->rechecks = 0;
     sim_slot_round_begin(self, SEND);
 }
 

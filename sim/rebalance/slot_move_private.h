@@ -66,8 +66,10 @@ struct SimSlotMove {
     bool claimed;         /* The target may own the slot. */
     bool shut;            /* The target was told to stop importing. */
     bool unproven;        /* The receiver has to pass PROBE before the next MIGRATE. */
-    bool rechecked;       /* OPEN_SOURCE was repeated because `confirmed_ns` was old. */
+    uint32_t rechecks;    /* times that OPEN_SOURCE was repeated for an old `confirmed_ns` */
     OrrTime confirmed_ns; /* The source was the owner at or after this time. */
+    OrrTime answered_ns;  /* the end of the last round */
+    OrrTime round_ns;     /* the shortest round */
 
     GArray *databases; /* of uint32_t: those that may still have keys */
     uint32_t database; /* of `keys` */

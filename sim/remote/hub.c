@@ -155,6 +155,12 @@ sim_hub_say(SimHub *hub, uint32_t node, uint32_t lane, SimHubAsker asker, ...)
 }
 
 void
+sim_hub_flush(SimHub *hub, uint32_t node, uint32_t lane)
+{
+    sim_link_flush(node_at(hub, node)->lanes[lane].link);
+}
+
+void
 sim_hub_forget(SimHub *hub, const void *context)
 {
     for (uint32_t i = 0; i < hub->nodes->len; i++) {

@@ -49,6 +49,8 @@ void sim_hub_ask(SimHub *hub, uint32_t node, uint32_t lane, SimHubAsker asker,
 /* The same for texts, with NULL after the last one. */
 void sim_hub_say(SimHub *hub, uint32_t node, uint32_t lane, SimHubAsker asker,
                  ...) G_GNUC_NULL_TERMINATED;
+/* Sends the questions of a lane now; otherwise they leave with the next wait. */
+void sim_hub_flush(SimHub *hub, uint32_t node, uint32_t lane);
 /* Forgets the questions of a context, whose function is not called any more. */
 void sim_hub_forget(SimHub *hub, const void *context);
 /* Number of questions without an answer. */

@@ -244,6 +244,14 @@ on_ready(SimLink *self)
 }
 
 void
+sim_link_flush(SimLink *link)
+{
+    if (link != NULL && !link->connecting) {
+        write_output(link);
+    }
+}
+
+void
 sim_links_wait(SimLink *const *links, size_t count, int64_t wait_ns)
 {
     g_autofree struct pollfd *list = g_new0(struct pollfd, count + 1);
@@ -256,9 +264,7 @@ sim_links_wait(SimLink *const *links, size_t count, int64_t wait_ns)
         if (link == NULL || link->fd < 0) {
             continue;
         }
-        if (!link->connecting) {
-            write_output(link); /* mostly it fits, and one poll() is saved */
-        }
+        sim_link_flush(link); /* mostly it fits, and one poll() is saved */
         list[i].fd = link->fd;
         list[i].events = (short)(POLLIN | (link->connecting || (link->sent < link->out->len &&
                                                                 !link->write_waits_for_input)

@@ -27,6 +27,8 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(SimLink, sim_link_free)
 void sim_link_send(SimLink *link, const OrrBytes *words, size_t count);
 /* The same for texts, with NULL after the last one. */
 void sim_link_say(SimLink *link, ...) G_GNUC_NULL_TERMINATED;
+/* Writes the output now, as far as the socket takes it. `link` may be NULL. */
+void sim_link_flush(SimLink *link);
 /* Number of answers that are still to come or to be taken. */
 unsigned sim_link_due(const SimLink *link);
 /* The next answer, owned by the caller; NULL if it has not come yet. */
