@@ -102,6 +102,9 @@ refuses 'an address of two nodes' 64 'names several' "$orrery" plan --drain 127.
 with_entry 30009 'master,fail?' > suspect
 prints 'a suspected node gets nothing' 'Nothing has to move.' "$orrery" plan suspect
 prints 'and is named' 'is suspected' "$orrery" plan suspect
+refuses 'a drain of a replaced node' 64 'If a replica has taken over' "$orrery" plan --drain 127.0.0.1:30009 suspect
+refuses 'a weight for it' 64 'If a replica has taken over' "$orrery" plan --weights 127.0.0.1:30009=0.1 suspect
+refuses 'a drain of a replica' 64 'is a replica of 127.0.0.1:30001' "$orrery" plan --drain 127.0.0.1:30004 nodes
 prints 'a new node at its address' '4096 slots move' "$orrery" plan --add 127.0.0.1:30009 suspect
 sed 's/hostname3 master/&,fail?/' nodes > suspect
 prints 'a suspected owner gets no more' '"slots_before":5461,"slots_after":5461' "$orrery" plan --json --drain 67ed suspect

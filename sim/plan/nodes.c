@@ -38,6 +38,8 @@ nodes_new(void)
 
     self->nodes = g_array_new(FALSE, TRUE, sizeof(SimPlanNode));
     g_array_set_clear_func(self->nodes, clear_node);
+    self->replicas = g_array_new(FALSE, TRUE, sizeof(SimPlanNode));
+    g_array_set_clear_func(self->replicas, clear_node);
     self->shards = g_array_new(FALSE, TRUE, sizeof(OrrPlanShard));
     self->zones = g_ptr_array_new_with_free_func(g_free);
     self->open = g_array_new(FALSE, TRUE, sizeof(SimPlanOpen));
@@ -52,6 +54,7 @@ sim_plan_nodes_free(SimPlanNodes *self)
 {
     if (self != NULL) {
         g_array_unref(self->nodes);
+        g_array_unref(self->replicas);
         g_array_unref(self->shards);
         g_array_unref(self->open);
         g_array_unref(self->warnings);
@@ -164,6 +167,13 @@ read_node(SimPlanNodes *self, char **fields, guint count, const Place *place, GE
             place->path, place->line);
         return false;
     }
+    orr_id_format(&shard.id, node.id);
+    if (g_strv_contains(words, "slave")) {
+        read_address(&node, fields[1]);
+        g_strlcpy(node.primary, fields[3], sizeof node.primary);
+        g_array_append_val(self->replicas, node);
+        return true;
+    }
     if (!g_strv_contains(words, "master") || g_strv_contains(words, "handshake")) {
         return true;
     }
@@ -172,7 +182,6 @@ read_node(SimPlanNodes *self, char **fields, guint count, const Place *place, GE
                     place->path, place->line, ORR_PLAN_SHARDS_MAX);
         return false;
     }
-    orr_id_format(&shard.id, node.id);
     read_address(&node, fields[1]);
     node.new = count == FIRST_SLOT_FIELD;
     node.suspected = g_strv_contains(words, "fail?");
@@ -292,6 +301,37 @@ match_of(const SimPlanNode *node, const char *name)
     return name[0] != '\0' && g_str_has_prefix(node->id, name) ? MATCH_PREFIX : MATCH_NONE;
 }
 
+static const char *
+address_of(const SimPlanNodes *self, const char *id)
+{
+    for (uint32_t i = 0; i < self->nodes->len; i++) {
+        if (strcmp(sim_plan_node(self, i)->id, id) == 0) {
+            return sim_plan_node(self, i)->address;
+        }
+    }
+    return "another node";
+}
+
+static void
+set_not_found(const SimPlanNodes *self, const char *name, GError **error)
+{
+    for (guint i = 0; i < self->replicas->len; i++) {
+        const SimPlanNode *replica = &g_array_index(self->replicas, SimPlanNode, i);
+
+        if (match_of(replica, name) != MATCH_NONE) {
+            g_set_error(
+                error, SIM_FAULT, SIM_FAULT_USAGE,
+                "'%s' is a replica of %s. After a failover, name that primary. Redis and "
+                "Valkey also make a node a replica when its drain is complete; CLUSTER RESET "
+                "and MEET make it an empty primary again",
+                name, address_of(self, replica->primary));
+            return;
+        }
+    }
+    g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
+                "there is no primary '%s'; give its address or id", name);
+}
+
 int
 sim_plan_nodes_find(const SimPlanNodes *self, const char *name, GError **error)
 {
@@ -308,14 +348,13 @@ sim_plan_nodes_find(const SimPlanNodes *self, const char *name, GError **error)
             found = (int)i;
         }
     }
-    if (found == -1 || several) {
+    if (several) {
         g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
-                    several ? "'%s' names several primaries; give the whole id"
-                            : "there is no primary '%s'; give its address or id",
-                    name);
-        return -1;
+                    "'%s' names several primaries; give the whole id", name);
+    } else if (found == -1) {
+        set_not_found(self, name, error);
     }
-    return found;
+    return several ? -1 : found;
 }
 
 bool

@@ -16,8 +16,9 @@ typedef struct SimPlanNode {
     char *ip;      /* where it can be reached; NULL: at the address of whoever told of it */
     uint16_t port; /* 0: it has no address */
     char id[ORR_ID_HEX_SIZE + 1];
-    bool failed;    /* also a suspected node without slots */
-    bool suspected; /* flagged `fail?` */
+    char primary[ORR_ID_HEX_SIZE + 1]; /* of a replica */
+    bool failed;                       /* also a suspected node without slots */
+    bool suspected;                    /* flagged `fail?` */
     /* The next five are known only of a live node. */
     bool drained;          /* an earlier plan took all its slots, and it was not added since */
     bool evicts;           /* it deletes keys when it is full */
@@ -47,6 +48,7 @@ typedef struct SimPlanNodes {
     GArray *nodes;  /* of SimPlanNode */
     GArray *shards; /* of OrrPlanShard */
     uint16_t owner[ORR_SLOT_COUNT];
+    GArray *replicas; /* of SimPlanNode; only to explain why a name is no primary */
     GPtrArray *zones; /* names */
     GArray *open;     /* of SimPlanOpen; only of the node that told */
     GArray *warnings; /* of SimPlanWarning, about the latest plan */

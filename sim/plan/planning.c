@@ -10,6 +10,23 @@
 #define DEFAULT_THRESHOLD_PPM 50000u
 #define WEIGHT_UNIT 1000u /* weights are read in thousandths */
 
+/* An option that names a replaced primary would leave its successor with the defaults, and so
+ * undo a drain. */
+static int
+find_living(const SimPlanNodes *nodes, const char *name, GError **error)
+{
+    int index = sim_plan_nodes_find(nodes, name, error);
+
+    if (index >= 0 && sim_plan_node(nodes, (uint32_t)index)->failed) {
+        g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
+                    "'%s' has failed and owns no slots. If a replica has taken over, name that "
+                    "node; otherwise leave it out",
+                    name);
+        return -1;
+    }
+    return index;
+}
+
 /* Reads "NODE=VALUE". NULL after a fault. */
 static OrrPlanShard *
 read_pair(SimPlanNodes *nodes, const char *option, const char *text, const char **value,
@@ -24,7 +41,7 @@ read_pair(SimPlanNodes *nodes, const char *option, const char *text, const char 
                     option, text);
         return NULL;
     }
-    index = sim_plan_nodes_find(nodes, name, error);
+    index = find_living(nodes, name, error);
     *value = equal + 1;
     return index < 0 ? NULL : sim_plan_shard(nodes, (uint32_t)index);
 }
@@ -80,7 +97,7 @@ set_room(SimPlanNodes *nodes, const char *text, GError **error)
 static bool
 drain(SimPlanNodes *nodes, const char *name, GError **error)
 {
-    int index = sim_plan_nodes_find(nodes, name, error);
+    int index = find_living(nodes, name, error);
 
     if (index >= 0) {
         sim_plan_shard(nodes, (uint32_t)index)->state = ORR_PLAN_DRAINING;
