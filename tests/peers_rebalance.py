@@ -178,7 +178,7 @@ def target_fails_over(kind):
         run = begin(cluster, *SLOW)
         with frozen(run, cluster[1], 2):
             cluster.fail_over(successor)
-        ends(run, 0, "has taken over", "nodes.conf" if kind == "valkey9" else "")
+        ends(run, 0, "has taken over", "nodes.conf")
         assert successor.key_count() == 3000
         is_whole(cluster, 3000)
 
@@ -193,6 +193,49 @@ def target_forgets(kind):
             cluster[1].kill()
             cluster[1].start()
         assert 0 < ends(run, 1, "has restarted")["missing_keys"] <= 3000 - cluster.key_count()
+
+
+@case()
+def source_forgets(kind):
+    """keys that a restarted source has lost are reported, also in slots that do not move"""
+    with Cluster(kind, 1, 1) as cluster:
+        fill(cluster, 3000)
+        cluster.fill([("SET", tag_of(9000), "stays")])
+        run = begin(cluster, *SLOW, *share(cluster, cluster[1]))
+        with frozen(run, cluster[1]):
+            cluster[0].kill()
+            cluster[0].start()
+        said = ends(run, 1, "has restarted")
+        assert (said["missing_keys"], said["unsure_slots"]) == (3001 - cluster.key_count(), [[0, 16383]]), said
+
+
+@case("valkey9")
+def streams(kind):
+    """MIGRATESLOTS drops the deleted entries that a consumer has pending, and the check says so"""
+    with Cluster(kind, 1, 1) as cluster:
+        fill(cluster, 3000)
+        assert ends(begin(cluster, "--check"), 0)["notes"] == []
+        cluster.fill([("XADD", TAG, "*", "a", 1)])
+        assert "pending entries" in ends(begin(cluster, "--check"), 0)["notes"][0]
+
+
+@case("valkey9", "redis7", "redis8")
+def documented_rights(kind):
+    """the rights that the manual lists are enough, and advice can be pasted"""
+    manual = pathlib.Path(__file__).resolve().parent.parent / "docs" / "rebalancing.md"
+    rules = next(line for line in manual.read_text().replace("\\\n", "").splitlines() if "ACL SETUSER" in line).replace("'", "").split()
+    with Cluster(kind, 1, 1, password="other") as cluster:
+        for server in cluster.servers:
+            server.must(*rules[rules.index("ACL"):])
+        fill(cluster, 10, 4)
+        half_move(cluster[0], cluster[1], [1], "COPY", "AUTH", "other")
+        cluster[0].must("HSET", f"{TAG}1", "new", 1)
+        words = ["--user", "mover", *FAST, *share(cluster, cluster[1])]
+        ends(begin(cluster, *words, REDISCLI_AUTH="PASSWORD"), 1, f"--take-back --keep source|target --user 'mover' {cluster}")
+        ends(begin(cluster, *words, "--keep", "target", REDISCLI_AUTH="PASSWORD"), 0)
+        assert cluster[1].key_count() == 40 and not any(server.must("ACL", "LOG") for server in cluster.servers)
+        unknown = subprocess.run([ORRERY, "rebalance", "--check", str(cluster)], capture_output=True, text=True, env=ENVIRONMENT, check=False)
+        assert unknown.returncode == 74 and "--password-file" in unknown.stderr, unknown
 
 
 @case("redis7", slow=True)
@@ -250,7 +293,7 @@ def lasting_errors(kind):
     with Cluster(kind, 1, 1) as cluster:
         fill(cluster, 1000, 4)
         words = share(cluster, cluster[1], 1024)
-        for server, right in ((0, "migrate"), (1, "restore-asking"), (1, "cluster|setslot"), (1, "select"), (0, "client|list")):
+        for server, right in ((0, "migrate"), (1, "restore-asking"), (1, "cluster|setslot"), (1, "select"), (1, "asking"), (0, "client|list")):
             cluster[server].must("ACL", "SETUSER", "default", f"-{right}")
             ends(begin(cluster, *FAST, *KEYS, *words), 65, "NOPERM", right)
             cluster[server].must("ACL", "SETUSER", "default", "+@all")

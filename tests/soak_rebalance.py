@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """`orrery rebalance` on Redis and Valkey under writes, kills and failovers. Every key is compared after each round.
 
-    soak_rebalance.py ORRERY [--rounds N] [--seed N] [--fault NAME] [redis7|valkey9|redis8]...        about 4 s a round
+    soak_rebalance.py ORRERY [--rounds N] [--seed N] [--fault NAME] [redis7|valkey9|redis8]...        about 2 s a round
 
-A round fills a few slots with keys of all types, starts the tool, and injects one fault when a random part of the data
+A round fills a few slots with keys of all types, adds keys that stay to each shard, starts the tool, and injects one fault when a random part of the data
 has arrived. Then it repeats the command, as an operator would, until the exit code is 0. A seed fixes the choices of a
 round, but not its timing.
 
@@ -11,12 +11,13 @@ A key that ends wrong is the tool's fault, unless the test itself has seen one o
 
     unreplicated   a killed primary had the only copy of the key, or had acknowledged a write that its replica lacked
     revived        a client deleted the key after a failover, at a primary that did not know of the open slot
-    deposed        a killed primary came back empty and took its shard back by itself, as its log shows
+    deposed        a killed primary came back with old data and took its shard back by itself, as its log shows
     trimmed        a new primary of Redis 8 deleted the keys of a slot that its shard was importing, as its log shows
     contested      a client wrote the key in that situation, so that two primaries had it, and the tool asked for --keep
     dangling       a stream lacks only the pending ids of deleted entries, which Valkey's own migration drops
 
-The tool must name the slots of the first four in `unsure_slots`, except for writes that any failover loses.
+The tool must name the slots of the first four in `unsure_slots`, except for writes that any failover loses. If a key
+is gone that no client has touched, a run must also end with 1 and `missing_keys`. Streams need a note before the run.
 """
 import argparse
 import collections
@@ -42,6 +43,7 @@ FAULTS = ["none", "kill-tool", "interrupt-tool", "second-tool", "drop-connection
 MOVED_SLOTS = 12
 CROWD = 1200  # keys in one of those slots
 CROWD_VALUE = "v" * 100
+STAYING_KEYS = 20  # on each shard
 WRITTEN_KEYS = 40  # of each of two types
 RUNS_MAX = 6
 TAGS = {slot_of(str(number)): f"{{{number}}}" for number in range(110000)}
@@ -125,7 +127,7 @@ class Round:
         self.log_sizes = {server: os.path.getsize(server.log) for server in self.shards[1]}
         self.trimmed = set()
         self.restarted = None
-        self.injected = self.failed_over = self.deposed = False
+        self.injected = self.failed_over = self.deposed = self.alarmed = False
 
     def goal(self):
         weights = ",".join(f"{primary_of(shard)}={count}" for shard, count in zip(self.shards, self.counts))
@@ -141,6 +143,7 @@ class Round:
         self.story.append(f"exit code {run.returncode}: {err}")
         said = json.loads(out) if out else {}
         self.unsure |= {slot for first, last in said.get("unsure_slots", []) for slot in range(first, last + 1)}
+        self.alarmed |= run.returncode == 1 and said.get("missing_keys", 0) > 0
         if run.returncode < 0 and -run.returncode not in (signal.SIGKILL, signal.SIGINT):
             self.problems.append("the tool crashed")
         return run.returncode
@@ -158,6 +161,9 @@ class Round:
         plan = json.loads(subprocess.check_output([self.orrery, "plan", *self.goal()]))
         tags = [TAGS[slot] for move in plan["moves"] for slot in range(move["first"], move["last"] + 1)]
         crowded = self.random.choice(tags)
+        for server in self.cluster.primaries():
+            staying = [TAGS[slot] for slot in server.slots() if slot in TAGS and TAGS[slot] not in tags]
+            self.cluster.fill(("SET", f"{tag}staying", tag) for tag in self.random.sample(staying, STAYING_KEYS))
         for db in self.databases:
             commands = [("SET", f"{crowded}crowd{number}", f"{number}{CROWD_VALUE}") for number in range(CROWD // len(self.databases))]
             for size in (3, 150):
@@ -173,7 +179,8 @@ class Round:
 
     def run_until_fault(self):
         """Starts the tool, and freezes it when the target has received a random amount. Returns False if it ends before."""
-        connection = primary_of(self.shards[1]).connect()
+        self.target = primary_of(self.shards[1])
+        connection = self.target.connect()
 
         def received():
             stats = connection.ask("INFO", "commandstats")
@@ -183,11 +190,15 @@ class Round:
         self.runs.append(self.start_tool("--concurrent", str(self.random.choice([1, 4, MOVED_SLOTS]))))
         while self.runs[0].poll() is None and received() < enough:
             time.sleep(0.002)
-        return self.signal_tool(signal.SIGSTOP)
+        return self.freeze_tool()
 
     def signal_tool(self, number):
         self.runs[0].send_signal(number)
         return self.runs[0].poll() is None
+
+    def freeze_tool(self):
+        """Returns False if all slots have arrived: the tool may have verified them, and cannot know of a later fault."""
+        return self.signal_tool(signal.SIGSTOP) and len(self.target.slots()) < self.counts[1]
 
     def kill_primary(self, primary, replica):
         """With a fault "-ahead" the replica is cut off a moment earlier, while the tool goes on."""
@@ -199,7 +210,7 @@ class Round:
             primary.must("CLIENT", "KILL", "TYPE", "replica")
             self.signal_tool(signal.SIGCONT)
             time.sleep(self.random.uniform(0, 0.01))
-            self.injected = self.signal_tool(signal.SIGSTOP)
+            self.injected = self.freeze_tool()
         if self.injected:
             primary.kill()
         replica.process.send_signal(signal.SIGCONT)
@@ -207,7 +218,8 @@ class Round:
             return
         self.doubted = (primary.port, max(acknowledged, default=-1) + 1)
         survivors = [replica if replica in shard else primary_of(shard) for shard in self.shards]
-        self.unreplicated = set(self.before) - set(self.names(survivors))
+        if primary is self.target:
+            self.unreplicated = set(self.before) - set(self.names(survivors))
         if self.random.random() < 0.5:
             self.signal_tool(signal.SIGCONT)
         self.cluster.fail_over(replica, "FORCE")
@@ -236,7 +248,6 @@ class Round:
             primary_of(self.random.choice(self.shards[:2])).must("CLIENT", "KILL", "TYPE", "normal")
         elif self.fault != "none":
             self.change_primary()
-        self.signal_tool(signal.SIGCONT)
 
     def finish_moves(self, code):
         self.cluster.settle()
@@ -258,14 +269,14 @@ class Round:
 
     def cause_of(self, name, writes, found):
         """Returns how the server itself has spoilt a key, or None. `writes` maps the numbers of its writes to them."""
-        reported = "" if slot_of(name[1]) in self.unsure else " and not reported"
+        reported = "" if slot_of(name[1]) in self.unsure and (writes or self.alarmed) else " and not reported"
         if name not in self.before:
             return None
         if (self.cluster.kind, self.method) == ("valkey9", "auto") and not writes and found == without_dangling(self.before[name]):
-            return "dangling"
+            return "dangling" if "pending entries" in "".join(self.story) else "dangling and not reported"
         if not self.failed_over:
             return None
-        if self.deposed:
+        if self.deposed and self.owners[slot_of(name[1])] in (self.restarted, self.target):
             return "deposed" + reported
         if self.doubted:
             port, first = self.doubted
@@ -295,6 +306,7 @@ class Round:
         after, writes, causes = self.values(), collections.defaultdict(dict), collections.Counter()
         for number, write in enumerate(self.writer.writes):
             writes[0, write.key][number] = write
+        self.owners = self.cluster.owners()
         self.deposed = self.restarted and has_deposed_by_itself(self.restarted)
         if self.cluster.key_count() != len(after):
             self.problems.append("primaries have keys outside of their slots")
@@ -325,6 +337,7 @@ class Round:
             self.injected = self.run_until_fault()
             if self.injected:
                 self.inject()
+            self.signal_tool(signal.SIGCONT)
             codes = [self.await_tool(run) for run in self.runs]
             if not self.failed_over:
                 self.finish_moves(codes[0])

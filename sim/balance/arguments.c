@@ -7,6 +7,7 @@
 #include <nearest.h>
 #include <problems.h>
 #include <stdio.h>
+#include <string.h>
 
 const char *
 sim_arguments_nearest(const char *word, const char *const *names)
@@ -31,6 +32,15 @@ sim_arguments_fault(const char *command, GError *error)
         fprintf(stderr, "%s\n", message); /* file:line:column first: editors jump there */
     } else {
         fprintf(stderr, "orrery %s: %s\n", command, message);
+    }
+    if (code == SIM_FAULT_IO && strstr(message, "NOPERM") != NULL) {
+        fputs("Give the user this right on all nodes, or choose another one with --user.\n",
+              stderr);
+    } else if (code == SIM_FAULT_IO &&
+               (strstr(message, "NOAUTH") != NULL || strstr(message, "WRONGPASS") != NULL)) {
+        fputs("Give a password that all nodes accept, by --password-file or REDISCLI_AUTH, and "
+              "its user by --user.\n",
+              stderr);
     }
     g_error_free(error);
     return code;

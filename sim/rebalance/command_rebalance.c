@@ -306,6 +306,12 @@ make_plan(Rebalance *self, GError **error)
                              self->plan->stuck_slots);
     }
     sim_preflight_moves(&self->check, self->mover, self->planned);
+    if (self->mover == &sim_mover_valkey && self->shards->is_redis &&
+        sim_preflight_may_have_streams(&self->check, self->planned)) {
+        g_ptr_array_add(self->shards->notes,
+                        g_strdup("if streams move, MIGRATESLOTS drops their pending entries "
+                                 "that were deleted or trimmed; --method keys keeps them"));
+    }
     return true;
 }
 
@@ -471,6 +477,7 @@ conclude(const Rebalance *self, const SimRebalance *run)
     const SimRebalanceFigures *figures = sim_rebalance_figures(run);
     uint32_t left = figures->slots - figures->slots_done;
     bool failed = figures->outcome->error != NULL;
+    bool replaced = false;
     const char *result = failed ? "failed" : left == 0 ? "done" : "interrupted";
 
     if (self->json) {
@@ -479,10 +486,14 @@ conclude(const Rebalance *self, const SimRebalance *run)
         sim_progress_summary(figures, stdout);
     }
     fflush(stdout);
-    sim_progress_advise(figures->outcome, self->steer.address, stderr);
+    sim_progress_advise(figures->outcome, self->steer.login, self->steer.address, stderr);
+    for (uint32_t i = 0; i < self->shards->count; i++) {
+        replaced |= self->shards->all[i].node != i;
+    }
     if (left != 0) {
-        fprintf(stderr, "%u slots have not moved; %sthe same command goes on\n", left,
-                failed ? "after the repair, " : "");
+        fprintf(stderr, "%u slots have not moved; %sthe same command goes on%s\n", left,
+                failed ? "after the repair, " : "",
+                replaced ? ", with the addresses of the nodes that have taken over" : "");
     }
     return failed ? SIM_EXIT_NOT_ALL : left == 0 ? SIM_EXIT_HELD : SIM_EXIT_INTERRUPTED;
 }
@@ -534,6 +545,7 @@ show_check(const Rebalance *self)
     if (self->json) {
         fputc('{', stdout);
         sim_preflight_print_json(&self->check, stdout);
+        sim_progress_json_notes(self->shards != NULL ? self->shards->notes : NULL, stdout);
         if (self->plan != NULL) {
             sim_plan_print_json_warnings(self->survey->nodes, stdout);
         }
@@ -611,7 +623,8 @@ rebalance(Rebalance *self, const char *address)
         return sim_arguments_fault("rebalance", error);
     }
     kept = sim_kept_new(access, host, port);
-    self->steer = (SimSteer){self->options, address, kept, self->progress, NULL, NULL};
+    self->steer =
+        (SimSteer){self->options, address, access->words, kept, self->progress, NULL, NULL};
     if (sim_steer_is_wanted(self->options)) {
         OrrPaceSettings pace = cluster_pace(self);
 

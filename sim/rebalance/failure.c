@@ -68,6 +68,8 @@ sim_failure_remedy(const char *text)
         {{SIM_FAILURE_DIFFERS},
          "Both copies still exist. Run again with --keep source or --keep target; after a "
          "failover of the source, the target has the value from before it"},
+        {{"permissions to access"},
+         "Give the user all keys (~*) and databases on all nodes, or choose another --user"},
         {{"NOPERM"},
          "Give the user this right on all nodes, or choose another one with --user"},
         {{"NOAUTH", "WRONGPASS", "AUTH"},

@@ -100,8 +100,9 @@ check_room(SimPreflight *self, const SimMoveRange *range)
         !(memory.evicts && self->allows_eviction)) {
         sim_preflight_refuse(self, SIM_TOPIC_ROOM,
                              "slot %u is half moved to %s, which is full. Raise its maxmemory, "
-                             "or return the keys: orrery rebalance --take-back %s",
+                             "or return the keys: orrery rebalance --take-back%s %s",
                              range->first, sim_shards_name(self->shards, range->to),
+                             sim_hub_access(self->shards->hub)->words,
                              sim_shards_name(self->shards, range->from));
     }
 }

@@ -10,6 +10,7 @@
 #define GROUP_SIZE 256u    /* questions at once */
 #define LARGE_BYTES (UINT64_C(128) << 20)
 #define TRIAL_BYTES_MAX (INT64_C(1) << 20)
+#define STREAM_SCANS 200u /* of 1000 keys each, at one source */
 #define TRIAL_MS 1000u
 #define DUMP_FOOTER_SIZE 10u /* two bytes of version, and a checksum */
 /* Valkey numbers its own formats from 80, and rejects those of Redis 7.4 and later. */
@@ -76,6 +77,44 @@ sim_preflight_without_login(SimPreflight *self)
     return needed ? without : NULL;
 }
 
+static bool
+may_have_streams(SimPreflight *self, SimServer *server)
+{
+    g_autofree char *cursor = g_strdup("0");
+
+    for (uint32_t i = 0; i < STREAM_SCANS; i++) {
+        const SimAnswer *answer = sim_servers_call(self->inspection->servers, server,
+                                                   "SCAN %s COUNT 1000 TYPE stream", cursor);
+
+        if (answer->count != 2 || answer->items[1].count != 0) {
+            return true;
+        }
+        g_free(cursor);
+        cursor = g_strdup(sim_answer_string(&answer->items[0]));
+        if (strcmp(cursor, "0") == 0) {
+            return false;
+        }
+        sim_shards_wait(self->shards, 0);
+    }
+    return true;
+}
+
+bool
+sim_preflight_may_have_streams(SimPreflight *self, const GArray *ranges)
+{
+    g_autofree bool *scanned = g_new0(bool, self->shards->count);
+
+    for (guint i = 0; i < ranges->len; i++) {
+        uint32_t from = g_array_index(ranges, SimMoveRange, i).from;
+
+        if (!scanned[from] && may_have_streams(self, self->inspection->nodes[from].server)) {
+            return true;
+        }
+        scanned[from] = true;
+    }
+    return false;
+}
+
 static void
 try_command(Trials *self, SimServer *server, const char *command)
 {
@@ -108,6 +147,7 @@ check_rights(Trials *self, SimServer *from, SimServer *to)
         try_command(self, to, "CLUSTER SETSLOT -1 STABLE");
         try_command(self, from, "CLUSTER GETKEYSINSLOT 0 0");
         try_command(self, from, "MIGRATE none 0 orrery-check none none");
+        try_command(self, to, "ASKING");
         try_command(self, to, "RESTORE-ASKING orrery-check -1 none");
     }
 }
@@ -123,11 +163,13 @@ check_databases(Trials *self, uint32_t from, SimServer *to)
         return;
     }
     if (sim_answer_is_error(sim_servers_call(self->servers, to, "SELECT %n", last))) {
+        const char *remedy = sim_failure_remedy(self->servers->last->text);
+
         sim_preflight_refuse(self->check, SIM_TOPIC_DATABASES,
-                             "%s has keys in database %" PRId64 ", but %s says: %s. Give both "
-                             "the same cluster-databases",
+                             "%s has keys in database %" PRId64 ", but %s says: %s. %s",
                              self->nodes[from].server->name, last, to->name,
-                             self->servers->last->text);
+                             self->servers->last->text,
+                             remedy != NULL ? remedy : "Give both the same cluster-databases");
     }
     (void)sim_servers_call(self->servers, to, "SELECT 0");
 }

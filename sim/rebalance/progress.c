@@ -1,5 +1,7 @@
 #include "progress.h"
 
+#include <string.h>
+
 #include "plan/estimate.h"
 #include "plan/plan_report.h"
 #include "report.h"
@@ -110,7 +112,7 @@ sim_progress_summary(const SimRebalanceFigures *figures, FILE *out)
                 figures->outcome->evicted_keys);
     }
     if (figures->outcome != NULL && figures->outcome->missing_keys != 0) {
-        fprintf(out, "missing_keys: the targets lack %" G_GUINT64_FORMAT " keys\n",
+        fprintf(out, "missing_keys: the servers lack %" G_GUINT64_FORMAT " keys\n",
                 figures->outcome->missing_keys);
     }
 }
@@ -139,11 +141,14 @@ slots_text(const bool *set, bool json)
 }
 
 void
-sim_progress_advise(const SimRebalanceOutcome *outcome, const char *address, FILE *out)
+sim_progress_advise(const SimRebalanceOutcome *outcome, const char *login, const char *address,
+                    FILE *out)
 {
     g_autofree char *open = slots_text(outcome->open, false);
     g_autofree char *moving = slots_text(outcome->moving, false);
     g_autofree char *unsure = slots_text(outcome->unsure, false);
+    bool differs =
+        outcome->error != NULL && strstr(outcome->error, SIM_FAILURE_DIFFERS) != NULL;
 
     if (outcome->error != NULL) {
         fprintf(out, "orrery rebalance: %s.\n", outcome->error);
@@ -160,9 +165,21 @@ sim_progress_advise(const SimRebalanceOutcome *outcome, const char *address, FIL
     if (open[0] != '\0') {
         fprintf(out,
                 "These slots are half moved: %s\nThe next run finishes them. To return their "
-                "keys instead:\n  orrery rebalance --take-back %s\n",
-                open, address);
+                "keys instead:\n  orrery rebalance --take-back%s%s %s\n",
+                open, differs ? " --keep source|target" : "", login, address);
     }
+}
+
+void
+sim_progress_json_notes(const GPtrArray *notes, FILE *out)
+{
+    fputs(",\"notes\":[", out);
+    for (guint i = 0; notes != NULL && i < notes->len; i++) {
+        g_autofree char *note = sim_json_quoted(g_ptr_array_index(notes, i));
+
+        fprintf(out, "%s%s", i == 0 ? "" : ",", note);
+    }
+    fputc(']', out);
 }
 
 static void
@@ -175,15 +192,9 @@ print_outcome(const SimRebalanceOutcome *outcome, FILE *out)
 
     fprintf(out,
             ",\"error\":%s,\"evicted_keys\":%" G_GUINT64_FORMAT
-            ",\"missing_keys\":%" G_GUINT64_FORMAT
-            ",\"open_slots\":[%s],\"unsure_slots\":[%s],\"notes\":[",
+            ",\"missing_keys\":%" G_GUINT64_FORMAT ",\"open_slots\":[%s],\"unsure_slots\":[%s]",
             error, outcome->evicted_keys, outcome->missing_keys, open, unsure);
-    for (guint i = 0; outcome->notes != NULL && i < outcome->notes->len; i++) {
-        g_autofree char *note = sim_json_quoted(g_ptr_array_index(outcome->notes, i));
-
-        fprintf(out, "%s%s", i == 0 ? "" : ",", note);
-    }
-    fputc(']', out);
+    sim_progress_json_notes(outcome->notes, out);
     if (outcome->nodes != NULL) {
         sim_plan_print_json_warnings(outcome->nodes, out);
     }

@@ -332,11 +332,11 @@ add_move(SimRebalance *self, SimMove *move)
         self->slots[i] = (SlotRecord){.owner = self->slots[i].owner,
                                       .from = (uint16_t)sender_of(range),
                                       .to = (uint16_t)receiver_of(range),
+                                      .restarted = self->slots[i].restarted,
                                       .ended_us = INT64_MAX};
         marks[i] = true;
     }
     self->by_shard[receiver_of(range)].receives = true;
-    self->shards->all[range->to].imports |= move->mover == &sim_mover_keys;
     g_ptr_array_add(self->moves, move);
     sim_probe_add(self->probe, self->shards->all[range->from].node);
     sim_probe_add(self->probe, self->shards->all[range->to].node);

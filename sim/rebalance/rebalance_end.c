@@ -36,26 +36,37 @@ find_difference(const SimRebalance *self, SimInspection *now)
     return g_strdup(now->trouble);
 }
 
+/* The keys that a shard should have in a slot, if a failover or restart puts that in doubt. */
+static uint64_t
+keys_in_doubt(const SimRebalance *self, uint32_t shard, uint32_t slot)
+{
+    const SlotRecord *record = &self->slots[slot];
+    uint64_t surveyed = self->survey->figures->slots[slot].figure[ORR_PLAN_KEYS];
+    uint64_t sent = record->recount && record->to == shard ? record->keys : 0;
+    bool whole = record->restarted && record->owner == shard && !self->outcome.open[slot];
+
+    return whole && surveyed != ORR_PLAN_UNKNOWN ? MAX(sent, surveyed) : sent;
+}
+
 static void
 recount(SimRebalance *self, SimInspection *now, uint32_t shard)
 {
     g_autofree bool *wanted = g_new(bool, ORR_SLOT_COUNT);
 
     for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
-        wanted[slot] = self->slots[slot].recount && self->slots[slot].to == shard;
+        wanted[slot] = keys_in_doubt(self, shard, slot) != 0;
     }
 
     g_autofree uint64_t *keys = sim_inspection_count(now, shard, wanted);
 
     for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
-        if (wanted[slot] && keys[slot] < self->slots[slot].keys) {
-            self->outcome.missing_keys += self->slots[slot].keys - keys[slot];
-        }
+        self->outcome.missing_keys +=
+            MAX(keys_in_doubt(self, shard, slot), keys[slot]) - keys[slot];
     }
     if (self->outcome.missing_keys != 0) {
         sim_rebalance_halt(self,
-                           "after a failover or restart, %s has fewer keys than were moved "
-                           "there. Unless they have expired or clients have deleted them, the "
+                           "after a failover or restart, %s has fewer keys than it should "
+                           "have. Unless they have expired or clients have deleted them, the "
                            "server has lost them; restore them from a backup",
                            sim_shards_name(self->shards, shard));
     }
@@ -83,7 +94,7 @@ verify(SimRebalance *self, bool complete)
              sim_interrupts() == interrupts);
     sim_rebalance_look_at_shards(self);
     for (uint32_t i = 0; i < self->shards->count; i++) {
-        if (self->by_shard[i].changes != 0 && now->nodes[i].server != NULL) {
+        if (now->nodes[i].server != NULL) {
             recount(self, now, i);
         }
     }

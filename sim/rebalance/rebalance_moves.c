@@ -22,17 +22,22 @@ sim_rebalance_halt(SimRebalance *run, const char *format, ...)
 }
 
 /* A target's successor may lack any key that has come. A source's successor matters only to
- * slots that were moving. orreryd protects moved keys itself. */
+ * slots that were moving. A primary that has restarted may lack any key of its shard. orreryd
+ * protects moved keys itself. */
 static void
 on_change(SimRebalance *self, uint32_t shard)
 {
+    bool restarted = self->by_shard[shard].restarts != self->shards->all[shard].restarts;
+
+    self->by_shard[shard].restarts = self->shards->all[shard].restarts;
     for (uint32_t i = 0; i < ORR_SLOT_COUNT && self->shards->is_redis; i++) {
         SlotRecord *slot = &self->slots[i];
+        bool leaving =
+            slot->from == shard && slot->ended_us > self->shards->all[shard].changed_us;
 
         slot->recount |= slot->ended_us != 0 && slot->to == shard;
-        self->outcome.unsure[i] |=
-            slot->recount ||
-            (slot->from == shard && slot->ended_us > self->shards->all[shard].changed_us);
+        slot->restarted |= restarted && (slot->owner == shard || leaving);
+        self->outcome.unsure[i] |= slot->recount || slot->restarted || leaving;
     }
     for (guint i = 0; i < self->moves->len; i++) {
         SimMove *move = g_ptr_array_index(self->moves, i);

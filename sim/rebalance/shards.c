@@ -22,7 +22,7 @@ count_change(SimLiveShard *shard)
 {
     shard->changes++;
     shard->changed_us = shard->heard_us;
-    g_clear_pointer(&shard->run_id, g_free);
+    shard->evicted_total = UINT64_MAX;
 }
 
 static void
@@ -44,22 +44,22 @@ on_info(void *context, uint32_t node, const SimAnswer *answer, const char *failu
     }
 
     char *run_id = sim_answer_info(answer, "run_id");
+    const char *known = g_hash_table_lookup(self->run_ids, shard->id);
     uint64_t evicted = sim_answer_info_number(answer, "evicted_keys");
 
-    if (shard->run_id != NULL && g_strcmp0(run_id, shard->run_id) != 0) {
+    if (known != NULL && g_strcmp0(run_id, known) != 0) {
         g_ptr_array_add(self->notes,
                         g_strdup_printf("%s has restarted", sim_hub_name(self->hub, node)));
+        shard->restarts++;
         count_change(shard);
     }
-    if (shard->run_id != NULL && evicted > shard->evicted_total) {
+    if (evicted > shard->evicted_total) {
         shard->evicted_keys += evicted - shard->evicted_total;
     }
-    g_free(shard->run_id);
-    shard->run_id = run_id;
+    g_hash_table_insert(self->run_ids, g_strdup(shard->id), run_id);
     shard->has_password = sim_hub_password_accepted(self->hub, node);
     shard->evicted_total = evicted;
     shard->heard_us = g_get_monotonic_time();
-    shard->is_valkey = strstr(sim_answer_string(answer), "valkey_version:") != NULL;
     self->is_redis |= strstr(sim_answer_string(answer), "orrery_version:") == NULL;
 }
 
@@ -82,12 +82,12 @@ promote(SimShards *self, SimLiveShard *shard, const SimPlanNode *successor)
     g_ptr_array_add(self->notes,
                     g_strdup_printf("%s has taken over from %s", sim_hub_name(self->hub, node),
                                     sim_hub_name(self->hub, shard->node)));
-    if (self->is_redis && shard->is_valkey && shard->imports) {
+    if (self->is_redis) {
         g_ptr_array_add(
             self->notes,
             g_strdup_printf(
-                "if %s is down, do not restart it with its nodes.conf: a Valkey node that was "
-                "importing a slot can depose its successor, and the shard loses its data. Add "
+                "if %s is down, do not restart it with its nodes.conf: a node that has lately "
+                "received slots can depose its successor, and the shard loses its data. Add "
                 "it again as a new replica, with an empty directory",
                 sim_hub_name(self->hub, shard->node)));
     }
@@ -245,11 +245,13 @@ sim_shards_new(SimSurvey *survey)
     self->node_timeout_ms = UINT32_MAX;
     self->notes = g_ptr_array_new_with_free_func(g_free);
     self->members = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    self->run_ids = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     for (uint32_t i = 0; i < self->count; i++) {
         SimLiveShard *shard = &self->all[i];
 
         g_strlcpy(shard->id, sim_plan_node(survey->nodes, i)->id, sizeof shard->id);
         shard->node = i;
+        shard->evicted_total = UINT64_MAX;
         shard->absent = sim_plan_node(survey->nodes, i)->failed;
         if (!shard->absent) {
             g_hash_table_insert(self->members, g_strdup(shard->id), shard);
@@ -269,9 +271,7 @@ sim_shards_free(SimShards *self)
     }
     sim_hub_forget(self->hub, self);
     sim_lock_free(self->lock);
-    for (uint32_t i = 0; i < self->count; i++) {
-        g_free(self->all[i].run_id);
-    }
+    g_hash_table_unref(self->run_ids);
     g_ptr_array_unref(self->notes);
     g_hash_table_unref(self->members);
     g_free(self->all);

@@ -14,17 +14,15 @@ typedef struct SimLiveShard {
     char id[ORR_ID_HEX_SIZE + 1]; /* of the primary */
     uint32_t node;                /* its number in the hub */
     uint64_t epoch;
-    bool absent;       /* It had failed at the survey, and has no slots. */
-    bool has_password; /* The primary has accepted ours. */
-    bool imports;      /* The run has sent it slots key by key. */
-    bool is_valkey;
+    bool absent;           /* It had failed at the survey, and has no slots. */
+    bool has_password;     /* The primary has accepted ours. */
     uint32_t changes;      /* failovers and restarts since the survey */
+    uint32_t restarts;     /* of these, primaries that came back from a restart */
     gint64 heard_us;       /* the last INFO of the primary */
     gint64 changed_us;     /* The last change happened after this time. */
     uint64_t evicted_keys; /* since the survey */
     /* private */
-    char *run_id;
-    uint64_t evicted_total;
+    uint64_t evicted_total; /* UINT64_MAX: not known */
     bool info_due;
     bool map_due;
 } SimLiveShard;
@@ -40,6 +38,7 @@ typedef struct SimShards {
     GPtrArray *notes;         /* texts: events that the user has to know */
     /* private */
     GHashTable *members; /* from the id of a node to its shard */
+    GHashTable *run_ids; /* from the id of a primary, also a former one, to its last run_id */
     gint64 info_us;
     gint64 map_us;
     uint32_t turn;

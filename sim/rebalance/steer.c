@@ -205,7 +205,7 @@ conclude(const SimSteer *self, bool watches)
 
     show(self, &view, outcome);
     if (harm != NULL) {
-        sim_progress_advise(outcome, self->address, stderr);
+        sim_progress_advise(outcome, self->login, self->address, stderr);
     }
     if (!watches) {
         return SIM_EXIT_HELD;
@@ -213,8 +213,8 @@ conclude(const SimSteer *self, bool watches)
     if (orr_rebalance_is_active(view.state)) {
         fprintf(stderr,
                 "The cluster goes on. To watch or stop it:\n  orrery rebalance "
-                "--attach|--pause|--abort %s\n",
-                self->address);
+                "--attach|--pause|--abort%s %s\n",
+                self->login, self->address);
         return SIM_EXIT_INTERRUPTED;
     }
     return (view.slots_done == view.slots && harm == NULL) ||

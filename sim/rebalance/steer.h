@@ -11,6 +11,7 @@
 typedef struct SimSteer {
     const SimOptions *options;
     const char *address; /* as the person wrote it */
+    const char *login;   /* SimAccess.words */
     SimKept *kept;
     bool progress;
     SimShards *shards;   /* of a new plan; or NULL */

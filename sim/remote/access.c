@@ -98,11 +98,35 @@ read_tls(SimAccess *self, const SimOptions *options, GError **error)
     return self->tls != NULL;
 }
 
+static char *
+words_of(const SimOptions *options)
+{
+    static const SimOption rows[] = {SIM_ACCESS_OPTIONS};
+    GString *words = g_string_new(NULL);
+
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
+        const char *name = rows[i].name;
+
+        if (!sim_options_has(options, name)) {
+            continue;
+        }
+        g_string_append_printf(words, " --%s", name);
+        if (rows[i].argument != NULL) {
+            g_autofree char *value = g_shell_quote(
+                strcmp(name, "password") == 0 ? "PASSWORD" : sim_options_get(options, name));
+
+            g_string_append_printf(words, " %s", value);
+        }
+    }
+    return g_string_free(words, FALSE);
+}
+
 SimAccess *
 sim_access_new(const SimOptions *options, GError **error)
 {
     g_autoptr(SimAccess) self = g_new0(SimAccess, 1);
 
+    self->words = words_of(options);
     self->user = g_strdup(sim_options_get(options, "user"));
     if (!read_password(self, options, error) || !read_timeout(self, options, error) ||
         !read_tls(self, options, error)) {
@@ -124,6 +148,7 @@ sim_access_free(SimAccess *access)
     g_free(access->user);
     g_free(access->password);
     g_free(access->sni);
+    g_free(access->words);
     g_free(access);
 }
 

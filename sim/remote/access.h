@@ -33,6 +33,7 @@ typedef struct SimAccess {
     char *password; /* or NULL */
     char *sni;      /* or NULL */
     void *tls;      /* an SSL_CTX; NULL: no TLS */
+    char *words;    /* the options, each after a blank, for a command that is to be pasted */
     int64_t timeout_ns;
     bool timeout_given;
 } SimAccess;
