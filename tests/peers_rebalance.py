@@ -33,8 +33,8 @@ def case(*kinds, slow=False):
     return lambda function: CASES.append((function, kinds or tuple(peers.KINDS), slow))
 
 
-def begin(cluster, *words, **environment):
-    run = subprocess.Popen([ORRERY, "rebalance", "--yes", "--json", *map(str, words), str(cluster)], stdout=subprocess.PIPE,
+def begin(cluster, *words, before=(), **environment):
+    run = subprocess.Popen([*before, ORRERY, "rebalance", "--yes", "--json", *map(str, words), str(cluster)], stdout=subprocess.PIPE,
                            stderr=subprocess.PIPE, text=True, env={**ENVIRONMENT, **environment})
     children.append(run)
     return run
@@ -209,9 +209,22 @@ def source_forgets(kind):
         assert (said["missing_keys"], said["unsure_slots"]) == (3001 - cluster.key_count(), [[0, 16383]]), said
 
 
-@case("valkey9")
+@case("redis7")
+def hang_up(kind):
+    """a run that loses its terminal finishes its open slots"""
+    with Cluster(kind, 1, 1) as cluster:
+        fill(cluster, 300, 16)
+        signal_handled = ["env", "--default-signal=HUP"]  # The test itself may run under nohup.
+        run = begin(cluster, *SLOW, "--concurrent", 1, *share(cluster, cluster[1]), before=signal_handled)
+        with frozen(run, cluster[1]):
+            run.send_signal(signal.SIGHUP)
+        ends(run, 130)
+        is_whole(cluster, 4800)
+
+
+@case("valkey9", "redis8")
 def streams(kind):
-    """MIGRATESLOTS drops the deleted entries that a consumer has pending, and the check says so"""
+    """the servers' own moves drop the deleted entries that a consumer has pending, and the check says so"""
     with Cluster(kind, 1, 1) as cluster:
         fill(cluster, 3000)
         assert ends(begin(cluster, "--check"), 0)["notes"] == []
@@ -317,6 +330,9 @@ def older_target(kind):
         with Cluster(kind, 1) as cluster:
             cluster.add("redis7")
             ends(begin(cluster), 65, "dumps of version")
+        with Cluster("redis7", 1) as cluster:
+            cluster.add(kind)
+            ends(begin(cluster, "--check"), 0, "cannot move back")
 
 
 @case()
@@ -356,6 +372,8 @@ def plain_port(kind):
             fill(cluster, 10)
             ends(begin(cluster, *KEYS), 65, "add --tls")
             is_whole(cluster, 10)
+            for words, advice in ([], "add --tls"), (["--tls"], "--cacert"):
+                assert advice in begin(f"127.0.0.1:{port}", *words).communicate()[1]
             ends(begin(f"127.0.0.1:{port}", *FAST, *KEYS, "--cacert", cert, "--cert", cert, "--key", key, "--weights", f"{cluster[0].id}=999"), 0)
             assert cluster[1].key_count() == 10
 
@@ -376,6 +394,94 @@ def paused_target(kind):
         cluster[1].must("CLIENT", "UNPAUSE")
         ends(begin(cluster, *words), 0)
         is_whole(cluster, 36000)
+
+
+@case("redis8", "valkey9", "redis7")
+def target_takes_no_writes(kind):
+    """a target without its replicas, with a broken disk, or under CLIENT PAUSE is refused"""
+    with Cluster(kind, 1, 1) as cluster:
+        target = cluster[1]
+        fill(cluster, 10)
+        target.must("CONFIG", "SET", "min-replicas-to-write", 1)
+        ends(begin(cluster), 65, "NOREPLICAS")
+        os.mkdir(f"{target.folder}/dump.rdb")
+        target.must("CONFIG", "SET", "min-replicas-to-write", 0, "save", "3600 1")
+        target.must("BGSAVE")
+        until(lambda: target.info()["rdb_last_bgsave_status"] == "err", "the snapshot fails")
+        ends(begin(cluster), 65, "MISCONF")
+        target.must("CONFIG", "SET", "save", "")
+        target.must("CLIENT", "PAUSE", 100000, "WRITE")
+        ends(begin(cluster, "--timeout", "2s"), 65, "when it takes writes")
+        assert cluster[0].key_count() == 10
+
+
+@case("redis8")
+def import_is_avoided(kind):
+    """slots move key by key if a target might reject the keys of an import"""
+    with Cluster(kind, 1, 1, replicas=1, words=["--min-replicas-to-write", 1]) as cluster:
+        until(lambda: all(server.info()["min_slaves_good_slaves"] == "1" for server in cluster.primaries()), "the replicas count")
+        ends(begin(cluster, "--method", "servers"), 65, "min-replicas-to-write", "--method keys")
+        ends(begin(cluster, *FAST, *share(cluster, cluster[1])), 0, "key by key")
+    with Cluster(kind, 1, 1, words=["--rename-command", "RESTORE", ""]) as cluster:
+        fill(cluster, 10)
+        ends(begin(cluster, *FAST, *share(cluster, cluster[1])), 0, "no command RESTORE")
+        assert cluster[1].key_count() == 10
+
+
+def begin_slow_ranges(cluster, *words):
+    """The servers move 16 slots, one after the other."""
+    cluster.fill(("SET", f"{tag_of(slot)}{n}", "x" * 10000) for slot in range(16) for n in range(100))
+    return begin(cluster, "--p99", 0, "--keys-per-second", 400, "--concurrent", 1, *words, *share(cluster, cluster[1]))
+
+
+@case("redis8", "valkey9")
+def target_begins_to_reject(kind):
+    """a target that rejects the servers' own move stops the run at the first range, and lost keys are counted"""
+    with Cluster(kind, 1, 1) as cluster:
+        run = begin_slow_ranges(cluster)
+        with frozen(run, cluster[1]):
+            cluster[1].must("CONFIG", "SET", "min-replicas-to-write", 1)
+        said = ends(run, 1, "log names", "--method keys")
+        until(lambda: cluster.key_count() == 1600 - said["missing_keys"], "the source has dropped the keys that moved")
+        assert said["missing_keys"] <= (100 if kind == "redis8" else 0) and bool(said["unsure_slots"]) == bool(said["missing_keys"]), said
+
+
+@case("redis8", "valkey9")
+def target_fills_up(kind):
+    """a target that the servers' own moves fill stops the run"""
+    with Cluster(kind, 1, 1) as cluster:
+        run = begin_slow_ranges(cluster, "--retries", 1)
+        with frozen(run, cluster[1]):
+            cluster[1].must("CONFIG", "SET", "maxmemory", int(cluster[1].info()["used_memory"]) + 100000)
+        ends(run, 1, "maxmemory")
+        until(lambda: cluster.key_count() == 1600, "the source has dropped the keys that moved")
+
+
+@case("redis8", slow=True)
+def long_import(kind):
+    """a move of the servers that does not end is named"""
+    with Cluster(kind, 1, 1) as cluster:
+        run = begin_slow_ranges(cluster, "--timeout", "1s")
+        with frozen(run, cluster[1]):
+            cluster[1].must("CLIENT", "PAUSE", 100000, "WRITE")
+        assert "still on their way" in run.stderr.readline()
+        cluster[1].must("CLIENT", "UNPAUSE")
+        ends(run, 0)
+
+
+@case()
+def no_room_for_open_slot(kind):
+    """the keys of a half-moved slot go forward or back only if they fit"""
+    with Cluster(kind, 1, 1) as cluster:
+        cluster.fill(("SET", f"{TAG}{n}", "x" * 10000) for n in range(1000))
+        half_move(cluster[0], cluster[1], range(500))
+        for server in cluster.servers:
+            server.must("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", int(server.info()["used_memory"]) + 3000000)
+        ends(begin(cluster), 65, "no room for the rest")
+        ends(begin(cluster, "--take-back"), 65, "--evict")
+        cluster[0].must("CONFIG", "SET", "maxmemory", 50000000)
+        assert ends(begin(cluster, "--take-back"), 0)["unsure_slots"] == [[0, 0]]
+        is_whole(cluster, 1000)
 
 
 @case("redis8")

@@ -17,7 +17,8 @@ A key that ends wrong is the tool's fault, unless the test itself has seen one o
     dangling       a stream lacks only the pending ids of deleted entries, which Valkey's own migration drops
 
 The tool must name the slots of the first four in `unsure_slots`, except for writes that any failover loses. If a key
-is gone that no client has touched, a run must also end with 1 and `missing_keys`. Streams need a note before the run.
+is gone that no client has touched, a run must also end with 1 and `missing_keys`. A node can depose its successor after the
+run, so the warning not to restart that node counts, too. Streams need a note before the run.
 """
 import argparse
 import collections
@@ -277,7 +278,7 @@ class Round:
         if not self.failed_over:
             return None
         if self.deposed and self.owners[slot_of(name[1])] in (self.restarted, self.target):
-            return "deposed" + reported
+            return "deposed" + ("" if f"if {self.restarted} is down, do not restart" in "".join(self.story) else reported)
         if self.doubted:
             port, first = self.doubted
             writes = {number: write._replace(port=None) if write.port == port and number >= first else write for number, write in writes.items()}

@@ -20,6 +20,30 @@ sim_arguments_nearest(const char *word, const char *const *names)
     return nearest.best;
 }
 
+/* Prints the remedy for the usual failures of a first connection to a cluster. */
+static void
+advise(const char *message)
+{
+    static const char *const remedies[][2] = {
+        {"NOPERM", "Give the user this right on all nodes, or choose another one with --user"},
+        {"NOAUTH", "Give the password by --password-file or REDISCLI_AUTH"},
+        {"WRONGPASS", "All nodes must accept the same --user and password"},
+        {": closed", "If that port speaks TLS, add --tls"},
+        {"certificate required", "Give a certificate of the client with --cert and --key"},
+        {"self-signed", "Give the certificate of the authority with --cacert"},
+        {"local issuer", "Give the certificate of the authority with --cacert"},
+        {"no such host", "If you did not give that name, CLUSTER NODES has it. Valkey 9 shows "
+                         "an id there for a node of Redis 8; these two do not form a cluster"},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(remedies); i++) {
+        if (strstr(message, remedies[i][0]) != NULL) {
+            fprintf(stderr, "%s.\n", remedies[i][1]);
+            return;
+        }
+    }
+}
+
 int
 sim_arguments_fault(const char *command, GError *error)
 {
@@ -33,14 +57,8 @@ sim_arguments_fault(const char *command, GError *error)
     } else {
         fprintf(stderr, "orrery %s: %s\n", command, message);
     }
-    if (code == SIM_FAULT_IO && strstr(message, "NOPERM") != NULL) {
-        fputs("Give the user this right on all nodes, or choose another one with --user.\n",
-              stderr);
-    } else if (code == SIM_FAULT_IO &&
-               (strstr(message, "NOAUTH") != NULL || strstr(message, "WRONGPASS") != NULL)) {
-        fputs("Give a password that all nodes accept, by --password-file or REDISCLI_AUTH, and "
-              "its user by --user.\n",
-              stderr);
+    if (code == SIM_FAULT_IO) {
+        advise(message);
     }
     g_error_free(error);
     return code;

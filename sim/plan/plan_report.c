@@ -2,6 +2,7 @@
 
 #include "report.h"
 #include "warnings.h"
+#include <brief.h>
 #include <string.h>
 
 #define BAR_SIZE 16u  /* characters */
@@ -163,8 +164,9 @@ sim_plan_print_hot_keys(const SimSurvey *survey, FILE *out)
 {
     for (guint i = 0; i < survey->hot_keys->len; i++) {
         const SimHotKey *hot = &g_array_index(survey->hot_keys, SimHotKey, i);
+        g_autofree char *key = config_brief(hot->key);
 
-        fprintf(out, "  slot %u has the key \"%s\"\n", hot->slot, hot->key);
+        fprintf(out, "  slot %u has the key \"%s\"\n", hot->slot, key);
     }
 }
 

@@ -231,11 +231,25 @@ check_migrateslots(Rebalance *self)
     }
 }
 
+static void
+check_import(Rebalance *self)
+{
+    g_autofree char *cause = sim_preflight_may_reject(&self->check);
+
+    if (cause != NULL) {
+        g_autofree char *reason = g_strdup_printf(
+            "%s, and MIGRATION IMPORT drops the keys that a target rejects", cause);
+
+        avoid_servers(self, SIM_TOPIC_NODES, reason);
+    }
+}
+
 /* Moves that an earlier run has begun are finished in the way in which they began. */
 static bool
 choose_method(Rebalance *self, GError **error)
 {
     bool demanded = is_method(self, "cluster");
+    bool imports = self->mover == &sim_mover_redis;
     bool begun = self->open->len != 0 || self->under_way->len != 0;
 
     if (is_method(self, "servers") && self->mover == &sim_mover_keys) {
@@ -243,15 +257,18 @@ choose_method(Rebalance *self, GError **error)
                     "--method servers: not all nodes can move slots by themselves");
         return false;
     }
-    if (is_method(self, "keys") && self->mover == &sim_mover_redis) {
-        g_ptr_array_add(self->shards->notes,
-                        g_strdup("on Redis 8, even a planned failover of a target can delete "
-                                 "the moved keys of open slots; --method servers opens none"));
-    }
     if (is_method(self, "keys") || self->check.takes_back) {
         self->mover = &sim_mover_keys;
     } else if (self->mover == &sim_mover_valkey) {
         check_migrateslots(self);
+    } else if (self->mover == &sim_mover_redis) {
+        check_import(self);
+    }
+    if (imports && self->mover == &sim_mover_keys && !self->check.takes_back) {
+        g_ptr_array_add(
+            self->shards->notes,
+            g_strdup("on Redis 8, even a planned failover of a target can delete "
+                     "the moved keys of open slots; avoid failovers during the run"));
     }
     self->by_cluster =
         (demanded || is_method(self, "auto")) && self->survey->keeps_plans && !begun;
@@ -306,10 +323,10 @@ make_plan(Rebalance *self, GError **error)
                              self->plan->stuck_slots);
     }
     sim_preflight_moves(&self->check, self->mover, self->planned);
-    if (self->mover == &sim_mover_valkey && self->shards->is_redis &&
+    if (self->mover != &sim_mover_keys && self->shards->is_redis &&
         sim_preflight_may_have_streams(&self->check, self->planned)) {
         g_ptr_array_add(self->shards->notes,
-                        g_strdup("if streams move, MIGRATESLOTS drops their pending entries "
+                        g_strdup("if streams move, the servers can drop their pending entries "
                                  "that were deleted or trimmed; --method keys keeps them"));
     }
     return true;
@@ -569,7 +586,8 @@ show_intent(Rebalance *self)
     } else if (!self->json && sim_preflight_has_passed(&self->check)) {
         printf("Half-moved slots whose keys return to their owner: %u.\n", self->open->len);
         if (self->open->len != 0 && self->shards->is_redis) {
-            fputs("Clients do not find these keys until they are back.\n", stdout);
+            fputs("Until a key is back, clients do not find it, and delete it in vain.\n",
+                  stdout);
         }
     }
     sim_strategy_print_window(&self->settings, self->json ? stderr : stdout);

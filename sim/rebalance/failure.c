@@ -68,6 +68,15 @@ sim_failure_remedy(const char *text)
         {{SIM_FAILURE_DIFFERS},
          "Both copies still exist. Run again with --keep source or --keep target; after a "
          "failover of the source, the target has the value from before it"},
+        {{SIM_FAILURE_REJECTS},
+         "Redis 8 drops such keys if the slots have changed hands; see missing_keys. The "
+         "target's log names the commands. Use --method keys"},
+        {{"Failed to process command"},
+         "The target's log names it. The target must take writes (min-replicas-to-write), also "
+         "from the source's primaryuser; or use --method keys"},
+        {{"cluster|syncslots"},
+         "The source logs in as its primaryuser. Give that user this right and all writes, or "
+         "use --method keys"},
         {{"permissions to access"},
          "Give the user all keys (~*) and databases on all nodes, or choose another --user"},
         {{"NOPERM"},

@@ -14,6 +14,7 @@ typedef enum SimFailure {
 } SimFailure;
 
 #define SIM_FAILURE_DIFFERS "has different values at both ends"
+#define SIM_FAILURE_REJECTS "the target has rejected commands of the migration"
 /* A Redis primary that has restarted takes itself for the primary until it hears of its
  * successor, and accepts orders meanwhile. Only its cluster_state tells. */
 #define SIM_FAILURE_NOT_OK "CLUSTERDOWN the node's cluster_state is not ok"

@@ -6,7 +6,7 @@ sim_move_fail(SimMove *move, SimFailure failure, const char *text)
     move->state = SIM_MOVE_FAILED;
     move->failure = failure;
     g_free(move->reason);
-    move->reason = g_strdup(text != NULL ? text : "unknown reason");
+    move->reason = g_strchomp(g_strdup(text != NULL ? text : "unknown reason"));
 }
 
 void

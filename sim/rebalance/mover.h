@@ -38,6 +38,18 @@ sim_move_slots(const SimMoveRange *range)
     return (uint32_t)(range->last - range->first) + 1;
 }
 
+static inline uint32_t
+sim_move_sender(const SimMoveRange *range)
+{
+    return range->back ? range->to : range->from;
+}
+
+static inline uint32_t
+sim_move_receiver(const SimMoveRange *range)
+{
+    return range->back ? range->from : range->to;
+}
+
 typedef struct SimMove SimMove;
 
 typedef struct SimMover {
@@ -65,8 +77,9 @@ struct SimMove {
     SimShards *shards;
     SimMoveRange range;
     SimMoveState state;
-    bool sending; /* keys are under way */
-    bool unsure;  /* as in SimSlotStatus */
+    bool sending;  /* keys are under way */
+    bool unsure;   /* as in SimSlotStatus */
+    bool rejected; /* The target has refused keys that the source takes for delivered. */
     SimFailure failure;
     char *reason;  /* of the failure */
     uint64_t keys; /* sent since the counters were set to 0 */

@@ -9,6 +9,9 @@
  *
  * A move that seems to have failed may have ended well, or still run: Redis retries by itself.
  * So a retry first asks for the owner and for the state.
+ *
+ * Redis 8.8 completes a move even if the target has rejected its keys. Only the target's
+ * counter unexpected_error_replies tells, so it is read before the move and after each status.
  */
 #include <string.h>
 
@@ -16,8 +19,21 @@
 
 #define RANGE_MAX 1024u /* slots: after a failure, a whole range begins anew */
 #define LOOK_US INT64_C(50000)
+#define QUIET_TIMEOUTS 6 /* A move that takes longer gets a note. */
 
-typedef enum Step { SOURCE_STATE, TARGET_STATE, BEGIN, STATUS, OWNER, REVIEW, CANCEL } Step;
+typedef enum Step {
+    SOURCE_STATE,
+    TARGET_STATE,
+    BEGIN,
+    STATUS,
+    OWNER,
+    REVIEW,
+    CANCEL,
+    CAUSE, /* Valkey: the target's reason for a failure */
+    ERRORS_BEFORE,
+    ERRORS_DURING,
+    ERRORS_AFTER,
+} Step;
 
 typedef struct Dialect {
     const SimMover *mover;
@@ -30,8 +46,12 @@ typedef struct Dialect {
 typedef struct ServerMove {
     SimMove move;
     const Dialect *dialect;
-    char *id; /* Redis: of the task; or NULL */
+    char *id; /* of the task (Valkey: only during CAUSE); or NULL */
     gint64 looked_us;
+    gint64 begun_us;
+    gint64 quiet_us; /* The next note is due at this age. */
+    uint64_t errors; /* the counter of `errors_node` */
+    uint32_t errors_node;
     bool asking;
 } ServerMove;
 
@@ -44,11 +64,11 @@ static const Dialect redis = {&sim_mover_redis, "import", "slots", "last_error",
 static bool
 is_at_target(const ServerMove *self, Step step)
 {
-    return step == OWNER || step == TARGET_STATE ||
+    return step == OWNER || step == TARGET_STATE || step >= CAUSE ||
            (step != SOURCE_STATE && self->dialect->at_target);
 }
 
-/* Sends CLUSTER and the words up to the first NULL. */
+/* Sends CLUSTER (INFO for the counter of errors) and the words up to the first NULL. */
 static void
 say(ServerMove *self, Step step, const char *const words[6])
 {
@@ -59,8 +79,9 @@ say(ServerMove *self, Step step, const char *const words[6])
     self->asking = true;
     if (!sim_lock_is_lost(move->shards->lock)) {
         sim_hub_say(move->shards->hub, move->shards->all[shard].node, sim_move_lane(move),
-                    (SimHubAsker){on_answer, self, step}, "CLUSTER", words[0], words[1],
-                    words[2], words[3], words[4], words[5], NULL);
+                    (SimHubAsker){on_answer, self, step},
+                    step >= ERRORS_BEFORE ? "INFO" : "CLUSTER", words[0], words[1], words[2],
+                    words[3], words[4], words[5], NULL);
     }
 }
 
@@ -169,6 +190,60 @@ finish(SimMove *move)
     }
 }
 
+static void
+pass_errors(ServerMove *self, Step step)
+{
+    if (step == ERRORS_BEFORE) {
+        ask_to_begin(self);
+    } else if (step == ERRORS_AFTER) {
+        finish(&self->move);
+    }
+}
+
+static void
+ask_errors(ServerMove *self, Step step)
+{
+    if (self->dialect == &redis && self->move.shards->is_redis && !self->move.given_up) {
+        say(self, step, (const char *[6]){"stats"});
+    } else {
+        pass_errors(self, step);
+    }
+}
+
+static void
+on_errors(ServerMove *self, Step step, const SimAnswer *info)
+{
+    SimMove *move = &self->move;
+    uint64_t errors = sim_answer_info_number(info, "unexpected_error_replies");
+    uint32_t node = move->shards->all[move->range.to].node;
+
+    if (step != ERRORS_BEFORE && node == self->errors_node && errors > self->errors) {
+        move->rejected = true;
+        sim_move_fail(move, SIM_FAILURE_OTHER, SIM_FAILURE_REJECTS);
+        return;
+    }
+    self->errors = errors;
+    self->errors_node = node;
+    pass_errors(self, step);
+}
+
+static void
+note_long_move(ServerMove *self, const char *state)
+{
+    const SimMove *move = &self->move;
+    gint64 age_us = g_get_monotonic_time() - self->begun_us;
+
+    if (age_us >= self->quiet_us) {
+        self->quiet_us = 2 * age_us;
+        g_ptr_array_add(move->shards->notes,
+                        g_strdup_printf("slots %u-%u are still on their way to %s after %d s; "
+                                        "the server's state is %s",
+                                        move->range.first, move->range.last,
+                                        sim_shards_name(move->shards, move->range.to),
+                                        (int)(age_us / G_USEC_PER_SEC), state));
+    }
+}
+
 /* The newest comes first. NULL: the server does not know the move. */
 static const SimAnswer *
 find_ours(const ServerMove *self, const SimAnswer *answer)
@@ -190,12 +265,35 @@ on_status(ServerMove *self, const SimAnswer *entry)
         sim_move_fail(&self->move, SIM_FAILURE_MAP_CHANGED,
                       "the server has forgotten the move");
     } else if (has_ended_well(state)) {
-        finish(&self->move);
+        ask_errors(self, ERRORS_AFTER);
     } else if (has_ended(state)) {
         const char *reason = sim_answer_text(entry, self->dialect->reason);
 
         sim_move_fail(&self->move, sim_failure_of(reason, false),
                       reason[0] != '\0' ? reason : state);
+        if (self->dialect == &valkey && strstr(reason, "on the target node") != NULL) {
+            self->id = g_strdup(sim_answer_text(entry, "name"));
+            ask_status(self, CAUSE);
+        }
+    } else {
+        note_long_move(self, state);
+        ask_errors(self, ERRORS_DURING);
+    }
+}
+
+/* The source's reason stays if the target knows no better one. */
+static void
+on_cause(ServerMove *self, const SimAnswer *answer)
+{
+    g_autofree char *name = g_steal_pointer(&self->id);
+
+    self->move.state = SIM_MOVE_FAILED;
+    for (size_t i = 0; answer != NULL && i < answer->count; i++) {
+        const char *reason = sim_answer_text(&answer->items[i], "message");
+
+        if (strcmp(sim_answer_text(&answer->items[i], "name"), name) == 0 && *reason != '\0') {
+            sim_move_fail(&self->move, sim_failure_of(reason, true), reason);
+        }
     }
 }
 
@@ -224,7 +322,7 @@ on_owner(ServerMove *self, const SimAnswer *answer)
     if (view != NULL &&
         view->owner[move->range.first] ==
             sim_plan_nodes_find(view, move->shards->all[move->range.to].id, NULL)) {
-        finish(move);
+        ask_errors(self, ERRORS_AFTER);
     } else if (move->given_up) {
         move->state = SIM_MOVE_STAYED;
     } else {
@@ -239,7 +337,9 @@ on_answer(void *context, uint32_t tag, const SimAnswer *answer, const char *fail
     bool at_target = is_at_target(self, (Step)tag);
 
     self->asking = false;
-    if (answer == NULL) {
+    if (tag == CAUSE) {
+        on_cause(self, answer);
+    } else if (answer == NULL) {
         sim_move_fail(&self->move,
                       at_target ? SIM_FAILURE_TARGET_GONE : SIM_FAILURE_SOURCE_GONE, failure);
     } else if (sim_answer_is_error(answer)) {
@@ -251,7 +351,9 @@ on_answer(void *context, uint32_t tag, const SimAnswer *answer, const char *fail
     } else if (tag == SOURCE_STATE) {
         ask_state(self, TARGET_STATE);
     } else if (tag == TARGET_STATE) {
-        ask_to_begin(self);
+        ask_errors(self, ERRORS_BEFORE);
+    } else if (tag >= ERRORS_BEFORE) {
+        on_errors(self, (Step)tag, answer);
     } else if (tag == STATUS) {
         on_status(self, find_ours(self, answer));
     } else if (tag == REVIEW) {
@@ -292,7 +394,9 @@ move_new(const Dialect *dialect, SimShards *shards, const SimMoveRange *range)
 
     self->move = (SimMove){.mover = dialect->mover, .shards = shards, .range = *range};
     self->dialect = dialect;
-    self->looked_us = g_get_monotonic_time();
+    self->looked_us = self->begun_us = g_get_monotonic_time();
+    self->quiet_us = QUIET_TIMEOUTS * sim_hub_access(shards->hub)->timeout_ns / ORR_NS_PER_US;
+    self->errors = UINT64_MAX;
     return self;
 }
 

@@ -4,6 +4,8 @@
 
 #include "preflight.h"
 
+#define SAMPLE_KEYS 32 /* whose size is measured, of one slot in one database */
+
 typedef struct Evidence {
     uint32_t others;  /* shards besides the owner that are involved: 0, 1 or more */
     uint32_t other;   /* one of them */
@@ -91,19 +93,73 @@ is_clear(SimPreflight *self, uint16_t slot, const Evidence *evidence)
     return false;
 }
 
-static void
-check_room(SimPreflight *self, const SimMoveRange *range)
+/* Estimates the size of the keys that a node has in a slot of the selected database. */
+static uint64_t
+bytes_in(SimServers *servers, SimServer *server, int64_t slot)
 {
-    SimMemory memory = sim_answer_memory(self->inspection->nodes[range->to].info);
+    g_autoptr(SimAnswer) keys = NULL;
+    uint64_t sum = 0;
 
-    if (!range->back && memory.limited && memory.room_bytes == 0 &&
-        !(memory.evicts && self->allows_eviction)) {
+    sim_servers_ask(servers, server, &keys, "CLUSTER GETKEYSINSLOT %n %n", slot,
+                    (int64_t)SAMPLE_KEYS);
+
+    int64_t count =
+        sim_servers_call(servers, server, "CLUSTER COUNTKEYSINSLOT %n", slot)->integer;
+
+    for (size_t i = 0; i < keys->count; i++) {
+        sim_servers_ask(servers, server, NULL, "ASKING");
+
+        const SimAnswer *size = sim_servers_call(servers, server, "MEMORY USAGE %b",
+                                                 sim_answer_bytes(&keys->items[i]));
+
+        sum += (uint64_t)MAX(size->integer, 0);
+    }
+    return sum / MAX(keys->count, 1) * (uint64_t)MAX(count, 0);
+}
+
+static uint64_t
+bytes_to_send(SimPreflight *self, const SimMoveRange *range)
+{
+    uint32_t shard = sim_move_sender(range);
+    const SimInspected *node = &self->inspection->nodes[shard];
+    uint64_t sum = 0;
+
+    for (guint i = 0; i < node->databases->len; i++) {
+        sim_inspection_select(self->inspection, shard,
+                              g_array_index(node->databases, uint32_t, i));
+        sum += bytes_in(self->inspection->servers, node->server, range->first);
+    }
+    sim_inspection_select(self->inspection, shard, 0);
+    sim_shards_wait(self->shards, 0);
+    return sum;
+}
+
+/* `coming` sums up the bytes that each shard is to receive. */
+static void
+check_room(SimPreflight *self, const SimMoveRange *range, uint64_t *coming)
+{
+    uint32_t receiver = sim_move_receiver(range);
+    SimMemory memory = sim_answer_memory(self->inspection->nodes[receiver].info);
+
+    sim_preflight_begin(self, SIM_TOPIC_ROOM);
+    if (!memory.limited || (memory.evicts && self->allows_eviction)) {
+        return;
+    }
+    coming[receiver] += bytes_to_send(self, range);
+    if (range->back && coming[receiver] > memory.room_bytes) {
         sim_preflight_refuse(self, SIM_TOPIC_ROOM,
-                             "slot %u is half moved to %s, which is full. Raise its maxmemory, "
-                             "or return the keys: orrery rebalance --take-back%s %s",
-                             range->first, sim_shards_name(self->shards, range->to),
-                             sim_hub_access(self->shards->hub)->words,
-                             sim_shards_name(self->shards, range->from));
+                             "%s has no room to take the keys of slot %u back. Raise its "
+                             "maxmemory%s",
+                             sim_shards_name(self->shards, receiver), range->first,
+                             memory.evicts ? ", or accept evictions with --evict" : "");
+    } else if (!range->back && coming[receiver] >= memory.room_bytes) {
+        sim_preflight_refuse(
+            self, SIM_TOPIC_ROOM,
+            "slot %u is half moved to %s, which has no room for the rest. Raise its maxmemory, "
+            "or return the keys: orrery rebalance --take-back%s %s",
+            range->first, sim_shards_name(self->shards, range->to),
+            sim_hub_access(self->shards->hub)->words,
+            sim_shards_name(self->shards, range->from));
     }
 }
 
@@ -111,6 +167,7 @@ void
 sim_preflight_open_slots(SimPreflight *self, const bool *moving, GArray *open)
 {
     g_autofree Evidence *all = gather(self->inspection);
+    g_autofree uint64_t *coming = g_new0(uint64_t, self->shards->count);
 
     sim_preflight_begin(self, SIM_TOPIC_OPEN_SLOTS);
     for (uint32_t i = 0; i < ORR_SLOT_COUNT; i++) {
@@ -126,7 +183,7 @@ sim_preflight_open_slots(SimPreflight *self, const bool *moving, GArray *open)
         if (evidence->handed_over && evidence->keys == 0) {
             range = (SimMoveRange){slot, slot, evidence->other, owner, true, false};
         } else {
-            check_room(self, &range);
+            check_room(self, &range, coming);
         }
         self->shards->survey->nodes->owner[slot] =
             (uint16_t)(range.back ? range.from : range.to);

@@ -61,6 +61,8 @@ void sim_preflight_cluster(SimPreflight *self, const GPtrArray *under_way, GArra
 void sim_preflight_open_slots(SimPreflight *self, const bool *moving, GArray *open);
 /* The name of a Valkey node that cannot log in at the others for its own moves; or NULL. */
 const char *sim_preflight_without_login(SimPreflight *self);
+/* Why a Redis 8 primary may reject the keys of an import, owned by the caller; or NULL. */
+char *sim_preflight_may_reject(SimPreflight *self);
 /* False only if the sources of these ranges (of SimMoveRange) have no stream in database 0. */
 bool sim_preflight_may_have_streams(SimPreflight *self, const GArray *ranges);
 /* Tries whether `mover` can move these ranges (of SimMoveRange). */

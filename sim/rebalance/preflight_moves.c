@@ -30,6 +30,7 @@ typedef struct Trials {
     const SimMover *mover;
     Specimen *specimens; /* by shard */
     uint32_t slot_keys;  /* of the sample */
+    bool told_one_way;
 } Trials;
 
 /* NULL if the server does not tell. The text is valid until the next question. */
@@ -77,6 +78,27 @@ sim_preflight_without_login(SimPreflight *self)
     return needed ? without : NULL;
 }
 
+char *
+sim_preflight_may_reject(SimPreflight *self)
+{
+    for (uint32_t i = 0; self->shards->is_redis && i < self->shards->count; i++) {
+        const SimInspected *node = &self->inspection->nodes[i];
+
+        if (node->server == NULL) {
+            continue;
+        }
+        if (strstr(sim_answer_string(node->info), "min_slaves_good_slaves:") != NULL) {
+            return g_strdup_printf("%s has min-replicas-to-write", node->server->name);
+        }
+        if (strstr(sim_answer_string(
+                       sim_servers_call(self->inspection->servers, node->server, "RESTORE")),
+                   "unknown command") != NULL) {
+            return g_strdup_printf("%s has no command RESTORE", node->server->name);
+        }
+    }
+    return NULL;
+}
+
 static bool
 may_have_streams(SimPreflight *self, SimServer *server)
 {
@@ -115,20 +137,44 @@ sim_preflight_may_have_streams(SimPreflight *self, const GArray *ranges)
     return false;
 }
 
-static void
-try_command(Trials *self, SimServer *server, const char *command)
+static const SimAnswer *
+call(Trials *self, SimServer *server, const char *command)
 {
     bool answered_before = server->trouble == NULL;
     const SimAnswer *answer = sim_servers_call(self->servers, server, command);
+
+    if (server->trouble != NULL && answered_before) {
+        sim_preflight_refuse(self->check, SIM_TOPIC_NODES,
+                             "%s: %s. Try again when it takes writes", server->name,
+                             server->trouble);
+    }
+    return answer;
+}
+
+/* This malformed MIGRATE names no key, so even a node without slots admits it as a write. */
+static void
+check_writes(Trials *self, SimServer *server)
+{
+    const SimAnswer *answer = call(self, server, "MIGRATE none 0 none none none KEYS none");
+    bool alone = sim_answer_has_code(answer, "NOREPLICAS");
+
+    if (alone || sim_answer_has_code(answer, "MISCONF")) {
+        sim_preflight_refuse(self->check, SIM_TOPIC_NODES, "%s takes no writes (%s). %s",
+                             server->name, alone ? "NOREPLICAS" : "MISCONF",
+                             alone ? "Give it replicas, or lower its min-replicas-to-write"
+                                   : "Repair its disk");
+    }
+}
+
+static void
+try_command(Trials *self, SimServer *server, const char *command)
+{
+    const SimAnswer *answer = call(self, server, command);
     const char *remedy = sim_answer_is_error(answer) ? sim_failure_remedy(answer->text) : NULL;
 
     if (remedy != NULL) {
         sim_preflight_refuse(self->check, SIM_TOPIC_RIGHTS, "%s: %s. %s", server->name,
                              answer->text, remedy);
-    } else if (server->trouble != NULL && answered_before) {
-        sim_preflight_refuse(self->check, SIM_TOPIC_NODES,
-                             "%s: %s. Try again when it takes writes", server->name,
-                             server->trouble);
     }
 }
 
@@ -208,6 +254,12 @@ check_dumps(Trials *self, SimServer *from, SimServer *to)
             "%s writes dumps of version %u, which %s (version %u) cannot read. "
             "Give the target the release of the source",
             from->name, written, to->name, read);
+    } else if (written < read && !self->told_one_way) {
+        self->told_one_way = true;
+        g_ptr_array_add(self->check->shards->notes,
+                        g_strdup_printf("%s writes newer dumps than %s reads, so slots cannot "
+                                        "move back",
+                                        to->name, from->name));
     }
 }
 
@@ -277,6 +329,8 @@ check_pair(Trials *self, uint32_t from, uint32_t to)
     if (!self->check->shards->is_redis) {
         return; /* orreryd sends records over its cluster bus. */
     }
+    check_writes(self, source);
+    check_writes(self, target);
     if (self->mover != &sim_mover_valkey) {
         check_dumps(self, source, target);
     }
@@ -377,8 +431,8 @@ sim_preflight_moves(SimPreflight *self, const SimMover *mover, const GArray *ran
     size_t count = self->shards->count;
     g_autofree Specimen *specimens = g_new0(Specimen, count);
     g_autofree bool *tried = g_new0(bool, count *count);
-    Trials trials = {self, self->inspection->servers, self->inspection->nodes, mover, specimens,
-                     0};
+    Trials trials = {
+        self, self->inspection->servers, self->inspection->nodes, mover, specimens, 0, false};
     uint32_t slots = 1;
 
     for (guint i = 0; i < ranges->len; i++) {
@@ -391,8 +445,8 @@ sim_preflight_moves(SimPreflight *self, const SimMover *mover, const GArray *ran
     }
     for (guint i = 0; i < ranges->len; i++) {
         const SimMoveRange *range = &g_array_index(ranges, SimMoveRange, i);
-        uint32_t from = range->back ? range->to : range->from;
-        uint32_t to = range->back ? range->from : range->to;
+        uint32_t from = sim_move_sender(range);
+        uint32_t to = sim_move_receiver(range);
 
         if (from != to && !tried[from * count + to]) {
             tried[from * count + to] = true;

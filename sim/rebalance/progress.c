@@ -155,7 +155,8 @@ sim_progress_advise(const SimRebalanceOutcome *outcome, const char *login, const
     }
     if (unsure[0] != '\0') {
         fprintf(out,
-                "A failover, a restart or a broken MIGRATE met these slots, so the servers may "
+                "A failover, a restart, a broken transfer or --take-back met these slots, so "
+                "the servers may "
                 "have lost writes or revived deleted keys: %s\n",
                 unsure);
     }

@@ -186,18 +186,6 @@ sim_rebalance_set_goal(SimRebalance *run)
 
 /* ---- what begins */
 
-static uint32_t
-sender_of(const SimMoveRange *range)
-{
-    return range->back ? range->to : range->from;
-}
-
-static uint32_t
-receiver_of(const SimMoveRange *range)
-{
-    return range->back ? range->from : range->to;
-}
-
 /* A node gets one MIGRATE at a time: it would run several in a row before it turns to clients
  * and peers. After a failure, one move tries the receiver for all. */
 static bool
@@ -208,12 +196,12 @@ may_send(const SimRebalance *self, const SimMove *move)
     for (guint i = 0; i < self->moves->len; i++) {
         const SimMove *other = g_ptr_array_index(self->moves, i);
 
-        if (other->sending && sender_of(&other->range) == sender_of(&move->range)) {
+        if (other->sending && sim_move_sender(&other->range) == sim_move_sender(&move->range)) {
             return false;
         }
         if (scout == NULL && other->attempts != 0 &&
             other->failure != SIM_FAILURE_SOURCE_GONE &&
-            receiver_of(&other->range) == receiver_of(&move->range)) {
+            sim_move_receiver(&other->range) == sim_move_receiver(&move->range)) {
             scout = other;
         }
     }
@@ -330,13 +318,13 @@ add_move(SimRebalance *self, SimMove *move)
 
     for (uint32_t i = range->first; i <= range->last; i++) {
         self->slots[i] = (SlotRecord){.owner = self->slots[i].owner,
-                                      .from = (uint16_t)sender_of(range),
-                                      .to = (uint16_t)receiver_of(range),
+                                      .from = (uint16_t)sim_move_sender(range),
+                                      .to = (uint16_t)sim_move_receiver(range),
                                       .restarted = self->slots[i].restarted,
                                       .ended_us = INT64_MAX};
         marks[i] = true;
     }
-    self->by_shard[receiver_of(range)].receives = true;
+    self->by_shard[sim_move_receiver(range)].receives = true;
     g_ptr_array_add(self->moves, move);
     sim_probe_add(self->probe, self->shards->all[range->from].node);
     sim_probe_add(self->probe, self->shards->all[range->to].node);

@@ -29,7 +29,7 @@ typedef struct SimRebalanceOutcome {
     const GPtrArray *notes;      /* texts; or NULL */
     const SimPlanNodes *nodes;   /* with the warnings of the plan; or NULL */
     uint64_t evicted_keys;       /* by targets */
-    uint64_t missing_keys;       /* at targets that have failed over or restarted */
+    uint64_t missing_keys;       /* after a failover, a restart or a rejection */
     bool open[ORR_SLOT_COUNT];   /* half moved */
     bool moving[ORR_SLOT_COUNT]; /* The servers may go on with them. */
     bool unsure[ORR_SLOT_COUNT]; /* A server may have lost writes, or revived keys. */

@@ -65,6 +65,12 @@ sim_rebalance_look_at_shards(SimRebalance *run)
             record->evicted_before = shard->evicted_keys;
         }
         run->outcome.evicted_keys += shard->evicted_keys - record->evicted_before;
+        if (record->receives && shard->overfull && run->rules.mover == &sim_mover_redis) {
+            sim_rebalance_halt(run,
+                               "%s is above its maxmemory and refuses clients' writes, because "
+                               "imports of Redis 8 ignore that limit. Raise it",
+                               sim_shards_name(run->shards, i));
+        }
         if (run->outcome.evicted_keys != 0 && !run->rules.may_evict) {
             sim_rebalance_halt(run, "%s " SIM_EVICTS, sim_shards_name(run->shards, i));
         }
@@ -90,20 +96,20 @@ on_failed(SimRebalance *self, SimMove *move)
 
     self->figures.failures[move->failure]++;
     g_free(self->figures.last_reason);
-    self->figures.last_reason =
-        g_strdup_printf("slot %u, %s to %s: %s", move->range.first,
-                        sim_shards_name(self->shards, move->range.from),
-                        sim_shards_name(self->shards, move->range.to), move->reason);
+    self->figures.last_reason = g_strdup_printf(
+        "slot %u, %s to %s: %s", move->range.first,
+        sim_shards_name(self->shards, sim_move_sender(&move->range)),
+        sim_shards_name(self->shards, sim_move_receiver(&move->range)), move->reason);
     move->state = SIM_MOVE_RESTS;
     move->retry_us = g_get_monotonic_time() + back_off(move->attempts++);
     if (remedy != NULL) {
         sim_rebalance_halt(self, "%s. %s", self->figures.last_reason, remedy);
     } else if (move->attempts > retries) {
-        sim_rebalance_halt(self, "%s, %u times in a row. %s", self->figures.last_reason,
-                           move->attempts,
-                           full ? "Raise the target's maxmemory, or give it less with --room"
-                                : "Look into the logs of both nodes; --retries and --timeout "
-                                  "give them more time");
+        sim_rebalance_halt(
+            self, "%s, %u times in a row. %s", self->figures.last_reason, move->attempts,
+            full ? "Raise the receiver's maxmemory, or plan less for it with --room"
+                 : "Look into the logs of both nodes; --retries and --timeout "
+                   "give them more time");
     }
 }
 
@@ -144,6 +150,8 @@ on_ended(SimRebalance *self, const SimMove *move)
         if (move->mover != &sim_mover_keys) {
             slot->keys = moved && surveyed != ORR_PLAN_UNKNOWN ? surveyed : 0;
         }
+        slot->recount |= move->rejected && move->state != SIM_MOVE_STAYED;
+        self->outcome.unsure[i] |= slot->recount;
         self->outcome.open[i] &= move->state == SIM_MOVE_FAILED;
         self->outcome.moving[i] &= move->state == SIM_MOVE_FAILED;
     }
@@ -183,7 +191,9 @@ sim_rebalance_look_at_moves(SimRebalance *run)
             move->mover->look(move);
         }
         count_sent(run, move);
-        run->outcome.unsure[move->range.first] |= move->unsure && run->shards->is_redis;
+        run->outcome.unsure[move->range.first] |=
+            (move->unsure || (move->range.back && run->slots[move->range.first].keys != 0)) &&
+            run->shards->is_redis;
         if (move->state == SIM_MOVE_FAILED && !move->given_up) {
             on_failed(run, move);
         }

@@ -13,7 +13,7 @@ typedef struct SlotRecord {
     uint16_t owner; /* a shard */
     uint16_t from;  /* the ends of its last move */
     uint16_t to;
-    bool recount;    /* The target has failed over or restarted since keys arrived. */
+    bool recount;    /* The target has rejected keys, or has failed over since they came. */
     bool restarted;  /* A primary has restarted while it owned the slot. */
     gint64 ended_us; /* 0: it has not moved; INT64_MAX: it is moving */
     uint64_t keys;   /* that were sent */

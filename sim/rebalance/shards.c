@@ -58,6 +58,7 @@ on_info(void *context, uint32_t node, const SimAnswer *answer, const char *failu
     }
     g_hash_table_insert(self->run_ids, g_strdup(shard->id), run_id);
     shard->has_password = sim_hub_password_accepted(self->hub, node);
+    shard->overfull = sim_answer_memory(answer).overfull;
     shard->evicted_total = evicted;
     shard->heard_us = g_get_monotonic_time();
     self->is_redis |= strstr(sim_answer_string(answer), "orrery_version:") == NULL;

@@ -16,6 +16,7 @@ typedef struct SimLiveShard {
     uint64_t epoch;
     bool absent;           /* It had failed at the survey, and has no slots. */
     bool has_password;     /* The primary has accepted ours. */
+    bool overfull;         /* It evicts nothing, and is above its maxmemory. */
     uint32_t changes;      /* failovers and restarts since the survey */
     uint32_t restarts;     /* of these, primaries that came back from a restart */
     gint64 heard_us;       /* the last INFO of the primary */

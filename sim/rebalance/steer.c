@@ -15,11 +15,11 @@
 
 static volatile sig_atomic_t interrupts;
 
+/* A lost terminal may send SIGHUP twice, which must not count as a second Ctrl-C. */
 static void
 on_signal(int number)
 {
-    (void)number;
-    interrupts++;
+    interrupts += number != SIGHUP || interrupts == 0;
 }
 
 void
@@ -29,6 +29,9 @@ sim_interrupts_catch(void)
 
     (void)sigaction(SIGINT, &action, NULL);
     (void)sigaction(SIGTERM, &action, NULL);
+    if (signal(SIGHUP, SIG_IGN) != SIG_IGN) { /* nohup has set it to SIG_IGN */
+        (void)sigaction(SIGHUP, &action, NULL);
+    }
     (void)signal(SIGPIPE, SIG_IGN);
 }
 

@@ -25,7 +25,7 @@ bool sim_steer_is_wanted(const SimOptions *options);
 /* Does what those options say. `pace` applies if --strategy is given. */
 int sim_steer(const SimSteer *steer, const OrrPaceSettings *pace);
 
-/* From now on SIGINT and SIGTERM are only counted. */
+/* From now on SIGINT, SIGTERM and SIGHUP are only counted. */
 void sim_interrupts_catch(void);
 int sim_interrupts(void);
 

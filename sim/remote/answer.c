@@ -197,6 +197,8 @@ sim_answer_memory(const SimAnswer *info)
                         .room_bytes = usable - MIN(usable, used),
                         .data_bytes = used};
 
+    memory.overfull = memory.limited && !memory.evicts &&
+                      used > most + sim_answer_info_number(info, "mem_not_counted_for_evict");
     for (size_t i = 0; i < G_N_ELEMENTS(others); i++) {
         uint64_t other = sim_answer_info_number(info, others[i]);
 

@@ -65,6 +65,7 @@ void sim_databases_add(GArray *databases, uint32_t database);
 typedef struct SimMemory {
     bool limited;        /* the server has maxmemory */
     bool evicts;         /* it deletes keys at that limit */
+    bool overfull;       /* it does not, and is above the limit */
     uint64_t room_bytes; /* up to the headroom; 0 without a limit */
     uint64_t data_bytes; /* in use, without buffers and what an empty server needs */
 } SimMemory;
