@@ -126,6 +126,8 @@ class Servers:
             return "-ERR Invalid or out of range slot"
         if words[0] == "PING":
             return "+PONG"
+        if words == ["RESTORE"]:
+            return "-ERR wrong number of arguments"
         if words[0] == "INFO":
             return "used_memory:1000\r\nmaxmemory:0\r\n"
         if self.dialect == "valkey" and words[1] in ("MIGRATESLOTS", "GETSLOTMIGRATIONS"):
