@@ -3,6 +3,7 @@
  * The primary decides, and deletes by records, as expiry does; replicas and the log follow.
  * With lww each member forgets only its own copy. */
 #include "node/clients/notify.h"
+#include "node/clients/tap.h"
 #include "node/lww/lww_node.h"
 
 #define AT_ONCE 256u     /* keys that one command gives up at most, where little is missing */
@@ -88,6 +89,7 @@ evict_one(OrrNode *node)
     record.slot = victim.slot;
     record.key = victim.key;
     orr_notify_add(node, 'e', "evicted", victim.key);
+    orr_tap_evicted(node, victim.key);
     orr_node_write(node, &record, node->out);
     node->statistics.evicted_keys++;
     return true;

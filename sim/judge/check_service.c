@@ -334,7 +334,7 @@ hit_rate(SimWorld *world, const SimSentence *check, const SimPeriod *period)
     for (size_t i = 0; i < sim_history_count(world->history); i++) {
         const SimCall *call = sim_history_at(world->history, i);
 
-        if (!sim_operation_is_write((SimOperation)call->kind) &&
+        if (!sim_operation_is_write((SimOperation)call->kind) && call->kind < SIM_DO_STRINGS &&
             call->outcome == SIM_OUTCOME_OK &&
             sim_period_has(world, period, call->invoked_ns) &&
             sim_filter_passes(world, &filter, call)) {

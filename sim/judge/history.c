@@ -302,10 +302,24 @@ const char *
 sim_operation_name(SimOperation kind)
 {
     static const char *const names[SIM_OPERATIONS] = {
-        [SIM_DO_ANY] = "any",   [SIM_DO_SET] = "set",         [SIM_DO_GET] = "get",
-        [SIM_DO_DEL] = "del",   [SIM_DO_HSET] = "hset",       [SIM_DO_HGET] = "hget",
-        [SIM_DO_HDEL] = "hdel", [SIM_DO_HGETALL] = "hgetall", [SIM_DO_EXPIRE] = "expire",
-        [SIM_DO_INCR] = "incr", [SIM_DO_CAS] = "cas",
+        [SIM_DO_ANY] = "any",
+        [SIM_DO_SET] = "set",
+        [SIM_DO_GET] = "get",
+        [SIM_DO_DEL] = "del",
+        [SIM_DO_HSET] = "hset",
+        [SIM_DO_HGET] = "hget",
+        [SIM_DO_HDEL] = "hdel",
+        [SIM_DO_HGETALL] = "hgetall",
+        [SIM_DO_EXPIRE] = "expire",
+        [SIM_DO_INCR] = "incr",
+        [SIM_DO_CAS] = "cas",
+        [SIM_DO_STRINGS] = "strings",
+        [SIM_DO_HASHES] = "hashes",
+        [SIM_DO_COUNTERS] = "counters",
+        [SIM_DO_EXPIRIES] = "expiries",
+        [SIM_DO_RENAMES] = "renames",
+        [SIM_DO_TRANSACTIONS] = "transactions",
+        [SIM_DO_LARGE] = "large",
     };
 
     return (unsigned)kind < SIM_OPERATIONS ? names[kind] : "unknown";

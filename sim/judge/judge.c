@@ -6,6 +6,7 @@
 #include "grammar.h"
 #include "live.h"
 #include "lww_judge.h"
+#include "model.h"
 #include "script.h"
 
 #include "data/replication_kind.h"
@@ -26,7 +27,8 @@ static const SimSentence IMPLIED[] = {
 bool
 sim_check_is_rule(SimSentenceKind kind)
 {
-    return kind >= SIM_CHECK_ONE_SERVER_PER_SLOT && kind <= SIM_CHECK_NEVER_EMPTIED;
+    return (kind >= SIM_CHECK_ONE_SERVER_PER_SLOT && kind <= SIM_CHECK_NEVER_EMPTIED) ||
+           kind == SIM_CHECK_EXPLAINED;
 }
 
 /* ---- verdicts */
@@ -205,6 +207,9 @@ sim_judge_new(SimWorld *world)
         skip_unseen(scenario, &self->items[i]);
     }
     self->tally = sim_tally_new(world);
+    if (is_listed(scenario, SIM_CHECK_EXPLAINED) && world->live == NULL) {
+        self->model = sim_model_new(world);
+    }
     return self;
 }
 
@@ -219,6 +224,7 @@ sim_judge_free(SimJudge *self)
     }
     sim_tally_free(self->tally);
     sim_lww_free(self->lww);
+    sim_model_free(self->model);
     g_clear_pointer(&self->scripts, g_ptr_array_unref);
     g_free(self->items);
     g_free(self);
@@ -339,6 +345,7 @@ sim_judge_on_change(SimWorld *world, SimHost *host)
         lease_end = world->now_ns;
     }
     sim_invariants_look(world->invariants, world->now_ns, host->index, view, lease_end, moved);
+    sim_model_on_change(host);
     sim_faults_on_change(world);
 }
 
@@ -382,6 +389,7 @@ sim_judge_on_trace(SimWorld *world, SimHost *host, const OrrTrace *trace)
     default:
         break;
     }
+    sim_model_on_trace(host, trace);
     if (world->begun) {
         sim_tally_on_trace(world, host, trace);
     }
@@ -616,6 +624,7 @@ on_second(SimWorld *world)
     sim_tally_on_second(world);
     sim_waits_tell(world, false);
     sim_lww_on_second(world);
+    sim_model_on_second(world);
     for (uint32_t i = 0; i < world->host_count; i++) {
         sim_judge_on_keys(world, &world->hosts[i]);
     }

@@ -2,6 +2,7 @@
 #include "check_number.h"
 #include "check_state.h"
 #include "judge_state.h"
+#include "model.h"
 #include "script.h"
 
 /* ---- the end */
@@ -217,6 +218,7 @@ void
 sim_judge_finish(SimWorld *world)
 {
     sim_scripts_finish(world);
+    sim_model_finish(world);
     /* states first: they are of this instant; then what the whole run comes to */
     for (uint32_t i = 0; i < world->judge->count; i++) {
         if (sim_check_is_state(world->judge->items[i].check->kind)) {

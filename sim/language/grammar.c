@@ -9,8 +9,10 @@ static const SimRow *const tables[] = {
 
 const char *const sim_words_message[] = {"all",  "control", "data",   "ping", "pong",
                                          "vote", "update",  "append", "ack",  NULL};
-const char *const sim_words_operation[] = {"any",  "set",     "get",    "del",  "hset", "hget",
-                                           "hdel", "hgetall", "expire", "incr", "cas",  NULL};
+const char *const sim_words_operation[] = {
+    "any",      "set",     "get",          "del",   "hset",    "hget",   "hdel",
+    "hgetall",  "expire",  "incr",         "cas",   "strings", "hashes", "counters",
+    "expiries", "renames", "transactions", "large", NULL};
 const char *const sim_words_refusal[] = {
     "ERR",        "MOVED",   "ASK",       "TRYAGAIN",  "CROSSSLOT", "CLUSTERDOWN",
     "MASTERDOWN", "LOADING", "READONLY",  "MISCONF",   "IOERR",     "OOM",

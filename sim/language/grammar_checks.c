@@ -52,6 +52,11 @@ const SimRow sim_grammar_checks[] = {
     {SIM_CHECK_NEVER_EMPTIED, C, "<who:target> is never emptied",
      "None of these nodes deletes its keys before it has a complete newer copy",
      "n4 is never emptied", RULE | SAFETY, NULL},
+    {SIM_CHECK_EXPLAINED, C, "the data model explains every answer and the final data",
+     "Each answer follows from the data that the node had, and that data from the writes so "
+     "far. "
+     "Only the settings and the faults that have happened excuse a loss",
+     "the data model explains every answer and the final data", RULE | SAFETY, NULL},
     {SIM_CHECK_COMMITTED_NEVER_CHANGE, C, "committed entries never change",
      "Committed entries of a replicated log never change", "committed entries never change",
      RULE | SAFETY, "the replicated log"},

@@ -230,6 +230,17 @@ can_batch(const SimFleet *fleet)
            fleet->wait_replicas == 0 && fleet->store == SIM_NONE;
 }
 
+static bool
+has_families(const SimFleet *fleet)
+{
+    for (unsigned kind = SIM_DO_STRINGS; kind < SIM_OPERATIONS; kind++) {
+        if (fleet->mix[kind] > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 check_fleet(SimReader *self, const SimFleet *fleet, ConfigPlace place)
 {
@@ -252,6 +263,15 @@ check_fleet(SimReader *self, const SimFleet *fleet, ConfigPlace place)
     } else if (fleet->keys == SIM_KEYS_UNIQUE && fleet->mix[SIM_DO_INCR] > 0) {
         sim_read_problem(self, place,
                          "counters are counted more than once: `keys uniform 100`, ...");
+    } else if (has_families(fleet) &&
+               (fleet->keys == SIM_KEYS_UNIQUE || fleet->store != SIM_NONE)) {
+        sim_read_problem(self, place,
+                         "families of commands use their keys again and again: say `keys "
+                         "uniform 100`, without `through`");
+    } else if (fleet->tokens && fleet->mix[SIM_DO_TRANSACTIONS] > 0) {
+        sim_read_problem(self, place,
+                         "a client with `tokens` sends single commands: give `transactions` a "
+                         "fleet of their own");
     } else if (fleet->request_ids &&
                self->scenario->settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
         sim_read_problem(self, place,

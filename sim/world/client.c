@@ -4,6 +4,7 @@
 #include <orrery/resp.h>
 
 #include "judge.h"
+#include "model.h"
 
 /* ---- clients */
 
@@ -148,14 +149,16 @@ sim_client_enter(SimWorld *world, SimClient *client, SimOperation kind, uint32_t
     SimPending *pending = &g_array_index(client->pending, SimPending, id);
 
     sim_client_expect_key(world, client, key, write);
-    sim_client_words(world, client, kind, key, number, words);
+    if (words != NULL) {
+        sim_client_words(world, client, kind, key, number, words);
+    }
     *pending = (SimPending){
         .op = sim_history_invoke(world->history, world->now_ns, (uint16_t)client->fleet,
                                  client->index, kind, key, number) +
               1,
         .key = key,
         .worker = worker,
-        .expires_ns = words->expires_ns,
+        .expires_ns = words != NULL ? words->expires_ns : 0,
     };
     client->under_way++;
     self->under_way++;
@@ -173,8 +176,15 @@ sim_client_send(SimWorld *world, SimClient *client, const OrrRouterCommand *comm
 {
     SimPending *pending = &g_array_index(client->pending, SimPending, command->id - 1);
 
-    if (sim_client_submit(world, client, pending, command, waits) != ORR_OK) {
-        OrrRouterEffect refused = {.id = command->id,
+    return sim_client_on_submit(world, client, command->id,
+                                sim_client_submit(world, client, pending, command, waits));
+}
+
+bool
+sim_client_on_submit(SimWorld *world, SimClient *client, uint64_t id, OrrStatus status)
+{
+    if (status != ORR_OK) {
+        OrrRouterEffect refused = {.id = id,
                                    .type = ORR_ROUTER_DONE,
                                    .node = UINT32_MAX,
                                    .outcome = ORR_ROUTED_OVERLOAD};
@@ -193,9 +203,12 @@ sim_client_issue(SimWorld *world, SimClient *client, SimOperation kind, uint32_t
 {
     bool write = sim_operation_is_write(kind);
     SimWords words;
-    OrrRouterCommand command = {.id =
-                                    sim_client_enter(world, client, kind, key, worker, &words)};
+    OrrRouterCommand command = {0};
 
+    if (kind >= SIM_DO_STRINGS) {
+        return sim_family_issue(world, client, kind, key, preload, worker);
+    }
+    command.id = sim_client_enter(world, client, kind, key, worker, &words);
     command.args = words.word;
     command.arg_count = words.count;
     command.by_replica = !write && world->clients->fleets[client->fleet].spec->read_replicas;
@@ -339,6 +352,19 @@ note_expiry(SimWorld *world, const SimPending *pending, SimOperation kind, bool 
 }
 
 static void
+tell_model(SimWorld *world, const SimClient *client, size_t op, const OrrRouterEffect *done)
+{
+    const SimFleet *spec = world->clients->fleets[client->fleet].spec;
+    bool is_whole = spec->batch == 0 && spec->wait_replicas == 0;
+
+    if (done->node < client->peers->len) {
+        sim_model_on_answer(world, op,
+                            g_array_index(client->peers, SimPeer, done->node).connection,
+                            is_whole ? done->bytes : ORR_BYTES_EMPTY);
+    }
+}
+
+static void
 finish(SimWorld *world, SimClient *client, const OrrRouterEffect *done)
 {
     SimClients *self = world->clients;
@@ -365,7 +391,10 @@ finish(SimWorld *world, SimClient *client, const OrrRouterEffect *done)
     g_array_append_val(client->free_ids, id);
     client->under_way--;
     self->under_way--;
-    if (!write) {
+    if (completion.outcome == SIM_OUTCOME_OK) {
+        tell_model(world, client, pending.op - 1, done);
+    }
+    if (!write && call->kind < SIM_DO_STRINGS) {
         completion.number = completion.outcome == SIM_OUTCOME_OK ? number_read(done->bytes) : 0;
         fetching = on_read(world, client, &pending, &completion);
     }
@@ -392,6 +421,9 @@ sim_client_on_done(SimWorld *world, SimClient *client, const OrrRouterEffect *do
     const SimFleet *spec = world->clients->fleets[client->fleet].spec;
     OrrRouterEffect whole;
 
+    if (done->id == SIM_ID_UNHEEDED) {
+        return;
+    }
     if (spec->batch == 0 && spec->wait_replicas == 0 && !spec->tokens) {
         finish(world, client, done);
     } else if (!sim_batch_on_done(world, client, done) &&

@@ -72,6 +72,7 @@ typedef enum KeyClass {
     KEY_STRING,
     KEY_HASH,
     KEY_COUNTER,
+    KEY_GROUP, /* a hash tag for the keys of client_family.c */
     KEY_CLASSES,
 } KeyClass;
 
@@ -82,6 +83,9 @@ class_of(const SimFleet *spec, SimOperation kind)
 {
     bool names_field = kind == SIM_DO_HSET || kind == SIM_DO_HGET || kind == SIM_DO_HDEL;
 
+    if (kind >= SIM_DO_STRINGS) {
+        return KEY_GROUP;
+    }
     if (kind == SIM_DO_INCR) {
         return KEY_COUNTER;
     }
@@ -122,9 +126,10 @@ sim_fleet_first_key(const SimFleetState *fleet, SimOperation kind)
 SimOperation
 sim_fleet_first_write(const SimFleet *spec)
 {
-    return has_class(spec, KEY_STRING) ? SIM_DO_SET
-           : has_class(spec, KEY_HASH) ? SIM_DO_HSET
-                                       : SIM_DO_INCR;
+    return has_class(spec, KEY_STRING)    ? SIM_DO_SET
+           : has_class(spec, KEY_HASH)    ? SIM_DO_HSET
+           : has_class(spec, KEY_COUNTER) ? SIM_DO_INCR
+                                          : SIM_DO_STRINGS;
 }
 
 /* Key `number` of a fleet enters the history; `serial` goes on over names that do not suit. */
@@ -144,6 +149,8 @@ add_key(SimWorld *world, const SimFleetState *fleet, const char *prefix, uint32_
             g_snprintf(field, sizeof field, "f%u", *serial % fields);
         } else if (class == KEY_COUNTER) {
             g_snprintf(key, sizeof key, "%s:c%u", prefix, *serial);
+        } else if (class == KEY_GROUP) {
+            g_snprintf(key, sizeof key, "{%.80s:%u}", prefix, *serial);
         } else if (spec->batch > 0) {
             g_snprintf(key, sizeof key, "{%u.%u}%u:%s", first, i, number, prefix);
         } else {
@@ -335,7 +342,7 @@ sim_client_draw_key(SimWorld *world, SimClient *client, SimOperation kind)
 
     uint32_t rank = draw_rank(fleet, &client->rng);
 
-    if (!sim_operation_is_write(kind)) {
+    if (!sim_operation_is_write(kind) && kind < SIM_DO_STRINGS) {
         return first + rank;
     }
     /* of the keys around it, the one that this client writes */

@@ -155,11 +155,14 @@ uint32_t sim_client_guess_key(const SimFleetState *fleet, const SimClient *clien
 /* Sends one operation. False when the router has no room: nothing was begun. */
 bool sim_client_issue(SimWorld *world, SimClient *client, SimOperation kind, uint32_t key,
                       bool preload, uint32_t worker);
-/* Its two halves: the operation enters the history and gets an id; its command is sent. */
+/* Its two halves: the operation enters the history and gets an id; its command is sent. `words`
+ * is NULL for a family. */
 uint32_t sim_client_enter(SimWorld *world, SimClient *client, SimOperation kind, uint32_t key,
                           uint32_t worker, SimWords *words);
 bool sim_client_send(SimWorld *world, SimClient *client, const OrrRouterCommand *command,
                      bool waits);
+/* The router has taken the request, or not. Returns true if it has. */
+bool sim_client_on_submit(SimWorld *world, SimClient *client, uint64_t id, OrrStatus status);
 /* The router has finished a request. */
 void sim_client_on_done(SimWorld *world, SimClient *client, const OrrRouterEffect *done);
 
@@ -171,6 +174,13 @@ void sim_batch_issue(SimWorld *world, SimClient *client, SimOperation kind, uint
                      uint32_t worker);
 /* Ends each operation of a batch. False: the request is no batch. */
 bool sim_batch_on_done(SimWorld *world, SimClient *client, const OrrRouterEffect *done);
+
+/* client_family.c */
+#define SIM_FAMILY_REQUESTS 5u     /* for one operation */
+#define SIM_ID_UNHEEDED UINT64_MAX /* of the requests of a transaction before its EXEC */
+/* sim_client_issue() for a family of commands. */
+bool sim_family_issue(SimWorld *world, SimClient *client, SimOperation kind, uint32_t key,
+                      bool preload, uint32_t worker);
 
 /* client_lww.c */
 #define SIM_TOKEN_REQUESTS 3u /* for one operation */

@@ -3,6 +3,7 @@ sim_sources += files(
   'call.c',
   'client.c',
   'client_batch.c',
+  'client_family.c',
   'client_keys.c',
   'client_link.c',
   'client_lww.c',

@@ -5,6 +5,7 @@
 #include "judge.h"
 #include "live.h"
 #include "lww_judge.h"
+#include "model.h"
 #include "movement.h"
 #include "mover.h"
 #include "operator.h"
@@ -163,6 +164,7 @@ step(SimHost *host, const OrrEvent *event)
     orr_effects_clear(world->effects);
     status = orr_node_step(host->node, now, event, world->effects);
     world->steps++;
+    sim_model_on_step(host);
     if (orr_node_lww(host->node) != NULL) {
         sim_lww_on_step(world, host);
     }
@@ -494,6 +496,7 @@ sim_host_boot(SimHost *host)
     host->node = orr_node_new(&host->config);
     sim_gauge_on_boot(host);
     files = sim_disk_boot(host->disk, &file_count);
+    sim_model_on_boot(host);
     step(host, &(OrrEvent){.type = ORR_EVENT_BOOT,
                            .boot = {.files = files, .file_count = file_count}});
 }
@@ -526,6 +529,7 @@ sim_host_kill(SimHost *host, bool power)
 
     if (sim_host_lives(host)) {
         keep_counters(host);
+        sim_model_on_death(host);
     }
     if (world->live != NULL) {
         sim_live_kill(host, power);

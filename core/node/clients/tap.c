@@ -8,10 +8,12 @@ orr_tap_attach(OrrNode *node, const OrrTap *tap)
     node->clients.tap = tap;
 }
 
-uint64_t
-orr_tap_evictions(const OrrNode *node)
+void
+orr_tap_evicted(const OrrNode *node, OrrBytes key)
 {
-    return node->statistics.evicted_keys;
+    if (node->clients.tap != NULL) {
+        node->clients.tap->evicted(node->clients.tap->context, key);
+    }
 }
 
 static OrrTapCommand

@@ -25,13 +25,15 @@ typedef struct OrrTapCommand {
 typedef struct OrrTap {
     void (*before)(void *context, const OrrTapCommand *command);
     void (*after)(void *context, const OrrTapCommand *command, OrrBytes reply, bool is_whole);
+    void (*evicted)(void *context, OrrBytes key);
     void *context;
 } OrrTap;
 
 /* The node borrows the tap for the rest of its life. */
 void orr_tap_attach(OrrNode *node, const OrrTap *tap);
-/* The number of keys that the node has evicted. */
-uint64_t orr_tap_evictions(const OrrNode *node);
+
+/* The node calls this for each key that it evicts. */
+void orr_tap_evicted(const OrrNode *node, OrrBytes key);
 
 /* For client_run.c. `size` is that of the whole reply. */
 struct OrrCommandContext;

@@ -1,5 +1,6 @@
 /* writes.c - from the records of commands to operations of the machine. */
 #include "node/clients/notify.h"
+#include "node/clients/tap.h"
 #include "node/lww/inside.h"
 
 bool
@@ -157,6 +158,7 @@ orr_node_lww_evict(OrrNode *node, OrrBytes key)
         return false;
     }
     orr_notify_add(node, 'e', "evicted", key);
+    orr_tap_evicted(node, key);
     node->statistics.evicted_keys++;
     return true;
 }

@@ -1,0 +1,159 @@
+/* model_async.c - the data of a shard with one primary.
+ *
+ * The writes of a key form a tree: the parent of a write is the one whose result it found. A
+ * primary must have the result of the tip. If it has that of another write, all writes from the
+ * tip up to the common ancestor are lost, and each needs an excuse (model_loss.c).
+ *
+ *     1 --- 2 --- 3 --- 4       The tip was 4. The new primary has 2, so 3 and 4 are lost.
+ *            `--- 5             It then executes 5.
+ */
+#include "model_state.h"
+
+#include "data/replication_kind.h"
+
+bool
+sim_model_is_result(const SimModel *model, const ModelWrite *write, const ModelData *data)
+{
+    int64_t peak_ms;
+    ModelDraft rest;
+
+    if (sim_model_same(&write->after, data, 0)) {
+        return true;
+    }
+    if (write->after.count <= data->count) {
+        return false;
+    }
+    peak_ms = sim_model_peak_ms(model, write->at_ns);
+    if (data->count == 0 && write->after.deadline_ms != 0 &&
+        write->after.deadline_ms <= peak_ms) {
+        return true;
+    }
+    sim_model_draft(&rest, &write->after);
+    for (uint32_t i = 0; i < write->after.count; i++) {
+        const ModelItem *item = &write->after.items[i];
+
+        if (item->deadline_ms != 0 && item->deadline_ms <= peak_ms &&
+            sim_model_item(data, &item->name) == NULL) {
+            sim_model_remove(&rest.data, &item->name);
+        }
+    }
+    return sim_model_same(&rest.data, data, 0);
+}
+
+static const ModelWrite *
+common_ancestor(const ModelWrite *a, const ModelWrite *b)
+{
+    while (a != b) {
+        if (a->depth > b->depth) {
+            a = a->parent;
+        } else {
+            b = b->parent;
+        }
+    }
+    return a;
+}
+
+/* A cache may lose anything when a key changes hands, or its node starts again. */
+static bool
+cache_may_lose(const ModelSight *sight)
+{
+    const ModelHost *host = sight->host;
+
+    return orr_replication_kind(&host->host->config.settings)->may_lose_data &&
+           (sight->key->seen_at != host->host->index || sight->key->seen_in != host->term);
+}
+
+/* The latest write that is lost without an excuse if the key has the result of `kept`. */
+static const ModelWrite *
+find_unexcused(const ModelSight *sight, const ModelWrite *kept)
+{
+    const ModelWrite *fork = common_ancestor(sight->key->tip, kept);
+
+    for (const ModelWrite *lost = sight->key->tip; lost != fork; lost = lost->parent) {
+        if (sim_model_risk(sight->host->model, lost) == MODEL_SAFE) {
+            return lost;
+        }
+    }
+    return NULL;
+}
+
+static void
+move_tip(ModelKey *key, ModelWrite *kept, bool needs_ledger)
+{
+    const ModelWrite *fork = common_ancestor(key->tip, kept);
+
+    for (ModelWrite *lost = key->tip; lost != fork; lost = lost->parent) {
+        lost->undone = needs_ledger;
+    }
+    for (ModelWrite *back = kept; back != fork; back = back->parent) {
+        back->undone = false;
+    }
+    key->tip = kept;
+}
+
+static void
+fail_lost(const ModelSight *sight, const ModelWrite *lost)
+{
+    const ModelWrite *tip = sight->key->tip;
+    g_autofree char *expected = sim_model_name_data(&tip->after, sight->now_ms);
+    g_autofree char *write = sim_model_name_write(sight->host->model, lost);
+
+    sim_model_fail(sight,
+                   tip->after.type == MODEL_NONE      ? "a deleted key is back"
+                   : sight->found->type == MODEL_NONE ? "a key is lost"
+                                                      : "a write is lost",
+                   "expected %s; no fault explains the loss of %s", expected, write);
+}
+
+/* Writes can have equal results. The model prefers the one that loses the least. */
+static void
+explain(const ModelSight *sight)
+{
+    ModelKey *key = sight->key;
+    bool is_cache = cache_may_lose(sight);
+    const ModelWrite *unexcused = NULL;
+    ModelWrite *best = NULL;
+    uint32_t best_depth = 0;
+
+    for (guint i = key->writes->len; i-- > 0;) {
+        ModelWrite *kept = model_write_at(key->writes, i);
+        const ModelWrite *lost;
+
+        if (!sim_model_is_result(sight->host->model, kept, sight->found)) {
+            continue;
+        }
+        if (!sight->is_primary) {
+            return; /* a replica may have any earlier result */
+        }
+        lost = is_cache ? NULL : find_unexcused(sight, kept);
+        if (lost != NULL) {
+            unexcused = lost;
+        } else if (best == NULL || common_ancestor(key->tip, kept)->depth > best_depth) {
+            best = kept;
+            best_depth = common_ancestor(key->tip, kept)->depth;
+        }
+    }
+    if (best != NULL) {
+        move_tip(key, best, !is_cache);
+    } else if (unexcused != NULL) {
+        fail_lost(sight, unexcused);
+    } else {
+        g_autofree char *expected = sim_model_name_data(&key->tip->after, sight->now_ms);
+
+        sim_model_fail(sight, "no write gave this data", "expected %s", expected);
+    }
+}
+
+void
+sim_model_async_check(const ModelSight *sight)
+{
+    ModelKey *key = sight->key;
+
+    if (!sim_model_is_result(sight->host->model, key->tip, sight->found)) {
+        explain(sight);
+    }
+    if (sight->is_primary) {
+        key->seen_at = sight->host->host->index;
+        key->seen_in = sight->host->term;
+    }
+}

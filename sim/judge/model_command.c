@@ -1,0 +1,489 @@
+/* model_command.c - the commands of simulated clients, as the documentation of Redis describes
+ * them. Each function returns false for a form of its command that it does not know. */
+#include "model_state.h"
+
+static const ModelText NO_NAME;
+
+/* ---- words and replies */
+
+static bool
+word_is(const ModelRun *run, size_t index, const char *word)
+{
+    const OrrBytes *arg = &run->command->args[index];
+
+    return index < run->command->arg_count && arg->size == strlen(word) &&
+           g_ascii_strncasecmp((const char *)arg->data, word, arg->size) == 0;
+}
+
+static ModelText
+word(const ModelRun *run, size_t index)
+{
+    return sim_model_text(run->command->args[index]);
+}
+
+/* Numbers near the limits of 64 bits are left to the tests of the commands. */
+static bool
+is_modest(const ModelText *text, int64_t *number)
+{
+    return sim_model_number(text, number) && *number > INT64_MIN / 4 && *number < INT64_MAX / 4;
+}
+
+static bool
+number_at(const ModelRun *run, size_t index, int64_t *number)
+{
+    ModelText text = index < run->command->arg_count ? word(run, index) : NO_NAME;
+
+    return is_modest(&text, number);
+}
+
+static bool
+deadline_at(const ModelRun *run, size_t index, int64_t *deadline_ms)
+{
+    int64_t ttl_ms = 0;
+    bool is_valid = number_at(run, index, &ttl_ms) && ttl_ms > 0 && ttl_ms < INT32_MAX;
+
+    *deadline_ms = run->command->now_ms + ttl_ms;
+    return is_valid;
+}
+
+static bool
+say(ModelRun *run, const char *text)
+{
+    g_string_append_printf(run->reply, "%s ", text);
+    return true;
+}
+
+static bool
+say_number(ModelRun *run, int64_t number)
+{
+    g_string_append_printf(run->reply, "%" G_GINT64_FORMAT " ", number);
+    return true;
+}
+
+static bool
+say_text(ModelRun *run, const ModelText *text)
+{
+    sim_model_show_text(run->reply, text);
+    return say(run, "");
+}
+
+static bool
+say_value(ModelRun *run, const ModelItem *item)
+{
+    return item != NULL ? say_text(run, &item->value) : say(run, "nil");
+}
+
+static bool
+say_ttl(ModelRun *run, bool exists, int64_t deadline_ms)
+{
+    return say_number(run, !exists            ? -2
+                           : deadline_ms == 0 ? -1
+                                              : deadline_ms - run->command->now_ms);
+}
+
+/* ---- changes */
+
+static ModelData *
+data_of(ModelRun *run)
+{
+    return &run->operands[0].expected.data;
+}
+
+static void
+replace(ModelOperand *operand, ModelText value, int64_t deadline_ms)
+{
+    ModelItem item = {.value = value};
+
+    sim_model_draft(&operand->expected, &(ModelData){MODEL_STRING, 1, deadline_ms, &item});
+    operand->effect.act = MODEL_REPLACES;
+}
+
+static void
+delete_key(ModelOperand *operand)
+{
+    sim_model_draft(&operand->expected, &(ModelData){0});
+    operand->effect.act = MODEL_DELETES;
+}
+
+static void
+set_deadline(ModelRun *run, int64_t deadline_ms)
+{
+    data_of(run)->deadline_ms = deadline_ms;
+    run->operands[0].effect.act = MODEL_EXPIRES;
+}
+
+static void
+touch_field(ModelRun *run, ModelAct act, const ModelText *name)
+{
+    ModelEffect *effect = &run->operands[0].effect;
+
+    effect->act = act;
+    effect->names[effect->name_count++] = *name;
+}
+
+/* ---- any key */
+
+static bool
+run_del(ModelRun *run)
+{
+    int64_t count = 0;
+
+    for (uint32_t i = 0; i < run->count; i++) {
+        count += run->operands[i].expected.data.type != MODEL_NONE;
+        delete_key(&run->operands[i]);
+    }
+    return say_number(run, count);
+}
+
+static bool
+run_exists(ModelRun *run)
+{
+    return say_number(run, data_of(run)->type != MODEL_NONE);
+}
+
+static bool
+run_pexpire(ModelRun *run)
+{
+    int64_t deadline_ms;
+
+    if (!deadline_at(run, 2, &deadline_ms)) {
+        return false;
+    }
+    if (data_of(run)->type != MODEL_NONE) {
+        set_deadline(run, deadline_ms);
+    }
+    return run_exists(run);
+}
+
+static bool
+run_persist(ModelRun *run)
+{
+    bool had = data_of(run)->deadline_ms != 0;
+
+    if (had) {
+        set_deadline(run, 0);
+    }
+    return say_number(run, had);
+}
+
+static bool
+run_pttl(ModelRun *run)
+{
+    return say_ttl(run, data_of(run)->type != MODEL_NONE, data_of(run)->deadline_ms);
+}
+
+static bool
+run_rename(ModelRun *run)
+{
+    if (data_of(run)->type == MODEL_NONE) {
+        return say(run, "-ERR");
+    }
+    sim_model_draft(&run->operands[1].expected, data_of(run));
+    run->operands[1].effect.act = MODEL_REPLACES;
+    delete_key(&run->operands[0]);
+    return say(run, "OK");
+}
+
+/* ---- strings */
+
+static bool
+run_get(ModelRun *run)
+{
+    return say_value(run, sim_model_item(data_of(run), &NO_NAME));
+}
+
+static bool
+run_mget(ModelRun *run)
+{
+    g_string_append_printf(run->reply, "[%u] ", run->count);
+    for (uint32_t i = 0; i < run->count; i++) {
+        const ModelData *data = &run->operands[i].expected.data;
+
+        say_value(run, data->type == MODEL_STRING ? data->items : NULL);
+    }
+    return true;
+}
+
+static bool
+run_mset(ModelRun *run)
+{
+    if (run->command->arg_count != 1 + 2 * (size_t)run->count) {
+        return false;
+    }
+    for (uint32_t i = 0; i < run->count; i++) {
+        replace(&run->operands[i], word(run, 2 + 2 * (size_t)i), 0);
+    }
+    return say(run, "OK");
+}
+
+/* The model knows SET with one option at most. */
+static bool
+run_set(ModelRun *run)
+{
+    size_t options = run->command->arg_count - 3;
+    bool exists = data_of(run)->type != MODEL_NONE;
+    int64_t deadline_ms = 0;
+
+    if (options == 1 && word_is(run, 3, exists ? "nx" : "xx")) {
+        return say(run, "nil");
+    }
+    if (options == 1 && word_is(run, 3, "keepttl")) {
+        deadline_ms = data_of(run)->deadline_ms;
+    } else if (!(options == 0 || (options == 1 && word_is(run, 3, exists ? "xx" : "nx")) ||
+                 (options == 2 && word_is(run, 3, "px") &&
+                  deadline_at(run, 4, &deadline_ms)))) {
+        return false;
+    }
+    replace(run->operands, word(run, 2), deadline_ms);
+    return say(run, "OK");
+}
+
+static bool
+run_getdel(ModelRun *run)
+{
+    run_get(run);
+    if (data_of(run)->type != MODEL_NONE) {
+        delete_key(run->operands);
+    }
+    return true;
+}
+
+static bool
+run_getex(ModelRun *run)
+{
+    int64_t deadline_ms;
+
+    if (!word_is(run, 2, "px") || !deadline_at(run, 3, &deadline_ms)) {
+        return false;
+    }
+    if (data_of(run)->type != MODEL_NONE) {
+        set_deadline(run, deadline_ms);
+    }
+    return run_get(run);
+}
+
+static bool
+run_append(ModelRun *run)
+{
+    OrrBytes tail = run->command->args[2];
+    g_autoptr(GByteArray) whole = g_byte_array_new();
+
+    if (data_of(run)->type != MODEL_NONE) {
+        g_byte_array_append(whole, run->string.data, (guint)run->string.size);
+    }
+    g_byte_array_append(whole, tail.data, (guint)tail.size);
+    replace(run->operands, sim_model_text(orr_bytes(whole->data, whole->len)),
+            data_of(run)->deadline_ms);
+    return say_number(run, whole->len);
+}
+
+static bool
+run_strlen(ModelRun *run)
+{
+    return say_number(run, data_of(run)->count > 0 ? data_of(run)->items->value.size : 0);
+}
+
+/* ---- counters */
+
+static bool
+add(ModelRun *run, ModelType type, const ModelText *name, int64_t amount)
+{
+    const ModelItem *item = sim_model_item(data_of(run), name);
+    int64_t count = 0;
+    char digits[24];
+
+    if (item != NULL && !is_modest(&item->value, &count)) {
+        return false;
+    }
+    g_snprintf(digits, sizeof digits, "%" G_GINT64_FORMAT, count + amount);
+    data_of(run)->type = type;
+    sim_model_put(data_of(run), name)->value = sim_model_text(orr_bytes_of_string(digits));
+    touch_field(run, MODEL_ADDS, name);
+    run->operands[0].effect.amount = amount;
+    return say(run, digits);
+}
+
+static bool
+run_incr(ModelRun *run)
+{
+    return add(run, MODEL_STRING, &NO_NAME, 1);
+}
+
+static bool
+run_incrby(ModelRun *run)
+{
+    int64_t amount;
+
+    return number_at(run, 2, &amount) && add(run, MODEL_STRING, &NO_NAME, amount);
+}
+
+static bool
+run_decrby(ModelRun *run)
+{
+    int64_t amount;
+
+    return number_at(run, 2, &amount) && add(run, MODEL_STRING, &NO_NAME, -amount);
+}
+
+static bool
+run_hincrby(ModelRun *run)
+{
+    ModelText name = word(run, 2);
+    int64_t amount;
+
+    return number_at(run, 3, &amount) && add(run, MODEL_HASH, &name, amount);
+}
+
+/* ---- hashes */
+
+static bool
+run_hset(ModelRun *run)
+{
+    size_t words = run->command->arg_count;
+    uint32_t before = data_of(run)->count;
+
+    if (words % 2 != 0 || words > 2 + 2 * MODEL_NAMES_MAX) {
+        return false;
+    }
+    data_of(run)->type = MODEL_HASH;
+    for (size_t i = 2; i < words; i += 2) {
+        ModelText name = word(run, i);
+
+        *sim_model_put(data_of(run), &name) = (ModelItem){name, word(run, i + 1), 0};
+        touch_field(run, MODEL_PUTS_FIELDS, &name);
+    }
+    return say_number(run, data_of(run)->count - before);
+}
+
+static bool
+run_hsetnx(ModelRun *run)
+{
+    ModelText name = word(run, 2);
+
+    return sim_model_item(data_of(run), &name) != NULL ? say_number(run, 0) : run_hset(run);
+}
+
+static bool
+run_hget(ModelRun *run)
+{
+    ModelText name = word(run, 2);
+
+    return say_value(run, sim_model_item(data_of(run), &name));
+}
+
+static bool
+run_hdel(ModelRun *run)
+{
+    ModelText name = word(run, 2);
+    uint32_t before = data_of(run)->count;
+
+    sim_model_remove(data_of(run), &name);
+    touch_field(run, MODEL_DELETES_FIELDS, &name);
+    return say_number(run, before - data_of(run)->count);
+}
+
+static bool
+run_hgetall(ModelRun *run)
+{
+    const ModelData *data = data_of(run);
+
+    g_string_append_printf(run->reply, "[%u] ", 2 * data->count);
+    for (uint32_t i = 0; i < data->count; i++) {
+        say_text(run, &data->items[i].name);
+        say_text(run, &data->items[i].value);
+    }
+    return true;
+}
+
+/* Finds the field of a command that ends in "FIELDS 1 name", and begins the reply. */
+static bool
+one_field(ModelRun *run, ModelItem **item)
+{
+    size_t last = run->command->arg_count - 1;
+    ModelText name = word(run, last);
+
+    *item = sim_model_item(data_of(run), &name);
+    return word_is(run, last - 2, "fields") && word_is(run, last - 1, "1") && say(run, "[1]");
+}
+
+static bool
+run_hpexpire(ModelRun *run)
+{
+    int64_t deadline_ms;
+    ModelItem *item;
+
+    if (!deadline_at(run, 2, &deadline_ms) || !one_field(run, &item)) {
+        return false;
+    }
+    if (item != NULL) {
+        item->deadline_ms = deadline_ms;
+        touch_field(run, MODEL_EXPIRES_FIELDS, &item->name);
+    }
+    return say_number(run, item != NULL ? 1 : -2);
+}
+
+static bool
+run_hpersist(ModelRun *run)
+{
+    ModelItem *item;
+
+    if (!one_field(run, &item)) {
+        return false;
+    }
+    if (item == NULL || item->deadline_ms == 0) {
+        return say_number(run, item == NULL ? -2 : -1);
+    }
+    item->deadline_ms = 0;
+    touch_field(run, MODEL_EXPIRES_FIELDS, &item->name);
+    return say_number(run, 1);
+}
+
+static bool
+run_hpttl(ModelRun *run)
+{
+    ModelItem *item;
+
+    return one_field(run, &item) &&
+           say_ttl(run, item != NULL, item != NULL ? item->deadline_ms : 0);
+}
+
+/* ---- the table */
+
+static const struct {
+    const char *name;
+    size_t words;   /* 0: the function checks their number */
+    ModelType type; /* that the key must have if it exists; MODEL_NONE: any */
+    bool (*run)(ModelRun *run);
+} COMMANDS[] = {
+    {"get", 2, MODEL_STRING, run_get},         {"set", 0, MODEL_NONE, run_set},
+    {"del", 0, MODEL_NONE, run_del},           {"unlink", 0, MODEL_NONE, run_del},
+    {"exists", 2, MODEL_NONE, run_exists},     {"pexpire", 3, MODEL_NONE, run_pexpire},
+    {"persist", 2, MODEL_NONE, run_persist},   {"pttl", 2, MODEL_NONE, run_pttl},
+    {"rename", 3, MODEL_NONE, run_rename},     {"mget", 0, MODEL_NONE, run_mget},
+    {"mset", 0, MODEL_NONE, run_mset},         {"getdel", 2, MODEL_STRING, run_getdel},
+    {"getex", 4, MODEL_STRING, run_getex},     {"append", 3, MODEL_STRING, run_append},
+    {"strlen", 2, MODEL_STRING, run_strlen},   {"incr", 2, MODEL_STRING, run_incr},
+    {"incrby", 3, MODEL_STRING, run_incrby},   {"decrby", 3, MODEL_STRING, run_decrby},
+    {"hincrby", 4, MODEL_HASH, run_hincrby},   {"hset", 0, MODEL_HASH, run_hset},
+    {"hsetnx", 4, MODEL_HASH, run_hsetnx},     {"hget", 3, MODEL_HASH, run_hget},
+    {"hdel", 3, MODEL_HASH, run_hdel},         {"hgetall", 2, MODEL_HASH, run_hgetall},
+    {"hpexpire", 6, MODEL_HASH, run_hpexpire}, {"hpersist", 5, MODEL_HASH, run_hpersist},
+    {"hpttl", 5, MODEL_HASH, run_hpttl},
+};
+
+bool
+sim_model_execute(ModelRun *run)
+{
+    ModelType type = data_of(run)->type;
+
+    g_string_truncate(run->reply, 0);
+    for (size_t i = 0; i < G_N_ELEMENTS(COMMANDS); i++) {
+        if (strcmp(COMMANDS[i].name, run->command->name) == 0) {
+            return (COMMANDS[i].words == 0 || COMMANDS[i].words == run->command->arg_count) &&
+                   (COMMANDS[i].type == MODEL_NONE || type == MODEL_NONE ||
+                    type == COMMANDS[i].type) &&
+                   COMMANDS[i].run(run);
+        }
+    }
+    return false;
+}

@@ -1,0 +1,351 @@
+/* model_loss.c - which writes may be lost, by the settings and the faults that have happened.
+ *
+ * Every write begins as safe. An event puts at risk only the writes that exist at that time:
+ *
+ *     a node begins to serve     the writes of the shard's other members that follow the last
+ *                                one which this node was seen to have
+ *     a node restarts            its own writes that `appendfsync` allowed to be on no disk
+ *     a node serves without      all that it lacks, if no other member has a copy or an
+ *     a copy of the data         operator has forced it
+ */
+#include "fault.h"
+#include "model_state.h"
+
+#include <orrery/keyspace.h>
+#include <orrery/slotmap.h>
+
+/* `everysec` allows a second, and the sync that is under way. */
+#define UNSYNCED_NS (2 * ORR_NS_PER_S)
+#define PROGRESS_TRIES 64u /* writes that one look at a node's progress reads at most */
+
+ModelShard *
+sim_model_shard(SimModel *model, uint32_t shard)
+{
+    while (model->shards->len <= shard) {
+        ModelShard fresh = {.leader = SIM_NONE};
+
+        g_array_append_val(model->shards, fresh);
+    }
+    return &g_array_index(model->shards, ModelShard, shard);
+}
+
+ModelRisk
+sim_model_risk(const SimModel *model, const ModelWrite *write)
+{
+    bool was_promised =
+        write->acknowledged &&
+        model->world->hosts[write->host].config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS;
+
+    return write->unsynced && !was_promised ? MODEL_AT_RISK : write->risk;
+}
+
+void
+sim_model_risk_all(SimModel *model)
+{
+    for (guint i = 0; i < model->writes->len; i++) {
+        model_write_at(model->writes, i)->risk = MODEL_AT_RISK;
+    }
+}
+
+/* ---- progress of replicas */
+
+static uint32_t
+progress_of(const ModelHost *host, uint32_t writer)
+{
+    for (guint i = host->progress->len; i-- > 0;) {
+        const ModelProgress *progress = &g_array_index(host->progress, ModelProgress, i);
+
+        if (progress->writer == writer) {
+            return progress->number;
+        }
+    }
+    return 0;
+}
+
+/* True if the node has the result of this write, and no other write explains that. */
+static bool
+surely_has(const ModelHost *host, const ModelWrite *write)
+{
+    const GPtrArray *writes = write->key->writes;
+    ModelDraft found;
+
+    if (write->key->is_ignored || !sim_model_read(host->host, write->key, &found, NULL) ||
+        !sim_model_same(&found.data, &write->after, 0)) {
+        return false;
+    }
+    for (guint i = 0; i < writes->len; i++) {
+        const ModelWrite *other = model_write_at(writes, i);
+
+        if (other != write && sim_model_is_result(host->model, other, &found.data)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void
+sim_model_note_progress(ModelHost *host)
+{
+    const GPtrArray *writes = host->model->writes;
+    guint end = writes->len - MIN(writes->len, 16 * PROGRESS_TRIES);
+    unsigned tries = 0;
+
+    for (guint i = writes->len; i-- > end && tries < PROGRESS_TRIES;) {
+        const ModelWrite *write = model_write_at(writes, i);
+        ModelProgress progress = {host->model->world->now_ns, write->host, write->number};
+
+        if (write->shard != host->shard || write->host == host->host->index || write->merges) {
+            continue;
+        }
+        if (write->number <= progress_of(host, write->host)) {
+            return;
+        }
+        tries++;
+        if (surely_has(host, write)) {
+            g_array_append_val(host->progress, progress);
+            return;
+        }
+    }
+}
+
+static void
+forget_progress(ModelHost *host, OrrTime from_ns)
+{
+    guint kept = host->progress->len;
+
+    while (kept > 0 &&
+           g_array_index(host->progress, ModelProgress, kept - 1).at_ns >= from_ns) {
+        kept--;
+    }
+    g_array_set_size(host->progress, kept);
+    host->marked = 0;
+}
+
+/* ---- a new primary */
+
+static bool
+has_other_copy(const ModelHost *host)
+{
+    const SimModel *model = host->model;
+
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        const ModelHost *other = &model->hosts[i];
+
+        if (other != host && other->shard == host->shard && other->has_copy &&
+            !other->host->left) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The node's data replaces all that any shard has written to its slots. */
+static void
+risk_own_slots(const ModelHost *host, const OrrId *shard)
+{
+    const GPtrArray *writes = host->model->writes;
+    const OrrSlotMap *map = sim_host_slotmap(host->host);
+
+    for (guint i = 0; i < writes->len; i++) {
+        ModelWrite *write = model_write_at(writes, i);
+
+        if (write->shard == host->shard || orr_slotmap_owns(map, write->key->slot, shard) ||
+            orr_slotmap_get(map, write->key->slot).state == ORR_SLOT_IMPORTING) {
+            write->risk = MODEL_AT_RISK;
+        }
+    }
+}
+
+static void
+risk_last_writes(ModelHost *host)
+{
+    const GPtrArray *writes = host->model->writes;
+
+    sim_model_note_progress(host);
+    for (; host->marked < writes->len; host->marked++) {
+        ModelWrite *write = model_write_at(writes, host->marked);
+
+        if (write->shard == host->shard && write->host != host->host->index && !write->merges &&
+            write->at_ns >= host->joined_ns && write->number > progress_of(host, write->host)) {
+            write->risk = MAX(write->risk, MODEL_IF_LISTED);
+        }
+    }
+}
+
+static void
+begin_anew(ModelHost *host)
+{
+    host->joined_ns = host->model->world->now_ns;
+    host->has_copy = false;
+    forget_progress(host, 0);
+}
+
+bool
+sim_model_look(ModelHost *host)
+{
+    OrrNodeView view;
+    uint32_t number;
+    ModelShard *shard;
+
+    orr_node_view(host->host->node, sim_host_now(host->host).mono_ns, &view);
+    number = sim_roster_index(host->model->world->names, SIM_ROSTER_SHARD, &view.shard);
+    if (orr_id_is_none(&view.shard) || number == SIM_ROSTER_NONE) {
+        return false;
+    }
+    if (number != host->shard) {
+        host->shard = number;
+        begin_anew(host);
+    }
+    host->has_copy |= view.role == ORR_ROLE_REPLICA && view.link_up && !view.loading;
+    shard = sim_model_shard(host->model, number);
+    if (view.serving && (shard->leader != host->host->index || shard->term != host->term)) {
+        if (host->is_forced || (!host->has_copy && !has_other_copy(host))) {
+            risk_own_slots(host, &view.shard);
+        }
+        risk_last_writes(host);
+        shard->leader = host->host->index;
+        shard->term = host->term;
+        host->has_copy = true;
+        host->is_forced = false;
+    }
+    return view.serving;
+}
+
+/* ---- restarts */
+
+static bool
+delays_syncs(SimSentenceKind kind)
+{
+    return kind == SIM_COMMAND_PAUSE || kind == SIM_COMMAND_SLOW ||
+           kind == SIM_COMMAND_DISK_FULL || kind == SIM_COMMAND_DISK_ERRORS ||
+           kind == SIM_COMMAND_DISK_SLOW;
+}
+
+/* From this time on, writes may not have been synced when the node died. */
+static OrrTime
+unsynced_from(const ModelHost *host)
+{
+    const SimWorld *world = host->model->world;
+    const SimDiskModel *disk = sim_disk_model(host->host->disk);
+    OrrTime window_ns =
+        UNSYNCED_NS +
+        2 * sim_distribution_quantile(&disk->sync_latency, UINT64_MAX - (UINT64_MAX >> 16));
+    OrrTime from_ns = host->died_ns - window_ns;
+
+    for (size_t i = sim_faults_span_count(world); i-- > 0;) {
+        const SimFaultSpan *span = sim_faults_span(world, i);
+
+        if (delays_syncs(span->kind) && sim_set_has(span->nodes, host->host->index) &&
+            span->to_ns >= from_ns - window_ns) {
+            from_ns = MIN(from_ns, span->from_ns - window_ns);
+        }
+    }
+    return from_ns;
+}
+
+/* A process that is killed leaves its writes to the kernel, and a later power cut takes them.
+ */
+void
+sim_model_note_restart(ModelHost *host)
+{
+    const GPtrArray *writes = host->model->writes;
+    SimDiskHarm harm = sim_disk_take_harm(host->host->disk);
+    OrrTime from_ns = unsynced_from(host);
+    OrrTime own_ns = from_ns;
+
+    if (host->restarted_ns >= from_ns) {
+        own_ns = from_ns = MIN(from_ns, host->unsynced_ns);
+    }
+    host->unsynced_ns = from_ns;
+    host->restarted_ns = host->model->world->now_ns;
+    host->was_harmed = harm == SIM_HARM_SYNCED;
+    if (harm != SIM_HARM_NONE &&
+        host->host->config.settings.appendfsync == ORR_APPENDFSYNC_NO) {
+        own_ns = 0;
+    }
+    forget_progress(host, own_ns);
+    for (guint i = writes->len; i-- > 0 && model_write_at(writes, i)->at_ns >= own_ns;) {
+        ModelWrite *write = model_write_at(writes, i);
+
+        /* A move of its slot may have brought the write of another shard here. */
+        write->unsynced |= write->host == host->host->index ||
+                           (write->shard != host->shard && write->at_ns >= from_ns &&
+                            host->model->has_moved_slots && harm != SIM_HARM_NONE);
+    }
+}
+
+/* An empty node knows that it has no copy. A disk that lied leaves a copy with any part gone.
+ */
+void
+sim_model_note_recovery(ModelHost *host)
+{
+    const GPtrArray *writes = host->model->writes;
+    bool is_empty = orr_keyspace_count(orr_node_keyspace(host->host->node)) == 0;
+
+    host->was_harmed = false;
+    if (is_empty) {
+        begin_anew(host);
+    } else {
+        forget_progress(host, 0);
+        host->is_forced = true;
+    }
+    host->wiped_ns = host->model->world->now_ns;
+    for (guint i = 0; i < writes->len; i++) {
+        ModelWrite *write = model_write_at(writes, i);
+
+        if (write->host == host->host->index && write->merges) {
+            write->risk = MODEL_AT_RISK;
+        }
+    }
+}
+
+/* ---- the ledgers */
+
+/* A node lists its lost writes when it follows the new primary. */
+static bool
+could_list(ModelHost *writer, const ModelWrite *write)
+{
+    OrrNodeView view;
+
+    if (!sim_host_runs(writer->host) || writer->shard != write->shard ||
+        writer->wiped_ns >= write->at_ns || writer->gap_ns >= write->at_ns) {
+        return false;
+    }
+    orr_node_view(writer->host->node, sim_host_now(writer->host).mono_ns, &view);
+    return view.role == ORR_ROLE_REPLICA && view.link_up && !view.loading &&
+           !sim_faults_any_at(writer->model->world, writer->model->world->now_ns, ORR_NS_PER_S);
+}
+
+static bool
+is_listed(const SimHistory *history, const ModelWrite *write)
+{
+    for (size_t i = sim_history_ledger_count(history); i-- > 0;) {
+        const SimLedgerLine *line = sim_history_ledger_at(history, i);
+
+        if (line->reported_ns >= write->at_ns &&
+            orr_bytes_equal(orr_bytes_of_string(line->key), write->key->name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void
+sim_model_check_ledgers(SimModel *model)
+{
+    for (guint i = 0; i < model->writes->len && !model->has_failed; i++) {
+        const ModelWrite *write = model_write_at(model->writes, i);
+        ModelHost *writer = &model->hosts[write->host];
+
+        if (write->undone && write->acknowledged && !write->key->is_ignored &&
+            sim_model_risk(model, write) == MODEL_IF_LISTED && could_list(writer, write) &&
+            !is_listed(model->world->history, write)) {
+            g_autofree char *name = sim_model_name_write(model, write);
+            ModelSight sight = {writer, write->key, &write->key->tip->after,
+                                .now_ms = write->clock_ms};
+
+            sim_model_fail(&sight, "a lost write is in no ledger", "expected a line for %s",
+                           name);
+        }
+    }
+}

@@ -1,0 +1,267 @@
+/* model_state.h - the records that model*.c share. */
+#ifndef SIM_MODEL_STATE_H
+#define SIM_MODEL_STATE_H
+
+#include "model.h"
+
+#include "node/clients/tap.h"
+
+#define MODEL_FIELDS_MAX 64u /* the model does not judge a hash that has had more */
+#define MODEL_KEYS_MAX 64u   /* of one command */
+#define MODEL_NAMES_MAX 2u   /* fields that one command writes */
+#define MODEL_TEXT_SIZE 64u
+
+/* ---- data: model_data.c */
+
+/* A string of any length, known by its beginning and its hash. */
+typedef struct ModelText {
+    uint64_t hash;
+    uint32_t size;
+    char head[20];
+} ModelText;
+
+/* A string, or a field of a hash. */
+typedef struct ModelItem {
+    ModelText name; /* of a field */
+    ModelText value;
+    int64_t deadline_ms; /* of a field; 0: none */
+} ModelItem;
+
+typedef enum ModelType {
+    MODEL_NONE,
+    MODEL_STRING, /* with one item */
+    MODEL_HASH,
+} ModelType;
+
+/* The content of a key. Fields are sorted by name. */
+typedef struct ModelData {
+    ModelType type;
+    uint32_t count;
+    int64_t deadline_ms; /* 0: none */
+    ModelItem *items;
+} ModelData;
+
+/* Data with room for its items. `data.items` points into it, so it cannot be assigned. */
+typedef struct ModelDraft {
+    ModelData data;
+    ModelItem room[MODEL_FIELDS_MAX + MODEL_NAMES_MAX];
+} ModelDraft;
+
+typedef struct ModelKey ModelKey;
+
+ModelText sim_model_text(OrrBytes bytes);
+bool sim_model_same_text(const ModelText *a, const ModelText *b);
+bool sim_model_number(const ModelText *text, int64_t *number);
+void sim_model_draft(ModelDraft *draft, const ModelData *data);
+/* The caller frees `items` of the copy. */
+ModelData sim_model_copy(const ModelData *data);
+/* NULL if there is no such item. The item of a string has an empty name. */
+ModelItem *sim_model_item(const ModelData *data, const ModelText *name);
+/* Finds or adds an item in the data of a draft. */
+ModelItem *sim_model_put(ModelData *data, const ModelText *name);
+void sim_model_remove(ModelData *data, const ModelText *name);
+/* Removes all that has expired by then. */
+void sim_model_expire(ModelData *data, int64_t now_ms);
+/* Deadlines may differ by `slack_ms`. */
+bool sim_model_same(const ModelData *a, const ModelData *b, int64_t slack_ms);
+/* Reads a key as the node stores it, expired parts included. `string` may be NULL; it gets the
+ * bytes of a string. Returns false if the key has too many fields. */
+bool sim_model_read(const SimHost *host, const ModelKey *key, ModelDraft *draft,
+                    OrrBytes *string);
+void sim_model_show_text(GString *out, const ModelText *text);
+/* Deadlines are shown as the time left at `now_ms`. */
+void sim_model_show(GString *out, const ModelData *data, int64_t now_ms);
+/* Appends a reply as text. Pairs of an array are sorted if `has_pairs` is set. */
+void sim_model_show_reply(GString *out, OrrBytes reply, bool has_pairs);
+
+/* ---- commands: model_command.c */
+
+typedef enum ModelAct {
+    MODEL_READS,
+    MODEL_REPLACES, /* the whole key, with its expiry */
+    MODEL_DELETES,
+    MODEL_PUTS_FIELDS,
+    MODEL_DELETES_FIELDS,
+    MODEL_ADDS, /* to the counter, or to the field that it names */
+    MODEL_EXPIRES,
+    MODEL_EXPIRES_FIELDS,
+    MODEL_EVICTS,
+    MODEL_UNKNOWN, /* a command that the model does not know */
+} ModelAct;
+
+/* The effect of a command on one key. */
+typedef struct ModelEffect {
+    ModelAct act;
+    uint32_t name_count;
+    ModelText names[MODEL_NAMES_MAX];
+    int64_t amount;
+} ModelEffect;
+
+typedef struct ModelOperand {
+    ModelKey *key;
+    ModelDraft found;    /* as the node stores it */
+    ModelDraft expected; /* without expired parts, and changed by the command */
+    ModelEffect effect;
+} ModelOperand;
+
+/* One execution of a command. */
+typedef struct ModelRun {
+    const OrrTapCommand *command;
+    ModelOperand *operands;
+    uint32_t count;
+    OrrBytes string; /* of the first key */
+    GString *reply;  /* that is expected, as sim_model_show_reply() writes it */
+} ModelRun;
+
+/* Changes `expected` and `effect` of the operands, and writes the reply. Returns false if the
+ * model does not know the command or one of its options. */
+bool sim_model_execute(ModelRun *run);
+
+/* ---- writes and keys */
+
+typedef enum ModelRisk {
+    MODEL_SAFE,
+    MODEL_IF_LISTED, /* a failover may take it, and then the ledger must list it */
+    MODEL_AT_RISK,   /* it may be lost without a trace */
+} ModelRisk;
+
+typedef struct ModelWrite {
+    ModelKey *key;
+    struct ModelWrite *parent; /* async: the write whose result it found */
+    uint32_t number;           /* among all writes, from 1; 0: the key before any write */
+    uint32_t depth;            /* ancestors */
+    uint32_t host;             /* or SIM_NONE */
+    uint32_t shard;
+    OrrTime at_ns;
+    int64_t clock_ms; /* of its node */
+    ModelEffect effect;
+    ModelData after;
+    ModelRisk risk;
+    bool merges; /* its node ran lww */
+    bool acknowledged;
+    bool unsynced; /* its node died before a sync was certain */
+    bool undone;   /* a primary was seen without it */
+    char command[MODEL_TEXT_SIZE];
+} ModelWrite;
+
+struct ModelKey {
+    char *id; /* a letter for the cluster, and the name */
+    OrrBytes name;
+    uint32_t cluster;
+    uint16_t slot;
+    bool is_ignored;
+    GPtrArray *writes; /* of ModelWrite, in order of time */
+    ModelWrite *tip;   /* async: the write whose result a primary must have */
+    uint32_t seen_at;  /* the primary that had the key last, */
+    uint32_t seen_in;  /* and its ModelHost.term then */
+};
+
+static inline ModelWrite *
+model_write_at(const GPtrArray *writes, guint index)
+{
+    return g_ptr_array_index(writes, index);
+}
+
+/* A node was seen to have a write of another one, and so all earlier writes of that one. */
+typedef struct ModelProgress {
+    OrrTime at_ns;
+    uint32_t writer;
+    uint32_t number;
+} ModelProgress;
+
+typedef struct ModelHost {
+    SimModel *model;
+    SimHost *host;
+    OrrTap tap;
+    uint32_t shard;    /* as of the last look; or SIM_NONE */
+    uint32_t term;     /* rises when it starts, is elected, or gains or loses slots */
+    OrrTime joined_ns; /* since then it is in this shard with this disk */
+    bool has_copy;     /* it has had all data of its shard at some time since */
+    bool is_forced;    /* an operator has told it to take over whatever it lacks */
+    bool was_harmed;   /* its disk has lost synced data, and it has not been stepped since */
+    OrrTime died_ns;
+    OrrTime restarted_ns;
+    OrrTime unsynced_ns; /* writes from then on were not synced for certain at that restart */
+    OrrTime wiped_ns;    /* when its disk last lost synced data; or -1 */
+    OrrTime gap_ns;      /* when it last called its ledger incomplete; or -1 */
+    GArray *progress;    /* of ModelProgress, in order of time */
+    guint marked;        /* writes that were compared with its progress */
+} ModelHost;
+
+typedef struct ModelShard {
+    uint32_t leader; /* the host that served last, or SIM_NONE */
+    uint32_t term;   /* of that host */
+} ModelShard;
+
+/* The fastest clock of any node showed `ms` at `at_ns`, and none has shown more since. */
+typedef struct ModelPeak {
+    OrrTime at_ns;
+    int64_t ms;
+} ModelPeak;
+
+struct SimModel {
+    SimWorld *world;
+    ModelHost *hosts;
+    GArray *shards;    /* of ModelShard, by the roster's number */
+    GHashTable *by_id; /* the keys; looked up, never walked */
+    GPtrArray *keys;
+    GPtrArray *writes; /* with a number, in that order */
+    GArray *peaks;     /* of ModelPeak, in order of time */
+    GArray *answers;   /* model.c */
+    ModelRun run;      /* of the command that a node executes now */
+    bool knows_command;
+    guint exec_first; /* the number of writes before the transaction that runs now */
+    bool in_exec;
+    bool has_failed;
+    bool has_moved_slots;
+    bool runs_at_primary; /* the command of `run` */
+    GString *scratch;
+    GString *given; /* a reply as text */
+};
+
+/* A look at one key of one node: for a command, or at the end. */
+typedef struct ModelSight {
+    ModelHost *host;
+    ModelKey *key;
+    const ModelData *found;
+    const OrrTapCommand *command; /* NULL at the end */
+    int64_t now_ms;
+    bool is_primary; /* the node serves as the primary of its shard */
+} ModelSight;
+
+/* ---- model.c */
+
+/* The note is "WHAT: KEY at NODE at TIME (COMMAND) is FOUND; " and then the format. */
+void sim_model_fail(const ModelSight *sight, const char *what, const char *format, ...)
+    G_GNUC_PRINTF(3, 4);
+/* The caller frees the text: "SET k 1 by n2 at 3.021 s". */
+char *sim_model_name_write(const SimModel *model, const ModelWrite *write);
+char *sim_model_name_data(const ModelData *data, int64_t now_ms);
+/* The greatest time that the clock of any node has shown since then. */
+int64_t sim_model_peak_ms(const SimModel *model, OrrTime since_ns);
+
+/* ---- model_loss.c */
+
+ModelShard *sim_model_shard(SimModel *model, uint32_t shard);
+/* Takes notice of the node's shard and role. Returns true if it serves as primary. */
+bool sim_model_look(ModelHost *host);
+/* Finds out which writes of others the node has. */
+void sim_model_note_progress(ModelHost *host);
+/* The node starts again: marks the writes that its death may have taken. */
+void sim_model_note_restart(ModelHost *host);
+/* The node has read its files. */
+void sim_model_note_recovery(ModelHost *host);
+/* An operator has given up data: every write so far may be lost. */
+void sim_model_risk_all(SimModel *model);
+ModelRisk sim_model_risk(const SimModel *model, const ModelWrite *write);
+/* Fails for a lost write that a ledger should list, and none does. */
+void sim_model_check_ledgers(SimModel *model);
+
+/* ---- model_async.c */
+
+/* True if the data can be the result of this write, less some parts that have expired. */
+bool sim_model_is_result(const SimModel *model, const ModelWrite *write, const ModelData *data);
+/* Checks the data, and moves the tip of the key to the write that explains it. */
+void sim_model_async_check(const ModelSight *sight);
+
+#endif

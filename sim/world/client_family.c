@@ -1,0 +1,222 @@
+/* client_family.c - families of commands, such as `mix strings 3 expiries 1`.
+ *
+ * A key of the fleet is a hash tag here. Each tag has these keys, which all families share:
+ *
+ *     s t   strings      h g   hashes with the fields a, b and c
+ *     n     a counter    m     a hash of counters      L   a large string
+ *
+ * Every value and nearly every count is written only once, so the data tells which writes made
+ * it. The history has the time and the outcome of each operation; model.h judges the answers.
+ */
+#include "client_state.h"
+
+#define WORDS_MAX 8u
+#define TTL_MIN_MS 100u
+#define TTL_DOUBLINGS 7u        /* up to 12.8 s */
+#define LARGE_SIZE (150u << 10) /* at most; more than two pieces of the default size */
+
+/* In a command, `@` and letters stand for one of these keys, `%` for a field, `$` for a value,
+ * `!` for a large value, `#` for a number and `~` for a time to live. */
+static const char *const STRINGS[] = {
+    "SET @st $", "SET @st $",  "SET @st $ NX", "SET @st $ XX", "APPEND @st $", "MSET @s $ @t $",
+    "DEL @st",   "GETDEL @st", "GET @st",      "GET @st",      "MGET @s @t",   "EXISTS @st",
+    NULL};
+static const char *const HASHES[] = {"HSET @hg % $",   "HSET @hg % $", "HSET @hg a $ b $",
+                                     "HSETNX @hg % $", "HDEL @hg %",   "DEL @hg",
+                                     "HGET @hg %",     "HGETALL @hg",  "HGETALL @hg",
+                                     "HSET @hg % $",   "UNLINK @hg",   NULL};
+static const char *const COUNTERS[] = {
+    "INCRBY @n #",    "INCRBY @n #",    "INCRBY @n #", "DECRBY @n #", "SET @n #",
+    "HINCRBY @m % #", "HINCRBY @m % #", "DEL @nm",     "HDEL @m %",   "GET @n",
+    "GET @n",         "HGETALL @m",     NULL};
+static const char *const EXPIRIES[] = {"SET @st $ PX ~",
+                                       "SET @st $ KEEPTTL",
+                                       "PEXPIRE @sthgnm ~",
+                                       "PEXPIRE @hgn ~",
+                                       "PEXPIRE @hn ~",
+                                       "PERSIST @sthgnm",
+                                       "GETEX @stn PX ~",
+                                       "HSET @hg % $",
+                                       "INCRBY @n #",
+                                       "HPEXPIRE @hgm ~ FIELDS 1 %",
+                                       "HPERSIST @hgm FIELDS 1 %",
+                                       "HPTTL @hgm FIELDS 1 %",
+                                       "PTTL @sthgnm",
+                                       NULL};
+static const char *const RENAMES[] = {"RENAME @s @t", "RENAME @t @s", "RENAME @h @g",
+                                      "RENAME @g @h", "SET @st $",    "HSET @hg % $",
+                                      "MGET @s @t",   "HGETALL @hg",  NULL};
+static const char *const TRANSACTIONS[] = {
+    "SET @s $;SET @t $",          "INCRBY @n #;HSET @h % $;SET @st $",
+    "DEL @h;HSET @h % $;GET @st", "INCRBY @n #;HINCRBY @m % #",
+    "GET @s;GET @t;GET @n",       NULL};
+static const char *const LARGE[] = {"SET @L !",  "SET @L !", "APPEND @L $", "GET @L",
+                                    "STRLEN @L", "DEL @L",   NULL};
+static const char *const *const FAMILIES[] = {STRINGS, HASHES,       COUNTERS, EXPIRIES,
+                                              RENAMES, TRANSACTIONS, LARGE};
+
+/* A cluster that places fields one by one refuses transactions with hashes. */
+#define PRELOAD "SET @s $;HSET @h a $ b $;INCRBY @n #"
+#define PRELOAD_SINGLE "MSET @s $ @t $"
+
+typedef struct Request {
+    SimClient *client;
+    const char *tag;
+    size_t op;
+    GStringChunk *texts;
+    OrrBytes words[SIM_FAMILY_REQUESTS][WORDS_MAX];
+    OrrRouterCommand commands[SIM_FAMILY_REQUESTS];
+    unsigned count;
+} Request;
+
+static uint32_t
+draw(const Request *request, size_t count)
+{
+    return (uint32_t)orr_rng_below(&request->client->rng, count);
+}
+
+static void
+fill_large(const Request *request, GString *text)
+{
+    size_t from = text->len;
+
+    g_string_set_size(text, LARGE_SIZE / 8 + draw(request, LARGE_SIZE - LARGE_SIZE / 8));
+    for (size_t at = from; at < text->len; at += 1000) { /* no two pieces are equal */
+        memset(text->str + at, 'a' + (int)draw(request, 26), MIN(1000, text->len - at));
+    }
+}
+
+static OrrBytes
+make_word(const Request *request, const char *word, size_t size, size_t place)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    uint32_t ttl_ms;
+
+    switch (word[0]) {
+    case '@':
+        g_string_printf(text, "%s%c", request->tag, word[1 + draw(request, size - 1)]);
+        break;
+    case '%':
+        g_string_append_c(text, (char)('a' + draw(request, 3)));
+        break;
+    case '$':
+    case '!':
+        g_string_printf(text, "%zu:%u%zu", request->op + 1, request->count, place);
+        if (word[0] == '!') {
+            fill_large(request, text);
+        }
+        break;
+    case '#':
+        g_string_printf(text, "%u", 1 + draw(request, 999999));
+        break;
+    case '~':
+        ttl_ms = TTL_MIN_MS << draw(request, TTL_DOUBLINGS);
+        g_string_printf(text, "%u", ttl_ms + draw(request, ttl_ms));
+        break;
+    default:
+        return orr_bytes(word, size);
+    }
+    return orr_bytes(g_string_chunk_insert_len(request->texts, text->str, (gssize)text->len),
+                     text->len);
+}
+
+/* Adds the commands of a text in which semicolons divide them. */
+static void
+add_commands(Request *request, const char *text)
+{
+    while (*text != '\0') {
+        OrrBytes *words = request->words[request->count];
+        size_t count = 0;
+
+        do {
+            size_t size = strcspn(text, " ;");
+
+            words[count] = make_word(request, text, size, count);
+            count++;
+            text += size;
+        } while (*text != '\0' && *text++ == ' ');
+        request->commands[request->count++] =
+            (OrrRouterCommand){.id = SIM_ID_UNHEEDED, .args = words, .arg_count = count};
+    }
+}
+
+static const char *
+draw_text(const SimWorld *world, const Request *request, SimOperation kind, bool preload)
+{
+    const char *const *family = FAMILIES[kind - SIM_DO_STRINGS];
+    size_t count = 1;
+
+    if (preload) {
+        return sim_client_has_tokens(world, request->client) ||
+                       world->clients->fleets[request->client->fleet].spec->rate == 0 ||
+                       world->scenario->settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD
+                   ? PRELOAD_SINGLE
+                   : PRELOAD;
+    }
+    while (family[count] != NULL) {
+        count++;
+    }
+    return family[draw(request, count)];
+}
+
+/* After a redirection the router sends the queued commands again one by one. The transaction
+ * then counts as refused, and the model judges them like any late request. */
+static bool
+send_transaction(SimWorld *world, Request *request, uint32_t key, uint64_t id)
+{
+    SimClient *client = request->client;
+    const SimFleet *spec = world->clients->fleets[client->fleet].spec;
+    uint16_t slot = sim_history_key_slot(world->history, key);
+
+    for (unsigned i = 0; i < request->count; i++) {
+        request->commands[i].slot = &slot;
+    }
+    if (spec->asks != SIM_ASKS_PRIMARY || spec->pinned) {
+        request->commands[0].to = sim_client_member(world, client, slot);
+    }
+    request->commands[request->count - 1].id = id;
+    return sim_client_on_submit(
+        world, client, id,
+        orr_router_submit(client->router, world->now_ns, request->commands, request->count));
+}
+
+static bool
+only_reads(const char *text)
+{
+    static const char *const READS[] = {"GET ",  "MGET", "EXISTS", "HGET",
+                                        "HPTTL", "PTTL", "STRLEN"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(READS); i++) {
+        if (g_str_has_prefix(text, READS[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+sim_family_issue(SimWorld *world, SimClient *client, SimOperation kind, uint32_t key,
+                 bool preload, uint32_t worker)
+{
+    g_autoptr(GStringChunk) texts = g_string_chunk_new(256);
+    uint32_t id = sim_client_enter(world, client, kind, key, worker, NULL);
+    SimPending *pending = &g_array_index(client->pending, SimPending, id - 1);
+    Request request = {.client = client,
+                       .tag = sim_history_key_text(world->history, key, NULL),
+                       .op = pending->op - 1,
+                       .texts = texts};
+    const char *text = draw_text(world, &request, kind, preload);
+
+    pending->preload = preload;
+    if (strchr(text, ';') != NULL) {
+        add_commands(&request, "MULTI");
+        add_commands(&request, text);
+        add_commands(&request, "EXEC");
+        return send_transaction(world, &request, key, id);
+    }
+    add_commands(&request, text);
+    request.commands[0].id = id;
+    request.commands[0].by_replica =
+        only_reads(text) && world->clients->fleets[client->fleet].spec->read_replicas;
+    return sim_client_send(world, client, request.commands, !preload && !only_reads(text));
+}
