@@ -124,6 +124,8 @@ by_bytes 'slot,bytes\n1,2500000' > wanted || fail 'a plain table'
 for form in '"Slot","Bytes"\n1,"2,500,000"' 'slot,bytes\n1,2.5E+06' 'Sizes in March\nslot,bytes\n1,2500000.0' '#note\nslot bytes\n1;2500000'; do
     by_bytes "$form" | cmp -s wanted - || fail "a table that begins with $form: $(cat err)"
 done
+awk 'BEGIN { print "slot,bytes"; for (s = 0; s < 16384; s++) print s "," (s == 6000 ? 5000000 : 1) }' > heavy
+prints 'a slot without room is named' 'the first is 6000' "$orrery" plan --drain 67ed --room 292f=1MB,e7d1=1MB --loads heavy nodes
 by_bytes 'slot,bytes\n1' > out && fail 'a row without its figure is accepted'
 head -c 100000 /dev/zero | tr '\0' a > word
 refuses 'one long word' 65 'word:1:' "$orrery" plan --loads word nodes
@@ -132,6 +134,7 @@ refuses 'endless loads' 65 'the limit' "$orrery" plan --loads /dev/zero nodes
 "$orrery" plan < /dev/zero 2>&1 | grep -q 'the limit' || fail 'an endless list'
 
 refuses 'no such file' 66 'nowhere' "$orrery" plan nowhere
+refuses 'a mistyped address' 66 'neither an address' "$orrery" plan 127.0.0.1:7001x
 refuses 'an empty file' 65 'there is no primary' "$orrery" plan
 refuses 'another file' 65 'table:1:1: this is no line of CLUSTER NODES' "$orrery" plan table
 refuses 'an unknown node' 64 "there is no primary 'x1'" "$orrery" plan --drain x1 nodes

@@ -76,9 +76,18 @@ def check_plots():
 
 
 def check_endless():
-    for words in ["place", "-n"], ["balance", "-k"], ["plan"]:
+    for words in ["place", "-n"], ["balance", "-k"], ["plan"], ["check"], ["top", "--once", "127.0.0.1:1", "--password-file"]:
         done = run(*words, "/dev/zero")
         check(done.returncode in (65, 74) and "is larger than" in done.stderr, f"{words} refuses endless input", done.stderr)
+    with open("/dev/zero", "rb") as endless:
+        done = subprocess.run([ORRERY, "slot"], stdin=endless, capture_output=True, check=False)
+    check(done.returncode == 65 and b"a key of more than" in done.stderr, "an endless key is refused", done.stderr)
+
+
+def check_booleans():
+    for word, code in ("True", 0), ("TRUE", 0), ("FALSE", 0), ("Truly", 65):
+        Path("s.yaml").write_text(f"scenario: s\nversion: 1\nrun: 1s\ncluster:\n  nodes: n1..n3\n  settings: {{failover: {word}}}\n")
+        check(run("check", "s.yaml").returncode == code, f"a scenario with the boolean {word} ends with {code}")
 
 
 with tempfile.TemporaryDirectory() as work:
@@ -87,4 +96,5 @@ with tempfile.TemporaryDirectory() as work:
     check_tables()
     check_plots()
     check_endless()
+    check_booleans()
 finish()

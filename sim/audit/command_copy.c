@@ -161,7 +161,7 @@ conclude(const SimCopy *copy, bool complete, bool started, GString *json)
     if (started) {
         g_string_printf(text,
                         "%s: " SIM_U64 " keys and " SIM_U64 " bytes copied in %.1f s; " SIM_U64
-                        " duplicates at the target were %s, " SIM_U64
+                        " keys that the target had were %s, " SIM_U64
                         " keys were gone, " SIM_U64 " failed\n",
                         result, copy->copied, copy->bytes, sim_walk_seconds(copy->walk),
                         copy->existing, copy->replace ? "replaced" : "kept", copy->gone,
@@ -211,9 +211,11 @@ count_and_copy(SimWalk *walk, const SimOptions *options)
     sim_walk_use_windows(walk, true);
     sim_census_report(census, text, json);
     if (!walk->json && !sim_walk_is_interrupted()) {
-        printf(
-            "%sThe target has " SIM_U64 " of these keys already%s.\n", text->str, copy.existing,
-            copy.replace ? "; they will be overwritten" : "; only --replace overwrites them");
+        printf("%sThe target has " SIM_U64 " of these keys already%s.\n", text->str,
+               copy.existing,
+               copy.existing == 0 ? ""
+               : copy.replace     ? "; they will be overwritten"
+                                  : "; only --replace overwrites them");
         fflush(stdout);
     }
 

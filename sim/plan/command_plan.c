@@ -27,6 +27,9 @@ read_nodes(const char *path, GError **error)
     size_t size = 0;
     g_autofree char *text = sim_fault_read_text(piped ? NULL : path, &size, error);
 
+    if (text == NULL && !piped && strchr(path, ':') != NULL) {
+        g_prefix_error(error, "this is neither an address such as 127.0.0.1:7001 nor a file: ");
+    }
     return text == NULL ? NULL
                         : sim_plan_nodes_parse(piped ? "standard input" : path, text, error);
 }

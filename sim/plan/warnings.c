@@ -96,6 +96,25 @@ warn_of_room(const Subject *self)
     }
 }
 
+/* The node must keep at least one slot. */
+static uint32_t
+first_kept_slot(const Subject *self)
+{
+    g_autofree bool *moves = g_new0(bool, ORR_SLOT_COUNT);
+    uint32_t slot = 0;
+
+    for (size_t i = 0; i < self->plan->move_count; i++) {
+        for (uint32_t k = self->plan->moves[i].first; k <= self->plan->moves[i].last; k++) {
+            moves[k] = true;
+        }
+    }
+    while (slot + 1 < ORR_SLOT_COUNT &&
+           (moves[slot] || self->input->owner[slot] != self->index)) {
+        slot++;
+    }
+    return slot;
+}
+
 static void
 warn_of_node(const Subject *self)
 {
@@ -114,9 +133,10 @@ warn_of_node(const Subject *self)
     }
     if ((shard->weight == 0 || shard->state == ORR_PLAN_DRAINING) && slots != 0) {
         warn(self, "stuck",
-             "keeps %u slots that have to move, but no node has room for them. Add memory, or "
+             "keeps %u slots that have to move (the first is %u), but no node has room for "
+             "them. Add memory, or "
              "for a cache give --evict.",
-             slots);
+             slots, first_kept_slot(self));
     }
     if (node->evicts && self->bytes > node->room_bytes) {
         double excess = (double)(self->bytes - node->room_bytes);

@@ -377,7 +377,8 @@ print_plan(const Rebalance *self)
         puts(g_ptr_array_index(self->survey->notes, i));
     }
     if (self->open->len != 0) {
-        printf("\nSlots that an earlier run left half moved: %u. They move first.\n",
+        printf("\nSlots that an earlier run left half moved: %u. They move in any case, and "
+               "first.\n",
                self->open->len);
     }
     if (self->under_way->len != 0) {

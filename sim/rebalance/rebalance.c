@@ -404,7 +404,7 @@ sim_rebalance_step(SimRebalance *run)
 
     if (sim_lock_is_lost(run->shards->lock)) {
         sim_rebalance_halt(run, "this run was out of touch with the cluster, and another one "
-                                "may have begun. Run it again");
+                                "may have begun and closed its slots. Run it again");
         return false;
     }
     measure(run);

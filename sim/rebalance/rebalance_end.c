@@ -66,8 +66,8 @@ recount(SimRebalance *self, SimInspection *now, uint32_t shard)
     if (self->outcome.missing_keys != 0) {
         sim_rebalance_halt(self,
                            "after a failover or restart, %s has fewer keys than it should "
-                           "have. Unless they have expired or clients have deleted them, the "
-                           "server has lost them; restore them from a backup",
+                           "have. Expiries and clients' deletes explain a small difference; "
+                           "otherwise the server has lost keys",
                            sim_shards_name(self->shards, shard));
     }
 }
