@@ -328,7 +328,8 @@ A NODE is an address, a host name with port, or the beginning of an id.
 	The copy that wins if a key has different values at both ends of a move. By default the run stops and leaves both.
 
 *--take-back*
-	Make no plan; return the keys of half-moved slots to their owner. On Redis and Valkey, clients do not find a key until it is back.
+	Make no plan; return the keys of half-moved slots to their owner. On Redis and Valkey, clients do not find a key until it is back,
+	and a key that they delete meanwhile returns.
 
 *-y*, *--yes*
 	Do not ask.
