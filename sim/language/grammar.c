@@ -138,16 +138,19 @@ static const struct {
 const SimRow *
 sim_grammar_row(size_t index)
 {
-    for (size_t i = 0; i < G_N_ELEMENTS(tables); i++) {
-        const SimRow *row = tables[i];
+    static GPtrArray *rows; /* The parser asks for every row once for each sentence. */
 
-        for (; row->pattern != NULL; row++) {
-            if (index-- == 0) {
-                return row;
+    if (g_once_init_enter(&rows)) {
+        GPtrArray *all = g_ptr_array_new();
+
+        for (size_t i = 0; i < G_N_ELEMENTS(tables); i++) {
+            for (const SimRow *row = tables[i]; row->pattern != NULL; row++) {
+                g_ptr_array_add(all, (gpointer)(uintptr_t)row);
             }
         }
+        g_once_init_leave(&rows, all);
     }
-    return NULL;
+    return index < rows->len ? rows->pdata[index] : NULL;
 }
 
 const char *
