@@ -116,7 +116,19 @@ test_damage_is_found_late(void)
     box_free(box);
 }
 
+/* A program can free a node that has not started, as after a refusal of its state file. */
+static void
+test_node_that_never_started_is_freed(void)
+{
+    OrrNodeConfig config = {.settings = orr_settings_default(), .id = {{1}}};
+    OrrNode *node = orr_node_new(&config);
+
+    T_TRUE(node != NULL);
+    orr_node_free(node);
+}
+
 static const Test TESTS[] = {
+    TEST(test_node_that_never_started_is_freed),
     TEST(test_clients_are_told),
     TEST(test_it_may_be_given_up),
     TEST(test_damage_is_found_late),

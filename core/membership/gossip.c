@@ -41,8 +41,10 @@ orr_gossip_new(OrrContext *context)
 void
 orr_gossip_free(OrrGossip *gossip)
 {
-    g_array_unref(gossip->claims);
-    g_free(gossip);
+    if (gossip != NULL) {
+        g_array_unref(gossip->claims);
+        g_free(gossip);
+    }
 }
 
 /* Rumours */
