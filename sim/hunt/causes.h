@@ -17,7 +17,7 @@
 typedef struct SimCause {
     SimReason reason;
     uint64_t commands; /* Each bit is a SimSentenceKind. */
-    uint32_t traits;   /* Each bit is a SimTrait. */
+    uint64_t traits;   /* These are traits of vocabulary.h. */
     uint64_t count;
     uint64_t runs[SIM_CAUSE_RUNS_MAX]; /* These are the numbers of its first runs. */
     char *path;                        /* It is NULL if the file could not be written. */

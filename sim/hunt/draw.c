@@ -47,7 +47,9 @@ sim_draw_each(SimDraw *self, const SimHuntRow *table,
             g_auto(GStrv) parts = g_strsplit(text, ": ", 2);
 
             self->traits |= row->adds;
-            add(self, parts[0], parts[1]);
+            if (add != NULL) {
+                add(self, parts[0], parts[1]);
+            }
         }
     }
 }
@@ -131,7 +133,7 @@ finish(SimDraw *self)
         calm_ms + ((self->traits & (HUNT_PLANS | HUNT_KEY_MOVES)) ? MOVES_MS : 0);
     unsigned probe_ms = self->settle_ms + moved_ms;
     g_autofree char *probe = g_strdup_printf(
-        "probe: clients 1 rate 10/s keys uniform 20 mix set 1 from %ums until %ums",
+        "probe: clients 1 rate 10/s keys uniform 20 mix set 1 timeout 2s from %ums until %ums",
         probe_ms - 500, probe_ms + 1000);
 
     for (guint i = 0; i < fleets->children->len; i++) {
@@ -143,6 +145,7 @@ finish(SimDraw *self)
                      self->settle_ms);
     sim_templates_add(&self->templates, "calm", "%ums", calm_ms);
     sim_templates_add(&self->templates, "moved", "%ums", moved_ms);
+    sim_draw_each(self, sim_hunt_consequences, NULL);
     sim_draw_each(self, sim_hunt_expectations, add_expectation);
 }
 

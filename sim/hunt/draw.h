@@ -24,7 +24,7 @@ typedef struct SimDraw {
     SimTemplates templates;
     SimDraft *draft;
     SimScenario *cluster; /* The draft is parsed into this as soon as it has a cluster. */
-    uint32_t traits;
+    uint64_t traits;
     unsigned timeout_ms;
     unsigned settle_ms;
     unsigned closed_ms; /* The operators have given their last commands by then. */
@@ -40,14 +40,15 @@ sim_draw_fits(const SimDraw *self, const SimHuntRow *row)
 SimDraft *sim_draw_section(SimDraft *draft, const char *path, ConfigNodeKind kind);
 /* Appends `text`, or `KEY: TEXT`, to a list. */
 void sim_draw_append(SimDraw *self, const char *list, const char *text);
-/* Draws each row of the table by its chance, and gives its key and value to `add`. */
+/* Draws each row of the table by its chance, and gives its key and value to `add`, unless that
+ * is NULL. */
 void sim_draw_each(SimDraw *self, const SimHuntRow *table,
                    void (*add)(SimDraw *self, const char *key, const char *value));
 
 /* draw_setup.c */
 void sim_draw_cluster(SimDraw *self);
 void sim_draw_fleets(SimDraw *self);
-uint32_t sim_draw_traits_of(const SimScenario *scenario);
+uint64_t sim_draw_traits_of(const SimScenario *scenario);
 
 /* draw_timeline.c */
 /* Defines the lists of nodes and slots that fleets and commands name. */

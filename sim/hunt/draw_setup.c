@@ -102,13 +102,13 @@ sim_draw_fleets(SimDraw *self)
     }
 }
 
-static uint32_t
+static uint64_t
 traits_of_settings(const OrrSettings *settings)
 {
     bool is_cache = settings->replication == ORR_REPLICATION_CACHE;
     bool is_lww =
         settings->replication == ORR_REPLICATION_LWW || (settings->active_replica && !is_cache);
-    uint32_t traits = is_lww ? HUNT_LWW | HUNT_ENDS_LWW : HUNT_PRIMARY;
+    uint64_t traits = is_lww ? HUNT_LWW | HUNT_ENDS_LWW : HUNT_PRIMARY;
 
     traits |= is_cache ? HUNT_CACHE : 0;
     traits |= settings->coordination == ORR_COORDINATION_LOWEST_ID ? HUNT_LOWEST_ID : 0;
@@ -120,20 +120,15 @@ traits_of_settings(const OrrSettings *settings)
     return traits;
 }
 
-static uint32_t
+static uint64_t
 traits_of_machines(const SimScenario *scenario)
 {
-    uint32_t traits = scenario->store_count > 0 ? HUNT_STORE : 0;
+    uint64_t traits = scenario->store_count > 0 ? HUNT_STORE : 0;
 
-    for (unsigned i = 0; i < scenario->link_count; i++) {
-        const SimLinkSpec *link = &scenario->links[i].link;
-
-        traits |= link->loss_ppm != 0 || link->corrupt_ppm != 0 ? HUNT_REFUSALS : 0;
-    }
     for (unsigned i = 0; i < scenario->disk_count; i++) {
         const SimDiskSpec *disk = &scenario->disks[i];
 
-        traits |= disk->bitrot_ppm != 0 ? HUNT_WIPED | HUNT_AMNESIA | HUNT_NEEDS_REPAIR : 0;
+        traits |= disk->bitrot_ppm != 0 ? HUNT_WIPED | HUNT_NEEDS_REPAIR : 0;
         traits |= disk->size != 0 ? HUNT_SLOW_DISK | HUNT_NEEDS_REPAIR : 0;
     }
     for (unsigned i = 0; i < scenario->fleet_count; i++) {
@@ -147,10 +142,10 @@ traits_of_machines(const SimScenario *scenario)
     return traits;
 }
 
-uint32_t
+uint64_t
 sim_draw_traits_of(const SimScenario *scenario)
 {
-    uint32_t traits = traits_of_machines(scenario);
+    uint64_t traits = traits_of_machines(scenario);
     unsigned members = 0;
     unsigned voters = 0;
 
@@ -167,6 +162,7 @@ sim_draw_traits_of(const SimScenario *scenario)
     if (scenario->settings.max_voters != 0) {
         voters = MIN(voters, scenario->settings.max_voters);
     }
+    traits |= scenario->settings.voters == ORR_VOTERS_ALL ? HUNT_ALL_VOTE : 0;
     traits |= members > 1 ? HUNT_NODES : 0;
     traits |= scenario->shard_count > 1 ? HUNT_SHARDS : 0;
     return traits | (voters < 3 ? HUNT_FEW_VOTERS : 0);

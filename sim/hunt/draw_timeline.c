@@ -110,6 +110,16 @@ add_slots(SimDraw *self, unsigned home, unsigned away)
                       target, source, target, target, source);
 }
 
+/* Only one node of a run leaves, and one changes its address. Otherwise nobody might be left.
+ */
+static void
+fix_choice(SimDraw *self, const char *name, const char *choices)
+{
+    g_autofree char *chosen = sim_templates_expand(&self->templates, choices);
+
+    sim_templates_add(&self->templates, name, "%s", chosen);
+}
+
 void
 sim_draw_targets(SimDraw *self)
 {
@@ -138,10 +148,12 @@ sim_draw_targets(SimDraw *self)
         sim_templates_add(lists, "store", "%s", cluster->stores[i].name);
     }
     if ((self->traits & HUNT_REPLICAS) != 0) {
-        g_autofree char *leaver = sim_templates_expand(lists, "{replica}");
-
-        sim_templates_add(lists, "leaver", "%s", leaver);
+        fix_choice(self, "leaver", "{replica}");
     }
+    fix_choice(self, "roamer", "{node}");
+    /* A plan would try a full target for an hour. */
+    sim_templates_add(lists, "plan", "{strategy}%s",
+                      (self->traits & HUNT_MAXMEMORY) != 0 ? " retries 2" : "{||| retries 2}");
 }
 
 /* ---- lines */
@@ -361,8 +373,7 @@ sim_draw_timeline(SimDraw *draw)
         draw_line(&self);
     }
     if ((draw->traits & HUNT_LWW) != 0 && (draw->traits & HUNT_PRIMARY) != 0) {
-        draw->traits =
-            ends_lww ? draw->traits | HUNT_ENDS_LWW : draw->traits & ~(uint32_t)HUNT_ENDS_LWW;
+        draw->traits = ends_lww ? draw->traits | HUNT_ENDS_LWW : draw->traits & ~HUNT_ENDS_LWW;
     }
     g_array_sort(lines, compare_lines);
     for (guint i = 0; i < lines->len; i++) {

@@ -91,7 +91,7 @@ const SimHuntRow sim_hunt_fleets[] = {
     {50,
      "old: clients 1  rate 2/s  keys uniform 100  preload 100  {only}  mix get 1  "
      "value {16B|16B|2kB|20kB}",
-     0, HUNT_MAXMEMORY, HUNT_OLD_KEYS, NULL},
+     0, HUNT_MAXMEMORY | HUNT_REFUSALS, HUNT_OLD_KEYS, NULL},
     {45,
      "kv: clients {2|4}  {place}  {rate}  keys {uniform 20|uniform 100|zipf 100 0.99}  {only}  "
      "mix {set 5 get 4 del 1|set 2 get 3 del 2|set 4 get 5 expire 1|"
@@ -115,50 +115,68 @@ const SimHuntRow sim_hunt_fleets[] = {
     {0},
 };
 
-/* No ledger can list the writes that these traits take away. */
-#define UNLISTED (HUNT_CACHE | HUNT_LOWEST_ID | HUNT_MAXMEMORY | HUNT_WIPED | HUNT_REMOVED)
-/* The checks of lww follow each member's writes, and know no member that starts afresh. */
-#define NOT_PLAIN_LWW (HUNT_PRIMARY | HUNT_LOWEST_ID | HUNT_WIPED)
+#define FOLLOWS(adds, needs)                                                                   \
+    {                                                                                          \
+        100, "", needs, 0, adds, NULL                                                          \
+    }
 
-/* `{calm}` is the time in which a cluster must recover, and `{moved}` that for all moves. */
+const SimHuntRow sim_hunt_consequences[] = {
+    FOLLOWS(HUNT_TWO_SERVERS, HUNT_LOWEST_ID),
+    FOLLOWS(HUNT_TWO_SERVERS, HUNT_TIMERS),
+    FOLLOWS(HUNT_TWO_SERVERS, HUNT_UNVOTED | HUNT_FEW_VOTERS),
+    FOLLOWS(HUNT_UNLISTED, HUNT_CACHE),
+    FOLLOWS(HUNT_UNLISTED, HUNT_LOWEST_ID),
+    FOLLOWS(HUNT_UNLISTED, HUNT_MAXMEMORY),
+    FOLLOWS(HUNT_UNLISTED, HUNT_WIPED),
+    FOLLOWS(HUNT_UNLISTED, HUNT_REMOVED),
+    FOLLOWS(HUNT_UNLISTED, HUNT_UNSYNCED | HUNT_POWER),
+    FOLLOWS(HUNT_UNLISTED, HUNT_UNSYNCED | HUNT_SLOW_DISK),
+    FOLLOWS(HUNT_LWW_UNJUDGED, HUNT_PRIMARY),
+    FOLLOWS(HUNT_LWW_UNJUDGED, HUNT_WIPED),
+    /* The voter that remains of two is no majority. */
+    FOLLOWS(HUNT_NEEDS_REPAIR, HUNT_REMOVED | HUNT_ALL_VOTE | HUNT_FEW_VOTERS),
+    FOLLOWS(HUNT_MOVES_WAIT, HUNT_NEEDS_REPAIR),
+    FOLLOWS(HUNT_MOVES_WAIT, HUNT_PLANS | HUNT_OLD_NODES),
+    FOLLOWS(HUNT_MOVES_WAIT, HUNT_PLANS | HUNT_ENDS_LWW | HUNT_PRIMARY),
+    /* The simulated tool repeats a step for ever, also if the error lasts. */
+    FOLLOWS(HUNT_MOVES_WAIT, HUNT_KEY_MOVES | HUNT_ENDS_LWW),
+    FOLLOWS(HUNT_MOVES_WAIT, HUNT_KEY_MOVES | HUNT_MAXMEMORY),
+    FOLLOWS(HUNT_REFUSALS, HUNT_MAXMEMORY),
+    {0},
+};
+
+#define EXPECT(text, needs, unless)                                                            \
+    {                                                                                          \
+        100, text, needs, unless, 0, NULL                                                      \
+    }
+#define AFTER_FAULTS "eventually: within {calm} of settle: "
+#define AFTER_MOVES "eventually: within {moved} of settle: "
+
 const SimHuntRow sim_hunt_expectations[] = {
-    {100, "always: at most one node serves writes of a slot", 0,
-     HUNT_LOWEST_ID | HUNT_TIMERS | HUNT_UNVOTED, 0, NULL},
-    {100, "always: at most one node serves writes of a slot", HUNT_UNVOTED,
-     HUNT_LOWEST_ID | HUNT_TIMERS | HUNT_FEW_VOTERS, 0, NULL},
-    {100, "always: at most one owner per slot and version", 0, HUNT_LOWEST_ID, 0, NULL},
-    {100, "always: at most one winner per epoch", 0, HUNT_LOWEST_ID, 0, NULL},
-    {100, "always: at most one vote per voter and epoch", 0, 0, 0, NULL},
-    {100, "always: epochs never go down", 0, 0, 0, NULL},
-    {100, "always: no deleted key returns", 0, UNLISTED | HUNT_UNSYNCED, 0, NULL},
-    {100, "always: no stamp repeats or goes back", HUNT_LWW, NOT_PLAIN_LWW, 0, NULL},
-    {100, "always: every conflict is listed", HUNT_LWW, NOT_PLAIN_LWW, 0, NULL},
-    {100, "always: sums agree exactly when data do", HUNT_LWW, NOT_PLAIN_LWW, 0, NULL},
-    {100, "eventually: within {calm} of settle: all slots served", 0, HUNT_NEEDS_REPAIR, 0,
-     NULL},
-    {100, "eventually: within {moved} of settle: every slot has exactly one owner", 0,
-     HUNT_NEEDS_REPAIR, 0, NULL},
-    {100, "eventually: within {moved} of settle: all views agree", 0, HUNT_NEEDS_REPAIR, 0,
-     NULL},
-    {100, "eventually: within {moved} of settle: moves of slots are done", 0,
-     HUNT_NEEDS_REPAIR | HUNT_OLD_NODES | HUNT_ENDS_LWW, 0, NULL},
-    {100, "eventually: within {moved} of settle: all requests of probe succeed for 1s", 0,
-     HUNT_NEEDS_REPAIR | HUNT_REFUSALS | HUNT_MAXMEMORY, 0, NULL},
-    {100, "finally: replicas converge", 0, HUNT_NEEDS_REPAIR | HUNT_LWW, 0, NULL},
-    {100, "finally: replicas converge", HUNT_LWW, HUNT_NEEDS_REPAIR | HUNT_MAXMEMORY, 0, NULL},
-    {100, "finally: no key is outside its shard", 0, HUNT_NEEDS_REPAIR | HUNT_ENDS_LWW, 0,
-     NULL},
-    {100, "finally: every lost write is in the ledger", 0, UNLISTED | HUNT_UNSYNCED, 0, NULL},
-    {100, "finally: every lost write is in the ledger", HUNT_UNSYNCED,
-     UNLISTED | HUNT_POWER | HUNT_SLOW_DISK, 0, NULL},
-    {100, "finally: keys lost of old = 0", HUNT_OLD_KEYS,
-     UNLISTED | HUNT_FORCED | HUNT_UNSYNCED, 0, NULL},
-    {100, "finally: keys lost of old = 0", HUNT_OLD_KEYS | HUNT_UNSYNCED,
-     UNLISTED | HUNT_FORCED | HUNT_POWER, 0, NULL},
-    {100, "finally: no increment is applied twice", 0, HUNT_RESENDS, 0, NULL},
-    {100, "finally: the last write wins", HUNT_LWW, NOT_PLAIN_LWW | UNLISTED, 0, NULL},
-    {100, "finally: session violations of carts = 0", HUNT_TOKENS, NOT_PLAIN_LWW | UNLISTED, 0,
-     NULL},
+    EXPECT("always: at most one node serves writes of a slot", 0, HUNT_TWO_SERVERS),
+    EXPECT("always: at most one owner per slot and version", 0, HUNT_LOWEST_ID),
+    EXPECT("always: at most one winner per epoch", 0, HUNT_LOWEST_ID),
+    EXPECT("always: at most one vote per voter and epoch", 0, 0),
+    EXPECT("always: epochs never go down", 0, 0),
+    EXPECT("always: no deleted key returns", 0, HUNT_UNLISTED),
+    EXPECT("always: no stamp repeats or goes back", HUNT_LWW, HUNT_LWW_UNJUDGED),
+    EXPECT("always: every conflict is listed", HUNT_LWW, HUNT_LWW_UNJUDGED),
+    EXPECT("always: sums agree exactly when data do", HUNT_LWW, HUNT_LWW_UNJUDGED),
+    EXPECT(AFTER_FAULTS "all slots served", 0, HUNT_NEEDS_REPAIR),
+    EXPECT(AFTER_MOVES "every slot has exactly one owner", 0, HUNT_NEEDS_REPAIR),
+    EXPECT(AFTER_MOVES "all views agree", 0, HUNT_NEEDS_REPAIR),
+    EXPECT(AFTER_MOVES "moves of slots are done", 0, HUNT_MOVES_WAIT),
+    EXPECT(AFTER_MOVES "all requests of probe succeed for 1s", 0,
+           HUNT_NEEDS_REPAIR | HUNT_REFUSALS),
+    EXPECT("finally: replicas converge", 0, HUNT_NEEDS_REPAIR | HUNT_LWW),
+    EXPECT("finally: replicas converge", HUNT_LWW, HUNT_NEEDS_REPAIR | HUNT_MAXMEMORY),
+    EXPECT("finally: no key is outside its shard", 0, HUNT_MOVES_WAIT),
+    EXPECT("finally: every lost write is in the ledger", 0, HUNT_UNLISTED),
+    EXPECT("finally: keys lost of old = 0", HUNT_OLD_KEYS, HUNT_UNLISTED | HUNT_FORCED),
+    EXPECT("finally: no increment is applied twice", 0, HUNT_RESENDS),
+    EXPECT("finally: the last write wins", HUNT_LWW, HUNT_LWW_UNJUDGED | HUNT_UNLISTED),
+    EXPECT("finally: session violations of carts = 0", HUNT_TOKENS,
+           HUNT_LWW_UNJUDGED | HUNT_UNLISTED),
     {0},
 };
 

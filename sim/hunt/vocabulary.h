@@ -9,48 +9,55 @@
 
 #include <stdint.h>
 
-typedef enum SimTrait {
-    /* The cluster and its clients have these traits. */
-    HUNT_DRAWN = 1 << 0, /* The hunt has drawn the cluster, and may change its settings. */
-    HUNT_NODES = 1 << 1, /* There are several nodes. */
-    HUNT_SHARDS = 1 << 2,
-    HUNT_REPLICAS = 1 << 3,
-    HUNT_SPARES = 1 << 4,
-    HUNT_STORE = 1 << 5,
-    HUNT_CLIENTS = 1 << 6,
-    HUNT_LWW = 1 << 7,     /* A node is set to lww at some time. */
-    HUNT_PRIMARY = 1 << 8, /* A node is set to async or cache at some time. */
-    HUNT_ENDS_LWW = 1 << 9,
-    HUNT_CACHE = 1 << 10,
-    HUNT_LOWEST_ID = 1 << 11,
-    HUNT_FEW_VOTERS = 1 << 12, /* There are fewer than three. */
-    HUNT_MAXMEMORY = 1 << 13,
-    HUNT_UNSYNCED = 1 << 14,  /* Nodes acknowledge writes before they sync them. */
-    HUNT_OLD_NODES = 1 << 15, /* Some nodes behave as release 0.1.0. */
-    HUNT_REFUSALS = 1 << 16,  /* Requests can fail in a healthy cluster. */
-    HUNT_RESENDS = 1 << 17,   /* A client repeats increments that had no answer. */
-    HUNT_TOKENS = 1 << 18,
-    HUNT_OLD_KEYS = 1 << 19,
-    /* Commands add these traits. */
-    HUNT_WIPED = 1 << 20,   /* A node loses data that it had synced. */
-    HUNT_AMNESIA = 1 << 21, /* A node loses votes and epochs that it had synced. */
-    HUNT_UNVOTED = 1 << 22, /* An operator makes an epoch without a vote. */
-    HUNT_FORCED = 1 << 23,  /* A replica may take over although it lacks old data. */
-    HUNT_TIMERS = 1 << 24,  /* A monotonic clock jumps, so leases mean nothing. */
-    HUNT_SLOW_DISK = 1 << 25,
-    HUNT_REMOVED = 1 << 26, /* A node leaves with the writes that only it has. */
-    HUNT_KEY_MOVES = 1 << 27,
-    HUNT_PLANS = 1 << 28,
-    HUNT_POWER = 1 << 29,        /* A node loses the writes that it had not synced. */
-    HUNT_NEEDS_REPAIR = 1 << 30, /* The cluster may wait for an operator at the end. */
-} SimTrait;
+#define HUNT_TRAIT(number) (UINT64_C(1) << (number))
+
+/* The cluster and its clients have these traits. */
+#define HUNT_DRAWN HUNT_TRAIT(0)  /* The hunt drew the cluster, and may change settings. */
+#define HUNT_NODES HUNT_TRAIT(1)  /* There are several nodes. */
+#define HUNT_SHARDS HUNT_TRAIT(2) /* There are several shards. */
+#define HUNT_REPLICAS HUNT_TRAIT(3)
+#define HUNT_SPARES HUNT_TRAIT(4)
+#define HUNT_STORE HUNT_TRAIT(5)
+#define HUNT_CLIENTS HUNT_TRAIT(6)
+#define HUNT_LWW HUNT_TRAIT(7)     /* A node is set to lww at some time. */
+#define HUNT_PRIMARY HUNT_TRAIT(8) /* A node is set to async or cache at some time. */
+#define HUNT_ENDS_LWW HUNT_TRAIT(9)
+#define HUNT_CACHE HUNT_TRAIT(10)
+#define HUNT_LOWEST_ID HUNT_TRAIT(11)
+#define HUNT_ALL_VOTE HUNT_TRAIT(12)
+#define HUNT_FEW_VOTERS HUNT_TRAIT(13) /* There are fewer than three. */
+#define HUNT_MAXMEMORY HUNT_TRAIT(14)
+#define HUNT_UNSYNCED HUNT_TRAIT(15)  /* Nodes acknowledge writes before they sync them. */
+#define HUNT_OLD_NODES HUNT_TRAIT(16) /* Some nodes behave as release 0.1.0. */
+#define HUNT_REFUSALS HUNT_TRAIT(17)  /* A healthy cluster may refuse writes. */
+#define HUNT_RESENDS HUNT_TRAIT(18)   /* A client repeats increments without an answer. */
+#define HUNT_TOKENS HUNT_TRAIT(19)
+#define HUNT_OLD_KEYS HUNT_TRAIT(20)
+
+/* Commands add these traits. */
+#define HUNT_WIPED HUNT_TRAIT(21)   /* A node loses data that it had synced. */
+#define HUNT_UNVOTED HUNT_TRAIT(22) /* An operator makes an epoch without a vote. */
+#define HUNT_FORCED HUNT_TRAIT(23)  /* A replica may take over without old data. */
+#define HUNT_TIMERS HUNT_TRAIT(24)  /* A monotonic clock jumps. */
+#define HUNT_SLOW_DISK HUNT_TRAIT(25)
+#define HUNT_REMOVED HUNT_TRAIT(26) /* A node leaves with writes that only it has. */
+#define HUNT_KEY_MOVES HUNT_TRAIT(27)
+#define HUNT_PLANS HUNT_TRAIT(28)
+#define HUNT_POWER HUNT_TRAIT(29) /* A node loses the writes that it had not synced. */
+
+/* These traits follow from the others. */
+#define HUNT_TWO_SERVERS HUNT_TRAIT(30)  /* Two nodes may serve a slot. */
+#define HUNT_UNLISTED HUNT_TRAIT(31)     /* Writes may be lost without a ledger. */
+#define HUNT_LWW_UNJUDGED HUNT_TRAIT(32) /* The checks of lww cannot follow the members. */
+#define HUNT_MOVES_WAIT HUNT_TRAIT(33)   /* A move may wait for an operator at the end. */
+#define HUNT_NEEDS_REPAIR HUNT_TRAIT(34) /* The whole cluster may do so. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */
     const char *text;
-    uint32_t needs;  /* The scenario must have all of these traits, */
-    uint32_t unless; /* and none of these. */
-    uint32_t adds;
+    uint64_t needs;  /* The scenario must have all of these traits, */
+    uint64_t unless; /* and none of these. */
+    uint64_t adds;
     /* An operator gives this command when the faults are over, or NULL. The word `{again}`
      * stands for the drawn command without its duration. */
     const char *closing;
@@ -69,6 +76,7 @@ extern const SimHuntRow sim_hunt_triggers[];
 extern const SimHuntRow sim_hunt_settings[];
 extern const SimHuntRow sim_hunt_machines[];
 extern const SimHuntRow sim_hunt_fleets[];
+extern const SimHuntRow sim_hunt_consequences[]; /* These rows only add traits. */
 extern const SimHuntRow sim_hunt_expectations[];
 
 /* A list that templates can name, or a part of the language with the reason why the hunt leaves

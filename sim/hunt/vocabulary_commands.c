@@ -37,7 +37,7 @@ static const SimHuntRow processes[] = {
     {1, "stop {who}" RESTART, 0, 0, 0, NULL},
     {4, "stop {who} gracefully" RESTART, 0, 0, 0, NULL},
     {3, "crash {node} at {decision}" RESTART, 0, 0, 0, NULL},
-    {1, "rebind {node} to a new address", 0, 0, 0, NULL},
+    {1, "rebind {roamer} to a new address", HUNT_NODES, 0, 0, NULL},
     {0},
 };
 
@@ -64,8 +64,8 @@ static const SimHuntRow disks[] = {
 
 static const SimHuntRow lost_disks[] = {
     {3, "kill {node} losing data" RESTART, 0, 0, HUNT_WIPED, NULL},
-    {2, "kill {node} losing disk" RESTART, 0, 0, HUNT_WIPED | HUNT_AMNESIA, NULL},
-    {1, "fsync lies {node}" FOR, 0, 0, HUNT_WIPED | HUNT_AMNESIA, NULL},
+    {2, "kill {node} losing disk" RESTART, 0, 0, HUNT_WIPED, NULL},
+    {1, "fsync lies {node}" FOR, 0, 0, HUNT_WIPED, NULL},
     {0},
 };
 
@@ -89,25 +89,26 @@ static const SimHuntRow overrides[] = {
     {0},
 };
 
+#define LEAVE "leave {leaver} except primaries"
+
 static const SimHuntRow members[] = {
     {3, "join {spare}", HUNT_SPARES, 0, 0, NULL},
     {4, "join {spare} as replica of shard {shard}", HUNT_SPARES, 0, 0, NULL},
     {1, "meet {node} via {node}", HUNT_NODES, 0, 0, NULL},
-    {2, "leave {leaver}", HUNT_REPLICAS, 0, HUNT_REMOVED, "leave {leaver}"},
-    {1, "forget {leaver} on {who}", HUNT_REPLICAS, 0, HUNT_REMOVED, "leave {leaver}"},
+    {2, LEAVE, HUNT_REPLICAS, 0, HUNT_REMOVED, LEAVE},
+    {1, "forget {leaver} on {who}", HUNT_REPLICAS, 0, HUNT_REMOVED, LEAVE},
     {0},
 };
 
 #define FINISH_PLAN "rebalance change strategy immediate"
 
 static const SimHuntRow plans[] = {
-    {10, "rebalance slots {slots} to {primary} {strategy}{||| via {node}| delayed {lasts}}",
+    {10, "rebalance slots {slots} to {primary} {plan}{||| via {node}| delayed {lasts}}",
      HUNT_SHARDS, 0, HUNT_PLANS, FINISH_PLAN},
-    {3, "rebalance {1|100|2000} random slots {strategy}", HUNT_SHARDS, 0, HUNT_PLANS,
-     FINISH_PLAN},
-    {3, "rebalance by {slots|keys|bytes|load}{| weight {0.5|2} of {primary}} {strategy}", 0, 0,
+    {3, "rebalance {1|100|2000} random slots {plan}", HUNT_SHARDS, 0, HUNT_PLANS, FINISH_PLAN},
+    {3, "rebalance by {slots|keys|bytes|load}{| weight {0.5|2} of {primary}} {plan}", 0, 0,
      HUNT_PLANS, FINISH_PLAN},
-    {3, "drain {primary} {strategy}", HUNT_SHARDS, 0, HUNT_PLANS, FINISH_PLAN},
+    {3, "drain {primary} {plan}", HUNT_SHARDS, 0, HUNT_PLANS, FINISH_PLAN},
     {1, "rebalance plan", 0, 0, 0, NULL},
     {1, "rebalance pause" FOR, HUNT_PLANS, 0, 0, "rebalance resume"},
     {1, "rebalance abort {finish|rollback}", HUNT_PLANS, 0, 0, NULL},
