@@ -89,7 +89,7 @@ evict_one(OrrNode *node)
     record.slot = victim.slot;
     record.key = victim.key;
     orr_notify_add(node, 'e', "evicted", victim.key);
-    orr_tap_evicted(node, victim.key);
+    orr_tap_evicted(node->clients.tap, victim.key);
     orr_node_write(node, &record, node->out);
     node->statistics.evicted_keys++;
     return true;

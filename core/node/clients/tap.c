@@ -8,14 +8,6 @@ orr_tap_attach(OrrNode *node, const OrrTap *tap)
     node->clients.tap = tap;
 }
 
-void
-orr_tap_evicted(const OrrNode *node, OrrBytes key)
-{
-    if (node->clients.tap != NULL) {
-        node->clients.tap->evicted(node->clients.tap->context, key);
-    }
-}
-
 static OrrTapCommand
 command_of(const OrrCommandContext *context)
 {

@@ -32,8 +32,14 @@ typedef struct OrrTap {
 /* The node borrows the tap for the rest of its life. */
 void orr_tap_attach(OrrNode *node, const OrrTap *tap);
 
-/* The node calls this for each key that it evicts. */
-void orr_tap_evicted(const OrrNode *node, OrrBytes key);
+/* The node calls this for each key that it evicts. `tap` may be NULL. */
+static inline void
+orr_tap_evicted(const OrrTap *tap, OrrBytes key)
+{
+    if (tap != NULL) {
+        tap->evicted(tap->context, key);
+    }
+}
 
 /* For client_run.c. `size` is that of the whole reply. */
 struct OrrCommandContext;

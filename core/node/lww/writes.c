@@ -158,7 +158,7 @@ orr_node_lww_evict(OrrNode *node, OrrBytes key)
         return false;
     }
     orr_notify_add(node, 'e', "evicted", key);
-    orr_tap_evicted(node, key);
+    orr_tap_evicted(node->clients.tap, key);
     node->statistics.evicted_keys++;
     return true;
 }
