@@ -3,6 +3,7 @@
 #include "check.h"
 
 #include <glib.h>
+#include <judge.h>
 #include <run.h>
 
 static char *
@@ -105,11 +106,11 @@ test_random_targets_are_of_their_kind(void)
     unsigned count = 0;
     bool seen[10] = {false};
 
-    while ((at = strstr(at, "pause random 2 of east for 10ms  → ")) != NULL) {
+    while ((at = strstr(at, "! pause random 2 of east for 10ms  → ")) != NULL) {
         unsigned a = 0;
         unsigned b = 0;
 
-        at += strlen("pause random 2 of east for 10ms  → ");
+        at += strlen("! pause random 2 of east for 10ms  → ");
         T_EQ(sscanf(at, "n%1u n%1u\n", &a, &b), 2);
         T_TRUE(a < b && (a == 1 || a == 4) && (b == 4 || b == 7));
         seen[a] = seen[b] = true;
@@ -206,10 +207,60 @@ test_too_little_is_late(void)
     free(report);
 }
 
+static size_t
+begin_call(SimWorld *world, SimOperation kind, uint32_t key)
+{
+    uint32_t number = kind == SIM_DO_GET ? 0 : sim_history_next_number(world->history, key);
+
+    return sim_history_invoke(world->history, 0, 0, 0, kind, key, number);
+}
+
+/* Returns how much too early a key has expired, in the judge's eyes, when a read misses it. */
+static OrrTime
+error_of_a_miss(bool write_under_way)
+{
+    static const char TEXT[] = "scenario: t\nversion: 1\nrun: 1s\ncluster: {nodes: n1}\n"
+                               "workload: [kv: clients 1 rate 1/s keys unique]\n";
+    const SimCompletion ok = {.outcome = SIM_OUTCOME_OK, .attempts = 1};
+    int code = 0;
+    SimScenario *scenario =
+        sim_scenario_parse("t", TEXT, strlen(TEXT), NULL, stderr, false, &code);
+    SimWorld *world = sim_world_new(scenario, &(SimWorldOptions){.seed = 1});
+    uint32_t key =
+        sim_history_add_key(world->history, orr_bytes_of_string("k"), ORR_BYTES_EMPTY, 0, 0);
+    OrrTime error = 0;
+    size_t read = 0;
+
+    sim_history_complete(world->history, begin_call(world, SIM_DO_SET, key), 0, &ok);
+    sim_history_set_expiry(world->history, key, ORR_NS_PER_S);
+    if (write_under_way) {
+        (void)begin_call(world, SIM_DO_SET, key);
+    }
+    read = begin_call(world, SIM_DO_GET, key);
+    sim_history_complete(world->history, read, 0, &ok);
+    sim_tally_on_call(world, read);
+    error = sim_judge_tally(world)->ttl_error_ns;
+    sim_world_free(world);
+    sim_scenario_free(scenario);
+    return error;
+}
+
+/* A read that misses a key proves an early expiry only if no later write is under way. */
+static void
+test_a_read_beside_a_write_proves_no_early_expiry(void)
+{
+    T_EQ(error_of_a_miss(false), ORR_NS_PER_S);
+    T_EQ(error_of_a_miss(true), 0);
+}
+
 static const Test TESTS[] = {
-    TEST(test_targets_mean_whom_they_say),       TEST(test_roles_move_and_names_do_not),
-    TEST(test_random_targets_are_of_their_kind), TEST(test_service_is_what_clients_had),
-    TEST(test_a_missed_deadline_has_no_value),   TEST(test_too_little_is_late),
+    TEST(test_a_read_beside_a_write_proves_no_early_expiry),
+    TEST(test_targets_mean_whom_they_say),
+    TEST(test_roles_move_and_names_do_not),
+    TEST(test_random_targets_are_of_their_kind),
+    TEST(test_service_is_what_clients_had),
+    TEST(test_a_missed_deadline_has_no_value),
+    TEST(test_too_little_is_late),
 };
 
 T_MAIN("sim checks", TESTS)
