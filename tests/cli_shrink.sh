@@ -70,8 +70,7 @@ shrinks() {
 grep -q 'nothing fails with seed 3' "$dir/out" || complain "shrink does not say that nothing fails"
 
 shrinks 3 'failover time <= 10s' --set failover=no --check 'failover time'
-if "$orrery" naive --list 2>/dev/null | grep -q no-fencing &&
-    ! "$orrery" run --plant no-fencing "$dir/long.yaml" 2>&1 | grep -q 'only in builds'; then
+if [[ $("$orrery" run -q --plant no-fencing "$dir/long.yaml" 2>&1) != *'only in builds'* ]]; then
     shrinks 1 'at most one node serves writes of a slot' --plant no-fencing --plant no-lease
 fi
 

@@ -201,6 +201,7 @@ reduce(SimShrink *self)
     sim_shrink_last_chance(self);
     sim_shrink_end(self, 0);
     sim_shrink_round(self);
+    sim_shrink_sort_lines(self); /* Rounding may have changed their order. */
 }
 
 /* With seed 1 where it fails, too: the first that anybody tries. */

@@ -94,6 +94,7 @@ void sim_shrink_to_the_point(SimShrink *self); /* only what the failure is about
 SimDraft *sim_shrink_without_chance(const SimShrink *self, bool plain); /* shrink_lines.c */
 void sim_shrink_last_chance(SimShrink *self);  /* writes out a `random` that is still there */
 void sim_shrink_lines(SimShrink *self);        /* fewer lines in the timeline */
+void sim_shrink_sort_lines(SimShrink *self);   /* by time */
 void sim_shrink_commands(SimShrink *self);     /* simpler ones */
 void sim_shrink_sections(SimShrink *self);     /* shrink_parts.c: settings, network, ... */
 void sim_shrink_to_the_last(SimShrink *self);  /* only the last few lines */

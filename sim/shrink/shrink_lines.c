@@ -243,6 +243,19 @@ sim_shrink_lines(SimShrink *self)
     sim_shrink_leave_out(self, count_lines, without_lines);
 }
 
+void
+sim_shrink_sort_lines(SimShrink *self)
+{
+    SimDraft *draft = sim_draft_copy(self->draft);
+
+    g_ptr_array_sort(timeline_of(draft)->children, compare_times);
+    if (count_lines(draft) > 1) {
+        sim_shrink_try(self, draft);
+    } else {
+        sim_draft_free(draft);
+    }
+}
+
 /* ---- simpler commands */
 
 /* Where a clause that can be left out begins; it ends before the next of them. */
