@@ -15,9 +15,10 @@
 #include "shrink.h"
 #include "sweep.h"
 
-#define BATCH_RUNS 2000u     /* The sweep keeps the results of this many runs in memory. */
-#define PROCESSOR_MAX_S 120u /* A run that needs more, and a second a node, counts as a hang.  \
-                              */
+#define BATCH_RUNS 2000u /* The sweep keeps the results of this many runs in memory. */
+#define PROCESSOR_MAX_S                                                                        \
+    120u /* A run that needs more, and a second a node, counts as a hang.                      \
+          */
 #define NUMBER_MAX (UINT64_C(1) << 62)
 
 const SimOption sim_hunt_options[] = {

@@ -25,6 +25,8 @@ typedef struct SimDraw {
     SimDraft *draft;
     SimScenario *cluster; /* The draft is parsed into this as soon as it has a cluster. */
     uint64_t traits;
+    unsigned home; /* This shard has the busy slots, if all moves so far have succeeded. */
+    unsigned away;
     unsigned timeout_ms;
     unsigned settle_ms;
     unsigned closed_ms; /* The operators have given their last commands by then. */
@@ -50,9 +52,14 @@ void sim_draw_cluster(SimDraw *self);
 void sim_draw_fleets(SimDraw *self);
 uint64_t sim_draw_traits_of(const SimScenario *scenario);
 
-/* draw_timeline.c */
-/* Defines the lists of nodes and slots that fleets and commands name. */
+/* draw_targets.c */
 void sim_draw_targets(SimDraw *self);
+/* Points the lists `{shard}`, `{member}`, `{primary}` and `{replica}` at a shard. */
+void sim_draw_aim_at(SimDraw *self, unsigned shard);
+/* Swaps `{source}` and `{target}`, so that the next move brings the slots back. */
+void sim_draw_swap_ends(SimDraw *self);
+
+/* draw_timeline.c */
 void sim_draw_timeline(SimDraw *draw);
 
 #endif

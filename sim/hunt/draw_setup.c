@@ -35,9 +35,13 @@ static unsigned
 draw_shards(SimDraw *self)
 {
     SimTemplates *templates = &self->templates;
-    unsigned shards = sim_templates_number(templates, "{1|1|1|2|2|2|3|3|3|3|3|3|4|5}");
-    unsigned replicas = sim_templates_number(templates, "{0|1|1|1|1|1|2|2|2|3}");
-    bool is_uneven = sim_templates_chance(templates, 40);
+    bool is_lww =
+        strcmp(sim_draft_get(self->draft, "cluster.settings.replication")->text, "lww") == 0;
+    unsigned shards = sim_templates_number(templates, is_lww ? "{1|1|1|1|1|2|2|3}"
+                                                             : "{1|1|2|2|2|3|3|3|3|3|3|3|4|5}");
+    unsigned replicas = sim_templates_number(templates, is_lww ? "{0|1|1|1|2|2|2|2|2|3}"
+                                                               : "{0|1|1|1|1|1|1|2|2|3}");
+    bool is_uneven = sim_templates_chance(templates, 30);
     unsigned nodes = 0;
 
     for (unsigned shard = 0; shard < shards; shard++) {
@@ -49,7 +53,6 @@ draw_shards(SimDraw *self)
         size = MIN(size, NODES_MAX / shards);
         set_key(self, path, size == 1 ? "n%u" : "n%u..n%u", nodes + 1, nodes + size);
         nodes += size;
-        self->traits |= size > 1 ? HUNT_REPLICAS : 0;
     }
     return nodes;
 }
@@ -63,12 +66,13 @@ sim_draw_cluster(SimDraw *self)
 
     self->traits |= HUNT_DRAWN;
     set_key(self, "cluster.nodes", "n1");
+    sim_draw_section(self->draft, "cluster.shards", CONFIG_NODE_MAP);
+    sim_draw_each(self, sim_hunt_settings, add_setting);
     nodes = draw_shards(self);
     set_key(self, "cluster.nodes", "n1..n%u", nodes + spares);
     if (spares > 0) {
         set_key(self, "cluster.spares", "n%u..n%u", nodes + 1, nodes + spares);
     }
-    sim_draw_each(self, sim_hunt_settings, add_setting);
     if (sim_templates_chance(templates, 10)) {
         set_key(self, "cluster.witnesses",
                 sim_templates_chance(templates, 50) ? "w1" : "w1 w2");

@@ -5,6 +5,7 @@ sim_sources += files(
   'coverage.c',
   'draw.c',
   'draw_setup.c',
+  'draw_targets.c',
   'draw_timeline.c',
   'template.c',
   'vocabulary.c',

@@ -32,9 +32,10 @@ sim_templates_add(SimTemplates *self, const char *name, const char *format, ...)
 }
 
 void
-sim_templates_remove(SimTemplates *self, const char *name)
+sim_templates_set(SimTemplates *self, const char *name, const char *text)
 {
     g_hash_table_remove(self->lists, name);
+    sim_templates_add(self, name, "%s", text);
 }
 
 bool

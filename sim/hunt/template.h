@@ -22,8 +22,8 @@ void sim_templates_clear(SimTemplates *self);
 /* Adds an alternative to a list. An alternative that is added twice is twice as likely. */
 void sim_templates_add(SimTemplates *self, const char *name, const char *format, ...)
     G_GNUC_PRINTF(3, 4);
-/* Empties a list. */
-void sim_templates_remove(SimTemplates *self, const char *name);
+/* Makes this text the only alternative of a list. */
+void sim_templates_set(SimTemplates *self, const char *name, const char *text);
 /* The caller owns the result. Every list that the text names must exist. */
 char *sim_templates_expand(SimTemplates *self, const char *text);
 /* Expands a text that yields a whole number. */

@@ -4,7 +4,16 @@
 #include <stddef.h>
 
 const SimHuntWord sim_hunt_lists[] = {
-    {"arrow", "{->|<->}"},
+    {"arrow", "{->|<->|<->}"},
+    {"primary", "primary of shard {shard}"},
+    {"who", "{{node}|{node}|{node}|{node}|{node}|{node}|{group}}"},
+    {"link", "{{node} {arrow} {shard {shard}|{any-node}}|{any-node} -> {node}}"},
+    {"only", "{only slots {busy-slots}|only slots {busy-slots}|}"},
+    {"families",
+     "mix {strings 3 hashes 2 counters 2 expiries 3 renames 1 transactions 1 large 1|"
+     "strings 3 hashes 2 counters 2 expiries 3|counters 2 strings 1 expiries 1|hashes 2 "
+     "expiries 1|"
+     "strings 2 renames 1 transactions 2|strings 4 large 1}"},
     {"fsync", "{always|everysec|no}"},
     {"policy", "{allkeys-lru|allkeys-lru|allkeys-lfu|allkeys-random|volatile-lru|volatile-lfu|"
                "volatile-random|volatile-ttl|noeviction}"},
@@ -24,7 +33,7 @@ const SimHuntWord sim_hunt_lists[] = {
 
 /* A later row replaces an earlier one of the same setting. */
 const SimHuntRow sim_hunt_settings[] = {
-    {100, "node-timeout: {500ms|1s|1s|2s|2s|2s|5s}", 0, 0, 0, NULL},
+    {100, "node-timeout: {500ms|500ms|500ms|1s|1s|1s|1s|2s|2s|5s}", 0, 0, 0, NULL},
     {100, "appendfsync: {always|always|always|everysec|everysec|no}", 0, 0, 0, NULL},
     {100, "replication: {async|async|async|async|async|async|lww|lww|lww|cache}", 0, 0, 0,
      NULL},
@@ -52,7 +61,7 @@ const SimHuntRow sim_hunt_settings[] = {
     {8, "full-syncs-max: 1", 0, 0, 0, NULL},
     {8, "sync-window-size: {4|32}KiB", 0, 0, 0, NULL},
     {5, "replica-ack: {10|100}ms", 0, 0, 0, NULL},
-    {3, "min-replicas-to-write: 1", HUNT_REPLICAS, 0, 0, NULL},
+    {3, "min-replicas-to-write: 1", 0, 0, 0, NULL},
     {8, "read-level: {majority|all}", 0, 0, 0, NULL},
     {8, "lww-clock-ahead: {100ms|5s}", 0, 0, 0, NULL},
     {15, "lww-compare-every: {0|1|3}s", 0, 0, 0, NULL},
@@ -92,7 +101,15 @@ const SimHuntRow sim_hunt_fleets[] = {
      "old: clients 1  rate 2/s  keys uniform 100  preload 100  {only}  mix get 1  "
      "value {16B|16B|2kB|20kB}",
      0, HUNT_MAXMEMORY | HUNT_REFUSALS, HUNT_OLD_KEYS, NULL},
-    {45,
+    {55,
+     "mixed: clients {2|4}  {place}  {rate}  keys uniform {6|20|60}  {only}  {families}  "
+     "{timeout}{|  retries 0}",
+     0, 0, 0, NULL},
+    {60,
+     "sites: clients {3|6}  {any-member}  {rate}  keys uniform {4|10|40}  shared  {families}  "
+     "retries 0  timeout 300ms",
+     HUNT_LWW, 0, HUNT_SHARED_KEYS, NULL},
+    {35,
      "kv: clients {2|4}  {place}  {rate}  keys {uniform 20|uniform 100|zipf 100 0.99}  {only}  "
      "mix {set 5 get 4 del 1|set 2 get 3 del 2|set 4 get 5 expire 1|"
      "hset 5 hget 3 hdel 1 hgetall 1|set 1 get 1 incr 2}  {timeout}  "
@@ -101,14 +118,15 @@ const SimHuntRow sim_hunt_fleets[] = {
     {8, "many: clients 2  think exp 100ms  keys uniform 40  batch 4  {only}  mix set 1 get 1",
      0, 0, 0, NULL},
     {25, "log: clients 2  {place}  {rate}  keys unique  mix set 1  {timeout}", 0, 0, 0, NULL},
-    {12, "big: clients 1  rate 20/s  keys uniform 20  {only}  mix set 1  value {20|100}kB", 0,
+    {12,
+     "big: clients 1  rate 20/s  keys uniform 20  {only}  mix set 3 del 1  value {20|100}kB", 0,
      HUNT_MAXMEMORY, 0, NULL},
     {100, "cached: clients 2  {rate}  keys uniform 50  mix get 1  through db", HUNT_STORE, 0, 0,
      NULL},
-    {60,
+    {90,
      "all: clients {3|6}  {any-member}  {rate}  keys uniform {10|40}  shared  "
      "mix set 4 del 2 get 2 hset 3 hdel 1 incr 2  retries 0  timeout 300ms",
-     HUNT_LWW, 0, 0, NULL},
+     HUNT_LWW, HUNT_SHARED_KEYS, 0, NULL},
     {20,
      "carts: clients 2  asks any member  tokens  think 200ms  keys uniform 10  mix set 1 get 2",
      HUNT_LWW, 0, HUNT_TOKENS, NULL},
@@ -158,6 +176,8 @@ const SimHuntRow sim_hunt_expectations[] = {
     EXPECT("always: at most one winner per epoch", 0, HUNT_LOWEST_ID),
     EXPECT("always: at most one vote per voter and epoch", 0, 0),
     EXPECT("always: epochs never go down", 0, 0),
+    EXPECT("always: the data model explains every answer and the final data", 0,
+           HUNT_TWO_SERVERS),
     EXPECT("always: no deleted key returns", 0, HUNT_UNLISTED),
     EXPECT("always: no stamp repeats or goes back", HUNT_LWW, HUNT_LWW_UNJUDGED),
     EXPECT("always: every conflict is listed", HUNT_LWW, HUNT_LWW_UNJUDGED),
@@ -192,13 +212,6 @@ const SimHuntWord sim_hunt_left_out[] = {
     {"delete key", "fleets delete keys"},
     {"rebalance bounded-load", "it starts plans by load for ever, so the moves never end"},
     {"cas", "the language does not have it yet"},
-    {"strings", "no drawn fleet has families yet"},
-    {"hashes", "no drawn fleet has families yet"},
-    {"counters", "no drawn fleet has families yet"},
-    {"expiries", "no drawn fleet has families yet"},
-    {"renames", "no drawn fleet has families yet"},
-    {"transactions", "no drawn fleet has families yet"},
-    {"large", "no drawn fleet has families yet"},
     {"clients-max", ONE_CONNECTION},
     {"input-max", ONE_CONNECTION},
     {"inputs-max", ONE_CONNECTION},

@@ -32,25 +32,26 @@
 #define HUNT_REFUSALS HUNT_TRAIT(17)  /* A healthy cluster may refuse writes. */
 #define HUNT_RESENDS HUNT_TRAIT(18)   /* A client repeats increments without an answer. */
 #define HUNT_TOKENS HUNT_TRAIT(19)
-#define HUNT_OLD_KEYS HUNT_TRAIT(20)
+#define HUNT_SHARED_KEYS HUNT_TRAIT(20)
+#define HUNT_OLD_KEYS HUNT_TRAIT(21)
 
 /* Commands add these traits. */
-#define HUNT_WIPED HUNT_TRAIT(21)   /* A node loses data that it had synced. */
-#define HUNT_UNVOTED HUNT_TRAIT(22) /* An operator makes an epoch without a vote. */
-#define HUNT_FORCED HUNT_TRAIT(23)  /* A replica may take over without old data. */
-#define HUNT_TIMERS HUNT_TRAIT(24)  /* A monotonic clock jumps. */
-#define HUNT_SLOW_DISK HUNT_TRAIT(25)
-#define HUNT_REMOVED HUNT_TRAIT(26) /* A node leaves with writes that only it has. */
-#define HUNT_KEY_MOVES HUNT_TRAIT(27)
-#define HUNT_PLANS HUNT_TRAIT(28)
-#define HUNT_POWER HUNT_TRAIT(29) /* A node loses the writes that it had not synced. */
+#define HUNT_WIPED HUNT_TRAIT(22)   /* A node loses data that it had synced. */
+#define HUNT_UNVOTED HUNT_TRAIT(23) /* An operator makes an epoch without a vote. */
+#define HUNT_FORCED HUNT_TRAIT(24)  /* A replica may take over without old data. */
+#define HUNT_TIMERS HUNT_TRAIT(25)  /* A monotonic clock jumps. */
+#define HUNT_SLOW_DISK HUNT_TRAIT(26)
+#define HUNT_REMOVED HUNT_TRAIT(27) /* A node leaves with writes that only it has. */
+#define HUNT_KEY_MOVES HUNT_TRAIT(28)
+#define HUNT_PLANS HUNT_TRAIT(29)
+#define HUNT_POWER HUNT_TRAIT(30) /* A node loses the writes that it had not synced. */
 
 /* These traits follow from the others. */
-#define HUNT_TWO_SERVERS HUNT_TRAIT(30)  /* Two nodes may serve a slot. */
-#define HUNT_UNLISTED HUNT_TRAIT(31)     /* Writes may be lost without a ledger. */
-#define HUNT_LWW_UNJUDGED HUNT_TRAIT(32) /* The checks of lww cannot follow the members. */
-#define HUNT_MOVES_WAIT HUNT_TRAIT(33)   /* A move may wait for an operator at the end. */
-#define HUNT_NEEDS_REPAIR HUNT_TRAIT(34) /* The whole cluster may do so. */
+#define HUNT_TWO_SERVERS HUNT_TRAIT(31)  /* Two nodes may serve a slot. */
+#define HUNT_UNLISTED HUNT_TRAIT(32)     /* Writes may be lost without a ledger. */
+#define HUNT_LWW_UNJUDGED HUNT_TRAIT(33) /* The checks of lww cannot follow the members. */
+#define HUNT_MOVES_WAIT HUNT_TRAIT(34)   /* A move may wait for an operator at the end. */
+#define HUNT_NEEDS_REPAIR HUNT_TRAIT(35) /* The whole cluster may do so. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */
@@ -63,15 +64,24 @@ typedef struct SimHuntRow {
     const char *closing;
 } SimHuntRow;
 
+/* draw_timeline.c has a picture of these parts of an episode. */
+typedef enum SimHuntPart {
+    HUNT_FAULT,
+    HUNT_OPERATION,
+    HUNT_DEPOSITION,
+    HUNT_TRIGGER,
+    HUNT_PARTS,
+} SimHuntPart;
+
 /* Each run switches some features on, and draws its commands from those alone. */
 typedef struct SimHuntFeature {
     unsigned percent; /* A feature without a chance ends the table. */
-    const SimHuntRow *commands;
+    SimHuntPart part;
+    const SimHuntRow *rows;
+    uint64_t needs;
 } SimHuntFeature;
 
 extern const SimHuntFeature sim_hunt_features[];
-/* The keys of timeline lines that aim at an event. */
-extern const SimHuntRow sim_hunt_triggers[];
 /* In these tables the weight is a chance in percent, and each row is drawn by itself. */
 extern const SimHuntRow sim_hunt_settings[];
 extern const SimHuntRow sim_hunt_machines[];

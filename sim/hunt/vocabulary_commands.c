@@ -1,5 +1,6 @@
-/* The faults, operators' commands and triggers that the hunt draws. draw_timeline.c defines the
- * lists that depend on the cluster, such as `{node}`. */
+/* The faults, operators' commands and triggers that the hunt draws. draw_targets.c defines the
+ * lists that depend on the cluster, such as `{member}`. `{node}` is the node at which
+ * the episode aims the command. */
 #include "vocabulary.h"
 
 #include <stddef.h>
@@ -14,7 +15,7 @@ static const SimHuntRow cuts[] = {
     {8, "isolate {who}{| with its clients}" FOR, 0, 0, 0, NULL},
     {3, "cut {inbound|outbound} of {who}" FOR, 0, 0, 0, NULL},
     {4, "cut {link}" FOR, HUNT_NODES, 0, 0, NULL},
-    {4, "{cut|hold} {insider} {arrow} {outsiders}" FOR, HUNT_SHARDS, 0, 0, NULL},
+    {6, "{cut|cut|hold} {node} {arrow} any except shard {shard}" FOR, HUNT_SHARDS, 0, 0, NULL},
     {3, "hold {link}" FOR, HUNT_NODES, 0, 0, NULL},
     {1, "flap {link} down 300ms", HUNT_NODES, 0, 0, NULL},
     {1, "swizzle any over {lasts}", HUNT_NODES, 0, 0, NULL},
@@ -71,6 +72,8 @@ static const SimHuntRow lost_disks[] = {
 
 static const SimHuntRow clocks[] = {
     {12, "clock {who} wall jump {-2s..2s|-60s..60s|-3600s..3600s}{|" FOR "}", 0, 0, 0, NULL},
+    {8, "clock {node} wall jump {-2s..2s|-60s..60s|-3600s..3600s}{|" FOR "}; restart {node}", 0,
+     0, 0, NULL},
     {3, "clock {who} drift {-400|400|-9000|9000}ppm" FOR, 0, 0, 0, NULL},
     {1, "clock {node} mono jump {100ms|10s}", 0, 0, HUNT_TIMERS, NULL},
     {0},
@@ -85,7 +88,8 @@ static const SimHuntRow failovers[] = {
 static const SimHuntRow overrides[] = {
     {2, "failover {replica} takeover", HUNT_REPLICAS, 0, HUNT_UNVOTED | HUNT_FORCED, NULL},
     {2, "bump-epoch {node}", 0, 0, HUNT_UNVOTED, NULL},
-    {1, "admin {replica} CLUSTER REPLICATE {primary}", HUNT_REPLICAS, 0, HUNT_REMOVED, NULL},
+    {1, "admin {replica} CLUSTER REPLICATE {any-primary}", HUNT_REPLICAS, 0, HUNT_REMOVED,
+     NULL},
     {0},
 };
 
@@ -94,7 +98,7 @@ static const SimHuntRow overrides[] = {
 static const SimHuntRow members[] = {
     {3, "join {spare}", HUNT_SPARES, 0, 0, NULL},
     {4, "join {spare} as replica of shard {shard}", HUNT_SPARES, 0, 0, NULL},
-    {1, "meet {node} via {node}", HUNT_NODES, 0, 0, NULL},
+    {1, "meet {any-node} via {node}", HUNT_NODES, 0, 0, NULL},
     {2, LEAVE, HUNT_REPLICAS, 0, HUNT_REMOVED, LEAVE},
     {1, "forget {leaver} on {who}", HUNT_REPLICAS, 0, HUNT_REMOVED, LEAVE},
     {0},
@@ -103,12 +107,14 @@ static const SimHuntRow members[] = {
 #define FINISH_PLAN "rebalance change strategy immediate"
 
 static const SimHuntRow plans[] = {
-    {10, "rebalance slots {slots} to {primary} {plan}{||| via {node}| delayed {lasts}}",
+    {20,
+     "rebalance slots {{busy-slots}|{busy-slots}|{few-slots}|{many-slots}} to {target} "
+     "{plan}{||| via {node}| delayed {lasts}}",
      HUNT_SHARDS, 0, HUNT_PLANS, FINISH_PLAN},
     {3, "rebalance {1|100|2000} random slots {plan}", HUNT_SHARDS, 0, HUNT_PLANS, FINISH_PLAN},
-    {3, "rebalance by {slots|keys|bytes|load}{| weight {0.5|2} of {primary}} {plan}", 0, 0,
+    {3, "rebalance by {slots|keys|bytes|load}{| weight {0.5|2} of {any-primary}} {plan}", 0, 0,
      HUNT_PLANS, FINISH_PLAN},
-    {3, "drain {primary} {plan}", HUNT_SHARDS, 0, HUNT_PLANS, FINISH_PLAN},
+    {3, "drain {member} {plan}", HUNT_SHARDS, 0, HUNT_PLANS, FINISH_PLAN},
     {1, "rebalance plan", 0, 0, 0, NULL},
     {1, "rebalance pause" FOR, HUNT_PLANS, 0, 0, "rebalance resume"},
     {1, "rebalance abort {finish|rollback}", HUNT_PLANS, 0, 0, NULL},
@@ -117,8 +123,10 @@ static const SimHuntRow plans[] = {
 };
 
 static const SimHuntRow key_moves[] = {
-    {10, "migrate slots {few-slots} {between}", HUNT_SHARDS, 0, HUNT_KEY_MOVES, NULL},
-    {3, "migrate slots {few-slots} {between}" FOR, HUNT_SHARDS, 0, HUNT_KEY_MOVES, "{again}"},
+    {10, "migrate slots {few-slots} from {source} to {target}", HUNT_SHARDS, 0, HUNT_KEY_MOVES,
+     NULL},
+    {3, "migrate slots {few-slots} from {source} to {target}" FOR, HUNT_SHARDS, 0,
+     HUNT_KEY_MOVES, "{again}"},
     {0},
 };
 
@@ -143,18 +151,19 @@ static const SimHuntRow tuning[] = {
     {0},
 };
 
-const SimHuntFeature sim_hunt_features[] = {
-    {70, cuts},      {20, links},    {60, processes}, {35, power},
-    {20, stalls},    {15, disks},    {8, lost_disks}, {25, clocks},
-    {35, failovers}, {6, overrides}, {15, members},   {40, plans},
-    {25, key_moves}, {20, changes},  {12, tuning},    {0},
+static const SimHuntRow depositions[] = {
+    {4, "kill {node}" RESTART, 0, 0, 0, NULL},
+    {2, "power off {node}" RESTART, 0, 0, HUNT_POWER, NULL},
+    {2, "isolate {node}{| with its clients}" FOR, 0, 0, 0, NULL},
+    {1, "pause {node}" FOR, 0, 0, 0, NULL},
+    {0},
 };
 
-const SimHuntRow sim_hunt_triggers[] = {
+static const SimHuntRow triggers[] = {
     {3, "when any {stands|votes|is promoted|is fenced|is declared failed|restarts} {delay}", 0,
      0, 0, NULL},
     {1, "when {leader changes|full sync begins} {delay}", 0, 0, 0, NULL},
-    {3, "when {node} traces {decision} {delay}", 0, 0, 0, NULL},
+    {3, "when {member} traces {decision} {delay}", 0, 0, 0, NULL},
     {4, "when move message {1..15|1..60|1..200} {delay}", HUNT_PLANS, 0, 0, NULL},
     {4, "when move message {1..15|1..60|1..200} {delay}", HUNT_KEY_MOVES, 0, 0, NULL},
     {6, "when move reaches {starting|copying|following|paused|handing-over|cleaning} {delay}",
@@ -163,5 +172,30 @@ const SimHuntRow sim_hunt_triggers[] = {
      "when move reaches {importing|migrating|sending|stored|committing|assigning|releasing} "
      "{delay}",
      HUNT_KEY_MOVES, 0, 0, NULL},
+    {0},
+};
+
+/* A feature has a second chance where it matters most. */
+const SimHuntFeature sim_hunt_features[] = {
+    {85, HUNT_FAULT, cuts, 0},
+    {15, HUNT_FAULT, links, 0},
+    {65, HUNT_FAULT, processes, 0},
+    {25, HUNT_FAULT, power, 0},
+    {15, HUNT_FAULT, stalls, 0},
+    {15, HUNT_FAULT, disks, 0},
+    {7, HUNT_FAULT, lost_disks, 0},
+    {15, HUNT_FAULT, clocks, 0},
+    {45, HUNT_FAULT, clocks, HUNT_LWW},
+    {50, HUNT_OPERATION, failovers, 0},
+    {6, HUNT_OPERATION, overrides, 0},
+    {15, HUNT_OPERATION, members, 0},
+    {10, HUNT_OPERATION, plans, 0},
+    {55, HUNT_OPERATION, plans, HUNT_PRIMARY},
+    {5, HUNT_OPERATION, key_moves, 0},
+    {30, HUNT_OPERATION, key_moves, HUNT_PRIMARY},
+    {20, HUNT_OPERATION, changes, 0},
+    {12, HUNT_OPERATION, tuning, 0},
+    {90, HUNT_DEPOSITION, depositions, 0},
+    {100, HUNT_TRIGGER, triggers, 0},
     {0},
 };

@@ -1,0 +1,148 @@
+/* The hunt defines the lists of nodes and slots here, which fleets and commands name. Most bugs
+ * need several events on the same nodes, so each run is about two shards: home and away. */
+#include "draw.h"
+
+#include <orrery/slots.h>
+
+#define SPLITS 8u /* Each run has this many partitions to choose from. */
+#define BUSY_SLOTS 64u
+
+static void
+add_nodes(SimDraw *self)
+{
+    SimTemplates *lists = &self->templates;
+    g_autoptr(GString) nodes = g_string_new(NULL);
+    g_autoptr(GString) members = g_string_new(NULL);
+
+    for (unsigned i = 0; i < self->cluster->node_count; i++) {
+        const SimNodeSpec *node = &self->cluster->nodes[i];
+
+        sim_templates_add(lists, node->spare ? "spare" : "any-node", "%s", node->name);
+        if (!node->spare) {
+            g_string_append_printf(nodes, " %s", node->name);
+        }
+        if (node->shard != SIM_NONE) {
+            g_string_append_printf(members, " %s", node->name);
+            sim_templates_add(lists,
+                              node->role == ORR_ROLE_REPLICA ? "any-replica" : "any-primary",
+                              "%s", node->name);
+        }
+    }
+    sim_templates_add(lists, "nodes", "%s", g_strchug(nodes->str));
+    sim_templates_add(lists, "members", "%s", g_strchug(members->str));
+}
+
+static void
+add_split(SimDraw *self)
+{
+    g_autoptr(GString) left = g_string_new(NULL);
+    g_autoptr(GString) right = g_string_new(NULL);
+
+    while (left->len == 0 || right->len == 0) {
+        g_string_truncate(left, 0);
+        g_string_truncate(right, 0);
+        for (unsigned i = 0; i < self->cluster->node_count; i++) {
+            if (!self->cluster->nodes[i].spare) {
+                g_string_append_printf(sim_templates_chance(&self->templates, 50) ? left
+                                                                                  : right,
+                                       " %s", self->cluster->nodes[i].name);
+            }
+        }
+    }
+    sim_templates_add(&self->templates, "split", "%s |%s", left->str + 1, right->str);
+}
+
+/* Fleets keep their keys in a few busy slots of the home shard, and most moves take those. */
+static void
+add_slots(SimDraw *self)
+{
+    SimTemplates *lists = &self->templates;
+    unsigned count = self->cluster->shard_count;
+    unsigned first = MIN(self->home * ORR_SLOT_COUNT / count + 2, ORR_SLOT_COUNT - BUSY_SLOTS);
+    unsigned last = first + BUSY_SLOTS - 1;
+
+    sim_templates_add(lists, "busy-slots", "%u..%u", first, last);
+    sim_templates_add(lists, "few-slots", "%u..{%u|%u|%u}", first, first + 3, first + 15, last);
+    sim_templates_add(lists, "many-slots", "%u..%u", first,
+                      MIN(first + 2000, ORR_SLOT_COUNT - 1));
+}
+
+static void
+fix_choice(SimDraw *self, const char *name, const char *choices)
+{
+    g_autofree char *chosen = sim_templates_expand(&self->templates, choices);
+
+    sim_templates_add(&self->templates, name, "%s", chosen);
+}
+
+static void
+name_ends(SimDraw *self)
+{
+    const SimScenario *cluster = self->cluster;
+
+    sim_templates_set(&self->templates, "source",
+                      cluster->nodes[cluster->shards[self->home].primary].name);
+    sim_templates_set(&self->templates, "target",
+                      cluster->nodes[cluster->shards[self->away].primary].name);
+}
+
+void
+sim_draw_targets(SimDraw *self)
+{
+    const SimScenario *cluster = self->cluster;
+    SimTemplates *lists = &self->templates;
+    unsigned count = cluster->shard_count;
+
+    self->home = sim_templates_below(lists, count);
+    self->away =
+        count == 1 ? 0 : (self->home + 1 + sim_templates_below(lists, count - 1)) % count;
+    add_nodes(self);
+    add_slots(self);
+    name_ends(self);
+    for (unsigned i = 0; i < SPLITS && (self->traits & HUNT_NODES) != 0; i++) {
+        add_split(self);
+    }
+    sim_templates_add(lists, "group", "{shard {shard}|random 2}");
+    for (unsigned i = 0; i < cluster->site_count; i++) {
+        sim_templates_add(lists, "group", "%s", cluster->sites[i].name);
+    }
+    for (unsigned i = 0; i < cluster->store_count; i++) {
+        sim_templates_add(lists, "store", "%s", cluster->stores[i].name);
+    }
+    if ((self->traits & HUNT_REPLICAS) != 0) {
+        fix_choice(self, "leaver", "{any-replica}");
+    }
+    fix_choice(self, "roamer", "{any-node}");
+    /* A plan would try a full target for an hour. */
+    sim_templates_add(lists, "plan", "{strategy}%s",
+                      (self->traits & HUNT_MAXMEMORY) != 0 ? " retries 2" : "{||| retries 2}");
+}
+
+void
+sim_draw_aim_at(SimDraw *self, unsigned shard)
+{
+    const SimScenario *cluster = self->cluster;
+    const SimShardSpec *spec = &cluster->shards[shard];
+    SimTemplates *lists = &self->templates;
+
+    sim_templates_set(lists, "shard", spec->name);
+    sim_templates_set(lists, "member", cluster->nodes[spec->nodes[0]].name);
+    for (unsigned i = 1; i < spec->node_count; i++) {
+        sim_templates_add(lists, "member", "%s", cluster->nodes[spec->nodes[i]].name);
+    }
+    sim_templates_set(
+        lists, "replica",
+        spec->node_count > 1
+            ? "{best replica of shard {shard}|best replica of shard {shard}|{member}}"
+            : "{member}");
+}
+
+void
+sim_draw_swap_ends(SimDraw *self)
+{
+    unsigned target = self->home;
+
+    self->home = self->away;
+    self->away = target;
+    name_ends(self);
+}
