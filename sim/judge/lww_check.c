@@ -243,8 +243,8 @@ sim_lww_is_ready(SimWorld *world)
 static bool
 may_stay(const SimLww *self, const LwwWrite *held, const LwwWrite *latest)
 {
-    return self->rebuilds > 0 && latest->dropped && held != NULL &&
-           !sim_lww_descends(latest, held);
+    return held != NULL && latest->dropped && !sim_lww_descends(latest, held) &&
+           (held->writer != NULL ? held->writer->was_rebuilt : self->rebuilds > 0);
 }
 
 /* `expiry` is the latest that was set by itself. */
@@ -307,25 +307,6 @@ last_wins(SimWorld *world, LwwItem *item, char *why, size_t size)
     return true;
 }
 
-/* Adds what the members have counted since the last call. */
-static void
-count(SimWorld *world)
-{
-    SimLww *self = world->judge->lww;
-
-    for (uint32_t i = 0; i < world->host_count; i++) {
-        OrrLww *machine = lww_machine(&world->hosts[i]);
-        OrrLwwView view;
-
-        if (machine != NULL) {
-            orr_lww_view(machine, &view);
-            self->refused += view.refused - self->members[i].counted.refused;
-            self->rebuilds += view.rebuilds - self->members[i].counted.rebuilds;
-            self->members[i].counted = view;
-        }
-    }
-}
-
 bool
 sim_lww_runs(SimWorld *world, uint32_t shard, unsigned choice, char *why, size_t size)
 {
@@ -361,7 +342,6 @@ sim_lww_last_write_wins(SimWorld *world, char *why, size_t size)
     if (!all_run_lww(world, SIM_NONE, why, size)) {
         return false;
     }
-    count(world);
     for (guint i = 0; i < world->judge->lww->items->len; i++) {
         LwwItem *item = g_ptr_array_index(world->judge->lww->items, i);
 
@@ -378,6 +358,8 @@ sim_lww_fate(const SimWorld *world, size_t op)
     const SimCall *call = sim_history_at(world->history, op);
     LwwItem *item = sim_lww_is_used(world) ? sim_lww_item_of_call(world, call) : NULL;
     bool deletes = call->kind == SIM_DO_DEL || call->kind == SIM_DO_HDEL;
+    const LwwMember *member = item != NULL ? next_member(world, item->shard, 0) : NULL;
+    const LwwWrite *held = member != NULL ? sim_lww_copy(item, member)->held : NULL;
     const LwwWrite *own = NULL;
 
     for (guint i = 0; item != NULL && i < item->writes->len; i++) {
@@ -387,16 +369,17 @@ sim_lww_fate(const SimWorld *world, size_t op)
             write->number == (deletes ? 0 : call->number)) {
             own = write;
         }
-        if (own != NULL && (write->listed || write->agreed_with) &&
+        bool outlasted = write->is_delete && sim_lww_order(held, write) < 0 &&
+                         may_stay(world->judge->lww, held, write);
+
+        if (own != NULL && (write->listed || write->agreed_with || outlasted) &&
             sim_lww_descends(write, own)) {
             return SIM_LWW_LISTED;
         }
     }
-    const LwwMember *member = own != NULL ? next_member(world, item->shard, 0) : NULL;
-    const LwwWrite *held = member != NULL ? sim_lww_copy(item, member)->held : NULL;
-
-    return held != NULL && held != own && !held->is_copy && held->removed.wall_ms == 0 &&
-                   (held->is_delete || !held->dropped) && sim_lww_descends(held, own)
+    return own != NULL && held != NULL && held != own && !held->is_copy &&
+                   held->removed.wall_ms == 0 && (held->is_delete || !held->dropped) &&
+                   sim_lww_descends(held, own)
                ? SIM_LWW_REPLACED
                : SIM_LWW_GONE;
 }
@@ -485,7 +468,6 @@ sim_lww_on_second(SimWorld *world)
     if (!sim_lww_is_used(world)) {
         return;
     }
-    count(world);
     for (uint32_t i = 0; i < world->judge->count; i++) {
         checks_sums |= world->judge->items[i].check->kind == SIM_CHECK_SUMS_AGREE;
     }
@@ -575,7 +557,6 @@ sim_lww_measure(SimWorld *world, const SimSentence *check, const SimPeriod *peri
                    ? number
                    : (SimNumber){.at_ns = -1, .note = "no node runs lww"};
     }
-    count(world);
     switch ((int)check->kind) {
     case SIM_CHECK_REFUSED_STAMPS:
         number.value = (int64_t)self->refused;
@@ -606,7 +587,6 @@ sim_lww_report(FILE *out, SimWorld *world)
     const SimLww *self = world->judge->lww;
 
     if (self != NULL) {
-        count(world);
         fprintf(out,
                 "  lww          %u conflicts listed, %" PRIu64 " refused stamps, %" PRIu64
                 " rebuilds, %" PRId64 " tombstones left\n",

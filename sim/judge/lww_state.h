@@ -9,12 +9,14 @@
 #include <orrery/slots.h>
 
 typedef struct LwwItem LwwItem;
+typedef struct LwwMember LwwMember;
 
 /* A SET or a delete of one item. */
 typedef struct LwwWrite {
     LwwItem *item;
     guint index; /* among the writes of the item, in order of time */
     const struct LwwWrite *parent;
+    const LwwMember *writer; /* NULL if it is `unseen` */
     OrrStamp stamp;
     OrrStamp removed; /* OrrWrite.removed */
     OrrTime at_ns;
@@ -53,7 +55,7 @@ struct LwwItem {
     uint64_t equal_in; /* SimLww.epoch in which it was found equal on all members; or 0 */
 };
 
-typedef struct LwwMember {
+struct LwwMember {
     SimWorld *world;
     uint32_t host;
     OrrLww *machine; /* as of the last step; see lww_machine() */
@@ -62,9 +64,10 @@ typedef struct LwwMember {
     OrrStamp last;      /* that it gave, or found on its disk */
     uint64_t conflicts; /* of its list, that were checked */
     OrrLwwView counted; /* its counters that are in SimLww */
+    bool was_rebuilt;   /* in any life */
     bool changed;       /* since `fingerprint` was made */
     uint64_t fingerprint;
-} LwwMember;
+};
 
 typedef struct LwwConflict {
     OrrTime at_ns;

@@ -87,6 +87,7 @@ on_written(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
                 parent);
     write = sim_lww_add_write(world, item, made);
     write->parent = parent;
+    write->writer = member;
     write->op =
         item->key != SIM_NONE ? g_array_index(world->judge->lww->ops, size_t, item->key) : 0;
     if (parent != NULL) {
@@ -181,6 +182,8 @@ on_restamped(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     }
 }
 
+static void read_conflicts(LwwMember *member);
+
 static void
 on_change(void *context, const OrrLwwChange *change)
 {
@@ -208,6 +211,7 @@ on_change(void *context, const OrrLwwChange *change)
         break;
     }
     sim_lww_hold(member, item, &change->after);
+    read_conflicts(member); /* one step can add more entries than the list keeps */
 }
 
 /* ---- lists of conflicts */
@@ -261,9 +265,8 @@ check_listed(LwwMember *member, const OrrConflict *conflict)
 }
 
 static void
-check_conflicts(LwwMember *member)
+read_conflicts(LwwMember *member)
 {
-    GPtrArray *unlisted = member->world->judge->lww->unlisted;
     const OrrConflicts *list = orr_lww_conflicts(member->machine);
     uint64_t total = orr_conflicts_total(list);
     uint64_t first = total - orr_conflicts_count(list);
@@ -274,6 +277,14 @@ check_conflicts(LwwMember *member)
         check_listed(member, &conflict);
     }
     member->conflicts = total;
+}
+
+static void
+check_conflicts(LwwMember *member)
+{
+    GPtrArray *unlisted = member->world->judge->lww->unlisted;
+
+    read_conflicts(member);
     while (unlisted->len > 0) {
         const LwwWrite *lost = g_ptr_array_steal_index(unlisted, unlisted->len - 1);
 
@@ -315,6 +326,20 @@ begin_watching(LwwMember *member, const SimHost *host)
     orr_lww_slot_items(member->machine, 0, ORR_SLOT_COUNT - 1, on_found, member);
 }
 
+/* Adds what the member has counted since its last step. Its counters end with its process. */
+static void
+count(LwwMember *member)
+{
+    SimLww *self = member->world->judge->lww;
+    OrrLwwView view;
+
+    orr_lww_view(member->machine, &view);
+    self->refused += view.refused - member->counted.refused;
+    self->rebuilds += view.rebuilds - member->counted.rebuilds;
+    member->was_rebuilt |= view.rebuilds > 0;
+    member->counted = view;
+}
+
 void
 sim_lww_on_step(SimWorld *world, SimHost *host)
 {
@@ -330,4 +355,5 @@ sim_lww_on_step(SimWorld *world, SimHost *host)
         begin_watching(member, host);
     }
     check_conflicts(member);
+    count(member);
 }
