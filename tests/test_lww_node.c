@@ -505,6 +505,49 @@ test_hashes_spread_by_field(void)
     box_free(box);
 }
 
+/* With fields spread over the slots, a delete wins over an earlier string that its member never
+ * had, also if that member has fields of this name. Only the string's shard keeps the delete.
+ */
+static void
+test_spread_delete_of_an_unseen_key(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box;
+
+    settings.hash_slot_by = ORR_HASH_SLOT_BY_FIELD;
+    box = boot(2, settings);
+    for (size_t i = 0; i < 4; i++) {
+        box_cut(box, i, 4, true);
+        box_cut(box, i, 5, true);
+    }
+    box_run(box, 5 * SECOND);
+    T_STR_EQ(say(box, 4, "SET {b}1 x;SET {b}2 x;SET {b}3 x"), "OK OK OK");
+    T_STR_EQ(say(box, 0, "DEL {b}1"), "0");
+    T_STR_EQ(say(box, 1, "UNLINK {b}2"), "0");
+    T_HAS(say(box, 1, "INFO lww"), "lww_items:0");
+    T_STR_EQ(say(box, 0, "HSET {b}3 c 1;DEL {b}3"), "1 1");
+    heal(box);
+    T_EVERYWHERE(box, "DBSIZE", "0");
+    T_HAS(say(box, 4, "LWW CONFLICTS MATCH {b}1"), "won_write delete");
+    box_free(box);
+}
+
+/* A node accepts a plan for two other shards, since it does not know what they run. The plan
+ * fails at once, and says why. */
+static void
+test_a_plan_for_other_shards_fails(void)
+{
+    Box *box = boot(3, lww_settings());
+    g_autofree char *source = g_strdup(say(box, 1, "CLUSTER MYID"));
+    g_autofree char *target = g_strdup(say(box, 2, "CLUSTER MYID"));
+
+    (void)say(box, 0, "CLUSTER REBALANCE START MOVE 8000 8001 %s %s", source, target);
+    box_run(box, 5 * SECOND);
+    T_HAS(say(box, 0, "CLUSTER REBALANCE STATUS"), "state failed");
+    T_HAS(heard(box), "slots do not move while a shard runs replication lww");
+    box_free(box);
+}
+
 /* Random commands; K stands for a key. */
 static char *
 random_command(OrrRng *rng)
@@ -639,6 +682,8 @@ static const Test tests[] = {
     TEST(test_read_levels),
     TEST(test_tokens),
     TEST(test_hashes_spread_by_field),
+    TEST(test_spread_delete_of_an_unseen_key),
+    TEST(test_a_plan_for_other_shards_fails),
     TEST(test_replies_as_with_async),
     TEST(test_random_faults_end_equal),
 };

@@ -170,6 +170,12 @@ orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *
     }
 }
 
+static bool
+owns(const OrrNode *node, uint16_t slot)
+{
+    return orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id);
+}
+
 /* Other members may have a key that this one has not yet got, or has evicted. */
 static void
 delete_unseen(OrrNode *node, OrrCommandContext *context)
@@ -180,7 +186,7 @@ delete_unseen(OrrNode *node, OrrCommandContext *context)
         OrrRecord record = {.kind = ORR_RECORD_DELETE, .key = context->args[i]};
 
         record.slot = orr_key_slot(context, record.key);
-        if (record.key.size <= ORR_KEY_SIZE_MAX) {
+        if (record.key.size <= ORR_KEY_SIZE_MAX && owns(node, record.slot)) {
             write_record(node, context, &record);
             context->writes++;
         }
@@ -199,8 +205,7 @@ delete_unseen_fields(OrrNode *node, OrrCommandContext *context)
 
         record.slot = orr_field_slot(context, record.key, record.field);
         if (record.key.size + record.field.size <= ORR_KEY_SIZE_MAX &&
-            orr_slotmap_owns(node->context.slotmap, record.slot,
-                             &orr_node_self(node)->shard->id)) {
+            owns(node, record.slot)) {
             orr_node_lww_write(node, &record);
             context->writes++;
         }

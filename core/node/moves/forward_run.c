@@ -59,6 +59,12 @@ delete_one(OrrNode *node, uint16_t slot, OrrBytes key)
     orr_move_delete(node, &cell, node->out);
 }
 
+static bool
+deletes(const OrrCommand *command)
+{
+    return strcmp(command->name, "del") == 0 || strcmp(command->name, "unlink") == 0;
+}
+
 static void
 run_one(OrrNode *node, OrrClient *guest, const OrrPipelined *item, uint16_t slot)
 {
@@ -67,11 +73,22 @@ run_one(OrrNode *node, OrrClient *guest, const OrrPipelined *item, uint16_t slot
 
     context.slot = slot;
     context.slot_known = true;
-    if (strcmp(item->command->name, "del") == 0 || strcmp(item->command->name, "unlink") == 0) {
+    if (deletes(item->command) && node->lww.machine == NULL) {
         delete_one(node, slot, item->args[1]);
     } else {
         orr_client_call(node, &context);
     }
+}
+
+/* With lww, a delete also runs in the slot of the key's string: another member may have one. */
+static uint32_t
+next_slot(const OrrNode *node, const OrrPipelined *item, uint32_t from)
+{
+    uint32_t slot = orr_whole_next(node, item->args[1], from);
+    uint16_t home = orr_slot_of_key(item->args[1]);
+
+    return node->lww.machine != NULL && deletes(item->command) && home >= from ? MIN(home, slot)
+                                                                               : slot;
 }
 
 /* On every object of the key; where there is none, once on nothing, for the answer to that. */
@@ -83,8 +100,8 @@ run_all(OrrNode *node, OrrClient *guest, const OrrPipelined *item, GByteArray *a
     g_autoptr(GArray) groups = g_array_new(false, true, sizeof(unsigned));
     OrrBytes key = item->args[1];
 
-    for (uint32_t slot = orr_whole_next(node, key, 0); slot < ORR_SLOT_COUNT;
-         slot = orr_whole_next(node, key, slot + 1)) {
+    for (uint32_t slot = next_slot(node, item, 0); slot < ORR_SLOT_COUNT;
+         slot = next_slot(node, item, slot + 1)) {
         GByteArray *one = g_byte_array_new();
 
         run_one(node, guest, item, (uint16_t)slot);
