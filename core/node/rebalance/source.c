@@ -155,6 +155,9 @@ fail(OrrNode *node, OrrRangeFailure failure, const char *reason)
     uint32_t most = failure == ORR_RANGE_TARGET_FULL ? FULL_DOUBLINGS : BACK_OFF_DOUBLINGS;
     OrrTime wait_ns = BACK_OFF_NS << MIN(target->failures, most);
 
+    if (failure == ORR_RANGE_UNSUPPORTED) { /* a retry would get the same answer */
+        target->failures = MAX(target->failures, self->plan->retries);
+    }
     target->failures++;
     target->again_at =
         node->now.mono_ns + orr_rng_between(&node->context.rng, wait_ns / 2, wait_ns);
