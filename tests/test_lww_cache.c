@@ -101,6 +101,34 @@ test_writes_to_evicted_keys_behind_a_cut(void)
     box_free(box);
 }
 
+/* DEL also takes the evicted fields of a hash that is spread over two shards. */
+static void
+test_delete_of_an_evicted_spread_hash(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box;
+
+    settings.hash_slot_by = ORR_HASH_SLOT_BY_FIELD;
+    box = box_new(2, 1, &settings);
+    box->nodes[0].config.settings.maxmemory = 1u << 20;
+    box->nodes[0].config.settings.maxmemory_policy = ORR_EVICTION_ALLKEYS_LRU;
+    box_boot_all(box);
+    box_run(box, 6 * SECOND);
+    T_STR_EQ(say(box, 0, "HSET a b 1 c 1 d 1;HSET b f 1 g 1 h 1"), "3 3");
+    for (int i = 0; i < 180; i++) {
+        g_autofree char *line = g_strdup_printf("SET {b}%d %010000d", i, 0);
+
+        T_STR_EQ(await(box, 0, line), "OK");
+    }
+    T_STR_EQ(say(box, 0, "HLEN a;HLEN b"), "1 1");
+
+    (void)say(box, 0, "DEL a b");
+    box_run(box, 5 * SECOND);
+    T_EVERYWHERE(box, "HLEN a;HLEN b", "0 0");
+    T_HAS(say(box, 2, "INFO lww"), "lww_tombstones:0");
+    box_free(box);
+}
+
 /* Readers see all of a hash or nothing, when another member adds to an evicted one. */
 static void
 test_a_part_is_not_the_whole(void)
@@ -241,13 +269,10 @@ test_random_writes_answer_as_one_server(void)
 }
 
 static const Test TESTS[] = {
-    TEST(test_writes_see_evicted_keys),
-    TEST(test_writes_to_evicted_keys_behind_a_cut),
-    TEST(test_a_part_is_not_the_whole),
-    TEST(test_a_large_evicted_hash),
-    TEST(test_a_cache_stays_writable),
-    TEST(test_caches_wait_for_a_full_copy),
-    TEST(test_random_writes_answer_as_one_server),
+    TEST(test_writes_see_evicted_keys),     TEST(test_writes_to_evicted_keys_behind_a_cut),
+    TEST(test_a_part_is_not_the_whole),     TEST(test_delete_of_an_evicted_spread_hash),
+    TEST(test_a_large_evicted_hash),        TEST(test_a_cache_stays_writable),
+    TEST(test_caches_wait_for_a_full_copy), TEST(test_random_writes_answer_as_one_server),
 };
 
 int

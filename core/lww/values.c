@@ -2,6 +2,8 @@
 #include "lww/member.h"
 #include "wire/decimal.h"
 
+#include <orrery/slots.h>
+
 #define NUMBER_TEXT_SIZE 24u
 
 bool
@@ -281,6 +283,35 @@ typedef struct Sequel {
 } Sequel;
 
 static void
+clear_fields(OrrLww *self, const OrrLwwName *name, Mark until)
+{
+    if (!orr_lww_purge(self, name, NULL, until)) {
+        orr_lww_end_fields(self, name, until, until);
+    }
+}
+
+/* The writer cannot know in which slots a spread hash had fields. Its delete in the slot of the
+ * key stands for all. */
+static void
+clear_evicted(OrrLww *self, const OrrLwwName *name, Mark until)
+{
+    OrrLwwName part = *name;
+
+    if (self->config.hash_slot_by != ORR_HASH_SLOT_BY_FIELD ||
+        name->slot != orr_slot_of_key(name->key)) {
+        clear_fields(self, name, until);
+        return;
+    }
+    for (uint32_t slot = orr_keyspace_next_slot(self->store, 0); slot < ORR_SLOT_COUNT;
+         slot = orr_keyspace_next_slot(self->store, slot + 1)) {
+        part.slot = (uint16_t)slot;
+        if (orr_lww_has_fields(self, &part)) {
+            clear_fields(self, &part, until);
+        }
+    }
+}
+
+static void
 follow_merge(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
 {
     orr_lww_purge_item(self, name); /* an evicted one may have come back */
@@ -289,9 +320,8 @@ follow_merge(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
 
         orr_lww_pass_on(self, &item, &item.value);
     }
-    if (sequel->cleared != 0 && !name->is_field &&
-        !orr_lww_purge(self, name, NULL, sequel->cleared)) {
-        orr_lww_end_fields(self, name, sequel->cleared, sequel->cleared);
+    if (sequel->cleared != 0 && !name->is_field) {
+        clear_evicted(self, name, sequel->cleared);
     }
     if (sequel->lost_expire_ms != 0) {
         orr_lww_restore_expiry(self, name, sequel->lost_expire_ms);

@@ -176,7 +176,8 @@ owns(const OrrNode *node, uint16_t slot)
     return orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id);
 }
 
-/* Other members may have a key that this one has not yet got, or has evicted. */
+/* Other members may have a key that this one has not yet got, or has evicted. The delete of
+ * evicted fields is kept in the slot of their key, also if that is of another shard. */
 static void
 delete_unseen(OrrNode *node, OrrCommandContext *context)
 {
@@ -186,7 +187,8 @@ delete_unseen(OrrNode *node, OrrCommandContext *context)
         OrrRecord record = {.kind = ORR_RECORD_DELETE, .key = context->args[i]};
 
         record.slot = orr_key_slot(context, record.key);
-        if (record.key.size <= ORR_KEY_SIZE_MAX && owns(node, record.slot)) {
+        if (record.key.size <= ORR_KEY_SIZE_MAX &&
+            (owns(node, record.slot) || orr_lww_has_evicted(node->lww.machine))) {
             write_record(node, context, &record);
             context->writes++;
         }
