@@ -52,6 +52,11 @@
  * serves the slots because of the move, and the receiving shard must ask the successor for
  * them.
  *
+ * Twins. BUMPEPOCH and TAKEOVER take an epoch without a vote, so two nodes may claim a shard in
+ * the same epoch and never hear of each other. If one has served, the majority that grants the
+ * other a lease has a voter that knows of it. That voter names the twin in its grant, and the
+ * primary takes a new epoch before it serves (node/role.c).
+ *
  * Planned failover. A primary that agrees to be replaced stops serving before it says so. Each
  * voter asks the primary itself, because it may have restarted and got a new lease since it
  * told the candidate. The answer counts until that voter grants it another lease, so a consent

@@ -139,6 +139,15 @@ has_compared(OrrNode *node, OrrTime now_ns)
     return node->role.ready;
 }
 
+/* The twin may have served in this epoch, and two histories must not have one version. */
+static bool
+needs_own_epoch(const OrrNode *node)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+
+    return !orr_id_is_none(&shard->twin) && node->role.served_epoch != shard->epoch;
+}
+
 static OrrFence
 fence_at(OrrNode *node, OrrTime now_ns)
 {
@@ -162,7 +171,7 @@ fence_at(OrrNode *node, OrrTime now_ns)
     }
     node->role.lease_until = orr_election_lease(node->election, now_ns);
     if (node->role.lease_until > now_ns) {
-        return ORR_FENCE_NONE;
+        return needs_own_epoch(node) ? ORR_FENCE_COLLISION : ORR_FENCE_NONE;
     }
     return node->role.renewing_until > now_ns ? ORR_FENCE_RENEWING : ORR_FENCE_NO_LEASE;
 }
@@ -184,6 +193,7 @@ look_at_fence(OrrNode *node)
     if (fence == ORR_FENCE_NONE) {
         node->change += node->role.serves_until <= now_ns; /* views said that it had stopped */
         node->role.serves_until = node->role.lease_until;
+        node->role.served_epoch = orr_node_self(node)->shard->epoch;
     }
     return fence;
 }
@@ -194,6 +204,11 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
     OrrFence fence = look_at_fence(node);
     OrrTrace trace;
 
+    if (fence == ORR_FENCE_COLLISION && node->role.collision_until <= node->now.mono_ns &&
+        !node->role.claim.pending) { /* it has a lease, and lacks only an epoch of its own */
+        node->role.collision_until = node->now.mono_ns + orr_heartbeat_ns(&node->context);
+        orr_node_bump_epoch(node, out);
+    }
     orr_node_settle_heritage(node);
     if (node->context.behind && fence != ORR_FENCE_BEHIND) {
         orr_election_renew(node->election, node->now.mono_ns); /* that was for its vote only */
@@ -388,6 +403,7 @@ orr_node_forget_role(OrrNode *node, OrrEffects *out)
     node->leaving.until = 0;
     node->role.collision_until = 0;
     node->role.renewing_until = 0;
+    node->role.served_epoch = 0;
     node->role.handover.waiting = false;
     node->role.handover.ready = false;
     node->role.handover.forced = false;
@@ -443,6 +459,7 @@ orr_node_on_collision(OrrNode *node, const OrrShardRecord *record, OrrEffects *o
     if (ORR_PLANTED(&node->config.settings, EQUAL_EPOCH_IGNORED) || node->role.claim.pending) {
         return;
     }
+    orr_members_note_twin(self->shard, &record->primary);
     node->role.collision_until = node->now.mono_ns + node->config.settings.node_timeout_ns;
     if (twin == NULL || twin->pulse_at == 0 || twin->shard_epoch != record->epoch) {
         return; /* how much it has is not known yet: its next probe says */

@@ -27,11 +27,12 @@ bool orr_fence_is_short(OrrFence fence);
 
 typedef struct OrrRoleState {
     OrrFence fence;
-    OrrTime lease_until;  /* as of the last look at the fence */
-    OrrTime serves_until; /* the same, when it served last */
-    bool ready;           /* has compared itself with the others since boot */
-    bool strays;          /* and then drops keys of slots that it has lost */
-    bool behind;          /* its data was lost; behind_replica has more */
+    OrrTime lease_until;   /* as of the last look at the fence */
+    OrrTime serves_until;  /* the same, when it served last */
+    uint64_t served_epoch; /* the epoch in which it served last */
+    bool ready;            /* has compared itself with the others since boot */
+    bool strays;           /* and then drops keys of slots that it has lost */
+    bool behind;           /* its data was lost; behind_replica has more */
     bool forgotten;
     uint64_t elected;      /* facts.c: the incarnation that its last election began; or 0 */
     OrrTime introduced_at; /* when it last told a peer that it has refuted a tombstone */
