@@ -133,7 +133,10 @@ explain(const ModelSight *sight)
             best_depth = common_ancestor(key->tip, kept)->depth;
         }
     }
-    if (best != NULL) {
+    if (best == NULL && key->base > 0 &&
+        (!sight->is_primary || is_cache || sim_model_may_lose_base(sight->host->model, key))) {
+        key->is_ignored = sight->is_primary; /* it may be any merge of the writes under lww */
+    } else if (best != NULL) {
         move_tip(key, best, !is_cache);
     } else if (unexcused != NULL) {
         fail_lost(sight, unexcused);

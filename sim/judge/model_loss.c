@@ -12,6 +12,7 @@
 #include "model_state.h"
 
 #include <orrery/keyspace.h>
+#include <orrery/lww.h>
 #include <orrery/slotmap.h>
 
 /* `everysec` allows a second, and the sync that is under way. */
@@ -36,7 +37,7 @@ sim_model_risk(const SimModel *model, const ModelWrite *write)
         write->acknowledged &&
         model->world->hosts[write->host].config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS;
 
-    return write->unsynced && !was_promised ? MODEL_AT_RISK : write->risk;
+    return (write->unsynced && !was_promised) || write->is_wiped ? MODEL_AT_RISK : write->risk;
 }
 
 void
@@ -44,6 +45,7 @@ sim_model_risk_all(SimModel *model)
 {
     for (guint i = 0; i < model->writes->len; i++) {
         model_write_at(model->writes, i)->risk = MODEL_AT_RISK;
+        model_write_at(model->writes, i)->key->is_marked = true;
     }
 }
 
@@ -132,7 +134,7 @@ has_other_copy(const ModelHost *host)
         const ModelHost *other = &model->hosts[i];
 
         if (other != host && other->shard == host->shard && other->has_copy &&
-            !other->host->left) {
+            !other->host->left && !other->is_forgotten) {
             return true;
         }
     }
@@ -152,6 +154,7 @@ risk_own_slots(const ModelHost *host, const OrrId *shard)
         if (write->shard == host->shard || orr_slotmap_owns(map, write->key->slot, shard) ||
             orr_slotmap_get(map, write->key->slot).state == ORR_SLOT_IMPORTING) {
             write->risk = MODEL_AT_RISK;
+            write->key->is_marked = true;
         }
     }
 }
@@ -180,6 +183,19 @@ begin_anew(ModelHost *host)
     forget_progress(host, 0);
 }
 
+static bool
+has_copy_now(const ModelHost *host, const OrrNodeView *view)
+{
+    OrrLww *machine = orr_node_lww(host->host->node);
+    OrrLwwView lww;
+
+    if (machine == NULL) {
+        return view->role == ORR_ROLE_REPLICA && view->link_up && !view->loading;
+    }
+    orr_lww_view(machine, &lww);
+    return view->merging && !lww.rebuilding;
+}
+
 bool
 sim_model_look(ModelHost *host)
 {
@@ -196,8 +212,14 @@ sim_model_look(ModelHost *host)
         host->shard = number;
         begin_anew(host);
     }
-    host->has_copy |= view.role == ORR_ROLE_REPLICA && view.link_up && !view.loading;
+    host->has_copy |= has_copy_now(host, &view);
+    host->takes_writes = view.serving || view.merging;
     shard = sim_model_shard(host->model, number);
+    if (orr_node_lww(host->host->node) != NULL) {
+        host->is_forced = false;
+        return view.serving;
+    }
+    shard->async_ns = view.serving ? host->model->world->now_ns : shard->async_ns;
     if (view.serving && (shard->leader != host->host->index || shard->term != host->term)) {
         if (host->is_forced || (!host->has_copy && !has_other_copy(host))) {
             risk_own_slots(host, &view.shard);
@@ -264,13 +286,17 @@ sim_model_note_restart(ModelHost *host)
         own_ns = 0;
     }
     forget_progress(host, own_ns);
-    for (guint i = writes->len; i-- > 0 && model_write_at(writes, i)->at_ns >= own_ns;) {
+    for (guint i = 0; i < writes->len; i++) {
         ModelWrite *write = model_write_at(writes, i);
 
+        if (write->at_ns < own_ns || write->host == SIM_NONE) {
+            continue;
+        }
         /* A move of its slot may have brought the write of another shard here. */
         write->unsynced |= write->host == host->host->index ||
                            (write->shard != host->shard && write->at_ns >= from_ns &&
                             host->model->has_moved_slots && harm != SIM_HARM_NONE);
+        write->key->is_marked |= write->unsynced;
     }
 }
 
@@ -294,7 +320,7 @@ sim_model_note_recovery(ModelHost *host)
         ModelWrite *write = model_write_at(writes, i);
 
         if (write->host == host->host->index && write->merges) {
-            write->risk = MODEL_AT_RISK;
+            write->is_wiped = write->key->is_marked = true;
         }
     }
 }
@@ -335,14 +361,14 @@ sim_model_check_ledgers(SimModel *model)
 {
     for (guint i = 0; i < model->writes->len && !model->has_failed; i++) {
         const ModelWrite *write = model_write_at(model->writes, i);
-        ModelHost *writer = &model->hosts[write->host];
+        ModelHost *writer = write->acknowledged ? &model->hosts[write->host] : NULL;
 
-        if (write->undone && write->acknowledged && !write->key->is_ignored &&
+        if (write->undone && writer != NULL && !write->key->is_ignored &&
             sim_model_risk(model, write) == MODEL_IF_LISTED && could_list(writer, write) &&
             !is_listed(model->world->history, write)) {
             g_autofree char *name = sim_model_name_write(model, write);
             ModelSight sight = {writer, write->key, &write->key->tip->after,
-                                .now_ms = write->clock_ms};
+                                .now_ms = write->clock_ms, .moment = "the end"};
 
             sim_model_fail(&sight, "a lost write is in no ledger", "expected a line for %s",
                            name);

@@ -9,6 +9,7 @@
 #define MODEL_FIELDS_MAX 64u /* the model does not judge a hash that has had more */
 #define MODEL_KEYS_MAX 64u   /* of one command */
 #define MODEL_NAMES_MAX 2u   /* fields that one command writes */
+#define MODEL_WINDOW_MAX 64u /* lww: the base of a key and the writes since */
 #define MODEL_TEXT_SIZE 64u
 
 /* ---- data: model_data.c */
@@ -130,7 +131,7 @@ typedef struct ModelWrite {
     struct ModelWrite *parent; /* async: the write whose result it found */
     uint32_t number;           /* among all writes, from 1; 0: the key before any write */
     uint32_t depth;            /* ancestors */
-    uint32_t host;             /* or SIM_NONE */
+    uint32_t host;             /* SIM_NONE: no write, but the start or a base of model_lww.c */
     uint32_t shard;
     OrrTime at_ns;
     int64_t clock_ms; /* of its node */
@@ -140,8 +141,13 @@ typedef struct ModelWrite {
     bool merges; /* its node ran lww */
     bool acknowledged;
     bool unsynced; /* its node died before a sync was certain */
+    bool is_wiped; /* lww: its node has lost its disk since */
     bool undone;   /* a primary was seen without it */
     char command[MODEL_TEXT_SIZE];
+    /* lww */
+    ModelData before;
+    OrrStamp stamp;
+    uint64_t knew; /* the writes of its window that its node had surely received */
 } ModelWrite;
 
 struct ModelKey {
@@ -154,6 +160,16 @@ struct ModelKey {
     ModelWrite *tip;   /* async: the write whose result a primary must have */
     uint32_t seen_at;  /* the primary that had the key last, */
     uint32_t seen_in;  /* and its ModelHost.term then */
+    /* model_lww.c */
+    guint base;         /* an index of `writes`; 0: the key has never been under lww */
+    OrrTime based_ns;   /* when the model set that base */
+    GArray *in_base;    /* of OrrStamp: the last write of each writer before the base */
+    OrrTime evicted_ns; /* when a member last evicted it; or -1 */
+    bool merges;        /* its last write was under lww */
+    bool is_adrift;
+    bool is_marked;   /* one of its writes has come to be at risk since the last look */
+    bool has_counted; /* it has had an increment under lww */
+    bool has_expired; /* it has had a deadline under lww */
 };
 
 static inline ModelWrite *
@@ -177,6 +193,8 @@ typedef struct ModelHost {
     uint32_t term;     /* rises when it starts, is elected, or gains or loses slots */
     OrrTime joined_ns; /* since then it is in this shard with this disk */
     bool has_copy;     /* it has had all data of its shard at some time since */
+    bool is_forgotten;
+    bool takes_writes; /* as of the last look */
     bool is_forced;    /* an operator has told it to take over whatever it lacks */
     bool was_harmed;   /* its disk has lost synced data, and it has not been stepped since */
     OrrTime died_ns;
@@ -189,8 +207,9 @@ typedef struct ModelHost {
 } ModelHost;
 
 typedef struct ModelShard {
-    uint32_t leader; /* the host that served last, or SIM_NONE */
-    uint32_t term;   /* of that host */
+    uint32_t leader;  /* the host that served last, or SIM_NONE */
+    uint32_t term;    /* of that host */
+    OrrTime async_ns; /* when a primary last served it without lww */
 } ModelShard;
 
 /* The fastest clock of any node showed `ms` at `at_ns`, and none has shown more since. */
@@ -198,6 +217,18 @@ typedef struct ModelPeak {
     OrrTime at_ns;
     int64_t ms;
 } ModelPeak;
+
+/* A reply that a node has made. */
+typedef struct ModelAnswer {
+    OrrTime at_ns;
+    uint64_t connection;
+    const ModelKey *key; /* the first one; NULL for a transaction */
+    uint64_t hash;       /* of the reply as text; 0: unknown */
+    guint first_write;   /* the command made the writes from this index of SimModel.writes */
+    guint end_write;     /* to before this one */
+    bool has_pairs;
+    bool is_taken;
+} ModelAnswer;
 
 struct SimModel {
     SimWorld *world;
@@ -207,8 +238,11 @@ struct SimModel {
     GPtrArray *keys;
     GPtrArray *writes; /* with a number, in that order */
     GArray *peaks;     /* of ModelPeak, in order of time */
-    GArray *answers;   /* model.c */
-    ModelRun run;      /* of the command that a node executes now */
+    /* The least and the most by which any clock has been ahead of the simulated time. */
+    int64_t ahead_least_ms;
+    int64_t ahead_most_ms;
+    GArray *answers; /* of ModelAnswer, in order of time */
+    ModelRun run;    /* of the command that a node executes now */
     bool knows_command;
     guint exec_first; /* the number of writes before the transaction that runs now */
     bool in_exec;
@@ -224,21 +258,39 @@ typedef struct ModelSight {
     ModelHost *host;
     ModelKey *key;
     const ModelData *found;
-    const OrrTapCommand *command; /* NULL at the end */
+    const OrrTapCommand *command; /* or NULL */
     int64_t now_ms;
-    bool is_primary; /* the node serves as the primary of its shard */
+    bool is_primary;    /* the node serves as the primary of its shard */
+    const char *moment; /* for a note, if there is no command */
 } ModelSight;
 
 /* ---- model.c */
 
+/* NULL if the world has no model, or it has found a fault and stopped. */
+SimModel *sim_model_of(const SimWorld *world);
+/* Creates the key if it is new. */
+ModelKey *sim_model_key(const ModelHost *host, OrrBytes name);
+/* A time as the scenario counts it. */
+double sim_model_seconds(const SimModel *model, OrrTime at_ns);
+void sim_model_report(SimModel *model, const char *note);
 /* The note is "WHAT: KEY at NODE at TIME (COMMAND) is FOUND; " and then the format. */
 void sim_model_fail(const ModelSight *sight, const char *what, const char *format, ...)
     G_GNUC_PRINTF(3, 4);
 /* The caller frees the text: "SET k 1 by n2 at 3.021 s". */
 char *sim_model_name_write(const SimModel *model, const ModelWrite *write);
 char *sim_model_name_data(const ModelData *data, int64_t now_ms);
+void sim_model_note_clock(SimModel *model, int64_t ms);
 /* The greatest time that the clock of any node has shown since then. */
 int64_t sim_model_peak_ms(const SimModel *model, OrrTime since_ns);
+
+int64_t sim_model_clock(const SimHost *host);
+/* Makes it the tip of its key. */
+ModelWrite *sim_model_add_write(const ModelSight *sight, const ModelEffect *effect,
+                                const ModelData *after);
+
+/* ---- model_tap.c */
+
+OrrTap sim_model_tap(ModelHost *host);
 
 /* ---- model_loss.c */
 
@@ -263,5 +315,37 @@ void sim_model_check_ledgers(SimModel *model);
 bool sim_model_is_result(const SimModel *model, const ModelWrite *write, const ModelData *data);
 /* Checks the data, and moves the tip of the key to the write that explains it. */
 void sim_model_async_check(const ModelSight *sight);
+
+/* ---- model_lww.c */
+
+/* Checks the data by the rules of the replication that the node runs. */
+void sim_model_check(const ModelSight *sight);
+void sim_model_lww_write(const ModelSight *sight, const ModelEffect *effect,
+                         const ModelData *after);
+/* Judges the key and gives it a new base, if all members agree on it. */
+void sim_model_lww_settle(SimModel *model, ModelKey *key);
+bool sim_model_may_lose_base(const SimModel *model, const ModelKey *key);
+
+/* ---- model_merge.c */
+
+/* The writes of a key from its base on, and the circumstances under which they merge. */
+typedef struct ModelWindow {
+    const ModelSight *sight;
+    const ModelData *visible; /* the data found, without expired parts */
+    ModelWrite *const *writes;
+    unsigned count;
+    uint64_t known;     /* the writes that the member has surely received */
+    int64_t peak_ms;    /* of all clocks since the base */
+    int64_t slack_ms;   /* by which clocks and stamps can differ */
+    bool trusts_clocks; /* no clock has been so wrong that a stamp was refused */
+    bool is_cache;      /* members may evict */
+    bool keeps_deletes; /* no member can have been away too long */
+    bool may_hide;      /* a member may store fields that its readers do not see */
+    bool may_revive;    /* a wrong clock may have hidden data from the base */
+    bool is_settled;    /* all members have all writes, and agree */
+    bool has_races;     /* some write did not know an earlier one */
+} ModelWindow;
+
+void sim_model_merge_check(const ModelWindow *window);
 
 #endif

@@ -6,6 +6,7 @@
 #ifndef ORR_NODE_TAP_H
 #define ORR_NODE_TAP_H
 
+#include <orrery/hlc.h>
 #include <orrery/node.h>
 
 typedef struct OrrTapCommand {
@@ -31,6 +32,11 @@ typedef struct OrrTap {
 
 /* The node borrows the tap for the rest of its life. */
 void orr_tap_attach(OrrNode *node, const OrrTap *tap);
+
+/* For a node that runs lww: the stamp of the write that it has just made, and whether it has
+ * received the write with a stamp, or has stopped waiting for it. */
+OrrStamp orr_tap_last_stamp(const OrrNode *node);
+bool orr_tap_has_write(const OrrNode *node, const OrrStamp *stamp);
 
 /* The node calls this for each key that it evicts. `tap` may be NULL. */
 static inline void

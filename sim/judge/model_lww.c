@@ -1,0 +1,459 @@
+/* model_lww.c - the writes that the members of an lww shard have yet to agree on.
+ *
+ * For each key the model keeps a base, which is data that all members have had, and the writes
+ * since. It asks a member only which of these it has received; model_merge.c says what data may
+ * follow from that. When all members have all writes and equal data, that data is the new base.
+ *
+ *     async writes --> base --> lww writes --> base --> lww writes --> base --> async writes
+ *
+ * A key is adrift, and is not judged until its next base, if a member wrote to it without
+ * having the base, if the base may be lost, or if there are more writes than a window holds.
+ */
+#include "fault.h"
+#include "model_state.h"
+
+#include "data/replication_kind.h"
+
+#include <orrery/lww.h>
+
+#define CLOCK_STEP_MS 2
+#define CALM_NS (3 * ORR_NS_PER_S) /* beyond `node-timeout`, until all members are in reach */
+
+static OrrLww *
+machine_of(const ModelHost *host)
+{
+    return host->host->node != NULL ? orr_node_lww(host->host->node) : NULL;
+}
+
+static ModelWrite *
+base_of(const ModelKey *key)
+{
+    return model_write_at(key->writes, key->base);
+}
+
+static bool
+is_member(const ModelHost *host, const ModelKey *key)
+{
+    return host->shard == base_of(key)->shard && !host->host->left && !host->is_forgotten;
+}
+
+static bool
+is_calm(const ModelHost *host)
+{
+    const SimWorld *world = host->model->world;
+
+    return !sim_faults_any_at(world, world->now_ns,
+                              CALM_NS + host->host->config.settings.node_timeout_ns);
+}
+
+/* ---- what a member has received */
+
+/* Members count a write as received once they have given up waiting for it. */
+static bool
+may_be_lost(const SimModel *model, const ModelWrite *write)
+{
+    return sim_model_risk(model, write) == MODEL_AT_RISK ||
+           (write->host != SIM_NONE && !is_member(&model->hosts[write->host], write->key));
+}
+
+static bool
+has_write(const ModelHost *host, const ModelWrite *write)
+{
+    return !may_be_lost(host->model, write) &&
+           orr_tap_has_write(host->host->node, &write->stamp);
+}
+
+static bool
+is_complete(const ModelHost *host)
+{
+    OrrLwwView view;
+
+    orr_lww_view(machine_of(host), &view);
+    return !view.rebuilding && host->has_copy;
+}
+
+static bool
+has_base(const ModelHost *host, const ModelKey *key)
+{
+    for (guint i = 0; i < key->in_base->len; i++) {
+        if (!orr_tap_has_write(host->host->node, &g_array_index(key->in_base, OrrStamp, i))) {
+            return false;
+        }
+    }
+    return host->shard == base_of(key)->shard && is_complete(host);
+}
+
+/* `has_all`: the shard has left lww since, and its primary has waited for all writes. */
+static uint64_t
+known_to(const ModelHost *host, const ModelKey *key, bool has_all)
+{
+    uint64_t known = 1;
+
+    for (guint i = 1; i < MODEL_WINDOW_MAX && key->base + i < key->writes->len; i++) {
+        const ModelWrite *write = model_write_at(key->writes, key->base + i);
+
+        if (has_all ? !may_be_lost(host->model, write) : has_write(host, write)) {
+            known |= UINT64_C(1) << i;
+        }
+    }
+    return known;
+}
+
+/* True if some member has kept its memory and its disk since then. */
+static bool
+has_survivor(const SimModel *model, const ModelKey *key, OrrTime since_ns)
+{
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        const ModelHost *host = &model->hosts[i];
+
+        if (is_member(host, key) && host->has_copy && host->joined_ns <= since_ns &&
+            host->died_ns < since_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+sim_model_may_lose_base(const SimModel *model, const ModelKey *key)
+{
+    for (guint i = 1; i <= key->base; i++) {
+        const ModelWrite *write = model_write_at(key->writes, i);
+
+        if (!write->undone && sim_model_risk(model, write) == MODEL_AT_RISK &&
+            (write->risk == MODEL_AT_RISK || !write->merges ||
+             !has_survivor(model, key, write->at_ns))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+is_adrift(const SimModel *model, ModelKey *key)
+{
+    if (key->is_marked) {
+        key->is_marked = false;
+        key->is_adrift |= sim_model_may_lose_base(model, key);
+    }
+    return key->is_adrift;
+}
+
+/* ---- judging one member */
+
+static void
+describe_writes(ModelWindow *window, const SimModel *model)
+{
+    for (unsigned i = 1; i < window->count; i++) {
+        const ModelWrite *write = window->writes[i];
+
+        window->has_races |= write->knew != (UINT64_C(1) << i) - 1;
+        window->is_settled &= !may_be_lost(model, write);
+    }
+}
+
+static void
+judge(const ModelSight *sight, uint64_t known, bool is_settled)
+{
+    const SimModel *model = sight->host->model;
+    const OrrSettings *settings = &sight->host->host->config.settings;
+    const ModelKey *key = sight->key;
+    int64_t spread_ms = model->ahead_most_ms - model->ahead_least_ms + CLOCK_STEP_MS;
+    bool is_cache = settings->maxmemory > 0 && settings->maxmemory_policy != ORR_EVICTION_NONE;
+    ModelDraft visible;
+    ModelWindow window = {
+        .sight = sight,
+        .visible = &visible.data,
+        .writes = (ModelWrite *const *)key->writes->pdata + key->base,
+        .count = key->writes->len - key->base,
+        .known = known,
+        .peak_ms = sim_model_peak_ms(model, base_of(key)->at_ns),
+        .slack_ms = spread_ms,
+        .trusts_clocks = spread_ms * ORR_NS_PER_MS < settings->lww_clock_ahead_ns,
+        .is_cache = is_cache,
+        .keeps_deletes = !is_cache && model->world->now_ns < settings->lww_absent_max_ns,
+        .may_hide = is_cache || key->has_expired,
+        .is_settled = is_settled,
+    };
+
+    window.may_revive = !window.trusts_clocks && key->has_expired;
+    sim_model_draft(&visible, sight->found);
+    sim_model_expire(&visible.data, sight->now_ms);
+    if (window.count > 1 || !sim_model_same(&visible.data, &base_of(key)->after, 0)) {
+        describe_writes(&window, model);
+        sim_model_merge_check(&window);
+    }
+}
+
+/* ---- a new base */
+
+static void
+note_in_base(ModelKey *key, const OrrStamp *stamp)
+{
+    for (guint i = 0; i < key->in_base->len; i++) {
+        OrrStamp *old = &g_array_index(key->in_base, OrrStamp, i);
+
+        if (orr_id_equal(&old->node, &stamp->node) && old->incarnation == stamp->incarnation) {
+            *old = *stamp;
+            return;
+        }
+    }
+    g_array_append_val(key->in_base, *stamp);
+}
+
+static void
+set_base(const ModelSight *sight, const ModelData *data)
+{
+    ModelKey *key = sight->key;
+    OrrTime at_ns = key->tip->at_ns;
+    ModelWrite *base;
+
+    for (guint i = key->is_adrift || !key->merges ? 1 : key->base; i < key->writes->len; i++) {
+        ModelWrite *write = model_write_at(key->writes, i);
+
+        if (!write->undone) {
+            write->risk = MODEL_SAFE;
+            write->unsynced = write->is_wiped = false;
+        }
+    }
+    base = sim_model_add_write(sight, &(ModelEffect){.act = MODEL_REPLACES}, data);
+    base->host = SIM_NONE;
+    base->at_ns = at_ns;
+    base->merges = true;
+    key->base = key->writes->len - 1;
+    key->based_ns = sight->host->model->world->now_ns;
+    key->is_adrift = false;
+}
+
+/* True if a write of the key may still reach this member, or be hidden by its clock only. */
+static bool
+awaits_more(const ModelHost *host, const ModelKey *key)
+{
+    int64_t now_ms = sim_model_clock(host->host);
+
+    for (guint i = key->base; i < key->writes->len; i++) {
+        const ModelWrite *write = model_write_at(key->writes, i);
+        ModelDraft soon;
+        ModelDraft lately;
+
+        if (i > key->base &&
+            (may_be_lost(host->model, write) ? !is_calm(host) : !has_write(host, write))) {
+            return true;
+        }
+        sim_model_draft(&soon, &write->after);
+        sim_model_draft(&lately, &write->after);
+        sim_model_expire(&soon.data, now_ms + 600);
+        sim_model_expire(&lately.data, now_ms - 600);
+        if (soon.data.count != lately.data.count) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Finds a member with the data that all have, apart from those that have evicted the key. */
+static ModelHost *
+find_agreement(SimModel *model, ModelKey *key, ModelDraft *agreed, bool *all_have_it)
+{
+    ModelHost *witness = NULL;
+
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        ModelHost *host = &model->hosts[i];
+        ModelDraft found;
+
+        if (!is_member(host, key) || (host->host->node == NULL && key->is_adrift)) {
+            *all_have_it &= !is_member(host, key);
+            continue;
+        }
+        if (machine_of(host) == NULL || !is_complete(host) || awaits_more(host, key) ||
+            (!key->is_adrift && !has_base(host, key)) ||
+            !sim_model_read(host->host, key, &found, NULL)) {
+            return NULL;
+        }
+        sim_model_expire(&found.data, sim_model_clock(host->host));
+        *all_have_it &= witness == NULL || found.data.type == agreed->data.type;
+        if (witness == NULL || (agreed->data.type == MODEL_NONE && key->evicted_ns >= 0)) {
+            witness = host;
+            sim_model_draft(agreed, &found.data);
+        } else if (!sim_model_same(&found.data, &agreed->data, 0) &&
+                   (found.data.type != MODEL_NONE || key->evicted_ns < 0)) {
+            return NULL;
+        }
+    }
+    return witness;
+}
+
+static bool
+era_is_over(SimModel *model, const ModelKey *key)
+{
+    return sim_model_shard(model, base_of(key)->shard)->async_ns > key->based_ns;
+}
+
+void
+sim_model_lww_settle(SimModel *model, ModelKey *key)
+{
+    ModelDraft agreed;
+    ModelSight sight = {.key = key, .found = &agreed.data, .moment = "all members agree"};
+    bool all_have_it = true;
+
+    if (key->is_ignored || !key->merges || era_is_over(model, key) ||
+        (!is_adrift(model, key) && key->base + 1 == key->writes->len)) {
+        return;
+    }
+    sight.host = find_agreement(model, key, &agreed, &all_have_it);
+    if (sight.host == NULL) {
+        return;
+    }
+    sight.now_ms = sim_model_clock(sight.host->host);
+    if (key->is_adrift) {
+        g_array_set_size(key->in_base, 0);
+    } else {
+        judge(&sight, known_to(sight.host, key, false), true);
+    }
+    for (guint i = key->is_adrift ? 1 : key->base + 1; i < key->writes->len; i++) {
+        const ModelWrite *write = model_write_at(key->writes, i);
+
+        if (write->merges && write->host != SIM_NONE &&
+            orr_tap_has_write(sight.host->host->node, &write->stamp)) {
+            note_in_base(key, &write->stamp);
+        }
+    }
+    set_base(&sight, &agreed.data);
+    if (all_have_it) {
+        key->evicted_ns = -1;
+    }
+}
+
+/* ---- commands */
+
+static bool
+must_fetch(const OrrTapCommand *command)
+{
+    bool is_plain_set = strcmp(command->name, "set") == 0 &&
+                        (command->arg_count == 3 || command->arg_count == 5);
+
+    return command->writes && !is_plain_set && strcmp(command->name, "mset") != 0 &&
+           strcmp(command->name, "setex") != 0 && strcmp(command->name, "psetex") != 0;
+}
+
+/* A member that has evicted a key fetches it before a write that depends on it. */
+static void
+check_fetch(const ModelSight *sight)
+{
+    const ModelKey *key = sight->key;
+    SimModel *model = sight->host->model;
+
+    if (sight->found->type != MODEL_NONE || key->evicted_ns < 0 || sight->command == NULL ||
+        !must_fetch(sight->command) || key->base + 1 != key->writes->len ||
+        model->world->now_ns - key->tip->at_ns < ORR_NS_PER_S || !is_calm(sight->host)) {
+        return;
+    }
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        const ModelHost *other = &model->hosts[i];
+        ModelDraft found;
+
+        if (!is_member(other, key) || machine_of(other) == NULL ||
+            !sim_model_read(other->host, key, &found, NULL)) {
+            continue;
+        }
+        sim_model_expire(&found.data, sim_model_peak_ms(model, key->tip->at_ns) + 600);
+        if (found.data.type != MODEL_NONE) {
+            g_autofree char *data = sim_model_name_data(&found.data, sight->now_ms);
+
+            sim_model_fail(sight, "lww takes an evicted key for absent",
+                           "expected %s, which %s has", data, other->host->spec->name);
+        }
+    }
+}
+
+/* The data that a node has after the change to async is the result of all writes. */
+static void
+leave_lww(const ModelSight *sight)
+{
+    ModelKey *key = sight->key;
+
+    if (!is_adrift(sight->host->model, key) &&
+        !orr_replication_kind(&sight->host->host->config.settings)->may_lose_data) {
+        judge(sight, known_to(sight->host, key, true), false);
+    }
+    set_base(sight, sight->found);
+    key->merges = false;
+}
+
+void
+sim_model_check(const ModelSight *sight)
+{
+    ModelKey *key = sight->key;
+    SimModel *model = sight->host->model;
+    bool merges = machine_of(sight->host) != NULL;
+    ModelSight owner = *sight;
+
+    owner.is_primary =
+        merges ? sight->host->takes_writes && is_complete(sight->host) : sight->is_primary;
+    if (key->merges && owner.is_primary && (!merges || era_is_over(model, key))) {
+        leave_lww(sight);
+    }
+    if (!key->merges) {
+        sim_model_async_check(&owner);
+    } else if (merges && !era_is_over(model, key)) {
+        sim_model_lww_settle(model, key);
+        if (!is_adrift(model, key) && has_base(sight->host, key)) {
+            judge(sight, known_to(sight->host, key, false), false);
+            check_fetch(sight);
+        }
+    }
+}
+
+static bool
+has_deadline(const ModelData *data)
+{
+    for (uint32_t i = 0; i < data->count; i++) {
+        if (data->items[i].deadline_ms != 0) {
+            return true;
+        }
+    }
+    return data->deadline_ms != 0;
+}
+
+static void
+enter_lww(const ModelSight *sight)
+{
+    ModelKey *key = sight->key;
+
+    set_base(sight, sight->found);
+    g_array_set_size(key->in_base, 0);
+    key->merges = true;
+    key->evicted_ns = -1;
+    key->has_expired |= has_deadline(sight->found);
+    key->is_adrift = !is_complete(sight->host);
+}
+
+void
+sim_model_lww_write(const ModelSight *sight, const ModelEffect *effect, const ModelData *after)
+{
+    ModelKey *key = sight->key;
+    SimModel *model = sight->host->model;
+    ModelWrite *write;
+    uint64_t knew;
+
+    if (!key->merges || era_is_over(model, key)) {
+        bool is_unseen = key->merges && effect->act == MODEL_EVICTS;
+
+        enter_lww(sight);
+        key->is_adrift |= is_unseen;
+    }
+    if (effect->act == MODEL_EVICTS) {
+        key->evicted_ns = model->world->now_ns;
+        return;
+    }
+    knew = known_to(sight->host, key, false);
+    key->is_adrift |= !has_base(sight->host, key) || effect->act == MODEL_UNKNOWN ||
+                      key->writes->len - key->base >= MODEL_WINDOW_MAX;
+    key->has_counted |= effect->act == MODEL_ADDS;
+    key->has_expired |= has_deadline(after);
+    write = sim_model_add_write(sight, effect, after);
+    sim_model_expire(&write->after, sight->now_ms);
+    write->knew = knew;
+    write->stamp = orr_tap_last_stamp(sight->host->host->node);
+    write->before = sim_model_copy(sight->found);
+}

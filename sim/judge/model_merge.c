@@ -1,0 +1,605 @@
+/* model_merge.c - the rules of docs/lww.md: which data may a member have after these writes?
+ *
+ * The model does not merge. For each string or field it searches for an explanation: one write
+ * of a value that nothing has surely replaced, plus some increments, such that every other
+ * write that the member has received may be gone for a reason. Where the page leaves the result
+ * open, or the model cannot know the order, each possible result passes.
+ *
+ * Sets of writes are bits: bit i stands for ModelWindow.writes[i].
+ */
+#include "model_state.h"
+
+#define OPEN_INCREMENTS_MAX 12u /* with more that may or may not count, any sum passes */
+#define NO_WRITE MODEL_WINDOW_MAX
+
+static const ModelText NO_NAME;
+
+/* The writes of one string or field. */
+typedef struct Item {
+    const ModelWindow *window;
+    const ModelText *name;
+    const ModelItem *found; /* or NULL */
+    uint64_t puts;
+    uint64_t adds;
+    uint64_t deletes;   /* also writes of the whole key that leave the item out */
+    uint64_t may_go;    /* puts and adds that a delete, a deadline or eviction may have taken */
+    uint64_t must_go;   /* those that the member cannot have any more */
+    bool has_split_sum; /* a part of the sum in the base may be gone */
+} Item;
+
+static uint64_t
+bit(unsigned index)
+{
+    return index < MODEL_WINDOW_MAX ? UINT64_C(1) << index : 0;
+}
+
+static bool
+has(uint64_t set, unsigned index)
+{
+    return (set & bit(index)) != 0;
+}
+
+/* ---- order */
+
+static bool
+knew(const ModelWindow *window, unsigned later, unsigned earlier)
+{
+    return has(window->writes[later]->knew, earlier);
+}
+
+/* Stamps of one millisecond, and all stamps under wrong clocks, tell the model nothing. */
+static bool
+is_later(const ModelWindow *window, unsigned a, unsigned b)
+{
+    return knew(window, a, b) ||
+           (window->trusts_clocks && !knew(window, b, a) &&
+            window->writes[a]->stamp.wall_ms > window->writes[b]->stamp.wall_ms);
+}
+
+static bool
+names(const ModelWrite *write, const ModelText *name)
+{
+    for (uint32_t i = 0; i < write->effect.name_count; i++) {
+        if (sim_model_same_text(&write->effect.names[i], name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+is_whole(const ModelWrite *write)
+{
+    return write->effect.act == MODEL_REPLACES || write->effect.act == MODEL_DELETES;
+}
+
+/* ---- deadlines. `field` is NULL for the deadline of the key. */
+
+static bool
+has_level(const ModelData *data, const ModelText *field)
+{
+    return field == NULL ? data->type != MODEL_NONE : sim_model_item(data, field) != NULL;
+}
+
+static int64_t
+deadline_in(const ModelData *data, const ModelText *field)
+{
+    const ModelItem *item = field != NULL ? sim_model_item(data, field) : NULL;
+
+    return field == NULL ? data->deadline_ms : item != NULL ? item->deadline_ms : 0;
+}
+
+static bool
+only_sets_deadline(const ModelWrite *write, const ModelText *field)
+{
+    return field == NULL ? write->effect.act == MODEL_EXPIRES
+                         : write->effect.act == MODEL_EXPIRES_FIELDS && names(write, field);
+}
+
+static bool
+replaces(const ModelWrite *write, const ModelText *field)
+{
+    return is_whole(write) || (field != NULL && names(write, field) &&
+                               (write->effect.act == MODEL_PUTS_FIELDS ||
+                                write->effect.act == MODEL_DELETES_FIELDS));
+}
+
+static bool
+sets_deadline(const ModelWrite *write, const ModelText *field)
+{
+    return only_sets_deadline(write, field) || replaces(write, field);
+}
+
+/* Rule 3: the member has a renewal, and nothing ended the old life in ignorance of it. */
+static bool
+is_renewed_by(const ModelWindow *window, unsigned carrier, unsigned renewal,
+              int64_t deadline_ms, const ModelText *field)
+{
+    const ModelWrite *write = window->writes[renewal];
+
+    if (!has(window->known, renewal) || !only_sets_deadline(write, field) ||
+        !knew(window, renewal, carrier) ||
+        write->stamp.wall_ms + window->slack_ms >= deadline_ms) {
+        return false;
+    }
+    for (unsigned i = 0; i < window->count; i++) {
+        const ModelWrite *other = window->writes[i];
+
+        if (i != renewal && !knew(window, renewal, i) && !knew(window, i, renewal) &&
+            (other->clock_ms + window->slack_ms >= deadline_ms || replaces(other, field))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool
+is_renewed(const ModelWindow *window, unsigned carrier, int64_t deadline_ms,
+           const ModelText *field)
+{
+    for (unsigned i = 0; i < window->count && window->trusts_clocks && !window->is_cache; i++) {
+        if (is_renewed_by(window, carrier, i, deadline_ms, field)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Rule 5: the write adds to data that has survived a delete, and whose deadline is yet to come
+ * back from the member that wrote that data. */
+static bool
+may_get_back(const ModelWindow *window, unsigned index, unsigned carrier,
+             const ModelText *field)
+{
+    for (unsigned i = 1; i < index && has_level(&window->writes[index]->before, field); i++) {
+        if (replaces(window->writes[i], field) && i != carrier && !knew(window, i, carrier) &&
+            !knew(window, carrier, i)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Rule 2. Returns the first deadline that may have taken this write, or INT64_MAX. A write that
+ * knew of a deadline has it in its own result if it belongs to that life. */
+static int64_t
+may_expire_at(const ModelWindow *window, unsigned index, const ModelText *field)
+{
+    int64_t first_ms = INT64_MAX;
+
+    for (unsigned i = 0; i < window->count; i++) {
+        int64_t deadline_ms = deadline_in(&window->writes[i]->after, field);
+
+        if (deadline_ms == 0 || deadline_ms > window->peak_ms) {
+            continue;
+        }
+        if (!window->trusts_clocks ||
+            ((!knew(window, index, i) || may_get_back(window, index, i, field)) &&
+             (index == 0 || window->writes[index]->clock_ms < deadline_ms + window->slack_ms) &&
+             !is_renewed(window, i, deadline_ms, field))) {
+            first_ms = MIN(first_ms, deadline_ms);
+        }
+    }
+    return first_ms;
+}
+
+/* True if every other write came before the one that has this deadline, or knew of it and did
+ * not change it in time. */
+static bool
+is_undisputed(const ModelWindow *window, unsigned carrier, int64_t deadline_ms,
+              const ModelText *field)
+{
+    for (unsigned i = 0; i < window->count; i++) {
+        const ModelWrite *other = window->writes[i];
+        bool is_timely = other->clock_ms < deadline_ms + window->slack_ms;
+
+        if (!has(window->known, i) && deadline_in(&other->after, field) == deadline_ms) {
+            return false; /* a field can arrive before the deadline of its hash */
+        }
+        if (i != carrier && !knew(window, carrier, i) &&
+            (!knew(window, i, carrier) || (is_timely && sets_deadline(other, field)))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Rule 4. */
+static bool
+must_expire(const ModelWindow *window, unsigned index, const ModelText *field)
+{
+    for (unsigned i = index; i < window->count && window->trusts_clocks; i++) {
+        int64_t deadline_ms = deadline_in(&window->writes[i]->after, field);
+
+        if (deadline_ms != 0 && deadline_ms + window->slack_ms < window->sight->now_ms &&
+            has(window->known, i) && (i == index || knew(window, i, index)) &&
+            is_undisputed(window, i, deadline_ms, field)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- one item */
+
+/* A delete of a hash touches only the fields that its member has. */
+static bool
+surely_touches(const Item *item, unsigned index)
+{
+    const ModelWrite *write = item->window->writes[index];
+
+    return !is_whole(write) || item->name->size == 0 || has(item->puts, index) ||
+           sim_model_item(&write->before, item->name) != NULL;
+}
+
+static bool
+may_replace(const Item *item, unsigned later, unsigned earlier)
+{
+    const ModelWindow *window = item->window;
+
+    if (later == earlier || knew(window, earlier, later)) {
+        return false;
+    }
+    if (!surely_touches(item, later) && !window->may_hide && !knew(window, later, earlier)) {
+        return false;
+    }
+    if (has(item->adds, earlier)) { /* only the increments that it may have known */
+        return later > earlier || window->is_cache;
+    }
+    return !is_later(window, earlier, later);
+}
+
+static bool
+must_replace(const Item *item, unsigned later, unsigned earlier)
+{
+    const ModelWindow *window = item->window;
+
+    if (!surely_touches(item, later)) { /* then another write has removed the field there */
+        return knew(window, later, earlier) && (~window->known & (bit(later) - 1)) == 0;
+    }
+    return knew(window, later, earlier) || (has(item->puts, earlier) && window->keeps_deletes &&
+                                            is_later(window, later, earlier));
+}
+
+static void
+note_split_sum(Item *item, int64_t deadline_ms)
+{
+    const ModelWindow *window = item->window;
+
+    for (unsigned i = 1; i < window->count; i++) {
+        const ModelWrite *write = window->writes[i];
+
+        item->has_split_sum |= has(item->adds, i) &&
+                               write->clock_ms + window->slack_ms >= deadline_ms &&
+                               sim_model_item(&write->before, item->name) != NULL;
+    }
+}
+
+static void
+find_fate(Item *item, unsigned index)
+{
+    const ModelWindow *window = item->window;
+    const ModelText *field = item->name->size > 0 ? item->name : NULL;
+    int64_t deadline_ms = MIN(may_expire_at(window, index, NULL),
+                              field != NULL ? may_expire_at(window, index, field) : INT64_MAX);
+    bool is_evicted =
+        window->sight->key->evicted_ns >= (index > 0 ? window->writes[index]->at_ns : 0);
+    uint64_t removers = has(item->adds, index) ? item->deletes | item->puts : item->deletes;
+
+    if (deadline_ms != INT64_MAX || is_evicted) {
+        item->may_go |= bit(index);
+    }
+    if (index == 0 && window->sight->key->has_counted) {
+        item->has_split_sum = is_evicted;
+        note_split_sum(item, deadline_ms);
+    }
+    if (must_expire(window, index, NULL) ||
+        (field != NULL && must_expire(window, index, field))) {
+        item->must_go |= bit(index);
+    }
+    for (unsigned i = 1; i < window->count; i++) {
+        if (has(removers, i) && may_replace(item, i, index)) {
+            item->may_go |= bit(index);
+        }
+        if (has((item->deletes | item->puts) & window->known, i) &&
+            must_replace(item, i, index)) {
+            item->must_go |= bit(index);
+        }
+    }
+}
+
+static Item
+read_item(const ModelWindow *window, const ModelText *name)
+{
+    Item item = {window, name, sim_model_item(window->visible, name), .puts = 0};
+
+    for (unsigned i = 0; i < window->count; i++) {
+        const ModelWrite *write = window->writes[i];
+
+        if (write->effect.act == MODEL_ADDS && names(write, name)) {
+            item.adds |= bit(i);
+        } else if (replaces(write, name) && sim_model_item(&write->after, name) != NULL) {
+            item.puts |= bit(i);
+        } else if (replaces(write, name)) {
+            item.deletes |= bit(i);
+        }
+    }
+    for (unsigned i = 0; i < window->count; i++) {
+        if (has(item.puts | item.adds, i)) {
+            find_fate(&item, i);
+        }
+    }
+    return item;
+}
+
+/* The values that the member has received and cannot have lost, if it has that of `kept`. */
+static uint64_t
+missing_puts(const Item *item, unsigned kept)
+{
+    uint64_t explained = (item->may_go | bit(kept)) & item->puts;
+    uint64_t before = 0;
+
+    while (explained != before) {
+        before = explained;
+        for (unsigned earlier = 0; earlier < item->window->count; earlier++) {
+            for (unsigned i = 0;
+                 has(item->puts & ~explained, earlier) && i < item->window->count; i++) {
+                explained |=
+                    has(explained, i) && may_replace(item, i, earlier) ? bit(earlier) : 0;
+            }
+        }
+    }
+    return item->puts & item->window->known & ~explained;
+}
+
+static uint64_t
+certain_adds(const Item *item)
+{
+    return item->adds & item->window->known & ~item->may_go & ~item->must_go;
+}
+
+/* Sums wrap around, as counters do. */
+static uint64_t
+sum_of(const ModelWindow *window, uint64_t adds)
+{
+    uint64_t sum = 0;
+
+    for (; adds != 0; adds &= adds - 1) {
+        sum += (uint64_t)window->writes[__builtin_ctzll(adds)]->effect.amount;
+    }
+    return sum;
+}
+
+static bool
+explains_value(const Item *item, unsigned kept)
+{
+    const ModelItem *put = kept != NO_WRITE
+                               ? sim_model_item(&item->window->writes[kept]->after, item->name)
+                               : NULL;
+    uint64_t open = item->adds & ~item->must_go & ~certain_adds(item);
+    uint64_t some = 0;
+    int64_t start = 0;
+    int64_t count;
+
+    if (item->found == NULL) {
+        return put == NULL && certain_adds(item) == 0;
+    }
+    if (put != NULL && certain_adds(item) == 0 &&
+        sim_model_same_text(&put->value, &item->found->value)) {
+        return true;
+    }
+    if (put != NULL && !sim_model_number(&put->value, &start)) {
+        return item->adds != 0; /* the page does not say what increments do to a text */
+    }
+    if (!sim_model_number(&item->found->value, &count)) {
+        return false;
+    }
+    if ((unsigned)__builtin_popcountll(open) > OPEN_INCREMENTS_MAX ||
+        (kept == 0 && item->has_split_sum)) {
+        return true;
+    }
+    do { /* through all subsets */
+        if ((put != NULL || (some | certain_adds(item)) != 0) &&
+            (uint64_t)start + sum_of(item->window, some | certain_adds(item)) ==
+                (uint64_t)count) {
+            return true;
+        }
+        some = (some - open) & open;
+    } while (some != 0);
+    return false;
+}
+
+static bool
+is_explained(const Item *item)
+{
+    if (item->found != NULL && item->window->may_revive) {
+        return true;
+    }
+    for (unsigned i = item->window->count; i-- > 0;) {
+        if (has(item->puts & ~item->must_go, i) && explains_value(item, i) &&
+            missing_puts(item, i) == 0) {
+            return true;
+        }
+    }
+    return explains_value(item, NO_WRITE) && missing_puts(item, NO_WRITE) == 0;
+}
+
+/* ---- notes */
+
+static char *
+name_writes(const ModelWindow *window)
+{
+    GString *text = g_string_new(NULL);
+    g_autofree char *base =
+        sim_model_name_data(&window->writes[0]->after, window->sight->now_ms);
+    unsigned first = window->count - MIN(window->count - 1, 8);
+
+    g_string_printf(text, "%s%s", base, first > 1 ? ", ..." : "");
+    for (unsigned i = first; i < window->count; i++) {
+        g_autofree char *write =
+            sim_model_name_write(window->sight->host->model, window->writes[i]);
+
+        g_string_append_printf(text, ", %s%s", write,
+                               has(window->known, i) ? "" : " (may be missing)");
+    }
+    return g_string_free(text, FALSE);
+}
+
+static void
+fail(const ModelWindow *window, const char *what, const ModelText *field)
+{
+    g_autofree char *writes = name_writes(window);
+    g_autoptr(GString) about = g_string_new(NULL);
+
+    if (field != NULL && field->size > 0) {
+        g_string_append(about, " in field ");
+        sim_model_show_text(about, field);
+    }
+    sim_model_fail(window->sight, what, "expected%s a merge of %s", about->str, writes);
+}
+
+static const char *
+name_fault(const Item *item)
+{
+    if (item->found == NULL) {
+        return "lww loses a write";
+    }
+    if (item->adds != 0 || item->window->sight->key->has_counted) {
+        return "lww counts wrong";
+    }
+    for (unsigned i = 0; i < item->window->count; i++) {
+        if (has(item->puts, i) && explains_value(item, i)) {
+            return has(item->must_go, i) ? "lww shows a value that is over"
+                                         : "lww loses a write";
+        }
+    }
+    return "no write gave this data";
+}
+
+/* ---- the deadline that the member shows */
+
+/* True if one life has lasted through all writes, so that rule 1 alone decides. */
+static bool
+is_one_life(const ModelWindow *window)
+{
+    for (unsigned i = 0; i < window->count; i++) {
+        const ModelWrite *write = window->writes[i];
+        ModelDraft rest;
+
+        sim_model_draft(&rest, &write->after);
+        sim_model_expire(&rest.data, window->peak_ms);
+        if (rest.data.count != write->after.count ||
+            (i > 0 &&
+             (write->effect.act == MODEL_DELETES || write->effect.act == MODEL_DELETES_FIELDS ||
+              (write->effect.act == MODEL_REPLACES &&
+               (write->after.type == MODEL_HASH || write->key->has_counted))))) {
+            return false;
+        }
+    }
+    return window->sight->key->evicted_ns < 0;
+}
+
+static bool
+has_passed_deadline(const ModelWindow *window, const ModelText *field)
+{
+    for (unsigned i = 0; i < window->count; i++) {
+        const ModelData *after = &window->writes[i]->after;
+
+        if ((after->deadline_ms != 0 && after->deadline_ms <= window->peak_ms) ||
+            (deadline_in(after, field) != 0 && deadline_in(after, field) <= window->peak_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+is_superseded(const ModelWindow *window, unsigned carrier, const ModelText *field,
+              bool one_life)
+{
+    bool is_change = sets_deadline(window->writes[carrier], field);
+
+    for (unsigned i = 1; i < window->count; i++) {
+        if (i != carrier && has(window->known, i) && sets_deadline(window->writes[i], field) &&
+            (one_life ? !is_change || is_later(window, i, carrier)
+                      : knew(window, i, carrier) && window->is_settled && !window->has_races)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Rules 1 and 5. */
+static bool
+explains_deadline(const ModelWindow *window, const ModelText *field)
+{
+    int64_t found_ms = deadline_in(window->visible, field);
+    bool one_life = is_one_life(window);
+
+    if (found_ms == 0 && !one_life &&
+        (!window->is_settled || window->sight->key->evicted_ns >= 0 ||
+         has_passed_deadline(window, field))) {
+        return true;
+    }
+    if (found_ms == 0 && !window->is_settled && !has_level(&window->writes[0]->after, field)) {
+        return true; /* a field can arrive before the deadline of its hash */
+    }
+    for (unsigned i = 0; i < window->count; i++) {
+        const ModelData *after = &window->writes[i]->after;
+
+        if (has_level(after, field) && deadline_in(after, field) == found_ms &&
+            !is_superseded(window, i, field, one_life)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- the key */
+
+static void
+check_item(const ModelWindow *window, const ModelText *name)
+{
+    Item item = read_item(window, name);
+
+    if (!is_explained(&item)) {
+        fail(window, name_fault(&item), name);
+    } else if (item.found != NULL && name->size > 0 && window->trusts_clocks &&
+               !explains_deadline(window, name)) {
+        fail(window, "lww has a wrong expiry", name);
+    }
+}
+
+/* Collects the name of each item once. Returns false if there are too many. */
+static bool
+add_names(ModelData *all, const ModelData *data)
+{
+    for (uint32_t i = 0; i < data->count && all->count <= MODEL_FIELDS_MAX; i++) {
+        sim_model_put(all, &data->items[i].name);
+    }
+    return all->count <= MODEL_FIELDS_MAX;
+}
+
+void
+sim_model_merge_check(const ModelWindow *window)
+{
+    ModelDraft all;
+    bool fits;
+
+    sim_model_draft(&all, &(ModelData){0});
+    fits = add_names(&all.data, window->visible);
+    for (unsigned i = 0; i < window->count && fits; i++) {
+        fits = add_names(&all.data, &window->writes[i]->after);
+    }
+    /* The model does not judge a key that was a string and a hash since its base. */
+    if (!fits || (all.data.count > 1 && sim_model_item(&all.data, &NO_NAME) != NULL)) {
+        return;
+    }
+    for (uint32_t i = 0; i < all.data.count; i++) {
+        check_item(window, &all.room[i].name);
+    }
+    if (window->visible->type != MODEL_NONE && window->trusts_clocks &&
+        !explains_deadline(window, NULL)) {
+        fail(window, "lww has a wrong expiry", NULL);
+    }
+}

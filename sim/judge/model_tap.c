@@ -1,0 +1,351 @@
+/* model_tap.c - follows the commands that nodes execute, and the answers that clients get. */
+#include "model_state.h"
+
+static void
+record(const ModelSight *sight, const ModelEffect *effect, const ModelData *after)
+{
+    if (orr_node_lww(sight->host->host->node) != NULL) {
+        sim_model_lww_write(sight, effect, after);
+    } else if (!sim_model_same(after, sight->found, 0)) {
+        sim_model_add_write(sight, effect, after)->risk =
+            effect->act == MODEL_EVICTS ? MODEL_AT_RISK : MODEL_SAFE;
+    }
+}
+
+static bool
+is_one_of(const OrrTapCommand *command, const char *const *names)
+{
+    return g_strv_contains(names, command->name);
+}
+
+static void
+note_operator(ModelHost *host, const OrrTapCommand *command)
+{
+    static const char *const GIVE_UP[] = {"flushall",
+                                          "flushdb",
+                                          "cluster|reset",
+                                          "cluster|delslots",
+                                          "cluster|flushslots",
+                                          "cluster|delslotsrange",
+                                          "cluster|forget-lost",
+                                          NULL};
+
+    if (is_one_of(command, GIVE_UP)) {
+        sim_model_risk_all(host->model);
+    } else if (strcmp(command->name, "cluster|failover") == 0 && command->arg_count > 2) {
+        host->is_forced = true;
+    }
+}
+
+/* Reads the keys of the command. Returns false if the model does not judge one of them. */
+static bool
+read_operands(ModelHost *host, const OrrTapCommand *command)
+{
+    ModelRun *run = &host->model->run;
+    bool is_spread = host->host->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD &&
+                     command->name[0] == 'h';
+    bool is_judged = !is_spread;
+
+    for (size_t i = command->first_key; i <= command->last_key; i += command->key_step) {
+        ModelOperand *operand = &run->operands[run->count];
+
+        operand->key = sim_model_key(host, command->args[i]);
+        for (uint32_t k = 0; k < run->count; k++) {
+            is_judged &= run->operands[k].key != operand->key;
+        }
+        is_judged = is_judged && run->count < MODEL_KEYS_MAX && !operand->key->is_ignored &&
+                    sim_model_read(host->host, operand->key, &operand->found,
+                                   run->count == 0 ? &run->string : NULL);
+        run->count += is_judged;
+    }
+    for (size_t i = command->first_key; i <= command->last_key; i += command->key_step) {
+        if (!is_judged && (command->writes || is_spread)) {
+            sim_model_key(host, command->args[i])->is_ignored = true;
+        }
+    }
+    return is_judged;
+}
+
+static ModelSight
+sight_of(ModelHost *host, const OrrTapCommand *command, const ModelOperand *operand)
+{
+    return (ModelSight){.host = host,
+                        .key = operand->key,
+                        .found = &operand->found.data,
+                        .command = command,
+                        .now_ms = command->now_ms,
+                        .is_primary = host->model->runs_at_primary};
+}
+
+static void
+expect_no_change(ModelRun *run)
+{
+    for (uint32_t i = 0; i < run->count; i++) {
+        ModelOperand *operand = &run->operands[i];
+
+        operand->effect = (ModelEffect){.act = MODEL_READS};
+        sim_model_draft(&operand->expected, &operand->found.data);
+        sim_model_expire(&operand->expected.data, run->command->now_ms);
+    }
+}
+
+static void
+on_before(void *context, const OrrTapCommand *command)
+{
+    static const char *const MOVES[] = {"migrate", "restore-asking", NULL};
+    ModelHost *host = context;
+    SimModel *model = host->model;
+    ModelRun *run = &model->run;
+
+    run->count = 0;
+    if (strcmp(command->name, "exec") == 0) {
+        model->in_exec = true;
+        model->exec_first = model->writes->len;
+    }
+    if (model->has_failed || command->first_key == 0 || is_one_of(command, MOVES) ||
+        !read_operands(host, command)) {
+        run->count = 0;
+        return;
+    }
+    sim_model_note_clock(model, command->now_ms);
+    model->runs_at_primary = sim_model_look(host);
+    run->command = command;
+    expect_no_change(run);
+    model->knows_command = run->count > 0 && sim_model_execute(run);
+    for (uint32_t i = 0; i < run->count; i++) {
+        ModelSight sight = sight_of(host, command, &run->operands[i]);
+
+        sim_model_check(&sight);
+    }
+}
+
+/* As in Redis, a hash whose fields have all expired exists until the node has deleted them. */
+static bool
+is_empty_hash(const ModelData *found, int64_t now_ms)
+{
+    ModelDraft rest;
+
+    sim_model_draft(&rest, found);
+    sim_model_expire(&rest.data, now_ms);
+    return rest.data.count == 0 && found->type == MODEL_HASH &&
+           (found->deadline_ms == 0 || found->deadline_ms > now_ms);
+}
+
+static void
+check_result(const ModelSight *sight, const ModelOperand *operand, const ModelData *after)
+{
+    ModelDraft visible;
+
+    sim_model_draft(&visible, after);
+    sim_model_expire(&visible.data, sight->now_ms);
+    if (!sim_model_same(&visible.data, &operand->expected.data, 0)) {
+        g_autofree char *got = sim_model_name_data(&visible.data, sight->now_ms);
+        g_autofree char *expected = sim_model_name_data(&operand->expected.data, sight->now_ms);
+
+        sim_model_fail(sight, "a command leaves wrong data", "expected %s after it, found %s",
+                       expected, got);
+    }
+}
+
+static void
+take_result(ModelHost *host, const OrrTapCommand *command, ModelOperand *operand, bool is_known)
+{
+    ModelSight sight = sight_of(host, command, operand);
+    ModelDraft after;
+
+    if (!sim_model_read(host->host, operand->key, &after, NULL)) {
+        operand->key->is_ignored = true;
+        return;
+    }
+    if (is_known) {
+        check_result(&sight, operand, &after.data);
+    } else {
+        operand->effect = (ModelEffect){.act = command->writes ? MODEL_UNKNOWN : MODEL_READS};
+    }
+    if (operand->effect.act != MODEL_READS) {
+        record(&sight, &operand->effect, &after.data);
+    }
+}
+
+static uint64_t
+hash_of(const GString *text)
+{
+    return sim_model_text(orr_bytes(text->str, text->len)).hash | 1;
+}
+
+static void
+add_answer(SimModel *model, const OrrTapCommand *command, ModelAnswer answer)
+{
+    answer.at_ns = model->world->now_ns;
+    answer.connection = command->client;
+    answer.end_write = model->writes->len;
+    g_array_append_val(model->answers, answer);
+}
+
+/* Returns true if the model knows what the command must answer and do. */
+static bool
+is_predictable(const SimModel *model, const OrrTapCommand *command)
+{
+    const ModelRun *run = &model->run;
+
+    for (uint32_t i = 0; i < run->count; i++) {
+        if (is_empty_hash(&run->operands[i].found.data, command->now_ms)) {
+            return false;
+        }
+    }
+    return model->knows_command;
+}
+
+/* A node may refuse a write for a reason outside of the key, such as its size. */
+static bool
+is_refusal(const OrrTapCommand *command, OrrBytes reply)
+{
+    return command->writes && reply.size > 4 && memcmp(reply.data, "-ERR", 4) == 0 &&
+           !orr_bytes_equal(reply, orr_bytes_of_string("-ERR no such key\r\n"));
+}
+
+static void
+on_after(void *context, const OrrTapCommand *command, OrrBytes reply, bool is_whole)
+{
+    ModelHost *host = context;
+    SimModel *model = host->model;
+    ModelRun *run = &model->run;
+    bool is_exec = strcmp(command->name, "exec") == 0;
+    bool is_known = run->count > 0 && is_predictable(model, command);
+    ModelAnswer answer = {.first_write = is_exec ? model->exec_first : model->writes->len,
+                          .has_pairs = strcmp(command->name, "hgetall") == 0};
+
+    if (command->first_key == 0 && !is_exec) {
+        if (reply.size == 0 || reply.data[0] != '-') {
+            note_operator(host, command);
+        }
+        return;
+    }
+    g_string_truncate(model->given, 0);
+    sim_model_show_reply(model->given, reply, answer.has_pairs);
+    if (is_known && is_refusal(command, reply)) {
+        run->command = command;
+        g_string_assign(run->reply, model->given->str);
+        expect_no_change(run);
+    }
+    answer.hash = is_whole ? hash_of(model->given) : is_known ? hash_of(run->reply) : 0;
+    if (is_known && answer.hash != hash_of(run->reply)) {
+        ModelSight sight = sight_of(host, command, run->operands);
+
+        sim_model_fail(&sight, "a command gives a wrong answer", "expected %s, got %s",
+                       g_strchomp(run->reply->str), g_strchomp(model->given->str));
+    }
+    for (uint32_t i = 0; i < run->count; i++) {
+        take_result(host, command, &run->operands[i], is_known);
+    }
+    run->count = 0;
+    model->in_exec &= !is_exec;
+    if (!model->in_exec) {
+        answer.key = is_exec ? NULL : sim_model_key(host, command->args[command->first_key]);
+        add_answer(model, command, answer);
+    }
+}
+
+static bool
+may_evict(const OrrSettings *settings, const ModelData *data)
+{
+    OrrEviction policy = settings->maxmemory_policy;
+
+    return settings->maxmemory > 0 && policy != ORR_EVICTION_NONE &&
+           (data->deadline_ms != 0 || policy == ORR_EVICTION_ALLKEYS_LRU ||
+            policy == ORR_EVICTION_ALLKEYS_LFU || policy == ORR_EVICTION_ALLKEYS_RANDOM);
+}
+
+static void
+on_evicted(void *context, OrrBytes name)
+{
+    ModelHost *host = context;
+    ModelDraft found;
+    ModelSight sight = {host, sim_model_key(host, name), &found.data,
+                        .now_ms = sim_model_clock(host->host), .moment = "an eviction"};
+
+    if (host->model->has_failed || sight.key->is_ignored ||
+        !sim_model_read(host->host, sight.key, &found, NULL)) {
+        return;
+    }
+    sight.is_primary = sim_model_look(host);
+    if (orr_node_lww(host->host->node) != NULL) {
+        sight.found = &sight.key->tip->after; /* the member has dropped the key already */
+    } else {
+        sim_model_check(&sight);
+    }
+    if (sight.found == &found.data && !may_evict(&host->host->config.settings, &found.data)) {
+        sim_model_fail(&sight, "a key is evicted against the policy", "expected it to stay");
+    }
+    record(&sight, &(ModelEffect){.act = MODEL_EVICTS}, &(ModelData){0});
+}
+
+OrrTap
+sim_model_tap(ModelHost *host)
+{
+    return (OrrTap){on_before, on_after, on_evicted, host};
+}
+
+/* ---- answers at the client */
+
+static bool
+is_about(const ModelAnswer *answer, const char *name, size_t size, bool is_tag)
+{
+    return answer->key == NULL ||
+           ((is_tag ? answer->key->name.size > size : answer->key->name.size == size) &&
+            memcmp(answer->key->name.data, name, size) == 0);
+}
+
+/* The oldest answer that fits the operation and that the client has not got yet; or NULL. */
+static ModelAnswer *
+find_answer(SimModel *model, const SimCall *call, SimConnection connection, OrrBytes reply)
+{
+    size_t size;
+    const char *name = sim_history_key_text(model->world->history, call->key, &size);
+    ModelAnswer *oldest = NULL;
+
+    for (guint i = model->answers->len; i-- > 0;) {
+        ModelAnswer *answer = &g_array_index(model->answers, ModelAnswer, i);
+
+        if (answer->at_ns < call->invoked_ns) {
+            break;
+        }
+        if (answer->connection != connection || answer->is_taken ||
+            !is_about(answer, name, size, call->kind >= SIM_DO_STRINGS)) {
+            continue;
+        }
+        g_string_truncate(model->given, 0);
+        sim_model_show_reply(model->given, reply, answer->has_pairs);
+        if (reply.size == 0 || answer->hash == 0 || answer->hash == hash_of(model->given)) {
+            oldest = answer;
+        }
+    }
+    return oldest;
+}
+
+void
+sim_model_on_answer(SimWorld *world, size_t op, SimConnection connection, OrrBytes reply)
+{
+    SimModel *model = sim_model_of(world);
+    const SimCall *call = sim_history_at(world->history, op);
+    ModelAnswer *answer = model != NULL ? find_answer(model, call, connection, reply) : NULL;
+
+    if (answer != NULL) {
+        answer->is_taken = true;
+        for (guint i = answer->first_write; i < answer->end_write; i++) {
+            ModelWrite *write = model_write_at(model->writes, i);
+
+            write->acknowledged = write->host != SIM_NONE;
+        }
+    } else if (model != NULL && connection != 0 && reply.size > 0 &&
+               world->scenario->settings.hash_slot_by != ORR_HASH_SLOT_BY_FIELD) {
+        g_autoptr(GString) note = g_string_new(NULL);
+
+        g_string_printf(note, "no node gave this answer: %s of %s at %.3f s got ",
+                        sim_operation_name((SimOperation)call->kind),
+                        sim_history_key_text(world->history, call->key, NULL),
+                        sim_model_seconds(model, world->now_ns));
+        sim_model_show_reply(note, reply, false);
+        sim_model_report(model, g_strchomp(note->str));
+    }
+}
