@@ -183,6 +183,28 @@ def target_fails_over(kind):
         is_whole(cluster, 3000)
 
 
+@case("valkey9")
+def dead_target_returns(kind):
+    """an open slot stays with its source while its dead target could come back and depose its successor"""
+    with Cluster(kind, 3, words=["--cluster-node-timeout", 3000]) as cluster:
+        source, target, _ = cluster.servers
+        successor = cluster.add(replica_of=target)
+        fill(cluster, 3000)
+        half_move(source, target, [0])
+        run = begin(cluster, *SLOW)
+        with frozen(run, target, 2):
+            target.kill()
+            cluster.fail_over(successor, "FORCE")
+        assert ends(run, 1, f"CLUSTER FORGET {target.id}", f"--take-back {successor}")["open_slots"] == [[0, 0]] and 0 in source.slots()
+        until(lambda: ",fail" in source.view()[target.id][2], "the target has failed")
+        ends(begin(cluster), 65, f"CLUSTER FORGET {target.id}")
+        target.start()
+        until(lambda: not target.is_primary(), "it is a replica")
+        cluster.settle()
+        ends(begin(cluster, *FAST), 0)
+        assert successor.is_primary() and 0 in successor.slots()
+
+
 @case(slow=True)
 def target_forgets(kind):
     """keys that a restarted target has lost are reported"""
@@ -455,6 +477,16 @@ def target_fills_up(kind):
             cluster[1].must("CONFIG", "SET", "maxmemory", int(cluster[1].info()["used_memory"]) + 100000)
         ends(run, 1, "maxmemory")
         until(lambda: cluster.key_count() == 1600, "the source has dropped the keys that moved")
+
+
+@case("valkey9", slow=True)
+def slot_opens_meanwhile(kind):
+    """a slot that opens at the target stops the servers' own moves at once"""
+    with Cluster(kind, 1, 1) as cluster:
+        run = begin_slow_ranges(cluster)
+        with frozen(run, cluster[1]):
+            until(lambda: cluster[1].must("CLUSTER", "SETSLOT", 9000, "IMPORTING", cluster[0].id), "the slot opens")
+        assert ends(run, 1, "has a slot open")["retries"] == 0
 
 
 @case("redis8", slow=True)

@@ -105,12 +105,12 @@ def primary_of(shard):
 
 
 def has_deposed_by_itself(server):
-    """A restarted server raises its epoch unasked after a collision, and Valkey also for an import that it finds in its
-    nodes.conf. Any other new epoch comes from a command of the tool."""
+    """A restarted server wins by an epoch that its successor had not heard of, or by a collision. The tool must prevent
+    the other ways: its own commands, and the end of an import that Valkey finds in its nodes.conf."""
     with open(server.log, encoding="latin-1") as log:
         since_start = log.read().rsplit("Server initialized", 1)[1]
     first = re.search("no longer being imported|configEpoch collision|New configEpoch", since_start)
-    return server.is_primary() and not (first and first.group() == "New configEpoch")
+    return server.is_primary() and (not first or first.group() == "configEpoch collision")
 
 
 class Round:
@@ -161,6 +161,7 @@ class Round:
             server.must("FLUSHALL")
         plan = json.loads(subprocess.check_output([self.orrery, "plan", *self.goal()]))
         tags = [TAGS[slot] for move in plan["moves"] for slot in range(move["first"], move["last"] + 1)]
+        self.exposed = set(map(slot_of, tags))  # These slots and those of a killed primary suffer if it deposes its successor.
         crowded = self.random.choice(tags)
         for server in self.cluster.primaries():
             staying = [TAGS[slot] for slot in server.slots() if slot in TAGS and TAGS[slot] not in tags]
@@ -213,6 +214,7 @@ class Round:
             time.sleep(self.random.uniform(0, 0.01))
             self.injected = self.freeze_tool()
         if self.injected:
+            self.exposed.update(primary.slots())
             primary.kill()
         replica.process.send_signal(signal.SIGCONT)
         if not self.injected:
@@ -263,7 +265,8 @@ class Round:
             self.cluster.settle()
         if code != 0:
             self.problems.append("the tool does not finish")
-        if [len(primary_of(shard).slots()) for shard in self.shards] != self.counts:
+        self.deposed = self.restarted and has_deposed_by_itself(self.restarted)
+        if not self.deposed and [len(primary_of(shard).slots()) for shard in self.shards] != self.counts:
             self.problems.append("slots are not where the plan wanted them")
         if any(server.open_slots() for server in self.cluster.primaries()):
             self.problems.append("slots are open")
@@ -277,7 +280,7 @@ class Round:
             return "dangling" if "pending entries" in "".join(self.story) else "dangling and not reported"
         if not self.failed_over:
             return None
-        if self.deposed and self.owners[slot_of(name[1])] in (self.restarted, self.target):
+        if self.deposed and slot_of(name[1]) in self.exposed:
             return "deposed" + ("" if f"if {self.restarted} is down, do not restart" in "".join(self.story) else reported)
         if self.doubted:
             port, first = self.doubted
@@ -307,8 +310,6 @@ class Round:
         after, writes, causes = self.values(), collections.defaultdict(dict), collections.Counter()
         for number, write in enumerate(self.writer.writes):
             writes[0, write.key][number] = write
-        self.owners = self.cluster.owners()
-        self.deposed = self.restarted and has_deposed_by_itself(self.restarted)
         if self.cluster.key_count() != len(after):
             self.problems.append("primaries have keys outside of their slots")
         for name in sorted({*self.before, *after}):
@@ -369,6 +370,7 @@ def soak(options, kind):
             for server in cluster.running():
                 print(server, server.id, *server.view()[server.id][2:], flush=True)
             note(f"logs: {shutil.copytree(cluster.work.name, cluster.work.name + '-failed', ignore=shutil.ignore_patterns('*.rdb'))}")
+        if game.problems or game.deposed:  # A deposed shard may have split in two.
             cluster.close()
             cluster = None
         if len(failures) >= options.failures:

@@ -495,7 +495,7 @@ conclude(const Rebalance *self, const SimRebalance *run)
     const SimRebalanceFigures *figures = sim_rebalance_figures(run);
     uint32_t left = figures->slots - figures->slots_done;
     bool failed = figures->outcome->error != NULL;
-    bool replaced = false;
+    const char *successor = NULL;
     const char *result = failed ? "failed" : left == 0 ? "done" : "interrupted";
 
     if (self->json) {
@@ -504,14 +504,16 @@ conclude(const Rebalance *self, const SimRebalance *run)
         sim_progress_summary(figures, stdout);
     }
     fflush(stdout);
-    sim_progress_advise(figures->outcome, self->steer.login, self->steer.address, stderr);
     for (uint32_t i = 0; i < self->shards->count; i++) {
-        replaced |= self->shards->all[i].node != i;
+        successor =
+            self->shards->all[i].node != i ? sim_shards_name(self->shards, i) : successor;
     }
+    sim_progress_advise(figures->outcome, self->steer.login,
+                        successor != NULL ? successor : self->steer.address, stderr);
     if (left != 0) {
         fprintf(stderr, "%u slots have not moved; %sthe same command goes on%s\n", left,
                 failed ? "after the repair, " : "",
-                replaced ? ", with the addresses of the nodes that have taken over" : "");
+                successor != NULL ? ", with the addresses of the successors" : "");
     }
     return failed ? SIM_EXIT_NOT_ALL : left == 0 ? SIM_EXIT_HELD : SIM_EXIT_INTERRUPTED;
 }

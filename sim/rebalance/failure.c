@@ -74,6 +74,8 @@ sim_failure_remedy(const char *text)
         {{"Failed to process command"},
          "The target's log names it. The target must take writes (min-replicas-to-write), also "
          "from the source's primaryuser; or use --method keys"},
+        {{"being manually"},
+         "That node has a slot open, as a successor may; the next run closes it first"},
         {{"cluster|syncslots"},
          "The source logs in as its primaryuser. Give that user this right and all writes, or "
          "use --method keys"},

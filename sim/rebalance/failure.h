@@ -15,6 +15,11 @@ typedef enum SimFailure {
 
 #define SIM_FAILURE_DIFFERS "has different values at both ends"
 #define SIM_FAILURE_REJECTS "the target has rejected commands of the migration"
+/* The remedy for a replaced Valkey target; %s is its id. */
+#define SIM_FAILURE_MAY_DEPOSE                                                                 \
+    "If it restarts after a slot that it was importing has been handed over, it deposes its "  \
+    "successor, and the shard loses its data. Run again when it is a replica, or after "       \
+    "CLUSTER FORGET %s at all nodes"
 /* A Redis primary that has restarted takes itself for the primary until it hears of its
  * successor, and accepts orders meanwhile. Only its cluster_state tells. */
 #define SIM_FAILURE_NOT_OK "CLUSTERDOWN the node's cluster_state is not ok"

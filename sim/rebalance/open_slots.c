@@ -163,6 +163,25 @@ check_room(SimPreflight *self, const SimMoveRange *range, uint64_t *coming)
     }
 }
 
+/* The map does not tell which shard a failed primary had, so each one counts. */
+static void
+check_former_targets(SimPreflight *self, const SimMoveRange *range)
+{
+    const SimShards *shards = self->shards;
+
+    if (range->back || !shards->is_redis || !shards->all[range->to].is_valkey) {
+        return;
+    }
+    for (uint32_t i = 0; i < shards->count; i++) {
+        if (shards->all[i].absent) {
+            sim_preflight_refuse(
+                self, SIM_TOPIC_OPEN_SLOTS,
+                "slots are half moved, and %s has failed. " SIM_FAILURE_MAY_DEPOSE,
+                sim_shards_name(shards, i), shards->all[i].id);
+        }
+    }
+}
+
 void
 sim_preflight_open_slots(SimPreflight *self, const bool *moving, GArray *open)
 {
@@ -184,6 +203,7 @@ sim_preflight_open_slots(SimPreflight *self, const bool *moving, GArray *open)
             range = (SimMoveRange){slot, slot, evidence->other, owner, true, false};
         } else {
             check_room(self, &range, coming);
+            check_former_targets(self, &range);
         }
         self->shards->survey->nodes->owner[slot] =
             (uint16_t)(range.back ? range.from : range.to);

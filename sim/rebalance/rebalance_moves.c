@@ -7,6 +7,7 @@
 #define BACK_OFF_MAX_US INT64_C(30000000)
 #define RETRIES 10u     /* in a row: about two minutes */
 #define FULL_RETRIES 3u /* Buffers drain within seconds; after that a full node stays full. */
+#define FORMER_WAIT_US INT64_C(5000000) /* and two node timeouts, for a replaced target */
 
 void
 sim_rebalance_halt(SimRebalance *run, const char *format, ...)
@@ -161,6 +162,27 @@ on_ended(SimRebalance *self, const SimMove *move)
     sim_rebalance_tell_pace(self, (OrrPaceEvent){.type = ORR_PACE_ENDED, .slots = slots});
 }
 
+/* A Valkey node that restarts with an open import raises its epoch if the source no longer
+ * claims that slot. So the source keeps the slot until the replaced target can do no harm. */
+static bool
+waits_for_former(SimRebalance *self, SimMove *move)
+{
+    const SimLiveShard *target = &self->shards->all[move->range.to];
+    gint64 patience_us = FORMER_WAIT_US + (gint64)self->shards->node_timeout_ms * 2000;
+
+    if (move->mover != &sim_mover_keys || move->range.back || !move->outdated ||
+        target->former[0] == '\0') {
+        return false;
+    }
+    if (g_get_monotonic_time() - target->replaced_us > patience_us) {
+        sim_rebalance_halt(self,
+                           "the former primary of %s is still away. " SIM_FAILURE_MAY_DEPOSE,
+                           sim_shards_name(self->shards, move->range.to), target->former);
+    }
+    move->state = self->stopping ? SIM_MOVE_FAILED : SIM_MOVE_RESTS;
+    return true;
+}
+
 /* A successor does not know that the slot is open, so it is told even in a run that stops. */
 static void
 steer(SimRebalance *self, SimMove *move)
@@ -168,7 +190,7 @@ steer(SimRebalance *self, SimMove *move)
     bool rests = move->state == SIM_MOVE_RESTS;
     bool reopens = move->outdated && (move->mover == &sim_mover_keys || !self->stopping);
 
-    if (!rests && move->state != SIM_MOVE_READY) {
+    if ((!rests && move->state != SIM_MOVE_READY) || waits_for_former(self, move)) {
         return;
     }
     if (reopens || (rests && !self->stopping && g_get_monotonic_time() >= move->retry_us)) {

@@ -61,6 +61,7 @@ on_info(void *context, uint32_t node, const SimAnswer *answer, const char *failu
     shard->overfull = sim_answer_memory(answer).overfull;
     shard->evicted_total = evicted;
     shard->heard_us = g_get_monotonic_time();
+    shard->is_valkey = strstr(sim_answer_string(answer), "valkey_version:") != NULL;
     self->is_redis |= strstr(sim_answer_string(answer), "orrery_version:") == NULL;
 }
 
@@ -91,6 +92,10 @@ promote(SimShards *self, SimLiveShard *shard, const SimPlanNode *successor)
                 "received slots can depose its successor, and the shard loses its data. Add "
                 "it again as a new replica, with an empty directory",
                 sim_hub_name(self->hub, shard->node)));
+    }
+    if (self->is_redis && shard->is_valkey) {
+        g_strlcpy(shard->former, shard->id, sizeof shard->former);
+        shard->replaced_us = g_get_monotonic_time();
     }
     g_strlcpy(shard->id, successor->id, sizeof shard->id);
     shard->node = node;
@@ -163,6 +168,13 @@ on_map(void *context, uint32_t index, const SimAnswer *answer, const char *failu
             read_primary(self, columns, view);
         } else if (strcmp(columns[PRIMARY], "-") != 0) {
             read_replica(self, columns);
+        }
+    }
+    for (uint32_t i = 0; view != NULL && i < self->count; i++) {
+        char *former = self->all[i].former;
+
+        if (former[0] != '\0' && sim_plan_nodes_find(view, former, NULL) < 0) {
+            former[0] = '\0';
         }
     }
 }

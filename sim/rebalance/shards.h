@@ -14,9 +14,13 @@ typedef struct SimLiveShard {
     char id[ORR_ID_HEX_SIZE + 1]; /* of the primary */
     uint32_t node;                /* its number in the hub */
     uint64_t epoch;
-    bool absent;           /* It had failed at the survey, and has no slots. */
-    bool has_password;     /* The primary has accepted ours. */
-    bool overfull;         /* It evicts nothing, and is above its maxmemory. */
+    bool absent;       /* It had failed at the survey, and has no slots. */
+    bool has_password; /* The primary has accepted ours. */
+    bool overfull;     /* It evicts nothing, and is above its maxmemory. */
+    bool is_valkey;
+    /* Valkey: the id of a replaced primary that is not a replica yet, nor forgotten; or "". */
+    char former[ORR_ID_HEX_SIZE + 1];
+    gint64 replaced_us;
     uint32_t changes;      /* failovers and restarts since the survey */
     uint32_t restarts;     /* of these, primaries that came back from a restart */
     gint64 heard_us;       /* the last INFO of the primary */
