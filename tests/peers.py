@@ -226,6 +226,8 @@ class Cluster:
             if b"cluster_state:ok" not in server.must("CLUSTER", "INFO") or server.info("replication").get("master_link_status") == "down":
                 return False
             views.append([(line[3], [word for word in line[8:] if word[0] != "["]) for line in lines])
+        if len({server.must("DEBUG", "INTERNAL_SECRET") for server in running if server.kind == "redis8"}) > 1:
+            return False  # Imports log in with that secret, which spreads by gossip.
         return all(view == views[0] for view in views)
 
     def settle(self):

@@ -249,6 +249,15 @@ test_owner_stops_importing(void)
     ends_in(&rig, SIM_SLOT_MOVED);
 }
 
+/* A wrong password stops a run, but a secret that Redis 8 has not spread yet is tried again. */
+static void
+test_young_secret_is_no_lasting_error(void)
+{
+    g_assert_nonnull(sim_failure_remedy("WRONGPASS invalid username-password pair"));
+    g_assert_null(
+        sim_failure_remedy("AUTH from the source: -WRONGPASS invalid internal password"));
+}
+
 int
 main(int argc, char **argv)
 {
@@ -261,5 +270,6 @@ main(int argc, char **argv)
     g_test_add_func("/slot-move/unanswered-claim", test_unanswered_claim_is_not_undone);
     g_test_add_func("/slot-move/restarted", test_restarted_node_is_not_trusted);
     g_test_add_func("/slot-move/owner-imports", test_owner_stops_importing);
+    g_test_add_func("/slot-move/young-secret", test_young_secret_is_no_lasting_error);
     return g_test_run();
 }

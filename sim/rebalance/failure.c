@@ -74,8 +74,8 @@ sim_failure_remedy(const char *text)
         {{"Failed to process command"},
          "The target's log names it. The target must take writes (min-replicas-to-write), also "
          "from the source's primaryuser; or use --method keys"},
-        {{"being manually"},
-         "That node has a slot open, as a successor may; the next run closes it first"},
+        {{"-ERR Slots are being manually"}, /* The source relays this from the target. */
+         "The target has a slot open, as a successor may; the next run closes it first"},
         {{"cluster|syncslots"},
          "The source logs in as its primaryuser. Give that user this right and all writes, or "
          "use --method keys"},
@@ -83,6 +83,8 @@ sim_failure_remedy(const char *text)
          "Give the user all keys (~*) and databases on all nodes, or choose another --user"},
         {{"NOPERM"},
          "Give the user this right on all nodes, or choose another one with --user"},
+        /* Nodes of Redis 8 agree on this secret by gossip, a moment after a node has joined. */
+        {{"invalid internal password"}, NULL},
         {{"NOAUTH", "WRONGPASS", "AUTH"},
          "All nodes must accept the same login. Valkey's own moves log in with primaryuser and "
          "primaryauth; --method keys does not need them"},
