@@ -170,6 +170,24 @@ is_listed(const SimScenario *scenario, SimSentenceKind kind)
     return false;
 }
 
+static void
+begin_model(SimJudge *self, SimWorld *world)
+{
+    for (uint32_t i = 0; i < self->count; i++) {
+        SimItem *item = &self->items[i];
+
+        if (item->check->kind != SIM_CHECK_EXPLAINED || item->decided) {
+            continue;
+        }
+        if (world->scenario->settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
+            sim_item_decide(item, SIM_VERDICT_SKIPPED, -1,
+                            "with `hash-slot-by: field` no single node executes a command");
+        } else if (self->model == NULL) {
+            self->model = sim_model_new(world);
+        }
+    }
+}
+
 SimJudge *
 sim_judge_new(SimWorld *world)
 {
@@ -207,9 +225,7 @@ sim_judge_new(SimWorld *world)
         skip_unseen(scenario, &self->items[i]);
     }
     self->tally = sim_tally_new(world);
-    if (is_listed(scenario, SIM_CHECK_EXPLAINED) && world->live == NULL) {
-        self->model = sim_model_new(world);
-    }
+    begin_model(self, world);
     return self;
 }
 

@@ -42,9 +42,7 @@ static bool
 read_operands(ModelHost *host, const OrrTapCommand *command)
 {
     ModelRun *run = &host->model->run;
-    bool is_spread = host->host->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD &&
-                     command->name[0] == 'h';
-    bool is_judged = !is_spread;
+    bool is_judged = true;
 
     for (size_t i = command->first_key; i <= command->last_key; i += command->key_step) {
         ModelOperand *operand = &run->operands[run->count];
@@ -59,7 +57,7 @@ read_operands(ModelHost *host, const OrrTapCommand *command)
         run->count += is_judged;
     }
     for (size_t i = command->first_key; i <= command->last_key; i += command->key_step) {
-        if (!is_judged && (command->writes || is_spread)) {
+        if (!is_judged && command->writes) {
             sim_model_key(host, command->args[i])->is_ignored = true;
         }
     }
@@ -337,8 +335,7 @@ sim_model_on_answer(SimWorld *world, size_t op, SimConnection connection, OrrByt
 
             write->acknowledged = write->host != SIM_NONE;
         }
-    } else if (model != NULL && connection != 0 && reply.size > 0 &&
-               world->scenario->settings.hash_slot_by != ORR_HASH_SLOT_BY_FIELD) {
+    } else if (model != NULL && connection != 0 && reply.size > 0) {
         g_autoptr(GString) note = g_string_new(NULL);
 
         g_string_printf(note, "no node gave this answer: %s of %s at %.3f s got ",
