@@ -23,9 +23,7 @@ add_nodes(SimDraw *self)
         }
         if (node->shard != SIM_NONE) {
             g_string_append_printf(members, " %s", node->name);
-            sim_templates_add(lists,
-                              node->role == ORR_ROLE_REPLICA ? "any-replica" : "any-primary",
-                              "%s", node->name);
+            sim_templates_add(lists, "any-member", "%s", node->name);
         }
     }
     sim_templates_add(lists, "nodes", "%s", g_strchug(nodes->str));
@@ -67,12 +65,26 @@ add_slots(SimDraw *self)
                       MIN(first + 2000, ORR_SLOT_COUNT - 1));
 }
 
+/* Only one node of a run changes its address, and one replica leaves. Otherwise clients and
+ * voters might find nobody. */
 static void
-fix_choice(SimDraw *self, const char *name, const char *choices)
+choose_unique_nodes(SimDraw *self)
 {
-    g_autofree char *chosen = sim_templates_expand(&self->templates, choices);
+    const SimScenario *cluster = self->cluster;
+    SimTemplates *lists = &self->templates;
+    g_autofree char *roamer = sim_templates_expand(lists, "{any-node}");
+    unsigned replicas = 0;
 
-    sim_templates_add(&self->templates, name, "%s", chosen);
+    sim_templates_set(lists, "roamer", roamer);
+    for (unsigned i = 0; i < cluster->node_count; i++) {
+        const SimNodeSpec *node = &cluster->nodes[i];
+
+        if (node->shard != SIM_NONE && node->role == ORR_ROLE_REPLICA &&
+            sim_templates_below(lists, ++replicas) == 0) {
+            sim_templates_set(lists, "leaver", node->name);
+            sim_templates_set(lists, "leaver-shard", cluster->shards[node->shard].name);
+        }
+    }
 }
 
 static void
@@ -109,10 +121,8 @@ sim_draw_targets(SimDraw *self)
     for (unsigned i = 0; i < cluster->store_count; i++) {
         sim_templates_add(lists, "store", "%s", cluster->stores[i].name);
     }
-    if ((self->traits & HUNT_REPLICAS) != 0) {
-        fix_choice(self, "leaver", "{any-replica}");
-    }
-    fix_choice(self, "roamer", "{any-node}");
+    choose_unique_nodes(self);
+    sim_templates_add(lists, "long", "%ums", 10 * self->timeout_ms);
     /* A plan would try a full target for an hour. */
     sim_templates_add(lists, "plan", "{strategy}%s",
                       (self->traits & HUNT_MAXMEMORY) != 0 ? " retries 2" : "{||| retries 2}");

@@ -1,7 +1,7 @@
 /* The hunt draws a timeline here, as a series of episodes. Each episode is about one shard:
  *
  *     |------------- a long fault weakens a node -------------|
- *             ^ an operator begins something
+ *             ^ operators begin something
  *                ^ ^ further faults strike near these moments
  *                                                       ^ the primary is taken away
  *
@@ -171,7 +171,10 @@ draw_strike(Timeline *self)
                             : draw_between_ms(draw, 25, 300);
     unsigned end_ms = at_ms + lasts_ms;
 
-    draw_command(self, sim_templates_chance(&draw->templates, 90) ? HUNT_FAULT : HUNT_OPERATION,
+    draw_command(self,
+                 sim_templates_chance(&draw->templates, trigger != NULL ? 70 : 90)
+                     ? HUNT_FAULT
+                     : HUNT_OPERATION,
                  "{{primary}|{primary}|{primary}|{replica}|{member}|{any-node}}", at_ms,
                  lasts_ms, trigger);
     g_array_append_val(self->moments, end_ms);
@@ -185,6 +188,7 @@ draw_episode(Timeline *self, unsigned begin_ms)
     SimTemplates *templates = &draw->templates;
     unsigned lasts_ms = draw_between_ms(draw, 30, 350);
     unsigned end_ms = begin_ms + lasts_ms;
+    unsigned at_ms = begin_ms + sim_templates_below(templates, lasts_ms);
 
     sim_draw_aim_at(draw, sim_templates_chance(templates, 50) ? draw->home : draw->away);
     g_array_set_size(self->moments, 0);
@@ -192,12 +196,11 @@ draw_episode(Timeline *self, unsigned begin_ms)
         draw_command(self, HUNT_FAULT, "{{replica}|{replica}|{replica}|{primary}|{any-node}}",
                      begin_ms, lasts_ms, NULL);
     }
-    for (unsigned i = sim_templates_number(templates, "{1|1|1|2}"); i > 0; i--) {
-        unsigned at_ms = begin_ms + sim_templates_below(templates, lasts_ms);
-
+    for (unsigned i = sim_templates_number(templates, "{1|1|1|2|2|3}"); i > 0; i--) {
         draw_command(self, HUNT_OPERATION, "{member}", at_ms, 1 + draw_span_ms(draw, lasts_ms),
                      NULL);
         g_array_append_val(self->moments, at_ms);
+        at_ms += draw_span_ms(draw, draw->timeout_ms);
     }
     g_array_append_val(self->moments, end_ms);
     for (unsigned i = sim_templates_number(templates, "{0|0|1|1|1|2|3}"); i > 0; i--) {

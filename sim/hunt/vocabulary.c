@@ -26,8 +26,8 @@ const SimHuntWord sim_hunt_lists[] = {
     {"rate", "rate {10|30|60}/s"},
     {"timeout", "timeout {300ms|1s}"},
     {"place", "{||attached to {members}}"},
-    {"any-member", "{pinned to {members}|pinned to {members}|asks any member|"
-                   "attached to {members}  asks nearest member}"},
+    {"lww-place", "{pinned to {members}|pinned to {members}|asks any member|"
+                  "attached to {members}  asks nearest member}"},
     {NULL, NULL},
 };
 
@@ -106,7 +106,7 @@ const SimHuntRow sim_hunt_fleets[] = {
      "{timeout}{|  retries 0}",
      0, 0, 0, NULL},
     {60,
-     "sites: clients {3|6}  {any-member}  {rate}  keys uniform {4|10|40}  shared  {families}  "
+     "sites: clients {3|6}  {lww-place}  {rate}  keys uniform {4|10|40}  shared  {families}  "
      "retries 0  timeout 300ms",
      HUNT_LWW, 0, HUNT_SHARED_KEYS, NULL},
     {35,
@@ -118,13 +118,14 @@ const SimHuntRow sim_hunt_fleets[] = {
     {8, "many: clients 2  think exp 100ms  keys uniform 40  batch 4  {only}  mix set 1 get 1",
      0, 0, 0, NULL},
     {25, "log: clients 2  {place}  {rate}  keys unique  mix set 1  {timeout}", 0, 0, 0, NULL},
-    {12,
-     "big: clients 1  rate 20/s  keys uniform 20  {only}  mix set 3 del 1  value {20|100}kB", 0,
-     HUNT_MAXMEMORY, 0, NULL},
+    {15,
+     "big: clients 1  rate 20/s  keys uniform 20  {only}  mix set 3 del 1  value "
+     "{20|100|100}kB",
+     0, HUNT_MAXMEMORY, 0, NULL},
     {100, "cached: clients 2  {rate}  keys uniform 50  mix get 1  through db", HUNT_STORE, 0, 0,
      NULL},
     {90,
-     "all: clients {3|6}  {any-member}  {rate}  keys uniform {10|40}  shared  "
+     "all: clients {3|6}  {lww-place}  {rate}  keys uniform {10|40}  shared  "
      "mix set 4 del 2 get 2 hset 3 hdel 1 incr 2  retries 0  timeout 300ms",
      HUNT_LWW, HUNT_SHARED_KEYS, 0, NULL},
     {20,

@@ -12,46 +12,47 @@
 #define HUNT_TRAIT(number) (UINT64_C(1) << (number))
 
 /* The cluster and its clients have these traits. */
-#define HUNT_DRAWN HUNT_TRAIT(0)  /* The hunt drew the cluster, and may change settings. */
-#define HUNT_NODES HUNT_TRAIT(1)  /* There are several nodes. */
-#define HUNT_SHARDS HUNT_TRAIT(2) /* There are several shards. */
-#define HUNT_REPLICAS HUNT_TRAIT(3)
-#define HUNT_SPARES HUNT_TRAIT(4)
-#define HUNT_STORE HUNT_TRAIT(5)
-#define HUNT_CLIENTS HUNT_TRAIT(6)
-#define HUNT_LWW HUNT_TRAIT(7)     /* A node is set to lww at some time. */
-#define HUNT_PRIMARY HUNT_TRAIT(8) /* A node is set to async or cache at some time. */
-#define HUNT_ENDS_LWW HUNT_TRAIT(9)
-#define HUNT_CACHE HUNT_TRAIT(10)
-#define HUNT_LOWEST_ID HUNT_TRAIT(11)
-#define HUNT_ALL_VOTE HUNT_TRAIT(12)
-#define HUNT_FEW_VOTERS HUNT_TRAIT(13) /* There are fewer than three. */
-#define HUNT_MAXMEMORY HUNT_TRAIT(14)
-#define HUNT_UNSYNCED HUNT_TRAIT(15)  /* Nodes acknowledge writes before they sync them. */
-#define HUNT_OLD_NODES HUNT_TRAIT(16) /* Some nodes behave as release 0.1.0. */
-#define HUNT_REFUSALS HUNT_TRAIT(17)  /* A healthy cluster may refuse writes. */
-#define HUNT_RESENDS HUNT_TRAIT(18)   /* A client repeats increments without an answer. */
-#define HUNT_TOKENS HUNT_TRAIT(19)
-#define HUNT_SHARED_KEYS HUNT_TRAIT(20)
-#define HUNT_OLD_KEYS HUNT_TRAIT(21)
+#define HUNT_DRAWN HUNT_TRAIT(0)     /* The hunt drew the cluster, and may change settings. */
+#define HUNT_NODES HUNT_TRAIT(1)     /* There are several nodes. */
+#define HUNT_FEW_NODES HUNT_TRAIT(2) /* There are fewer than three. */
+#define HUNT_SHARDS HUNT_TRAIT(3)    /* There are several shards. */
+#define HUNT_REPLICAS HUNT_TRAIT(4)
+#define HUNT_SPARES HUNT_TRAIT(5)
+#define HUNT_STORE HUNT_TRAIT(6)
+#define HUNT_CLIENTS HUNT_TRAIT(7)
+#define HUNT_LWW HUNT_TRAIT(8)     /* A node is set to lww at some time. */
+#define HUNT_PRIMARY HUNT_TRAIT(9) /* A node is set to async or cache at some time. */
+#define HUNT_ENDS_LWW HUNT_TRAIT(10)
+#define HUNT_CACHE HUNT_TRAIT(11)
+#define HUNT_LOWEST_ID HUNT_TRAIT(12)
+#define HUNT_ALL_VOTE HUNT_TRAIT(13)
+#define HUNT_FEW_VOTERS HUNT_TRAIT(14) /* There are fewer than three. */
+#define HUNT_MAXMEMORY HUNT_TRAIT(15)
+#define HUNT_UNSYNCED HUNT_TRAIT(16)  /* Nodes acknowledge writes before they sync them. */
+#define HUNT_OLD_NODES HUNT_TRAIT(17) /* Some nodes behave as release 0.1.0. */
+#define HUNT_REFUSALS HUNT_TRAIT(18)  /* A healthy cluster may refuse writes. */
+#define HUNT_RESENDS HUNT_TRAIT(19)   /* A client repeats increments without an answer. */
+#define HUNT_TOKENS HUNT_TRAIT(20)
+#define HUNT_SHARED_KEYS HUNT_TRAIT(21)
+#define HUNT_OLD_KEYS HUNT_TRAIT(22)
 
 /* Commands add these traits. */
-#define HUNT_WIPED HUNT_TRAIT(22)   /* A node loses data that it had synced. */
-#define HUNT_UNVOTED HUNT_TRAIT(23) /* An operator makes an epoch without a vote. */
-#define HUNT_FORCED HUNT_TRAIT(24)  /* A replica may take over without old data. */
-#define HUNT_TIMERS HUNT_TRAIT(25)  /* A monotonic clock jumps. */
-#define HUNT_SLOW_DISK HUNT_TRAIT(26)
-#define HUNT_REMOVED HUNT_TRAIT(27) /* A node leaves with writes that only it has. */
-#define HUNT_KEY_MOVES HUNT_TRAIT(28)
-#define HUNT_PLANS HUNT_TRAIT(29)
-#define HUNT_POWER HUNT_TRAIT(30) /* A node loses the writes that it had not synced. */
+#define HUNT_WIPED HUNT_TRAIT(23)   /* A node loses data that it had synced. */
+#define HUNT_UNVOTED HUNT_TRAIT(24) /* An operator makes an epoch without a vote. */
+#define HUNT_FORCED HUNT_TRAIT(25)  /* A replica may take over without old data. */
+#define HUNT_TIMERS HUNT_TRAIT(26)  /* A monotonic clock jumps. */
+#define HUNT_SLOW_DISK HUNT_TRAIT(27)
+#define HUNT_REMOVED HUNT_TRAIT(28) /* A node leaves with writes that only it has. */
+#define HUNT_KEY_MOVES HUNT_TRAIT(29)
+#define HUNT_PLANS HUNT_TRAIT(30)
+#define HUNT_POWER HUNT_TRAIT(31) /* A node loses the writes that it had not synced. */
 
 /* These traits follow from the others. */
-#define HUNT_TWO_SERVERS HUNT_TRAIT(31)  /* Two nodes may serve a slot. */
-#define HUNT_UNLISTED HUNT_TRAIT(32)     /* Writes may be lost without a ledger. */
-#define HUNT_LWW_UNJUDGED HUNT_TRAIT(33) /* The checks of lww cannot follow the members. */
-#define HUNT_MOVES_WAIT HUNT_TRAIT(34)   /* A move may wait for an operator at the end. */
-#define HUNT_NEEDS_REPAIR HUNT_TRAIT(35) /* The whole cluster may do so. */
+#define HUNT_TWO_SERVERS HUNT_TRAIT(32)  /* Two nodes may serve a slot. */
+#define HUNT_UNLISTED HUNT_TRAIT(33)     /* Writes may be lost without a ledger. */
+#define HUNT_LWW_UNJUDGED HUNT_TRAIT(34) /* The checks of lww cannot follow the members. */
+#define HUNT_MOVES_WAIT HUNT_TRAIT(35)   /* A move may wait for an operator at the end. */
+#define HUNT_NEEDS_REPAIR HUNT_TRAIT(36) /* The whole cluster may do so. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */

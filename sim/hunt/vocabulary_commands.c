@@ -70,10 +70,13 @@ static const SimHuntRow lost_disks[] = {
     {0},
 };
 
+#define JUMP "wall jump {-2s..2s|-60s..60s|-3600s..3600s}"
+
 static const SimHuntRow clocks[] = {
-    {12, "clock {who} wall jump {-2s..2s|-60s..60s|-3600s..3600s}{|" FOR "}", 0, 0, 0, NULL},
-    {8, "clock {node} wall jump {-2s..2s|-60s..60s|-3600s..3600s}{|" FOR "}; restart {node}", 0,
-     0, 0, NULL},
+    {8, "clock {who} " JUMP FOR, 0, 0, 0, NULL},
+    /* Only a majority can tell which clock is right. */
+    {3, "clock {roamer} " JUMP, 0, HUNT_FEW_NODES, 0, NULL},
+    {16, "clock {node} " JUMP "  for {lasts}..{long}; kill {node}" RESTART, 0, 0, 0, NULL},
     {3, "clock {who} drift {-400|400|-9000|9000}ppm" FOR, 0, 0, 0, NULL},
     {1, "clock {node} mono jump {100ms|10s}", 0, 0, HUNT_TIMERS, NULL},
     {0},
@@ -88,12 +91,11 @@ static const SimHuntRow failovers[] = {
 static const SimHuntRow overrides[] = {
     {2, "failover {replica} takeover", HUNT_REPLICAS, 0, HUNT_UNVOTED | HUNT_FORCED, NULL},
     {2, "bump-epoch {node}", 0, 0, HUNT_UNVOTED, NULL},
-    {1, "admin {replica} CLUSTER REPLICATE {any-primary}", HUNT_REPLICAS, 0, HUNT_REMOVED,
-     NULL},
+    {1, "admin {replica} CLUSTER REPLICATE {any-member}", HUNT_REPLICAS, 0, HUNT_REMOVED, NULL},
     {0},
 };
 
-#define LEAVE "leave {leaver} except primaries"
+#define LEAVE "leave {leaver} except primary of shard {leaver-shard}"
 
 static const SimHuntRow members[] = {
     {3, "join {spare}", HUNT_SPARES, 0, 0, NULL},
@@ -112,7 +114,7 @@ static const SimHuntRow plans[] = {
      "{plan}{||| via {node}| delayed {lasts}}",
      HUNT_SHARDS, 0, HUNT_PLANS, FINISH_PLAN},
     {3, "rebalance {1|100|2000} random slots {plan}", HUNT_SHARDS, 0, HUNT_PLANS, FINISH_PLAN},
-    {3, "rebalance by {slots|keys|bytes|load}{| weight {0.5|2} of {any-primary}} {plan}", 0, 0,
+    {3, "rebalance by {slots|keys|bytes|load}{| weight {0.5|2} of {any-member}} {plan}", 0, 0,
      HUNT_PLANS, FINISH_PLAN},
     {3, "drain {member} {plan}", HUNT_SHARDS, 0, HUNT_PLANS, FINISH_PLAN},
     {1, "rebalance plan", 0, 0, 0, NULL},
@@ -193,7 +195,8 @@ const SimHuntFeature sim_hunt_features[] = {
     {55, HUNT_OPERATION, plans, HUNT_PRIMARY},
     {5, HUNT_OPERATION, key_moves, 0},
     {30, HUNT_OPERATION, key_moves, HUNT_PRIMARY},
-    {20, HUNT_OPERATION, changes, 0},
+    {15, HUNT_OPERATION, changes, 0},
+    {20, HUNT_OPERATION, changes, HUNT_PRIMARY | HUNT_SHARDS},
     {12, HUNT_OPERATION, tuning, 0},
     {90, HUNT_DEPOSITION, depositions, 0},
     {100, HUNT_TRIGGER, triggers, 0},
