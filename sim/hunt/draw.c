@@ -161,11 +161,12 @@ draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
         return false;
     }
     sim_draw_targets(self);
-    if (self->cluster->fleet_count == 0) {
-        sim_draw_fleets(self);
-        if (!parse(self, NULL)) {
-            return false;
-        }
+    if (file == NULL) {
+        sim_draw_old_node(self);
+    }
+    sim_draw_fleets(self);
+    if (!parse(self, NULL)) {
+        return false;
     }
     sim_draw_timeline(self);
     finish(self);

@@ -49,6 +49,9 @@ void sim_draw_each(SimDraw *self, const SimHuntRow *table,
 
 /* draw_setup.c */
 void sim_draw_cluster(SimDraw *self);
+/* Sometimes lets a node behave as release 0.1.0, as in a rolling upgrade. */
+void sim_draw_old_node(SimDraw *self);
+/* Adds fleets unless the draft has some. */
 void sim_draw_fleets(SimDraw *self);
 uint64_t sim_draw_traits_of(const SimScenario *scenario);
 

@@ -78,16 +78,18 @@ sim_draw_cluster(SimDraw *self)
                 sim_templates_chance(templates, 50) ? "w1" : "w1 w2");
         add_setting(self, "voters", "all");
     }
-    /* In a rolling upgrade a node behaves as release 0.1.0, which cannot begin with lww. */
-    if (sim_templates_chance(templates, 5) &&
-        strcmp(sim_draft_get(self->draft, "cluster.settings.replication")->text, "lww") != 0 &&
-        sim_draft_get(self->draft, "cluster.settings.active-replica") == NULL) {
-        g_autofree char *path = g_strdup_printf("cluster.settings.n%u.bus-extensions",
-                                                1 + sim_templates_below(templates, nodes));
+    sim_draw_each(self, sim_hunt_machines, add_machine);
+}
+
+void
+sim_draw_old_node(SimDraw *self)
+{
+    if ((self->traits & HUNT_LWW) == 0 && sim_templates_chance(&self->templates, 5)) {
+        g_autofree char *path = sim_templates_expand(
+            &self->templates, "cluster.settings.{any-member}.bus-extensions");
 
         set_key(self, path, "no");
     }
-    sim_draw_each(self, sim_hunt_machines, add_machine);
 }
 
 static void

@@ -70,7 +70,7 @@ const SimHuntRow sim_hunt_settings[] = {
     {3, "lww-conflicts-max: 8", 0, 0, 0, NULL},
     {30, "log-rotate-size: {4|16|64}KiB", 0, 0, 0, NULL},
     {10, "piece-size: {64B|1KiB}", 0, 0, 0, NULL},
-    {15, "maxmemory: {8|16|32|64}KiB", 0, 0, HUNT_MAXMEMORY, NULL},
+    {15, "maxmemory: {32|100|150|150|250|500}KiB", 0, 0, HUNT_MAXMEMORY, NULL},
     {100, "maxmemory-policy: {policy}", HUNT_MAXMEMORY, 0, 0, NULL},
     {20, "maxmemory-samples: {1|16}", HUNT_MAXMEMORY, 0, 0, NULL},
     {3, "timeout: 1s", 0, 0, 0, NULL},
@@ -122,6 +122,10 @@ const SimHuntRow sim_hunt_fleets[] = {
      "big: clients 1  rate 20/s  keys uniform 20  {only}  mix set 3 del 1  value "
      "{20|100|100}kB",
      0, HUNT_MAXMEMORY, 0, NULL},
+    {90,
+     "filler: clients 1  rate 30/s  keys uniform 60  only slots {few-slots}  mix set 1  value "
+     "8kB{|  ttl 60s}",
+     HUNT_MAXMEMORY, 0, 0, NULL},
     {100, "cached: clients 2  {rate}  keys uniform 50  mix get 1  through db", HUNT_STORE, 0, 0,
      NULL},
     {90,

@@ -145,7 +145,7 @@ static const SimHuntRow changes[] = {
 
 static const SimHuntRow tuning[] = {
     {2, "admin {who} CONFIG SET appendfsync {fsync}", HUNT_DRAWN, 0, HUNT_UNSYNCED, NULL},
-    {1, "admin {who} CONFIG SET maxmemory {0|16kb|64kb}", HUNT_DRAWN | HUNT_MAXMEMORY, 0, 0,
+    {1, "admin {who} CONFIG SET maxmemory {0|100kb|300kb}", HUNT_DRAWN | HUNT_MAXMEMORY, 0, 0,
      NULL},
     {2, "admin {who} BGSAVE", 0, 0, 0, NULL},
     {2, "rate clients {5|200}/s" FOR, HUNT_CLIENTS, 0, 0, NULL},
