@@ -309,12 +309,14 @@ note_ttl(const SimWorld *world, const SimCall *call)
     tally->ttl_error_ns = MAX(tally->ttl_error_ns, error);
 }
 
-/* An lww member may answer with a value whose delete has yet to reach it. */
+/* An lww member may answer with a value whose delete has yet to reach it. A node that is set to
+ * async runs lww until its whole shard changes. */
 static bool
 merges(const SimWorld *world, const SimCall *call)
 {
     return call->node != SIM_NODE_NONE &&
-           orr_replication_kind(&world->hosts[call->node].config.settings)->merges;
+           (orr_replication_kind(&world->hosts[call->node].config.settings)->merges ||
+            sim_lww_ran_since(world, call->node, call->invoked_ns));
 }
 
 void

@@ -25,6 +25,8 @@ typedef struct SimLww SimLww;
 void sim_lww_free(SimLww *lww);
 /* True once a node has run lww. */
 bool sim_lww_is_used(const SimWorld *world);
+/* True if this host has run lww at or after that time, whatever its setting. */
+bool sim_lww_ran_since(const SimWorld *world, uint32_t host, OrrTime since_ns);
 
 /* A node that runs last write wins was stepped; its effects have yet to be performed. */
 void sim_lww_on_step(SimWorld *world, SimHost *host);

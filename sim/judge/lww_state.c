@@ -134,6 +134,12 @@ sim_lww_is_used(const SimWorld *world)
     return world->judge->lww != NULL;
 }
 
+bool
+sim_lww_ran_since(const SimWorld *world, uint32_t host, OrrTime since_ns)
+{
+    return sim_lww_is_used(world) && world->judge->lww->members[host].stepped_ns >= since_ns;
+}
+
 /* Takes notice of the keys and writes that clients have begun. */
 static void
 read_history(SimLww *self, const SimHistory *history)

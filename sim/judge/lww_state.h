@@ -60,6 +60,7 @@ struct LwwMember {
     uint32_t host;
     OrrLww *machine; /* as of the last step; see lww_machine() */
     uint32_t life;   /* counts its machines */
+    OrrTime stepped_ns;
     uint32_t shard;
     OrrStamp last;      /* that it gave, or found on its disk */
     uint64_t conflicts; /* of its list, that were checked */

@@ -351,6 +351,7 @@ sim_lww_on_step(SimWorld *world, SimHost *host)
     }
     member = &world->judge->lww->members[host->index];
     member->machine = machine;
+    member->stepped_ns = world->now_ns;
     if (!orr_lww_watch(machine, on_change, member)) {
         begin_watching(member, host);
     }
