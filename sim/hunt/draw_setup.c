@@ -170,7 +170,7 @@ sim_draw_traits_of(const SimScenario *scenario)
     }
     traits |= scenario->settings.voters == ORR_VOTERS_ALL ? HUNT_ALL_VOTE : 0;
     traits |= members > 1 ? HUNT_NODES : 0;
-    traits |= members < 3 ? HUNT_FEW_NODES : 0;
+    traits |= members < 4 ? HUNT_FEW_NODES : 0;
     traits |= scenario->shard_count > 1 ? HUNT_SHARDS : 0;
     return traits | (voters < 3 ? HUNT_FEW_VOTERS : 0);
 }

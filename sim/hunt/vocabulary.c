@@ -95,6 +95,11 @@ const SimHuntRow sim_hunt_machines[] = {
     {0},
 };
 
+/* No later write hides a lost delete of this fleet, or a key that returns. */
+#define FADING                                                                                 \
+    "fading: clients 1  rate 10/s  keys uniform 200  preload 200  only slots {busy-slots}  "   \
+    "mix del 1 get 1"
+
 /* The list `{only}` often confines a fleet to the slots that the timeline moves. */
 const SimHuntRow sim_hunt_fleets[] = {
     {50,
@@ -119,9 +124,11 @@ const SimHuntRow sim_hunt_fleets[] = {
      0, 0, 0, NULL},
     {25, "log: clients 2  {place}  {rate}  keys unique  mix set 1  {timeout}", 0, 0, 0, NULL},
     {15,
-     "big: clients 1  rate 20/s  keys uniform 20  {only}  mix set 3 del 1  value "
+     "big: clients 1  rate 20/s  keys uniform 20  only slots {busy-slots}  mix set 1  value "
      "{20|100|100}kB",
-     0, HUNT_MAXMEMORY, 0, NULL},
+     0, HUNT_MAXMEMORY, HUNT_BULK, NULL},
+    {80, FADING, HUNT_BULK, HUNT_REFUSALS, 0, NULL},
+    {20, FADING, 0, HUNT_BULK | HUNT_MAXMEMORY | HUNT_REFUSALS, 0, NULL},
     {90,
      "filler: clients 1  rate 30/s  keys uniform 60  only slots {few-slots}  mix set 1  value "
      "8kB{|  ttl 60s}",

@@ -14,7 +14,7 @@
 /* The cluster and its clients have these traits. */
 #define HUNT_DRAWN HUNT_TRAIT(0)     /* The hunt drew the cluster, and may change settings. */
 #define HUNT_NODES HUNT_TRAIT(1)     /* There are several nodes. */
-#define HUNT_FEW_NODES HUNT_TRAIT(2) /* There are fewer than three. */
+#define HUNT_FEW_NODES HUNT_TRAIT(2) /* There are fewer than four. */
 #define HUNT_SHARDS HUNT_TRAIT(3)    /* There are several shards. */
 #define HUNT_REPLICAS HUNT_TRAIT(4)
 #define HUNT_SPARES HUNT_TRAIT(5)
@@ -34,25 +34,26 @@
 #define HUNT_RESENDS HUNT_TRAIT(19)   /* A client repeats increments without an answer. */
 #define HUNT_TOKENS HUNT_TRAIT(20)
 #define HUNT_SHARED_KEYS HUNT_TRAIT(21)
-#define HUNT_OLD_KEYS HUNT_TRAIT(22)
+#define HUNT_BULK HUNT_TRAIT(22) /* Clients write megabytes in a second. */
+#define HUNT_OLD_KEYS HUNT_TRAIT(23)
 
 /* Commands add these traits. */
-#define HUNT_WIPED HUNT_TRAIT(23)   /* A node loses data that it had synced. */
-#define HUNT_UNVOTED HUNT_TRAIT(24) /* An operator makes an epoch without a vote. */
-#define HUNT_FORCED HUNT_TRAIT(25)  /* A replica may take over without old data. */
-#define HUNT_TIMERS HUNT_TRAIT(26)  /* A monotonic clock jumps. */
-#define HUNT_SLOW_DISK HUNT_TRAIT(27)
-#define HUNT_REMOVED HUNT_TRAIT(28) /* A node leaves with writes that only it has. */
-#define HUNT_KEY_MOVES HUNT_TRAIT(29)
-#define HUNT_PLANS HUNT_TRAIT(30)
-#define HUNT_POWER HUNT_TRAIT(31) /* A node loses the writes that it had not synced. */
+#define HUNT_WIPED HUNT_TRAIT(24)   /* A node loses data that it had synced. */
+#define HUNT_UNVOTED HUNT_TRAIT(25) /* An operator makes an epoch without a vote. */
+#define HUNT_FORCED HUNT_TRAIT(26)  /* A replica may take over without old data. */
+#define HUNT_TIMERS HUNT_TRAIT(27)  /* A monotonic clock jumps. */
+#define HUNT_SLOW_DISK HUNT_TRAIT(28)
+#define HUNT_REMOVED HUNT_TRAIT(29) /* A node leaves with writes that only it has. */
+#define HUNT_KEY_MOVES HUNT_TRAIT(30)
+#define HUNT_PLANS HUNT_TRAIT(31)
+#define HUNT_POWER HUNT_TRAIT(32) /* A node loses the writes that it had not synced. */
 
 /* These traits follow from the others. */
-#define HUNT_TWO_SERVERS HUNT_TRAIT(32)  /* Two nodes may serve a slot. */
-#define HUNT_UNLISTED HUNT_TRAIT(33)     /* Writes may be lost without a ledger. */
-#define HUNT_LWW_UNJUDGED HUNT_TRAIT(34) /* The checks of lww cannot follow the members. */
-#define HUNT_MOVES_WAIT HUNT_TRAIT(35)   /* A move may wait for an operator at the end. */
-#define HUNT_NEEDS_REPAIR HUNT_TRAIT(36) /* The whole cluster may do so. */
+#define HUNT_TWO_SERVERS HUNT_TRAIT(33)  /* Two nodes may serve a slot. */
+#define HUNT_UNLISTED HUNT_TRAIT(34)     /* Writes may be lost without a ledger. */
+#define HUNT_LWW_UNJUDGED HUNT_TRAIT(35) /* The checks of lww cannot follow the members. */
+#define HUNT_MOVES_WAIT HUNT_TRAIT(36)   /* A move may wait for an operator at the end. */
+#define HUNT_NEEDS_REPAIR HUNT_TRAIT(37) /* The whole cluster may do so. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */

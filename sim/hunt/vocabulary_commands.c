@@ -74,7 +74,7 @@ static const SimHuntRow lost_disks[] = {
 
 static const SimHuntRow clocks[] = {
     {8, "clock {who} " JUMP FOR, 0, 0, 0, NULL},
-    /* Only a majority can tell which clock is right. */
+    /* Only a majority can tell which clock is right, and one node may leave. */
     {3, "clock {roamer} " JUMP, 0, HUNT_FEW_NODES, 0, NULL},
     {16, "clock {node} " JUMP "  for {lasts}..{long}; kill {node}" RESTART, 0, 0, 0, NULL},
     {3, "clock {who} drift {-400|400|-9000|9000}ppm" FOR, 0, 0, 0, NULL},
