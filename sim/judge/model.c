@@ -346,11 +346,6 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
         return;
     }
     switch ((int)trace->kind) {
-    case ORR_TRACE_SLOTS_CLAIMED:
-    case ORR_TRACE_SLOTS_LOST:
-        self->model->has_moved_slots |= host->world->begun;
-        self->term++;
-        break;
     case ORR_TRACE_PROMOTED:
         self->term++;
         break;

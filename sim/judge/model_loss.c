@@ -212,6 +212,10 @@ sim_model_look(ModelHost *host)
         host->shard = number;
         begin_anew(host);
     }
+    if (view.slots_digest != host->slots_digest) {
+        host->slots_digest = view.slots_digest;
+        host->term++;
+    }
     host->has_copy |= has_copy_now(host, &view);
     host->takes_writes = view.serving || view.merging;
     shard = sim_model_shard(host->model, number);
@@ -293,9 +297,10 @@ sim_model_note_restart(ModelHost *host)
             continue;
         }
         /* A move of its slot may have brought the write of another shard here. */
-        write->unsynced |= write->host == host->host->index ||
-                           (write->shard != host->shard && write->at_ns >= from_ns &&
-                            host->model->has_moved_slots && harm != SIM_HARM_NONE);
+        write->unsynced |=
+            write->host == host->host->index ||
+            (harm != SIM_HARM_NONE && write->at_ns >= from_ns && !write->merges &&
+             write->shard != host->shard && host->host->view.role == ORR_ROLE_PRIMARY);
         write->key->is_marked |= write->unsynced;
     }
 }

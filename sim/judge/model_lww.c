@@ -231,12 +231,12 @@ awaits_more(const ModelHost *host, const ModelKey *key)
 {
     int64_t now_ms = sim_model_clock(host->host);
 
-    for (guint i = key->base; i < key->writes->len; i++) {
+    for (guint i = key->is_adrift ? key->era : key->base; i < key->writes->len; i++) {
         const ModelWrite *write = model_write_at(key->writes, i);
         ModelDraft soon;
         ModelDraft lately;
 
-        if (i > key->base &&
+        if (write->host != SIM_NONE &&
             (may_be_lost(host->model, write) ? !is_calm(host) : !has_write(host, write))) {
             return true;
         }
@@ -310,10 +310,10 @@ sim_model_lww_settle(SimModel *model, ModelKey *key)
     } else {
         judge(&sight, known_to(sight.host, key, false), true);
     }
-    for (guint i = key->is_adrift ? 1 : key->base + 1; i < key->writes->len; i++) {
+    for (guint i = key->is_adrift ? key->era : key->base; i < key->writes->len; i++) {
         const ModelWrite *write = model_write_at(key->writes, i);
 
-        if (write->merges && write->host != SIM_NONE &&
+        if (write->host != SIM_NONE &&
             orr_tap_has_write(sight.host->host->node, &write->stamp)) {
             note_in_base(key, &write->stamp);
         }
@@ -423,6 +423,7 @@ enter_lww(const ModelSight *sight)
     set_base(sight, sight->found);
     g_array_set_size(key->in_base, 0);
     key->merges = true;
+    key->era = key->base;
     key->evicted_ns = -1;
     key->has_expired |= has_deadline(sight->found);
     key->is_adrift = !is_complete(sight->host);

@@ -162,6 +162,7 @@ struct ModelKey {
     uint32_t seen_in;  /* and its ModelHost.term then */
     /* model_lww.c */
     guint base;         /* an index of `writes`; 0: the key has never been under lww */
+    guint era;          /* its first base since the last change to lww */
     OrrTime based_ns;   /* when the model set that base */
     GArray *in_base;    /* of OrrStamp: the last write of each writer before the base */
     OrrTime evicted_ns; /* when a member last evicted it; or -1 */
@@ -189,8 +190,9 @@ typedef struct ModelHost {
     SimModel *model;
     SimHost *host;
     OrrTap tap;
-    uint32_t shard;    /* as of the last look; or SIM_NONE */
-    uint32_t term;     /* rises when it starts, is elected, or gains or loses slots */
+    uint32_t shard; /* as of the last look; or SIM_NONE */
+    uint32_t term;  /* rises when it starts, is elected, or its map of slots changes */
+    uint64_t slots_digest;
     OrrTime joined_ns; /* since then it is in this shard with this disk */
     bool has_copy;     /* it has had all data of its shard at some time since */
     bool is_forgotten;
@@ -247,7 +249,6 @@ struct SimModel {
     guint exec_first; /* the number of writes before the transaction that runs now */
     bool in_exec;
     bool has_failed;
-    bool has_moved_slots;
     bool runs_at_primary; /* the command of `run` */
     GString *scratch;
     GString *given; /* a reply as text */
