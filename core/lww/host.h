@@ -19,6 +19,14 @@ void orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part);
 /* True if a result of orr_lww_export() has a field, or the delete of one. */
 bool orr_lww_export_has_fields(OrrLww *lww, OrrBytes items);
 
+/* Before a command */
+
+/* Shows the writes that have outlasted a deadline since the last call. Returns true if the
+ * clock has been set back, so that the host may have dropped keys too early. */
+bool orr_lww_catch_up(OrrLww *lww, OrrNow now);
+/* Shows such a key again. */
+void orr_lww_revive(OrrLww *lww, OrrBytes key);
+
 /* Removing many items in the background */
 
 /* Without this, or once it is taken back, all items are removed at once. */

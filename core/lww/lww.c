@@ -100,6 +100,7 @@ orr_lww_new(const OrrLwwConfig *config)
     self->config = *config;
     self->clock.last.node = config->self;
     self->store = orr_keyspace_new(config->seed);
+    self->due = orr_lww_due_new();
     self->merger = orr_merger_new();
     self->sums = orr_reconcile_sums_new(config->secret);
     self->sums->planted = config->planted;
@@ -120,6 +121,7 @@ orr_lww_free(OrrLww *lww)
         return;
     }
     orr_keyspace_free(lww->store);
+    g_tree_unref(lww->due);
     orr_merger_free(lww->merger);
     orr_reconcile_free(lww->reconcile);
     orr_reconcile_sums_free(lww->sums);

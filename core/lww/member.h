@@ -166,6 +166,7 @@ struct OrrLww {
     Mark firm;              /* the latest stamp that a member has accepted from another */
     int64_t
         latest_ms;  /* of the wall clock: the host may have dropped keys that expire by then */
+    GTree *due;     /* show.c: keys to show again at their deadlines */
     Mark recovered; /* the latest stamp at the start */
     OrrTime restamp_by; /* not 0: no item leaves, and by then wrong stamps are replaced */
 
@@ -411,6 +412,9 @@ void orr_lww_show_change(OrrLww *self, const Item *old, const OrrVersioned *valu
 void orr_lww_show_item(OrrLww *self, const Item *item);
 /* Tells the host anew what readers see of a key. */
 void orr_lww_show_key(OrrLww *self, const OrrLwwName *name);
+GTree *orr_lww_due_new(void);
+/* Shows the writes that have outlasted a deadline which has just passed. */
+void orr_lww_show_due(OrrLww *self);
 
 /* life.c */
 

@@ -32,6 +32,82 @@ stored_life(OrrLww *self, const OrrLwwName *name)
     return life_of(self, &head.value);
 }
 
+/* Deadlines that stamps have passed before this member's clock */
+
+typedef struct Due {
+    int64_t deadline_ms;
+    uint16_t slot;
+    size_t size;
+    uint8_t key[];
+} Due;
+
+static gint
+order_due(gconstpointer one, gconstpointer other, gpointer unused)
+{
+    const Due *a = one;
+    const Due *b = other;
+
+    (void)unused;
+    if (a->deadline_ms != b->deadline_ms) {
+        return a->deadline_ms < b->deadline_ms ? -1 : 1;
+    }
+    if (a->size != b->size || a->slot != b->slot) {
+        return a->size < b->size || (a->size == b->size && a->slot < b->slot) ? -1 : 1;
+    }
+    return memcmp(a->key, b->key, a->size);
+}
+
+GTree *
+orr_lww_due_new(void)
+{
+    return g_tree_new_full(order_due, NULL, g_free, NULL);
+}
+
+/* The host drops the whole key at this deadline, also the writes whose stamps are later. The
+ * tree has at most one entry for each key and deadline within the skew of the clocks. */
+static void
+note_due(OrrLww *self, const OrrLwwName *name, int64_t deadline_ms, int64_t written_ms)
+{
+    if (deadline_ms > self->now.wall_ms && deadline_ms <= written_ms) {
+        Due *due = g_malloc(sizeof *due + name->key.size);
+
+        due->deadline_ms = deadline_ms;
+        due->slot = name->slot;
+        due->size = name->key.size;
+        if (due->size > 0) {
+            memcpy(due->key, name->key.data, due->size);
+        }
+        g_tree_replace(self->due, due, due);
+    }
+}
+
+static gboolean
+take_first(gpointer due, gpointer value, gpointer first)
+{
+    (void)value;
+    *(Due **)first = due;
+    return TRUE;
+}
+
+void
+orr_lww_show_due(OrrLww *self)
+{
+    while (g_tree_nnodes(self->due) > 0) {
+        Due *due = NULL;
+
+        g_tree_foreach(self->due, take_first, &due);
+        if (due->deadline_ms > self->now.wall_ms) {
+            return;
+        }
+        g_tree_steal(self->due, due);
+        orr_lww_show_key(
+            self, &(OrrLwwName){.slot = due->slot, .key = orr_bytes(due->key, due->size)});
+        g_free(due);
+    }
+}
+
+/* Records */
+
 static void
 tell(OrrLww *self, const OrrLwwName *name, OrrRecord record)
 {
@@ -79,6 +155,8 @@ show_value(OrrLww *self, const OrrLwwName *name, const OrrVersioned *value,
         record.field_expire_ms = record.expire_ms;
         record.expire_ms = hash->expire_ms;
     }
+    note_due(self, name, record.expire_ms, orr_mark_ms(lww_last_write(value)));
+    note_due(self, name, record.field_expire_ms, orr_mark_ms(lww_last_write(value)));
     tell(self, name, record);
     return true;
 }
@@ -125,6 +203,7 @@ show_expiry(OrrLww *self, const Item *old, const OrrVersioned *head)
     } else if (lww_is_expired(&old->value, self->now.wall_ms + SOON_MS)) {
         orr_lww_walk_fields(self, &old->name, show_field, &hash);
     } else {
+        note_due(self, &old->name, hash.expire_ms, self->clock.last.wall_ms);
         tell(self, &old->name,
              (OrrRecord){.kind = ORR_RECORD_EXPIRE, .expire_ms = hash.expire_ms});
     }

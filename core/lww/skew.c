@@ -325,6 +325,7 @@ void
 orr_lww_clock_step(OrrLww *self)
 {
     restamp_when_safe(self);
+    orr_lww_show_due(self);
     if (self->now.wall_ms < self->latest_ms - ORR_HLC_AHEAD_MAX_MS) {
         g_autoptr(GByteArray) names = g_byte_array_new();
 
@@ -332,4 +333,21 @@ orr_lww_clock_step(OrrLww *self)
         orr_lww_each(self, names, show_revived, NULL);
         self->latest_ms = self->now.wall_ms;
     }
+}
+
+bool
+orr_lww_catch_up(OrrLww *lww, OrrNow now)
+{
+    lww->now = now;
+    orr_lww_show_due(lww);
+    return now.wall_ms < lww->latest_ms;
+}
+
+void
+orr_lww_revive(OrrLww *lww, OrrBytes key)
+{
+    g_autoptr(GByteArray) names = g_byte_array_new();
+
+    orr_lww_walk_key(lww, key, list_revived, &(Revived){names, 0});
+    orr_lww_each(lww, names, show_revived, NULL);
 }

@@ -125,6 +125,23 @@ orr_client_lww_admits(OrrNode *node, const OrrCommandContext *context)
     return true;
 }
 
+void
+orr_client_lww_begin(OrrNode *node, const OrrCommandContext *context)
+{
+    size_t count = context->arg_count;
+    g_autofree size_t *words = NULL;
+
+    if (orr_node_lww(node) == NULL ||
+        !orr_lww_catch_up(node->lww.machine, orr_node_lww_now(node))) {
+        return;
+    }
+    words = g_new(size_t, count);
+    for (size_t i = orr_command_keys(context->command, context->args, count, words, count);
+         i-- > 0;) {
+        orr_lww_revive(node->lww.machine, context->args[words[i]]);
+    }
+}
+
 /* The command has checked its argument before it writes. */
 static bool
 find_increment(const OrrCommandContext *context, int64_t *by)

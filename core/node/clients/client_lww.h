@@ -14,6 +14,8 @@ typedef struct OrrReads OrrReads;
 
 /* True if the command may run now. Otherwise the client has an error, or is parked. */
 bool orr_client_lww_admits(OrrNode *node, const OrrCommandContext *context);
+/* The command is about to run: makes its keys show what its writes will merge with. */
+void orr_client_lww_begin(OrrNode *node, const OrrCommandContext *context);
 /* Writes a record of the command. */
 void orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *record);
 /* The command has run, and its reply begins at `at`. */

@@ -125,6 +125,9 @@ orr_client_call(OrrNode *node, OrrCommandContext *context)
     uint64_t offset = use != NULL ? orr_replication_offset(node->replication) : 0;
     OrrMeterSpan span;
 
+    if (node->lww.machine != NULL) {
+        orr_client_lww_begin(node, context);
+    }
     if (G_UNLIKELY(node->clients.tap != NULL)) {
         orr_tap_before(node, context);
     }
