@@ -84,20 +84,23 @@ test_writes_see_evicted_keys(void)
     }
 }
 
-/* SET and DEL replace an evicted key also from behind a cut. Other writes merge with it. */
+/* SET, DEL and RENAME replace an evicted key also from behind a cut. Other writes merge with
+ * it. */
 static void
 test_writes_to_evicted_keys_behind_a_cut(void)
 {
     Box *box = boot_caches(1);
 
-    (void)say(box, 1, "INCRBY a 100;INCRBY b 100;INCRBY c 100;HSET g a 1;HSET h a 1");
+    (void)say(box, 1,
+              "INCRBY a 100;INCRBY b 100;INCRBY c 100;HSET g a 1;HSET h a 1;HSET {r} a 1");
     T_EQ(flood(box, 0, ""), 0);
     isolate(box, 0);
     box_run(box, 4 * SECOND);
     T_STR_EQ(say(box, 0, "SET a 7;DEL b;INCR c;DEL g;HSET h b 2"), "OK 0 1 0 1");
+    T_STR_EQ(say(box, 0, "HSET {r}2 b 2;RENAME {r}2 {r}"), "1 OK");
     heal(box);
 
-    T_EVERYWHERE(box, "GET a;GET b;GET c;HLEN g;HLEN h", "7 nil 101 0 2");
+    T_EVERYWHERE(box, "GET a;GET b;GET c;HLEN g;HLEN h;HKEYS {r}", "7 nil 101 0 2 b");
     box_free(box);
 }
 

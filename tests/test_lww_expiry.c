@@ -1,6 +1,8 @@
 /* The rules of docs/lww.md for expiry. The first argument is the number of random runs. */
 #include "lww_rig.h"
 
+#include "lww/host.h"
+
 #define S ORR_NS_PER_S
 #define MS ORR_NS_PER_MS
 
@@ -163,6 +165,88 @@ test_survivors_of_a_delete_expire(void)
     play("1+a 1e30 cut 0+b 1d wait8 heal =b wait12 =");
     play("cut 0+b 0e30 1d wait1 heal =b wait20 =");
     play("1+a 1e30 cut 0+b 1d 1+c wait8 heal wait12 =bc");
+}
+
+static void
+evict(Rig *rig, unsigned at, const char *key)
+{
+    orr_lww_set_full(rig->members[at].lww, true);
+    T_EQ(orr_lww_evict(rig->members[at].lww, orr_bytes_of_string(key)), ORR_OK);
+}
+
+/* A member that is rebuilt from a source which has evicted a key keeps the expiry of its own
+ * writes to that key, and knows that it lacks evicted keys. */
+static void
+test_a_rebuild_keeps_the_expiry_of_an_evicted_key(void)
+{
+    for (Kind kind = COUNTER; kind < KINDS; kind++) {
+        Rig rig;
+
+        begin(&rig, 3, BY_REBUILD, 1);
+        add_bit(&rig, 1, kind, "k", 0);
+        expire(&rig, 1, kind, "k", 30000);
+        rig_run(&rig, 2 * S);
+        rig_cut(&rig, 1, true);
+        add_bit(&rig, 0, kind, "k", 1);
+        evict(&rig, 1, "k");
+        evict(&rig, 2, "k");
+        rig_set(&rig, 1, "other", NULL);
+        rig_run(&rig, 10 * S);
+        orr_lww_set_full(rig.members[0].lww, true);
+        rig_cut(&rig, 1, false);
+        rig_run(&rig, 5 * S);
+
+        T_TRUE(orr_lww_has_evicted(rig.members[0].lww));
+        T_EQ(bits_at(&rig, 0, kind, "k"), 2);
+        rig_run(&rig, 20 * S);
+        T_EQ(bits_at(&rig, 0, kind, "k"), 0);
+        rig_clear(&rig);
+    }
+}
+
+static void
+absorb(Rig *rig, unsigned at, GBytes *items)
+{
+    T_EQ(orr_lww_absorb(rig->members[at].lww, rig_now(&rig->members[at]), NULL,
+                        orr_bytes(g_bytes_get_data(items, NULL), g_bytes_get_size(items))),
+         ORR_OK);
+}
+
+static GBytes *
+export_key(Rig *rig, unsigned at, const char *key)
+{
+    OrrBytes items = orr_lww_export(rig->members[at].lww, orr_bytes_of_string(key));
+
+    return g_bytes_new(items.data, items.size);
+}
+
+/* The delete of an evicted key ends its life also at members that have not heard of the
+ * eviction, whether the old data or the delete reaches them first. */
+static void
+test_a_delete_ends_an_evicted_key(void)
+{
+    for (Kind kind = COUNTER; kind < KINDS; kind++) {
+        g_autoptr(GBytes) old = NULL;
+        g_autoptr(GBytes) deleted = NULL;
+        Rig rig;
+
+        begin(&rig, 3, BY_BACKLOG, 1);
+        add_bit(&rig, 1, kind, "k", 0);
+        rig_run(&rig, 2 * S);
+        rig_cut(&rig, 1, true);
+        evict(&rig, 0, "k");
+        evict(&rig, 2, "k");
+        rig_set(&rig, 0, "k", NULL);
+        old = export_key(&rig, 1, "k");
+        deleted = export_key(&rig, 0, "k");
+        absorb(&rig, 1, deleted);
+        absorb(&rig, 2, deleted);
+        absorb(&rig, 2, old);
+
+        T_EQ(bits_at(&rig, 1, kind, "k"), 0);
+        T_EQ(bits_at(&rig, 2, kind, "k"), 0);
+        rig_clear(&rig);
+    }
 }
 
 /* A write just before the deadline expires, though its stamp is past the deadline. */
@@ -361,10 +445,16 @@ test_random_histories_follow_the_rules(void)
 }
 
 static const Test TESTS[] = {
-    TEST(test_a_deadline_leaves_later_writes), TEST(test_expired_data_stays_away),
-    TEST(test_a_renewal_keeps_the_key),        TEST(test_survivors_of_a_delete_expire),
-    TEST(test_a_stamp_ahead_begins_no_life),   TEST(test_only_old_keys_are_kept_for_the_absent),
-    TEST(test_a_hash_wins_over_a_counter),     TEST(test_random_histories_follow_the_rules),
+    TEST(test_a_deadline_leaves_later_writes),
+    TEST(test_expired_data_stays_away),
+    TEST(test_a_renewal_keeps_the_key),
+    TEST(test_survivors_of_a_delete_expire),
+    TEST(test_a_stamp_ahead_begins_no_life),
+    TEST(test_only_old_keys_are_kept_for_the_absent),
+    TEST(test_a_hash_wins_over_a_counter),
+    TEST(test_random_histories_follow_the_rules),
+    TEST(test_a_rebuild_keeps_the_expiry_of_an_evicted_key),
+    TEST(test_a_delete_ends_an_evicted_key),
 };
 
 int

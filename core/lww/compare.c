@@ -138,6 +138,42 @@ drop_seen(OrrLww *self, const Item *item, void *context)
     (void)orr_lww_put(self, item, &rest, ORR_LWW_DROPPED);
 }
 
+/* `later` gets the items that have only the expiry of a hash. */
+static void
+drop_seen_data(OrrLww *self, const Item *item, void *later)
+{
+    if (!item->name.is_field && !lww_has_value(&item->value) &&
+        orr_versioned_expire_ms(&item->value) != 0) {
+        orr_put_name(later, &item->name);
+    } else {
+        drop_seen(self, item, NULL);
+    }
+}
+
+static void
+find_old_field(OrrLww *self, const Item *field, void *found)
+{
+    *(bool *)found |=
+        lww_has_value(&field->value) && orr_lww_is_within(self->seen, &field->value);
+}
+
+/* A source that has evicted a hash lacks its expiry. That stays if a field does which this
+ * member had before the rebuild; other fields may be those of a new life. */
+static void
+drop_seen_expiry(OrrLww *self, const Item *head, void *source)
+{
+    bool stays = false;
+
+    if (((const Peer *)source)->has_evicted) {
+        orr_lww_walk_fields(self, &head->name, find_old_field, &stays);
+    }
+    if (!stays) {
+        Item again = orr_lww_read(self, &head->name);
+
+        drop_seen(self, &again, NULL);
+    }
+}
+
 static int
 compare_hashes(gconstpointer a, gconstpointer b)
 {
@@ -145,10 +181,11 @@ compare_hashes(gconstpointer a, gconstpointer b)
 }
 
 static void
-finish_rebuild(OrrLww *self)
+finish_rebuild(OrrLww *self, Peer *source)
 {
     g_autoptr(GArray) differing = g_array_new(FALSE, FALSE, sizeof(uint64_t));
     g_autoptr(GByteArray) names = g_byte_array_new();
+    g_autoptr(GByteArray) heads = g_byte_array_new();
     Unsent unsent = {self->compare.stage == COMPARE_ALL ? NULL : differing, names};
     size_t count;
     const OrrDifference *differences = orr_reconcile_differences(self->reconcile, &count);
@@ -162,7 +199,8 @@ finish_rebuild(OrrLww *self)
             orr_lww_walk_slots(self, slot, slot, list_unsent, &unsent);
         }
     }
-    orr_lww_each(self, names, drop_seen, NULL);
+    orr_lww_each(self, names, drop_seen_data, heads);
+    orr_lww_each(self, heads, drop_seen_expiry, source);
     if (self->backlog.operations->len > 0) {
         orr_lww_skip_backlog(self); /* its values may contain what was dropped */
     }
@@ -174,13 +212,16 @@ static void
 finish(OrrLww *self, Peer *peer)
 {
     if (self->compare.sync.cause == ORR_LWW_REBUILD) {
-        finish_rebuild(self);
+        finish_rebuild(self, peer);
     }
     orr_marks_join(self->seen, self->compare.theirs);
     orr_marks_join(self->floor, self->compare.their_floor);
     self->beat_at = self->now.mono_ns;
     self->view.comparisons++;
     orr_lww_note_refill(self, peer);
+    if (self->compare.sync.cause == ORR_LWW_REBUILD) {
+        orr_lww_inherit_evictions(self, peer);
+    }
     end(self, peer, true);
 }
 

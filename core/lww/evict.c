@@ -1,5 +1,6 @@
 /* Eviction: a member forgets its own copy of a key (docs/lww.md, "Eviction"). */
 #include "lww/member.h"
+#include "wire/decimal.h"
 
 #define HURRY_BEATS 6 /* enough for a write to reach the floor */
 
@@ -186,4 +187,85 @@ orr_lww_clears_evicted(const OrrLww *self, const OrrWrite *write)
     return deletes && seen_by_evicting(self, &write->stamp.node) != NULL
                ? orr_mark_of(&write->stamp)
                : 0;
+}
+
+/* Blind writes. The rules above need the writer's last heartbeat, which may be old or missing.
+ * A note travels with the write. */
+
+/* Increments count only on top of a number, and a string removes earlier fields by itself. */
+static bool
+may_take_increments(const OrrWrite *write)
+{
+    return write->kind == ORR_WRITE_DELETE || orr_decimal_read(write->bytes, &(int64_t){0});
+}
+
+void
+orr_lww_note_blind(OrrLww *self, const OrrVersioned *old, OrrVersioned *value)
+{
+    OrrStamp stamp = value->write.stamp;
+
+    if (self->cache.evicted && !lww_has_value(old) && may_take_increments(&value->write)) {
+        *value = orr_lww_with_note(self, value, &stamp, NOTE_BLIND, orr_mark_of(&stamp));
+    }
+}
+
+/* The mark of a note stays when its write gets an earlier stamp (skew.c). */
+Mark
+orr_lww_blind_until(const OrrVersioned *value)
+{
+    Mark mark = 0;
+
+    for (size_t i = 0; i < value->share_count; i++) {
+        if (value->shares[i].count == 0 && value->shares[i].number == NOTE_BLIND) {
+            mark = MAX(mark, (Mark)value->shares[i].sum);
+        }
+    }
+    return MIN(mark, orr_mark_of(&value->write.stamp));
+}
+
+void
+orr_lww_replace_blindly(OrrLww *self, const OrrVersioned *side, OrrVersioned *result)
+{
+    Mark until = orr_lww_blind_until(side);
+    GArray *shares = self->shares.evicted;
+
+    if (until == 0) {
+        return;
+    }
+    g_array_set_size(shares, (guint)result->share_count); /* they may be there already */
+    for (size_t i = 0; i < result->share_count; i++) {
+        OrrCounterShare share = result->shares[i];
+
+        if (lww_counts(&share) && orr_mark_of(&share.stamp) <= until &&
+            orr_lww_find_share(side, &share) == NULL) {
+            share.known_count = share.count;
+            share.known_sum = share.sum;
+        }
+        g_array_index(shares, OrrCounterShare, i) = share;
+    }
+    orr_lww_lend_shares(shares, result);
+}
+
+void
+orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name)
+{
+    Item item = orr_lww_read_head(self, name);
+    Mark until = orr_lww_blind_until(&item.value);
+
+    if (until != 0) {
+        item = orr_lww_read(self, name);
+        if (lww_has_value(&item.value) && lww_last_write(&item.value) <= until) {
+            orr_lww_remove(self, &item, NULL);
+        }
+    }
+}
+
+void
+orr_lww_inherit_evictions(OrrLww *self, const Peer *source)
+{
+    if (source->has_evicted && !self->cache.evicted) {
+        forget_refills(self);
+        self->cache.evicted = true;
+        orr_lww_store_marks(self);
+    }
 }

@@ -63,6 +63,9 @@ typedef enum Note {
     NOTE_FIRST_EXPIRY = 0,
     /* Writes up to the mark came before the deadline, even if their stamps are past it. */
     NOTE_TIMELY,
+    /* The node has written at the mark while it lacked evicted keys. That write also replaces
+     * the earlier increments and fields that the node did not have. */
+    NOTE_BLIND,
 } Note;
 
 typedef struct Peer {
@@ -556,6 +559,17 @@ bool orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, OrrVersioned
 /* For the delete of a key whose writer may have evicted its fields, the mark up to which they
  * go. Otherwise 0. */
 Mark orr_lww_clears_evicted(const OrrLww *self, const OrrWrite *write);
+/* Adds NOTE_BLIND to a value that this member has just written over `old`, if it needs one. */
+void orr_lww_note_blind(OrrLww *self, const OrrVersioned *old, OrrVersioned *value);
+/* The latest mark of such a note; 0 if there is none. */
+Mark orr_lww_blind_until(const OrrVersioned *value);
+/* Takes the increments that a blind write in `side` has replaced out of the result of a merge.
+ */
+void orr_lww_replace_blindly(OrrLww *self, const OrrVersioned *side, OrrVersioned *result);
+/* Removes a field that has arrived after the blind delete of its hash. */
+void orr_lww_clear_late_field(OrrLww *self, const OrrLwwName *name);
+/* This member has been rebuilt from the peer, and lacks what that one has evicted. */
+void orr_lww_inherit_evictions(OrrLww *self, const Peer *source);
 
 /* skew.c */
 

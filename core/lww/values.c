@@ -55,6 +55,12 @@ orr_lww_without_dropped(const OrrVersioned *value, const OrrVersioned *held, con
         }
     }
     orr_lww_lend_shares(shares, &rest);
+    /* Increments that stay keep their expiry, unless they join a new life. */
+    if (lww_has_value(&rest) && !lww_has_value(held) && orr_versioned_expire_ms(&rest) == 0 &&
+        orr_versioned_expire_ms(value) != 0) {
+        rest.expiry =
+            (OrrNewExpiry){orr_versioned_latest(value), orr_versioned_expire_ms(value)};
+    }
     return rest;
 }
 
@@ -323,6 +329,9 @@ follow_merge(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
     if (sequel->cleared != 0 && !name->is_field) {
         clear_evicted(self, name, sequel->cleared);
     }
+    if (sequel->valued && name->is_field) {
+        orr_lww_clear_late_field(self, name);
+    }
     if (sequel->lost_expire_ms != 0) {
         orr_lww_restore_expiry(self, name, sequel->lost_expire_ms);
     }
@@ -345,6 +354,11 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     }
     sequel.replaced =
         order != 0 && orr_lww_replace_evicted(self, order > 0 ? news : ours, &result);
+    orr_lww_replace_blindly(self, ours, &result);
+    orr_lww_replace_blindly(self, news, &result);
+    if (orr_lww_blind_until(news) > orr_lww_blind_until(ours)) {
+        sequel.cleared = MAX(sequel.cleared, orr_lww_blind_until(news));
+    }
     list_conflicts(self, name, &result);
     orr_lww_note_shown(self, news);
     sequel.valued = lww_has_value(&result) && !lww_has_value(&item->value);

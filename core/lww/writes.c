@@ -48,6 +48,7 @@ write_item(OrrLww *self, const Item *item, OrrWrite write, int64_t hash_expire_m
     }
     status = orr_merge_write(self->merger, &item->value, &write, &value);
     note_timely(self, &value, &stamp, orr_mark_of(&stamp), hash_expire_ms);
+    orr_lww_note_blind(self, &item->value, &value);
     commit(self, status, &stamp, item, &value);
 }
 

@@ -168,6 +168,20 @@ write_record(OrrNode *node, const OrrCommandContext *context, const OrrRecord *r
     orr_lww_set_unlinking(node->lww.machine, false);
 }
 
+/* True for the first field of a hash that replaces a key which only other members may have. */
+static bool
+replaces_evicted(const OrrNode *node, const OrrCommandContext *context, const OrrRecord *record)
+{
+    OrrValue value;
+
+    return record->kind == ORR_RECORD_HASH_FIELD && orr_lww_has_evicted(node->lww.machine) &&
+           (is_named(context, "rename") ||
+            ((is_named(context, "copy") || is_named(context, "restore")) &&
+             has_word(context, "replace"))) &&
+           orr_keyspace_get(node->keyspace, record->slot, record->key, ORR_ANY_TIME, &value) !=
+               ORR_OK;
+}
+
 void
 orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *record)
 {
@@ -178,6 +192,11 @@ orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *
     }
     if (record->kind == ORR_RECORD_FLUSH) {
         orr_node_lww_flush_evicted(node);
+    }
+    if (replaces_evicted(node, context, record)) {
+        write_record(
+            node, context,
+            &(OrrRecord){.kind = ORR_RECORD_DELETE, .slot = record->slot, .key = record->key});
     }
     if ((record->kind == ORR_RECORD_STRING || record->kind == ORR_RECORD_HASH_FIELD) &&
         find_increment(context, &by)) {
