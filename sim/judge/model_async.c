@@ -77,13 +77,39 @@ find_unexcused(const ModelSight *sight, const ModelWrite *kept)
     return NULL;
 }
 
+/* The writes of one command or transaction are lost together. */
 static void
-move_tip(ModelKey *key, ModelWrite *kept, bool needs_ledger)
+check_group(const ModelSight *sight, const ModelWrite *lost)
 {
+    const SimModel *model = sight->host->model;
+
+    for (guint i = lost->group;
+         lost->group != 0 && i <= model->writes->len &&
+         (i <= lost->number || model_write_at(model->writes, i - 1)->group == lost->group);
+         i++) {
+        const ModelWrite *other = model_write_at(model->writes, i - 1);
+
+        if (other->group == lost->group && other->key != lost->key &&
+            sim_model_surely_has(sight->host, other)) {
+            g_autofree char *gone = sim_model_name_write(model, lost);
+
+            sim_model_fail(sight, "a transaction is torn", "expected %s, since %s has its part",
+                           gone, (const char *)other->key->name.data);
+        }
+    }
+}
+
+static void
+move_tip(const ModelSight *sight, ModelWrite *kept, bool is_cache)
+{
+    ModelKey *key = sight->key;
     const ModelWrite *fork = common_ancestor(key->tip, kept);
 
     for (ModelWrite *lost = key->tip; lost != fork; lost = lost->parent) {
-        lost->undone = needs_ledger;
+        lost->undone = !is_cache;
+        if (!is_cache && !lost->merges && lost->risk != MODEL_AT_RISK) {
+            check_group(sight, lost);
+        }
     }
     for (ModelWrite *back = kept; back != fork; back = back->parent) {
         back->undone = false;
@@ -137,7 +163,7 @@ explain(const ModelSight *sight)
         (!sight->is_primary || is_cache || sim_model_may_lose_base(sight->host->model, key))) {
         key->is_ignored = sight->is_primary; /* it may be any merge of the writes under lww */
     } else if (best != NULL) {
-        move_tip(key, best, !is_cache);
+        move_tip(sight, best, is_cache);
     } else if (unexcused != NULL) {
         fail_lost(sight, unexcused);
     } else {

@@ -64,9 +64,8 @@ progress_of(const ModelHost *host, uint32_t writer)
     return 0;
 }
 
-/* True if the node has the result of this write, and no other write explains that. */
-static bool
-surely_has(const ModelHost *host, const ModelWrite *write)
+bool
+sim_model_surely_has(const ModelHost *host, const ModelWrite *write)
 {
     const GPtrArray *writes = write->key->writes;
     ModelDraft found;
@@ -103,7 +102,7 @@ sim_model_note_progress(ModelHost *host)
             return;
         }
         tries++;
-        if (surely_has(host, write)) {
+        if (sim_model_surely_has(host, write)) {
             g_array_append_val(host->progress, progress);
             return;
         }

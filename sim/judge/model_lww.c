@@ -301,7 +301,8 @@ sim_model_lww_settle(SimModel *model, ModelKey *key)
         return;
     }
     sight.host = find_agreement(model, key, &agreed, &all_have_it);
-    if (sight.host == NULL) {
+    /* A member can have a part of an evicted hash while it waits for the rest. */
+    if (sight.host == NULL || (!all_have_it && key->evicted_ns >= 0 && !is_calm(sight.host))) {
         return;
     }
     sight.now_ms = sim_model_clock(sight.host->host);

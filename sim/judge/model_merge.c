@@ -146,11 +146,20 @@ is_renewed(const ModelWindow *window, unsigned carrier, int64_t deadline_ms,
 }
 
 /* Rule 5: the write adds to data that has survived a delete, and whose deadline is yet to come
- * back from the member that wrote that data. */
+ * back from the member that wrote that data. The same holds for a write to an evicted key. */
 static bool
 may_get_back(const ModelWindow *window, unsigned index, unsigned carrier,
              const ModelText *field)
 {
+    if (window->sight->key->evicted_ns >= 0) { /* its member may have evicted the deadline */
+        for (unsigned i = carrier + 1; i <= index; i++) {
+            if (replaces(window->writes[i], field) && knew(window, i, carrier) &&
+                (i == index || knew(window, index, i))) {
+                return false;
+            }
+        }
+        return true;
+    }
     for (unsigned i = 1; i < index && has_level(&window->writes[index]->before, field); i++) {
         if (replaces(window->writes[i], field) && i != carrier && !knew(window, i, carrier) &&
             !knew(window, carrier, i)) {

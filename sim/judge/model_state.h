@@ -130,6 +130,7 @@ typedef struct ModelWrite {
     ModelKey *key;
     struct ModelWrite *parent; /* async: the write whose result it found */
     uint32_t number;           /* among all writes, from 1; 0: the key before any write */
+    uint32_t group;            /* the number of the first write of its command or transaction */
     uint32_t depth;            /* ancestors */
     uint32_t host;             /* SIM_NONE: no write, but the start or a base of model_lww.c */
     uint32_t shard;
@@ -298,6 +299,8 @@ OrrTap sim_model_tap(ModelHost *host);
 ModelShard *sim_model_shard(SimModel *model, uint32_t shard);
 /* Takes notice of the node's shard and role. Returns true if it serves as primary. */
 bool sim_model_look(ModelHost *host);
+/* True if the node has the result of this write, and no other write explains that. */
+bool sim_model_surely_has(const ModelHost *host, const ModelWrite *write);
 /* Finds out which writes of others the node has. */
 void sim_model_note_progress(ModelHost *host);
 /* The node starts again: marks the writes that its death may have taken. */

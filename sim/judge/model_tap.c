@@ -177,6 +177,13 @@ add_answer(SimModel *model, const OrrTapCommand *command, ModelAnswer answer)
     answer.at_ns = model->world->now_ns;
     answer.connection = command->client;
     answer.end_write = model->writes->len;
+    for (guint i = answer.first_write; i < answer.end_write; i++) {
+        ModelWrite *write = model_write_at(model->writes, i);
+
+        write->group = write->host != SIM_NONE && write->effect.act != MODEL_EVICTS
+                           ? answer.first_write + 1
+                           : 0;
+    }
     g_array_append_val(model->answers, answer);
 }
 
