@@ -455,6 +455,30 @@ test_read_levels(void)
     box_free(box);
 }
 
+/* A member returns after the others have dropped a delete. A read at a majority does not return
+ * the deleted key, also before the member has heard that it must be rebuilt. */
+static void
+test_read_levels_after_a_long_absence(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box;
+
+    settings.lww_absent_max_ns = SECOND;
+    box = boot(1, settings);
+    (void)say(box, 0, "SET k old");
+    isolate(box, 2);
+    T_STR_EQ(say(box, 0, "DEL k;WAIT 1 0"), "1 1");
+    box_run(box, 10 * SECOND + 300 * MS);
+    T_HAS(say(box, 0, "INFO lww"), "lww_items:0");
+
+    box_heal(box);
+    for (int i = 0; i < 300; i++) {
+        T_TRUE(strstr(say(box, 2, "LWW READ MAJORITY;GET k"), "old") == NULL);
+    }
+    T_STR_EQ(heard(box), "OK nil");
+    box_free(box);
+}
+
 /* With its token a client gets its own write or an error from each member, never older data.
  * One token serves all shards. */
 static void
@@ -680,6 +704,7 @@ static const Test tests[] = {
     TEST(test_eviction_keeps_up_with_mates),
     TEST(test_clients_get_reachable_members),
     TEST(test_read_levels),
+    TEST(test_read_levels_after_a_long_absence),
     TEST(test_tokens),
     TEST(test_hashes_spread_by_field),
     TEST(test_spread_delete_of_an_unseen_key),

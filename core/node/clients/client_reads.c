@@ -3,7 +3,8 @@
  *
  * Levels. The node asks all mates for their versions of the keys, and merges the answers into
  * its own data. A mate sends only its token if the versions are too large, or if the command
- * names no key. The node then waits for all writes in that token.
+ * names no key, or if the node may lack deletes that the mate has dropped. The node then waits
+ * for all writes in that token.
  *
  *     LWW_READ       index: client, epoch: round, body: (size u32, key) ...
  *     LWW_VERSIONS   the same,                    body: (size u32, token), (size u32, versions)
@@ -26,6 +27,7 @@
 
 #define BODY_SIZE_MAX (2u << 20)
 #define ONE_FIELD 1u                /* flag of LWW_READ: a field follows the key */
+#define FOR_WRITE 2u                /* flag of LWW_READ: the keys are evicted */
 #define ONLY_TOKEN 1u               /* flag of LWW_VERSIONS */
 #define REACH_NS (2 * ORR_NS_PER_S) /* two heartbeats of a mate */
 #define SHARD_DIGITS 16u
@@ -265,11 +267,12 @@ take_sized(OrrReader *reader)
 }
 
 static void
-ask_mates(OrrNode *node, OrrClient *client, OrrBytes body, bool one_field)
+ask_mates(OrrNode *node, OrrClient *client, OrrBytes body, bool one_field, uint8_t flags)
 {
     const GArray *mates = node->lww.inside->mates;
     OrrReads *reads = client->reads;
-    OrrMove question = {.index = client->id, .flags = one_field ? ONE_FIELD : 0, .body = body};
+    OrrMove question = {
+        .index = client->id, .flags = one_field ? flags | ONE_FIELD : flags, .body = body};
 
     end_round(reads);
     reads->round = orr_rng_next(&node->context.rng) | 1; /* differs after a restart, too */
@@ -297,7 +300,23 @@ ask_for_read(OrrNode *node, const OrrCommandContext *context)
         fit = put_sized(body, context->args[words[i]]);
     }
     fit = fit && (!one_field || put_sized(body, context->args[context->command->field]));
-    ask_mates(node, context->client, fit ? orr_array_bytes(body) : ORR_BYTES_EMPTY, one_field);
+    ask_mates(node, context->client, fit ? orr_array_bytes(body) : ORR_BYTES_EMPTY, one_field,
+              0);
+}
+
+/* Versions cannot tell a mate that its key was deleted, once the delete is dropped. The mate
+ * itself learns only from the next heartbeat that it must be rebuilt. */
+static bool
+may_lack_dropped(const OrrNode *node, const OrrId *id)
+{
+    OrrLwwPeerView peer;
+
+    for (size_t i = 0; orr_lww_peer(node->lww.machine, i, &peer) == ORR_OK; i++) {
+        if (orr_id_equal(&peer.id, id)) {
+            return peer.away_too_long || peer.heard_ns == ORR_NEVER;
+        }
+    }
+    return true;
 }
 
 static void
@@ -306,7 +325,8 @@ on_question(OrrNode *node, const OrrMember *peer, const OrrMove *question)
     g_autoptr(GByteArray) body = g_byte_array_new();
     OrrMove answer = {.index = question->index, .epoch = question->epoch};
     OrrReader keys = {question->body, false};
-    bool whole = keys.rest.size > 0;
+    bool for_read = (question->flags & FOR_WRITE) == 0 && question->index != ORR_LWW_FOR_PART;
+    bool whole = keys.rest.size > 0 && !(for_read && may_lack_dropped(node, &peer->id));
     size_t token_end;
 
     if ((node->lww.inside->flags_told & ORR_ERA_FILLING) != 0) {
@@ -555,7 +575,7 @@ fetch_evicted(OrrNode *node, OrrClient *client, const Evicted *evicted)
 
     if (reads->asked == NULL || client->park_until == 0 ||
         !orr_bytes_equal(question, orr_array_bytes(reads->asked))) {
-        ask_mates(node, client, question, evicted->one_field);
+        ask_mates(node, client, question, evicted->one_field, FOR_WRITE);
         reads->asked = g_byte_array_ref(evicted->absent);
         reads->fetched = g_byte_array_new();
     }
