@@ -133,12 +133,65 @@ test_a_slow_clock_is_corrected_at_once(void)
     box_free(box);
 }
 
+/* A key of each of two members has the same time to live on both. */
+static void
+check_same_clock(Box *box)
+{
+    box_run(box, 10 * SECOND);
+    (void)say(box, 0, "SET a 1 EX 1000");
+    (void)say(box, 1, "SET b 1 EX 1000");
+    T_EVERYWHERE(box, "TTL a;TTL b", "1000 1000");
+}
+
+/* Both of two members start with wrong clocks. They agree again when both hosts are right. */
+static void
+test_two_wrong_clocks_are_corrected(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box = box_new(1, 1, &settings);
+
+    box_boot_all(box);
+    box_run(box, 6 * SECOND);
+    for (size_t i = 0; i < 2; i++) {
+        box->nodes[i].wall_ms = i == 0 ? HOUR_MS : -HOUR_MS;
+        restart(box, i);
+    }
+    box_run(box, 3 * SECOND);
+    box->nodes[0].wall_ms = box->nodes[1].wall_ms = 0;
+
+    check_same_clock(box);
+    box_free(box);
+}
+
+/* The hosts of two members are set forward while one is down. It follows the clock of the
+ * other, whose keys do not expire early. */
+static void
+test_a_member_follows_its_only_peer(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box = box_new(1, 1, &settings);
+
+    box_boot_all(box);
+    box_run(box, 6 * SECOND);
+    (void)say(box, 0, "SET s 1 EX 1800");
+    box_kill(box, 1);
+    box->nodes[0].wall_ms = box->nodes[1].wall_ms = HOUR_MS;
+    box_run(box, 3 * SECOND);
+    box_boot(box, 1);
+
+    check_same_clock(box);
+    T_EVERYWHERE(box, "GET s", "1");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
     TEST(test_a_new_stamp_stays_after_writes_that_others_have),
     TEST(test_a_new_stamp_stays_after_unacknowledged_writes),
     TEST(test_stamps_are_replaced_while_a_member_is_away),
     TEST(test_keys_return_when_a_fast_clock_is_corrected),
     TEST(test_a_slow_clock_is_corrected_at_once),
+    TEST(test_two_wrong_clocks_are_corrected),
+    TEST(test_a_member_follows_its_only_peer),
 };
 
 T_MAIN("lww_clocks", TESTS)

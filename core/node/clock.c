@@ -5,12 +5,14 @@
 /* Of a drift, one part in so many is made good at each look; the last milliseconds only where
  * the clock is behind, so that a time to live is never longer than it was asked for. */
 #define FOLLOW 16
-#define HOSTS_MAX 64u /* whose clocks are asked */
+#define HOSTS_MAX 64u             /* whose clocks are asked */
+#define TIE_NS (5 * ORR_NS_PER_S) /* an unconfirmed peer has corrected its clock by then */
 
 void
 orr_cluster_clock_boot(OrrClusterClock *clock, OrrNow now, int64_t host_ahead_ms)
 {
     clock->confirmed = false;
+    clock->tied_at = 0;
     clock->base_mono_ns = now.mono_ns;
     clock->base_ms = now.wall_ms - host_ahead_ms;
 }
@@ -63,13 +65,32 @@ is_heard(const OrrMembers *members, const OrrMember *member)
            member->probe.answered != 0;
 }
 
-/* By how much the median of all, this node included, is ahead of this node. A clock that
- * no peer has confirmed has only the host's word from the start. If the host has been corrected
- * since, its present time breaks the tie between two nodes. */
+/* The step of an unconfirmed clock that differs from its only peer. It has only the host's word
+ * from the start, and the host may have been corrected since. If both hosts agree, it takes
+ * their time. A peer that does not do the same is confirmed, and is followed. */
+static int64_t
+break_tie(OrrClusterClock *clock, OrrNow now, const OrrMember *peer)
+{
+    int64_t host_ms = now.wall_ms - orr_cluster_clock_ms(clock, now);
+    bool hosts_agree = !is_step(host_ms - peer->clock_ahead_ms - peer->wall_ahead_ms);
+
+    if (!is_step(host_ms - peer->clock_ahead_ms)) {
+        return peer->clock_ahead_ms;
+    }
+    if (!hosts_agree || is_step(host_ms)) {
+        clock->tied_at = 0;
+        return hosts_agree ? host_ms : 0;
+    }
+    clock->tied_at = clock->tied_at != 0 ? clock->tied_at : now.mono_ns;
+    return peer->probe.answered - clock->tied_at >= TIE_NS ? peer->clock_ahead_ms : 0;
+}
+
+/* By how much the median of all, this node included, is ahead of this node. */
 static int64_t
 median_ahead(OrrClusterClock *clock, OrrNow now, const OrrMembers *members, bool *differ)
 {
     int64_t ahead[HOSTS_MAX];
+    const OrrMember *peer = NULL;
     size_t count = 0;
 
     *differ = false;
@@ -78,15 +99,16 @@ median_ahead(OrrClusterClock *clock, OrrNow now, const OrrMembers *members, bool
         const OrrMember *member = members->list[i];
 
         if (is_heard(members, member)) {
+            peer = member;
             ahead[count++] = member->clock_ahead_ms;
             *differ |= is_step(member->clock_ahead_ms);
             clock->confirmed |= !is_step(member->clock_ahead_ms);
         }
     }
-    if (!clock->confirmed && count == 2 &&
-        !is_step(now.wall_ms - orr_cluster_clock_ms(clock, now) - ahead[1])) {
-        return ahead[1];
+    if (!clock->confirmed && count == 2) {
+        return break_tie(clock, now, peer);
     }
+    clock->tied_at = 0;
     return median_of(ahead, count);
 }
 

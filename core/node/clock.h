@@ -23,7 +23,8 @@
 typedef struct OrrClusterClock {
     OrrTime base_mono_ns;
     int64_t base_ms;
-    bool confirmed; /* it has agreed with a peer since the start */
+    bool confirmed;  /* it has agreed with a peer since the start */
+    OrrTime tied_at; /* since when it and both hosts have differed from its only peer; or 0 */
 } OrrClusterClock;
 
 /* `host_ahead_ms`, of context.h, is what the disk has of the life before, or 0. */
