@@ -363,6 +363,45 @@ note_save(OrrNode *node, OrrStatus status)
 }
 
 static void
+end_restart(OrrNode *node, OrrEffects *out)
+{
+    node->change++;
+    if (node->data.log_file.restarting) {
+        node->data.log_file.restarting = false;
+        orr_node_promise_again(node, out);
+    }
+}
+
+static void
+on_log_tried(void *owner, OrrStatus status, uint64_t generation, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    (void)now;
+    if (generation != orr_log_generation(node->data.log)) {
+        return;
+    }
+    if (status != ORR_OK) {
+        node->data.log_file.restart_due = true;
+        return;
+    }
+    orr_node_trace(node, ORR_TRACE_NOTE, NULL, "can write its log again", out);
+    node->data.disk_failed = false;
+    end_restart(node, out);
+}
+
+/* A stored snapshot says nothing of the log beside it. After one failed write that file takes
+ * no more, so one more write shows whether it is whole. */
+static void
+try_log(OrrNode *node, OrrEffects *out)
+{
+    uint64_t op = orr_gate_next_op(node->gate);
+
+    (void)orr_log_flush(node->data.log, op, true, out);
+    (void)orr_gate_hold(node->gate, op, on_log_tried, node, orr_log_generation(node->data.log));
+}
+
+static void
 on_snapshot_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects *out)
 {
     OrrNode *node = owner;
@@ -374,16 +413,10 @@ on_snapshot_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEf
         return; /* of a snapshot that was given up for a newer one */
     }
     note_save(node, status);
-    if (status == ORR_OK) {
-        if (node->data.disk_failed) {
-            orr_node_trace(node, ORR_TRACE_NOTE, NULL, "can write its log again", out);
-        }
-        node->data.disk_failed = false;
-        node->change++;
-        if (node->data.log_file.restarting) {
-            node->data.log_file.restarting = false;
-            orr_node_promise_again(node, out);
-        }
+    if (status == ORR_OK && node->data.disk_failed) {
+        try_log(node, out);
+    } else if (status == ORR_OK) {
+        end_restart(node, out);
     } else if (node->data.log_file.restarting) {
         node->data.log_file.restart_due =
             true; /* a generation without its snapshot counts for nothing */
