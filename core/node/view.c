@@ -57,7 +57,7 @@ orr_node_view(const OrrNode *node, OrrTime now_ns, OrrNodeView *view)
     view->shard = orr_node_self(node)->shard->id;
     view->primary = orr_node_self(node)->shard->primary;
     view->role = role_now(node);
-    view->incarnation = node->sender.incarnation;
+    view->incarnation = node->life == ORR_LIFE_UP ? node->sender.incarnation : 0;
     view->current_epoch = node->saved.epoch.saved;
     view->shard_epoch = orr_node_self(node)->shard->epoch;
     /* of a shard that it has left the epoch may be greater */

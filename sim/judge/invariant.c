@@ -150,10 +150,12 @@ check_numbers(SimInvariants *self, OrrTime now, uint32_t node, const OrrNodeView
 {
     Witness *witness = &self->nodes[node];
     uint32_t shard = sim_roster_index(self->names, SIM_ROSTER_SHARD, &view->shard);
+    bool same = witness->known && orr_id_equal(&witness->id, &view->id);
+    uint64_t incarnation =
+        same && view->incarnation == 0 ? witness->incarnation : view->incarnation;
 
-    if (witness->known && orr_id_equal(&witness->id, &view->id)) {
-        check_never_down(self, now, node, "the incarnation", witness->incarnation,
-                         view->incarnation);
+    if (same) {
+        check_never_down(self, now, node, "the incarnation", witness->incarnation, incarnation);
         check_never_down(self, now, node, "the epoch", witness->current_epoch,
                          view->current_epoch);
         check_never_down(self, now, node, "the epoch of the last vote", witness->vote_epoch,
@@ -165,7 +167,7 @@ check_numbers(SimInvariants *self, OrrTime now, uint32_t node, const OrrNodeView
     }
     witness->known = true;
     witness->id = view->id;
-    witness->incarnation = view->incarnation;
+    witness->incarnation = incarnation;
     witness->current_epoch = view->current_epoch;
     witness->vote_epoch = view->vote_epoch;
     witness->shard_epoch = view->shard_epoch_kept;

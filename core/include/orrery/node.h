@@ -66,9 +66,9 @@ typedef struct OrrNodeView {
     OrrId id;
     OrrId cluster;
     OrrId shard;
-    OrrId primary; /* of its shard, as far as the node knows; or none */
-    OrrRole role;  /* the present role */
-    uint64_t incarnation;
+    OrrId primary;          /* of its shard, as far as the node knows; or none */
+    OrrRole role;           /* the present role */
+    uint64_t incarnation;   /* 0 until it is on disk: no other node has heard of it before */
     uint64_t current_epoch; /* the greatest epoch that the node has seen and stored on disk */
     uint64_t shard_epoch;
     uint64_t shard_epoch_kept; /* the latest shard epoch that is on disk */
