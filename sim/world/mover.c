@@ -40,6 +40,7 @@ struct SimMover {
     uint64_t moved;
     uint64_t repeats;
     uint32_t disowned; /* times, of this slot */
+    bool closing;      /* it has given the slot up */
     bool done;
 };
 
@@ -221,6 +222,7 @@ next_slot(SimWorld *world, SimMover *mover)
     g_clear_pointer(&mover->machine, sim_slot_move_free);
     mover->slot++;
     mover->disowned = 0;
+    mover->closing = false;
     mover->holder = mover->from;
     sim_faults_on_move(world, mover->action, mover->slot - mover->first,
                        mover->last - mover->first + 1);
@@ -247,15 +249,48 @@ on_moved(SimWorld *world, SimMover *mover)
     }
 }
 
-/* The file may name slots that the source never had; a plan of the real tool does not. */
+/* True if the source names a third shard as the slot's owner. */
+static bool
+is_elsewhere(SimWorld *world, const SimMover *mover)
+{
+    const SimHost *source = mover->hosts[SIM_SIDE_SOURCE];
+    uint32_t owner;
+    OrrSlotView view;
+
+    if (!sim_host_runs(source)) {
+        return false;
+    }
+    view = orr_slotmap_get(orr_node_slotmap(source->node), (uint16_t)mover->slot);
+    owner = sim_roster_index(world->names, SIM_ROSTER_SHARD, &view.shard);
+    return !orr_id_is_none(&view.shard) && owner != mover->shards[SIM_SIDE_SOURCE] &&
+           owner != mover->shards[SIM_SIDE_TARGET];
+}
+
+static void
+on_stayed(SimWorld *world, SimMover *mover)
+{
+    sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
+                   "slot %u is neither here nor there, and stays", mover->slot);
+    next_slot(world, mover);
+}
+
+/* The file may name slots that the source never had; a plan of the real tool does not. The tool
+ * closes such a slot at the target again. */
 static void
 on_failed(SimWorld *world, SimMover *mover, const char *reason)
 {
-    if (g_str_has_prefix(reason, "ERR I'm not the owner") &&
-        ++mover->disowned >= DISOWNED_MAX) {
-        sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
-                       "slot %u is neither here nor there, and stays", mover->slot);
-        next_slot(world, mover);
+    bool was_closing = mover->closing;
+
+    mover->closing = false;
+    if (!was_closing && g_str_has_prefix(reason, "ERR I'm not the owner") &&
+        (++mover->disowned >= DISOWNED_MAX || is_elsewhere(world, mover))) {
+        mover->closing = true;
+        sim_slot_move_give_up(mover->machine);
+        send_round(world, mover);
+        return;
+    }
+    if (was_closing && mover->disowned > DISOWNED_MAX) {
+        on_stayed(world, mover); /* keys have moved, so the slot remains open */
         return;
     }
     mover->repeats++;
@@ -361,7 +396,8 @@ sim_mover_on_event(SimWorld *world, uint32_t index, uint64_t turn)
         on_moved(world, mover);
         break;
     case SIM_SLOT_STAYED:
-        g_assert_not_reached(); /* This host never gives up. */
+        on_stayed(world, mover);
+        break;
     }
 }
 

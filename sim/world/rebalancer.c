@@ -156,6 +156,17 @@ choose_node(SimWorld *world, Rebalancer *self)
     return NULL;
 }
 
+static bool
+all_have_left(const SimWorld *world, const Rebalancer *self)
+{
+    for (guint i = 0; i < self->nodes->len; i++) {
+        if (!world->hosts[sim_set_at(self->nodes, i)].left) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* ---- steps */
 
 static void
@@ -332,6 +343,9 @@ take_step(SimWorld *world, Rebalancer *self)
     if (world->now_ns > self->give_up_ns) {
         conclude(world, self, NULL,
                  "-TRYAGAIN The cluster has not answered for two minutes\r\n");
+    } else if (host == NULL && all_have_left(world, self) &&
+               self->kind != SIM_COMMAND_REBALANCE_BOUNDED) {
+        conclude(world, self, NULL, "-ERR The nodes that it may ask have left\r\n");
     } else if (host == NULL || !has_its_turn(world, self)) {
         wake(world, self, PAUSE_NS);
     } else if (self->step == STEP_SURVEY) {
