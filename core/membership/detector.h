@@ -56,7 +56,7 @@ void orr_slowness_probe(const OrrDetector *detector, OrrTime now_ns, OrrMember *
  */
 bool orr_slowness_shows(const OrrDetector *detector, OrrTime now_ns, OrrMember *peer);
 /* To be called while the peer is away. */
-void orr_slowness_forget(OrrProbe *probe);
+void orr_slowness_forget(OrrProbe *probe, OrrTime now_ns);
 
 /* Ticks in a heartbeat: probes are spread over it. */
 #define ORR_TICKS 4

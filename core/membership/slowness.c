@@ -98,7 +98,8 @@ static uint64_t
 latency_now(const OrrMember *peer, OrrTime now_ns)
 {
     OrrTime first = peer->probe.echo_first;
-    uint64_t open = first == 0 ? 0 : (uint64_t)(now_ns - first);
+    uint64_t open =
+        first == 0 || now_ns < peer->probe.stalled_until ? 0 : (uint64_t)(now_ns - first);
 
     return MAX(peer->probe.latency_ns, open);
 }
@@ -114,7 +115,7 @@ orr_slowness_shows(const OrrDetector *detector, OrrTime now_ns, OrrMember *peer)
         return false;
     }
     if (is_away(detector, now_ns, peer)) {
-        orr_slowness_forget(probe);
+        orr_slowness_forget(probe, now_ns);
         return probe->suspicion == ORR_SUSPICION_SLOW;
     }
     if (latency <= late_beyond(detector, latency)) {
@@ -135,10 +136,14 @@ orr_slowness_shows(const OrrDetector *detector, OrrTime now_ns, OrrMember *peer)
     return now_ns - probe->slow_since >= settings->slow_window_ns;
 }
 
-/* Who was away answers late what waited for it; how quick it is shows afterwards. */
+/* After an outage only newer echoes are timed. They travel on a connection, unlike probes, and
+ * its next retransmission may take as long again as the outage. */
 void
-orr_slowness_forget(OrrProbe *probe)
+orr_slowness_forget(OrrProbe *probe, OrrTime now_ns)
 {
+    if (probe->awaiting != 0) {
+        probe->stalled_until = now_ns + 2 * (now_ns - probe->awaiting);
+    }
     probe->slow_since = 0;
     probe->echo_first = 0;
 }
@@ -172,6 +177,10 @@ orr_detector_on_echo(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
     sent = (OrrTime)message->echo;
     if (probe->echo_first == 0 || sent < probe->echo_first || sent > probe->echo_last) {
         return; /* of a time that is forgotten, or not ours */
+    }
+    if (now_ns < probe->stalled_until) { /* the connection works again */
+        probe->stalled_until = probe->echo_first = 0;
+        return;
     }
     note_latency(detector, probe, (uint64_t)(now_ns - sent));
     probe->echo_first = sent == probe->echo_last ? 0 : probe->echo_last; /* they keep order */

@@ -304,11 +304,11 @@ static OrrSuspicion
 judge(OrrDetector *detector, OrrTime now_ns, OrrMember *peer)
 {
     if (is_dead_process(detector, peer)) {
-        orr_slowness_forget(&peer->probe);
+        orr_slowness_forget(&peer->probe, now_ns);
         return ORR_SUSPICION_DEAD;
     }
     if (is_silent(detector, now_ns, peer)) {
-        orr_slowness_forget(&peer->probe);
+        orr_slowness_forget(&peer->probe, now_ns);
         return ORR_SUSPICION_SILENT;
     }
     if (peer->probe.fenced_at != 0 && orr_member_is_primary(peer) &&

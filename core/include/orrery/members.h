@@ -110,6 +110,8 @@ typedef struct OrrProbe {
     uint64_t latency_ns; /* smoothed latency of its ECHO messages */
     OrrTime echo_first;  /* when the first unanswered ECHO was sent; 0: none is unanswered */
     OrrTime echo_last;   /* when the latest ECHO was sent */
+    /* Until then a late ECHO may be due to a connection that still recovers from an outage. */
+    OrrTime stalled_until;
     struct OrrReports *reports; /* nodes that suspect it; or NULL */
 } OrrProbe;
 
