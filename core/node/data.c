@@ -538,8 +538,7 @@ orr_node_sync_data(OrrNode *node, OrrEffects *out)
     uint64_t op;
 
     /* with `always` there are such bytes after a change of the setting only */
-    if (node->config.settings.appendfsync == ORR_APPENDFSYNC_NO ||
-        !orr_log_dirty(node->data.log)) {
+    if (!orr_log_dirty(node->data.log)) {
         return 0;
     }
     op = orr_gate_next_op(node->gate);
@@ -553,13 +552,23 @@ orr_node_sync_data(OrrNode *node, OrrEffects *out)
     return op;
 }
 
+/* With `appendfsync: no` only moves of slots have the log synced. */
+static void
+sync_or_mark(OrrNode *node, OrrEffects *out)
+{
+    bool syncs =
+        node->config.settings.appendfsync != ORR_APPENDFSYNC_NO || orr_open_needs_sync(node);
+
+    if (!syncs || orr_node_sync_data(node, out) == 0) {
+        (void)orr_log_flush(node->data.log, 0, false, out); /* says how far it was synced */
+    }
+}
+
 void
 orr_node_close_log(OrrNode *node, OrrEffects *out)
 {
     node->data.log_file.closing = true;
-    if (orr_node_sync_data(node, out) == 0) {
-        (void)orr_log_flush(node->data.log, 0, false, out);
-    }
+    sync_or_mark(node, out);
 }
 
 /* Once a second the log is synced. */
@@ -569,9 +578,7 @@ each_second(OrrNode *node, OrrEffects *out)
     node->data.sync_at = node->now.mono_ns + ORR_NS_PER_S;
     orr_node_measure_rates(node);
     size_backlog(node);
-    if (orr_node_sync_data(node, out) == 0) {
-        (void)orr_log_flush(node->data.log, 0, false, out); /* says how far it was synced */
-    }
+    sync_or_mark(node, out);
     orr_node_relief_time(node, out);
     orr_node_moves_sync(node, out);
     orr_large_tidy(node, out);

@@ -71,8 +71,8 @@ OrrVersion orr_node_next_version(const OrrNode *node);
 void orr_node_group_begin(OrrNode *node);
 void orr_node_group_end(OrrNode *node, OrrEffects *out);
 void orr_node_flush_data(OrrNode *node, OrrEffects *out);
-/* With `appendfsync: everysec`, before the second is over: the op of the sync; or 0, where
- * there is nothing to sync. */
+/* Syncs the log now, whatever `appendfsync` says. Returns the op of the sync; or 0, where there
+ * is nothing to sync. */
 uint64_t orr_node_sync_data(OrrNode *node, OrrEffects *out);
 /* Before the process ends: the log says up to its end that it was synced. */
 void orr_node_close_log(OrrNode *node, OrrEffects *out);

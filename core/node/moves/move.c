@@ -157,7 +157,6 @@ bool
 orr_move_is_synced(OrrNode *node, uint64_t offset, OrrEffects *out)
 {
     if (orr_node_may_lose_data(node) ||
-        node->config.settings.appendfsync == ORR_APPENDFSYNC_NO ||
         (node->data.log_file.offset >= offset && !node->data.log_file.restarting)) {
         return true;
     }
@@ -404,11 +403,10 @@ put_into_effect(OrrNode *node)
 static void
 sync_for_primary(OrrNode *node, OrrEffects *out)
 {
-    orr_replication_sync_acks(node->replication,
-                              node->config.settings.appendfsync == ORR_APPENDFSYNC_EVERYSEC &&
-                                  orr_open_needs_sync(node));
-    if (node->config.settings.appendfsync == ORR_APPENDFSYNC_EVERYSEC &&
-        node->data.log_file.sync_op == 0 && !node->data.disk_failed &&
+    bool lazy = node->config.settings.appendfsync != ORR_APPENDFSYNC_ALWAYS;
+
+    orr_replication_sync_acks(node->replication, lazy && orr_open_needs_sync(node));
+    if (lazy && node->data.log_file.sync_op == 0 && !node->data.disk_failed &&
         orr_replication_owes_sync(node->replication)) {
         orr_node_flush_data(node, out);
         (void)orr_node_sync_data(node, out);

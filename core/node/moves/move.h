@@ -19,7 +19,7 @@
  * is synced to disk by both ends and their replicas (MOVE_OPEN) before it takes effect, so
  * neither a failover nor a power cut forgets it.
  *
- * Also with `appendfsync: everysec`, the target and its replicas sync the keys before the
+ * Whatever `appendfsync` says, the target and its replicas sync the keys before the
  * source deletes them.
  *
  *   move.c       steps and messages

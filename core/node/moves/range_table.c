@@ -257,9 +257,9 @@ OrrEffects *
 orr_ranges_table_taken(OrrNode *node, OrrEffects *out)
 {
     const OrrRanges *ranges = node->transit.ranges;
-    bool everysec = node->config.settings.appendfsync == ORR_APPENDFSYNC_EVERYSEC;
+    bool lazy = node->config.settings.appendfsync != ORR_APPENDFSYNC_ALWAYS;
 
-    for (guint i = 0; everysec && ranges != NULL && i < ranges->running->len; i++) {
+    for (guint i = 0; lazy && ranges != NULL && i < ranges->running->len; i++) {
         if (((const OrrRangeMove *)g_ptr_array_index(ranges->running, i))->in.replicas_sync) {
             uint64_t op;
 
