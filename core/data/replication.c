@@ -3,6 +3,8 @@
 
 #include <glib.h>
 
+/* Bytes of backlog while slots arrive: twice what their source sends ahead of an answer. */
+#define BACKLOG_IMPORT ((size_t)8 << 20)
 /* Bytes of backlog of a node that never had a replica, nor was one: it may get one soon. */
 #define BACKLOG_ALONE ((size_t)1 << 20)
 
@@ -39,7 +41,22 @@ orr_replication_set(OrrReplication *self, const OrrSettings *settings)
 void
 orr_replication_expect_replicas(OrrReplication *self)
 {
-    self->backlog.limit = self->config.settings.backlog_size;
+    size_t size = self->config.settings.backlog_size;
+
+    for (size_t i = 0; i < self->replica_count && self->backlog.limit > size; i++) {
+        if (self->lineage.offset - self->replicas[i].received > size / 2) {
+            return; /* the replica still needs the room of an import */
+        }
+    }
+    self->backlog.limit = size;
+}
+
+void
+orr_replication_expect_import(OrrReplication *self)
+{
+    if (self->replica_count > 0) {
+        self->backlog.limit = MAX(self->backlog.limit, BACKLOG_IMPORT);
+    }
 }
 
 void

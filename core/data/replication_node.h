@@ -16,6 +16,10 @@ bool orr_replication_owes_sync(const OrrReplication *self);
 /* The shard has other members, so the backlog may grow to its full size. The loss ledger is
  * made from it. */
 void orr_replication_expect_replicas(OrrReplication *self);
+/* Keys of another shard are about to be written. A small backlog grows, so that they do not
+ * push the replicas out of it, until orr_replication_expect_replicas() finds that these have
+ * them. */
+void orr_replication_expect_import(OrrReplication *self);
 /* As orr_replication_lose_slots(), for the keys with a version above `after`. */
 void orr_replication_lose_keys(OrrReplication *self, const OrrSlotRange *range,
                                OrrVersion after, OrrEffects *out);

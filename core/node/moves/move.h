@@ -144,6 +144,7 @@ typedef struct OrrArrival {
     uint16_t slot;
     uint64_t next;  /* piece */
     uint64_t piece; /* number of the large value that comes just now, in our records; or 0 */
+    bool owes_ack;  /* for the piece before `next` */
     bool whole;
     bool on_disk;
     bool told;        /* that it is stored */

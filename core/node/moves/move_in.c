@@ -1,5 +1,6 @@
 /* move_in.c - arrivals at a target: keys come in pieces, are stored and replicated, and are
  * served when the source says that it has them no longer. */
+#include "data/replication_node.h"
 #include "node/moves/move.h"
 
 void
@@ -438,6 +439,7 @@ orr_in_on_chunk(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects 
         return; /* one that came twice; or one is missing, and the source will give up */
     }
     if (verdict == ORR_MOVE_TAKEN) {
+        orr_replication_expect_import(node->replication);
         verdict = take_records(node, arrival, move, out);
     }
     if (verdict != ORR_MOVE_TAKEN) {
@@ -447,10 +449,9 @@ orr_in_on_chunk(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects 
     }
     arrival->next++;
     arrival->again_at = node->now.mono_ns + ORR_MOVE_SILENCE;
-    if ((move->flags & ORR_CHUNK_LAST) != 0) {
+    arrival->owes_ack = (move->flags & ORR_CHUNK_LAST) == 0;
+    if (!arrival->owes_ack) {
         complete(node, arrival, out); /* and that it is stored will be told soon */
-    } else {
-        tell(node, peer, move, ORR_MOVE_TAKEN, out);
     }
 }
 
@@ -504,6 +505,20 @@ tell_when_safe(OrrNode *node, OrrArrival *arrival, OrrEffects *out)
     }
 }
 
+/* A late answer slows the source down to the speed of this shard's replicas. */
+static void
+tell_when_room(OrrNode *node, OrrArrival *arrival, OrrEffects *out)
+{
+    const OrrMember *sender = orr_members_find(node->context.members, &arrival->sender);
+    OrrMove piece = {
+        .number = arrival->number, .index = arrival->next - 1, .slot = arrival->slot};
+
+    if (sender != NULL && orr_replication_has_room(node->replication, node->now)) {
+        arrival->owes_ack = false;
+        tell(node, sender, &piece, ORR_MOVE_TAKEN, out);
+    }
+}
+
 void
 orr_in_settle(OrrNode *node, OrrEffects *out)
 {
@@ -512,6 +527,9 @@ orr_in_settle(OrrNode *node, OrrEffects *out)
     for (guint i = arrivals->len; i-- > 0;) {
         OrrArrival *arrival = g_ptr_array_index(arrivals, i);
 
+        if (arrival->owes_ack) {
+            tell_when_room(node, arrival, out);
+        }
         if (arrival->whole && !arrival->told) {
             tell_when_safe(node, arrival, out);
         }

@@ -238,6 +238,7 @@ orr_range_on_chunk(OrrNode *node, OrrRangeMessage *message)
         if (move->view.state == ORR_RANGE_PAUSED) { /* the source has given up its pause */
             orr_range_enter(node, move, ORR_RANGE_FOLLOWING);
         }
+        orr_replication_expect_import(node->replication);
         apply_chunk(node, move, records);
     }
 }
