@@ -145,7 +145,8 @@ needs_own_epoch(const OrrNode *node)
 {
     const OrrShard *shard = orr_node_self(node)->shard;
 
-    return !orr_id_is_none(&shard->twin) && node->role.served_epoch != shard->epoch;
+    return !orr_id_is_none(&shard->twin) && node->role.served_epoch != shard->epoch &&
+           !ORR_PLANTED(&node->config.settings, EQUAL_EPOCH_IGNORED);
 }
 
 static OrrFence
