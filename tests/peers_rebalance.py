@@ -345,6 +345,15 @@ def lasting_errors(kind):
         assert all(cluster[1].must("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in named)
 
 
+@case("valkey9")
+def suspicion(kind):
+    """a primary that answers the program, but that another one suspects, is refused"""
+    with Cluster(kind, 2) as cluster:
+        cluster[1].must("DEBUG", "DROP-CLUSTER-PACKET-FILTER", -2)  # all packets
+        until(lambda: "fail?" in cluster[0].view()[cluster[1].id][2], "it is suspected")
+        ends(begin(cluster), 65, f"suspects that {cluster[1]} has failed")
+
+
 @case("redis8")
 def older_target(kind):
     """a target that cannot read the source's dumps is refused"""
