@@ -444,6 +444,31 @@ test_random_histories_follow_the_rules(void)
     }
 }
 
+/* The last field of a hash with an expiry is deleted. A field that is written at any moment of
+ * the cleaning up has no expiry, on any member. */
+static void
+test_an_emptied_hash_leaves_no_expiry(void)
+{
+    for (unsigned i = 0; i < 40; i++) {
+        Rig rig;
+
+        begin(&rig, 2, BY_BACKLOG, i + 1);
+        rig_run(&rig, 500 * MS); /* so that the members clean up in turns */
+        rig_crash(&rig, 1, false);
+        rig_start(&rig, 1);
+        rig_run(&rig, 3 * S);
+        rig_hset(&rig, 0, "h", "a", "1");
+        rig_expire(&rig, 0, "h", 10000);
+        rig_hset(&rig, 0, "h", "a", NULL);
+        rig_run(&rig, i / 2 * 300 * MS + 100 * MS);
+        rig_hset(&rig, i % 2, "h", "b", "2");
+        rig_run(&rig, 20 * S);
+        T_STR_EQ(rig_hget(&rig, 0, "h", "b"), "2");
+        T_STR_EQ(rig_hget(&rig, 1, "h", "b"), "2");
+        rig_clear(&rig);
+    }
+}
+
 static const Test TESTS[] = {
     TEST(test_a_deadline_leaves_later_writes),
     TEST(test_expired_data_stays_away),
@@ -452,6 +477,7 @@ static const Test TESTS[] = {
     TEST(test_a_stamp_ahead_begins_no_life),
     TEST(test_only_old_keys_are_kept_for_the_absent),
     TEST(test_a_hash_wins_over_a_counter),
+    TEST(test_an_emptied_hash_leaves_no_expiry),
     TEST(test_random_histories_follow_the_rules),
     TEST(test_a_rebuild_keeps_the_expiry_of_an_evicted_key),
     TEST(test_a_delete_ends_an_evicted_key),
