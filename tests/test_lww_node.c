@@ -188,6 +188,23 @@ test_expiry_is_no_write(void)
     box_free(box);
 }
 
+/* A client's delete of expired data is a write, and wins over a renewal that its member lacks.
+ */
+static void
+test_a_delete_after_the_deadline(void)
+{
+    Box *box = boot(1, lww_settings());
+
+    (void)say(box, 0, "SET k v PX 50;HSET h f 1 g 2;HPEXPIRE h 50 FIELDS 1 f");
+    isolate(box, 0);
+    T_STR_EQ(say(box, 1, "PERSIST k;HPERSIST h FIELDS 1 f"), "1 1");
+    box_run(box, 31 * MS);
+    T_STR_EQ(say(box, 0, "DEL k;HDEL h f"), "0 0");
+    heal(box);
+    T_EVERYWHERE(box, "GET k;HKEYS h", "nil g");
+    box_free(box);
+}
+
 /* FLUSHALL at any member deletes the keys that it has, everywhere. */
 static void
 test_flushall(void)
@@ -694,6 +711,7 @@ static const Test tests[] = {
     TEST(test_a_lost_disk_is_filled),
     TEST(test_expiry_is_no_write),
     TEST(test_flushall),
+    TEST(test_a_delete_after_the_deadline),
     TEST(test_transactions),
     TEST(test_refusals),
     TEST(test_eviction_is_no_delete),

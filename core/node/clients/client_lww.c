@@ -244,7 +244,7 @@ delete_unseen_fields(OrrNode *node, OrrCommandContext *context)
         record.slot = orr_field_slot(context, record.key, record.field);
         if (record.key.size + record.field.size <= ORR_KEY_SIZE_MAX &&
             owns(node, record.slot)) {
-            orr_node_lww_write(node, &record);
+            orr_node_lww_apply(node, &record);
             context->writes++;
         }
     }

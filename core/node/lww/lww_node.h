@@ -76,6 +76,8 @@ void orr_node_lww_note_applied(OrrNode *node, OrrBytes records);
 /* Writes, while node->lww.machine exists */
 
 void orr_node_lww_write(OrrNode *node, const OrrRecord *record);
+/* The same, but the delete of expired data is a write, too: a client has asked for it. */
+void orr_node_lww_apply(OrrNode *node, const OrrRecord *record);
 /* The record has the new value of a counter: writes the difference `by` instead. */
 void orr_node_lww_add(OrrNode *node, const OrrRecord *record, int64_t by);
 /* FLUSHALL: has the mates delete the keys that this node has evicted. */

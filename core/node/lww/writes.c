@@ -103,6 +103,14 @@ detach(OrrNode *node, const OrrRecord *record)
 }
 
 void
+orr_node_lww_apply(OrrNode *node, const OrrRecord *record)
+{
+    orr_node_group_begin(node); /* it may change several items */
+    note_status(node, orr_lww_apply(node->lww.machine, orr_node_lww_now(node), record));
+    orr_node_group_end(node, node->out);
+}
+
+void
 orr_node_lww_write(OrrNode *node, const OrrRecord *record)
 {
     OrrRecord whole;
@@ -120,9 +128,7 @@ orr_node_lww_write(OrrNode *node, const OrrRecord *record)
         whole = detach(node, record);
         record = &whole;
     }
-    orr_node_group_begin(node); /* it may change several items */
-    note_status(node, orr_lww_apply(node->lww.machine, orr_node_lww_now(node), record));
-    orr_node_group_end(node, node->out);
+    orr_node_lww_apply(node, record);
 }
 
 void
