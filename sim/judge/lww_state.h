@@ -61,6 +61,7 @@ struct LwwMember {
     OrrLww *machine; /* as of the last step; see lww_machine() */
     uint32_t life;   /* counts its machines */
     OrrTime stepped_ns;
+    uint64_t incarnation; /* of its machine */
     uint32_t shard;
     OrrStamp last;      /* that it gave, or found on its disk */
     uint64_t conflicts; /* of its list, that were checked */

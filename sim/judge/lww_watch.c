@@ -2,6 +2,8 @@
 #include "lww_state.h"
 #include "tracing.h"
 
+#include "node/clients/tap.h"
+
 void
 sim_lww_violate(SimWorld *world, SimSentenceKind check, const char *format, ...)
 {
@@ -182,6 +184,44 @@ on_restamped(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     }
 }
 
+static bool
+has_reached_others(const LwwMember *member, const LwwWrite *write)
+{
+    for (guint i = 0; i < write->item->copies->len; i++) {
+        const LwwCopy *copy = &g_array_index(write->item->copies, LwwCopy, i);
+
+        if (copy->host != member->host && sim_lww_descends(copy->latest, write)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* In a new incarnation a running member may go back to the right time. Its refused stamps are
+ * void then, also those of writes that it has dropped before another member had them. */
+static void
+follow_incarnation(LwwMember *member)
+{
+    const GPtrArray *items = member->world->judge->lww->items;
+    OrrStamp now = orr_tap_last_stamp(member->world->hosts[member->host].node);
+
+    if (now.incarnation == member->incarnation) {
+        return;
+    }
+    member->incarnation = now.incarnation;
+    member->last = (OrrStamp){0};
+    for (guint i = 0; i < items->len; i++) {
+        LwwItem *item = g_ptr_array_index(items, i);
+        LwwCopy *copy = item->shard == member->shard ? sim_lww_copy(item, member) : NULL;
+        const LwwWrite *held = copy != NULL ? copy->held : NULL;
+
+        if (held != NULL && held->dropped && held->writer == member &&
+            sim_lww_order_stamps(&held->stamp, &now) > 0 && !has_reached_others(member, held)) {
+            copy->held = copy->latest = NULL;
+        }
+    }
+}
+
 static void read_conflicts(LwwMember *member);
 
 static void
@@ -191,6 +231,7 @@ on_change(void *context, const OrrLwwChange *change)
     LwwItem *item = sim_lww_get_item(member, &change->name);
     LwwWrite *dropped;
 
+    follow_incarnation(member);
     sim_tracing_item(member->world, &member->world->hosts[member->host], item->text, change);
     switch (change->kind) {
     case ORR_LWW_WRITTEN:
@@ -201,7 +242,6 @@ on_change(void *context, const OrrLwwChange *change)
         break;
     case ORR_LWW_RESTAMPED:
         on_restamped(member, item, change);
-        member->last = (OrrStamp){0}; /* refused stamps are void */
         break;
     case ORR_LWW_DROPPED:
         dropped = sim_lww_write_in(member->world, item, &change->before);
@@ -232,6 +272,22 @@ write_of_side(const LwwItem *item, const OrrConflictSide *side)
     return NULL;
 }
 
+/* True if `won` descends from `lost`, and a member can still tell: it has neither dropped
+ * `lost`, nor evicted a value that came between them. */
+static bool
+remembers(const LwwWrite *won, const LwwWrite *lost)
+{
+    if (!sim_lww_descends(won, lost) || lost->dropped) {
+        return false;
+    }
+    for (const LwwWrite *write = won->parent; write != lost; write = write->parent) {
+        if (write->dropped && !write->is_delete) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static void
 check_listed(LwwMember *member, const OrrConflict *conflict)
 {
@@ -248,9 +304,8 @@ check_listed(LwwMember *member, const OrrConflict *conflict)
                              conflict->lost.stamp.logical == conflict->won.stamp.logical};
     const char *fault = lost == NULL || won == NULL     ? "one of the writes never happened"
                         : sim_lww_order(won, lost) <= 0 ? "the loser is the later one"
-                        : sim_lww_descends(won, lost) && !lost->dropped
-                            ? "the winner knew the loser"
-                            : NULL;
+                        : remembers(won, lost)          ? "the winner knew the loser"
+                                                        : NULL;
 
     /* Conflicts of types are between items; only an operator's command makes them. */
     if (fault != NULL && conflict->reason != ORR_MERGE_TYPE &&
@@ -319,6 +374,7 @@ begin_watching(LwwMember *member, const SimHost *host)
     orr_node_view(host->node, sim_host_now(host).mono_ns, &view);
     member->shard = sim_roster_index(member->world->names, SIM_ROSTER_SHARD, &view.shard);
     member->life++;
+    member->incarnation = orr_tap_last_stamp(host->node).incarnation;
     member->last = (OrrStamp){0};
     member->conflicts = orr_conflicts_total(orr_lww_conflicts(member->machine));
     member->counted = (OrrLwwView){0};
@@ -355,6 +411,7 @@ sim_lww_on_step(SimWorld *world, SimHost *host)
     if (!orr_lww_watch(machine, on_change, member)) {
         begin_watching(member, host);
     }
+    follow_incarnation(member);
     check_conflicts(member);
     count(member);
 }
