@@ -151,9 +151,13 @@ const SimHuntRow sim_hunt_fleets[] = {
     }
 
 const SimHuntRow sim_hunt_consequences[] = {
-    FOLLOWS(HUNT_TWO_SERVERS, HUNT_LOWEST_ID),
+    FOLLOWS(HUNT_NO_ELECTION, HUNT_LOWEST_ID),
+    FOLLOWS(HUNT_NO_ELECTION, HUNT_TAKEOVER | HUNT_FEW_VOTERS),
+    /* Among primaries, a replica that takes over also takes the vote of its shard. */
+    {100, "", HUNT_TAKEOVER, HUNT_ALL_VOTE, HUNT_NO_ELECTION, NULL},
+    FOLLOWS(HUNT_TWO_SERVERS, HUNT_NO_ELECTION),
     FOLLOWS(HUNT_TWO_SERVERS, HUNT_TIMERS),
-    FOLLOWS(HUNT_TWO_SERVERS, HUNT_UNVOTED | HUNT_FEW_VOTERS),
+
     FOLLOWS(HUNT_UNLISTED, HUNT_CACHE),
     FOLLOWS(HUNT_UNLISTED, HUNT_LOWEST_ID),
     FOLLOWS(HUNT_UNLISTED, HUNT_MAXMEMORY),
@@ -161,6 +165,7 @@ const SimHuntRow sim_hunt_consequences[] = {
     FOLLOWS(HUNT_UNLISTED, HUNT_REMOVED),
     FOLLOWS(HUNT_UNLISTED, HUNT_UNSYNCED | HUNT_POWER),
     FOLLOWS(HUNT_UNLISTED, HUNT_UNSYNCED | HUNT_SLOW_DISK),
+    FOLLOWS(HUNT_REFUSALS, HUNT_MAXMEMORY),
     FOLLOWS(HUNT_LWW_UNJUDGED, HUNT_PRIMARY),
     FOLLOWS(HUNT_LWW_UNJUDGED, HUNT_WIPED),
     /* The voter that remains of two is no majority. */
@@ -170,8 +175,7 @@ const SimHuntRow sim_hunt_consequences[] = {
     FOLLOWS(HUNT_MOVES_WAIT, HUNT_PLANS | HUNT_ENDS_LWW | HUNT_PRIMARY),
     /* The simulated tool repeats a step for ever, also if the error lasts. */
     FOLLOWS(HUNT_MOVES_WAIT, HUNT_KEY_MOVES | HUNT_ENDS_LWW),
-    FOLLOWS(HUNT_MOVES_WAIT, HUNT_KEY_MOVES | HUNT_MAXMEMORY),
-    FOLLOWS(HUNT_REFUSALS, HUNT_MAXMEMORY),
+    FOLLOWS(HUNT_MOVES_WAIT, HUNT_KEY_MOVES | HUNT_REFUSALS),
     {0},
 };
 
@@ -184,7 +188,7 @@ const SimHuntRow sim_hunt_consequences[] = {
 
 const SimHuntRow sim_hunt_expectations[] = {
     EXPECT("always: at most one node serves writes of a slot", 0, HUNT_TWO_SERVERS),
-    EXPECT("always: at most one owner per slot and version", 0, HUNT_LOWEST_ID),
+    EXPECT("always: at most one owner per slot and version", 0, HUNT_NO_ELECTION),
     EXPECT("always: at most one winner per epoch", 0, HUNT_LOWEST_ID),
     EXPECT("always: at most one vote per voter and epoch", 0, 0),
     EXPECT("always: epochs never go down", 0, 0),

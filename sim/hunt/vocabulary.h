@@ -38,10 +38,10 @@
 #define HUNT_OLD_KEYS HUNT_TRAIT(23)
 
 /* Commands add these traits. */
-#define HUNT_WIPED HUNT_TRAIT(24)   /* A node loses data that it had synced. */
-#define HUNT_UNVOTED HUNT_TRAIT(25) /* An operator makes an epoch without a vote. */
-#define HUNT_FORCED HUNT_TRAIT(26)  /* A replica may take over without old data. */
-#define HUNT_TIMERS HUNT_TRAIT(27)  /* A monotonic clock jumps. */
+#define HUNT_WIPED HUNT_TRAIT(24) /* A node loses data that it had synced. */
+#define HUNT_TAKEOVER HUNT_TRAIT(25)
+#define HUNT_FORCED HUNT_TRAIT(26) /* A replica may take over without old data. */
+#define HUNT_TIMERS HUNT_TRAIT(27) /* A monotonic clock jumps. */
 #define HUNT_SLOW_DISK HUNT_TRAIT(28)
 #define HUNT_REMOVED HUNT_TRAIT(29) /* A node leaves with writes that only it has. */
 #define HUNT_KEY_MOVES HUNT_TRAIT(30)
@@ -49,11 +49,12 @@
 #define HUNT_POWER HUNT_TRAIT(32) /* A node loses the writes that it had not synced. */
 
 /* These traits follow from the others. */
-#define HUNT_TWO_SERVERS HUNT_TRAIT(33)  /* Two nodes may serve a slot. */
-#define HUNT_UNLISTED HUNT_TRAIT(34)     /* Writes may be lost without a ledger. */
-#define HUNT_LWW_UNJUDGED HUNT_TRAIT(35) /* The checks of lww cannot follow the members. */
-#define HUNT_MOVES_WAIT HUNT_TRAIT(36)   /* A move may wait for an operator at the end. */
-#define HUNT_NEEDS_REPAIR HUNT_TRAIT(37) /* The whole cluster may do so. */
+#define HUNT_NO_ELECTION HUNT_TRAIT(33)  /* A primary may lack a true majority. */
+#define HUNT_TWO_SERVERS HUNT_TRAIT(34)  /* Two nodes may serve a slot. */
+#define HUNT_UNLISTED HUNT_TRAIT(35)     /* Writes may be lost without a ledger. */
+#define HUNT_LWW_UNJUDGED HUNT_TRAIT(36) /* The checks of lww cannot follow the members. */
+#define HUNT_MOVES_WAIT HUNT_TRAIT(37)   /* A move may wait for an operator at the end. */
+#define HUNT_NEEDS_REPAIR HUNT_TRAIT(38) /* The whole cluster may do so. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */

@@ -89,20 +89,21 @@ static const SimHuntRow failovers[] = {
 };
 
 static const SimHuntRow overrides[] = {
-    {2, "failover {replica} takeover", HUNT_REPLICAS, 0, HUNT_UNVOTED | HUNT_FORCED, NULL},
-    {2, "bump-epoch {node}", 0, 0, HUNT_UNVOTED, NULL},
+    {2, "failover {replica} takeover", HUNT_REPLICAS, 0, HUNT_TAKEOVER | HUNT_FORCED, NULL},
+    {2, "bump-epoch {node}", 0, 0, 0, NULL},
     {1, "admin {replica} CLUSTER REPLICATE {any-member}", HUNT_REPLICAS, 0, HUNT_REMOVED, NULL},
     {0},
 };
 
-#define LEAVE "leave {leaver} except primary of shard {leaver-shard}"
+#define LEAVER "{leaver} except primary of shard {leaver-shard}"
+#define LEAVE "leave " LEAVER
 
 static const SimHuntRow members[] = {
     {3, "join {spare}", HUNT_SPARES, 0, 0, NULL},
     {4, "join {spare} as replica of shard {shard}", HUNT_SPARES, 0, 0, NULL},
     {1, "meet {any-node} via {node}", HUNT_NODES, 0, 0, NULL},
     {2, LEAVE, HUNT_REPLICAS, 0, HUNT_REMOVED, LEAVE},
-    {1, "forget {leaver} on {who}", HUNT_REPLICAS, 0, HUNT_REMOVED, LEAVE},
+    {1, "forget " LEAVER " on {who}", HUNT_REPLICAS, 0, HUNT_REMOVED, LEAVE},
     {0},
 };
 
