@@ -103,6 +103,10 @@ orr_node_is_part_of_more(const OrrNode *node)
         has_other_seeds(node)) {
         return true; /* new, or without the disk that it had: those others vote, too */
     }
+    if (node->bonds.voters_saved == 0 && !node->role.ready &&
+        node->config.slot_range_count > 0 && has_other_seeds(node)) {
+        return true; /* it has never served with this disk: a seed may have replaced it */
+    }
     return (node->context.rebooted || !orr_id_is_none(&node->config.cluster)) && slots > 0 &&
            slots < ORR_SLOT_COUNT;
 }
