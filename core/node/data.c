@@ -556,8 +556,7 @@ orr_node_sync_data(OrrNode *node, OrrEffects *out)
 static void
 sync_or_mark(OrrNode *node, OrrEffects *out)
 {
-    bool syncs =
-        node->config.settings.appendfsync != ORR_APPENDFSYNC_NO || orr_open_needs_sync(node);
+    bool syncs = node->config.settings.appendfsync != ORR_APPENDFSYNC_NO;
 
     if (!syncs || orr_node_sync_data(node, out) == 0) {
         (void)orr_log_flush(node->data.log, 0, false, out); /* says how far it was synced */

@@ -222,6 +222,9 @@ orr_open_written(OrrNode *node, OrrEffects *out)
 void
 orr_node_moves_sync(OrrNode *node, OrrEffects *out)
 {
+    if (node->config.settings.appendfsync == ORR_APPENDFSYNC_NO && orr_open_needs_sync(node)) {
+        (void)orr_node_sync_data(node, out); /* a replica acknowledges only what is synced */
+    }
     (void)orr_persist_commit(node->persist, node->now, on_table_stored, node,
                              node->moves->number, out);
 }
