@@ -346,6 +346,9 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
         return;
     }
     switch ((int)trace->kind) {
+    case ORR_TRACE_BOOTED:
+        self->is_blank = trace->count == 1 || (self->is_blank && !self->has_copy);
+        break;
     case ORR_TRACE_PROMOTED:
         self->term++;
         break;

@@ -124,16 +124,29 @@ forget_progress(ModelHost *host, OrrTime from_ns)
 
 /* ---- a new primary */
 
+/* The harm that the disk has suffered since the node's last start. */
+static SimDiskHarm
+harm_of(ModelHost *host)
+{
+    SimDiskHarm news = sim_disk_take_harm(host->host->disk);
+
+    host->harm = MAX(host->harm, news);
+    return host->harm;
+}
+
+/* A node that has lost its whole disk can learn of a copy only from a member that answers. */
 static bool
 has_other_copy(const ModelHost *host)
 {
-    const SimModel *model = host->model;
+    const SimWorld *world = host->model->world;
 
-    for (uint32_t i = 0; i < model->world->host_count; i++) {
-        const ModelHost *other = &model->hosts[i];
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        ModelHost *other = &host->model->hosts[i];
+        bool answers = sim_host_runs(other->host) && !sim_faults_any_at(world, world->now_ns, 0);
 
         if (other != host && other->shard == host->shard && other->has_copy &&
-            !other->host->left && !other->is_forgotten) {
+            !other->host->left && !other->is_forgotten && (answers || !host->is_blank) &&
+            (other->host->node != NULL || harm_of(other) != SIM_HARM_SYNCED)) {
             return true;
         }
     }
@@ -274,13 +287,14 @@ void
 sim_model_note_restart(ModelHost *host)
 {
     const GPtrArray *writes = host->model->writes;
-    SimDiskHarm harm = sim_disk_take_harm(host->host->disk);
+    SimDiskHarm harm = harm_of(host);
     OrrTime from_ns = unsynced_from(host);
     OrrTime own_ns = from_ns;
 
     if (host->restarted_ns >= from_ns) {
         own_ns = from_ns = MIN(from_ns, host->unsynced_ns);
     }
+    host->harm = SIM_HARM_NONE;
     host->unsynced_ns = from_ns;
     host->restarted_ns = host->model->world->now_ns;
     host->was_harmed = harm == SIM_HARM_SYNCED;

@@ -125,6 +125,9 @@ is_renewed_by(const ModelWindow *window, unsigned carrier, unsigned renewal,
     for (unsigned i = 0; i < window->count; i++) {
         const ModelWrite *other = window->writes[i];
 
+        if (i > carrier && i < renewal && replaces(other, field)) {
+            return false; /* it renews another life */
+        }
         if (i != renewal && !knew(window, renewal, i) && !knew(window, i, renewal) &&
             (other->clock_ms + window->slack_ms >= deadline_ms || replaces(other, field))) {
             return false;
@@ -192,12 +195,14 @@ may_expire_at(const ModelWindow *window, unsigned index, const ModelText *field)
     return first_ms;
 }
 
-/* True if every other write came before the one that has this deadline, or knew of it and did
- * not change it in time. */
+/* True if every other write came before the one that has this deadline, or knew all of these
+ * and did not change it in time. */
 static bool
 is_undisputed(const ModelWindow *window, unsigned carrier, int64_t deadline_ms,
               const ModelText *field)
 {
+    uint64_t seen = window->writes[carrier]->knew | bit(carrier);
+
     for (unsigned i = 0; i < window->count; i++) {
         const ModelWrite *other = window->writes[i];
         bool is_timely = other->clock_ms < deadline_ms + window->slack_ms;
@@ -206,7 +211,7 @@ is_undisputed(const ModelWindow *window, unsigned carrier, int64_t deadline_ms,
             return false; /* a field can arrive before the deadline of its hash */
         }
         if (i != carrier && !knew(window, carrier, i) &&
-            (!knew(window, i, carrier) || (is_timely && sets_deadline(other, field)))) {
+            ((seen & ~other->knew) != 0 || (is_timely && sets_deadline(other, field)))) {
             return false;
         }
     }

@@ -197,9 +197,11 @@ typedef struct ModelHost {
     OrrTime joined_ns; /* since then it is in this shard with this disk */
     bool has_copy;     /* it has had all data of its shard at some time since */
     bool is_forgotten;
+    bool is_blank; /* it has started without any file */
     bool takes_writes; /* as of the last look */
     bool is_forced;    /* an operator has told it to take over whatever it lacks */
     bool was_harmed;   /* its disk has lost synced data, and it has not been stepped since */
+    SimDiskHarm harm;
     OrrTime died_ns;
     OrrTime restarted_ns;
     OrrTime unsynced_ns; /* writes from then on were not synced for certain at that restart */
