@@ -347,7 +347,7 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
     }
     switch ((int)trace->kind) {
     case ORR_TRACE_BOOTED:
-        self->is_blank = trace->count == 1 || (self->is_blank && !self->has_copy);
+        self->is_blank |= trace->count == 1;
         break;
     case ORR_TRACE_PROMOTED:
         self->term++;

@@ -229,6 +229,7 @@ sim_model_look(ModelHost *host)
         host->term++;
     }
     host->has_copy |= has_copy_now(host, &view);
+    host->is_blank &= !host->has_copy;
     host->takes_writes = view.serving || view.merging;
     shard = sim_model_shard(host->model, number);
     if (orr_node_lww(host->host->node) != NULL) {

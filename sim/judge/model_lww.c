@@ -458,4 +458,5 @@ sim_model_lww_write(const ModelSight *sight, const ModelEffect *effect, const Mo
     write->knew = knew;
     write->stamp = orr_tap_last_stamp(sight->host->host->node);
     write->before = sim_model_copy(sight->found);
+    sim_model_expire(&write->before, sight->now_ms);
 }

@@ -116,17 +116,18 @@ is_renewed_by(const ModelWindow *window, unsigned carrier, unsigned renewal,
               int64_t deadline_ms, const ModelText *field)
 {
     const ModelWrite *write = window->writes[renewal];
+    int64_t next_ms = deadline_in(&write->after, field);
 
     if (!has(window->known, renewal) || !only_sets_deadline(write, field) ||
-        !knew(window, renewal, carrier) ||
+        !knew(window, renewal, carrier) || (next_ms != 0 && next_ms <= window->peak_ms) ||
         write->stamp.wall_ms + window->slack_ms >= deadline_ms) {
         return false;
     }
     for (unsigned i = 0; i < window->count; i++) {
         const ModelWrite *other = window->writes[i];
 
-        if (i > carrier && i < renewal && replaces(other, field)) {
-            return false; /* it renews another life */
+        if (i > carrier && replaces(other, field)) {
+            return false; /* a new life ends the old one, by the deadline that a member has */
         }
         if (i != renewal && !knew(window, renewal, i) && !knew(window, i, renewal) &&
             (other->clock_ms + window->slack_ms >= deadline_ms || replaces(other, field))) {
@@ -148,32 +149,28 @@ is_renewed(const ModelWindow *window, unsigned carrier, int64_t deadline_ms,
     return false;
 }
 
-/* Rule 5: the write adds to data that has survived a delete, and whose deadline is yet to come
- * back from the member that wrote that data. The same holds for a write to an evicted key. */
+/* True if the write knew that the life with the deadline of `carrier` had ended. */
 static bool
-may_get_back(const ModelWindow *window, unsigned index, unsigned carrier,
-             const ModelText *field)
+is_of_later_life(const ModelWindow *window, unsigned index, unsigned carrier, const ModelText *field)
 {
-    if (window->sight->key->evicted_ns >= 0) { /* its member may have evicted the deadline */
-        for (unsigned i = carrier + 1; i <= index; i++) {
-            if (replaces(window->writes[i], field) && knew(window, i, carrier) &&
-                (i == index || knew(window, index, i))) {
-                return false;
-            }
+    bool has_ended = false;
+
+    for (unsigned i = 1; i <= index; i++) {
+        const ModelWrite *write = window->writes[i];
+        bool is_first = !has_level(&write->before, field) && write->key->evicted_ns < 0;
+
+        has_ended |= knew(window, i, carrier) && (i == index || knew(window, index, i)) &&
+                     (replaces(write, field) || is_first);
+        /* Rule 5: data that survives a delete gets its deadline back from its writer. */
+        if (i != carrier && replaces(write, field) && !knew(window, i, carrier) &&
+            !knew(window, carrier, i) && i < index && has_level(&window->writes[index]->before, field)) {
+            return false;
         }
-        return true;
     }
-    for (unsigned i = 1; i < index && has_level(&window->writes[index]->before, field); i++) {
-        if (replaces(window->writes[i], field) && i != carrier && !knew(window, i, carrier) &&
-            !knew(window, carrier, i)) {
-            return true;
-        }
-    }
-    return false;
+    return has_ended;
 }
 
-/* Rule 2. Returns the first deadline that may have taken this write, or INT64_MAX. A write that
- * knew of a deadline has it in its own result if it belongs to that life. */
+/* Rule 2. Returns the first deadline that may have taken this write, or INT64_MAX. */
 static int64_t
 may_expire_at(const ModelWindow *window, unsigned index, const ModelText *field)
 {
@@ -186,7 +183,7 @@ may_expire_at(const ModelWindow *window, unsigned index, const ModelText *field)
             continue;
         }
         if (!window->trusts_clocks ||
-            ((!knew(window, index, i) || may_get_back(window, index, i, field)) &&
+            (!is_of_later_life(window, index, i, field) &&
              (index == 0 || window->writes[index]->clock_ms < deadline_ms + window->slack_ms) &&
              !is_renewed(window, i, deadline_ms, field))) {
             first_ms = MIN(first_ms, deadline_ms);
