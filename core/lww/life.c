@@ -162,8 +162,15 @@ end_field(OrrLww *self, const Item *field, void *context)
 {
     const Ends *ends = context;
     OrrVersioned rest = field->value;
+    Mark end = has_own_data(self, &rest) ? ends->own : ends->others;
 
-    if (cut(self, &rest, has_own_data(self, &rest) ? ends->own : ends->others)) {
+    if (!cut(self, &rest, end)) {
+        return;
+    }
+    /* A member that lacked the end of the hash may have changed the field's expiry after it. */
+    if (!lww_has_value(&rest) && orr_mark_of(&rest.expiry.stamp) > end) {
+        orr_lww_remove_write(self, field);
+    } else {
         orr_lww_keep_only(self, field, &rest,
                           lww_has_value(&rest) ? orr_versioned_expire_ms(&rest) : 0);
     }

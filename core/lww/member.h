@@ -449,6 +449,9 @@ void orr_lww_remove(OrrLww *self, const Item *item, void *context);
  * the item keeps its write and its expiry. */
 void orr_lww_keep_only(OrrLww *self, const Item *item, const OrrVersioned *rest,
                        int64_t expire_ms);
+/* Removes the write and the increments of an item. Its later expiry stays, so that the
+ * removal does not win over writes between the two. */
+void orr_lww_remove_write(OrrLww *self, const Item *item);
 /* An operation that stores `value`, which differs only in the increments that are replaced. */
 void orr_lww_pass_on(OrrLww *self, const Item *item, const OrrVersioned *value);
 /* The mark of the first operation of a share, or an earlier one. */

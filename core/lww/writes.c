@@ -70,6 +70,20 @@ orr_lww_remove(OrrLww *self, const Item *item, void *context)
            &value);
 }
 
+void
+orr_lww_remove_write(OrrLww *self, const Item *item)
+{
+    OrrStamp stamp = next_stamp(self);
+    OrrVersioned plain = item->value;
+    OrrVersioned value;
+    OrrStatus status;
+
+    plain.expiry = (OrrNewExpiry){0};
+    status = orr_merge_remove(self->merger, &plain, &stamp, &value);
+    value.expiry = item->value.expiry;
+    commit(self, status, &stamp, item, &value);
+}
+
 /* The note only carries the stamp of the operation. */
 void
 orr_lww_pass_on(OrrLww *self, const Item *item, const OrrVersioned *value)
