@@ -142,7 +142,8 @@ has_other_copy(const ModelHost *host)
 
     for (uint32_t i = 0; i < world->host_count; i++) {
         ModelHost *other = &host->model->hosts[i];
-        bool answers = sim_host_runs(other->host) && !sim_faults_any_at(world, world->now_ns, 0);
+        bool answers =
+            sim_host_runs(other->host) && !sim_faults_any_at(world, world->now_ns, 0);
 
         if (other != host && other->shard == host->shard && other->has_copy &&
             !other->host->left && !other->is_forgotten && (answers || !host->is_blank) &&

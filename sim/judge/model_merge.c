@@ -151,7 +151,8 @@ is_renewed(const ModelWindow *window, unsigned carrier, int64_t deadline_ms,
 
 /* True if the write knew that the life with the deadline of `carrier` had ended. */
 static bool
-is_of_later_life(const ModelWindow *window, unsigned index, unsigned carrier, const ModelText *field)
+is_of_later_life(const ModelWindow *window, unsigned index, unsigned carrier,
+                 const ModelText *field)
 {
     bool has_ended = false;
 
@@ -163,7 +164,8 @@ is_of_later_life(const ModelWindow *window, unsigned index, unsigned carrier, co
                      (replaces(write, field) || is_first);
         /* Rule 5: data that survives a delete gets its deadline back from its writer. */
         if (i != carrier && replaces(write, field) && !knew(window, i, carrier) &&
-            !knew(window, carrier, i) && i < index && has_level(&window->writes[index]->before, field)) {
+            !knew(window, carrier, i) && i < index &&
+            has_level(&window->writes[index]->before, field)) {
             return false;
         }
     }
