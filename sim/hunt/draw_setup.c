@@ -54,6 +54,10 @@ draw_shards(SimDraw *self)
         set_key(self, path, size == 1 ? "n%u" : "n%u..n%u", nodes + 1, nodes + size);
         nodes += size;
     }
+    /* With fewer than three voters no replica takes over by itself. */
+    if (shards < 3 && sim_templates_chance(templates, 40)) {
+        add_setting(self, "voters", "all");
+    }
     return nodes;
 }
 

@@ -206,7 +206,7 @@ draw_episode(Timeline *self, unsigned begin_ms)
     for (unsigned i = sim_templates_number(templates, "{0|0|1|1|1|2|3}"); i > 0; i--) {
         draw_strike(self);
     }
-    if (sim_templates_chance(templates, 50)) {
+    if (sim_templates_chance(templates, 60)) {
         draw_command(self, HUNT_DEPOSITION, "{primary}", end_ms - draw_span_ms(draw, lasts_ms),
                      draw_between_ms(draw, 100, 300), NULL);
     }

@@ -57,7 +57,7 @@ const SimHuntRow sim_hunt_settings[] = {
     {10, "rank-delay: {0|100|2000}ms", 0, 0, 0, NULL},
     {4, "failover: no", 0, 0, 0, NULL},
     {3, "forget: {2|60}s", 0, 0, 0, NULL},
-    {25, "backlog-size: {2|16|64}KiB", 0, 0, 0, NULL},
+    {20, "backlog-size: {2|16|64}KiB", 0, 0, 0, NULL},
     {8, "full-syncs-max: 1", 0, 0, 0, NULL},
     {8, "sync-window-size: {4|32}KiB", 0, 0, 0, NULL},
     {5, "replica-ack: {10|100}ms", 0, 0, 0, NULL},
@@ -95,6 +95,8 @@ const SimHuntRow sim_hunt_machines[] = {
     {0},
 };
 
+#define BULK                                                                                   \
+    "big: clients 1  rate 20/s  keys uniform 5  only slots {busy-slots}  mix set 1  value "
 /* No later write hides a lost delete of this fleet, or a key that returns. */
 #define FADING                                                                                 \
     "fading: clients 1  rate 10/s  keys uniform 200  preload 200  only slots {busy-slots}  "   \
@@ -123,11 +125,10 @@ const SimHuntRow sim_hunt_fleets[] = {
     {8, "many: clients 2  think exp 100ms  keys uniform 40  batch 4  {only}  mix set 1 get 1",
      0, 0, 0, NULL},
     {25, "log: clients 2  {place}  {rate}  keys unique  mix set 1  {timeout}", 0, 0, 0, NULL},
-    {15,
-     "big: clients 1  rate 20/s  keys uniform 20  only slots {busy-slots}  mix set 1  value "
-     "{20|100|100}kB",
-     0, HUNT_MAXMEMORY, HUNT_BULK, NULL},
-    {80, FADING, HUNT_BULK, HUNT_REFUSALS, 0, NULL},
+    {6, BULK "{20|100}kB", 0, HUNT_MAXMEMORY, HUNT_BULK, NULL},
+    {35, BULK "100kB", HUNT_PRIMARY | HUNT_REPLICAS,
+     HUNT_MAXMEMORY | HUNT_FEW_VOTERS | HUNT_UNSYNCED | HUNT_BULK, HUNT_BULK, NULL},
+    {90, FADING, HUNT_BULK, HUNT_REFUSALS, 0, NULL},
     {20, FADING, 0, HUNT_BULK | HUNT_MAXMEMORY | HUNT_REFUSALS, 0, NULL},
     {90,
      "filler: clients 1  rate 30/s  keys uniform 60  only slots {few-slots}  mix set 1  value "
