@@ -24,12 +24,14 @@ find_mate(OrrMoves *moves, const OrrMember *member)
 }
 
 /* A failed replica may only be cut off, and win the next election. But a new process and a
- * former primary start no election before they have caught up (election/fitness.c). */
+ * former primary start no election before they have caught up (election/fitness.c), unless
+ * `unsafe-promotion` lets them. */
 static bool
 could_be_elected(const OrrNode *node, const OrrMember *failed)
 {
-    return failed->probe.refused_since == 0 &&
-           !orr_replication_has_replaced(node->replication, &failed->id);
+    return node->config.settings.unsafe_promotion ||
+           (failed->probe.refused_since == 0 &&
+            !orr_replication_has_replaced(node->replication, &failed->id));
 }
 
 static bool
