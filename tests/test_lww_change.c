@@ -163,9 +163,11 @@ test_a_replica_is_behind(void)
     want(box, 1, true);
     want(box, 2, true);
     box_run(box, SECOND);
-    isolate(box, 2);
-    T_STR_EQ(say(box, 0, "DEL gone"), "1");
     want(box, 0, true);
+    box_cut(box, 0, 2, false); /* behind the proposal */
+    box_cut(box, 1, 2, false);
+    T_STR_EQ(say(box, 0, "DEL gone"), "1");
+    isolate(box, 2);
     box_run(box, 5 * SECOND);
     T_EQ(count_lww(box), 2);
     box_heal(box);
@@ -175,6 +177,49 @@ test_a_replica_is_behind(void)
     }
     T_EVERYWHERE(box, "GET gone;GET s", "nil v");
     box_free(box);
+}
+
+/* The primary is cut off at each moment of a change to lww, just after a delete. Its successor
+ * then writes, too. All writes that the successor has acknowledged stay. So do those of the old
+ * primary, if the shard has changed meanwhile. */
+static void
+test_the_primary_fails_during_a_change(void)
+{
+    unsigned changed = 0;
+
+    for (int moment = 0; moment < 16; moment++) {
+        Box *box = boot_async();
+        bool merges;
+        size_t heir;
+
+        want(box, 1, true);
+        want(box, 2, true);
+        box_run(box, SECOND);
+        if (moment == 0) {
+            isolate(box, 0);
+        }
+        want(box, 0, true);
+        box_run(box, moment / 2 * MS / 4);
+        isolate(box, 0);
+        T_STR_EQ(say(box, 0, "DEL gone;SET s old"), "1 OK");
+        box_run(box, 8 * SECOND);
+        heir = box_view(box, 1).serving ? 1 : 2;
+        T_REQUIRE(box_view(box, heir).serving);
+        merges = count_lww(box) > 0;
+        changed += merges;
+        T_STR_EQ(say(box, heir, "SET s new;DEL h"), "OK 1");
+        if (moment % 2 == 1) {
+            restart(box, 0);
+        }
+
+        heal(box);
+
+        T_EQ(count_lww(box), 3);
+        T_EVERYWHERE(box, "GET s;EXISTS h", "new 0");
+        T_EVERYWHERE(box, "GET gone", merges ? "nil" : "1");
+        box_free(box);
+    }
+    T_TRUE(changed > 0);
 }
 
 /* The shard does not change back while a member that is cut off has writes of its own. */
@@ -398,7 +443,7 @@ static const Test tests[] = {
     TEST(test_back_waits_for_all_writes), TEST(test_a_large_value_is_not_lost),
     TEST(test_reset_deletes_nothing),     TEST(test_random_changes),
     TEST(test_a_replica_is_set_back),     TEST(test_a_promise_is_recalled),
-    TEST(test_conversion_in_steps),
+    TEST(test_conversion_in_steps),       TEST(test_the_primary_fails_during_a_change),
 };
 
 T_MAIN("lww_change", tests)

@@ -37,4 +37,8 @@ void orr_lww_set_unlinking(OrrLww *lww, bool unlinks);
 /* True until then. A token does not cover these deletes yet. */
 bool orr_lww_is_unlinking(const OrrLww *lww);
 
+/* Before the start: the imported data are those of a log up to `offset`. A member that has
+ * imported less of it is rebuilt, since it may have keys that the rest deletes. */
+void orr_lww_set_import_end(OrrLww *lww, uint64_t offset);
+
 #endif

@@ -535,6 +535,16 @@ orr_lww_import(OrrLww *lww, const OrrRecord *record)
     return ORR_OK;
 }
 
+/* The entry is that of no operation: imported items have incarnation 0 in a vector. */
+void
+orr_lww_set_import_end(OrrLww *lww, uint64_t offset)
+{
+    MarkOf end = {.incarnation = 1, .mark = offset};
+
+    orr_marks_raise(lww->seen, end);
+    orr_marks_raise(lww->floor, end);
+}
+
 static void
 list_damaged(OrrLww *self, const Item *item, void *names)
 {

@@ -6,6 +6,7 @@
  */
 #include "election/kinds.h"
 #include "node/internal.h"
+#include "node/lww/lww_node.h"
 
 static const char *const FENCE_NAMES[] = {
     [ORR_FENCE_NONE] = "serves",
@@ -171,7 +172,7 @@ fence_at(OrrNode *node, OrrTime now_ns)
     if (node->role.collision_until > now_ns) {
         return ORR_FENCE_COLLISION;
     }
-    if (!has_compared(node, now_ns)) {
+    if (!has_compared(node, now_ns) || orr_node_lww_must_begin(node)) {
         return ORR_FENCE_BOOTING;
     }
     node->role.lease_until = orr_election_lease(node->election, now_ns);

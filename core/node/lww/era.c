@@ -6,16 +6,22 @@
  * a member that hears of a later one follows, whatever its setting. So the setting can be
  * changed node by node, in any order.
  *
- * To lww. The status follows the last records of the stream on the same link. So a replica
- * usually has exactly the primary's data, and converts them itself. A replica that lacks
- * records could bring deleted keys back: it drops its data and fetches them.
+ * To lww. The primary proposes the change, and begins it when all replicas have agreed. A
+ * replica that has agreed and is then elected begins it before it serves: the old primary may
+ * have done so, and async writes cannot be merged. A restarted replica has forgotten that, but
+ * does not stand until it has followed a primary.
+ *
+ * The status follows the last records of the stream on the same link. So a replica usually has
+ * exactly the primary's data, and converts them itself. A replica that lacks records could
+ * bring deleted keys back: it drops its data and fetches them.
  *
  * To async. A replica that wants async takes no more writes. The primary waits until it has
  * the writes of all replicas. They then get a full copy. Once a replica has told the primary
  * that it is quiet, the primary may change at any moment. So if the replica is set back to lww,
  * it stays quiet until every mate has confirmed that news, also after a restart.
  *
- *     body of a status: recall u64 | echo u64 | flush_done u64 | size u32 | flushed | token
+ *     body of a status: recall or proposal u64 | echo u64 | flush_done u64 | size u32 | flushed
+ * | token
  */
 #include "node/lww/inside.h"
 #include "wire/bytes.h"
@@ -89,6 +95,76 @@ update_promise(OrrNode *node)
     }
 }
 
+/* The agreement to begin lww */
+
+static bool
+has_agreed(const OrrLwwInside *self)
+{
+    return !orr_id_is_none(&self->agreed.primary);
+}
+
+bool
+orr_node_lww_must_begin(const OrrNode *node)
+{
+    return node->lww.inside != NULL && has_agreed(node->lww.inside);
+}
+
+static void
+hear_proposal(OrrNode *node, OrrLwwMate *mate)
+{
+    OrrLwwInside *self = node->lww.inside;
+    bool agrees = (mate->flags & ORR_ERA_AGREES) != 0;
+
+    if (node->lww.machine != NULL || mate->era != self->era.number) {
+        return;
+    }
+    if (agrees && (mate->flags & ORR_ERA_PRIMARY) != 0 &&
+        orr_id_equal(&mate->id, &orr_node_self(node)->shard->primary)) {
+        self->agreed.primary = mate->id;
+        self->agreed.epoch = node->context.data_epoch;
+    } else if (!agrees && orr_id_equal(&mate->id, &self->agreed.primary)) {
+        self->agreed.primary = (OrrId){0};
+    } else if (agrees && self->proposal == 0 && orr_node_is_primary(node)) {
+        mate->told_incarnation = 0; /* it has missed the end of the proposal */
+    }
+}
+
+/* The primary has not begun lww if this node has got async data that rule it out. */
+static void
+update_agreement(OrrNode *node, bool moves_keys)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    if (has_agreed(self) &&
+        (orr_prepare_has_failed(node) ||
+         (orr_node_is_primary(node) ? moves_keys
+                                    : node->context.data_epoch != self->agreed.epoch))) {
+        self->agreed.primary = (OrrId){0};
+    }
+}
+
+/* `proposal` is that of the last step, or 0. Returns why the change waits, or NULL. */
+static const char *
+propose(OrrNode *node, uint64_t proposal)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    for (guint i = 0; i < self->mates->len; i++) {
+        const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
+
+        if ((mate->flags & ORR_ERA_CAN_AGREE) != 0 &&
+            (proposal == 0 || mate->echo != proposal || (mate->flags & ORR_ERA_AGREES) == 0)) {
+            self->proposal = proposal != 0 ? proposal : orr_rng_next(&node->context.rng) | 1;
+            if (!self->has_proposed) {
+                self->has_proposed = true;
+                orr_era_log(node);
+            }
+            return "a member has yet to agree";
+        }
+    }
+    return NULL;
+}
+
 /* Status */
 
 static uint8_t
@@ -100,7 +176,9 @@ own_flags(const OrrNode *node)
                      (lacks_data(node) ? ORR_ERA_FILLING : 0) |
                      (self->promised && self->recall == 0 ? ORR_ERA_QUIET : 0) |
                      (orr_prepare_obstacle(node) != NULL ? ORR_ERA_CONVERTS : 0) |
-                     (orr_node_is_primary(node) ? ORR_ERA_PRIMARY : 0));
+                     (orr_node_is_primary(node) ? ORR_ERA_PRIMARY : 0) |
+                     (self->proposal != 0 || has_agreed(self) ? ORR_ERA_AGREES : 0) |
+                     ORR_ERA_CAN_AGREE);
 }
 
 void
@@ -124,7 +202,7 @@ status_body(OrrNode *node, const OrrLwwMate *mate)
     g_byte_array_set_size(self->scratch,
                           STATUS_HEAD_SIZE + self->flushed->len + (guint)token.size);
     writer = (OrrWriter){self->scratch->data, 0};
-    orr_put_u64(&writer, self->recall);
+    orr_put_u64(&writer, self->proposal != 0 ? self->proposal : self->recall);
     orr_put_u64(&writer, mate->recall);
     orr_put_u64(&writer, XXH3_64bits(mate->flushed->data, mate->flushed->len));
     orr_put_u32(&writer, self->flushed->len);
@@ -207,6 +285,7 @@ orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
     mate->flags = status->flags;
     orr_array_assign(mate->token, body.rest);
     follow_flush(node, mate, flushed);
+    hear_proposal(node, mate);
     if ((status->flags & ORR_ERA_ASKS) != 0 || era.number < self->era.number ||
         recall != mate->recall) {
         mate->told_incarnation = 0;
@@ -313,6 +392,7 @@ enter(OrrNode *node, const OrrEra *era, OrrEffects *out)
     bool has_files = !orr_era_is_lww(era) || node->context.offset > 0;
 
     orr_era_enter(node, era);
+    node->lww.inside->agreed.primary = (OrrId){0};
     orr_era_tell_again(node);
     orr_node_sync_data_view(node);
     node->change++;
@@ -330,12 +410,13 @@ enter(OrrNode *node, const OrrEra *era, OrrEffects *out)
 static void
 begin_era(OrrNode *node, OrrEffects *out)
 {
-    OrrEra era = node->lww.inside->era;
+    const OrrLwwInside *self = node->lww.inside;
+    OrrEra era = self->era;
 
     era.number++;
     if (orr_era_is_lww(&era)) {
         orr_replication_flush(node->replication, node->now, out);
-        era.epoch = node->context.data_epoch;
+        era.epoch = has_agreed(self) ? self->agreed.epoch : node->context.data_epoch;
         era.offset = orr_replication_offset(node->replication);
     }
     enter(node, &era, out);
@@ -354,6 +435,35 @@ follow_era(OrrNode *node, OrrEffects *out)
         orr_node_acknowledge_loss(node, out); /* a mate has the data */
     }
     enter(node, &era, out);
+}
+
+static void
+change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
+{
+    OrrLwwInside *self = node->lww.inside;
+    bool is_lww = node->lww.machine != NULL;
+    uint64_t proposal = self->proposal;
+
+    self->obstacle = NULL;
+    self->proposal = 0;
+    if (self->heard.number > self->era.number ||
+        (self->heard.number == self->era.number && self->heard.offset > self->era.offset)) {
+        if (may_convert(node)) {
+            follow_era(node, out);
+        }
+    } else if (orr_node_is_primary(node) && has_agreed(self)) {
+        if (may_convert(node) && orr_prepare_obstacle(node) == NULL) {
+            begin_era(node, out);
+        }
+    } else if (orr_node_is_primary(node) && is_lww != orr_node_wants_lww(node)) {
+        self->obstacle = find_obstacle(node, moves_keys);
+        if (self->obstacle == NULL && !is_lww) {
+            self->obstacle = propose(node, proposal);
+        }
+        if (self->obstacle == NULL) {
+            begin_era(node, out);
+        }
+    }
 }
 
 /* Serving */
@@ -422,18 +532,8 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
 
     orr_node_lww_update_mates(node);
     orr_prepare_step(node);
-    self->obstacle = NULL;
-    if (self->heard.number > self->era.number ||
-        (self->heard.number == self->era.number && self->heard.offset > self->era.offset)) {
-        if (may_convert(node)) {
-            follow_era(node, out);
-        }
-    } else if (was_lww != orr_node_wants_lww(node) && orr_node_is_primary(node)) {
-        self->obstacle = find_obstacle(node, moves_keys);
-        if (self->obstacle == NULL) {
-            begin_era(node, out);
-        }
-    }
+    update_agreement(node, moves_keys);
+    change_if_due(node, moves_keys, out);
     if (self->filling) {
         end_filling(node);
     }

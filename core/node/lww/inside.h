@@ -29,6 +29,8 @@ typedef struct OrrEra {
 #define ORR_ERA_ASKS 8u      /* it wants the receiver's status at once */
 #define ORR_ERA_CONVERTS 16u /* its data are not ready for lww yet */
 #define ORR_ERA_PRIMARY 32u
+#define ORR_ERA_AGREES 64u     /* as the primary, it proposes lww; otherwise it has agreed */
+#define ORR_ERA_CAN_AGREE 128u /* 0.2.0 does not */
 
 #define ORR_ERA_STILL_CONVERTS "a member still converts its data"
 
@@ -62,6 +64,13 @@ typedef struct OrrLwwInside {
     bool promised;       /* a mate may have a status with ORR_ERA_QUIET */
     uint64_t recall;     /* not 0: the promise ends when all mates have repeated this number */
     GByteArray *flushed; /* the writes that the last FLUSHALL here was to delete; or empty */
+
+    uint64_t proposal; /* not 0: this primary begins lww when all mates have repeated it */
+    bool has_proposed; /* in this era; stored */
+    struct {
+        OrrId primary;  /* whose proposal this node has agreed to; or none */
+        uint64_t epoch; /* of this node's data at that time */
+    } agreed;
 
     bool filling;
     GByteArray *needed; /* filling: a token of a mate that has the data; empty: none yet */
@@ -145,6 +154,8 @@ void orr_era_log(OrrNode *node);
 /* At the end of each step: begins, continues or drops the copy. */
 void orr_prepare_step(OrrNode *node);
 OrrTime orr_prepare_deadline(const OrrNode *node);
+/* True while a value is too large for lww. */
+bool orr_prepare_has_failed(const OrrNode *node);
 /* Why the copy is not ready; NULL: it is, or none is needed. */
 const char *orr_prepare_obstacle(const OrrNode *node);
 /* Ends the copy. Returns a machine with all data of the keyspace, or NULL if there is none. */

@@ -419,7 +419,8 @@ trace_advice(OrrNode *node, OrrEffects *out)
 static bool
 repeats_status(const OrrNode *node)
 {
-    return node->lww.inside != NULL && (node->lww.machine != NULL || orr_node_wants_lww(node));
+    return node->lww.inside != NULL && (node->lww.machine != NULL || orr_node_wants_lww(node) ||
+                                        orr_node_lww_must_begin(node));
 }
 
 void

@@ -73,6 +73,10 @@ void orr_node_lww_release(OrrNode *node, OrrEffects *out);
 void orr_node_lww_note_write(OrrNode *node, const OrrRecord *record);
 void orr_node_lww_note_applied(OrrNode *node, OrrBytes records);
 
+/* True if the shard may have changed to lww already. As its primary this node must not serve
+ * until it has changed, too. */
+bool orr_node_lww_must_begin(const OrrNode *node);
+
 /* Writes, while node->lww.machine exists */
 
 void orr_node_lww_write(OrrNode *node, const OrrRecord *record);

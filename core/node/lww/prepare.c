@@ -239,7 +239,8 @@ must_begin_again(const OrrNode *node, const OrrLwwCopy *self)
 void
 orr_prepare_step(OrrNode *node)
 {
-    bool needed = node->lww.machine == NULL && orr_node_wants_lww(node);
+    bool needed = node->lww.machine == NULL &&
+                  (orr_node_wants_lww(node) || orr_node_lww_must_begin(node));
     OrrLwwCopy *self = node->lww.inside->copy;
 
     if (self != NULL && (!needed || must_begin_again(node, self))) {
@@ -272,12 +273,18 @@ orr_prepare_deadline(const OrrNode *node)
                                                                        : ORR_NEVER;
 }
 
+bool
+orr_prepare_has_failed(const OrrNode *node)
+{
+    return node->lww.inside->copy != NULL && node->lww.inside->copy->machine == NULL;
+}
+
 const char *
 orr_prepare_obstacle(const OrrNode *node)
 {
     const OrrLwwCopy *self = node->lww.inside->copy;
 
-    if (self != NULL && self->machine == NULL) {
+    if (orr_prepare_has_failed(node)) {
         return "a value is too large";
     }
     return self != NULL && !self->cursor.done ? ORR_ERA_STILL_CONVERTS : NULL;

@@ -63,6 +63,7 @@ encode(const OrrNode *node, OrrLogMeta *meta)
     orr_put_u64(&writer, orr_replication_offset(node->replication));
     orr_put_u8(&writer, (uint8_t)((self->filling ? ORR_ERA_FILLING : 0) |
                                   (self->promised ? ORR_ERA_QUIET : 0) |
+                                  (self->has_proposed ? ORR_ERA_AGREES : 0) |
                                   (has_long_marks(self) ? MARKS_APART : 0)));
     orr_put_u32(&writer, (uint32_t)marks.size);
     orr_put_bytes(&writer, marks);
@@ -110,7 +111,8 @@ orr_node_lww_note_generation(OrrNode *node)
         }
         orr_conflict_log_all(node);
         node->lww.inside->log_head_size = orr_log_size(node->data.log);
-    } else if (node->lww.inside != NULL && node->lww.inside->era.number > 0) {
+    } else if (node->lww.inside != NULL &&
+               (node->lww.inside->era.number > 0 || node->lww.inside->has_proposed)) {
         orr_era_log(node);
     }
 }
@@ -138,6 +140,19 @@ forget_stream(OrrNode *node)
     orr_node_promise_nothing(node);
 }
 
+/* A successor may have begun the era without the last writes of the primary that proposed it.
+ * Only a node that took part knows that its longer log is of the same history. */
+static uint64_t
+import_end(const OrrNode *node)
+{
+    const OrrLwwInside *self = node->lww.inside;
+
+    return (self->has_proposed || orr_node_lww_must_begin(node)) &&
+                   node->context.data_epoch == self->era.epoch
+               ? MAX(self->era.offset, node->context.offset)
+               : self->era.offset;
+}
+
 /* Returns true if the data were prepared. Otherwise the machine fills the keyspace again when
  * it starts. */
 static bool
@@ -155,6 +170,10 @@ to_lww(OrrNode *node)
         }
         orr_node_empty_keyspace(node);
     }
+    if (!node->lww.inside->filling) {
+        orr_lww_set_import_end(node->lww.machine, import_end(node));
+    }
+    node->lww.inside->has_proposed = false;
     forget_stream(node);
     return prepared != NULL;
 }
@@ -257,6 +276,7 @@ orr_node_lww_recover(OrrNode *node, OrrBytes meta)
     flags = orr_take_u8(&reader);
     self->filling = (flags & ORR_ERA_FILLING) != 0 && orr_era_is_lww(&era);
     self->promised = (flags & ORR_ERA_QUIET) != 0 && orr_era_is_lww(&era);
+    self->has_proposed = (flags & ORR_ERA_AGREES) != 0;
     marks.size = orr_take_u32(&reader);
     marks.data = orr_take(&reader, marks.size);
     if (reader.failed) {
