@@ -16,7 +16,7 @@ timeline:
   - 3s: cut n3 <-> n2  for 6s
   - 3200ms: expect n2 answers HSET h b older -> 0
   - 4s: expect n3 answers HSET h b new -> 1
-  - 5s: expect n1 answers HPEXPIRE h 60000 FIELDS 1 b -> 1
+  - 4100ms: expect n1 answers HPEXPIRE h 60000 FIELDS 1 b -> 1
   - 17s: expect n1 n2 n3 answer HGET h b -> new
 always:
   - the data model explains every answer and the final data

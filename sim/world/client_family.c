@@ -55,13 +55,15 @@ static const char *const LARGE[] = {"SET @L !",  "SET @L !", "APPEND @L $", "GET
 static const char *const *const FAMILIES[] = {STRINGS, HASHES,       COUNTERS, EXPIRIES,
                                               RENAMES, TRANSACTIONS, LARGE};
 
-/* A cluster that places fields one by one refuses transactions with hashes. */
+/* The second form is for clients that cannot send the first: those with tokens or in a closed
+ * loop, and all where fields are placed one by one. */
 #define PRELOAD "SET @s $;HSET @h a $ b $;INCRBY @n #"
 #define PRELOAD_SINGLE "MSET @s $ @t $"
 
 typedef struct Request {
     SimClient *client;
     const char *tag;
+    uint16_t slot;
     size_t op;
     GStringChunk *texts;
     OrrBytes words[SIM_FAMILY_REQUESTS][WORDS_MAX];
@@ -166,13 +168,13 @@ send_transaction(SimWorld *world, Request *request, uint32_t key, uint64_t id)
 {
     SimClient *client = request->client;
     const SimFleet *spec = world->clients->fleets[client->fleet].spec;
-    uint16_t slot = sim_history_key_slot(world->history, key);
 
+    request->slot = sim_history_key_slot(world->history, key);
     for (unsigned i = 0; i < request->count; i++) {
-        request->commands[i].slot = &slot;
+        request->commands[i].slot = &request->slot;
     }
     if (spec->asks != SIM_ASKS_PRIMARY || spec->pinned) {
-        request->commands[0].to = sim_client_member(world, client, slot);
+        request->commands[0].to = sim_client_member(world, client, request->slot);
     }
     request->commands[request->count - 1].id = id;
     return sim_client_on_submit(
