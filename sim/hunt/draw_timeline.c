@@ -192,7 +192,9 @@ draw_episode(Timeline *self, unsigned begin_ms)
 
     sim_draw_aim_at(draw, sim_templates_chance(templates, 50) ? draw->home : draw->away);
     g_array_set_size(self->moments, 0);
-    if (sim_templates_chance(templates, 75)) {
+    if (sim_templates_chance(templates, 45) && pick(draw, self->rows[HUNT_LAG]) != NULL) {
+        draw_command(self, HUNT_LAG, "best replica of shard {shard}", begin_ms, lasts_ms, NULL);
+    } else if (sim_templates_chance(templates, 75)) {
         draw_command(self, HUNT_FAULT, "{{replica}|{replica}|{replica}|{primary}|{any-node}}",
                      begin_ms, lasts_ms, NULL);
     }

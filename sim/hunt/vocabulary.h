@@ -69,6 +69,7 @@ typedef struct SimHuntRow {
 
 /* draw_timeline.c has a picture of these parts of an episode. */
 typedef enum SimHuntPart {
+    HUNT_LAG,
     HUNT_FAULT,
     HUNT_OPERATION,
     HUNT_DEPOSITION,

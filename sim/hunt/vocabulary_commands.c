@@ -154,8 +154,17 @@ static const SimHuntRow tuning[] = {
     {0},
 };
 
+static const SimHuntRow lags[] = {
+    {2, "isolate {node}" FOR, HUNT_REPLICAS, 0, 0, NULL},
+    {2, "cut {primary} <-> {node}" FOR, HUNT_REPLICAS, 0, 0, NULL},
+    {2, "cut {primary} -> {node}" FOR, HUNT_REPLICAS, 0, 0, NULL},
+    {1, "hold {primary} -> {node}" FOR, HUNT_REPLICAS, 0, 0, NULL},
+    {0},
+};
+
 static const SimHuntRow depositions[] = {
-    {4, "kill {node}" RESTART, 0, 0, 0, NULL},
+    {3, "kill {node}" RESTART, 0, 0, 0, NULL},
+    {1, "stop {node}" RESTART, 0, 0, 0, NULL},
     {2, "power off {node}" RESTART, 0, 0, HUNT_POWER, NULL},
     {2, "isolate {node}{| with its clients}" FOR, 0, 0, 0, NULL},
     {1, "pause {node}" FOR, 0, 0, 0, NULL},
@@ -180,6 +189,7 @@ static const SimHuntRow triggers[] = {
 
 /* A feature has a second chance where it matters most. */
 const SimHuntFeature sim_hunt_features[] = {
+    {80, HUNT_LAG, lags, 0},
     {85, HUNT_FAULT, cuts, 0},
     {15, HUNT_FAULT, links, 0},
     {65, HUNT_FAULT, processes, 0},
