@@ -279,6 +279,24 @@ def upgrade_lww(old):
     write_at_each([nodes[2]], wanted, "lww: the new program alone has all data from the old program's folder")
 
 
+def change_to_lww(old, name, primary):
+    """An async shard changes to lww with its data. Its second member runs the new program."""
+    nodes = start_cluster(old, name, ["0-16383"], 3)
+    wanted = {}
+    stop(nodes[1])
+    nodes[1].orreryd = NEW
+    nodes[1].start()
+    assert wait_for(lambda: b"master_link_status:up" in ask(nodes[1].port, "INFO", "replication"), 60)
+    if primary == 1:
+        ask(nodes[1].port, "CLUSTER", "FAILOVER")
+    assert wait_for(lambda: ask(nodes[primary].port, "SET", "probe", "1") == b"OK", 60)
+    write_at(nodes[primary], wanted)
+    for node in nodes:
+        assert ask(node.port, "CONFIG", "SET", "active-replica", "yes") == b"OK"
+    write_at_each(nodes, wanted, f"{name}: members of both programs change to lww, and all take writes")
+    end_children()
+
+
 def main():
     if not shutil.which("redis-cli"):
         skip("redis-cli is not installed")
@@ -289,6 +307,8 @@ def main():
         upgrade(old)
         end_children()
         if VERSION != "0.1.0":
+            change_to_lww(old, "old-primary", 0)
+            change_to_lww(old, "new-primary", 1)
             upgrade_lww(old)
     finally:
         end_children()

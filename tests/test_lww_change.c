@@ -222,6 +222,25 @@ test_the_primary_fails_during_a_change(void)
     T_TRUE(changed > 0);
 }
 
+/* A member that never syncs its writes still knows after a power cut that its shard runs lww.
+ */
+static void
+test_the_change_survives_a_power_cut(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box;
+
+    settings.appendfsync = ORR_APPENDFSYNC_NO;
+    box = boot(1, settings);
+    isolate(box, 0);
+    box_cut_power(box, 0);
+    box_boot(box, 0);
+    box_run(box, 50 * MS);
+
+    T_EQ(count_lww(box), 3);
+    box_free(box);
+}
+
 /* The shard does not change back while a member that is cut off has writes of its own. */
 static void
 test_back_waits_for_all_writes(void)
@@ -438,12 +457,19 @@ test_random_changes(void)
 }
 
 static const Test tests[] = {
-    TEST(test_rolling_restarts),          TEST(test_change_without_restart),
-    TEST(test_crashes_during_a_change),   TEST(test_a_replica_is_behind),
-    TEST(test_back_waits_for_all_writes), TEST(test_a_large_value_is_not_lost),
-    TEST(test_reset_deletes_nothing),     TEST(test_random_changes),
-    TEST(test_a_replica_is_set_back),     TEST(test_a_promise_is_recalled),
-    TEST(test_conversion_in_steps),       TEST(test_the_primary_fails_during_a_change),
+    TEST(test_rolling_restarts),
+    TEST(test_change_without_restart),
+    TEST(test_crashes_during_a_change),
+    TEST(test_a_replica_is_behind),
+    TEST(test_back_waits_for_all_writes),
+    TEST(test_a_large_value_is_not_lost),
+    TEST(test_reset_deletes_nothing),
+    TEST(test_random_changes),
+    TEST(test_a_replica_is_set_back),
+    TEST(test_a_promise_is_recalled),
+    TEST(test_conversion_in_steps),
+    TEST(test_the_change_survives_a_power_cut),
+    TEST(test_the_primary_fails_during_a_change),
 };
 
 T_MAIN("lww_change", tests)

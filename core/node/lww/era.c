@@ -43,6 +43,15 @@ lacks_data(const OrrNode *node)
     return node->lww.inside->filling || view.rebuilding;
 }
 
+/* Whatever `appendfsync` says: a node that forgets its era or its promise takes writes that the
+ * shard cannot keep. */
+static void
+sync_era(OrrNode *node, OrrEffects *out)
+{
+    orr_node_flush_data(node, out);
+    (void)orr_node_sync_data(node, out);
+}
+
 /* The promise to take no writes */
 
 static bool
@@ -72,7 +81,7 @@ is_recalled(const OrrLwwInside *self)
 }
 
 static void
-update_promise(OrrNode *node)
+update_promise(OrrNode *node, OrrEffects *out)
 {
     OrrLwwInside *self = node->lww.inside;
     bool promised = self->promised;
@@ -92,6 +101,7 @@ update_promise(OrrNode *node)
     }
     if (self->promised != promised) {
         orr_era_log(node);
+        sync_era(node, out);
     }
 }
 
@@ -393,6 +403,7 @@ enter(OrrNode *node, const OrrEra *era, OrrEffects *out)
 
     orr_era_enter(node, era);
     node->lww.inside->agreed.primary = (OrrId){0};
+    sync_era(node, out);
     orr_era_tell_again(node);
     orr_node_sync_data_view(node);
     node->change++;
@@ -540,7 +551,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     if (was_lww && node->lww.machine == NULL) {
         orr_prepare_step(node); /* it may have followed against its wish */
     }
-    update_promise(node);
+    update_promise(node, out);
     flags = own_flags(node);
     writes = decide_writes(node, flags);
     if (writes != node->lww.writes) {
