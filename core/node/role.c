@@ -61,6 +61,14 @@ mates_have_spoken(const OrrNode *node)
     return true;
 }
 
+/* The other members know that this empty node's shard had data, and this mate may have them. */
+static bool
+may_have_lost_data(const OrrNode *node, const OrrMember *mate)
+{
+    return node->emptied.held != 0 && node->context.offset == 0 && mate->pulse_at == 0 &&
+           mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate);
+}
+
 /* A replica that has more of this history than its primary says that the primary lost data. */
 static const OrrMember *
 fuller_mate(const OrrNode *node)
@@ -73,6 +81,8 @@ fuller_mate(const OrrNode *node)
             mate->shard_epoch == self->shard->epoch && mate->offset > node->context.offset &&
             orr_node_waits_for_copy(node, mate) &&
             (fullest == NULL || mate->offset > fullest->offset)) {
+            fullest = mate;
+        } else if (mate != self && fullest == NULL && may_have_lost_data(node, mate)) {
             fullest = mate;
         }
     }
