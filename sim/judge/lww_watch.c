@@ -256,11 +256,11 @@ on_change(void *context, const OrrLwwChange *change)
 
 /* ---- lists of conflicts */
 
-/* The write that a side of a conflict names, if there was one with this stamp and value. */
+/* The last write before `end` with the stamp and value of a side of a conflict, or NULL. */
 static LwwWrite *
-write_of_side(const LwwItem *item, const OrrConflictSide *side)
+write_of_side(const LwwItem *item, const OrrConflictSide *side, guint end)
 {
-    for (guint i = item->writes->len; i-- > 0;) {
+    for (guint i = end; i-- > 0;) {
         LwwWrite *write = lww_write_at(item, i);
 
         if (write->stamp.wall_ms == side->stamp.wall_ms &&
@@ -288,6 +288,22 @@ remembers(const LwwWrite *won, const LwwWrite *lost)
     return true;
 }
 
+/* Members that remove the same expired value give their removals its stamp. Any may be meant.
+ */
+static const LwwWrite *
+winner_of(const LwwItem *item, const OrrConflict *conflict, const LwwWrite *lost)
+{
+    const LwwWrite *won = write_of_side(item, &conflict->won, item->writes->len);
+
+    for (const LwwWrite *other = won; other != NULL && lost != NULL;
+         other = write_of_side(item, &conflict->won, other->index)) {
+        if (!remembers(other, lost)) {
+            return other;
+        }
+    }
+    return won;
+}
+
 static void
 check_listed(LwwMember *member, const OrrConflict *conflict)
 {
@@ -297,8 +313,8 @@ check_listed(LwwMember *member, const OrrConflict *conflict)
     OrrLwwName name = {orr_slot_of_key(by_field ? conflict->field : conflict->key),
                        conflict->is_field, conflict->key, conflict->field};
     LwwItem *item = sim_lww_get_item(member, &name);
-    LwwWrite *lost = write_of_side(item, &conflict->lost);
-    const LwwWrite *won = write_of_side(item, &conflict->won);
+    LwwWrite *lost = write_of_side(item, &conflict->lost, item->writes->len);
+    const LwwWrite *won = winner_of(item, conflict, lost);
     LwwConflict entry = {world->now_ns,
                          conflict->lost.stamp.wall_ms == conflict->won.stamp.wall_ms &&
                              conflict->lost.stamp.logical == conflict->won.stamp.logical};

@@ -308,6 +308,9 @@ sim_model_note_restart(ModelHost *host)
     for (guint i = 0; i < writes->len; i++) {
         ModelWrite *write = model_write_at(writes, i);
 
+        /* The node may have older data again, whose replacement the others have evicted. */
+        write->key->is_adrift |=
+            harm != SIM_HARM_NONE && write->key->merges && write->key->gone_ns > MAX(own_ns, 0);
         if (write->at_ns < own_ns || write->host == SIM_NONE) {
             continue;
         }

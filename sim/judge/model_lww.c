@@ -445,7 +445,7 @@ sim_model_lww_write(const ModelSight *sight, const ModelEffect *effect, const Mo
         key->is_adrift |= is_unseen;
     }
     if (effect->act == MODEL_EVICTS) {
-        key->evicted_ns = model->world->now_ns;
+        key->evicted_ns = key->gone_ns = model->world->now_ns;
         return;
     }
     knew = known_to(sight->host, key, false);

@@ -167,6 +167,7 @@ struct ModelKey {
     OrrTime based_ns;   /* when the model set that base */
     GArray *in_base;    /* of OrrStamp: the last write of each writer before the base */
     OrrTime evicted_ns; /* when a member last evicted it; or -1 */
+    OrrTime gone_ns;    /* the same, but no new base resets it; or 0 */
     bool merges;        /* its last write was under lww */
     bool is_adrift;
     bool is_marked;   /* one of its writes has come to be at risk since the last look */
