@@ -460,7 +460,7 @@ test_an_emptied_hash_leaves_no_expiry(void)
         rig_hset(&rig, 0, "h", "a", "1");
         rig_expire(&rig, 0, "h", 10000);
         rig_hset(&rig, 0, "h", "a", NULL);
-        rig_run(&rig, i / 2 * 300 * MS + 100 * MS);
+        rig_run(&rig, 300 * MS * (i / 2) + 100 * MS);
         rig_hset(&rig, i % 2, "h", "b", "2");
         rig_run(&rig, 20 * S);
         T_STR_EQ(rig_hget(&rig, 0, "h", "b"), "2");
