@@ -282,7 +282,7 @@ is_ignored(OrrLww *self, const Item *item, const OrrVersioned *news, const Sourc
 
 /* The corrections that a merge needs, as operations of this member. */
 typedef struct Sequel {
-    bool replaced; /* increments that the winner had evicted */
+    bool replaced; /* increments that the winner had evicted, or did not know */
     Mark cleared;  /* fields up to this mark, likewise */
     int64_t lost_expire_ms;
     bool valued; /* the item has got a value */
@@ -340,6 +340,22 @@ follow_merge(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
     }
 }
 
+/* True if the losing write has replaced increments that the winner did not know as replaced.
+ * The result has no stamp of the loser, so nothing would keep it until all members have that
+ * news. */
+static bool
+replaces_more(const OrrVersioned *lost, const OrrVersioned *won)
+{
+    for (size_t i = 0; i < lost->share_count; i++) {
+        const OrrCounterShare *known = orr_lww_find_share(won, &lost->shares[i]);
+
+        if (lost->shares[i].known_count > (known != NULL ? known->known_count : 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static OrrStatus
 merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const OrrVersioned *news,
              const Source *source)
@@ -354,6 +370,8 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     }
     sequel.replaced =
         order != 0 && orr_lww_replace_evicted(self, order > 0 ? news : ours, &result);
+    sequel.replaced |=
+        order > 0 ? replaces_more(ours, news) : order < 0 && replaces_more(news, ours);
     orr_lww_replace_blindly(self, ours, &result);
     orr_lww_replace_blindly(self, news, &result);
     if (orr_lww_blind_until(news) > orr_lww_blind_until(ours)) {
