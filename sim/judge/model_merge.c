@@ -495,10 +495,17 @@ name_fault(const Item *item)
 static bool
 is_one_life(const ModelWindow *window)
 {
+    bool has_deadline = false;
+
     for (unsigned i = 0; i < window->count; i++) {
         const ModelWrite *write = window->writes[i];
         ModelDraft rest;
 
+        /* A member that has a deadline and none of its data yet begins a new life. */
+        if (has_deadline && write->before.type == MODEL_NONE) {
+            return false;
+        }
+        has_deadline |= write->after.deadline_ms != 0;
         sim_model_draft(&rest, &write->after);
         sim_model_expire(&rest.data, window->peak_ms);
         if (rest.data.count != write->after.count ||
