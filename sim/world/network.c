@@ -397,6 +397,7 @@ sim_network_heal(SimNetwork *net, OrrTime now_ns, SimFaultName name)
     uint32_t kept = 0;
     uint32_t was = net->rules->len;
     bool held = false;
+    bool limited = false;
 
     for (uint32_t i = 0; i < was; i++) {
         Rule rule = g_array_index(net->rules, Rule, i);
@@ -405,6 +406,7 @@ sim_network_heal(SimNetwork *net, OrrTime now_ns, SimFaultName name)
             g_array_index(net->rules, Rule, kept++) = rule;
         } else {
             held |= (rule.rule.set & SIM_RULE_HOLD) != 0;
+            limited |= (rule.rule.set & SIM_RULE_BANDWIDTH) != 0;
         }
     }
     if (kept == was) {
@@ -413,6 +415,9 @@ sim_network_heal(SimNetwork *net, OrrTime now_ns, SimFaultName name)
     g_array_set_size(net->rules, kept);
     g_array_set_size(net->effective, 0);
     net->version++;
+    if (limited) {
+        sim_net_requeue_streams(net, now_ns);
+    }
     if (held) {
         release_held(net, now_ns);
         sim_net_kick_streams(net, now_ns);

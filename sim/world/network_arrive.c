@@ -157,6 +157,11 @@ on_frame(SimNetwork *net, OrrTime now_ns, uint64_t key, unsigned end, Frame *fra
 {
     Connection *self = sim_net_by_key(net, key);
 
+    if (frame->due_ns != now_ns) { /* sim_net_requeue_streams() has planned it again */
+        sim_frame_release(&net->frames, frame);
+        return;
+    }
+    frame->due_ns = 0;
     if (self == NULL || self->broken || self->way[end].abandoned) {
         sim_net_lose_frame(net, frame);
         return;

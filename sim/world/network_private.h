@@ -30,12 +30,15 @@ typedef struct Frame {
     struct Frame *next;  /* of the list it waits in */
     struct Frame *older; /* of all frames ever made */
     uint64_t number;     /* place in its direction of a connection */
+    uint64_t key;        /* of that connection */
+    OrrTime due_ns;      /* when it arrives on that connection; 0: it is not on the wire */
     uint32_t references;
     uint32_t size; /* bytes */
     uint32_t link;
     bool client;
     uint8_t kind; /* FrameKind */
     uint8_t size_class;
+    uint8_t end;  /* that has sent it */
     bool arrived; /* at the receiving host, and waits for one before it */
     uint8_t data[];
 } Frame;
@@ -287,6 +290,8 @@ void sim_net_send_data(SimNetwork *net, OrrTime now_ns, SimEndpoint from, SimEnd
 /* The process at `endpoint` has gone: every end of a connection there closes, with a FIN where
  * the host lives. */
 void sim_net_close_all(SimNetwork *net, OrrTime now_ns, SimEndpoint endpoint);
+/* A limit of bandwidth has ended: frames that queue for a wire go at its present speed. */
+void sim_net_requeue_streams(SimNetwork *net, OrrTime now_ns);
 /* Retries at once what a hold or cut kept back; for heal(). */
 void sim_net_kick_streams(SimNetwork *net, OrrTime now_ns);
 /* Between network_stream.c and network_arrive.c; the comments are at the definitions. `end` is

@@ -217,7 +217,55 @@ sim_net_put_on_wire(SimNetwork *net, OrrTime now_ns, Connection *self, unsigned 
                       sim_net_latency(link, rule, number, DRAW_LATENCY, DRAW_JITTER) + delay;
 
     way->last_arrival_ns = MAX(way->last_arrival_ns, arrives);
-    sim_net_plan(net, way->last_arrival_ns, HAPPENS_FRAME, sim_net_key_of(self), end, frame);
+    frame->key = sim_net_key_of(self);
+    frame->end = (uint8_t)end;
+    frame->due_ns = way->last_arrival_ns;
+    sim_net_plan(net, frame->due_ns, HAPPENS_FRAME, frame->key, end, frame);
+}
+
+static gint
+by_arrival(gconstpointer a, gconstpointer b)
+{
+    const Frame *x = *(Frame *const *)a;
+    const Frame *y = *(Frame *const *)b;
+
+    return x->due_ns != y->due_ns ? (x->due_ns < y->due_ns ? -1 : 1)
+                                  : (x->number > y->number) - (x->number < y->number);
+}
+
+static OrrTime *
+wire_free_of(SimNetwork *net, const Connection *self, unsigned end)
+{
+    return &sim_net_link_at(net, self->link[end])->wire_free_ns[ORR_LANE_DATA];
+}
+
+/* The events that were planned for these frames keep a reference, and find another `due_ns`. */
+void
+sim_net_requeue_streams(SimNetwork *net, OrrTime now_ns)
+{
+    g_autoptr(GPtrArray) queued = g_ptr_array_new();
+
+    for (Frame *frame = net->frames.newest; frame != NULL; frame = frame->older) {
+        Connection *self = frame->due_ns > now_ns ? sim_net_by_key(net, frame->key) : NULL;
+
+        if (self != NULL && *wire_free_of(net, self, frame->end) > now_ns) {
+            g_ptr_array_add(queued, frame);
+        }
+    }
+    g_ptr_array_sort(queued, by_arrival);
+    for (guint i = 0; i < queued->len; i++) {
+        const Frame *frame = queued->pdata[i];
+        Connection *self = sim_net_by_key(net, frame->key);
+
+        *wire_free_of(net, self, frame->end) = self->way[frame->end].last_arrival_ns = now_ns;
+    }
+    for (guint i = 0; i < queued->len; i++) {
+        Frame *frame = queued->pdata[i];
+
+        frame->references++;
+        frame->due_ns = 0;
+        sim_net_put_on_wire(net, now_ns, sim_net_by_key(net, frame->key), frame->end, frame);
+    }
 }
 
 static void
