@@ -6,6 +6,7 @@
 
 #define ANSWER_MIN_NS (500 * ORR_NS_PER_MS) /* before a question is asked again */
 #define PAUSE_DOUBLINGS 6u
+#define SILENCE_DOUBLINGS 4u
 #define COPY_STALL 3 /* node timeouts without a part of a copy: it is not coming */
 
 /* Waiting and asking */
@@ -182,6 +183,7 @@ note_offset(OrrReplication *self, OrrNow now, uint64_t primary_offset)
     self->heard_ns = now.mono_ns;
     if (self->asking == ASKING_FOLLOWS && self->lineage.offset >= primary_offset) {
         self->in_sync_ns = now.mono_ns;
+        self->silences = 0;
     }
 }
 
@@ -536,6 +538,15 @@ stall_ns(const OrrReplication *self)
     return COPY_STALL * self->config.settings.node_timeout_ns;
 }
 
+/* On a slow link one frame may take longer than a node timeout. Each new request makes the
+ * primary send its window again, so the replica waits twice as long each time. */
+static OrrTime
+silent_at(const OrrReplication *self)
+{
+    return self->heard_ns +
+           (self->config.settings.node_timeout_ns << MIN(self->silences, SILENCE_DOUBLINGS));
+}
+
 void
 orr_replica_step(OrrReplication *self, OrrNow now, OrrEffects *out)
 {
@@ -553,7 +564,8 @@ orr_replica_step(OrrReplication *self, OrrNow now, OrrEffects *out)
         }
         /* fall through */
     case ASKING_FOLLOWS:
-        if (now.mono_ns >= self->heard_ns + self->config.settings.node_timeout_ns) {
+        if (now.mono_ns >= silent_at(self)) {
+            self->silences++;
             orr_replica_lost(self, now);
         } else if (now.mono_ns >= self->ack_due_ns) {
             send_ack(self, now, out);
@@ -571,9 +583,9 @@ orr_replica_deadline(const OrrReplication *self)
         return self->retry_ns;
     case ASKING_LOADS:
         return orr_earlier(orr_earlier(self->ack_due_ns, self->copy.moved_ns + stall_ns(self)),
-                           self->heard_ns + self->config.settings.node_timeout_ns);
+                           silent_at(self));
     case ASKING_FOLLOWS:
         break;
     }
-    return MIN(self->ack_due_ns, self->heard_ns + self->config.settings.node_timeout_ns);
+    return MIN(self->ack_due_ns, silent_at(self));
 }

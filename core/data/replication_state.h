@@ -100,6 +100,7 @@ struct OrrReplication {
     OrrTime asked_ns;
     OrrTime retry_ns; /* WAITS, ASKED: when to ask */
     uint32_t attempts;
+    uint32_t silences;     /* of the stream, since this replica last had all of it */
     bool told_to_wait;     /* by the primary: it is busy */
     uint32_t copies_begun; /* since it last followed for some time */
     OrrTime pause_ns;      /* asks for no full copy before */

@@ -101,6 +101,7 @@ stream_follow(OrrReplication *self, OrrNow now, const OrrId *primary, const OrrA
     self->primary = *primary;
     self->address = *address;
     self->attempts = 0;
+    self->silences = 0;
     self->copies_begun = 0;
     self->pause_ns = now.mono_ns;
     orr_replica_wait(self, now, 0);
