@@ -385,6 +385,9 @@ on_claim_stored(void *owner, OrrStatus status, uint64_t epoch, OrrNow now, OrrEf
         node->context.members->change++; /* whoever may stand looks again */
         return;
     }
+    if (!again && node->context.data_epoch < self->shard->since) {
+        node->role.unfollowed_in = epoch;
+    }
     orr_members_set_primary(node->context.members, &record);
     trace = orr_node_shard_trace(node, ORR_TRACE_PROMOTED);
     trace.value = node->context.offset;
@@ -420,6 +423,7 @@ orr_node_forget_role(OrrNode *node, OrrEffects *out)
     node->role.collision_until = 0;
     node->role.renewing_until = 0;
     node->role.served_epoch = 0;
+    node->role.unfollowed_in = 0;
     node->role.handover.waiting = false;
     node->role.handover.ready = false;
     node->role.handover.forced = false;

@@ -27,8 +27,10 @@ bool orr_fence_is_short(OrrFence fence);
 
 typedef struct OrrRoleState {
     OrrFence fence;
-    OrrTime lease_until;   /* as of the last look at the fence */
-    OrrTime serves_until;  /* the same, when it served last */
+    OrrTime lease_until;  /* as of the last look at the fence */
+    OrrTime serves_until; /* the same, when it served last */
+    /* The epoch in which it replaced a primary whose data it had never followed; or 0. */
+    uint64_t unfollowed_in;
     uint64_t served_epoch; /* the epoch in which it served last */
     bool ready;            /* has compared itself with the others since boot */
     bool strays;           /* and then drops keys of slots that it has lost */

@@ -69,6 +69,15 @@ orr_node_is_foreign(const OrrNode *node, uint16_t slot)
            !is_moving(node, slot) && !orr_slot_set_has(&node->moves->called_off, slot);
 }
 
+/* This primary has replaced one that it never followed. That one may have given slots away
+ * without writes that only this node has. */
+static bool
+has_other_history(const OrrNode *node)
+{
+    return node->role.unfollowed_in >= orr_node_self(node)->shard->since &&
+           !orr_node_may_lose_data(node);
+}
+
 void
 orr_node_drop_strays(OrrNode *node, OrrEffects *out)
 {
@@ -92,7 +101,7 @@ orr_node_drop_strays(OrrNode *node, OrrEffects *out)
                    orr_slot_set_has(&moves->taken, range.last + 1u) == taken) {
                 range.last++;
             }
-            if (taken && lists) {
+            if ((taken && lists) || has_other_history(node)) {
                 orr_replication_lose_keys(node->replication, &range, 0, out);
             }
             drop_keys(node, &range, out);
@@ -112,7 +121,9 @@ static void
 lose_keys(OrrNode *node, const OrrSlotRange *range, bool wanted, OrrEffects *out)
 {
     if (node->role.ready && !node->role.behind) {
-        if (!wanted) {
+        if (!wanted && has_other_history(node)) {
+            orr_replication_lose_keys(node->replication, range, 0, out);
+        } else if (!wanted) {
             orr_replication_lose_slots(node->replication, range, out);
         }
         drop_keys(node, range, out);
