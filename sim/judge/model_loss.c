@@ -35,7 +35,8 @@ sim_model_risk(const SimModel *model, const ModelWrite *write)
 {
     bool was_promised =
         write->acknowledged &&
-        model->world->hosts[write->host].config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS;
+        (!write->disk_failed || model->world->hosts[write->host].config.settings.appendfsync ==
+                                    ORR_APPENDFSYNC_ALWAYS);
 
     return (write->unsynced && !was_promised) || write->is_wiped ? MODEL_AT_RISK : write->risk;
 }
@@ -263,7 +264,7 @@ delays_syncs(SimSentenceKind kind)
 
 /* From this time on, writes may not have been synced when the node died. */
 static OrrTime
-unsynced_from(const ModelHost *host)
+unsynced_from(const ModelHost *host, bool *was_stalled)
 {
     const SimWorld *world = host->model->world;
     const SimDiskModel *disk = sim_disk_model(host->host->disk);
@@ -277,6 +278,7 @@ unsynced_from(const ModelHost *host)
 
         if (delays_syncs(span->kind) && sim_set_has(span->nodes, host->host->index) &&
             span->to_ns >= from_ns - window_ns) {
+            *was_stalled = true;
             from_ns = MIN(from_ns, span->from_ns - window_ns);
         }
     }
@@ -290,7 +292,8 @@ sim_model_note_restart(ModelHost *host)
 {
     const GPtrArray *writes = host->model->writes;
     SimDiskHarm harm = harm_of(host);
-    OrrTime from_ns = unsynced_from(host);
+    bool was_stalled = false;
+    OrrTime from_ns = unsynced_from(host, &was_stalled);
     OrrTime own_ns = from_ns;
 
     if (host->restarted_ns >= from_ns) {
@@ -315,11 +318,13 @@ sim_model_note_restart(ModelHost *host)
             continue;
         }
         /* A move of its slot may have brought the write of another shard here. */
-        write->unsynced |=
+        bool is_here =
             write->host == host->host->index ||
             (harm != SIM_HARM_NONE && write->at_ns >= from_ns && !write->merges &&
              write->shard != host->shard && host->host->view.role == ORR_ROLE_PRIMARY);
-        write->key->is_marked |= write->unsynced;
+        write->disk_failed |= is_here && (harm != SIM_HARM_NONE || was_stalled);
+        write->unsynced |= is_here;
+        write->key->is_marked |= is_here;
     }
 }
 

@@ -213,7 +213,7 @@ set_base(const ModelSight *sight, const ModelData *data)
 
         if (!write->undone) {
             write->risk = MODEL_SAFE;
-            write->unsynced = write->is_wiped = false;
+            write->unsynced = write->disk_failed = write->is_wiped = false;
         }
     }
     base = sim_model_add_write(sight, &(ModelEffect){.act = MODEL_REPLACES}, data);

@@ -141,9 +141,10 @@ typedef struct ModelWrite {
     ModelRisk risk;
     bool merges; /* its node ran lww */
     bool acknowledged;
-    bool unsynced; /* its node died before a sync was certain */
-    bool is_wiped; /* lww: its node has lost its disk since */
-    bool undone;   /* a primary was seen without it */
+    bool unsynced;    /* its node died before a sync was certain */
+    bool disk_failed; /* and its disk lost what was not synced, or was stalled */
+    bool is_wiped;    /* lww: its node has lost its disk since */
+    bool undone;      /* a primary was seen without it */
     char command[MODEL_TEXT_SIZE];
     /* lww */
     ModelData before;
