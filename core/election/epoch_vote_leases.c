@@ -81,7 +81,12 @@ resume(OrrElection *election, OrrTime now_ns, const OrrId *candidates, size_t ca
        const OrrId *voters, size_t voter_count)
 {
     const OrrContext *context = election->context;
+    OrrMember *chosen = orr_members_find(context->members, &election->vote_for);
 
+    if (chosen != NULL && chosen != context->members->self &&
+        election->vote_epoch > chosen->shard->epoch) {
+        chosen->probe.promised = election->vote_epoch; /* it may have won: "Rivals" */
+    }
     for (size_t i = 0; i < candidate_count; i++) {
         OrrMember *candidate = orr_members_find(context->members, &candidates[i]);
 

@@ -101,6 +101,30 @@ orr_lease_may_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *ow
     return !any_stands(leases, now_ns, owner->shard, &owner->id, NULL, owner->shard->epoch);
 }
 
+uint64_t
+orr_lease_rival_epoch(const OrrMember *owner)
+{
+    const OrrShard *shard = owner->shard;
+    uint64_t epoch = orr_id_is_none(&shard->twin) ? 0 : shard->epoch;
+
+    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != owner && mate->probe.promised >= shard->epoch) {
+            epoch = MAX(epoch, mate->probe.promised);
+        }
+    }
+    return epoch;
+}
+
+void
+orr_lease_note_rival(OrrLeases *leases, uint64_t epoch)
+{
+    OrrContext *context = leases->context;
+    OrrShard *shard = context->members->self->shard;
+
+    shard->rival_epoch = MAX(shard->rival_epoch, epoch);
+    context->current_epoch = MAX(context->current_epoch, epoch);
+}
+
 void
 orr_lease_promise(OrrLeases *leases, OrrTime now_ns, OrrMember *candidate, uint64_t epoch,
                   OrrTime lasts_ns)
@@ -480,5 +504,8 @@ orr_lease_end(OrrLeases *leases, OrrTime now_ns)
     leases->lease_stale = false;
     leases->lease_change = leases->context->members->voters_change;
     note_lapse(leases, now_ns, before);
+    if (leases->lease_until > now_ns) { /* this node is one of the voters that grant */
+        orr_lease_note_rival(leases, orr_lease_rival_epoch(leases->context->members->self));
+    }
     return leases->lease_until;
 }

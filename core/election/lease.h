@@ -52,10 +52,12 @@
  * serves the slots because of the move, and the receiving shard must ask the successor for
  * them.
  *
- * Twins. BUMPEPOCH and TAKEOVER take an epoch without a vote, so two nodes may claim a shard in
- * the same epoch and never hear of each other. If one has served, the majority that grants the
- * other a lease has a voter that knows of it. That voter names the twin in its grant, and the
- * primary takes a new epoch before it serves (node/role.c).
+ * Rivals. A candidate may store its victory and die before anybody hears of it. Its claim would
+ * depose the old primary when it returns, however much that has written since. And BUMPEPOCH
+ * and TAKEOVER take an epoch without a vote, so two nodes may claim the same one and never hear
+ * of each other. In both cases the majority that grants a lease has a voter that knows of the
+ * rival. That voter names the rival's epoch in its grant, and the primary takes a greater one
+ * before it serves (node/role.c).
  *
  * Planned failover. A primary that agrees to be replaced stops serving before it says so. Each
  * voter asks the primary itself, because it may have restarted and got a new lease since it
@@ -169,6 +171,10 @@ void orr_lease_end_accord(OrrLeases *leases);
 bool orr_lease_may_ask(const OrrLeases *leases);
 bool orr_lease_may_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                          const OrrPulse *pulse);
+/* The epoch, not below the owner's, that another member has claimed or may have won with this
+ * node's vote; or 0. */
+uint64_t orr_lease_rival_epoch(const OrrMember *owner);
+void orr_lease_note_rival(OrrLeases *leases, uint64_t epoch);
 void orr_accord_ask(const OrrLeases *leases, OrrPulse *pulse);
 bool orr_accord_agrees(const OrrLeases *leases, const OrrMember *owner, const OrrPulse *pulse);
 /* Ends the lease of a member whose pulse says that it is no primary. */

@@ -49,20 +49,6 @@ request(void *owner, OrrTime now_ns, const OrrMember *peer, OrrPulse *probe)
     return leases->lease_until <= now_ns || peer->probe.sent == 0;
 }
 
-/* Another node that has claimed the owner's epoch, or may have won it with this node's vote. */
-static OrrId
-twin_of(const OrrMember *owner)
-{
-    const OrrShard *shard = owner->shard;
-
-    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != owner && mate->probe.promised == shard->epoch) {
-            return mate->id;
-        }
-    }
-    return shard->twin;
-}
-
 static void
 grant(void *owner, OrrTime now_ns, OrrMember *peer, const OrrPulse *probe, OrrPulse *answer)
 {
@@ -76,7 +62,7 @@ grant(void *owner, OrrTime now_ns, OrrMember *peer, const OrrPulse *probe, OrrPu
         peer->probe.promised = 0;
         peer->probe.yielded = 0;
         answer->flags |= ORR_PULSE_LEASE;
-        answer->twin = twin_of(peer);
+        answer->rival_epoch = orr_lease_rival_epoch(peer);
     }
 }
 
@@ -103,9 +89,7 @@ on_answer(void *owner, OrrTime sent_ns, OrrMember *peer, const OrrPulse *answer)
         sent_ns > leases->renewed_at && orr_lease_length_waits(leases->context, answer)) {
         orr_members_set_leased(leases->context->members, peer, sent_ns);
         leases->lease_stale = true;
-        if (!orr_id_is_none(&answer->twin)) {
-            orr_members_note_twin(leases->context->members->self->shard, &answer->twin);
-        }
+        orr_lease_note_rival(leases, answer->rival_epoch);
     } else if (urgent_since(leases) != 0 && sent_ns >= urgent_since(leases)) {
         /* As a rule a claim is just on its way to one of the two, and clients wait. The time
          * until the next request doubles with each refusal. */

@@ -154,14 +154,17 @@ has_compared(OrrNode *node, OrrTime now_ns)
     return node->role.ready;
 }
 
-/* The twin may have served in this epoch, and two histories must not have one version. */
+/* "Rivals" in election/lease.h. Of two primaries in one epoch the first to serve may keep it.
+ */
 static bool
 needs_own_epoch(const OrrNode *node)
 {
     const OrrShard *shard = orr_node_self(node)->shard;
+    bool has_twin = shard->rival_epoch == shard->epoch || !orr_id_is_none(&shard->twin);
 
-    return !orr_id_is_none(&shard->twin) && node->role.served_epoch != shard->epoch &&
-           !ORR_PLANTED(&node->config.settings, EQUAL_EPOCH_IGNORED);
+    return shard->rival_epoch > shard->epoch ||
+           (has_twin && node->role.served_epoch != shard->epoch &&
+            !ORR_PLANTED(&node->config.settings, EQUAL_EPOCH_IGNORED));
 }
 
 static OrrFence

@@ -23,7 +23,7 @@ static const Field FIELDS[] = {
     FIELD(11, ORR_BODY_PULSE, pulse.held),
     FIELD(3, ORR_BODY_PULSE, pulse.host_ahead_ms),
     FIELD(16, ORR_BODY_PULSE, pulse.plan_stamp),
-    FIELD(17, ORR_BODY_PULSE, pulse.twin),
+    FIELD(17, ORR_BODY_PULSE, pulse.rival_epoch),
 };
 
 #define FIELD_SIZE_MAX (2u + ORR_ID_SIZE)

@@ -5,7 +5,7 @@
 # Shows: the old primary returns when its successor is cut off. The two never heard of each other,
 # so both served in one epoch, and two histories had the same version.
 #
-# Must hold: the voters name the twin, and the old primary takes a new epoch before it serves.
+# Must hold: the voters tell of the twin, and the old primary takes a new epoch before it serves.
 
 scenario: twins that never meet
 version: 1

@@ -318,9 +318,9 @@ typedef struct OrrPulse {
     OrrBytes facts;
     uint8_t voters_state; /* OrrVotersState; optional field */
     uint64_t plan_stamp;  /* OrrContext.plan_stamp; optional field */
-    /* In a PONG that grants a lease: another node that may have served the receiver's shard in
-     * the same epoch. Optional field. */
-    OrrId twin;
+    /* In a PONG that grants a lease: OrrShard.rival_epoch of the receiver's shard. Optional
+     * field. */
+    uint64_t rival_epoch;
 } OrrPulse;
 
 typedef enum OrrRefusal {

@@ -62,6 +62,9 @@ typedef struct OrrShard {
      * of this epoch or later have followed the present primary. */
     uint64_t since;
     OrrId twin; /* another node that claimed the shard in the same `epoch`; or none */
+    /* Of this node's own shard: the greatest epoch that another member has claimed or may have
+     * won, as far as the voters have told its primary. */
+    uint64_t rival_epoch;
     /* the greatest replication offset that a member of the shard has reported */
     uint64_t filled;
     /* With a cache: when all members of the shard were first found dead. 0: one is alive. */
