@@ -123,6 +123,29 @@ count_unsynced(const SimWorld *world)
     return count;
 }
 
+/* A ledger that says it is incomplete still lists the last value of each key, but no deletes.
+ */
+static uint64_t
+count_unlistable(const SimWorld *world, const SimSentence *check)
+{
+    const SimValue *choice = &check->part[SIM_PART_CHOICE];
+    const GArray *lost = sim_judge_tally(world)->lost;
+    uint64_t count = 0;
+
+    if (choice->type != SIM_VALUE_CHOICE || choice->choice != 2 ||
+        !sim_history_ledger_is_incomplete(world->history)) {
+        return 0;
+    }
+    for (guint i = 0; i < lost->len; i++) {
+        const SimLoss *loss = &g_array_index(lost, SimLoss, i);
+
+        count +=
+            !loss->in_ledger &&
+            sim_history_removed(world->history, sim_history_at(world->history, loss->op)->key);
+    }
+    return count;
+}
+
 /* The earliest lost write that no ledger lists; one that was on a disk, if there is any. */
 static const SimCall *
 first_unlisted(const SimWorld *world, bool all_unsynced)
@@ -147,7 +170,7 @@ lost_in_ledger(SimWorld *world, const SimSentence *check)
 {
     const SimTally *tally = sim_judge_tally(world);
     uint64_t unsynced = tally->lost_silently > 0 ? count_unsynced(world) : 0;
-    uint64_t allowed = is_unless_unsynced(check) ? unsynced : 0;
+    uint64_t allowed = is_unless_unsynced(check) ? unsynced : count_unlistable(world, check);
     SimNumber number = sim_number_of(tally->lost_silently == allowed);
     int used = 0;
 

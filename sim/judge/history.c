@@ -28,6 +28,7 @@ struct SimHistory {
     GArray *keys;        /* of Key */
     GArray *ops;         /* of SimCall */
     GArray *ledger;      /* of SimLedgerLine */
+    bool ledger_incomplete;
     guint ledger_closed; /* how many of them are of lists that have ended */
     GHashTable *by_key;  /* escaped text -> number + 1; only ever looked up, never walked */
 };
@@ -358,6 +359,13 @@ sim_history_ledger_close(SimHistory *history, bool exact)
         }
     }
     history->ledger_closed = history->ledger->len;
+    history->ledger_incomplete |= !exact;
+}
+
+bool
+sim_history_ledger_is_incomplete(const SimHistory *history)
+{
+    return history->ledger_incomplete;
 }
 
 size_t

@@ -165,6 +165,8 @@ void sim_history_ledger_add(SimHistory *history, const char *key, uint64_t versi
 /* The last node to list anything is done. Where it did not remember all writes it listed the
  * last one of each key: earlier ones of those keys then count as listed, too. */
 void sim_history_ledger_close(SimHistory *history, bool exact);
+/* True if a node has said that its ledger may lack writes. */
+bool sim_history_ledger_is_incomplete(const SimHistory *history);
 size_t sim_history_ledger_count(const SimHistory *history);
 const SimLedgerLine *sim_history_ledger_at(const SimHistory *history, size_t index);
 /* How many lines name this key. */

@@ -49,6 +49,7 @@ finally:
   - no acknowledged write is lost unless unsynced   # fails
   - every lost write is in the ledger               # fails
   - every lost write is in the ledger unless unsynced   # fails
+  - every lost write is in the ledger unless incomplete   # fails
   - ledger lists >= 1 writes                        # fails
   - ledger lists exactly 0 writes
   - lost writes were acknowledged between apart -1s and crash +1s
