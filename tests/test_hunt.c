@@ -6,7 +6,7 @@
 #include "draw.h"
 #include "grammar.h"
 
-#define DRAWS 600u
+#define DRAWS 1500u
 
 static SimScenario *
 scenario_of(uint64_t number, const SimDraft *file)

@@ -4,6 +4,8 @@
 #include <string.h>
 
 #define NODES_MAX 16u
+#define FEW_CLIENTS 100u /* With a lower limit, fleets may leave no connection for operators.  \
+                          */
 
 static void G_GNUC_PRINTF(3, 4)
     set_key(SimDraw *self, const char *path, const char *format, ...)
@@ -115,6 +117,7 @@ sim_draw_fleets(SimDraw *self)
 static uint64_t
 traits_of_settings(const OrrSettings *settings)
 {
+    OrrSettings standard = orr_settings_default();
     bool is_cache = settings->replication == ORR_REPLICATION_CACHE;
     bool is_lww =
         settings->replication == ORR_REPLICATION_LWW || (settings->active_replica && !is_cache);
@@ -126,7 +129,13 @@ traits_of_settings(const OrrSettings *settings)
     traits |= settings->appendfsync != ORR_APPENDFSYNC_ALWAYS ? HUNT_UNSYNCED : 0;
     traits |= !settings->bus_extensions ? HUNT_OLD_NODES : 0;
     traits |= settings->unsafe_promotion ? HUNT_FORCED : 0;
-    traits |= settings->min_replicas_to_write != 0 ? HUNT_REFUSALS : 0;
+    traits |= settings->min_replicas_to_write != 0 || settings->clients_max < FEW_CLIENTS
+                  ? HUNT_REFUSALS
+                  : 0;
+    traits |= settings->backlog_size < standard.backlog_size ||
+                      settings->log_rotate_size < standard.log_rotate_size
+                  ? HUNT_SHORT_BACKLOG
+                  : 0;
     return traits;
 }
 

@@ -28,33 +28,35 @@
 #define HUNT_ALL_VOTE HUNT_TRAIT(13)
 #define HUNT_FEW_VOTERS HUNT_TRAIT(14) /* There are fewer than three. */
 #define HUNT_MAXMEMORY HUNT_TRAIT(15)
-#define HUNT_UNSYNCED HUNT_TRAIT(16)  /* Nodes acknowledge writes before they sync them. */
-#define HUNT_OLD_NODES HUNT_TRAIT(17) /* Some nodes behave as release 0.1.0. */
-#define HUNT_REFUSALS HUNT_TRAIT(18)  /* A healthy cluster may refuse writes. */
-#define HUNT_RESENDS HUNT_TRAIT(19)   /* A client repeats increments without an answer. */
-#define HUNT_TOKENS HUNT_TRAIT(20)
-#define HUNT_SHARED_KEYS HUNT_TRAIT(21)
-#define HUNT_BULK HUNT_TRAIT(22) /* Clients write megabytes in a second. */
-#define HUNT_OLD_KEYS HUNT_TRAIT(23)
+#define HUNT_UNSYNCED HUNT_TRAIT(16)      /* Nodes acknowledge writes before they sync them. */
+#define HUNT_SHORT_BACKLOG HUNT_TRAIT(17) /* Backlog or log is smaller than by default. */
+#define HUNT_OLD_NODES HUNT_TRAIT(18)     /* Some nodes behave as release 0.1.0. */
+#define HUNT_REFUSALS HUNT_TRAIT(19)      /* A healthy cluster may refuse writes. */
+#define HUNT_RESENDS HUNT_TRAIT(20)       /* A client repeats increments without an answer. */
+#define HUNT_TOKENS HUNT_TRAIT(21)
+#define HUNT_SHARED_KEYS HUNT_TRAIT(22)
+#define HUNT_BULK HUNT_TRAIT(23) /* Clients write megabytes in a second. */
+#define HUNT_OLD_KEYS HUNT_TRAIT(24)
 
 /* Commands add these traits. */
-#define HUNT_WIPED HUNT_TRAIT(24) /* A node loses data that it had synced. */
-#define HUNT_TAKEOVER HUNT_TRAIT(25)
-#define HUNT_FORCED HUNT_TRAIT(26) /* A replica may take over without old data. */
-#define HUNT_TIMERS HUNT_TRAIT(27) /* A monotonic clock jumps. */
-#define HUNT_SLOW_DISK HUNT_TRAIT(28)
-#define HUNT_REMOVED HUNT_TRAIT(29) /* A node leaves with writes that only it has. */
-#define HUNT_KEY_MOVES HUNT_TRAIT(30)
-#define HUNT_PLANS HUNT_TRAIT(31)
-#define HUNT_POWER HUNT_TRAIT(32) /* A node loses the writes that it had not synced. */
+#define HUNT_WIPED HUNT_TRAIT(25) /* A node loses data that it had synced. */
+#define HUNT_TAKEOVER HUNT_TRAIT(26)
+#define HUNT_FORCED HUNT_TRAIT(27) /* A replica may take over without old data. */
+#define HUNT_LYING_DISK HUNT_TRAIT(28)
+#define HUNT_TIMERS HUNT_TRAIT(29) /* A monotonic clock jumps. */
+#define HUNT_SLOW_DISK HUNT_TRAIT(30)
+#define HUNT_REMOVED HUNT_TRAIT(31) /* A node leaves with writes that only it has. */
+#define HUNT_KEY_MOVES HUNT_TRAIT(32)
+#define HUNT_PLANS HUNT_TRAIT(33)
+#define HUNT_POWER HUNT_TRAIT(34) /* A node loses the writes that it had not synced. */
 
 /* These traits follow from the others. */
-#define HUNT_NO_ELECTION HUNT_TRAIT(33)  /* A primary may lack a true majority. */
-#define HUNT_TWO_SERVERS HUNT_TRAIT(34)  /* Two nodes may serve a slot. */
-#define HUNT_UNLISTED HUNT_TRAIT(35)     /* Writes may be lost without a ledger. */
-#define HUNT_LWW_UNJUDGED HUNT_TRAIT(36) /* The checks of lww cannot follow the members. */
-#define HUNT_MOVES_WAIT HUNT_TRAIT(37)   /* A move may wait for an operator at the end. */
-#define HUNT_NEEDS_REPAIR HUNT_TRAIT(38) /* The whole cluster may do so. */
+#define HUNT_NO_ELECTION HUNT_TRAIT(35)  /* A primary may lack a true majority. */
+#define HUNT_TWO_SERVERS HUNT_TRAIT(36)  /* Two nodes may serve a slot. */
+#define HUNT_UNLISTED HUNT_TRAIT(37)     /* Writes may be lost without a ledger. */
+#define HUNT_LWW_UNJUDGED HUNT_TRAIT(38) /* The checks of lww cannot follow the members. */
+#define HUNT_MOVES_WAIT HUNT_TRAIT(39)   /* A move may wait for an operator at the end. */
+#define HUNT_NEEDS_REPAIR HUNT_TRAIT(40) /* The whole cluster may do so. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */

@@ -66,7 +66,7 @@ static const SimHuntRow disks[] = {
 static const SimHuntRow lost_disks[] = {
     {3, "kill {node} losing data" RESTART, 0, 0, HUNT_WIPED, NULL},
     {2, "kill {node} losing disk" RESTART, 0, 0, HUNT_WIPED, NULL},
-    {1, "fsync lies {node}" FOR, 0, 0, HUNT_WIPED, NULL},
+    {1, "fsync lies {node}" FOR, 0, 0, HUNT_WIPED | HUNT_LYING_DISK, NULL},
     {0},
 };
 
@@ -150,7 +150,11 @@ static const SimHuntRow tuning[] = {
      NULL},
     {2, "admin {who} BGSAVE", 0, 0, 0, NULL},
     {2, "rate clients {5|200}/s" FOR, HUNT_CLIENTS, 0, 0, NULL},
-    {4, "store {store} {refuses 50%|latency 2s}" FOR, HUNT_STORE, 0, 0, NULL},
+    {0},
+};
+
+static const SimHuntRow stores[] = {
+    {4, "store {store} {refuses 50%|latency 2s}" FOR, 0, 0, 0, NULL},
     {0},
 };
 
@@ -199,6 +203,7 @@ const SimHuntFeature sim_hunt_features[] = {
     {7, HUNT_FAULT, lost_disks, 0},
     {15, HUNT_FAULT, clocks, 0},
     {45, HUNT_FAULT, clocks, HUNT_LWW},
+    {100, HUNT_FAULT, stores, HUNT_STORE},
     {50, HUNT_OPERATION, failovers, 0},
     {6, HUNT_OPERATION, overrides, 0},
     {15, HUNT_OPERATION, members, 0},
