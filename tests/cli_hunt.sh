@@ -55,15 +55,23 @@ assert (verdict["runs"], verdict["next_seed"]) == (20, 21)
 assert coverage["overlaps"]["cut"]["node down"] > 0 and coverage["overlaps"]["lww"]["lww"] == 0
 assert coverage["decisions"]["booted"] == 20 and coverage["decisions"]["state-refused"] == 0
 EOT
+exits 0 mine.yaml --seed 13 --runs 8 --shard 2/4
+grep -q '^2 of 2 runs.*--seed 21$' out || complain "a shard does not continue with the others: $(tail -1 out)"
+sed 's/shop:/latecomer:/' mine.yaml >named.yaml
+exits 0 named.yaml --runs 1
 exits 0 mine.yaml --for 1ms
 grep -q 'activities never seen:.* lww' <(tr -d '\n' <out) || complain "lww is not named as unseen: $(cat out)"
 
+for seed in {1..20}; do
+    ! "$orrery" hunt --print --seed "$seed" --set replication=lww | grep 'replication=\|CONFIG SET' || complain "--set is undone"
+done
 exits 0 --print --seed 5 --set replication=lww
 grep -q 'replication: lww' out && "$orrery" check out >/dev/null || complain "--print gives no such scenario"
 
 exits 64 --for soon
 exits 64 mine.yaml mine.yaml
 exits 65 --set replicaton=lww
+exits 65 mine.yaml --set requirepass=secret
 exits 66 no-such-file
-exits 74 mine.yaml --runs 60 --plant no-fencing --shrink-runs 0 -o mine.yaml/below
+exits 74 mine.yaml --runs 1 -o mine.yaml/below
 exit $status

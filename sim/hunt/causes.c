@@ -1,6 +1,7 @@
 #include "causes.h"
 
 #include <errno.h>
+#include <glib/gstdio.h>
 #include <signal.h>
 #include <string.h>
 
@@ -90,6 +91,24 @@ reason_of_signal(const SimCauses *self, uint64_t number, const SimDraft *drawn, 
     return reason;
 }
 
+bool
+sim_causes_can_write(const SimCauses *self)
+{
+    bool was_there = g_file_test(self->directory, G_FILE_TEST_EXISTS);
+    g_autofree char *trial = g_build_filename(self->directory, "trial-XXXXXX", NULL);
+
+    if (g_mkdir_with_parents(self->directory, 0777) != 0 || g_mkdtemp(trial) == NULL) {
+        fprintf(stderr, "orrery hunt: cannot write to %s: %s; name another directory with -o\n",
+                self->directory, g_strerror(errno));
+        return false;
+    }
+    (void)g_rmdir(trial);
+    if (!was_there) {
+        (void)g_rmdir(self->directory);
+    }
+    return true;
+}
+
 /* Returns the path, or NULL after a message. */
 static char *
 write_file(const SimCauses *self, uint64_t number, const char *suffix, SimDraft *draft,
@@ -150,6 +169,8 @@ sim_causes_add(SimCauses *self, uint64_t number, SimDraft *drawn, const SimReaso
     cause = find_cause(self, &failure);
     if (cause == NULL) {
         cause = g_memdup2(&failure, sizeof failure);
+        cause->runs[0] = number;
+        self->on_new(cause, self->context);
         cause->path = write_file(self, number, "-drawn", drawn, cause->reason.note);
         if (cause->path != NULL && self->shrink_runs > 0 && signal != SIGXCPU &&
             self->list->len < SIM_CAUSES_SHRUNK_MAX) {

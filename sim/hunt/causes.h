@@ -28,9 +28,14 @@ typedef struct SimCauses {
     SimOverrides plants;
     unsigned jobs;
     unsigned shrink_runs; /* With 0 the files are written as they were drawn. */
-    GPtrArray *list;      /* It holds SimCause, and is NULL before the first failure. */
+    void (*on_new)(const SimCause *cause,
+                   void *context); /* It is called before the shrinking. */
+    void *context;
+    GPtrArray *list; /* It holds SimCause, and is NULL before the first failure. */
 } SimCauses;
 
+/* Returns false after a message if no file can be written to the directory. */
+bool sim_causes_can_write(const SimCauses *self);
 /* Counts the failure of a drawn scenario. `reason` is NULL if a signal ended its process.
  * Returns its cause, whose count is 1 if it is new. */
 const SimCause *sim_causes_add(SimCauses *self, uint64_t number, SimDraft *drawn,

@@ -50,7 +50,9 @@ typedef struct Hunt {
     SimCoverage coverage;
     uint64_t finished;
     uint64_t failed;
-    uint64_t next_seed;
+    uint64_t next_seed; /* With this --seed, every shard continues where it has ended. */
+    uint64_t end_seed;
+    unsigned shards;
     int worst;
     bool json;
     bool quiet;
@@ -172,25 +174,34 @@ print_failure_json(const SimSweepSeed *run, const SimCause *cause)
            run->seed, verdict_of(reason), check, note, cause->runs[0], path);
 }
 
+/* The user sees a failure at once, because shrinking it can take a minute. */
 static void
-print_new_cause(const Hunt *self, const SimCause *cause, double found_s)
+announce(const SimCause *cause, void *context)
 {
+    const Hunt *self = context;
     const SimReason *reason = &cause->reason;
-    g_autoptr(GString) plants = g_string_new(NULL);
 
+    clear_progress(self);
+    if (!self->json && !self->quiet) {
+        printf("seed %" G_GUINT64_FORMAT " %s, %.0f s into the hunt: %s%s%s\n", cause->runs[0],
+               verdict_of(reason), seconds_of(self), reason->text,
+               reason->text[0] != '\0' && reason->note[0] != '\0' ? "\n    " : "",
+               reason->note);
+        fflush(stdout);
+    }
+    show_progress(self, "; shrinking a failure");
+}
+
+static void
+print_command(const Hunt *self, const char *path)
+{
+    g_autofree char *quoted = g_shell_quote(path);
+
+    fputs("    orrery run", stdout);
     for (unsigned i = 0; i < self->causes.plants.plant_count; i++) {
-        g_string_append_printf(plants, " --plant %s", self->causes.plants.plants[i]);
+        printf(" --plant %s", self->causes.plants.plants[i]);
     }
-    printf("seed %" G_GUINT64_FORMAT " %s after %.0f s: %s%s%s\n", cause->runs[0],
-           verdict_of(reason), found_s, reason->text,
-           reason->text[0] != '\0' && reason->note[0] != '\0' ? "\n    " : "", reason->note);
-    if (cause->path != NULL) {
-        g_autofree char *quoted = g_shell_quote(cause->path);
-
-        printf("    orrery run%s %s\n", plants->str,
-               strpbrk(cause->path, " \t\n'\"\\$`*?;&|<>()[]{}#~!") == NULL ? cause->path
-                                                                            : quoted);
-    }
+    printf(" %s\n", strpbrk(path, " \t\n'\"\\$`*?;&|<>()[]{}#~!") == NULL ? path : quoted);
 }
 
 static void
@@ -200,10 +211,9 @@ on_run(const SimSweepSeed *run, void *context)
     const Outcome *outcome = run->result;
     g_autoptr(SimDraft) drawn = NULL;
     const SimCause *cause = NULL;
-    double found_s = seconds_of(self);
 
     self->finished++;
-    self->next_seed = run->seed + 1;
+    self->next_seed = MIN(self->next_seed + self->shards, self->end_seed);
     self->failed += run->exit_code != SIM_EXIT_HELD;
     self->worst = sim_exit_worse(self->worst, run->exit_code);
     if (outcome != NULL) {
@@ -213,7 +223,6 @@ on_run(const SimSweepSeed *run, void *context)
         show_progress(self, "");
         return;
     }
-    show_progress(self, "; shrinking a failure");
     drawn = sim_hunt_draw(run->seed, self->file, &self->sets);
     cause = sim_causes_add(&self->causes, run->seed, drawn,
                            outcome != NULL ? &outcome->reason : NULL, run->signal);
@@ -221,8 +230,8 @@ on_run(const SimSweepSeed *run, void *context)
     clear_progress(self);
     if (self->json) {
         print_failure_json(run, cause);
-    } else if (cause->count == 1 && !self->quiet) {
-        print_new_cause(self, cause, found_s);
+    } else if (cause->count == 1 && !self->quiet && cause->path != NULL) {
+        print_command(self, cause->path);
     }
     fflush(stdout);
 }
@@ -272,6 +281,10 @@ hunt(Hunt *self, SimSweepPlan *plan, uint64_t runs)
 {
     uint64_t last = self->next_seed + runs - 1;
 
+    self->end_seed = last + 1;
+    self->shards = plan->shards;
+    self->causes.on_new = announce;
+    self->causes.context = self;
     plan->run = run_number;
     plan->result_size = sizeof(Outcome);
     plan->done = on_run;
@@ -287,6 +300,9 @@ hunt(Hunt *self, SimSweepPlan *plan, uint64_t runs)
         if (done == NULL) {
             return SIM_EXIT_IO;
         }
+    }
+    if (plan->until_us == 0 && !sim_sweep_interrupted()) {
+        self->next_seed = self->end_seed;
     }
     clear_progress(self);
     print_summary(self);
@@ -340,6 +356,17 @@ read_options(const SimOptions *options, Hunt *self, SimSweepPlan *plan, uint64_t
     return true;
 }
 
+static bool
+has_password(const SimScenario *scenario)
+{
+    for (unsigned i = 0; i < scenario->node_count; i++) {
+        if (scenario->nodes[i].settings.requirepass[0] != '\0') {
+            return true;
+        }
+    }
+    return false;
+}
+
 static int
 read_file(char *const *words, Hunt *self, SimSweepPlan *plan)
 {
@@ -360,6 +387,10 @@ read_file(char *const *words, Hunt *self, SimSweepPlan *plan)
     self->sets = (SimOverrides){0}; /* The draft has them now. */
     if (scenario != NULL && scenario->cluster_count > 1) {
         fprintf(stderr, "%s: has several clusters; give the hunt a file with one\n", paths[0]);
+        exit_code = SIM_EXIT_BAD_SCENARIO;
+    } else if (scenario != NULL && has_password(scenario)) {
+        fprintf(stderr, "%s: simulated clients do not log in; remove `requirepass`\n",
+                paths[0]);
         exit_code = SIM_EXIT_BAD_SCENARIO;
     } else if (scenario != NULL && !sim_fits_memory(scenario, &plan->jobs)) {
         exit_code = SIM_EXIT_BAD_SCENARIO;
@@ -390,9 +421,13 @@ sim_command_hunt(int count, char **words)
 
         fputs(text, stdout);
     } else if (first != NULL) {
-        exit_code = hunt(&self, &plan, runs);
+        exit_code = sim_causes_can_write(&self.causes) ? hunt(&self, &plan, runs) : SIM_EXIT_IO;
     }
     sim_causes_clear(&self.causes);
     sim_draft_free(self.file);
-    return fflush(stdout) != 0 || ferror(stdout) != 0 ? SIM_EXIT_IO : exit_code;
+    if (fflush(stdout) != 0 || ferror(stdout) != 0) {
+        fputs("orrery hunt: cannot write standard output\n", stderr);
+        return SIM_EXIT_IO;
+    }
+    return exit_code;
 }

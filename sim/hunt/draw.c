@@ -124,6 +124,19 @@ add_expectation(SimDraw *self, const char *section, const char *text)
     sim_draw_append(self, section, text);
 }
 
+/* The file may use any word as a name. */
+static char *
+unused_fleet_name(const SimDraw *self)
+{
+    g_autofree char *text = sim_draft_write(self->draft, true);
+    GString *name = g_string_new("latecomer");
+
+    while (strstr(text, name->str) != NULL) {
+        g_string_append_c(name, 's');
+    }
+    return g_string_free(name, FALSE);
+}
+
 static void
 finish(SimDraw *self)
 {
@@ -132,14 +145,16 @@ finish(SimDraw *self)
     unsigned moved_ms =
         calm_ms + ((self->traits & (HUNT_PLANS | HUNT_KEY_MOVES)) ? MOVES_MS : 0);
     unsigned probe_ms = self->settle_ms + moved_ms;
+    g_autofree char *name = unused_fleet_name(self);
     g_autofree char *probe = g_strdup_printf(
-        "probe: clients 1 rate 10/s keys uniform 20 mix set 1 timeout 2s from %ums until %ums",
-        probe_ms - 500, probe_ms + 1000);
+        "%s: clients 1 rate 10/s keys uniform 20 mix set 1 timeout 2s from %ums until %ums",
+        name, probe_ms - 500, probe_ms + 1000);
 
     for (guint i = 0; i < fleets->children->len; i++) {
         set_period(self, sim_draft_at(sim_draft_at(fleets, i), 0));
     }
     sim_draw_append(self, "workload", probe);
+    sim_templates_set(&self->templates, "probe", name);
     set_milliseconds(self->draft, "run", probe_ms + PROBE_MS);
     set_milliseconds(sim_draw_section(self->draft, "settle", CONFIG_NODE_MAP), "at",
                      self->settle_ms);
@@ -156,6 +171,11 @@ draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
         keep_set_up(self, file);
     } else {
         sim_draw_cluster(self);
+    }
+    if (file == NULL && sets != NULL && sets->set_count > 0) { /* The user's settings stay. */
+        sim_draft_remove(sim_draft_get(self->draft, "cluster.settings"), "active-replica");
+    } else if (file == NULL) {
+        self->traits |= HUNT_TUNABLE;
     }
     if (!parse(self, sets)) {
         return false;

@@ -4,8 +4,9 @@
 #include <string.h>
 
 #define NODES_MAX 16u
-#define FEW_CLIENTS 100u /* With a lower limit, fleets may leave no connection for operators.  \
-                          */
+#define FEW_CLIENTS                                                                            \
+    100u /* With a lower limit, fleets may leave no connection for operators.                  \
+          */
 
 static void G_GNUC_PRINTF(3, 4)
     set_key(SimDraw *self, const char *path, const char *format, ...)
@@ -70,7 +71,6 @@ sim_draw_cluster(SimDraw *self)
     unsigned spares = sim_templates_number(templates, "{0|0|1|2}");
     unsigned nodes = 0;
 
-    self->traits |= HUNT_DRAWN;
     set_key(self, "cluster.nodes", "n1");
     sim_draw_section(self->draft, "cluster.shards", CONFIG_NODE_MAP);
     sim_draw_each(self, sim_hunt_settings, add_setting);

@@ -206,7 +206,7 @@ const SimHuntRow sim_hunt_expectations[] = {
     EXPECT(AFTER_MOVES "every slot has exactly one owner", 0, HUNT_NEEDS_REPAIR),
     EXPECT(AFTER_MOVES "all views agree", 0, HUNT_NEEDS_REPAIR),
     EXPECT(AFTER_MOVES "moves of slots are done", 0, HUNT_MOVES_WAIT),
-    EXPECT(AFTER_MOVES "all requests of probe succeed for 1s", 0,
+    EXPECT(AFTER_MOVES "all requests of {probe} succeed for 1s", 0,
            HUNT_NEEDS_REPAIR | HUNT_REFUSALS),
     EXPECT("finally: replicas converge", 0, HUNT_NEEDS_REPAIR | HUNT_LWW),
     EXPECT("finally: replicas converge", HUNT_LWW, HUNT_NEEDS_REPAIR | HUNT_MAXMEMORY),

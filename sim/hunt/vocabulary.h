@@ -12,7 +12,7 @@
 #define HUNT_TRAIT(number) (UINT64_C(1) << (number))
 
 /* The cluster and its clients have these traits. */
-#define HUNT_DRAWN HUNT_TRAIT(0)     /* The hunt drew the cluster, and may change settings. */
+#define HUNT_TUNABLE HUNT_TRAIT(0)   /* Commands may change settings. */
 #define HUNT_NODES HUNT_TRAIT(1)     /* There are several nodes. */
 #define HUNT_FEW_NODES HUNT_TRAIT(2) /* There are fewer than four. */
 #define HUNT_SHARDS HUNT_TRAIT(3)    /* There are several shards. */

@@ -137,16 +137,16 @@ static const SimHuntRow key_moves[] = {
 #define LAST_KIND "restart {nodes} with replication={last-kind} active-replica=no"
 
 static const SimHuntRow changes[] = {
-    {4, "restart {{members}|{members}|{node}} with replication={lww|lww|async}", HUNT_DRAWN,
+    {4, "restart {{members}|{members}|{node}} with replication={lww|lww|async}", HUNT_TUNABLE,
      HUNT_CACHE, BOTH_KINDS, LAST_KIND},
-    {6, "admin {{members}|{members}|{node}} CONFIG SET active-replica {yes|yes|no}", HUNT_DRAWN,
-     HUNT_CACHE, BOTH_KINDS, LAST_KIND},
+    {6, "admin {{members}|{members}|{node}} CONFIG SET active-replica {yes|yes|no}",
+     HUNT_TUNABLE, HUNT_CACHE, BOTH_KINDS, LAST_KIND},
     {0},
 };
 
 static const SimHuntRow tuning[] = {
-    {2, "admin {who} CONFIG SET appendfsync {fsync}", HUNT_DRAWN, 0, HUNT_UNSYNCED, NULL},
-    {1, "admin {who} CONFIG SET maxmemory {0|100kb|300kb}", HUNT_DRAWN | HUNT_MAXMEMORY, 0, 0,
+    {2, "admin {who} CONFIG SET appendfsync {fsync}", HUNT_TUNABLE, 0, HUNT_UNSYNCED, NULL},
+    {1, "admin {who} CONFIG SET maxmemory {0|100kb|300kb}", HUNT_TUNABLE | HUNT_MAXMEMORY, 0, 0,
      NULL},
     {2, "admin {who} BGSAVE", 0, 0, 0, NULL},
     {2, "rate clients {5|200}/s" FOR, HUNT_CLIENTS, 0, 0, NULL},
