@@ -455,7 +455,6 @@ test_an_emptied_hash_leaves_no_expiry(void)
         begin(&rig, 2, BY_BACKLOG, i + 1);
         rig_run(&rig, 500 * MS); /* so that the members clean up in turns */
         rig_crash(&rig, 1, false);
-        rig_start(&rig, 1);
         rig_run(&rig, 3 * S);
         rig_hset(&rig, 0, "h", "a", "1");
         rig_expire(&rig, 0, "h", 10000);
@@ -469,6 +468,96 @@ test_an_emptied_hash_leaves_no_expiry(void)
     }
 }
 
+/* A cache adds to its count while the others evict the counter and stop waiting for it. The
+ * counter does not go on from a part of its old value. */
+static void
+test_a_rebuild_leaves_no_part_of_a_counter(void)
+{
+    Rig rig;
+
+    begin(&rig, 3, BY_REBUILD, 1);
+    for (unsigned i = 0; i < 3; i++) {
+        orr_lww_set_cache(rig.members[i].lww, rig_now(&rig.members[i]), true);
+    }
+    rig_add(&rig, 0, "k", 1);
+    rig_add(&rig, 1, "k", 2);
+    rig_run(&rig, 2 * S);
+    rig_cut(&rig, 1, true);
+    rig_add(&rig, 0, "k", 4);
+    evict(&rig, 1, "k");
+    evict(&rig, 2, "k");
+    rig_set(&rig, 1, "other", NULL);
+    rig_run(&rig, 10 * S);
+    rig_cut(&rig, 1, false);
+    rig_run(&rig, 10 * S);
+
+    T_EQ(bits_at(&rig, 0, COUNTER, "k"), 0);
+    T_TRUE(rig_is_equal(&rig));
+    rig_clear(&rig);
+}
+
+/* Three members that clean up a third of a second apart; the first is then cut off. */
+static void
+begin_in_turns(Rig *rig)
+{
+    begin(rig, 3, BY_REBUILD, 1);
+    rig->config.compare_ns = 0;
+    for (unsigned i = 3; i-- > 0;) {
+        rig_crash(rig, i, false);
+        rig_run(rig, 350 * MS);
+    }
+    rig_run(rig, 3 * S);
+    rig_cut(rig, 1, true);
+}
+
+/* An absent member returns with an older write while the others drop the delete, one after the
+ * other. All end with the same data, also without comparisons in the background. */
+static void
+test_a_delete_that_one_member_has_dropped(void)
+{
+    for (int i = 0; i < 30; i++) {
+        Rig rig;
+
+        begin_in_turns(&rig);
+        rig_set(&rig, 0, "k", "old");
+        rig_run(&rig, 5 * S);
+        rig_set(&rig, 1, "k", NULL);
+        rig_run(&rig, 150 * MS * i);
+        rig_cut(&rig, 1, false);
+        rig_run(&rig, 20 * S);
+
+        T_TRUE(rig_is_equal(&rig));
+        rig_clear(&rig);
+    }
+}
+
+/* An absent member gets no writes until it is rebuilt. Otherwise it would list a conflict
+ * between a key's new life and its old one, whose delete is gone. */
+static void
+test_no_conflict_with_a_dropped_life(void)
+{
+    for (int i = 0; i < 10; i++) {
+        Rig rig;
+
+        begin_in_turns(&rig);
+        rig_set(&rig, 1, "a", "old");
+        rig_set(&rig, 2, "b", "old");
+        rig_run(&rig, 100 * MS);
+        rig_set(&rig, 2, "a", NULL);
+        rig_set(&rig, 1, "b", NULL);
+        rig_run(&rig, 10 * S + 100 * MS * i);
+        T_EQ(rig_view(&rig, 1).keys, 0);
+        rig_set(&rig, 2, "a", "new");
+        rig_set(&rig, 1, "b", "new");
+        rig_cut(&rig, 1, false);
+        rig_run(&rig, 10 * S);
+
+        T_EQ(rig_conflicts(&rig, 0), 0);
+        T_TRUE(rig_is_equal(&rig));
+        rig_clear(&rig);
+    }
+}
+
 static const Test TESTS[] = {
     TEST(test_a_deadline_leaves_later_writes),
     TEST(test_expired_data_stays_away),
@@ -477,6 +566,9 @@ static const Test TESTS[] = {
     TEST(test_a_stamp_ahead_begins_no_life),
     TEST(test_only_old_keys_are_kept_for_the_absent),
     TEST(test_a_hash_wins_over_a_counter),
+    TEST(test_a_rebuild_leaves_no_part_of_a_counter),
+    TEST(test_a_delete_that_one_member_has_dropped),
+    TEST(test_no_conflict_with_a_dropped_life),
     TEST(test_an_emptied_hash_leaves_no_expiry),
     TEST(test_random_histories_follow_the_rules),
     TEST(test_a_rebuild_keeps_the_expiry_of_an_evicted_key),

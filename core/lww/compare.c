@@ -131,7 +131,7 @@ list_unsent(OrrLww *self, const Item *item, void *context)
 static void
 drop_seen(OrrLww *self, const Item *item, void *context)
 {
-    OrrVersioned rest = orr_lww_without_dropped(&item->value, &(OrrVersioned){0},
+    OrrVersioned rest = orr_lww_without_dropped(self, &item->value, &(OrrVersioned){0},
                                                 self->compare.theirs, self->shares.ours);
 
     (void)context;

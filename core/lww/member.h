@@ -473,8 +473,9 @@ bool orr_lww_is_within(const Marks *marks, const OrrVersioned *value);
 /* Adds them to OrrLww.shown. */
 void orr_lww_note_shown(OrrLww *self, const OrrVersioned *value);
 /* `value` without the parts that a member has dropped, which has `seen` and holds `held`. */
-OrrVersioned orr_lww_without_dropped(const OrrVersioned *value, const OrrVersioned *held,
-                                     const Marks *seen, GArray *shares);
+OrrVersioned orr_lww_without_dropped(const OrrLww *self, const OrrVersioned *value,
+                                     const OrrVersioned *held, const Marks *seen,
+                                     GArray *shares);
 /* Reads a name and a value, and merges them into the store. ORR_OK, ORR_MALFORMED, or
  * ORR_REFUSED: the stamp is too far ahead. */
 OrrStatus orr_lww_merge_in(OrrLww *self, OrrLwwReader *reader, const Source *source,

@@ -157,6 +157,9 @@ send_to(OrrLww *self, Peer *peer)
     if (!lww_is_in_reach(self, peer) || !peer->knows_us || peer->sent < self->backlog.start) {
         return;
     }
+    if (lww_is_outdated(self, peer->seen, self->floor)) {
+        return; /* it would merge new writes with the ones whose deletes are gone */
+    }
     if (peer->sent == peer->acked) {
         peer->moved_at = self->now.mono_ns;
     }

@@ -30,14 +30,27 @@ orr_lww_note_shown(OrrLww *self, const OrrVersioned *value)
 
 /* Dropped deletes */
 
+/* True if the share has increments that a member with `seen` has had, or may have had. */
+static bool
+began_within(const Marks *seen, const OrrCounterShare *share)
+{
+    OrrStamp first = share->stamp;
+
+    orr_stamp_set_mark(&first, orr_lww_start_of(share));
+    return lww_counts(share) && orr_marks_have(seen, &first);
+}
+
 /* A member that has seen an operation holds it or a later one, unless it has dropped a delete.
  */
 OrrVersioned
-orr_lww_without_dropped(const OrrVersioned *value, const OrrVersioned *held, const Marks *seen,
-                        GArray *shares)
+orr_lww_without_dropped(const OrrLww *self, const OrrVersioned *value, const OrrVersioned *held,
+                        const Marks *seen, GArray *shares)
 {
     OrrStamp latest = orr_versioned_latest(held);
     OrrVersioned rest = *value;
+    /* A sum cannot be split. A cache forgets it, since the delete of its old part may be gone.
+     */
+    bool forgets = self->cache.is_one && orr_marks_have(seen, lww_part(value, 0));
 
     if (orr_marks_have(seen, lww_part(value, 0)) &&
         orr_stamp_compare(lww_part(held, 0), lww_part(value, 0)) != 0) {
@@ -49,9 +62,12 @@ orr_lww_without_dropped(const OrrVersioned *value, const OrrVersioned *held, con
     }
     g_array_set_size(shares, 0);
     for (size_t i = 0; i < value->share_count; i++) {
-        if (!orr_marks_have(seen, &value->shares[i].stamp) ||
-            orr_lww_find_share(held, &value->shares[i]) != NULL) {
-            g_array_append_vals(shares, &value->shares[i], 1);
+        const OrrCounterShare *share = &value->shares[i];
+        bool is_old =
+            orr_marks_have(seen, &share->stamp) || (forgets && began_within(seen, share));
+
+        if (!is_old || orr_lww_find_share(held, share) != NULL) {
+            g_array_append_vals(shares, share, 1);
         }
     }
     orr_lww_lend_shares(shares, &rest);
@@ -283,6 +299,7 @@ is_ignored(OrrLww *self, const Item *item, const OrrVersioned *news, const Sourc
 /* The corrections that a merge needs, as operations of this member. */
 typedef struct Sequel {
     bool replaced; /* increments that the winner had evicted, or did not know */
+    bool repeats;  /* must_repeat() */
     Mark cleared;  /* fields up to this mark, likewise */
     int64_t lost_expire_ms;
     bool valued; /* the item has got a value */
@@ -321,7 +338,7 @@ static void
 follow_merge(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
 {
     orr_lww_purge_item(self, name); /* an evicted one may have come back */
-    if (sequel->replaced) {
+    if (sequel->replaced || sequel->repeats) {
         Item item = orr_lww_read(self, name);
 
         orr_lww_pass_on(self, &item, &item.value);
@@ -356,6 +373,15 @@ replaces_more(const OrrVersioned *lost, const OrrVersioned *won)
     return false;
 }
 
+/* True if a delete or an expired value wins over a write of a member that was absent. The
+ * others may have dropped it, and would keep that write. */
+static bool
+must_repeat(OrrLww *self, const OrrVersioned *won, const OrrVersioned *lost)
+{
+    return orr_lww_is_within(self->floor, won) && !orr_lww_is_within(self->seen, lost) &&
+           !orr_lww_is_live(self, won, self->now.wall_ms);
+}
+
 static OrrStatus
 merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const OrrVersioned *news,
              const Source *source)
@@ -377,6 +403,7 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     if (orr_lww_blind_until(news) > orr_lww_blind_until(ours)) {
         sequel.cleared = MAX(sequel.cleared, orr_lww_blind_until(news));
     }
+    sequel.repeats = order < 0 && must_repeat(self, ours, news);
     list_conflicts(self, name, &result);
     orr_lww_note_shown(self, news);
     sequel.valued = lww_has_value(&result) && !lww_has_value(&item->value);
@@ -401,7 +428,8 @@ merge_item(OrrLww *self, const OrrLwwName *name, const OrrVersioned *received,
     OrrVersioned ours;
 
     if (source->outdated) {
-        news = orr_lww_without_dropped(received, &item.value, self->seen, self->shares.theirs);
+        news = orr_lww_without_dropped(self, received, &item.value, self->seen,
+                                       self->shares.theirs);
     }
     if (source->rebuild == NULL && is_ignored(self, &item, &news, source)) {
         return ORR_OK;
@@ -413,7 +441,7 @@ merge_item(OrrLww *self, const OrrLwwName *name, const OrrVersioned *received,
     }
     ours = source->rebuild == NULL
                ? item.value
-               : orr_lww_without_dropped(&item.value, received, source->rebuild,
+               : orr_lww_without_dropped(self, &item.value, received, source->rebuild,
                                          self->shares.ours);
     if (item.digest != 0 && is_outlived(self, name, &ours, &news)) {
         ours = (OrrVersioned){0};
