@@ -17,7 +17,8 @@
 #include <orrery/lww.h>
 
 #define CLOCK_STEP_MS 2
-#define CALM_NS (3 * ORR_NS_PER_S) /* beyond `node-timeout`, until all members are in reach */
+#define FETCH_NS (2 * ORR_NS_PER_S) /* a write waits this long for an evicted key */
+#define CALM_NS (3 * ORR_NS_PER_S)  /* beyond `node-timeout`, until all members are in reach */
 
 static OrrLww *
 machine_of(const ModelHost *host)
@@ -304,6 +305,10 @@ sim_model_lww_settle(SimModel *model, ModelKey *key)
     /* A member can have a part of an evicted hash while it waits for the rest. */
     if (sight.host == NULL || (!all_have_it && key->evicted_ns >= 0 && !is_calm(sight.host))) {
         return;
+    }
+    if (key->evicted_ns >= 0 && agreed.data.type == MODEL_NONE &&
+        model->world->now_ns - key->evicted_ns < FETCH_NS) {
+        return; /* the last copy may be on its way to a member that has asked for it */
     }
     sight.now_ms = sim_model_clock(sight.host->host);
     if (key->is_adrift) {
