@@ -219,6 +219,8 @@ sim_model_add_write(const ModelSight *sight, const ModelEffect *effect, const Mo
                           .clock_ms = sight->now_ms,
                           .effect = *effect,
                           .after = sim_model_copy(after),
+                          .is_synced_first = sight->host->host->config.settings.appendfsync ==
+                                             ORR_APPENDFSYNC_ALWAYS,
                           .merges = orr_node_lww(sight->host->host->node) != NULL};
     g_string_assign(model->scratch, sight->command != NULL ? "" : "an eviction");
     if (sight->command != NULL) {

@@ -70,7 +70,7 @@ find_unexcused(const ModelSight *sight, const ModelWrite *kept)
     const ModelWrite *fork = common_ancestor(sight->key->tip, kept);
 
     for (const ModelWrite *lost = sight->key->tip; lost != fork; lost = lost->parent) {
-        if (sim_model_risk(sight->host->model, lost) == MODEL_SAFE) {
+        if (sim_model_risk(lost) == MODEL_SAFE) {
             return lost;
         }
     }

@@ -31,12 +31,9 @@ sim_model_shard(SimModel *model, uint32_t shard)
 }
 
 ModelRisk
-sim_model_risk(const SimModel *model, const ModelWrite *write)
+sim_model_risk(const ModelWrite *write)
 {
-    bool was_promised =
-        write->acknowledged &&
-        (!write->disk_failed || model->world->hosts[write->host].config.settings.appendfsync ==
-                                    ORR_APPENDFSYNC_ALWAYS);
+    bool was_promised = write->acknowledged && (!write->disk_failed || write->is_synced_first);
 
     return (write->unsynced && !was_promised) || write->is_wiped ? MODEL_AT_RISK : write->risk;
 }
@@ -204,7 +201,11 @@ has_copy_now(const ModelHost *host, const OrrNodeView *view)
     OrrLwwView lww;
 
     if (machine == NULL) {
-        return view->role == ORR_ROLE_REPLICA && view->link_up && !view->loading;
+        uint32_t primary =
+            sim_roster_index(host->model->world->names, SIM_ROSTER_NODE, &view->primary);
+
+        return view->role == ORR_ROLE_REPLICA && view->link_up && !view->loading &&
+               primary != SIM_ROSTER_NONE && host->model->hosts[primary].has_copy;
     }
     orr_lww_view(machine, &lww);
     return view->merging && !lww.rebuilding;
@@ -230,6 +231,9 @@ sim_model_look(ModelHost *host)
         host->slots_digest = view.slots_digest;
         host->term++;
     }
+    if (!host->has_copy && view.merging && host->wiped_ns > 0 && !has_other_copy(host)) {
+        risk_own_slots(host, &view.shard); /* The shard may have run async before. */
+    }
     host->has_copy |= has_copy_now(host, &view);
     host->is_blank &= !host->has_copy;
     host->takes_writes = view.serving || view.merging;
@@ -248,6 +252,10 @@ sim_model_look(ModelHost *host)
         shard->term = host->term;
         host->has_copy = true;
         host->is_forced = false;
+    } else if (view.role == ORR_ROLE_PRIMARY && shard->leader != SIM_NONE &&
+               view.shard_epoch > host->model->world->hosts[shard->leader].view.shard_epoch &&
+               shard->leader != host->host->index) {
+        risk_last_writes(host); /* A new primary replaces the others' data before it serves. */
     }
     return view.serving;
 }
@@ -392,7 +400,7 @@ sim_model_check_ledgers(SimModel *model)
         ModelHost *writer = write->acknowledged ? &model->hosts[write->host] : NULL;
 
         if (write->undone && writer != NULL && !write->key->is_ignored &&
-            sim_model_risk(model, write) == MODEL_IF_LISTED && could_list(writer, write) &&
+            sim_model_risk(write) == MODEL_IF_LISTED && could_list(writer, write) &&
             !is_listed(model->world->history, write)) {
             g_autofree char *name = sim_model_name_write(model, write);
             ModelSight sight = {writer, write->key, &write->key->tip->after,

@@ -53,7 +53,7 @@ is_calm(const ModelHost *host)
 static bool
 may_be_lost(const SimModel *model, const ModelWrite *write)
 {
-    return sim_model_risk(model, write) == MODEL_AT_RISK ||
+    return sim_model_risk(write) == MODEL_AT_RISK ||
            (write->host != SIM_NONE && !is_member(&model->hosts[write->host], write->key));
 }
 
@@ -121,7 +121,7 @@ sim_model_may_lose_base(const SimModel *model, const ModelKey *key)
     for (guint i = 1; i <= key->base; i++) {
         const ModelWrite *write = model_write_at(key->writes, i);
 
-        if (!write->undone && sim_model_risk(model, write) == MODEL_AT_RISK &&
+        if (!write->undone && sim_model_risk(write) == MODEL_AT_RISK &&
             (write->risk == MODEL_AT_RISK || !write->merges ||
              !has_survivor(model, key, write->at_ns))) {
             return true;

@@ -141,10 +141,11 @@ typedef struct ModelWrite {
     ModelRisk risk;
     bool merges; /* its node ran lww */
     bool acknowledged;
-    bool unsynced;    /* its node died before a sync was certain */
-    bool disk_failed; /* and its disk lost what was not synced, or was stalled */
-    bool is_wiped;    /* lww: its node has lost its disk since */
-    bool undone;      /* a primary was seen without it */
+    bool unsynced;        /* its node died before a sync was certain */
+    bool is_synced_first; /* Its node had `appendfsync: always` when it was made. */
+    bool disk_failed;     /* and its disk lost what was not synced, or was stalled */
+    bool is_wiped;        /* lww: its node has lost its disk since */
+    bool undone;          /* a primary was seen without it */
     char command[MODEL_TEXT_SIZE];
     /* lww */
     ModelData before;
@@ -313,7 +314,7 @@ void sim_model_note_restart(ModelHost *host);
 void sim_model_note_recovery(ModelHost *host);
 /* An operator has given up data: every write so far may be lost. */
 void sim_model_risk_all(SimModel *model);
-ModelRisk sim_model_risk(const SimModel *model, const ModelWrite *write);
+ModelRisk sim_model_risk(const ModelWrite *write);
 /* Fails for a lost write that a ledger should list, and none does. */
 void sim_model_check_ledgers(SimModel *model);
 
