@@ -197,7 +197,10 @@ orr_node_settle_heritage(OrrNode *node)
             node->heirs.inherit_at = now_ns;
         }
     } else if (now_ns >= node->heirs.at) {
-        stop_asking(node, now_ns + node->context.lease_length.own_ns / 4);
+        node->heirs.at = now_ns + node->context.lease_length.own_ns / 4;
+        if (orr_node_voters_answered(node, node->heirs.since)) { /* or they are far away */
+            stop_asking(node, node->heirs.at);
+        }
     }
 }
 

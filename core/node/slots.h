@@ -27,5 +27,7 @@ bool orr_node_is_foreign(const OrrNode *node, uint16_t slot);
 void orr_node_drop_strays(OrrNode *node, OrrEffects *out);
 void orr_node_recount_slots(OrrNode *node);
 void orr_node_update_cluster_state(OrrNode *node, OrrEffects *out);
+/* True if a majority of the voters has answered probes that were sent after that time. */
+bool orr_node_voters_answered(const OrrNode *node, OrrTime since_ns);
 
 #endif

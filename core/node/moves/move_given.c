@@ -117,7 +117,8 @@ orr_given_reset(OrrNode *node)
 }
 
 /* Voters that do not agree do not renew the lease either: so for half of the time they are not
- * asked to. */
+ * asked to. But a round trip may take longer, and the request stands until they have answered.
+ */
 static void
 await(OrrNode *node, OrrEffects *out)
 {
@@ -137,7 +138,8 @@ await(OrrNode *node, OrrEffects *out)
         orr_open_end_batch(node, batch, out);
         orr_ranges_on_accord(node);
         end(node, 0);
-    } else if (node->now.mono_ns - moves->accord_at >= patience) {
+    } else if (node->now.mono_ns - moves->accord_at >= patience &&
+               orr_node_voters_answered(node, moves->accord_at)) {
         end(node, patience);
     }
 }
@@ -206,7 +208,10 @@ orr_given_deadline(const OrrNode *node)
     const OrrMoves *moves = node->moves;
 
     if (moves->accord_at > 0) {
-        return moves->accord_at + node->context.lease_length.own_ns / 4;
+        OrrTime patience = node->context.lease_length.own_ns / 4;
+        OrrTime due = moves->accord_at + patience;
+
+        return due > node->now.mono_ns ? due : node->now.mono_ns + patience;
     }
     return moves->accord_next > node->now.mono_ns ? moves->accord_next : ORR_NEVER;
 }
