@@ -431,6 +431,24 @@ fault_of(const SimHostDisk *disk, const Waiting *waiting)
     return SIM_DISK_FINE;
 }
 
+/* The kernel writes a file back by itself when its oldest unsynced bytes have reached this age.
+ */
+#define WRITE_BACK_NS (30 * ORR_NS_PER_S)
+
+static void
+write_back(SimHostDisk *disk, const Waiting *waiting)
+{
+    File *file = file_to_write(disk, &waiting->op);
+
+    if (waiting->written_ns - file->dirty_ns >= WRITE_BACK_NS && !disk->model.sync_lies &&
+        file->content->len > file->durable_size) {
+        sync_file(disk, &waiting->op);
+    }
+    if (file->content->len <= file->durable_size) {
+        file->dirty_ns = waiting->written_ns;
+    }
+}
+
 /* The write itself: from now on a process sees it. */
 void
 sim_disk_write_one(SimHostDisk *disk, Waiting *waiting)
@@ -444,6 +462,7 @@ sim_disk_write_one(SimHostDisk *disk, Waiting *waiting)
         return;
     }
     if (waiting->op.action == ORR_STORE_APPEND) {
+        write_back(disk, waiting);
         append(disk, waiting);
     } else {
         remove_file(disk, waiting);

@@ -14,6 +14,7 @@ typedef struct File {
     uint32_t generation;
     GByteArray *content; /* as a process sees it */
     size_t durable_size; /* of it, what survives a power cut */
+    OrrTime dirty_ns;    /* when the first byte beyond that was written */
     bool exists_durably; /* after a power cut the file is there */
     bool failed;         /* a write to it failed, so all later ones do: no holes */
     bool lied_of;        /* the last sync of it was reported done, and was not */
