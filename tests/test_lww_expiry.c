@@ -558,6 +558,37 @@ test_no_conflict_with_a_dropped_life(void)
     }
 }
 
+/* A member restarts while it keeps a delete that an absent member lacks. The other's later
+ * write is listed as a conflict all the same. */
+static void
+test_a_conflict_after_a_restart(void)
+{
+    for (int i = 0; i < 25; i++) {
+        Rig rig;
+        size_t kept;
+
+        begin(&rig, 2, BY_REBUILD, 1);
+        rig_run(&rig, 500 * MS); /* so that heartbeats and cleaning take turns */
+        rig_crash(&rig, 1, false);
+        rig_run(&rig, 3 * S);
+        rig_cut(&rig, 1, true);
+        rig_set(&rig, 0, "k", NULL);
+        rig_run(&rig, 200 * MS * (i + 1));
+        kept = rig_view(&rig, 0).keys;
+        rig_stop(&rig, 0);
+        rig_set(&rig, 1, "k", "later");
+        rig_run(&rig, 5 * S);
+        rig_start(&rig, 0);
+        rig_run(&rig, 500 * MS);
+        rig_cut(&rig, 1, false);
+        rig_run(&rig, 5 * S);
+
+        T_STR_EQ(rig_get(&rig, 0, "k"), "later");
+        T_EQ(rig_conflicts(&rig, 0), kept);
+        rig_clear(&rig);
+    }
+}
+
 static const Test TESTS[] = {
     TEST(test_a_deadline_leaves_later_writes),
     TEST(test_expired_data_stays_away),
@@ -566,6 +597,7 @@ static const Test TESTS[] = {
     TEST(test_a_stamp_ahead_begins_no_life),
     TEST(test_only_old_keys_are_kept_for_the_absent),
     TEST(test_a_hash_wins_over_a_counter),
+    TEST(test_a_conflict_after_a_restart),
     TEST(test_a_rebuild_leaves_no_part_of_a_counter),
     TEST(test_a_delete_that_one_member_has_dropped),
     TEST(test_no_conflict_with_a_dropped_life),

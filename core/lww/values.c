@@ -81,14 +81,19 @@ orr_lww_without_dropped(const OrrLww *self, const OrrVersioned *value, const Orr
 }
 
 /* True if the writer of `next` is a member that has not confirmed an operation. That may be
- * stable all the same, since the member was absent. */
+ * stable all the same, since the member was absent. After a restart only its heartbeat tells.
+ */
 static bool
 has_missed(const OrrLww *self, const OrrStamp *next, const OrrStamp *operation)
 {
     const Peer *writer = orr_lww_find_peer(self, &next->node);
 
-    return writer != NULL && (writer->confirmed_ms != 0 || writer->was_absent) &&
-           !orr_marks_have(writer->confirmed, operation);
+    if (writer == NULL) {
+        return false;
+    }
+    return writer->confirmed_ms != 0 || writer->was_absent
+               ? !orr_marks_have(writer->confirmed, operation)
+               : writer->incarnation != 0 && !orr_marks_have(writer->seen, operation);
 }
 
 /* True if `dead` is a delete or an expired value that all members have had, and `next` began
