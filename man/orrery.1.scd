@@ -283,6 +283,7 @@ A NODE is an address, a host name with port, or the beginning of an id.
 
 *--evict*
 	Give nodes with an eviction policy their share even if they must delete keys for it. The plan estimates how many.
+	Without it, *rebalance* refuses a cache that is nearly full, and stops when any primary evicts a key.
 
 *--by* slots|keys|bytes|load
 	What to balance; by default slots. _load_ is processor time and traffic.

@@ -25,10 +25,10 @@ WORK = tempfile.mkdtemp(prefix="rebalance-")
 SHARE = 40  # the old nodes have this weight, new ones 1: few slots move, and the test is short
 
 
-def start(kind, port):
+def start(kind, port, *words):
     folder = os.path.join(WORK, f"{kind}-{port}")
     os.makedirs(folder, exist_ok=True)
-    command = [ORRERYD, "--port", str(port), "--dir", folder, "--node-timeout", "5s"] if kind == "orreryd" else [
+    command = [ORRERYD, "--port", str(port), "--dir", folder, "--node-timeout", "5s", *words] if kind == "orreryd" else [
         f"{kind}-server", "--port", str(port), "--dir", folder, "--cluster-enabled", "yes", "--cluster-node-timeout", "5000", "--save", "",
         "--bind", "127.0.0.1", "--repl-diskless-sync-delay", "0",
         "--cluster-migration-barrier", "9"]  # the replica stays with the primary that will die
@@ -157,6 +157,44 @@ def watched_node_dies(ports):
         said = json.loads(run.communicate(timeout=100)[0])
     check(said["result"] == "done" and said["slots"] == before > 0 and owned(ports[3]) == 0,
           "the watched target is killed and restarts; the plan ends", said)
+
+
+def losses():
+    """A source restarts without its data. The run, and another one that only watches, count the keys that are gone."""
+    source, target = ports = range((first := free_ports(2)), first + 2)
+    words = ["--cluster", "losses", "--seeds", f"127.0.0.1:{source}"]
+    start("orreryd", source, *words, "--shard", "a", "--slots", "0-16383")
+    node = children[-1]
+    start("orreryd", target, *words, "--shard", "b")
+    wait_for(lambda: all(ask(port, "PING") == b"PONG" and ask(port, "CLUSTER", "NODES").count(b" connected") == 2 for port in ports) and
+             ask(source, "MSET", "{stays}1", 1, "{stays}2", 2) == b"OK", 20)
+    at = f"127.0.0.1:{target}"
+    goal = ["--threshold", "0", "--weights", f"127.0.0.1:{source}=500", at]
+    ask(target, "CONFIG", "SET", "active-replica", "yes")
+    wait_for(lambda: b"lww_active:1" in ask(target, "INFO", "lww"), 10)
+    check("replication lww" in orrery("rebalance", "--check", *goal, code=65, text="the check refuses lww").stdout, "and says so")
+    ask(target, "CONFIG", "SET", "active-replica", "no")
+    wait_for(lambda: b"lww_active:1" not in ask(target, "INFO", "lww"), 10)
+
+    def begin(*more):
+        children.append(subprocess.Popen([ORRERY, "rebalance", "--json", "--progress", "always", *more], stdout=subprocess.PIPE, stderr=subprocess.PIPE))
+        children[-1].stderr.read(1)  # The line of progress comes after the survey.
+        return children[-1]
+
+    runs = [begin("--yes", *window(2), *goal)]
+    wait_for(lambda: b"rebalance_state:running" in ask(target, "INFO", "cluster"), 10)
+    runs.append(begin("--attach", at))
+    node.kill()
+    node.wait()
+    for folder, _, names in os.walk(os.path.join(WORK, f"orreryd-{source}")):
+        for name in names:
+            if name.startswith(("log.", "snapshot.")):
+                os.unlink(os.path.join(folder, name))
+    start("orreryd", source, *words, "--shard", "a", "--slots", "0-16383")
+    wait_for(lambda: orrery("rebalance", "--resume", "-s", "immediate", at).returncode == 0, 30)
+    for run in runs:
+        said = json.loads(run.communicate(timeout=60)[0])
+        check((run.returncode, said["missing_keys"], said["unsure_slots"]) == (1, 2, [[0, 16383]]), "a source forgets its keys: exit code 1", said)
 
 
 def interrupted(kind, ports):
@@ -288,6 +326,8 @@ try:
     for name in KINDS:
         scene(name)
         end_children()
+        if name == "orreryd":
+            losses()
         children.clear()
 finally:
     end_children()

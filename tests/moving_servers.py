@@ -126,7 +126,7 @@ class Servers:
             return "-ERR Invalid or out of range slot"
         if words[0] == "PING":
             return "+PONG"
-        if words == ["RESTORE"]:
+        if len(words) == 1 and words[0] != "INFO":
             return "-ERR wrong number of arguments"
         if words[0] == "INFO":
             return "used_memory:1000\r\nmaxmemory:0\r\n"

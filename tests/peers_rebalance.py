@@ -231,6 +231,33 @@ def source_forgets(kind):
         assert (said["missing_keys"], said["unsure_slots"]) == (3001 - cluster.key_count(), [[0, 16383]]), said
 
 
+@case()
+def successor_lags(kind):
+    """keys that the successor of a source never had are reported, also in slots that do not move"""
+    with Cluster(kind, 1, 1) as cluster:
+        successor = cluster.add(replica_of=cluster[0])
+        fill(cluster, 3000)
+        cluster.catch_up()
+        successor.must("CONFIG", "SET", "masterauth", "wrong")
+        successor.must("CLIENT", "KILL", "TYPE", "master")
+        cluster.fill(("SET", f"{tag_of(9000)}{n}", "stays") for n in range(7))
+        run = begin(cluster, *SLOW, *share(cluster, cluster[1]))
+        with frozen(run, cluster[1]):
+            cluster.fail_over(successor, "TAKEOVER")
+        said = ends(run, 1, "has taken over", "7 keys are missing")
+        assert (said["missing_keys"], said["unsure_slots"]) == (7, [[0, 16383]]), said
+
+
+@case("redis7", slow=True)
+def target_stays_away(kind):
+    """the slots of a dead node are named, because their keys cannot be counted"""
+    with Cluster(kind, 1, 1) as cluster:
+        run = begin_slow_ranges(cluster, "--retries", 1)
+        until(lambda: 0 in cluster[1].slots(), "a slot arrives")
+        cluster[1].kill()
+        assert ends(run, 1, "are not counted")["unsure_slots"][0][0] == 0
+
+
 @case("redis7")
 def hang_up(kind):
     """a run that loses its terminal finishes its open slots"""
@@ -380,6 +407,68 @@ def eviction(kind):
         assert ends(begin(cluster, *FAST, *KEYS, "--evict", *words), 0)["evicted_keys"] > 0
 
 
+def leave_free(server, size):
+    server.must("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", int(server.info()["used_memory"]) + size)
+
+
+@case("redis8", "redis7", "valkey9")
+def full_source(kind):
+    """a full cache is refused before the check makes it evict, and evictions at a source are counted"""
+    with Cluster(kind, 1, 1) as cluster:
+        source, words = cluster[0], share(cluster, cluster[1])
+        fill(cluster, 3000)
+        source.must("SETRANGE", tag_of(9000), 60 << 20, "x")
+        leave_free(source, 300000)
+        ends(begin(cluster, "--check"), 65, "within 4 MiB", "--evict")
+        leave_free(source, 5 << 20)
+        ends(begin(cluster, "--check"), 0, "key by key" if kind == "redis8" else "")
+        assert source.info()["evicted_keys"] == "0"
+        run = begin(cluster, *SLOW, *words)
+        with frozen(run, cluster[1]):
+            leave_free(source, -50000)
+            until(lambda: source.info()["evicted_keys"] != "0", "the source evicts")
+            source.must("CONFIG", "SET", "maxmemory", 0)
+        assert ends(run, 1, f"{source} has evicted")["evicted_keys"] == int(source.info()["evicted_keys"])
+
+
+@case()
+def uneven_values(kind):
+    """a few large keys among many small ones count for the room of a node that evicts, forward and back"""
+    with Cluster(kind, 1, 1) as cluster:
+        source, target = cluster.servers
+        cluster.fill(("SET", f"{TAG}{n}", "x") for n in range(3000))
+        names = [name.decode() for name in source.must("CLUSTER", "GETKEYSINSLOT", 0, 3000)]
+        cluster.fill(("SET", name, "x" * 1000000) for name in names[1500:1510])
+        source.must("SETRANGE", tag_of(9000), 60 << 20, "x")  # With this key, the sample seems to explain the memory in use.
+        leave_free(target, 8000000)
+        ends(begin(cluster, *FAST, *share(cluster, target)), 65, f"{target} needs up to")
+        leave_free(target, 20000000)
+        ends(begin(cluster, "--check", *share(cluster, target)), 0)
+        target.must("CONFIG", "SET", "maxmemory", 0)
+        source.must("DEL", tag_of(9000))
+        half_move(source, target, range(3000))
+        leave_free(source, 8000000)
+        ends(begin(cluster, "--take-back"), 65, "--evict")
+        leave_free(source, 20000000)
+        assert ends(begin(cluster, "--take-back"), 0)["evicted_keys"] == 0
+        is_whole(cluster, 3000)
+
+
+@case("valkey9", "redis8", "redis7")
+def replica_cannot_save(kind):
+    """a target whose replica would crash at the first key is refused, and the drain of an empty node gets a warning"""
+    with Cluster(kind, 2, 1) as cluster:
+        assert [warning["kind"] for warning in ends(begin(cluster, "--check", "--drain", cluster[2], "--weights", f"{cluster[0]}=2"), 0)["warnings"]] == ["empty"]
+        replica = cluster.add(replica_of=cluster[2])
+        pathlib.Path(replica.folder, "dump.rdb").unlink(missing_ok=True)
+        os.mkdir(f"{replica.folder}/dump.rdb")
+        cluster[2].must("CONFIG", "SET", "repl-ping-replica-period", 1000)
+        replica.must("CONFIG", "SET", "save", "3600 1")
+        replica.must("BGSAVE")
+        until(lambda: replica.info()["rdb_last_bgsave_status"] == "err", "the snapshot fails")
+        ends(begin(cluster), 65, f"{replica} cannot save")
+
+
 @case("valkey9")
 def no_primaryauth(kind):
     """without primaryauth, slots move key by key"""
@@ -453,9 +542,9 @@ def import_is_avoided(kind):
         until(lambda: all(server.info()["min_slaves_good_slaves"] == "1" for server in cluster.primaries()), "the replicas count")
         ends(begin(cluster, "--method", "servers"), 65, "min-replicas-to-write", "--method keys")
         ends(begin(cluster, *FAST, *share(cluster, cluster[1])), 0, "key by key")
-    with Cluster(kind, 1, 1, words=["--rename-command", "RESTORE", ""]) as cluster:
+    with Cluster(kind, 1, 1, words=["--rename-command", "PEXPIREAT", ""]) as cluster:
         fill(cluster, 10)
-        ends(begin(cluster, *FAST, *share(cluster, cluster[1])), 0, "no command RESTORE")
+        ends(begin(cluster, *FAST, *share(cluster, cluster[1])), 0, "no command PEXPIREAT")
         assert cluster[1].key_count() == 10
 
 
@@ -514,13 +603,13 @@ def long_import(kind):
 def no_room_for_open_slot(kind):
     """the keys of a half-moved slot go forward or back only if they fit"""
     with Cluster(kind, 1, 1) as cluster:
-        cluster.fill(("SET", f"{TAG}{n}", "x" * 10000) for n in range(1000))
+        cluster.fill(("SET", f"{TAG}{n}", "x" * 20000) for n in range(1000))
         half_move(cluster[0], cluster[1], range(500))
         for server in cluster.servers:
-            server.must("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", int(server.info()["used_memory"]) + 3000000)
+            server.must("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", int(server.info()["used_memory"]) + 6000000)
         ends(begin(cluster), 65, "no room for the rest")
         ends(begin(cluster, "--take-back"), 65, "--evict")
-        cluster[0].must("CONFIG", "SET", "maxmemory", 50000000)
+        cluster[0].must("CONFIG", "SET", "maxmemory", 80000000)
         assert ends(begin(cluster, "--take-back"), 0)["unsure_slots"] == [[0, 0]]
         is_whole(cluster, 1000)
 

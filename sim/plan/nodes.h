@@ -19,13 +19,15 @@ typedef struct SimPlanNode {
     char primary[ORR_ID_HEX_SIZE + 1]; /* of a replica */
     bool failed;                       /* also a suspected node without slots */
     bool suspected;                    /* flagged `fail?` */
-    /* The next five are known only of a live node. */
+    /* The next seven are known only of a live node. */
     bool drained;          /* an earlier plan took all its slots, and it was not added since */
     bool evicts;           /* it deletes keys when it is full */
     uint64_t evicted_keys; /* so far */
     uint64_t data_bytes;   /* of memory */
     uint64_t room_bytes;   /* with `evicts`: it takes so much before it may evict */
-    bool new;              /* by --add, or without slots */
+    uint64_t free_bytes;   /* up to its maxmemory */
+    char run_id[ORR_ID_HEX_SIZE + 1]; /* It changes with each start; or "". */
+    bool new;                         /* by --add, or without slots */
 } SimPlanNode;
 
 /* A slot that a node is giving away or taking, as the node itself says: [93->-id] or

@@ -28,6 +28,7 @@ on_info(void *context, uint32_t index, const SimAnswer *answer, const char *fail
     OrrPlanShard *shard = sim_plan_shard(look->survey->nodes, index);
     SimPlanNode *node = sim_plan_node(look->survey->nodes, index);
     g_autofree char *zone = NULL;
+    g_autofree char *run_id = NULL;
     SimMemory memory;
 
     if (answer == NULL || answer->text == NULL || sim_answer_is_error(answer)) {
@@ -37,9 +38,12 @@ on_info(void *context, uint32_t index, const SimAnswer *answer, const char *fail
     look->survey->keeps_plans &= strstr(answer->text, "\nrebalance_state:") != NULL;
     sim_answer_databases(answer, look->survey->databases);
     zone = sim_answer_info(answer, "availability_zone");
+    run_id = sim_answer_info(answer, "run_id");
+    g_strlcpy(node->run_id, run_id != NULL ? run_id : "", sizeof node->run_id);
     memory = sim_answer_memory(answer);
     shard->room_bytes = memory.limited ? memory.room_bytes : ORR_PLAN_ANY_ROOM;
     node->evicts = memory.evicts;
+    node->free_bytes = memory.free_bytes;
     node->data_bytes = memory.data_bytes;
     node->evicted_keys = sim_answer_info_number(answer, "evicted_keys");
     node->drained = sim_answer_info_number(answer, "rebalance_drained") != 0;
@@ -165,8 +169,7 @@ look_around(SimSurvey *self, const SimAccess *access, const char *host, uint16_t
 }
 
 SimSurvey *
-sim_survey_new(const SimAccess *access, const char *host, uint16_t port, bool by_bytes,
-               GError **error)
+sim_survey_glance(const SimAccess *access, const char *host, uint16_t port, GError **error)
 {
     g_autoptr(SimSurvey) self = g_new0(SimSurvey, 1);
 
@@ -174,11 +177,17 @@ sim_survey_new(const SimAccess *access, const char *host, uint16_t port, bool by
     self->databases = g_array_new(FALSE, FALSE, sizeof(uint32_t));
     sim_databases_add(self->databases, 0);
     self->figures = sim_plan_figures_new();
-    if (!look_around(self, access, host, port, error) ||
-        !sim_survey_figures(self, by_bytes, error)) {
-        return NULL;
-    }
-    return g_steal_pointer(&self);
+    return look_around(self, access, host, port, error) ? g_steal_pointer(&self) : NULL;
+}
+
+SimSurvey *
+sim_survey_new(const SimAccess *access, const char *host, uint16_t port, bool by_bytes,
+               GError **error)
+{
+    g_autoptr(SimSurvey) self = sim_survey_glance(access, host, port, error);
+
+    return self != NULL && sim_survey_figures(self, by_bytes, error) ? g_steal_pointer(&self)
+                                                                     : NULL;
 }
 
 void

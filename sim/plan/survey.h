@@ -40,6 +40,9 @@ typedef struct SimSurvey {
  * NULL: *error says which node does not answer, or what the cluster needs first. */
 SimSurvey *sim_survey_new(const SimAccess *access, const char *host, uint16_t port,
                           bool by_bytes, GError **error);
+/* Only the map and INFO, which cost a node next to no memory; there are no figures. */
+SimSurvey *sim_survey_glance(const SimAccess *access, const char *host, uint16_t port,
+                             GError **error);
 void sim_survey_free(SimSurvey *survey);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(SimSurvey, sim_survey_free)
 

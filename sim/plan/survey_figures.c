@@ -8,8 +8,9 @@
 #define SLOT_SAMPLE "5"   /* keys of a slot */
 #define SAMPLED_SLOTS 64u /* of a node, if only the sum of bytes matters */
 #define TRIPS 50u
-#define DUMPED_MAX 100u /* keys */
-#define DUMPED_MIN 10u  /* fewer say little */
+#define DUMPED_MAX 100u             /* keys */
+#define DUMPED_BYTES_MAX (1u << 20) /* of all: their answers take memory at the server */
+#define DUMPED_MIN 10u              /* fewer say little */
 #define DUMPED_SIZE_MAX                                                                        \
     65536 /* bytes of a key that is serialised to see how long that takes                      \
            */
@@ -435,12 +436,15 @@ static void
 measure_dump(SimSurvey *self)
 {
     uint32_t count = 0;
+    uint64_t bytes = 0;
     gint64 since_us = g_get_monotonic_time();
     OrrTime took_ns;
 
-    for (uint32_t i = 0; i < self->samples->len && count < DUMPED_MAX; i++) {
+    for (uint32_t i = 0;
+         i < self->samples->len && count < DUMPED_MAX && bytes < DUMPED_BYTES_MAX; i++) {
         if (sample_at(self, i)->bytes != 0 && sample_at(self, i)->bytes <= DUMPED_SIZE_MAX) {
             ask_of_key(self, i, NULL, "DUMP", NULL);
+            bytes += sample_at(self, i)->bytes;
             count++;
         }
     }

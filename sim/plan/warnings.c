@@ -128,6 +128,10 @@ warn_of_node(const Subject *self)
              node->suspected ? "is suspected to have failed" : "has failed");
     } else if (node->drained) {
         warn(self, "drained", "was drained, and gets no slots until you name it with --add.");
+    } else if (shard->state == ORR_PLAN_DRAINING && node->new && self->plan->move_count != 0) {
+        warn(self, "empty",
+             "is to be drained, but has no slots. If a replica has taken over from it, drain "
+             "that node, or it gets slots again.");
     } else if (shard->room_bytes != ORR_PLAN_ANY_ROOM && side_of(self) < 0) {
         warn_of_room(self);
     }

@@ -6,6 +6,7 @@
 #include "balance/arguments.h"
 #include "balance/fault.h"
 #include "command.h"
+#include "losses.h"
 #include "plan/estimate.h"
 #include "plan/plan_report.h"
 #include "plan/planning.h"
@@ -76,32 +77,6 @@ is_method(const Rebalance *self, const char *name)
 }
 
 static bool
-read_allowances(Rebalance *self, GError **error)
-{
-    char *const *lists = sim_options_all(self->options, "allow");
-
-    for (size_t i = 0; lists != NULL && lists[i] != NULL; i++) {
-        g_auto(GStrv) words = g_strsplit(lists[i], ",", -1);
-
-        for (char **word = words; *word != NULL; word++) {
-            if (strcmp(*word, "large-keys") == 0) {
-                self->check.allows_large_keys = true;
-            } else if (strcmp(*word, "stray-keys") == 0) {
-                self->check.allows_strays = true;
-            } else if (strcmp(*word, "no-lock") == 0) {
-                self->check.allows_no_lock = true;
-            } else {
-                g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
-                            "--allow wants large-keys, stray-keys or no-lock, not '%s'", *word);
-                return false;
-            }
-        }
-    }
-    self->check.allows_eviction = sim_options_has(self->options, "evict");
-    return true;
-}
-
-static bool
 read_choices(Rebalance *self, GError **error)
 {
     static const SimOption of_plans[] = {SIM_PLANNING_OPTIONS, {.name = "detach"}};
@@ -132,7 +107,7 @@ read_choices(Rebalance *self, GError **error)
             return false;
         }
     }
-    return read_allowances(self, error);
+    return sim_preflight_read(&self->check, self->options, error);
 }
 
 static bool
@@ -234,12 +209,9 @@ check_migrateslots(Rebalance *self)
 static void
 check_import(Rebalance *self)
 {
-    g_autofree char *cause = sim_preflight_may_reject(&self->check);
+    g_autofree char *reason = sim_preflight_against_import(&self->check);
 
-    if (cause != NULL) {
-        g_autofree char *reason = g_strdup_printf(
-            "%s, and MIGRATION IMPORT drops the keys that a target rejects", cause);
-
+    if (reason != NULL) {
         avoid_servers(self, SIM_TOPIC_NODES, reason);
     }
 }
@@ -336,7 +308,8 @@ make_plan(Rebalance *self, GError **error)
 static bool
 prepare(Rebalance *self, SimAccess *access, const char *host, uint16_t port, GError **error)
 {
-    if (!has_no_plan(self, error) || !is_alone(self, access, host, port)) {
+    if (!has_no_plan(self, error) || !is_alone(self, access, host, port) ||
+        !sim_preflight_reserve(&self->check, access, host, port, error)) {
         return *error == NULL;
     }
     self->survey = sim_planning_survey(self->options, access, host, port, error);
@@ -357,7 +330,11 @@ prepare(Rebalance *self, SimAccess *access, const char *host, uint16_t port, GEr
         return *error == NULL;
     }
     sim_preflight_moves(&self->check, &sim_mover_keys, self->open);
-    return self->check.takes_back || make_plan(self, error);
+    if (!self->check.takes_back && !make_plan(self, error)) {
+        return false;
+    }
+    sim_preflight_memory(&self->check, self->open, self->planned);
+    return true;
 }
 
 static void
@@ -554,6 +531,7 @@ hand_over(Rebalance *self)
 
     self->steer.shards = self->shards;
     self->steer.plan = self->plan;
+    self->steer.notes_told = self->notes_told;
     return sim_steer_start(&self->steer, &start);
 }
 
@@ -611,6 +589,8 @@ show_and_move(Rebalance *self)
         g_autofree SimRebalanceOutcome *none = g_new0(SimRebalanceOutcome, 1);
 
         none->nodes = self->survey->nodes;
+        none->notes = self->shards->notes;
+        (void)sim_losses_evictions(self->shards, true, none);
         if (self->json) {
             sim_progress_json(
                 &(SimRebalanceFigures){.begun_us = g_get_monotonic_time(), .outcome = none},
@@ -644,8 +624,12 @@ rebalance(Rebalance *self, const char *address)
         return sim_arguments_fault("rebalance", error);
     }
     kept = sim_kept_new(access, host, port);
-    self->steer =
-        (SimSteer){self->options, address, access->words, kept, self->progress, NULL, NULL};
+    self->steer = (SimSteer){.options = self->options,
+                             .address = address,
+                             .login = access->words,
+                             .access = access,
+                             .kept = kept,
+                             .progress = self->progress};
     if (sim_steer_is_wanted(self->options)) {
         OrrPaceSettings pace = cluster_pace(self);
 

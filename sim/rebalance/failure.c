@@ -69,7 +69,8 @@ sim_failure_remedy(const char *text)
          "Both copies still exist. Run again with --keep source or --keep target; after a "
          "failover of the source, the target has the value from before it"},
         {{SIM_FAILURE_REJECTS},
-         "Redis 8 drops such keys if the slots have changed hands; see missing_keys. The "
+         "Redis 8 drops such keys (missing_keys), or their elements or expiries, if the slots "
+         "have changed hands (unsure_slots). The "
          "target's log names the commands. Use --method keys"},
         {{"Failed to process command"},
          "The target's log names it. The target must take writes (min-replicas-to-write), also "

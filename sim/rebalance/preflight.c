@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "balance/fault.h"
 #include "report.h"
 
 #define TRIES 10u /* while a slot has no single owner: a hand-over takes a moment */
@@ -11,6 +12,32 @@ static const char *const TOPICS[SIM_TOPICS] = {
     "other runs",    "nodes",     "open slots", "rights",     "login and TLS",
     "dump versions", "databases", "room",       "large keys",
 };
+
+bool
+sim_preflight_read(SimPreflight *self, const SimOptions *options, GError **error)
+{
+    char *const *lists = sim_options_all(options, "allow");
+
+    for (size_t i = 0; lists != NULL && lists[i] != NULL; i++) {
+        g_auto(GStrv) words = g_strsplit(lists[i], ",", -1);
+
+        for (char **word = words; *word != NULL; word++) {
+            if (strcmp(*word, "large-keys") == 0) {
+                self->allows_large_keys = true;
+            } else if (strcmp(*word, "stray-keys") == 0) {
+                self->allows_strays = true;
+            } else if (strcmp(*word, "no-lock") == 0) {
+                self->allows_no_lock = true;
+            } else {
+                g_set_error(error, SIM_FAULT, SIM_FAULT_USAGE,
+                            "--allow wants large-keys, stray-keys or no-lock, not '%s'", *word);
+                return false;
+            }
+        }
+    }
+    self->allows_eviction = sim_options_has(options, "evict");
+    return true;
+}
 
 void
 sim_preflight_clear(SimPreflight *self)

@@ -2,6 +2,7 @@
  *
  *   preflight.c        the refusals, and the state of the cluster
  *   preflight_moves.c  trials between the nodes that a plan pairs
+ *   preflight_memory.c nodes that would evict keys
  *   open_slots.c       slots that an earlier run, or another tool, left half moved
  */
 #ifndef SIM_REBALANCE_PREFLIGHT_H
@@ -40,6 +41,8 @@ typedef struct SimPreflight {
     GPtrArray *refusals[SIM_TOPICS]; /* texts; NULL: the topic was not checked */
 } SimPreflight;
 
+/* Reads --allow and --evict. */
+bool sim_preflight_read(SimPreflight *self, const SimOptions *options, GError **error);
 void sim_preflight_clear(SimPreflight *self);
 /* Marks a topic as checked. */
 void sim_preflight_begin(SimPreflight *self, SimTopic topic);
@@ -61,11 +64,18 @@ void sim_preflight_cluster(SimPreflight *self, const GPtrArray *under_way, GArra
 void sim_preflight_open_slots(SimPreflight *self, const bool *moving, GArray *open);
 /* The name of a Valkey node that cannot log in at the others for its own moves; or NULL. */
 const char *sim_preflight_without_login(SimPreflight *self);
-/* Why a Redis 8 primary may reject the keys of an import, owned by the caller; or NULL. */
-char *sim_preflight_may_reject(SimPreflight *self);
+/* Why an import of Redis 8 may cost keys, owned by the caller; or NULL. */
+char *sim_preflight_against_import(SimPreflight *self);
 /* False only if the sources of these ranges (of SimMoveRange) have no stream in database 0. */
 bool sim_preflight_may_have_streams(SimPreflight *self, const GArray *ranges);
 /* Tries whether `mover` can move these ranges (of SimMoveRange). */
 void sim_preflight_moves(SimPreflight *self, const SimMover *mover, const GArray *ranges);
+/* Comes before the survey, and refuses nodes at which the check itself would evict keys. False
+ * after a refusal, or with *error if a primary does not answer. */
+bool sim_preflight_reserve(SimPreflight *self, const SimAccess *access, const char *host,
+                           uint16_t port, GError **error);
+/* Comes last. Refuses receivers that the keys of these ranges (of SimMoveRange) would drive to
+ * evict, and reports the evictions since the survey. */
+void sim_preflight_memory(SimPreflight *self, const GArray *open, const GArray *planned);
 
 #endif

@@ -78,25 +78,45 @@ sim_preflight_without_login(SimPreflight *self)
     return needed ? without : NULL;
 }
 
-char *
-sim_preflight_may_reject(SimPreflight *self)
-{
-    for (uint32_t i = 0; self->shards->is_redis && i < self->shards->count; i++) {
-        const SimInspected *node = &self->inspection->nodes[i];
+#define DROPS ", and MIGRATION IMPORT drops the keys that a target rejects"
 
-        if (node->server == NULL) {
-            continue;
-        }
-        if (strstr(sim_answer_string(node->info), "min_slaves_good_slaves:") != NULL) {
-            return g_strdup_printf("%s has min-replicas-to-write", node->server->name);
-        }
-        if (strstr(sim_answer_string(
-                       sim_servers_call(self->inspection->servers, node->server, "RESTORE")),
+/* An import rebuilds keys with these commands. Without arguments they have no effect. */
+static char *
+against_import(SimServers *servers, const SimInspected *node)
+{
+    static const char *const commands[] = {"RESTORE",    "SET",  "PEXPIREAT", "RPUSH",
+                                           "SADD",       "ZADD", "HSET",      "HMSET",
+                                           "HPEXPIREAT", "XADD"};
+    SimMemory memory = sim_answer_memory(node->info);
+
+    if (strstr(sim_answer_string(node->info), "min_slaves_good_slaves:") != NULL) {
+        return g_strdup_printf("%s has min-replicas-to-write" DROPS, node->server->name);
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(commands); i++) {
+        if (strstr(sim_answer_string(sim_servers_call(servers, node->server, commands[i])),
                    "unknown command") != NULL) {
-            return g_strdup_printf("%s has no command RESTORE", node->server->name);
+            return g_strdup_printf("%s has no command %s" DROPS, node->server->name,
+                                   commands[i]);
         }
     }
-    return NULL;
+    return memory.evicts && memory.room_bytes == 0
+               ? g_strdup_printf("%s is near its maxmemory, and the buffers of MIGRATION "
+                                 "IMPORT make a source evict keys",
+                                 node->server->name)
+               : NULL;
+}
+
+char *
+sim_preflight_against_import(SimPreflight *self)
+{
+    char *reason = NULL;
+
+    for (uint32_t i = 0; self->shards->is_redis && i < self->shards->count; i++) {
+        if (reason == NULL && self->inspection->nodes[i].server != NULL) {
+            reason = against_import(self->inspection->servers, &self->inspection->nodes[i]);
+        }
+    }
+    return reason;
 }
 
 static bool
@@ -152,10 +172,41 @@ call(Trials *self, SimServer *server, const char *command)
 }
 
 /* This malformed MIGRATE names no key, so even a node without slots admits it as a write. */
+#define TRIAL_WRITE "MIGRATE none 0 none none none KEYS none"
+
+/* A replica whose snapshot has failed crashes at the next write of its primary. */
+static void
+check_replicas(Trials *self, const SimServer *primary)
+{
+    for (guint i = 0; i < self->servers->all->len; i++) {
+        SimServer *replica = sim_server(self->servers, i);
+
+        if (replica != primary && replica->primary == primary &&
+            sim_answer_has_code(sim_servers_call(self->servers, replica, TRIAL_WRITE),
+                                "MISCONF")) {
+            sim_preflight_refuse(self->check, SIM_TOPIC_NODES,
+                                 "the replica %s cannot save (MISCONF), and would crash at the "
+                                 "first key. Repair its disk",
+                                 replica->name);
+        }
+    }
+}
+
+static void
+check_lww(Trials *self, SimServer *server)
+{
+    if (sim_answer_info_number(call(self, server, "INFO lww"), "lww_active") != 0) {
+        sim_preflight_refuse(self->check, SIM_TOPIC_NODES,
+                             "%s runs replication lww, with which slots do not move. Change "
+                             "its shard to async, move the slots, and change back",
+                             server->name);
+    }
+}
+
 static void
 check_writes(Trials *self, SimServer *server)
 {
-    const SimAnswer *answer = call(self, server, "MIGRATE none 0 none none none KEYS none");
+    const SimAnswer *answer = call(self, server, TRIAL_WRITE);
     bool alone = sim_answer_has_code(answer, "NOREPLICAS");
 
     if (alone || sim_answer_has_code(answer, "MISCONF")) {
@@ -164,6 +215,7 @@ check_writes(Trials *self, SimServer *server)
                              alone ? "Give it replicas, or lower its min-replicas-to-write"
                                    : "Repair its disk");
     }
+    check_replicas(self, server);
 }
 
 static void
@@ -327,6 +379,8 @@ check_pair(Trials *self, uint32_t from, uint32_t to)
     check_rights(self, source, target);
     check_databases(self, from, target);
     if (!self->check->shards->is_redis) {
+        check_lww(self, source);
+        check_lww(self, target);
         return; /* orreryd sends records over its cluster bus. */
     }
     check_writes(self, source);

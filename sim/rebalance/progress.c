@@ -108,7 +108,7 @@ sim_progress_summary(const SimRebalanceFigures *figures, FILE *out)
             (double)figures->keys / seconds_of(figures));
     print_failures(figures, out);
     if (figures->outcome != NULL && figures->outcome->evicted_keys != 0) {
-        fprintf(out, "evicted_keys: the targets have evicted %" G_GUINT64_FORMAT " keys\n",
+        fprintf(out, "evicted_keys: the servers have evicted %" G_GUINT64_FORMAT " keys\n",
                 figures->outcome->evicted_keys);
     }
     if (figures->outcome != NULL && figures->outcome->missing_keys != 0) {
@@ -155,15 +155,19 @@ sim_progress_advise(const SimRebalanceOutcome *outcome, const char *login, const
     }
     if (unsure[0] != '\0') {
         fprintf(out,
-                "A failover, a restart, a broken transfer or --take-back met these slots, so "
+                "A failure, a failover, a restart, a broken transfer or --take-back met these "
+                "slots, so "
                 "the servers may "
                 "have lost writes or revived deleted keys: %s\n",
                 unsure);
     }
     if (moving[0] != '\0') {
-        fprintf(out, "The servers go on moving these slots by themselves: %s\n", moving);
+        fprintf(out, "If they are up, the servers go on moving these slots by themselves: %s\n",
+                moving);
     }
-    if (open[0] != '\0') {
+    if (open[0] != '\0' && outcome->took_back) {
+        fprintf(out, "These slots are still half moved: %s\n", open);
+    } else if (open[0] != '\0') {
         fprintf(out,
                 "These slots are half moved: %s\nThe next run finishes them. To return their "
                 "keys instead:\n  orrery rebalance --take-back%s%s %s\n",

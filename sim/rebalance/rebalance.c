@@ -55,6 +55,7 @@ void
 sim_rebalance_add(SimRebalance *run, const SimMoveRange *range)
 {
     run->outcome.open[range->first] |= range->again;
+    run->outcome.took_back |= range->back;
     run->figures.slots += sim_move_slots(range);
     for (uint32_t slot = range->first; slot <= range->last; slot++) {
         uint64_t keys = run->survey->figures->slots[slot].figure[ORR_PLAN_KEYS];
@@ -320,7 +321,7 @@ add_move(SimRebalance *self, SimMove *move)
         self->slots[i] = (SlotRecord){.owner = self->slots[i].owner,
                                       .from = (uint16_t)sim_move_sender(range),
                                       .to = (uint16_t)sim_move_receiver(range),
-                                      .restarted = self->slots[i].restarted,
+                                      .doubted = self->slots[i].doubted,
                                       .ended_us = INT64_MAX};
         marks[i] = true;
     }

@@ -18,8 +18,6 @@
 #include "mover.h"
 #include "probe.h"
 
-#define SIM_EVICTS                                                                             \
-    "has evicted keys while slots came. Raise its maxmemory, or accept that with --evict"
 #define SIM_WAITS_FOR_WINDOW "waits for the next window"
 #define SIM_WAITS_FOR_LEARNING "learns the quiet hours, for up to a day"
 
@@ -28,8 +26,9 @@ typedef struct SimRebalanceOutcome {
     char *error;                 /* why the run has failed, and the remedy; or NULL */
     const GPtrArray *notes;      /* texts; or NULL */
     const SimPlanNodes *nodes;   /* with the warnings of the plan; or NULL */
-    uint64_t evicted_keys;       /* by targets */
+    uint64_t evicted_keys;       /* by all primaries */
     uint64_t missing_keys;       /* after a failover, a restart or a rejection */
+    bool took_back;              /* The run was to return keys to their owner. */
     bool open[ORR_SLOT_COUNT];   /* half moved */
     bool moving[ORR_SLOT_COUNT]; /* The servers may go on with them. */
     bool unsure[ORR_SLOT_COUNT]; /* A server may have lost writes, or revived keys. */

@@ -1,6 +1,7 @@
 /* Moves that fail or end, and events in the cluster that concern them. */
 #include <inttypes.h>
 
+#include "losses.h"
 #include "rebalance_private.h"
 
 #define BACK_OFF_US INT64_C(250000)
@@ -22,23 +23,19 @@ sim_rebalance_halt(SimRebalance *run, const char *format, ...)
     }
 }
 
-/* A target's successor may lack any key that has come. A source's successor matters only to
- * slots that were moving. A primary that has restarted may lack any key of its shard. orreryd
- * protects moved keys itself. */
+/* A successor, or a primary that has restarted, may lack any key of its shard: also one that
+ * has come in this run, or one of a slot that has left since. */
 static void
 on_change(SimRebalance *self, uint32_t shard)
 {
-    bool restarted = self->by_shard[shard].restarts != self->shards->all[shard].restarts;
-
-    self->by_shard[shard].restarts = self->shards->all[shard].restarts;
-    for (uint32_t i = 0; i < ORR_SLOT_COUNT && self->shards->is_redis; i++) {
+    for (uint32_t i = 0; i < ORR_SLOT_COUNT; i++) {
         SlotRecord *slot = &self->slots[i];
         bool leaving =
             slot->from == shard && slot->ended_us > self->shards->all[shard].changed_us;
 
         slot->recount |= slot->ended_us != 0 && slot->to == shard;
-        slot->restarted |= restarted && (slot->owner == shard || leaving);
-        self->outcome.unsure[i] |= slot->recount || slot->restarted || leaving;
+        slot->doubted |= slot->owner == shard || leaving;
+        self->outcome.unsure[i] |= slot->recount || slot->doubted;
     }
     for (guint i = 0; i < self->moves->len; i++) {
         SimMove *move = g_ptr_array_index(self->moves, i);
@@ -53,7 +50,7 @@ on_change(SimRebalance *self, uint32_t shard)
 void
 sim_rebalance_look_at_shards(SimRebalance *run)
 {
-    run->outcome.evicted_keys = 0;
+    run->stopping |= sim_losses_evictions(run->shards, run->rules.may_evict, &run->outcome);
     for (uint32_t i = 0; i < run->shards->count; i++) {
         const SimLiveShard *shard = &run->shards->all[i];
         ShardRecord *record = &run->by_shard[i];
@@ -62,18 +59,11 @@ sim_rebalance_look_at_shards(SimRebalance *run)
             record->changes = shard->changes;
             on_change(run, i);
         }
-        if (!record->receives) {
-            record->evicted_before = shard->evicted_keys;
-        }
-        run->outcome.evicted_keys += shard->evicted_keys - record->evicted_before;
         if (record->receives && shard->overfull && run->rules.mover == &sim_mover_redis) {
             sim_rebalance_halt(run,
                                "%s is above its maxmemory and refuses clients' writes, because "
                                "imports of Redis 8 ignore that limit. Raise it",
                                sim_shards_name(run->shards, i));
-        }
-        if (run->outcome.evicted_keys != 0 && !run->rules.may_evict) {
-            sim_rebalance_halt(run, "%s " SIM_EVICTS, sim_shards_name(run->shards, i));
         }
     }
 }
@@ -109,8 +99,10 @@ on_failed(SimRebalance *self, SimMove *move)
         sim_rebalance_halt(
             self, "%s, %u times in a row. %s", self->figures.last_reason, move->attempts,
             full ? "Raise the receiver's maxmemory, or plan less for it with --room"
-                 : "Look into the logs of both nodes; --retries and --timeout "
-                   "give them more time");
+            : strstr(move->reason, "NOREPLICAS") != NULL
+                ? "Give that node replicas, or lower its min-replicas-to-write"
+                : "Look into the logs of both nodes; --retries and --timeout "
+                  "give them more time");
     }
 }
 

@@ -14,17 +14,15 @@ typedef struct SlotRecord {
     uint16_t from;  /* the ends of its last move */
     uint16_t to;
     bool recount;    /* The target has rejected keys, or has failed over since they came. */
-    bool restarted;  /* A primary has restarted while it owned the slot. */
+    bool doubted;    /* A primary has restarted or was replaced while it owned the slot. */
     gint64 ended_us; /* 0: it has not moved; INT64_MAX: it is moving */
     uint64_t keys;   /* that were sent */
 } SlotRecord;
 
 typedef struct ShardRecord {
-    uint32_t slots;          /* that it owns */
-    uint32_t changes;        /* that the run has dealt with */
-    uint32_t restarts;       /* the same */
-    bool receives;           /* Keys have been sent to it. */
-    uint64_t evicted_before; /* that time */
+    uint32_t slots;   /* that it owns */
+    uint32_t changes; /* that the run has dealt with */
+    bool receives;    /* Keys have been sent to it. */
 } ShardRecord;
 
 struct SimRebalance {

@@ -50,7 +50,6 @@ on_info(void *context, uint32_t node, const SimAnswer *answer, const char *failu
     if (known != NULL && g_strcmp0(run_id, known) != 0) {
         g_ptr_array_add(self->notes,
                         g_strdup_printf("%s has restarted", sim_hub_name(self->hub, node)));
-        shard->restarts++;
         count_change(shard);
     }
     if (evicted > shard->evicted_total) {
@@ -264,8 +263,12 @@ sim_shards_new(SimSurvey *survey)
 
         g_strlcpy(shard->id, sim_plan_node(survey->nodes, i)->id, sizeof shard->id);
         shard->node = i;
-        shard->evicted_total = UINT64_MAX;
+        shard->evicted_total = sim_plan_node(survey->nodes, i)->evicted_keys;
         shard->absent = sim_plan_node(survey->nodes, i)->failed;
+        if (sim_plan_node(survey->nodes, i)->run_id[0] != '\0') {
+            g_hash_table_insert(self->run_ids, g_strdup(shard->id),
+                                g_strdup(sim_plan_node(survey->nodes, i)->run_id));
+        }
         if (!shard->absent) {
             g_hash_table_insert(self->members, g_strdup(shard->id), shard);
             sim_hub_say(self->hub, i, LANE, (SimHubAsker){on_timeout, self, 0}, "CONFIG", "GET",

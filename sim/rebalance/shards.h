@@ -17,12 +17,12 @@ typedef struct SimLiveShard {
     bool absent;       /* It had failed at the survey, and has no slots. */
     bool has_password; /* The primary has accepted ours. */
     bool overfull;     /* It evicts nothing, and is above its maxmemory. */
+    bool told_away;    /* A note has said that it does not answer. */
     bool is_valkey;
     /* Valkey: the id of a replaced primary that is not a replica yet, nor forgotten; or "". */
     char former[ORR_ID_HEX_SIZE + 1];
     gint64 replaced_us;
     uint32_t changes;      /* failovers and restarts since the survey */
-    uint32_t restarts;     /* of these, primaries that came back from a restart */
     gint64 heard_us;       /* the last INFO of the primary */
     gint64 changed_us;     /* The last change happened after this time. */
     uint64_t evicted_keys; /* since the survey */

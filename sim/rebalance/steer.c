@@ -5,13 +5,16 @@
 #include "balance/arguments.h"
 #include "balance/fault.h"
 #include "command.h"
+#include "losses.h"
 #include "plan/planning.h"
 #include "plan/strategy.h"
 #include "progress.h"
 
 #define LOOK_US 100000u
 #define SILENCE_MAX_US INT64_C(60000000) /* without an answer of any node */
-#define LOOKS_OF_NODE 50u /* without progress: the node may be cut off from the others */
+#define LOOKS_OF_NODE 50u        /* without progress: the node may be cut off from the others */
+#define AWAY_US INT64_C(5000000) /* without an answer: the primary gets a note */
+#define SETTLE_US INT64_C(5000000) /* and two node timeouts, for a failover at the end */
 
 static volatile sig_atomic_t interrupts;
 
@@ -95,6 +98,9 @@ show(const SimSteer *self, OrrRebalanceView *view, const SimRebalanceOutcome *ou
     bool waits = view->state == ORR_REBALANCE_RUNNING && figures.waiting != NULL;
 
     figures.outcome = outcome;
+    if (outcome != NULL && outcome->error != NULL && !orr_rebalance_is_active(view->state)) {
+        state = orr_rebalance_state_name(ORR_REBALANCE_FAILED);
+    }
     if (sim_options_has(self->options, "json")) {
         sim_progress_json(&figures, state, stdout);
     } else if (view->state == ORR_REBALANCE_NONE) {
@@ -127,9 +133,75 @@ show_news(const SimSteer *self, const OrrRebalanceView *before, OrrRebalanceView
     }
 }
 
+static bool
+give_order(const SimSteer *self, const char *command, uint64_t version, GError **error)
+{
+    g_autofree char *line = g_strdup_printf("%s VERSION %" G_GUINT64_FORMAT, command, version);
+    g_auto(GStrv) words = g_strsplit(version != 0 ? line : command, " ", -1);
+
+    return sim_kept_order(self->kept, words, error);
+}
+
+/* A watcher does not know whether the author of the plan has allowed evictions. */
+static bool
+may_evict(const SimSteer *self)
+{
+    return self->plan == NULL || sim_options_has(self->options, "evict");
+}
+
+static void
+tell_notes(SimSteer *self)
+{
+    while (self->shards != NULL && self->notes_told < self->shards->notes->len) {
+        if (self->progress) {
+            sim_progress_clear(stderr);
+        }
+        fprintf(stderr, "Note: %s\n",
+                (const char *)self->shards->notes->pdata[self->notes_told++]);
+    }
+}
+
+/* Waits a moment, and watches the primaries meanwhile. An eviction aborts a plan of this run.
+ */
+static void
+watch_shards(SimSteer *self, uint64_t version, SimRebalanceOutcome *outcome)
+{
+    SimShards *shards = self->shards;
+
+    if (shards == NULL) {
+        g_usleep(LOOK_US);
+        return;
+    }
+    sim_shards_wait(shards, LOOK_US);
+    for (uint32_t i = 0; i < shards->count; i++) {
+        SimLiveShard *shard = &shards->all[i];
+        bool away = !shard->absent && g_get_monotonic_time() - shard->heard_us > AWAY_US;
+
+        if (away && !shard->told_away) {
+            g_ptr_array_add(
+                shards->notes,
+                g_strdup_printf(
+                    "%s does not answer. Its moves wait until it returns or a replica is "
+                    "elected. An election needs a majority of the voters, and of the former "
+                    "voters while a shard joins: with two of them, start that node again",
+                    sim_shards_name(shards, i)));
+        }
+        shard->told_away = away;
+    }
+    tell_notes(self);
+    if (outcome->error == NULL && sim_losses_evictions(shards, may_evict(self), outcome)) {
+        g_autoptr(GError) error = NULL;
+
+        if (!give_order(self, "CLUSTER REBALANCE ABORT FINISH", version, &error)) {
+            g_ptr_array_add(shards->notes, g_strdup_printf("the plan could not be aborted: %s",
+                                                           error->message));
+        }
+    }
+}
+
 /* Follows the plan of `view` until its end or a signal. */
 static bool
-follow(const SimSteer *self, OrrRebalanceView *view, GError **error)
+follow(SimSteer *self, OrrRebalanceView *view, SimRebalanceOutcome *outcome, GError **error)
 {
     gint64 heard_us = g_get_monotonic_time();
     unsigned looks = 0;
@@ -137,7 +209,7 @@ follow(const SimSteer *self, OrrRebalanceView *view, GError **error)
     while (orr_rebalance_is_active(view->state) && interrupts == 0) {
         OrrRebalanceView next;
 
-        g_usleep(LOOK_US);
+        watch_shards(self, view->version, outcome);
         if (!sim_kept_status(self->kept, &next, error)) {
             if (g_get_monotonic_time() - heard_us > SILENCE_MAX_US) {
                 return false;
@@ -164,52 +236,109 @@ follow(const SimSteer *self, OrrRebalanceView *view, GError **error)
     return true;
 }
 
-/* The caller frees the result and its error. */
-static SimRebalanceOutcome *
-outcome_of(const SimSteer *self)
+/* The plan of this run says where each slot belongs; a slot may stay if the plan has failed. */
+static uint32_t
+count_astray(const SimSteer *self, const SimInspection *now, bool done, bool *astray)
 {
-    SimRebalanceOutcome *outcome = g_new0(SimRebalanceOutcome, 1);
-    g_autofree bool *counted = g_new0(bool, self->shards->count);
+    const uint16_t *before = self->shards->survey->nodes->owner;
+    uint32_t count = 0;
 
-    sim_shards_refresh(self->shards);
-    outcome->nodes = self->shards->survey->nodes;
-    outcome->notes = self->shards->notes;
-    for (size_t i = 0; i < self->plan->move_count; i++) {
-        uint32_t to = self->plan->moves[i].to;
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        astray[slot] = self->plan != NULL ? now->owner[slot] != before[slot]
+                                          : now->owner[slot] == ORR_SLOT_UNOWNED;
+    }
+    for (size_t i = 0; self->plan != NULL && i < self->plan->move_count; i++) {
+        const OrrPlanMove *move = &self->plan->moves[i];
 
-        outcome->evicted_keys += counted[to] ? 0 : self->shards->all[to].evicted_keys;
-        counted[to] = true;
-        if (outcome->evicted_keys != 0 && outcome->error == NULL &&
-            !sim_options_has(self->options, "evict")) {
-            outcome->error =
-                g_strdup_printf("%s " SIM_EVICTS, sim_shards_name(self->shards, to));
+        for (uint32_t slot = move->first; slot <= move->last; slot++) {
+            astray[slot] = now->owner[slot] != move->to && (done || astray[slot]);
         }
     }
-    return outcome;
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        count += astray[slot];
+    }
+    return count;
+}
+
+static bool
+has_changed(const SimInspection *now, uint32_t shard)
+{
+    return shard != ORR_SLOT_UNOWNED &&
+           (now->shards->all[shard].changes != 0 || now->nodes[shard].server == NULL);
+}
+
+/* After the end of the plan: asks the primaries for their slots, and counts those in doubt. */
+static void
+verify(const SimSteer *self, bool done, SimRebalanceOutcome *outcome)
+{
+    SimShards *shards = self->shards;
+    gint64 until_us =
+        g_get_monotonic_time() + SETTLE_US + (gint64)shards->node_timeout_ms * 2000;
+    g_autofree bool *astray = g_new(bool, ORR_SLOT_COUNT);
+    g_autofree SimDoubt *doubts = g_new0(SimDoubt, ORR_SLOT_COUNT);
+    g_autoptr(SimInspection) now = NULL;
+    uint32_t count = 0;
+
+    do {
+        sim_shards_wait(shards, now != NULL ? LOOK_US : 0);
+        sim_shards_refresh(shards);
+        sim_inspection_free(now);
+        now = sim_inspection_new(shards);
+        count = count_astray(self, now, done, astray);
+    } while (count != 0 && g_get_monotonic_time() < until_us && interrupts == 0);
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        doubts[slot].whole = astray[slot] || has_changed(now, now->owner[slot]) ||
+                             has_changed(now, shards->survey->nodes->owner[slot]);
+    }
+    sim_losses_count(now, doubts, outcome);
+    if (count != 0) {
+        char *text = g_strdup_printf(
+            "%u slots have another owner than the plan says. Run again with --check", count);
+
+        g_ptr_array_add(shards->notes, text);
+        outcome->error = outcome->error != NULL ? outcome->error : g_strdup(text);
+    }
+}
+
+static void
+account(SimSteer *self, const OrrRebalanceView *view, bool watches,
+        SimRebalanceOutcome *outcome)
+{
+    outcome->nodes = self->shards->survey->nodes;
+    outcome->notes = self->shards->notes;
+    if (watches && !orr_rebalance_is_active(view->state)) {
+        verify(self, view->slots_done == view->slots, outcome);
+    }
+    (void)sim_losses_evictions(self->shards, may_evict(self), outcome);
+    if (outcome->error == NULL && view->state == ORR_REBALANCE_FAILED) {
+        outcome->error = g_strdup_printf("the plan has failed: %s", view->last_reason);
+    }
+    tell_notes(self);
 }
 
 static int
-conclude(const SimSteer *self, bool watches)
+conclude(SimSteer *self, bool watches)
 {
+    g_autofree SimRebalanceOutcome *outcome = g_new0(SimRebalanceOutcome, 1);
     OrrRebalanceView view;
     GError *error = NULL;
-    bool known =
-        sim_kept_status(self->kept, &view, &error) && (!watches || follow(self, &view, &error));
+    bool known = sim_kept_status(self->kept, &view, &error) &&
+                 (!watches || follow(self, &view, outcome, &error));
 
     if (watches && self->progress) {
         sim_progress_clear(stderr);
     }
+    if (known && self->shards != NULL) {
+        account(self, &view, watches, outcome);
+    }
+
+    g_autofree char *harm = outcome->error;
+
     if (!known) {
         return sim_arguments_fault("rebalance", error);
     }
-
-    g_autofree SimRebalanceOutcome *outcome = self->plan != NULL ? outcome_of(self) : NULL;
-    g_autofree char *harm = outcome != NULL ? outcome->error : NULL;
-
-    show(self, &view, outcome);
-    if (harm != NULL) {
-        sim_progress_advise(outcome, self->login, self->address, stderr);
-    }
+    show(self, &view, self->shards != NULL ? outcome : NULL);
+    sim_progress_advise(outcome, self->login, self->address, stderr);
     if (!watches) {
         return SIM_EXIT_HELD;
     }
@@ -227,7 +356,7 @@ conclude(const SimSteer *self, bool watches)
 }
 
 int
-sim_steer_start(const SimSteer *steer, const OrrRebalanceStart *start)
+sim_steer_start(SimSteer *steer, const OrrRebalanceStart *start)
 {
     char **words = orr_rebalance_start_words(start);
     GError *error = NULL;
@@ -299,15 +428,6 @@ check_options(const SimOptions *options)
 }
 
 static bool
-give_order(const SimSteer *self, const char *command, uint64_t version, GError **error)
-{
-    g_autofree char *line = g_strdup_printf("%s VERSION %" G_GUINT64_FORMAT, command, version);
-    g_auto(GStrv) words = g_strsplit(version != 0 ? line : command, " ", -1);
-
-    return sim_kept_order(self->kept, words, error);
-}
-
-static bool
 change_pace(const SimSteer *self, const OrrPaceSettings *pace, uint64_t version, GError **error)
 {
     char **words = orr_rebalance_pace_words(pace);
@@ -330,8 +450,33 @@ command_of(const SimOptions *options)
     return sim_options_has(options, "resume") ? "CLUSTER REBALANCE RESUME" : NULL;
 }
 
+/* Watches a plan of another run, and accounts for the keys from now on. */
+static int
+attach(SimSteer *self)
+{
+    g_autoptr(SimSurvey) survey = NULL;
+    g_autoptr(GError) error = NULL;
+    g_autofree char *host = NULL;
+    uint16_t port = 0;
+
+    if (sim_access_read_address(self->address, &host, &port, &error)) {
+        survey = sim_survey_new(self->access, host, port, false, &error);
+    }
+    if (survey == NULL) {
+        fprintf(stderr,
+                "Note: lost keys will not be noticed, because keys cannot be counted now: %s\n",
+                error->message);
+    }
+    self->shards = survey != NULL ? sim_shards_new(survey) : NULL;
+
+    int status = conclude(self, true);
+
+    sim_shards_free(g_steal_pointer(&self->shards));
+    return status;
+}
+
 int
-sim_steer(const SimSteer *steer, const OrrPaceSettings *pace)
+sim_steer(SimSteer *steer, const OrrPaceSettings *pace)
 {
     const SimOptions *options = steer->options;
     const char *command = command_of(options);
@@ -350,5 +495,8 @@ sim_steer(const SimSteer *steer, const OrrPaceSettings *pace)
         return sim_arguments_fault("rebalance", error);
     }
     sim_interrupts_catch();
-    return conclude(steer, watches && !sim_options_has(options, "detach"));
+    watches = watches && !sim_options_has(options, "detach");
+    return watches && orr_rebalance_is_active(view.state) && !sim_options_has(options, "abort")
+               ? attach(steer)
+               : conclude(steer, watches);
 }

@@ -197,8 +197,12 @@ sim_answer_memory(const SimAnswer *info)
                         .room_bytes = usable - MIN(usable, used),
                         .data_bytes = used};
 
-    memory.overfull = memory.limited && !memory.evicts &&
-                      used > most + sim_answer_info_number(info, "mem_not_counted_for_evict");
+    /* The used_memory of orreryd has only the data that counts towards the limit. */
+    if (strstr(sim_answer_string(info), "orrery_version:") == NULL) {
+        used -= MIN(used, sim_answer_info_number(info, "mem_not_counted_for_evict"));
+    }
+    memory.free_bytes = most - MIN(most, used);
+    memory.overfull = memory.limited && !memory.evicts && used > most;
     for (size_t i = 0; i < G_N_ELEMENTS(others); i++) {
         uint64_t other = sim_answer_info_number(info, others[i]);
 

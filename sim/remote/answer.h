@@ -67,6 +67,7 @@ typedef struct SimMemory {
     bool evicts;         /* it deletes keys at that limit */
     bool overfull;       /* it does not, and is above the limit */
     uint64_t room_bytes; /* up to the headroom; 0 without a limit */
+    uint64_t free_bytes; /* up to the limit itself */
     uint64_t data_bytes; /* in use, without buffers and what an empty server needs */
 } SimMemory;
 
