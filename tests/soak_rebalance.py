@@ -9,7 +9,8 @@ round, but not its timing.
 
 A key that ends wrong is the tool's fault, unless the test itself has seen one of these causes:
 
-    unreplicated   a killed primary had the only copy of the key, or had acknowledged a write that its replica lacked
+    unreplicated   a killed primary had the only copy of the key, or had acknowledged a write that its replica lacked;
+                   or the successor's log shows that it had only a part of an import whose slots it inherited
     revived        a client deleted the key after a failover, at a primary that did not know of the open slot
     deposed        a killed primary came back with old data and took its shard back by itself, as its log shows
     trimmed        a new primary of Redis 8 deleted the keys of a slot that its shard was importing, as its log shows
@@ -126,7 +127,7 @@ class Round:
         self.unsure, self.unreplicated, self.contested = set(), set(), set()
         self.doubted = None  # the port of a killed primary, and the first write that its replica may lack
         self.log_sizes = {server: os.path.getsize(server.log) for server in self.shards[1]}
-        self.trimmed = set()
+        self.trimmed, self.inherited = set(), set()
         self.restarted = None
         self.injected = self.failed_over = self.deposed = self.alarmed = False
 
@@ -226,8 +227,17 @@ class Round:
         if self.random.random() < 0.5:
             self.signal_tool(signal.SIGCONT)
         self.cluster.fail_over(replica, "FORCE")
+        if primary is self.target:
+            self.inherited = self.cut_imports(replica) & set(replica.slots())
         primary.start()
         self.restarted = primary
+
+    def cut_imports(self, replica):
+        """Returns the slots of the imports that a Valkey replica had not received to their end when it took over."""
+        with open(replica.log, encoding="latin-1") as log:
+            log.seek(self.log_sizes[replica])
+            ranges = re.findall(r"slots: (\d+)-(\d+)} state transition: occurring-on-primary -> cleaning-up", log.read())
+        return {slot for first, last in ranges for slot in range(int(first), int(last) + 1)}
 
     def change_primary(self):
         shard = self.shards["target" in self.fault]
@@ -287,6 +297,10 @@ class Round:
             writes = {number: write._replace(port=None) if write.port == port and number >= first else write for number, write in writes.items()}
             if fits(self.before[name], writes.values(), found):
                 return "unreplicated"
+        if slot_of(name[1]) in self.inherited and found:
+            ports = [server.port for server in self.shards[0]]
+            if fits(self.before[name], [write._replace(port=None) if write.port in ports else write for write in writes.values()], found):
+                return "unreplicated" + reported
         if name in self.unreplicated and (found is None or "growing" in name[1]):
             return "unreplicated" + reported
         if slot_of(name[1]) in self.trimmed and (found is None or "growing" in name[1]):
