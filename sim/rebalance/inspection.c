@@ -36,6 +36,7 @@ inspect(SimInspection *self, uint32_t shard, uint32_t *claims)
         return;
     }
     node->server = server;
+    sim_shards_compare_run(self->shards, shard, node->info);
     sim_answer_databases(node->info, node->databases);
     for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
         if (node->view->owner[slot] == own) {

@@ -25,6 +25,21 @@ count_change(SimLiveShard *shard)
     shard->evicted_total = UINT64_MAX;
 }
 
+void
+sim_shards_compare_run(SimShards *self, uint32_t index, const SimAnswer *info)
+{
+    SimLiveShard *shard = &self->all[index];
+    char *run_id = sim_answer_info(info, "run_id");
+    const char *known = g_hash_table_lookup(self->run_ids, shard->id);
+
+    if (known != NULL && g_strcmp0(run_id, known) != 0) {
+        g_ptr_array_add(self->notes,
+                        g_strdup_printf("%s has restarted", sim_shards_name(self, index)));
+        count_change(shard);
+    }
+    g_hash_table_insert(self->run_ids, g_strdup(shard->id), run_id);
+}
+
 static void
 on_info(void *context, uint32_t node, const SimAnswer *answer, const char *failure)
 {
@@ -43,19 +58,12 @@ on_info(void *context, uint32_t node, const SimAnswer *answer, const char *failu
         return;
     }
 
-    char *run_id = sim_answer_info(answer, "run_id");
-    const char *known = g_hash_table_lookup(self->run_ids, shard->id);
     uint64_t evicted = sim_answer_info_number(answer, "evicted_keys");
 
-    if (known != NULL && g_strcmp0(run_id, known) != 0) {
-        g_ptr_array_add(self->notes,
-                        g_strdup_printf("%s has restarted", sim_hub_name(self->hub, node)));
-        count_change(shard);
-    }
+    sim_shards_compare_run(self, (uint32_t)(shard - self->all), answer);
     if (evicted > shard->evicted_total) {
         shard->evicted_keys += evicted - shard->evicted_total;
     }
-    g_hash_table_insert(self->run_ids, g_strdup(shard->id), run_id);
     shard->has_password = sim_hub_password_accepted(self->hub, node);
     shard->overfull = sim_answer_memory(answer).overfull;
     shard->evicted_total = evicted;
@@ -224,9 +232,20 @@ void
 sim_shards_refresh(SimShards *self)
 {
     sim_hub_finish(self->hub);
+
+    gint64 begun_us = g_get_monotonic_time();
+
     for (uint32_t i = 0; i < self->count; i++) {
         ask_info(self, &self->all[i]);
         ask_map(self, i);
+    }
+    sim_hub_finish(self->hub);
+    /* A question fails at once on a connection that the node has closed; a new one may work. */
+    for (uint32_t i = 0; i < self->count; i++) {
+        if (self->all[i].heard_us < begun_us &&
+            g_get_monotonic_time() - begun_us < G_USEC_PER_SEC) {
+            ask_info(self, &self->all[i]);
+        }
     }
     sim_hub_finish(self->hub);
 }

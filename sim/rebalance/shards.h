@@ -59,6 +59,8 @@ void sim_shards_step(SimShards *self, bool urgent);
 void sim_shards_wait(SimShards *self, gint64 wait_us);
 /* Asks each primary now, and waits. */
 void sim_shards_refresh(SimShards *self);
+/* Looks for a restart in an INFO that the shard's primary has sent on any connection. */
+void sim_shards_compare_run(SimShards *self, uint32_t index, const SimAnswer *info);
 /* The shard of a primary or replica; -1 if it is not known. */
 int sim_shards_find(const SimShards *self, const char *id);
 
