@@ -170,6 +170,52 @@ risk_own_slots(const ModelHost *host, const OrrId *shard)
     }
 }
 
+/* A move does not wait for a replica whose process is dead. If a disk of the shard is lost
+ * before that replica has caught up, the keys that came from other shards may have no copy
+ * left. */
+static void
+risk_moved_writes(const ModelHost *host, const OrrId *shard)
+{
+    const SimModel *model = host->model;
+    OrrTime wiped_ns = -1;
+
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        if (&model->hosts[i] != host && model->hosts[i].shard == host->shard) {
+            wiped_ns = MAX(wiped_ns, model->hosts[i].wiped_ns);
+        }
+    }
+    for (guint i = 0;
+         i < model->writes->len && host->host->boots > 1 && wiped_ns > host->died_ns; i++) {
+        ModelWrite *write = model_write_at(model->writes, i);
+
+        if (write->shard != host->shard && write->at_ns < MIN(wiped_ns, host->restarted_ns) &&
+            orr_slotmap_owns(sim_host_slotmap(host->host), write->key->slot, shard)) {
+            write->risk = MODEL_AT_RISK;
+            write->key->is_marked = true;
+        }
+    }
+}
+
+/* A wiped node that serves again has lost those of its own writes that no replica had. */
+static void
+risk_unreplicated_writes(const ModelHost *host)
+{
+    const SimModel *model = host->model;
+    uint32_t replicated = 0;
+
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        replicated = MAX(replicated, progress_of(&model->hosts[i], host->host->index));
+    }
+    for (guint i = 0; i < model->writes->len; i++) {
+        ModelWrite *write = model_write_at(model->writes, i);
+
+        if (write->host == host->host->index && write->at_ns < host->wiped_ns &&
+            write->number > replicated) {
+            write->is_wiped = write->key->is_marked = true;
+        }
+    }
+}
+
 static void
 risk_last_writes(ModelHost *host)
 {
@@ -246,7 +292,10 @@ sim_model_look(ModelHost *host)
     if (view.serving && (shard->leader != host->host->index || shard->term != host->term)) {
         if (host->is_forced || (!host->has_copy && !has_other_copy(host))) {
             risk_own_slots(host, &view.shard);
+        } else if (!host->has_copy) {
+            risk_unreplicated_writes(host);
         }
+        risk_moved_writes(host, &view.shard);
         risk_last_writes(host);
         shard->leader = host->host->index;
         shard->term = host->term;
