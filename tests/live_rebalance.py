@@ -328,6 +328,7 @@ try:
         end_children()
         if name == "orreryd":
             losses()
+            end_children()
         children.clear()
 finally:
     end_children()
