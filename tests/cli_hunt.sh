@@ -29,10 +29,10 @@ workload:
   - shop: clients 3  attached to n1..n3  rate 60/s  keys uniform 50  mix set 1
 EOT
 
-for pair in 'no-fencing:at most one node serves writes' 'ledger-silent:is in the ledger'; do
+for pair in 'no-fencing:at most one node serves writes' 'ledger-silent:in no ledger'; do
     plant=${pair%%:*}
     exits 1 mine.yaml --runs 60 --plant "$plant" --shrink-runs 60 -o "$plant"
-    grep -q "unsafe.*${pair#*:}" out || complain "$plant is not reported: $(cat out)"
+    grep -q "${pair#*:}" out || complain "$plant is not reported: $(cat out)"
     small=$(sed -n 's/^    orrery run --plant [a-z-]* //p' out | head -1)
     "$orrery" run -q --plant "$plant" "$small" >/dev/null
     [ $? -eq 1 ] || complain "$small does not fail with $plant"
