@@ -20,7 +20,7 @@ ENVIRONMENT = {name: value for name, value in os.environ.items() if name != "RED
 
 
 def top(port, *words, host="127.0.0.1", **more):
-    return subprocess.run([ORRERY, "top", "--once", "--interval", "100ms", *words, f"{host}:{port}"], capture_output=True, text=True,
+    return subprocess.run([ORRERY, "top", "--once", "--interval", "100ms", "--timeout", "8s", *words, f"{host}:{port}"], capture_output=True, text=True,
                           timeout=20, env={**ENVIRONMENT, **more}, check=False)
 
 

@@ -151,7 +151,11 @@ show(const Top *top, const View *view)
 static bool
 look(Top *top, const View *view)
 {
-    (void)top_sample(top, view->wait_ms, is_stopped);
+    /* The first look also connects, and the program ends if that fails. */
+    int wait_ms =
+        top->samples == 0 ? (int)(top->access->timeout_ns / ORR_NS_PER_MS) : view->wait_ms;
+
+    (void)top_sample(top, wait_ms, is_stopped);
     top_understand(top);
     if (top->samples == 1 && top->answered < top->nodes->len) {
         (void)top_sample(top, view->wait_ms, is_stopped); /* those that were just found */
