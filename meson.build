@@ -57,6 +57,7 @@ endif
 if get_option('simulator')
   gsl_dep = dependency('gsl', version: '>=2.7')
   subdir('sim')
+  subdir('tools')
   orrery_exe = executable('orrery', sim_main, dependencies: [sim_dep, sim_balance_dep, sim_top_dep, sim_plan_dep,
     sim_rebalance_dep, sim_audit_dep], install: true)
   # tells the program in this build directory where its scenarios are; not installed

@@ -1,7 +1,7 @@
 # The simulating host: the library behind the program `orrery`, a folder for each idea. The program
 # itself is linked by the top-level meson.build, so that it is build/orrery.
 sim_include = include_directories('.', 'language', 'world', 'judge', 'report', 'live', 'shrink',
-                                  'explore', 'hunt', 'command')
+                                  'explore', 'hunt', 'command', '../tools')
 sim_sources = []
 subdir('language')
 subdir('world')
@@ -10,14 +10,11 @@ subdir('report')
 subdir('live')
 subdir('shrink')
 subdir('command')
-subdir('balance')
-subdir('remote')
-subdir('top')
-subdir('plan')
-subdir('rebalance')
-subdir('audit')
 subdir('explore')
 subdir('hunt')
+# The machine that moves a slot has no I/O, and the simulator runs it, too.
+sim_sources += files('../tools/rebalance/failure.c', '../tools/rebalance/slot_move.c',
+  '../tools/rebalance/slot_rounds.c', '../tools/remote/answer.c')
 
 sim_lib = static_library('sim', sim_sources,
   include_directories: [sim_include, core_private_include],

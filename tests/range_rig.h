@@ -4,7 +4,7 @@
 
 #include "move_rig.h"
 
-#include "node/moves/ranges.h"
+#include "node/moves/ranges/ranges.h"
 
 #define MS ORR_NS_PER_MS
 #define SECOND ORR_NS_PER_S

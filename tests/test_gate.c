@@ -5,8 +5,8 @@
 
 #include <glib.h>
 
-#include "node/clock.h"
-#include "node/gate.h"
+#include "node/base/clock.h"
+#include "node/base/gate.h"
 
 static void
 say(OrrEffects *effects, const char *text)

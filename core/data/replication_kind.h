@@ -20,9 +20,9 @@
  *   3. If copies other than the primary may write, set `merges`. The node then serves
  *      writes there (orr_node_may_write()). Work for one member of a shard only, such as
  *      claiming slots, asks orr_node_leads() and needs no change.
- *   4. Answers to clients and peers leave when orr_node_promised() says so (node/promise.h).
- *      If they must wait for other copies, too, add the question for the safe offset here, and
- *      ask it there.
+ *   4. Answers to clients and peers leave when orr_node_promised() says so
+ * (node/data/promise.h). If they must wait for other copies, too, add the question for the safe
+ * offset here, and ask it there.
  *   5. New types of messages go through orr_node_on_received() (node/peer.c) to `received`.
  *      Nodes of older versions refuse them: "Extending the protocol" in bus.h.
  */
@@ -63,8 +63,8 @@ typedef struct OrrReplicationKind {
      * those of a dead node, and those of a slow one. */
     bool may_lose_data;
     /* False: only the primary may write. True: once all members of a shard agree on it, they
-     * all take writes and merge them (node/lww/). `machine` then rests, and the functions below
-     * concern only the primary's other duties. */
+     * all take writes and merge them (node/data/lww/). `machine` then rests, and the functions
+     * below concern only the primary's other duties. */
     bool merges;
     /* Asked at a replica: whether its own data allow it to become primary. */
     OrrStanding (*may_stand)(const OrrContext *context);

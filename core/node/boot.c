@@ -2,7 +2,7 @@
  * and the moment from which others may hear of it. And how it begins anew: CLUSTER RESET. */
 #include "membership/lease_length.h"
 #include "node/internal.h"
-#include "node/moves/move.h"
+#include "node/moves/keys/move.h"
 #include "node/parts.h"
 #include "node/rebalance/rebalance.h"
 

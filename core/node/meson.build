@@ -1,42 +1,16 @@
 # All machines composed: one step, one deadline.
 core_sources += files(
   'ahead.c',
-  'bonds.c',
   'boot.c',
-  'claims.c',
-  'clock.c',
-  'copies.c',
-  'data.c',
-  'drain.c',
-  'emptied.c',
-  'evict.c',
-  'expiry.c',
-  'face.c',
-  'facts.c',
-  'gate.c',
-  'handover.c',
-  'heirs.c',
-  'identity.c',
-  'large.c',
-  'leave.c',
-  'map_plan.c',
-  'meet.c',
   'node.c',
   'parts.c',
   'peer.c',
-  'persist.c',
-  'promise.c',
-  'relief.c',
-  'role.c',
-  'saved.c',
-  'seal.c',
-  'slots.c',
-  'trace.c',
   'view.c',
-  'write.c',
 )
+subdir('base')
 subdir('clients')
+subdir('cluster')
 subdir('commands')
-subdir('lww')
+subdir('data')
 subdir('moves')
 subdir('rebalance')

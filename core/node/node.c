@@ -2,8 +2,8 @@
 #include "node/clients/notify.h"
 #include "node/clients/pubsub.h"
 #include "node/clients/tracking.h"
+#include "node/data/lww/lww_node.h"
 #include "node/internal.h"
-#include "node/lww/lww_node.h"
 #include "node/parts.h"
 #include "node/rebalance/rebalance.h"
 

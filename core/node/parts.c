@@ -1,10 +1,10 @@
 /* parts.c - the parts of a node, in the order in which it drives them. */
 #include "node/parts.h"
 
+#include "node/clients/forward.h"
+#include "node/data/lww/lww_node.h"
 #include "node/internal.h"
-#include "node/lww/lww_node.h"
-#include "node/moves/forward.h"
-#include "node/moves/ranges.h"
+#include "node/moves/ranges/ranges.h"
 #include "node/rebalance/rebalance.h"
 
 /* NULL: the part has no need of it. */

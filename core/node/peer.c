@@ -1,8 +1,8 @@
 /* peer.c - frames from peers: who may speak here, and which machine hears it. */
 #include "node/clients/client_lww.h"
+#include "node/clients/forward.h"
 #include "node/clients/pubsub.h"
-#include "node/lww/lww_node.h"
-#include "node/moves/forward.h"
+#include "node/data/lww/lww_node.h"
 #include "node/rebalance/rebalance.h"
 
 /* Only a probe is answered with a refusal, and a refusal is no probe: two nodes that refuse

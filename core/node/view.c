@@ -1,7 +1,7 @@
 /* view.c - what checks and operators see of a node. */
-#include "node/copies.h"
+#include "node/data/copies.h"
 #include "node/internal.h"
-#include "node/moves/ranges.h"
+#include "node/moves/ranges/ranges.h"
 
 static OrrRole
 role_now(const OrrNode *node)

@@ -2,8 +2,8 @@
 
 #include <orrery/rebalance.h>
 
-#include "node/moves/move.h"
-#include "node/role.h"
+#include "node/cluster/role.h"
+#include "node/moves/keys/move.h"
 
 static void
 append_role(const SimHost *host, GString *text)

@@ -10,7 +10,7 @@
 #include "node/clients/slot_use.h"
 #include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
-#include "node/large.h"
+#include "node/data/large.h"
 
 #define INPUT_KEPT (64u << 10) /* bytes of room that a client keeps for its next request */
 

@@ -5,7 +5,7 @@
  * client's command. */
 #include "node/clients/client.h"
 
-#include "node/moves/forward.h"
+#include "node/clients/forward.h"
 
 #define PARK_MAX (2 * ORR_NS_PER_S) /* then the client is told to try again itself */
 

@@ -6,7 +6,7 @@
 #include "node/clients/pipeline.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_util.h"
-#include "node/lww/inside.h"
+#include "node/data/lww/inside.h"
 
 static bool
 is_named(const OrrCommandContext *context, const char *name)

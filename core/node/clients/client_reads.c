@@ -19,10 +19,10 @@
  */
 #include "node/clients/client_lww.h"
 
+#include "node/clients/forward.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_util.h"
-#include "node/lww/inside.h"
-#include "node/moves/forward.h"
+#include "node/data/lww/inside.h"
 #include "wire/bytes.h"
 
 #define BODY_SIZE_MAX (2u << 20)

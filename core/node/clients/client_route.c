@@ -2,9 +2,9 @@
  * not here. */
 #include "node/clients/transaction.h"
 #include "node/commands/command_util.h"
-#include "node/copies.h"
-#include "node/moves/move.h"
-#include "node/moves/ranges.h"
+#include "node/data/copies.h"
+#include "node/moves/keys/move.h"
+#include "node/moves/ranges/ranges.h"
 
 static bool
 redirect_to_shard(OrrNode *node, const OrrClient *client, const char *word, uint16_t slot,

@@ -1,7 +1,7 @@
 /* client_wait.c - clients that wait: for replicas (WAIT),
  * for the end of a pause, for a peer. */
 #include "node/clients/client.h"
-#include "node/copies.h"
+#include "node/data/copies.h"
 
 void
 orr_client_wait(OrrNode *node, OrrClient *client, OrrClientWait what, OrrTime until)

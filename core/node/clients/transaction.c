@@ -2,7 +2,7 @@
 
 #include "node/clients/transaction_size.h"
 #include "node/commands/command_util.h"
-#include "node/copies.h"
+#include "node/data/copies.h"
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>

@@ -5,9 +5,9 @@
  *     watch      GETSLOTMIGRATIONS             MIGRATION STATUS
  *     cancel     CANCELSLOTMIGRATIONS          MIGRATION CANCEL
  *
- * Both show the same moves (moves/ranges.h), each with its own names for the states. */
+ * Both show the same moves (moves/ranges/ranges.h), each with its own names for the states. */
 #include "node/commands/command_cluster.h"
-#include "node/moves/ranges.h"
+#include "node/moves/ranges/ranges.h"
 
 /* By state, then at the source and at the target. */
 static const char *const VALKEY_STATES[][2] = {

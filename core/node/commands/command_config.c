@@ -7,7 +7,7 @@
 #include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_util.h"
-#include "node/lww/lww_node.h"
+#include "node/data/lww/lww_node.h"
 
 static void
 ask_host(OrrCommandContext *context)

@@ -1,7 +1,7 @@
 /* command_info.c - INFO: what operators and their tools want to know of a node. */
 #include "node/commands/command_util.h"
 #include "node/commands/info.h"
-#include "node/copies.h"
+#include "node/data/copies.h"
 
 void
 orr_info_number(OrrInfo *info, const char *name, uint64_t value)

@@ -2,7 +2,7 @@
 #include "node/clients/client_lww.h"
 #include "node/commands/command_util.h"
 #include "node/commands/info.h"
-#include "node/lww/inside.h"
+#include "node/data/lww/inside.h"
 
 #define CONFLICTS_DEFAULT 1000 /* in one reply without COUNT */
 #define STAMP_TEXT_SIZE 64u

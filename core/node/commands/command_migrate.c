@@ -3,9 +3,9 @@
  * do: away.h. */
 #include "node/clients/client.h"
 #include "node/commands/command_util.h"
-#include "node/moves/away.h"
+#include "node/moves/keys/move.h"
 #include "node/moves/migrate.h"
-#include "node/moves/move.h"
+#include "node/moves/outside/away.h"
 
 #define FIRST_OPTION 6u
 

@@ -1,9 +1,9 @@
 /* command_rebalance.c - CLUSTER REBALANCE: submits, steers and shows the cluster's plan. */
 #include "node/commands/command_rebalance.h"
 
-#include "node/lww/lww_node.h"
-#include "node/map_plan.h"
+#include "node/data/lww/lww_node.h"
 #include "node/rebalance/keeper.h"
+#include "node/rebalance/map_plan.h"
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>

@@ -1,7 +1,7 @@
 /* command_rebalance_options.c - reads the options of CLUSTER REBALANCE. */
 #include "node/commands/command_rebalance.h"
-#include "node/map_plan.h"
 #include "node/rebalance/keeper.h"
+#include "node/rebalance/map_plan.h"
 
 #define THRESHOLD_PPM 50000u
 #define OFFSET_MAX_S 86399

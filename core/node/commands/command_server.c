@@ -2,7 +2,7 @@
 #include "node/clients/client.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_util.h"
-#include "node/copies.h"
+#include "node/data/copies.h"
 
 static void
 run_time(OrrCommandContext *context)

@@ -4,9 +4,9 @@
 #include "node/clients/transaction.h"
 #include "node/commands/command_cluster.h"
 #include "node/commands/command_util.h"
-#include "node/lww/lww_node.h"
-#include "node/moves/move.h"
-#include "node/moves/ranges.h"
+#include "node/data/lww/lww_node.h"
+#include "node/moves/keys/move.h"
+#include "node/moves/ranges/ranges.h"
 
 #define TIMEOUT_MAX_MS INT64_C(86400000)
 

@@ -1,6 +1,6 @@
 #include "node/commands/command_rebalance.h"
 #include "node/commands/info.h"
-#include "node/copies.h"
+#include "node/data/copies.h"
 
 static uint64_t
 seconds_since(const OrrNode *node, OrrTime then_ns)

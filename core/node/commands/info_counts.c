@@ -1,7 +1,7 @@
 #include "data/replication_node.h"
 #include "node/clients/tracking.h"
 #include "node/commands/info.h"
-#include "node/moves/move.h"
+#include "node/moves/keys/move.h"
 
 #include <math.h>
 

@@ -11,7 +11,8 @@ core_sources += files(
   'command_bits.c',
   'command_client.c',
   'command_cluster.c',
-  'command_cluster_forget.c', 'command_cluster_members.c',
+  'command_cluster_forget.c',
+  'command_cluster_members.c',
   'command_cluster_migrate.c',
   'command_cluster_slots.c',
   'command_cluster_stats.c',
@@ -42,7 +43,6 @@ core_sources += files(
   'command_rebalance.c',
   'command_rebalance_options.c',
   'command_scan.c',
-  'slot_cursor.c',
   'command_server.c',
   'command_setslot.c',
   'command_string.c',
@@ -54,4 +54,5 @@ core_sources += files(
   'info_cluster.c',
   'info_counts.c',
   'info_process.c',
+  'slot_cursor.c',
 )

@@ -1,30 +1,4 @@
 # Slots and keys on their way from shard to shard.
-core_sources += files(
-  'away.c',
-  'dump.c',
-  'forward.c',
-  'forward_expiry.c',
-  'forward_merge.c',
-  'forward_run.c',
-  'forward_whole.c',
-  'move.c',
-  'move_check.c',
-  'move_dead.c',
-  'move_given.c',
-  'move_in.c',
-  'move_large.c',
-  'move_mates.c',
-  'move_open.c',
-  'move_out.c',
-  'move_take.c',
-  'move_waits.c',
-  'range.c',
-  'range_decide.c',
-  'range_in.c',
-  'range_order.c',
-  'range_out.c',
-  'range_stream.c',
-  'range_table.c',
-  'range_take.c',
-  'ranges.c',
-)
+subdir('keys')
+subdir('outside')
+subdir('ranges')

@@ -2,8 +2,8 @@
 #ifndef ORR_NODE_MIGRATE_H
 #define ORR_NODE_MIGRATE_H
 
+#include "node/base/receipt.h"
 #include "node/internal.h"
-#include "node/receipt.h"
 
 #define ORR_ERROR_MIGRATE_IO "IOERR error or timeout writing to target instance"
 /* For the receipt: all keys were gone when their turn came. */

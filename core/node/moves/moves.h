@@ -13,7 +13,7 @@ void orr_node_moves_begin(OrrNode *node);
 void orr_node_moves_free(OrrNode *node);
 /* True while something is on its way, or is to be told to others. */
 bool orr_node_moves_wait(const OrrNode *node);
-/* CALL: news of a MIGRATE to another server; moves/away.h. */
+/* CALL: news of a MIGRATE to another server; moves/outside/away.h. */
 void orr_node_on_call(OrrNode *node, const OrrEvent *event, OrrEffects *out);
 /* The table that this node kept on disk. */
 void orr_node_restore_moves(OrrNode *node, OrrBytes table);

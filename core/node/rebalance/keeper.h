@@ -33,10 +33,10 @@
 #ifndef ORR_NODE_REBALANCE_KEEPER_H
 #define ORR_NODE_REBALANCE_KEEPER_H
 
+#include "node/base/slot_set.h"
 #include "node/internal.h"
 #include "node/rebalance/kept_plan.h"
 #include "node/rebalance/rebalance.h"
-#include "node/slot_set.h"
 
 #define ORR_ORDERS_MAX 16u /* that wait at one node; more are refused */
 #define ORR_IDLE_SAMPLES 8u

@@ -1,8 +1,11 @@
 # The plan of rebalancing that the cluster keeps and carries out.
 core_sources += files(
   'change.c',
+  'drain.c',
+  'heirs.c',
   'kept_plan.c',
   'load.c',
+  'map_plan.c',
   'order.c',
   'progress.c',
   'rebalance.c',

@@ -2,7 +2,7 @@
  * pace, with a back-off for each target. */
 #include "node/rebalance/keeper.h"
 
-#include "node/moves/ranges.h"
+#include "node/moves/ranges/ranges.h"
 
 #define LOOK_NS (100 * ORR_NS_PER_MS) /* while a lease, a plan or another move is awaited */
 #define BACK_OFF_NS (250 * ORR_NS_PER_MS)

@@ -1,0 +1,186 @@
+#include "node/base/clock.h"
+
+#include <glib.h>
+
+/* Of a drift, one part in so many is made good at each look; the last milliseconds only where
+ * the clock is behind, so that a time to live is never longer than it was asked for. */
+#define FOLLOW 16
+#define HOSTS_MAX 64u             /* whose clocks are asked */
+#define TIE_NS (5 * ORR_NS_PER_S) /* an unconfirmed peer has corrected its clock by then */
+
+void
+orr_cluster_clock_boot(OrrClusterClock *clock, OrrNow now, int64_t host_ahead_ms)
+{
+    clock->confirmed = false;
+    clock->tied_at = 0;
+    clock->base_mono_ns = now.mono_ns;
+    clock->base_ms = now.wall_ms - host_ahead_ms;
+}
+
+int64_t
+orr_cluster_clock_ms(const OrrClusterClock *clock, OrrNow now)
+{
+    return clock->base_ms + (now.mono_ns - clock->base_mono_ns) / ORR_NS_PER_MS;
+}
+
+int64_t
+orr_cluster_clock_us(const OrrClusterClock *clock, OrrNow now)
+{
+    return (now.mono_ns - clock->base_mono_ns) % ORR_NS_PER_MS / ORR_NS_PER_US;
+}
+
+static int
+compare_i64(const void *a, const void *b, void *context)
+{
+    int64_t x = *(const int64_t *)a;
+    int64_t y = *(const int64_t *)b;
+
+    (void)context;
+    return x < y ? -1 : x > y;
+}
+
+static bool
+is_step(int64_t ms)
+{
+    return ms > ORR_CLOCK_STEP_MS || ms < -ORR_CLOCK_STEP_MS;
+}
+
+/* The median; of an even number the one of both in the middle that is nearer to 0. */
+static int64_t
+median_of(int64_t *values, size_t count)
+{
+    int64_t low;
+    int64_t high;
+
+    g_qsort_with_data(values, (gint)count, sizeof values[0], compare_i64, NULL);
+    low = values[(count - 1) / 2];
+    high = values[count / 2];
+    return ABS(low) <= ABS(high) ? low : high;
+}
+
+static bool
+is_heard(const OrrMembers *members, const OrrMember *member)
+{
+    return member != members->self && member->state == ORR_MEMBER_ALIVE &&
+           member->probe.answered != 0;
+}
+
+/* The step of an unconfirmed clock that differs from its only peer. It has only the host's word
+ * from the start, and the host may have been corrected since. If both hosts agree, it takes
+ * their time. A peer that does not do the same is confirmed, and is followed. */
+static int64_t
+break_tie(OrrClusterClock *clock, OrrNow now, const OrrMember *peer)
+{
+    int64_t host_ms = now.wall_ms - orr_cluster_clock_ms(clock, now);
+    bool hosts_agree = !is_step(host_ms - peer->clock_ahead_ms - peer->wall_ahead_ms);
+
+    if (!is_step(host_ms - peer->clock_ahead_ms)) {
+        return peer->clock_ahead_ms;
+    }
+    if (!hosts_agree || is_step(host_ms)) {
+        clock->tied_at = 0;
+        return hosts_agree ? host_ms : 0;
+    }
+    clock->tied_at = clock->tied_at != 0 ? clock->tied_at : now.mono_ns;
+    return peer->probe.answered - clock->tied_at >= TIE_NS ? peer->clock_ahead_ms : 0;
+}
+
+/* By how much the median of all, this node included, is ahead of this node. */
+static int64_t
+median_ahead(OrrClusterClock *clock, OrrNow now, const OrrMembers *members, bool *differ)
+{
+    int64_t ahead[HOSTS_MAX];
+    const OrrMember *peer = NULL;
+    size_t count = 0;
+
+    *differ = false;
+    ahead[count++] = 0;
+    for (size_t i = 0; i < members->count && count < G_N_ELEMENTS(ahead); i++) {
+        const OrrMember *member = members->list[i];
+
+        if (is_heard(members, member)) {
+            peer = member;
+            ahead[count++] = member->clock_ahead_ms;
+            *differ |= is_step(member->clock_ahead_ms);
+            clock->confirmed |= !is_step(member->clock_ahead_ms);
+        }
+    }
+    if (!clock->confirmed && count == 2) {
+        return break_tie(clock, now, peer);
+    }
+    clock->tied_at = 0;
+    return median_of(ahead, count);
+}
+
+/* By how much the wall clocks of the hosts are ahead of the cluster clock. One that was stepped
+ * alone is outvoted. */
+static int64_t
+median_wall_ahead(OrrContext *context)
+{
+    const OrrMembers *members = context->members;
+    int64_t ahead[HOSTS_MAX];
+    size_t count = 0;
+
+    context->walls_differ = false;
+    ahead[count++] = context->host_ahead_ms;
+    for (size_t i = 0; i < members->count && count < G_N_ELEMENTS(ahead); i++) {
+        const OrrMember *member = members->list[i];
+
+        if (is_heard(members, member)) {
+            ahead[count++] = member->wall_ahead_ms;
+            context->walls_differ |= member->wall_ahead_ms != 0;
+        }
+    }
+    return median_of(ahead, count);
+}
+
+static void
+step_by(OrrClusterClock *clock, OrrContext *context, int64_t ms)
+{
+    clock->base_ms += ms;
+    for (size_t i = 0; i < context->members->count; i++) {
+        context->members->list[i]->clock_ahead_ms -= ms;
+    }
+}
+
+/* The host's wall clock was set. What is left when it is set back is drift. */
+static void
+note_step(OrrContext *context, int64_t ms, OrrEffects *out)
+{
+    OrrTrace trace = orr_trace(ORR_TRACE_CLOCK_HELD);
+
+    context->host_ahead_ms += ms;
+    if (!is_step(context->host_ahead_ms)) {
+        context->host_ahead_ms = 0;
+    }
+    trace.value = (uint64_t)ABS(context->host_ahead_ms);
+    orr_trace_set_text(&trace,
+                       orr_bytes_of_string(context->host_ahead_ms == 0  ? "host is right"
+                                           : context->host_ahead_ms < 0 ? "host is behind"
+                                                                        : "host is ahead"));
+    orr_context_trace(context, out, &trace);
+}
+
+void
+orr_cluster_clock_discipline(OrrClusterClock *clock, OrrNow now, OrrContext *context,
+                             OrrEffects *out)
+{
+    int64_t drift;
+
+    if (context->clocks_differ || !clock->confirmed) {
+        int64_t ahead = median_ahead(clock, now, context->members, &context->clocks_differ);
+
+        if (is_step(ahead)) {
+            step_by(clock, context, ahead);
+        }
+    }
+    drift = now.wall_ms - orr_cluster_clock_ms(clock, now) - context->host_ahead_ms;
+    if (is_step(drift)) {
+        note_step(context, drift, out);
+    } else {
+        clock->base_ms += (drift + (drift > 0 ? FOLLOW - 1 : 0)) / FOLLOW;
+    }
+    if (context->host_ahead_ms != 0 || context->wall_ahead_ms != 0 || context->walls_differ) {
+        context->wall_ahead_ms = median_wall_ahead(context);
+    }
+}

@@ -1,0 +1,10 @@
+# Identity, clock, disk and trace: what every layer of a node uses.
+core_sources += files(
+  'clock.c',
+  'face.c',
+  'gate.c',
+  'identity.c',
+  'persist.c',
+  'seal.c',
+  'trace.c',
+)

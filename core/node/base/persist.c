@@ -1,0 +1,574 @@
+#include "node/base/persist.h"
+
+#include <orrery/log.h>
+
+#include "base/buffer.h"
+#include "base/fetch.h"
+#include "wire/bytes.h"
+
+#include <glib.h>
+
+enum {
+    TAG_IDENTITY = 1,
+    TAG_LIFE = 2,
+    TAG_EPOCH = 3,
+    TAG_VOTE = 4,
+    TAG_SHARD = 5,
+    TAG_SLOTS = 6,
+    TAG_MOVES = 7,
+    TAG_PROMISES = 8,
+    TAG_ELECTORS = 9,
+    TAG_VOTERS = 10,
+    TAG_CLAIMS = 11,
+    TAG_DATA = 12,
+    TAG_LEASE_LENGTH = 13,
+    TAG_HOST_AHEAD = 14, /* only of a host whose wall clock was stepped */
+    TAG_DEPARTED = 15,
+    TAG_FORGOTTEN = 16,
+    TAG_HELD = 17,
+    TAG_DRAINED = 18,
+    TAG_ELECTED = 19,
+    TAG_PLAN = 20, /* three tags, in the order of OrrPlanValue */
+    TAG_PLAN_LAST = 22,
+    TAGS,           /* in STATE */
+    TAG_OTHERS = 1, /* in CONFIG */
+    TAG_OF = 2,     /* the cluster that they belong to */
+};
+
+struct OrrPersist {
+    OrrGate *gate;
+    const OrrSettings *settings;
+    OrrStateLog *state;
+    OrrStateLog *config;
+    GByteArray *scratch;
+    /* The newest write of STATE that is not answered yet; 0: none. Each goes to the kernel at
+     * once, so a killed process has written all that it set; and since they are answered in
+     * order, and after one that failed all of its file fail, whatever waits for a later one may
+     * rely on the earlier. */
+    uint64_t writing_op;
+    bool config_writing;
+};
+
+OrrPersist *
+orr_persist_new(OrrGate *gate, const OrrSettings *settings)
+{
+    OrrPersist *persist = g_new0(OrrPersist, 1);
+
+    persist->gate = gate;
+    persist->settings = settings;
+    persist->state = orr_state_new(ORR_FILE_STATE);
+    persist->config = orr_state_new(ORR_FILE_CONFIG);
+    persist->scratch = g_byte_array_new();
+    return persist;
+}
+
+void
+orr_persist_free(OrrPersist *persist)
+{
+    if (persist != NULL) {
+        orr_state_free(persist->state);
+        orr_state_free(persist->config);
+        g_byte_array_unref(persist->scratch);
+        g_free(persist);
+    }
+}
+
+/* Recovery */
+
+static OrrReader
+value_of(const OrrStateLog *log, uint8_t tag)
+{
+    OrrReader reader = {ORR_BYTES_EMPTY, true};
+
+    reader.failed = orr_state_get(log, tag, &reader.rest) != ORR_OK;
+    return reader;
+}
+
+/* Data files bear the id that the node had at its first start of all: a reset gives it another,
+ * and files that it wrote before are its own all the same. */
+static OrrLogOwner
+read_owner(const OrrPersist *persist)
+{
+    OrrReader data = value_of(persist->state, TAG_DATA);
+    OrrReader identity = value_of(persist->state, TAG_IDENTITY);
+    OrrLogOwner owner = {0};
+
+    owner.node = orr_take_id(data.failed ? &identity : &data);
+    owner.from = orr_take_u32(&data);
+    return owner;
+}
+
+/* What CONFIG tells of another cluster, which this node has left since, is nothing to it. */
+static OrrBytes
+read_others(const OrrPersist *persist, const OrrSavedState *saved)
+{
+    OrrReader of = value_of(persist->config, TAG_OF);
+    OrrId cluster = orr_take_id(&of);
+
+    if (saved->found && !of.failed && !orr_id_equal(&cluster, &saved->cluster)) {
+        return ORR_BYTES_EMPTY;
+    }
+    return value_of(persist->config, TAG_OTHERS).rest;
+}
+
+static void
+read_state(const OrrPersist *persist, OrrSavedState *saved)
+{
+    OrrReader identity = value_of(persist->state, TAG_IDENTITY);
+    OrrReader life = value_of(persist->state, TAG_LIFE);
+    OrrReader epoch = value_of(persist->state, TAG_EPOCH);
+    OrrReader vote = value_of(persist->state, TAG_VOTE);
+    OrrReader shard = value_of(persist->state, TAG_SHARD);
+    OrrReader voters = value_of(persist->state, TAG_VOTERS);
+    OrrReader held = value_of(persist->state, TAG_HELD);
+    OrrReader length = value_of(persist->state, TAG_LEASE_LENGTH);
+    OrrReader host_ahead = value_of(persist->state, TAG_HOST_AHEAD);
+    OrrReader elected = value_of(persist->state, TAG_ELECTED);
+    OrrFact fact;
+
+    saved->found = !identity.failed;
+    saved->id = orr_take_id(&identity);
+    saved->cluster = orr_take_id(&identity);
+    saved->shard = orr_take_id(&identity);
+    saved->incarnation = orr_take_u64(&life);
+    saved->boots = orr_take_u64(&life);
+    saved->current_epoch = orr_take_u64(&epoch);
+    saved->vote.epoch = orr_take_u64(&vote);
+    saved->vote.candidate = orr_take_id(&vote);
+    if (!shard.failed && orr_fact_next(&shard.rest, &fact) == ORR_OK &&
+        fact.kind == ORR_FACT_SHARD) {
+        saved->shard_found = true;
+        saved->shard_record = fact.shard;
+    }
+    saved->slots = value_of(persist->state, TAG_SLOTS).rest;
+    saved->moves = value_of(persist->state, TAG_MOVES).rest;
+    saved->moves_found = saved->moves.size > 0;
+    saved->promises = value_of(persist->state, TAG_PROMISES).rest;
+    saved->electors = value_of(persist->state, TAG_ELECTORS).rest;
+    saved->claims = value_of(persist->state, TAG_CLAIMS).rest;
+    saved->departed = value_of(persist->state, TAG_DEPARTED).rest;
+    saved->forgotten = value_of(persist->state, TAG_FORGOTTEN).rest;
+    if (!voters.failed) {
+        saved->voters = orr_take_u32(&voters);
+        saved->new_voter = orr_take_u8(&voters) != 0;
+    }
+    if (!length.failed) {
+        saved->lease_length = orr_take_u64(&length);
+    }
+    if (!host_ahead.failed) {
+        saved->host_ahead_ms = (int64_t)orr_take_u64(&host_ahead);
+    }
+    if (!held.failed) {
+        saved->held = orr_take_u64(&held);
+    }
+    if (!elected.failed) {
+        saved->elected = orr_take_u64(&elected);
+    }
+    saved->drained = value_of(persist->state, TAG_DRAINED).rest;
+    saved->others = read_others(persist, saved);
+    saved->data = read_owner(persist);
+}
+
+OrrStatus
+orr_persist_recover(OrrPersist *persist, const OrrFile *files, size_t count,
+                    OrrSavedState *saved, char *where)
+{
+    uint64_t torn = 0;
+
+    memset(saved, 0, sizeof *saved);
+    if (orr_state_recover(persist->state, files, count, &torn, where) != ORR_OK) {
+        return ORR_MALFORMED;
+    }
+    if (orr_state_recover(persist->config, files, count, &torn, where) != ORR_OK) {
+        where[0] = '\0'; /* only a help: what was read before the damage must do */
+    }
+    read_state(persist, saved);
+    if (ORR_PLANTED(persist->settings, EPOCH_FORGOTTEN)) {
+        saved->current_epoch = 0;
+        saved->vote.epoch = 0;
+        saved->shard_found = false;
+    }
+    return ORR_OK;
+}
+
+/* Values */
+
+static void
+set(OrrStateLog *log, uint8_t tag, const uint8_t *data, size_t size)
+{
+    OrrStatus status = orr_state_set(log, tag, orr_bytes(data, size));
+
+    g_assert(status == ORR_OK);
+}
+
+static void
+set_owner(OrrPersist *persist, const OrrLogOwner *owner)
+{
+    uint8_t text[ORR_ID_SIZE + 4];
+    OrrWriter writer = {text, 0};
+
+    orr_put_id(&writer, &owner->node);
+    orr_put_u32(&writer, owner->from);
+    set(persist->state, TAG_DATA, text, writer.used);
+}
+
+void
+orr_persist_data(OrrPersist *persist, uint32_t from)
+{
+    OrrLogOwner owner = {.node = read_owner(persist).node, .from = from};
+
+    set_owner(persist, &owner);
+}
+
+void
+orr_persist_clear(OrrPersist *persist, uint32_t from)
+{
+    OrrLogOwner owner = {.node = read_owner(persist).node, .from = from};
+
+    for (uint8_t tag = 1; tag < TAGS; tag++) {
+        set(persist->state, tag, NULL, 0);
+    }
+    set_owner(persist, &owner);
+}
+
+void
+orr_persist_identity(OrrPersist *persist, const OrrId *id, const OrrId *cluster,
+                     const OrrId *shard)
+{
+    uint8_t text[3 * ORR_ID_SIZE];
+    OrrWriter writer = {text, 0};
+
+    orr_put_id(&writer, id);
+    orr_put_id(&writer, cluster);
+    orr_put_id(&writer, shard);
+    set(persist->state, TAG_IDENTITY, text, writer.used);
+}
+
+void
+orr_persist_life(OrrPersist *persist, uint64_t incarnation, uint64_t boots)
+{
+    uint8_t text[16];
+
+    orr_store_u64(text, incarnation);
+    orr_store_u64(text + 8, boots);
+    set(persist->state, TAG_LIFE, text, sizeof text);
+}
+
+void
+orr_persist_epoch(OrrPersist *persist, uint64_t current_epoch)
+{
+    uint8_t text[8];
+
+    orr_store_u64(text, current_epoch);
+    set(persist->state, TAG_EPOCH, text, sizeof text);
+}
+
+void
+orr_persist_vote(OrrPersist *persist, const OrrSavedVote *vote)
+{
+    uint8_t text[8 + ORR_ID_SIZE];
+    OrrWriter writer = {text, 0};
+
+    orr_put_u64(&writer, vote->epoch);
+    orr_put_id(&writer, &vote->candidate);
+    set(persist->state, TAG_VOTE, text, writer.used);
+}
+
+void
+orr_persist_shard(OrrPersist *persist, const OrrShard *shard)
+{
+    uint8_t text[ORR_FACT_SIZE_MAX];
+    OrrFact fact = orr_shard_fact(shard);
+
+    set(persist->state, TAG_SHARD, text, orr_fact_encode(&fact, text, sizeof text));
+}
+
+/* Sets what was put together in the scratch, and empties it. */
+static void
+set_scratch(OrrPersist *persist, OrrStateLog *log, uint8_t tag)
+{
+    set(log, tag, persist->scratch->data, persist->scratch->len);
+    persist->scratch = orr_buffer_empty(persist->scratch);
+}
+
+static void
+add_fact(GByteArray *bytes, const OrrFact *fact)
+{
+    uint8_t text[ORR_FACT_SIZE_MAX];
+    size_t size = orr_fact_encode(fact, text, sizeof text);
+
+    g_byte_array_append(bytes, text, (guint)size);
+}
+
+static void
+add_slots(GByteArray *bytes, const OrrSlotMap *map, const OrrId *shard)
+{
+    uint32_t cursor = 0;
+    OrrFact fact = {.kind = ORR_FACT_SLOTS};
+
+    while (orr_slotmap_next(map, &cursor, ORR_SLOT_COUNT - 1, &fact.slots) == ORR_OK) {
+        if (shard == NULL || orr_id_equal(&fact.slots.shard, shard)) {
+            add_fact(bytes, &fact);
+        }
+    }
+}
+
+void
+orr_persist_slots(OrrPersist *persist, const OrrSlotMap *map, const OrrId *shard)
+{
+    add_slots(persist->scratch, map, shard);
+    set_scratch(persist, persist->state, TAG_SLOTS);
+}
+
+void
+orr_persist_moves(OrrPersist *persist, OrrBytes table)
+{
+    set(persist->state, TAG_MOVES, table.data, table.size);
+}
+
+G_STATIC_ASSERT(TAG_PLAN + ORR_PLAN_VALUES - 1 == TAG_PLAN_LAST);
+
+void
+orr_persist_plan(OrrPersist *persist, OrrPlanValue which, OrrBytes value)
+{
+    set(persist->state, (uint8_t)(TAG_PLAN + which), value.data, value.size);
+}
+
+OrrBytes
+orr_persist_get_plan(const OrrPersist *persist, OrrPlanValue which)
+{
+    return value_of(persist->state, (uint8_t)(TAG_PLAN + which)).rest;
+}
+
+static void
+set_ids(OrrPersist *persist, uint8_t tag, const OrrId *ids, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        g_byte_array_append(persist->scratch, ids[i].bytes, ORR_ID_SIZE);
+    }
+    set_scratch(persist, persist->state, tag);
+}
+
+void
+orr_persist_promises(OrrPersist *persist, const OrrId *candidates, size_t count)
+{
+    set_ids(persist, TAG_PROMISES, candidates, count);
+}
+
+void
+orr_persist_electors(OrrPersist *persist, const OrrId *voters, size_t count)
+{
+    set_ids(persist, TAG_ELECTORS, voters, count);
+}
+
+/* An owner that took later epochs of its shard has two records, and whoever reads them in this
+ * order knows since when it has it. */
+void
+orr_persist_claims(OrrPersist *persist, const OrrMembers *members)
+{
+    for (size_t i = 0; i < members->shard_count; i++) {
+        const OrrShard *shard = members->shards[i];
+
+        if (shard->epoch > 1) {
+            OrrFact fact = orr_shard_fact(shard);
+
+            if (shard->since < shard->epoch) {
+                fact.shard.epoch = shard->since;
+                add_fact(persist->scratch, &fact);
+                fact.shard.epoch = shard->epoch;
+            }
+            add_fact(persist->scratch, &fact);
+        }
+    }
+    set_scratch(persist, persist->state, TAG_CLAIMS);
+}
+
+void
+orr_persist_voters(OrrPersist *persist, uint32_t count, bool is_new)
+{
+    uint8_t text[5];
+
+    orr_store_u32(text, count);
+    text[4] = is_new;
+    set(persist->state, TAG_VOTERS, text, sizeof text);
+}
+
+void
+orr_persist_departed(OrrPersist *persist, const OrrMembers *members, OrrTime now_ns)
+{
+    for (uint32_t i = 0; i < members->departed_count; i++) {
+        g_byte_array_append(persist->scratch, members->departed[i].id.bytes, ORR_ID_SIZE);
+    }
+    set_scratch(persist, persist->state, TAG_DEPARTED);
+    for (size_t i = 0; i < members->count; i++) {
+        if (!orr_member_counts(members->list[i])) {
+            OrrFact fact = orr_member_fact(members->list[i], now_ns);
+
+            add_fact(persist->scratch, &fact);
+        }
+    }
+    set_scratch(persist, persist->state, TAG_FORGOTTEN);
+}
+
+void
+orr_persist_drained(OrrPersist *persist, const OrrSlotRange *ranges, size_t count)
+{
+    OrrFact fact = {.kind = ORR_FACT_SLOTS};
+
+    for (size_t i = 0; i < count; i++) {
+        fact.slots.range = ranges[i];
+        add_fact(persist->scratch, &fact);
+    }
+    set_scratch(persist, persist->state, TAG_DRAINED);
+}
+
+void
+orr_persist_held(OrrPersist *persist, uint64_t held)
+{
+    uint8_t text[8];
+
+    orr_store_u64(text, held);
+    set(persist->state, TAG_HELD, text, sizeof text);
+}
+
+void
+orr_persist_elected(OrrPersist *persist, uint64_t incarnation)
+{
+    uint8_t text[8];
+
+    orr_store_u64(text, incarnation);
+    set(persist->state, TAG_ELECTED, text, sizeof text);
+}
+
+void
+orr_persist_lease_length(OrrPersist *persist, uint64_t packed)
+{
+    uint8_t text[8];
+
+    orr_store_u64(text, packed);
+    set(persist->state, TAG_LEASE_LENGTH, text, sizeof text);
+}
+
+void
+orr_persist_host_ahead(OrrPersist *persist, int64_t host_ahead_ms)
+{
+    uint8_t text[8];
+
+    if (host_ahead_ms != 0 || !value_of(persist->state, TAG_HOST_AHEAD).failed) {
+        orr_store_u64(text, (uint64_t)host_ahead_ms);
+        set(persist->state, TAG_HOST_AHEAD, text, sizeof text);
+    }
+}
+
+/* Writing */
+
+static void
+state_stored(void *owner, OrrStatus status, uint64_t argument, OrrNow now, OrrEffects *out)
+{
+    OrrPersist *persist = owner;
+
+    (void)now;
+    orr_state_stored(persist->state, argument, status, out);
+    if (persist->writing_op == argument) {
+        persist->writing_op = 0;
+    }
+    if (status != ORR_OK) {
+        OrrTrace trace = orr_trace(ORR_TRACE_DISK_FAILED);
+
+        orr_trace_set_text(&trace, orr_bytes_of_string("state"));
+        orr_effects_trace(out, &trace);
+    }
+}
+
+/* The op whose storing makes all that was set so far last, or 0: it lasts already. */
+static uint64_t
+write_state(OrrPersist *persist, OrrEffects *out)
+{
+    if (orr_state_pending(persist->state)) {
+        persist->writing_op = orr_gate_next_op(persist->gate);
+        (void)orr_state_flush(persist->state, persist->writing_op, out);
+        (void)orr_gate_hold(persist->gate, persist->writing_op, state_stored, persist,
+                            persist->writing_op);
+    }
+    return persist->writing_op;
+}
+
+OrrEffects *
+orr_persist_commit(OrrPersist *persist, OrrNow now, OrrGateFunc done, void *owner,
+                   uint64_t argument, OrrEffects *out)
+{
+    uint64_t op = write_state(persist, out);
+
+    if (op == 0) {
+        if (done != NULL) {
+            done(owner, ORR_OK, argument, now, out);
+        }
+        return out;
+    }
+    return orr_gate_hold(persist->gate, op, done, owner, argument);
+}
+
+void
+orr_persist_write(OrrPersist *persist, OrrNow now, OrrEffects *out)
+{
+    if (!orr_state_write(persist->state, out)) {
+        (void)orr_persist_commit(persist, now, NULL, NULL, 0, out);
+    }
+}
+
+static void
+config_stored(void *owner, OrrStatus status, uint64_t argument, OrrNow now, OrrEffects *out)
+{
+    OrrPersist *persist = owner;
+
+    (void)now;
+    persist->config_writing = false;
+    orr_state_stored(persist->config, argument, status, out);
+    if (status == ORR_OK) {
+        orr_state_release(persist->config, TAG_OTHERS);
+    }
+}
+
+#define AHEAD 8 /* members between one that is fetched and one that is read */
+
+bool
+orr_persist_config(OrrPersist *persist, const OrrContext *context, OrrTime now_ns,
+                   OrrEffects *out)
+{
+    const OrrMembers *members = context->members;
+    uint64_t op;
+
+    if (persist->config_writing) {
+        return false;
+    }
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *soon = members->list[MIN(i + AHEAD, members->count - 1)];
+        OrrFact fact;
+
+        orr_fetch(soon, ORR_MEMBER_HOT);
+        fact = orr_member_fact(members->list[i], now_ns);
+
+        add_fact(persist->scratch, &fact);
+    }
+    for (size_t i = 0; i < members->shard_count; i++) {
+        OrrFact fact = orr_shard_fact(members->shards[i]);
+
+        if (fact.shard.epoch > 0) {
+            add_fact(persist->scratch, &fact);
+        }
+    }
+    add_slots(persist->scratch, context->slotmap, NULL);
+    if (persist->scratch->len > ORR_STATE_PAYLOAD_MAX) {
+        persist->scratch = orr_buffer_empty(persist->scratch);
+        return true; /* too many for a help; the seeds will have to do */
+    }
+    set(persist->config, TAG_OF, context->sender->cluster.bytes, ORR_ID_SIZE);
+    set_scratch(persist, persist->config, TAG_OTHERS);
+    if (orr_state_pending(persist->config)) {
+        op = orr_gate_next_op(persist->gate);
+        persist->config_writing = true;
+        (void)orr_state_flush(persist->config, op, out);
+        orr_gate_hold(persist->gate, op, config_stored, persist, op);
+    }
+    return true;
+}

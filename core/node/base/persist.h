@@ -1,0 +1,121 @@
+/* persist.h - what a node must remember over a restart, besides its data.
+ *
+ * STATE: identity, epochs, votes, its own part of the slot map. Synced before anything that
+ * depends on it is told. CONFIG: what it knows of the others, written now and then: a help to
+ * find the cluster again, never a promise.
+ */
+#ifndef ORR_NODE_PERSIST_H
+#define ORR_NODE_PERSIST_H
+
+#include <orrery/context.h>
+#include <orrery/log.h>
+
+#include "node/base/gate.h"
+
+typedef struct OrrPersist OrrPersist;
+
+typedef struct OrrSavedVote {
+    uint64_t epoch;
+    OrrId candidate;
+} OrrSavedVote;
+
+/* The values that rebalance/ stores. */
+typedef enum OrrPlanValue {
+    ORR_PLAN_VALUE_PLAN,
+    ORR_PLAN_VALUE_PROMISE,
+    ORR_PLAN_VALUE_HOURS,
+    ORR_PLAN_VALUES,
+} OrrPlanValue;
+
+/* What STATE held. `found` is false at the first boot of all. */
+typedef struct OrrSavedState {
+    bool found;
+    OrrId id;
+    OrrId cluster;
+    OrrId shard;
+    uint64_t incarnation; /* the greatest that may have been used */
+    uint64_t boots;
+    uint64_t current_epoch;
+    OrrSavedVote vote;
+    bool shard_found;
+    OrrShardRecord shard_record; /* of its own shard, as it last knew */
+    OrrBytes slots;              /* facts: the slots of its own shard; lent */
+    bool moves_found;
+    OrrBytes moves;        /* its slots that are on the move: move.h; lent */
+    OrrBytes others;       /* facts out of CONFIG; lent */
+    OrrBytes promises;     /* ids of candidates that have its promise; lent */
+    OrrBytes electors;     /* ids of those who elected it, and may not know; lent */
+    OrrBytes claims;       /* facts: who became primary of other shards lately; lent */
+    uint32_t voters;       /* the most voters it knew at once; 0: not said */
+    bool new_voter;        /* its own vote was a fresh one: members.h */
+    OrrBytes departed;     /* ids of voters that have gone: members_voters.c; lent */
+    OrrBytes forgotten;    /* facts: who had been forgotten then; lent */
+    uint64_t lease_length; /* how long leases were: orr_lease_length_pack(); 0: not said */
+    OrrBytes drained;      /* facts: slots of a cache that others have for a while; lent */
+    uint64_t elected;      /* the incarnation that its last election began; 0: not said */
+    uint64_t held;         /* data of its shard that no copy has: emptied.c */
+    int64_t host_ahead_ms; /* steps of the host's wall clock: clock.h */
+    OrrLogOwner data;      /* which data files are its own; no id: none were written */
+} OrrSavedState;
+
+OrrPersist *orr_persist_new(OrrGate *gate, const OrrSettings *settings);
+void orr_persist_free(OrrPersist *persist);
+
+/* ORR_OK, or ORR_MALFORMED: damage, and `where` (160 bytes) says in which file. */
+OrrStatus orr_persist_recover(OrrPersist *persist, const OrrFile *files, size_t count,
+                              OrrSavedState *saved, char *where);
+
+/* Forgets all: another life begins, whose data are in files of generations from `from` on. What
+ * is said of it before the next commit is stored together with this, or nothing is. */
+void orr_persist_clear(OrrPersist *persist, uint32_t from);
+/* The node's data are in files of generations from `from` on. */
+void orr_persist_data(OrrPersist *persist, uint32_t from);
+/* Each remembers a value; commit makes them durable. */
+void orr_persist_drained(OrrPersist *persist, const OrrSlotRange *ranges, size_t count);
+/* The incarnation that begins with its election: it refutes tombstones of earlier ones. */
+void orr_persist_elected(OrrPersist *persist, uint64_t incarnation);
+void orr_persist_held(OrrPersist *persist, uint64_t held);
+void orr_persist_identity(OrrPersist *persist, const OrrId *id, const OrrId *cluster,
+                          const OrrId *shard);
+void orr_persist_life(OrrPersist *persist, uint64_t incarnation, uint64_t boots);
+void orr_persist_epoch(OrrPersist *persist, uint64_t current_epoch);
+void orr_persist_vote(OrrPersist *persist, const OrrSavedVote *vote);
+void orr_persist_shard(OrrPersist *persist, const OrrShard *shard);
+/* The candidates that it has promised their shards (election/lease.h):
+ * a restart undoes no promise. */
+void orr_persist_promises(OrrPersist *persist, const OrrId *candidates, size_t count);
+/* By whom it was elected, until enough of them know it (election/lease.h); none: settled. */
+void orr_persist_electors(OrrPersist *persist, const OrrId *voters, size_t count);
+/* Who became primary of any shard since the start: CONFIG is written too late for what a voter
+ * binds itself to. */
+void orr_persist_claims(OrrPersist *persist, const OrrMembers *members);
+/* How many voters there are: fewer that it knows after a restart are no majority. And whether
+ * those before may not know of its own vote. */
+void orr_persist_voters(OrrPersist *persist, uint32_t count, bool is_new);
+/* Voters that have gone, until that is settled, and who is forgotten: whoever knew that does
+ * not come back as one who does not. */
+void orr_persist_departed(OrrPersist *persist, const OrrMembers *members, OrrTime now_ns);
+/* How long leases are: orr_lease_length_pack(). */
+void orr_persist_lease_length(OrrPersist *persist, uint64_t packed);
+/* By how much the host's wall clock is ahead of the clock by which data expires: clock.h. */
+void orr_persist_host_ahead(OrrPersist *persist, int64_t host_ahead_ms);
+void orr_persist_slots(OrrPersist *persist, const OrrSlotMap *map, const OrrId *shard);
+void orr_persist_moves(OrrPersist *persist, OrrBytes table);
+void orr_persist_plan(OrrPersist *persist, OrrPlanValue which, OrrBytes value);
+/* The value that was set or recovered last, or empty; lent. */
+OrrBytes orr_persist_get_plan(const OrrPersist *persist, OrrPlanValue which);
+
+/* Writes what was set since the last commit. The list that comes back is for what depends on
+ * it: `out` itself when all of it is on disk already. `done` is called when it is (at once
+ * then). */
+OrrEffects *orr_persist_commit(OrrPersist *persist, OrrNow now, OrrGateFunc done, void *owner,
+                               uint64_t argument, OrrEffects *out);
+/* Hands what was set to the kernel: a killed process will remember it, and after a power cut it
+ * may be forgotten until the next commit, of which there is one in each second. */
+void orr_persist_write(OrrPersist *persist, OrrNow now, OrrEffects *out);
+/* Writes what is known of the others, without waiting for it. False: the last time is not over
+ * yet; try again later. */
+bool orr_persist_config(OrrPersist *persist, const OrrContext *context, OrrTime now_ns,
+                        OrrEffects *out);
+
+#endif

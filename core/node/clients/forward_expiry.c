@@ -1,0 +1,156 @@
+/* forward_expiry.c - a hash that is spread by field expires as a whole.
+ *
+ * EXPIRE reaches all fields that there are. One that is added later takes its time from those
+ * that its node has already (command_hash.c). Where it is the first, the others are asked:
+ *
+ *     HSET users carol 1 --> a node without any field of `users`: done, and then
+ *                            it asks all nodes: PEXPIRETIME users
+ *                            and tells itself:  PEXPIREAT users <the greatest> NX
+ *
+ * The client does not wait for that. Where the hash was deleted meanwhile and made anew, the
+ * answer is about another one, and counts for nothing. */
+#include "node/clients/forward.h"
+
+#include "node/commands/command_util.h"
+
+#define AT_ONCE 64u
+#define WAITING_MAX 65536u /* names; of more, nobody is asked */
+#define TRIES_MAX 10u
+
+struct OrrAsked {
+    GBytes *key;
+    OrrVersion version; /* of the object; another one is another hash */
+    uint16_t slot;      /* of the object that was the node's first */
+    unsigned tries;
+};
+
+struct OrrExpiries {
+    GQueue waiting; /* of OrrAsked */
+    guint under_way;
+};
+
+static OrrBytes
+key_of(const OrrAsked *asked)
+{
+    gsize size = 0;
+    const void *data = g_bytes_get_data(asked->key, &size);
+
+    return orr_bytes(data, size);
+}
+
+static void
+free_asked(gpointer data)
+{
+    g_bytes_unref(((OrrAsked *)data)->key);
+    g_free(data);
+}
+
+void
+orr_expiries_free(OrrExpiries *expiries)
+{
+    if (expiries != NULL) {
+        g_queue_clear_full(&expiries->waiting, free_asked);
+        g_free(expiries);
+    }
+}
+
+void
+orr_expiry_drop(OrrForward *forward)
+{
+    g_clear_pointer(&forward->asked, free_asked);
+}
+
+static void
+begin_some(OrrNode *node)
+{
+    OrrExpiries *expiries = node->forward.expiries;
+
+    while (expiries->under_way < AT_ONCE && !g_queue_is_empty(&expiries->waiting)) {
+        OrrAsked *asked = g_queue_pop_head(&expiries->waiting);
+        OrrBytes words[2] = {orr_bytes_of_string("PEXPIRETIME"), key_of(asked)};
+        OrrForward *forward = orr_forward_new(node, ORR_MERGE_MAX);
+
+        forward->asked = asked;
+        orr_forward_add_shards(node, forward, words, G_N_ELEMENTS(words), 0);
+        g_ptr_array_add(node->forward.list, forward);
+        expiries->under_way++;
+    }
+}
+
+static void
+add(OrrNode *node, OrrAsked *asked)
+{
+    if (node->forward.expiries->waiting.length == WAITING_MAX) {
+        free_asked(asked);
+    } else {
+        g_queue_push_tail(&node->forward.expiries->waiting, asked);
+    }
+}
+
+bool
+orr_expiry_is_open(const OrrNode *node, const OrrRecord *record)
+{
+    const OrrSettings *settings = &node->config.settings;
+
+    return record->kind == ORR_RECORD_HASH_FIELD && record->expire_ms == ORR_EXPIRE_NEVER &&
+           settings->hash_slot_by == ORR_HASH_SLOT_BY_FIELD &&
+           settings->spread_commands == ORR_SPREAD_GATHER &&
+           orr_keyspace_next_part(node->keyspace, record->key, 0) == ORR_SLOT_COUNT;
+}
+
+void
+orr_expiry_ask(OrrNode *node, const OrrRecord *record)
+{
+    OrrAsked *asked = g_new0(OrrAsked, 1);
+
+    asked->key = g_bytes_new(record->key.data, record->key.size);
+    asked->slot = record->slot;
+    asked->version = record->version;
+    if (node->forward.expiries == NULL) {
+        node->forward.expiries = g_new0(OrrExpiries, 1);
+    }
+    add(node, asked);
+    begin_some(node);
+}
+
+static void
+apply(OrrNode *node, const OrrAsked *asked, int64_t expire_ms)
+{
+    g_autoptr(GByteArray) answer = g_byte_array_new();
+    g_autoptr(GBytes) words = NULL;
+    char number[ORR_INTEGER_TEXT_SIZE];
+    OrrBytes args[4] = {orr_bytes_of_string("PEXPIREAT"), key_of(asked),
+                        orr_bytes(number, orr_format_integer(expire_ms, number)),
+                        orr_bytes_of_string("NX")};
+    OrrValue value;
+    gsize size = 0;
+    const void *data;
+
+    if (orr_keyspace_get(node->keyspace, asked->slot, args[1], ORR_ANY_TIME, &value) !=
+            ORR_OK ||
+        value.version != asked->version) {
+        return;
+    }
+    words = orr_forward_encode(args, G_N_ELEMENTS(args));
+    data = g_bytes_get_data(words, &size);
+    orr_forward_run(node, orr_bytes(data, size), ORR_FORWARD_ALL, 2, answer);
+}
+
+void
+orr_expiry_answered(OrrNode *node, OrrForward *forward, OrrBytes answer)
+{
+    OrrAsked *asked = g_steal_pointer(&forward->asked);
+    OrrItem item;
+    bool known = orr_item_read(&answer, &item) == ORR_OK && item.type == ORR_ITEM_INTEGER;
+
+    node->forward.expiries->under_way--;
+    if (!known && ++asked->tries < TRIES_MAX) {
+        add(node, asked);
+    } else {
+        if (known && item.integer > 0) {
+            apply(node, asked, item.integer);
+        }
+        free_asked(asked);
+    }
+    begin_some(node);
+}

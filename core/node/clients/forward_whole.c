@@ -1,0 +1,287 @@
+/* forward_whole.c - COPY and RESTORE of a hash that is spread by field: each node does its
+ * part, since a field stays in its slot whatever its hash is called.
+ *
+ *     all nodes: EXISTS from, EXISTS to      then, if they are as they must be,
+ *     all nodes: COPY from to                each on what it has, in one write
+ *
+ * Between nodes there is a moment in which some have done it and some have not, and a node that
+ * fails then leaves half of the new key; the old one is untouched, and the command can be said
+ * again with REPLACE. RENAME would not be: who says it again after it was half done deletes
+ * what has the new name already. So it asks, too, and is then done for strings only. */
+#include "node/clients/forward.h"
+
+#include "node/clients/client.h"
+#include "node/commands/command_util.h"
+#include "node/moves/ranges/ranges.h"
+
+#define GOSSIP_TIME                                                                            \
+    (2 * ORR_NS_PER_MS) /* until this node has heard of a hand-over, as a rule */
+
+enum { SOURCE = 1, TARGET = 2 }; /* groups of the questions */
+
+static bool
+renames(const OrrCommand *command)
+{
+    return strncmp(command->name, "rename", 6) == 0;
+}
+
+bool
+orr_whole_takes(const OrrCommand *command)
+{
+    return renames(command) || strcmp(command->name, "copy") == 0 ||
+           strcmp(command->name, "restore") == 0;
+}
+
+static bool
+says_replace(const OrrCommandContext *context, size_t from)
+{
+    for (size_t i = from; i < context->arg_count; i++) {
+        if (orr_arg_is(context->args[i], "replace")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void
+orr_whole_plan(const OrrNode *node, OrrForward *forward, const OrrCommandContext *context)
+{
+    bool copies = context->command->last_key == 2;
+    bool overwrites =
+        strcmp(context->command->name, "rename") == 0 || says_replace(context, copies ? 3 : 4);
+    OrrBytes question[2] = {orr_bytes_of_string("EXISTS"), context->args[1]};
+
+    forward->then = orr_forward_encode(context->args, context->arg_count);
+    forward->command = context->command;
+    forward->slot = context->slot;
+    if (copies) {
+        orr_forward_add_shards(node, forward, question, 2, SOURCE);
+    }
+    question[1] = context->args[copies ? 2 : 1];
+    if (!overwrites) {
+        orr_forward_add_shards(node, forward, question, 2, TARGET);
+    } else if (!copies) {
+        orr_whole_go_on(node, forward); /* nothing is to be asked */
+    }
+}
+
+void
+orr_whole_go_on(const OrrNode *node, OrrForward *forward)
+{
+    g_ptr_array_set_size(forward->parts, 0);
+    if (renames(forward->command)) {
+        orr_forward_add_words(forward, forward->then, 0)->slot = forward->slot;
+    } else {
+        orr_forward_add_shards_of(node, forward, forward->then, 0);
+    }
+    g_clear_pointer(&forward->then, g_bytes_unref);
+    forward->until = orr_forward_patience(node);
+}
+
+bool
+orr_whole_is_refused(const OrrForward *forward, OrrReply *reply)
+{
+    bool there[3] = {false};
+
+    for (guint i = 0; i < forward->parts->len; i++) {
+        const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
+
+        if (part->answer->len == 0 || part->answer->data[0] != ':') {
+            orr_reply_raw(reply, orr_bytes(part->answer->data, part->answer->len));
+            return true;
+        }
+        there[part->group] |= part->answer->data[1] != '0';
+    }
+    if (renames(forward->command) && !there[SOURCE]) {
+        orr_reply_error(reply, ORR_ERROR_NO_KEY);
+    } else if (forward->command->last_key == 2 && (!there[SOURCE] || there[TARGET])) {
+        orr_reply_integer(reply, 0);
+    } else if (there[TARGET]) {
+        orr_reply_error(reply, "BUSYKEY Target key name already exists.");
+    }
+    return orr_reply_size(reply) > 0;
+}
+
+/* Slots that move meanwhile */
+
+uint64_t
+orr_whole_slots(const OrrNode *node)
+{
+    if (node->transit.ranges == NULL) {
+        return 0;
+    }
+    return orr_slotmap_shard_digest(node->context.slotmap, &orr_node_self(node)->shard->id) |
+           1u;
+}
+
+static void
+ask_again(const OrrNode *node, OrrForward *forward, const OrrForwardPart *like,
+          const OrrId *shard)
+{
+    OrrForwardPart *part = orr_forward_add_words(forward, like->words, like->group);
+
+    part->all = true;
+    part->shard = *shard;
+    part->again_at = node->now.mono_ns + GOSSIP_TIME;
+}
+
+static gboolean
+is_for_shard(gconstpointer part, gconstpointer shard)
+{
+    return orr_id_equal(&((const OrrForwardPart *)part)->shard, shard);
+}
+
+/* A shard that has got its first slots gets the same questions as any other. */
+static void
+add_new_shards(const OrrNode *node, OrrForward *forward)
+{
+    const OrrMembers *members = node->context.members;
+    const OrrForwardPart *first = g_ptr_array_index(forward->parts, 0);
+    guint count = forward->parts->len;
+
+    for (size_t i = 0; i < members->shard_count; i++) {
+        const OrrId *shard = &members->shards[i]->id;
+
+        if (orr_slotmap_count(node->context.slotmap, shard) == 0 ||
+            g_ptr_array_find_with_equal_func(forward->parts, shard, is_for_shard, NULL)) {
+            continue;
+        }
+        for (guint k = 0; k < count; k++) {
+            if (is_for_shard(g_ptr_array_index(forward->parts, k), &first->shard)) {
+                ask_again(node, forward, g_ptr_array_index(forward->parts, k), shard);
+            }
+        }
+    }
+}
+
+static gint
+by_group(gconstpointer a, gconstpointer b)
+{
+    const OrrForwardPart *x = *(const OrrForwardPart *const *)a;
+    const OrrForwardPart *y = *(const OrrForwardPart *const *)b;
+
+    return (x->group > y->group) - (x->group < y->group);
+}
+
+/* The writes among these commands may be repeated, and the greatest answer counts. */
+bool
+orr_whole_is_covered(const OrrNode *node, OrrForward *forward)
+{
+    const OrrSlotMap *map = node->context.slotmap;
+    bool moved = false;
+    bool covered = true;
+    guint count;
+
+    for (guint i = forward->parts->len; i-- > 0;) {
+        OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
+
+        if (!part->all || part->slots == 0) {
+            continue;
+        }
+        moved = true;
+        if (part->slots != (orr_slotmap_shard_digest(map, &part->shard) | 1u)) {
+            covered = false;
+            part->slots = 0;
+            ask_again(node, forward, part, &part->shard);
+            if (!forward->writes) {
+                g_ptr_array_remove_index(forward->parts, i);
+            }
+        }
+    }
+    count = forward->parts->len;
+    if (moved && forward->map != orr_slotmap_change(map)) {
+        add_new_shards(node, forward);
+    }
+    if (covered && forward->parts->len == count) {
+        return true;
+    }
+    g_ptr_array_sort(forward->parts, by_group); /* stable */
+    return false;
+}
+
+/* Here */
+
+bool
+orr_whole_owns(const OrrCommandContext *context, uint16_t slot)
+{
+    const OrrNode *node = orr_command_node(context);
+
+    return orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id);
+}
+
+/* The first slot at or after `from` where an object of the key is in memory, served or not. */
+static uint32_t
+next_object(const OrrNode *node, OrrBytes key, uint32_t from)
+{
+    uint32_t part = orr_keyspace_next_part(node->keyspace, key, from);
+    uint16_t home = orr_slot_of_key(key); /* where it is as a string */
+    OrrValue value;
+
+    return home >= from && home < part &&
+                   orr_keyspace_get(node->keyspace, home, key, ORR_ANY_TIME, &value) == ORR_OK
+               ? home
+               : part;
+}
+
+uint32_t
+orr_whole_next(const OrrNode *node, OrrBytes key, uint32_t from)
+{
+    uint32_t slot = next_object(node, key, from);
+
+    for (; slot < ORR_SLOT_COUNT; slot = next_object(node, key, slot + 1)) {
+        OrrSlotView view = orr_slotmap_get(node->context.slotmap, (uint16_t)slot);
+        OrrValue value;
+
+        if ((orr_id_equal(&view.shard, &orr_node_self(node)->shard->id) ||
+             view.state == ORR_SLOT_IMPORTING) &&
+            orr_keyspace_get(node->keyspace, (uint16_t)slot, key, node->context.cluster_ms,
+                             &value) == ORR_OK) {
+            break;
+        }
+    }
+    return slot;
+}
+
+bool
+orr_whole_is_under_way(const OrrNode *node, const OrrPipelined *item)
+{
+    bool writes = (item->command->flags & ORR_COMMAND_WRITE) != 0;
+
+    if (orr_ranges_hold_any(node) >= (writes ? ORR_HOLD_SLOW : ORR_HOLD_ALL)) {
+        return true;
+    }
+    for (int i = 1; orr_node_moves_keys(node) && i <= item->command->last_key; i++) {
+        OrrBytes key = item->args[i];
+        uint32_t slot = next_object(node, key, 0);
+
+        for (; slot < ORR_SLOT_COUNT; slot = next_object(node, key, slot + 1)) {
+            if (orr_node_is_staged(node, (uint16_t)slot, key) ||
+                orr_node_is_unchecked(node, (uint16_t)slot) ||
+                (writes && orr_node_is_frozen(node, (uint16_t)slot, key))) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+void
+orr_whole_delete(OrrCommandContext *context, OrrBytes key)
+{
+    const OrrNode *node = orr_command_node(context);
+
+    for (uint32_t slot = orr_whole_next(node, key, 0); slot < ORR_SLOT_COUNT;
+         slot = orr_whole_next(node, key, slot + 1)) {
+        orr_emit_delete(context, (uint16_t)slot, key);
+    }
+}
+
+void
+orr_whole_run(OrrNode *node, OrrClient *guest, const OrrPipelined *item)
+{
+    OrrCommandContext context =
+        orr_client_context(node, guest, item->command, item->args, item->arg_count);
+
+    context.part = true;
+    orr_client_call(node, &context);
+}

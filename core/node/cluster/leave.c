@@ -1,0 +1,106 @@
+/* leave.c - a primary that is asked to leave hands its shard to a replica first: it
+ * acknowledges no more writes, waits until a replica has all of them, and lets that one stand
+ * with its consent. It stays until that election is settled: in a small cluster the successor
+ * has no majority of its electors without it. Without a replica that follows, or a majority
+ * that votes, it just goes. */
+#include "node/data/copies.h"
+#include "node/internal.h"
+
+#define LEAVE_MAX (5 * ORR_NS_PER_S)   /* a process manager does not wait for ever */
+#define ACK_PAUSE (20 * ORR_NS_PER_MS) /* between two looks at how far replicas are */
+
+typedef struct Replicas {
+    const OrrMember *ready; /* has everything; or NULL */
+    size_t following;
+} Replicas;
+
+static Replicas
+look_at_replicas(const OrrNode *node)
+{
+    Replicas result = {NULL, 0};
+    OrrReplicaView view;
+
+    for (size_t i = 0; orr_copies_get(node, i, &view) == ORR_OK; i++) {
+        const OrrMember *member = orr_members_find(node->context.members, &view.id);
+
+        if (member == NULL || view.copying || member->state != ORR_MEMBER_ALIVE ||
+            member->probe.refused_since != 0) {
+            continue;
+        }
+        result.following++;
+        if (result.ready == NULL && view.acked_offset >= node->context.offset) {
+            result.ready = member;
+        }
+    }
+    return result;
+}
+
+static bool
+has_cause_to_stay(const OrrNode *node)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+    const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
+
+    if (shard->slot_count == 0 || primary == NULL) {
+        return false;
+    }
+    if (!orr_node_is_primary(node)) {
+        return node->role.successor_unsettled && orr_member_answers(primary) &&
+               primary->probe.refused_since == 0;
+    }
+    return (orr_node_leads(node) || orr_fence_is_short(node->role.fence)) &&
+           look_at_replicas(node).following > 0;
+}
+
+OrrStatus
+orr_node_on_leave(OrrNode *node, OrrEffects *out)
+{
+    OrrTime wait_ns = MIN(LEAVE_MAX, node->config.settings.node_timeout_ns);
+
+    if (node->life == ORR_LIFE_UP) {
+        orr_node_close_log(node, out);
+    }
+    if (node->life != ORR_LIFE_UP || node->leaving.until != 0 || !has_cause_to_stay(node)) {
+        return ORR_REFUSED;
+    }
+    node->leaving.until = node->now.mono_ns + wait_ns;
+    node->leaving.again_at = node->leaving.tell_at = node->now.mono_ns;
+    orr_node_trace(node, ORR_TRACE_NOTE, NULL, "hands over before it leaves", out);
+    orr_node_leave_time(node, out);
+    return ORR_OK;
+}
+
+void
+orr_node_leave_time(OrrNode *node, OrrEffects *out)
+{
+    OrrTime now_ns = node->now.mono_ns;
+    const OrrId *electors;
+    Replicas replicas;
+
+    if (node->leaving.until == 0 || now_ns < node->leaving.again_at) {
+        return;
+    }
+    node->leaving.again_at = MIN(now_ns + ACK_PAUSE, node->leaving.until);
+    if (!has_cause_to_stay(node) || now_ns >= node->leaving.until) {
+        node->leaving.until = 0;
+        return;
+    }
+    if (!orr_node_is_primary(node) || !node->role.ready ||
+        orr_election_electors(node->election, &electors) > 0) {
+        return; /* a primary can vote only when its own election is settled */
+    }
+    node->role.paused_until = MAX(node->role.paused_until, node->leaving.until);
+    replicas = look_at_replicas(node);
+    if (replicas.ready != NULL && now_ns >= node->leaving.tell_at) {
+        orr_node_send_handover(node, ORR_MESSAGE_HANDOVER, replicas.ready, out);
+        node->leaving.tell_at = now_ns + orr_heartbeat_ns(&node->context);
+    } else if (replicas.ready == NULL) {
+        orr_copies_ask_acks(node, out);
+    }
+}
+
+OrrTime
+orr_node_leave_deadline(const OrrNode *node)
+{
+    return node->leaving.until == 0 ? ORR_NEVER : node->leaving.again_at;
+}

@@ -1,0 +1,13 @@
+# Members, roles and owners of slots, as this node knows them.
+core_sources += files(
+  'bonds.c',
+  'claims.c',
+  'facts.c',
+  'handover.c',
+  'leave.c',
+  'meet.c',
+  'relief.c',
+  'role.c',
+  'saved.c',
+  'slots.c',
+)

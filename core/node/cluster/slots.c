@@ -1,0 +1,314 @@
+/* slots.c - applies decided claims to the slot map and the keys; the state of the cluster. */
+#include "data/replication_node.h"
+#include "node/clients/slot_use.h"
+#include "node/internal.h"
+#include "node/moves/keys/move.h"
+
+/* How many slots each shard owns, kept in its entry so that voters are counted quickly. */
+void
+orr_node_recount_slots(OrrNode *node)
+{
+    OrrMembers *members = node->context.members;
+    OrrId id;
+    uint32_t count;
+
+    while (orr_slotmap_next_touched(node->context.slotmap, &id, &count)) {
+        OrrShard *shard = orr_id_is_none(&id) ? NULL : orr_members_shard(members, &id);
+
+        if (shard != NULL) {
+            orr_members_set_slot_count(members, shard, count);
+        }
+    }
+    members->change++;
+    node->slots.changed = false;
+}
+
+/* Writes a FLUSH record, so that replicas and the log follow. */
+static void
+drop_keys(OrrNode *node, const OrrSlotRange *range, OrrEffects *out)
+{
+    uint8_t text[4] = {(uint8_t)range->first, (uint8_t)(range->first >> 8),
+                       (uint8_t)range->last, (uint8_t)(range->last >> 8)};
+    OrrRecord record = {.kind = ORR_RECORD_FLUSH, .value = orr_bytes(text, sizeof text)};
+
+    for (uint32_t slot = range->first; slot <= range->last; slot++) {
+        if (orr_keyspace_count_slot(node->keyspace, (uint16_t)slot) > 0) {
+            orr_node_write(node, &record, out);
+            return;
+        }
+    }
+}
+
+/* A slot may come back at once, and a power cut must not bring its old keys back then. */
+static void
+sync_drops(OrrNode *node, OrrVersion before, OrrEffects *out)
+{
+    if (node->data.version != before) {
+        orr_node_flush_data(node, out);
+        (void)orr_node_sync_data(node, out);
+    }
+}
+
+/* True if a move has brought keys of the slot, or still needs them. */
+static bool
+is_moving(const OrrNode *node, uint16_t slot)
+{
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+
+    return (open != NULL && open->state != ORR_OPEN_MIGRATING) ||
+           orr_node_is_in_transit(node, slot, NULL);
+}
+
+bool
+orr_node_is_foreign(const OrrNode *node, uint16_t slot)
+{
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
+
+    return !orr_id_is_none(&view.shard) &&
+           !orr_id_equal(&view.shard, &orr_node_self(node)->shard->id) &&
+           !is_moving(node, slot) && !orr_slot_set_has(&node->moves->called_off, slot);
+}
+
+/* This primary has replaced one that it never followed. That one may have given slots away
+ * without writes that only this node has. */
+static bool
+has_other_history(const OrrNode *node)
+{
+    return node->role.unfollowed_in >= orr_node_self(node)->shard->since &&
+           !orr_node_may_lose_data(node);
+}
+
+void
+orr_node_drop_strays(OrrNode *node, OrrEffects *out)
+{
+    OrrMoves *moves = node->moves;
+    uint64_t epoch = orr_node_self(node)->shard->epoch;
+    OrrVersion before = node->data.version;
+    bool lists = moves->taken_in == epoch;
+
+    if (!node->role.strays && moves->swept_in == epoch) {
+        return;
+    }
+    node->role.strays = false;
+    moves->swept_in = epoch;
+    for (uint32_t slot = orr_keyspace_next_slot(node->keyspace, 0); slot < ORR_SLOT_COUNT;) {
+        OrrSlotRange range = {(uint16_t)slot, (uint16_t)slot};
+        bool taken = orr_slot_set_has(&moves->taken, slot);
+
+        if (orr_node_is_foreign(node, range.first)) {
+            while (range.last + 1u < ORR_SLOT_COUNT &&
+                   orr_node_is_foreign(node, (uint16_t)(range.last + 1)) &&
+                   orr_slot_set_has(&moves->taken, range.last + 1u) == taken) {
+                range.last++;
+            }
+            if ((taken && lists) || has_other_history(node)) {
+                orr_replication_lose_keys(node->replication, &range, 0, out);
+            }
+            drop_keys(node, &range, out);
+        }
+        /* This node has yet to learn the owner. */
+        node->role.strays |= orr_slotmap_get(node->context.slotmap, range.first).version == 0;
+        slot = orr_keyspace_next_slot(node->keyspace, range.last + 1u);
+    }
+    moves->taken = (OrrSlotSet){0};
+    sync_drops(node, before, out);
+}
+
+/* A primary that has just started writes nothing before it knows whether a replica has newer
+ * data, because a write would make their histories differ. It also lists nothing yet: its
+ * successor may have moved the keys. */
+static void
+lose_keys(OrrNode *node, const OrrSlotRange *range, bool wanted, OrrEffects *out)
+{
+    if (node->role.ready && !node->role.behind) {
+        if (!wanted && has_other_history(node)) {
+            orr_replication_lose_keys(node->replication, range, 0, out);
+        } else if (!wanted) {
+            orr_replication_lose_slots(node->replication, range, out);
+        }
+        drop_keys(node, range, out);
+        return;
+    }
+    node->role.strays = true;
+    node->moves->taken_in = orr_node_self(node)->shard->epoch;
+    for (uint32_t slot = range->first; slot <= range->last; slot++) {
+        orr_slot_set_put(&node->moves->taken, slot,
+                         !wanted && !orr_node_may_lose_data(node) &&
+                             orr_open_find(node->moves, (uint16_t)slot) == NULL);
+    }
+}
+
+/* The slots of a cache come without keys. Keys that are here are from an earlier time, also if
+ * this node has missed that the slots were away. */
+static void
+empty_gained_slots(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
+{
+    for (uint16_t slot = claim->range.first; slot <= claim->range.last; slot++) {
+        if (orr_slotmap_get(node->context.slotmap, slot).version < claim->version &&
+            !is_moving(node, slot)) {
+            drop_keys(node, &(OrrSlotRange){slot, slot}, out);
+        }
+    }
+}
+
+/* Shortens `range` to slots that are all in transit with that shard, or all not. */
+static bool
+cut_at_transit(const OrrNode *node, OrrSlotRange *range, const OrrId *shard)
+{
+    bool in_transit = orr_node_is_in_transit(node, range->first, shard);
+    uint16_t last = range->first;
+
+    while (last < range->last && orr_node_is_in_transit(node, last + 1u, shard) == in_transit) {
+        last++;
+    }
+    range->last = last;
+    return in_transit;
+}
+
+/* The parts of `range` that this shard owns and that a claim would take away. */
+static void
+lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *out)
+{
+    const OrrShard *own = orr_node_self(node)->shard;
+    OrrTrace trace = orr_trace(ORR_TRACE_SLOTS_LOST);
+    uint32_t cursor = claim->range.first;
+    OrrSlotsRecord part;
+
+    if (orr_id_equal(&claim->shard, &own->id) || !orr_node_is_primary(node)) {
+        return;
+    }
+    while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
+           ORR_OK) {
+        if (orr_id_equal(&part.shard, &own->id) && part.version < claim->version) {
+            bool in_transit = cut_at_transit(node, &part.range, &claim->shard);
+
+            cursor = part.range.last + 1u;
+            for (uint32_t slot = part.range.first; slot <= part.range.last; slot++) {
+                orr_slot_use_forget(node, (uint16_t)slot);
+            }
+            if (in_transit) {
+                continue;
+            }
+            trace.count += part.range.last - part.range.first + 1u;
+            if (!wanted) {
+                orr_node_note_heirs(node, &part.range);
+            }
+            if (!orr_id_is_none(&claim->shard)) { /* given up, they have no better place */
+                lose_keys(node, &part.range, wanted, out);
+            }
+        }
+    }
+    if (trace.count > 0 && !wanted) { /* what it gives away is no news */
+        trace.shard = claim->shard;
+        trace.epoch = claim->version;
+        orr_context_trace(&node->context, out, &trace);
+    }
+}
+
+bool
+orr_node_apply_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *out)
+{
+    OrrContext *context = &node->context;
+    uint64_t before = orr_slotmap_change(context->slotmap);
+    const OrrId *own = &orr_node_self(node)->shard->id;
+    uint32_t owned = orr_slotmap_count(context->slotmap, own);
+    OrrVersion written = node->data.version;
+
+    context->current_epoch = MAX(context->current_epoch, claim->version);
+    (void)orr_members_shard(context->members, &claim->shard);
+    orr_node_expect_heritage(node, claim);
+    lose_slots(node, claim, wanted, out);
+    if (!wanted && orr_node_may_lose_data(node) && orr_node_is_primary(node) &&
+        orr_id_equal(&claim->shard, own)) {
+        empty_gained_slots(node, claim, out);
+    }
+    sync_drops(node, written, out);
+    if (ORR_PLANTED(&node->config.settings, CLAIMS_UNVERSIONED)) {
+        (void)orr_slotmap_overwrite(context->slotmap, claim);
+    } else {
+        (void)orr_slotmap_claim(context->slotmap, claim);
+    }
+    if (orr_slotmap_change(context->slotmap) == before) {
+        return false;
+    }
+    node->slots.changed = true;
+    node->slots.own_changed |=
+        orr_id_equal(&claim->shard, own) || orr_slotmap_count(context->slotmap, own) != owned;
+    if (node->role.strays && orr_node_leads(node)) {
+        orr_node_drop_strays(node, out);
+    }
+    return true;
+}
+
+/* Cluster state */
+
+/* One that has just booted, and hears from the others, does not know all of them yet: that a
+ * slot has no owner says nothing before a node timeout is over. */
+static bool
+is_still_learning(const OrrNode *node)
+{
+    return !node->slots.state_traced && node->slots.uncovered > 0 && !orr_node_is_alone(node) &&
+           node->now.mono_ns - node->context.boot_ns < node->config.settings.node_timeout_ns;
+}
+
+static bool
+answers(const OrrMembers *members, const OrrMember *voter, const void *context)
+{
+    (void)members;
+    (void)context;
+    return orr_member_answers(voter);
+}
+
+static bool
+has_answered(const OrrMembers *members, const OrrMember *voter, const void *since_ns)
+{
+    return voter == members->self || voter->probe.answered > *(const OrrTime *)since_ns;
+}
+
+bool
+orr_node_voters_answered(const OrrNode *node, OrrTime since_ns)
+{
+    return orr_members_agree(node->context.members, has_answered, &since_ns);
+}
+
+/* Primaries that were just drained still count for a majority, and still grant leases. */
+static bool
+has_majority(const OrrMembers *members)
+{
+    return members->voters_there >= orr_members_majority(members) ||
+           (members->voters_there >= orr_members_majority_now(members) &&
+            orr_members_agree(members, answers, NULL));
+}
+
+void
+orr_node_update_cluster_state(OrrNode *node, OrrEffects *out)
+{
+    const OrrMembers *members = node->context.members;
+    bool majority = has_majority(members);
+    bool ok;
+    OrrTrace trace = orr_trace(ORR_TRACE_CLUSTER_STATE);
+
+    node->slots.majority_since =
+        majority ? MIN(node->slots.majority_since, node->now.mono_ns) : ORR_NEVER;
+    node->slots.uncovered =
+        orr_slotmap_uncovered(node->context.slotmap) + members->slots_unserved;
+    ok = majority &&
+         (node->slots.uncovered == 0 || !node->config.settings.require_full_coverage);
+    if (node->slots.uncovered == ORR_SLOT_COUNT || is_still_learning(node)) {
+        ok = false;
+    }
+    if (ok == node->slots.cluster_ok && node->slots.state_traced) {
+        return;
+    }
+    node->slots.cluster_ok = ok;
+    if (!node->slots.state_traced && (!ok || node->slots.uncovered > 0)) {
+        return; /* not yet formed is no news */
+    }
+    node->slots.state_traced = true;
+    trace.count = node->slots.uncovered;
+    orr_trace_set_text(&trace,
+                       orr_bytes_of_string(ok         ? "ok"
+                                           : majority ? "fail: slots are not covered"
+                                                      : "fail: no majority of the voters"));
+    orr_context_trace(&node->context, out, &trace);
+}

@@ -1,0 +1,663 @@
+/* data.c - the data of a node as a whole: recovery, flushes of the log, snapshots. See write.h.
+ */
+#include "data/replication_node.h"
+#include "node/clients/tracking.h"
+#include "node/clients/transaction.h"
+#include "node/data/large.h"
+#include "node/data/lww/lww_node.h"
+#include "node/internal.h"
+#include "node/moves/keys/move.h"
+
+/* Machines of the data */
+
+static OrrLogMeta
+meta_of(const OrrNode *node, const OrrLineage *lineage)
+{
+    OrrLogMeta meta;
+
+    if (node->lww.machine != NULL) {
+        orr_node_lww_meta(node, &meta);
+    } else {
+        meta.size = orr_lineage_encode(lineage, meta.bytes);
+    }
+    return meta;
+}
+
+/* For those who watch keys of a replica, or have cached them. */
+static void
+note_writes(OrrNode *node, OrrBytes records)
+{
+    OrrRecord record;
+
+    while ((node->clients.watchers->len > 0 || node->tracking != NULL) &&
+           orr_record_next(&records, &record) == ORR_OK) {
+        if (record.kind != ORR_RECORD_PIECE) { /* which has no key */
+            orr_transaction_note_write(node, &record);
+            orr_tracking_note_write(node, &record);
+        }
+    }
+}
+
+static void save_when_due(OrrNode *node);
+
+static void
+on_applied(void *context, OrrBytes records)
+{
+    OrrNode *node = context;
+
+    note_writes(node, records);
+    if (node->lww.inside != NULL) {
+        orr_node_lww_note_applied(node, records);
+    }
+    while (records.size > 0) {
+        OrrRecord record;
+        size_t used;
+
+        if (orr_record_decode(records, &record, &used) != ORR_OK) {
+            return;
+        }
+        orr_log_encoded(node->data.log, orr_bytes(records.data, used)); /* a group stays one */
+        node->data.version = MAX(node->data.version, record.version);
+        node->data.save.changes++;
+        records = orr_bytes(records.data + used, records.size - used);
+    }
+    save_when_due(node);
+}
+
+static void
+on_lineage_changed(void *context, const OrrLineage *lineage)
+{
+    OrrNode *node = context;
+    OrrLogMeta meta = meta_of(node, lineage);
+
+    orr_log_meta(node->data.log, &meta);
+}
+
+static void
+free_old_keyspaces(OrrNode *node)
+{
+    guint count = node->data.old_keyspaces->len;
+
+    if (count > 0 &&
+        !orr_keyspace_free_some(g_ptr_array_index(node->data.old_keyspaces, count - 1))) {
+        (void)g_ptr_array_steal_index(node->data.old_keyspaces, count - 1);
+    }
+}
+
+/* The new log begins with a snapshot. When that is stored, the disk has all data so far, and a
+ * replica acknowledges them even if no further write comes. */
+static void
+begin_new_log(OrrNode *node, const OrrLineage *lineage, OrrEffects *out)
+{
+    OrrLogMeta meta = meta_of(node, lineage);
+
+    node->data.log_file.restart_due = false;
+    node->data.log_file.restarting = true;
+    node->data.log_file.offset = lineage->offset;
+    node->data.save.op = 0;
+    orr_log_restart(node->data.log, &meta, out);
+    orr_node_lww_note_generation(node);
+}
+
+static void
+on_replaced(void *context, OrrKeyspace *fresh, const OrrLineage *lineage)
+{
+    OrrNode *node = context;
+
+    g_ptr_array_add(node->data.old_keyspaces, node->keyspace);
+    node->keyspace = fresh;
+    orr_tracking_note_replaced(node);
+    orr_keyspace_set_piece_size(fresh, node->config.settings.piece_size);
+    node->data.save.due = false;
+    node->data.version = orr_keyspace_version(fresh);
+    orr_node_promise_nothing(node);
+    begin_new_log(node, lineage, node->out);
+}
+
+/* This primary's replica has more of its own history: a disk was lost. It is the replica's
+ * turn. */
+static void
+on_behind(void *context, const OrrId *replica, uint64_t offset)
+{
+    OrrNode *node = context;
+
+    if (ORR_PLANTED(&node->config.settings, NO_GENERATION_CHECK)) {
+        return;
+    }
+    if (!node->role.behind) {
+        OrrTrace trace = orr_node_shard_trace(node, ORR_TRACE_SYNC_REFUSED);
+
+        trace.other = *replica;
+        trace.value = offset;
+        orr_trace_set_text(
+            &trace, orr_bytes_of_string("replica has more than this primary: hand over"));
+        orr_context_trace(&node->context, node->out, &trace);
+        node->role.handover.until = node->now.mono_ns;
+    }
+    node->role.behind = true;
+    node->role.behind_replica = *replica;
+}
+
+void
+orr_node_new_replication(OrrNode *node)
+{
+    OrrReplicationConfig config = {
+        .self = node->sender.self,
+        .shard = orr_node_self(node)->shard->id,
+        .settings = node->config.settings,
+        .keyspace = node->keyspace,
+        .keyspace_seed = orr_rng_next(&node->context.rng),
+        .sender = &node->sender,
+        .sink = {node, on_applied, on_lineage_changed, on_replaced, on_behind},
+        .seed = orr_rng_next(&node->context.rng),
+    };
+
+    node->replication = orr_replication_new(&config);
+}
+
+static void
+size_backlog(OrrNode *node)
+{
+    const OrrMember *self = orr_node_self(node);
+
+    if (self->shard->mates != self || self->next_mate != NULL) {
+        orr_replication_expect_replicas(node->replication);
+    }
+}
+
+/* Recovery */
+
+static void
+make_keyspace(OrrNode *node)
+{
+    node->keyspace = orr_keyspace_new(orr_rng_next(&node->context.rng));
+    orr_keyspace_set_piece_size(node->keyspace, node->config.settings.piece_size);
+    if (node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
+        orr_keyspace_note_parts(node->keyspace);
+    }
+}
+
+static void
+recover_meta(void *context, OrrBytes bytes)
+{
+    OrrNode *node = context;
+    OrrLineage lineage;
+
+    if (orr_lineage_decode(bytes, &lineage) == ORR_OK) {
+        (void)orr_replication_restore(node->replication, &lineage);
+    } else {
+        orr_node_lww_recover(node, bytes);
+    }
+}
+
+static void
+recover_records(void *context, OrrBytes records)
+{
+    OrrNode *node = context;
+
+    if (node->lww.machine == NULL) {
+        (void)orr_replication_replay(node->replication, records);
+    }
+}
+
+void
+orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *owner)
+{
+    OrrLogRecoverySink sink = {node, recover_meta, recover_records};
+
+    make_keyspace(node);
+    orr_node_new_replication(node);
+    size_backlog(node);
+    node->data.save.last_s = node->now.wall_ms / 1000;
+    node->data.owner = owner->node;
+    node->data.loader =
+        orr_log_loader_new(event->boot.files, event->boot.file_count, owner,
+                           node->config.settings.hash_slot_by, node->keyspace, &sink);
+    if (ORR_PLANTED(&node->config.settings, HOLES_REFUSED)) {
+        orr_log_loader_refuse_holes(node->data.loader);
+    }
+}
+
+/* All is read: the log goes on from there. */
+static void
+end_loading(OrrNode *node, const OrrLogRecovery *recovery, OrrEffects *out)
+{
+    OrrTrace trace = orr_trace(ORR_TRACE_RECOVERED);
+    OrrLogMeta meta = meta_of(node, orr_replication_lineage(node->replication));
+
+    node->data.version = MAX(recovery->version, orr_keyspace_version(node->keyspace));
+    node->data.log = orr_log_new(&node->data.owner, recovery, &meta);
+    trace.count = recovery->records + recovery->snapshot_records;
+    trace.value = recovery->torn_size;
+    if (trace.count > 0 || trace.value > 0) {
+        orr_context_trace(&node->context, out, &trace);
+    }
+}
+
+OrrStatus
+orr_node_load(OrrNode *node, size_t budget, OrrEffects *out)
+{
+    OrrStatus status = orr_log_loader_step(node->data.loader, budget);
+    const OrrLogRecovery *recovery = orr_log_loader_result(node->data.loader);
+
+    if (status == ORR_AGAIN) {
+        return status;
+    }
+    if (status == ORR_OK) {
+        end_loading(node, recovery, out);
+        if (!orr_node_lww_loaded(node)) {
+            orr_node_trace(node, ORR_TRACE_STATE_REFUSED, NULL,
+                           "the versions in the data files cannot be read", out);
+            status = ORR_MALFORMED;
+        }
+    } else {
+        orr_node_trace(node, ORR_TRACE_STATE_REFUSED, NULL, recovery->refused, out);
+    }
+    g_clear_pointer(&node->data.loader, orr_log_loader_free);
+    return status;
+}
+
+/* Log and snapshots */
+
+static void
+fail_log(OrrNode *node, OrrEffects *out)
+{
+    if (!node->data.disk_failed) {
+        orr_node_trace(node, ORR_TRACE_DISK_FAILED, NULL, "log: writes are refused", out);
+        node->data.disk_failed = true;
+        node->disk.told = 0;
+        node->change++;
+        node->data.log_file.restart_due = true;
+        orr_node_clients_fenced(node); /* what is behind the failure may yet be stored, for
+                                          nothing */
+    }
+}
+
+void
+orr_node_on_write_failed(OrrNode *node, OrrEffects *out)
+{
+    if (node->life == ORR_LIFE_UP && !ORR_PLANTED(&node->config.settings, SICK_DISK_STAYS)) {
+        fail_log(node, out);
+    }
+}
+
+static void
+on_log_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    (void)now;
+    orr_node_disk_answers(node, op);
+    if (node->data.log_file.sync_op == op) {
+        node->data.log_file.sync_op = 0;
+    }
+    if (node->data.log_file.op == op) {
+        node->data.log_file.op = 0;
+    }
+    if (status != ORR_OK) {
+        fail_log(node, out);
+    } else if (!node->data.disk_failed) {
+        orr_log_synced(node->data.log, op);
+        if (node->data.log_file.closing) {
+            (void)orr_log_flush(node->data.log, 0, false, out);
+        }
+    }
+}
+
+static void
+on_rotation_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    on_log_stored(owner, status, op, now, out);
+    if (status == ORR_OK && !node->data.disk_failed) {
+        orr_log_rotated(node->data.log);
+    }
+}
+
+static void
+flush_log(OrrNode *node, OrrEffects *out)
+{
+    bool always = node->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS;
+
+    if (orr_log_pending(node->data.log) == 0) {
+        return;
+    }
+    if (always) {
+        uint64_t op = orr_gate_next_op(node->gate);
+
+        if (orr_log_flush(node->data.log, op, true, out)) {
+            node->data.log_file.op = op;
+            orr_node_disk_begins(node, op);
+            (void)orr_gate_hold(node->gate, op, on_log_stored, node, op);
+            orr_node_promise_after(node, op);
+        }
+    } else {
+        (void)orr_log_flush(node->data.log, 0, false, out);
+    }
+}
+
+/* At the end of a step: what was written goes to the log, and to the replicas. */
+void
+orr_node_flush_data(OrrNode *node, OrrEffects *out)
+{
+    orr_replication_flush(node->replication, node->now, out);
+    if (node->lww.inside == NULL) {
+        flush_log(node, out);
+        return;
+    }
+    orr_node_lww_flush(node);
+    flush_log(node, out);
+    orr_node_lww_release(node, out);
+}
+
+static void
+note_save(OrrNode *node, OrrStatus status)
+{
+    node->data.save.failed = status != ORR_OK;
+    node->data.save.took_ns = node->now.mono_ns - node->data.save.began_at;
+    if (status == ORR_OK) {
+        node->statistics.saves++;
+        node->data.save.last_s = orr_node_wall_ms(node) / 1000;
+    }
+}
+
+static void
+end_restart(OrrNode *node, OrrEffects *out)
+{
+    node->change++;
+    if (node->data.log_file.restarting) {
+        node->data.log_file.restarting = false;
+        orr_node_promise_again(node, out);
+    }
+}
+
+static void
+on_log_tried(void *owner, OrrStatus status, uint64_t generation, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    (void)now;
+    if (generation != orr_log_generation(node->data.log)) {
+        return;
+    }
+    if (status != ORR_OK) {
+        node->data.log_file.restart_due = true;
+        return;
+    }
+    orr_node_trace(node, ORR_TRACE_NOTE, NULL, "can write its log again", out);
+    node->data.disk_failed = false;
+    end_restart(node, out);
+}
+
+/* A stored snapshot says nothing of the log beside it. After one failed write that file takes
+ * no more, so one more write shows whether it is whole. */
+static void
+try_log(OrrNode *node, OrrEffects *out)
+{
+    uint64_t op = orr_gate_next_op(node->gate);
+
+    (void)orr_log_flush(node->data.log, op, true, out);
+    (void)orr_gate_hold(node->gate, op, on_log_tried, node, orr_log_generation(node->data.log));
+}
+
+static void
+on_snapshot_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    (void)now;
+    orr_log_stored(node->data.log, op, status, out);
+    node->data.save.op = 0;
+    if (orr_log_snapshotting(node->data.log)) {
+        return; /* of a snapshot that was given up for a newer one */
+    }
+    note_save(node, status);
+    if (status == ORR_OK && node->data.disk_failed) {
+        try_log(node, out);
+    } else if (status == ORR_OK) {
+        end_restart(node, out);
+    } else if (node->data.log_file.restarting) {
+        node->data.log_file.restart_due =
+            true; /* a generation without its snapshot counts for nothing */
+    }
+}
+
+/* After a write of the log has failed: a new file, that begins with all there is. */
+static void
+restart_log(OrrNode *node, OrrEffects *out)
+{
+    begin_new_log(node, orr_replication_lineage(node->replication), out);
+}
+
+void
+orr_node_empty_keyspace(OrrNode *node)
+{
+    g_ptr_array_add(node->data.old_keyspaces, node->keyspace);
+    make_keyspace(node);
+    orr_tracking_note_replaced(node);
+    node->data.save.due = false;
+    orr_node_promise_nothing(node);
+}
+
+uint32_t
+orr_node_change_data(OrrNode *node, OrrEffects *out)
+{
+    orr_node_lww_free(node);
+    orr_node_lww_configure(node);
+    orr_node_empty_keyspace(node);
+    orr_replication_reset(node->replication, &orr_node_self(node)->shard->id, node->keyspace);
+    restart_log(node, out);
+    return orr_log_generation(node->data.log);
+}
+
+uint32_t
+orr_node_drop_data(OrrNode *node, OrrEffects *out)
+{
+    orr_node_lww_free(node);
+    orr_node_lww_configure(node);
+    orr_node_empty_keyspace(node);
+    orr_replication_free(node->replication);
+    orr_node_new_replication(node);
+    restart_log(node, out);
+    return orr_log_generation(node->data.log);
+}
+
+/* A new log holds what is written from its beginning on: no value may be half written then. */
+static void
+save_when_due(OrrNode *node)
+{
+    OrrEffects *out = node->out;
+    OrrLogMeta meta;
+    uint64_t op;
+
+    if (!node->data.save.due || orr_keyspace_coming(node->keyspace) > 0 ||
+        orr_log_snapshotting(node->data.log) || node->data.log_file.restart_due) {
+        return;
+    }
+    node->data.save.due = false;
+    meta = meta_of(node, orr_replication_lineage(node->replication));
+    op = orr_gate_next_op(node->gate);
+    (void)orr_log_rotate(node->data.log, &meta, op, out);
+    orr_node_lww_note_generation(node);
+    (void)orr_gate_hold(node->gate, op, on_rotation_stored, node, op);
+    node->data.save.began_at = node->now.mono_ns;
+    node->data.save.changes = 0;
+}
+
+bool
+orr_node_is_saving(const OrrNode *node)
+{
+    return node->data.save.due || orr_log_snapshotting(node->data.log);
+}
+
+bool
+orr_node_save(OrrNode *node, OrrEffects *out)
+{
+    (void)out;
+    if (orr_node_is_saving(node) || node->data.log_file.restart_due) {
+        return false; /* the restart is a new file, too */
+    }
+    node->data.save.due = true;
+    save_when_due(node);
+    return true;
+}
+
+/* A snapshot costs as much as there are data, so the log grows by as much before the next one:
+ * what is written in all stays within a multiple of what clients write. */
+static bool
+is_log_long(const OrrNode *node)
+{
+    size_t size = orr_node_log_growth(node);
+
+    return size > node->config.settings.log_rotate_size && size > orr_node_data_used(node);
+}
+
+static void
+rotate_or_snapshot(OrrNode *node, OrrEffects *out)
+{
+    if (is_log_long(node)) {
+        (void)orr_node_save(node, out);
+    }
+    save_when_due(node);
+    if (orr_log_snapshotting(node->data.log) && node->data.save.op == 0) {
+        uint64_t op = orr_gate_next_op(node->gate);
+        OrrKeyspace *stored =
+            node->lww.machine != NULL ? orr_lww_store(node->lww.machine) : node->keyspace;
+
+        if (orr_log_step(node->data.log, stored, 1000, op, out)) {
+            node->data.save.op = op;
+            (void)orr_gate_hold(node->gate, op, on_snapshot_stored, node, op);
+        }
+    }
+}
+
+uint64_t
+orr_node_sync_data(OrrNode *node, OrrEffects *out)
+{
+    uint64_t op;
+
+    /* with `always` there are such bytes after a change of the setting only */
+    if (!orr_log_dirty(node->data.log)) {
+        return 0;
+    }
+    op = orr_gate_next_op(node->gate);
+    if (!orr_log_flush(node->data.log, op, true, out)) {
+        return 0;
+    }
+    orr_node_disk_begins(node, op);
+    (void)orr_gate_hold(node->gate, op, on_log_stored, node, op);
+    orr_node_promise_after(node, op);
+    node->data.log_file.sync_op = op;
+    return op;
+}
+
+/* With `appendfsync: no` only moves of slots have the log synced. */
+static void
+sync_or_mark(OrrNode *node, OrrEffects *out)
+{
+    bool syncs = node->config.settings.appendfsync != ORR_APPENDFSYNC_NO;
+
+    if (!syncs || orr_node_sync_data(node, out) == 0) {
+        (void)orr_log_flush(node->data.log, 0, false, out); /* says how far it was synced */
+    }
+}
+
+void
+orr_node_close_log(OrrNode *node, OrrEffects *out)
+{
+    node->data.log_file.closing = true;
+    sync_or_mark(node, out);
+}
+
+/* Once a second the log is synced. */
+static void
+each_second(OrrNode *node, OrrEffects *out)
+{
+    node->data.sync_at = node->now.mono_ns + ORR_NS_PER_S;
+    orr_node_measure_rates(node);
+    size_backlog(node);
+    sync_or_mark(node, out);
+    orr_node_relief_time(node, out);
+    orr_node_moves_sync(node, out);
+    orr_large_tidy(node, out);
+    if (node->data.log_file.restart_due && !orr_log_snapshotting(node->data.log) &&
+        orr_keyspace_coming(node->keyspace) == 0) {
+        restart_log(node, out);
+    }
+}
+
+void
+orr_node_data_time(OrrNode *node, OrrEffects *out)
+{
+    orr_replication_step(node->replication, node->now, out);
+    if (node->now.mono_ns >= node->data.sync_at) {
+        each_second(node, out);
+    }
+    orr_node_expiry_time(node);
+    orr_node_evict_time(node);
+    rotate_or_snapshot(node, out);
+    (void)orr_keyspace_step(node->keyspace, 1000);
+    free_old_keyspaces(node);
+}
+
+OrrTime
+orr_node_data_deadline(const OrrNode *node)
+{
+    OrrTime deadline = orr_replication_deadline(node->replication);
+
+    deadline = MIN(deadline, node->data.sync_at);
+    deadline = orr_earlier(deadline, orr_node_expiry_deadline(node));
+    deadline = orr_earlier(deadline, orr_node_evict_deadline(node));
+    if ((orr_log_snapshotting(node->data.log) && node->data.save.op == 0) ||
+        node->data.save.due || orr_keyspace_is_freeing(node->keyspace) ||
+        node->data.old_keyspaces->len > 0) {
+        deadline = MIN(deadline, node->now.mono_ns + ORR_NS_PER_MS);
+    }
+    return deadline;
+}
+
+/* The context shows the other machines what the data is. */
+void
+orr_node_sync_data_view(OrrNode *node)
+{
+    OrrReplicationState state = orr_replication_state(node->replication);
+
+    if (node->lww.machine != NULL) {
+        state = (OrrReplicationState){.offset = orr_node_lww_offset(node),
+                                      .data_epoch = orr_node_self(node)->shard->epoch,
+                                      .in_sync_ns = node->now.mono_ns,
+                                      .loading = node->lww.writes == ORR_LWW_WRITES_NEVER};
+    }
+    node->context.offset = state.offset;
+    node->context.data_epoch = state.data_epoch;
+    node->context.in_sync_ns = state.in_sync_ns;
+    node->context.loading = state.loading;
+}
+
+static void
+free_keyspace(gpointer keyspace)
+{
+    orr_keyspace_free(keyspace);
+}
+
+void
+orr_node_data_begin(OrrNode *node)
+{
+    node->data.save.took_ns = -1;
+    node->data.old_keyspaces = g_ptr_array_new_with_free_func(free_keyspace);
+    node->data.record_buffer = g_byte_array_new();
+    node->data.sync_at = ORR_NEVER;
+    node->evict.at = ORR_NEVER;
+}
+
+void
+orr_node_data_free(OrrNode *node)
+{
+    orr_replication_free(node->replication);
+    orr_log_loader_free(node->data.loader);
+    orr_log_free(node->data.log);
+    orr_keyspace_free(node->keyspace);
+    g_ptr_array_unref(node->data.old_keyspaces);
+    g_byte_array_unref(node->data.record_buffer);
+}

@@ -1,0 +1,149 @@
+/* evict.c - keys that are given up for room: `maxmemory` and its policies.
+ *
+ * The primary decides, and deletes by records, as expiry does; replicas and the log follow.
+ * With lww each member forgets only its own copy. */
+#include "node/clients/notify.h"
+#include "node/clients/tap.h"
+#include "node/data/lww/lww_node.h"
+
+#define AT_ONCE 256u     /* keys that one command gives up at most, where little is missing */
+#define AT_MOST 16384u   /* the same where much is: a large value takes the room of many */
+#define MUCH_DIVISOR 16u /* of maxmemory */
+#define PAUSE ORR_NS_PER_MS
+#define TRIES_MAX 16u /* keys looked at for one that may go */
+
+static OrrAccess
+access_for(OrrEviction policy)
+{
+    return policy == ORR_EVICTION_ALLKEYS_LFU || policy == ORR_EVICTION_VOLATILE_LFU
+               ? ORR_ACCESS_FREQUENCY
+               : ORR_ACCESS_TIME;
+}
+
+void
+orr_node_mark_use(OrrNode *node)
+{
+    uint64_t tick = (uint64_t)node->now.mono_ns / (ORR_ACCESS_TICK_MS * ORR_NS_PER_MS);
+
+    orr_keyspace_set_access(node->keyspace, access_for(node->config.settings.maxmemory_policy),
+                            (uint32_t)tick);
+}
+
+/* Bytes in use beyond maxmemory. */
+static size_t
+excess(const OrrNode *node)
+{
+    size_t maxmemory = node->config.settings.maxmemory;
+    size_t used = maxmemory > 0 ? orr_node_data_used(node) : 0;
+
+    return used > maxmemory ? used - maxmemory : 0;
+}
+
+/* A key on its way from node to node stays: the rest of it would still come, and be taken for
+ * all of it. */
+static bool
+find_victim(OrrNode *node, OrrValue *victim)
+{
+    const OrrSettings *settings = &node->config.settings;
+
+    for (unsigned i = 0; i < TRIES_MAX; i++) {
+        if (orr_keyspace_victim(node->keyspace, settings->maxmemory_policy,
+                                settings->maxmemory_samples, &node->context.rng,
+                                victim) != ORR_OK) {
+            return false;
+        }
+        if (!orr_node_is_frozen(node, victim->slot, victim->key) &&
+            !orr_node_is_staged(node, victim->slot, victim->key)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+forget_one(OrrNode *node)
+{
+    OrrValue victim;
+
+    for (unsigned i = 0; i < TRIES_MAX && find_victim(node, &victim); i++) {
+        if (orr_node_lww_evict(node, victim.key)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+evict_one(OrrNode *node)
+{
+    OrrRecord record = {.kind = ORR_RECORD_DELETE};
+    OrrValue victim;
+
+    if (node->lww.machine != NULL) {
+        return !node->config.settings.import_mode && forget_one(node);
+    }
+    if (!orr_node_may_write(node) || node->config.settings.import_mode ||
+        !find_victim(node, &victim)) {
+        return false;
+    }
+    record.slot = victim.slot;
+    record.key = victim.key;
+    orr_notify_add(node, 'e', "evicted", victim.key);
+    orr_tap_evicted(node->clients.tap, victim.key);
+    orr_node_write(node, &record, node->out);
+    node->statistics.evicted_keys++;
+    return true;
+}
+
+/* At most so many keys; false: no more can be given up. */
+static bool
+evict(OrrNode *node, size_t count)
+{
+    while (excess(node) > 0 && count > 0) {
+        if (!evict_one(node)) {
+            return false;
+        }
+        count--;
+    }
+    return true;
+}
+
+bool
+orr_node_make_room(OrrNode *node)
+{
+    size_t much = node->config.settings.maxmemory / MUCH_DIVISOR;
+    bool has_room;
+
+    if (node->lww.machine != NULL && orr_node_lww_take_room(node, &has_room)) {
+        return has_room;
+    }
+    if (excess(node) == 0) {
+        return true;
+    }
+    if (!evict(node, excess(node) > much ? AT_MOST : AT_ONCE)) {
+        return false;
+    }
+    node->evict.at = excess(node) > 0 ? node->now.mono_ns + PAUSE : ORR_NEVER;
+    return excess(node) <= much; /* the rest goes in the next steps */
+}
+
+/* What commands have left to be given up, and what follows from a smaller maxmemory. */
+void
+orr_node_evict_time(OrrNode *node)
+{
+    if (node->evict.at != ORR_NEVER && node->now.mono_ns < node->evict.at) {
+        return;
+    }
+    if (node->now.mono_ns < node->clients.paused_until) { /* CLIENT PAUSE: nothing changes */
+        node->evict.at = excess(node) > 0 ? node->clients.paused_until : ORR_NEVER;
+        return;
+    }
+    node->evict.at =
+        evict(node, AT_ONCE) && excess(node) > 0 ? node->now.mono_ns + PAUSE : ORR_NEVER;
+}
+
+OrrTime
+orr_node_evict_deadline(const OrrNode *node)
+{
+    return node->evict.at;
+}

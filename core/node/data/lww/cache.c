@@ -1,0 +1,228 @@
+/* cache.c - eviction under lww: waiting for room, and hashes of which only a part is here.
+ *
+ * A mate's write to an evicted hash brings one field. The node asks that mate for the whole
+ * hash before it acknowledges the write, so the mate has not evicted it yet. Commands on the
+ * hash wait meanwhile (client_reads.c).
+ */
+#include "node/data/lww/inside.h"
+#include "wire/bytes.h"
+
+#include <orrery/slots.h>
+
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
+#define FULL_EIGHTHS 7u /* of maxmemory: above it, evicted keys are not fetched again */
+#define ROOM_WAIT_NS (4 * ORR_NS_PER_S) /* a silent mate holds eviction back for 3 s */
+#define PART_WAIT_NS ORR_NS_PER_S
+
+typedef struct Part {
+    uint64_t hash;
+    GList link; /* in cache.due */
+    OrrTime due_at;
+    bool is_last; /* the mate has evicted the hash, too */
+    OrrBytes key; /* its bytes follow, with their size before them */
+} Part;
+
+/* Room */
+
+static bool
+is_cache(const OrrNode *node)
+{
+    const OrrSettings *settings = &node->config.settings;
+
+    return settings->maxmemory > 0 && settings->maxmemory_policy != ORR_EVICTION_NONE;
+}
+
+static bool
+evicts_all_keys(const OrrNode *node)
+{
+    OrrEviction policy = node->config.settings.maxmemory_policy;
+
+    return policy == ORR_EVICTION_ALLKEYS_LRU || policy == ORR_EVICTION_ALLKEYS_LFU ||
+           policy == ORR_EVICTION_ALLKEYS_RANDOM;
+}
+
+static bool
+is_full(const OrrNode *node)
+{
+    size_t maxmemory = node->config.settings.maxmemory;
+
+    return maxmemory > 0 && orr_node_data_used(node) > maxmemory / 8 * FULL_EIGHTHS;
+}
+
+void
+orr_lww_cache_update(OrrNode *node)
+{
+    orr_lww_set_cache(node->lww.machine, orr_node_lww_now(node), is_cache(node));
+    orr_lww_set_full(node->lww.machine, is_full(node));
+}
+
+/* True if some memory becomes free when the mates have confirmed more. */
+static bool
+may_get_room(const OrrNode *node)
+{
+    OrrLwwView view;
+
+    if (!is_cache(node) || node->config.settings.import_mode) {
+        return false;
+    }
+    orr_lww_view(node->lww.machine, &view);
+    return evicts_all_keys(node) || view.deletes > 0 ||
+           orr_keyspace_count_expiring(node->keyspace) > 0;
+}
+
+OrrTime
+orr_lww_cache_make_room(OrrNode *node)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    self->cache.has_verdict = false;
+    self->cache.has_room = orr_node_make_room(node);
+    if (self->cache.has_room || !may_get_room(node)) {
+        self->cache.wait_until = 0;
+        return 0;
+    }
+    if (self->cache.wait_until == 0) {
+        self->cache.wait_until = node->now.mono_ns + ROOM_WAIT_NS;
+    }
+    if (node->now.mono_ns >= self->cache.wait_until) {
+        return 0;
+    }
+    orr_lww_cache_update(node);
+    orr_lww_hurry(node->lww.machine, orr_node_lww_now(node));
+    return self->cache.wait_until;
+}
+
+bool
+orr_node_lww_take_room(OrrNode *node, bool *has_room)
+{
+    OrrLwwInside *self = node->lww.inside;
+    bool has_verdict = self->cache.has_verdict;
+
+    self->cache.has_verdict = false;
+    *has_room = self->cache.has_room;
+    return has_verdict;
+}
+
+/* Parts */
+
+void
+orr_lww_cache_clear(OrrNode *node)
+{
+    if (node->lww.inside->cache.parts != NULL) {
+        g_hash_table_unref(node->lww.inside->cache.parts);
+    }
+    memset(&node->lww.inside->cache, 0, sizeof node->lww.inside->cache);
+}
+
+static Part *
+find_part(const OrrNode *node, uint64_t hash)
+{
+    GHashTable *parts = node->lww.inside->cache.parts;
+
+    return parts != NULL ? g_hash_table_lookup(parts, &hash) : NULL;
+}
+
+bool
+orr_lww_cache_is_part(const OrrNode *node, OrrBytes key)
+{
+    return find_part(node, XXH3_64bits(key.data, key.size)) != NULL;
+}
+
+/* A hash that is spread by field has no whole in one shard. */
+void
+orr_lww_cache_on_part(void *context, const OrrId *from, OrrBytes key)
+{
+    OrrNode *node = context;
+    OrrLwwInside *self = node->lww.inside;
+    OrrWriter body;
+    Part *part;
+
+    if (self->cache.takes_whole || orr_lww_cache_is_part(node, key) ||
+        node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
+        return;
+    }
+    if (self->cache.parts == NULL) {
+        self->cache.parts = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
+    }
+    part = g_malloc(sizeof *part + sizeof(uint32_t) + key.size);
+    body = (OrrWriter){(uint8_t *)(part + 1), 0};
+    orr_put_u32(&body, (uint32_t)key.size);
+    *part = (Part){.hash = XXH3_64bits(key.data, key.size),
+                   .link.data = part,
+                   .due_at = node->now.mono_ns + PART_WAIT_NS,
+                   .key = orr_bytes((uint8_t *)(part + 1) + body.used, key.size)};
+    orr_put_bytes(&body, key);
+    g_hash_table_add(self->cache.parts, part);
+    g_queue_push_tail_link(&self->cache.due, &part->link);
+    orr_node_lww_send(node, from, ORR_MESSAGE_LWW_READ,
+                      (OrrMove){.index = ORR_LWW_FOR_PART,
+                                .epoch = part->hash,
+                                .body = orr_bytes(part + 1, body.used)});
+}
+
+static void
+end_part(OrrNode *node, Part *part)
+{
+    g_queue_unlink(&node->lww.inside->cache.due, &part->link);
+    g_hash_table_remove(node->lww.inside->cache.parts, part);
+    orr_node_unpark(node);
+}
+
+/* A hash that the policy never evicts is a new one, and whole. */
+static void
+evict_part(OrrNode *node, Part *part)
+{
+    GQueue *due = &node->lww.inside->cache.due;
+    OrrValue hash;
+    bool stays =
+        !is_cache(node) ||
+        orr_keyspace_get(node->keyspace, orr_slot_of_key(part->key), part->key, ORR_ANY_TIME,
+                         &hash) != ORR_OK ||
+        hash.type != ORR_KEY_HASH ||
+        !(part->is_last || evicts_all_keys(node) || hash.expire_ms != ORR_EXPIRE_NEVER);
+
+    if (stays || orr_node_lww_evict(node, part->key)) {
+        end_part(node, part);
+        return;
+    }
+    part->due_at = node->now.mono_ns + PART_WAIT_NS;
+    g_queue_unlink(due, &part->link);
+    g_queue_push_tail_link(due, &part->link);
+}
+
+/* With room, a comparison fetches a hash that is too large for one answer. */
+void
+orr_lww_cache_on_rest(OrrNode *node, uint64_t hash, OrrBytes versions)
+{
+    OrrLww *machine = node->lww.machine;
+    Part *part = find_part(node, hash);
+
+    if (part == NULL) {
+        return;
+    }
+    if (versions.size == 0 && !is_full(node)) {
+        orr_lww_compare_now(machine, orr_node_lww_now(node));
+        end_part(node, part);
+        return;
+    }
+    part->is_last = versions.size > 0 && !orr_lww_export_has_fields(machine, versions);
+    if (orr_lww_absorb(machine, orr_node_lww_now(node), NULL, versions) == ORR_OK &&
+        !part->is_last) {
+        end_part(node, part);
+    } else {
+        evict_part(node, part);
+    }
+}
+
+void
+orr_lww_cache_time(OrrNode *node)
+{
+    Part *part;
+
+    while ((part = g_queue_peek_head(&node->lww.inside->cache.due)) != NULL &&
+           part->due_at <= node->now.mono_ns) {
+        evict_part(node, part);
+    }
+}

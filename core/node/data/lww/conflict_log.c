@@ -1,0 +1,143 @@
+/* conflict_log.c - the list of conflicts in the data files, so that it survives a restart.
+ *
+ * Each conflict is a meta in the log. A generation with a snapshot begins with the whole list.
+ *
+ *     "ORRN" | id u64                  the list is empty, and the next conflict has this id
+ *     "ORRC" | is_field u8 | reason u8 | certain u8 | key | field | winner | loser
+ */
+#include "node/data/lww/inside.h"
+#include "wire/bytes.h"
+
+#define MAGIC_NEW UINT32_C(0x4e52524f)
+#define MAGIC_CONFLICT UINT32_C(0x4352524f)
+#define NAME_SIZE_MAX (8u << 10) /* longer keys and fields are cut off */
+
+G_STATIC_ASSERT(3 * NAME_SIZE_MAX < ORR_LOG_META_MAX);
+
+uint64_t
+orr_conflict_log_next_id(const OrrNode *node)
+{
+    return node->lww.inside->conflicts.base +
+           orr_conflicts_total(orr_lww_conflicts(node->lww.machine));
+}
+
+/* Writing */
+
+static void
+put_text(OrrWriter *writer, OrrBytes bytes)
+{
+    bytes.size = MIN(bytes.size, NAME_SIZE_MAX);
+    orr_put_u16(writer, (uint16_t)bytes.size);
+    orr_put_bytes(writer, bytes);
+}
+
+static void
+put_side(OrrWriter *writer, const OrrConflictSide *side)
+{
+    orr_put_u64(writer, (uint64_t)side->stamp.wall_ms);
+    orr_put_u32(writer, side->stamp.logical);
+    orr_put_id(writer, &side->stamp.node);
+    orr_put_u64(writer, side->stamp.incarnation);
+    orr_put_u8(writer, (uint8_t)side->kind);
+    put_text(writer, side->value);
+}
+
+static void
+log_from(OrrNode *node, size_t index)
+{
+    const OrrConflicts *list = orr_lww_conflicts(node->lww.machine);
+    OrrLogMeta meta;
+
+    for (; index < orr_conflicts_count(list); index++) {
+        OrrConflict conflict = orr_conflicts_get(list, index);
+        OrrWriter writer = {meta.bytes, 0};
+
+        orr_put_u32(&writer, MAGIC_CONFLICT);
+        orr_put_u8(&writer, conflict.is_field);
+        orr_put_u8(&writer, (uint8_t)conflict.reason);
+        orr_put_u8(&writer, conflict.certain);
+        put_text(&writer, conflict.key);
+        put_text(&writer, conflict.field);
+        put_side(&writer, &conflict.won);
+        put_side(&writer, &conflict.lost);
+        meta.size = writer.used;
+        orr_log_meta(node->data.log, &meta);
+    }
+    node->lww.inside->conflicts.logged = orr_conflicts_total(list);
+}
+
+void
+orr_conflict_log_all(OrrNode *node)
+{
+    size_t count = orr_conflicts_count(orr_lww_conflicts(node->lww.machine));
+    OrrLogMeta meta;
+    OrrWriter writer = {meta.bytes, 0};
+
+    orr_put_u32(&writer, MAGIC_NEW);
+    orr_put_u64(&writer, orr_conflict_log_next_id(node) - count);
+    meta.size = writer.used;
+    orr_log_meta(node->data.log, &meta);
+    log_from(node, 0);
+}
+
+void
+orr_conflict_log_new(OrrNode *node)
+{
+    const OrrConflicts *list = orr_lww_conflicts(node->lww.machine);
+    uint64_t count = orr_conflicts_total(list) - node->lww.inside->conflicts.logged;
+
+    if (count > orr_conflicts_count(list)) {
+        orr_conflict_log_all(node);
+    } else if (count > 0) {
+        log_from(node, orr_conflicts_count(list) - count);
+    }
+}
+
+/* Recovery */
+
+static OrrBytes
+take_text(OrrReader *reader)
+{
+    size_t size = orr_take_u16(reader);
+    const uint8_t *data = orr_take(reader, size);
+
+    return reader->failed ? ORR_BYTES_EMPTY : orr_bytes(data, size);
+}
+
+static void
+take_side(OrrReader *reader, OrrConflictSide *side)
+{
+    side->stamp.wall_ms = (int64_t)orr_take_u64(reader);
+    side->stamp.logical = orr_take_u32(reader);
+    side->stamp.node = orr_take_id(reader);
+    side->stamp.incarnation = orr_take_u64(reader);
+    side->kind = (OrrWriteKind)orr_take_u8(reader);
+    side->value = take_text(reader);
+}
+
+void
+orr_conflict_log_recover(OrrNode *node, OrrBytes meta)
+{
+    OrrLwwInside *self = node->lww.inside;
+    OrrConflicts *list = orr_lww_conflicts(node->lww.machine);
+    OrrReader reader = {meta, false};
+    uint32_t magic = orr_take_u32(&reader);
+    OrrConflict conflict;
+
+    if (magic == MAGIC_NEW) {
+        orr_conflicts_clear(list);
+        self->conflicts.base = orr_take_u64(&reader) - orr_conflicts_total(list);
+    } else if (magic == MAGIC_CONFLICT) {
+        conflict.is_field = orr_take_u8(&reader) != 0;
+        conflict.reason = (OrrMergeReason)orr_take_u8(&reader);
+        conflict.certain = orr_take_u8(&reader) != 0;
+        conflict.key = take_text(&reader);
+        conflict.field = take_text(&reader);
+        take_side(&reader, &conflict.won);
+        take_side(&reader, &conflict.lost);
+        if (!reader.failed) {
+            (void)orr_conflicts_add(list, &conflict);
+        }
+    }
+    self->conflicts.logged = self->conflicts.traced = orr_conflicts_total(list);
+}

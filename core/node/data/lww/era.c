@@ -1,0 +1,565 @@
+/* era.c - the change of a shard from async to lww, and back.
+ *
+ *     era 0: async --all members want lww--> era 1: lww --all want async--> era 2: async ...
+ *
+ * Members tell each other their era and their wish. Only a primary with a lease begins an era;
+ * a member that hears of a later one follows, whatever its setting. So the setting can be
+ * changed node by node, in any order.
+ *
+ * To lww. The primary proposes the change, and begins it when all replicas have agreed. A
+ * replica that has agreed and is then elected begins it before it serves: the old primary may
+ * have done so, and async writes cannot be merged. A restarted replica has forgotten that, but
+ * does not stand until it has followed a primary.
+ *
+ * The status follows the last records of the stream on the same link. So a replica usually has
+ * exactly the primary's data, and converts them itself. A replica that lacks records could
+ * bring deleted keys back: it drops its data and fetches them.
+ *
+ * To async. A replica that wants async takes no more writes. The primary waits until it has
+ * the writes of all replicas. They then get a full copy. Once a replica has told the primary
+ * that it is quiet, the primary may change at any moment. So if the replica is set back to lww,
+ * it stays quiet until every mate has confirmed that news, also after a restart.
+ *
+ *     body of a status: recall or proposal u64 | echo u64 | flush_done u64 | size u32 | flushed
+ * | token
+ */
+#include "node/data/lww/inside.h"
+#include "wire/bytes.h"
+
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
+#define STATUS_HEAD_SIZE 28u
+
+static bool
+lacks_data(const OrrNode *node)
+{
+    OrrLwwView view;
+
+    if (node->lww.machine == NULL) {
+        return false;
+    }
+    orr_lww_view(node->lww.machine, &view);
+    return node->lww.inside->filling || view.rebuilding;
+}
+
+/* Whatever `appendfsync` says: a node that forgets its era or its promise takes writes that the
+ * shard cannot keep. */
+static void
+sync_era(OrrNode *node, OrrEffects *out)
+{
+    orr_node_flush_data(node, out);
+    (void)orr_node_sync_data(node, out);
+}
+
+/* The promise to take no writes */
+
+static bool
+primary_wants_async(const OrrNode *node)
+{
+    const GArray *mates = node->lww.inside->mates;
+
+    for (guint i = 0; i < mates->len; i++) {
+        const OrrLwwMate *mate = &g_array_index(mates, OrrLwwMate, i);
+
+        if ((mate->flags & (ORR_ERA_PRIMARY | ORR_ERA_WANTS_LWW)) == ORR_ERA_PRIMARY) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+is_recalled(const OrrLwwInside *self)
+{
+    for (guint i = 0; i < self->mates->len; i++) {
+        if (g_array_index(self->mates, OrrLwwMate, i).echo != self->recall) {
+            return false;
+        }
+    }
+    return self->heard.number <= self->era.number;
+}
+
+static void
+update_promise(OrrNode *node, OrrEffects *out)
+{
+    OrrLwwInside *self = node->lww.inside;
+    bool promised = self->promised;
+
+    if (node->lww.machine == NULL) {
+        self->recall = 0;
+    } else if (!orr_node_wants_lww(node) && !orr_node_is_primary(node) &&
+               primary_wants_async(node)) {
+        self->promised = true;
+        self->recall = 0;
+    } else if (promised && self->recall == 0) {
+        self->recall = orr_rng_next(&node->context.rng) | 1;
+        orr_era_tell_again(node);
+    } else if (promised && is_recalled(self)) {
+        self->promised = false;
+        self->recall = 0;
+    }
+    if (self->promised != promised) {
+        orr_era_log(node);
+        sync_era(node, out);
+    }
+}
+
+/* The agreement to begin lww */
+
+static bool
+has_agreed(const OrrLwwInside *self)
+{
+    return !orr_id_is_none(&self->agreed.primary);
+}
+
+bool
+orr_node_lww_must_begin(const OrrNode *node)
+{
+    return node->lww.inside != NULL && has_agreed(node->lww.inside);
+}
+
+static void
+hear_proposal(OrrNode *node, OrrLwwMate *mate)
+{
+    OrrLwwInside *self = node->lww.inside;
+    bool agrees = (mate->flags & ORR_ERA_AGREES) != 0;
+
+    if (node->lww.machine != NULL || mate->era != self->era.number) {
+        return;
+    }
+    if (agrees && (mate->flags & ORR_ERA_PRIMARY) != 0 &&
+        orr_id_equal(&mate->id, &orr_node_self(node)->shard->primary)) {
+        self->agreed.primary = mate->id;
+        self->agreed.epoch = node->context.data_epoch;
+    } else if (!agrees && orr_id_equal(&mate->id, &self->agreed.primary)) {
+        self->agreed.primary = (OrrId){0};
+    } else if (agrees && self->proposal == 0 && orr_node_is_primary(node)) {
+        mate->told_incarnation = 0; /* it has missed the end of the proposal */
+    }
+}
+
+/* The primary has not begun lww if this node has got async data that rule it out. */
+static void
+update_agreement(OrrNode *node, bool moves_keys)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    if (has_agreed(self) &&
+        (orr_prepare_has_failed(node) ||
+         (orr_node_is_primary(node) ? moves_keys
+                                    : node->context.data_epoch != self->agreed.epoch))) {
+        self->agreed.primary = (OrrId){0};
+    }
+}
+
+/* `proposal` is that of the last step, or 0. Returns why the change waits, or NULL. */
+static const char *
+propose(OrrNode *node, uint64_t proposal)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    for (guint i = 0; i < self->mates->len; i++) {
+        const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
+
+        if ((mate->flags & ORR_ERA_CAN_AGREE) != 0 &&
+            (proposal == 0 || mate->echo != proposal || (mate->flags & ORR_ERA_AGREES) == 0)) {
+            self->proposal = proposal != 0 ? proposal : orr_rng_next(&node->context.rng) | 1;
+            if (!self->has_proposed) {
+                self->has_proposed = true;
+                orr_era_log(node);
+            }
+            return "a member has yet to agree";
+        }
+    }
+    return NULL;
+}
+
+/* Status */
+
+static uint8_t
+own_flags(const OrrNode *node)
+{
+    const OrrLwwInside *self = node->lww.inside;
+
+    return (uint8_t)((orr_node_wants_lww(node) ? ORR_ERA_WANTS_LWW : 0) |
+                     (lacks_data(node) ? ORR_ERA_FILLING : 0) |
+                     (self->promised && self->recall == 0 ? ORR_ERA_QUIET : 0) |
+                     (orr_prepare_obstacle(node) != NULL ? ORR_ERA_CONVERTS : 0) |
+                     (orr_node_is_primary(node) ? ORR_ERA_PRIMARY : 0) |
+                     (self->proposal != 0 || has_agreed(self) ? ORR_ERA_AGREES : 0) |
+                     ORR_ERA_CAN_AGREE);
+}
+
+void
+orr_era_tell_again(OrrNode *node)
+{
+    GArray *mates = node->lww.inside->mates;
+
+    for (guint i = 0; i < mates->len; i++) {
+        g_array_index(mates, OrrLwwMate, i).told_incarnation = 0;
+    }
+}
+
+static OrrBytes
+status_body(OrrNode *node, const OrrLwwMate *mate)
+{
+    OrrLwwInside *self = node->lww.inside;
+    OrrBytes token =
+        node->lww.machine != NULL ? orr_lww_token(node->lww.machine) : ORR_BYTES_EMPTY;
+    OrrWriter writer;
+
+    g_byte_array_set_size(self->scratch,
+                          STATUS_HEAD_SIZE + self->flushed->len + (guint)token.size);
+    writer = (OrrWriter){self->scratch->data, 0};
+    orr_put_u64(&writer, self->proposal != 0 ? self->proposal : self->recall);
+    orr_put_u64(&writer, mate->recall);
+    orr_put_u64(&writer, XXH3_64bits(mate->flushed->data, mate->flushed->len));
+    orr_put_u32(&writer, self->flushed->len);
+    orr_put_bytes(&writer, orr_array_bytes(self->flushed));
+    orr_put_bytes(&writer, token);
+    return orr_array_bytes(self->scratch);
+}
+
+static void
+tell_status(OrrNode *node, uint8_t flags)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    if (flags != self->flags_told) {
+        self->flags_told = flags;
+        orr_era_tell_again(node);
+    }
+    for (guint i = 0; i < self->mates->len; i++) {
+        OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
+        const OrrMember *member = orr_members_find(node->context.members, &mate->id);
+        OrrMove status = {.epoch = self->era.epoch, .index = self->era.offset, .flags = flags};
+
+        if (member == NULL || mate->told_incarnation == member->incarnation ||
+            !orr_member_can(member, ORR_CAN_LWW)) {
+            continue;
+        }
+        mate->told_incarnation = member->incarnation;
+        if (mate->incarnation < member->incarnation) {
+            status.flags |= ORR_ERA_ASKS;
+        }
+        status.body = status_body(node, mate);
+        orr_node_lww_send(node, &mate->id, ORR_MESSAGE_LWW_STATUS, status);
+    }
+}
+
+void
+orr_era_tell_flush(OrrNode *node, const OrrId *id)
+{
+    const GByteArray *flushed = node->lww.inside->flushed;
+    OrrLwwMate *mate = flushed->len > 0 ? orr_node_lww_mate(node, id) : NULL;
+
+    if (mate != NULL && mate->flush_done != XXH3_64bits(flushed->data, flushed->len)) {
+        mate->told_incarnation = 0;
+        tell_status(node, node->lww.inside->flags_told);
+    }
+}
+
+/* A mate has run FLUSHALL, and could not name the keys that it had evicted. */
+static void
+follow_flush(OrrNode *node, OrrLwwMate *mate, OrrBytes flushed)
+{
+    if (node->lww.machine == NULL || mate->era != node->lww.inside->era.number) {
+        g_byte_array_set_size(mate->flushed, 0);
+    } else if (flushed.size > 0 && !orr_bytes_equal(flushed, orr_array_bytes(mate->flushed))) {
+        orr_array_assign(mate->flushed, flushed);
+        mate->told_incarnation = 0;
+        node->frames.malformed +=
+            orr_lww_remove_seen(node->lww.machine, orr_node_lww_now(node), flushed) != ORR_OK;
+    }
+}
+
+void
+orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
+{
+    OrrLwwInside *self = node->lww.inside;
+    const OrrMove *status = &message->move;
+    OrrEra era = {status->number, status->epoch, status->index};
+    OrrReader body = {status->body, false};
+    uint64_t recall = orr_take_u64(&body);
+    uint64_t echo = orr_take_u64(&body);
+    uint64_t flush_done = orr_take_u64(&body);
+    OrrBytes flushed = {.size = orr_take_u32(&body)};
+
+    flushed.data = orr_take(&body, flushed.size);
+    if (body.failed || era.number > UINT32_MAX || era.offset > INT64_MAX) {
+        return;
+    }
+    mate->incarnation = message->incarnation;
+    mate->era = era.number;
+    mate->flags = status->flags;
+    orr_array_assign(mate->token, body.rest);
+    follow_flush(node, mate, flushed);
+    hear_proposal(node, mate);
+    if ((status->flags & ORR_ERA_ASKS) != 0 || era.number < self->era.number ||
+        recall != mate->recall) {
+        mate->told_incarnation = 0;
+    }
+    mate->recall = recall;
+    mate->echo = echo;
+    mate->flush_done = flush_done;
+    if (era.number > self->heard.number ||
+        (era.number == self->heard.number && era.offset > self->heard.offset)) {
+        self->heard = era;
+    }
+    if (orr_era_is_lww(&era) && era.number >= self->era.number &&
+        (status->flags & ORR_ERA_FILLING) == 0) {
+        self->source_at = node->now.mono_ns;
+        if (self->needed->len == 0) {
+            orr_array_assign(self->needed, body.rest);
+        }
+    }
+}
+
+/* Changing */
+
+/* A snapshot must contain one form of the data. */
+static bool
+may_convert(const OrrNode *node)
+{
+    return !orr_log_snapshotting(node->data.log) && !node->data.disk_failed &&
+           !node->data.log_file.restart_due;
+}
+
+/* True if the stream to the mate is so little behind that a flush sends all of it. */
+static bool
+is_in_step(const OrrNode *node, const OrrLwwMate *mate)
+{
+    uint64_t offset = orr_replication_offset(node->replication);
+    OrrReplicaView view;
+
+    for (size_t i = 0; orr_replication_replica(node->replication, i, &view) == ORR_OK; i++) {
+        if (orr_id_equal(&view.id, &mate->id)) {
+            return !view.copying &&
+                   offset - view.acked_offset <= node->config.settings.sync_window_size / 2;
+        }
+    }
+    return false;
+}
+
+static const char *
+obstacle_of(const OrrNode *node, const OrrLwwMate *mate)
+{
+    const OrrMember *member = orr_members_find(node->context.members, &mate->id);
+
+    if (member == NULL || !orr_member_answers(member)) {
+        return "a member does not answer";
+    }
+    if (mate->incarnation < member->incarnation ||
+        ((mate->flags & ORR_ERA_WANTS_LWW) != 0) != orr_node_wants_lww(node)) {
+        return "a member has another setting";
+    }
+    if ((mate->flags & ORR_ERA_CONVERTS) != 0) {
+        return ORR_ERA_STILL_CONVERTS;
+    }
+    if (node->lww.machine == NULL) {
+        return is_in_step(node, mate) ? NULL : "a replica is behind";
+    }
+    if (mate->era != node->lww.inside->era.number || (mate->flags & ORR_ERA_QUIET) == 0 ||
+        orr_lww_covers(node->lww.machine, orr_array_bytes(mate->token)) != ORR_OK) {
+        return "the primary lacks writes of a member";
+    }
+    return NULL;
+}
+
+/* Why this primary cannot begin the next era now; NULL: it can. */
+static const char *
+find_obstacle(OrrNode *node, bool moves_keys)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    if (!orr_node_leads(node) || lacks_data(node)) {
+        return "the primary does not serve";
+    }
+    if (orr_prepare_obstacle(node) != NULL) {
+        return orr_prepare_obstacle(node);
+    }
+    for (guint i = 0; i < self->mates->len; i++) {
+        const char *obstacle = obstacle_of(node, &g_array_index(self->mates, OrrLwwMate, i));
+
+        if (obstacle != NULL) {
+            return obstacle;
+        }
+    }
+    if (!may_convert(node) || orr_keyspace_coming(node->keyspace) > 0) {
+        return "the data files are being written";
+    }
+    if (node->lww.machine != NULL) {
+        return NULL;
+    }
+    return moves_keys || node->transit.holds != NULL ? "slots are moving" : NULL;
+}
+
+static void
+enter(OrrNode *node, const OrrEra *era, OrrEffects *out)
+{
+    bool converts = orr_era_is_lww(era) != (node->lww.machine != NULL);
+    bool has_files = !orr_era_is_lww(era) || node->context.offset > 0;
+
+    orr_era_enter(node, era);
+    node->lww.inside->agreed.primary = (OrrId){0};
+    sync_era(node, out);
+    orr_era_tell_again(node);
+    orr_node_sync_data_view(node);
+    node->change++;
+    if (!converts) {
+        return;
+    }
+    orr_node_trace(node, ORR_TRACE_NOTE, NULL,
+                   orr_era_is_lww(era) ? "runs replication lww" : "runs replication async",
+                   out);
+    if (has_files) {
+        (void)orr_node_save(node, out); /* so that the next start need not convert again */
+    }
+}
+
+static void
+begin_era(OrrNode *node, OrrEffects *out)
+{
+    const OrrLwwInside *self = node->lww.inside;
+    OrrEra era = self->era;
+
+    era.number++;
+    if (orr_era_is_lww(&era)) {
+        orr_replication_flush(node->replication, node->now, out);
+        era.epoch = has_agreed(self) ? self->agreed.epoch : node->context.data_epoch;
+        era.offset = orr_replication_offset(node->replication);
+    }
+    enter(node, &era, out);
+}
+
+static void
+follow_era(OrrNode *node, OrrEffects *out)
+{
+    OrrLwwInside *self = node->lww.inside;
+    const OrrContext *context = &node->context;
+    OrrEra era = self->heard;
+
+    if (orr_era_is_lww(&era) && node->lww.machine == NULL) {
+        self->filling = context->offset == 0 || context->data_epoch < era.epoch ||
+                        (context->data_epoch == era.epoch && context->offset < era.offset);
+        orr_node_acknowledge_loss(node, out); /* a mate has the data */
+    }
+    enter(node, &era, out);
+}
+
+static void
+change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
+{
+    OrrLwwInside *self = node->lww.inside;
+    bool is_lww = node->lww.machine != NULL;
+    uint64_t proposal = self->proposal;
+
+    self->obstacle = NULL;
+    self->proposal = 0;
+    if (self->heard.number > self->era.number ||
+        (self->heard.number == self->era.number && self->heard.offset > self->era.offset)) {
+        if (may_convert(node)) {
+            follow_era(node, out);
+        }
+    } else if (orr_node_is_primary(node) && has_agreed(self)) {
+        if (may_convert(node) && orr_prepare_obstacle(node) == NULL) {
+            begin_era(node, out);
+        }
+    } else if (orr_node_is_primary(node) && is_lww != orr_node_wants_lww(node)) {
+        self->obstacle = find_obstacle(node, moves_keys);
+        if (self->obstacle == NULL && !is_lww) {
+            self->obstacle = propose(node, proposal);
+        }
+        if (self->obstacle == NULL) {
+            begin_era(node, out);
+        }
+    }
+}
+
+/* Serving */
+
+/* Until the machine itself has heard of a mate, it takes converted data and the writes of
+ * former members for lost, and covers a token without them. */
+static void
+end_filling(OrrNode *node)
+{
+    OrrLwwInside *self = node->lww.inside;
+    OrrLww *machine = node->lww.machine;
+    bool has_source = false;
+    bool has_all = true; /* of every mate; then there is nothing more to fetch */
+    OrrLwwPeerView peer;
+
+    for (size_t i = 0; orr_lww_peer(machine, i, &peer) == ORR_OK; i++) {
+        const OrrLwwMate *mate = orr_node_lww_mate(node, &peer.id);
+        bool heard =
+            peer.heard_ns != ORR_NEVER && mate != NULL && mate->era == self->era.number;
+
+        has_source |= heard && (mate->flags & ORR_ERA_FILLING) == 0;
+        has_all &= heard && orr_lww_covers(machine, orr_array_bytes(mate->token)) == ORR_OK;
+    }
+    if (has_all ||
+        (has_source && orr_lww_covers(machine, orr_array_bytes(self->needed)) == ORR_OK)) {
+        self->filling = false;
+        orr_era_log(node);
+    }
+}
+
+/* A member without the data sends clients to one that has them, as long as there is one. */
+static OrrLwwWrites
+decide_writes(const OrrNode *node, uint8_t flags)
+{
+    if (node->lww.machine == NULL) {
+        return ORR_LWW_WRITES_AS_PRIMARY;
+    }
+    if ((flags & ORR_ERA_FILLING) != 0 && node->now.mono_ns - node->lww.inside->source_at <
+                                              node->config.settings.node_timeout_ns) {
+        return ORR_LWW_WRITES_NEVER;
+    }
+    return (flags & ORR_ERA_WANTS_LWW) != 0 && !node->lww.inside->promised &&
+                   !node->role.forgotten && !node->data.log_file.closing
+               ? ORR_LWW_WRITES_ALWAYS
+               : ORR_LWW_WRITES_AS_PRIMARY;
+}
+
+static void
+check_invariants(const OrrNode *node)
+{
+    const OrrLwwInside *self = node->lww.inside;
+
+    g_assert(orr_era_is_lww(&self->era) == (node->lww.machine != NULL));
+    g_assert(self->started == (node->lww.machine != NULL));
+    g_assert(self->started || !(self->filling || self->promised));
+    g_assert(self->started || node->lww.writes == ORR_LWW_WRITES_AS_PRIMARY);
+}
+
+bool
+orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
+{
+    bool was_lww = node->lww.machine != NULL;
+    OrrLwwInside *self = node->lww.inside;
+    OrrLwwWrites writes;
+    uint8_t flags;
+
+    orr_node_lww_update_mates(node);
+    orr_prepare_step(node);
+    update_agreement(node, moves_keys);
+    change_if_due(node, moves_keys, out);
+    if (self->filling) {
+        end_filling(node);
+    }
+    if (was_lww && node->lww.machine == NULL) {
+        orr_prepare_step(node); /* it may have followed against its wish */
+    }
+    update_promise(node, out);
+    flags = own_flags(node);
+    writes = decide_writes(node, flags);
+    if (writes != node->lww.writes) {
+        node->lww.writes = writes;
+        node->change++;
+        orr_node_unpark(node);
+    }
+    tell_status(node, flags);
+    check_invariants(node);
+    return was_lww && node->lww.machine == NULL;
+}

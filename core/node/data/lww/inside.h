@@ -1,0 +1,191 @@
+/* inside.h - shared by the files of node/data/lww/, and read by the commands that show it.
+ *
+ *   lww_node.c  the machine of lww.h in the node: its life, its messages, time
+ *   era.c       the change of a shard from async to lww, and back
+ *   prepare.c   converting the data in small steps, before that change
+ *   storage.c   the data in either form, in memory and on disk
+ *   writes.c    from the records of commands to operations of the machine
+ *   cache.c     eviction: waiting for room, and hashes of which only a part is here
+ *   conflict_log.c  the list of conflicts on disk
+ */
+#ifndef ORR_NODE_LWW_INSIDE_H
+#define ORR_NODE_LWW_INSIDE_H
+
+#include "lww/host.h"
+#include "node/data/lww/lww_node.h"
+
+/* A period in which a shard runs one kind of replication. Only its primary begins a new one. */
+typedef struct OrrEra {
+    uint64_t number; /* odd: lww; even: async */
+    /* The end of the primary's data when the shard last changed to lww. */
+    uint64_t epoch;
+    uint64_t offset;
+} OrrEra;
+
+/* Flags of a status, and of a meta in the log. */
+#define ORR_ERA_WANTS_LWW 1u /* the member is set to lww */
+#define ORR_ERA_FILLING 2u   /* it has yet to fetch the data of its shard */
+#define ORR_ERA_QUIET 4u     /* it takes no writes until all mates know that it wants to */
+#define ORR_ERA_ASKS 8u      /* it wants the receiver's status at once */
+#define ORR_ERA_CONVERTS 16u /* its data are not ready for lww yet */
+#define ORR_ERA_PRIMARY 32u
+#define ORR_ERA_AGREES 64u     /* as the primary, it proposes lww; otherwise it has agreed */
+#define ORR_ERA_CAN_AGREE 128u /* 0.2.0 does not */
+
+#define ORR_ERA_STILL_CONVERTS "a member still converts its data"
+
+typedef struct OrrLwwCopy OrrLwwCopy;
+
+/* Another member of the shard that holds data, and its latest status. */
+typedef struct OrrLwwMate {
+    OrrId id;
+    uint64_t told_incarnation; /* that has got this node's present status; 0: none has */
+    uint64_t incarnation;      /* of its status; 0: none has come */
+    uint64_t era;
+    uint8_t flags;
+    GByteArray *token;   /* the writes that it had */
+    GByteArray *flushed; /* its OrrLwwInside.flushed, once this node has removed those writes */
+    uint64_t flush_done; /* a hash of this node's, as far as the mate has removed those */
+    uint64_t recall;     /* its OrrLwwInside.recall */
+    uint64_t echo;       /* this node's, as far as the mate has heard */
+    bool advised;        /* the log says that it should be forgotten */
+} OrrLwwMate;
+
+typedef struct OrrLwwInside {
+    OrrEra era;
+    OrrEra heard;  /* the latest era of any mate */
+    GArray *mates; /* of OrrLwwMate; at most ORR_REPLICAS_MAX */
+    uint64_t members_seen;
+    OrrTime status_at;
+    uint8_t flags_told;
+    const char *obstacle; /* why this primary does not begin the next era; or NULL */
+    OrrLwwCopy *copy;     /* while the node runs async and wants lww */
+
+    bool promised;       /* a mate may have a status with ORR_ERA_QUIET */
+    uint64_t recall;     /* not 0: the promise ends when all mates have repeated this number */
+    GByteArray *flushed; /* the writes that the last FLUSHALL here was to delete; or empty */
+
+    uint64_t proposal; /* not 0: this primary begins lww when all mates have repeated it */
+    bool has_proposed; /* in this era; stored */
+    struct {
+        OrrId primary;  /* whose proposal this node has agreed to; or none */
+        uint64_t epoch; /* of this node's data at that time */
+    } agreed;
+
+    bool filling;
+    GByteArray *needed; /* filling: a token of a mate that has the data; empty: none yet */
+    OrrTime source_at;  /* when such a mate was last heard */
+
+    bool started; /* orr_lww_start() was called */
+    OrrTime started_at;
+    bool damaged;       /* and has refused the files */
+    GByteArray *marks;  /* the last ones of the machine */
+    GByteArray *pieces; /* recovery: the beginning of long marks */
+    OrrEffects *outbox; /* messages that wait until the log is written */
+    GByteArray *scratch;
+    const char *failure;  /* the error for the command that runs; or NULL */
+    size_t log_head_size; /* bytes with which this generation of the log began */
+    struct {
+        uint64_t base;   /* added to the machine's numbers, so that ids go on after a restart */
+        uint64_t logged; /* the machine's total when the log last got the new ones */
+        uint64_t traced; /* the same for traces */
+        OrrTime trace_at; /* no trace before */
+    } conflicts;
+    struct {
+        GHashTable *parts;  /* of cache.c, by a hash of the key; never walked; or NULL */
+        GQueue due;         /* the same parts, by time */
+        bool takes_whole;   /* the machine merges whole keys now */
+        OrrTime wait_until; /* commands wait for room until then; 0: there was room */
+        bool has_verdict;   /* for the command that is being admitted */
+        bool has_room;
+    } cache;
+} OrrLwwInside;
+
+static inline bool
+orr_era_is_lww(const OrrEra *era)
+{
+    return era->number % 2 == 1;
+}
+
+static inline OrrBytes
+orr_array_bytes(const GByteArray *array)
+{
+    return orr_bytes(array->data, array->len);
+}
+
+static inline void
+orr_array_assign(GByteArray *array, OrrBytes bytes)
+{
+    g_byte_array_set_size(array, 0);
+    g_byte_array_append(array, bytes.data, (guint)bytes.size);
+}
+
+/* lww_node.c */
+/* Creates node->lww.inside if there is none. */
+OrrLwwInside *orr_node_lww_inside(OrrNode *node);
+/* A machine without data. */
+OrrLww *orr_node_lww_new_machine(OrrNode *node);
+/* Starts node->lww.machine with inside->marks. Unless it is `prepared`, it fills the keyspace.
+ * Sets inside->damaged if it cannot. */
+void orr_node_lww_start(OrrNode *node, bool prepared);
+/* Follows the members of the shard. */
+void orr_node_lww_update_mates(OrrNode *node);
+OrrLwwMate *orr_node_lww_mate(const OrrNode *node, const OrrId *id);
+/* True if the peer seems gone for good. `text`, with room for a trace, then names the command
+ * that removes it. */
+bool orr_node_lww_advise(const OrrNode *node, const OrrLwwPeerView *peer, char *text);
+
+/* era.c */
+void orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message);
+/* Sends the status now, if the mate has not confirmed the last FLUSHALL. So the mate hears of
+ * it before it gets later writes, and adds no new increment to an old counter. */
+void orr_era_tell_flush(OrrNode *node, const OrrId *id);
+/* Sends the status to all mates at the end of the step. */
+void orr_era_tell_again(OrrNode *node);
+
+/* storage.c */
+/* Converts the data to the form of that era, and says so in the log. With inside->filling, a
+ * change to lww drops them instead. */
+void orr_era_enter(OrrNode *node, const OrrEra *era);
+/* Appends the era and the marks to the log. */
+void orr_era_log(OrrNode *node);
+
+/* prepare.c */
+/* At the end of each step: begins, continues or drops the copy. */
+void orr_prepare_step(OrrNode *node);
+OrrTime orr_prepare_deadline(const OrrNode *node);
+/* True while a value is too large for lww. */
+bool orr_prepare_has_failed(const OrrNode *node);
+/* Why the copy is not ready; NULL: it is, or none is needed. */
+const char *orr_prepare_obstacle(const OrrNode *node);
+/* Ends the copy. Returns a machine with all data of the keyspace, or NULL if there is none. */
+OrrLww *orr_prepare_take(OrrNode *node);
+void orr_prepare_drop(OrrNode *node);
+
+/* cache.c */
+/* In place of a client, in LWW_READ and LWW_VERSIONS. */
+#define ORR_LWW_FOR_PART UINT64_MAX
+
+/* Tells the machine the eviction policy, and whether the node is full. */
+void orr_lww_cache_update(OrrNode *node);
+void orr_lww_cache_clear(OrrNode *node);
+/* Makes room for a command. Returns until when it should wait for more, or 0. */
+OrrTime orr_lww_cache_make_room(OrrNode *node);
+/* An OrrLwwPartFunc for a node. */
+void orr_lww_cache_on_part(void *context, const OrrId *from, OrrBytes key);
+bool orr_lww_cache_is_part(const OrrNode *node, OrrBytes key);
+/* The answer for a part. `versions` is empty if the hash is too large. */
+void orr_lww_cache_on_rest(OrrNode *node, uint64_t hash, OrrBytes versions);
+/* Evicts the parts whose rest has not come. */
+void orr_lww_cache_time(OrrNode *node);
+
+/* conflict_log.c; only while node->lww.machine exists */
+uint64_t orr_conflict_log_next_id(const OrrNode *node);
+/* Appends the conflicts that the log does not have yet. */
+void orr_conflict_log_new(OrrNode *node);
+/* Appends the whole list, which replaces earlier ones. */
+void orr_conflict_log_all(OrrNode *node);
+/* Ignores other metas. */
+void orr_conflict_log_recover(OrrNode *node, OrrBytes meta);
+
+#endif

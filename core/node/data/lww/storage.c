@@ -1,0 +1,309 @@
+/* storage.c - the data in either form, in memory and on disk.
+ *
+ * A meta in the log says which form the records behind it have:
+ *
+ *     lineage, keys ... | era 1, versions ..., era 1 + marks, ... | era 2, lineage, keys ...
+ *
+ * Recovery converts the data at the same places as the running node did. So a change is as
+ * safe as any write, and needs no snapshot first.
+ *
+ *     meta: "ORRL" | number u64 | epoch u64 | offset u64 | base u64 | flags u8 |
+ *           size u32 | marks | zeros
+ *
+ * Long marks have metas of their own. They replace the earlier marks with their last piece.
+ *
+ *     piece: "ORRM" | size of the marks u32 | position u32 | bytes
+ */
+#include "node/data/lww/inside.h"
+#include "wire/bytes.h"
+
+#define MAGIC UINT32_C(0x4c52524f) /* no lineage has so many histories */
+#define MAGIC_PIECE UINT32_C(0x4d52524f)
+#define PIECE_SIZE_MAX (ORR_LOG_META_MAX - 64u) /* leaves room for either head */
+#define MARKS_APART 128u /* a flag beside ORR_ERA_*: the marks are in pieces */
+
+/* Metas */
+
+static bool
+has_long_marks(const OrrLwwInside *self)
+{
+    return self->marks->len > PIECE_SIZE_MAX;
+}
+
+/* Encodes the piece at `*at`, and advances. False: none is left, or the marks are short. */
+static bool
+next_piece(const OrrLwwInside *self, guint *at, OrrLogMeta *meta)
+{
+    guint size = MIN(self->marks->len - *at, PIECE_SIZE_MAX);
+    OrrWriter writer = {meta->bytes, 0};
+
+    if (size == 0 || !has_long_marks(self)) {
+        return false;
+    }
+    orr_put_u32(&writer, MAGIC_PIECE);
+    orr_put_u32(&writer, self->marks->len);
+    orr_put_u32(&writer, *at);
+    orr_put_bytes(&writer, orr_bytes(self->marks->data + *at, size));
+    meta->size = writer.used;
+    *at += size;
+    return true;
+}
+
+static void
+encode(const OrrNode *node, OrrLogMeta *meta)
+{
+    const OrrLwwInside *self = node->lww.inside;
+    OrrBytes marks = has_long_marks(self) ? ORR_BYTES_EMPTY : orr_array_bytes(self->marks);
+    OrrWriter writer = {meta->bytes, 0};
+
+    orr_put_u32(&writer, MAGIC);
+    orr_put_u64(&writer, self->era.number);
+    orr_put_u64(&writer, self->era.epoch);
+    orr_put_u64(&writer, self->era.offset);
+    orr_put_u64(&writer, orr_replication_offset(node->replication));
+    orr_put_u8(&writer, (uint8_t)((self->filling ? ORR_ERA_FILLING : 0) |
+                                  (self->promised ? ORR_ERA_QUIET : 0) |
+                                  (self->has_proposed ? ORR_ERA_AGREES : 0) |
+                                  (has_long_marks(self) ? MARKS_APART : 0)));
+    orr_put_u32(&writer, (uint32_t)marks.size);
+    orr_put_bytes(&writer, marks);
+    meta->size = writer.used;
+}
+
+/* The first release would serve the stored versions as values. It refuses a meta this long. */
+void
+orr_node_lww_meta(const OrrNode *node, OrrLogMeta *meta)
+{
+    memset(meta->bytes, 0, ORR_LOG_META_FIRST_MAX + 1);
+    encode(node, meta);
+    meta->size = MAX(meta->size, ORR_LOG_META_FIRST_MAX + 1);
+}
+
+void
+orr_era_log(OrrNode *node)
+{
+    OrrLogMeta meta;
+
+    if (node->data.log == NULL) {
+        return; /* recovery repeats a change */
+    }
+    for (guint at = 0; next_piece(node->lww.inside, &at, &meta);) {
+        orr_node_log_meta(node, &meta);
+    }
+    if (node->lww.machine != NULL && !node->lww.inside->started) {
+        orr_node_lww_meta(node, &meta);
+    } else {
+        encode(node, &meta);
+    }
+    orr_node_log_meta(node, &meta);
+}
+
+/* Without its era, a node would follow a mate that has missed the change to async. */
+void
+orr_node_lww_note_generation(OrrNode *node)
+{
+    if (node->lww.machine != NULL) {
+        OrrLogMeta meta;
+
+        /* Older files stay until these pieces are synced, at the end of the snapshot. */
+        for (guint at = 0; next_piece(node->lww.inside, &at, &meta);) {
+            orr_log_meta(node->data.log, &meta);
+        }
+        orr_conflict_log_all(node);
+        node->lww.inside->log_head_size = orr_log_size(node->data.log);
+    } else if (node->lww.inside != NULL &&
+               (node->lww.inside->era.number > 0 || node->lww.inside->has_proposed)) {
+        orr_era_log(node);
+    }
+}
+
+size_t
+orr_node_log_growth(const OrrNode *node)
+{
+    size_t size = orr_log_size(node->data.log);
+
+    return node->lww.machine == NULL ? size : size - MIN(size, node->lww.inside->log_head_size);
+}
+
+/* Converting */
+
+static void
+import(const OrrRecord *record, void *context)
+{
+    (void)orr_lww_import(context, record);
+}
+
+static void
+forget_stream(OrrNode *node)
+{
+    orr_replication_reset(node->replication, &orr_node_self(node)->shard->id, node->keyspace);
+    orr_node_promise_nothing(node);
+}
+
+/* A successor may have begun the era without the last writes of the primary that proposed it.
+ * Only a node that took part knows that its longer log is of the same history. */
+static uint64_t
+import_end(const OrrNode *node)
+{
+    const OrrLwwInside *self = node->lww.inside;
+
+    return (self->has_proposed || orr_node_lww_must_begin(node)) &&
+                   node->context.data_epoch == self->era.epoch
+               ? MAX(self->era.offset, node->context.offset)
+               : self->era.offset;
+}
+
+/* Returns true if the data were prepared. Otherwise the machine fills the keyspace again when
+ * it starts. */
+static bool
+to_lww(OrrNode *node)
+{
+    OrrKeyspaceCursor all = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
+    OrrLww *prepared = orr_prepare_take(node);
+
+    memset(&node->lww.inside->conflicts, 0, sizeof node->lww.inside->conflicts);
+    node->lww.machine = prepared != NULL ? prepared : orr_node_lww_new_machine(node);
+    if (prepared == NULL) {
+        if (!node->lww.inside->filling) {
+            (void)orr_keyspace_iterate(node->keyspace, &all, SIZE_MAX, import,
+                                       node->lww.machine);
+        }
+        orr_node_empty_keyspace(node);
+    }
+    if (!node->lww.inside->filling) {
+        orr_lww_set_import_end(node->lww.machine, import_end(node));
+    }
+    node->lww.inside->has_proposed = false;
+    forget_stream(node);
+    return prepared != NULL;
+}
+
+/* The data stay, at offset `base` of no history. So a replica asks for a full copy. */
+static void
+to_async(OrrNode *node, uint64_t base)
+{
+    OrrLwwInside *self = node->lww.inside;
+    OrrLineage lineage = {.offset = base};
+
+    if (!self->started) {
+        orr_node_lww_start(node, false);
+    }
+    orr_lww_free(node->lww.machine);
+    node->lww.machine = NULL;
+    self->started = false;
+    self->filling = false;
+    self->promised = false;
+    g_byte_array_set_size(self->flushed, 0);
+    g_byte_array_set_size(self->marks, 0);
+    g_byte_array_set_size(self->needed, 0);
+    node->data.version = orr_keyspace_version(node->keyspace);
+    forget_stream(node);
+    (void)orr_replication_restore(node->replication, &lineage);
+}
+
+uint64_t
+orr_node_lww_offset(const OrrNode *node)
+{
+    return node->lww.inside->era.offset + 1; /* 0 would mean that the shard has no data */
+}
+
+void
+orr_era_enter(OrrNode *node, const OrrEra *era)
+{
+    node->lww.inside->era = *era;
+    if (orr_era_is_lww(era) && node->lww.machine == NULL) {
+        bool prepared = to_lww(node);
+
+        orr_era_log(node);
+        orr_node_lww_start(node, prepared);
+        return;
+    }
+    if (!orr_era_is_lww(era) && node->lww.machine != NULL) {
+        uint64_t end = MAX(orr_node_lww_offset(node), orr_node_self(node)->shard->start_offset);
+
+        to_async(node, end + orr_node_is_primary(node));
+    }
+    orr_era_log(node);
+}
+
+/* Recovery */
+
+static void
+recover_piece(OrrLwwInside *self, OrrReader *reader)
+{
+    uint32_t size = orr_take_u32(reader);
+    uint32_t at = orr_take_u32(reader);
+
+    if (at == 0) {
+        g_byte_array_set_size(self->pieces, 0); /* a crash may have cut the last ones short */
+    }
+    if (reader->failed || at != self->pieces->len || at + reader->rest.size > size) {
+        self->damaged = true;
+        return;
+    }
+    g_byte_array_append(self->pieces, reader->rest.data, (guint)reader->rest.size);
+    if (self->pieces->len == size) {
+        orr_array_assign(self->marks, orr_array_bytes(self->pieces));
+    }
+}
+
+void
+orr_node_lww_recover(OrrNode *node, OrrBytes meta)
+{
+    OrrReader reader = {meta, false};
+    uint32_t magic = orr_take_u32(&reader);
+    OrrLwwInside *self;
+    OrrEra era;
+    OrrBytes marks;
+    uint64_t base;
+    uint8_t flags;
+
+    if (magic == MAGIC_PIECE) {
+        recover_piece(orr_node_lww_inside(node), &reader);
+        return;
+    }
+    if (magic != MAGIC) {
+        if (node->lww.machine != NULL) {
+            orr_conflict_log_recover(node, meta);
+        }
+        return;
+    }
+    self = orr_node_lww_inside(node);
+    era.number = orr_take_u64(&reader);
+    era.epoch = orr_take_u64(&reader);
+    era.offset = orr_take_u64(&reader);
+    base = orr_take_u64(&reader);
+    flags = orr_take_u8(&reader);
+    self->filling = (flags & ORR_ERA_FILLING) != 0 && orr_era_is_lww(&era);
+    self->promised = (flags & ORR_ERA_QUIET) != 0 && orr_era_is_lww(&era);
+    self->has_proposed = (flags & ORR_ERA_AGREES) != 0;
+    marks.size = orr_take_u32(&reader);
+    marks.data = orr_take(&reader, marks.size);
+    if (reader.failed) {
+        self->damaged = true;
+        return;
+    }
+    self->era = era;
+    if (orr_era_is_lww(&era) && node->lww.machine == NULL) {
+        (void)to_lww(node);
+        orr_log_loader_redirect(node->data.loader, orr_lww_store(node->lww.machine),
+                                orr_lww_set_slot);
+    } else if (!orr_era_is_lww(&era) && node->lww.machine != NULL) {
+        to_async(node, base);
+        orr_log_loader_redirect(node->data.loader, node->keyspace, NULL);
+    }
+    if ((flags & MARKS_APART) == 0) {
+        orr_array_assign(self->marks, marks);
+    }
+}
+
+bool
+orr_node_lww_loaded(OrrNode *node)
+{
+    if (node->lww.machine != NULL) {
+        orr_node_lww_start(node, false);
+    } else {
+        orr_node_lww_note_generation(node);
+    }
+    return node->lww.inside == NULL || !node->lww.inside->damaged;
+}

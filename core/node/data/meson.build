@@ -1,0 +1,12 @@
+# Writes to the data of a shard, and what a node promises about them.
+core_sources += files(
+  'copies.c',
+  'data.c',
+  'emptied.c',
+  'evict.c',
+  'expiry.c',
+  'large.c',
+  'promise.c',
+  'write.c',
+)
+subdir('lww')

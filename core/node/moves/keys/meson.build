@@ -1,0 +1,14 @@
+# A slot moves key by key.
+core_sources += files(
+  'move.c',
+  'move_check.c',
+  'move_dead.c',
+  'move_given.c',
+  'move_in.c',
+  'move_large.c',
+  'move_mates.c',
+  'move_open.c',
+  'move_out.c',
+  'move_take.c',
+  'move_waits.c',
+)

@@ -1,0 +1,414 @@
+/* move.h - slots on the move from one shard to another. Private to a node.
+ *
+ *     source (owns the slot)                      target (gets it)
+ *     SETSLOT n MIGRATING target                  SETSLOT n IMPORTING source
+ *     MIGRATE key --- MOVE_CHUNK ... ------------> staged: stored, replicated, not yet served
+ *       writes to the key wait      <- MOVE_STORED
+ *     deletes it, its replicas too
+ *       whoever asks is sent on ---- MOVE_COMMIT -> served, to whom comes with ASKING
+ *                                                 SETSLOT n NODE target: replicas are told,
+ *     gives the empty slot away <---- MOVE_TAKE -- then the source is asked
+ *                               MOVE_GIVEN -----> owner, and serves once the voters know
+ *
+ * At every moment one end has the say over a key: the source as long as it has the key, the
+ * target from the moment on at which the source's replicas, too, know that it is gone. Whatever
+ * an interrupted transfer left at the target is thrown away when the source still has the key
+ * (MOVE_ABORT), and a target that cannot know, because it or the source has a new primary, asks
+ * before it serves (MOVE_CHECK); so long a new primary of the source does not serve the slot
+ * either. Keys may go back the same way, and then the target has the say. Which slots are open
+ * is synced to disk by both ends and their replicas (MOVE_OPEN) before it takes effect, so
+ * neither a failover nor a power cut forgets it.
+ *
+ * Whatever `appendfsync` says, the target and its replicas sync the keys before the
+ * source deletes them.
+ *
+ *   move.c       steps and messages
+ *   move_open.c  the table of open slots
+ *   move_mates.c what replicas have of the table and of the keys
+ *   move_out.c   transfers of a source
+ *   move_in.c    arrivals at a target
+ *   move_large.c large values of both, in pieces
+ *   move_check.c what a new primary asks before it serves what it found
+ *   move_dead.c  what was sent to a shard that died
+ *   move_take.c  the last step: the slot changes hands
+ *   move_given.c and is served, once a majority of the voters knows
+ *   move_waits.c what a move waits for, for INFO
+ *   away.c       keys that go to servers outside of the cluster
+ *
+ * Source of the steps: Redis Cluster specification, "Live resharding"; departures: everything
+ * that is said here about replicas, waiting, and pieces. Source of the safety rules: two-phase
+ * commit with the source as coordinator.
+ */
+#ifndef ORR_NODE_MOVE_H
+#define ORR_NODE_MOVE_H
+
+#include "node/base/receipt.h"
+#include "node/base/slot_set.h"
+#include "node/internal.h"
+
+#define ORR_MOVE_CHUNK_SIZE (64u << 10) /* bytes of records read for one piece, about */
+#define ORR_MOVE_FRAME_MAX (1u << 20)   /* bytes of a frame; one larger record goes alone */
+#define ORR_MOVE_WINDOW 8u              /* pieces under way */
+#define ORR_TRANSFERS_MAX 256u          /* at once, out of one node and into one */
+#define ORR_MOVE_AGAIN (100 * ORR_NS_PER_MS)   /* between repetitions of a question */
+#define ORR_MOVE_SILENCE (500 * ORR_NS_PER_MS) /* of a source, before a target asks */
+#define ORR_MOVE_CHECK_KEYS 256u               /* of one question */
+#define ORR_GIFTS_MAX 64u  /* slots given away that the table names; older are forgotten */
+#define ORR_DEAD_MAX 1024u /* transfers to dead shards; older are forgotten */
+
+typedef enum OrrOpenState {
+    ORR_OPEN_MIGRATING = 1,
+    ORR_OPEN_IMPORTING,
+    ORR_OPEN_TAKING, /* importing, and the claim is being agreed upon */
+} OrrOpenState;
+
+typedef struct OrrOpenSlot {
+    uint16_t slot;
+    OrrOpenState state;
+    OrrId peer;       /* the other shard */
+    uint64_t version; /* TAKING: of the claim */
+    uint64_t number;  /* of the table in which it first stood so */
+    bool effective;   /* replicas know it: the slot map says so */
+    /* TAKING, and the slot map says that it is here */
+    uint64_t given_in;   /* the epoch in which the peer's owner said so, too; or 0 */
+    OrrTime given_at;    /* when this node heard it */
+    bool checked;        /* what the target has was compared with what the source has; ... */
+    uint64_t peer_epoch; /* ... importing: in this epoch of its shard, */
+    uint64_t wanted;     /* and when the source had asked for it by this number; or 0 */
+    uint64_t cursor;     /* of the comparison */
+    uint64_t asked;      /* number of the question that is open, or 0 */
+    OrrTime asked_at;    /* MIGRATING: for the first time */
+    OrrTime again_at;
+} OrrOpenSlot;
+
+/* What a replica of this shard has acknowledged, in one life of it. */
+typedef struct OrrMate {
+    OrrId id;
+    uint64_t incarnation;
+    uint64_t known;
+} OrrMate;
+
+/* A caller that waits for an open slot to take effect, or for the slot itself. */
+typedef struct OrrOpenWait {
+    OrrReceipt receipt;
+    uint16_t slot;
+    uint64_t
+        number; /* SETSLOT IMPORTING and MIGRATING: of the table; 0: it waits for the slot */
+    OrrTime until;
+} OrrOpenWait;
+
+typedef enum OrrTransferPhase {
+    ORR_TRANSFER_WAITING, /* to begin anew */
+    ORR_TRANSFER_SENDING,
+    ORR_TRANSFER_SENT,     /* the target is to say that it is stored */
+    ORR_TRANSFER_STORED,   /* it has said so */
+    ORR_TRANSFER_DELETED,  /* this shard's replicas are to know that the keys are gone */
+    ORR_TRANSFER_ABORTING, /* the target is to throw away what it has */
+} OrrTransferPhase;
+
+/* An object of the keyspace: with `hash-slot-by: field`
+ * one key has objects in several slots. */
+typedef struct OrrCellName {
+    uint16_t slot;
+    OrrBytes key;
+} OrrCellName;
+
+typedef struct OrrTransfer {
+    uint64_t number;
+    OrrReceipt receipt;
+    OrrId shard;
+    OrrAddress to;
+    OrrTransferPhase phase;
+    bool copy;
+    bool replace;
+    GPtrArray *cells; /* of GBytes, see orr_cell_bytes() */
+    guint cell;       /* the next to be read */
+    uint64_t cursor;  /* in a hash */
+    GPtrArray *loads; /* large values that were read and are still to go out: move_large.c */
+    GByteArray *buffer;
+    size_t taken; /* of the buffer */
+    bool read;    /* all that there is was put into the buffer */
+    uint64_t sent;
+    uint64_t acked; /* pieces */
+    uint64_t offset;
+    OrrTime patience_ns;
+    OrrTime until;
+    OrrTime again_at;
+    OrrTime interrupted_at; /* ABORTING: since then */
+} OrrTransfer;
+
+typedef struct OrrArrival {
+    OrrId sender;
+    uint64_t number;
+    OrrId shard; /* the sender's */
+    uint16_t slot;
+    uint64_t next;  /* piece */
+    uint64_t piece; /* number of the large value that comes just now, in our records; or 0 */
+    bool owes_ack;  /* for the piece before `next` */
+    bool whole;
+    bool on_disk;
+    bool told;        /* that it is stored */
+    uint64_t ticket;  /* of the write that is to be on disk */
+    uint64_t asked;   /* number of the question that is open, or 0 */
+    GPtrArray *cells; /* of GBytes: staged */
+    GHashTable *kept; /* of GBytes: those that this node has, and served, already */
+    uint64_t offset;
+    OrrTime again_at;
+} OrrArrival;
+
+/* What a target says of a piece (MOVE_STORED). */
+typedef enum OrrMoveVerdict {
+    ORR_MOVE_TAKEN, /* this piece */
+    ORR_MOVE_KEPT,  /* everything: it is stored and replicated */
+    ORR_MOVE_LOST,  /* it does not know the pieces before this one */
+    ORR_MOVE_BUSY, /* a key is there already; as below, nothing of the transfer is left there */
+    ORR_MOVE_NOT_HERE, /* it neither owns nor imports the slot */
+    ORR_MOVE_LATER,    /* it does not serve now, or has first to ask what it has already */
+    ORR_MOVE_NO_ROOM,  /* maxmemory */
+} OrrMoveVerdict;
+
+enum {
+    ORR_CHUNK_LAST = 1u << 0,
+    ORR_CHUNK_REPLACE = 1u << 1,
+    ORR_CHUNK_COPY = 1u << 2,
+};
+
+enum {
+    ORR_CHECK_ALL = 1u << 0, /* MOVE_CHECK by a source: of all keys of the slot */
+};
+
+enum {
+    ORR_TAKE_DRAINED = 1u << 0, /* MOVE_TAKE by a cache that is well again: all slots from
+                                   `slot` to `index`, with whatever is in them */
+    ORR_TAKE_GIVEN = 1u << 1,   /* MOVE_TAKE of what an owner before this one may have given,
+                                   at `version` */
+};
+
+struct OrrMoves {
+    GArray *open;     /* of OrrOpenSlot, by slot */
+    GArray *gifts;    /* of OrrSlotsRecord: the last slots that were given away */
+    uint64_t number;  /* of the table; grows with every change */
+    uint64_t on_disk; /* the newest that is */
+    uint64_t epoch;   /* of the shard, at a replica: of the primary that told the table */
+    GArray *mates;    /* of OrrMate */
+    GArray *waits;    /* of OrrOpenWait */
+    OrrTime tell_at;
+    uint64_t members_seen; /* the members' change at which mates were looked at */
+    uint64_t reign;        /* the shard epoch in which this node leads; 0: it does not */
+    uint64_t last;         /* number of a transfer or question */
+    GPtrArray *out;        /* of OrrTransfer, by number */
+    GPtrArray *away;       /* of OrrAway: away.h */
+    OrrTime accord_at;     /* when the voters were asked about slots that were given; or 0 */
+    OrrTime accord_next;   /* not before */
+    OrrId giver;           /* of these slots, */
+    uint64_t given_in;     /* in that epoch of its shard */
+    GHashTable *frozen;    /* GBytes -> OrrTransfer, NULL: away; looked up, never iterated */
+    GPtrArray *dead;       /* transfers to shards that died; move_dead.c */
+    OrrTime dead_at;       /* the next look at them */
+    uint64_t thrown;       /* offset of the last copy that was thrown away; or 0 */
+    GPtrArray *in;         /* of OrrArrival, in order of coming */
+    GHashTable *staged;    /* GBytes -> OrrArrival; looked up, never iterated */
+    GArray *done;          /* of OrrMate: the last transfer of each sender that is over */
+    bool in_batch;
+    bool stir;         /* something changed for those who wait */
+    uint64_t swept_in; /* slots.c: the shard epoch in which stray keys were last deleted */
+    OrrSlotSet
+        taken; /* slots.c: lost during the boot; their keys are yet to go into the ledger */
+    uint64_t taken_in; /* the shard epoch of that boot */
+    /* An operator has closed these slots after keys had come. They may be the only copies, so
+     * they stay until the slot is opened again. This is a part of the table. */
+    OrrSlotSet called_off;
+};
+
+/* move_open.c */
+OrrOpenSlot *orr_open_find(const OrrMoves *moves, uint16_t slot);
+/* Opens a slot, or opens it otherwise; takes effect when replicas know. */
+OrrOpenSlot *orr_open_set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer,
+                          uint64_t version, OrrEffects *out);
+/* What must hold after each step. */
+void orr_open_check_invariants(const OrrMoves *moves);
+/* Closes it, at once. */
+void orr_open_clear(OrrNode *node, uint16_t slot, OrrEffects *out);
+/* The table as bytes for disk and replicas; the caller frees. */
+GByteArray *orr_open_encode(const OrrNode *node);
+void orr_open_add_entry(GByteArray *bytes, uint16_t slot, unsigned state, const OrrId *peer,
+                        uint64_t version);
+/* True if the bytes are a table; then it is the node's. What it says of gifts is still to be
+ * claimed. */
+bool orr_open_decode(OrrNode *node, OrrBytes bytes);
+/* Writes the table, and has the replicas told. */
+void orr_open_changed(OrrNode *node, OrrEffects *out);
+/* True if the table counts only when it is synced. The log may reach the disk at any moment,
+ * and must not have keys that came or left through a slot that is closed after a power cut. */
+bool orr_open_needs_sync(const OrrNode *node);
+/* Changes between these two calls are written once, at the end. They do not nest. */
+uint64_t orr_open_begin_batch(OrrNode *node);
+void orr_open_end_batch(OrrNode *node, uint64_t batch, OrrEffects *out);
+/* The list for what may be told as soon as the table, or a slot's new owner, is as safe as an
+ * acknowledged write: when a killed process would still know it, or with `appendfsync: always`
+ * when it is on disk. */
+OrrEffects *orr_open_written(OrrNode *node, OrrEffects *out);
+/* What the slot map shows to clients of an open slot; hidden again, it is stable there. */
+void orr_open_show(OrrNode *node, const OrrOpenSlot *open);
+void orr_open_hide(OrrNode *node, uint16_t slot);
+
+/* move.c */
+void orr_open_wait(OrrNode *node, OrrReceipt receipt, uint16_t slot, uint64_t number);
+/* Answers whoever waits for this slot; `error` NULL: OK. */
+void orr_open_answer(OrrNode *node, uint16_t slot, const char *error);
+/* The primary of a shard, as far as it is known and alive; or NULL. */
+OrrMember *orr_move_primary(const OrrNode *node, const OrrId *shard);
+void orr_move_send(OrrNode *node, const OrrAddress *to, OrrMessageType type,
+                   const OrrMove *move, OrrEffects *out);
+/* The name of an object as bytes: a key of the tables above; the caller unrefs. */
+GBytes *orr_cell_bytes(uint16_t slot, OrrBytes key);
+OrrCellName orr_cell_name(GBytes *bytes);
+/* A number that no transfer or question of this node ever had. */
+uint64_t orr_move_next_number(OrrNode *node);
+void orr_move_delete(OrrNode *node, const OrrCellName *cell, OrrEffects *out);
+/* True if a power cut would not undo the data up to `offset`, or the settings allow that. If
+ * not, it starts a sync. */
+bool orr_move_is_synced(OrrNode *node, uint64_t offset, OrrEffects *out);
+/* With `hash-slot-by: field` the slot of a record is that of its field, so DELETE and EXPIRE of
+ * a hash are written as records of fields. False: the key holds no hash, and nothing was done.
+ */
+bool orr_move_writes_fields(OrrNode *node, const OrrRecord *record, OrrEffects *out);
+/* The greatest version of a key and of some of its fields; false: it is not there. */
+bool orr_move_version(const OrrNode *node, const OrrCellName *cell, OrrVersion *version);
+
+/* move_mates.c */
+typedef enum OrrMateSet {
+    ORR_MATES_ALIVE,
+    ORR_MATES_ELECTABLE, /* also failed replicas that could return and win an election */
+} OrrMateSet;
+
+#define ORR_MATE_ABSENT                                                                        \
+    "Replica %s does not answer, and could be elected without the moved keys. Bring it back, " \
+    "or CLUSTER FORGET it"
+
+/* True if these replicas have the table of this number. */
+bool orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number);
+/* True if these replicas have the data up to `offset`. */
+bool orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset);
+/* True if an electable replica has failed, so that a move would wait for it. Sets `id`. */
+bool orr_mates_find_absent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1]);
+void orr_mates_tell(OrrNode *node, OrrEffects *out);
+void orr_mates_on_table(OrrNode *node, const OrrMember *peer, const OrrMove *move,
+                        OrrEffects *out);
+void orr_mates_on_ack(OrrNode *node, const OrrMember *peer, const OrrMove *move,
+                      OrrEffects *out);
+
+/* move_out.c */
+void orr_out_on_stored(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
+void orr_out_on_aborted(OrrNode *node, OrrMember *peer, const OrrMove *move);
+void orr_out_settle(OrrNode *node, OrrEffects *out);
+OrrTime orr_out_deadline(const OrrNode *node);
+void orr_out_drop_all(OrrNode *node);
+/* All keys are being deleted: what has been sent of some is to be thrown away there. */
+void orr_out_flush(OrrNode *node, OrrEffects *out);
+void orr_out_link_down(OrrNode *node, const OrrAddress *peer, OrrEffects *out);
+void orr_transfer_free(gpointer transfer);
+/* True if the target may have a copy that is still to count. */
+bool orr_out_is_under_way(const OrrTransfer *transfer);
+/* The other end has forgotten what it got of that slot: it is to come anew. False: some of it
+ * has just arrived, and is deleted here in a moment. */
+bool orr_out_recall(OrrNode *node, uint16_t slot, OrrEffects *out);
+/* The transfer under way with that object, or NULL. */
+OrrTransfer *orr_out_transfer_of(const OrrNode *node, const OrrCellName *name);
+
+void orr_move_add_record(OrrTransfer *transfer, const OrrRecord *record);
+
+/* move_large.c */
+GPtrArray *orr_loads_new(void);
+/* A record whose value is in a blob goes out by and by; the cell's name is lent until then. */
+void orr_loads_add(OrrTransfer *transfer, const OrrCellName *cell, const OrrRecord *record);
+/* One record more, of the first of them: a piece, or the last that names the value. */
+void orr_loads_tell(OrrTransfer *transfer, size_t piece_size);
+/* False: the pieces before are not here. */
+bool orr_in_take_piece(OrrNode *node, OrrArrival *arrival, const OrrRecord *record,
+                       OrrEffects *out);
+bool orr_in_name_pieces(OrrArrival *arrival, OrrRecord *record);
+/* True if a large value of this number is coming from another shard. */
+bool orr_in_brings(const OrrNode *node, uint64_t number);
+
+/* move_in.c */
+void orr_in_on_chunk(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
+void orr_in_on_commit(OrrNode *node, OrrMember *peer, const OrrMove *move);
+void orr_in_on_abort(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
+/* True if no disk or replica has a copy any more that this node threw away. */
+bool orr_in_is_clean(OrrNode *node, OrrEffects *out);
+/* Asks the shard at once about what has come of that slot, if anything has and is not handed
+ * over yet. */
+bool orr_in_hurry(OrrNode *node, const OrrId *shard, uint16_t slot);
+/* True if the object has come from that shard and is still its to serve. */
+bool orr_in_is_from(const OrrNode *node, const OrrCellName *cell, const OrrId *shard);
+/* The arrival that this question was about, or NULL. */
+OrrArrival *orr_in_asked(const OrrNode *node, uint64_t question);
+/* The object is to be served from now on; or (`keep` false) is thrown away. */
+void orr_in_resolve(OrrNode *node, const OrrCellName *cell, bool keep, OrrEffects *out);
+void orr_in_settle(OrrNode *node, OrrEffects *out);
+OrrTime orr_in_deadline(const OrrNode *node);
+void orr_in_drop_all(OrrNode *node);
+/* All keys are being deleted: the rest of those that are half here must not come alone. */
+void orr_in_flush(OrrNode *node, OrrEffects *out);
+/* Everything of that slot that is staged is thrown away: it is imported no longer. */
+void orr_in_drop_slot(OrrNode *node, uint16_t slot, OrrEffects *out);
+void orr_arrival_free(gpointer arrival);
+
+/* move_check.c */
+void orr_check_settle(OrrNode *node, OrrEffects *out);
+OrrTime orr_check_deadline(const OrrNode *node);
+/* Asks the source about everything that is staged of it. */
+void orr_check_arrival(OrrNode *node, OrrArrival *arrival, OrrEffects *out);
+void orr_check_on_check(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
+void orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
+
+/* move_waits.c */
+/* For INFO: the wait of the oldest range or the first open slot, or "no". The caller frees. */
+char *orr_moves_describe_wait(const OrrNode *node);
+
+/* move_dead.c */
+/* True if nobody of the shard is alive. */
+bool orr_dead_is(const OrrNode *node, const OrrId *shard);
+/* Remembers a transfer that this node gives up without an answer. */
+void orr_dead_add(OrrNode *node, const OrrTransfer *transfer);
+/* The same for all keys of a slot that this node serves again, without an answer to that
+ * question (ORR_CHECK_ALL). */
+void orr_dead_add_slot(OrrNode *node, const OrrOpenSlot *open);
+/* True if a transfer must wait for the answer. */
+bool orr_dead_holds(const OrrNode *node, const OrrTransfer *transfer);
+/* True if the shard may have a copy of the object that is to be thrown away. */
+bool orr_dead_has(const OrrNode *node, const OrrId *shard, const OrrCellName *name);
+/* Some of the keys are to go there again: the number of the transfer that is to be aborted
+ * first, or 0. */
+uint64_t orr_dead_take(OrrNode *node, const OrrTransfer *transfer);
+void orr_dead_forget(OrrNode *node, uint64_t number);
+void orr_dead_settle(OrrNode *node, OrrEffects *out);
+void orr_dead_free(gpointer dead);
+
+/* move_take.c */
+void orr_take_settle(OrrNode *node, OrrEffects *out);
+OrrTime orr_take_deadline(const OrrNode *node);
+void orr_take_on_take(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
+/* slots.c: the same for slots that a slow cache had given away. */
+void orr_node_give_back(OrrNode *node, const OrrMember *peer, const OrrMove *move,
+                        OrrEffects *out);
+void orr_take_on_given(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
+
+/* move_given.c */
+/* True if the slot map says that this shard has the slot, and it is not served yet. */
+bool orr_given_is_pending(const OrrNode *node, const OrrOpenSlot *open);
+/* A claim that was heard, and is about to be applied: what it gives to this shard, though
+ * nobody asked for it, is taken like a slot that was. */
+void orr_given_expect(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out);
+void orr_given_note(OrrNode *node, OrrOpenSlot *open, uint64_t epoch);
+/* For ranges: asks the voters, unless they are being asked already. orr_ranges_on_accord() is
+ * called when they agree. */
+void orr_given_seek(OrrNode *node, const OrrId *giver, uint64_t epoch);
+/* Stops asking the voters. They would refuse every later lease once the giver has a new epoch.
+ */
+void orr_given_reset(OrrNode *node);
+void orr_given_settle(OrrNode *node, OrrEffects *out);
+OrrTime orr_given_deadline(const OrrNode *node);
+
+#endif

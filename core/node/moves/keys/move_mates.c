@@ -1,0 +1,247 @@
+/* move_mates.c - a primary sends its table of open slots to its replicas, and waits for them.
+ */
+#include "data/replication_node.h"
+#include "node/moves/keys/move.h"
+#include "node/moves/ranges/ranges.h"
+
+static OrrMate *
+find_mate(OrrMoves *moves, const OrrMember *member)
+{
+    OrrMate fresh = {member->id, member->incarnation, 0};
+    OrrMate *mate;
+
+    for (guint i = 0; i < moves->mates->len; i++) {
+        mate = &g_array_index(moves->mates, OrrMate, i);
+        if (orr_id_equal(&mate->id, &member->id)) {
+            if (mate->incarnation != member->incarnation) {
+                *mate = fresh;
+            }
+            return mate;
+        }
+    }
+    g_array_append_val(moves->mates, fresh);
+    return &g_array_index(moves->mates, OrrMate, moves->mates->len - 1);
+}
+
+/* A failed replica may only be cut off, and win the next election. But a new process and a
+ * former primary start no election before they have caught up (election/fitness.c), unless
+ * `unsafe-promotion` lets them. */
+static bool
+could_be_elected(const OrrNode *node, const OrrMember *failed)
+{
+    return node->config.settings.unsafe_promotion ||
+           (failed->probe.refused_since == 0 &&
+            !orr_replication_has_replaced(node->replication, &failed->id));
+}
+
+static bool
+is_mate(const OrrNode *node, OrrMateSet set, const OrrMember *member)
+{
+    const OrrMember *self = orr_node_self(node);
+
+    if (member == self || member->shard != self->shard || !orr_member_counts(member) ||
+        member->role == ORR_ROLE_WITNESS) {
+        return false;
+    }
+    return member->state == ORR_MEMBER_ALIVE ||
+           (set == ORR_MATES_ELECTABLE && !orr_node_may_lose_data(node) &&
+            could_be_elected(node, member));
+}
+
+bool
+orr_mates_find_absent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1])
+{
+    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (mate->state != ORR_MEMBER_ALIVE && is_mate(node, ORR_MATES_ELECTABLE, mate)) {
+            orr_id_format(&mate->id, id);
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number)
+{
+    const OrrMembers *members = node->context.members;
+
+    if (ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
+        return true;
+    }
+    if (node->moves->on_disk < number && orr_open_needs_sync(node)) {
+        return false;
+    }
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (is_mate(node, set, member) && find_mate(node->moves, member)->known < number) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool
+mate_has(const OrrNode *node, const OrrMember *mate, uint64_t offset)
+{
+    OrrReplicaView view;
+
+    for (size_t i = 0; orr_replication_replica(node->replication, i, &view) == ORR_OK; i++) {
+        if (orr_id_equal(&view.id, &mate->id)) {
+            /* A replica keeps its old data if a full copy breaks off. */
+            return !view.copying && view.acked_offset >= offset;
+        }
+    }
+    return false;
+}
+
+bool
+orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset)
+{
+    const OrrMembers *members = node->context.members;
+
+    if (orr_node_may_lose_data(node)) {
+        return true;
+    }
+    for (size_t i = 0; i < members->count; i++) {
+        if (is_mate(node, set, members->list[i]) && !mate_has(node, members->list[i], offset)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Sends the table to whoever does not know it; sets when to do so again. */
+void
+orr_mates_tell(OrrNode *node, OrrEffects *out)
+{
+    OrrMoves *moves = node->moves;
+    const OrrMembers *members = node->context.members;
+    g_autoptr(GByteArray) table = orr_open_encode(node);
+    OrrMove move = {.number = moves->number, .body = orr_bytes(table->data, table->len)};
+
+    moves->tell_at = ORR_NEVER;
+    moves->members_seen = members->change;
+    /* After a power cut a replica may have newer data, and needs its own table for them. */
+    if (!node->role.ready || node->role.behind) {
+        moves->tell_at = node->now.mono_ns + ORR_MOVE_AGAIN;
+        return;
+    }
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (is_mate(node, ORR_MATES_ALIVE, member) &&
+            find_mate(moves, member)->known < moves->number &&
+            !ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
+            orr_move_send(node, &member->address, ORR_MESSAGE_MOVE_OPEN, &move, out);
+            moves->tell_at = node->now.mono_ns + ORR_MOVE_AGAIN;
+        }
+    }
+}
+
+static void
+learn_table(OrrNode *node, const OrrMove *move, OrrEffects *out)
+{
+    OrrMoves *moves = node->moves;
+    g_autoptr(GByteArray) table = NULL;
+
+    for (guint i = 0; i < moves->gifts->len; i++) {
+        OrrSlotsRecord gift = g_array_index(moves->gifts, OrrSlotsRecord, i);
+
+        orr_node_hear_claim(node, &gift, out);
+    }
+    orr_ranges_decode(node, move->body, false);
+    moves->epoch = move->epoch;
+    moves->number = move->number;
+    moves->on_disk = 0;
+    node->change++;
+    table = orr_open_encode(node);
+    orr_persist_moves(node->persist, orr_bytes(table->data, table->len));
+}
+
+static void
+acknowledge(void *owner, OrrStatus status, uint64_t number, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+    const OrrShard *shard = orr_node_self(node)->shard;
+    const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
+    OrrEffects *safe;
+
+    (void)now;
+    if (status != ORR_OK || primary == NULL || shard->epoch != node->moves->epoch) {
+        return;
+    }
+    safe = orr_ranges_table_taken(node, out);
+    if (safe != NULL) {
+        orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_OPEN_ACK,
+                      &(OrrMove){.number = number}, safe);
+    }
+}
+
+/* A replica learns the table, keeps it on disk, and says so. An older one than it knows is
+ * late; or its primary has forgotten in a restart how far it, or the one before it, had
+ * counted. */
+void
+orr_mates_on_table(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffects *out)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+    OrrMoves *moves = node->moves;
+
+    if (orr_node_is_primary(node) || !orr_id_equal(&shard->primary, &peer->id) ||
+        move->epoch != shard->epoch) {
+        return;
+    }
+    if (move->epoch != moves->epoch) {
+        orr_gate_doom(node->gate, acknowledge); /* those numbers belong to another primary */
+    }
+    if (move->epoch != moves->epoch || move->number >= moves->number) {
+        if (!orr_open_decode(node, move->body)) {
+            return;
+        }
+        learn_table(node, move, out);
+    }
+    if (orr_open_needs_sync(node) ||
+        (orr_node_range_totals(node).imports_running > 0 && !orr_node_may_lose_data(node))) {
+        (void)orr_persist_commit(node->persist, node->now, acknowledge, node, moves->number,
+                                 out);
+    } else {
+        orr_persist_write(node->persist, node->now, out);
+        acknowledge(node, ORR_OK, moves->number, node->now, out);
+    }
+}
+
+/* What this node has told since its restart is no news to a replica that knows a later number,
+ * of another table: all of it is told once more. */
+static void
+count_on_from(OrrNode *node, uint64_t number, OrrEffects *out)
+{
+    OrrMoves *moves = node->moves;
+
+    moves->number = number;
+    orr_open_changed(node, out);
+    for (guint i = 0; i < moves->open->len; i++) {
+        g_array_index(moves->open, OrrOpenSlot, i).number = moves->number;
+    }
+    for (guint i = 0; i < moves->waits->len; i++) {
+        OrrOpenWait *wait = &g_array_index(moves->waits, OrrOpenWait, i);
+
+        wait->number = wait->number > 0 ? moves->number : 0;
+    }
+}
+
+void
+orr_mates_on_ack(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffects *out)
+{
+    if (!orr_node_is_primary(node) || peer->shard != orr_node_self(node)->shard ||
+        move->epoch != peer->shard->epoch) {
+        return;
+    }
+    if (move->number <= node->moves->number) {
+        OrrMate *mate = find_mate(node->moves, peer);
+
+        mate->known = MAX(mate->known, move->number);
+    } else {
+        count_on_from(node, move->number, out);
+    }
+}

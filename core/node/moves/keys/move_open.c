@@ -1,0 +1,337 @@
+/* move_open.c - the table of open slots: which slots are on their way, to or from whom. It is
+ * written, here and at the replicas, before it takes effect.
+ *
+ * A slot that is given away leaves the table, and nobody else may know yet whose it is. Whoever
+ * forgot that, too, would think that it is still this shard's, and empty: so the table names
+ * the last gifts. */
+#include "node/moves/keys/move.h"
+
+#include "node/moves/ranges/ranges.h"
+#include "wire/bytes.h"
+
+#define OPEN_FORMAT 1u                               /* the first byte of a table */
+#define OPEN_ENTRY_SIZE (2u + 1u + ORR_ID_SIZE + 8u) /* bytes of one, encoded */
+#define GIVEN 4u                                     /* for a state: a gift */
+#define CALLED_OFF 9u                                /* for a state; range_table.c has 5 to 8 */
+
+/* The first index whose slot is not below `slot`. */
+static guint
+index_of(const OrrMoves *moves, uint16_t slot)
+{
+    guint low = 0;
+    guint high = moves->open->len;
+
+    while (low < high) {
+        guint middle = (low + high) / 2;
+
+        if (g_array_index(moves->open, OrrOpenSlot, middle).slot < slot) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+OrrOpenSlot *
+orr_open_find(const OrrMoves *moves, uint16_t slot)
+{
+    guint at = index_of(moves, slot);
+    OrrOpenSlot *open =
+        at < moves->open->len ? &g_array_index(moves->open, OrrOpenSlot, at) : NULL;
+
+    return open != NULL && open->slot == slot ? open : NULL;
+}
+
+/* O(n): each slot is in the table once, in order, and on its way somewhere. */
+static void
+check_table(const OrrMoves *moves)
+{
+#ifdef ORR_PARANOID
+    for (guint i = 0; i < moves->open->len; i++) {
+        const OrrOpenSlot *open = &g_array_index(moves->open, OrrOpenSlot, i);
+
+        g_assert(open->state >= ORR_OPEN_MIGRATING && open->state <= ORR_OPEN_TAKING);
+        g_assert(i == 0 || open[-1].slot < open->slot);
+    }
+#else
+    (void)moves;
+#endif
+}
+
+void
+orr_open_check_invariants(const OrrMoves *moves)
+{
+    g_assert(moves->gifts->len <= ORR_GIFTS_MAX);
+    check_table(moves);
+}
+
+static OrrOpenSlot *
+find_or_add(OrrMoves *moves, uint16_t slot)
+{
+    OrrOpenSlot fresh = {.slot = slot};
+    guint at = index_of(moves, slot);
+
+    if (at == moves->open->len || g_array_index(moves->open, OrrOpenSlot, at).slot != slot) {
+        g_array_insert_val(moves->open, at, fresh);
+    }
+    return &g_array_index(moves->open, OrrOpenSlot, at);
+}
+
+void
+orr_open_add_entry(GByteArray *bytes, uint16_t slot, unsigned state, const OrrId *peer,
+                   uint64_t version)
+{
+    uint8_t text[OPEN_ENTRY_SIZE];
+    OrrWriter writer = {text, 0};
+
+    orr_put_u16(&writer, slot);
+    orr_put_u8(&writer, (uint8_t)state);
+    orr_put_id(&writer, peer);
+    orr_put_u64(&writer, version);
+    g_byte_array_append(bytes, text, (guint)writer.used);
+}
+
+GByteArray *
+orr_open_encode(const OrrNode *node)
+{
+    const OrrMoves *moves = node->moves;
+    guint count = moves->open->len + moves->gifts->len;
+    GByteArray *bytes = g_byte_array_sized_new(1 + count * OPEN_ENTRY_SIZE);
+    uint8_t format = OPEN_FORMAT;
+
+    g_byte_array_append(bytes, &format, 1);
+    for (guint i = 0; i < moves->open->len; i++) {
+        const OrrOpenSlot *open = &g_array_index(moves->open, OrrOpenSlot, i);
+
+        orr_open_add_entry(bytes, open->slot, open->state, &open->peer, open->version);
+    }
+    for (guint i = 0; i < moves->gifts->len; i++) {
+        const OrrSlotsRecord *gift = &g_array_index(moves->gifts, OrrSlotsRecord, i);
+
+        orr_open_add_entry(bytes, gift->range.first, GIVEN, &gift->shard, gift->version);
+    }
+    for (uint16_t slot = 0; moves->called_off.count > 0 && slot < ORR_SLOT_COUNT; slot++) {
+        if (orr_slot_set_has(&moves->called_off, slot)) {
+            orr_open_add_entry(bytes, slot, CALLED_OFF, &ORR_ID_NONE, 0);
+        }
+    }
+    orr_ranges_encode(node, bytes);
+    return bytes;
+}
+
+static void
+add_gift(OrrMoves *moves, const OrrSlotsRecord *gift)
+{
+    for (guint i = moves->gifts->len; i-- > 0;) {
+        if (g_array_index(moves->gifts, OrrSlotsRecord, i).range.first == gift->range.first) {
+            g_array_remove_index(moves->gifts, i);
+        }
+    }
+    if (moves->gifts->len == ORR_GIFTS_MAX) {
+        g_array_remove_index(moves->gifts, 0);
+    }
+    g_array_append_val(moves->gifts, *gift);
+}
+
+void
+orr_open_show(OrrNode *node, const OrrOpenSlot *open)
+{
+    orr_slotmap_set_state(node->context.slotmap, open->slot,
+                          open->state == ORR_OPEN_MIGRATING ? ORR_SLOT_MIGRATING
+                                                            : ORR_SLOT_IMPORTING,
+                          &open->peer);
+}
+
+void
+orr_open_hide(OrrNode *node, uint16_t slot)
+{
+    orr_slotmap_set_state(node->context.slotmap, slot, ORR_SLOT_STABLE, &ORR_ID_NONE);
+}
+
+bool
+orr_open_decode(OrrNode *node, OrrBytes bytes)
+{
+    OrrMoves *moves = node->moves;
+    OrrReader reader = {bytes, false};
+
+    if (orr_take_u8(&reader) != OPEN_FORMAT || reader.rest.size % OPEN_ENTRY_SIZE != 0) {
+        return false;
+    }
+    g_array_set_size(moves->open, 0);
+    g_array_set_size(moves->gifts, 0);
+    moves->called_off = (OrrSlotSet){0};
+    while (reader.rest.size > 0) {
+        uint16_t slot = orr_take_u16(&reader);
+        unsigned state = orr_take_u8(&reader);
+        OrrId peer = orr_take_id(&reader);
+        uint64_t version = orr_take_u64(&reader);
+
+        if (slot < ORR_SLOT_COUNT && state >= ORR_OPEN_MIGRATING && state <= ORR_OPEN_TAKING) {
+            OrrOpenSlot *open = find_or_add(moves, slot);
+
+            open->state = (OrrOpenState)state;
+            open->peer = peer;
+            open->version = version;
+        } else if (slot < ORR_SLOT_COUNT && state == GIVEN) {
+            OrrSlotsRecord gift = {peer, version, {slot, slot}};
+
+            add_gift(moves, &gift);
+        } else if (slot < ORR_SLOT_COUNT && state == CALLED_OFF) {
+            orr_slot_set_put(&moves->called_off, slot, true);
+        }
+    }
+    return true;
+}
+
+void
+orr_node_restore_moves(OrrNode *node, OrrBytes table)
+{
+    if (orr_open_decode(node, table)) {
+        orr_ranges_decode(node, table, true);
+    }
+    for (guint i = 0; i < node->moves->gifts->len; i++) {
+        (void)orr_slotmap_claim(node->context.slotmap,
+                                &g_array_index(node->moves->gifts, OrrSlotsRecord, i));
+    }
+    node->moves->number = 1; /* there was one: its replicas may know of it */
+}
+
+static void
+on_table_stored(void *owner, OrrStatus status, uint64_t number, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    (void)now;
+    (void)out;
+    if (status == ORR_OK) {
+        node->moves->on_disk = MAX(node->moves->on_disk, number);
+    }
+}
+
+OrrEffects *
+orr_open_written(OrrNode *node, OrrEffects *out)
+{
+    if (node->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS) {
+        return orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    }
+    orr_persist_write(node->persist, node->now, out);
+    return out;
+}
+
+void
+orr_node_moves_sync(OrrNode *node, OrrEffects *out)
+{
+    if (node->config.settings.appendfsync == ORR_APPENDFSYNC_NO && orr_open_needs_sync(node)) {
+        (void)orr_node_sync_data(node, out); /* a replica acknowledges only what is synced */
+    }
+    (void)orr_persist_commit(node->persist, node->now, on_table_stored, node,
+                             node->moves->number, out);
+}
+
+bool
+orr_open_needs_sync(const OrrNode *node)
+{
+    for (guint i = 0; i < node->moves->open->len && !orr_node_may_lose_data(node); i++) {
+        if (g_array_index(node->moves->open, OrrOpenSlot, i).state != ORR_OPEN_TAKING) {
+            return true;
+        }
+    }
+    return node->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS;
+}
+
+static void
+write_table(OrrNode *node, OrrEffects *out)
+{
+    g_autoptr(GByteArray) table = orr_open_encode(node);
+
+    orr_persist_moves(node->persist, orr_bytes(table->data, table->len));
+    if (orr_open_needs_sync(node)) {
+        orr_node_moves_sync(node, out);
+    } else {
+        orr_persist_write(node->persist, node->now, out);
+    }
+}
+
+void
+orr_open_changed(OrrNode *node, OrrEffects *out)
+{
+    OrrMoves *moves = node->moves;
+
+    moves->number = MAX(moves->number, node->boot.count << 32) + 1;
+    moves->tell_at = node->now.mono_ns;
+    moves->stir = true;
+    node->change++;
+    if (!moves->in_batch) {
+        write_table(node, out);
+    }
+}
+
+uint64_t
+orr_open_begin_batch(OrrNode *node)
+{
+    g_assert(!node->moves->in_batch);
+    node->moves->in_batch = true;
+    return node->moves->number;
+}
+
+void
+orr_open_end_batch(OrrNode *node, uint64_t batch, OrrEffects *out)
+{
+    node->moves->in_batch = false;
+    if (node->moves->number != batch) {
+        write_table(node, out);
+    }
+}
+
+OrrOpenSlot *
+orr_open_set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer,
+             uint64_t version, OrrEffects *out)
+{
+    OrrMoves *moves = node->moves;
+    OrrOpenSlot *open = find_or_add(moves, slot);
+    bool same =
+        open->state == state && orr_id_equal(&open->peer, peer) && open->version == version;
+
+    if (same) {
+        return open;
+    }
+    open->effective = open->effective && state != ORR_OPEN_MIGRATING &&
+                      open->state != ORR_OPEN_MIGRATING && orr_id_equal(&open->peer, peer);
+    if (open->number == 0) {
+        open->checked = state == ORR_OPEN_MIGRATING; /* nothing has gone there yet */
+    }
+    open->state = state;
+    open->peer = *peer;
+    open->version = version;
+    open->again_at = 0;
+    orr_open_changed(node, out);
+    open->number = moves->number;
+    return open;
+}
+
+void
+orr_open_clear(OrrNode *node, uint16_t slot, OrrEffects *out)
+{
+    OrrMoves *moves = node->moves;
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
+    OrrSlotsRecord gift = {view.shard, view.version, {slot, slot}};
+
+    orr_open_hide(node, slot);
+    for (guint i = index_of(moves, slot); i < moves->open->len; i++) {
+        const OrrOpenSlot *open = &g_array_index(moves->open, OrrOpenSlot, i);
+
+        if (open->slot == slot) {
+            if (open->state == ORR_OPEN_MIGRATING && orr_id_equal(&view.shard, &open->peer)) {
+                add_gift(moves, &gift);
+            }
+            orr_slot_set_put(&moves->called_off, slot,
+                             open->state != ORR_OPEN_MIGRATING &&
+                                 !orr_id_equal(&view.shard, &orr_node_self(node)->shard->id) &&
+                                 orr_keyspace_count_slot(node->keyspace, slot) > 0);
+            g_array_remove_index(moves->open, i);
+            orr_open_changed(node, out);
+            return;
+        }
+    }
+}

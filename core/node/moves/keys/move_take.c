@@ -1,0 +1,339 @@
+/* move_take.c - the last step of a move: the slot changes hands.
+ *
+ *     SETSLOT n NODE me --> the table says TAKING at version v --> replicas and disk know
+ *                       --> MOVE_TAKE to the owner: has it keys left? then no
+ *                       --> the owner claims the slot for this shard, writes that, tells
+ *                           everybody, and this node (MOVE_GIVEN) --> this node owns it
+ *
+ * So the slot has an owner at every moment, and it takes both ends, with what their replicas
+ * know, to forget who. */
+#include "node/moves/keys/move.h"
+
+#define REFUTE_HEARTBEATS 2
+
+typedef enum TakeVerdict {
+    TAKE_YOURS,
+    TAKE_HAS_KEYS,
+    TAKE_NOT_MINE,
+} TakeVerdict;
+
+bool
+orr_node_shard_is_dead(const OrrNode *node, const OrrId *shard)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (orr_id_equal(&member->shard->id, shard) && orr_member_counts(member) &&
+            member->state == ORR_MEMBER_ALIVE) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* When a partition heals, each side brings verdicts about nodes that lived on the other side.
+ * Their keys would be lost with the slot. So this node must have found them silent itself, and
+ * have been in touch with the majority long enough to hear them refute. */
+static bool
+is_surely_dead(const OrrNode *node, const OrrId *shard_id)
+{
+    const OrrShard *shard = orr_members_shard(node->context.members, shard_id);
+    OrrTime since = node->now.mono_ns - REFUTE_HEARTBEATS * orr_heartbeat_ns(&node->context);
+
+    if (!orr_node_shard_is_dead(node, shard_id)) {
+        return false;
+    }
+    for (const OrrMember *mate = shard != NULL ? shard->mates : NULL; mate != NULL;
+         mate = mate->next_mate) {
+        if (orr_member_counts(mate) && !orr_detector_process_dead(node->detector, mate) &&
+            (mate->probe.answered > since || node->slots.majority_since > since)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static OrrStatus
+propose_own(OrrNode *node, uint16_t slot, uint64_t version, OrrReceipt receipt, OrrEffects *out)
+{
+    OrrSlotsRecord claim = {orr_node_self(node)->shard->id, version, {slot, slot}};
+
+    return orr_node_propose(node, &claim, 1, 0, receipt, out);
+}
+
+static void
+ask(OrrNode *node, const OrrId *shard, const OrrMove *move, OrrEffects *out)
+{
+    const OrrMember *primary = orr_move_primary(node, shard);
+
+    if (primary != NULL) {
+        orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_TAKE, move, out);
+    }
+}
+
+static void
+ask_owner(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
+{
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, open->slot);
+    OrrMove move = {.slot = open->slot, .version = open->version};
+
+    if (orr_id_is_none(&view.shard) || is_surely_dead(node, &view.shard)) {
+        /* take() repeats this until it is decided */
+        (void)propose_own(node, open->slot, open->version, ORR_NO_RECEIPT, out);
+    } else {
+        ask(node, &view.shard, &move, out);
+    }
+}
+
+/* The slot map says that it is here; but in whose name? */
+static void
+ask_giver(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
+{
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, open->slot);
+    OrrMove move = {.slot = open->slot, .version = view.version, .flags = ORR_TAKE_GIVEN};
+
+    if (is_surely_dead(node, &open->peer)) {
+        orr_given_note(node, open,
+                       orr_members_shard(node->context.members, &open->peer)->epoch);
+    } else {
+        ask(node, &open->peer, &move, out);
+    }
+}
+
+static void
+take(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
+{
+    if (!orr_node_leads(node) || node->now.mono_ns < open->again_at ||
+        !orr_open_is_known(node, ORR_MATES_ALIVE, open->number)) {
+        return;
+    }
+    open->again_at = node->now.mono_ns + ORR_MOVE_AGAIN;
+    if (!orr_given_is_pending(node, open)) {
+        ask_owner(node, open, out);
+    } else if (open->given_in == 0) {
+        ask_giver(node, open, out);
+    }
+}
+
+/* What the slot map says already, and nobody else has to agree to. */
+static bool
+is_over(const OrrNode *node, const OrrOpenSlot *open)
+{
+    bool owned =
+        orr_slotmap_owns(node->context.slotmap, open->slot, &orr_node_self(node)->shard->id);
+
+    return owned != (open->state == ORR_OPEN_MIGRATING) && !orr_given_is_pending(node, open);
+}
+
+void
+orr_take_settle(OrrNode *node, OrrEffects *out)
+{
+    GArray *open = node->moves->open;
+
+    for (guint i = open->len; i-- > 0;) {
+        OrrOpenSlot *one = &g_array_index(open, OrrOpenSlot, i);
+
+        if (is_over(node, one)) {
+            orr_node_slot_changed_hands(node, one->slot, out);
+        } else if (one->state == ORR_OPEN_IMPORTING && orr_given_is_pending(node, one)) {
+            OrrId peer = one->peer; /* given before anybody asked for it */
+
+            (void)orr_open_set(node, one->slot, ORR_OPEN_TAKING, &peer, one->version, out);
+        } else if (one->state == ORR_OPEN_TAKING) {
+            take(node, one, out);
+        }
+    }
+    orr_given_settle(node, out);
+}
+
+OrrTime
+orr_take_deadline(const OrrNode *node)
+{
+    OrrTime deadline = ORR_NEVER;
+
+    for (guint i = 0; i < node->moves->open->len; i++) {
+        const OrrOpenSlot *open = &g_array_index(node->moves->open, OrrOpenSlot, i);
+
+        if (open->state == ORR_OPEN_TAKING && open->again_at > node->now.mono_ns) {
+            deadline = MIN(deadline, open->again_at);
+        }
+    }
+    return orr_earlier(deadline, orr_given_deadline(node));
+}
+
+/* The owner */
+
+static bool
+list_expired(const OrrValue *value, void *context)
+{
+    if (value->expire_ms != ORR_EXPIRE_NEVER) {
+        g_ptr_array_add(context, orr_cell_bytes(value->slot, value->key));
+    }
+    return true;
+}
+
+static void
+delete_expired(OrrNode *node, uint16_t slot)
+{
+    g_autoptr(GPtrArray) cells = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
+    uint64_t cursor = 0;
+
+    do {
+        cursor = orr_keyspace_scan_slot(node->keyspace, slot, cursor, 64, ORR_ANY_TIME,
+                                        list_expired, cells);
+    } while (cursor != 0);
+    for (guint i = 0; i < cells->len; i++) {
+        OrrCellName cell = orr_cell_name(g_ptr_array_index(cells, i));
+        OrrValue value;
+
+        if (orr_keyspace_get(node->keyspace, slot, cell.key, node->context.cluster_ms,
+                             &value) != ORR_OK) {
+            orr_move_delete(node, &cell, node->out);
+        }
+    }
+}
+
+static bool
+has_keys(OrrNode *node, uint16_t slot)
+{
+    if (orr_keyspace_count_slot(node->keyspace, slot) > 0) {
+        delete_expired(node, slot);
+    }
+    return orr_keyspace_count_slot(node->keyspace, slot) > 0;
+}
+
+/* Keys that are on their way still count as this node's. */
+static bool
+is_sending(const OrrNode *node, uint16_t slot)
+{
+    for (guint i = 0; i < node->moves->out->len; i++) {
+        const OrrTransfer *transfer = g_ptr_array_index(node->moves->out, i);
+
+        if (orr_cell_name(g_ptr_array_index(transfer->cells, 0)).slot == slot) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A power cut may make this node forget that it gave the slot away. It will hear of it: after a
+ * boot it serves nothing before it has compared itself with the others. */
+static void
+give(OrrNode *node, const OrrMember *peer, OrrMove *answer, OrrEffects *out)
+{
+    OrrSlotsRecord claim = {peer->shard->id, answer->version, {answer->slot, answer->slot}};
+
+    if (orr_node_propose(node, &claim, 1, ORR_CLAIM_AGREED, ORR_NO_RECEIPT, out) != ORR_OK) {
+        return; /* the target asks again, and is then answered from the map */
+    }
+    answer->version = orr_slotmap_get(node->context.slotmap, answer->slot).version;
+    orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_GIVEN, answer,
+                  orr_open_written(node, out));
+}
+
+/* An owner before this one has given the slot away, and this one was elected where nobody knew:
+ * as it would hear by gossip in a moment, and keep the slot as a rule. */
+static void
+hear_of_gift(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffects *out)
+{
+    OrrSlotsRecord claim = {peer->shard->id, move->version, {move->slot, move->slot}};
+
+    orr_node_hear_claim(node, &claim, out);
+}
+
+void
+orr_take_on_take(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out)
+{
+    OrrMove answer = {.slot = move->slot};
+    OrrSlotView view;
+
+    if (!orr_node_leads(node) || !orr_member_is_primary(peer) ||
+        orr_node_awaits_accord(node, move->slot)) {
+        return;
+    }
+    if ((move->flags & ORR_TAKE_DRAINED) != 0) {
+        orr_node_give_back(node, peer, move, out);
+        return;
+    }
+    if ((move->flags & ORR_TAKE_GIVEN) != 0) {
+        hear_of_gift(node, peer, move, out);
+    }
+    view = orr_slotmap_get(node->context.slotmap, move->slot);
+    answer.version = MAX(move->version, view.version + 1);
+    if (orr_id_equal(&view.shard, &peer->shard->id)) {
+        answer.version = view.version;
+    } else if (!orr_id_equal(&view.shard, &orr_node_self(node)->shard->id)) {
+        answer.verdict = TAKE_NOT_MINE;
+    } else if (has_keys(node, move->slot) || is_sending(node, move->slot)) {
+        answer.verdict = TAKE_HAS_KEYS;
+    } else {
+        give(node, peer, &answer, out);
+        return;
+    }
+    orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_GIVEN, &answer, out);
+}
+
+/* The taker */
+
+void
+orr_take_on_given(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out)
+{
+    OrrOpenSlot *open = orr_open_find(node->moves, move->slot);
+    OrrSlotsRecord claim = {orr_node_self(node)->shard->id, 0, {move->slot, move->slot}};
+    const char *error = NULL;
+
+    (void)peer;
+    if (open == NULL || open->state != ORR_OPEN_TAKING || !orr_node_is_primary(node)) {
+        return;
+    }
+    switch ((TakeVerdict)move->verdict) {
+    case TAKE_YOURS:
+        claim.version = move->version;
+        orr_node_accept_slots(node, &claim, 1, out);
+        orr_given_note(node, open, move->epoch);
+        return;
+    case TAKE_HAS_KEYS:
+        error = "ERR the owner of the slot still holds keys of it";
+        break;
+    case TAKE_NOT_MINE:
+        error = "ERR the slot has another owner now";
+        break;
+    }
+    (void)orr_open_set(node, move->slot, ORR_OPEN_IMPORTING, &open->peer, 0, out);
+    orr_open_answer(node, move->slot, error);
+}
+
+static void
+on_free_slot(OrrNode *node, uint64_t slot, const char *error)
+{
+    if (error == NULL) {
+        orr_node_slot_changed_hands(node, (uint16_t)slot, node->out);
+    }
+    orr_open_answer(node, (uint16_t)slot, error);
+}
+
+OrrStatus
+orr_node_take_slot(OrrNode *node, uint16_t slot, OrrEffects *out)
+{
+    OrrContext *context = &node->context;
+    OrrSlotView view = orr_slotmap_get(context->slotmap, slot);
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+    uint64_t epoch = orr_election_new_epoch(node->election);
+    uint64_t version = MAX(epoch, view.version + 1);
+
+    if (orr_id_is_none(&view.shard) || ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
+        OrrStatus status =
+            propose_own(node, slot, version, (OrrReceipt){on_free_slot, slot}, out);
+
+        if (status == ORR_OK) {
+            orr_node_slot_changed_hands(node, slot, out);
+        }
+        return status;
+    }
+    if (open == NULL || open->state != ORR_OPEN_TAKING) {
+        (void)orr_open_set(node, slot, ORR_OPEN_TAKING, &view.shard, version, out);
+    }
+    return ORR_AGAIN;
+}

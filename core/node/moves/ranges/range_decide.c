@@ -1,0 +1,198 @@
+/* range_decide.c - the source of a move from its decision on: it tells the target the outcome,
+ * and deletes its keys last. A new primary of the source finds the outcome here. */
+#include "node/moves/ranges/range.h"
+
+static void
+tell_outcome(OrrNode *node, const OrrId *shard, const OrrId *name, const GArray *slots)
+{
+    g_autoptr(GByteArray) body = orr_range_body(name);
+
+    orr_range_put_owners(body, node, slots);
+    orr_range_send(node, shard, ORR_MESSAGE_RANGE_OUTCOME, (OrrMove){0}, body, node->out);
+}
+
+/* One slot with the target's claim proves the decision for all. False: the others have yet to
+ * follow. */
+static bool
+complete_claim(OrrNode *node, OrrRangeMove *move)
+{
+    if (!move->out.given && !move->out.adopted &&
+        orr_range_count_owned(node, move, &move->shard, move->version) > 0) {
+        move->out.given = true;
+        orr_range_list(node, move);
+    }
+    if (!move->out.given) {
+        return true;
+    }
+    if (orr_range_propose(node, move, &move->shard, move->version, ORR_CLAIM_AGREED) !=
+        ORR_OK) {
+        return false;
+    }
+    if (orr_node_may_lose_data(node)) {
+        orr_range_delete(node, move, false); /* the slots may come back, without newer writes */
+    }
+    /* In a later epoch no QUERY would remind this node of its answer after a restart. */
+    return !move->inherited || node->moves->on_disk >= move->table;
+}
+
+/* True when a majority knows that the slots which this shard still owns stay here. */
+static bool
+keep_slots(OrrNode *node, OrrRangeMove *move)
+{
+    uint64_t epoch = orr_node_self(node)->shard->epoch;
+
+    if (move->inherited && epoch == move->epoch && !move->out.queried &&
+        !orr_range_peer_is_lost(node, move)) {
+        if (orr_range_is_time(node, move)) {
+            orr_range_tell(node, move, ORR_MESSAGE_RANGE_QUERY, (OrrMove){0}, true);
+        }
+        return false;
+    }
+    return orr_range_propose(node, move, orr_range_own_shard(node),
+                             orr_range_ballot(move, epoch) + 1, 0) == ORR_OK &&
+           orr_range_is_agreed(node, move);
+}
+
+static void
+conclude(OrrNode *node, OrrRangeMove *move, bool kept)
+{
+    if (!kept && move->out.given && !orr_node_shard_is_dead(node, &move->shard)) {
+        orr_range_forget_failure(move);
+    } else if (move->inherited && !move->out.given) {
+        orr_range_fail(node, move, ORR_RANGE_SOURCE_GONE,
+                       "The source restarted or failed over before the hand-over");
+    } else {
+        orr_range_fail(node, move, ORR_RANGE_CONFLICT, "The target did not get all slots");
+    }
+    orr_range_clean(node, move, false);
+}
+
+void
+orr_range_decide_settle(OrrNode *node, OrrRangeMove *move)
+{
+    bool kept;
+    bool over;
+
+    /* The primary that has just made the claim tells it also while its lease is renewed. */
+    if (move->proposing || (move->inherited && !orr_node_leads(node)) ||
+        !complete_claim(node, move)) {
+        return;
+    }
+    if (!move->inherited && !move->out.given) { /* this very process has heard the refusal */
+        orr_range_fail(node, move, ORR_RANGE_CONFLICT, ORR_RANGE_NOT_AGREED);
+        orr_range_roll_back(node, move);
+        return;
+    }
+    kept = orr_range_count_owned(node, move, orr_range_own_shard(node), 0) > 0;
+    if (kept && (!orr_node_leads(node) || !keep_slots(node, move))) {
+        return;
+    }
+    over = move->out.released || move->out.adopted ||
+           orr_range_count_owned(node, move, &move->shard, 0) == 0;
+    if (!move->out.released && !move->out.adopted && orr_range_is_time(node, move)) {
+        tell_outcome(node, &move->shard, &move->view.name, move->slots);
+    }
+    if (over && orr_node_leads(node)) {
+        conclude(node, move, kept);
+    }
+}
+
+/* Messages */
+
+/* The slots of a question that this shard owns, and that a late claim could still take. NULL:
+ * the answer has to wait for an older move. A newer move shows that this one is decided. */
+static GArray *
+endangered_slots(const OrrNode *node, const GArray *asked, uint64_t version, uint64_t ballot)
+{
+    g_autoptr(GArray) slots = g_array_new(false, false, sizeof(OrrSlotRange));
+
+    for (guint i = 0; i < asked->len; i++) {
+        OrrSlotRange range = g_array_index(asked, OrrSlotRange, i);
+
+        for (uint32_t slot = range.first; slot <= range.last; slot++) {
+            const OrrRangeMove *other = orr_ranges_at(node, (uint16_t)slot);
+            OrrSlotView view = orr_slotmap_get(node->context.slotmap, (uint16_t)slot);
+
+            if (other != NULL && other->version <= version) {
+                return NULL;
+            }
+            if (other == NULL && view.version <= ballot &&
+                orr_id_equal(&view.shard, orr_range_own_shard(node))) {
+                orr_range_add_slot(slots, (uint16_t)slot);
+            }
+        }
+    }
+    return g_steal_pointer(&slots);
+}
+
+/* The move is over, or was never listed. But a primary of a later epoch may have missed the
+ * table as a replica: it makes a possible claim void before it answers. */
+static void
+answer_unknown(OrrNode *node, OrrRangeMessage *message)
+{
+    const OrrId *shard = &message->peer->shard->id;
+    uint64_t epoch = orr_node_self(node)->shard->epoch;
+    OrrRangeMove asked = {.version = message->head->version, .epoch = message->head->number};
+    g_autoptr(GArray) slots = orr_range_take_slots(&message->body);
+    g_autoptr(GArray) endangered = NULL;
+
+    if (slots == NULL || epoch < asked.epoch) {
+        return;
+    }
+    endangered = endangered_slots(node, slots, asked.version, orr_range_ballot(&asked, epoch));
+    if (endangered == NULL) {
+        return;
+    }
+    if (epoch == asked.epoch || endangered->len == 0) {
+        tell_outcome(node, shard, &message->name, slots);
+    } else if (orr_ranges_get(node)->running->len < ORR_RANGE_MOVES_MAX) {
+        OrrRangeMove *move = orr_range_new(node, &message->name, false, shard, endangered);
+
+        move->version = asked.version;
+        move->epoch = asked.epoch;
+        orr_range_inherit(node, move);
+        move->out.adopted = true;
+    }
+}
+
+void
+orr_range_on_ask(OrrNode *node, OrrRangeMessage *message)
+{
+    OrrRangeMove *move = message->move;
+
+    if (move == NULL) {
+        if (orr_node_leads(node)) {
+            answer_unknown(node, message);
+        }
+    } else if (move->out.stream != NULL) {
+        orr_range_fail(node, move, ORR_RANGE_TARGET_GONE,
+                       "The target has restarted or failed over");
+    }
+}
+
+void
+orr_range_on_owners(OrrNode *node, OrrRangeMessage *message)
+{
+    OrrRangeMove *move = message->move;
+    g_autoptr(GArray) owners = orr_range_take_owners(&message->body);
+
+    if (move == NULL || owners == NULL || !move->inherited) {
+        return;
+    }
+    for (guint i = 0; i < owners->len; i++) {
+        orr_node_hear_claim(node, &g_array_index(owners, OrrSlotsRecord, i), node->out);
+    }
+    move->out.queried = true;
+    move->again_at = 0;
+}
+
+void
+orr_range_on_done(OrrNode *node, OrrRangeMessage *message)
+{
+    OrrRangeMove *move = message->move;
+
+    if (move != NULL && move->out.given) {
+        orr_range_end_pause(node, move);
+        move->out.released |= (message->head->flags & ORR_RANGE_ON_DISK) != 0;
+    }
+}

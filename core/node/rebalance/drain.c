@@ -1,0 +1,339 @@
+/* drain.c - an owner of a cache that a majority finds slow gives its slots to the others while
+ * it can still speak, and asks for them again when it has been well for long enough. */
+#include "node/internal.h"
+#include "node/moves/keys/move.h"
+#include "node/rebalance/keeper.h"
+#include "node/rebalance/map_plan.h"
+
+#define ANY_IMBALANCE_PPM 1000000u /* only the slots of the drained shard are to move */
+
+static bool
+is_well(const OrrMember *member)
+{
+    return member->state == ORR_MEMBER_ALIVE && !member->probe.slow &&
+           member->probe.suspicion == ORR_SUSPICION_NONE;
+}
+
+bool
+orr_node_takes_slots(const OrrMember *member)
+{
+    return member->shard->slot_count > 0 && orr_member_is_primary(member) && is_well(member);
+}
+
+/* Lists the drained shard, and the healthy ones with at most `most` slots. Returns the share of
+ * each healthy one among them, rounded down. */
+static uint32_t
+list_shards(const OrrNode *node, const OrrSlotMap *map, const OrrShard *from, uint32_t most,
+            GArray *shards)
+{
+    const OrrMembers *members = node->context.members;
+    uint32_t slots = 0;
+
+    g_array_set_size(shards, 0);
+    for (size_t i = 0; i < members->shard_count; i++) {
+        const OrrShard *shard = members->shards[i];
+        const OrrMember *primary = orr_members_primary_of(members, shard);
+        uint32_t owned = orr_slotmap_count(map, &shard->id);
+        OrrPlanShard entry = {.id = shard->id,
+                              .weight = 1,
+                              .room_bytes = ORR_PLAN_ANY_ROOM,
+                              .state = shard == from ? ORR_PLAN_DRAINING : ORR_PLAN_NORMAL};
+
+        if (shard == from ||
+            (primary != NULL && orr_node_takes_slots(primary) && owned <= most)) {
+            g_array_append_val(shards, entry);
+            slots += owned;
+        }
+    }
+    return shards->len > 1 ? slots / (shards->len - 1) : most;
+}
+
+/* Slots that the cluster's plan takes from that shard go to their targets, if those are well.
+ * Adds the claims to `claims`, and applies them to `map`. */
+static void
+follow_plan(const OrrNode *node, const OrrShard *from, OrrSlotMap *map, GArray *claims)
+{
+    const OrrKeptPlan *plan = node->rebalance->plan;
+
+    for (guint i = 0; i < plan->moves->len; i++) {
+        const OrrKeptMove *move = orr_kept_move(plan, i);
+        const OrrMember *target = orr_move_primary(node, orr_kept_shard(plan, move->to));
+        uint32_t cursor = move->range.first;
+        OrrSlotsRecord part;
+
+        if (target == NULL || target->shard == from || !is_well(target)) {
+            continue;
+        }
+        while (orr_slotmap_next(node->context.slotmap, &cursor, move->range.last, &part) ==
+               ORR_OK) {
+            OrrSlotsRecord claim = {target->shard->id, 0, part.range};
+
+            if (orr_id_equal(&part.shard, &from->id)) {
+                g_array_append_val(claims, claim);
+                claim.version = part.version + 1;
+                (void)orr_slotmap_claim(map, &claim);
+            }
+        }
+    }
+}
+
+static OrrSlotMap *
+copy_map(const OrrSlotMap *map)
+{
+    OrrSlotMap *copy = orr_slotmap_new();
+    uint32_t cursor = 0;
+    OrrSlotsRecord part;
+
+    while (orr_slotmap_next(map, &cursor, ORR_SLOT_COUNT - 1, &part) == ORR_OK) {
+        (void)orr_slotmap_claim(copy, &part);
+    }
+    return copy;
+}
+
+/* The planner decides where the slots go. They change hands at once and without their keys: a
+ * slow or dead node cannot copy them, and must not wait for a plan that an operator has paused.
+ */
+bool
+orr_node_share_out(OrrNode *node, const OrrShard *from, OrrEffects *out)
+{
+    g_autoptr(GArray) shards = g_array_new(false, false, sizeof(OrrPlanShard));
+    g_autoptr(GArray) claims = g_array_new(false, false, sizeof(OrrSlotsRecord));
+    g_autoptr(OrrPlan) plan = NULL;
+    OrrSlotMap *map = copy_map(node->context.slotmap);
+    uint32_t share = ORR_SLOT_COUNT;
+    uint32_t most = 0;
+    bool inherited = from != orr_node_self(node)->shard;
+
+    follow_plan(node, from, map, claims);
+    do { /* Shards above the share keep their slots, so they take no part. */
+        most = share;
+        share = list_shards(node, map, from, most, shards);
+    } while (share < most);
+    plan = orr_map_plan(map, shards, ANY_IMBALANCE_PPM);
+    orr_slotmap_free(map);
+    if (plan == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < plan->move_count; i++) {
+        const OrrPlanMove *move = &plan->moves[i];
+        OrrSlotsRecord claim = {
+            g_array_index(shards, OrrPlanShard, move->to).id, 0, {move->first, move->last}};
+
+        if (move->reason == ORR_PLAN_DRAINED) {
+            g_array_append_val(claims, claim);
+        }
+    }
+    if (inherited) {
+        (void)orr_election_new_epoch(node->election); /* skips the version of a last gift */
+    }
+    return orr_node_propose_all(node, claims, inherited ? ORR_CLAIM_NEW_EPOCH : 0,
+                                ORR_NO_RECEIPT, out) != ORR_REFUSED;
+}
+
+static void
+note_drained(OrrNode *node)
+{
+    const OrrShard *own = orr_node_self(node)->shard;
+    uint32_t cursor = 0;
+    OrrSlotsRecord part;
+
+    node->drain.count = 0;
+    while (node->drain.count < ORR_DRAINED_RANGES_MAX &&
+           orr_slotmap_next(node->context.slotmap, &cursor, ORR_SLOT_COUNT - 1, &part) ==
+               ORR_OK) {
+        if (orr_id_equal(&part.shard, &own->id)) {
+            node->drain.ranges[node->drain.count++] = part.range;
+        }
+    }
+}
+
+void
+orr_node_restore_drained(OrrNode *node, OrrBytes facts)
+{
+    OrrFact fact;
+
+    node->drain.count = 0;
+    while (node->drain.count < ORR_DRAINED_RANGES_MAX &&
+           orr_fact_next(&facts, &fact) == ORR_OK) {
+        if (fact.kind == ORR_FACT_SLOTS) {
+            node->drain.ranges[node->drain.count++] = fact.slots.range;
+        }
+    }
+    node->drain.returning = node->drain.count > 0;
+}
+
+static void
+drain(OrrNode *node, OrrEffects *out)
+{
+    if (!node->drain.returning) {
+        note_drained(node);
+    }
+    if (orr_node_share_out(node, orr_node_self(node)->shard, out)) {
+        node->drain.returning = false;
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, "is slow: gives its slots to the others",
+                       out);
+    } else if (!node->drain.returning) {
+        node->drain.count = 0; /* tried again: somebody may be quick later */
+    }
+}
+
+/* The owner of some of them is asked for them, and serves until it has agreed: two owners at
+ * once would both take writes. True: they are here, or were added to `claims`. */
+static bool
+ask_back(OrrNode *node, const OrrSlotsRecord *part, uint64_t version, GArray *claims,
+         OrrEffects *out)
+{
+    const OrrShard *own = orr_node_self(node)->shard;
+    const OrrMember *primary;
+
+    if (orr_id_equal(&part->shard, &own->id)) {
+        return true;
+    }
+    if (orr_id_is_none(&part->shard) || orr_node_dies_without_heirs(node, &part->shard) ||
+        ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
+        OrrSlotsRecord claim = {own->id, version, part->range};
+
+        g_array_append_val(claims, claim);
+        return true;
+    }
+    primary = orr_move_primary(node, &part->shard);
+    if (primary != NULL) {
+        OrrMove move = {.slot = part->range.first,
+                        .index = part->range.last,
+                        .version = version,
+                        .flags = ORR_TAKE_DRAINED};
+
+        orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_TAKE, &move, out);
+    }
+    return false;
+}
+
+static void
+take_back(OrrNode *node, OrrEffects *out)
+{
+    g_autoptr(GArray) claims = g_array_new(false, false, sizeof(OrrSlotsRecord));
+    uint64_t version = orr_election_new_epoch(node->election);
+    bool all = true;
+
+    for (size_t i = 0; i < node->drain.count; i++) {
+        uint32_t cursor = node->drain.ranges[i].first;
+        OrrSlotsRecord part;
+
+        while (orr_slotmap_next(node->context.slotmap, &cursor, node->drain.ranges[i].last,
+                                &part) == ORR_OK) {
+            all &= ask_back(node, &part, version, claims, out);
+        }
+    }
+    all &= orr_node_propose_all(node, claims, 0, ORR_NO_RECEIPT, out) == ORR_OK;
+    node->drain.returning = !all;
+    if (all) {
+        node->drain.count = 0;
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, "has its slots back", out);
+    }
+}
+
+/* An owner and its heir that were both away have lost the same slots. If the one that gives
+ * them back went on asking, they would pass the slots to and fro. */
+static void
+stop_wanting(OrrDrain *drain, OrrSlotRange given)
+{
+    for (size_t i = drain->count; i-- > 0;) {
+        OrrSlotRange range = drain->ranges[i];
+
+        if (range.last < given.first || range.first > given.last) {
+            continue;
+        }
+        drain->ranges[i] = drain->ranges[--drain->count];
+        if (range.first < given.first) {
+            drain->ranges[drain->count++] =
+                (OrrSlotRange){range.first, (uint16_t)(given.first - 1)};
+        }
+        if (range.last > given.last && drain->count < ORR_DRAINED_RANGES_MAX) {
+            drain->ranges[drain->count++] =
+                (OrrSlotRange){(uint16_t)(given.last + 1), range.last};
+        }
+    }
+    drain->returning &= drain->count > 0;
+}
+
+void
+orr_node_give_back(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffects *out)
+{
+    const OrrShard *own = orr_node_self(node)->shard;
+    OrrContext *context = &node->context;
+    uint32_t last = (uint32_t)MIN(move->index, ORR_SLOT_COUNT - 1);
+    uint32_t cursor = move->slot;
+    g_autoptr(GArray) claims = g_array_new(false, false, sizeof(OrrSlotsRecord));
+    OrrSlotsRecord part;
+
+    if (!orr_node_may_lose_data(node)) {
+        return; /* there, keys move with their slots */
+    }
+    context->current_epoch = MAX(context->current_epoch, move->version);
+    while (orr_slotmap_next(context->slotmap, &cursor, (uint16_t)last, &part) == ORR_OK) {
+        OrrSlotsRecord claim = {peer->shard->id, 0, part.range};
+        OrrSlotView view = orr_slotmap_get(context->slotmap, part.range.first);
+
+        if (orr_id_equal(&part.shard, &own->id) && !orr_node_awaits_heritage(node, &view)) {
+            stop_wanting(&node->drain, part.range);
+            g_array_append_val(claims, claim);
+        }
+    }
+    /* the peer asks again until its map shows the slots */
+    (void)orr_node_propose_all(node, claims, 0, ORR_NO_RECEIPT, out);
+}
+
+/* A plan decides about its slots, also if it has ended while this node was away. With a lease,
+ * this node has heard of all slots that it lost. */
+static void
+leave_to_plan(OrrNode *node, OrrEffects *out)
+{
+    OrrSlotSet *sent_away = &node->rebalance->sent_away;
+
+    if (node->drain.count > 0) {
+        for (uint16_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+            uint16_t first = slot;
+
+            while (slot < ORR_SLOT_COUNT && orr_slot_set_has(sent_away, slot)) {
+                slot++;
+            }
+            if (slot > first) {
+                stop_wanting(&node->drain, (OrrSlotRange){first, (uint16_t)(slot - 1)});
+            }
+        }
+        orr_persist_drained(node->persist, node->drain.ranges, node->drain.count);
+        orr_persist_write(node->persist, node->now, out);
+    }
+    if (orr_node_leads(node) && !orr_rebalance_is_active(node->rebalance->plan->state)) {
+        *sent_away = (OrrSlotSet){0};
+    }
+}
+
+void
+orr_node_drain_time(OrrNode *node, OrrEffects *out)
+{
+    const OrrMember *self = orr_node_self(node);
+
+    if (!orr_node_may_lose_data(node) || ORR_PLANTED(&node->config.settings, NO_DRAIN) ||
+        !orr_node_is_primary(node)) {
+        return;
+    }
+    if (node->rebalance->sent_away.count > 0) {
+        leave_to_plan(node, out);
+    }
+    if (self->probe.slow && self->shard->slot_count > 0 && node->heirs.version == 0 &&
+        (node->drain.count == 0 || node->drain.returning)) {
+        drain(node, out);
+    } else if (!self->probe.slow && node->drain.count > 0 && orr_node_leads(node) &&
+               node->now.mono_ns >= node->rebalance->behind_until) {
+        take_back(node, out);
+    }
+}
+
+void
+orr_node_drain_reset(OrrNode *node, OrrEffects *out)
+{
+    (void)out;
+    node->drain.count = 0;
+    node->drain.returning = false;
+}

@@ -1,0 +1,274 @@
+/* heirs.c - the slots of a cache's dead node go to the living, empty; and it gets them again.
+ *
+ *     nobody of a shard lives --> a node timeout later, and when its lease is surely over,
+ *     the living primary with the smallest id gives its slots to all of them, evenly
+ *
+ * One speaks for all, as a slow node does (drain.c), so that no slot is claimed twice. If it
+ * does not, the next one does after `rank-delay`. A node that is back sooner keeps its slots
+ * and its data. One that comes back later asks for its slots again, and their owners agree:
+ * what they cached there is lost, their own slots stay as they are.
+ *
+ * Somebody who is cut off may not know yet, and has a lease for a while. So who speaks has just
+ * been heard by a majority of the voters, and slots that come from another shard are served
+ * when a majority knows whose they are: "Accord" in election/lease.h. Clients wait for that, as
+ * a rule for a round trip.
+ *
+ * An owner that is cut off may give slots away while its lease lasts. That gift must lose when
+ * the cut heals, because an heir serves the slots by then. So a gift raises the version by one
+ * and an inheritance by two or more, and a node passes on no slot before a majority knows that
+ * it has it.
+ *
+ * When is the lease over? A voter that accuses the owner has not been answered by it for a node
+ * timeout N, and stopped granting two heartbeats after the first unanswered probe; that one was
+ * sent N less a heartbeat before the verdict, or earlier. So the last lease ends three
+ * heartbeats after the verdict, and among the majority that accuses is one of each majority
+ * that grants. */
+#include "node/internal.h"
+#include "node/moves/keys/move.h"
+
+#define LEASE_HEARTBEATS 3
+
+static bool
+inherits(const OrrNode *node)
+{
+    const OrrSettings *settings = &node->config.settings;
+
+    return orr_node_may_lose_data(node) && node->election->kind->leases != NULL &&
+           settings->failover && !ORR_PLANTED(settings, NO_HEIRS);
+}
+
+static bool
+is_dead(const OrrNode *node, const OrrShard *shard)
+{
+    const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
+
+    return shard->slot_count > 0 && (primary == NULL || primary->state != ORR_MEMBER_ALIVE) &&
+           orr_node_shard_is_dead(node, &shard->id);
+}
+
+/* How many others come first. */
+static uint32_t
+rank_of(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+    uint32_t rank = 0;
+
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (orr_id_compare(&member->id, &members->self->id) >= 0) {
+            break;
+        }
+        rank += orr_node_takes_slots(member);
+    }
+    return rank;
+}
+
+static OrrTime
+due_at(const OrrNode *node, const OrrShard *shard)
+{
+    const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
+    OrrTime lease_over =
+        shard->dead_since + LEASE_HEARTBEATS * orr_heartbeat_ns(&node->context);
+    OrrTime grace =
+        primary == NULL ? 0 : primary->pulse_at + node->context.lease_length.longest_ns;
+
+    return MAX(lease_over, grace);
+}
+
+void
+orr_node_note_dead_shards(OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    bool none_before = node->heirs.inherit_at == ORR_NEVER;
+
+    node->heirs.inherit_at = ORR_NEVER;
+    if (!inherits(node) || (members->slots_unserved == 0 && none_before)) {
+        return;
+    }
+    for (size_t i = 0; i < members->shard_count; i++) {
+        OrrShard *shard = members->shards[i];
+
+        if (!is_dead(node, shard)) {
+            shard->dead_since = 0;
+            continue;
+        }
+        if (shard->dead_since == 0) {
+            shard->dead_since = node->now.mono_ns;
+        }
+        node->heirs.inherit_at = MIN(node->heirs.inherit_at, due_at(node, shard));
+    }
+    if (node->heirs.inherit_at != ORR_NEVER) {
+        node->heirs.inherit_at += rank_of(node) * node->config.settings.rank_delay_ns;
+    }
+}
+
+bool
+orr_node_dies_without_heirs(const OrrNode *node, const OrrId *shard)
+{
+    return !inherits(node) && orr_node_shard_is_dead(node, shard);
+}
+
+/* Accord */
+
+/* The election has one request, which moves/keys/move_given.c uses too. Without a request, any
+ * lease counts as accord. So it ends when neither needs it. */
+static void
+ask_voters(OrrNode *node)
+{
+    const OrrMoves *moves = node->moves;
+    bool shared = moves->accord_at > 0;
+
+    node->heirs.since = node->now.mono_ns;
+    node->heirs.at = node->now.mono_ns + node->context.lease_length.own_ns / 4;
+    orr_election_seek_accord(node->election, node->now.mono_ns,
+                             shared ? &moves->giver : &ORR_ID_NONE,
+                             shared ? moves->given_in : 0);
+}
+
+static void
+stop_asking(OrrNode *node, OrrTime again_at)
+{
+    node->heirs.since = 0;
+    node->heirs.at = again_at;
+    if (node->moves->accord_at == 0) {
+        orr_election_end_accord(node->election);
+    }
+}
+
+void
+orr_node_expect_heritage(OrrNode *node, const OrrSlotsRecord *claim)
+{
+    const OrrId *own = &orr_node_self(node)->shard->id;
+    uint32_t cursor = claim->range.first;
+    OrrSlotsRecord part;
+
+    if (!inherits(node) || !orr_id_equal(&claim->shard, own) || !orr_node_is_primary(node)) {
+        return;
+    }
+    while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
+           ORR_OK) {
+        if (!orr_id_is_none(&part.shard) && !orr_id_equal(&part.shard, own) &&
+            part.version < claim->version) {
+            node->heirs.version = node->heirs.version == 0
+                                      ? claim->version
+                                      : MIN(node->heirs.version, claim->version);
+            ask_voters(node);
+            return;
+        }
+    }
+}
+
+bool
+orr_node_awaits_heritage(const OrrNode *node, const OrrSlotView *slot)
+{
+    return node->heirs.version != 0 && slot->version >= node->heirs.version;
+}
+
+/* Voters that do not agree do not renew the lease either: so for half of the time they are not
+ * asked to. */
+void
+orr_node_settle_heritage(OrrNode *node)
+{
+    OrrTime now_ns = node->now.mono_ns;
+
+    if (node->heirs.version == 0 && !node->heirs.speaks) {
+        if (node->heirs.since != 0) {
+            stop_asking(node, ORR_NEVER);
+        }
+        node->heirs.at = ORR_NEVER;
+        return;
+    }
+    if (node->heirs.since == 0) {
+        if (now_ns >= node->heirs.at) {
+            ask_voters(node);
+        }
+    } else if (orr_election_has_accord(node->election, now_ns)) {
+        stop_asking(node, ORR_NEVER);
+        if (node->heirs.version != 0) {
+            node->heirs.version = 0;
+            node->change++;
+            orr_node_unpark(node);
+        }
+        node->heirs.may_speak = node->heirs.speaks;
+        node->heirs.speaks = false;
+        if (node->heirs.may_speak) {
+            node->heirs.inherit_at = now_ns;
+        }
+    } else if (now_ns >= node->heirs.at) {
+        node->heirs.at = now_ns + node->context.lease_length.own_ns / 4;
+        if (orr_node_voters_answered(node, node->heirs.since)) { /* or they are far away */
+            stop_asking(node, node->heirs.at);
+        }
+    }
+}
+
+/* Speaking for the dead */
+
+static void
+share_out_dead(OrrNode *node, OrrEffects *out)
+{
+    const OrrMembers *members = node->context.members;
+    OrrTime delay = rank_of(node) * node->config.settings.rank_delay_ns;
+
+    for (size_t i = 0; i < members->shard_count; i++) {
+        const OrrShard *shard = members->shards[i];
+
+        if (is_dead(node, shard) && shard->dead_since != 0 &&
+            due_at(node, shard) + delay <= node->now.mono_ns &&
+            orr_node_share_out(node, shard, out)) {
+            orr_node_trace(node, ORR_TRACE_NOTE, &shard->primary,
+                           "gives the slots of a dead node to the others", out);
+        }
+    }
+}
+
+void
+orr_node_heirs_time(OrrNode *node, OrrEffects *out)
+{
+    OrrTime now_ns = node->now.mono_ns;
+    bool may_speak = node->heirs.may_speak;
+
+    if (now_ns < node->heirs.inherit_at) {
+        return;
+    }
+    node->heirs.inherit_at =
+        now_ns + orr_heartbeat_ns(&node->context); /* if it cannot be now */
+    node->heirs.may_speak = false;
+    if (!orr_node_leads(node) || !orr_node_takes_slots(orr_node_self(node))) {
+        node->heirs.speaks = false;
+    } else if (may_speak) {
+        share_out_dead(node, out);
+    } else if (!node->heirs.speaks) {
+        node->heirs.speaks = true;
+        ask_voters(node);
+    }
+}
+
+/* Claims that are heard before this node serves again were made while it was away. */
+void
+orr_node_note_heirs(OrrNode *node, const OrrSlotRange *range)
+{
+    bool away = node->role.fence == ORR_FENCE_BOOTING ||
+                node->role.fence == ORR_FENCE_NO_LEASE ||
+                node->role.fence == ORR_FENCE_NOT_PRIMARY;
+
+    if (inherits(node) && away && node->drain.count < ORR_DRAINED_RANGES_MAX) {
+        node->drain.ranges[node->drain.count++] = *range;
+        node->drain.returning = true;
+    }
+}
+
+void
+orr_node_heirs_begin(OrrNode *node)
+{
+    node->heirs.inherit_at = ORR_NEVER;
+    node->heirs.at = ORR_NEVER;
+}
+
+OrrTime
+orr_node_heirs_deadline(const OrrNode *node)
+{
+    return MIN(node->heirs.inherit_at, node->heirs.at);
+}
