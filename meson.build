@@ -1,5 +1,5 @@
 project('orrery', 'c',
-  version: '0.3.0', # also in core/include/orrery/version.h
+  version: '0.4.0', # also in core/include/orrery/version.h
   license: 'MIT',
   meson_version: '>=1.0.0',
   # `lib` is where Debian's linker and pkg-config look; left alone meson takes lib64 without dpkg-dev

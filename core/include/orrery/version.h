@@ -7,9 +7,9 @@
 #define ORRERY_VERSION_H
 
 #define ORR_VERSION_MAJOR 0
-#define ORR_VERSION_MINOR 3
+#define ORR_VERSION_MINOR 4
 #define ORR_VERSION_PATCH 0
-#define ORR_VERSION_STRING "0.3.0"
+#define ORR_VERSION_STRING "0.4.0"
 
 /* True if the headers are of the given release or a later one. It also works in #if. */
 #define ORR_VERSION_AT_LEAST(major, minor, patch)                                              \
