@@ -16,7 +16,7 @@ import time
 from typing import Callable
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "..", "tests"))
-from live_nodes import Connection, Node, end_children, wait_for  # noqa: E402
+from rigs.live_nodes import Connection, Node, end_children, wait_for  # noqa: E402
 
 ORRERYD = os.path.abspath(sys.argv[1])
 COMMANDS = int(sys.argv[2]) if len(sys.argv) > 2 else 300000

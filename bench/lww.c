@@ -18,7 +18,7 @@
 #define ORR_TESTS_CHECK_H
 #define T_REQUIRE(condition) g_assert_true(condition)
 #define T_EQ(a, b) g_assert_true((a) == (b))
-#include "../tests/lww_rig.h"
+#include "../tests/rigs/lww_rig.h"
 #include "bench.h"
 #include "lww/codec.h"
 #include "placement/siphash.h"

@@ -25,7 +25,7 @@ from typing import Callable, Iterator
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "tests"))
-from live_nodes import Connection, free_ports, wait_for
+from rigs.live_nodes import Connection, free_ports, wait_for
 
 SLOTS = 16384
 COLUMNS = ("case,server,tool,slots,keys,seconds,cpu_seconds,pause_p99_ms,pause_max_ms,"

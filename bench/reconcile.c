@@ -3,7 +3,7 @@
  *     build-bench/bench/reconcile [KEYS]     a million keys
  *
  * CSV: keys, differences, requests, bytes of all messages, processor time of both members. */
-#include "../tests/reconcile_rig.h"
+#include "../tests/rigs/reconcile_rig.h"
 
 #include <time.h>
 

@@ -20,7 +20,7 @@ liborrery = both_libraries('orrery', core_sources,
   dependencies: [glib_dep, libm_dep, xxhash_dep],
   gnu_symbol_visibility: 'hidden',
   version: meson.project_version(),
-  soversion: '0.4', # the last release that changed the ABI; tests/abi.sh says when to raise it
+  soversion: '0.4', # the last release that changed the ABI; tests/checks/abi.sh says when to raise it
   install: true)
 if get_option('b_lto') and cc.get_id() == 'gcc'
   # With its bytecode in the archive, gcc would optimise the library again in each link of an embedder.

@@ -1,6 +1,6 @@
 # The owner of a half-moved slot dies, and the target has copies of keys that were not handed over yet.
 #
-# Source: found by nodes that are killed while slots move (tests/live_kills.py). Gray, "Notes on Data
+# Source: found by nodes that are killed while slots move (tests/live/live_kills.py). Gray, "Notes on Data
 #   Base Operating Systems", 1978: whoever coordinates two ends must not forget what they are to decide.
 #
 # Shows: what n2 has to say does not arrive at n1, which dies. Its successor n6 knows of no transfer, and

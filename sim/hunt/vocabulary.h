@@ -103,7 +103,8 @@ typedef struct SimHuntWord {
 } SimHuntWord;
 
 extern const SimHuntWord sim_hunt_lists[];
-/* tests/test_hunt.c fails for a command, operation or setting that is neither drawn nor here.
+/* tests/sim/test_hunt.c fails for a command, operation or setting that is neither drawn nor
+ * here.
  */
 extern const SimHuntWord sim_hunt_left_out[];
 

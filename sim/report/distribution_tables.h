@@ -1,7 +1,7 @@
 /* distribution_tables.h - the functions that distribution.c interpolates, private to it.
  *
- * Each value is the function rounded to an integer; tests/test_sim_distribution.c computes all
- * of them again with GSL and libm.
+ * Each value is the function rounded to an integer; tests/sim/test_sim_distribution.c computes
+ * all of them again with GSL and libm.
  */
 #ifndef SIM_DISTRIBUTION_TABLES_H
 #define SIM_DISTRIBUTION_TABLES_H

@@ -1,0 +1,171 @@
+# Each name is one program, FOLDER/test_NAME.c. A name has its own line, so that branches merge.
+core_tests = {
+  'base': [
+    'base',
+  ],
+  'placement': [
+    'slots',
+    'placement_vectors',
+    'placement_contract',
+    'placement_changes',
+    'placement_shares',
+    'placement_replicas',
+    'placement_rings',
+    'placement_tables',
+    'placement_trees',
+    'placement_parts',
+  ],
+  'slotmap': [
+    'slotmap',
+  ],
+  'rebalance': [
+    'pace',
+    'plan',
+  ],
+  'membership': [
+    'members',
+    'seats',
+    'gossip',
+  ],
+  'wire': [
+    'bus',
+    'resp',
+    'wire_allocations',
+  ],
+  'routing': [
+    'router',
+    'router_edges',
+    'router_random',
+  ],
+  'data': [
+    'ledger',
+    'record',
+    'rdb',
+    'keyspace',
+    'keyspace_order',
+    'keyspace_random',
+    'log',
+    'log_torn',
+    'state',
+    'large',
+    'replication_parts',
+    'replication_allocations',
+    'replication',
+    'replication_losses',
+    'replication_random',
+  ],
+  'lww': [
+    'hlc',
+    'merge',
+    'reconcile',
+    'lww',
+    'lww_expiry',
+    'lww_faults',
+    'lww_items',
+  ],
+  'node': [
+    'node',
+    'node_allocations',
+    'machines',
+    'plants',
+    'releases',
+    'late',
+    'enumeration',
+    'silence',
+  ],
+  'node/base': [
+    'gate',
+    'clocks',
+    'bus_seal',
+    'disk_faults',
+    'loading',
+  ],
+  'node/data': [
+    'large_values',
+    'leaving',
+    'wide_hash',
+    'field_expiry',
+    'lww_node',
+    'lww_cache',
+    'lww_change',
+    'lww_clocks',
+    'lww_map',
+    'lww_limits',
+  ],
+  'node/cluster': [
+    'voters',
+    'handover',
+    'claims',
+    'timeout',
+    'forget',
+    'leave',
+    'reset',
+    'meet',
+  ],
+  'node/moves': [
+    'away',
+    'move',
+    'move_failures',
+    'move_copies',
+    'strays',
+    'slot_claims',
+    'ranges',
+    'range_writes',
+  ],
+  'node/rebalance': [
+    'rebalance',
+  ],
+  'node/clients': [
+    'sessions',
+    'transactions',
+    'forward',
+    'conversations',
+    'conversations_random',
+  ],
+  'node/commands': [
+    'commands',
+    'command_allocations',
+    'answers',
+  ],
+}
+foreach folder, names : core_tests
+  foreach name : names
+    test(name,
+      executable('test_' + name, folder / 'test_' + name + '.c', c_args: test_args,
+        link_with: rigs_lib, include_directories: test_includes, dependencies: test_deps),
+      suite: 'core/' + folder, timeout: 120)
+  endforeach
+endforeach
+
+# machines alone, as embedders have them: public headers and the shared library only
+foreach name, folder : {'detector': 'membership', 'election': 'election'}
+  test(name,
+    executable('test_' + name, folder / 'test_' + name + '.c', c_args: test_args,
+      include_directories: [core_public_include, rigs_include],
+      link_with: liborrery.get_shared_lib(), dependencies: [cunit_dep, glib_dep]),
+    suite: 'core/' + folder, timeout: 120)
+endforeach
+
+# the dialects of ketama, beside libmemcached itself where it is installed
+ketama_peer_dep = dependency('libmemcached', required: false)
+test('placement_ketama',
+  executable('test_placement_ketama', 'placement/test_placement_ketama.c',
+    c_args: test_args + ['-DHAVE_LIBMEMCACHED=@0@'.format(ketama_peer_dep.found() ? 1 : 0)],
+    include_directories: test_includes, dependencies: test_deps + [ketama_peer_dep]),
+  suite: 'core/placement', timeout: 120)
+
+# each fault at each message of a move of slot ranges; all cases in `./dev sweep`
+test_range_faults = executable('test_range_faults', 'node/moves/test_range_faults.c',
+  c_args: test_args, link_with: rigs_lib, include_directories: test_includes, dependencies: test_deps)
+test('range_faults', test_range_faults, args: ['--stride', '19'], suite: 'core/node/moves', timeout: 300)
+if get_option('planted_bugs')
+  test('range_plants', test_range_faults, args: '--planted', suite: 'core/node/moves', timeout: 300)
+endif
+
+# every way in which the links of four and five nodes can be cut; one-way in `./dev sweep`
+test_patterns = executable('test_patterns', 'node/test_patterns.c', c_args: test_args,
+  link_with: rigs_lib, include_directories: test_includes, dependencies: test_deps)
+foreach shape : ['4-primaries', '4-one-replica', '4-copies',
+                 '5-primaries', '5-two-replicas', '5-witness', '5-copies']
+  test('patterns_' + shape, test_patterns, args: shape, suite: 'core/node', timeout: 300)
+endforeach

@@ -1,0 +1,77 @@
+#!/usr/bin/env bash
+# `orrery hunt` finds planted bugs, and writes small files that fail for them.
+#   tests/sim/cli_hunt.sh PLANTED_ORRERY
+set -uo pipefail
+orrery=$(realpath "$1")
+dir=$(mktemp -d)
+trap 'rm -rf "$dir"' EXIT
+cd "$dir" || exit 2
+status=0
+complain() { printf '%s\n' "$*"; status=1; }
+# exits CODE ARGUMENTS...: runs the hunt, with its output in the file `out`.
+exits() {
+    local wanted=$1
+    shift
+    "$orrery" hunt "$@" >out 2>&1
+    local code=$?
+    [ $code -eq "$wanted" ] || complain "hunt $*: exit code $code, not $wanted: $(tail -5 out)"
+}
+
+cat >mine.yaml <<'EOT'
+scenario: mine
+version: 1
+run: 5s
+cluster:
+  nodes: n1..n6
+  shards: 3 x 1 primary + 1 replica
+  settings: {node-timeout: 1s, appendfsync: always}
+workload:
+  - shop: clients 3  attached to n1..n3  rate 60/s  keys uniform 50  mix set 1
+EOT
+
+for pair in 'no-fencing:at most one node serves writes' 'ledger-silent:in no ledger'; do
+    plant=${pair%%:*}
+    exits 1 mine.yaml --runs 60 --plant "$plant" --shrink-runs 60 -o "$plant"
+    grep -q "${pair#*:}" out || complain "$plant is not reported: $(cat out)"
+    small=$(sed -n 's/^    orrery run --plant [a-z-]* //p' out | head -1)
+    "$orrery" run -q --plant "$plant" "$small" >/dev/null
+    [ $? -eq 1 ] || complain "$small does not fail with $plant"
+    "$orrery" run -q "$small" >/dev/null || complain "$small fails without $plant"
+    [ "$(wc -l <"$small")" -lt "$(wc -l <"${small%.yaml}-drawn.yaml")" ] || complain "$small is not smaller"
+done
+
+# The result does not depend on the number of processes, and shards share the seeds.
+failures() { "$orrery" hunt mine.yaml --runs 60 --plant no-fencing --shrink-runs 0 --json "$@" | grep -o '"seed":[0-9]*'; }
+failures -j 1 >one
+[ -s one ] && [ "$(failures -j 3)" = "$(cat one)" ] || complain "-j changes the failures"
+[ "$({ failures --shard 1/2; failures --shard 2/2; } | sort)" = "$(sort one)" ] || complain "shards miss failures"
+
+exits 0 mine.yaml --runs 20 --json -o untouched
+[ ! -e untouched ] || complain "a hunt without failures made its directory"
+python3 - <<'EOT' || complain "the coverage is wrong: $(cat out)"
+import json
+coverage, verdict = (json.loads(line) for line in open("out"))
+assert (verdict["runs"], verdict["next_seed"]) == (20, 21)
+assert coverage["overlaps"]["cut"]["node down"] > 0 and coverage["overlaps"]["lww"]["lww"] == 0
+assert coverage["decisions"]["booted"] == 20 and coverage["decisions"]["state-refused"] == 0
+EOT
+exits 0 mine.yaml --seed 13 --runs 8 --shard 2/4
+grep -q '^2 of 2 runs.*--seed 21$' out || complain "a shard does not continue with the others: $(tail -1 out)"
+sed 's/shop:/latecomer:/' mine.yaml >named.yaml
+exits 0 named.yaml --runs 1
+exits 0 mine.yaml --for 1ms
+grep -q 'activities never seen:.* lww' <(tr -d '\n' <out) || complain "lww is not named as unseen: $(cat out)"
+
+for seed in {1..20}; do
+    ! "$orrery" hunt --print --seed "$seed" --set replication=lww | grep 'replication=\|CONFIG SET' || complain "--set is undone"
+done
+exits 0 --print --seed 5 --set replication=lww
+grep -q 'replication: lww' out && "$orrery" check out >/dev/null || complain "--print gives no such scenario"
+
+exits 64 --for soon
+exits 64 mine.yaml mine.yaml
+exits 65 --set replicaton=lww
+exits 65 mine.yaml --set requirepass=secret
+exits 66 no-such-file
+exits 74 mine.yaml --runs 1 -o mine.yaml/below
+exit $status

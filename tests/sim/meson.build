@@ -1,0 +1,34 @@
+# The simulator: its language, world, judge and commands. GSL is the oracle of its statistics.
+sim_tests = [
+  'config',
+  'explore',
+  'hunt',
+  'scenario',
+  'shrink',
+  'sim_checks',
+  'sim_clock',
+  'sim_disk',
+  'sim_distribution',
+  'sim_faults',
+  'sim_history',
+  'sim_invariant',
+  'sim_judged',
+  'sim_network',
+  'sim_queue',
+  'sim_stream',
+  'sim_world',
+  'sweep',
+]
+foreach name : sim_tests
+  test(name,
+    executable('test_' + name, 'test_' + name + '.c', c_args: test_args,
+      include_directories: test_includes, dependencies: test_deps + [sim_dep, gsl_dep]),
+    suite: 'sim', timeout: 120)
+endforeach
+foreach name : ['report', 'cli_long_work', 'cli_shrink', 'cli_scenario']
+  test(name, find_program(name + '.sh'), args: orrery_exe, suite: 'sim', timeout: 240)
+endforeach
+if get_option('daemon')
+  test('live_scenario', find_program('live_scenario.sh'), args: [orrery_exe, orreryd_exe],
+    suite: ['sim', 'servers'], is_parallel: false, timeout: 120)
+endif

@@ -1,0 +1,54 @@
+#!/usr/bin/env bash
+# Every scenario with several seeds, and each of its naive variants, which must fail.
+#   tests/sim/scenarios.sh ORRERY PLANTED_ORRERY SEEDS JOBS
+# Prints `ok NAME` or `bad NAME`; what went wrong goes to standard error.
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit
+orrery=$1
+planted=$2
+seeds=$3
+jobs=$4
+out=$(mktemp)
+trap 'rm -f "$out"' EXIT
+
+for file in $(git ls-files 'scenarios/*.yaml'); do
+    name=$(basename "$file" .yaml)
+    count=$seeds
+    case "$file" in # big: more of it for `./dev sweep`
+    scenarios/scale/200-nodes.yaml) count=2 ;;
+    scenarios/scale/1000-nodes.yaml) continue ;;
+    esac
+    command=sweep
+    grep -q '^variants:' "$file" && command=compare
+    if timeout 600 "$orrery" "$command" "$file" --seeds "1..$count" -j "$jobs" --progress=never >"$out" 2>&1; then
+        echo "ok scenario $name"
+    else
+        echo "bad scenario $name"
+        { echo "--- $name"; tail -30 "$out"; } >&2
+    fi
+done
+grep -v '^#' tests/sim/seeds.txt | while read -r name numbers; do
+    for seed in $numbers; do
+        if timeout 600 "$orrery" run --seed "$seed" "scenarios/$name.yaml" >"$out" 2>&1; then
+            echo "ok scenario $name, seed $seed"
+        else
+            echo "bad scenario $name, seed $seed"
+            tail -30 "$out" >&2
+        fi
+    done
+done
+timeout 900 "$planted" naive --list >/dev/null 2>&1 || exit 0
+for file in $(git ls-files 'scenarios/*.yaml' | xargs grep -l '^naive:'); do
+    # most bugs show in the first seeds; those that hide get the usual twenty
+    timeout 600 "$planted" naive --seeds "1..$seeds" "$file" >"$out" 2>"$out.err1"
+    if ! grep -q '^ok' "$out" || grep -q '^bad' "$out"; then
+        timeout 600 "$planted" naive "$file" >"$out" 2>"$out.err1"
+    fi
+    cat "$out.err1" >>"$out.err"
+    while read -r verdict rest; do
+        echo "$verdict naive $(basename "$file" .yaml): $rest"
+    done <"$out"
+done
+[ -s "$out.err" ] && cat "$out.err" >&2
+rm -f "$out.err" "$out.err1"
+exit 0

@@ -1,0 +1,108 @@
+#!/usr/bin/env python3
+"""`orrery keys` and `orrery copy` between real clusters of Redis and orreryd, and a single server.
+
+    live_copy.py ORRERY ORRERYD
+"""
+import os
+import pty
+import signal
+import subprocess
+import time
+
+from rigs.audit_rig import ORRERY, WORK, Cluster, Server, need_redis, orrery, report
+from rigs.checks import check, finish
+from rigs.live_cluster import Connection, slot_of
+
+
+def has(said, text, **wanted):
+    check({name: said.get(name) for name in wanted} == wanted, text, said)
+
+
+def leave_slot_half_moved():
+    """One key has moved, and one is on both nodes."""
+    owner, other = source.servers
+    source.run("MSET", "user:{b}:moved", "moved", "user:{b}:twice", "owner's")
+    other.ask("CLUSTER", "SETSLOT", slot_of("b"), "IMPORTING", owner.ask("CLUSTER", "MYID"))
+    owner.ask("CLUSTER", "SETSLOT", slot_of("b"), "MIGRATING", other.ask("CLUSTER", "MYID"))
+    owner.ask("MIGRATE", "127.0.0.1", other.port, "user:{b}:moved", 0, 30000)
+    connection = Connection(other.port)
+    connection.ask("ASKING")
+    connection.ask("SET", "user:{b}:twice", "stray")
+
+
+def counts():
+    has(report("keys", source, "--namespace", "user"), "a namespace is counted, with its duplicates", code=0, keys=303, duplicates=1, misplaced=2)
+    has(report("keys", source, "--match", "user*[rs]"), "types are counted", types={"list": 1})
+    for words, names in ((["--tag", "b"], "user:{b}:moved\nuser:{b}:twice\n"), (["--namespace", "us*"], "us*:\\x0a\n"),
+                         (["--slots", slot_of("a")], "{a}{b}\n")):
+        done = orrery("keys", source, "--list", *words)
+        check(done.stdout == names, f"{words} are listed", done)
+
+
+def asks_first():
+    target.run("SET", "user:7", "target's")
+    has(report("copy", source, target, "--namespace", "user", "--dry-run"), "a dry run", code=0, keys=303, existing=1, copied=0)
+    keyboard, terminal = pty.openpty()
+    os.write(keyboard, b"n\n")
+    done = subprocess.run([ORRERY, "copy", str(source), str(target), "--namespace", "user"], stdin=terminal, capture_output=True, text=True, check=False)
+    check(0 < done.stdout.find("303 keys") < done.stdout.find("has 1 of these") < done.stdout.find("[y/N]"), "the counts come before the question", done)
+    check(orrery("copy", source, target).returncode == 64 and "same cluster" in orrery("copy", source, source.servers[1], "-y").stderr, "misuse")
+    hour = (time.gmtime().tm_hour + 12) % 24
+    closed = subprocess.Popen([ORRERY, "copy", str(source), str(target), "-y", "--window", f"{hour}:00-{hour}:30", "--time-zone", "UTC"],
+                              stdout=subprocess.PIPE, text=True)
+    check(any("The target has" in line for line in closed.stdout), "outside of its window it counts")
+    time.sleep(0.3)
+    closed.send_signal(signal.SIGINT)
+    check(closed.wait(60) == 130 and report("keys", target)["keys"] == 1, "and nothing was copied so far")
+
+
+def names_the_window():
+    check("ambiguous" in orrery("keys", source, "--window", "1:00-2:00", "--time-zone", "UTC+2").stderr, "UTC+2 is refused")
+    hour = (time.gmtime().tm_hour + 12) % 24
+    window = ["--window", f"{hour}:00-{hour}:30", "--time-zone", "+02:00"]
+    wanted = f" {(hour - 2) % 24:02}:00 UTC"
+    check(wanted in orrery("copy", source, target, "--dry-run", *window).stderr, "a copy says when its window opens")
+    check(wanted in orrery("plan", target, "--add", "new:1", *window).stdout, "and so does a plan")
+
+
+def copies():
+    said = report("copy", source, target, "--namespace", "user", "-y", "--keys-per-second", 1000, "--p99", 0)
+    has(said, "a namespace is copied", code=0, result="done", copied=302, existing=1, failed=0)
+    check(said["seconds"] >= 0.15, "at the rate that was given", said)
+    values = [target.run("GET", key) for key in ("user:7", "user:8", "user:{b}:moved", "user:{b}:twice", "{a}{b}")]
+    check(values == [b"target's", b"8", b"moved", b"owner's", None] and 500 < target.run("TTL", "user:8") <= 1000 and
+          (target.run("HLEN", "user"), target.run("TTL", "user")) == (20, -1), "with values and expiries", values)
+    has(report("copy", source, target, "--match", "user:?", "-y", "--replace"), "--replace", copied=10, existing=10)
+    check(target.run("GET", "user:7") == b"7", "overwrites")
+    said = report("copy", source, target, "--match", "users", "-y")
+    check((said["code"], said["failed"]) == (1, 1) and "lacks this type" in said["last_reason"], "a key that the target refuses is named", said)
+
+
+def to_single_server():
+    single = Server("redis", source.spare_port, ["--cluster-enabled", "no"])
+    connection = Connection(single.port)
+    connection.ask("CONFIG", "SET", "requirepass", "secret")
+    connection.ask("AUTH", "secret")
+    with open(os.path.join(WORK, "password"), "w", encoding="utf-8") as file:
+        file.write("secret\n")
+    check("NOAUTH" in orrery("copy", target, single, "-y").stderr, "the target wants its password")
+    has(report("copy", target, single, "-y", "--target-options", f"--password-file '{file.name}'"), "and gets it", copied=303, duplicates=0)
+    check(connection.ask("HLEN", "user") == 20, "a hash that is spread by field arrives whole")
+
+
+need_redis()
+source = Cluster("redis", [1, 1])
+target = Cluster("orreryd", [1, 1], "--hash-slot-by", "field")
+for i in range(300):
+    source.run("SET", f"user:{i}", i, "EX", 1000)
+source.run("HSET", "user", *range(40))
+source.run("RPUSH", "users", 1)
+source.run("SET", "{a}{b}", 1)
+source.run("SET", "us*:\n", 1)
+leave_slot_half_moved()
+counts()
+asks_first()
+names_the_window()
+copies()
+to_single_server()
+finish()

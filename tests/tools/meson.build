@@ -1,0 +1,39 @@
+# The commands for lists of keys and for real clusters.
+foreach name : ['balance', 'balance_stats', 'balance_input', 'slot_move']
+  test(name,
+    executable('test_' + name, 'test_' + name + '.c', c_args: test_args,
+      include_directories: test_includes, dependencies: test_deps + [sim_balance_dep, sim_dep]),
+    suite: 'tools', timeout: 120)
+endforeach
+foreach file : ['cli_text.py', 'cli_lists.py', 'cli_plan.sh']
+  test(file.split('.')[0], find_program(file), args: orrery_exe, suite: 'tools', timeout: 120)
+endforeach
+foreach name : ['cli_place', 'cli_balance']
+  test(name, find_program(name + '.sh'), suite: 'tools', timeout: 120,
+    args: [orrery_exe, meson.project_source_root() / '..' / 'shared'])
+endforeach
+
+if get_option('daemon')
+  test('live_top', find_program('live_top.py'), args: [orrery_exe, orreryd_exe],
+    suite: ['tools', 'servers'], is_parallel: false, timeout: 90)
+  test('cli_rebalance', find_program('cli_rebalance.py'), args: orrery_exe, suite: ['tools', 'servers'],
+    is_parallel: false, timeout: 90)
+  foreach kind : ['orreryd', 'redis']
+    test('live_rebalance_' + kind, find_program('live_rebalance.py'),
+      args: [orrery_exe, orreryd_exe, kind], suite: ['tools', 'servers'], is_parallel: false, timeout: 180)
+  endforeach
+  foreach kind : ['async', 'spread', 'lww', 'lww-spread', 'redis']
+    test('live_audit_' + kind, find_program('live_audit.py'),
+      args: [orrery_exe, orreryd_exe, kind], suite: ['tools', 'servers'], timeout: 240)
+  endforeach
+  test('live_copy', find_program('live_copy.py'), args: [orrery_exe, orreryd_exe],
+    suite: ['tools', 'servers'], timeout: 240)
+  foreach part : ['databases', 'formats', 'vectors', 'limits', 'members']
+    test('peers_tools_' + part, find_program('peers_tools.py'),
+      args: [orrery_exe, orreryd_exe, part], suite: ['tools', 'servers'], timeout: 240)
+  endforeach
+  test('peers_rebalance', find_program('peers_rebalance.py'), args: orrery_exe, suite: ['tools', 'servers'],
+    timeout: 300)
+  test('live_remote', find_program('live_remote.py'), args: [orrery_exe, orreryd_exe],
+    suite: ['tools', 'servers'], is_parallel: false, timeout: 60)
+endif
