@@ -1,50 +1,48 @@
 #!/usr/bin/env bash
-# Calls within core/node go down the floors. A lower floor reaches a higher one only through a
-# callback. tests/floors.allowed lists the names that are still called from below; it may only shrink.
-#   tests/floors.sh BUILD_DIR
+# Folders are layers: a file calls only its own folder and the folders that are listed after it.
+# A lower layer reaches a higher one only through a callback. The symbols of the objects show the calls.
+#   tests/checks/floors.sh BUILD_DIR
 set -uo pipefail
-cd "$(dirname "$0")/.." || exit 2
+build=$(realpath "$1")
+cd "$(dirname "$0")/../.." || exit 2
 export LC_ALL=C
-floors=("identity and disk" data rule moves clients commands node)
-
-# The floor of a file, by its path below core/node with _ for /.
-floor_of() {
-    case $1 in
-    clock | gate | persist | face | seal | identity | trace) echo 0 ;;
-    commands_command_util) echo 1 ;; # helpers that read words and keys
-    write | transit | large | expiry | evict | promise | emptied | copies | data | lww_*) echo 1 ;;
-    bonds | role | handover | leave | slots | claims | facts | relief | meet | saved) echo 2 ;;
-    moves_forward*) echo 4 ;;
-    moves_* | rebalance_* | map_plan | drain | heirs) echo 3 ;;
-    clients_*) echo 4 ;;
-    commands_*) echo 5 ;;
-    *) echo 6 ;;
-    esac
-}
-
-# Prints "NAME CALLER FLOOR FLOOR_OF_NAME" for each use of a name from a lower floor.
-upward() {
-    local source file
-    for source in $(git ls-files 'core/node/*.c'); do
-        file=${source#core/node/}
-        file=${file//\//_}
-        nm -g "$1"/core/liborrery.so.*.p/node_"$file".o |
-            awk -v source="$source" -v floor="$(floor_of "${file%.c}")" '{ print $(NF - 1), $NF, source, floor }' || return
-    done | awk '$1 == "U" { uses[$2 " " $3] = $4; next } { home[$2] = $4 }
-        END { for (use in uses) { split(use, word, " ")
-              if (word[1] in home && home[word[1]] > uses[use]) print use, uses[use], home[word[1]] } }' | sort
-}
-
-found=$(upward "$1") || exit 2
 status=0
-while read -r name caller from to; do
-    [ -z "$name" ] || grep -qx "$name" tests/floors.allowed && continue
-    echo "$caller (${floors[from]}) calls $name (${floors[to]}): move the function down, or use a callback"
-    status=1
-done <<<"$found"
-while read -r name; do
-    grep -q "^$name " <<<"$found" && continue
-    echo "$name is no longer called from below: remove it from tests/floors.allowed"
-    status=1
-done < <(grep -v '^#' tests/floors.allowed)
+
+# Prints "SOURCE KIND SYMBOL" for the global symbols of each source file below the folder $1.
+symbols() {
+    local source object
+    awk -F '"' '$2 == "file" { file = $4 } $2 == "output" { print file, $4 }' "$build/compile_commands.json" |
+        sed -nE "s|^(\.\./)+([^ ]*/)?($1/[^ ]+) |\3 |p" | grep -v ' \(tests\|bench\)/' | sort -u -k1,1 |
+        while read -r source object; do
+            nm -g "$build/$object" | awk -v source="$source" '{ print source, $(NF - 1), $NF }' || exit
+        done
+}
+
+# layers ROOT FOLDER...: checks the folders of ROOT, from the highest to the lowest. `.` is ROOT itself.
+layers() {
+    local root=$1
+    shift
+    symbols "$root" | awk -v root="$root" -v order="$*" -v allowed="$(grep -v '^#' tests/checks/floors.allowed | tr '\n' ' ')" '
+        function folder(source, part) { return split(substr(source, length(root) + 2), part, "/") > 1 ? part[1] : "." }
+        function complain(text) { print text | "sort -u"; failed = 1 }
+        BEGIN { for (i = split(order, name, " "); i > 0; i--) depth[name[i]] = i
+                for (i = split(allowed, name, " "); i > 0; i--) excused[name[i]] = 0 }
+        !(folder($1) in depth) { complain(root "/" folder($1) " is no layer: list it in tests/checks/floors.sh"); next }
+        $2 == "U" { uses[$1 " " $3]; next }
+        { home[$3] = $1 }
+        END {
+            if (NR == 0) complain("there are no objects of " root " in the build")
+            for (use in uses) {
+                split(use, word, " ")
+                if (!(word[2] in home) || depth[folder(home[word[2]])] >= depth[folder(word[1])]) continue
+                if (word[2] in excused) excused[word[2]]++
+                else complain(word[1] " calls " word[2] " of " home[word[2]] ": move the function down, or use a callback")
+            }
+            for (symbol in excused)
+                if (root == "core/node" && !excused[symbol]) complain("remove " symbol " from tests/checks/floors.allowed")
+            exit failed
+        }' || status=1
+}
+
+layers core/node . commands clients rebalance moves cluster data base
 exit $status
