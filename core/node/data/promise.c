@@ -6,8 +6,8 @@ orr_node_promised(OrrNode *node, OrrGateFunc done, uint64_t argument, OrrEffects
 {
     /* the log before the answer: a killed process has written whatever it acknowledged */
     orr_node_flush_data(node, out);
-    if (node->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS &&
-        node->data.log_file.op != 0) {
+    /* Also after a change from `always`, or this answer would overtake those that wait. */
+    if (node->data.log_file.op != 0) {
         return orr_gate_hold(node->gate, node->data.log_file.op, done, node, argument);
     }
     return out;
