@@ -310,7 +310,11 @@ sim_model_on_step(SimHost *host)
     ModelHost *self = host_of(host);
 
     if (self != NULL) {
+        const OrrSettings *settings = &host->config.settings;
+
         sim_model_note_clock(self->model, sim_model_clock(host));
+        self->model->has_had_cache |=
+            settings->maxmemory > 0 && settings->maxmemory_policy != ORR_EVICTION_NONE;
         if (self->was_harmed) {
             sim_model_note_recovery(self);
         }

@@ -160,7 +160,7 @@ judge(const ModelSight *sight, uint64_t known, bool is_settled)
     const OrrSettings *settings = &sight->host->host->config.settings;
     const ModelKey *key = sight->key;
     int64_t spread_ms = model->ahead_most_ms - model->ahead_least_ms + CLOCK_STEP_MS;
-    bool is_cache = settings->maxmemory > 0 && settings->maxmemory_policy != ORR_EVICTION_NONE;
+    bool is_cache = model->has_had_cache;
     ModelDraft visible;
     ModelWindow window = {
         .sight = sight,
@@ -168,7 +168,8 @@ judge(const ModelSight *sight, uint64_t known, bool is_settled)
         .writes = (ModelWrite *const *)key->writes->pdata + key->base,
         .count = key->writes->len - key->base,
         .known = known,
-        .peak_ms = sim_model_peak_ms(model, base_of(key)->at_ns),
+        /* The clock of a paused member runs on without a step. */
+        .peak_ms = MAX(sim_model_peak_ms(model, base_of(key)->at_ns), sight->now_ms),
         .slack_ms = spread_ms,
         .trusts_clocks = spread_ms * ORR_NS_PER_MS < settings->lww_clock_ahead_ns,
         .is_cache = is_cache,
@@ -444,7 +445,9 @@ sim_model_lww_write(const ModelSight *sight, const ModelEffect *effect, const Mo
     uint64_t knew;
 
     if (!key->merges || era_is_over(model, key)) {
-        bool is_unseen = key->merges && effect->act == MODEL_EVICTS;
+        /* The model has not seen the evicted data, and takes the last write for it. */
+        bool is_unseen = effect->act == MODEL_EVICTS &&
+                         (key->merges || sim_model_risk(key->tip) != MODEL_SAFE);
 
         enter_lww(sight);
         key->is_adrift |= is_unseen;

@@ -255,6 +255,7 @@ struct SimModel {
     guint exec_first; /* the number of writes before the transaction that runs now */
     bool in_exec;
     bool has_failed;
+    bool has_had_cache;   /* some node has had `maxmemory` and a policy that evicts */
     bool runs_at_primary; /* the command of `run` */
     GString *scratch;
     GString *given; /* a reply as text */
