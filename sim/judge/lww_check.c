@@ -267,6 +267,16 @@ shows(const LwwMember *member, const LwwWrite *write, const OrrNewExpiry *expiry
            (write->dropped && host_of(member)->config.settings.maxmemory > 0);
 }
 
+/* A write also outlasts a later expiry that was dropped while its member was away. It then has
+ * the expiry that its member knew. */
+static bool
+shows_own_expiry(const LwwMember *member, const LwwWrite *write, const OrrNewExpiry *latest)
+{
+    return write->writer != NULL && write->writer->was_rebuilt &&
+           sim_lww_same_stamp(&latest->stamp, &write->item->dropped_expiry) &&
+           shows(member, write, &sim_lww_copy(write->item, write->writer)->expiry);
+}
+
 static bool
 last_wins(SimWorld *world, LwwItem *item, char *why, size_t size)
 {
@@ -298,6 +308,7 @@ last_wins(SimWorld *world, LwwItem *item, char *why, size_t size)
     EACH_MEMBER(member, world, item->shard)
     {
         if (last != NULL && !shows(member, last, &expiry) &&
+            !shows_own_expiry(member, last, &expiry) &&
             !may_stay(world->judge->lww, sim_lww_copy(item, member)->held, last)) {
             return no(why, size, "%s does not show the %s %s of %.3f s",
                       host_of(member)->spec->name, last->is_delete ? "delete of" : "write to",

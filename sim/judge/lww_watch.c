@@ -198,7 +198,8 @@ has_reached_others(const LwwMember *member, const LwwWrite *write)
 }
 
 /* In a new incarnation a running member may go back to the right time. Its refused stamps are
- * void then, also those of writes that it has dropped before another member had them. */
+ * void then, also those of writes and expiries that it has dropped before another member had
+ * them. */
 static void
 follow_incarnation(LwwMember *member)
 {
@@ -218,6 +219,10 @@ follow_incarnation(LwwMember *member)
         if (held != NULL && held->dropped && held->writer == member &&
             sim_lww_order_stamps(&held->stamp, &now) > 0 && !has_reached_others(member, held)) {
             copy->held = copy->latest = NULL;
+        }
+        if (copy != NULL && orr_id_equal(&copy->expiry.stamp.node, &now.node) &&
+            sim_lww_order_stamps(&copy->expiry.stamp, &now) > 0) {
+            copy->expiry = (OrrNewExpiry){0};
         }
     }
 }
@@ -247,6 +252,9 @@ on_change(void *context, const OrrLwwChange *change)
         dropped = sim_lww_write_in(member->world, item, &change->before);
         if (dropped != NULL && !sim_lww_is_written(&change->after.write)) {
             dropped->dropped = true;
+        }
+        if (sim_lww_order_stamps(&change->before.expiry.stamp, &item->dropped_expiry) > 0) {
+            item->dropped_expiry = change->before.expiry.stamp;
         }
         break;
     }
