@@ -69,6 +69,32 @@ may_have_lost_data(const OrrNode *node, const OrrMember *mate)
            mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate);
 }
 
+static bool
+is_attached(const OrrNode *node, const OrrMember *mate)
+{
+    OrrReplicaView view;
+
+    for (size_t i = 0; orr_replication_replica(node->replication, i, &view) == ORR_OK; i++) {
+        if (orr_id_equal(&view.id, &mate->id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A greater offset may also be of a history that a failover has ended. The primary finds that
+ * out when the replica attaches, and must not wait for the full copy, which may need its
+ * writes. A primary that has lost all its data also waits for a replica that missed an epoch.
+ */
+static bool
+has_more_data(const OrrNode *node, const OrrMember *mate)
+{
+    return mate->pulse_at != 0 && mate->offset > node->context.offset &&
+           (mate->shard_epoch == orr_node_self(node)->shard->epoch ||
+            node->emptied.held != 0) &&
+           orr_node_waits_for_copy(node, mate) && !is_attached(node, mate);
+}
+
 /* A replica that has more of this history than its primary says that the primary lost data. */
 static const OrrMember *
 fuller_mate(const OrrNode *node)
@@ -77,9 +103,7 @@ fuller_mate(const OrrNode *node)
     const OrrMember *fullest = NULL;
 
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != self && mate->state == ORR_MEMBER_ALIVE && mate->pulse_at != 0 &&
-            mate->shard_epoch == self->shard->epoch && mate->offset > node->context.offset &&
-            orr_node_waits_for_copy(node, mate) &&
+        if (mate != self && has_more_data(node, mate) &&
             (fullest == NULL || mate->offset > fullest->offset)) {
             fullest = mate;
         } else if (mate != self && fullest == NULL && may_have_lost_data(node, mate)) {
@@ -132,16 +156,18 @@ waits_since(const OrrNode *node)
 }
 
 /* A node that has just booted knows only what it knew, or what its configuration says. Before
- * it serves it hears from somebody who knows as much, and from its replicas, or waits for N. */
+ * it serves it hears from somebody who knows as much, and from its replicas, or waits for N.
+ * It may hear of a fuller replica later than that, together with its first lease. */
 static bool
 has_compared(OrrNode *node, OrrTime now_ns)
 {
+    if (!node->role.has_led && !ORR_PLANTED(&node->config.settings, NO_GENERATION_CHECK) &&
+        fuller_mate(node) != NULL) {
+        node->role.ready = false;
+        return false; /* it will say so itself, and be handed the shard */
+    }
     if (node->role.ready) {
         return true;
-    }
-    if (!ORR_PLANTED(&node->config.settings, NO_GENERATION_CHECK) &&
-        fuller_mate(node) != NULL) {
-        return false; /* it will say so itself, and be handed the shard */
     }
     if (node->meets.count == 0 && orr_node_is_alone(node) && !orr_node_is_part_of_more(node)) {
         node->role.ready = true;
@@ -213,6 +239,7 @@ look_at_fence(OrrNode *node)
         node->change += node->role.serves_until <= now_ns; /* views said that it had stopped */
         node->role.serves_until = node->role.lease_until;
         node->role.served_epoch = orr_node_self(node)->shard->epoch;
+        node->role.has_led = true;
     }
     return fence;
 }
@@ -396,6 +423,7 @@ on_claim_stored(void *owner, OrrStatus status, uint64_t epoch, OrrNow now, OrrEf
     trace.value = node->context.offset;
     orr_context_trace(&node->context, out, &trace);
     node->role.ready = true;
+    node->role.has_led = true;
     node->role.behind = false;
     node->role.paused_until = 0;
     node->role.collision_until = 0;
@@ -419,6 +447,7 @@ orr_node_forget_role(OrrNode *node, OrrEffects *out)
     node->role.claim.pending = false;
     node->context.claiming = false;
     node->role.ready = false;
+    node->role.has_led = false;
     node->role.behind = false;
     node->role.forgotten = false;
     node->role.paused_until = 0;

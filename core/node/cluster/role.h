@@ -35,6 +35,7 @@ typedef struct OrrRoleState {
     bool ready;            /* has compared itself with the others since boot */
     bool strays;           /* and then drops keys of slots that it has lost */
     bool behind;           /* its data was lost; behind_replica has more */
+    bool has_led;          /* since its boot it has served, or has won an epoch */
     bool forgotten;
     uint64_t elected;      /* facts.c: the incarnation that its last election began; or 0 */
     OrrTime introduced_at; /* when it last told a peer that it has refuted a tombstone */

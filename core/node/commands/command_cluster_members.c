@@ -154,6 +154,12 @@ orr_cluster_bumpepoch(OrrCommandContext *context)
     const char *what = "STILL";
     char text[64];
 
+    if (orr_node_is_primary(node) && (!node->role.ready || node->role.behind)) {
+        /* A new epoch would make this node's data newer than those of its replicas. */
+        orr_reply_error(context->reply, "ERR A replica may have newer data than this primary: "
+                                        "see serving_waits_because in INFO replication");
+        return;
+    }
     orr_cluster_trace_admin(context);
     if (orr_node_is_primary(node) && !has_greatest_epoch(node)) {
         orr_node_bump_epoch(node, node->out);

@@ -227,6 +227,9 @@ end_loading(OrrNode *node, const OrrLogRecovery *recovery, OrrEffects *out)
 
     node->data.version = MAX(recovery->version, orr_keyspace_version(node->keyspace));
     node->data.log = orr_log_new(&node->data.owner, recovery, &meta);
+    if (node->context.rebooted && recovery->oldest_generation == 0) {
+        orr_node_note_missing_files(node);
+    }
     trace.count = recovery->records + recovery->snapshot_records;
     trace.value = recovery->torn_size;
     if (trace.count > 0 || trace.value > 0) {

@@ -7,6 +7,10 @@
  * LEDGER ACKNOWLEDGE or it has copied data again from somebody who had them. */
 #include "node/internal.h"
 
+/* The node has lost its data files, and no member has said how much they held. No record is so
+ * short. The primary then waits for its replicas, but has no loss to report. */
+#define HELD_UNKNOWN 1u
+
 static void
 set_held(OrrNode *node, uint64_t held, OrrEffects *out)
 {
@@ -31,6 +35,15 @@ orr_node_hear_of_data(OrrNode *node, uint64_t held, OrrEffects *out)
 }
 
 void
+orr_node_note_missing_files(OrrNode *node)
+{
+    if (node->emptied.held == 0 && !orr_node_may_lose_data(node)) {
+        node->emptied.held = HELD_UNKNOWN;
+        orr_persist_held(node->persist, HELD_UNKNOWN);
+    }
+}
+
+void
 orr_node_acknowledge_loss(OrrNode *node, OrrEffects *out)
 {
     set_held(node, 0, out);
@@ -39,7 +52,8 @@ orr_node_acknowledge_loss(OrrNode *node, OrrEffects *out)
 uint64_t
 orr_node_lost_data(const OrrNode *node)
 {
-    return orr_node_is_primary(node) && orr_node_self(node)->shard->slot_count > 0
+    return orr_node_is_primary(node) && orr_node_self(node)->shard->slot_count > 0 &&
+                   node->emptied.held != HELD_UNKNOWN
                ? node->emptied.held
                : 0;
 }
@@ -47,12 +61,16 @@ orr_node_lost_data(const OrrNode *node)
 void
 orr_node_warn_of_loss(OrrNode *node, OrrEffects *out)
 {
+    bool serves = node->role.has_led && orr_node_leads(node);
+
     if (node->emptied.held == 0) {
         return;
     }
     if (!orr_node_is_primary(node) && node->context.offset > 0 && !node->context.loading) {
         set_held(node, 0, out); /* its primary has data, and this node has copied them */
-    } else if (!node->emptied.told && orr_node_leads(node) && orr_node_lost_data(node) > 0) {
+    } else if (node->emptied.held == HELD_UNKNOWN && serves) {
+        set_held(node, 0, out);
+    } else if (!node->emptied.told && serves && orr_node_lost_data(node) > 0) {
         OrrTrace trace = orr_node_shard_trace(node, ORR_TRACE_EMPTIED);
 
         node->emptied.told = true;
