@@ -8,8 +8,8 @@
  *
  * To lww. The primary proposes the change, and begins it when all replicas have agreed. A
  * replica that has agreed and is then elected begins it before it serves: the old primary may
- * have done so, and async writes cannot be merged. A restarted replica has forgotten that, but
- * does not stand until it has followed a primary.
+ * have done so, and async writes cannot be merged. So the replica syncs its agreement first.
+ * An empty primary may have lost its era with its data, and begins lww without a silent mate.
  *
  * The status follows the last records of the stream on the same link. So a replica usually has
  * exactly the primary's data, and converts them itself. A replica that lacks records could
@@ -43,13 +43,40 @@ lacks_data(const OrrNode *node)
     return node->lww.inside->filling || view.rebuilding;
 }
 
+static void
+on_era_synced(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects *out)
+{
+    OrrLwwInside *self = ((OrrNode *)owner)->lww.inside;
+
+    (void)status;
+    (void)now;
+    (void)out;
+    if (self != NULL && self->sync_op == op) {
+        self->sync_op = 0;
+    }
+}
+
 /* Whatever `appendfsync` says: a node that forgets its era or its promise takes writes that the
  * shard cannot keep. */
 static void
 sync_era(OrrNode *node, OrrEffects *out)
 {
+    uint64_t op;
+
     orr_node_flush_data(node, out);
-    (void)orr_node_sync_data(node, out);
+    op = orr_node_sync_data(node, out);
+    if (op != 0) {
+        node->lww.inside->sync_op = op;
+        (void)orr_gate_hold(node->gate, op, on_era_synced, node, op);
+    }
+}
+
+/* A snapshot must contain one form of the data. */
+static bool
+may_convert(const OrrNode *node)
+{
+    return !orr_log_snapshotting(node->data.log) && !node->data.disk_failed &&
+           !node->data.log_file.restart_due;
 }
 
 /* The promise to take no writes */
@@ -113,10 +140,42 @@ has_agreed(const OrrLwwInside *self)
     return !orr_id_is_none(&self->agreed.primary);
 }
 
+/* True if this node is empty and set to lww, and a mate that it has not heard may run lww. Its
+ * async writes would lose against all writes of that mate, also older ones. */
+static bool
+may_have_lost_era(const OrrNode *node)
+{
+    const GArray *mates = node->lww.inside->mates;
+
+    if (node->lww.machine != NULL || node->context.offset != 0 || !orr_node_wants_lww(node)) {
+        return false;
+    }
+    for (guint i = 0; i < mates->len; i++) {
+        const OrrLwwMate *mate = &g_array_index(mates, OrrLwwMate, i);
+        const OrrMember *member = orr_members_find(node->context.members, &mate->id);
+
+        if (member != NULL && mate->incarnation == 0 &&
+            (member->pulse_at == 0 || !orr_member_answers(member))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool
 orr_node_lww_must_begin(const OrrNode *node)
 {
-    return node->lww.inside != NULL && has_agreed(node->lww.inside);
+    return node->lww.inside != NULL &&
+           (has_agreed(node->lww.inside) || (may_have_lost_era(node) && !may_convert(node)));
+}
+
+static void
+set_agreement(OrrLwwInside *self, OrrId primary, uint64_t epoch)
+{
+    self->agreed.has_changed |=
+        !orr_id_equal(&primary, &self->agreed.primary) || epoch != self->agreed.epoch;
+    self->agreed.primary = primary;
+    self->agreed.epoch = epoch;
 }
 
 static void
@@ -130,10 +189,9 @@ hear_proposal(OrrNode *node, OrrLwwMate *mate)
     }
     if (agrees && (mate->flags & ORR_ERA_PRIMARY) != 0 &&
         orr_id_equal(&mate->id, &orr_node_self(node)->shard->primary)) {
-        self->agreed.primary = mate->id;
-        self->agreed.epoch = node->context.data_epoch;
+        set_agreement(self, mate->id, node->context.data_epoch);
     } else if (!agrees && orr_id_equal(&mate->id, &self->agreed.primary)) {
-        self->agreed.primary = (OrrId){0};
+        set_agreement(self, ORR_ID_NONE, 0);
     } else if (agrees && self->proposal == 0 && orr_node_is_primary(node)) {
         mate->told_incarnation = 0; /* it has missed the end of the proposal */
     }
@@ -141,7 +199,7 @@ hear_proposal(OrrNode *node, OrrLwwMate *mate)
 
 /* The primary has not begun lww if this node has got async data that rule it out. */
 static void
-update_agreement(OrrNode *node, bool moves_keys)
+update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out)
 {
     OrrLwwInside *self = node->lww.inside;
 
@@ -149,7 +207,12 @@ update_agreement(OrrNode *node, bool moves_keys)
         (orr_prepare_has_failed(node) ||
          (orr_node_is_primary(node) ? moves_keys
                                     : node->context.data_epoch != self->agreed.epoch))) {
-        self->agreed.primary = (OrrId){0};
+        set_agreement(self, ORR_ID_NONE, 0);
+    }
+    if (self->agreed.has_changed) {
+        self->agreed.has_changed = false;
+        orr_era_log(node);
+        sync_era(node, out);
     }
 }
 
@@ -181,14 +244,14 @@ static uint8_t
 own_flags(const OrrNode *node)
 {
     const OrrLwwInside *self = node->lww.inside;
+    bool agrees = self->proposal != 0 || (has_agreed(self) && !node->data.disk_failed);
 
     return (uint8_t)((orr_node_wants_lww(node) ? ORR_ERA_WANTS_LWW : 0) |
                      (lacks_data(node) ? ORR_ERA_FILLING : 0) |
                      (self->promised && self->recall == 0 ? ORR_ERA_QUIET : 0) |
                      (orr_prepare_obstacle(node) != NULL ? ORR_ERA_CONVERTS : 0) |
                      (orr_node_is_primary(node) ? ORR_ERA_PRIMARY : 0) |
-                     (self->proposal != 0 || has_agreed(self) ? ORR_ERA_AGREES : 0) |
-                     ORR_ERA_CAN_AGREE);
+                     (agrees ? ORR_ERA_AGREES : 0) | ORR_ERA_CAN_AGREE);
 }
 
 void
@@ -317,14 +380,6 @@ orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
 }
 
 /* Changing */
-
-/* A snapshot must contain one form of the data. */
-static bool
-may_convert(const OrrNode *node)
-{
-    return !orr_log_snapshotting(node->data.log) && !node->data.disk_failed &&
-           !node->data.log_file.restart_due;
-}
 
 /* True if the stream to the mate is so little behind that a flush sends all of it. */
 static bool
@@ -466,6 +521,11 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
         if (may_convert(node) && orr_prepare_obstacle(node) == NULL) {
             begin_era(node, out);
         }
+    } else if (may_have_lost_era(node) && orr_node_leads(node) && !moves_keys &&
+               may_convert(node)) {
+        /* With epoch 0, a mate that still runs async keeps its data. */
+        self->filling = true;
+        enter(node, &(OrrEra){.number = self->era.number + 1}, out);
     } else if (orr_node_is_primary(node) && is_lww != orr_node_wants_lww(node)) {
         self->obstacle = find_obstacle(node, moves_keys);
         if (self->obstacle == NULL && !is_lww) {
@@ -543,7 +603,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
 
     orr_node_lww_update_mates(node);
     orr_prepare_step(node);
-    update_agreement(node, moves_keys);
+    update_agreement(node, moves_keys, out);
     change_if_due(node, moves_keys, out);
     if (self->filling) {
         end_filling(node);

@@ -68,9 +68,11 @@ typedef struct OrrLwwInside {
     uint64_t proposal; /* not 0: this primary begins lww when all mates have repeated it */
     bool has_proposed; /* in this era; stored */
     struct {
-        OrrId primary;  /* whose proposal this node has agreed to; or none */
-        uint64_t epoch; /* of this node's data at that time */
+        OrrId primary;    /* whose proposal this node has agreed to; or none */
+        uint64_t epoch;   /* of this node's data at that time */
+        bool has_changed; /* since the log got it */
     } agreed;
+    uint64_t sync_op; /* not 0: messages wait until it has stored era, promise and agreement */
 
     bool filling;
     GByteArray *needed; /* filling: a token of a mate that has the data; empty: none yet */

@@ -322,12 +322,13 @@ void
 orr_node_lww_release(OrrNode *node, OrrEffects *out)
 {
     OrrEffects *outbox = node->lww.inside->outbox;
+    uint64_t op = MAX(node->data.log_file.op, node->lww.inside->sync_op);
 
     if (orr_effects_count(outbox) == 0 || node->data.group.depth > 0) {
         return;
     }
-    if (node->data.log_file.op != 0) {
-        out = orr_gate_hold(node->gate, node->data.log_file.op, NULL, node, 0);
+    if (op != 0) {
+        out = orr_gate_hold(node->gate, op, NULL, node, 0);
     }
     orr_effects_append(out, outbox);
     orr_effects_clear(outbox);

@@ -8,7 +8,7 @@
  * safe as any write, and needs no snapshot first.
  *
  *     meta: "ORRL" | number u64 | epoch u64 | offset u64 | base u64 | flags u8 |
- *           size u32 | marks | zeros
+ *           size u32 | marks | zeros, or the agreement to begin lww: primary | epoch u64
  *
  * Long marks have metas of their own. They replace the earlier marks with their last piece.
  *
@@ -67,6 +67,10 @@ encode(const OrrNode *node, OrrLogMeta *meta)
                                   (has_long_marks(self) ? MARKS_APART : 0)));
     orr_put_u32(&writer, (uint32_t)marks.size);
     orr_put_bytes(&writer, marks);
+    if (node->lww.machine == NULL && orr_node_lww_must_begin(node)) {
+        orr_put_id(&writer, &self->agreed.primary);
+        orr_put_u64(&writer, self->agreed.epoch);
+    }
     meta->size = writer.used;
 }
 
@@ -112,7 +116,8 @@ orr_node_lww_note_generation(OrrNode *node)
         orr_conflict_log_all(node);
         node->lww.inside->log_head_size = orr_log_size(node->data.log);
     } else if (node->lww.inside != NULL &&
-               (node->lww.inside->era.number > 0 || node->lww.inside->has_proposed)) {
+               (node->lww.inside->era.number > 0 || node->lww.inside->has_proposed ||
+                orr_node_lww_must_begin(node))) {
         orr_era_log(node);
     }
 }
@@ -284,6 +289,8 @@ orr_node_lww_recover(OrrNode *node, OrrBytes meta)
         return;
     }
     self->era = era;
+    self->agreed.primary = orr_take_id(&reader); /* none if the meta ends here */
+    self->agreed.epoch = orr_take_u64(&reader);
     if (orr_era_is_lww(&era) && node->lww.machine == NULL) {
         (void)to_lww(node);
         orr_log_loader_redirect(node->data.loader, orr_lww_store(node->lww.machine),

@@ -222,6 +222,80 @@ test_the_primary_fails_during_a_change(void)
     T_TRUE(changed > 0);
 }
 
+/* Both replicas lose power at the moment when the primary changes to lww. One is then forced to
+ * take over. Its writes are the later ones, and win. */
+static void
+test_the_agreement_survives_a_power_cut(void)
+{
+    Box *box = boot_async();
+
+    box_run(box, 2 * SECOND);
+    box->nodes[1].disk_ns = box->nodes[2].disk_ns = 50 * MS;
+    all_want(box, true);
+    for (int i = 0; i < 4000 && count_lww(box) == 0; i++) {
+        box_run(box, MS / 10);
+    }
+    isolate(box, 0);
+    for (size_t i = 1; i < 3; i++) {
+        box_cut_power(box, i);
+        box_boot(box, i);
+    }
+    T_REQUIRE(count_lww(box) == 1);
+    T_STR_EQ(say(box, 0, "SET s old"), "OK");
+    box_run(box, 5 * SECOND);
+    T_STR_EQ(say(box, 1, "CLUSTER FAILOVER FORCE"), "OK");
+    box_run(box, 3 * SECOND);
+    T_STR_EQ(say(box, 1, "SET s new;DEL gone"), "OK 1");
+
+    heal(box);
+
+    T_EVERYWHERE(box, "GET s;GET gone", "new nil");
+    box_free(box);
+}
+
+/* The cluster restarts, and only a member that stays off has the data of the first shard. The
+ * empty primary takes writes meanwhile. They merge with that data when the member returns. */
+static void
+check_empty_primary(bool saves)
+{
+    Box *box = boot(3, lww_settings());
+
+    T_STR_EQ(say(box, 0, "MSET {b}old 1 {b}both 1 {b}gone 1;INCRBY {b}n 5"), "OK 5");
+    box_run(box, 2 * SECOND);
+    for (size_t i = 0; i < box->count; i++) {
+        box_kill(box, i);
+    }
+    box_wipe(box, 0, false);
+    box_wipe(box, 6, false);
+    box->nodes[0].disk_ns = 100 * MS;
+    for (size_t i = 0; i < box->count; i++) {
+        if (i != 3) {
+            box_boot(box, i);
+        }
+    }
+    for (int i = 0; i < 1500 && !box_view(box, 0).serving; i++) {
+        (void)say(box, 0, saves ? "BGSAVE" : "PING");
+    }
+    for (int i = 0; i < 1500 && strcmp(say(box, 0, "SET {b}both 2"), "OK") != 0; i++) {
+    }
+    T_STR_EQ(say(box, 0, "SET {b}new 2;DEL {b}gone;INCR {b}n"), "OK 0 1");
+
+    box_boot(box, 3);
+    heal(box);
+
+    for (size_t i = 0; i < box->count; i += 3) {
+        T_STR_EQ(say(box, i, "MGET {b}old {b}new {b}both {b}gone {b}n"), "1 2 2 nil 6");
+    }
+    box_free(box);
+}
+
+static void
+test_an_empty_primary_merges_its_writes(void)
+{
+    check_empty_primary(false);
+    check_empty_primary(true); /* It cannot change to lww during a snapshot. */
+}
+
 /* A member that never syncs its writes still knows after a power cut that its shard runs lww.
  */
 static void
@@ -470,6 +544,8 @@ static const Test tests[] = {
     TEST(test_conversion_in_steps),
     TEST(test_the_change_survives_a_power_cut),
     TEST(test_the_primary_fails_during_a_change),
+    TEST(test_the_agreement_survives_a_power_cut),
+    TEST(test_an_empty_primary_merges_its_writes),
 };
 
 T_MAIN("lww_change", tests)
