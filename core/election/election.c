@@ -142,25 +142,34 @@ orr_slots_version(const OrrSlotMap *map, const OrrSlotRange *range)
     return version;
 }
 
+bool
+orr_election_judge_claims(OrrElection *election, OrrSlotsRecord *claims, size_t count,
+                          bool new_epoch)
+{
+    uint64_t epoch = new_epoch ? orr_election_new_epoch(election) : 0;
+    bool current = true;
+
+    for (size_t i = 0; i < count; i++) {
+        current &=
+            orr_slots_version(election->context->slotmap, &claims[i].range) < claims[i].version;
+        claims[i].version = MAX(claims[i].version, epoch);
+    }
+    return current;
+}
+
 void
 orr_election_decide_alone(OrrElection *election, OrrNow now, const OrrProposal *proposal,
                           OrrEffects *out)
 {
     g_autofree OrrSlotsRecord *claims =
         g_memdup2(proposal->claims, proposal->count * sizeof *claims);
-    uint64_t epoch = proposal->new_epoch ? orr_election_new_epoch(election) : 0;
+    bool current =
+        orr_election_judge_claims(election, claims, proposal->count, proposal->new_epoch);
     OrrProposal decided = *proposal;
-    OrrStatus status = ORR_OK;
 
-    for (size_t i = 0; i < proposal->count; i++) {
-        if (orr_slots_version(election->context->slotmap, &claims[i].range) >=
-            claims[i].version) {
-            status = ORR_REFUSED;
-        }
-        claims[i].version = MAX(claims[i].version, epoch);
-    }
     decided.claims = claims;
-    election->sink.decided(election->sink.owner, now, status, &decided, out);
+    election->sink.decided(election->sink.owner, now, current ? ORR_OK : ORR_REFUSED, &decided,
+                           out);
 }
 
 void

@@ -7,6 +7,9 @@
 extern const OrrElectionKind orr_election_lowest_id;
 extern const OrrElectionKind orr_election_epoch_vote;
 
+/* Gives the claims of an OrrProposal their versions. False: they are out of date. */
+bool orr_election_judge_claims(OrrElection *election, OrrSlotsRecord *claims, size_t count,
+                               bool new_epoch);
 /* `propose` for kinds in which a node decides about its own proposals, at once. */
 void orr_election_decide_alone(OrrElection *election, OrrNow now, const OrrProposal *proposal,
                                OrrEffects *out);

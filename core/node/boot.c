@@ -1,6 +1,8 @@
 /* boot.c - where a node comes from: its identity, what the files of its last life give back,
  * and the moment from which others may hear of it. And how it begins anew: CLUSTER RESET. */
 #include "membership/lease_length.h"
+#include "node/cluster/apply.h"
+#include "node/epoch_vote/kind.h"
 #include "node/internal.h"
 #include "node/moves/keys/move.h"
 #include "node/parts.h"
@@ -77,7 +79,7 @@ claim_initial(OrrNode *node)
     for (size_t i = 0; i < node->config.slot_range_count; i++) {
         OrrSlotsRecord claim = {self->shard->id, 1, node->config.slots[i]};
 
-        (void)orr_slotmap_claim(context->slotmap, &claim);
+        orr_map_hear_claim(node, &claim, ORR_MAP_STORED, NULL);
     }
 }
 
@@ -99,7 +101,7 @@ restore_facts(OrrNode *node, OrrBytes facts, const OrrId *own)
             break;
         case ORR_FACT_SLOTS:
             if (own == NULL || !orr_id_equal(own, &fact.slots.shard)) {
-                (void)orr_slotmap_claim(context->slotmap, &fact.slots);
+                orr_map_hear_claim(node, &fact.slots, ORR_MAP_STORED, NULL);
             }
             break;
         case ORR_FACT_DOUBT:
@@ -123,12 +125,13 @@ static void
 make_machines(OrrNode *node, const OrrSavedState *saved)
 {
     OrrContext *context = &node->context;
-    OrrElectionSink sink = {node, orr_node_on_won, save_vote, orr_node_on_decided};
+    OrrElectionSink sink = {node, orr_node_on_won, save_vote, NULL};
     OrrId id = first_of(&saved->id, &node->config.id, &context->rng);
     OrrId shard = first_of(&saved->shard, &node->config.shard, &context->rng);
     OrrId cluster = first_of(&saved->cluster, &node->config.cluster, &context->rng);
     OrrAddress address = orr_node_announced(node);
 
+    node->coordinator = &orr_epoch_vote_coordinator;
     context->boot_ns = node->now.mono_ns;
     context->rebooted = saved->found;
     context->current_epoch = saved->current_epoch;

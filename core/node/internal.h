@@ -16,8 +16,9 @@
  *   role.c      primary or replica, serving or fenced; promotion, demotion
  *   handover.c  a living primary gives its shard to a replica
  *   leave.c     a primary that leaves hands over first
- *   claims.c    proposes owners of slots, and obeys what is decided
- *   slots.c     applies claims to the slot map and the keys; the state of the cluster
+ *   proposals.c changes of the map that wait for the kind of coordination: coordinator.h
+ *   apply.c     applies the changes that the kind has decided
+ *   slots.c     the keys of slots that change hands; the state of the cluster
  *   map_plan.c  a plan by number of slots, for this node's slot map
  *   drain.c     an owner of a cache that is slow gives its slots to others for a while
  *   heirs.c     the slots of a cache's dead node go to the living
@@ -59,7 +60,6 @@
 #include "node/clients/clients.h"
 #include "node/clients/forwards.h"
 #include "node/cluster/bonds.h"
-#include "node/cluster/claims.h"
 #include "node/cluster/facts.h"
 #include "node/cluster/leave.h"
 #include "node/cluster/meet.h"
@@ -119,6 +119,11 @@ struct OrrNode {
     /* who is there, and who leads */
     OrrDetector *detector;
     OrrElection *election;
+    const struct OrrCoordinator *coordinator; /* base/coordinator.h */
+    struct {
+        GPtrArray *undecided; /* in the order in which they were made */
+        uint64_t last_ticket;
+    } proposals;
     OrrBoots boot;
     OrrSaved saved;
     OrrRoleState role;
@@ -129,7 +134,6 @@ struct OrrNode {
 
     /* slots */
     OrrSlotsState slots;
-    OrrClaims claims;
     OrrHeirs heirs;
     OrrMoves *moves;
     OrrTransit transit;

@@ -2,6 +2,7 @@
 #include "node/clients/notify.h"
 #include "node/clients/pubsub.h"
 #include "node/clients/tracking.h"
+#include "node/cluster/apply.h"
 #include "node/data/lww/lww_node.h"
 #include "node/internal.h"
 #include "node/parts.h"

@@ -1,6 +1,7 @@
 /* parts.c - the parts of a node, in the order in which it drives them. */
 #include "node/parts.h"
 
+#include "node/base/proposals.h"
 #include "node/clients/forward.h"
 #include "node/data/lww/lww_node.h"
 #include "node/internal.h"
@@ -55,9 +56,6 @@ static const Part parts[] = {
     {.reset = orr_node_forget_role,
      .time = orr_node_handover_time,
      .deadline = orr_node_role_deadline},
-    {.begin = orr_node_claims_begin,
-     .free = orr_node_claims_free,
-     .reset = orr_node_claims_reset},
     {.reset = orr_node_drain_reset},
     {.begin = orr_node_heirs_begin,
      .time = orr_node_heirs_time,
@@ -88,6 +86,12 @@ static const Part parts[] = {
      .settle = orr_node_rebalance_settle,
      .waits = orr_node_rebalance_waits,
      .rest_deadline = orr_node_rebalance_deadline},
+    {.begin = orr_proposals_begin,
+     .free = orr_proposals_free,
+     .reset = orr_proposals_reset,
+     .settle = orr_proposals_settle,
+     .waits = orr_proposals_wait,
+     .rest_deadline = orr_proposals_deadline},
     {.begin = orr_node_forward_begin,
      .free = orr_node_forward_free,
      .settle = orr_forward_settle,

@@ -1,5 +1,7 @@
 #include <orrery/slotmap.h>
 
+#include "slotmap/preview.h"
+
 #include <assert.h>
 #include <glib.h>
 
@@ -561,4 +563,20 @@ uint64_t
 orr_slotmap_change(const OrrSlotMap *map)
 {
     return map->change;
+}
+
+OrrSlotMap *
+orr_slotmap_preview(const OrrSlotMap *map, const OrrSlotsRecord *claims, size_t count)
+{
+    OrrSlotMap *copy = orr_slotmap_new();
+    uint32_t cursor = 0;
+    OrrSlotsRecord part;
+
+    while (orr_slotmap_next(map, &cursor, ORR_SLOT_COUNT - 1, &part) == ORR_OK) {
+        (void)orr_slotmap_claim(copy, &part);
+    }
+    for (size_t i = 0; i < count; i++) {
+        (void)orr_slotmap_claim(copy, &claims[i]);
+    }
+    return copy;
 }

@@ -5,6 +5,7 @@ core_sources += files(
   'gate.c',
   'identity.c',
   'persist.c',
+  'proposals.c',
   'seal.c',
   'trace.c',
 )

@@ -1,5 +1,6 @@
 /* client_route.c - where a command may run: what a node of a Redis Cluster answers when it is
  * not here. */
+#include "node/base/proposals.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_util.h"
 #include "node/data/copies.h"
@@ -192,8 +193,8 @@ may_run_as_owner(OrrNode *node, const OrrCommandContext *context, const OrrSlotV
     if (orr_node_awaits_heritage(node, slot)) {
         return park(node, context, "TRYAGAIN The slot has just come to this node");
     }
-    if (node->claims.undecided->len > 0 &&
-        orr_node_is_proposed(node, (OrrSlotRange){number, number})) {
+    if (node->proposals.undecided->len > 0 &&
+        orr_map_holds(node, (OrrSlotRange){number, number})) {
         return park(node, context, "TRYAGAIN The owner of the slot is being decided");
     }
     if (must_wait(node, context, number)) {
@@ -381,7 +382,7 @@ serves_undisturbed(const OrrNode *node)
 {
     return orr_node_leads(node) && node->lww.writes == ORR_LWW_WRITES_AS_PRIMARY &&
            node->slots.cluster_ok && node->transit.holds == NULL && node->heirs.version == 0 &&
-           node->claims.undecided->len == 0 && !orr_node_moves_keys(node);
+           node->proposals.undecided->len == 0 && !orr_node_moves_keys(node);
 }
 
 bool

@@ -1,4 +1,5 @@
 /* facts.c - what a fact that a peer tells changes here, and what follows from it. */
+#include "node/base/coordinator.h"
 #include "node/internal.h"
 
 static void
@@ -232,7 +233,7 @@ take_claims(OrrNode *node, OrrClaimsRecord *claims, OrrEffects *out)
 
     node->in_bulk = true;
     while (orr_claims_next(claims, &claim) == ORR_OK) {
-        orr_node_hear_claim(node, &claim, out);
+        orr_map_hear_claim(node, &claim, ORR_MAP_HEARD, out);
     }
     node->in_bulk = in_bulk;
 }
@@ -259,7 +260,7 @@ orr_node_take_facts(OrrNode *node, OrrBytes facts, OrrEffects *out)
             take_shard(node, &fact.shard, out);
             break;
         case ORR_FACT_SLOTS:
-            orr_node_hear_claim(node, &fact.slots, out);
+            orr_map_hear_claim(node, &fact.slots, ORR_MAP_HEARD, out);
             break;
         case ORR_FACT_DOUBT:
             doubted = orr_members_find(context->members, &fact.doubt.id);

@@ -1,27 +1,8 @@
-/* slots.c - applies decided claims to the slot map and the keys; the state of the cluster. */
+/* slots.c - the keys of slots that change hands; the state of the cluster. */
 #include "data/replication_node.h"
 #include "node/clients/slot_use.h"
 #include "node/internal.h"
 #include "node/moves/keys/move.h"
-
-/* How many slots each shard owns, kept in its entry so that voters are counted quickly. */
-void
-orr_node_recount_slots(OrrNode *node)
-{
-    OrrMembers *members = node->context.members;
-    OrrId id;
-    uint32_t count;
-
-    while (orr_slotmap_next_touched(node->context.slotmap, &id, &count)) {
-        OrrShard *shard = orr_id_is_none(&id) ? NULL : orr_members_shard(members, &id);
-
-        if (shard != NULL) {
-            orr_members_set_slot_count(members, shard, count);
-        }
-    }
-    members->change++;
-    node->slots.changed = false;
-}
 
 /* Writes a FLUSH record, so that replicas and the log follow. */
 static void
@@ -205,39 +186,17 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
     }
 }
 
-bool
-orr_node_apply_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *out)
+void
+orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *out)
 {
-    OrrContext *context = &node->context;
-    uint64_t before = orr_slotmap_change(context->slotmap);
-    const OrrId *own = &orr_node_self(node)->shard->id;
-    uint32_t owned = orr_slotmap_count(context->slotmap, own);
     OrrVersion written = node->data.version;
 
-    context->current_epoch = MAX(context->current_epoch, claim->version);
-    (void)orr_members_shard(context->members, &claim->shard);
-    orr_node_expect_heritage(node, claim);
     lose_slots(node, claim, wanted, out);
     if (!wanted && orr_node_may_lose_data(node) && orr_node_is_primary(node) &&
-        orr_id_equal(&claim->shard, own)) {
+        orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id)) {
         empty_gained_slots(node, claim, out);
     }
     sync_drops(node, written, out);
-    if (ORR_PLANTED(&node->config.settings, CLAIMS_UNVERSIONED)) {
-        (void)orr_slotmap_overwrite(context->slotmap, claim);
-    } else {
-        (void)orr_slotmap_claim(context->slotmap, claim);
-    }
-    if (orr_slotmap_change(context->slotmap) == before) {
-        return false;
-    }
-    node->slots.changed = true;
-    node->slots.own_changed |=
-        orr_id_equal(&claim->shard, own) || orr_slotmap_count(context->slotmap, own) != owned;
-    if (node->role.strays && orr_node_leads(node)) {
-        orr_node_drop_strays(node, out);
-    }
-    return true;
 }
 
 /* Cluster state */

@@ -1,4 +1,4 @@
-/* slots.h - applies decided claims to the slot map and the keys; the state of the cluster. */
+/* slots.h - the keys of slots that change hands; the state of the cluster. */
 #ifndef ORR_NODE_SLOTS_H
 #define ORR_NODE_SLOTS_H
 
@@ -16,16 +16,15 @@ typedef struct OrrSlotsState {
     bool state_traced;
 } OrrSlotsState;
 
-/* For claims.c. `wanted`: this node asked for the change, so slots that leave are no loss.
- * Returns true if the map has changed. */
-bool orr_node_apply_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted,
-                          OrrEffects *out);
+/* For apply.c: deletes the keys that a claim makes void, just before the map changes. `wanted`:
+ * a node asked for the change, so slots that leave are no loss. */
+void orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted,
+                            OrrEffects *out);
 /* True if another shard owns the slot, and no move explains keys of it at this node. */
 bool orr_node_is_foreign(const OrrNode *node, uint16_t slot);
 /* A primary that begins to serve deletes the keys of such slots. It may have missed their
  * deletion as a replica, or lost it in a restart. */
 void orr_node_drop_strays(OrrNode *node, OrrEffects *out);
-void orr_node_recount_slots(OrrNode *node);
 void orr_node_update_cluster_state(OrrNode *node, OrrEffects *out);
 /* True if a majority of the voters has answered probes that were sent after that time. */
 bool orr_node_voters_answered(const OrrNode *node, OrrTime since_ns);

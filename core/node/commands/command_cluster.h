@@ -3,6 +3,7 @@
 #ifndef ORR_NODE_COMMAND_CLUSTER_H
 #define ORR_NODE_COMMAND_CLUSTER_H
 
+#include "node/base/proposals.h"
 #include "node/clients/client.h"
 #include "node/commands/command_util.h"
 
@@ -38,8 +39,9 @@ void orr_cluster_countkeysinslot(OrrCommandContext *context);
 void orr_cluster_getkeysinslot(OrrCommandContext *context);
 void orr_cluster_flushslot(OrrCommandContext *context);
 void orr_cluster_slot_stats(OrrCommandContext *context);
-/* Calls orr_node_propose(), and answers the client when the claims are decided. */
-OrrStatus orr_cluster_propose(OrrCommandContext *context, const OrrSlotsRecord *claims,
-                              size_t count, unsigned flags);
+/* Proposes a change for the client. True: it is applied, and the caller replies. False: the
+ * client has got an error, or waits until `later` answers it; NULL answers OK or the error. */
+bool orr_cluster_propose(OrrCommandContext *context, const OrrMapChange *change,
+                         OrrMapDone *later);
 
 #endif

@@ -2,33 +2,39 @@
  * is in them. */
 #include "node/clients/bytes_key.h"
 #include "node/clients/transaction.h"
+#include "node/cluster/apply.h"
 #include "node/commands/command_cluster.h"
 #include "node/data/lww/lww_node.h"
 
 #define LWW_SILENT_NS (2 * ORR_NS_PER_S) /* two heartbeats of an lww member */
 
-OrrStatus
-orr_cluster_propose(OrrCommandContext *context, const OrrSlotsRecord *claims, size_t count,
-                    unsigned flags)
+static void
+answer_client(OrrNode *node, uint64_t client, const OrrMapChange *change, const char *error)
+{
+    (void)change;
+    orr_client_answer_later(node, client, error);
+}
+
+bool
+orr_cluster_propose(OrrCommandContext *context, const OrrMapChange *change, OrrMapDone *later)
 {
     OrrNode *node = orr_command_node(context);
     OrrClient *client = orr_command_client(context);
     bool can_wait = !orr_transaction_is_running(client);
-    OrrReceipt receipt = {can_wait ? orr_client_answer_later : NULL, client->id};
-    OrrStatus status = orr_node_propose(node, claims, count, flags, receipt, node->out);
+    OrrMapReceipt receipt = {later != NULL ? later : answer_client, client->id, false};
+    OrrMapResult result =
+        orr_map_propose(node, change, can_wait ? receipt : ORR_NO_MAP_RECEIPT, node->out);
 
-    if (status == ORR_OK) {
-        orr_reply_ok(context->reply);
-    } else if (status != ORR_AGAIN) {
-        orr_reply_error(context->reply, ORR_ERROR_CLAIM_REFUSED);
-    } else if (can_wait) {
+    if (result.status == ORR_REFUSED) {
+        orr_reply_error(context->reply, result.error);
+    } else if (result.status == ORR_AGAIN && can_wait) {
         orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_PEER, ORR_NEVER);
-    } else {
+    } else if (result.status == ORR_AGAIN) {
         orr_reply_error(
             context->reply,
             "ERR The change is proposed, but a transaction cannot wait for the decision");
     }
-    return status;
+    return result.status == ORR_OK;
 }
 
 static void
@@ -213,14 +219,16 @@ static void
 propose(OrrCommandContext *context, const GArray *claims)
 {
     OrrNode *node = orr_command_node(context);
-    OrrStatus status;
+    OrrMapChange change = orr_map_slots((const void *)claims->data, claims->len, 0);
+    bool decided;
 
     if (gives_up_own_slots(node, claims) && !reaches_all_writers(context)) {
         return;
     }
-    status = orr_cluster_propose(context, (const void *)claims->data, claims->len, 0);
+    decided = orr_cluster_propose(context, &change, NULL);
     orr_cluster_trace_admin(context);
-    if (status == ORR_OK) { /* the client's next command may run before this step ends */
+    if (decided) { /* the client's next command may run before this step ends */
+        orr_reply_ok(context->reply);
         orr_node_recount_slots(node);
         orr_node_save_identity(node, node->out);
     }

@@ -108,6 +108,7 @@ give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
     OrrNode *node = orr_command_node(context);
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
     OrrSlotsRecord claim = {to->shard->id, 0, {slot, slot}};
+    OrrMapChange change = orr_map_slots(&claim, 1, ORR_MAP_NEW_EPOCH);
 
     if (!orr_id_equal(&view.shard, &orr_node_self(node)->shard->id)) {
         orr_open_clear(node, slot, node->out); /* the owner's claim is heard, or has been */
@@ -124,7 +125,8 @@ give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
         return;
     }
     orr_cluster_trace_admin(context);
-    if (orr_cluster_propose(context, &claim, 1, ORR_CLAIM_NEW_EPOCH) == ORR_OK) {
+    if (orr_cluster_propose(context, &change, NULL)) {
+        orr_reply_ok(context->reply);
         orr_open_clear(node, slot,
                        node->out); /* after a later decision, orr_take_settle() does */
     }
@@ -143,7 +145,7 @@ take_slot(OrrCommandContext *context, uint16_t slot)
     } else if (status == ORR_AGAIN) {
         wait_for(context, slot, 0);
     } else {
-        orr_reply_error(context->reply, ORR_ERROR_CLAIM_REFUSED);
+        orr_reply_error(context->reply, ORR_ERROR_MAP_REFUSED);
     }
 }
 

@@ -4,6 +4,7 @@
 #include "node/moves/keys/move.h"
 #include "node/rebalance/keeper.h"
 #include "node/rebalance/map_plan.h"
+#include "slotmap/preview.h"
 
 #define ANY_IMBALANCE_PPM 1000000u /* only the slots of the drained shard are to move */
 
@@ -49,9 +50,9 @@ list_shards(const OrrNode *node, const OrrSlotMap *map, const OrrShard *from, ui
 }
 
 /* Slots that the cluster's plan takes from that shard go to their targets, if those are well.
- * Adds the claims to `claims`, and applies them to `map`. */
+ * Adds the claims to `claims`. */
 static void
-follow_plan(const OrrNode *node, const OrrShard *from, OrrSlotMap *map, GArray *claims)
+follow_plan(const OrrNode *node, const OrrShard *from, GArray *claims)
 {
     const OrrKeptPlan *plan = node->rebalance->plan;
 
@@ -66,28 +67,21 @@ follow_plan(const OrrNode *node, const OrrShard *from, OrrSlotMap *map, GArray *
         }
         while (orr_slotmap_next(node->context.slotmap, &cursor, move->range.last, &part) ==
                ORR_OK) {
-            OrrSlotsRecord claim = {target->shard->id, 0, part.range};
+            OrrSlotsRecord claim = {target->shard->id, part.version + 1, part.range};
 
             if (orr_id_equal(&part.shard, &from->id)) {
                 g_array_append_val(claims, claim);
-                claim.version = part.version + 1;
-                (void)orr_slotmap_claim(map, &claim);
             }
         }
     }
 }
 
-static OrrSlotMap *
-copy_map(const OrrSlotMap *map)
+static OrrStatus
+propose(OrrNode *node, const GArray *claims, unsigned flags, OrrEffects *out)
 {
-    OrrSlotMap *copy = orr_slotmap_new();
-    uint32_t cursor = 0;
-    OrrSlotsRecord part;
+    OrrMapChange change = orr_map_slots((const void *)claims->data, claims->len, flags);
 
-    while (orr_slotmap_next(map, &cursor, ORR_SLOT_COUNT - 1, &part) == ORR_OK) {
-        (void)orr_slotmap_claim(copy, &part);
-    }
-    return copy;
+    return orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, out).status;
 }
 
 /* The planner decides where the slots go. They change hands at once and without their keys: a
@@ -99,12 +93,13 @@ orr_node_share_out(OrrNode *node, const OrrShard *from, OrrEffects *out)
     g_autoptr(GArray) shards = g_array_new(false, false, sizeof(OrrPlanShard));
     g_autoptr(GArray) claims = g_array_new(false, false, sizeof(OrrSlotsRecord));
     g_autoptr(OrrPlan) plan = NULL;
-    OrrSlotMap *map = copy_map(node->context.slotmap);
+    OrrSlotMap *map = NULL;
     uint32_t share = ORR_SLOT_COUNT;
     uint32_t most = 0;
     bool inherited = from != orr_node_self(node)->shard;
 
-    follow_plan(node, from, map, claims);
+    follow_plan(node, from, claims);
+    map = orr_slotmap_preview(node->context.slotmap, (const void *)claims->data, claims->len);
     do { /* Shards above the share keep their slots, so they take no part. */
         most = share;
         share = list_shards(node, map, from, most, shards);
@@ -123,11 +118,7 @@ orr_node_share_out(OrrNode *node, const OrrShard *from, OrrEffects *out)
             g_array_append_val(claims, claim);
         }
     }
-    if (inherited) {
-        (void)orr_election_new_epoch(node->election); /* skips the version of a last gift */
-    }
-    return orr_node_propose_all(node, claims, inherited ? ORR_CLAIM_NEW_EPOCH : 0,
-                                ORR_NO_RECEIPT, out) != ORR_REFUSED;
+    return propose(node, claims, inherited ? ORR_MAP_INHERITED : 0, out) != ORR_REFUSED;
 }
 
 static void
@@ -224,7 +215,7 @@ take_back(OrrNode *node, OrrEffects *out)
             all &= ask_back(node, &part, version, claims, out);
         }
     }
-    all &= orr_node_propose_all(node, claims, 0, ORR_NO_RECEIPT, out) == ORR_OK;
+    all &= propose(node, claims, 0, out) == ORR_OK;
     node->drain.returning = !all;
     if (all) {
         node->drain.count = 0;
@@ -280,7 +271,7 @@ orr_node_give_back(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
         }
     }
     /* the peer asks again until its map shows the slots */
-    (void)orr_node_propose_all(node, claims, 0, ORR_NO_RECEIPT, out);
+    (void)propose(node, claims, 0, out);
 }
 
 /* A plan decides about its slots, also if it has ended while this node was away. With a lease,

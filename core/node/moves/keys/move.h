@@ -42,6 +42,8 @@
 #ifndef ORR_NODE_MOVE_H
 #define ORR_NODE_MOVE_H
 
+#include "node/base/coordinator.h"
+#include "node/base/proposals.h"
 #include "node/base/receipt.h"
 #include "node/base/slot_set.h"
 #include "node/internal.h"

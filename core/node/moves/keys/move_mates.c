@@ -149,7 +149,7 @@ learn_table(OrrNode *node, const OrrMove *move, OrrEffects *out)
     for (guint i = 0; i < moves->gifts->len; i++) {
         OrrSlotsRecord gift = g_array_index(moves->gifts, OrrSlotsRecord, i);
 
-        orr_node_hear_claim(node, &gift, out);
+        orr_map_hear_claim(node, &gift, ORR_MAP_HEARD, out);
     }
     orr_ranges_decode(node, move->body, false);
     moves->epoch = move->epoch;

@@ -191,8 +191,8 @@ orr_node_restore_moves(OrrNode *node, OrrBytes table)
         orr_ranges_decode(node, table, true);
     }
     for (guint i = 0; i < node->moves->gifts->len; i++) {
-        (void)orr_slotmap_claim(node->context.slotmap,
-                                &g_array_index(node->moves->gifts, OrrSlotsRecord, i));
+        orr_map_hear_claim(node, &g_array_index(node->moves->gifts, OrrSlotsRecord, i),
+                           ORR_MAP_STORED, NULL);
     }
     node->moves->number = 1; /* there was one: its replicas may know of it */
 }

@@ -56,11 +56,13 @@ is_surely_dead(const OrrNode *node, const OrrId *shard_id)
 }
 
 static OrrStatus
-propose_own(OrrNode *node, uint16_t slot, uint64_t version, OrrReceipt receipt, OrrEffects *out)
+propose_own(OrrNode *node, uint16_t slot, uint64_t version, OrrMapReceipt receipt,
+            OrrEffects *out)
 {
     OrrSlotsRecord claim = {orr_node_self(node)->shard->id, version, {slot, slot}};
+    OrrMapChange change = orr_map_slots(&claim, 1, 0);
 
-    return orr_node_propose(node, &claim, 1, 0, receipt, out);
+    return orr_map_propose(node, &change, receipt, out).status;
 }
 
 static void
@@ -81,7 +83,7 @@ ask_owner(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 
     if (orr_id_is_none(&view.shard) || is_surely_dead(node, &view.shard)) {
         /* take() repeats this until it is decided */
-        (void)propose_own(node, open->slot, open->version, ORR_NO_RECEIPT, out);
+        (void)propose_own(node, open->slot, open->version, ORR_NO_MAP_RECEIPT, out);
     } else {
         ask(node, &view.shard, &move, out);
     }
@@ -224,8 +226,9 @@ static void
 give(OrrNode *node, const OrrMember *peer, OrrMove *answer, OrrEffects *out)
 {
     OrrSlotsRecord claim = {peer->shard->id, answer->version, {answer->slot, answer->slot}};
+    OrrMapChange change = orr_map_slots(&claim, 1, ORR_MAP_AGREED);
 
-    if (orr_node_propose(node, &claim, 1, ORR_CLAIM_AGREED, ORR_NO_RECEIPT, out) != ORR_OK) {
+    if (orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, out).status != ORR_OK) {
         return; /* the target asks again, and is then answered from the map */
     }
     answer->version = orr_slotmap_get(node->context.slotmap, answer->slot).version;
@@ -240,7 +243,7 @@ hear_of_gift(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffec
 {
     OrrSlotsRecord claim = {peer->shard->id, move->version, {move->slot, move->slot}};
 
-    orr_node_hear_claim(node, &claim, out);
+    orr_map_hear_claim(node, &claim, ORR_MAP_HEARD, out);
 }
 
 void
@@ -291,7 +294,7 @@ orr_take_on_given(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffect
     switch ((TakeVerdict)move->verdict) {
     case TAKE_YOURS:
         claim.version = move->version;
-        orr_node_accept_slots(node, &claim, 1, out);
+        orr_map_hear_given(node, &claim, 1, out);
         orr_given_note(node, open, move->epoch);
         return;
     case TAKE_HAS_KEYS:
@@ -306,8 +309,9 @@ orr_take_on_given(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffect
 }
 
 static void
-on_free_slot(OrrNode *node, uint64_t slot, const char *error)
+on_free_slot(OrrNode *node, uint64_t slot, const OrrMapChange *change, const char *error)
 {
+    (void)change;
     if (error == NULL) {
         orr_node_slot_changed_hands(node, (uint16_t)slot, node->out);
     }
@@ -325,7 +329,7 @@ orr_node_take_slot(OrrNode *node, uint16_t slot, OrrEffects *out)
 
     if (orr_id_is_none(&view.shard) || ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
         OrrStatus status =
-            propose_own(node, slot, version, (OrrReceipt){on_free_slot, slot}, out);
+            propose_own(node, slot, version, (OrrMapReceipt){on_free_slot, slot, false}, out);
 
         if (status == ORR_OK) {
             orr_node_slot_changed_hands(node, slot, out);

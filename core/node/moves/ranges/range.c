@@ -421,10 +421,11 @@ orr_range_count_owned(const OrrNode *node, const OrrRangeMove *move, const OrrId
 
 /* The move reads the result from the slot map. */
 static void
-on_decided(OrrNode *node, uint64_t slot, const char *error)
+on_decided(OrrNode *node, uint64_t slot, const OrrMapChange *change, const char *error)
 {
     OrrRangeMove *move = orr_ranges_at(node, (uint16_t)slot);
 
+    (void)change;
     if (move != NULL) {
         move->proposing = false;
         node->transit.ranges->due |= error == NULL;
@@ -438,6 +439,8 @@ orr_range_propose(OrrNode *node, OrrRangeMove *move, const OrrId *to, uint64_t v
     g_autoptr(GArray) owners = orr_range_owners(node, move->slots);
     OrrSlotsRecord *claims = (void *)owners->data;
     size_t count = 0;
+    OrrMapReceipt receipt = {on_decided, move->view.slots[0].first, true};
+    OrrMapChange change;
     OrrStatus status;
 
     for (guint i = 0; i < owners->len; i++) {
@@ -457,8 +460,8 @@ orr_range_propose(OrrNode *node, OrrRangeMove *move, const OrrId *to, uint64_t v
         move->agreed = false;
         move->accord_at = 0;
     }
-    status = orr_node_propose(node, claims, count, flags,
-                              (OrrReceipt){on_decided, move->view.slots[0].first}, node->out);
+    change = orr_map_slots(claims, count, flags);
+    status = orr_map_propose(node, &change, receipt, node->out).status;
     move->proposing = status == ORR_AGAIN;
     return status;
 }

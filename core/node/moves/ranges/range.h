@@ -212,7 +212,7 @@ GArray *orr_range_owners(const OrrNode *node, const GArray *slots);
 uint32_t orr_range_count_owned(const OrrNode *node, const OrrRangeMove *move,
                                const OrrId *shard, uint64_t version);
 /* Claims for `to` those slots of the move that this shard owns below `version`. Returns as
- * orr_node_propose() does. */
+ * orr_map_propose() does. */
 OrrStatus orr_range_propose(OrrNode *node, OrrRangeMove *move, const OrrId *to,
                             uint64_t version, unsigned flags);
 

@@ -24,8 +24,7 @@ complete_claim(OrrNode *node, OrrRangeMove *move)
     if (!move->out.given) {
         return true;
     }
-    if (orr_range_propose(node, move, &move->shard, move->version, ORR_CLAIM_AGREED) !=
-        ORR_OK) {
+    if (orr_range_propose(node, move, &move->shard, move->version, ORR_MAP_AGREED) != ORR_OK) {
         return false;
     }
     if (orr_node_may_lose_data(node)) {
@@ -180,7 +179,8 @@ orr_range_on_owners(OrrNode *node, OrrRangeMessage *message)
         return;
     }
     for (guint i = 0; i < owners->len; i++) {
-        orr_node_hear_claim(node, &g_array_index(owners, OrrSlotsRecord, i), node->out);
+        orr_map_hear_claim(node, &g_array_index(owners, OrrSlotsRecord, i), ORR_MAP_HEARD,
+                           node->out);
     }
     move->out.queried = true;
     move->again_at = 0;

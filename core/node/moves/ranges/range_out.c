@@ -192,7 +192,7 @@ hand_over(OrrNode *node, OrrRangeMove *move)
     if (move->view.failure != ORR_RANGE_NO_FAILURE) {
         return;
     }
-    if (orr_range_propose(node, move, &move->shard, move->version, ORR_CLAIM_AGREED) ==
+    if (orr_range_propose(node, move, &move->shard, move->version, ORR_MAP_AGREED) ==
         ORR_REFUSED) {
         orr_range_fail(node, move, ORR_RANGE_CONFLICT, ORR_RANGE_NOT_AGREED);
     } else {

@@ -157,9 +157,9 @@ static void
 learn_claim(OrrNode *node, const OrrSlotsRecord *claim, bool from_disk)
 {
     if (!from_disk) {
-        orr_node_hear_claim(node, claim, node->out);
+        orr_map_hear_claim(node, claim, ORR_MAP_HEARD, node->out);
     } else if (!orr_id_equal(&claim->shard, orr_range_own_shard(node))) {
-        (void)orr_slotmap_claim(node->context.slotmap, claim);
+        orr_map_hear_claim(node, claim, ORR_MAP_STORED, NULL);
     }
 }
 

@@ -71,12 +71,12 @@ orr_range_on_outcome(OrrNode *node, OrrRangeMessage *message)
         if (move != NULL && orr_id_equal(&claims[i].shard, orr_range_own_shard(node))) {
             claims[given++] = claims[i];
         } else {
-            orr_node_hear_claim(node, &claims[i], node->out);
+            orr_map_hear_claim(node, &claims[i], ORR_MAP_HEARD, node->out);
         }
     }
     if (move != NULL) {
         orr_range_enter(node, move, ORR_RANGE_HANDING_OVER);
-        orr_node_accept_slots(node, claims, given, node->out);
+        orr_map_hear_given(node, claims, given, node->out);
         note_outcome(node, move, message->head->epoch);
     } else if (orr_node_leads(node)) {
         tell_done(node, source, &message->name);

@@ -1,78 +1,9 @@
-/* Nodes under an election that decides about slots later, or never, as a consensus log would;
- * and moves that are ordered without a client. */
+/* Nodes under a kind of coordination that decides about slots later, or never, as a consensus
+ * log would; and moves that are ordered without a client. */
+#include "late_kind.h"
 #include "move_rig.h"
 
 #include "node/moves/migrate.h"
-
-static struct {
-    OrrElectionKind kind;
-    const OrrElectionKind *real;
-    OrrProposal proposal; /* undecided, if it has claims */
-    OrrSlotsRecord claims[8];
-    OrrStatus decision; /* ORR_AGAIN: none yet */
-} slow;
-
-static void
-slow_propose(OrrElection *election, OrrNow now, const OrrProposal *proposal, OrrEffects *out)
-{
-    (void)election;
-    (void)now;
-    (void)out;
-    T_REQUIRE(slow.proposal.count == 0 && proposal->count <= G_N_ELEMENTS(slow.claims));
-    memcpy(slow.claims, proposal->claims, proposal->count * sizeof slow.claims[0]);
-    slow.proposal = *proposal;
-    slow.proposal.claims = slow.claims;
-}
-
-static void
-slow_time(OrrElection *election, OrrNow now, OrrEffects *out)
-{
-    OrrProposal proposal = slow.proposal;
-
-    slow.real->time(election, now, out);
-    if (proposal.count == 0 || slow.decision == ORR_AGAIN) {
-        return;
-    }
-    slow.proposal.count = 0;
-    if (slow.decision == ORR_OK) {
-        slow.real->propose(election, now, &proposal, out);
-    } else {
-        election->sink.decided(election->sink.owner, now, slow.decision, &proposal, out);
-    }
-}
-
-static void
-decide_slowly(Box *box, size_t index)
-{
-    OrrElection *election = box->nodes[index].node->election;
-
-    slow.real = election->kind;
-    slow.kind = *election->kind;
-    slow.kind.propose = slow_propose;
-    slow.kind.time = slow_time;
-    slow.proposal.count = 0;
-    slow.decision = ORR_AGAIN;
-    election->kind = &slow.kind;
-}
-
-/* Returns the answer to the last command. */
-static const char *
-decide(Box *box, OrrStatus decision)
-{
-    T_TRUE(slow.proposal.count > 0);
-    slow.decision = decision;
-    box_run(box, ORR_NS_PER_S);
-    slow.decision = ORR_AGAIN;
-    return box->reply->str;
-}
-
-static void
-leave_waiting(Box *box, size_t index, const char *line)
-{
-    (void)box_command(box, index, line);
-    box_run(box, 500 * ORR_NS_PER_MS);
-    T_STR_EQ(box->reply->str, "");
-}
 
 static void
 name_target_as_owner(Box *box, size_t index)
@@ -81,7 +12,7 @@ name_target_as_owner(Box *box, size_t index)
     OrrId id = box_view(box, TARGET).id;
 
     orr_id_format(&id, line + strlen(line));
-    leave_waiting(box, index, line);
+    late_command(box, index, line);
 }
 
 /* How many nodes have the shard of this one as the slot's owner. */
@@ -103,15 +34,15 @@ test_a_claim_takes_effect_when_it_is_decided(void)
 {
     Box *box = rig();
 
-    decide_slowly(box, SOURCE);
-    leave_waiting(box, SOURCE, "CLUSTER DELSLOTS " SLOT);
+    late_begin(box, SOURCE);
+    late_command(box, SOURCE, "CLUSTER DELSLOTS " SLOT);
     T_EQ(believers(box, SOURCE), box->count);
-    T_STR_EQ(decide(box, ORR_OK), "+OK\r\n");
+    T_STR_EQ(late_decide(box, ORR_OK), "+OK\r\n");
     T_EQ(believers(box, SOURCE), 0);
 
-    leave_waiting(box, SOURCE, "CLUSTER ADDSLOTS " SLOT);
+    late_command(box, SOURCE, "CLUSTER ADDSLOTS " SLOT);
     T_EQ(believers(box, SOURCE), 0);
-    T_STR_EQ(decide(box, ORR_OK), "+OK\r\n");
+    T_STR_EQ(late_decide(box, ORR_OK), "+OK\r\n");
     T_EQ(believers(box, SOURCE), box->count);
     box_free(box);
 }
@@ -122,10 +53,10 @@ test_a_refused_claim_changes_nothing(void)
 {
     Box *box = rig();
 
-    decide_slowly(box, SOURCE);
+    late_begin(box, SOURCE);
     name_target_as_owner(box, SOURCE);
 
-    T_STR_EQ(decide(box, ORR_REFUSED), "-" ORR_ERROR_CLAIM_REFUSED "\r\n");
+    T_STR_EQ(late_decide(box, ORR_REFUSED), "-" ORR_ERROR_MAP_REFUSED "\r\n");
     T_EQ(believers(box, SOURCE), box->count);
     T_STR_EQ(ask(box, SOURCE, "SET {b} 1"), "+OK\r\n");
     box_free(box);
@@ -137,13 +68,33 @@ test_an_offered_slot_stays_empty(void)
 {
     Box *box = rig();
 
-    decide_slowly(box, SOURCE);
+    late_begin(box, SOURCE);
     name_target_as_owner(box, SOURCE);
 
     T_TRUE(g_str_has_prefix(ask(box, SOURCE, "SET {b} 1"), "-TRYAGAIN"));
     T_STR_EQ(ask(box, SOURCE, "SET f 1"), "+OK\r\n");
-    (void)decide(box, ORR_OK);
+    (void)late_decide(box, ORR_OK);
     T_STR_EQ(ask(box, TARGET, "SET {b} 1"), "+OK\r\n");
+    box_free(box);
+}
+
+/* Without a decision the operator gets an error. The offered slot still takes no write, because
+ * the decision may yet come. */
+static void
+test_an_undecided_claim_holds_its_slot(void)
+{
+    Box *box = rig();
+
+    late_begin(box, SOURCE);
+    name_target_as_owner(box, SOURCE);
+    box_run(box, 6 * ORR_NS_PER_S);
+
+    T_STR_EQ(box->reply->str, "-" ORR_ERROR_MAP_UNDECIDED "\r\n");
+    T_EQ(believers(box, SOURCE), box->count);
+    T_TRUE(g_str_has_prefix(ask(box, SOURCE, "SET {b} 1"), "-TRYAGAIN"));
+    T_STR_EQ(ask(box, SOURCE, "CLUSTER DELSLOTS " SLOT), "-" ORR_ERROR_MAP_BUSY "\r\n");
+    (void)late_decide(box, ORR_OK);
+    T_EQ(believers(box, TARGET), box->count);
     box_free(box);
 }
 
@@ -156,13 +107,13 @@ test_a_move_waits_for_the_decision(void)
     set_keys(box, 1);
     open_slot(box);
     T_STR_EQ(migrate(box, "{b}0"), "+OK\r\n");
-    decide_slowly(box, SOURCE);
+    late_begin(box, SOURCE);
     name_target_as_owner(box, TARGET);
-    T_STR_EQ(decide(box, ORR_REFUSED), "");
+    T_STR_EQ(late_decide(box, ORR_REFUSED), "");
     box_run(box, ORR_NS_PER_S);
     T_EQ(believers(box, SOURCE), box->count);
 
-    T_STR_EQ(decide(box, ORR_OK), "+OK\r\n");
+    T_STR_EQ(late_decide(box, ORR_OK), "+OK\r\n");
     T_EQ(believers(box, TARGET), box->count);
     T_STR_EQ(ask(box, TARGET, "GET {b}0"), "$6\r\nvalue0\r\n");
     box_free(box);
@@ -176,13 +127,13 @@ test_an_outdated_claim_is_refused(void)
 
     T_STR_EQ(ask(box, SOURCE, "CLUSTER DELSLOTS " SLOT), "+OK\r\n");
     box_run(box, ORR_NS_PER_S);
-    decide_slowly(box, TARGET);
+    late_begin(box, TARGET);
     name_target_as_owner(box, TARGET);
     box_run(box, 3 * ORR_NS_PER_S);
     T_STR_EQ(ask(box, OTHER, "CLUSTER ADDSLOTS " SLOT), "+OK\r\n");
     box_run(box, ORR_NS_PER_S);
 
-    (void)decide(box, ORR_OK);
+    (void)late_decide(box, ORR_OK);
     T_EQ(believers(box, OTHER), box->count);
     box_free(box);
 }
@@ -244,12 +195,12 @@ test_a_range_waits_for_the_decision(void)
         size_t owner = refused ? SOURCE : TARGET;
 
         set_keys(box, 10);
-        decide_slowly(box, SOURCE);
+        late_begin(box, SOURCE);
         (void)ask(box, TARGET, "CLUSTER MIGRATION IMPORT 3000 4000");
         box_run(box, ORR_NS_PER_S);
         T_EQ(box_owner(box, SLOT_NUMBER), -1);
 
-        (void)decide(box, refused ? ORR_REFUSED : ORR_OK);
+        (void)late_decide(box, refused ? ORR_REFUSED : ORR_OK);
         T_EQ(box_owner(box, SLOT_NUMBER), owner);
         T_STR_EQ(ask(box, owner, "DBSIZE"), ":10\r\n");
         T_EQ(orr_keyspace_count_slot(box->nodes[1 - owner].node->keyspace, SLOT_NUMBER), 0);
@@ -262,6 +213,7 @@ static const Test tests[] = {
     TEST(test_a_claim_takes_effect_when_it_is_decided),
     TEST(test_a_refused_claim_changes_nothing),
     TEST(test_an_offered_slot_stays_empty),
+    TEST(test_an_undecided_claim_holds_its_slot),
     TEST(test_a_move_waits_for_the_decision),
     TEST(test_an_outdated_claim_is_refused),
     TEST(test_a_key_moves_without_a_client),

@@ -1,0 +1,59 @@
+/* coordinator.h - the kind of coordination in a node: the only part that decides about the map.
+ *
+ *     command, part of the node --orr_map_propose()--> kind --orr_map_apply()---> the map
+ *     gossip, move, disk --------orr_map_hear()----->      `--orr_map_answer()--> the receipt
+ *
+ * A kind is a table of functions. Lower layers reach it only through node->coordinator.
+ * map_change.h has the types of changes, proposals.h the proposer's side, and cluster/apply.h
+ * the effect of a decision. tests/checks/map.sh checks that no other file changes the map.
+ *
+ * The contract of a kind:
+ *
+ * - It answers each proposal once: before propose() returns, or in any later step. It applies
+ *   an accepted change before it answers. It refuses a proposal that is out of date.
+ * - It may apply changes that this node has not proposed.
+ * - It makes all epochs and versions, and it stores and publishes its decisions.
+ * - It must expect new proposals while it applies or answers one.
+ */
+#ifndef ORR_NODE_COORDINATOR_H
+#define ORR_NODE_COORDINATOR_H
+
+#include "node/base/map_change.h"
+#include "node/internal.h"
+
+typedef struct OrrCoordinator {
+    /* Decides on a proposal of this node, now or later. */
+    void (*propose)(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
+    /* Applies or ignores what a peer or the disk says. Returns the verdict of orr_map_apply(),
+     * or ORR_MERGE_KNOWN. */
+    OrrMerge (*hear)(OrrNode *node, const OrrMapChange *news, OrrEffects *out);
+} OrrCoordinator;
+
+/* `news->origin` is ORR_MAP_HEARD or ORR_MAP_STORED; with the latter `out` may be NULL. */
+static inline OrrMerge
+orr_map_hear(OrrNode *node, const OrrMapChange *news, OrrEffects *out)
+{
+    return node->coordinator->hear(node, news, out);
+}
+
+static inline void
+orr_map_hear_claim(OrrNode *node, const OrrSlotsRecord *claim, OrrMapOrigin origin,
+                   OrrEffects *out)
+{
+    OrrMapChange news = orr_map_slots(claim, 1, 0);
+
+    news.origin = origin;
+    (void)orr_map_hear(node, &news, out);
+}
+
+/* The previous owner answers that these slots are this shard's now. */
+static inline void
+orr_map_hear_given(OrrNode *node, const OrrSlotsRecord *claims, size_t count, OrrEffects *out)
+{
+    OrrMapChange news = orr_map_slots(claims, count, ORR_MAP_AGREED);
+
+    news.origin = ORR_MAP_HEARD;
+    (void)orr_map_hear(node, &news, out);
+}
+
+#endif

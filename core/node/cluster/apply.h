@@ -1,0 +1,18 @@
+/* apply.h - applies decided changes to the cluster map. Only the kind of coordination calls it:
+ * base/coordinator.h. */
+#ifndef ORR_NODE_APPLY_H
+#define ORR_NODE_APPLY_H
+
+#include "node/base/map_change.h"
+
+/* Changes the map, and does what must follow at this node under any kind: it deletes the keys
+ * of lost slots, for example. It neither judges the change nor tells other nodes.
+ *
+ * ORR_MERGE_KNOWN    the map had this, or something newer; nothing changed
+ * ORR_MERGE_CHANGED  the map has changed
+ */
+OrrMerge orr_map_apply(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
+/* Brings the shards' numbers of slots, and so the voters, up to date with the slot map. */
+void orr_node_recount_slots(OrrNode *node);
+
+#endif

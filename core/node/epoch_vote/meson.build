@@ -1,0 +1,4 @@
+# The kind of coordination `epoch-vote`. The other layers reach it only through its table.
+core_sources += files(
+  'kind.c',
+)
