@@ -2,7 +2,6 @@
 core_sources += files(
   'apply.c',
   'bonds.c',
-  'claims.c',
   'facts.c',
   'handover.c',
   'leave.c',

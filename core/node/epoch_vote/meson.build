@@ -1,4 +1,5 @@
 # The kind of coordination `epoch-vote`. The other layers reach it only through its table.
 core_sources += files(
+  'claims.c',
   'kind.c',
 )
