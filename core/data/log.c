@@ -5,7 +5,10 @@
 #include "wire/bytes.h"
 
 #define PIECE_MAX (256u << 10) /* bytes of a snapshot that are written at once, about */
-#define AT_ONCE 8u             /* records read between looks at that */
+/* A start syncs this many of the generations that it has read. An older one is synced unless
+ * all starts since were killed at once. The host keeps each of these files open. */
+#define SYNCED_OLD_MAX 16u
+#define AT_ONCE 8u /* records read between looks at that */
 
 typedef enum SnapshotState {
     SNAPSHOT_NONE,
@@ -22,7 +25,8 @@ struct OrrLog {
     size_t size;
     bool dirty;
     uint32_t oldest;       /* files of older generations are gone */
-    uint32_t synced_old;   /* a generation found at start, to be synced before ours; 0: none */
+    uint32_t synced_old;   /* the last generation to be synced before ours; 0: none */
+    uint32_t old_snapshot; /* the generation of the snapshot that was read; or 0 */
     uint32_t ignored_from; /* generations to be removed first; 0: none */
     uint32_t ignored_to;
     SnapshotState snapshot;
@@ -64,6 +68,7 @@ orr_log_new(const OrrId *node, const OrrLogRecovery *recovery, const OrrLogMeta 
         log->ignored_from = recovery->ignored_from;
         log->ignored_to = newest;
         log->synced_old = recovery->last_generation; /* newer ones may be empty */
+        log->old_snapshot = recovery->snapshot_generation;
     }
     begin_generation(log, newest + 1, 0, meta);
     return log;
@@ -142,11 +147,19 @@ settle_the_past(OrrLog *log, OrrEffects *out)
         remove_files(out, log->ignored_from, log->ignored_to);
         log->ignored_from = 0;
     }
-    if (log->synced_old > 0) {
-        orr_effects_store(out, 0, ORR_FILE_LOG, log->synced_old, ORR_STORE_APPEND, true,
-                          ORR_BYTES_EMPTY);
-        log->synced_old = 0;
+    for (uint32_t left = MIN(log->synced_old, SYNCED_OLD_MAX); left > 0; left--) {
+        uint32_t generation = log->synced_old - left + 1;
+
+        if (generation >= MAX(log->old_snapshot, log->oldest)) {
+            orr_effects_store(out, 0, ORR_FILE_LOG, generation, ORR_STORE_APPEND, true,
+                              ORR_BYTES_EMPTY);
+        }
+        if (generation == log->old_snapshot) {
+            orr_effects_store(out, 0, ORR_FILE_SNAPSHOT, generation, ORR_STORE_APPEND, true,
+                              ORR_BYTES_EMPTY);
+        }
     }
+    log->synced_old = 0;
 }
 
 /* While the end of the log before this one is not stored, nothing here counts without it. */

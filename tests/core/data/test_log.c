@@ -449,6 +449,46 @@ test_a_million_keys_come_back_in_time(void)
     disk_free(&disk);
 }
 
+/* A killed process may have left any of its files unsynced. The next one syncs the snapshot and
+ * the logs that it has read before it writes, and no more than sixteen generations. */
+static void
+test_a_start_syncs_what_it_has_read(void)
+{
+    static const struct {
+        uint32_t snapshot;
+        uint32_t last;
+        const char *synced;
+    } CASES[] = {{0, 3, "L2 L3 L4 "},
+                 {3, 5, "L3 S3 L4 L5 L6 "},
+                 {3, 19, "L4 L5 L6 L7 L8 L9 L10 L11 L12 L13 L14 L15 L16 L17 L18 L19 L20 "}};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(CASES); i++) {
+        OrrLogRecovery recovery = {.generation = CASES[i].last,
+                                   .oldest_generation = 2,
+                                   .snapshot_generation = CASES[i].snapshot,
+                                   .last_generation = CASES[i].last};
+        g_autoptr(GString) synced = g_string_new(NULL);
+        OrrEffects *effects = orr_effects_new();
+        OrrLogMeta meta = meta_of("meta");
+        OrrId node = node_id();
+        OrrLog *log = orr_log_new(&node, &recovery, &meta);
+
+        T_TRUE(orr_log_flush(log, 1, true, effects));
+
+        for (size_t k = 0; k < orr_effects_count(effects); k++) {
+            OrrEffect effect = orr_effects_get(effects, k);
+
+            T_TRUE(effect.store.sync);
+            g_string_append_printf(synced, "%c%u ",
+                                   effect.store.kind == ORR_FILE_LOG ? 'L' : 'S',
+                                   effect.store.generation);
+        }
+        T_STR_EQ(synced->str, CASES[i].synced);
+        orr_log_free(log);
+        orr_effects_free(effects);
+    }
+}
+
 static const Test TESTS[] = {
     TEST(test_killed_at_any_moment),
     TEST(test_rotation_removes_old_files),
@@ -456,6 +496,7 @@ static const Test TESTS[] = {
     TEST(test_damage_is_refused),
     TEST(test_missing_files_are_noticed),
     TEST(test_restart_counts_when_it_is_whole),
+    TEST(test_a_start_syncs_what_it_has_read),
     TEST(test_a_million_keys_come_back_in_time),
 };
 
