@@ -257,6 +257,18 @@ has_copy_now(const ModelHost *host, const OrrNodeView *view)
     return view->merging && !lww.rebuilding;
 }
 
+static void
+note_rebuild(ModelHost *host)
+{
+    OrrLwwView view;
+
+    orr_lww_view(orr_node_lww(host->host->node), &view);
+    if (view.rebuilding || view.rebuilds > host->rebuilds) {
+        host->rebuilt_ns = host->model->world->now_ns;
+    }
+    host->rebuilds = view.rebuilds;
+}
+
 bool
 sim_model_look(ModelHost *host)
 {
@@ -285,6 +297,7 @@ sim_model_look(ModelHost *host)
     host->takes_writes = view.serving || view.merging;
     shard = sim_model_shard(host->model, number);
     if (orr_node_lww(host->host->node) != NULL) {
+        note_rebuild(host);
         host->is_forced = false;
         return view.serving;
     }

@@ -288,6 +288,19 @@ note_split_sum(Item *item, int64_t deadline_ms)
     }
 }
 
+/* A cache that is rebuilt forgets a counter to which it had added before, if its source has
+ * evicted that, or seen it end. */
+static bool
+may_be_forgotten(const Item *item, unsigned index)
+{
+    const ModelWrite *write = item->window->writes[index];
+    const ModelHost *hosts = item->window->sight->host->model->hosts;
+
+    return item->window->is_cache && has(item->adds, index) &&
+           sim_model_item(&write->before, item->name) != NULL &&
+           hosts[write->host].rebuilt_ns >= write->at_ns;
+}
+
 static void
 find_fate(Item *item, unsigned index)
 {
@@ -299,7 +312,7 @@ find_fate(Item *item, unsigned index)
         window->sight->key->evicted_ns >= (index > 0 ? window->writes[index]->at_ns : 0);
     uint64_t removers = has(item->adds, index) ? item->deletes | item->puts : item->deletes;
 
-    if (deadline_ms != INT64_MAX || is_evicted) {
+    if (deadline_ms != INT64_MAX || is_evicted || may_be_forgotten(item, index)) {
         item->may_go |= bit(index);
     }
     if (index == 0 && window->sight->key->has_counted) {

@@ -209,6 +209,8 @@ typedef struct ModelHost {
     OrrTime restarted_ns;
     OrrTime unsynced_ns; /* writes from then on were not synced for certain at that restart */
     OrrTime wiped_ns;    /* when its disk last lost synced data; or -1 */
+    OrrTime rebuilt_ns;  /* lww: when it was last seen in or after a new rebuild; or 0 */
+    uint64_t rebuilds;   /* that its process had finished at the last look */
     OrrTime gap_ns;      /* when it last called its ledger incomplete; or -1 */
     GArray *progress;    /* of ModelProgress, in order of time */
     guint marked;        /* writes that were compared with its progress */
