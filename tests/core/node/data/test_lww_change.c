@@ -315,6 +315,30 @@ test_the_change_survives_a_power_cut(void)
     box_free(box);
 }
 
+/* A power cut takes a write from its member. The others have it, but are killed before they
+ * have noted that. All get it back, also without comparisons in the background. */
+static void
+test_a_restart_is_followed_by_a_comparison(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box;
+
+    settings.appendfsync = ORR_APPENDFSYNC_NO;
+    settings.lww_compare_ns = 0;
+    box = boot(1, settings);
+    box_run(box, SECOND / 2); /* between two heartbeats */
+    T_STR_EQ(say(box, 0, "SET k v"), "OK");
+    box_cut_power(box, 0);
+    box_kill(box, 1);
+    box_kill(box, 2);
+
+    box_boot_all(box);
+    box_run(box, 8 * SECOND);
+
+    T_EVERYWHERE(box, "GET k", "v");
+    box_free(box);
+}
+
 /* The shard does not change back while a member that is cut off has writes of its own. */
 static void
 test_back_waits_for_all_writes(void)
@@ -546,6 +570,7 @@ static const Test tests[] = {
     TEST(test_the_primary_fails_during_a_change),
     TEST(test_the_agreement_survives_a_power_cut),
     TEST(test_an_empty_primary_merges_its_writes),
+    TEST(test_a_restart_is_followed_by_a_comparison),
 };
 
 T_MAIN("lww_change", tests)
