@@ -360,6 +360,12 @@ orr_members_set_self(OrrMembers *members, uint64_t incarnation, const OrrAddress
     count_in(members, self);
 }
 
+void
+orr_members_renew_self(OrrMembers *members, uint64_t incarnation, const OrrAddress *address)
+{
+    orr_members_set_self(members, incarnation, address, &members->self->shard->id);
+}
+
 OrrMember *
 orr_members_admit(OrrMembers *members, OrrTime now_ns, const OrrMemberRecord *record)
 {

@@ -52,6 +52,9 @@ void orr_members_vote_ends(OrrMembers *members, const OrrId *id, bool fresh);
 void orr_members_miss_voter(OrrMembers *members, const OrrId *id);
 
 /* members.c */
+/* Changes this node's incarnation and address. It stays in its shard. */
+void orr_members_renew_self(OrrMembers *members, uint64_t incarnation,
+                            const OrrAddress *address);
 /* The digests change by the hash of a record that comes; or goes, with `sign` -1. */
 void orr_members_hash_shard(OrrMembers *members, const OrrShard *shard, int sign);
 

@@ -1,8 +1,9 @@
 /* boot.c - where a node comes from: its identity, what the files of its last life give back,
  * and the moment from which others may hear of it. And how it begins anew: CLUSTER RESET. */
 #include "membership/lease_length.h"
+#include "membership/members.h"
+#include "node/base/coordinator.h"
 #include "node/cluster/apply.h"
-#include "node/epoch_vote/kind.h"
 #include "node/internal.h"
 #include "node/moves/keys/move.h"
 #include "node/parts.h"
@@ -36,141 +37,37 @@ first_of(const OrrId *saved, const OrrId *configured, OrrRng *rng)
 /* Boot */
 
 static void
-on_vote_stored(void *owner, OrrStatus status, uint64_t epoch, OrrNow now, OrrEffects *out)
-{
-    OrrNode *node = owner;
-
-    (void)now;
-    (void)out;
-    if (status == ORR_OK) {
-        orr_election_stored(node->election, epoch);
-        node->change++;
-    }
-}
-
-static OrrEffects *
-save_vote(void *owner, OrrNow now, uint64_t vote_epoch, const OrrId *candidate, OrrEffects *out)
-{
-    OrrNode *node = owner;
-
-    orr_persist_epoch(node->persist, node->context.current_epoch);
-    if (vote_epoch > 0) {
-        OrrSavedVote vote = {vote_epoch, *candidate};
-
-        orr_persist_vote(node->persist, &vote);
-        orr_node_save_promises(node, candidate);
-    }
-    return orr_persist_commit(node->persist, now, on_vote_stored, node, vote_epoch, out);
-}
-
-/* What a node is at the very first boot of all: as its configuration says. */
-static void
-claim_initial(OrrNode *node)
-{
-    OrrContext *context = &node->context;
-    const OrrMember *self = context->members->self;
-    OrrShardRecord record = {.shard = self->shard->id, .primary = self->id, .epoch = 1};
-
-    context->current_epoch = MAX(context->current_epoch, 1);
-    if (node->config.role != ORR_ROLE_PRIMARY) {
-        return;
-    }
-    orr_members_set_primary(context->members, &record);
-    for (size_t i = 0; i < node->config.slot_range_count; i++) {
-        OrrSlotsRecord claim = {self->shard->id, 1, node->config.slots[i]};
-
-        orr_map_hear_claim(node, &claim, ORR_MAP_STORED, NULL);
-    }
-}
-
-/* `own` NULL, or the shard whose slots are not to be learned from here: what is known of others
- * was written long ago, and this shard may have given slots away since. */
-static void
-restore_facts(OrrNode *node, OrrBytes facts, const OrrId *own)
-{
-    OrrContext *context = &node->context;
-    OrrFact fact;
-
-    while (orr_fact_next(&facts, &fact) == ORR_OK) {
-        switch (fact.kind) {
-        case ORR_FACT_MEMBER:
-            (void)orr_members_merge_member(context->members, node->now.mono_ns, &fact.member);
-            break;
-        case ORR_FACT_SHARD:
-            (void)orr_members_merge_shard(context->members, &fact.shard);
-            break;
-        case ORR_FACT_SLOTS:
-            if (own == NULL || !orr_id_equal(own, &fact.slots.shard)) {
-                orr_map_hear_claim(node, &fact.slots, ORR_MAP_STORED, NULL);
-            }
-            break;
-        case ORR_FACT_DOUBT:
-        case ORR_FACT_CAPABILITIES:
-        case ORR_FACT_CONTACT:
-        case ORR_FACT_CLAIMS:
-            break;
-        }
-    }
-}
-
-/* A member of a cluster in which all vote has its vote from the first moment, and those who
- * were there before may not know of it. */
-static bool
-is_new_where_all_vote(const OrrContext *context, const OrrSavedState *saved)
-{
-    return context->settings->voters == ORR_VOTERS_ALL && saved->boots == 0;
-}
-
-static void
 make_machines(OrrNode *node, const OrrSavedState *saved)
 {
     OrrContext *context = &node->context;
-    OrrElectionSink sink = {node, orr_node_on_won, save_vote, NULL};
+    OrrElectionSink sink = node->coordinator->sink;
     OrrId id = first_of(&saved->id, &node->config.id, &context->rng);
     OrrId shard = first_of(&saved->shard, &node->config.shard, &context->rng);
     OrrId cluster = first_of(&saved->cluster, &node->config.cluster, &context->rng);
     OrrAddress address = orr_node_announced(node);
 
-    node->coordinator = &orr_epoch_vote_coordinator;
+    sink.owner = node;
     context->boot_ns = node->now.mono_ns;
     context->rebooted = saved->found;
-    context->current_epoch = saved->current_epoch;
     context->members =
         orr_members_new(&node->config.settings, &id, &shard, &address, node->config.role);
     context->slotmap = orr_slotmap_new();
     context->gossip = orr_gossip_new(context);
     node->detector = orr_detector_new(context);
     node->election = orr_election_new(context, node->detector, &sink);
-    orr_election_restore(node->election, saved->vote.epoch, &saved->vote.candidate);
     node->sender.self = id;
     node->sender.cluster = cluster;
     node->boot.count = saved->boots + 1;
     node->sender.incarnation = saved->incarnation + 1;
-    orr_members_set_self(context->members, node->sender.incarnation, &address, &shard);
+    orr_members_renew_self(context->members, node->sender.incarnation, &address);
     orr_node_set_face(node);
-    orr_members_note_voter(context->members, context->members->self,
-                           saved->new_voter || is_new_where_all_vote(context, saved));
-    restore_facts(node, saved->claims, NULL); /* the first: they say since when, too */
-    if (saved->shard_found) {
-        node->role.followed.kept = saved->shard_record.epoch;
-        if (saved->shard_record.epoch >= context->members->self->shard->epoch) {
-            orr_members_set_primary(context->members, &saved->shard_record);
-        }
-    }
-    restore_facts(node, saved->slots, NULL);
-    restore_facts(node, saved->others, saved->found ? &shard : NULL);
-    restore_facts(node, saved->forgotten, NULL);
-    if (saved->moves_found) {
-        orr_node_restore_moves(node, saved->moves);
-    }
-    if (!saved->found) {
-        claim_initial(node);
-    }
+    orr_lease_length_begin(context, node->now.mono_ns, saved->lease_length);
+    node->saved.voters = saved->voters;
+    node->coordinator->restore(node, saved);
     node->emptied.held = saved->held;
     node->role.elected = saved->elected;
     orr_node_rebalance_restore(node);
     orr_node_restore_drained(node, saved->drained);
-    orr_node_restore_bonds(node, saved);
     orr_node_recount_slots(node);
     node->role.followed.was_primary = false;
 }
@@ -212,9 +109,12 @@ orr_node_on_seeds(OrrNode *node, const OrrEvent *event)
 static void
 join_as_configured(OrrNode *node, OrrEffects *out)
 {
+    OrrMapChange change;
+
     look_for_seeds(node);
-    if (!orr_id_is_none(&node->config.replica_of)) {
-        (void)orr_node_replicate(node, &node->config.replica_of, out);
+    if (!orr_id_is_none(&node->config.replica_of) &&
+        orr_node_prepare_replicate(node, &node->config.replica_of, &change, out) == ORR_OK) {
+        (void)orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, out);
     }
 }
 
@@ -260,8 +160,8 @@ orr_node_begin_life(OrrNode *node, OrrEffects *out)
     orr_persist_life(node->persist, node->boot.incarnation_reserved, node->boot.count);
     orr_persist_epoch(node->persist, node->context.current_epoch);
     node->saved.epoch.saved = node->saved.epoch.saving = node->context.current_epoch;
-    node->bonds.own_length = node->context.lease_length.own_ns;
-    node->bonds.longest_length = node->context.lease_length.longest_ns;
+    node->saved.own_length = node->context.lease_length.own_ns;
+    node->saved.longest_length = node->context.lease_length.longest_ns;
     orr_persist_lease_length(node->persist, orr_lease_length_pack(&node->context.lease_length));
     orr_persist_identity(node->persist, &node->sender.self, &node->sender.cluster,
                          &orr_node_self(node)->shard->id);

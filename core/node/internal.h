@@ -5,7 +5,6 @@
  *   boot.c      where a life comes from: identity and files; CLUSTER RESET
  *   identity.c  changes of identity and clock, which go to disk
  *   trace.c     traces in the name of this node
- *   bonds.c     what binds a node over its restarts: promises, electors, voters
  *   clock.c     the wall clock that the cluster agrees on
  *   meet.c      looks for company: seeds, and addresses that an operator named
  *   saved.c     what is heard of the cluster goes to disk when there is time
@@ -59,7 +58,6 @@
 #include "node/boot.h"
 #include "node/clients/clients.h"
 #include "node/clients/forwards.h"
-#include "node/cluster/bonds.h"
 #include "node/cluster/facts.h"
 #include "node/cluster/leave.h"
 #include "node/cluster/meet.h"
@@ -120,6 +118,7 @@ struct OrrNode {
     OrrDetector *detector;
     OrrElection *election;
     const struct OrrCoordinator *coordinator; /* base/coordinator.h */
+    void *coordination;                       /* the state of that kind */
     struct {
         GPtrArray *undecided; /* in the order in which they were made */
         uint64_t last_ticket;
@@ -130,7 +129,6 @@ struct OrrNode {
     OrrLeaving leaving;
     OrrDiskHealth disk;
     OrrEmptied emptied;
-    OrrBonds bonds;
 
     /* slots */
     OrrSlotsState slots;

@@ -1,4 +1,5 @@
 /* node.c - the step that everything goes through, and what a node looks after by itself. */
+#include "node/base/coordinator.h"
 #include "node/clients/notify.h"
 #include "node/clients/pubsub.h"
 #include "node/clients/tracking.h"
@@ -70,10 +71,7 @@ keep_house(OrrNode *node, OrrEffects *out)
     node->housekeeping_at = orr_node_next_round(node);
     orr_node_note_founding(node);
     orr_node_set_clock(node, out);
-    orr_node_forget_promises(node, out);
-    orr_node_save_voters(node, true, out);
-    orr_node_save_departures(node, true, out);
-    orr_node_save_claims(node, true, out);
+    node->coordinator->store(node, ORR_STORE_HOUSEKEEPING, out);
     orr_node_save_lease_length(node, true, out);
     (void)orr_members_purge(node->context.members, node->now.mono_ns);
     orr_node_meets_time(node, out);
@@ -143,7 +141,7 @@ settle(OrrNode *node, OrrEffects *out)
     OrrContext *context = &node->context;
 
     if (stayed_still(node, out)) {
-        orr_node_forget_electors(node, out);
+        node->coordinator->store(node, ORR_STORE_STILL, out);
         orr_node_save_lease_length(node, false, out);
         orr_node_save_epoch(node, out);
         return;
@@ -190,10 +188,7 @@ settle(OrrNode *node, OrrEffects *out)
     if (!node->calm) {
         orr_parts_settle(node, out);
     }
-    orr_node_forget_electors(node, out);
-    orr_node_save_voters(node, false, out);
-    orr_node_save_departures(node, false, out);
-    orr_node_save_claims(node, false, out);
+    node->coordinator->store(node, ORR_STORE_STEP, out);
     orr_node_save_lease_length(node, false, out);
     orr_node_save_epoch(node, out);
     orr_node_hurry_members(node);

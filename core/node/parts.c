@@ -4,6 +4,7 @@
 #include "node/base/proposals.h"
 #include "node/clients/forward.h"
 #include "node/data/lww/lww_node.h"
+#include "node/epoch_vote/kind.h"
 #include "node/internal.h"
 #include "node/moves/ranges/ranges.h"
 #include "node/rebalance/rebalance.h"
@@ -44,6 +45,26 @@ election_deadline(const OrrNode *node)
     return orr_election_deadline(node->election);
 }
 
+static void
+coordination_begin(OrrNode *node)
+{
+    node->coordinator = &orr_epoch_vote_coordinator; /* also for lowest-id */
+    node->coordinator->begin(node);
+}
+
+static void
+coordination_free(OrrNode *node)
+{
+    node->coordinator->free(node);
+}
+
+static void
+coordination_reset(OrrNode *node, OrrEffects *out)
+{
+    (void)out;
+    node->coordinator->reset(node);
+}
+
 static const Part parts[] = {
     {.begin = orr_node_frames_begin, .free = orr_node_frames_free},
     {.begin = orr_node_saved_begin,
@@ -52,6 +73,7 @@ static const Part parts[] = {
      .rest_deadline = orr_node_epoch_deadline},
     {.reset = orr_node_meets_reset},
     {.time = detector_time, .deadline = detector_deadline},
+    {.begin = coordination_begin, .free = coordination_free, .reset = coordination_reset},
     {.time = election_time, .deadline = election_deadline},
     {.reset = orr_node_forget_role,
      .time = orr_node_handover_time,

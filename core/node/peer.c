@@ -1,4 +1,6 @@
 /* peer.c - frames from peers: who may speak here, and which machine hears it. */
+#include "node/base/coordinator.h"
+#include "node/base/proposals.h"
 #include "node/clients/client_lww.h"
 #include "node/clients/forward.h"
 #include "node/clients/pubsub.h"
@@ -150,24 +152,23 @@ own_record(const OrrMessage *message, OrrMemberRecord *record)
     return true;
 }
 
+/* Until the cluster has decided, the sender stays a stranger, and will introduce itself again.
+ */
 static OrrMember *
 admit(OrrNode *node, const OrrAddress *from, const OrrMessage *message, OrrEffects *out)
 {
-    OrrMemberRecord record;
+    OrrMapChange join = {.type = ORR_MAP_JOIN};
     OrrMember *member;
-    OrrFact fact;
 
-    if (!own_record(message, &record) || record.state != ORR_MEMBER_ALIVE) {
+    if (!own_record(message, &join.member) || join.member.state != ORR_MEMBER_ALIVE ||
+        orr_map_propose(node, &join, ORR_NO_MAP_RECEIPT, out).status != ORR_OK) {
         return NULL;
     }
-    member = orr_members_admit(node->context.members, node->now.mono_ns, &record);
-    if (member == NULL) {
-        return NULL;
-    }
-    orr_node_trace(node, ORR_TRACE_MEMBER_ADDED, &member->id, NULL, out);
-    fact = orr_member_fact(member, node->now.mono_ns);
-    orr_gossip_tell(node->context.gossip, &fact);
-    if (member->incarnation != record.incarnation) { /* let in again: above its tombstone */
+    member = orr_members_find(node->context.members, &join.member.id);
+    if (member->incarnation !=
+        join.member.incarnation) { /* let in again: above its tombstone */
+        OrrFact fact = orr_member_fact(member, node->now.mono_ns);
+
         orr_gossip_send(node->context.gossip, from, &fact, 1, out);
     }
     return member;
@@ -261,7 +262,7 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     const OrrMember *self = orr_node_self(node);
     OrrTime now_ns = node->now.mono_ns;
 
-    node->context.current_epoch = MAX(node->context.current_epoch, pulse->current_epoch);
+    orr_map_hear_epoch(node, pulse->current_epoch, out);
     note_speaker(node, peer, message, orr_node_take_facts(node, pulse->facts, out));
     if (pulse->plan_stamp > node->context.plan_stamp) {
         orr_node_on_newer_plan(node, peer, out);
@@ -284,10 +285,13 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     }
     if (peer->shard == self->shard && (pulse->flags & ORR_PULSE_PRIMARY) != 0 &&
         orr_node_is_primary(node) && pulse->shard_epoch == self->shard->epoch) {
-        OrrShardRecord twin = {self->shard->id, peer->id, pulse->shard_epoch,
-                               ORR_START_UNKNOWN};
+        OrrMapChange twin = {
+            .type = ORR_MAP_PRIMARY,
+            .origin = ORR_MAP_HEARD,
+            .primary = {.way = ORR_PRIMARY_TWIN,
+                        .record = {self->shard->id, peer->id, pulse->shard_epoch, 0}}};
 
-        orr_node_on_collision(node, &twin, out);
+        (void)orr_map_hear(node, &twin, out);
     }
 }
 
@@ -360,7 +364,6 @@ dispatch(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
          OrrEffects *out)
 {
     OrrTime now_ns = node->now.mono_ns;
-    OrrElectionInput input = {.type = ORR_ELECTION_VOTE, .message = message, .peer = peer};
 
     switch (orr_message_body(message->type)) {
     case ORR_BODY_PULSE:
@@ -384,11 +387,11 @@ dispatch(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
         orr_detector_on_report(node->detector, now_ns, peer, &message->report, out);
         break;
     case ORR_BODY_VOTE_REQUEST:
-        orr_node_on_vote_request(node, peer, message, out);
+        node->coordinator->receive(node, peer, message, out);
         break;
     case ORR_BODY_VOTE:
         (void)orr_node_take_facts(node, message->vote.facts, out);
-        orr_election_step(node->election, node->now, &input, out);
+        node->coordinator->receive(node, peer, message, out);
         break;
     case ORR_BODY_HANDOVER:
         orr_node_on_handover(node, peer, message, out);

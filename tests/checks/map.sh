@@ -5,7 +5,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../../core/node" || exit 2
 status=0
-kinds='epoch_vote/.*'
+kinds='epoch_vote/.*|cluster/bonds'
 
 # only CODE FILES: code that matches CODE may be only in these files. Both are extended regular expressions.
 only() {
@@ -23,5 +23,6 @@ only() {
 
 only '\borr_map_apply\b' "cluster/apply|$kinds"
 only '\borr_slotmap_(claim|overwrite)\b' cluster/apply
-only '\borr_members_set_slot_count\b' cluster/apply
+only '\borr_members_(set_(primary|self|state|slot_count)|merge_(shard|member)|admit|forget)\b' cluster/apply
+only '\borr_members_(settle|firm_up|restore_departed|note_(voter|twin|knowing))\b' "$kinds"
 exit $status

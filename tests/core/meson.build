@@ -96,6 +96,7 @@ core_tests = {
     'voters',
     'handover',
     'claims',
+    'proposals',
     'timeout',
     'forget',
     'leave',

@@ -12,6 +12,7 @@
 typedef struct LateProposal {
     OrrMapChange change;
     OrrSlotsRecord *claims;
+    OrrId *ids;
 } LateProposal;
 
 static struct {
@@ -29,6 +30,7 @@ late_free(gpointer data)
     LateProposal *proposal = data;
 
     g_free(proposal->claims);
+    g_free(proposal->ids);
     g_free(proposal);
 }
 
@@ -42,6 +44,10 @@ late_propose(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
     copy->claims = g_memdup2(change->claims, change->claim_count * sizeof change->claims[0]);
     copy->change = *change;
     copy->change.claims = copy->claims;
+    if (change->type == ORR_MAP_FORGET) {
+        copy->ids = g_memdup2(change->forget.ids, change->forget.count * sizeof(OrrId));
+        copy->change.forget.ids = copy->ids;
+    }
     g_queue_push_tail(&late.undecided, copy);
 }
 
@@ -82,6 +88,14 @@ late_begin(Box *box, size_t index)
     late.election = *node->election->kind;
     late.election.time = late_time;
     node->election->kind = &late.election;
+}
+
+/* The type of the oldest proposal. */
+static inline OrrMapChangeType
+late_next(void)
+{
+    T_REQUIRE(late.undecided.length > 0);
+    return ((const LateProposal *)g_queue_peek_head(&late.undecided))->change.type;
 }
 
 /* Accepts (ORR_OK) or refuses the oldest proposal, and lets a second pass. Returns the answer

@@ -11,6 +11,7 @@
  *
  * - It answers each proposal once: before propose() returns, or in any later step. It applies
  *   an accepted change before it answers. It refuses a proposal that is out of date.
+ *   (As in Redis, `epoch-vote` accepts a bid for a primary when it begins the election.)
  * - It may apply changes that this node has not proposed.
  * - It makes all epochs and versions, and it stores and publishes its decisions.
  * - It must expect new proposals while it applies or answers one.
@@ -21,7 +22,27 @@
 #include "node/base/map_change.h"
 #include "node/internal.h"
 
+typedef enum OrrStoreMoment {
+    ORR_STORE_STILL,        /* the end of a step that has changed neither members nor slots */
+    ORR_STORE_STEP,         /* the end of any other step that concerned more than keys */
+    ORR_STORE_HOUSEKEEPING, /* once in each heartbeat */
+} OrrStoreMoment;
+
 typedef struct OrrCoordinator {
+    /* Create and free the kind's own state, node->coordination. */
+    void (*begin)(OrrNode *node);
+    void (*free)(OrrNode *node);
+    /* Fills an empty map from the disk or, at the first boot, from the configuration. */
+    void (*restore)(OrrNode *node, const OrrSavedState *saved);
+    /* CLUSTER RESET: the kind drops all that is under way. restore() follows. */
+    void (*reset)(OrrNode *node);
+    /* Writes what the kind must remember. */
+    void (*store)(OrrNode *node, OrrStoreMoment moment, OrrEffects *out);
+    /* Gets the kind's own messages. */
+    void (*receive)(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *out);
+    /* The callbacks for node->election. Their `owner` is the node. */
+    OrrElectionSink sink;
+
     /* Decides on a proposal of this node, now or later. */
     void (*propose)(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
     /* Applies or ignores what a peer or the disk says. Returns the verdict of orr_map_apply(),
@@ -44,6 +65,16 @@ orr_map_hear_claim(OrrNode *node, const OrrSlotsRecord *claim, OrrMapOrigin orig
 
     news.origin = origin;
     (void)orr_map_hear(node, &news, out);
+}
+
+static inline void
+orr_map_hear_epoch(OrrNode *node, uint64_t epoch, OrrEffects *out)
+{
+    if (epoch > node->context.current_epoch) {
+        OrrMapChange news = {.type = ORR_MAP_EPOCH, .origin = ORR_MAP_HEARD, .epoch = epoch};
+
+        (void)orr_map_hear(node, &news, out);
+    }
 }
 
 /* The previous owner answers that these slots are this shard's now. */

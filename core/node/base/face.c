@@ -1,4 +1,5 @@
 /* face.c - where and by what name others find this node, and have clients find it. */
+#include "membership/members.h"
 #include "node/internal.h"
 
 #include "wire/contact.h"
@@ -72,8 +73,7 @@ orr_node_show_face(OrrNode *node, OrrEffects *out)
     if (address.port != self->address.port || address.bus_port != self->address.bus_port) {
         OrrFact fact;
 
-        orr_members_set_self(node->context.members, self->incarnation + 1, &address,
-                             &self->shard->id);
+        orr_members_renew_self(node->context.members, self->incarnation + 1, &address);
         orr_node_set_incarnation(node, self->incarnation, out);
         fact = orr_member_fact(self, node->now.mono_ns);
         orr_gossip_shout(node->context.gossip, &fact, 1, out);

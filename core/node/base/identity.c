@@ -1,4 +1,5 @@
 /* identity.c - changes of this node's identity and clock, which go to disk. */
+#include "membership/members.h"
 #include "node/internal.h"
 
 static void
@@ -33,7 +34,7 @@ orr_node_set_incarnation(OrrNode *node, uint64_t incarnation, OrrEffects *out)
     const OrrMember *self = orr_node_self(node);
 
     node->sender.incarnation = incarnation;
-    orr_members_set_self(node->context.members, incarnation, &self->address, &self->shard->id);
+    orr_members_renew_self(node->context.members, incarnation, &self->address);
     if (incarnation >= node->boot.incarnation_reserved) {
         node->boot.incarnation_reserved = incarnation + ORR_INCARNATION_BLOCK;
         orr_persist_life(node->persist, node->boot.incarnation_reserved, node->boot.count);

@@ -8,7 +8,14 @@
 #include <orrery/members.h>
 
 typedef enum OrrMapChangeType {
-    ORR_MAP_SLOTS, /* `claims`: new owners or versions; all take effect, or none */
+    ORR_MAP_MEET,      /* `address`: the proposer is to invite the node there */
+    ORR_MAP_JOIN,      /* `member`: a stranger or a forgotten node is admitted */
+    ORR_MAP_MEMBER,    /* `member`: a record of any member; heard, never proposed */
+    ORR_MAP_FORGET,    /* `forget`: members leave for good */
+    ORR_MAP_REPLICATE, /* `member`: the proposer's record, with the shard that it joins */
+    ORR_MAP_PRIMARY,   /* `primary`: a new primary or epoch of a shard */
+    ORR_MAP_EPOCH,     /* `epoch`: a peer knows this epoch; heard, never proposed */
+    ORR_MAP_SLOTS,     /* `claims`: new owners or versions; all take effect, or none */
 } OrrMapChangeType;
 
 typedef enum OrrMapOrigin {
@@ -25,7 +32,37 @@ enum {
     ORR_MAP_INHERITED = 1u << 1,
     /* The old and the new owner have agreed on the claims. */
     ORR_MAP_AGREED = 1u << 2,
+    /* PRIMARY: the record replaces one of the same epoch. */
+    ORR_MAP_OVERRIDES = 1u << 3,
+    /* FORGET: of only two voters, one steps aside while both answer. */
+    ORR_MAP_STEPS_ASIDE = 1u << 4,
+    /* FORGET: an operator vouches that the members are lost, and no majority is left. */
+    ORR_MAP_LOST = 1u << 5,
 };
+
+typedef enum OrrPrimaryWay {
+    ORR_PRIMARY_RECORD, /* `record` is decided, heard or stored */
+    /* Heard: a probe says that its sender leads this primary's shard in the same epoch. The
+     * start offset of `record` is not known. */
+    ORR_PRIMARY_TWIN,
+    /* The others are proposals for the proposer's own shard. */
+    ORR_PRIMARY_STAND,     /* a manual failover, with `vote_flags` and `until` */
+    ORR_PRIMARY_TAKEOVER,  /* CLUSTER FAILOVER TAKEOVER */
+    ORR_PRIMARY_BUMP,      /* the primary wants a new epoch */
+    ORR_PRIMARY_SET_EPOCH, /* SET-CONFIG-EPOCH: a node that is alone wants `record` */
+} OrrPrimaryWay;
+
+typedef struct OrrMapPrimary {
+    OrrPrimaryWay way;
+    OrrShardRecord record;
+    uint8_t vote_flags; /* as in OrrElectionInput */
+    OrrTime until;
+} OrrMapPrimary;
+
+typedef struct OrrMapForget {
+    const OrrId *ids; /* unknown and forgotten ones are ignored */
+    size_t count;
+} OrrMapForget;
 
 typedef struct OrrMapChange {
     OrrMapChangeType type;
@@ -42,6 +79,13 @@ typedef struct OrrMapChange {
      * by the time of the decision, the proposal is out of date. */
     const OrrSlotsRecord *claims;
     size_t claim_count;
+
+    union {
+        OrrAddress address;
+        OrrMemberRecord member;
+        OrrMapForget forget;
+        OrrMapPrimary primary;
+    };
 } OrrMapChange;
 
 static inline OrrMapChange

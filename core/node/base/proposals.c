@@ -65,9 +65,26 @@ orr_map_holds(const OrrNode *node, OrrSlotRange range)
     return false;
 }
 
+/* Parts of the node repeat these proposals until the map has changed. */
+static bool
+repeats(const OrrMapChange *change, const OrrMapChange *earlier)
+{
+    if (change->type != earlier->type) {
+        return false;
+    }
+    return change->type == ORR_MAP_PRIMARY ||
+           (change->type == ORR_MAP_JOIN &&
+            orr_id_equal(&change->member.id, &earlier->member.id));
+}
+
 static bool
 is_busy(const OrrNode *node, const OrrMapChange *change)
 {
+    for (guint i = 0; i < node->proposals.undecided->len; i++) {
+        if (repeats(change, &proposal_at(node, i)->change)) {
+            return true;
+        }
+    }
     for (size_t i = 0; changes_owners(change) && i < change->claim_count; i++) {
         if (orr_map_holds(node, change->claims[i].range)) {
             return true;

@@ -41,7 +41,8 @@ typedef struct OrrMapResult {
 } OrrMapResult;
 
 /* Passes a change to the kind of coordination. Refuses it if an undecided proposal holds one of
- * the slots that it would hold. A change of owners without claims succeeds at once. */
+ * the slots that it would hold, or asks for the same. A change of owners without claims
+ * succeeds at once. */
 OrrMapResult orr_map_propose(OrrNode *node, const OrrMapChange *change, OrrMapReceipt receipt,
                              OrrEffects *out);
 /* True if an undecided proposal holds one of these slots. */

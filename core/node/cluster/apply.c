@@ -2,6 +2,84 @@
 
 #include "node/internal.h"
 
+static void
+note_epoch(OrrNode *node, uint64_t epoch)
+{
+    node->context.current_epoch = MAX(node->context.current_epoch, epoch);
+}
+
+/* Members */
+
+static OrrMerge
+admit(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
+{
+    if (orr_members_admit(node->context.members, node->now.mono_ns, record) == NULL) {
+        return ORR_MERGE_REFUSED;
+    }
+    orr_node_trace(node, ORR_TRACE_MEMBER_ADDED, &record->id, NULL, out);
+    return ORR_MERGE_ADDED;
+}
+
+static OrrMerge
+forget(OrrNode *node, const OrrMapForget *gone, OrrEffects *out)
+{
+    OrrMerge verdict = ORR_MERGE_KNOWN;
+
+    for (size_t i = 0; i < gone->count; i++) {
+        OrrMember *member = orr_members_find(node->context.members, &gone->ids[i]);
+
+        if (member != NULL && orr_member_counts(member)) {
+            orr_members_forget(node->context.members, node->now.mono_ns, member);
+            orr_node_trace(node, ORR_TRACE_MEMBER_FORGOTTEN, &member->id, "by an administrator",
+                           out);
+            verdict = ORR_MERGE_FORGOTTEN;
+        }
+    }
+    return verdict;
+}
+
+/* The new shard and the end of the old data are stored together, or not at all. */
+static OrrMerge
+replicate(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
+{
+    const OrrMember *self = orr_node_self(node);
+
+    if (!orr_id_equal(&record->id, &self->id)) {
+        return orr_members_merge_member(node->context.members, node->now.mono_ns, record);
+    }
+    orr_members_set_self(node->context.members, self->incarnation + 1, &self->address,
+                         &record->shard);
+    orr_node_set_incarnation(node, self->incarnation, out);
+    orr_persist_data(node->persist, orr_node_change_data(node, out));
+    orr_node_save_identity(node, out);
+    return ORR_MERGE_CHANGED;
+}
+
+/* Primaries */
+
+static OrrMerge
+apply_primary(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
+{
+    const OrrShardRecord *record = &change->primary.record;
+    const OrrMember *self = orr_node_self(node);
+    bool decided = change->origin == ORR_MAP_PROPOSED;
+    bool unfollowed =
+        !orr_node_is_primary(node) && node->context.data_epoch < self->shard->since;
+
+    if (change->origin != ORR_MAP_STORED) {
+        note_epoch(node, record->epoch);
+    }
+    if (!decided && (change->flags & ORR_MAP_OVERRIDES) == 0) {
+        return orr_members_merge_shard(node->context.members, record);
+    }
+    orr_members_set_primary(node->context.members, record);
+    if (decided && change->primary.way == ORR_PRIMARY_RECORD &&
+        orr_id_equal(&record->primary, &self->id)) {
+        orr_node_on_promoted(node, unfollowed, out);
+    }
+    return ORR_MERGE_CHANGED;
+}
+
 /* Slots */
 
 static void
@@ -12,7 +90,7 @@ apply_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects 
     const OrrId *own = &orr_node_self(node)->shard->id;
     uint32_t owned = orr_slotmap_count(context->slotmap, own);
 
-    context->current_epoch = MAX(context->current_epoch, claim->version);
+    note_epoch(node, claim->version);
     (void)orr_members_shard(context->members, &claim->shard);
     orr_node_prepare_claim(node, claim, wanted, out);
     if (ORR_PLANTED(&node->config.settings, CLAIMS_UNVERSIONED)) {
@@ -70,6 +148,24 @@ OrrMerge
 orr_map_apply(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 {
     switch (change->type) {
+    case ORR_MAP_MEET:
+        orr_node_add_meet(node, &change->address, true);
+        node->housekeeping_at = node->now.mono_ns;
+        return ORR_MERGE_CHANGED;
+    case ORR_MAP_JOIN:
+        return admit(node, &change->member, out);
+    case ORR_MAP_MEMBER:
+        return orr_members_merge_member(node->context.members, node->now.mono_ns,
+                                        &change->member);
+    case ORR_MAP_FORGET:
+        return forget(node, &change->forget, out);
+    case ORR_MAP_REPLICATE:
+        return replicate(node, &change->member, out);
+    case ORR_MAP_PRIMARY:
+        return apply_primary(node, change, out);
+    case ORR_MAP_EPOCH:
+        note_epoch(node, change->epoch);
+        return ORR_MERGE_CHANGED;
     case ORR_MAP_SLOTS:
         return apply_claims(node, change, out);
     }

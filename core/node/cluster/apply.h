@@ -10,6 +10,8 @@
  *
  * ORR_MERGE_KNOWN    the map had this, or something newer; nothing changed
  * ORR_MERGE_CHANGED  the map has changed
+ *
+ * Changes of members and primaries may have the other verdicts of members.h.
  */
 OrrMerge orr_map_apply(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
 /* Brings the shards' numbers of slots, and so the voters, up to date with the slot map. */

@@ -1,57 +1,90 @@
 /* bonds.c - what binds a node over its restarts: to whom it promised a shard, by whom it was
- * elected, how many have a vote, how long leases are. */
-#include "membership/lease_length.h"
-#include "node/internal.h"
+ * elected, how many have a vote. */
+#include "node/epoch_vote/kind.h"
 
 #define VOTERS_FEW 64u
 #define NOT_SAVED UINT64_MAX /* the disk refused it */
 #define PROMISES_MAX 256u    /* on disk; of more at once a restart forgets the rest */
 
-void
-orr_node_save_promises(OrrNode *node, const OrrId *candidate)
+static OrrBonds *
+bonds_of(const OrrNode *node)
+{
+    return &orr_vote_state(node)->bonds;
+}
+
+static void
+save_promises(OrrNode *node, const OrrId *candidate)
 {
     OrrId ids[PROMISES_MAX] = {*candidate};
     size_t others = orr_election_promises(node->election, node->now.mono_ns, candidate, ids + 1,
                                           PROMISES_MAX - 1);
 
     orr_persist_promises(node->persist, ids, 1 + others);
-    node->bonds.promised_at = node->now.mono_ns;
+    bonds_of(node)->promised_at = node->now.mono_ns;
 }
 
-void
-orr_node_forget_promises(OrrNode *node, OrrEffects *out)
+static void
+on_vote_stored(void *owner, OrrStatus status, uint64_t epoch, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    (void)now;
+    (void)out;
+    if (status == ORR_OK) {
+        orr_election_stored(node->election, epoch);
+        node->change++;
+    }
+}
+
+OrrEffects *
+orr_bonds_save_vote(void *owner, OrrNow now, uint64_t vote_epoch, const OrrId *candidate,
+                    OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    orr_persist_epoch(node->persist, node->context.current_epoch);
+    if (vote_epoch > 0) {
+        OrrSavedVote vote = {vote_epoch, *candidate};
+
+        orr_persist_vote(node->persist, &vote);
+        save_promises(node, candidate);
+    }
+    return orr_persist_commit(node->persist, now, on_vote_stored, node, vote_epoch, out);
+}
+
+/* Removes promises that have ended from the disk, so that a restart does not renew them. */
+static void
+forget_promises(OrrNode *node, OrrEffects *out)
 {
     OrrTime now_ns = node->now.mono_ns;
     OrrId candidate;
 
-    if (now_ns - node->context.lease_length.longest_ns > node->bonds.promised_at &&
+    if (now_ns - node->context.lease_length.longest_ns > bonds_of(node)->promised_at &&
         orr_election_promises(node->election, now_ns, &ORR_ID_NONE, &candidate, 1) == 0) {
-        node->bonds.promised_at = ORR_NEVER;
+        bonds_of(node)->promised_at = ORR_NEVER;
         orr_persist_promises(node->persist, NULL, 0);
         orr_persist_write(node->persist, node->now, out);
     }
 }
 
 void
-orr_node_restore_bonds(OrrNode *node, const OrrSavedState *saved)
+orr_bonds_restore(OrrNode *node, const OrrSavedState *saved)
 {
     OrrMembers *members = node->context.members;
     g_autofree OrrId *candidates = g_memdup2(saved->promises.data, saved->promises.size);
     g_autofree OrrId *electors = g_memdup2(saved->electors.data, saved->electors.size);
     g_autofree OrrId *departed = g_memdup2(saved->departed.data, saved->departed.size);
 
-    orr_lease_length_begin(&node->context, node->now.mono_ns, saved->lease_length);
     orr_members_restore_departed(members, departed, saved->departed.size / sizeof(OrrId));
     members->departures_kept = members->departures;
     members->voters_once = saved->voters;
-    node->bonds.departures_saved = members->departures;
-    node->bonds.promised_at = saved->promises.size > 0 ? node->now.mono_ns : ORR_NEVER;
-    node->bonds.voters_saved = saved->voters;
-    node->bonds.new_voter_saved = saved->new_voter;
-    node->bonds.electors_saved = saved->electors.size / sizeof(OrrId);
+    bonds_of(node)->departures_saved = members->departures;
+    bonds_of(node)->promised_at = saved->promises.size > 0 ? node->now.mono_ns : ORR_NEVER;
+    bonds_of(node)->new_voter_saved = saved->new_voter;
+    node->role.electors_saved = saved->electors.size / sizeof(OrrId);
     orr_election_resume(node->election, node->now.mono_ns, candidates,
                         saved->promises.size / sizeof(OrrId), electors,
-                        node->bonds.electors_saved);
+                        node->role.electors_saved);
 }
 
 /* True when all who voted before the restart are known again, or known to vote no more: a shard
@@ -74,14 +107,14 @@ knows_as_many(const OrrMembers *members)
 /* How many voters there are is kept, so that a restart with an older list of them does not take
  * a few for the majority. More of them goes to disk at once where that is cheap; fewer only
  * when this node knows what the others know. */
-void
-orr_node_save_voters(OrrNode *node, bool in_time, OrrEffects *out)
+static void
+save_voters(OrrNode *node, bool in_time, OrrEffects *out)
 {
     OrrMembers *members = node->context.members;
     uint32_t voters = orr_members_could_vote(members);
-    bool more = voters > node->bonds.voters_saved && (in_time || voters <= VOTERS_FEW);
+    bool more = voters > node->saved.voters && (in_time || voters <= VOTERS_FEW);
     bool is_new = orr_members_is_new_voter(members);
-    bool fewer = voters < node->bonds.voters_saved && in_time && members->voters_once == 0 &&
+    bool fewer = voters < node->saved.voters && in_time && members->voters_once == 0 &&
                  orr_detector_synced(node->detector);
     bool counts;
 
@@ -90,10 +123,10 @@ orr_node_save_voters(OrrNode *node, bool in_time, OrrEffects *out)
         members->voters_change++;
     }
     counts = (more || fewer) && voters > 0 && !(voters == 1 && orr_node_is_part_of_more(node));
-    if (counts || is_new != node->bonds.new_voter_saved) {
-        node->bonds.voters_saved = counts ? voters : node->bonds.voters_saved;
-        node->bonds.new_voter_saved = is_new;
-        orr_persist_voters(node->persist, node->bonds.voters_saved, is_new);
+    if (counts || is_new != bonds_of(node)->new_voter_saved) {
+        node->saved.voters = counts ? voters : node->saved.voters;
+        bonds_of(node)->new_voter_saved = is_new;
+        orr_persist_voters(node->persist, node->saved.voters, is_new);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
     }
 }
@@ -109,24 +142,25 @@ on_departures_stored(void *owner, OrrStatus status, uint64_t departures, OrrNow 
     if (status == ORR_OK) {
         node->context.members->departures_kept = departures;
     } else {
-        node->bonds.departures_saved = NOT_SAVED; /* tried again with the next housekeeping */
+        bonds_of(node)->departures_saved =
+            NOT_SAVED; /* tried again with the next housekeeping */
     }
 }
 
 /* A voter that has left counts until the others know it. A node confirms it only from disk. */
-void
-orr_node_save_departures(OrrNode *node, bool in_time, OrrEffects *out)
+static void
+save_departures(OrrNode *node, bool in_time, OrrEffects *out)
 {
     const OrrMembers *members = node->context.members;
 
-    if (node->bonds.departures_saved == members->departures ||
-        (node->bonds.departures_saved == NOT_SAVED && !in_time)) {
+    if (bonds_of(node)->departures_saved == members->departures ||
+        (bonds_of(node)->departures_saved == NOT_SAVED && !in_time)) {
         return;
     }
     if (orr_members_is_settled(members)) {
         orr_node_unpark(node); /* a FORGET may have waited for that */
     }
-    node->bonds.departures_saved = members->departures;
+    bonds_of(node)->departures_saved = members->departures;
     orr_persist_departed(node->persist, members, node->now.mono_ns);
     (void)orr_persist_commit(node->persist, node->now, on_departures_stored, node,
                              members->departures, out);
@@ -141,8 +175,8 @@ on_claims_stored(void *owner, OrrStatus status, uint64_t argument, OrrNow now, O
     (void)argument;
     (void)now;
     (void)out;
-    node->bonds.writing = false;
-    node->bonds.failed = status != ORR_OK; /* tried again with the next housekeeping */
+    bonds_of(node)->writing = false;
+    bonds_of(node)->failed = status != ORR_OK; /* tried again with the next housekeeping */
     for (size_t i = 0; i < members->shard_count && status == ORR_OK; i++) {
         members->shards[i]->kept = members->shards[i]->keeping;
     }
@@ -150,62 +184,25 @@ on_claims_stored(void *owner, OrrStatus status, uint64_t argument, OrrNow now, O
 
 /* A new primary of another shard changes who has a vote. If all voters restart with the old
  * list, they form a majority that does not know the new primary. So the list goes to disk. */
-void
-orr_node_save_claims(OrrNode *node, bool in_time, OrrEffects *out)
+static void
+save_claims(OrrNode *node, bool in_time, OrrEffects *out)
 {
     const OrrMembers *members = node->context.members;
 
-    if (node->bonds.writing || (node->bonds.failed && !in_time) ||
-        (node->bonds.claims_saved == members->claims && !node->bonds.failed) ||
+    if (bonds_of(node)->writing || (bonds_of(node)->failed && !in_time) ||
+        (bonds_of(node)->claims_saved == members->claims && !bonds_of(node)->failed) ||
         members->settings->voters == ORR_VOTERS_ALL) {
         return;
     }
     for (size_t i = 0; i < members->shard_count; i++) {
         members->shards[i]->keeping = members->shards[i]->epoch;
     }
-    node->bonds.claims_saved = members->claims;
-    node->bonds.writing = true;
+    bonds_of(node)->claims_saved = members->claims;
+    bonds_of(node)->writing = true;
     if (!ORR_PLANTED(members->settings, CLAIMS_FORGOTTEN)) {
         orr_persist_claims(node->persist, members);
     }
     (void)orr_persist_commit(node->persist, node->now, on_claims_stored, node, 0, out);
-}
-
-static void
-on_length_stored(void *owner, OrrStatus status, uint64_t length, OrrNow now, OrrEffects *out)
-{
-    OrrNode *node = owner;
-
-    (void)now;
-    (void)out;
-    if (status == ORR_OK) { /* else it is tried again with the next housekeeping */
-        orr_lease_length_saved(&node->context.lease_length, length);
-    }
-}
-
-/* For how long leases are, and are waited for, goes to disk before others hear that they may
- * count on it. Data are followed with the same patience: whoever sends them may go by a longer
- * timeout than this node's. */
-void
-orr_node_save_lease_length(OrrNode *node, bool in_time, OrrEffects *out)
-{
-    const OrrLeaseLength *length = &node->context.lease_length;
-    uint64_t packed;
-
-    if (in_time && node->life == ORR_LIFE_UP) {
-        node->bonds.own_length = length->saved_own_ns;
-        node->bonds.longest_length = length->saved_longest_ns;
-    }
-    if (length->own_ns == node->bonds.own_length &&
-        length->longest_ns == node->bonds.longest_length) {
-        return;
-    }
-    node->bonds.own_length = length->own_ns;
-    node->bonds.longest_length = length->longest_ns;
-    packed = orr_lease_length_pack(length);
-    orr_persist_lease_length(node->persist, packed);
-    (void)orr_persist_commit(node->persist, node->now, on_length_stored, node, packed, out);
-    orr_node_set_replication(node);
 }
 
 /* The previous primary may wait for this probe before it leaves. */
@@ -225,27 +222,32 @@ on_settled_stored(void *owner, OrrStatus status, uint64_t argument, OrrNow now, 
 }
 
 /* Those who elected this node know it by now: a restart need not ask them again. */
-void
-orr_node_forget_electors(OrrNode *node, OrrEffects *out)
+static void
+forget_electors(OrrNode *node, OrrEffects *out)
 {
     const OrrId *electors = NULL;
 
-    if (node->bonds.electors_saved > 0 && !node->role.claim.pending &&
+    if (node->role.electors_saved > 0 && !node->role.claim.pending &&
         orr_election_electors(node->election, &electors) == 0) {
-        node->bonds.electors_saved = 0;
+        node->role.electors_saved = 0;
         orr_persist_electors(node->persist, NULL, 0);
         (void)orr_persist_commit(node->persist, node->now, on_settled_stored, node, 0, out);
     }
 }
 
-/* Its primary, or its replicas, may go by another timeout than this node. */
 void
-orr_node_set_replication(OrrNode *node)
+orr_bonds_store(OrrNode *node, OrrStoreMoment moment, OrrEffects *out)
 {
-    OrrSettings settings = node->config.settings;
+    bool in_time = moment == ORR_STORE_HOUSEKEEPING;
 
-    settings.heartbeat_ns = orr_heartbeat_ns(&node->context);
-    settings.node_timeout_ns =
-        MAX(settings.node_timeout_ns, node->context.lease_length.longest_ns);
-    orr_replication_set(node->replication, &settings);
+    if (in_time) {
+        forget_promises(node, out);
+    } else {
+        forget_electors(node, out);
+    }
+    if (moment != ORR_STORE_STILL) {
+        save_voters(node, in_time, out);
+        save_departures(node, in_time, out);
+        save_claims(node, in_time, out);
+    }
 }

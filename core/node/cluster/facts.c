@@ -92,7 +92,8 @@ static void
 take_member(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
 {
     OrrContext *context = &node->context;
-    OrrMerge merge = orr_members_merge_member(context->members, node->now.mono_ns, record);
+    OrrMapChange news = {.type = ORR_MAP_MEMBER, .origin = ORR_MAP_HEARD, .member = *record};
+    OrrMerge merge = orr_map_hear(node, &news, out);
     OrrMember *member = orr_members_find(context->members, &record->id);
     OrrFact fact;
 
@@ -128,62 +129,13 @@ take_member(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
     orr_node_retell(node, &fact);
 }
 
-void
-orr_node_forget(OrrNode *node, OrrMember *member, OrrEffects *out)
-{
-    OrrFact fact;
-
-    orr_members_forget(node->context.members, node->now.mono_ns, member);
-    orr_node_trace(node, ORR_TRACE_MEMBER_FORGOTTEN, &member->id, "by an administrator", out);
-    fact = orr_member_fact(member, node->now.mono_ns);
-    orr_gossip_shout(node->context.gossip, &fact, 1, out);
-}
-
-/* Two claims of one epoch that neither claimant settles: both may be dead. Everybody else takes
- * the same one, so that they agree: that with the longer history, then the smaller id. */
-static bool
-is_preferred(const OrrShard *shard, const OrrShardRecord *record)
-{
-    if (record->start_offset != shard->start_offset) {
-        return record->start_offset > shard->start_offset;
-    }
-    return orr_id_compare(&record->primary, &shard->primary) < 0;
-}
-
 static void
 take_shard(OrrNode *node, const OrrShardRecord *record, OrrEffects *out)
 {
-    OrrContext *context = &node->context;
-    const OrrShard *own = orr_node_self(node)->shard;
-    OrrFact fact = {.kind = ORR_FACT_SHARD, .shard = *record};
-    OrrShard *shard;
+    OrrMapChange news = {
+        .type = ORR_MAP_PRIMARY, .origin = ORR_MAP_HEARD, .primary.record = *record};
 
-    context->current_epoch = MAX(context->current_epoch, record->epoch);
-    switch (orr_members_merge_shard(context->members, record)) {
-    case ORR_MERGE_COLLISION:
-        shard = orr_members_shard(context->members, &record->shard);
-        if (shard == own && orr_node_is_primary(node)) {
-            orr_node_on_collision(node, record, out);
-        } else if (is_preferred(shard, record)) {
-            orr_members_set_primary(context->members, record);
-            orr_gossip_tell(context->gossip, &fact);
-        } else {
-            orr_members_note_twin(shard, &record->primary);
-        }
-        break;
-    case ORR_MERGE_CHANGED:
-        orr_node_retell(node, &fact);
-        break;
-    case ORR_MERGE_KNOWN:
-    case ORR_MERGE_ADDED:
-    case ORR_MERGE_MOVED:
-    case ORR_MERGE_FAILED:
-    case ORR_MERGE_RETURNED:
-    case ORR_MERGE_FORGOTTEN:
-    case ORR_MERGE_ABOUT_SELF:
-    case ORR_MERGE_REFUSED:
-        break;
-    }
+    (void)orr_map_hear(node, &news, out);
 }
 
 /* More than a probe carries comes of an exchange. It has no doubts, and whoever else lacks its

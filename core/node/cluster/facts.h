@@ -17,6 +17,5 @@ OrrSpeaker orr_node_take_facts(OrrNode *node, OrrBytes facts, OrrEffects *out);
 void orr_node_refute(OrrNode *node, OrrEffects *out);
 /* News that a peer told: tells it on. */
 void orr_node_retell(OrrNode *node, const OrrFact *fact);
-void orr_node_forget(OrrNode *node, OrrMember *member, OrrEffects *out);
 
 #endif

@@ -1,7 +1,7 @@
 /* handover.c - a living primary gives its shard to a replica. */
-#include "election/kinds.h"
 #include "membership/lease_length.h"
 #include "membership/tell.h"
+#include "node/base/proposals.h"
 #include "node/internal.h"
 
 /* An owner that is asked to hand over by force has so long to answer; then the voters ask it.
@@ -24,10 +24,12 @@ orr_node_send_handover(OrrNode *node, OrrMessageType type, const OrrMember *to, 
 static void
 stand(OrrNode *node, uint8_t flags, OrrTime until, OrrEffects *out)
 {
-    OrrElectionInput input = {.type = ORR_ELECTION_STAND, .flags = flags, .until = until};
+    OrrMapChange change = {
+        .type = ORR_MAP_PRIMARY,
+        .primary = {.way = ORR_PRIMARY_STAND, .vote_flags = flags, .until = until}};
 
     node->role.handover.waiting = false;
-    orr_election_step(node->election, node->now, &input, out);
+    (void)orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, out);
 }
 
 void
@@ -70,45 +72,6 @@ orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message, 
     }
 }
 
-/* An owner yields to a request that reports its consent, also if it has restarted since. An
- * owner that no majority answers yields to any request. */
-static bool
-must_yield(const OrrNode *node, const OrrVoteRequest *request)
-{
-    bool pass_on = (request->flags & ORR_VOTE_PASS_ON) != 0;
-
-    if (orr_detector_lost_quorum(node->detector, node->now.mono_ns)) {
-        return true;
-    }
-    if ((request->flags & ORR_VOTE_PASSED_ON) != 0) {
-        return !pass_on;
-    }
-    return pass_on || (request->flags & ORR_VOTE_CONSENT) != 0;
-}
-
-/* The pause outlasts the attempt and the leases that this owner has. */
-void
-orr_node_on_vote_request(OrrNode *node, OrrMember *peer, const OrrMessage *message,
-                         OrrEffects *out)
-{
-    const OrrMember *self = orr_node_self(node);
-    const OrrVoteRequest *request = &message->vote_request;
-    OrrElectionInput input = {
-        .type = ORR_ELECTION_VOTE_REQUEST, .message = message, .peer = peer};
-    OrrTime now_ns = node->now.mono_ns;
-
-    if (orr_election_would_replace(self, request) && must_yield(node, request)) {
-        if (self->probe.yielded != request->epoch || node->role.paused_until <= now_ns) {
-            node->role.paused_until =
-                now_ns + 2 * orr_lease_length_at_least(&node->context, request->lease_ms);
-        }
-        orr_election_yield(node->election, request->epoch);
-    } else if ((request->flags & ORR_VOTE_PASSED_ON) != 0) {
-        return;
-    }
-    orr_election_step(node->election, node->now, &input, out);
-}
-
 /* Again and again: a datagram may be lost, and an owner that asks for its own lease anew, as
  * all do when other shards have changed hands, gives nothing away until it has it. */
 static void
@@ -137,7 +100,6 @@ orr_node_failover(OrrNode *node, OrrFailoverWish wish, OrrEffects *out)
 {
     const OrrShard *shard = orr_node_self(node)->shard;
     const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
-    OrrElectionInput take = {.type = ORR_ELECTION_TAKE};
 
     if (orr_node_is_primary(node) || orr_node_self(node)->role == ORR_ROLE_WITNESS) {
         return ORR_REFUSED;
@@ -160,9 +122,6 @@ orr_node_failover(OrrNode *node, OrrFailoverWish wish, OrrEffects *out)
         } else {
             stand(node, ORR_VOTE_FORCE, ORR_NEVER, out);
         }
-        break;
-    case ORR_FAILOVER_TAKEOVER:
-        orr_election_step(node->election, node->now, &take, out);
         break;
     }
     return ORR_OK;

@@ -5,6 +5,7 @@
  *        `---- a newer claim is heard ------+------- lease ran out -------'
  */
 #include "election/kinds.h"
+#include "node/base/proposals.h"
 #include "node/data/lww/lww_node.h"
 #include "node/internal.h"
 
@@ -131,15 +132,15 @@ orr_node_is_part_of_more(const OrrNode *node)
 {
     uint32_t slots = orr_node_self(node)->shard->slot_count;
 
-    if (node->bonds.voters_saved == 1) {
+    if (node->saved.voters == 1) {
         return false; /* it was all alone when it was well */
     }
     if (!node->context.rebooted && node->config.settings.voters == ORR_VOTERS_ALL &&
         has_other_seeds(node)) {
         return true; /* new, or without the disk that it had: those others vote, too */
     }
-    if (node->bonds.voters_saved == 0 && !node->role.ready &&
-        node->config.slot_range_count > 0 && has_other_seeds(node)) {
+    if (node->saved.voters == 0 && !node->role.ready && node->config.slot_range_count > 0 &&
+        has_other_seeds(node)) {
         return true; /* it has never served with this disk: a seed may have replaced it */
     }
     return (node->context.rebooted || !orr_id_is_none(&node->config.cluster)) && slots > 0 &&
@@ -252,8 +253,10 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
 
     if (fence == ORR_FENCE_COLLISION && node->role.collision_until <= node->now.mono_ns &&
         !node->role.claim.pending) { /* it has a lease, and lacks only an epoch of its own */
+        OrrMapChange bump = {.type = ORR_MAP_PRIMARY, .primary.way = ORR_PRIMARY_BUMP};
+
         node->role.collision_until = node->now.mono_ns + orr_heartbeat_ns(&node->context);
-        orr_node_bump_epoch(node, out);
+        (void)orr_map_propose(node, &bump, ORR_NO_MAP_RECEIPT, out);
     }
     orr_node_settle_heritage(node);
     if (node->context.behind && fence != ORR_FENCE_BEHIND) {
@@ -310,7 +313,7 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
         *awaited = orr_members_find(node->context.members, &node->role.behind_replica);
     } else if (node->role.fence == ORR_FENCE_BOOTING) {
         *awaited = fuller_mate(node);
-    } else if (node->role.fence == ORR_FENCE_NO_LEASE && node->bonds.electors_saved > 0) {
+    } else if (node->role.fence == ORR_FENCE_NO_LEASE && node->role.electors_saved > 0) {
         return "no majority of the voters has confirmed its election";
     }
     if (*awaited != NULL) {
@@ -394,32 +397,14 @@ orr_node_update_role(OrrNode *node, OrrEffects *out)
     orr_node_lead_or_follow(node, out);
 }
 
-static void
-on_claim_stored(void *owner, OrrStatus status, uint64_t epoch, OrrNow now, OrrEffects *out)
+void
+orr_node_on_promoted(OrrNode *node, bool unfollowed, OrrEffects *out)
 {
-    OrrNode *node = owner;
-    const OrrMember *self = orr_node_self(node);
-    OrrShardRecord record = {self->shard->id, self->id, epoch, node->context.offset};
-    OrrFact facts[2] = {{.kind = ORR_FACT_SHARD, .shard = record}};
-    OrrTrace trace;
-    bool again = orr_node_is_primary(node);
-    bool elected = !again && node->role.claim.until != ORR_NEVER;
+    OrrTrace trace = orr_node_shard_trace(node, ORR_TRACE_PROMOTED);
 
-    node->role.claim.pending = false;
-    node->context.claiming = false;
-    if (status != ORR_OK || self->shard->epoch >= epoch ||
-        now.mono_ns >= node->role.claim.until) {
-        /* not on disk, or too late, or somebody was faster: then it never happened */
-        orr_persist_shard(node->persist, self->shard);
-        (void)orr_persist_commit(node->persist, now, NULL, NULL, 0, out);
-        node->context.members->change++; /* whoever may stand looks again */
-        return;
+    if (unfollowed) {
+        node->role.unfollowed_in = orr_node_self(node)->shard->epoch;
     }
-    if (!again && node->context.data_epoch < self->shard->since) {
-        node->role.unfollowed_in = epoch;
-    }
-    orr_members_set_primary(node->context.members, &record);
-    trace = orr_node_shard_trace(node, ORR_TRACE_PROMOTED);
     trace.value = node->context.offset;
     orr_context_trace(&node->context, out, &trace);
     node->role.ready = true;
@@ -427,23 +412,13 @@ on_claim_stored(void *owner, OrrStatus status, uint64_t epoch, OrrNow now, OrrEf
     node->role.behind = false;
     node->role.paused_until = 0;
     node->role.collision_until = 0;
-    if (elected) { /* a FORGET of an earlier incarnation did not know of this: facts.c */
-        node->role.elected = self->incarnation + 1;
-        orr_node_set_incarnation(node, node->role.elected, out);
-        facts[1] = orr_member_fact(self, now.mono_ns);
-    }
-    orr_gossip_shout(node->context.gossip, facts, 1 + elected, out);
-    if (again) { /* no majority may know of this epoch, and another node may take the same */
-        orr_election_renew(node->election, now.mono_ns);
-    }
-    node->role.renewing_until = now.mono_ns + orr_heartbeat_ns(&node->context);
+    node->role.renewing_until = node->now.mono_ns + orr_heartbeat_ns(&node->context);
 }
 
 void
 orr_node_forget_role(OrrNode *node, OrrEffects *out)
 {
     (void)out;
-    orr_gate_doom(node->gate, on_claim_stored);
     node->role.claim.pending = false;
     node->context.claiming = false;
     node->role.ready = false;
@@ -463,85 +438,20 @@ orr_node_forget_role(OrrNode *node, OrrEffects *out)
     node->role.followed.primary = ORR_ID_NONE;
 }
 
-void
-orr_node_on_won(void *owner, OrrNow now, uint64_t epoch, OrrTime until, OrrEffects *out)
+bool
+orr_node_may_leave_shard(const OrrNode *node)
 {
-    OrrNode *node = owner;
-    const OrrMember *self = orr_node_self(node);
-    OrrShard claim = *self->shard;
-    const OrrId *electors = NULL;
-
-    claim.primary = self->id;
-    claim.epoch = epoch;
-    claim.start_offset = node->context.offset;
-    node->role.claim.pending = true;
-    node->role.claim.until = until;
-    if (until != ORR_NEVER && !orr_node_is_primary(node)) { /* by a majority */
-        orr_persist_elected(node->persist, self->incarnation + 1);
-    }
-    node->context.claiming = true;
-    node->role.handover.waiting = false;
-    orr_persist_epoch(node->persist, MAX(node->context.current_epoch, epoch));
-    orr_persist_shard(node->persist, &claim);
-    node->bonds.electors_saved = orr_election_electors(node->election, &electors);
-    orr_persist_electors(node->persist, electors, node->bonds.electors_saved);
-    (void)orr_persist_commit(node->persist, now, on_claim_stored, node, epoch, out);
-}
-
-void
-orr_node_bump_epoch(OrrNode *node, OrrEffects *out)
-{
-    OrrElectionInput input = {.type = ORR_ELECTION_BUMP};
-
-    orr_election_step(node->election, node->now, &input, out);
-}
-
-/* Twins: two primaries of one shard in one epoch, after a TAKEOVER or a collision of numbers.
- * The newer data wins, then the smaller id; Redis goes by id alone, and loses writes (valkey
- * 974). Both stop serving until it is settled, so the offsets that they compare stand still. */
-void
-orr_node_on_collision(OrrNode *node, const OrrShardRecord *record, OrrEffects *out)
-{
-    OrrMember *self = orr_node_self(node);
-    const OrrMember *twin = orr_members_find(node->context.members, &record->primary);
-    OrrTrace trace = orr_node_shard_trace(node, ORR_TRACE_EPOCH_COLLISION);
-    bool smaller = orr_id_compare(&self->id, &record->primary) < 0;
-    bool insists = smaller;
-
-    if (ORR_PLANTED(&node->config.settings, EQUAL_EPOCH_IGNORED) || node->role.claim.pending) {
-        return;
-    }
-    orr_members_note_twin(self->shard, &record->primary);
-    node->role.collision_until = node->now.mono_ns + node->config.settings.node_timeout_ns;
-    if (twin == NULL || twin->pulse_at == 0 || twin->shard_epoch != record->epoch) {
-        return; /* how much it has is not known yet: its next probe says */
-    }
-    if (!ORR_PLANTED(&node->config.settings, EQUAL_EPOCH_BY_ID) &&
-        node->context.offset != twin->offset) {
-        insists = node->context.offset > twin->offset;
-    }
-    if (!insists && record->start_offset == ORR_START_UNKNOWN) {
-        return; /* its claim itself, which comes as a fact, says where its history begins */
-    }
-    trace.other = record->primary;
-    orr_trace_set_text(&trace, orr_bytes_of_string(insists ? "insists" : "yields"));
-    orr_context_trace(&node->context, out, &trace);
-    if (insists) {
-        orr_node_bump_epoch(node, out);
-    } else {
-        OrrShardRecord theirs = {self->shard->id, record->primary, record->epoch,
-                                 record->start_offset};
-
-        orr_members_set_primary(node->context.members, &theirs);
-    }
+    return !orr_node_is_primary(node) ||
+           (orr_node_self(node)->shard->slot_count == 0 &&
+            orr_keyspace_count(node->keyspace) == 0 && node->transit.holds == NULL);
 }
 
 OrrStatus
-orr_node_replicate(OrrNode *node, const OrrId *primary, OrrEffects *out)
+orr_node_prepare_replicate(OrrNode *node, const OrrId *primary, OrrMapChange *change,
+                           OrrEffects *out)
 {
     OrrMember *self = orr_node_self(node);
     OrrMember *target = orr_members_find(node->context.members, primary);
-    OrrFact fact;
 
     if (orr_id_equal(primary, &self->id) &&
         !ORR_PLANTED(&node->config.settings, SELF_REPLICATION)) {
@@ -553,21 +463,15 @@ orr_node_replicate(OrrNode *node, const OrrId *primary, OrrEffects *out)
         return ORR_NOT_FOUND;
     }
     if (target->shard == self->shard) {
-        return ORR_OK; /* who of a shard is primary is settled by election, not by a wish */
+        return ORR_EXISTS; /* who of a shard is primary is settled by election, not by a wish */
     }
-    if (orr_node_is_primary(node) &&
-        (self->shard->slot_count > 0 || orr_keyspace_count(node->keyspace) > 0 ||
-         node->transit.holds != NULL)) {
+    if (!orr_node_may_leave_shard(node)) {
         return ORR_REFUSED;
     }
-    orr_members_set_self(node->context.members, self->incarnation + 1, &self->address,
-                         &target->shard->id);
-    orr_node_set_incarnation(node, self->incarnation, out);
-    orr_persist_data(node->persist, orr_node_change_data(node, out));
-    orr_node_save_identity(node,
-                           out); /* both or neither: the data of one shard are no other's */
-    fact = orr_member_fact(self, node->now.mono_ns);
-    orr_gossip_shout(node->context.gossip, &fact, 1, out);
+    *change = (OrrMapChange){.type = ORR_MAP_REPLICATE,
+                             .member = orr_member_fact(self, node->now.mono_ns).member};
+    change->member.shard = target->shard->id;
+    change->member.incarnation++;
     return ORR_OK;
 }
 

@@ -6,6 +6,8 @@
 #include <orrery/members.h>
 #include <orrery/node.h>
 
+struct OrrMapChange;
+
 /* Why a primary does not serve. The trace prints the name. */
 typedef enum OrrFence {
     ORR_FENCE_NONE,
@@ -45,9 +47,10 @@ typedef struct OrrRoleState {
     OrrTime collision_until;
     OrrTime renewing_until;
     uint64_t writes_fenced;
-    struct {           /* its own, to its shard */
-        bool pending;  /* waits for the disk */
-        OrrTime until; /* stored later than this, it is dropped */
+    size_t electors_saved; /* voters on disk that may not know that they have elected it */
+    struct {               /* its own, to its shard */
+        bool pending;      /* waits for the disk */
+        OrrTime until;     /* stored later than this, it is dropped */
     } claim;
     struct {          /* as replica, asked to take over in peace */
         bool waiting; /* for the primary to pause */
@@ -77,32 +80,28 @@ const char *orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
 bool orr_node_waits_for_copy(const OrrNode *node, const OrrMember *replica);
 /* True while it knows only itself, but owns a part of the slots as one among others. */
 bool orr_node_is_part_of_more(const OrrNode *node);
-/* Of a claim that is known from a pulse only. */
-#define ORR_START_UNKNOWN UINT64_MAX
 /* Nothing that it was in the cluster which it leaves binds it any more. */
 void orr_node_forget_role(OrrNode *node, OrrEffects *out);
-void orr_node_on_won(void *owner, OrrNow now, uint64_t epoch, OrrTime until, OrrEffects *out);
-void orr_node_on_collision(OrrNode *node, const OrrShardRecord *record, OrrEffects *out);
-/* A candidate asks for a vote, or a voter asks this primary to give way to the candidate. */
-void orr_node_on_vote_request(OrrNode *node, OrrMember *peer, const OrrMessage *message,
-                              OrrEffects *out);
+/* For apply.c: the map names this node as the primary of a new epoch. `unfollowed`: it replaces
+ * a primary whose data it has never followed. */
+void orr_node_on_promoted(OrrNode *node, bool unfollowed, OrrEffects *out);
 void orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message,
                           OrrEffects *out);
 /* A replica's administrator wants it to be primary. ORR_OK or ORR_REFUSED. */
 typedef enum OrrFailoverWish {
     ORR_FAILOVER_NORMAL,
     ORR_FAILOVER_FORCE,
-    ORR_FAILOVER_TAKEOVER,
 } OrrFailoverWish;
 OrrStatus orr_node_failover(OrrNode *node, OrrFailoverWish wish, OrrEffects *out);
-/* Asks the election for a new epoch of its shard: after BUMPEPOCH, and as the winner of two
- * primaries with the same epoch. */
-void orr_node_bump_epoch(OrrNode *node, OrrEffects *out);
 void orr_node_handover_time(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_handover_deadline(const OrrNode *node);
 OrrTime orr_node_role_deadline(const OrrNode *node);
-/* This node becomes a replica of that member's shard. ORR_OK, ORR_REFUSED, ORR_NOT_FOUND. */
-OrrStatus orr_node_replicate(OrrNode *node, const OrrId *primary, OrrEffects *out);
+/* True if this node holds nothing that would be lost if it became another shard's replica. */
+bool orr_node_may_leave_shard(const OrrNode *node);
+/* ORR_OK: `change` is the proposal that makes this node a replica in that member's shard.
+ * Otherwise ORR_EXISTS (it is in that shard), ORR_REFUSED or ORR_NOT_FOUND. */
+OrrStatus orr_node_prepare_replicate(OrrNode *node, const OrrId *primary,
+                                     struct OrrMapChange *change, OrrEffects *out);
 void orr_node_send_handover(OrrNode *node, OrrMessageType type, const OrrMember *to,
                             OrrEffects *out);
 

@@ -1,4 +1,5 @@
 /* saved.c - what is heard of the cluster goes to disk when there is time. */
+#include "membership/lease_length.h"
 #include "node/internal.h"
 
 /* The larger the cluster, the less often a node stores its list of members. */
@@ -100,4 +101,55 @@ orr_node_epoch_deadline(const OrrNode *node)
 {
     return node->context.current_epoch > node->saved.epoch.saving ? node->saved.epoch.again_at
                                                                   : ORR_NEVER;
+}
+
+/* Leases */
+
+static void
+on_length_stored(void *owner, OrrStatus status, uint64_t length, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    (void)now;
+    (void)out;
+    if (status == ORR_OK) { /* else it is tried again with the next housekeeping */
+        orr_lease_length_saved(&node->context.lease_length, length);
+    }
+}
+
+/* For how long leases are, and are waited for, goes to disk before others hear that they may
+ * count on it. Data are followed with the same patience: whoever sends them may go by a longer
+ * timeout than this node's. */
+void
+orr_node_save_lease_length(OrrNode *node, bool in_time, OrrEffects *out)
+{
+    const OrrLeaseLength *length = &node->context.lease_length;
+    uint64_t packed;
+
+    if (in_time && node->life == ORR_LIFE_UP) {
+        node->saved.own_length = length->saved_own_ns;
+        node->saved.longest_length = length->saved_longest_ns;
+    }
+    if (length->own_ns == node->saved.own_length &&
+        length->longest_ns == node->saved.longest_length) {
+        return;
+    }
+    node->saved.own_length = length->own_ns;
+    node->saved.longest_length = length->longest_ns;
+    packed = orr_lease_length_pack(length);
+    orr_persist_lease_length(node->persist, packed);
+    (void)orr_persist_commit(node->persist, node->now, on_length_stored, node, packed, out);
+    orr_node_set_replication(node);
+}
+
+/* Its primary, or its replicas, may go by another timeout than this node. */
+void
+orr_node_set_replication(OrrNode *node)
+{
+    OrrSettings settings = node->config.settings;
+
+    settings.heartbeat_ns = orr_heartbeat_ns(&node->context);
+    settings.node_timeout_ns =
+        MAX(settings.node_timeout_ns, node->context.lease_length.longest_ns);
+    orr_replication_set(node->replication, &settings);
 }

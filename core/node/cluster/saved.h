@@ -14,6 +14,9 @@ typedef struct OrrSaved {
     OrrTime members_at;      /* when the others are written to CONFIG; ORR_NEVER: nothing new */
     uint64_t members_change; /* members->change that is there, */
     size_t members_count;    /* and how many */
+    uint32_t voters;         /* how many voters the disk says there are; 0: nothing yet */
+    OrrTime own_length;      /* how long leases were, when it was written last */
+    OrrTime longest_length;
 } OrrSaved;
 
 void orr_node_saved_begin(OrrNode *node);
@@ -26,5 +29,9 @@ void orr_node_hurry_members(OrrNode *node);
 /* The highest epoch that was heard goes to disk. */
 void orr_node_save_epoch(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_epoch_deadline(const OrrNode *node);
+/* `in_time`: with the housekeeping, so a write that failed is tried again. */
+void orr_node_save_lease_length(OrrNode *node, bool in_time, OrrEffects *out);
+/* Applies the node's settings to replication. */
+void orr_node_set_replication(OrrNode *node);
 
 #endif

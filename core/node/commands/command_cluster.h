@@ -43,5 +43,7 @@ void orr_cluster_slot_stats(OrrCommandContext *context);
  * client has got an error, or waits until `later` answers it; NULL answers OK or the error. */
 bool orr_cluster_propose(OrrCommandContext *context, const OrrMapChange *change,
                          OrrMapDone *later);
+/* The same for a command that answers OK, and nothing more. */
+void orr_cluster_change(OrrCommandContext *context, const OrrMapChange *change);
 
 #endif

@@ -90,16 +90,15 @@ forget(OrrCommandContext *context, OrrMember *member)
 {
     OrrNode *node = orr_command_node(context);
     Leave leave = judge_leave(node->context.members, member);
+    OrrMapChange change = {.type = ORR_MAP_FORGET,
+                           .flags = leave == LEAVE_BY_ITSELF ? ORR_MAP_STEPS_ASIDE : 0u,
+                           .forget = {&member->id, 1}};
 
     switch (leave) {
     case LEAVE_NOW:
     case LEAVE_BY_ITSELF:
         orr_cluster_trace_admin(context);
-        orr_node_forget(node, member, node->out);
-        if (leave == LEAVE_BY_ITSELF) {
-            orr_members_settle(node->context.members);
-        }
-        orr_reply_ok(context->reply);
+        orr_cluster_change(context, &change);
         break;
     case LEAVE_LATER:
         if (!orr_client_park(node, orr_command_client(context))) {
@@ -220,23 +219,17 @@ names_the_lost(OrrCommandContext *context, size_t end)
 static void
 give_up(OrrCommandContext *context, size_t end)
 {
-    OrrNode *node = orr_command_node(context);
-    OrrMembers *members = node->context.members;
-    g_autofree char *text = g_strdup_printf(
-        "an administrator gives up %zu lost nodes; what only they had is lost", end - 2);
+    g_autofree OrrId *ids = g_new0(OrrId, end - 2);
+    OrrMapChange change = {
+        .type = ORR_MAP_FORGET, .flags = ORR_MAP_LOST, .forget = {ids, end - 2}};
 
-    orr_cluster_trace_admin(context);
     for (size_t i = 2; i < end; i++) {
-        OrrMember *member = orr_cluster_find_node(context, context->args[i]);
+        const OrrMember *member = orr_cluster_find_node(context, context->args[i]);
 
-        if (member != NULL && orr_member_counts(member)) {
-            orr_node_forget(node, member, node->out);
-        }
+        ids[i - 2] = member != NULL ? member->id : ORR_ID_NONE;
     }
-    members->voters_once = 0;
-    orr_members_settle(members);
-    orr_node_trace(node, ORR_TRACE_NOTE, NULL, text, node->out);
-    orr_reply_ok(context->reply);
+    orr_cluster_trace_admin(context);
+    orr_cluster_change(context, &change);
 }
 
 void

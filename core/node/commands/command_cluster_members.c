@@ -25,7 +25,6 @@ meet_ports(OrrCommandContext *context, int64_t *port, int64_t *bus_port)
 void
 orr_cluster_meet(OrrCommandContext *context)
 {
-    OrrNode *node = orr_command_node(context);
     OrrAddress address;
     int64_t port;
     int64_t bus_port;
@@ -48,9 +47,7 @@ orr_cluster_meet(OrrCommandContext *context)
     address.port = (uint16_t)port;
     address.bus_port = (uint16_t)bus_port;
     orr_cluster_trace_admin(context);
-    orr_node_add_meet(node, &address, true);
-    node->housekeeping_at = node->now.mono_ns;
-    orr_reply_ok(context->reply);
+    orr_cluster_change(context, &(OrrMapChange){.type = ORR_MAP_MEET, .address = address});
 }
 
 void
@@ -58,6 +55,8 @@ orr_cluster_replicate(OrrCommandContext *context)
 {
     OrrNode *node = orr_command_node(context);
     OrrMember *member = orr_cluster_parse_node(context, context->args[2]);
+    OrrMapChange change;
+    OrrStatus status;
 
     if (member == NULL) {
         return;
@@ -71,7 +70,10 @@ orr_cluster_replicate(OrrCommandContext *context)
         return;
     }
     orr_cluster_trace_admin(context);
-    if (orr_node_replicate(node, &member->id, node->out) == ORR_OK) {
+    status = orr_node_prepare_replicate(node, &member->id, &change, node->out);
+    if (status == ORR_OK) {
+        orr_cluster_change(context, &change);
+    } else if (status == ORR_EXISTS) {
         orr_reply_ok(context->reply);
     } else {
         orr_reply_error(context->reply, "ERR To set a master the node must be empty and "
@@ -84,6 +86,8 @@ orr_cluster_failover(OrrCommandContext *context)
 {
     OrrNode *node = orr_command_node(context);
     OrrFailoverWish wish = ORR_FAILOVER_NORMAL;
+    OrrMapChange takeover = {.type = ORR_MAP_PRIMARY, .primary.way = ORR_PRIMARY_TAKEOVER};
+    bool takes_over = false;
 
     if (context->arg_count > 3) {
         orr_command_reply_subcommand_syntax(context);
@@ -93,7 +97,7 @@ orr_cluster_failover(OrrCommandContext *context)
         if (orr_word_is(context->args[2], "force")) {
             wish = ORR_FAILOVER_FORCE;
         } else if (orr_word_is(context->args[2], "takeover")) {
-            wish = ORR_FAILOVER_TAKEOVER;
+            takes_over = true;
         } else {
             orr_reply_error(context->reply, "ERR syntax error");
             return;
@@ -102,6 +106,8 @@ orr_cluster_failover(OrrCommandContext *context)
     orr_cluster_trace_admin(context);
     if (orr_node_is_primary(node)) {
         orr_reply_error(context->reply, "ERR You should send CLUSTER FAILOVER to a replica");
+    } else if (takes_over && orr_node_self(node)->role != ORR_ROLE_WITNESS) {
+        orr_cluster_change(context, &takeover);
     } else if (orr_node_failover(node, wish, node->out) == ORR_OK) {
         orr_reply_ok(context->reply);
     } else {
@@ -147,6 +153,21 @@ has_greatest_epoch(const OrrNode *node)
            (epoch == node->context.current_epoch && orr_epoch_for_redis(epoch) > 0);
 }
 
+static void
+answer_bumped(OrrNode *node, uint64_t client, const OrrMapChange *change, const char *error)
+{
+    char text[64];
+
+    (void)change;
+    if (error != NULL) {
+        orr_client_answer_later(node, client, error);
+        return;
+    }
+    g_snprintf(text, sizeof text, "+BUMPED %" G_GUINT64_FORMAT "\r\n",
+               orr_epoch_for_redis(node->context.current_epoch));
+    orr_client_reply_later(node, client, orr_bytes_of_string(text));
+}
+
 void
 orr_cluster_bumpepoch(OrrCommandContext *context)
 {
@@ -162,7 +183,11 @@ orr_cluster_bumpepoch(OrrCommandContext *context)
     }
     orr_cluster_trace_admin(context);
     if (orr_node_is_primary(node) && !has_greatest_epoch(node)) {
-        orr_node_bump_epoch(node, node->out);
+        OrrMapChange bump = {.type = ORR_MAP_PRIMARY, .primary.way = ORR_PRIMARY_BUMP};
+
+        if (!orr_cluster_propose(context, &bump, answer_bumped)) {
+            return;
+        }
         what = "BUMPED";
     }
     g_snprintf(text, sizeof text, "%s %" G_GUINT64_FORMAT, what,
@@ -176,7 +201,7 @@ orr_cluster_set_config_epoch(OrrCommandContext *context)
     OrrNode *node = orr_command_node(context);
     int64_t wanted;
     uint64_t epoch;
-    OrrShardRecord record = {orr_node_self(node)->shard->id, node->sender.self, 0, 0};
+    OrrMapChange change = {.type = ORR_MAP_PRIMARY, .primary.way = ORR_PRIMARY_SET_EPOCH};
 
     if (!orr_integer_arg(context, 2, &wanted)) {
         return;
@@ -197,12 +222,9 @@ orr_cluster_set_config_epoch(OrrCommandContext *context)
         return;
     }
     orr_cluster_trace_admin(context);
-    record.epoch = epoch;
-    record.start_offset = node->context.offset;
-    node->context.current_epoch = MAX(node->context.current_epoch, epoch);
-    orr_members_set_primary(node->context.members, &record);
-    orr_node_save_identity(node, node->out);
-    orr_reply_ok(context->reply);
+    change.primary.record = (OrrShardRecord){orr_node_self(node)->shard->id, node->sender.self,
+                                             epoch, node->context.offset};
+    orr_cluster_change(context, &change);
 }
 
 void

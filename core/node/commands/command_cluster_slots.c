@@ -37,6 +37,14 @@ orr_cluster_propose(OrrCommandContext *context, const OrrMapChange *change, OrrM
     return result.status == ORR_OK;
 }
 
+void
+orr_cluster_change(OrrCommandContext *context, const OrrMapChange *change)
+{
+    if (orr_cluster_propose(context, change, NULL)) {
+        orr_reply_ok(context->reply);
+    }
+}
+
 static void
 add_claim(const OrrNode *node, OrrSlotRange range, const OrrId *shard, GArray *claims)
 {

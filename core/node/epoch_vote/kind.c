@@ -1,31 +1,100 @@
 #include "node/epoch_vote/kind.h"
 
 #include "node/base/proposals.h"
+#include "node/cluster/apply.h"
+
+static void
+begin(OrrNode *node)
+{
+    node->coordination = g_new0(OrrVoteState, 1);
+}
+
+static void
+free_state(OrrNode *node)
+{
+    g_free(node->coordination);
+}
+
+static void
+receive(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *out)
+{
+    OrrElectionInput vote = {.type = ORR_ELECTION_VOTE, .message = message, .peer = peer};
+
+    if (message->type == ORR_MESSAGE_VOTE_REQUEST) {
+        orr_primary_on_vote_request(node, peer, message, out);
+    } else if (message->type == ORR_MESSAGE_VOTE) {
+        orr_election_step(node->election, node->now, &vote, out);
+    }
+}
+
+/* False if the proposer has another shard, or its shard another epoch, than when it asked. */
+static bool
+is_current(const OrrNode *node, const OrrMapChange *change)
+{
+    const OrrShard *own = orr_node_self(node)->shard;
+
+    return orr_id_equal(&change->shard, &own->id) && change->epoch == own->epoch;
+}
+
+static bool
+decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
+{
+    switch (change->type) {
+    case ORR_MAP_MEET:
+        (void)orr_map_apply(node, change, out);
+        return true;
+    case ORR_MAP_JOIN:
+        return orr_membership_join(node, change, out);
+    case ORR_MAP_FORGET:
+        orr_membership_forget(node, change, out);
+        return true;
+    case ORR_MAP_REPLICATE:
+        return is_current(node, change) && orr_membership_replicate(node, change, out);
+    case ORR_MAP_PRIMARY:
+        return is_current(node, change) && orr_primary_decide(node, change, out);
+    case ORR_MAP_SLOTS:
+        return is_current(node, change) && orr_claims_decide(node, change, out);
+    case ORR_MAP_MEMBER:
+    case ORR_MAP_EPOCH:
+        break;
+    }
+    return false;
+}
 
 static void
 propose(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 {
-    bool accepted = false;
-
-    switch (change->type) {
-    case ORR_MAP_SLOTS:
-        accepted = orr_claims_decide(node, change, out);
-        break;
-    }
-    orr_map_answer(node, change, accepted ? NULL : ORR_ERROR_MAP_REFUSED);
+    orr_map_answer(node, change, decide(node, change, out) ? NULL : ORR_ERROR_MAP_REFUSED);
 }
 
 static OrrMerge
 hear(OrrNode *node, const OrrMapChange *news, OrrEffects *out)
 {
     switch (news->type) {
+    case ORR_MAP_MEMBER:
+    case ORR_MAP_EPOCH:
+        return orr_map_apply(node, news, out);
+    case ORR_MAP_PRIMARY:
+        return orr_primary_hear(node, news, out);
     case ORR_MAP_SLOTS:
         return orr_claims_hear(node, news, out);
+    case ORR_MAP_MEET:
+    case ORR_MAP_JOIN:
+    case ORR_MAP_FORGET:
+    case ORR_MAP_REPLICATE:
+        break;
     }
     return ORR_MERGE_KNOWN;
 }
 
 const OrrCoordinator orr_epoch_vote_coordinator = {
+    .begin = begin,
+    .free = free_state,
+    .restore = orr_epoch_vote_restore,
+    .reset = orr_primary_reset,
+    .store = orr_bonds_store,
+    .receive = receive,
+    .sink = {.won = orr_primary_on_won, .persist = orr_bonds_save_vote},
     .propose = propose,
     .hear = hear,
 };

@@ -1,11 +1,15 @@
 /* kind.h - `epoch-vote` as the kind of coordination of a node (base/coordinator.h). Private to
- * this folder; boot.c selects the table.
+ * this folder; parts.c selects the table.
  *
  * A node decides on its own proposals at once, and gossip tells the others. A heard record
  * replaces an older one. `lowest-id` has another election, and otherwise uses this table too.
  *
- *   kind.c     the table: passes each type of change to its file
- *   claims.c   owners of slots, and counterclaims
+ *   kind.c        the table: passes each type of change to its file
+ *   membership.c  members that join, leave or change their shard
+ *   primary.c     the claim of a winner, two primaries in one epoch, requests for votes
+ *   claims.c      owners of slots, and counterclaims
+ *   bonds.c       votes, promises, electors and voters on disk
+ *   restore.c     the map at a boot
  */
 #ifndef ORR_NODE_EPOCH_VOTE_KIND_H
 #define ORR_NODE_EPOCH_VOTE_KIND_H
@@ -13,6 +17,52 @@
 #include "node/base/coordinator.h"
 
 extern const OrrCoordinator orr_epoch_vote_coordinator;
+
+/* The state of bonds.c. */
+typedef struct OrrBonds {
+    uint64_t claims_saved;     /* members->claims, when they were written last */
+    uint64_t departures_saved; /* members->departures, the same */
+    bool new_voter_saved;      /* the disk says that this node's vote is a fresh one */
+    OrrTime promised_at;       /* of the last promise on disk; ORR_NEVER: there is none */
+    bool writing;              /* claims */
+    bool failed;
+} OrrBonds;
+
+typedef struct OrrVoteState {
+    OrrBonds bonds;
+} OrrVoteState;
+
+static inline OrrVoteState *
+orr_vote_state(const OrrNode *node)
+{
+    return node->coordination;
+}
+
+/* A function that decides on a proposal returns false if it refuses it. */
+
+/* membership.c */
+bool orr_membership_join(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
+bool orr_membership_replicate(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
+void orr_membership_forget(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
+
+/* primary.c */
+bool orr_primary_decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
+OrrMerge orr_primary_hear(OrrNode *node, const OrrMapChange *news, OrrEffects *out);
+void orr_primary_on_won(void *owner, OrrNow now, uint64_t epoch, OrrTime until,
+                        OrrEffects *out);
+/* A candidate asks for a vote, or a voter asks this primary to give way to the candidate. */
+void orr_primary_on_vote_request(OrrNode *node, OrrMember *peer, const OrrMessage *message,
+                                 OrrEffects *out);
+void orr_primary_reset(OrrNode *node);
+
+/* bonds.c */
+OrrEffects *orr_bonds_save_vote(void *owner, OrrNow now, uint64_t vote_epoch,
+                                const OrrId *candidate, OrrEffects *out);
+void orr_bonds_store(OrrNode *node, OrrStoreMoment moment, OrrEffects *out);
+void orr_bonds_restore(OrrNode *node, const OrrSavedState *saved);
+
+/* restore.c */
+void orr_epoch_vote_restore(OrrNode *node, const OrrSavedState *saved);
 
 /* claims.c */
 /* Gives the claims their versions, applies and publishes them. False: they are out of date. */

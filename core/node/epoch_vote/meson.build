@@ -2,4 +2,7 @@
 core_sources += files(
   'claims.c',
   'kind.c',
+  'membership.c',
+  'primary.c',
+  'restore.c',
 )

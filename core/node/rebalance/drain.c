@@ -260,7 +260,7 @@ orr_node_give_back(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
     if (!orr_node_may_lose_data(node)) {
         return; /* there, keys move with their slots */
     }
-    context->current_epoch = MAX(context->current_epoch, move->version);
+    orr_map_hear_epoch(node, move->version, out);
     while (orr_slotmap_next(context->slotmap, &cursor, (uint16_t)last, &part) == ORR_OK) {
         OrrSlotsRecord claim = {peer->shard->id, 0, part.range};
         OrrSlotView view = orr_slotmap_get(context->slotmap, part.range.first);

@@ -114,7 +114,7 @@ begin(OrrNode *node, const OrrRangeMessage *message, GArray *slots)
     move->epoch = message->head->epoch;
     move->view.source = message->peer->id;
     move->view.keys_expected = message->head->number;
-    node->context.current_epoch = MAX(node->context.current_epoch, move->version + 1);
+    orr_map_hear_epoch(node, move->version + 1, node->out);
     list_called_off(node, slots);
     orr_range_delete(node, move, true);
     orr_range_list(node, move);

@@ -1,0 +1,253 @@
+/* primary.c - primaries of shards: the winner of an election stores its claim before it counts,
+ * and the claim with the greatest epoch wins everywhere. */
+#include "election/kinds.h"
+#include "membership/lease_length.h"
+#include "node/cluster/apply.h"
+#include "node/epoch_vote/kind.h"
+
+/* This node's own claim */
+
+static void
+on_claim_stored(void *owner, OrrStatus status, uint64_t epoch, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+    const OrrMember *self = orr_node_self(node);
+    OrrShardRecord record = {self->shard->id, self->id, epoch, node->context.offset};
+    OrrFact facts[2] = {{.kind = ORR_FACT_SHARD, .shard = record}};
+    bool again = orr_node_is_primary(node);
+    bool elected = !again && node->role.claim.until != ORR_NEVER;
+
+    node->role.claim.pending = false;
+    node->context.claiming = false;
+    if (status != ORR_OK || self->shard->epoch >= epoch ||
+        now.mono_ns >= node->role.claim.until) {
+        /* not on disk, or too late, or somebody was faster: then it never happened */
+        orr_persist_shard(node->persist, self->shard);
+        (void)orr_persist_commit(node->persist, now, NULL, NULL, 0, out);
+        node->context.members->change++; /* whoever may stand looks again */
+        return;
+    }
+    (void)orr_map_apply(
+        node, &(OrrMapChange){.type = ORR_MAP_PRIMARY, .primary.record = record}, out);
+    if (elected) { /* a FORGET of an earlier incarnation did not know of this: facts.c */
+        node->role.elected = self->incarnation + 1;
+        orr_node_set_incarnation(node, node->role.elected, out);
+        facts[1] = orr_member_fact(self, now.mono_ns);
+    }
+    orr_gossip_shout(node->context.gossip, facts, 1 + elected, out);
+    if (again) { /* no majority may know of this epoch, and another node may take the same */
+        orr_election_renew(node->election, now.mono_ns);
+    }
+}
+
+void
+orr_primary_on_won(void *owner, OrrNow now, uint64_t epoch, OrrTime until, OrrEffects *out)
+{
+    OrrNode *node = owner;
+    const OrrMember *self = orr_node_self(node);
+    OrrShard claim = *self->shard;
+    const OrrId *electors = NULL;
+
+    claim.primary = self->id;
+    claim.epoch = epoch;
+    claim.start_offset = node->context.offset;
+    node->role.claim.pending = true;
+    node->role.claim.until = until;
+    if (until != ORR_NEVER && !orr_node_is_primary(node)) { /* by a majority */
+        orr_persist_elected(node->persist, self->incarnation + 1);
+    }
+    node->context.claiming = true;
+    node->role.handover.waiting = false;
+    orr_persist_epoch(node->persist, MAX(node->context.current_epoch, epoch));
+    orr_persist_shard(node->persist, &claim);
+    node->role.electors_saved = orr_election_electors(node->election, &electors);
+    orr_persist_electors(node->persist, electors, node->role.electors_saved);
+    (void)orr_persist_commit(node->persist, now, on_claim_stored, node, epoch, out);
+}
+
+void
+orr_primary_reset(OrrNode *node)
+{
+    orr_gate_doom(node->gate, on_claim_stored);
+}
+
+static bool
+set_epoch(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
+{
+    OrrMapChange decided = *change;
+
+    if (!orr_node_is_alone(node)) {
+        return false;
+    }
+    decided.primary.record.start_offset = node->context.offset;
+    (void)orr_map_apply(node, &decided, out);
+    orr_node_save_identity(node, out);
+    return true;
+}
+
+bool
+orr_primary_decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
+{
+    OrrElectionInput input = {.flags = change->primary.vote_flags,
+                              .until = change->primary.until};
+
+    switch (change->primary.way) {
+    case ORR_PRIMARY_STAND:
+        input.type = ORR_ELECTION_STAND;
+        break;
+    case ORR_PRIMARY_TAKEOVER:
+        input.type = ORR_ELECTION_TAKE;
+        break;
+    case ORR_PRIMARY_BUMP:
+        input.type = ORR_ELECTION_BUMP;
+        break;
+    case ORR_PRIMARY_SET_EPOCH:
+        return set_epoch(node, change, out);
+    case ORR_PRIMARY_RECORD:
+    case ORR_PRIMARY_TWIN:
+        return false;
+    }
+    orr_election_step(node->election, node->now, &input, out);
+    return true;
+}
+
+/* Claims of other nodes */
+
+static void
+override(OrrNode *node, const OrrShardRecord *record, OrrEffects *out)
+{
+    OrrMapChange change = {.type = ORR_MAP_PRIMARY,
+                           .origin = ORR_MAP_HEARD,
+                           .flags = ORR_MAP_OVERRIDES,
+                           .primary.record = *record};
+
+    (void)orr_map_apply(node, &change, out);
+}
+
+/* Twins: two primaries of one shard in one epoch, after a TAKEOVER or a collision of numbers.
+ * The newer data wins, then the smaller id; Redis goes by id alone, and loses writes (valkey
+ * 974). Both stop serving until it is settled, so the offsets that they compare stand still. */
+static void
+on_collision(OrrNode *node, const OrrShardRecord *record, bool knows_start, OrrEffects *out)
+{
+    OrrMember *self = orr_node_self(node);
+    const OrrMember *twin = orr_members_find(node->context.members, &record->primary);
+    OrrTrace trace = orr_node_shard_trace(node, ORR_TRACE_EPOCH_COLLISION);
+    bool smaller = orr_id_compare(&self->id, &record->primary) < 0;
+    bool insists = smaller;
+
+    if (ORR_PLANTED(&node->config.settings, EQUAL_EPOCH_IGNORED) || node->role.claim.pending) {
+        return;
+    }
+    orr_members_note_twin(self->shard, &record->primary);
+    node->role.collision_until = node->now.mono_ns + node->config.settings.node_timeout_ns;
+    if (twin == NULL || twin->pulse_at == 0 || twin->shard_epoch != record->epoch) {
+        return; /* how much it has is not known yet: its next probe says */
+    }
+    if (!ORR_PLANTED(&node->config.settings, EQUAL_EPOCH_BY_ID) &&
+        node->context.offset != twin->offset) {
+        insists = node->context.offset > twin->offset;
+    }
+    if (!insists && !knows_start) {
+        return; /* its claim itself, which comes as a fact, says where its history begins */
+    }
+    trace.other = record->primary;
+    orr_trace_set_text(&trace, orr_bytes_of_string(insists ? "insists" : "yields"));
+    orr_context_trace(&node->context, out, &trace);
+    if (insists) {
+        orr_election_step(node->election, node->now,
+                          &(OrrElectionInput){.type = ORR_ELECTION_BUMP}, out);
+    } else {
+        override(node, record, out);
+    }
+}
+
+/* Two claims of one epoch that neither claimant settles: both may be dead. Everybody else takes
+ * the same one, so that they agree: that with the longer history, then the smaller id. */
+static bool
+is_preferred(const OrrShard *shard, const OrrShardRecord *record)
+{
+    if (record->start_offset != shard->start_offset) {
+        return record->start_offset > shard->start_offset;
+    }
+    return orr_id_compare(&record->primary, &shard->primary) < 0;
+}
+
+static void
+on_same_epoch(OrrNode *node, const OrrFact *fact, OrrEffects *out)
+{
+    const OrrShardRecord *record = &fact->shard;
+    OrrShard *shard = orr_members_shard(node->context.members, &record->shard);
+
+    if (shard == orr_node_self(node)->shard && orr_node_is_primary(node)) {
+        on_collision(node, record, true, out);
+    } else if (is_preferred(shard, record)) {
+        override(node, record, out);
+        orr_gossip_tell(node->context.gossip, fact);
+    } else {
+        orr_members_note_twin(shard, &record->primary);
+    }
+}
+
+OrrMerge
+orr_primary_hear(OrrNode *node, const OrrMapChange *news, OrrEffects *out)
+{
+    OrrMerge verdict = ORR_MERGE_COLLISION;
+
+    if (news->primary.way == ORR_PRIMARY_TWIN) {
+        on_collision(node, &news->primary.record, false, out);
+        return verdict;
+    }
+    verdict = orr_map_apply(node, news, out);
+    if (verdict == ORR_MERGE_CHANGED || verdict == ORR_MERGE_COLLISION) {
+        OrrFact fact = {.kind = ORR_FACT_SHARD, .shard = news->primary.record};
+
+        if (verdict == ORR_MERGE_CHANGED) {
+            orr_node_retell(node, &fact);
+        } else {
+            on_same_epoch(node, &fact, out);
+        }
+    }
+    return verdict;
+}
+
+/* Votes */
+
+/* An owner yields to a request that reports its consent, also if it has restarted since. An
+ * owner that no majority answers yields to any request. */
+static bool
+must_yield(const OrrNode *node, const OrrVoteRequest *request)
+{
+    bool pass_on = (request->flags & ORR_VOTE_PASS_ON) != 0;
+
+    if (orr_detector_lost_quorum(node->detector, node->now.mono_ns)) {
+        return true;
+    }
+    if ((request->flags & ORR_VOTE_PASSED_ON) != 0) {
+        return !pass_on;
+    }
+    return pass_on || (request->flags & ORR_VOTE_CONSENT) != 0;
+}
+
+/* The pause outlasts the attempt and the leases that this owner has. */
+void
+orr_primary_on_vote_request(OrrNode *node, OrrMember *peer, const OrrMessage *message,
+                            OrrEffects *out)
+{
+    const OrrMember *self = orr_node_self(node);
+    const OrrVoteRequest *request = &message->vote_request;
+    OrrElectionInput input = {
+        .type = ORR_ELECTION_VOTE_REQUEST, .message = message, .peer = peer};
+    OrrTime now_ns = node->now.mono_ns;
+
+    if (orr_election_would_replace(self, request) && must_yield(node, request)) {
+        if (self->probe.yielded != request->epoch || node->role.paused_until <= now_ns) {
+            node->role.paused_until =
+                now_ns + 2 * orr_lease_length_at_least(&node->context, request->lease_ms);
+        }
+        orr_election_yield(node->election, request->epoch);
+    } else if ((request->flags & ORR_VOTE_PASSED_ON) != 0) {
+        return;
+    }
+    orr_election_step(node->election, node->now, &input, out);
+}

@@ -1,0 +1,108 @@
+/* restore.c - the map at a boot: from the disk, or from the configuration. */
+#include "node/cluster/apply.h"
+#include "node/epoch_vote/kind.h"
+#include "node/moves/moves.h"
+
+static void
+restore_primary(OrrNode *node, const OrrShardRecord *record, unsigned flags)
+{
+    OrrMapChange change = {.type = ORR_MAP_PRIMARY,
+                           .origin = ORR_MAP_STORED,
+                           .flags = flags,
+                           .primary.record = *record};
+
+    (void)orr_map_apply(node, &change, NULL);
+}
+
+static void
+restore_member(OrrNode *node, const OrrMemberRecord *record)
+{
+    OrrMapChange change = {.type = ORR_MAP_MEMBER, .origin = ORR_MAP_STORED, .member = *record};
+
+    (void)orr_map_apply(node, &change, NULL);
+}
+
+/* At its first boot a node is what its configuration says. */
+static void
+claim_initial(OrrNode *node)
+{
+    const OrrMember *self = orr_node_self(node);
+    OrrShardRecord record = {.shard = self->shard->id, .primary = self->id, .epoch = 1};
+
+    node->context.current_epoch = MAX(node->context.current_epoch, 1);
+    if (node->config.role != ORR_ROLE_PRIMARY) {
+        return;
+    }
+    restore_primary(node, &record, ORR_MAP_OVERRIDES);
+    for (size_t i = 0; i < node->config.slot_range_count; i++) {
+        OrrSlotsRecord claim = {self->shard->id, 1, node->config.slots[i]};
+
+        orr_map_hear_claim(node, &claim, ORR_MAP_STORED, NULL);
+    }
+}
+
+/* `own` NULL, or the shard whose slots are not to be learned from here: what is known of others
+ * was written long ago, and this shard may have given slots away since. */
+static void
+restore_facts(OrrNode *node, OrrBytes facts, const OrrId *own)
+{
+    OrrFact fact;
+
+    while (orr_fact_next(&facts, &fact) == ORR_OK) {
+        switch (fact.kind) {
+        case ORR_FACT_MEMBER:
+            restore_member(node, &fact.member);
+            break;
+        case ORR_FACT_SHARD:
+            restore_primary(node, &fact.shard, 0);
+            break;
+        case ORR_FACT_SLOTS:
+            if (own == NULL || !orr_id_equal(own, &fact.slots.shard)) {
+                orr_map_hear_claim(node, &fact.slots, ORR_MAP_STORED, NULL);
+            }
+            break;
+        case ORR_FACT_DOUBT:
+        case ORR_FACT_CAPABILITIES:
+        case ORR_FACT_CONTACT:
+        case ORR_FACT_CLAIMS:
+            break;
+        }
+    }
+}
+
+/* A member of a cluster in which all vote has its vote from the first moment, and those who
+ * were there before may not know of it. */
+static bool
+is_new_where_all_vote(const OrrContext *context, const OrrSavedState *saved)
+{
+    return context->settings->voters == ORR_VOTERS_ALL && saved->boots == 0;
+}
+
+void
+orr_epoch_vote_restore(OrrNode *node, const OrrSavedState *saved)
+{
+    OrrContext *context = &node->context;
+    const OrrShard *own = orr_node_self(node)->shard;
+
+    context->current_epoch = saved->current_epoch;
+    orr_election_restore(node->election, saved->vote.epoch, &saved->vote.candidate);
+    orr_members_note_voter(context->members, context->members->self,
+                           saved->new_voter || is_new_where_all_vote(context, saved));
+    restore_facts(node, saved->claims, NULL); /* the first: they say since when, too */
+    if (saved->shard_found) {
+        node->role.followed.kept = saved->shard_record.epoch;
+        if (saved->shard_record.epoch >= own->epoch) {
+            restore_primary(node, &saved->shard_record, ORR_MAP_OVERRIDES);
+        }
+    }
+    restore_facts(node, saved->slots, NULL);
+    restore_facts(node, saved->others, saved->found ? &own->id : NULL);
+    restore_facts(node, saved->forgotten, NULL);
+    if (saved->moves_found) {
+        orr_node_restore_moves(node, saved->moves);
+    }
+    if (!saved->found) {
+        claim_initial(node);
+    }
+    orr_bonds_restore(node, saved);
+}

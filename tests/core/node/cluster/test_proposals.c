@@ -1,0 +1,297 @@
+/* Every type of change of the cluster map, under a kind of coordination that decides late,
+ * refuses, or never decides. test_claims.c has more about slots. */
+#include "late_kind.h"
+#include "move_rig.h"
+
+#define OK "+OK\r\n"
+#define SECOND ORR_NS_PER_S
+
+/* Replaces each @N with the id of node N. The caller frees the result. */
+static char *
+with_ids(Box *box, const char *pattern)
+{
+    GString *line = g_string_new(NULL);
+
+    for (const char *at = pattern; *at != '\0'; at++) {
+        if (*at == '@') {
+            char hex[ORR_ID_HEX_SIZE + 1];
+
+            orr_id_format(&box->nodes[*++at - '0'].config.id, hex);
+            g_string_append(line, hex);
+        } else {
+            g_string_append_c(line, *at);
+        }
+    }
+    return g_string_free(line, false);
+}
+
+static const char *
+order(Box *box, size_t index, const char *pattern)
+{
+    g_autofree char *line = with_ids(box, pattern);
+
+    return ask(box, index, line);
+}
+
+/* A hash of the maps of all running nodes. */
+static uint64_t
+maps(const Box *box)
+{
+    uint64_t hash = 0;
+
+    for (size_t i = 0; i < box->count; i++) {
+        const OrrNode *node = box->nodes[i].node;
+
+        if (node != NULL) {
+            hash = hash * 31 + orr_members_digest(node->context.members);
+            hash = hash * 31 + orr_slotmap_digest(node->context.slotmap);
+            hash = hash * 31 + node->context.current_epoch;
+        }
+    }
+    return hash;
+}
+
+/* Clusters */
+
+static Box *
+strangers(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = NULL;
+
+    settings.node_timeout_ns = 5 * SECOND;
+    box = box_new(2, 0, &settings);
+    for (size_t i = 0; i < box->count; i++) {
+        box->nodes[i].config.cluster = ORR_ID_NONE;
+        box->nodes[i].config.seed_count = 0;
+        box->nodes[i].config.slot_range_count = 0;
+    }
+    box_boot_all(box);
+    box_run(box, SECOND);
+    return box;
+}
+
+static Box *
+after_a_failover(void)
+{
+    Box *box = rig();
+
+    T_STR_EQ(ask(box, TARGET_REPLICA, "CLUSTER FAILOVER"), OK);
+    box_run(box, 10 * SECOND);
+    return box;
+}
+
+static Box *
+without_a_majority(void)
+{
+    Box *box = rig_with(ORR_HASH_SLOT_BY_KEY, 0);
+
+    box_kill(box, TARGET);
+    box_kill(box, OTHER);
+    box_run(box, 20 * SECOND);
+    return box;
+}
+
+/* Commands */
+
+typedef struct Command {
+    OrrMapChangeType type;
+    Box *(*cluster)(void);
+    size_t node;
+    const char *line;
+    const char *answer;
+} Command;
+
+static const Command COMMANDS[] = {
+    {ORR_MAP_MEET, strangers, 0, "CLUSTER MEET 10.0.0.2 7000 17000", OK},
+    {ORR_MAP_FORGET, rig, SOURCE, "CLUSTER FORGET @4", OK},
+    {ORR_MAP_FORGET, without_a_majority, SOURCE, "CLUSTER FORGET-LOST @1 @2 ACCEPT-LOSS", OK},
+    {ORR_MAP_REPLICATE, rig, SOURCE_REPLICA, "CLUSTER REPLICATE @1", OK},
+    {ORR_MAP_PRIMARY, strangers, 0, "CLUSTER SET-CONFIG-EPOCH 7", OK},
+    {ORR_MAP_PRIMARY, after_a_failover, SOURCE, "CLUSTER BUMPEPOCH", "+BUMPED 2\r\n"},
+    {ORR_MAP_PRIMARY, rig, SOURCE_REPLICA, "CLUSTER FAILOVER TAKEOVER", OK},
+    {ORR_MAP_SLOTS, strangers, 0, "CLUSTER ADDSLOTS 1 2 3", OK},
+    {ORR_MAP_SLOTS, rig, SOURCE, "CLUSTER DELSLOTS " SLOT, OK},
+};
+
+/* Sends the command, which must become one proposal and change nothing for now. */
+static Box *
+begin(const Command *command, uint64_t *before)
+{
+    Box *box = command->cluster();
+    g_autofree char *line = with_ids(box, command->line);
+
+    *before = maps(box);
+    late_begin(box, command->node);
+    late_command(box, command->node, line);
+    T_EQ(late.undecided.length, 1);
+    T_EQ(late_next(), command->type);
+    T_EQ(maps(box), *before);
+    return box;
+}
+
+/* A command changes the map, and gets its answer, when the change is decided. */
+static void
+test_a_command_waits_for_the_decision(void)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(COMMANDS); i++) {
+        uint64_t before = 0;
+        Box *box = begin(&COMMANDS[i], &before);
+
+        T_STR_EQ(late_decide(box, ORR_OK), COMMANDS[i].answer);
+        T_TRUE(maps(box) != before);
+        box_free(box);
+    }
+}
+
+/* A command whose change is refused changes nothing, and gets an error. */
+static void
+test_a_refused_command_gets_an_error(void)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(COMMANDS); i++) {
+        uint64_t before = 0;
+        Box *box = begin(&COMMANDS[i], &before);
+
+        T_STR_EQ(late_decide(box, ORR_REFUSED), "-" ORR_ERROR_MAP_REFUSED "\r\n");
+        T_EQ(maps(box), before);
+        box_free(box);
+    }
+}
+
+/* If no decision comes, nothing changes, and the error says that the result is unknown. */
+static void
+test_an_undecided_command_gets_an_error(void)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(COMMANDS); i++) {
+        uint64_t before = 0;
+        Box *box = begin(&COMMANDS[i], &before);
+
+        box_run(box, 20 * SECOND);
+
+        T_STR_EQ(box->reply->str, "-" ORR_ERROR_MAP_UNDECIDED "\r\n");
+        T_EQ(maps(box), before);
+        box_free(box);
+    }
+}
+
+/* A transaction cannot wait, and says so. */
+static void
+test_a_transaction_gets_no_early_ok(void)
+{
+    Box *box = rig();
+
+    late_begin(box, SOURCE);
+
+    T_TRUE(strstr(order(box, SOURCE, "MULTI\r\nCLUSTER DELSLOTS 1\r\nEXEC"),
+                  "*1\r\n-ERR The change is proposed") != NULL);
+    box_free(box);
+}
+
+/* A replica that was elected while its REPLICATE waited keeps its shard and its keys. */
+static void
+test_an_outdated_change_is_refused(void)
+{
+    Box *box = rig();
+    g_autofree char *line = with_ids(box, "CLUSTER REPLICATE @1");
+
+    set_keys(box, 3);
+    late_begin(box, SOURCE_REPLICA);
+    late_command(box, SOURCE_REPLICA, line);
+    box_kill(box, SOURCE);
+    box_run(box, 3 * SECOND);
+    T_EQ(box_owner(box, SLOT_NUMBER), SOURCE_REPLICA);
+
+    T_STR_EQ(late_decide(box, ORR_OK), "-" ORR_ERROR_MAP_REFUSED "\r\n");
+    T_STR_EQ(ask(box, SOURCE_REPLICA, "DBSIZE"), ":3\r\n");
+    box_free(box);
+}
+
+/* Changes for which no client waits */
+
+/* A node that was met stays a stranger until its admission is decided. */
+static void
+test_a_stranger_joins_when_it_is_decided(void)
+{
+    Box *box = strangers();
+
+    late_begin(box, 1);
+    T_STR_EQ(ask(box, 0, "CLUSTER MEET 10.0.0.2 7000 17000"), OK);
+    box_run(box, 3 * SECOND);
+    T_EQ(late.undecided.length, 1);
+    T_EQ(late_next(), ORR_MAP_JOIN);
+    T_EQ(box_view(box, 1).member_count, 1);
+
+    (void)late_decide(box, ORR_OK);
+    box_run(box, 3 * SECOND);
+    T_EQ(box_view(box, 0).member_count, 2);
+    T_EQ(box_view(box, 1).member_count, 2);
+    box_free(box);
+}
+
+/* A planned failover has no winner before the replica's bid is decided. */
+static void
+test_a_failover_waits_for_the_decision(void)
+{
+    Box *box = rig();
+    uint64_t before = maps(box);
+
+    late_begin(box, SOURCE_REPLICA);
+    T_STR_EQ(ask(box, SOURCE_REPLICA, "CLUSTER FAILOVER"), OK); /* it has begun, as in Redis */
+    box_run(box, SECOND);
+    T_EQ(late_next(), ORR_MAP_PRIMARY);
+    T_EQ(maps(box), before);
+
+    (void)late_decide(box, ORR_OK);
+    T_EQ(box_owner(box, SLOT_NUMBER), SOURCE_REPLICA);
+    box_free(box);
+}
+
+static OrrMerge
+ignore(OrrNode *node, const OrrMapChange *news, OrrEffects *out)
+{
+    (void)node;
+    (void)news;
+    (void)out;
+    return ORR_MERGE_KNOWN;
+}
+
+/* If the kind ignores gossip, no change at other nodes reaches this node's map. */
+static void
+test_gossip_changes_nothing_by_itself(void)
+{
+    Box *box = rig();
+    const OrrContext *deaf = &box->nodes[5].node->context;
+    uint64_t members = orr_members_digest(deaf->members);
+    uint64_t slots = orr_slotmap_digest(deaf->slotmap);
+    uint64_t epoch = deaf->current_epoch;
+
+    late_begin(box, 5);
+    late.kind.hear = ignore;
+    T_STR_EQ(order(box, SOURCE, "CLUSTER SETSLOT " SLOT " NODE @1"), OK);
+    T_STR_EQ(order(box, SOURCE, "CLUSTER FORGET @4"), OK);
+    T_STR_EQ(order(box, SOURCE_REPLICA, "CLUSTER FAILOVER"), OK);
+    box_run(box, 3 * SECOND);
+
+    T_EQ(orr_members_digest(deaf->members), members);
+    T_EQ(orr_slotmap_digest(deaf->slotmap), slots);
+    T_EQ(deaf->current_epoch, epoch);
+    late.kind.hear = late.real->hear;
+    box_run(box, 10 * SECOND);
+    T_TRUE(orr_members_digest(deaf->members) != members);
+    T_TRUE(orr_slotmap_digest(deaf->slotmap) != slots);
+    T_TRUE(deaf->current_epoch > epoch);
+    box_free(box);
+}
+
+static const Test tests[] = {
+    TEST(test_a_command_waits_for_the_decision),
+    TEST(test_a_refused_command_gets_an_error),
+    TEST(test_an_undecided_command_gets_an_error),
+    TEST(test_a_transaction_gets_no_early_ok),
+    TEST(test_an_outdated_change_is_refused),
+    TEST(test_a_stranger_joins_when_it_is_decided),
+    TEST(test_a_failover_waits_for_the_decision),
+    TEST(test_gossip_changes_nothing_by_itself),
+};
+
+T_MAIN("proposals", tests)
