@@ -5,7 +5,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../../core/node" || exit 2
 status=0
-kinds='epoch_vote/.*|cluster/bonds'
+kinds='epoch_vote/.*'
 
 # only CODE FILES: code that matches CODE may be only in these files. Both are extended regular expressions.
 only() {

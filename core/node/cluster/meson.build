@@ -1,7 +1,6 @@
 # Members, roles and owners of slots, as this node knows them.
 core_sources += files(
   'apply.c',
-  'bonds.c',
   'facts.c',
   'handover.c',
   'leave.c',
