@@ -63,7 +63,7 @@ typedef struct OrrReplicationKind {
      * those of a dead node, and those of a slow one. */
     bool may_lose_data;
     /* False: only the primary may write. True: once all members of a shard agree on it, they
-     * all take writes and merge them (node/data/lww/). `machine` then rests, and the functions
+     * all take writes and merge them (node/lww/). `machine` then rests, and the functions
      * below concern only the primary's other duties. */
     bool merges;
     /* Asked at a replica: whether its own data allow it to become primary. */

@@ -4,8 +4,8 @@
 #include "node/clients/pubsub.h"
 #include "node/clients/tracking.h"
 #include "node/cluster/apply.h"
-#include "node/data/lww/lww_node.h"
 #include "node/internal.h"
+#include "node/lww/lww_node.h"
 #include "node/parts.h"
 #include "node/rebalance/rebalance.h"
 

@@ -3,9 +3,9 @@
 
 #include "node/base/proposals.h"
 #include "node/clients/forward.h"
-#include "node/data/lww/lww_node.h"
 #include "node/epoch_vote/kind.h"
 #include "node/internal.h"
+#include "node/lww/lww_node.h"
 #include "node/moves/ranges/ranges.h"
 #include "node/rebalance/rebalance.h"
 

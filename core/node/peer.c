@@ -1,10 +1,10 @@
 /* peer.c - frames from peers: who may speak here, and which machine hears it. */
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
-#include "node/clients/client_lww.h"
 #include "node/clients/forward.h"
 #include "node/clients/pubsub.h"
-#include "node/data/lww/lww_node.h"
+#include "node/lww/client_lww.h"
+#include "node/lww/lww_node.h"
 #include "node/rebalance/rebalance.h"
 
 /* Only a probe is answered with a refusal, and a refusal is no probe: two nodes that refuse

@@ -44,5 +44,5 @@ layers() {
         }' || status=1
 }
 
-layers core/node . commands clients epoch_vote rebalance moves cluster data base
+layers core/node . commands lww clients epoch_vote rebalance moves cluster data base
 exit $status

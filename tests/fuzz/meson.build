@@ -59,7 +59,7 @@ data_sources = files('../../core/data/arena.c', '../../core/data/crc32c.c', '../
   '../../core/data/table.c', '../../core/node/commands/command_bits.c', '../../core/node/commands/command_connection.c',
   '../../core/node/commands/command_expire.c', '../../core/node/commands/command_fields.c', '../../core/node/commands/command_hash.c',
   '../../core/node/commands/command_key.c', '../../core/node/commands/command_number.c', '../../core/node/commands/command_scan.c',
-  '../../core/node/commands/command_string.c', '../../core/node/commands/command_syntax.c', '../../core/node/commands/command_table.c', '../../core/node/commands/command_util.c',
+  '../../core/node/commands/command_string.c', '../../core/node/commands/command_syntax.c', '../../core/node/commands/command_table.c', '../../core/node/clients/command_util.c',
   '../../core/node/commands/decimal.c', '../../core/node/commands/big.c')
 foreach name : ['data', 'commands']
   test('fuzz_' + name,

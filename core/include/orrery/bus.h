@@ -144,7 +144,7 @@ typedef enum OrrMessageType {
     ORR_MESSAGE_RANGE_QUERY,   /* from a restarted source: did a claim arrive? */
     ORR_MESSAGE_RANGE_OWNERS,  /* from the target: the owners that it knows */
     ORR_MESSAGE_RANGE_DONE,    /* from the target: it serves the slots that it got */
-    /* Last write wins: node/data/lww/. Within a shard, and only for members with ORR_CAN_LWW.
+    /* Last write wins: node/lww/. Within a shard, and only for members with ORR_CAN_LWW.
      */
     ORR_MESSAGE_LWW_STATUS, /* the replication that the sender runs, and the one it is set to */
     ORR_MESSAGE_LWW,        /* a message of lww.h */

@@ -1,6 +1,6 @@
 /* client.c - connections: bytes in, whole commands out of them, answers. */
 #include "node/clients/client.h"
-#include "node/clients/client_lww.h"
+#include "node/lww/client_lww.h"
 
 #include "node/clients/client_line.h"
 #include "node/clients/export.h"

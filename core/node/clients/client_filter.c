@@ -1,7 +1,7 @@
 #include "node/clients/client_filter.h"
 
 #include "node/clients/client_line.h"
-#include "node/commands/command_util.h"
+#include "node/clients/command_util.h"
 
 typedef struct Word {
     const char *name;

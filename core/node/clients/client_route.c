@@ -1,8 +1,8 @@
 /* client_route.c - where a command may run: what a node of a Redis Cluster answers when it is
  * not here. */
 #include "node/base/proposals.h"
+#include "node/clients/command_util.h"
 #include "node/clients/transaction.h"
-#include "node/commands/command_util.h"
 #include "node/data/copies.h"
 #include "node/moves/keys/move.h"
 #include "node/moves/ranges/ranges.h"

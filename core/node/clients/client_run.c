@@ -1,9 +1,9 @@
 /* client_run.c - one command: may it run at all, running it, and what is counted of it. */
 #include "node/clients/client.h"
-#include "node/clients/client_lww.h"
 #include "node/clients/forward.h"
 #include "node/data/copies.h"
 #include "node/data/large.h"
+#include "node/lww/client_lww.h"
 
 #include "node/clients/meter.h"
 #include "node/clients/notify.h"

@@ -1,10 +1,10 @@
 #include "node/clients/forward.h"
-#include "node/clients/client_lww.h"
 #include "node/data/copies.h"
+#include "node/lww/client_lww.h"
 
 #include "node/clients/client.h"
+#include "node/clients/command_util.h"
 #include "node/clients/transaction.h"
-#include "node/commands/command_util.h"
 #include "node/moves/keys/move.h"
 
 #define EXPIRE_SIMPLE_MAX (INT64_C(1) << 50) /* far from where a sum could overflow */

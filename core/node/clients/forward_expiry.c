@@ -11,7 +11,7 @@
  * answer is about another one, and counts for nothing. */
 #include "node/clients/forward.h"
 
-#include "node/commands/command_util.h"
+#include "node/clients/command_util.h"
 
 #define AT_ONCE 64u
 #define WAITING_MAX 65536u /* names; of more, nobody is asked */

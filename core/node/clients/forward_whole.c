@@ -11,7 +11,7 @@
 #include "node/clients/forward.h"
 
 #include "node/clients/client.h"
-#include "node/commands/command_util.h"
+#include "node/clients/command_util.h"
 #include "node/moves/ranges/ranges.h"
 
 #define GOSSIP_TIME                                                                            \

@@ -1,7 +1,7 @@
 #include "node/clients/notify.h"
 
+#include "node/clients/command_util.h"
 #include "node/clients/pubsub.h"
-#include "node/commands/command_util.h"
 
 static bool
 wants(const OrrNode *node, char letter)

@@ -1,7 +1,7 @@
 #include "node/clients/pubsub.h"
 
 #include "node/clients/bytes_key.h"
-#include "node/commands/command_util.h"
+#include "node/clients/command_util.h"
 
 #include <orrery/slots.h>
 

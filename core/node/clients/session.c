@@ -1,5 +1,5 @@
 #include "node/clients/session.h"
-#include "node/clients/client_lww.h"
+#include "node/lww/client_lww.h"
 
 #include "base/sha256.h"
 #include "node/clients/denials.h"

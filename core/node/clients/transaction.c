@@ -1,7 +1,7 @@
 #include "node/clients/transaction.h"
 
+#include "node/clients/command_util.h"
 #include "node/clients/transaction_size.h"
-#include "node/commands/command_util.h"
 #include "node/data/copies.h"
 
 #define XXH_INLINE_ALL

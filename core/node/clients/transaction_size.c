@@ -1,8 +1,8 @@
 #include "node/clients/transaction_size.h"
 
 #include "data/rdb.h"
+#include "node/clients/command_util.h"
 #include "node/commands/bitop.h"
-#include "node/commands/command_util.h"
 #include "node/commands/decimal.h"
 
 #define RECORD_SIZE 45u  /* bytes of a record besides key, field and value: record.h */

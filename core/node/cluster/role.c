@@ -6,8 +6,8 @@
  */
 #include "election/kinds.h"
 #include "node/base/proposals.h"
-#include "node/data/lww/lww_node.h"
 #include "node/internal.h"
+#include "node/lww/lww_node.h"
 
 static const char *const FENCE_NAMES[] = {
     [ORR_FENCE_NONE] = "serves",

@@ -1,4 +1,4 @@
-#include "node/commands/command_util.h"
+#include "node/clients/command_util.h"
 
 #include <orrery/slots.h>
 

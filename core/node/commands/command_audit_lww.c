@@ -1,6 +1,6 @@
 #include "node/commands/command_audit.h"
 
-#include "node/data/lww/lww_node.h"
+#include "node/lww/lww_node.h"
 
 #define ID_SHOWN 8 /* hex digits of a node's id in a version */
 

@@ -1,6 +1,6 @@
 /* command_bits.c - strings as rows of bits; bit 0 is the highest of the first byte. */
+#include "node/clients/command_util.h"
 #include "node/commands/bitop.h"
-#include "node/commands/command_util.h"
 
 #include <glib.h>
 

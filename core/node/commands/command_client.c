@@ -1,8 +1,8 @@
 /* command_client.c - CLIENT: who is connected, and what may be done about it. */
+#include "node/clients/command_util.h"
 #include "node/clients/session.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_tracking.h"
-#include "node/commands/command_util.h"
 
 #include "node/clients/client_filter.h"
 #include "node/clients/client_line.h"

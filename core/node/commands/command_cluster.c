@@ -1,7 +1,7 @@
 /* command_cluster.c - CLUSTER and its subcommands: reading and changing the cluster. */
 #include "node/commands/command_cluster.h"
 #include "node/commands/command_rebalance.h"
-#include "node/data/lww/lww_node.h"
+#include "node/lww/lww_node.h"
 
 void
 orr_cluster_trace_admin(OrrCommandContext *context)

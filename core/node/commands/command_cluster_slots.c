@@ -4,7 +4,7 @@
 #include "node/clients/transaction.h"
 #include "node/cluster/apply.h"
 #include "node/commands/command_cluster.h"
-#include "node/data/lww/lww_node.h"
+#include "node/lww/lww_node.h"
 
 #define LWW_SILENT_NS (2 * ORR_NS_PER_S) /* two heartbeats of an lww member */
 

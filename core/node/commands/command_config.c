@@ -2,12 +2,12 @@
  * so it answers; the node takes the values. */
 #include "membership/lease_length.h"
 #include "node/clients/client.h"
+#include "node/clients/command_util.h"
 #include "node/clients/meter.h"
 #include "node/clients/slot_use.h"
 #include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
-#include "node/commands/command_util.h"
-#include "node/data/lww/lww_node.h"
+#include "node/lww/lww_node.h"
 
 static void
 ask_host(OrrCommandContext *context)

@@ -1,5 +1,5 @@
 /* command_info.c - INFO: what operators and their tools want to know of a node. */
-#include "node/commands/command_util.h"
+#include "node/clients/command_util.h"
 #include "node/commands/info.h"
 #include "node/data/copies.h"
 

@@ -2,7 +2,7 @@
  *
  * By the table of lengths, as every textbook has it: time and room are the product of the
  * sizes, and bounded. */
-#include "node/commands/command_util.h"
+#include "node/clients/command_util.h"
 
 #include <glib.h>
 

@@ -1,8 +1,8 @@
 /* command_lww.c - LWW: conflicts, the other members, read levels and tokens; INFO lww. */
-#include "node/clients/client_lww.h"
-#include "node/commands/command_util.h"
+#include "node/clients/command_util.h"
 #include "node/commands/info.h"
-#include "node/data/lww/inside.h"
+#include "node/lww/client_lww.h"
+#include "node/lww/inside.h"
 
 #define CONFLICTS_DEFAULT 1000 /* in one reply without COUNT */
 #define STAMP_TEXT_SIZE 64u

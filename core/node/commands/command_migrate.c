@@ -2,7 +2,7 @@
  * the bus, in pieces, with their versions: move.h. Any other server is spoken to as its clients
  * do: away.h. */
 #include "node/clients/client.h"
-#include "node/commands/command_util.h"
+#include "node/clients/command_util.h"
 #include "node/moves/keys/move.h"
 #include "node/moves/migrate.h"
 #include "node/moves/outside/away.h"

@@ -1,7 +1,7 @@
 /* command_rebalance.c - CLUSTER REBALANCE: submits, steers and shows the cluster's plan. */
 #include "node/commands/command_rebalance.h"
 
-#include "node/data/lww/lww_node.h"
+#include "node/lww/lww_node.h"
 #include "node/rebalance/keeper.h"
 #include "node/rebalance/map_plan.h"
 

@@ -1,5 +1,5 @@
 /* command_string.c - GET, SET and their relatives. */
-#include "node/commands/command_util.h"
+#include "node/clients/command_util.h"
 
 #include <glib.h>
 

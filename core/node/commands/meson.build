@@ -2,7 +2,6 @@
 core_sources += files(
   'big.c',
   'command.c',
-  'command_absent.c',
   'command_acl.c',
   'command_audit.c',
   'command_audit_lww.c',
@@ -22,7 +21,6 @@ core_sources += files(
   'command_debug.c',
   'command_dump.c',
   'command_expire.c',
-  'command_export.c',
   'command_field_expiry.c',
   'command_fields.c',
   'command_function.c',
@@ -49,7 +47,6 @@ core_sources += files(
   'command_syntax.c',
   'command_table.c',
   'command_tracking.c',
-  'command_util.c',
   'decimal.c',
   'info_cluster.c',
   'info_counts.c',

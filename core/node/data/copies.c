@@ -1,6 +1,6 @@
 #include "node/data/copies.h"
 
-#include "node/data/lww/lww_node.h"
+#include "node/lww/lww_node.h"
 
 uint64_t
 orr_copies_position(const OrrNode *node)

@@ -4,7 +4,7 @@
  * With lww each member forgets only its own copy. */
 #include "node/clients/notify.h"
 #include "node/clients/tap.h"
-#include "node/data/lww/lww_node.h"
+#include "node/lww/lww_node.h"
 
 #define AT_ONCE 256u     /* keys that one command gives up at most, where little is missing */
 #define AT_MOST 16384u   /* the same where much is: a large value takes the room of many */

@@ -9,4 +9,3 @@ core_sources += files(
   'promise.c',
   'write.c',
 )
-subdir('lww')

@@ -2,8 +2,8 @@
 #include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
 #include "node/data/large.h"
-#include "node/data/lww/lww_node.h"
 #include "node/internal.h"
+#include "node/lww/lww_node.h"
 #include "node/moves/keys/move.h"
 
 static void

@@ -1,6 +1,6 @@
 /* range_order.c - checks an order to move ranges, and starts the move. Where Valkey refuses the
  * same order, the message is Valkey's: tools compare it. */
-#include "node/data/lww/lww_node.h"
+#include "node/lww/lww_node.h"
 #include "node/moves/ranges/range.h"
 
 bool

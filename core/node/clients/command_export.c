@@ -13,8 +13,8 @@
  * copied. So each key is in it once, as it was at some moment since the question, and neither a
  * slot nor a hash is too large. */
 #include "data/rdb.h"
+#include "node/clients/command_util.h"
 #include "node/clients/export.h"
-#include "node/commands/command_util.h"
 
 #define MARK_SIZE 40u
 #define PART_SIZE (256u << 10)            /* bytes that are sent, or copied, at once */

@@ -1,6 +1,8 @@
 # Every member of a shard takes writes.
 core_sources += files(
   'cache.c',
+  'client_lww.c',
+  'client_reads.c',
   'conflict_log.c',
   'era.c',
   'lww_node.c',

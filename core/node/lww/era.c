@@ -23,7 +23,7 @@
  *     body of a status: recall or proposal u64 | echo u64 | flush_done u64 | size u32 | flushed
  * | token
  */
-#include "node/data/lww/inside.h"
+#include "node/lww/inside.h"
 #include "wire/bytes.h"
 
 #define XXH_INLINE_ALL

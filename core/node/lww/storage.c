@@ -14,7 +14,7 @@
  *
  *     piece: "ORRM" | size of the marks u32 | position u32 | bytes
  */
-#include "node/data/lww/inside.h"
+#include "node/lww/inside.h"
 #include "wire/bytes.h"
 
 #define MAGIC UINT32_C(0x4c52524f) /* no lineage has so many histories */

@@ -1,7 +1,7 @@
 /* lww_node.c - the machine of lww.h in a node: its life, its messages, time. */
 #include "base/sha256.h"
 #include "membership/tell.h"
-#include "node/data/lww/inside.h"
+#include "node/lww/inside.h"
 #include "wire/bytes.h"
 
 #define XXH_INLINE_ALL

@@ -1,12 +1,12 @@
 /* client_lww.c - commands mean more than their records say: an increment, or a delete of a key
  * that only other members have. Some cannot be merged at all. */
-#include "node/clients/client_lww.h"
+#include "node/lww/client_lww.h"
 
 #include "lww/writers.h"
+#include "node/clients/command_util.h"
 #include "node/clients/pipeline.h"
 #include "node/clients/transaction.h"
-#include "node/commands/command_util.h"
-#include "node/data/lww/inside.h"
+#include "node/lww/inside.h"
 
 static bool
 is_named(const OrrCommandContext *context, const char *name)

@@ -17,12 +17,12 @@
  *
  *     SHARD-ERA-WRITES[.SHARD-ERA-WRITES ...]      all in hexadecimal
  */
-#include "node/clients/client_lww.h"
+#include "node/lww/client_lww.h"
 
+#include "node/clients/command_util.h"
 #include "node/clients/forward.h"
 #include "node/clients/transaction.h"
-#include "node/commands/command_util.h"
-#include "node/data/lww/inside.h"
+#include "node/lww/inside.h"
 #include "wire/bytes.h"
 
 #define BODY_SIZE_MAX (2u << 20)

@@ -1,7 +1,7 @@
 /* writes.c - from the records of commands to operations of the machine. */
 #include "node/clients/notify.h"
 #include "node/clients/tap.h"
-#include "node/data/lww/inside.h"
+#include "node/lww/inside.h"
 
 bool
 orr_node_lww_fits(const OrrRecord *record)

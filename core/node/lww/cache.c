@@ -4,7 +4,7 @@
  * hash before it acknowledges the write, so the mate has not evicted it yet. Commands on the
  * hash wait meanwhile (client_reads.c).
  */
-#include "node/data/lww/inside.h"
+#include "node/lww/inside.h"
 #include "wire/bytes.h"
 
 #include <orrery/slots.h>

@@ -5,7 +5,7 @@
  *     "ORRN" | id u64                  the list is empty, and the next conflict has this id
  *     "ORRC" | is_field u8 | reason u8 | certain u8 | key | field | winner | loser
  */
-#include "node/data/lww/inside.h"
+#include "node/lww/inside.h"
 #include "wire/bytes.h"
 
 #define MAGIC_NEW UINT32_C(0x4e52524f)

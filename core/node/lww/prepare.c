@@ -4,7 +4,7 @@
  * in a list; at the end of the step, the present value of that name is imported again. Nothing
  * of this is logged: recovery converts the same data to the same items.
  */
-#include "node/data/lww/inside.h"
+#include "node/lww/inside.h"
 
 #define AT_ONCE 1000u /* records */
 #define PAUSE ORR_NS_PER_MS

@@ -1,4 +1,4 @@
-/* inside.h - shared by the files of node/data/lww/, and read by the commands that show it.
+/* inside.h - shared by the files of node/lww/, and read by the commands that show it.
  *
  *   lww_node.c  the machine of lww.h in the node: its life, its messages, time
  *   era.c       the change of a shard from async to lww, and back
@@ -12,7 +12,7 @@
 #define ORR_NODE_LWW_INSIDE_H
 
 #include "lww/host.h"
-#include "node/data/lww/lww_node.h"
+#include "node/lww/lww_node.h"
 
 /* A period in which a shard runs one kind of replication. Only its primary begins a new one. */
 typedef struct OrrEra {
