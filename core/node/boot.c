@@ -5,6 +5,7 @@
 #include "node/base/coordinator.h"
 #include "node/cluster/apply.h"
 #include "node/internal.h"
+#include "node/lww/lww_node.h"
 #include "node/moves/keys/move.h"
 #include "node/parts.h"
 #include "node/rebalance/rebalance.h"
@@ -222,7 +223,7 @@ orr_node_on_boot(OrrNode *node, const OrrEvent *event, OrrEffects *out)
     if (orr_id_is_none(&saved.data.node)) {
         saved.data.node = node->sender.self;
     }
-    orr_node_begin_loading(node, event, &saved.data);
+    orr_node_begin_loading(node, event, &saved.data, orr_node_lww_recover);
     return go_on_loading(node, event->boot.in_steps ? LOAD_FIRST : SIZE_MAX, out);
 }
 

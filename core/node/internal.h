@@ -66,6 +66,7 @@
 #include "node/cluster/saved.h"
 #include "node/cluster/slots.h"
 #include "node/data/emptied.h"
+#include "node/data/era.h"
 #include "node/data/evict.h"
 #include "node/data/expiry.h"
 #include "node/data/promise.h"
@@ -141,8 +142,10 @@ struct OrrNode {
     /* data */
     OrrKeyspace *keyspace;
     OrrReplication *replication;
-    OrrLwwState lww;
+    OrrEraState era;
+    OrrLwwState lww; /* only for lww/ */
     OrrDataState data;
+    GQueue promises; /* of promise.c: answers that wait for other members, oldest first */
     OrrExpiry expiry;
     OrrEvicting evict;
 
@@ -202,10 +205,24 @@ orr_node_leads(const OrrNode *node)
 static inline bool
 orr_node_may_write(const OrrNode *node)
 {
-    if (node->lww.writes != ORR_LWW_WRITES_AS_PRIMARY) {
-        return node->lww.writes == ORR_LWW_WRITES_ALWAYS;
+    if (node->era.writes != ORR_WRITES_AS_PRIMARY) {
+        return node->era.writes == ORR_WRITES_ALWAYS;
     }
     return orr_node_leads(node);
+}
+
+/* Writes a record in the way of the current era. Its parts may be lent from the keyspace. */
+static inline void
+orr_node_write(OrrNode *node, OrrRecord *record, OrrEffects *out)
+{
+    node->era.kind->write(node, record, out);
+}
+
+/* The bytes that `maxmemory` limits. */
+static inline size_t
+orr_node_data_used(const OrrNode *node)
+{
+    return node->era.kind->used(node);
 }
 
 void orr_node_trace(OrrNode *node, OrrTraceKind kind, const OrrId *other, const char *text,

@@ -110,7 +110,8 @@ static bool
 is_calm(const OrrNode *node)
 {
     return (node->role.fence == ORR_FENCE_NONE || node->role.fence == ORR_FENCE_NOT_PRIMARY) &&
-           node->slots.cluster_ok && node->lww.inside == NULL && node->transit.holds == NULL &&
+           node->slots.cluster_ok && node->era.change == NULL && node->promises.length == 0 &&
+           node->transit.holds == NULL &&
            node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_KEY &&
            node->clients.waiting->len == 0 && !node->clients.kept;
 }
@@ -181,8 +182,8 @@ settle(OrrNode *node, OrrEffects *out)
         node->change += node->slots.cluster_ok;
     }
     orr_node_update_fence(node, out);
-    if (node->lww.inside != NULL && orr_node_lww_settle(node, orr_node_moves_keys(node), out)) {
-        orr_node_lead_or_follow(node, out);
+    if (node->era.change != NULL) {
+        node->era.change->settle(node, out);
     }
     node->calm = !changed && !orr_parts_wait(node) && !node->clients.kept;
     if (!node->calm) {
@@ -195,6 +196,29 @@ settle(OrrNode *node, OrrEffects *out)
     orr_node_flush_data(node, out);
     node->rest_deadline = orr_parts_rest_deadline(node);
     node->calm = node->calm && is_calm(node);
+}
+
+static OrrStatus
+on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out)
+{
+    if (node->life != ORR_LIFE_UP ||
+        !orr_settings_may_become(&node->config.settings, settings)) {
+        return ORR_REFUSED;
+    }
+    node->config.settings = *settings;
+    orr_detector_on_settings(node->detector, node->now.mono_ns);
+    node->housekeeping_at =
+        MIN(node->housekeeping_at, node->now.mono_ns + orr_heartbeat_ns(&node->context));
+    node->change++;
+    orr_node_show_face(node, out);
+    orr_node_set_replication(node);
+    orr_node_lww_configure(node);
+    orr_keyspace_set_piece_size(node->keyspace, settings->piece_size);
+    orr_node_update_cluster_state(node, out);
+    orr_tracking_make_room(node, 0);
+    orr_client_idle_begin(node);
+    orr_node_trace(node, ORR_TRACE_ADMIN, NULL, "change of settings", out);
+    return ORR_OK;
 }
 
 static OrrStatus
@@ -232,7 +256,7 @@ dispatch(OrrNode *node, const OrrEvent *event, OrrEffects *out)
     case ORR_EVENT_LEAVE:
         return orr_node_on_leave(node, out);
     case ORR_EVENT_SETTINGS:
-        return orr_node_on_settings(node, event->settings, out);
+        return on_settings(node, event->settings, out);
     case ORR_EVENT_SEEDS:
         orr_node_on_seeds(node, event);
         return ORR_OK;
@@ -316,8 +340,7 @@ orr_node_digest(const OrrNode *node)
     parts[0] = orr_members_digest(node->context.members);
     parts[1] = orr_slotmap_digest(node->context.slotmap);
     parts[2] = orr_election_digest(node->election);
-    parts[3] = orr_node_lww(node) != NULL ? orr_lww_digest(node->lww.machine)
-                                          : orr_replication_digest(node->replication);
+    parts[3] = node->era.kind->digest(node);
     parts[4] = orr_keyspace_digest(node->keyspace);
     parts[5] = node->context.current_epoch;
     parts[6] = node->sender.incarnation;

@@ -127,6 +127,10 @@ static const Part parts[] = {
      .waits = orr_node_clients_wait,
      .deadline = orr_node_idle_deadline,
      .rest_deadline = orr_node_clients_deadline},
+    {.free = orr_node_promises_free,
+     .settle = orr_node_promises_settle,
+     .waits = orr_node_promises_wait,
+     .rest_deadline = orr_node_promises_deadline},
     {.time = orr_node_leave_time, .deadline = orr_node_leave_deadline},
 };
 

@@ -26,7 +26,7 @@ view_data(const OrrNode *node, OrrNodeView *view)
 {
     OrrReplicationView data;
 
-    orr_copies_view(node, &data);
+    node->era.kind->view(node, &data);
     view->offset = data.offset;
     view->loading = data.loading;
     view->link_up = data.link_up;
@@ -66,7 +66,7 @@ orr_node_view(const OrrNode *node, OrrTime now_ns, OrrNodeView *view)
     view->lease_until_ns = orr_node_lease_until(node, now_ns);
     view->votes = orr_members_is_voter(context->members, context->members->self);
     view->serving = serves(node, now_ns);
-    view->merging = node->lww.writes == ORR_LWW_WRITES_ALWAYS;
+    view->merging = node->era.writes == ORR_WRITES_ALWAYS;
     view->handing_over = node->leaving.until != 0;
     view->disk_failed = orr_node_refuses_writes(node);
     view->lost_data = orr_node_lost_data(node);
@@ -117,8 +117,8 @@ orr_node_serves_slot(const OrrNode *node, OrrTime now_ns, uint16_t slot, uint64_
     }
     shard = orr_node_self(node)->shard;
     if (!orr_slotmap_owns(node->context.slotmap, slot, &shard->id) ||
-        node->lww.writes == ORR_LWW_WRITES_NEVER ||
-        (node->lww.writes == ORR_LWW_WRITES_AS_PRIMARY && !serves(node, now_ns)) ||
+        node->era.writes == ORR_WRITES_NEVER ||
+        (node->era.writes == ORR_WRITES_AS_PRIMARY && !serves(node, now_ns)) ||
         orr_node_awaits_accord(node, slot) || orr_ranges_hold(node, slot) >= ORR_HOLD_WRITES) {
         return false;
     }

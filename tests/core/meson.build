@@ -83,6 +83,7 @@ core_tests = {
   'node/data': [
     'large_values',
     'leaving',
+    'promise',
     'wide_hash',
     'field_expiry',
     'lww_node',

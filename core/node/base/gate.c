@@ -8,6 +8,7 @@ typedef struct Held {
     OrrGateFunc done;
     void *owner;
     uint64_t argument;
+    bool revocable;
     bool doomed;
 } Held;
 
@@ -50,16 +51,37 @@ orr_gate_next_op(OrrGate *gate)
     return ++gate->last_op;
 }
 
-OrrEffects *
-orr_gate_hold(OrrGate *gate, uint64_t op, OrrGateFunc done, void *owner, uint64_t argument)
+static OrrEffects *
+hold(OrrGate *gate, Held held)
 {
-    Held held = {op, NULL, done, owner, argument, false};
-
     held.effects = gate->pool->len > 0
                        ? g_ptr_array_remove_index_fast(gate->pool, gate->pool->len - 1)
                        : orr_effects_new();
     g_array_append_val(gate->held, held);
     return held.effects;
+}
+
+OrrEffects *
+orr_gate_hold(OrrGate *gate, uint64_t op, OrrGateFunc done, void *owner, uint64_t argument)
+{
+    return hold(gate, (Held){op, NULL, done, owner, argument, false, false});
+}
+
+OrrEffects *
+orr_gate_hold_answer(OrrGate *gate, uint64_t op, OrrGateFunc done, void *owner,
+                     uint64_t argument)
+{
+    return hold(gate, (Held){op, NULL, done, owner, argument, done != NULL, false});
+}
+
+void
+orr_gate_doom_answers(OrrGate *gate)
+{
+    for (guint i = 0; i < gate->held->len; i++) {
+        Held *held = &g_array_index(gate->held, Held, i);
+
+        held->doomed |= held->revocable;
+    }
 }
 
 void

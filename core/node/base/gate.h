@@ -13,7 +13,7 @@
 
 typedef struct OrrGate OrrGate;
 
-/* Called when the write is known to be stored (ORR_OK) or not (ORR_IO), after the held effects
+/* Called when the write is known to be stored (ORR_OK) or not, after the held effects
  * have gone out or been dropped. */
 typedef void (*OrrGateFunc)(void *owner, OrrStatus status, uint64_t argument, OrrNow now,
                             OrrEffects *out);
@@ -29,6 +29,10 @@ OrrEffects *orr_gate_hold(OrrGate *gate, uint64_t op, OrrGateFunc done, void *ow
                           uint64_t argument);
 /* Whatever waits with this function counts as not stored, though the write may yet succeed. */
 void orr_gate_doom(OrrGate *gate, OrrGateFunc done);
+/* As orr_gate_hold(). If `done` is set, orr_gate_doom_answers() dooms these effects. */
+OrrEffects *orr_gate_hold_answer(OrrGate *gate, uint64_t op, OrrGateFunc done, void *owner,
+                                 uint64_t argument);
+void orr_gate_doom_answers(OrrGate *gate);
 /* ORR_OK, or ORR_REFUSED: no such write is under way. */
 OrrStatus orr_gate_stored(OrrGate *gate, uint64_t op, OrrStatus status, OrrNow now,
                           OrrEffects *out);

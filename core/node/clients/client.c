@@ -1,6 +1,6 @@
 /* client.c - connections: bytes in, whole commands out of them, answers. */
 #include "node/clients/client.h"
-#include "node/lww/client_lww.h"
+#include "node/clients/era_commands.h"
 
 #include "node/clients/client_line.h"
 #include "node/clients/export.h"
@@ -28,7 +28,7 @@ static void
 free_client(OrrClient *client)
 {
     orr_ahead_free(client->ahead);
-    orr_reads_free(client->reads);
+    orr_client_forget_reads(client);
     orr_owed_free(client->owed);
     orr_reply_free(client->rest);
     g_byte_array_unref(client->input);
@@ -237,8 +237,8 @@ run_commands(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrStatus *status
                 orr_slot_use_prefetch(node);
             }
             orr_pipeline_fetch(node->clients.pipeline, node->keyspace, node->context.slotmap);
-            if (node->lww.machine != NULL) {
-                orr_client_lww_prefetch(node);
+            if (node->era.kind->commands != NULL) {
+                node->era.kind->commands->prefetch(node);
             }
         }
         bool stranger = !client->authenticated;
@@ -484,6 +484,13 @@ orr_node_on_request(OrrNode *node, const OrrEvent *event, OrrEffects *out)
 
 /* Answers */
 
+#define ERROR_UNSAFE                                                                           \
+    "-NOREPLICAS Too few replicas have confirmed in time. Commands without an answer may "     \
+    "have "                                                                                    \
+    "taken effect\r\n"
+
+/* The connection closes after a failure, because the client would take the next answer for the
+ * one that is left out. An error would be a part of the file for a client with an export. */
 static void
 on_answer_stored(void *owner, OrrStatus status, uint64_t id, OrrNow now, OrrEffects *out)
 {
@@ -492,15 +499,12 @@ on_answer_stored(void *owner, OrrStatus status, uint64_t id, OrrNow now, OrrEffe
 
     (void)now;
     if (status != ORR_OK && client != NULL && !client->closing) {
-        client->closing = true; /* an answer left out would make the next one its own */
-        orr_effects_reply(out, id, ORR_BYTES_EMPTY, true);
-    }
-}
+        bool tells = status == ORR_REFUSED && client->export == NULL;
 
-void
-orr_node_clients_fenced(OrrNode *node)
-{
-    orr_gate_doom(node->gate, on_answer_stored);
+        client->closing = true;
+        orr_effects_reply(out, id, tells ? orr_bytes_of_string(ERROR_UNSAFE) : ORR_BYTES_EMPTY,
+                          true);
+    }
 }
 
 static OrrEffects *

@@ -80,9 +80,10 @@ typedef struct OrrClient {
     bool replicates;                 /* it said so by REPLCONF, and is refused */
     bool takes_marks;                /* REPLCONF capa eof: a file may end by a mark */
     OrrAhead *ahead;                 /* NULL: nothing of its command goes ahead */
-    struct OrrReads *reads;          /* client_lww.c; NULL: it reads what this node has */
-    OrrOwed *owed;                   /* NULL: its answers are whole */
-    bool gone;                       /* it has left; what it sent before is still run */
+    struct OrrReads *reads; /* of the kind of replication; NULL: it reads what this node has */
+    void (*free_reads)(struct OrrReads *reads);
+    OrrOwed *owed;       /* NULL: its answers are whole */
+    bool gone;           /* it has left; what it sent before is still run */
     bool refused;        /* too many bytes of requests: closed once it has its answers */
     size_t refused_size; /* bytes that came since, and were dropped */
     OrrReply *rest;      /* of answers with large values, that it is to take first; or NULL */
@@ -127,6 +128,14 @@ static inline bool
 orr_client_reads(const OrrClient *client)
 {
     return client->waiting == ORR_CLIENT_GOES_ON && !client->closing;
+}
+
+static inline void
+orr_client_forget_reads(OrrClient *client)
+{
+    if (client->reads != NULL) {
+        client->free_reads(g_steal_pointer(&client->reads));
+    }
 }
 
 /* "1234" and nothing else; false otherwise. */

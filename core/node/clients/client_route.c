@@ -292,9 +292,8 @@ orr_route_slot(OrrNode *node, const OrrCommandContext *context, bool asking, uin
         orr_reply_error(node->reply, "CLUSTERDOWN Hash slot not served");
         return false;
     }
-    if (node->lww.writes != ORR_LWW_WRITES_AS_PRIMARY) {
-        return (node->lww.writes == ORR_LWW_WRITES_ALWAYS &&
-                orr_id_equal(&slot.shard, &own->id)) ||
+    if (node->era.writes != ORR_WRITES_AS_PRIMARY) {
+        return (node->era.writes == ORR_WRITES_ALWAYS && orr_id_equal(&slot.shard, &own->id)) ||
                redirect_to_shard(node, client, "MOVED", number, &slot.shard);
     }
     if (node->config.settings.require_full_coverage && !node->slots.cluster_ok &&
@@ -324,7 +323,7 @@ orr_route_may_write(OrrNode *node, uint32_t flags)
         return true;
     }
     /* FLUSHALL: a key would have sent the client to the primary */
-    if (!orr_node_is_primary(node) && node->lww.writes != ORR_LWW_WRITES_ALWAYS) {
+    if (!orr_node_is_primary(node) && node->era.writes != ORR_WRITES_ALWAYS) {
         orr_reply_error(node->reply, ORR_ERROR_REPLICA);
         return false;
     }
@@ -339,7 +338,7 @@ orr_route_may_write(OrrNode *node, uint32_t flags)
         return false;
     }
     if (settings->min_replicas_to_write > 0 &&
-        orr_copies_good(node) < settings->min_replicas_to_write) {
+        node->era.kind->good_copies(node) < settings->min_replicas_to_write) {
         orr_reply_error(node->reply, "NOREPLICAS Not enough good replicas to write.");
         return false;
     }
@@ -380,7 +379,7 @@ route_by_all_rules(OrrNode *node, const OrrCommandContext *context, OrrCommandSl
 static bool
 serves_undisturbed(const OrrNode *node)
 {
-    return orr_node_leads(node) && node->lww.writes == ORR_LWW_WRITES_AS_PRIMARY &&
+    return orr_node_leads(node) && node->era.writes == ORR_WRITES_AS_PRIMARY &&
            node->slots.cluster_ok && node->transit.holds == NULL && node->heirs.version == 0 &&
            node->proposals.undecided->len == 0 && !orr_node_moves_keys(node);
 }

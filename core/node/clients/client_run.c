@@ -1,9 +1,9 @@
 /* client_run.c - one command: may it run at all, running it, and what is counted of it. */
 #include "node/clients/client.h"
+#include "node/clients/era_commands.h"
 #include "node/clients/forward.h"
 #include "node/data/copies.h"
 #include "node/data/large.h"
-#include "node/lww/client_lww.h"
 
 #include "node/clients/meter.h"
 #include "node/clients/notify.h"
@@ -30,8 +30,8 @@ emit(OrrCommandContext *context, const OrrRecord *record)
     if (record->kind == ORR_RECORD_FLUSH) {
         orr_node_moves_flush(node, node->out);
     }
-    if (node->lww.machine != NULL) {
-        orr_client_lww_emit(node, context, &stamped);
+    if (node->era.kind->commands != NULL) {
+        node->era.kind->commands->emit(node, context, &stamped);
     } else {
         orr_node_write(node, &stamped, node->out);
     }
@@ -50,7 +50,7 @@ may_expire_fields(const OrrCommandContext *context)
 {
     const OrrNode *node = context->owner;
 
-    return node->lww.machine != NULL ||
+    return node->era.kind->merges ||
            orr_members_all_can(node->context.members, ORR_CAN_READ_EXTRAS);
 }
 
@@ -125,8 +125,8 @@ orr_client_call(OrrNode *node, OrrCommandContext *context)
     uint64_t offset = use != NULL ? orr_replication_offset(node->replication) : 0;
     OrrMeterSpan span;
 
-    if (node->lww.machine != NULL) {
-        orr_client_lww_begin(node, context);
+    if (node->era.kind->commands != NULL) {
+        node->era.kind->commands->begin(node, context);
     }
     if (G_UNLIKELY(node->clients.tap != NULL)) {
         orr_tap_before(node, context);
@@ -136,8 +136,8 @@ orr_client_call(OrrNode *node, OrrCommandContext *context)
     }
     orr_meter_enter(node->meter, command, orr_observe_needs_precision(node));
     orr_command_run(context);
-    if (node->lww.machine != NULL) {
-        orr_client_lww_finish(node, context, at);
+    if (node->era.kind->commands != NULL) {
+        node->era.kind->commands->finish(node, context, at);
     }
     span = orr_meter_leave(node->meter, command, context->extra_ns);
     if (several) {
@@ -319,7 +319,8 @@ is_admitted(OrrNode *node, OrrClient *client, OrrCommandContext *context,
         return false;
     }
     if (!orr_route_command(node, context, kind, asking) ||
-        (node->lww.machine != NULL && !orr_client_lww_admits(node, context))) {
+        (node->era.kind->commands != NULL &&
+         !node->era.kind->commands->admits(node, context))) {
         if (client->waiting == ORR_CLIENT_WAITS_FOR_KEY) {
             client->asking = asking; /* it is read once more */
             return false;
@@ -370,7 +371,7 @@ orr_client_execute(OrrNode *node, OrrClient *client, const OrrPipelined *item)
             return;
         }
         if (client->transaction == NULL || !orr_transaction_takes(client, &context)) {
-            if ((flags & ORR_COMMAND_WRITE) != 0 && node->lww.machine == NULL &&
+            if ((flags & ORR_COMMAND_WRITE) != 0 && node->era.kind->streams &&
                 orr_large_must_wait(node, &context)) {
                 client->asking = asking;
                 return;

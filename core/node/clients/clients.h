@@ -78,11 +78,8 @@ void orr_node_clients_time(OrrNode *node, OrrEffects *out);
 void orr_node_idle_time(OrrNode *node, OrrEffects *out);
 /* ORR_REFUSED: this client does not wait for a host. */
 OrrStatus orr_node_on_answer(OrrNode *node, const OrrEvent *event, OrrEffects *out);
-OrrStatus orr_node_on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out);
 void orr_node_clients_up(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_clients_deadline(const OrrNode *node);
-/* Replies that are still held must not promise anything: this node no longer owns the slots. */
-void orr_node_clients_fenced(OrrNode *node);
 /* Sends what is in node->reply to a client, as soon as it may be told; or closes the
  * connection, when what it was to tell has not been stored, or may no longer be promised. */
 void orr_node_answer(OrrNode *node, uint64_t client, bool close, OrrEffects *out);

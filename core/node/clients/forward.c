@@ -1,6 +1,6 @@
 #include "node/clients/forward.h"
+#include "node/clients/era_commands.h"
 #include "node/data/copies.h"
-#include "node/lww/client_lww.h"
 
 #include "node/clients/client.h"
 #include "node/clients/command_util.h"
@@ -212,7 +212,8 @@ fits_frames(const OrrForward *forward)
 static bool
 begin(OrrNode *node, const OrrCommandContext *context, OrrForward *forward)
 {
-    if (!orr_reads_may_forward(node, context)) {
+    if (node->era.kind->commands != NULL &&
+        !node->era.kind->commands->may_forward(node, context)) {
         orr_forward_free(forward);
         return true;
     }
@@ -391,7 +392,7 @@ contact_of(const OrrNode *node, const OrrId *shard)
     const OrrMember *member =
         orr_copies_contact(node, orr_members_shard(node->context.members, shard));
 
-    if (node->lww.writes == ORR_LWW_WRITES_ALWAYS &&
+    if (node->era.writes == ORR_WRITES_ALWAYS &&
         orr_id_equal(shard, &orr_node_self(node)->shard->id)) {
         return orr_node_self(node); /* so that a client reads its own writes */
     }

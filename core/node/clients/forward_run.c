@@ -73,22 +73,23 @@ run_one(OrrNode *node, OrrClient *guest, const OrrPipelined *item, uint16_t slot
 
     context.slot = slot;
     context.slot_known = true;
-    if (deletes(item->command) && node->lww.machine == NULL) {
+    if (deletes(item->command) && !node->era.kind->merges) {
         delete_one(node, slot, item->args[1]);
     } else {
         orr_client_call(node, &context);
     }
 }
 
-/* With lww, a delete also runs in the slot of the key's string: another member may have one. */
+/* If members merge their writes, a delete also runs in the slot of the key's string: another
+ * member may have one. */
 static uint32_t
 next_slot(const OrrNode *node, const OrrPipelined *item, uint32_t from)
 {
     uint32_t slot = orr_whole_next(node, item->args[1], from);
     uint16_t home = orr_slot_of_key(item->args[1]);
 
-    return node->lww.machine != NULL && deletes(item->command) && home >= from ? MIN(home, slot)
-                                                                               : slot;
+    return node->era.kind->merges && deletes(item->command) && home >= from ? MIN(home, slot)
+                                                                            : slot;
 }
 
 /* On every object of the key; where there is none, once on nothing, for the answer to that. */

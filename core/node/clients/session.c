@@ -1,5 +1,4 @@
 #include "node/clients/session.h"
-#include "node/lww/client_lww.h"
 
 #include "base/sha256.h"
 #include "node/clients/denials.h"
@@ -16,7 +15,7 @@ orr_session_reset(OrrNode *node, OrrClient *client)
     (void)g_ptr_array_remove(node->clients.monitors, client);
     client->asking = false;
     client->readonly = false;
-    g_clear_pointer(&client->reads, orr_reads_free);
+    orr_client_forget_reads(client);
     client->monitor = false;
     client->no_evict = false;
     client->no_touch = false;

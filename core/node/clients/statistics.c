@@ -1,7 +1,6 @@
 /* statistics.c - what a node counts, for INFO and for its host. */
 #include "node/clients/meter.h"
 #include "node/clients/pubsub.h"
-#include "node/lww/lww_node.h"
 
 #include <orrery/statistics.h>
 

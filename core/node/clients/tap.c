@@ -1,24 +1,11 @@
 #include "node/clients/tap.h"
 
-#include "lww/member.h"
 #include "node/clients/client.h"
 
 void
 orr_tap_attach(OrrNode *node, const OrrTap *tap)
 {
     node->clients.tap = tap;
-}
-
-OrrStamp
-orr_tap_last_stamp(const OrrNode *node)
-{
-    return node->lww.machine->clock.last;
-}
-
-bool
-orr_tap_has_write(const OrrNode *node, const OrrStamp *stamp)
-{
-    return orr_marks_have(node->lww.machine->seen, stamp);
 }
 
 static OrrTapCommand

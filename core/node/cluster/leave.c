@@ -20,7 +20,7 @@ look_at_replicas(const OrrNode *node)
     Replicas result = {NULL, 0};
     OrrReplicaView view;
 
-    for (size_t i = 0; orr_copies_get(node, i, &view) == ORR_OK; i++) {
+    for (size_t i = 0; node->era.kind->replica(node, i, &view) == ORR_OK; i++) {
         const OrrMember *member = orr_members_find(node->context.members, &view.id);
 
         if (member == NULL || view.copying || member->state != ORR_MEMBER_ALIVE ||
@@ -95,7 +95,7 @@ orr_node_leave_time(OrrNode *node, OrrEffects *out)
         orr_node_send_handover(node, ORR_MESSAGE_HANDOVER, replicas.ready, out);
         node->leaving.tell_at = now_ns + orr_heartbeat_ns(&node->context);
     } else if (replicas.ready == NULL) {
-        orr_copies_ask_acks(node, out);
+        node->era.kind->ask_acks(node, out);
     }
 }
 

@@ -7,7 +7,6 @@
 #include "election/kinds.h"
 #include "node/base/proposals.h"
 #include "node/internal.h"
-#include "node/lww/lww_node.h"
 
 static const char *const FENCE_NAMES[] = {
     [ORR_FENCE_NONE] = "serves",
@@ -212,7 +211,8 @@ fence_at(OrrNode *node, OrrTime now_ns)
     if (node->role.collision_until > now_ns) {
         return ORR_FENCE_COLLISION;
     }
-    if (!has_compared(node, now_ns) || orr_node_lww_must_begin(node)) {
+    if (!has_compared(node, now_ns) ||
+        (node->era.change != NULL && node->era.change->is_due(node))) {
         return ORR_FENCE_BOOTING;
     }
     node->role.lease_until = orr_election_lease(node->election, now_ns);
@@ -278,8 +278,8 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
             orr_context_trace(&node->context, out, &trace);
         }
     }
-    if (node->role.fence == ORR_FENCE_NONE && node->lww.writes != ORR_LWW_WRITES_ALWAYS) {
-        orr_node_clients_fenced(node);
+    if (node->role.fence == ORR_FENCE_NONE && node->era.writes != ORR_WRITES_ALWAYS) {
+        orr_node_revoke_answers(node);
     }
     if (fence == ORR_FENCE_NONE) {
         orr_node_set_clock(node, out); /* before the first key expires by it */
@@ -347,7 +347,7 @@ orr_node_lead_or_follow(OrrNode *node, OrrEffects *out)
     const OrrShard *shard = self->shard;
     const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
 
-    if (node->lww.machine != NULL) {
+    if (!node->era.kind->streams) {
         return; /* the stream rests */
     }
     if (obeys_itself(node)) {

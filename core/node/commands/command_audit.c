@@ -197,7 +197,7 @@ run_digests(OrrCommandContext *context)
 
 typedef struct Shown {
     OrrReply *reply;
-    OrrLww *lww; /* or NULL */
+    const OrrNode *node;
     OrrBytes key;
     size_t fields;
 } Shown;
@@ -207,8 +207,8 @@ reply_version(const Shown *shown, const OrrValue *value, bool is_field)
 {
     char text[48] = "";
 
-    if (shown->lww != NULL) {
-        orr_audit_reply_stamps(shown->reply, shown->lww, shown->key,
+    if (shown->node->era.kind->merges) {
+        orr_audit_reply_stamps(shown->reply, shown->node, shown->key,
                                is_field ? &value->key : NULL);
         return;
     }
@@ -278,7 +278,7 @@ run_key(OrrCommandContext *context)
     OrrNode *node = orr_command_node(context);
     OrrReply *reply = context->reply;
     OrrBytes key = context->args[2];
-    Shown shown = {.reply = reply, .lww = orr_node_lww(node), .key = key};
+    Shown shown = {.reply = reply, .node = node, .key = key};
     OrrValue value = {.type = ORR_KEY_STRING};
     uint16_t slot = orr_slot_of_key(key);
     uint64_t cursor = 0;

@@ -29,7 +29,8 @@ orr_audit_reply_number(OrrReply *reply, const char *name, int64_t number)
 }
 
 /* The version of a key, or of one of its fields, as a bulk string. */
-void orr_audit_reply_stamps(OrrReply *reply, OrrLww *lww, OrrBytes key, const OrrBytes *field);
+void orr_audit_reply_stamps(OrrReply *reply, const OrrNode *node, OrrBytes key,
+                            const OrrBytes *field);
 
 void orr_audit_run_export(OrrCommandContext *context);
 void orr_audit_run_merge(OrrCommandContext *context);

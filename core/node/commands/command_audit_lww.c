@@ -30,8 +30,10 @@ add_stamp(GString *text, const char *before, const OrrStamp *stamp)
 }
 
 void
-orr_audit_reply_stamps(OrrReply *reply, OrrLww *lww, OrrBytes key, const OrrBytes *field)
+orr_audit_reply_stamps(OrrReply *reply, const OrrNode *node, OrrBytes key,
+                       const OrrBytes *field)
 {
+    OrrLww *lww = orr_node_lww(node);
     g_autoptr(GString) text = g_string_new("");
     OrrVersioned item;
     OrrStatus status = field == NULL ? orr_lww_get(lww, key, &item)

@@ -2,8 +2,6 @@
 
 #include "data/sync_history.h"
 
-#include <orrery/lww.h>
-
 /* AUDIT REWRITE and REWRITEFIELDS. Values are copied first, because the write replaces the
  * memory that holds them. A hash is never deleted in between: a failover could keep only that.
  */
@@ -78,9 +76,8 @@ orr_audit_run_rewrite(OrrCommandContext *context)
     } else {
         orr_emit_delete(context, slot, key);
     }
-    /* With lww, the expiry of a hash has a version of its own. */
-    if (found && value.type == ORR_KEY_HASH &&
-        orr_node_lww(orr_command_node(context)) != NULL) {
+    /* Where members merge, the expiry of a hash has a version of its own. */
+    if (found && value.type == ORR_KEY_HASH && orr_command_node(context)->era.kind->merges) {
         orr_emit_expire(context, slot, key, value.expire_ms);
     }
     orr_reply_ok(context->reply);
@@ -95,16 +92,6 @@ typedef struct Query {
     int64_t until_ms;
     size_t rows;
 } Query;
-
-typedef struct Row {
-    OrrId peer;
-    int64_t began_ms;
-    OrrTime took_ns;
-    const char *kind;
-    const char *outcome;
-    uint64_t keys;
-    uint64_t bytes;
-} Row;
 
 static bool
 read_query(OrrCommandContext *context, Query *query)
@@ -130,8 +117,9 @@ read_query(OrrCommandContext *context, Query *query)
 }
 
 static void
-reply_row(Query *query, const Row *row)
+reply_row(void *context, const OrrSyncRow *row)
 {
+    Query *query = context;
     char id[ORR_ID_HEX_SIZE + 1];
 
     if (row->began_ms < query->since_ms || row->began_ms > query->until_ms ||
@@ -158,46 +146,28 @@ reply_streams(Query *query, const OrrNode *node)
     for (size_t i = 0; orr_sync_history_get(node->replication, i, &entry) == ORR_OK; i++) {
         const char *unfinished = entry.running ? "running" : "given-up";
 
-        reply_row(query, &(Row){.peer = entry.replica,
-                                .began_ms = entry.began.wall_ms,
-                                .took_ns = entry.took_ns,
-                                .kind = entry.full ? "full" : "partial",
-                                .outcome = entry.done ? "done" : unfinished,
-                                .keys = entry.keys,
-                                .bytes = entry.bytes});
-    }
-}
-
-static void
-reply_comparisons(Query *query, const OrrLww *lww, int64_t wall_ahead_ms)
-{
-    static const char *const causes[] = {[ORR_LWW_BACKGROUND] = "background",
-                                         [ORR_LWW_ASKED] = "asked",
-                                         [ORR_LWW_GAP] = "gap",
-                                         [ORR_LWW_REBUILD] = "rebuild"};
-    OrrLwwSync sync;
-
-    for (size_t i = 0; lww != NULL && orr_lww_sync(lww, i, &sync) == ORR_OK; i++) {
-        reply_row(query, &(Row){.peer = sync.peer,
-                                .began_ms = sync.began_ms + wall_ahead_ms,
-                                .took_ns = sync.took_ns,
-                                .kind = causes[sync.cause],
-                                .outcome = sync.done ? "done" : "given-up",
-                                .keys = sync.fetched,
-                                .bytes = sync.bytes});
+        reply_row(query, &(OrrSyncRow){.peer = entry.replica,
+                                       .began_ms = entry.began.wall_ms,
+                                       .took_ns = entry.took_ns,
+                                       .kind = entry.full ? "full" : "partial",
+                                       .outcome = entry.done ? "done" : unfinished,
+                                       .keys = entry.keys,
+                                       .bytes = entry.bytes});
     }
 }
 
 void
 orr_audit_run_history(OrrCommandContext *context)
 {
+    const OrrNode *node = orr_command_node(context);
     Query query = {.reply = context->reply, .until_ms = INT64_MAX};
     size_t head = orr_reply_size(context->reply);
 
     if (read_query(context, &query)) {
-        reply_streams(&query, orr_command_node(context));
-        reply_comparisons(&query, orr_node_lww(orr_command_node(context)),
-                          context->wall_ahead_ms);
+        reply_streams(&query, node);
+        if (node->era.kind->list_syncs != NULL) {
+            node->era.kind->list_syncs(node, reply_row, &query);
+        }
         orr_reply_insert_array(context->reply, head, query.rows);
     }
 }

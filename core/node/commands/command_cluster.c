@@ -1,7 +1,6 @@
 /* command_cluster.c - CLUSTER and its subcommands: reading and changing the cluster. */
 #include "node/commands/command_cluster.h"
 #include "node/commands/command_rebalance.h"
-#include "node/lww/lww_node.h"
 
 void
 orr_cluster_trace_admin(OrrCommandContext *context)
@@ -183,28 +182,31 @@ reply_loss(const OrrCommandContext *context, OrrLoss loss)
     orr_reply_integer(context->reply, (int64_t)loss.version);
 }
 
-/* The writes that this node acknowledged and that lost a conflict. Returns their number. */
+typedef struct Losses {
+    const OrrCommandContext *context;
+    size_t count;
+} Losses;
+
+static void
+add_loss(const OrrLoss *loss, void *context)
+{
+    Losses *losses = context;
+
+    reply_loss(losses->context, *loss);
+    losses->count++;
+}
+
+/* The lost writes that only the kind of replication knows. Returns their number. */
 static size_t
 reply_lost_conflicts(const OrrCommandContext *context)
 {
     const OrrNode *node = orr_command_node(context);
-    const OrrConflicts *list =
-        node->lww.machine != NULL ? orr_lww_conflicts(node->lww.machine) : NULL;
-    size_t count = 0;
+    Losses losses = {context, 0};
 
-    for (size_t i = 0; list != NULL && i < orr_conflicts_count(list); i++) {
-        OrrConflict conflict = orr_conflicts_get(list, i);
-        const OrrStamp *stamp = &conflict.lost.stamp;
-
-        if (orr_id_equal(&stamp->node, &node->sender.self)) {
-            reply_loss(context, (OrrLoss){.key = conflict.key,
-                                          .field = conflict.field,
-                                          .wall_ms = stamp->wall_ms,
-                                          .version = orr_version_of_stamp(stamp)});
-            count++;
-        }
+    if (node->era.kind->list_losses != NULL) {
+        node->era.kind->list_losses(node, add_loss, &losses);
     }
-    return count;
+    return losses.count;
 }
 
 /* The loss ledger, for an operator: not in Redis, which has none. */

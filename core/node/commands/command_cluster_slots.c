@@ -4,9 +4,6 @@
 #include "node/clients/transaction.h"
 #include "node/cluster/apply.h"
 #include "node/commands/command_cluster.h"
-#include "node/lww/lww_node.h"
-
-#define LWW_SILENT_NS (2 * ORR_NS_PER_S) /* two heartbeats of an lww member */
 
 static void
 answer_client(OrrNode *node, uint64_t client, const OrrMapChange *change, const char *error)
@@ -192,35 +189,14 @@ gives_up_own_slots(const OrrNode *node, const GArray *claims)
     return false;
 }
 
-/* With lww, a member that is cut off keeps accepting writes to the slots that it knows. False:
- * there is such a member, and the client is told. */
+/* False: a member may still take writes to slots that leave, and the client is told. */
 static bool
 reaches_all_writers(OrrCommandContext *context)
 {
     const OrrNode *node = orr_command_node(context);
-    const OrrLww *machine = orr_node_lww(node);
-    OrrLwwPeerView peer;
 
-    for (size_t i = 0; machine != NULL && orr_lww_peer(machine, i, &peer) == ORR_OK; i++) {
-        const OrrMember *member = orr_members_find(node->context.members, &peer.id);
-        char id[ORR_ID_HEX_SIZE + 1];
-        char text[256];
-
-        if (member == NULL || !orr_member_counts(member) ||
-            (orr_member_answers(member) && peer.heard_ns != ORR_NEVER &&
-             node->now.mono_ns - peer.heard_ns < LWW_SILENT_NS)) {
-            continue;
-        }
-        orr_id_format(&peer.id, id);
-        g_snprintf(
-            text, sizeof text,
-            "ERR member %s is out of reach, and with replication lww it may still accept "
-            "writes to these slots: wait until it is back, or stop it and run CLUSTER FORGET",
-            id);
-        orr_reply_error(context->reply, text);
-        return false;
-    }
-    return true;
+    return node->era.kind->reaches_writers == NULL ||
+           node->era.kind->reaches_writers(node, context->reply);
 }
 
 static void

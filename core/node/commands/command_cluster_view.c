@@ -476,12 +476,11 @@ orr_reply_cluster_info(OrrNode *node, OrrReply *reply)
     /* an owner that is fenced refuses its slots: whoever waits for "ok" waits for that, too */
     fenced = orr_node_is_primary(node) && orr_node_self(node)->shard->slot_count > 0 &&
              !orr_node_may_write(node);
-    g_string_append_printf(
-        text, "cluster_enabled:1\r\ncluster_state:%s\r\n",
-        (node->slots.cluster_ok && !fenced) ||
-                (node->lww.writes == ORR_LWW_WRITES_ALWAYS && unassigned == 0)
-            ? "ok"
-            : "fail");
+    g_string_append_printf(text, "cluster_enabled:1\r\ncluster_state:%s\r\n",
+                           (node->slots.cluster_ok && !fenced) ||
+                                   (node->era.writes == ORR_WRITES_ALWAYS && unassigned == 0)
+                               ? "ok"
+                               : "fail");
     g_string_append_printf(text, "cluster_slots_assigned:%u\r\n", ORR_SLOT_COUNT - unassigned);
     g_string_append_printf(text, "cluster_slots_ok:%u\r\ncluster_slots_pfail:0\r\n",
                            ORR_SLOT_COUNT - node->slots.uncovered);

@@ -7,7 +7,6 @@
 #include "node/clients/slot_use.h"
 #include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
-#include "node/lww/lww_node.h"
 
 static void
 ask_host(OrrCommandContext *context)
@@ -51,29 +50,6 @@ orr_node_on_answer(OrrNode *node, const OrrEvent *event, OrrEffects *out)
         orr_reply_raw(node->reply, event->answer.bytes);
     }
     orr_client_go_on(node, client, out);
-    return ORR_OK;
-}
-
-OrrStatus
-orr_node_on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out)
-{
-    if (node->life != ORR_LIFE_UP ||
-        !orr_settings_may_become(&node->config.settings, settings)) {
-        return ORR_REFUSED;
-    }
-    node->config.settings = *settings;
-    orr_detector_on_settings(node->detector, node->now.mono_ns);
-    node->housekeeping_at =
-        MIN(node->housekeeping_at, node->now.mono_ns + orr_heartbeat_ns(&node->context));
-    node->change++;
-    orr_node_show_face(node, out);
-    orr_node_set_replication(node);
-    orr_node_lww_configure(node);
-    orr_keyspace_set_piece_size(node->keyspace, settings->piece_size);
-    orr_node_update_cluster_state(node, out);
-    orr_tracking_make_room(node, 0);
-    orr_client_idle_begin(node);
-    orr_node_trace(node, ORR_TRACE_ADMIN, NULL, "change of settings", out);
     return ORR_OK;
 }
 

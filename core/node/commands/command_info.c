@@ -101,7 +101,7 @@ add_sections(const OrrNode *node, const OrrCommandContext *context, GString *tex
     OrrInfo info = {.node = node, .text = text};
 
     orr_node_statistics(node, &info.statistics);
-    orr_copies_view(node, &info.data);
+    node->era.kind->view(node, &info.data);
     if (probe->facts != NULL) {
         probe->facts(probe->user, &info.facts);
     }

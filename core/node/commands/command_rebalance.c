@@ -1,7 +1,6 @@
 /* command_rebalance.c - CLUSTER REBALANCE: submits, steers and shows the cluster's plan. */
 #include "node/commands/command_rebalance.h"
 
-#include "node/lww/lww_node.h"
 #include "node/rebalance/keeper.h"
 #include "node/rebalance/map_plan.h"
 
@@ -271,9 +270,9 @@ run_start(OrrRebalanceOptions *options)
         !shards_can_take_part(context, draft)) {
         return;
     }
-    if (orr_node_lww(node) != NULL &&
+    if (node->era.kind->moves_error != NULL &&
         orr_kept_plan_find(draft, &orr_node_self(node)->shard->id) >= 0) {
-        orr_reply_error(context->reply, ORR_ERROR_LWW_MOVES);
+        orr_reply_error(context->reply, node->era.kind->moves_error);
         return;
     }
     for (size_t i = 3; i < context->arg_count; i++) {

@@ -22,7 +22,7 @@ run_wait(OrrCommandContext *context)
     int64_t timeout_ms;
     uint32_t acked;
 
-    if (!orr_node_is_primary(node) && node->lww.machine == NULL) {
+    if (!orr_node_is_primary(node) && !node->era.kind->merges) {
         orr_reply_error(context->reply,
                         "ERR WAIT cannot be used with replica instances. Please also note that "
                         "since Redis 4.0 if a replica is configured to be writable (which is "
@@ -54,7 +54,7 @@ run_wait(OrrCommandContext *context)
                     timeout_ms == 0 || timeout_ms > (ORR_NEVER / 2 / ORR_NS_PER_MS)
                         ? ORR_NEVER
                         : node->now.mono_ns + (OrrTime)timeout_ms * ORR_NS_PER_MS);
-    orr_copies_ask_acks(node, node->out);
+    node->era.kind->ask_acks(node, node->out);
 }
 
 /* Those that copy from this node: address, port and offset, all as words. */
@@ -66,12 +66,12 @@ reply_replicas(OrrCommandContext *context)
     char ip[ORR_ADDRESS_TEXT_SIZE];
     size_t count = 0;
 
-    while (orr_copies_get(node, count, &replica) == ORR_OK) {
+    while (node->era.kind->replica(node, count, &replica) == ORR_OK) {
         count++;
     }
     orr_reply_array(context->reply, count);
     for (size_t i = 0; i < count; i++) {
-        (void)orr_copies_get(node, i, &replica);
+        (void)node->era.kind->replica(node, i, &replica);
         orr_address_format_ip(&replica.address, ip);
         orr_reply_array(context->reply, 3);
         orr_reply_bulk_string(context->reply, ip);

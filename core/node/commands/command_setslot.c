@@ -4,7 +4,6 @@
 #include "node/clients/command_util.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_cluster.h"
-#include "node/lww/lww_node.h"
 #include "node/moves/keys/move.h"
 #include "node/moves/ranges/ranges.h"
 
@@ -213,8 +212,8 @@ orr_cluster_setslot(OrrCommandContext *context)
         orr_reply_error(context->reply, "ERR Please use SETSLOT only with masters.");
     } else if (error != NULL) {
         orr_reply_error(context->reply, error);
-    } else if (node->lww.machine != NULL && would_move(node, slot, word)) {
-        orr_reply_error(context->reply, ORR_ERROR_LWW_MOVES);
+    } else if (node->era.kind->moves_error != NULL && would_move(node, slot, word)) {
+        orr_reply_error(context->reply, node->era.kind->moves_error);
     } else if (orr_ranges_reserve(node, slot)) {
         orr_reply_error(context->reply, orr_ranges_of_slot(node, slot)->imports
                                             ? "ERR Slot import in progress."

@@ -44,7 +44,7 @@ add_replicas(OrrInfo *info)
     char ip[ORR_ADDRESS_TEXT_SIZE];
 
     orr_info_number(info, "connected_slaves", info->data.replica_count);
-    for (size_t i = 0; orr_copies_get(node, i, &replica) == ORR_OK; i++) {
+    for (size_t i = 0; node->era.kind->replica(node, i, &replica) == ORR_OK; i++) {
         orr_address_format_ip(&replica.address, ip);
         g_string_append_printf(info->text,
                                "slave%zu:ip=%s,port=%u,state=%s,offset=%" G_GUINT64_FORMAT

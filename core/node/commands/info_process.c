@@ -4,7 +4,6 @@
 #include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
 #include "node/commands/info.h"
-#include "node/lww/lww_node.h"
 
 static void
 add_times(OrrInfo *info)

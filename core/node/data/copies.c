@@ -1,118 +1,64 @@
 #include "node/data/copies.h"
 
-#include "node/lww/lww_node.h"
+#include "data/replication_node.h"
 
-uint64_t
-orr_copies_position(const OrrNode *node)
+/* A failed replica may only be cut off, and win the next election. But a new process and a
+ * former primary start no election before they have caught up (election/fitness.c), unless
+ * `unsafe-promotion` lets them. */
+static bool
+could_be_elected(const OrrNode *node, const OrrMember *failed)
 {
-    return node->lww.machine != NULL ? orr_lww_position(node->lww.machine)
-                                     : orr_replication_offset(node->replication);
+    return node->config.settings.unsafe_promotion ||
+           (failed->probe.refused_since == 0 &&
+            !orr_replication_has_replaced(node->replication, &failed->id));
 }
 
-static bool
-is_connected(const OrrNode *node, const OrrLwwPeerView *peer)
+bool
+orr_mates_include(const OrrNode *node, OrrMateSet set, const OrrMember *member)
 {
-    /* members send something once a second, which a short timeout would miss */
-    OrrTime patience_ns = MAX(node->config.settings.node_timeout_ns, 2 * ORR_NS_PER_S);
+    const OrrMember *self = orr_node_self(node);
 
-    return peer->heard_ns != ORR_NEVER && node->now.mono_ns - peer->heard_ns <= patience_ns;
+    if (set == ORR_MATES_NONE || member == self || member->shard != self->shard ||
+        !orr_member_counts(member) || member->role == ORR_ROLE_WITNESS) {
+        return false;
+    }
+    return member->state == ORR_MEMBER_ALIVE ||
+           (set == ORR_MATES_ELECTABLE && !orr_node_may_lose_data(node) &&
+            could_be_elected(node, member));
+}
+
+OrrMateSet
+orr_mates_without(const OrrNode *node, OrrMateSet set, const OrrMember *member)
+{
+    if (!orr_mates_include(node, set, member)) {
+        return set;
+    }
+    return member->state == ORR_MEMBER_ALIVE ? ORR_MATES_NONE : ORR_MATES_ALIVE;
+}
+
+bool
+orr_node_is_safe(const OrrNode *node, uint64_t position, OrrHolders need)
+{
+    OrrHolders has = node->era.kind->holders(node, position);
+
+    return (has.disk || !need.disk) && has.copies >= need.copies && has.all >= need.all;
 }
 
 uint32_t
 orr_copies_acked(const OrrNode *node, uint64_t position)
 {
-    OrrLwwPeerView peer;
-    uint32_t count = 0;
-
-    if (node->lww.inside != NULL) { /* the position may be from before a change of the shard */
+    if (node->era.change != NULL) { /* the position may be of an earlier era */
         position = MIN(position, orr_copies_position(node));
     }
-    if (node->lww.machine == NULL) {
-        return orr_replication_acked(node->replication, position);
-    }
-    for (size_t i = 0; orr_lww_peer(node->lww.machine, i, &peer) == ORR_OK; i++) {
-        count += is_connected(node, &peer) && peer.acked >= position;
-    }
-    return count;
-}
-
-void
-orr_copies_ask_acks(OrrNode *node, OrrEffects *out)
-{
-    if (node->lww.machine != NULL) {
-        orr_lww_ask_acks(node->lww.machine, orr_node_lww_now(node));
-        return;
-    }
-    orr_replication_flush(node->replication, node->now, out);
-    orr_replication_ask_acks(node->replication, node->now, out);
-}
-
-uint32_t
-orr_copies_good(const OrrNode *node)
-{
-    return node->lww.machine != NULL
-               ? orr_copies_acked(node, 0)
-               : orr_replication_good_replicas(node->replication, node->now,
-                                               node->config.settings.node_timeout_ns);
-}
-
-OrrStatus
-orr_copies_get(const OrrNode *node, size_t index, OrrReplicaView *view)
-{
-    OrrLwwPeerView peer;
-    size_t found = 0;
-
-    if (node->lww.machine == NULL) {
-        return orr_replication_replica(node->replication, index, view);
-    }
-    if (!orr_node_is_primary(node)) {
-        return ORR_NOT_FOUND;
-    }
-    for (size_t i = 0; orr_lww_peer(node->lww.machine, i, &peer) == ORR_OK; i++) {
-        const OrrMember *member = orr_members_find(node->context.members, &peer.id);
-
-        if (member == NULL || !is_connected(node, &peer)) {
-            continue;
-        }
-        if (found++ == index) {
-            *view = (OrrReplicaView){.id = peer.id,
-                                     .address = member->address,
-                                     .acked_offset = orr_node_lww_offset(node) - !peer.has_all,
-                                     .heard_ns = peer.heard_ns,
-                                     .copying = peer.away_too_long};
-            return ORR_OK;
-        }
-    }
-    return ORR_NOT_FOUND;
-}
-
-void
-orr_copies_view(const OrrNode *node, OrrReplicationView *view)
-{
-    bool primary = orr_node_is_primary(node);
-    OrrLwwPeerView peer;
-
-    orr_replication_view(node->replication, view);
-    if (node->lww.machine == NULL) {
-        return;
-    }
-    view->offset = view->backlog_start = orr_node_lww_offset(node);
-    view->loading = node->lww.writes == ORR_LWW_WRITES_NEVER;
-    for (size_t i = 0; orr_lww_peer(node->lww.machine, i, &peer) == ORR_OK; i++) {
-        if (is_connected(node, &peer)) {
-            view->replica_count += primary;
-            view->link_up = !primary && !view->loading;
-            view->heard_ns = MAX(view->heard_ns, peer.heard_ns);
-        }
-    }
+    return node->era.kind->holders(node, position).copies;
 }
 
 static bool
 can_be_reached(const OrrNode *node, const OrrMember *member)
 {
     if (member == orr_node_self(node)) {
-        return node->lww.writes == ORR_LWW_WRITES_ALWAYS ||
-               (node->lww.writes == ORR_LWW_WRITES_AS_PRIMARY && orr_node_is_primary(node));
+        return node->era.writes == ORR_WRITES_ALWAYS ||
+               (node->era.writes == ORR_WRITES_AS_PRIMARY && orr_node_is_primary(node));
     }
     return member->state == ORR_MEMBER_ALIVE && member->role != ORR_ROLE_WITNESS &&
            orr_member_answers(member);
@@ -129,7 +75,8 @@ orr_copies_contact(const OrrNode *node, const OrrShard *shard)
     }
     primary = orr_members_primary_of(node->context.members, shard);
     /* Of other shards this node assumes that they are set as it is. */
-    if (!(shard == self->shard ? node->lww.machine != NULL : orr_node_wants_lww(node)) ||
+    if (!(shard == self->shard ? node->era.kind->merges
+                               : orr_replication_kind(&node->config.settings)->merges) ||
         (primary != NULL && can_be_reached(node, primary))) {
         return primary;
     }

@@ -15,12 +15,16 @@ meta_of(const OrrNode *node, const OrrLineage *lineage)
 {
     OrrLogMeta meta;
 
-    if (node->lww.machine != NULL) {
-        orr_node_lww_meta(node, &meta);
-    } else {
-        meta.size = orr_lineage_encode(lineage, meta.bytes);
-    }
+    node->era.kind->meta(node, lineage, &meta);
     return meta;
+}
+
+static void
+note_generation(OrrNode *node)
+{
+    if (node->era.change != NULL) {
+        node->era.change->on_generation(node);
+    }
 }
 
 /* For those who watch keys of a replica, or have cached them. */
@@ -96,7 +100,7 @@ begin_new_log(OrrNode *node, const OrrLineage *lineage, OrrEffects *out)
     node->data.log_file.offset = lineage->offset;
     node->data.save.op = 0;
     orr_log_restart(node->data.log, &meta, out);
-    orr_node_lww_note_generation(node);
+    note_generation(node);
 }
 
 static void
@@ -186,7 +190,7 @@ recover_meta(void *context, OrrBytes bytes)
     if (orr_lineage_decode(bytes, &lineage) == ORR_OK) {
         (void)orr_replication_restore(node->replication, &lineage);
     } else {
-        orr_node_lww_recover(node, bytes);
+        node->data.on_meta(node, bytes);
     }
 }
 
@@ -195,13 +199,14 @@ recover_records(void *context, OrrBytes records)
 {
     OrrNode *node = context;
 
-    if (node->lww.machine == NULL) {
+    if (node->era.kind->streams) {
         (void)orr_replication_replay(node->replication, records);
     }
 }
 
 void
-orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *owner)
+orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *owner,
+                       void (*on_meta)(OrrNode *node, OrrBytes meta))
 {
     OrrLogRecoverySink sink = {node, recover_meta, recover_records};
 
@@ -210,6 +215,7 @@ orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *
     size_backlog(node);
     node->data.save.last_s = node->now.wall_ms / 1000;
     node->data.owner = owner->node;
+    node->data.on_meta = on_meta;
     node->data.loader =
         orr_log_loader_new(event->boot.files, event->boot.file_count, owner,
                            node->config.settings.hash_slot_by, node->keyspace, &sink);
@@ -248,7 +254,7 @@ orr_node_load(OrrNode *node, size_t budget, OrrEffects *out)
     }
     if (status == ORR_OK) {
         end_loading(node, recovery, out);
-        if (!orr_node_lww_loaded(node)) {
+        if (node->era.change != NULL && !node->era.change->on_loaded(node)) {
             orr_node_trace(node, ORR_TRACE_STATE_REFUSED, NULL,
                            "the versions in the data files cannot be read", out);
             status = ORR_MALFORMED;
@@ -271,8 +277,8 @@ fail_log(OrrNode *node, OrrEffects *out)
         node->disk.told = 0;
         node->change++;
         node->data.log_file.restart_due = true;
-        orr_node_clients_fenced(node); /* what is behind the failure may yet be stored, for
-                                          nothing */
+        /* Writes behind the failure may yet be stored, but recovery does not reach them. */
+        orr_node_revoke_answers(node);
     }
 }
 
@@ -345,13 +351,13 @@ void
 orr_node_flush_data(OrrNode *node, OrrEffects *out)
 {
     orr_replication_flush(node->replication, node->now, out);
-    if (node->lww.inside == NULL) {
+    if (node->era.change == NULL) {
         flush_log(node, out);
         return;
     }
-    orr_node_lww_flush(node);
+    node->era.change->flush(node);
     flush_log(node, out);
-    orr_node_lww_release(node, out);
+    node->era.change->release(node, out);
 }
 
 static void
@@ -443,12 +449,19 @@ orr_node_empty_keyspace(OrrNode *node)
     orr_node_promise_nothing(node);
 }
 
+static void
+forget_data(OrrNode *node)
+{
+    if (node->era.change != NULL) {
+        node->era.change->forget(node);
+    }
+    orr_node_empty_keyspace(node);
+}
+
 uint32_t
 orr_node_change_data(OrrNode *node, OrrEffects *out)
 {
-    orr_node_lww_free(node);
-    orr_node_lww_configure(node);
-    orr_node_empty_keyspace(node);
+    forget_data(node);
     orr_replication_reset(node->replication, &orr_node_self(node)->shard->id, node->keyspace);
     restart_log(node, out);
     return orr_log_generation(node->data.log);
@@ -457,9 +470,7 @@ orr_node_change_data(OrrNode *node, OrrEffects *out)
 uint32_t
 orr_node_drop_data(OrrNode *node, OrrEffects *out)
 {
-    orr_node_lww_free(node);
-    orr_node_lww_configure(node);
-    orr_node_empty_keyspace(node);
+    forget_data(node);
     orr_replication_free(node->replication);
     orr_node_new_replication(node);
     restart_log(node, out);
@@ -482,7 +493,7 @@ save_when_due(OrrNode *node)
     meta = meta_of(node, orr_replication_lineage(node->replication));
     op = orr_gate_next_op(node->gate);
     (void)orr_log_rotate(node->data.log, &meta, op, out);
-    orr_node_lww_note_generation(node);
+    note_generation(node);
     (void)orr_gate_hold(node->gate, op, on_rotation_stored, node, op);
     node->data.save.began_at = node->now.mono_ns;
     node->data.save.changes = 0;
@@ -511,7 +522,7 @@ orr_node_save(OrrNode *node, OrrEffects *out)
 static bool
 is_log_long(const OrrNode *node)
 {
-    size_t size = orr_node_log_growth(node);
+    size_t size = node->era.kind->log_growth(node);
 
     return size > node->config.settings.log_rotate_size && size > orr_node_data_used(node);
 }
@@ -525,10 +536,8 @@ rotate_or_snapshot(OrrNode *node, OrrEffects *out)
     save_when_due(node);
     if (orr_log_snapshotting(node->data.log) && node->data.save.op == 0) {
         uint64_t op = orr_gate_next_op(node->gate);
-        OrrKeyspace *stored =
-            node->lww.machine != NULL ? orr_lww_store(node->lww.machine) : node->keyspace;
 
-        if (orr_log_step(node->data.log, stored, 1000, op, out)) {
+        if (orr_log_step(node->data.log, node->era.kind->snapshot(node), 1000, op, out)) {
             node->data.save.op = op;
             (void)orr_gate_hold(node->gate, op, on_snapshot_stored, node, op);
         }
@@ -624,14 +633,8 @@ orr_node_data_deadline(const OrrNode *node)
 void
 orr_node_sync_data_view(OrrNode *node)
 {
-    OrrReplicationState state = orr_replication_state(node->replication);
+    OrrReplicationState state = node->era.kind->state(node);
 
-    if (node->lww.machine != NULL) {
-        state = (OrrReplicationState){.offset = orr_node_lww_offset(node),
-                                      .data_epoch = orr_node_self(node)->shard->epoch,
-                                      .in_sync_ns = node->now.mono_ns,
-                                      .loading = node->lww.writes == ORR_LWW_WRITES_NEVER};
-    }
     node->context.offset = state.offset;
     node->context.data_epoch = state.data_epoch;
     node->context.in_sync_ns = state.in_sync_ns;
@@ -647,6 +650,7 @@ free_keyspace(gpointer keyspace)
 void
 orr_node_data_begin(OrrNode *node)
 {
+    node->era.kind = &orr_era_stream;
     node->data.save.took_ns = -1;
     node->data.old_keyspaces = g_ptr_array_new_with_free_func(free_keyspace);
     node->data.record_buffer = g_byte_array_new();

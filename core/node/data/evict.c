@@ -4,7 +4,7 @@
  * With lww each member forgets only its own copy. */
 #include "node/clients/notify.h"
 #include "node/clients/tap.h"
-#include "node/lww/lww_node.h"
+#include "node/internal.h"
 
 #define AT_ONCE 256u     /* keys that one command gives up at most, where little is missing */
 #define AT_MOST 16384u   /* the same where much is: a large value takes the room of many */
@@ -60,39 +60,29 @@ find_victim(OrrNode *node, OrrValue *victim)
     return false;
 }
 
-static bool
-forget_one(OrrNode *node)
+void
+orr_node_note_evicted(OrrNode *node, OrrBytes key)
 {
-    OrrValue victim;
-
-    for (unsigned i = 0; i < TRIES_MAX && find_victim(node, &victim); i++) {
-        if (orr_node_lww_evict(node, victim.key)) {
-            return true;
-        }
-    }
-    return false;
+    orr_notify_add(node, 'e', "evicted", key);
+    orr_tap_evicted(node->clients.tap, key);
+    node->statistics.evicted_keys++;
 }
 
 static bool
 evict_one(OrrNode *node)
 {
-    OrrRecord record = {.kind = ORR_RECORD_DELETE};
+    const OrrEraKind *kind = node->era.kind;
     OrrValue victim;
 
-    if (node->lww.machine != NULL) {
-        return !node->config.settings.import_mode && forget_one(node);
-    }
-    if (!orr_node_may_write(node) || node->config.settings.import_mode ||
-        !find_victim(node, &victim)) {
+    if (node->config.settings.import_mode || !(kind->merges || orr_node_may_write(node))) {
         return false;
     }
-    record.slot = victim.slot;
-    record.key = victim.key;
-    orr_notify_add(node, 'e', "evicted", victim.key);
-    orr_tap_evicted(node->clients.tap, victim.key);
-    orr_node_write(node, &record, node->out);
-    node->statistics.evicted_keys++;
-    return true;
+    for (unsigned i = 0; i < TRIES_MAX && find_victim(node, &victim); i++) {
+        if (kind->evict(node, &victim)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* At most so many keys; false: no more can be given up. */
@@ -114,7 +104,7 @@ orr_node_make_room(OrrNode *node)
     size_t much = node->config.settings.maxmemory / MUCH_DIVISOR;
     bool has_room;
 
-    if (node->lww.machine != NULL && orr_node_lww_take_room(node, &has_room)) {
+    if (node->era.kind->take_room != NULL && node->era.kind->take_room(node, &has_room)) {
         return has_room;
     }
     if (excess(node) == 0) {

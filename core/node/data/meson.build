@@ -7,5 +7,7 @@ core_sources += files(
   'expiry.c',
   'large.c',
   'promise.c',
+  'spread.c',
+  'stream.c',
   'write.c',
 )

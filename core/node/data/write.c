@@ -2,9 +2,9 @@
 #include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
 #include "node/data/large.h"
+#include "node/data/spread.h"
 #include "node/internal.h"
 #include "node/lww/lww_node.h"
-#include "node/moves/keys/move.h"
 
 static void
 pass_on(OrrNode *node, OrrBytes record, OrrEffects *out)
@@ -68,7 +68,7 @@ gather(OrrNode *node, const OrrRecord *record, OrrEffects *out)
 
     if (buffer->len + size > orr_group_size(ORR_GROUP_SIZE_MAX)) {
 #ifdef ORR_PARANOID
-        g_assert(node->clients.running == NULL || node->lww.machine != NULL ||
+        g_assert(node->clients.running == NULL || !node->era.kind->streams ||
                  !orr_transaction_is_running(node->clients.running));
 #endif
         close_group(node, out);
@@ -146,15 +146,11 @@ orr_node_log_meta(OrrNode *node, const OrrLogMeta *meta)
 }
 
 void
-orr_node_write(OrrNode *node, OrrRecord *record, OrrEffects *out)
+orr_node_write_next(OrrNode *node, OrrRecord *record, OrrEffects *out)
 {
-    if (node->lww.machine != NULL) {
-        orr_node_lww_write(node, record);
-        return;
-    }
     if (node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD &&
         (record->kind == ORR_RECORD_DELETE || record->kind == ORR_RECORD_EXPIRE) &&
-        orr_move_writes_fields(node, record, out)) {
+        orr_spread_write(node, record, out)) {
         return;
     }
     orr_large_send(node, record, out);

@@ -11,7 +11,8 @@
 typedef struct OrrDataState {
     OrrLog *log; /* NULL while it loads */
     OrrLogLoader *loader;
-    OrrId owner;              /* that its data files bear */
+    void (*on_meta)(OrrNode *node, OrrBytes meta); /* while it loads */
+    OrrId owner;                                   /* that its data files bear */
     GPtrArray *old_keyspaces; /* of OrrKeyspace: being freed, a little in each step */
     OrrTime sync_at;
     struct {
@@ -45,16 +46,19 @@ typedef struct OrrDataState {
 void orr_node_data_begin(OrrNode *node);
 void orr_node_data_free(OrrNode *node);
 
-/* The same for a record that has its version already: it comes from another shard. */
-void orr_node_write_as(OrrNode *node, OrrRecord *record, OrrEffects *out);
-void orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *owner);
+/* `on_meta` gets the metas that are no lineage of the stream. It may begin another era. */
+void orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *owner,
+                            void (*on_meta)(OrrNode *node, OrrBytes meta));
 /* Reads about `budget` bytes more. ORR_AGAIN: there are more; ORR_OK; ORR_MALFORMED: damage. */
 OrrStatus orr_node_load(OrrNode *node, size_t budget, OrrEffects *out);
 /* Gives up all data; files of generations before the one that comes back are not to count. */
 uint32_t orr_node_drop_data(OrrNode *node, OrrEffects *out);
 /* The same for a replica that goes to another shard: its ledger of losses stays. */
 uint32_t orr_node_change_data(OrrNode *node, OrrEffects *out);
-void orr_node_write(OrrNode *node, OrrRecord *record, OrrEffects *out);
+/* The stream's form of orr_node_write(): the record gets the next version. */
+void orr_node_write_next(OrrNode *node, OrrRecord *record, OrrEffects *out);
+/* The same for a record that has its version already: it comes from another shard. */
+void orr_node_write_as(OrrNode *node, OrrRecord *record, OrrEffects *out);
 /* For lww/: only appends to the log, as a part of the group under way if there is one. */
 void orr_node_log_record(OrrNode *node, const OrrRecord *record);
 /* The same for a meta, behind all records so far. */

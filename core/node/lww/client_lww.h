@@ -6,7 +6,7 @@
 #ifndef ORR_NODE_CLIENT_LWW_H
 #define ORR_NODE_CLIENT_LWW_H
 
-#include "node/clients/client.h"
+#include "node/clients/era_commands.h"
 
 #define ORR_TOKEN_SIZE_MAX (256u << 10) /* bytes of a client's token, for all shards */
 
@@ -23,7 +23,6 @@ void orr_client_lww_finish(OrrNode *node, OrrCommandContext *context, size_t at)
 /* Loads the versions that the commands of the pipeline will replace into the cache. */
 void orr_client_lww_prefetch(OrrNode *node);
 
-void orr_reads_free(OrrReads *reads);
 /* The part of orr_client_lww_admits() that waits for other members. */
 bool orr_reads_admit(OrrNode *node, const OrrCommandContext *context);
 /* False: other nodes would run the read without its level or token; the client is told. */

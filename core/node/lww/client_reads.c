@@ -51,20 +51,6 @@ struct OrrReads {
     GByteArray *fetched; /* the versions for that write */
 };
 
-static OrrReads *
-reads_of(OrrClient *client)
-{
-    if (client->reads == NULL) {
-        client->reads = g_new0(OrrReads, 1);
-        client->reads->after = g_byte_array_new();
-        client->reads->seen = g_byte_array_new();
-        client->reads->missing = g_byte_array_new();
-        client->reads->others = g_string_new(NULL);
-        client->reads->answered = g_array_new(false, false, sizeof(OrrId));
-    }
-    return client->reads;
-}
-
 static void
 end_round(OrrReads *reads)
 {
@@ -73,18 +59,31 @@ end_round(OrrReads *reads)
     g_clear_pointer(&reads->fetched, g_byte_array_unref);
 }
 
-void
-orr_reads_free(OrrReads *reads)
+static void
+free_reads(OrrReads *reads)
 {
-    if (reads != NULL) {
-        end_round(reads);
-        g_byte_array_unref(reads->after);
-        g_byte_array_unref(reads->seen);
-        g_byte_array_unref(reads->missing);
-        g_string_free(reads->others, true);
-        g_array_unref(reads->answered);
-        g_free(reads);
+    end_round(reads);
+    g_byte_array_unref(reads->after);
+    g_byte_array_unref(reads->seen);
+    g_byte_array_unref(reads->missing);
+    g_string_free(reads->others, true);
+    g_array_unref(reads->answered);
+    g_free(reads);
+}
+
+static OrrReads *
+reads_of(OrrClient *client)
+{
+    if (client->reads == NULL) {
+        client->reads = g_new0(OrrReads, 1);
+        client->free_reads = free_reads;
+        client->reads->after = g_byte_array_new();
+        client->reads->seen = g_byte_array_new();
+        client->reads->missing = g_byte_array_new();
+        client->reads->others = g_string_new(NULL);
+        client->reads->answered = g_array_new(false, false, sizeof(OrrId));
     }
+    return client->reads;
 }
 
 /* An era begins with all writes of the eras before it. */
@@ -122,7 +121,7 @@ orr_reads_may_forward(OrrNode *node, const OrrCommandContext *context)
 {
     const OrrClient *client = context->client;
 
-    if (node->lww.machine == NULL || (context->command->flags & ORR_COMMAND_READONLY) == 0 ||
+    if ((context->command->flags & ORR_COMMAND_READONLY) == 0 ||
         (orr_reads_level(node, client) == ORR_READ_LOCAL &&
          (client->reads == NULL || !client->reads->has_token))) {
         return true;

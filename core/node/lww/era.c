@@ -566,20 +566,20 @@ end_filling(OrrNode *node)
 }
 
 /* A member without the data sends clients to one that has them, as long as there is one. */
-static OrrLwwWrites
+static OrrWrites
 decide_writes(const OrrNode *node, uint8_t flags)
 {
     if (node->lww.machine == NULL) {
-        return ORR_LWW_WRITES_AS_PRIMARY;
+        return ORR_WRITES_AS_PRIMARY;
     }
     if ((flags & ORR_ERA_FILLING) != 0 && node->now.mono_ns - node->lww.inside->source_at <
                                               node->config.settings.node_timeout_ns) {
-        return ORR_LWW_WRITES_NEVER;
+        return ORR_WRITES_NEVER;
     }
     return (flags & ORR_ERA_WANTS_LWW) != 0 && !node->lww.inside->promised &&
                    !node->role.forgotten && !node->data.log_file.closing
-               ? ORR_LWW_WRITES_ALWAYS
-               : ORR_LWW_WRITES_AS_PRIMARY;
+               ? ORR_WRITES_ALWAYS
+               : ORR_WRITES_AS_PRIMARY;
 }
 
 static void
@@ -590,7 +590,7 @@ check_invariants(const OrrNode *node)
     g_assert(orr_era_is_lww(&self->era) == (node->lww.machine != NULL));
     g_assert(self->started == (node->lww.machine != NULL));
     g_assert(self->started || !(self->filling || self->promised));
-    g_assert(self->started || node->lww.writes == ORR_LWW_WRITES_AS_PRIMARY);
+    g_assert(self->started || node->era.writes == ORR_WRITES_AS_PRIMARY);
 }
 
 bool
@@ -598,7 +598,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
 {
     bool was_lww = node->lww.machine != NULL;
     OrrLwwInside *self = node->lww.inside;
-    OrrLwwWrites writes;
+    OrrWrites writes;
     uint8_t flags;
 
     orr_node_lww_update_mates(node);
@@ -614,8 +614,8 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     update_promise(node, out);
     flags = own_flags(node);
     writes = decide_writes(node, flags);
-    if (writes != node->lww.writes) {
-        node->lww.writes = writes;
+    if (writes != node->era.writes) {
+        node->era.writes = writes;
         node->change++;
         orr_node_unpark(node);
     }

@@ -1,5 +1,6 @@
 /* inside.h - shared by the files of node/lww/, and read by the commands that show it.
  *
+ *   kind.c      the tables through which the lower layers reach all this
  *   lww_node.c  the machine of lww.h in the node: its life, its messages, time
  *   era.c       the change of a shard from async to lww, and back
  *   prepare.c   converting the data in small steps, before that change
@@ -7,6 +8,7 @@
  *   writes.c    from the records of commands to operations of the machine
  *   cache.c     eviction: waiting for room, and hashes of which only a part is here
  *   conflict_log.c  the list of conflicts on disk
+ *   client_*.c  the commands of clients: client_lww.h
  */
 #ifndef ORR_NODE_LWW_INSIDE_H
 #define ORR_NODE_LWW_INSIDE_H
@@ -121,6 +123,10 @@ orr_array_assign(GByteArray *array, OrrBytes bytes)
     g_byte_array_set_size(array, 0);
     g_byte_array_append(array, bytes.data, (guint)bytes.size);
 }
+
+/* kind.c */
+extern const OrrEraKind orr_era_lww;
+extern const OrrEraChange orr_era_change;
 
 /* lww_node.c */
 /* Creates node->lww.inside if there is none. */

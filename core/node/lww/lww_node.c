@@ -45,6 +45,7 @@ orr_node_lww_inside(OrrNode *node)
         self->scratch = g_byte_array_sized_new(1); /* so that its data are never NULL */
         self->outbox = orr_effects_new();
         node->lww.inside = self;
+        node->era.change = &orr_era_change;
     }
     return node->lww.inside;
 }
@@ -67,6 +68,7 @@ orr_node_lww_free(OrrNode *node)
         orr_effects_free(self->outbox);
         g_free(self);
         node->lww = (OrrLwwState){.machine = NULL};
+        node->era = (OrrEraState){.kind = &orr_era_stream};
     }
 }
 
@@ -335,14 +337,6 @@ orr_node_lww_release(OrrNode *node, OrrEffects *out)
 }
 
 /* Time */
-
-size_t
-orr_node_data_used(const OrrNode *node)
-{
-    return orr_keyspace_used(node->keyspace) +
-           (node->lww.machine != NULL ? orr_keyspace_used(orr_lww_store(node->lww.machine))
-                                      : 0);
-}
 
 static void
 trace_conflicts(OrrNode *node, OrrEffects *out)

@@ -20,10 +20,6 @@
 
 #include <orrery/lww.h>
 
-#define ORR_ERROR_LWW_MOVES                                                                    \
-    "ERR slots do not move while a shard runs replication lww: change both shards to async, "  \
-    "move the slots, and change back"
-
 #define ORR_ERROR_LWW_TOO_LARGE                                                                \
     "ERR with replication lww key, field and value may have 2 MiB together"
 
@@ -96,8 +92,6 @@ bool orr_node_lww_evict(OrrNode *node, OrrBytes key);
 /* True, once, if room was made for this command before it fetched its keys. Another eviction
  * could take these keys away again. */
 bool orr_node_lww_take_room(OrrNode *node, bool *has_room);
-/* The bytes that `maxmemory` limits: the keyspace, and with lww also the versions. */
-size_t orr_node_data_used(const OrrNode *node);
 
 /* Data files */
 
@@ -105,8 +99,6 @@ size_t orr_node_data_used(const OrrNode *node);
 void orr_node_lww_meta(const OrrNode *node, OrrLogMeta *meta);
 /* A generation of the log has begun. */
 void orr_node_lww_note_generation(OrrNode *node);
-/* The size of the log without the conflicts with which every generation begins. */
-size_t orr_node_log_growth(const OrrNode *node);
 /* Recovery has read a meta that is no lineage. */
 void orr_node_lww_recover(OrrNode *node, OrrBytes meta);
 /* All files are read, and the log exists. False: the versions in them are damaged. */

@@ -5,6 +5,7 @@ core_sources += files(
   'client_reads.c',
   'conflict_log.c',
   'era.c',
+  'kind.c',
   'lww_node.c',
   'prepare.c',
   'storage.c',

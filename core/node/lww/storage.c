@@ -115,19 +115,10 @@ orr_node_lww_note_generation(OrrNode *node)
         }
         orr_conflict_log_all(node);
         node->lww.inside->log_head_size = orr_log_size(node->data.log);
-    } else if (node->lww.inside != NULL &&
-               (node->lww.inside->era.number > 0 || node->lww.inside->has_proposed ||
-                orr_node_lww_must_begin(node))) {
+    } else if (node->lww.inside->era.number > 0 || node->lww.inside->has_proposed ||
+               orr_node_lww_must_begin(node)) {
         orr_era_log(node);
     }
-}
-
-size_t
-orr_node_log_growth(const OrrNode *node)
-{
-    size_t size = orr_log_size(node->data.log);
-
-    return node->lww.machine == NULL ? size : size - MIN(size, node->lww.inside->log_head_size);
 }
 
 /* Converting */
@@ -168,6 +159,7 @@ to_lww(OrrNode *node)
 
     memset(&node->lww.inside->conflicts, 0, sizeof node->lww.inside->conflicts);
     node->lww.machine = prepared != NULL ? prepared : orr_node_lww_new_machine(node);
+    node->era.kind = &orr_era_lww;
     if (prepared == NULL) {
         if (!node->lww.inside->filling) {
             (void)orr_keyspace_iterate(node->keyspace, &all, SIZE_MAX, import,
@@ -195,6 +187,7 @@ to_async(OrrNode *node, uint64_t base)
     }
     orr_lww_free(node->lww.machine);
     node->lww.machine = NULL;
+    node->era.kind = &orr_era_stream;
     self->started = false;
     self->filling = false;
     self->promised = false;
@@ -312,5 +305,5 @@ orr_node_lww_loaded(OrrNode *node)
     } else {
         orr_node_lww_note_generation(node);
     }
-    return node->lww.inside == NULL || !node->lww.inside->damaged;
+    return !node->lww.inside->damaged;
 }

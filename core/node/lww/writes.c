@@ -1,6 +1,4 @@
 /* writes.c - from the records of commands to operations of the machine. */
-#include "node/clients/notify.h"
-#include "node/clients/tap.h"
 #include "node/lww/inside.h"
 
 bool
@@ -163,9 +161,7 @@ orr_node_lww_evict(OrrNode *node, OrrBytes key)
     if (orr_lww_evict(node->lww.machine, key) != ORR_OK) {
         return false;
     }
-    orr_notify_add(node, 'e', "evicted", key);
-    orr_tap_evicted(node->clients.tap, key);
-    node->statistics.evicted_keys++;
+    orr_node_note_evicted(node, key);
     return true;
 }
 

@@ -2,6 +2,8 @@
 
 #include "data/replication_node.h"
 #include "node/clients/forward.h"
+#include "node/data/copies.h"
+#include "node/data/spread.h"
 #include "node/moves/outside/away.h"
 #include "node/moves/ranges/ranges.h"
 #include "wire/bytes.h"
@@ -101,40 +103,6 @@ orr_move_send(OrrNode *node, const OrrAddress *to, OrrMessageType type, const Or
     orr_sender_send(&node->sender, out, to, &message);
 }
 
-/* A hash that is spread by field has no record that deletes what one slot has of it. */
-typedef struct FieldList {
-    GPtrArray *names;
-} FieldList;
-
-static bool
-list_field(const OrrValue *field, void *context)
-{
-    FieldList *list = context;
-
-    g_ptr_array_add(list->names, g_bytes_new(field->key.data, field->key.size));
-    return true;
-}
-
-static void
-delete_fields(OrrNode *node, const OrrCellName *cell, OrrEffects *out)
-{
-    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
-    FieldList list = {names};
-
-    (void)orr_keyspace_scan_fields(node->keyspace, cell->slot, cell->key, 0, SIZE_MAX,
-                                   list_field, &list);
-    for (guint i = 0; i < names->len; i++) {
-        gsize size = 0;
-        const void *name = g_bytes_get_data(g_ptr_array_index(names, i), &size);
-        OrrRecord record = {.kind = ORR_RECORD_DELETE_FIELD,
-                            .slot = cell->slot,
-                            .key = cell->key,
-                            .field = orr_bytes(name, size)};
-
-        orr_node_write(node, &record, out);
-    }
-}
-
 void
 orr_move_delete(OrrNode *node, const OrrCellName *cell, OrrEffects *out)
 {
@@ -145,10 +113,8 @@ orr_move_delete(OrrNode *node, const OrrCellName *cell, OrrEffects *out)
         ORR_OK) {
         return;
     }
-    if (value.type == ORR_KEY_HASH &&
-        node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
-        delete_fields(node, cell, out);
-    } else {
+    if (node->config.settings.hash_slot_by != ORR_HASH_SLOT_BY_FIELD ||
+        !orr_spread_write(node, &record, out)) {
         orr_node_write(node, &record, out);
     }
 }
@@ -157,7 +123,7 @@ bool
 orr_move_is_synced(OrrNode *node, uint64_t offset, OrrEffects *out)
 {
     if (orr_node_may_lose_data(node) ||
-        (node->data.log_file.offset >= offset && !node->data.log_file.restarting)) {
+        orr_node_is_safe(node, offset, (OrrHolders){.disk = true})) {
         return true;
     }
     orr_node_flush_data(node, out);
@@ -165,40 +131,6 @@ orr_move_is_synced(OrrNode *node, uint64_t offset, OrrEffects *out)
         (void)orr_node_sync_data(node, out);
     }
     return false;
-}
-
-/* One field says when all expire. */
-static bool
-expire_by_field(const OrrValue *field, void *context)
-{
-    OrrRecord *record = context;
-
-    record->kind = ORR_RECORD_HASH_FIELD;
-    record->field = field->key;
-    record->value = field->value;
-    record->field_expire_ms = field->field_expire_ms;
-    return false;
-}
-
-bool
-orr_move_writes_fields(OrrNode *node, const OrrRecord *record, OrrEffects *out)
-{
-    OrrRecord by_field = *record;
-    OrrCellName cell = {record->slot, record->key};
-    OrrValue value;
-
-    if (orr_keyspace_get(node->keyspace, cell.slot, cell.key, ORR_ANY_TIME, &value) != ORR_OK ||
-        value.type != ORR_KEY_HASH) {
-        return false;
-    }
-    if (record->kind == ORR_RECORD_DELETE) {
-        delete_fields(node, &cell, out);
-        return true;
-    }
-    (void)orr_keyspace_scan_fields(node->keyspace, cell.slot, cell.key, 0, 1, expire_by_field,
-                                   &by_field);
-    orr_node_write(node, &by_field, out);
-    return true;
 }
 
 static bool

@@ -271,26 +271,17 @@ void orr_move_delete(OrrNode *node, const OrrCellName *cell, OrrEffects *out);
 /* True if a power cut would not undo the data up to `offset`, or the settings allow that. If
  * not, it starts a sync. */
 bool orr_move_is_synced(OrrNode *node, uint64_t offset, OrrEffects *out);
-/* With `hash-slot-by: field` the slot of a record is that of its field, so DELETE and EXPIRE of
- * a hash are written as records of fields. False: the key holds no hash, and nothing was done.
- */
-bool orr_move_writes_fields(OrrNode *node, const OrrRecord *record, OrrEffects *out);
 /* The greatest version of a key and of some of its fields; false: it is not there. */
 bool orr_move_version(const OrrNode *node, const OrrCellName *cell, OrrVersion *version);
 
 /* move_mates.c */
-typedef enum OrrMateSet {
-    ORR_MATES_ALIVE,
-    ORR_MATES_ELECTABLE, /* also failed replicas that could return and win an election */
-} OrrMateSet;
-
 #define ORR_MATE_ABSENT                                                                        \
     "Replica %s does not answer, and could be elected without the moved keys. Bring it back, " \
     "or CLUSTER FORGET it"
 
 /* True if these replicas have the table of this number. */
 bool orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number);
-/* True if these replicas have the data up to `offset`. */
+/* orr_node_is_safe() for these replicas; a cache does not wait for them. */
 bool orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset);
 /* True if an electable replica has failed, so that a move would wait for it. Sets `id`. */
 bool orr_mates_find_absent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1]);

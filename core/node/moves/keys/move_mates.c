@@ -1,6 +1,7 @@
 /* move_mates.c - a primary sends its table of open slots to its replicas, and waits for them.
  */
 #include "data/replication_node.h"
+#include "node/data/copies.h"
 #include "node/moves/keys/move.h"
 #include "node/moves/ranges/ranges.h"
 
@@ -23,37 +24,13 @@ find_mate(OrrMoves *moves, const OrrMember *member)
     return &g_array_index(moves->mates, OrrMate, moves->mates->len - 1);
 }
 
-/* A failed replica may only be cut off, and win the next election. But a new process and a
- * former primary start no election before they have caught up (election/fitness.c), unless
- * `unsafe-promotion` lets them. */
-static bool
-could_be_elected(const OrrNode *node, const OrrMember *failed)
-{
-    return node->config.settings.unsafe_promotion ||
-           (failed->probe.refused_since == 0 &&
-            !orr_replication_has_replaced(node->replication, &failed->id));
-}
-
-static bool
-is_mate(const OrrNode *node, OrrMateSet set, const OrrMember *member)
-{
-    const OrrMember *self = orr_node_self(node);
-
-    if (member == self || member->shard != self->shard || !orr_member_counts(member) ||
-        member->role == ORR_ROLE_WITNESS) {
-        return false;
-    }
-    return member->state == ORR_MEMBER_ALIVE ||
-           (set == ORR_MATES_ELECTABLE && !orr_node_may_lose_data(node) &&
-            could_be_elected(node, member));
-}
-
 bool
 orr_mates_find_absent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1])
 {
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
-        if (mate->state != ORR_MEMBER_ALIVE && is_mate(node, ORR_MATES_ELECTABLE, mate)) {
+        if (mate->state != ORR_MEMBER_ALIVE &&
+            orr_mates_include(node, ORR_MATES_ELECTABLE, mate)) {
             orr_id_format(&mate->id, id);
             return true;
         }
@@ -75,41 +52,19 @@ orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number)
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];
 
-        if (is_mate(node, set, member) && find_mate(node->moves, member)->known < number) {
+        if (orr_mates_include(node, set, member) &&
+            find_mate(node->moves, member)->known < number) {
             return false;
         }
     }
     return true;
-}
-
-static bool
-mate_has(const OrrNode *node, const OrrMember *mate, uint64_t offset)
-{
-    OrrReplicaView view;
-
-    for (size_t i = 0; orr_replication_replica(node->replication, i, &view) == ORR_OK; i++) {
-        if (orr_id_equal(&view.id, &mate->id)) {
-            /* A replica keeps its old data if a full copy breaks off. */
-            return !view.copying && view.acked_offset >= offset;
-        }
-    }
-    return false;
 }
 
 bool
 orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset)
 {
-    const OrrMembers *members = node->context.members;
-
-    if (orr_node_may_lose_data(node)) {
-        return true;
-    }
-    for (size_t i = 0; i < members->count; i++) {
-        if (is_mate(node, set, members->list[i]) && !mate_has(node, members->list[i], offset)) {
-            return false;
-        }
-    }
-    return true;
+    return orr_node_may_lose_data(node) ||
+           orr_node_is_safe(node, offset, (OrrHolders){.all = set});
 }
 
 /* Sends the table to whoever does not know it; sets when to do so again. */
@@ -131,7 +86,7 @@ orr_mates_tell(OrrNode *node, OrrEffects *out)
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];
 
-        if (is_mate(node, ORR_MATES_ALIVE, member) &&
+        if (orr_mates_include(node, ORR_MATES_ALIVE, member) &&
             find_mate(moves, member)->known < moves->number &&
             !ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
             orr_move_send(node, &member->address, ORR_MESSAGE_MOVE_OPEN, &move, out);

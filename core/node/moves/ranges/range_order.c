@@ -1,6 +1,5 @@
 /* range_order.c - checks an order to move ranges, and starts the move. Where Valkey refuses the
  * same order, the message is Valkey's: tools compare it. */
-#include "node/lww/lww_node.h"
 #include "node/moves/ranges/range.h"
 
 bool
@@ -45,9 +44,9 @@ has_no_old_member(const OrrNode *node, const OrrShard *shard, OrrRangeRefusal *r
 bool
 orr_range_is_supported(const OrrNode *node, const OrrId *shard, OrrRangeRefusal *refusal)
 {
-    if (orr_node_lww(node) != NULL) {
+    if (node->era.kind->moves_error != NULL) {
         return orr_range_refuse(refusal, ORR_RANGE_UNSUPPORTED, "%s",
-                                &ORR_ERROR_LWW_MOVES[strlen("ERR ")]);
+                                &node->era.kind->moves_error[strlen("ERR ")]);
     }
     return has_no_old_member(node, orr_node_self(node)->shard, refusal) &&
            has_no_old_member(node, orr_members_shard(node->context.members, shard), refusal);

@@ -1,0 +1,134 @@
+/* era.h - the kind of replication that a shard runs now, as a table that the node asks.
+ *
+ *     commands, clients, moves, role, log --> node->era.kind --+--> orr_era_stream (stream.c)
+ *                                                              `--> orr_era_lww (lww/kind.c)
+ *
+ * The setting `replication` says only what a member wants (data/replication_kind.h). All
+ * members of a shard change together, and the time between two changes is an era. No caller
+ * tests which row it has: it calls a function of the row, or reads a property.
+ */
+#ifndef ORR_NODE_ERA_H
+#define ORR_NODE_ERA_H
+
+#include <orrery/keyspace.h>
+#include <orrery/ledger.h>
+#include <orrery/log.h>
+#include <orrery/node.h>
+#include <orrery/replication.h>
+#include <orrery/resp.h>
+
+/* Whether this member takes writes. */
+typedef enum OrrWrites {
+    ORR_WRITES_AS_PRIMARY, /* only as the primary, with a lease */
+    ORR_WRITES_ALWAYS,
+    ORR_WRITES_NEVER, /* it still fetches the data of its shard */
+} OrrWrites;
+
+/* Sets of the other members of a shard. Each contains the one before it. */
+typedef enum OrrMateSet {
+    ORR_MATES_NONE,
+    ORR_MATES_ALIVE,
+    ORR_MATES_ELECTABLE, /* also failed replicas that could return and win an election */
+} OrrMateSet;
+
+/* The places that have this node's writes up to a position, or that must have them. */
+typedef struct OrrHolders {
+    bool disk;       /* this node's own, synced */
+    uint32_t copies; /* the number of other members */
+    OrrMateSet all;  /* every member of this set */
+} OrrHolders;
+
+/* One synchronisation with another member, for AUDIT HISTORY. */
+typedef struct OrrSyncRow {
+    OrrId peer;
+    int64_t began_ms;
+    OrrTime took_ns;
+    const char *kind;
+    const char *outcome;
+    uint64_t keys;
+    uint64_t bytes;
+} OrrSyncRow;
+
+typedef void (*OrrLossFunc)(const OrrLoss *loss, void *context);
+typedef void (*OrrSyncFunc)(void *context, const OrrSyncRow *row);
+
+typedef struct OrrEraKind {
+    /* node->replication carries the writes from the primary to its replicas. */
+    bool streams;
+    /* Every member takes writes. So a delete also counts for a key that this node lacks, and
+     * the expiry of a hash or a field has a version of its own. */
+    bool merges;
+    /* The error for an order to move slots; NULL: slots may move. */
+    const char *moves_error;
+    /* The members that must have all writes before an answer leaves: promise.h. The setting
+     * `appendfsync` adds the disk. */
+    OrrHolders answers_need;
+    /* clients/era_commands.h; NULL: a command means no more than its records say. */
+    const struct OrrEraCommands *commands;
+
+    /* Gives the record a version, and passes it to keyspace, log and other members. */
+    void (*write)(OrrNode *node, OrrRecord *record, OrrEffects *out);
+    /* Gives up a key for room. False: this key must stay. */
+    bool (*evict)(OrrNode *node, const OrrValue *victim);
+    /* True, once, if the kind has made room for the next command already; or NULL. */
+    bool (*take_room)(OrrNode *node, bool *has_room);
+    /* The bytes that `maxmemory` limits. */
+    size_t (*used)(const OrrNode *node);
+
+    /* A number that grows with each write of this node. */
+    uint64_t (*position)(const OrrNode *node);
+    OrrHolders (*holders)(const OrrNode *node, uint64_t position);
+    /* Sends all writes, and asks for acknowledgements now. */
+    void (*ask_acks)(OrrNode *node, OrrEffects *out);
+    /* The number of copies that were heard within the node timeout. */
+    uint32_t (*good_copies)(const OrrNode *node);
+    /* False, with an error in `reply`: a member is out of reach that may still take writes to
+     * the shard's slots. NULL: a lease rules that out. */
+    bool (*reaches_writers)(const OrrNode *node, OrrReply *reply);
+
+    /* The keyspace that a snapshot contains. */
+    OrrKeyspace *(*snapshot)(const OrrNode *node);
+    /* The meta that says which form the records behind it have. */
+    void (*meta)(const OrrNode *node, const OrrLineage *lineage, OrrLogMeta *meta);
+    /* The bytes of the log that a new generation would not repeat. */
+    size_t (*log_growth)(const OrrNode *node);
+
+    /* As the functions of replication.h with these names. */
+    OrrReplicationState (*state)(const OrrNode *node);
+    void (*view)(const OrrNode *node, OrrReplicationView *view);
+    OrrStatus (*replica)(const OrrNode *node, size_t index, OrrReplicaView *view);
+    uint64_t (*digest)(const OrrNode *node);
+    /* Lists lost writes of this node that the stream's ledger does not have; or NULL. */
+    void (*list_losses)(const OrrNode *node, OrrLossFunc func, void *context);
+    /* The same for the history of synchronisations. */
+    void (*list_syncs)(const OrrNode *node, OrrSyncFunc func, void *context);
+} OrrEraKind;
+
+/* The protocol by which a shard gets from one era to the next. */
+typedef struct OrrEraChange {
+    /* At the end of each step. It may replace node->era.kind. */
+    void (*settle)(OrrNode *node, OrrEffects *out);
+    /* True if the shard may be in the next era already. Its primary must not serve then. */
+    bool (*is_due)(const OrrNode *node);
+    /* Before the log is flushed, and afterwards. */
+    void (*flush)(OrrNode *node);
+    void (*release)(OrrNode *node, OrrEffects *out);
+    /* A generation of the log has begun. */
+    void (*on_generation)(OrrNode *node);
+    /* All files are read, and the log exists. False: the versions in them are damaged. */
+    bool (*on_loaded)(OrrNode *node);
+    /* The node gives up its data, and is in the first era again. */
+    void (*forget)(OrrNode *node);
+} OrrEraChange;
+
+typedef struct OrrEraState {
+    const OrrEraKind *kind;
+    OrrWrites writes;
+    /* NULL until this node, its files or another member of its shard name a second kind. */
+    const OrrEraChange *change;
+} OrrEraState;
+
+/* One primary sends its writes to replicas. It is the kind of the first era. */
+extern const OrrEraKind orr_era_stream;
+
+#endif

@@ -1,0 +1,132 @@
+/* stream.c - the row of era.h for `async` and `cache`: one primary streams to its replicas. */
+#include "data/replication_node.h"
+#include "node/data/copies.h"
+
+static bool
+evict(OrrNode *node, const OrrValue *victim)
+{
+    OrrRecord record = {.kind = ORR_RECORD_DELETE, .slot = victim->slot, .key = victim->key};
+
+    orr_node_note_evicted(node, victim->key);
+    orr_node_write_next(node, &record, node->out);
+    return true;
+}
+
+static size_t
+used(const OrrNode *node)
+{
+    return orr_keyspace_used(node->keyspace);
+}
+
+static uint64_t
+position(const OrrNode *node)
+{
+    return orr_replication_offset(node->replication);
+}
+
+static bool
+mate_has(const OrrNode *node, const OrrMember *mate, uint64_t offset)
+{
+    OrrReplicaView view;
+
+    for (size_t i = 0; orr_replication_replica(node->replication, i, &view) == ORR_OK; i++) {
+        if (orr_id_equal(&view.id, &mate->id)) {
+            /* A replica keeps its old data if a full copy breaks off. */
+            return !view.copying && view.acked_offset >= offset;
+        }
+    }
+    return false;
+}
+
+static OrrHolders
+holders(const OrrNode *node, uint64_t offset)
+{
+    OrrHolders found = {
+        .disk = node->data.log_file.offset >= offset && !node->data.log_file.restarting,
+        .copies = orr_replication_acked(node->replication, offset),
+        .all = ORR_MATES_ELECTABLE,
+    };
+
+    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (!mate_has(node, mate, offset)) {
+            found.all = orr_mates_without(node, found.all, mate);
+        }
+    }
+    return found;
+}
+
+static void
+ask_acks(OrrNode *node, OrrEffects *out)
+{
+    orr_replication_flush(node->replication, node->now, out);
+    orr_replication_ask_acks(node->replication, node->now, out);
+}
+
+static uint32_t
+good_copies(const OrrNode *node)
+{
+    return orr_replication_good_replicas(node->replication, node->now,
+                                         node->config.settings.node_timeout_ns);
+}
+
+static OrrKeyspace *
+snapshot(const OrrNode *node)
+{
+    return node->keyspace;
+}
+
+static void
+encode_meta(const OrrNode *node, const OrrLineage *lineage, OrrLogMeta *meta)
+{
+    (void)node;
+    meta->size = orr_lineage_encode(lineage, meta->bytes);
+}
+
+static size_t
+log_growth(const OrrNode *node)
+{
+    return orr_log_size(node->data.log);
+}
+
+static OrrReplicationState
+state(const OrrNode *node)
+{
+    return orr_replication_state(node->replication);
+}
+
+static void
+view_data(const OrrNode *node, OrrReplicationView *view)
+{
+    orr_replication_view(node->replication, view);
+}
+
+static OrrStatus
+view_replica(const OrrNode *node, size_t index, OrrReplicaView *view)
+{
+    return orr_replication_replica(node->replication, index, view);
+}
+
+static uint64_t
+digest(const OrrNode *node)
+{
+    return orr_replication_digest(node->replication);
+}
+
+const OrrEraKind orr_era_stream = {
+    .streams = true,
+    .write = orr_node_write_next,
+    .evict = evict,
+    .used = used,
+    .position = position,
+    .holders = holders,
+    .ask_acks = ask_acks,
+    .good_copies = good_copies,
+    .snapshot = snapshot,
+    .meta = encode_meta,
+    .log_growth = log_growth,
+    .state = state,
+    .view = view_data,
+    .replica = view_replica,
+    .digest = digest,
+};
