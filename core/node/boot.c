@@ -203,43 +203,13 @@ go_on_loading(OrrNode *node, size_t budget, OrrEffects *out)
     return ORR_OK;
 }
 
-OrrStatus
-orr_node_on_boot(OrrNode *node, const OrrEvent *event, OrrEffects *out)
-{
-    OrrSavedState saved;
-    char where[160] = "";
-
-    if (node->life != ORR_LIFE_NEW) {
-        return ORR_REFUSED;
-    }
-    if (orr_persist_recover(node->persist, event->boot.files, event->boot.file_count, &saved,
-                            where) != ORR_OK) {
-        return refuse_boot(node, where, out);
-    }
-    orr_cluster_clock_boot(&node->clock, node->now, saved.host_ahead_ms);
-    node->context.host_ahead_ms = saved.host_ahead_ms;
-    node->context.wall_ahead_ms = saved.host_ahead_ms;
-    make_machines(node, &saved);
-    if (orr_id_is_none(&saved.data.node)) {
-        saved.data.node = node->sender.self;
-    }
-    orr_node_begin_loading(node, event, &saved.data, orr_node_lww_recover);
-    return go_on_loading(node, event->boot.in_steps ? LOAD_FIRST : SIZE_MAX, out);
-}
-
-OrrStatus
-orr_node_loading_time(OrrNode *node, OrrEffects *out)
-{
-    return go_on_loading(node, LOAD_STEP, out);
-}
-
 /* CLUSTER RESET: another life begins in the same process. HARD: that of another node; so who
  * knew the old one waits for it in vain, and may forget it. What the disk says of the new life
  * is stored at once, with the generation from which on data files count: whenever the process
  * dies, it starts again as one of the two, whole. With the same id it is above what others may
  * have forgotten of it, and can be let in again. */
-void
-orr_node_reset(OrrNode *node, bool hard, uint64_t client, OrrEffects *out)
+static void
+reset(OrrNode *node, bool hard, uint64_t client, OrrEffects *out)
 {
     OrrContext *context = &node->context;
     OrrId shard = random_id(&context->rng);
@@ -269,4 +239,35 @@ orr_node_reset(OrrNode *node, bool hard, uint64_t client, OrrEffects *out)
     orr_persist_host_ahead(node->persist, node->context.host_ahead_ms);
     node->boot.reset_by = client;
     orr_node_begin_life(node, out);
+}
+
+OrrStatus
+orr_node_on_boot(OrrNode *node, const OrrEvent *event, OrrEffects *out)
+{
+    OrrSavedState saved;
+    char where[160] = "";
+
+    if (node->life != ORR_LIFE_NEW) {
+        return ORR_REFUSED;
+    }
+    if (orr_persist_recover(node->persist, event->boot.files, event->boot.file_count, &saved,
+                            where) != ORR_OK) {
+        return refuse_boot(node, where, out);
+    }
+    orr_cluster_clock_boot(&node->clock, node->now, saved.host_ahead_ms);
+    node->context.host_ahead_ms = saved.host_ahead_ms;
+    node->context.wall_ahead_ms = saved.host_ahead_ms;
+    make_machines(node, &saved);
+    if (orr_id_is_none(&saved.data.node)) {
+        saved.data.node = node->sender.self;
+    }
+    node->boot.reset = reset;
+    orr_node_begin_loading(node, event, &saved.data, orr_node_lww_recover);
+    return go_on_loading(node, event->boot.in_steps ? LOAD_FIRST : SIZE_MAX, out);
+}
+
+OrrStatus
+orr_node_loading_time(OrrNode *node, OrrEffects *out)
+{
+    return go_on_loading(node, LOAD_STEP, out);
 }

@@ -13,6 +13,9 @@ typedef struct OrrBoots {
     uint64_t count;
     uint64_t reset_by; /* the client that waits for this life to begin, by CLUSTER RESET; 0 */
     uint64_t incarnation_reserved; /* up to here it is on disk as used */
+    /* Leaves the cluster, as CLUSTER RESET does: alone, without slots or data. The client is
+     * answered when that is on disk. It is a callback, because it resets every layer. */
+    void (*reset)(OrrNode *node, bool hard, uint64_t client, OrrEffects *out);
 } OrrBoots;
 
 void orr_node_set_incarnation(OrrNode *node, uint64_t incarnation, OrrEffects *out);
@@ -23,9 +26,6 @@ void orr_node_on_seeds(OrrNode *node, const OrrEvent *event);
 OrrStatus orr_node_on_boot(OrrNode *node, const OrrEvent *event, OrrEffects *out);
 /* Writes the incarnation of this life; others may hear of it when that is on disk. */
 void orr_node_begin_life(OrrNode *node, OrrEffects *out);
-/* Leaves the cluster, as CLUSTER RESET does: alone, without slots or data. The client is
- * answered when that is on disk. */
-void orr_node_reset(OrrNode *node, bool hard, uint64_t client, OrrEffects *out);
 /* The next step of it; ORR_OK: the node begins to live. */
 OrrStatus orr_node_loading_time(OrrNode *node, OrrEffects *out);
 

@@ -53,6 +53,7 @@
 #include "node/base/clock.h"
 #include "node/base/face.h"
 #include "node/base/gate.h"
+#include "node/base/listeners.h"
 #include "node/base/persist.h"
 #include "node/base/seal.h"
 #include "node/boot.h"
@@ -65,6 +66,7 @@
 #include "node/cluster/role.h"
 #include "node/cluster/saved.h"
 #include "node/cluster/slots.h"
+#include "node/data/disk_health.h"
 #include "node/data/emptied.h"
 #include "node/data/era.h"
 #include "node/data/evict.h"
@@ -104,11 +106,12 @@ struct OrrNode {
 
     /* the step under way */
     OrrNow now;
-    OrrEffects *out; /* for callbacks */
-    bool still;      /* its frame concerns neither data, clients nor this shard */
-    bool keys_only;  /* it has only read, written or replicated keys */
-    bool calm;       /* the last step that settled all parts left none of them waiting */
-    bool in_bulk;    /* its facts are of an exchange: rumours of them are not needed */
+    OrrEffects *out;    /* for callbacks */
+    bool still;         /* its frame concerns neither data, clients nor this shard */
+    bool keys_only;     /* it has only read, written or replicated keys */
+    bool calm;          /* the last step that settled all parts left none of them waiting */
+    bool parked_may_go; /* a reason for which clients wait may have ended */
+    bool in_bulk;       /* its facts are of an exchange: rumours of them are not needed */
     OrrTime
         rest_deadline; /* of data, clients and moves, as of the last step that was not still */
     OrrTime housekeeping_at;
@@ -146,6 +149,7 @@ struct OrrNode {
     OrrLwwState lww; /* only for lww/ */
     OrrDataState data;
     GQueue promises; /* of promise.c: answers that wait for other members, oldest first */
+    OrrListeners listeners;
     OrrExpiry expiry;
     OrrEvicting evict;
 
@@ -164,6 +168,7 @@ struct OrrNode {
     OrrObserved observe;
     OrrMeets meets;
     OrrDrain drain;
+    OrrStrays strays;
 };
 
 static inline OrrMember *
@@ -223,6 +228,13 @@ static inline size_t
 orr_node_data_used(const OrrNode *node)
 {
     return node->era.kind->used(node);
+}
+
+/* Parked clients are tried again at the end of the step. */
+static inline void
+orr_node_unpark(OrrNode *node)
+{
+    node->parked_may_go = true;
 }
 
 void orr_node_trace(OrrNode *node, OrrTraceKind kind, const OrrId *other, const char *text,

@@ -2,6 +2,7 @@
 #include "node/parts.h"
 
 #include "node/base/proposals.h"
+#include "node/clients/client_large.h"
 #include "node/clients/forward.h"
 #include "node/epoch_vote/kind.h"
 #include "node/internal.h"
@@ -65,6 +66,27 @@ coordination_reset(OrrNode *node, OrrEffects *out)
     node->coordinator->reset(node);
 }
 
+static void
+replication_time(OrrNode *node, OrrEffects *out)
+{
+    orr_replication_step(node->replication, node->now, out);
+}
+
+/* These parts share the timer of the log. */
+static void
+each_second(OrrNode *node, OrrEffects *out)
+{
+    if (node->now.mono_ns < node->data.sync_at) {
+        return;
+    }
+    orr_node_measure_rates(node);
+    orr_node_sync_log(node, out);
+    orr_node_relief_time(node, out);
+    orr_node_moves_sync(node, out);
+    orr_large_tidy(node, out);
+    orr_node_retry_log(node, out);
+}
+
 static const Part parts[] = {
     {.begin = orr_node_frames_begin, .free = orr_node_frames_free},
     {.begin = orr_node_saved_begin,
@@ -82,6 +104,8 @@ static const Part parts[] = {
     {.begin = orr_node_heirs_begin,
      .time = orr_node_heirs_time,
      .deadline = orr_node_heirs_deadline},
+    {.time = replication_time},
+    {.time = each_second},
     {.begin = orr_node_data_begin,
      .free = orr_node_data_free,
      .time = orr_node_data_time,

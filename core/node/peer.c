@@ -469,6 +469,9 @@ orr_node_on_link(OrrNode *node, const OrrEvent *event, OrrEffects *out)
     peer = orr_members_find_address(node->context.members, address);
     orr_replication_link(node->replication, node->now, address, event->link.state, out);
     orr_node_moves_link(node, address, event->link.state, out);
+    if (event->link.state == ORR_LINK_DOWN || event->link.state == ORR_LINK_REFUSED) {
+        orr_forward_link_down(node, address);
+    }
     if (peer != NULL && peer != orr_node_self(node)) {
         orr_detector_on_link(node->detector, node->now.mono_ns, peer, event->link.state, out);
     }

@@ -4,6 +4,7 @@ core_sources += files(
   'face.c',
   'gate.c',
   'identity.c',
+  'listeners.c',
   'persist.c',
   'proposals.c',
   'seal.c',

@@ -2,6 +2,7 @@
 #include "node/clients/client.h"
 #include "node/clients/era_commands.h"
 
+#include "node/clients/client_large.h"
 #include "node/clients/client_line.h"
 #include "node/clients/export.h"
 #include "node/clients/meter.h"
@@ -10,7 +11,6 @@
 #include "node/clients/slot_use.h"
 #include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
-#include "node/data/large.h"
 
 #define INPUT_KEPT (64u << 10) /* bytes of room that a client keeps for its next request */
 

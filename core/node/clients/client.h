@@ -27,7 +27,7 @@ typedef enum OrrClientWait {
     ORR_CLIENT_WAITS_FOR_HOST,     /* an ANSWER event */
     ORR_CLIENT_WAITS_FOR_ROOM, /* it is to take its answers first; not in node->clients.waiting
                                 */
-    ORR_CLIENT_WAITS_TO_WRITE, /* large words go ahead of its command, large.h */
+    ORR_CLIENT_WAITS_TO_WRITE, /* large words go ahead of its command, client_large.h */
 } OrrClientWait;
 
 typedef enum OrrReplyMode {
@@ -41,7 +41,7 @@ typedef struct OrrTransaction OrrTransaction;     /* transaction.h */
 typedef struct OrrSubscriptions OrrSubscriptions; /* pubsub.h */
 typedef struct OrrTracker OrrTracker;             /* tracking.h */
 typedef struct OrrExport OrrExport;               /* export.h */
-typedef struct OrrAhead OrrAhead;                 /* large.h */
+typedef struct OrrAhead OrrAhead;                 /* client_large.h */
 typedef struct OrrOwed OrrOwed;                   /* client_owed.c */
 
 typedef struct OrrClient {
@@ -192,7 +192,7 @@ orr_client_is_paused(const OrrNode *node, uint32_t flags)
 {
     const uint32_t writes = ORR_COMMAND_WRITE | ORR_COMMAND_PUBSUB;
 
-    return node->now.mono_ns < node->clients.paused_until &&
+    return node->now.mono_ns < node->data.paused_until &&
            (!node->clients.pause_writes_only || (flags & writes) != 0);
 }
 

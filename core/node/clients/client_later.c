@@ -54,12 +54,6 @@ orr_client_park(OrrNode *node, OrrClient *client)
     return true;
 }
 
-void
-orr_node_unpark(OrrNode *node)
-{
-    node->clients.parked_may_go = true;
-}
-
 static void
 try_parked(OrrNode *node, OrrEffects *out)
 {
@@ -153,9 +147,9 @@ orr_node_later_settle(OrrNode *node, OrrEffects *out)
     if (node->clients.gone->len > 0) {
         orr_clients_run_gone(node, out);
     }
-    if (node->clients.parked_may_go && node->clients.parked > 0) {
-        node->clients.parked_may_go = false;
+    if (node->parked_may_go && node->clients.parked > 0) {
+        node->parked_may_go = false;
         try_parked(node, out);
     }
-    node->clients.parked_may_go = false;
+    node->parked_may_go = false;
 }

@@ -1,9 +1,9 @@
 /* client_run.c - one command: may it run at all, running it, and what is counted of it. */
 #include "node/clients/client.h"
+#include "node/clients/client_large.h"
 #include "node/clients/era_commands.h"
 #include "node/clients/forward.h"
 #include "node/data/copies.h"
-#include "node/data/large.h"
 
 #include "node/clients/meter.h"
 #include "node/clients/notify.h"
@@ -33,6 +33,10 @@ emit(OrrCommandContext *context, const OrrRecord *record)
     if (node->era.kind->commands != NULL) {
         node->era.kind->commands->emit(node, context, &stamped);
     } else {
+        if (stamped.value.size > node->config.settings.piece_size &&
+            node->clients.running != NULL && node->clients.running->ahead != NULL) {
+            orr_large_use_word(node->clients.running->ahead, &stamped);
+        }
         orr_node_write(node, &stamped, node->out);
     }
     if (asks) {
@@ -77,7 +81,7 @@ orr_client_context(OrrNode *node, OrrClient *client, const OrrCommand *command,
         .wall_ahead_ms = node->context.wall_ahead_ms,
         .wall_us = wall_us,
         .hash_slot_by = node->config.settings.hash_slot_by,
-        .primary = orr_node_may_write(node) && node->now.mono_ns >= node->clients.paused_until,
+        .primary = orr_node_may_write(node) && node->now.mono_ns >= node->data.paused_until,
         .no_touch = client->no_touch,
         .importing = node->config.settings.import_mode,
         .sees_expired = node->config.settings.import_mode && client->import_source,

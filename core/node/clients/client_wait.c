@@ -28,17 +28,17 @@ orr_client_go_on(OrrNode *node, OrrClient *client, OrrEffects *out)
 void
 orr_clients_pause(OrrNode *node, OrrTime until, bool writes_only)
 {
-    bool paused = node->now.mono_ns < node->clients.paused_until;
+    bool paused = node->now.mono_ns < node->data.paused_until;
 
     node->clients.pause_writes_only =
         writes_only && (!paused || node->clients.pause_writes_only);
-    node->clients.paused_until = paused ? MAX(node->clients.paused_until, until) : until;
+    node->data.paused_until = paused ? MAX(node->data.paused_until, until) : until;
 }
 
 void
 orr_clients_unpause(OrrNode *node)
 {
-    node->clients.paused_until = 0;
+    node->data.paused_until = 0;
     node->expiry.at = node->now.mono_ns;
     node->evict.at = node->now.mono_ns;
     node->clients.pause_writes_only = false;
@@ -59,7 +59,7 @@ is_over(const OrrNode *node, const OrrClient *client)
     case ORR_CLIENT_WAITS_FOR_REPLICAS:
         return node->now.mono_ns >= client->wait_until || has_replicas(node, client);
     case ORR_CLIENT_WAITS_FOR_UNPAUSE:
-        return node->now.mono_ns >= node->clients.paused_until;
+        return node->now.mono_ns >= node->data.paused_until;
     case ORR_CLIENT_WAITS_FOR_SAVE:
         return !orr_node_is_saving(node);
     case ORR_CLIENT_WAITS_FOR_KEY:
@@ -127,7 +127,7 @@ static OrrTime
 due_at(const OrrNode *node, const OrrClient *client)
 {
     if (client->waiting == ORR_CLIENT_WAITS_FOR_UNPAUSE) {
-        return node->clients.paused_until;
+        return node->data.paused_until;
     }
     if (client->waiting == ORR_CLIENT_WAITS_FOR_SAVE) {
         return orr_node_is_saving(node) ? ORR_NEVER : 0;

@@ -2,6 +2,7 @@
 #include "node/clients/client.h"
 #include "node/clients/denials.h"
 #include "node/clients/meter.h"
+#include "node/clients/notify.h"
 #include "node/clients/pubsub.h"
 #include "node/clients/slot_use.h"
 #include "node/clients/slowlog.h"
@@ -12,6 +13,7 @@ orr_node_observe_begin(OrrNode *node)
 {
     node->meter = orr_meter_new();
     node->pubsub = orr_pubsub_new();
+    orr_listeners_set(&node->listeners, &orr_notify_listener, true);
     node->denials = orr_denials_new();
     node->observe.slowlog = orr_slowlog_new();
     node->observe.request_log = orr_slowlog_new();
@@ -71,8 +73,7 @@ orr_node_clients_time(OrrNode *node, OrrEffects *out)
 bool
 orr_node_clients_wait(const OrrNode *node)
 {
-    return node->clients.gone->len > 0 || node->clients.answers != NULL ||
-           node->clients.parked_may_go;
+    return node->clients.gone->len > 0 || node->clients.answers != NULL || node->parked_may_go;
 }
 
 OrrTime

@@ -32,9 +32,7 @@ typedef struct OrrClients {
     GArray *answers;    /* for clients that wait, given at the end of the step; or NULL */
     uint32_t parked;    /* clients that may wait for a key, at least: client_later.c */
     bool kept;          /* what clients asked before this node was up is to be run */
-    bool parked_may_go;
     bool pause_writes_only;
-    OrrTime paused_until;
     GPtrArray *gone; /* of OrrClient: they have left, but not all that they sent has run */
     OrrTime idle_at; /* the next look for clients that are silent */
     OrrPipeline *pipeline;     /* of the client whose commands are being run */
@@ -67,8 +65,6 @@ OrrTime orr_node_idle_deadline(const OrrNode *node);
 void orr_client_answer_later(OrrNode *node, uint64_t client, const char *error);
 /* The same with bytes that are a reply already. */
 void orr_client_reply_later(OrrNode *node, uint64_t client, OrrBytes reply);
-/* Parked clients are tried again at the end of the step. */
-void orr_node_unpark(OrrNode *node);
 void orr_node_later_settle(OrrNode *node, OrrEffects *out);
 /* Once a second */
 void orr_node_measure_rates(OrrNode *node);

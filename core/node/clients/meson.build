@@ -3,6 +3,7 @@ core_sources += files(
   'client.c',
   'client_filter.c',
   'client_idle.c',
+  'client_large.c',
   'client_later.c',
   'client_line.c',
   'client_owed.c',

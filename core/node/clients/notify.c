@@ -266,8 +266,9 @@ tell_deleted_field(OrrNode *node, OrrCommandContext *context, const OrrRecord *r
     }
 }
 
-void
-orr_notify_field_expired(OrrNode *node, OrrBytes key)
+/* Once for several fields of one hash. */
+static void
+tell_field_expired(OrrNode *node, OrrBytes key)
 {
     const Notice *last = node->notices != NULL && node->notices->len > 0
                              ? &g_array_index(node->notices, Notice, node->notices->len - 1)
@@ -280,6 +281,27 @@ orr_notify_field_expired(OrrNode *node, OrrBytes key)
         orr_notify_add(node, 'h', "hexpired", key);
     }
 }
+
+static void
+on_drop(OrrNode *node, OrrDrop why, OrrBytes key)
+{
+    switch (why) {
+    case ORR_DROP_EXPIRED:
+        orr_notify_add(node, 'x', "expired", key);
+        break;
+    case ORR_DROP_FIELD_EXPIRED:
+        tell_field_expired(node, key);
+        break;
+    case ORR_DROP_EMPTIED:
+        orr_notify_add(node, 'g', "del", key);
+        break;
+    case ORR_DROP_EVICTED:
+        orr_notify_add(node, 'e', "evicted", key);
+        break;
+    }
+}
+
+const OrrListener orr_notify_listener = {.on_drop = on_drop};
 
 void
 orr_notify_written(OrrNode *node, OrrCommandContext *context, const OrrRecord *record,

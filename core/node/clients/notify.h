@@ -34,8 +34,8 @@ void orr_notify_misses(OrrNode *node, const OrrCommandContext *context);
 
 /* Something happened to a key, of the class with this letter: 'x' "expired", 'e' "evicted". */
 void orr_notify_add(OrrNode *node, char letter, const char *event, OrrBytes key);
-/* A field has expired: once for several of one hash. */
-void orr_notify_field_expired(OrrNode *node, OrrBytes key);
+/* Makes the events of expiry and eviction. */
+extern const OrrListener orr_notify_listener;
 /* Subscribers hear it now: not before a command's answer is whole, or they might hear it in the
  * middle of their own. */
 void orr_notify_deliver(OrrNode *node, OrrEffects *out);

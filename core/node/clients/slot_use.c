@@ -6,6 +6,15 @@
 
 #define MULTI_SIZE strlen("*1\r\n$5\r\nMULTI\r\n")
 
+static void
+forget_slots(OrrNode *node, OrrSlotRange range)
+{
+    memset(&node->observe.slot_uses[range.first], 0,
+           (range.last - range.first + 1u) * sizeof(OrrSlotUse));
+}
+
+static const OrrListener LISTENER = {.on_slots_lost = forget_slots};
+
 static uint64_t
 queue_size(const OrrTransaction *transaction)
 {
@@ -38,6 +47,7 @@ enter_slowly(OrrNode *node, const OrrCommandContext *context)
     }
     if (node->observe.slot_uses == NULL) {
         node->observe.slot_uses = g_new0(OrrSlotUse, ORR_SLOT_COUNT);
+        orr_listeners_set(&node->listeners, &LISTENER, true);
     }
     node->observe.slot_uses[slot].bytes_in += size;
     return &node->observe.slot_uses[slot];
@@ -72,14 +82,6 @@ OrrSlotUse
 orr_slot_use_get(const OrrNode *node, uint16_t slot)
 {
     return node->observe.slot_uses != NULL ? node->observe.slot_uses[slot] : (OrrSlotUse){0};
-}
-
-void
-orr_slot_use_forget(OrrNode *node, uint16_t slot)
-{
-    if (node->observe.slot_uses != NULL) {
-        node->observe.slot_uses[slot] = (OrrSlotUse){0};
-    }
 }
 
 void

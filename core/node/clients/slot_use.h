@@ -24,8 +24,7 @@ OrrSlotUse *orr_slot_use_enter(OrrNode *node, const OrrCommandContext *context);
 void orr_slot_use_prefetch(const OrrNode *node);
 /* All zero if nothing was counted. */
 OrrSlotUse orr_slot_use_get(const OrrNode *node, uint16_t slot);
-/* Counts from 0 again: one slot that this node has lost, or all. */
-void orr_slot_use_forget(OrrNode *node, uint16_t slot);
+/* Counts from 0 again. A slot that this node loses does so by itself. */
 void orr_slot_use_reset(OrrNode *node);
 
 #endif

@@ -21,7 +21,6 @@ orr_node_measure_rates(OrrNode *node)
     OrrTime elapsed_ns = node->now.mono_ns - rates->at;
 
     rates->at = node->now.mono_ns;
-    node->data.memory_peak = MAX(node->data.memory_peak, orr_node_data_used(node));
     rates->commands_per_s = per_second(now->commands_processed, &rates->commands, elapsed_ns);
     rates->input_bytes_per_s = per_second(now->input_bytes, &rates->input_bytes, elapsed_ns);
     rates->output_bytes_per_s =

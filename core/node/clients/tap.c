@@ -2,10 +2,21 @@
 
 #include "node/clients/client.h"
 
+static void
+on_drop(OrrNode *node, OrrDrop why, OrrBytes key)
+{
+    if (why == ORR_DROP_EVICTED) {
+        node->clients.tap->evicted(node->clients.tap->context, key);
+    }
+}
+
 void
 orr_tap_attach(OrrNode *node, const OrrTap *tap)
 {
+    static const OrrListener LISTENER = {.on_drop = on_drop};
+
     node->clients.tap = tap;
+    orr_listeners_set(&node->listeners, &LISTENER, tap != NULL);
 }
 
 static OrrTapCommand

@@ -38,15 +38,6 @@ void orr_tap_attach(OrrNode *node, const OrrTap *tap);
 OrrStamp orr_tap_last_stamp(const OrrNode *node);
 bool orr_tap_has_write(const OrrNode *node, const OrrStamp *stamp);
 
-/* The node calls this for each key that it evicts. `tap` may be NULL. */
-static inline void
-orr_tap_evicted(const OrrTap *tap, OrrBytes key)
-{
-    if (tap != NULL) {
-        tap->evicted(tap->context, key);
-    }
-}
-
 /* For client_run.c. `size` is that of the whole reply. */
 struct OrrCommandContext;
 void orr_tap_before(const OrrNode *node, const struct OrrCommandContext *context);

@@ -56,6 +56,12 @@ clear_change(gpointer data)
     g_clear_pointer(&((Change *)data)->key, g_bytes_unref);
 }
 
+static void note_write(OrrNode *node, const OrrRecord *record);
+static void note_replaced(OrrNode *node);
+
+static const OrrListener LISTENER = {
+    .on_write = note_write, .on_replicated = note_write, .on_replaced = note_replaced};
+
 static OrrTracking *
 tracking_of(OrrNode *node)
 {
@@ -71,6 +77,7 @@ tracking_of(OrrNode *node)
         g_array_set_clear_func(tracking->changes, clear_change);
         tracking->message = orr_reply_new();
         node->tracking = tracking;
+        orr_listeners_set(&node->listeners, &LISTENER, true);
     }
     return node->tracking;
 }
@@ -213,13 +220,13 @@ orr_tracking_make_room(OrrNode *node, size_t more)
     }
 }
 
-void
-orr_tracking_note_replaced(OrrNode *node)
+static void
+note_replaced(OrrNode *node)
 {
     OrrTracking *tracking = node->tracking;
     g_autoptr(GPtrArray) clients = NULL;
 
-    if (tracking == NULL || tracking->clients == 0) {
+    if (tracking->clients == 0) {
         return;
     }
     clients = orr_clients_sorted(node);
@@ -235,18 +242,18 @@ orr_tracking_note_replaced(OrrNode *node)
     g_hash_table_remove_all(tracking->entries);
 }
 
-void
-orr_tracking_note_write(OrrNode *node, const OrrRecord *record)
+static void
+note_write(OrrNode *node, const OrrRecord *record)
 {
     OrrTracking *tracking = node->tracking;
     g_autoptr(GBytes) key = NULL;
     Entry *entry;
 
-    if (tracking == NULL || tracking->clients == 0 || record->kind == ORR_RECORD_PIECE) {
+    if (tracking->clients == 0 || record->kind == ORR_RECORD_PIECE) {
         return;
     }
     if (record->kind == ORR_RECORD_FLUSH) {
-        orr_tracking_note_replaced(node);
+        note_replaced(node);
         return;
     }
     key = g_bytes_new_static(record->key.data, record->key.size);

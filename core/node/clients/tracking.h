@@ -48,10 +48,6 @@ void orr_tracking_end(OrrNode *node, OrrClient *client);
 void orr_tracking_note_read(OrrNode *node, const OrrCommandContext *context);
 /* Invalidates the oldest keys until `more` new ones fit into `tracked_keys_max`. */
 void orr_tracking_make_room(OrrNode *node, size_t more);
-/* A record was applied here. */
-void orr_tracking_note_write(OrrNode *node, const OrrRecord *record);
-/* Everything may have changed: a copy of another node's data is the data now. */
-void orr_tracking_note_replaced(OrrNode *node);
 /* Slots have changed their owner: readers of keys that left are told. */
 void orr_tracking_slots_changed(OrrNode *node);
 

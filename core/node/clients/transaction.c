@@ -85,11 +85,22 @@ orr_transaction_spoil(OrrClient *client)
     }
 }
 
+static void note_write(OrrNode *node, const OrrRecord *record);
+
+static const OrrListener LISTENER = {.on_write = note_write, .on_replicated = note_write};
+
+static void
+remove_watcher(OrrNode *node, OrrClient *client)
+{
+    (void)g_ptr_array_remove_fast(node->clients.watchers, client);
+    orr_listeners_set(&node->listeners, &LISTENER, node->clients.watchers->len > 0);
+}
+
 void
 orr_transaction_end(OrrNode *node, OrrClient *client)
 {
     if (client->transaction != NULL) {
-        (void)g_ptr_array_remove_fast(node->clients.watchers, client);
+        remove_watcher(node, client);
         orr_transaction_free(client->transaction);
         client->transaction = NULL;
     }
@@ -256,6 +267,7 @@ run_watch(OrrCommandContext *context)
         transaction->watched = g_hash_table_new_full(hash_of, is_same, g_free, NULL);
         g_ptr_array_add(orr_command_node(context)->clients.watchers,
                         orr_command_client(context));
+        orr_listeners_set(&orr_command_node(context)->listeners, &LISTENER, true);
     }
     for (size_t i = 1; i < context->arg_count; i++) {
         if (watches(transaction, context->args[i],
@@ -272,13 +284,13 @@ run_watch(OrrCommandContext *context)
     orr_reply_ok(context->reply);
 }
 
-void
-orr_transaction_note_write(OrrNode *node, const OrrRecord *record)
+/* Marks the clients that watch the key. */
+static void
+note_write(OrrNode *node, const OrrRecord *record)
 {
     uint64_t hash;
 
-    if (node->clients.watchers->len == 0 || record->kind == ORR_RECORD_FLUSH ||
-        record->kind == ORR_RECORD_PIECE) {
+    if (record->kind == ORR_RECORD_FLUSH || record->kind == ORR_RECORD_PIECE) {
         return; /* what a FLUSH took is missed by its version */
     }
     hash = XXH3_64bits(record->key.data, record->key.size);
@@ -295,7 +307,7 @@ run_unwatch(OrrCommandContext *context)
     OrrClient *client = orr_command_client(context);
 
     if (client->transaction != NULL) {
-        (void)g_ptr_array_remove_fast(orr_command_node(context)->clients.watchers, client);
+        remove_watcher(orr_command_node(context), client);
         g_clear_pointer(&client->transaction->watched, g_hash_table_unref);
         client->transaction->touched = false;
     }
@@ -408,7 +420,9 @@ run_exec(OrrCommandContext *context)
         uint64_t before = orr_copies_position(node);
 
         transaction->running = true;
+        node->data.group.measured = true;
         run_queue(node, client, transaction);
+        node->data.group.measured = false;
         node->statistics.transactions++;
         context->writes += orr_copies_position(node) != before;
     }

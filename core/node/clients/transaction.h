@@ -49,8 +49,6 @@ void orr_transaction_free(OrrTransaction *transaction);
 void orr_transaction_spoil(OrrClient *client);
 /* DISCARD: nothing is queued or watched any more. */
 void orr_transaction_end(OrrNode *node, OrrClient *client);
-/* Something was written: whoever watches the key is marked. Cheap where nobody watches. */
-void orr_transaction_note_write(OrrNode *node, const OrrRecord *record);
 /* True if the command is to be queued; then it is, and the client is told. */
 bool orr_transaction_takes(OrrClient *client, const OrrCommandContext *context);
 

@@ -7,27 +7,10 @@
 
 #include "membership/reports.h"
 
-typedef struct OrrDiskHealth {
-    uint64_t op;        /* the write that is timed; 0: none is */
-    OrrTime since;      /* it was given to the disk */
-    OrrTime took_ns;    /* smoothed */
-    OrrTime slow_since; /* the start of the present slow-window; 0: it is not slow */
-    OrrTime least_ns;   /* the least latency in that window */
-    OrrTime lasting_ns; /* the least in that window and the one before; 0: this is the first */
-    OrrTime worst_ns;   /* the greatest latency of late */
-    OrrTime worst_at;   /* when the latency was last above half of that */
-    uint32_t told;      /* how often replicas were told, since it is slow or full */
-} OrrDiskHealth;
-
-/* A write has been given to the disk, or is done. */
-void orr_node_disk_begins(OrrNode *node, uint64_t op);
-void orr_node_disk_answers(OrrNode *node, uint64_t op);
 /* Once a second. */
 void orr_node_relief_time(OrrNode *node, OrrEffects *out);
 /* The primary of this node's shard says that its disk is slow, or takes nothing. */
 void orr_node_on_sick_disk(OrrNode *node, const OrrMember *peer, const OrrReport *report,
                            OrrEffects *out);
-/* Clients' writes: its disk takes none, and they are promised to be there. */
-bool orr_node_refuses_writes(const OrrNode *node);
 
 #endif

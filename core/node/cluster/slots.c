@@ -1,8 +1,6 @@
 /* slots.c - the keys of slots that change hands; the state of the cluster. */
 #include "data/replication_node.h"
-#include "node/clients/slot_use.h"
 #include "node/internal.h"
-#include "node/moves/keys/move.h"
 
 /* Writes a FLUSH record, so that replicas and the log follow. */
 static void
@@ -34,9 +32,7 @@ sync_drops(OrrNode *node, OrrVersion before, OrrEffects *out)
 static bool
 is_moving(const OrrNode *node, uint16_t slot)
 {
-    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
-
-    return (open != NULL && open->state != ORR_OPEN_MIGRATING) ||
+    return (node->transit.of_slot(node, slot) & ORR_TRANSIT_ARRIVES) != 0 ||
            orr_node_is_in_transit(node, slot, NULL);
 }
 
@@ -47,7 +43,8 @@ orr_node_is_foreign(const OrrNode *node, uint16_t slot)
 
     return !orr_id_is_none(&view.shard) &&
            !orr_id_equal(&view.shard, &orr_node_self(node)->shard->id) &&
-           !is_moving(node, slot) && !orr_slot_set_has(&node->moves->called_off, slot);
+           !is_moving(node, slot) &&
+           (node->transit.of_slot(node, slot) & ORR_TRANSIT_CALLED_OFF) == 0;
 }
 
 /* This primary has replaced one that it never followed. That one may have given slots away
@@ -62,24 +59,24 @@ has_other_history(const OrrNode *node)
 void
 orr_node_drop_strays(OrrNode *node, OrrEffects *out)
 {
-    OrrMoves *moves = node->moves;
+    OrrStrays *strays = &node->strays;
     uint64_t epoch = orr_node_self(node)->shard->epoch;
     OrrVersion before = node->data.version;
-    bool lists = moves->taken_in == epoch;
+    bool lists = strays->taken_in == epoch;
 
-    if (!node->role.strays && moves->swept_in == epoch) {
+    if (!node->role.strays && strays->swept_in == epoch) {
         return;
     }
     node->role.strays = false;
-    moves->swept_in = epoch;
+    strays->swept_in = epoch;
     for (uint32_t slot = orr_keyspace_next_slot(node->keyspace, 0); slot < ORR_SLOT_COUNT;) {
         OrrSlotRange range = {(uint16_t)slot, (uint16_t)slot};
-        bool taken = orr_slot_set_has(&moves->taken, slot);
+        bool taken = orr_slot_set_has(&strays->taken, slot);
 
         if (orr_node_is_foreign(node, range.first)) {
             while (range.last + 1u < ORR_SLOT_COUNT &&
                    orr_node_is_foreign(node, (uint16_t)(range.last + 1)) &&
-                   orr_slot_set_has(&moves->taken, range.last + 1u) == taken) {
+                   orr_slot_set_has(&strays->taken, range.last + 1u) == taken) {
                 range.last++;
             }
             if ((taken && lists) || has_other_history(node)) {
@@ -91,7 +88,7 @@ orr_node_drop_strays(OrrNode *node, OrrEffects *out)
         node->role.strays |= orr_slotmap_get(node->context.slotmap, range.first).version == 0;
         slot = orr_keyspace_next_slot(node->keyspace, range.last + 1u);
     }
-    moves->taken = (OrrSlotSet){0};
+    strays->taken = (OrrSlotSet){0};
     sync_drops(node, before, out);
 }
 
@@ -111,11 +108,12 @@ lose_keys(OrrNode *node, const OrrSlotRange *range, bool wanted, OrrEffects *out
         return;
     }
     node->role.strays = true;
-    node->moves->taken_in = orr_node_self(node)->shard->epoch;
+    node->strays.taken_in = orr_node_self(node)->shard->epoch;
     for (uint32_t slot = range->first; slot <= range->last; slot++) {
-        orr_slot_set_put(&node->moves->taken, slot,
+        orr_slot_set_put(&node->strays.taken, slot,
                          !wanted && !orr_node_may_lose_data(node) &&
-                             orr_open_find(node->moves, (uint16_t)slot) == NULL);
+                             (node->transit.of_slot(node, (uint16_t)slot) &
+                              (ORR_TRANSIT_LEAVES | ORR_TRANSIT_ARRIVES)) == 0);
     }
 }
 
@@ -164,9 +162,7 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
             bool in_transit = cut_at_transit(node, &part.range, &claim->shard);
 
             cursor = part.range.last + 1u;
-            for (uint32_t slot = part.range.first; slot <= part.range.last; slot++) {
-                orr_slot_use_forget(node, (uint16_t)slot);
-            }
+            ORR_TELL_LISTENERS(on_slots_lost, node, part.range);
             if (in_transit) {
                 continue;
             }

@@ -2,6 +2,8 @@
 #ifndef ORR_NODE_SLOTS_H
 #define ORR_NODE_SLOTS_H
 
+#include "node/base/slot_set.h"
+
 #include <orrery/bus.h>
 #include <orrery/node.h>
 
@@ -15,6 +17,13 @@ typedef struct OrrSlotsState {
     bool cluster_ok;
     bool state_traced;
 } OrrSlotsState;
+
+/* Keys of slots that this shard no longer owns. */
+typedef struct OrrStrays {
+    uint64_t swept_in; /* the shard epoch in which they were last deleted */
+    uint64_t taken_in; /* the shard epoch of the boot during which `taken` were lost */
+    OrrSlotSet taken;  /* their keys are yet to go into the ledger */
+} OrrStrays;
 
 /* For apply.c: deletes the keys that a claim makes void, just before the map changes. `wanted`:
  * a node asked for the change, so slots that leave are no loss. */

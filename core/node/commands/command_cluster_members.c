@@ -140,7 +140,7 @@ orr_cluster_reset(OrrCommandContext *context)
     orr_cluster_trace_admin(context);
     client = orr_command_client(context);
     orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_PEER, ORR_NEVER);
-    orr_node_reset(node, hard, client->id, node->out);
+    node->boot.reset(node, hard, client->id, node->out);
 }
 
 /* No other shard's epoch is greater, or will be by what is being written. */

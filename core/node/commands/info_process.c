@@ -60,7 +60,7 @@ static void
 add_pause(OrrInfo *info)
 {
     const OrrNode *node = info->node;
-    OrrTime left_ns = MAX(node->clients.paused_until - node->now.mono_ns, 0);
+    OrrTime left_ns = MAX(node->data.paused_until - node->now.mono_ns, 0);
     const char *reason = "none";
     const char *actions = "none";
 

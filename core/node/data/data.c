@@ -1,12 +1,7 @@
 /* data.c - the data of a node as a whole: recovery, flushes of the log, snapshots. See write.h.
  */
 #include "data/replication_node.h"
-#include "node/clients/tracking.h"
-#include "node/clients/transaction.h"
-#include "node/data/large.h"
 #include "node/internal.h"
-#include "node/lww/lww_node.h"
-#include "node/moves/keys/move.h"
 
 /* Machines of the data */
 
@@ -27,18 +22,13 @@ note_generation(OrrNode *node)
     }
 }
 
-/* For those who watch keys of a replica, or have cached them. */
 static void
 note_writes(OrrNode *node, OrrBytes records)
 {
     OrrRecord record;
 
-    while ((node->clients.watchers->len > 0 || node->tracking != NULL) &&
-           orr_record_next(&records, &record) == ORR_OK) {
-        if (record.kind != ORR_RECORD_PIECE) { /* which has no key */
-            orr_transaction_note_write(node, &record);
-            orr_tracking_note_write(node, &record);
-        }
+    while (node->listeners.hear_records && orr_record_next(&records, &record) == ORR_OK) {
+        ORR_TELL_LISTENERS(on_replicated, node, &record);
     }
 }
 
@@ -50,9 +40,6 @@ on_applied(void *context, OrrBytes records)
     OrrNode *node = context;
 
     note_writes(node, records);
-    if (node->lww.inside != NULL) {
-        orr_node_lww_note_applied(node, records);
-    }
     while (records.size > 0) {
         OrrRecord record;
         size_t used;
@@ -110,7 +97,7 @@ on_replaced(void *context, OrrKeyspace *fresh, const OrrLineage *lineage)
 
     g_ptr_array_add(node->data.old_keyspaces, node->keyspace);
     node->keyspace = fresh;
-    orr_tracking_note_replaced(node);
+    ORR_TELL_LISTENERS(on_replaced, node);
     orr_keyspace_set_piece_size(fresh, node->config.settings.piece_size);
     node->data.save.due = false;
     node->data.version = orr_keyspace_version(fresh);
@@ -444,7 +431,7 @@ orr_node_empty_keyspace(OrrNode *node)
 {
     g_ptr_array_add(node->data.old_keyspaces, node->keyspace);
     make_keyspace(node);
-    orr_tracking_note_replaced(node);
+    ORR_TELL_LISTENERS(on_replaced, node);
     node->data.save.due = false;
     orr_node_promise_nothing(node);
 }
@@ -582,17 +569,18 @@ orr_node_close_log(OrrNode *node, OrrEffects *out)
     sync_or_mark(node, out);
 }
 
-/* Once a second the log is synced. */
-static void
-each_second(OrrNode *node, OrrEffects *out)
+void
+orr_node_sync_log(OrrNode *node, OrrEffects *out)
 {
     node->data.sync_at = node->now.mono_ns + ORR_NS_PER_S;
-    orr_node_measure_rates(node);
+    node->data.memory_peak = MAX(node->data.memory_peak, orr_node_data_used(node));
     size_backlog(node);
     sync_or_mark(node, out);
-    orr_node_relief_time(node, out);
-    orr_node_moves_sync(node, out);
-    orr_large_tidy(node, out);
+}
+
+void
+orr_node_retry_log(OrrNode *node, OrrEffects *out)
+{
     if (node->data.log_file.restart_due && !orr_log_snapshotting(node->data.log) &&
         orr_keyspace_coming(node->keyspace) == 0) {
         restart_log(node, out);
@@ -602,10 +590,6 @@ each_second(OrrNode *node, OrrEffects *out)
 void
 orr_node_data_time(OrrNode *node, OrrEffects *out)
 {
-    orr_replication_step(node->replication, node->now, out);
-    if (node->now.mono_ns >= node->data.sync_at) {
-        each_second(node, out);
-    }
     orr_node_expiry_time(node);
     orr_node_evict_time(node);
     rotate_or_snapshot(node, out);

@@ -2,8 +2,6 @@
  *
  * The primary decides, and deletes by records, as expiry does; replicas and the log follow.
  * With lww each member forgets only its own copy. */
-#include "node/clients/notify.h"
-#include "node/clients/tap.h"
 #include "node/internal.h"
 
 #define AT_ONCE 256u     /* keys that one command gives up at most, where little is missing */
@@ -52,8 +50,7 @@ find_victim(OrrNode *node, OrrValue *victim)
                                 victim) != ORR_OK) {
             return false;
         }
-        if (!orr_node_is_frozen(node, victim->slot, victim->key) &&
-            !orr_node_is_staged(node, victim->slot, victim->key)) {
+        if (!node->transit.has_key(node, victim->slot, victim->key)) {
             return true;
         }
     }
@@ -63,8 +60,7 @@ find_victim(OrrNode *node, OrrValue *victim)
 void
 orr_node_note_evicted(OrrNode *node, OrrBytes key)
 {
-    orr_notify_add(node, 'e', "evicted", key);
-    orr_tap_evicted(node->clients.tap, key);
+    ORR_TELL_LISTENERS(on_drop, node, ORR_DROP_EVICTED, key);
     node->statistics.evicted_keys++;
 }
 
@@ -124,8 +120,8 @@ orr_node_evict_time(OrrNode *node)
     if (node->evict.at != ORR_NEVER && node->now.mono_ns < node->evict.at) {
         return;
     }
-    if (node->now.mono_ns < node->clients.paused_until) { /* CLIENT PAUSE: nothing changes */
-        node->evict.at = excess(node) > 0 ? node->clients.paused_until : ORR_NEVER;
+    if (node->now.mono_ns < node->data.paused_until) { /* CLIENT PAUSE: nothing changes */
+        node->evict.at = excess(node) > 0 ? node->data.paused_until : ORR_NEVER;
         return;
     }
     node->evict.at =

@@ -3,7 +3,7 @@
  *
  * A sweep goes through all slots in a second, in parts of bounded work; while it finds many, it
  * goes on without that pause, and so gives back half of the processor at least. */
-#include "node/clients/notify.h"
+#include "node/internal.h"
 
 #define PART 1000u /* buckets looked at, and keys deleted, in one step */
 #define ROUND ORR_NS_PER_S
@@ -15,12 +15,12 @@ expire_field(OrrNode *node, OrrRecord *record)
 {
     OrrValue hash;
 
-    orr_notify_field_expired(node, record->key);
+    ORR_TELL_LISTENERS(on_drop, node, ORR_DROP_FIELD_EXPIRED, record->key);
     orr_node_write(node, record, node->out);
     node->statistics.expired_fields++;
     if (orr_keyspace_get(node->keyspace, record->slot, record->key, ORR_ANY_TIME, &hash) !=
         ORR_OK) {
-        orr_notify_add(node, 'g', "del", record->key);
+        ORR_TELL_LISTENERS(on_drop, node, ORR_DROP_EMPTIED, record->key);
     }
 }
 
@@ -35,7 +35,7 @@ expire(const OrrRecord *record, void *context)
         return;
     }
 
-    orr_notify_add(node, 'x', "expired", record->key);
+    ORR_TELL_LISTENERS(on_drop, node, ORR_DROP_EXPIRED, record->key);
     orr_node_write(node, &gone, node->out);
     node->statistics.expired_keys++;
 }
@@ -70,8 +70,8 @@ orr_node_expiry_time(OrrNode *node)
     if (now_ns < node->expiry.at || !has_some(node)) {
         return;
     }
-    if (now_ns < node->clients.paused_until) { /* CLIENT PAUSE promises that nothing changes */
-        node->expiry.at = node->clients.paused_until;
+    if (now_ns < node->data.paused_until) { /* CLIENT PAUSE promises that nothing changes */
+        node->expiry.at = node->data.paused_until;
         return;
     }
     rounds = orr_keyspace_expire_rounds(node->keyspace);

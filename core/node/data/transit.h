@@ -1,22 +1,27 @@
-/* transit.h - what writes and claims must know of ranges of slots that move between shards.
- *
- * The moves are on a higher floor (moves/ranges/range.h). They set the callbacks here while one
- * of them runs; otherwise the callbacks are NULL. */
+/* transit.h - the one table that tells the lower layers whether a key or a slot is moving.
+ * The moves (moves/) fill it in. */
 #ifndef ORR_NODE_TRANSIT_H
 #define ORR_NODE_TRANSIT_H
 
 #include <orrery/node.h>
-#include <orrery/record.h>
+
+/* What a move of keys, one by one, does with a slot. */
+enum {
+    ORR_TRANSIT_LEAVES = 1u << 0,
+    ORR_TRANSIT_ARRIVES = 1u << 1,
+    ORR_TRANSIT_CALLED_OFF = 1u << 2, /* keys had arrived, and may be the only copies */
+};
 
 typedef struct OrrTransit {
-    /* The primary is about to apply this record. */
-    void (*on_write)(OrrNode *node, const OrrRecord *record);
-    /* True if a move with that shard decides what becomes of the slot and its keys. A claim of
-     * that shard then neither deletes the keys nor is contested. NULL: with any shard. */
+    /* True while the key is on its way to another node, or from one. */
+    bool (*has_key)(const OrrNode *node, uint16_t slot, OrrBytes key);
+    /* Returns ORR_TRANSIT_... */
+    unsigned (*of_slot)(const OrrNode *node, uint16_t slot);
+    /* True if a move of ranges with that shard decides what becomes of the slot and its keys. A
+     * claim of that shard then neither deletes the keys nor is contested. `shard` NULL: with
+     * any shard. The function is NULL while no range moves. */
     bool (*holds)(const OrrNode *node, uint16_t slot, const OrrId *shard);
-    /* True if more pieces of this large value will come. */
-    bool (*brings)(const OrrNode *node, uint64_t number);
-    struct OrrRanges *ranges; /* NULL until the node takes part in a move */
+    struct OrrRanges *ranges; /* NULL until the node takes part in a move of ranges */
 } OrrTransit;
 
 #endif

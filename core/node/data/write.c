@@ -1,10 +1,7 @@
 /* write.c - a write's way: a version, the keyspace, the log, the replicas. */
-#include "node/clients/tracking.h"
-#include "node/clients/transaction.h"
 #include "node/data/large.h"
 #include "node/data/spread.h"
 #include "node/internal.h"
-#include "node/lww/lww_node.h"
 
 static void
 pass_on(OrrNode *node, OrrBytes record, OrrEffects *out)
@@ -68,8 +65,7 @@ gather(OrrNode *node, const OrrRecord *record, OrrEffects *out)
 
     if (buffer->len + size > orr_group_size(ORR_GROUP_SIZE_MAX)) {
 #ifdef ORR_PARANOID
-        g_assert(node->clients.running == NULL || !node->era.kind->streams ||
-                 !orr_transaction_is_running(node->clients.running));
+        g_assert(!node->data.group.measured || !node->era.kind->streams);
 #endif
         close_group(node, out);
     }
@@ -81,18 +77,11 @@ gather(OrrNode *node, const OrrRecord *record, OrrEffects *out)
 static void
 apply(OrrNode *node, const OrrRecord *record)
 {
-    if (G_UNLIKELY(node->transit.on_write != NULL)) {
-        node->transit.on_write(node, record);
-    }
-    if (G_UNLIKELY(node->lww.inside != NULL)) {
-        orr_node_lww_note_write(node, record);
+    if (G_UNLIKELY(node->listeners.hear_records)) {
+        ORR_TELL_LISTENERS(on_write, node, record);
     }
     (void)orr_keyspace_apply(node->keyspace, record);
     node->data.save.changes++;
-    orr_transaction_note_write(node, record);
-    if (node->tracking != NULL) {
-        orr_tracking_note_write(node, record);
-    }
 }
 
 /* It is encoded first of all: its parts may be lent from what it writes over. */

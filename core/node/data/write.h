@@ -24,12 +24,14 @@ typedef struct OrrDataState {
         uint64_t offset;  /* promise.c: of the data, up to which it is on disk */
     } log_file;
     bool disk_failed;
+    OrrTime paused_until; /* CLIENT PAUSE: no key expires or is evicted before */
     GByteArray *record_buffer;
     uint64_t ahead_client; /* whose command has large words that go ahead; 0: none */
     OrrVersion version;    /* of the last write */
     struct {
         unsigned depth; /* > 0: records gather in record_buffer, behind a group's head */
         size_t count;
+        bool measured; /* a transaction runs, which is known to fit one group */
     } group;
     struct {              /* snapshots */
         uint64_t op;      /* the write of the one under way; 0: none is */
@@ -59,11 +61,12 @@ uint32_t orr_node_change_data(OrrNode *node, OrrEffects *out);
 void orr_node_write_next(OrrNode *node, OrrRecord *record, OrrEffects *out);
 /* The same for a record that has its version already: it comes from another shard. */
 void orr_node_write_as(OrrNode *node, OrrRecord *record, OrrEffects *out);
-/* For lww/: only appends to the log, as a part of the group under way if there is one. */
+/* For a kind that makes its own versions: only appends to the log, as a part of the group under
+ * way if there is one. */
 void orr_node_log_record(OrrNode *node, const OrrRecord *record);
 /* The same for a meta, behind all records so far. */
 void orr_node_log_meta(OrrNode *node, const OrrLogMeta *meta);
-/* For lww/: changes only the keyspace, and tells clients that watch or cache the key. */
+/* For the same: changes only the keyspace, and tells the listeners. */
 void orr_node_show(OrrNode *node, const OrrRecord *record);
 /* Replaces the keyspace by an empty one. The caller passes it to the replication. */
 void orr_node_empty_keyspace(OrrNode *node);
@@ -82,6 +85,10 @@ uint64_t orr_node_sync_data(OrrNode *node, OrrEffects *out);
 void orr_node_close_log(OrrNode *node, OrrEffects *out);
 /* An append to the log failed that nobody waits for. */
 void orr_node_on_write_failed(OrrNode *node, OrrEffects *out);
+/* Once a second, at data.sync_at: syncs the log as `appendfsync` says; and begins a new one if
+ * a write has failed. */
+void orr_node_sync_log(OrrNode *node, OrrEffects *out);
+void orr_node_retry_log(OrrNode *node, OrrEffects *out);
 void orr_node_data_time(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_data_deadline(const OrrNode *node);
 void orr_node_new_replication(OrrNode *node);

@@ -64,11 +64,6 @@ void orr_node_lww_flush(OrrNode *node);
 /* Afterwards: the outbox leaves, as soon as the log is as safe as the settings promise. */
 void orr_node_lww_release(OrrNode *node, OrrEffects *out);
 
-/* Writes to the keyspace, while node->lww.inside exists: the node's own, and its primary's */
-
-void orr_node_lww_note_write(OrrNode *node, const OrrRecord *record);
-void orr_node_lww_note_applied(OrrNode *node, OrrBytes records);
-
 /* True if the shard may have changed to lww already. As its primary this node must not serve
  * until it has changed, too. */
 bool orr_node_lww_must_begin(const OrrNode *node);

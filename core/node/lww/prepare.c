@@ -161,12 +161,12 @@ import_written(OrrLwwCopy *self)
     g_byte_array_set_size(self->written, 0);
 }
 
-void
-orr_node_lww_note_write(OrrNode *node, const OrrRecord *record)
+static void
+note_write(OrrNode *node, const OrrRecord *record)
 {
     OrrLwwCopy *self = node->lww.inside->copy;
 
-    if (self == NULL || self->machine == NULL || record->kind == ORR_RECORD_PIECE) {
+    if (self->machine == NULL || record->kind == ORR_RECORD_PIECE) {
         return;
     }
     if (record->kind == ORR_RECORD_FLUSH) {
@@ -176,16 +176,16 @@ orr_node_lww_note_write(OrrNode *node, const OrrRecord *record)
     }
 }
 
-void
-orr_node_lww_note_applied(OrrNode *node, OrrBytes records)
+static void
+note_replicated(OrrNode *node, const OrrRecord *record)
 {
-    OrrRecord record;
+    OrrRecord placed = *record;
 
-    while (node->lww.inside->copy != NULL && orr_record_next(&records, &record) == ORR_OK) {
-        orr_record_set_slot(&record, node->config.settings.hash_slot_by);
-        orr_node_lww_note_write(node, &record);
-    }
+    orr_record_set_slot(&placed, node->config.settings.hash_slot_by);
+    note_write(node, &placed);
 }
+
+static const OrrListener LISTENER = {.on_write = note_write, .on_replicated = note_replicated};
 
 /* Life */
 
@@ -208,6 +208,7 @@ orr_prepare_drop(OrrNode *node)
 {
     OrrLwwCopy *self = g_steal_pointer(&node->lww.inside->copy);
 
+    orr_listeners_set(&node->listeners, &LISTENER, false);
     if (self != NULL) {
         orr_lww_free(self->machine);
         g_byte_array_unref(self->written);
@@ -249,6 +250,7 @@ orr_prepare_step(OrrNode *node)
     }
     if (self == NULL && needed) {
         self = node->lww.inside->copy = copy_new(node);
+        orr_listeners_set(&node->listeners, &LISTENER, true);
     }
     if (self == NULL || self->machine == NULL) {
         return;

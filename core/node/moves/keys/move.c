@@ -1,7 +1,6 @@
 #include "node/moves/keys/move.h"
 
 #include "data/replication_node.h"
-#include "node/clients/forward.h"
 #include "node/data/copies.h"
 #include "node/data/spread.h"
 #include "node/moves/outside/away.h"
@@ -9,6 +8,25 @@
 #include "wire/bytes.h"
 
 #define VERSION_FIELDS 10000u /* of a hash that are looked at for its version */
+
+static bool
+has_key(const OrrNode *node, uint16_t slot, OrrBytes key)
+{
+    return orr_node_is_frozen(node, slot, key) || orr_node_is_staged(node, slot, key);
+}
+
+static unsigned
+of_slot(const OrrNode *node, uint16_t slot)
+{
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+    unsigned flags =
+        orr_slot_set_has(&node->moves->called_off, slot) ? ORR_TRANSIT_CALLED_OFF : 0;
+
+    if (open != NULL) {
+        flags |= open->state == ORR_OPEN_MIGRATING ? ORR_TRANSIT_LEAVES : ORR_TRANSIT_ARRIVES;
+    }
+    return flags;
+}
 
 void
 orr_node_moves_begin(OrrNode *node)
@@ -30,6 +48,8 @@ orr_node_moves_begin(OrrNode *node)
         g_hash_table_new_full(g_bytes_hash, g_bytes_equal, (GDestroyNotify)g_bytes_unref, NULL);
     moves->tell_at = ORR_NEVER;
     node->moves = moves;
+    node->transit.has_key = has_key;
+    node->transit.of_slot = of_slot;
 }
 
 void
@@ -453,6 +473,5 @@ orr_node_moves_link(OrrNode *node, const OrrAddress *peer, OrrLinkState state, O
 {
     if (state == ORR_LINK_DOWN || state == ORR_LINK_REFUSED) {
         orr_out_link_down(node, peer, out);
-        orr_forward_link_down(node, peer);
     }
 }

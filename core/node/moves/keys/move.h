@@ -212,11 +212,7 @@ struct OrrMoves {
     GHashTable *staged;    /* GBytes -> OrrArrival; looked up, never iterated */
     GArray *done;          /* of OrrMate: the last transfer of each sender that is over */
     bool in_batch;
-    bool stir;         /* something changed for those who wait */
-    uint64_t swept_in; /* slots.c: the shard epoch in which stray keys were last deleted */
-    OrrSlotSet
-        taken; /* slots.c: lost during the boot; their keys are yet to go into the ledger */
-    uint64_t taken_in; /* the shard epoch of that boot */
+    bool stir; /* something changed for those who wait */
     /* An operator has closed these slots after keys had come. They may be the only copies, so
      * they stay until the slot is opened again. This is a part of the table. */
     OrrSlotSet called_off;

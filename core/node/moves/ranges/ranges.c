@@ -251,7 +251,7 @@ orr_ranges_count_delay(OrrNode *node)
     node->transit.ranges->totals.writes_delayed++;
 }
 
-/* The callbacks of transit.h */
+/* For transit.h and listeners.h */
 
 static void
 on_flush(OrrNode *node, OrrSlotRange range)
@@ -282,6 +282,8 @@ on_write(OrrNode *node, const OrrRecord *record)
     }
 }
 
+static const OrrListener LISTENER = {.on_write = on_write};
+
 static bool
 holds(const OrrNode *node, uint16_t slot, const OrrId *shard)
 {
@@ -291,8 +293,8 @@ holds(const OrrNode *node, uint16_t slot, const OrrId *shard)
            (shard == NULL || orr_id_equal(&move->shard, shard));
 }
 
-static bool
-brings(const OrrNode *node, uint64_t number)
+bool
+orr_ranges_bring(const OrrNode *node, uint64_t number)
 {
     for (guint i = 0; i < running_count(node); i++) {
         if (running_at(node, i)->in.piece == number) {
@@ -307,8 +309,8 @@ orr_ranges_changed(OrrNode *node)
 {
     OrrRanges *ranges = node->transit.ranges;
 
-    node->transit = ranges->running->len > 0 ? (OrrTransit){on_write, holds, brings, ranges}
-                                             : (OrrTransit){.ranges = ranges};
+    node->transit.holds = ranges->running->len > 0 ? holds : NULL;
+    orr_listeners_set(&node->listeners, &LISTENER, ranges->running->len > 0);
     ranges->due = true;
     node->moves->stir = true;
     node->change++;

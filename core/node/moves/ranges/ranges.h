@@ -69,6 +69,8 @@ OrrRangeHold orr_ranges_hold_any(const OrrNode *node);
 bool orr_ranges_guard_copy(const OrrNode *node);
 /* True if the slot is in a move with a shard that is alive: SETSLOT must leave it alone. */
 bool orr_ranges_reserve(const OrrNode *node, uint16_t slot);
+/* True if more pieces of this large value will come. */
+bool orr_ranges_bring(const OrrNode *node, uint64_t number);
 void orr_ranges_count_delay(OrrNode *node);
 
 /* For parts.c and the other files of moves/. */

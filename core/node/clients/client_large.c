@@ -1,0 +1,350 @@
+#include "node/clients/client_large.h"
+
+#include "data/rdb.h"
+#include "node/clients/forward.h"
+#include "node/clients/transaction.h"
+#include "node/commands/bitop.h"
+#include "node/data/large.h"
+#include "node/moves/keys/move.h"
+#include "node/moves/ranges/ranges.h"
+
+#define AT_ONCE 8u   /* pieces that go ahead in one step */
+#define TRIES_MAX 3u /* to work out a value of strings that others write to */
+
+/* A large word of a command. */
+typedef struct Word {
+    uint64_t number; /* 0: none of it has gone ahead, or it has been used */
+    size_t done;     /* bytes */
+    OrrBytes value;  /* lent: where it is in this step */
+    OrrBlob *blob;   /* of a value that is here already, and is to have another key; or NULL */
+} Word;
+
+static void
+clear_word(gpointer data)
+{
+    orr_blob_unref(((Word *)data)->blob);
+}
+
+struct OrrAhead {
+    GArray *words;     /* of Word, in order */
+    uint64_t epoch;    /* of the shard: pieces are of the history that they were written in */
+    Word made;         /* what a command makes of other values: it has no data */
+    uint64_t stamp;    /* of these values */
+    unsigned tries;    /* how often it was begun */
+    GByteArray *piece; /* of it; or NULL */
+};
+
+static size_t
+at_once(const OrrNode *node)
+{
+    return AT_ONCE * node->config.settings.piece_size;
+}
+
+/* Up to `budget` bytes of a value more. */
+static size_t
+send_some(OrrNode *node, Word *word, size_t budget, OrrEffects *out)
+{
+    size_t before = word->done;
+
+    while (word->done < word->value.size && word->done - before < budget) {
+        size_t size = MIN(word->value.size - word->done, node->config.settings.piece_size);
+
+        word->number = orr_large_piece(node, word->number, word->done,
+                                       orr_bytes(word->value.data + word->done, size), out);
+        word->done += size;
+    }
+    return word->done - before;
+}
+
+void
+orr_large_use_word(const OrrAhead *ahead, OrrRecord *record)
+{
+    for (guint i = 0; i < ahead->words->len && record->number == 0; i++) {
+        Word *word = &g_array_index(ahead->words, Word, i);
+
+        if (word->value.data == record->value.data && word->done == record->value.size &&
+            word->number != 0) {
+            orr_large_name(record, word->number);
+            word->number = 0;
+        }
+    }
+}
+
+/* Words that go ahead */
+
+void
+orr_ahead_free(OrrAhead *ahead)
+{
+    if (ahead != NULL) {
+        g_array_unref(ahead->words);
+        g_clear_pointer(&ahead->piece, g_byte_array_unref);
+        g_free(ahead);
+    }
+}
+
+typedef struct Noting {
+    OrrNode *node;
+    GArray *words;
+    guint count; /* that were noted in this step */
+} Noting;
+
+/* Notes where a word is now. */
+static void
+note(Noting *noting, OrrBytes value, OrrBlob *blob)
+{
+    Word fresh = {.value = value, .blob = blob};
+    Word *word;
+
+    if (value.size <= noting->node->config.settings.piece_size) {
+        return;
+    }
+    if (noting->count == noting->words->len) {
+        g_array_append_val(noting->words, fresh);
+        (void)(blob != NULL ? orr_blob_ref(blob) : NULL);
+    }
+    word = &g_array_index(noting->words, Word, noting->count++);
+    if (word->blob != blob) { /* the key was written meanwhile: what went ahead is given up */
+        (void)(blob != NULL ? orr_blob_ref(blob) : NULL);
+        clear_word(word);
+        *word = fresh;
+    }
+    word->value = value;
+}
+
+/* RENAME and COPY give a value that is here another key. True if it is a large one. */
+static bool
+takes_value(const OrrNode *node, const OrrCommand *command, const OrrBytes *args,
+            OrrValue *value)
+{
+    return command->last_key == 2 && command->first_key == 1 &&
+           (strncmp(command->name, "rename", 6) == 0 || strcmp(command->name, "copy") == 0) &&
+           orr_keyspace_get(node->keyspace, orr_slot_of_key(args[1]), args[1],
+                            node->context.cluster_ms, value) == ORR_OK &&
+           value->blob != NULL;
+}
+
+static void
+note_words(Noting *noting, const OrrCommand *command, const OrrBytes *args, size_t arg_count)
+{
+    OrrValue value;
+
+    if (takes_value(noting->node, command, args, &value)) {
+        note(noting, value.value, value.blob);
+        return;
+    }
+    if (strncmp(command->name, "restore", 7) == 0) {
+        note(noting, orr_rdb_plain_string(args[3]), NULL);
+        return;
+    }
+    for (size_t i = 1; i < arg_count; i++) {
+        note(noting, args[i], NULL);
+    }
+}
+
+static void
+note_all_words(OrrNode *node, GArray *words, const OrrCommandContext *context)
+{
+    const OrrClient *client = context->client;
+    Noting noting = {node, words, 0};
+
+    if (!orr_transaction_is_exec(context->command) || !orr_transaction_is_open(client)) {
+        note_words(&noting, context->command, context->args, context->arg_count);
+        return;
+    }
+    for (guint i = 0; i < client->transaction->queue->len; i++) {
+        const OrrQueued *queued = g_ptr_array_index(client->transaction->queue, i);
+
+        note_words(&noting, queued->command, queued->args, queued->arg_count);
+    }
+}
+
+/* Bytes that the command's words take; they lie one behind the other. */
+static size_t
+extent(const OrrCommandContext *context)
+{
+    const OrrClient *client = context->client;
+    const OrrBytes *last = &context->args[context->arg_count - 1];
+
+    return orr_transaction_is_open(client)
+               ? orr_transaction_size(client)
+               : (size_t)(last->data - context->args[0].data) + last->size;
+}
+
+/* True when all of it has gone ahead. */
+static bool
+go_on_sending(OrrNode *node, const OrrAhead *ahead, const OrrCommandContext *context)
+{
+    size_t budget = at_once(node);
+
+    note_all_words(node, ahead->words, context);
+    for (guint i = 0; i < ahead->words->len; i++) {
+        Word *word = &g_array_index(ahead->words, Word, i);
+
+        size_t sent = send_some(node, word, budget, node->out);
+
+        budget -= MIN(budget, sent);
+        if (word->done < word->value.size) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void
+give_up(OrrNode *node, Word *word)
+{
+    if (word->number != 0) {
+        (void)orr_large_piece(node, word->number, 0, ORR_BYTES_EMPTY, node->out);
+    }
+    *word = (Word){.number = 0};
+}
+
+/* The same for a value that the command makes. */
+static bool
+go_on_making(OrrNode *node, OrrAhead *ahead, OrrCommandContext *context)
+{
+    size_t end = MIN(ahead->made.done + at_once(node), orr_bitop_size(context));
+    uint64_t stamp = orr_bitop_stamp(context);
+
+    if (ahead->tries == 0 || stamp != ahead->stamp) {
+        give_up(node, &ahead->made);
+        ahead->stamp = stamp;
+        if (ahead->tries++ == TRIES_MAX) {
+            return true;
+        }
+        end = MIN(at_once(node), orr_bitop_size(context));
+    }
+    if (ahead->piece == NULL) {
+        ahead->piece = g_byte_array_new();
+        g_byte_array_set_size(ahead->piece, (guint)node->config.settings.piece_size);
+    }
+    while (ahead->made.done < end) {
+        size_t size = MIN(end - ahead->made.done, ahead->piece->len);
+
+        orr_bitop_make(context, ahead->made.done, ahead->piece->data, size);
+        ahead->made.number = orr_large_piece(node, ahead->made.number, ahead->made.done,
+                                             orr_bytes(ahead->piece->data, size), node->out);
+        ahead->made.done += size;
+    }
+    if (ahead->made.done < orr_bitop_size(context)) {
+        return false;
+    }
+    context->made_ahead = ahead->made.number;
+    ahead->made.number = 0;
+    return true;
+}
+
+static bool
+may_begin(const OrrNode *node)
+{
+    return node->data.ahead_client == 0 && !node->data.save.due &&
+           !orr_replication_wants_pause(node->replication);
+}
+
+static void
+begin(OrrNode *node, OrrClient *client)
+{
+    client->ahead = g_new0(OrrAhead, 1);
+    client->ahead->words = g_array_new(false, true, sizeof(Word));
+    g_array_set_clear_func(client->ahead->words, clear_word);
+    client->ahead->epoch = orr_node_self(node)->shard->epoch;
+    node->data.ahead_client = client->id;
+}
+
+static bool
+makes_much(const OrrNode *node, const OrrCommandContext *context)
+{
+    return orr_is_bitop(context->command) && orr_bitop_size(context) > at_once(node);
+}
+
+static bool
+is_much(const OrrNode *node, const OrrCommandContext *context)
+{
+    OrrValue value;
+
+    return (orr_transaction_flags(context->client, context->command) & ORR_COMMAND_WRITE) !=
+               0 &&
+           (makes_much(node, context) || extent(context) > at_once(node) ||
+            (takes_value(node, context->command, context->args, &value) &&
+             value.value.size > at_once(node)));
+}
+
+bool
+orr_large_must_wait(OrrNode *node, OrrCommandContext *context)
+{
+    OrrClient *client = context->client;
+
+    if (client->ahead == NULL && !is_much(node, context)) {
+        return false;
+    }
+    if (orr_forward_is_guest(node, client)) {
+        return false; /* nobody there could wait */
+    }
+    if (client->ahead != NULL && client->ahead->epoch != orr_node_self(node)->shard->epoch) {
+        orr_large_end(node, client);
+    }
+    if (client->ahead == NULL && may_begin(node)) {
+        begin(node, client);
+    }
+    if (client->ahead != NULL && orr_replication_has_room(node->replication, node->now)) {
+        if (makes_much(node, context) ? go_on_making(node, client->ahead, context)
+                                      : go_on_sending(node, client->ahead, context)) {
+            return false;
+        }
+    }
+    orr_client_wait(node, client, ORR_CLIENT_WAITS_TO_WRITE, node->now.mono_ns + ORR_NS_PER_MS);
+    return true;
+}
+
+void
+orr_large_end(OrrNode *node, OrrClient *client)
+{
+    OrrAhead *ahead = g_steal_pointer(&client->ahead);
+
+    if (ahead == NULL) {
+        return;
+    }
+    node->data.ahead_client = 0;
+    for (guint i = 0; i < ahead->words->len && orr_node_may_write(node); i++) {
+        const Word *word = &g_array_index(ahead->words, Word, i);
+
+        if (word->number != 0) {
+            (void)orr_large_piece(node, word->number, 0, ORR_BYTES_EMPTY, node->out);
+        }
+    }
+    if (orr_node_may_write(node)) {
+        give_up(node, &ahead->made);
+    }
+    orr_ahead_free(ahead);
+}
+
+static bool
+is_going_ahead(const OrrNode *node, uint64_t number)
+{
+    const OrrClient *client = orr_client_find(node, node->data.ahead_client);
+
+    if (client != NULL && client->ahead->made.number == number) {
+        return true;
+    }
+    for (guint i = 0; client != NULL && i < client->ahead->words->len; i++) {
+        if (g_array_index(client->ahead->words, Word, i).number == number) {
+            return true;
+        }
+    }
+    return orr_in_brings(node, number) || orr_ranges_bring(node, number);
+}
+
+void
+orr_large_tidy(OrrNode *node, OrrEffects *out)
+{
+    if (orr_keyspace_coming(node->keyspace) == 0 || !orr_node_may_write(node)) {
+        return;
+    }
+    for (size_t i = orr_keyspace_coming(node->keyspace); i-- > 0;) {
+        uint64_t number = orr_keyspace_coming_number(node->keyspace, i);
+
+        if (!is_going_ahead(node, number)) {
+            (void)orr_large_piece(node, number, 0, ORR_BYTES_EMPTY, out);
+        }
+    }
+}
