@@ -3,41 +3,24 @@
  *   node.c      life: new, step, deadline, digest
  *   parts.c     one row for each part: when it begins, steps, settles, resets
  *   boot.c      where a life comes from: identity and files; CLUSTER RESET
- *   identity.c  changes of identity and clock, which go to disk
- *   trace.c     traces in the name of this node
- *   clock.c     the wall clock that the cluster agrees on
- *   meet.c      looks for company: seeds, and addresses that an operator named
- *   saved.c     what is heard of the cluster goes to disk when there is time
  *   peer.c      frames from peers: who may speak, dispatch to machines
- *   seal.c      whether a frame is by somebody who has the key, and new
- *   face.c      where and by what name others, and clients, find it
- *   facts.c     what a fact of a peer changes here
- *   role.c      primary or replica, serving or fenced; promotion, demotion
- *   handover.c  a living primary gives its shard to a replica
- *   leave.c     a primary that leaves hands over first
- *   proposals.c changes of the map that wait for the kind of coordination: coordinator.h
- *   apply.c     applies the changes that the kind has decided
- *   slots.c     the keys of slots that change hands; the state of the cluster
- *   map_plan.c  a plan by number of slots, for this node's slot map
- *   drain.c     an owner of a cache that is slow gives its slots to others for a while
- *   heirs.c     the slots of a cache's dead node go to the living
- *   relief.c    a primary whose disk is slow, or full, has a healthy replica take over
- *   emptied.c   a shard that had data is served without any: warnings
- *   gate.c      effects that wait until what they depend on is stored
- *   promise.c   when a client or a peer may hear what the data are
- *   persist.c   what is remembered besides data
- *   write.c     a write's way: version, keyspace, log, replicas
- *   data.c      recovery, flushes of the log, snapshots
- *   large.c     values too large for one record go ahead of it, in pieces
- *   expiry.c    keys whose time has come
- *   evict.c     keys that are given up for room
  *   view.c      what checks and operators see
- *   copies.c    the other copies of the data: for WAIT, INFO and hand-overs
- *   lww/        every member of a shard takes writes
- *   clients/    connections, pipelines, transactions, and where a command may run
+ *
+ * Each folder calls only those below it (tests/checks/floors.sh):
+ *
  *   commands/   the table of commands, and what each does
- *   moves/      slots and keys on their way between shards; commands run for other nodes
- *   rebalance/  the plan that the cluster keeps, and its pace
+ *   lww/        the kind of replication in which every member of a shard takes writes
+ *   clients/    connections, pipelines, transactions, and where a command may run
+ *   epoch_vote/ the kind of coordination that decides by epochs and votes
+ *   rebalance/  chooses which slots move, and at which pace
+ *   moves/      carries slots and keys from one shard to another
+ *   cluster/    this node's role and slots, and what it learns about the others
+ *   data/       a write's way to keyspace, log and replicas; when it is safe; expiry, eviction
+ *   base/       identity, clock, sealed frames, and effects that wait for the disk
+ *
+ * A lower folder reaches a higher one through a table: `era` (data/era.h), `listeners`
+ * (base/listeners.h), `transit` (data/transit.h), `commands` (clients/command_index.h) and
+ * `coordinator` (base/coordinator.h).
  */
 #ifndef ORR_NODE_INTERNAL_H
 #define ORR_NODE_INTERNAL_H
@@ -154,6 +137,7 @@ struct OrrNode {
     OrrEvicting evict;
 
     /* clients */
+    const OrrCommandIndex *commands;
     OrrReply *reply; /* to the command that runs */
     OrrClients clients;
     struct OrrMeter *meter;

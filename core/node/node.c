@@ -4,6 +4,7 @@
 #include "node/clients/pubsub.h"
 #include "node/clients/tracking.h"
 #include "node/cluster/apply.h"
+#include "node/commands/command.h"
 #include "node/internal.h"
 #include "node/lww/lww_node.h"
 #include "node/parts.h"
@@ -30,6 +31,7 @@ orr_node_new(const OrrNodeConfig *config)
     node->gate = orr_gate_new();
     node->persist = orr_persist_new(node->gate, &node->config.settings);
     node->housekeeping_at = ORR_NEVER;
+    node->commands = orr_commands();
     orr_parts_begin(node);
     return node;
 }

@@ -3,7 +3,6 @@
 #include "data/rdb.h"
 #include "node/clients/forward.h"
 #include "node/clients/transaction.h"
-#include "node/commands/bitop.h"
 #include "node/data/large.h"
 #include "node/moves/keys/move.h"
 #include "node/moves/ranges/ranges.h"
@@ -203,8 +202,9 @@ give_up(OrrNode *node, Word *word)
 static bool
 go_on_making(OrrNode *node, OrrAhead *ahead, OrrCommandContext *context)
 {
-    size_t end = MIN(ahead->made.done + at_once(node), orr_bitop_size(context));
-    uint64_t stamp = orr_bitop_stamp(context);
+    const OrrValueMaker *maker = context->command->maker;
+    size_t end = MIN(ahead->made.done + at_once(node), maker->size(context));
+    uint64_t stamp = maker->stamp(context);
 
     if (ahead->tries == 0 || stamp != ahead->stamp) {
         give_up(node, &ahead->made);
@@ -212,7 +212,7 @@ go_on_making(OrrNode *node, OrrAhead *ahead, OrrCommandContext *context)
         if (ahead->tries++ == TRIES_MAX) {
             return true;
         }
-        end = MIN(at_once(node), orr_bitop_size(context));
+        end = MIN(at_once(node), maker->size(context));
     }
     if (ahead->piece == NULL) {
         ahead->piece = g_byte_array_new();
@@ -221,12 +221,12 @@ go_on_making(OrrNode *node, OrrAhead *ahead, OrrCommandContext *context)
     while (ahead->made.done < end) {
         size_t size = MIN(end - ahead->made.done, ahead->piece->len);
 
-        orr_bitop_make(context, ahead->made.done, ahead->piece->data, size);
+        maker->make(context, ahead->made.done, ahead->piece->data, size);
         ahead->made.number = orr_large_piece(node, ahead->made.number, ahead->made.done,
                                              orr_bytes(ahead->piece->data, size), node->out);
         ahead->made.done += size;
     }
-    if (ahead->made.done < orr_bitop_size(context)) {
+    if (ahead->made.done < maker->size(context)) {
         return false;
     }
     context->made_ahead = ahead->made.number;
@@ -254,7 +254,8 @@ begin(OrrNode *node, OrrClient *client)
 static bool
 makes_much(const OrrNode *node, const OrrCommandContext *context)
 {
-    return orr_is_bitop(context->command) && orr_bitop_size(context) > at_once(node);
+    return context->command->maker != NULL &&
+           context->command->maker->size(context) > at_once(node);
 }
 
 static bool

@@ -212,7 +212,8 @@ may_run_at_all(OrrNode *node, const OrrCommandContext *context)
     const OrrCommand *command = context->command;
 
     if (command == NULL) {
-        orr_command_reply_unknown(node->reply, context->args, context->arg_count);
+        orr_command_index_reply_unknown(node->commands, node->reply, context->args,
+                                        context->arg_count);
         return false;
     }
     if (!orr_command_arity_fits(command, context->arg_count)) {

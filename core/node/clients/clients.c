@@ -11,7 +11,7 @@
 void
 orr_node_observe_begin(OrrNode *node)
 {
-    node->meter = orr_meter_new();
+    node->meter = orr_meter_new(orr_command_index_total(node->commands));
     node->pubsub = orr_pubsub_new();
     orr_listeners_set(&node->listeners, &orr_notify_listener, true);
     node->denials = orr_denials_new();
@@ -44,6 +44,7 @@ orr_node_clients_begin(OrrNode *node)
     node->clients.watchers = g_ptr_array_new();
     node->clients.gone = g_ptr_array_new();
     node->clients.pipeline = g_new0(OrrPipeline, 1);
+    node->clients.pipeline->index = node->commands;
     node->clients.idle_at = ORR_NEVER;
     node->reply = orr_reply_new();
 }

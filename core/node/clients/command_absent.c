@@ -1,6 +1,6 @@
 /* command_absent.c - commands that Redis has and this node does not: whoever asks for one is
  * told that it is known, and why it does not work here. */
-#include "node/commands/command.h"
+#include "node/clients/command_index.h"
 
 #include <glib.h>
 

@@ -414,6 +414,20 @@ orr_glob_matches_any_case(OrrBytes pattern, OrrBytes text)
 }
 
 bool
+orr_time_option(OrrBytes word, OrrTimeUnit *unit, bool *absolute)
+{
+    if (orr_arg_is(word, "ex") || orr_arg_is(word, "exat")) {
+        *unit = ORR_UNIT_SECONDS;
+    } else if (orr_arg_is(word, "px") || orr_arg_is(word, "pxat")) {
+        *unit = ORR_UNIT_MS;
+    } else {
+        return false;
+    }
+    *absolute = word.size == 4;
+    return true;
+}
+
+bool
 orr_expire_time(OrrCommandContext *context, int64_t number, OrrTimeUnit unit, bool absolute,
                 bool positive, int64_t *expire_ms)
 {

@@ -2,7 +2,8 @@
 #ifndef ORR_NODE_COMMAND_UTIL_H
 #define ORR_NODE_COMMAND_UTIL_H
 
-#include "node/commands/command.h"
+#include "node/clients/command_row.h"
+#include "node/data/limits.h"
 
 #define ORR_ERROR_WRONGTYPE "WRONGTYPE Operation against a key holding the wrong kind of value"
 #define ORR_ERROR_SYNTAX "ERR syntax error"
@@ -13,7 +14,6 @@
 #define ORR_ERROR_REPLICA "READONLY You can't write against a read only replica."
 #define ORR_ERROR_SPREAD                                                                       \
     "ERR the fields of this hash are spread over the cluster (hash-slot-by: field); "
-#define ORR_ERROR_TOO_LARGE "ERR string exceeds maximum allowed size (proto-max-bulk-len)"
 
 #define ORR_COMMANDS_END                                                                       \
     {                                                                                          \
@@ -35,11 +35,7 @@ OrrStatus orr_find(OrrCommandContext *context, OrrBytes key, OrrValue *value);
 OrrStatus orr_find_in(OrrCommandContext *context, uint16_t slot, OrrBytes key, OrrValue *value);
 /* The same for who asks about a key and does not use it: OBJECT IDLETIME goes on. */
 OrrStatus orr_glance(OrrCommandContext *context, OrrBytes key, OrrValue *value);
-/* The hash in this slot, which is that of a field. ORR_NOT_FOUND: hash->expire_ms is when one
- * that begins here is to expire. ORR_REFUSED: it holds a string, and the client is told. */
-OrrStatus orr_find_hash(OrrCommandContext *context, uint16_t slot, OrrBytes key,
-                        OrrValue *hash);
-/* The same for a string. ORR_REFUSED: it holds something else, and the client is told. */
+/* orr_find() for a string. ORR_REFUSED: it holds something else, and the client is told. */
 OrrStatus orr_find_string(OrrCommandContext *context, OrrBytes key, OrrValue *value);
 
 /* Whether key, field and value are small enough; if not, the client is told. */
@@ -86,6 +82,7 @@ bool orr_integer_arg(OrrCommandContext *context, size_t index, int64_t *number);
 /* The same for one that is to fit in 32 bits. */
 bool orr_int32_arg(OrrCommandContext *context, size_t index, int64_t *number);
 #define ORR_INTEGER_TEXT_SIZE 24u
+#define ORR_DECIMAL_TEXT_SIZE 4960u /* of the largest number with a point, and its sign */
 size_t orr_format_integer(int64_t number, char *text);
 
 /* Glob patterns of KEYS, SCAN, CONFIG GET: * ? [a-z] [^a] and backslash. Time is bounded by the
@@ -105,25 +102,6 @@ typedef enum OrrTimeUnit {
 
 /* EX, PX, EXAT, PXAT. False: the word is none of them. */
 bool orr_time_option(OrrBytes word, OrrTimeUnit *unit, bool *absolute);
-
-/* The conditions of EXPIRE and its relatives. */
-typedef struct OrrExpireOptions {
-    bool nx;
-    bool xx;
-    bool gt;
-    bool lt;
-} OrrExpireOptions;
-
-/* Reads the words from `from` up to `to`; if they are wrong, the client is told. */
-bool orr_expire_options(OrrCommandContext *context, size_t from, size_t to,
-                        OrrExpireOptions *options);
-/* True if the conditions let the expiry change. */
-bool orr_expire_is_wanted(const OrrExpireOptions *options, int64_t old_ms, int64_t new_ms);
-/* False: a node of this cluster cannot store when fields expire, and the client is told. */
-bool orr_fields_may_expire(OrrCommandContext *context);
-/* The answer of TTL and its relatives: the time left, or with `absolute` when it is over. */
-int64_t orr_time_left(const OrrCommandContext *context, int64_t expire_ms, OrrTimeUnit unit,
-                      bool absolute);
 
 /* `number` of units, from now or absolute, as an absolute time > 0; false: out of range, and
  * the client is told so in the name of the command. `positive` refuses numbers below 1. */

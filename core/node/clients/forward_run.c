@@ -19,6 +19,7 @@ guest_of(OrrNode *node, int protocol, bool asking)
         node->forward.guest = g_new0(OrrClient, 1);
         node->forward.guest->authenticated = true;
         node->forward.guest_pipeline = g_new0(OrrPipeline, 1);
+        node->forward.guest_pipeline->index = node->commands;
         node->forward.guest_parser = orr_request_parser_new(&limits);
     }
     node->forward.guest->protocol = protocol;

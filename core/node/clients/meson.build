@@ -13,6 +13,8 @@ core_sources += files(
   'clients.c',
   'command_absent.c',
   'command_export.c',
+  'command_index.c',
+  'command_row.c',
   'command_util.c',
   'denials.c',
   'endpoint.c',

@@ -13,6 +13,7 @@ typedef struct ErrorCount {
 struct OrrMeter {
     OrrHostProbe probe;
     OrrMeterRow *rows; /* of all numbers */
+    size_t row_count;
     uint64_t since_ns; /* where the present run of cheap commands began */
     uint64_t alone_ns; /* where the command that is timed alone began */
     size_t pending[PENDING_MAX];
@@ -28,11 +29,12 @@ struct OrrMeter {
 };
 
 OrrMeter *
-orr_meter_new(void)
+orr_meter_new(size_t row_count)
 {
     OrrMeter *meter = g_new0(OrrMeter, 1);
 
-    meter->rows = g_new0(OrrMeterRow, orr_command_id_count());
+    meter->rows = g_new0(OrrMeterRow, row_count);
+    meter->row_count = row_count;
     return meter;
 }
 
@@ -49,7 +51,7 @@ orr_meter_free(OrrMeter *meter)
 void
 orr_meter_reset(OrrMeter *meter)
 {
-    for (size_t i = 0; i < orr_command_id_count(); i++) {
+    for (size_t i = 0; i < meter->row_count; i++) {
         g_free(meter->rows[i].buckets);
         meter->rows[i] = (OrrMeterRow){.calls = 0};
     }

@@ -10,7 +10,7 @@
 #ifndef ORR_NODE_METER_H
 #define ORR_NODE_METER_H
 
-#include "node/commands/command.h"
+#include "node/clients/command_row.h"
 
 #include <orrery/probe.h>
 
@@ -25,7 +25,8 @@ typedef struct OrrMeterSpan {
     bool alone; /* it is this command's own */
 } OrrMeterSpan;
 
-OrrMeter *orr_meter_new(void);
+/* For commands with numbers below `row_count`. */
+OrrMeter *orr_meter_new(size_t row_count);
 void orr_meter_free(OrrMeter *meter);
 void orr_meter_reset(OrrMeter *meter);
 void orr_meter_set_probe(OrrMeter *meter, const OrrHostProbe *probe);

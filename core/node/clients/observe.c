@@ -1,7 +1,6 @@
 #include "node/clients/observe.h"
 
 #include "node/clients/client_line.h"
-#include "node/moves/migrate.h"
 
 static bool
 is_secret_setting(OrrBytes name)
@@ -29,7 +28,8 @@ is_secret(const OrrCommandContext *context, size_t word)
            (strcmp(name, "hello") == 0 && word > 1 &&
             (word > 2 || !orr_word_is(context->args[word], "auth"))) ||
            (strcmp(name, "acl|setuser") == 0 && word > 2) ||
-           (strcmp(name, "migrate") == 0 && orr_migrate_is_secret(context->args, word)) ||
+           (context->command->is_secret != NULL &&
+            context->command->is_secret(context->args, word)) ||
            (strcmp(name, "config|set") == 0 && word > 2 && word % 2 == 1 &&
             is_secret_setting(context->args[word - 1]));
 }

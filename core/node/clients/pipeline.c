@@ -15,7 +15,7 @@ resolve(const OrrPipeline *pipeline, const OrrPipelined *item)
         orr_bytes_equal(before->args[0], item->args[0])) {
         return before->command;
     }
-    return orr_command_resolve(item->args, item->arg_count);
+    return orr_command_index_resolve(pipeline->index, item->args, item->arg_count);
 }
 
 /* True if the second word alone decides the slot, as for most commands. */

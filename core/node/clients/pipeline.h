@@ -11,7 +11,7 @@
 
 #include <orrery/slotmap.h>
 
-#include "node/commands/command.h"
+#include "node/clients/command_index.h"
 
 #define ORR_PIPELINE_MAX ORR_PREFETCH_MAX /* commands understood at once */
 #define ORR_PIPELINE_WORDS 256u /* of all of them together; a longer one comes alone */
@@ -27,6 +27,7 @@ typedef struct OrrPipelined {
 } OrrPipelined;
 
 typedef struct OrrPipeline {
+    const OrrCommandIndex *index; /* set by its owner */
     OrrPipelined commands[ORR_PIPELINE_MAX];
     size_t count;
     OrrBytes words[ORR_PIPELINE_WORDS];

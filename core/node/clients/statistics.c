@@ -65,14 +65,14 @@ orr_node_statistics(const OrrNode *node, OrrStatistics *statistics)
 OrrStatus
 orr_node_command_statistics(const OrrNode *node, size_t index, OrrCommandStatistics *statistics)
 {
-    for (size_t id = 0; id < orr_command_id_count(); id++) {
+    for (size_t id = 0; id < orr_command_index_total(node->commands); id++) {
         const OrrMeterRow *row = orr_meter_row(node->meter, id);
 
         if (row->calls + row->rejected == 0 || index-- > 0) {
             continue;
         }
         *statistics = (OrrCommandStatistics){
-            .name = orr_command_of_id(id)->name,
+            .name = orr_command_index_row(node->commands, id)->name,
             .calls = row->calls,
             .duration_ns = row->duration_ns,
             .rejected = row->rejected,

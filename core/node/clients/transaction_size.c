@@ -2,8 +2,6 @@
 
 #include "data/rdb.h"
 #include "node/clients/command_util.h"
-#include "node/commands/bitop.h"
-#include "node/commands/decimal.h"
 
 #define RECORD_SIZE 45u  /* bytes of a record besides key, field and value: record.h */
 #define NUMBERS_SIZE 24u /* of a value that went ahead in pieces, and of an offset */

@@ -2,8 +2,8 @@
  * made. Clients and tools that ask who they are get a true answer. */
 #include "base/sha256.h"
 #include "node/clients/client.h"
-#include "node/clients/command_util.h"
 #include "node/clients/denials.h"
+#include "node/commands/command.h"
 
 #include <glib.h>
 

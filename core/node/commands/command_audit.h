@@ -12,7 +12,7 @@
 #define ORR_NODE_COMMAND_AUDIT_H
 
 #include "node/clients/client.h"
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 
 static inline void
 orr_audit_reply_text(OrrReply *reply, const char *name, const char *text)

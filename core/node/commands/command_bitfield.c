@@ -1,5 +1,5 @@
 /* command_bitfield.c - BITFIELD: whole numbers of 1 to 64 bits anywhere in a string. */
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 
 #include <glib.h>
 

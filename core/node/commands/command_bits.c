@@ -1,6 +1,5 @@
 /* command_bits.c - strings as rows of bits; bit 0 is the highest of the first byte. */
-#include "node/clients/command_util.h"
-#include "node/commands/bitop.h"
+#include "node/commands/command.h"
 
 #include <glib.h>
 
@@ -291,12 +290,6 @@ combine(uint8_t *result, size_t size, OrrBytes other, BitOperation operation)
     }
 }
 
-bool
-orr_is_bitop(const OrrCommand *command)
-{
-    return command->group == ORR_GROUP_BITMAP && strcmp(command->name, "bitop") == 0;
-}
-
 /* The string in word `index`, or an empty one. */
 static OrrValue
 source(const OrrCommandContext *context, size_t index)
@@ -308,8 +301,8 @@ source(const OrrCommandContext *context, size_t index)
     return value;
 }
 
-size_t
-orr_bitop_size(const OrrCommandContext *context)
+static size_t
+bitop_size(const OrrCommandContext *context)
 {
     BitOperation operation = BIT_AND;
     size_t size = 0;
@@ -329,8 +322,8 @@ orr_bitop_size(const OrrCommandContext *context)
     return size;
 }
 
-uint64_t
-orr_bitop_stamp(const OrrCommandContext *context)
+static uint64_t
+bitop_stamp(const OrrCommandContext *context)
 {
     uint64_t stamp = 0;
 
@@ -340,8 +333,8 @@ orr_bitop_stamp(const OrrCommandContext *context)
     return stamp;
 }
 
-void
-orr_bitop_make(const OrrCommandContext *context, size_t offset, uint8_t *bytes, size_t size)
+static void
+bitop_make(const OrrCommandContext *context, size_t offset, uint8_t *bytes, size_t size)
 {
     BitOperation operation = BIT_AND;
 
@@ -358,6 +351,8 @@ orr_bitop_make(const OrrCommandContext *context, size_t offset, uint8_t *bytes, 
         combine(bytes, size, ORR_BYTES_EMPTY, BIT_NOT);
     }
 }
+
+static const OrrValueMaker BITOP_MAKER = {bitop_size, bitop_stamp, bitop_make};
 
 /* False: something is wrong with it, and the client is told. */
 static bool
@@ -398,12 +393,12 @@ run_bitop(OrrCommandContext *context)
     if (!may_combine(context)) {
         return;
     }
-    size = orr_bitop_size(context);
+    size = bitop_size(context);
     record.value.size = size;
     if (size > 0 && record.number == 0) {
         orr_scratch_add_zeros(context, size);
         record.value = orr_scratch_take(context, begin, &bytes);
-        orr_bitop_make(context, 0, bytes, size);
+        bitop_make(context, 0, bytes, size);
     }
     if (size > 0) {
         context->emit(context, &record);
@@ -432,7 +427,8 @@ const OrrCommand orr_commands_bits[] = {
      .group = ORR_GROUP_BITMAP,
      .summary = "Combines strings bit by bit.",
      .since = "2.6.0",
-     .run = run_bitop},
+     .run = run_bitop,
+     .maker = &BITOP_MAKER},
     ROW("bitpos", -3, ORR_COMMAND_READONLY, "2.8.7", run_bitpos,
         "Where the first bit is that is 1, or 0."),
     ROW("getbit", 3, ORR_COMMAND_READONLY | ORR_COMMAND_FAST, "2.2.0", run_getbit, "One bit."),

@@ -1,7 +1,7 @@
 /* command_client.c - CLIENT: who is connected, and what may be done about it. */
-#include "node/clients/command_util.h"
 #include "node/clients/session.h"
 #include "node/clients/transaction.h"
+#include "node/commands/command.h"
 #include "node/commands/command_tracking.h"
 
 #include "node/clients/client_filter.h"

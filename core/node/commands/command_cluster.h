@@ -5,7 +5,7 @@
 
 #include "node/base/proposals.h"
 #include "node/clients/client.h"
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 
 /* For whoever reads the story: an operator said this. */
 void orr_cluster_trace_admin(OrrCommandContext *context);

@@ -1,5 +1,6 @@
 /* command_cluster_view.c - how a node shows the cluster to clients and operators' tools. */
 #include "node/clients/client.h"
+#include "node/commands/command.h"
 #include "node/data/copies.h"
 
 /* Clients write to the node that is shown as primary. With lww that is another member while the

@@ -2,11 +2,11 @@
  * so it answers; the node takes the values. */
 #include "membership/lease_length.h"
 #include "node/clients/client.h"
-#include "node/clients/command_util.h"
 #include "node/clients/meter.h"
 #include "node/clients/slot_use.h"
 #include "node/clients/tracking.h"
 #include "node/clients/transaction.h"
+#include "node/commands/command.h"
 
 static void
 ask_host(OrrCommandContext *context)

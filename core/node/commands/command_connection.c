@@ -1,8 +1,8 @@
 /* command_connection.c - what a connection is: PING, ECHO, SELECT, HELLO, RESET, QUIT,
  * READONLY, ASKING. */
 #include "node/clients/client.h"
-#include "node/clients/command_util.h"
 #include "node/clients/session.h"
+#include "node/commands/command.h"
 
 static void
 run_ping(OrrCommandContext *context)

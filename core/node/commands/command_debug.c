@@ -1,7 +1,7 @@
 /* command_debug.c - DEBUG, where `enable-debug-command` allows it: what tests and operators use
  * of it. */
 #include "node/clients/client.h"
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 
 static bool
 is_local(const OrrClient *client)

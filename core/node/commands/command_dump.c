@@ -3,8 +3,8 @@
 #include "base/moment.h"
 #include "data/rdb.h"
 #include "node/clients/client.h"
-#include "node/clients/command_util.h"
 #include "node/clients/forward.h"
+#include "node/commands/command.h"
 
 /* DUMP */
 

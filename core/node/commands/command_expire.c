@@ -1,6 +1,6 @@
 /* command_expire.c - when keys go by themselves: EXPIRE, TTL and their relatives. */
 #include "base/moment.h"
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 
 #include <glib.h>
 

@@ -2,7 +2,7 @@
  * HPERSIST, HGETEX, HSETEX and their relatives.
  *
  *     HEXPIRE key 60 NX FIELDS 2 name email     replies with a number for each field */
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 
 #include <glib.h>
 

@@ -1,6 +1,6 @@
 /* command_fields.c - all fields of a hash: HGETALL, HSCAN, HRANDFIELD. With `hash-slot-by:
  * field` the node refuses these before they come here. */
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 
 #include <glib.h>
 

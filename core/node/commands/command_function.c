@@ -2,7 +2,7 @@
  * none here, and whoever looks is told so: clients when they connect, and tools that copy
  * functions from node to node, or check that a new node has none. */
 #include "data/rdb.h"
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 
 static void
 run_list(OrrCommandContext *context)

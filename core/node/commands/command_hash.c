@@ -1,5 +1,5 @@
 /* command_hash.c - single fields of hashes: HSET, HGET and their relatives. */
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 #include "node/commands/decimal.h"
 
 #include <glib.h>

@@ -1,5 +1,5 @@
 /* command_help.c - HELP of commands with subcommands, made from their rows. */
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 
 #include <glib.h>
 

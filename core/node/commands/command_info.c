@@ -1,5 +1,5 @@
 /* command_info.c - INFO: what operators and their tools want to know of a node. */
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 #include "node/commands/info.h"
 #include "node/data/copies.h"
 

@@ -1,7 +1,7 @@
 /* command_key.c - keys whatever they hold: DEL, RENAME, COPY. */
 #include "node/clients/client.h"
-#include "node/clients/command_util.h"
 #include "node/clients/forward.h"
+#include "node/commands/command.h"
 
 #include <orrery/slots.h>
 

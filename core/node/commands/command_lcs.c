@@ -2,7 +2,7 @@
  *
  * By the table of lengths, as every textbook has it: time and room are the product of the
  * sizes, and bounded. */
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 
 #include <glib.h>
 

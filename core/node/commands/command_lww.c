@@ -1,5 +1,5 @@
 /* command_lww.c - LWW: conflicts, the other members, read levels and tokens; INFO lww. */
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 #include "node/commands/info.h"
 #include "node/lww/client_lww.h"
 #include "node/lww/inside.h"

@@ -1,8 +1,8 @@
 /* command_memory.c - MEMORY: what takes room. */
 #include "data/keyspace_sample.h"
 #include "node/clients/client.h"
-#include "node/clients/command_util.h"
 #include "node/clients/meter.h"
+#include "node/commands/command.h"
 
 #define SAMPLES_MIN 1024 /* fields: the size of a hash up to here is exact */
 

@@ -2,7 +2,7 @@
  * the bus, in pieces, with their versions: move.h. Any other server is spoken to as its clients
  * do: away.h. */
 #include "node/clients/client.h"
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 #include "node/moves/keys/move.h"
 #include "node/moves/migrate.h"
 #include "node/moves/outside/away.h"
@@ -16,8 +16,8 @@ secrets_behind(OrrBytes option)
     return orr_arg_is(option, "auth") ? 1 : orr_arg_is(option, "auth2") ? 2 : 0;
 }
 
-bool
-orr_migrate_is_secret(const OrrBytes *args, size_t word)
+static bool
+is_secret(const OrrBytes *args, size_t word)
 {
     for (size_t i = FIRST_OPTION; i < word && !orr_arg_is(args[i], "keys"); i++) {
         size_t secrets = secrets_behind(args[i]);
@@ -322,6 +322,7 @@ const OrrCommand orr_commands_migrate[] = {
      .group = ORR_GROUP_GENERIC,
      .summary = "Moves keys to another node.",
      .since = "2.6.0",
+     .is_secret = is_secret,
      .run = run_migrate,
      .keys = find_keys},
     ORR_COMMANDS_END,

@@ -1,5 +1,5 @@
 /* command_number.c - strings that are numbers: INCR and its relatives. */
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 #include "node/commands/decimal.h"
 
 #include <glib.h>

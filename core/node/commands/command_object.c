@@ -1,5 +1,5 @@
 /* command_object.c - OBJECT: how a key is kept. */
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 
 #include <glib.h>
 

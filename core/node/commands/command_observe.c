@@ -1,7 +1,7 @@
 /* command_observe.c - SLOWLOG, COMMANDLOG, LATENCY and MONITOR: what a node noticed of its
  * commands. */
-#include "node/clients/command_util.h"
 #include "node/clients/observe.h"
+#include "node/commands/command.h"
 
 /* SLOWLOG */
 

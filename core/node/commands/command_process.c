@@ -1,7 +1,7 @@
 /* command_process.c - what concerns the process and its files: SAVE, SHUTDOWN; and what
  * a node of a cluster refuses: SWAPDB, MOVE. */
 #include "node/clients/client.h"
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 
 /* Saving: the log is on disk anyway; a snapshot makes it short. */
 

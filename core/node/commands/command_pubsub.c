@@ -1,7 +1,7 @@
 /* command_pubsub.c - PUBLISH, SUBSCRIBE, PUBSUB and their relatives. */
-#include "node/clients/command_util.h"
 #include "node/clients/pubsub.h"
 #include "node/clients/transaction.h"
+#include "node/commands/command.h"
 
 typedef struct Words {
     const char *subscribe;

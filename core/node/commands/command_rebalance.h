@@ -3,6 +3,7 @@
 #ifndef ORR_NODE_COMMAND_REBALANCE_H
 #define ORR_NODE_COMMAND_REBALANCE_H
 
+#include "node/commands/command.h"
 #include "node/commands/command_cluster.h"
 #include "node/rebalance/kept_plan.h"
 

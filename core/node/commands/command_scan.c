@@ -1,6 +1,6 @@
 /* command_scan.c - lists of keys: SCAN, KEYS, RANDOMKEY and DBSIZE for this node, CLUSTERSCAN
  * for the cluster. */
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 #include "node/commands/command_cluster.h"
 #include "node/commands/slot_cursor.h"
 

@@ -1,7 +1,7 @@
 /* command_server.c - the server as a whole: ROLE, TIME, WAIT. */
 #include "node/clients/client.h"
-#include "node/clients/command_util.h"
 #include "node/clients/transaction.h"
+#include "node/commands/command.h"
 #include "node/data/copies.h"
 
 static void

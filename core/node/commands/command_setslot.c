@@ -1,8 +1,8 @@
 /* command_setslot.c - CLUSTER SETSLOT: the steps of a move, as an operator's tool drives them.
  * Each is answered when the replicas of this shard know it, too; inside of a transaction, at
  * once. */
-#include "node/clients/command_util.h"
 #include "node/clients/transaction.h"
+#include "node/commands/command.h"
 #include "node/commands/command_cluster.h"
 #include "node/moves/keys/move.h"
 #include "node/moves/ranges/ranges.h"

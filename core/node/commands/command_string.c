@@ -1,5 +1,5 @@
 /* command_string.c - GET, SET and their relatives. */
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 
 #include <glib.h>
 
@@ -16,20 +16,6 @@ typedef struct SetOptions {
     bool absolute;
     size_t number; /* word with the time */
 } SetOptions;
-
-bool
-orr_time_option(OrrBytes word, OrrTimeUnit *unit, bool *absolute)
-{
-    if (orr_arg_is(word, "ex") || orr_arg_is(word, "exat")) {
-        *unit = ORR_UNIT_SECONDS;
-    } else if (orr_arg_is(word, "px") || orr_arg_is(word, "pxat")) {
-        *unit = ORR_UNIT_MS;
-    } else {
-        return false;
-    }
-    *absolute = word.size == 4;
-    return true;
-}
 
 typedef enum OptionsOf {
     OPTIONS_OF_SET,

@@ -8,7 +8,7 @@
  * <name> is a value, a word in capitals is itself, [...] may be left out, (...) and | choose,
  * ... repeats what is before it. Out of this text the tree is made that Redis answers.
  */
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 
 #include <glib.h>
 

@@ -1,6 +1,6 @@
 /* command_table.c - COMMAND: what the table of commands says about itself. Clients read from it
  * where the keys of a command are. */
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 
 #include <glib.h>
 

@@ -2,8 +2,8 @@
  * of what it has cached. */
 #include "node/commands/command_tracking.h"
 
-#include "node/clients/command_util.h"
 #include "node/clients/tracking.h"
+#include "node/commands/command.h"
 
 /* What TRACKING ON is to do. */
 typedef struct Wish {

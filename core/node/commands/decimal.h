@@ -7,10 +7,9 @@
 #ifndef ORR_NODE_DECIMAL_H
 #define ORR_NODE_DECIMAL_H
 
-#include <orrery/types.h>
+#include "node/clients/command_util.h"
 
-#define ORR_DECIMAL_PLACES 17u      /* behind the point; what is beyond is rounded */
-#define ORR_DECIMAL_TEXT_SIZE 4960u /* of the largest number, with sign and point */
+#define ORR_DECIMAL_PLACES 17u /* behind the point; what is beyond is rounded */
 
 /* mantissa * 2^exponent */
 typedef struct OrrDecimal {

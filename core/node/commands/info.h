@@ -10,6 +10,7 @@
 #include "node/clients/client.h"
 #include "node/clients/meter.h"
 #include "node/clients/slowlog.h"
+#include "node/commands/command.h"
 
 typedef struct OrrInfo {
     const OrrNode *node;

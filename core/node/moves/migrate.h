@@ -37,7 +37,4 @@ uint16_t orr_node_migrate_slot(const OrrNode *node, const OrrMigrate *wish);
 
 OrrMigrateStatus orr_node_migrate(OrrNode *node, const OrrMigrate *wish, OrrEffects *out);
 
-/* True for a word of MIGRATE that nobody else is to see: command_migrate.c. */
-bool orr_migrate_is_secret(const OrrBytes *args, size_t word);
-
 #endif

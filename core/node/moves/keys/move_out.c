@@ -2,7 +2,6 @@
  * arrived. */
 #include "node/moves/keys/move.h"
 
-#include "node/clients/command_util.h"
 #include "node/moves/migrate.h"
 #include "wire/bytes.h"
 

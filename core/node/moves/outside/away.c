@@ -1,6 +1,6 @@
 #include "node/moves/outside/away.h"
 
-#include "node/clients/command_util.h"
+#include "node/data/limits.h"
 #include "node/moves/outside/dump.h"
 
 #define ERROR_UNREAD "IOERR error or timeout reading to target instance"

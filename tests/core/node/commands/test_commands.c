@@ -3,7 +3,7 @@
 #include <orrery/orrery.h>
 #include <orrery/slots.h>
 
-#include "node/clients/command_util.h"
+#include "node/commands/command.h"
 #include "node/commands/decimal.h"
 
 #include <glib.h>

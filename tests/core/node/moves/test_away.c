@@ -4,6 +4,7 @@
 #include "check.h"
 
 #include "data/rdb.h"
+#include "node/commands/command.h"
 #include "node/moves/migrate.h"
 
 #define SERVER "MIGRATE 10.9.9.9 6379 "
@@ -285,7 +286,7 @@ test_passwords_are_secrets(void)
         args[i] = orr_bytes_of_string(words[i]);
     }
     for (size_t i = 0; i < G_N_ELEMENTS(words); i++) {
-        T_EQ(orr_migrate_is_secret(args, i), i == 8 || i == 9);
+        T_EQ(orr_command_find(args[0])->is_secret(args, i), i == 8 || i == 9);
     }
 }
 
