@@ -56,12 +56,15 @@ if get_option('daemon')
 endif
 if get_option('simulator')
   gsl_dep = dependency('gsl', version: '>=2.7')
-  subdir('sim')
+  sim_include = include_directories('sim', 'sim/language', 'sim/world', 'sim/judge', 'sim/report', 'sim/live',
+    'sim/shrink', 'sim/explore', 'sim/hunt', 'sim/command')
+  subdir('cli')
   subdir('tools')
-  orrery_exe = executable('orrery', sim_main, dependencies: [sim_dep, sim_balance_dep, sim_top_dep, sim_plan_dep,
-    sim_rebalance_dep, sim_audit_dep], install: true)
+  subdir('sim')
+  orrery_exe = executable('orrery', 'program/main.c',
+    dependencies: [sim_dep, tools_audit_dep, tools_top_dep, tools_balance_dep], install: true)
   # tells the program in this build directory where its scenarios are; not installed
-  configure_file(output: 'orrery-sources', input: 'sim/command/sources.in',
+  configure_file(output: 'orrery-sources', input: 'cli/sources.in',
     configuration: {'sources': meson.project_source_root()})
   install_subdir('scenarios', install_dir: get_option('datadir') / 'orrery')
 endif

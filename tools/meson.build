@@ -1,7 +1,10 @@
 # The commands of `orrery` for real clusters and for lists of keys.
-subdir('balance')
+tools_include = [include_directories('.'), sim_include]
+subdir('protocol')
 subdir('remote')
-subdir('top')
 subdir('plan')
 subdir('rebalance')
 subdir('audit')
+subdir('top')
+subdir('place')
+subdir('balance')

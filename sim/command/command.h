@@ -7,7 +7,7 @@
 #ifndef SIM_COMMAND_H
 #define SIM_COMMAND_H
 
-#include "option.h"
+#include "cli/option.h"
 #include "run.h"
 
 typedef int (*SimCommandFunc)(int count, char **words);

@@ -2,7 +2,7 @@
 #ifndef SIM_COMMAND_COMMON_H
 #define SIM_COMMAND_COMMON_H
 
-#include "option.h"
+#include "cli/option.h"
 #include "run.h"
 
 /* --set and --plant of a command line; false after a message. Texts are lent by `options`. */

@@ -2,7 +2,7 @@
 #ifndef SIM_COMMAND_OPTIONS_H
 #define SIM_COMMAND_OPTIONS_H
 
-#include "option.h"
+#include "cli/option.h"
 
 extern const SimOption sim_check_options[];
 extern const SimOption sim_run_options[];

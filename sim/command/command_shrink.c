@@ -5,7 +5,7 @@
 #include "command.h"
 #include "command_common.h"
 #include "command_options.h"
-#include "output.h"
+#include "cli/output.h"
 #include "scenario_files.h"
 #include "shrink.h"
 

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "run.h"
-#include "shared_files.h"
+#include "cli/shared_files.h"
 
 #define ENDING ".yaml"
 #define DEPTH_MAX 3u /* folders in folders: a link may lead back to the first */

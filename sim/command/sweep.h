@@ -8,7 +8,7 @@
 #ifndef SIM_SWEEP_H
 #define SIM_SWEEP_H
 
-#include "option.h"
+#include "cli/option.h"
 #include "run.h"
 
 #define SIM_SWEEP_TEXT_MAX 200u

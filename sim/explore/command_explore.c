@@ -7,7 +7,7 @@
 #include "command_options.h"
 #include "explore.h"
 #include "messages.h"
-#include "output.h"
+#include "cli/output.h"
 #include "sweep.h"
 
 #define FAILURES_SHOWN 10u

@@ -9,7 +9,7 @@
 #ifndef SIM_EXPLORE_MESSAGES_H
 #define SIM_EXPLORE_MESSAGES_H
 
-#include "option.h"
+#include "cli/option.h"
 
 /* With the options of `orrery explore`, whose words name the files. Returns the exit code. */
 int sim_explore_messages(const SimOptions *options);

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "draw.h"
-#include "output.h"
+#include "cli/output.h"
 #include "shrink.h"
 #include "sweep.h"
 

@@ -8,7 +8,6 @@ sim_sources += files(
   'check_number.c',
   'check_service.c',
   'check_state.c',
-  'history.c',
   'invariant.c',
   'judge.c',
   'judge_end.c',
@@ -25,7 +24,7 @@ sim_sources += files(
   'model_lww.c',
   'model_merge.c',
   'model_tap.c',
-  'movement.c',
   'script.c',
   'short_text.c',
+  'waits.c',
 )

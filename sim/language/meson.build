@@ -1,6 +1,5 @@
 # The language of scenarios, from bytes to SimScenario; also fuzzed on its own.
 sim_language_sources = files(
-  'explain.c',
   'grammar.c',
   'grammar_checks.c',
   'grammar_clauses.c',

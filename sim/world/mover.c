@@ -5,7 +5,7 @@
 
 #include "fault.h"
 #include "movement.h"
-#include "rebalance/slot_move.h"
+#include "protocol/slot_move.h"
 #include "rebalancer.h"
 
 #define REACTION_NS ORR_NS_PER_MS      /* of the tool, to an answer */

@@ -2,7 +2,8 @@
 foreach name : ['balance', 'balance_stats', 'balance_input', 'slot_move']
   test(name,
     executable('test_' + name, 'test_' + name + '.c', c_args: test_args,
-      include_directories: test_includes, dependencies: test_deps + [sim_balance_dep, sim_dep]),
+      include_directories: [test_includes, include_directories('../../tools/balance')],
+      dependencies: test_deps + [tools_balance_dep, sim_dep]),
     suite: 'tools', timeout: 120)
 endforeach
 foreach file : ['cli_text.py', 'cli_lists.py', 'cli_plan.sh']

@@ -1,7 +1,7 @@
 #include "check.h"
-#include "fault.h"
+#include "cli/fault.h"
 #include "keyset.h"
-#include "roster.h"
+#include "place/roster.h"
 
 #include <glib/gstdio.h>
 #include <unistd.h>

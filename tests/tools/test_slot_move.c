@@ -1,7 +1,7 @@
 /* The machine that moves a slot, in the races that real servers do not produce on demand. */
 #include <string.h>
 
-#include "rebalance/slot_move.h"
+#include "protocol/slot_move.h"
 
 #define OK "+OK\r\n"
 #define NO_KEYS "*0\r\n"

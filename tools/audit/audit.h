@@ -11,7 +11,7 @@
 #ifndef SIM_AUDIT_AUDIT_H
 #define SIM_AUDIT_AUDIT_H
 
-#include "text.h"
+#include "cli/text.h"
 #include "value.h"
 
 #define SIM_AUDIT_EXIT_DIFFERENT 1

@@ -6,7 +6,7 @@
 #ifndef SIM_AUDIT_CENSUS_H
 #define SIM_AUDIT_CENSUS_H
 
-#include "text.h"
+#include "cli/text.h"
 #include "walk.h"
 
 #define SIM_CENSUS_KEYS_MAX 100000000u /* with more, the count is incomplete */

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "audit.h"
-#include "balance/arguments.h"
+#include "cli/arguments.h"
 #include "command.h"
 
 #define LIMIT_DEFAULT 100u

@@ -2,8 +2,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "balance/arguments.h"
-#include "balance/fault.h"
+#include "cli/arguments.h"
+#include "cli/fault.h"
 #include "census.h"
 #include "command.h"
 #include "copy.h"

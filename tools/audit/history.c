@@ -4,8 +4,8 @@
 #include <quantity.h>
 #include <string.h>
 
-#include "balance/arguments.h"
-#include "balance/fault.h"
+#include "cli/arguments.h"
+#include "cli/fault.h"
 #include "run.h"
 
 typedef struct Row {

@@ -1,5 +1,5 @@
 # `orrery audit`, `orrery keys` and `orrery copy`: commands that go through the keys of a live cluster.
-sim_audit_lib = static_library('simaudit',
+tools_audit_lib = static_library('tools_audit',
   'census.c',
   'command_audit.c',
   'command_copy.c',
@@ -13,9 +13,9 @@ sim_audit_lib = static_library('simaudit',
   'search.c',
   'selection.c',
   'shard.c',
-  'text.c',
   'value.c',
   'walk.c',
-  include_directories: [sim_include, include_directories('../../core')],
-  dependencies: [config_dep, orrery_dep, glib_dep, xxhash_dep, sim_balance_dep, sim_remote_dep, sim_rebalance_dep])
-sim_audit_dep = declare_dependency(link_with: sim_audit_lib, dependencies: sim_rebalance_dep)
+  include_directories: [tools_include, core_private_include],
+  dependencies: [tools_rebalance_dep, xxhash_dep])
+tools_audit_dep = declare_dependency(link_with: tools_audit_lib, include_directories: tools_include,
+  dependencies: [tools_rebalance_dep, xxhash_dep])

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "text.h"
+#include "cli/text.h"
 
 #define WORDS_MAX 1024u /* of elements in one command; even, so that pairs stay together */
 

@@ -2,8 +2,8 @@
 
 #include <string.h>
 
-#include "balance/arguments.h"
-#include "balance/fault.h"
+#include "cli/arguments.h"
+#include "cli/fault.h"
 
 static void
 add_pattern(SimSelection *self, const char *before, const char *literal, const char *after)

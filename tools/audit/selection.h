@@ -5,7 +5,7 @@
 
 #include <orrery/slots.h>
 
-#include "option.h"
+#include "cli/option.h"
 
 /* Rows for the option table of a command. */
 #define SIM_SELECTION_OPTIONS                                                                  \

@@ -5,7 +5,7 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-#include "text.h"
+#include "cli/text.h"
 
 #define PAGE_ITEMS INT64_C(256)
 #define PAGE_SIZE INT64_C(65536)

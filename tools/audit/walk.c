@@ -4,8 +4,8 @@
 #include <signal.h>
 #include <string.h>
 
-#include "balance/arguments.h"
-#include "balance/fault.h"
+#include "cli/arguments.h"
+#include "cli/fault.h"
 #include "plan/estimate.h"
 #include "plan/strategy.h"
 #include "rebalance/probe.h"

@@ -1,7 +1,7 @@
 #include "change.h"
 
-#include "arguments.h"
-#include "fault.h"
+#include "cli/arguments.h"
+#include "cli/fault.h"
 #include <math.h>
 #include <string.h>
 

@@ -2,9 +2,9 @@
  * what lookups cost. */
 #include "command.h"
 
-#include "arguments.h"
-#include "fault.h"
-#include "option.h"
+#include "cli/arguments.h"
+#include "cli/fault.h"
+#include "cli/option.h"
 #include "popularity.h"
 #include "report.h"
 #include <math.h>

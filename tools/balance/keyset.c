@@ -1,7 +1,7 @@
 #include "keyset.h"
 
-#include "fault.h"
-#include "keytable.h"
+#include "cli/fault.h"
+#include "place/keytable.h"
 #include <orrery/rng.h>
 #include <sys/stat.h>
 

@@ -1,9 +1,9 @@
 /* The files of -o: what the plots are drawn from. */
 #include "report.h"
 
-#include "fault.h"
-#include "output.h"
-#include "shared_files.h"
+#include "cli/fault.h"
+#include "cli/output.h"
+#include "cli/shared_files.h"
 #include <errno.h>
 #include <glib/gstdio.h>
 #include <math.h>

@@ -8,7 +8,7 @@
 #define SIM_BALANCE_TRIAL_H
 
 #include "change.h"
-#include "cluster.h"
+#include "place/cluster.h"
 #include "keyset.h"
 #include "stats.h"
 #include <orrery/rng.h>

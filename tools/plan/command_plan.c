@@ -1,8 +1,8 @@
 /* orrery plan: which slots should move in a cluster, live or as its CLUSTER NODES was saved. */
 #include "command.h"
 
-#include "balance/arguments.h"
-#include "balance/fault.h"
+#include "cli/arguments.h"
+#include "cli/fault.h"
 #include "estimate.h"
 #include "plan_report.h"
 #include "planning.h"

@@ -1,6 +1,6 @@
 #include "figures.h"
 
-#include "balance/sheet.h"
+#include "cli/sheet.h"
 #include <stdio.h>
 #include <string.h>
 

@@ -1,5 +1,5 @@
 # `orrery plan`: which slots to move in a cluster, live or from a saved CLUSTER NODES.
-sim_plan_lib = static_library('simplan',
+tools_plan_lib = static_library('tools_plan',
   'command_plan.c',
   'estimate.c',
   'figures.c',
@@ -10,6 +10,7 @@ sim_plan_lib = static_library('simplan',
   'survey.c',
   'survey_figures.c',
   'warnings.c',
-  include_directories: sim_include,
-  dependencies: [config_dep, orrery_dep, glib_dep, sim_balance_dep, sim_remote_dep])
-sim_plan_dep = declare_dependency(link_with: sim_plan_lib, dependencies: sim_remote_dep)
+  include_directories: tools_include,
+  dependencies: [tools_remote_dep])
+tools_plan_dep = declare_dependency(link_with: tools_plan_lib, include_directories: tools_include,
+  dependencies: [tools_remote_dep])

@@ -1,6 +1,6 @@
 #include "nodes.h"
 
-#include "balance/fault.h"
+#include "cli/fault.h"
 #include "remote/access.h"
 #include <brief.h>
 #include <string.h>

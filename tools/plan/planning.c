@@ -3,8 +3,8 @@
 #include <quantity.h>
 #include <string.h>
 
-#include "balance/arguments.h"
-#include "balance/fault.h"
+#include "cli/arguments.h"
+#include "cli/fault.h"
 #include "warnings.h"
 
 #define DEFAULT_THRESHOLD_PPM 50000u

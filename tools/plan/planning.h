@@ -4,7 +4,7 @@
 
 #include "figures.h"
 #include "nodes.h"
-#include "option.h"
+#include "cli/option.h"
 #include "survey.h"
 
 /* Rows for the option table of a command. */

@@ -3,7 +3,7 @@
 #include <quantity.h>
 #include <string.h>
 
-#include "balance/fault.h"
+#include "cli/fault.h"
 #include "estimate.h"
 
 #define DAY_S 86400

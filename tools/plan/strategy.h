@@ -6,7 +6,7 @@
 #include <orrery/pace.h>
 #include <stdio.h>
 
-#include "option.h"
+#include "cli/option.h"
 
 /* Rows for the option table of a command. */
 #define SIM_STRATEGY_OPTIONS                                                                   \

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "balance/fault.h"
+#include "cli/fault.h"
 
 #define TRIES 10u /* for nodes that disagree: they learn of changes within a few seconds */
 #define TRY_US 500000u

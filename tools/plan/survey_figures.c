@@ -1,7 +1,7 @@
 /* Keys and bytes of the slots, and how fast keys can be read. */
 #include <string.h>
 
-#include "balance/fault.h"
+#include "cli/fault.h"
 #include "survey.h"
 
 #define GROUP_MAX 256u    /* questions under way: clients wait for less than a millisecond */

@@ -3,8 +3,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "balance/arguments.h"
-#include "balance/fault.h"
+#include "cli/arguments.h"
+#include "cli/fault.h"
 #include "command.h"
 #include "losses.h"
 #include "plan/estimate.h"

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "balance/fault.h"
+#include "cli/fault.h"
 
 #define ORDER_TRIES 4u
 

@@ -1,5 +1,5 @@
 # `orrery rebalance`: moves slots in a live cluster.
-sim_rebalance_lib = static_library('simrebalance',
+tools_rebalance_lib = static_library('tools_rebalance',
   'command_rebalance.c',
   'inspection.c',
   'kept.c',
@@ -19,6 +19,7 @@ sim_rebalance_lib = static_library('simrebalance',
   'rebalance_moves.c',
   'shards.c',
   'steer.c',
-  include_directories: sim_include,
-  dependencies: [config_dep, orrery_dep, glib_dep, sim_balance_dep, sim_remote_dep, sim_plan_dep])
-sim_rebalance_dep = declare_dependency(link_with: sim_rebalance_lib, dependencies: sim_plan_dep)
+  include_directories: tools_include,
+  dependencies: [tools_plan_dep])
+tools_rebalance_dep = declare_dependency(link_with: tools_rebalance_lib, include_directories: tools_include,
+  dependencies: [tools_plan_dep])

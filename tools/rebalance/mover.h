@@ -11,7 +11,7 @@
 #define SIM_REBALANCE_MOVER_H
 
 #include "shards.h"
-#include "slot_move.h"
+#include "protocol/slot_move.h"
 
 typedef enum SimMoveState {
     SIM_MOVE_RUNS,

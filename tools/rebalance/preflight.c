@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "balance/fault.h"
+#include "cli/fault.h"
 #include "report.h"
 
 #define TRIES 10u /* while a slot has no single owner: a hand-over takes a moment */

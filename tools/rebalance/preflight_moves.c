@@ -3,7 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "audit/text.h"
+#include "cli/text.h"
 #include "preflight.h"
 
 #define SAMPLE_KEYS 50000u /* whose size is measured, but at least one of each slot */

@@ -2,8 +2,8 @@
 
 #include <signal.h>
 
-#include "balance/arguments.h"
-#include "balance/fault.h"
+#include "cli/arguments.h"
+#include "cli/fault.h"
 #include "command.h"
 #include "losses.h"
 #include "plan/planning.h"

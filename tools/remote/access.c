@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "balance/fault.h"
+#include "cli/fault.h"
 #include "secure.h"
 
 #define DEFAULT_PORT 6379u

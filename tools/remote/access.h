@@ -10,7 +10,7 @@
 #include <glib.h>
 #include <orrery/types.h>
 
-#include "option.h"
+#include "cli/option.h"
 
 /* Rows for the option table of a command. */
 #define SIM_ACCESS_OPTIONS                                                                     \

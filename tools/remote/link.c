@@ -8,7 +8,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "balance/fault.h"
+#include "cli/fault.h"
 #include "secure.h"
 
 #define READ_SIZE 65536u

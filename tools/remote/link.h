@@ -12,7 +12,7 @@
 #define SIM_REMOTE_LINK_H
 
 #include "access.h"
-#include "answer.h"
+#include "protocol/answer.h"
 
 #define SIM_ANSWER_MAX (256u << 20)
 

@@ -3,7 +3,7 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
-#include "balance/fault.h"
+#include "cli/fault.h"
 
 struct SimSecure {
     SSL *ssl;

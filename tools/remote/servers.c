@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "balance/fault.h"
+#include "cli/fault.h"
 
 #define LANE 1u /* the probe of latency has lane 0 */
 #define TRIED_DATABASES_MAX 65536u

@@ -8,7 +8,7 @@
 #include <termios.h>
 #include <unistd.h>
 
-#include "balance/arguments.h"
+#include "cli/arguments.h"
 #include "command.h"
 
 #define INTERVAL_NS ORR_NS_PER_S

@@ -2,7 +2,7 @@
 #ifndef SIM_BALANCE_KEYTABLE_H
 #define SIM_BALANCE_KEYTABLE_H
 
-#include "sheet.h"
+#include "cli/sheet.h"
 
 typedef void (*SimKeyFunc)(void *user, const char *key, uint32_t requests);
 

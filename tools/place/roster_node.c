@@ -1,7 +1,7 @@
 /* roster_node.c - one node: `name[:port] [weight] [zone]` or `host:port:weight [name]`. */
 #include "roster_private.h"
 
-#include "fault.h"
+#include "cli/fault.h"
 #include <string.h>
 
 #define FIELDS_MAX 3u

@@ -1,6 +1,6 @@
 #include "roster_private.h"
 
-#include "fault.h"
+#include "cli/fault.h"
 #include <stdio.h>
 #include <string.h>
 

@@ -3,7 +3,7 @@
 #define SIM_BALANCE_ROSTER_PRIVATE_H
 
 #include "roster.h"
-#include "sheet.h"
+#include "cli/sheet.h"
 
 /* Where a fault is, for messages of the form file:line:column. */
 typedef struct SimRosterPlace {

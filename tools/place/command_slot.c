@@ -1,10 +1,10 @@
 /* orrery slot: which of the 16384 slots of Redis Cluster a key has. */
 #include "command.h"
 
-#include "arguments.h"
-#include "fault.h"
+#include "cli/arguments.h"
+#include "cli/fault.h"
 #include "keystream.h"
-#include "option.h"
+#include "cli/option.h"
 #include <orrery/slots.h>
 #include <unistd.h>
 

@@ -1,7 +1,7 @@
 #include "cluster.h"
 
-#include "arguments.h"
-#include "fault.h"
+#include "cli/arguments.h"
+#include "cli/fault.h"
 
 /* The names of the algorithms of which `can` holds, for messages. */
 static char *

@@ -1,11 +1,11 @@
 /* orrery place: which node, or which r nodes, a key belongs to. */
 #include "command.h"
 
-#include "arguments.h"
+#include "cli/arguments.h"
 #include "cluster.h"
-#include "fault.h"
+#include "cli/fault.h"
 #include "keystream.h"
-#include "option.h"
+#include "cli/option.h"
 #include <math.h>
 #include <stdio.h>
 #include <unistd.h>

@@ -8,7 +8,7 @@
 
 #include "command.h"
 #include "command_options.h"
-#include "option.h"
+#include "cli/option.h"
 
 static const SimCommand commands[] = {
     {"run", "[options] FILE...",

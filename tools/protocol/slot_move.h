@@ -21,7 +21,7 @@
 #define SIM_REBALANCE_SLOT_MOVE_H
 
 #include "failure.h"
-#include "remote/answer.h"
+#include "answer.h"
 
 typedef enum SimSide {
     SIM_SIDE_SOURCE, /* owns the slot */

@@ -1,6 +1,6 @@
 #include "keystream.h"
 
-#include "fault.h"
+#include "cli/fault.h"
 #include "keytable.h"
 #include <errno.h>
 #include <unistd.h>

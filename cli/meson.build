@@ -1,0 +1,28 @@
+# What the commands of the simulator and the tools share. Others include "cli/NAME.h".
+
+# The installed program finds its files from the folder that it is in, so that it can be moved.
+to_prefix = []
+foreach folder : get_option('bindir').split('/')
+  to_prefix += '..'
+endforeach
+shared_files = '/'.join(to_prefix) / get_option('datadir') / 'orrery'
+if get_option('bindir').startswith('/') # outside of the prefix
+  shared_files = get_option('prefix') / get_option('datadir') / 'orrery'
+endif
+paths = configuration_data()
+paths.set_quoted('shared_files', shared_files)
+configure_file(input: 'paths.h.in', output: 'paths.h', configuration: paths)
+
+cli_lib = static_library('cli',
+  'arguments.c',
+  'completion.c',
+  'fault.c',
+  'option.c',
+  'output.c',
+  'shared_files.c',
+  'sheet.c',
+  'text.c',
+  include_directories: [sim_include, include_directories('..')],
+  dependencies: [config_dep])
+cli_dep = declare_dependency(link_with: cli_lib, include_directories: include_directories('..'),
+  dependencies: [config_dep])
