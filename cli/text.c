@@ -1,8 +1,5 @@
 #include "text.h"
-
-#include <string.h>
-
-#include "report.h"
+#include "json.h"
 
 void
 sim_text_bytes(GString *out, OrrBytes bytes)
@@ -25,43 +22,18 @@ sim_text_bytes(GString *out, OrrBytes bytes)
 }
 
 void
-sim_text_json(GString *out, OrrBytes bytes)
-{
-    g_autoptr(GString) plain = g_string_new("");
-    g_autofree char *quoted = NULL;
-
-    sim_text_bytes(plain, bytes);
-    quoted = sim_json_quoted(plain->str);
-    g_string_append(out, quoted);
-}
-
-void
-sim_text_comma(GString *out)
-{
-    if (out->len != 0 && strchr("{[", out->str[out->len - 1]) == NULL) {
-        g_string_append_c(out, ',');
-    }
-}
-
-void
 sim_text_member_bytes(GString *out, const char *name, OrrBytes bytes)
 {
-    sim_text_comma(out);
-    g_string_append_printf(out, "\"%s\":", name);
-    sim_text_json(out, bytes);
+    g_autoptr(GString) plain = g_string_new("");
+
+    sim_text_bytes(plain, bytes);
+    cli_json_text(out, name, plain->str);
 }
 
 void
 sim_text_member(GString *out, const char *name, const char *text)
 {
     sim_text_member_bytes(out, name, orr_bytes_of_string(text));
-}
-
-void
-sim_text_member_number(GString *out, const char *name, uint64_t number)
-{
-    sim_text_comma(out);
-    g_string_append_printf(out, "\"%s\":" SIM_U64, name, number);
 }
 
 void
@@ -81,15 +53,14 @@ sim_text_time(GString *out, int64_t wall_ms)
 void
 sim_text_warnings(GString *text, GString *json, const GPtrArray *warnings)
 {
-    g_string_append(json, ",\"warnings\":[");
+    cli_json_array(json, "warnings");
     for (guint i = 0; i < warnings->len; i++) {
         const char *warning = g_ptr_array_index(warnings, i);
 
         g_string_append(text, "warning: ");
         sim_text_bytes(text, orr_bytes_of_string(warning));
         g_string_append_c(text, '\n');
-        sim_text_comma(json);
-        sim_text_json(json, orr_bytes_of_string(warning));
+        sim_text_member(json, NULL, warning);
     }
-    g_string_append_c(json, ']');
+    cli_json_end_array(json);
 }

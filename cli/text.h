@@ -18,14 +18,9 @@ sim_bytes_of(GBytes *bytes)
 
 /* Appends bytes. A backslash is doubled, and bytes that are not printable UTF-8 become \xNN. */
 void sim_text_bytes(GString *out, OrrBytes bytes);
-/* The same as a JSON string. */
-void sim_text_json(GString *out, OrrBytes bytes);
-/* Appends a comma, unless an object or an array has just begun. */
-void sim_text_comma(GString *out);
-/* Append a member of a JSON object. */
+/* The same as a text for json.h. `name` is NULL for an item of an array. */
 void sim_text_member(GString *out, const char *name, const char *text);
 void sim_text_member_bytes(GString *out, const char *name, OrrBytes bytes);
-void sim_text_member_number(GString *out, const char *name, uint64_t number);
 /* Appends a time of the wall clock, such as 2026-01-31T12:00:00.000Z. */
 void sim_text_time(GString *out, int64_t wall_ms);
 /* Appends texts as lines, and as the member "warnings". */

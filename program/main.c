@@ -6,9 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/option.h"
 #include "command.h"
 #include "command_options.h"
-#include "cli/option.h"
 
 static const SimCommand commands[] = {
     {"run", "[options] FILE...",

@@ -1,7 +1,7 @@
 /* orrery check: reads scenarios and says what is wrong with them; nothing runs. */
+#include "cli/option.h"
 #include "command.h"
 #include "command_options.h"
-#include "cli/option.h"
 #include "scenario_files.h"
 
 const SimOption sim_check_options[] = {

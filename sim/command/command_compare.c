@@ -2,11 +2,11 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "cli/json.h"
 #include "command.h"
 #include "command_common.h"
 #include "command_options.h"
 #include "comparison.h"
-#include "report.h"
 #include "scenario_files.h"
 
 #define SEEDS_USUAL 5u
@@ -123,9 +123,10 @@ measures_as_set(char *const *measures)
     GString *set = g_string_new("measure=[");
 
     for (; *measures != NULL; measures++) {
-        g_autofree char *quoted = sim_json_quoted(*measures);
+        g_autoptr(GString) quoted = g_string_new(NULL);
 
-        g_string_append_printf(set, "%s%s", quoted, measures[1] != NULL ? ", " : "]");
+        cli_json_text(quoted, NULL, *measures);
+        g_string_append_printf(set, "%s%s", quoted->str, measures[1] != NULL ? ", " : "]");
     }
     return g_string_free(set, FALSE);
 }

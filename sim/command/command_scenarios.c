@@ -1,6 +1,7 @@
 /* orrery scenarios: the scenarios that come with the program, with a line each. */
 #include <string.h>
 
+#include "cli/table.h"
 #include "command.h"
 #include "command_options.h"
 #include "scenario_files.h"
@@ -41,24 +42,28 @@ static void
 print_lines(const char *folder, const GPtrArray *names, const GPtrArray *paths)
 {
     g_autofree char *heading = g_strdup("");
-    int width = 0;
+    static const CliColumn columns[] = {{NULL, CLI_LEFT, 2, 0}, {NULL, CLI_LEFT, 2, 0}};
+    CliTable *table = cli_table_new(columns, G_N_ELEMENTS(columns));
 
-    for (guint i = 0; i < names->len; i++) {
-        width = MAX(width, (int)strlen(names->pdata[i]));
-    }
     for (guint i = 0; i < names->len; i++) {
         g_autofree char *path = g_build_filename(folder, paths->pdata[i], NULL);
         g_autofree char *shows = read_shows(path);
         char *parent = g_path_get_dirname(path);
 
         if (strcmp(parent, heading) != 0) {
-            printf("%s%s:\n", i == 0 ? "" : "\n", parent);
+            g_autofree char *line = g_strconcat(i == 0 ? "" : "\n", parent, ":", NULL);
+
+            cli_table_add_line(table, line);
         }
         g_free(heading);
         heading = parent;
-        printf("  %-*s%s%s\n", shows[0] == '\0' ? 0 : width, (const char *)names->pdata[i],
-               shows[0] == '\0' ? "" : "  ", shows);
+        cli_table_add(table, "%s", (const char *)names->pdata[i]);
+        if (shows[0] != '\0') {
+            cli_table_add(table, "%s", shows);
+        }
+        cli_table_end_row(table);
     }
+    cli_table_print(table, stdout);
 }
 
 int

@@ -2,10 +2,10 @@
 #include <signal.h>
 #include <string.h>
 
+#include "cli/output.h"
 #include "command.h"
 #include "command_common.h"
 #include "command_options.h"
-#include "cli/output.h"
 #include "scenario_files.h"
 #include "shrink.h"
 

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cli/json.h"
 #include "command.h"
 #include "command_common.h"
 #include "command_options.h"
@@ -61,24 +62,6 @@ verdict_name(int exit_code)
     }
 }
 
-/* A string of JSON, quotes included. */
-static void
-put_json(const char *text)
-{
-    putchar('"');
-    for (; *text != '\0'; text++) {
-        unsigned char c = (unsigned char)*text;
-        if (c == '"' || c == '\\') {
-            printf("\\%c", c);
-        } else if (c < 0x20) {
-            printf("\\u%04x", c);
-        } else {
-            putchar(c);
-        }
-    }
-    putchar('"');
-}
-
 static void
 clear_progress(const Show *show)
 {
@@ -116,23 +99,26 @@ static void
 print_seed_json(const Show *show, const SimSweepSeed *seed)
 {
     g_autofree char *repeat = sim_repeat_command(show->path, seed->seed, show->overrides, NULL);
+    GString *json = cli_json_begin();
 
-    printf("{\"type\":\"seed\",\"seed\":%" G_GUINT64_FORMAT
-           ",\"exit_code\":%d,\"verdict\":\"%s\",\"digest\":\"%016" G_GINT64_MODIFIER
-           "x\",\"events\":%" G_GUINT64_FORMAT ",\"signal\":%d,\"values\":[",
-           seed->seed, seed->exit_code, verdict_name(seed->exit_code), seed->digest,
-           seed->events, seed->signal);
+    cli_json_text(json, "type", "seed");
+    cli_json_uint(json, "seed", seed->seed);
+    cli_json_int(json, "exit_code", seed->exit_code);
+    cli_json_text(json, "verdict", verdict_name(seed->exit_code));
+    cli_json_digest(json, "digest", seed->digest);
+    cli_json_uint(json, "events", seed->events);
+    cli_json_int(json, "signal", seed->signal);
+    cli_json_array(json, "values");
     for (unsigned i = 0; i < seed->value_count; i++) {
-        printf(i == 0 ? "" : ",");
         if (seed->values[i].has_value) {
-            printf("%" G_GINT64_FORMAT, seed->values[i].value);
+            cli_json_int(json, NULL, seed->values[i].value);
         } else {
-            printf("null");
+            cli_json_null(json, NULL);
         }
     }
-    printf("],\"repeat\":");
-    put_json(repeat);
-    puts("}");
+    cli_json_end_array(json);
+    cli_json_text(json, "repeat", repeat);
+    cli_json_print(json, stdout);
 }
 
 static void
@@ -258,17 +244,21 @@ print_spread(const Show *show, const Spread *spread)
 static void
 print_spread_json(const Spread *spread)
 {
-    printf("{\"type\":\"expectation\",\"text\":");
-    put_json(spread->text);
-    printf(",\"held\":%u,\"failed\":%u,\"undecided\":%u,\"skipped\":%u", spread->held,
-           spread->failed, spread->undecided, spread->skipped);
+    GString *json = cli_json_begin();
+
+    cli_json_text(json, "type", "expectation");
+    cli_json_text(json, "text", spread->text);
+    cli_json_uint(json, "held", spread->held);
+    cli_json_uint(json, "failed", spread->failed);
+    cli_json_uint(json, "undecided", spread->undecided);
+    cli_json_uint(json, "skipped", spread->skipped);
     if (spread->values->len > 0) {
-        printf(",\"min\":%" G_GINT64_FORMAT ",\"p50\":%" G_GINT64_FORMAT
-               ",\"p99\":%" G_GINT64_FORMAT ",\"max\":%" G_GINT64_FORMAT,
-               percentile(spread->values, 0), percentile(spread->values, 50),
-               percentile(spread->values, 99), percentile(spread->values, 100));
+        cli_json_int(json, "min", percentile(spread->values, 0));
+        cli_json_int(json, "p50", percentile(spread->values, 50));
+        cli_json_int(json, "p99", percentile(spread->values, 99));
+        cli_json_int(json, "max", percentile(spread->values, 100));
     }
-    puts("}");
+    cli_json_print(json, stdout);
 }
 
 static void
@@ -309,9 +299,14 @@ print_verdict(const Show *show, const GPtrArray *seeds)
         worst = sim_exit_worse(worst, seed->exit_code);
     }
     if (show->json) {
-        printf("{\"type\":\"verdict\",\"scenario\":");
-        put_json(show->scenario->name);
-        printf(",\"exit_code\":%d,\"seeds\":%u,\"failed\":%u}\n", worst, seeds->len, failed);
+        GString *json = cli_json_begin();
+
+        cli_json_text(json, "type", "verdict");
+        cli_json_text(json, "scenario", show->scenario->name);
+        cli_json_int(json, "exit_code", worst);
+        cli_json_uint(json, "seeds", seeds->len);
+        cli_json_uint(json, "failed", failed);
+        cli_json_print(json, stdout);
         return worst;
     }
     if (failed > show->failures && !show->quiet) {

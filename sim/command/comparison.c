@@ -1,8 +1,9 @@
 #include "comparison.h"
 
-#include <inttypes.h>
 #include <string.h>
 
+#include "cli/json.h"
+#include "cli/table.h"
 #include "command_common.h"
 #include "report.h"
 
@@ -137,49 +138,44 @@ cell_text(const Cell *cell, bool measure, bool ranges)
     return g_string_free(text, FALSE);
 }
 
-/* A table is its texts row by row: a title, then one for each column. */
 static void
-add_section(GPtrArray *table, const GPtrArray *columns, bool measures, bool ranges)
+add_section(CliTable *table, const GPtrArray *columns, bool measures, bool ranges)
 {
     g_autoptr(GPtrArray) rows = rows_of(columns, measures);
 
     if (rows->len == 0) {
         return;
     }
-    g_ptr_array_add(table, g_strdup(measures ? "measured" : "what had to hold"));
+    cli_table_add_line(table, "");
+    cli_table_add(table, "%s", measures ? "measured" : "what had to hold");
     for (guint k = 0; k < columns->len; k++) {
-        g_ptr_array_add(table, g_strdup(((const SimColumn *)columns->pdata[k])->name));
+        cli_table_add(table, "%s", ((const SimColumn *)columns->pdata[k])->name);
     }
     for (guint i = 0; i < rows->len; i++) {
-        g_ptr_array_add(table, g_strconcat("  ", rows->pdata[i], NULL));
+        cli_table_add(table, "  %s", (const char *)rows->pdata[i]);
         for (guint k = 0; k < columns->len; k++) {
             Cell cell = cell_of(columns->pdata[k], rows->pdata[i]);
+            g_autofree char *text = cell_text(&cell, measures, ranges);
 
-            g_ptr_array_add(table, cell_text(&cell, measures, ranges));
+            cli_table_add(table, "%s", text);
         }
     }
 }
 
 static void
-print_table(const GPtrArray *table, unsigned row_length)
+print_table(const GPtrArray *columns, bool ranges)
 {
-    g_autofree glong *widths = g_new0(glong, row_length);
+    g_autofree CliColumn *layout = g_new(CliColumn, columns->len + 1);
+    CliTable *table = NULL;
 
-    for (guint i = 0; i < table->len; i++) {
-        glong width = g_utf8_strlen(table->pdata[i], -1);
-
-        widths[i % row_length] = MAX(widths[i % row_length], width);
+    layout[0] = (CliColumn){.side = CLI_LEFT};
+    for (guint i = 1; i <= columns->len; i++) {
+        layout[i] = (CliColumn){.side = CLI_RIGHT, .gap = 3};
     }
-    for (guint i = 0; i < table->len; i++) {
-        const char *text = table->pdata[i];
-        int padding = (int)(widths[i % row_length] - g_utf8_strlen(text, -1));
-
-        if (i % row_length == 0) {
-            printf("%s%s%*s", text[0] == ' ' ? "" : "\n", text, padding, "");
-        } else {
-            printf("   %*s%s%s", padding, "", text, (i + 1) % row_length == 0 ? "\n" : "");
-        }
-    }
+    table = cli_table_new(layout, columns->len + 1);
+    add_section(table, columns, true, ranges);
+    add_section(table, columns, false, ranges);
+    cli_table_print(table, stdout);
 }
 
 /* The number of seeds that did not hold; *repeat is the command for the first, or NULL. */
@@ -204,13 +200,10 @@ void
 sim_comparison_print(const GPtrArray *columns, bool ranges)
 {
     const SimColumn *first = columns->pdata[0];
-    g_autoptr(GPtrArray) table = g_ptr_array_new_with_free_func(g_free);
 
     printf("%s\n%s  medians of %u seed%s\n", first->scenario->name, first->scenario->path,
            first->seeds->len, first->seeds->len == 1 ? "" : "s");
-    add_section(table, columns, true, ranges);
-    add_section(table, columns, false, ranges);
-    print_table(table, columns->len + 1);
+    print_table(columns, ranges);
     putchar('\n');
     for (guint i = 0; i < columns->len; i++) {
         const SimColumn *column = columns->pdata[i];
@@ -229,41 +222,50 @@ static void
 print_cells_json(const GPtrArray *columns, const SimColumn *column, bool measures)
 {
     g_autoptr(GPtrArray) rows = rows_of(columns, measures);
-    g_autofree char *name = sim_json_quoted(column->name);
 
     for (guint i = 0; i < rows->len; i++) {
-        g_autofree char *text = sim_json_quoted(rows->pdata[i]);
         Cell cell = cell_of(column, rows->pdata[i]);
+        GString *json = cli_json_begin();
 
-        printf("{\"type\":\"%s\",\"variant\":%s,\"text\":%s",
-               measures ? "measure" : "expectation", name, text);
+        cli_json_text(json, "type", measures ? "measure" : "expectation");
+        cli_json_text(json, "variant", column->name);
+        cli_json_text(json, "text", rows->pdata[i]);
         if (!measures) {
-            printf(",\"held\":%u,\"failed\":%u,\"undecided\":%u",
-                   cell.verdicts[SIM_VERDICT_HELD], cell.verdicts[SIM_VERDICT_FAILED],
-                   cell.verdicts[SIM_VERDICT_UNDECIDED]);
+            cli_json_uint(json, "held", cell.verdicts[SIM_VERDICT_HELD]);
+            cli_json_uint(json, "failed", cell.verdicts[SIM_VERDICT_FAILED]);
+            cli_json_uint(json, "undecided", cell.verdicts[SIM_VERDICT_UNDECIDED]);
         }
         if (cell.has_value) {
-            printf(",\"min\":%" PRId64 ",\"p50\":%" PRId64 ",\"max\":%" PRId64, cell.least,
-                   cell.median, cell.greatest);
+            cli_json_int(json, "min", cell.least);
+            cli_json_int(json, "p50", cell.median);
+            cli_json_int(json, "max", cell.greatest);
         }
-        puts("}");
+        cli_json_print(json, stdout);
     }
 }
 
 void
 sim_comparison_print_json(const GPtrArray *columns)
 {
+    GString *json = NULL;
+
     for (guint i = 0; i < columns->len; i++) {
         const SimColumn *column = columns->pdata[i];
-        g_autofree char *name = sim_json_quoted(column->name);
         g_autofree char *repeat = NULL;
 
         print_cells_json(columns, column, true);
         print_cells_json(columns, column, false);
-        printf("{\"type\":\"variant\",\"variant\":%s,\"seeds\":%u,\"failed\":%u}\n", name,
-               column->seeds->len, count_failed(column, &repeat));
+        json = cli_json_begin();
+        cli_json_text(json, "type", "variant");
+        cli_json_text(json, "variant", column->name);
+        cli_json_uint(json, "seeds", column->seeds->len);
+        cli_json_uint(json, "failed", count_failed(column, &repeat));
+        cli_json_print(json, stdout);
     }
-    printf("{\"type\":\"verdict\",\"exit_code\":%d}\n", sim_comparison_exit_code(columns));
+    json = cli_json_begin();
+    cli_json_text(json, "type", "verdict");
+    cli_json_int(json, "exit_code", sim_comparison_exit_code(columns));
+    cli_json_print(json, stdout);
 }
 
 int

@@ -1,7 +1,7 @@
 #include "run.h"
 
-#include "live.h"
 #include "cli/output.h"
+#include "live.h"
 #include "recording.h"
 #include "report.h"
 #include "world.h"

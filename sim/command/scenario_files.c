@@ -6,8 +6,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "run.h"
 #include "cli/shared_files.h"
+#include "run.h"
 
 #define ENDING ".yaml"
 #define DEPTH_MAX 3u /* folders in folders: a link may lead back to the first */

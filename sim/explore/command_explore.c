@@ -2,12 +2,13 @@
 #include <signal.h>
 #include <string.h>
 
+#include "cli/json.h"
+#include "cli/output.h"
 #include "command.h"
 #include "command_common.h"
 #include "command_options.h"
 #include "explore.h"
 #include "messages.h"
-#include "cli/output.h"
 #include "sweep.h"
 
 #define FAILURES_SHOWN 10u
@@ -106,11 +107,16 @@ on_case(const SimSweepSeed *run, void *context)
     self->worst = sim_exit_worse(self->worst, run->exit_code);
     self->smallest = self->smallest == NULL ? which : self->smallest;
     if (self->json) {
-        printf("{\"type\":\"case\",\"number\":%" G_GUINT64_FORMAT
-               ",\"exit_code\":%d,\"nodes\":%u,\"voters\":\"%s\",\"events\":\"%s\","
-               "\"failed\":\"%s\"}\n",
-               run->seed, run->exit_code, sim_layout(which->layout)->nodes,
-               sim_layout(which->layout)->voters, story, reason_of(run));
+        GString *json = cli_json_begin();
+
+        cli_json_text(json, "type", "case");
+        cli_json_uint(json, "number", run->seed);
+        cli_json_int(json, "exit_code", run->exit_code);
+        cli_json_uint(json, "nodes", sim_layout(which->layout)->nodes);
+        cli_json_text(json, "voters", sim_layout(which->layout)->voters);
+        cli_json_text(json, "events", story);
+        cli_json_text(json, "failed", reason_of(run));
+        cli_json_print(json, stdout);
     } else if (!self->quiet && self->failed <= FAILURES_SHOWN) {
         clear_progress(self);
         printf("%u nodes, voters %s: %s\n    %s%s%s\n", sim_layout(which->layout)->nodes,
@@ -142,11 +148,18 @@ print_summary(const Explore *self, bool whole)
     double seconds = (double)(g_get_monotonic_time() - self->begun_us) / 1e6;
 
     if (self->json) {
-        printf("{\"type\":\"verdict\",\"exit_code\":%d,\"cases\":%u,\"failed\":%u,\"depth\":%u,"
-               "\"of\":%u,\"symmetric\":%" G_GUINT64_FORMAT ",\"idle\":%" G_GUINT64_FORMAT
-               ",\"seconds\":%.1f}\n",
-               self->worst, self->finished, self->failed, self->spec.depth,
-               self->cases.list->len, self->cases.symmetric, self->cases.idle, seconds);
+        GString *json = cli_json_begin();
+
+        cli_json_text(json, "type", "verdict");
+        cli_json_int(json, "exit_code", self->worst);
+        cli_json_uint(json, "cases", self->finished);
+        cli_json_uint(json, "failed", self->failed);
+        cli_json_uint(json, "depth", self->spec.depth);
+        cli_json_uint(json, "of", self->cases.list->len);
+        cli_json_uint(json, "symmetric", self->cases.symmetric);
+        cli_json_uint(json, "idle", self->cases.idle);
+        cli_json_real(json, "seconds", "%.1f", seconds);
+        cli_json_print(json, stdout);
         return;
     }
     printf("%u cases of up to %u events: %u held, %u failed (%.1f s%s)\n", self->finished,

@@ -3,11 +3,11 @@
 #include <inttypes.h>
 #include <unistd.h>
 
+#include "cli/json.h"
 #include "command_common.h"
 #include "judge.h"
 #include "movement.h"
 #include "mover.h"
-#include "report.h"
 #include "scenario_files.h"
 #include "sweep.h"
 
@@ -182,13 +182,16 @@ print_failure(const Enumeration *self, const SimSweepSeed *run)
     Case one = case_of(self, run->seed);
     g_autofree char *repeat = sim_repeat_command(self->path, self->seed, &one.overrides, NULL);
     g_autofree char *reason = reason_of(run);
-    g_autofree char *repeat_json = sim_json_quoted(repeat);
-    g_autofree char *reason_json = sim_json_quoted(reason);
 
     if (self->json) {
-        printf("{\"type\":\"case\",\"exit_code\":%d,\"message\":\"%s\",\"failed\":%s,"
-               "\"repeat\":%s}\n",
-               run->exit_code, name_of(one.message.type), reason_json, repeat_json);
+        GString *json = cli_json_begin();
+
+        cli_json_text(json, "type", "case");
+        cli_json_int(json, "exit_code", run->exit_code);
+        cli_json_text(json, "message", name_of(one.message.type));
+        cli_json_text(json, "failed", reason);
+        cli_json_text(json, "repeat", repeat);
+        cli_json_print(json, stdout);
     } else {
         fputs(self->progress ? "\r\033[K" : "", stderr);
         printf("%s from %s to %s: %s\n    %s\n", name_of(one.message.type),
@@ -230,9 +233,15 @@ print_summary(const Enumeration *self)
 
     fputs(self->progress ? "\r\033[K" : "", stderr);
     if (self->json) {
-        printf("{\"type\":\"verdict\",\"exit_code\":%d,\"cases\":%u,\"failed\":%u,\"of\":%u,"
-               "\"messages\":%u}\n",
-               self->worst, self->finished, self->failed, all, self->messages->len);
+        GString *json = cli_json_begin();
+
+        cli_json_text(json, "type", "verdict");
+        cli_json_int(json, "exit_code", self->worst);
+        cli_json_uint(json, "cases", self->finished);
+        cli_json_uint(json, "failed", self->failed);
+        cli_json_uint(json, "of", all);
+        cli_json_uint(json, "messages", self->messages->len);
+        cli_json_print(json, stdout);
         return;
     }
     for (guint i = 0; i < self->messages->len; i++) {

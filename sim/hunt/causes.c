@@ -5,8 +5,8 @@
 #include <signal.h>
 #include <string.h>
 
-#include "draw.h"
 #include "cli/output.h"
+#include "draw.h"
 #include "shrink.h"
 #include "sweep.h"
 

@@ -4,13 +4,13 @@
 #include <sys/resource.h>
 
 #include "causes.h"
+#include "cli/json.h"
 #include "command.h"
 #include "command_common.h"
 #include "command_options.h"
 #include "coverage.h"
 #include "draw.h"
 #include "judge.h"
-#include "report.h"
 #include "scenario_files.h"
 #include "shrink.h"
 #include "sweep.h"
@@ -163,15 +163,16 @@ print_failure_json(const SimSweepSeed *run, const SimCause *cause)
 {
     const SimReason *reason =
         run->result != NULL ? &((const Outcome *)run->result)->reason : &cause->reason;
-    g_autofree char *check = sim_json_quoted(reason->text);
-    g_autofree char *note = sim_json_quoted(reason->note);
-    g_autofree char *path =
-        cause->path == NULL ? g_strdup("null") : sim_json_quoted(cause->path);
+    GString *json = cli_json_begin();
 
-    printf("{\"type\":\"failure\",\"seed\":%" G_GUINT64_FORMAT
-           ",\"verdict\":\"%s\",\"check\":%s,\"note\":%s,\"cause\":%" G_GUINT64_FORMAT
-           ",\"file\":%s}\n",
-           run->seed, verdict_of(reason), check, note, cause->runs[0], path);
+    cli_json_text(json, "type", "failure");
+    cli_json_uint(json, "seed", run->seed);
+    cli_json_text(json, "verdict", verdict_of(reason));
+    cli_json_text(json, "check", reason->text);
+    cli_json_text(json, "note", reason->note);
+    cli_json_uint(json, "cause", cause->runs[0]);
+    cli_json_text(json, "file", cause->path);
+    cli_json_print(json, stdout);
 }
 
 /* The user sees a failure at once, because shrinking it can take a minute. */
@@ -256,12 +257,17 @@ static void
 print_summary(const Hunt *self)
 {
     if (self->json) {
+        GString *json = cli_json_begin();
+
         sim_coverage_print_json(&self->coverage, stdout);
-        printf("{\"type\":\"verdict\",\"exit_code\":%d,\"runs\":%" G_GUINT64_FORMAT
-               ",\"failed\":%" G_GUINT64_FORMAT
-               ",\"causes\":%u,\"next_seed\":%" G_GUINT64_FORMAT ",\"seconds\":%.1f}\n",
-               self->worst, self->finished, self->failed, cause_count(self), self->next_seed,
-               seconds_of(self));
+        cli_json_text(json, "type", "verdict");
+        cli_json_int(json, "exit_code", self->worst);
+        cli_json_uint(json, "runs", self->finished);
+        cli_json_uint(json, "failed", self->failed);
+        cli_json_uint(json, "causes", cause_count(self));
+        cli_json_uint(json, "next_seed", self->next_seed);
+        cli_json_real(json, "seconds", "%.1f", seconds_of(self));
+        cli_json_print(json, stdout);
         return;
     }
     if (!self->quiet) {

@@ -3,6 +3,8 @@
 #include <orrery/statistics.h>
 #include <string.h>
 
+#include "cli/json.h"
+#include "cli/table.h"
 #include "data/replication_kind.h"
 #include "fault.h"
 #include "movement.h"
@@ -186,17 +188,27 @@ print_list(const char *title, const GPtrArray *items, guint shown, FILE *out)
 static void
 print_table(const SimCoverage *self, FILE *out)
 {
-    fprintf(out, "\nruns in which two activities overlapped\n%27s", "");
+    CliColumn columns[1 + SIM_ACTIVITIES] = {{NULL, CLI_LEFT, 2, 25}};
+    CliTable *table = NULL;
+
     for (unsigned other = 0; other < SIM_ACTIVITIES; other++) {
-        fprintf(out, " %5u", other + 1);
+        columns[1 + other] = (CliColumn){NULL, CLI_RIGHT, 1, 5};
+    }
+    table = cli_table_new(columns, G_N_ELEMENTS(columns));
+    cli_table_add_line(table, "\nruns in which two activities overlapped");
+    cli_table_add(table, "%s", "");
+    for (unsigned other = 0; other < SIM_ACTIVITIES; other++) {
+        cli_table_add(table, "%u", other + 1);
     }
     for (unsigned one = 0; one < SIM_ACTIVITIES; one++) {
-        fprintf(out, "\n  %2u %-22s", one + 1, names[one]);
+        cli_table_add(table, "%2u %s", one + 1, names[one]);
         for (unsigned other = 0; other <= one; other++) {
-            fprintf(out, " %5u", self->overlaps[one][other]);
+            cli_table_add(table, "%u", self->overlaps[one][other]);
         }
+        cli_table_end_row(table);
     }
-    fputs("\n\n", out);
+    cli_table_add_line(table, "");
+    cli_table_print(table, out);
 }
 
 void
@@ -238,19 +250,22 @@ sim_coverage_print(const SimCoverage *self, bool in_full, FILE *out)
 void
 sim_coverage_print_json(const SimCoverage *self, FILE *out)
 {
-    fputs("{\"type\":\"coverage\",\"overlaps\":{", out);
+    GString *json = cli_json_begin();
+
+    cli_json_text(json, "type", "coverage");
+    cli_json_object(json, "overlaps");
     for (unsigned one = 0; one < SIM_ACTIVITIES; one++) {
-        fprintf(out, "%s\"%s\":{", one == 0 ? "" : ",", names[one]);
+        cli_json_object(json, names[one]);
         for (unsigned other = 0; other < SIM_ACTIVITIES; other++) {
-            fprintf(out, "%s\"%s\":%u", other == 0 ? "" : ",", names[other],
-                    self->overlaps[one][other]);
+            cli_json_uint(json, names[other], self->overlaps[one][other]);
         }
-        fputc('}', out);
+        cli_json_end_object(json);
     }
-    fputs("},\"decisions\":{", out);
+    cli_json_end_object(json);
+    cli_json_object(json, "decisions");
     for (unsigned kind = 0; kind < ORR_TRACE_KINDS; kind++) {
-        fprintf(out, "%s\"%s\":%u", kind == 0 ? "" : ",",
-                orr_trace_kind_name((OrrTraceKind)kind), self->decisions[kind]);
+        cli_json_uint(json, orr_trace_kind_name((OrrTraceKind)kind), self->decisions[kind]);
     }
-    fputs("}}\n", out);
+    cli_json_end_object(json);
+    cli_json_print(json, out);
 }

@@ -1,5 +1,6 @@
 /* A run as Trace Event JSON, which ui.perfetto.dev opens: a track for each node with its
  * messages and decisions, arrows from sending to arrival, and a track of faults. */
+#include "cli/json.h"
 #include "fault.h"
 #include "recording.h"
 #include "report.h"
@@ -18,31 +19,63 @@ micros(const SimWorld *world, OrrTime at)
 }
 
 static void
-append_text(GString *out, const char *key, const char *text)
+begin_event(GString *out, const char *phase)
 {
-    g_autofree char *quoted = sim_json_quoted(text);
+    cli_json_object(out, NULL);
+    cli_json_text(out, "ph", phase);
+}
 
-    g_string_append_printf(out, "\"%s\":%s", key, quoted);
+static void
+add_place(GString *out, uint32_t track)
+{
+    cli_json_uint(out, "pid", 1);
+    cli_json_uint(out, "tid", track);
+}
+
+/* Each event has a line of its own. */
+static void
+end_event(GString *out)
+{
+    cli_json_end_object(out);
+    g_string_append(out, ",\n");
 }
 
 static void
 add_track(GString *out, uint32_t track, const char *name)
 {
-    g_string_append_printf(out,
-                           "{\"ph\":\"M\",\"name\":\"thread_name\",\"pid\":1,\"tid\":%u,"
-                           "\"args\":{",
-                           track);
-    append_text(out, "name", name);
-    g_string_append(out, "}},\n");
+    begin_event(out, "M");
+    cli_json_text(out, "name", "thread_name");
+    add_place(out, track);
+    cli_json_object(out, "args");
+    cli_json_text(out, "name", name);
+    cli_json_end_object(out);
+    end_event(out);
 }
 
 static void
 add_slice(GString *out, uint32_t track, const char *name, double at, double lasts)
 {
-    g_string_append_printf(out, "{\"ph\":\"X\",\"pid\":1,\"tid\":%u,\"ts\":%.3f,\"dur\":%.3f,",
-                           track, at, lasts);
-    append_text(out, "name", name);
-    g_string_append(out, "},\n");
+    begin_event(out, "X");
+    add_place(out, track);
+    cli_json_real(out, "ts", "%.3f", at);
+    cli_json_real(out, "dur", "%.3f", lasts);
+    cli_json_text(out, "name", name);
+    end_event(out);
+}
+
+static void
+add_arrow_end(GString *out, bool is_head, uint32_t track, double at, guint message)
+{
+    begin_event(out, is_head ? "f" : "s");
+    if (is_head) {
+        cli_json_text(out, "bp", "e");
+    }
+    add_place(out, track);
+    cli_json_real(out, "ts", "%.3f", at);
+    cli_json_uint(out, "id", message);
+    cli_json_text(out, "name", "message");
+    cli_json_text(out, "cat", "message");
+    end_event(out);
 }
 
 static void
@@ -61,12 +94,8 @@ add_message(const SimWorld *world, GString *out, guint index)
     add_slice(out, message->from + 1, sent, from, MESSAGE_US);
     if (message->received_ns >= 0) {
         add_slice(out, message->to + 1, received, to, MESSAGE_US);
-        g_string_append_printf(out,
-                               "{\"ph\":\"s\",\"pid\":1,\"tid\":%u,\"ts\":%.3f,\"id\":%u,"
-                               "\"name\":\"message\",\"cat\":\"message\"},\n"
-                               "{\"ph\":\"f\",\"bp\":\"e\",\"pid\":1,\"tid\":%u,\"ts\":%.3f,"
-                               "\"id\":%u,\"name\":\"message\",\"cat\":\"message\"},\n",
-                               message->from + 1, from, index, message->to + 1, to, index);
+        add_arrow_end(out, false, message->from + 1, from, index);
+        add_arrow_end(out, true, message->to + 1, to, index);
     }
 }
 
@@ -76,7 +105,10 @@ sim_picture_trace(const SimWorld *world, GString *out)
     const SimRecording *recording = world->recording;
     uint32_t faults = world->host_count + 1;
 
-    g_string_append(out, "{\"displayTimeUnit\":\"ms\",\"traceEvents\":[\n");
+    cli_json_object(out, NULL);
+    cli_json_text(out, "displayTimeUnit", "ms");
+    cli_json_array(out, "traceEvents");
+    g_string_append_c(out, '\n');
     for (uint32_t i = 0; i < world->host_count; i++) {
         add_track(out, i + 1, world->hosts[i].spec->name);
     }
@@ -86,11 +118,12 @@ sim_picture_trace(const SimWorld *world, GString *out)
     for (guint i = 0; i < recording->decisions->len; i++) {
         const SimDecision *decision = &g_array_index(recording->decisions, SimDecision, i);
 
-        g_string_append_printf(out,
-                               "{\"ph\":\"i\",\"s\":\"t\",\"pid\":1,\"tid\":%u,\"ts\":%.3f,",
-                               decision->node + 1, micros(world, decision->at_ns));
-        append_text(out, "name", decision->text);
-        g_string_append(out, "},\n");
+        begin_event(out, "i");
+        cli_json_text(out, "s", "t");
+        add_place(out, decision->node + 1);
+        cli_json_real(out, "ts", "%.3f", micros(world, decision->at_ns));
+        cli_json_text(out, "name", decision->text);
+        end_event(out);
     }
     for (size_t i = 0; i < sim_faults_span_count(world); i++) {
         const SimFaultSpan *span = sim_faults_span(world, i);
@@ -102,5 +135,7 @@ sim_picture_trace(const SimWorld *world, GString *out)
     }
     add_track(out, 0, world->scenario->name);
     g_string_truncate(out, out->len - 2); /* JSON wants no comma behind the last */
-    g_string_append(out, "\n]}\n");
+    g_string_append_c(out, '\n');
+    cli_json_end_array(out);
+    cli_json_end_line(out);
 }

@@ -32,8 +32,6 @@ typedef struct SimJson {
     FILE *out[2];     /* NULL: not there */
     GPtrArray *early; /* of lines that wait, or NULL */
 } SimJson;
-/* A text as a JSON string, quotes included; the caller's. */
-char *sim_json_quoted(const char *text);
 void sim_json_on_story(SimLineKind kind, OrrTime at_ns, const OrrTrace *trace, const char *text,
                        void *context);
 void sim_json_expectations(SimJson *json);

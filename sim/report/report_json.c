@@ -1,40 +1,20 @@
+#include "cli/json.h"
 #include "client.h"
 #include "report.h"
 
 #include <glib.h>
-#include <inttypes.h>
 
-/* A text as a JSON string. Bytes are those of a file that YAML took for UTF-8, or our own. */
-char *
-sim_json_quoted(const char *text)
-{
-    GString *out = g_string_new("\"");
-
-    for (; *text != '\0'; text++) {
-        unsigned char c = (unsigned char)*text;
-
-        if (c == '"' || c == '\\') {
-            g_string_append_c(out, '\\');
-            g_string_append_c(out, (char)c);
-        } else if (c < 0x20) {
-            g_string_append_printf(out, "\\u%04x", c);
-        } else {
-            g_string_append_c(out, (char)c);
-        }
-    }
-    g_string_append_c(out, '"');
-    return g_string_free(out, FALSE);
-}
-
+/* Ends and frees the line. */
 static void
-write_line(const SimJson *json, const char *line)
+write_line(const SimJson *json, GString *line)
 {
+    cli_json_end_line(line);
     for (unsigned i = 0; i < G_N_ELEMENTS(json->out); i++) {
         if (json->out[i] != NULL) {
-            fputs(line, json->out[i]);
-            fputc('\n', json->out[i]);
+            fputs(line->str, json->out[i]);
         }
     }
+    g_string_free(line, TRUE);
 }
 
 static void
@@ -44,32 +24,28 @@ append_id(GString *line, const SimRoster *names, const char *key, const OrrId *i
 
     if (!orr_id_is_none(id)) {
         sim_roster_format(id, name, sizeof name, (void *)(uintptr_t)names);
-        g_autofree char *text = sim_json_quoted(name);
-
-        g_string_append_printf(line, ",\"%s\":%s", key, text);
+        cli_json_text(line, key, name);
     }
 }
 
 static void
 append_decision(GString *line, const SimRoster *names, const OrrTrace *trace)
 {
-    g_string_append_printf(line, ",\"what\":\"%s\"", orr_trace_kind_name(trace->kind));
+    cli_json_text(line, "what", orr_trace_kind_name(trace->kind));
     append_id(line, names, "node", &trace->node);
     append_id(line, names, "other", &trace->other);
     append_id(line, names, "shard", &trace->shard);
     if (trace->epoch != 0) {
-        g_string_append_printf(line, ",\"epoch\":%" PRIu64, trace->epoch);
+        cli_json_uint(line, "epoch", trace->epoch);
     }
     if (trace->count != 0) {
-        g_string_append_printf(line, ",\"count\":%" PRIu64, trace->count);
+        cli_json_uint(line, "count", trace->count);
     }
     if (trace->value != 0) {
-        g_string_append_printf(line, ",\"value\":%" PRIu64, trace->value);
+        cli_json_uint(line, "value", trace->value);
     }
     if (trace->text_size != 0) {
-        g_autofree char *text = sim_json_quoted(trace->text);
-
-        g_string_append_printf(line, ",\"text\":%s", text);
+        cli_json_text(line, "text", trace->text);
     }
 }
 
@@ -84,10 +60,11 @@ static void
 write_story(const SimJson *json, const Line *line)
 {
     static const char *const kinds[] = {"phase", "injected", "decided", "failed"};
-    g_autofree char *text =
-        g_strdup_printf("{\"type\":\"%s\",\"at_ns\":%" PRId64 "%s}", kinds[line->kind],
-                        sim_world_scenario_ns(json->world, line->at_ns), line->rest);
+    GString *text = cli_json_begin();
 
+    cli_json_text(text, "type", kinds[line->kind]);
+    cli_json_int(text, "at_ns", sim_world_scenario_ns(json->world, line->at_ns));
+    cli_json_raw(text, NULL, line->rest);
     write_line(json, text);
 }
 
@@ -116,9 +93,7 @@ sim_json_on_story(SimLineKind kind, OrrTime at_ns, const OrrTrace *trace, const 
     if (trace != NULL) {
         append_decision(rest, json->world->names, trace);
     } else {
-        g_autofree char *quoted_text = sim_json_quoted(text);
-
-        g_string_append_printf(rest, ",\"text\":%s", quoted_text);
+        cli_json_text(rest, "text", text);
     }
     line.rest = g_string_free(rest, FALSE);
     if (json->world->origin_ns == 0) {
@@ -146,30 +121,23 @@ sim_json_expectations(SimJson *json)
     write_early(json);
     for (size_t i = 0; i < sim_judge_count(json->world); i++) {
         const SimMeasured *measured = sim_judge_measured(json->world, i);
-        GString *line = g_string_new(NULL);
-        g_autofree char *text = sim_json_quoted(measured->text);
+        GString *line = cli_json_begin();
 
-        g_string_append_printf(line,
-                               "{\"type\":\"expectation\",\"text\":%s,\"verdict\":\"%s\","
-                               "\"safety\":%s",
-                               text, VERDICTS[measured->verdict],
-                               measured->safety ? "true" : "false");
+        cli_json_text(line, "type", "expectation");
+        cli_json_text(line, "text", measured->text);
+        cli_json_text(line, "verdict", VERDICTS[measured->verdict]);
+        cli_json_bool(line, "safety", measured->safety);
         if (measured->has_value) {
-            g_string_append_printf(line, ",\"value\":%" PRId64 ",\"unit\":\"%s\"",
-                                   measured->value, UNITS[measured->unit]);
+            cli_json_int(line, "value", measured->value);
+            cli_json_text(line, "unit", UNITS[measured->unit]);
         }
         if (measured->at_ns >= 0) {
-            g_string_append_printf(line, ",\"at_ns\":%" PRId64,
-                                   sim_world_scenario_ns(json->world, measured->at_ns));
+            cli_json_int(line, "at_ns", sim_world_scenario_ns(json->world, measured->at_ns));
         }
         if (measured->note != NULL) {
-            g_autofree char *note = sim_json_quoted(measured->note);
-
-            g_string_append_printf(line, ",\"note\":%s", note);
+            cli_json_text(line, "note", measured->note);
         }
-        g_string_append_c(line, '}');
-        write_line(json, line->str);
-        g_string_free(line, TRUE);
+        write_line(json, line);
     }
 }
 
@@ -177,16 +145,19 @@ void
 sim_json_verdict(const SimJson *json, const SimRunResult *result, const char *repeat)
 {
     const SimLosses *losses = &sim_judge_tally(json->world)->losses;
-    g_autofree char *again = sim_json_quoted(repeat != NULL ? repeat : "");
-    g_autofree char *name = sim_json_quoted(json->world->scenario->name);
-    g_autofree char *line = g_strdup_printf(
-        "{\"type\":\"verdict\",\"scenario\":%s,\"exit_code\":%d,\"seed\":%" PRIu64
-        ",\"digest\":\"%016" PRIx64 "\",\"virtual_ns\":%" PRId64 ",\"events\":%" PRIu64
-        ",\"writes_acknowledged\":%" PRIu64 ",\"writes_lost\":%" PRIu64
-        ",\"lost_in_ledger\":%" PRIu64 ",\"repeat\":%s}",
-        name, result->exit_code, result->seed, result->digest, result->virtual_ns,
-        result->events, losses->acknowledged, losses->lost, losses->lost_in_ledger, again);
+    GString *line = cli_json_begin();
 
+    cli_json_text(line, "type", "verdict");
+    cli_json_text(line, "scenario", json->world->scenario->name);
+    cli_json_int(line, "exit_code", result->exit_code);
+    cli_json_uint(line, "seed", result->seed);
+    cli_json_digest(line, "digest", result->digest);
+    cli_json_int(line, "virtual_ns", result->virtual_ns);
+    cli_json_uint(line, "events", result->events);
+    cli_json_uint(line, "writes_acknowledged", losses->acknowledged);
+    cli_json_uint(line, "writes_lost", losses->lost);
+    cli_json_uint(line, "lost_in_ledger", losses->lost_in_ledger);
+    cli_json_text(line, "repeat", repeat != NULL ? repeat : "");
     write_line(json, line);
 }
 
@@ -197,27 +168,25 @@ sim_json_history(FILE *out, const SimWorld *world)
         const SimCall *call = sim_history_at(world->history, i);
         char client[SIM_ROSTER_NAME_SIZE * 2];
         const char *field = sim_history_key_field(world->history, call->key, NULL);
-        g_autofree char *key =
-            sim_json_quoted(sim_history_key_text(world->history, call->key, NULL));
+        GString *line = cli_json_begin();
 
         sim_clients_name(world, call->client, client, sizeof client);
-        g_autofree char *who = sim_json_quoted(client);
-
-        fprintf(out, "{\"at_ns\":%" PRId64 ",\"client\":%s,\"op\":\"%s\",\"key\":%s",
-                sim_world_scenario_ns(world, call->invoked_ns), who,
-                sim_operation_name((SimOperation)call->kind), key);
+        cli_json_int(line, "at_ns", sim_world_scenario_ns(world, call->invoked_ns));
+        cli_json_text(line, "client", client);
+        cli_json_text(line, "op", sim_operation_name((SimOperation)call->kind));
+        cli_json_text(line, "key", sim_history_key_text(world->history, call->key, NULL));
         if (field != NULL) {
-            fprintf(out, ",\"field\":\"%s\"", field);
+            cli_json_text(line, "field", field);
         }
-        fprintf(out, ",\"number\":%u,\"outcome\":\"%s\"", call->number,
-                sim_outcome_name((SimOutcome)call->outcome));
+        cli_json_uint(line, "number", call->number);
+        cli_json_text(line, "outcome", sim_outcome_name((SimOutcome)call->outcome));
         if (call->outcome != SIM_OUTCOME_PENDING) {
-            fprintf(out, ",\"took_ns\":%" PRId64 ",\"attempts\":%u",
-                    call->done_ns - call->invoked_ns, call->attempts);
+            cli_json_int(line, "took_ns", call->done_ns - call->invoked_ns);
+            cli_json_uint(line, "attempts", call->attempts);
         }
         if (call->node < world->host_count) {
-            fprintf(out, ",\"node\":\"%s\"", world->hosts[call->node].spec->name);
+            cli_json_text(line, "node", world->hosts[call->node].spec->name);
         }
-        fputs("}\n", out);
+        cli_json_print(line, out);
     }
 }

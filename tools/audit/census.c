@@ -1,4 +1,6 @@
 #include "census.h"
+#include "cli/json.h"
+#include "cli/table.h"
 
 #include <string.h>
 
@@ -200,40 +202,46 @@ sim_census_free(SimCensus *census)
 static void
 report_rows(const SimCensus *self, GString *text, GString *json)
 {
-    g_string_append_printf(text, "%-21s %12s %14s\n", "primary", "keys", "bytes");
-    g_string_append(json, ",\"nodes\":[");
+    static const CliColumn columns[] = {
+        {"primary", CLI_LEFT, 0, 21}, {"keys", CLI_RIGHT, 1, 12}, {"bytes", CLI_RIGHT, 1, 14}};
+    CliTable *table = cli_table_new(columns, G_N_ELEMENTS(columns));
+
+    cli_table_add_titles(table);
+    cli_json_array(json, "nodes");
     for (guint i = 0; i < self->rows->len; i++) {
         const Row *row = &g_array_index(self->rows, Row, i);
 
-        g_string_append_printf(text, "%-21s %12" G_GUINT64_FORMAT " %14" G_GUINT64_FORMAT "\n",
-                               row->server->name, row->keys, row->bytes);
-        sim_text_comma(json);
-        g_string_append_c(json, '{');
+        cli_table_add(table, "%s", row->server->name);
+        cli_table_add(table, SIM_U64, row->keys);
+        cli_table_add(table, SIM_U64, row->bytes);
+        cli_json_object(json, NULL);
         sim_text_member(json, "node", row->server->name);
-        sim_text_member_number(json, "keys", row->keys);
-        sim_text_member_number(json, "bytes", row->bytes);
-        g_string_append_c(json, '}');
+        cli_json_uint(json, "keys", row->keys);
+        cli_json_uint(json, "bytes", row->bytes);
+        cli_json_end_object(json);
     }
-    g_string_append_c(json, ']');
+    cli_json_end_array(json);
+    cli_table_append(table, text);
 }
 
 static void
 report_databases(const SimCensus *self, GString *text, GString *json)
 {
-    g_string_append(json, ",\"databases\":{");
+    cli_json_object(json, "databases");
     for (guint first = 0, end = 0; first < self->keys->len; first = end) {
         uint32_t database = sim_census_key(self, first)->database;
+        char name[sizeof "4294967295"];
 
         while (end < self->keys->len && sim_census_key(self, end)->database == database) {
             end++;
         }
-        sim_text_comma(json);
-        g_string_append_printf(json, "\"%u\":%u", database, end - first);
+        g_snprintf(name, sizeof name, "%u", database);
+        cli_json_uint(json, name, end - first);
         if (self->walk->databases->len > 1) {
             g_string_append_printf(text, "  in database %-7u %12u\n", database, end - first);
         }
     }
-    g_string_append_c(json, '}');
+    cli_json_end_object(json);
 }
 
 void
@@ -245,12 +253,12 @@ sim_census_report(const SimCensus *census, GString *text, GString *json)
         slots += census->slots[slot];
     }
     sim_text_member(json, "scope", census->walk->selection->text);
-    sim_text_member_number(json, "keys", census->keys->len);
-    sim_text_member_number(json, "bytes", census->bytes);
-    sim_text_member_number(json, "unmeasured", census->unmeasured);
-    sim_text_member_number(json, "slots", slots);
-    sim_text_member_number(json, "duplicates", census->duplicates);
-    sim_text_member_number(json, "misplaced", census->misplaced);
+    cli_json_uint(json, "keys", census->keys->len);
+    cli_json_uint(json, "bytes", census->bytes);
+    cli_json_uint(json, "unmeasured", census->unmeasured);
+    cli_json_uint(json, "slots", slots);
+    cli_json_uint(json, "duplicates", census->duplicates);
+    cli_json_uint(json, "misplaced", census->misplaced);
     report_rows(census, text, json);
     g_string_append_c(text, '\n');
     sim_text_bytes(text, orr_bytes_of_string(census->walk->selection->text));
@@ -262,18 +270,18 @@ sim_census_report(const SimCensus *census, GString *text, GString *json)
             census->unmeasured);
     }
     report_databases(census, text, json);
-    g_string_append(json, ",\"types\":{");
+    cli_json_object(json, "types");
     for (GTreeNode *at = g_tree_node_first(census->types); at != NULL;
          at = g_tree_node_next(at)) {
         const char *type = g_tree_node_key(at);
         const uint64_t *number = g_tree_node_value(at);
+        g_autoptr(GString) name = g_string_new("");
 
         g_string_append_printf(text, "  %-19s %12" G_GUINT64_FORMAT "\n", type, *number);
-        sim_text_comma(json);
-        sim_text_json(json, orr_bytes_of_string(type));
-        g_string_append_printf(json, ":" SIM_U64, *number);
+        sim_text_bytes(name, orr_bytes_of_string(type));
+        cli_json_uint(json, name->str, *number);
     }
-    g_string_append_c(json, '}');
+    cli_json_end_object(json);
     g_string_append_printf(text,
                            SIM_U64 " duplicates; " SIM_U64
                                    " keys on a primary that does not own their slot\n",

@@ -2,9 +2,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "census.h"
 #include "cli/arguments.h"
 #include "cli/fault.h"
-#include "census.h"
+#include "cli/json.h"
 #include "command.h"
 #include "copy.h"
 
@@ -172,19 +173,20 @@ conclude(const SimCopy *copy, bool complete, bool started, GString *json)
                                copy->evicted);
     }
     sim_text_member(json, "result", result);
-    sim_text_member_number(json, "copied", copy->copied);
-    sim_text_member_number(json, "copied_bytes", copy->bytes);
-    sim_text_member_number(json, "by_values", copy->by_values);
-    sim_text_member_number(json, "evicted_keys", copy->evicted);
-    sim_text_member_number(json, "existing", copy->existing);
-    sim_text_member_number(json, "gone", copy->gone);
-    sim_text_member_number(json, "failed", copy->failed);
-    sim_text_member_number(json, "retries", copy->retries);
+    cli_json_uint(json, "copied", copy->copied);
+    cli_json_uint(json, "copied_bytes", copy->bytes);
+    cli_json_uint(json, "by_values", copy->by_values);
+    cli_json_uint(json, "evicted_keys", copy->evicted);
+    cli_json_uint(json, "existing", copy->existing);
+    cli_json_uint(json, "gone", copy->gone);
+    cli_json_uint(json, "failed", copy->failed);
+    cli_json_uint(json, "retries", copy->retries);
     if (copy->failed != 0) {
         g_string_append_printf(text, "the last failure: %s\n", copy->last_reason->str);
         sim_text_member(json, "last_reason", copy->last_reason->str);
     }
-    g_string_append_printf(json, ",\"seconds\":%.3f}\n", sim_walk_seconds(copy->walk));
+    cli_json_real(json, "seconds", "%.3f", sim_walk_seconds(copy->walk));
+    cli_json_end_line(json);
     return sim_walk_print(copy->walk, text, json, status);
 }
 
@@ -192,7 +194,7 @@ static int
 count_and_copy(SimWalk *walk, const SimOptions *options)
 {
     g_autoptr(GString) text = g_string_new("");
-    g_autoptr(GString) json = g_string_new("{");
+    g_autoptr(GString) json = cli_json_begin();
     g_autoptr(GString) reason = g_string_new("");
     g_autoptr(SimCensus) census = NULL;
     g_autofree uint64_t *new_bytes = g_new0(uint64_t, ORR_SLOT_COUNT);

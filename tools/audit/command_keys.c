@@ -1,5 +1,6 @@
 /* orrery keys: counts or lists the keys of a namespace, a pattern or a hash tag. */
 #include "census.h"
+#include "cli/json.h"
 #include "command.h"
 
 const SimOption sim_command_keys_options[] = {
@@ -26,14 +27,13 @@ list_names(const SimCensus *census, GString *text, GString *json)
 {
     g_array_sort(census->keys, compare_keys);
     g_string_truncate(text, 0);
-    g_string_append(json, ",\"names\":[");
+    cli_json_array(json, "names");
     for (guint i = 0; i < census->keys->len; i++) {
         OrrBytes key = sim_bytes_of(sim_census_key(census, i)->name);
         uint32_t database = sim_census_key(census, i)->database;
 
         if (census->walk->json) {
-            sim_text_comma(json);
-            sim_text_json(json, key);
+            sim_text_member_bytes(json, NULL, key);
         } else {
             if (database != 0 && census->walk->selection->database < 0) {
                 g_string_append_printf(text, "db%u\t",
@@ -43,7 +43,7 @@ list_names(const SimCensus *census, GString *text, GString *json)
             g_string_append_c(text, '\n');
         }
     }
-    g_string_append_c(json, ']');
+    cli_json_end_array(json);
     for (guint i = 0; i < census->warnings->len; i++) {
         fprintf(stderr, "orrery keys: %s\n", (const char *)census->warnings->pdata[i]);
     }
@@ -55,7 +55,7 @@ sim_command_keys(int count, char **words)
     g_autoptr(SimOptions) options =
         sim_options_parse("keys", sim_command_keys_options, count, words);
     g_autoptr(GString) text = g_string_new("");
-    g_autoptr(GString) json = g_string_new("{");
+    g_autoptr(GString) json = cli_json_begin();
     g_autoptr(SimWalk) walk = NULL;
     g_autoptr(SimCensus) census = NULL;
     int status = SIM_EXIT_USAGE;
@@ -82,7 +82,7 @@ sim_command_keys(int count, char **words)
     if (lists) {
         list_names(census, text, json);
     }
-    g_string_append(json, "}\n");
+    cli_json_end_line(json);
     return sim_walk_print(walk, text, json,
                           census->warnings->len == 0 ? SIM_EXIT_HELD : SIM_EXIT_UNDECIDED);
 }

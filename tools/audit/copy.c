@@ -2,9 +2,9 @@
 
 #include <string.h>
 
+#include "cli/text.h"
 #include "data/rdb.h"
 #include "recipe.h"
-#include "cli/text.h"
 
 #define TRIES 10u /* of one step of a key; the waits between them add up to about 10 s */
 #define BACK_OFF_US 10000u

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "cli/json.h"
+#include "cli/table.h"
 #include "run.h"
 
 #define PARTS_LISTED_MAX 20u /* of one key; further ones are counted */
@@ -72,13 +74,13 @@ list_content(SimAudit *audit, const SimAuditPart *part, bool quoted)
     sim_text_member_bytes(audit->json, "value", shown);
     if (shown.size < part->size) {
         g_string_append_printf(text, "... (" SIM_U64 " bytes, digest %s)", part->size, digest);
-        sim_text_member_number(audit->json, "size", part->size);
+        cli_json_uint(audit->json, "size", part->size);
         sim_text_member(audit->json, "digest", digest);
     }
     if (part->expire_ms != 0) {
         g_string_append(text, "  expires ");
         sim_text_time(text, part->expire_ms);
-        sim_text_member_number(audit->json, "expires_ms", (uint64_t)part->expire_ms);
+        cli_json_uint(audit->json, "expires_ms", (uint64_t)part->expire_ms);
     }
     if (part->version[0] != '\0') {
         g_string_append(text, "  version ");
@@ -93,15 +95,14 @@ list_part(SimAudit *audit, const SimSuspect *suspect, GBytes *name)
     SimAuditPartKind kind = sim_part_kind(name);
 
     g_string_append_printf(audit->text, "  %s", KINDS[kind]);
-    sim_text_comma(audit->json);
-    g_string_append_c(audit->json, '{');
+    cli_json_object(audit->json, NULL);
     sim_text_member(audit->json, "part", KINDS[kind]);
     if (kind >= SIM_AUDIT_PART_PAGE) {
         g_string_append_c(audit->text, ' ');
         sim_text_bytes(audit->text, sim_part_name(name));
         sim_text_member_bytes(audit->json, "name", sim_part_name(name));
     }
-    g_string_append(audit->json, ",\"copies\":[");
+    cli_json_array(audit->json, "copies");
     for (guint i = 0; i < suspect->values->len; i++) {
         const SimAuditValue *value = sim_suspect_value(suspect, i);
 
@@ -110,21 +111,21 @@ list_part(SimAudit *audit, const SimSuspect *suspect, GBytes *name)
         }
         g_string_append_printf(audit->text, "\n    %-21s %s  ", value->server->name,
                                value->server->is_primary ? "primary" : "replica");
-        sim_text_comma(audit->json);
-        g_string_append_c(audit->json, '{');
+        cli_json_object(audit->json, NULL);
         sim_text_member(audit->json, "node", value->server->name);
         if (sim_value_part(value, name) == NULL) {
             g_string_append(audit->text, "(none)");
-            g_string_append(audit->json, ",\"value\":null");
+            cli_json_null(audit->json, "value");
         } else {
             list_content(audit, sim_value_part(value, name),
                          kind != SIM_AUDIT_PART_TYPE && kind != SIM_AUDIT_PART_EXPIRY &&
                              kind != SIM_AUDIT_PART_MEMBER);
         }
-        g_string_append_c(audit->json, '}');
+        cli_json_end_object(audit->json);
     }
     g_string_append_c(audit->text, '\n');
-    g_string_append(audit->json, "]}");
+    cli_json_end_array(audit->json);
+    cli_json_end_object(audit->json);
 }
 
 /* The parts that differ; in the audit of one key all parts, if none differs. */
@@ -159,28 +160,27 @@ list_key(SimAudit *audit, const SimSuspect *suspect)
         g_string_append_printf(audit->text, " of database %u", database);
     }
     g_string_append_printf(audit->text, " %s\n", VERDICTS[suspect->verdict].text);
-    sim_text_comma(audit->json);
-    g_string_append_c(audit->json, '{');
+    cli_json_object(audit->json, NULL);
     sim_text_member_bytes(audit->json, "key", suspect->key);
-    sim_text_member_number(audit->json, "slot", suspect->slot);
-    sim_text_member_number(audit->json, "database", database);
+    cli_json_uint(audit->json, "slot", suspect->slot);
+    cli_json_uint(audit->json, "database", database);
     sim_text_member(audit->json, "verdict", VERDICTS[suspect->verdict].name);
-    sim_text_member_number(audit->json, "different_parts", suspect->parts->len);
-    g_string_append(audit->json, ",\"parts\":[");
+    cli_json_uint(audit->json, "different_parts", suspect->parts->len);
+    cli_json_array(audit->json, "parts");
     for (guint i = 0; i < MIN(names->len, PARTS_LISTED_MAX); i++) {
         list_part(audit, suspect, g_ptr_array_index(names, i));
     }
     if (names->len > PARTS_LISTED_MAX) {
         g_string_append_printf(audit->text, "  and %u more\n", names->len - PARTS_LISTED_MAX);
     }
-    g_string_append_printf(audit->json, "],\"repaired\":%s",
-                           suspect->repaired ? "true" : "false");
+    cli_json_end_array(audit->json);
+    cli_json_bool(audit->json, "repaired", suspect->repaired);
     if (suspect->failure != NULL) {
         g_string_append_printf(audit->text, "  not repaired: %s\n", suspect->failure);
         sim_text_member(audit->json, "failure", suspect->failure);
     }
     g_string_append(audit->text, suspect->repaired ? "  repaired\n\n" : "\n");
-    g_string_append_c(audit->json, '}');
+    cli_json_end_object(audit->json);
 }
 
 void
@@ -208,45 +208,52 @@ sim_audit_report(SimAuditShard *shard, const SimSuspect *suspect)
 static void
 add_counts(GString *json, const SimAuditCounts *counts)
 {
-    sim_text_member_number(json, "compared", counts->keys);
-    sim_text_member_number(json, "different", counts->different);
-    sim_text_member_number(json, "repaired", counts->repaired);
-    sim_text_member_number(json, "changing", counts->changing);
-    sim_text_member_number(json, "skipped", counts->skipped);
+    cli_json_uint(json, "compared", counts->keys);
+    cli_json_uint(json, "different", counts->different);
+    cli_json_uint(json, "repaired", counts->repaired);
+    cli_json_uint(json, "changing", counts->changing);
+    cli_json_uint(json, "skipped", counts->skipped);
 }
 
 static void
 add_shards(const SimAudit *audit, GString *text, GString *json)
 {
-    g_string_append_printf(text, "%-21s %7s  %-11s %-7s %12s %9s %9s\n", "shard", "members",
-                           "replication", "by", "keys", "different", "repaired");
-    g_string_append(json, ",\"shards\":[");
+    static const CliColumn columns[] = {
+        {"shard", CLI_LEFT, 0, 21},       {"members", CLI_RIGHT, 1, 7},
+        {"replication", CLI_LEFT, 2, 11}, {"by", CLI_LEFT, 1, 7},
+        {"keys", CLI_RIGHT, 1, 12},       {"different", CLI_RIGHT, 1, 9},
+        {"repaired", CLI_RIGHT, 1, 9}};
+    CliTable *table = cli_table_new(columns, G_N_ELEMENTS(columns));
+
+    cli_table_add_titles(table);
+    cli_json_array(json, "shards");
     for (guint i = 0; i < audit->shards->len; i++) {
         const SimAuditShard *shard = g_ptr_array_index(audit->shards, i);
         const char *replication = shard->lww ? "lww" : "async";
         const char *method = shard->dialect.audit ? "digests" : "values";
 
-        g_string_append_printf(text,
-                               "%-21s %7zu  %-11s %-7s %12" G_GUINT64_FORMAT
-                               " %9" G_GUINT64_FORMAT " %9" G_GUINT64_FORMAT "\n",
-                               shard->primary->name, shard->count, replication, method,
-                               shard->counts.keys, shard->counts.different,
-                               shard->counts.repaired);
-        sim_text_comma(json);
-        g_string_append_c(json, '{');
+        cli_table_add(table, "%s", shard->primary->name);
+        cli_table_add(table, "%zu", shard->count);
+        cli_table_add(table, "%s", replication);
+        cli_table_add(table, "%s", method);
+        cli_table_add(table, SIM_U64, shard->counts.keys);
+        cli_table_add(table, SIM_U64, shard->counts.different);
+        cli_table_add(table, SIM_U64, shard->counts.repaired);
+        cli_json_object(json, NULL);
         sim_text_member(json, "primary", shard->primary->name);
         sim_text_member(json, "replication", replication);
         sim_text_member(json, "method", method);
         add_counts(json, &shard->counts);
-        g_string_append(json, ",\"members\":[");
+        cli_json_array(json, "members");
         for (size_t k = 0; k < shard->count; k++) {
-            sim_text_comma(json);
-            sim_text_json(json, orr_bytes_of_string(shard->members[k]->name));
+            sim_text_member(json, NULL, shard->members[k]->name);
         }
-        g_string_append(json, "]}");
+        cli_json_end_array(json);
+        cli_json_end_object(json);
     }
+    cli_table_append(table, text);
     g_string_append_c(text, '\n');
-    g_string_append_c(json, ']');
+    cli_json_end_array(json);
 }
 
 static int
@@ -296,15 +303,18 @@ sim_audit_summary(const SimAudit *audit, GString *text, GString *json)
         g_string_append_printf(text, SIM_U64 " more keys differ; --limit lists more.\n\n",
                                counts.different - audit->listed);
     }
-    g_string_append_c(json, '{');
+    cli_json_object(json, NULL);
     sim_text_member(json, "result", result);
     sim_text_member(json, "scope", scope);
     sim_text_member(json, "began", began->str);
-    g_string_append_printf(json, ",\"seconds\":%.3f", seconds);
+    cli_json_real(json, "seconds", "%.3f", seconds);
     add_counts(json, &counts);
     add_shards(audit, text, json);
     sim_text_warnings(text, json, audit->gaps);
-    g_string_append_printf(json, ",\"keys\":[%s]}\n", audit->json->str);
+    cli_json_array(json, "keys");
+    cli_json_raw(json, NULL, audit->json->str);
+    cli_json_end_array(json);
+    cli_json_end_line(json);
     g_string_append_printf(
         text, "%s: " SIM_U64 " compared in %.1f s, " SIM_U64 " different, " SIM_U64 " repaired",
         result, counts.keys, seconds, counts.different, counts.repaired);

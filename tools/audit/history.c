@@ -6,6 +6,8 @@
 
 #include "cli/arguments.h"
 #include "cli/fault.h"
+#include "cli/json.h"
+#include "cli/table.h"
 #include "run.h"
 
 typedef struct Row {
@@ -51,31 +53,49 @@ compare_rows(gconstpointer a, gconstpointer b)
 }
 
 static void
-list_row(const SimServers *servers, const Row *row, GString *text, GString *json)
+list_row(const SimServers *servers, const Row *row, CliTable *table, GString *json)
 {
     const char *id = sim_answer_text(row->map, "peer");
     const SimServer *peer = sim_servers_find(servers, id, NULL);
     g_autoptr(GString) began = g_string_new("");
 
     sim_text_time(began, (int64_t)number_of(row, "began-ms"));
-    g_string_append_printf(text,
-                           "%s  %-21s %-21s %-10s %-8s %7" G_GUINT64_FORMAT
-                           " %9" G_GUINT64_FORMAT " %11" G_GUINT64_FORMAT "\n",
-                           began->str, row->server->name, peer != NULL ? peer->name : id,
-                           sim_answer_text(row->map, "kind"),
-                           sim_answer_text(row->map, "outcome"), number_of(row, "took-ms"),
-                           number_of(row, "keys"), number_of(row, "bytes"));
-    sim_text_comma(json);
-    g_string_append_c(json, '{');
+    cli_table_add(table, "%s", began->str);
+    cli_table_add(table, "%s", row->server->name);
+    cli_table_add(table, "%s", peer != NULL ? peer->name : id);
+    cli_table_add(table, "%s", sim_answer_text(row->map, "kind"));
+    cli_table_add(table, "%s", sim_answer_text(row->map, "outcome"));
+    cli_table_add(table, SIM_U64, number_of(row, "took-ms"));
+    cli_table_add(table, SIM_U64, number_of(row, "keys"));
+    cli_table_add(table, SIM_U64, number_of(row, "bytes"));
+    cli_json_object(json, NULL);
     sim_text_member(json, "began", began->str);
     sim_text_member(json, "node", row->server->name);
     sim_text_member(json, "peer", peer != NULL ? peer->name : id);
     sim_text_member(json, "kind", sim_answer_text(row->map, "kind"));
     sim_text_member(json, "outcome", sim_answer_text(row->map, "outcome"));
-    sim_text_member_number(json, "took_ms", number_of(row, "took-ms"));
-    sim_text_member_number(json, "keys", number_of(row, "keys"));
-    sim_text_member_number(json, "bytes", number_of(row, "bytes"));
-    g_string_append_c(json, '}');
+    cli_json_uint(json, "took_ms", number_of(row, "took-ms"));
+    cli_json_uint(json, "keys", number_of(row, "keys"));
+    cli_json_uint(json, "bytes", number_of(row, "bytes"));
+    cli_json_end_object(json);
+}
+
+static void
+list_rows(const SimServers *servers, const GArray *rows, GString *text, GString *json)
+{
+    static const CliColumn columns[] = {
+        {"began", CLI_LEFT, 0, 24}, {"node", CLI_LEFT, 2, 21},   {"peer", CLI_LEFT, 1, 21},
+        {"kind", CLI_LEFT, 1, 10},  {"outcome", CLI_LEFT, 1, 8}, {"ms", CLI_RIGHT, 1, 7},
+        {"keys", CLI_RIGHT, 1, 9},  {"bytes", CLI_RIGHT, 1, 11}};
+    CliTable *table = cli_table_new(columns, G_N_ELEMENTS(columns));
+
+    cli_table_add_titles(table);
+    cli_json_array(json, "synchronisations");
+    for (guint i = 0; i < rows->len; i++) {
+        list_row(servers, &g_array_index(rows, Row, i), table, json);
+    }
+    cli_json_end_array(json);
+    cli_table_append(table, text);
 }
 
 static void
@@ -127,14 +147,9 @@ sim_audit_history(SimWalk *walk, const SimOptions *options, GString *text, GStri
         }
     }
     g_array_sort(rows, compare_rows);
-    g_string_append_printf(text, "%-24s  %-21s %-21s %-10s %-8s %7s %9s %11s\n", "began",
-                           "node", "peer", "kind", "outcome", "ms", "keys", "bytes");
-    g_string_append(json, "{\"synchronisations\":[");
-    for (guint i = 0; i < rows->len; i++) {
-        list_row(servers, &g_array_index(rows, Row, i), text, json);
-    }
-    g_string_append_c(json, ']');
+    cli_json_object(json, NULL);
+    list_rows(servers, rows, text, json);
     sim_text_warnings(text, json, warnings);
-    g_string_append(json, "}\n");
+    cli_json_end_line(json);
     return warnings->len == 0 ? SIM_EXIT_HELD : SIM_AUDIT_EXIT_INCOMPLETE;
 }

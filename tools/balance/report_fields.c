@@ -1,13 +1,17 @@
 /* The fields of JSON and CSV, by one walk over the figures. */
+#include "cli/json.h"
 #include "report.h"
 
 #include <math.h>
 #include <problems.h>
 
+#define NUMBER_FORMAT "%.10g"
+
 typedef struct Walk {
     void (*text)(struct Walk *walk, const char *name, const char *value);
     void (*number)(struct Walk *walk, const char *name, double value); /* NAN: unknown */
-    FILE *out;
+    GString *json;
+    FILE *out; /* for CSV */
     bool first;
 } Walk;
 
@@ -127,54 +131,25 @@ walk_figures(Walk *walk, const SimStudy *study, const SimFigures *figures)
 }
 
 static void
-json_name(Walk *walk, const char *name)
-{
-    fprintf(walk->out, "%s\"%s\":", walk->first ? "{" : ",", name);
-    walk->first = false;
-}
-
-static void
 json_text(Walk *walk, const char *name, const char *value)
 {
-    json_name(walk, name);
-    fputc('"', walk->out);
-    for (const char *at = value; *at != '\0'; at++) {
-        if ((unsigned char)*at < 0x20) {
-            fprintf(walk->out, "\\u%04x", (unsigned char)*at);
-        } else {
-            fprintf(walk->out, *at == '"' || *at == '\\' ? "\\%c" : "%c", *at);
-        }
-    }
-    fputc('"', walk->out);
-}
-
-static void
-write_number(FILE *out, double value)
-{
-    char text[G_ASCII_DTOSTR_BUF_SIZE];
-
-    fputs(g_ascii_formatd(text, sizeof text, "%.10g", value), out);
+    cli_json_text(walk->json, name, value);
 }
 
 static void
 json_number(Walk *walk, const char *name, double value)
 {
-    json_name(walk, name);
-    if (isfinite(value)) {
-        write_number(walk->out, value);
-    } else {
-        fputs("null", walk->out);
-    }
+    cli_json_real(walk->json, name, NUMBER_FORMAT, value);
 }
 
 void
 sim_report_json(const SimStudy *study, const SimFigures *figures, size_t count, FILE *out)
 {
     for (size_t i = 0; i < count; i++) {
-        Walk walk = {.text = json_text, .number = json_number, .out = out, .first = true};
+        Walk walk = {.text = json_text, .number = json_number, .json = cli_json_begin()};
 
         walk_figures(&walk, study, &figures[i]);
-        fputs("}\n", out);
+        cli_json_print(walk.json, out);
     }
 }
 
@@ -215,10 +190,12 @@ csv_text(Walk *walk, const char *name, const char *value)
 static void
 csv_number(Walk *walk, const char *name, double value)
 {
+    char text[G_ASCII_DTOSTR_BUF_SIZE];
+
     (void)name;
     csv_comma(walk);
     if (isfinite(value)) {
-        write_number(walk->out, value);
+        fputs(g_ascii_formatd(text, sizeof text, NUMBER_FORMAT, value), walk->out);
     }
 }
 

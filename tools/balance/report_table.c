@@ -1,4 +1,5 @@
 /* The table on the terminal. */
+#include "cli/table.h"
 #include "report.h"
 
 #include <math.h>
@@ -29,6 +30,7 @@ static void G_GNUC_PRINTF(4, 5)
 {
     va_list arguments;
     g_autofree char *text = NULL;
+    g_autoptr(GString) padded = g_string_new(NULL);
 
     va_start(arguments, format);
     text = g_strdup_vprintf(format, arguments);
@@ -36,10 +38,11 @@ static void G_GNUC_PRINTF(4, 5)
     if (width > 0) {
         width = MAX(width, (int)strlen(text) + 1); /* a blank always separates two cells */
     }
+    cli_table_pad(padded, text, CLI_RIGHT, (unsigned)width);
     if (table->color && color != NULL) {
-        fprintf(table->out, "%s%*s%s", color, width, text, PLAIN);
+        fprintf(table->out, "%s%s%s", color, padded->str, PLAIN);
     } else {
-        fprintf(table->out, "%*s", width, text);
+        fputs(padded->str, table->out);
     }
 }
 

@@ -8,8 +8,8 @@
 #define SIM_BALANCE_TRIAL_H
 
 #include "change.h"
-#include "place/cluster.h"
 #include "keyset.h"
+#include "place/cluster.h"
 #include "stats.h"
 #include <orrery/rng.h>
 

@@ -2,10 +2,10 @@
 #include "command.h"
 
 #include "cli/arguments.h"
-#include "cluster.h"
 #include "cli/fault.h"
-#include "keystream.h"
 #include "cli/option.h"
+#include "cluster.h"
+#include "keystream.h"
 #include <math.h>
 #include <stdio.h>
 #include <unistd.h>

@@ -3,8 +3,8 @@
 
 #include "cli/arguments.h"
 #include "cli/fault.h"
-#include "keystream.h"
 #include "cli/option.h"
+#include "keystream.h"
 #include <orrery/slots.h>
 #include <unistd.h>
 

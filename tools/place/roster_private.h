@@ -2,8 +2,8 @@
 #ifndef SIM_BALANCE_ROSTER_PRIVATE_H
 #define SIM_BALANCE_ROSTER_PRIVATE_H
 
-#include "roster.h"
 #include "cli/sheet.h"
+#include "roster.h"
 
 /* Where a fault is, for messages of the form file:line:column. */
 typedef struct SimRosterPlace {

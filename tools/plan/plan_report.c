@@ -1,6 +1,7 @@
 #include "plan_report.h"
 
-#include "report.h"
+#include "cli/json.h"
+#include "cli/table.h"
 #include "warnings.h"
 #include <brief.h>
 #include <string.h>
@@ -29,21 +30,19 @@ is_shown(const SimPlanNodes *nodes, uint32_t index)
     return !sim_plan_node(nodes, index)->failed;
 }
 
-/* Blanks follow a bar unless it is the last of its line. */
 static void
-print_bar(uint64_t ppm, uint64_t greatest, bool last, FILE *out)
+add_load(CliTable *table, uint32_t slots, uint64_t ppm, uint64_t greatest)
 {
     uint64_t size = (ppm * BAR_SIZE + greatest / 2) / greatest;
+    g_autoptr(GString) bar = g_string_new(size != 0 ? " " : "");
 
-    if (size != 0 || !last) {
-        fputc(' ', out);
+    for (uint64_t i = 0; i < size; i++) {
+        g_string_append(bar, "█");
     }
-    for (uint64_t i = 0; i < (last ? size : BAR_SIZE); i++) {
-        fputs(i < size ? "█" : " ", out);
-    }
+    cli_table_add(table, "%5u %4u%%%s", slots, (unsigned)((ppm + 5000) / 10000), bar->str);
 }
 
-static int
+static unsigned
 find_width(const SimPlanNodes *nodes)
 {
     size_t width = strlen("node");
@@ -51,13 +50,16 @@ find_width(const SimPlanNodes *nodes)
     for (uint32_t i = 0; i < nodes->nodes->len; i++) {
         width = MAX(width, strlen(sim_plan_node(nodes, i)->address));
     }
-    return (int)width;
+    return (unsigned)width;
 }
 
 static void
 print_balance(const SimPlanNodes *nodes, const OrrPlan *plan, FILE *out)
 {
-    int width = find_width(nodes);
+    const CliColumn columns[] = {{"node", CLI_LEFT, 0, find_width(nodes)},
+                                 {"slots  load of its share", CLI_LEFT, 2, 12 + BAR_SIZE},
+                                 {"slots  load of its share", CLI_LEFT, 2, 0}};
+    CliTable *table = cli_table_new(columns, G_N_ELEMENTS(columns));
     uint64_t greatest = ALL_PPM;
 
     for (uint32_t i = 0; i < plan->shard_count; i++) {
@@ -66,30 +68,50 @@ print_balance(const SimPlanNodes *nodes, const OrrPlan *plan, FILE *out)
         greatest = MAX(greatest, ratio_ppm(nodes, plan, i, balance->load_before));
         greatest = MAX(greatest, ratio_ppm(nodes, plan, i, balance->load_after));
     }
-    fprintf(out, "%-*s  %-29s  %s\n", width, "", "before", "after");
-    fprintf(out, "%-*s  slots  load of its share      slots  load of its share\n", width,
-            "node");
+    cli_table_add(table, "%s", "");
+    cli_table_add(table, "before");
+    cli_table_add(table, " after");
+    cli_table_add_titles(table);
     for (uint32_t i = 0; i < plan->shard_count; i++) {
         const OrrPlanBalance *balance = &plan->shards[i];
-        uint64_t before = ratio_ppm(nodes, plan, i, balance->load_before);
-        uint64_t after = ratio_ppm(nodes, plan, i, balance->load_after);
 
-        if (!is_shown(nodes, i)) {
-            continue;
+        if (is_shown(nodes, i)) {
+            cli_table_add(table, "%s", sim_plan_node(nodes, i)->address);
+            add_load(table, balance->slots_before,
+                     ratio_ppm(nodes, plan, i, balance->load_before), greatest);
+            add_load(table, balance->slots_after,
+                     ratio_ppm(nodes, plan, i, balance->load_after), greatest);
         }
-        fprintf(out, "%-*s  %5u %4u%%", width, sim_plan_node(nodes, i)->address,
-                balance->slots_before, (unsigned)((before + 5000) / 10000));
-        print_bar(before, greatest, false, out);
-        fprintf(out, "  %5u %4u%%", balance->slots_after, (unsigned)((after + 5000) / 10000));
-        print_bar(after, greatest, true, out);
-        fputc('\n', out);
     }
+    cli_table_print(table, out);
 }
 
 static const char *
 address_of(const SimPlanNodes *nodes, uint32_t index)
 {
     return index == ORR_PLAN_NO_SHARD ? "nobody" : sim_plan_node(nodes, index)->address;
+}
+
+static void
+print_moves(const SimPlanNodes *nodes, const OrrPlan *plan, FILE *out)
+{
+    unsigned width = find_width(nodes);
+    const CliColumn columns[] = {{NULL, CLI_LEFT, 2, 11},
+                                 {NULL, CLI_LEFT, 2, width},
+                                 {NULL, CLI_LEFT, 1, 3 + width},
+                                 {NULL, CLI_LEFT, 2, 0}};
+    CliTable *table = cli_table_new(columns, G_N_ELEMENTS(columns));
+
+    for (size_t i = 0; i < plan->move_count; i++) {
+        const OrrPlanMove *move = &plan->moves[i];
+
+        cli_table_add(table, move->first == move->last ? "%u" : "%u-%u", move->first,
+                      move->last);
+        cli_table_add(table, "%s", address_of(nodes, move->from));
+        cli_table_add(table, "-> %s", address_of(nodes, move->to));
+        cli_table_add(table, "%s", orr_plan_reason_name(move->reason));
+    }
+    cli_table_print(table, out);
 }
 
 static void
@@ -109,8 +131,6 @@ print_hot(const OrrPlan *plan, FILE *out)
 void
 sim_plan_print(const SimPlanNodes *nodes, const OrrPlan *plan, bool by_slots, FILE *out)
 {
-    int width = find_width(nodes);
-
     print_balance(nodes, plan, out);
     if (plan->move_count == 0) {
         fputs(sim_plan_misses_goal(nodes) ? "\nNo move would help.\n"
@@ -129,15 +149,7 @@ sim_plan_print(const SimPlanNodes *nodes, const OrrPlan *plan, bool by_slots, FI
             fputc('\n', out);
         }
     }
-    for (size_t i = 0; i < plan->move_count; i++) {
-        const OrrPlanMove *move = &plan->moves[i];
-        char range[16];
-
-        (void)g_snprintf(range, sizeof range, move->first == move->last ? "%u" : "%u-%u",
-                         move->first, move->last);
-        fprintf(out, "  %-11s  %-*s -> %-*s  %s\n", range, width, address_of(nodes, move->from),
-                width, address_of(nodes, move->to), orr_plan_reason_name(move->reason));
-    }
+    print_moves(nodes, plan, out);
     print_hot(plan, out);
     for (guint i = 0; i < nodes->warnings->len; i++) {
         fprintf(out, "%swarning: %s\n", i == 0 ? "\n" : "",
@@ -146,17 +158,19 @@ sim_plan_print(const SimPlanNodes *nodes, const OrrPlan *plan, bool by_slots, FI
 }
 
 void
-sim_plan_print_json_warnings(const SimPlanNodes *nodes, FILE *out)
+sim_plan_json_warnings(const SimPlanNodes *nodes, GString *json)
 {
-    fputs(",\"warnings\":[", out);
+    cli_json_array(json, "warnings");
     for (guint i = 0; i < nodes->warnings->len; i++) {
         const SimPlanWarning *warning = &g_array_index(nodes->warnings, SimPlanWarning, i);
-        g_autofree char *text = sim_json_quoted(warning->text);
 
-        fprintf(out, "%s{\"kind\":\"%s\",\"node\":\"%s\",\"text\":%s}", i == 0 ? "" : ",",
-                warning->kind, sim_plan_node(nodes, warning->node)->id, text);
+        cli_json_object(json, NULL);
+        cli_json_text(json, "kind", warning->kind);
+        cli_json_text(json, "node", sim_plan_node(nodes, warning->node)->id);
+        cli_json_text(json, "text", warning->text);
+        cli_json_end_object(json);
     }
-    fputc(']', out);
+    cli_json_end_array(json);
 }
 
 void
@@ -171,94 +185,97 @@ sim_plan_print_hot_keys(const SimSurvey *survey, FILE *out)
 }
 
 static void
-print_json_shards(const SimPlanNodes *nodes, const OrrPlan *plan, FILE *out)
+add_shards(const SimPlanNodes *nodes, const OrrPlan *plan, GString *json)
 {
-    const char *comma = "";
-
+    cli_json_array(json, "nodes");
     for (uint32_t i = 0; i < plan->shard_count; i++) {
         const OrrPlanBalance *balance = &plan->shards[i];
-        g_autofree char *address = sim_json_quoted(sim_plan_node(nodes, i)->address);
 
         if (!is_shown(nodes, i)) {
             continue;
         }
-        fprintf(out, "%s{\"id\":\"%s\",\"address\":%s", comma, sim_plan_node(nodes, i)->id,
-                address);
-        fprintf(out,
-                ",\"slots_before\":%u,\"slots_after\":%u,\"load_before_ppm\":%" G_GUINT64_FORMAT
-                ",\"load_after_ppm\":%" G_GUINT64_FORMAT "}",
-                balance->slots_before, balance->slots_after,
-                ratio_ppm(nodes, plan, i, balance->load_before),
-                ratio_ppm(nodes, plan, i, balance->load_after));
-        comma = ",";
+        cli_json_object(json, NULL);
+        cli_json_text(json, "id", sim_plan_node(nodes, i)->id);
+        cli_json_text(json, "address", sim_plan_node(nodes, i)->address);
+        cli_json_uint(json, "slots_before", balance->slots_before);
+        cli_json_uint(json, "slots_after", balance->slots_after);
+        cli_json_uint(json, "load_before_ppm", ratio_ppm(nodes, plan, i, balance->load_before));
+        cli_json_uint(json, "load_after_ppm", ratio_ppm(nodes, plan, i, balance->load_after));
+        cli_json_end_object(json);
     }
+    cli_json_end_array(json);
 }
 
 static void
-print_json_estimate(const SimSurvey *survey, const SimEstimate *estimate, FILE *out)
+add_moves(const SimPlanNodes *nodes, const OrrPlan *plan, GString *json)
 {
-    fprintf(out, ",\"moved_keys\":%" G_GUINT64_FORMAT ",\"estimated_s\":{",
-            estimate->work.keys);
-    for (int i = 0; i < ORR_PACE_STRATEGIES; i++) {
-        OrrTime time_ns = estimate->time_ns[i];
+    cli_json_array(json, "moves");
+    for (size_t i = 0; i < plan->move_count; i++) {
+        const OrrPlanMove *move = &plan->moves[i];
 
-        fprintf(out, "%s\"%s\":", i == 0 ? "" : ",",
-                orr_pace_strategy_name((OrrPaceStrategy)i));
-        if (estimate->known[i] && time_ns != ORR_NEVER) {
-            fprintf(out, "%" G_GINT64_FORMAT, time_ns / ORR_NS_PER_S);
+        cli_json_object(json, NULL);
+        cli_json_uint(json, "first", move->first);
+        cli_json_uint(json, "last", move->last);
+        cli_json_text(json, "from",
+                      move->from == ORR_PLAN_NO_SHARD ? NULL
+                                                      : sim_plan_node(nodes, move->from)->id);
+        cli_json_text(json, "to", sim_plan_node(nodes, move->to)->id);
+        cli_json_uint(json, "bytes", move->bytes);
+        cli_json_text(json, "reason", orr_plan_reason_name(move->reason));
+        cli_json_end_object(json);
+    }
+    cli_json_end_array(json);
+}
+
+static void
+add_estimate(const SimSurvey *survey, const SimEstimate *estimate, GString *json)
+{
+    cli_json_uint(json, "moved_keys", estimate->work.keys);
+    cli_json_object(json, "estimated_s");
+    for (int i = 0; i < ORR_PACE_STRATEGIES; i++) {
+        const char *name = orr_pace_strategy_name((OrrPaceStrategy)i);
+
+        if (estimate->known[i] && estimate->time_ns[i] != ORR_NEVER) {
+            cli_json_int(json, name, estimate->time_ns[i] / ORR_NS_PER_S);
         } else {
-            fputs("null", out);
+            cli_json_null(json, name);
         }
     }
-    fputs("},\"hot_keys\":[", out);
+    cli_json_end_object(json);
+    cli_json_array(json, "hot_keys");
     for (guint i = 0; i < survey->hot_keys->len; i++) {
         const SimHotKey *hot = &g_array_index(survey->hot_keys, SimHotKey, i);
-        g_autofree char *key = sim_json_quoted(hot->key);
 
-        fprintf(out, "%s{\"slot\":%u,\"key\":%s}", i == 0 ? "" : ",", hot->slot, key);
+        cli_json_object(json, NULL);
+        cli_json_uint(json, "slot", hot->slot);
+        cli_json_text(json, "key", hot->key);
+        cli_json_end_object(json);
     }
-    fputs("],\"notes\":[", out);
-    for (guint i = 0; i < survey->notes->len; i++) {
-        g_autofree char *note = sim_json_quoted(g_ptr_array_index(survey->notes, i));
-
-        fprintf(out, "%s%s", i == 0 ? "" : ",", note);
-    }
-    fputc(']', out);
+    cli_json_end_array(json);
+    cli_json_texts(json, "notes", survey->notes);
 }
 
 void
 sim_plan_print_json(const SimPlanNodes *nodes, const OrrPlan *plan, const SimSurvey *survey,
                     const SimEstimate *estimate, FILE *out)
 {
-    fputs("{\"nodes\":[", out);
-    print_json_shards(nodes, plan, out);
-    fputs("],\"moves\":[", out);
-    for (size_t i = 0; i < plan->move_count; i++) {
-        const OrrPlanMove *move = &plan->moves[i];
+    GString *json = cli_json_begin();
 
-        fprintf(out, "%s{\"first\":%u,\"last\":%u,\"from\":", i == 0 ? "" : ",", move->first,
-                move->last);
-        if (move->from == ORR_PLAN_NO_SHARD) {
-            fputs("null", out);
-        } else {
-            fprintf(out, "\"%s\"", sim_plan_node(nodes, move->from)->id);
-        }
-        fprintf(out, ",\"to\":\"%s\",\"bytes\":%" G_GUINT64_FORMAT ",\"reason\":\"%s\"}",
-                sim_plan_node(nodes, move->to)->id, move->bytes,
-                orr_plan_reason_name(move->reason));
-    }
-    fputs("],\"hot_slots\":[", out);
+    add_shards(nodes, plan, json);
+    add_moves(nodes, plan, json);
+    cli_json_array(json, "hot_slots");
     for (size_t i = 0; i < plan->hot_count; i++) {
-        fprintf(out, "%s%u", i == 0 ? "" : ",", plan->hot_slots[i]);
+        cli_json_uint(json, NULL, plan->hot_slots[i]);
     }
-    fprintf(out,
-            "],\"moved_slots\":%u,\"least_slots\":%u,\"moved_bytes\":%" G_GUINT64_FORMAT
-            ",\"least_bytes\":%" G_GUINT64_FORMAT,
-            plan->moved_slots, plan->least_slots, plan->moved_bytes, plan->least_bytes);
-    fprintf(out, ",\"stuck_slots\":%u", plan->stuck_slots);
-    sim_plan_print_json_warnings(nodes, out);
+    cli_json_end_array(json);
+    cli_json_uint(json, "moved_slots", plan->moved_slots);
+    cli_json_uint(json, "least_slots", plan->least_slots);
+    cli_json_uint(json, "moved_bytes", plan->moved_bytes);
+    cli_json_uint(json, "least_bytes", plan->least_bytes);
+    cli_json_uint(json, "stuck_slots", plan->stuck_slots);
+    sim_plan_json_warnings(nodes, json);
     if (survey != NULL) {
-        print_json_estimate(survey, estimate, out);
+        add_estimate(survey, estimate, json);
     }
-    fputs("}\n", out);
+    cli_json_print(json, out);
 }

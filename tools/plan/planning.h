@@ -2,9 +2,9 @@
 #ifndef SIM_PLAN_PLANNING_H
 #define SIM_PLAN_PLANNING_H
 
+#include "cli/option.h"
 #include "figures.h"
 #include "nodes.h"
-#include "cli/option.h"
 #include "survey.h"
 
 /* Rows for the option table of a command. */

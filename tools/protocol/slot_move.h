@@ -20,8 +20,8 @@
 #ifndef SIM_REBALANCE_SLOT_MOVE_H
 #define SIM_REBALANCE_SLOT_MOVE_H
 
-#include "failure.h"
 #include "answer.h"
+#include "failure.h"
 
 typedef enum SimSide {
     SIM_SIDE_SOURCE, /* owns the slot */

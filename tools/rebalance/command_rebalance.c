@@ -5,6 +5,7 @@
 
 #include "cli/arguments.h"
 #include "cli/fault.h"
+#include "cli/json.h"
 #include "command.h"
 #include "losses.h"
 #include "plan/estimate.h"
@@ -541,13 +542,14 @@ show_check(const Rebalance *self)
     bool passed = sim_preflight_has_passed(&self->check);
 
     if (self->json) {
-        fputc('{', stdout);
-        sim_preflight_print_json(&self->check, stdout);
-        sim_progress_json_notes(self->shards != NULL ? self->shards->notes : NULL, stdout);
+        GString *json = cli_json_begin();
+
+        sim_preflight_json(&self->check, json);
+        cli_json_texts(json, "notes", self->shards != NULL ? self->shards->notes : NULL);
         if (self->plan != NULL) {
-            sim_plan_print_json_warnings(self->survey->nodes, stdout);
+            sim_plan_json_warnings(self->survey->nodes, json);
         }
-        fputs("}\n", stdout);
+        cli_json_print(json, stdout);
     } else if (self->only_checks) {
         fputs(self->plan != NULL ? "\n" : "", stdout);
         sim_preflight_print(&self->check, true, stdout);

@@ -10,8 +10,8 @@
 #ifndef SIM_REBALANCE_MOVER_H
 #define SIM_REBALANCE_MOVER_H
 
-#include "shards.h"
 #include "protocol/slot_move.h"
+#include "shards.h"
 
 typedef enum SimMoveState {
     SIM_MOVE_RUNS,

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "cli/fault.h"
-#include "report.h"
+#include "cli/json.h"
 
 #define TRIES 10u /* while a slot has no single owner: a hand-over takes a moment */
 #define TRY_US 200000
@@ -117,21 +117,18 @@ sim_preflight_print(const SimPreflight *self, bool all, FILE *out)
 }
 
 void
-sim_preflight_print_json(const SimPreflight *self, FILE *out)
+sim_preflight_json(const SimPreflight *self, GString *json)
 {
-    fprintf(out, "\"result\":\"%s\",\"checks\":[",
-            sim_preflight_has_passed(self) ? "ready" : "refused");
+    cli_json_text(json, "result", sim_preflight_has_passed(self) ? "ready" : "refused");
+    cli_json_array(json, "checks");
     for (int i = 0; i < SIM_TOPICS; i++) {
-        fprintf(out, "%s{\"name\":\"%s\",\"result\":\"%s\",\"reasons\":[", i == 0 ? "" : ",",
-                TOPICS[i], verdict_of(self, i));
-        for (guint k = 0; k < count_of(self, i); k++) {
-            g_autofree char *text = sim_json_quoted(self->refusals[i]->pdata[k]);
-
-            fprintf(out, "%s%s", k == 0 ? "" : ",", text);
-        }
-        fputs("]}", out);
+        cli_json_object(json, NULL);
+        cli_json_text(json, "name", TOPICS[i]);
+        cli_json_text(json, "result", verdict_of(self, i));
+        cli_json_texts(json, "reasons", self->refusals[i]);
+        cli_json_end_object(json);
     }
-    fputc(']', out);
+    cli_json_end_array(json);
 }
 
 void

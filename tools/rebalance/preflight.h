@@ -52,8 +52,8 @@ void sim_preflight_refuse(SimPreflight *self, SimTopic topic, const char *format
 bool sim_preflight_has_passed(const SimPreflight *self);
 /* Prints the refusals, and with `all` the other topics, too. */
 void sim_preflight_print(const SimPreflight *self, bool all, FILE *out);
-/* Prints the members "result" and "checks" of a JSON object. */
-void sim_preflight_print_json(const SimPreflight *self, FILE *out);
+/* Adds the members "result" and "checks" to a JSON object. */
+void sim_preflight_json(const SimPreflight *self, GString *json);
 
 void sim_preflight_lock(SimPreflight *self, const SimLock *lock, SimLockResult result);
 /* Inspects the nodes, and brings the survey's map up to date. `under_way` (of SimMove) are the

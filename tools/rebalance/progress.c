@@ -2,9 +2,9 @@
 
 #include <string.h>
 
+#include "cli/json.h"
 #include "plan/estimate.h"
 #include "plan/plan_report.h"
-#include "report.h"
 
 #define BAR_SIZE 20u
 
@@ -175,64 +175,54 @@ sim_progress_advise(const SimRebalanceOutcome *outcome, const char *login, const
     }
 }
 
-void
-sim_progress_json_notes(const GPtrArray *notes, FILE *out)
+static void
+add_slots(GString *json, const char *name, const bool *set)
 {
-    fputs(",\"notes\":[", out);
-    for (guint i = 0; notes != NULL && i < notes->len; i++) {
-        g_autofree char *note = sim_json_quoted(g_ptr_array_index(notes, i));
+    g_autofree char *ranges = slots_text(set, true);
 
-        fprintf(out, "%s%s", i == 0 ? "" : ",", note);
-    }
-    fputc(']', out);
+    cli_json_array(json, name);
+    cli_json_raw(json, NULL, ranges);
+    cli_json_end_array(json);
 }
 
 static void
-print_outcome(const SimRebalanceOutcome *outcome, FILE *out)
+add_outcome(GString *json, const SimRebalanceOutcome *outcome)
 {
-    g_autofree char *open = slots_text(outcome->open, true);
-    g_autofree char *unsure = slots_text(outcome->unsure, true);
-    g_autofree char *error =
-        outcome->error != NULL ? sim_json_quoted(outcome->error) : g_strdup("null");
-
-    fprintf(out,
-            ",\"error\":%s,\"evicted_keys\":%" G_GUINT64_FORMAT
-            ",\"missing_keys\":%" G_GUINT64_FORMAT ",\"open_slots\":[%s],\"unsure_slots\":[%s]",
-            error, outcome->evicted_keys, outcome->missing_keys, open, unsure);
-    sim_progress_json_notes(outcome->notes, out);
+    cli_json_text(json, "error", outcome->error);
+    cli_json_uint(json, "evicted_keys", outcome->evicted_keys);
+    cli_json_uint(json, "missing_keys", outcome->missing_keys);
+    add_slots(json, "open_slots", outcome->open);
+    add_slots(json, "unsure_slots", outcome->unsure);
+    cli_json_texts(json, "notes", outcome->notes);
     if (outcome->nodes != NULL) {
-        sim_plan_print_json_warnings(outcome->nodes, out);
+        sim_plan_json_warnings(outcome->nodes, json);
     }
 }
 
 void
 sim_progress_json(const SimRebalanceFigures *figures, const char *result, FILE *out)
 {
-    fprintf(out,
-            "{\"result\":\"%s\",\"slots\":%u,\"moved_slots\":%u,\"given_up_slots\":%u,\"moved_"
-            "keys\":"
-            "%" G_GUINT64_FORMAT ",\"moved_bytes\":%" G_GUINT64_FORMAT
-            ",\"seconds\":%.3f,\"retries\":%u,\"failures\":{",
-            result, figures->slots, figures->slots_done, figures->slots_given_up, figures->keys,
-            figures->bytes, seconds_of(figures), figures->retries);
+    GString *json = cli_json_begin();
+
+    cli_json_text(json, "result", result);
+    cli_json_uint(json, "slots", figures->slots);
+    cli_json_uint(json, "moved_slots", figures->slots_done);
+    cli_json_uint(json, "given_up_slots", figures->slots_given_up);
+    cli_json_uint(json, "moved_keys", figures->keys);
+    cli_json_uint(json, "moved_bytes", figures->bytes);
+    cli_json_real(json, "seconds", "%.3f", seconds_of(figures));
+    cli_json_uint(json, "retries", figures->retries);
+    cli_json_object(json, "failures");
     for (int i = 0; i < SIM_FAILURES; i++) {
-        fprintf(out, "%s\"%s\":%u", i == 0 ? "" : ",", sim_failure_name((SimFailure)i),
-                figures->failures[i]);
+        cli_json_uint(json, sim_failure_name((SimFailure)i), figures->failures[i]);
     }
-    fputc('}', out);
+    cli_json_end_object(json);
     if (figures->version != 0) {
-        fprintf(out, ",\"version\":%" G_GUINT64_FORMAT, figures->version);
+        cli_json_uint(json, "version", figures->version);
     }
     if (figures->outcome != NULL) {
-        print_outcome(figures->outcome, out);
+        add_outcome(json, figures->outcome);
     }
-    fputs(",\"last_reason\":", out);
-    if (figures->last_reason != NULL) {
-        g_autofree char *reason = sim_json_quoted(figures->last_reason);
-
-        fputs(reason, out);
-    } else {
-        fputs("null", out);
-    }
-    fputs("}\n", out);
+    cli_json_text(json, "last_reason", figures->last_reason);
+    cli_json_print(json, out);
 }

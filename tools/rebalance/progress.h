@@ -13,8 +13,6 @@ void sim_progress_clear(FILE *out);
 /* Prints the totals and the failures. */
 void sim_progress_summary(const SimRebalanceFigures *figures, FILE *out);
 void sim_progress_json(const SimRebalanceFigures *figures, const char *result, FILE *out);
-/* Prints a comma and the member "notes" of a JSON object. `notes` may be NULL. */
-void sim_progress_json_notes(const GPtrArray *notes, FILE *out);
 /* Prints the error of a run, and the slots that need attention. `login` (SimAccess.words) and
  * `address` complete the command that it suggests. */
 void sim_progress_advise(const SimRebalanceOutcome *outcome, const char *login,

@@ -2,6 +2,7 @@
  * number is a wrong one. */
 #include <string.h>
 
+#include "cli/table.h"
 #include "top.h"
 
 #define BOLD "\033[1m"
@@ -128,7 +129,9 @@ put_row(Page *page, const char *color, const char *const *cells)
         bool last = i + 1 < COLUMNS && cells[i + 1] == NULL;
 
         if (TABLE[i].worth >= least || last) {
-            g_string_append_printf(text, " %*s", TABLE[i].width, cells[i]);
+            g_string_append_c(text, ' ');
+            cli_table_pad(text, cells[i], TABLE[i].width < 0 ? CLI_LEFT : CLI_RIGHT,
+                          (unsigned)ABS(TABLE[i].width));
         }
     }
     put(page, color, text->str);

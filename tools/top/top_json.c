@@ -1,49 +1,57 @@
 /* The table for programs: one JSON object a sample. */
-#include "report.h"
+#include "cli/json.h"
 #include "top.h"
 
 static void
-print_node(const Top *top, const TopNode *node, FILE *out)
+add_facts(GString *json, const Top *top, const TopNode *node)
 {
     const TopFacts *facts = &node->facts;
-    g_autofree char *host = sim_json_quoted(node->host);
 
-    fprintf(
-        out,
-        "{\"id\":\"%s\",\"host\":%s,\"port\":%u,\"role\":\"%s\",\"state\":\"%s\",\"slots\":%u",
-        node->id, host, node->port, node->primary[0] == '\0' ? "primary" : "replica",
-        node->state, node->slots);
+    cli_json_uint(json, "keys", facts->keys);
+    cli_json_real(json, "ops_per_s", "%.0f", top_rate(node));
+    cli_json_uint(json, "memory", facts->memory);
+    cli_json_uint(json, "clients", facts->clients);
+    cli_json_uint(json, "uptime_s", facts->uptime_s);
     if (node->primary[0] != '\0') {
-        fprintf(out, ",\"primary\":\"%s\"", node->primary);
+        cli_json_bool(json, "link_up", facts->link_up);
+        cli_json_int(json, "lag", top_lag(top, node));
     }
-    if (!node->answered) {
-        g_autofree char *error = sim_json_quoted(node->error);
+}
 
-        fprintf(out, ",\"error\":%s}", error);
-        return;
-    }
-    fprintf(out,
-            ",\"keys\":%" G_GUINT64_FORMAT ",\"ops_per_s\":%.0f,\"memory\":%" G_GUINT64_FORMAT
-            ",\"clients\":%" G_GUINT64_FORMAT ",\"uptime_s\":%" G_GUINT64_FORMAT,
-            facts->keys, top_rate(node), facts->memory, facts->clients, facts->uptime_s);
+static void
+add_node(GString *json, const Top *top, const TopNode *node)
+{
+    cli_json_object(json, NULL);
+    cli_json_text(json, "id", node->id);
+    cli_json_text(json, "host", node->host);
+    cli_json_uint(json, "port", node->port);
+    cli_json_text(json, "role", node->primary[0] == '\0' ? "primary" : "replica");
+    cli_json_text(json, "state", node->state);
+    cli_json_uint(json, "slots", node->slots);
     if (node->primary[0] != '\0') {
-        fprintf(out, ",\"link_up\":%s,\"lag\":%" G_GINT64_FORMAT,
-                facts->link_up ? "true" : "false", top_lag(top, node));
+        cli_json_text(json, "primary", node->primary);
     }
-    fputc('}', out);
+    if (node->answered) {
+        add_facts(json, top, node);
+    } else {
+        cli_json_text(json, "error", node->error);
+    }
+    cli_json_end_object(json);
 }
 
 void
 top_print_json(const Top *top, FILE *out)
 {
-    fprintf(out,
-            "{\"cluster_ok\":%s,\"slots_served\":%u,\"epoch\":%" G_GUINT64_FORMAT
-            ",\"nodes_agree\":%s,\"nodes\":[",
-            top->cluster_ok ? "true" : "false", top->slots_served, top->epoch,
-            top->views > 1 ? "false" : "true");
+    GString *json = cli_json_begin();
+
+    cli_json_bool(json, "cluster_ok", top->cluster_ok);
+    cli_json_uint(json, "slots_served", top->slots_served);
+    cli_json_uint(json, "epoch", top->epoch);
+    cli_json_bool(json, "nodes_agree", top->views <= 1);
+    cli_json_array(json, "nodes");
     for (guint i = 0; i < top->nodes->len; i++) {
-        fputs(i == 0 ? "" : ",", out);
-        print_node(top, g_ptr_array_index(top->nodes, i), out);
+        add_node(json, top, g_ptr_array_index(top->nodes, i));
     }
-    fputs("]}\n", out);
+    cli_json_end_array(json);
+    cli_json_print(json, out);
 }
