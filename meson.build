@@ -56,8 +56,6 @@ if get_option('daemon')
 endif
 if get_option('simulator')
   gsl_dep = dependency('gsl', version: '>=2.7')
-  sim_include = include_directories('sim', 'sim/language', 'sim/world', 'sim/judge', 'sim/report', 'sim/live',
-    'sim/shrink', 'sim/explore', 'sim/hunt', 'sim/command')
   subdir('cli')
   subdir('tools')
   subdir('sim')

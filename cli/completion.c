@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "command.h"
-#include "command_options.h"
 
 const SimOption sim_completion_options[] = {
     {"help", 'h', NULL, NULL},
@@ -24,17 +23,17 @@ takes_scenarios(const SimCommand *command)
 }
 
 static void
-bash(void)
+bash(const SimCommand *commands)
 {
     puts("_orrery() {\n"
          "    local word=${COMP_WORDS[COMP_CWORD]} command=${COMP_WORDS[1]} words=\n"
          "    if [ \"$COMP_CWORD\" -eq 1 ]; then\n"
          "        words=\"--help --version");
-    for (const SimCommand *command = sim_commands(); command->name != NULL; command++) {
+    for (const SimCommand *command = commands; command->name != NULL; command++) {
         printf("            %s\n", command->name);
     }
     puts("        \"\n    else\n        case $command in");
-    for (const SimCommand *command = sim_commands(); command->name != NULL; command++) {
+    for (const SimCommand *command = commands; command->name != NULL; command++) {
         printf("        %s) words=\"", command->name);
         for (const SimOption *option = command->options; option != NULL && option->name != NULL;
              option++) {
@@ -58,7 +57,7 @@ quoted(const char *text)
 }
 
 static void
-zsh(void)
+zsh(const SimCommand *commands)
 {
     puts("#compdef orrery\n"
          "_orrery_scenarios() {\n"
@@ -66,13 +65,13 @@ zsh(void)
          "    _alternative 'names:scenario:compadd -a names' 'files:file:_files'\n"
          "}\n"
          "_orrery() {\n    local -a commands\n    commands=(");
-    for (const SimCommand *command = sim_commands(); command->name != NULL; command++) {
+    for (const SimCommand *command = commands; command->name != NULL; command++) {
         g_autofree char *brief = quoted(command->brief);
         printf("        '%s:%s'\n", command->name, brief);
     }
     puts("    )\n    if (( CURRENT == 2 )); then\n        _describe command commands\n"
          "        return\n    fi\n    case $words[2] in");
-    for (const SimCommand *command = sim_commands(); command->name != NULL; command++) {
+    for (const SimCommand *command = commands; command->name != NULL; command++) {
         printf("    %s) _arguments", command->name);
         for (const SimOption *option = command->options; option != NULL && option->name != NULL;
              option++) {
@@ -88,9 +87,9 @@ zsh(void)
 }
 
 static void
-fish(void)
+fish(const SimCommand *commands)
 {
-    for (const SimCommand *command = sim_commands(); command->name != NULL; command++) {
+    for (const SimCommand *command = commands; command->name != NULL; command++) {
         g_autofree char *brief = quoted(command->brief);
 
         printf("complete -c orrery -n __fish_use_subcommand -a %s -d '%s'\n", command->name,
@@ -114,14 +113,14 @@ fish(void)
 }
 
 int
-sim_command_completion(int count, char **words)
+sim_command_completion(const SimCommand *commands, int count, char **words)
 {
     if (count == 1 && strcmp(words[0], "bash") == 0) {
-        bash();
+        bash(commands);
     } else if (count == 1 && strcmp(words[0], "zsh") == 0) {
-        zsh();
+        zsh(commands);
     } else if (count == 1 && strcmp(words[0], "fish") == 0) {
-        fish();
+        fish(commands);
     } else {
         return sim_options_usage("completion", "which shell: bash, zsh or fish?");
     }

@@ -1,6 +1,6 @@
 /* fault.h - what a person has to repair, and the exit code that says of which kind it is.
  *
- * Every GError of this folder is of this domain, and its code is the exit code of the command.
+ * Every GError of the tools is of this domain, and its code is the exit code of the command.
  */
 #ifndef SIM_BALANCE_FAULT_H
 #define SIM_BALANCE_FAULT_H

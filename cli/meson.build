@@ -24,7 +24,6 @@ cli_lib = static_library('cli',
   'sheet.c',
   'table.c',
   'text.c',
-  include_directories: [sim_include, include_directories('..')],
   dependencies: [config_dep])
 cli_dep = declare_dependency(link_with: cli_lib, include_directories: include_directories('..'),
   dependencies: [config_dep])

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "run.h"
+#include "exit.h"
 
 struct SimOptions {
     const char *command;

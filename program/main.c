@@ -1,4 +1,5 @@
-/* orrery: the command line of the simulator. Each subcommand is a row of the table below. */
+/* orrery: the command line of the simulator and the tools. Each subcommand is a row of the
+ * table below. */
 #include <glib.h>
 #include <locale.h>
 #include <nearest.h>
@@ -9,6 +10,10 @@
 #include "cli/option.h"
 #include "command.h"
 #include "command_options.h"
+#include "commands.h"
+
+static int complete(int count, char **words);
+static int sim_command_help(int count, char **words);
 
 static const SimCommand commands[] = {
     {"run", "[options] FILE...",
@@ -59,19 +64,19 @@ static const SimCommand commands[] = {
      sim_command_copy, sim_command_copy_options},
     {"top", "[options] [HOST:PORT]", "Show a live cluster; HOST:PORT is any of its nodes",
      sim_command_top, sim_command_top_options},
-    {"completion", "bash|zsh|fish", "Print a completion script for a shell",
-     sim_command_completion, sim_completion_options},
+    {"completion", "bash|zsh|fish", "Print a completion script for a shell", complete,
+     sim_completion_options},
     {"help", "[COMMAND]", "Describe how to use a command", sim_command_help, NULL},
     {NULL, NULL, NULL, NULL, NULL},
 };
 
-const SimCommand *
-sim_commands(void)
+static int
+complete(int count, char **words)
 {
-    return commands;
+    return sim_command_completion(commands, count, words);
 }
 
-const SimCommand *
+static const SimCommand *
 sim_command_find(const char *name)
 {
     for (const SimCommand *command = commands; command->name != NULL; command++) {
@@ -114,7 +119,7 @@ unknown_command(const char *name)
     return sim_options_usage("", "there is no command `%s`", name);
 }
 
-int
+static int
 sim_command_help(int count, char **words)
 {
     static char help_option[] = "--help";

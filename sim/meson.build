@@ -1,5 +1,7 @@
 # The simulating host: the library behind the program `orrery`, a folder for each idea. The program
 # itself is linked by the top-level meson.build, so that it is build/orrery.
+sim_include = include_directories('.', 'language', 'world', 'judge', 'report', 'live', 'shrink',
+                                  'explore', 'hunt', 'command')
 sim_sources = []
 subdir('language')
 subdir('world')

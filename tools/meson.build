@@ -1,5 +1,5 @@
 # The commands of `orrery` for real clusters and for lists of keys.
-tools_include = [include_directories('.'), sim_include]
+tools_include = include_directories('.')
 subdir('protocol')
 subdir('remote')
 subdir('plan')

@@ -14,6 +14,5 @@ extern const SimOption sim_explore_options[];
 extern const SimOption sim_hunt_options[];
 extern const SimOption sim_explain_options[];
 extern const SimOption sim_scenarios_options[];
-extern const SimOption sim_completion_options[];
 
 #endif

@@ -13,7 +13,7 @@
 #ifndef SIM_JUDGE_H
 #define SIM_JUDGE_H
 
-#include "run.h"
+#include "verdict.h"
 #include "world.h"
 
 SimJudge *sim_judge_new(SimWorld *world);

@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/exit.h"
 #include "grammar.h"
 #include "parse.h"
-#include "run.h"
 
 /* Text with what scdoc would take for markup made harmless. */
 static void

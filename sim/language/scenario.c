@@ -9,7 +9,7 @@
 #include <stdarg.h>
 #include <string.h>
 
-#include "run.h"
+#include "cli/exit.h"
 #include "scenario_read.h"
 
 void

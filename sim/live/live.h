@@ -26,7 +26,7 @@
 
 #include <orrery/slotmap.h>
 
-#include "run.h"
+#include "verdict.h"
 #include "world.h"
 
 #define SIM_LIVE_NODES_MAX 64u /* processes on one machine */

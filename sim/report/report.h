@@ -7,6 +7,7 @@
 #define SIM_REPORT_H
 
 #include "judge.h"
+#include "result.h"
 
 /* What the report says of the run as a whole. */
 typedef struct SimReportFacts {

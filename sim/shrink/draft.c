@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "run.h"
+#include "cli/exit.h"
 
 #define WIDTH_MAX 96u /* of a line with a whole map on it */
 

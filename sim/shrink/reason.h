@@ -7,7 +7,7 @@
 #ifndef SIM_REASON_H
 #define SIM_REASON_H
 
-#include "run.h"
+#include "verdict.h"
 #include "world.h"
 
 #define SIM_REASON_TEXT_MAX 240u

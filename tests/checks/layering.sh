@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The rule of the tree: sim -> core <- live; the core knows nobody, and does no I/O.
+# The rule of the tree: sim -> tools -> cli -> core <- live; the core knows nobody, and does no I/O.
 #   tests/checks/layering.sh BUILD_DIR
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 2
@@ -34,10 +34,17 @@ done < <(nm -D --defined-only "$1"/core/liborrery.so | awk '{print $3}' | grep -
 
 # Includes point one way.
 includes() { git grep -nE "$1" -- "$2" | grep -v '^tests/'; }
-includes '#include [<"](sim|live|config|bench)/' core && complain "core includes a host"
-includes '#include [<"]live/' sim && complain "sim includes live"
-includes '#include [<"]sim/' live && complain "live includes sim"
-includes '#include [<"](sim|live)/' config && complain "config includes a host"
+includes '#include [<"](sim|live|config|bench|cli|tools)/' core && complain "core includes a host"
+includes '#include [<"](\.\./)*live/' sim && complain "sim includes live"
+includes '#include [<"](\.\./)*(sim|tools|cli)/' live && complain "live includes a part of orrery"
+includes '#include [<"](\.\./)*(sim|live|tools|cli)/' config && complain "config includes a host"
+includes '#include [<"](\.\./)*(sim|live)/' tools && complain "tools include a host"
+includes '#include [<"](\.\./)*(sim|live|tools)/' cli && complain "cli includes one of its users"
+# The simulator may run tools/protocol, which has no I/O. Only sim/live connects to servers.
+includes "#include [<\"](.*/)?(tools|$(cd tools && printf '%s|' */ | tr -d /)commands\.h)[/\"]" sim |
+    grep -vE '"protocol/|^sim/live/.*"remote/' && complain "sim includes a tool"
+includes '#include <(stdio|unistd|time|poll|netdb|sys/|openssl/)|#include "cli/' tools/protocol &&
+    complain "tools/protocol includes what does I/O or tells the time"
 includes '#include <glib' core/include && complain "a public header shows GLib"
 includes '#include <(gsl/|yaml\.h|stdio\.h|unistd\.h|sys/|time\.h|pthread\.h|arpa/|netinet/)' core &&
     complain "core includes what does I/O, tells the time, or is GPL"

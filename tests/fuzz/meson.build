@@ -86,7 +86,7 @@ if get_option('simulator')
       build_by_default: false,
       c_args: ['-fsanitize=fuzzer,address,undefined'],
       link_args: ['-fsanitize=fuzzer,address,undefined'],
-      include_directories: [config_include, sim_include],
+      include_directories: [config_include, sim_include, include_directories('../..')],
       dependencies: [orrery_dep, glib_dep, yaml_dep])
   endif
 endif

@@ -4,7 +4,7 @@
 
 #include "audit.h"
 #include "cli/arguments.h"
-#include "command.h"
+#include "commands.h"
 
 #define LIMIT_DEFAULT 100u
 #define SAMPLE_MAX 100000000u

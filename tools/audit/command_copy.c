@@ -6,7 +6,7 @@
 #include "cli/arguments.h"
 #include "cli/fault.h"
 #include "cli/json.h"
-#include "command.h"
+#include "commands.h"
 #include "copy.h"
 
 #define EXIT_NOT_ALL 1

@@ -1,7 +1,7 @@
 /* orrery keys: counts or lists the keys of a namespace, a pattern or a hash tag. */
 #include "census.h"
 #include "cli/json.h"
-#include "command.h"
+#include "commands.h"
 
 const SimOption sim_command_keys_options[] = {
     SIM_SELECTION_OPTIONS,

@@ -3,9 +3,9 @@
 
 #include <string.h>
 
+#include "cli/exit.h"
 #include "cli/json.h"
 #include "cli/table.h"
-#include "run.h"
 
 #define PARTS_LISTED_MAX 20u /* of one key; further ones are counted */
 

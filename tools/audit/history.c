@@ -5,10 +5,10 @@
 #include <string.h>
 
 #include "cli/arguments.h"
+#include "cli/exit.h"
 #include "cli/fault.h"
 #include "cli/json.h"
 #include "cli/table.h"
-#include "run.h"
 
 typedef struct Row {
     const SimServer *server;

@@ -1,6 +1,6 @@
 /* orrery balance: how evenly each algorithm spreads keys, what changes move,
  * what lookups cost. */
-#include "command.h"
+#include "commands.h"
 
 #include "cli/arguments.h"
 #include "cli/fault.h"

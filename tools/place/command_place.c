@@ -1,5 +1,5 @@
 /* orrery place: which node, or which r nodes, a key belongs to. */
-#include "command.h"
+#include "commands.h"
 
 #include "cli/arguments.h"
 #include "cli/fault.h"

@@ -1,5 +1,5 @@
 /* orrery slot: which of the 16384 slots of Redis Cluster a key has. */
-#include "command.h"
+#include "commands.h"
 
 #include "cli/arguments.h"
 #include "cli/fault.h"

@@ -1,5 +1,5 @@
 /* orrery plan: which slots should move in a cluster, live or as its CLUSTER NODES was saved. */
-#include "command.h"
+#include "commands.h"
 
 #include "cli/arguments.h"
 #include "cli/fault.h"

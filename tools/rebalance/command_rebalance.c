@@ -6,7 +6,7 @@
 #include "cli/arguments.h"
 #include "cli/fault.h"
 #include "cli/json.h"
-#include "command.h"
+#include "commands.h"
 #include "losses.h"
 #include "plan/estimate.h"
 #include "plan/plan_report.h"

@@ -4,7 +4,7 @@
 
 #include "cli/arguments.h"
 #include "cli/fault.h"
-#include "command.h"
+#include "commands.h"
 #include "losses.h"
 #include "plan/planning.h"
 #include "plan/strategy.h"

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "cli/arguments.h"
-#include "command.h"
+#include "commands.h"
 
 #define INTERVAL_NS ORR_NS_PER_S
 #define INTERVAL_MIN_NS (100 * ORR_NS_PER_MS)

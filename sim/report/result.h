@@ -1,0 +1,40 @@
+/* result.h - the options and the result of one run, from which its report is made. */
+#ifndef SIM_RESULT_H
+#define SIM_RESULT_H
+
+#include "verdict.h"
+
+typedef enum SimOutput {
+    SIM_OUTPUT_REPORT, /* for people */
+    SIM_OUTPUT_JSON,   /* JSON Lines; the last is the verdict */
+    SIM_OUTPUT_NONE,   /* only the result: sweeps */
+} SimOutput;
+
+struct SimLive;
+
+typedef struct SimRunOptions {
+    uint64_t seed;
+    SimOutput output;
+    int verbosity; /* -1: the verdict only (-q); 0; 1: every decision (-v) */
+    bool color;
+    bool progress; /* a line on stderr that keeps changing: virtual time, ratio to real time */
+    FILE *out;     /* the report or JSON */
+    const char *trace_path; /* --trace: every decision of every node, one line each; or NULL */
+    const char *output_dir; /* -o: made if it is not there; report, trace, history; or NULL */
+    struct SimLive *live;   /* processes for its nodes (live.h), ended and freed by sim_run();
+                               NULL: simulated ones */
+    const char *repeat;     /* the command that repeats this run, for the report */
+} SimRunOptions;
+
+typedef struct SimRunResult {
+    int exit_code; /* 0, 1, 2, 3 or 74 */
+    uint64_t seed;
+    uint64_t digest; /* of the trace: equal for equal runs on any compiler */
+    OrrTime virtual_ns;
+    uint64_t events;
+    double real_s;
+    SimMeasured *measured; /* one per expectation, in the order of the scenario */
+    unsigned measured_count;
+} SimRunResult;
+
+#endif
