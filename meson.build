@@ -55,12 +55,18 @@ if get_option('daemon')
   subdir('ops/systemd')
 endif
 if get_option('simulator')
-  gsl_dep = dependency('gsl', version: '>=2.7')
+  gsl_dep = dependency('gsl', version: '>=2.7', required: get_option('balance') or get_option('tests'))
   subdir('cli')
   subdir('tools')
   subdir('sim')
-  orrery_exe = executable('orrery', 'program/main.c',
-    dependencies: [sim_dep, tools_audit_dep, tools_top_dep, tools_balance_dep], install: true)
+  helpers = []
+  if get_option('balance')
+    helpers += executable('orrery-balance', balance_main, dependencies: tools_balance_dep,
+      install: true, install_dir: helpers_folder)
+  endif
+  # `link_depends` makes `ninja orrery` build the program that `orrery balance` starts.
+  orrery_exe = executable('orrery', 'program/main.c', link_depends: helpers,
+    dependencies: [sim_dep, tools_audit_dep, tools_top_dep, tools_place_dep, tools_launch_dep], install: true)
   # tells the program in this build directory where its scenarios are; not installed
   configure_file(output: 'orrery-sources', input: 'cli/sources.in',
     configuration: {'sources': meson.project_source_root()})

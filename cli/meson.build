@@ -5,12 +5,12 @@ to_prefix = []
 foreach folder : get_option('bindir').split('/')
   to_prefix += '..'
 endforeach
-shared_files = '/'.join(to_prefix) / get_option('datadir') / 'orrery'
-if get_option('bindir').startswith('/') # outside of the prefix
-  shared_files = get_option('prefix') / get_option('datadir') / 'orrery'
-endif
+prefix = get_option('bindir').startswith('/') ? get_option('prefix') : '/'.join(to_prefix)
+helpers_folder = get_option('libexecdir') / 'orrery'
 paths = configuration_data()
-paths.set_quoted('shared_files', shared_files)
+paths.set_quoted('shared_files', prefix / get_option('datadir') / 'orrery')
+paths.set_quoted('helpers', prefix / helpers_folder)
+paths.set_quoted('programs', get_option('prefix') / get_option('bindir'))
 configure_file(input: 'paths.h.in', output: 'paths.h', configuration: paths)
 
 cli_lib = static_library('cli',

@@ -25,22 +25,44 @@ folder_of_sources(const char *programs, const char *name)
     return folder_at(name, g_strchomp(sources));
 }
 
+/* The folder that this program is in. NULL: the system does not tell. */
+static char *
+folder_of_programs(void)
+{
+    g_autofree char *self = g_file_read_link("/proc/self/exe", NULL);
+
+    return self != NULL ? g_path_get_dirname(self) : NULL;
+}
+
 char *
 sim_shared_folder(const char *name, const char *variable)
 {
     const char *wanted = g_getenv(variable);
-    g_autofree char *self = g_file_read_link("/proc/self/exe", NULL);
-    g_autofree char *programs = NULL;
+    g_autofree char *programs = folder_of_programs();
     g_autofree char *installed = g_build_filename(ORR_SHARED_FILES, name, NULL);
     char *folder = NULL;
 
     if (wanted != NULL) {
         return g_file_test(wanted, G_FILE_TEST_IS_DIR) ? g_strdup(wanted) : NULL;
     }
-    if (self == NULL) {
+    if (programs == NULL) {
         return NULL;
     }
-    programs = g_path_get_dirname(self);
     folder = folder_at(installed, programs);
     return folder != NULL ? folder : folder_of_sources(programs, name);
+}
+
+char *
+sim_shared_program(const char *name, char **installed)
+{
+    g_autofree char *programs = folder_of_programs();
+    const char *start = programs != NULL ? programs : ORR_PROGRAMS;
+    g_autofree char *beside = g_build_filename(start, name, NULL);
+    g_autofree char *helper = g_build_filename(ORR_HELPERS, name, NULL);
+
+    *installed = g_canonicalize_filename(helper, start);
+    if (g_file_test(beside, G_FILE_TEST_EXISTS)) {
+        return g_steal_pointer(&beside);
+    }
+    return g_file_test(*installed, G_FILE_TEST_EXISTS) ? g_strdup(*installed) : NULL;
 }

@@ -10,5 +10,9 @@
 /* The folder called `name`, such as "scenarios"; owned by the caller. If the environment has
  * `variable`, only the folder that it names counts. NULL: there is no such folder. */
 char *sim_shared_folder(const char *name, const char *variable);
+/* The helper program called `name`: beside this program, as in a build directory, or where it
+ * is installed. NULL: it is in neither place. `*installed` is the second place in any case. The
+ * caller owns both. */
+char *sim_shared_program(const char *name, char **installed);
 
 #endif

@@ -636,6 +636,9 @@ With several files or seeds, the worst status counts.
 
 Files written with *-o* or *--trace* have the suffix _.part_ until they are complete.
 
+*orrery balance* starts the program _libexec/orrery/orrery-balance_ of the same installation, or _orrery-balance_ beside *orrery*.
+Only that program links the GNU Scientific Library (GPL-3). If it is missing, the exit status is 66.
+
 _./dev install_ in the sources installs *orrery*, and _./dev package_ builds Debian packages of it.
 
 # LIMITS

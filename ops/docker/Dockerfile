@@ -12,7 +12,7 @@ COPY config config
 COPY live live
 COPY man man
 COPY ops/systemd ops/systemd
-# without the simulator, which is what links GSL (GPL-3), and without tests
+# only the server: without the simulator, the tools and the tests
 RUN meson setup /build --buildtype release -Db_lto=true --prefix /usr -Dsimulator=false -Dtests=false -Dbench=false \
     && ninja -C /build \
     && DESTDIR=/image meson install -C /build --tags runtime \

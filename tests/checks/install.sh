@@ -19,10 +19,10 @@ mv "$work/staged$prefix" "$work/moved/orrery"
 installed=$work/moved/orrery
 cd "$work/else where" || exit 1
 
-for file in bin/orrery bin/orreryd lib/pkgconfig/orrery.pc lib/cmake/orrery/orreryConfig.cmake \
-    lib/cmake/orrery/orreryConfigVersion.cmake lib/systemd/system/orreryd@.service lib/sysusers.d/orrery.conf \
-    share/orrery/scenarios/first-steps.yaml share/orrery/scenarios/found/host-asleep.yaml share/orrery/plots/draw \
-    share/bash-completion/completions/orrery share/zsh/site-functions/_orrery \
+for file in bin/orrery bin/orreryd libexec/orrery/orrery-balance lib/pkgconfig/orrery.pc \
+    lib/cmake/orrery/orreryConfig.cmake lib/cmake/orrery/orreryConfigVersion.cmake lib/systemd/system/orreryd@.service \
+    lib/sysusers.d/orrery.conf share/orrery/scenarios/first-steps.yaml share/orrery/scenarios/found/host-asleep.yaml \
+    share/orrery/plots/draw share/bash-completion/completions/orrery share/zsh/site-functions/_orrery \
     share/fish/vendor_completions.d/orrery.fish share/doc/orrery/examples/7001.yaml; do
     [ -s "$installed/$file" ] || complain "$file is not installed"
 done
@@ -47,6 +47,16 @@ expect() {
 expect 0 "share/orrery/scenarios/first-steps.yaml" run first-steps
 expect 0 "^$installed/share/orrery/scenarios/found/host-asleep.yaml: fine" check host-asleep
 expect 0 '^  first-steps +a cluster without failover' scenarios
+
+# `orrery balance` finds its program and the scripts of its pictures, and says what is missing.
+small=(balance --no-time --seeds 2 --keys 1000 --algorithms ring)
+expect 0 '^ring ' "${small[@]}"
+! command -v gnuplot >/dev/null || expect 0 'CSV files and [1-9][0-9]* pictures' "${small[@]}" -o "$work/pictures"
+chmod a-x "$installed/libexec/orrery/orrery-balance"
+expect 74 "cannot start $installed/libexec/orrery/orrery-balance: Permission denied" "${small[@]}"
+rm "$installed/libexec/orrery/orrery-balance"
+expect 66 "there is no program $installed/libexec/orrery/orrery-balance. .*-Dbalance=true" "${small[@]}"
+expect 0 '^Usage: orrery balance' balance --help
 
 # A program from a build directory uses the scenarios of its sources.
 "$build/orrery" check first-steps >"$work/out" 2>&1 || { complain "not found from a build:"; cat "$work/out"; }

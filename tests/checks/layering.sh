@@ -32,6 +32,12 @@ while read -r symbol; do
     grep -qE '^orr_' <<<"$symbol" || complain "liborrery.so exports $symbol"
 done < <(nm -D --defined-only "$1"/core/liborrery.so | awk '{print $3}' | grep -vE '^_(init|fini)$')
 
+# Only orrery-balance links GSL, which is under GPL-3.
+for program in "$1"/orrery "$1"/orreryd; do
+    [ -e "$program" ] || continue
+    { objdump -p "$program"; nm "$program"; } | grep -E 'NEEDED +libgsl| gsl_' && complain "$program links GSL"
+done
+
 # Includes point one way.
 includes() { git grep -nE "$1" -- "$2" | grep -v '^tests/'; }
 includes '#include [<"](sim|live|config|bench|cli|tools)/' core && complain "core includes a host"

@@ -40,6 +40,8 @@ grep -qx 'ExecStart=/usr/bin/orreryd .*' "$root"/lib/systemd/system/orreryd@.ser
 
 cd "$work/else where" || exit 1
 "$root/usr/bin/orrery" run first-steps >"$work/out" 2>&1 || { complain "orrery run first-steps:"; cat "$work/out"; }
+"$root/usr/bin/orrery" balance --no-time --seeds 2 --keys 1000 >"$work/out" 2>&1 || { complain "orrery balance:"; cat "$work/out"; }
+dpkg-deb -f "$work"/packages/orrery_*.deb Depends | grep -q libgsl || complain "orrery does not depend on the library of orrery-balance"
 answer=
 for _ in {1..5}; do # ports, should one be taken
     port=$((20000 + RANDOM % 2000))

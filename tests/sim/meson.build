@@ -22,7 +22,8 @@ sim_tests = [
 foreach name : sim_tests
   test(name,
     executable('test_' + name, 'test_' + name + '.c', c_args: test_args,
-      include_directories: test_includes, dependencies: test_deps + [sim_dep, gsl_dep]),
+      include_directories: test_includes,
+      dependencies: test_deps + [sim_dep] + (name == 'sim_distribution' ? [gsl_dep] : [])),
     suite: 'sim', timeout: 120)
 endforeach
 foreach name : ['report', 'cli_long_work', 'cli_shrink', 'cli_scenario']

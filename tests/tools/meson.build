@@ -1,15 +1,19 @@
 # The commands for lists of keys and for real clusters.
-foreach name : ['balance', 'balance_stats', 'balance_input', 'slot_move']
+test('slot_move',
+  executable('test_slot_move', 'test_slot_move.c', c_args: test_args,
+    include_directories: test_includes, dependencies: test_deps + [tools_protocol_dep]),
+  suite: 'tools', timeout: 120)
+foreach name : get_option('balance') ? ['balance', 'balance_stats', 'balance_input'] : []
   test(name,
     executable('test_' + name, 'test_' + name + '.c', c_args: test_args,
       include_directories: [test_includes, include_directories('../../tools/balance')],
-      dependencies: test_deps + [tools_balance_dep, sim_dep]),
+      dependencies: test_deps + [tools_balance_dep]),
     suite: 'tools', timeout: 120)
 endforeach
-foreach file : ['cli_text.py', 'cli_lists.py', 'cli_plan.sh']
+foreach file : ['cli_text.py', 'cli_plan.sh'] + (get_option('balance') ? ['cli_lists.py'] : [])
   test(file.split('.')[0], find_program(file), args: orrery_exe, suite: 'tools', timeout: 120)
 endforeach
-foreach name : ['cli_place', 'cli_balance']
+foreach name : ['cli_place'] + (get_option('balance') ? ['cli_balance'] : [])
   test(name, find_program(name + '.sh'), suite: 'tools', timeout: 120,
     args: [orrery_exe, meson.project_source_root() / '..' / 'shared'])
 endforeach

@@ -1,5 +1,5 @@
 /* orrery balance: how evenly each algorithm spreads keys, what changes move,
- * what lookups cost. */
+ * what lookups cost. This is the program orrery-balance, which launch.c starts. */
 #include "commands.h"
 
 #include "cli/arguments.h"
@@ -7,6 +7,7 @@
 #include "cli/option.h"
 #include "popularity.h"
 #include "report.h"
+#include <locale.h>
 #include <math.h>
 #include <unistd.h>
 
@@ -15,34 +16,6 @@
 #define SEEDS_DEFAULT 40u
 #define CHANGE_SEEDS_DEFAULT 8u
 #define TIMING_PASSES 3u
-
-const SimOption sim_command_balance_options[] = {
-    {"algorithms", 'a', "NAME,...", "The algorithms (all); orrery place --list shows them"},
-    {"nodes", 'n', "N,...|FILE", "Numbers of nodes, or a file of nodes (10)"},
-    {"points", 0, "V,...", "Points of a node on a ring (160)"},
-    {"keys", 'k', "SOURCE",
-     "words, packages, paths, a number, or [keys:|counts:|trace:]FILE (words)"},
-    {"zipf", 0, "S,...",
-     "Popularity of keys by Zipf's law with this exponent (0: equal, or as recorded)"},
-    {"seeds", 0, "K",
-     "Number of trials, each with other hashes, names and random choices (40)"},
-    {"change", 'c', "CHANGE,...",
-     "Changes to measure: add:1, remove:10%, reweigh:1x2 (add:1,remove:1,reweigh:1)"},
-    {"bound", 0, "E", "Load above the due share that ring-bounded allows (0.25)"},
-    {"hash", 0, "NAME", "xxh3, xxh32, siphash, md5, fnv1a (each algorithm's own)"},
-    {"seed", 's', "N", "Seed of all random choices (1)"},
-    {"output", 'o', "DIR",
-     "Write CSV files to this directory, and pictures if gnuplot is installed"},
-    {"json", 0, NULL, "Print JSON, one object per line"},
-    {"csv", 0, NULL, "Print comma-separated values"},
-    {"no-time", 0, NULL, "Measure no times, so that the same seed gives the same bytes"},
-    {"jobs", 'j', "N", "Number of threads (one for each processor)"},
-    {"progress", 0, "auto|always|never", "Show the progress on standard error"},
-    {"color", 0, "auto|always|never", "Use colours in the table"},
-    {"quiet", 'q', NULL, "Print only the result"},
-    {"help", 'h', NULL, "Show this help"},
-    {NULL, 0, NULL, NULL},
-};
 
 /* Everything the command line said, read and checked. */
 typedef struct Request {
@@ -471,8 +444,8 @@ balance(Request *request, const SimOptions *options, GError **error)
     return fine;
 }
 
-int
-sim_command_balance(int count, char **words)
+static int
+run(int count, char **words)
 {
     g_autoptr(SimOptions) options =
         sim_options_parse("balance", sim_command_balance_options, count, words);
@@ -488,4 +461,17 @@ sim_command_balance(int count, char **words)
     fine = read_request(&request, options, &error) && balance(&request, options, &error);
     request_clear(&request);
     return fine ? SIM_EXIT_HELD : sim_arguments_fault("balance", error);
+}
+
+int
+main(int argc, char **argv)
+{
+    g_set_prgname("orrery");
+    setlocale(LC_CTYPE, "C.UTF-8"); /* as in program/main.c */
+    if (argc == 2 && strcmp(argv[1], "--help") == 0) {
+        puts("This program does the work of `orrery balance`, and has the same options.\n");
+        sim_options_print(sim_command_balance_options, stdout);
+        return SIM_EXIT_HELD;
+    }
+    return run(MAX(argc, 1) - 1, argv + 1);
 }
