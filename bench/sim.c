@@ -15,6 +15,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "judge.h"
 #include "scenario.h"
 #include "world.h"
 
@@ -155,7 +156,7 @@ main(int count, char **words)
     if (scenario == NULL) {
         return code;
     }
-    SimWorld *world = sim_world_new(scenario, &options);
+    SimWorld *world = sim_world_new(scenario, &options, &sim_judge_listener);
 
     run_until(world, 1 * ORR_NS_PER_S);
     double begun = cpu_seconds();

@@ -1,6 +1,7 @@
 #include "run.h"
 
 #include "cli/output.h"
+#include "judge.h"
 #include "live.h"
 #include "recording.h"
 #include "report.h"
@@ -178,7 +179,8 @@ sim_run(const SimScenario *scenario, const SimRunOptions *options, SimRunResult 
     SimWorldOptions world_options = {.seed = options->seed,
                                      .pictures = options->output_dir != NULL,
                                      .trace = stream_of(files.trace),
-                                     .live = options->live};
+                                     .live = options->live,
+                                     .processes = &sim_live_processes};
     SimWorld *world;
     SimJson json = {NULL, {NULL, NULL}, NULL};
 
@@ -188,7 +190,7 @@ sim_run(const SimScenario *scenario, const SimRunOptions *options, SimRunResult 
         close_file(files.events, &files);
         return result->exit_code;
     }
-    world = sim_world_new(scenario, &world_options);
+    world = sim_world_new(scenario, &world_options, &sim_judge_listener);
     json.world = world;
     json.out[0] = options->output == SIM_OUTPUT_JSON ? options->out : NULL;
     json.out[1] = stream_of(files.events);

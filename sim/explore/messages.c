@@ -261,7 +261,8 @@ print_summary(const Enumeration *self)
 static int
 list_messages(Enumeration *self)
 {
-    SimWorld *world = sim_world_new(self->scenario, &(SimWorldOptions){.seed = self->seed});
+    SimWorld *world = sim_world_new(self->scenario, &(SimWorldOptions){.seed = self->seed},
+                                    &sim_judge_listener);
     int exit_code = SIM_EXIT_HELD;
 
     while (world->movement != NULL && sim_world_step(world)) {

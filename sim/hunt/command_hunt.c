@@ -107,7 +107,7 @@ run_number(uint64_t number, void *result, void *context)
     if (freopen("/dev/null", "w", stderr) == NULL) { /* causes.c repeats a run that crashes. */
         return SIM_EXIT_IO;
     }
-    world = sim_world_new(scenario, &(SimWorldOptions){.seed = number});
+    world = sim_world_new(scenario, &(SimWorldOptions){.seed = number}, &sim_judge_listener);
     seen = g_new0(bool, sim_judge_count(world) + 1);
     while (sim_world_step(world)) {
         sim_coverage_watch(&watch, world);

@@ -8,23 +8,6 @@
 
 #include <glib.h>
 
-uint8_t
-sim_refusal_of(OrrBytes reply)
-{
-    if (reply.size == 0 || reply.data[0] != '-') {
-        return 0;
-    }
-    for (uint8_t i = 0; sim_words_refusal[i] != NULL; i++) {
-        size_t size = strlen(sim_words_refusal[i]);
-
-        if (reply.size > size + 1 && memcmp(reply.data + 1, sim_words_refusal[i], size) == 0 &&
-            (reply.data[size + 1] == ' ' || reply.data[size + 1] == '\r')) {
-            return (uint8_t)(i + 1);
-        }
-    }
-    return SIM_REFUSAL_OTHER;
-}
-
 /* With a reason only errors of that kind count. */
 static bool
 is_meant(const SimSentence *check, uint8_t refusal)

@@ -4,9 +4,9 @@
 #include "check_state.h"
 #include "fault.h"
 #include "grammar.h"
-#include "live.h"
 #include "lww_judge.h"
 #include "model.h"
+#include "processes.h"
 #include "script.h"
 
 #include "data/replication_kind.h"
@@ -143,13 +143,14 @@ init_expectation(SimItem *item, const SimExpectation *spec)
 
 /* Skips what cannot be seen from outside of real processes. */
 static void
-skip_unseen(const SimScenario *scenario, SimItem *item)
+skip_unseen(const SimWorld *world, SimItem *item)
 {
     SimSentenceKind kind = item->check->kind;
     /* with lww a read may be old, so only the members' versions tell that a key has returned */
     bool needs_versions = kind == SIM_CHECK_NO_DELETED_KEY_RETURNS &&
-                          orr_replication_kind(&scenario->settings)->merges;
-    const char *why = sim_live_unseen(needs_versions ? SIM_CHECK_LAST_WRITE_WINS : kind);
+                          orr_replication_kind(&world->scenario->settings)->merges;
+    const char *why =
+        world->processes->unseen(needs_versions ? SIM_CHECK_LAST_WRITE_WINS : kind);
 
     if (kind == SIM_CHECK_ANSWERS || kind == SIM_CHECK_EXPLAINED || kind == SIM_CHECK_RUNS) {
         why = "it needs simulated nodes";
@@ -222,7 +223,7 @@ sim_judge_new(SimWorld *world)
         }
     }
     for (uint32_t i = 0; world->live != NULL && i < self->count; i++) {
-        skip_unseen(scenario, &self->items[i]);
+        skip_unseen(world, &self->items[i]);
     }
     self->tally = sim_tally_new(world);
     begin_model(self, world);
@@ -374,14 +375,6 @@ sim_judge_on_gone(SimWorld *world, SimHost *host)
         host->leads = SIM_NONE;
         sim_tally_on_gone(world, host);
     }
-}
-
-bool
-sim_judge_is_promotion(const SimWorld *world, uint32_t node, const OrrTrace *trace)
-{
-    return trace->kind == ORR_TRACE_PROMOTED &&
-           world->hosts[node].leads !=
-               sim_roster_index(world->names, SIM_ROSTER_SHARD, &trace->shard);
 }
 
 void

@@ -13,8 +13,12 @@
 #ifndef SIM_JUDGE_H
 #define SIM_JUDGE_H
 
+#include "invariant.h"
 #include "verdict.h"
 #include "world.h"
+
+/* For sim_world_new(): it makes the judge, and passes the events of the world on to it. */
+extern const SimListener sim_judge_listener;
 
 SimJudge *sim_judge_new(SimWorld *world);
 void sim_judge_free(SimJudge *judge);
@@ -24,9 +28,6 @@ void sim_judge_begin(SimWorld *world);                    /* the scenario's cloc
 void sim_judge_on_change(SimWorld *world, SimHost *host); /* its view moved */
 void sim_judge_on_gone(SimWorld *world, SimHost *host);   /* it stopped, or pauses */
 void sim_judge_on_trace(SimWorld *world, SimHost *host, const OrrTrace *trace);
-/* A node becomes primary of a shard. One that was its primary already and takes a new epoch, by
- * BUMPEPOCH or before a twin, traces the same. */
-bool sim_judge_is_promotion(const SimWorld *world, uint32_t node, const OrrTrace *trace);
 void sim_judge_on_event(SimWorld *world, const SimEvent *event); /* SIM_EVENT_CHECK */
 /* An invariant does not hold: a SimViolationFunc, `context` is the world. */
 void sim_judge_on_violation(SimSentenceKind check, OrrTime at_ns, const char *text,

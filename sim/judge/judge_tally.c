@@ -2,10 +2,10 @@
 #include "client.h"
 #include "fault.h"
 #include "judge.h"
-#include "live.h"
 #include "lww_judge.h"
 #include "movement.h"
 #include "mover.h"
+#include "processes.h"
 
 #include "data/replication_kind.h"
 
@@ -210,7 +210,7 @@ sim_tally_on_trace(SimWorld *world, SimHost *host, const OrrTrace *trace)
     };
 
     if (trace->kind == ORR_TRACE_PROMOTED &&
-        !sim_judge_is_promotion(world, host->index, trace)) {
+        !sim_world_is_promotion(world, host->index, trace)) {
         return;
     }
     note_reached(tally, trace);
@@ -571,7 +571,7 @@ final_of(uint32_t key, void *context)
         return (SimFinal){.known = false};
     }
     if (world->live != NULL) {
-        return sim_live_final(world, owner, key);
+        return world->processes->final(world, owner, key);
     }
     final = final_at(world, owner, key);
     taker = final.present ? SIM_NONE : taker_of(world, owner, slot);

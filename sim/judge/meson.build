@@ -12,6 +12,7 @@ sim_sources += files(
   'judge.c',
   'judge_end.c',
   'judge_tally.c',
+  'listener.c',
   'lww_check.c',
   'lww_session.c',
   'lww_state.c',

@@ -6,9 +6,7 @@
 #define SIM_SCRIPT_H
 
 #include "judge_state.h"
-
-/* Client numbers from here on are scripts; they lie within those of operators. */
-#define SIM_SCRIPT_FIRST (UINT64_C(5) << 60)
+#include "operator.h"
 
 /* Sends the script of the item to each of its nodes. */
 void sim_script_begin(SimWorld *world, SimItem *item);

@@ -198,9 +198,6 @@ write_filter(SimHost *host)
 void
 sim_live_apply_cuts(SimWorld *world)
 {
-    if (world->live == NULL) {
-        return;
-    }
     for (uint32_t i = 0; i < world->host_count; i++) {
         write_filter(&world->hosts[i]);
     }
@@ -410,3 +407,26 @@ sim_live_free(SimLive *live)
     g_free(live->directory);
     g_free(live);
 }
+
+const SimProcesses sim_live_processes = {
+    .adopt = sim_live_adopt,
+    .now = sim_live_now,
+    .host_at = sim_live_host_at,
+    .boot = sim_live_boot,
+    .kill = sim_live_kill,
+    .stop = sim_live_stop,
+    .pause = sim_live_pause,
+    .wipe = sim_live_wipe,
+    .apply_cuts = sim_live_apply_cuts,
+    .connect = sim_live_connect,
+    .write = sim_live_write,
+    .close = sim_live_close,
+    .operate = sim_live_operator,
+    .same_data = sim_live_same_data,
+    .serves = sim_live_serves,
+    .collect = sim_live_collect,
+    .final = sim_live_final,
+    .leaves_out = sim_live_leaves_out,
+    .undoable = sim_live_undoable,
+    .unseen = sim_live_unseen,
+};

@@ -26,8 +26,8 @@
 
 #include <orrery/slotmap.h>
 
+#include "processes.h"
 #include "verdict.h"
-#include "world.h"
 
 #define SIM_LIVE_NODES_MAX 64u /* processes on one machine */
 
@@ -36,14 +36,6 @@ typedef struct SimLiveOptions {
     const char *directory; /* for files and logs of the nodes, kept; NULL: a temporary one */
     bool skip;             /* leave out lines that cannot be done, instead of refusing */
 } SimLiveOptions;
-
-/* What is known of a process, in place of an OrrNode. */
-struct SimShadow {
-    OrrSlotMap *slots;
-    GArray *members; /* of OrrMemberView */
-    uint64_t memory;
-    bool seen; /* it has answered since it began */
-};
 
 /* Processes for a scenario, not started yet. NULL after a message on stderr; *exit_code says
  * which (65: lines that cannot be done, 66: no daemon, 74: no ports or directory). */
@@ -56,44 +48,12 @@ void sim_live_end(SimLive *live);
 void sim_live_free(SimLive *live);
 /* Lines that were left out, and what is different from the simulated world; for the report. */
 void sim_live_notes(const SimLive *live, FILE *out);
-/* A check that nobody outside of the nodes can see: why, or NULL. */
-const char *sim_live_unseen(SimSentenceKind check);
-/* A line of the timeline that processes cannot do: why, or NULL. */
-const char *sim_live_undoable(const SimSentence *command);
-/* This line of the timeline was left out. */
-bool sim_live_leaves_out(const SimWorld *world, uint32_t action);
-
-/* ------- for the world */
-
-/* The world's hosts get their addresses and clocks. */
-void sim_live_adopt(SimLive *live, SimWorld *world);
-/* ns since adopt. */
-OrrTime sim_live_now(const SimWorld *world);
 /* In place of sim_world_step(): waits for what comes next, and takes it. */
 bool sim_live_step(SimWorld *world);
 /* A signal asked this process to end. */
 bool sim_live_interrupted(void);
-SimHost *sim_live_host_at(SimWorld *world, const OrrAddress *address);
-bool sim_live_serves(const SimHost *host, uint16_t slot, uint64_t *version);
-/* Cuts of the rule book are carried to nodes and connections. Without processes: nothing. */
-void sim_live_apply_cuts(SimWorld *world);
 
-/* processes */
-void sim_live_boot(SimHost *host);
-void sim_live_kill(SimHost *host, bool power);
-void sim_live_stop(SimHost *host);
-void sim_live_pause(SimHost *host, bool pause);
-void sim_live_wipe(SimHost *host, SimDiskFate fate);
-
-/* connections of clients, and operators */
-SimConnection sim_live_connect(SimWorld *world, SimEndpoint place, SimHost *host);
-void sim_live_write(SimWorld *world, SimConnection number, OrrBytes bytes);
-void sim_live_close(SimWorld *world, SimConnection number);
-void sim_live_operator(SimHost *host, OrrBytes bytes);
-
-/* the end: what every node holds, read as a client would */
-void sim_live_collect(SimWorld *world);
-SimFinal sim_live_final(const SimWorld *world, uint32_t host, uint32_t key);
-bool sim_live_same_data(const SimHost *host, const SimHost *other);
+/* For SimWorldOptions. */
+extern const SimProcesses sim_live_processes;
 
 #endif

@@ -131,7 +131,7 @@ sim_live_check_limits(SimLive *live, bool skip)
 bool
 sim_live_leaves_out(const SimWorld *world, uint32_t action)
 {
-    return world->live != NULL && world->live->left_out[action];
+    return world->live->left_out[action];
 }
 
 void

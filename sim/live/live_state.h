@@ -75,6 +75,28 @@ sim_live_process(const SimHost *host)
     return &host->world->live->processes[host->index];
 }
 
+/* The entries of sim_live_processes; processes.h describes them. */
+const char *sim_live_unseen(SimSentenceKind check);
+const char *sim_live_undoable(const SimSentence *command);
+bool sim_live_leaves_out(const SimWorld *world, uint32_t action);
+void sim_live_adopt(SimLive *live, SimWorld *world);
+OrrTime sim_live_now(const SimWorld *world);
+SimHost *sim_live_host_at(SimWorld *world, const OrrAddress *address);
+bool sim_live_serves(const SimHost *host, uint16_t slot, uint64_t *version);
+void sim_live_apply_cuts(SimWorld *world);
+void sim_live_boot(SimHost *host);
+void sim_live_kill(SimHost *host, bool power);
+void sim_live_stop(SimHost *host);
+void sim_live_pause(SimHost *host, bool pause);
+void sim_live_wipe(SimHost *host, SimDiskFate fate);
+SimConnection sim_live_connect(SimWorld *world, SimEndpoint place, SimHost *host);
+void sim_live_write(SimWorld *world, SimConnection number, OrrBytes bytes);
+void sim_live_close(SimWorld *world, SimConnection number);
+void sim_live_operator(SimHost *host, OrrBytes bytes);
+void sim_live_collect(SimWorld *world);
+SimFinal sim_live_final(const SimWorld *world, uint32_t host, uint32_t key);
+bool sim_live_same_data(const SimHost *host, const SimHost *other);
+
 /* live.c */
 void sim_watch_begin(SimWatch *watch, uint32_t events);
 void sim_watch_change(SimWatch *watch, uint32_t events);

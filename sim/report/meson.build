@@ -2,6 +2,7 @@
 sim_sources += files(
   'picture_diagram.c',
   'picture_trace.c',
+  'pictures.c',
   'report.c',
   'report_json.c',
   'report_movement.c',

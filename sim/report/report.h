@@ -40,6 +40,14 @@ void sim_json_verdict(const SimJson *json, const SimRunResult *result, const cha
 /* Every operation of every client, one line each. */
 void sim_json_history(FILE *out, const SimWorld *world);
 
+/* What the scenario's `report` asks for, as files in `directory`. False: one could not be
+ * written, and standard error says why. */
+bool sim_recording_write(SimWorld *world, const char *directory);
+/* picture_trace.c: events as ui.perfetto.dev reads them. picture_diagram.c: time goes down,
+ * each node is a line, each message a line between two. */
+void sim_picture_trace(const SimWorld *world, GString *out);
+void sim_picture_diagram(const SimWorld *world, GString *out);
+
 #define SIM_COLOR_RED "\033[31m"
 #define SIM_COLOR_GREEN "\033[32m"
 #define SIM_COLOR_YELLOW "\033[33m"

@@ -188,7 +188,7 @@ run_child(const SimScenario *scenario, uint64_t seed, const SimReason *wanted, i
           int drawn_fd)
 {
     SimWorldOptions options = {.seed = seed};
-    SimWorld *world = sim_world_new(scenario, &options);
+    SimWorld *world = sim_world_new(scenario, &options, &sim_judge_listener);
     g_autofree bool *seen = g_new0(bool, sim_judge_count(world) + 1);
     GArray *reasons = g_array_new(FALSE, FALSE, sizeof(SimReason));
     uint32_t count = 0;

@@ -1,10 +1,8 @@
 #include "client_state.h"
+#include "listener.h"
 
 #include <glib.h>
 #include <orrery/resp.h>
-
-#include "judge.h"
-#include "model.h"
 
 /* ---- clients */
 
@@ -358,9 +356,9 @@ tell_model(SimWorld *world, const SimClient *client, size_t op, const OrrRouterE
     bool is_whole = spec->batch == 0 && spec->wait_replicas == 0;
 
     if (done->node < client->peers->len) {
-        sim_model_on_answer(world, op,
-                            g_array_index(client->peers, SimPeer, done->node).connection,
-                            is_whole ? done->bytes : ORR_BYTES_EMPTY);
+        world->listener->on_answer(world, op,
+                                   g_array_index(client->peers, SimPeer, done->node).connection,
+                                   is_whole ? done->bytes : ORR_BYTES_EMPTY);
     }
 }
 
@@ -407,7 +405,7 @@ finish(SimWorld *world, SimClient *client, const OrrRouterEffect *done)
                     completion.outcome == SIM_OUTCOME_OK);
     }
     sim_history_complete(world->history, pending.op - 1, world->now_ns, &completion);
-    sim_judge_on_call(world, pending.op - 1);
+    world->listener->on_call(world, pending.op - 1);
     if (pending.preload) {
         next_of_preload(world, client, completion.outcome != SIM_OUTCOME_OK, pending.key);
     } else if (pending.worker != 0 && !fetching) {

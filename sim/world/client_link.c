@@ -1,8 +1,8 @@
 /* The router of one client and its connections. */
 #include "client_state.h"
-#include "live.h"
 
 #include "data/replication_kind.h"
+#include "processes.h"
 
 #include <glib.h>
 
@@ -158,12 +158,12 @@ connect_peer(SimWorld *world, SimClient *client, const OrrRouterEffect *effect)
                        (uint64_t)SIM_CLIENT_REFUSED | (uint64_t)effect->node << 8);
         return;
     }
-    peer->connection =
-        world->live != NULL
-            ? sim_live_connect(world, world->clients->places[client->place].endpoint, host)
-            : sim_network_connect(world->network, world->now_ns,
-                                  world->clients->places[client->place].endpoint,
-                                  host->endpoint);
+    peer->connection = world->live != NULL
+                           ? world->processes->connect(
+                                 world, world->clients->places[client->place].endpoint, host)
+                           : sim_network_connect(world->network, world->now_ns,
+                                                 world->clients->places[client->place].endpoint,
+                                                 host->endpoint);
     route = g_new(SimRoute, 1);
     *route = (SimRoute){client->index, effect->node};
     key = g_new(SimConnection, 1);
@@ -183,7 +183,7 @@ perform(SimWorld *world, SimClient *client, const OrrRouterEffect *effect)
     case ORR_ROUTER_CLOSE:
         peer = peer_of(client, effect->node);
         if (peer->connection != 0 && world->live != NULL) {
-            sim_live_close(world, peer->connection);
+            world->processes->close(world, peer->connection);
             drop_connection(world, peer);
         } else if (peer->connection != 0) {
             sim_network_close(world->network, world->now_ns, peer->connection, SIM_END_CLIENT);
@@ -193,7 +193,7 @@ perform(SimWorld *world, SimClient *client, const OrrRouterEffect *effect)
     case ORR_ROUTER_SEND:
         peer = peer_of(client, effect->node);
         if (peer->connection != 0 && world->live != NULL) {
-            sim_live_write(world, peer->connection, effect->bytes);
+            world->processes->write(world, peer->connection, effect->bytes);
         } else if (peer->connection != 0) {
             (void)sim_network_write(world->network, world->now_ns, peer->connection,
                                     SIM_END_CLIENT, effect->bytes);

@@ -1,5 +1,6 @@
 /* client_words.c - what a client says: an operation of a fleet as the words of a command. */
 #include "client_state.h"
+#include "grammar.h"
 #include "world.h"
 
 #define VALUE_SIZE_LIMIT (1u << 20)
@@ -113,4 +114,21 @@ sim_client_words(SimWorld *world, SimClient *client, SimOperation kind, uint32_t
             words->expires_ns = world->now_ns + ORR_NS_PER_S;
         }
     }
+}
+
+uint8_t
+sim_refusal_of(OrrBytes reply)
+{
+    if (reply.size == 0 || reply.data[0] != '-') {
+        return 0;
+    }
+    for (uint8_t i = 0; sim_words_refusal[i] != NULL; i++) {
+        size_t size = strlen(sim_words_refusal[i]);
+
+        if (reply.size > size + 1 && memcmp(reply.data + 1, sim_words_refusal[i], size) == 0 &&
+            (reply.data[size + 1] == ' ' || reply.data[size + 1] == '\r')) {
+            return (uint8_t)(i + 1);
+        }
+    }
+    return SIM_REFUSAL_OTHER;
 }

@@ -1,8 +1,8 @@
 #include "fault.h"
 
 #include "fault_state.h"
-#include "judge.h"
-#include "live.h"
+#include "listener.h"
+#include "processes.h"
 
 /* ---- what kind of thing a command is */
 
@@ -143,16 +143,24 @@ struck_nodes(SimWorld *world, SimStrike *strike)
 }
 
 static void
+apply_cuts(SimWorld *world)
+{
+    if (world->live != NULL) {
+        world->processes->apply_cuts(world);
+    }
+}
+
+static void
 carry_out(SimWorld *world, SimStrike *strike, uint32_t action)
 {
     const SimSentence *command = strike->command;
 
     if (command->kind == SIM_COMMAND_EXPECT) {
-        sim_judge_expect(world, action);
+        world->listener->on_expect(world, action);
     } else if (sim_fault_is_network(command->kind)) {
         sim_fault_strike_network(world, strike);
-        sim_tally_on_cut(world);
-        sim_live_apply_cuts(world);
+        world->listener->on_cut(world);
+        apply_cuts(world);
     } else {
         sim_fault_strike_node(world, strike);
     }
@@ -194,7 +202,7 @@ sim_fault_strike(SimWorld *world, const SimSentence *command, uint32_t action, u
     carry_out(world, strike, action);
     world->faults->acting = SIM_NONE;
     if (action != SIM_NONE && command->kind != SIM_COMMAND_EXPECT) {
-        sim_judge_on_moment(world, SIM_MOMENT_BEGIN, action);
+        world->listener->on_moment(world, SIM_MOMENT_BEGIN, action);
         sim_triggers_on_action(world, action, true);
     }
     return strike;
@@ -211,7 +219,7 @@ sim_fault_undo(SimWorld *world, SimStrike *strike, const char *why)
     tell_strike(world, strike, why);
     if (sim_fault_is_network(strike->command->kind)) {
         (void)sim_network_heal(world->network, world->now_ns, sim_strike_name(world, strike));
-        sim_live_apply_cuts(world);
+        apply_cuts(world);
     } else {
         sim_fault_undo_node(world, strike);
     }
@@ -223,7 +231,7 @@ sim_faults_on_end(SimWorld *world, uint32_t action)
 {
     if (action != SIM_NONE) {
         world->faults->actions[action].end_ns = world->now_ns;
-        sim_judge_on_moment(world, SIM_MOMENT_END, action);
+        world->listener->on_moment(world, SIM_MOMENT_END, action);
         sim_triggers_on_action(world, action, false);
     }
 }
@@ -271,7 +279,7 @@ strike_now(SimWorld *world, uint32_t index, uint32_t only)
     const SimAction *action = &world->scenario->timeline[index];
     SimActionState *state = &world->faults->actions[index];
 
-    if (sim_live_leaves_out(world, index)) {
+    if (world->live != NULL && world->processes->leaves_out(world, index)) {
         return;
     }
     SimStrike *strike = sim_fault_strike(world, &action->command, index, only, &state->rng);

@@ -1,7 +1,7 @@
 /* Random faults on top of the timeline, and the settling at the end. */
 #include "fault_state.h"
-#include "judge.h"
-#include "live.h"
+#include "listener.h"
+#include "processes.h"
 
 static void
 plan(SimWorld *world, OrrTime at, SimFaultEvent what)
@@ -115,7 +115,8 @@ sim_chaos_next(SimWorld *world)
     if (world->faults->settled) {
         return;
     }
-    if (line != NULL && world->live != NULL && sim_live_undoable(&line->command) != NULL) {
+    if (line != NULL && world->live != NULL &&
+        world->processes->undoable(&line->command) != NULL) {
         line = NULL;
     }
     if (line != NULL && (!world->scenario->chaos.keep_quorum || may_strike(world))) {
@@ -174,5 +175,5 @@ sim_chaos_settle(SimWorld *world)
     for (unsigned i = 0; i < settle->leave_count; i++) {
         sim_fault_strike(world, &settle->leave_broken[i], SIM_NONE, SIM_NONE, &self->chaos_rng);
     }
-    sim_judge_on_moment(world, SIM_MOMENT_SETTLE, SIM_NONE);
+    world->listener->on_moment(world, SIM_MOMENT_SETTLE, SIM_NONE);
 }

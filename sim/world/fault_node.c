@@ -2,9 +2,10 @@
 #include "fault_state.h"
 
 #include "client.h"
-#include "live.h"
+#include "listener.h"
 #include "mover.h"
 #include "operator.h"
+#include "processes.h"
 #include "rebalancer.h"
 #include <setting.h>
 
@@ -59,14 +60,14 @@ strike_disk(SimWorld *world, SimHost *host, const SimSentence *command, SimDiskF
     SimPowerCut lose = {.mode = SIM_POWER_LOSE};
 
     if (world->live != NULL) {
-        sim_live_wipe(host, fate);
+        world->processes->wipe(host, fate);
     }
     if ((fate == SIM_DISK_LOSE_UNSYNCED || fate == SIM_DISK_TEAR) &&
         sim_disk_forgets_promises(host->disk)) {
-        sim_invariants_wiped(world->invariants, host->index); /* no node can help that */
+        world->listener->on_wiped(host); /* no node can help that */
     }
     if (sim_disk_refused_state(host->disk)) {
-        sim_invariants_unstored(world->invariants, host->index);
+        world->listener->on_unstored(host);
     }
     switch (fate) {
     case SIM_DISK_KEEP:
@@ -82,7 +83,7 @@ strike_disk(SimWorld *world, SimHost *host, const SimSentence *command, SimDiskF
     case SIM_DISK_LOSE_ALL:
         sim_disk_kill(host->disk, world->now_ns);
         sim_disk_wipe(host->disk, SIM_WIPE_ALL);
-        sim_invariants_wiped(world->invariants, host->index);
+        world->listener->on_wiped(host);
         break;
     case SIM_DISK_TEAR:
         tear_disk(world, host, command, rng);
@@ -126,7 +127,7 @@ end_process(SimWorld *world, SimStrike *strike, SimHost *host)
         fate = SIM_DISK_LOSE_UNSYNCED;
     }
     if (world->live != NULL && stop && sim_host_lives(host)) {
-        sim_live_stop(host);
+        world->processes->stop(host);
     }
     if (sim_host_lives(host)) {
         sim_host_kill(host, power);

@@ -1,8 +1,6 @@
 /* Lines that begin with `when`: commands that wait for something to happen. */
 #include "fault_state.h"
-
-#include "check_state.h"
-#include "judge.h"
+#include "listener.h"
 
 static void
 fire(SimWorld *world, uint32_t index)
@@ -58,7 +56,7 @@ means(SimWorld *world, const SimSentence *trigger, SimPart part, uint32_t node)
 static bool
 promotes(SimWorld *world, uint32_t node, const OrrTrace *trace, uint32_t shard)
 {
-    return sim_judge_is_promotion(world, node, trace) &&
+    return sim_world_is_promotion(world, node, trace) &&
            (shard == SIM_NONE ||
             sim_roster_index(world->names, SIM_ROSTER_SHARD, &trace->shard) == shard);
 }
@@ -216,7 +214,7 @@ sim_faults_on_change(SimWorld *world)
         if (!when->triggered || when->trigger.kind != SIM_TRIGGER_CHECK) {
             continue;
         }
-        now = sim_check_state(world, &when->check, NULL, 0);
+        now = world->listener->holds(world, &when->check);
         if (now && !state->state_before) {
             fire(world, i);
         }

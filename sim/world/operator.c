@@ -1,8 +1,8 @@
 #include "operator.h"
 
 #include "fault.h"
-#include "live.h"
-#include "script.h"
+#include "listener.h"
+#include "processes.h"
 
 #include <glib.h>
 
@@ -16,7 +16,7 @@ static void
 deliver(SimHost *host, const GString *text)
 {
     if (host->world->live != NULL) {
-        sim_live_operator(host, orr_bytes(text->str, text->len));
+        host->world->processes->operate(host, orr_bytes(text->str, text->len));
         return;
     }
     uint64_t client = SIM_OPERATOR_FIRST + host->world->orders->len - 1;
@@ -123,7 +123,7 @@ sim_operator_on_reply(SimWorld *world, SimHost *host, uint64_t client, OrrBytes 
     size_t used = 0;
 
     if (client >= SIM_SCRIPT_FIRST) {
-        sim_script_on_reply(world, client, bytes);
+        world->listener->on_script_reply(world, client, bytes);
         return;
     }
     note_reply(world, host, client, bytes);

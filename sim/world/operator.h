@@ -9,6 +9,8 @@
 #include "world.h"
 
 #define SIM_OPERATOR_FIRST (UINT64_C(1) << 62) /* client numbers from here on are operators */
+/* Client numbers from here on are scripts; they lie within those of operators. */
+#define SIM_SCRIPT_FIRST (UINT64_C(5) << 60)
 
 /* Sends the words, as RESP, to the node.
  * Words that name a node of the scenario become its id. */

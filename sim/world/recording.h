@@ -49,12 +49,4 @@ void sim_recording_received(SimWorld *world, const SimHost *host, const OrrEvent
                             uint64_t hash);
 void sim_recording_decided(SimWorld *world, const SimHost *host, const OrrTrace *trace);
 
-/* What the scenario's `report` asks for, as files in `directory`. False: one could not be
- * written, and standard error says why. */
-bool sim_recording_write(SimWorld *world, const char *directory);
-/* picture_trace.c: events as ui.perfetto.dev reads them. picture_diagram.c: time goes down,
- * each node is a line, each message a line between two. */
-void sim_picture_trace(const SimWorld *world, GString *out);
-void sim_picture_diagram(const SimWorld *world, GString *out);
-
 #endif

@@ -2,6 +2,7 @@
 
 #include "client.h"
 #include "fault.h"
+#include "listener.h"
 
 SimSet *
 sim_set_new(void)
@@ -118,7 +119,7 @@ add_hosts(SimSet *set, const unsigned *hosts, unsigned count)
 uint32_t
 sim_shard_primary(SimWorld *world, uint32_t shard)
 {
-    uint32_t server = sim_invariants_server(world->invariants, world->now_ns, shard);
+    uint32_t server = world->listener->server_of(world, shard);
     uint32_t best = SIM_NONE;
     uint64_t best_epoch = 0;
 

@@ -3,53 +3,14 @@
 #include "client.h"
 #include "fault.h"
 #include "gauge.h"
-#include "judge.h"
-#include "live.h"
+#include "listener.h"
 #include "memory.h"
 #include "movement.h"
 #include "mover.h"
 #include "operator.h"
+#include "processes.h"
 #include "rebalancer.h"
 #include "recording.h"
-
-static bool
-ask_serves(void *context, uint32_t node, uint16_t slot, uint64_t *version)
-{
-    SimWorld *world = context;
-
-    return sim_host_serves(&world->hosts[node], slot, version);
-}
-
-static bool
-ask_merges(void *context, uint32_t node)
-{
-    const SimHost *host = &((SimWorld *)context)->hosts[node];
-
-    return host->node != NULL && orr_node_lww(host->node) != NULL;
-}
-
-static bool
-ask_next_range(void *context, uint32_t node, uint32_t *cursor, OrrSlotRange *range)
-{
-    SimWorld *world = context;
-    SimHost *host = &world->hosts[node];
-    OrrSlotsRecord claim;
-
-    if (!sim_host_lives(host)) {
-        return false;
-    }
-    const OrrSlotMap *map = sim_host_slotmap(host);
-    const OrrNodeView *view = sim_host_view(host);
-
-    while (*cursor < ORR_SLOT_COUNT &&
-           orr_slotmap_next(map, cursor, ORR_SLOT_COUNT - 1, &claim) == ORR_OK) {
-        if (orr_id_equal(&claim.shard, &view->shard)) {
-            *range = claim.range;
-            return true;
-        }
-    }
-    return false;
-}
 
 static void
 free_mover(gpointer mover)
@@ -58,7 +19,8 @@ free_mover(gpointer mover)
 }
 
 SimWorld *
-sim_world_new(const SimScenario *scenario, const SimWorldOptions *options)
+sim_world_new(const SimScenario *scenario, const SimWorldOptions *options,
+              const SimListener *listener)
 {
     SimWorld *world;
 
@@ -66,6 +28,8 @@ sim_world_new(const SimScenario *scenario, const SimWorldOptions *options)
     world = g_new0(SimWorld, 1);
     world->scenario = scenario;
     world->options = *options;
+    world->listener = listener;
+    world->processes = options->processes;
     world->queue = sim_queue_new();
     world->effects = orr_effects_new();
     world->scratch = g_byte_array_new();
@@ -74,12 +38,8 @@ sim_world_new(const SimScenario *scenario, const SimWorldOptions *options)
     world->end_ns = ORR_NEVER;
     sim_world_build(world);
     if (options->live != NULL) {
-        sim_live_adopt(options->live, world);
+        world->processes->adopt(options->live, world);
     }
-    SimInvariantSources sources = {ask_serves, ask_next_range, sim_judge_on_violation, world,
-                                   ask_merges};
-
-    world->invariants = sim_invariants_new(world->names, &sources);
     world->story = sim_story_new(world->names);
     sim_clients_new(world);
     sim_world_lay_links(world);
@@ -89,7 +49,7 @@ sim_world_new(const SimScenario *scenario, const SimWorldOptions *options)
     world->movement = sim_movement_new(world);
     world->recording = options->pictures ? sim_recording_new(scenario) : NULL;
     world->orders = g_array_new(FALSE, TRUE, sizeof(SimOrder));
-    world->judge = sim_judge_new(world);
+    listener->attach(world);
     sim_world_start(world);
     return world;
 }
@@ -117,7 +77,7 @@ sim_world_free(SimWorld *world)
     for (uint32_t i = 0; i < world->host_count; i++) {
         free_host(&world->hosts[i]);
     }
-    sim_judge_free(world->judge);
+    world->listener->detach(world);
     sim_faults_free(world->faults);
     sim_clients_free(world->clients);
     g_ptr_array_unref(world->movers);
@@ -129,7 +89,6 @@ sim_world_free(SimWorld *world)
     sim_queue_free(world->queue);
     sim_story_free(world->story);
     sim_history_free(world->history);
-    sim_invariants_free(world->invariants);
     orr_effects_free(world->effects);
     g_byte_array_unref(world->scratch);
     sim_roster_free(world->names);
@@ -209,12 +168,12 @@ sim_world_step(SimWorld *world)
         world->now_ns = MAX(world->now_ns, world->end_ns == ORR_NEVER ? 0 : world->end_ns);
         world->ended = true;
         if (world->live != NULL) {
-            sim_live_collect(world);
+            world->processes->collect(world);
         }
-        sim_judge_finish(world);
+        world->listener->on_end(world);
         return false;
     }
-    world->now_ns = world->live != NULL ? sim_live_now(world) : event.at_ns;
+    world->now_ns = world->live != NULL ? world->processes->now(world) : event.at_ns;
     world->events++;
     switch ((SimEventKind)event.kind) {
     case SIM_EVENT_NETWORK:
@@ -233,7 +192,7 @@ sim_world_step(SimWorld *world)
         sim_faults_on_event(world, &event);
         break;
     case SIM_EVENT_CHECK:
-        sim_judge_on_event(world, &event);
+        world->listener->on_event(world, &event);
         break;
     case SIM_EVENT_WORLD:
         on_world_event(world, &event);

@@ -25,7 +25,6 @@
 #include "clock.h"
 #include "disk.h"
 #include "history.h"
-#include "invariant.h"
 #include "network.h"
 #include "queue.h"
 #include "roster.h"
@@ -33,11 +32,13 @@
 #include "story.h"
 
 typedef struct SimWorld SimWorld;
-typedef struct SimGauge SimGauge;       /* gauge.h */
-typedef struct SimMovement SimMovement; /* movement.h */
-typedef struct SimLive SimLive;         /* live.h: nodes are processes on this machine */
-typedef struct SimShadow SimShadow;     /* live.h: what is known of such a process */
-__extension__ typedef __int128 SimWide; /* for products of times */
+typedef struct SimGauge SimGauge;         /* gauge.h */
+typedef struct SimMovement SimMovement;   /* movement.h */
+typedef struct SimListener SimListener;   /* listener.h */
+typedef struct SimProcesses SimProcesses; /* processes.h */
+typedef struct SimLive SimLive;           /* nodes are processes on this machine */
+typedef struct SimShadow SimShadow;       /* processes.h: what is known of such a process */
+__extension__ typedef __int128 SimWide;   /* for products of times */
 
 typedef enum SimProcess {
     SIM_PROCESS_ABSENT, /* a spare that has not joined */
@@ -129,15 +130,18 @@ typedef struct SimJudge SimJudge;
 /* Settings of the world that no scenario states. */
 typedef struct SimWorldOptions {
     uint64_t seed;
-    bool pictures; /* record what `report` asks for */
-    FILE *trace;   /* every message and effect, one line each; or NULL */
-    SimLive *live; /* its processes are the nodes; NULL: they are simulated */
+    bool pictures;                 /* record what `report` asks for */
+    FILE *trace;                   /* every message and effect, one line each; or NULL */
+    SimLive *live;                 /* its processes are the nodes; NULL: they are simulated */
+    const SimProcesses *processes; /* with `live` */
 } SimWorldOptions;
 
 struct SimWorld {
     const SimScenario *scenario;
     SimWorldOptions options;
-    SimLive *live; /* or NULL */
+    const SimListener *listener;
+    SimLive *live;                 /* or NULL */
+    const SimProcesses *processes; /* with `live` */
     SimRoster *names;
     uint32_t *shard_names; /* by shard: its number among the names */
     SimQueue *queue;
@@ -156,7 +160,7 @@ struct SimWorld {
     uint64_t events;
     uint64_t steps;
     uint64_t digest;
-    SimInvariants *invariants;
+    struct SimInvariants *invariants; /* the listener's, as is `judge` */
     SimHistory *history;
     SimStory *story;
     SimClients *clients;
@@ -193,7 +197,8 @@ struct SimWorld {
 /* ------- life of a world: world.c, world_build.c */
 
 /* A world ready to run. Scenario and names in it are lent until sim_world_free(). */
-SimWorld *sim_world_new(const SimScenario *scenario, const SimWorldOptions *options);
+SimWorld *sim_world_new(const SimScenario *scenario, const SimWorldOptions *options,
+                        const SimListener *listener);
 void sim_world_free(SimWorld *world);
 /* Takes the next event. False when the run is over. */
 bool sim_world_step(SimWorld *world);
@@ -258,6 +263,9 @@ uint64_t sim_host_memory(const SimHost *host);
 bool sim_host_same_data(const SimHost *host, const SimHost *other);
 /* A decision of the node, on its way to story, checks and triggers. */
 void sim_host_trace(SimHost *host, const OrrTrace *trace);
+/* A node becomes primary of a shard. One that was its primary already and takes a new epoch, by
+ * BUMPEPOCH or before a twin, traces the same. */
+bool sim_world_is_promotion(const SimWorld *world, uint32_t node, const OrrTrace *trace);
 /* What its clocks show. */
 OrrNow sim_host_now(const SimHost *host);
 /* Its view of things, read anew where it changed. NULL when it is not running. */

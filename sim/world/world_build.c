@@ -2,7 +2,7 @@
 #include "call.h"
 #include "client.h"
 #include "fault.h"
-#include "live.h"
+#include "processes.h"
 #include "resolve.h"
 #include "world.h"
 
@@ -35,7 +35,7 @@ sim_world_host_at(SimWorld *world, const OrrAddress *address)
     uint32_t number = number_of_address(address);
 
     if (world->live != NULL) {
-        return sim_live_host_at(world, address);
+        return world->processes->host_at(world, address);
     }
     if (number >= world->address_count || world->by_address[number] == SIM_NONE) {
         return NULL;

@@ -1,5 +1,5 @@
-/* What a node knows, whether it is simulated or a process of this machine (live.h). */
-#include "live.h"
+/* What a node knows, whether it is simulated or a process of this machine. */
+#include "processes.h"
 #include "world.h"
 
 #include <orrery/keyspace.h>
@@ -41,7 +41,7 @@ bool
 sim_host_same_data(const SimHost *host, const SimHost *other)
 {
     if (host->shadow != NULL || other->shadow != NULL) {
-        return sim_live_same_data(host, other);
+        return host->world->processes->same_data(host, other);
     }
     return orr_keyspace_digest(orr_node_keyspace(host->node)) ==
            orr_keyspace_digest(orr_node_keyspace(other->node));
@@ -51,7 +51,7 @@ bool
 sim_host_serves(const SimHost *host, uint16_t slot, uint64_t *version)
 {
     if (host->shadow != NULL) {
-        return sim_live_serves(host, slot, version);
+        return host->world->processes->serves(host, slot, version);
     }
     return sim_host_runs(host) &&
            orr_node_serves_slot(host->node, sim_host_now(host).mono_ns, slot, version);
@@ -68,4 +68,12 @@ sim_host_view(SimHost *host)
         host->dirty = false;
     }
     return &host->view;
+}
+
+bool
+sim_world_is_promotion(const SimWorld *world, uint32_t node, const OrrTrace *trace)
+{
+    return trace->kind == ORR_TRACE_PROMOTED &&
+           world->hosts[node].leads !=
+               sim_roster_index(world->names, SIM_ROSTER_SHARD, &trace->shard);
 }

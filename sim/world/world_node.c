@@ -2,13 +2,11 @@
 #include "fault.h"
 #include "gauge.h"
 #include "inbox.h"
-#include "judge.h"
-#include "live.h"
-#include "lww_judge.h"
-#include "model.h"
+#include "listener.h"
 #include "movement.h"
 #include "mover.h"
 #include "operator.h"
+#include "processes.h"
 #include "rebalancer.h"
 #include "tracing.h"
 #include "world.h"
@@ -130,13 +128,13 @@ note_lease(SimHost *host, OrrTime now)
     }
     if (lease <= now || host->lease_told_ns <= now) {
         host->dirty = true;
-        sim_judge_on_change(host->world, host);
+        host->world->listener->on_change(host->world, host);
         return;
     }
     host->view.lease_until_ns = lease;
     host->lease_told_ns = lease;
-    sim_invariants_renew(host->world->invariants, host->index,
-                         sim_clock_virtual_of_mono(&host->clock, host->world->now_ns, lease));
+    host->world->listener->on_lease(
+        host, sim_clock_virtual_of_mono(&host->clock, host->world->now_ns, lease));
 }
 
 static void
@@ -147,7 +145,7 @@ note_change(SimHost *host, OrrTime now)
     if (change != host->change) {
         host->change = change;
         host->dirty = true;
-        sim_judge_on_change(host->world, host);
+        host->world->listener->on_change(host->world, host);
     } else if (host->view.serving) {
         note_lease(host, now);
     }
@@ -164,10 +162,7 @@ step(SimHost *host, const OrrEvent *event)
     orr_effects_clear(world->effects);
     status = orr_node_step(host->node, now, event, world->effects);
     world->steps++;
-    sim_model_on_step(host);
-    if (orr_node_lww(host->node) != NULL) {
-        sim_lww_on_step(world, host);
-    }
+    world->listener->on_step(host);
     if (event->type == ORR_EVENT_BOOT && status != ORR_OK) {
         sim_story_addf(world->story, SIM_LINE_DECIDED, world->now_ns, "%s does not start: %s",
                        host->spec->name, orr_status_name(status));
@@ -183,7 +178,7 @@ step(SimHost *host, const OrrEvent *event)
         sim_gauge_on_step(host, event, cost_of(host, event));
     }
     if (world->watches_keys) {
-        sim_judge_on_keys(world, host);
+        world->listener->on_keys(world, host);
     }
     plan_deadline(host);
 }
@@ -294,7 +289,7 @@ sim_host_on_deadline(SimHost *host)
         return;
     }
     if (++host->spins == SPINS_MAX) {
-        sim_judge_on_spin(host->world, host);
+        host->world->listener->on_spin(host->world, host);
     }
     step(host, &(OrrEvent){.type = ORR_EVENT_TIME});
 }
@@ -385,8 +380,7 @@ sim_host_trace(SimHost *host, const OrrTrace *trace)
     if (trace->kind == ORR_TRACE_LEDGER_CLOSED) {
         sim_history_ledger_close(world->history, trace->value == 0);
     }
-    sim_invariants_trace(world->invariants, world->now_ns, host->index, trace);
-    sim_judge_on_trace(world, host, trace);
+    world->listener->on_trace(host, trace);
     sim_faults_on_trace(world, host->index, trace);
 }
 
@@ -486,7 +480,7 @@ sim_host_boot(SimHost *host)
     sim_network_set_host(world->network, world->now_ns, host->endpoint, true);
     sim_network_set_process(world->network, world->now_ns, host->endpoint, true);
     if (world->live != NULL) {
-        sim_live_boot(host);
+        world->processes->boot(host);
         return;
     }
     sim_clock_boot(&host->clock, world->now_ns, &host->rng);
@@ -496,7 +490,7 @@ sim_host_boot(SimHost *host)
     host->node = orr_node_new(&host->config);
     sim_gauge_on_boot(host);
     files = sim_disk_boot(host->disk, &file_count);
-    sim_model_on_boot(host);
+    world->listener->on_boot(host);
     step(host, &(OrrEvent){.type = ORR_EVENT_BOOT,
                            .boot = {.files = files, .file_count = file_count}});
 }
@@ -529,10 +523,10 @@ sim_host_kill(SimHost *host, bool power)
 
     if (sim_host_lives(host)) {
         keep_counters(host);
-        sim_model_on_death(host);
+        world->listener->on_death(host);
     }
     if (world->live != NULL) {
-        sim_live_kill(host, power);
+        world->processes->kill(host, power);
     }
     orr_node_free(host->node);
     host->node = NULL;
@@ -559,7 +553,7 @@ sim_host_kill(SimHost *host, bool power)
     if (!power) {
         sim_movers_on_death(world, host);
     }
-    sim_judge_on_gone(world, host);
+    world->listener->on_gone(world, host);
 }
 
 void
@@ -572,9 +566,9 @@ sim_host_pause(SimHost *host, bool asleep)
         host->process = SIM_PROCESS_PAUSED;
         forget_deadline(host);
         if (host->shadow != NULL) {
-            sim_live_pause(host, true);
+            host->world->processes->pause(host, true);
         }
-        sim_judge_on_gone(host->world, host);
+        host->world->listener->on_gone(host->world, host);
     }
 }
 
@@ -592,10 +586,10 @@ sim_host_resume(SimHost *host)
     }
     host->asleep_ns = 0;
     if (host->shadow != NULL) {
-        sim_live_pause(host, false); /* what it thinks is asked for first */
+        host->world->processes->pause(host, false); /* what it thinks is asked for first */
         return;
     }
     plan_waiting(host);
     plan_deadline(host);
-    sim_judge_on_change(host->world, host);
+    host->world->listener->on_change(host->world, host);
 }

@@ -8,8 +8,7 @@
  */
 #include "client.h"
 #include "fault.h"
-#include "judge.h"
-#include "lww_judge.h"
+#include "listener.h"
 #include "rebalancer.h"
 #include "tracing.h"
 #include "world.h"
@@ -67,8 +66,7 @@ sim_world_is_formed(SimWorld *world)
         }
     }
     for (uint32_t i = 0; i < world->scenario->shard_count; i++) {
-        if (has_slots(world, i) &&
-            sim_invariants_server(world->invariants, world->now_ns, i) == SIM_ROSTER_NONE) {
+        if (has_slots(world, i) && world->listener->server_of(world, i) == SIM_ROSTER_NONE) {
             return false;
         }
     }
@@ -86,7 +84,7 @@ copies_caught_up(SimWorld *world)
             !has_slots(world, host->spec->shard)) {
             continue;
         }
-        server = sim_invariants_server(world->invariants, world->now_ns, host->spec->shard);
+        server = world->listener->server_of(world, host->spec->shard);
         if (server == SIM_ROSTER_NONE) {
             return false;
         }
@@ -116,7 +114,7 @@ begin(SimWorld *world)
     sim_story_addf(world->story, SIM_LINE_PHASE, world->now_ns, "the scenario begins");
     sim_tracing_begin(world);
     sim_faults_begin(world);
-    sim_judge_begin(world);
+    world->listener->on_begin(world);
     if (world->movement != NULL) {
         sim_rebalancers_begin(world);
     }
@@ -157,7 +155,7 @@ sim_world_start(SimWorld *world)
 void
 sim_world_on_phase(SimWorld *world)
 {
-    if (!world->formed && sim_world_is_formed(world) && sim_lww_is_ready(world)) {
+    if (!world->formed && sim_world_is_formed(world) && world->listener->lww_is_ready(world)) {
         note_formed(world);
     }
     if (world->formed && !world->clients_open) {
@@ -165,7 +163,7 @@ sim_world_on_phase(SimWorld *world)
         sim_clients_preload(world);
     }
     if (world->clients_open && !world->clients_begun && sim_clients_preloaded(world) &&
-        (world->begun || (copies_caught_up(world) && sim_lww_is_ready(world)))) {
+        (world->begun || (copies_caught_up(world) && world->listener->lww_is_ready(world)))) {
         world->clients_begun = true;
         if (!world->begun) {
             begin(world);

@@ -44,5 +44,7 @@ layers() {
         }' || status=1
 }
 
+layers sim hunt explore command shrink report live judge world language
+layers tools balance place top audit rebalance plan remote protocol
 layers core/node . commands lww clients epoch_vote rebalance moves cluster data base
 exit $status

@@ -1,6 +1,7 @@
 /* What `orrery shrink` rests on: chaos written out as a timeline runs the same run again; files
  * survive being taken apart; sentences can lose nodes. */
 #include "check.h"
+#include "judge.h"
 
 #include <fault.h>
 #include <glib.h>
@@ -50,7 +51,7 @@ run(const char *text, uint64_t seed, GPtrArray **drawn)
     uint64_t digest = 0;
 
     T_REQUIRE(scenario != NULL);
-    world = sim_world_new(scenario, &options);
+    world = sim_world_new(scenario, &options, &sim_judge_listener);
     while (sim_world_step(world)) {
         continue;
     }

@@ -1,6 +1,7 @@
 /* Whom sentences mean (resolve.c), and how well clients were served (check_service.c), asked by
  * runs whose answer is known beforehand. */
 #include "check.h"
+#include "judge.h"
 
 #include <glib.h>
 #include <judge.h>
@@ -225,7 +226,8 @@ error_of_a_miss(bool write_under_way)
     int code = 0;
     SimScenario *scenario =
         sim_scenario_parse("t", TEXT, strlen(TEXT), NULL, stderr, false, &code);
-    SimWorld *world = sim_world_new(scenario, &(SimWorldOptions){.seed = 1});
+    SimWorld *world =
+        sim_world_new(scenario, &(SimWorldOptions){.seed = 1}, &sim_judge_listener);
     uint32_t key =
         sim_history_add_key(world->history, orr_bytes_of_string("k"), ORR_BYTES_EMPTY, 0, 0);
     OrrTime error = 0;

@@ -7,6 +7,7 @@
 #include <run.h>
 
 #include "client_state.h"
+#include "judge.h"
 #include "network_private.h"
 
 #define CLUSTER                                                                                \
@@ -104,7 +105,7 @@ run_lines(const char *lines, States *states)
     if (scenario == NULL) {
         return false;
     }
-    SimWorld *world = sim_world_new(scenario, &options);
+    SimWorld *world = sim_world_new(scenario, &options, &sim_judge_listener);
 
     for (unsigned i = 0; i < MOMENTS; i++) {
         while ((!world->begun ||
