@@ -6,6 +6,7 @@
 
 #define ANSWER_MIN_NS (500 * ORR_NS_PER_MS) /* before a question is asked again */
 #define PAUSE_DOUBLINGS 6u
+#define CALM_RATIO 8u /* of the greatest rate of writes to one that ends a pause */
 #define SILENCE_DOUBLINGS 4u
 #define COPY_STALL 3 /* node timeouts without a part of a copy: it is not coming */
 
@@ -41,6 +42,26 @@ count_copy(OrrReplication *self, OrrNow now)
         unsigned doublings = MIN(self->copies_begun - COPIES_BEFORE_PAUSE, PAUSE_DOUBLINGS);
 
         self->pause_ns = now.mono_ns + (2 * self->config.settings.node_timeout_ns << doublings);
+    }
+}
+
+/* Copies that could not keep up with the writes are worth another attempt as soon as the writes
+ * have fallen off. The primary's refusals carry its offset. */
+static void
+end_pause_if_calm(OrrReplication *self, OrrNow now, uint64_t offset)
+{
+    OrrTime passed_ms = (now.mono_ns - self->load.seen_ns) / ORR_NS_PER_MS;
+    uint64_t rate;
+
+    if (passed_ms < 1000 || offset < self->load.offset) {
+        return;
+    }
+    rate = (offset - self->load.offset) / (uint64_t)passed_ms * 1000;
+    self->load.offset = offset;
+    self->load.seen_ns = now.mono_ns;
+    self->load.most = MAX(self->load.most, rate);
+    if (rate < self->load.most / CALM_RATIO) {
+        self->pause_ns = now.mono_ns;
     }
 }
 
@@ -386,6 +407,9 @@ on_full(OrrReplication *self, OrrNow now, const OrrSync *sync, const OrrLineage 
     self->heard_ns = now.mono_ns;
     self->ack_due_ns = ORR_NEVER;
     self->counters.full_syncs_in++;
+    self->load.offset = theirs->offset;
+    self->load.seen_ns = now.mono_ns;
+    self->load.most = 0;
     count_copy(self, now);
 }
 
@@ -464,6 +488,7 @@ on_refused(OrrReplication *self, OrrNow now, const OrrSync *sync, OrrEffects *ou
             orr_losses_settle(self, &theirs, out);
         }
         if (self->copies_begun > 0 && now.mono_ns < self->pause_ns) {
+            end_pause_if_calm(self, now, sync->offset);
             told = MAX(told, MIN(self->pause_ns - now.mono_ns, RETRY_MAX_NS));
         }
         orr_replica_wait(self, now, told);

@@ -104,8 +104,13 @@ struct OrrReplication {
     bool told_to_wait;     /* by the primary: it is busy */
     uint32_t copies_begun; /* since it last followed for some time */
     OrrTime pause_ns;      /* asks for no full copy before */
-    OrrTime followed_ns;   /* FOLLOWS: since */
-    OrrTime heard_ns;      /* LOADS, FOLLOWS: of the primary */
+    struct {               /* the primary's writes since the last full copy began */
+        uint64_t offset;
+        OrrTime seen_ns;
+        uint64_t most; /* bytes in a second */
+    } load;
+    OrrTime followed_ns; /* FOLLOWS: since */
+    OrrTime heard_ns;    /* LOADS, FOLLOWS: of the primary */
     OrrTime ack_due_ns;
     OrrTime acked_ns;
     uint64_t told;   /* offset that the last acknowledgement said was received */

@@ -364,6 +364,33 @@ test_replication_hopeless_copies_pause(void)
     rig_clear(&rig);
 }
 
+/* However long the pause has grown, the replica asks for a copy soon after the writes end. */
+static void
+test_replication_pause_ends_with_the_writes(void)
+{
+    OrrSettings settings = rig_settings();
+    uint64_t copies;
+    Rig rig;
+
+    settings.backlog_size = 4096;
+    settings.sync_window_size = 1;
+    begin(&rig, 2, &settings);
+    rig_cut(&rig, A, B, true);
+    put_keys(&rig, 20000);
+    rig.latency_ns = 100 * MS;
+    rig_cut(&rig, A, B, false);
+    rig_break(&rig, A, B);
+    while (rig.sent[ORR_MESSAGE_SYNC_FULL] < 4) {
+        rig_write(&rig, A, 500, 2 * MS);
+    }
+    rig_write(&rig, A, 2500, 2 * MS);
+    copies = rig.sent[ORR_MESSAGE_SYNC_FULL];
+
+    rig_run(&rig, 8 * S);
+    T_EQ(rig.sent[ORR_MESSAGE_SYNC_FULL], copies + 1);
+    rig_clear(&rig);
+}
+
 /* A key that is deleted while a full copy goes on is gone afterwards, whether its chunk was
  * sent before or not. */
 static bool
@@ -501,6 +528,7 @@ static const Test TESTS[] = {
     TEST(test_replication_data_outlive_half_a_copy),
     TEST(test_replication_copies_are_capped),
     TEST(test_replication_hopeless_copies_pause),
+    TEST(test_replication_pause_ends_with_the_writes),
     TEST(test_replication_deleted_keys_stay_deleted),
     TEST(test_replication_checks_catch_planted_bugs),
     TEST(test_replication_twins_are_settled),
