@@ -115,7 +115,14 @@ orr_detector_on_link(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, Orr
         probe->echo_first =
             0; /* gone with the link: its age says nothing of who answers next */
     }
-    if (!detector->context->settings->process_evidence || peer->state != ORR_MEMBER_ALIVE) {
+    if (!detector->context->settings->process_evidence) {
+        return;
+    }
+    if (peer->state != ORR_MEMBER_ALIVE) {
+        /* The verdict stands, but a move of slots need not wait for a dead process. */
+        if (state == ORR_LINK_REFUSED && probe->refused_since == 0) {
+            probe->refused_since = probe->refused_last = now_ns;
+        }
         return;
     }
     notice_own_absence(detector, now_ns);

@@ -67,6 +67,7 @@ static void
 forget_evidence(const OrrNode *node, OrrMember *member, bool moved)
 {
     member->probe.fenced_at = 0;
+    member->probe.refused_since = 0;
     if (member->probe.reports != NULL) {
         orr_reports_clear(member->probe.reports);
     }
@@ -76,7 +77,6 @@ forget_evidence(const OrrNode *node, OrrMember *member, bool moved)
         return;
     }
     member->probe.awaiting = 0;
-    member->probe.refused_since = 0;
     member->probe.probe_again = ORR_NEVER;
 }
 
@@ -121,8 +121,12 @@ take_member(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
     case ORR_MERGE_FORGOTTEN:
         orr_node_trace(node, ORR_TRACE_MEMBER_FORGOTTEN, &record->id, NULL, out);
         break;
-    case ORR_MERGE_FAILED:
     case ORR_MERGE_CHANGED:
+        if (member->state == ORR_MEMBER_FAILED) { /* a later process has run meanwhile */
+            member->probe.refused_since = 0;
+        }
+        break;
+    case ORR_MERGE_FAILED:
         break;
     }
     fact = orr_member_fact(member, node->now.mono_ns);
