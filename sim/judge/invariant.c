@@ -16,6 +16,7 @@ typedef struct Witness {
     uint64_t vote_epoch;
     uint64_t shard_epoch;
     uint32_t shard;
+    bool is_primary;
     uint32_t cluster;
     uint32_t episode; /* open, or NO_EPISODE */
     OrrTime lease_end_ns;
@@ -165,12 +166,21 @@ check_numbers(SimInvariants *self, OrrTime now, uint32_t node, const OrrNodeView
                              view->shard_epoch_kept);
         }
     }
+    /* A node that boots may have read what was never synced. It tells nobody of that before it
+     * has synced it, and has an incarnation. */
+    if (view->incarnation != 0) {
+        witness->current_epoch = view->current_epoch;
+        witness->vote_epoch = view->vote_epoch;
+        witness->shard_epoch = view->shard_epoch_kept;
+    } else if (!same) {
+        sim_invariants_unstored(self, node);
+    } else if (shard != witness->shard) {
+        witness->shard_epoch = 0;
+    }
     witness->known = true;
     witness->id = view->id;
     witness->incarnation = incarnation;
-    witness->current_epoch = view->current_epoch;
-    witness->vote_epoch = view->vote_epoch;
-    witness->shard_epoch = view->shard_epoch_kept;
+    witness->is_primary = view->role == ORR_ROLE_PRIMARY;
     witness->shard = shard;
     witness->cluster = sim_roster_index(self->names, SIM_ROSTER_CLUSTER, &view->cluster);
 }
@@ -316,13 +326,21 @@ sim_invariants_renew(SimInvariants *self, uint32_t node, OrrTime lease_end_ns)
 static void
 check_winner(SimInvariants *self, OrrTime now, uint32_t node, const OrrTrace *trace)
 {
-    uint32_t cluster = self->nodes[node].cluster;
-    uint32_t first;
+    const Witness *witness = &self->nodes[node];
+    uint32_t shard = sim_roster_index(self->names, SIM_ROSTER_SHARD, &trace->shard);
+    uint32_t first = node;
 
-    if (now - self->nodes[node].ordered_ns <= ORDER_NS) {
+    if (now - witness->ordered_ns <= ORDER_NS) {
         return; /* an operator's word, not an election: no majority was asked */
     }
-    first = first_noted(self->winners, cluster, trace->epoch, node);
+    if (shard != SIM_ROSTER_NONE) {
+        first = first_noted(self->winners, self->cluster_count + shard, trace->epoch, node);
+    }
+    /* A primary takes a later epoch of its own shard without a vote, so another shard may have
+     * the same. */
+    if (first == node && !(witness->is_primary && witness->shard == shard)) {
+        first = first_noted(self->winners, witness->cluster, trace->epoch, node);
+    }
     if (first != node) {
         violate(self, now, SIM_CHECK_ONE_WINNER_PER_EPOCH,
                 "%s and %s both won epoch %" G_GUINT64_FORMAT, node_name(self, first),

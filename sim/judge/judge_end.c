@@ -122,6 +122,31 @@ was_lost_openly(const SimWorld *world, const SimCall *deletion)
     return sim_history_ledger_of(world->history, deletion->key) > 0;
 }
 
+/* The deleting node was replaced, and elected again before it had followed its successor. It
+ * has dropped nothing that it could list, and the deletion holds again. */
+static bool
+was_suspended(const SimWorld *world, const SimCall *deletion, const SimCall *read)
+{
+    const GArray *marks = world->judge->tally->marks;
+
+    for (guint i = 0; i < marks->len && read->node != deletion->node; i++) {
+        const SimMark *mark = &g_array_index(marks, SimMark, i);
+
+        if (mark->at_ns < deletion->done_ns) {
+            continue;
+        }
+        if (mark->other == deletion->node &&
+            (mark->kind == ORR_TRACE_SYNC_PARTIAL || mark->kind == ORR_TRACE_SYNC_FULL_DONE)) {
+            return false;
+        }
+        if (mark->node == deletion->node && mark->kind == ORR_TRACE_PROMOTED &&
+            mark->at_ns >= read->invoked_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 finish_returned(SimWorld *world, SimItem *item)
 {
@@ -135,6 +160,7 @@ finish_returned(SimWorld *world, SimItem *item)
         char note[SIM_NOTE_SIZE];
 
         if (deletion == NULL || was_lost_openly(world, deletion) ||
+            was_suspended(world, deletion, read) ||
             (found != NULL && sim_call_may_be_late(found))) {
             continue;
         }

@@ -225,6 +225,8 @@ sim_tally_on_trace(SimWorld *world, SimHost *host, const OrrTrace *trace)
     case ORR_TRACE_ATTEMPT_EXPIRED:
     case ORR_TRACE_FENCED:
     case ORR_TRACE_SYNC_FULL_BEGUN:
+    case ORR_TRACE_SYNC_FULL_DONE:
+    case ORR_TRACE_SYNC_PARTIAL:
     case ORR_TRACE_FRAME_REFUSED:
         break;
     default:

@@ -34,7 +34,8 @@ const SimRow sim_grammar_checks[] = {
      "epochs never go down", RULE | SAFETY, NULL},
     {SIM_CHECK_NO_DELETED_KEY_RETURNS, C, "no deleted key returns",
      "No client reads a value after its deletion was acknowledged, unless a loss ledger lists "
-     "the deletion as lost. With lww: no member that has had a delete gets a value back that "
+     "the deletion as lost, or the deleting node is elected again before it has followed its "
+     "successor. With lww: no member that has had a delete gets a value back that "
      "this delete replaced",
      "no deleted key returns", RULE | SAFETY, NULL},
     {SIM_CHECK_MESSAGES_IN_FLIGHT, C, "messages in flight <bound:bound-count>",

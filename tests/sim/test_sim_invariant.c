@@ -215,6 +215,34 @@ test_takeovers_are_no_elections(void)
     rig_free(&rig);
 }
 
+static void
+promote(Rig *rig, uint32_t node, uint32_t shard, uint64_t epoch)
+{
+    OrrTrace trace = decision(rig, ORR_TRACE_PROMOTED, node, node, epoch);
+
+    trace.shard = *sim_roster_id(rig->names, SIM_ROSTER_SHARD, shard);
+    sim_invariants_trace(rig->invariants, 2 * S, node, &trace);
+}
+
+/* A primary that takes a later epoch wins no election. Another shard may have that epoch too,
+ * but no other node of its own shard. */
+static void
+test_a_later_epoch_is_no_election(void)
+{
+    Rig rig;
+
+    rig_init(&rig);
+    look(&rig, 1 * S, 0, 1, 0);
+    promote(&rig, 1, 1, 5);
+    promote(&rig, 0, 0, 5);
+    T_EQ(rig.failures, 0);
+
+    promote(&rig, 0, 0, 6);
+    promote(&rig, 2, 0, 6);
+    T_EQ(rig.failed, SIM_CHECK_ONE_WINNER_PER_EPOCH);
+    rig_free(&rig);
+}
+
 /* O2: one voter, one epoch, two candidates; the same candidate twice is one vote. */
 static void
 test_two_votes_are_seen(void)
@@ -254,7 +282,39 @@ test_epochs_that_go_down_are_seen(void)
     rig_free(&rig);
 }
 
+static void
+look_while_booting(Rig *rig, OrrTime now, uint64_t epoch)
+{
+    OrrNodeView view = {
+        .id = *sim_roster_id(rig->names, SIM_ROSTER_NODE, 0),
+        .shard = *sim_roster_id(rig->names, SIM_ROSTER_SHARD, 0),
+        .current_epoch = epoch,
+        .shard_epoch_kept = epoch,
+    };
+
+    sim_invariants_look(rig->invariants, now, 0, &view, 0, false);
+}
+
+/* A node that boots may read an epoch that was never synced, and lose it in a power cut before
+ * it has told anybody. It may not lose an epoch that it had before. */
+static void
+test_a_boot_promises_nothing(void)
+{
+    Rig rig;
+
+    rig_init(&rig);
+    look(&rig, 1 * S, 0, 7, 0);
+    look_while_booting(&rig, 2 * S, 8);
+    look_while_booting(&rig, 3 * S, 7);
+    T_EQ(rig.failures, 0);
+
+    look_while_booting(&rig, 4 * S, 6);
+    T_EQ(rig.failed, SIM_CHECK_EPOCHS_NEVER_DOWN);
+    rig_free(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_later_epoch_is_no_election), TEST(test_a_boot_promises_nothing),
     TEST(test_a_clean_failover_passes),      TEST(test_an_episode_ends_with_its_lease),
     TEST(test_two_servers_at_once_are_seen), TEST(test_one_version_has_one_owner),
     TEST(test_two_winners_are_seen),         TEST(test_takeovers_are_no_elections),
