@@ -6,6 +6,8 @@
 
 #define PROBE_MS 3000u
 #define MOVES_MS 15000u
+/* A move key by key takes a dozen round trips for each slot, and each lost packet 200 ms. */
+#define LOSSY_MOVES_MS 60000u
 
 SimDraft *
 sim_draw_section(SimDraft *draft, const char *path, ConfigNodeKind kind)
@@ -137,13 +139,21 @@ unused_fleet_name(const SimDraw *self)
     return g_string_free(name, FALSE);
 }
 
+static unsigned
+time_for_moves_ms(uint64_t traits)
+{
+    if ((traits & HUNT_KEY_MOVES) != 0 && (traits & HUNT_LOSSY) != 0) {
+        return LOSSY_MOVES_MS;
+    }
+    return (traits & (HUNT_PLANS | HUNT_KEY_MOVES)) != 0 ? MOVES_MS : 0;
+}
+
 static void
 finish(SimDraw *self)
 {
     SimDraft *fleets = sim_draw_section(self->draft, "workload", CONFIG_NODE_LIST);
     unsigned calm_ms = self->closed_ms - self->settle_ms + 5000 + 4 * self->timeout_ms;
-    unsigned moved_ms =
-        calm_ms + ((self->traits & (HUNT_PLANS | HUNT_KEY_MOVES)) ? MOVES_MS : 0);
+    unsigned moved_ms = calm_ms + time_for_moves_ms(self->traits);
     unsigned probe_ms = self->settle_ms + moved_ms;
     g_autofree char *name = unused_fleet_name(self);
     g_autofree char *probe = g_strdup_printf(

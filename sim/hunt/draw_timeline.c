@@ -101,14 +101,16 @@ add_closing(Timeline *self, const SimHuntRow *row, const char *command)
 {
     SimTemplates *templates = &self->draw->templates;
     g_auto(GStrv) parts = g_strsplit(command, "  ", 2);
-    char *closing = NULL;
+    g_autofree char *closings = NULL;
+    g_auto(GStrv) each = NULL;
 
     sim_templates_set(templates, "again", parts[0]);
-    closing = sim_templates_expand(templates, row->closing);
-    if (g_ptr_array_find_with_equal_func(self->closings, closing, g_str_equal, NULL)) {
-        g_free(closing);
-    } else {
-        g_ptr_array_add(self->closings, closing);
+    closings = sim_templates_expand(templates, row->closing);
+    each = g_strsplit(closings, "; ", -1);
+    for (char **closing = each; *closing != NULL; closing++) {
+        if (!g_ptr_array_find_with_equal_func(self->closings, *closing, g_str_equal, NULL)) {
+            g_ptr_array_add(self->closings, g_strdup(*closing));
+        }
     }
 }
 

@@ -87,7 +87,7 @@ const SimHuntRow sim_hunt_machines[] = {
     {10,
      "network.default: latency lognormal 2ms p99 30ms  "
      "{loss 0.5%|loss 2%  duplicate 1%  reorder 2%|corrupt 0.05%}",
-     0, 0, 0, NULL},
+     0, 0, HUNT_LOSSY, NULL},
     {70, "disk.default: sync exp {1|1|2|10}ms  torn {0|50|100}%", 0, 0, 0, NULL},
     {1, "disk.default: sync exp 1ms  bitrot 10%", 0, 0, 0, NULL},
     {25, "clocks.default: skew uniform -50ms 50ms{|  drift normal 0ppm 100ppm}", 0, 0, 0, NULL},
@@ -130,9 +130,11 @@ const SimHuntRow sim_hunt_fleets[] = {
      HUNT_MAXMEMORY | HUNT_FEW_VOTERS | HUNT_UNSYNCED | HUNT_BULK, HUNT_BULK, NULL},
     {90, FADING, HUNT_BULK, HUNT_REFUSALS, 0, NULL},
     {20, FADING, 0, HUNT_BULK | HUNT_MAXMEMORY | HUNT_REFUSALS, 0, NULL},
+    /* Its keys expire long before the last checks, or after them. A tool that a full target
+     * has stopped goes on when they do, and views differ while it works. */
     {90,
      "filler: clients 1  rate 30/s  keys uniform 60  only slots {few-slots}  mix set 1  value "
-     "8kB{|  ttl 60s}",
+     "8kB{||  ttl 3s|  ttl 1h}",
      HUNT_MAXMEMORY, 0, 0, NULL},
     {100, "cached: clients 2  {rate}  keys uniform 50  mix get 1  through db", HUNT_STORE, 0, 0,
      NULL},

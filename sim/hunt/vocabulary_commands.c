@@ -97,13 +97,15 @@ static const SimHuntRow overrides[] = {
 
 #define LEAVER "{leaver} except primary of shard {leaver-shard}"
 #define LEAVE "leave " LEAVER
+/* A primary that is down may be removed. Its replica may then need an operator's consent. */
+#define END_LEAVE LEAVE "; failover orphaned replica of shard {leaver-shard} force"
 
 static const SimHuntRow members[] = {
     {3, "join {spare}", HUNT_SPARES, 0, 0, NULL},
     {4, "join {spare} as replica of shard {shard}", HUNT_SPARES, 0, 0, NULL},
     {1, "meet {any-node} via {node}", HUNT_NODES, 0, 0, NULL},
-    {2, LEAVE, HUNT_REPLICAS, 0, HUNT_REMOVED, LEAVE},
-    {1, "forget " LEAVER " on {who}", HUNT_REPLICAS, 0, HUNT_REMOVED, LEAVE},
+    {2, LEAVE, HUNT_REPLICAS, 0, HUNT_REMOVED, END_LEAVE},
+    {1, "forget " LEAVER " on {who}", HUNT_REPLICAS, 0, HUNT_REMOVED, END_LEAVE},
     {0},
 };
 
@@ -134,7 +136,7 @@ static const SimHuntRow key_moves[] = {
 };
 
 #define BOTH_KINDS (HUNT_LWW | HUNT_PRIMARY)
-#define LAST_KIND "restart {nodes} with replication={last-kind} active-replica=no"
+#define LAST_KIND "restart any with replication={last-kind} active-replica=no"
 
 static const SimHuntRow changes[] = {
     {4, "restart {{members}|{members}|{node}} with replication={lww|lww|async}", HUNT_TUNABLE,

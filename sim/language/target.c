@@ -230,6 +230,9 @@ read_role(SimParse *parse, bool *tried)
     if (take_words(parse, "best", "replica")) {
         return of_shard(parse, SIM_TARGET_BEST_REPLICA);
     }
+    if (take_words(parse, "orphaned", "replica")) {
+        return of_shard(parse, SIM_TARGET_ORPHAN);
+    }
     if (take_words(parse, "owner", "of")) {
         return owner_of_slot(parse);
     }

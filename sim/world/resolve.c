@@ -152,6 +152,7 @@ sim_target_shard(SimWorld *world, const SimTarget *target)
     case SIM_TARGET_FIRST_PRIMARY:
     case SIM_TARGET_REPLICAS:
     case SIM_TARGET_BEST_REPLICA:
+    case SIM_TARGET_ORPHAN:
         return sim_target_shard(world, target->of);
     case SIM_TARGET_LEADER:
         return 0;
@@ -220,6 +221,7 @@ matches(SimWorld *world, const SimTarget *target, const SimHost *host)
     case SIM_TARGET_FIRST_PRIMARY:
     case SIM_TARGET_REPLICAS:
     case SIM_TARGET_BEST_REPLICA:
+    case SIM_TARGET_ORPHAN:
     case SIM_TARGET_OWNER:
     case SIM_TARGET_RANDOM:
     case SIM_TARGET_MINORITY:
@@ -429,6 +431,35 @@ add_fixed(const SimWorld *world, const SimTarget *target, SimSet *set)
     }
 }
 
+static bool
+has_member(const SimHost *host, const OrrId *id)
+{
+    OrrMemberView member;
+
+    for (size_t i = 0; orr_node_member(host->node, i, &member) == ORR_OK; i++) {
+        if (orr_id_equal(&member.id, id)) {
+            return member.state != ORR_MEMBER_FORGOTTEN;
+        }
+    }
+    return false;
+}
+
+static void
+add_orphan(SimWorld *world, uint32_t shard, SimSet *set)
+{
+    SimSet *best = sim_set_new();
+
+    add_replicas(world, shard, true, best);
+    if (best->len > 0) {
+        SimHost *host = &world->hosts[sim_set_at(best, 0)];
+
+        if (!has_member(host, &sim_host_view(host)->primary)) {
+            sim_set_add(set, host->index);
+        }
+    }
+    sim_set_free(best);
+}
+
 /* Roles of a shard, as they are now. */
 static void
 add_roles(SimWorld *world, const SimTarget *target, SimSet *set)
@@ -442,6 +473,8 @@ add_roles(SimWorld *world, const SimTarget *target, SimSet *set)
         sim_set_add(set, world->scenario->shards[shard].primary);
     } else if (target->kind == SIM_TARGET_REPLICAS || target->kind == SIM_TARGET_BEST_REPLICA) {
         add_replicas(world, shard, target->kind == SIM_TARGET_BEST_REPLICA, set);
+    } else if (target->kind == SIM_TARGET_ORPHAN) {
+        add_orphan(world, shard, set);
     } else {
         add_found(sim_shard_primary(world, shard), set);
     }
@@ -461,6 +494,7 @@ sim_target_resolve(SimWorld *world, const SimTarget *target, OrrRng *rng, const 
     case SIM_TARGET_FIRST_PRIMARY:
     case SIM_TARGET_REPLICAS:
     case SIM_TARGET_BEST_REPLICA:
+    case SIM_TARGET_ORPHAN:
         add_roles(world, target, set);
         break;
     case SIM_TARGET_OWNER:
