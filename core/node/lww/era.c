@@ -147,15 +147,15 @@ may_have_lost_era(const OrrNode *node)
 {
     const GArray *mates = node->lww.inside->mates;
 
-    if (node->lww.machine != NULL || node->context.offset != 0 || !orr_node_wants_lww(node)) {
+    if (node->lww.machine != NULL || node->context.offset != 0 || !orr_node_wants_lww(node) ||
+        !orr_member_can(orr_node_self(node), ORR_CAN_LWW)) {
         return false;
     }
     for (guint i = 0; i < mates->len; i++) {
         const OrrLwwMate *mate = &g_array_index(mates, OrrLwwMate, i);
         const OrrMember *member = orr_members_find(node->context.members, &mate->id);
 
-        if (member != NULL && mate->incarnation == 0 &&
-            (member->pulse_at == 0 || !orr_member_answers(member))) {
+        if (member != NULL && mate->incarnation == 0 && member->pulse_at == 0) {
             return true;
         }
     }

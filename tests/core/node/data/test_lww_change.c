@@ -296,6 +296,25 @@ test_an_empty_primary_merges_its_writes(void)
     check_empty_primary(true); /* It cannot change to lww during a snapshot. */
 }
 
+/* An empty primary knows that a replica of the first release has no data of lww. It keeps the
+ * shard async when that replica falls silent. */
+static void
+test_an_empty_primary_waits_for_an_old_replica(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box = box_new(1, 2, &settings);
+
+    box->nodes[2].config.settings.bus_extensions = false;
+    box_boot_all(box);
+    box_run(box, 3 * SECOND);
+
+    isolate(box, 2);
+    box_run(box, 5 * SECOND);
+
+    T_EQ(count_lww(box), 0);
+    box_free(box);
+}
+
 /* A member that never syncs its writes still knows after a power cut that its shard runs lww.
  */
 static void
@@ -570,6 +589,7 @@ static const Test tests[] = {
     TEST(test_the_primary_fails_during_a_change),
     TEST(test_the_agreement_survives_a_power_cut),
     TEST(test_an_empty_primary_merges_its_writes),
+    TEST(test_an_empty_primary_waits_for_an_old_replica),
     TEST(test_a_restart_is_followed_by_a_comparison),
 };
 
