@@ -302,11 +302,14 @@ static void
 test_an_empty_primary_waits_for_an_old_replica(void)
 {
     OrrSettings settings = lww_settings();
-    Box *box = box_new(1, 2, &settings);
+    Box *box;
 
+    settings.replication = ORR_REPLICATION_ASYNC;
+    box = box_new(1, 2, &settings);
     box->nodes[2].config.settings.bus_extensions = false;
     box_boot_all(box);
     box_run(box, 3 * SECOND);
+    all_want(box, true);
 
     isolate(box, 2);
     box_run(box, 5 * SECOND);
