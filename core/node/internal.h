@@ -106,6 +106,7 @@ struct OrrNode {
     OrrElection *election;
     const struct OrrCoordinator *coordinator; /* base/coordinator.h */
     void *coordination;                       /* the state of that kind */
+    const struct OrrMapWorkers *map_workers;  /* cluster/apply.h */
     struct {
         GPtrArray *undecided; /* in the order in which they were made */
         uint64_t last_ticket;

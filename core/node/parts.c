@@ -4,6 +4,7 @@
 #include "node/base/proposals.h"
 #include "node/clients/client_large.h"
 #include "node/clients/forward.h"
+#include "node/cluster/apply.h"
 #include "node/epoch_vote/kind.h"
 #include "node/internal.h"
 #include "node/lww/lww_node.h"
@@ -46,9 +47,19 @@ election_deadline(const OrrNode *node)
     return orr_election_deadline(node->election);
 }
 
+static const OrrMapWorkers map_workers = {
+    .open = {[ORR_MOVE_OF_KEYS] = orr_open_on_opened,
+             [ORR_MOVE_OF_RANGES] = orr_ranges_on_opened,
+             [ORR_MOVE_OF_CACHE] = orr_drain_on_opened},
+    .abort = {[ORR_MOVE_OF_KEYS] = orr_open_on_aborted,
+              [ORR_MOVE_OF_RANGES] = orr_ranges_on_aborted},
+    .plan = orr_plan_on_decided,
+};
+
 static void
 coordination_begin(OrrNode *node)
 {
+    node->map_workers = &map_workers;
     node->coordinator = &orr_epoch_vote_coordinator; /* also for lowest-id */
     node->coordinator->begin(node);
 }

@@ -5,6 +5,7 @@
 #include "node/clients/pubsub.h"
 #include "node/lww/client_lww.h"
 #include "node/lww/lww_node.h"
+#include "node/moves/keys/move.h"
 #include "node/rebalance/rebalance.h"
 
 /* Only a probe is answered with a refusal, and a refusal is no probe: two nodes that refuse
@@ -265,7 +266,10 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     orr_map_hear_epoch(node, pulse->current_epoch, out);
     note_speaker(node, peer, message, orr_node_take_facts(node, pulse->facts, out));
     if (pulse->plan_stamp > node->context.plan_stamp) {
-        orr_node_on_newer_plan(node, peer, out);
+        OrrMapChange news = {
+            .type = ORR_MAP_PLAN, .origin = ORR_MAP_HEARD, .plan.holder = peer};
+
+        (void)orr_map_hear(node, &news, out);
     }
     orr_node_hear_of_data(node, pulse->held, out);
     orr_detector_on_pulse(node->detector, now_ns, from, peer, message, out);
@@ -343,6 +347,9 @@ on_move(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *o
     } else if (message->type == ORR_MESSAGE_LWW_READ ||
                message->type == ORR_MESSAGE_LWW_VERSIONS) {
         orr_reads_on_message(node, peer, message);
+    } else if (message->type == ORR_MESSAGE_MOVE_TAKE &&
+               (message->move.flags & ORR_TAKE_DRAINED) != 0) {
+        orr_node_give_back(node, peer, &message->move, out);
     } else {
         orr_node_on_move(node, peer, message, out);
     }

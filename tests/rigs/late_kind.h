@@ -8,11 +8,13 @@
 
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
+#include "node/rebalance/keeper.h"
 
 typedef struct LateProposal {
     OrrMapChange change;
     OrrSlotsRecord *claims;
     OrrId *ids;
+    OrrOrder order;
 } LateProposal;
 
 static struct {
@@ -31,6 +33,7 @@ late_free(gpointer data)
 
     g_free(proposal->claims);
     g_free(proposal->ids);
+    orr_kept_plan_free(proposal->order.draft);
     g_free(proposal);
 }
 
@@ -47,6 +50,11 @@ late_propose(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
     if (change->type == ORR_MAP_FORGET) {
         copy->ids = g_memdup2(change->forget.ids, change->forget.count * sizeof(OrrId));
         copy->change.forget.ids = copy->ids;
+    } else if (change->type == ORR_MAP_PLAN) {
+        copy->order = *change->plan.order;
+        copy->order.draft =
+            copy->order.draft != NULL ? orr_kept_plan_copy(copy->order.draft) : NULL;
+        copy->change.plan.order = &copy->order;
     }
     g_queue_push_tail(&late.undecided, copy);
 }

@@ -28,6 +28,11 @@ typedef enum OrrStoreMoment {
     ORR_STORE_HOUSEKEEPING, /* once in each heartbeat */
 } OrrStoreMoment;
 
+/* Moments at which a kind may have work. It ignores those that it does not need. */
+typedef enum OrrNotice {
+    ORR_NOTICE_PLAN, /* the time of orr_rebalance_wake() has come */
+} OrrNotice;
+
 typedef struct OrrCoordinator {
     /* Create and free the kind's own state, node->coordination. */
     void (*begin)(OrrNode *node);
@@ -48,6 +53,7 @@ typedef struct OrrCoordinator {
     /* Applies or ignores what a peer or the disk says. Returns the verdict of orr_map_apply(),
      * or ORR_MERGE_KNOWN. */
     OrrMerge (*hear)(OrrNode *node, const OrrMapChange *news, OrrEffects *out);
+    void (*notice)(OrrNode *node, OrrNotice what, OrrEffects *out);
 } OrrCoordinator;
 
 /* `news->origin` is ORR_MAP_HEARD or ORR_MAP_STORED; with the latter `out` may be NULL. */

@@ -16,6 +16,10 @@ typedef enum OrrMapChangeType {
     ORR_MAP_PRIMARY,   /* `primary`: a new primary or epoch of a shard */
     ORR_MAP_EPOCH,     /* `epoch`: a peer knows this epoch; heard, never proposed */
     ORR_MAP_SLOTS,     /* `claims`: new owners or versions; all take effect, or none */
+    ORR_MAP_MOVE_OPEN, /* `move` and `claims`, as for the next two: see OrrMapMove */
+    ORR_MAP_MOVE_COMMIT,
+    ORR_MAP_MOVE_ABORT,
+    ORR_MAP_PLAN, /* `plan`: the plan of rebalancing */
 } OrrMapChangeType;
 
 typedef enum OrrMapOrigin {
@@ -38,6 +42,10 @@ enum {
     ORR_MAP_STEPS_ASIDE = 1u << 4,
     /* FORGET: an operator vouches that the members are lost, and no majority is left. */
     ORR_MAP_LOST = 1u << 5,
+    /* MOVE_OPEN: the target will ask the owner for the commit, and needs a version for that. */
+    ORR_MAP_WANTED = 1u << 6,
+    /* MOVE_ABORT: an operator calls the move off, so keys that are half here are deleted. */
+    ORR_MAP_CALLED_OFF = 1u << 7,
 };
 
 typedef enum OrrPrimaryWay {
@@ -64,6 +72,42 @@ typedef struct OrrMapForget {
     size_t count;
 } OrrMapForget;
 
+typedef enum OrrMoveWay {
+    ORR_MOVE_OF_KEYS,   /* SETSLOT and MIGRATE, one slot at a time: moves/keys/move.h */
+    ORR_MOVE_OF_RANGES, /* a stream of whole ranges: moves/ranges/range.h */
+    ORR_MOVE_OF_CACHE,  /* the slots go without their keys: rebalance/drain.c */
+    ORR_MOVE_WAYS,
+} OrrMoveWay;
+
+/* The three ways to hand slots over use the same three changes. `claims` names the slots.
+ *
+ *            OPEN                       COMMIT                     ABORT
+ *   effect   the work may begin         the claims take effect     the owner stays
+ *   keys     SETSLOT at either end      the slot is empty          SETSLOT STABLE or NODE
+ *   ranges   the source, at the start   the target has the copy    the source gives up
+ *   cache    a node wants slots back    an owner gives them away   -
+ *
+ * The source proposes the commit; if its whole shard is dead, another node does. OPEN and ABORT
+ * take effect at the primary of the proposer's shard. */
+typedef struct OrrMapMove {
+    OrrMoveWay way;
+    OrrId name;   /* of a move of ranges */
+    OrrId peer;   /* the other shard; none if there are several */
+    bool imports; /* the slots come to the proposer's shard */
+    /* The kind sets it when it accepts an OPEN of ranges or with ORR_MAP_WANTED: the least
+     * version for the claims of the commit. It is above 0. */
+    uint64_t version;
+} OrrMapMove;
+
+/* One of the three is set. rebalance/keeper.h has the types. */
+typedef struct OrrMapPlan {
+    /* Proposed. The kind runs orr_order_apply() on its copy and the newest plan. It answers in
+     * a later step, with that copy here. */
+    const struct OrrOrder *order;
+    const struct OrrKeptPlan *kept; /* decided or stored */
+    const OrrMember *holder;        /* heard: this peer has a newer plan */
+} OrrMapPlan;
+
 typedef struct OrrMapChange {
     OrrMapChangeType type;
     OrrMapOrigin origin;
@@ -85,6 +129,8 @@ typedef struct OrrMapChange {
         OrrMemberRecord member;
         OrrMapForget forget;
         OrrMapPrimary primary;
+        OrrMapMove move;
+        OrrMapPlan plan;
     };
 } OrrMapChange;
 
@@ -93,6 +139,14 @@ orr_map_slots(const OrrSlotsRecord *claims, size_t count, unsigned flags)
 {
     return (OrrMapChange){
         .type = ORR_MAP_SLOTS, .flags = flags, .claims = claims, .claim_count = count};
+}
+
+static inline OrrMapChange
+orr_map_move(OrrMapChangeType type, OrrMapMove move, const OrrSlotsRecord *claims, size_t count,
+             unsigned flags)
+{
+    return (OrrMapChange){
+        .type = type, .flags = flags, .claims = claims, .claim_count = count, .move = move};
 }
 
 #endif

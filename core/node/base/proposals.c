@@ -37,7 +37,7 @@ proposal_at(const OrrNode *node, guint index)
 static bool
 changes_owners(const OrrMapChange *change)
 {
-    return change->type == ORR_MAP_SLOTS;
+    return change->type == ORR_MAP_SLOTS || change->type == ORR_MAP_MOVE_COMMIT;
 }
 
 static bool
@@ -65,12 +65,28 @@ orr_map_holds(const OrrNode *node, OrrSlotRange range)
     return false;
 }
 
+bool
+orr_map_is_undecided(const OrrNode *node, OrrMapChangeType type)
+{
+    for (guint i = 0; i < node->proposals.undecided->len; i++) {
+        if (proposal_at(node, i)->change.type == type) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Parts of the node repeat these proposals until the map has changed. */
 static bool
 repeats(const OrrMapChange *change, const OrrMapChange *earlier)
 {
     if (change->type != earlier->type) {
         return false;
+    }
+    if (change->type == ORR_MAP_MOVE_OPEN || change->type == ORR_MAP_MOVE_ABORT) {
+        return change->move.way == earlier->move.way &&
+               orr_id_equal(&change->move.name, &earlier->move.name) &&
+               names_slots(earlier, change->claims[0].range);
     }
     return change->type == ORR_MAP_PRIMARY ||
            (change->type == ORR_MAP_JOIN &&

@@ -144,6 +144,19 @@ orr_node_recount_slots(OrrNode *node)
     node->slots.changed = false;
 }
 
+/* Moves */
+
+static OrrMerge
+apply_move(OrrNode *node, OrrMapWork *work, const OrrMapChange *change, OrrEffects *out)
+{
+    if (work == NULL || !orr_node_is_primary(node) ||
+        !orr_id_equal(&change->shard, &orr_node_self(node)->shard->id)) {
+        return ORR_MERGE_KNOWN;
+    }
+    work(node, change, out);
+    return ORR_MERGE_CHANGED;
+}
+
 OrrMerge
 orr_map_apply(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 {
@@ -167,7 +180,15 @@ orr_map_apply(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
         note_epoch(node, change->epoch);
         return ORR_MERGE_CHANGED;
     case ORR_MAP_SLOTS:
+    case ORR_MAP_MOVE_COMMIT:
         return apply_claims(node, change, out);
+    case ORR_MAP_MOVE_OPEN:
+        return apply_move(node, node->map_workers->open[change->move.way], change, out);
+    case ORR_MAP_MOVE_ABORT:
+        return apply_move(node, node->map_workers->abort[change->move.way], change, out);
+    case ORR_MAP_PLAN:
+        node->map_workers->plan(node, change, out);
+        return ORR_MERGE_CHANGED;
     }
     g_assert_not_reached();
 }

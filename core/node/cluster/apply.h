@@ -5,6 +5,16 @@
 
 #include "node/base/map_change.h"
 
+typedef void OrrMapWork(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
+
+/* Higher layers keep the open moves and the plan. apply.c changes them through this table,
+ * node->map_workers, which parts.c fills. */
+typedef struct OrrMapWorkers {
+    OrrMapWork *open[ORR_MOVE_WAYS];
+    OrrMapWork *abort[ORR_MOVE_WAYS]; /* or NULL */
+    OrrMapWork *plan;
+} OrrMapWorkers;
+
 /* Changes the map, and does what must follow at this node under any kind: it deletes the keys
  * of lost slots, for example. It neither judges the change nor tells other nodes.
  *

@@ -186,13 +186,14 @@ run_moves(OrrRebalanceOptions *options)
 /* Orders */
 
 static void
-answer(OrrNode *node, const OrrOrder *order, const char *error)
+answer(OrrNode *node, uint64_t client, const OrrMapChange *change, const char *error)
 {
+    const OrrOrder *order = change->plan.order;
     const OrrKeptPlan *plan = node->rebalance->plan;
     g_autofree char *reply = NULL;
 
     if (error != NULL || order->kind != ORR_ORDER_START) {
-        orr_client_answer_later(node, order->client, error);
+        orr_client_answer_later(node, client, error);
         return;
     }
     if (plan->version == order->version && plan->state == ORR_REBALANCE_FAILED &&
@@ -201,7 +202,7 @@ answer(OrrNode *node, const OrrOrder *order, const char *error)
     } else {
         reply = g_strdup_printf(":%" G_GUINT64_FORMAT "\r\n", order->version);
     }
-    orr_client_reply_later(node, order->client, orr_bytes_of_string(reply));
+    orr_client_reply_later(node, client, orr_bytes_of_string(reply));
 }
 
 static void
@@ -209,15 +210,14 @@ give_order(const OrrRebalanceOptions *options, OrrOrderKind kind)
 {
     OrrNode *node = orr_command_node(options->context);
     OrrClient *client = orr_command_client(options->context);
-    OrrOrder order = {.kind = kind,
-                      .version = options->version,
-                      .draft = options->draft,
-                      .client = client->id,
-                      .answer = answer};
+    OrrOrder order = {.kind = kind, .version = options->version, .draft = options->draft};
+    OrrMapChange change = {.type = ORR_MAP_PLAN, .plan.order = &order};
+    OrrMapResult result =
+        orr_map_propose(node, &change, (OrrMapReceipt){answer, client->id, false}, node->out);
 
-    if (!orr_change_order(node, &order)) {
-        orr_reply_error(options->context->reply,
-                        "TRYAGAIN too many changes of the plan wait at this node");
+    g_assert(result.status != ORR_OK); /* OrrMapPlan: the answer comes later */
+    if (result.status == ORR_REFUSED) {
+        orr_reply_error(options->context->reply, result.error);
         return;
     }
     orr_cluster_trace_admin(options->context);

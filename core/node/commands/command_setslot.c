@@ -59,13 +59,64 @@ wait_for(OrrCommandContext *context, uint16_t slot, uint64_t number)
 }
 
 static void
+on_opened(OrrNode *node, uint64_t client, const OrrMapChange *change, const char *error)
+{
+    const OrrOpenSlot *open =
+        error == NULL ? orr_open_find(node->moves, change->claims[0].range.first) : NULL;
+
+    if (open != NULL) {
+        orr_open_wait(node, (OrrReceipt){orr_client_answer_later, client}, open->slot,
+                      open->number);
+    } else {
+        orr_client_answer_later(node, client, error != NULL ? error : ORR_ERROR_MAP_REFUSED);
+    }
+}
+
+static void
+propose_open(OrrCommandContext *context, uint16_t slot, const OrrId *peer, bool imports)
+{
+    OrrNode *node = orr_command_node(context);
+    OrrSlotsRecord claim;
+    OrrMapChange change = orr_open_change(node, ORR_MAP_MOVE_OPEN, slot, peer, imports, &claim);
+
+    if (orr_cluster_propose(context, &change, on_opened)) {
+        wait_for(context, slot, orr_open_find(node->moves, slot)->number);
+    }
+}
+
+/* The change that closes the slot's move, if it has one. It borrows `claim`. */
+static OrrMapChange
+closing(const OrrNode *node, uint16_t slot, OrrSlotsRecord *claim)
+{
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+
+    return orr_open_change(node, ORR_MAP_MOVE_ABORT, slot,
+                           open != NULL ? &open->peer : &ORR_ID_NONE,
+                           open != NULL && open->state != ORR_OPEN_MIGRATING, claim);
+}
+
+/* NODE needs no new owner, and only closes the move. */
+static void
+leave_owner(OrrCommandContext *context, uint16_t slot)
+{
+    const OrrNode *node = orr_command_node(context);
+    OrrSlotsRecord claim;
+    OrrMapChange change = closing(node, slot, &claim);
+
+    if (orr_open_find(node->moves, slot) != NULL) {
+        orr_cluster_change(context, &change);
+    } else {
+        orr_reply_ok(context->reply);
+    }
+}
+
+static void
 open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrBytes peer)
 {
     OrrNode *node = orr_command_node(context);
     const OrrShard *own = orr_node_self(node)->shard;
     bool owned = orr_slotmap_owns(node->context.slotmap, slot, &own->id);
     OrrMember *member = NULL;
-    const OrrOpenSlot *open;
     char absent[ORR_ID_HEX_SIZE + 1];
     char text[sizeof "ERR " ORR_MATE_ABSENT + ORR_ID_HEX_SIZE];
 
@@ -95,8 +146,7 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
         orr_reply_error(context->reply, text);
     } else {
         orr_cluster_trace_admin(context);
-        open = orr_open_set(node, slot, state, &member->shard->id, 0, node->out);
-        wait_for(context, slot, open->number);
+        propose_open(context, slot, &member->shard->id, state == ORR_OPEN_IMPORTING);
     }
 }
 
@@ -106,12 +156,12 @@ give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
 {
     OrrNode *node = orr_command_node(context);
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
-    OrrSlotsRecord claim = {to->shard->id, 0, {slot, slot}};
-    OrrMapChange change = orr_map_slots(&claim, 1, ORR_MAP_NEW_EPOCH);
+    OrrSlotsRecord claim;
+    OrrMapChange change =
+        orr_open_change(node, ORR_MAP_MOVE_COMMIT, slot, &to->shard->id, false, &claim);
 
     if (!orr_id_equal(&view.shard, &orr_node_self(node)->shard->id)) {
-        orr_open_clear(node, slot, node->out); /* the owner's claim is heard, or has been */
-        orr_reply_ok(context->reply);
+        leave_owner(context, slot); /* the owner's claim is heard, or has been */
         return;
     }
     if (orr_node_awaits_accord(node, slot)) {
@@ -124,10 +174,9 @@ give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
         return;
     }
     orr_cluster_trace_admin(context);
+    change.flags = ORR_MAP_NEW_EPOCH;
     if (orr_cluster_propose(context, &change, NULL)) {
-        orr_reply_ok(context->reply);
-        orr_open_clear(node, slot,
-                       node->out); /* after a later decision, orr_take_settle() does */
+        leave_owner(context, slot); /* after a later decision, orr_take_settle() closes it */
     }
 }
 
@@ -165,8 +214,7 @@ set_owner(OrrCommandContext *context, uint16_t slot, OrrBytes owner)
     } else if (orr_node_awaits_accord(node, slot)) {
         wait_for(context, slot, 0);
     } else if (orr_slotmap_owns(node->context.slotmap, slot, &own->id)) {
-        orr_open_clear(node, slot, node->out);
-        orr_reply_ok(context->reply);
+        leave_owner(context, slot);
     } else {
         take_slot(context, slot);
     }
@@ -175,13 +223,12 @@ set_owner(OrrCommandContext *context, uint16_t slot, OrrBytes owner)
 static void
 close_slot(OrrCommandContext *context, uint16_t slot)
 {
-    OrrNode *node = orr_command_node(context);
+    OrrSlotsRecord claim;
+    OrrMapChange change = closing(orr_command_node(context), slot, &claim);
 
+    change.flags = ORR_MAP_CALLED_OFF;
     orr_cluster_trace_admin(context);
-    orr_in_drop_slot(node, slot, node->out);
-    orr_open_clear(node, slot, node->out);
-    orr_open_answer(node, slot, "ERR the move was called off");
-    orr_reply_ok(context->reply);
+    orr_cluster_change(context, &change);
 }
 
 /* NODE moves nothing if no living shard owns the slot. */

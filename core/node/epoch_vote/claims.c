@@ -61,6 +61,25 @@ orr_claims_decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
     return true;
 }
 
+bool
+orr_claims_open(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
+{
+    OrrContext *context = &node->context;
+    OrrMapChange decided = *change;
+    uint64_t *version = &decided.move.version;
+
+    if (change->move.way == ORR_MOVE_OF_RANGES) {
+        *version = MAX(context->current_epoch, orr_slotmap_version(context->slotmap)) + 1;
+        context->current_epoch = *version + 1; /* both ballots of this epoch */
+    } else if ((change->flags & ORR_MAP_WANTED) != 0) {
+        *version = orr_election_new_epoch(node->election);
+        if (change->move.way == ORR_MOVE_OF_KEYS) {
+            *version = MAX(*version, change->claims[0].version);
+        }
+    }
+    return orr_map_apply(node, &decided, out) == ORR_MERGE_CHANGED;
+}
+
 /* Claims of other nodes */
 
 static void

@@ -7,12 +7,32 @@ static void
 begin(OrrNode *node)
 {
     node->coordination = g_new0(OrrVoteState, 1);
+    orr_vote_state(node)->change.agreed = g_array_new(false, false, sizeof(OrrId));
 }
 
 static void
 free_state(OrrNode *node)
 {
+    orr_change_clear(&orr_vote_state(node)->change);
+    g_array_unref(orr_vote_state(node)->change.agreed);
     g_free(node->coordination);
+}
+
+static void
+reset(OrrNode *node)
+{
+    orr_change_clear(&orr_vote_state(node)->change);
+    orr_primary_reset(node);
+}
+
+static void
+notice(OrrNode *node, OrrNotice what, OrrEffects *out)
+{
+    switch (what) {
+    case ORR_NOTICE_PLAN:
+        orr_change_work(node, out);
+        break;
+    }
 }
 
 static void
@@ -24,6 +44,8 @@ receive(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *o
         orr_primary_on_vote_request(node, peer, message, out);
     } else if (message->type == ORR_MESSAGE_VOTE) {
         orr_election_step(node->election, node->now, &vote, out);
+    } else {
+        orr_store_receive(node, peer, message, out);
     }
 }
 
@@ -41,6 +63,7 @@ decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 {
     switch (change->type) {
     case ORR_MAP_MEET:
+    case ORR_MAP_MOVE_ABORT:
         (void)orr_map_apply(node, change, out);
         return true;
     case ORR_MAP_JOIN:
@@ -53,7 +76,11 @@ decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
     case ORR_MAP_PRIMARY:
         return is_current(node, change) && orr_primary_decide(node, change, out);
     case ORR_MAP_SLOTS:
+    case ORR_MAP_MOVE_COMMIT:
         return is_current(node, change) && orr_claims_decide(node, change, out);
+    case ORR_MAP_MOVE_OPEN:
+        return is_current(node, change) && orr_claims_open(node, change, out);
+    case ORR_MAP_PLAN:
     case ORR_MAP_MEMBER:
     case ORR_MAP_EPOCH:
         break;
@@ -64,7 +91,11 @@ decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 static void
 propose(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 {
-    orr_map_answer(node, change, decide(node, change, out) ? NULL : ORR_ERROR_MAP_REFUSED);
+    if (change->type == ORR_MAP_PLAN) {
+        orr_change_order(node, change);
+    } else {
+        orr_map_answer(node, change, decide(node, change, out) ? NULL : ORR_ERROR_MAP_REFUSED);
+    }
 }
 
 static OrrMerge
@@ -77,11 +108,16 @@ hear(OrrNode *node, const OrrMapChange *news, OrrEffects *out)
     case ORR_MAP_PRIMARY:
         return orr_primary_hear(node, news, out);
     case ORR_MAP_SLOTS:
+    case ORR_MAP_MOVE_COMMIT:
         return orr_claims_hear(node, news, out);
+    case ORR_MAP_PLAN:
+        return orr_store_hear(node, &news->plan, out);
     case ORR_MAP_MEET:
     case ORR_MAP_JOIN:
     case ORR_MAP_FORGET:
     case ORR_MAP_REPLICATE:
+    case ORR_MAP_MOVE_OPEN:
+    case ORR_MAP_MOVE_ABORT:
         break;
     }
     return ORR_MERGE_KNOWN;
@@ -91,10 +127,11 @@ const OrrCoordinator orr_epoch_vote_coordinator = {
     .begin = begin,
     .free = free_state,
     .restore = orr_epoch_vote_restore,
-    .reset = orr_primary_reset,
+    .reset = reset,
     .store = orr_bonds_store,
     .receive = receive,
     .sink = {.won = orr_primary_on_won, .persist = orr_bonds_save_vote},
     .propose = propose,
     .hear = hear,
+    .notice = notice,
 };

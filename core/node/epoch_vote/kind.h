@@ -9,12 +9,14 @@
  *   primary.c     the claim of a winner, two primaries in one epoch, requests for votes
  *   claims.c      owners of slots, and counterclaims
  *   bonds.c       votes, promises, electors and voters on disk
+ *   change.c, store.c  the plan of rebalancing: rounds.h
  *   restore.c     the map at a boot
  */
 #ifndef ORR_NODE_EPOCH_VOTE_KIND_H
 #define ORR_NODE_EPOCH_VOTE_KIND_H
 
 #include "node/base/coordinator.h"
+#include "node/epoch_vote/rounds.h"
 
 extern const OrrCoordinator orr_epoch_vote_coordinator;
 
@@ -30,6 +32,7 @@ typedef struct OrrBonds {
 
 typedef struct OrrVoteState {
     OrrBonds bonds;
+    OrrChange change;
 } OrrVoteState;
 
 static inline OrrVoteState *
@@ -67,6 +70,8 @@ void orr_epoch_vote_restore(OrrNode *node, const OrrSavedState *saved);
 /* claims.c */
 /* Gives the claims their versions, applies and publishes them. False: they are out of date. */
 bool orr_claims_decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
+/* Opens a move, with a new version if it needs one. */
+bool orr_claims_open(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
 OrrMerge orr_claims_hear(OrrNode *node, const OrrMapChange *news, OrrEffects *out);
 
 #endif

@@ -104,5 +104,6 @@ orr_epoch_vote_restore(OrrNode *node, const OrrSavedState *saved)
     if (!saved->found) {
         claim_initial(node);
     }
+    orr_store_restore(node);
     orr_bonds_restore(node, saved);
 }

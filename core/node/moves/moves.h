@@ -8,11 +8,15 @@
 #include <orrery/node.h>
 
 typedef struct OrrMoves OrrMoves; /* move.h */
+struct OrrMapChange;
 
 void orr_node_moves_begin(OrrNode *node);
 void orr_node_moves_free(OrrNode *node);
 /* True while something is on its way, or is to be told to others. */
 bool orr_node_moves_wait(const OrrNode *node);
+/* For OrrMapWorkers: a move of keys is opened or closed. */
+void orr_open_on_opened(OrrNode *node, const struct OrrMapChange *change, OrrEffects *out);
+void orr_open_on_aborted(OrrNode *node, const struct OrrMapChange *change, OrrEffects *out);
 /* CALL: news of a MIGRATE to another server; moves/outside/away.h. */
 void orr_node_on_call(OrrNode *node, const OrrEvent *event, OrrEffects *out);
 /* The table that this node kept on disk. */
@@ -46,7 +50,7 @@ bool orr_node_awaits_accord(const OrrNode *node, uint16_t slot);
 /* Nobody of it is left who could give a slot away. */
 bool orr_node_shard_is_dead(const OrrNode *node, const OrrId *shard);
 /* Makes this shard the owner of a slot. ORR_OK: it is. ORR_AGAIN: others are being asked, and
- * orr_open_wait() brings the result. ORR_REFUSED: the election refused. */
+ * orr_open_wait() brings the result. ORR_REFUSED: the cluster refused. */
 OrrStatus orr_node_take_slot(OrrNode *node, uint16_t slot, OrrEffects *out);
 
 #endif

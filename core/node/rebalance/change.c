@@ -1,5 +1,6 @@
-/* change.c - changes the plan in two rounds with the voters: see keeper.h. */
-#include "node/rebalance/keeper.h"
+/* change.c - changes the plan in two rounds with the voters: see rounds.h. */
+#include "node/base/proposals.h"
+#include "node/epoch_vote/kind.h"
 
 #define CHANCE_BITS                                                                            \
     12u /* the low bits of a ballot, so that two nodes rarely choose the same                  \
@@ -9,28 +10,50 @@
 #define DOUBLINGS_MAX 4u
 #define PATIENCE_MIN_NS (4 * ORR_NS_PER_S)
 
+typedef struct Queued {
+    OrrOrder order;
+    uint64_t ticket;
+    OrrTime until;
+} Queued;
+
+static Queued *
+first_queued(const OrrNode *node)
+{
+    return g_queue_peek_head(&orr_vote_state(node)->change.orders);
+}
+
 static OrrOrder *
 first_order(const OrrNode *node)
 {
-    return g_queue_peek_head(&node->rebalance->change.orders);
+    return &first_queued(node)->order;
 }
 
-bool
-orr_change_order(OrrNode *node, const OrrOrder *order)
+static void
+free_queued(gpointer data)
 {
-    OrrChange *self = &node->rebalance->change;
-    OrrOrder *copy = NULL;
+    orr_kept_plan_free(((Queued *)data)->order.draft);
+    g_free(data);
+}
+
+void
+orr_change_order(OrrNode *node, const OrrMapChange *change)
+{
+    OrrChange *self = &orr_vote_state(node)->change;
+    const OrrOrder *order = change->plan.order;
+    Queued *copy = NULL;
 
     if (self->orders.length >= ORR_ORDERS_MAX) {
-        return false;
+        orr_map_answer(node, change, "TRYAGAIN too many changes of the plan wait at this node");
+        return;
     }
-    copy = g_memdup2(order, sizeof *order);
-    copy->draft = order->draft != NULL ? orr_kept_plan_copy(order->draft) : NULL;
+    copy = g_new(Queued, 1);
+    copy->order = *order;
+    copy->order.draft = order->draft != NULL ? orr_kept_plan_copy(order->draft) : NULL;
+    copy->ticket = change->ticket;
     copy->until =
         node->now.mono_ns + MAX(node->config.settings.node_timeout_ns, PATIENCE_MIN_NS);
     g_queue_push_tail(&self->orders, copy);
     orr_rebalance_wake(node, node->now.mono_ns);
-    return true;
 }
 
 static void
@@ -44,28 +67,24 @@ move(OrrChange *self, OrrChangePhase to)
 static void
 finish(OrrNode *node, const char *error)
 {
-    OrrChange *self = &node->rebalance->change;
-    OrrOrder *order = g_queue_pop_head(&self->orders);
+    OrrChange *self = &orr_vote_state(node)->change;
+    Queued *first = g_queue_pop_head(&self->orders);
+    OrrMapChange decided = {
+        .type = ORR_MAP_PLAN, .ticket = first->ticket, .plan.order = &first->order};
 
-    if (order->answer != NULL) {
-        order->answer(node, order, error);
-    }
-    orr_kept_plan_free(order->draft);
-    g_free(order);
+    orr_map_answer(node, &decided, error);
+    free_queued(first);
     move(self, ORR_CHANGE_IDLE);
     self->attempts = 0;
     self->again_at = 0;
 }
 
 void
-orr_change_clear(OrrNode *node, const char *error)
+orr_change_clear(OrrChange *self)
 {
-    while (first_order(node) != NULL) {
-        if (error == NULL) {
-            first_order(node)->answer = NULL;
-        }
-        finish(node, error);
-    }
+    g_queue_clear_full(&self->orders, free_queued);
+    g_array_set_size(self->agreed, 0);
+    *self = (OrrChange){.agreed = self->agreed};
 }
 
 static bool
@@ -85,7 +104,7 @@ has_agreed(const OrrMembers *members, const OrrMember *voter, const void *contex
 static void
 agree(OrrNode *node, const OrrMember *voter)
 {
-    OrrChange *self = &node->rebalance->change;
+    OrrChange *self = &orr_vote_state(node)->change;
 
     if (!has_agreed(node->context.members, voter, self)) {
         g_array_append_val(self->agreed, voter->id);
@@ -107,7 +126,7 @@ on_own_stored(void *owner, OrrStatus status, uint64_t round, OrrNow now, OrrEffe
 
     (void)now;
     (void)out;
-    if (status == ORR_OK && round == round_of(&node->rebalance->change)) {
+    if (status == ORR_OK && round == round_of(&orr_vote_state(node)->change)) {
         agree(node, orr_node_self(node));
     }
 }
@@ -115,7 +134,7 @@ on_own_stored(void *owner, OrrStatus status, uint64_t round, OrrNow now, OrrEffe
 static OrrTime
 after_back_off(OrrNode *node, OrrTime first_ns)
 {
-    OrrTime wait_ns = first_ns << MIN(node->rebalance->change.attempts - 1, DOUBLINGS_MAX);
+    OrrTime wait_ns = first_ns << MIN(orr_vote_state(node)->change.attempts - 1, DOUBLINGS_MAX);
 
     return node->now.mono_ns + orr_rng_between(&node->context.rng, wait_ns, 2 * wait_ns);
 }
@@ -124,7 +143,7 @@ after_back_off(OrrNode *node, OrrTime first_ns)
 static void
 yield(OrrNode *node)
 {
-    OrrChange *self = &node->rebalance->change;
+    OrrChange *self = &orr_vote_state(node)->change;
     OrrTime at = after_back_off(node, YIELD_NS);
 
     self->again_at = MIN(self->again_at, at);
@@ -134,9 +153,9 @@ yield(OrrNode *node)
 static void
 prepare(OrrNode *node, OrrEffects *out)
 {
-    OrrChange *self = &node->rebalance->change;
+    OrrChange *self = &orr_vote_state(node)->change;
     const OrrMembers *members = node->context.members;
-    uint64_t count = (MAX(node->rebalance->promised, self->rival) >> CHANCE_BITS) + 1;
+    uint64_t count = (MAX(self->promised, self->rival) >> CHANCE_BITS) + 1;
     OrrMove request = {.version = node->context.plan_stamp};
 
     move(self, ORR_CHANGE_PREPARING);
@@ -159,11 +178,11 @@ prepare(OrrNode *node, OrrEffects *out)
 static void
 store(OrrNode *node, OrrEffects *out)
 {
-    OrrChange *self = &node->rebalance->change;
+    OrrChange *self = &orr_vote_state(node)->change;
     g_autofree char *error = NULL;
-    OrrKeptPlan *plan = NULL;
+    g_autoptr(OrrKeptPlan) plan = NULL;
 
-    if (node->rebalance->promised != self->ballot) {
+    if (self->promised != self->ballot) {
         move(self, ORR_CHANGE_IDLE);
         yield(node);
         return;
@@ -198,7 +217,7 @@ void
 orr_change_on_answer(OrrNode *node, const OrrMember *peer, const OrrMessage *message,
                      OrrEffects *out)
 {
-    OrrChange *self = &node->rebalance->change;
+    OrrChange *self = &orr_vote_state(node)->change;
     const OrrMove *answer = &message->move;
     bool promise = message->type == ORR_MESSAGE_PLAN_PROMISE;
 
@@ -221,7 +240,7 @@ orr_change_on_answer(OrrNode *node, const OrrMember *peer, const OrrMessage *mes
 static void
 on_majority(OrrNode *node, OrrEffects *out)
 {
-    OrrChange *self = &node->rebalance->change;
+    OrrChange *self = &orr_vote_state(node)->change;
 
     if (self->phase == ORR_CHANGE_PREPARING) {
         store(node, out);
@@ -235,24 +254,27 @@ on_majority(OrrNode *node, OrrEffects *out)
 void
 orr_change_work(OrrNode *node, OrrEffects *out)
 {
-    OrrChange *self = &node->rebalance->change;
-    const OrrOrder *order = NULL;
+    OrrChange *self = &orr_vote_state(node)->change;
+    const Queued *first = NULL;
 
+    g_assert(self->promised >= node->context.plan_stamp);
+    g_assert(self->phase == ORR_CHANGE_IDLE || self->orders.length > 0);
     if (self->phase != ORR_CHANGE_IDLE &&
         orr_members_agree(node->context.members, has_agreed, self)) {
         on_majority(node, out);
     }
-    while ((order = first_order(node)) != NULL && node->now.mono_ns >= order->until) {
-        finish(node, order->written ? "TRYAGAIN no majority of the voters has confirmed the "
-                                      "change; it may still take effect"
-                                    : "NOQUORUM no majority of the voters agrees with this "
-                                      "node; nothing has changed");
+    while ((first = first_queued(node)) != NULL && node->now.mono_ns >= first->until) {
+        finish(node, first->order.written
+                         ? "TRYAGAIN no majority of the voters has confirmed the "
+                           "change; it may still take effect"
+                         : "NOQUORUM no majority of the voters agrees with this "
+                           "node; nothing has changed");
     }
-    if (order == NULL) {
+    if (first == NULL) {
         return;
     }
     if (node->now.mono_ns >= self->again_at) {
         prepare(node, out);
     }
-    orr_rebalance_wake(node, MIN(self->again_at, order->until));
+    orr_rebalance_wake(node, MIN(self->again_at, first->until));
 }

@@ -77,11 +77,23 @@ follow_plan(const OrrNode *node, const OrrShard *from, GArray *claims)
 }
 
 static OrrStatus
-propose(OrrNode *node, const GArray *claims, unsigned flags, OrrEffects *out)
+commit(OrrNode *node, const GArray *claims, bool imports, unsigned flags, OrrMapDone *done,
+       OrrEffects *out)
 {
-    OrrMapChange change = orr_map_slots((const void *)claims->data, claims->len, flags);
+    OrrMapMove move = {.way = ORR_MOVE_OF_CACHE, .imports = imports};
+    OrrMapChange change =
+        orr_map_move(ORR_MAP_MOVE_COMMIT, move, (const void *)claims->data, claims->len, flags);
 
-    return orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, out).status;
+    return orr_map_propose(node, &change, (OrrMapReceipt){done, 0, false}, out).status;
+}
+
+/* The slow node still has its slots, so it tries again. */
+static void
+on_drained(OrrNode *node, uint64_t caller, const OrrMapChange *change, const char *error)
+{
+    (void)caller;
+    (void)change;
+    node->drain.returning |= error != NULL && node->drain.count > 0;
 }
 
 /* The planner decides where the slots go. They change hands at once and without their keys: a
@@ -118,7 +130,8 @@ orr_node_share_out(OrrNode *node, const OrrShard *from, OrrEffects *out)
             g_array_append_val(claims, claim);
         }
     }
-    return propose(node, claims, inherited ? ORR_MAP_INHERITED : 0, out) != ORR_REFUSED;
+    return commit(node, claims, false, inherited ? ORR_MAP_INHERITED : 0,
+                  inherited ? NULL : on_drained, out) != ORR_REFUSED;
 }
 
 static void
@@ -199,23 +212,46 @@ ask_back(OrrNode *node, const OrrSlotsRecord *part, uint64_t version, GArray *cl
     return false;
 }
 
+static bool
+wants_slots_back(const OrrNode *node)
+{
+    return !orr_node_self(node)->probe.slow && node->drain.count > 0 && orr_node_leads(node) &&
+           node->now.mono_ns >= node->rebalance->behind_until;
+}
+
 static void
 take_back(OrrNode *node, OrrEffects *out)
 {
+    g_autofree OrrSlotsRecord *claims = g_new(OrrSlotsRecord, node->drain.count);
+    OrrMapMove move = {.way = ORR_MOVE_OF_CACHE, .imports = true};
+    OrrMapChange open =
+        orr_map_move(ORR_MAP_MOVE_OPEN, move, claims, node->drain.count, ORR_MAP_WANTED);
+
+    for (size_t i = 0; i < node->drain.count; i++) {
+        claims[i] = (OrrSlotsRecord){orr_node_self(node)->shard->id, 0, node->drain.ranges[i]};
+    }
+    (void)orr_map_propose(node, &open, ORR_NO_MAP_RECEIPT, out);
+}
+
+void
+orr_drain_on_opened(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
+{
     g_autoptr(GArray) claims = g_array_new(false, false, sizeof(OrrSlotsRecord));
-    uint64_t version = orr_election_new_epoch(node->election);
     bool all = true;
 
+    if (!wants_slots_back(node)) {
+        return;
+    }
     for (size_t i = 0; i < node->drain.count; i++) {
         uint32_t cursor = node->drain.ranges[i].first;
         OrrSlotsRecord part;
 
         while (orr_slotmap_next(node->context.slotmap, &cursor, node->drain.ranges[i].last,
                                 &part) == ORR_OK) {
-            all &= ask_back(node, &part, version, claims, out);
+            all &= ask_back(node, &part, change->move.version, claims, out);
         }
     }
-    all &= propose(node, claims, 0, out) == ORR_OK;
+    all &= commit(node, claims, true, 0, NULL, out) == ORR_OK;
     node->drain.returning = !all;
     if (all) {
         node->drain.count = 0;
@@ -257,6 +293,9 @@ orr_node_give_back(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
     g_autoptr(GArray) claims = g_array_new(false, false, sizeof(OrrSlotsRecord));
     OrrSlotsRecord part;
 
+    if (!orr_take_may_give(node, peer, move->slot)) {
+        return;
+    }
     if (!orr_node_may_lose_data(node)) {
         return; /* there, keys move with their slots */
     }
@@ -271,7 +310,7 @@ orr_node_give_back(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
         }
     }
     /* the peer asks again until its map shows the slots */
-    (void)propose(node, claims, 0, out);
+    (void)commit(node, claims, false, 0, NULL, out);
 }
 
 /* A plan decides about its slots, also if it has ended while this node was away. With a lease,
@@ -315,8 +354,7 @@ orr_node_drain_time(OrrNode *node, OrrEffects *out)
     if (self->probe.slow && self->shard->slot_count > 0 && node->heirs.version == 0 &&
         (node->drain.count == 0 || node->drain.returning)) {
         drain(node, out);
-    } else if (!self->probe.slow && node->drain.count > 0 && orr_node_leads(node) &&
-               node->now.mono_ns >= node->rebalance->behind_until) {
+    } else if (wants_slots_back(node)) {
         take_back(node, out);
     }
 }

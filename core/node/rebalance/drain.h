@@ -8,6 +8,8 @@
 
 #define ORR_DRAINED_RANGES_MAX 1024u
 
+struct OrrMapChange;
+
 typedef struct OrrDrain {
     bool returning; /* it asks for what it gave away, and may have some of it */
     size_t count;
@@ -17,6 +19,11 @@ typedef struct OrrDrain {
 void orr_node_drain_reset(OrrNode *node, OrrEffects *out);
 
 void orr_node_drain_time(OrrNode *node, OrrEffects *out);
+/* For OrrMapWorkers: this node may ask for its slots. */
+void orr_drain_on_opened(OrrNode *node, const struct OrrMapChange *change, OrrEffects *out);
+/* A MOVE_TAKE with ORR_TAKE_DRAINED has come. */
+void orr_node_give_back(OrrNode *node, const OrrMember *peer, const OrrMove *move,
+                        OrrEffects *out);
 /* A living, quick primary with slots: it takes more of them. */
 bool orr_node_takes_slots(const OrrMember *member);
 /* Gives all slots of a shard to those who take them, so that in the end all have as many as can

@@ -1,30 +1,14 @@
 /* keeper.h - how the cluster keeps a plan and carries it out. Private to rebalance/ and its
  * command.
  *
- * The plan is one replicated value. Any node changes it in two rounds with the voters:
- *
- *     node                          voters
- *      |---- PREPARE ballot ---------->|   store the ballot, if it is the greatest so far
- *      |<--- PROMISE, a newer plan ----|
- *      |  applies the order to the newest plan
- *      |---- PLAN, stamp = ballot ---->|   store the plan
- *      |<--- STORED -------------------|   counts unless they promised a greater ballot
- *
- * Probes carry the stamp, so a member that missed a change fetches it. Members act on the plan
- * with the greatest stamp without knowing whether a majority has it. Therefore a new plan takes
+ * The plan is a part of the cluster map. Any node proposes orders (ORR_MAP_PLAN), the kind of
+ * coordination applies them one at a time, and every member stores the result. A new plan takes
  * two changes: nothing moves while it is STARTING, and only the second change lets it run.
  *
  * No node coordinates the work. The primary of each source moves its own slots, and the slot
  * map tells a successor which are left. Reports only serve counters, feedback and the end.
  *
- * Source: Rystsov, "CASPaxos: Replicated State Machines without logs", 2018. Departure: the
- * voters change without a transfer of the value; gossip brings it to new ones. If two plans
- * ever compete for that reason, the greater stamp wins. Data is safe either way, because each
- * move is agreed on its own.
- *
- *   rebalance.c  the part of the node: life, messages, deadline
- *   store.c      every member stores and spreads the plan; voters promise
- *   change.c     the two rounds
+ *   rebalance.c  the part of the node: life, a decided plan, messages, deadline
  *   order.c      the effect of each order on a plan
  *   progress.c   slots that are left, reports, the view
  *   source.c     a source moves its slots at the pace, and retries
@@ -38,7 +22,6 @@
 #include "node/rebalance/kept_plan.h"
 #include "node/rebalance/rebalance.h"
 
-#define ORR_ORDERS_MAX 16u /* that wait at one node; more are refused */
 #define ORR_IDLE_SAMPLES 8u
 
 typedef enum OrrOrderKind {
@@ -57,28 +40,7 @@ typedef struct OrrOrder {
     uint64_t version;   /* of the plan that it is meant for; 0: the present one, or the next */
     OrrKeptPlan *draft; /* START: the plan; PACE: its `pace`; ABORT: its `rolls_back` */
     bool written;       /* a plan with its effect has left this node */
-    OrrTime until;
-    uint64_t client;
-    /* `error` is NULL after a success. NULL for a node's own orders. */
-    void (*answer)(OrrNode *node, const struct OrrOrder *order, const char *error);
 } OrrOrder;
-
-typedef enum OrrChangePhase {
-    ORR_CHANGE_IDLE,
-    ORR_CHANGE_PREPARING,
-    ORR_CHANGE_STORING,
-} OrrChangePhase;
-
-typedef struct OrrChange {
-    GQueue orders; /* of OrrOrder; the first is being worked on */
-    OrrChangePhase phase;
-    uint64_t ballot;
-    uint64_t rival;   /* the greatest ballot that a voter has named */
-    GArray *agreed;   /* of OrrId: voters that have agreed in this phase */
-    bool unconfirmed; /* the plan that is being stored is STARTING */
-    uint32_t attempts;
-    OrrTime again_at; /* then the next attempt begins, with a new ballot */
-} OrrChange;
 
 /* The latest word of a shard's primary. */
 typedef struct OrrPlanReport {
@@ -156,11 +118,8 @@ typedef struct OrrRebalance {
     OrrPlanSource source;
     OrrKeptPlan *plan; /* never NULL; its state is NONE at first */
     GByteArray *encoded;
-    uint64_t promised;    /* the greatest ballot; at least the stamp of the plan */
     OrrTime behind_until; /* a peer has a newer plan: no move begins before it has come */
-    OrrTime fetch_at;
-    OrrTime tend_at; /* when this node gives its own order; ORR_NEVER: none is needed */
-    OrrChange change;
+    OrrTime tend_at;      /* when this node gives its own order; ORR_NEVER: none is needed */
     OrrPlanProgress progress;
     OrrPlanLoad load;
     /* Slots that recent plans send to other shards. A cache does not ask for them again. */
@@ -186,32 +145,10 @@ orr_rebalance_now_ms(const OrrNode *node)
     return MAX(node->context.cluster_ms, 0);
 }
 
-/* store.c */
+/* rebalance.c */
 /* Sends nothing to this node itself, or to a member that cannot read it. */
 void orr_plan_send(OrrNode *node, const OrrMember *to, OrrMessageType type, const OrrMove *move,
                    OrrEffects *out);
-/* The node takes the plan over; the caller commits it to disk. `out` is NULL at boot. */
-void orr_store_adopt(OrrNode *node, OrrKeptPlan *plan, OrrEffects *out);
-/* Adopts and commits a peer's plan, if it is newer. */
-void orr_store_offer(OrrNode *node, OrrBytes bytes, OrrEffects *out);
-void orr_store_promise(OrrNode *node, uint64_t ballot);
-/* Sends the plan to the members; voters answer when they have stored it. */
-void orr_store_spread(OrrNode *node, OrrEffects *out);
-void orr_store_on_prepare(OrrNode *node, const OrrMember *peer, const OrrMove *move,
-                          OrrEffects *out);
-void orr_store_on_plan(OrrNode *node, const OrrMember *peer, const OrrMove *move,
-                       OrrEffects *out);
-void orr_store_on_fetch(OrrNode *node, const OrrMember *peer, const OrrMove *move,
-                        OrrEffects *out);
-
-/* change.c */
-/* Copies the order and its draft. False: ORR_ORDERS_MAX are waiting. */
-bool orr_change_order(OrrNode *node, const OrrOrder *order);
-/* Ends all orders with this error; NULL: without an answer. */
-void orr_change_clear(OrrNode *node, const char *error);
-void orr_change_on_answer(OrrNode *node, const OrrMember *peer, const OrrMessage *message,
-                          OrrEffects *out);
-void orr_change_work(OrrNode *node, OrrEffects *out);
 
 /* order.c */
 /* The plan after the order, for the caller to own. NULL: nothing changes, and `*error` says why

@@ -1,6 +1,10 @@
 /* rebalance.c - the plan as a part of the node: life, messages and deadline. */
 #include "node/rebalance/keeper.h"
 
+#include "membership/tell.h"
+#include "node/base/coordinator.h"
+#include "node/base/proposals.h"
+
 #define TURN_NS (200 * ORR_NS_PER_MS) /* between two members that would give the same order */
 
 void
@@ -12,7 +16,6 @@ orr_node_rebalance_begin(OrrNode *node)
     self->tend_at = ORR_NEVER;
     self->plan = orr_kept_plan_new();
     self->encoded = g_byte_array_new();
-    self->change.agreed = g_array_new(false, false, sizeof(OrrId));
     node->rebalance = self;
     node->context.plan_stamp = 0;
 }
@@ -22,11 +25,9 @@ orr_node_rebalance_free(OrrNode *node)
 {
     OrrRebalance *self = node->rebalance;
 
-    orr_change_clear(node, NULL);
     orr_pace_free(self->source.pace);
     orr_kept_plan_free(self->plan);
     g_byte_array_unref(self->encoded);
-    g_array_unref(self->change.agreed);
     g_free(self->progress.rows);
     g_clear_pointer(&node->rebalance, g_free);
 }
@@ -34,14 +35,6 @@ orr_node_rebalance_free(OrrNode *node)
 void
 orr_node_rebalance_restore(OrrNode *node)
 {
-    OrrReader promise = {orr_persist_get_plan(node->persist, ORR_PLAN_VALUE_PROMISE), false};
-    OrrKeptPlan *plan =
-        orr_kept_plan_decode(orr_persist_get_plan(node->persist, ORR_PLAN_VALUE_PLAN));
-
-    node->rebalance->promised = orr_take_u64(&promise);
-    if (plan != NULL) {
-        orr_store_adopt(node, plan, NULL);
-    }
     (void)orr_load_take_hours(node, orr_persist_get_plan(node->persist, ORR_PLAN_VALUE_HOURS));
 }
 
@@ -49,7 +42,6 @@ void
 orr_node_rebalance_reset(OrrNode *node, OrrEffects *out)
 {
     (void)out;
-    orr_change_clear(node, "ERR this node has left the cluster");
     for (OrrPlanValue which = 0; which < ORR_PLAN_VALUES; which++) {
         orr_persist_plan(node->persist, which, ORR_BYTES_EMPTY); /* restore() follows */
     }
@@ -57,9 +49,85 @@ orr_node_rebalance_reset(OrrNode *node, OrrEffects *out)
     orr_node_rebalance_begin(node);
 }
 
+static bool
+has_same_moves(const OrrKeptPlan *a, const OrrKeptPlan *b)
+{
+    return a->version == b->version && a->request == b->request && a->map == b->map &&
+           a->shards->len == b->shards->len && orr_rebalance_is_active(b->state);
+}
+
+static void
+note_sent_away(OrrNode *node, const OrrKeptPlan *plan, uint64_t version_before)
+{
+    OrrSlotSet *sent_away = &node->rebalance->sent_away;
+
+    /* An ended plan names no moves. If this node has missed it, it may have moved any slot. */
+    if (plan->version != version_before && plan->slots_done > 0) {
+        for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+            orr_slot_set_put(sent_away, slot, true);
+        }
+    }
+    for (guint i = 0; i < plan->moves->len; i++) {
+        const OrrKeptMove *move = orr_kept_move(plan, i);
+        bool away =
+            !orr_id_equal(orr_kept_shard(plan, move->to), &orr_node_self(node)->shard->id);
+
+        for (uint32_t slot = move->range.first; slot <= move->range.last; slot++) {
+            orr_slot_set_put(sent_away, slot, away);
+        }
+    }
+}
+
 void
-orr_node_on_plan(OrrNode *node, const OrrMember *peer, const OrrMessage *message,
-                 OrrEffects *out)
+orr_plan_on_decided(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
+{
+    OrrRebalance *self = node->rebalance;
+    g_autoptr(OrrKeptPlan) old = self->plan;
+    OrrKeptPlan *plan = orr_kept_plan_copy(change->plan.kept);
+    bool is_news = change->origin != ORR_MAP_STORED;
+
+    self->plan = plan;
+    self->behind_until = 0;
+    self->tend_at = ORR_NEVER;
+    node->context.plan_stamp = plan->stamp;
+    if (!has_same_moves(old, plan)) {
+        orr_source_stop(node);
+        orr_progress_renew(node);
+    }
+    if (orr_node_may_lose_data(node)) {
+        note_sent_away(node, plan, is_news ? old->version : plan->version);
+    }
+    self->progress.report_at = node->now.mono_ns;
+    orr_kept_plan_encode(plan, self->encoded);
+    if (!ORR_PLANTED(&node->config.settings, PLAN_NOT_KEPT)) {
+        orr_persist_plan(node->persist, ORR_PLAN_VALUE_PLAN,
+                         orr_bytes(self->encoded->data, self->encoded->len));
+    }
+    if (is_news && (old->version != plan->version || old->state != plan->state ||
+                    old->pace.strategy != plan->pace.strategy)) {
+        g_autofree char *text = g_strdup_printf(
+            "rebalancing plan %" G_GUINT64_FORMAT ": %s, %s", plan->version,
+            orr_rebalance_state_name(plan->state), orr_pace_strategy_name(plan->pace.strategy));
+
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, text, out);
+    }
+    orr_rebalance_wake(node, node->now.mono_ns);
+}
+
+void
+orr_plan_send(OrrNode *node, const OrrMember *to, OrrMessageType type, const OrrMove *move,
+              OrrEffects *out)
+{
+    OrrMessage message = {.type = type, .move = *move};
+
+    if (to != orr_node_self(node) && orr_member_counts(to) &&
+        orr_member_can(to, ORR_CAN_KEEP_PLANS)) {
+        orr_tell_member(&node->sender, out, to, &message);
+    }
+}
+
+void
+orr_node_on_plan(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *out)
 {
     const OrrMove *move = &message->move;
 
@@ -67,15 +135,6 @@ orr_node_on_plan(OrrNode *node, const OrrMember *peer, const OrrMessage *message
         return;
     }
     switch ((int)message->type) {
-    case ORR_MESSAGE_PLAN_PREPARE:
-        orr_store_on_prepare(node, peer, move, out);
-        break;
-    case ORR_MESSAGE_PLAN:
-        orr_store_on_plan(node, peer, move, out);
-        break;
-    case ORR_MESSAGE_PLAN_FETCH:
-        orr_store_on_fetch(node, peer, move, out);
-        break;
     case ORR_MESSAGE_PLAN_REPORT:
         orr_progress_on_report(node, peer, move, out);
         break;
@@ -83,7 +142,7 @@ orr_node_on_plan(OrrNode *node, const OrrMember *peer, const OrrMessage *message
         orr_load_on_hours(node, peer, move, out);
         break;
     default:
-        orr_change_on_answer(node, peer, message, out);
+        node->coordinator->receive(node, peer, message, out);
         break;
     }
 }
@@ -103,14 +162,16 @@ turn_ns(const OrrNode *node)
 
 /* Confirms a plan whose author has not, and ends a plan that is over. */
 static void
-tend(OrrNode *node)
+tend(OrrNode *node, OrrEffects *out)
 {
     OrrRebalance *self = node->rebalance;
     bool starting = self->plan->state == ORR_REBALANCE_STARTING;
     OrrOrder order = {.kind = starting ? ORR_ORDER_CONFIRM : ORR_ORDER_END,
                       .version = self->plan->version};
+    OrrMapChange change = {.type = ORR_MAP_PLAN, .plan.order = &order};
 
-    if (self->change.orders.length > 0 || (!starting && !orr_progress_is_over(node))) {
+    if (orr_map_is_undecided(node, ORR_MAP_PLAN) ||
+        (!starting && !orr_progress_is_over(node))) {
         self->tend_at = ORR_NEVER;
         return;
     }
@@ -120,7 +181,7 @@ tend(OrrNode *node)
     }
     if (node->now.mono_ns >= self->tend_at) {
         self->tend_at = ORR_NEVER;
-        (void)orr_change_order(node, &order);
+        (void)orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, out);
     }
     orr_rebalance_wake(node, self->tend_at);
 }
@@ -131,8 +192,6 @@ check_invariants(const OrrNode *node)
     const OrrRebalance *self = node->rebalance;
 
     g_assert(self->plan->stamp == node->context.plan_stamp);
-    g_assert(self->promised >= self->plan->stamp);
-    g_assert(self->change.phase == ORR_CHANGE_IDLE || self->change.orders.length > 0);
     g_assert(self->source.slots == 0 || self->source.pace != NULL);
     g_assert(self->source.slots == 0 || self->source.target < self->plan->shards->len);
 }
@@ -156,9 +215,9 @@ orr_node_rebalance_settle(OrrNode *node, OrrEffects *out)
         orr_progress_count(node);
         orr_source_work(node);
         orr_progress_work(node, out);
-        tend(node);
+        tend(node, out);
     }
-    orr_change_work(node, out);
+    node->coordinator->notice(node, ORR_NOTICE_PLAN, out);
     if (orr_rebalance_is_active(self->plan->state)) {
         orr_rebalance_wake(node, node->now.mono_ns + ORR_NS_PER_S);
     }

@@ -3,11 +3,11 @@
 #ifndef ORR_NODE_REBALANCE_REBALANCE_H
 #define ORR_NODE_REBALANCE_REBALANCE_H
 
-#include <orrery/members.h>
+#include "node/base/map_change.h"
 
 void orr_node_rebalance_begin(OrrNode *node);
 void orr_node_rebalance_free(OrrNode *node);
-/* Reads what the disk has, once the node knows its members. */
+/* Reads the quiet hours from the disk, once the node knows its members. */
 void orr_node_rebalance_restore(OrrNode *node);
 void orr_node_rebalance_reset(OrrNode *node, OrrEffects *out);
 void orr_node_rebalance_time(OrrNode *node, OrrEffects *out);
@@ -21,10 +21,10 @@ orr_message_is_of_plan(OrrMessageType type)
     return type >= ORR_MESSAGE_PLAN_PREPARE && type <= ORR_MESSAGE_PLAN_HOURS;
 }
 
-void orr_node_on_plan(OrrNode *node, const OrrMember *peer, const OrrMessage *message,
+void orr_node_on_plan(OrrNode *node, OrrMember *peer, const OrrMessage *message,
                       OrrEffects *out);
-/* The peer has a plan with a greater stamp than this node has. */
-void orr_node_on_newer_plan(OrrNode *node, const OrrMember *peer, OrrEffects *out);
+/* For OrrMapWorkers. The caller commits the plan to disk. */
+void orr_plan_on_decided(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
 void orr_node_on_measured(OrrNode *node, const OrrEvent *event);
 
 #endif

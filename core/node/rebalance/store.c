@@ -9,24 +9,11 @@
  *   STORED   number, verdict, index: as in PROMISE
  *   FETCH    version: the sender's stamp
  */
-#include "node/rebalance/keeper.h"
-
-#include "membership/tell.h"
+#include "node/cluster/apply.h"
+#include "node/epoch_vote/kind.h"
 
 /* Bytes that a change sends to members that do not vote; the others fetch the plan. */
 #define SPREAD_MAX (4u << 20)
-
-void
-orr_plan_send(OrrNode *node, const OrrMember *to, OrrMessageType type, const OrrMove *move,
-              OrrEffects *out)
-{
-    OrrMessage message = {.type = type, .move = *move};
-
-    if (to != orr_node_self(node) && orr_member_counts(to) &&
-        orr_member_can(to, ORR_CAN_KEEP_PLANS)) {
-        orr_tell_member(&node->sender, out, to, &message);
-    }
-}
 
 static OrrBytes
 encoded(const OrrNode *node)
@@ -40,67 +27,29 @@ once_stored(OrrNode *node, OrrEffects *out)
     return orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
 }
 
-static bool
-has_same_moves(const OrrKeptPlan *a, const OrrKeptPlan *b)
+void
+orr_store_adopt(OrrNode *node, const OrrKeptPlan *plan, OrrEffects *out)
 {
-    return a->version == b->version && a->request == b->request && a->map == b->map &&
-           a->shards->len == b->shards->len && orr_rebalance_is_active(b->state);
-}
+    OrrChange *self = &orr_vote_state(node)->change;
+    OrrMapChange change = {.type = ORR_MAP_PLAN,
+                           .origin = out != NULL ? ORR_MAP_PROPOSED : ORR_MAP_STORED,
+                           .plan.kept = plan};
 
-static void
-note_sent_away(OrrNode *node, const OrrKeptPlan *plan, uint64_t version_before)
-{
-    OrrSlotSet *sent_away = &node->rebalance->sent_away;
-
-    /* An ended plan names no moves. If this node has missed it, it may have moved any slot. */
-    if (plan->version != version_before && plan->slots_done > 0) {
-        for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
-            orr_slot_set_put(sent_away, slot, true);
-        }
-    }
-    for (guint i = 0; i < plan->moves->len; i++) {
-        const OrrKeptMove *move = orr_kept_move(plan, i);
-        bool away =
-            !orr_id_equal(orr_kept_shard(plan, move->to), &orr_node_self(node)->shard->id);
-
-        for (uint32_t slot = move->range.first; slot <= move->range.last; slot++) {
-            orr_slot_set_put(sent_away, slot, away);
-        }
-    }
+    self->promised = MAX(self->promised, plan->stamp);
+    (void)orr_map_apply(node, &change, out);
 }
 
 void
-orr_store_adopt(OrrNode *node, OrrKeptPlan *plan, OrrEffects *out)
+orr_store_restore(OrrNode *node)
 {
-    OrrRebalance *self = node->rebalance;
-    g_autoptr(OrrKeptPlan) old = self->plan;
+    OrrReader promise = {orr_persist_get_plan(node->persist, ORR_PLAN_VALUE_PROMISE), false};
+    g_autoptr(OrrKeptPlan) plan =
+        orr_kept_plan_decode(orr_persist_get_plan(node->persist, ORR_PLAN_VALUE_PLAN));
 
-    self->plan = plan;
-    self->promised = MAX(self->promised, plan->stamp);
-    self->behind_until = 0;
-    self->tend_at = ORR_NEVER;
-    node->context.plan_stamp = plan->stamp;
-    if (!has_same_moves(old, plan)) {
-        orr_source_stop(node);
-        orr_progress_renew(node);
+    orr_vote_state(node)->change.promised = orr_take_u64(&promise);
+    if (plan != NULL) {
+        orr_store_adopt(node, plan, NULL);
     }
-    if (orr_node_may_lose_data(node)) {
-        note_sent_away(node, plan, out != NULL ? old->version : plan->version);
-    }
-    self->progress.report_at = node->now.mono_ns;
-    orr_kept_plan_encode(plan, self->encoded);
-    if (!ORR_PLANTED(&node->config.settings, PLAN_NOT_KEPT)) {
-        orr_persist_plan(node->persist, ORR_PLAN_VALUE_PLAN, encoded(node));
-    }
-    if (out != NULL && (old->version != plan->version || old->state != plan->state ||
-                        old->pace.strategy != plan->pace.strategy)) {
-        g_autofree char *text = g_strdup_printf(
-            "rebalancing plan %" G_GUINT64_FORMAT ": %s, %s", plan->version,
-            orr_rebalance_state_name(plan->state), orr_pace_strategy_name(plan->pace.strategy));
-
-        orr_node_trace(node, ORR_TRACE_NOTE, NULL, text, out);
-    }
-    orr_rebalance_wake(node, node->now.mono_ns);
 }
 
 void
@@ -113,7 +62,7 @@ orr_store_offer(OrrNode *node, OrrBytes bytes, OrrEffects *out)
         return;
     }
     if (plan->stamp > node->context.plan_stamp || ORR_PLANTED(settings, STALE_PLANS_RUN)) {
-        orr_store_adopt(node, g_steal_pointer(&plan), out);
+        orr_store_adopt(node, plan, out);
         (void)once_stored(node, out);
     }
 }
@@ -123,7 +72,7 @@ orr_store_promise(OrrNode *node, uint64_t ballot)
 {
     uint8_t text[sizeof ballot];
 
-    node->rebalance->promised = ballot;
+    orr_vote_state(node)->change.promised = ballot;
     orr_store_u64(text, ballot);
     orr_persist_plan(node->persist, ORR_PLAN_VALUE_PROMISE, orr_bytes(text, sizeof text));
 }
@@ -153,10 +102,10 @@ orr_store_spread(OrrNode *node, OrrEffects *out)
     }
 }
 
-void
-orr_store_on_prepare(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffects *out)
+static void
+on_prepare(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
-    OrrRebalance *self = node->rebalance;
+    OrrChange *self = &orr_vote_state(node)->change;
     OrrMove answer = {.number = move->number,
                       .verdict = move->number > self->promised,
                       .epoch = orr_rebalance_map(node)};
@@ -165,30 +114,30 @@ orr_store_on_prepare(OrrNode *node, const OrrMember *peer, const OrrMove *move, 
         orr_store_promise(node, move->number);
     }
     answer.index = self->promised;
-    if (self->plan->stamp > move->version) {
+    if (node->context.plan_stamp > move->version) {
         answer.body = encoded(node);
     }
     orr_plan_send(node, peer, ORR_MESSAGE_PLAN_PROMISE, &answer, once_stored(node, out));
 }
 
-void
-orr_store_on_plan(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffects *out)
+static void
+on_plan(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
-    const OrrRebalance *self = node->rebalance;
+    const OrrChange *self = &orr_vote_state(node)->change;
 
     orr_store_offer(node, move->body, out);
     if (move->number != 0) {
         OrrMove answer = {.number = move->number,
                           .index = self->promised,
-                          .verdict = self->plan->stamp == move->number &&
+                          .verdict = node->context.plan_stamp == move->number &&
                                      self->promised == move->number};
 
         orr_plan_send(node, peer, ORR_MESSAGE_PLAN_STORED, &answer, once_stored(node, out));
     }
 }
 
-void
-orr_store_on_fetch(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffects *out)
+static void
+on_fetch(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
     if (node->context.plan_stamp > move->version) {
         orr_plan_send(node, peer, ORR_MESSAGE_PLAN, &(OrrMove){.body = encoded(node)}, out);
@@ -197,21 +146,52 @@ orr_store_on_fetch(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
 
 /* A source that returns after a long time needs a lease before it moves slots. The answers that
  * grant the lease carry the voters' stamps, so the source learns first that its plan is old. */
-void
-orr_node_on_newer_plan(OrrNode *node, const OrrMember *peer, OrrEffects *out)
+static void
+on_newer_plan(OrrNode *node, const OrrMember *peer, OrrEffects *out)
 {
-    OrrRebalance *self = node->rebalance;
+    OrrChange *self = &orr_vote_state(node)->change;
     const OrrSettings *settings = &node->config.settings;
 
     if (ORR_PLANTED(settings, PLAN_NOT_KEPT)) {
         return;
     }
     if (!ORR_PLANTED(settings, STALE_PLANS_RUN)) {
-        self->behind_until = node->now.mono_ns + 2 * settings->node_timeout_ns;
+        node->rebalance->behind_until = node->now.mono_ns + 2 * settings->node_timeout_ns;
     }
     if (node->now.mono_ns >= self->fetch_at) {
         self->fetch_at = node->now.mono_ns + orr_heartbeat_ns(&node->context) / 4;
         orr_plan_send(node, peer, ORR_MESSAGE_PLAN_FETCH,
-                      &(OrrMove){.version = self->plan->stamp}, out);
+                      &(OrrMove){.version = node->context.plan_stamp}, out);
+    }
+}
+
+OrrMerge
+orr_store_hear(OrrNode *node, const OrrMapPlan *news, OrrEffects *out)
+{
+    if (news->kept != NULL) {
+        orr_store_adopt(node, news->kept, out);
+        return ORR_MERGE_CHANGED;
+    }
+    on_newer_plan(node, news->holder, out);
+    return ORR_MERGE_KNOWN;
+}
+
+void
+orr_store_receive(OrrNode *node, const OrrMember *peer, const OrrMessage *message,
+                  OrrEffects *out)
+{
+    switch ((int)message->type) {
+    case ORR_MESSAGE_PLAN_PREPARE:
+        on_prepare(node, peer, &message->move, out);
+        break;
+    case ORR_MESSAGE_PLAN:
+        on_plan(node, peer, &message->move, out);
+        break;
+    case ORR_MESSAGE_PLAN_FETCH:
+        on_fetch(node, peer, &message->move, out);
+        break;
+    default:
+        orr_change_on_answer(node, peer, message, out);
+        break;
     }
 }

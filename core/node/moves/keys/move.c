@@ -274,7 +274,7 @@ look_after_waits(OrrNode *node, OrrEffects *out)
 
             if (open != NULL && open->state == ORR_OPEN_TAKING &&
                 !orr_given_is_pending(node, open)) {
-                (void)orr_open_set(node, wait.slot, ORR_OPEN_IMPORTING, &open->peer, 0, out);
+                orr_open_turn(node, open, ORR_OPEN_IMPORTING, 0, out);
             }
             answer_wait(node, i, "ERR the owner of the slot does not answer; try again");
         }

@@ -220,9 +220,12 @@ struct OrrMoves {
 
 /* move_open.c */
 OrrOpenSlot *orr_open_find(const OrrMoves *moves, uint16_t slot);
-/* Opens a slot, or opens it otherwise; takes effect when replicas know. */
-OrrOpenSlot *orr_open_set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer,
-                          uint64_t version, OrrEffects *out);
+/* A change of the move of keys of one slot. The change borrows `claim`, which this sets. */
+OrrMapChange orr_open_change(const OrrNode *node, OrrMapChangeType type, uint16_t slot,
+                             const OrrId *peer, bool imports, OrrSlotsRecord *claim);
+/* An importing slot turns to TAKING, or back to IMPORTING. */
+void orr_open_turn(OrrNode *node, OrrOpenSlot *open, OrrOpenState state, uint64_t version,
+                   OrrEffects *out);
 /* What must hold after each step. */
 void orr_open_check_invariants(const OrrMoves *moves);
 /* Closes it, at once. */
@@ -379,9 +382,8 @@ void orr_dead_free(gpointer dead);
 void orr_take_settle(OrrNode *node, OrrEffects *out);
 OrrTime orr_take_deadline(const OrrNode *node);
 void orr_take_on_take(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
-/* slots.c: the same for slots that a slow cache had given away. */
-void orr_node_give_back(OrrNode *node, const OrrMember *peer, const OrrMove *move,
-                        OrrEffects *out);
+/* False if this node must ignore that peer's MOVE_TAKE for now. */
+bool orr_take_may_give(const OrrNode *node, const OrrMember *peer, uint16_t slot);
 void orr_take_on_given(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
 
 /* move_given.c */

@@ -8,6 +8,7 @@
  *
  * Clients that come meanwhile wait, as a rule for a round trip. Slots of one giver are agreed
  * to together. */
+#include "node/cluster/apply.h"
 #include "node/moves/keys/move.h"
 #include "node/moves/ranges/ranges.h"
 
@@ -58,6 +59,19 @@ has_accord(OrrNode *node)
     return !has_voters(node) || orr_election_has_accord(node->election, node->now.mono_ns);
 }
 
+static void
+expect_slot(OrrNode *node, uint16_t slot, const OrrId *giver, uint64_t version, OrrEffects *out)
+{
+    OrrSlotsRecord claim;
+    OrrMapChange open = orr_open_change(node, ORR_MAP_MOVE_OPEN, slot, giver, true, &claim);
+
+    open.origin = ORR_MAP_HEARD;
+    open.flags = ORR_MAP_WANTED;
+    open.shard = claim.shard;
+    open.move.version = version;
+    (void)orr_map_apply(node, &open, out);
+}
+
 /* Not in a cache: a slow node hands out thousands at once, and what it loses may be lost. */
 void
 orr_given_expect(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
@@ -81,8 +95,7 @@ orr_given_expect(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
         for (uint32_t slot = part.range.first; slot <= part.range.last; slot++) {
             if (orr_open_find(node->moves, (uint16_t)slot) == NULL &&
                 !orr_node_is_in_transit(node, slot, &part.shard)) {
-                (void)orr_open_set(node, (uint16_t)slot, ORR_OPEN_TAKING, &part.shard,
-                                   claim->version, out);
+                expect_slot(node, (uint16_t)slot, &part.shard, claim->version, out);
             }
         }
     }

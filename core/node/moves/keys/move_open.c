@@ -284,9 +284,10 @@ orr_open_end_batch(OrrNode *node, uint64_t batch, OrrEffects *out)
     }
 }
 
-OrrOpenSlot *
-orr_open_set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer,
-             uint64_t version, OrrEffects *out)
+/* Opens a slot, or opens it otherwise; takes effect when replicas know. */
+static void
+set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_t version,
+    OrrEffects *out)
 {
     OrrMoves *moves = node->moves;
     OrrOpenSlot *open = find_or_add(moves, slot);
@@ -294,7 +295,7 @@ orr_open_set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer
         open->state == state && orr_id_equal(&open->peer, peer) && open->version == version;
 
     if (same) {
-        return open;
+        return;
     }
     open->effective = open->effective && state != ORR_OPEN_MIGRATING &&
                       open->state != ORR_OPEN_MIGRATING && orr_id_equal(&open->peer, peer);
@@ -307,7 +308,56 @@ orr_open_set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer
     open->again_at = 0;
     orr_open_changed(node, out);
     open->number = moves->number;
-    return open;
+}
+
+void
+orr_open_turn(OrrNode *node, OrrOpenSlot *open, OrrOpenState state, uint64_t version,
+              OrrEffects *out)
+{
+    OrrId peer = open->peer;
+
+    set(node, open->slot, state, &peer, version, out);
+}
+
+OrrMapChange
+orr_open_change(const OrrNode *node, OrrMapChangeType type, uint16_t slot, const OrrId *peer,
+                bool imports, OrrSlotsRecord *claim)
+{
+    OrrMapMove move = {.way = ORR_MOVE_OF_KEYS, .peer = *peer, .imports = imports};
+
+    *claim =
+        (OrrSlotsRecord){imports ? orr_node_self(node)->shard->id : *peer, 0, {slot, slot}};
+    return orr_map_move(type, move, claim, 1, 0);
+}
+
+void
+orr_open_on_opened(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
+{
+    const OrrMapMove *move = &change->move;
+    uint16_t slot = change->claims[0].range.first;
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+
+    if ((change->flags & ORR_MAP_WANTED) == 0) {
+        set(node, slot, move->imports ? ORR_OPEN_IMPORTING : ORR_OPEN_MIGRATING, &move->peer, 0,
+            out);
+    } else if (open == NULL || open->state != ORR_OPEN_TAKING) {
+        set(node, slot, ORR_OPEN_TAKING, &move->peer, move->version, out);
+    }
+}
+
+void
+orr_open_on_aborted(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
+{
+    uint16_t slot = change->claims[0].range.first;
+    bool called_off = (change->flags & ORR_MAP_CALLED_OFF) != 0;
+
+    if (called_off) {
+        orr_in_drop_slot(node, slot, out);
+    }
+    orr_open_clear(node, slot, out);
+    if (called_off) {
+        orr_open_answer(node, slot, "ERR the move was called off");
+    }
 }
 
 void

@@ -55,16 +55,6 @@ is_surely_dead(const OrrNode *node, const OrrId *shard_id)
     return true;
 }
 
-static OrrStatus
-propose_own(OrrNode *node, uint16_t slot, uint64_t version, OrrMapReceipt receipt,
-            OrrEffects *out)
-{
-    OrrSlotsRecord claim = {orr_node_self(node)->shard->id, version, {slot, slot}};
-    OrrMapChange change = orr_map_slots(&claim, 1, 0);
-
-    return orr_map_propose(node, &change, receipt, out).status;
-}
-
 static void
 ask(OrrNode *node, const OrrId *shard, const OrrMove *move, OrrEffects *out)
 {
@@ -82,8 +72,13 @@ ask_owner(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     OrrMove move = {.slot = open->slot, .version = open->version};
 
     if (orr_id_is_none(&view.shard) || is_surely_dead(node, &view.shard)) {
+        OrrSlotsRecord claim;
+        OrrMapChange commit =
+            orr_open_change(node, ORR_MAP_MOVE_COMMIT, open->slot, &open->peer, true, &claim);
+
+        claim.version = open->version;
         /* take() repeats this until it is decided */
-        (void)propose_own(node, open->slot, open->version, ORR_NO_MAP_RECEIPT, out);
+        (void)orr_map_propose(node, &commit, ORR_NO_MAP_RECEIPT, out);
     } else {
         ask(node, &view.shard, &move, out);
     }
@@ -140,9 +135,8 @@ orr_take_settle(OrrNode *node, OrrEffects *out)
         if (is_over(node, one)) {
             orr_node_slot_changed_hands(node, one->slot, out);
         } else if (one->state == ORR_OPEN_IMPORTING && orr_given_is_pending(node, one)) {
-            OrrId peer = one->peer; /* given before anybody asked for it */
-
-            (void)orr_open_set(node, one->slot, ORR_OPEN_TAKING, &peer, one->version, out);
+            /* given before anybody asked for it */
+            orr_open_turn(node, one, ORR_OPEN_TAKING, one->version, out);
         } else if (one->state == ORR_OPEN_TAKING) {
             take(node, one, out);
         }
@@ -225,9 +219,12 @@ is_sending(const OrrNode *node, uint16_t slot)
 static void
 give(OrrNode *node, const OrrMember *peer, OrrMove *answer, OrrEffects *out)
 {
-    OrrSlotsRecord claim = {peer->shard->id, answer->version, {answer->slot, answer->slot}};
-    OrrMapChange change = orr_map_slots(&claim, 1, ORR_MAP_AGREED);
+    OrrSlotsRecord claim;
+    OrrMapChange change = orr_open_change(node, ORR_MAP_MOVE_COMMIT, answer->slot,
+                                          &peer->shard->id, false, &claim);
 
+    claim.version = answer->version;
+    change.flags = ORR_MAP_AGREED;
     if (orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, out).status != ORR_OK) {
         return; /* the target asks again, and is then answered from the map */
     }
@@ -246,18 +243,20 @@ hear_of_gift(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffec
     orr_map_hear_claim(node, &claim, ORR_MAP_HEARD, out);
 }
 
+bool
+orr_take_may_give(const OrrNode *node, const OrrMember *peer, uint16_t slot)
+{
+    return orr_node_leads(node) && orr_member_is_primary(peer) &&
+           !orr_node_awaits_accord(node, slot);
+}
+
 void
 orr_take_on_take(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
     OrrMove answer = {.slot = move->slot};
     OrrSlotView view;
 
-    if (!orr_node_leads(node) || !orr_member_is_primary(peer) ||
-        orr_node_awaits_accord(node, move->slot)) {
-        return;
-    }
-    if ((move->flags & ORR_TAKE_DRAINED) != 0) {
-        orr_node_give_back(node, peer, move, out);
+    if (!orr_take_may_give(node, peer, move->slot)) {
         return;
     }
     if ((move->flags & ORR_TAKE_GIVEN) != 0) {
@@ -304,7 +303,7 @@ orr_take_on_given(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffect
         error = "ERR the slot has another owner now";
         break;
     }
-    (void)orr_open_set(node, move->slot, ORR_OPEN_IMPORTING, &open->peer, 0, out);
+    orr_open_turn(node, open, ORR_OPEN_IMPORTING, 0, out);
     orr_open_answer(node, move->slot, error);
 }
 
@@ -318,26 +317,35 @@ on_free_slot(OrrNode *node, uint64_t slot, const OrrMapChange *change, const cha
     orr_open_answer(node, (uint16_t)slot, error);
 }
 
+static void
+on_wanted(OrrNode *node, uint64_t slot, const OrrMapChange *change, const char *error)
+{
+    (void)change;
+    if (error != NULL) {
+        orr_open_answer(node, (uint16_t)slot, error);
+    }
+}
+
 OrrStatus
 orr_node_take_slot(OrrNode *node, uint16_t slot, OrrEffects *out)
 {
-    OrrContext *context = &node->context;
-    OrrSlotView view = orr_slotmap_get(context->slotmap, slot);
-    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
-    uint64_t epoch = orr_election_new_epoch(node->election);
-    uint64_t version = MAX(epoch, view.version + 1);
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
+    OrrSlotsRecord claim;
+    OrrMapChange change =
+        orr_open_change(node, ORR_MAP_MOVE_OPEN, slot, &view.shard, true, &claim);
+    OrrStatus status;
 
     if (orr_id_is_none(&view.shard) || ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
-        OrrStatus status =
-            propose_own(node, slot, version, (OrrMapReceipt){on_free_slot, slot, false}, out);
-
+        change = orr_map_slots(&claim, 1, ORR_MAP_NEW_EPOCH);
+        status = orr_map_propose(node, &change, (OrrMapReceipt){on_free_slot, slot, false}, out)
+                     .status;
         if (status == ORR_OK) {
             orr_node_slot_changed_hands(node, slot, out);
         }
         return status;
     }
-    if (open == NULL || open->state != ORR_OPEN_TAKING) {
-        (void)orr_open_set(node, slot, ORR_OPEN_TAKING, &view.shard, version, out);
-    }
-    return ORR_AGAIN;
+    change.flags = ORR_MAP_WANTED;
+    status =
+        orr_map_propose(node, &change, (OrrMapReceipt){on_wanted, slot, false}, out).status;
+    return status == ORR_REFUSED ? ORR_REFUSED : ORR_AGAIN;
 }

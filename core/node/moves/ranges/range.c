@@ -419,17 +419,47 @@ orr_range_count_owned(const OrrNode *node, const OrrRangeMove *move, const OrrId
     return count;
 }
 
-/* The move reads the result from the slot map. */
+/* The move reads the result from the slot map, or from its own fields. */
 static void
-on_decided(OrrNode *node, uint64_t slot, const OrrMapChange *change, const char *error)
+on_decided(OrrNode *node, uint64_t caller, const OrrMapChange *change, const char *error)
 {
-    OrrRangeMove *move = orr_ranges_at(node, (uint16_t)slot);
+    OrrRangeMove *move = orr_ranges_running(node, &change->move.name);
 
-    (void)change;
+    (void)caller;
     if (move != NULL) {
         move->proposing = false;
         node->transit.ranges->due |= error == NULL;
     }
+}
+
+static OrrStatus
+propose(OrrNode *node, OrrRangeMove *move, OrrMapChange change)
+{
+    /* The source must neither serve nor delete its keys before it knows the owner. */
+    OrrMapReceipt receipt = {
+        on_decided, 0, change.type != ORR_MAP_MOVE_OPEN && change.type != ORR_MAP_MOVE_ABORT};
+    OrrStatus status;
+
+    change.move = (OrrMapMove){.way = ORR_MOVE_OF_RANGES,
+                               .name = move->view.name,
+                               .peer = move->shard,
+                               .imports = move->view.imports};
+    status = orr_map_propose(node, &change, receipt, node->out).status;
+    move->proposing = status == ORR_AGAIN;
+    return status;
+}
+
+OrrStatus
+orr_range_propose_step(OrrNode *node, OrrRangeMove *move, OrrMapChangeType type)
+{
+    g_autofree OrrSlotsRecord *claims = g_new(OrrSlotsRecord, move->view.range_count);
+
+    for (size_t i = 0; i < move->view.range_count; i++) {
+        claims[i] = (OrrSlotsRecord){move->shard, 0, move->view.slots[i]};
+    }
+    return propose(
+        node, move,
+        (OrrMapChange){.type = type, .claims = claims, .claim_count = move->view.range_count});
 }
 
 OrrStatus
@@ -439,9 +469,7 @@ orr_range_propose(OrrNode *node, OrrRangeMove *move, const OrrId *to, uint64_t v
     g_autoptr(GArray) owners = orr_range_owners(node, move->slots);
     OrrSlotsRecord *claims = (void *)owners->data;
     size_t count = 0;
-    OrrMapReceipt receipt = {on_decided, move->view.slots[0].first, true};
     OrrMapChange change;
-    OrrStatus status;
 
     for (guint i = 0; i < owners->len; i++) {
         OrrSlotRange range = claims[i].range;
@@ -461,9 +489,10 @@ orr_range_propose(OrrNode *node, OrrRangeMove *move, const OrrId *to, uint64_t v
         move->accord_at = 0;
     }
     change = orr_map_slots(claims, count, flags);
-    status = orr_map_propose(node, &change, receipt, node->out).status;
-    move->proposing = status == ORR_AGAIN;
-    return status;
+    if (orr_id_equal(to, &move->shard)) { /* otherwise only the versions change */
+        change.type = ORR_MAP_MOVE_COMMIT;
+    }
+    return propose(node, move, change);
 }
 
 /* Messages */

@@ -70,12 +70,12 @@ typedef struct OrrRangeMove {
     OrrRangeView view; /* a failure in a running move is noted, and acted on in the next step */
     GArray *slots;     /* of OrrSlotRange */
     OrrId shard;       /* the other one */
-    uint64_t version;  /* of the claim that hands the slots over */
+    uint64_t version;  /* of the claim that hands the slots over; 0: not opened yet */
     uint64_t epoch;    /* of the source's shard when the move began */
     bool listed;
     uint64_t table;    /* the number of the table that has the last change of this move */
     bool inherited;    /* from an earlier primary or process */
-    bool proposing;    /* a claim waits for its decision */
+    bool proposing;    /* a change waits for its decision */
     OrrTime accord_at; /* since when the voters are to agree; or 0 */
     bool agreed;
     OrrTime heard_at;
@@ -91,6 +91,7 @@ typedef struct OrrRangeMove {
         uint64_t target_epoch;
         OrrTime paused_at; /* 0: no pause is being measured */
         bool given;        /* the claim for the target has taken effect */
+        bool aborting;     /* no claim will follow, and the abort waits for its decision */
         bool queried;      /* the target has told which claims it knows */
         bool adopted;      /* only a question of the target told of this move */
         bool released;     /* the target no longer needs this shard's keys */
@@ -215,6 +216,8 @@ uint32_t orr_range_count_owned(const OrrNode *node, const OrrRangeMove *move,
  * orr_map_propose() does. */
 OrrStatus orr_range_propose(OrrNode *node, OrrRangeMove *move, const OrrId *to,
                             uint64_t version, unsigned flags);
+/* The same for ORR_MAP_MOVE_OPEN or ORR_MAP_MOVE_ABORT. */
+OrrStatus orr_range_propose_step(OrrNode *node, OrrRangeMove *move, OrrMapChangeType type);
 
 /* A body with only the name; the caller frees. */
 GByteArray *orr_range_body(const OrrId *name);

@@ -6,11 +6,8 @@
 void
 orr_range_out_begin(OrrNode *node, OrrRangeMove *move, bool paced)
 {
-    OrrContext *context = &node->context;
     OrrRangeView *view = &move->view;
 
-    move->version = MAX(context->current_epoch, orr_slotmap_version(context->slotmap)) + 1;
-    context->current_epoch = move->version + 1; /* both ballots of this epoch */
     move->epoch = orr_node_self(node)->shard->epoch;
     move->out.target_epoch = orr_move_primary(node, &move->shard)->shard->epoch;
     move->out.stream = orr_stream_new(node, move, paced);
@@ -18,6 +15,22 @@ orr_range_out_begin(OrrNode *node, OrrRangeMove *move, bool paced)
         for (uint32_t slot = view->slots[i].first; slot <= view->slots[i].last; slot++) {
             view->keys_expected += orr_keyspace_count_slot(node->keyspace, (uint16_t)slot);
         }
+    }
+    (void)orr_range_propose_step(node, move, ORR_MAP_MOVE_OPEN);
+}
+
+void
+orr_ranges_on_opened(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
+{
+    OrrRangeMove *move = orr_ranges_running(node, &change->move.name);
+    OrrMapChange abort = *change;
+
+    if (move != NULL) {
+        move->version = change->move.version;
+        move->heard_at = node->now.mono_ns; /* the target has not been asked before */
+    } else {                                /* the source has given up waiting */
+        abort.type = ORR_MAP_MOVE_ABORT;
+        (void)orr_map_propose(node, &abort, ORR_NO_MAP_RECEIPT, out);
     }
 }
 
@@ -264,8 +277,8 @@ go_on(OrrNode *node, OrrRangeMove *move)
     repeat(node, move);
 }
 
-void
-orr_range_roll_back(OrrNode *node, OrrRangeMove *move)
+static void
+give_up(OrrNode *node, OrrRangeMove *move)
 {
     OrrMove head = {.verdict = (uint8_t)move->view.failure, .version = move->version};
 
@@ -274,10 +287,39 @@ orr_range_roll_back(OrrNode *node, OrrRangeMove *move)
 }
 
 void
+orr_range_roll_back(OrrNode *node, OrrRangeMove *move)
+{
+    if (move->version == 0) {
+        give_up(node, move);
+    } else if (!move->proposing) { /* again and again, until it is accepted */
+        move->out.aborting = true;
+        node->moves->stir = true;
+        (void)orr_range_propose_step(node, move, ORR_MAP_MOVE_ABORT);
+    }
+}
+
+void
+orr_ranges_on_aborted(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
+{
+    OrrRangeMove *move = orr_ranges_running(node, &change->move.name);
+
+    (void)out;
+    if (move != NULL && move->out.aborting) {
+        move->out.aborting = false;
+        give_up(node, move);
+    }
+}
+
+void
 orr_range_out_settle(OrrNode *node, OrrRangeMove *move)
 {
-    watch(node, move);
-    if (move->view.failure == ORR_RANGE_NO_FAILURE) {
+    if (move->version > 0) {
+        watch(node, move);
+    } else if (!move->proposing) {
+        orr_range_fail(node, move, ORR_RANGE_CONFLICT,
+                       "The cluster did not agree to the migration, or did not decide in time");
+    }
+    if (move->view.failure == ORR_RANGE_NO_FAILURE && move->version > 0) {
         go_on(node, move);
     }
     if (move->view.failure != ORR_RANGE_NO_FAILURE) {

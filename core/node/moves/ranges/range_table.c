@@ -70,6 +70,7 @@ orr_range_inherit(OrrNode *node, OrrRangeMove *move)
     orr_range_end_pause(node, move);
     orr_range_enter(node, move, ORR_RANGE_HANDING_OVER);
     move->inherited = true;
+    move->out.aborting = false;
     move->accord_at = 0;
     move->agreed = false;
     move->in.given_in = 0;

@@ -179,7 +179,7 @@ hold_of(const OrrNode *node, const OrrRangeMove *move, bool owned)
     const OrrSettings *settings = &node->config.settings;
     OrrRangeState state = move->view.state;
 
-    if (state == ORR_RANGE_CLEANING) {
+    if (state == ORR_RANGE_CLEANING || move->out.aborting) {
         return ORR_HOLD_NONE;
     }
     if (move->view.imports) { /* a redirected client may be faster than the claim */

@@ -8,6 +8,8 @@
 #ifndef ORR_NODE_MOVES_RANGES_H
 #define ORR_NODE_MOVES_RANGES_H
 
+#include "node/base/map_change.h"
+
 #include <orrery/members.h>
 #include <orrery/ranges.h>
 
@@ -74,6 +76,8 @@ bool orr_ranges_bring(const OrrNode *node, uint64_t number);
 void orr_ranges_count_delay(OrrNode *node);
 
 /* For parts.c and the other files of moves/. */
+void orr_ranges_on_opened(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
+void orr_ranges_on_aborted(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
 void orr_ranges_free(OrrNode *node);
 void orr_ranges_reset(OrrNode *node, OrrEffects *out);
 void orr_ranges_settle(OrrNode *node, OrrEffects *out);

@@ -185,31 +185,7 @@ test_a_key_moves_without_a_client(void)
     box_free(box);
 }
 
-/* A range is handed over only when the claim is decided. If it is refused, the source keeps
- * slots and keys. */
-static void
-test_a_range_waits_for_the_decision(void)
-{
-    for (int refused = 0; refused < 2; refused++) {
-        Box *box = rig();
-        size_t owner = refused ? SOURCE : TARGET;
-
-        set_keys(box, 10);
-        late_begin(box, SOURCE);
-        (void)ask(box, TARGET, "CLUSTER MIGRATION IMPORT 3000 4000");
-        box_run(box, ORR_NS_PER_S);
-        T_EQ(box_owner(box, SLOT_NUMBER), -1);
-
-        (void)late_decide(box, refused ? ORR_REFUSED : ORR_OK);
-        T_EQ(box_owner(box, SLOT_NUMBER), owner);
-        T_STR_EQ(ask(box, owner, "DBSIZE"), ":10\r\n");
-        T_EQ(orr_keyspace_count_slot(box->nodes[1 - owner].node->keyspace, SLOT_NUMBER), 0);
-        box_free(box);
-    }
-}
-
 static const Test tests[] = {
-    TEST(test_a_range_waits_for_the_decision),
     TEST(test_a_claim_takes_effect_when_it_is_decided),
     TEST(test_a_refused_claim_changes_nothing),
     TEST(test_an_offered_slot_stays_empty),

@@ -3,6 +3,8 @@
 #include "late_kind.h"
 #include "move_rig.h"
 
+#include "node/moves/keys/move.h"
+
 #define OK "+OK\r\n"
 #define SECOND ORR_NS_PER_S
 
@@ -46,6 +48,8 @@ maps(const Box *box)
             hash = hash * 31 + orr_members_digest(node->context.members);
             hash = hash * 31 + orr_slotmap_digest(node->context.slotmap);
             hash = hash * 31 + node->context.current_epoch;
+            hash = hash * 31 + node->context.plan_stamp;
+            hash = hash * 31 + node->moves->number; /* of the table of open moves */
         }
     }
     return hash;
@@ -92,6 +96,44 @@ without_a_majority(void)
     return box;
 }
 
+static Box *
+with_an_open_slot(void)
+{
+    Box *box = rig();
+
+    open_slot(box);
+    box_run(box, SECOND);
+    return box;
+}
+
+static Box *
+with_a_paused_plan(void)
+{
+    Box *box = rig();
+
+    T_STR_EQ(order(box, OTHER, "CLUSTER REBALANCE START KEYS-PER-SECOND 10 MOVE 0 999 @0 @1"),
+             ":1\r\n");
+    T_STR_EQ(order(box, OTHER, "CLUSTER REBALANCE PAUSE"), OK);
+    box_run(box, 5 * SECOND);
+    return box;
+}
+
+/* The others have inherited the slots of SOURCE, which has just started again. */
+static Box *
+with_a_cache_that_returns(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = NULL;
+
+    settings.replication = ORR_REPLICATION_CACHE;
+    box = rig_of(&settings, 0);
+    box_kill(box, SOURCE);
+    box_run(box, 20 * SECOND);
+    T_REQUIRE(box_owner(box, SLOT_NUMBER) > SOURCE);
+    box_boot(box, SOURCE);
+    return box;
+}
+
 /* Commands */
 
 typedef struct Command {
@@ -112,6 +154,14 @@ static const Command COMMANDS[] = {
     {ORR_MAP_PRIMARY, rig, SOURCE_REPLICA, "CLUSTER FAILOVER TAKEOVER", OK},
     {ORR_MAP_SLOTS, strangers, 0, "CLUSTER ADDSLOTS 1 2 3", OK},
     {ORR_MAP_SLOTS, rig, SOURCE, "CLUSTER DELSLOTS " SLOT, OK},
+    {ORR_MAP_MOVE_OPEN, rig, SOURCE, "CLUSTER SETSLOT " SLOT " MIGRATING @1", OK},
+    {ORR_MAP_MOVE_OPEN, rig, TARGET, "CLUSTER SETSLOT " SLOT " IMPORTING @0", OK},
+    {ORR_MAP_MOVE_OPEN, with_an_open_slot, TARGET, "CLUSTER SETSLOT " SLOT " NODE @1", OK},
+    {ORR_MAP_MOVE_COMMIT, with_an_open_slot, SOURCE, "CLUSTER SETSLOT " SLOT " NODE @1", OK},
+    {ORR_MAP_MOVE_ABORT, with_an_open_slot, SOURCE, "CLUSTER SETSLOT " SLOT " NODE @0", OK},
+    {ORR_MAP_MOVE_ABORT, with_an_open_slot, TARGET, "CLUSTER SETSLOT " SLOT " STABLE", OK},
+    {ORR_MAP_PLAN, rig, OTHER, "CLUSTER REBALANCE START MOVE 0 9 @0 @1", ":1\r\n"},
+    {ORR_MAP_PLAN, with_a_paused_plan, OTHER, "CLUSTER REBALANCE RESUME", OK},
 };
 
 /* Sends the command, which must become one proposal and change nothing for now. */
@@ -246,6 +296,109 @@ test_a_failover_waits_for_the_decision(void)
     box_free(box);
 }
 
+static const OrrRangeView *
+newest_move(const Box *box, size_t index)
+{
+    const OrrRangeView *view = orr_node_range_move(box->nodes[index].node, 0);
+
+    T_REQUIRE(view != NULL);
+    return view;
+}
+
+/* The source has begun a move of ranges, and has proposed to open it. */
+static Box *
+begin_range(void)
+{
+    Box *box = rig();
+    uint64_t before = maps(box);
+
+    set_keys(box, 10);
+    late_begin(box, SOURCE);
+    T_STR_EQ(order(box, SOURCE, "CLUSTER MIGRATESLOTS SLOTSRANGE 3000 4000 NODE @1"), OK);
+    box_run(box, 3 * SECOND);
+    T_EQ(late_next(), ORR_MAP_MOVE_OPEN);
+    T_EQ(maps(box), before);
+    T_TRUE(orr_node_range_move(box->nodes[TARGET].node, 0) == NULL);
+    return box;
+}
+
+/* A move of ranges that is not opened in time fails, and says why. If it is opened after all,
+ * the source proposes to abort it. */
+static void
+test_an_unopened_range_fails(void)
+{
+    Box *box = begin_range();
+
+    box_run(box, 5 * SECOND);
+
+    T_EQ(newest_move(box, SOURCE)->state, ORR_RANGE_FAILED);
+    T_TRUE(strstr(newest_move(box, SOURCE)->message, "did not decide in time") != NULL);
+    (void)late_decide(box, ORR_OK);
+    T_EQ(late_next(), ORR_MAP_MOVE_ABORT);
+    box_free(box);
+}
+
+/* No timer ends the wait for a commit: neither shard serves the slots until it is decided. */
+static void
+test_a_range_waits_for_its_commit(void)
+{
+    Box *box = begin_range();
+
+    (void)late_decide(box, ORR_OK);
+    T_EQ(late_next(), ORR_MAP_MOVE_COMMIT);
+    box_run(box, 30 * SECOND);
+    T_EQ(box_owner(box, SLOT_NUMBER), -1);
+
+    (void)late_decide(box, ORR_OK);
+    T_EQ(box_owner(box, SLOT_NUMBER), TARGET);
+    T_STR_EQ(ask(box, TARGET, "DBSIZE"), ":10\r\n");
+    T_EQ(newest_move(box, SOURCE)->state, ORR_RANGE_DONE);
+    box_free(box);
+}
+
+/* After a refused commit the source serves again, and the move ends when its abort is decided.
+ */
+static void
+test_a_range_waits_for_its_abort(void)
+{
+    Box *box = begin_range();
+
+    (void)late_decide(box, ORR_OK);
+    (void)late_decide(box, ORR_REFUSED);
+    T_EQ(late_next(), ORR_MAP_MOVE_ABORT);
+    T_STR_EQ(ask(box, SOURCE, "SET {b}new 1"), OK);
+    box_run(box, 20 * SECOND);
+    T_TRUE(newest_move(box, SOURCE)->state < ORR_RANGE_CLEANING);
+
+    (void)late_decide(box, ORR_OK);
+    T_EQ(newest_move(box, SOURCE)->state, ORR_RANGE_FAILED);
+    T_STR_EQ(ask(box, SOURCE, "DBSIZE"), ":11\r\n");
+    T_EQ(orr_keyspace_count_slot(box->nodes[TARGET].node->keyspace, SLOT_NUMBER), 0);
+    box_free(box);
+}
+
+/* A cache gets a slot back when both its request and the heir's commit are decided. */
+static void
+test_a_cache_waits_for_the_decisions(void)
+{
+    for (int at_heir = 0; at_heir < 2; at_heir++) {
+        Box *box = with_a_cache_that_returns();
+        int heir = box_owner(box, SLOT_NUMBER);
+
+        late_begin(box, at_heir ? (size_t)heir : SOURCE);
+        box_run(box, 20 * SECOND);
+        T_EQ(late_next(), at_heir ? ORR_MAP_MOVE_COMMIT : ORR_MAP_MOVE_OPEN);
+        T_TRUE(orr_slotmap_owns(box->nodes[SOURCE].node->context.slotmap, SLOT_NUMBER,
+                                &box->nodes[heir].config.shard));
+
+        for (int i = 0; i < 10 && late.undecided.length > 0; i++) {
+            (void)late_decide(box, ORR_OK);
+        }
+        T_EQ(box_owner(box, SLOT_NUMBER), SOURCE);
+        box_free(box);
+    }
+}
+
 static OrrMerge
 ignore(OrrNode *node, const OrrMapChange *news, OrrEffects *out)
 {
@@ -291,6 +444,10 @@ static const Test tests[] = {
     TEST(test_an_outdated_change_is_refused),
     TEST(test_a_stranger_joins_when_it_is_decided),
     TEST(test_a_failover_waits_for_the_decision),
+    TEST(test_an_unopened_range_fails),
+    TEST(test_a_range_waits_for_its_commit),
+    TEST(test_a_range_waits_for_its_abort),
+    TEST(test_a_cache_waits_for_the_decisions),
     TEST(test_gossip_changes_nothing_by_itself),
 };
 

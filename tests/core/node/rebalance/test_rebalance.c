@@ -2,6 +2,7 @@
  * primaries, 3 to 5 their replicas. */
 #include "move_rig.h"
 
+#include "node/base/coordinator.h"
 #include "node/rebalance/keeper.h"
 
 #define S ORR_NS_PER_S
@@ -601,8 +602,12 @@ test_damaged_plans(void)
         bytes[i / 2] ^= i % 2 == 0 ? 0x01 : 0xff;
         plan = orr_kept_plan_decode(orr_bytes(bytes, good->len));
         if (plan != NULL) {
-            plan->stamp = node->rebalance->promised + 1;
-            orr_store_adopt(node, plan, NULL);
+            OrrMapChange news = {
+                .type = ORR_MAP_PLAN, .origin = ORR_MAP_STORED, .plan.kept = plan};
+
+            plan->stamp = node->context.plan_stamp + 1;
+            T_EQ(orr_map_hear(node, &news, NULL), ORR_MERGE_CHANGED);
+            orr_kept_plan_free(plan);
             T_BEGINS(order(box, 0, "STATUS"), "*");
             box_run(box, 5 * MS);
             taken++;
