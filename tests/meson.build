@@ -1,11 +1,15 @@
 # The folders of the tests mirror those of the product. The first suite of a test is its folder,
 # by which `./dev test core/node` finds it. A test that starts servers is also in the suite `servers`.
+# `./dev test quick` leaves out that suite and `slow`.
 cunit_dep = dependency('cunit')
 test_args = ['-DORR_SHARED_DIR="@0@"'.format(meson.project_source_root() / '..' / 'shared'),
              '-DORR_TESTS_DIR="@0@"'.format(meson.current_source_dir())]
 rigs_include = include_directories('rigs')
 test_includes = [core_private_include, rigs_include]
 test_deps = [orrery_dep, cunit_dep, xxhash_dep]
+# These tests take more than ten seconds under the sanitizers.
+slow_tests = ['plan', 'hunt', 'replication_random', 'enumeration', 'disk_faults', 'placement_changes',
+  'meet', 'gossip', 'cli_scenario', 'cli_shrink', 'cli_long_work']
 
 subdir('rigs')
 subdir('core')

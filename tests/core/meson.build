@@ -135,7 +135,7 @@ foreach folder, names : core_tests
     test(name,
       executable('test_' + name, folder / 'test_' + name + '.c', c_args: test_args,
         link_with: rigs_lib, include_directories: test_includes, dependencies: test_deps),
-      suite: 'core/' + folder, timeout: 120)
+      suite: ['core/' + folder] + (name in slow_tests ? ['slow'] : []), timeout: 120)
   endforeach
 endforeach
 
@@ -169,5 +169,5 @@ test_patterns = executable('test_patterns', 'node/test_patterns.c', c_args: test
   link_with: rigs_lib, include_directories: test_includes, dependencies: test_deps)
 foreach shape : ['4-primaries', '4-one-replica', '4-copies',
                  '5-primaries', '5-two-replicas', '5-witness', '5-copies']
-  test('patterns_' + shape, test_patterns, args: shape, suite: 'core/node', timeout: 300)
+  test('patterns_' + shape, test_patterns, args: shape, suite: ['core/node', 'slow'], timeout: 300)
 endforeach

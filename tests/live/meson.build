@@ -60,7 +60,7 @@ foreach name : ['smoke.sh', 'pressure.sh', 'sessions.py', 'loop.py']
 endforeach
 test('live_clocks', find_program('live_clocks.py'), args: [orreryd_exe, other_clock], suite: on_servers,
   is_parallel: false, timeout: 90)
-foreach release : ['0.1.0', '0.2.0']
+foreach release : ['0.1.0', '0.2.0', '0.3.0']
   test('live_upgrade_' + release, find_program('live_upgrade.py'),
     args: [release, orreryd_exe, get_option('simulator') ? orrery_exe : []], suite: on_servers, is_parallel: false, timeout: 900)
 endforeach

@@ -24,10 +24,11 @@ foreach name : sim_tests
     executable('test_' + name, 'test_' + name + '.c', c_args: test_args,
       include_directories: test_includes,
       dependencies: test_deps + [sim_dep] + (name == 'sim_distribution' ? [gsl_dep] : [])),
-    suite: 'sim', timeout: 120)
+    suite: ['sim'] + (name in slow_tests ? ['slow'] : []), timeout: 120)
 endforeach
 foreach name : ['report', 'cli_long_work', 'cli_shrink', 'cli_scenario']
-  test(name, find_program(name + '.sh'), args: orrery_exe, suite: 'sim', timeout: 240)
+  test(name, find_program(name + '.sh'), args: orrery_exe,
+    suite: ['sim'] + (name in slow_tests ? ['slow'] : []), timeout: 240)
 endforeach
 if get_option('daemon')
   test('live_scenario', find_program('live_scenario.sh'), args: [orrery_exe, orreryd_exe],

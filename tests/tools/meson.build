@@ -14,7 +14,7 @@ foreach file : ['cli_text.py', 'cli_plan.sh'] + (get_option('balance') ? ['cli_l
   test(file.split('.')[0], find_program(file), args: orrery_exe, suite: 'tools', timeout: 120)
 endforeach
 foreach name : ['cli_place'] + (get_option('balance') ? ['cli_balance'] : [])
-  test(name, find_program(name + '.sh'), suite: 'tools', timeout: 120,
+  test(name, find_program(name + '.sh'), suite: ['tools', 'slow'], timeout: 120,
     args: [orrery_exe, meson.project_source_root() / '..' / 'shared'])
 endforeach
 
