@@ -16,7 +16,8 @@ import time
 from typing import Callable
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "..", "tests"))
-from rigs.live_nodes import Connection, Node, end_children, wait_for  # noqa: E402
+from rigs.live_nodes import Node, end_children, wait_for  # noqa: E402
+from rigs.resp import TextConnection  # noqa: E402
 
 ORRERYD = os.path.abspath(sys.argv[1])
 COMMANDS = int(sys.argv[2]) if len(sys.argv) > 2 else 300000
@@ -25,7 +26,7 @@ KINDS = ("async", "lww")
 
 def ask(node: Node, *words: object) -> object:
     try:
-        return Connection(node.port).ask(*words)
+        return TextConnection(node.port).ask(*words)
     except OSError as error:
         return error
 
@@ -37,7 +38,7 @@ def need(condition: Callable[[], object], text: str) -> None:
 
 def settle(shard: list[Node]) -> None:
     """WAIT covers all earlier writes of the node, too."""
-    connection = Connection(shard[0].port)
+    connection = TextConnection(shard[0].port)
     need(lambda: connection.ask("SET", "mark", 1) == "OK", "the node takes writes")
     need(lambda: connection.ask("WAIT", 2, 10000) == 2, "all members have all writes")
 

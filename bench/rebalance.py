@@ -25,7 +25,8 @@ from typing import Callable, Iterator
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "tests"))
-from rigs.live_nodes import Connection, free_ports, wait_for
+from rigs.live_nodes import free_ports, spawn, wait_for
+from rigs.resp import TextConnection
 
 SLOTS = 16384
 COLUMNS = ("case,server,tool,slots,keys,seconds,cpu_seconds,pause_p99_ms,pause_max_ms,"
@@ -45,7 +46,7 @@ class Case:
 class Server:
     port: int
     pid: int
-    link: Connection
+    link: TextConnection
 
     def cpu_seconds(self) -> float:
         with open(f"/proc/{self.pid}/stat", encoding="ascii") as stat:
@@ -60,7 +61,7 @@ def require(holds: bool, what: str) -> None:
 
 def answers(port: int) -> bool:
     try:
-        return Connection(port).ask("PING") == "PONG"
+        return TextConnection(port).ask("PING") == "PONG"
     except OSError:
         return False
 
@@ -72,10 +73,10 @@ def server(kind: str, orreryd: str, port: int) -> Iterator[Server]:
         "--cluster-allow-replica-migration", "no"]
     with tempfile.TemporaryDirectory(prefix="bench-rebalance-") as folder:
         words = ["--bind", "127.0.0.1", "--port", str(port), "--dir", folder, "--appendfsync", "everysec"]
-        with subprocess.Popen(program + words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
+        with spawn(program + words, os.devnull) as process:
             try:
                 require(wait_for(lambda: answers(port), 30), f"{kind} does not start")
-                yield Server(port, process.pid, Connection(port))
+                yield Server(port, process.pid, TextConnection(port))
             finally:
                 process.kill()
 
@@ -102,7 +103,7 @@ def keys_of(case: Case) -> list[bytes]:
     return [b"{%d}%d" % (tag, number) for number, tag in zip(range(case.keys), itertools.cycle(tags.values()))]
 
 
-def fill(link: Connection, keys: list[bytes], value: bytes) -> None:
+def fill(link: TextConnection, keys: list[bytes], value: bytes) -> None:
     for first in range(0, len(keys), 1000):
         some = keys[first:first + 1000]
         link.socket.sendall(b"".join(b"*3\r\n$3\r\nSET\r\n$%d\r\n%s\r\n$%d\r\n%s\r\n" % (len(key), key, len(value), value)
@@ -114,7 +115,7 @@ class Writer:
     """A cluster client. A write takes from its first request until its OK, with all redirections."""
 
     def __init__(self, servers: list[Server], keys: list[bytes], value: bytes) -> None:
-        self.links = {one.port: Connection(one.port) for one in servers}
+        self.links = {one.port: TextConnection(one.port) for one in servers}
         self.owner = dict.fromkeys(keys, servers[0].port)
         self.value = value
 

@@ -7,6 +7,8 @@ import subprocess
 import sys
 import time
 
+from rigs.resp import encode
+
 port, pid = int(sys.argv[1]), int(sys.argv[2])
 
 
@@ -17,7 +19,7 @@ def connect():
 
 
 def command(s, *words):
-    s.sendall(b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(w), w) for w in words))
+    s.sendall(encode(*words))
     return s.recv(65536)
 
 

@@ -19,7 +19,7 @@ import threading
 import time
 
 from rigs.checks import check, failures, finish, note
-from rigs.live_nodes import Node, end_children, children, free_ports, wait_for
+from rigs.live_nodes import Node, children, end_children, free_ports, wait_for
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ORRERYD = os.path.abspath(sys.argv[1])

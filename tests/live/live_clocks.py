@@ -17,8 +17,9 @@ import tempfile
 import time
 
 from rigs.checks import check, finish
-from rigs.live_cluster import Connection, ask, encode, is_primary, is_whole, wait_for
-from rigs.live_nodes import Node, end_children
+from rigs.live_cluster import ask, is_primary, is_whole
+from rigs.live_nodes import Node, end_children, wait_for
+from rigs.resp import Connection, encode
 
 ORRERYD = os.path.abspath(sys.argv[1])
 CLOCK = os.path.abspath(sys.argv[2])

@@ -16,7 +16,7 @@ import sys
 import tempfile
 
 sys.dont_write_bytecode = True
-from rigs.live_nodes import Node, children, end_children, wait_for
+from rigs.live_nodes import Node, end_children, wait_for
 
 FILE_MAX = 300000  # bytes, in the third part
 failed = []
@@ -49,12 +49,9 @@ class Poor(Node):
     """A node with the rights of nobody."""
 
     def start(self, *more, file_max=resource.RLIM_INFINITY):
-        self.process = subprocess.Popen(
-            [self.orreryd, "--port", str(self.port), "--bus-port", str(self.bus), "--metrics-port", str(self.http), "--dir",
-             self.directory, *(self.words or ["--slots", "0-16383", "--appendfsync", "always"]), *more],
-            preexec_fn=lambda: become_nobody(file_max),
-            stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
-        children.append(self.process)
+        self.log = self.node_timeout = None
+        self.words = self.words or ["--slots", "0-16383", "--appendfsync", "always"]
+        super().start(*more, preexec_fn=lambda: become_nobody(file_max), stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
 
     def says(self, *words):
         try:

@@ -10,7 +10,8 @@ import sys
 import tempfile
 
 from rigs.checks import check, finish
-from rigs.live_nodes import Connection, children, end_children, free_ports, wait_for
+from rigs.live_nodes import end_children, free_ports, spawn, wait_for
+from rigs.resp import TextConnection
 
 ORRERYD = os.path.abspath(sys.argv[1])
 COUNT = 3
@@ -40,8 +41,7 @@ def start(folder, index):
         file.write(f"port: {PORTS[index]}\ntls-port: {TLS[index]}\ndir: {folder}/{index}\nslots: {SLOTS[index]}\nseeds: [{seeds}]\n"
                    f"cluster: endpoints\nnode-timeout: 2s   # for now\ntls-cert-file: {folder}/node.crt\ntls-key-file: {folder}/node.key\n"
                    f"tls-auth-clients: no\nbind: 127.0.0.1 127.0.0.2 -::1\nenable-protected-configs: local\n")
-    with open(os.path.join(folder, f"{index}.log"), "w") as log:
-        children.append(subprocess.Popen([ORRERYD, name], stdout=log, stderr=log))
+    spawn([ORRERYD, name], os.path.join(folder, f"{index}.log"))
 
 
 def cli(*words, tls=None):
@@ -73,7 +73,7 @@ def ports():
     asked = cli("-p", TLS[0], "get", "b", tls=True)
     check(asked == f"ASK 3300 127.0.0.1:{TLS[1]}", "so does ASK", asked)
     cli("-p", PORTS[0], "cluster", "setslot", 3300, "stable")
-    link = Connection(PORTS[0])
+    link = TextConnection(PORTS[0])
     key = next(key for key in range(1000000) if 10923 <= link.ask("cluster", "keyslot", key) < 10943)
     cli("-c", "-p", PORTS[0], "set", key, "1")
     moved = cli("--cluster", "reshard", f"127.0.0.1:{TLS[0]}", "--cluster-from", ids[2], "--cluster-to", ids[0], "--cluster-slots", 20,
@@ -96,7 +96,7 @@ def names():
     line = f"127.0.0.1:{PORTS[1]}@{PORTS[1] + 10000},localhost master,nofailover"
     check(wait_for(lambda: line in cli("-p", PORTS[0], "cluster", "nodes"), 5), "others know it, and that it does not stand for election",
           cli("-p", PORTS[0], "cluster", "nodes"))
-    link = Connection(PORTS[0])
+    link = TextConnection(PORTS[0])
     known = {node[1]: node for part in link.ask("cluster", "slots") for node in part[2:]}
     check(known[PORTS[1]][0] == b"127.0.0.1" and known[PORTS[1]][3] == [b"hostname", b"localhost"], "CLUSTER SLOTS has both", known)
     link.ask("config", "set", "cluster-preferred-endpoint-type", "hostname")
@@ -129,7 +129,7 @@ def mapped():
 def contacts():
     """Clients may get other addresses than nodes use, and the zone of each node."""
     names = ["cluster-announce-client-" + end for end in ("ipv4", "ipv6", "port", "tls-port")] + ["availability-zone"]
-    link, owner = Connection(PORTS[0]), Connection(PORTS[1])
+    link, owner = TextConnection(PORTS[0]), TextConnection(PORTS[1])
     owner.ask("config", "set", *sum(zip(names, ["192.0.2.7", "2001:db8::7", 7, 8, "eu-1a"]), ()))
     check(wait_for(lambda: link.ask("get", "c") == "-MOVED 7365 192.0.2.7:7", 10), "MOVED has the clients' address", link.ask("get", "c"))
     check(cli("-p", TLS[0], "get", "c", tls=True) == "MOVED 7365 192.0.2.7:8", "and their TLS port")
@@ -147,7 +147,7 @@ def contacts():
 
 def other_port():
     """A node moves to another port, and keeps its clients."""
-    link, owner = Connection(PORTS[0]), Connection(PORTS[1])
+    link, owner = TextConnection(PORTS[0]), TextConnection(PORTS[1])
     refused = owner.ask("config", "set", "port", PORTS[0])
     check("Unable to listen" in refused and cli("-p", PORTS[1], "ping") == "PONG", "a port in use changes nothing", refused)
     for old, new in (PORTS[1], SPARE), (SPARE, PORTS[1]):
@@ -158,7 +158,7 @@ def other_port():
 
 def scan():
     """CLUSTERSCAN leads from node to node, and lists each key once."""
-    links = {port: Connection(port) for port in PORTS}
+    links = {port: TextConnection(port) for port in PORTS}
 
     def ask(*words):
         answer = links[PORTS[0]].ask(*words)
@@ -178,7 +178,7 @@ def scan():
 
 def logged():
     """SLOWLOG shows no password, by whichever name it is set."""
-    link = Connection(PORTS[0])
+    link = TextConnection(PORTS[0])
     link.ask("config", "set", "commandlog-execution-slower-than", 0, "latency-tracking-info-percentiles", "0.0 99.99")
     link.ask("config", "set", "primaryauth", "hunter2")
     link.ask("acl", "setuser", "bob", ">hunter2")
@@ -206,7 +206,7 @@ def timeout():
 
 def at_once():
     """A setting shows in the next command, also within a transaction."""
-    link = Connection(PORTS[0])
+    link = TextConnection(PORTS[0])
     for line in "multi", "cluster nodes", "config set cluster-announce-hostname new.example", "cluster nodes", "config get cluster-databases":
         link.ask(*line.split())
     before, _, after, databases = link.ask("exec")
@@ -220,7 +220,7 @@ def at_once():
 
 def unread():
     """CLIENT LIST shows which client does not read."""
-    link, slow = Connection(PORTS[2]), Connection(PORTS[2])
+    link, slow = TextConnection(PORTS[2]), TextConnection(PORTS[2])
     slow.ask("ssubscribe", "a")
     for _ in range(300):
         link.ask("spublish", "a", "x" * 50000)
@@ -228,7 +228,7 @@ def unread():
     check(int(line[b"omem"]) > 1000000 and line[b"events"] == b"rw", "CLIENT LIST has omem and events", line)
     check(int(line[b"tot-net-out"]) > 15000000 and line[b"tot-cmds"] == b"1", "and totals", line)
     link.ask("config", "set", "client-output-buffer-limit", "pubsub 100kb 0 0")
-    late = Connection(PORTS[2])
+    late = TextConnection(PORTS[2])
     late.ask("ssubscribe", "a")
     link.ask("spublish", "a", "x" * 200000)
     check(wait_for(lambda: link.ask("client", "list", "type", "pubsub") == b"", 10), "a small limit on unread replies holds, too")
@@ -236,11 +236,11 @@ def unread():
 
 def user():
     """One password, and one user who has it."""
-    link = Connection(PORTS[0])
+    link = TextConnection(PORTS[0])
     link.ask("config", "set", "requirepass", "secret")
     listed = link.ask("acl", "list")
     check(listed == [b"user default on #2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b ~* &* +@all"], "ACL LIST", listed)
-    check(Connection(PORTS[0]).ask("acl", "whoami").startswith("-NOAUTH"), "who has not said it is nobody")
+    check(TextConnection(PORTS[0]).ask("acl", "whoami").startswith("-NOAUTH"), "who has not said it is nobody")
     link.ask("config", "set", "requirepass", "")
 
 

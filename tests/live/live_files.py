@@ -17,7 +17,7 @@ import tempfile
 import time
 
 sys.dont_write_bytecode = True
-from rigs.live_nodes import Node, children, end_children, wait_for
+from rigs.live_nodes import Node, end_children, wait_for
 
 KEYS = 300000
 failed = []
@@ -31,10 +31,8 @@ def note(well, text):
 
 class Lone(Node):
     def start(self):
-        self.process = subprocess.Popen(
-            [self.orreryd, "--port", str(self.port), "--bus-port", str(self.bus), "--dir", self.directory,
-             "--slots", "0-16383"], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
-        children.append(self.process)
+        self.log = self.node_timeout = None
+        super().start("--slots", "0-16383", stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
 
     def says(self, *words):
         try:

@@ -23,8 +23,9 @@ import time
 sys.dont_write_bytecode = True
 from fuzz_replies import same
 from fuzz_words import DUMPS, KEYS, Words, full_names
-from live_sessions import give_all_slots, node_port, redis_is_recorded, wait_until_ok
-from record_sessions import escape, free_port
+from live_sessions import give_all_slots, redis_is_recorded, wait_until_ok
+from record_sessions import escape
+from rigs.live_nodes import free_port, free_ports, spawn, stop
 
 PATIENCE = 0.3  # seconds for the slower one to say what the other has said
 CONNECTIONS = "AABC"
@@ -65,9 +66,8 @@ def how_of(name):
 
 class Server:
     def __init__(self, command, prepare=None):
-        self.port = node_port()
-        self.process = subprocess.Popen([w.replace("PORT", str(self.port)) for w in command],
-                                        stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self.port = free_ports(1)
+        self.process = spawn([w.replace("PORT", str(self.port)) for w in command], os.devnull)
         if prepare is not None:
             prepare(self.port)
         wait_until_ok(self.port)
@@ -121,11 +121,7 @@ class Server:
         return heard
 
     def stop(self):
-        self.process.terminate()
-        try:
-            self.process.wait(10)
-        except subprocess.TimeoutExpired:
-            self.process.kill()
+        stop(self.process)
 
 
 class Step:

@@ -8,7 +8,8 @@ import sys
 import tempfile
 
 from rigs.checks import check, finish
-from rigs.live_nodes import Connection, Node, end_children, wait_for
+from rigs.live_nodes import Node, end_children, wait_for
+from rigs.resp import TextConnection
 
 ORRERYD = os.path.abspath(sys.argv[1])
 
@@ -23,15 +24,15 @@ def start(*words):
 def passwords():
     """A password is compared whole, or refused; nothing ends at a NUL byte."""
     node = start()
-    link = Connection(node.port)
+    link = TextConnection(node.port)
     for password in (b"\0abc", b"abc\0def", b"abc\0"):
         said = link.ask("config", "set", "requirepass", password)
         check(said.startswith("-ERR") and "NUL" in said, f"CONFIG SET requirepass {password!r} is refused", said)
         check(link.ask("config", "set", "masterauth", password).startswith("-ERR"), "... and masterauth")
     check(link.ask("config", "set", "requirepass", "abc") == "OK", "a plain one is taken")
     for wrong in (b"abc\0", b"abc\0def", b"ab", b"abcd", b"", b"\0"):
-        check(Connection(node.port).ask("auth", wrong).startswith("-WRONGPASS"), f"AUTH {wrong!r} does not open it")
-    check(Connection(node.port).ask("auth", "abc") == "OK", "the right one does")
+        check(TextConnection(node.port).ask("auth", wrong).startswith("-WRONGPASS"), f"AUTH {wrong!r} does not open it")
+    check(TextConnection(node.port).ask("auth", "abc") == "OK", "the right one does")
     link.ask("config", "set", "slowlog-log-slower-than", "0")
     link.ask("acl", "setuser", "bob", "on", ">geheim")
     check(b"geheim" not in repr(link.ask("slowlog", "get")).encode(), "a password that ACL SETUSER is given is not in SLOWLOG")
@@ -41,7 +42,7 @@ def passwords():
 def logins():
     """Who tried to get in is in ACL LOG, as in Redis, and in the log file."""
     node = start("--requirepass", "abc")
-    stranger, friend = Connection(node.port), Connection(node.port)
+    stranger, friend = TextConnection(node.port), TextConnection(node.port)
     friend.ask("auth", "abc")
     check(friend.ask("acl", "log") == [], "ACL LOG begins empty")
     for _ in range(3):
@@ -62,7 +63,7 @@ def logins():
 def files():
     """No client has the node write or read a file of its choice."""
     node = start()
-    link = Connection(node.port)
+    link = TextConnection(node.port)
     target = os.path.join(work, "written-by-a-client")
     for name in ("log-file", "logfile", "dir", "bus-key-file", "test-link-filter"):
         said = link.ask("config", "set", name, target)
@@ -72,13 +73,13 @@ def files():
         check("can't set protected config" in said, f"CONFIG SET {name} is protected", said)
     check(not os.path.exists(target), "no file was made")
     check("immutable" in link.ask("config", "set", "enable-protected-configs", "yes"), "which no client switches off")
-    link = Connection(start("--enable-protected-configs", "local").port)
+    link = TextConnection(start("--enable-protected-configs", "local").port)
     check(link.ask("config", "set", "tls-cert-file", target) == "OK", "but the operator")
 
 
 def silence():
     """Who wants no replies hears all the same that it has subscribed."""
-    link = Connection(start().port)
+    link = TextConnection(start().port)
     link.socket.sendall(b"CLIENT REPLY OFF\r\nPING\r\nSUBSCRIBE news\r\n")
     check(link.read() == [b"subscribe", b"news", 1], "SUBSCRIBE is confirmed after CLIENT REPLY OFF")
 

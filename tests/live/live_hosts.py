@@ -12,8 +12,9 @@ import tempfile
 import time
 
 from rigs.checks import check, finish, note
-from rigs.live_cluster import Connection, Refused, ask, is_primary, is_whole, wait_for
-from rigs.live_nodes import Node, children, end_children
+from rigs.live_cluster import ask, is_primary, is_whole
+from rigs.live_nodes import Node, end_children, spawn, wait_for
+from rigs.resp import Connection, Refused
 
 ORRERYD = os.path.abspath(sys.argv[1])
 WORK = tempfile.mkdtemp(prefix="hosts-")
@@ -134,9 +135,7 @@ def tls():
 
 def few_descriptors():
     node = Node(ORRERYD, WORK, "few", ["--slots", "0-16383"])
-    node.process = subprocess.Popen(["sh", "-c", 'ulimit -n 260; exec "$@"', "sh", ORRERYD, "--port", str(node.port), "--bus-port",
-                                     str(node.bus), "--dir", node.directory, "--log-file", node.log, "--slots", "0-16383"])
-    children.append(node.process)
+    node.process = spawn(["sh", "-c", 'ulimit -n 260; exec "$@"', "sh", *node.command()])
     check(wait_for(lambda: is_whole(node.port), 10), "a node with 260 descriptors starts")
     room = int(ask(node.port, "CONFIG", "GET", "maxclients")[1])
     check(room == 68, "and lowers maxclients to what fits", room)
@@ -160,8 +159,7 @@ def advice():
         file.write(f"port: {node.port}\nbus-port: {node.bus}\ndir: {node.directory}\nlog-file: {node.log}\n"
                    "requirepass: secret\n")
     os.chmod(path, 0o644)
-    node.process = subprocess.Popen([ORRERYD, path])
-    children.append(node.process)
+    node.process = spawn([ORRERYD, path])
     check(wait_for(lambda: f"data in {node.directory}" in log_of(node), 5), "a node says where its data are")
     check(wait_for(lambda: f"can read the secrets in {path}" in log_of(node), 5), "and that others can read its password",
           log_of(node))

@@ -12,7 +12,7 @@ import sys
 import tempfile
 
 from rigs.checks import check, finish
-from rigs.live_nodes import children, end_children, free_ports, wait_for
+from rigs.live_nodes import end_children, free_ports, spawn, wait_for
 
 ORRERYD = os.path.abspath(sys.argv[1])
 FIRST = free_ports(6)
@@ -25,9 +25,8 @@ def cli(port, *words):
 
 
 def start(folder, port):
-    with open(os.path.join(folder, f"{port}.log"), "w") as log:
-        children.append(subprocess.Popen([ORRERYD, "--port", str(port), "--bind", "::1", "--dir", os.path.join(folder, str(port)),
-                                          "--node-timeout", "2s"], stdout=log, stderr=log))
+    spawn([ORRERYD, "--port", port, "--bind", "::1", "--dir", os.path.join(folder, str(port)), "--node-timeout", "2s"],
+          os.path.join(folder, f"{port}.log"))
 
 
 def migrate():

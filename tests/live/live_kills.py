@@ -22,7 +22,9 @@ import time
 
 from rigs import live_nodes
 from rigs.checks import BEGUN, check, failures, finish, note
-from rigs.live_cluster import Client, Refused, ask, cluster, is_whole, node_id, slot_of, wait_for
+from rigs.live_cluster import Client, ask, cluster, is_whole, node_id, slot_of
+from rigs.live_nodes import wait_for
+from rigs.resp import Refused
 
 ORRERYD = os.path.abspath(sys.argv[1])
 SEED = int(sys.argv[2]) if len(sys.argv) > 2 else 1

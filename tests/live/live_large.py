@@ -12,7 +12,8 @@ import tempfile
 
 from rigs import live_nodes
 from rigs.checks import check, finish
-from rigs.live_nodes import Asker, Connection, Node, wait_for
+from rigs.live_nodes import Asker, Node, wait_for
+from rigs.resp import TextConnection
 
 ORRERYD = os.path.abspath(sys.argv[1])
 SIZE = int(sys.argv[2] if len(sys.argv) > 2 else 24) << 20
@@ -46,14 +47,14 @@ def form():
 
 def main():
     source, target, replica = form()
-    one = Connection(source.port)
+    one = TextConnection(source.port)
     asker = Asker(source.port)
 
     check(one.ask("SET", KEY, VALUE) == "OK", "SET")
     check(one.ask("HSET", "{k2}hash", "field", VALUE, "small", "x") == 2, "HSET")
     check(one.ask("GET", KEY) == VALUE and one.ask("HGET", "{k2}hash", "field") == VALUE, "GET and HGET give it back")
     check(one.ask("WAIT", 1, 30000) == 1, "the replica has all of it")
-    other = Connection(replica.port)
+    other = TextConnection(replica.port)
     other.ask("READONLY")
     check(other.ask("GET", KEY) == VALUE, "and gives it back")
     dump = one.ask("DUMP", KEY)
@@ -67,10 +68,10 @@ def main():
     source.process.wait()
     source.start()
     check(wait_for(lambda: is_up(source), 60), "killed and started again")
-    owner = source if wait_for(lambda: Connection(source.port).ask("GET", KEY) == VALUE, 20) else replica
-    check(Connection(owner.port).ask("GET", KEY) == VALUE, "it has the value still")
+    owner = source if wait_for(lambda: TextConnection(source.port).ask("GET", KEY) == VALUE, 20) else replica
+    check(TextConnection(owner.port).ask("GET", KEY) == VALUE, "it has the value still")
 
-    one, two = Connection(owner.port), Connection(target.port)
+    one, two = TextConnection(owner.port), TextConnection(target.port)
     mine, theirs = one.ask("CLUSTER", "MYID").decode(), two.ask("CLUSTER", "MYID").decode()
     two.ask("CLUSTER", "SETSLOT", SLOT, "IMPORTING", mine)
     one.ask("CLUSTER", "SETSLOT", SLOT, "MIGRATING", theirs)

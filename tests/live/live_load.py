@@ -11,54 +11,24 @@
 """
 import os
 import signal
-import socket
 import sys
 import threading
 import time
 
+from rigs.resp import Connection, encode
+
 PIPELINE = 8
-
-
-def command(*words):
-    parts = [b"*%d\r\n" % len(words)]
-    for word in words:
-        word = word if isinstance(word, bytes) else str(word).encode()
-        parts.append(b"$%d\r\n%s\r\n" % (len(word), word))
-    return b"".join(parts)
-
-
-class Connection:
-    def __init__(self, port, timeout=5.0):
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout)
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.file = self.socket.makefile("rb")
-
-    def send(self, data):
-        self.socket.sendall(data)
-
-    def line(self):
-        line = self.file.readline()
-        if not line.endswith(b"\r\n"):
-            raise ConnectionError("closed")
-        return line[:-2]
-
-    def reply(self):
-        line = self.line()
-        if line[:1] != b"$":
-            return line
-        size = int(line[1:])
-        return None if size < 0 else self.file.read(size + 2)[:-2]
 
 
 def write(port, prefix, number, counts):
     try:
-        connection = Connection(port)
+        connection = Connection(port, 5.0)
         while True:
             batch = range(counts[number], counts[number] + PIPELINE)
-            connection.send(b"".join(command("SET", f"{prefix}:{number}:{i}", f"v{i}") for i in batch))
+            connection.socket.sendall(b"".join(encode("SET", f"{prefix}:{number}:{i}", f"v{i}") for i in batch))
             for _ in batch:
-                answer = connection.reply()
-                if answer != b"+OK":
+                answer = connection.read()
+                if answer != b"OK":
                     raise ConnectionError(answer)
                 counts[number] += 1
     except OSError:
@@ -80,14 +50,14 @@ def run_write(port, prefix, clients, victim, enough):
 
 
 def run_check(port, prefix, counts):
-    connection = Connection(port)
+    connection = Connection(port, 5.0)
     lost = 0
     for number, count in enumerate(counts):
         for begin in range(0, count, 100):
             batch = range(begin, min(begin + 100, count))
-            connection.send(b"".join(command("GET", f"{prefix}:{number}:{i}") for i in batch))
+            connection.socket.sendall(b"".join(encode("GET", f"{prefix}:{number}:{i}") for i in batch))
             for i in batch:
-                answer = connection.reply()
+                answer = connection.read()
                 if answer != b"v%d" % i:
                     lost += 1
                     if lost <= 5:
@@ -103,17 +73,17 @@ def run_until(port, key, seconds, victim):
     while time.monotonic() - begin < seconds:
         try:
             connection = Connection(port, 1.0)
-            connection.send(command("SET", key, "x"))
-            last = connection.reply()
-            if last == b"+OK":
+            connection.socket.sendall(encode("SET", key, "x"))
+            last = connection.read()
+            if last == b"OK":
                 print(round((time.monotonic() - begin) * 1000))
                 return
-            if last.startswith(b"-MOVED"):
-                port_of_owner = int(last.split(b":")[-1])
+            if str(last).startswith("MOVED"):
+                port_of_owner = int(str(last).split(":")[-1])
                 connection = Connection(port_of_owner, 1.0)
-                connection.send(command("SET", key, "x"))
-                last = connection.reply()
-                if last == b"+OK":
+                connection.socket.sendall(encode("SET", key, "x"))
+                last = connection.read()
+                if last == b"OK":
                     print(round((time.monotonic() - begin) * 1000))
                     return
         except OSError as error:

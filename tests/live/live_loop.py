@@ -12,19 +12,15 @@ import resource
 import signal
 import socket
 import struct
-import subprocess
 import sys
 import tempfile
 import time
 
 from rigs.checks import check, finish
-from rigs.live_nodes import Node, children, end_children, wait_for
+from rigs.live_nodes import Node, end_children, wait_for
+from rigs.resp import encode
 
 ORRERYD = os.path.abspath(sys.argv[1])
-
-
-def request(*words):
-    return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in words)
 
 
 def connect(node):
@@ -53,9 +49,9 @@ def info(node, name):
 def large_values(node):
     value = os.urandom(1 << 20)
     with connect(node) as link:
-        link.sendall(request(b"SET", b"large", value))
+        link.sendall(encode(b"SET", b"large", value))
         check(receive(link, 5) == b"+OK\r\n", "a value of 1 MiB is taken")
-        link.sendall(request(b"GET", b"large"))
+        link.sendall(encode(b"GET", b"large"))
         wanted = bulk(value)
         check(receive(link, len(wanted)) == wanted, "and comes back as it was")
     return value
@@ -68,7 +64,7 @@ def slow_reader(node, value):
         for i in range(200):
             text = b"%d" % i * 3000
             link.settimeout(30)
-            link.sendall(request(b"GET", b"large") + request(b"ECHO", text))
+            link.sendall(encode(b"GET", b"large") + encode(b"ECHO", text))
             wanted += 1
         time.sleep(0.5)
         resident = int(info(node, "used_memory_rss"))
@@ -83,7 +79,7 @@ def many_at_once(node):
     links = [connect(node) for _ in range(400)]
     node.process.send_signal(signal.SIGSTOP)
     for i, link in enumerate(links):
-        link.sendall(request(b"ECHO", b"%03d" % i * 10000))
+        link.sendall(encode(b"ECHO", b"%03d" % i * 10000))
     node.process.send_signal(signal.SIGCONT)
     wanted = [bulk(b"%03d" % i * 10000) for i in range(len(links))]
     check(all(receive(link, len(text)) == text for link, text in zip(links, wanted)), "400 who speak at once are answered")
@@ -105,11 +101,11 @@ def more_than_the_queue(node):
     resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft, count + 300), hard))
     links = [connect(node) for _ in range(count)]
     for link in links:
-        link.sendall(request(b"PING"))
+        link.sendall(encode(b"PING"))
     check(all(receive(link, 7) == b"+PONG\r\n" for link in links), f"{count} clients are connected")
     node.process.send_signal(signal.SIGSTOP)
     for link in links:
-        link.sendall(request(b"PING"))
+        link.sendall(encode(b"PING"))
     node.process.send_signal(signal.SIGCONT)
     check(all(receive(link, 7) == b"+PONG\r\n" for link in links), "and answered when all speak at once")
     for link in links:
@@ -129,7 +125,7 @@ def last_words(node):
 
 def end_with_clients(node):
     links = [connect(node) for _ in range(20)]
-    links[0].sendall(request(b"GET", b"large") * 50) # and takes nothing of it
+    links[0].sendall(encode(b"GET", b"large") * 50) # and takes nothing of it
     node.process.send_signal(signal.SIGTERM)
     check(node.process.wait(10) == 0, "it leaves in order, whoever is connected")
     for link in links:
@@ -148,9 +144,7 @@ def forbid_io_uring():
 
 def forbidden(work):
     node = Node(ORRERYD, work, "forbidden", ["--slots", "0-16383"])
-    node.process = subprocess.Popen([ORRERYD, "--port", str(node.port), "--bus-port", str(node.bus), "--dir", node.directory,
-                                     "--log-file", node.log, "--slots", "0-16383"], preexec_fn=forbid_io_uring)
-    children.append(node.process)
+    node.start(preexec_fn=forbid_io_uring)
     check(wait_for(lambda: serves(node), 10), "a node whose kernel forbids io_uring serves by epoll")
     check(info(node, "multiplexing_api") == "epoll", "and says so", info(node, "multiplexing_api"))
 

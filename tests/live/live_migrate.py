@@ -7,7 +7,6 @@ import os
 import random
 import shutil
 import signal
-import subprocess
 import sys
 import tempfile
 import threading
@@ -15,7 +14,8 @@ import time
 
 from rigs import live_nodes
 from rigs.checks import check, finish
-from rigs.live_nodes import Asker, Connection, Node, wait_for
+from rigs.live_nodes import Asker, Node, spawn, wait_for
+from rigs.resp import TextConnection
 
 ORRERYD = os.path.abspath(sys.argv[1])
 SEED = int(sys.argv[2]) if len(sys.argv) > 2 else int.from_bytes(os.urandom(3), "little")
@@ -27,14 +27,12 @@ class Server:
 
     def __init__(self, *words):
         self.port = live_nodes.free_port()
-        self.process = subprocess.Popen(["redis-server", "--port", str(self.port), "--save", "", "--dir", WORK, *words],
-                                        stdout=subprocess.DEVNULL)
-        live_nodes.children.append(self.process)
+        self.process = spawn(["redis-server", "--bind", "127.0.0.1", "--port", self.port, "--save", "", "--dir", WORK, *words], os.devnull)
         check(wait_for(self.answers, 10), "a redis-server is up")
 
     def answers(self):
         try:
-            return Connection(self.port).ask("PING") is not None
+            return TextConnection(self.port).ask("PING") is not None
         except OSError:
             return False
 
@@ -122,7 +120,7 @@ def writes_meanwhile(node, server):
     done, going = [0], [True]
 
     def count():
-        mine = Connection(node_port)
+        mine = TextConnection(node_port)
         while going[0]:
             if isinstance(mine.ask("INCR", "counter"), int):
                 done[0] += 1
@@ -177,7 +175,7 @@ def refusals(node, server, process):
 
 def passwords(node):
     secret = Server("--requirepass", "hush-hush")
-    watcher = Connection(node_port)
+    watcher = TextConnection(node_port)
     watcher.ask("MONITOR")
     node.ask("CONFIG", "SET", "slowlog-log-slower-than", "0")
     node.ask("SET", "k", "v")
@@ -202,7 +200,7 @@ def main():
     check(wait_for(lambda: home.get("/readyz")[0] == 200, 20), "a node is up")
     away = Server()
     node_port, server_port = home.port, away.port
-    node, server = Connection(node_port), Connection(server_port)
+    node, server = TextConnection(node_port), TextConnection(server_port)
     there_and_back(node, server, chance)
     large_values(node, server, chance)
     writes_meanwhile(node, server)

@@ -19,7 +19,7 @@ import time
 import urllib.request
 
 from rigs.checks import check, finish, note
-from rigs.live_nodes import Node, children, end_children, free_port, wait_for
+from rigs.live_nodes import Node, end_children, free_port, spawn, wait_for
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
@@ -147,8 +147,8 @@ def check_exporter(primary):
     if not exporter:
         return
     port = free_port()
-    children.append(subprocess.Popen([exporter, "-redis.addr", f"redis://127.0.0.1:{primary.port}", "-is-cluster",
-                                      "-web.listen-address", f"127.0.0.1:{port}"], stderr=subprocess.DEVNULL))
+    spawn([exporter, "-redis.addr", f"redis://127.0.0.1:{primary.port}", "-is-cluster",
+                                      "-web.listen-address", f"127.0.0.1:{port}"], stderr=subprocess.DEVNULL)
 
     def text():
         try:

@@ -13,8 +13,9 @@ import threading
 import time
 
 from rigs.checks import check, failures, finish, note
-from rigs.live_cluster import Client, Connection, Load, Refused, ask, encode, is_primary, node_id, wait_for
-from rigs.live_nodes import Node, end_children, free_ports
+from rigs.live_cluster import Client, Load, ask, is_primary, node_id
+from rigs.live_nodes import Node, end_children, free_ports, wait_for
+from rigs.resp import Connection, Refused, encode
 
 WORK = tempfile.mkdtemp(prefix="ranges-")
 FIRST = free_ports(6)

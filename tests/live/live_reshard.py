@@ -17,8 +17,9 @@ import threading
 import time
 
 from rigs.checks import check, failures, finish, note
-from rigs.live_cluster import Client, Connection, Load, ask, cluster, is_primary, is_whole, node_id, slot_of, wait_for
-from rigs.live_nodes import free_ports
+from rigs.live_cluster import Client, Load, ask, cluster, is_primary, is_whole, node_id, slot_of
+from rigs.live_nodes import free_ports, spawn, wait_for
+from rigs.resp import Connection
 
 ORRERYD = os.path.abspath(sys.argv[1])
 WORK = tempfile.mkdtemp(prefix="reshard-")
@@ -34,10 +35,8 @@ PORTS = [PORT + i for i in range(6)]
 
 
 def start(index, *words):
-    log = open(f"{WORK}/{index}.log", "ab")
-    nodes[index] = subprocess.Popen(
-        [ORRERYD, "--port", str(PORT + index), "--dir", f"{WORK}/{index}", "--node-timeout", "3s", *words],
-        stdout=log, stderr=log)
+    nodes[index] = spawn([ORRERYD, "--port", PORT + index, "--dir", f"{WORK}/{index}", "--node-timeout", "3s", *words],
+                         f"{WORK}/{index}.log")
 
 
 def start_first(index):
@@ -266,8 +265,7 @@ def imports():
         note("(redis-server is not installed: no import)")
         return
     port = PORT + COUNT
-    nodes["redis"] = subprocess.Popen(["redis-server", "--port", str(port), "--save", "", "--dir", WORK],
-                                      stdout=subprocess.DEVNULL)
+    nodes["redis"] = spawn(["redis-server", "--bind", "127.0.0.1", "--port", port, "--save", "", "--dir", WORK], os.devnull)
     wait_for(lambda: ask(port, "PING") == b"PONG", 5)
     redis = Connection(port)
     for i in range(100):

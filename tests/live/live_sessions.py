@@ -7,6 +7,7 @@ Plays transcripts/sessions.txt to one orreryd that has all slots, and compares w
 transcripts/sessions.golden. Where redis-server is installed it is asked, too: it must still say
 what was recorded (another version may word errors differently: then that part is skipped).
 Takes about 5 seconds."""
+import os
 import select
 import socket
 import subprocess
@@ -15,7 +16,9 @@ import tempfile
 import time
 
 sys.dont_write_bytecode = True
-from record_sessions import HERE, Play, escape, free_port
+from record_sessions import HERE, Play, escape
+from rigs.live_cluster import ask
+from rigs.live_nodes import free_port, free_ports, spawn, stop, wait_for
 
 PATIENCE = 5.0  # seconds for an answer that is expected
 SILENCE = 0.002  # seconds in which what is not expected would come, after each line
@@ -76,51 +79,23 @@ def play(port):
 
 
 def wait_until_ok(port):
-    until = time.monotonic() + 30
-    while time.monotonic() < until:
-        try:
-            with socket.create_connection(("127.0.0.1", port), timeout=1) as sock:
-                sock.sendall(b"CLUSTER INFO\r\n")
-                if b"cluster_state:ok" in sock.recv(4096):
-                    return
-        except OSError:
-            pass
-        time.sleep(0.05)
-    sys.exit("no cluster_state:ok at port %d within 30 s" % port)
+    if not wait_for(lambda: b"cluster_state:ok" in ask(port, "CLUSTER", "INFO"), 30):
+        sys.exit("no cluster_state:ok at port %d within 30 s" % port)
 
 
 def check(name, command, port, prepare=None):
-    process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    process = spawn(command, os.devnull)
     try:
         if prepare is not None:
             prepare(port)
         wait_until_ok(port)
         count, wrong = play(port)
     finally:
-        process.terminate()
-        try:
-            process.wait(10)
-        except subprocess.TimeoutExpired:
-            process.kill()
-            process.wait()
+        stop(process)
     for line, expected, heard in wrong:
         print("> %s\n  expected %s\n  heard    %s" % (line, expected, heard))
     print("%s: %d lines, %d wrong" % (name, count, len(wrong)))
     return not wrong
-
-
-def node_port():
-    """A free port whose bus port, 10000 above it, is free, too."""
-    while True:
-        port = free_port()
-        if port > 55000:
-            continue
-        with socket.socket() as s:
-            try:
-                s.bind(("127.0.0.1", port + 10000))
-                return port
-            except OSError:
-                pass
 
 
 def give_all_slots(port):
@@ -150,12 +125,12 @@ def redis_is_recorded():
 def main():
     well = True
     with tempfile.TemporaryDirectory() as folder:
-        port = node_port()
+        port = free_ports(1)
         well = check("orreryd", [sys.argv[1], "--port", str(port), "--dir", folder, "--slots",
                                  "0-16383"], port)
     if redis_is_recorded():
         with tempfile.TemporaryDirectory() as folder:
-            port = node_port()
+            port = free_ports(1)
             well = check("redis-server",
                          ["redis-server", "--port", str(port), "--dir", folder,
                           "--cluster-enabled", "yes", "--cluster-port", str(free_port()),

@@ -11,17 +11,14 @@ import tempfile
 import threading
 
 from rigs.checks import check, finish
-from rigs.live_nodes import Connection, Node, end_children, wait_for
+from rigs.live_nodes import Node, end_children, wait_for
+from rigs.resp import TextConnection, encode
 
 ORRERYD = os.path.abspath(sys.argv[1])
 
 
-def words(*args):
-    return b"*%d\r\n" % len(args) + b"".join(b"$%d\r\n%s\r\n" % (len(a), a) for a in args)
-
-
-BLOCK = words(b"SET", b"{t}k", b"x" * 65536)
-FULL = words(b"GET", b"{t}big") * 8  # more than the system takes for a client that does not read
+BLOCK = encode(b"SET", b"{t}k", b"x" * 65536)
+FULL = encode(b"GET", b"{t}big") * 8  # more than the system takes for a client that does not read
 
 
 class Unread:
@@ -69,15 +66,15 @@ def all_answers():
 def left():
     """Somebody sends commands, takes no answer and leaves: they are done, as in Redis."""
     client = Unread()
-    check(client.write(words(b"INCR", b"{t}count") * 1000, 300), "300,000 commands are sent behind unread answers")
+    check(client.write(encode(b"INCR", b"{t}count") * 1000, 300), "300,000 commands are sent behind unread answers")
     client.socket.shutdown(socket.SHUT_WR)
     check(wait_for(lambda: admin.ask("get", "{t}count") == b"300000", 20), "and done, though the client has left", admin.ask("get", "{t}count"))
 
 
 def one_limit():
     admin.ask("config", "set", "client-query-buffer-limit", "2mb")
-    for what, first, answers in (("unread answers", FULL, 4000012), ("WAIT", words(b"WAIT", b"3", b"0"), 0),
-                                 ("MULTI", words(b"MULTI") + FULL + words(b"EXEC") + FULL, 0)):
+    for what, first, answers in (("unread answers", FULL, 4000012), ("WAIT", encode(b"WAIT", b"3", b"0"), 0),
+                                 ("MULTI", encode(b"MULTI") + FULL + encode(b"EXEC") + FULL, 0)):
         client = Unread(first)
         client.write(BLOCK, 100)
         got = client.read()
@@ -117,7 +114,7 @@ with tempfile.TemporaryDirectory() as work:
         node = Node(ORRERYD, work, "node", ["--slots", "0-16383", *sys.argv[2:]])
         node.start()
         check(wait_for(lambda: node.get("/healthz")[0] == 200, 10), "a node is up")
-        admin = Connection(node.port)
+        admin = TextConnection(node.port)
         admin.ask("set", "{t}big", b"y" * 4000000)
         all_answers()
         left()

@@ -18,8 +18,8 @@ import sys
 import tempfile
 
 from rigs.checks import check, finish, note
-from rigs.live_cluster import Client, Load, ask, cluster, is_primary, is_whole, node_id, wait_for
-from rigs.live_nodes import Node, children, end_children
+from rigs.live_cluster import Client, Load, ask, cluster, is_primary, is_whole, node_id
+from rigs.live_nodes import Node, children, end_children, wait_for
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", ".."))
 VERSION = sys.argv[1]

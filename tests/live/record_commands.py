@@ -6,73 +6,44 @@ that changes.
 
     tests/live/record_commands.py
 """
+import contextlib
 import os
-import socket
-import subprocess
-import sys
 import tempfile
 import time
+
+from fuzz_replies import Partial, parse
+from record_sessions import Play, escape, start_recorded
+from rigs.live_nodes import free_port, stop
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 
 
-def free_port():
-    with socket.socket() as s:
-        s.bind(("127.0.0.1", 0))
-        return s.getsockname()[1]
-
-
-class Reader:
-    def __init__(self, sock):
-        self.file = sock.makefile("rb")
-
-    def reply(self):
-        line = self.file.readline()
-        kind, rest = line[:1], line[1:-2]
-        if kind in b"$=!" and rest != b"-1":
-            return line + self.file.read(int(rest) + 2)
-        if kind in b"*~>%" and rest != b"-1":
-            count = int(rest) * (2 if kind == b"%" else 1)
-            return line + b"".join(self.reply() for _ in range(count))
-        return line
-
-
-def escape(reply):
-    return "".join(
-        {10: "\\n", 13: "\\r", 92: "\\\\"}.get(c, chr(c) if 32 <= c < 127 else "\\x%02x" % c)
-        for c in reply)
+def read_raw(sock):
+    data = b""
+    while piece := sock.recv(65536):
+        data += piece
+        with contextlib.suppress(Partial):
+            parse(data)
+            return data
+    raise ConnectionError("closed")
 
 
 def main():
     port = free_port()
     with tempfile.TemporaryDirectory() as folder:
-        server = subprocess.Popen(
-            ["redis-server", "--port", str(port), "--dir", folder, "--cluster-enabled", "yes",
-             "--cluster-port", str(free_port()), "--save", "", "--daemonize", "no"],
-            stdout=subprocess.DEVNULL)
+        server = start_recorded("redis-server", port, folder)
         try:
             record(port)
         finally:
-            server.terminate()
-            server.wait()
-
-
-def connect(port):
-    for _ in range(100):
-        try:
-            return socket.create_connection(("127.0.0.1", port))
-        except OSError:
-            time.sleep(0.05)
-    sys.exit("redis-server does not answer")
+            stop(server)
 
 
 def record(port):
-    sock = connect(port)
-    reader = Reader(sock)
+    sock = Play(port).connect()
 
     def ask(command):
         sock.sendall(command.encode() + b"\r\n")
-        return reader.reply()
+        return read_raw(sock)
 
     ask("cluster addslotsrange 0 16383")
     while b"cluster_state:ok" not in ask("cluster info"):

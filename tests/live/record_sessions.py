@@ -12,20 +12,15 @@ import os
 import re
 import select
 import socket
-import subprocess
 import sys
 import tempfile
 import time
 
+from rigs.live_nodes import free_port, spawn, stop
+
 HERE = os.path.dirname(os.path.abspath(__file__))
 SILENT = 0.15  # seconds without any byte: nothing will be said
 QUIET = 0.03  # seconds without a byte after others: all has been said
-
-
-def free_port():
-    with socket.socket() as s:
-        s.bind(("127.0.0.1", 0))
-        return s.getsockname()[1]
 
 
 def escape(reply):
@@ -101,6 +96,11 @@ def play(port, out, transcript="sessions"):
                 out.write("%s< %s\n" % (name, escape(heard[name])))
 
 
+def start_recorded(program, port, folder):
+    return spawn([program, "--bind", "127.0.0.1", "--port", port, "--dir", folder, "--cluster-enabled", "yes",
+                  "--cluster-port", free_port(), "--save", "", "--daemonize", "no"], os.devnull)
+
+
 def main():
     if len(sys.argv) == 3:
         play(int(sys.argv[2]), sys.stdout)
@@ -108,10 +108,7 @@ def main():
     program, transcript = ("valkey-server", "valkey") if "--valkey" in sys.argv else ("redis-server", "sessions")
     port = free_port()
     with tempfile.TemporaryDirectory() as folder:
-        server = subprocess.Popen(
-            [program, "--bind", "127.0.0.1", "--port", str(port), "--dir", folder, "--cluster-enabled", "yes",
-             "--cluster-port", str(free_port()), "--save", "", "--daemonize", "no"],
-            stdout=subprocess.DEVNULL)
+        server = start_recorded(program, port, folder)
         try:
             setup = Play(port)
             setup.ask("cluster addslotsrange 0 16383")
@@ -120,8 +117,7 @@ def main():
             with open(f"{HERE}/../transcripts/{transcript}.golden", "w") as golden:
                 play(port, golden, transcript)
         finally:
-            server.terminate()
-            server.wait()
+            stop(server)
 
 
 if __name__ == "__main__":

@@ -10,8 +10,9 @@ import sys
 import tempfile
 
 from rigs.checks import check, finish
-from rigs.live_cluster import Client, Connection
-from rigs.live_nodes import children, end_children, free_port, free_ports, wait_for
+from rigs.live_cluster import Client
+from rigs.live_nodes import end_children, free_port, free_ports, spawn, wait_for
+from rigs.resp import Connection
 
 ORRERY, ORRERYD = (os.path.abspath(word) for word in sys.argv[1:3])
 REDIS = os.environ.get("REDIS_SERVER", "redis-server")
@@ -86,9 +87,7 @@ class Server:
         return self.name
 
     def start(self):
-        with open(self.folder + ".log", "ab") as log:
-            self.process = subprocess.Popen(self.command, stdout=log, stderr=log)
-        children.append(self.process)
+        self.process = spawn(self.command, self.folder + ".log")
         need(lambda: self.says("loading:0", "INFO") and self.ask("PING") == b"PONG", f"{self} starts")
 
     def stop(self):

@@ -1,51 +1,15 @@
 """A client of a cluster that follows what it is told, and what tests ask its nodes and redis-cli; for
-those in which slots move. Nodes are started by live_nodes.py, or by the test itself."""
+those in which slots move. Nodes are started by live_nodes.py."""
 import binascii
 import functools
 import random
 import re
-import socket
 import subprocess
 import threading
 import time
 
 from rigs.checks import BEGUN
-
-
-def encode(*words):
-    words = [w if isinstance(w, bytes) else str(w).encode() for w in words]
-    return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(w), w) for w in words)
-
-
-class Refused(Exception):
-    pass
-
-
-class Connection:
-    def __init__(self, port, timeout=10.0):
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout)
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.file = self.socket.makefile("rb")
-
-    def read(self):
-        line = self.file.readline()
-        if not line.endswith(b"\r\n"):
-            raise ConnectionError("closed")
-        kind, rest = line[:1], line[1:-2]
-        if kind == b"-":
-            return Refused(rest.decode())
-        if kind == b":":
-            return int(rest)
-        if kind == b"$":
-            return None if rest == b"-1" else self.file.read(int(rest) + 2)[:-2]
-        if kind in b"*%~":
-            count = int(rest) * (2 if kind == b"%" else 1)
-            return [self.read() for _ in range(count)]
-        return rest
-
-    def ask(self, *words):
-        self.socket.sendall(encode(*words))
-        return self.read()
+from rigs.resp import Connection, Refused
 
 
 def crc16(data):
@@ -174,18 +138,6 @@ def redis_cli(*words, timeout=40):
 
 def cluster(*words, timeout=40):
     return redis_cli("--cluster", *words, timeout=timeout)
-
-
-def wait_for(what, seconds):
-    until = time.monotonic() + seconds
-    while time.monotonic() < until:
-        try:
-            if what():
-                return True
-        except (OSError, Refused, TypeError, AttributeError):
-            pass
-        time.sleep(0.05)
-    return False
 
 
 def ask(port, *words):

@@ -1,14 +1,38 @@
-"""Nodes of orreryd on free ports, for tests in Python."""
+"""Servers on free ports, for tests in Python. Every test starts its servers through `spawn`."""
+import atexit
 import os
 import random
+import signal
 import socket
 import subprocess
+import sys
 import threading
 import time
 import urllib.error
 import urllib.request
 
+from rigs.resp import Refused, TextConnection, encode
+
 children = []
+
+
+def spawn(command, log=None, **options):
+    """Starts a process that ends with the test at the latest. Its output is appended to the file `log`."""
+    if log:
+        with open(log, "ab") as file:
+            return spawn(command, stdout=file, stderr=file, **options)
+    children.append(subprocess.Popen(list(map(str, command)), **options))
+    return children[-1]
+
+
+def stop(process):
+    """Asks the process to end, and kills it after ten seconds."""
+    process.terminate()
+    try:
+        process.wait(10)
+    except subprocess.TimeoutExpired:
+        process.kill()
+        process.wait()
 
 
 def is_free(port):
@@ -67,11 +91,13 @@ class Node:
         self.words = words
         self.files = []  # of settings
 
-    def start(self, *more):
-        self.process = subprocess.Popen(
-            [self.orreryd, *self.files, "--port", str(self.port), "--bus-port", str(self.bus), "--metrics-port", str(self.http), "--dir",
-             self.directory, "--log-file", self.log, "--node-timeout", self.node_timeout, *self.words, *more])
-        children.append(self.process)
+    def command(self, *more):
+        return [self.orreryd, *self.files, "--port", self.port, "--bus-port", self.bus, "--metrics-port", self.http, "--dir",
+                self.directory, *(["--log-file", self.log] if self.log else []),
+                *(["--node-timeout", self.node_timeout] if self.node_timeout else []), *self.words, *more]
+
+    def start(self, *more, **options):
+        self.process = spawn(self.command(*more), **options)
 
     def get(self, path, timeout=5):
         try:
@@ -85,7 +111,7 @@ class Node:
     def ask(self, *words):
         """One command by RESP; the raw answer."""
         with socket.create_connection(("127.0.0.1", self.port), 5) as link:
-            link.sendall(b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(w), w.encode()) for w in words))
+            link.sendall(encode(*words))
             return link.recv(1 << 20).decode()
 
     def raw(self, data, timeout=8):
@@ -101,28 +127,6 @@ class Node:
             return back.decode("latin-1")
 
 
-class Connection:
-    def __init__(self, port):
-        self.socket = socket.create_connection(("127.0.0.1", port), 60)
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.file = self.socket.makefile("rb")
-
-    def ask(self, *words):
-        words = [w if isinstance(w, bytes) else str(w).encode() for w in words]
-        self.socket.sendall(b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(w), w) for w in words))
-        return self.read()
-
-    def read(self):
-        line = self.file.readline()
-        if not line:
-            raise ConnectionError("closed")
-        if line[:1] == b"$":
-            return None if line == b"$-1\r\n" else self.file.read(int(line[1:]) + 2)[:-2]
-        if line[:1] == b"*":
-            return [self.read() for _ in range(int(line[1:]))]
-        return int(line[1:]) if line[:1] == b":" else line[line[:1] == b"+":-2].decode()
-
-
 class Asker(threading.Thread):
     """The longest that a node let somebody wait who wants little."""
 
@@ -132,7 +136,7 @@ class Asker(threading.Thread):
         self.start()
 
     def run(self):
-        connection = Connection(self.port)
+        connection = TextConnection(self.port)
         while self.going:
             begun = time.monotonic()
             connection.ask("PING")
@@ -148,8 +152,11 @@ class Asker(threading.Thread):
 def wait_for(condition, seconds):
     until = time.monotonic() + seconds
     while time.monotonic() < until:
-        if condition():
-            return True
+        try:
+            if condition():
+                return True
+        except (OSError, Refused, TypeError, AttributeError):
+            pass  # The server is not up yet, or its answer does not have the final shape yet.
         time.sleep(0.05)
     return False
 
@@ -158,3 +165,7 @@ def end_children():
     for child in children:
         child.kill()
         child.wait()
+
+
+atexit.register(end_children)
+signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # A test that is timed out also ends its servers.

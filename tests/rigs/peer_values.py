@@ -1,7 +1,7 @@
 """Values of every data type for the tests on real servers, and a way to read them that is the same on all servers."""
 import functools
 
-from rigs.live_cluster import Refused
+from rigs.resp import Refused
 
 LATER_MS = 4102444800000  # the year 2100
 

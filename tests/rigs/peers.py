@@ -8,20 +8,19 @@
 A server is looked for in REDIS7_SERVER, REDIS8_SERVER, REDIS_SERVER and VALKEY_SERVER, in PATH, and where
 tests/fetch-tools puts it. Its own --version decides which kind it is.
 """
-import atexit
 import collections
 import functools
 import os
 import pathlib
 import re
 import shutil
-import signal
 import subprocess
 import sys
 import tempfile
 
-from rigs.live_cluster import Client, Connection, Refused, encode, slot_of, wait_for
-from rigs.live_nodes import children, end_children, free_port
+from rigs.live_cluster import Client, slot_of
+from rigs.live_nodes import free_port, spawn, wait_for
+from rigs.resp import Connection, Refused, encode
 
 # Redis moves slots atomically since 8.4, so an earlier Redis 8 does not count.
 KINDS = {"redis7": r"Redis server v=7\.", "valkey9": r"Valkey server v=9\.", "redis8": r"Redis server v=8\.([4-9]|\d\d)"}
@@ -30,9 +29,6 @@ FETCHED = pathlib.Path(__file__).resolve().parents[2] / "build-tools"
 SLOTS = 16384
 PATIENCE_S = 60
 PIPELINE = 500
-
-atexit.register(end_children)
-signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # A test that is timed out also ends its servers.
 
 
 @functools.lru_cache(maxsize=None)
@@ -87,9 +83,7 @@ class Server:
         return f"127.0.0.1:{self.port}"
 
     def start(self):
-        with open(self.log, "ab") as log:
-            self.process = subprocess.Popen(list(map(str, self.command)), stdout=log, stderr=log)
-        children.append(self.process)
+        self.process = spawn(self.command, self.log)
         until(lambda: not self.is_running() or self.ask("PING") == b"PONG", f"{self} starts")
         if not self.is_running():
             raise RuntimeError(pathlib.Path(self.log).read_text(errors="replace")[-2000:])

@@ -16,7 +16,7 @@ import time
 
 from rigs.audit_rig import ORRERY, WORK, Cluster, need, need_redis, orrery, report
 from rigs.checks import check, finish
-from rigs.live_cluster import Connection, Refused, encode
+from rigs.resp import Connection, Refused, encode
 
 EXPIRY_MS = 4102444800123
 CHANGES = {b"good-string": b"evil\xff\0\"ring", b"good-field": b"evil-field", b"good-end": b"evil-end", b"{b}lost": b"{b}more",

@@ -11,7 +11,8 @@ import time
 
 from rigs.audit_rig import ORRERY, WORK, Cluster, Server, need_redis, orrery, report
 from rigs.checks import check, finish
-from rigs.live_cluster import Connection, slot_of
+from rigs.live_cluster import slot_of
+from rigs.resp import Connection
 
 
 def has(said, text, **wanted):

@@ -15,8 +15,8 @@ import tempfile
 import time
 
 from rigs.checks import check, failures, finish, note
-from rigs.live_cluster import Load, ask, cluster, is_whole, node_id, wait_for
-from rigs.live_nodes import children, end_children, free_ports
+from rigs.live_cluster import Load, ask, cluster, is_whole, node_id
+from rigs.live_nodes import children, end_children, free_ports, spawn, wait_for
 
 ORRERY, ORRERYD = (os.path.abspath(word) for word in sys.argv[1:3])
 KINDS = sys.argv[3:] or ["orreryd", "redis"]
@@ -32,8 +32,7 @@ def start(kind, port, *words):
         f"{kind}-server", "--port", str(port), "--dir", folder, "--cluster-enabled", "yes", "--cluster-node-timeout", "5000", "--save", "",
         "--bind", "127.0.0.1", "--repl-diskless-sync-delay", "0",
         "--cluster-migration-barrier", "9"]  # the replica stays with the primary that will die
-    with open(os.path.join(WORK, f"{kind}-{port}.log"), "wb") as log:
-        children.append(subprocess.Popen(command, stdout=log, stderr=log))
+    spawn(command, os.path.join(WORK, f"{kind}-{port}.log"))
 
 
 def owned(port):
@@ -177,7 +176,7 @@ def losses():
     wait_for(lambda: b"lww_active:1" not in ask(target, "INFO", "lww"), 10)
 
     def begin(*more):
-        children.append(subprocess.Popen([ORRERY, "rebalance", "--json", "--progress", "always", *more], stdout=subprocess.PIPE, stderr=subprocess.PIPE))
+        spawn([ORRERY, "rebalance", "--json", "--progress", "always", *more], stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         children[-1].stderr.read(1)  # The line of progress comes after the survey.
         return children[-1]
 

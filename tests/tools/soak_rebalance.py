@@ -36,8 +36,9 @@ import time
 
 from rigs import peers
 from rigs.checks import check, failures, finish, note
-from rigs.live_cluster import Refused, slot_of
-from rigs.live_nodes import children
+from rigs.live_cluster import slot_of
+from rigs.live_nodes import children, spawn
+from rigs.resp import Refused
 from rigs.peer_values import for_key, makers, read_all
 
 FAULTS = ["none", "kill-tool", "interrupt-tool", "second-tool", "drop-connections", "fail-over-source", "fail-over-target",
@@ -137,7 +138,7 @@ class Round:
 
     def start_tool(self, *words):
         command = [self.orrery, "rebalance", "--yes", "-s", "immediate", "--method", self.method, *words, *self.goal()]
-        children.append(subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True))
+        spawn(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
         return children[-1]
 
     def await_tool(self, run):
