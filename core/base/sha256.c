@@ -53,8 +53,14 @@ take_block(OrrSha256 *self, const uint8_t *block)
         uint32_t two = (ROTATE(s[0], 2) ^ ROTATE(s[0], 13) ^ ROTATE(s[0], 22)) +
                        ((s[0] & s[1]) ^ (s[0] & s[2]) ^ (s[1] & s[2]));
 
-        memmove(s + 1, s, 7 * sizeof s[0]);
-        s[4] += one;
+        /* A call of memmove() here would take longer than the round. */
+        s[7] = s[6];
+        s[6] = s[5];
+        s[5] = s[4];
+        s[4] = s[3] + one;
+        s[3] = s[2];
+        s[2] = s[1];
+        s[1] = s[0];
         s[0] = one + two;
     }
     for (unsigned i = 0; i < 8; i++) {
