@@ -96,7 +96,7 @@ static const ConfigSetting *
 read_setting(SimReader *self, const ConfigNode *node, int64_t *value)
 {
     const ConfigSetting *setting = config_setting_find(node->key);
-    const char *near = config_setting_nearest(node->key);
+    const char *near = setting == NULL ? config_setting_nearest(node->key) : NULL;
     g_autofree char *why = NULL;
 
     if (setting == NULL && near != NULL) {
