@@ -333,6 +333,23 @@ read_time(const SimOptions *options, const Hunt *self, SimSweepPlan *plan)
     return true;
 }
 
+/* The hunt would overwrite these keys with what it draws. */
+static bool
+leaves_drawn_keys(const SimOverrides *overrides)
+{
+    static const char *const drawn[] = {"run", "settle", "timeline", "chaos", "expect", NULL};
+
+    for (size_t i = 0; i < overrides->set_count; i++) {
+        g_autofree char *key = g_strndup(overrides->sets[i], strcspn(overrides->sets[i], ".="));
+
+        if (g_strv_contains(drawn, key)) {
+            sim_options_usage("hunt", "--set: the hunt draws `%s` itself; leave it out", key);
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool
 read_options(const SimOptions *options, Hunt *self, SimSweepPlan *plan, uint64_t *runs)
 {
@@ -340,7 +357,7 @@ read_options(const SimOptions *options, Hunt *self, SimSweepPlan *plan, uint64_t
     uint64_t shrink_runs = SIM_SHRINK_RUNS;
     const char *directory = sim_options_get(options, "output");
 
-    if (!sim_overrides_of("hunt", options, &overrides) ||
+    if (!sim_overrides_of("hunt", options, &overrides) || !leaves_drawn_keys(&overrides) ||
         !sim_sweep_share("hunt", options, plan) ||
         !sim_options_when(options, "progress", stderr, &self->progress) ||
         !sim_options_number(options, "seed", 0, NUMBER_MAX, &self->next_seed) ||

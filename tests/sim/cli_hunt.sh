@@ -69,6 +69,8 @@ exits 0 --print --seed 5 --set replication=lww
 grep -q 'replication: lww' out && "$orrery" check out >/dev/null || complain "--print gives no such scenario"
 
 exits 64 --for soon
+exits 64 --set run=5s
+exits 64 --set settle.at=5s mine.yaml
 exits 64 mine.yaml mine.yaml
 exits 65 --set replicaton=lww
 exits 65 mine.yaml --set requirepass=secret
