@@ -343,6 +343,7 @@ free_process(SimProcessState *process)
     g_free(process->directory);
     g_free(process->filter);
     g_free(process->cuts);
+    g_free(process->lists);
     g_free(process->finals);
 }
 

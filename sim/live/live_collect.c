@@ -3,7 +3,6 @@
 
 #include "client.h"
 #include "live_state.h"
-#include "live_talk.h"
 
 #define BATCH 200u
 #define QUIET_US 300000 /* what is under way arrives */
@@ -14,44 +13,36 @@
 #define UNKNOWN (UINT32_MAX - 1)
 
 static bool
-next_number(SimTalk *talk, SimCounting counting, uint32_t *number)
+next_number(SimLink *link, SimCounting counting, uint32_t *number)
 {
-    OrrItem item;
+    g_autoptr(SimAnswer) answer = sim_link_await(link, NULL);
 
-    if (!sim_talk_answer(talk, &item)) {
+    if (answer == NULL) {
         return false;
     }
-    *number = item.type == ORR_ITEM_BULK && counting == SIM_COUNTING_PLAIN
-                  ? sim_client_count_in(item.text)
-              : item.type == ORR_ITEM_BULK    ? sim_client_number_of_value(item.text)
-              : item.type == ORR_ITEM_INTEGER ? (uint32_t)item.integer
-              : item.type == ORR_ITEM_NULL    ? ABSENT
-                                              : UNKNOWN;
+    *number = answer->type == ORR_ITEM_BULK && counting == SIM_COUNTING_PLAIN
+                  ? sim_client_count_in(sim_answer_bytes(answer))
+              : answer->type == ORR_ITEM_BULK
+                  ? sim_client_number_of_value(sim_answer_bytes(answer))
+              : answer->type == ORR_ITEM_INTEGER ? (uint32_t)answer->integer
+              : answer->type == ORR_ITEM_NULL    ? ABSENT
+                                                 : UNKNOWN;
     return true;
 }
 
 static void
-append_read(GString *text, const SimHistory *history, uint32_t key)
+send_read(SimLink *link, const SimHistory *history, uint32_t key)
 {
     size_t size;
-    size_t field_size;
+    size_t field_size = 0;
     const char *name = sim_history_key_text(history, key, &size);
     const char *field = sim_history_key_field(history, key, &field_size);
+    bool counts = sim_history_counting(history, key) == SIM_COUNTING_BY_IDS;
+    const char *command = counts ? "HLEN" : field == NULL ? "GET" : "HGET";
+    OrrBytes words[] = {orr_bytes_of_string(command), orr_bytes(name, size),
+                        orr_bytes(field, field_size)};
 
-    if (sim_history_counting(history, key) == SIM_COUNTING_BY_IDS) {
-        g_string_append_printf(text, "*2\r\n$4\r\nHLEN\r\n$%zu\r\n", size);
-    } else if (field == NULL) {
-        g_string_append_printf(text, "*2\r\n$3\r\nGET\r\n$%zu\r\n", size);
-    } else {
-        g_string_append_printf(text, "*3\r\n$4\r\nHGET\r\n$%zu\r\n", size);
-    }
-    g_string_append_len(text, name, (gssize)size);
-    g_string_append(text, "\r\n");
-    if (field != NULL) {
-        g_string_append_printf(text, "$%zu\r\n", field_size);
-        g_string_append_len(text, field, (gssize)field_size);
-        g_string_append(text, "\r\n");
-    }
+    sim_link_send(link, words, counts || field == NULL ? 2 : 3);
 }
 
 static bool
@@ -64,18 +55,13 @@ is_wanted(const SimHost *host, uint32_t key)
 }
 
 static bool
-read_batch(SimHost *host, SimTalk *talk, const uint32_t *keys, uint32_t count)
+read_batch(SimHost *host, SimLink *link, const uint32_t *keys, uint32_t count)
 {
-    g_autoptr(GString) text = g_string_new(NULL);
-
     for (uint32_t i = 0; i < count; i++) {
-        append_read(text, host->world->history, keys[i]);
-    }
-    if (!sim_talk_send(talk, text->str, text->len)) {
-        return false;
+        send_read(link, host->world->history, keys[i]);
     }
     for (uint32_t i = 0; i < count; i++) {
-        if (!next_number(talk, sim_history_counting(host->world->history, keys[i]),
+        if (!next_number(link, sim_history_counting(host->world->history, keys[i]),
                          &sim_live_process(host)->finals[keys[i]])) {
             return false;
         }
@@ -84,26 +70,26 @@ read_batch(SimHost *host, SimTalk *talk, const uint32_t *keys, uint32_t count)
 }
 
 static bool
-read_keys(SimHost *host, SimTalk *talk)
+read_keys(SimHost *host, SimLink *link)
 {
     uint32_t keys[BATCH];
     uint32_t count = 0;
     uint32_t all = sim_history_key_count(host->world->history);
-    static const char readonly[] = "READONLY\r\n";
     uint32_t ignored;
-    bool fine = sim_talk_send(talk, readonly, sizeof readonly - 1) &&
-                next_number(talk, SIM_COUNTING_NONE, &ignored);
+    bool fine = false;
 
+    sim_link_say(link, "READONLY", NULL);
+    fine = next_number(link, SIM_COUNTING_NONE, &ignored);
     for (uint32_t key = 0; key < all && fine; key++) {
         if (is_wanted(host, key)) {
             keys[count++] = key;
         }
         if (count == BATCH || (key + 1 == all && count > 0)) {
-            fine = read_batch(host, talk, keys, count);
+            fine = read_batch(host, link, keys, count);
             count = 0;
         }
     }
-    return fine && (count == 0 || read_batch(host, talk, keys, count));
+    return fine && (count == 0 || read_batch(host, link, keys, count));
 }
 
 static void
@@ -112,18 +98,17 @@ collect_host(SimHost *host)
     SimWorld *world = host->world;
     SimProcessState *process = sim_live_process(host);
     uint32_t count = sim_history_key_count(world->history);
-    SimTalk talk;
+    g_autoptr(SimLink) link = sim_live_link(host);
 
     g_free(process->finals);
     process->finals = g_new(uint32_t, count + 1);
     for (uint32_t key = 0; key < count; key++) {
         process->finals[key] = UNKNOWN;
     }
-    if (!sim_talk_to(&talk, host) || !read_keys(host, &talk)) {
+    if (!read_keys(host, link)) {
         sim_story_addf(world->story, SIM_LINE_FAILED, world->now_ns,
                        "%s did not say what it holds at the end", host->spec->name);
     }
-    sim_talk_end(&talk);
 }
 
 /* Primaries first: a replica that is asked later has what its primary had. */

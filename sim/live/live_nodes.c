@@ -3,9 +3,7 @@
 #include <string.h>
 
 #include "live_state.h"
-#include "live_talk.h"
-
-#define FIELDS 8 /* of a line before its slots */
+#include "protocol/node_line.h"
 
 /* By slot: the owner that the answer names, or none. */
 typedef struct Owners {
@@ -14,34 +12,21 @@ typedef struct Owners {
 } Owners;
 
 static void
-take_range(Owners *owners, const OrrId *id, const char *word)
+take_line(Owners *owners, const SimNodeLine *line)
 {
-    char *end = NULL;
-    uint64_t first = g_ascii_strtoull(word, &end, 10);
-    uint64_t last = *end == '-' ? g_ascii_strtoull(end + 1, NULL, 10) : first;
-
-    for (uint64_t slot = first; slot <= last && slot < ORR_SLOT_COUNT; slot++) {
-        if (!orr_id_is_none(&owners->owner[slot])) {
-            g_snprintf(owners->why, sizeof owners->why, "slot %u has two owners",
-                       (unsigned)slot);
-        }
-        owners->owner[slot] = *id;
-    }
-}
-
-static void
-take_line(Owners *owners, const char *line)
-{
-    g_auto(GStrv) words = g_strsplit(line, " ", -1);
-    guint count = g_strv_length(words);
     OrrId id;
 
-    if (count < FIELDS || orr_id_parse(orr_bytes_of_string(words[0]), &id) != ORR_OK) {
+    if (orr_id_parse(orr_bytes_of_string(line->id), &id) != ORR_OK) {
         return;
     }
-    for (guint i = FIELDS; i < count; i++) {
-        if (g_ascii_isdigit(words[i][0])) { /* [slot->-id] is on its way */
-            take_range(owners, &id, words[i]);
+    for (guint i = 0; i < line->ranges->len; i++) {
+        OrrSlotRange range = g_array_index(line->ranges, OrrSlotRange, i);
+
+        for (uint32_t slot = range.first; slot <= range.last; slot++) {
+            if (!orr_id_is_none(&owners->owner[slot])) {
+                g_snprintf(owners->why, sizeof owners->why, "slot %u has two owners", slot);
+            }
+            owners->owner[slot] = id;
         }
     }
 }
@@ -86,23 +71,18 @@ compare(SimHost *host, Owners *owners)
 static bool
 read_owners(SimHost *host, Owners *owners)
 {
-    static const char question[] = "CLUSTER NODES\r\n";
-    SimTalk talk;
-    OrrItem item;
-    bool fine = sim_talk_to(&talk, host) &&
-                sim_talk_send(&talk, question, sizeof question - 1) &&
-                sim_talk_answer(&talk, &item) && item.type == ORR_ITEM_BULK;
+    g_autoptr(SimLink) link = sim_live_link(host);
+    g_autoptr(SimAnswer) answer = sim_link_ask(link, NULL, "CLUSTER", "NODES", NULL);
+    g_autoptr(GPtrArray) lines = NULL;
 
-    if (fine) {
-        g_autofree char *text = g_strndup((const char *)item.text.data, item.text.size);
-        g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
-
-        for (size_t i = 0; lines[i] != NULL; i++) {
-            take_line(owners, lines[i]);
-        }
+    if (answer == NULL || answer->type != ORR_ITEM_BULK) {
+        return false;
     }
-    sim_talk_end(&talk);
-    return fine;
+    lines = sim_node_lines_new(answer->text);
+    for (guint i = 0; i < lines->len; i++) {
+        take_line(owners, lines->pdata[i]);
+    }
+    return true;
 }
 
 void

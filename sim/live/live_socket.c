@@ -283,3 +283,13 @@ sim_live_cut_sockets(SimWorld *world)
         }
     }
 }
+
+SimLink *
+sim_live_link(const SimHost *host)
+{
+    static const SimAccess access = {.timeout_ns = 5 * ORR_NS_PER_S};
+    char ip[ORR_ADDRESS_TEXT_SIZE];
+
+    orr_address_format_ip(&host->address, ip);
+    return sim_link_new(&access, ip, host->address.port);
+}

@@ -5,6 +5,7 @@
 #include <sys/types.h>
 
 #include "live.h"
+#include "remote/link.h"
 
 /* Somebody who waits for a descriptor. Taken out by sim_watch_end(),
  * and freed after the turn. */
@@ -42,6 +43,7 @@ typedef struct SimProcessState {
     SimAsk *ask;
     OrrTime ask_at;
     bool ask_again;
+    char *lists;      /* the end of its last page; or NULL */
     uint32_t *finals; /* by key of the history; see live_collect.c */
 } SimProcessState;
 
@@ -126,6 +128,8 @@ void sim_live_drop_ask(SimHost *host);
 /* live_socket.c */
 /* A new connection to a node's port, under way; -1: none. */
 int sim_live_dial(const OrrAddress *address, uint16_t port);
+/* A connection for questions at the end of a run, which may wait for their answers. */
+SimLink *sim_live_link(const SimHost *host);
 void sim_live_cut_sockets(SimWorld *world);
 /* Clients whose connections were refused at once hear of it. */
 void sim_live_tell_refused(SimWorld *world);

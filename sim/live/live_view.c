@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
+#include <tree.h>
 #include <unistd.h>
 
 #include "judge.h"
@@ -12,65 +13,49 @@
 #define ASK_TIMEOUT_NS (2 * ORR_NS_PER_S)
 #define ANSWER_MAX (4u << 20)
 
-/* ---- JSON, as pages.c of the daemon writes it: one level is a text without its brackets */
+/* ---- members of JSON objects; a missing one counts as empty, 0 or false */
 
 static const char *
-find_key(const char *text, const char *key)
+text_at(const ConfigNode *object, const char *key)
 {
-    g_autofree char *quoted = g_strdup_printf("\"%s\": ", key);
-    const char *at = strstr(text, quoted);
+    const ConfigNode *value = config_node_find(object, key);
 
-    return at != NULL ? at + strlen(quoted) : NULL;
+    return value != NULL && value->kind == CONFIG_NODE_TEXT ? value->text : "";
 }
 
 static uint64_t
-number_at(const char *text, const char *key)
+number_at(const ConfigNode *object, const char *key)
 {
-    const char *value = find_key(text, key);
-
-    return value != NULL ? g_ascii_strtoull(value, NULL, 10) : 0;
+    return g_ascii_strtoull(text_at(object, key), NULL, 10);
 }
 
 static bool
-flag_at(const char *text, const char *key)
+flag_at(const ConfigNode *object, const char *key)
 {
-    const char *value = find_key(text, key);
-
-    return value != NULL && strncmp(value, "true", 4) == 0;
+    return strcmp(text_at(object, key), "true") == 0;
 }
 
 static OrrId
-id_at(const char *text, const char *key)
+id_at(const ConfigNode *object, const char *key)
 {
-    const char *value = find_key(text, key);
-    OrrId id = ORR_ID_NONE;
+    OrrId id;
 
-    if (value == NULL || value[0] != '"' ||
-        strlen(value) <= ORR_ID_HEX_SIZE || /* "" is nobody */
-        orr_id_parse(orr_bytes(value + 1, ORR_ID_HEX_SIZE), &id) != ORR_OK) {
-        return ORR_ID_NONE;
-    }
-    return id;
+    return orr_id_parse(orr_bytes_of_string(text_at(object, key)), &id) == ORR_OK ? id
+                                                                                  : ORR_ID_NONE;
 }
 
 static uint64_t
-digest_at(const char *text, const char *key)
+digest_at(const ConfigNode *object, const char *key)
 {
-    const char *value = find_key(text, key);
-
-    return value != NULL && value[0] == '"' ? g_ascii_strtoull(value + 1, NULL, 16) : 0;
+    return g_ascii_strtoull(text_at(object, key), NULL, 16);
 }
 
 /* The number of the word at `key` in `words`, or 0. */
 static unsigned
-word_at(const char *text, const char *key, const char *const *words, unsigned count)
+word_at(const ConfigNode *object, const char *key, const char *const *words, unsigned count)
 {
-    const char *value = find_key(text, key);
-
-    for (unsigned i = 0; value != NULL && i < count; i++) {
-        size_t size = strlen(words[i]);
-
-        if (strncmp(value + 1, words[i], size) == 0 && value[size + 1] == '"') {
+    for (unsigned i = 0; i < count; i++) {
+        if (strcmp(text_at(object, key), words[i]) == 0) {
             return i;
         }
     }
@@ -78,137 +63,163 @@ word_at(const char *text, const char *key, const char *const *words, unsigned co
 }
 
 static OrrRole
-role_at(const char *text)
+role_at(const ConfigNode *object)
 {
     static const char *const roles[] = {"primary", "replica", "witness"};
 
-    return (OrrRole)word_at(text, "role", roles, G_N_ELEMENTS(roles));
+    return (OrrRole)word_at(object, "role", roles, G_N_ELEMENTS(roles));
 }
 
 /* ---- the parts of the page */
 
 static void
-read_node(SimHost *host, const char *text)
+read_node(SimHost *host, const ConfigNode *object)
 {
     OrrNodeView *view = &host->view;
-    bool endless = find_key(text, "lease_ms") != NULL && find_key(text, "lease_ms")[0] == '-';
+    bool endless = text_at(object, "lease_ms")[0] == '-';
 
-    view->id = id_at(text, "id");
-    view->cluster = id_at(text, "cluster");
-    view->shard = id_at(text, "shard");
-    view->primary = id_at(text, "primary");
-    view->role = role_at(text);
-    view->votes = flag_at(text, "votes");
-    view->serving = flag_at(text, "serving");
-    view->loading = flag_at(text, "loading");
-    view->link_up = flag_at(text, "link_up");
-    view->lease_until_ns = endless ? ORR_NEVER : (OrrTime)number_at(text, "lease_until_ns");
-    view->incarnation = number_at(text, "incarnation");
-    view->current_epoch = number_at(text, "epoch");
-    view->shard_epoch = number_at(text, "shard_epoch");
+    view->id = id_at(object, "id");
+    view->cluster = id_at(object, "cluster");
+    view->shard = id_at(object, "shard");
+    view->primary = id_at(object, "primary");
+    view->role = role_at(object);
+    view->votes = flag_at(object, "votes");
+    view->serving = flag_at(object, "serving");
+    view->loading = flag_at(object, "loading");
+    view->link_up = flag_at(object, "link_up");
+    view->lease_until_ns = endless ? ORR_NEVER : (OrrTime)number_at(object, "lease_until_ns");
+    view->incarnation = number_at(object, "incarnation");
+    view->current_epoch = number_at(object, "epoch");
+    view->shard_epoch = number_at(object, "shard_epoch");
     view->shard_epoch_kept = view->shard_epoch; /* a killed process has written it */
-    view->vote_epoch = number_at(text, "vote_epoch");
-    view->offset = number_at(text, "offset");
-    view->key_count = number_at(text, "keys");
-    view->elections = number_at(text, "elections");
-    view->expired_attempts = number_at(text, "elections_expired");
-    view->full_syncs_out = number_at(text, "full_syncs_out");
-    view->full_syncs_in = number_at(text, "full_syncs_in");
-    view->partial_syncs_in = number_at(text, "partial_syncs_in");
-    view->frames_refused = number_at(text, "frames_refused");
-    view->frames_malformed = number_at(text, "frames_malformed");
-    view->writes_dropped = number_at(text, "writes_dropped");
-    view->writes_fenced = number_at(text, "writes_fenced");
-    view->change = number_at(text, "change");
-    host->shadow->memory = number_at(text, "memory");
+    view->vote_epoch = number_at(object, "vote_epoch");
+    view->offset = number_at(object, "offset");
+    view->key_count = number_at(object, "keys");
+    view->elections = number_at(object, "elections");
+    view->expired_attempts = number_at(object, "elections_expired");
+    view->full_syncs_out = number_at(object, "full_syncs_out");
+    view->full_syncs_in = number_at(object, "full_syncs_in");
+    view->partial_syncs_in = number_at(object, "partial_syncs_in");
+    view->frames_refused = number_at(object, "frames_refused");
+    view->frames_malformed = number_at(object, "frames_malformed");
+    view->writes_dropped = number_at(object, "writes_dropped");
+    view->writes_fenced = number_at(object, "writes_fenced");
+    view->change = number_at(object, "change");
+    host->shadow->memory = number_at(object, "memory");
 }
 
 static void
-read_cluster(SimHost *host, const char *text)
+read_cluster(SimHost *host, const ConfigNode *object)
 {
     OrrNodeView *view = &host->view;
-    uint64_t slots = digest_at(text, "slots_digest");
-    const char *state = find_key(text, "state");
+    uint64_t slots = digest_at(object, "slots_digest");
 
     host->slots_moved = host->slots_moved || slots != view->slots_digest;
-    view->cluster_ok = state != NULL && strncmp(state, "\"ok\"", 4) == 0;
-    view->slots_uncovered = (uint32_t)number_at(text, "slots_uncovered");
-    view->member_count = (uint32_t)number_at(text, "members");
-    view->failed_count = (uint32_t)number_at(text, "failed");
-    view->voter_count = (uint32_t)number_at(text, "voters");
-    view->members_digest = digest_at(text, "members_digest");
+    view->cluster_ok = strcmp(text_at(object, "state"), "ok") == 0;
+    view->slots_uncovered = (uint32_t)number_at(object, "slots_uncovered");
+    view->member_count = (uint32_t)number_at(object, "members");
+    view->failed_count = (uint32_t)number_at(object, "failed");
+    view->voter_count = (uint32_t)number_at(object, "voters");
+    view->members_digest = digest_at(object, "members_digest");
     view->slots_digest = slots;
 }
 
 static void
-read_member(SimShadow *shadow, const char *text)
+read_member(SimShadow *shadow, const ConfigNode *object)
 {
     static const char *const states[] = {"alive", "suspected", "failed", "forgotten"};
-    OrrMemberView member = {.id = id_at(text, "id"), .shard = id_at(text, "shard")};
+    OrrMemberView member = {.id = id_at(object, "id"), .shard = id_at(object, "shard")};
 
-    member.state = (OrrMemberState)word_at(text, "state", states, G_N_ELEMENTS(states));
-    member.role = role_at(text);
-    member.incarnation = number_at(text, "incarnation");
-    member.address = orr_address_v4(127, 0, 0, 1, (uint16_t)number_at(text, "port"),
-                                    (uint16_t)number_at(text, "bus_port"));
+    member.state = (OrrMemberState)word_at(object, "state", states, G_N_ELEMENTS(states));
+    member.role = role_at(object);
+    member.incarnation = number_at(object, "incarnation");
+    member.address = orr_address_v4(127, 0, 0, 1, (uint16_t)number_at(object, "port"),
+                                    (uint16_t)number_at(object, "bus_port"));
     g_array_append_val(shadow->members, member);
 }
 
 static void
-read_claim(SimShadow *shadow, const char *text)
+read_claim(SimShadow *shadow, const ConfigNode *object)
 {
-    OrrSlotsRecord claim = {.shard = id_at(text, "shard"),
-                            .version = number_at(text, "version")};
+    OrrSlotsRecord claim = {.shard = id_at(object, "shard"),
+                            .version = number_at(object, "version")};
 
-    claim.range.first = (uint16_t)MIN(number_at(text, "first"), ORR_SLOT_COUNT - 1);
-    claim.range.last = (uint16_t)MIN(number_at(text, "last"), ORR_SLOT_COUNT - 1);
+    claim.range.first = (uint16_t)MIN(number_at(object, "first"), ORR_SLOT_COUNT - 1);
+    claim.range.last = (uint16_t)MIN(number_at(object, "last"), ORR_SLOT_COUNT - 1);
     if (claim.range.first <= claim.range.last) {
         (void)orr_slotmap_overwrite(shadow->slots, &claim);
     }
 }
 
-/* Each {...} of a list, one after the other. */
 static void
-read_list(SimShadow *shadow, char *text, void (*read_one)(SimShadow *, const char *))
+read_lists(SimShadow *shadow, const ConfigNode *members, const ConfigNode *slots)
 {
-    char *end = strchr(text, ']');
-    char *at = text;
+    OrrSlotsRecord nobody = {ORR_ID_NONE, 0, {0, ORR_SLOT_COUNT - 1}};
 
-    while ((at = strchr(at, '{')) != NULL && at < end) {
-        char *close = strchr(at, '}');
-
-        if (close == NULL) {
-            return;
-        }
-        *close = '\0';
-        read_one(shadow, at);
-        at = close + 1;
+    g_array_set_size(shadow->members, 0);
+    for (size_t i = 0; i < members->child_count; i++) {
+        read_member(shadow, members->children[i]);
+    }
+    (void)orr_slotmap_overwrite(shadow->slots, &nobody);
+    for (size_t i = 0; i < slots->child_count; i++) {
+        read_claim(shadow, slots->children[i]);
     }
 }
 
-/* The page is cut into its parts, each ended by a NUL. */
 static bool
-read_page(SimHost *host, char *text)
+read_parts(SimHost *host, const ConfigNode *page, bool with_lists)
 {
-    char *node = strstr(text, "\"node\": {");
-    char *cluster = strstr(text, "\n \"cluster\": {");
-    char *members = strstr(text, "\n \"members\": [");
-    char *slots = strstr(text, "\n \"slots\": [");
-    OrrSlotsRecord nobody = {ORR_ID_NONE, 0, {0, ORR_SLOT_COUNT - 1}};
+    const ConfigNode *node = config_node_find(page, "node");
+    const ConfigNode *cluster = config_node_find(page, "cluster");
+    const ConfigNode *members = config_node_find(page, "members");
+    const ConfigNode *slots = config_node_find(page, "slots");
 
-    if (node == NULL || cluster == NULL || members == NULL || slots == NULL) {
+    if (node == NULL || cluster == NULL || (with_lists && (members == NULL || slots == NULL))) {
         return false;
     }
-    *cluster++ = *members++ = *slots++ = '\0';
     read_node(host, node);
     read_cluster(host, cluster);
-    g_array_set_size(host->shadow->members, 0);
-    read_list(host->shadow, members, read_member);
-    if (host->slots_moved || !host->shadow->seen) {
-        (void)orr_slotmap_overwrite(host->shadow->slots, &nobody);
-        read_list(host->shadow, slots, read_claim);
+    if (with_lists) {
+        read_lists(host->shadow, members, slots);
     }
     host->shadow->seen = true;
+    return true;
+}
+
+/* JSON is a subset of YAML, so the reader of configuration files reads the body. */
+static bool
+read_json(SimHost *host, const char *text, bool with_lists)
+{
+    ConfigProblems *problems = config_problems_new();
+    const ConfigSource *source = config_problems_source(problems, "page", text, strlen(text));
+    ConfigTree *tree = config_tree_parse(source, problems);
+    bool fine = tree != NULL && read_parts(host, config_tree_root(tree), with_lists);
+
+    if (tree != NULL) {
+        config_tree_free(tree);
+    }
+    config_problems_free(problems);
+    return fine;
+}
+
+/* The lists of members and slots end the page, and rarely change. Unchanged lists are cut off:
+ * with 64 nodes, parsing them ten times a second for each node would take a whole processor. */
+static bool
+read_page(SimHost *host, char *answer)
+{
+    SimProcessState *process = sim_live_process(host);
+    char *body = strstr(answer, "\r\n\r\n");
+    char *lists = body != NULL ? strstr(body, ",\n \"members\": [") : NULL;
+
+    if (lists != NULL && host->shadow->seen && g_strcmp0(lists, process->lists) == 0) {
+        memcpy(lists, "}", sizeof "}");
+        return read_json(host, body, false);
+    }
+    if (body == NULL || !read_json(host, body, true)) {
+        return false;
+    }
+    g_free(process->lists);
+    process->lists = g_strdup(lists);
     return true;
 }
 

@@ -7,6 +7,5 @@ sim_sources += files(
   'live_nodes.c',
   'live_process.c',
   'live_socket.c',
-  'live_talk.c',
   'live_view.c',
 )

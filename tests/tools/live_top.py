@@ -88,6 +88,16 @@ def check_plain(nodes):
         check(top(*words).returncode == 64, f"wrong: {' '.join(words)}")
 
 
+def check_open_slot(nodes):
+    """Only the node itself lists a slot that it imports. That is no disagreement about owners."""
+    owner = re.search(r"^(\w{40}) .* 0-5460$", nodes[1].ask("CLUSTER", "NODES"), re.M).group(1)
+    nodes[1].ask("CLUSTER", "SETSLOT", "7", "IMPORTING", owner)
+    check("[7-<-" in nodes[1].ask("CLUSTER", "NODES"), "slot 7 is open")
+    done = top("--once", "--json", f"127.0.0.1:{nodes[0].port}")
+    check('"nodes_agree":true' in done.stdout, "the nodes agree while a slot is open", done.stdout)
+    nodes[1].ask("CLUSTER", "SETSLOT", "7", "STABLE")
+
+
 def check_screen(nodes):
     screen = Screen("--interval", "200ms", f"127.0.0.1:{nodes[5].port}")
     check(screen.shows("6 of 6 nodes answer"), "a terminal shows the table", screen.text)
@@ -141,6 +151,7 @@ work = tempfile.mkdtemp()
 try:
     nodes = start_nodes(work)
     check_plain(nodes)
+    check_open_slot(nodes)
     check_screen(nodes)
     check_password(work)
 finally:

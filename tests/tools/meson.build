@@ -1,8 +1,10 @@
 # The commands for lists of keys and for real clusters.
-test('slot_move',
-  executable('test_slot_move', 'test_slot_move.c', c_args: test_args,
-    include_directories: test_includes, dependencies: test_deps + [tools_protocol_dep]),
-  suite: 'tools', timeout: 120)
+foreach name : ['formats', 'slot_move']
+  test(name,
+    executable('test_' + name, 'test_' + name + '.c', c_args: test_args,
+      include_directories: test_includes, dependencies: test_deps + [tools_protocol_dep, cli_dep]),
+    suite: 'tools', timeout: 120)
+endforeach
 foreach name : get_option('balance') ? ['balance', 'balance_stats', 'balance_input'] : []
   test(name,
     executable('test_' + name, 'test_' + name + '.c', c_args: test_args,

@@ -1,11 +1,11 @@
 #include "nodes.h"
 
 #include "cli/fault.h"
+#include "protocol/node_line.h"
 #include "remote/access.h"
 #include <brief.h>
 #include <string.h>
 
-#define FIRST_SLOT_FIELD 8u /* id, address, flags, primary, ping, pong, epoch, link */
 #define LINE_SIZE_MAX (4u << 20)
 
 /* The line that is being read, for messages. */
@@ -63,54 +63,12 @@ sim_plan_nodes_free(SimPlanNodes *self)
     }
 }
 
-/* Reads "5" or "0-5460". */
 static bool
-read_range(const char *text, uint64_t *first, uint64_t *last)
-{
-    g_auto(GStrv) ends = g_strsplit(text, "-", 2);
-
-    if (!g_ascii_string_to_unsigned(ends[0], 10, 0, ORR_SLOT_COUNT - 1, first, NULL)) {
-        return false;
-    }
-    *last = *first;
-    return ends[1] == NULL ||
-           g_ascii_string_to_unsigned(ends[1], 10, *first, ORR_SLOT_COUNT - 1, last, NULL);
-}
-
-/* "[93-<-id]" or "[93->-id]"; without an id if it is written in another way. */
-static void
-add_open(SimPlanNodes *self, const char *field)
-{
-    SimPlanOpen open = {.node = self->nodes->len - 1};
-    const char *arrow = strchr(field, '-');
-    OrrId id;
-
-    open.slot = (uint16_t)g_ascii_strtoull(field + 1, NULL, 10);
-    if (arrow != NULL && arrow[1] != '\0' && arrow[2] == '-' && open.slot < ORR_SLOT_COUNT &&
-        orr_id_parse(orr_bytes(arrow + 3, strcspn(arrow + 3, "]")), &id) == ORR_OK) {
-        open.importing = arrow[1] == '<';
-        orr_id_format(&id, open.peer);
-    }
-    g_array_append_val(self->open, open);
-}
-
-static bool
-claim(SimPlanNodes *self, const char *field, const Place *place, GError **error)
+claim(SimPlanNodes *self, OrrSlotRange range, const Place *place, GError **error)
 {
     uint16_t owner = (uint16_t)(self->nodes->len - 1);
-    uint64_t first = 0;
-    uint64_t last = 0;
 
-    if (field[0] == '[') {
-        add_open(self, field);
-        return true;
-    }
-    if (!read_range(field, &first, &last)) {
-        g_set_error(error, SIM_FAULT, SIM_FAULT_DATA, "%s:%zu:1: '%s' is no range of slots",
-                    place->path, place->line, field);
-        return false;
-    }
-    for (uint64_t slot = first; slot <= last; slot++) {
+    for (uint32_t slot = range.first; slot <= range.last; slot++) {
         if (self->owner[slot] != ORR_SLOT_UNOWNED) {
             g_set_error(error, SIM_FAULT, SIM_FAULT_DATA,
                         "%s:%zu:1: slot %u has two owners, %s and %s", place->path, place->line,
@@ -123,42 +81,49 @@ claim(SimPlanNodes *self, const char *field, const Place *place, GError **error)
     return true;
 }
 
-/* "10.0.0.1:6379@16379,host-1,shard-id=..." gives an address and, with the same port, a host.
- */
-static void
-read_address(SimPlanNode *node, const char *field)
+static bool
+read_slots(SimPlanNodes *self, const SimNodeLine *line, const Place *place, GError **error)
 {
-    g_auto(GStrv) parts = g_strsplit(field, ",", 3);
-    g_autofree char *address = g_strndup(parts[0], strcspn(parts[0], "@"));
-    const char *port = NULL;
+    for (guint i = 0; i < line->ranges_before_bad; i++) {
+        if (!claim(self, g_array_index(line->ranges, OrrSlotRange, i), place, error)) {
+            return false;
+        }
+    }
+    if (line->bad_range != NULL) {
+        g_set_error(error, SIM_FAULT, SIM_FAULT_DATA, "%s:%zu:1: '%s' is no range of slots",
+                    place->path, place->line, line->bad_range);
+        return false;
+    }
+    for (guint i = 0; i < line->open->len; i++) {
+        const SimOpenSlot *told = &g_array_index(line->open, SimOpenSlot, i);
+        SimPlanOpen open = {told->slot, self->nodes->len - 1, told->importing, ""};
 
-    node->address = config_brief(address);
-    port = strrchr(node->address, ':');
-    if (port != NULL) {
-        node->ip = port == node->address
-                       ? NULL
-                       : g_strndup(node->address, (gsize)(port - node->address));
-        node->port = (uint16_t)g_ascii_strtoull(port + 1, NULL, 10);
+        g_strlcpy(open.peer, told->peer, sizeof open.peer);
+        g_array_append_val(self->open, open);
     }
-    if (parts[1] != NULL && parts[1][0] != '\0' && strchr(parts[1], '=') == NULL) {
-        node->host = g_strconcat(parts[1], port, NULL);
-    }
-    if (port == NULL || port == node->address) {
-        g_free(node->address);
-        node->address = g_strdup(node->id);
+    return true;
+}
+
+/* The host name gets the port of the address. */
+static void
+read_address(SimPlanNode *node, const SimNodeLine *line)
+{
+    node->address = line->ip != NULL ? config_brief(line->address) : g_strdup(node->id);
+    node->ip = line->ip != NULL ? config_brief(line->ip) : NULL;
+    node->port = line->port;
+    if (line->host_name != NULL) {
+        node->host = g_strconcat(line->host_name, strrchr(line->address, ':'), NULL);
     }
 }
 
 static bool
-read_node(SimPlanNodes *self, char **fields, guint count, const Place *place, GError **error)
+read_node(SimPlanNodes *self, const char *text, const Place *place, GError **error)
 {
-    g_auto(GStrv) flags = count > 2 ? g_strsplit(fields[2], ",", -1) : NULL;
-    const char *const *words = (const char *const *)flags;
+    g_autoptr(SimNodeLine) line = sim_node_line_new(text);
     OrrPlanShard shard = {.weight = 1, .room_bytes = ORR_PLAN_ANY_ROOM};
     SimPlanNode node = {0};
 
-    if (count < FIRST_SLOT_FIELD ||
-        orr_id_parse(orr_bytes_of_string(fields[0]), &shard.id) != ORR_OK) {
+    if (line == NULL || orr_id_parse(orr_bytes_of_string(line->id), &shard.id) != ORR_OK) {
         g_set_error(
             error, SIM_FAULT, SIM_FAULT_DATA,
             "%s:%zu:1: this is no line of CLUSTER NODES, such as\n  "
@@ -168,13 +133,13 @@ read_node(SimPlanNodes *self, char **fields, guint count, const Place *place, GE
         return false;
     }
     orr_id_format(&shard.id, node.id);
-    if (g_strv_contains(words, "slave")) {
-        read_address(&node, fields[1]);
-        g_strlcpy(node.primary, fields[3], sizeof node.primary);
+    if (sim_node_line_has(line, "slave")) {
+        read_address(&node, line);
+        g_strlcpy(node.primary, line->primary, sizeof node.primary);
         g_array_append_val(self->replicas, node);
         return true;
     }
-    if (!g_strv_contains(words, "master") || g_strv_contains(words, "handshake")) {
+    if (!sim_node_line_has(line, "master") || sim_node_line_has(line, "handshake")) {
         return true;
     }
     if (self->nodes->len == ORR_PLAN_SHARDS_MAX) {
@@ -182,43 +147,23 @@ read_node(SimPlanNodes *self, char **fields, guint count, const Place *place, GE
                     place->path, place->line, ORR_PLAN_SHARDS_MAX);
         return false;
     }
-    read_address(&node, fields[1]);
-    node.new = count == FIRST_SLOT_FIELD;
-    node.suspected = g_strv_contains(words, "fail?");
-    node.failed = g_strv_contains(words, "fail") || g_strv_contains(words, "noaddr") ||
+    read_address(&node, line);
+    node.new = !line->lists_slots;
+    node.suspected = sim_node_line_has(line, "fail?");
+    node.failed = sim_node_line_has(line, "fail") || sim_node_line_has(line, "noaddr") ||
                   (node.suspected && node.new);
     g_array_append_val(self->nodes, node);
     g_array_append_val(self->shards, shard);
-    for (guint i = FIRST_SLOT_FIELD; i < count; i++) {
-        if (!claim(self, fields[i], place, error)) {
-            return false;
-        }
+    if (!read_slots(self, line, place, error)) {
+        return false;
     }
-    if (node.failed && count > FIRST_SLOT_FIELD && !place->broken) {
+    if (node.failed && line->lists_slots && !place->broken) {
         g_set_error(error, SIM_FAULT, SIM_FAULT_DATA,
                     "%s:%zu:1: %s has failed and owns slots; repair the cluster first",
                     place->path, place->line, node.address);
         return false;
     }
     return true;
-}
-
-/* Splits a line at blanks and quotes. */
-static char **
-words_of(const char *line, guint *count)
-{
-    char **words = g_strsplit_set(line, " \t\r\"", -1);
-
-    *count = 0;
-    for (size_t k = 0; words[k] != NULL; k++) {
-        if (words[k][0] == '\0') {
-            g_free(words[k]);
-        } else {
-            words[(*count)++] = words[k];
-        }
-    }
-    words[*count] = NULL;
-    return words;
 }
 
 /* Some clients print the whole list in quotes on one line, with \n between the nodes. */
@@ -228,10 +173,7 @@ read_line(SimPlanNodes *self, const char *line, const Place *place, GError **err
     g_auto(GStrv) entries = g_strsplit(line, "\\n", -1);
 
     for (char **entry = entries; *entry != NULL; entry++) {
-        guint count = 0;
-        g_auto(GStrv) words = words_of(*entry, &count);
-
-        if (count != 0 && !read_node(self, words, count, place, error)) {
+        if (!sim_node_line_is_blank(*entry) && !read_node(self, *entry, place, error)) {
             return false;
         }
     }

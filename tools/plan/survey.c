@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "cli/fault.h"
+#include "protocol/node_line.h"
 
 #define TRIES 10u /* for nodes that disagree: they learn of changes within a few seconds */
 #define TRY_US 500000u
@@ -59,7 +60,9 @@ own_line(const char *text)
     g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
 
     for (size_t i = 0; lines[i] != NULL; i++) {
-        if (strstr(lines[i], "myself") != NULL) {
+        g_autoptr(SimNodeLine) line = sim_node_line_new(lines[i]);
+
+        if (line != NULL && sim_node_line_has(line, "myself")) {
             return g_strdup(lines[i]);
         }
     }

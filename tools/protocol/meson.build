@@ -2,6 +2,7 @@
 tools_protocol_lib = static_library('tools_protocol',
   'answer.c',
   'failure.c',
+  'node_line.c',
   'slot_move.c',
   'slot_rounds.c',
   include_directories: tools_include,

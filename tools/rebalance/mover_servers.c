@@ -16,6 +16,7 @@
 #include <string.h>
 
 #include "mover.h"
+#include "protocol/node_line.h"
 
 #define RANGE_MAX 1024u /* slots: after a failure, a whole range begins anew */
 #define LOOK_US INT64_C(50000)
@@ -151,17 +152,16 @@ has_ended(const char *state)
            g_str_has_prefix(state, "cancel");
 }
 
-/* Reads "5" or "5-9"; several ranges are none of ours. */
+/* Several ranges are none of ours. */
 static bool
 read_range(const char *text, uint16_t *first, uint16_t *last)
 {
-    char *end = NULL;
-    guint64 from = g_ascii_strtoull(text, &end, 10);
-    guint64 to = *end == '-' ? g_ascii_strtoull(end + 1, &end, 10) : from;
+    OrrSlotRange range = {0};
+    bool is_range = sim_node_range_read(text, &range);
 
-    *first = (uint16_t)from;
-    *last = (uint16_t)to;
-    return end != text && *end == '\0' && from <= to && to < ORR_SLOT_COUNT;
+    *first = range.first;
+    *last = range.last;
+    return is_range;
 }
 
 static bool

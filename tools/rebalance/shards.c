@@ -1,13 +1,11 @@
 #include "shards.h"
+#include "protocol/node_line.h"
 
 #include <string.h>
 
 #define LANE 0u
 #define URGENT_US 50000
 #define NODE_TIMEOUT_MS 15000u /* the servers' default, for those that refuse CONFIG GET */
-
-/* Columns of CLUSTER NODES. */
-enum { ID, ADDRESS, FLAGS, PRIMARY, EPOCH = 6, COLUMNS };
 
 int
 sim_shards_find(const SimShards *self, const char *id)
@@ -113,15 +111,15 @@ promote(SimShards *self, SimLiveShard *shard, const SimPlanNode *successor)
 
 /* A replica belongs to the shard of its primary, also if it has come from another one. */
 static void
-read_replica(SimShards *self, char **columns)
+read_replica(SimShards *self, const SimNodeLine *line)
 {
-    SimLiveShard *own = g_hash_table_lookup(self->members, columns[ID]);
-    SimLiveShard *followed = g_hash_table_lookup(self->members, columns[PRIMARY]);
+    SimLiveShard *own = g_hash_table_lookup(self->members, line->id);
+    SimLiveShard *followed = g_hash_table_lookup(self->members, line->primary);
 
     if (followed != NULL) {
-        g_hash_table_insert(self->members, g_strdup(columns[ID]), followed);
-    } else if (own != NULL && strcmp(own->id, columns[ID]) == 0) {
-        g_hash_table_insert(self->members, g_strdup(columns[PRIMARY]), own);
+        g_hash_table_insert(self->members, g_strdup(line->id), followed);
+    } else if (own != NULL && strcmp(own->id, line->id) == 0) {
+        g_hash_table_insert(self->members, g_strdup(line->primary), own);
     }
 }
 
@@ -137,11 +135,11 @@ living_primary(const SimPlanNodes *view, const char *id)
 /* A view may be out of date, so a successor needs a greater epoch. An equal one suffices if the
  * view has given the predecessor up: it may have raised its epoch just before it failed. */
 static void
-read_primary(SimShards *self, char **columns, const SimPlanNodes *view)
+read_primary(SimShards *self, const SimNodeLine *line, const SimPlanNodes *view)
 {
-    SimLiveShard *shard = g_hash_table_lookup(self->members, columns[ID]);
-    const SimPlanNode *node = living_primary(view, columns[ID]);
-    uint64_t epoch = g_ascii_strtoull(columns[EPOCH], NULL, 10);
+    SimLiveShard *shard = g_hash_table_lookup(self->members, line->id);
+    const SimPlanNode *node = living_primary(view, line->id);
+    uint64_t epoch = line->epoch;
 
     if (shard == NULL || node == NULL || epoch < shard->epoch) {
         return;
@@ -161,20 +159,17 @@ on_map(void *context, uint32_t index, const SimAnswer *answer, const char *failu
     SimShards *self = context;
     const char *text = answer != NULL ? sim_answer_string(answer) : "";
     g_autoptr(SimPlanNodes) view = sim_plan_nodes_parse_broken(text);
-    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+    g_autoptr(GPtrArray) lines = sim_node_lines_new(text);
 
     (void)failure;
     self->all[index].map_due = false;
-    for (char **line = lines; view != NULL && *line != NULL; line++) {
-        g_auto(GStrv) columns = g_strsplit(*line, " ", COLUMNS + 1);
+    for (guint i = 0; view != NULL && i < lines->len; i++) {
+        const SimNodeLine *line = lines->pdata[i];
 
-        if (g_strv_length(columns) < COLUMNS) {
-            continue;
-        }
-        if (strstr(columns[FLAGS], "master") != NULL) {
-            read_primary(self, columns, view);
-        } else if (strcmp(columns[PRIMARY], "-") != 0) {
-            read_replica(self, columns);
+        if (sim_node_line_has(line, "master")) {
+            read_primary(self, line, view);
+        } else if (line->primary[0] != '\0') {
+            read_replica(self, line);
         }
     }
     for (uint32_t i = 0; view != NULL && i < self->count; i++) {

@@ -4,12 +4,10 @@
 #include <string.h>
 
 #include "cli/fault.h"
+#include "protocol/node_line.h"
 
 #define LANE 1u /* the probe of latency has lane 0 */
 #define TRIED_DATABASES_MAX 65536u
-
-/* Columns of CLUSTER NODES. */
-enum { ID, ADDRESS, FLAGS, PRIMARY, FIRST_SLOTS = 8 };
 
 /* ---- the map */
 
@@ -35,35 +33,20 @@ add(SimServers *self, const char *host, uint16_t port, bool is_primary)
     return server;
 }
 
-/* Reads "ip:port" or "ip:port@bus,name". Without an ip the host is that of the informant. */
-static char *
-read_address(const char *text, const char *informant, uint16_t *port)
-{
-    g_autofree char *address = g_strndup(text, strcspn(text, "@,"));
-    const char *colon = strrchr(address, ':');
-
-    *port = colon == NULL ? 0 : (uint16_t)g_ascii_strtoull(colon + 1, NULL, 10);
-    return colon == NULL || colon == address ? g_strdup(informant)
-                                             : g_strndup(address, (gsize)(colon - address));
-}
-
 static void
-read_line(SimServers *self, char **columns, const char *informant)
+read_line(SimServers *self, const SimNodeLine *line, const char *informant)
 {
-    uint16_t port = 0;
-    g_autofree char *host = read_address(columns[ADDRESS], informant, &port);
-    SimServer *server = add(self, host, port, strstr(columns[FLAGS], "master") != NULL);
+    SimServer *server = add(self, line->ip != NULL ? line->ip : informant, line->port,
+                            sim_node_line_has(line, "master"));
 
-    g_strlcpy(server->id, columns[ID], sizeof server->id);
-    if (port == 0) {
+    g_strlcpy(server->id, line->id, sizeof server->id);
+    if (line->port == 0) {
         sim_server_give_up(server, "it has no address");
     }
-    for (char **range = columns + FIRST_SLOTS; server->is_primary && *range != NULL; range++) {
-        char *end = NULL;
-        uint64_t slot = g_ascii_strtoull(*range, &end, 10);
-        uint64_t last = *end == '-' ? g_ascii_strtoull(end + 1, NULL, 10) : slot;
+    for (guint i = 0; server->is_primary && i < line->ranges->len; i++) {
+        OrrSlotRange range = g_array_index(line->ranges, OrrSlotRange, i);
 
-        for (; g_ascii_isdigit(**range) && slot <= last && slot < ORR_SLOT_COUNT; slot++) {
+        for (uint32_t slot = range.first; slot <= range.last; slot++) {
             self->owner[slot] = server;
         }
     }
@@ -72,7 +55,13 @@ read_line(SimServers *self, char **columns, const char *informant)
 static int
 compare_addresses(gconstpointer a, gconstpointer b)
 {
-    return strcmp((*(char **const *)a)[ADDRESS], (*(char **const *)b)[ADDRESS]);
+    return strcmp((*(SimNodeLine *const *)a)->endpoint, (*(SimNodeLine *const *)b)->endpoint);
+}
+
+static bool
+seems_dead(const SimNodeLine *line)
+{
+    return sim_node_line_has(line, "fail") || sim_node_line_has(line, "fail?");
 }
 
 /* A node that comes back without its disk has a new id, and its old entry stays in the list
@@ -81,12 +70,11 @@ static void
 drop_replaced(GPtrArray *rows)
 {
     for (guint i = rows->len; i-- > 1;) {
-        char **pair[] = {rows->pdata[i - 1], rows->pdata[i]};
-        guint dead = strstr(pair[1][FLAGS], ",fail") != NULL;
+        const SimNodeLine *pair[] = {rows->pdata[i - 1], rows->pdata[i]};
+        guint dead = seems_dead(pair[1]);
 
-        if (strncmp(pair[0][ADDRESS], pair[1][ADDRESS], strcspn(pair[0][ADDRESS], "@") + 1) ==
-                0 &&
-            strstr(pair[dead][FLAGS], ",fail") != NULL && pair[dead][FIRST_SLOTS] == NULL) {
+        if (strcmp(pair[0]->address, pair[1]->address) == 0 && seems_dead(pair[dead]) &&
+            !pair[dead]->lists_slots) {
             g_ptr_array_remove_index(rows, i - 1 + dead);
         }
     }
@@ -95,15 +83,11 @@ drop_replaced(GPtrArray *rows)
 static void
 read_nodes(SimServers *self, const char *text, const char *informant)
 {
-    g_auto(GStrv) lines = g_strsplit_set(text, "\r\n", -1);
-    g_autoptr(GPtrArray) rows = g_ptr_array_new_with_free_func((GDestroyNotify)g_strfreev);
+    g_autoptr(GPtrArray) rows = sim_node_lines_new(text);
 
-    for (char **line = lines; *line != NULL; line++) {
-        g_auto(GStrv) columns = g_strsplit(*line, " ", -1);
-
-        if (g_strv_length(columns) >= FIRST_SLOTS &&
-            strstr(columns[FLAGS], "handshake") == NULL) {
-            g_ptr_array_add(rows, g_steal_pointer(&columns));
+    for (guint i = rows->len; i-- > 0;) {
+        if (sim_node_line_has(rows->pdata[i], "handshake")) {
+            g_ptr_array_remove_index(rows, i);
         }
     }
     g_ptr_array_sort(rows, compare_addresses);
@@ -112,10 +96,10 @@ read_nodes(SimServers *self, const char *text, const char *informant)
         read_line(self, g_ptr_array_index(rows, i), informant);
     }
     for (guint i = 0; i < rows->len; i++) {
-        char **columns = g_ptr_array_index(rows, i);
+        const SimNodeLine *line = g_ptr_array_index(rows, i);
 
-        if (!sim_server(self, i)->is_primary) {
-            sim_server(self, i)->primary = sim_servers_find(self, columns[PRIMARY], NULL);
+        if (!sim_server(self, i)->is_primary && line->primary[0] != '\0') {
+            sim_server(self, i)->primary = sim_servers_find(self, line->primary, NULL);
         }
     }
 }
@@ -283,8 +267,8 @@ sim_servers_follow(SimServers *servers, const SimServer *from, const SimAnswer *
     }
 
     uint64_t slot = g_ascii_strtoull(strchr(answer->text, ' '), NULL, 10);
-    g_autofree char *host = read_address(strrchr(answer->text, ' ') + 1,
-                                         sim_hub_host(servers->hub, from->index), &port);
+    g_autofree char *ip = sim_node_address_read(strrchr(answer->text, ' ') + 1, &port);
+    const char *host = ip != NULL ? ip : sim_hub_host(servers->hub, from->index);
     g_autofree char *name = g_strdup_printf("%s:%u", host, port);
     SimServer *server = sim_servers_find(servers, name, NULL);
 

@@ -2,9 +2,8 @@
 #include <string.h>
 #include <time.h>
 
+#include "protocol/node_line.h"
 #include "top.h"
-
-#define WORDS_MAX 8 /* of a line of CLUSTER NODES before its slots */
 
 Top *
 top_new(const char *host, uint16_t port, const SimAccess *access)
@@ -180,76 +179,39 @@ name_of(const TopNode *node, char *text, size_t size)
 
 /* ---- CLUSTER NODES */
 
-typedef struct Line {
-    char *word[WORDS_MAX];
-    char *slots; /* the rest */
-} Line;
-
-static bool
-split_line(char *text, Line *line)
-{
-    for (unsigned i = 0; i < WORDS_MAX; i++) {
-        line->word[i] = text;
-        text += strcspn(text, " ");
-        if (*text == '\0') {
-            line->slots = text;
-            return i + 1 == WORDS_MAX;
-        }
-        *text++ = '\0';
-    }
-    line->slots = text;
-    return true;
-}
-
 static uint32_t
-count_slots(const char *text)
+count_slots(const SimNodeLine *line)
 {
-    g_auto(GStrv) words = g_strsplit(text, " ", -1);
     uint32_t count = 0;
 
-    for (size_t i = 0; words[i] != NULL; i++) {
-        char *end = NULL;
-        uint64_t first = g_ascii_strtoull(words[i], &end, 10);
+    for (guint i = 0; i < line->ranges->len; i++) {
+        OrrSlotRange range = g_array_index(line->ranges, OrrSlotRange, i);
 
-        if (end != words[i] && words[i][0] != '[') {
-            uint64_t last = *end == '-' ? g_ascii_strtoull(end + 1, NULL, 10) : first;
-
-            count += last >= first && last < 16384 ? (uint32_t)(last - first + 1) : 0;
-        }
+        count += (uint32_t)(range.last - range.first + 1);
     }
     return count;
 }
 
 static const char *
-state_of(const char *flags)
+state_of(const SimNodeLine *line)
 {
     static const char *const names[] = {"handshake", "noaddr", "fail?", "fail"};
-    g_auto(GStrv) words = g_strsplit(flags, ",", -1);
 
     for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
-        if (g_strv_contains((const char *const *)words, names[i])) {
+        if (sim_node_line_has(line, names[i])) {
             return names[i];
         }
     }
     return "ok";
 }
 
-/* "10.0.0.1:7001@17001,name": without an ip (a node that is alone) the asked one's. */
-static bool
-parse_address(char *text, char **host, uint16_t *port)
+/* Without brackets; empty for a node that is alone and does not know its ip. */
+static char *
+host_of(const SimNodeLine *line)
 {
-    char *colon;
+    const char *ip = line->ip != NULL ? line->ip + (line->ip[0] == '[') : "";
 
-    text[strcspn(text, "@,")] = '\0';
-    colon = strrchr(text, ':');
-    if (colon == NULL) {
-        return false;
-    }
-    *colon = '\0';
-    *host = text[0] == '[' ? text + 1 : text;
-    (*host)[strcspn(*host, "]")] = '\0';
-    *port = (uint16_t)g_ascii_strtoull(colon + 1, NULL, 10);
-    return *port != 0;
+    return g_strndup(ip, strcspn(ip, "]"));
 }
 
 static TopNode *
@@ -299,31 +261,26 @@ tell_changes(Top *top, const TopNode *node, const char *state, const char *prima
 }
 
 static void
-take_line(Top *top, Line *line)
+take_line(Top *top, const SimNodeLine *line)
 {
-    const char *primary = line->word[3][0] == '-' ? "" : line->word[3];
-    uint32_t slots = count_slots(line->slots);
-    uint64_t epoch = g_ascii_strtoull(line->word[6], NULL, 10);
-    const char *state = state_of(line->word[2]);
-    TopNode *node;
-    char *host;
-    uint16_t port;
+    const char *primary = line->primary;
+    uint32_t slots = count_slots(line);
+    uint64_t epoch = line->epoch;
+    const char *state = state_of(line);
+    g_autofree char *host = host_of(line);
+    TopNode *node = line->port != 0 ? node_of(top, line->id, host, line->port) : NULL;
 
-    if (!parse_address(line->word[1], &host, &port)) {
-        return;
-    }
-    node = node_of(top, line->word[0], host, port);
     if (node == NULL) {
         return;
     }
     if (node->id[0] != '\0') {
         tell_changes(top, node, state, primary, slots, epoch);
     }
-    g_strlcpy(node->id, line->word[0], sizeof node->id);
+    g_strlcpy(node->id, line->id, sizeof node->id);
     if (host[0] != '\0') {
         g_strlcpy(node->host, host, sizeof node->host);
     }
-    node->port = port;
+    node->port = line->port;
     g_strlcpy(node->state, state, sizeof node->state);
     g_strlcpy(node->primary, primary, sizeof node->primary);
     node->shard_epoch = epoch;
@@ -334,17 +291,13 @@ take_line(Top *top, Line *line)
 static void
 take_map(Top *top, const char *text)
 {
-    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+    g_autoptr(GPtrArray) lines = sim_node_lines_new(text);
 
     for (guint i = 0; i < top->nodes->len; i++) {
         ((TopNode *)g_ptr_array_index(top->nodes, i))->listed = false;
     }
-    for (size_t i = 0; lines[i] != NULL; i++) {
-        Line line;
-
-        if (split_line(lines[i], &line)) {
-            take_line(top, &line);
-        }
+    for (guint i = 0; i < lines->len; i++) {
+        take_line(top, lines->pdata[i]);
     }
     for (guint i = top->nodes->len; i-- > 0;) {
         TopNode *node = g_ptr_array_index(top->nodes, i);
@@ -374,15 +327,16 @@ hash_text(const char *text, size_t size, uint64_t seed)
 static uint64_t
 hash_of_map(const char *text)
 {
-    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+    g_autoptr(GPtrArray) lines = sim_node_lines_new(text);
     uint64_t sum = 0;
 
-    for (size_t i = 0; lines[i] != NULL; i++) {
-        Line line;
+    for (guint i = 0; i < lines->len; i++) {
+        const SimNodeLine *line = lines->pdata[i];
+        const GArray *ranges = line->ranges;
 
-        if (split_line(lines[i], &line) && count_slots(line.slots) > 0) {
-            sum += hash_text(line.word[0], strlen(line.word[0]),
-                             hash_text(line.slots, strcspn(line.slots, "["), 0));
+        if (ranges->len > 0) {
+            sum += hash_text(line->id, strlen(line->id),
+                             hash_text(ranges->data, ranges->len * sizeof(OrrSlotRange), 0));
         }
     }
     return sum;
@@ -474,9 +428,7 @@ top_understand(Top *top)
     count_views(top);
     witness = best_witness(top);
     if (witness != NULL) {
-        g_autofree char *map = g_strdup(witness->text[TOP_ANSWER_CLUSTER_NODES]);
-
-        take_map(top, map);
+        take_map(top, witness->text[TOP_ANSWER_CLUSTER_NODES]);
     }
     top->slots_served = 0;
     for (guint i = 0; i < top->nodes->len; i++) {
