@@ -61,7 +61,6 @@
 #include "node/moves/moves.h"
 #include "node/peer.h"
 #include "node/rebalance/drain.h"
-#include "node/rebalance/heirs.h"
 
 #include <glib.h>
 
@@ -120,7 +119,6 @@ struct OrrNode {
 
     /* slots */
     OrrSlotsState slots;
-    OrrHeirs heirs;
     OrrMoves *moves;
     OrrTransit transit;
     OrrForwards forward;

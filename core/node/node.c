@@ -174,7 +174,7 @@ settle(OrrNode *node, OrrEffects *out)
         node->change++;
         orr_node_update_role(node, out);
         orr_election_step(node->election, node->now, &input, out);
-        orr_node_note_dead_shards(node);
+        node->coordinator->notice(node, ORR_NOTICE_CHANGED, out);
         orr_node_update_cluster_state(node, out);
         orr_pubsub_slots_changed(node, out);
         orr_tracking_slots_changed(node);

@@ -78,6 +78,18 @@ coordination_reset(OrrNode *node, OrrEffects *out)
 }
 
 static void
+coordination_time(OrrNode *node, OrrEffects *out)
+{
+    node->coordinator->time(node, out);
+}
+
+static OrrTime
+coordination_deadline(const OrrNode *node)
+{
+    return node->coordinator->deadline(node);
+}
+
+static void
 replication_time(OrrNode *node, OrrEffects *out)
 {
     orr_replication_step(node->replication, node->now, out);
@@ -106,15 +118,16 @@ static const Part parts[] = {
      .rest_deadline = orr_node_epoch_deadline},
     {.reset = orr_node_meets_reset},
     {.time = detector_time, .deadline = detector_deadline},
-    {.begin = coordination_begin, .free = coordination_free, .reset = coordination_reset},
     {.time = election_time, .deadline = election_deadline},
     {.reset = orr_node_forget_role,
      .time = orr_node_handover_time,
      .deadline = orr_node_role_deadline},
     {.reset = orr_node_drain_reset},
-    {.begin = orr_node_heirs_begin,
-     .time = orr_node_heirs_time,
-     .deadline = orr_node_heirs_deadline},
+    {.begin = coordination_begin,
+     .free = coordination_free,
+     .reset = coordination_reset,
+     .time = coordination_time,
+     .deadline = coordination_deadline},
     {.time = replication_time},
     {.time = each_second},
     {.begin = orr_node_data_begin,

@@ -122,7 +122,7 @@ orr_node_serves_slot(const OrrNode *node, OrrTime now_ns, uint16_t slot, uint64_
         orr_node_awaits_accord(node, slot) || orr_ranges_hold(node, slot) >= ORR_HOLD_WRITES) {
         return false;
     }
-    if (node->heirs.version != 0) {
+    if (node->slots.heritage_version != 0) {
         OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
 
         if (orr_node_awaits_heritage(node, &view)) {

@@ -20,8 +20,6 @@ typedef struct LateProposal {
 static struct {
     OrrCoordinator kind;
     const OrrCoordinator *real;
-    OrrElectionKind election;
-    const OrrElectionKind *real_election;
     GQueue undecided;   /* of LateProposal */
     OrrStatus decision; /* on the first of them; ORR_AGAIN: none yet */
 } late;
@@ -60,13 +58,12 @@ late_propose(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 }
 
 static inline void
-late_time(OrrElection *election, OrrNow now, OrrEffects *out)
+late_time(OrrNode *node, OrrEffects *out)
 {
-    OrrNode *node = election->sink.owner;
     OrrStatus decision = late.decision;
     LateProposal *first = NULL;
 
-    late.real_election->time(election, now, out);
+    late.real->time(node, out);
     if (decision == ORR_AGAIN) {
         return;
     }
@@ -91,11 +88,8 @@ late_begin(Box *box, size_t index)
     late.real = node->coordinator;
     late.kind = *node->coordinator;
     late.kind.propose = late_propose;
+    late.kind.time = late_time;
     node->coordinator = &late.kind;
-    late.real_election = node->election->kind;
-    late.election = *node->election->kind;
-    late.election.time = late_time;
-    node->election->kind = &late.election;
 }
 
 /* The type of the oldest proposal. */

@@ -22,6 +22,9 @@
 #include "node/base/map_change.h"
 #include "node/internal.h"
 
+struct OrrRangeMove;
+struct OrrRangeMessage;
+
 typedef enum OrrStoreMoment {
     ORR_STORE_STILL,        /* the end of a step that has changed neither members nor slots */
     ORR_STORE_STEP,         /* the end of any other step that concerned more than keys */
@@ -30,7 +33,11 @@ typedef enum OrrStoreMoment {
 
 /* Moments at which a kind may have work. It ignores those that it does not need. */
 typedef enum OrrNotice {
-    ORR_NOTICE_PLAN, /* the time of orr_rebalance_wake() has come */
+    ORR_NOTICE_CHANGED,    /* members or slots have changed in this step */
+    ORR_NOTICE_FENCE,      /* the node has looked at its lease */
+    ORR_NOTICE_REIGN,      /* the node leads its shard in another epoch, or no longer */
+    ORR_NOTICE_OPEN_SLOTS, /* a primary has worked on its moves of keys */
+    ORR_NOTICE_PLAN,       /* the time of orr_rebalance_wake() has come */
 } OrrNotice;
 
 typedef struct OrrCoordinator {
@@ -54,6 +61,25 @@ typedef struct OrrCoordinator {
      * or ORR_MERGE_KNOWN. */
     OrrMerge (*hear)(OrrNode *node, const OrrMapChange *news, OrrEffects *out);
     void (*notice)(OrrNode *node, OrrNotice what, OrrEffects *out);
+    /* As for the other parts of a node: parts.h. */
+    void (*time)(OrrNode *node, OrrEffects *out);
+    OrrTime (*deadline)(const OrrNode *node);
+
+    /* False while a pause of this primary would leave its successor without a majority. */
+    bool (*may_hand_over)(const OrrNode *node);
+    /* True if the kind gives the slots of a dead shard to the others. */
+    bool (*shares_out_dead)(const OrrNode *node);
+    /* A heard claim is about to take these slots from this primary's shard. */
+    void (*on_slots_taken)(OrrNode *node, const OrrSlotRange *range);
+
+    /* A move ends when the kind finds the new owner final; until then no node serves the slots.
+     * For keys it calls orr_node_slot_changed_hands(), at the latest with ORR_NOTICE_OPEN_SLOTS
+     * at this time. */
+    OrrTime (*open_slots_deadline)(const OrrNode *node);
+    /* For ranges it calls orr_range_clean() from here, while the move is HANDING_OVER. */
+    void (*conclude_range)(OrrNode *node, struct OrrRangeMove *move);
+    /* Gets the messages ASK, OUTCOME, QUERY, OWNERS and DONE of a move of ranges. */
+    void (*receive_range)(OrrNode *node, struct OrrRangeMessage *message);
 } OrrCoordinator;
 
 /* `news->origin` is ORR_MAP_HEARD or ORR_MAP_STORED; with the latter `out` may be NULL. */

@@ -380,8 +380,9 @@ static bool
 serves_undisturbed(const OrrNode *node)
 {
     return orr_node_leads(node) && node->era.writes == ORR_WRITES_AS_PRIMARY &&
-           node->slots.cluster_ok && node->transit.holds == NULL && node->heirs.version == 0 &&
-           node->proposals.undecided->len == 0 && !orr_node_moves_keys(node);
+           node->slots.cluster_ok && node->transit.holds == NULL &&
+           node->slots.heritage_version == 0 && node->proposals.undecided->len == 0 &&
+           !orr_node_moves_keys(node);
 }
 
 bool

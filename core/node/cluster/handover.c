@@ -1,6 +1,7 @@
 /* handover.c - a living primary gives its shard to a replica. */
 #include "membership/lease_length.h"
 #include "membership/tell.h"
+#include "node/base/coordinator.h"
 #include "node/base/proposals.h"
 #include "node/internal.h"
 
@@ -44,12 +45,10 @@ orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message, 
         return;
     }
     if (orr_node_is_primary(node)) {
-        const OrrId *electors;
-
         /* Until its electors know of its victory, a primary could not vote for its successor,
          * and during a pause they would not learn of it. The replica asks again. */
         if (message->type == ORR_MESSAGE_HANDOVER && orr_node_leads(node) &&
-            orr_election_electors(node->election, &electors) == 0) {
+            node->coordinator->may_hand_over(node)) {
             node->role.paused_until =
                 node->now.mono_ns +
                 2 * orr_lease_length_at_least(&node->context, handover->lease_ms);

@@ -3,6 +3,7 @@
  * with its consent. It stays until that election is settled: in a small cluster the successor
  * has no majority of its electors without it. Without a replica that follows, or a majority
  * that votes, it just goes. */
+#include "node/base/coordinator.h"
 #include "node/data/copies.h"
 #include "node/internal.h"
 
@@ -74,7 +75,6 @@ void
 orr_node_leave_time(OrrNode *node, OrrEffects *out)
 {
     OrrTime now_ns = node->now.mono_ns;
-    const OrrId *electors;
     Replicas replicas;
 
     if (node->leaving.until == 0 || now_ns < node->leaving.again_at) {
@@ -86,7 +86,7 @@ orr_node_leave_time(OrrNode *node, OrrEffects *out)
         return;
     }
     if (!orr_node_is_primary(node) || !node->role.ready ||
-        orr_election_electors(node->election, &electors) > 0) {
+        !node->coordinator->may_hand_over(node)) {
         return; /* a primary can vote only when its own election is settled */
     }
     node->role.paused_until = MAX(node->role.paused_until, node->leaving.until);

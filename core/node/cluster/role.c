@@ -5,6 +5,7 @@
  *        `---- a newer claim is heard ------+------- lease ran out -------'
  */
 #include "election/kinds.h"
+#include "node/base/coordinator.h"
 #include "node/base/proposals.h"
 #include "node/internal.h"
 
@@ -258,7 +259,7 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
         node->role.collision_until = node->now.mono_ns + orr_heartbeat_ns(&node->context);
         (void)orr_map_propose(node, &bump, ORR_NO_MAP_RECEIPT, out);
     }
-    orr_node_settle_heritage(node);
+    node->coordinator->notice(node, ORR_NOTICE_FENCE, out);
     if (node->context.behind && fence != ORR_FENCE_BEHIND) {
         orr_election_renew(node->election, node->now.mono_ns); /* that was for its vote only */
     }

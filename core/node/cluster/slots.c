@@ -1,5 +1,6 @@
 /* slots.c - the keys of slots that change hands; the state of the cluster. */
 #include "data/replication_node.h"
+#include "node/base/coordinator.h"
 #include "node/internal.h"
 
 /* Writes a FLUSH record, so that replicas and the log follow. */
@@ -168,7 +169,7 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
             }
             trace.count += part.range.last - part.range.first + 1u;
             if (!wanted) {
-                orr_node_note_heirs(node, &part.range);
+                node->coordinator->on_slots_taken(node, &part.range);
             }
             if (!orr_id_is_none(&claim->shard)) { /* given up, they have no better place */
                 lose_keys(node, &part.range, wanted, out);
@@ -193,6 +194,12 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
         empty_gained_slots(node, claim, out);
     }
     sync_drops(node, written, out);
+}
+
+bool
+orr_node_awaits_heritage(const OrrNode *node, const OrrSlotView *slot)
+{
+    return node->slots.heritage_version != 0 && slot->version >= node->slots.heritage_version;
 }
 
 /* Cluster state */

@@ -6,6 +6,7 @@
 
 #include <orrery/bus.h>
 #include <orrery/node.h>
+#include <orrery/slotmap.h>
 
 #include <glib.h>
 
@@ -16,6 +17,9 @@ typedef struct OrrSlotsState {
     OrrTime majority_since; /* a majority of the voters answers; ORR_NEVER: it does not */
     bool cluster_ok;
     bool state_traced;
+    /* The kind of coordination sets it while a majority may not know of inherited slots. Slots
+     * with this version or a later one are not served yet. 0: all are served. */
+    uint64_t heritage_version;
 } OrrSlotsState;
 
 /* Keys of slots that this shard no longer owns. */
@@ -34,6 +38,8 @@ bool orr_node_is_foreign(const OrrNode *node, uint16_t slot);
 /* A primary that begins to serve deletes the keys of such slots. It may have missed their
  * deletion as a replica, or lost it in a restart. */
 void orr_node_drop_strays(OrrNode *node, OrrEffects *out);
+/* True while this shard's slot is not served, because a majority may not know of it. */
+bool orr_node_awaits_heritage(const OrrNode *node, const OrrSlotView *slot);
 void orr_node_update_cluster_state(OrrNode *node, OrrEffects *out);
 /* True if a majority of the voters has answered probes that were sent after that time. */
 bool orr_node_voters_answered(const OrrNode *node, OrrTime since_ns);

@@ -2,12 +2,14 @@
 
 #include "node/base/proposals.h"
 #include "node/cluster/apply.h"
+#include "node/epoch_vote/outcome.h"
 
 static void
 begin(OrrNode *node)
 {
     node->coordination = g_new0(OrrVoteState, 1);
     orr_vote_state(node)->change.agreed = g_array_new(false, false, sizeof(OrrId));
+    orr_node_heirs_begin(node);
 }
 
 static void
@@ -29,6 +31,18 @@ static void
 notice(OrrNode *node, OrrNotice what, OrrEffects *out)
 {
     switch (what) {
+    case ORR_NOTICE_CHANGED:
+        orr_node_note_dead_shards(node);
+        break;
+    case ORR_NOTICE_FENCE:
+        orr_node_settle_heritage(node);
+        break;
+    case ORR_NOTICE_REIGN:
+        orr_given_reset(node);
+        break;
+    case ORR_NOTICE_OPEN_SLOTS:
+        orr_given_settle(node, out);
+        break;
     case ORR_NOTICE_PLAN:
         orr_change_work(node, out);
         break;
@@ -47,6 +61,34 @@ receive(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *o
     } else {
         orr_store_receive(node, peer, message, out);
     }
+}
+
+static bool
+may_hand_over(const OrrNode *node)
+{
+    const OrrId *electors = NULL;
+
+    return orr_election_electors(node->election, &electors) == 0;
+}
+
+static void
+conclude_range(OrrNode *node, OrrRangeMove *move)
+{
+    (move->view.imports ? orr_range_take_settle : orr_range_decide_settle)(node, move);
+}
+
+static void
+receive_range(OrrNode *node, OrrRangeMessage *message)
+{
+    static void (*const HANDLERS[ORR_MESSAGE_TYPES])(OrrNode *, OrrRangeMessage *) = {
+        [ORR_MESSAGE_RANGE_ASK] = orr_range_on_ask,
+        [ORR_MESSAGE_RANGE_OUTCOME] = orr_range_on_outcome,
+        [ORR_MESSAGE_RANGE_QUERY] = orr_range_on_query,
+        [ORR_MESSAGE_RANGE_OWNERS] = orr_range_on_owners,
+        [ORR_MESSAGE_RANGE_DONE] = orr_range_on_done,
+    };
+
+    HANDLERS[message->type](node, message);
 }
 
 /* False if the proposer has another shard, or its shard another epoch, than when it asked. */
@@ -134,4 +176,12 @@ const OrrCoordinator orr_epoch_vote_coordinator = {
     .propose = propose,
     .hear = hear,
     .notice = notice,
+    .time = orr_node_heirs_time,
+    .deadline = orr_node_heirs_deadline,
+    .may_hand_over = may_hand_over,
+    .shares_out_dead = orr_node_has_heirs,
+    .on_slots_taken = orr_node_note_heirs,
+    .open_slots_deadline = orr_given_deadline,
+    .conclude_range = conclude_range,
+    .receive_range = receive_range,
 };

@@ -4,19 +4,25 @@
  * A node decides on its own proposals at once, and gossip tells the others. A heard record
  * replaces an older one. `lowest-id` has another election, and otherwise uses this table too.
  *
- *   kind.c        the table: passes each type of change to its file
- *   membership.c  members that join, leave or change their shard
- *   primary.c     the claim of a winner, two primaries in one epoch, requests for votes
- *   claims.c      owners of slots, and counterclaims
- *   bonds.c       votes, promises, electors and voters on disk
- *   change.c, store.c  the plan of rebalancing: rounds.h
- *   restore.c     the map at a boot
+ *   kind.c          the table: passes each type of change to its file
+ *   membership.c    members that join, leave or change their shard
+ *   primary.c       the claim of a winner, two primaries in one epoch, requests for votes
+ *   claims.c        owners of slots, versions for moves, and counterclaims
+ *   move_given.c    a slot that was given is served once a majority of the voters knows it
+ *   range_decide.c  the outcome of a move of ranges at the source: outcome.h
+ *   range_take.c    the same at the target
+ *   heirs.c         the slots of a cache's dead shard go to the others
+ *   change.c        the two rounds that change the plan: rounds.h
+ *   store.c         the voters' side of these rounds
+ *   bonds.c         votes, promises, electors and voters on disk
+ *   restore.c       the map at a boot
  */
 #ifndef ORR_NODE_EPOCH_VOTE_KIND_H
 #define ORR_NODE_EPOCH_VOTE_KIND_H
 
 #include "node/base/coordinator.h"
 #include "node/epoch_vote/rounds.h"
+#include "node/rebalance/heirs.h"
 
 extern const OrrCoordinator orr_epoch_vote_coordinator;
 
@@ -30,7 +36,17 @@ typedef struct OrrBonds {
     bool failed;
 } OrrBonds;
 
+/* The request of move_given.c to the voters. */
+typedef struct OrrAccordRequest {
+    OrrTime accord_at;   /* when the voters were asked about slots that were given; or 0 */
+    OrrTime accord_next; /* they are not asked again before this */
+    OrrId giver;         /* the shard that gave these slots */
+    uint64_t given_in;   /* its epoch then */
+} OrrAccordRequest;
+
 typedef struct OrrVoteState {
+    OrrAccordRequest accord;
+    OrrHeirs heirs;
     OrrBonds bonds;
     OrrChange change;
 } OrrVoteState;
@@ -39,6 +55,12 @@ static inline OrrVoteState *
 orr_vote_state(const OrrNode *node)
 {
     return node->coordination;
+}
+
+static inline OrrAccordRequest *
+orr_accord_of(const OrrNode *node)
+{
+    return &orr_vote_state(node)->accord;
 }
 
 /* A function that decides on a proposal returns false if it refuses it. */
@@ -73,5 +95,15 @@ bool orr_claims_decide(OrrNode *node, const OrrMapChange *change, OrrEffects *ou
 /* Opens a move, with a new version if it needs one. */
 bool orr_claims_open(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
 OrrMerge orr_claims_hear(OrrNode *node, const OrrMapChange *news, OrrEffects *out);
+
+/* move_given.c */
+/* A heard claim is about to be applied. Slots that it gives to this shard are served only when
+ * the voters agree, also if this node has not asked for them. */
+void orr_given_expect(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out);
+/* Stops asking the voters. They would refuse every later lease once the giver has a new epoch.
+ */
+void orr_given_reset(OrrNode *node);
+void orr_given_settle(OrrNode *node, OrrEffects *out);
+OrrTime orr_given_deadline(const OrrNode *node);
 
 #endif

@@ -193,7 +193,9 @@ ask_back(OrrNode *node, const OrrSlotsRecord *part, uint64_t version, GArray *cl
     if (orr_id_equal(&part->shard, &own->id)) {
         return true;
     }
-    if (orr_id_is_none(&part->shard) || orr_node_dies_without_heirs(node, &part->shard) ||
+    if (orr_id_is_none(&part->shard) ||
+        (!node->coordinator->shares_out_dead(node) &&
+         orr_node_shard_is_dead(node, &part->shard)) ||
         ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
         OrrSlotsRecord claim = {own->id, version, part->range};
 
@@ -351,7 +353,7 @@ orr_node_drain_time(OrrNode *node, OrrEffects *out)
     if (node->rebalance->sent_away.count > 0) {
         leave_to_plan(node, out);
     }
-    if (self->probe.slow && self->shard->slot_count > 0 && node->heirs.version == 0 &&
+    if (self->probe.slow && self->shard->slot_count > 0 && node->slots.heritage_version == 0 &&
         (node->drain.count == 0 || node->drain.returning)) {
         drain(node, out);
     } else if (wants_slots_back(node)) {

@@ -23,13 +23,19 @@
  * sent N less a heartbeat before the verdict, or earlier. So the last lease ends three
  * heartbeats after the verdict, and among the majority that accuses is one of each majority
  * that grants. */
-#include "node/internal.h"
+#include "node/epoch_vote/kind.h"
 #include "node/moves/keys/move.h"
 
 #define LEASE_HEARTBEATS 3
 
-static bool
-inherits(const OrrNode *node)
+static OrrHeirs *
+heirs_of(const OrrNode *node)
+{
+    return &orr_vote_state(node)->heirs;
+}
+
+bool
+orr_node_has_heirs(const OrrNode *node)
 {
     const OrrSettings *settings = &node->config.settings;
 
@@ -81,10 +87,10 @@ orr_node_note_dead_shards(OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
 
-    bool none_before = node->heirs.inherit_at == ORR_NEVER;
+    bool none_before = heirs_of(node)->inherit_at == ORR_NEVER;
 
-    node->heirs.inherit_at = ORR_NEVER;
-    if (!inherits(node) || (members->slots_unserved == 0 && none_before)) {
+    heirs_of(node)->inherit_at = ORR_NEVER;
+    if (!orr_node_has_heirs(node) || (members->slots_unserved == 0 && none_before)) {
         return;
     }
     for (size_t i = 0; i < members->shard_count; i++) {
@@ -97,17 +103,11 @@ orr_node_note_dead_shards(OrrNode *node)
         if (shard->dead_since == 0) {
             shard->dead_since = node->now.mono_ns;
         }
-        node->heirs.inherit_at = MIN(node->heirs.inherit_at, due_at(node, shard));
+        heirs_of(node)->inherit_at = MIN(heirs_of(node)->inherit_at, due_at(node, shard));
     }
-    if (node->heirs.inherit_at != ORR_NEVER) {
-        node->heirs.inherit_at += rank_of(node) * node->config.settings.rank_delay_ns;
+    if (heirs_of(node)->inherit_at != ORR_NEVER) {
+        heirs_of(node)->inherit_at += rank_of(node) * node->config.settings.rank_delay_ns;
     }
-}
-
-bool
-orr_node_dies_without_heirs(const OrrNode *node, const OrrId *shard)
-{
-    return !inherits(node) && orr_node_shard_is_dead(node, shard);
 }
 
 /* Accord */
@@ -117,22 +117,22 @@ orr_node_dies_without_heirs(const OrrNode *node, const OrrId *shard)
 static void
 ask_voters(OrrNode *node)
 {
-    const OrrMoves *moves = node->moves;
-    bool shared = moves->accord_at > 0;
+    const OrrAccordRequest *given = orr_accord_of(node);
+    bool shared = given->accord_at > 0;
 
-    node->heirs.since = node->now.mono_ns;
-    node->heirs.at = node->now.mono_ns + node->context.lease_length.own_ns / 4;
+    heirs_of(node)->since = node->now.mono_ns;
+    heirs_of(node)->at = node->now.mono_ns + node->context.lease_length.own_ns / 4;
     orr_election_seek_accord(node->election, node->now.mono_ns,
-                             shared ? &moves->giver : &ORR_ID_NONE,
-                             shared ? moves->given_in : 0);
+                             shared ? &given->giver : &ORR_ID_NONE,
+                             shared ? given->given_in : 0);
 }
 
 static void
 stop_asking(OrrNode *node, OrrTime again_at)
 {
-    node->heirs.since = 0;
-    node->heirs.at = again_at;
-    if (node->moves->accord_at == 0) {
+    heirs_of(node)->since = 0;
+    heirs_of(node)->at = again_at;
+    if (orr_accord_of(node)->accord_at == 0) {
         orr_election_end_accord(node->election);
     }
 }
@@ -144,26 +144,22 @@ orr_node_expect_heritage(OrrNode *node, const OrrSlotsRecord *claim)
     uint32_t cursor = claim->range.first;
     OrrSlotsRecord part;
 
-    if (!inherits(node) || !orr_id_equal(&claim->shard, own) || !orr_node_is_primary(node)) {
+    if (!orr_node_has_heirs(node) || !orr_id_equal(&claim->shard, own) ||
+        !orr_node_is_primary(node)) {
         return;
     }
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
            ORR_OK) {
         if (!orr_id_is_none(&part.shard) && !orr_id_equal(&part.shard, own) &&
             part.version < claim->version) {
-            node->heirs.version = node->heirs.version == 0
-                                      ? claim->version
-                                      : MIN(node->heirs.version, claim->version);
+            node->slots.heritage_version =
+                node->slots.heritage_version == 0
+                    ? claim->version
+                    : MIN(node->slots.heritage_version, claim->version);
             ask_voters(node);
             return;
         }
     }
-}
-
-bool
-orr_node_awaits_heritage(const OrrNode *node, const OrrSlotView *slot)
-{
-    return node->heirs.version != 0 && slot->version >= node->heirs.version;
 }
 
 /* Voters that do not agree do not renew the lease either: so for half of the time they are not
@@ -173,33 +169,33 @@ orr_node_settle_heritage(OrrNode *node)
 {
     OrrTime now_ns = node->now.mono_ns;
 
-    if (node->heirs.version == 0 && !node->heirs.speaks) {
-        if (node->heirs.since != 0) {
+    if (node->slots.heritage_version == 0 && !heirs_of(node)->speaks) {
+        if (heirs_of(node)->since != 0) {
             stop_asking(node, ORR_NEVER);
         }
-        node->heirs.at = ORR_NEVER;
+        heirs_of(node)->at = ORR_NEVER;
         return;
     }
-    if (node->heirs.since == 0) {
-        if (now_ns >= node->heirs.at) {
+    if (heirs_of(node)->since == 0) {
+        if (now_ns >= heirs_of(node)->at) {
             ask_voters(node);
         }
     } else if (orr_election_has_accord(node->election, now_ns)) {
         stop_asking(node, ORR_NEVER);
-        if (node->heirs.version != 0) {
-            node->heirs.version = 0;
+        if (node->slots.heritage_version != 0) {
+            node->slots.heritage_version = 0;
             node->change++;
             orr_node_unpark(node);
         }
-        node->heirs.may_speak = node->heirs.speaks;
-        node->heirs.speaks = false;
-        if (node->heirs.may_speak) {
-            node->heirs.inherit_at = now_ns;
+        heirs_of(node)->may_speak = heirs_of(node)->speaks;
+        heirs_of(node)->speaks = false;
+        if (heirs_of(node)->may_speak) {
+            heirs_of(node)->inherit_at = now_ns;
         }
-    } else if (now_ns >= node->heirs.at) {
-        node->heirs.at = now_ns + node->context.lease_length.own_ns / 4;
-        if (orr_node_voters_answered(node, node->heirs.since)) { /* or they are far away */
-            stop_asking(node, node->heirs.at);
+    } else if (now_ns >= heirs_of(node)->at) {
+        heirs_of(node)->at = now_ns + node->context.lease_length.own_ns / 4;
+        if (orr_node_voters_answered(node, heirs_of(node)->since)) { /* or they are far away */
+            stop_asking(node, heirs_of(node)->at);
         }
     }
 }
@@ -228,20 +224,20 @@ void
 orr_node_heirs_time(OrrNode *node, OrrEffects *out)
 {
     OrrTime now_ns = node->now.mono_ns;
-    bool may_speak = node->heirs.may_speak;
+    bool may_speak = heirs_of(node)->may_speak;
 
-    if (now_ns < node->heirs.inherit_at) {
+    if (now_ns < heirs_of(node)->inherit_at) {
         return;
     }
-    node->heirs.inherit_at =
+    heirs_of(node)->inherit_at =
         now_ns + orr_heartbeat_ns(&node->context); /* if it cannot be now */
-    node->heirs.may_speak = false;
+    heirs_of(node)->may_speak = false;
     if (!orr_node_leads(node) || !orr_node_takes_slots(orr_node_self(node))) {
-        node->heirs.speaks = false;
+        heirs_of(node)->speaks = false;
     } else if (may_speak) {
         share_out_dead(node, out);
-    } else if (!node->heirs.speaks) {
-        node->heirs.speaks = true;
+    } else if (!heirs_of(node)->speaks) {
+        heirs_of(node)->speaks = true;
         ask_voters(node);
     }
 }
@@ -254,7 +250,7 @@ orr_node_note_heirs(OrrNode *node, const OrrSlotRange *range)
                 node->role.fence == ORR_FENCE_NO_LEASE ||
                 node->role.fence == ORR_FENCE_NOT_PRIMARY;
 
-    if (inherits(node) && away && node->drain.count < ORR_DRAINED_RANGES_MAX) {
+    if (orr_node_has_heirs(node) && away && node->drain.count < ORR_DRAINED_RANGES_MAX) {
         node->drain.ranges[node->drain.count++] = *range;
         node->drain.returning = true;
     }
@@ -263,12 +259,12 @@ orr_node_note_heirs(OrrNode *node, const OrrSlotRange *range)
 void
 orr_node_heirs_begin(OrrNode *node)
 {
-    node->heirs.inherit_at = ORR_NEVER;
-    node->heirs.at = ORR_NEVER;
+    heirs_of(node)->inherit_at = ORR_NEVER;
+    heirs_of(node)->at = ORR_NEVER;
 }
 
 OrrTime
 orr_node_heirs_deadline(const OrrNode *node)
 {
-    return MIN(node->heirs.inherit_at, node->heirs.at);
+    return MIN(heirs_of(node)->inherit_at, heirs_of(node)->at);
 }

@@ -7,13 +7,10 @@
 
 typedef struct OrrHeirs {
     OrrTime inherit_at; /* when slots of dead nodes are due; ORR_NEVER */
-    /* The version that awaits a majority of the voters: slots that came by this version, or
-     * later, are not served yet; or 0. */
-    uint64_t version;
-    bool speaks;    /* this node wants to give away the slots of the dead */
-    bool may_speak; /* it has been heard by a majority just now */
-    OrrTime since;  /* the voters are asked; 0: not now */
-    OrrTime at;     /* they are asked again, or no more */
+    bool speaks;        /* this node wants to give away the slots of the dead */
+    bool may_speak;     /* it has been heard by a majority just now */
+    OrrTime since;      /* the voters are asked; 0: not now */
+    OrrTime at;         /* they are asked again, or no more */
 } OrrHeirs;
 
 void orr_node_heirs_begin(OrrNode *node);
@@ -26,10 +23,8 @@ void orr_node_heirs_time(OrrNode *node, OrrEffects *out);
 void orr_node_expect_heritage(OrrNode *node, const OrrSlotsRecord *claim);
 /* At the end of each step: looks whether the voters agree. */
 void orr_node_settle_heritage(OrrNode *node);
-/* True while this shard's slot is not served, because a majority may not know of it. */
-bool orr_node_awaits_heritage(const OrrNode *node, const OrrSlotView *slot);
-/* True if no member of the shard lives, and no node will share out its slots. */
-bool orr_node_dies_without_heirs(const OrrNode *node, const OrrId *shard);
+/* True if the others share out the slots of a dead shard. */
+bool orr_node_has_heirs(const OrrNode *node);
 /* This node's shard has lost slots by a claim that it heard. */
 void orr_node_note_heirs(OrrNode *node, const OrrSlotRange *range);
 

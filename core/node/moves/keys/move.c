@@ -295,7 +295,7 @@ follow_role(OrrNode *node, OrrEffects *out)
         return;
     }
     moves->reign = reign;
-    orr_given_reset(node);
+    node->coordinator->notice(node, ORR_NOTICE_REIGN, out);
     moves->thrown = 0;
     g_array_set_size(moves->mates, 0);
     orr_out_drop_all(node);

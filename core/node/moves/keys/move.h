@@ -31,7 +31,6 @@
  *   move_check.c what a new primary asks before it serves what it found
  *   move_dead.c  what was sent to a shard that died
  *   move_take.c  the last step: the slot changes hands
- *   move_given.c and is served, once a majority of the voters knows
  *   move_waits.c what a move waits for, for INFO
  *   away.c       keys that go to servers outside of the cluster
  *
@@ -200,10 +199,6 @@ struct OrrMoves {
     uint64_t last;         /* number of a transfer or question */
     GPtrArray *out;        /* of OrrTransfer, by number */
     GPtrArray *away;       /* of OrrAway: away.h */
-    OrrTime accord_at;     /* when the voters were asked about slots that were given; or 0 */
-    OrrTime accord_next;   /* not before */
-    OrrId giver;           /* of these slots, */
-    uint64_t given_in;     /* in that epoch of its shard */
     GHashTable *frozen;    /* GBytes -> OrrTransfer, NULL: away; looked up, never iterated */
     GPtrArray *dead;       /* transfers to shards that died; move_dead.c */
     OrrTime dead_at;       /* the next look at them */
@@ -385,21 +380,9 @@ void orr_take_on_take(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEf
 /* False if this node must ignore that peer's MOVE_TAKE for now. */
 bool orr_take_may_give(const OrrNode *node, const OrrMember *peer, uint16_t slot);
 void orr_take_on_given(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
-
-/* move_given.c */
 /* True if the slot map says that this shard has the slot, and it is not served yet. */
 bool orr_given_is_pending(const OrrNode *node, const OrrOpenSlot *open);
-/* A claim that was heard, and is about to be applied: what it gives to this shard, though
- * nobody asked for it, is taken like a slot that was. */
-void orr_given_expect(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out);
+/* The owner has confirmed the gift in this epoch of its shard. */
 void orr_given_note(OrrNode *node, OrrOpenSlot *open, uint64_t epoch);
-/* For ranges: asks the voters, unless they are being asked already. orr_ranges_on_accord() is
- * called when they agree. */
-void orr_given_seek(OrrNode *node, const OrrId *giver, uint64_t epoch);
-/* Stops asking the voters. They would refuse every later lease once the giver has a new epoch.
- */
-void orr_given_reset(OrrNode *node);
-void orr_given_settle(OrrNode *node, OrrEffects *out);
-OrrTime orr_given_deadline(const OrrNode *node);
 
 #endif

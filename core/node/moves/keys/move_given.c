@@ -9,25 +9,8 @@
  * Clients that come meanwhile wait, as a rule for a round trip. Slots of one giver are agreed
  * to together. */
 #include "node/cluster/apply.h"
-#include "node/moves/keys/move.h"
-#include "node/moves/ranges/ranges.h"
-
-bool
-orr_given_is_pending(const OrrNode *node, const OrrOpenSlot *open)
-{
-    return open->state != ORR_OPEN_MIGRATING &&
-           !ORR_PLANTED(&node->config.settings, GIVEN_UNTOLD) &&
-           orr_slotmap_owns(node->context.slotmap, open->slot, &orr_node_self(node)->shard->id);
-}
-
-bool
-orr_node_awaits_accord(const OrrNode *node, uint16_t slot)
-{
-    const OrrOpenSlot *open =
-        node->moves->open->len == 0 ? NULL : orr_open_find(node->moves, slot);
-
-    return open != NULL && orr_given_is_pending(node, open);
-}
+#include "node/epoch_vote/kind.h"
+#include "node/epoch_vote/outcome.h"
 
 static uint64_t
 epoch_of(const OrrNode *node, const OrrId *shard_id)
@@ -35,15 +18,6 @@ epoch_of(const OrrNode *node, const OrrId *shard_id)
     const OrrShard *shard = orr_members_shard(node->context.members, shard_id);
 
     return shard == NULL ? 0 : shard->epoch;
-}
-
-void
-orr_given_note(OrrNode *node, OrrOpenSlot *open, uint64_t epoch)
-{
-    if (open->given_in != epoch && orr_given_is_pending(node, open)) {
-        open->given_in = epoch;
-        open->given_at = node->now.mono_ns;
-    }
 }
 
 /* Only with leases there are voters to agree. */
@@ -105,18 +79,20 @@ orr_given_expect(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
 static bool
 is_agreed(const OrrNode *node, const OrrOpenSlot *open)
 {
-    const OrrMoves *moves = node->moves;
+    const OrrAccordRequest *accord = orr_accord_of(node);
 
-    return orr_given_is_pending(node, open) && open->given_in == moves->given_in &&
-           open->given_at <= moves->accord_at && orr_id_equal(&open->peer, &moves->giver);
+    return orr_given_is_pending(node, open) && open->given_in == accord->given_in &&
+           open->given_at <= accord->accord_at && orr_id_equal(&open->peer, &accord->giver);
 }
 
 static void
 end(OrrNode *node, OrrTime pause)
 {
-    node->moves->accord_at = 0;
-    node->moves->accord_next = node->now.mono_ns + pause;
-    if (node->heirs.since == 0) { /* heirs.c shares the request */
+    OrrAccordRequest *accord = orr_accord_of(node);
+
+    accord->accord_at = 0;
+    accord->accord_next = node->now.mono_ns + pause;
+    if (orr_vote_state(node)->heirs.since == 0) { /* heirs.c shares the request */
         orr_election_end_accord(node->election);
     }
 }
@@ -124,8 +100,26 @@ end(OrrNode *node, OrrTime pause)
 void
 orr_given_reset(OrrNode *node)
 {
-    if (node->moves->accord_at > 0) {
+    if (orr_accord_of(node)->accord_at > 0) {
         end(node, 0);
+    }
+}
+
+static void
+tell_ranges(OrrNode *node)
+{
+    const OrrRanges *ranges = node->transit.ranges;
+    const OrrAccordRequest *asked = orr_accord_of(node);
+
+    for (guint i = 0; ranges != NULL && i < ranges->running->len; i++) {
+        OrrRangeMove *move = g_ptr_array_index(ranges->running, i);
+
+        if (move->accord_at > 0 && move->accord_at <= asked->accord_at &&
+            (!move->view.imports || (orr_id_equal(&move->shard, &asked->giver) &&
+                                     move->in.given_in == asked->given_in))) {
+            move->agreed = true;
+        }
+        orr_ranges_changed(node); /* other moves may ask now */
     }
 }
 
@@ -135,6 +129,7 @@ orr_given_reset(OrrNode *node)
 static void
 await(OrrNode *node, OrrEffects *out)
 {
+    OrrAccordRequest *accord = orr_accord_of(node);
     OrrMoves *moves = node->moves;
     OrrTime patience = node->context.lease_length.own_ns / 4;
 
@@ -149,10 +144,10 @@ await(OrrNode *node, OrrEffects *out)
             }
         }
         orr_open_end_batch(node, batch, out);
-        orr_ranges_on_accord(node);
+        tell_ranges(node);
         end(node, 0);
-    } else if (node->now.mono_ns - moves->accord_at >= patience &&
-               orr_node_voters_answered(node, moves->accord_at)) {
+    } else if (node->now.mono_ns - accord->accord_at >= patience &&
+               orr_node_voters_answered(node, accord->accord_at)) {
         end(node, patience);
     }
 }
@@ -160,23 +155,39 @@ await(OrrNode *node, OrrEffects *out)
 static void
 ask_voters(OrrNode *node, const OrrId *giver, uint64_t epoch)
 {
-    OrrMoves *moves = node->moves;
+    OrrAccordRequest *accord = orr_accord_of(node);
 
-    moves->accord_at = node->now.mono_ns;
-    moves->giver = *giver;
-    moves->given_in = epoch;
-    orr_election_seek_accord(node->election, moves->accord_at, giver, epoch);
+    accord->accord_at = node->now.mono_ns;
+    accord->giver = *giver;
+    accord->given_in = epoch;
+    orr_election_seek_accord(node->election, accord->accord_at, giver, epoch);
 }
 
-void
-orr_given_seek(OrrNode *node, const OrrId *giver, uint64_t epoch)
+/* Asks the voters, unless they are being asked already. */
+static void
+seek_for_range(OrrNode *node, const OrrId *giver, uint64_t epoch)
 {
-    if (node->moves->accord_at == 0 && node->now.mono_ns >= node->moves->accord_next) {
+    OrrAccordRequest *accord = orr_accord_of(node);
+
+    if (accord->accord_at == 0 && node->now.mono_ns >= accord->accord_next) {
         ask_voters(node, giver, epoch);
     }
-    if (node->moves->accord_at > 0 && !node->slots.changed) { /* the voters are counted */
+    if (accord->accord_at > 0 && !node->slots.changed) { /* the voters are counted */
         await(node, node->out);
     }
+}
+
+bool
+orr_range_is_agreed(OrrNode *node, OrrRangeMove *move)
+{
+    if (move->accord_at == 0) {
+        move->accord_at = node->now.mono_ns;
+    }
+    if (!move->agreed) {
+        seek_for_range(node, move->view.imports ? &move->shard : &ORR_ID_NONE,
+                       move->in.given_in);
+    }
+    return move->agreed;
 }
 
 static void
@@ -197,6 +208,7 @@ seek(OrrNode *node)
 void
 orr_given_settle(OrrNode *node, OrrEffects *out)
 {
+    OrrAccordRequest *accord = orr_accord_of(node);
     OrrMoves *moves = node->moves;
 
     for (guint i = 0; i < moves->open->len; i++) {
@@ -207,10 +219,10 @@ orr_given_settle(OrrNode *node, OrrEffects *out)
             open->again_at = 0;
         }
     }
-    if (moves->accord_at > 0) {
+    if (accord->accord_at > 0) {
         await(node, out);
     }
-    if (moves->accord_at == 0 && node->now.mono_ns >= moves->accord_next) {
+    if (accord->accord_at == 0 && node->now.mono_ns >= accord->accord_next) {
         seek(node);
     }
 }
@@ -218,13 +230,13 @@ orr_given_settle(OrrNode *node, OrrEffects *out)
 OrrTime
 orr_given_deadline(const OrrNode *node)
 {
-    const OrrMoves *moves = node->moves;
+    const OrrAccordRequest *accord = orr_accord_of(node);
 
-    if (moves->accord_at > 0) {
+    if (accord->accord_at > 0) {
         OrrTime patience = node->context.lease_length.own_ns / 4;
-        OrrTime due = moves->accord_at + patience;
+        OrrTime due = accord->accord_at + patience;
 
         return due > node->now.mono_ns ? due : node->now.mono_ns + patience;
     }
-    return moves->accord_next > node->now.mono_ns ? moves->accord_next : ORR_NEVER;
+    return accord->accord_next > node->now.mono_ns ? accord->accord_next : ORR_NEVER;
 }

@@ -55,6 +55,32 @@ is_surely_dead(const OrrNode *node, const OrrId *shard_id)
     return true;
 }
 
+bool
+orr_given_is_pending(const OrrNode *node, const OrrOpenSlot *open)
+{
+    return open->state != ORR_OPEN_MIGRATING &&
+           !ORR_PLANTED(&node->config.settings, GIVEN_UNTOLD) &&
+           orr_slotmap_owns(node->context.slotmap, open->slot, &orr_node_self(node)->shard->id);
+}
+
+bool
+orr_node_awaits_accord(const OrrNode *node, uint16_t slot)
+{
+    const OrrOpenSlot *open =
+        node->moves->open->len == 0 ? NULL : orr_open_find(node->moves, slot);
+
+    return open != NULL && orr_given_is_pending(node, open);
+}
+
+void
+orr_given_note(OrrNode *node, OrrOpenSlot *open, uint64_t epoch)
+{
+    if (open->given_in != epoch && orr_given_is_pending(node, open)) {
+        open->given_in = epoch;
+        open->given_at = node->now.mono_ns;
+    }
+}
+
 static void
 ask(OrrNode *node, const OrrId *shard, const OrrMove *move, OrrEffects *out)
 {
@@ -141,7 +167,7 @@ orr_take_settle(OrrNode *node, OrrEffects *out)
             take(node, one, out);
         }
     }
-    orr_given_settle(node, out);
+    node->coordinator->notice(node, ORR_NOTICE_OPEN_SLOTS, out);
 }
 
 OrrTime
@@ -156,7 +182,7 @@ orr_take_deadline(const OrrNode *node)
             deadline = MIN(deadline, open->again_at);
         }
     }
-    return orr_earlier(deadline, orr_given_deadline(node));
+    return orr_earlier(deadline, node->coordinator->open_slots_deadline(node));
 }
 
 /* The owner */

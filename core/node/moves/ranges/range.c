@@ -297,37 +297,6 @@ orr_range_sees_new_map(const OrrNode *node, OrrRangeMove *move)
     return move->map_seen != before;
 }
 
-bool
-orr_range_is_agreed(OrrNode *node, OrrRangeMove *move)
-{
-    if (move->accord_at == 0) {
-        move->accord_at = node->now.mono_ns;
-    }
-    if (!move->agreed) {
-        orr_given_seek(node, move->view.imports ? &move->shard : &ORR_ID_NONE,
-                       move->in.given_in);
-    }
-    return move->agreed;
-}
-
-void
-orr_ranges_on_accord(OrrNode *node)
-{
-    const OrrRanges *ranges = node->transit.ranges;
-    const OrrMoves *asked = node->moves;
-
-    for (guint i = 0; ranges != NULL && i < ranges->running->len; i++) {
-        OrrRangeMove *move = g_ptr_array_index(ranges->running, i);
-
-        if (move->accord_at > 0 && move->accord_at <= asked->accord_at &&
-            (!move->view.imports || (orr_id_equal(&move->shard, &asked->giver) &&
-                                     move->in.given_in == asked->given_in))) {
-            move->agreed = true;
-        }
-        orr_ranges_changed(node); /* other moves may ask now */
-    }
-}
-
 /* Slots */
 
 uint32_t

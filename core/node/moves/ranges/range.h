@@ -12,18 +12,7 @@
  * This is two-phase commit, with the source as coordinator and its claim as the decision. To
  * "list" a move is to put it into the table of open slots (move_open.c), which is on disk and
  * at the replicas. A primary that finds a listed move serves none of its slots until it knows
- * the outcome:
- *
- * - The target asks the source's present primary (ASK).
- * - The target serves only after a majority of the voters has confirmed the claim, and that the
- *   source's shard has no newer primary ("Accord" in detector.h). A new primary of the source
- *   has compared its slots with a majority, too. So if it still owns the slots, the target has
- *   not served them. It then keeps them with a greater version, which makes a late claim void.
- * - A source that has restarted in the same epoch may have forgotten its claim. It asks the
- *   target first (QUERY). This saves a sync during the pause.
- *
- * Each epoch of the source has two versions for these claims, above those of earlier epochs, as
- * with the ballots of Paxos: orr_range_ballot().
+ * the outcome. The kind of coordination finds that out: epoch_vote/outcome.h.
  *
  * Each message begins with the name of the move. The sender repeats it until it is answered.
  *
@@ -32,8 +21,8 @@
  *   range.c         one move: states, slots, messages
  *   range_table.c   listed moves, on disk and at replicas
  *   range_stream.c  the records that a source sends
- *   range_out.c     the source until it decides; range_decide.c from then on
- *   range_in.c      the target until the source decides; range_take.c from then on
+ *   range_out.c     the source until it decides; the kind from then on
+ *   range_in.c      the target until the source decides; the kind from then on
  */
 #ifndef ORR_NODE_MOVES_RANGE_H
 #define ORR_NODE_MOVES_RANGE_H
@@ -121,6 +110,7 @@ typedef struct OrrRanges {
 
 /* A received message. */
 typedef struct OrrRangeMessage {
+    OrrMessageType type;
     const OrrMember *peer;
     const OrrMove *head;
     OrrId name;
@@ -132,14 +122,6 @@ static inline const OrrId *
 orr_range_own_shard(const OrrNode *node)
 {
     return &orr_node_self(node)->shard->id;
-}
-
-/* The version with which slots go to the target in that epoch of the source. With the next
- * version they stay. */
-static inline uint64_t
-orr_range_ballot(const OrrRangeMove *move, uint64_t epoch)
-{
-    return move->version + 2 * (MAX(epoch, move->epoch) - move->epoch);
 }
 
 /* A successor of the target needs the copy. A successor of the source learns the outcome from
@@ -200,8 +182,6 @@ bool orr_range_peer_is_gone(const OrrNode *node, const OrrRangeMove *move, uint6
 bool orr_range_peer_is_lost(const OrrNode *node, const OrrRangeMove *move);
 /* True if the slot map has changed since the last call. */
 bool orr_range_sees_new_map(const OrrNode *node, OrrRangeMove *move);
-/* Asks the voters to confirm this shard's slots; true once they have. */
-bool orr_range_is_agreed(OrrNode *node, OrrRangeMove *move);
 
 /* The first of `slots` that is in `range`, or ORR_SLOT_COUNT. O(log n). */
 uint32_t orr_range_first_in(const GArray *slots, OrrSlotRange range);
@@ -277,22 +257,11 @@ void orr_range_end_pause(OrrNode *node, OrrRangeMove *move);
 void orr_range_on_ack(OrrNode *node, OrrRangeMessage *message);
 void orr_range_on_stored(OrrNode *node, OrrRangeMessage *message);
 
-/* range_decide.c */
-void orr_range_decide_settle(OrrNode *node, OrrRangeMove *move);
-void orr_range_on_ask(OrrNode *node, OrrRangeMessage *message);
-void orr_range_on_owners(OrrNode *node, OrrRangeMessage *message);
-void orr_range_on_done(OrrNode *node, OrrRangeMessage *message);
-
 /* range_in.c */
 void orr_range_in_settle(OrrNode *node, OrrRangeMove *move);
 void orr_range_on_begin(OrrNode *node, OrrRangeMessage *message);
 void orr_range_on_chunk(OrrNode *node, OrrRangeMessage *message);
 void orr_range_on_sync(OrrNode *node, OrrRangeMessage *message);
 void orr_range_in_on_failed(OrrNode *node, OrrRangeMessage *message);
-
-/* range_take.c */
-void orr_range_take_settle(OrrNode *node, OrrRangeMove *move);
-void orr_range_on_outcome(OrrNode *node, OrrRangeMessage *message);
-void orr_range_on_query(OrrNode *node, OrrRangeMessage *message);
 
 #endif

@@ -1,6 +1,6 @@
 /* range_decide.c - the source of a move from its decision on: it tells the target the outcome,
  * and deletes its keys last. A new primary of the source finds the outcome here. */
-#include "node/moves/ranges/range.h"
+#include "node/epoch_vote/outcome.h"
 
 static void
 tell_outcome(OrrNode *node, const OrrId *shard, const OrrId *name, const GArray *slots)

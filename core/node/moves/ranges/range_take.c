@@ -1,6 +1,6 @@
 /* range_take.c - the target of a move once the source may have decided: it learns the outcome,
  * and then serves its copy or deletes it. */
-#include "node/moves/ranges/range.h"
+#include "node/epoch_vote/outcome.h"
 
 /* The source deletes its keys after this message, so this shard's slots go to disk first. */
 static void

@@ -328,6 +328,12 @@ on_failed(OrrNode *node, OrrRangeMessage *message)
     }
 }
 
+static void
+tell_kind(OrrNode *node, OrrRangeMessage *message)
+{
+    node->coordinator->receive_range(node, message);
+}
+
 typedef enum Side { AT_SOURCE, AT_TARGET, AT_BOTH } Side;
 
 static const struct {
@@ -341,19 +347,21 @@ static const struct {
     [ORR_MESSAGE_RANGE_SYNC] = {orr_range_on_sync, AT_TARGET},
     [ORR_MESSAGE_RANGE_STORED] = {orr_range_on_stored, AT_SOURCE},
     [ORR_MESSAGE_RANGE_FAILED] = {on_failed, AT_BOTH},
-    [ORR_MESSAGE_RANGE_ASK] = {orr_range_on_ask, AT_SOURCE},
-    [ORR_MESSAGE_RANGE_OUTCOME] = {orr_range_on_outcome, AT_TARGET},
-    [ORR_MESSAGE_RANGE_QUERY] = {orr_range_on_query, AT_TARGET},
-    [ORR_MESSAGE_RANGE_OWNERS] = {orr_range_on_owners, AT_SOURCE},
-    [ORR_MESSAGE_RANGE_DONE] = {orr_range_on_done, AT_SOURCE},
+    [ORR_MESSAGE_RANGE_ASK] = {tell_kind, AT_SOURCE},
+    [ORR_MESSAGE_RANGE_OUTCOME] = {tell_kind, AT_TARGET},
+    [ORR_MESSAGE_RANGE_QUERY] = {tell_kind, AT_TARGET},
+    [ORR_MESSAGE_RANGE_OWNERS] = {tell_kind, AT_SOURCE},
+    [ORR_MESSAGE_RANGE_DONE] = {tell_kind, AT_SOURCE},
 };
 
 /* Only the present primaries of two shards speak of a move. */
 void
 orr_ranges_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *message)
 {
-    OrrRangeMessage heard = {
-        .peer = peer, .head = &message->move, .body = {message->move.body, false}};
+    OrrRangeMessage heard = {.type = message->type,
+                             .peer = peer,
+                             .head = &message->move,
+                             .body = {message->move.body, false}};
     Side side = HANDLERS[message->type].side;
 
     heard.name = orr_take_id(&heard.body);
@@ -468,7 +476,7 @@ step_move(OrrNode *node, OrrRangeMove *move, bool news)
             orr_range_unlist(node, move);
         }
     } else if (orr_range_sees_new_map(node, move) || news) {
-        (imports ? orr_range_take_settle : orr_range_decide_settle)(node, move);
+        node->coordinator->conclude_range(node, move);
     }
 }
 

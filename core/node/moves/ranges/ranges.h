@@ -85,8 +85,6 @@ bool orr_ranges_wait(const OrrNode *node);
 OrrTime orr_ranges_deadline(const OrrNode *node);
 /* Ignores messages other than ORR_MESSAGE_RANGE_... */
 void orr_ranges_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *message);
-/* The voters have agreed to the request of orr_given_seek(). */
-void orr_ranges_on_accord(OrrNode *node);
 /* Appends the listed moves to the table of open slots. */
 void orr_ranges_encode(const OrrNode *node, GByteArray *table);
 /* Takes them from a table that orr_open_decode() has accepted. */
