@@ -43,7 +43,20 @@ void orr_members_uncount(OrrMembers *members, OrrMember *member);
 /* The shard owns slots and has a primary, or not: seats go to others by that. */
 void orr_members_set_can_vote(OrrMembers *members, OrrShard *shard, bool can_vote);
 
-/* members_voters.c. `id` is the member's, or where primaries vote its shard's. */
+/* members_voters.c */
+/* From now on these members vote, whatever the setting, the members and the slots say. If
+ * there are `previous` voters, the change is not settled before the next call. Returns
+ * ORR_MERGE_CHANGED, or ORR_MERGE_REFUSED if `ids` is empty or one of them is no member. */
+OrrMerge orr_members_name_voters(OrrMembers *members, const OrrId *ids, size_t count,
+                                 const OrrId *previous, size_t previous_count);
+/* True if votes belong to members, and not to the seats of shards. */
+static inline bool
+orr_members_vote_in_person(const OrrMembers *members)
+{
+    return members->voters_named || members->settings->voters == ORR_VOTERS_ALL;
+}
+
+/* Below, `id` is the member's, or where primaries vote its shard's. */
 /* Somebody has a vote from now on: whether it is a fresh one. `holder` may be NULL. */
 bool orr_members_vote_begins(OrrMembers *members, const OrrId *id, const OrrMember *holder);
 /* ... has none any more; `fresh` is what the other returned when it began. */

@@ -177,7 +177,7 @@ orr_members_had_seat(const OrrSeat *seat, OrrTime then_ns)
 uint32_t
 orr_members_could_vote(const OrrMembers *members)
 {
-    return members->settings->voters == ORR_VOTERS_ALL ? members->voters : members->can_vote;
+    return orr_members_vote_in_person(members) ? members->voters : members->can_vote;
 }
 
 /* After a restart some that could vote before may not be known again yet. With them more than
@@ -190,7 +190,7 @@ orr_members_majority_now(const OrrMembers *members)
     uint32_t could = MAX(known, members->voters_once);
     uint32_t voters = could;
 
-    if (members->settings->voters == ORR_VOTERS_PRIMARIES) {
+    if (!orr_members_vote_in_person(members)) {
         voters = MIN(could, seats_max(members));
     }
     return voters / 2 + 1 + MIN(could - known, could - voters);

@@ -183,6 +183,9 @@ judge_vote(const OrrMembers *members, const OrrMember *member)
     if (member->state == ORR_MEMBER_FORGOTTEN) {
         return false;
     }
+    if (members->voters_named) {
+        return member->named_voter;
+    }
     switch (members->settings->voters) {
     case ORR_VOTERS_PRIMARIES:
         return member->shard->seated && orr_member_is_primary(member);

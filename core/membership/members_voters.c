@@ -32,7 +32,7 @@
 static bool
 all_vote(const OrrMembers *members)
 {
-    return members->settings->voters == ORR_VOTERS_ALL;
+    return orr_members_vote_in_person(members);
 }
 
 static bool
@@ -94,6 +94,9 @@ orr_members_vote_begins(OrrMembers *members, const OrrId *id, const OrrMember *h
     bool fresh = notes_new_voters(members) && !(before && all_vote(members)) &&
                  (members->seats_watched || (holder != NULL && holder->probe.new_voter));
 
+    if (members->voters_named) {
+        return false;
+    }
     if (at < members->departed_count) {
         members->departed_before -= before;
         members->departed[at] = members->departed[--members->departed_count];
@@ -111,7 +114,7 @@ void
 orr_members_vote_ends(OrrMembers *members, const OrrId *id, bool fresh)
 {
     members->fresh_seats -= fresh;
-    if (!ORR_PLANTED(members->settings, FORGOTTEN_UNCOUNTED) &&
+    if (!members->voters_named && !ORR_PLANTED(members->settings, FORGOTTEN_UNCOUNTED) &&
         find_departed(members, id) == members->departed_count) {
         add_departed(members, id, !fresh);
     }
@@ -278,7 +281,7 @@ orr_members_firm_up(OrrMembers *members, OrrTime now_ns, OrrTime term_ns)
 {
     bool majority;
 
-    if (orr_members_is_settled(members) || !may_settle(members)) {
+    if (orr_members_is_settled(members) || members->voters_named || !may_settle(members)) {
         return;
     }
     majority = orr_members_agree(members, knows_voters, NULL);
@@ -298,7 +301,8 @@ orr_members_note_knowing(OrrMembers *members, OrrMember *peer, bool same_members
     if (same_members && (all_vote(members) || same_slots)) {
         peer->seats_known = members->seats_change;
     }
-    if (settled && same_members && same_slots && !orr_members_is_settled(members)) {
+    if (settled && !members->voters_named && same_members && same_slots &&
+        !orr_members_is_settled(members)) {
         clear_departed(members);
         if (all_vote(members)) { /* nodes of 78bfeee may have new voters and not say so */
             clear_fresh(members);
@@ -341,7 +345,7 @@ orr_members_note_voter(OrrMembers *members, OrrMember *voter, bool is_new)
         return;
     }
     voter->probe.new_voter = is_new;
-    if (!notes_new_voters(members)) {
+    if (!notes_new_voters(members) || members->voters_named) {
         return;
     }
     if (all_vote(members)) {
@@ -366,4 +370,52 @@ orr_members_is_new_voter(const OrrMembers *members)
     }
     seat = find_seat(members, members->self);
     return seat != NULL && seat->fresh;
+}
+
+/* Named voters */
+
+static bool
+is_listed(const OrrId *id, const OrrId *ids, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (orr_id_equal(&ids[i], id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+OrrMerge
+orr_members_name_voters(OrrMembers *members, const OrrId *ids, size_t count,
+                        const OrrId *previous, size_t previous_count)
+{
+    size_t known = 0;
+
+    for (size_t i = 0; i < members->count; i++) {
+        known +=
+            orr_member_counts(members->list[i]) && is_listed(&members->list[i]->id, ids, count);
+    }
+    if (known == 0 || known != count) {
+        return ORR_MERGE_REFUSED;
+    }
+    members->voters_named = true;
+    members->voters_once = 0;
+    orr_members_settle(members);
+    for (size_t i = 0; i < members->count; i++) {
+        OrrMember *member = members->list[i];
+
+        member->named_voter = is_listed(&member->id, ids, count);
+        orr_members_tally(members, member);
+        if (member->named_voter && previous_count > 0 &&
+            !is_listed(&member->id, previous, previous_count)) {
+            set_fresh(members, &member->fresh_vote, true);
+        }
+    }
+    for (size_t i = 0; i < previous_count; i++) {
+        if (!is_listed(&previous[i], ids, count)) {
+            add_departed(members, &previous[i], true);
+        }
+    }
+    members->change++;
+    return ORR_MERGE_CHANGED;
 }

@@ -54,6 +54,7 @@ static const OrrMapWorkers map_workers = {
     .abort = {[ORR_MOVE_OF_KEYS] = orr_open_on_aborted,
               [ORR_MOVE_OF_RANGES] = orr_ranges_on_aborted},
     .plan = orr_plan_on_decided,
+    .era = orr_era_on_decided,
 };
 
 static void

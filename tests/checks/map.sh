@@ -23,18 +23,19 @@ only() {
 
 only '\borr_map_apply\b' "cluster/apply|$kinds"
 only '\borr_slotmap_(claim|overwrite)\b' cluster/apply
-only '\borr_members_(set_(primary|self|state|slot_count)|merge_(shard|member)|admit|forget)\b' cluster/apply
+only '\borr_members_(set_(primary|self|state|slot_count)|merge_(shard|member)|admit|forget|name_voters)\b' cluster/apply
 only '\borr_members_(settle|firm_up|restore_departed|note_(voter|twin|knowing))\b' "$kinds"
 only 'context(\.|->)current_epoch *(=[^=]|\+[+=])|\+\+[a-z>.-]*current_epoch|\borr_election_new_epoch\b' "cluster/apply|$kinds"
 only '\borr_election_((seek|has|end)_accord|promises|electors|resume|yield)\b' "$kinds"
 only '#include "node/epoch_vote/' "parts|moves/ranges/range_(take|decide)|$kinds"
 
-# Higher layers keep the open moves and the plan. Each has one function that changes them, and apply.c calls it.
+# Higher layers keep the open moves, the plan and the era. Each has one function that changes them, and apply.c calls it.
 only 'map_workers->' cluster/apply
 only '\borr_open_on_(opened|aborted)\b' 'parts|moves/moves|moves/keys/move_open'
 only '\borr_ranges_on_(opened|aborted)\b' 'parts|moves/ranges/range(s|_out)'
 only '\borr_drain_on_opened\b' 'parts|rebalance/drain'
 only '\borr_plan_on_decided\b|(rebalance|self)->plan = ' 'parts|rebalance/rebalance'
+only '\borr_era_on_decided\b|self->(allowed|heard) = ' 'parts|lww/(era|lww_node)'
 # A move of keys also closes when its slot has changed hands, and at CLUSTER RESET.
 only '\borr_open_clear\b|\borr_slotmap_set_state\b' 'moves/keys/move(_open)?'
 exit $status

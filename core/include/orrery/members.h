@@ -161,6 +161,7 @@ typedef struct OrrMember {
     uint64_t ballot_epoch;
     OrrTime ban_until;   /* FORGOTTEN: when it may join again */
     OrrContact *contact; /* from its latest pulse; NULL: an empty one */
+    bool named_voter;    /* with OrrMembers.voters_named: it has a vote */
 } OrrMember;
 
 /* The size of the part of an entry that is used while the member is healthy. */
@@ -276,6 +277,8 @@ typedef struct OrrMembers {
     /* the sum of the hashes of the records in each bucket */
     uint64_t buckets[ORR_MEMBER_BUCKETS];
     uint16_t bucket_counts[ORR_MEMBER_BUCKETS];
+    /* A node's kind of coordination names the voters. Members and slots do not change them. */
+    bool voters_named;
 } OrrMembers;
 
 /* Creates a table that contains only this node, as a member of `shard`. The caller frees it.

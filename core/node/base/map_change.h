@@ -13,6 +13,7 @@ typedef enum OrrMapChangeType {
     ORR_MAP_MEMBER,    /* `member`: a record of any member; heard, never proposed */
     ORR_MAP_FORGET,    /* `forget`: members leave for good */
     ORR_MAP_REPLICATE, /* `member`: the proposer's record, with the shard that it joins */
+    ORR_MAP_VOTERS,    /* `voters`: the kind names them; a decision of its own */
     ORR_MAP_PRIMARY,   /* `primary`: a new primary or epoch of a shard */
     ORR_MAP_EPOCH,     /* `epoch`: a peer knows this epoch; heard, never proposed */
     ORR_MAP_SLOTS,     /* `claims`: new owners or versions; all take effect, or none */
@@ -20,6 +21,7 @@ typedef enum OrrMapChangeType {
     ORR_MAP_MOVE_COMMIT,
     ORR_MAP_MOVE_ABORT,
     ORR_MAP_PLAN, /* `plan`: the plan of rebalancing */
+    ORR_MAP_ERA,  /* `era`: the kind of replication of `shard` */
 } OrrMapChangeType;
 
 typedef enum OrrMapOrigin {
@@ -72,6 +74,17 @@ typedef struct OrrMapForget {
     size_t count;
 } OrrMapForget;
 
+/* Until a kind names the voters, they follow from the setting `voters`, the members and the
+ * slots (members.h). `epoch-vote` leaves it at that. A kind that names them must drop a voter
+ * from both lists before it forgets it. */
+typedef struct OrrMapVoters {
+    const OrrId *ids;
+    size_t count;
+    /* During a joint change: the previous voters, of which a majority is needed too. */
+    const OrrId *previous;
+    size_t previous_count;
+} OrrMapVoters;
+
 typedef enum OrrMoveWay {
     ORR_MOVE_OF_KEYS,   /* SETSLOT and MIGRATE, one slot at a time: moves/keys/move.h */
     ORR_MOVE_OF_RANGES, /* a stream of whole ranges: moves/ranges/range.h */
@@ -108,6 +121,14 @@ typedef struct OrrMapPlan {
     const OrrMember *holder;        /* heard: this peer has a newer plan */
 } OrrMapPlan;
 
+/* A decided proposal allows the primary to begin the era with this number, as soon as its data
+ * and its replicas are ready. A heard era has begun, and has the other fields of OrrEra too. */
+typedef struct OrrMapEra {
+    uint64_t number;
+    uint64_t epoch;
+    uint64_t offset;
+} OrrMapEra;
+
 typedef struct OrrMapChange {
     OrrMapChangeType type;
     OrrMapOrigin origin;
@@ -128,9 +149,11 @@ typedef struct OrrMapChange {
         OrrAddress address;
         OrrMemberRecord member;
         OrrMapForget forget;
+        OrrMapVoters voters;
         OrrMapPrimary primary;
         OrrMapMove move;
         OrrMapPlan plan;
+        OrrMapEra era;
     };
 } OrrMapChange;
 

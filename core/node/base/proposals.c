@@ -88,7 +88,7 @@ repeats(const OrrMapChange *change, const OrrMapChange *earlier)
                orr_id_equal(&change->move.name, &earlier->move.name) &&
                names_slots(earlier, change->claims[0].range);
     }
-    return change->type == ORR_MAP_PRIMARY ||
+    return change->type == ORR_MAP_PRIMARY || change->type == ORR_MAP_ERA ||
            (change->type == ORR_MAP_JOIN &&
             orr_id_equal(&change->member.id, &earlier->member.id));
 }

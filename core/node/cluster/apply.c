@@ -1,5 +1,6 @@
 #include "node/cluster/apply.h"
 
+#include "membership/members.h"
 #include "node/internal.h"
 
 static void
@@ -174,6 +175,10 @@ orr_map_apply(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
         return forget(node, &change->forget, out);
     case ORR_MAP_REPLICATE:
         return replicate(node, &change->member, out);
+    case ORR_MAP_VOTERS:
+        return orr_members_name_voters(node->context.members, change->voters.ids,
+                                       change->voters.count, change->voters.previous,
+                                       change->voters.previous_count);
     case ORR_MAP_PRIMARY:
         return apply_primary(node, change, out);
     case ORR_MAP_EPOCH:
@@ -186,6 +191,12 @@ orr_map_apply(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
         return apply_move(node, node->map_workers->open[change->move.way], change, out);
     case ORR_MAP_MOVE_ABORT:
         return apply_move(node, node->map_workers->abort[change->move.way], change, out);
+    case ORR_MAP_ERA:
+        if (!orr_id_equal(&change->shard, &orr_node_self(node)->shard->id)) {
+            return ORR_MERGE_KNOWN;
+        }
+        node->map_workers->era(node, change, out);
+        return ORR_MERGE_CHANGED;
     case ORR_MAP_PLAN:
         node->map_workers->plan(node, change, out);
         return ORR_MERGE_CHANGED;

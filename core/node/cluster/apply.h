@@ -7,12 +7,13 @@
 
 typedef void OrrMapWork(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
 
-/* Higher layers keep the open moves and the plan. apply.c changes them through this table,
- * node->map_workers, which parts.c fills. */
+/* Higher layers keep the open moves, the plan and the era. apply.c changes them through this
+ * table, node->map_workers, which parts.c fills. */
 typedef struct OrrMapWorkers {
     OrrMapWork *open[ORR_MOVE_WAYS];
     OrrMapWork *abort[ORR_MOVE_WAYS]; /* or NULL */
     OrrMapWork *plan;
+    OrrMapWork *era;
 } OrrMapWorkers;
 
 /* Changes the map, and does what must follow at this node under any kind: it deletes the keys

@@ -122,6 +122,10 @@ decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
         return is_current(node, change) && orr_claims_decide(node, change, out);
     case ORR_MAP_MOVE_OPEN:
         return is_current(node, change) && orr_claims_open(node, change, out);
+    case ORR_MAP_ERA:
+        return is_current(node, change) &&
+               orr_map_apply(node, change, out) == ORR_MERGE_CHANGED;
+    case ORR_MAP_VOTERS:
     case ORR_MAP_PLAN:
     case ORR_MAP_MEMBER:
     case ORR_MAP_EPOCH:
@@ -146,6 +150,7 @@ hear(OrrNode *node, const OrrMapChange *news, OrrEffects *out)
     switch (news->type) {
     case ORR_MAP_MEMBER:
     case ORR_MAP_EPOCH:
+    case ORR_MAP_ERA:
         return orr_map_apply(node, news, out);
     case ORR_MAP_PRIMARY:
         return orr_primary_hear(node, news, out);
@@ -158,6 +163,7 @@ hear(OrrNode *node, const OrrMapChange *news, OrrEffects *out)
     case ORR_MAP_JOIN:
     case ORR_MAP_FORGET:
     case ORR_MAP_REPLICATE:
+    case ORR_MAP_VOTERS:
     case ORR_MAP_MOVE_OPEN:
     case ORR_MAP_MOVE_ABORT:
         break;

@@ -23,6 +23,8 @@
  *     body of a status: recall or proposal u64 | echo u64 | flush_done u64 | size u32 | flushed
  * | token
  */
+#include "node/base/coordinator.h"
+#include "node/base/proposals.h"
 #include "node/lww/inside.h"
 #include "wire/bytes.h"
 
@@ -337,6 +339,41 @@ follow_flush(OrrNode *node, OrrLwwMate *mate, OrrBytes flushed)
     }
 }
 
+static bool
+is_later(const OrrEra *era, const OrrEra *than)
+{
+    return era->number > than->number ||
+           (era->number == than->number && era->offset > than->offset);
+}
+
+void
+orr_era_on_decided(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
+{
+    OrrLwwInside *self = node->lww.inside;
+    OrrEra era = {change->era.number, change->era.epoch, change->era.offset};
+
+    (void)out;
+    if (self == NULL) {
+        return; /* the node has dropped its data since it asked */
+    }
+    if (change->origin == ORR_MAP_PROPOSED) {
+        self->allowed = era.number;
+    } else if (is_later(&era, &self->heard)) {
+        self->heard = era;
+    }
+}
+
+static void
+hear_era(OrrNode *node, const OrrEra *era)
+{
+    OrrMapChange news = {.type = ORR_MAP_ERA,
+                         .origin = ORR_MAP_HEARD,
+                         .shard = orr_node_self(node)->shard->id,
+                         .era = {era->number, era->epoch, era->offset}};
+
+    (void)orr_map_hear(node, &news, node->out);
+}
+
 void
 orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
 {
@@ -366,10 +403,7 @@ orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
     mate->recall = recall;
     mate->echo = echo;
     mate->flush_done = flush_done;
-    if (era.number > self->heard.number ||
-        (era.number == self->heard.number && era.offset > self->heard.offset)) {
-        self->heard = era;
-    }
+    hear_era(node, &era);
     if (orr_era_is_lww(&era) && era.number >= self->era.number &&
         (status->flags & ORR_ERA_FILLING) == 0) {
         self->source_at = node->now.mono_ns;
@@ -503,6 +537,21 @@ follow_era(OrrNode *node, OrrEffects *out)
     enter(node, &era, out);
 }
 
+/* Proposes the next era, unless it is decided. */
+static bool
+may_begin_era(OrrNode *node, OrrEffects *out)
+{
+    OrrLwwInside *self = node->lww.inside;
+    OrrMapChange next = {.type = ORR_MAP_ERA, .era.number = self->era.number + 1};
+
+    if (self->allowed != next.era.number &&
+        orr_map_propose(node, &next, ORR_NO_MAP_RECEIPT, out).status != ORR_OK) {
+        self->obstacle = "the cluster has not agreed to the change";
+        return false;
+    }
+    return true;
+}
+
 static void
 change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
 {
@@ -512,23 +561,25 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
 
     self->obstacle = NULL;
     self->proposal = 0;
-    if (self->heard.number > self->era.number ||
-        (self->heard.number == self->era.number && self->heard.offset > self->era.offset)) {
+    if (is_later(&self->heard, &self->era)) {
         if (may_convert(node)) {
             follow_era(node, out);
         }
     } else if (orr_node_is_primary(node) && has_agreed(self)) {
-        if (may_convert(node) && orr_prepare_obstacle(node) == NULL) {
+        if (may_convert(node) && orr_prepare_obstacle(node) == NULL &&
+            may_begin_era(node, out)) {
             begin_era(node, out);
         }
     } else if (may_have_lost_era(node) && orr_node_leads(node) && !moves_keys &&
                may_convert(node)) {
-        /* With epoch 0, a mate that still runs async keeps its data. */
-        self->filling = true;
-        enter(node, &(OrrEra){.number = self->era.number + 1}, out);
+        if (may_begin_era(node, out)) {
+            /* With epoch 0, a mate that still runs async keeps its data. */
+            self->filling = true;
+            enter(node, &(OrrEra){.number = self->era.number + 1}, out);
+        }
     } else if (orr_node_is_primary(node) && is_lww != orr_node_wants_lww(node)) {
         self->obstacle = find_obstacle(node, moves_keys);
-        if (self->obstacle == NULL && !is_lww) {
+        if (self->obstacle == NULL && may_begin_era(node, out) && !is_lww) {
             self->obstacle = propose(node, proposal);
         }
         if (self->obstacle == NULL) {

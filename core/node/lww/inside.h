@@ -55,8 +55,9 @@ typedef struct OrrLwwMate {
 
 typedef struct OrrLwwInside {
     OrrEra era;
-    OrrEra heard;  /* the latest era of any mate */
-    GArray *mates; /* of OrrLwwMate; at most ORR_REPLICAS_MAX */
+    OrrEra heard;     /* the latest era of any mate */
+    uint64_t allowed; /* the number of the era that the kind of coordination has decided on */
+    GArray *mates;    /* of OrrLwwMate; at most ORR_REPLICAS_MAX */
     uint64_t members_seen;
     OrrTime status_at;
     uint8_t flags_told;

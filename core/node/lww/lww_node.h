@@ -16,6 +16,7 @@
 #ifndef ORR_NODE_LWW_NODE_H
 #define ORR_NODE_LWW_NODE_H
 
+#include "node/base/map_change.h"
 #include "node/internal.h"
 
 #include <orrery/lww.h>
@@ -48,6 +49,9 @@ OrrTime orr_node_lww_deadline(const OrrNode *node);
 bool orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out);
 /* At the beginning, and when the settings have changed. */
 void orr_node_lww_configure(OrrNode *node);
+
+/* For OrrMapWorkers: an era of this node's shard is allowed, or a mate has begun it. */
+void orr_era_on_decided(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
 
 /* Messages */
 

@@ -3,7 +3,10 @@
 #include "late_kind.h"
 #include "move_rig.h"
 
+#include "node/cluster/apply.h"
 #include "node/moves/keys/move.h"
+
+#include <orrery/lww.h>
 
 #define OK "+OK\r\n"
 #define SECOND ORR_NS_PER_S
@@ -399,6 +402,106 @@ test_a_cache_waits_for_the_decisions(void)
     }
 }
 
+static size_t
+count_lww(const Box *box)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < box->count; i++) {
+        count += orr_node_lww(box->nodes[i].node) != NULL;
+    }
+    return count;
+}
+
+/* A shard changes its kind of replication, in either direction, when the era is decided. Until
+ * then it serves as before, and INFO says what it waits for. */
+static void
+test_an_era_waits_for_the_decision(void)
+{
+    Box *box = rig();
+    const size_t shard[] = {SOURCE, SOURCE_REPLICA};
+
+    late_begin(box, SOURCE);
+    for (int lww = 1; lww >= 0; lww--) {
+        for (size_t i = 0; i < G_N_ELEMENTS(shard); i++) {
+            OrrSettings *settings = &box->nodes[shard[i]].config.settings;
+            OrrEvent event = {.type = ORR_EVENT_SETTINGS, .settings = settings};
+
+            settings->active_replica = lww;
+            T_EQ(box_event(box, shard[i], &event), ORR_OK);
+        }
+        box_run(box, 3 * SECOND);
+        T_EQ(late_next(), ORR_MAP_ERA);
+        (void)late_decide(box, ORR_REFUSED);
+        box_run(box, 10 * SECOND);
+        T_EQ(count_lww(box), lww ? 0 : 2);
+        T_STR_EQ(ask(box, SOURCE, "SET {b} 1"), OK);
+        T_TRUE(strstr(ask(box, SOURCE, "INFO"), "the cluster has not agreed") != NULL);
+
+        while (late.undecided.length > 0) {
+            (void)late_decide(box, ORR_OK);
+        }
+        T_EQ(count_lww(box), lww ? 2 : 0);
+        T_STR_EQ(ask(box, SOURCE, "GET {b}"), "$1\r\n1\r\n");
+    }
+    box_free(box);
+}
+
+/* News and the kind's own decisions */
+
+static bool
+is_replica(const OrrMembers *members, const OrrMember *voter, const void *context)
+{
+    (void)members;
+    (void)context;
+    return !orr_member_is_primary(voter);
+}
+
+/* Makes the three replicas the voters of all nodes. With `joint` the primaries count too. */
+static void
+name_replicas(Box *box, bool joint)
+{
+    OrrId ids[6];
+    OrrMapChange change = {.type = ORR_MAP_VOTERS, .voters = {ids + 3, 3, ids, joint ? 3 : 0}};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(ids); i++) {
+        ids[i] = box->nodes[i].config.id;
+    }
+    for (size_t i = 0; i < box->count; i++) {
+        T_EQ(orr_map_apply(box->nodes[i].node, &change, NULL), ORR_MERGE_CHANGED);
+    }
+}
+
+/* If the kind names the voters, only the kind changes them or ends a joint change, and their
+ * majority finds that a node has failed. */
+static void
+test_the_kind_names_the_voters(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = NULL;
+    OrrMembers *members = NULL;
+
+    settings.coordination = ORR_COORDINATION_LOWEST_ID; /* it needs no leases from them */
+    box = rig_of(&settings, 1);
+    members = box->nodes[SOURCE].node->context.members;
+    name_replicas(box, true);
+    T_STR_EQ(ask(box, OTHER, "CLUSTER FLUSHSLOTS"), OK);
+    box_run(box, 20 * SECOND);
+    T_FALSE(orr_members_agree(members, is_replica, NULL));
+
+    name_replicas(box, false);
+    T_STR_EQ(ask(box, TARGET, "CLUSTER FLUSHSLOTS"), OK);
+    box_run(box, SECOND);
+    T_TRUE(orr_members_agree(members, is_replica, NULL));
+    T_EQ(orr_members_electors(members), 3);
+    T_FALSE(orr_members_is_voter(members, members->self));
+    box->nodes[SOURCE].silent = true;
+    box_run(box, 20 * SECOND);
+    members = box->nodes[TARGET].node->context.members;
+    T_EQ(orr_members_find(members, &box->nodes[SOURCE].config.id)->state, ORR_MEMBER_FAILED);
+    box_free(box);
+}
+
 static OrrMerge
 ignore(OrrNode *node, const OrrMapChange *news, OrrEffects *out)
 {
@@ -448,6 +551,8 @@ static const Test tests[] = {
     TEST(test_a_range_waits_for_its_commit),
     TEST(test_a_range_waits_for_its_abort),
     TEST(test_a_cache_waits_for_the_decisions),
+    TEST(test_an_era_waits_for_the_decision),
+    TEST(test_the_kind_names_the_voters),
     TEST(test_gossip_changes_nothing_by_itself),
 };
 
