@@ -3,8 +3,8 @@
  * As a rule all nodes have one timeout N, and a lease lasts for it on both sides. But a new N
  * reaches them one after the other, and some of them later or never. An owner must not count on
  * a lease for longer than others wait for its end: whoever granted it, and also whoever has a
- * vote now and does not know (election/lease.h, "Changes of voters"). So each pulse tells,
- * besides N:
+ * vote now and does not know (election/epoch_vote/lease.h, "Changes of voters"). So each pulse
+ * tells, besides N:
  *
  *     lease     my leases are no longer than this: who grants me one waits so long
  *     patience  so long I wait where I do not know; it is on my disk

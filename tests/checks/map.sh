@@ -5,7 +5,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/../../core/node" || exit 2
 status=0
-kinds='epoch_vote/.*|rebalance/(store|change)|moves/keys/move_given|rebalance/heirs'
+kinds='epoch_vote/.*'
 
 # only CODE FILES: code that matches CODE may be only in these files. Both are extended regular expressions.
 only() {
@@ -27,7 +27,7 @@ only '\borr_members_(set_(primary|self|state|slot_count)|merge_(shard|member)|ad
 only '\borr_members_(settle|firm_up|restore_departed|note_(voter|twin|knowing))\b' "$kinds"
 only 'context(\.|->)current_epoch *(=[^=]|\+[+=])|\+\+[a-z>.-]*current_epoch|\borr_election_new_epoch\b' "cluster/apply|$kinds"
 only '\borr_election_((seek|has|end)_accord|promises|electors|resume|yield)\b' "$kinds"
-only '#include "node/epoch_vote/' "parts|moves/ranges/range_(take|decide)|$kinds"
+only '#include "node/epoch_vote/' "parts|$kinds"
 
 # Higher layers keep the open moves, the plan and the era. Each has one function that changes them, and apply.c calls it.
 only 'map_workers->' cluster/apply

@@ -81,10 +81,11 @@ void orr_persist_life(OrrPersist *persist, uint64_t incarnation, uint64_t boots)
 void orr_persist_epoch(OrrPersist *persist, uint64_t current_epoch);
 void orr_persist_vote(OrrPersist *persist, const OrrSavedVote *vote);
 void orr_persist_shard(OrrPersist *persist, const OrrShard *shard);
-/* The candidates that it has promised their shards (election/lease.h):
+/* The candidates that it has promised their shards (election/epoch_vote/lease.h):
  * a restart undoes no promise. */
 void orr_persist_promises(OrrPersist *persist, const OrrId *candidates, size_t count);
-/* By whom it was elected, until enough of them know it (election/lease.h); none: settled. */
+/* By whom it was elected, until enough of them know it (election/epoch_vote/lease.h); none:
+ * settled. */
 void orr_persist_electors(OrrPersist *persist, const OrrId *voters, size_t count);
 /* Who became primary of any shard since the start: CONFIG is written too late for what a voter
  * binds itself to. */

@@ -181,7 +181,8 @@ has_compared(OrrNode *node, OrrTime now_ns)
     return node->role.ready;
 }
 
-/* "Rivals" in election/lease.h. Of two primaries in one epoch the first to serve may keep it.
+/* "Rivals" in election/epoch_vote/lease.h. Of two primaries in one epoch the first to serve may
+ * keep it.
  */
 static bool
 needs_own_epoch(const OrrNode *node)

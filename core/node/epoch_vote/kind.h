@@ -21,8 +21,8 @@
 #define ORR_NODE_EPOCH_VOTE_KIND_H
 
 #include "node/base/coordinator.h"
+#include "node/epoch_vote/heirs.h"
 #include "node/epoch_vote/rounds.h"
-#include "node/rebalance/heirs.h"
 
 extern const OrrCoordinator orr_epoch_vote_coordinator;
 

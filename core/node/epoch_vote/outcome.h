@@ -3,10 +3,10 @@
  *
  * - The target asks the source's present primary (ASK).
  * - The target serves only after a majority of the voters has confirmed the claim, and that the
- *   source's shard has no newer primary ("Accord" in election/lease.h). A new primary of the
- * source has compared its slots with a majority, too. So if it still owns the slots, the target
- * has not served them. It then keeps them with a greater version, which makes a late claim
- * void.
+ *   source's shard has no newer primary ("Accord" in election/epoch_vote/lease.h). A new
+ * primary of the source has compared its slots with a majority, too. So if it still owns the
+ * slots, the target has not served them. It then keeps them with a greater version, which makes
+ * a late claim void.
  * - A source that has restarted in the same epoch may have forgotten its claim. It asks the
  *   target first (QUERY). This saves a sync during the pause.
  *

@@ -1,8 +1,6 @@
 # The plan of rebalancing that the cluster keeps and carries out.
 core_sources += files(
-  'change.c',
   'drain.c',
-  'heirs.c',
   'kept_plan.c',
   'load.c',
   'map_plan.c',
@@ -10,5 +8,4 @@ core_sources += files(
   'progress.c',
   'rebalance.c',
   'source.c',
-  'store.c',
 )

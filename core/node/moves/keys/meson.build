@@ -3,7 +3,6 @@ core_sources += files(
   'move.c',
   'move_check.c',
   'move_dead.c',
-  'move_given.c',
   'move_in.c',
   'move_large.c',
   'move_mates.c',

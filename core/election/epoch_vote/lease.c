@@ -1,5 +1,5 @@
 /* lease.c - the right to serve: what a voter grants, what a primary holds. */
-#include "election/lease.h"
+#include "election/epoch_vote/lease.h"
 
 #include <glib.h>
 

@@ -1,5 +1,5 @@
 /* lease_change.c - leases follow a changed node timeout: membership/lease_length.h. */
-#include "election/lease.h"
+#include "election/epoch_vote/lease.h"
 
 #include "membership/lease_length.h"
 

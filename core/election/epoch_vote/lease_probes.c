@@ -1,5 +1,5 @@
 /* lease_probes.c - requests for leases, and grants, travel in the detector's probes. */
-#include "election/lease.h"
+#include "election/epoch_vote/lease.h"
 
 #include "membership/lease_length.h"
 

@@ -1,5 +1,5 @@
 /* epoch_vote_ballots.c - what the voters answered to a candidate, and whether it is enough. */
-#include "election/epoch_vote.h"
+#include "election/epoch_vote/epoch_vote.h"
 
 #include <glib.h>
 
@@ -64,7 +64,7 @@ has_old_votes(const EpochVote *self, OrrTime now_ns)
     return votes >= (members->seat_count + 1) / 2;
 }
 
-/* "Changes of voters" in election/lease.h. */
+/* "Changes of voters" in election/epoch_vote/lease.h. */
 bool
 orr_epoch_vote_will_last(const EpochVote *self, OrrTime now_ns)
 {

@@ -1,6 +1,6 @@
 /* epoch_vote_voter.c - the voter's side of epoch-vote: whom it votes for,
  * and what that binds. */
-#include "election/epoch_vote.h"
+#include "election/epoch_vote/epoch_vote.h"
 
 #include "data/replication_kind.h"
 #include "membership/lease_length.h"
@@ -26,8 +26,8 @@ has_just_booted(const OrrContext *context, OrrTime now_ns)
 }
 
 /* The last questions, which also a candidate that has a vote asks itself: "Changes of voters"
- * in election/lease.h. `agreed`: the primary consents, so its own lease is no obstacle; a
- * promise that this voter made to another candidate still is. */
+ * in election/epoch_vote/lease.h. `agreed`: the primary consents, so its own lease is no
+ * obstacle; a promise that this voter made to another candidate still is. */
 OrrVoteVerdict
 orr_epoch_vote_decide_lease(const EpochVote *self, OrrTime now_ns, const OrrMember *candidate,
                             bool agreed)

@@ -1,5 +1,5 @@
 /* accord.c - for which slots a lease is: "Accord" in lease.h. */
-#include "election/lease.h"
+#include "election/epoch_vote/lease.h"
 
 #include <glib.h>
 

@@ -8,8 +8,8 @@
 #ifndef ORR_ELECTION_EPOCH_VOTE_H
 #define ORR_ELECTION_EPOCH_VOTE_H
 
+#include "election/epoch_vote/lease.h"
 #include "election/kinds.h"
-#include "election/lease.h"
 
 typedef enum State {
     IDLE,

@@ -1,5 +1,5 @@
 /* epoch_vote_leases.c - the leases of epoch-vote, behind the interface that the node uses. */
-#include "election/epoch_vote.h"
+#include "election/epoch_vote/epoch_vote.h"
 
 static OrrLeases *
 leases_of(OrrElection *election)

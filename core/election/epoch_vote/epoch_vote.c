@@ -4,7 +4,7 @@
  *                       ^                                            |
  *                       `---- lost for certain, or out of time ------'
  */
-#include "election/epoch_vote.h"
+#include "election/epoch_vote/epoch_vote.h"
 
 #include "data/replication_kind.h"
 #include "membership/lease_length.h"
@@ -167,7 +167,8 @@ can_still_win(EpochVote *self)
     return possible >= orr_members_majority(members);
 }
 
-/* Where primaries vote the claim that follows changes who has a vote: see election/lease.h. */
+/* Where primaries vote the claim that follows changes who has a vote: see
+ * election/epoch_vote/lease.h. */
 static void
 elect(EpochVote *self, OrrTime now_ns, OrrTime until_ns)
 {

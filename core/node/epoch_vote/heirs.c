@@ -10,8 +10,8 @@
  *
  * Somebody who is cut off may not know yet, and has a lease for a while. So who speaks has just
  * been heard by a majority of the voters, and slots that come from another shard are served
- * when a majority knows whose they are: "Accord" in election/lease.h. Clients wait for that, as
- * a rule for a round trip.
+ * when a majority knows whose they are: "Accord" in election/epoch_vote/lease.h. Clients wait
+ * for that, as a rule for a round trip.
  *
  * An owner that is cut off may give slots away while its lease lasts. That gift must lose when
  * the cut heals, because an heir serves the slots by then. So a gift raises the version by one
@@ -112,7 +112,7 @@ orr_node_note_dead_shards(OrrNode *node)
 
 /* Accord */
 
-/* The election has one request, which moves/keys/move_given.c uses too. Without a request, any
+/* The election has one request, which move_given.c uses too. Without a request, any
  * lease counts as accord. So it ends when neither needs it. */
 static void
 ask_voters(OrrNode *node)

@@ -1,6 +1,6 @@
 /* move_given.c - a slot that was given to this shard is served when a majority of the voters
  * knows of it, so that whoever is elected at the other end hears of it: "Accord" in
- * election/lease.h.
+ * election/epoch_vote/lease.h.
  *
  *     here, says the slot map --> the giver is asked: in which epoch of his shard?
  *                             --> the voters agree --> served
