@@ -1,4 +1,4 @@
-#include <orrery/effects.h>
+#include "base/effects_private.h"
 
 #include <glib.h>
 
@@ -199,19 +199,25 @@ orr_effects_host(OrrEffects *effects, OrrHostWish wish, uint64_t value)
 }
 
 void
-orr_effects_store(OrrEffects *effects, uint64_t op, OrrFileKind kind, uint32_t generation,
-                  OrrStoreAction action, bool sync, OrrBytes bytes)
+orr_effects_commit_store(OrrEffects *effects, uint64_t op, OrrFileKind kind,
+                         uint32_t generation, OrrStoreAction action, bool sync, size_t size)
 {
-    copy_in(effects, bytes);
-
-    Entry *entry = append(effects, ORR_EFFECT_STORE, bytes.size);
+    Entry *entry = append(effects, ORR_EFFECT_STORE, size);
 
     entry->effect.store.op = op;
     entry->effect.store.kind = kind;
     entry->effect.store.generation = generation;
     entry->effect.store.action = action;
     entry->effect.store.sync = sync;
-    entry->effect.store.bytes.size = bytes.size;
+    entry->effect.store.bytes.size = size;
+}
+
+void
+orr_effects_store(OrrEffects *effects, uint64_t op, OrrFileKind kind, uint32_t generation,
+                  OrrStoreAction action, bool sync, OrrBytes bytes)
+{
+    copy_in(effects, bytes);
+    orr_effects_commit_store(effects, op, kind, generation, action, sync, bytes.size);
 }
 
 void
