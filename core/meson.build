@@ -12,6 +12,7 @@ subdir('membership')
 subdir('election')
 subdir('data')
 subdir('lww')
+subdir('raft')
 subdir('routing')
 subdir('node')
 

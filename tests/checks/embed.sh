@@ -102,11 +102,11 @@ else
 fi
 
 # Each ```c block of the documentation is a whole program, in the order of `says`.
-says=('^cache-[abc]$' '^earth.?$' '^suspected after [45]\.[0-9] s$' '^5 visits$' '^tea lost$')
+says=('^cache-[abc]$' '^earth.?$' '^suspected after [45]\.[0-9] s$' '^5 visits$' '^tea lost$' '^55 55 55$')
 awk -v to="$root/readme" '
     /^```c$/ { inside = 1; count++; next }
     /^```/ { inside = 0 }
-    inside { print > (to "-" count - 1 ".c") }' README.md docs/embedding.md
+    inside { print > (to "-" count - 1 ".c") }' README.md docs/embedding.md docs/raft.md
 for i in "${!says[@]}"; do
     example=$root/readme-$i
     gcc -std=c11 -pedantic -Wall -Wextra -Werror "$example.c" -o "$example" $flags

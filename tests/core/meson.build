@@ -171,3 +171,19 @@ foreach shape : ['4-primaries', '4-one-replica', '4-copies',
                  '5-primaries', '5-two-replicas', '5-witness', '5-copies']
   test('patterns_' + shape, test_patterns, args: shape, suite: ['core/node', 'slow'], timeout: 300)
 endforeach
+
+# Raft alone, on a rig of its own; more seeds in `./dev sweep`
+raft_rig = static_library('raft_rig', 'raft/raft_disk.c', 'raft/raft_oracle.c', 'raft/raft_rig.c',
+  include_directories: test_includes, dependencies: test_deps)
+raft_figures = []
+foreach figure : ['7', '8d', '8e', '8-planted']
+  raft_figures += files('../transcripts/raft-figure-' + figure + '.txt')
+endforeach
+foreach name : ['election', 'log', 'members', 'bytes', 'figures', 'random']
+  program = executable('test_raft_' + name, 'raft/test_raft_' + name + '.c', c_args: test_args,
+    link_with: raft_rig, include_directories: test_includes, dependencies: test_deps)
+  test('raft_' + name, program, args: name == 'figures' ? raft_figures : [], suite: 'core/raft', timeout: 120)
+  if name == 'random' and get_option('planted_bugs')
+    test('raft_plants', program, args: '--planted', suite: 'core/raft', timeout: 300)
+  endif
+endforeach

@@ -35,6 +35,7 @@
 #include <orrery/plan.h>
 #include <orrery/plant.h>
 #include <orrery/probe.h>
+#include <orrery/raft.h>
 #include <orrery/ranges.h>
 #include <orrery/rebalance.h>
 #include <orrery/reconcile.h>

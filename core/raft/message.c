@@ -1,0 +1,144 @@
+#include "raft/message.h"
+
+#include "data/crc32c.h"
+#include "raft/entries.h"
+
+#define CHECKED_FROM 8u /* the checksum ends here, and the recipient begins */
+
+static uint32_t
+checksum_of(const uint8_t *frame, size_t size)
+{
+    return orr_crc32c(orr_load_u32(frame),
+                      orr_bytes(frame + CHECKED_FROM, size - CHECKED_FROM));
+}
+
+void
+orr_raft_message_seal(uint8_t *frame, size_t size)
+{
+    g_assert(size >= RAFT_MESSAGE_HEAD);
+    orr_store_u32(frame + 4, checksum_of(frame, size));
+}
+
+void
+orr_raft_message_encode(const RaftMessage *message, uint8_t *frame)
+{
+    OrrWriter writer = {frame, 0};
+
+    orr_put_u8(&writer, RAFT_MESSAGE_FORMAT);
+    orr_put_u8(&writer, (uint8_t)message->type);
+    orr_put_u16(&writer, (uint16_t)message->flags);
+    orr_put_u32(&writer, 0);
+    orr_put_id(&writer, &message->to.id);
+    orr_put_id(&writer, &message->from.id);
+    orr_put_u64(&writer, message->to.disk);
+    orr_put_u64(&writer, message->from.disk);
+    orr_put_u64(&writer, message->log_id);
+    orr_put_u64(&writer, message->term);
+    orr_put_u64(&writer, message->round);
+    orr_put_u64(&writer, message->index);
+    orr_put_u64(&writer, message->log_term);
+    orr_put_u64(&writer, message->commit);
+    orr_put_u32(&writer, message->offset);
+    orr_put_u32(&writer, message->size);
+    g_assert(writer.used == RAFT_MESSAGE_HEAD);
+    orr_put_bytes(&writer, message->payload);
+    orr_raft_message_seal(frame, writer.used);
+}
+
+/* Only the index 0 has the term 0, and no entry is of a later term than its holder. */
+static bool
+names_an_entry(const RaftMessage *message)
+{
+    return (message->index == 0) == (message->log_term == 0) &&
+           message->log_term <= message->term;
+}
+
+static bool
+fields_fit_type(const RaftMessage *message)
+{
+    bool in_a_log = message->log_id != 0 && message->term != 0;
+    bool bare = message->payload.size == 0;
+
+    switch (message->type) {
+    case RAFT_PRE_VOTE:
+    case RAFT_VOTE:
+        return in_a_log && bare && names_an_entry(message);
+    case RAFT_APPEND:
+        return in_a_log && names_an_entry(message) &&
+               orr_raft_entries_check(message->payload, message->log_term, message->term);
+    case RAFT_SNAPSHOT:
+        return in_a_log && names_an_entry(message) && message->index != 0 &&
+               message->size != 0 && message->size <= RAFT_SNAPSHOT_SIZE_MAX &&
+               message->offset + message->payload.size <= message->size;
+    case RAFT_VOTE_REPLY:
+    case RAFT_APPEND_REPLY:
+    case RAFT_SNAPSHOT_REPLY:
+    case RAFT_TIMEOUT_NOW:
+    case RAFT_READ:
+    case RAFT_READ_REPLY:
+        return in_a_log && bare;
+    case RAFT_PRE_VOTE_REPLY:
+    case RAFT_FETCH:
+    case RAFT_FOUND:
+    case RAFT_FOUND_REPLY:
+        return bare;
+    }
+    return false;
+}
+
+static void
+take_head(const uint8_t *frame, RaftMessage *message)
+{
+    OrrReader reader = {orr_bytes(frame, RAFT_MESSAGE_HEAD), false};
+
+    orr_skip(&reader, 1);
+    message->type = (RaftMessageType)orr_take_u8(&reader);
+    message->flags = orr_take_u16(&reader);
+    orr_skip(&reader, 4);
+    message->to.id = orr_take_id(&reader);
+    message->from.id = orr_take_id(&reader);
+    message->to.disk = orr_take_u64(&reader);
+    message->from.disk = orr_take_u64(&reader);
+    message->log_id = orr_take_u64(&reader);
+    message->term = orr_take_u64(&reader);
+    message->round = orr_take_u64(&reader);
+    message->index = orr_take_u64(&reader);
+    message->log_term = orr_take_u64(&reader);
+    message->commit = orr_take_u64(&reader);
+    message->offset = orr_take_u32(&reader);
+    message->size = orr_take_u32(&reader);
+    g_assert(reader.rest.size == 0);
+}
+
+const char *
+orr_raft_message_decode(OrrBytes frame, RaftMessage *message)
+{
+    if (frame.size > 0 && frame.data[0] != RAFT_MESSAGE_FORMAT) {
+        return "unknown format";
+    }
+    if (frame.size < RAFT_MESSAGE_HEAD || frame.size > ORR_DATA_FRAME_MAX) {
+        return "wrong size";
+    }
+    if (orr_load_u32(frame.data + 4) != checksum_of(frame.data, frame.size)) {
+        return "wrong checksum";
+    }
+    take_head(frame.data, message);
+    message->payload =
+        orr_bytes(frame.data + RAFT_MESSAGE_HEAD, frame.size - RAFT_MESSAGE_HEAD);
+    uint64_t numbers = message->term | message->round | message->index | message->commit;
+
+    if (numbers >= RAFT_NUMBER_MAX || message->flags > RAFT_FLAGS || message->from.disk == 0 ||
+        orr_id_equal(&message->from.id, &ORR_ID_NONE) || !fields_fit_type(message)) {
+        return "impossible content";
+    }
+    return NULL;
+}
+
+OrrId
+orr_raft_recipient(OrrBytes frame)
+{
+    OrrReader reader = {frame, false};
+
+    orr_skip(&reader, CHECKED_FROM);
+    return orr_take_id(&reader);
+}

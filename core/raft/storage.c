@@ -1,0 +1,270 @@
+/* storage.c - one write at a time, and no message before the promises in it are stored. */
+#include "base/effects_private.h"
+#include "raft/machine.h"
+
+#define FILE_SLACK (1u << 20) /* bytes by which a file may exceed twice its useful size */
+
+static void
+list_generations(OrrRaft *self, const OrrFile *files, size_t count)
+{
+    RaftStorage *storage = &self->storage;
+
+    for (size_t i = 0; i < count; i++) {
+        if (files[i].kind == self->config.file_kind) {
+            g_array_append_val(storage->old_generations, files[i].generation);
+            storage->file.generation = MAX(storage->file.generation, files[i].generation);
+        }
+    }
+}
+
+OrrStatus
+orr_raft_recover(OrrRaft *self, const OrrFile *files, size_t count)
+{
+    const OrrRaftConfig *config = &self->config;
+    size_t read_count = config->discard == ORR_RAFT_DISCARD_ALL ? 0 : count;
+    char fault[RAFT_FAULT_SIZE];
+    RaftState state;
+    OrrStatus status = orr_raft_file_recover(files, read_count, config->file_kind,
+                                             &config->self, &state, fault);
+
+    if (status == ORR_OK) {
+        orr_raft_state_clear(&self->state);
+        self->state = state;
+    } else {
+        OrrTrace trace = orr_trace(ORR_TRACE_STATE_REFUSED);
+
+        orr_raft_state_clear(&state);
+        trace.node = config->self;
+        orr_trace_set_text(&trace, orr_bytes_of_string(fault));
+        orr_effects_trace(self->out, &trace);
+        if (status != ORR_MALFORMED || config->discard != ORR_RAFT_DISCARD_DAMAGED) {
+            return status;
+        }
+    }
+    /* The file may have a torn end, and after a killed process its bytes may not be synced. So
+     * nothing counts as stored until it is in a new file. */
+    list_generations(self, files, count);
+    self->storage.new_file_due = true;
+    self->storage.promises = 1;
+    return ORR_OK;
+}
+
+static void
+emit(OrrRaft *self, const RaftMessage *message, OrrLane lane)
+{
+    size_t size = RAFT_MESSAGE_HEAD + message->payload.size;
+
+    g_assert(orr_raft_promises_stored(self));
+    orr_raft_message_encode(message, orr_effects_reserve(self->out, size));
+    orr_effects_commit_send(self->out, &message->to.address, lane, size);
+}
+
+void
+orr_raft_send(OrrRaft *self, RaftMessage *message, OrrLane lane)
+{
+    RaftStorage *storage = &self->storage;
+
+    message->from.id = self->config.self;
+    message->from.disk = self->state.disk;
+    message->log_id = self->state.log_id;
+    message->term = self->state.term;
+    if (orr_raft_promises_stored(self)) {
+        emit(self, message, lane);
+    } else if (lane == ORR_LANE_CONTROL && storage->held_count < RAFT_HELD_MAX) {
+        g_assert(message->payload.size == 0);
+        storage->held[storage->held_count++] = *message;
+    }
+}
+
+/* A write that is under way may contain the replaced entries. Its end must not count for the
+ * entries that take their places. */
+void
+orr_raft_unstore_after(OrrRaft *self, uint64_t index)
+{
+    RaftStorage *storage = &self->storage;
+
+    g_assert(index >= self->state.commit);
+    storage->written.index = MIN(storage->written.index, index);
+    storage->stored.index = MIN(storage->stored.index, index);
+    self->following.verified = MIN(self->following.verified, index);
+}
+
+OrrTime
+orr_raft_write_time(const OrrRaft *self)
+{
+    const RaftStorage *storage = &self->storage;
+
+    return MAX(storage->took_ns, storage->writing ? self->now_ns - storage->began_ns : 0);
+}
+
+unsigned
+orr_raft_health(const OrrRaft *self)
+{
+    bool blocked = self->storage.failed || orr_raft_log_size(self) >= self->config.log_size_max;
+    bool slow = orr_raft_write_time(self) > self->config.election_timeout_ns / 4;
+
+    return (blocked ? RAFT_BLOCKED : 0) | (slow ? RAFT_SLOW : 0);
+}
+
+static void
+remove_file(OrrRaft *self, uint32_t generation)
+{
+    orr_effects_store(self->out, 0, self->config.file_kind, generation, ORR_STORE_REMOVE, false,
+                      ORR_BYTES_EMPTY);
+}
+
+/* The bytes are in the memory from orr_effects_reserve(). */
+static void
+append_to_file(OrrRaft *self, uint64_t op, size_t size)
+{
+    self->storage.file_size += size;
+    orr_effects_commit_store(self->out, op, self->config.file_kind,
+                             self->storage.file.generation, ORR_STORE_APPEND, op != 0, size);
+}
+
+/* A file takes no write after a failed one. The member keeps the last file that has a stored
+ * state, and removes a new one at once, because the disk may be full. */
+static void
+on_write_failed(OrrRaft *self)
+{
+    RaftStorage *storage = &self->storage;
+
+    if (!storage->failed) {
+        orr_raft_note(self, NULL, "a write failed");
+    }
+    if (storage->file.sequence == 1) {
+        remove_file(self, storage->file.generation);
+        storage->file.sequence = 0;
+    }
+    storage->failed = true;
+    storage->new_file_due = true;
+    storage->written = storage->stored;
+}
+
+static void
+on_write_done(OrrRaft *self)
+{
+    RaftStorage *storage = &self->storage;
+
+    orr_raft_file_mark(&storage->file, orr_effects_reserve(self->out, RAFT_BLOCK_HEAD));
+    append_to_file(self, 0, RAFT_BLOCK_HEAD);
+    if (storage->file.sequence == 1) {
+        for (guint i = 0; i < storage->old_generations->len; i++) {
+            remove_file(self, g_array_index(storage->old_generations, uint32_t, i));
+        }
+        g_array_set_size(storage->old_generations, 0);
+    }
+    if (storage->failed) {
+        orr_raft_note(self, NULL, "the disk works again");
+    }
+    storage->failed = false;
+    storage->stored = storage->written;
+}
+
+void
+orr_raft_on_stored(OrrRaft *self, OrrStatus status)
+{
+    RaftStorage *storage = &self->storage;
+    bool promises_waited = !orr_raft_promises_stored(self);
+
+    g_assert(storage->writing);
+    storage->writing = false;
+    storage->took_ns = self->now_ns - storage->began_ns;
+    if (status != ORR_OK) {
+        on_write_failed(self);
+        return;
+    }
+    on_write_done(self);
+    if (promises_waited && orr_raft_promises_stored(self)) {
+        for (size_t i = 0; i < storage->held_count; i++) {
+            emit(self, &storage->held[i], ORR_LANE_CONTROL);
+        }
+        storage->held_count = 0;
+        orr_raft_on_promises_stored(self);
+    }
+    if (self->role == ORR_RAFT_LEADER && storage->stored.index > self->state.commit) {
+        orr_raft_advance_commit(self);
+    }
+}
+
+OrrTime
+orr_raft_storage_deadline(const OrrRaft *self)
+{
+    const RaftStorage *storage = &self->storage;
+
+    return storage->failed && !storage->writing
+               ? storage->began_ns + storage->took_ns + self->config.election_timeout_ns
+               : ORR_NEVER;
+}
+
+static void
+write_new_file(OrrRaft *self, const RaftState *state)
+{
+    RaftStorage *storage = &self->storage;
+    size_t size = orr_raft_file_begin_size(state);
+
+    if (storage->file.sequence != 0) {
+        g_array_append_val(storage->old_generations, storage->file.generation);
+    }
+    storage->file.generation++;
+    storage->file_size = 0;
+    storage->new_file_due = false;
+    orr_raft_file_begin(&storage->file, &self->config.self, state,
+                        orr_effects_reserve(self->out, size));
+    append_to_file(self, storage->op, size);
+}
+
+static void
+write_change(OrrRaft *self, const RaftState *state)
+{
+    RaftStorage *storage = &self->storage;
+    size_t size = RAFT_BLOCK_HEAD + orr_raft_change_size(state, storage->written.index);
+
+    orr_raft_file_change(&storage->file, state, storage->written.index,
+                         orr_effects_reserve(self->out, size));
+    append_to_file(self, storage->op, size);
+}
+
+/* Votes and replaced entries make a file grow even if the log does not. Each entry may have a
+ * block and a mark of its own, which take 74 bytes. */
+static bool
+file_is_wasteful(const OrrRaft *self)
+{
+    const RaftState *state = &self->state;
+
+    return self->storage.file_size > FILE_SLACK &&
+           self->storage.file_size - FILE_SLACK >
+               2 * orr_raft_file_begin_size(state) +
+                   74 * (state->log.last - orr_raft_snapshot_index(state));
+}
+
+void
+orr_raft_flush_storage(OrrRaft *self)
+{
+    RaftStorage *storage = &self->storage;
+    RaftMark all = {self->state.log.last, storage->promises};
+
+    if (storage->writing ||
+        (storage->failed && self->now_ns < orr_raft_storage_deadline(self)) ||
+        (!storage->new_file_due && storage->written.index == all.index &&
+         storage->written.promises == all.promises)) {
+        return;
+    }
+    const RaftState *state = &self->state;
+    RaftState forgetful;
+
+    if (ORR_PLANTED(&self->config, RAFT_VOTE_NOT_STORED)) {
+        forgetful = *state;
+        forgetful.vote = 0;
+        state = &forgetful;
+    }
+    storage->op++;
+    if (storage->new_file_due || file_is_wasteful(self)) {
+        write_new_file(self, state);
+    } else {
+        write_change(self, state);
+    }
+    storage->written = all;
+    storage->writing = true;
+    storage->began_ns = self->now_ns;
+}
