@@ -52,3 +52,9 @@ benchmark('reconcile', executable('reconcile', 'reconcile.c', dependencies: [orr
 # lww: merges, running sums, and the bytes and time of a heal
 benchmark('lww', executable('bench_lww', 'lww.c', include_directories: core_private_include,
   dependencies: [orrery_dep, glib_dep]), timeout: 600)
+
+# raft: entries committed a second; libraft is a peer only, and its host here fits the API of 0.15
+libraft_dep = dependency('raft', version: ['>=0.15', '<0.16'], required: false)
+benchmark('raft', executable('bench_raft', 'raft.c', 'raft_libraft.c',
+  c_args: '-DHAVE_LIBRAFT=@0@'.format(libraft_dep.found() ? 1 : 0),
+  dependencies: [orrery_dep, libraft_dep]), timeout: 120)
