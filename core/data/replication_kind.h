@@ -17,12 +17,10 @@
  *      (replication_state.h), whose common part works for every machine: the offset and the
  *      backlog (orr_sync_advance()), the ledger, recovery, and the array `replicas`, from which
  *      WAIT, INFO and orr_replication_replica() take what each copy has acknowledged.
- *   3. If copies other than the primary may write, set `merges`. The node then serves
- *      writes there (orr_node_may_write()). Work for one member of a shard only, such as
- *      claiming slots, asks orr_node_leads() and needs no change.
- *   4. Answers to clients and peers leave when orr_node_promised() says so
- * (node/data/promise.h). If they must wait for other copies, too, add the question for the safe
- * offset here, and ask it there.
+ *   3. The node asks a second table, that of the era which its shard runs (node/data/era.h). A
+ *      kind whose members all write needs its own row there, and `merges` here. Work for one
+ *      member of a shard only, such as claiming slots, asks orr_node_leads().
+ *   4. If answers must wait for other copies, the era's row says so in `answers_need`.
  *   5. New types of messages go through orr_node_on_received() (node/peer.c) to `received`.
  *      Nodes of older versions refuse them: "Extending the protocol" in bus.h.
  */

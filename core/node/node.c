@@ -6,7 +6,6 @@
 #include "node/cluster/apply.h"
 #include "node/commands/command.h"
 #include "node/internal.h"
-#include "node/lww/lww_node.h"
 #include "node/parts.h"
 #include "node/rebalance/rebalance.h"
 
@@ -214,7 +213,7 @@ on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out)
     node->change++;
     orr_node_show_face(node, out);
     orr_node_set_replication(node);
-    orr_node_lww_configure(node);
+    orr_parts_configure(node);
     orr_keyspace_set_piece_size(node->keyspace, settings->piece_size);
     orr_node_update_cluster_state(node, out);
     orr_tracking_make_room(node, 0);

@@ -16,6 +16,7 @@ typedef struct Part {
     void (*begin)(OrrNode *node);
     void (*free)(OrrNode *node);
     void (*reset)(OrrNode *node, OrrEffects *out);
+    void (*configure)(OrrNode *node);
     void (*time)(OrrNode *node, OrrEffects *out);
     void (*settle)(OrrNode *node, OrrEffects *out);
     bool (*waits)(const OrrNode *node);
@@ -137,6 +138,7 @@ static const Part parts[] = {
      .rest_deadline = orr_node_data_deadline},
     {.begin = orr_node_lww_configure,
      .free = orr_node_lww_free,
+     .configure = orr_node_lww_configure,
      .time = orr_node_lww_time,
      .rest_deadline = orr_node_lww_deadline},
     {.begin = orr_node_moves_begin,
@@ -210,6 +212,16 @@ orr_parts_reset(OrrNode *node, OrrEffects *out)
     for (size_t i = G_N_ELEMENTS(parts); i-- > 0;) {
         if (parts[i].reset != NULL) {
             parts[i].reset(node, out);
+        }
+    }
+}
+
+void
+orr_parts_configure(OrrNode *node)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(parts); i++) {
+        if (parts[i].configure != NULL) {
+            parts[i].configure(node);
         }
     }
 }

@@ -11,6 +11,8 @@ void orr_parts_begin(OrrNode *node);
 void orr_parts_free(OrrNode *node);
 /* The node leaves its cluster, and begins again as if it were new. */
 void orr_parts_reset(OrrNode *node, OrrEffects *out);
+/* The settings have changed. */
+void orr_parts_configure(OrrNode *node);
 /* Time has passed, and the node lives. */
 void orr_parts_time(OrrNode *node, OrrEffects *out);
 /* True while a part has something under way that any step may bring to its end. */
