@@ -76,7 +76,9 @@ orr_ahead_free(OrrAhead *ahead)
 {
     if (ahead != NULL) {
         g_array_unref(ahead->words);
-        g_clear_pointer(&ahead->piece, g_byte_array_unref);
+        if (ahead->piece != NULL) {
+            g_byte_array_unref(ahead->piece);
+        }
         g_free(ahead);
     }
 }
