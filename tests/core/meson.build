@@ -86,6 +86,8 @@ core_tests = {
     'promise',
     'wide_hash',
     'field_expiry',
+  ],
+  'node/lww': [
     'lww_node',
     'lww_cache',
     'lww_change',
