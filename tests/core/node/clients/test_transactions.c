@@ -388,6 +388,25 @@ test_replicas_run_transactions_of_reads(void)
     box_free(box);
 }
 
+/* A client that caches a key of a replica hears when the primary writes it. */
+static void
+test_replicas_invalidate_tracked_keys(void)
+{
+    OrrSettings settings = fast();
+    Box *box = box_ready(1, 1, &settings);
+
+    (void)say(box, 1, FIRST + 1, "hello 3");
+    T_STR_EQ(say(box, 1, FIRST + 1, "readonly"), "+OK\r\n");
+    T_STR_EQ(say(box, 1, FIRST + 1, "client tracking on"), "+OK\r\n");
+    T_STR_EQ(say(box, 1, FIRST + 1, "get a"), "_\r\n");
+
+    (void)say(box, 0, FIRST, "set a 1");
+    box_run(box, ORR_NS_PER_S);
+
+    T_STR_EQ(box->reply->str, "+OK\r\n>2\r\n$10\r\ninvalidate\r\n*1\r\n$1\r\na\r\n");
+    box_free(box);
+}
+
 /* Written before promised: EXEC is answered when its one record is on disk. */
 static void
 test_exec_waits_for_the_disk(void)
@@ -501,6 +520,7 @@ static const Test TESTS[] = {
     TEST(test_a_transaction_takes_a_slot),
     TEST(test_exec_is_sent_to_the_new_primary),
     TEST(test_replicas_run_transactions_of_reads),
+    TEST(test_replicas_invalidate_tracked_keys),
     TEST(test_exec_waits_for_the_disk),
     TEST(test_messages_reach_the_whole_cluster),
     TEST(test_shard_channels_follow_their_slot),
