@@ -1,5 +1,6 @@
 /* The rules that are checked at each change of an item (lww_judge.h). */
 #include "lww_state.h"
+#include "model.h"
 #include "tracing.h"
 
 #include "node/clients/tap.h"
@@ -354,6 +355,7 @@ read_conflicts(LwwMember *member)
         OrrConflict conflict = orr_conflicts_get(list, number - first);
 
         check_listed(member, &conflict);
+        sim_model_on_conflict(&member->world->hosts[member->host], &conflict);
     }
     member->conflicts = total;
 }

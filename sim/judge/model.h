@@ -19,6 +19,8 @@
 
 #include "world.h"
 
+#include <orrery/lww.h>
+
 typedef struct SimModel SimModel;
 
 SimModel *sim_model_new(SimWorld *world);
@@ -34,6 +36,8 @@ void sim_model_on_change(SimHost *host);
 void sim_model_on_death(SimHost *host);
 void sim_model_on_trace(SimHost *host, const OrrTrace *trace);
 void sim_model_on_second(SimWorld *world);
+/* The node has added this entry to its list of conflicts. */
+void sim_model_on_conflict(SimHost *host, const OrrConflict *conflict);
 /* A client has got this reply over a connection to the operation at `op` in the history. The
  * reply is empty if the client has kept only a part of it. */
 void sim_model_on_answer(SimWorld *world, size_t op, SimConnection connection, OrrBytes reply);

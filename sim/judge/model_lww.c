@@ -331,6 +331,31 @@ sim_model_lww_settle(SimModel *model, ModelKey *key)
     }
 }
 
+/* ---- conflicts */
+
+/* A command can give several stamps, and the model knows the last one. */
+void
+sim_model_on_conflict(SimHost *host, const OrrConflict *conflict)
+{
+    SimModel *model = sim_model_of(host->world);
+    const ModelKey *key =
+        model != NULL ? sim_model_key(&model->hosts[host->index], conflict->key) : NULL;
+    const OrrStamp *lost = &conflict->lost.stamp;
+    ModelText name = conflict->is_field ? sim_model_text(conflict->field) : (ModelText){0};
+
+    for (guint i = key != NULL ? key->base : 0; key != NULL && i < key->writes->len; i++) {
+        ModelWrite *write = model_write_at(key->writes, i);
+        const ModelItem *item = sim_model_item(&write->after, &name);
+
+        if (orr_id_equal(&write->stamp.node, &lost->node) && item != NULL &&
+            write->stamp.incarnation == lost->incarnation &&
+            orr_stamp_compare(&write->stamp, lost) >= 0) {
+            write->listed |= UINT64_C(1) << (item - write->after.items);
+            return;
+        }
+    }
+}
+
 /* ---- commands */
 
 static bool

@@ -588,6 +588,56 @@ explains_deadline(const ModelWindow *window, const ModelText *field)
     return false;
 }
 
+/* ---- conflicts */
+
+static bool
+has_value(const ModelData *data, const ModelText *name, const ModelItem *value)
+{
+    const ModelItem *item = sim_model_item(data, name);
+
+    return item != NULL && sim_model_same_text(&item->value, &value->value);
+}
+
+/* True if the value of this write is gone, and only a write that never found it explains that.
+ * A rebuild drops such a value without seeing the winner. */
+static bool
+has_lost_conflict(const Item *item, unsigned index, const ModelItem *value)
+{
+    const ModelWindow *window = item->window;
+    const ModelWrite *write = window->writes[index];
+
+    for (unsigned i = index + 1; i < window->count; i++) {
+        if (has(item->puts | item->deletes, i) &&
+            has_value(&window->writes[i]->before, item->name, value)) {
+            return false;
+        }
+    }
+    return !has_value(window->visible, item->name, value) &&
+           window->sight->host->model->hosts[write->host].rebuilt_ns < write->at_ns;
+}
+
+/* Expired and evicted data is not listed, and increments hide the value that a write found. */
+static void
+check_conflicts(const Item *item)
+{
+    const ModelWindow *window = item->window;
+    const ModelKey *key = window->sight->key;
+
+    if (!window->is_settled || !window->trusts_clocks || key->gone_ns > 0 || key->has_counted ||
+        has_passed_deadline(window, item->name->size > 0 ? item->name : NULL)) {
+        return;
+    }
+    for (unsigned i = 1; i < window->count; i++) {
+        const ModelWrite *write = window->writes[i];
+        const ModelItem *value = sim_model_item(&write->after, item->name);
+
+        if (has(item->puts, i) && !has(write->listed, (unsigned)(value - write->after.items)) &&
+            has_lost_conflict(item, i, value)) {
+            fail(window, "a conflict is in no list", item->name);
+        }
+    }
+}
+
 /* ---- the key */
 
 static void
@@ -601,6 +651,7 @@ check_item(const ModelWindow *window, const ModelText *name)
                !explains_deadline(window, name)) {
         fail(window, "lww has a wrong expiry", name);
     }
+    check_conflicts(&item);
 }
 
 /* Collects the name of each item once. Returns false if there are too many. */

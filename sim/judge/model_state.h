@@ -150,7 +150,8 @@ typedef struct ModelWrite {
     /* lww */
     ModelData before;
     OrrStamp stamp;
-    uint64_t knew; /* the writes of its window that its node had surely received */
+    uint64_t knew;   /* the writes of its window that its node had surely received */
+    uint64_t listed; /* the items of `after` that some member has listed as losers */
 } ModelWrite;
 
 struct ModelKey {
