@@ -177,13 +177,7 @@ begin_model(SimJudge *self, SimWorld *world)
     for (uint32_t i = 0; i < self->count; i++) {
         SimItem *item = &self->items[i];
 
-        if (item->check->kind != SIM_CHECK_EXPLAINED || item->decided) {
-            continue;
-        }
-        if (world->scenario->settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
-            sim_item_decide(item, SIM_VERDICT_SKIPPED, -1,
-                            "with `hash-slot-by: field` no single node executes a command");
-        } else if (self->model == NULL) {
+        if (item->check->kind == SIM_CHECK_EXPLAINED && !item->decided && self->model == NULL) {
             self->model = sim_model_new(world);
         }
     }

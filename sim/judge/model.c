@@ -168,6 +168,25 @@ free_key(gpointer data)
     g_free(key);
 }
 
+static ModelKey *
+add_key(SimModel *model, uint32_t cluster, uint16_t slot)
+{
+    ModelKey *key = g_new(ModelKey, 1);
+
+    *key = (ModelKey){.cluster = cluster,
+                      .slot = slot,
+                      .writes = g_ptr_array_new_with_free_func(free_write),
+                      .tip = g_new0(ModelWrite, 1),
+                      .seen_at = SIM_NONE,
+                      .in_base = g_array_new(FALSE, FALSE, sizeof(OrrStamp)),
+                      .evicted_ns = -1};
+    key->tip->key = key;
+    key->tip->host = SIM_NONE;
+    g_ptr_array_add(key->writes, key->tip);
+    g_ptr_array_add(model->keys, key);
+    return key;
+}
+
 ModelKey *
 sim_model_key(const ModelHost *host, OrrBytes name)
 {
@@ -183,23 +202,31 @@ sim_model_key(const ModelHost *host, OrrBytes name)
     if (key != NULL) {
         return key;
     }
-    key = g_new(ModelKey, 1);
-    *key = (ModelKey){.id = g_memdup2(id->str, id->len + 1),
-                      .cluster = cluster,
-                      .slot = orr_slot_of_key(name),
-                      .is_ignored = strlen(id->str) != id->len,
-                      .writes = g_ptr_array_new_with_free_func(free_write),
-                      .tip = g_new0(ModelWrite, 1),
-                      .seen_at = SIM_NONE,
-                      .in_base = g_array_new(FALSE, FALSE, sizeof(OrrStamp)),
-                      .evicted_ns = -1};
+    key = add_key(model, cluster, orr_slot_of_key(name));
+    key->id = g_memdup2(id->str, id->len + 1);
     key->name = orr_bytes(key->id + 1, name.size);
-    key->tip->key = key;
-    key->tip->host = SIM_NONE;
-    g_ptr_array_add(key->writes, key->tip);
-    g_ptr_array_add(model->keys, key);
+    key->is_ignored = strlen(id->str) != id->len;
     g_hash_table_insert(model->by_id, key->id, key);
     return key;
+}
+
+ModelKey *
+sim_model_part(const ModelHost *host, OrrBytes name, uint16_t slot)
+{
+    ModelKey *first = sim_model_key(host, name);
+    ModelKey *part = first;
+
+    while (host->model->has_parts && part != NULL && part->slot != slot) {
+        part = part->next_part;
+    }
+    if (part == NULL) {
+        part = add_key(host->model, first->cluster, slot);
+        part->name = first->name;
+        part->is_ignored = first->is_ignored;
+        part->next_part = first->next_part;
+        first->next_part = part;
+    }
+    return part;
 }
 
 ModelWrite *
@@ -242,6 +269,7 @@ sim_model_new(SimWorld *world)
 
     *model = (SimModel){
         .world = world,
+        .has_parts = world->scenario->settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD,
         .hosts = g_new(ModelHost, world->host_count),
         .shards = g_array_new(FALSE, FALSE, sizeof(ModelShard)),
         .by_id = g_hash_table_new(g_str_hash, g_str_equal),

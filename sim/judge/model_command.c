@@ -155,6 +155,25 @@ run_pexpire(ModelRun *run)
     return run_exists(run);
 }
 
+/* Nodes send this form to each other for a spread hash. */
+static bool
+run_pexpireat(ModelRun *run)
+{
+    bool is_nx = run->command->arg_count == 4 && word_is(run, 3, "nx");
+    int64_t deadline_ms = 0;
+    bool is_valid = number_at(run, 2, &deadline_ms) && (run->command->arg_count == 3 || is_nx);
+
+    deadline_ms -= run->command->wall_ahead_ms;
+    if (!is_valid || deadline_ms <= run->command->now_ms) {
+        return false;
+    }
+    if (data_of(run)->type == MODEL_NONE || (is_nx && data_of(run)->deadline_ms != 0)) {
+        return say_number(run, 0);
+    }
+    set_deadline(run, deadline_ms);
+    return say_number(run, 1);
+}
+
 static bool
 run_persist(ModelRun *run)
 {
@@ -468,7 +487,7 @@ static const struct {
     {"hsetnx", 4, MODEL_HASH, run_hsetnx},     {"hget", 3, MODEL_HASH, run_hget},
     {"hdel", 3, MODEL_HASH, run_hdel},         {"hgetall", 2, MODEL_HASH, run_hgetall},
     {"hpexpire", 6, MODEL_HASH, run_hpexpire}, {"hpersist", 5, MODEL_HASH, run_hpersist},
-    {"hpttl", 5, MODEL_HASH, run_hpttl},
+    {"hpttl", 5, MODEL_HASH, run_hpttl},       {"pexpireat", 0, MODEL_NONE, run_pexpireat},
 };
 
 bool

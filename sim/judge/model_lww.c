@@ -15,6 +15,7 @@
 #include "data/replication_kind.h"
 
 #include <orrery/lww.h>
+#include <orrery/slots.h>
 
 #define CLOCK_STEP_MS 2
 #define FETCH_NS (2 * ORR_NS_PER_S) /* a write waits this long for an evicted key */
@@ -338,8 +339,9 @@ void
 sim_model_on_conflict(SimHost *host, const OrrConflict *conflict)
 {
     SimModel *model = sim_model_of(host->world);
+    uint16_t slot = orr_slot_of_key(conflict->is_field ? conflict->field : conflict->key);
     const ModelKey *key =
-        model != NULL ? sim_model_key(&model->hosts[host->index], conflict->key) : NULL;
+        model != NULL ? sim_model_part(&model->hosts[host->index], conflict->key, slot) : NULL;
     const OrrStamp *lost = &conflict->lost.stamp;
     ModelText name = conflict->is_field ? sim_model_text(conflict->field) : (ModelText){0};
 
@@ -376,7 +378,7 @@ check_fetch(const ModelSight *sight)
     SimModel *model = sight->host->model;
 
     if (sight->found->type != MODEL_NONE || key->evicted_ns < 0 || sight->command == NULL ||
-        !must_fetch(sight->command) || key->base + 1 != key->writes->len ||
+        model->has_parts || !must_fetch(sight->command) || key->base + 1 != key->writes->len ||
         model->world->now_ns - key->tip->at_ns < ORR_NS_PER_S || !is_calm(sight->host)) {
         return;
     }

@@ -154,8 +154,10 @@ typedef struct ModelWrite {
     uint64_t listed; /* the items of `after` that some member has listed as losers */
 } ModelWrite;
 
+/* With `hash-slot-by: field`, the fields that a hash has in one slot are a key of their own. */
 struct ModelKey {
-    char *id; /* a letter for the cluster, and the name */
+    ModelKey *next_part; /* of the same name; the list begins in the slot of that name */
+    char *id;            /* a letter for the cluster, and the name; NULL for a further part */
     OrrBytes name;
     uint32_t cluster;
     uint16_t slot;
@@ -258,6 +260,7 @@ struct SimModel {
     guint exec_first; /* the number of writes before the transaction that runs now */
     bool in_exec;
     bool has_failed;
+    bool has_parts;       /* `hash-slot-by: field` */
     bool has_had_cache;   /* some node has had `maxmemory` and a policy that evicts */
     bool runs_at_primary; /* the command of `run` */
     GString *scratch;
@@ -281,6 +284,8 @@ typedef struct ModelSight {
 SimModel *sim_model_of(const SimWorld *world);
 /* Creates the key if it is new. */
 ModelKey *sim_model_key(const ModelHost *host, OrrBytes name);
+/* The same for the part in a slot. Without `hash-slot-by: field` that is the whole key. */
+ModelKey *sim_model_part(const ModelHost *host, OrrBytes name, uint16_t slot);
 /* A time as the scenario counts it. */
 double sim_model_seconds(const SimModel *model, OrrTime at_ns);
 void sim_model_report(SimModel *model, const char *note);

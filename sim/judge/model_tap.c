@@ -1,6 +1,8 @@
 /* model_tap.c - follows the commands that nodes execute, and the answers that clients get. */
 #include "model_state.h"
 
+#include <orrery/slotmap.h>
+
 static void
 record(const ModelSight *sight, const ModelEffect *effect, const ModelData *after)
 {
@@ -42,12 +44,12 @@ static bool
 read_operands(ModelHost *host, const OrrTapCommand *command)
 {
     ModelRun *run = &host->model->run;
-    bool is_judged = true;
+    bool is_judged = !command->is_on_all_slots;
 
     for (size_t i = command->first_key; i <= command->last_key; i += command->key_step) {
         ModelOperand *operand = &run->operands[run->count];
 
-        operand->key = sim_model_key(host, command->args[i]);
+        operand->key = sim_model_part(host, command->args[i], command->slot);
         for (uint32_t k = 0; k < run->count; k++) {
             is_judged &= run->operands[k].key != operand->key;
         }
@@ -57,8 +59,9 @@ read_operands(ModelHost *host, const OrrTapCommand *command)
         run->count += is_judged;
     }
     for (size_t i = command->first_key; i <= command->last_key; i += command->key_step) {
-        if (!is_judged && command->writes) {
-            sim_model_key(host, command->args[i])->is_ignored = true;
+        for (ModelKey *part = sim_model_key(host, command->args[i]);
+             !is_judged && command->writes && part != NULL; part = part->next_part) {
+            part->is_ignored = true;
         }
     }
     return is_judged;
@@ -87,6 +90,27 @@ expect_no_change(ModelRun *run)
     }
 }
 
+static bool
+owns_slot(const ModelHost *host, OrrSlotView slot)
+{
+    return sim_roster_index(host->model->world->names, SIM_ROSTER_SHARD, &slot.shard) ==
+           host->shard;
+}
+
+/* Each shard gets a command on a whole spread hash. One without a part runs it on nothing, in
+ * the slot of the name, also if that key is elsewhere. */
+static bool
+is_elsewhere(const ModelHost *host, const OrrTapCommand *command)
+{
+    static const char *const WRITES[] = {"del", "unlink", "persist", "pexpireat", NULL};
+    const ModelOperand *operand = host->model->run.operands;
+    OrrSlotView slot = orr_slotmap_get(sim_host_slotmap(host->host), operand->key->slot);
+
+    return host->model->has_parts && operand->found.data.type == MODEL_NONE &&
+           (!command->writes || is_one_of(command, WRITES)) &&
+           (!owns_slot(host, slot) || slot.state == ORR_SLOT_MIGRATING);
+}
+
 static void
 on_before(void *context, const OrrTapCommand *command)
 {
@@ -101,12 +125,16 @@ on_before(void *context, const OrrTapCommand *command)
         model->exec_first = model->writes->len;
     }
     if (model->has_failed || command->first_key == 0 || is_one_of(command, MOVES) ||
-        !read_operands(host, command)) {
+        !read_operands(host, command) || is_elsewhere(host, command)) {
         run->count = 0;
         return;
     }
     sim_model_note_clock(model, command->now_ms);
-    model->runs_at_primary = sim_model_look(host);
+    /* A command on a whole spread hash also meets the copies that a move has made. */
+    model->runs_at_primary =
+        sim_model_look(host) &&
+        (!model->has_parts ||
+         owns_slot(host, orr_slotmap_get(sim_host_slotmap(host->host), command->slot)));
     run->command = command;
     expect_no_change(run);
     model->knows_command = run->count > 0 && sim_model_execute(run);
@@ -145,6 +173,27 @@ check_result(const ModelSight *sight, const ModelOperand *operand, const ModelDa
     }
 }
 
+/* A new part of a hash may take the deadline of another part on its node. */
+static void
+inherit_deadline(ModelHost *host, ModelOperand *operand, int64_t deadline_ms)
+{
+    ModelData *expected = &operand->expected.data;
+
+    if (operand->effect.act != MODEL_PUTS_FIELDS && operand->effect.act != MODEL_ADDS) {
+        return;
+    }
+    for (const ModelKey *part = sim_model_key(host, operand->key->name);
+         part != NULL && expected->type == MODEL_HASH && expected->deadline_ms == 0;
+         part = part->next_part) {
+        ModelDraft other;
+
+        if (part != operand->key && sim_model_read(host->host, part, &other, NULL) &&
+            other.data.deadline_ms == deadline_ms) {
+            expected->deadline_ms = deadline_ms;
+        }
+    }
+}
+
 static void
 take_result(ModelHost *host, const OrrTapCommand *command, ModelOperand *operand, bool is_known)
 {
@@ -156,12 +205,18 @@ take_result(ModelHost *host, const OrrTapCommand *command, ModelOperand *operand
         return;
     }
     if (is_known) {
+        inherit_deadline(host, operand, after.data.deadline_ms);
         check_result(&sight, operand, &after.data);
     } else {
         operand->effect = (ModelEffect){.act = command->writes ? MODEL_UNKNOWN : MODEL_READS};
     }
     if (operand->effect.act != MODEL_READS) {
         record(&sight, &operand->effect, &after.data);
+    }
+    /* Under lww, the delete of a cache also takes the parts that its member has evicted. */
+    if (operand->effect.act == MODEL_DELETES && operand->key->next_part != NULL &&
+        host->model->has_had_cache && orr_node_lww(host->host->node) != NULL) {
+        host->tap.evicted(host, operand->key->name);
     }
 }
 
@@ -262,12 +317,11 @@ may_evict(const OrrSettings *settings, const ModelData *data)
 }
 
 static void
-on_evicted(void *context, OrrBytes name)
+note_eviction(ModelHost *host, ModelKey *key)
 {
-    ModelHost *host = context;
     ModelDraft found;
-    ModelSight sight = {host, sim_model_key(host, name), &found.data,
-                        .now_ms = sim_model_clock(host->host), .moment = "an eviction"};
+    ModelSight sight = {host, key, &found.data, .now_ms = sim_model_clock(host->host),
+                        .moment = "an eviction"};
 
     if (host->model->has_failed || sight.key->is_ignored ||
         !sim_model_read(host->host, sight.key, &found, NULL)) {
@@ -283,6 +337,27 @@ on_evicted(void *context, OrrBytes name)
         sim_model_fail(&sight, "a key is evicted against the policy", "expected it to stay");
     }
     record(&sight, &(ModelEffect){.act = MODEL_EVICTS}, &(ModelData){0});
+}
+
+/* The node does not say which part of a spread hash it evicts, so each that it may evict
+ * counts. */
+static void
+on_evicted(void *context, OrrBytes name)
+{
+    ModelHost *host = context;
+    ModelKey *first = sim_model_key(host, name);
+
+    for (ModelKey *part = first; part != NULL; part = part->next_part) {
+        ModelDraft found;
+
+        if (first->next_part == NULL ||
+            (orr_node_lww(host->host->node) != NULL
+                 ? part->tip->number != 0 && part->tip->shard == host->shard
+                 : sim_model_read(host->host, part, &found, NULL) && found.data.count > 0 &&
+                       may_evict(&host->host->config.settings, &found.data))) {
+            note_eviction(host, part);
+        }
+    }
 }
 
 OrrTap
@@ -342,7 +417,7 @@ sim_model_on_answer(SimWorld *world, size_t op, SimConnection connection, OrrByt
 
             write->acknowledged = write->host != SIM_NONE;
         }
-    } else if (model != NULL && connection != 0 && reply.size > 0) {
+    } else if (model != NULL && !model->has_parts && connection != 0 && reply.size > 0) {
         g_autoptr(GString) note = g_string_new(NULL);
 
         g_string_printf(note, "no node gave this answer: %s of %s at %.3f s got ",

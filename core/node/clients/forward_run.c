@@ -2,6 +2,7 @@
 #include "node/clients/forward.h"
 
 #include "node/clients/client.h"
+#include "node/clients/tap.h"
 #include "node/moves/keys/move.h"
 
 bool
@@ -49,15 +50,21 @@ take_reply(OrrNode *node, GByteArray *answer)
 
 /* Deletes what is here of a key that is spread: there is no record for that but of fields. */
 static void
-delete_one(OrrNode *node, uint16_t slot, OrrBytes key)
+delete_one(OrrNode *node, const OrrCommandContext *context)
 {
-    OrrCellName cell = {slot, key};
+    OrrCellName cell = {context->slot, context->args[1]};
     OrrValue value;
 
+    if (G_UNLIKELY(node->clients.tap != NULL)) {
+        orr_tap_before(node, context);
+    }
     orr_reply_integer(node->reply,
-                      orr_keyspace_get(node->keyspace, slot, key, node->context.cluster_ms,
-                                       &value) == ORR_OK);
+                      orr_keyspace_get(node->keyspace, cell.slot, cell.key,
+                                       node->context.cluster_ms, &value) == ORR_OK);
     orr_move_delete(node, &cell, node->out);
+    if (G_UNLIKELY(node->clients.tap != NULL)) {
+        orr_tap_after(node, context, orr_reply_bytes(node->reply), orr_reply_size(node->reply));
+    }
 }
 
 static bool
@@ -75,7 +82,7 @@ run_one(OrrNode *node, OrrClient *guest, const OrrPipelined *item, uint16_t slot
     context.slot = slot;
     context.slot_known = true;
     if (deletes(item->command) && !node->era.kind->merges) {
-        delete_one(node, slot, item->args[1]);
+        delete_one(node, &context);
     } else {
         orr_client_call(node, &context);
     }

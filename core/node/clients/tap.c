@@ -24,7 +24,12 @@ command_of(const OrrCommandContext *context)
 {
     const OrrCommand *command = context->command;
     const OrrClient *client = context->client;
+    uint16_t slot = context->slot;
 
+    if (!context->slot_known && context->hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
+        (void)orr_command_slot(command, context->args, context->arg_count,
+                               context->hash_slot_by, &slot);
+    }
     return (OrrTapCommand){
         .name = command->name,
         .args = context->args,
@@ -33,9 +38,12 @@ command_of(const OrrCommandContext *context)
         .last_key = command->last_key < 0 ? context->arg_count - (size_t)-command->last_key
                                           : (size_t)command->last_key,
         .key_step = (size_t)command->key_step,
+        .slot = slot,
+        .is_on_all_slots = context->part,
         .writes = (command->flags & ORR_COMMAND_WRITE) != 0,
         .client = client->id,
         .now_ms = context->wall_ms,
+        .wall_ahead_ms = context->wall_ahead_ms,
     };
 }
 

@@ -16,9 +16,14 @@ typedef struct OrrTapCommand {
     size_t first_key; /* index in `args`; 0: the command has no keys */
     size_t last_key;
     size_t key_step;
+    /* With `hash-slot-by: field`: the slot in which it works on its first key, unless it works
+     * on all slots of this node. */
+    uint16_t slot;
+    bool is_on_all_slots;
     bool writes;
     uint64_t client;
-    int64_t now_ms; /* the cluster clock */
+    int64_t now_ms;        /* the cluster clock */
+    int64_t wall_ahead_ms; /* A time that the command names is so far ahead of that clock. */
 } OrrTapCommand;
 
 /* The functions may only read from the node. The commands of a transaction come between the
@@ -38,7 +43,7 @@ void orr_tap_attach(OrrNode *node, const OrrTap *tap);
 OrrStamp orr_tap_last_stamp(const OrrNode *node);
 bool orr_tap_has_write(const OrrNode *node, const OrrStamp *stamp);
 
-/* For client_run.c. `size` is that of the whole reply. */
+/* For client_run.c and forward_run.c. `size` is that of the whole reply. */
 struct OrrCommandContext;
 void orr_tap_before(const OrrNode *node, const struct OrrCommandContext *context);
 void orr_tap_after(const OrrNode *node, const struct OrrCommandContext *context, OrrBytes reply,
