@@ -61,6 +61,7 @@ orr_forward_new(const OrrNode *node, OrrMergeKind merge)
     forward->merge = merge;
     forward->map = orr_slotmap_change(node->context.slotmap);
     forward->until = orr_forward_patience(node);
+    forward->wall_ahead_ms = node->context.wall_ahead_ms;
     forward->parts = g_ptr_array_new_with_free_func(free_part);
     return forward;
 }
@@ -417,13 +418,15 @@ ask(OrrNode *node, OrrForward *forward, OrrForwardPart *part, OrrEffects *out)
     int protocol = forward->merge == ORR_MERGE_NONE ? forward->protocol : 2;
     gsize size = 0;
     const void *words = g_bytes_get_data(part->words, &size);
-    OrrMove move = {.slot = part->slot, .body = orr_bytes(words, size)};
+    OrrMove move = {.slot = part->slot,
+                    .index = (uint64_t)forward->wall_ahead_ms,
+                    .body = orr_bytes(words, size)};
 
-    move.flags = (uint8_t)((part->asking ? ORR_FORWARD_ASKING : 0u) |
+    move.flags = (uint8_t)(ORR_FORWARD_TIMED | (part->asking ? ORR_FORWARD_ASKING : 0u) |
                            (part->all ? ORR_FORWARD_ALL : 0u));
     move.verdict = (uint8_t)protocol;
     if (!part->asking && owner == orr_node_self(node)) {
-        orr_forward_run(node, move.body, move.flags, protocol, part->answer);
+        orr_forward_run(node, &move, part->answer);
         part->slots = orr_whole_slots(node);
         judge_answer(node, part);
         return;

@@ -29,6 +29,10 @@ enum {
     ORR_FORWARD_ASKING = 1u << 0,
     ORR_FORWARD_ALL = 1u << 1,  /* on all objects of the key that the node owns */
     ORR_FORWARD_LAST = 1u << 2, /* FORWARDED: the last piece */
+    /* FORWARD: `index` is the sender's wall_ahead_ms, by which the command names times. Nodes
+     * follow a change of the wall clocks at different moments. Releases before 0.4.0 ignore
+     * this. */
+    ORR_FORWARD_TIMED = 1u << 3,
 };
 
 /* How the answers of the parts become one. */
@@ -67,9 +71,10 @@ typedef struct OrrForward {
     OrrMergeKind merge;
     bool writes;
     OrrTime until;
-    uint64_t map;     /* the change of the slot map when it began */
-    GPtrArray *parts; /* of OrrForwardPart */
-    GBytes *then;     /* what all are told when these are answered: forward_whole.c; or NULL */
+    int64_t wall_ahead_ms; /* of this node when it began */
+    uint64_t map;          /* the change of the slot map when it began */
+    GPtrArray *parts;      /* of OrrForwardPart */
+    GBytes *then; /* what all are told when these are answered: forward_whole.c; or NULL */
     const OrrCommand *command; /* that is this one */
     uint16_t slot;             /* of its keys */
     OrrAsked *asked;           /* no client's, but this node's own: forward_expiry.c; or NULL */
@@ -99,9 +104,8 @@ void orr_forward_free(gpointer forward);
 /* forward_run.c: at the other end */
 void orr_forward_on_request(OrrNode *node, OrrMember *peer, const OrrMove *move,
                             OrrEffects *out);
-/* Runs the words here; the answer is appended to `answer`. */
-void orr_forward_run(OrrNode *node, OrrBytes words, unsigned flags, int protocol,
-                     GByteArray *answer);
+/* Runs the words of a FORWARD here; the answer is appended to `answer`. */
+void orr_forward_run(OrrNode *node, const OrrMove *request, GByteArray *answer);
 /* True for the client in whose name that is done. */
 bool orr_forward_is_guest(const OrrNode *node, const struct OrrClient *client);
 

@@ -114,7 +114,7 @@ orr_expiry_ask(OrrNode *node, const OrrRecord *record)
 }
 
 static void
-apply(OrrNode *node, const OrrAsked *asked, int64_t expire_ms)
+apply(OrrNode *node, const OrrAsked *asked, int64_t expire_ms, int64_t wall_ahead_ms)
 {
     g_autoptr(GByteArray) answer = g_byte_array_new();
     g_autoptr(GBytes) words = NULL;
@@ -133,7 +133,11 @@ apply(OrrNode *node, const OrrAsked *asked, int64_t expire_ms)
     }
     words = orr_forward_encode(args, G_N_ELEMENTS(args));
     data = g_bytes_get_data(words, &size);
-    orr_forward_run(node, orr_bytes(data, size), ORR_FORWARD_ALL, 2, answer);
+    orr_forward_run(node,
+                    &(OrrMove){.index = (uint64_t)wall_ahead_ms,
+                               .flags = ORR_FORWARD_ALL | ORR_FORWARD_TIMED,
+                               .body = orr_bytes(data, size)},
+                    answer);
 }
 
 void
@@ -148,7 +152,7 @@ orr_expiry_answered(OrrNode *node, OrrForward *forward, OrrBytes answer)
         add(node, asked);
     } else {
         if (known && item.integer > 0) {
-            apply(node, asked, item.integer);
+            apply(node, asked, item.integer, forward->wall_ahead_ms);
         }
         free_asked(asked);
     }

@@ -5,6 +5,8 @@
 #include "node/clients/tap.h"
 #include "node/moves/keys/move.h"
 
+#define AHEAD_MAX_MS (INT64_C(1) << 48) /* more than any clock, and no sum overflows */
+
 bool
 orr_forward_is_guest(const OrrNode *node, const OrrClient *client)
 {
@@ -128,8 +130,8 @@ run_all(OrrNode *node, OrrClient *guest, const OrrPipelined *item, GByteArray *a
     take_reply(node, answer);
 }
 
-void
-orr_forward_run(OrrNode *node, OrrBytes words, unsigned flags, int protocol, GByteArray *answer)
+static void
+run_words(OrrNode *node, OrrBytes words, unsigned flags, int protocol, GByteArray *answer)
 {
     OrrClient *guest = guest_of(node, protocol, (flags & ORR_FORWARD_ASKING) != 0);
     OrrPipeline *pipeline = node->forward.guest_pipeline;
@@ -162,13 +164,26 @@ orr_forward_run(OrrNode *node, OrrBytes words, unsigned flags, int protocol, GBy
 }
 
 void
+orr_forward_run(OrrNode *node, const OrrMove *request, GByteArray *answer)
+{
+    int64_t own_ms = node->context.wall_ahead_ms;
+    int64_t ahead_ms = (int64_t)request->index;
+
+    if ((request->flags & ORR_FORWARD_TIMED) != 0) {
+        node->context.wall_ahead_ms = CLAMP(ahead_ms, -AHEAD_MAX_MS, AHEAD_MAX_MS);
+    }
+    run_words(node, request->body, request->flags, request->verdict == 3 ? 3 : 2, answer);
+    node->context.wall_ahead_ms = own_ms;
+}
+
+void
 orr_forward_on_request(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
     g_autoptr(GByteArray) answer = g_byte_array_new();
     OrrEffects *list;
     size_t at = 0;
 
-    orr_forward_run(node, move->body, move->flags, move->verdict == 3 ? 3 : 2, answer);
+    orr_forward_run(node, move, answer);
     list = orr_node_promised(node, NULL, 0, out);
     do {
         size_t size = MIN(answer->len - at, (size_t)ORR_FORWARD_PIECE);

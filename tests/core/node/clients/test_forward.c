@@ -266,6 +266,27 @@ test_later_fields_expire_with_the_others(void)
     box_free(box);
 }
 
+/* The hosts' clocks are set an hour ahead, and the nodes follow one after the other. An expiry
+ * that is set meanwhile means the same time on all of them. */
+static void
+test_an_expiry_is_the_same_while_clocks_are_set(void)
+{
+    Box *box = rig(ORR_SPREAD_GATHER);
+
+    T_STR_EQ(ask(box, 0, "HSET u {a} 1 {b} 2 {c} 3"), ":3\r\n");
+    for (size_t i = 0; i < box->count; i++) {
+        box->nodes[i].wall_ms += INT64_C(3600000);
+    }
+
+    for (size_t i = 0; i < 200; i++) {
+        T_STR_EQ(ask(box, i % 3, "EXPIRE u 100"), ":1\r\n");
+        T_REQUIRE(strcmp(ask(box, i % 3, "HLEN u"), ":3\r\n") == 0);
+        T_STR_EQ(ask(box, i % 3, "TTL u"), ":100\r\n");
+        box_run(box, 10 * ORR_NS_PER_MS);
+    }
+    box_free(box);
+}
+
 /* Or they are refused, where that is wished. */
 static void
 test_commands_over_all_fields_are_refused(void)
@@ -325,6 +346,7 @@ static const Test tests[] = {
     TEST(test_commands_over_all_fields_are_gathered),
     TEST(test_all_fields_expire_together),
     TEST(test_later_fields_expire_with_the_others),
+    TEST(test_an_expiry_is_the_same_while_clocks_are_set),
     TEST(test_commands_over_all_fields_are_refused),
     TEST(test_the_successor_of_an_owner_answers),
     TEST(test_silence_ends),
