@@ -322,8 +322,6 @@ meet_anew(OrrLww *self, Peer *peer, uint64_t incarnation)
     peer->request = 0;
     peer->clock_known = false;
     peer->knows_us = false;
-    /* Its disk may have writes that its stored vectors lack, and that their writer has lost. */
-    peer->asked |= self->config.compare_ns == 0 && incarnation > 1;
     orr_marks_meet(peer->confirmed, self->read[0]);
     if (orr_id_equal(&self->compare.sync.peer, &peer->id)) {
         orr_lww_give_up(self);

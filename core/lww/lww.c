@@ -182,6 +182,16 @@ orr_lww_start(OrrLww *lww, OrrNow now, OrrBytes marks)
         return ORR_MALFORMED;
     }
     orr_lww_start_imported(lww, now);
+    /* The disk has writes that the stored vectors lack. If their writer has lost them, only a
+     * comparison brings them to the others. */
+    for (guint i = 0; i < lww->shown->len && lww->config.compare_ns == 0; i++) {
+        const MarkOf *entry = orr_marks_at(lww->shown, i);
+
+        if (!orr_id_is_none(&entry->node) && !orr_marks_imply(lww->seen, entry)) {
+            orr_lww_skip_backlog(lww);
+            break;
+        }
+    }
     return ORR_OK;
 }
 
