@@ -150,6 +150,9 @@ on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     LwwWrite *lost = sim_lww_write_in(member->world, item, &change->before);
     LwwWrite *won = sim_lww_write_in(member->world, item, &change->after);
 
+    if (won == NULL && lost != NULL) {
+        lost->dropped = true; /* by a rebuild */
+    }
     if (won == lost || won == NULL) {
         return;
     }
