@@ -18,6 +18,7 @@ typedef struct LateProposal {
 } LateProposal;
 
 static struct {
+    const OrrNode *node;
     OrrCoordinator kind;
     const OrrCoordinator *real;
     GQueue undecided;   /* of LateProposal */
@@ -85,6 +86,7 @@ late_begin(Box *box, size_t index)
 
     g_queue_clear_full(&late.undecided, late_free);
     late.decision = ORR_AGAIN;
+    late.node = node;
     late.real = node->coordinator;
     late.kind = *node->coordinator;
     late.kind.propose = late_propose;

@@ -276,7 +276,11 @@ look_after_waits(OrrNode *node, OrrEffects *out)
                 !orr_given_is_pending(node, open)) {
                 orr_open_turn(node, open, ORR_OPEN_IMPORTING, 0, out);
             }
-            answer_wait(node, i, "ERR the owner of the slot does not answer; try again");
+            answer_wait(node, i,
+                        orr_map_is_undecided(node, ORR_MAP_MOVE_OPEN) ||
+                                orr_map_holds(node, (OrrSlotRange){wait.slot, wait.slot})
+                            ? ORR_ERROR_MAP_UNDECIDED
+                            : "ERR the owner of the slot does not answer; try again");
         }
     }
 }

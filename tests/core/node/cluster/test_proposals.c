@@ -240,6 +240,40 @@ test_a_transaction_gets_no_early_ok(void)
     box_free(box);
 }
 
+/* With a short node timeout, SETSLOT NODE still blames the missing decision, not the owner. */
+static void
+test_a_short_timeout_names_the_decision(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = NULL;
+
+    settings.node_timeout_ns = SECOND;
+    box = box_new(3, 0, &settings);
+    box_boot_all(box);
+    box_run(box, 5 * SECOND);
+    late_begin(box, TARGET);
+
+    T_STR_EQ(setslot(box, TARGET, "NODE", TARGET), "-" ORR_ERROR_MAP_UNDECIDED "\r\n");
+    box_free(box);
+}
+
+/* CLUSTER RESET ends the wait of a command. */
+static void
+test_a_reset_answers_waiting_commands(void)
+{
+    Box *box = strangers();
+
+    late_begin(box, 0);
+    late_command(box, 0, "CLUSTER ADDSLOTS 1");
+    (void)box_command(box, 0, "CLUSTER RESET");
+    box_run(box, SECOND);
+
+    T_TRUE(strstr(box->reply->str, "-ERR this node has left the cluster") != NULL);
+    (void)late_decide(box, ORR_OK);
+    T_EQ(orr_slotmap_uncovered(box->nodes[0].node->context.slotmap), ORR_SLOT_COUNT);
+    box_free(box);
+}
+
 /* A replica that was elected while its REPLICATE waited keeps its shard and its keys. */
 static void
 test_an_outdated_change_is_refused(void)
@@ -539,11 +573,75 @@ test_gossip_changes_nothing_by_itself(void)
     box_free(box);
 }
 
+static void
+apply_first(OrrNode *node, OrrEffects *out)
+{
+    const LateProposal *first = g_queue_peek_head(&late.undecided);
+
+    late.real->time(node, out);
+    (void)orr_map_apply(node, &first->change, out);
+    if (node == late.node) {
+        orr_map_answer(node, &first->change, NULL);
+    }
+}
+
+/* As a log would, this passes the oldest proposal to every node. */
+static void
+apply_everywhere(Box *box)
+{
+    late.kind.time = apply_first;
+    for (size_t i = 0; i < box->count; i++) {
+        T_EQ(box_event(box, i, &(OrrEvent){.type = ORR_EVENT_TIME}), ORR_OK);
+    }
+    late.kind.time = late_time;
+    late_free(g_queue_pop_head(&late.undecided));
+    box_run(box, SECOND);
+}
+
+/* A decided change needs nothing but itself: all nodes that apply it get the same map, without
+ * any gossip. */
+static void
+test_all_nodes_can_apply_a_change(void)
+{
+    static const char *const LINES[] = {"CLUSTER REPLICATE @1", "CLUSTER FORGET @5",
+                                        "CLUSTER ADDSLOTS " SLOT};
+    Box *box = rig();
+    const OrrContext *first = &box->nodes[0].node->context;
+
+    T_STR_EQ(ask(box, SOURCE, "CLUSTER DELSLOTS " SLOT), OK);
+    box_run(box, 3 * SECOND);
+    late_begin(box, SOURCE_REPLICA);
+    late.kind.hear = ignore;
+    for (size_t i = 0; i < box->count; i++) {
+        box->nodes[i].node->coordinator = &late.kind;
+    }
+
+    for (size_t k = 0; k < G_N_ELEMENTS(LINES); k++) {
+        g_autofree char *line = with_ids(box, LINES[k]);
+
+        late_command(box, SOURCE_REPLICA, line);
+        apply_everywhere(box);
+        T_STR_EQ(box->reply->str, OK);
+    }
+
+    for (size_t i = 1; i < box->count; i++) {
+        const OrrContext *other = &box->nodes[i].node->context;
+
+        T_EQ(orr_members_digest(other->members), orr_members_digest(first->members));
+        T_EQ(orr_slotmap_digest(other->slotmap), orr_slotmap_digest(first->slotmap));
+    }
+    T_EQ(first->members->counting, box->count - 1);
+    T_EQ(box_owner(box, SLOT_NUMBER), TARGET);
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_a_command_waits_for_the_decision),
     TEST(test_a_refused_command_gets_an_error),
     TEST(test_an_undecided_command_gets_an_error),
     TEST(test_a_transaction_gets_no_early_ok),
+    TEST(test_a_short_timeout_names_the_decision),
+    TEST(test_a_reset_answers_waiting_commands),
     TEST(test_an_outdated_change_is_refused),
     TEST(test_a_stranger_joins_when_it_is_decided),
     TEST(test_a_failover_waits_for_the_decision),
@@ -554,6 +652,7 @@ static const Test tests[] = {
     TEST(test_an_era_waits_for_the_decision),
     TEST(test_the_kind_names_the_voters),
     TEST(test_gossip_changes_nothing_by_itself),
+    TEST(test_all_nodes_can_apply_a_change),
 };
 
 T_MAIN("proposals", tests)
