@@ -15,6 +15,12 @@
  * - It may apply changes that this node has not proposed.
  * - It makes all epochs and versions, and it stores and publishes its decisions.
  * - It must expect new proposals while it applies or answers one.
+ * - It passes heard addresses, incarnations and failures of members on to orr_map_apply(), even
+ *   if it ignores all else: the failure detector needs them.
+ *
+ * The election (orrery/election.h) is the part of a kind that embedders can use alone. It
+ * starts automatic failovers by itself, and reports them to `sink`. All other functions of the
+ * table must be set. epoch_vote/kind.c is an example.
  */
 #ifndef ORR_NODE_COORDINATOR_H
 #define ORR_NODE_COORDINATOR_H
@@ -72,11 +78,12 @@ typedef struct OrrCoordinator {
     /* A heard claim is about to take these slots from this primary's shard. */
     void (*on_slots_taken)(OrrNode *node, const OrrSlotRange *range);
 
-    /* A move ends when the kind finds the new owner final; until then no node serves the slots.
-     * For keys it calls orr_node_slot_changed_hands(), at the latest with ORR_NOTICE_OPEN_SLOTS
-     * at this time. */
+    /* The target of a move serves the slots only when the kind has found the commit final. For
+     * keys, the kind then calls orr_node_slot_changed_hands() from ORR_NOTICE_OPEN_SLOTS. This
+     * is the time at which it wants that notice again. */
     OrrTime (*open_slots_deadline)(const OrrNode *node);
-    /* For ranges it calls orr_range_clean() from here, while the move is HANDING_OVER. */
+    /* Called at both ends while a move of ranges is HANDING_OVER. The kind ends that state with
+     * orr_range_clean(), or at the source with orr_range_roll_back(). */
     void (*conclude_range)(OrrNode *node, struct OrrRangeMove *move);
     /* Gets the messages ASK, OUTCOME, QUERY, OWNERS and DONE of a move of ranges. */
     void (*receive_range)(OrrNode *node, struct OrrRangeMessage *message);

@@ -134,7 +134,7 @@ typedef struct OrrMapChange {
     OrrMapOrigin origin;
     unsigned flags;
 
-    /* orr_map_propose() sets these three. */
+    /* orr_map_propose() sets these three. In news, only EPOCH and ERA use one of them. */
     uint64_t ticket; /* unique in the proposer's process */
     OrrId shard;     /* the proposer's */
     uint64_t epoch;  /* of that shard, as the proposer saw it */

@@ -18,6 +18,8 @@ typedef struct Bench {
     OrrEffects *out;
     OrrMember *members[MEMBERS];
     uint64_t won;
+    OrrStatus decision;
+    uint64_t version; /* of the first claim of that decision */
 } Bench;
 
 static OrrId
@@ -38,6 +40,18 @@ on_won(void *owner, OrrNow now, uint64_t epoch, OrrTime until, OrrEffects *out)
     ((Bench *)owner)->won = epoch;
 }
 
+static void
+on_decided(void *owner, OrrNow now, OrrStatus status, const OrrProposal *proposal,
+           OrrEffects *out)
+{
+    Bench *bench = owner;
+
+    (void)now;
+    (void)out;
+    bench->decision = status;
+    bench->version = proposal->claims[0].version;
+}
+
 /* A disk that has everything at once. */
 static OrrEffects *
 persist(void *owner, OrrNow now, uint64_t vote_epoch, const OrrId *candidate, OrrEffects *out)
@@ -54,7 +68,7 @@ static Bench *
 bench_new(bool of_the_shard)
 {
     Bench *bench = calloc(1, sizeof *bench);
-    OrrElectionSink sink = {bench, on_won, persist, NULL};
+    OrrElectionSink sink = {bench, on_won, persist, on_decided};
     OrrId shard = id_of(20);
     OrrId other = id_of(21);
     OrrId voter = id_of(VOTER);
@@ -227,6 +241,25 @@ test_a_twin_that_prevails_was_followed(void)
     bench_free(bench);
 }
 
+/* An embedder's proposal of slots gets a new epoch, and is refused if it is out of date. */
+static void
+test_a_proposal_of_slots_is_decided_at_once(void)
+{
+    Bench *bench = bench_new(false);
+    OrrSlotsRecord claim = {id_of(21), 1, {0, 99}};
+    OrrProposal proposal = {1, &claim, 1, true};
+
+    bench->context.current_epoch = 7;
+    orr_election_propose(bench->election, (OrrNow){NOW, 0}, &proposal, bench->out);
+    T_EQ(bench->decision, ORR_OK);
+    T_EQ(bench->version, 8);
+
+    T_EQ(orr_slotmap_claim(bench->context.slotmap, &claim), 100);
+    orr_election_propose(bench->election, (OrrNow){NOW, 0}, &proposal, bench->out);
+    T_EQ(bench->decision, ORR_REFUSED);
+    bench_free(bench);
+}
+
 static const Test TESTS[] = {
     TEST(test_the_newest_copy_is_elected),
     TEST(test_a_newer_copy_is_waited_for_a_while),
@@ -234,6 +267,7 @@ static const Test TESTS[] = {
     TEST(test_a_voter_does_not_vote_against_its_own_data),
     TEST(test_an_epoch_without_a_new_owner_changes_nothing),
     TEST(test_a_twin_that_prevails_was_followed),
+    TEST(test_a_proposal_of_slots_is_decided_at_once),
 };
 
 T_MAIN("election", TESTS)

@@ -338,7 +338,7 @@ newest_move(const Box *box, size_t index)
 {
     const OrrRangeView *view = orr_node_range_move(box->nodes[index].node, 0);
 
-    T_REQUIRE(view != NULL);
+    g_assert(view != NULL);
     return view;
 }
 
@@ -604,7 +604,7 @@ static void
 test_all_nodes_can_apply_a_change(void)
 {
     static const char *const LINES[] = {"CLUSTER REPLICATE @1", "CLUSTER FORGET @5",
-                                        "CLUSTER ADDSLOTS " SLOT};
+                                        ("CLUSTER ADDSLOTS " SLOT)};
     Box *box = rig();
     const OrrContext *first = &box->nodes[0].node->context;
 
