@@ -273,7 +273,7 @@ static bool
 shows_own_expiry(const LwwMember *member, const LwwWrite *write, const OrrNewExpiry *latest)
 {
     return write->writer != NULL && write->writer->was_rebuilt &&
-           sim_lww_same_stamp(&latest->stamp, &write->item->dropped_expiry) &&
+           sim_lww_same_stamp(&latest->stamp, &write->item->dropped_expiry.stamp) &&
            shows(member, write, &sim_lww_copy(write->item, write->writer)->expiry);
 }
 
@@ -298,6 +298,7 @@ last_wins(SimWorld *world, LwwItem *item, char *why, size_t size)
         if (write->dropped && last->dropped && sim_lww_order(write, last) > 0) {
             last = write; /* the members that had it have restarted; a rebuild has told the
                              others */
+            expiry = item->dropped_expiry;
         }
         if (write->parent == last && sim_lww_order(write, last) < 0 &&
             write->removed.wall_ms == 0) {

@@ -50,10 +50,10 @@ struct LwwItem {
     GPtrArray *writes; /* of LwwWrite */
     GArray *copies;    /* of LwwCopy */
     OrrTime written_ns;
-    OrrStamp dropped_expiry; /* the latest that some member has dropped with the item */
-    bool expires;            /* it has had an expiry by itself */
-    bool counts;             /* it has had increments */
-    uint64_t equal_in;       /* SimLww.epoch in which it was found equal on all members; or 0 */
+    OrrNewExpiry dropped_expiry; /* the latest that some member has dropped with the item */
+    bool expires;                /* it has had an expiry by itself */
+    bool counts;                 /* it has had increments */
+    uint64_t equal_in; /* SimLww.epoch in which it was found equal on all members; or 0 */
 };
 
 struct LwwMember {

@@ -257,8 +257,9 @@ on_change(void *context, const OrrLwwChange *change)
         if (dropped != NULL && !sim_lww_is_written(&change->after.write)) {
             dropped->dropped = true;
         }
-        if (sim_lww_order_stamps(&change->before.expiry.stamp, &item->dropped_expiry) > 0) {
-            item->dropped_expiry = change->before.expiry.stamp;
+        if (sim_lww_order_stamps(&change->before.expiry.stamp, &item->dropped_expiry.stamp) >
+            0) {
+            item->dropped_expiry = change->before.expiry;
         }
         break;
     }
