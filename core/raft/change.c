@@ -93,6 +93,9 @@ orr_raft_load_members(OrrRaft *self)
     }
     self->members = next;
     self->place = orr_raft_members_find(&next, &self->config.self);
+    if (self->place != RAFT_NOBODY) {
+        self->address = next.member[self->place].address;
+    }
 }
 
 void
@@ -124,7 +127,8 @@ orr_raft_is_settled(const OrrRaft *self)
             return false;
         }
     }
-    return members->index != 0 && members->index <= self->state.commit && !members->joint;
+    return members->index != 0 && members->index <= self->state.commit && !members->joint &&
+           (self->role != ORR_RAFT_LEADER || orr_raft_is_voter(self));
 }
 
 /* A leader changes the configuration only after a commit in its own term. Before that, a

@@ -27,6 +27,9 @@ orr_raft_init_founding(OrrRaft *self)
         }
         members->member[at] = (OrrRaftMember){
             .id = founder->id, .address = founder->address, .part = founder->part};
+        if (orr_id_equal(&founder->id, &self->config.self)) {
+            self->address = founder->address;
+        }
     }
     self->config.founders = NULL;
 }

@@ -167,7 +167,8 @@ struct OrrRaft {
     RaftReads reads;
     RaftStorage storage;
 
-    size_t place; /* of this member in `members`, or RAFT_NOBODY */
+    size_t place;       /* of this member in `members`, or RAFT_NOBODY */
+    OrrAddress address; /* of this member, as a configuration last had it; or none */
     OrrRaftMembers members;
     RaftPeer peers[ORR_RAFT_MEMBERS_MAX]; /* in the order of `members` */
     OrrRaftMembers item_members;

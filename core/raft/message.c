@@ -30,6 +30,7 @@ orr_raft_message_encode(const RaftMessage *message, uint8_t *frame)
     orr_put_u32(&writer, 0);
     orr_put_id(&writer, &message->to.id);
     orr_put_id(&writer, &message->from.id);
+    orr_put_address(&writer, &message->from.address);
     orr_put_u64(&writer, message->to.disk);
     orr_put_u64(&writer, message->from.disk);
     orr_put_u64(&writer, message->log_id);
@@ -89,25 +90,23 @@ fields_fit_type(const RaftMessage *message)
 static void
 take_head(const uint8_t *frame, RaftMessage *message)
 {
-    OrrReader reader = {orr_bytes(frame, RAFT_MESSAGE_HEAD), false};
-
-    orr_skip(&reader, 1);
-    message->type = (RaftMessageType)orr_take_u8(&reader);
-    message->flags = orr_take_u16(&reader);
-    orr_skip(&reader, 4);
-    message->to.id = orr_take_id(&reader);
-    message->from.id = orr_take_id(&reader);
-    message->to.disk = orr_take_u64(&reader);
-    message->from.disk = orr_take_u64(&reader);
-    message->log_id = orr_take_u64(&reader);
-    message->term = orr_take_u64(&reader);
-    message->round = orr_take_u64(&reader);
-    message->index = orr_take_u64(&reader);
-    message->log_term = orr_take_u64(&reader);
-    message->commit = orr_take_u64(&reader);
-    message->offset = orr_take_u32(&reader);
-    message->size = orr_take_u32(&reader);
-    g_assert(reader.rest.size == 0);
+    message->type = (RaftMessageType)frame[1];
+    message->flags = orr_load_u16(frame + 2);
+    memcpy(message->to.id.bytes, frame + 8, ORR_ID_SIZE);
+    memcpy(message->from.id.bytes, frame + 28, ORR_ID_SIZE);
+    memcpy(message->from.address.ip, frame + 48, sizeof message->from.address.ip);
+    message->from.address.port = orr_load_u16(frame + 64);
+    message->from.address.bus_port = orr_load_u16(frame + 66);
+    message->to.disk = orr_load_u64(frame + 68);
+    message->from.disk = orr_load_u64(frame + 76);
+    message->log_id = orr_load_u64(frame + 84);
+    message->term = orr_load_u64(frame + 92);
+    message->round = orr_load_u64(frame + 100);
+    message->index = orr_load_u64(frame + 108);
+    message->log_term = orr_load_u64(frame + 116);
+    message->commit = orr_load_u64(frame + 124);
+    message->offset = orr_load_u32(frame + 132);
+    message->size = orr_load_u32(frame + 136);
 }
 
 const char *

@@ -3,6 +3,7 @@
  * All types have the same head, in little endian. Only APPEND and SNAPSHOT have a payload.
  *
  *     format u8 | type u8 | flags u16 | crc32c u32 | to 20 bytes | from 20 bytes |
+ *     address of the sender 20 bytes, or zeros |
  *     to_disk | from_disk | log_id | term | round | index | log_term | commit   (u64 each) |
  *     offset u32 | size u32 | payload
  *
@@ -35,7 +36,7 @@
 #include <orrery/raft.h>
 
 #define RAFT_MESSAGE_FORMAT 1u
-#define RAFT_MESSAGE_HEAD 120u              /* bytes */
+#define RAFT_MESSAGE_HEAD 140u              /* bytes */
 #define RAFT_NUMBER_MAX (UINT64_C(1) << 62) /* of terms, indexes and rounds in a message */
 
 typedef enum RaftMessageType {
@@ -90,7 +91,7 @@ typedef struct RaftMessage {
 void orr_raft_message_encode(const RaftMessage *message, uint8_t *frame);
 /* Sets the checksum of a frame that has at least a head. */
 void orr_raft_message_seal(uint8_t *frame, size_t size);
-/* Returns NULL, or the fault of the frame. It leaves the addresses unchanged. */
+/* Returns NULL, or the fault of the frame. It leaves the recipient's address unchanged. */
 const char *orr_raft_message_decode(OrrBytes frame, RaftMessage *message);
 
 #endif

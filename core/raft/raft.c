@@ -287,16 +287,6 @@ dispatch(OrrRaft *self, const RaftMessage *message)
     }
 }
 
-static OrrAddress
-address_of(const OrrRaft *self, const OrrId *id)
-{
-    const OrrRaftMembers *members =
-        self->members.count > 0 ? &self->members : &self->founding.members;
-    size_t place = orr_raft_members_find(members, id);
-
-    return place != RAFT_NOBODY ? members->member[place].address : (OrrAddress){0};
-}
-
 static OrrStatus
 on_received(OrrRaft *self, OrrNow now, const OrrEvent *event)
 {
@@ -313,9 +303,8 @@ on_received(OrrRaft *self, OrrNow now, const OrrEvent *event)
         return ORR_REFUSED;
     }
     self->now_ns = now.mono_ns;
-    message.from.address = event->received.from;
     if (message.from.address.bus_port == 0) {
-        message.from.address = address_of(self, &message.from.id);
+        message.from.address = event->received.from;
     }
     if (follow_term(self, &message)) {
         dispatch(self, &message);

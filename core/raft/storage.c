@@ -65,6 +65,7 @@ orr_raft_send(OrrRaft *self, RaftMessage *message, OrrLane lane)
     RaftStorage *storage = &self->storage;
 
     message->from.id = self->config.self;
+    message->from.address = self->address;
     message->from.disk = self->state.disk;
     message->log_id = self->state.log_id;
     message->term = self->state.term;
@@ -138,7 +139,6 @@ on_write_failed(OrrRaft *self)
     }
     storage->failed = true;
     storage->new_file_due = true;
-    storage->written = storage->stored;
 }
 
 static void

@@ -2,6 +2,8 @@
  * start an election (thesis 3.10). */
 #include "raft/machine.h"
 
+#define UNHEALTHY (RAFT_BLOCKED | RAFT_SLOW)
+
 static bool
 can_succeed(const OrrRaft *self, size_t place)
 {
@@ -10,7 +12,7 @@ can_succeed(const OrrRaft *self, size_t place)
 }
 
 static size_t
-best_successor(const OrrRaft *self)
+best_successor(const OrrRaft *self, unsigned unfit)
 {
     size_t best = RAFT_NOBODY;
 
@@ -18,7 +20,7 @@ best_successor(const OrrRaft *self)
         const RaftPeer *peer = &self->peers[i];
 
         if (can_succeed(self, i) && peer->disk == self->members.member[i].disk &&
-            peer->health == 0 && orr_raft_is_recent(self, peer->heard_ns) &&
+            (peer->health & unfit) == 0 && orr_raft_is_recent(self, peer->heard_ns) &&
             (best == RAFT_NOBODY || peer->match > self->peers[best].match)) {
             best = i;
         }
@@ -65,8 +67,11 @@ orr_raft_consider_transfer(OrrRaft *self)
     bool removed = !orr_raft_is_voter(self) && self->members.index <= self->state.commit;
     bool sick =
         self->storage.failed || orr_raft_write_time(self) > self->config.election_timeout_ns;
-    size_t successor = removed || sick ? best_successor(self) : RAFT_NOBODY;
+    size_t successor = removed || sick ? best_successor(self, UNHEALTHY) : RAFT_NOBODY;
 
+    if (removed && successor == RAFT_NOBODY) {
+        successor = best_successor(self, RAFT_BLOCKED);
+    }
     if (successor != RAFT_NOBODY) {
         begin_transfer(self, successor);
     } else if (removed) {
@@ -112,8 +117,8 @@ orr_raft_transfer(OrrRaft *raft, const OrrId *to)
     if (raft->leading.successor != RAFT_NOBODY) {
         return ORR_AGAIN;
     }
-    size_t place =
-        to != NULL ? orr_raft_members_find(&raft->members, to) : best_successor(raft);
+    size_t place = to != NULL ? orr_raft_members_find(&raft->members, to)
+                              : best_successor(raft, UNHEALTHY);
 
     if (!can_succeed(raft, place)) {
         return ORR_NOT_FOUND;

@@ -105,7 +105,8 @@ ORR_API void orr_raft_free(OrrRaft *raft);
  *
  * BOOT      comes first, with the files that STORE effects have left. The step reads them at
  *           once, and then writes the whole state to a new file.
- * RECEIVED  has a frame. Answers go to `from`; if that is none, to the address in the log.
+ * RECEIVED  has a frame. It names the address for answers, unless the sender has none in its
+ *           configuration, as one that only fetches. Answers then go to `from`.
  * STORED    answers each STORE effect whose `op` is not 0. After ORR_IO the member promises
  *           nothing, and tries a new file after each election timeout.
  * TIME      is due at orr_raft_deadline(), and harmless at any other time.

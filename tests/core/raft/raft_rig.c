@@ -235,9 +235,12 @@ rig_time(Rig *rig, size_t member)
 OrrStatus
 rig_receive(Rig *rig, size_t from, size_t to, OrrBytes frame)
 {
-    OrrEvent event = {ORR_EVENT_RECEIVED,
-                      .received = {rig->list[from].address, ORR_LANE_DATA, frame}};
+    OrrEvent event = {ORR_EVENT_RECEIVED, .received = {.frame = frame}};
 
+    /* Only a sender outside of the configuration depends on the host for its address. */
+    if (frame.size > 1 && frame.data[1] == RAFT_FETCH) {
+        event.received.from = rig->list[from].address;
+    }
     return rig_step(rig, to, &event);
 }
 

@@ -53,7 +53,7 @@ story_message(const Rig *rig, size_t from, size_t to, RaftMessageType type)
 
     return (RaftMessage){.type = type,
                          .to = {.id = rig->list[to].id},
-                         .from = {.id = rig->list[from].id, .disk = state->disk},
+                         .from = {rig->list[from].id, rig->list[from].address, state->disk},
                          .log_id = state->log_id,
                          .term = state->term,
                          .round = 1,

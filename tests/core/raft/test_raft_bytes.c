@@ -287,7 +287,7 @@ test_the_formats_keep_their_bytes(void)
     RaftMessage message = {RAFT_APPEND,
                            RAFT_QUIET,
                            {.id = {{0xa2}}, .disk = 1},
-                           {.id = {{0xa1}}, .disk = 4},
+                           {{{0xa1}}, {{0xb1}, 2, 3}, 4},
                            6,
                            7,
                            8,
@@ -300,9 +300,10 @@ test_the_formats_keep_their_bytes(void)
 
     orr_raft_message_encode(&message, bytes);
     expect_bytes(bytes, RAFT_MESSAGE_HEAD + message.payload.size,
-                 "010504003f0d9ffb"
+                 "0105040083419816"
                  "a200000000000000000000000000000000000000"
                  "a100000000000000000000000000000000000000"
+                 "b100000000000000000000000000000002000300"
                  "0100000000000000040000000000000006000000000000000700000000000000"
                  "0800000000000000020000000000000003000000000000000500000000000000"
                  "090000000a000000"

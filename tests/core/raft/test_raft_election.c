@@ -297,6 +297,35 @@ test_a_leader_with_a_sick_disk_hands_over(void)
     }
 }
 
+/* A vote counts only in the ballot that asked for it, and only for the disk that asked. */
+static void
+test_a_late_vote_counts_for_nothing(void)
+{
+    Rig *rig = story_of(3, 3);
+    RaftMessage vote = story_message(rig, S3, S2, RAFT_PRE_VOTE_REPLY);
+
+    rig_isolate(rig, S2, true);
+    rig_time_out(rig, S2);
+    vote.round = rig->members[S2].raft->ballot - 1;
+    story_tell(rig, S2, &vote);
+    T_ROLE(rig, S2, "pre-candidate");
+    vote.round++;
+    story_tell(rig, S2, &vote);
+    rig_settle(rig);
+
+    vote.type = RAFT_VOTE_REPLY;
+    story_tell(rig, S2, &vote);
+    T_ROLE(rig, S2, "candidate");
+    vote.term++;
+    vote.to.disk = rig_status(rig, S2).disk + 1;
+    story_tell(rig, S2, &vote);
+    T_ROLE(rig, S2, "candidate");
+    vote.to.disk--;
+    story_tell(rig, S2, &vote);
+    T_ROLE(rig, S2, "leader");
+    story_end(rig);
+}
+
 static const Test TESTS[] = {
     TEST(test_a_single_member_needs_only_its_disk),
     TEST(test_a_failed_leader_is_replaced),
@@ -313,6 +342,7 @@ static const Test TESTS[] = {
     TEST(test_a_transfer_waits_for_its_target),
     TEST(test_a_failed_transfer_ends),
     TEST(test_a_leader_with_a_sick_disk_hands_over),
+    TEST(test_a_late_vote_counts_for_nothing),
 };
 
 T_MAIN("raft_election", TESTS)

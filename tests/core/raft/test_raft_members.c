@@ -374,6 +374,61 @@ test_bad_lists_are_refused(void)
     story_end(rig);
 }
 
+/* An answer from before all disks were known founds nothing: its sender may have a log now. */
+static void
+test_founding_needs_fresh_answers(void)
+{
+    Rig *rig = rig_new(2, 2, 1);
+
+    rig_isolate(rig, S1, true);
+    rig_start_all(rig);
+    rig_settle(rig);
+    RaftMessage answer = story_message(rig, S2, S1, RAFT_FOUND_REPLY);
+
+    for (unsigned copy = 0; copy < 3; copy++) {
+        T_EQ(story_tell(rig, S1, &answer), ORR_OK);
+        rig_run(rig, HEARTBEAT_NS);
+    }
+    T_EQ(rig_status(rig, S1).log_id, 0);
+    story_end(rig);
+}
+
+/* A new leader changes nothing before it has committed an entry of its own term. */
+static void
+test_a_new_leader_commits_before_it_changes(void)
+{
+    Rig *rig = story_of(3, 3);
+
+    rig_kill(rig, S1);
+    rig->members[S3].disk.latency_ns = HEARTBEAT_NS;
+    rig_time_out(rig, S2);
+    while (rig_leader(rig) != S2) {
+        rig_run(rig, HEARTBEAT_NS / 10);
+    }
+    T_EQ(rig_set_members(rig, S2, "-vv"), ORR_AGAIN);
+
+    rig_run(rig, HEARTBEAT_NS);
+    T_EQ(rig_set_members(rig, S2, "-vv"), ORR_OK);
+    story_end(rig);
+}
+
+/* A late reply of a lost disk does not take the vote from the disk that replaced it. */
+static void
+test_a_lost_disk_stays_lost(void)
+{
+    Rig *rig = story_of(3, 3);
+    RaftMessage late = story_message(rig, S3, S1, RAFT_APPEND_REPLY);
+
+    rig_wipe(rig, S3);
+    rig_start_all(rig);
+    rig_run(rig, TIMEOUT_NS);
+    T_TRUE(rig_status(rig, S1).settled && rig_status(rig, S3).voter);
+
+    T_EQ(story_tell(rig, S1, &late), ORR_OK);
+    T_TRUE(rig_status(rig, S1).settled);
+    story_end(rig);
+}
+
 static const Test TESTS[] = {
     TEST(test_founding_waits_for_all_founders),
     TEST(test_founders_need_the_same_list),
@@ -390,6 +445,9 @@ static const Test TESTS[] = {
     TEST(test_a_voter_votes_before_it_knows),
     TEST(test_a_wiped_voter_is_not_its_former_self),
     TEST(test_bad_lists_are_refused),
+    TEST(test_founding_needs_fresh_answers),
+    TEST(test_a_new_leader_commits_before_it_changes),
+    TEST(test_a_lost_disk_stays_lost),
 };
 
 T_MAIN("raft_members", TESTS)

@@ -448,13 +448,14 @@ serve(Run *run, uint64_t commands)
     return done;
 }
 
+/* Members outside of the configuration may still be fetching. */
 static uint64_t
-count_writes(const Rig *rig)
+count_writes(const Rig *rig, const OrrRaftMembers *members)
 {
     uint64_t writes = 0;
 
-    for (size_t i = 0; i < rig->count; i++) {
-        writes += rig->members[i].disk.writes;
+    for (size_t i = 0; i < members->count; i++) {
+        writes += rig->members[members->member[i].id.bytes[0] - 1].disk.writes;
     }
     return writes;
 }
@@ -486,11 +487,13 @@ recover(Run *run)
         }
         rig_run(rig, TIMEOUT_NS / 2);
     }
+    const OrrRaftMembers *members = orr_raft_members(rig->members[rig_leader(rig)].raft);
+
     rig_run(rig, TIMEOUT_NS);
-    uint64_t writes = count_writes(rig);
+    uint64_t writes = count_writes(rig, members);
 
     rig_run(rig, 3 * TIMEOUT_NS);
-    if (count_writes(rig) != writes) {
+    if (count_writes(rig, members) != writes) {
         rig_violate(rig, "Progress: an idle group writes");
     }
 }
