@@ -14,6 +14,7 @@ slow_tests = ['plan', 'hunt', 'replication_random', 'enumeration', 'disk_faults'
 subdir('rigs')
 subdir('core')
 subdir('fuzz')
+subdir('models')
 if get_option('simulator')
   subdir('sim')
   subdir('tools')
