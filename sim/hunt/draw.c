@@ -6,6 +6,9 @@
 
 #define PROBE_MS 3000u
 #define MOVES_MS 15000u
+/* A replica lags for up to 3.5 node timeouts, and bulk clients fill the default backlog in 8 s.
+ */
+#define BULK_TIMEOUT_MAX_MS 2000u
 /* A move key by key takes a dozen round trips for each slot, and each lost packet 200 ms. */
 #define LOSSY_MOVES_MS 60000u
 
@@ -170,6 +173,9 @@ finish(SimDraw *self)
                      self->settle_ms);
     sim_templates_add(&self->templates, "calm", "%ums", calm_ms);
     sim_templates_add(&self->templates, "moved", "%ums", moved_ms);
+    if ((self->traits & HUNT_BULK) != 0 && self->timeout_ms > BULK_TIMEOUT_MAX_MS) {
+        self->traits |= HUNT_SHORT_BACKLOG;
+    }
     sim_draw_each(self, sim_hunt_consequences, NULL);
     sim_draw_each(self, sim_hunt_expectations, add_expectation);
 }

@@ -29,7 +29,7 @@
 #define HUNT_FEW_VOTERS HUNT_TRAIT(14) /* There are fewer than three. */
 #define HUNT_MAXMEMORY HUNT_TRAIT(15)
 #define HUNT_UNSYNCED HUNT_TRAIT(16)      /* Nodes acknowledge writes before they sync them. */
-#define HUNT_SHORT_BACKLOG HUNT_TRAIT(17) /* Backlog or log is smaller than by default. */
+#define HUNT_SHORT_BACKLOG HUNT_TRAIT(17) /* Lost writes may not fit the backlog. */
 #define HUNT_OLD_NODES HUNT_TRAIT(18)     /* Some nodes behave as release 0.1.0. */
 #define HUNT_REFUSALS HUNT_TRAIT(19)      /* A healthy cluster may refuse writes. */
 #define HUNT_RESENDS HUNT_TRAIT(20)       /* A client repeats increments without an answer. */

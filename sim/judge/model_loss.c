@@ -303,7 +303,10 @@ sim_model_look(ModelHost *host)
     }
     shard->async_ns = view.serving ? host->model->world->now_ns : shard->async_ns;
     if (view.serving && (shard->leader != host->host->index || shard->term != host->term)) {
-        if (host->is_forced || (!host->has_copy && !has_other_copy(host))) {
+        bool may_be_empty =
+            host->host->config.settings.unsafe_promotion || !has_other_copy(host);
+
+        if (host->is_forced || (!host->has_copy && may_be_empty)) {
             risk_own_slots(host, &view.shard);
         } else if (!host->has_copy) {
             risk_unreplicated_writes(host);
