@@ -96,13 +96,15 @@ while read -r name; do
     grep -qE "^    $name\)" bench/run-all || complain "./dev bench $name is mentioned; there is no such"
 done < <(cat "${pages[@]}" | grep -oE '`\./dev bench [a-z0-9 ]+`' | tr -d '`' | cut -d' ' -f3- | tr ' ' '\n')
 
-# The walks name functions that exist, in ten files at most.
+# The walks name functions that exist, and the page of the architecture names every folder.
 while IFS='|' read -r _ file functions _; do
     for name in ${functions//,/}; do
-        grep -q "^$name(" "${file// /}" || complain "docs/walks.md:${file}has no function $name"
+        grep -q "^$name(" "${file// /}" || complain "docs/architecture.md:${file}has no function $name"
     done
-done < <(grep '^| `' docs/walks.md | tr -d '`')
-awk '/^## / { files = 0 } /^\| `/ && ++files > 10 { exit 1 }' docs/walks.md || complain "a walk passes more than ten files"
+done < <(grep '^| `[^`]*\.c` | `' docs/architecture.md | tr -d '`')
+for folder in {core,core/node,sim,tools}/*/; do
+    grep -qF "\`${folder%/}\`" docs/architecture.md || complain "docs/architecture.md does not describe $folder"
+done
 
 # The scenarios of the documentation are in the language, and hold.
 awk -v to="$work/readme" '/^```yaml$/ { inside = 1; count++; next } /^```/ { inside = 0 } inside { print > (to "-" count ".yaml") }' "${pages[@]}"
