@@ -158,6 +158,16 @@ offer_to_fuller_replica(OrrNode *node, OrrEffects *out)
                    "gave up waiting for a replica with newer data", out);
 }
 
+/* The offset of a replica that does not follow the primary may be of another history. */
+static bool
+has_caught_up(const OrrNode *node)
+{
+    OrrReplicationView view;
+
+    node->era.kind->view(node, &view);
+    return view.link_up && node->context.offset >= node->role.handover.offset;
+}
+
 void
 orr_node_handover_time(OrrNode *node, OrrEffects *out)
 {
@@ -169,7 +179,7 @@ orr_node_handover_time(OrrNode *node, OrrEffects *out)
     if (!node->role.handover.waiting) {
         return;
     }
-    if (node->role.handover.ready && node->context.offset >= node->role.handover.offset) {
+    if (node->role.handover.ready && has_caught_up(node)) {
         stand(node, ORR_VOTE_CONSENT, node->role.handover.until, out);
     } else if (now_ns >= node->role.handover.until && node->role.handover.forced) {
         stand(node, ORR_VOTE_FORCE, ORR_NEVER, out);
