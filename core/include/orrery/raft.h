@@ -65,7 +65,8 @@ typedef struct OrrRaftMembers {
 typedef enum OrrRaftDiscard {
     ORR_RAFT_DISCARD_NOTHING,
     ORR_RAFT_DISCARD_DAMAGED,
-    ORR_RAFT_DISCARD_ALL, /* for a member that leaves one log to found or join another */
+    /* For one start of a member that leaves its log, to found or join another. */
+    ORR_RAFT_DISCARD_ALL,
 } OrrRaftDiscard;
 
 typedef struct OrrRaftConfig {
@@ -81,8 +82,9 @@ typedef struct OrrRaftConfig {
      * same value. From twice `heartbeat_ns` to an hour; the default is 1 s. */
     OrrTime election_timeout_ns;
     OrrTime heartbeat_ns; /* at least 1 us; the default is 100 ms */
-    /* Limits in bytes, from 1 to 256 MiB. An entry takes 13 bytes more than its content, and
-     * one entry may cross each limit. */
+    /* Limits in bytes, from 1 to 256 MiB; each comment ends with the default. An entry takes 13
+     * bytes more than its content. A member stops when it has reached a limit, so the last
+     * entry or batch may exceed it. */
     size_t batch_size;       /* of entries or snapshot in a message; at most 1 MiB; 64 KiB */
     size_t window_size;      /* sent to a member and not yet acknowledged; 1 MiB */
     size_t pending_size_max; /* proposed and not yet committed; 4 MiB */
@@ -90,7 +92,7 @@ typedef struct OrrRaftConfig {
     OrrFileKind file_kind;   /* the machine owns all files of this kind; ORR_FILE_LOG */
     OrrRaftDiscard discard;
     bool hold_joint;  /* a joint configuration lasts until orr_raft_end_joint() */
-    uint64_t planted; /* for the tests of the library; see plant.h */
+    uint64_t planted; /* bugs for the tests of the library; leave it 0 */
 } OrrRaftConfig;
 
 /* The defaults, without founders. */
