@@ -14,6 +14,7 @@ subdir('data')
 subdir('lww')
 subdir('raft')
 subdir('routing')
+subdir('health')
 subdir('node')
 
 liborrery = both_libraries('orrery', core_sources,

@@ -22,6 +22,9 @@ core_tests = {
     'pace',
     'plan',
   ],
+  'health': [
+    'health',
+  ],
   'membership': [
     'members',
     'seats',

@@ -1,5 +1,5 @@
 install_headers(
-  'orrery.h', 'blob.h', 'effects.h', 'event.h', 'rng.h', 'trace.h', 'types.h', 'version.h', 'bus.h', 'keyspace.h', 'ledger.h', 'log.h', 'node.h', 'plant.h', 'probe.h', 'ranges.h', 'record.h', 'replication.h', 'resp.h', 'router.h', 'settings.h', 'statistics.h',
+  'orrery.h', 'blob.h', 'effects.h', 'event.h', 'health.h', 'rng.h', 'trace.h', 'types.h', 'version.h', 'bus.h', 'keyspace.h', 'ledger.h', 'log.h', 'node.h', 'plant.h', 'probe.h', 'ranges.h', 'record.h', 'replication.h', 'resp.h', 'router.h', 'settings.h', 'statistics.h',
   subdir: 'orrery')
 install_headers(
   'anchor.h', 'dx.h', 'jump.h', 'ketama.h', 'maglev.h', 'memento.h', 'multiprobe.h',

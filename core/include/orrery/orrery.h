@@ -17,6 +17,7 @@
 #include <orrery/election.h>
 #include <orrery/event.h>
 #include <orrery/gossip.h>
+#include <orrery/health.h>
 #include <orrery/hlc.h>
 #include <orrery/jump.h>
 #include <orrery/ketama.h>

@@ -1,0 +1,327 @@
+/* The health machine on a cluster of three shards, whose samples the tests write. */
+#include <glib.h>
+#include <orrery/health.h>
+
+#include "check.h"
+
+#define NODES 6u /* node n + 3 is the replica of node n */
+
+typedef struct Rig {
+    OrrHealth *health;
+    OrrHealthMember members[NODES];
+    OrrHealthSample samples[NODES];
+    bool down[NODES];
+    int64_t round;
+    GString *notices;
+} Rig;
+
+/* Changes the samples of a round in which each node has had its usual load. */
+typedef void (*Fault)(Rig *rig);
+
+static void
+play(Rig *rig, unsigned rounds, Fault fault)
+{
+    for (unsigned round = 0; round < rounds; round++) {
+        for (unsigned i = 0; i < NODES; i++) {
+            OrrHealthSample *old = &rig->samples[i];
+            OrrHealthSample sample = {.round_trip_us = 300, .run = old->run, .replica = i >= 3};
+
+            memcpy(sample.durations, old->durations, sizeof sample.durations);
+            sample.durations[4] += 1000;
+            sample.commands = old->commands + 1000;
+            sample.hits = old->hits + 900;
+            sample.misses = old->misses + 100;
+            sample.moved = old->moved;
+            sample.refusals = old->refusals;
+            sample.offset = (uint64_t)rig->round * 100;
+            sample.connections = 50;
+            sample.memory_bytes = 100 << 20;
+            *old = sample;
+            rig->down[i] = false;
+            rig->members[i].suspected = false;
+        }
+        if (fault != NULL) {
+            fault(rig);
+        }
+        rig->round++;
+        T_EQ(orr_health_set_members(rig->health, rig->members, NODES), ORR_OK);
+        for (unsigned i = 0; i < NODES; i++) {
+            T_EQ(rig->down[i] ? orr_health_add_miss(rig->health, &rig->members[i].id, "refused")
+                              : orr_health_add_sample(rig->health, rig->round * ORR_NS_PER_S,
+                                                      &rig->members[i].id, &rig->samples[i]),
+                 ORR_OK);
+        }
+        orr_health_judge(rig->health, rig->round * 1000);
+        for (size_t i = 0; orr_health_notice(rig->health, i) != NULL; i++) {
+            const OrrNotice *notice = orr_health_notice(rig->health, i);
+
+            g_string_append_printf(rig->notices, "%s %u %s %s%s;",
+                                   orr_notice_name(notice->kind), (unsigned)notice->alert.id,
+                                   orr_severity_name(notice->alert.severity),
+                                   orr_anomaly_name(notice->alert.cause.kind),
+                                   notice->alert.silenced ? " silently" : "");
+        }
+    }
+}
+
+static Rig
+rig_new(unsigned quiet_rounds)
+{
+    Rig rig = {.health = orr_health_new(&(OrrHealthSettings){.remind_rounds = 3600}),
+               .notices = g_string_new("")};
+
+    for (unsigned i = 0; i < NODES; i++) {
+        OrrHealthMember *member = &rig.members[i];
+
+        (void)g_snprintf(member->name, sizeof member->name, "host%u:6379", i);
+        member->id = orr_id_of_name(orr_bytes_of_string(member->name));
+        member->primary = i >= 3 ? rig.members[i - 3].id : ORR_ID_NONE;
+        member->slots = i >= 3 ? 0 : 5461u + (i == 0);
+    }
+    play(&rig, quiet_rounds, NULL);
+    return rig;
+}
+
+static void
+rig_free(Rig *rig)
+{
+    orr_health_free(rig->health);
+    g_string_free(rig->notices, TRUE);
+}
+
+#define T_NOTICES(rig, expected)                                                               \
+    (T_STR_EQ((rig).notices->str, expected), g_string_truncate((rig).notices, 0))
+
+/* clang-format off */
+static void primary_down(Rig *rig) { rig->down[0] = true; }
+static void replica_down(Rig *rig) { rig->down[3] = true; }
+static void two_replicas_down(Rig *rig) { rig->down[3] = rig->down[4] = true; }
+static void restarts(Rig *rig) { rig->samples[0].run = 7; }
+static void is_cut_off(Rig *rig) { rig->members[0].suspected = true; }
+static void takes_over(Rig *rig) { rig->samples[3].replica = false; }
+static void refuses(Rig *rig) { rig->samples[0].refusals += 5; }
+static void lags(Rig *rig) { rig->samples[3].offset = 1; }
+static void is_hot(Rig *rig) { rig->samples[0].commands += 4000; }
+static void is_slow(Rig *rig) { rig->samples[0].durations[12] += 100; }
+static void is_far(Rig *rig) { rig->samples[0].round_trip_us = 20000; }
+static void grows(Rig *rig) { rig->samples[0].memory_bytes *= 4; }
+static void is_full(Rig *rig) { rig->samples[0].memory_max_bytes = 105 << 20; }
+static void is_full_cache(Rig *rig) { is_full(rig); rig->samples[0].evicts = true; }
+static void is_crowded(Rig *rig) { rig->samples[0].connections = 400; }
+static void misses(Rig *rig) { rig->samples[0].misses += 800; }
+static void keeps_open(Rig *rig) { rig->samples[0].open_slots = 1; }
+static void moves_on(Rig *rig) { keeps_open(rig); rig->samples[0].open_slot = (uint16_t)rig->round; }
+static void redirects(Rig *rig) { rig->samples[0].moved += 300; }
+static void all_are_busy(Rig *rig) { for (unsigned i = 0; i < NODES; i++) { rig->samples[i].commands += 4000; } }
+static void grows_and_other_down(Rig *rig) { grows(rig); rig->down[4] = true; }
+/* clang-format on */
+
+/* Each fault raises one alert of its kind, which recovers when the fault has ended. */
+static void
+test_each_fault_is_one_alert(void)
+{
+    static const struct {
+        Fault fault;
+        const char *alert;
+    } rows[] = {
+        {primary_down, "critical node-down"},
+        {replica_down, "warning node-down"},
+        {restarts, "warning restart"},
+        {is_cut_off, "warning partition"},
+        {takes_over, "warning failover"},
+        {refuses, "critical refusals"},
+        {lags, "warning lag"},
+        {is_hot, "warning hot-slot"},
+        {is_slow, "warning latency"},
+        {is_far, "warning latency"},
+        {grows, "warning memory"},
+        {is_full, "warning memory"},
+        {is_crowded, "warning connections"},
+        {misses, "warning hit-rate"},
+        {keeps_open, "warning stuck-move"},
+        {redirects, "warning many-moved"},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
+        g_autofree char *expected =
+            g_strdup_printf("firing 1 %s;recovered 1 %s;", rows[i].alert, rows[i].alert);
+        Rig rig = rig_new(700);
+
+        play(&rig, 100, rows[i].fault);
+        play(&rig, 30, NULL);
+        T_NOTICES(rig, expected);
+        rig_free(&rig);
+    }
+}
+
+/* More load on all nodes, a full cache, a move that goes on and a short spike are no faults. */
+static void
+test_normal_life_raises_nothing(void)
+{
+    Rig rig = rig_new(700);
+
+    play(&rig, 100, all_are_busy);
+    play(&rig, 100, is_full_cache);
+    play(&rig, 100, moves_on);
+    play(&rig, 4, is_slow);
+    play(&rig, 1, primary_down);
+    play(&rig, 30, NULL);
+    T_NOTICES(rig, "");
+    rig_free(&rig);
+}
+
+/* A node that has always had more than its peers is no news. */
+static void
+test_a_node_is_compared_with_its_past(void)
+{
+    Rig rig = rig_new(0);
+
+    play(&rig, 100, is_hot);
+    T_NOTICES(rig, "");
+    rig_free(&rig);
+}
+
+/* An hour of slowness does not become normal. Reminders come until somebody acknowledges. */
+static void
+test_the_baseline_is_frozen(void)
+{
+    Rig rig = rig_new(20);
+
+    play(&rig, 3700, is_slow);
+    T_NOTICES(rig, "firing 1 warning latency;reminder 1 warning latency;");
+    T_EQ(orr_health_node(rig.health, 0)->baseline.milli[ORR_FIGURE_P99_US], 16000);
+    T_EQ(orr_health_figure(rig.health, ORR_FIGURE_P50_US), 16);
+    T_EQ(orr_health_figure(rig.health, ORR_FIGURE_P99_US), 4096);
+    T_EQ(orr_health_figure(rig.health, ORR_FIGURE_OPS), 3000);
+
+    T_EQ(orr_health_acknowledge(rig.health, 2), ORR_NOT_FOUND);
+    T_EQ(orr_health_acknowledge(rig.health, 1), ORR_OK);
+    play(&rig, 3700, is_slow);
+    T_NOTICES(rig, "acknowledged 1 warning latency;");
+    rig_free(&rig);
+}
+
+/* An acknowledgement ends when the alert gets worse. */
+static void
+test_a_worse_alert_is_told_again(void)
+{
+    Rig rig = rig_new(20);
+
+    play(&rig, 5, replica_down);
+    T_EQ(orr_health_acknowledge(rig.health, 1), ORR_OK);
+    play(&rig, 5, two_replicas_down);
+    T_NOTICES(rig, "firing 1 warning node-down;acknowledged 1 warning node-down;"
+                   "worse 1 warning node-down;");
+    T_FALSE(orr_health_alert(rig.health, 0)->acknowledged);
+    rig_free(&rig);
+}
+
+/* Trouble in another shard, minutes later, is another alert. */
+static void
+test_unrelated_faults_are_two_alerts(void)
+{
+    Rig rig = rig_new(20);
+
+    play(&rig, 200, grows);
+    play(&rig, 20, grows_and_other_down);
+    T_NOTICES(rig, "firing 1 warning memory;firing 2 warning node-down;");
+    rig_free(&rig);
+}
+
+/* From its fourth outage on, a node that comes and goes is one alert. */
+static void
+test_flapping(void)
+{
+    Rig rig = rig_new(20);
+
+    for (unsigned i = 0; i < 9; i++) {
+        play(&rig, 3, replica_down);
+        play(&rig, 40, NULL);
+    }
+    T_EQ(orr_health_alert(rig.health, 0)->id, 4);
+    T_EQ(orr_health_anomaly(rig.health, 0)->kind, ORR_ANOMALY_FLAPPING);
+    play(&rig, 600, NULL);
+    T_TRUE(orr_health_alert(rig.health, 0) == NULL);
+    rig_free(&rig);
+}
+
+/* The silence of one node does not hide the failure of another. */
+static void
+test_a_silence_covers_only_its_node(void)
+{
+    static const char *const silences[] = {"host3:6379"};
+    Rig rig = rig_new(20);
+
+    T_EQ(orr_health_set_silences(rig.health, silences, 1), ORR_OK);
+    play(&rig, 20, replica_down);
+    T_NOTICES(rig, "firing 1 warning node-down silently;");
+    play(&rig, 5, two_replicas_down);
+    T_NOTICES(rig, "firing 1 warning node-down;");
+    rig_free(&rig);
+}
+
+/* A machine that gets the alert and the baselines of its predecessor goes on without a word. */
+static void
+test_a_restart_keeps_the_alert(void)
+{
+    Rig old = rig_new(20);
+    Rig rig = rig_new(0);
+
+    play(&old, 20, is_slow);
+    play(&rig, 1, is_slow);
+    T_EQ(orr_health_restore_alert(rig.health, orr_health_alert(old.health, 0)), ORR_OK);
+    T_EQ(orr_health_restore_alert(rig.health, orr_health_alert(old.health, 0)), ORR_EXISTS);
+    T_EQ(orr_health_restore_baseline(rig.health, &rig.members[0].id,
+                                     &orr_health_node(old.health, 0)->baseline),
+         ORR_OK);
+    play(&rig, 200, is_slow);
+    T_NOTICES(rig, "");
+    play(&rig, 10, NULL);
+    T_NOTICES(rig, "recovered 1 warning latency;");
+    rig_free(&old);
+    rig_free(&rig);
+}
+
+static void
+says_anything(Rig *rig)
+{
+    for (unsigned i = 0; i < NODES; i++) {
+        uint64_t number = rig->round % 2 == 0 ? 0 : UINT64_MAX;
+        OrrHealthSample *sample = &rig->samples[i];
+
+        memset(sample->durations, (uint8_t)number, sizeof sample->durations);
+        sample->round_trip_us = number == 0 ? INT64_MIN : INT64_MAX;
+        sample->commands = UINT64_MAX;
+        sample->hits = sample->misses = sample->moved = sample->keys = number;
+        sample->memory_bytes = sample->connections = sample->offset = number;
+    }
+}
+
+/* No number that a node reports makes a figure overflow. */
+static void
+test_extreme_numbers(void)
+{
+    Rig rig = rig_new(20);
+
+    play(&rig, 50, says_anything);
+    for (OrrFigure figure = 0; figure < ORR_FIGURES; figure++) {
+        T_TRUE(orr_health_figure(rig.health, figure) >= 0);
+    }
+    T_TRUE(orr_health_figure(rig.health, ORR_FIGURE_HIT_PPM) <= 1000000);
+    rig_free(&rig);
+}
+
+static const Test tests[] = {
+    TEST(test_each_fault_is_one_alert),
+    TEST(test_normal_life_raises_nothing),
+    TEST(test_a_node_is_compared_with_its_past),
+    TEST(test_the_baseline_is_frozen),
+    TEST(test_a_worse_alert_is_told_again),
+    TEST(test_unrelated_faults_are_two_alerts),
+    TEST(test_flapping),
+    TEST(test_a_silence_covers_only_its_node),
+    TEST(test_a_restart_keeps_the_alert),
+    TEST(test_extreme_numbers),
+};
+
+T_MAIN("health", tests)
