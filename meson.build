@@ -64,9 +64,14 @@ if get_option('simulator')
     helpers += executable('orrery-balance', balance_main, dependencies: tools_balance_dep,
       install: true, install_dir: helpers_folder)
   endif
-  # `link_depends` makes `ninja orrery` build the program that `orrery balance` starts.
+  if get_option('monitor')
+    helpers += executable('orrery-monitor', monitor_main, dependencies: tools_health_dep,
+      install: true, install_dir: helpers_folder)
+  endif
+  # `link_depends` makes `ninja orrery` build the programs that it starts.
   orrery_exe = executable('orrery', 'program/main.c', link_depends: helpers,
-    dependencies: [sim_dep, tools_audit_dep, tools_top_dep, tools_place_dep, tools_launch_dep], install: true)
+    dependencies: [sim_dep, tools_audit_dep, tools_top_dep, tools_place_dep, tools_launch_dep,
+                   tools_health_launch_dep], install: true)
   # tells the program in this build directory where its scenarios are; not installed
   configure_file(output: 'orrery-sources', input: 'cli/sources.in',
     configuration: {'sources': meson.project_source_root()})

@@ -40,6 +40,12 @@ orrery - simulate failures of a cluster
 
 *orrery* top [options] [HOST:PORT]
 
+*orrery* health [options] HOST:PORT
+
+*orrery* monitor [options] HOST:PORT
+
+*orrery* alerts [options] FILE
+
 *orrery* completion bash|zsh|fish
 
 *orrery* help [COMMAND]
@@ -138,6 +144,17 @@ _.yaml_ appended, comes first.
 *top*
 	Shows a live cluster in the terminal until q or Ctrl-C: nodes, roles, slots, operations, memory, replication lag and
 	links, and below them what changed. The address of any node is enough, such as _127.0.0.1:7001_, which is the default.
+
+*health*
+	Says in ten lines how a Redis, Valkey or *orreryd*(1) cluster is, and what to do. The exit code is 0 if all is well, 1 for a
+	warning, 2 if clients are refused, and 74 if the named node does not answer.
+
+*monitor*
+	Watches such a cluster until SIGINT or SIGTERM. It keeps figures for 30 days, finds anomalies, and groups them into alerts,
+	which go to standard output, a webhook and Alertmanager.
+
+*alerts*
+	Lists the alerts in the history FILE of a monitor, and acknowledges or silences them.
 
 *completion*
 	Prints a completion script for a shell.
@@ -461,6 +478,50 @@ All three take *--strategy*, *--keys-per-second*, *--bandwidth*, *--p99* (by def
 *--color* auto|always|never
 	As above.
 
+# OPTIONS OF HEALTH, MONITOR AND ALERTS
+
+*-i*, *--interval* TIME
+	Time between two questions to a node; by default 1s.
+
+*--history* FILE
+	monitor: the SQLite file that it keeps; by default _orrery-history.db_. health: add trends, alerts and audits from it.
+
+*--history-max* SIZE
+	monitor: drop the oldest figures near this size; by default 256MB.
+
+*--since* TIME
+	health, alerts: show so much of the history; by default 24h.
+
+*--node* HOST:PORT
+	health: show the trends of this node instead of the cluster's.
+
+*--html* FILE
+	health: also write the report as a page, with the trends as charts.
+
+*-v*, *--verbose*
+	health: list every anomaly.
+
+*--name* NAME
+	monitor: the name of the cluster in alerts; by default the address.
+
+*--webhook* URL, *--alertmanager* URL
+	monitor: send alerts there by HTTP or HTTPS, and again until they are accepted.
+
+*--remind-every* TIME
+	monitor: repeat an alert that nobody acknowledges; by default 1h, and never with 0s.
+
+*--audit-every* TIME
+	monitor: run *audit* so often, keep its results, and raise an alert if copies differ.
+
+*--acknowledge* ID
+	alerts: stop the reminders of an open alert, until it gets worse.
+
+*--silence* WHAT, *--for* TIME, *--unsilence* WHAT
+	alerts: deliver no alerts of a kind, of the node HOST:PORT, or _all_, by default for 1h; or end such a silence.
+
+*--json*
+	Print a JSON object; monitor prints one for each event of an alert.
+
 # OPTIONS OF CONNECTIONS
 
 These are for commands that connect to a cluster. The options of TLS have the names that they have in *redis-cli*(1); each of
@@ -491,7 +552,7 @@ them turns TLS on. HOST:PORT is a host name, an IPv4 address, or an IPv6 address
 	Accept any certificate.
 
 *--timeout* TIME
-	Longest wait for an answer; by default 5s, and for *top* at most the interval.
+	Longest wait for an answer; by default 5s, for *top* at most the interval, and 2s for *health* and *monitor*.
 
 # OPTIONS OF PLACE AND SLOT
 

@@ -53,6 +53,16 @@ services:
     networks: {cluster: {ipv4_address: 10.77.0.23}}
     volumes: [replica3:/data]
 
+  monitor: # docker compose -f ops/docker/compose.yaml exec monitor orrery health 10.77.0.11:6379 --history history.db
+    image: orrery-monitor
+    build:
+      context: ../..
+      dockerfile: ops/docker/monitor.Dockerfile
+    restart: on-failure
+    command: ["monitor", "10.77.0.11:6379", "--name", "compose", "--history", "history.db", "--audit-every", "24h"]
+    networks: [cluster]
+    volumes: [monitor:/data]
+
   cli:
     image: redis:7
     entrypoint: ["redis-cli"]
@@ -83,6 +93,7 @@ networks:
       config: [{subnet: 10.77.0.0/24}]
 
 volumes:
+  monitor:
   primary1:
   primary2:
   primary3:

@@ -23,6 +23,10 @@ endforeach
 if get_option('daemon')
   test('live_top', find_program('live_top.py'), args: [orrery_exe, orreryd_exe],
     suite: ['tools', 'servers'], is_parallel: false, timeout: 90)
+  foreach part : get_option('monitor') ? ['orreryd', 'valkey9', 'files'] : []
+    test('live_health_' + part, find_program('live_health.py'), args: [orrery_exe, orreryd_exe, part],
+      suite: ['tools', 'servers'], timeout: 240)
+  endforeach
   test('cli_rebalance', find_program('cli_rebalance.py'), args: orrery_exe, suite: ['tools', 'servers'],
     is_parallel: false, timeout: 90)
   foreach kind : ['orreryd', 'redis']

@@ -5,6 +5,8 @@ tools_protocol_lib = static_library('tools_protocol',
   'node_line.c',
   'slot_move.c',
   'slot_rounds.c',
+  'watch.c',
+  'watch_sample.c',
   include_directories: tools_include,
   dependencies: [orrery_dep, glib_dep])
 tools_protocol_dep = declare_dependency(link_with: tools_protocol_lib, include_directories: tools_include,
