@@ -599,16 +599,18 @@ has_value(const ModelData *data, const ModelText *name, const ModelItem *value)
 }
 
 /* True if the value of this write is gone, and only a write that never found it explains that.
- * A rebuild drops such a value without seeing the winner. */
+ * A rebuild drops such a value without seeing the winner, and the delete of a cache also
+ * replaces the fields that its member lacks. */
 static bool
 has_lost_conflict(const Item *item, unsigned index, const ModelItem *value)
 {
     const ModelWindow *window = item->window;
     const ModelWrite *write = window->writes[index];
 
-    for (unsigned i = index + 1; i < window->count; i++) {
-        if (has(item->puts | item->deletes, i) &&
-            has_value(&window->writes[i]->before, item->name, value)) {
+    for (unsigned i = 1; i < window->count; i++) {
+        if ((i > index && has(item->puts | item->deletes, i) &&
+             has_value(&window->writes[i]->before, item->name, value)) ||
+            (window->is_cache && i != index && !surely_touches(item, i))) {
             return false;
         }
     }
