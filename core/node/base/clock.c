@@ -85,6 +85,21 @@ break_tie(OrrClusterClock *clock, OrrNow now, const OrrMember *peer)
     return peer->probe.answered - clock->tied_at >= TIE_NS ? peer->clock_ahead_ms : 0;
 }
 
+/* The step of a confirmed clock that differs from its only peer. If its own host agrees with
+ * that peer, its monotonic clock has jumped. An unconfirmed peer yields first. */
+static int64_t
+follow_host_and_peer(OrrClusterClock *clock, OrrNow now, const OrrMember *peer)
+{
+    int64_t host_ms = now.wall_ms - orr_cluster_clock_ms(clock, now);
+
+    if (!is_step(peer->clock_ahead_ms) || is_step(host_ms - peer->clock_ahead_ms)) {
+        clock->tied_at = 0;
+        return 0;
+    }
+    clock->tied_at = clock->tied_at != 0 ? clock->tied_at : now.mono_ns;
+    return peer->probe.answered - clock->tied_at >= 2 * TIE_NS ? peer->clock_ahead_ms : 0;
+}
+
 /* By how much the median of all, this node included, is ahead of this node. */
 static int64_t
 median_ahead(OrrClusterClock *clock, OrrNow now, const OrrMembers *members, bool *differ)
@@ -105,8 +120,8 @@ median_ahead(OrrClusterClock *clock, OrrNow now, const OrrMembers *members, bool
             clock->confirmed |= !is_step(member->clock_ahead_ms);
         }
     }
-    if (!clock->confirmed && count == 2) {
-        return break_tie(clock, now, peer);
+    if (count == 2) {
+        return (clock->confirmed ? follow_host_and_peer : break_tie)(clock, now, peer);
     }
     clock->tied_at = 0;
     return median_of(ahead, count);
