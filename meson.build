@@ -50,6 +50,8 @@ endif
 if get_option('daemon')
   uv_dep = dependency('libuv', version: '>=1.44')
   uring_dep = dependency('liburing', version: '>=2.3', required: get_option('uring'))
+  lz4_dep = dependency('liblz4', version: '>=1.9', required: get_option('lz4'))
+  zstd_dep = dependency('libzstd', version: '>=1.4', required: get_option('zstd'))
   subdir('live')
   orreryd_exe = executable('orreryd', live_main, dependencies: [live_dep], install: true)
   subdir('ops/systemd')

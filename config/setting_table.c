@@ -44,6 +44,7 @@ static const char *const read_words[] = {"local", "majority", "all", NULL};
 static const char *const hash_slot_words[] = {"key", "field", NULL};
 static const char *const spread_words[] = {"gather", "refuse", NULL};
 static const char *const fsync_words[] = {"always", "everysec", "no", NULL};
+static const char *const compression_words[] = {"no", "lz4", "zstd", NULL};
 static const char *const eviction_words[] = {"noeviction",      "allkeys-lru",  "allkeys-lfu",
                                              "allkeys-random",  "volatile-lru", "volatile-lfu",
                                              "volatile-random", "volatile-ttl", NULL};
@@ -291,6 +292,9 @@ const ConfigSetting config_setting_table[] = {
     {WORD("appendfsync", "appendfsync", fsync_words, appendfsync), .group = "Data",
      .doc = "When writes are synced to disk: `always` before they are acknowledged, `everysec` "
             "once a second, `no` when the kernel decides"},
+    {WORD("storage-compression", NULL, compression_words, storage_compression), .group = "Data",
+     .doc = "How new parts of logs and snapshots are compressed: `lz4` is fast, `zstd` makes "
+            "smaller files. Releases before 0.4.0 cannot read compressed files"},
     {SIZE("log-rotate-size", NULL, log_rotate_size, 4096, TB), .group = "Data",
      .doc = "Size of the log at which a new snapshot is written; if the data is larger than "
             "this, its size counts instead"},

@@ -6,6 +6,7 @@
 
 #include "calls.h"
 #include "clients.h"
+#include "codecs.h"
 #include "desk.h"
 #include "figures.h"
 #include "files.h"
@@ -308,6 +309,7 @@ on_prepare(void *user, const LiveOptions *next)
     LiveHost *host = user;
     char *why = live_process_check(next->node.settings.clients_max);
 
+    why = why != NULL ? why : live_codecs_check(next->node.settings.storage_compression);
     g_clear_pointer(&host->next_tls, live_tls_free);
     if (why == NULL && host->tls != NULL &&
         (host->reloading || next->tls.again ||
@@ -531,7 +533,10 @@ end_loading(LiveHost *host, OrrStatus status)
 {
     host->loading = false;
     live_files_unload(host->files);
-    if (status != ORR_OK) {
+    if (status != ORR_OK && strstr(host->refused, " is compressed with ") != NULL) {
+        /* The files are whole, so the operator must not move them away. */
+        host->failed = g_strdup_printf("%s: %s", host->options->directory, host->refused);
+    } else if (status != ORR_OK) {
         host->failed = g_strdup_printf(WAY_OUT, host->options->directory, host->refused);
     }
 }
@@ -582,11 +587,14 @@ boot(LiveHost *host, char **why)
     OrrNodeConfig config = host->options->node;
     OrrStatus status;
 
-    if (!live_files_load(host->files, &event.boot.files, &event.boot.file_count, why)) {
+    *why = live_codecs_check(config.settings.storage_compression);
+    if (*why != NULL ||
+        !live_files_load(host->files, &event.boot.files, &event.boot.file_count, why)) {
         return false;
     }
     config.settings.planted = live_planted();
     host->node = orr_node_new(&config);
+    orr_node_set_codecs(host->node, live_codecs());
     probe.connections = host->clients;
     probe.unread_size = live_clients_unread_size;
     orr_node_set_probe(host->node, &probe);

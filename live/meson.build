@@ -1,4 +1,14 @@
 # The socket host: orreryd. Only loop*.c know libuv.
+codec_sources = files('codecs.c')
+codec_args = []
+foreach name, library : {'lz4': lz4_dep, 'zstd': zstd_dep}
+  if library.found()
+    codec_sources += files('codec_' + name + '.c')
+    codec_args += '-DLIVE_HAS_' + name.to_upper()
+  endif
+endforeach
+codecs_lib = static_library('codecs', codec_sources, c_args: codec_args,
+  dependencies: [orrery_dep, glib_dep, lz4_dep, zstd_dep])
 live_lib = static_library('live',
   'calls.c',
   'clients.c',
@@ -41,7 +51,8 @@ live_lib = static_library('live',
   'seeds.c',
   'tls.c',
   'waits.c',
-  dependencies: [orrery_dep, config_dep, glib_dep, uv_dep, uring_dep, ssl_dep])
+  dependencies: [orrery_dep, config_dep, glib_dep, uv_dep, uring_dep, ssl_dep],
+  link_with: codecs_lib)
 live_dep = declare_dependency(include_directories: include_directories('.'), link_with: live_lib,
   dependencies: [orrery_dep, config_dep, glib_dep, uv_dep, uring_dep, ssl_dep])
 live_main = files('main.c')

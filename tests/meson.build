@@ -11,6 +11,11 @@ test_deps = [orrery_dep, cunit_dep, xxhash_dep]
 slow_tests = ['plan', 'hunt', 'replication_random', 'enumeration', 'disk_faults', 'placement_changes',
   'meet', 'gossip', 'cli_scenario', 'cli_shrink', 'cli_long_work']
 
+# for rigs/codec_rig.h
+codec_rig_dep = declare_dependency(sources: files('../sim/world/codecs.c'),
+  compile_args: get_option('daemon') ? '-DRIG_HAS_LIVE_CODECS' : [],
+  link_with: get_option('daemon') ? codecs_lib : [])
+
 subdir('rigs')
 subdir('core')
 subdir('fuzz')

@@ -19,7 +19,8 @@ typedef enum FrameType {
     FRAME_STORED =
         5, /* of a log: all entries up to this one, u64, were on the disk, here and before */
     FRAME_VALUES =
-        6, /* of a state file: several that count together: tag u8, size u32, bytes */
+        6,           /* of a state file: several that count together: tag u8, size u32, bytes */
+    FRAME_BLOCK = 7, /* compressed records: block.h */
 } FrameType;
 
 typedef struct FrameHeader {

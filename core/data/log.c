@@ -1,7 +1,7 @@
 /* log.c - the writer of a node's data files. */
 #include <orrery/log.h>
 
-#include "data/frame.h"
+#include "data/block.h"
 #include "wire/bytes.h"
 
 #define PIECE_MAX (256u << 10) /* bytes of a snapshot that are written at once, about */
@@ -19,10 +19,10 @@ typedef enum SnapshotState {
 struct OrrLog {
     OrrId node;
     uint32_t generation;
-    uint64_t sequence; /* of the last entry */
-    GByteArray *pending;
-    GByteArray *piece; /* of the snapshot */
+    BlockWriter pending;
+    BlockWriter piece; /* of the snapshot */
     size_t size;
+    uint64_t saved_before; /* saved_size() of `pending` when this generation began */
     bool dirty;
     uint32_t oldest;       /* files of older generations are gone */
     uint32_t synced_old;   /* the last generation to be synced before ours; 0: none */
@@ -31,7 +31,6 @@ struct OrrLog {
     uint32_t ignored_to;
     SnapshotState snapshot;
     OrrKeyspaceCursor cursor;
-    uint64_t snapshot_sequence;
     uint64_t snapshot_count;
     uint64_t end_op;
     uint32_t after;          /* the generation whose log follows a rotation; 0: none */
@@ -40,14 +39,32 @@ struct OrrLog {
     uint64_t marked; /* of what is stored, how far the log says so */
 };
 
+/* Bytes that the writer's records would take more without compression, modulo 2^64. */
+static uint64_t
+saved_size(const BlockWriter *writer)
+{
+    return writer->open_size + writer->totals.input_size - writer->totals.output_size;
+}
+
+static OrrBytes
+put_record(BlockWriter *writer, const OrrRecord *record)
+{
+    if (writer->records != NULL) {
+        return orr_block_put_record(writer, record);
+    }
+    return orr_frame_put_record(writer->entries, ++writer->sequence, record);
+}
+
 static void
 begin_generation(OrrLog *log, uint32_t generation, uint8_t flags, const OrrLogMeta *meta)
 {
-    FrameHeader header = {ORR_FILE_LOG, flags, generation, log->sequence + 1, log->node};
+    FrameHeader header = {ORR_FILE_LOG, flags, generation, log->pending.sequence + 1,
+                          log->node};
 
     log->generation = generation;
-    g_byte_array_set_size(log->pending, 0);
-    orr_frame_put_header(log->pending, &header);
+    orr_block_end_file(&log->pending);
+    log->saved_before = saved_size(&log->pending);
+    orr_frame_put_header(log->pending.entries, &header);
     log->size = 0;
     orr_log_meta(log, meta);
 }
@@ -59,11 +76,11 @@ orr_log_new(const OrrId *node, const OrrLogRecovery *recovery, const OrrLogMeta 
     uint32_t newest = recovery == NULL ? 0 : recovery->generation;
 
     log->node = *node;
-    log->pending = g_byte_array_new();
-    log->piece = g_byte_array_new();
+    log->pending.entries = g_byte_array_new();
+    log->piece.entries = g_byte_array_new();
     log->oldest = 1;
     if (recovery != NULL) {
-        log->sequence = recovery->sequence;
+        log->pending.sequence = recovery->sequence;
         log->oldest = MAX(recovery->oldest_generation, 1);
         log->ignored_from = recovery->ignored_from;
         log->ignored_to = newest;
@@ -78,35 +95,57 @@ void
 orr_log_free(OrrLog *log)
 {
     if (log != NULL) {
-        g_byte_array_unref(log->pending);
-        g_byte_array_unref(log->piece);
+        orr_block_writer_clear(&log->pending);
+        orr_block_writer_clear(&log->piece);
         g_free(log);
     }
 }
 
 void
+orr_log_set_compression(OrrLog *log, OrrCompression method, const OrrCodec *codec)
+{
+    g_return_if_fail((method == ORR_COMPRESSION_NO) == (codec == NULL));
+    orr_block_set_codec(&log->pending, method, codec);
+    orr_block_set_codec(&log->piece, method, codec);
+}
+
+OrrLogCompression
+orr_log_compression(const OrrLog *log)
+{
+    if (log == NULL) {
+        return (OrrLogCompression){0, 0};
+    }
+    return (OrrLogCompression){log->pending.totals.input_size + log->piece.totals.input_size,
+                               log->pending.totals.output_size + log->piece.totals.output_size};
+}
+
+void
 orr_log_encoded(OrrLog *log, OrrBytes record)
 {
-    orr_frame_put_entry(log->pending, ++log->sequence, FRAME_RECORD, record);
+    if (log->pending.records != NULL) {
+        orr_block_put_encoded(&log->pending, record);
+    } else {
+        orr_frame_put_entry(log->pending.entries, ++log->pending.sequence, FRAME_RECORD,
+                            record);
+    }
 }
 
 OrrBytes
 orr_log_record(OrrLog *log, const OrrRecord *record)
 {
-    return orr_frame_put_record(log->pending, ++log->sequence, record);
+    return put_record(&log->pending, record);
 }
 
 void
 orr_log_meta(OrrLog *log, const OrrLogMeta *meta)
 {
-    orr_frame_put_entry(log->pending, ++log->sequence, FRAME_META,
-                        orr_bytes(meta->bytes, meta->size));
+    orr_block_put_entry(&log->pending, FRAME_META, orr_bytes(meta->bytes, meta->size));
 }
 
 size_t
 orr_log_pending(const OrrLog *log)
 {
-    return log == NULL ? 0 : log->pending->len;
+    return log == NULL ? 0 : log->pending.entries->len + log->pending.open_size;
 }
 
 bool
@@ -118,7 +157,17 @@ orr_log_dirty(const OrrLog *log)
 size_t
 orr_log_size(const OrrLog *log)
 {
-    return log == NULL ? 0 : log->size + log->pending->len;
+    if (log == NULL) {
+        return 0;
+    }
+    return (size_t)(log->size + log->pending.entries->len + saved_size(&log->pending) -
+                    log->saved_before);
+}
+
+size_t
+orr_log_file_size(const OrrLog *log)
+{
+    return log == NULL ? 0 : log->size + orr_log_pending(log);
 }
 
 uint32_t
@@ -176,8 +225,7 @@ put_mark(OrrLog *log)
 
     log->marked = log->syncs.stored;
     orr_store_u64(text, log->marked);
-    orr_frame_put_entry(log->pending, ++log->sequence, FRAME_STORED,
-                        orr_bytes(text, sizeof text));
+    orr_block_put_entry(&log->pending, FRAME_STORED, orr_bytes(text, sizeof text));
 }
 
 void
@@ -189,25 +237,28 @@ orr_log_synced(OrrLog *log, uint64_t op)
 bool
 orr_log_flush(OrrLog *log, uint64_t op, bool sync, OrrEffects *out)
 {
-    bool has_news = log->pending->len > 0;
+    bool has_news = orr_log_pending(log) > 0;
 
     if (!has_news && !sync && !wants_mark(log)) {
         return false;
+    }
+    if (log->pending.open_size > 0) {
+        orr_block_close(&log->pending);
     }
     if (wants_mark(log)) {
         put_mark(log);
     }
     if (sync) {
-        orr_frame_syncs_begin(&log->syncs, op, log->sequence);
+        orr_frame_syncs_begin(&log->syncs, op, log->pending.sequence);
     }
     settle_the_past(log, out);
     orr_effects_store(out, op, ORR_FILE_LOG, log->generation, ORR_STORE_APPEND, sync,
-                      orr_bytes(log->pending->data, log->pending->len));
-    log->size += log->pending->len;
+                      orr_bytes(log->pending.entries->data, log->pending.entries->len));
+    log->size += log->pending.entries->len;
     if (has_news || sync) { /* a mark alone is worth no sync */
         log->dirty = !sync;
     }
-    log->pending->len = 0; /* all that GLib would do, without its doing */
+    log->pending.entries->len = 0; /* all that GLib would do, without its doing */
     return true;
 }
 
@@ -217,13 +268,14 @@ static void
 begin_snapshot(OrrLog *log, const OrrLogMeta *meta)
 {
     /* where the log of this generation begins, so that a log that is lost is missed */
-    FrameHeader header = {ORR_FILE_SNAPSHOT, 0, log->generation, log->sequence, log->node};
+    FrameHeader header = {ORR_FILE_SNAPSHOT, 0, log->generation, log->pending.sequence,
+                          log->node};
 
-    g_byte_array_set_size(log->piece, 0);
-    orr_frame_put_header(log->piece, &header);
-    orr_frame_put_entry(log->piece, log->sequence, FRAME_META,
+    orr_block_end_file(&log->piece);
+    orr_frame_put_header(log->piece.entries, &header);
+    orr_frame_put_entry(log->piece.entries, log->pending.sequence, FRAME_META,
                         orr_bytes(meta->bytes, meta->size));
-    log->snapshot_sequence = log->sequence;
+    log->piece.sequence = log->pending.sequence;
     log->snapshot_count = 0;
     log->cursor = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
     log->cursor.in_pieces = true;
@@ -238,7 +290,7 @@ orr_log_rotate(OrrLog *log, const OrrLogMeta *meta, uint64_t op, OrrEffects *out
     }
     (void)orr_log_flush(log, op, true, out);
     log->after = log->generation + 1;
-    log->after_sequence = log->sequence;
+    log->after_sequence = log->pending.sequence;
     begin_generation(log, log->generation + 1, 0, meta);
     begin_snapshot(log, meta);
     return ORR_OK;
@@ -282,7 +334,7 @@ add_to_piece(const OrrRecord *record, void *context)
 {
     OrrLog *log = context;
 
-    (void)orr_frame_put_record(log->piece, ++log->snapshot_sequence, record);
+    (void)put_record(&log->piece, record);
     log->snapshot_count++;
 }
 
@@ -290,11 +342,14 @@ add_to_piece(const OrrRecord *record, void *context)
 static void
 add_records(OrrLog *log, const OrrKeyspace *keyspace, size_t budget)
 {
+    const uint64_t saved_before = saved_size(&log->piece);
     size_t visited = 0;
 
-    while (!log->cursor.done && visited < budget && log->piece->len < PIECE_MAX) {
+    while (!log->cursor.done && visited < budget &&
+           log->piece.entries->len + saved_size(&log->piece) - saved_before < PIECE_MAX) {
         visited += orr_keyspace_iterate(keyspace, &log->cursor, AT_ONCE, add_to_piece, log);
     }
+    orr_block_close(&log->piece);
 }
 
 bool
@@ -309,8 +364,8 @@ orr_log_step(OrrLog *log, OrrKeyspace *keyspace, size_t budget, uint64_t end_op,
     add_records(log, keyspace, budget);
     if (log->cursor.done) {
         orr_store_u64(text, log->snapshot_count);
-        orr_frame_put_entry(log->piece, ++log->snapshot_sequence, FRAME_END,
-                            orr_bytes(text, sizeof text));
+        orr_block_put_entry(&log->piece, FRAME_END, orr_bytes(text, sizeof text));
+        orr_block_end_stream(&log->piece.stream);
         log->snapshot = SNAPSHOT_ENDING;
         log->end_op = end_op;
         /* the snapshot says how the data were when the log began: that must be there, too */
@@ -318,8 +373,8 @@ orr_log_step(OrrLog *log, OrrKeyspace *keyspace, size_t budget, uint64_t end_op,
     }
     orr_effects_store(out, log->cursor.done ? end_op : 0, ORR_FILE_SNAPSHOT, log->generation,
                       ORR_STORE_APPEND, log->cursor.done,
-                      orr_bytes(log->piece->data, log->piece->len));
-    g_byte_array_set_size(log->piece, 0);
+                      orr_bytes(log->piece.entries->data, log->piece.entries->len));
+    g_byte_array_set_size(log->piece.entries, 0);
     return log->cursor.done;
 }
 

@@ -2,7 +2,7 @@
 #include <orrery/log.h>
 #include <orrery/slots.h>
 
-#include "data/frame.h"
+#include "data/block.h"
 #include "wire/bytes.h"
 
 /* Writes that were not on the disk yet are of a short time: where no mark tells how far a log
@@ -36,6 +36,7 @@ struct OrrLogLoader {
     uint32_t first;      /* of the logs */
     const OrrFile *file; /* being read; NULL: the next is to be opened */
     FrameReader reader;
+    BlockReader blocks;
     uint64_t begin; /* the first entry of the file */
     uint64_t mark;  /* up to which entry it says to be stored */
     Cut cut;
@@ -149,21 +150,52 @@ mark_of(const FrameEntry *entry)
 }
 
 static OrrStatus
+take_record(OrrLogLoader *self, size_t at, OrrBytes record)
+{
+    if (self->file->kind == ORR_FILE_LOG) {
+        self->result.records++;
+        if (self->sink.records != NULL) {
+            self->sink.records(self->sink.context, record);
+        }
+    } else {
+        self->result.snapshot_records++;
+    }
+    return apply(self, at, record);
+}
+
+static OrrStatus
+take_block(OrrLogLoader *self, size_t at, OrrBytes payload)
+{
+    OrrBytes records;
+    OrrStatus status = orr_block_expand(&self->blocks, payload, &records);
+
+    if (status == ORR_NOT_FOUND) {
+        g_snprintf(self->result.refused, sizeof self->result.refused,
+                   "%s.%u is compressed with %s: start a program that has this codec",
+                   kind_name(self->file->kind), self->file->generation,
+                   orr_compression_name(self->blocks.stream.method));
+        return ORR_MALFORMED;
+    }
+    if (status != ORR_OK) {
+        return refuse(self, self->file, at, "its checksum is right, but it does not expand");
+    }
+    self->budget -= MIN(self->budget, records.size); /* the work is that of the records */
+    while (status == ORR_OK && records.size > 0) {
+        status = take_record(self, at, orr_block_take_record(&records));
+    }
+    return status;
+}
+
+static OrrStatus
 take_entry(OrrLogLoader *self, size_t at, const FrameEntry *entry)
 {
     OrrLogRecovery *result = &self->result;
 
     switch (entry->type) {
     case FRAME_RECORD:
-        if (self->file->kind == ORR_FILE_LOG) {
-            result->records++;
-            if (self->sink.records != NULL) {
-                self->sink.records(self->sink.context, entry->payload);
-            }
-        } else {
-            result->snapshot_records++;
-        }
-        return apply(self, at, entry->payload);
+        return take_record(self, at, entry->payload);
+    case FRAME_BLOCK:
+        return take_block(self, at, entry->payload);
     case FRAME_META:
         if (entry->payload.size > ORR_LOG_META_MAX) {
             return refuse(self, self->file, at, "a meta entry that is too long");
@@ -194,10 +226,12 @@ note_time(const FrameEntry *entry, int64_t *first_ms, int64_t *last_ms)
     OrrBytes rest = entry->payload;
     OrrRecord record;
 
-    if (entry->type == FRAME_RECORD && orr_record_next(&rest, &record) == ORR_OK) {
-        *first_ms = *first_ms == 0 ? record.wall_ms : *first_ms;
+    if (entry->type == FRAME_BLOCK) {
+        *last_ms = orr_block_wall_ms(entry->payload);
+    } else if (entry->type == FRAME_RECORD && orr_record_next(&rest, &record) == ORR_OK) {
         *last_ms = record.wall_ms;
     }
+    *first_ms = *first_ms == 0 ? *last_ms : *first_ms;
 }
 
 /* Blocks of a file reach the disk in any order, and its size before them: what was not synced
@@ -289,6 +323,7 @@ open_file(OrrLogLoader *self, const OrrFile *file, FrameHeader *header)
     if (!orr_id_is_none(&self->owner.node) && !orr_id_equal(&self->owner.node, &header->node)) {
         return refuse(self, file, 0, "another node wrote it");
     }
+    orr_block_end_stream(&self->blocks.stream);
     self->file = file;
     self->begin = header->sequence;
     self->mark = 0;
@@ -564,8 +599,15 @@ orr_log_loader_free(OrrLogLoader *self)
 {
     if (self != NULL) {
         g_array_unref(self->files);
+        orr_block_reader_clear(&self->blocks);
         g_free(self);
     }
+}
+
+void
+orr_log_loader_set_codecs(OrrLogLoader *self, const OrrCodecs *codecs)
+{
+    self->blocks.codecs = *codecs;
 }
 
 void

@@ -250,6 +250,9 @@ orr_node_on_boot(OrrNode *node, const OrrEvent *event, OrrEffects *out)
     if (node->life != ORR_LIFE_NEW) {
         return ORR_REFUSED;
     }
+    if (!orr_codecs_have(&node->data.codecs, node->config.settings.storage_compression)) {
+        return refuse_boot(node, "the host has no codec for storage-compression", out);
+    }
     if (orr_persist_recover(node->persist, event->boot.files, event->boot.file_count, &saved,
                             where) != ORR_OK) {
         return refuse_boot(node, where, out);

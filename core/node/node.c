@@ -203,7 +203,8 @@ static OrrStatus
 on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out)
 {
     if (node->life != ORR_LIFE_UP ||
-        !orr_settings_may_become(&node->config.settings, settings)) {
+        !orr_settings_may_become(&node->config.settings, settings) ||
+        !orr_codecs_have(&node->data.codecs, settings->storage_compression)) {
         return ORR_REFUSED;
     }
     node->config.settings = *settings;
@@ -215,6 +216,7 @@ on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out)
     orr_node_set_replication(node);
     orr_parts_configure(node);
     orr_keyspace_set_piece_size(node->keyspace, settings->piece_size);
+    orr_node_set_compression(node);
     orr_node_update_cluster_state(node, out);
     orr_tracking_make_room(node, 0);
     orr_client_idle_begin(node);

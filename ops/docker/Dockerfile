@@ -3,7 +3,7 @@
 FROM debian:12 AS build
 RUN apt-get update \
     && apt-get install -y --no-install-recommends gcc pkg-config meson ninja-build libglib2.0-dev \
-       libyaml-dev libxxhash-dev libuv1-dev liburing-dev libssl-dev \
+       libyaml-dev libxxhash-dev libuv1-dev liburing-dev libssl-dev liblz4-dev libzstd-dev \
     && rm -rf /var/lib/apt/lists/*
 WORKDIR /source
 COPY meson.build meson_options.txt ./
@@ -20,7 +20,7 @@ RUN meson setup /build --buildtype release -Db_lto=true --prefix /usr -Dsimulato
 
 FROM debian:12-slim
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends libglib2.0-0 libyaml-0-2 libuv1 liburing2 libssl3 \
+    && apt-get install -y --no-install-recommends libglib2.0-0 libyaml-0-2 libuv1 liburing2 libssl3 liblz4-1 libzstd1 \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --system --home-dir /data --create-home orrery
 COPY --from=build /image/usr/bin/orreryd /usr/bin/orreryd

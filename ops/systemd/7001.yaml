@@ -11,6 +11,7 @@ seeds:
   - 10.0.0.3:7001
 node-timeout: 5s
 appendfsync: everysec
+#storage-compression: lz4            # or zstd, for smaller files
 maxmemory: 4GiB
 maxmemory-policy: noeviction
 metrics-port: 9121

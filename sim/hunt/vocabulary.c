@@ -69,6 +69,7 @@ const SimHuntRow sim_hunt_settings[] = {
     {15, "lww-absent-max: {1|4}s", 0, 0, 0, NULL},
     {3, "lww-conflicts-max: 8", 0, 0, 0, NULL},
     {30, "log-rotate-size: {4|16|64}KiB", 0, 0, 0, NULL},
+    {25, "storage-compression: {lz4|zstd}", 0, 0, 0, NULL},
     {10, "piece-size: {64B|1KiB}", 0, 0, 0, NULL},
     {15, "maxmemory: {32|100|150|150|250|500}KiB", 0, 0, HUNT_MAXMEMORY, NULL},
     {100, "maxmemory-policy: {policy}", HUNT_MAXMEMORY, 0, 0, NULL},

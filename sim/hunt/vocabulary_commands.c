@@ -150,6 +150,7 @@ static const SimHuntRow tuning[] = {
     {2, "admin {who} CONFIG SET appendfsync {fsync}", HUNT_TUNABLE, 0, HUNT_UNSYNCED, NULL},
     {1, "admin {who} CONFIG SET maxmemory {0|100kb|300kb}", HUNT_TUNABLE | HUNT_MAXMEMORY, 0, 0,
      NULL},
+    {1, "admin {who} CONFIG SET storage-compression {no|lz4|zstd}", HUNT_TUNABLE, 0, 0, NULL},
     {2, "admin {who} BGSAVE", 0, 0, 0, NULL},
     {2, "rate clients {5|200}/s" FOR, HUNT_CLIENTS, 0, 0, NULL},
     {0},

@@ -12,6 +12,7 @@ sim_sources += files(
   'client_wait.c',
   'client_words.c',
   'clock.c',
+  'codecs.c',
   'disk.c',
   'disk_crash.c',
   'distribution.c',

@@ -1,4 +1,5 @@
 #include "call.h"
+#include "codecs.h"
 #include "fault.h"
 #include "gauge.h"
 #include "inbox.h"
@@ -488,6 +489,7 @@ sim_host_boot(SimHost *host)
         host->config.seed = orr_rng_next(&host->rng);
     }
     host->node = orr_node_new(&host->config);
+    orr_node_set_codecs(host->node, &sim_codecs);
     sim_gauge_on_boot(host);
     files = sim_disk_boot(host->disk, &file_count);
     world->listener->on_boot(host);

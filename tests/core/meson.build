@@ -48,7 +48,6 @@ core_tests = {
     'keyspace_order',
     'keyspace_random',
     'log',
-    'log_torn',
     'state',
     'large',
     'replication_parts',
@@ -175,6 +174,14 @@ test_patterns = executable('test_patterns', 'node/test_patterns.c', c_args: test
 foreach shape : ['4-primaries', '4-one-replica', '4-copies',
                  '5-primaries', '5-two-replicas', '5-witness', '5-copies']
   test('patterns_' + shape, test_patterns, args: shape, suite: ['core/node', 'slow'], timeout: 300)
+endforeach
+
+# files with each codec of this build
+foreach name : ['log_torn', 'log_compressed']
+  test(name,
+    executable('test_' + name, 'data/test_' + name + '.c', c_args: test_args,
+      include_directories: test_includes, dependencies: test_deps + [codec_rig_dep]),
+    suite: 'core/data', timeout: 120)
 endforeach
 
 # Raft alone, on a rig of its own; more seeds in `./dev sweep`

@@ -1,11 +1,12 @@
 /* Any bytes at all, as files of a node and as writes to a keyspace: nothing is read past its
  * end, damage is an answer, and a copy made by iteration equals its original. */
+#include "codec_rig.h"
 #include "fuzz_replay.h"
 
 #include <orrery/orrery.h>
 
+#include "data/block.h"
 #include "data/crc32c.h"
-#include "data/frame.h"
 #include "wire/bytes.h"
 
 #include <glib.h>
@@ -28,7 +29,7 @@ take_byte(OrrBytes *rest)
 }
 
 static void
-recover(OrrBytes content, OrrFileKind kind)
+recover(OrrBytes content, OrrFileKind kind, const OrrCodecs *codecs)
 {
     /* a block of just that size, so that a sanitizer sees the first byte read past it */
     uint8_t *copy = g_memdup2(content.size > 0 ? content.data : (const uint8_t *)"",
@@ -36,12 +37,10 @@ recover(OrrBytes content, OrrFileKind kind)
     OrrFile file = {kind, 1, orr_bytes(copy, content.size)};
     OrrKeyspace *keyspace = orr_keyspace_new(1);
     OrrStateLog *state = orr_state_new(kind);
-    OrrId anybody = ORR_ID_NONE;
     OrrLogRecovery recovery;
     uint64_t torn;
     char where[160];
-    OrrStatus status = orr_log_recover(&file, 1, &(OrrLogOwner){anybody, 0},
-                                       ORR_HASH_SLOT_BY_KEY, keyspace, NULL, &recovery);
+    OrrStatus status = rig_recover(&file, 1, codecs, keyspace, &recovery);
 
     g_assert(status == ORR_OK || (status == ORR_MALFORMED && recovery.refused[0] != '\0'));
     status = orr_state_recover(state, &file, 1, &torn, where);
@@ -60,12 +59,12 @@ recover_framed(OrrBytes rest, OrrFileKind kind)
 
     orr_frame_put_header(bytes, &header);
     for (uint64_t sequence = 1; rest.size > 0; sequence++) {
-        FrameType type = (FrameType)(take_byte(&rest) % 6);
+        FrameType type = (FrameType)(take_byte(&rest) % 8);
         size_t size = take_byte(&rest);
 
         orr_frame_put_entry(bytes, sequence, type, take(&rest, size));
     }
-    recover(orr_bytes(bytes->data, bytes->len), kind);
+    recover(orr_bytes(bytes->data, bytes->len), kind, &sim_codecs);
     g_byte_array_unref(bytes);
 }
 
@@ -203,6 +202,37 @@ write_keyspace(OrrBytes rest, bool keep_deleted)
     orr_keyspace_free(keyspace);
 }
 
+/* Records go into blocks. Then one byte of each block may change under a right checksum. */
+static void
+recover_blocks(OrrBytes rest)
+{
+    RigCodec codecs[RIG_CODECS_MAX];
+    const size_t count = rig_codecs(codecs);
+    const RigCodec codec = codecs[take_byte(&rest) % count];
+    BlockWriter writer = {.entries = g_byte_array_new()};
+    FrameHeader header = {.kind = ORR_FILE_LOG, .generation = 1, .sequence = 1};
+    OrrVersion version = 300;
+
+    orr_frame_put_header(writer.entries, &header);
+    orr_block_set_codec(&writer, codec.method, codec.table->of[codec.method]);
+    while (rest.size > 0) {
+        const uint8_t at = take_byte(&rest);
+        const uint8_t change = take_byte(&rest);
+        const OrrRecord record = record_from(&rest, &version);
+
+        (void)orr_block_put_record(&writer, &record);
+
+        const size_t begin = writer.entries->len + FRAME_ENTRY_SIZE;
+
+        orr_block_close(&writer);
+        writer.entries->data[begin + at % (writer.entries->len - begin)] ^= change;
+        orr_frame_seal_entry(writer.entries->data + begin, writer.entries->len - begin,
+                             writer.sequence, FRAME_BLOCK);
+    }
+    recover(orr_bytes(writer.entries->data, writer.entries->len), ORR_FILE_LOG, codec.table);
+    orr_block_writer_clear(&writer);
+}
+
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
@@ -210,9 +240,13 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     uint8_t how = take_byte(&rest);
     OrrFileKind kind = (OrrFileKind)(how / 8 % ORR_FILE_KINDS);
 
+    if (how >= 248) {
+        recover_blocks(rest);
+        return 0;
+    }
     switch (how % 4) {
     case 0:
-        recover(rest, kind);
+        recover(rest, kind, &sim_codecs);
         decode_sealed(rest);
         break;
     case 1:

@@ -65,7 +65,7 @@ endif
 
 # data: files and writes of any kind, and commands of any kind, replayed and mutated with the
 # sanitizers in the code itself
-data_sources = files('../../core/data/arena.c', '../../core/data/crc32c.c', '../../core/data/frame.c',
+data_sources = files('../../core/data/arena.c', '../../core/data/block.c', '../../core/data/crc32c.c', '../../core/data/frame.c',
   '../../core/data/keyspace.c', '../../core/data/keyspace_access.c',
   '../../core/data/keyspace_drop.c', '../../core/data/keyspace_evict.c', '../../core/data/keyspace_expire.c',
   '../../core/data/keyspace_hash.c', '../../core/data/keyspace_iterate.c', '../../core/data/keyspace_large.c',
@@ -80,12 +80,12 @@ foreach name : ['data', 'commands']
   test('fuzz_' + name,
     executable('fuzz_' + name + '_replay', 'fuzz_' + name + '.c', whole_build_sanitized ? [] : data_sources,
       c_args: ['-DFUZZ_REPLAY'] + resp_sanitize, link_args: resp_sanitize,
-      include_directories: [core_public_include, core_private_include, rigs_include], dependencies: test_deps),
+      include_directories: [core_public_include, core_private_include, rigs_include], dependencies: test_deps + [codec_rig_dep]),
     args: [meson.current_source_dir() / 'corpus' / name, '300'], suite: 'fuzz', timeout: 120)
   if cc.get_id() == 'clang'
     executable('fuzz_' + name, 'fuzz_' + name + '.c', data_sources, build_by_default: false,
       c_args: ['-fsanitize=fuzzer,address,undefined'], link_args: ['-fsanitize=fuzzer,address,undefined'],
-      include_directories: [core_public_include, core_private_include, rigs_include], dependencies: test_deps)
+      include_directories: [core_public_include, core_private_include, rigs_include], dependencies: test_deps + [codec_rig_dep])
   endif
 endforeach
 

@@ -1,13 +1,14 @@
 /* live_kill9.c - the daemon is killed, at any moment and under load, and must have kept every
  * write that it acknowledged.
  *
- *     live_kill9 ORRERYD [ROUNDS [always|everysec [SEED]]]
+ *     live_kill9 ORRERYD [ROUNDS [always|everysec [SEED [COMPRESSION...]]]]
  *
  * A round: start it, connect, write (new keys, deletions, counters that grow) by pipelines on
  * several connections, kill -9 after a random while, start it again, and read all of that back;
  * now and then it is killed while it starts, too. At the end everything of all rounds is read
  * once more. A small log-rotate-size has snapshots written all the time. What was not answered
- * may be there or not.
+ * may be there or not. Each round takes the next COMPRESSION for `storage-compression`.
+ * SEED 0 means a seed from the clock.
  *
  * A killed process takes nothing with it that it has written, so `everysec` must lose nothing
  * here either; what a power cut takes is the simulator's to show. */
@@ -37,6 +38,9 @@
 typedef struct Test {
     const char *orreryd;
     const char *fsync;
+    const char *compression;
+    char **compressions;
+    unsigned compression_count;
     char *directory;
     int port;
     pid_t pid;
@@ -117,7 +121,8 @@ start(Test *test)
         (void)dup2(fd, 2);
         (void)execl(test->orreryd, test->orreryd, "--port", port, "--dir", test->directory,
                     "--cluster", "kill9", "--slots", "0-16383", "--appendfsync", test->fsync,
-                    "--log-rotate-size", "1MB", (char *)NULL);
+                    "--log-rotate-size", "1MB", "--storage-compression", test->compression,
+                    (char *)NULL);
         _exit(127);
     }
 }
@@ -482,6 +487,9 @@ run_rounds(Test *test, unsigned rounds)
     int fd;
 
     for (unsigned round = 0; round < rounds && test->failed == 0; round++) {
+        if (test->compression_count > 0) {
+            test->compression = test->compressions[round % test->compression_count];
+        }
         start(test);
         if (!write_until_killed(test, writers + round * CONNECTIONS, round)) {
             break;
@@ -531,13 +539,20 @@ remove_directory(const char *path)
 int
 main(int argc, char **argv)
 {
-    Test test = {.fsync = argc > 3 ? argv[3] : "always"};
-    uint64_t seed = argc > 4 ? strtoull(argv[4], NULL, 10) : (uint64_t)now_ms();
+    Test test = {.fsync = argc > 3 ? argv[3] : "always", .compression = "no"};
+    uint64_t seed = argc > 4 ? strtoull(argv[4], NULL, 10) : 0;
 
     if (argc < 2) {
-        fprintf(stderr, "usage: live_kill9 ORRERYD [ROUNDS [always|everysec [SEED]]]\n");
+        fprintf(
+            stderr,
+            "usage: live_kill9 ORRERYD [ROUNDS [always|everysec [SEED [COMPRESSION...]]]]\n");
         return 64;
     }
+    if (argc > 5) {
+        test.compressions = argv + 5;
+        test.compression_count = (unsigned)argc - 5;
+    }
+    seed = seed != 0 ? seed : (uint64_t)now_ms();
     test.orreryd = argv[1];
     test.rng = orr_rng_new(seed);
     test.directory = g_dir_make_tmp("orrery-kill9-XXXXXX", NULL);

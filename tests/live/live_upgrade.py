@@ -11,6 +11,7 @@ lost and all agree, and one node goes back to the old program.
 import fcntl
 import glob
 import os
+import pathlib
 import re
 import shutil
 import subprocess
@@ -110,6 +111,51 @@ def check_folder(old):
     after = contents(Client([port]))
     check(len(before) == 1649 and before == after, "a folder of the old release opens whole, by its configuration file",
           [(key, str(before[key])[:80], str(after.get(key))[:80]) for key in before if before[key] != after.get(key)][:5])
+    stop(node)
+
+
+def stored_bytes(node):
+    return {path.name: path.read_bytes() for path in pathlib.Path(node.directory).glob("*.[0-9]*")}
+
+
+def check_refusal(node, old, name):
+    before = stored_bytes(node)
+    done = run(old, "--dir", node.directory, "--port", str(node.port), "--bus-port", str(node.bus), timeout=60)
+    check(done.returncode != 0 and re.search(name + rb"[. ]\d+ is damaged at byte \d+: an entry of an unknown type", done.stdout),
+          f"the old release refuses a compressed {name.decode()}", done.stdout)
+    check(before and stored_bytes(node) == before, "and changes no file")
+
+
+def check_compressed_folder(old, method):
+    """The old program refuses compressed files, and starts after the steps of docs/storage.md."""
+    node = Node(old, WORK, method, ["--cluster", "main", "--slots", "0-16383"])
+
+    def start(program):
+        node.orreryd = program
+        node.start()
+        assert wait_for(lambda: ask(node.port, "SET", "probe", "1") == b"OK", 60)
+
+    start(old)
+    for name, last in (b"log", "PING"), (b"snapshot", "SAVE"):
+        stop(node)
+        start(NEW)
+        answer = ask(node.port, "CONFIG", "SET", "storage-compression", method)
+        if "built without" in str(answer):
+            note(f"the new program has no {method}")
+            stop(node)
+            return
+        for i in range(50):
+            ask(node.port, "SET", b"%s:%d" % (name, i), "value" * i)
+        ask(node.port, last)
+        wanted = contents(Client([node.port]))
+        stop(node)
+        check_refusal(node, old, name)
+        start(NEW)
+    check(ask(node.port, "CONFIG", "SET", "storage-compression", "no") == b"OK" and ask(node.port, "SAVE") == b"OK",
+          f"{method}: the new program saves without compression")
+    stop(node)
+    start(old)
+    check(len(wanted) == 101 and contents(Client([node.port])) == wanted, "then the old release has all keys")
     stop(node)
 
 
@@ -304,6 +350,8 @@ def main():
     try:
         check_files(source)
         check_folder(old)
+        check_compressed_folder(old, "lz4")
+        check_compressed_folder(old, "zstd")
         upgrade(old)
         end_children()
         if VERSION != "0.1.0":

@@ -27,12 +27,16 @@
  * that generation on. Because records have versions, the result is the state at the end of the
  * log.
  *
+ * With compression, the records of one flush share an entry. Headers, metas, marks and
+ * checksums stay as they are, so all of the above holds. A file may mix entries of all methods.
+ *
  * The functions do no I/O: recovery computes the state from bytes, and writing produces STORE
  * effects. Threads: one at a time.
  */
 #ifndef ORRERY_LOG_H
 #define ORRERY_LOG_H
 
+#include <orrery/codec.h>
 #include <orrery/effects.h>
 #include <orrery/event.h>
 #include <orrery/keyspace.h>
@@ -89,7 +93,8 @@ typedef struct OrrLogOwner {
 } OrrLogOwner;
 
 /* Reads the LOG and SNAPSHOT files in `files` into an empty keyspace and ignores other files.
- * `sink` may be NULL. A million records take well under two seconds.
+ * `sink` may be NULL. Compressed files need a loader with codecs. A million records take well
+ * under two seconds.
  *
  * ORR_OK         success; the end of the log may have been lost in a power cut (`torn_size`)
  * ORR_MALFORMED  a file is damaged; the keyspace is incomplete and must not be served
@@ -109,6 +114,9 @@ ORR_API OrrLogLoader *orr_log_loader_new(const OrrFile *files, size_t file_count
                                          const OrrLogOwner *owner, OrrHashSlotBy hash_slot_by,
                                          OrrKeyspace *keyspace, const OrrLogRecoverySink *sink);
 ORR_API void orr_log_loader_free(OrrLogLoader *loader);
+/* Call it before the first step; the table is copied. A file that needs a missing codec is
+ * refused with ORR_MALFORMED. */
+ORR_API void orr_log_loader_set_codecs(OrrLogLoader *loader, const OrrCodecs *codecs);
 /* Reads about `budget` more bytes. Returns ORR_AGAIN if there is more to read; otherwise
  * ORR_OK or ORR_MALFORMED as above. */
 ORR_API ORR_MUST_USE OrrStatus orr_log_loader_step(OrrLogLoader *loader, size_t budget);
@@ -131,6 +139,19 @@ ORR_API OrrLog *orr_log_new(const OrrId *node, const OrrLogRecovery *recovery,
                             const OrrLogMeta *meta);
 ORR_API void orr_log_free(OrrLog *log);
 
+/* Compresses the records from here on, in the log and in snapshots. `codec` must stay valid as
+ * long as it is set. It is NULL exactly for ORR_COMPRESSION_NO, which a new log begins with. */
+ORR_API void orr_log_set_compression(OrrLog *log, OrrCompression method, const OrrCodec *codec);
+
+/* Totals of the records that were written with compression, in logs and snapshots. */
+typedef struct OrrLogCompression {
+    uint64_t input_size;  /* bytes that they would have taken without it */
+    uint64_t output_size; /* bytes that they took */
+} OrrLogCompression;
+
+/* `log` may be NULL. */
+ORR_API OrrLogCompression orr_log_compression(const OrrLog *log);
+
 /* Adds a record to the next flush. Returns the encoded record, valid until the next call. */
 ORR_API OrrBytes orr_log_record(OrrLog *log, const OrrRecord *record);
 /* The same for an encoded record. */
@@ -142,8 +163,10 @@ ORR_API void orr_log_meta(OrrLog *log, const OrrLogMeta *meta);
 ORR_API size_t orr_log_pending(const OrrLog *log);
 /* True if bytes were flushed without `sync` after the last flush with `sync`. */
 ORR_API bool orr_log_dirty(const OrrLog *log);
-/* Bytes of the present generation of the log, with those that wait. */
+/* Bytes of the present generation of the log, with those that wait, before compression. */
 ORR_API size_t orr_log_size(const OrrLog *log);
+/* The same after compression. `log` may be NULL. */
+ORR_API size_t orr_log_file_size(const OrrLog *log);
 ORR_API uint32_t orr_log_generation(const OrrLog *log);
 
 /* Appends a STORE effect for everything that waits. With `sync` and nothing waiting, the

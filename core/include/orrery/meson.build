@@ -8,3 +8,4 @@ install_headers(
 install_headers('context.h', 'detector.h', 'election.h', 'gossip.h', 'members.h', 'sender.h', 'slotmap.h', subdir: 'orrery') # membership, election
 install_headers('conflicts.h', 'hlc.h', 'lww.h', 'merge.h', 'reconcile.h', subdir: 'orrery') # last write wins
 install_headers('raft.h', subdir: 'orrery')
+install_headers('codec.h', subdir: 'orrery')

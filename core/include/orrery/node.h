@@ -45,12 +45,13 @@ ORR_API void orr_node_expect(const OrrNode *node, OrrBytes frame, unsigned stage
  * ORR_REFUSED    The event is not allowed now; nothing changed: BOOT a second time, another
  *                event before BOOT, STORED with an unknown number, REQUEST of a client that is
  *                not connected, ANSWER to a client that did not ask, SETTINGS that a running
- *                node cannot take. LEAVE: there are no slots to hand over, or no replica to
- *                take them; the host can stop the node at once
+ *                node cannot take or has no codec for. LEAVE: there are no slots to hand over,
+ *                or no replica to take them; the host can stop the node at once
  * ORR_FULL       LINK: more than `clients_max` clients; the host closes the connection.
  *                REQUEST: more unprocessed requests than allowed; the node closes the client
  * ORR_MALFORMED  RECEIVED: the frame is damaged or not of this protocol; the node only counts
- *                it. BOOT, TIME: a file is damaged or missing; the node does not start
+ *                it. BOOT, TIME: a file is damaged or missing, or a codec is missing
+ *                (codec.h); the node does not start
  * ORR_INVALID    The event has an unknown type; nothing changed
  * ORR_AGAIN      BOOT, TIME: the node has not read all of its files yet (event.h, `in_steps`)
  */

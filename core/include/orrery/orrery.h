@@ -9,6 +9,7 @@
 #include <orrery/anchor.h>
 #include <orrery/blob.h>
 #include <orrery/bus.h>
+#include <orrery/codec.h>
 #include <orrery/conflicts.h>
 #include <orrery/context.h>
 #include <orrery/detector.h>

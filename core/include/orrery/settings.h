@@ -59,6 +59,14 @@ typedef enum OrrAppendFsync {
     ORR_APPENDFSYNC_NO,       /* writes go to the kernel and are never synced by the node */
 } OrrAppendFsync;
 
+/* How logs and snapshots are compressed (codec.h). The files contain these numbers. */
+typedef enum OrrCompression {
+    ORR_COMPRESSION_NO,
+    ORR_COMPRESSION_LZ4,
+    ORR_COMPRESSION_ZSTD,
+} OrrCompression;
+#define ORR_COMPRESSIONS 3u
+
 /* Which keys are deleted when `maxmemory` is reached. Names and meaning as in Redis. */
 typedef enum OrrEviction {
     ORR_EVICTION_NONE, /* no keys: writes that need memory get the error OOM */
@@ -187,6 +195,7 @@ struct OrrSettings {
 
     /* data */
     OrrAppendFsync appendfsync;
+    OrrCompression storage_compression; /* of what is written from now on */
     /* The node writes a snapshot when the log has grown by this many bytes, or by the size of
      * the data if that is more. */
     size_t log_rotate_size;

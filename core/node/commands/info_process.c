@@ -218,6 +218,23 @@ add_snapshot(OrrInfo *info, bool writing)
     orr_info_number(info, "rdb_saves", info->statistics.saves);
 }
 
+static void
+add_compression(OrrInfo *info)
+{
+    OrrCompression method = info->node->config.settings.storage_compression;
+    OrrLogCompression totals = orr_log_compression(info->node->data.log);
+    uint64_t hundredths =
+        totals.output_size == 0 ? 100 : totals.input_size * 100 / totals.output_size;
+    char ratio[32];
+
+    g_snprintf(ratio, sizeof ratio, "%" G_GUINT64_FORMAT ".%02u", hundredths / 100,
+               (unsigned)(hundredths % 100));
+    orr_info_text(info, "storage_compression", orr_compression_name(method));
+    orr_info_number(info, "storage_compression_input_bytes", totals.input_size);
+    orr_info_number(info, "storage_compression_output_bytes", totals.output_size);
+    orr_info_text(info, "storage_compression_ratio", ratio);
+}
+
 void
 orr_info_persistence(OrrInfo *info)
 {
@@ -242,8 +259,9 @@ orr_info_persistence(OrrInfo *info)
     orr_info_number(info, "aof_rewrites", info->statistics.saves);
     orr_info_text(info, "aof_last_write_status", node->data.disk_failed ? "err" : "ok");
     orr_info_number(info, "data_lost_bytes", orr_node_lost_data(node));
-    orr_info_number(info, "aof_current_size", orr_log_size(node->data.log));
+    orr_info_number(info, "aof_current_size", orr_log_file_size(node->data.log));
     orr_info_number(info, "aof_buffer_length", orr_log_pending(node->data.log));
+    add_compression(info);
     orr_info_zeros(info, NO_COPY);
 }
 

@@ -156,6 +156,21 @@ size_backlog(OrrNode *node)
     }
 }
 
+void
+orr_node_set_codecs(OrrNode *node, const OrrCodecs *codecs)
+{
+    g_return_if_fail(node->life == ORR_LIFE_NEW);
+    node->data.codecs = *codecs;
+}
+
+void
+orr_node_set_compression(OrrNode *node)
+{
+    OrrCompression method = node->config.settings.storage_compression;
+
+    orr_log_set_compression(node->data.log, method, node->data.codecs.of[method]);
+}
+
 /* Recovery */
 
 static void
@@ -206,6 +221,7 @@ orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *
     node->data.loader =
         orr_log_loader_new(event->boot.files, event->boot.file_count, owner,
                            node->config.settings.hash_slot_by, node->keyspace, &sink);
+    orr_log_loader_set_codecs(node->data.loader, &node->data.codecs);
     if (ORR_PLANTED(&node->config.settings, HOLES_REFUSED)) {
         orr_log_loader_refuse_holes(node->data.loader);
     }
@@ -220,6 +236,7 @@ end_loading(OrrNode *node, const OrrLogRecovery *recovery, OrrEffects *out)
 
     node->data.version = MAX(recovery->version, orr_keyspace_version(node->keyspace));
     node->data.log = orr_log_new(&node->data.owner, recovery, &meta);
+    orr_node_set_compression(node);
     if (node->context.rebooted && recovery->oldest_generation == 0) {
         orr_node_note_missing_files(node);
     }

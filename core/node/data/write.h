@@ -11,6 +11,7 @@
 typedef struct OrrDataState {
     OrrLog *log; /* NULL while it loads */
     OrrLogLoader *loader;
+    OrrCodecs codecs;
     void (*on_meta)(OrrNode *node, OrrBytes meta); /* while it loads */
     OrrId owner;                                   /* that its data files bear */
     GPtrArray *old_keyspaces; /* of OrrKeyspace: being freed, a little in each step */
@@ -78,6 +79,8 @@ OrrVersion orr_node_next_version(const OrrNode *node);
 void orr_node_group_begin(OrrNode *node);
 void orr_node_group_end(OrrNode *node, OrrEffects *out);
 void orr_node_flush_data(OrrNode *node, OrrEffects *out);
+/* The log takes `storage-compression` from the settings. */
+void orr_node_set_compression(OrrNode *node);
 /* Syncs the log now, whatever `appendfsync` says. Returns the op of the sync; or 0, where there
  * is nothing to sync. */
 uint64_t orr_node_sync_data(OrrNode *node, OrrEffects *out);

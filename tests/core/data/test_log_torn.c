@@ -1,6 +1,7 @@
 /* What a power cut leaves of a log, a state file, and of files that got lost: what was not
  * synced is cut where it is torn; what was synced is missed, and the right file is named. */
 #include "check.h"
+#include "codec_rig.h"
 #include "disk_rig.h"
 
 #include <orrery/orrery.h>
@@ -19,6 +20,8 @@ typedef struct Written {
     OrrEffects *effects;
 } Written;
 
+static RigCodec codec = {&sim_codecs, ORR_COMPRESSION_NO}; /* of all logs that are written */
+
 static OrrId
 node_id(void)
 {
@@ -34,7 +37,12 @@ write_one(Written *written, unsigned number, int64_t wall_ms, bool sync)
                         .wall_ms = wall_ms,
                         .key = orr_bytes_of_string("key"),
                         .value = orr_bytes_of_string(value)};
+    OrrRng rng = orr_rng_new(number);
 
+    for (char *at = value; *at != '\0'; at++) { /* so that it fills blocks with any codec */
+        *at = (char)(1 + orr_rng_below(&rng, 255));
+    }
+    rig_compress(written->log, codec);
     (void)orr_keyspace_apply(written->keyspace, &record);
     (void)orr_log_record(written->log, &record);
     T_TRUE(orr_log_flush(written->log, number + 1, sync, written->effects));
@@ -88,8 +96,7 @@ recover(const Disk *disk, OrrLogRecovery *recovery)
     OrrFile files[ORR_FILE_KINDS * 32];
     OrrKeyspace *keyspace = orr_keyspace_new(2);
     OrrStatus status =
-        orr_log_recover(files, disk_files(disk, files), &(OrrLogOwner){node_id(), 0},
-                        ORR_HASH_SLOT_BY_KEY, keyspace, NULL, recovery);
+        rig_recover(files, disk_files(disk, files), codec.table, keyspace, recovery);
 
     orr_keyspace_free(keyspace);
     return status;
@@ -339,11 +346,28 @@ test_state_with_a_hole(void)
     }
 }
 
+/* Compressed files are cut and refused in the same way. */
+static void
+test_the_same_with_compression(void)
+{
+    RigCodec codecs[RIG_CODECS_MAX];
+
+    for (size_t i = 0, count = rig_codecs(codecs); i < count; i++) {
+        codec = codecs[i];
+        test_any_block_may_be_torn();
+        test_a_torn_log_is_continued();
+        test_logs_without_marks();
+        test_the_right_file_is_named();
+        test_the_log_before_is_missed();
+    }
+    codec.method = ORR_COMPRESSION_NO;
+}
+
 static const Test TESTS[] = {
     TEST(test_any_block_may_be_torn),   TEST(test_a_torn_log_is_continued),
     TEST(test_logs_without_marks),      TEST(test_a_log_of_zeros_is_empty),
     TEST(test_the_right_file_is_named), TEST(test_the_log_before_is_missed),
-    TEST(test_state_with_a_hole),
+    TEST(test_state_with_a_hole),       TEST(test_the_same_with_compression),
 };
 
 T_MAIN("torn logs", TESTS)

@@ -127,11 +127,38 @@ test_node_that_never_started_is_freed(void)
     orr_node_free(node);
 }
 
+/* A node whose host has no codec neither starts with compression nor changes to it. */
+static void
+test_compression_needs_a_codec(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = box_new(1, 0, &settings);
+    OrrEffects *effects = orr_effects_new();
+    OrrEvent change = {.type = ORR_EVENT_SETTINGS, .settings = &settings};
+
+    box_boot_all(box);
+    box_run(box, ORR_NS_PER_S);
+    T_EQ(box_event(box, 0, &change), ORR_OK);
+    settings.storage_compression = ORR_COMPRESSION_ZSTD;
+    T_EQ(box_event(box, 0, &change), ORR_REFUSED);
+
+    OrrNode *node = orr_node_new(&(OrrNodeConfig){.settings = settings});
+
+    T_EQ(orr_node_step(node, box_now(box, 0), &(OrrEvent){.type = ORR_EVENT_BOOT}, effects),
+         ORR_MALFORMED);
+    T_STR_EQ(orr_effects_get(effects, 0).trace.text,
+             "the host has no codec for storage-compression");
+    orr_node_free(node);
+    orr_effects_free(effects);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
     TEST(test_node_that_never_started_is_freed),
     TEST(test_clients_are_told),
     TEST(test_it_may_be_given_up),
     TEST(test_damage_is_found_late),
+    TEST(test_compression_needs_a_codec),
 };
 
 T_MAIN("loading", TESTS)
