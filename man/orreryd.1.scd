@@ -238,6 +238,10 @@ it is ready, reads its configuration again or stops, and regularly that it respo
 
 # FILES
 
+The data of a node are in _log.N_ and _snapshot.N_ in _dir_. _storage-compression_ compresses them with *lz4* or *zstd*, and can be
+changed at any time. Releases before 0.4.0 refuse compressed files as damaged. To go back to one, send *CONFIG SET
+storage-compression no* and *SAVE*, stop the node, and remove the setting from its configuration.
+
 The unit _orreryd@.service_ runs a node for each file in _/etc/orrery_, and its first lines say how to start one. The Debian package
 _orrery_, which _./dev package_ builds from the sources, installs the unit, its user, and an example in
 _/usr/share/doc/orrery/examples_. _ops/docker_ in the sources has an image and a
