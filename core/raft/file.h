@@ -13,10 +13,10 @@
  * block covers its other bytes, and starts from the checksum of the header.
  *
  * Only one synced write is under way at a time, so a power cut can tear only the last block. A
- * MARK has no body and repeats the sequence of the block before it. The member writes it,
- * without a sync, when that block is stored and before it tells anybody. So a broken block is
- * damaged if its mark or a later block follows, and otherwise counts as torn. One case is
- * misjudged: the last block rots, and a power cut or a full disk has taken its mark.
+ * MARK has no body and repeats the sequence of the block before it. The member writes it when
+ * that block is stored, and tells nobody of the block before the mark is stored, too. So a
+ * broken block is damaged if its mark or a later block follows, and otherwise nothing depends
+ * on it. OrrRaftConfig.one_sync gives up the wait for the mark.
  */
 #ifndef ORR_RAFT_FILE_H
 #define ORR_RAFT_FILE_H

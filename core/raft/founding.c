@@ -90,6 +90,7 @@ found(OrrRaft *self, OrrRaftMembers members, const OrrBytes *first)
     }
     orr_raft_append_members(self, &members);
     self->storage.promises++;
+    self->storage.held_count = 0;
     self->hurry = true;
     self->tick_ns = ORR_NEVER;
     return ORR_OK;

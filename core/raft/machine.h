@@ -112,6 +112,7 @@ typedef struct RaftStorage {
     RaftMark stored;
     uint64_t op; /* of the last write */
     bool writing;
+    bool marking; /* the block is stored, and its mark is being synced */
     bool new_file_due;
     bool failed;
     OrrTime began_ns; /* of the last write */

@@ -123,8 +123,16 @@ append_to_file(OrrRaft *self, uint64_t op, size_t size)
                              self->storage.file.generation, ORR_STORE_APPEND, op != 0, size);
 }
 
-/* A file takes no write after a failed one. The member keeps the last file that has a stored
- * state, and removes a new one at once, because the disk may be full. */
+static void
+write_mark(OrrRaft *self, uint64_t op)
+{
+    orr_raft_file_mark(&self->storage.file, orr_effects_reserve(self->out, RAFT_BLOCK_HEAD));
+    append_to_file(self, op, RAFT_BLOCK_HEAD);
+}
+
+/* A file takes no write after a failed one. The member removes a new file at once, because the
+ * disk may be full. It keeps one with a whole first block: a power cut could bring that back,
+ * and it would then hide a later file with a lower generation. */
 static void
 on_write_failed(OrrRaft *self)
 {
@@ -133,7 +141,7 @@ on_write_failed(OrrRaft *self)
     if (!storage->failed) {
         orr_raft_note(self, NULL, "a write failed");
     }
-    if (storage->file.sequence == 1) {
+    if (storage->file.sequence == 1 && !storage->marking) {
         remove_file(self, storage->file.generation);
         storage->file.sequence = 0;
     }
@@ -146,8 +154,9 @@ on_write_done(OrrRaft *self)
 {
     RaftStorage *storage = &self->storage;
 
-    orr_raft_file_mark(&storage->file, orr_effects_reserve(self->out, RAFT_BLOCK_HEAD));
-    append_to_file(self, 0, RAFT_BLOCK_HEAD);
+    if (!storage->marking) {
+        write_mark(self, 0);
+    }
     if (storage->file.sequence == 1) {
         for (guint i = 0; i < storage->old_generations->len; i++) {
             remove_file(self, g_array_index(storage->old_generations, uint32_t, i));
@@ -168,6 +177,11 @@ orr_raft_on_stored(OrrRaft *self, OrrStatus status)
     bool promises_waited = !orr_raft_promises_stored(self);
 
     g_assert(storage->writing);
+    if (status == ORR_OK && !storage->marking && !self->config.one_sync) {
+        storage->marking = true;
+        write_mark(self, ++storage->op);
+        return;
+    }
     storage->writing = false;
     storage->took_ns = self->now_ns - storage->began_ns;
     if (status != ORR_OK) {
@@ -266,5 +280,6 @@ orr_raft_flush_storage(OrrRaft *self)
     }
     storage->written = all;
     storage->writing = true;
+    storage->marking = false;
     storage->began_ns = self->now_ns;
 }

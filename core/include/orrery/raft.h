@@ -91,6 +91,11 @@ typedef struct OrrRaftConfig {
     size_t log_size_max;     /* committed since the last snapshot; 64 MiB */
     OrrFileKind file_kind;   /* the machine owns all files of this kind; ORR_FILE_LOG */
     OrrRaftDiscard discard;
+    /* A write takes two syncs: one for its bytes, and one for a mark that tells later damage
+     * from a torn write. With `one_sync` the mark is not synced. If a power cut or a full disk
+     * then takes the mark, and that write is damaged later, the member forgets its promises
+     * unnoticed. */
+    bool one_sync;
     bool hold_joint;  /* a joint configuration lasts until orr_raft_end_joint() */
     uint64_t planted; /* bugs for the tests of the library; leave it 0 */
 } OrrRaftConfig;

@@ -71,7 +71,7 @@ rig_disk_store(Rig *rig, RigDisk *disk, const OrrEffect *effect)
         disk->op_status = file->broken ? ORR_IO : ORR_OK;
         disk->op_ns =
             rig->now_ns + orr_rng_between(&rig->rng, disk->latency_ns / 2, disk->latency_ns);
-        disk->writes++;
+        disk->writes += effect->store.bytes.size > RAFT_BLOCK_HEAD;
     }
 }
 

@@ -34,7 +34,7 @@ typedef struct RigDisk {
     size_t op_end;
     OrrStatus op_status;
     OrrTime op_ns;
-    uint64_t writes; /* synced ones so far */
+    uint64_t writes; /* of blocks so far; marks do not count */
 } RigDisk;
 
 typedef struct RigMember {

@@ -376,6 +376,40 @@ test_steps_allocate_nothing(void)
     story_end(rig);
 }
 
+/* Damage to an acknowledged write is noticed, although the power failed right after it. */
+static void
+test_the_last_write_is_not_taken_for_torn(void)
+{
+    size_t at;
+    Rig *rig = story_with_a_file(&at);
+
+    rig_cut_power(rig, S2, false);
+    rig_disk_newest(&rig->members[S2].disk)->bytes->data[at + 30] ^= 1;
+
+    T_EQ(recovered_index(rig), -1);
+    story_end(rig);
+}
+
+/* A write whose mark finds no room is not acknowledged. */
+static void
+test_a_write_without_its_mark_promises_nothing(void)
+{
+    Rig *rig = story_of(2, 2);
+
+    rig->members[S2].disk.stalled = true;
+    story_propose(rig, S1, 1, 8);
+    rig->members[S2].disk.stalled = false;
+    rig->members[S2].disk.full = true;
+    rig_settle(rig);
+    T_EQ(recovered_index(rig), 3);
+    T_EQ(rig->members[S1].commands, 0);
+
+    rig->members[S2].disk.full = false;
+    rig_run(rig, TIMEOUT_NS);
+    T_EQ(rig->members[S1].commands, 1);
+    story_end(rig);
+}
+
 static const Test TESTS[] = {
     TEST(test_a_torn_write_is_dropped),
     TEST(test_no_flipped_bit_loses_an_entry_silently),
@@ -388,6 +422,8 @@ static const Test TESTS[] = {
     TEST(test_the_formats_keep_their_bytes),
     TEST(test_mistakes_of_the_host_are_refused),
     TEST(test_steps_allocate_nothing),
+    TEST(test_the_last_write_is_not_taken_for_torn),
+    TEST(test_a_write_without_its_mark_promises_nothing),
 };
 
 T_MAIN("raft_bytes", TESTS)

@@ -1,7 +1,7 @@
 /* Elections, leases, reads and transfers of leadership. */
 #include "raft_story.h"
 
-/* A group of one commits with one synced write, and leads again at once after a restart. */
+/* A group of one commits with one write, and leads again at once after a restart. */
 static void
 test_a_single_member_needs_only_its_disk(void)
 {
@@ -154,7 +154,7 @@ test_slow_disks_still_elect(void)
     Rig *rig = rig_new(3, 3, 1);
 
     for (size_t i = S1; i <= S3; i++) {
-        rig->members[i].disk.latency_ns = 5 * TIMEOUT_NS;
+        rig->members[i].disk.latency_ns = 5 * TIMEOUT_NS / 2; /* of each of the two syncs */
     }
     rig_start_all(rig);
     rig_run(rig, 100 * TIMEOUT_NS);

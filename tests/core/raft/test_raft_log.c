@@ -130,9 +130,11 @@ test_a_write_of_replaced_entries_counts_for_nothing(void)
     story_propose(rig, S3, 2, 8);
     T_TRACED(rig, "S2: replaces the entries from 3 to 5");
 
-    OrrEvent stored = rig_disk_finish(&rig->members[S2].disk);
+    for (unsigned syncs = 0; syncs < 2; syncs++) {
+        OrrEvent stored = rig_disk_finish(&rig->members[S2].disk);
 
-    T_EQ(rig_step(rig, S2, &stored), ORR_OK);
+        T_EQ(rig_step(rig, S2, &stored), ORR_OK);
+    }
     T_EQ(rig_status(rig, S2).last_index, 5);
     T_EQ(rig_status(rig, S2).stored_index, 2);
     story_end(rig);

@@ -407,7 +407,7 @@ test_a_new_leader_commits_before_it_changes(void)
     }
     T_EQ(rig_set_members(rig, S2, "-vv"), ORR_AGAIN);
 
-    rig_run(rig, HEARTBEAT_NS);
+    rig_run(rig, 2 * HEARTBEAT_NS);
     T_EQ(rig_set_members(rig, S2, "-vv"), ORR_OK);
     story_end(rig);
 }

@@ -160,20 +160,30 @@ wipe(Run *run, size_t member)
     }
 }
 
-/* Flips a bit in a file whose marks are on the disk. Without its mark, a rotten last block
- * counts as torn (file.h). */
+/* With `one_sync`, raft.h promises to notice the flipped bit only if the last mark is there. */
 static void
 rot(Run *run, size_t member)
 {
     RigMember *self = &run->rig->members[member];
-    RigFile *file = rig_disk_newest(&self->disk);
+    bool marked = !self->raft->storage.failed && self->disk.op == 0 &&
+                  !rig_disk_newest(&self->disk)->broken;
 
-    if (file == NULL || file->broken || self->disk.op != 0 || !may_lose_disk(run, member)) {
+    if ((self->config.one_sync && !marked) || !may_lose_disk(run, member)) {
         return;
     }
     rig_kill(run->rig, member);
-    file->synced = file->bytes->len;
-    file->bytes->data[below(run, file->synced)] ^= (uint8_t)(1u << below(run, 8));
+    if (!self->config.one_sync) {
+        rig_cut_power(run->rig, member, true);
+    }
+    RigFile *file = rig_disk_newest(&self->disk);
+
+    if (file != NULL && file->bytes->len > 0) {
+        file->synced = file->bytes->len;
+        size_t at =
+            below(run, 2) == 0 ? below(run, file->synced) : below(run, MIN(file->synced, 80));
+
+        file->bytes->data[file->synced - 1 - at] ^= (uint8_t)(1u << below(run, 8));
+    }
     self->config.discard = ORR_RAFT_DISCARD_DAMAGED;
     rig_start_all(run->rig);
     run->tally->lost_disks++;
@@ -353,6 +363,7 @@ draw_world(Run *run, uint64_t planted)
         member->config.window_size = (size_t)ONE_OF(run, 30, 500, 100000);
         member->config.pending_size_max = (size_t)ONE_OF(run, 200, 2000);
         member->config.log_size_max = (size_t)ONE_OF(run, 1500, 100000);
+        member->config.one_sync = below(run, 2) == 0;
         member->config.hold_joint = hold_joint;
         member->config.planted = planted;
     }
