@@ -142,15 +142,15 @@ has_agreed(const OrrLwwInside *self)
     return !orr_id_is_none(&self->agreed.primary);
 }
 
-/* True if this node is empty and set to lww, and a mate that it has not heard may run lww. Its
- * async writes would lose against all writes of that mate, also older ones. */
+/* True if this node may have lost its files, is set to lww, and a mate that it has not heard
+ * may run lww. Its async writes would lose against all writes of that mate, also older ones. */
 static bool
 may_have_lost_era(const OrrNode *node)
 {
     const GArray *mates = node->lww.inside->mates;
 
-    if (node->lww.machine != NULL || node->context.offset != 0 || !orr_node_wants_lww(node) ||
-        !orr_member_can(orr_node_self(node), ORR_CAN_LWW)) {
+    if (!node->lww.inside->was_blank || node->context.offset != 0 ||
+        !orr_node_wants_lww(node) || !orr_member_can(orr_node_self(node), ORR_CAN_LWW)) {
         return false;
     }
     for (guint i = 0; i < mates->len; i++) {
@@ -656,6 +656,10 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     orr_prepare_step(node);
     update_agreement(node, moves_keys, out);
     change_if_due(node, moves_keys, out);
+    if (self->was_blank && orr_node_leads(node) && !may_have_lost_era(node)) {
+        self->was_blank = false;
+        orr_era_log(node);
+    }
     if (self->filling) {
         end_filling(node);
     }

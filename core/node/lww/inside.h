@@ -34,6 +34,8 @@ typedef struct OrrEra {
 #define ORR_ERA_AGREES 64u     /* as the primary, it proposes lww; otherwise it has agreed */
 #define ORR_ERA_CAN_AGREE 128u /* 0.2.0 does not */
 
+#define ORR_ERA_WAS_BLANK ORR_ERA_ASKS /* only in a meta */
+
 #define ORR_ERA_STILL_CONVERTS "a member still converts its data"
 
 typedef struct OrrLwwCopy OrrLwwCopy;
@@ -77,6 +79,9 @@ typedef struct OrrLwwInside {
     } agreed;
     uint64_t sync_op; /* not 0: messages wait until it has stored era, promise and agreement */
 
+    /* It has started without data files while it was set to lww, and has not served since;
+     * stored. */
+    bool was_blank;
     bool filling;
     GByteArray *needed; /* filling: a token of a mate that has the data; empty: none yet */
     OrrTime source_at;  /* when such a mate was last heard */

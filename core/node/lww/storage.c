@@ -63,6 +63,7 @@ encode(const OrrNode *node, OrrLogMeta *meta)
     orr_put_u64(&writer, orr_replication_offset(node->replication));
     orr_put_u8(&writer, (uint8_t)((self->filling ? ORR_ERA_FILLING : 0) |
                                   (self->promised ? ORR_ERA_QUIET : 0) |
+                                  (self->was_blank ? ORR_ERA_WAS_BLANK : 0) |
                                   (self->has_proposed ? ORR_ERA_AGREES : 0) |
                                   (has_long_marks(self) ? MARKS_APART : 0)));
     orr_put_u32(&writer, (uint32_t)marks.size);
@@ -115,8 +116,8 @@ orr_node_lww_note_generation(OrrNode *node)
         }
         orr_conflict_log_all(node);
         node->lww.inside->log_head_size = orr_log_size(node->data.log);
-    } else if (node->lww.inside->era.number > 0 || node->lww.inside->has_proposed ||
-               orr_node_lww_must_begin(node)) {
+    } else if (node->lww.inside->era.number > 0 || node->lww.inside->was_blank ||
+               node->lww.inside->has_proposed || orr_node_lww_must_begin(node)) {
         orr_era_log(node);
     }
 }
@@ -209,6 +210,7 @@ void
 orr_era_enter(OrrNode *node, const OrrEra *era)
 {
     node->lww.inside->era = *era;
+    node->lww.inside->was_blank = false;
     if (orr_era_is_lww(era) && node->lww.machine == NULL) {
         bool prepared = to_lww(node);
 
@@ -274,6 +276,7 @@ orr_node_lww_recover(OrrNode *node, OrrBytes meta)
     flags = orr_take_u8(&reader);
     self->filling = (flags & ORR_ERA_FILLING) != 0 && orr_era_is_lww(&era);
     self->promised = (flags & ORR_ERA_QUIET) != 0 && orr_era_is_lww(&era);
+    self->was_blank = (flags & ORR_ERA_WAS_BLANK) != 0;
     self->has_proposed = (flags & ORR_ERA_AGREES) != 0;
     marks.size = orr_take_u32(&reader);
     marks.data = orr_take(&reader, marks.size);
@@ -303,6 +306,9 @@ orr_node_lww_loaded(OrrNode *node)
     if (node->lww.machine != NULL) {
         orr_node_lww_start(node, false);
     } else {
+        if (orr_log_generation(node->data.log) == 1) {
+            node->lww.inside->was_blank = true;
+        }
         orr_node_lww_note_generation(node);
     }
     return !node->lww.inside->damaged;

@@ -267,6 +267,9 @@ check_empty_primary(bool saves)
     }
     box_wipe(box, 0, false);
     box_wipe(box, 6, false);
+    box_boot(box, 0); /* Its second start finds files, and must still know that they are new. */
+    box_run(box, 1500 * MS);
+    box_kill(box, 0);
     box->nodes[0].disk_ns = 100 * MS;
     for (size_t i = 0; i < box->count; i++) {
         if (i != 3) {
@@ -297,7 +300,7 @@ test_an_empty_primary_merges_its_writes(void)
 }
 
 /* An empty primary knows that a replica of the first release has no data of lww. It keeps the
- * shard async when that replica falls silent. */
+ * shard async when that replica falls silent, also across a restart. */
 static void
 test_an_empty_primary_waits_for_an_old_replica(void)
 {
@@ -313,7 +316,11 @@ test_an_empty_primary_waits_for_an_old_replica(void)
 
     isolate(box, 2);
     box_run(box, 5 * SECOND);
+    restart(box, 0);
+    restart(box, 1);
+    box_run(box, 8 * SECOND);
 
+    T_TRUE(box_owner(box, 0) >= 0);
     T_EQ(count_lww(box), 0);
     box_free(box);
 }
