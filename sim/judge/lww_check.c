@@ -261,7 +261,7 @@ shows(const LwwMember *member, const LwwWrite *write, const OrrNewExpiry *expiry
         return sim_client_number_of_value(shown.value) == write->number &&
                (write->item->name.is_field || shown.expire_ms == expire_ms);
     }
-    return write->is_delete ||
+    return write->is_delete || write->has_expired ||
            (expire_ms != 0 && expire_ms <= clock_of(member) + EXPIRY_SLACK_MS) ||
            (hash != NULL && hash->expires) ||
            (write->dropped && host_of(member)->config.settings.maxmemory > 0);

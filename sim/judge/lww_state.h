@@ -29,6 +29,7 @@ typedef struct LwwWrite {
     bool has_child;
     bool outdated;    /* its stamp was refused, and a descendant got an earlier one */
     bool dropped;     /* by some member */
+    bool has_expired; /* by the clock of a member that dropped it, which may go back later */
     bool listed;      /* as a loser, by some member */
     bool agreed_with; /* a delete that lost to another one */
 } LwwWrite;

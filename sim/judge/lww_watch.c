@@ -255,7 +255,13 @@ on_change(void *context, const OrrLwwChange *change)
     case ORR_LWW_DROPPED:
         dropped = sim_lww_write_in(member->world, item, &change->before);
         if (dropped != NULL && !sim_lww_is_written(&change->after.write)) {
+            const SimHost *host = &member->world->hosts[member->host];
+            int64_t expire_ms = orr_versioned_expire_ms(&change->before);
+
             dropped->dropped = true;
+            dropped->has_expired |=
+                expire_ms != 0 &&
+                expire_ms <= orr_node_cluster_ms(host->node, sim_host_now(host));
         }
         if (sim_lww_order_stamps(&change->before.expiry.stamp, &item->dropped_expiry.stamp) >
             0) {
