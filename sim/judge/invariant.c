@@ -26,6 +26,7 @@ typedef struct Witness {
 typedef struct Actor {
     uint32_t node;
     uint64_t version;
+    OrrTime moved_ns; /* when the slot last came from another shard, or 0 */
 } Actor;
 
 struct SimInvariants {
@@ -210,9 +211,12 @@ examine_slot(SimInvariants *self, OrrTime now, uint32_t node, uint16_t slot)
     if (!self->sources.serves(self->sources.context, node, slot, &version)) {
         return true;
     }
-    *actor = (Actor){node, version};
+    *actor = (Actor){node, version, before.moved_ns};
     if (before.node == SIM_ROSTER_NONE || before.node == node) {
         return true;
+    }
+    if (self->nodes[node].shard != self->nodes[before.node].shard) {
+        actor->moved_ns = now;
     }
     if (before.version == version) {
         violate(self, now, SIM_CHECK_ONE_OWNER_PER_VERSION,
@@ -254,7 +258,7 @@ examine_slots(SimInvariants *self, OrrTime now, uint32_t node)
             } else {
                 /* at a version that no slot has: that of its owner before is not this one's */
                 self->slots[(size_t)self->nodes[node].cluster * ORR_SLOT_COUNT + slot] =
-                    (Actor){node, 0};
+                    (Actor){.node = node};
             }
         }
         owned += (uint32_t)(range.last - range.first) + 1;
@@ -428,6 +432,12 @@ sim_invariants_episode(const SimInvariants *self, size_t index)
 {
     g_assert(index < self->episodes->len);
     return &g_array_index(self->episodes, SimEpisode, index);
+}
+
+OrrTime
+sim_invariants_moved_at(const SimInvariants *self, uint32_t cluster, uint16_t slot)
+{
+    return self->slots[(size_t)cluster * ORR_SLOT_COUNT + slot].moved_ns;
 }
 
 static bool

@@ -82,6 +82,9 @@ void sim_invariants_finish(SimInvariants *invariants, OrrTime now);
 
 size_t sim_invariants_episode_count(const SimInvariants *invariants);
 const SimEpisode *sim_invariants_episode(const SimInvariants *invariants, size_t index);
+/* When a shard last began to serve the slot after another shard; 0 if none did. */
+OrrTime sim_invariants_moved_at(const SimInvariants *invariants, uint32_t cluster,
+                                uint16_t slot);
 /* Who serves the shard now: the node, or SIM_ROSTER_NONE. */
 uint32_t sim_invariants_server(const SimInvariants *invariants, OrrTime now, uint32_t shard);
 /* How often a check failed. */

@@ -580,13 +580,27 @@ final_of(uint32_t key, void *context)
     return taker == SIM_NONE ? final : final_at(world, taker, key);
 }
 
+/* A move carries only the last value of a key. So one line in the ledger of the new shard
+ * stands for all writes to the key before the move. */
+static bool
+is_listed_after_move(SimWorld *world, size_t op)
+{
+    const SimCall *call = sim_history_at(world->history, op);
+
+    return sim_history_ledger_of(world->history, call->key) > 0 &&
+           call->done_ns < sim_invariants_moved_at(
+                               world->invariants, sim_clients_cluster_of_key(world, call->key),
+                               sim_history_key_slot(world->history, call->key));
+}
+
 static void
 on_loss(const SimLoss *loss, void *context)
 {
     Finals *finals = context;
     SimTally *tally = sim_judge_tally(finals->world);
     SimLwwFate fate = sim_lww_fate(finals->world, loss->op);
-    SimLoss judged = {loss->op, loss->in_ledger || fate == SIM_LWW_LISTED};
+    SimLoss judged = {loss->op, loss->in_ledger || fate == SIM_LWW_LISTED ||
+                                    is_listed_after_move(finals->world, loss->op)};
 
     if (fate == SIM_LWW_REPLACED) {
         return;
