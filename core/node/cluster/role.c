@@ -410,6 +410,7 @@ orr_node_on_promoted(OrrNode *node, bool unfollowed, OrrEffects *out)
     trace.value = node->context.offset;
     orr_context_trace(&node->context, out, &trace);
     node->role.ready = true;
+    node->role.promoted = true;
     node->role.has_led = true;
     node->role.behind = false;
     node->role.paused_until = 0;
@@ -433,6 +434,7 @@ orr_node_forget_role(OrrNode *node, OrrEffects *out)
     node->role.renewing_until = 0;
     node->role.served_epoch = 0;
     node->role.unfollowed_in = 0;
+    node->role.promoted = false;
     node->role.handover.waiting = false;
     node->role.handover.ready = false;
     node->role.handover.forced = false;

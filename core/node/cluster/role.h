@@ -37,6 +37,7 @@ typedef struct OrrRoleState {
     bool ready;            /* has compared itself with the others since boot */
     bool strays;           /* and then drops keys of slots that it has lost */
     bool behind;           /* its data was lost; behind_replica has more */
+    bool promoted;         /* since its boot it has won an epoch */
     bool has_led;          /* since its boot it has served, or has won an epoch */
     bool forgotten;
     uint64_t elected;      /* facts.c: the incarnation that its last election began; or 0 */

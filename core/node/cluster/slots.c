@@ -48,12 +48,27 @@ orr_node_is_foreign(const OrrNode *node, uint16_t slot)
            (node->transit.of_slot(node, slot) & ORR_TRANSIT_CALLED_OFF) == 0;
 }
 
+/* A primary that has restarted before its first write no longer knows whom it has followed. */
+static bool
+may_be_unfollowed(const OrrNode *node)
+{
+    const OrrLineage *lineage = orr_replication_lineage(node->replication);
+    size_t count = lineage->count;
+
+    while (count > 0 && lineage->histories[count - 1].start_offset >= lineage->offset) {
+        count--;
+    }
+    return !node->role.promoted && count > 0 &&
+           lineage->histories[count - 1].epoch < orr_node_self(node)->shard->since;
+}
+
 /* This primary has replaced one that it never followed. That one may have given slots away
  * without writes that only this node has. */
 static bool
 has_other_history(const OrrNode *node)
 {
-    return node->role.unfollowed_in >= orr_node_self(node)->shard->since &&
+    return (node->role.unfollowed_in >= orr_node_self(node)->shard->since ||
+            may_be_unfollowed(node)) &&
            !orr_node_may_lose_data(node);
 }
 
