@@ -10,6 +10,7 @@
 
 #define BIT(role) (1u << (role))
 #define BACKOFF_SHIFT_MAX 3u
+#define LEARNER_WAIT_TIMEOUTS 3
 
 typedef enum Verdict {
     GRANTED,
@@ -166,6 +167,7 @@ count_votes(OrrRaft *self)
     move(self, ORR_RAFT_LEADER);
     self->election_ns = ORR_NEVER;
     self->candidacies = 0;
+    self->denying_ns = ORR_NEVER;
     orr_raft_begin_leading(self);
 }
 
@@ -180,7 +182,11 @@ begin_ballot(OrrRaft *self)
 
 /* A voter of the previous configuration stands until it knows that the next one is committed:
  * it may be the only member with that entry, and then denies its vote to all others (thesis
- * 4.2.2). */
+ * 4.2.2).
+ *
+ * A departure from the paper: a learner stands, too, when it has long denied its vote for an
+ * older log and no leader has come. A candidate may count it as a voter by a configuration that
+ * was never committed, and then only the learner can win. It hands over at once. */
 static bool
 may_stand(const OrrRaft *self)
 {
@@ -188,6 +194,8 @@ may_stand(const OrrRaft *self)
         return false;
     }
     return orr_raft_is_voter(self) ||
+           self->denying_ns <=
+               self->now_ns - LEARNER_WAIT_TIMEOUTS * self->config.election_timeout_ns ||
            (self->members.member[self->place].old_disk == self->state.disk &&
             self->members.index > self->state.commit);
 }
@@ -273,6 +281,9 @@ orr_raft_on_vote(OrrRaft *self, const RaftMessage *request)
                          .to = request->from,
                          .round = request->round};
 
+    if (verdict == DENIED_LOG_OLDER) {
+        self->denying_ns = orr_earlier(self->denying_ns, self->now_ns);
+    }
     if (request->type == RAFT_VOTE) {
         reply.type = RAFT_VOTE_REPLY;
         orr_raft_note(self, &request->from.id, "vote in term %" PRIu64 " %s", request->term,

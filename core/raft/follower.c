@@ -75,6 +75,7 @@ accept_sender(OrrRaft *self, const RaftMessage *request)
     }
     self->leader = request->from;
     self->leader_heard_ns = self->now_ns;
+    self->denying_ns = ORR_NEVER;
     orr_raft_restart_election_timer(self);
     return true;
 }

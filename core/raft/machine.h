@@ -151,9 +151,11 @@ struct OrrRaft {
     RaftContact leader;      /* the id is none if the leader is unknown */
     OrrTime leader_heard_ns; /* the member gives no vote for an election timeout after this */
     OrrTime election_ns;
-    OrrTime tick_ns;      /* of the next heartbeat, or of the repetition of a request */
-    bool hurry;           /* the member starts an election as soon as its state is stored */
-    bool forced;          /* the leader has asked for the present election */
+    OrrTime
+        denying_ns;  /* of the first denial of an older log since the last leader; or never */
+    OrrTime tick_ns; /* of the next heartbeat, or of the repetition of a request */
+    bool hurry;      /* the member starts an election as soon as its state is stored */
+    bool forced;     /* the leader has asked for the present election */
     unsigned candidacies; /* since the member last knew a leader */
     uint64_t ballot;      /* the nonce of the present pre-vote */
     /* A leader numbers its messages with rounds. A round is also the time since BOOT at which

@@ -78,7 +78,7 @@ orr_raft_new(const OrrRaftConfig *config)
 
     self->config = *config;
     self->place = RAFT_NOBODY;
-    self->election_ns = self->tick_ns = ORR_NEVER;
+    self->election_ns = self->tick_ns = self->denying_ns = ORR_NEVER;
     self->storage.old_generations = g_array_new(FALSE, FALSE, sizeof(uint32_t));
     orr_raft_log_init(&self->state.log);
     orr_raft_init_founding(self);

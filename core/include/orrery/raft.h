@@ -38,8 +38,10 @@ typedef struct OrrRaft OrrRaft;
 
 /* The part that the application has given to a member. */
 typedef enum OrrRaftPart {
-    ORR_RAFT_VOTER,   /* the member votes as soon as it has caught up */
-    ORR_RAFT_LEARNER, /* the member gets the log, and does not count for a majority */
+    ORR_RAFT_VOTER, /* the member votes as soon as it has caught up */
+    /* The member gets the log, and does not count for a majority. If no voter can win an
+       election, it may lead until it has handed over. */
+    ORR_RAFT_LEARNER,
     ORR_RAFT_LEAVING, /* set by the machine: the member is being removed */
 } OrrRaftPart;
 

@@ -139,7 +139,7 @@ test_a_host_founds_with_its_own_entry(void)
     story_end(rig);
 }
 
-/* A learner gets the log, but makes no majority and never stands. */
+/* A learner gets the log, but makes no majority and does not stand. */
 static void
 test_a_learner_does_not_count(void)
 {
@@ -429,6 +429,42 @@ test_a_lost_disk_stays_lost(void)
     story_end(rig);
 }
 
+/* Entries after the index in the context reach only S4, and only those of S2. */
+static bool
+spread_thinly(Rig *rig, size_t from, size_t to, const RaftMessage *message)
+{
+    const uint64_t *index = rig->context;
+
+    return message->payload.size == 0 || message->index < *index || (from == S2 && to == S4);
+}
+
+/* S1 alone has a joint configuration, in which it needs the vote of S4. The learner S4 alone
+ * has an entry of the next leader, which is gone. S3 needs the vote of S1. Each has an older
+ * log than the member that it needs, so the learner must stand, and then hand over. */
+static void
+test_a_learner_stands_when_no_voter_can_win(void)
+{
+    Rig *rig = story_of(4, 3);
+    uint64_t wish_index = 3;
+
+    rig->filter = spread_thinly;
+    rig->context = &wish_index;
+    T_EQ(rig_set_members(rig, S1, "v--v"), ORR_OK);
+    rig_run(rig, HEARTBEAT_NS);
+    T_STR_EQ(shape(rig, S1), "voon");
+    rig_isolate(rig, S1, true);
+    rig_time_out(rig, S2);
+    T_EQ(rig_status(rig, S4).last_index, 4);
+
+    rig_kill(rig, S2);
+    rig->filter = NULL;
+    rig_isolate(rig, S1, false);
+    rig_run(rig, 15 * TIMEOUT_NS);
+    T_TRACED(rig, "S4: leader in term 4");
+    T_STR_EQ(shape(rig, S1), "v--v");
+    story_end(rig);
+}
+
 static const Test TESTS[] = {
     TEST(test_founding_waits_for_all_founders),
     TEST(test_founders_need_the_same_list),
@@ -448,6 +484,7 @@ static const Test TESTS[] = {
     TEST(test_founding_needs_fresh_answers),
     TEST(test_a_new_leader_commits_before_it_changes),
     TEST(test_a_lost_disk_stays_lost),
+    TEST(test_a_learner_stands_when_no_voter_can_win),
 };
 
 T_MAIN("raft_members", TESTS)
