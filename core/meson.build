@@ -15,6 +15,7 @@ subdir('lww')
 subdir('raft')
 subdir('routing')
 subdir('health')
+subdir('warming')
 subdir('node')
 
 liborrery = both_libraries('orrery', core_sources,

@@ -3,7 +3,8 @@
 #include "data/rdb_packed.h"
 #include "wire/bytes.h"
 
-#define FOOTER_SIZE 10u /* bytes: version and checksum */
+#define FOOTER_SIZE 10u      /* bytes: version and checksum */
+#define LAST_COMMON_TYPE 21u /* Redis and Valkey give later numbers different meanings */
 #define POLYNOMIAL UINT64_C(0x95ac9329ac4bc9b5)
 
 typedef uint64_t CrcTable[256];
@@ -296,7 +297,41 @@ orr_rdb_read(OrrBytes payload, const OrrRdbSink *sink)
     return reader.failed || reader.rest.size > 0 ? ORR_MALFORMED : ORR_OK;
 }
 
+OrrStatus
+orr_rdb_read_set(OrrBytes value, const OrrRdbSink *sink)
+{
+    OrrReader reader = {value, false};
+    unsigned type = orr_take_u8(&reader);
+    g_autoptr(GByteArray) room = g_byte_array_new();
+    bool special = false;
+
+    if (type != ORR_RDB_SET && type != ORR_RDB_SET_LISTPACK) {
+        return ORR_REFUSED;
+    }
+    for (uint64_t left = type == ORR_RDB_SET ? take_length(&reader, &special) : 1;
+         left > 0 && !reader.failed; left--) {
+        OrrBytes text = take_string(&reader, room);
+
+        if (!reader.failed && type == ORR_RDB_SET) {
+            sink->string(sink->context, text);
+        } else {
+            reader.failed = reader.failed || !orr_rdb_read_members(text, sink);
+        }
+    }
+    return special || reader.failed || reader.rest.size > 0 ? ORR_MALFORMED : ORR_OK;
+}
+
 /* Writing */
+
+void
+orr_rdb_relabel(uint8_t *payload, size_t size)
+{
+    if (size > FOOTER_SIZE && payload[0] <= LAST_COMMON_TYPE &&
+        orr_rdb_verify_sum(orr_bytes(payload, size)) == ORR_OK) {
+        orr_store_u16(payload + size - FOOTER_SIZE, ORR_RDB_VERSION_WRITTEN);
+        orr_store_u64(payload + size - 8, orr_crc64(orr_bytes(payload, size - 8)));
+    }
+}
 
 void
 orr_rdb_begin(GByteArray *out, OrrRdbType type)

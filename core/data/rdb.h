@@ -27,10 +27,12 @@
 
 typedef enum OrrRdbType {
     ORR_RDB_STRING = 0,
+    ORR_RDB_SET = 2,
     ORR_RDB_HASH = 4,
     ORR_RDB_HASH_ZIPMAP = 9,
     ORR_RDB_HASH_ZIPLIST = 13,
     ORR_RDB_HASH_LISTPACK = 16,
+    ORR_RDB_SET_LISTPACK = 20,
     ORR_RDB_HASH_EXPIRING = 22,          /* Valkey 9: name, value and time of each field */
     ORR_RDB_HASH_EXPIRING_REDIS = 24,    /* Redis 7.4: the first time, then differences */
     ORR_RDB_HASH_EXPIRING_LISTPACK = 25, /* the same in a listpack, with whole times */
@@ -61,6 +63,15 @@ ORR_MUST_USE OrrStatus orr_rdb_verify_sum(OrrBytes payload);
  * ORR_REFUSED     a type that is neither string nor hash
  */
 ORR_MUST_USE OrrStatus orr_rdb_read(OrrBytes payload, const OrrRdbSink *sink);
+
+/* The same for a set, without the version and checksum of its payload. Each member goes to the
+ * sink's `string`. ORR_REFUSED: it is another type, or a set of integers. */
+ORR_MUST_USE OrrStatus orr_rdb_read_set(OrrBytes value, const OrrRdbSink *sink);
+
+/* A server refuses every dump of a newer or foreign version, although the first byte alone
+ * fixes the encoding. This gives an intact payload an old version, under which a server reads
+ * it if it knows that byte. */
+void orr_rdb_relabel(uint8_t *payload, size_t size);
 
 /* The string in a payload that has one as it is, which may be damaged; otherwise no bytes. */
 OrrBytes orr_rdb_plain_string(OrrBytes payload);

@@ -264,3 +264,20 @@ orr_rdb_read_packed(OrrBytes packed, OrrRdbType type, const OrrRdbSink *sink)
     }
     return read_list(packed, type, sink);
 }
+
+bool
+orr_rdb_read_members(OrrBytes packed, const OrrRdbSink *sink)
+{
+    OrrReader reader = {packed, false};
+
+    orr_skip(&reader, 6);
+    while (!reader.failed && reader.rest.size > 0 && reader.rest.data[0] != 0xff) {
+        Element member;
+
+        take_listpack_element(&reader, &member);
+        if (!reader.failed) {
+            sink->string(sink->context, member.text);
+        }
+    }
+    return !reader.failed && reader.rest.size == 1;
+}

@@ -10,5 +10,7 @@
 bool orr_lzf_unpack(OrrBytes packed, uint8_t *out, size_t size);
 /* Tells the fields of a packed hash; false: it is malformed. */
 bool orr_rdb_read_packed(OrrBytes packed, OrrRdbType type, const OrrRdbSink *sink);
+/* The same for the members of a set in a listpack. */
+bool orr_rdb_read_members(OrrBytes packed, const OrrRdbSink *sink);
 
 #endif

@@ -15,6 +15,9 @@ core_tests = {
     'placement_trees',
     'placement_parts',
   ],
+  'warming': [
+    'warming',
+  ],
   'slotmap': [
     'slotmap',
   ],

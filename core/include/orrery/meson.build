@@ -9,3 +9,4 @@ install_headers('context.h', 'detector.h', 'election.h', 'gossip.h', 'members.h'
 install_headers('conflicts.h', 'hlc.h', 'lww.h', 'merge.h', 'reconcile.h', subdir: 'orrery') # last write wins
 install_headers('raft.h', subdir: 'orrery')
 install_headers('codec.h', subdir: 'orrery')
+install_headers('warming.h', subdir: 'orrery')

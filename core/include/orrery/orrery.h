@@ -56,5 +56,6 @@
 #include <orrery/trace.h>
 #include <orrery/types.h>
 #include <orrery/version.h>
+#include <orrery/warming.h>
 
 #endif
