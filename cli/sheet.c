@@ -15,9 +15,8 @@ begins_with(const char *bytes, size_t size, const char *start)
     return size >= strlen(start) && memcmp(bytes, start, strlen(start)) == 0;
 }
 
-/* NULL: the file is not packed. */
-static const char *
-advice_for_packed(const char *bytes, size_t size)
+const char *
+sim_sheet_advice(const char *bytes, size_t size)
 {
     if (begins_with(bytes, size, "PK\3\4") || begins_with(bytes, size, "\xd0\xcf\x11\xe0")) {
         return "a workbook or a ZIP archive; save the sheet as CSV";
@@ -44,8 +43,8 @@ is_unmarked_utf16(const char *bytes, size_t size)
     return size >= 4 && memchr(bytes, '\n', sample) != NULL;
 }
 
-static const char *
-wide_encoding(const char *bytes, size_t size)
+const char *
+sim_sheet_encoding(const char *bytes, size_t size)
 {
     if (begins_with(bytes, size, "\xfe\xff")) {
         return "UTF-16BE";
@@ -64,8 +63,8 @@ ends_lines_by_return(const char *bytes, size_t size)
 bool
 sim_sheet_is_encoded(const char *bytes, size_t size)
 {
-    return wide_encoding(bytes, size) != NULL || ends_lines_by_return(bytes, size) ||
-           advice_for_packed(bytes, size) != NULL;
+    return sim_sheet_encoding(bytes, size) != NULL || ends_lines_by_return(bytes, size) ||
+           sim_sheet_advice(bytes, size) != NULL;
 }
 
 char *
@@ -73,8 +72,8 @@ sim_sheet_decode(const char *path, char *bytes, size_t *size, GError **error)
 {
     g_autofree char *text = bytes;
     SimSheet sheet = {.path = path, .error = error};
-    const char *encoding = wide_encoding(bytes, *size);
-    const char *advice = advice_for_packed(bytes, *size);
+    const char *encoding = sim_sheet_encoding(bytes, *size);
+    const char *advice = sim_sheet_advice(bytes, *size);
 
     if (advice != NULL) {
         sim_sheet_refuse(&sheet, 1, 1, "%s", advice);

@@ -41,6 +41,10 @@ typedef bool (*SimRowFunc)(void *user, const SimCell *cells);
  * list. A table must have the first column. */
 typedef const char *const *SimColumnNames;
 
+/* What to do with a file that begins with these bytes; NULL: it is not packed. */
+const char *sim_sheet_advice(const char *bytes, size_t size);
+/* "UTF-16LE", "UTF-16BE", or NULL. */
+const char *sim_sheet_encoding(const char *bytes, size_t size);
 /* True if sim_sheet_decode() would do more than remove a byte-order mark of UTF-8. */
 bool sim_sheet_is_encoded(const char *bytes, size_t size);
 /* Takes `bytes`, which end with a NUL, and returns UTF-8 with newlines and without a byte-order

@@ -38,6 +38,8 @@ orrery - simulate failures of a cluster
 
 *orrery* copy [options] HOST:PORT HOST:PORT
 
+*orrery* warm [options] HOST:PORT FROM
+
 *orrery* top [options] [HOST:PORT]
 
 *orrery* health [options] HOST:PORT
@@ -140,6 +142,11 @@ _.yaml_ appended, comes first.
 *copy*
 	Shows these counts, asks, and copies the keys from the first cluster to the second. Each may also be a single server. The
 	source does not change. The exit code is 1 if some keys could not be copied.
+
+*warm*
+	Fills the running cluster at HOST:PORT from FROM: a file of CSV, JSON Lines or RESP, _-_ for standard input, or the address of
+	a server or of another cluster. It replaces and evicts no key, compares afterwards, and rolls back if copies differ. After a
+	kill the same command goes on. The exit code is 1 if entries were left out, or if the run stopped or was rolled back.
 
 *top*
 	Shows a live cluster in the terminal until q or Ctrl-C: nodes, roles, slots, operations, memory, replication lag and
@@ -460,6 +467,46 @@ All three take *--strategy*, *--keys-per-second*, *--bandwidth*, *--p99* (by def
 
 *--target-options* OPTIONS
 	*copy*: the options of connections for the target, as one word. By default the target gets those of the source.
+
+# OPTIONS OF WARM
+
+It takes the selections, the pace, *--progress*, *--json* and the options of connections as *copy* does. *--db* selects the
+database of the source, by default 0. Without *--strategy* it runs at full speed until the p99 is above *--p99* while the cluster
+has clients, and gradually from then on.
+
+*--first* PATTERN
+	Load the keys that match before all others. May be repeated up to 16 times; the first pattern goes first.
+
+*--hottest*
+	Load the keys first that clients of the source have used most often, or else most recently.
+
+*--concurrency* N
+	Shards that are loaded at the same time; by default 3.
+
+*--verify* N|all|none
+	Loaded keys to compare on every copy afterwards; by default 1000.
+
+*--strict*
+	Roll back also if a compared key has another value on its primary, or is gone. For a cluster without writing clients.
+
+*--rollback*
+	Load nothing. Delete the keys that the run in the journal has loaded, unless they have changed since.
+
+*--journal* FILE, *--keep-journal*
+	The file in which the run notes its progress and its keys; by default one in _$XDG_STATE_HOME/orrery_ or
+	_~/.local/state/orrery_. A good run deletes it, unless it is to be kept.
+
+*--format* csv|jsonl|resp
+	The format of the file; by default its content tells.
+
+*--dry-run*
+	Read the source and check the cluster, but write nothing.
+
+*--patience* TIME
+	Stop if a shard of the cluster or of the source does not serve for so long; by default 1m.
+
+*--source-options* OPTIONS
+	The options of connections for the source, as one word. By default the source gets those of the cluster.
 
 # OPTIONS OF TOP
 

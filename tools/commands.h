@@ -16,6 +16,7 @@ extern const SimOption sim_command_rebalance_options[];
 extern const SimOption sim_command_audit_options[];
 extern const SimOption sim_command_keys_options[];
 extern const SimOption sim_command_copy_options[];
+extern const SimOption sim_command_warm_options[];
 
 int sim_command_place(int count, char **words);
 int sim_command_slot(int count, char **words);
@@ -29,5 +30,6 @@ int sim_command_rebalance(int count, char **words);
 int sim_command_audit(int count, char **words);
 int sim_command_keys(int count, char **words);
 int sim_command_copy(int count, char **words);
+int sim_command_warm(int count, char **words);
 
 #endif

@@ -22,33 +22,6 @@ const SimOption sim_command_copy_options[] = {
     {0},
 };
 
-/* NULL after a message; then `*status` is the exit code. */
-static SimAccess *
-read_target_access(const char *text, int *status)
-{
-    static const SimOption table[] = {SIM_ACCESS_OPTIONS, {0}};
-    g_autofree char *line = g_strconcat("copy ", text, NULL);
-    g_auto(GStrv) words = NULL;
-    g_autoptr(SimOptions) options = NULL;
-    SimAccess *access = NULL;
-    GError *error = NULL;
-    int count = 0;
-
-    if (g_shell_parse_argv(line, &count, &words, NULL)) {
-        options = sim_options_parse("copy", table, count - 1, words + 1);
-    }
-    if (options == NULL || sim_options_words(options)[0] != NULL) {
-        *status = sim_options_usage(
-            "copy", "--target-options wants a text such as '--tls --password-file FILE'");
-        return NULL;
-    }
-    access = sim_access_new(options, &error);
-    if (access == NULL) {
-        *status = sim_arguments_fault("copy", error);
-    }
-    return access;
-}
-
 static bool
 connect_target(SimWalk *walk, const SimAccess *access, const char *address, GError **error)
 {
@@ -257,11 +230,8 @@ sim_command_copy(int count, char **words)
         (sim_options_has(options, "json") || !isatty(STDIN_FILENO))) {
         return sim_options_usage("copy", "nobody can be asked; add --yes or --dry-run");
     }
-    if (sim_options_has(options, "target-options")) {
-        access = read_target_access(sim_options_get(options, "target-options"), &status);
-        if (access == NULL) {
-            return status;
-        }
+    if (!sim_walk_read_other_access("copy", options, "target-options", &access, &status)) {
+        return status;
     }
     walk = sim_walk_new("copy", options, given[0], &status);
     if (walk == NULL) {

@@ -10,8 +10,6 @@
 #define BACK_OFF_US 10000u
 #define ROUND_SIZE (8u << 20) /* bytes of dumps in one round, judged by the round before */
 #define FIRST_BATCH 4u
-#define FOOTER_SIZE 10u      /* of a dump: its version and its checksum */
-#define LAST_COMMON_TYPE 21u /* Redis and Valkey give later numbers different meanings */
 
 typedef enum Stage { LOOK, READ, WRITE, REPLACE, DONE } Stage;
 
@@ -28,6 +26,7 @@ typedef struct Job {
     unsigned tries;
     SimAnswer *dump;
     SimAnswer *answer;
+    SimAnswer *memory; /* only for a reader */
     int64_t expire_us; /* by the monotonic clock here, so clocks need not agree; 0: never */
 } Job;
 
@@ -59,24 +58,6 @@ say_asking(SimServers *side, const Job *job)
     if (job->asking) {
         sim_servers_ask(side, job->server, NULL, "ASKING");
     }
-}
-
-/* A server refuses every dump of a newer or foreign version, although the first byte alone
- * fixes the encoding. Under an old version it reads the dump if it knows that byte. */
-static void
-relabel(Job *job)
-{
-    SimAnswer *dump = job->dump;
-
-    if (dump->size > FOOTER_SIZE && (uint8_t)dump->text[0] <= LAST_COMMON_TYPE &&
-        orr_rdb_verify_sum(sim_answer_bytes(dump)) == ORR_OK) {
-        g_autoptr(GByteArray) footer = g_byte_array_new();
-        size_t size = dump->size - FOOTER_SIZE;
-
-        orr_rdb_put_footer(footer, orr_crc64(orr_bytes(dump->text, size)), ORR_RDB_STRING);
-        memcpy(dump->text + size, footer->data, FOOTER_SIZE);
-    }
-    job->relabelled = true;
 }
 
 /* This waits for the servers, and leaves the outcome in `answer`. */
@@ -117,9 +98,14 @@ ask(SimCopy *self, Job *job)
         sim_servers_ask(side, job->server, &job->dump, "DUMP %b", job->key);
         say_asking(side, job);
         sim_servers_ask(side, job->server, &job->answer, "PTTL %b", job->key);
+        if (self->reader != NULL) {
+            say_asking(side, job);
+            sim_servers_ask(side, job->server, &job->memory, "MEMORY USAGE %b", job->key);
+        }
     } else {
         if (self->relabels && !job->relabelled) {
-            relabel(job);
+            orr_rdb_relabel((uint8_t *)job->dump->text, job->dump->size);
+            job->relabelled = true;
         }
         sim_servers_ask(side, job->server, &job->answer,
                         job->stage == WRITE ? "RESTORE %b %n %b" : "RESTORE %b %n %b REPLACE",
@@ -180,6 +166,11 @@ take(SimCopy *self, Job *job)
     } else if (job->by_values ? job->recipe->len == 0
                               : job->dump->text == NULL || answer->integer == -2) {
         self->gone++;
+    } else if (self->reader != NULL) {
+        self->reader(self->context,
+                     &(SimCopyValue){job->key, sim_answer_bytes(job->dump),
+                                     answer->integer < 0 ? 0 : MAX(answer->integer, 1),
+                                     (uint64_t)MAX(job->memory->integer, 0)});
     } else {
         job->stage = WRITE;
         job->expire_us =
@@ -219,6 +210,7 @@ run_batch(SimCopy *self, Job *jobs, size_t count)
     for (size_t i = 0; i < count; i++) {
         sim_answer_free(jobs[i].dump);
         sim_answer_free(jobs[i].answer);
+        sim_answer_free(jobs[i].memory);
         g_clear_pointer(&jobs[i].recipe, g_ptr_array_unref);
     }
 }
@@ -270,4 +262,16 @@ void
 sim_copy_run(SimCopy *copy, const SimCensus *census)
 {
     run_all(copy, census, READ);
+}
+
+void
+sim_copy_keys(SimCopy *copy, const OrrBytes *keys, size_t count)
+{
+    Job jobs[SIM_WALK_BATCH_MAX];
+
+    g_return_if_fail(count <= SIM_WALK_BATCH_MAX);
+    for (size_t i = 0; i < count; i++) {
+        jobs[i] = (Job){.key = keys[i], .stage = READ};
+    }
+    run_batch(copy, jobs, count);
 }

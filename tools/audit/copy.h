@@ -9,9 +9,20 @@
 
 #include "census.h"
 
+/* A key as the source has it. The bytes are valid during the call. */
+typedef struct SimCopyValue {
+    OrrBytes key;
+    OrrBytes dump;
+    int64_t ttl_ms;        /* 0: it does not expire */
+    uint64_t memory_bytes; /* 0: unknown */
+} SimCopyValue;
+
 typedef struct SimCopy {
     SimWalk *walk; /* with a target */
     bool replace;  /* keys that the target has already */
+    /* If it is set, it gets the values, and nothing is written to the target. */
+    void (*reader)(void *context, const SimCopyValue *value);
+    void *context;
     /* results */
     uint64_t copied;
     uint64_t by_values; /* of those */
@@ -30,5 +41,7 @@ typedef struct SimCopy {
 /* Only sets `existing` and `new_bytes`. */
 void sim_copy_look(SimCopy *copy, const SimCensus *census);
 void sim_copy_run(SimCopy *copy, const SimCensus *census);
+/* Copies at most SIM_WALK_BATCH_MAX keys of the selected databases, without pace. */
+void sim_copy_keys(SimCopy *copy, const OrrBytes *keys, size_t count);
 
 #endif

@@ -88,7 +88,8 @@ find_databases(SimWalk *self)
 static void
 start_probe(SimWalk *self)
 {
-    if (self->settings.strategy == ORR_PACE_IMMEDIATE || self->settings.p99_max_ns == 0) {
+    if ((self->settings.strategy == ORR_PACE_IMMEDIATE && self->own_connections == 0) ||
+        self->settings.p99_max_ns == 0) {
         return;
     }
     self->probe = sim_probe_new(self->servers->hub);
@@ -148,6 +149,54 @@ sim_walk_free(SimWalk *walk)
         orr_pace_free(walk->pace);
         g_free(walk);
     }
+}
+
+bool
+sim_walk_read_other_access(const char *command, const SimOptions *options, const char *name,
+                           SimAccess **access, int *status)
+{
+    static const SimOption table[] = {SIM_ACCESS_OPTIONS, {0}};
+    g_autofree char *line = g_strconcat("orrery ", sim_options_get(options, name), NULL);
+    g_auto(GStrv) words = NULL;
+    g_autoptr(SimOptions) inner = NULL;
+    GError *error = NULL;
+    int count = 0;
+
+    if (!sim_options_has(options, name)) {
+        return true;
+    }
+    if (g_shell_parse_argv(line, &count, &words, NULL)) {
+        inner = sim_options_parse(command, table, count - 1, words + 1);
+    }
+    if (inner == NULL || sim_options_words(inner)[0] != NULL) {
+        *status = sim_options_usage(
+            command, "--%s wants a text such as '--tls --password-file FILE'", name);
+        return false;
+    }
+    *access = sim_access_new(inner, &error);
+    if (*access == NULL) {
+        *status = sim_arguments_fault(command, error);
+    }
+    return *access != NULL;
+}
+
+void
+sim_walk_yield_to_clients(SimWalk *walk, uint32_t connections)
+{
+    if (walk->settings.strategy == ORR_PACE_IMMEDIATE) {
+        walk->own_connections = connections + 2; /* for questions, and of the probe */
+        start_probe(walk);
+    }
+}
+
+void
+sim_walk_renew(SimWalk *walk)
+{
+    g_clear_pointer(&walk->probe, sim_probe_free);
+    sim_servers_renew(&walk->servers);
+    greet(walk);
+    start_probe(walk);
+    walk->paid_bytes = walk->servers->received_bytes;
 }
 
 void
@@ -252,6 +301,35 @@ ping(SimServers *servers)
     }
 }
 
+static bool
+has_clients(SimWalk *self)
+{
+    for (guint i = 0; i < self->servers->all->len; i++) {
+        SimServer *server = sim_server(self->servers, i);
+
+        if (server->is_primary &&
+            sim_answer_info_number(sim_servers_call(self->servers, server, "INFO clients"),
+                                   "connected_clients") > self->own_connections) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The gradual pace begins at an eighth of its highest rate, so at a quarter of the last one. */
+static void
+yield(SimWalk *self, OrrTime p99_ns)
+{
+    if (self->settings.strategy == ORR_PACE_IMMEDIATE && p99_ns > self->settings.p99_max_ns &&
+        has_clients(self)) {
+        self->settings.strategy = ORR_PACE_GRADUAL;
+        self->settings.keys_per_s = MAX(2 * self->recent_keys, self->settings.keys_per_s);
+        self->settings.bytes_per_s = MAX(2 * self->recent_bytes, self->settings.bytes_per_s);
+        sim_walk_use_windows(self, true);
+    }
+    self->recent_keys = self->recent_bytes = 0;
+}
+
 /* Waits for the answers of the probe, so that the work of this process is not measured. */
 static OrrPaceEvent
 measure(SimWalk *self)
@@ -263,6 +341,7 @@ measure(SimWalk *self)
         sim_servers_wait(self->servers);
         if (sim_probe_take(self->probe, &event.p99_ns, &event.load_ppm)) {
             event.type = ORR_PACE_MEASURED;
+            yield(self, event.p99_ns);
         }
     }
     return event;
@@ -281,9 +360,16 @@ step(SimWalk *self, OrrPaceEvent event)
 void
 sim_walk_pace(SimWalk *walk, uint64_t keys)
 {
-    (void)step(walk, (OrrPaceEvent){.type = ORR_PACE_SENT,
-                                    .keys = keys,
-                                    .bytes = walk->servers->received_bytes - walk->paid_bytes});
+    sim_walk_pay(walk, keys, 0);
+}
+
+void
+sim_walk_pay(SimWalk *walk, uint64_t keys, uint64_t bytes)
+{
+    bytes += walk->servers->received_bytes - walk->paid_bytes;
+    walk->recent_keys += keys;
+    walk->recent_bytes += bytes;
+    (void)step(walk, (OrrPaceEvent){.type = ORR_PACE_SENT, .keys = keys, .bytes = bytes});
     while (!sim_walk_is_interrupted()) {
         OrrPaceReason reason = step(walk, measure(walk));
         OrrTime wait_ns = orr_pace_deadline(walk->pace) - clocks().mono_ns;

@@ -46,6 +46,9 @@ typedef struct SimWalk {
     OrrPace *pace;
     struct SimProbe *probe; /* or NULL */
     uint64_t paid_bytes;
+    uint32_t own_connections; /* to each primary; 0: the walk does not yield to clients */
+    uint64_t recent_keys;     /* since the last measurement of the probe */
+    uint64_t recent_bytes;
     gint64 begun_us;
     gint64 drawn_us;
     gint64 pinged_us;
@@ -59,6 +62,16 @@ SimWalk *sim_walk_new(const char *command, const SimOptions *options, const char
 void sim_walk_free(SimWalk *walk);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(SimWalk, sim_walk_free)
 
+/* Reads an option such as --target-options, whose text has SIM_ACCESS_OPTIONS for a second
+ * cluster. `*access` stays if it is not given. False: as above. */
+bool sim_walk_read_other_access(const char *command, const SimOptions *options,
+                                const char *name, SimAccess **access, int *status);
+/* Makes the strategy immediate turn into gradual when the p99 is above its target while a
+ * primary has clients. The command has `connections` to each, beside those of the walk. */
+void sim_walk_yield_to_clients(SimWalk *walk, uint32_t connections);
+/* Finds the present nodes after a failover. All SimServer become invalid. */
+void sim_walk_renew(SimWalk *walk);
+
 /* Makes the source work in the database at this index of `databases`. */
 void sim_walk_select(SimWalk *walk, guint index);
 /* Opens all connections anew, after a pause in which servers may have closed them. */
@@ -70,6 +83,8 @@ void sim_walk_clear(const SimWalk *walk);
 double sim_walk_seconds(const SimWalk *walk);
 /* Counts `keys` and all bytes that were received, and waits until the next round may begin. */
 void sim_walk_pace(SimWalk *walk, uint64_t keys);
+/* The same with `bytes` more, which went over other connections. */
+void sim_walk_pay(SimWalk *walk, uint64_t keys, uint64_t bytes);
 /* Without its windows, the strategy off-peak works as gradual. */
 void sim_walk_use_windows(SimWalk *walk, bool use);
 /* Prints the form that was asked for. Returns `status`, or the exit code for a failed write. */

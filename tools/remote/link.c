@@ -396,6 +396,28 @@ sim_link_take(SimLink *link)
     return NULL;
 }
 
+void
+sim_link_send_bytes(SimLink *link, OrrBytes bytes)
+{
+    append(link, bytes.data, bytes.size);
+}
+
+OrrBytes
+sim_link_take_bytes(SimLink *link)
+{
+    compact(link);
+    g_assert(link->due == 0);
+    sim_answer_free(sim_link_take(link)); /* reads the answer to AUTH */
+    if (link->logging_in || link->taken == link->in->len) {
+        return ORR_BYTES_EMPTY;
+    }
+
+    OrrBytes bytes = orr_bytes(link->in->data + link->taken, link->in->len - link->taken);
+
+    link->taken = link->in->len;
+    return bytes;
+}
+
 bool
 sim_link_password_accepted(const SimLink *link)
 {

@@ -27,6 +27,10 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(SimLink, sim_link_free)
 void sim_link_send(SimLink *link, const OrrBytes *words, size_t count);
 /* The same for texts, with NULL after the last one. */
 void sim_link_say(SimLink *link, ...) G_GNUC_NULL_TERMINATED;
+/* For a caller that encodes commands and reads answers itself: adds bytes to the output, and
+ * takes all bytes that have come, which are valid until the next wait. */
+void sim_link_send_bytes(SimLink *link, OrrBytes bytes);
+OrrBytes sim_link_take_bytes(SimLink *link);
 /* Writes the output now, as far as the socket takes it. `link` may be NULL. */
 void sim_link_flush(SimLink *link);
 /* Number of answers that are still to come or to be taken. */

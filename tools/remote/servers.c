@@ -162,6 +162,24 @@ sim_servers_free(SimServers *servers)
     }
 }
 
+void
+sim_servers_renew(SimServers **servers)
+{
+    SimServers *old = *servers;
+    const SimAccess *access = sim_hub_access(old->hub);
+    SimServers *fresh = ask_map(access, old->host, old->port, NULL);
+
+    for (guint i = 0; fresh == NULL && i < old->all->len; i++) {
+        if (sim_hub_port(old->hub, i) != 0) {
+            fresh = ask_map(access, sim_hub_host(old->hub, i), sim_hub_port(old->hub, i), NULL);
+        }
+    }
+    if (fresh != NULL) {
+        sim_servers_free(old);
+        *servers = fresh;
+    }
+}
+
 SimServer *
 sim_servers_find(const SimServers *servers, const char *name, GError **error)
 {

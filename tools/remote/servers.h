@@ -54,6 +54,9 @@ SimServer *sim_servers_find(const SimServers *servers, const char *name, GError 
 /* The server that an error MOVED or ASK of `from` names, or NULL. MOVED changes the owner. */
 SimServer *sim_servers_follow(SimServers *servers, const SimServer *from,
                               const SimAnswer *answer);
+/* Replaces the servers by those that the first of them to answer names now, with new
+ * connections in database 0. They stay if none answers. */
+void sim_servers_renew(SimServers **servers);
 /* Asks again; false if a slot has another owner now, or if no answer comes. */
 bool sim_servers_are_unchanged(const SimServers *servers);
 /* Adds the databases in which a server has keys to a sorted set of uint32_t. */

@@ -1,0 +1,275 @@
+#!/usr/bin/env python3
+"""`orrery warm` on real servers. The test keeps its own dictionary of what each key must be.
+
+    live_warm.py ORRERY ORRERYD files|orreryd|valkey
+"""
+import gzip
+import json
+import os
+import signal
+import subprocess
+import sys
+import time
+
+from rigs import peers
+from rigs.audit_rig import ORRERY, WORK, Cluster, need, orrery
+from rigs.checks import check, finish
+from rigs.live_cluster import slot_of
+from rigs.live_nodes import spawn
+from rigs.resp import Connection, encode
+
+os.environ["XDG_STATE_HOME"] = WORK
+PATIENT = ["--json", "--timeout", "30s"]
+SLOWLY = ["--keys-per-second", 4000, "--p99", 0]
+
+
+def save(content, name="entries"):
+    with open(os.path.join(WORK, name), "wb") as file:
+        file.write(content.encode() if isinstance(content, str) else content)
+    return file.name
+
+
+def begin(*words):
+    return spawn([ORRERY, "warm", *PATIENT, *words], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+
+
+def outcome(process):
+    out, errors = process.communicate(timeout=200)
+    return {**json.loads(out or "{}"), "code": process.returncode, "errors": errors}
+
+
+def warm(*words):
+    return outcome(begin(*words))
+
+
+def has(said, text, **wanted):
+    check({name: said.get(name) for name in wanted} == wanted, text, said)
+
+
+def read_all(server, command="GET"):
+    """Asks one node about each of its keys."""
+    connection = Connection(server.port, 60)
+    connection.ask("READONLY")
+    keys, found = connection.ask("KEYS", "*"), {}
+    for first in range(0, len(keys), 500):
+        connection.socket.sendall(b"".join(encode(command, key) for key in keys[first:first + 500]))
+        found.update((key, connection.read()) for key in keys[first:first + 500])
+    return found
+
+
+def contents(servers, command="GET"):
+    return {key: value for server in servers for key, value in read_all(server, command).items()}
+
+
+def same(found, wanted, text):
+    wrong = [(key, found.get(key), wanted.get(key)) for key in {*found, *wanted} if found.get(key) != wanted.get(key)]
+    check(not wrong, text, (len(wrong), wrong[:5]))
+
+
+def table(count, prefix="key"):
+    """A file, and what it stands for. Every second key expires."""
+    entries = {f"{prefix}:{n}".encode(): f"value {n}".encode() for n in range(count)}
+    rows = (b"%s,%s,%s\n" % (key, value, b"3600" * (n % 2)) for n, (key, value) in enumerate(entries.items()))
+    return save(b"key,value,ttl\n" + b"".join(rows), prefix + ".csv"), entries
+
+
+def formats(node):
+    wanted = {b"a": b'say "hi", \xc3\xa9;\nbye', b"{b}": b" x ", b"c": b""}
+    clean = 'key,value,ttl\na,"say ""hi"", é;\nbye",3600\n{b}," x ",\nc,,-1\n'
+    lines = '{"key":"a","value":"say \\"hi\\", \\u00e9;\\nbye","ttl":3600}\n{"value":" x ","key":"{b}","ttl":null}\n{"key":"c","value":""}'
+    forms = {
+        "CSV": clean, "a byte-order mark": "\ufeff" + clean, "UTF-16": clean.encode("utf-16"), "no heading": clean.split("\n", 1)[1],
+        "semicolons and CRLF": 'Export\r\n\r\n"TTL (s)";"Key";"Value";Owner\r\n3 600;a;"say ""hi"", é;\nbye";x\r\n;;;\r\n;{b}; x ;\r\n0;c;;\r\n',
+        "CR and padding": 'key , value , ttl\ra , "say ""hi"", é;\nbye" , 1h\r{b} , " x "\rc , ',
+        "dates": f'key\tvalue\texpires_at\na\t"say ""hi"", é;\nbye"\t{time.time() + 3600:.0f}\n{{b}}\t x \nc\t\nold\t1\t2001-01-01T00:00:00Z\n',
+        "JSON Lines": lines, "a JSON array": "\ufeff[\r\n" + lines.replace("\n", ",\r\n") + "]",
+        "RESP": encode("SETEX", "a", 3600, wanted[b"a"]) + encode("MSET", "{b}", " x ", "c", ""),
+        "plain commands": 'SET a "say \\"hi\\", é;\\nbye"\r\n\r\nPEXPIRE a 3600000\r\nset {b} " x " nx\r\nSET c ""',
+    }
+    for name, content in forms.items():
+        node.ask("FLUSHALL")
+        has(warm(node, save(content)), name, code=0, loaded=3, compared=3, changed=0)
+        lives = read_all(node, "TTL")
+        check(read_all(node) == wanted and 3400 < lives[b"a"] <= 3601 and lives[b"c"] == lives[b"{b}"] == -1, f"{name} is read right", lives)
+    done = subprocess.run([ORRERY, "warm", str(node), "-", "--progress", "always"], capture_output=True, check=False,
+                          input=b"HSET h a 1 b 2\nHSET h a 3\nEXPIRE h 900\n")
+    check(node.ask("HMGET", "h", "a", "b") == [b"3", b"2"] and node.ask("TTL", "h") > 0 and b"%" in done.stderr, "a hash from a pipe", done)
+    warm(node, save('{"key": 7, "value": {"a": [1, "}"]}}'))
+    check(node.ask("GET", "7") == b'{"a": [1, "}"]}', "an object is stored as its text")
+
+
+def bad_rows(node):
+    node.ask("FLUSHALL")
+    for content, message in [
+            ('key,value\na,"1\n2"\nb,1,2\n', ":4:1: 3 cells"), ('key,value\na,1\nb,"2\n', ":3:1: a quote"), ("key,value\na,1\nb\n", ":3:1: the row has no value"),
+            ("key,value,ttl\na,1,soon\n", ":2:1: ttl 'soon'"), ("key,value,ttl\na,1,1900000000\n", "expires_at"), ("key,data\na,1\n", "must name"),
+            ('{"key":"a","value":1}\n{"key":"b","value":x}\n', ":2:1: a value"), ('{"key":"a","value":1}\n\n{"key":"b","val', ":3:1: "),
+            ("SET a 1\nLPUSH b 1\n", ":2:1: LPUSH"), ("HSET h a 1\nSET b 1\nHSET h b 1\n", ":3:1: the hash 'h'"),
+            (encode("SET", "a", 1) + encode("SET", "b", 1)[:-3], ":8:1: the file ends"), (gzip.compress(b"a,1\n"), "gzip -dk")]:
+        done = orrery("warm", node, save(content))
+        check(done.returncode == 65 and message in done.stderr, f"a bad row: {message}", done)
+    has(warm(node, save("a,1\n"), "--dry-run"), "a dry run", code=0, entries=1)
+    check(node.ask("DBSIZE") == 0 and not os.listdir(os.path.join(WORK, "orrery")), "neither writes a key or leaves a journal")
+
+
+def large_rows(node):
+    """Rows cross the borders of the reader's buffer, and one is larger than the buffer."""
+    wanted = {b"k%d" % n: b'"\n' * (700000 if n == 9 else 20011) for n in range(30)}
+    for content in (b"".join(b'%s,"%s"\r\n' % (key, value.replace(b'"', b'""')) for key, value in wanted.items()),
+                    "\n".join(json.dumps({"key": key.decode(), "value": value.decode()}) for key, value in wanted.items()),
+                    b"".join(encode("SET", *pair) for pair in wanted.items())):
+        node.ask("FLUSHALL")
+        has(warm(node, save(content)), "large rows are loaded", code=0, loaded=30)
+        check(read_all(node) == wanted, "and are whole")
+
+
+def fills_by_priority(node):
+    node.ask("SET", "mine", "1")
+    used = int(node.ask("INFO", "memory").split(b"used_memory:")[1].split()[0])
+    node.ask("CONFIG", "SET", "maxmemory", int((used + 1500000) / 0.9), "maxmemory-policy", "allkeys-lru")
+    path = save("key,value,priority\n" + "".join(f"k{n},{'x' * 2000},{n}\n" for n in range(3000)))
+    said = warm(node, path, "--first", "k?")
+    keys = set(read_all(node, "EXISTS"))
+    has(said, "a full node leaves entries out", code=1, result="incomplete", no_room=3001 - len(keys))
+    check(b"evicted_keys:0\r" in node.ask("INFO", "stats") and b"mine" in keys, "and evicts nothing")
+    check({b"k%d" % n for n in [*range(10), *range(2700, 3000)]} <= keys and not keys & {b"k%d" % n for n in range(10, 1500)},
+          "the patterns and the highest priorities got the room", len(keys))
+    node.ask("CONFIG", "SET", "maxmemory", 0)
+    has(warm(node, path, "--first", "k?"), "with more room the same command loads the rest", code=0, loaded=said["no_room"])
+
+
+def refusals(node):
+    node.ask("FLUSHALL")
+    node.ask("CONFIG", "SET", "active-replica", "yes")
+    spread = Cluster("orreryd", [1], "--hash-slot-by", "field").servers[0]
+    for server, word in ((node, "replication: lww"), (spread, "hash-slot-by: field")):
+        said = warm(server, save("a,1\n"))
+        check(said["code"] == 1 and word in said["errors"] and server.ask("DBSIZE") == 0, f"{word} is refused", said)
+    check("no journal of" in warm(node, save("a,1\n"), "--journal", save("precious", "other"))["errors"], "another file is no journal")
+
+
+def size_of(servers):
+    return sum(server.ask("DBSIZE") for server in servers)
+
+
+def resumes_and_rolls_back(primaries):
+    def run(command, key, *words):
+        return primaries[slot_of(key.decode()) // 8192].ask(command, key, *words)
+
+    path, wanted = table(4000)
+    clients = {b"key:3998": wanted[b"key:3998"], b"key:3997": b"earlier", b"other": b"1"}
+    for pair in clients.items():
+        run("SET", *pair)
+    first = begin(primaries[0], path, *SLOWLY, "--keys-per-second", 1000)
+    need(lambda: size_of(primaries) > 600, "the load begins")
+    first.send_signal(signal.SIGSTOP)
+    check("another run" in warm(primaries[0], path)["errors"], "a second run of one journal is refused")
+    first.kill()
+    first.wait()
+    check(run("DEL", b"key:0") == 1 and run("EXPIRE", b"key:2", 5000) == 1 and run("SET", b"key:4", "later", "XX"), "a client changes loaded keys")
+    clients.update({b"key:2": wanted[b"key:2"], b"key:4": b"later"})
+    del wanted[b"key:0"]
+    said = warm(primaries[1], path, "--verify", "all", "--keep-journal")
+    has(said, "the run resumes through another node", code=0, changed=1, missing=1, copies_differ=0, replicas=len(primaries))
+    check(0 < said["resumed"] < 4000, "where it was", said)
+    same(contents(primaries), {**wanted, **clients}, "all is loaded, and the client's writes and its delete hold")
+    lives = contents(primaries, "TTL")
+    check(all(3400 < lives[b"key:%d" % n] <= 3600 and lives[b"key:%d" % (n + 1)] == -1 for n in range(5, 3990, 2)), "expiries are kept")
+    undoing = begin(primaries[0], path, "--rollback", *SLOWLY)
+    need(lambda: size_of(primaries) < 3900, "the rollback begins")
+    undoing.kill()
+    undoing.wait()
+    has(warm(primaries[0], path, "--rollback"), "a rollback resumes", code=0, result="rolled back")
+    same(contents(primaries), clients, "only the client's keys stay, also one that has the value of the file")
+    for key in clients:
+        run("DEL", key)
+
+
+def survives(primaries, replica, promote):
+    """A slot is half moved, and the first primary dies with writes that its replica lacks."""
+    path, wanted = table(4000, "more")
+    wanted.update({b"{a}%d" % n: b"1" for n in range(20)})
+    with open(path, "ab") as file:
+        file.writelines(b"{a}%d,1\n" % n for n in range(20))
+    primaries[0].ask("CLUSTER", "SETSLOT", slot_of("a"), "IMPORTING", primaries[1].ask("CLUSTER", "MYID"))
+    primaries[1].ask("CLUSTER", "SETSLOT", slot_of("a"), "MIGRATING", primaries[0].ask("CLUSTER", "MYID"))
+    process = begin(primaries[0], path, *SLOWLY, "--verify", "all")
+    need(lambda: size_of(primaries) > 200, "the load begins")
+    process.send_signal(signal.SIGSTOP)
+    lost = next(iter(read_all(primaries[0])))
+    primaries[0].ask("DEL", lost)  # stands for a write that the failover loses
+    need(lambda: lost not in read_all(replica), "the replica lacks a key")
+    primaries[0].process.kill()
+    process.send_signal(signal.SIGCONT)
+    promote(replica)
+    said = outcome(process)
+    has(said, "the run outlives a primary", code=0, result="done", missing=0)
+    found = contents([replica, primaries[1]], "EXISTS")
+    check(set(found) == set(wanted) and said["reloaded"] > 0, "and loads again what was lost", (len(found), said))
+
+
+def on_orreryd():
+    cluster = Cluster("orreryd", [2, 2])
+    primaries = [shard[0] for shard in cluster.shards]
+    resumes_and_rolls_back(primaries)
+    path, _ = table(2000, "strict")
+    process = begin(cluster, path, *SLOWLY, "--strict", "--verify", "all")
+    need(lambda: primaries[0].ask("DBSIZE") > 0, "the load begins")
+    process.send_signal(signal.SIGSTOP)
+    key = next(iter(read_all(primaries[0])))
+    primaries[0].ask("SET", key, "changed")
+    process.send_signal(signal.SIGCONT)
+    has(outcome(process), "--strict rolls back", code=1, result="rolled back", rolled_back=1999, stayed=1)
+    check(primaries[0].ask("GETDEL", key) == b"changed" and size_of(primaries) == 0, "all but the changed key")
+    survives(primaries, cluster.shards[0][1], lambda node: node.ask("CLUSTER", "FAILOVER", "TAKEOVER"))
+
+
+def from_one_server(cluster, primaries):
+    single = peers.Server(peers.available("redis7", "valkey9")[0], WORK, ["--cluster-enabled", "no", "--maxmemory-policy", "allkeys-lfu"], "secret")
+    single.ask_all([("SET", f"s{n}", "ab" * n, "EX", 900) for n in range(300)] + [("GET", "s77")] * 300 +
+                   [("HSET", "hash", *range(2000)), ("SADD", "set", *(f"m{n}" for n in range(600))), ("SADD", "few", "a", "b"), ("RPUSH", "list", 1, 2)])
+    words = [cluster, single, "--source-options", f"--password-file '{save('secret', 'password')}'", "--journal", os.path.join(WORK, "journal")]
+    has(warm(*words, "--hottest", "--keep-journal", "--strict"), "a single server is a source", code=0, loaded=304, compared=304)
+    with open(words[-1], "rb") as file:
+        check(file.read()[256 + 16 + 1 + 20:].startswith(b"s77"), "its hottest key goes first")
+    lives = contents(primaries, "TTL")
+    check(800 < lives[b"s5"] <= 900 and lives[b"list"] == -1 and contents(primaries, "STRLEN")[b"s299"] == 598, "with values and expiries")
+    primaries[slot_of("hash") // 8192].must("HSET", "hash", 0, "other")
+    has(warm(*words, "--rollback"), "all types are rolled back", code=0, rolled_back=303, stayed=1)
+    primaries[slot_of("hash") // 8192].must("DEL", "hash")
+
+
+def copies_differ(cluster, primaries):
+    path, _ = table(2000, "differ")
+    cluster[2].must("CONFIG", "SET", "replica-read-only", "no")
+    process = begin(cluster, path, *SLOWLY, "--verify", "all")
+    need(lambda: cluster[2].key_count() > 0, "the load begins")
+    process.send_signal(signal.SIGSTOP)
+    cluster[2].must("FLUSHALL")
+    process.send_signal(signal.SIGCONT)
+    said = outcome(process)
+    has(said, "a replica that lacks keys causes a rollback", code=1, result="rolled back", rolled_back=2000)
+    check(said["copies_differ"] > 0 and said["keys"] and size_of(primaries) == 0, "and is named", said)
+
+
+def on_valkey():
+    peers.require("valkey9")
+    with peers.Cluster("valkey9", shards=2, replicas=1) as cluster:
+        primaries = cluster.servers[:2]
+        resumes_and_rolls_back(primaries)
+        from_one_server(cluster, primaries)
+        copies_differ(cluster, primaries)
+        survives(primaries, cluster[2], lambda node: cluster.fail_over(node, "TAKEOVER"))
+        target = Cluster("orreryd", [1])
+        has(warm(target, cluster, "--match", "more:*"), "a cluster is a source", code=0, loaded=4000)
+        same(contents(target.servers), table(4000, "more")[1], "and arrives whole")
+
+
+def on_files():
+    node = Cluster("orreryd", [1]).servers[0]
+    for part in (fills_by_priority, formats, bad_rows, large_rows, refusals):
+        part(node)
+
+
+{"files": on_files, "orreryd": on_orreryd, "valkey": on_valkey}[sys.argv[3]]()
+finish()

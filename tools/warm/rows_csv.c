@@ -1,0 +1,293 @@
+/* Tables as in RFC 4180. Unlike sheet.c, this streams, and keeps every byte of a value. */
+#include "rows_state.h"
+
+#define SEPARATORS "\t;,|"
+
+typedef struct Cells {
+    OrrBytes at[SIM_ROWS_CELLS_MAX];
+    bool has_quotes[SIM_ROWS_CELLS_MAX]; /* doubled ones */
+    size_t count;
+    size_t filled;     /* cells up to the last one that is not empty */
+    size_t size;       /* of the row with its line end */
+    size_t text_size;  /* without it */
+    const char *fault; /* or NULL */
+} Cells;
+
+/* The place of the quote that closes the one at `at`, or `text.size`. */
+static size_t
+find_closing(OrrBytes text, size_t at, bool *has_quotes)
+{
+    for (at++;; at += 2) {
+        const uint8_t *quote = memchr(text.data + at, '"', text.size - at);
+
+        at = quote == NULL ? text.size : (size_t)(quote - text.data);
+        if (at + 1 >= text.size || text.data[at + 1] != '"') {
+            return at;
+        }
+        *has_quotes = true;
+    }
+}
+
+static size_t
+skip_padding(const SimRows *self, OrrBytes text, size_t at)
+{
+    while (self->padded && at < text.size && text.data[at] != self->separator &&
+           (text.data[at] == ' ' || text.data[at] == '\t')) {
+        at++;
+    }
+    return at;
+}
+
+/* Adds the cell at `at`, and returns the place of the separator or line end after it. */
+static size_t
+take_cell(const SimRows *self, OrrBytes text, size_t at, Cells *cells)
+{
+    size_t first = skip_padding(self, text, at);
+    bool has_quotes = false;
+    bool quoted = first < text.size && text.data[first] == '"';
+    size_t closing = quoted ? find_closing(text, first, &has_quotes) : first;
+    size_t end = closing;
+
+    while (end < text.size && text.data[end] != self->separator &&
+           text.data[end] != self->newline) {
+        end++;
+    }
+
+    size_t last = end;
+
+    while (last > closing && text.data[last - 1] == '\r' &&
+           (end == text.size || text.data[end] == self->newline)) {
+        last--;
+    }
+    cells->text_size = last;
+    while ((self->padded || quoted) && last > closing &&
+           (text.data[last - 1] == ' ' || text.data[last - 1] == '\t')) {
+        last--;
+    }
+    if (quoted && last != closing + 1) {
+        cells->fault = closing == text.size
+                           ? "a quote is opened and never closed"
+                           : "text follows a closing quote; double each quote inside a cell";
+    }
+    if (cells->count == SIM_ROWS_CELLS_MAX) {
+        cells->fault = "the row has more than 256 cells";
+        return end;
+    }
+    cells->at[cells->count] = quoted ? orr_bytes(text.data + first + 1, closing - first - 1)
+                                     : orr_bytes(text.data + first, last - first);
+    cells->has_quotes[cells->count] = has_quotes;
+    cells->filled = cells->at[cells->count].size > 0 ? cells->count + 1 : cells->filled;
+    cells->count++;
+    return end;
+}
+
+/* False: `text` ends before the line does. */
+static bool
+split(const SimRows *self, OrrBytes text, Cells *cells)
+{
+    size_t at = 0;
+
+    cells->count = cells->filled = 0;
+    cells->fault = NULL;
+    do {
+        at = take_cell(self, text, at, cells);
+    } while (at < text.size && text.data[at++] == self->separator);
+    cells->size = at;
+    return at > 0 && cells->text_size < at && text.data[at - 1] == self->newline &&
+           (cells->fault == NULL || at < text.size);
+}
+
+/* The heading */
+
+static bool
+take_heading(SimRows *self, const Cells *cells)
+{
+    for (size_t i = 0; i < SIM_COLUMNS; i++) {
+        self->index[i] = SIZE_MAX;
+    }
+    for (size_t i = cells->count; i-- > 0;) {
+        SimRowColumn column = sim_rows_column(cells->at[i]);
+
+        if (column != SIM_COLUMNS) {
+            self->index[column] = i;
+        }
+    }
+    self->width = cells->count;
+    return cells->fault == NULL && self->index[SIM_COLUMN_KEY] != SIZE_MAX &&
+           self->index[SIM_COLUMN_VALUE] != SIZE_MAX;
+}
+
+/* Blanks around cells are part of the values, unless the titles have some, too. */
+static void
+accept_heading(SimRows *self, OrrBytes text, const Cells *cells)
+{
+    Cells exact;
+
+    self->padded = false;
+    (void)split(self, text, &exact);
+    g_string_append_len(self->heading, (const char *)text.data, (gssize)cells->text_size);
+    for (size_t i = 0; i < cells->count; i++) {
+        SimRowColumn column = sim_rows_column(cells->at[i]);
+
+        self->padded |= i >= exact.count || exact.at[i].size != cells->at[i].size;
+        if (cells->at[i].size > 0 && (column == SIM_COLUMNS || self->index[column] != i)) {
+            sim_rows_note(self, "left out, a column: ", cells->at[i]);
+        }
+    }
+    if (self->heading_line > 1) {
+        sim_rows_note(self, "left out, the lines above the heading", ORR_BYTES_EMPTY);
+    }
+}
+
+static bool
+find_heading(SimRows *self)
+{
+    OrrBytes text = self->rest;
+    Cells cells;
+
+    self->padded = true;
+    for (size_t line = 1; line <= SIM_SHEET_TITLES_MAX + 1 && text.size > 0; line++) {
+        const uint8_t *end = memchr(text.data, self->newline, text.size);
+        size_t size = end == NULL ? text.size : (size_t)(end - text.data) + 1;
+
+        for (const char *separator = SEPARATORS; *separator != '\0'; separator++) {
+            self->separator = (uint8_t)*separator;
+            (void)split(self, orr_bytes(text.data, size), &cells);
+            if (take_heading(self, &cells)) {
+                self->heading_line = line;
+                accept_heading(self, orr_bytes(text.data, size), &cells);
+                return true;
+            }
+        }
+        text = orr_bytes(text.data + size, text.size - size);
+    }
+    self->padded = false;
+    return false;
+}
+
+/* Without a heading, the first separator outside of quotes counts. */
+static bool
+assume_columns(SimRows *self)
+{
+    OrrBytes text = self->rest;
+    Cells cells;
+    bool quoted = false;
+
+    self->separator = 0;
+    for (size_t i = 0; i < text.size && self->separator == 0; i++) {
+        quoted ^= text.data[i] == '"';
+        self->separator =
+            !quoted && strchr(SEPARATORS, text.data[i]) != NULL ? text.data[i] : 0;
+    }
+    self->separator = self->separator == 0 ? ',' : self->separator;
+    (void)split(self, text, &cells);
+    for (size_t i = 0; i < cells.count; i++) {
+        if (sim_rows_column(cells.at[i]) != SIM_COLUMNS) {
+            return sim_sheet_refuse(&self->sheet, 1, 1,
+                                    "the heading must name the columns key and value");
+        }
+    }
+    self->width = SIM_COLUMN_PRIORITY + 1;
+    for (size_t i = 0; i < SIM_COLUMNS; i++) {
+        self->index[i] = i < self->width ? i : SIZE_MAX;
+    }
+    if (text.size > 0) {
+        sim_rows_note(self, "no heading; the columns are read as key, value, ttl, priority",
+                      ORR_BYTES_EMPTY);
+    }
+    return true;
+}
+
+bool
+sim_rows_begin_csv(SimRows *rows)
+{
+    const uint8_t *text = rows->rest.data;
+    size_t end = 0;
+
+    while (end < rows->rest.size && text[end] != '\r' && text[end] != '\n') {
+        end++;
+    }
+    while (end + 1 < rows->rest.size && text[end] == '\r' && text[end + 1] == '\r') {
+        end++;
+    }
+    if (end + 1 < rows->rest.size && text[end] == '\r' && text[end + 1] != '\n') {
+        rows->newline = '\r';
+    }
+    return find_heading(rows) || assume_columns(rows);
+}
+
+/* Rows */
+
+/* `scratch` has room for the whole row, so earlier results stay in place. */
+static OrrBytes
+undouble(GString *scratch, OrrBytes cell)
+{
+    size_t begin = scratch->len;
+
+    for (size_t i = 0; i < cell.size; i += cell.data[i] == '"' ? 2 : 1) {
+        g_string_append_c(scratch, (char)cell.data[i]);
+    }
+    return orr_bytes(scratch->str + begin, scratch->len - begin);
+}
+
+static SimRowResult
+make_row(SimRows *self, const Cells *cells, SimWarmRow *row)
+{
+    OrrBytes wanted[SIM_COLUMNS] = {0};
+
+    if (cells->fault != NULL) {
+        return SIM_ROWS_REFUSE(self, "%s", cells->fault);
+    }
+    if (cells->filled > self->width) {
+        return SIM_ROWS_REFUSE(
+            self,
+            "%zu cells in a table of %zu; put quotes around a cell with '%c' "
+            "in it",
+            cells->filled, self->width, self->separator);
+    }
+    g_string_truncate(g_string_set_size(self->scratch, cells->size), 0);
+    for (size_t i = 0; i < SIM_COLUMNS; i++) {
+        size_t index = self->index[i];
+
+        if (index < cells->count) {
+            wanted[i] = cells->has_quotes[index] ? undouble(self->scratch, cells->at[index])
+                                                 : cells->at[index];
+        }
+    }
+    return sim_rows_make(self, wanted, row);
+}
+
+/* An empty row, the end-of-file mark of DOS, or the heading once more. */
+static bool
+is_filler(const SimRows *self, const Cells *cells)
+{
+    OrrBytes text = orr_bytes(self->rest.data, cells->text_size);
+    size_t blanks = 0;
+
+    while (blanks < text.size &&
+           (g_ascii_isspace(text.data[blanks]) || text.data[blanks] == 0x1a)) {
+        blanks++;
+    }
+    return (cells->filled == 0 && cells->fault == NULL) || blanks == text.size ||
+           orr_bytes_equal(text, orr_bytes(self->heading->str, self->heading->len));
+}
+
+SimRowResult
+sim_rows_read_csv(SimRows *rows, SimWarmRow *row)
+{
+    Cells cells;
+    SimRowResult result = SIM_ROW_SKIPPED;
+
+    if (rows->line < rows->heading_line) {
+        sim_rows_skip(rows, 1);
+        return SIM_ROW_SKIPPED;
+    }
+    if (!split(rows, rows->rest, &cells) && !rows->at_end) {
+        return SIM_ROW_SHORT;
+    }
+    if (!is_filler(rows, &cells)) {
+        result = make_row(rows, &cells, row);
+    }
+    sim_rows_skip(rows, cells.size);
+    return result;
+}

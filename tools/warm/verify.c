@@ -1,0 +1,161 @@
+/* The comparison after the load, and the rollback. Both go through the journal. */
+#include "warm.h"
+
+#define LISTED_MAX 10u
+
+/* Takes `wanted` of the journal's `count` confirmed keys, evenly spread. */
+typedef struct Sampler {
+    SimJournal *journal;
+    uint64_t count;
+    uint64_t wanted;
+    uint64_t credit;
+} Sampler;
+
+static Sampler
+begin_sample(SimWarm *self, const char *status)
+{
+    Sampler sampler = {.journal = self->journal};
+    OrrWarmKey key;
+
+    sim_journal_rewind(self->journal);
+    while (sim_journal_next(self->journal, &key)) {
+        sampler.count += key.confirmed;
+    }
+    sampler.wanted = MIN(sampler.count, self->sample);
+    sim_journal_rewind(self->journal);
+    sim_walk_begin(self->walk, sampler.wanted);
+    g_strlcpy(self->walk->status, status, sizeof self->walk->status);
+    return sampler;
+}
+
+static bool
+next_sample(Sampler *sampler, OrrWarmKey *key)
+{
+    while (sim_journal_next(sampler->journal, key)) {
+        sampler->credit += key->confirmed ? sampler->wanted : 0;
+        if (key->confirmed && sampler->credit >= sampler->count) {
+            sampler->credit -= sampler->count;
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+check_primaries(SimWarm *self)
+{
+    Sampler sampler = begin_sample(self, "compares the primaries");
+    OrrWarmKey key;
+
+    self->compared = sampler.wanted;
+    while (next_sample(&sampler, &key)) {
+        if (!sim_warm_add_key(self, &key, false)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void
+conclude_shard(SimWarm *self, SimAuditShard *shard)
+{
+    const SimServers *servers = self->walk->servers;
+
+    sim_audit_conclude(shard);
+    self->copies_differ += shard->counts.different;
+    for (guint i = 0; i < servers->all->len; i++) {
+        const SimServer *server = sim_server(servers, i);
+
+        if (server->primary == shard->primary && server->trouble != NULL) {
+            g_ptr_array_add(self->notes, g_strdup_printf("%s was not compared: %s",
+                                                         server->name, server->trouble));
+        } else if (server->primary == shard->primary && shard->primary->trouble == NULL) {
+            self->replicas += server != shard->primary;
+        }
+    }
+    if (shard->counts.skipped + shard->counts.changing > 0) {
+        g_ptr_array_add(self->notes,
+                        g_strdup_printf("the copies of " SIM_U64
+                                        " keys of %s were not compared: "
+                                        "they move, keep changing or are too large",
+                                        shard->counts.skipped + shard->counts.changing,
+                                        shard->primary->name));
+    }
+    sim_audit_shard_free(shard);
+}
+
+/* The audit tells a lasting difference from a write that is on its way to a replica. */
+static void
+audit_copies(SimWarm *self)
+{
+    SimAudit audit = {.walk = self->walk,
+                      .limit = LISTED_MAX,
+                      .gaps = self->notes,
+                      .text = self->findings,
+                      .json = self->findings_json};
+    const SimServers *servers = self->walk->servers;
+    g_autofree SimAuditShard **shards = g_new0(SimAuditShard *, servers->all->len);
+    Sampler sampler = begin_sample(self, "compares the replicas");
+    OrrWarmKey key;
+
+    while (!sim_walk_is_interrupted() && next_sample(&sampler, &key)) {
+        uint16_t slot = orr_slot_of_key(key.key);
+        SimServer *owner = servers->owner[slot];
+
+        self->walk->done++;
+        if (owner == NULL) {
+            continue;
+        }
+        if (shards[owner->index] == NULL) {
+            shards[owner->index] = sim_audit_shard_new(&audit, owner);
+        }
+
+        SimAuditShard *shard = shards[owner->index];
+
+        if (shard->count > 1 && sim_audit_suspect(shard, slot, key.key) &&
+            shard->suspects->len == 0) {
+            g_hash_table_remove_all(shard->seen);
+        }
+    }
+    for (guint i = 0; i < servers->all->len; i++) {
+        if (shards[i] != NULL) {
+            conclude_shard(self, shards[i]);
+        }
+    }
+}
+
+bool
+sim_warm_verify(SimWarm *warm)
+{
+    if (!sim_warm_run_passes(warm, check_primaries, false)) {
+        return false;
+    }
+    if (!warm->walk->servers->standalone) {
+        sim_walk_renew(warm->walk);
+        audit_copies(warm);
+    }
+    return !sim_walk_is_interrupted();
+}
+
+static bool
+undo_all(SimWarm *self)
+{
+    OrrWarmKey key;
+
+    self->sample = UINT64_MAX;
+    (void)begin_sample(self, "rolls back");
+    while (sim_journal_next(self->journal, &key)) {
+        if (!sim_warm_add_key(self, &key, true)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool
+sim_warm_roll_back(SimWarm *warm)
+{
+    warm->journal->head.phase = SIM_JOURNAL_ROLLS_BACK;
+    return sim_journal_save_head(warm->journal, &warm->error) &&
+           sim_warm_run_passes(warm, undo_all, true);
+}
