@@ -9,6 +9,7 @@
 #include "fault.h"
 #include "movement.h"
 #include "mover.h"
+#include "warmer.h"
 
 #define BIT(activity) (1u << SIM_ACTIVITY_##activity)
 #define WIDTH 96u
@@ -19,7 +20,7 @@ static const char *const names[SIM_ACTIVITIES] = {
     "stall",      "disk fault", "wrong clock", "start",
     "election",   "hand-over",  "full copy",   "membership",
     "range move", "key move",   "lww",         "change of replication",
-    "expiry",     "eviction",
+    "expiry",     "eviction",   "warming",
 };
 
 static uint32_t
@@ -138,6 +139,7 @@ sim_coverage_watch(SimCoverageWatch *self, SimWorld *world)
         return;
     }
     seen |= activities_of_faults(world) | activities_of_nodes(self, world);
+    seen |= sim_warmers_are_done(world) ? 0 : BIT(WARMING);
     seen |= has_risen(&self->key_moves, sim_movers_moved(world)) ? BIT(KEY_MOVE) : 0;
     if (world->movement != NULL &&
         (has_risen(&self->range_moves, world->movement->series[SIM_SERIES_MOVING]->len) ||

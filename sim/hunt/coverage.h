@@ -27,6 +27,7 @@ typedef enum SimActivity {
     SIM_ACTIVITY_CHANGE,
     SIM_ACTIVITY_EXPIRY,
     SIM_ACTIVITY_EVICTION,
+    SIM_ACTIVITY_WARMING,
     SIM_ACTIVITIES,
 } SimActivity;
 

@@ -148,7 +148,7 @@ time_for_moves_ms(uint64_t traits)
     if ((traits & HUNT_KEY_MOVES) != 0 && (traits & HUNT_LOSSY) != 0) {
         return LOSSY_MOVES_MS;
     }
-    return (traits & (HUNT_PLANS | HUNT_KEY_MOVES)) != 0 ? MOVES_MS : 0;
+    return (traits & (HUNT_PLANS | HUNT_KEY_MOVES | HUNT_WARMS)) != 0 ? MOVES_MS : 0;
 }
 
 static void

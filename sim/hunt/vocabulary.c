@@ -123,6 +123,11 @@ const SimHuntRow sim_hunt_fleets[] = {
      "hset 5 hget 3 hdel 1 hgetall 1|set 1 get 1 incr 2}  {timeout}  "
      "{||||ttl 1s..5s|value 2kB|pipeline 4|stale map|retries 0|read replicas|wait 1 for 100ms}",
      0, 0, 0, NULL},
+    {25,
+     "warmed: clients {2|4}  {place}  {rate}  keys uniform {6|20|100}  {only}  mix {strings 3 "
+     "hashes 2 expiries 2|strings 1 hashes 1 renames 1 transactions 1}  {timeout}{||  value "
+     "2kB}",
+     0, 0, HUNT_WARMABLE, NULL},
     {8, "many: clients 2  think exp 100ms  keys uniform 40  batch 4  {only}  mix set 1 get 1",
      0, 0, 0, NULL},
     {25, "log: clients 2  {place}  {rate}  keys unique  mix set 1  {timeout}", 0, 0, 0, NULL},
@@ -209,6 +214,8 @@ const SimHuntRow sim_hunt_expectations[] = {
     EXPECT(AFTER_MOVES "every slot has exactly one owner", 0, HUNT_NEEDS_REPAIR),
     EXPECT(AFTER_MOVES "all views agree", 0, HUNT_NEEDS_REPAIR),
     EXPECT(AFTER_MOVES "moves of slots are done", 0, HUNT_MOVES_WAIT),
+    EXPECT(AFTER_MOVES "warming has ended", HUNT_WARMS,
+           HUNT_MOVES_WAIT | HUNT_NEEDS_REPAIR | HUNT_REFUSALS),
     EXPECT(AFTER_MOVES "all requests of {probe} succeed for 1s", 0,
            HUNT_NEEDS_REPAIR | HUNT_REFUSALS),
     EXPECT("finally: replicas converge", 0, HUNT_NEEDS_REPAIR | HUNT_LWW),

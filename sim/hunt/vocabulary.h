@@ -58,7 +58,9 @@
 #define HUNT_MOVES_WAIT HUNT_TRAIT(39)   /* A move may wait for an operator at the end. */
 #define HUNT_NEEDS_REPAIR HUNT_TRAIT(40) /* The whole cluster may do so. */
 
-#define HUNT_LOSSY HUNT_TRAIT(41) /* The network loses packets also after the faults. */
+#define HUNT_LOSSY HUNT_TRAIT(41)    /* The network loses packets also after the faults. */
+#define HUNT_WARMABLE HUNT_TRAIT(42) /* There is the fleet `warmed`. */
+#define HUNT_WARMS HUNT_TRAIT(43)
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */

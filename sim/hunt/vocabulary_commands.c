@@ -135,6 +135,15 @@ static const SimHuntRow key_moves[] = {
     {0},
 };
 
+#define WARM                                                                                   \
+    "warm warmed{|| with 5 keys}{| at 100/s| at 1000/s}{| and roll back| and roll back}"
+
+static const SimHuntRow warmings[] = {
+    {8, WARM, 0, 0, HUNT_WARMS, NULL},
+    {5, WARM FOR, 0, 0, HUNT_WARMS, "{again}"},
+    {0},
+};
+
 #define BOTH_KINDS (HUNT_LWW | HUNT_PRIMARY)
 #define LAST_KIND "restart any with replication={last-kind} active-replica=no"
 
@@ -217,6 +226,7 @@ const SimHuntFeature sim_hunt_features[] = {
     {15, HUNT_OPERATION, changes, 0},
     {20, HUNT_OPERATION, changes, HUNT_PRIMARY | HUNT_SHARDS},
     {12, HUNT_OPERATION, tuning, 0},
+    {100, HUNT_OPERATION, warmings, HUNT_WARMABLE},
     {90, HUNT_DEPOSITION, depositions, 0},
     {100, HUNT_TRIGGER, triggers, 0},
     {0},

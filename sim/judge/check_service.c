@@ -375,6 +375,24 @@ store_load(SimWorld *world, const SimPeriod *period)
 }
 
 static SimNumber
+busiest_second(SimWorld *world, const SimPeriod *period)
+{
+    const GArray *seconds = sim_clients_store_seconds(world);
+    SimNumber number = sim_number_of(0);
+
+    for (uint32_t i = 0; i < seconds->len; i++) {
+        OrrTime at = world->origin_ns + (OrrTime)i * ORR_NS_PER_S;
+
+        if (sim_period_has(world, period, at) &&
+            g_array_index(seconds, uint32_t, i) > number.value) {
+            number.value = g_array_index(seconds, uint32_t, i);
+            number.at_ns = at;
+        }
+    }
+    return number;
+}
+
+static SimNumber
 load_max_mean(SimWorld *world, const SimPeriod *period)
 {
     g_autofree uint64_t *load = g_new0(uint64_t, world->host_count + 1);
@@ -443,6 +461,8 @@ sim_check_measure_service(SimWorld *world, const SimSentence *check, const SimPe
         return redirects(world, check, period);
     case SIM_CHECK_HIT_RATE:
         return hit_rate(world, check, period);
+    case SIM_CHECK_STORE_FETCHES:
+        return busiest_second(world, period);
     case SIM_CHECK_STORE_LOAD:
         return store_load(world, period);
     case SIM_CHECK_LOAD_MAX_MEAN:

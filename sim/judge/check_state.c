@@ -5,6 +5,7 @@
 #include "lww_judge.h"
 #include "movement.h"
 #include "mover.h"
+#include "warmer.h"
 
 #include <inttypes.h>
 
@@ -621,6 +622,8 @@ sim_check_state(SimWorld *world, const SimSentence *check, char *text, size_t si
     case SIM_CHECK_REBALANCE_STATE:
     case SIM_CHECK_NO_STRAY_KEYS:
         return sim_check_movement_state(world, check, text, size);
+    case SIM_CHECK_WARMING_ENDED:
+        return sim_warmers_are_done(world) || no(&why, "a tool still runs");
     case SIM_CHECK_MOVES_DONE:
         return sim_movers_are_done(world)
                    ? sim_check_movement_state(world, check, text, size)

@@ -6,6 +6,7 @@
 #include "movement.h"
 #include "mover.h"
 #include "processes.h"
+#include "warmer.h"
 
 #include "data/replication_kind.h"
 
@@ -530,7 +531,10 @@ final_at(SimWorld *world, uint32_t host, uint32_t key)
                  ? orr_keyspace_get_field(keyspace, slot, orr_bytes(text, size),
                                           orr_bytes(field, field_size), wall, &value)
                  : orr_keyspace_get(keyspace, slot, orr_bytes(text, size), wall, &value);
-    if (status == ORR_OK) {
+    /* A warmed key has no write of a client. */
+    if (status == ORR_OK &&
+        (value.type != ORR_KEY_STRING || value.value.size < strlen(SIM_WARMER_MARK) ||
+         memcmp(value.value.data, SIM_WARMER_MARK, strlen(SIM_WARMER_MARK)) != 0)) {
         final.present = true;
         final.number = number_in(&value, sim_history_counting(world->history, key));
         final.corrupt = final.number == UINT32_MAX;

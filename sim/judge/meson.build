@@ -25,6 +25,7 @@ sim_sources += files(
   'model_lww.c',
   'model_merge.c',
   'model_tap.c',
+  'model_warm.c',
   'script.c',
   'short_text.c',
   'waits.c',

@@ -141,6 +141,7 @@ typedef struct ModelWrite {
     ModelRisk risk;
     bool merges; /* its node ran lww */
     bool acknowledged;
+    bool by_warming;
     bool unsynced;        /* its node died before a sync was certain */
     bool is_synced_first; /* Its node had `appendfsync: always` when it was made. */
     bool disk_failed;     /* and its disk lost what was not synced, or was stalled */
@@ -254,8 +255,10 @@ struct SimModel {
     /* The least and the most by which any clock has been ahead of the simulated time. */
     int64_t ahead_least_ms;
     int64_t ahead_most_ms;
-    GArray *answers; /* of ModelAnswer, in order of time */
-    ModelRun run;    /* of the command that a node executes now */
+    GArray *answers;        /* of ModelAnswer, in order of time */
+    ModelRun run;           /* of the command that a node executes now */
+    GHashTable *budgets;    /* of model_warm.c, by connection; looked up, never walked */
+    uint64_t memory_before; /* the command of `run` */
     bool knows_command;
     guint exec_first; /* the number of writes before the transaction that runs now */
     bool in_exec;
@@ -307,6 +310,12 @@ ModelWrite *sim_model_add_write(const ModelSight *sight, const ModelEffect *effe
 /* ---- model_tap.c */
 
 OrrTap sim_model_tap(ModelHost *host);
+
+/* ---- model_warm.c */
+
+void sim_model_warm_before(ModelHost *host, const OrrTapCommand *command);
+/* The command has left `after`, and the model has its writes from `first_write` on. */
+void sim_model_warm_after(const ModelSight *sight, const ModelData *after, guint first_write);
 
 /* ---- model_loss.c */
 

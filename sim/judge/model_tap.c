@@ -120,6 +120,7 @@ on_before(void *context, const OrrTapCommand *command)
     ModelRun *run = &model->run;
 
     run->count = 0;
+    sim_model_warm_before(host, command);
     if (strcmp(command->name, "exec") == 0) {
         model->in_exec = true;
         model->exec_first = model->writes->len;
@@ -211,7 +212,10 @@ take_result(ModelHost *host, const OrrTapCommand *command, ModelOperand *operand
         operand->effect = (ModelEffect){.act = command->writes ? MODEL_UNKNOWN : MODEL_READS};
     }
     if (operand->effect.act != MODEL_READS) {
+        guint first_write = host->model->writes->len;
+
         record(&sight, &operand->effect, &after.data);
+        sim_model_warm_after(&sight, &after.data, first_write);
     }
     /* Under lww, the delete of a cache also takes the parts that its member has evicted. */
     if (operand->effect.act == MODEL_DELETES && operand->key->next_part != NULL &&

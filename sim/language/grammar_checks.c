@@ -77,6 +77,9 @@ const SimRow sim_grammar_checks[] = {
      "Every `migrate slots` of the timeline has moved all of its slots, and no running node "
      "has a plan or a move of ranges that has not ended",
      "moves of slots are done", STATE, NULL},
+    {SIM_CHECK_WARMING_ENDED, C, "warming has ended",
+     "Every `warm` has finished, was killed, or has refused the cluster's settings",
+     "warming has ended", STATE, NULL},
     {SIM_CHECK_SLOTS_HAVE_COPIES, C, "every slot has an owner and <count:count> replicas",
      "The same, and each owner has this number of live replicas",
      "every slot has an owner and 2 replicas", STATE, NULL},

@@ -167,6 +167,12 @@ const SimRow sim_grammar_commands[] = {
      "Checks at this time whether a state holds, or whether a number is within its bound so "
      "far",
      "expect exactly one primary of shard a", 0, NULL},
+    {SIM_COMMAND_WARM, C,
+     "warm <who:target> [with <count:count> keys] [at <amount:rate>] [<choice!and roll back>]",
+     "`orrery warm` loads the keys of this fleet, or its most popular ones, and may then take "
+     "them back. With `for` the tool is killed after that time, and the next `warm` of the "
+     "fleet resumes. Only the data model knows of these writes; checks of single keys do not",
+     "warm web with 1000 keys at 500/s", 0, NULL},
     {SIM_COMMAND_MIGRATE, C, "migrate slots <slot:slots> from <who:target> to <whom:target>",
      "An operator's tool moves slots with their keys between the shards of two nodes, step by "
      "step as `orrery rebalance --method keys`. If a step fails, it starts again with that "

@@ -154,6 +154,9 @@ const SimRow sim_grammar_numbers[] = {
      "redirects per request <= 3", PERIOD | OF, NULL},
     {SIM_CHECK_HIT_RATE, C, "hit rate [of <of:target>] <bound:bound-percent>",
      "Share of reads that find a key", "hit rate >= 95%", PERIOD | OF | OUTSIDE, NULL},
+    {SIM_CHECK_STORE_FETCHES, C, "fetches per second <bound:bound-count>",
+     "Fetches from the backing stores in the busiest second, also refused ones",
+     "fetches per second <= 200", PERIOD, NULL},
     {SIM_CHECK_STORE_LOAD, C, "store load <bound:bound-factor> [(before | baseline)]",
      "Fetches per second from the backing store, relative to the time before the first fault, "
      "in the worst second",

@@ -234,33 +234,20 @@ static bool
 can_be_undone(SimSentenceKind kind)
 {
     static const SimSentenceKind kinds[] = {
-        SIM_COMMAND_PARTITION,
-        SIM_COMMAND_PARTITION_RANDOM,
-        SIM_COMMAND_ISOLATE,
-        SIM_COMMAND_CUT,
-        SIM_COMMAND_CUT_INBOUND,
-        SIM_COMMAND_CUT_OUTBOUND,
-        SIM_COMMAND_HOLD,
-        SIM_COMMAND_DROP,
-        SIM_COMMAND_CORRUPT,
-        SIM_COMMAND_DUPLICATE,
-        SIM_COMMAND_REORDER,
-        SIM_COMMAND_LATENCY,
-        SIM_COMMAND_BANDWIDTH,
-        SIM_COMMAND_PAUSE,
-        SIM_COMMAND_SLOW,
-        SIM_COMMAND_DISK_FULL,
-        SIM_COMMAND_DISK_ERRORS,
-        SIM_COMMAND_DISK_SLOW,
-        SIM_COMMAND_LOSS,
-        SIM_COMMAND_FSYNC_LIES,
-        SIM_COMMAND_CLOCK_DRIFT,
-        SIM_COMMAND_RATE,
-        SIM_COMMAND_CLOCK_JUMP,
-        SIM_COMMAND_MIGRATE,
-        SIM_COMMAND_STORE_REFUSES,
-        SIM_COMMAND_STORE_LATENCY,
-        SIM_COMMAND_REBALANCE_PAUSE,
+        SIM_COMMAND_PARTITION,     SIM_COMMAND_PARTITION_RANDOM,
+        SIM_COMMAND_ISOLATE,       SIM_COMMAND_CUT,
+        SIM_COMMAND_CUT_INBOUND,   SIM_COMMAND_CUT_OUTBOUND,
+        SIM_COMMAND_HOLD,          SIM_COMMAND_DROP,
+        SIM_COMMAND_CORRUPT,       SIM_COMMAND_DUPLICATE,
+        SIM_COMMAND_REORDER,       SIM_COMMAND_LATENCY,
+        SIM_COMMAND_BANDWIDTH,     SIM_COMMAND_PAUSE,
+        SIM_COMMAND_SLOW,          SIM_COMMAND_DISK_FULL,
+        SIM_COMMAND_DISK_ERRORS,   SIM_COMMAND_DISK_SLOW,
+        SIM_COMMAND_LOSS,          SIM_COMMAND_FSYNC_LIES,
+        SIM_COMMAND_CLOCK_DRIFT,   SIM_COMMAND_RATE,
+        SIM_COMMAND_CLOCK_JUMP,    SIM_COMMAND_MIGRATE,
+        SIM_COMMAND_WARM,          SIM_COMMAND_STORE_REFUSES,
+        SIM_COMMAND_STORE_LATENCY, SIM_COMMAND_REBALANCE_PAUSE,
     };
 
     for (size_t i = 0; i < G_N_ELEMENTS(kinds); i++) {
@@ -436,7 +423,9 @@ check_settled(SimReader *self, const SimAction *action, ConfigPlace place)
 
     if (settle->given && !action->when.triggered && last >= settle->at_ns &&
         settle->at_ns > 0 && is_a_fault(action->command.kind) &&
-        (action->command.kind != SIM_COMMAND_MIGRATE || action->undone)) {
+        ((action->command.kind != SIM_COMMAND_MIGRATE &&
+          action->command.kind != SIM_COMMAND_WARM) ||
+         action->undone)) {
         g_autofree char *at = config_quantity_format(CONFIG_DURATION, settle->at_ns);
         sim_read_problem(self, place, "a fault after `settle`, when all is healed (at %s)", at);
     }
@@ -463,6 +452,10 @@ each_line(SimReader *self, const ConfigNode *key, const ConfigNode *command)
                          "`once` is for lines that begin with `when`");
     }
     action.text = sim_arena_format(self->arena, "%s: %s", key->key, words.text);
+    if (fine && action.command.kind == SIM_COMMAND_WARM &&
+        sim_sentence_target(&action.command, SIM_PART_WHO)->kind != SIM_TARGET_FLEET) {
+        sim_read_problem(self, sim_words_place(&words, 1), "`warm` wants the name of a fleet");
+    }
     if (fine) {
         check_order(self, &action, &words);
         check_settled(self, &action, key->key_place);

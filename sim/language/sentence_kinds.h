@@ -65,6 +65,7 @@ typedef enum SimSentenceKind {
     SIM_COMMAND_EXPECT,        /* see SimAction.check */
 
     /* moving slots */
+    SIM_COMMAND_WARM,      /* WHO, a fleet [COUNT keys] [AMOUNT: rate] [CHOICE: roll back] */
     SIM_COMMAND_MIGRATE,   /* SLOT from WHO to WHOM, key by key */
     SIM_COMMAND_REBALANCE, /* [WHO: drained] [CHOICE: by], or SLOT to WHOM, or COUNT; [PACE] */
     SIM_COMMAND_REBALANCE_PLAN,    /* a dry run */
@@ -112,6 +113,7 @@ typedef enum SimSentenceKind {
     SIM_CHECK_ONE_PRIMARY, /* OF shard [VIEW] */
     SIM_CHECK_ONE_LEADER,  /* [WHO: among] */
     SIM_CHECK_MOVES_DONE,
+    SIM_CHECK_WARMING_ENDED,
     SIM_CHECK_REBALANCE_STATE, /* CHOICE (OrrRebalanceState) [VIEW] */
     SIM_CHECK_NO_STRAY_KEYS,
     SIM_CHECK_LWW_EQUAL, /* [OF shard] */
@@ -174,6 +176,7 @@ typedef enum SimSentenceKind {
     SIM_CHECK_KEYS_DELETED,      /* [OF] BOUND: without a client having asked for it */
     SIM_CHECK_REDIRECTS,         /* BOUND: the most for one request */
     SIM_CHECK_HIT_RATE,          /* [OF] BOUND, ppm */
+    SIM_CHECK_STORE_FETCHES,     /* BOUND: in the busiest second */
     SIM_CHECK_STORE_LOAD,        /* BOUND, ppm of the time before the first fault */
     SIM_CHECK_LOAD_MAX_MEAN,     /* BOUND, ppm */
     SIM_CHECK_STALENESS,         /* [OF] BOUND: the worst read */

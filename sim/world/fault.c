@@ -24,6 +24,7 @@ is_fault(SimSentenceKind kind)
     case SIM_COMMAND_MEET:
     case SIM_COMMAND_ADMIN:
     case SIM_COMMAND_MIGRATE:
+    case SIM_COMMAND_WARM:
     case SIM_COMMAND_RATE:
     case SIM_COMMAND_DELETE:
     case SIM_COMMAND_EXPECT:
@@ -38,7 +39,7 @@ static bool
 lasts(SimSentenceKind kind)
 {
     return is_fault(kind) || kind == SIM_COMMAND_RATE || kind == SIM_COMMAND_MIGRATE ||
-           kind == SIM_COMMAND_REBALANCE_PAUSE;
+           kind == SIM_COMMAND_WARM || kind == SIM_COMMAND_REBALANCE_PAUSE;
 }
 
 /* ---- strikes */

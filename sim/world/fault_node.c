@@ -7,6 +7,7 @@
 #include "operator.h"
 #include "processes.h"
 #include "rebalancer.h"
+#include "warmer.h"
 #include <setting.h>
 
 /* ---- death and return */
@@ -573,6 +574,9 @@ sim_fault_strike_node(SimWorld *world, SimStrike *strike)
     case SIM_COMMAND_RELEASE:
         heal(world, strike);
         return;
+    case SIM_COMMAND_WARM:
+        sim_warmer_begin(world, command, strike->span.action, &strike->rng);
+        return;
     case SIM_COMMAND_MIGRATE:
         move_slots(world, strike);
         return;
@@ -630,6 +634,9 @@ sim_fault_undo_node(SimWorld *world, SimStrike *strike)
     sim_fault_undo_clients(world, strike);
     if (strike->command->kind == SIM_COMMAND_REBALANCE_PAUSE && world->movement != NULL) {
         sim_rebalancer_resume(world, strike->command, strike->span.action, &strike->rng);
+    }
+    if (strike->command->kind == SIM_COMMAND_WARM) {
+        sim_warmers_kill(world, strike->span.action);
     }
     if (strike->command->kind == SIM_COMMAND_MIGRATE) {
         sim_movers_kill(world, strike->span.action);

@@ -46,6 +46,7 @@ sim_sources += files(
   'store.c',
   'story.c',
   'tracing.c',
+  'warmer.c',
   'world.c',
   'world_ahead.c',
   'world_build.c',

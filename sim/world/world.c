@@ -11,6 +11,7 @@
 #include "processes.h"
 #include "rebalancer.h"
 #include "recording.h"
+#include "warmer.h"
 
 static void
 free_mover(gpointer mover)
@@ -44,6 +45,7 @@ sim_world_new(const SimScenario *scenario, const SimWorldOptions *options,
     sim_clients_new(world);
     sim_world_lay_links(world);
     world->faults = sim_faults_new(world);
+    world->warmers = g_ptr_array_new_with_free_func(sim_warmer_free);
     world->movers = g_ptr_array_new_with_free_func(free_mover);
     world->rebalancers = g_ptr_array_new_with_free_func(sim_rebalancer_free);
     world->movement = sim_movement_new(world);
@@ -81,6 +83,7 @@ sim_world_free(SimWorld *world)
     sim_faults_free(world->faults);
     sim_clients_free(world->clients);
     g_ptr_array_unref(world->movers);
+    g_ptr_array_unref(world->warmers);
     g_ptr_array_unref(world->rebalancers);
     sim_movement_free(world->movement);
     g_array_unref(world->orders);
@@ -133,6 +136,8 @@ on_world_event(SimWorld *world, const SimEvent *event)
         sim_mover_on_event(world, event->target & ~SIM_MOVER, event->arg[0]);
     } else if (event->target & SIM_REBALANCER) {
         sim_rebalancer_on_event(world, event->target & ~SIM_REBALANCER, event->arg[0]);
+    } else if (event->target & SIM_WARMER) { /* A rebalancer uses this bit, too. */
+        sim_warmer_on_event(world, event->target & ~SIM_WARMER, event->arg[0]);
     } else if (event->target & SIM_BOOT) {
         sim_host_boot(&world->hosts[event->target & ~SIM_BOOT]);
     } else if (event->target & SIM_MORE) {

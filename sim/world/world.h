@@ -57,6 +57,7 @@ typedef struct SimInbox {
 } SimInbox;
 
 #define SIM_STORE_FAILED (1u << 31) /* of a WORLD event's target: a full disk queue */
+#define SIM_WARMER (1u << 24)       /* the warmer in the other bits has its turn */
 #define SIM_REBALANCER (1u << 25)   /* the tool in the other bits has its turn */
 #define SIM_ROOM (1u << 26)         /* a call of the host in the other bits has room */
 #define SIM_MOVER (1u << 27)        /* the mover of slots in the other bits has its turn */
@@ -186,6 +187,7 @@ struct SimWorld {
     uint32_t moved_addresses; /* new ones given so far */
     uint64_t torn_writes;
     struct SimRecording *recording; /* for pictures, or NULL */
+    GPtrArray *warmers;             /* of SimWarmer: warmer.h */
     GPtrArray *movers;              /* of SimMover: mover.h */
     GPtrArray *rebalancers;         /* rebalancer.h */
     SimMovement *movement;          /* or NULL */

@@ -10,6 +10,7 @@
 #include "processes.h"
 #include "rebalancer.h"
 #include "tracing.h"
+#include "warmer.h"
 #include "world.h"
 
 #include <glib.h>
@@ -348,6 +349,11 @@ perform_reply(SimHost *host, const OrrEffect *effect)
     if (effect->reply.client >= SIM_REBALANCER_FIRST) {
         sim_rebalancer_on_reply(world, effect->reply.client, effect->reply.bytes,
                                 effect->reply.more);
+        return;
+    }
+    if (effect->reply.client >= SIM_WARMER_FIRST) {
+        sim_warmer_on_reply(world, effect->reply.client, effect->reply.bytes,
+                            effect->reply.close);
         return;
     }
     if (effect->reply.client >= SIM_MOVER_FIRST) {
