@@ -12,6 +12,8 @@ typedef struct Listing {
     OrrVersion after;       /* the scan lists versions beyond this, */
     GHashTable *in_backlog; /* unless they are in this set of name_of(); or NULL */
     OrrSlotRange slots;
+    OrrSlotTest is_lost; /* for deletes */
+    const void *context;
     uint64_t count;
 } Listing;
 
@@ -210,5 +212,42 @@ orr_replication_lose_slots(OrrReplication *self, const OrrSlotRange *range, OrrE
 
     if (history != NULL) {
         orr_replication_lose_keys(self, range, history->start_version, out);
+    }
+}
+
+static void
+list_delete(Listing *listing, const OrrRecord *record)
+{
+    OrrRecord placed = *record;
+
+    if (record->kind == ORR_RECORD_DELETE || record->kind == ORR_RECORD_DELETE_FIELD) {
+        orr_record_set_slot(&placed, listing->self->config.settings.hash_slot_by);
+        if (listing->is_lost(listing->context, placed.slot)) {
+            list(listing, record);
+        }
+    }
+}
+
+void
+orr_replication_lose_deletes(OrrReplication *self, uint64_t epoch, OrrSlotTest is_lost,
+                             const void *context, OrrEffects *out)
+{
+    Listing listing = {.self = self, .out = out, .is_lost = is_lost, .context = context};
+    const OrrHistory *histories = self->lineage.histories;
+    size_t count = self->lineage.count;
+    uint64_t to = self->lineage.offset;
+
+    while (count > 0 && histories[count - 1].epoch >= epoch) {
+        count--;
+        to = MIN(to, histories[count].start_offset);
+    }
+    if (count == 0 || ORR_PLANTED(&self->config.settings, LEDGER_SILENT)) {
+        return;
+    }
+    listing.after = histories[count - 1].start_version;
+    walk_backlog(&listing, MAX(histories[count - 1].start_offset, self->backlog.start), to,
+                 list_delete);
+    if (listing.count > 0) {
+        close_ledger(&listing, true); /* the new owner may have some of them */
     }
 }

@@ -20,6 +20,11 @@ void orr_replication_expect_replicas(OrrReplication *self);
  * push the replicas out of it, until orr_replication_expect_replicas() finds that these have
  * them. */
 void orr_replication_expect_import(OrrReplication *self);
+typedef bool (*OrrSlotTest)(const void *context, uint16_t slot);
+/* Lists the deletes of the last history before `epoch` that the backlog still has, in the slots
+ * for which `is_lost` is true. */
+void orr_replication_lose_deletes(OrrReplication *self, uint64_t epoch, OrrSlotTest is_lost,
+                                  const void *context, OrrEffects *out);
 /* As orr_replication_lose_slots(), for the keys with a version above `after`. */
 void orr_replication_lose_keys(OrrReplication *self, const OrrSlotRange *range,
                                OrrVersion after, OrrEffects *out);

@@ -22,6 +22,7 @@ cluster:
 
 workload:
   - log: clients 1  rate 50/s  keys unique  only shard a  mix set 1  timeout 300ms  until 2s
+  - old: clients 1  rate 50/s  keys uniform 100  preload 100  only shard a  mix del 1  timeout 300ms  from 1s  until 2s
 
 timeline:
   - 1s:   cut n1 <-> n2  for 6s

@@ -72,6 +72,20 @@ has_other_history(const OrrNode *node)
            !orr_node_may_lose_data(node);
 }
 
+static bool
+is_foreign(const void *node, uint16_t slot)
+{
+    return orr_node_is_foreign(node, slot);
+}
+
+static bool
+is_in_range(const void *context, uint16_t slot)
+{
+    const OrrSlotRange *range = context;
+
+    return slot >= range->first && slot <= range->last;
+}
+
 void
 orr_node_drop_strays(OrrNode *node, OrrEffects *out)
 {
@@ -84,6 +98,10 @@ orr_node_drop_strays(OrrNode *node, OrrEffects *out)
         return;
     }
     node->role.strays = false;
+    /* A node that only suspects another history lists deletes if it also finds stray keys. */
+    bool lists_deletes = node->role.unfollowed_in == epoch && strays->swept_in != epoch &&
+                         has_other_history(node);
+
     strays->swept_in = epoch;
     for (uint32_t slot = orr_keyspace_next_slot(node->keyspace, 0); slot < ORR_SLOT_COUNT;) {
         OrrSlotRange range = {(uint16_t)slot, (uint16_t)slot};
@@ -97,12 +115,17 @@ orr_node_drop_strays(OrrNode *node, OrrEffects *out)
             }
             if ((taken && lists) || has_other_history(node)) {
                 orr_replication_lose_keys(node->replication, &range, 0, out);
+                lists_deletes |= may_be_unfollowed(node);
             }
             drop_keys(node, &range, out);
         }
         /* This node has yet to learn the owner. */
         node->role.strays |= orr_slotmap_get(node->context.slotmap, range.first).version == 0;
         slot = orr_keyspace_next_slot(node->keyspace, range.last + 1u);
+    }
+    if (lists_deletes) {
+        orr_replication_lose_deletes(node->replication, orr_node_self(node)->shard->since,
+                                     is_foreign, node, out);
     }
     strays->taken = (OrrSlotSet){0};
     sync_drops(node, before, out);
@@ -117,6 +140,8 @@ lose_keys(OrrNode *node, const OrrSlotRange *range, bool wanted, OrrEffects *out
     if (node->role.ready && !node->role.behind) {
         if (!wanted && has_other_history(node)) {
             orr_replication_lose_keys(node->replication, range, 0, out);
+            orr_replication_lose_deletes(node->replication, orr_node_self(node)->shard->since,
+                                         is_in_range, range, out);
         } else if (!wanted) {
             orr_replication_lose_slots(node->replication, range, out);
         }
