@@ -134,7 +134,8 @@ join(OrrHealth *self, HealthNode *node, OrrAnomalyKind kind, int64_t wall_ms)
                        (kind <= alert->view.cause.kind && !is_cause(alert, node, kind));
     alert->view.severity = MAX(alert->view.severity, severity);
     alert->view.anomalies++;
-    if (kind < alert->view.cause.kind) {
+    /* The notice of a further node with the same cause must name that node. */
+    if (kind < alert->view.cause.kind || (kind == alert->view.cause.kind && !alert->is_new)) {
         alert->view.cause = anomaly_of(node, kind);
     }
 }
@@ -168,17 +169,20 @@ refresh(const OrrHealth *self, HealthAlert *alert)
 {
     OrrAnomaly *cause = &alert->view.cause;
     bool stands = alert->restored && self->round - alert->began_round < RESTORED_ROUNDS;
+    const OrrAnomaly *named = NULL; /* the cause, or else one of its kind that still stands */
 
-    alert->view.silenced = is_silenced(self, cause);
+    alert->view.silenced = true;
     for (guint i = 0; i < self->anomalies->len; i++) {
         const OrrAnomaly *anomaly = orr_health_anomaly(self, i);
 
         stands |= anomaly->alert == alert->view.id;
         if (anomaly->alert == alert->view.id && anomaly->kind == cause->kind) {
             alert->view.silenced &= is_silenced(self, anomaly);
-            *cause = strcmp(anomaly->node, cause->node) == 0 ? *anomaly : *cause;
+            named = named == NULL || strcmp(anomaly->node, cause->node) == 0 ? anomaly : named;
         }
     }
+    *cause = named != NULL ? *named : *cause;
+    alert->view.silenced &= is_silenced(self, cause);
     return stands;
 }
 

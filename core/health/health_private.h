@@ -57,9 +57,10 @@ typedef struct HealthAlert {
 struct OrrHealth {
     OrrHealthSettings settings;
     uint64_t round;
-    GPtrArray *nodes;  /* of HealthNode, in the order of the members */
-    GHashTable *by_id; /* never iterated */
-    HealthNode whole;  /* has the figures and findings of the cluster */
+    uint64_t calm_round; /* from this one on, no node has been in trouble for a while */
+    GPtrArray *nodes;    /* of HealthNode, in the order of the members */
+    GHashTable *by_id;   /* never iterated */
+    HealthNode whole;    /* has the figures and findings of the cluster */
     bool has_replicas;
     uint64_t different_keys;
     GArray *scratch;     /* of int64_t */

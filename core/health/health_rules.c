@@ -11,10 +11,11 @@
 #define FROZEN_ROUNDS 86400u /* after so long an alarm, the new level counts as normal */
 #define FLAP_ROUNDS 600u
 #define TIMES 3
-#define TIMES_ALONE 10 /* a latency of so many baselines is abnormal whatever the peers have   \
-                        */
+#define TIMES_ALONE                                                                            \
+    10 /* a latency of so many baselines is abnormal whatever the peers have                   \
+        */
 #define FULL_PERCENT 90u
-#define STALL_US 500000
+#define STALL_US 1000000
 #define STALLED_MS 60000u
 #define HIT_DROP_PPM 200000
 /* Smaller figures are never abnormal. */
@@ -124,10 +125,13 @@ partition(const Case *c)
     return c->sample->cluster_down ? say(c, ABNORMAL, "says that the cluster is down") : NORMAL;
 }
 
+/* A promotion while all nodes are well is an operator's CLUSTER FAILOVER. */
 static Verdict
 failover(const Case *c)
 {
-    return c->node->promoted ? say(c, CERTAIN, "has become primary") : NORMAL;
+    bool is_forced = c->node->before.link_down || c->health->round < c->health->calm_round;
+
+    return c->node->promoted && is_forced ? say(c, CERTAIN, "has become primary") : NORMAL;
 }
 
 static Verdict
@@ -160,7 +164,7 @@ lag(const Case *c)
 {
     const HealthNode *primary = c->node->head;
 
-    if (c->sample->link_down) {
+    if (c->sample->link_down && primary != c->node) { /* A witness has no primary. */
         return say(c, ABNORMAL, "has no link to its primary");
     }
     return c->figure[ORR_FIGURE_LAG_BYTES] > 0 && primary->comparable &&
@@ -323,7 +327,7 @@ static const Rule RULES[ORR_ANOMALY_KINDS] = {
     {"partition", partition, OF_LIVE_NODE, 2,
      "Check the network between the nodes, and that most primaries run"},
     {"failover", failover, OF_LIVE_NODE, 1,
-     "If nobody asked for it, look at the log of the old primary"},
+     "Look for the reason in the log of the old primary"},
     {"flapping", flapping, OF_ANY_NODE, 1,
      "Check the node's host and network, or raise the node timeout"},
     {"refusals", refusals, OF_LIVE_NODE, 2,
@@ -432,6 +436,17 @@ find_middle(OrrHealth *self, OrrFigure figure, bool replicas)
                     g_array_index(values, int64_t, values->len / 2)};
 }
 
+/* A restart counts only if its outage was too short to count. */
+static bool
+is_flap(const HealthNode *node, OrrAnomalyKind kind)
+{
+    const HealthFinding *down = &node->finding[ORR_ANOMALY_NODE_DOWN];
+
+    return (kind == ORR_ANOMALY_NODE_DOWN && down->streak == RULES[kind].rounds) ||
+           (kind == ORR_ANOMALY_RESTART && node->restarted && !down->raised) ||
+           (kind == ORR_ANOMALY_FAILOVER && node->promoted);
+}
+
 static void
 note_flap(const OrrHealth *self, HealthNode *node)
 {
@@ -455,10 +470,7 @@ apply_rule(OrrHealth *self, HealthNode *node, OrrAnomalyKind kind, const Middle 
     }
     finding->streak = verdict == NORMAL ? 0 : finding->streak + (finding->streak < UINT32_MAX);
     finding->calm = verdict == NORMAL ? MIN(finding->calm + 1, HEALTH_CALM_ROUNDS) : 0;
-    if (kind == ORR_ANOMALY_NODE_DOWN ? finding->streak == rule->rounds
-        : kind == ORR_ANOMALY_RESTART
-            ? verdict != NORMAL && !node->finding[ORR_ANOMALY_NODE_DOWN].raised
-            : kind == ORR_ANOMALY_FAILOVER && verdict != NORMAL) {
+    if (is_flap(node, kind)) {
         note_flap(self, node);
     }
     if (verdict == NORMAL) {
@@ -476,6 +488,14 @@ orr_health_apply_rules(OrrHealth *self)
 {
     Middle middles[2][ORR_FIGURES] = {0};
 
+    for (guint i = 0; i < self->nodes->len; i++) {
+        const HealthNode *node = self->nodes->pdata[i];
+
+        if (!node->fresh || node->restarted || node->view.member.suspected ||
+            node->view.sample.cluster_down) {
+            self->calm_round = self->round + HEALTH_CALM_ROUNDS;
+        }
+    }
     for (size_t i = 0; i < G_N_ELEMENTS(LEARNED); i++) {
         middles[0][LEARNED[i].figure] = find_middle(self, LEARNED[i].figure, false);
         middles[1][LEARNED[i].figure] = find_middle(self, LEARNED[i].figure, true);

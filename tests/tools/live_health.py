@@ -299,6 +299,17 @@ def check_mistakes(node):
     check((WORK / "text").read_text().count("must stay") == 20, "a foreign file is unchanged")
 
 
+def check_locked_file(node):
+    hook = Hook()
+    monitor = start_monitor(node, "--webhook", hook.url)
+    with contextlib.closing(sqlite3.connect(HISTORY, PATIENCE_S, isolation_level=None)) as file:
+        file.execute("BEGIN IMMEDIATE")
+        node.process.kill()
+        eventually(lambda: hook.find(kind="node-down", node=at(node)) and "the history will have a gap" in log(),
+                   "an alert is sent while the file cannot be written")
+    stop(monitor)
+
+
 def check_files():
     node, = start_orreryd(["0-16383"], 0)
     eventually(lambda: node.get("/readyz")[0] == 200, "a node is ready")
@@ -308,6 +319,7 @@ def check_files():
     check_page(node)
     check_bound(node)
     check_mistakes(node)
+    check_locked_file(node)
 
 
 try:

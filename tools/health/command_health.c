@@ -2,6 +2,7 @@
 #include "cli/arguments.h"
 #include "cli/fault.h"
 #include "cli/json.h"
+#include "cli/text.h"
 #include "commands.h"
 #include "monitor.h"
 
@@ -24,11 +25,12 @@ look(SimPoller *poller, GError **error)
     }
     if (!sim_watch_has_map(poller->watch)) {
         const OrrAnomaly *anomaly = orr_health_anomaly(poller->health, 0);
-        g_autofree char *why = anomaly != NULL ? sim_report_anomaly(anomaly) : NULL;
+        const char *reason = anomaly != NULL ? strchr(anomaly->text, ':') : NULL;
+        g_autoptr(GString) why = g_string_new("");
 
-        g_set_error(error, SIM_FAULT, SIM_FAULT_IO,
-                    "%s; name a node of the cluster that answers",
-                    why != NULL ? why : "no answer");
+        sim_text_bytes(why, orr_bytes_of_string(reason != NULL ? reason : ": no answer"));
+        g_set_error(error, SIM_FAULT, SIM_FAULT_IO, "%s%s",
+                    orr_health_node(poller->health, 0)->member.name, why->str);
         return false;
     }
     return true;

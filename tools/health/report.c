@@ -103,7 +103,7 @@ survey_of(const OrrHealth *health)
         survey.open_slots += sample->open_slots;
         survey.share_host += node->shares_host;
         survey.share_zone += node->shares_zone;
-        survey.links_down += sample->link_down;
+        survey.links_down += sample->link_down && !orr_id_is_none(&node->member.primary);
         if (sample->memory_max_bytes > 0) {
             survey.fullest = MAX(survey.fullest, (double)sample->memory_bytes /
                                                      (double)sample->memory_max_bytes);

@@ -98,7 +98,8 @@ static void replica_down(Rig *rig) { rig->down[3] = true; }
 static void two_replicas_down(Rig *rig) { rig->down[3] = rig->down[4] = true; }
 static void restarts(Rig *rig) { rig->samples[0].run = 7; }
 static void is_cut_off(Rig *rig) { rig->members[0].suspected = true; }
-static void takes_over(Rig *rig) { rig->samples[3].replica = false; }
+static void is_promoted(Rig *rig) { rig->samples[3].replica = false; }
+static void takes_over(Rig *rig) { is_promoted(rig); rig->down[0] = rig->round == 700; }
 static void refuses(Rig *rig) { rig->samples[0].refusals += 5; }
 static void lags(Rig *rig) { rig->samples[3].offset = 1; }
 static void is_hot(Rig *rig) { rig->samples[0].commands += 4000; }
@@ -114,6 +115,7 @@ static void moves_on(Rig *rig) { keeps_open(rig); rig->samples[0].open_slot = (u
 static void redirects(Rig *rig) { rig->samples[0].moved += 300; }
 static void all_are_busy(Rig *rig) { for (unsigned i = 0; i < NODES; i++) { rig->samples[i].commands += 4000; } }
 static void grows_and_other_down(Rig *rig) { grows(rig); rig->down[4] = true; }
+static void is_witness(Rig *rig) { rig->samples[3].link_down = true; }
 /* clang-format on */
 
 /* Each fault raises one alert of its kind, which recovers when the fault has ended. */
@@ -154,7 +156,8 @@ test_each_fault_is_one_alert(void)
     }
 }
 
-/* More load on all nodes, a full cache, a move that goes on and a short spike are no faults. */
+/* More load on all nodes, a full cache, a move that goes on, a planned failover and a short
+ * spike are no faults. */
 static void
 test_normal_life_raises_nothing(void)
 {
@@ -163,10 +166,29 @@ test_normal_life_raises_nothing(void)
     play(&rig, 100, all_are_busy);
     play(&rig, 100, is_full_cache);
     play(&rig, 100, moves_on);
+    play(&rig, 100, is_promoted);
     play(&rig, 4, is_slow);
     play(&rig, 1, primary_down);
     play(&rig, 30, NULL);
     T_NOTICES(rig, "");
+    rig_free(&rig);
+}
+
+/* A witness calls itself a replica without a link, but it has no primary to follow. */
+static void
+test_a_witness_does_not_lag(void)
+{
+    Rig rig = rig_new(20);
+
+    rig.members[1].slots += rig.members[0].slots;
+    rig.members[0].slots = 0;
+    rig.members[3].primary = ORR_ID_NONE;
+    play(&rig, 20, is_witness);
+    T_NOTICES(rig, "");
+
+    rig.members[3].primary = rig.members[1].id;
+    play(&rig, 20, is_witness);
+    T_NOTICES(rig, "firing 1 warning lag;");
     rig_free(&rig);
 }
 
@@ -201,7 +223,8 @@ test_the_baseline_is_frozen(void)
     rig_free(&rig);
 }
 
-/* An acknowledgement ends when the alert gets worse. */
+/* An acknowledgement ends when the alert gets worse. The alert names the newest node that is
+ * still down. */
 static void
 test_a_worse_alert_is_told_again(void)
 {
@@ -213,6 +236,9 @@ test_a_worse_alert_is_told_again(void)
     T_NOTICES(rig, "firing 1 warning node-down;acknowledged 1 warning node-down;"
                    "worse 1 warning node-down;");
     T_FALSE(orr_health_alert(rig.health, 0)->acknowledged);
+    T_STR_EQ(orr_health_alert(rig.health, 0)->cause.node, "host4:6379");
+    play(&rig, 20, replica_down);
+    T_STR_EQ(orr_health_alert(rig.health, 0)->cause.node, "host3:6379");
     rig_free(&rig);
 }
 
@@ -315,6 +341,7 @@ static const Test tests[] = {
     TEST(test_each_fault_is_one_alert),
     TEST(test_normal_life_raises_nothing),
     TEST(test_a_node_is_compared_with_its_past),
+    TEST(test_a_witness_does_not_lag),
     TEST(test_the_baseline_is_frozen),
     TEST(test_a_worse_alert_is_told_again),
     TEST(test_unrelated_faults_are_two_alerts),
