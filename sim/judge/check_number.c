@@ -1,5 +1,6 @@
 #include "check_number.h"
 
+#include "check_alerts.h"
 #include "check_movement.h"
 #include "client.h"
 #include "fault.h"
@@ -430,6 +431,8 @@ sim_check_measure(SimWorld *world, const SimSentence *check)
         return sim_lww_measure(world, check, &period);
     }
     switch ((int)check->kind) {
+    case SIM_CHECK_ALERTS:
+        return sim_check_alert_count(world, &period);
     case SIM_CHECK_OWNERSHIP_CHANGES:
         return ownership_changes(world, check, &period);
     case SIM_CHECK_PROMOTIONS:

@@ -1,5 +1,6 @@
 #include "check_state.h"
 
+#include "check_alerts.h"
 #include "check_movement.h"
 #include "judge.h"
 #include "lww_judge.h"
@@ -649,6 +650,9 @@ sim_check_state(SimWorld *world, const SimSentence *check, char *text, size_t si
         return members_exactly(world, check, &why);
     case SIM_CHECK_CLUSTER_STATE:
         return cluster_state(world, check, &why);
+    case SIM_CHECK_ALERT_FIRES:
+    case SIM_CHECK_NO_ALERT_FIRES:
+        return sim_check_alert_state(world, check, text, size);
     case SIM_CHECK_LWW_EQUAL:
         return sim_lww_are_equal(world, shard_of(world, check), text, size);
     case SIM_CHECK_RUNS:

@@ -1,5 +1,6 @@
 # What must hold: invariants after each event, expectations at the end.
 sim_sources += files(
+  'check_alerts.c',
   'check_answers.c',
   'check_filter.c',
   'check_linear.c',

@@ -3,8 +3,8 @@
 #include <glib.h>
 
 static const SimRow *const tables[] = {
-    sim_grammar_commands,  sim_grammar_triggers, sim_grammar_checks,  sim_grammar_numbers,
-    sim_grammar_rebalance, sim_grammar_lww,      sim_grammar_clauses,
+    sim_grammar_commands,  sim_grammar_triggers, sim_grammar_checks, sim_grammar_numbers,
+    sim_grammar_rebalance, sim_grammar_lww,      sim_grammar_alerts, sim_grammar_clauses,
 };
 
 const char *const sim_words_message[] = {"all",  "control", "data",   "ping", "pong",

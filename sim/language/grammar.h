@@ -91,6 +91,7 @@ extern const SimRow sim_grammar_checks[];
 extern const SimRow sim_grammar_numbers[];
 extern const SimRow sim_grammar_rebalance[];
 extern const SimRow sim_grammar_lww[];
+extern const SimRow sim_grammar_alerts[];
 extern const SimRow sim_grammar_clauses[];
 
 /* Words of the types that are lists of words; NULL-terminated, in the order of their enum. */

@@ -1,6 +1,7 @@
 # The language of scenarios, from bytes to SimScenario; also fuzzed on its own.
 sim_language_sources = files(
   'grammar.c',
+  'grammar_alerts.c',
   'grammar_checks.c',
   'grammar_clauses.c',
   'grammar_commands.c',

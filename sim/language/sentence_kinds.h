@@ -116,7 +116,9 @@ typedef enum SimSentenceKind {
     SIM_CHECK_WARMING_ENDED,
     SIM_CHECK_REBALANCE_STATE, /* CHOICE (OrrRebalanceState) [VIEW] */
     SIM_CHECK_NO_STRAY_KEYS,
-    SIM_CHECK_LWW_EQUAL, /* [OF shard] */
+    SIM_CHECK_LWW_EQUAL,   /* [OF shard] */
+    SIM_CHECK_ALERT_FIRES, /* [CHOICE: OrrAnomalyKind] [WHO] */
+    SIM_CHECK_NO_ALERT_FIRES,
     SIM_CHECK_LAST_WRITE_WINS,
     SIM_CHECK_RUNS,              /* [OF shard] CHOICE: 0 async, 1 cache, 2 lww */
     SIM_CHECK_SLOTS_HAVE_OWNER,  /* every slot exactly one, in every live view */
@@ -193,6 +195,8 @@ typedef enum SimSentenceKind {
     /* later issues; parsed and refused */
     SIM_CHECK_COMMITTED_NEVER_CHANGE,
     SIM_CHECK_LINEARIZABLE,
+
+    SIM_CHECK_ALERTS, /* BOUND */
 
     /* numbers of lww, each with a BOUND */
     SIM_CHECK_CONFLICTS,

@@ -10,6 +10,10 @@ sim_live_unseen(SimSentenceKind check)
     case SIM_CHECK_MESSAGES_RATE:
     case SIM_CHECK_BYTES_RATE:
         return "live, the network is the machine's own and is not looked into";
+    case SIM_CHECK_ALERT_FIRES:
+    case SIM_CHECK_NO_ALERT_FIRES:
+    case SIM_CHECK_ALERTS:
+        return "live, no monitor is simulated; use `orrery monitor`";
     case SIM_CHECK_STAMPS_RISE:
     case SIM_CHECK_CONFLICTS_LISTED:
     case SIM_CHECK_SUMS_AGREE:

@@ -41,13 +41,14 @@ sim_gauge_free(SimGauge *self)
     }
 }
 
-/* With `slot-stats` the node reads it before and after the commands of a request. */
+/* With `slot-stats` the node reads it before and after the commands of a request. A monitor
+ * reads the durations of commands, so they count in its world, too. */
 static uint64_t
 read_stopwatch(void *user)
 {
     SimHost *host = user;
 
-    if (host->config.settings.slot_stats) {
+    if (host->config.settings.slot_stats || host->world->monitor != NULL) {
         host->stopwatch_ns += (uint64_t)SIM_COST_REQUEST_NS * host->slow_milli / 1000;
     }
     return host->stopwatch_ns;

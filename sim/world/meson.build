@@ -28,6 +28,7 @@ sim_sources += files(
   'history.c',
   'inbox.c',
   'memory.c',
+  'monitor.c',
   'movement.c',
   'mover.c',
   'network.c',

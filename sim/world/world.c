@@ -5,6 +5,7 @@
 #include "gauge.h"
 #include "listener.h"
 #include "memory.h"
+#include "monitor.h"
 #include "movement.h"
 #include "mover.h"
 #include "operator.h"
@@ -43,6 +44,7 @@ sim_world_new(const SimScenario *scenario, const SimWorldOptions *options,
     }
     world->story = sim_story_new(world->names);
     sim_clients_new(world);
+    world->monitor = sim_monitor_new(world);
     sim_world_lay_links(world);
     world->faults = sim_faults_new(world);
     world->warmers = g_ptr_array_new_with_free_func(sim_warmer_free);
@@ -80,6 +82,7 @@ sim_world_free(SimWorld *world)
         free_host(&world->hosts[i]);
     }
     world->listener->detach(world);
+    sim_monitor_free(world->monitor);
     sim_faults_free(world->faults);
     sim_clients_free(world->clients);
     g_ptr_array_unref(world->movers);
@@ -132,6 +135,8 @@ on_world_event(SimWorld *world, const SimEvent *event)
 {
     if (event->target == SIM_PHASE_TICK) {
         sim_world_on_phase(world);
+    } else if (event->target == SIM_MONITOR_TICK) {
+        sim_monitor_on_event(world->monitor);
     } else if (event->target & SIM_MOVER) {
         sim_mover_on_event(world, event->target & ~SIM_MOVER, event->arg[0]);
     } else if (event->target & SIM_REBALANCER) {

@@ -58,6 +58,7 @@ typedef struct SimInbox {
 
 #define SIM_STORE_FAILED (1u << 31) /* of a WORLD event's target: a full disk queue */
 #define SIM_WARMER (1u << 24)       /* the warmer in the other bits has its turn */
+#define SIM_MONITOR_TICK (1u << 23) /* the monitor has its turn */
 #define SIM_REBALANCER (1u << 25)   /* the tool in the other bits has its turn */
 #define SIM_ROOM (1u << 26)         /* a call of the host in the other bits has room */
 #define SIM_MOVER (1u << 27)        /* the mover of slots in the other bits has its turn */
@@ -132,6 +133,7 @@ typedef struct SimJudge SimJudge;
 typedef struct SimWorldOptions {
     uint64_t seed;
     bool pictures;                 /* record what `report` asks for */
+    bool monitor;                  /* run one, also if no expectation needs it */
     FILE *trace;                   /* every message and effect, one line each; or NULL */
     SimLive *live;                 /* its processes are the nodes; NULL: they are simulated */
     const SimProcesses *processes; /* with `live` */
@@ -191,6 +193,7 @@ struct SimWorld {
     GPtrArray *movers;              /* of SimMover: mover.h */
     GPtrArray *rebalancers;         /* rebalancer.h */
     SimMovement *movement;          /* or NULL */
+    struct SimMonitor *monitor;     /* or NULL */
     GArray *orders;                 /* of SimOrder: operator.h */
     uint32_t *by_address;           /* address number -> host index, SIM_NONE for nobody */
     uint32_t address_count;

@@ -2,6 +2,7 @@
 #include "call.h"
 #include "client.h"
 #include "fault.h"
+#include "monitor.h"
 #include "processes.h"
 #include "resolve.h"
 #include "world.h"
@@ -408,7 +409,9 @@ on_connection(void *user, OrrTime now, SimConnection connection, SimEnd end, Sim
     OrrEvent event = {.type = ORR_EVENT_LINK};
 
     (void)now;
-    if (end == SIM_END_CLIENT) {
+    if (world->monitor != NULL && at == sim_monitor_endpoint(world->monitor)) {
+        sim_monitor_on_connection(world->monitor, connection, what);
+    } else if (end == SIM_END_CLIENT) {
         if (at >= world->host_count ||
             !sim_call_on_connection(&world->hosts[at], connection, what)) {
             sim_clients_on_connection(world, connection, what);
@@ -429,7 +432,9 @@ on_stream(void *user, OrrTime now, SimConnection connection, SimEnd end, SimEndp
     OrrEvent event = {.type = ORR_EVENT_REQUEST};
 
     (void)now;
-    if (end == SIM_END_CLIENT) {
+    if (world->monitor != NULL && at == sim_monitor_endpoint(world->monitor)) {
+        sim_monitor_on_stream(world->monitor, connection, bytes);
+    } else if (end == SIM_END_CLIENT) {
         if (at >= world->host_count ||
             !sim_call_on_stream(&world->hosts[at], connection, bytes)) {
             sim_clients_on_stream(world, connection, bytes);
@@ -548,6 +553,9 @@ sim_world_lay_links(SimWorld *world)
         sim_set_add(nodes, i);
     }
     sim_clients_add_places(world, SIM_NONE, SIM_NONE, places);
+    if (world->monitor != NULL) {
+        sim_set_add(places, sim_monitor_endpoint(world->monitor));
+    }
     all_nodes = sim_set_selector(world, nodes);
     all_places = places->len > 0 ? sim_set_selector(world, places) : any;
     lay_rule(world, any, any, &lan);

@@ -9,6 +9,7 @@
 #include "client.h"
 #include "fault.h"
 #include "listener.h"
+#include "monitor.h"
 #include "rebalancer.h"
 #include "tracing.h"
 #include "world.h"
@@ -115,6 +116,9 @@ begin(SimWorld *world)
     sim_tracing_begin(world);
     sim_faults_begin(world);
     world->listener->on_begin(world);
+    if (world->monitor != NULL) {
+        sim_monitor_begin(world->monitor);
+    }
     if (world->movement != NULL) {
         sim_rebalancers_begin(world);
     }
