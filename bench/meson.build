@@ -17,6 +17,8 @@ if get_option('simulator')
   bench_sim = executable('bench_sim', 'sim.c', link_args: '-Wl,--wrap=orr_node_step',
     dependencies: [sim_dep, orrery_dep, glib_dep])
   benchmark('sim', bench_sim, args: ['600'], timeout: 600)
+  # alerts: recall, precision and delay of the monitor
+  executable('bench_alerts', 'alerts.c', dependencies: [sim_dep, orrery_dep, glib_dep, libm_dep])
   test('w1_digests', bench_w1, args: ['-e', '10000000', '-p', '10', '-q', 'wheel'],
     suite: 'bench', timeout: 120)
 endif
