@@ -5,8 +5,13 @@
 
 #define ROUND_SIZE (1u << 20) /* bytes; the last key may exceed it */
 #define READS_MAX 64u         /* of values, whose sizes are not known */
-#define ROUND_PART 50u /* of maxmemory, so that five runs side by side fit into the headroom   \
-                        */
+#define ROUND_PART                                                                             \
+    50u /* of maxmemory, so that five runs side by side fit into the headroom                  \
+         */
+/* A server's memory grows in steps: a small key may begin a page, or a table of slots. There
+ * are only so many kinds of pages and tables. */
+#define STEP_SIZE UINT64_C(16384)
+#define STEPS_MAX 128u
 #define HOPS_MAX 4u
 #define EXPIRY_SLACK_MS 1000 /* MIGRATE passes the time that is left, so an expiry drifts */
 #define KEY_SHOWN_MAX 200u
@@ -33,7 +38,7 @@ prepare_write(OrrWarm *self, const WarmNode *node, WarmJob *job)
         orr_warm_finish(self, job, first_pass(self, &self->status.counts.expired));
         return false;
     }
-    if (node->limit_bytes != 0 && job->cost_bytes > node->room_bytes) {
+    if (node->limit_bytes != 0 && job->cost_bytes + STEP_SIZE > node->room_bytes) {
         orr_warm_finish(self, job, &self->status.counts.no_room);
         return false;
     }
@@ -44,11 +49,18 @@ prepare_write(OrrWarm *self, const WarmNode *node, WarmJob *job)
     return true;
 }
 
+static bool
+fits(const WarmNode *node, uint64_t cost_bytes, uint32_t keys)
+{
+    return node->limit_bytes == 0 ||
+           (cost_bytes <= node->limit_bytes / ROUND_PART &&
+            cost_bytes + MIN(keys, STEPS_MAX) * STEP_SIZE <= node->room_bytes);
+}
+
 /* Moves jobs from the queue to `sent`. */
 static void
 choose(OrrWarm *self, WarmNode *node)
 {
-    uint64_t budget = MIN(node->room_bytes, node->limit_bytes / ROUND_PART);
     uint64_t cost = 0;
     size_t size = 0;
 
@@ -57,9 +69,8 @@ choose(OrrWarm *self, WarmNode *node)
         WarmJob *job = node->queue.first;
         bool writes = job->stage == WARM_WRITE;
 
-        if (writes &&
-            (node->info_until_ns <= self->now.mono_ns ||
-             (node->limit_bytes != 0 && cost > 0 && cost + job->cost_bytes > budget))) {
+        if (writes && (node->info_until_ns <= self->now.mono_ns ||
+                       (cost > 0 && !fits(node, cost + job->cost_bytes, count + 1)))) {
             return;
         }
         (void)warm_pop(&node->queue);

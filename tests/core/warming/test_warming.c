@@ -217,7 +217,8 @@ test_each_delete_has_its_own_guard(void)
     rig_free(&rig);
 }
 
-/* After a pause the machine asks for the memory again, and clients may have taken the room. */
+/* After a pause the machine asks for the memory again, and clients may have taken the room.
+ * Even a small key needs room for a page. */
 static void
 test_old_room_does_not_count(void)
 {
@@ -227,7 +228,7 @@ test_old_room_does_not_count(void)
     load(&rig, "a", 0);
     wait_ms(&rig, 0);
     T_FALSE(has_sent(&rig, "SET"));
-    answer_info(&rig, 0, "", PRIMARY "maxmemory:100000\r\nused_memory:89900\r\n", "*0\r\n");
+    answer_info(&rig, 0, "", PRIMARY "maxmemory:100000\r\nused_memory:86000\r\n", "*0\r\n");
 
     T_EQ(rig.requests, 0);
     T_EQ(orr_warm_status(rig.warm)->counts.no_room, 1);
