@@ -40,7 +40,7 @@ sim_model_warm_before(ModelHost *host, const OrrTapCommand *command)
     if (!is_of_warming(command)) {
         return;
     }
-    host->model->memory_before = sim_host_memory(host->host);
+    host->model->memory_before = orr_keyspace_used(orr_node_keyspace(host->host->node));
     if (strcmp(command->name, "info") == 0) {
         *budget_of(host->model, command->client) =
             (Budget){command->client, host->host->config.settings.maxmemory,
@@ -66,7 +66,7 @@ check_room(const ModelSight *sight)
 {
     SimModel *model = sight->host->model;
     Budget *budget = budget_of(model, sight->command->client);
-    uint64_t memory = sim_host_memory(sight->host->host);
+    uint64_t memory = orr_keyspace_used(orr_node_keyspace(sight->host->host->node));
 
     budget->used_bytes += memory - MIN(memory, model->memory_before);
     if (budget->is_lww) {
