@@ -79,7 +79,7 @@ def formats(node):
     lines = '{"key":"a","value":"say \\"hi\\", \\u00e9;\\nbye","ttl":3600}\n{"value":" x ","key":"{b}","ttl":null}\n{"key":"c","value":""}'
     forms = {
         "CSV": clean, "a byte-order mark": "\ufeff" + clean, "UTF-16": clean.encode("utf-16"), "no heading": clean.split("\n", 1)[1],
-        "semicolons and CRLF": 'Export\r\n\r\n"TTL (s)";"Key";"Value";Owner\r\n3 600;a;"say ""hi"", é;\nbye";x\r\n;;;\r\n;{b}; x ;\r\n0;c;;\r\n',
+        "semicolons and CRLF": 'Export\r\n\r\n"TTL (s)";"Key";"Value";Owner\r\n3 600;a;"say ""hi"", é;\nbye";x\r\n;;;\r\n;{b}; x ;\r\n0;c;;\r\n3600;Total;;\r\n',
         "CR and padding": 'key , value , ttl\ra , "say ""hi"", é;\nbye" , 1h\r{b} , " x "\rc , ',
         "dates": f'key\tvalue\texpires_at\na\t"say ""hi"", é;\nbye"\t{time.time() + 3600:.0f}\n{{b}}\t x \nc\t\nold\t1\t2001-01-01T00:00:00Z\n',
         "JSON Lines": lines, "a JSON array": "\ufeff[\r\n" + lines.replace("\n", ",\r\n") + "]",

@@ -254,6 +254,18 @@ make_row(SimRows *self, const Cells *cells, SimWarmRow *row)
                                                  : cells->at[index];
         }
     }
+
+    OrrBytes key = wanted[SIM_COLUMN_KEY];
+
+    if (key.size > 0 && (key.data[0] == ' ' || key.data[key.size - 1] == ' ')) {
+        sim_rows_note(self, "some keys begin or end with a blank, and keep it",
+                      ORR_BYTES_EMPTY);
+    }
+    if (wanted[SIM_COLUMN_VALUE].size == 0 &&
+        orr_bytes_equal(key, orr_bytes_of_string("Total"))) {
+        sim_rows_note(self, "left out, a row of sums: ", key);
+        return SIM_ROW_SKIPPED;
+    }
     return sim_rows_make(self, wanted, row);
 }
 
