@@ -69,7 +69,9 @@ warmer_at(const SimWorld *world, guint index)
 static void
 clear_link(gpointer link)
 {
-    g_clear_pointer(&((Link *)link)->input, g_byte_array_unref);
+    if (((Link *)link)->input != NULL) {
+        g_byte_array_unref(((Link *)link)->input);
+    }
 }
 
 void
@@ -293,7 +295,8 @@ stop(SimWarmer *self)
         hang_up(&g_array_index(self->links, Link, i));
     }
     g_array_set_size(self->links, 0);
-    g_clear_pointer(&self->machine, orr_warm_free);
+    orr_warm_free(self->machine);
+    self->machine = NULL;
 }
 
 static void
