@@ -55,7 +55,7 @@ def peak_kib(process):
 def measure(name):
     cluster = Cluster("orreryd", [1, 1, 1])
     if "used" in name:
-        cluster.run("SET", "other", 1)
+        cluster.servers[0].ask("SET", "{b}other", 1)  # An open connection would count as a client.
     nodes, client, begun, peak = node_seconds(cluster), sum(os.times()[2:4]), time.monotonic(), 0
     processes = start(name, cluster)
     while running := [process for process in processes if process.poll() is None]:
