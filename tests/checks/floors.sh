@@ -21,23 +21,25 @@ symbols() {
 # Prints "SOURCE I HEADER" for each #include of a header below the folder $1. The struct of a node
 # has a member of every layer, so all may include its header.
 includes() {
-    git grep --untracked -oE '^#include "[^"]+"' -- "$1" | tr -d '"' |
-        awk -F ':#include ' -v headers="$(git ls-files -co --exclude-standard "$1/*.h" | tr '\n' ' ')" '
+    git grep --untracked -oE '^#include ["<][^">]+' -- "$1" | tr -d '"<' | sed -E 's|include (\.\./)+|include |' |
+        awk -F ':#include ' -v root="$1" -v headers="$(git ls-files -co --exclude-standard "$1/*.h" | tr '\n' ' ')" '
         BEGIN { for (i = split(headers, all, " "); i > 0; i--) {
                     exists[all[i]]
                     for (end = all[i]; sub("^[^/]*/", "", end);) header[end] = all[i] } }
         { beside = $1; sub("[^/]*$", $2, beside) }
-        !(beside in exists) && $2 in header && $2 != "node/internal.h" { print $1, "I", header[$2] }'
+        !(beside in exists) && $2 in header && !(root == "core/node" && $2 == "node/internal.h") { print $1, "I", header[$2] }'
 }
 
 # layers ROOT FOLDER...: checks the folders of ROOT, from the highest to the lowest. `.` is ROOT itself.
+# Folders that are joined by + may call each other.
 layers() {
     local root=$1
     shift
     { symbols "$root" && includes "$root"; } | awk -v root="$root" -v order="$*" '
         function folder(source, part) { return split(substr(source, length(root) + 2), part, "/") > 1 ? part[1] : "." }
         function complain(text) { print text | "sort -u"; failed = 1 }
-        BEGIN { for (i = split(order, name, " "); i > 0; i--) depth[name[i]] = i }
+        BEGIN { for (i = split(order, name, " "); i > 0; i--)
+                    for (j = split(name[i], same, "+"); j > 0; j--) depth[same[j]] = i }
         !(folder($1) in depth) { complain(root "/" folder($1) " is no layer: list it in tests/checks/floors.sh"); next }
         $2 == "U" { uses[$1 " " $3]; next }
         $2 == "I" && (folder($3) in depth) && depth[folder($3)] < depth[folder($1)] {
@@ -57,11 +59,12 @@ layers() {
 
 layers sim hunt explore command shrink report live judge world language
 layers tools balance place top health warm audit rebalance plan remote protocol
+layers core node warming+health+routing+raft election+membership+lww+data+wire+rebalance+slotmap+placement+base+include
 layers core/node . commands lww clients epoch_vote rebalance moves cluster data base
 
 # The kind of replication answers: core/node/data/era.h. Only lww/ and the commands about lww itself look
 # at it. The files that put a node together may call its entry points, but ask it nothing.
-git grep --untracked -nE '(->|\.)lww\b|\b(orr_node_lww|orr_node_wants_lww|orr_lww_[a-z_]+) *\(|orr_era_(lww|stream) *[!=]=|[!=]= *&orr_era_|ORR_REPLICATION_LWW' \
+git grep --untracked -nE '(->|\.)lww\b|\b(orr_node_lww|orr_node_wants_lww|orr_lww_[a-z_]+) *\(|orr_era_(lww|stream) *[!=]=|[!=]= *&orr_era_|ORR_REPLICATION_LWW|settings(\.|->)(replication|active_replica)\b' \
     -- core/node ':!core/node/lww' ':!core/node/commands/*_lww.c' |
     sed 's/$/  <- this tests for lww: ask node->era.kind/' | grep . && status=1
 git grep --untracked -n '#include "node/lww/' -- core/node/commands ':!*_lww.c' |

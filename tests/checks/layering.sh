@@ -39,7 +39,7 @@ for program in "$1"/orrery "$1"/orreryd; do
 done
 
 # Includes point one way.
-includes() { git grep -nE "$1" -- "$2" | grep -v '^tests/'; }
+includes() { git grep --untracked -nE "$1" -- "$2" | grep -v '^tests/'; }
 includes '#include [<"](sim|live|config|bench|cli|tools)/' core && complain "core includes a host"
 includes '#include [<"](\.\./)*live/' sim && complain "sim includes live"
 includes '#include [<"](\.\./)*(sim|tools|cli)/' live && complain "live includes a part of orrery"
@@ -54,7 +54,7 @@ includes '#include <(stdio|unistd|time|poll|netdb|sys/|openssl/)|#include "cli/'
 includes '#include <glib' core/include && complain "a public header shows GLib"
 includes '#include <(gsl/|yaml\.h|stdio\.h|unistd\.h|sys/|time\.h|pthread\.h|arpa/|netinet/)' core &&
     complain "core includes what does I/O, tells the time, or is GPL"
-git grep -nE '(^|[^a-z])(static [a-z].*= *[0-9]+;$)' -- 'core/*.c' | grep -vE 'const|inline|#' &&
+git grep --untracked -nE '(^|[^a-z])(static [a-z].*= *[0-9]+;$)' -- 'core/*.c' | grep -vE 'const|inline|#' &&
     complain "core has state outside of its objects"
 # A committed link named build-tools would replace the folder of that name in other clones.
 git ls-files -- 'build*' | grep . && complain "files of a build are committed"

@@ -27,6 +27,8 @@ only '\borr_members_(set_(primary|self|state|slot_count)|merge_(shard|member)|ad
 only '\borr_members_(settle|firm_up|restore_departed|note_(voter|twin|knowing))\b' "$kinds"
 only 'context(\.|->)current_epoch *(=[^=]|\+[+=])|\+\+[a-z>.-]*current_epoch|\borr_election_new_epoch\b' "cluster/apply|$kinds"
 only '\borr_election_((seek|has|end)_accord|promises|electors|resume|yield)\b' "$kinds"
+grep -rnE --include='*.[ch]' 'shard->(primary|epoch|since) *(=[^=]|[-+][-+=])|(\+\+|--)[a-z_>()-]*shard->epoch' . |
+    sed 's/$/  <- this changes a shard directly: use orr_map_propose()/' | grep . && status=1
 only '#include "node/epoch_vote/' "parts|$kinds"
 
 # Higher layers keep the open moves, the plan and the era. Each has one function that changes them, and apply.c calls it.
