@@ -38,13 +38,13 @@ typedef enum OrrStoreMoment {
 } OrrStoreMoment;
 
 /* Moments at which a kind may have work. It ignores those that it does not need. */
-typedef enum OrrNotice {
+typedef enum OrrKindNotice {
     ORR_NOTICE_CHANGED,    /* members or slots have changed in this step */
     ORR_NOTICE_FENCE,      /* the node has looked at its lease */
     ORR_NOTICE_REIGN,      /* the node leads its shard in another epoch, or no longer */
     ORR_NOTICE_OPEN_SLOTS, /* a primary has worked on its moves of keys */
     ORR_NOTICE_PLAN,       /* the time of orr_rebalance_wake() has come */
-} OrrNotice;
+} OrrKindNotice;
 
 typedef struct OrrCoordinator {
     /* Create and free the kind's own state, node->coordination. */
@@ -66,7 +66,7 @@ typedef struct OrrCoordinator {
     /* Applies or ignores what a peer or the disk says. Returns the verdict of orr_map_apply(),
      * or ORR_MERGE_KNOWN. */
     OrrMerge (*hear)(OrrNode *node, const OrrMapChange *news, OrrEffects *out);
-    void (*notice)(OrrNode *node, OrrNotice what, OrrEffects *out);
+    void (*notice)(OrrNode *node, OrrKindNotice what, OrrEffects *out);
     /* As for the other parts of a node: parts.h. */
     void (*time)(OrrNode *node, OrrEffects *out);
     OrrTime (*deadline)(const OrrNode *node);

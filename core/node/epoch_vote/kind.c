@@ -28,7 +28,7 @@ reset(OrrNode *node)
 }
 
 static void
-notice(OrrNode *node, OrrNotice what, OrrEffects *out)
+notice(OrrNode *node, OrrKindNotice what, OrrEffects *out)
 {
     switch (what) {
     case ORR_NOTICE_CHANGED:
