@@ -148,6 +148,30 @@ def refusals(node):
     check("no journal of" in warm(node, save("a,1\n"), "--journal", save("precious", "other"))["errors"], "another file is no journal")
 
 
+def paused(node, *words):
+    """A run on the emptied node, stopped in the middle of its load."""
+    node.ask("FLUSHALL")
+    process = begin(node, *words, *SLOWLY, "--keys-per-second", 1000)
+    need(lambda: node.ask("DBSIZE") > 500, "the load begins")
+    process.send_signal(signal.SIGSTOP)
+    return process
+
+
+def file_changes(node):
+    """The file is larger than the reader's buffer, and keeps its size."""
+    def write(letter):
+        return save("".join(f"k{n},{letter * 700}\n" for n in range(2000)), "changing")
+
+    process = paused(node, write("v"))
+    path = write("w")
+    process.send_signal(signal.SIGCONT)
+    said = outcome(process)
+    check(said["code"] == 74 and "has changed" in said["errors"], "a file that is rewritten stops the run", said)
+    check(set(read_all(node).values()) == {b"v" * 700}, "before it stores a byte of the new content")
+    warm(node, path, "--rollback")
+    check(node.ask("DBSIZE") == 0, "and the run can be taken back")
+
+
 def size_of(servers):
     return sum(server.ask("DBSIZE") for server in servers)
 
@@ -267,7 +291,7 @@ def on_valkey():
 
 def on_files():
     node = Cluster("orreryd", [1]).servers[0]
-    for part in (fills_by_priority, formats, bad_rows, large_rows, refusals):
+    for part in (fills_by_priority, formats, bad_rows, large_rows, file_changes, refusals):
         part(node)
 
 

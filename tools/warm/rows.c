@@ -30,6 +30,28 @@ fail_io(SimRows *self, SimFault fault, const char *verb)
     return false;
 }
 
+/* A write sets the time of a file before its bytes, so this check follows a read. A file that
+ * is renamed over this one changes nothing that the run reads. */
+static bool
+is_unchanged(SimRows *self)
+{
+    struct stat now;
+
+    if (fstat(self->fd, &now) != 0) {
+        return fail_io(self, SIM_FAULT_IO, "read");
+    }
+    if (S_ISREG(now.st_mode) && (now.st_size != self->facts.st_size ||
+                                 now.st_mtim.tv_sec != self->facts.st_mtim.tv_sec ||
+                                 now.st_mtim.tv_nsec != self->facts.st_mtim.tv_nsec)) {
+        g_set_error(self->sheet.error, SIM_FAULT, SIM_FAULT_IO,
+                    "%s has changed during the run, and loaded keys have its old values; "
+                    "take them back with --rollback, and run again when the file is complete",
+                    self->sheet.path);
+        return false;
+    }
+    return true;
+}
+
 /* Converts as much of `input` as is whole. False: it is damaged. */
 static bool
 convert(GIConv converter, GString *input, GString *output)
@@ -88,13 +110,13 @@ spool(SimRows *self, const char *folder, const char *encoding)
         (void)lseek(self->fd, 0, SEEK_SET);
         converter = g_iconv_open("UTF-8", encoding);
     }
-    good = copy_all(self, copy, converter);
+    good = copy_all(self, copy, converter) && is_unchanged(self);
     if (converter != NULL) {
         g_iconv_close(converter);
     }
     (void)dup2(fd, self->fd);
     (void)fclose(copy);
-    return good;
+    return good && (fstat(self->fd, &self->facts) == 0 || fail_io(self, SIM_FAULT_IO, "read"));
 }
 
 static bool
@@ -116,6 +138,9 @@ read_more(SimRows *self)
 
     if (size < 0) {
         return fail_io(self, SIM_FAULT_IO, "read");
+    }
+    if (!is_unchanged(self)) {
+        return false;
     }
     self->digest = sim_value_hash(orr_bytes(self->buffer + kept, (size_t)size), self->digest);
     self->offset += (uint64_t)size;
@@ -205,7 +230,6 @@ sim_rows_new(const char *path, SimRowsFormat format, const char *folder, GPtrArr
     SimRows *self = g_new0(SimRows, 1);
     bool is_input = strcmp(path, "-") == 0;
     OrrRequestLimits limits = orr_request_limits_default();
-    struct stat facts;
 
     self->sheet =
         (SimSheet){.path = g_strdup(is_input ? "standard input" : path), .error = error};
@@ -220,9 +244,9 @@ sim_rows_new(const char *path, SimRowsFormat format, const char *folder, GPtrArr
     self->parser = orr_request_parser_new(&limits);
     self->fd = is_input ? dup(STDIN_FILENO) : open(path, O_RDONLY | O_CLOEXEC);
     sim_rows_rewind(self);
-    if (self->fd < 0 || fstat(self->fd, &facts) != 0) {
+    if (self->fd < 0 || fstat(self->fd, &self->facts) != 0) {
         (void)fail_io(self, SIM_FAULT_NO_FILE, "read");
-    } else if ((S_ISREG(facts.st_mode) || spool(self, folder, NULL)) &&
+    } else if ((S_ISREG(self->facts.st_mode) || spool(self, folder, NULL)) &&
                look_at_beginning(self, folder)) {
         sim_rows_rewind(self);
         return self;

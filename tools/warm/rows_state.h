@@ -3,6 +3,7 @@
 #define SIM_WARM_ROWS_STATE_H
 
 #include <orrery/resp.h>
+#include <sys/stat.h>
 
 #include "cli/sheet.h"
 #include "rows.h"
@@ -32,8 +33,9 @@ struct SimRows {
     SimRowsFormat format;
     GPtrArray *notes;
     int fd;
-    uint64_t begin;  /* in the file, after a byte-order mark */
-    uint64_t offset; /* of the next read */
+    struct stat facts; /* of the file, before the first read */
+    uint64_t begin;    /* in the file, after a byte-order mark */
+    uint64_t offset;   /* of the next read */
     uint64_t digest;
     uint8_t *buffer;
     size_t room;
