@@ -172,6 +172,16 @@ def file_changes(node):
     check(node.ask("DBSIZE") == 0, "and the run can be taken back")
 
 
+def rollback_selects_nothing(node):
+    node.ask("FLUSHALL")
+    path = save("a,1\nb,2\n")
+    warm(node, path, "--keep-journal")
+    for words in (["--match", "a"], ["--slots", "0-9"], ["--namespace", "a"], ["--tag", "a"]):
+        said = warm(node, path, "--rollback", *words)
+        check(said["code"] == 64 and "cannot select" in said["errors"] and node.ask("DBSIZE") == 2, f"--rollback refuses {words[0]}", said)
+    has(warm(node, path, "--rollback"), "and works without a selection", code=0, rolled_back=2)
+
+
 def size_of(servers):
     return sum(server.ask("DBSIZE") for server in servers)
 
@@ -291,7 +301,7 @@ def on_valkey():
 
 def on_files():
     node = Cluster("orreryd", [1]).servers[0]
-    for part in (fills_by_priority, formats, bad_rows, large_rows, file_changes, refusals):
+    for part in (fills_by_priority, formats, bad_rows, large_rows, file_changes, rollback_selects_nothing, refusals):
         part(node)
 
 

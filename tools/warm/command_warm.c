@@ -67,6 +67,20 @@ read_verify(Run *self)
 }
 
 static const char *
+check_rollback(const Run *self)
+{
+    static const SimOption SELECTIONS[] = {SIM_SELECTION_OPTIONS};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(SELECTIONS); i++) {
+        if (has(self, SELECTIONS[i].name)) {
+            return "--rollback takes back all keys of the journal, and cannot select some; "
+                   "leave out --match, --slots and the like";
+        }
+    }
+    return has(self, "dry-run") ? "give either --rollback or --dry-run" : NULL;
+}
+
+static const char *
 read_options(Run *self)
 {
     static const char *const FORMATS[] = {
@@ -109,10 +123,10 @@ read_options(Run *self)
     if (self->warm.first_count > SIM_WARM_FIRST_MAX) {
         return "give at most 16 patterns with --first";
     }
-    if (has(self, "rollback") && has(self, "dry-run")) {
-        return "give either --rollback or --dry-run";
+    if (!read_verify(self)) {
+        return "--verify wants a number of keys, all or none";
     }
-    return read_verify(self) ? NULL : "--verify wants a number of keys, all or none";
+    return has(self, "rollback") ? check_rollback(self) : NULL;
 }
 
 /* The source */
