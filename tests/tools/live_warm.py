@@ -182,6 +182,24 @@ def rollback_selects_nothing(node):
     has(warm(node, path, "--rollback"), "and works without a selection", code=0, rolled_back=2)
 
 
+def journal_has_one_source(node):
+    def piped(content, *words):
+        return subprocess.run([ORRERY, "warm", str(node), "-", *PATIENT, *words], input=content, capture_output=True, text=True, check=False)
+
+    node.ask("FLUSHALL")
+    journal = json.loads(piped("a,1\n", "--keep-journal").stdout)["journal"]
+    check(piped("b,2\n", "--rollback").returncode == 64 and node.ask("DBSIZE") == 1, "another pipe rolls nothing back")
+    check(piped("a,1\n", "--rollback").returncode == 0 and node.ask("DBSIZE") == 0, "the same bytes do")
+    node.ask("CONFIG", "SET", "maxmemory", int(node.ask("INFO", "memory").split(b"used_memory:")[1].split()[0]) * 10 // 9 + 1000000)
+    check(piped("a,1\nlarge," + "x" * 3000000 + "\n").returncode == 1, "a piped run stays unfinished")
+    node.ask("CONFIG", "SET", "maxmemory", 0)
+    done = piped("b,2\n")
+    check(done.returncode == 64 and "--journal" in done.stderr and os.path.exists(journal), "another pipe leaves its journal alone", done)
+    for words in ([], ["--rollback"]):
+        has(warm(node, save("b,2\n"), "--journal", journal, *words), "and so does a file", code=64)
+    has(warm(node, journal, "--journal", journal, "--rollback"), "the journal alone takes the run back", code=0, rolled_back=1)
+
+
 def size_of(servers):
     return sum(server.ask("DBSIZE") for server in servers)
 
@@ -301,7 +319,7 @@ def on_valkey():
 
 def on_files():
     node = Cluster("orreryd", [1]).servers[0]
-    for part in (fills_by_priority, formats, bad_rows, large_rows, file_changes, rollback_selects_nothing, refusals):
+    for part in (fills_by_priority, formats, bad_rows, large_rows, file_changes, rollback_selects_nothing, journal_has_one_source, refusals):
         part(node)
 
 

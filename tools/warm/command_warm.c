@@ -152,11 +152,64 @@ connect_source(Run *self)
 }
 
 static bool
+open_rows(Run *self)
+{
+    SimWarm *warm = &self->warm;
+    g_autofree char *folder = g_path_get_dirname(warm->journal->path);
+
+    if (warm->rows == NULL) {
+        warm->rows = sim_rows_new(self->from_file ? self->from : self->list_path,
+                                  self->from_file ? self->format : SIM_ROWS_NAMES, folder,
+                                  warm->notes, &warm->error);
+    }
+    return warm->rows != NULL;
+}
+
+static bool
+is_pipe(const char *name)
+{
+    return strcmp(name, "-") == 0 || strcmp(name, "/dev/stdin") == 0 ||
+           g_str_has_prefix(name, "/dev/fd/") ||
+           (g_file_test(name, G_FILE_TEST_EXISTS) &&
+            !g_file_test(name, G_FILE_TEST_IS_REGULAR));
+}
+
+/* A journal with keys belongs to one source. Pipes share their names, so their bytes count. */
+static bool
+claim_journal(Run *self)
+{
+    SimWarm *warm = &self->warm;
+    SimJournal *journal = warm->journal;
+    g_autofree char *path = g_canonicalize_filename(journal->path, NULL);
+    uint64_t source = sim_value_hash(orr_bytes_of_string(self->name), 0);
+
+    if (has(self, "rollback") && strcmp(self->name, path) == 0) {
+        return true;
+    }
+    if (is_pipe(self->name) &&
+        (!open_rows(self) || !sim_rows_identify(warm->rows, &source, &warm->error))) {
+        return false;
+    }
+    if (sim_journal_is_empty(journal)) {
+        journal->head.source = source;
+        return sim_journal_save_head(journal, &warm->error);
+    }
+    if (journal->head.source != source) {
+        g_set_error(
+            &warm->error, SIM_FAULT, SIM_FAULT_USAGE,
+            "the journal %s belongs to another source; give this run its own with "
+            "--journal FILE. To take the other run back, give its source, or its journal "
+            "both as the source and with --journal, and add --rollback",
+            path);
+    }
+    return warm->error == NULL;
+}
+
+static bool
 open_source(Run *self)
 {
     SimWarm *warm = &self->warm;
     SimJournalHead *head = &warm->journal->head;
-    g_autofree char *folder = g_path_get_dirname(warm->journal->path);
     g_autofree char *text =
         g_strdup_printf("%s\n%s\n%d%d", self->name, warm->walk->selection->text,
                         has(self, "hottest"), self->format);
@@ -169,10 +222,7 @@ open_source(Run *self)
          (!is_listed && !sim_warm_list(warm, self->list_path, has(self, "hottest"))))) {
         return false;
     }
-    warm->rows = sim_rows_new(self->from_file ? self->from : self->list_path,
-                              self->from_file ? self->format : SIM_ROWS_NAMES, folder,
-                              warm->notes, &warm->error);
-    if (warm->rows == NULL || !sim_warm_read_ahead(warm)) {
+    if (!open_rows(self) || !sim_warm_read_ahead(warm)) {
         return false;
     }
     if (head->request != request || head->content != warm->content) {
@@ -229,7 +279,8 @@ open_journal(Run *self)
     if (warm->journal != NULL && warm->journal->head.phase == SIM_JOURNAL_DONE &&
         !has(self, "rollback")) {
         g_set_error(&warm->error, SIM_FAULT, SIM_FAULT_USAGE,
-                    "the journal %s is that of a finished run; delete it, or add --rollback",
+                    "the journal %s is that of a finished run; delete it, add --rollback, "
+                    "or name another with --journal",
                     path);
     }
     return warm->error == NULL;
@@ -247,7 +298,8 @@ work(Run *self)
     if (self->rolls_back && !has(self, "rollback")) {
         g_ptr_array_add(warm->notes, g_strdup("went on with the rollback of an earlier run"));
     }
-    if ((!self->rolls_back && !open_source(self)) || !sim_warm_start(warm)) {
+    if (!claim_journal(self) || (!self->rolls_back && !open_source(self)) ||
+        !sim_warm_start(warm)) {
         return;
     }
     if (has(self, "dry-run")) {

@@ -14,7 +14,7 @@
 
 #include "remote/servers.h"
 
-#define SIM_JOURNAL_NODES 25u
+#define SIM_JOURNAL_NODES 24u
 
 typedef enum SimJournalPhase {
     SIM_JOURNAL_LOADS,
@@ -26,6 +26,7 @@ typedef enum SimJournalPhase {
 typedef struct SimJournalHead {
     char magic[16];
     uint64_t phase;
+    uint64_t source;                   /* a digest of its name, or of the bytes of a pipe */
     uint64_t request;                  /* a digest of the source's name and the selection */
     uint64_t content;                  /* a digest of the entries and their order */
     uint64_t stamp;                    /* OrrWarmStatus.stamp */

@@ -280,6 +280,20 @@ sim_rows_digest(const SimRows *rows)
     return rows->digest;
 }
 
+bool
+sim_rows_identify(SimRows *rows, uint64_t *digest, GError **error)
+{
+    rows->sheet.error = error;
+    for (sim_rows_rewind(rows); !rows->at_end; rows->rest.size = 0) {
+        if (!read_more(rows)) {
+            return false;
+        }
+    }
+    *digest = rows->digest;
+    sim_rows_rewind(rows);
+    return true;
+}
+
 void
 sim_rows_skip(SimRows *rows, size_t size)
 {
