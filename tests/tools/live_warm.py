@@ -80,7 +80,7 @@ def formats(node):
     forms = {
         "CSV": clean, "a byte-order mark": "\ufeff" + clean, "UTF-16": clean.encode("utf-16"), "no heading": clean.split("\n", 1)[1],
         "semicolons and CRLF": 'Export\r\n\r\n"TTL (s)";"Key";"Value";Owner\r\n3 600;a;"say ""hi"", é;\nbye";x\r\n;;;\r\n;{b}; x ;\r\n0;c;;\r\n3600;Total;;\r\n',
-        "CR and padding": 'key , value , ttl\ra , "say ""hi"", é;\nbye" , 1h\r{b} , " x "\rc , ',
+        "CR and padding": 'key , value , ttl\ra , "say ""hi"", é;\nbye" , 1h\r{b} , " x "\rc , , ',
         "dates": f'key\tvalue\texpires_at\na\t"say ""hi"", é;\nbye"\t{time.time() + 3600:.0f}\n{{b}}\t x \nc\t\nold\t1\t2001-01-01T00:00:00Z\n',
         "JSON Lines": lines, "a JSON array": "\ufeff[\r\n" + lines.replace("\n", ",\r\n") + "]",
         "RESP": encode("SETEX", "a", 3600, wanted[b"a"]) + encode("MSET", "{b}", " x ", "c", ""),
@@ -104,6 +104,7 @@ def bad_rows(node):
             ('key,value\na,"1\n2"\nb,1,2\n', ":4:1: 3 cells"), ('key,value\na,1\nb,"2\n', ":3:1: a quote"), ("key,value\na,1\nb\n", ":3:1: the row has no value"),
             ("key,value,ttl\na,1,soon\n", ":2:1: ttl 'soon'"), ("key,value,ttl\na,1,1900000000\n", "expires_at"), ("key,data\na,1\n", "must name"),
             ('{"key":"a","value":1}\n{"key":"b","value":x}\n', ":2:1: a value"), ('{"key":"a","value":1}\n\n{"key":"b","val', ":3:1: "),
+            ("key,value,ttl\na,1,60\nb,trunc", ":3:1: the last row has 2 of 3"), ("a,1,60\nb,trunc", ":2:1: the last row has 2 of 3"),
             ("SET a 1\nLPUSH b 1\n", ":2:1: LPUSH"), ("HSET h a 1\nSET b 1\nHSET h b 1\n", ":3:1: the hash 'h'"),
             (encode("SET", "a", 1) + encode("SET", "b", 1)[:-3], ":8:1: the file ends"), (gzip.compress(b"a,1\n"), "gzip -dk")]:
         done = orrery("warm", node, save(content))

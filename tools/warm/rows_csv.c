@@ -112,7 +112,7 @@ take_heading(SimRows *self, const Cells *cells)
             self->index[column] = i;
         }
     }
-    self->width = cells->count;
+    self->width = self->first_width = cells->count;
     return cells->fault == NULL && self->index[SIM_COLUMN_KEY] != SIZE_MAX &&
            self->index[SIM_COLUMN_VALUE] != SIZE_MAX;
 }
@@ -187,6 +187,7 @@ assume_columns(SimRows *self)
                                     "the heading must name the columns key and value");
         }
     }
+    self->first_width = cells.count;
     self->width = SIM_COLUMN_PRIORITY + 1;
     for (size_t i = 0; i < SIM_COLUMNS; i++) {
         self->index[i] = i < self->width ? i : SIZE_MAX;
@@ -244,6 +245,12 @@ make_row(SimRows *self, const Cells *cells, SimWarmRow *row)
             "%zu cells in a table of %zu; put quotes around a cell with '%c' "
             "in it",
             cells->filled, self->width, self->separator);
+    }
+    if (cells->count < self->first_width && self->rest.data[cells->size - 1] != self->newline) {
+        return SIM_ROWS_REFUSE(self,
+                               "the last row has %zu of %zu cells and no line end; "
+                               "if the file is not cut off, add the line end",
+                               cells->count, self->first_width);
     }
     g_string_truncate(g_string_set_size(self->scratch, cells->size), 0);
     for (size_t i = 0; i < SIM_COLUMNS; i++) {

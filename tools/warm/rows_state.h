@@ -51,6 +51,7 @@ struct SimRows {
     size_t heading_line; /* 0: there is none */
     GString *heading;
     size_t width;
+    size_t first_width;        /* cells of the heading, or else of the first row */
     size_t index[SIM_COLUMNS]; /* SIZE_MAX: there is no such column */
 
     /* RESP */
