@@ -201,6 +201,20 @@ def journal_has_one_source(node):
     has(warm(node, journal, "--journal", journal, "--rollback"), "the journal alone takes the run back", code=0, rolled_back=1)
 
 
+def resumes_after_flush(node):
+    path, wanted = table(1500, "flushed")
+    for verify in ("1000", "none"):
+        process = paused(node, path)
+        process.send_signal(signal.SIGINT)
+        process.send_signal(signal.SIGCONT)
+        outcome(process)
+        node.ask("FLUSHALL")
+        said = warm(node, path, "--verify", verify)
+        check(said["resumed"] > 0 and "run the command again" in str(said), f"a resume after a flush warns with --verify {verify}", said)
+    warm(node, path)
+    same(read_all(node), wanted, "and the next run loads the rest")
+
+
 def size_of(servers):
     return sum(server.ask("DBSIZE") for server in servers)
 
@@ -320,7 +334,7 @@ def on_valkey():
 
 def on_files():
     node = Cluster("orreryd", [1]).servers[0]
-    for part in (fills_by_priority, formats, bad_rows, large_rows, file_changes, rollback_selects_nothing, journal_has_one_source, refusals):
+    for part in (fills_by_priority, formats, bad_rows, large_rows, file_changes, rollback_selects_nothing, journal_has_one_source, resumes_after_flush, refusals):
         part(node)
 
 

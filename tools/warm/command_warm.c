@@ -240,6 +240,29 @@ open_source(Run *self)
 
 /* The run */
 
+/* The run cannot tell a client's delete from a flush, and so leaves the choice to the user. */
+static void
+note_losses(Run *self)
+{
+    SimWarm *warm = &self->warm;
+    const char *again = has(self, "keep-journal")
+                            ? "delete the journal and run the command again"
+                            : "run the command again";
+
+    if (warm->status->counts.missing > 0) {
+        g_ptr_array_add(warm->notes,
+                        g_strdup_printf(SIM_U64
+                                        " of " SIM_U64 " compared keys are gone; "
+                                        "if the cluster was flushed or has lost them, %s",
+                                        warm->status->counts.missing, warm->compared, again));
+    } else if (warm->resumed > 0 && warm->sample == 0) {
+        g_ptr_array_add(warm->notes,
+                        g_strdup_printf("the keys of the earlier run were not compared; "
+                                        "if the cluster was flushed since, %s",
+                                        again));
+    }
+}
+
 static bool
 load(Run *self)
 {
@@ -317,6 +340,7 @@ work(Run *self)
                         (has(self, "strict") && counts->different + counts->missing > 0);
     if (!self->rolls_back) {
         self->result = counts->no_room + failed + warm->unread > 0 ? "incomplete" : "done";
+        note_losses(self);
     } else if (sim_warm_roll_back(warm)) {
         self->result = counts->failed > failed ? "failed" : "rolled back";
     }
