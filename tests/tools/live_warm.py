@@ -146,6 +146,7 @@ def refusals(node):
     for server, word in ((node, "replication: lww"), (spread, "hash-slot-by: field")):
         said = warm(server, save("a,1\n"))
         check(said["code"] == 1 and word in said["errors"] and server.ask("DBSIZE") == 0, f"{word} is refused", said)
+    has(warm(node, save("a,1\n"), "--strict", "--verify", "none"), "--strict needs a comparison", code=64)
     check("no journal of" in warm(node, save("a,1\n"), "--journal", save("precious", "other"))["errors"], "another file is no journal")
 
 

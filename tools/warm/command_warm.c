@@ -126,6 +126,9 @@ read_options(Run *self)
     if (!read_verify(self)) {
         return "--verify wants a number of keys, all or none";
     }
+    if (has(self, "strict") && self->warm.sample == 0) {
+        return "--strict needs keys to compare; leave it out, or give --verify a number or all";
+    }
     return has(self, "rollback") ? check_rollback(self) : NULL;
 }
 
