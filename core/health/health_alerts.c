@@ -163,12 +163,48 @@ notify(OrrHealth *self, HealthAlert *alert, OrrNoticeKind kind)
     alert->told_round = self->round;
 }
 
+/* A restored alert waits for its cause to return, until the node is seen to be well. */
+static bool
+awaits_cause(OrrHealth *self, const HealthAlert *alert)
+{
+    OrrAnomalyKind kind = alert->view.cause.kind;
+
+    if (!alert->restored || self->round - alert->began_round >= RESTORED_ROUNDS) {
+        return false;
+    }
+    for (guint i = 0; i <= self->nodes->len; i++) {
+        const HealthNode *node = health_subject(self, i);
+
+        if (is_cause(alert, node, kind) && (node == &self->whole || health_is_up(node)) &&
+            node->finding[kind].calm >= HEALTH_CALM_ROUNDS) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* False: the alert only waits for its calm rounds to pass, so a reminder would be untrue. */
+static bool
+has_condition(OrrHealth *self, const HealthAlert *alert)
+{
+    for (guint i = 0; i <= self->nodes->len; i++) {
+        const HealthFinding *finding = health_subject(self, i)->finding;
+
+        for (size_t kind = 0; kind < ORR_ANOMALY_KINDS; kind++) {
+            if (finding[kind].alert == alert->view.id && finding[kind].streak > 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* False: the alert has no anomaly left. */
 static bool
-refresh(const OrrHealth *self, HealthAlert *alert)
+refresh(OrrHealth *self, HealthAlert *alert)
 {
     OrrAnomaly *cause = &alert->view.cause;
-    bool stands = alert->restored && self->round - alert->began_round < RESTORED_ROUNDS;
+    bool stands = awaits_cause(self, alert);
     const OrrAnomaly *named = NULL; /* the cause, or else one of its kind that still stands */
 
     alert->view.silenced = true;
@@ -209,7 +245,7 @@ review(OrrHealth *self, HealthAlert *alert, int64_t wall_ms)
     } else if (alert->is_acknowledged) {
         notify(self, alert, ORR_NOTICE_ACKNOWLEDGED);
     } else if (remind_rounds > 0 && !alert->view.acknowledged && !alert->view.silenced &&
-               self->round - alert->told_round >= remind_rounds) {
+               self->round - alert->told_round >= remind_rounds && has_condition(self, alert)) {
         notify(self, alert, ORR_NOTICE_REMINDER);
     }
     alert->is_new = false;

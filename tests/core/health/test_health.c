@@ -308,6 +308,40 @@ test_a_restart_keeps_the_alert(void)
     rig_free(&rig);
 }
 
+/* The nodes come back after the restart of the host, or before it. */
+static void
+test_a_restored_alert_recovers_in_ten_rounds(void)
+{
+    for (unsigned down_rounds = 0; down_rounds <= 3; down_rounds += 3) {
+        Rig old = rig_new(20);
+        Rig rig = rig_new(0);
+
+        play(&old, 5, replica_down);
+        play(&old, 5, two_replicas_down);
+        T_EQ(orr_health_restore_alert(rig.health, orr_health_alert(old.health, 0)), ORR_OK);
+        play(&rig, down_rounds, two_replicas_down);
+        g_string_truncate(rig.notices, 0);
+        play(&rig, 9, NULL);
+        T_NOTICES(rig, "");
+        play(&rig, 1, NULL);
+        T_NOTICES(rig, "recovered 1 warning node-down;");
+        rig_free(&old);
+        rig_free(&rig);
+    }
+}
+
+/* The reminder is due five rounds after the node has come back. */
+static void
+test_no_reminder_comes_while_an_alert_recovers(void)
+{
+    Rig rig = rig_new(20);
+
+    play(&rig, 3597, replica_down);
+    play(&rig, 10, NULL);
+    T_NOTICES(rig, "firing 1 warning node-down;recovered 1 warning node-down;");
+    rig_free(&rig);
+}
+
 static void
 says_anything(Rig *rig)
 {
@@ -348,6 +382,8 @@ static const Test tests[] = {
     TEST(test_flapping),
     TEST(test_a_silence_covers_only_its_node),
     TEST(test_a_restart_keeps_the_alert),
+    TEST(test_a_restored_alert_recovers_in_ten_rounds),
+    TEST(test_no_reminder_comes_while_an_alert_recovers),
     TEST(test_extreme_numbers),
 };
 
