@@ -17,6 +17,7 @@ import sys
 import tempfile
 import threading
 import time
+import types
 import urllib.request
 
 from rigs import peers
@@ -284,9 +285,14 @@ def check_mistakes(node):
     (WORK / "text").write_text("This is no database, and must stay as it is.\n" * 20)
     with contextlib.closing(sqlite3.connect(WORK / "other.db")) as other:
         other.execute("CREATE TABLE mine (a)")
+    os.link(HISTORY, WORK / "link.html")
     for code, said, *words in (
             (64, "wants the address", "health"), (64, "not within", "health", at(node), "-i", "1ms"),
-            (64, "need --history", "health", at(node), "--since", "1h"), (74, "refused", "health", f"127.0.0.1:{free_port()}"),
+            (64, "need --history", "health", at(node), "--since", "1h"),
+            (74, "refused; if this node is down, name another", "health", f"127.0.0.1:{free_port()}"),
+            (64, "would replace", "health", at(node), "--history", HISTORY, "--html", HISTORY),
+            (64, "would replace", "health", at(node), "--history", HISTORY, "--html", "link.html"),
+            (64, "would replace", "health", at(node), "--html", "other.db"),
             (66, "No such file", "health", at(node), "--history", "missing"), (66, "No such file", "alerts", "missing"),
             (74, "No such file", "health", at(node), "-i", "50ms", "--html", "missing/page.html"),
             (65, "is no history", "monitor", at(node), "--history", "text"),
@@ -297,6 +303,30 @@ def check_mistakes(node):
         done = orrery(*words)
         check(done.returncode == code and said in done.stderr, f"{code} and a message: {words[0]} {said}", done)
     check((WORK / "text").read_text().count("must stay") == 20, "a foreign file is unchanged")
+
+
+def check_other_cluster(node):
+    """A history belongs to a cluster that has one of its ids or addresses."""
+    (own_id, address), = sql("SELECT id, node FROM nodes")
+    stranger = ("f" * 40, f"127.0.0.1:{free_port()}")
+    sql("UPDATE nodes SET id = ?, node = ?", *stranger)
+    for command in "health", "monitor":
+        done = orrery(command, at(node), "--history", HISTORY)
+        check(done.returncode == 65 and "another cluster" in done.stderr and not done.stdout, f"{command} refuses another history", done)
+    check(sql("SELECT id, node FROM nodes") == [stranger], "which keeps its nodes")
+    for row in (own_id, stranger[1]), (stranger[0], address):
+        sql("UPDATE nodes SET id = ?, node = ?", *row)
+        done = orrery("health", at(node), "-i", "50ms", "--history", HISTORY)
+        check(done.returncode in (0, 1), "one id or one address is enough", done)
+
+
+def check_start_without_named_node():
+    since_ms = time.time() * 1000
+    monitor = start_monitor(types.SimpleNamespace(port=free_port()))
+    query = "SELECT up, slots FROM fine WHERE node = '' AND at_ms > ? ORDER BY at_ms LIMIT 1"
+    eventually(lambda: sql(query, since_ms), "a monitor whose named node is down writes a row")
+    check(sql(query, since_ms) in ([(1, 16384)], [(None, 16384)]), "which shows no outage", sql(query, since_ms))
+    stop(monitor)
 
 
 def check_locked_file(node):
@@ -318,6 +348,8 @@ def check_files():
     check_retention(node)
     check_page(node)
     check_bound(node)
+    check_start_without_named_node()
+    check_other_cluster(node)
     check_mistakes(node)
     check_locked_file(node)
 

@@ -29,7 +29,8 @@ look(SimPoller *poller, GError **error)
         g_autoptr(GString) why = g_string_new("");
 
         sim_text_bytes(why, orr_bytes_of_string(reason != NULL ? reason : ": no answer"));
-        g_set_error(error, SIM_FAULT, SIM_FAULT_IO, "%s%s",
+        g_set_error(error, SIM_FAULT, SIM_FAULT_IO,
+                    "%s%s; if this node is down, name another node of the cluster",
                     orr_health_node(poller->health, 0)->member.name, why->str);
         return false;
     }
@@ -74,6 +75,23 @@ report(const SimOptions *options, const OrrHealth *health, SimStore *store, int6
                                            trends, lists->str, error));
 }
 
+/* The content tells a history under any of its names, also one that --history does not name. */
+static bool
+is_database(const char *path)
+{
+    static const char magic[] = "SQLite format 3";
+    char head[sizeof magic] = "";
+    FILE *file = g_file_test(path, G_FILE_TEST_IS_REGULAR) ? fopen(path, "re") : NULL;
+
+    if (file == NULL) {
+        return false;
+    }
+    bool is_read = fread(head, sizeof head, 1, file) == 1;
+
+    (void)fclose(file);
+    return is_read && memcmp(head, magic, sizeof magic) == 0;
+}
+
 int
 sim_health_main(int count, char **words)
 {
@@ -92,6 +110,7 @@ sim_health_main(int count, char **words)
     }
     char *const *given = sim_options_words(options);
     const char *history = sim_options_get(options, "history");
+    const char *html = sim_options_get(options, "html");
 
     if (given[0] == NULL || given[1] != NULL) {
         return sim_options_usage("health", "wants the address of one node of the cluster");
@@ -100,12 +119,19 @@ sim_health_main(int count, char **words)
         (sim_options_has(options, "since") || sim_options_has(options, "node"))) {
         return sim_options_usage("health", "--since and --node need --history");
     }
+    if (html != NULL && is_database(html)) {
+        return sim_options_usage("health",
+                                 "--html %s would replace a history or another SQLite file; "
+                                 "give the page a name of its own",
+                                 html);
+    }
     if (history != NULL && (store = sim_store_open(history, false, &error)) == NULL) {
         return sim_arguments_fault("health", error);
     }
     poller = sim_poller_new(options, round_ns, &(OrrHealthSettings){.at_once = true}, &error);
     if (poller == NULL || !sim_poller_add_seed(poller, given[0], &error) ||
         !look(poller, &error) ||
+        (store != NULL && !sim_store_check_cluster(store, poller->health, &error)) ||
         !report(options, poller->health, store, sim_wall_ms() - since_ns / ORR_NS_PER_MS,
                 &error)) {
         return sim_arguments_fault("health", error);

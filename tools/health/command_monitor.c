@@ -91,6 +91,7 @@ static void
 end_round(Monitor *self)
 {
     OrrHealth *health = self->poller->health;
+    const SimWatch *watch = self->poller->watch;
 
     sim_store_begin(self->store);
     for (size_t i = 0; orr_health_notice(health, i) != NULL; i++) {
@@ -98,7 +99,7 @@ end_round(Monitor *self)
     }
     sim_delivery_refresh(self->delivery, health);
     sim_store_apply_orders(self->store, health, sim_wall_ms());
-    if (sim_watch_has_map(self->poller->watch)) {
+    if (sim_watch_has_map(watch)) {
         if (self->rounds == 0) {
             sim_store_load_baselines(self->store, health);
         }
@@ -108,7 +109,10 @@ end_round(Monitor *self)
     } else {
         add_stored_seeds(self);
     }
-    sim_store_add_round(self->store, health, sim_wall_ms(), self->max_bytes);
+    /* Without a map, the cluster counts as down only when every seed has failed. */
+    if (sim_watch_has_map(watch) || sim_watch_has_seen_all(watch)) {
+        sim_store_add_round(self->store, health, sim_wall_ms(), self->max_bytes);
+    }
     sim_auditor_work(&self->auditor, self->store, self->poller);
     commit(self);
     (void)fflush(stdout);
@@ -129,7 +133,7 @@ resume(Monitor *self)
 }
 
 static void
-run(Monitor *self)
+run(Monitor *self, GError **error)
 {
     struct sigaction action = {.sa_handler = on_signal};
 
@@ -141,9 +145,14 @@ run(Monitor *self)
     while (stopped == 0) {
         bool delivers = sim_delivery_work(self->delivery);
 
-        if (sim_poller_turn(self->poller, delivers ? DELIVERY_WAIT_NS : ORR_NS_PER_S / 4)) {
-            end_round(self);
+        if (!sim_poller_turn(self->poller, delivers ? DELIVERY_WAIT_NS : ORR_NS_PER_S / 4)) {
+            continue;
         }
+        if (self->rounds == 0 && sim_watch_has_map(self->poller->watch) &&
+            !sim_store_check_cluster(self->store, self->poller->health, error)) {
+            break;
+        }
+        end_round(self);
     }
     sim_auditor_stop(&self->auditor);
 }
@@ -211,7 +220,7 @@ sim_monitor_main(int count, char **words)
     }
     self.name = sim_options_has(options, "name") ? sim_options_get(options, "name") : given[0];
     if (open_parts(&self, round_ns, remind_ns, &error)) {
-        run(&self);
+        run(&self, &error);
     }
     sim_poller_free(self.poller);
     sim_delivery_free(self.delivery);

@@ -61,6 +61,8 @@ void sim_store_add_round(SimStore *store, const OrrHealth *health, int64_t wall_
                          int64_t max_bytes);
 void sim_store_save_baselines(SimStore *store, const OrrHealth *health);
 void sim_store_load_baselines(SimStore *store, OrrHealth *health);
+/* False, with *error: the file has nodes, and no member has the id or the address of one. */
+bool sim_store_check_cluster(SimStore *store, const OrrHealth *health, GError **error);
 /* `node` is "" for the cluster. The trends begin at the first row after `since_ms`. NULL: there
  * is none. Free with g_free(). */
 SimTrends *sim_store_trends(SimStore *store, const char *node, int64_t since_ms,

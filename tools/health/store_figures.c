@@ -1,6 +1,7 @@
 /* The figures: rounds are joined into rows of `fine`, and those into hours of `coarse`. */
 #include <string.h>
 
+#include "cli/fault.h"
 #include "store.h"
 
 #define ROW_ROUNDS_MIN 10u
@@ -198,6 +199,29 @@ sim_store_save_baselines(SimStore *store, const OrrHealth *health)
         (void)sim_store_next(store, insert);
         (void)sqlite3_reset(insert);
     }
+}
+
+bool
+sim_store_check_cluster(SimStore *store, const OrrHealth *health, GError **error)
+{
+    const OrrHealthNode *node = NULL;
+    char id[ORR_ID_HEX_SIZE + 1];
+
+    for (size_t i = 0; (node = orr_health_node(health, i)) != NULL; i++) {
+        orr_id_format(&node->member.id, id);
+        if (SIM_STORE_DO(store, "SELECT 1 FROM nodes WHERE id = ? OR node = ?", "ss", id,
+                         node->member.name) != 0) {
+            return true;
+        }
+    }
+    if (SIM_STORE_DO(store, "SELECT count(*) FROM nodes", "") == 0 || store->failure != NULL) {
+        return true; /* The next commit reports a file that cannot be read. */
+    }
+    g_set_error(error, SIM_FAULT, SIM_FAULT_DATA,
+                "%s is the history of another cluster: no node id and no address is the same. "
+                "Check the address, or give this cluster its own --history",
+                store->path);
+    return false;
 }
 
 void
