@@ -172,7 +172,7 @@ const SimRow sim_grammar_commands[] = {
      "`orrery warm` loads the keys of this fleet, or its most popular ones, and may then take "
      "them back. With `for` the tool is killed after that time, and the next `warm` of the "
      "fleet resumes. Only the data model knows of these writes; checks of single keys do not",
-     "warm web with 1000 keys at 500/s", 0, NULL},
+     "warm kv with 1000 keys at 500/s", 0, NULL},
     {SIM_COMMAND_MIGRATE, C, "migrate slots <slot:slots> from <who:target> to <whom:target>",
      "An operator's tool moves slots with their keys between the shards of two nodes, step by "
      "step as `orrery rebalance --method keys`. If a step fails, it starts again with that "

@@ -153,16 +153,16 @@ overlap(const char *command, const char *first, const char *second, const char *
     return fine;
 }
 
-/* A tool that moves slots dies at the end of its time: it does not last. A pause is a state of
- * a plan, not of the world. */
+/* A tool that moves slots or warms dies at the end of its time: it does not last. A pause is a
+ * state of a plan, not of the world. */
 static bool
 lasts(const SimRow *row)
 {
     g_autofree char *line = g_strdup_printf("  - 10s: %s for 1s\n", row->example);
     States states = {{NULL}};
     bool fine = row->context == SIM_CONTEXT_COMMAND && row->later == NULL &&
-                row->kind != SIM_COMMAND_MIGRATE && row->kind != SIM_COMMAND_REBALANCE_PAUSE &&
-                run_lines(line, &states);
+                row->kind != SIM_COMMAND_MIGRATE && row->kind != SIM_COMMAND_WARM &&
+                row->kind != SIM_COMMAND_REBALANCE_PAUSE && run_lines(line, &states);
 
     clear(&states);
     return fine;
