@@ -49,7 +49,9 @@ file_with(const SimRow *row)
 {
     switch (row->context) {
     case SIM_CONTEXT_COMMAND:
-        return g_strdup_printf(FIXTURE "  - 60s: %s\n", row->example);
+        return g_strdup_printf(
+            FIXTURE "  - 60s: %s\nworkload:\n  - kv: clients 1 rate 10/s keys uniform 2000\n",
+            row->example);
     case SIM_CONTEXT_MODIFIER:
         return g_strdup_printf(FIXTURE "  - when leader changes: pause n9 %s\n",
                                strcmp(row->example, "as split") == 0 ? "as other"
