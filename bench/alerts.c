@@ -10,9 +10,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "fault.h"
 #include "judge.h"
-#include "monitor.h"
+#include "world/fault.h"
+#include "world/monitor.h"
 
 #define S ORR_NS_PER_S
 #define SAME_FAULT_NS (10 * S) /* injections so close to the first one are one fault */

@@ -20,7 +20,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tests"))
 from rigs.audit_rig import ORRERY, WORK, Cluster  # noqa: E402
 
 
-def write_files():
+def write_files() -> None:
     pipes = [open(f"{WORK}/{number}.resp", "wb") for number in range(3)]
     with open(f"{WORK}/all.csv", "wb") as table, open(f"{WORK}/tenth.csv", "wb") as tenth:
         for number in range(KEYS):
@@ -33,12 +33,12 @@ def write_files():
         pipe.close()
 
 
-def node_seconds(cluster):
+def node_seconds(cluster: Cluster) -> float:
     stats = [pathlib.Path(f"/proc/{server.process.pid}/stat").read_text().split() for server in cluster.servers]
     return sum(int(stat[13]) + int(stat[14]) for stat in stats) / os.sysconf("SC_CLK_TCK")
 
 
-def start(name, cluster):
+def start(name: str, cluster: Cluster) -> list[subprocess.Popen[bytes]]:
     if name == "redis-cli --pipe":
         return [subprocess.Popen(["redis-cli", "-p", str(server.port), "--pipe"], stdin=open(f"{WORK}/{number}.resp", "rb"),
                                  stdout=subprocess.DEVNULL) for number, server in enumerate(cluster.servers)]
@@ -46,13 +46,13 @@ def start(name, cluster):
     return [subprocess.Popen([ORRERY, "warm", str(cluster), path, "--journal", f"{WORK}/journal"], stdout=subprocess.DEVNULL)]
 
 
-def peak_kib(process):
+def peak_kib(process: subprocess.Popen[bytes]) -> int:
     """The peak that wait4() reports includes the memory of this script before exec."""
     lines = pathlib.Path(f"/proc/{process.pid}/status").read_text().splitlines()
     return max([int(line.split()[1]) for line in lines if line.startswith("VmHWM")], default=0)
 
 
-def measure(name):
+def measure(name: str) -> tuple[float, float, float, float]:
     cluster = Cluster("orreryd", [1, 1, 1])
     if "used" in name:
         cluster.servers[0].ask("SET", "{b}other", 1)  # An open connection would count as a client.

@@ -24,10 +24,13 @@ status=0
 # clang-tidy does not know this option of gcc.
 mkdir -p "$build/lint"
 sed 's/ -mstringop-strategy=[a-z]*//' "$build/compile_commands.json" >"$build/lint/compile_commands.json" || exit 2
+# The build has no benchmarks, so clang-tidy guesses their options and needs these folders.
+folders=()
+for folder in . sim sim/*/ tools config; do folders+=("--extra-arg=-idirafter$PWD/$folder"); done
 # Each new header is linted by itself, so the old headers that a new file includes stay out.
 new_files "$@" | sed '/\.[ch]$/!d' | xargs -r -d '\n' -n 1 -P "${ORR_LINT_JOBS:-$(nproc)}" \
     clang-tidy -p "$build/lint" --quiet --warnings-as-errors='*' --header-filter='^$' \
-    --extra-arg=-w 2>&1 | sed '/ warnings* generated\.$/d' || status=1
+    --extra-arg=-w "${folders[@]}" 2>&1 | sed '/ warnings* generated\.$/d' || status=1
 new_files "$@" | sed '/\.py$/!d; /^tests\//d' | MYPYPATH=tests xargs -r -d '\n' -n 1 \
     mypy --strict --allow-untyped-calls --follow-imports=silent --ignore-missing-imports --no-error-summary \
     --cache-dir "$build/mypy" || status=1
