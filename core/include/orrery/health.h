@@ -8,7 +8,7 @@
  * Waiting times count rounds, so a host that is suspended raises no alarm when it wakes up.
  *
  * A figure is abnormal if it exceeds both the node's baseline and the median of its peers. The
- * baseline is a moving average, and is frozen while the figure is abnormal. docs/monitoring.md
+ * baseline is a moving average, and is frozen while the figure is abnormal. The manual
  * lists all rules. The same calls give the same results on every machine.
  *
  * Source: the comparison with both past and peers is that of Kafka's Cruise Control.
