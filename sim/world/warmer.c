@@ -1,6 +1,7 @@
 #include "warmer.h"
 
 #include <inttypes.h>
+#include <orrery/slots.h>
 #include <orrery/warming.h>
 
 #include "client_state.h"
@@ -12,6 +13,7 @@
 #define ROUND_KEYS 64u
 #define PATIENCE_NS (3600 * ORR_NS_PER_S)
 #define ANSWER_NS (2 * ORR_NS_PER_S)
+#define STRANDED_NS (10 * ORR_NS_PER_S) /* after which the operator names another node */
 #define FAMILY_KEYS "sthg" /* of each tag of client_family.c: two strings and two hashes */
 #define VALUE_SIZE_MAX (1 << 20)
 #define INDEX_SHIFT 32u /* client numbers: warmer, then connection */
@@ -49,7 +51,8 @@ struct SimWarmer {
     uint64_t next; /* entry */
     size_t offset; /* of the next record of the journal */
     OrrWarmRecord record;
-    OrrTime paid_ns; /* The rate allows the next entry then. */
+    OrrTime paid_ns;    /* The rate allows the next entry then. */
+    OrrTime reached_ns; /* The tool last had the address of a node with a map then. */
 };
 
 static OrrNow
@@ -321,6 +324,88 @@ on_passed(SimWorld *world, SimWarmer *self)
     stop(self);
 }
 
+/* The operator names a node that serves, as far as there is one. */
+static const SimHost *
+find_seed(SimWorld *world, uint32_t cluster, OrrRng *rng)
+{
+    uint32_t first = (uint32_t)orr_rng_below(rng, world->host_count);
+
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        SimHost *host = &world->hosts[(first + i) % world->host_count];
+
+        if (host->spec->cluster == cluster && host->node != NULL && sim_host_runs(host) &&
+            sim_host_view(host)->serving) {
+            return host;
+        }
+    }
+    return NULL;
+}
+
+static void
+start(SimWorld *world, SimWarmer *self, const SimHost *seed)
+{
+    OrrWarmConfig config = orr_warm_config_default();
+    char ip[ORR_ADDRESS_TEXT_SIZE];
+
+    self->has_begun = false;
+    self->offset = 0;
+    self->record = (OrrWarmRecord){0};
+    self->reached_ns = world->now_ns;
+    orr_address_format_ip(&seed->address, ip);
+    config.host = ip;
+    config.port = seed->address.port;
+    config.round_keys = ROUND_KEYS;
+    config.answer_ns = ANSWER_NS;
+    config.patience_ns = PATIENCE_NS;
+    config.journal_size = self->journal->len;
+    self->machine = orr_warm_new(&config, now_of(world));
+}
+
+static uint32_t
+cluster_of(const SimWorld *world, const SimFleetState *fleet)
+{
+    return world->clients->clients[fleet->first_client].cluster;
+}
+
+static bool
+can_reach_a_map(SimWorld *world, const SimWarmer *self)
+{
+    for (guint i = 0; i < self->links->len; i++) {
+        SimHost *host = g_array_index(self->links, Link, i).host;
+
+        if (host != NULL && host->node != NULL &&
+            host->spec->cluster == cluster_of(world, self->fleet) &&
+            sim_host_view(host)->slots_uncovered < ORR_SLOT_COUNT) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A tool cannot find a cluster that has left all addresses that it knows. The real one gives
+ * up, and the operator runs it again with a new address. The patience of the simulated tool
+ * stays long, so that a machine which is stuck for any other reason is seen. */
+static void
+rerun_if_stranded(SimWorld *world, SimWarmer *self)
+{
+    if (can_reach_a_map(world, self)) {
+        self->reached_ns = world->now_ns;
+    }
+    if (world->now_ns - self->reached_ns < STRANDED_NS) {
+        return;
+    }
+
+    const SimHost *seed = find_seed(world, cluster_of(world, self->fleet), &self->rng);
+
+    if (seed != NULL) {
+        sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
+                       "warming of %s has lost the cluster, and is run again through %s",
+                       self->fleet->spec->name, seed->spec->name);
+        stop(self);
+        start(world, self, seed);
+    }
+}
+
 static void
 wake(SimWorld *world, SimWarmer *self)
 {
@@ -358,6 +443,7 @@ sim_warmer_on_event(SimWorld *world, uint32_t index, uint64_t turn)
         on_passed(world, self);
     }
     if (self->machine != NULL) {
+        rerun_if_stranded(world, self);
         wake(world, self);
     }
 }
@@ -386,23 +472,6 @@ find_or_make(SimWorld *world, const SimFleetState *fleet)
     return self;
 }
 
-/* The operator names a node that serves, as far as there is one. */
-static const SimHost *
-find_seed(SimWorld *world, uint32_t cluster, OrrRng *rng)
-{
-    uint32_t first = (uint32_t)orr_rng_below(rng, world->host_count);
-
-    for (uint32_t i = 0; i < world->host_count; i++) {
-        SimHost *host = &world->hosts[(first + i) % world->host_count];
-
-        if (host->spec->cluster == cluster && host->node != NULL && sim_host_runs(host) &&
-            sim_host_view(host)->serving) {
-            return host;
-        }
-    }
-    return NULL;
-}
-
 void
 sim_warmer_begin(SimWorld *world, const SimSentence *command, uint32_t action, OrrRng *rng)
 {
@@ -413,10 +482,7 @@ sim_warmer_begin(SimWorld *world, const SimSentence *command, uint32_t action, O
     }
 
     const SimFleetState *fleet = &world->clients->fleets[target->index];
-    const SimHost *seed =
-        find_seed(world, world->clients->clients[fleet->first_client].cluster, rng);
-    OrrWarmConfig config = orr_warm_config_default();
-    char ip[ORR_ADDRESS_TEXT_SIZE];
+    const SimHost *seed = find_seed(world, cluster_of(world, fleet), rng);
 
     if (seed == NULL) {
         sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
@@ -435,17 +501,7 @@ sim_warmer_begin(SimWorld *world, const SimSentence *command, uint32_t action, O
     self->rate = command->part[SIM_PART_AMOUNT].number;
     self->rolls_back = command->part[SIM_PART_CHOICE].type != SIM_VALUE_NONE;
     self->rng = orr_rng_stream(orr_rng_next(rng), orr_bytes_of_string("warmer"));
-    self->has_begun = false;
-    self->offset = 0;
-    self->record = (OrrWarmRecord){0};
-    orr_address_format_ip(&seed->address, ip);
-    config.host = ip;
-    config.port = seed->address.port;
-    config.round_keys = ROUND_KEYS;
-    config.answer_ns = ANSWER_NS;
-    config.patience_ns = PATIENCE_NS;
-    config.journal_size = self->journal->len;
-    self->machine = orr_warm_new(&config, now_of(world));
+    start(world, self, seed);
     wake(world, self);
 }
 
