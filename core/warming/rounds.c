@@ -5,9 +5,7 @@
 
 #define ROUND_SIZE (1u << 20) /* bytes; the last key may exceed it */
 #define READS_MAX 64u         /* of values, whose sizes are not known */
-#define ROUND_PART                                                                             \
-    50u /* of maxmemory, so that five runs side by side fit into the headroom                  \
-         */
+#define ROUND_PART 50u        /* of maxmemory, so that five runs fit into the headroom */
 /* A server's memory grows in steps: a small key may begin a page, or a table of slots. There
  * are only so many kinds of pages and tables. */
 #define STEP_SIZE UINT64_C(16384)
@@ -121,6 +119,22 @@ commands_of(const WarmJob *job)
     g_assert_not_reached();
 }
 
+/* Clients may take the room, and the shard may change to lww, between our INFO and a write. So
+ * an orreryd checks both once more with each write. */
+static void
+put_conditions(OrrWarm *self, const WarmNode *node)
+{
+    char command[sizeof "CLIENT WARMING " + ORR_DECIMAL_SIZE_MAX];
+    uint64_t largest = 0;
+
+    for (const WarmJob *job = node->sent.first; job != NULL; job = job->next) {
+        largest = MAX(largest, job->cost_bytes);
+    }
+    (void)g_snprintf(command, sizeof command, "CLIENT WARMING %" G_GUINT64_FORMAT,
+                     node->limit_bytes / WARM_HEADROOM_PART + largest + STEP_SIZE);
+    orr_warm_put(self, command, NULL);
+}
+
 void
 orr_warm_round_begin(OrrWarm *self, WarmNode *node)
 {
@@ -132,9 +146,13 @@ orr_warm_round_begin(OrrWarm *self, WarmNode *node)
         return;
     }
     orr_warm_journal_add(self, node);
+    node->has_conditions = self->is_orreryd;
 
     size_t begin = self->output->len;
 
+    if (node->has_conditions) {
+        put_conditions(self, node);
+    }
     for (const WarmJob *job = node->sent.first; job != NULL; job = job->next) {
         for (const char *const *command = commands_of(job); *command != NULL; command++) {
             if (**command == '+' && job->asking) {
@@ -144,7 +162,7 @@ orr_warm_round_begin(OrrWarm *self, WarmNode *node)
         }
     }
     if (node->writes > 0) {
-        orr_warm_put_info(self);
+        orr_warm_put(self, WARM_INFO_COMMAND, NULL);
     }
     orr_warm_send(self, node, WARM_WORK, begin);
 }
@@ -247,6 +265,9 @@ on_error(OrrWarm *self, WarmNode *node, WarmJob *job, OrrBytes error)
         redirect(self, node, job, error);
     } else if (begins_with_any(error, PASSING)) {
         orr_warm_on_trouble(self, node, error);
+        orr_warm_pause(self, job);
+    } else if (orr_warm_begins(error, "LWW ")) {
+        orr_warm_on_lww(self, node);
         orr_warm_pause(self, job);
     } else if (writes && orr_warm_begins(error, "BUSYKEY")) {
         on_existing(self, job);
@@ -373,6 +394,9 @@ orr_warm_round_end(OrrWarm *self, WarmNode *node, OrrBytes answers)
     uint8_t outcomes[ORR_WARM_ROUND_MAX];
     uint32_t count = 0;
 
+    if (node->has_conditions) {
+        (void)orr_warm_take(&answers); /* Releases before 0.4.0 answer with an error. */
+    }
     for (WarmJob *job = warm_pop(&node->sent); job != NULL; job = warm_pop(&node->sent)) {
         bool writes = job->stage == WARM_WRITE;
         WarmOutcome outcome = on_answers(self, node, job, &answers);

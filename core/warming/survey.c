@@ -6,7 +6,6 @@
 #include <xxhash.h>
 
 #define INFO_VALID_NS (250 * ORR_NS_PER_MS)
-#define HEADROOM_PART 10u /* of maxmemory stays free for clients */
 
 /* The map */
 
@@ -123,17 +122,11 @@ orr_warm_on_map(OrrWarm *self, WarmNode *node, OrrBytes answers)
 /* INFO */
 
 void
-orr_warm_put_info(OrrWarm *self)
-{
-    orr_warm_put(self, "INFO server memory replication keyspace lww", NULL);
-}
-
-void
 orr_warm_ask_info(OrrWarm *self, WarmNode *node)
 {
     size_t begin = self->output->len;
 
-    orr_warm_put_info(self);
+    orr_warm_put(self, WARM_INFO_COMMAND " commandstats", NULL);
     orr_warm_put(self, "CONFIG GET hash-slot-by", NULL);
     orr_warm_send(self, node, WARM_INFO, begin);
 }
@@ -155,27 +148,54 @@ number_of(OrrBytes info, const char *name)
     return orr_decimal_read(field_of(info, name), &number) ? MAX(number, 0) : 0;
 }
 
+/* A node loses loaded keys by a restart, a failover or a flush. Only the INFO of a survey
+ * counts the flushes, and only a survey reads the result. */
+static uint64_t
+life_of(OrrBytes info)
+{
+    static const char *const NAMES[] = {
+        "\nrun_id:", "\nmaster_replid:", "\ncmdstat_flushall:calls=",
+        "\ncmdstat_flushdb:calls=", "\ncmdstat_cluster|flushslot:calls="};
+    uint64_t life = 0;
+
+    for (size_t i = 0; i < G_N_ELEMENTS(NAMES); i++) {
+        OrrBytes text = field_of(info, NAMES[i]);
+        const uint8_t *comma = text.size > 0 ? memchr(text.data, ',', text.size) : NULL;
+
+        life = XXH3_64bits_withSeed(
+            text.data, comma != NULL ? (size_t)(comma - text.data) : text.size, life);
+    }
+    return life | 1;
+}
+
 static void
 read_info(OrrWarm *self, WarmNode *node, OrrBytes info)
 {
     uint64_t limit = (uint64_t)number_of(info, "\nmaxmemory:");
-    uint64_t usable = limit - limit / HEADROOM_PART;
+    uint64_t usable = limit - limit / WARM_HEADROOM_PART;
     uint64_t used = (uint64_t)number_of(info, "\nused_memory:");
     int64_t clock_ms = number_of(info, "\nserver_time_usec:") / 1000;
-    OrrBytes run = field_of(info, "\nrun_id:");
-    OrrBytes history = field_of(info, "\nmaster_replid:");
 
     node->info_until_ns = self->now.mono_ns + INFO_VALID_NS;
     node->limit_bytes = limit;
     node->room_bytes = usable - MIN(usable, used);
     node->has_keys = orr_warm_after(info, "\ndb0:keys=").data != NULL;
-    node->life =
-        XXH3_64bits_withSeed(history.data, history.size, XXH3_64bits(run.data, run.size)) | 1;
+    node->life = life_of(info);
+    self->is_orreryd |= field_of(info, "\norrery_version:").size > 0;
     /* The node has read its clock between our request and its answer. */
     node->clock_ahead_ms =
         clock_ms == 0 ? 0
                       : clock_ms - CLAMP(clock_ms, MIN(node->sent_ms, self->now.wall_ms),
                                          self->now.wall_ms);
+}
+
+void
+orr_warm_on_lww(OrrWarm *self, const WarmNode *node)
+{
+    orr_warm_stop(self, node,
+                  "with `replication: lww` a member cannot tell whether a client writes "
+                  "the key on another one; warm the cluster as `async`, and then change it",
+                  ORR_BYTES_EMPTY);
 }
 
 void
@@ -189,10 +209,7 @@ orr_warm_on_info(OrrWarm *self, WarmNode *node, OrrBytes *answers)
         orr_warm_on_trouble(self, node, info.text);
     } else if (number_of(info.text, "\nlww_active:") != 0 ||
                number_of(info.text, "\nlww_wanted:") != 0) {
-        orr_warm_stop(self, node,
-                      "with `replication: lww` a member cannot tell whether a client writes "
-                      "the key on another one; warm the cluster as `async`, and then change it",
-                      ORR_BYTES_EMPTY);
+        orr_warm_on_lww(self, node);
     } else if (!orr_warm_begins(field_of(info.text, "\nrole:"), "master")) {
         orr_warm_on_trouble(self, node, orr_bytes_of_string("it is no primary"));
     } else {

@@ -15,6 +15,8 @@
 #include <orrery/warming.h>
 
 #define WARM_PAUSE_NS (100 * ORR_NS_PER_MS) /* before another attempt */
+#define WARM_HEADROOM_PART 10u              /* of maxmemory stays free for clients */
+#define WARM_INFO_COMMAND "INFO server memory replication keyspace lww"
 #define WARM_NO_NODE UINT16_MAX
 
 typedef enum WarmStage {
@@ -68,8 +70,9 @@ typedef struct WarmNode {
     /* the request that is under way */
     WarmRound round;
     WarmQueue sent;
-    uint32_t due;    /* answers that are still to come */
-    uint32_t writes; /* keys of its record */
+    uint32_t due;        /* answers that are still to come */
+    uint32_t writes;     /* keys of its record */
+    bool has_conditions; /* it begins with CLIENT WARMING */
     uint64_t outcomes_offset;
     int64_t sent_ms;
     OrrTime heard_ns;
@@ -79,8 +82,9 @@ typedef struct WarmNode {
 
     /* from its last INFO */
     OrrTime info_until_ns; /* it is too old from then on */
-    uint64_t life;         /* names the process and its time as a primary; 0: not surveyed */
-    uint64_t limit_bytes;  /* 0: none */
+    uint64_t
+        life; /* names the process, its time as a primary and its flushes; 0: not surveyed */
+    uint64_t limit_bytes; /* 0: none */
     uint64_t room_bytes;
     int64_t clock_ahead_ms;
     bool has_keys;
@@ -101,8 +105,9 @@ struct OrrWarm {
     WarmQueue paused;
     OrrTime resume_ns; /* of those */
     uint64_t waiting_bytes;
-    bool looks;    /* keys may exist, so EXISTS comes before a write */
-    bool relabels; /* the cluster has refused the version of a dump */
+    bool looks;      /* keys may exist, so EXISTS comes before a write */
+    bool relabels;   /* the cluster has refused the version of a dump */
+    bool is_orreryd; /* so each round begins with CLIENT WARMING */
 
     bool wants_map;
     bool reads_map;
@@ -184,11 +189,11 @@ void orr_warm_on_trouble(OrrWarm *self, WarmNode *node, OrrBytes why);
 void orr_warm_survey_begin(OrrWarm *self);
 /* Sends what the map and the survey need. */
 void orr_warm_survey_step(OrrWarm *self);
-void orr_warm_put_info(OrrWarm *self);
 void orr_warm_ask_info(OrrWarm *self, WarmNode *node);
 void orr_warm_on_map(OrrWarm *self, WarmNode *node, OrrBytes answers);
 /* Takes the answer to INFO from the beginning of `*answers`. */
 void orr_warm_on_info(OrrWarm *self, WarmNode *node, OrrBytes *answers);
+void orr_warm_on_lww(OrrWarm *self, const WarmNode *node);
 void orr_warm_on_settings(OrrWarm *self, const WarmNode *node, OrrBytes answer);
 
 /* rounds.c */

@@ -13,7 +13,6 @@ typedef struct Budget {
     uint64_t client;
     uint64_t limit_bytes;
     uint64_t used_bytes;
-    bool is_lww;
 } Budget;
 
 static bool
@@ -42,9 +41,8 @@ sim_model_warm_before(ModelHost *host, const OrrTapCommand *command)
     }
     host->model->memory_before = orr_keyspace_used(orr_node_keyspace(host->host->node));
     if (strcmp(command->name, "info") == 0) {
-        *budget_of(host->model, command->client) =
-            (Budget){command->client, host->host->config.settings.maxmemory,
-                     host->model->memory_before, orr_node_lww(host->host->node) != NULL};
+        *budget_of(host->model, command->client) = (Budget){
+            command->client, host->host->config.settings.maxmemory, host->model->memory_before};
     }
 }
 
@@ -66,11 +64,15 @@ check_room(const ModelSight *sight)
 {
     SimModel *model = sight->host->model;
     Budget *budget = budget_of(model, sight->command->client);
+    uint64_t maxmemory = sight->host->host->config.settings.maxmemory;
     uint64_t memory = orr_keyspace_used(orr_node_keyspace(sight->host->host->node));
 
     budget->used_bytes += memory - MIN(memory, model->memory_before);
-    if (budget->is_lww) {
-        sim_model_fail(sight, "warming writes under lww", "expected it to stop");
+    if (maxmemory != 0 && memory > maxmemory) {
+        sim_model_fail(sight, "warming causes an eviction",
+                       "it fills the node to %" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT
+                       " bytes",
+                       memory, maxmemory);
     } else if (budget->limit_bytes != 0 &&
                budget->used_bytes > budget->limit_bytes - budget->limit_bytes / 10) {
         sim_model_fail(sight, "warming takes the room of clients",
@@ -92,7 +94,9 @@ sim_model_warm_after(const ModelSight *sight, const ModelData *after, guint firs
     }
     sim_model_draft(&visible, sight->found);
     sim_model_expire(&visible.data, sight->now_ms);
-    if (strcmp(sight->command->name, "del") == 0) {
+    if (orr_node_lww(sight->host->host->node) != NULL) {
+        sim_model_fail(sight, "warming writes under lww", "expected it to stop");
+    } else if (strcmp(sight->command->name, "del") == 0) {
         if (visible.data.count > 0 && !was_loaded(sight)) {
             sim_model_fail(sight, "a rollback deletes a client's data", "expected it to stay");
         }

@@ -3,8 +3,8 @@
  * The source has an entry for each key of a fleet, the most popular first. The tool talks to
  * the consoles of the nodes (operator.h), and takes a random time to react. A killed run leaves
  * its journal, and the next `warm` of the same fleet resumes it. While that run lives, another
- * `warm` is a second run with the same entries and a journal of its own. If the cluster has left
- * all addresses that a run knows, the operator resumes it through a node that serves.
+ * `warm` is a second run with the same entries and a journal of its own. If the cluster has
+ * left all addresses that a run knows, the operator resumes it through a node that serves.
  */
 #ifndef SIM_WARMER_H
 #define SIM_WARMER_H

@@ -202,18 +202,65 @@ def journal_has_one_source(node):
     has(warm(node, journal, "--journal", journal, "--rollback"), "the journal alone takes the run back", code=0, rolled_back=1)
 
 
-def resumes_after_flush(node):
-    path, wanted = table(1500, "flushed")
-    for verify in ("1000", "none"):
-        process = paused(node, path)
-        process.send_signal(signal.SIGINT)
-        process.send_signal(signal.SIGCONT)
-        outcome(process)
-        node.ask("FLUSHALL")
-        said = warm(node, path, "--verify", verify)
-        check(said["resumed"] > 0 and "run the command again" in str(said), f"a resume after a flush warns with --verify {verify}", said)
-    warm(node, path)
-    same(read_all(node), wanted, "and the next run loads the rest")
+def interrupted(node, path):
+    process = paused(node, path)
+    process.send_signal(signal.SIGINT)
+    process.send_signal(signal.SIGCONT)
+    outcome(process)
+
+
+def outlives_a_flush(node):
+    path, wanted = table(800, "flushed")
+    interrupted(node, path)
+    node.ask("FLUSHALL")
+    has(warm(node, path, "--verify", "none"), "a resume after a flush begins anew", code=0, resumed=0, loaded=800)
+    process = paused(node, path)
+    node.ask("FLUSHDB")
+    process.send_signal(signal.SIGCONT)
+    has(outcome(process), "a run loads again what a flush has taken", code=0, missing=0)
+    same(read_all(node), wanted, "and all keys are there")
+
+
+def notices_mass_deletes(node):
+    path, wanted = table(700, "deleted")
+    interrupted(node, path)
+    for key in read_all(node):
+        node.ask("DEL", key)
+    has(warm(node, path), "a run whose keys are mostly gone is not done", code=1, result="incomplete")
+    has(warm(node, path), "and the same command loads them", code=0, resumed=0)
+    same(read_all(node), wanted, "all of them")
+
+
+def is_held(node, *words):
+    """A run that has seen the node's INFO, and whose first write waits at the node."""
+    node.ask("CLIENT", "PAUSE", 100000, "WRITE")
+    process = begin(node, *words)
+    need(lambda: b"blocked_clients:1" in node.ask("INFO", "clients"), "a write waits")
+    return process
+
+
+def races(node):
+    """The node changes between the tool's look and its write."""
+    path, _ = table(500, "late")
+    node.ask("FLUSHALL")
+    node.ask("SET", "mine", "1")
+    process = is_held(node, path)
+    used = int(node.ask("INFO", "memory").split(b"used_memory:")[1].split()[0])
+    node.ask("CONFIG", "SET", "maxmemory", used + 1000, "maxmemory-policy", "allkeys-lru")
+    node.ask("CLIENT", "UNPAUSE")
+    has(outcome(process), "room that is gone at the write is not used", code=1, no_room=500)
+    check(b"evicted_keys:0\r" in node.ask("INFO", "stats") and node.ask("DBSIZE") == 1, "and nothing is evicted")
+    node.ask("CONFIG", "SET", "maxmemory", 0)
+    warm(node, path, "--keep-journal")
+    for words in ([path, "--rollback"], [save("a,1\n")]):
+        process = is_held(node, *words)
+        node.ask("CONFIG", "SET", "active-replica", "yes")
+        need(lambda: b"lww_active:1" in node.ask("INFO", "lww"), "the shard changes to lww")
+        node.ask("CLIENT", "UNPAUSE")
+        said = outcome(process)
+        check(said["code"] == 1 and "replication: lww" in said["errors"] and node.ask("DBSIZE") == 501, "no write runs under lww", said)
+        node.ask("CONFIG", "SET", "active-replica", "no")
+        need(lambda: b"lww_active:0" in node.ask("INFO", "lww"), "the shard changes back")
 
 
 def size_of(servers):
@@ -335,7 +382,8 @@ def on_valkey():
 
 def on_files():
     node = Cluster("orreryd", [1]).servers[0]
-    for part in (fills_by_priority, formats, bad_rows, large_rows, file_changes, rollback_selects_nothing, journal_has_one_source, resumes_after_flush, refusals):
+    for part in (fills_by_priority, formats, bad_rows, large_rows, file_changes, rollback_selects_nothing, journal_has_one_source,
+                 outlives_a_flush, notices_mass_deletes, races, refusals):
         part(node)
 
 

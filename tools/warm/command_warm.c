@@ -243,26 +243,23 @@ open_source(Run *self)
 
 /* The run */
 
-/* The run cannot tell a client's delete from a flush, and so leaves the choice to the user. */
+/* Clients may delete some keys, but a cache that has lost most of them is not warm. */
 static void
-note_losses(Run *self)
+judge_losses(Run *self)
 {
     SimWarm *warm = &self->warm;
-    const char *again = has(self, "keep-journal")
-                            ? "delete the journal and run the command again"
-                            : "run the command again";
+    uint64_t missing = warm->status->counts.missing;
 
-    if (warm->status->counts.missing > 0) {
+    if (missing > warm->compared / 2) {
+        self->result = "incomplete";
+        warm->journal->head.position = 0;
+        (void)sim_journal_save_head(warm->journal, &warm->error);
+    }
+    if (missing > 0) {
         g_ptr_array_add(warm->notes,
-                        g_strdup_printf(SIM_U64
-                                        " of " SIM_U64 " compared keys are gone; "
-                                        "if the cluster was flushed or has lost them, %s",
-                                        warm->status->counts.missing, warm->compared, again));
-    } else if (warm->resumed > 0 && warm->sample == 0) {
-        g_ptr_array_add(warm->notes,
-                        g_strdup_printf("the keys of the earlier run were not compared; "
-                                        "if the cluster was flushed since, %s",
-                                        again));
+                        g_strdup_printf(SIM_U64 " of " SIM_U64 " compared keys are gone: "
+                                                "they were deleted, evicted or lost",
+                                        missing, warm->compared));
     }
 }
 
@@ -273,8 +270,9 @@ load(Run *self)
     const SimJournalHead *head = &warm->journal->head;
 
     if (head->position != 0 && head->stamp != warm->status->stamp) {
-        g_ptr_array_add(warm->notes, g_strdup("a primary has failed or changed since the "
-                                              "interrupted run; began with the first entry"));
+        g_ptr_array_add(warm->notes,
+                        g_strdup("a primary was flushed, has failed or has changed since "
+                                 "the interrupted run; began with the first entry"));
     } else {
         warm->position = head->position;
     }
@@ -343,7 +341,7 @@ work(Run *self)
                         (has(self, "strict") && counts->different + counts->missing > 0);
     if (!self->rolls_back) {
         self->result = counts->no_room + failed + warm->unread > 0 ? "incomplete" : "done";
-        note_losses(self);
+        judge_losses(self);
     } else if (sim_warm_roll_back(warm)) {
         self->result = counts->failed > failed ? "failed" : "rolled back";
     }
@@ -394,7 +392,7 @@ add_counts(const Run *self, GString *text, GString *json)
         {"expired", counts->expired + warm->gone, "expired or gone at the source"},
         {"no_room", counts->no_room, "left out: no room below 90 % of maxmemory"},
         {"failed", counts->failed + warm->unread, "failed"},
-        {"reloaded", counts->reloaded, "loaded again after a primary had failed"},
+        {"reloaded", counts->reloaded, "loaded again after a failure or a flush"},
         {"retries", counts->retries, NULL},
         {"compared", warm->compared, "compared"},
         {"replicas", warm->replicas, "replicas took part in that"},

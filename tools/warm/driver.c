@@ -266,10 +266,11 @@ sim_warm_run_passes(SimWarm *warm, bool (*pass)(SimWarm *warm), bool writes)
         }
         g_ptr_array_add(
             warm->notes,
-            g_strdup_printf("a primary has failed or changed; went through %u slots again",
-                            warm->status->shaken_slots));
+            g_strdup_printf(
+                "a primary was flushed, has failed or has changed; went through %u slots again",
+                warm->status->shaken_slots));
     }
     g_set_error(&warm->error, SIM_FAULT, SIM_WARM_EXIT_NOT_ALL,
-                "primaries have failed in each of %u passes", PASSES_MAX);
+                "primaries have failed or were flushed in each of %u passes", PASSES_MAX);
     return false;
 }

@@ -5,8 +5,8 @@
  *     journal --> a queue for each shard --> WATCH, DUMP --> unchanged? --> MULTI, DEL, EXEC
  *
  * The machine works in passes. A pass begins and ends with a survey of the primaries. If one of
- * them has restarted or was replaced meanwhile, it may have lost acknowledged writes, and the
- * machine asks for another pass over the slots of that primary.
+ * them has restarted, or was replaced or flushed meanwhile, it may have lost acknowledged
+ * writes, and the machine asks for another pass over the slots of that primary.
  *
  *     SURVEYS --> OPEN --orr_warm_end()--> ENDS --> PASSED --orr_warm_again()--> OPEN
  *
@@ -14,7 +14,7 @@
  *
  * - No write replaces a key. The first of two entries with one key counts.
  * - A write goes only to a node whose recent INFO shows room for it below nine tenths of
- *   `maxmemory`. Other entries are left out, so the machine causes no eviction.
+ *   `maxmemory`. Other entries are left out. An orreryd checks the room again with each write.
  * - An undo deletes a key only if the key was absent before the machine wrote it, and still has
  *   that value and, within a second, that expiry. A client's write of the very same value and
  *   expiry cannot be told from the machine's.
@@ -177,8 +177,8 @@ typedef struct OrrWarmStatus {
     uint32_t waiting;      /* entries and keys that are not finished */
     uint32_t shaken_slots; /* PASSED: so many need another pass */
     uint32_t map_version;  /* rises when the set of primaries changes */
-    /* Names the processes that were primaries when the pass began. A host that resumes an
-     * earlier run must begin with the first entry if that run had another stamp. */
+    /* Names the processes that were primaries when the pass began, and their flushes. A host
+     * that resumes an earlier run must begin with the first entry if that had another stamp. */
     uint64_t stamp;
     OrrWarmCounts counts;
     const char *reason; /* never NULL; it may quote bytes of keys and servers */

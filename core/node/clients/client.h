@@ -63,6 +63,8 @@ typedef struct OrrClient {
     bool takes_redirects; /* CLIENT CAPA redirect */
     bool import_source;   /* with `import_mode` no key or field is expired for it */
     OrrReplyMode reply_mode;
+    /* CLIENT WARMING: its writes need so many free bytes below `maxmemory`; 0: it is off */
+    uint64_t warming_bytes;
     char *name; /* these three: NULL if not set */
     char *library_name;
     char *library_version;

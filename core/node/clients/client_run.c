@@ -231,14 +231,35 @@ may_run_at_all(OrrNode *node, const OrrCommandContext *context)
     return true;
 }
 
+/* The tool checks the same by INFO, but only the node can check at the moment of the write. */
+static bool
+may_warm(OrrNode *node, const OrrClient *client, uint32_t flags)
+{
+    uint64_t maxmemory = node->config.settings.maxmemory;
+
+    if (node->era.kind->merges) {
+        orr_reply_error(node->reply, "LWW After CLIENT WARMING, writes are refused under lww");
+        return false;
+    }
+    if ((flags & ORR_COMMAND_DENYOOM) != 0 && maxmemory != 0 &&
+        orr_node_data_used(node) + client->warming_bytes > maxmemory) {
+        orr_reply_error(node->reply, "OOM less memory is free than CLIENT WARMING asks for");
+        return false;
+    }
+    return true;
+}
+
 /* What holds for a command once it is known to run here. */
 static bool
 may_run_now(OrrNode *node, const OrrCommandContext *context)
 {
     const OrrCommand *command = context->command;
+    const OrrClient *client = context->client;
     uint32_t flags = orr_transaction_flags(context->client, command);
 
-    if ((flags & ORR_COMMAND_WRITE) != 0 && !orr_route_may_write(node, flags)) {
+    if ((flags & ORR_COMMAND_WRITE) != 0 &&
+        ((G_UNLIKELY(client->warming_bytes != 0) && !may_warm(node, client, flags)) ||
+         !orr_route_may_write(node, flags))) {
         return false;
     }
     if ((command->flags & ORR_COMMAND_WHILE_SUBSCRIBED) == 0 &&

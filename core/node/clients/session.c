@@ -20,6 +20,7 @@ orr_session_reset(OrrNode *node, OrrClient *client)
     client->no_evict = false;
     client->no_touch = false;
     client->import_source = false;
+    client->warming_bytes = 0;
     client->reply_mode = ORR_REPLY_ON;
     orr_session_begin(node, client);
     client->protocol = 2;

@@ -254,6 +254,22 @@ run_import_source(OrrCommandContext *context)
     switch_mode(context, &orr_command_client(context)->import_source);
 }
 
+static void
+run_warming(OrrCommandContext *context)
+{
+    int64_t bytes = 0;
+
+    if (!orr_parse_integer(context->args[2], &bytes) || bytes < 0) {
+        orr_reply_error(context->reply, "ERR CLIENT WARMING wants a number of bytes, or 0");
+    } else if (bytes > 0 && orr_hashes_are_spread(context)) {
+        orr_reply_error(context->reply,
+                        "ERR CLIENT WARMING does not work with hash-slot-by: field");
+    } else {
+        orr_command_client(context)->warming_bytes = (uint64_t)bytes;
+        orr_reply_ok(context->reply);
+    }
+}
+
 /* A cluster redirects every client, so the capability only shows in CLIENT LIST. */
 static void
 run_capa(OrrCommandContext *context)
@@ -318,6 +334,8 @@ static const OrrCommand SUBCOMMANDS[] = {
     ROW("unblock", -3, ADMIN, "<clientid> [TIMEOUT|ERROR]", "5.0.0", run_unblock,
         "Ends the waiting of another connection."),
     ROW("unpause", 2, ADMIN, NULL, "6.2.0", run_unpause, "Ends PAUSE."),
+    ROW("warming", 3, OWN, "<bytes>", "7.0.0", run_warming,
+        "Refuses writes of this connection under lww, or with less free memory."),
     ORR_COMMAND_HELP_ROW("client", ORR_COMMAND_LOADING | ORR_COMMAND_STALE),
     ORR_COMMANDS_END,
 };

@@ -328,6 +328,30 @@ test_reads_need_not_touch(void)
     rig_free(rig);
 }
 
+/* A warming connection writes only while the memory that it has named is free. */
+static void
+test_warming_evicts_nothing(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Rig *rig;
+
+    settings.maxmemory = 10000000;
+    settings.maxmemory_policy = ORR_EVICTION_ALLKEYS_LRU;
+    rig = rig_new(&settings);
+    T_TRUE(g_str_has_prefix(ask(rig, 'A', "client warming -1"), "-ERR"));
+    say(rig, 'A', "client warming 5000000");
+    T_STR_EQ(ask(rig, 'A', "set k 1"), "+OK\r\n");
+
+    say(rig, 'B', "setrange large 6000000 x");
+
+    T_TRUE(g_str_has_prefix(ask(rig, 'A', "set k 2"), "-OOM"));
+    T_STR_EQ(ask(rig, 'B', "get k"), "$1\r\n1\r\n");
+    T_STR_EQ(ask(rig, 'A', "del k"), ":1\r\n");
+    say(rig, 'A', "reset");
+    T_STR_EQ(ask(rig, 'A', "set k 3"), "+OK\r\n");
+    rig_free(rig);
+}
+
 /* During an import expired keys stay, and only the importing client sees them. */
 static void
 test_an_import_keeps_expired_keys(void)
@@ -670,8 +694,8 @@ static const Test TESTS[] = {
     TEST(test_slow_commands_are_kept),        TEST(test_slots_share_the_time_of_a_pipeline),
     TEST(test_what_happens_is_counted),       TEST(test_a_lost_redirection_is_told),
     TEST(test_sessions_are_those_of_valkey),  TEST(test_each_slot_has_a_cursor),
-    TEST(test_reads_need_not_touch),          TEST(test_an_import_keeps_expired_keys),
-    TEST(test_tracking_has_a_limit),
+    TEST(test_reads_need_not_touch),          TEST(test_warming_evicts_nothing),
+    TEST(test_an_import_keeps_expired_keys),  TEST(test_tracking_has_a_limit),
 };
 
 T_MAIN("conversations", TESTS)
