@@ -50,6 +50,7 @@ orr_health_new(const OrrHealthSettings *settings)
     self->by_id = g_hash_table_new_full(hash_id, equal_ids, NULL, g_free);
     self->scratch = g_array_new(FALSE, FALSE, sizeof(int64_t));
     self->anomalies = g_array_new(FALSE, FALSE, sizeof(OrrAnomaly));
+    self->restored = g_array_new(FALSE, FALSE, sizeof(OrrAnomaly));
     self->alerts = g_array_new(FALSE, FALSE, sizeof(HealthAlert));
     self->notices = g_array_new(FALSE, FALSE, sizeof(OrrNotice));
     self->silences = g_ptr_array_new_with_free_func(g_free);
@@ -65,6 +66,7 @@ orr_health_free(OrrHealth *health)
         g_hash_table_unref(health->by_id);
         g_array_unref(health->scratch);
         g_array_unref(health->anomalies);
+        g_array_unref(health->restored);
         g_array_unref(health->alerts);
         g_array_unref(health->notices);
         g_ptr_array_unref(health->silences);

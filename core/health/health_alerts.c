@@ -140,6 +140,26 @@ join(OrrHealth *self, HealthNode *node, OrrAnomalyKind kind, int64_t wall_ms)
     }
 }
 
+/* True if people have heard of this anomaly before the host restarted. */
+static bool
+rejoin(OrrHealth *self, HealthNode *node, OrrAnomalyKind kind)
+{
+    for (guint i = 0; i < self->restored->len; i++) {
+        const OrrAnomaly *old = &g_array_index(self->restored, OrrAnomaly, i);
+        HealthAlert *alert = old->kind == kind && strcmp(old->node, node->view.member.name) == 0
+                                 ? find_alert(self, old->alert)
+                                 : NULL;
+
+        if (alert != NULL && self->round - alert->began_round < RESTORED_ROUNDS) {
+            node->finding[kind].alert = alert->view.id;
+            alert->restored &= !is_cause(alert, node, kind);
+            g_array_remove_index_fast(self->restored, i);
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool
 is_silenced(const OrrHealth *self, const OrrAnomaly *anomaly)
 {
@@ -266,7 +286,7 @@ orr_health_update_alerts(OrrHealth *self, int64_t wall_ms)
             if (!node->finding[kind].raised) {
                 continue;
             }
-            if (node->finding[kind].alert == 0) {
+            if (node->finding[kind].alert == 0 && !rejoin(self, node, kind)) {
                 join(self, node, kind, wall_ms);
             }
             OrrAnomaly anomaly = anomaly_of(node, kind);
@@ -354,5 +374,21 @@ orr_health_restore_alert(OrrHealth *health, const OrrAlert *alert)
     restored.view.cause.text[ORR_HEALTH_TEXT_SIZE - 1] = '\0';
     g_array_append_val(health->alerts, restored);
     health->settings.last_alert = MAX(health->settings.last_alert, alert->id);
+    return ORR_OK;
+}
+
+OrrStatus
+orr_health_restore_anomaly(OrrHealth *health, const OrrAnomaly *anomaly)
+{
+    OrrAnomaly restored = *anomaly;
+
+    if (find_alert(health, anomaly->alert) == NULL) {
+        return ORR_NOT_FOUND;
+    }
+    if (health->restored->len > ORR_HEALTH_MEMBERS_MAX * ORR_ANOMALY_KINDS) {
+        return ORR_FULL;
+    }
+    restored.node[ORR_HEALTH_NAME_SIZE - 1] = '\0';
+    g_array_append_val(health->restored, restored);
     return ORR_OK;
 }

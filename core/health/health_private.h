@@ -65,6 +65,7 @@ struct OrrHealth {
     uint64_t different_keys;
     GArray *scratch;     /* of int64_t */
     GArray *anomalies;   /* of OrrAnomaly */
+    GArray *restored;    /* of OrrAnomaly, that have yet to be found again */
     GArray *alerts;      /* of HealthAlert, the oldest first */
     GArray *notices;     /* of OrrNotice */
     GPtrArray *silences; /* of texts */

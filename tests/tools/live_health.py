@@ -190,6 +190,25 @@ def check_killed_node(nodes, hook, manager, words):
     return monitor
 
 
+def check_quiet_restart(nodes, hook, words):
+    """Both replicas are down when the monitor restarts."""
+    def rows():
+        return sql("SELECT count(*) FROM fine WHERE node = ''")[0][0]
+
+    monitor = start_monitor(nodes[0], *words)
+    for node in nodes[2:]:
+        node.process.kill()
+    eventually(lambda: sql("SELECT count(*) FROM anomalies WHERE kind IN ('node-down', 'no-replica') AND node IN (?, ?, ?, ?)",
+                           *map(at, nodes)) == [(4,)], "the anomalies are kept")
+    stop(monitor)
+    told, since = len(hook.notices), rows()
+    monitor = start_monitor(nodes[0], *words)
+    eventually(lambda: rows() >= since + 2, "the next monitor runs for twenty rounds")
+    stop(monitor)
+    check(not [notice for notice in hook.notices[told:] if notice["kind"] == "node-down" and notice["event"] != "recovered"],
+          "and repeats no notice", hook.notices[told:])
+
+
 def check_hanging_node(nodes, hook):
     nodes[0].process.send_signal(signal.SIGSTOP)
     since_ms = time.time() * 1000
@@ -215,6 +234,7 @@ def check_cluster(nodes):
     check(sql("SELECT count(*) FROM audits") == [(1,)], "a restart does not repeat the audit")
     report = health(nodes[1], "--history", HISTORY)
     check(3 in report["trends"]["up"] and report["alerts"] and report["audits"], "health has trends, alerts and audits", report)
+    return hook, words
 
 
 def check_audit_alert(nodes):
@@ -358,7 +378,8 @@ try:
     if PART == "files":
         check_files()
     elif PART == "orreryd":
-        check_cluster(start_orreryd(["0-8191", "8192-16383"], 1))
+        started = start_orreryd(["0-8191", "8192-16383"], 1)
+        check_quiet_restart(started, *check_cluster(started))
     else:
         peers.require(PART)
         with peers.Cluster(PART, shards=2, replicas=1, words=["--cluster-replica-no-failover", "yes"]) as cluster:

@@ -13,6 +13,7 @@
 #define HISTORY_MIN_BYTES INT64_C(1000000)
 #define BASELINE_ROUNDS 60u
 #define SEEDS_MAX 16 /* from the file, for a start while the named node is down */
+#define PARTING_US INT64_C(5000000)
 #define DELIVERY_WAIT_NS (10 * ORR_NS_PER_MS)
 
 typedef struct Monitor {
@@ -97,6 +98,7 @@ end_round(Monitor *self)
     for (size_t i = 0; orr_health_notice(health, i) != NULL; i++) {
         tell(self, orr_health_notice(health, i));
     }
+    sim_store_save_anomalies(self->store, health);
     sim_delivery_refresh(self->delivery, health);
     sim_store_apply_orders(self->store, health, sim_wall_ms());
     if (sim_watch_has_map(watch)) {
@@ -121,15 +123,21 @@ end_round(Monitor *self)
 static void
 resume(Monitor *self)
 {
-    g_autoptr(GArray) alerts = sim_store_alerts(self->store, INT64_MAX);
-
-    for (guint i = 0; i < alerts->len; i++) {
-        (void)orr_health_restore_alert(self->poller->health,
-                                       &g_array_index(alerts, OrrAlert, i));
-    }
+    sim_store_load_alerts(self->store, self->poller->health);
     sim_store_apply_orders(self->store, self->poller->health, sim_wall_ms());
     sim_delivery_resume(self->delivery, self->store);
     sim_auditor_resume(&self->auditor, self->store, self->poller->health);
+}
+
+/* The next monitor would repeat a message whose answer this one has not waited for. */
+static void
+finish_delivery(Monitor *self)
+{
+    gint64 until_us = g_get_monotonic_time() + PARTING_US;
+
+    while (sim_delivery_work(self->delivery) && g_get_monotonic_time() < until_us) {
+        g_usleep(DELIVERY_WAIT_NS / ORR_NS_PER_US);
+    }
 }
 
 static void
@@ -155,6 +163,7 @@ run(Monitor *self, GError **error)
         end_round(self);
     }
     sim_auditor_stop(&self->auditor);
+    finish_delivery(self);
 }
 
 static bool

@@ -10,7 +10,7 @@
 #include "cli/fault.h"
 
 #define APPLICATION_ID 0x4f727268 /* "Orrh" */
-#define FORMAT 1
+#define FORMAT 2
 #define BUSY_MONITOR_MS 250
 #define BUSY_COMMAND_MS 10000
 
@@ -18,6 +18,7 @@ static const char TABLES[] =
     "CREATE TABLE alerts (id INTEGER PRIMARY KEY AUTOINCREMENT, kind TEXT, severity TEXT,"
     " node TEXT, text TEXT, anomalies INTEGER, began_ms INTEGER, ended_ms INTEGER,"
     " acknowledged INTEGER, silenced INTEGER);"
+    "CREATE TABLE anomalies (alert INTEGER, kind TEXT, node TEXT);"
     "CREATE TABLE acknowledgements (alert INTEGER PRIMARY KEY);"
     "CREATE TABLE silences (what TEXT PRIMARY KEY, until_ms INTEGER);"
     "CREATE TABLE outbox (id INTEGER PRIMARY KEY, target TEXT, body TEXT);"

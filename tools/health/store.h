@@ -23,6 +23,8 @@ typedef struct SimStore {
     /* store_figures.c */
     GHashTable *sums; /* of the rounds since the last row, by node */
     unsigned rounds;
+    /* store_alerts.c */
+    uint64_t anomalies_digest; /* of the rows in the file */
 } SimStore;
 
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(sqlite3_stmt, sqlite3_finalize)
@@ -76,6 +78,10 @@ int64_t sim_trends_join(const SimTrends *trends, OrrFigure figure, unsigned firs
 void sim_store_save_alert(SimStore *store, const OrrAlert *alert);
 /* The alerts that are open or have ended after `since_ms`, as OrrAlert, the oldest first. */
 GArray *sim_store_alerts(SimStore *store, int64_t since_ms);
+/* Writes the anomalies of the open alerts, if they have changed. */
+void sim_store_save_anomalies(SimStore *store, const OrrHealth *health);
+/* Passes the open alerts and their anomalies to a new machine. */
+void sim_store_load_alerts(SimStore *store, OrrHealth *health);
 /* Passes the acknowledgements and silences of `orrery alerts` to the machine. */
 void sim_store_apply_orders(SimStore *store, OrrHealth *health, int64_t wall_ms);
 /* ORR_ANOMALY_KINDS if there is no such kind. */

@@ -57,6 +57,47 @@ sim_store_alerts(SimStore *store, int64_t since_ms)
 }
 
 void
+sim_store_save_anomalies(SimStore *store, const OrrHealth *health)
+{
+    const OrrAnomaly *anomaly = NULL;
+    uint64_t digest = 0;
+
+    for (size_t i = 0; (anomaly = orr_health_anomaly(health, i)) != NULL; i++) {
+        digest = (digest * 1000003 + g_str_hash(anomaly->node)) * 1000003 +
+                 anomaly->alert * ORR_ANOMALY_KINDS + anomaly->kind;
+    }
+    if (digest == store->anomalies_digest) {
+        return;
+    }
+    (void)SIM_STORE_DO(store, "DELETE FROM anomalies", "");
+    for (size_t i = 0; (anomaly = orr_health_anomaly(health, i)) != NULL; i++) {
+        (void)SIM_STORE_DO(store, "INSERT INTO anomalies VALUES (?, ?, ?)", "nss",
+                           (int64_t)anomaly->alert, orr_anomaly_name(anomaly->kind),
+                           anomaly->node);
+    }
+    store->anomalies_digest = store->failure == NULL ? digest : ~digest;
+}
+
+void
+sim_store_load_alerts(SimStore *store, OrrHealth *health)
+{
+    g_autoptr(GArray) alerts = sim_store_alerts(store, INT64_MAX);
+    g_autoptr(sqlite3_stmt) query =
+        sim_store_query(store, "SELECT alert, kind, node FROM anomalies", "");
+
+    for (guint i = 0; i < alerts->len; i++) {
+        (void)orr_health_restore_alert(health, &g_array_index(alerts, OrrAlert, i));
+    }
+    while (sim_store_next(store, query)) {
+        OrrAnomaly anomaly = {.alert = (uint64_t)sqlite3_column_int64(query, 0),
+                              .kind = sim_anomaly_of_name(sim_store_text(query, 1))};
+
+        (void)g_strlcpy(anomaly.node, sim_store_text(query, 2), sizeof anomaly.node);
+        (void)orr_health_restore_anomaly(health, &anomaly);
+    }
+}
+
+void
 sim_store_apply_orders(SimStore *store, OrrHealth *health, int64_t wall_ms)
 {
     g_autoptr(sqlite3_stmt) acknowledged =

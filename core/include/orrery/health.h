@@ -218,6 +218,9 @@ ORR_API OrrStatus orr_health_set_silences(OrrHealth *health, const char *const *
 /* After a restart of the host: an alert that was open goes on without a notice, and recovers if
  * its anomalies do not return. ORR_OK, ORR_EXISTS, ORR_FULL, or ORR_INVALID. */
 ORR_API OrrStatus orr_health_restore_alert(OrrHealth *health, const OrrAlert *alert);
+/* An anomaly that a restored alert had: if it is found again soon, it returns to that alert
+ * without a notice. ORR_OK, ORR_NOT_FOUND if the alert is not open, or ORR_FULL. */
+ORR_API OrrStatus orr_health_restore_anomaly(OrrHealth *health, const OrrAnomaly *anomaly);
 /* ORR_OK, or ORR_NOT_FOUND. */
 ORR_API OrrStatus orr_health_restore_baseline(OrrHealth *health, const OrrId *id,
                                               const OrrHealthBaseline *baseline);

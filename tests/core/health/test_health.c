@@ -96,6 +96,7 @@ rig_free(Rig *rig)
 static void primary_down(Rig *rig) { rig->down[0] = true; }
 static void replica_down(Rig *rig) { rig->down[3] = true; }
 static void two_replicas_down(Rig *rig) { rig->down[3] = rig->down[4] = true; }
+static void all_replicas_down(Rig *rig) { two_replicas_down(rig); rig->down[5] = true; }
 static void restarts(Rig *rig) { rig->samples[0].run = 7; }
 static void is_cut_off(Rig *rig) { rig->members[0].suspected = true; }
 static void is_promoted(Rig *rig) { rig->samples[3].replica = false; }
@@ -308,6 +309,33 @@ test_a_restart_keeps_the_alert(void)
     rig_free(&rig);
 }
 
+/* A restart does not tell again of the second node of an alert, but it tells of a third. */
+static void
+test_a_restart_repeats_no_notice(void)
+{
+    Rig old = rig_new(20);
+    Rig rig = rig_new(0);
+
+    play(&old, 5, replica_down);
+    play(&old, 15, two_replicas_down);
+    T_EQ(orr_health_restore_anomaly(rig.health, orr_health_anomaly(old.health, 0)),
+         ORR_NOT_FOUND);
+    T_EQ(orr_health_restore_alert(rig.health, orr_health_alert(old.health, 0)), ORR_OK);
+    for (size_t i = 0; orr_health_anomaly(old.health, i) != NULL; i++) {
+        T_EQ(orr_health_restore_anomaly(rig.health, orr_health_anomaly(old.health, i)), ORR_OK);
+    }
+
+    play(&rig, 20, two_replicas_down);
+    T_NOTICES(rig, "");
+    T_EQ(orr_health_alert(rig.health, 0)->anomalies,
+         orr_health_alert(old.health, 0)->anomalies);
+
+    play(&rig, 5, all_replicas_down);
+    T_NOTICES(rig, "worse 1 warning node-down;");
+    rig_free(&old);
+    rig_free(&rig);
+}
+
 /* The nodes come back after the restart of the host, or before it. */
 static void
 test_a_restored_alert_recovers_in_ten_rounds(void)
@@ -382,6 +410,7 @@ static const Test tests[] = {
     TEST(test_flapping),
     TEST(test_a_silence_covers_only_its_node),
     TEST(test_a_restart_keeps_the_alert),
+    TEST(test_a_restart_repeats_no_notice),
     TEST(test_a_restored_alert_recovers_in_ten_rounds),
     TEST(test_no_reminder_comes_while_an_alert_recovers),
     TEST(test_extreme_numbers),
