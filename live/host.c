@@ -533,7 +533,8 @@ end_loading(LiveHost *host, OrrStatus status)
 {
     host->loading = false;
     live_files_unload(host->files);
-    if (status != ORR_OK && strstr(host->refused, " is compressed with ") != NULL) {
+    if (status != ORR_OK && (strstr(host->refused, " is compressed with ") != NULL ||
+                             strstr(host->refused, " is of a later release") != NULL)) {
         /* The files are whole, so the operator must not move them away. */
         host->failed = g_strdup_printf("%s: %s", host->options->directory, host->refused);
     } else if (status != ORR_OK) {

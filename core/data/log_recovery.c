@@ -213,9 +213,13 @@ take_entry(OrrLogLoader *self, size_t at, const FrameEntry *entry)
         return ORR_OK;
     case FRAME_VALUE:
     case FRAME_VALUES:
-        break;
+        return refuse(self, self->file, at, "an entry of a state file");
     }
-    return refuse(self, self->file, at, "an entry of an unknown type");
+    /* The checksum is right, so this is no damage. */
+    g_snprintf(result->refused, sizeof result->refused,
+               "%s.%u is of a later release, with entries of type %u: start that release",
+               kind_name(self->file->kind), self->file->generation, (unsigned)entry->type);
+    return ORR_MALFORMED;
 }
 
 /* Damage that a power cut explains */

@@ -324,6 +324,30 @@ test_a_wrong_head_is_refused(void)
     for_each_codec(check_heads);
 }
 
+static void
+check_later_type(RigCodec codec)
+{
+    Store store = store_new(codec);
+    const size_t begin = flush(&store)->len + FRAME_ENTRY_SIZE;
+    OrrLogRecovery recovery;
+
+    put(&store, 100, false);
+
+    const GByteArray *file = flush(&store);
+
+    orr_frame_seal_entry(file->data + begin, file->len - begin, 2, (FrameType)99);
+    T_EQ(recover(&store, codec.table, &recovery), 0);
+    T_TRUE(strstr(recovery.refused, "log.1 is of a later release") != NULL);
+    store_free(&store);
+}
+
+/* A whole entry of an unknown type is refused as that of a later release, and not as damage. */
+static void
+test_a_later_format_is_not_called_damaged(void)
+{
+    for_each_codec(check_later_type);
+}
+
 /* An absurd size is refused before any memory is taken for it. */
 static void
 test_an_absurd_size_takes_no_memory(void)
@@ -394,6 +418,7 @@ static const Test TESTS[] = {
     TEST(test_a_missing_codec_is_named),
     TEST(test_a_torn_tail_is_cut),
     TEST(test_a_wrong_head_is_refused),
+    TEST(test_a_later_format_is_not_called_damaged),
     TEST(test_an_absurd_size_takes_no_memory),
     TEST(test_a_failing_codec_loses_nothing),
     TEST(test_the_bytes_are_fixed),
