@@ -57,7 +57,7 @@
  * and TAKEOVER take an epoch without a vote, so two nodes may claim the same one and never hear
  * of each other. In both cases the majority that grants a lease has a voter that knows of the
  * rival. That voter names the rival's epoch in its grant, and the primary takes a greater one
- * before it serves (node/cluster/role.c).
+ * before it serves (node/cluster/role.c, node/epoch_vote/primary.c).
  *
  * Planned failover. A primary that agrees to be replaced stops serving before it says so. Each
  * voter asks the primary itself, because it may have restarted and got a new lease since it

@@ -67,6 +67,7 @@ typedef struct OrrMapPrimary {
     OrrShardRecord record;
     uint8_t vote_flags; /* as in OrrElectionInput */
     OrrTime until;
+    bool outbids; /* BUMP: the primary has a lease, and needs an epoch above that of a rival */
 } OrrMapPrimary;
 
 typedef struct OrrMapForget {

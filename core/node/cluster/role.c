@@ -255,7 +255,8 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
 
     if (fence == ORR_FENCE_COLLISION && node->role.collision_until <= node->now.mono_ns &&
         !node->role.claim.pending) { /* it has a lease, and lacks only an epoch of its own */
-        OrrMapChange bump = {.type = ORR_MAP_PRIMARY, .primary.way = ORR_PRIMARY_BUMP};
+        OrrMapChange bump = {.type = ORR_MAP_PRIMARY,
+                             .primary = {.way = ORR_PRIMARY_BUMP, .outbids = true}};
 
         node->role.collision_until = node->now.mono_ns + orr_heartbeat_ns(&node->context);
         (void)orr_map_propose(node, &bump, ORR_NO_MAP_RECEIPT, out);

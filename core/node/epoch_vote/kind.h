@@ -49,6 +49,8 @@ typedef struct OrrVoteState {
     OrrHeirs heirs;
     OrrBonds bonds;
     OrrChange change;
+    uint64_t
+        reserved_epoch; /* primary.c: the epoch with which this primary will outbid a rival */
 } OrrVoteState;
 
 static inline OrrVoteState *

@@ -69,6 +69,7 @@ void
 orr_primary_reset(OrrNode *node)
 {
     orr_gate_doom(node->gate, on_claim_stored);
+    orr_vote_state(node)->reserved_epoch = 0;
 }
 
 static bool
@@ -85,6 +86,26 @@ set_epoch(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
     return true;
 }
 
+/* An election that begins when the lease has ended must win a greater epoch than this claim. So
+ * the primary first announces a later epoch than the one that it reserves, and renews its
+ * lease. When it has a lease again, a majority of the voters refuses every vote in the reserved
+ * epoch and below, and has named the votes that it gave before. */
+static void
+outbid(OrrNode *node, OrrEffects *out)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+    uint64_t *reserved = &orr_vote_state(node)->reserved_epoch;
+
+    if (*reserved > MAX(shard->epoch, shard->rival_epoch)) {
+        orr_primary_on_won(node, node->now, *reserved, ORR_NEVER, out);
+        return;
+    }
+    *reserved = orr_election_new_epoch(node->election);
+    (void)orr_election_new_epoch(node->election);
+    orr_election_renew(node->election, node->now.mono_ns);
+    node->role.collision_until = 0;
+}
+
 bool
 orr_primary_decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 {
@@ -99,6 +120,11 @@ orr_primary_decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
         input.type = ORR_ELECTION_TAKE;
         break;
     case ORR_PRIMARY_BUMP:
+        if (change->primary.outbids) {
+            outbid(node, out);
+            return true;
+        }
+
         input.type = ORR_ELECTION_BUMP;
         break;
     case ORR_PRIMARY_SET_EPOCH:
