@@ -1,6 +1,7 @@
 #include "node/internal.h"
 
-#define COUNTED_MOST 8 /* times the usual time: one stall alone makes no disk slow */
+#define COUNTED_MOST 8  /* times the usual time: one stall alone makes no disk slow */
+#define WRITES_LEAST 16 /* in a window: fewer may all be slow by chance */
 
 /* What takes longer is slow; or 0: nobody looks. */
 static OrrTime
@@ -36,6 +37,8 @@ orr_node_disk_answers(OrrNode *node, uint64_t op)
     if (op != node->disk.op) {
         return;
     }
+    node->disk.writes++;
+    node->disk.waited_ns += took;
     took = MIN(took, COUNTED_MOST * MAX(threshold(&node->config.settings), node->disk.took_ns));
     node->disk.op = 0;
     node->disk.took_ns = node->disk.took_ns == 0 ? took : (node->disk.took_ns * 3 + took) / 4;
@@ -59,6 +62,27 @@ orr_node_disk_worst(const OrrNode *node)
     return MAX(latency_now(node), recent ? node->disk.worst_ns : 0);
 }
 
+/* A window shows that a disk is slow if it had many writes, or if they took half of its time.
+ */
+static bool
+window_counts(const OrrNode *node)
+{
+    const OrrDiskHealth *disk = &node->disk;
+    OrrTime open = disk->op == 0 ? 0 : node->now.mono_ns - disk->since;
+
+    return disk->writes >= WRITES_LEAST ||
+           disk->waited_ns + open >= node->config.settings.slow_window_ns / 2;
+}
+
+static void
+begin_window(OrrDiskHealth *disk, OrrTime now_ns, OrrTime latency)
+{
+    disk->slow_since = now_ns;
+    disk->least_ns = latency;
+    disk->writes = 0;
+    disk->waited_ns = 0;
+}
+
 /* While it writes a snapshot a disk may be slow by its node's own doing: that ends by itself.
  */
 void
@@ -79,15 +103,17 @@ orr_node_judge_disk(OrrNode *node)
         disk->worst_at = now_ns;
     }
     if (disk->slow_since == 0) {
-        disk->slow_since = now_ns;
-        disk->least_ns = latency;
+        begin_window(disk, now_ns, latency);
     }
     disk->least_ns = MIN(disk->least_ns, latency);
     disk->lasting_ns = MIN(disk->lasting_ns, latency);
-    if (now_ns - disk->slow_since >= node->config.settings.slow_window_ns) {
+    if (now_ns - disk->slow_since < node->config.settings.slow_window_ns) {
+        return;
+    }
+    disk->lasting_ns = 0;
+    if (window_counts(node)) {
         disk->lasting_ns = disk->least_ns;
-        disk->slow_since = now_ns;
-        disk->least_ns = latency;
+        begin_window(disk, now_ns, latency);
     }
 }
 

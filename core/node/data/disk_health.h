@@ -10,6 +10,8 @@ typedef struct OrrDiskHealth {
     OrrTime took_ns;    /* smoothed */
     OrrTime slow_since; /* the start of the present slow-window; 0: it is not slow */
     OrrTime least_ns;   /* the least latency in that window */
+    uint32_t writes;    /* how many ended in that window */
+    OrrTime waited_ns;  /* their time together */
     OrrTime lasting_ns; /* the least in that window and the one before; 0: this is the first */
     OrrTime worst_ns;   /* the greatest latency of late */
     OrrTime worst_at;   /* when the latency was last above half of that */
