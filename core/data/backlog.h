@@ -10,7 +10,7 @@
 #ifndef ORR_DATA_BACKLOG_H
 #define ORR_DATA_BACKLOG_H
 
-#include <orrery/types.h>
+#include <orrery/record.h>
 
 typedef struct OrrBacklog {
     uint8_t *ring;
@@ -37,5 +37,14 @@ OrrBytes orr_backlog_read(OrrBacklog *backlog, uint64_t offset, size_t size_max)
 
 /* The size of the first record of `records`, or 0 if it is not whole. */
 size_t orr_backlog_record_size(OrrBytes records);
+
+/* The kind of the first record, which is neither decoded nor checked; or 0. */
+static inline OrrRecordKind
+orr_backlog_record_kind(OrrBytes records)
+{
+    enum { KIND_AT = 16, KIND_MASK = 0x3f }; /* record.h */
+
+    return (OrrRecordKind)(records.size > KIND_AT ? records.data[KIND_AT] & KIND_MASK : 0);
+}
 
 #endif

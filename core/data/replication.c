@@ -68,6 +68,7 @@ orr_replication_free(OrrReplication *self)
         }
         orr_replica_drop_copy(self);
         orr_backlog_clear(&self->backlog);
+        orr_backlog_clear(&self->deletes);
         orr_ledger_free(self->ledger);
         g_free(self->replicas);
         g_free(self->syncs.entries);
@@ -107,9 +108,13 @@ orr_sync_advance(OrrReplication *self, OrrBytes records)
 {
     while (records.size > 0) {
         size_t size = orr_backlog_record_size(records);
+        OrrRecordKind kind = orr_backlog_record_kind(records);
 
         g_assert(size > 0);
         orr_backlog_append(&self->backlog, orr_bytes(records.data, size));
+        if (orr_sync_is_delete(kind) || kind == ORR_RECORD_GROUP) {
+            orr_losses_keep_deletes(self, orr_bytes(records.data, size));
+        }
         records = orr_bytes(records.data + size, records.size - size);
     }
     self->lineage.offset = self->backlog.end;
@@ -199,6 +204,7 @@ orr_replication_reset(OrrReplication *self, const OrrId *shard, OrrKeyspace *key
     self->restored = false;
     self->broken_off = false;
     orr_backlog_restart(&self->backlog, 0);
+    orr_backlog_restart(&self->deletes, 0);
 }
 
 /* Inputs of the machine */

@@ -5,6 +5,7 @@
 #include <glib.h>
 
 #define SCAN_BUDGET 64u
+#define DELETES_SHARE 8u /* the copy of the deletes takes at most this part of the backlog */
 
 typedef struct Listing {
     OrrReplication *self;
@@ -92,12 +93,36 @@ list_from_keyspace(Listing *listing)
     }
 }
 
-static void
-walk_backlog(Listing *listing, uint64_t from, uint64_t to,
-             void (*visit)(Listing *listing, const OrrRecord *record))
+void
+orr_losses_keep_deletes(OrrReplication *self, OrrBytes encoded)
 {
-    OrrBacklog *backlog = &listing->self->backlog;
+    OrrRecord record;
 
+    self->deletes.limit = MAX(self->deletes.limit, self->backlog.limit / DELETES_SHARE);
+    if (orr_backlog_record_kind(encoded) != ORR_RECORD_GROUP) {
+        orr_backlog_append(&self->deletes, encoded);
+        return;
+    }
+    while (orr_record_next(&encoded, &record) == ORR_OK) {
+        if (orr_sync_is_delete(record.kind)) {
+            g_autofree uint8_t *copy = g_malloc(orr_record_size(&record));
+
+            orr_backlog_append(&self->deletes,
+                               orr_bytes(copy, orr_record_encode(&record, copy)));
+        }
+    }
+}
+
+static void
+list_older_delete(Listing *listing, const OrrRecord *record)
+{
+    scan_record(record, listing);
+}
+
+static void
+walk(Listing *listing, OrrBacklog *backlog, uint64_t from, uint64_t to,
+     void (*visit)(Listing *listing, const OrrRecord *record))
+{
     while (from < to) {
         OrrBytes bytes = orr_backlog_read(backlog, from, 1); /* a record, or a whole group */
         size_t size = bytes.size;
@@ -177,11 +202,13 @@ orr_losses_settle(OrrReplication *self, const OrrLineage *theirs, OrrEffects *ou
     }
     if (cut_short) {
         listing.in_backlog = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
-        walk_backlog(&listing, self->backlog.start, self->backlog.end, note_in_backlog);
+        walk(&listing, &self->backlog, self->backlog.start, self->backlog.end, note_in_backlog);
+        walk(&listing, &self->deletes, self->deletes.start, self->deletes.end,
+             list_older_delete);
         list_from_keyspace(&listing);
         g_hash_table_unref(listing.in_backlog);
     }
-    walk_backlog(&listing, from, to, list);
+    walk(&listing, &self->backlog, from, to, list);
     /* so many promotions ago that nobody knows where they parted: some may not be lost */
     close_ledger(&listing, cut_short || beyond_memory);
 }
@@ -220,7 +247,7 @@ list_delete(Listing *listing, const OrrRecord *record)
 {
     OrrRecord placed = *record;
 
-    if (record->kind == ORR_RECORD_DELETE || record->kind == ORR_RECORD_DELETE_FIELD) {
+    if (orr_sync_is_delete(record->kind)) {
         orr_record_set_slot(&placed, listing->self->config.settings.hash_slot_by);
         if (listing->is_lost(listing->context, placed.slot)) {
             list(listing, record);
@@ -245,8 +272,8 @@ orr_replication_lose_deletes(OrrReplication *self, uint64_t epoch, OrrSlotTest i
         return;
     }
     listing.after = histories[count - 1].start_version;
-    walk_backlog(&listing, MAX(histories[count - 1].start_offset, self->backlog.start), to,
-                 list_delete);
+    walk(&listing, &self->backlog, MAX(histories[count - 1].start_offset, self->backlog.start),
+         to, list_delete);
     if (listing.count > 0) {
         close_ledger(&listing, true); /* the new owner may have some of them */
     }

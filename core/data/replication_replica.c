@@ -467,6 +467,7 @@ on_done(OrrReplication *self, OrrNow now, const OrrSync *sync, OrrEffects *out)
     self->owed = 0;
     self->config.keyspace = fresh;
     orr_backlog_restart(&self->backlog, self->lineage.offset);
+    orr_backlog_restart(&self->deletes, 0);
     self->config.sink.replaced(self->config.sink.context, fresh, &self->lineage);
     follow_on(self, now);
     self->counters.full_syncs_done++;

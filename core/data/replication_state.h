@@ -72,6 +72,8 @@ struct OrrReplication {
     OrrReplicationRole role;
     OrrLineage lineage;
     OrrBacklog backlog;
+    OrrBacklog deletes; /* a copy of the last deletes, which large values do not push out */
+
     OrrLedger *ledger;
     OrrVersion ledger_gap; /* orr_replication_ledger_gap() */
     OrrRng rng;
@@ -167,5 +169,13 @@ void orr_replica_drop_copy(OrrReplication *self);
 
 /* Lists what this node has beyond the point where it parts from `theirs`, once. */
 void orr_losses_settle(OrrReplication *self, const OrrLineage *theirs, OrrEffects *out);
+/* Copies a delete, or the deletes of a group, to `deletes`. */
+void orr_losses_keep_deletes(OrrReplication *self, OrrBytes encoded);
+
+static inline bool
+orr_sync_is_delete(OrrRecordKind kind)
+{
+    return kind == ORR_RECORD_DELETE || kind == ORR_RECORD_DELETE_FIELD;
+}
 
 #endif
