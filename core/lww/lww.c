@@ -2,6 +2,7 @@
 #include "lww/sums.h"
 
 #define BUFFER_SIZE 256u /* at first */
+#define STARTS_APART 16u /* So many starts in a row have no incarnation in common. */
 
 /* Life */
 
@@ -154,6 +155,12 @@ orr_lww_set(OrrLww *lww, const OrrLwwConfig *config)
     }
 }
 
+uint64_t
+orr_lww_own_incarnation(const OrrLww *self, uint64_t least)
+{
+    return least + (self->config.incarnation - least) % STARTS_APART;
+}
+
 void
 orr_lww_start_imported(OrrLww *lww, OrrNow now)
 {
@@ -161,8 +168,8 @@ orr_lww_start_imported(OrrLww *lww, OrrNow now)
 
     lww->now = now;
     /* The sum also rises if the marks of the last start never reached the disk. */
-    *incarnation =
-        MAX(*incarnation + MAX(lww->config.incarnation, 1), (uint64_t)lww_wall_ms(lww));
+    *incarnation = orr_lww_own_incarnation(
+        lww, MAX(*incarnation + MAX(lww->config.incarnation, 1), (uint64_t)lww_wall_ms(lww)));
     lww->born_at = now.mono_ns;
     lww->latest_ms = now.wall_ms;
     lww->recovered = orr_mark_of(&lww->clock.last);

@@ -199,7 +199,7 @@ restamp_all(OrrLww *self, uint64_t outgrown, uint64_t incarnation)
 
     orr_lww_walk_slots(self, 0, ORR_SLOT_COUNT - 1, list_wrong, &restamp);
     orr_stamp_set_mark(&self->clock.last, restamp.kept);
-    self->clock.last.incarnation = incarnation;
+    self->clock.last.incarnation = orr_lww_own_incarnation(self, incarnation);
     self->born_at = self->now.mono_ns;
     self->settled = false;
     self->recovered = MIN(self->recovered, restamp.kept);

@@ -184,7 +184,47 @@ test_a_member_follows_its_only_peer(void)
     box_free(box);
 }
 
+static uint64_t
+incarnation_of_write(Rig *rig, const char *key)
+{
+    OrrVersioned value;
+
+    rig_set(rig, 0, key, "1");
+    T_REQUIRE(orr_lww_get(rig->members[0].lww, orr_bytes_of_string(key), &value) == ORR_OK);
+    return value.write.stamp.incarnation;
+}
+
+/* A member gives its writes new stamps, and its disk then loses that. Its next start has
+ * another incarnation: with the same one it would count its lost writes as received. */
+static void
+test_two_starts_share_no_incarnation(void)
+{
+    uint64_t lost;
+    Rig rig;
+
+    rig_fill(&rig, 2, 1);
+    rig.members[0].clock_ahead_ms = HOUR_MS;
+    rig_restart_all(&rig);
+    rig_set(&rig, 0, "x", "1");
+    rig_sync(&rig.members[0]);
+    rig.members[0].clock_ahead_ms = 0;
+    rig_crash(&rig, 0, false);
+    rig_run(&rig, 8 * SECOND);
+    T_EQ(rig_view(&rig, 0).restamped, 1);
+    lost = incarnation_of_write(&rig, "before");
+    rig_run(&rig, SECOND);
+
+    rig_crash(&rig, 0, false);
+
+    T_TRUE(incarnation_of_write(&rig, "after") != lost);
+    rig_run(&rig, 10 * SECOND);
+    T_STR_EQ(rig_get(&rig, 0, "before"), "1");
+    T_STR_EQ(rig_get(&rig, 1, "after"), "1");
+    rig_clear(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_two_starts_share_no_incarnation),
     TEST(test_a_new_stamp_stays_after_writes_that_others_have),
     TEST(test_a_new_stamp_stays_after_unacknowledged_writes),
     TEST(test_stamps_are_replaced_while_a_member_is_away),
