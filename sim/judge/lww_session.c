@@ -73,18 +73,6 @@ may_be_gone(const LwwWrite *known)
     return false;
 }
 
-/* A node whose disk has failed still serves reads, also of the writes that it could not store
- * and has not acknowledged. These end with its process. */
-static bool
-may_be_unstored(SimWorld *world, const SimCall *read, const LwwWrite *write)
-{
-    const OrrNodeView *view =
-        read->node != SIM_NODE_NONE ? sim_host_view(&world->hosts[read->node]) : NULL;
-
-    return view != NULL && view->disk_failed && write->op != 0 &&
-           sim_history_at(world->history, write->op - 1)->outcome != SIM_OUTCOME_OK;
-}
-
 void
 sim_lww_on_call(SimWorld *world, size_t op)
 {
@@ -108,9 +96,8 @@ sim_lww_on_call(SimWorld *world, size_t op)
                              !sim_lww_has_expiry(self, session->write->item))) {
         g_array_append_val(self->violations, op);
     }
-    if (write != NULL && !may_be_unstored(world, call, write) &&
-        (session == NULL || session->write->outdated ||
-         sim_lww_order(write, session->write) > 0)) {
+    if (write != NULL && (session == NULL || session->write->outdated ||
+                          sim_lww_order(write, session->write) > 0)) {
         g_hash_table_add(self->sessions,
                          g_memdup2(&(Session){id, write, world->now_ns}, sizeof(Session)));
     }

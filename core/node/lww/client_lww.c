@@ -110,6 +110,11 @@ orr_client_lww_admits(OrrNode *node, const OrrCommandContext *context)
         orr_reply_error(node->reply, refusal);
         return false;
     }
+    if (node->data.disk_failed && is_named(context, "lww|token")) {
+        orr_reply_error(node->reply, "MISCONF The log cannot be written, so a restart may take "
+                                     "writes of a token. Ask another member");
+        return false;
+    }
     if (orr_lww_is_unlinking(node->lww.machine) && is_named(context, "lww|token")) {
         if (!orr_client_park(node, client)) {
             orr_reply_error(

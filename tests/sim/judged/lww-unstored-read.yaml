@@ -1,4 +1,4 @@
-# Readers see writes that the disk has refused. The restart takes these, and no token can bring them back.
+# Readers see writes that the disk has refused. The restart takes these, so the node gives no token meanwhile.
 scenario: lww-unstored-read
 version: 1
 seed: 3

@@ -148,7 +148,32 @@ test_unlisted_losses(void)
     box_free(box);
 }
 
+/* A member whose disk has failed shows a write that its restart will take. It gives no token
+ * until it has stored that write. */
+static void
+test_no_token_for_unstored_writes(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box;
+
+    settings.appendfsync = ORR_APPENDFSYNC_ALWAYS;
+    box = boot(1, settings);
+    isolate(box, 1);
+    box->nodes[1].disk_fails = true;
+    (void)say(box, 1, "SET k v");
+
+    T_HAS(say(box, 1, "GET k;LWW TOKEN"), "v -MISCONF");
+
+    box->nodes[1].disk_fails = false;
+    box_run(box, 5 * SECOND);
+    T_TRUE(strstr(say(box, 1, "LWW TOKEN"), "-00000001-") != NULL);
+    restart(box, 1);
+    T_STR_EQ(say(box, 1, "GET k"), "v");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_no_token_for_unstored_writes),
     TEST(test_slots_stay_while_a_member_is_away),
     TEST(test_long_vectors_survive_restarts),
     TEST(test_too_many_writers_are_refused),
