@@ -237,7 +237,10 @@ end_loading(OrrNode *node, const OrrLogRecovery *recovery, OrrEffects *out)
     node->data.version = MAX(recovery->version, orr_keyspace_version(node->keyspace));
     node->data.log = orr_log_new(&node->data.owner, recovery, &meta);
     orr_node_set_compression(node);
-    if (node->context.rebooted && recovery->oldest_generation == 0) {
+    /* Without any file, a node cannot tell its first start from the loss of its disk. A member
+     * of lww need not wait for that reason: its writes merge with the old data. */
+    if (recovery->oldest_generation == 0 &&
+        (node->context.rebooted || !orr_replication_kind(&node->config.settings)->merges)) {
         orr_node_note_missing_files(node);
     }
     trace.count = recovery->records + recovery->snapshot_records;

@@ -7,8 +7,8 @@
  * LEDGER ACKNOWLEDGE or it has copied data again from somebody who had them. */
 #include "node/internal.h"
 
-/* The node has lost its data files, and no member has said how much they held. No record is so
- * short. The primary then waits for its replicas, but has no loss to report. */
+/* The node may have lost its data files, and no member has said how much they held. No record
+ * is so short. The primary then waits for its replicas, but has no loss to report. */
 #define HELD_UNKNOWN 1u
 
 static void

@@ -11,7 +11,7 @@ typedef struct OrrEmptied {
 
 /* A member says how far the data of this node's shard went. */
 void orr_node_hear_of_data(OrrNode *node, uint64_t held, OrrEffects *out);
-/* The node has booted with its state, but without a log. The boot's write stores that. */
+/* The node has booted without a log. The boot's write stores that. */
 void orr_node_note_missing_files(OrrNode *node);
 void orr_node_warn_of_loss(OrrNode *node, OrrEffects *out);
 /* How far they went, if this primary serves without them; or 0. */

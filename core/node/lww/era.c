@@ -142,15 +142,16 @@ has_agreed(const OrrLwwInside *self)
     return !orr_id_is_none(&self->agreed.primary);
 }
 
-/* True if this node may have lost its files, is set to lww, and a mate that it has not heard
- * may run lww. Its async writes would lose against all writes of that mate, also older ones. */
+/* True if this node may have lost its files, was set to lww then, and a mate that it has not
+ * heard may run lww. Its async writes would lose against all writes of that mate, also older
+ * ones. */
 static bool
 may_have_lost_era(const OrrNode *node)
 {
     const GArray *mates = node->lww.inside->mates;
 
     if (!node->lww.inside->was_blank || node->context.offset != 0 ||
-        !orr_node_wants_lww(node) || !orr_member_can(orr_node_self(node), ORR_CAN_LWW)) {
+        !orr_member_can(orr_node_self(node), ORR_CAN_LWW)) {
         return false;
     }
     for (guint i = 0; i < mates->len; i++) {

@@ -299,6 +299,47 @@ test_an_empty_primary_merges_its_writes(void)
     check_empty_primary(true); /* It cannot change to lww during a snapshot. */
 }
 
+/* The same primary is set to async. It cannot know that its shard runs lww, and so waits for
+ * the silent member. If it was set to lww at its start, it runs lww. No write is lost. */
+static void
+test_an_empty_primary_takes_no_async_writes(void)
+{
+    for (int at_start = 0; at_start < 2; at_start++) {
+        Box *box = boot(3, lww_settings());
+        OrrSettings *settings = &box->nodes[0].config.settings;
+        bool has_written;
+
+        T_STR_EQ(say(box, 0, "MSET {b}old 1 {b}both 1"), "OK");
+        box_run(box, 2 * SECOND);
+        for (size_t i = 0; i < box->count; i++) {
+            box_kill(box, i);
+        }
+        box_wipe(box, 0, false);
+        box_wipe(box, 6, false);
+        settings->replication = ORR_REPLICATION_ASYNC;
+        settings->active_replica = !at_start;
+        box_boot(box, 0);
+        box_run(box, 1500 * MS);
+        want(box, 0, false);
+        restart(box, 0);
+        for (size_t i = 1; i < box->count; i++) {
+            if (i != 3) {
+                box_boot(box, i);
+            }
+        }
+        box_run(box, 10 * SECOND);
+        has_written = strcmp(say(box, 0, "SET {b}both 2"), "OK") == 0;
+
+        box_boot(box, 3);
+        heal(box);
+
+        T_EQ(has_written, !at_start);
+        T_STR_EQ(say(box, 3, "MGET {b}old {b}both"), has_written ? "1 2" : "1 1");
+        T_STR_EQ(say(box, 0, "MGET {b}old {b}both"), has_written ? "1 2" : "1 1");
+        box_free(box);
+    }
+}
+
 /* An empty primary knows that a replica of the first release has no data of lww. It keeps the
  * shard async when that replica falls silent, also across a restart. */
 static void
@@ -599,6 +640,7 @@ static const Test tests[] = {
     TEST(test_the_primary_fails_during_a_change),
     TEST(test_the_agreement_survives_a_power_cut),
     TEST(test_an_empty_primary_merges_its_writes),
+    TEST(test_an_empty_primary_takes_no_async_writes),
     TEST(test_an_empty_primary_waits_for_an_old_replica),
     TEST(test_a_restart_is_followed_by_a_comparison),
 };
