@@ -326,7 +326,10 @@ def upgrade_lww(old):
 
 
 def change_to_lww(old, name, primary):
-    """An async shard changes to lww with its data. Its second member runs the new program."""
+    """An async shard changes to lww with its data. Its second member runs the new program.
+
+    A successor of 0.2.0 would not complete the change, so the shard waits until such members are upgraded.
+    """
     nodes = start_cluster(old, name, ["0-16383"], 3)
     wanted = {}
     stop(nodes[1])
@@ -339,7 +342,16 @@ def change_to_lww(old, name, primary):
     write_at(nodes[primary], wanted)
     for node in nodes:
         assert ask(node.port, "CONFIG", "SET", "active-replica", "yes") == b"OK"
-    write_at_each(nodes, wanted, f"{name}: members of both programs change to lww, and all take writes")
+    if VERSION == "0.2.0":
+        wait_for(lambda: b"lww_active:1" in (info := ask(nodes[1].port, "INFO", "lww")) or b"release 0.2.0" in info, 60)
+        write_at(nodes[primary], wanted)
+        check(ask(nodes[primary].port, "WAIT", 2, 0) == 2 and all(b"lww_active:0" in ask(node.port, "INFO", "lww") for node in nodes),
+              f"{name}: the shard stays async", ask(nodes[1].port, "INFO", "lww"))
+        for node in nodes[2], nodes[0]:
+            stop(node)
+            node.orreryd = NEW
+            node.start("--replication", "lww")
+    write_at_each(nodes, wanted, f"{name}: the members change to lww, and all take writes")
     end_children()
 
 

@@ -9,6 +9,7 @@
  * To lww. The primary proposes the change, and begins it when all replicas have agreed. A
  * replica that has agreed and is then elected begins it before it serves: the old primary may
  * have done so, and async writes cannot be merged. So the replica syncs its agreement first.
+ * Release 0.2.0 neither proposes nor agrees, so a shard with such a member does not change.
  * An empty primary may have lost its era with its data, and begins lww without a silent mate.
  *
  * The status follows the last records of the stream on the same link. So a replica usually has
@@ -219,6 +220,22 @@ update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out)
     }
 }
 
+/* True if the change to lww waits for a mate that cannot agree. */
+static bool
+awaits_upgrade(const OrrNode *node)
+{
+    const GArray *mates = node->lww.inside->mates;
+
+    for (guint i = 0; i < mates->len && node->lww.machine == NULL; i++) {
+        const OrrLwwMate *mate = &g_array_index(mates, OrrLwwMate, i);
+
+        if (mate->incarnation != 0 && (mate->flags & ORR_ERA_CAN_AGREE) == 0) {
+            return orr_node_wants_lww(node);
+        }
+    }
+    return false;
+}
+
 /* `proposal` is that of the last step, or 0. Returns why the change waits, or NULL. */
 static const char *
 propose(OrrNode *node, uint64_t proposal)
@@ -228,8 +245,7 @@ propose(OrrNode *node, uint64_t proposal)
     for (guint i = 0; i < self->mates->len; i++) {
         const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
 
-        if ((mate->flags & ORR_ERA_CAN_AGREE) != 0 &&
-            (proposal == 0 || mate->echo != proposal || (mate->flags & ORR_ERA_AGREES) == 0)) {
+        if (proposal == 0 || mate->echo != proposal || (mate->flags & ORR_ERA_AGREES) == 0) {
             self->proposal = proposal != 0 ? proposal : orr_rng_next(&node->context.rng) | 1;
             if (!self->has_proposed) {
                 self->has_proposed = true;
@@ -248,11 +264,13 @@ own_flags(const OrrNode *node)
 {
     const OrrLwwInside *self = node->lww.inside;
     bool agrees = self->proposal != 0 || (has_agreed(self) && !node->data.disk_failed);
+    /* A primary of an earlier release waits for a member that converts. */
+    bool converts = orr_prepare_obstacle(node) != NULL || awaits_upgrade(node);
 
     return (uint8_t)((orr_node_wants_lww(node) ? ORR_ERA_WANTS_LWW : 0) |
                      (lacks_data(node) ? ORR_ERA_FILLING : 0) |
                      (self->promised && self->recall == 0 ? ORR_ERA_QUIET : 0) |
-                     (orr_prepare_obstacle(node) != NULL ? ORR_ERA_CONVERTS : 0) |
+                     (converts ? ORR_ERA_CONVERTS : 0) |
                      (orr_node_is_primary(node) ? ORR_ERA_PRIMARY : 0) |
                      (agrees ? ORR_ERA_AGREES : 0) | ORR_ERA_CAN_AGREE);
 }
@@ -307,7 +325,8 @@ tell_status(OrrNode *node, uint8_t flags)
         }
         mate->told_incarnation = member->incarnation;
         if (mate->incarnation < member->incarnation) {
-            status.flags |= ORR_ERA_ASKS;
+            /* The mate may run 0.2.0, and begin lww on this status alone. */
+            status.flags |= ORR_ERA_ASKS | (node->lww.machine == NULL ? ORR_ERA_CONVERTS : 0);
         }
         status.body = status_body(node, mate);
         orr_node_lww_send(node, &mate->id, ORR_MESSAGE_LWW_STATUS, status);
@@ -390,6 +409,9 @@ orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
     flushed.data = orr_take(&body, flushed.size);
     if (body.failed || era.number > UINT32_MAX || era.offset > INT64_MAX) {
         return;
+    }
+    if (node->lww.machine == NULL && mate->incarnation != message->incarnation) {
+        mate->told_incarnation = 0; /* its last status had ORR_ERA_CONVERTS */
     }
     mate->incarnation = message->incarnation;
     mate->era = era.number;
@@ -578,6 +600,8 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
             self->filling = true;
             enter(node, &(OrrEra){.number = self->era.number + 1}, out);
         }
+    } else if (awaits_upgrade(node)) {
+        self->obstacle = "a member runs release 0.2.0";
     } else if (orr_node_is_primary(node) && is_lww != orr_node_wants_lww(node)) {
         self->obstacle = find_obstacle(node, moves_keys);
         if (self->obstacle == NULL && may_begin_era(node, out) && !is_lww) {
