@@ -37,6 +37,9 @@ orr_replica_wait(OrrReplication *self, OrrNow now, OrrTime delay_ns)
 static void
 count_copy(OrrReplication *self, OrrNow now)
 {
+    if (self->copies_begun > 0 && now.mono_ns < self->pause_ns) {
+        return; /* it answers a request from before the pause */
+    }
     self->copies_begun++;
     if (self->copies_begun >= COPIES_BEFORE_PAUSE) {
         unsigned doublings = MIN(self->copies_begun - COPIES_BEFORE_PAUSE, PAUSE_DOUBLINGS);
@@ -53,10 +56,10 @@ end_pause_if_calm(OrrReplication *self, OrrNow now, uint64_t offset)
     OrrTime passed_ms = (now.mono_ns - self->load.seen_ns) / ORR_NS_PER_MS;
     uint64_t rate;
 
-    if (passed_ms < 1000 || offset < self->load.offset) {
+    if (passed_ms < 1000) {
         return;
     }
-    rate = (offset - self->load.offset) / (uint64_t)passed_ms * 1000;
+    rate = (offset - MIN(offset, self->load.offset)) * 1000 / (uint64_t)passed_ms;
     self->load.offset = offset;
     self->load.seen_ns = now.mono_ns;
     self->load.most = MAX(self->load.most, rate);
