@@ -19,6 +19,12 @@ void orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part);
 /* True if a result of orr_lww_export() has a field, or the delete of one. */
 bool orr_lww_export_has_fields(OrrLww *lww, OrrBytes items);
 
+/* Wrong clocks */
+
+/* How many items have got new stamps. When that changes, the host syncs the store before it
+ * sends a message: a power cut must not bring back a stamp whose replacement others have. */
+uint64_t orr_lww_restamped(const OrrLww *lww);
+
 /* Before a command */
 
 /* Shows the writes that have outlasted a deadline since the last call. Returns true if the

@@ -104,7 +104,15 @@ typedef struct Restamp {
     uint64_t incarnation; /* and all of this one; 0: none */
     Mark kept;            /* the latest stamp that stays */
     GByteArray *names;
+    GArray *wrong; /* of Wrong */
 } Restamp;
+
+/* An item with a wrong stamp. */
+typedef struct Wrong {
+    Mark written;
+    guint name_at; /* in Restamp.names */
+    guint name_size;
+} Wrong;
 
 static bool
 is_outgrown(const OrrLww *self, const Restamp *restamp, const OrrStamp *stamp)
@@ -137,7 +145,33 @@ list_wrong(OrrLww *self, const Item *item, void *context)
         wrong |= is_outgrown(self, restamp, lww_part(&item->value, i));
     }
     if (wrong) {
+        Wrong entry = {orr_mark_of(&item->value.write.stamp), restamp->names->len, 0};
+
         orr_put_name(restamp->names, &item->name);
+        entry.name_size = restamp->names->len - entry.name_at;
+        g_array_append_val(restamp->wrong, entry);
+    }
+}
+
+static int
+compare_wrong(const void *a, const void *b)
+{
+    Mark first = ((const Wrong *)a)->written;
+    Mark second = ((const Wrong *)b)->written;
+
+    return first < second ? -1 : first > second;
+}
+
+/* The new stamps must have the order of the old ones. Otherwise the delete of a hash could take
+ * the fields that were written after it. */
+static void
+sort_names(Restamp *restamp, GByteArray *sorted)
+{
+    g_array_sort(restamp->wrong, compare_wrong); /* stable */
+    for (guint i = 0; i < restamp->wrong->len; i++) {
+        const Wrong *entry = &g_array_index(restamp->wrong, Wrong, i);
+
+        g_byte_array_append(sorted, restamp->names->data + entry->name_at, entry->name_size);
     }
 }
 
@@ -195,7 +229,9 @@ static void
 restamp_all(OrrLww *self, uint64_t outgrown, uint64_t incarnation)
 {
     g_autoptr(GByteArray) names = g_byte_array_new();
-    Restamp restamp = {limit_ms(self), outgrown, self->firm, names};
+    g_autoptr(GByteArray) sorted = g_byte_array_new();
+    g_autoptr(GArray) wrong = g_array_new(false, false, sizeof(Wrong));
+    Restamp restamp = {limit_ms(self), outgrown, self->firm, names, wrong};
 
     orr_lww_walk_slots(self, 0, ORR_SLOT_COUNT - 1, list_wrong, &restamp);
     orr_stamp_set_mark(&self->clock.last, restamp.kept);
@@ -204,7 +240,8 @@ restamp_all(OrrLww *self, uint64_t outgrown, uint64_t incarnation)
     self->settled = false;
     self->recovered = MIN(self->recovered, restamp.kept);
     orr_lww_store_marks(self);
-    orr_lww_each(self, names, restamp_item, &restamp);
+    sort_names(&restamp, sorted);
+    orr_lww_each(self, sorted, restamp_item, &restamp);
     for (guint i = 0; i < self->peers->len; i++) {
         Peer *peer = lww_peer_at(self, i);
 
@@ -213,6 +250,12 @@ restamp_all(OrrLww *self, uint64_t outgrown, uint64_t incarnation)
     }
     orr_lww_skip_backlog(self);
     orr_lww_give_up(self);
+}
+
+uint64_t
+orr_lww_restamped(const OrrLww *lww)
+{
+    return lww->view.restamped;
 }
 
 /* A stamp that is only a little too late is accepted when it is sent again. */

@@ -59,19 +59,24 @@ on_era_synced(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects
     }
 }
 
+void
+orr_node_lww_sync(OrrNode *node, OrrEffects *out)
+{
+    uint64_t op = orr_node_sync_data(node, out);
+
+    if (op != 0) {
+        node->lww.inside->sync_op = op;
+        (void)orr_gate_hold(node->gate, op, on_era_synced, node, op);
+    }
+}
+
 /* Whatever `appendfsync` says: a node that forgets its era or its promise takes writes that the
  * shard cannot keep. */
 static void
 sync_era(OrrNode *node, OrrEffects *out)
 {
-    uint64_t op;
-
     orr_node_flush_data(node, out);
-    op = orr_node_sync_data(node, out);
-    if (op != 0) {
-        node->lww.inside->sync_op = op;
-        (void)orr_gate_hold(node->gate, op, on_era_synced, node, op);
-    }
+    orr_node_lww_sync(node, out);
 }
 
 /* A snapshot must contain one form of the data. */

@@ -78,6 +78,7 @@ typedef struct OrrLwwInside {
         bool has_changed; /* since the log got it */
     } agreed;
     uint64_t sync_op; /* not 0: messages wait until it has stored era, promise and agreement */
+    uint64_t restamped; /* orr_lww_restamped() at the last sync for new stamps */
 
     /* It has started without data files while it was set to lww, and has not served since;
      * stored. */
@@ -163,6 +164,8 @@ void orr_era_tell_again(OrrNode *node);
 void orr_era_enter(OrrNode *node, const OrrEra *era);
 /* Appends the era and the marks to the log. */
 void orr_era_log(OrrNode *node);
+/* Syncs the part of the log that is flushed. Later messages to the mates wait for that. */
+void orr_node_lww_sync(OrrNode *node, OrrEffects *out);
 
 /* prepare.c */
 /* At the end of each step: begins, continues or drops the copy. */

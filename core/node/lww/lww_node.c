@@ -323,12 +323,18 @@ orr_node_lww_flush(OrrNode *node)
 void
 orr_node_lww_release(OrrNode *node, OrrEffects *out)
 {
-    OrrEffects *outbox = node->lww.inside->outbox;
-    uint64_t op = MAX(node->data.log_file.op, node->lww.inside->sync_op);
+    OrrLwwInside *self = node->lww.inside;
+    OrrEffects *outbox = self->outbox;
+    uint64_t op;
 
     if (orr_effects_count(outbox) == 0 || node->data.group.depth > 0) {
         return;
     }
+    if (node->lww.machine != NULL && orr_lww_restamped(node->lww.machine) != self->restamped) {
+        self->restamped = orr_lww_restamped(node->lww.machine);
+        orr_node_lww_sync(node, out);
+    }
+    op = MAX(node->data.log_file.op, self->sync_op);
     if (op != 0) {
         out = orr_gate_hold(node->gate, op, NULL, node, 0);
     }

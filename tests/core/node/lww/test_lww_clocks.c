@@ -223,7 +223,40 @@ test_two_starts_share_no_incarnation(void)
     rig_clear(&rig);
 }
 
+static void
+note_restamp(void *context, const OrrLwwChange *change)
+{
+    GString *order = context;
+
+    if (change->kind == ORR_LWW_RESTAMPED) {
+        g_string_append_len(order, (const char *)change->name.key.data,
+                            (gssize)change->name.key.size);
+    }
+}
+
+/* The rules for hashes compare the stamps of different items. */
+static void
+test_new_stamps_keep_the_order_of_the_writes(void)
+{
+    static const char KEYS[] = "abcdefgh";
+    g_autoptr(GString) order = g_string_new(NULL);
+    Rig rig;
+
+    rig_fill(&rig, 3, 1);
+    rig_run(&rig, 2 * SECOND);
+    rig.members[0].clock_ahead_ms = HOUR_MS;
+    for (const char *key = KEYS; *key != '\0'; key++) {
+        rig_set(&rig, 0, (char[]){*key, '\0'}, "1");
+    }
+    (void)orr_lww_watch(rig.members[0].lww, note_restamp, order);
+    rig_run(&rig, 10 * SECOND);
+
+    T_STR_EQ(order->str, KEYS);
+    rig_clear(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_new_stamps_keep_the_order_of_the_writes),
     TEST(test_two_starts_share_no_incarnation),
     TEST(test_a_new_stamp_stays_after_writes_that_others_have),
     TEST(test_a_new_stamp_stays_after_unacknowledged_writes),
