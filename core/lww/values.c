@@ -152,12 +152,27 @@ list(OrrLww *self, const OrrLwwName *name, OrrConflict conflict)
     }
 }
 
+/* This member holds its own last write of an item. If the winner descends from a write of this
+ * node with a later mark, that one is from before a power cut, which has set the clock back. */
+static bool
+knows_only_lost_writes(const OrrLww *self, const OrrMergeVerdict *verdict, const OrrWrite *won)
+{
+    OrrStamp next = verdict->lost.stamp;
+
+    orr_stamp_set_mark(&next, orr_mark_of(&next) + 1);
+    return !verdict->first_won && orr_lww_same_origin(&next, &self->clock.last) &&
+           !orr_lww_same_origin(&next, &won->stamp) && orr_lww_descends(won, &next);
+}
+
 static bool
 is_conflict(const OrrLww *self, const OrrMergeVerdict *verdict, const OrrWrite *won)
 {
     const OrrWrite *lost = &verdict->lost;
+    bool is_concurrent = verdict->relation == ORR_MERGE_CONCURRENT ||
+                         (verdict->relation == ORR_MERGE_OVERTAKEN &&
+                          knows_only_lost_writes(self, verdict, won));
 
-    if (verdict->relation != ORR_MERGE_CONCURRENT || orr_lww_is_set(&lost->removed) ||
+    if (!is_concurrent || orr_lww_is_set(&lost->removed) ||
         (lost->kind == ORR_WRITE_DELETE && won->kind == ORR_WRITE_DELETE)) {
         return false;
     }

@@ -255,7 +255,39 @@ test_new_stamps_keep_the_order_of_the_writes(void)
     rig_clear(&rig);
 }
 
+/* All clocks were set back, so stamps only count up. A power cut takes that count from a
+ * member, and its next write gets an earlier stamp than the one that the winner descends from.
+ */
+static void
+test_a_conflict_is_listed_after_stamps_went_back(void)
+{
+    Rig rig;
+
+    rig_fill(&rig, 2, 1);
+    rig.members[0].clock_ahead_ms = rig.members[1].clock_ahead_ms = HOUR_MS;
+    rig_run(&rig, 3 * SECOND);
+    rig_set(&rig, 0, "x", "0");
+    rig_run(&rig, 3 * SECOND);
+    rig.members[0].clock_ahead_ms = rig.members[1].clock_ahead_ms = 0;
+    rig_run(&rig, 3 * SECOND);
+    rig_sync(&rig.members[0]);
+    for (unsigned i = 0; i < 12; i++) {
+        rig_set(&rig, i / 10, "x", "known");
+        rig_run(&rig, 10 * MS);
+    }
+    rig_cut(&rig, 1, true);
+    rig_crash(&rig, 0, false);
+    rig_set(&rig, 0, "x", "concurrent");
+    rig_cut(&rig, 1, false);
+    rig_run(&rig, 10 * SECOND);
+
+    T_STR_EQ(rig_get(&rig, 0, "x"), "known");
+    T_EQ(rig_conflicts(&rig, 0), 1);
+    rig_clear(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_conflict_is_listed_after_stamps_went_back),
     TEST(test_new_stamps_keep_the_order_of_the_writes),
     TEST(test_two_starts_share_no_incarnation),
     TEST(test_a_new_stamp_stays_after_writes_that_others_have),
