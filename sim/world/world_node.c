@@ -471,6 +471,26 @@ perform(SimHost *host, OrrEffects *effects)
 
 /* ---- births and deaths */
 
+/* A node without its disk waits until a seed answers. If all its seeds have left the cluster,
+ * the operator takes them out of its configuration. */
+static OrrNodeConfig
+config_at_boot(const SimHost *host)
+{
+    const SimWorld *world = host->world;
+    OrrNodeConfig config = host->config;
+    size_t left = 0;
+
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        for (size_t k = 0; world->hosts[i].left && k < config.seed_count; k++) {
+            OrrAddress first = sim_address_of_number(i + 1);
+
+            left += orr_address_compare(&config.seeds[k], &first) == 0;
+        }
+    }
+    config.seed_count = left < config.seed_count ? config.seed_count : 0;
+    return config;
+}
+
 void
 sim_host_boot(SimHost *host)
 {
@@ -494,7 +514,9 @@ sim_host_boot(SimHost *host)
     if (host->boots > 1) { /* a process has other luck each time */
         host->config.seed = orr_rng_next(&host->rng);
     }
-    host->node = orr_node_new(&host->config);
+    OrrNodeConfig config = config_at_boot(host);
+
+    host->node = orr_node_new(&config);
     orr_node_set_codecs(host->node, &sim_codecs);
     sim_gauge_on_boot(host);
     files = sim_disk_boot(host->disk, &file_count);
