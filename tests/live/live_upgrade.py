@@ -345,7 +345,8 @@ def change_to_lww(old, name, primary):
     if VERSION == "0.2.0":
         wait_for(lambda: b"lww_active:1" in (info := ask(nodes[1].port, "INFO", "lww")) or b"release 0.2.0" in info, 60)
         write_at(nodes[primary], wanted)
-        check(ask(nodes[primary].port, "WAIT", 2, 0) == 2 and all(b"lww_active:0" in ask(node.port, "INFO", "lww") for node in nodes),
+        check(ask(nodes[primary].port, "WAIT", 2, 0) == 2 and
+              all(b"lww_active:0" in ask(node.port, "INFO", "lww") for node in nodes),
               f"{name}: the shard stays async", ask(nodes[1].port, "INFO", "lww"))
         for node in nodes[2], nodes[0]:
             stop(node)

@@ -87,22 +87,23 @@ may_convert(const OrrNode *node)
            !node->data.log_file.restart_due;
 }
 
-/* The promise to take no writes */
-
+/* True if the status of some mate has exactly these flags within the mask. */
 static bool
-primary_wants_async(const OrrNode *node)
+has_mate_with(const OrrNode *node, uint8_t mask, uint8_t flags)
 {
     const GArray *mates = node->lww.inside->mates;
 
     for (guint i = 0; i < mates->len; i++) {
         const OrrLwwMate *mate = &g_array_index(mates, OrrLwwMate, i);
 
-        if ((mate->flags & (ORR_ERA_PRIMARY | ORR_ERA_WANTS_LWW)) == ORR_ERA_PRIMARY) {
+        if (mate->incarnation != 0 && (mate->flags & mask) == flags) {
             return true;
         }
     }
     return false;
 }
+
+/* The promise to take no writes */
 
 static bool
 is_recalled(const OrrLwwInside *self)
@@ -124,7 +125,7 @@ update_promise(OrrNode *node, OrrEffects *out)
     if (node->lww.machine == NULL) {
         self->recall = 0;
     } else if (!orr_node_wants_lww(node) && !orr_node_is_primary(node) &&
-               primary_wants_async(node)) {
+               has_mate_with(node, ORR_ERA_PRIMARY | ORR_ERA_WANTS_LWW, ORR_ERA_PRIMARY)) {
         self->promised = true;
         self->recall = 0;
     } else if (promised && self->recall == 0) {
@@ -229,16 +230,8 @@ update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out)
 static bool
 awaits_upgrade(const OrrNode *node)
 {
-    const GArray *mates = node->lww.inside->mates;
-
-    for (guint i = 0; i < mates->len && node->lww.machine == NULL; i++) {
-        const OrrLwwMate *mate = &g_array_index(mates, OrrLwwMate, i);
-
-        if (mate->incarnation != 0 && (mate->flags & ORR_ERA_CAN_AGREE) == 0) {
-            return orr_node_wants_lww(node);
-        }
-    }
-    return false;
+    return node->lww.machine == NULL && orr_node_wants_lww(node) &&
+           has_mate_with(node, ORR_ERA_CAN_AGREE, 0);
 }
 
 /* `proposal` is that of the last step, or 0. Returns why the change waits, or NULL. */
@@ -415,9 +408,8 @@ orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
     if (body.failed || era.number > UINT32_MAX || era.offset > INT64_MAX) {
         return;
     }
-    if (node->lww.machine == NULL && mate->incarnation != message->incarnation) {
-        mate->told_incarnation = 0; /* its last status had ORR_ERA_CONVERTS */
-    }
+    bool is_new = node->lww.machine == NULL && mate->incarnation != message->incarnation;
+
     mate->incarnation = message->incarnation;
     mate->era = era.number;
     mate->flags = status->flags;
@@ -425,7 +417,7 @@ orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
     follow_flush(node, mate, flushed);
     hear_proposal(node, mate);
     if ((status->flags & ORR_ERA_ASKS) != 0 || era.number < self->era.number ||
-        recall != mate->recall) {
+        recall != mate->recall || is_new) {
         mate->told_incarnation = 0;
     }
     mate->recall = recall;
