@@ -269,8 +269,11 @@ orr_lww_end_before_merge(OrrLww *self, const Item *item, const OrrVersioned *new
     Mark end = orr_lww_end_of(ours);
 
     if (!overwrites(news, ours)) {
-        /* Only the writer of an expiry knows that it has not renewed it since. */
-        if (is_own(self, &latest) && has_later_life(self, news, ours, end)) {
+        /* Only the writer of an expiry knows that it has not renewed it since. But it may have
+         * dropped a value that is stable here, and then corrects nothing. */
+        if ((is_own(self, &latest) || orr_marks_have(self->stable, &latest) ||
+             orr_marks_have(self->floor, &latest)) &&
+            has_later_life(self, news, ours, end)) {
             (void)orr_lww_read_current(self, &item->name);
         }
     } else if (!lww_has_value(ours)) {

@@ -167,6 +167,33 @@ test_survivors_of_a_delete_expire(void)
     play("1+a 1e30 cut 0+b 1d 1+c wait8 heal wait12 =bc");
 }
 
+/* A member hears nothing from the writer of an expiry, and keeps the expired counter for it.
+ * The writer drops the counter, and begins a new one with an expiry. The old sum stays away. */
+static void
+test_a_life_ends_after_its_writer_has_dropped_it(void)
+{
+    Rig rig;
+
+    begin(&rig, 3, BY_REBUILD, 1);
+    rig_add(&rig, 1, "k", 1);
+    rig_run(&rig, 2 * S);
+    rig.cut[1][0] = true;
+    rig_expire(&rig, 1, "k", 1000);
+    rig_run(&rig, 12 * S);
+    T_EQ(rig_view(&rig, 0).keys, 1);
+    T_EQ(rig_view(&rig, 1).keys, 0);
+    rig_add(&rig, 1, "k", 10);
+    rig_expire(&rig, 1, "k", 60000);
+    rig_run(&rig, 5 * S);
+    rig.cut[1][0] = false;
+    rig_run(&rig, 10 * S);
+
+    for (unsigned at = 0; at < rig.count; at++) {
+        T_STR_EQ(rig_get(&rig, at, "k"), "10");
+    }
+    rig_clear(&rig);
+}
+
 static void
 evict(Rig *rig, unsigned at, const char *key)
 {
@@ -593,6 +620,7 @@ static const Test TESTS[] = {
     TEST(test_a_deadline_leaves_later_writes),
     TEST(test_expired_data_stays_away),
     TEST(test_a_renewal_keeps_the_key),
+    TEST(test_a_life_ends_after_its_writer_has_dropped_it),
     TEST(test_survivors_of_a_delete_expire),
     TEST(test_a_stamp_ahead_begins_no_life),
     TEST(test_only_old_keys_are_kept_for_the_absent),
