@@ -263,12 +263,15 @@ may_replace(const Item *item, unsigned later, unsigned earlier)
 }
 
 static bool
-must_replace(const Item *item, unsigned later, unsigned earlier)
+must_replace(const Item *item, unsigned later, unsigned earlier, bool may_expire)
 {
     const ModelWindow *window = item->window;
 
-    if (!surely_touches(item, later)) { /* then another write has removed the field there */
-        return knew(window, later, earlier) && (~window->known & (bit(later) - 1)) == 0;
+    /* Another write has removed the field there, or a deadline. The answer by which a writer
+     * applies rule 4 is no write of a client, so the model cannot tell who has received it. */
+    if (!surely_touches(item, later)) {
+        return knew(window, later, earlier) && (~window->known & (bit(later) - 1)) == 0 &&
+               (!may_expire || window->is_settled);
     }
     return knew(window, later, earlier) || (has(item->puts, earlier) && window->keeps_deletes &&
                                             is_later(window, later, earlier));
@@ -328,7 +331,7 @@ find_fate(Item *item, unsigned index)
             item->may_go |= bit(index);
         }
         if (has((item->deletes | item->puts) & window->known, i) &&
-            must_replace(item, i, index)) {
+            must_replace(item, i, index, deadline_ms != INT64_MAX)) {
             item->must_go |= bit(index);
         }
     }
