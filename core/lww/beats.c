@@ -197,6 +197,14 @@ orr_lww_has_earlier(const OrrLww *self, const Marks *marks, const OrrId *node,
     return true;
 }
 
+/* After its start, a peer may have writes that its vectors lack: orr_lww_start(). */
+static bool
+has_start_of(const OrrLww *self, const Peer *peer)
+{
+    return (peer->start == 0 || orr_marks_get(self->seen, &peer->id, peer->incarnation) != 0) &&
+           orr_lww_has_earlier(self, peer->seen, &peer->id, peer->incarnation);
+}
+
 /* A peer that knows this incarnation takes no more operations of earlier ones. Once this member
  * has all that the peers have of them, one entry is enough; vectors do not grow with restarts.
  */
@@ -208,7 +216,7 @@ settle(OrrLww *self)
     for (guint i = 0; i < self->peers->len; i++) {
         const Peer *peer = lww_peer_at(self, i);
 
-        if (!peer->knows_us ||
+        if (!peer->knows_us || !has_start_of(self, peer) ||
             !orr_lww_has_earlier(self, peer->seen, &own->node, own->incarnation)) {
             return;
         }
@@ -221,6 +229,25 @@ settle(OrrLww *self)
         }
     }
     orr_marks_raise(self->seen, orr_marks_fold(self->folded));
+}
+
+/* A power cut can take a write from its writer and from all vectors, and leave it on another
+ * disk. The writer has fetched such writes when it is settled, and counts them as seen.
+ * Otherwise no member could evict them, and a rebuild would take a deleted one for new. */
+static void
+update_shown(OrrLww *self)
+{
+    for (guint i = self->shown->len; i-- > 0;) {
+        const MarkOf *entry = orr_marks_at(self->shown, i);
+
+        if (self->settled &&
+            is_earlier(entry, &self->config.self, self->clock.last.incarnation)) {
+            orr_marks_raise(self->seen, *entry);
+        }
+        if (orr_marks_imply(self->seen, entry)) {
+            g_array_remove_index(self->shown, i);
+        }
+    }
 }
 
 /* Sending */
@@ -275,11 +302,7 @@ orr_lww_beat(OrrLww *self)
             settle(self);
         }
     }
-    for (guint i = self->shown->len; i-- > 0;) {
-        if (orr_marks_imply(self->seen, orr_marks_at(self->shown, i))) {
-            g_array_remove_index(self->shown, i);
-        }
-    }
+    update_shown(self);
     orr_lww_store_marks(self);
     for (guint i = 0; i < self->peers->len; i++) {
         send_beat(self, lww_peer_at(self, i));

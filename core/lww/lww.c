@@ -190,8 +190,8 @@ orr_lww_start(OrrLww *lww, OrrNow now, OrrBytes marks)
     }
     orr_lww_start_imported(lww, now);
     /* The disk has writes that the stored vectors lack. If their writer has lost them, only a
-     * comparison brings them to the others. */
-    for (guint i = 0; i < lww->shown->len && lww->config.compare_ns == 0; i++) {
+     * comparison brings them back, and the writer must not settle before that. */
+    for (guint i = 0; i < lww->shown->len; i++) {
         const MarkOf *entry = orr_marks_at(lww->shown, i);
 
         if (!orr_id_is_none(&entry->node) && !orr_marks_imply(lww->seen, entry)) {

@@ -166,6 +166,65 @@ test_lww_outgrows_a_forgotten_incarnation(void)
     rig_clear(&rig);
 }
 
+/* All members lose power. Only the disk of member 1 has the last writes of member 0, and its
+ * stored vectors lack them. */
+static void
+lose_power(Rig *rig)
+{
+    for (unsigned i = 0; i < rig->count; i++) {
+        rig_sync(&rig->members[i]);
+    }
+    rig_set(rig, 0, "x", "old");
+    rig_add(rig, 0, "n", 10);
+    rig_add(rig, 0, "n", 100);
+    rig_run(rig, 50 * MS);
+    rig->members[1].synced_size = rig->members[1].log->len;
+    for (unsigned i = 0; i < rig->count; i++) {
+        rig_crash(rig, i, false);
+    }
+}
+
+/* Such a write is deleted while its writer is away too long. It does not return. */
+static void
+test_lww_deletes_a_write_that_no_vector_had(void)
+{
+    Rig rig;
+
+    begin(&rig, 3);
+    rig.config.absent_max_ns = 4 * S;
+    lose_power(&rig);
+    rig_run(&rig, 8 * S);
+    T_TRUE(all_read(&rig, "x", NULL, "old"));
+    rig_set(&rig, 0, "y", "1");
+    part(&rig);
+    rig_set(&rig, 1, "x", NULL);
+    rig_run(&rig, 15 * S);
+    heal(&rig);
+
+    T_TRUE(all_read(&rig, "x", NULL, "-"));
+    rig_clear(&rig);
+}
+
+/* The writer adds to the counter again, at any moment after its start. All increments count. */
+static void
+test_lww_counts_increments_that_no_vector_had(void)
+{
+    for (OrrTime after = 0; after < 5 * S; after += S / 2) {
+        Rig rig;
+
+        begin(&rig, 2);
+        rig_add(&rig, 0, "n", 1);
+        rig_run(&rig, 3 * S + 100 * MS);
+        lose_power(&rig);
+        rig_run(&rig, after);
+        rig_add(&rig, 0, "n", 1000);
+        heal(&rig);
+
+        T_TRUE(all_read(&rig, "n", NULL, "1111"));
+        rig_clear(&rig);
+    }
+}
+
 /* A member that was away too long overwrites a delete that the others still have: a conflict.
  */
 static void
@@ -473,6 +532,8 @@ static const Test TESTS[] = {
     TEST(test_lww_expires_hashes_and_counters),
     TEST(test_lww_gets_lost_operations_back),
     TEST(test_lww_outgrows_a_forgotten_incarnation),
+    TEST(test_lww_deletes_a_write_that_no_vector_had),
+    TEST(test_lww_counts_increments_that_no_vector_had),
     TEST(test_lww_lists_a_conflict_with_an_absent_member),
     TEST(test_lww_stays_small_over_restarts),
     TEST(test_lww_covers_a_token_when_it_has_the_writes),
