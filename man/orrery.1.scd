@@ -246,7 +246,12 @@ _.yaml_ appended, comes first.
 	With --live: leave out lines that processes cannot carry out (clocks, disks, slow links). Without it, a file with such
 	lines is refused.
 
+*--html* FILE
+	run, sweep, compare, hunt: also write the report as one page, which a browser opens offline. It is smaller than 3 MB, and
+	begins with the verdict and its cause. The page of a run has a timeline, and shows what each node believed at any moment.
+
 *-o*, *--output* DIR
+	All four commands write that page to _DIR/report.html_; a hunt without failures makes no directory.
 	hunt: the directory for scenarios that fail; by default _hunt-failures_. run: write report, trace, history, and the pictures that _report_ in the file asks for; with --live also files and logs
 	of the nodes.
 

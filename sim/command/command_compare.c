@@ -7,6 +7,7 @@
 #include "command_common.h"
 #include "command_options.h"
 #include "comparison.h"
+#include "page_seeds.h"
 #include "scenario_files.h"
 
 #define SEEDS_USUAL 5u
@@ -25,6 +26,8 @@ const SimOption sim_compare_options[] = {
     {"plant", 0, "NAME", "Reintroduce a known bug (only in builds for tests)"},
     {"json", 0, NULL,
      "Print JSON Lines: one for each cell, each variant, and the overall result"},
+    {"html", 0, "FILE", "Write the report as a page that opens in a browser, offline"},
+    {"output", 'o', "DIR", "Write that page to DIR/report.html"},
     {"verbose", 'v', NULL, "Print the least and greatest value beside each median"},
     {"progress", 0, "auto|always|never", "Show the progress on standard error"},
     {"help", 'h', NULL, NULL},
@@ -195,7 +198,8 @@ run_column(SimColumn *column, const SimOptions *options)
 }
 
 static int
-compare_file(const char *path, const SimOptions *options, const SimOverrides *overrides)
+compare_file(const char *path, const SimOptions *options, const SimOverrides *overrides,
+             SimSeedsPage *page)
 {
     g_autoptr(GPtrArray) columns = g_ptr_array_new_with_free_func(column_free);
     int exit_code = load_columns(columns, path, options, overrides);
@@ -211,6 +215,12 @@ compare_file(const char *path, const SimOptions *options, const SimOverrides *ov
     } else {
         sim_comparison_print(columns, sim_options_has(options, "verbose"));
     }
+    for (guint i = 0; i < columns->len; i++) {
+        const SimColumn *column = columns->pdata[i];
+
+        sim_seeds_page_add(page, column->name, column->scenario, &column->overrides,
+                           column->seeds);
+    }
     return sim_comparison_exit_code(columns);
 }
 
@@ -221,6 +231,8 @@ sim_command_compare(int count, char **words)
         sim_options_parse("compare", sim_compare_options, count, words);
     SimOverrides overrides = {0};
     g_auto(GStrv) paths = NULL;
+    SimPageFiles files = {0};
+    SimSeedsPage *page = NULL;
     int worst = SIM_EXIT_HELD;
 
     if (options == NULL || !sim_overrides_of("compare", options, &overrides)) {
@@ -230,8 +242,14 @@ sim_command_compare(int count, char **words)
         return sim_options_usage("compare", "which file?");
     }
     paths = sim_scenario_paths(sim_options_words(options), &worst);
-    for (char **path = paths; *path != NULL && !sim_sweep_interrupted(); path++) {
-        worst = sim_exit_worse(worst, compare_file(*path, options, &overrides));
+    if (!sim_page_open(&files, sim_options_get(options, "html"),
+                       sim_options_get(options, "output"))) {
+        return SIM_EXIT_IO;
     }
+    page = sim_seeds_page_new("compare");
+    for (char **path = paths; *path != NULL && !sim_sweep_interrupted(); path++) {
+        worst = sim_exit_worse(worst, compare_file(*path, options, &overrides, page));
+    }
+    worst = sim_seeds_page_finish(page, &files, worst);
     return fflush(stdout) != 0 || ferror(stdout) != 0 ? SIM_EXIT_IO : worst;
 }

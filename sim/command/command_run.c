@@ -15,6 +15,7 @@ const SimOption sim_run_options[] = {
     {"plant", 0, "NAME", "Reintroduce a known bug (only in builds for tests)"},
     {"json", 0, NULL,
      "Print JSON Lines: events, decisions, expectations, and the overall result"},
+    {"html", 0, "FILE", "Write the report as a page that opens in a browser, offline"},
     {"trace", 0, "FILE", "Write every decision of every node, one per line"},
     {"live", 0, NULL, "Use real orreryd processes on this machine, in real time"},
     {"daemon", 0, "PATH",
@@ -22,7 +23,7 @@ const SimOption sim_run_options[] = {
     {"skip", 0, NULL,
      "With --live: leave out lines that processes cannot carry out, instead of refusing the "
      "file"},
-    {"output", 'o', "DIR", "Write report, trace and history to this directory"},
+    {"output", 'o', "DIR", "Write report, page, trace and history to this directory"},
     {"quiet", 'q', NULL, "Print only the result"},
     {"verbose", 'v', NULL, "Print every decision in the timeline"},
     {"color", 0, "auto|always|never",
@@ -106,6 +107,7 @@ read_run_options(const SimOptions *options, SimRunOptions *run)
                      : sim_options_has(options, "verbose") ? 1
                                                            : 0;
     run->trace_path = sim_options_get(options, "trace");
+    run->html_path = sim_options_get(options, "html");
     run->output_dir = sim_options_get(options, "output");
     return sim_options_when(options, "color", stdout, &run->color) &&
            sim_options_when(options, "progress", stderr, &run->progress);
@@ -128,6 +130,9 @@ sim_command_run(int count, char **words)
         return sim_options_usage("run", "which file?");
     }
     paths = sim_scenario_paths(sim_options_words(options), &worst);
+    if (run.html_path != NULL && g_strv_length(paths) > 1) {
+        return sim_options_usage("run", "--html shows one run; name one file, or use sweep");
+    }
     for (char **path = paths; *path != NULL; path++) {
         worst = sim_exit_worse(worst, run_one(*path, options, &overrides, run));
     }

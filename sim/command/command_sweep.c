@@ -9,6 +9,7 @@
 #include "command.h"
 #include "command_common.h"
 #include "command_options.h"
+#include "page_seeds.h"
 #include "scenario_files.h"
 #include "sweep.h"
 
@@ -23,6 +24,8 @@ const SimOption sim_sweep_options[] = {
     {"plant", 0, "NAME", "Reintroduce a known bug (only in builds for tests)"},
     {"json", 0, NULL,
      "Print JSON Lines: one for each seed, one for each expectation, and the overall result"},
+    {"html", 0, "FILE", "Write the report as a page that opens in a browser, offline"},
+    {"output", 'o', "DIR", "Write that page to DIR/report.html"},
     {"quiet", 'q', NULL, "Print only the result"},
     {"verbose", 'v', NULL, "Print a line for each seed"},
     {"color", 0, "auto|always|never",
@@ -36,6 +39,7 @@ typedef struct Show {
     const SimScenario *scenario;
     const SimOverrides *overrides;
     const char *path;
+    SimSeedsPage *page;
     bool json;
     bool quiet;
     bool verbose;
@@ -366,6 +370,7 @@ sweep_file(const char *path, const SimOptions *options, const SimOverrides *over
     exit_code = SIM_EXIT_IO;
     if (seeds != NULL) {
         print_spreads(&show, seeds);
+        sim_seeds_page_add(show.page, NULL, scenario, overrides, seeds);
         if (sim_sweep_interrupted() && !show.json) {
             printf("interrupted after %u of %" G_GUINT64_FORMAT " seeds\n", seeds->len,
                    plan.last - plan.first + 1);
@@ -384,6 +389,7 @@ sim_command_sweep(int count, char **words)
     SimOverrides overrides = {0};
     Show show = {0};
     g_auto(GStrv) paths = NULL;
+    SimPageFiles files = {0};
     int worst = SIM_EXIT_HELD;
 
     if (options == NULL || !sim_overrides_of("sweep", options, &overrides) ||
@@ -398,9 +404,15 @@ sim_command_sweep(int count, char **words)
         return sim_options_usage("sweep", "which file?");
     }
     paths = sim_scenario_paths(sim_options_words(options), &worst);
+    if (!sim_page_open(&files, sim_options_get(options, "html"),
+                       sim_options_get(options, "output"))) {
+        return SIM_EXIT_IO;
+    }
+    show.page = sim_seeds_page_new("sweep");
     for (char **path = paths; *path != NULL && !sim_sweep_interrupted(); path++) {
         int exit_code = sweep_file(*path, options, &overrides, show);
         worst = sim_exit_worse(worst, exit_code);
     }
+    worst = sim_seeds_page_finish(show.page, &files, worst);
     return fflush(stdout) != 0 || ferror(stdout) != 0 ? SIM_EXIT_IO : worst;
 }

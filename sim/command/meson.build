@@ -10,6 +10,7 @@ sim_sources += files(
   'command_sweep.c',
   'comparison.c',
   'explain.c',
+  'page_seeds.c',
   'run.c',
   'scenario_files.c',
   'sweep.c',

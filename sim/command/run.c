@@ -3,11 +3,11 @@
 #include "cli/output.h"
 #include "judge.h"
 #include "live.h"
+#include "page.h"
 #include "recording.h"
 #include "report.h"
 #include "world.h"
 
-#include <errno.h>
 #include <glib.h>
 #include <glib/gstdio.h>
 #include <inttypes.h>
@@ -18,6 +18,7 @@
 typedef struct Files {
     SimFile *trace;
     SimFile *events;
+    SimPageFiles page;
     bool failed;
 } Files;
 
@@ -45,10 +46,9 @@ open_file(const char *directory, const char *name, Files *files)
 static Files
 open_files(const SimRunOptions *options)
 {
-    Files files = {NULL, NULL, false};
+    Files files = {0};
 
-    if (options->output_dir != NULL && g_mkdir_with_parents(options->output_dir, 0777) != 0) {
-        fprintf(stderr, "orrery: cannot make %s: %s\n", options->output_dir, g_strerror(errno));
+    if (!sim_page_open(&files.page, options->html_path, options->output_dir)) {
         files.failed = true;
         return files;
     }
@@ -97,12 +97,15 @@ print_progress(const SimWorld *world, double real_s)
 
 /* To the end; returns the real time that it took. */
 static double
-run_to_end(SimWorld *world, bool progress)
+run_to_end(SimWorld *world, SimBeliefs *beliefs, bool progress)
 {
     gint64 begun = g_get_monotonic_time();
     gint64 told = begun;
 
     while (world->live != NULL ? sim_live_step(world) : sim_world_step(world)) {
+        if (beliefs != NULL) {
+            sim_beliefs_watch(beliefs);
+        }
         if (progress && world->events % PROGRESS_EVENTS == 0) {
             gint64 now = g_get_monotonic_time();
 
@@ -127,6 +130,7 @@ fill_result(SimWorld *world, SimRunResult *result)
     result->digest = world->digest;
     result->virtual_ns = world->now_ns;
     result->events = world->events;
+    sim_page_success(world, result->success);
     result->measured_count = (unsigned)count;
     result->measured = g_new0(SimMeasured, MAX(count, 1));
     for (size_t i = 0; i < count; i++) {
@@ -182,12 +186,14 @@ sim_run(const SimScenario *scenario, const SimRunOptions *options, SimRunResult 
                                      .live = options->live,
                                      .processes = &sim_live_processes};
     SimWorld *world;
+    SimBeliefs *beliefs = NULL;
     SimJson json = {NULL, {NULL, NULL}, NULL};
 
     *result = (SimRunResult){.exit_code = SIM_EXIT_IO, .seed = options->seed};
     if (files.failed) {
         close_file(files.trace, &files);
         close_file(files.events, &files);
+        sim_page_drop(&files.page);
         return result->exit_code;
     }
     world = sim_world_new(scenario, &world_options, &sim_judge_listener);
@@ -197,12 +203,19 @@ sim_run(const SimScenario *scenario, const SimRunOptions *options, SimRunResult 
     if (json.out[0] != NULL || json.out[1] != NULL) {
         sim_story_listen(world->story, sim_json_on_story, &json);
     }
-    result->real_s = run_to_end(world, options->progress);
+    beliefs = sim_page_is_wanted(&files.page) ? sim_beliefs_new(world) : NULL;
+    result->real_s = run_to_end(world, beliefs, options->progress);
     sim_live_end(options->live);
     fill_result(world, result);
     if (!sim_live_interrupted()) {
         write_outputs(world, options, result, &json, &files);
     }
+    if (!sim_live_interrupted() && beliefs != NULL) {
+        files.failed |= !sim_page_finish(
+            &files.page, sim_page_of_run(world, beliefs, &(SimReportFacts){options, result}));
+    }
+    sim_page_drop(&files.page);
+    sim_beliefs_free(beliefs);
     close_file(files.trace, &files);
     close_file(files.events, &files);
     sim_live_free(options->live);

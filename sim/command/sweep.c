@@ -20,6 +20,7 @@ typedef struct Header {
     OrrTime virtual_ns;
     uint64_t events;
     double real_s;
+    uint8_t success[SIM_SUCCESS_STEPS];
     uint32_t value_count;
     uint32_t note_size;
 } Header;
@@ -137,6 +138,7 @@ run_child(const SimScenario *scenario, uint64_t seed, int fd)
     header.virtual_ns = result.virtual_ns;
     header.events = result.events;
     header.real_s = result.real_s;
+    memcpy(header.success, result.success, sizeof header.success);
     header.value_count = result.measured_count;
     header.note_size = (uint32_t)MIN(strlen(note), NOTE_MAX);
     write_all(fd, &header, sizeof header);
@@ -228,6 +230,7 @@ decode(const GByteArray *bytes, size_t result_size)
     seed->virtual_ns = header.virtual_ns;
     seed->events = header.events;
     seed->real_s = header.real_s;
+    memcpy(seed->success, header.success, sizeof seed->success);
     seed->value_count = header.value_count;
     seed->values = g_malloc0(values + 1);
     memcpy(seed->values, bytes->data + sizeof header, values);

@@ -31,6 +31,7 @@ typedef struct SimSweepSeed {
     OrrTime virtual_ns;
     uint64_t events;
     double real_s;
+    uint8_t success[SIM_SUCCESS_STEPS]; /* as in SimRunResult */
     SimSweepValue
         *values; /* one for each expectation, as sim_run() tells; NULL after a signal */
     unsigned value_count;

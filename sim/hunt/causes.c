@@ -185,6 +185,20 @@ sim_causes_add(SimCauses *self, uint64_t number, SimDraft *drawn, const SimReaso
     return cause;
 }
 
+char *
+sim_causes_command(const SimCauses *self, const SimCause *cause)
+{
+    GString *text = g_string_new("orrery run");
+    g_autofree char *quoted = g_shell_quote(cause->path);
+    bool is_plain = strpbrk(cause->path, " \t\n'\"\\$`*?;&|<>()[]{}#~!") == NULL;
+
+    for (unsigned i = 0; i < self->plants.plant_count; i++) {
+        g_string_append_printf(text, " --plant %s", self->plants.plants[i]);
+    }
+    g_string_append_printf(text, " %s", is_plain ? cause->path : quoted);
+    return g_string_free(text, FALSE);
+}
+
 void
 sim_causes_clear(SimCauses *self)
 {

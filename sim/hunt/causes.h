@@ -40,6 +40,8 @@ bool sim_causes_can_write(const SimCauses *self);
  * Returns its cause, whose count is 1 if it is new. */
 const SimCause *sim_causes_add(SimCauses *self, uint64_t number, SimDraft *drawn,
                                const SimReason *reason, int signal);
+/* The command that runs the file of a cause, which must have one; owned by the caller. */
+char *sim_causes_command(const SimCauses *self, const SimCause *cause);
 void sim_causes_clear(SimCauses *self);
 
 #endif

@@ -11,6 +11,8 @@
 #include "coverage.h"
 #include "draw.h"
 #include "judge.h"
+#include "page.h"
+#include "page_hunt.h"
 #include "scenario_files.h"
 #include "shrink.h"
 #include "sweep.h"
@@ -28,7 +30,8 @@ const SimOption sim_hunt_options[] = {
     {"jobs", 'j', "N", "Number of parallel processes; by default one for each processor"},
     {"shard", 0, "I/N",
      "Run only every Nth seed, beginning with the Ith, to share the work between machines"},
-    {"output", 'o', "DIR", "The directory for scenarios that fail; by default hunt-failures"},
+    {"output", 'o', "DIR",
+     "The directory for scenarios that fail, and for report.html; by default hunt-failures"},
     {"shrink-runs", 0, "N",
      "Maximum number of simulations that shrink one failure; by default 300"},
     {"print", 0, NULL, "Print the scenario of --seed, and run nothing"},
@@ -36,6 +39,7 @@ const SimOption sim_hunt_options[] = {
     {"plant", 0, "NAME", "Reintroduce a known bug (only in builds for tests)"},
     {"json", 0, NULL,
      "Print JSON Lines: one for each run that fails, the coverage, and the overall result"},
+    {"html", 0, "FILE", "Write the report as a page that opens in a browser, offline"},
     {"quiet", 'q', NULL, "Print only the result"},
     {"verbose", 'v', NULL, "Print how often each pair of activities overlapped"},
     {"progress", 0, "auto|always|never", "Show the progress on standard error"},
@@ -194,18 +198,6 @@ announce(const SimCause *cause, void *context)
 }
 
 static void
-print_command(const Hunt *self, const char *path)
-{
-    g_autofree char *quoted = g_shell_quote(path);
-
-    fputs("    orrery run", stdout);
-    for (unsigned i = 0; i < self->causes.plants.plant_count; i++) {
-        printf(" --plant %s", self->causes.plants.plants[i]);
-    }
-    printf(" %s\n", strpbrk(path, " \t\n'\"\\$`*?;&|<>()[]{}#~!") == NULL ? path : quoted);
-}
-
-static void
 on_run(const SimSweepSeed *run, void *context)
 {
     Hunt *self = context;
@@ -232,7 +224,9 @@ on_run(const SimSweepSeed *run, void *context)
     if (self->json) {
         print_failure_json(run, cause);
     } else if (cause->count == 1 && !self->quiet && cause->path != NULL) {
-        print_command(self, cause->path);
+        g_autofree char *command = sim_causes_command(&self->causes, cause);
+
+        printf("    %s\n", command);
     }
     fflush(stdout);
 }
@@ -313,6 +307,28 @@ hunt(Hunt *self, SimSweepPlan *plan, uint64_t runs)
     clear_progress(self);
     print_summary(self);
     return sim_sweep_interrupted() ? SIM_EXIT_INTERRUPTED : self->worst;
+}
+
+/* A hunt without failures does not make its directory. */
+static int
+write_page(const Hunt *self, const SimOptions *options, SimPageFiles *files, int exit_code)
+{
+    SimHuntResult result = {.path = sim_options_words(options)[0],
+                            .causes = &self->causes,
+                            .coverage = &self->coverage,
+                            .runs = self->finished,
+                            .failed = self->failed,
+                            .next_seed = self->next_seed,
+                            .exit_code = exit_code};
+    SimPageFiles beside = {0};
+    bool written = sim_page_finish(files, sim_page_of_hunt(&result));
+
+    if (cause_count(self) > 0 || (sim_options_has(options, "output") &&
+                                  g_file_test(self->causes.directory, G_FILE_TEST_IS_DIR))) {
+        written &= sim_page_open(&beside, NULL, self->causes.directory) &&
+                   sim_page_finish(&beside, sim_page_of_hunt(&result));
+    }
+    return written ? exit_code : SIM_EXIT_IO;
 }
 
 static bool
@@ -444,7 +460,12 @@ sim_command_hunt(int count, char **words)
 
         fputs(text, stdout);
     } else if (first != NULL) {
-        exit_code = sim_causes_can_write(&self.causes) ? hunt(&self, &plan, runs) : SIM_EXIT_IO;
+        SimPageFiles files = {0};
+
+        exit_code = sim_causes_can_write(&self.causes) &&
+                            sim_page_open(&files, sim_options_get(options, "html"), NULL)
+                        ? write_page(&self, options, &files, hunt(&self, &plan, runs))
+                        : SIM_EXIT_IO;
     }
     sim_causes_clear(&self.causes);
     sim_draft_free(self.file);

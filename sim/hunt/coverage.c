@@ -168,6 +168,12 @@ sim_coverage_add(SimCoverage *sum, const SimCoverage *part)
 
 /* ---- output */
 
+const char *
+sim_activity_name(SimActivity activity)
+{
+    return names[activity];
+}
+
 static void
 print_list(const char *title, const GPtrArray *items, guint shown, FILE *out)
 {

@@ -56,6 +56,7 @@ void sim_coverage_watch(SimCoverageWatch *self, SimWorld *world);
 void sim_coverage_add(SimCoverage *sum, const SimCoverage *part);
 /* With `in_full` the output has the table of all pairs, too. */
 void sim_coverage_print(const SimCoverage *self, bool in_full, FILE *out);
+const char *sim_activity_name(SimActivity activity);
 void sim_coverage_print_json(const SimCoverage *self, FILE *out);
 
 #endif

@@ -7,6 +7,7 @@ sim_sources += files(
   'draw_setup.c',
   'draw_targets.c',
   'draw_timeline.c',
+  'page_hunt.c',
   'template.c',
   'vocabulary.c',
   'vocabulary_commands.c',

@@ -60,6 +60,36 @@ sim_report_value(SimUnit unit, int64_t value, char *text, size_t size)
     }
 }
 
+static bool
+is_name(const SimScenario *scenario, const char *word)
+{
+    bool found = g_ascii_isalpha(word[0]) && word[1] == '\0';
+
+    for (unsigned i = 0; i < scenario->node_count && !found; i++) {
+        found = strcmp(scenario->nodes[i].name, word) == 0;
+    }
+    for (unsigned i = 0; i < scenario->shard_count && !found; i++) {
+        found = strcmp(scenario->shards[i].name, word) == 0;
+    }
+    return found;
+}
+
+char *
+sim_report_note_pattern(const SimScenario *scenario, const char *note)
+{
+    g_auto(GStrv) words = g_strsplit_set(note, " ,;", -1);
+    GString *pattern = g_string_new(NULL);
+
+    for (guint i = 0; words[i] != NULL; i++) {
+        bool varies = strpbrk(words[i], "0123456789") != NULL || is_name(scenario, words[i]);
+
+        if (words[i][0] != '\0' && !(varies && g_str_has_suffix(pattern->str, " #"))) {
+            g_string_append_printf(pattern, " %s", varies ? "#" : words[i]);
+        }
+    }
+    return g_string_free(pattern, FALSE);
+}
+
 /* ---- head */
 
 /* The value of a setting, as a scenario has it. The caller frees it. */
@@ -71,14 +101,25 @@ setting_text(const OrrSettings *settings, const char *name)
     return config_setting_format(setting, config_setting_get(setting, settings));
 }
 
+void
+sim_report_setup(FILE *out, const SimWorld *world)
+{
+    const OrrSettings *settings = &world->scenario->settings;
+    g_autofree char *coordination = setting_text(settings, "coordination");
+    g_autofree char *voters = setting_text(settings, "voters");
+    g_autofree char *replication = setting_text(settings, "replication");
+
+    fprintf(out, "%s, voters %s, %s, node timeout %.3g s\n", coordination, voters, replication,
+            (double)settings->node_timeout_ns / 1e9);
+    if (world->live != NULL) {
+        sim_live_notes(world->live, out);
+    }
+}
+
 static void
 print_head(FILE *out, const SimWorld *world, const SimReportFacts *facts)
 {
     const SimScenario *scenario = world->scenario;
-    const OrrSettings *settings = &scenario->settings;
-    g_autofree char *coordination = setting_text(settings, "coordination");
-    g_autofree char *voters = setting_text(settings, "voters");
-    g_autofree char *replication = setting_text(settings, "replication");
     bool color = facts->options->color;
 
     fprintf(out, "%s%s%s\n", paint(color, SIM_COLOR_BOLD), scenario->name,
@@ -86,11 +127,7 @@ print_head(FILE *out, const SimWorld *world, const SimReportFacts *facts)
     fprintf(out, "%s  seed %" PRIu64 "  %u nodes, %u shards, %u clients\n", scenario->path,
             facts->options->seed, scenario->node_count, scenario->shard_count,
             sim_clients_count(world));
-    fprintf(out, "%s, voters %s, %s, node timeout %.3g s\n", coordination, voters, replication,
-            (double)settings->node_timeout_ns / 1e9);
-    if (world->live != NULL) {
-        sim_live_notes(world->live, out);
-    }
+    sim_report_setup(out, world);
     if (scenario->shows != NULL) {
         fprintf(out, "%s%s%s\n", paint(color, SIM_COLOR_DIM), scenario->shows,
                 paint(color, SIM_COLOR_OFF));
@@ -239,8 +276,8 @@ verdict_text(int exit_code)
     }
 }
 
-static bool
-expects_something(const SimScenario *scenario)
+bool
+sim_report_expects(const SimScenario *scenario)
 {
     bool expects = false;
 
@@ -263,7 +300,7 @@ print_doubts(FILE *out, const SimWorld *world)
         fprintf(out, "%s %s at the end", joint, world->judge->unserved);
         joint = ", and";
     }
-    if (!expects_something(world->scenario)) {
+    if (!sim_report_expects(world->scenario)) {
         fprintf(out, "%s the file has no expectations of its own", joint);
     }
 }

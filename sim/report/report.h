@@ -21,6 +21,12 @@ void sim_report_text(FILE *out, SimWorld *world, const SimReportFacts *facts);
 void sim_report_strips(FILE *out, SimWorld *world, bool color);
 void sim_report_numbers(FILE *out, SimWorld *world, const SimReportFacts *facts);
 void sim_report_movement(FILE *out, SimWorld *world);
+/* The lines that say which server ran, and with which settings. */
+void sim_report_setup(FILE *out, const SimWorld *world);
+/* True if the file has expectations of its own. */
+bool sim_report_expects(const SimScenario *scenario);
+/* The note of a failed check, with `#` for its names and numbers; owned by the caller. */
+char *sim_report_note_pattern(const SimScenario *scenario, const char *note);
 /* A measured value with its unit: "10.32 s", "99.12 %", "1700". */
 void sim_report_value(SimUnit unit, int64_t value, char *text, size_t size);
 /* Virtual time as people read it: "  20.000". */

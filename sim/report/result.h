@@ -21,10 +21,14 @@ typedef struct SimRunOptions {
     FILE *out;     /* the report or JSON */
     const char *trace_path; /* --trace: every decision of every node, one line each; or NULL */
     const char *output_dir; /* -o: made if it is not there; report, trace, history; or NULL */
+    const char *html_path;  /* --html, or NULL */
     struct SimLive *live;   /* processes for its nodes (live.h), ended and freed by sim_run();
                                NULL: simulated ones */
     const char *repeat;     /* the command that repeats this run, for the report */
 } SimRunOptions;
+
+#define SIM_SUCCESS_STEPS 120u
+#define SIM_SUCCESS_UNKNOWN UINT8_MAX
 
 typedef struct SimRunResult {
     int exit_code; /* 0, 1, 2, 3 or 74 */
@@ -35,6 +39,8 @@ typedef struct SimRunResult {
     double real_s;
     SimMeasured *measured; /* one per expectation, in the order of the scenario */
     unsigned measured_count;
+    /* The percentage of operations that succeeded in each of these equal parts of the run. */
+    uint8_t success[SIM_SUCCESS_STEPS];
 } SimRunResult;
 
 #endif

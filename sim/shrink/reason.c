@@ -5,39 +5,18 @@
 #include "fault.h"
 #include "judge.h"
 #include "judge_state.h"
+#include "report.h"
 
 #define CALM_TIMEOUTS 3 /* so many node timeouts without a fault are calm */
 
 /* ---- what the note says, whoever it is about */
 
-static bool
-is_name(const SimWorld *world, const char *word)
-{
-    bool letter = g_ascii_isalpha(word[0]) && word[1] == '\0';
-
-    for (uint32_t i = 0; i < world->host_count && !letter; i++) {
-        letter = strcmp(world->hosts[i].spec->name, word) == 0;
-    }
-    for (unsigned i = 0; i < world->scenario->shard_count && !letter; i++) {
-        letter = strcmp(world->scenario->shards[i].name, word) == 0;
-    }
-    return letter;
-}
-
 static void
 set_detail(const SimWorld *world, SimReason *reason)
 {
-    g_auto(GStrv) words = g_strsplit_set(reason->note, " ,;", -1);
-    g_autoptr(GString) detail = g_string_new(NULL);
+    g_autofree char *detail = sim_report_note_pattern(world->scenario, reason->note);
 
-    for (guint i = 0; words[i] != NULL; i++) {
-        bool other = strpbrk(words[i], "0123456789") != NULL || is_name(world, words[i]);
-
-        if (words[i][0] != '\0' && !(other && g_str_has_suffix(detail->str, " #"))) {
-            g_string_append_printf(detail, " %s", other ? "#" : words[i]);
-        }
-    }
-    g_strlcpy(reason->detail, detail->str, sizeof reason->detail);
+    g_strlcpy(reason->detail, detail, sizeof reason->detail);
 }
 
 /* ---- signs */

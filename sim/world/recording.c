@@ -1,6 +1,7 @@
 #include "recording.h"
 
 #include <glib.h>
+#include <string.h>
 
 static void
 clear_decision(gpointer data)
@@ -8,20 +9,45 @@ clear_decision(gpointer data)
     g_free(((SimDecision *)data)->text);
 }
 
-SimRecording *
-sim_recording_new(const SimScenario *scenario)
+static SimRecording *
+new_empty(void)
 {
-    SimRecording *self = NULL;
+    SimRecording *self = g_new0(SimRecording, 1);
 
-    if (!scenario->report.perfetto && !scenario->report.diagram) {
-        return NULL;
-    }
-    self = g_new0(SimRecording, 1);
     self->messages = g_array_new(FALSE, FALSE, sizeof(SimMessage));
     self->decisions = g_array_new(FALSE, FALSE, sizeof(SimDecision));
     g_array_set_clear_func(self->decisions, clear_decision);
     self->flying = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
     return self;
+}
+
+SimRecording *
+sim_recording_new(const SimScenario *scenario)
+{
+    return scenario->report.perfetto || scenario->report.diagram ? new_empty() : NULL;
+}
+
+void
+sim_recording_keep_rare(SimWorld *world)
+{
+    if (world->recording == NULL) {
+        world->recording = new_empty();
+    }
+    world->recording->keeps_rare = true;
+}
+
+bool
+sim_message_is_rare(unsigned type)
+{
+    static const uint8_t frequent[] = {
+        ORR_MESSAGE_PING,        ORR_MESSAGE_PONG,       ORR_MESSAGE_DIGESTS,
+        ORR_MESSAGE_ECHO,        ORR_MESSAGE_ECHO_BACK,  ORR_MESSAGE_STREAM,
+        ORR_MESSAGE_STREAM_ACK,  ORR_MESSAGE_SYNC_CHUNK, ORR_MESSAGE_SYNC_ACK,
+        ORR_MESSAGE_RANGE_CHUNK, ORR_MESSAGE_RANGE_ACK,  ORR_MESSAGE_FORWARD,
+        ORR_MESSAGE_FORWARDED,   ORR_MESSAGE_PUBLISH,    ORR_MESSAGE_LWW,
+        ORR_MESSAGE_LWW_STATUS,  ORR_MESSAGE_LWW_READ,   ORR_MESSAGE_LWW_VERSIONS};
+
+    return memchr(frequent, (int)type, sizeof frequent) == NULL;
 }
 
 void
@@ -42,7 +68,7 @@ is_wanted(const SimWorld *world)
     const SimReportSpec *report = &world->scenario->report;
     OrrTime now = sim_world_scenario_ns(world, world->now_ns);
 
-    return world->recording != NULL && world->begun &&
+    return world->recording != NULL && world->options.pictures && world->begun &&
            (report->perfetto ||
             (now >= report->diagram_from_ns && now <= report->diagram_to_ns));
 }
@@ -57,7 +83,10 @@ void
 sim_recording_sent(SimWorld *world, const SimHost *host, const OrrEffect *effect, uint64_t hash)
 {
     SimRecording *self = world->recording;
-    const SimHost *to = is_wanted(world) ? sim_world_host_at(world, &effect->send.to) : NULL;
+    bool is_rare = self != NULL && self->keeps_rare && world->begun &&
+                   sim_message_is_rare(sim_tracing_message(effect->send.frame));
+    const SimHost *to =
+        is_rare || is_wanted(world) ? sim_world_host_at(world, &effect->send.to) : NULL;
 
     if (to == NULL) {
         return;

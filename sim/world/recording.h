@@ -5,7 +5,7 @@
  *
  * A frame that arrives is the newest one with the same bytes on the same way; what never
  * arrives was lost. Kept only where the scenario asks for a picture and there is a folder to
- * put it in.
+ * put it in. For a page the rare messages of the whole run are kept.
  *
  * Memory: 40 bytes a message, SIM_RECORDED_MAX at most; further ones are only counted.
  */
@@ -36,11 +36,16 @@ typedef struct SimRecording {
     GArray *decisions;  /* of SimDecision */
     GHashTable *flying; /* (bytes, way) -> message + 1; looked up, never walked */
     uint64_t dropped;
+    bool keeps_rare;
 } SimRecording;
 
 /* NULL: the scenario asks for no picture. */
 SimRecording *sim_recording_new(const SimScenario *scenario);
 void sim_recording_free(SimRecording *recording);
+/* From now on the world has a recording, which keeps all rare messages. */
+void sim_recording_keep_rare(SimWorld *world);
+/* False for an OrrMessageType that flows all the time: probes, gossip and streams of data. */
+bool sim_message_is_rare(unsigned type);
 /* Told by tracing.c; `hash` is that of the frame's bytes. Nothing happens without a recording.
  */
 void sim_recording_sent(SimWorld *world, const SimHost *host, const OrrEffect *effect,

@@ -1,0 +1,224 @@
+// The data that the program writes into a page. Times are microseconds of the scenario, and the index -1 means none.
+
+/** A list that may have been too long for the page. */
+interface List<Item> {
+    items: Item[];
+    omitted: number;
+}
+
+type Unit = "count" | "ns" | "ppm" | "bytes" | "rate";
+
+interface Page {
+    version: string;
+    exitCode: number;
+}
+
+// ---- run: page_run.c, page_clients.c, beliefs.c
+
+interface Check {
+    text: string;
+    verdict: "held" | "failed" | "undecided" | "skipped";
+    note: string;
+    safety: boolean;
+    measure: boolean;
+    value?: number;
+    unit?: Unit;
+    at?: number;
+}
+
+/** `kind` is "phase", "injected", "check", or the name of a decision. */
+type Line = [at: number, kind: string, text: string, nodes: number[]];
+type Episode = [from: number, to: number, shard: number, node: number];
+/** `took` is -1 if the message did not arrive. */
+type Message = [sent: number, took: number, from: number, to: number, type: number];
+
+interface Fault {
+    from: number;
+    to: number;
+    text: string;
+    /** It is false for a command of an operator. */
+    fault: boolean;
+    nodes: number[];
+}
+
+interface Loss {
+    at: number;
+    operation: string;
+    key: string;
+    node: number;
+    listed: boolean;
+}
+
+/** Entries of equal length, one after the other. The record ends at `until`, if that is given. */
+interface Log {
+    numbers: number[];
+    until?: number;
+}
+
+interface Beliefs {
+    /** The opinion that all nodes have of this node before their logs begin. */
+    first: number;
+    /** Each entry has the members of a State, in their order. */
+    own: Log;
+    /** Each entry is the time since the one before, a peer and an opinion. It is missing if it did not fit. */
+    peers?: Log;
+}
+
+interface RunData extends Page {
+    kind: "run";
+    name: string;
+    variant: string;
+    path: string;
+    source: string;
+    setup: string;
+    seed: string;
+    digest: string;
+    repeat: string;
+    unserved: string;
+    live: boolean;
+    formed: boolean;
+    expects: boolean;
+    end: number;
+    acknowledged: number;
+    lost: number;
+    lostInLedger: number;
+    keysUnknown: number;
+    unrecorded: number;
+    nodes: [name: string, site: number][];
+    sites: string[];
+    shards: string[];
+    messageTypes: string[];
+    checks: List<Check>;
+    lines: List<Line>;
+    episodes: List<Episode>;
+    faults: List<Fault>;
+    messages: List<Message>;
+    losses: List<Loss>;
+    /** From fine to coarse. Each entry has the members of an Interval after `to`. */
+    clients: { step: number; numbers: number[] }[];
+    beliefs: Beliefs[];
+    /** Each entry is a time, and the messages sent and lost until then. */
+    traffic: number[];
+}
+
+// ---- what the scripts derive from a run
+
+interface Span {
+    from: number;
+    to: number;
+}
+
+interface State {
+    from: number;
+    process: number;
+    role: number;
+    shard: number;
+    primary: number;
+    epoch: number;
+    flags: number;
+    slots: number;
+}
+
+interface Interval extends Span {
+    succeeded: number;
+    failed: number;
+    lost: number;
+    median: number;
+    p99: number;
+}
+
+/** A time in which the same nodes served a shard. */
+interface Service extends Span {
+    shard: number;
+    kind: "one" | "conflict" | "merging" | "nobody";
+    nodes: number[];
+}
+
+interface Run {
+    data: RunData;
+    whole: Span;
+    states: (State & Span)[][];
+    services: Service[][];
+    resolutions: Interval[][];
+}
+
+/** The part of the time axis that is shown, and its place in pixels. */
+interface Frame extends Span {
+    left: number;
+    right: number;
+    x: (time: number) => number;
+}
+
+interface Lane {
+    label: string;
+    height: number;
+    /** A heading has a legend of classes and their meanings, and draws nothing. */
+    legend?: [name: string, meaning: string][];
+    draw?: (frame: Frame) => SVGElement[];
+    describe?: (time: number, y: number, frame: Frame) => string;
+}
+
+// ---- sweep and compare: page_seeds.c
+
+interface Spread {
+    text: string;
+    measure: boolean;
+    held: number;
+    failed: number;
+    undecided: number;
+    unit: Unit;
+    /** All values in order, or quantiles at equal distances. */
+    values: number[];
+}
+
+interface Cause {
+    exitCode: number;
+    crashed: boolean;
+    check: string;
+    note: string;
+    count: number;
+    seeds: string[];
+    /** The earliest and the latest time of the failure, as far as they are known. */
+    times: number[];
+    repeat: string;
+    shrink?: string;
+    scenario?: string;
+}
+
+interface Group {
+    name: string;
+    variant: string;
+    path: string;
+    server: string;
+    repeat?: string;
+    end: number;
+    exitCode: number;
+    seeds: number;
+    failed: number;
+    checks: List<Spread>;
+    causes: List<Cause>;
+    /** For equal parts of the run: the least, median and greatest percentage of successful operations. */
+    success: number[][];
+}
+
+interface SeedsData extends Page {
+    kind: "sweep" | "compare";
+    seeds: number;
+    failed: number;
+    failedGroups: number;
+    groups: List<Group>;
+}
+
+// ---- hunt: page_hunt.c
+
+interface HuntData extends Page {
+    kind: "hunt";
+    name: string;
+    runs: number;
+    failed: number;
+    nextSeed: string;
+    causes: List<Cause>;
+    activities: string[];
+    overlaps: number[][];
+    unreached: string[];
+}
