@@ -454,12 +454,13 @@ enter_lww(const ModelSight *sight)
 {
     ModelKey *key = sight->key;
 
+    /* A fast clock may hide the result of the last write from this member only. */
+    key->has_expired |= has_deadline(sight->found) || has_deadline(&key->tip->after);
     set_base(sight, sight->found);
     g_array_set_size(key->in_base, 0);
     key->merges = true;
     key->era = key->base;
     key->evicted_ns = -1;
-    key->has_expired |= has_deadline(sight->found);
     key->is_adrift = !is_complete(sight->host);
 }
 
