@@ -55,6 +55,12 @@ static bool
 accept_sender(OrrRaft *self, const RaftMessage *request)
 {
     if (is_relayed(request)) {
+        /* A voter that was removed while it was cut off never wins, and learns why only so. */
+        if (self->role == ORR_RAFT_PRE_CANDIDATE &&
+            (request->type == RAFT_SNAPSHOT ? request->index : request->commit) >
+                self->state.commit) {
+            orr_raft_become_follower(self, self->state.term);
+        }
         return self->role == ORR_RAFT_FOLLOWER;
     }
     if (request->term < self->state.term) {
@@ -294,7 +300,7 @@ fetch(OrrRaft *self)
 void
 orr_raft_flush_follower(OrrRaft *self)
 {
-    g_assert(self->role == ORR_RAFT_FOLLOWER);
+    g_assert(self->role <= ORR_RAFT_PRE_CANDIDATE);
     if (self->incoming.bytes != NULL && self->incoming.index <= self->state.commit) {
         orr_raft_drop_incoming(self);
     }

@@ -6,6 +6,8 @@
  * these disks. There was then a moment at which none of the founders had a log, and no disk
  * from before that moment can vote in the new one.
  */
+#include "raft/founding.h"
+
 #include "raft/machine.h"
 
 #include <inttypes.h>
@@ -186,4 +188,43 @@ orr_raft_found(OrrRaft *raft, const OrrRaftMember *members, size_t count, OrrByt
 
     raft->due |= status == ORR_OK;
     return status;
+}
+
+void
+orr_raft_set_founders(OrrRaft *raft, const OrrRaftMember *founders, size_t count)
+{
+    RaftFounding before = raft->founding;
+    uint64_t hash = orr_raft_founders_hash(raft);
+
+    raft->config.founders = founders;
+    raft->config.founder_count = count;
+    if (orr_raft_config_fault(&raft->config) != NULL) {
+        raft->config.founder_count = 0;
+    }
+    memset(&raft->founding, 0, sizeof raft->founding);
+    orr_raft_init_founding(raft);
+    if (orr_raft_founders_hash(raft) == hash) {
+        raft->founding = before;
+    } else if (orr_raft_is_founding(raft)) {
+        raft->tick_ns = raft->now_ns;
+    }
+}
+
+void
+orr_raft_leave_empty_log(OrrRaft *raft)
+{
+    RaftState *state = &raft->state;
+
+    g_assert(state->log.last == 0 && raft->role == ORR_RAFT_FOLLOWER);
+    state->disk = orr_raft_new_nonce(raft);
+    state->log_id = state->term = state->vote = 0;
+    raft->leader = (RaftContact){0};
+    raft->leader_heard_ns = RAFT_LONG_AGO;
+    raft->following = (RaftFollower){0};
+    orr_raft_drop_incoming(raft);
+    raft->storage.promises++;
+    raft->storage.held_count = 0;
+    raft->storage.new_file_due = true;
+    raft->tick_ns = raft->now_ns;
+    raft->due = true;
 }

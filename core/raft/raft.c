@@ -392,7 +392,7 @@ flush(OrrRaft *self, bool is_time)
         }
     }
     orr_raft_flush_storage(self);
-    if (self->role == ORR_RAFT_FOLLOWER) {
+    if (self->role <= ORR_RAFT_PRE_CANDIDATE) {
         orr_raft_flush_follower(self);
     }
 }
