@@ -1,7 +1,5 @@
 #include <orrery/context.h>
 
-#include "data/replication_kind.h"
-
 #include <glib.h>
 
 OrrTime
@@ -16,10 +14,12 @@ orr_heartbeat_ns(const OrrContext *context)
                                                           : heartbeat;
 }
 
+/* The table of the kinds of replication would link the keyspace into every user of the
+ * detector. */
 bool
 orr_watches_slowness(const OrrSettings *settings)
 {
-    return orr_replication_kind(settings)->may_lose_data && settings->slow_threshold_ns > 0;
+    return settings->replication == ORR_REPLICATION_CACHE && settings->slow_threshold_ns > 0;
 }
 
 OrrTime

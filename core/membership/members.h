@@ -64,6 +64,12 @@ void orr_members_vote_ends(OrrMembers *members, const OrrId *id, bool fresh);
 /* A voter that this node has never known as one is forgotten, or has no primary. */
 void orr_members_miss_voter(OrrMembers *members, const OrrId *id);
 
+/* verdict.c */
+/* Call it when a record says that the member has returned, or has `moved` to another address.
+ */
+void orr_member_forget_evidence(OrrMember *member, const OrrSettings *settings, OrrTime now_ns,
+                                bool moved);
+
 /* members.c */
 /* Changes this node's incarnation and address. It stays in its shard. */
 void orr_members_renew_self(OrrMembers *members, uint64_t incarnation,

@@ -366,3 +366,23 @@ orr_detector_process_dead(const OrrDetector *detector, const OrrMember *member)
     (void)detector;
     return member->probe.suspicion == ORR_SUSPICION_DEAD;
 }
+
+/* A new incarnation is not accused for the old one. But other nodes that hear the member prove
+ * nothing about the link from here: a silent member stays suspected until it answers. */
+void
+orr_member_forget_evidence(OrrMember *member, const OrrSettings *settings, OrrTime now_ns,
+                           bool moved)
+{
+    member->probe.fenced_at = 0;
+    member->probe.refused_since = 0;
+    if (member->probe.reports != NULL) {
+        orr_reports_clear(member->probe.reports);
+    }
+    if (!moved && member->probe.suspicion == ORR_SUSPICION_SILENT &&
+        !ORR_PLANTED(settings, HEARD_IS_WELL)) {
+        member->probe.reported = now_ns + settings->node_timeout_ns;
+        return;
+    }
+    member->probe.awaiting = 0;
+    member->probe.probe_again = ORR_NEVER;
+}

@@ -1,4 +1,5 @@
 /* facts.c - what a fact that a peer tells changes here, and what follows from it. */
+#include "membership/members.h"
 #include "node/base/coordinator.h"
 #include "node/internal.h"
 
@@ -61,25 +62,6 @@ orr_node_refute(OrrNode *node, OrrEffects *out)
     }
 }
 
-/* A new life is not accused for what was before. But that others hear it says nothing of the
- * way from here: who was silent is until it answers, and is accused again after N. */
-static void
-forget_evidence(const OrrNode *node, OrrMember *member, bool moved)
-{
-    member->probe.fenced_at = 0;
-    member->probe.refused_since = 0;
-    if (member->probe.reports != NULL) {
-        orr_reports_clear(member->probe.reports);
-    }
-    if (!moved && member->probe.suspicion == ORR_SUSPICION_SILENT &&
-        !ORR_PLANTED(&node->config.settings, HEARD_IS_WELL)) {
-        member->probe.reported = node->now.mono_ns + node->config.settings.node_timeout_ns;
-        return;
-    }
-    member->probe.awaiting = 0;
-    member->probe.probe_again = ORR_NEVER;
-}
-
 void
 orr_node_retell(OrrNode *node, const OrrFact *fact)
 {
@@ -112,11 +94,11 @@ take_member(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
         break;
     case ORR_MERGE_MOVED:
         orr_node_trace(node, ORR_TRACE_MEMBER_MOVED, &record->id, NULL, out);
-        forget_evidence(node, member, true);
+        orr_member_forget_evidence(member, context->settings, node->now.mono_ns, true);
         break;
     case ORR_MERGE_RETURNED:
         orr_node_trace(node, ORR_TRACE_RECOVERED_PEER, &record->id, NULL, out);
-        forget_evidence(node, member, false);
+        orr_member_forget_evidence(member, context->settings, node->now.mono_ns, false);
         break;
     case ORR_MERGE_FORGOTTEN:
         orr_node_trace(node, ORR_TRACE_MEMBER_FORGOTTEN, &record->id, NULL, out);
