@@ -59,7 +59,7 @@ layers() {
 
 layers sim hunt explore command shrink report live judge world language
 layers tools balance place top health warm audit rebalance plan remote protocol
-layers core node warming+health+routing+raft election+membership+lww+data+wire+rebalance+slotmap+placement+base+include
+layers core node group warming+health+routing+raft election+membership+lww+data+wire+rebalance+slotmap+placement+base+include
 layers core/node . commands lww clients epoch_vote rebalance moves cluster data base
 
 # The kind of replication answers: core/node/data/era.h. Only lww/ and the commands about lww itself look

@@ -18,6 +18,7 @@
 #include <orrery/election.h>
 #include <orrery/event.h>
 #include <orrery/gossip.h>
+#include <orrery/group.h>
 #include <orrery/health.h>
 #include <orrery/hlc.h>
 #include <orrery/jump.h>
