@@ -324,7 +324,7 @@ rig_start(Rig *rig, int member)
     self->member_count = 0;
     self->wakes_ns = 0;
     return rig_step(rig, member,
-                    &(OrrEvent){ORR_EVENT_BOOT, .boot = {files, self->files->len}});
+                    &(OrrEvent){ORR_EVENT_BOOT, .boot = {files, self->files->len, false}});
 }
 
 void

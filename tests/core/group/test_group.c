@@ -86,7 +86,8 @@ static void
 test_a_refusing_host_is_noticed_at_once(void)
 {
     Rig *rig = formed(4);
-    OrrEvent refused = {ORR_EVENT_LINK, .link = {ORR_LINK_REFUSED, rig_address(D)}};
+    OrrEvent refused = {ORR_EVENT_LINK,
+                        .link = {.state = ORR_LINK_REFUSED, .peer = rig_address(D)}};
 
     rig_kill(rig, D);
     for (int i = 0; i < 6; i++) {
