@@ -153,24 +153,27 @@ list(OrrLww *self, const OrrLwwName *name, OrrConflict conflict)
 }
 
 /* This member holds its own last write of an item. If the winner descends from a write of this
- * node with a later mark, that one is from before a power cut, which has set the clock back. */
+ * node with a later mark, that one is from before a power cut, which has set the clock back.
+ * The removal of an expired value counts as a write with the stamp of the expiry. */
 static bool
-knows_only_lost_writes(const OrrLww *self, const OrrMergeVerdict *verdict, const OrrWrite *won)
+knows_only_lost_writes(const OrrLww *self, const OrrVersioned *ours, const OrrWrite *won)
 {
-    OrrStamp next = verdict->lost.stamp;
+    OrrStamp latest = orr_versioned_latest(ours);
+    OrrStamp next = ours->write.stamp;
 
-    orr_stamp_set_mark(&next, orr_mark_of(&next) + 1);
-    return !verdict->first_won && orr_lww_same_origin(&next, &self->clock.last) &&
+    orr_stamp_set_mark(&next, orr_mark_of(&latest) + 1);
+    return orr_lww_same_origin(&next, &self->clock.last) &&
            !orr_lww_same_origin(&next, &won->stamp) && orr_lww_descends(won, &next);
 }
 
 static bool
-is_conflict(const OrrLww *self, const OrrMergeVerdict *verdict, const OrrWrite *won)
+is_conflict(const OrrLww *self, const OrrMergeVerdict *verdict, const OrrVersioned *ours,
+            const OrrWrite *won)
 {
     const OrrWrite *lost = &verdict->lost;
     bool is_concurrent = verdict->relation == ORR_MERGE_CONCURRENT ||
-                         (verdict->relation == ORR_MERGE_OVERTAKEN &&
-                          knows_only_lost_writes(self, verdict, won));
+                         (verdict->relation == ORR_MERGE_OVERTAKEN && !verdict->first_won &&
+                          knows_only_lost_writes(self, ours, won));
 
     if (!is_concurrent || orr_lww_is_set(&lost->removed) ||
         (lost->kind == ORR_WRITE_DELETE && won->kind == ORR_WRITE_DELETE)) {
@@ -206,11 +209,12 @@ list_hidden_increments(OrrLww *self, const OrrLwwName *name, const OrrVersioned 
 }
 
 static void
-list_conflicts(OrrLww *self, const OrrLwwName *name, const OrrVersioned *result)
+list_conflicts(OrrLww *self, const OrrLwwName *name, const OrrVersioned *ours,
+               const OrrVersioned *result)
 {
     const OrrMergeVerdict *verdict = orr_merge_verdict(self->merger);
 
-    if (verdict != NULL && is_conflict(self, verdict, &result->write)) {
+    if (verdict != NULL && is_conflict(self, verdict, ours, &result->write)) {
         list(self, name,
              (OrrConflict){.lost = side_of(&verdict->lost),
                            .won = side_of(&result->write),
@@ -424,7 +428,7 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
         sequel.cleared = MAX(sequel.cleared, orr_lww_blind_until(news));
     }
     sequel.repeats = order < 0 && must_repeat(self, ours, news);
-    list_conflicts(self, name, &result);
+    list_conflicts(self, name, ours, &result);
     orr_lww_note_shown(self, news);
     sequel.valued = lww_has_value(&result) && !lww_has_value(&item->value);
     if (lww_is_deleted(&result) && !lww_is_expired(&item->value, self->now.wall_ms)) {

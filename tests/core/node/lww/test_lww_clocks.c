@@ -286,7 +286,36 @@ test_a_conflict_is_listed_after_stamps_went_back(void)
     rig_clear(&rig);
 }
 
+/* The other member removes the expired value under the stamp of its expiry, and writes twice.
+ */
+static void
+test_a_write_after_an_expiry_is_no_conflict(void)
+{
+    Rig rig;
+
+    rig_fill(&rig, 2, 1);
+    rig_run(&rig, 2 * SECOND);
+    rig_set(&rig, 0, "n", "1");
+    rig_run(&rig, 10 * MS);
+    rig_expire(&rig, 0, "n", 500);
+    rig_run(&rig, 10 * MS);
+    rig_cut(&rig, 1, true);
+    rig_run(&rig, SECOND);
+    rig_add(&rig, 1, "n", 5);
+    rig_set(&rig, 1, "n", "2");
+    rig_set(&rig, 1, "n", "3");
+    rig_sync(&rig.members[1]);
+    rig_crash(&rig, 1, false); /* so the first member gets only the last write */
+    rig_cut(&rig, 1, false);
+    rig_run(&rig, 10 * SECOND);
+
+    T_STR_EQ(rig_get(&rig, 0, "n"), "3");
+    T_EQ(rig_conflicts(&rig, 0), 0);
+    rig_clear(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_write_after_an_expiry_is_no_conflict),
     TEST(test_a_conflict_is_listed_after_stamps_went_back),
     TEST(test_new_stamps_keep_the_order_of_the_writes),
     TEST(test_two_starts_share_no_incarnation),
