@@ -553,6 +553,7 @@ follow_era(OrrNode *node, OrrEffects *out)
         self->filling = context->offset == 0 || context->data_epoch < era.epoch ||
                         (context->data_epoch == era.epoch && context->offset < era.offset);
         orr_node_acknowledge_loss(node, out); /* a mate has the data */
+        orr_era_list_stray_writes(node, out);
     }
     enter(node, &era, out);
 }

@@ -162,6 +162,9 @@ void orr_era_tell_again(OrrNode *node);
 /* Converts the data to the form of that era, and says so in the log. With inside->filling, a
  * change to lww drops them instead. */
 void orr_era_enter(OrrNode *node, const OrrEra *era);
+/* Before the node follows its shard to lww: lists the async writes that it has taken since the
+ * shard changed, in the loss ledger. */
+void orr_era_list_stray_writes(OrrNode *node, OrrEffects *out);
 /* Appends the era and the marks to the log. */
 void orr_era_log(OrrNode *node);
 /* Syncs the part of the log that is flushed. Later messages to the mates wait for that. */

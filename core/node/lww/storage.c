@@ -14,6 +14,7 @@
  *
  *     piece: "ORRM" | size of the marks u32 | position u32 | bytes
  */
+#include "data/replication_node.h"
 #include "node/lww/inside.h"
 #include "wire/bytes.h"
 
@@ -204,6 +205,18 @@ uint64_t
 orr_node_lww_offset(const OrrNode *node)
 {
     return node->lww.inside->era.offset + 1; /* 0 would mean that the shard has no data */
+}
+
+/* A primary that has taken no part in the change has served beside the members of lww: it lost
+ * its disk, and was forced to, or knew none of them. Its writes lose against all of theirs. */
+void
+orr_era_list_stray_writes(OrrNode *node, OrrEffects *out)
+{
+    if (orr_node_is_primary(node) && !node->lww.inside->has_proposed &&
+        !orr_node_lww_must_begin(node)) {
+        orr_replication_lose_keys(node->replication, &(OrrSlotRange){0, ORR_KEYSPACE_SLOTS - 1},
+                                  0, out);
+    }
 }
 
 void

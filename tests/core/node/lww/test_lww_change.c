@@ -340,6 +340,39 @@ test_an_empty_primary_takes_no_async_writes(void)
     }
 }
 
+/* An operator forces an empty replica with async to take over from the members that run lww.
+ * Their return undoes its write, and its ledger says so. */
+static void
+test_async_writes_in_an_lww_shard_are_listed(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box;
+
+    settings.voters = ORR_VOTERS_PRIMARIES;
+    box = boot(1, settings);
+    (void)say(box, 0, "SET old 1");
+    box_run(box, 3 * SECOND);
+    for (size_t i = 0; i < box->count; i++) {
+        box_kill(box, i);
+    }
+    box_wipe(box, 1, true);
+    box->nodes[1].config.settings.replication = ORR_REPLICATION_ASYNC;
+    box_boot(box, 1);
+    box_run(box, 5 * SECOND);
+    T_STR_EQ(say(box, 1, "CLUSTER FAILOVER TAKEOVER"), "OK");
+    box_run(box, 5 * SECOND);
+    T_STR_EQ(say(box, 1, "SET old 2"), "OK");
+
+    box_boot(box, 0);
+    box_boot(box, 2);
+    heal(box);
+
+    T_EQ(count_lww(box), 3);
+    T_STR_EQ(say(box, 0, "GET old"), "1");
+    T_HAS(say(box, 1, "CLUSTER LEDGER"), "old");
+    box_free(box);
+}
+
 /* An empty primary knows that a replica of the first release has no data of lww. It keeps the
  * shard async when that replica falls silent, also across a restart. */
 static void
@@ -641,6 +674,7 @@ static const Test tests[] = {
     TEST(test_the_agreement_survives_a_power_cut),
     TEST(test_an_empty_primary_merges_its_writes),
     TEST(test_an_empty_primary_takes_no_async_writes),
+    TEST(test_async_writes_in_an_lww_shard_are_listed),
     TEST(test_an_empty_primary_waits_for_an_old_replica),
     TEST(test_a_restart_is_followed_by_a_comparison),
 };
