@@ -46,30 +46,6 @@ lacks_data(const OrrNode *node)
     return node->lww.inside->filling || view.rebuilding;
 }
 
-static void
-on_era_synced(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects *out)
-{
-    OrrLwwInside *self = ((OrrNode *)owner)->lww.inside;
-
-    (void)status;
-    (void)now;
-    (void)out;
-    if (self != NULL && self->sync_op == op) {
-        self->sync_op = 0;
-    }
-}
-
-void
-orr_node_lww_sync(OrrNode *node, OrrEffects *out)
-{
-    uint64_t op = orr_node_sync_data(node, out);
-
-    if (op != 0) {
-        node->lww.inside->sync_op = op;
-        (void)orr_gate_hold(node->gate, op, on_era_synced, node, op);
-    }
-}
-
 /* Whatever `appendfsync` says: a node that forgets its era or its promise takes writes that the
  * shard cannot keep. */
 static void

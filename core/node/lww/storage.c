@@ -104,6 +104,30 @@ orr_era_log(OrrNode *node)
     orr_node_log_meta(node, &meta);
 }
 
+static void
+on_era_synced(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects *out)
+{
+    OrrLwwInside *self = ((OrrNode *)owner)->lww.inside;
+
+    (void)status;
+    (void)now;
+    (void)out;
+    if (self != NULL && self->sync_op == op) {
+        self->sync_op = 0;
+    }
+}
+
+void
+orr_node_lww_sync(OrrNode *node, OrrEffects *out)
+{
+    uint64_t op = orr_node_sync_data(node, out);
+
+    if (op != 0) {
+        node->lww.inside->sync_op = op;
+        (void)orr_gate_hold(node->gate, op, on_era_synced, node, op);
+    }
+}
+
 /* Without its era, a node would follow a mate that has missed the change to async. */
 void
 orr_node_lww_note_generation(OrrNode *node)
