@@ -2,7 +2,7 @@
 
 #include "check_alerts.h"
 #include "check_movement.h"
-#include "judge.h"
+#include "judge_state.h"
 #include "lww_judge.h"
 #include "movement.h"
 #include "mover.h"
@@ -316,18 +316,34 @@ views_agree(SimWorld *world, const SimSentence *check, const Why *why)
     return agree;
 }
 
-/* What `viewer` thinks of `node`; false when it does not list it. */
-static bool
-find_member(SimWorld *world, uint32_t viewer, uint32_t node, OrrMemberView *member)
-{
-    const OrrId *id = sim_roster_id(world->names, SIM_ROSTER_NODE, node);
+#define UNLISTED 0xffu
 
-    for (size_t i = 0; sim_host_member(&world->hosts[viewer], i, member) == ORR_OK; i++) {
-        if (orr_id_equal(&member->id, id)) {
-            return true;
+/* The OrrMemberState of each node in the view of `viewer`, or UNLISTED. The list is read again
+ * only when that node has changed. */
+static const uint8_t *
+read_members(SimWorld *world, uint32_t viewer)
+{
+    SimHost *host = &world->hosts[viewer];
+    SimMembersSeen *seen = &world->judge->members_seen[viewer];
+    OrrMemberView member;
+
+    if (seen->states == NULL) {
+        seen->states = g_malloc(world->host_count);
+    } else if (host->node != NULL && seen->boots == host->boots &&
+               seen->change == orr_node_change(host->node)) {
+        return seen->states;
+    }
+    seen->boots = host->boots;
+    seen->change = host->node != NULL ? orr_node_change(host->node) : 0;
+    memset(seen->states, UNLISTED, world->host_count);
+    for (size_t i = 0; sim_host_member(host, i, &member) == ORR_OK; i++) {
+        uint32_t node = sim_roster_index(world->names, SIM_ROSTER_NODE, &member.id);
+
+        if (node < world->host_count) {
+            seen->states[node] = (uint8_t)member.state;
         }
     }
-    return false;
+    return seen->states;
 }
 
 static bool
@@ -359,24 +375,25 @@ members_are(SimWorld *world, const SimSentence *check, const Why *why)
     bool asked = false;
 
     for (guint i = 0; i < viewers->len && fine; i++) {
+        const uint8_t *seen = read_members(world, sim_set_at(viewers, i));
+
         for (guint k = 0; k < who->len && fine; k++) {
             uint32_t viewer = sim_set_at(viewers, i);
             uint32_t node = sim_set_at(who, k);
-            OrrMemberView member = {.state = ORR_MEMBER_FORGOTTEN};
-            bool listed;
+            bool listed = seen[node] != UNLISTED;
+            OrrMemberState state = listed ? seen[node] : ORR_MEMBER_FORGOTTEN;
 
             if (viewer == node ||
                 world->hosts[viewer].spec->cluster != world->hosts[node].spec->cluster) {
                 continue;
             }
             asked = true;
-            listed = find_member(world, viewer, node, &member);
-            if (!state_is(check->kind, listed, member.state)) {
+            if (!state_is(check->kind, listed, state)) {
                 static const char *const states[] = {"alive", "suspected", "failed",
                                                      "forgotten"};
 
                 fine = no(why, "in the view of %s, %s is %s", name_of(world, viewer),
-                          name_of(world, node), listed ? states[member.state] : "unknown");
+                          name_of(world, node), listed ? states[state] : "unknown");
             }
         }
     }

@@ -219,6 +219,8 @@ sim_judge_new(SimWorld *world)
     for (uint32_t i = 0; world->live != NULL && i < self->count; i++) {
         skip_unseen(world, &self->items[i]);
     }
+    self->host_count = world->host_count;
+    self->members_seen = g_new0(SimMembersSeen, self->host_count);
     self->tally = sim_tally_new(world);
     begin_model(self, world);
     return self;
@@ -233,6 +235,10 @@ sim_judge_free(SimJudge *self)
     for (uint32_t i = 0; i < self->count; i++) {
         g_free((char *)(uintptr_t)self->items[i].measured.note);
     }
+    for (uint32_t i = 0; i < self->host_count; i++) {
+        g_free(self->members_seen[i].states);
+    }
+    g_free(self->members_seen);
     sim_tally_free(self->tally);
     sim_lww_free(self->lww);
     sim_model_free(self->model);

@@ -27,7 +27,16 @@ typedef struct SimItem {
     uint64_t failures;
 } SimItem;
 
+/* The states of all nodes in the view of one: check_state.c. */
+typedef struct SimMembersSeen {
+    uint8_t *states; /* NULL: they were never read */
+    uint64_t boots;
+    uint64_t change;
+} SimMembersSeen;
+
 struct SimJudge {
+    SimMembersSeen *members_seen; /* by host */
+    uint32_t host_count;
     char unserved[96]; /* after the end: "nobody serves shard a"; or empty */
     SimItem *items;
     uint32_t count;
