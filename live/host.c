@@ -4,13 +4,10 @@
 #include <glib.h>
 #include <signal.h>
 
-#include "calls.h"
-#include "clients.h"
 #include "codecs.h"
 #include "desk.h"
+#include "driver.h"
 #include "figures.h"
-#include "files.h"
-#include "link.h"
 #include "log.h"
 #include "notify.h"
 #include "pages.h"
@@ -31,14 +28,7 @@ struct LiveHost {
     LiveTls *next_tls; /* ready to take its place */
     bool reloading;
     OrrNode *node;
-    OrrEffects *effects;
-    LiveFiles *files;
-    LiveLink *link;
-    LiveClients *clients;
-    LiveCalls *calls;
-    LiveTimer *timer;
-    LiveTimer *again;    /* wakes the loop for what must not wait for an event */
-    OrrTime deadline_ns; /* that the timer is set to */
+    LiveDriver driver;
     LiveHttp *http;
     LiveLinkFilter *filter; /* for tests, or NULL */
     LiveFigures figures;
@@ -46,137 +36,42 @@ struct LiveHost {
     bool loading;                         /* the node reads its files */
     OrrTime said_at;                      /* that it does, to the service manager */
     char *failed;                         /* why it does not start; or NULL */
-    bool stepping;
     bool leaving;
     bool leave_told; /* the node knows */
     LiveWaits waits;
 };
 
-static void perform(LiveHost *host, const OrrEffects *effects);
 static void go_on_loading(LiveHost *host, OrrStatus status);
 
-/* The timer is moved only when it would come too late, as the simulator's deadline is. */
-static void
-plan_deadline(LiveHost *host)
-{
-    OrrTime at = orr_node_deadline(host->node);
-
-    if (at < host->deadline_ns) {
-        host->deadline_ns = at;
-        live_timer_set(host->timer, at);
-    }
-}
-
-/* One step: deliver, perform, plan. */
 static OrrStatus
 deliver(LiveHost *host, const OrrEvent *event)
 {
-    OrrNow now = live_loop_now();
-    OrrTime ended_ns;
-    OrrStatus status;
-
-    g_assert(!host->stepping); /* whatever is performed answers later, never from inside */
-    host->stepping = true;
-    orr_effects_clear(host->effects);
-    status = orr_node_step(host->node, now, event, host->effects);
-    perform(host, host->effects);
-    host->stepping = false;
-    ended_ns = live_loop_mono_ns();
-    live_histogram_add(&host->figures.steps, ended_ns - now.mono_ns);
-    live_waits_step(&host->waits, now.mono_ns, ended_ns, event->type == ORR_EVENT_REQUEST);
-    plan_deadline(host);
-    return status;
-}
-
-static void
-on_deadline(void *user)
-{
-    LiveHost *host = user;
-
-    host->deadline_ns = ORR_NEVER;
-    if (orr_node_deadline(host->node) > live_loop_now().mono_ns) {
-        plan_deadline(host); /* it was put off meanwhile */
-        return;
-    }
-    OrrStatus status = deliver(host, &(OrrEvent){.type = ORR_EVENT_TIME});
-
-    if (host->loading) {
-        go_on_loading(host, status);
-    }
-}
-
-/* Events */
-
-static void
-on_received(void *user, const OrrAddress *from, OrrLane lane, OrrBytes frame)
-{
-    OrrEvent event = {.type = ORR_EVENT_RECEIVED};
-
-    event.received.from = *from;
-    event.received.lane = lane;
-    event.received.frame = frame;
-    (void)deliver(user, &event);
-}
-
-static void
-on_link(void *user, OrrLinkState state, const OrrAddress *peer)
-{
-    OrrEvent event = {.type = ORR_EVENT_LINK};
-
-    event.link.state = state;
-    event.link.peer = *peer;
-    (void)deliver(user, &event);
+    return live_driver_deliver(&host->driver, event);
 }
 
 static OrrStatus
-on_client_up(void *user, uint64_t client, const OrrAddress *remote, const OrrAddress *local,
-             bool secure)
+step_node(void *user, OrrNow now, const OrrEvent *event, OrrEffects *out)
 {
-    OrrEvent event = {.type = ORR_EVENT_LINK};
+    return orr_node_step(((LiveHost *)user)->node, now, event, out);
+}
 
-    event.link.state = ORR_LINK_CLIENT_UP;
-    event.link.peer = *remote;
-    event.link.local = *local;
-    event.link.secure = secure;
-    event.link.client = client;
-    return deliver(user, &event);
+static OrrTime
+deadline_of_node(void *user)
+{
+    return orr_node_deadline(((LiveHost *)user)->node);
 }
 
 static void
-on_client_down(void *user, uint64_t client)
+on_stepped(void *user, const OrrEvent *event, OrrStatus status, OrrTime began_ns)
 {
-    OrrEvent event = {.type = ORR_EVENT_LINK};
+    LiveHost *host = user;
+    OrrTime ended_ns = live_loop_mono_ns();
 
-    event.link.state = ORR_LINK_CLIENT_DOWN;
-    event.link.client = client;
-    (void)deliver(user, &event);
-}
-
-static void
-on_request(void *user, uint64_t client, OrrBytes bytes, bool full)
-{
-    OrrEvent event = {.type = ORR_EVENT_REQUEST};
-
-    event.request.client = client;
-    event.request.bytes = bytes;
-    event.request.full = full;
-    (void)deliver(user, &event);
-}
-
-static void
-on_call(void *user, const OrrEvent *event)
-{
-    (void)deliver(user, event);
-}
-
-static void
-on_stored(void *user, uint64_t op, OrrStatus status)
-{
-    OrrEvent event = {.type = ORR_EVENT_STORED};
-
-    event.stored.op = op;
-    event.stored.status = status;
-    (void)deliver(user, &event);
+    live_histogram_add(&host->figures.steps, ended_ns - began_ns);
+    live_waits_step(&host->waits, began_ns, ended_ns, event->type == ORR_EVENT_REQUEST);
+    if (host->loading && event->type == ORR_EVENT_TIME) {
+        go_on_loading(host, status);
+    }
 }
 
 static void
@@ -186,7 +81,7 @@ leave(LiveHost *host)
         live_log(LIVE_LOG_NOTICE, "asked to leave");
         host->leaving = true;
         live_notify_stopping(host->notify);
-        live_clients_stop(host->clients);
+        live_clients_stop(host->driver.clients);
     }
 }
 
@@ -204,51 +99,23 @@ fulfil(LiveHost *host, const OrrEffect *effect)
     }
 }
 
-/* Effects, in order, before anything else happens: the contract of effects.h. */
+/* The driver performs all other effects. */
 static void
-perform(LiveHost *host, const OrrEffects *effects)
+perform(void *user, const OrrEffect *effect)
 {
-    size_t count = orr_effects_count(effects);
+    LiveHost *host = user;
 
-    for (size_t i = 0; i < count; i++) {
-        OrrEffect effect = orr_effects_get(effects, i);
-
-        switch (effect.type) {
-        case ORR_EFFECT_SEND:
-            if (effect.send.lane == ORR_LANE_CONTROL) {
-                live_files_write(host->files); /* datagrams leave at once */
-            }
-            live_link_send(host->link, &effect.send.to, effect.send.lane, effect.send.frame);
-            break;
-        case ORR_EFFECT_STORE:
-            live_files_store(host->files, &effect);
-            break;
-        case ORR_EFFECT_REPLY:
-            if (effect.reply.pushed) {
-                live_clients_push(host->clients, effect.reply.client, effect.reply.bytes);
-            } else {
-                live_clients_reply(host->clients, effect.reply.client, effect.reply.bytes,
-                                   effect.reply.close, effect.reply.more);
-            }
-            break;
-        case ORR_EFFECT_ASK:
-            live_desk_ask(host->desk, &effect,
-                          live_clients_is_local(host->clients, effect.ask.client));
-            break;
-        case ORR_EFFECT_CALL:
-            live_calls_perform(host->calls, &effect);
-            break;
-        case ORR_EFFECT_TRACE:
-            host->figures.decisions[effect.trace.kind]++;
-            if (effect.trace.kind == ORR_TRACE_STATE_REFUSED) {
-                g_strlcpy(host->refused, effect.trace.text, sizeof host->refused);
-            }
-            live_log_trace(&effect.trace);
-            break;
-        case ORR_EFFECT_HOST:
-            fulfil(host, &effect);
-            break;
+    if (effect->type == ORR_EFFECT_ASK) {
+        live_desk_ask(host->desk, effect,
+                      live_clients_is_local(host->driver.clients, effect->ask.client));
+    } else if (effect->type == ORR_EFFECT_HOST) {
+        fulfil(host, effect);
+    } else {
+        host->figures.decisions[effect->trace.kind]++;
+        if (effect->trace.kind == ORR_TRACE_STATE_REFUSED) {
+            g_strlcpy(host->refused, effect->trace.text, sizeof host->refused);
         }
+        live_log_trace(&effect->trace);
     }
 }
 
@@ -317,7 +184,7 @@ on_prepare(void *user, const LiveOptions *next)
         host->next_tls = live_tls_new(&next->tls, &why);
     }
     if (why == NULL && !host->leaving) { /* the last thing that can fail */
-        g_autofree char *obstacle = live_clients_listen(host->clients, host->loop, next);
+        g_autofree char *obstacle = live_clients_listen(host->driver.clients, host->loop, next);
 
         why = obstacle == NULL ? NULL
                                : g_strconcat("Unable to listen on this port: ", obstacle, NULL);
@@ -332,10 +199,10 @@ take_tls(LiveHost *host)
 
     if (host->next_tls != NULL) {
         host->tls = g_steal_pointer(&host->next_tls);
-        live_link_set_tls(host->link, host->options->tls.cluster ? host->tls : NULL);
-        live_calls_set_tls(host->calls, host->options->tls.cluster ? host->tls : NULL);
+        live_link_set_tls(host->driver.link, host->options->tls.cluster ? host->tls : NULL);
+        live_calls_set_tls(host->driver.calls, host->options->tls.cluster ? host->tls : NULL);
     }
-    live_clients_change(host->clients, host->options, host->tls);
+    live_clients_change(host->driver.clients, host->options, host->tls);
     if (before != host->tls) {
         live_tls_free(before);
     }
@@ -351,7 +218,7 @@ on_changed(void *user, const LiveOptions *before, const LiveOptions *now)
     if (memcmp(&before->node.settings, &now->node.settings, sizeof now->node.settings) != 0) {
         (void)deliver(host, &event);
     }
-    live_link_set_self(host->link, &now->node.address);
+    live_link_set_self(host->driver.link, &now->node.address);
     take_tls(host);
     live_log_set_level(now->log_level);
     if (g_strcmp0(before->log_file, now->log_file) != 0 &&
@@ -413,15 +280,8 @@ on_filter(void *user)
         live_log(LIVE_LOG_WARNING, "%s", why);
         return;
     }
-    live_link_set_filter(host->link, host->filter);
+    live_link_set_filter(host->driver.link, host->filter);
     live_log(LIVE_LOG_NOTICE, "the link filter for tests was read");
-}
-
-/* before_wait() does it. */
-static void
-on_again(void *user)
-{
-    (void)user;
 }
 
 /* Whoever leaves lets a replica take over first; the node says when that is done, or was given
@@ -449,11 +309,8 @@ before_wait(void *user)
         (void)deliver(host, &measured);
     }
     live_desk_work(host->desk);
-    if (live_clients_resume(host->clients)) {
-        live_timer_set(host->again, live_loop_now().mono_ns);
-    }
-    live_files_flush(host->files);
-    if (host->leaving && !is_handing_over(host) && live_files_idle(host->files)) {
+    live_driver_flush(&host->driver);
+    if (host->leaving && !is_handing_over(host) && live_files_idle(host->driver.files)) {
         live_loop_stop(host->loop);
     }
 }
@@ -463,9 +320,6 @@ before_wait(void *user)
 static bool
 open_all(LiveHost *host, char **why)
 {
-    static const LiveLinkHandlers link_handlers = {on_received, on_link};
-    static const LiveClientsHandlers client_handlers = {on_client_up, on_request,
-                                                        on_client_down};
     const LiveOptions *options = host->options;
 
     if (options->tls.port != 0 || options->tls.cluster) {
@@ -474,23 +328,7 @@ open_all(LiveHost *host, char **why)
             return false;
         }
     }
-    host->files = live_files_new(host->loop, options->directory, on_stored, host, why);
-    if (host->files == NULL) {
-        return false;
-    }
-    host->link = live_link_new(host->loop, &options->node.address, &options->bind,
-                               &link_handlers, host, why);
-    if (host->link == NULL) {
-        return false;
-    }
-    host->calls = live_calls_new(host->loop, on_call, host);
-    if (options->tls.cluster) {
-        live_link_set_tls(host->link, host->tls);
-        live_calls_set_tls(host->calls, host->tls);
-    }
-    host->clients =
-        live_clients_new(host->loop, options, host->tls, &client_handlers, host, why);
-    if (host->clients == NULL) {
+    if (!live_driver_open(&host->driver, options, host->tls, why)) {
         return false;
     }
     if (options->link_filter != NULL) {
@@ -507,8 +345,8 @@ open_pages(LiveHost *host, char **why)
     OrrNow now = live_loop_now();
 
     host->figures.node = host->node;
-    host->figures.files = host->files;
-    host->figures.link = host->link;
+    host->figures.files = host->driver.files;
+    host->figures.link = host->driver.link;
     host->figures.started_ns = now.mono_ns;
     host->figures.started_ms = now.wall_ms;
     if (host->options->metrics_port == 0) {
@@ -532,7 +370,7 @@ static void
 end_loading(LiveHost *host, OrrStatus status)
 {
     host->loading = false;
-    live_files_unload(host->files);
+    live_files_unload(host->driver.files);
     if (status != ORR_OK && (strstr(host->refused, " is compressed with ") != NULL ||
                              strstr(host->refused, " is of a later release") != NULL)) {
         /* The files are whole, so the operator must not move them away. */
@@ -570,7 +408,7 @@ go_on_loading(LiveHost *host, OrrStatus status)
         return;
     }
     end_loading(host, status);
-    live_link_drop(host->link);
+    live_link_drop(host->driver.link);
     if (status == ORR_OK) {
         begin_serving(host);
     } else {
@@ -590,13 +428,13 @@ boot(LiveHost *host, char **why)
 
     *why = live_codecs_check(config.settings.storage_compression);
     if (*why != NULL ||
-        !live_files_load(host->files, &event.boot.files, &event.boot.file_count, why)) {
+        !live_files_load(host->driver.files, &event.boot.files, &event.boot.file_count, why)) {
         return false;
     }
     config.settings.planted = live_planted();
     host->node = orr_node_new(&config);
     orr_node_set_codecs(host->node, live_codecs());
-    probe.connections = host->clients;
+    probe.connections = host->driver.clients;
     probe.unread_size = live_clients_unread_size;
     orr_node_set_probe(host->node, &probe);
     status = deliver(host, &event);
@@ -613,16 +451,14 @@ live_host_new(LiveLoop *loop, LiveConf *conf, char **why)
 {
     static const LiveConfHandlers conf_handlers = {on_prepare, on_changed};
     static const LiveSeedsHandlers seeds_handlers = {on_seeds, is_alone};
+    static const LiveMachine machine = {step_node, deadline_of_node, perform, on_stepped};
     LiveHost *host = g_new0(LiveHost, 1);
 
     host->loop = loop;
     host->conf = conf;
     host->options = live_conf_options(conf);
     host->desk = live_desk_new(conf, on_answer, host);
-    host->deadline_ns = ORR_NEVER;
-    host->effects = orr_effects_new();
-    host->timer = live_timer_new(loop, on_deadline, host);
-    host->again = live_timer_new(loop, on_again, host);
+    live_driver_init(&host->driver, loop, &machine, host);
     live_loop_before_wait(loop, before_wait, host);
     live_loop_on_signal(loop, SIGTERM, on_leave, host);
     live_loop_on_signal(loop, SIGINT, on_leave, host);
@@ -649,7 +485,7 @@ live_host_run(LiveHost *host, char **why)
 {
     live_loop_run(host->loop);
     *why = g_steal_pointer(&host->failed);
-    return *why == NULL && live_files_sync(host->files);
+    return *why == NULL && live_files_sync(host->driver.files);
 }
 
 void
@@ -665,13 +501,9 @@ live_host_free(LiveHost *host)
     live_tls_free(host->tls);
     live_tls_free(host->next_tls);
     live_http_free(host->http);
-    live_clients_free(host->clients);
-    live_calls_free(host->calls);
-    live_link_free(host->link);
+    live_driver_clear(&host->driver);
     live_link_filter_free(host->filter);
-    live_files_free(host->files);
     g_free(host->failed);
-    orr_effects_free(host->effects);
     orr_node_free(host->node);
     g_free(host);
 }

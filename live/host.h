@@ -1,7 +1,7 @@
 /* host.h - the node on a real machine: events in, effects performed, in the order of sim/world.
  *
- *     loop, link, clients, files -- event --> orr_node_step() -- effects --> perform, in order
- *                                                             -- deadline --> timer
+ * driver.h delivers the events and performs the effects. This file adds what only orreryd has:
+ * configuration, TLS, metrics, and a start that reads large files in steps.
  *
  * What this host does that the simulator's does not, or the other way round, is a defect.
  */
