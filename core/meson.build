@@ -33,6 +33,11 @@ if get_option('b_lto') and cc.get_id() == 'gcc'
     find_program('objcopy').full_path(), get_option('prefix') / get_option('libdir') / 'liborrery.a')
 endif
 
+# liborrery-sim and liborrery-host accept programs of their own minor version only.
+soversion = '.'.join([meson.project_version().split('.')[0], meson.project_version().split('.')[1]])
+# They link the objects as compiled, which saves optimising the whole tree twice more.
+no_lto_args = get_option('b_lto') and cc.get_id() == 'gcc' ? ['-fno-lto'] : []
+
 orrery_dep = declare_dependency(include_directories: core_public_include,
   link_with: liborrery.get_static_lib(), dependencies: [glib_dep, libm_dep])
 # for projects that have this one as a subproject; the static library, unless they ask for the other

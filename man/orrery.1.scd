@@ -222,6 +222,10 @@ _.yaml_ appended, comes first.
 	_timeline.0.20s=kill n2_), or its last part if that is unique. The step + appends to a list
 	(_timeline.+.30s=kill n3_). May be repeated.
 
+*--app* FILE.so
+	Simulate a program of your own in place of the cache: a shared library with the table of _orrery/app.h_. This loads and
+	runs its code. *hunt* then needs a FILE, keeps its cluster, requests and expectations, and draws the faults.
+
 *--plant* NAME
 	Reintroduce a known bug, to check that it is caught; only in builds with -Dplanted_bugs=true. *orrery explain plants*
 	lists the bugs.

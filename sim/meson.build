@@ -18,3 +18,4 @@ sim_lib = static_library('sim', sim_sources,
   dependencies: [tools_remote_dep, libm_dep])
 sim_dep = declare_dependency(include_directories: sim_include, link_with: sim_lib,
   dependencies: [tools_remote_dep, libm_dep])
+subdir('library')

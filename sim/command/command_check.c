@@ -5,6 +5,7 @@
 #include "scenario_files.h"
 
 const SimOption sim_check_options[] = {
+    SIM_OPTION_APP,
     {"set", 0, "KEY=VALUE", "Change a key of the file, by its dotted path or its last part"},
     {"quiet", 'q', NULL, "Print nothing about files without mistakes"},
     {"color", 0, "auto|always|never",
@@ -62,7 +63,8 @@ sim_command_check(int count, char **words)
     bool color = false;
     int worst = SIM_EXIT_HELD;
 
-    if (options == NULL || !sim_options_when(options, "color", stderr, &color)) {
+    if (options == NULL || !sim_options_when(options, "color", stderr, &color) ||
+        !sim_app_load("check", options, &overrides)) {
         return SIM_EXIT_USAGE;
     }
     if (sim_options_words(options)[0] == NULL) {

@@ -1,5 +1,6 @@
 #include "command_common.h"
 
+#include "app_loader.h"
 #include "memory.h"
 
 #include <nearest.h>
@@ -66,7 +67,7 @@ sim_overrides_of(const char *command, const SimOptions *options, SimOverrides *o
             return false;
         }
     }
-    return true;
+    return sim_app_load(command, options, overrides);
 }
 
 static void
@@ -93,11 +94,23 @@ char *
 sim_seed_command(const char *command, const char *path, uint64_t seed,
                  const SimOverrides *overrides)
 {
+    g_autofree char *words = g_strdup_printf("%s --seed %" G_GUINT64_FORMAT, command, seed);
+
+    return sim_file_command(words, path, overrides);
+}
+
+char *
+sim_file_command(const char *command, const char *path, const SimOverrides *overrides)
+{
     GString *text = g_string_new(NULL);
     const char *program = g_get_prgname(); /* as it was called: the line can be pasted */
 
     append_quoted(text, program == NULL ? "orrery" : program);
-    g_string_append_printf(text, " %s --seed %" G_GUINT64_FORMAT, command, seed);
+    g_string_append_printf(text, " %s", command);
+    if (overrides->app_path != NULL) {
+        g_string_append(text, " --app ");
+        append_quoted(text, overrides->app_path);
+    }
     for (unsigned i = 0; i < overrides->set_count; i++) {
         g_string_append(text, " --set ");
         append_quoted(text, overrides->sets[i]);

@@ -16,6 +16,8 @@ char *sim_repeat_command(const char *path, uint64_t seed, const SimOverrides *ov
 /* The same with another subcommand than `run`. */
 char *sim_seed_command(const char *command, const char *path, uint64_t seed,
                        const SimOverrides *overrides);
+/* The same without a seed. */
+char *sim_file_command(const char *command, const char *path, const SimOverrides *overrides);
 /* Lowers *jobs to the runs that fit into memory at once, with a message; false after a message:
  * not even one does. */
 bool sim_fits_memory(const SimScenario *scenario, unsigned *jobs);

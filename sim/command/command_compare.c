@@ -22,6 +22,7 @@ const SimOption sim_compare_options[] = {
     {"seeds", 0, "A..B", "The seeds of each variant; by default the first five of the file"},
     {"jobs", 'j', "N", "Number of parallel processes; by default one for each processor"},
     {"shard", 0, "I/N", "Run only every Nth seed, beginning with the Ith"},
+    SIM_OPTION_APP,
     {"set", 0, "KEY=VALUE", "Change a key of the file, or a setting, in all variants"},
     {"plant", 0, "NAME", "Reintroduce a known bug (only in builds for tests)"},
     {"json", 0, NULL,

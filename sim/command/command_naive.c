@@ -12,6 +12,7 @@ const SimOption sim_naive_options[] = {
     {"seeds", 0, "A..B", "The seeds of each variant; by default 1..20"},
     {"jobs", 'j', "N", "Number of parallel processes; by default one for each processor"},
     {"shard", 0, "I/N", "Run only every Nth seed, beginning with the Ith"},
+    SIM_OPTION_APP,
     {"set", 0, "KEY=VALUE", "Change a key of the file, or a setting of the nodes"},
     {"plant", 0, "NAME", "Also reintroduce this bug (only in builds for tests)"},
     {"list", 0, NULL,
@@ -100,8 +101,12 @@ try_variant(const char *path, const SimOptions *options, const SimOverrides *bas
     append(sets, naive->sets, naive->set_count);
     append(plants, base->plants, base->plant_count);
     append(plants, naive->plants, naive->plant_count);
-    overrides = (SimOverrides){(const char *const *)sets->pdata, sets->len,
-                               (const char *const *)plants->pdata, plants->len};
+    overrides = (SimOverrides){(const char *const *)sets->pdata,
+                               sets->len,
+                               (const char *const *)plants->pdata,
+                               plants->len,
+                               base->app,
+                               base->app_path};
     return run_variant(path, options, &overrides, naive);
 }
 

@@ -2,6 +2,7 @@
 #ifndef SIM_COMMAND_OPTIONS_H
 #define SIM_COMMAND_OPTIONS_H
 
+#include "app_loader.h"
 #include "cli/option.h"
 
 extern const SimOption sim_check_options[];

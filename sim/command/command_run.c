@@ -9,6 +9,7 @@
 
 const SimOption sim_run_options[] = {
     {"seed", 's', "N", "The seed; by default the first that the file names"},
+    SIM_OPTION_APP,
     {"set", 0, "KEY=VALUE",
      "Change a key of the file, by its dotted path or its last part, or a setting of the "
      "nodes"},

@@ -19,6 +19,7 @@ const SimOption sim_shrink_options[] = {
     {"pin", 0, "TEXT", "Keep the lines that contain this text; may be repeated"},
     {"runs", 0, "N", "Maximum number of simulations; by default 300"},
     {"jobs", 'j', "N", "Number of parallel processes; by default one for each processor"},
+    SIM_OPTION_APP,
     {"set", 0, "KEY=VALUE", "First change a key of the file, or a setting of the nodes"},
     {"plant", 0, "NAME", "Reintroduce a known bug (only in builds for tests)"},
     {"progress", 0, "auto|always|never", "Show the progress on standard error"},
@@ -192,8 +193,8 @@ sim_command_shrink(int count, char **words)
         }
     }
     if (exit_code == SIM_EXIT_HELD) {
-        shrink.plants =
-            (SimOverrides){.plants = overrides.plants, .plant_count = overrides.plant_count};
+        shrink.plants = overrides;
+        shrink.plants.set_count = 0; /* The draft has them now. */
         shrink.check = sim_options_get(options, "check");
         shrink.runs_max = (unsigned)runs;
         shrink.jobs = (unsigned)jobs;

@@ -20,6 +20,7 @@ const SimOption sim_sweep_options[] = {
     {"jobs", 'j', "N", "Number of parallel processes; by default one for each processor"},
     {"shard", 0, "I/N",
      "Run only every Nth seed, beginning with the Ith, to share the work between machines"},
+    SIM_OPTION_APP,
     {"set", 0, "KEY=VALUE", "Change a key of the file, or a setting of the nodes"},
     {"plant", 0, "NAME", "Reintroduce a known bug (only in builds for tests)"},
     {"json", 0, NULL,

@@ -1,5 +1,6 @@
 # The commands that read and run scenarios.
 sim_sources += files(
+  'app_loader.c',
   'command_check.c',
   'command_common.c',
   'command_compare.c',

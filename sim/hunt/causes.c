@@ -6,27 +6,33 @@
 #include <string.h>
 
 #include "cli/output.h"
+#include "command_common.h"
 #include "draw.h"
+#include "fault.h"
 #include "shrink.h"
 #include "sweep.h"
 
 #define TELLING_TRAITS                                                                         \
     (HUNT_LWW | HUNT_CACHE | HUNT_LOWEST_ID | HUNT_MAXMEMORY | HUNT_OLD_NODES)
 
-G_STATIC_ASSERT(SIM_COMMAND_REBALANCE_PACE < 64);
+G_STATIC_ASSERT(SIM_COMMAND_REQUEST < 64);
 
 static void
-find_ingredients(SimDraft *draft, SimCause *cause)
+find_ingredients(const SimCauses *self, SimDraft *draft, SimCause *cause)
 {
     g_autofree char *text = sim_draft_write(draft, false);
     int exit_code = 0;
-    SimScenario *scenario =
-        sim_scenario_parse("drawn", text, strlen(text), NULL, stderr, false, &exit_code);
+    SimScenario *scenario = sim_scenario_parse("drawn", text, strlen(text), &self->plants,
+                                               stderr, false, &exit_code);
 
     cause->commands = 0;
     cause->traits = scenario == NULL ? 0 : sim_draw_traits_of(scenario) & TELLING_TRAITS;
     for (unsigned i = 0; scenario != NULL && i < scenario->action_count; i++) {
-        cause->commands |= UINT64_C(1) << scenario->timeline[i].command.kind;
+        SimSentenceKind kind = scenario->timeline[i].command.kind;
+
+        /* A program cannot tell by which command its messages were lost. */
+        kind = scenario->app != NULL && sim_fault_is_network(kind) ? SIM_COMMAND_CUT : kind;
+        cause->commands |= UINT64_C(1) << kind;
     }
     sim_scenario_free(scenario);
 }
@@ -142,7 +148,7 @@ shrink_cause(const SimCauses *self, uint64_t number, SimDraft *drawn, SimCause *
     if (sim_shrink(&shrink, pass_interrupt_on) == SIM_SHRINK_DONE) {
         g_free(cause->path);
         cause->path = write_file(self, number, "", shrink.draft, shrink.last.note);
-        find_ingredients(shrink.draft, cause);
+        find_ingredients(self, shrink.draft, cause);
     }
     sim_shrink_clear(&shrink);
 }
@@ -165,7 +171,7 @@ sim_causes_add(SimCauses *self, uint64_t number, SimDraft *drawn, const SimReaso
     if (self->list == NULL) {
         self->list = g_ptr_array_new_with_free_func(cause_free);
     }
-    find_ingredients(drawn, &failure);
+    find_ingredients(self, drawn, &failure);
     cause = find_cause(self, &failure);
     if (cause == NULL) {
         cause = g_memdup2(&failure, sizeof failure);
@@ -188,6 +194,9 @@ sim_causes_add(SimCauses *self, uint64_t number, SimDraft *drawn, const SimReaso
 char *
 sim_causes_command(const SimCauses *self, const SimCause *cause)
 {
+    if (self->plants.app != NULL) {
+        return sim_file_command("run", cause->path, &self->plants);
+    }
     GString *text = g_string_new("orrery run");
     g_autofree char *quoted = g_shell_quote(cause->path);
     bool is_plain = strpbrk(cause->path, " \t\n'\"\\$`*?;&|<>()[]{}#~!") == NULL;

@@ -35,6 +35,7 @@ const SimOption sim_hunt_options[] = {
     {"shrink-runs", 0, "N",
      "Maximum number of simulations that shrink one failure; by default 300"},
     {"print", 0, NULL, "Print the scenario of --seed, and run nothing"},
+    SIM_OPTION_APP,
     {"set", 0, "KEY=VALUE", "Change a key of each cluster, or a setting of its nodes"},
     {"plant", 0, "NAME", "Reintroduce a known bug (only in builds for tests)"},
     {"json", 0, NULL,
@@ -58,6 +59,7 @@ typedef struct Hunt {
     uint64_t end_seed;
     unsigned shards;
     int worst;
+    bool has_undecided;
     bool json;
     bool quiet;
     bool verbose;
@@ -73,15 +75,26 @@ typedef struct Outcome {
 /* ---- one run, in a process of its own, which frees nothing */
 
 static void
-choose_reason(GArray *reasons, Outcome *outcome, int *exit_code)
+choose_reason(const SimWorld *world, GArray *reasons, Outcome *outcome, int *exit_code)
 {
     g_array_sort(reasons, sim_reason_compare);
     for (guint i = 0; i < reasons->len && *exit_code == SIM_EXIT_HELD; i++) {
         const SimReason *reason = &g_array_index(reasons, SimReason, i);
 
-        if (!reason->implied) { /* The scenario lists each rule that its settings promise. */
+        /* A scenario of the cache lists each rule that its settings promise. */
+        if (!reason->implied || world->app != NULL) {
             outcome->reason = *reason;
             *exit_code = reason->safety ? SIM_EXIT_UNSAFE : SIM_EXIT_LATE;
+        }
+    }
+    /* The user wrote the checks of a program, and must hear of one that judges nothing. */
+    for (size_t i = 0; world->app != NULL && i < sim_judge_count(world); i++) {
+        const SimMeasured *measured = sim_judge_measured(world, i);
+
+        if (*exit_code == SIM_EXIT_HELD && measured->verdict == SIM_VERDICT_UNDECIDED) {
+            g_snprintf(outcome->reason.note, sizeof outcome->reason.note, "%s: %s",
+                       measured->text, measured->note != NULL ? measured->note : "");
+            *exit_code = SIM_EXIT_UNDECIDED;
         }
     }
 }
@@ -120,7 +133,7 @@ run_number(uint64_t number, void *result, void *context)
         }
     }
     sim_reason_finish(world, &(SimWitness){0}, seen, reasons);
-    choose_reason(reasons, result, &exit_code);
+    choose_reason(world, reasons, result, &exit_code);
     ((Outcome *)result)->coverage = watch.coverage;
     return exit_code;
 }
@@ -208,6 +221,12 @@ on_run(const SimSweepSeed *run, void *context)
     self->finished++;
     self->next_seed = MIN(self->next_seed + self->shards, self->end_seed);
     self->failed += run->exit_code != SIM_EXIT_HELD;
+    if (run->exit_code == SIM_EXIT_UNDECIDED && outcome != NULL && !self->has_undecided) {
+        self->has_undecided = true;
+        clear_progress(self);
+        fprintf(stderr, "seed %" G_GUINT64_FORMAT " undecided: %s\n", run->seed,
+                outcome->reason.note);
+    }
     self->worst = sim_exit_worse(self->worst, run->exit_code);
     if (outcome != NULL) {
         sim_coverage_add(&self->coverage, &outcome->coverage);
@@ -253,7 +272,9 @@ print_summary(const Hunt *self)
     if (self->json) {
         GString *json = cli_json_begin();
 
-        sim_coverage_print_json(&self->coverage, stdout);
+        if (self->sets.app == NULL) { /* The coverage is that of the cache's features. */
+            sim_coverage_print_json(&self->coverage, stdout);
+        }
         cli_json_text(json, "type", "verdict");
         cli_json_int(json, "exit_code", self->worst);
         cli_json_uint(json, "runs", self->finished);
@@ -266,6 +287,8 @@ print_summary(const Hunt *self)
     }
     if (!self->quiet) {
         print_causes(self);
+    }
+    if (!self->quiet && self->sets.app == NULL) {
         sim_coverage_print(&self->coverage, self->verbose, stdout);
     }
     printf("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs held, %" G_GUINT64_FORMAT
@@ -382,10 +405,14 @@ read_options(const SimOptions *options, Hunt *self, SimSweepPlan *plan, uint64_t
         !read_time(options, self, plan)) {
         return false;
     }
-    self->sets = (SimOverrides){.sets = overrides.sets, .set_count = overrides.set_count};
+    self->sets = (SimOverrides){
+        .sets = overrides.sets, .set_count = overrides.set_count, .app = overrides.app};
     self->causes = (SimCauses){
         .directory = directory != NULL ? directory : "hunt-failures",
-        .plants = {.plants = overrides.plants, .plant_count = overrides.plant_count},
+        .plants = {.plants = overrides.plants,
+                   .plant_count = overrides.plant_count,
+                   .app = overrides.app,
+                   .app_path = overrides.app_path},
         .jobs = plan->jobs,
         .shrink_runs = (unsigned)shrink_runs,
     };
@@ -413,6 +440,10 @@ read_file(char *const *words, Hunt *self, SimSweepPlan *plan)
     g_auto(GStrv) paths = NULL;
     SimScenario *scenario = NULL;
 
+    if (words[0] == NULL && self->sets.app != NULL) {
+        return sim_options_usage("hunt", "name a file with the cluster, the requests and the "
+                                         "expectations of your program");
+    }
     if (words[0] == NULL) {
         return SIM_EXIT_HELD;
     }
@@ -423,7 +454,10 @@ read_file(char *const *words, Hunt *self, SimSweepPlan *plan)
     if (paths[0] != NULL) {
         scenario = sim_draft_load(paths[0], &self->sets, &self->file, &exit_code);
     }
-    self->sets = (SimOverrides){0}; /* The draft has them now. */
+    self->sets.set_count = 0; /* The draft has them now. */
+    if (scenario != NULL && scenario->app != NULL) {
+        sim_hunt_tell_left_out(scenario);
+    }
     if (scenario != NULL && scenario->cluster_count > 1) {
         fprintf(stderr, "%s: has several clusters; give the hunt a file with one\n", paths[0]);
         exit_code = SIM_EXIT_BAD_SCENARIO;

@@ -183,6 +183,9 @@ finish(SimDraw *self)
 static bool
 draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
 {
+    if (sets != NULL && sets->app != NULL) {
+        return sim_draw_for_app(self, file, sets);
+    }
     if (file != NULL) {
         keep_set_up(self, file);
     } else {

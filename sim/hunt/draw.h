@@ -18,6 +18,10 @@
  * timeline is drawn. The result is NULL after a message if the cluster is not valid then. */
 SimDraft *sim_hunt_draw(uint64_t number, const SimDraft *file, const SimOverrides *sets);
 
+/* For a user's program: prints the requests and checks of the file that the hunt cannot keep.
+ */
+void sim_hunt_tell_left_out(const SimScenario *file);
+
 /* The rest of this header is for draw*.c. */
 
 typedef struct SimDraw {
@@ -46,6 +50,9 @@ void sim_draw_append(SimDraw *self, const char *list, const char *text);
  * is NULL. */
 void sim_draw_each(SimDraw *self, const SimHuntRow *table,
                    void (*add)(SimDraw *self, const char *key, const char *value));
+
+/* draw_app.c: draws everything if `sets` names a user's program. False after a message. */
+bool sim_draw_for_app(SimDraw *self, const SimDraft *file, const SimOverrides *sets);
 
 /* draw_setup.c */
 void sim_draw_cluster(SimDraw *self);

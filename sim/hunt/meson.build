@@ -4,6 +4,7 @@ sim_sources += files(
   'command_hunt.c',
   'coverage.c',
   'draw.c',
+  'draw_app.c',
   'draw_setup.c',
   'draw_targets.c',
   'draw_timeline.c',

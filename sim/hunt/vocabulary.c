@@ -241,6 +241,7 @@ const SimHuntWord sim_hunt_left_out[] = {
     {"heal", "every drawn fault has a duration, and `settle` heals the rest"},
     {"release", "every drawn `hold` has a duration"},
     {"expect", "it is an expectation"},
+    {"send", "only a user's program takes it, and its hunt keeps the requests of the file"},
     {"delete key", "fleets delete keys"},
     {"rebalance bounded-load", "it starts plans by load for ever, so the moves never end"},
     {"cas", "the language does not have it yet"},

@@ -1,6 +1,7 @@
 #include "check_state.h"
 
 #include "check_alerts.h"
+#include "check_app.h"
 #include "check_movement.h"
 #include "judge_state.h"
 #include "lww_judge.h"
@@ -667,6 +668,11 @@ sim_check_state(SimWorld *world, const SimSentence *check, char *text, size_t si
         return members_exactly(world, check, &why);
     case SIM_CHECK_CLUSTER_STATE:
         return cluster_state(world, check, &why);
+    case SIM_CHECK_APP_HOLDERS:
+    case SIM_CHECK_APP_AGREE:
+    case SIM_CHECK_APP_HAS:
+    case SIM_CHECK_APP_BOUND:
+        return sim_check_app_state(world, check, text, size);
     case SIM_CHECK_ALERT_FIRES:
     case SIM_CHECK_NO_ALERT_FIRES:
         return sim_check_alert_state(world, check, text, size);

@@ -1,5 +1,6 @@
 #include "judge_state.h"
 
+#include "check_app.h"
 #include "check_number.h"
 #include "check_state.h"
 #include "fault.h"
@@ -195,11 +196,13 @@ sim_judge_new(SimWorld *world)
         init_expectation(&self->items[self->count++], &scenario->expectations[i]);
     }
     world->watches_keys = is_listed(scenario, SIM_CHECK_NEVER_EMPTIED);
-    for (size_t i = 0; i < G_N_ELEMENTS(IMPLIED); i++) {
-        if (!is_listed(scenario, IMPLIED[i].kind)) {
+    for (size_t i = 0; i < (world->app != NULL ? SIM_APP_RULES : G_N_ELEMENTS(IMPLIED)); i++) {
+        const SimSentence *rule = world->app != NULL ? &sim_app_rules[i] : &IMPLIED[i];
+
+        if (!is_listed(scenario, rule->kind)) {
             SimItem *item = &self->items[self->count++];
 
-            init_item(item, &IMPLIED[i], IMPLIED[i].text, true);
+            init_item(item, rule, rule->text, true);
             item->section = SIM_SECTION_ALWAYS;
             item->implied = true;
         }
@@ -308,7 +311,7 @@ sim_judge_on_keys(SimWorld *world, SimHost *host)
 {
     uint64_t keys;
 
-    if (!sim_host_lives(host)) {
+    if (!sim_host_lives(host) || host->app != NULL) {
         return;
     }
     keys = sim_host_key_count(host);

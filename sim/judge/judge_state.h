@@ -41,9 +41,10 @@ struct SimJudge {
     SimItem *items;
     uint32_t count;
     SimTally *tally;
-    struct SimLww *lww;     /* lww_judge.h; NULL until a node runs lww */
-    struct SimModel *model; /* model.h; NULL unless an expectation needs it */
-    GPtrArray *scripts;     /* script.h; NULL until one begins */
+    struct SimLww *lww;      /* lww_judge.h; NULL until a node runs lww */
+    struct SimModel *model;  /* model.h; NULL unless an expectation needs it */
+    GPtrArray *scripts;      /* script.h; NULL until one begins */
+    struct SimAppJudge *app; /* listener_app.c; NULL for the cache */
     bool unsafe;
 };
 

@@ -387,10 +387,10 @@ sim_tally_on_second(SimWorld *world)
     for (uint32_t i = 0; i < world->host_count; i++) {
         SimHost *host = &world->hosts[i];
 
-        if (sim_host_lives(host)) {
+        second.nodes += sim_host_lives(host);
+        if (sim_host_lives(host) && host->app == NULL) {
             uint64_t memory = sim_host_memory(host);
 
-            second.nodes++;
             host->dirty = true;
             host->offset_before = MIN(host->offset_last, sim_host_view(host)->offset);
             host->offset_last = host->view.offset;

@@ -1,6 +1,7 @@
 /* The table by which the world reaches the parts of the judge. */
 #include "listener.h"
 
+#include "check_app.h"
 #include "check_state.h"
 #include "judge.h"
 #include "lww_judge.h"
@@ -54,6 +55,9 @@ attach(SimWorld *world)
 
     world->invariants = sim_invariants_new(world->names, &sources);
     world->judge = sim_judge_new(world);
+    if (world->app != NULL) {
+        sim_judge_attach_app(world);
+    }
 }
 
 static void

@@ -2,6 +2,7 @@
 sim_sources += files(
   'check_alerts.c',
   'check_answers.c',
+  'check_app.c',
   'check_filter.c',
   'check_linear.c',
   'check_loss.c',
@@ -14,6 +15,7 @@ sim_sources += files(
   'judge_end.c',
   'judge_tally.c',
   'listener.c',
+  'listener_app.c',
   'lww_check.c',
   'lww_session.c',
   'lww_state.c',

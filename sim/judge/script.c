@@ -1,5 +1,6 @@
 #include "script.h"
 
+#include "app.h"
 #include "resolve.h"
 #include "short_text.h"
 
@@ -48,6 +49,15 @@ send_steps(const Script *script, uint64_t client)
     sim_host_deliver(script->host, &request);
 }
 
+/* A user's program gets one line at a time, and the next when it has answered. */
+static void
+send_line(const Script *script, uint64_t client)
+{
+    g_auto(GStrv) step = g_strsplit(g_strstrip(script->steps[script->next]), " -> ", 2);
+
+    sim_app_request(script->host, step[0], client);
+}
+
 void
 sim_script_begin(SimWorld *world, SimItem *item)
 {
@@ -70,7 +80,8 @@ sim_script_begin(SimWorld *world, SimItem *item)
                            .steps = g_strsplit(item->check->part[SIM_PART_TEXT].text, ",", -1),
                            .input = g_byte_array_new()};
         g_ptr_array_add(judge->scripts, script);
-        send_steps(script, SIM_SCRIPT_FIRST + judge->scripts->len - 1);
+        (world->app != NULL ? send_line
+                            : send_steps)(script, SIM_SCRIPT_FIRST + judge->scripts->len - 1);
     }
     sim_set_free(who);
 }
@@ -84,7 +95,9 @@ check_answer(SimWorld *world, const Script *script, OrrBytes reply)
     OrrBytes rest = reply;
     OrrItem item;
 
-    if (orr_item_read(&rest, &item) == ORR_OK && item.type == ORR_ITEM_BULK) {
+    if (world->app != NULL) {
+        g_string_append_len(text, (const char *)reply.data, (gssize)reply.size);
+    } else if (orr_item_read(&rest, &item) == ORR_OK && item.type == ORR_ITEM_BULK) {
         g_string_append_len(text, (const char *)item.text.data, (gssize)item.text.size);
         for (size_t i = 0; i < text->len; i++) {
             if ((uint8_t)text->str[i] < ' ') {
@@ -97,7 +110,8 @@ check_answer(SimWorld *world, const Script *script, OrrBytes reply)
     }
     g_autofree char *valid = g_utf8_make_valid(text->str, -1);
 
-    if (step[1] != NULL ? !g_pattern_match_simple(step[1], valid) : reply.data[0] == '-') {
+    if (step[1] != NULL ? !g_pattern_match_simple(step[1], valid)
+                        : world->app == NULL && reply.data[0] == '-') {
         g_autofree char *note = g_strdup_printf("%s answered `%s` to `%s`",
                                                 script->host->spec->name, valid, step[0]);
 
@@ -113,6 +127,13 @@ sim_script_on_reply(SimWorld *world, uint64_t client, OrrBytes bytes)
     OrrReplyScanner scanner = {0};
     size_t used = 0;
 
+    if (world->app != NULL) {
+        check_answer(world, script, bytes);
+        if (script->steps[++script->next] != NULL) {
+            send_line(script, client);
+        }
+        return;
+    }
     while (script->steps[script->next] != NULL && input->len > 0 &&
            orr_reply_scan(&scanner, orr_bytes(input->data, input->len), &used) == ORR_OK) {
         check_answer(world, script, orr_bytes(input->data, used));

@@ -64,7 +64,8 @@ sim_waits_tell(SimWorld *world, bool all)
                                                                  append_plan};
     g_autoptr(GString) text = g_string_new(NULL);
 
-    for (uint32_t i = 0; world->live == NULL && i < world->host_count; i++) {
+    for (uint32_t i = 0; world->live == NULL && world->app == NULL && i < world->host_count;
+         i++) {
         const SimHost *host = &world->hosts[i];
 
         for (uint32_t topic = 0; topic < G_N_ELEMENTS(TOPICS); topic++) {

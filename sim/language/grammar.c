@@ -3,8 +3,9 @@
 #include <glib.h>
 
 static const SimRow *const tables[] = {
-    sim_grammar_commands,  sim_grammar_triggers, sim_grammar_checks, sim_grammar_numbers,
-    sim_grammar_rebalance, sim_grammar_lww,      sim_grammar_alerts, sim_grammar_clauses,
+    sim_grammar_commands, sim_grammar_triggers,  sim_grammar_checks,
+    sim_grammar_numbers,  sim_grammar_rebalance, sim_grammar_lww,
+    sim_grammar_alerts,   sim_grammar_clauses,   sim_grammar_app,
 };
 
 const char *const sim_words_message[] = {"all",  "control", "data",   "ping", "pong",
@@ -28,6 +29,8 @@ const SimTypeRow sim_grammar_types[] = {
      "`primaries`, `replicas`, `voters`, `witnesses`, `spares`, `any`, `others`, `random 2 of "
      "east`, `minority`, `majority`, `clients in east`, `clients of n1`, the name of a fleet, "
      "or the name of a line of the timeline, which means the nodes that the line affected. "
+     "With --app, `nodes with NAME` are those that have this value, and `leader` is short for "
+     "`nodes with leader`. "
      "Several can be listed, also with `and`; `except` excludes some",
      "n1 n3..n5 except leader"},
     {"sides", "SIDE | SIDE", "Two or more groups, separated by bars", "n1 | n2..n5"},
@@ -63,11 +66,16 @@ const SimTypeRow sim_grammar_types[] = {
     {"decision", "DECISION", "Name of a decision: `orrery explain decisions` lists them",
      "vote-denied"},
     {"name", "NAME", "A word", "split"},
+    {"observed", "VALUE",
+     "Name of a value that the nodes of a program show. With `*` in it, each name that matches "
+     "is judged by itself",
+     "owner-*"},
     {"rest", "WORDS", "All words to the end", "CLUSTER BUMPEPOCH"},
     {"command", "COMMAND",
      "All words to the end of the line, except `as NAME`, `for TIME` and `once`, which belong "
      "to the line. Put them in quotes if they belong to the command",
      "CLUSTER BUMPEPOCH"},
+    {"line", "LINE", "As COMMAND, but exactly as it is written", "add job-{n}"},
     {"reason", "REASON",
      "The first word of an error: ERR, MOVED, ASK, TRYAGAIN, CROSSSLOT, CLUSTERDOWN, "
      "MASTERDOWN, LOADING, READONLY, MISCONF, IOERR, OOM, NOREPLICAS, NOAUTH, NOPERM, "

@@ -54,6 +54,8 @@ enum {
     SIM_IS_NUMBER = 1u << 11,    /* measured over a period: finally, always, expect */
     SIM_MEANS_NONE = 1u << 12,   /* the bound is `= 0` without being written */
     SIM_PER_SHARD = 1u << 13,    /* part CHOICE is 1: the worst shard, not the sum */
+    SIM_OF_APP = 1u << 14,       /* only for a user's program: --app */
+    SIM_ALSO_RULE = 1u << 15,    /* a state that is a rule under `always` */
 };
 
 typedef struct SimRow {
@@ -92,6 +94,7 @@ extern const SimRow sim_grammar_numbers[];
 extern const SimRow sim_grammar_rebalance[];
 extern const SimRow sim_grammar_lww[];
 extern const SimRow sim_grammar_alerts[];
+extern const SimRow sim_grammar_app[];
 extern const SimRow sim_grammar_clauses[];
 
 /* Words of the types that are lists of words; NULL-terminated, in the order of their enum. */

@@ -36,6 +36,7 @@ const SimKeyRow sim_grammar_keys[] = {
      "`no`: the run begins when the nodes start, before they have formed a cluster", "yes"},
     {"cluster.voters", "The setting `voters`: primaries or all", "all"},
     {"cluster.settings", "Settings of all nodes, or of some: `n1..n3: {NAME: value}`", NULL},
+    {"cluster.options", "With --app: options for the program, as `NAME: value`", NULL},
     {"cluster.use", "Algorithms by name", NULL},
     {"cluster.use.placement", "How keys are assigned to nodes", "slots-crc16 16384"},
     {"cluster.use.detector", "How failures are detected", "heartbeat interval 1s timeout 5s"},

@@ -2,6 +2,7 @@
 sim_language_sources = files(
   'grammar.c',
   'grammar_alerts.c',
+  'grammar_app.c',
   'grammar_checks.c',
   'grammar_clauses.c',
   'grammar_commands.c',
@@ -14,6 +15,7 @@ sim_language_sources = files(
   'parse.c',
   'pattern.c',
   'scenario.c',
+  'scenario_app.c',
   'scenario_cluster.c',
   'scenario_expect.c',
   'scenario_settings.c',

@@ -10,6 +10,7 @@ typedef struct Verb {
 } Verb;
 
 struct SimNames {
+    bool has_app;
     GHashTable *index[SIM_NAME_KINDS]; /* name -> index + 1 */
     GPtrArray *order[SIM_NAME_KINDS];
     GArray *verbs;
@@ -33,6 +34,18 @@ sim_names_new(void)
     self->verbs = g_array_new(FALSE, FALSE, sizeof(Verb));
     g_array_set_clear_func(self->verbs, verb_clear);
     return self;
+}
+
+void
+sim_names_set_app(SimNames *names, bool has_app)
+{
+    names->has_app = has_app;
+}
+
+bool
+sim_names_have_app(const SimNames *names)
+{
+    return names->has_app;
 }
 
 void

@@ -27,6 +27,9 @@ typedef struct SimNames SimNames;
 
 SimNames *sim_names_new(void);
 void sim_names_free(SimNames *names);
+/* The scenario is for a user's program, whose values can have any name. */
+void sim_names_set_app(SimNames *names, bool has_app);
+bool sim_names_have_app(const SimNames *names);
 /* False: the name is taken already by one of this kind. */
 bool sim_names_add(SimNames *names, SimNameKind kind, const char *name, unsigned index);
 /* SIM_NAMES_NONE: nothing of this kind has the name. */

@@ -202,9 +202,11 @@ stands_in(const SimRow *row, SimContext context)
             (row->flags & SIM_IS_STATE) != 0);
 }
 
-/* The first row that takes all words to the end, or else the row that takes most. */
+/* The first row that takes all words to the end, or else the row that takes most. It tries
+ * either the rows for programs or the others. */
 static const SimRow *
-match_rows(SimParse *parse, SimContext context, size_t first, SimSentence *out)
+match_some_rows(SimParse *parse, SimContext context, bool of_app, size_t first,
+                SimSentence *out)
 {
     const SimRow *row = NULL;
     const SimRow *best = NULL;
@@ -213,7 +215,7 @@ match_rows(SimParse *parse, SimContext context, size_t first, SimSentence *out)
     for (size_t i = 0; (row = sim_grammar_row(i)) != NULL; i++) {
         SimSentence attempt = {0};
 
-        if (!stands_in(row, context)) {
+        if (!stands_in(row, context) || ((row->flags & SIM_OF_APP) != 0) != of_app) {
             continue;
         }
         parse->at = first;
@@ -235,6 +237,33 @@ match_rows(SimParse *parse, SimContext context, size_t first, SimSentence *out)
     parse->at = best_at;
     parse->out = out;
     return best;
+}
+
+/* A value of a program may have any name, so with --app its rows come first. Without --app they
+ * only serve to say that the option is missing, and must not hide a misspelled number. */
+static const SimRow *
+match_rows(SimParse *parse, SimContext context, size_t first, SimSentence *out)
+{
+    bool has_app = sim_names_have_app(parse->names);
+    const SimRow *row = match_some_rows(parse, context, has_app, first, out);
+    SimFailure unused = {.at = SIZE_MAX};
+    SimParse other = *parse;
+    SimSentence sentence = {0};
+    const SimRow *other_row = NULL;
+
+    if (row != NULL && parse->at == parse->words->count) {
+        return row;
+    }
+    other.failure = has_app ? parse->failure : &unused;
+    other_row = match_some_rows(&other, context, !has_app, first, &sentence);
+    if (other_row == NULL || other.at <= parse->at ||
+        (!has_app &&
+         (other.at < parse->words->count || other_row->kind == SIM_CHECK_APP_BOUND))) {
+        return row;
+    }
+    parse->at = other.at;
+    *out = sentence;
+    return other_row;
 }
 
 typedef struct Attempt {
@@ -273,7 +302,9 @@ place_sentence(const Attempt *self, size_t first, SimSentence *out)
     ConfigPlace place = sim_words_place(self->parse.words, first);
 
     out->where = (SimWhere){place.line, place.column};
-    out->text = sim_words_join(self->parse.arena, self->parse.words, first, self->parse.at);
+    /* The shrinker and the hunt copy a request by its text, so that must stay exact. */
+    out->text = (out->kind == SIM_COMMAND_REQUEST ? sim_words_verbatim : sim_words_join)(
+        self->parse.arena, self->parse.words, first, self->parse.at);
 }
 
 const SimRow *

@@ -366,6 +366,7 @@ read_all(SimReader *self)
     sim_read_expectations(self);
     sim_read_naives(self);
     sim_read_report(self);
+    sim_read_app(self);
     sim_read_refuse_unknown(self, root, "");
 }
 
@@ -419,6 +420,8 @@ sim_scenario_parse_into(const char *name, const char *text, size_t size,
     reader.scenario = scenario;
     reader.arena = scenario->owned = sim_arena_new();
     reader.names = sim_names_new();
+    scenario->app = overrides != NULL ? overrides->app : NULL;
+    sim_names_set_app(reader.names, scenario->app != NULL);
     scenario->path = sim_arena_keep(reader.arena, config_visible(name));
     apply_overrides(&reader);
     make_visible(config_tree_root(reader.tree));

@@ -313,6 +313,9 @@ typedef struct SimScenario {
     const char *variants[SIM_VARIANTS_MAX]; /* names of all that the file has */
     unsigned variant_count;
 
+    const struct OrrApp *app;       /* The nodes run this program; NULL: they run the cache. */
+    const char *const *app_options; /* "NAME=VALUE", ended by NULL */
+
     const SimNodeSpec *nodes;
     unsigned node_count;
     const SimShardSpec *shards;
@@ -356,6 +359,8 @@ typedef struct SimOverrides {
     unsigned set_count;
     const char *const *plants; /* names of plant.h */
     unsigned plant_count;
+    const struct OrrApp *app; /* or NULL */
+    const char *app_path;     /* of --app, or NULL */
 } SimOverrides;
 
 /* Reads `path`. NULL after problems, which are then written to `err`, all of them, each with

@@ -440,7 +440,8 @@ read_shards(SimReader *self, const ConfigNode *cluster)
     } else if (node != NULL && sim_read_is(self, node, CONFIG_NODE_TEXT)) {
         read_dealt_shards(self, node, shards);
     }
-    for (unsigned i = 0; node == NULL && i < self->nodes->len; i++) {
+    for (unsigned i = 0; node == NULL && self->scenario->app == NULL && i < self->nodes->len;
+         i++) {
         SimShardSpec shard = {
             .name = node_at(self, i)->name, .node_count = 1, .where = node_at(self, i)->where};
         unsigned *only = sim_arena_new0(self->arena, unsigned, 1);

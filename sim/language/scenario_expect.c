@@ -123,7 +123,8 @@ belongs(SimReader *self, const Frame *frame, const SimRow *row, const SimSentenc
         sim_read_problem(self, place, "a rule of every moment belongs under `always`");
         return false;
     }
-    if ((row->flags & SIM_IS_STATE) != 0 && frame->section == SIM_SECTION_ALWAYS) {
+    if ((row->flags & SIM_IS_STATE) != 0 && frame->section == SIM_SECTION_ALWAYS &&
+        (timed || (row->flags & SIM_ALSO_RULE) == 0)) {
         sim_read_problem(self, place,
                          "a state comes and goes: it belongs under `eventually` or `finally`, "
                          "or behind `expect` in the timeline");

@@ -46,6 +46,8 @@ void sim_read_settle(SimReader *self);
 void sim_read_expectations(SimReader *self);
 void sim_read_naives(SimReader *self);
 void sim_read_report(SimReader *self);
+/* Runs last, with or without a program: scenario_app.c. */
+void sim_read_app(SimReader *self);
 void sim_read_variants(SimReader *self);
 /* "KEY=VALUE" for each change that the chosen variant makes. Needs only tree and problems. */
 GPtrArray *sim_read_variant_changes(SimReader *self);

@@ -50,6 +50,7 @@ typedef enum SimTargetKind {
     SIM_TARGET_FLEET,    /* the clients of fleets[index] */
     SIM_TARGET_UNION,    /* items */
     SIM_TARGET_EXCEPT,   /* items[0] without items[1] */
+    SIM_TARGET_HOLDERS,  /* the nodes of a program that have the value `name` now */
 } SimTargetKind;
 
 typedef struct SimTarget {
@@ -58,6 +59,7 @@ typedef struct SimTarget {
     const struct SimTarget *of;
     struct SimTarget *const *items;
     unsigned item_count;
+    const char *name; /* of a value */
     const char *text; /* as written */
 } SimTarget;
 
@@ -291,6 +293,11 @@ sim_kind_is_of_rebalancing(SimSentenceKind kind)
            (kind >= SIM_CHECK_SLOTS_MOVED && kind <= SIM_CHECK_REBALANCE_TIME) ||
            kind == SIM_CHECK_REBALANCE_STATE || kind == SIM_CHECK_NO_STRAY_KEYS;
 }
+
+/* The first target in `target`, or in a sentence, for which `is_meant` is true; or NULL. */
+const SimTarget *sim_target_find(const SimTarget *target, bool (*is_meant)(const SimTarget *));
+const SimTarget *sim_sentence_find_target(const SimSentence *sentence,
+                                          bool (*is_meant)(const SimTarget *));
 
 /* The enum's name in lower case with blanks, e.g. "partition", for reports. */
 const char *sim_sentence_kind_name(SimSentenceKind kind);

@@ -75,6 +75,8 @@ typedef enum SimSentenceKind {
     SIM_COMMAND_REBALANCE_ABORT, /* CHOICE: 0 finish, 1 roll back */
     SIM_COMMAND_REBALANCE_PACE,  /* PACE */
 
+    SIM_COMMAND_REQUEST, /* WHO TEXT: a line for a user's program */
+
     /* triggers: `when ...` */
     SIM_TRIGGER_LEADER_CHANGES, /* the primary of the first shard is another node */
     SIM_TRIGGER_OWNER_CHANGES,  /* OF shard: another node became its primary */
@@ -103,6 +105,11 @@ typedef enum SimSentenceKind {
     SIM_CHECK_STAMPS_RISE,
     SIM_CHECK_CONFLICTS_LISTED,
     SIM_CHECK_SUMS_AGREE,
+    SIM_CHECK_APP_NO_CRASH,
+    SIM_CHECK_APP_DETERMINISTIC,
+    SIM_CHECK_APP_CONTRACT,
+    SIM_CHECK_APP_NEVER_DOWN,     /* NAME [OF] [CHOICE: SimRiseScope] */
+    SIM_CHECK_APP_RULE,           /* a state under `always`; its row says which */
     SIM_CHECK_MESSAGES_IN_FLIGHT, /* BOUND */
     SIM_CHECK_BYTES_PER_LINK,     /* BOUND: queued on any one link */
     SIM_CHECK_MEMORY_PER_NODE,    /* BOUND */
@@ -112,6 +119,10 @@ typedef enum SimSentenceKind {
     /* states: true or false at an instant */
     SIM_CHECK_ONE_PRIMARY, /* OF shard [VIEW] */
     SIM_CHECK_ONE_LEADER,  /* [WHO: among] */
+    SIM_CHECK_APP_HOLDERS, /* CHOICE (SimHolderCount) [OF] NAME */
+    SIM_CHECK_APP_AGREE,   /* [OF] NAME [TEXT] */
+    SIM_CHECK_APP_HAS,     /* WHO [CHOICE: has not] NAME */
+    SIM_CHECK_APP_BOUND,   /* [CHOICE: the sum] NAME [OF] BOUND */
     SIM_CHECK_MOVES_DONE,
     SIM_CHECK_WARMING_ENDED,
     SIM_CHECK_REBALANCE_STATE, /* CHOICE (OrrRebalanceState) [VIEW] */
@@ -236,6 +247,19 @@ typedef enum SimSentenceKind {
     SIM_CLAUSE_FIRST,
     SIM_CLAUSE_LAST = SIM_CLAUSE_FIRST + 200, /* names in grammar_clauses.h */
 } SimSentenceKind;
+
+typedef enum SimHolderCount {
+    SIM_AT_MOST_ONE,
+    SIM_NO_NODE,
+    SIM_EXACTLY_ONE,
+    SIM_AT_LEAST_ONE,
+} SimHolderCount;
+
+typedef enum SimRiseScope {
+    SIM_RISE_AT_NODE,
+    SIM_RISE_WHILE_RUNNING,
+    SIM_RISE_ACROSS_NODES,
+} SimRiseScope;
 
 typedef enum SimClockChoice {
     SIM_WHICH_CLOCK_BOTH,

@@ -196,6 +196,22 @@ clients(SimParse *parse)
     return target_new(parse, SIM_TARGET_CLIENTS, 0);
 }
 
+/* `nodes with NAME`, or `leader` for `nodes with leader`. NULL: the words are others. */
+static SimTarget *
+holders(SimParse *parse)
+{
+    SimValue name = {.text = "leader"};
+    SimTarget *target = NULL;
+
+    if (sim_parse_take(parse, "leader") ||
+        ((take_words(parse, "nodes", "with") || take_words(parse, "node", "with")) &&
+         sim_value_reader("observed")(parse, &name))) {
+        target = target_new(parse, SIM_TARGET_HOLDERS, 0);
+        target->name = name.text;
+    }
+    return target;
+}
+
 /* Roles, which are words of the language. NULL with *tried: it was one, and went wrong. */
 static SimTarget *
 read_role(SimParse *parse, bool *tried)
@@ -340,9 +356,11 @@ read_term(SimParse *parse)
 {
     size_t start = parse->at;
     bool tried = false;
-    SimTarget *target = NULL;
+    SimTarget *target = sim_names_have_app(parse->names) ? holders(parse) : NULL;
 
-    if (sim_parse_take(parse, "zone") || sim_parse_take(parse, "site")) {
+    if (parse->at != start) {
+        /* The words are about a value of the program. */
+    } else if (sim_parse_take(parse, "zone") || sim_parse_take(parse, "site")) {
         target = named(parse, SIM_NAME_SITE, SIM_TARGET_SITE);
     } else if (sim_parse_take(parse, "cluster")) {
         target = named(parse, SIM_NAME_CLUSTER, SIM_TARGET_CLUSTER);

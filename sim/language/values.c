@@ -427,6 +427,19 @@ read_name(SimParse *parse, SimValue *value)
     return true;
 }
 
+static bool
+read_observed(SimParse *parse, SimValue *value)
+{
+    const char *word = sim_parse_word(parse);
+
+    if (word != NULL &&
+        (word[0] == '\0' || word[strspn(word, G_CSET_a_2_z G_CSET_A_2_Z "0123456789-_.*")])) {
+        sim_parse_expect_value(parse, false);
+        return false;
+    }
+    return read_name(parse, value);
+}
+
 /* Takes the words up to `end`. */
 static bool
 read_until(SimParse *parse, size_t end, SimValue *value)
@@ -465,6 +478,21 @@ read_command_line(SimParse *parse, SimValue *value)
         }
     }
     return read_until(parse, end, value);
+}
+
+/* Quotes around the whole line are not part of it. */
+static bool
+read_verbatim_line(SimParse *parse, SimValue *value)
+{
+    size_t start = parse->at;
+
+    if (!read_command_line(parse, value)) {
+        return false;
+    }
+    if (parse->at > start + 1) {
+        value->text = sim_words_verbatim(parse->arena, parse->words, start, parse->at);
+    }
+    return true;
 }
 
 static bool
@@ -583,9 +611,11 @@ sim_value_reader(const char *type)
         {"mix", read_mix},
         {"decision", read_decision},
         {"name", read_name},
+        {"observed", read_observed},
         {"rest", read_rest},
         {"store", sim_read_store},
         {"command", read_command_line},
+        {"line", read_verbatim_line},
         {"reason", read_reason},
         {"check", read_rest},
         {"moment", sim_read_moment},

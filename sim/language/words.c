@@ -144,6 +144,18 @@ sim_words_join(SimArena *arena, const SimWords *words, size_t first, size_t end)
     return sim_arena_keep(arena, g_string_free(text, FALSE));
 }
 
+const char *
+sim_words_verbatim(SimArena *arena, const SimWords *words, size_t first, size_t end)
+{
+    size_t from = words->tokens[first].offset;
+    size_t to = words->tokens[end - 1].offset + words->tokens[end - 1].size;
+
+    if (words->node == NULL) {
+        return sim_words_join(arena, words, first, end);
+    }
+    return sim_arena_keep(arena, g_strndup(words->node->text + from, to - from));
+}
+
 unsigned
 sim_words_of_spread(char *const *words)
 {

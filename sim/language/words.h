@@ -48,6 +48,9 @@ ConfigPlace sim_words_place(const SimWords *words, size_t index);
 bool sim_words_is(const SimWords *words, size_t index, const char *text);
 /* From word `first` to the one before `end`, joined by single blanks. */
 const char *sim_words_join(SimArena *arena, const SimWords *words, size_t first, size_t end);
+/* The same words exactly as they are written, with their blanks and quotes. */
+const char *sim_words_verbatim(SimArena *arena, const SimWords *words, size_t first,
+                               size_t end);
 
 /* How many of these words, ended by NULL, say a spread quantity: "exp 3s" 2, "5s" 1. */
 unsigned sim_words_of_spread(char *const *words);

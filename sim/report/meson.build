@@ -8,6 +8,7 @@ sim_sources += files(
   'picture_trace.c',
   'pictures.c',
   'report.c',
+  'report_app.c',
   'report_json.c',
   'report_movement.c',
   'report_numbers.c',

@@ -109,6 +109,10 @@ sim_report_setup(FILE *out, const SimWorld *world)
     g_autofree char *voters = setting_text(settings, "voters");
     g_autofree char *replication = setting_text(settings, "replication");
 
+    if (world->app != NULL) {
+        sim_report_app_setup(out, world);
+        return;
+    }
     fprintf(out, "%s, voters %s, %s, node timeout %.3g s\n", coordination, voters, replication,
             (double)settings->node_timeout_ns / 1e9);
     if (world->live != NULL) {
@@ -124,9 +128,13 @@ print_head(FILE *out, const SimWorld *world, const SimReportFacts *facts)
 
     fprintf(out, "%s%s%s\n", paint(color, SIM_COLOR_BOLD), scenario->name,
             paint(color, SIM_COLOR_OFF));
-    fprintf(out, "%s  seed %" PRIu64 "  %u nodes, %u shards, %u clients\n", scenario->path,
-            facts->options->seed, scenario->node_count, scenario->shard_count,
-            sim_clients_count(world));
+    fprintf(out, "%s  seed %" PRIu64 "  %u nodes", scenario->path, facts->options->seed,
+            scenario->node_count);
+    if (world->app == NULL) {
+        fprintf(out, ", %u shards, %u clients", scenario->shard_count,
+                sim_clients_count(world));
+    }
+    fputc('\n', out);
     sim_report_setup(out, world);
     if (scenario->shows != NULL) {
         fprintf(out, "%s%s%s\n", paint(color, SIM_COLOR_DIM), scenario->shows,

@@ -27,6 +27,10 @@ void sim_report_setup(FILE *out, const SimWorld *world);
 bool sim_report_expects(const SimScenario *scenario);
 /* The note of a failed check, with `#` for its names and numbers; owned by the caller. */
 char *sim_report_note_pattern(const SimScenario *scenario, const char *note);
+/* report_app.c: the parts for a user's program. */
+void sim_report_app_setup(FILE *out, const SimWorld *world);
+void sim_report_app_values(FILE *out, const SimWorld *world, OrrTime from_ns, OrrTime to_ns);
+void sim_report_app_requests(FILE *out, const SimWorld *world);
 /* A measured value with its unit: "10.32 s", "99.12 %", "1700". */
 void sim_report_value(SimUnit unit, int64_t value, char *text, size_t size);
 /* Virtual time as people read it: "  20.000". */

@@ -185,7 +185,7 @@ sim_report_numbers(FILE *out, SimWorld *world, const SimReportFacts *facts)
 
     fprintf(out, "\nnumbers\n");
     print_operations(out, world);
-    print_writes(out, world);
+    (world->app != NULL ? sim_report_app_requests : print_writes)(out, world);
     sim_lww_report(out, world);
     print_orders(out, world);
     print_outages(out, world);

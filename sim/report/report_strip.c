@@ -177,6 +177,10 @@ sim_report_strips(FILE *out, SimWorld *world, bool color)
     char from[32];
     char to[32];
 
+    if (world->app != NULL) {
+        sim_report_app_values(out, world, window.from_ns, window.to_ns);
+        return;
+    }
     sim_report_time(world, window.from_ns, from, sizeof from);
     sim_report_time(world, window.to_ns, to, sizeof to);
     fprintf(out,

@@ -286,6 +286,12 @@ sim_shrink(SimShrink *self, void (*found)(const SimShrink *))
     try_first_seed(self);
     sim_shrink_rename(self);
     put_in_order(self->draft, self->seed);
+    if (self->plants.app != NULL) { /* The path is the default name, and 1 the default seed. */
+        sim_draft_remove(self->draft, "scenario");
+        if (self->seed == 1) {
+            sim_draft_remove(self->draft, "seed");
+        }
+    }
     sim_shrink_check(self);
     return status;
 }

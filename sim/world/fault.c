@@ -23,6 +23,7 @@ is_fault(SimSentenceKind kind)
     case SIM_COMMAND_FORGET:
     case SIM_COMMAND_MEET:
     case SIM_COMMAND_ADMIN:
+    case SIM_COMMAND_REQUEST:
     case SIM_COMMAND_MIGRATE:
     case SIM_COMMAND_WARM:
     case SIM_COMMAND_RATE:
@@ -104,6 +105,9 @@ tell_strike(SimWorld *world, const SimStrike *strike, const char *why)
             g_string_append_printf(text, " %s",
                                    world->hosts[sim_set_at(strike->span.nodes, i)].spec->name);
         }
+    }
+    if (strike->span.nodes->len == 0 && !named && target->kind == SIM_TARGET_HOLDERS) {
+        g_string_append(text, "  → nobody");
     }
     sim_story_add(world->story, SIM_LINE_INJECTED, world->now_ns, text->str);
     g_string_free(text, TRUE);
@@ -196,7 +200,7 @@ sim_fault_strike(SimWorld *world, const SimSentence *command, uint32_t action, u
     strike->span.nodes = struck_nodes(world, strike);
     strike->rng = before;
     note_struck(world, strike, action);
-    if (command->kind != SIM_COMMAND_EXPECT) {
+    if (command->kind != SIM_COMMAND_EXPECT && command->kind != SIM_COMMAND_REQUEST) {
         tell_strike(world, strike, NULL);
     }
     world->faults->acting = action;

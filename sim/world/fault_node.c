@@ -1,6 +1,7 @@
 /* Commands to processes, disks, clocks, clients and operators. */
 #include "fault_state.h"
 
+#include "app.h"
 #include "client.h"
 #include "listener.h"
 #include "mover.h"
@@ -164,13 +165,12 @@ void
 sim_fault_try_exit(SimWorld *world, uint32_t index, SimHost *host)
 {
     SimStrike *strike = sim_strike_at(world->faults, index);
-    OrrNodeView view;
 
-    if (host->node == NULL || host->stopped_ns >= strike->span.from_ns) {
+    if (!sim_host_is_simulated(host) || host->stopped_ns >= strike->span.from_ns) {
         return; /* Another fault has ended the process. */
     }
-    orr_node_view(host->node, sim_host_now(host).mono_ns, &view);
-    if (!sim_host_runs(host) || host->processor_event != SIM_NO_EVENT || view.handing_over) {
+    if (!sim_host_runs(host) || host->processor_event != SIM_NO_EVENT ||
+        sim_host_is_leaving(host)) {
         plan_exit(world, index, host);
         return;
     }
@@ -185,7 +185,7 @@ sim_fault_try_exit(SimWorld *world, uint32_t index, SimHost *host)
 static void
 stop_process(SimWorld *world, SimStrike *strike, SimHost *host)
 {
-    if (host->node == NULL || !sim_sentence_has(strike->command, SIM_PART_CHOICE)) {
+    if (!sim_host_is_simulated(host) || !sim_sentence_has(strike->command, SIM_PART_CHOICE)) {
         end_process(world, strike, host);
         return;
     }
@@ -384,7 +384,7 @@ move_address(SimWorld *world, SimStrike *strike, SimHost *host)
 {
     const SimTarget *from = sim_sentence_target(strike->command, SIM_PART_WHOM);
     OrrAddress address = sim_address_of_number(world->host_count + 1 + world->moved_addresses);
-    bool runs = host->node != NULL;
+    bool runs = sim_host_is_simulated(host);
 
     if (from != NULL) {
         SimSet *whom =
@@ -505,6 +505,9 @@ strike_host(SimWorld *world, SimStrike *strike, SimHost *host)
         break;
     case SIM_COMMAND_MEET:
         send_for_each(world, strike, host, "MEET");
+        break;
+    case SIM_COMMAND_REQUEST:
+        sim_app_request(host, strike->command->part[SIM_PART_TEXT].text, 0);
         break;
     case SIM_COMMAND_ADMIN:
         sim_operator_send_line(world, host, strike->command->part[SIM_PART_TEXT].text);

@@ -1,7 +1,8 @@
 /* listener.h - the events that a judge hears from the world, and the questions that it answers.
  *
  * The world calls no function of sim/judge by name. judge/listener.c fills this table, and the
- * maker of a world passes it to sim_world_new(). No entry may be NULL.
+ * maker of a world passes it to sim_world_new(). No entry may be NULL, except that a world of
+ * the cache needs none for programs.
  */
 #ifndef SIM_LISTENER_H
 #define SIM_LISTENER_H
@@ -39,6 +40,12 @@ struct SimListener {
     void (*on_wiped)(SimHost *host);
     /* The disk has refused a part of the node's state. */
     void (*on_unstored)(SimHost *host);
+
+    /* A node of a user's program shows another value of this name, or none any more. When all
+     * changes of the instant are told, on_change() follows. */
+    void (*on_app_value)(SimHost *host, const char *name);
+    /* The program has broken one of the rules that hold for all programs. The run ends. */
+    void (*on_app_failure)(SimWorld *world, SimSentenceKind rule, const char *note);
 
     /* A client has a reply to the operation at `op` in the history. The reply is empty if the
      * client has kept only a part of it. */

@@ -1,5 +1,8 @@
 # The deterministic world: queue, network, clocks, disks, nodes, clients, faults.
 sim_sources += files(
+  'app.c',
+  'app_requests.c',
+  'app_values.c',
   'call.c',
   'client.c',
   'client_batch.c',
@@ -25,6 +28,7 @@ sim_sources += files(
   'fault_trigger.c',
   'fault_wear.c',
   'gauge.c',
+  'guard.c',
   'history.c',
   'inbox.c',
   'memory.c',

@@ -1,5 +1,6 @@
 #include "resolve.h"
 
+#include "app.h"
 #include "client.h"
 #include "fault.h"
 #include "listener.h"
@@ -176,6 +177,7 @@ sim_target_shard(SimWorld *world, const SimTarget *target)
     case SIM_TARGET_FLEET:
     case SIM_TARGET_UNION:
     case SIM_TARGET_EXCEPT:
+    case SIM_TARGET_HOLDERS:
         break;
     }
     return SIM_NONE;
@@ -212,6 +214,8 @@ matches(SimWorld *world, const SimTarget *target, const SimHost *host)
         return host->process == SIM_PROCESS_ABSENT;
     case SIM_TARGET_ALL:
         return host->process != SIM_PROCESS_ABSENT;
+    case SIM_TARGET_HOLDERS:
+        return sim_app_has(host, target->name);
     case SIM_TARGET_NODE:
     case SIM_TARGET_SITE:
     case SIM_TARGET_SHARD:
@@ -240,6 +244,9 @@ matches(SimWorld *world, const SimTarget *target, const SimHost *host)
 static void
 add_matching(SimWorld *world, const SimTarget *target, SimSet *set)
 {
+    if (target->kind == SIM_TARGET_HOLDERS) {
+        sim_app_observe_all(world);
+    }
     for (uint32_t i = 0; i < world->host_count; i++) {
         if (matches(world, target, &world->hosts[i])) {
             sim_set_add(set, i);

@@ -23,9 +23,15 @@ sim_tracing_message(OrrBytes frame)
     return (OrrMessageType)(frame.size > TYPE_OFFSET ? frame.data[TYPE_OFFSET] : 0);
 }
 
+/* The frames of a user's program need not be those of the bus. */
 static const char *
-message_name(OrrBytes frame)
+message_name(const SimWorld *world, OrrBytes frame)
 {
+    size_t size = 0;
+
+    if (world->app != NULL && orr_bus_frame_size(frame, &size) != ORR_OK) {
+        return "frame";
+    }
     return orr_message_name(sim_tracing_message(frame));
 }
 
@@ -80,7 +86,7 @@ print_event(SimWorld *world, const OrrEvent *event)
         break;
     case ORR_EVENT_RECEIVED:
         fprintf(file, "received %s %s %s %zu\n", peer_name(world, &event->received.from),
-                lane_name(event->received.lane), message_name(event->received.frame),
+                lane_name(event->received.lane), message_name(world, event->received.frame),
                 event->received.frame.size);
         break;
     case ORR_EVENT_TIME:
@@ -161,7 +167,7 @@ print_effect(SimWorld *world, const OrrEffect *effect)
     switch (effect->type) {
     case ORR_EFFECT_SEND:
         fprintf(file, "  send %s %s %s %zu\n", peer_name(world, &effect->send.to),
-                lane_name(effect->send.lane), message_name(effect->send.frame),
+                lane_name(effect->send.lane), message_name(world, effect->send.frame),
                 effect->send.frame.size);
         break;
     case ORR_EFFECT_STORE:

@@ -1,5 +1,6 @@
 #include "world.h"
 
+#include "app.h"
 #include "client.h"
 #include "fault.h"
 #include "gauge.h"
@@ -26,7 +27,9 @@ sim_world_new(const SimScenario *scenario, const SimWorldOptions *options,
 {
     SimWorld *world;
 
-    sim_memory_prepare(scenario->node_count);
+    if (scenario->app == NULL) { /* A program may run in a process that is not ours. */
+        sim_memory_prepare(scenario->node_count);
+    }
     world = g_new0(SimWorld, 1);
     world->scenario = scenario;
     world->options = *options;
@@ -53,6 +56,7 @@ sim_world_new(const SimScenario *scenario, const SimWorldOptions *options,
     world->movement = sim_movement_new(world);
     world->recording = options->pictures ? sim_recording_new(scenario) : NULL;
     world->orders = g_array_new(FALSE, TRUE, sizeof(SimOrder));
+    world->app = sim_app_new(world);
     listener->attach(world);
     sim_world_start(world);
     return world;
@@ -78,6 +82,7 @@ sim_world_free(SimWorld *world)
     if (world == NULL) {
         return;
     }
+    sim_app_free(world->app);
     for (uint32_t i = 0; i < world->host_count; i++) {
         free_host(&world->hosts[i]);
     }

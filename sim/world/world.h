@@ -32,6 +32,8 @@
 #include "story.h"
 
 typedef struct SimWorld SimWorld;
+typedef struct SimApp SimApp; /* app.h: the nodes run a user's program */
+typedef struct SimAppNode SimAppNode;
 typedef struct SimGauge SimGauge;         /* gauge.h */
 typedef struct SimMovement SimMovement;   /* movement.h */
 typedef struct SimListener SimListener;   /* listener.h */
@@ -81,6 +83,7 @@ typedef struct SimHost {
     SimEndpoint endpoint;
     OrrNode *node; /* NULL unless running or paused; or a process of its own: */
     SimShadow *shadow;
+    SimAppNode *app; /* or a user's program */
     SimProcess process;
     SimHostClock clock;
     SimHostDisk *disk;
@@ -145,6 +148,7 @@ struct SimWorld {
     const SimListener *listener;
     SimLive *live;                 /* or NULL */
     const SimProcesses *processes; /* with `live` */
+    SimApp *app;                   /* or NULL */
     SimRoster *names;
     uint32_t *shard_names; /* by shard: its number among the names */
     SimQueue *queue;
@@ -250,7 +254,14 @@ void sim_world_stop(SimWorld *world);
 static inline bool
 sim_host_lives(const SimHost *host)
 {
-    return host->node != NULL || host->shadow != NULL;
+    return host->node != NULL || host->shadow != NULL || host->app != NULL;
+}
+
+/* It lives, and the world steps it: it is no process of this machine. */
+static inline bool
+sim_host_is_simulated(const SimHost *host)
+{
+    return host->node != NULL || host->app != NULL;
 }
 
 static inline bool
@@ -266,6 +277,8 @@ uint64_t sim_host_key_count(const SimHost *host);
 uint64_t sim_host_memory(const SimHost *host);
 /* Both hold the same data, as far as can be known. */
 bool sim_host_same_data(const SimHost *host, const SimHost *other);
+/* A simulated node that was told to leave has not finished yet. */
+bool sim_host_is_leaving(const SimHost *host);
 /* A decision of the node, on its way to story, checks and triggers. */
 void sim_host_trace(SimHost *host, const OrrTrace *trace);
 /* A node becomes primary of a shard. One that was its primary already and takes a new epoch, by

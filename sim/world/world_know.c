@@ -1,4 +1,5 @@
 /* What a node knows, whether it is simulated or a process of this machine. */
+#include "app.h"
 #include "processes.h"
 #include "world.h"
 
@@ -53,8 +54,20 @@ sim_host_serves(const SimHost *host, uint16_t slot, uint64_t *version)
     if (host->shadow != NULL) {
         return host->world->processes->serves(host, slot, version);
     }
-    return sim_host_runs(host) &&
+    return host->node != NULL && sim_host_runs(host) &&
            orr_node_serves_slot(host->node, sim_host_now(host).mono_ns, slot, version);
+}
+
+bool
+sim_host_is_leaving(const SimHost *host)
+{
+    OrrNodeView view;
+
+    if (host->app != NULL) {
+        return sim_app_is_leaving(host);
+    }
+    orr_node_view(host->node, sim_host_now(host).mono_ns, &view);
+    return view.handing_over;
 }
 
 const OrrNodeView *

@@ -1,3 +1,4 @@
+#include "app.h"
 #include "call.h"
 #include "codecs.h"
 #include "fault.h"
@@ -42,12 +43,17 @@ sim_host_now(const SimHost *host)
 
 /* ---- the deadline: one planned event, moved only when it would come too late */
 
+static OrrTime
+deadline_of(const SimHost *host)
+{
+    return host->node != NULL ? orr_node_deadline(host->node) : sim_app_deadline(host);
+}
+
 static void
 plan_deadline(SimHost *host)
 {
     SimWorld *world = host->world;
-    OrrTime at =
-        sim_clock_virtual_of_mono(&host->clock, world->now_ns, orr_node_deadline(host->node));
+    OrrTime at = sim_clock_virtual_of_mono(&host->clock, world->now_ns, deadline_of(host));
 
     if (at != ORR_NEVER && at <= world->now_ns) {
         /* at once, and yet time goes on: no node that never has enough stops the world */
@@ -78,7 +84,7 @@ void
 sim_host_replan(SimHost *host)
 {
     forget_deadline(host);
-    if (host->node != NULL && sim_host_runs(host)) {
+    if (sim_host_is_simulated(host) && sim_host_runs(host)) {
         plan_deadline(host);
     }
 }
@@ -162,7 +168,8 @@ step(SimHost *host, const OrrEvent *event)
 
     sim_tracing_event(world, host, event);
     orr_effects_clear(world->effects);
-    status = orr_node_step(host->node, now, event, world->effects);
+    status = host->node != NULL ? orr_node_step(host->node, now, event, world->effects)
+                                : sim_app_step(host, now, event, world->effects);
     world->steps++;
     world->listener->on_step(host);
     if (event->type == ORR_EVENT_BOOT && status != ORR_OK) {
@@ -172,10 +179,15 @@ step(SimHost *host, const OrrEvent *event)
     world->performing = true;
     perform(host, world->effects);
     world->performing = false;
+    if (host->app != NULL) {
+        sim_app_after_step(host, event, status);
+    }
     if (!sim_host_runs(host)) {
         return; /* it died at one of its own writes */
     }
-    note_change(host, now.mono_ns);
+    if (host->node != NULL) {
+        note_change(host, now.mono_ns);
+    }
     if (host->gauge != NULL) {
         sim_gauge_on_step(host, event, cost_of(host, event));
     }
@@ -229,7 +241,7 @@ sim_host_deliver(SimHost *host, const OrrEvent *event)
         (event->type == ORR_EVENT_RECEIVED && event->received.lane == ORR_LANE_CONTROL) ||
         event->type == ORR_EVENT_STORED;
 
-    if (host->node == NULL) {
+    if (!sim_host_is_simulated(host)) {
         return;
     }
     if (host->gauge != NULL) {
@@ -280,8 +292,7 @@ sim_host_on_deadline(SimHost *host)
     if (!sim_host_runs(host)) {
         return;
     }
-    due = sim_clock_virtual_of_mono(&host->clock, host->world->now_ns,
-                                    orr_node_deadline(host->node));
+    due = sim_clock_virtual_of_mono(&host->clock, host->world->now_ns, deadline_of(host));
     if (due > host->world->now_ns) {
         host->spins = 0;
         plan_deadline(host); /* it was put off meanwhile */
@@ -346,6 +357,10 @@ perform_reply(SimHost *host, const OrrEffect *effect)
         (void)sim_world_plan(world, world->now_ns, SIM_EVENT_WORLD, host->index | SIM_MORE,
                              effect->reply.client);
     }
+    if (host->app != NULL && effect->reply.client >= SIM_OPERATOR_FIRST) {
+        sim_app_on_reply(host, effect);
+        return;
+    }
     if (effect->reply.client >= SIM_REBALANCER_FIRST) {
         sim_rebalancer_on_reply(world, effect->reply.client, effect->reply.bytes,
                                 effect->reply.more);
@@ -395,6 +410,9 @@ sim_host_trace(SimHost *host, const OrrTrace *trace)
 static void
 perform_wish(SimHost *host, const OrrEffect *effect)
 {
+    if (host->app != NULL && effect->host.wish == ORR_HOST_SHUTDOWN) {
+        return; /* The program exits after this step. */
+    }
     sim_story_addf(host->world->story, SIM_LINE_INJECTED, host->world->now_ns,
                    "%s is asked to %s; a simulated host does not", host->spec->name,
                    effect->host.wish == ORR_HOST_SHUTDOWN ? "shut down" : "sleep");
@@ -450,7 +468,8 @@ perform(SimHost *host, OrrEffects *effects)
             break;
         case ORR_EFFECT_TRACE:
             sim_host_trace(host, &effect->trace);
-            if (effect->trace.kind == ORR_TRACE_STATE_REFUSED) { /* orreryd exits, too. */
+            /* orreryd exits, too. A program says so by its status. */
+            if (effect->trace.kind == ORR_TRACE_STATE_REFUSED && host->node != NULL) {
                 sim_host_kill(host, false);
                 sim_disk_kill(host->disk, host->world->now_ns);
                 return;
@@ -514,11 +533,15 @@ sim_host_boot(SimHost *host)
     if (host->boots > 1) { /* a process has other luck each time */
         host->config.seed = orr_rng_next(&host->rng);
     }
-    OrrNodeConfig config = config_at_boot(host);
+    if (world->app != NULL) {
+        sim_app_start(host);
+    } else {
+        OrrNodeConfig config = config_at_boot(host);
 
-    host->node = orr_node_new(&config);
-    orr_node_set_codecs(host->node, &sim_codecs);
-    sim_gauge_on_boot(host);
+        host->node = orr_node_new(&config);
+        orr_node_set_codecs(host->node, &sim_codecs);
+        sim_gauge_on_boot(host);
+    }
     files = sim_disk_boot(host->disk, &file_count);
     world->listener->on_boot(host);
     step(host, &(OrrEvent){.type = ORR_EVENT_BOOT,
@@ -560,6 +583,7 @@ sim_host_kill(SimHost *host, bool power)
     }
     orr_node_free(host->node);
     host->node = NULL;
+    sim_app_stop(host);
     forget_deadline(host);
     if (host->processor_event != SIM_NO_EVENT) {
         (void)sim_queue_cancel(world->queue, host->processor_event);
@@ -597,6 +621,8 @@ sim_host_pause(SimHost *host, bool asleep)
         forget_deadline(host);
         if (host->shadow != NULL) {
             host->world->processes->pause(host, true);
+        } else if (host->app != NULL) {
+            sim_app_observe(host);
         }
         host->world->listener->on_gone(host->world, host);
     }
@@ -621,5 +647,8 @@ sim_host_resume(SimHost *host)
     }
     plan_waiting(host);
     plan_deadline(host);
+    if (host->app != NULL) {
+        sim_app_observe(host); /* It acts on its old state until its next event. */
+    }
     host->world->listener->on_change(host->world, host);
 }

@@ -153,7 +153,9 @@ sim_world_start(SimWorld *world)
     if (!world->scenario->formed) {
         begin(world);
     }
-    plan_tick(world);
+    if (world->app == NULL) {
+        plan_tick(world);
+    }
 }
 
 void

@@ -4,3 +4,4 @@ rigs_lib = static_library('rigs', 'box.c', 'box_files.c', 'fault_rig.c', 'replic
 # Another program loads this library and brings its own sanitizers.
 other_clock = shared_library('other_clock', 'other_clock.c',
   override_options: ['b_sanitize=none', 'b_lto=false'])
+lease_app = files('lease_app.c')

@@ -21,11 +21,16 @@ sim_tests = [
 ]
 foreach name : sim_tests
   test(name,
-    executable('test_' + name, 'test_' + name + '.c', c_args: test_args,
+    executable('test_' + name, 'test_' + name + '.c',
+      name in ['scenario', 'sim_judged'] ? lease_app : [], c_args: test_args,
       include_directories: test_includes,
       dependencies: test_deps + [sim_dep] + (name == 'sim_distribution' ? [gsl_dep] : [])),
     suite: ['sim'] + (name in slow_tests ? ['slow'] : []), timeout: 120)
 endforeach
+test('app', executable('test_app', 'test_app.c', lease_app, include_directories: rigs_include,
+  dependencies: [orrery_sim_dep, cunit_dep]), suite: 'sim', timeout: 120)
+test('cli_app', find_program('cli_app.sh'), suite: 'sim', timeout: 240,
+  args: [orrery_exe, shared_module('lease', lease_app, dependencies: orrery_dep)])
 foreach name : ['report', 'cli_long_work', 'cli_shrink', 'cli_scenario']
   test(name, find_program(name + '.sh'), args: orrery_exe,
     suite: ['sim'] + (name in slow_tests ? ['slow'] : []), timeout: 240)

@@ -3,6 +3,7 @@
 
 #include <glib.h>
 #include <grammar.h>
+#include <orrery/app.h>
 #include <parse.h>
 #include <run.h>
 #include <scenario.h>
@@ -47,6 +48,13 @@ read_text(const char *text)
 static char *
 file_with(const SimRow *row)
 {
+    if ((row->flags & SIM_OF_APP) != 0) {
+        return g_strdup_printf("version: 1\nrun: 9s\ncluster: {nodes: n1..n3}\n%s%s\n",
+                               row->context == SIM_CONTEXT_COMMAND ? "timeline:\n  - 1s: "
+                               : (row->flags & SIM_IS_RULE) != 0   ? "always:\n  - "
+                                                                   : "finally:\n  - ",
+                               row->example);
+    }
     switch (row->context) {
     case SIM_CONTEXT_COMMAND:
         return g_strdup_printf(
@@ -113,6 +121,14 @@ file_with(const SimRow *row)
     g_assert_not_reached();
 }
 
+static const SimOverrides *
+overrides_for(const SimRow *row)
+{
+    static const SimOverrides with_app = {.app = &orr_app};
+
+    return (row->flags & SIM_OF_APP) != 0 ? &with_app : NULL;
+}
+
 /* The example in every row of the grammar is a sentence of the language, in its place. */
 static void
 test_grammar_examples_parse(void)
@@ -122,7 +138,7 @@ test_grammar_examples_parse(void)
     for (size_t i = 0; (row = sim_grammar_row(i)) != NULL; i++) {
         g_autofree char *text = file_with(row);
         g_autofree char *messages = NULL;
-        SimScenario *scenario = read_with(text, NULL, &messages);
+        SimScenario *scenario = read_with(text, overrides_for(row), &messages);
         bool fine = row->later == NULL ? scenario != NULL
                                        : strstr(messages, "not in this version") != NULL;
 
@@ -152,7 +168,8 @@ test_grammar_examples_mean_their_row(void)
             continue;
         }
         text = file_with(row);
-        scenario = read_text(text);
+        scenario = read_with(text, overrides_for(row), NULL);
+        T_REQUIRE(scenario != NULL);
         if (row->kind == SIM_CHECK_ANSWERS) {
             kind = scenario->timeline[scenario->action_count - 1].check.kind;
         } else if (row->context == SIM_CONTEXT_CHECK) {

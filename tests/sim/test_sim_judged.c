@@ -4,13 +4,15 @@
  * Files in tests/sim/judged are scenarios. An expectation with `# fails` behind it must fail,
  * one with
  * `# undecided` must not be decided, every other must hold. `# plant NAME` in the first line
- * brings a bug back. The test walks the tables of the grammar: an expectation, a scope or a
- * word of `reached` that no file shows in both ways fails it.
+ * brings a bug back, and `# app` runs tests/rigs/lease_app.c. The test walks the tables of the
+ * grammar: an expectation, a scope or a word of `reached` that no file shows in both ways fails
+ * it.
  */
 #include "check.h"
 
 #include <glib.h>
 #include <grammar.h>
+#include <orrery/app.h>
 #include <run.h>
 
 #define ROWS_MAX 512u
@@ -128,6 +130,7 @@ judge_file(const char *name)
         overrides.plants = (const char *const *)plants;
         overrides.plant_count = g_strv_length(plants);
     }
+    overrides.app = strcmp(lines[0], "# app") == 0 ? &orr_app : NULL;
     scenario = sim_scenario_parse(name, text, strlen(text), &overrides, stderr, false, &code);
     T_REQUIRE(scenario != NULL);
     judge_run(name, lines, scenario);

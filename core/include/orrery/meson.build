@@ -7,6 +7,6 @@ install_headers(
   subdir: 'orrery') # placement, slots
 install_headers('context.h', 'detector.h', 'election.h', 'gossip.h', 'members.h', 'sender.h', 'slotmap.h', subdir: 'orrery') # membership, election
 install_headers('conflicts.h', 'hlc.h', 'lww.h', 'merge.h', 'reconcile.h', subdir: 'orrery') # last write wins
-install_headers('group.h', 'raft.h', subdir: 'orrery')
+install_headers('app.h', 'group.h', 'raft.h', subdir: 'orrery')
 install_headers('codec.h', subdir: 'orrery')
 install_headers('warming.h', subdir: 'orrery')

@@ -7,6 +7,7 @@
 #define ORRERY_ORRERY_H
 
 #include <orrery/anchor.h>
+#include <orrery/app.h>
 #include <orrery/blob.h>
 #include <orrery/bus.h>
 #include <orrery/codec.h>
