@@ -7,7 +7,8 @@
 #define HELLO_SIZE 10u
 #define HELLO_VERSION 1u
 
-static const uint8_t HELLO_MAGIC[4] = {'O', 'R', 'R', 'H'};
+#define MAGIC_SIZE 4u
+#define PREFIX_SIZE 4u
 
 typedef struct Peer Peer;
 
@@ -44,7 +45,14 @@ struct LiveLink {
     const LiveLinkFilter *filter; /* for tests, or NULL */
     LiveTimer *filter_timer;
     LiveLinkStatistics statistics;
+    bool prefixes; /* Each frame on a connection follows its size. */
 };
+
+static const char *
+hello_magic(const LiveLink *link)
+{
+    return link->prefixes ? "ORRA" : "ORRH";
+}
 
 static guint
 hash_address(gconstpointer key)
@@ -198,7 +206,7 @@ take_hello(Pipe *pipe)
     live_stream_peer(pipe->stream, &address);
     address.bus_port = (uint16_t)(data[6] | data[7] << 8);
     address.port = (uint16_t)(data[8] | data[9] << 8);
-    if (memcmp(data, HELLO_MAGIC, sizeof HELLO_MAGIC) != 0 || data[4] != HELLO_VERSION ||
+    if (memcmp(data, hello_magic(link), MAGIC_SIZE) != 0 || data[4] != HELLO_VERSION ||
         address.bus_port == 0 || is_cut(link, &address) ||
         (peer = find_or_add_peer(link, &address)) == NULL) {
         drop_pipe(pipe);
@@ -217,15 +225,31 @@ take_hello(Pipe *pipe)
     return true;
 }
 
+/* As orr_bus_frame_size(), for a frame with its prefix. */
+static OrrStatus
+read_prefix(OrrBytes bytes, size_t *size)
+{
+    uint32_t prefix = 0;
+
+    if (bytes.size < PREFIX_SIZE) {
+        return ORR_AGAIN;
+    }
+    memcpy(&prefix, bytes.data, PREFIX_SIZE);
+    *size = PREFIX_SIZE + (size_t)GUINT32_FROM_LE(prefix);
+    return GUINT32_FROM_LE(prefix) <= ORR_DATA_FRAME_MAX ? ORR_OK : ORR_MALFORMED;
+}
+
 /* Hands whole frames on. The bytes that are left, or SIZE_MAX: this is no frame of ours. */
 static size_t
 take_frames(Pipe *pipe, OrrBytes bytes)
 {
     OrrAddress from = pipe->peer->address;
+    size_t skip = pipe->link->prefixes ? PREFIX_SIZE : 0;
 
     while (bytes.size > 0) {
-        size_t size;
-        OrrStatus status = orr_bus_frame_size(bytes, &size);
+        size_t size = 0;
+        OrrStatus status =
+            skip > 0 ? read_prefix(bytes, &size) : orr_bus_frame_size(bytes, &size);
 
         if (status == ORR_MALFORMED) {
             return SIZE_MAX;
@@ -235,7 +259,7 @@ take_frames(Pipe *pipe, OrrBytes bytes)
         }
         count(pipe->link, ORR_LANE_DATA, false, size);
         pipe->link->handlers.received(pipe->link->user, &from, ORR_LANE_DATA,
-                                      orr_bytes(bytes.data, size));
+                                      orr_bytes(bytes.data + skip, size - skip));
         bytes = orr_bytes(bytes.data + size, bytes.size - size);
     }
     return bytes.size;
@@ -395,7 +419,7 @@ call(LiveLink *link, Peer *peer)
                                  [8] = (uint8_t)self->port,
                                  [9] = (uint8_t)(self->port >> 8)};
 
-    memcpy(hello, HELLO_MAGIC, sizeof HELLO_MAGIC);
+    memcpy(hello, hello_magic(link), MAGIC_SIZE);
     pipe->peer = peer;
     pipe->stream = live_stream_connect(link->loop, &peer->address, peer->address.bus_port,
                                        LIVE_LINK_TIMEOUT_MS, &PIPE_HANDLERS, pipe);
@@ -411,6 +435,12 @@ void
 live_link_set_self(LiveLink *link, const OrrAddress *self)
 {
     link->self = *self;
+}
+
+void
+live_link_use_prefixes(LiveLink *link)
+{
+    link->prefixes = true;
 }
 
 void
@@ -437,6 +467,11 @@ live_link_send(LiveLink *link, const OrrAddress *to, OrrLane lane, OrrBytes fram
     }
     if (peer->sending == NULL) {
         peer->sending = call(link, peer);
+    }
+    if (link->prefixes) {
+        uint32_t prefix = GUINT32_TO_LE((uint32_t)frame.size);
+
+        live_stream_write(peer->sending->stream, orr_bytes(&prefix, PREFIX_SIZE));
     }
     live_stream_write(peer->sending->stream, frame);
     if (live_stream_pending(peer->sending->stream) > LIVE_LINK_QUEUE_MAX) {

@@ -58,6 +58,9 @@ const LiveLinkStatistics *live_link_statistics(const LiveLink *link);
 /* From now on connections are by TLS, both those that are called and those that come; NULL:
  * not. It is lent. */
 void live_link_set_tls(LiveLink *link, LiveTls *tls);
+/* Lets DATA frames have any content: each follows its size, as u32 in little endian. The hello
+ * then begins with "ORRA", so that such a link and one of the bus refuse each other. */
+void live_link_use_prefixes(LiveLink *link);
 /* The address by which this node introduces itself on new connections. */
 void live_link_set_self(LiveLink *link, const OrrAddress *self);
 /* Never calls a handler from inside. */

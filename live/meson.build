@@ -57,3 +57,4 @@ live_lib = static_library('live',
 live_dep = declare_dependency(include_directories: include_directories('.'), link_with: live_lib,
   dependencies: [orrery_dep, config_dep, glib_dep, uv_dep, uring_dep, ssl_dep])
 live_main = files('main.c')
+subdir('app')

@@ -20,6 +20,7 @@ installed=$work/moved/orrery
 cd "$work/else where" || exit 1
 
 for file in bin/orrery bin/orreryd libexec/orrery/orrery-balance libexec/orrery/orrery-monitor lib/pkgconfig/orrery.pc \
+    lib/pkgconfig/orrery-{sim,host}.pc include/orrery/{app,sim,host}.h lib/liborrery-{sim.so,host.so,main.a} \
     lib/cmake/orrery/orreryConfig.cmake lib/cmake/orrery/orreryConfigVersion.cmake lib/systemd/system/orreryd@.service \
     lib/sysusers.d/orrery.conf share/orrery/scenarios/first-steps.yaml share/orrery/scenarios/found/host-asleep.yaml \
     share/orrery/plots/draw share/bash-completion/completions/orrery share/zsh/site-functions/_orrery \

@@ -16,7 +16,7 @@ root=$work/root
 lib=$root/usr/lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH)
 mkdir -p "$work/packages" "$work/else where" "$root/etc" "$root"/var/lib/dpkg/{info,updates}
 DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1 "$sources/ops/debian/make" "$build" "$work/packages" >"$work/made" || exit 1
-[ "$(wc -l <"$work/made")" -eq 3 ] || complain "there are not three packages"
+[ "$(wc -l <"$work/made")" -eq 5 ] || complain "there are not five packages"
 for needed in passwd procps; do # useradd in postinst, and kill in the unit
     dpkg-deb -f "$work"/packages/orrery_*.deb Depends | grep -qw $needed || complain "orrery does not depend on $needed"
 done
@@ -60,9 +60,11 @@ kill "$server"
 wait "$server" 2>/dev/null
 server=
 
+export LD_LIBRARY_PATH=$lib PKG_CONFIG_SYSROOT_DIR=$root PKG_CONFIG_PATH=$lib/pkgconfig
+"$sources/tests/checks/apps.sh" "$root/usr/bin/orrery" >"$work/out" 2>&1 || { complain "a user's program:"; cat "$work/out"; }
+
 # The library needs none of the programs' files.
 packages -P orrery || { complain "the programs are not removed:"; cat "$work/log"; }
-export LD_LIBRARY_PATH=$lib PKG_CONFIG_SYSROOT_DIR=$root PKG_CONFIG_PATH=$lib/pkgconfig
 cp "$sources/tests/checks/embed/embedder.c" .
 # shellcheck disable=SC2046 # flags are words
 { gcc -std=c11 embedder.c -o embedder $(pkg-config --cflags --libs orrery) && ./embedder; } >"$work/out" 2>&1 ||
@@ -81,6 +83,6 @@ fi
 
 soversion=$(objdump -p "$lib/liborrery.so" | sed -n 's/^ *SONAME *liborrery\.so\.//p')
 [ ! -e "$lib/liborrery.so.0" ] || complain "programs of 0.1.0 and 0.2.0 would load this library"
-packages -P liborrery-dev "liborrery$soversion" || { complain "they are not removed:"; cat "$work/log"; }
+packages -P liborrery-dev liborrery{,-sim,-host}"$soversion" || { complain "they are not removed:"; cat "$work/log"; }
 [ -z "$(find "$root/usr" -type f 2>/dev/null)" ] || complain "files stay behind: $(find "$root/usr" -type f | head -3)"
 exit $status

@@ -38,6 +38,9 @@ foreach file, seconds : live_scripts
     is_parallel: false, timeout: seconds)
 endforeach
 
+test('live_app', find_program('live_app.py'), suite: on_servers, timeout: 120,
+  args: executable('lease', lease_app, dependencies: orrery_host_dep))
+
 live_kill9 = executable('live_kill9', 'live_kill9.c', dependencies: [orrery_dep, glib_dep])
 foreach fsync : ['always', 'everysec']
   test('live_kill9_' + fsync, live_kill9, args: [orreryd_exe, '6', fsync], suite: on_servers,
