@@ -563,9 +563,11 @@ uint16_t
 orr_node_migrate_slot(const OrrNode *node, const OrrMigrate *wish)
 {
     const GArray *open = node->moves->open;
+    /* A server that is no member gets only strings. */
+    bool is_spread =
+        node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD && wish->target != NULL;
 
-    for (guint i = 0;
-         node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD && i < open->len; i++) {
+    for (guint i = 0; is_spread && i < open->len; i++) {
         const OrrOpenSlot *one = &g_array_index(open, OrrOpenSlot, i);
 
         for (size_t k = 0; k < wish->key_count; k++) {

@@ -591,7 +591,23 @@ test_a_power_cut_closes_no_slot(void)
     }
 }
 
+/* With spread hashes the node looks for the open slot of the target, which is no member here.
+ */
+static void
+test_a_key_goes_outside_while_a_slot_is_open(void)
+{
+    Box *box = rig_with(ORR_HASH_SLOT_BY_FIELD, 1);
+
+    T_STR_EQ(ask(box, SOURCE, "SET {b}0 v"), "+OK\r\n");
+    open_slot(box);
+
+    T_TRUE(g_str_has_prefix(ask(box, SOURCE, "MIGRATE 10.9.9.9 6379 {b}0 0 100"), "-IOERR"));
+    T_STR_EQ(ask(box, SOURCE, "GET {b}0"), "$1\r\nv\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_key_goes_outside_while_a_slot_is_open),
     TEST(test_a_power_cut_closes_no_slot),
     TEST(test_what_was_given_away_stays_away),
     TEST(test_a_transfer_begins_anew_at_the_successor),
