@@ -431,7 +431,9 @@ sim_model_check(const ModelSight *sight)
         sim_model_async_check(&owner);
     } else if (merges && !era_is_over(model, key)) {
         sim_model_lww_settle(model, key);
-        if (!is_adrift(model, key) && has_base(sight->host, key)) {
+        /* A forgotten node has no part in a new base, and keeps the writes that only it has. */
+        if (!is_adrift(model, key) && has_base(sight->host, key) &&
+            is_member(sight->host, key)) {
             judge(sight, known_to(sight->host, key, false), false);
             check_fetch(sight);
         }
