@@ -340,6 +340,11 @@ is_going_ahead(const OrrNode *node, uint64_t number)
 void
 orr_large_tidy(OrrNode *node, OrrEffects *out)
 {
+    OrrClient *sender = orr_client_find(node, node->data.ahead_client);
+
+    if (sender != NULL && sender->closing) { /* its host may keep the connection for long */
+        orr_large_end(node, sender);
+    }
     if (orr_keyspace_coming(node->keyspace) == 0 || !orr_node_may_write(node)) {
         return;
     }

@@ -296,7 +296,26 @@ test_bitop_lets_others_write(void)
     }
 }
 
+/* The host reports a closed connection only when its last bytes are sent. Until then the half
+ * written value must not hold up snapshots and the large values of others. */
+static void
+test_a_killed_client_gives_its_value_up(void)
+{
+    Box *box = box_ready(0, ORR_APPENDFSYNC_EVERYSEC);
+    const OrrKeyspace *keyspace = orr_node_keyspace(box->nodes[PRIMARY].node);
+
+    begin_set(box, "k", 'a');
+    T_EQ(orr_keyspace_coming(keyspace), 1);
+    (void)box_command(box, PRIMARY, "CLIENT KILL ID 900");
+    box_run(box, 2 * ORR_NS_PER_S);
+
+    T_EQ(letter_at(box, PRIMARY, "k"), 0);
+    T_EQ(orr_keyspace_coming(keyspace), 0);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_killed_client_gives_its_value_up),
     TEST(test_others_are_served_meanwhile),
     TEST(test_a_kill_at_any_moment_leaves_whole_values),
     TEST(test_a_replica_is_copied_between_values),
