@@ -385,6 +385,9 @@ perform_reply(SimHost *host, const OrrEffect *effect)
     }
     if (effect->reply.close) {
         sim_network_close(world->network, world->now_ns, effect->reply.client, SIM_END_SERVER);
+        sim_host_deliver(host, &(OrrEvent){.type = ORR_EVENT_LINK,
+                                           .link = {.state = ORR_LINK_CLIENT_DOWN,
+                                                    .client = effect->reply.client}});
     }
 }
 
