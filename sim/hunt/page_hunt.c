@@ -75,6 +75,7 @@ sim_page_of_hunt(const SimHuntResult *result)
 
     sim_page_text(json, "name", result->path != NULL ? result->path : "random clusters");
     cli_json_int(json, "exitCode", result->exit_code);
+    cli_json_bool(json, "app", result->causes->plants.app != NULL);
     cli_json_uint(json, "runs", result->runs);
     cli_json_uint(json, "failed", result->failed);
     add_seed(json, "nextSeed", result->next_seed);

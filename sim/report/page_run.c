@@ -2,18 +2,21 @@
  * nearest to the cause. */
 #include <orrery/bus.h>
 
+#include "app.h"
 #include "client.h"
 #include "fault.h"
 #include "judge_state.h"
 #include "page.h"
 #include "recording.h"
+#include "tracing.h"
 
 #define RANK_CLASS (INT64_C(1) << 60) /* It is more than any distance in time. */
 #define FAULT_NODES_MAX 256u
 
 typedef struct Run {
     const SimWorld *world;
-    OrrTime cause_ns; /* The first failed check, or else the first fault. */
+    OrrTime cause_ns;  /* The first failed check, or else the first fault. */
+    GPtrArray *values; /* A program has these names in the place of shards. */
 } Run;
 
 static OrrTime
@@ -138,12 +141,44 @@ write_episode(const void *context, size_t index, GString *json)
     cli_json_end_array(json);
 }
 
+static const SimAppPeriod *
+period_at(const Run *run, size_t index)
+{
+    return &g_array_index(sim_app_periods(run->world), SimAppPeriod, index);
+}
+
+static int64_t
+rank_period(const void *context, size_t index)
+{
+    const Run *run = context;
+
+    return g_ptr_array_find(run->values, period_at(run, index)->name, NULL) ? (int64_t)index
+                                                                            : -1;
+}
+
+static void
+write_period(const void *context, size_t index, GString *json)
+{
+    const Run *run = context;
+    const SimAppPeriod *period = period_at(run, index);
+    guint value = 0;
+
+    (void)g_ptr_array_find(run->values, period->name, &value);
+    cli_json_array(json, NULL);
+    sim_page_time(json, NULL, run->world, period->from_ns);
+    sim_page_time(json, NULL, run->world, MIN(period->to_ns, run->world->now_ns));
+    add_index(json, NULL, value);
+    add_index(json, NULL, period->host);
+    cli_json_end_array(json);
+}
+
 static int64_t
 rank_fault(const void *context, size_t index)
 {
     const SimFaultSpan *span = sim_faults_span(((const Run *)context)->world, index);
 
-    return span->kind == SIM_COMMAND_EXPECT || span->kind == SIM_COMMAND_HEAL
+    return span->kind == SIM_COMMAND_EXPECT || span->kind == SIM_COMMAND_HEAL ||
+                   span->kind == SIM_COMMAND_REQUEST
                ? -1
                : distance(context, span->from_ns);
 }
@@ -230,12 +265,16 @@ write_loss(const void *context, size_t index, GString *json)
 static void
 add_lists(GString *json, const SimWorld *world)
 {
-    const Run run = {world, find_cause(world)};
+    g_autoptr(GPtrArray) values = world->app != NULL ? sim_report_app_names(world) : NULL;
+    const Run run = {world, find_cause(world), values};
     const SimPageList lists[] = {
         {"checks", sim_judge_count(world), 100000, rank_check, write_check},
         {"lines", sim_story_count(world->story), 400000, rank_line, write_line},
-        {"episodes", sim_invariants_episode_count(world->invariants), 150000, NULL,
-         write_episode},
+        values != NULL
+            ? (SimPageList){"episodes", sim_app_periods(world)->len, 150000, rank_period,
+                            write_period}
+            : (SimPageList){"episodes", sim_invariants_episode_count(world->invariants), 150000,
+                            NULL, write_episode},
         {"faults", sim_faults_span_count(world), 120000, rank_fault, write_fault},
         {"messages", world->recording->messages->len, 200000, rank_message, write_message},
         {"losses", sim_judge_tally(world)->lost->len, 20000, rank_loss, write_loss},
@@ -252,6 +291,7 @@ static void
 add_names(GString *json, const SimWorld *world)
 {
     const SimScenario *scenario = world->scenario;
+    g_autoptr(GPtrArray) values = world->app != NULL ? sim_report_app_names(world) : NULL;
 
     cli_json_array(json, "nodes");
     for (uint32_t i = 0; i < world->host_count; i++) {
@@ -267,13 +307,17 @@ add_names(GString *json, const SimWorld *world)
     }
     cli_json_end_array(json);
     cli_json_array(json, "shards");
-    for (uint32_t i = 0; i < sim_roster_count(world->names, SIM_ROSTER_SHARD); i++) {
+    for (guint i = 0; values != NULL && i < values->len; i++) {
+        sim_page_text(json, NULL, values->pdata[i]);
+    }
+    for (uint32_t i = 0; values == NULL && i < sim_roster_count(world->names, SIM_ROSTER_SHARD);
+         i++) {
         sim_page_text(json, NULL, sim_roster_text(world->names, SIM_ROSTER_SHARD, i));
     }
     cli_json_end_array(json);
     cli_json_array(json, "messageTypes");
     for (unsigned type = 0; type < ORR_MESSAGE_TYPES; type++) {
-        sim_page_text(json, NULL, orr_message_name((OrrMessageType)type));
+        sim_page_text(json, NULL, sim_tracing_message_name(world, type));
     }
     cli_json_end_array(json);
 }
@@ -310,6 +354,7 @@ sim_page_of_run(SimWorld *world, const SimBeliefs *beliefs, const SimReportFacts
     sim_page_text(json, "unserved", world->judge->unserved);
     add_setup(json, world);
     cli_json_bool(json, "live", world->live != NULL);
+    cli_json_bool(json, "app", world->app != NULL);
     cli_json_bool(json, "formed", !world->never_formed);
     cli_json_bool(json, "expects", sim_report_expects(world->scenario));
     cli_json_digest(json, "digest", facts->result->digest);

@@ -4,6 +4,7 @@
 #include "fault.h"
 #include "recording.h"
 #include "report.h"
+#include "tracing.h"
 
 #include <glib.h>
 #include <inttypes.h>
@@ -82,7 +83,7 @@ static void
 add_message(const SimWorld *world, GString *out, guint index)
 {
     const SimMessage *message = &g_array_index(world->recording->messages, SimMessage, index);
-    const char *what = orr_message_name((OrrMessageType)message->type);
+    const char *what = sim_tracing_message_name(world, message->type);
     g_autofree char *sent =
         g_strdup_printf("%s to %s%s", what, world->hosts[message->to].spec->name,
                         message->received_ns < 0 ? " (lost)" : "");

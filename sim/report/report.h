@@ -30,6 +30,9 @@ char *sim_report_note_pattern(const SimScenario *scenario, const char *note);
 /* report_app.c: the parts for a user's program. */
 void sim_report_app_setup(FILE *out, const SimWorld *world);
 void sim_report_app_values(FILE *out, const SimWorld *world, OrrTime from_ns, OrrTime to_ns);
+/* The names of the values that one node at most should have. Reports show who had them, as they
+ * show who served a shard. The caller owns the array. */
+GPtrArray *sim_report_app_names(const SimWorld *world);
 void sim_report_app_requests(FILE *out, const SimWorld *world);
 /* A measured value with its unit: "10.32 s", "99.12 %", "1700". */
 void sim_report_value(SimUnit unit, int64_t value, char *text, size_t size);

@@ -79,9 +79,8 @@ print_strip(FILE *out, const SimWorld *world, const char *name, OrrTime from_ns,
     fprintf(out, "  %-10s %s%s\n", name, strip, legend->str);
 }
 
-/* Only a value that one node at most should have gets a strip. */
-static GPtrArray *
-names_with_one_holder(const SimWorld *world)
+GPtrArray *
+sim_report_app_names(const SimWorld *world)
 {
     GPtrArray *all = g_ptr_array_new();
 
@@ -128,7 +127,7 @@ print_values(FILE *out, const SimHost *host, const GPtrArray *names)
 void
 sim_report_app_values(FILE *out, const SimWorld *world, OrrTime from_ns, OrrTime to_ns)
 {
-    g_autoptr(GPtrArray) held = names_with_one_holder(world);
+    g_autoptr(GPtrArray) held = sim_report_app_names(world);
     g_autoptr(GPtrArray) names = sim_app_names(world, "*");
 
     if (held->len > 0) {

@@ -379,7 +379,7 @@ void
 sim_movement_on_send(SimHost *host, const SimHost *to, OrrBytes frame)
 {
     SimWorld *world = host->world;
-    SimMoveMessage message = {sim_tracing_message(frame), host->index, to->index};
+    SimMoveMessage message = {sim_tracing_message(host->world, frame), host->index, to->index};
     bool of_plan =
         message.type >= ORR_MESSAGE_PLAN_PREPARE && message.type <= ORR_MESSAGE_PLAN_REPORT;
     bool of_range =

@@ -84,7 +84,7 @@ sim_recording_sent(SimWorld *world, const SimHost *host, const OrrEffect *effect
 {
     SimRecording *self = world->recording;
     bool is_rare = self != NULL && self->keeps_rare && world->begun &&
-                   sim_message_is_rare(sim_tracing_message(effect->send.frame));
+                   sim_message_is_rare(sim_tracing_message(world, effect->send.frame));
     const SimHost *to =
         is_rare || is_wanted(world) ? sim_world_host_at(world, &effect->send.to) : NULL;
 
@@ -99,7 +99,7 @@ sim_recording_sent(SimWorld *world, const SimHost *host, const OrrEffect *effect
                           .received_ns = -1,
                           .from = (uint16_t)host->index,
                           .to = (uint16_t)to->index,
-                          .type = (uint8_t)sim_tracing_message(effect->send.frame)};
+                          .type = (uint8_t)sim_tracing_message(world, effect->send.frame)};
     int64_t key = key_of(hash, host->index, to->index);
 
     g_array_append_val(self->messages, message);

@@ -18,21 +18,26 @@ hash_bytes(OrrBytes bytes)
 }
 
 OrrMessageType
-sim_tracing_message(OrrBytes frame)
-{
-    return (OrrMessageType)(frame.size > TYPE_OFFSET ? frame.data[TYPE_OFFSET] : 0);
-}
-
-/* The frames of a user's program need not be those of the bus. */
-static const char *
-message_name(const SimWorld *world, OrrBytes frame)
+sim_tracing_message(const SimWorld *world, OrrBytes frame)
 {
     size_t size = 0;
 
     if (world->app != NULL && orr_bus_frame_size(frame, &size) != ORR_OK) {
-        return "frame";
+        return (OrrMessageType)0;
     }
-    return orr_message_name(sim_tracing_message(frame));
+    return (OrrMessageType)(frame.size > TYPE_OFFSET ? frame.data[TYPE_OFFSET] : 0);
+}
+
+const char *
+sim_tracing_message_name(const SimWorld *world, unsigned type)
+{
+    return world->app != NULL && type == 0 ? "frame" : orr_message_name((OrrMessageType)type);
+}
+
+static const char *
+message_name(const SimWorld *world, OrrBytes frame)
+{
+    return sim_tracing_message_name(world, sim_tracing_message(world, frame));
 }
 
 static const char *

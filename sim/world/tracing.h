@@ -18,7 +18,10 @@
  * cluster is not known while they do. */
 void sim_tracing_begin(const SimWorld *world);
 /* What type of message a frame says it is. */
-OrrMessageType sim_tracing_message(OrrBytes frame);
+OrrMessageType sim_tracing_message(const SimWorld *world, OrrBytes frame);
+/* A frame of a user's program that is no message of the bus has type 0, and is called "frame".
+ */
+const char *sim_tracing_message_name(const SimWorld *world, unsigned type);
 void sim_tracing_event(SimWorld *world, const SimHost *host, const OrrEvent *event);
 void sim_tracing_effect(SimWorld *world, const SimHost *host, const OrrEffect *effect);
 /* An item of an lww member has changed. It is not part of the digest. */

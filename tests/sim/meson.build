@@ -29,13 +29,13 @@ foreach name : sim_tests
 endforeach
 test('app', executable('test_app', 'test_app.c', lease_app, include_directories: rigs_include,
   dependencies: [orrery_sim_dep, cunit_dep]), suite: 'sim', timeout: 120)
-test('cli_app', find_program('cli_app.sh'), suite: 'sim', timeout: 240,
-  args: [orrery_exe, shared_module('lease', lease_app, dependencies: orrery_dep)])
+lease_module = shared_module('lease', lease_app, dependencies: orrery_dep)
+test('cli_app', find_program('cli_app.sh'), args: [orrery_exe, lease_module], suite: 'sim', timeout: 240)
 foreach name : ['report', 'cli_long_work', 'cli_shrink', 'cli_scenario']
   test(name, find_program(name + '.sh'), args: orrery_exe,
     suite: ['sim'] + (name in slow_tests ? ['slow'] : []), timeout: 240)
 endforeach
-test('page', find_program('page.py'), args: orrery_exe, suite: ['sim', 'slow'], timeout: 240)
+test('page', find_program('page.py'), args: [orrery_exe, lease_module], suite: ['sim', 'slow'], timeout: 240)
 if get_option('daemon')
   test('live_scenario', find_program('live_scenario.sh'), args: [orrery_exe, orreryd_exe],
     suite: ['sim', 'servers'], is_parallel: false, timeout: 120)

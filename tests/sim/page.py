@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """The HTML reports of run, sweep, compare and hunt, as a reader uses them in Chromium.
 
-    tests/sim/page.py ORRERY
+    tests/sim/page.py ORRERY LEASE.so
 
 Debian's Python runs this, because it has Debian's python3-selenium."""
 import json
@@ -17,6 +17,7 @@ from rigs import browser
 from rigs.checks import check, finish
 
 ORRERY = os.path.abspath(sys.argv[1])
+APP = ["--app", os.path.abspath(sys.argv[2])]
 MARKUP = '</script><img src=x onerror="alert(1)"><!-- & @DATA@'
 SPLIT = ["--set", "coordination=lowest-id"]
 SCENARIO = f"""
@@ -44,6 +45,16 @@ run: 2s
 cluster: {nodes: n1..n32, shards: 16 x 1 primary + 1 replica}
 timeline:
   - 500ms: kill n7
+"""
+PROGRAM = """
+version: 1
+run: 10s
+cluster: {nodes: n1..n3, options: {bug: naive}}
+timeline:
+  - 1s..9s/1s: send n2 the request add
+  - 3s: isolate leader for 4s
+always:
+  - at most one node has leader
 """
 
 
@@ -152,6 +163,17 @@ def test_many_runs(page):
     check(text(page, ".coverage tbody tr").count("|") > 10, "and its coverage")
 
 
+def test_program(page):
+    pathlib.Path("program.yaml").write_text(PROGRAM)
+    orrery("run", *APP, "program.yaml", "--html", "program.html")
+    open_page(page, "program.html")
+    check("have leader" in text(page, "h1") and "|leader|" in text(page, ".label"), "a program's value has a lane", text(page, ".label"))
+    check("two holders" in text(page, "header") and "showed leader" in text(page, ".steps"), "its two holders are explained")
+    orrery("hunt", *APP, "program.yaml", "--runs", "2", "--shrink-runs", "0", "--html", "program-hunt.html")
+    open_page(page, "program-hunt.html")
+    check("program of your own" in text(page, "header") and not text(page, ".coverage"), "its hunt has no coverage of the cache")
+
+
 def main():
     with tempfile.TemporaryDirectory() as work, browser.chromium() as page:
         os.chdir(work)
@@ -161,6 +183,7 @@ def main():
         test_mouse_and_keys(page)
         test_large_cluster(page)
         test_many_runs(page)
+        test_program(page)
         check(not browser.errors(page), "no script has failed")
     finish()
 

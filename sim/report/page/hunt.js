@@ -44,7 +44,7 @@ export function showHunt(data, page) {
     const next = `The hunt continues with --seed ${data.nextSeed}.`;
     const top = masthead({
         name: data.name,
-        facts: ["hunt", "orreryd, simulated"],
+        facts: ["hunt", data.app ? "a simulated program of your own" : "orreryd, simulated"],
         badge: badge(data.exitCode),
         headline:
             data.failed > 0
@@ -57,7 +57,11 @@ export function showHunt(data, page) {
                 causes.length === 1 ? "cause" : "causes",
                 causes.length > 0,
             ),
-            figure(`${pairs.filter(Boolean).length} of ${pairs.length}`, "pairs of activities overlapped"),
+            !data.app &&
+                figure(
+                    `${pairs.filter(Boolean).length} of ${pairs.length}`,
+                    "pairs of activities overlapped",
+                ),
         ],
     });
     const unreached =
@@ -73,6 +77,7 @@ export function showHunt(data, page) {
             ),
         );
     }
+    if (data.app) return; // The activities are those of the cache.
     page.append(
         section(
             "Runs in which two activities overlapped",

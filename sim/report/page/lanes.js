@@ -7,6 +7,14 @@ import { SHARD_LANES_MAX, serviceLanes } from "./service_lanes.js";
 import { extent, shorten, visible } from "./shapes.js";
 
 const FAULT_ROWS_MAX = 4;
+/** @type {[string, string][]} */
+const PROGRAM_LEGEND = [["replica", "running"]];
+/** @type {[string, string][]} */
+const ROLE_LEGEND = [
+    ["primary", "serving"],
+    ["fenced", "not serving"],
+    ["replica", "replica"],
+];
 
 /**
  * @param {Run} run
@@ -73,9 +81,7 @@ export function lanesOf(run, showsAll) {
         label: "Nodes",
         height: 28,
         legend: [
-            ["primary", "serving"],
-            ["fenced", "not serving"],
-            ["replica", "replica"],
+            ...(run.data.app ? PROGRAM_LEGEND : ROLE_LEGEND),
             ["paused", "paused"],
             ["down", "down"],
             ["dot", "decision"],

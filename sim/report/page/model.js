@@ -73,8 +73,9 @@ function ownsSlots(states, time) {
  * @param {Episode[]} episodes
  * @param {(State & Span & {node: number})[]} states
  * @param {number} end
+ * @param {boolean} isValue The lane is that of a program's value, which has no slots.
  */
-function servicesOf(shard, episodes, states, end) {
+function servicesOf(shard, episodes, states, end, isValue) {
     const merging = states.filter(
         (state) => state.flags & FLAG.merging && state.process === PROCESS.running && state.slots > 0,
     );
@@ -98,7 +99,7 @@ function servicesOf(shard, episodes, states, end) {
         const several = writers.length > 0 ? "merging" : "conflict";
         const kind = nodes.length === 0 ? "nobody" : nodes.length === 1 ? "one" : several;
         const last = services[services.length - 1];
-        if (nodes.length === 0 && !ownsSlots(states, from)) return;
+        if (nodes.length === 0 && !isValue && !ownsSlots(states, from)) return;
         if (last?.to === from && last.kind === kind && String(last.nodes) === String(nodes))
             last.to = times[i + 1];
         else services.push({ from, to: times[i + 1], shard, kind, nodes });
@@ -120,7 +121,7 @@ export function modelOf(data) {
     const services = data.shards.map((_, shard) => {
         const episodes = items.filter((episode) => episode[2] === shard);
         const members = tagged.filter((state) => state.shard === shard);
-        return servicesOf(shard, episodes, members, known);
+        return servicesOf(shard, episodes, members, known, data.app);
     });
     const resolutions = data.clients.map(({ step, numbers }) =>
         entries(numbers, 5).map(([succeeded, failed, lost, median, p99], i) => {

@@ -151,7 +151,7 @@ function nodeTable(run, time, views) {
             epoch,
         ];
     });
-    return table(["node", "state", "epoch"], rows);
+    return table(["node", "state", run.data.app ? "" : "epoch"], rows);
 }
 
 /**

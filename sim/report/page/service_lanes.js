@@ -26,7 +26,7 @@ function shardLane(run, shard) {
     const servers = [...new Set(services.flatMap((service) => service.nodes))];
     const isFine = (/** @type {Service} */ service) => service.kind === "one" || service.kind === "merging";
     return {
-        label: `shard ${run.data.shards[shard]}`,
+        label: `${run.data.app ? "" : "shard "}${run.data.shards[shard]}`,
         height: 23,
         // Outages and conflicts are drawn last, because the shortest of them must not be covered.
         draw: (frame) =>
@@ -49,7 +49,7 @@ function shardLane(run, shard) {
         describe: (time) => {
             const service = spanAt(services, time);
             return service
-                ? `served by ${serviceText(run, service)}\n${duration(service.to - service.from)} from ${instant(service.from)}`
+                ? `${run.data.app ? "held" : "served"} by ${serviceText(run, service)}\n${duration(service.to - service.from)} from ${instant(service.from)}`
                 : "";
         },
     };
@@ -157,11 +157,13 @@ export function serviceLanes(run, showsAll) {
         );
     const all = [...run.services.keys()].filter((shard) => run.services[shard].length > 0);
     if (all.length === 0) return [];
-    const isCut = all.length > SHARD_LANES_MAX && !showsAll;
+    const isLarge = all.length > SHARD_LANES_MAX && !run.data.app;
+    const isCut = isLarge && !showsAll;
+    const title = run.data.app ? "Who had a value" : "Who served";
     const shown = isCut ? [...all].sort((a, b) => weight(b) - weight(a)).slice(0, SHARD_LANES_MAX / 2) : all;
     /** @type {Lane} */
     const heading = {
-        label: isCut ? `Who served: the ${shown.length} most affected shards` : "Who served",
+        label: isCut ? `Who served: the ${shown.length} most affected shards` : title,
         height: 28,
         legend: [
             ["server0", "one node"],
@@ -169,6 +171,6 @@ export function serviceLanes(run, showsAll) {
             ["nobody", "nobody"],
         ],
     };
-    const overview = all.length > SHARD_LANES_MAX ? [troubleLane(run)] : [];
+    const overview = isLarge ? [troubleLane(run)] : [];
     return [heading, ...overview, ...shown.map((shard) => shardLane(run, shard)), ...slotLanes(run)];
 }

@@ -64,7 +64,9 @@ function stepsOf(run) {
     );
     const first = (/** @type {string[]} */ kinds) =>
         kinds.map((kind) => lines.find((line) => line[1] === kind)).find(Boolean);
-    const reaction = first(["promoted", "not-standing", "fenced", "note"]);
+    const reaction = run.data.app
+        ? lines.find((line) => run.data.shards.some((name) => line[2].includes(` showed ${name} =`)))
+        : first(["promoted", "not-standing", "fenced", "note"]);
     const predecessor = reaction && spanAt(run.states[reaction[3][0]] ?? [], reaction[0] - 1)?.primary;
     const accusation = ` suspected ${nodeName(run, predecessor ?? -1)}:`;
     const detection =
@@ -118,7 +120,9 @@ function wordsOfSuccess(run) {
         const ending = next ? `; then ${nodeName(run, next.nodes[0])} served it` : "";
         const length = duration(outage.to - outage.from);
         sentences.push(
-            `Shard ${data.shards[outage.shard]} had no server for ${length} from ${instant(outage.from)}${ending}.`,
+            data.app
+                ? `No node had ${data.shards[outage.shard]} for ${length} from ${instant(outage.from)}.`
+                : `Shard ${data.shards[outage.shard]} had no server for ${length} from ${instant(outage.from)}${ending}.`,
         );
     }
     if (!data.expects) sentences.push("The file has no expectations of its own.");
@@ -138,8 +142,17 @@ function figuresOf(run) {
     const all = intervals.reduce((sum, interval) => sum + interval.failed, succeeded);
     const unknown = data.keysUnknown > 0 ? `; ${plural(data.keysUnknown, "key")} without owner` : "";
     return [
-        split > 0 && figure(duration(split), "with two primaries of a shard", true),
-        outage && figure(duration(outage.to - outage.from), "longest time without a server"),
+        split > 0 &&
+            figure(
+                duration(split),
+                `with two ${data.app ? "holders of a value" : "primaries of a shard"}`,
+                true,
+            ),
+        outage &&
+            figure(
+                duration(outage.to - outage.from),
+                `longest time without a ${data.app ? "holder" : "server"}`,
+            ),
         all > 0 && figure(percent(succeeded / all), "of operations succeeded"),
         data.acknowledged > 0 &&
             figure(count(data.lost), `acknowledged writes lost${unknown}`, data.lost > 0),

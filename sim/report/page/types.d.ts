@@ -76,6 +76,8 @@ interface RunData extends Page {
     repeat: string;
     unserved: string;
     live: boolean;
+    /** The nodes run a user's program. `shards` then names values, and `episodes` says who had them. */
+    app: boolean;
     formed: boolean;
     expects: boolean;
     end: number;
@@ -213,6 +215,7 @@ interface SeedsData extends Page {
 
 interface HuntData extends Page {
     kind: "hunt";
+    app: boolean;
     name: string;
     runs: number;
     failed: number;
