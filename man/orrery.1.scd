@@ -239,16 +239,25 @@ _.yaml_ appended, comes first.
 	cluster, up to a line that says so, times count from the start of the nodes.
 
 *--live*
-	run: use real *orreryd*(1) processes of this machine, in real time, on free ports. Kill is SIGKILL; power off and pause
-	are SIGSTOP; a filter in the server, for tests, cuts connections. Clients, expectations and report are the same.
-	Expectations about the network itself are skipped.
+	run: use real processes of this machine, in real time, on free ports: *orreryd*(1), or the server that --daemon names. Kill
+	is SIGKILL; power off and pause are SIGSTOP. Clients, expectations and report are the same. An expectation that cannot be
+	seen from outside is marked as not checked.
 
-*--daemon* PATH
-	With --live: the server program; by default *orreryd* beside this program, or in PATH.
+*--daemon* PROGRAM
+	With --live: the server, as a path or a name in PATH: *valkey-server*, *redis-server* 7 or 8, or *orreryd*. The default is
+	*orreryd* beside this program, or in PATH. A proxy in front of each node of Valkey or Redis cuts and delays its links.
+
+*--ports* FIRST-LAST
+	With --live: take the free ports of this range, in order. A node needs two of them, and three if it is *orreryd*.
+
+*--with* COMMAND
+	With --live: run this shell command from the start of the timeline, and expect exit code 0. ORRERY_NODES has the addresses
+	of the nodes, ORRERY_HOST and ORRERY_PORT that of the first, ORRERY_NODE_NAME that of each, ORRERY_SECONDS the length of
+	the run, and ORRERY_SERVER the server. Its output goes to standard error. It gets SIGTERM 3 s after the end of the run.
 
 *--skip*
-	With --live: leave out lines that processes cannot carry out (clocks, disks, slow links). Without it, a file with such
-	lines is refused.
+	With --live: leave out lines and settings that the processes cannot carry out, such as faults of clocks and disks. Without
+	it, a file with such lines is refused.
 
 *--html* FILE
 	run, sweep, compare, hunt: also write the report as one page, which a browser opens offline. It is smaller than 3 MB, and

@@ -70,8 +70,8 @@ sim_overrides_of(const char *command, const SimOptions *options, SimOverrides *o
     return sim_app_load(command, options, overrides);
 }
 
-static void
-append_quoted(GString *text, const char *word)
+void
+sim_append_quoted(GString *text, const char *word)
 {
     bool plain = word[0] != '\0' &&
                  strspn(word, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
@@ -105,22 +105,22 @@ sim_file_command(const char *command, const char *path, const SimOverrides *over
     GString *text = g_string_new(NULL);
     const char *program = g_get_prgname(); /* as it was called: the line can be pasted */
 
-    append_quoted(text, program == NULL ? "orrery" : program);
+    sim_append_quoted(text, program == NULL ? "orrery" : program);
     g_string_append_printf(text, " %s", command);
     if (overrides->app_path != NULL) {
         g_string_append(text, " --app ");
-        append_quoted(text, overrides->app_path);
+        sim_append_quoted(text, overrides->app_path);
     }
     for (unsigned i = 0; i < overrides->set_count; i++) {
         g_string_append(text, " --set ");
-        append_quoted(text, overrides->sets[i]);
+        sim_append_quoted(text, overrides->sets[i]);
     }
     for (unsigned i = 0; i < overrides->plant_count; i++) {
         g_string_append(text, " --plant ");
-        append_quoted(text, overrides->plants[i]);
+        sim_append_quoted(text, overrides->plants[i]);
     }
     g_string_append_c(text, ' ');
-    append_quoted(text, path);
+    sim_append_quoted(text, path);
     return g_string_free(text, FALSE);
 }
 

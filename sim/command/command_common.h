@@ -25,5 +25,7 @@ bool sim_fits_memory(const SimScenario *scenario, unsigned *jobs);
 int sim_exit_worse(int a, int b);
 /* A measured value as a person reads it: "6.512s", "99.97%", "12"; owned by the caller. */
 char *sim_value_text(SimUnit unit, int64_t value);
+/* Appends a word so that a shell reads it as one word. */
+void sim_append_quoted(GString *text, const char *word);
 
 #endif

@@ -18,9 +18,13 @@ const SimOption sim_run_options[] = {
      "Print JSON Lines: events, decisions, expectations, and the overall result"},
     {"html", 0, "FILE", "Write the report as a page that opens in a browser, offline"},
     {"trace", 0, "FILE", "Write every decision of every node, one per line"},
-    {"live", 0, NULL, "Use real orreryd processes on this machine, in real time"},
+    {"live", 0, NULL, "Use real server processes on this machine, in real time"},
     {"daemon", 0, "PATH",
-     "With --live: the server program; by default orreryd beside this program or in PATH"},
+     "With --live: the server program, such as valkey-server or redis-server; by default "
+     "orreryd"},
+    {"ports", 0, "FIRST-LAST", "With --live: the ports to use; by default free ones"},
+    {"with", 0, "COMMAND",
+     "With --live: run this shell command against the cluster, and expect exit code 0"},
     {"skip", 0, NULL,
      "With --live: leave out lines that processes cannot carry out, instead of refusing the "
      "file"},
@@ -36,15 +40,57 @@ const SimOption sim_run_options[] = {
 
 /* With -o, the files and logs of the nodes are kept there. */
 static SimLive *
-live_of(const SimScenario *scenario, const SimOptions *options, int *exit_code)
+live_of(const SimScenario *scenario, const SimOptions *options, const SimOverrides *overrides,
+        int *exit_code)
 {
     const char *output = sim_options_get(options, "output");
     g_autofree char *nodes = output != NULL ? g_build_filename(output, "nodes", NULL) : NULL;
     SimLiveOptions live = {.daemon = sim_options_get(options, "daemon"),
                            .directory = nodes,
+                           .ports = sim_options_get(options, "ports"),
+                           .program = sim_options_get(options, "with"),
+                           .overrides = overrides,
                            .skip = sim_options_has(options, "skip")};
 
     return sim_live_new(scenario, &live, exit_code);
+}
+
+/* The options of --live, as the command that repeats the run has them; NULL without --live. */
+static char *
+live_words(const SimOptions *options)
+{
+    static const char *const names[] = {"daemon", "ports", "with"};
+    GString *text = NULL;
+
+    if (!sim_options_has(options, "live")) {
+        return NULL;
+    }
+    text = g_string_new(sim_options_has(options, "skip") ? " --live --skip" : " --live");
+    for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
+        if (sim_options_has(options, names[i])) {
+            g_string_append_printf(text, " --%s ", names[i]);
+            sim_append_quoted(text, sim_options_get(options, names[i]));
+        }
+    }
+    return g_string_free(text, FALSE);
+}
+
+/* A simulated run must not be taken for one of the real server. */
+static bool
+check_live_options(const SimOptions *options)
+{
+    if (sim_options_has(options, "live")) {
+        return true;
+    }
+    if (sim_options_has(options, "with") || sim_options_has(options, "ports")) {
+        (void)sim_options_usage("run", "--with and --ports need --live");
+        return false;
+    }
+    if (sim_options_has(options, "daemon")) {
+        fputs("orrery run: --daemon has no effect without --live; this run is simulated\n",
+              stderr);
+    }
+    return true;
 }
 
 static int
@@ -55,6 +101,7 @@ run_one(const char *path, const SimOptions *options, const SimOverrides *overrid
     SimScenario *scenario = NULL;
     SimRunResult result = {0};
     g_autofree char *repeat = NULL;
+    g_autofree char *live = live_words(options);
     bool color = false;
 
     if (!sim_options_when(options, "color", stderr, &color)) {
@@ -73,11 +120,10 @@ run_one(const char *path, const SimOptions *options, const SimOverrides *overrid
         sim_scenario_free(scenario);
         return SIM_EXIT_IO;
     }
-    repeat = sim_repeat_command(path, run.seed, overrides,
-                                sim_options_has(options, "live") ? " --live" : NULL);
+    repeat = sim_repeat_command(path, run.seed, overrides, live);
     run.repeat = repeat;
     if (sim_options_has(options, "live")) {
-        run.live = live_of(scenario, options, &exit_code);
+        run.live = live_of(scenario, options, overrides, &exit_code);
         if (run.live == NULL) {
             sim_scenario_free(scenario);
             return exit_code;
@@ -124,7 +170,7 @@ sim_command_run(int count, char **words)
     int worst = SIM_EXIT_HELD;
 
     if (options == NULL || !sim_overrides_of("run", options, &overrides) ||
-        !read_run_options(options, &run)) {
+        !read_run_options(options, &run) || !check_live_options(options)) {
         return SIM_EXIT_USAGE;
     }
     if (sim_options_words(options)[0] == NULL) {
@@ -134,7 +180,7 @@ sim_command_run(int count, char **words)
     if (run.html_path != NULL && g_strv_length(paths) > 1) {
         return sim_options_usage("run", "--html shows one run; name one file, or use sweep");
     }
-    for (char **path = paths; *path != NULL; path++) {
+    for (char **path = paths; *path != NULL && !sim_live_interrupted(); path++) {
         worst = sim_exit_worse(worst, run_one(*path, options, &overrides, run));
     }
     if (fflush(stdout) != 0 || ferror(stdout) != 0) {

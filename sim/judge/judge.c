@@ -10,7 +10,6 @@
 #include "processes.h"
 #include "script.h"
 
-#include "data/replication_kind.h"
 #include "waits.h"
 
 #define POLL_NS (20 * ORR_NS_PER_MS)
@@ -146,18 +145,30 @@ init_expectation(SimItem *item, const SimExpectation *spec)
 static void
 skip_unseen(const SimWorld *world, SimItem *item)
 {
-    SimSentenceKind kind = item->check->kind;
-    /* with lww a read may be old, so only the members' versions tell that a key has returned */
-    bool needs_versions = kind == SIM_CHECK_NO_DELETED_KEY_RETURNS &&
-                          orr_replication_kind(&world->scenario->settings)->merges;
-    const char *why =
-        world->processes->unseen(needs_versions ? SIM_CHECK_LAST_WRITE_WINS : kind);
+    bool at_end = !item->expect && !item->has_deadline;
+    const char *why = world->processes->unseen(world, item->check, at_end);
 
-    if (kind == SIM_CHECK_ANSWERS || kind == SIM_CHECK_EXPLAINED || kind == SIM_CHECK_RUNS) {
-        why = "it needs simulated nodes";
-    }
-    if (why != NULL) {
+    if (why != NULL && !item->decided) {
+        item->measured.unseen = true;
         sim_item_decide(item, SIM_VERDICT_SKIPPED, -1, why);
+    }
+}
+
+static void
+adapt_to_processes(SimJudge *self, const SimWorld *world)
+{
+    static const SimSentence none = {.kind = SIM_SENTENCE_NONE};
+    const char *program = world->processes->program(world);
+
+    for (uint32_t i = 0; i < self->count; i++) {
+        skip_unseen(world, &self->items[i]);
+    }
+    if (program != NULL) {
+        SimItem *item = &self->items[self->count++];
+
+        init_item(item, &none, program, true);
+        item->section = SIM_SECTION_FINALLY;
+        sim_item_decide(item, SIM_VERDICT_UNDECIDED, -1, NULL);
     }
 }
 
@@ -219,8 +230,8 @@ sim_judge_new(SimWorld *world)
             item->since.index = i;
         }
     }
-    for (uint32_t i = 0; world->live != NULL && i < self->count; i++) {
-        skip_unseen(world, &self->items[i]);
+    if (world->live != NULL) {
+        adapt_to_processes(self, world);
     }
     self->host_count = world->host_count;
     self->members_seen = g_new0(SimMembersSeen, self->host_count);

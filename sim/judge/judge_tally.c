@@ -426,6 +426,17 @@ loss_of(const SimWorld *world, const SimEpisode *episode)
     return lost;
 }
 
+/* A real server that gives its last slot away becomes a replica. That is no outage. */
+static bool
+gave_all_away(const SimWorld *world, const SimEpisode *episode)
+{
+    const SimShadow *shadow = world->hosts[episode->node].shadow;
+    const OrrId *shard = sim_roster_id(world->names, SIM_ROSTER_SHARD, episode->shard);
+
+    return shadow != NULL && orr_slotmap_uncovered(shadow->slots) == 0 &&
+           orr_slotmap_count(shadow->slots, shard) == 0;
+}
+
 /* The episodes of one shard, in order of time, and the gaps between them. */
 static void
 find_outages(SimWorld *world, uint32_t shard)
@@ -453,7 +464,7 @@ find_outages(SimWorld *world, uint32_t shard)
             last = episode;
         }
     }
-    if (last != NULL && last->to_ns < world->now_ns &&
+    if (last != NULL && last->to_ns < world->now_ns && !gave_all_away(world, last) &&
         !sim_movement_emptied(world, shard, last->from_ns, world->now_ns)) {
         SimOutage outage = {shard,       last->node, SIM_NONE, loss_of(world, last),
                             last->to_ns, ORR_NEVER};

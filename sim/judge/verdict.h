@@ -17,6 +17,7 @@ typedef struct SimMeasured {
     const char *text; /* of the expectation; lent by the scenario */
     SimVerdict verdict;
     bool safety;
+    bool unseen; /* skipped, because real processes do not show it; `note` says why */
     bool has_value;
     SimUnit unit;
     int64_t value;    /* the worst of the run */

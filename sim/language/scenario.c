@@ -423,6 +423,8 @@ sim_scenario_parse_into(const char *name, const char *text, size_t size,
     scenario->app = overrides != NULL ? overrides->app : NULL;
     sim_names_set_app(reader.names, scenario->app != NULL);
     scenario->path = sim_arena_keep(reader.arena, config_visible(name));
+    scenario->text = sim_arena_keep(reader.arena, g_memdup2(text, size));
+    scenario->text_size = size;
     apply_overrides(&reader);
     make_visible(config_tree_root(reader.tree));
     read_all(&reader);

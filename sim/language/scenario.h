@@ -301,6 +301,8 @@ typedef struct SimReportSpec {
 
 typedef struct SimScenario {
     const char *path;
+    const char *text; /* of the whole file, without the changes of --set */
+    size_t text_size;
     const char *name;
     const char *source; /* texts of the file, or NULL */
     const char *shows;

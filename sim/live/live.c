@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "client.h"
+#include "redis.h"
 
 #define EVENTS_MAX 64
 #define LOOK_EVERY 64u /* events of the world between two looks at sockets */
@@ -109,6 +110,7 @@ look_at_sockets(SimWorld *world, OrrTime wait_ns)
     sim_live_take_lines(world);
     sim_live_ask_due(world);
     sim_live_reap(world);
+    sim_keeper_look(live->keeper);
     bury(live);
 }
 
@@ -123,6 +125,9 @@ sim_live_step(SimWorld *world)
         return false;
     }
     world->now_ns = now;
+    if (world->begun) {
+        live->behind_ns = MAX(live->behind_ns, now - MAX(due, world->origin_ns));
+    }
     if (due > now || ++live->turn % LOOK_EVERY == 0) {
         OrrTime next = MIN(due, sim_live_ask_next_ns(world));
         bool at_once = due <= now || live->refused->len > 0;
@@ -131,6 +136,45 @@ sim_live_step(SimWorld *world)
         return true;
     }
     return sim_world_step(world);
+}
+
+void
+sim_live_wait(SimLive *live, OrrTime wait_ns)
+{
+    OrrTime until = clock_ns(CLOCK_BOOTTIME) + wait_ns;
+
+    if (live->relay == NULL) {
+        g_usleep((gulong)(wait_ns / ORR_NS_PER_US));
+        return;
+    }
+    do {
+        sim_relay_work(live->relay, (int)((wait_ns + ORR_NS_PER_MS - 1) / ORR_NS_PER_MS));
+        wait_ns = until - clock_ns(CLOCK_BOOTTIME);
+    } while (wait_ns > 0);
+}
+
+void
+sim_live_refresh_views(SimWorld *world)
+{
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        sim_live_drop_ask(&world->hosts[i]);
+        sim_live_ask(&world->hosts[i]);
+    }
+    OrrTime asked_ns = world->now_ns;
+
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        const SimProcessState *process = &world->live->processes[i];
+
+        while (process->ask != NULL && process->ask->begun_ns <= asked_ns) {
+            look_at_sockets(world, WAIT_MAX_NS);
+        }
+    }
+}
+
+OrrTime
+sim_live_behind_ns(const SimLive *live)
+{
+    return live->behind_ns;
 }
 
 /* ---- the world's questions */
@@ -153,7 +197,7 @@ sim_live_serves(const SimHost *host, uint16_t slot, uint64_t *version)
     OrrTime now = sim_host_now(host).mono_ns;
 
     if (!sim_host_runs(host) || view->role != ORR_ROLE_PRIMARY || !view->serving ||
-        view->lease_until_ns <= now ||
+        view->lease_until_ns <= now || sim_redis_does_not_count(host, slot) ||
         !orr_slotmap_owns(host->shadow->slots, slot, &view->shard)) {
         return false;
     }
@@ -198,19 +242,17 @@ write_filter(SimHost *host)
 void
 sim_live_apply_cuts(SimWorld *world)
 {
-    for (uint32_t i = 0; i < world->host_count; i++) {
-        write_filter(&world->hosts[i]);
+    if (world->live->relay != NULL) {
+        sim_relay_retry(world->live->relay);
+    } else {
+        for (uint32_t i = 0; i < world->host_count; i++) {
+            write_filter(&world->hosts[i]);
+        }
     }
     sim_live_cut_sockets(world);
 }
 
 /* ---- birth and death */
-
-void
-sim_live_file(const SimHost *host, const char *name, char *path, size_t size)
-{
-    g_snprintf(path, (gulong)size, "%s/%s", sim_live_process(host)->directory, name);
-}
 
 void
 sim_live_adopt(SimLive *live, SimWorld *world)
@@ -228,6 +270,9 @@ sim_live_adopt(SimLive *live, SimWorld *world)
         host->clock = sim_clock_new();
         host->clock.piece[SIM_HOST_CLOCK_MONO].base_ns = live->start_ns;
         host->clock.piece[SIM_HOST_CLOCK_WALL].base_ns = wall_ns;
+    }
+    if (live->redis != NULL) {
+        live->relay = sim_relay_new(world);
     }
 }
 
@@ -247,20 +292,6 @@ make_directory(SimLive *live, const char *wanted)
     return true;
 }
 
-static char *
-find_daemon(const char *wanted)
-{
-    g_autofree char *self = g_file_read_link("/proc/self/exe", NULL);
-    g_autofree char *folder = self != NULL ? g_path_get_dirname(self) : g_strdup(".");
-    g_autofree char *beside = g_build_filename(folder, "orreryd", NULL);
-
-    if (wanted != NULL) {
-        return g_file_test(wanted, G_FILE_TEST_IS_EXECUTABLE) ? g_strdup(wanted) : NULL;
-    }
-    return g_file_test(beside, G_FILE_TEST_IS_EXECUTABLE) ? g_steal_pointer(&beside)
-                                                          : g_find_program_in_path("orreryd");
-}
-
 static void
 catch_signals(void)
 {
@@ -272,8 +303,8 @@ catch_signals(void)
     (void)signal(SIGPIPE, SIG_IGN);
 }
 
-static void
-remove_tree(const char *path)
+void
+sim_live_remove_tree(const char *path)
 {
     GDir *directory = g_dir_open(path, 0, NULL);
     const char *name;
@@ -283,7 +314,7 @@ remove_tree(const char *path)
 
         if (g_file_test(child, G_FILE_TEST_IS_DIR) &&
             !g_file_test(child, G_FILE_TEST_IS_SYMLINK)) {
-            remove_tree(child);
+            sim_live_remove_tree(child);
         } else {
             (void)g_remove(child);
         }
@@ -292,6 +323,37 @@ remove_tree(const char *path)
         g_dir_close(directory);
     }
     (void)g_rmdir(path);
+}
+
+/* Returns an exit code. No node has been started yet. */
+static int
+prepare(SimLive *live, const SimLiveOptions *options)
+{
+    int code = sim_live_find_daemon(live, options->daemon);
+
+    if (code != SIM_EXIT_HELD) {
+        return code;
+    }
+    if (!sim_live_check_limits(live, options->overrides)) {
+        return SIM_EXIT_BAD_SCENARIO;
+    }
+    code = sim_live_find_ports(live, options->ports);
+    if (code != SIM_EXIT_HELD) {
+        return code;
+    }
+    if (live->epoll < 0 || !make_directory(live, options->directory)) {
+        return SIM_EXIT_IO;
+    }
+    for (unsigned i = 0; i < live->scenario->node_count; i++) {
+        SimProcessState *process = &live->processes[i];
+
+        process->directory =
+            g_build_filename(live->directory, live->scenario->nodes[i].name, NULL);
+        process->filter = g_strdup_printf("%s.cuts", process->directory);
+        sim_live_remove_tree(process->directory); /* of a run before */
+    }
+    live->keeper = sim_keeper_new(live, options->program);
+    return live->keeper != NULL ? SIM_EXIT_HELD : SIM_EXIT_IO;
 }
 
 SimLive *
@@ -310,21 +372,9 @@ sim_live_new(const SimScenario *scenario, const SimLiveOptions *options, int *ex
     live->refused = g_array_new(FALSE, FALSE, sizeof(SimConnection));
     live->lines = g_array_new(FALSE, FALSE, sizeof(SimLogLine));
     live->epoll = epoll_create1(EPOLL_CLOEXEC);
-    live->daemon = find_daemon(options->daemon);
-    *exit_code = SIM_EXIT_HELD;
-    if (!sim_live_check_limits(live, options->skip)) {
-        *exit_code = SIM_EXIT_BAD_SCENARIO;
-    } else if (live->daemon == NULL) {
-        fprintf(stderr, "orrery: there is no program `%s`; --daemon names it\n",
-                options->daemon != NULL ? options->daemon : "orreryd");
-        *exit_code = SIM_EXIT_NO_FILE;
-    } else if (live->epoll < 0 || !make_directory(live, options->directory) ||
-               !sim_live_find_ports(live)) {
-        *exit_code = SIM_EXIT_IO;
-    }
-    for (unsigned i = 0; *exit_code == SIM_EXIT_HELD && i < scenario->node_count; i++) {
-        remove_tree(live->processes[i].directory); /* of a run before */
-    }
+    live->skip = options->skip;
+    live->left = g_string_new(NULL);
+    *exit_code = prepare(live, options);
     if (*exit_code != SIM_EXIT_HELD) {
         sim_live_free(live);
         return NULL;
@@ -345,15 +395,20 @@ free_process(SimProcessState *process)
     g_free(process->cuts);
     g_free(process->lists);
     g_free(process->finals);
+    g_free(process->redirected);
 }
 
 void
 sim_live_end(SimLive *live)
 {
-    for (uint32_t i = 0; live != NULL && i < live->world->host_count; i++) {
+    if (live == NULL) {
+        return;
+    }
+    sim_keeper_judge(live->keeper);
+    for (uint32_t i = 0; i < live->world->host_count; i++) {
         SimHost *host = &live->world->hosts[i];
 
-        if (sim_host_lives(host)) {
+        if (sim_host_lives(host) && live->redis == NULL) {
             sim_live_stop(host);
         }
         sim_live_kill(host, false);
@@ -384,13 +439,16 @@ sim_live_free(SimLive *live)
     }
     if (live->world != NULL) {
         end_connections(live);
+        sim_relay_free(live->relay);
         bury(live);
     }
+    sim_keeper_free(live->keeper);
+    sim_redis_free(live->redis);
     for (unsigned i = 0; i < live->scenario->node_count; i++) {
         free_process(&live->processes[i]);
     }
     if (live->directory != NULL && !live->keep) {
-        remove_tree(live->directory);
+        sim_live_remove_tree(live->directory);
     }
     if (live->epoll >= 0) {
         (void)close(live->epoll);
@@ -404,7 +462,9 @@ sim_live_free(SimLive *live)
     g_ptr_array_unref(live->graves);
     g_free(live->processes);
     g_free(live->left_out);
+    g_string_free(live->left, TRUE);
     g_free(live->daemon);
+    g_free(live->server);
     g_free(live->directory);
     g_free(live);
 }
@@ -422,7 +482,8 @@ const SimProcesses sim_live_processes = {
     .connect = sim_live_connect,
     .write = sim_live_write,
     .close = sim_live_close,
-    .operate = sim_live_operator,
+    .deliver = sim_live_deliver,
+    .route = sim_live_route,
     .same_data = sim_live_same_data,
     .serves = sim_live_serves,
     .collect = sim_live_collect,
@@ -430,4 +491,5 @@ const SimProcesses sim_live_processes = {
     .leaves_out = sim_live_leaves_out,
     .undoable = sim_live_undoable,
     .unseen = sim_live_unseen,
+    .program = sim_live_program,
 };

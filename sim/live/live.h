@@ -1,4 +1,5 @@
-/* live.h - the same scenario with real nodes: orreryd processes on this machine, in real time.
+/* live.h - the same scenario with real nodes: processes of orreryd, Valkey or Redis on this
+ * machine, in real time.
  *
  *     timeline, clients, history, checks, report: as ever
  *          |         |                     ^
@@ -10,7 +11,8 @@
  * thinks is asked of its metrics port ten times a second and after each of its decisions; its
  * decisions are read from its log as they are written; what it holds at the end is read by
  * clients. Links are cut by the daemon's own filter for tests (orreryd --explain
- * test-link-filter), and between clients and nodes by this side.
+ * test-link-filter), and between clients and nodes by this side. redis.h says what is different
+ * for Valkey and Redis.
  *
  *     kill        SIGKILL: its host refuses connections        `losing data`: files removed
  *     power off   SIGSTOP until it starts again (then SIGKILL): its host is silent
@@ -34,18 +36,26 @@
 typedef struct SimLiveOptions {
     const char *daemon;    /* the program; NULL: beside this one, or in PATH */
     const char *directory; /* for files and logs of the nodes, kept; NULL: a temporary one */
-    bool skip;             /* leave out lines that cannot be done, instead of refusing */
+    const char *ports;     /* "FIRST-LAST"; NULL: any free ones */
+    const char *program;   /* a shell command that runs during the timeline; or NULL */
+    const SimOverrides *overrides; /* with which the scenario was read */
+    bool skip; /* leave out lines that cannot be done, instead of refusing */
 } SimLiveOptions;
 
 /* Processes for a scenario, not started yet. NULL after a message on stderr; *exit_code says
- * which (65: lines that cannot be done, 66: no daemon, 74: no ports or directory). */
+ * which (64: bad options, 65: lines that cannot be done, 66: no daemon, 74: no ports or
+ * directory). */
 SimLive *sim_live_new(const SimScenario *scenario, const SimLiveOptions *options,
                       int *exit_code);
-/* Asks all processes to leave, and waits for it: one that does not leave in order breaks the
- * world. NULL: nothing. */
+/* Waits for the user's program, and judges it. Then it ends the nodes: an orreryd that does not
+ * leave in order breaks the world. NULL: nothing. */
 void sim_live_end(SimLive *live);
 /* Ends what still runs, and removes what is to be removed; before the world is freed. */
 void sim_live_free(SimLive *live);
+/* The name and version of the server, such as "Valkey 9.1.0"; lent. */
+const char *sim_live_server(const SimLive *live);
+/* The longest time by which a busy machine delayed an event of the timeline or of a client. */
+OrrTime sim_live_behind_ns(const SimLive *live);
 /* Lines that were left out, and what is different from the simulated world; for the report. */
 void sim_live_notes(const SimLive *live, FILE *out);
 /* In place of sim_world_step(): waits for what comes next, and takes it. */

@@ -5,29 +5,23 @@
 #include "live_state.h"
 
 #define BATCH 200u
-#define QUIET_US 300000 /* what is under way arrives */
+#define QUIET_NS (300 * ORR_NS_PER_MS) /* what is under way arrives */
 
 /* What a node said of a key, besides the number of its value: */
 #define ABSENT 0u
 #define CORRUPT UINT32_MAX
 #define UNKNOWN (UINT32_MAX - 1)
 
-static bool
-next_number(SimLink *link, SimCounting counting, uint32_t *number)
+static uint32_t
+number_in(const SimAnswer *answer, SimCounting counting)
 {
-    g_autoptr(SimAnswer) answer = sim_link_await(link, NULL);
-
-    if (answer == NULL) {
-        return false;
-    }
-    *number = answer->type == ORR_ITEM_BULK && counting == SIM_COUNTING_PLAIN
-                  ? sim_client_count_in(sim_answer_bytes(answer))
-              : answer->type == ORR_ITEM_BULK
-                  ? sim_client_number_of_value(sim_answer_bytes(answer))
-              : answer->type == ORR_ITEM_INTEGER ? (uint32_t)answer->integer
-              : answer->type == ORR_ITEM_NULL    ? ABSENT
-                                                 : UNKNOWN;
-    return true;
+    return answer->type == ORR_ITEM_BULK && counting == SIM_COUNTING_PLAIN
+               ? sim_client_count_in(sim_answer_bytes(answer))
+           : answer->type == ORR_ITEM_BULK
+               ? sim_client_number_of_value(sim_answer_bytes(answer))
+           : answer->type == ORR_ITEM_INTEGER ? (uint32_t)answer->integer
+           : answer->type == ORR_ITEM_NULL    ? ABSENT
+                                              : UNKNOWN;
 }
 
 static void
@@ -54,18 +48,51 @@ is_wanted(const SimHost *host, uint32_t key)
            orr_slotmap_owns(host->shadow->slots, slot, &host->view.shard);
 }
 
+/* The slot is half moved, or has just moved, and `redirection` names the node that may have the
+ * key. */
+static uint32_t
+read_moved(SimWorld *world, const char *redirection, uint32_t key)
+{
+    const char *colon = strrchr(redirection, ':');
+    OrrAddress address = {
+        .port = colon != NULL ? (uint16_t)g_ascii_strtoull(colon + 1, NULL, 10) : 0};
+    const SimHost *target = sim_live_host_at(world, &address);
+    g_autoptr(SimLink) link = NULL;
+    g_autoptr(SimAnswer) answer = NULL;
+
+    if (target == NULL || !sim_host_runs(target)) {
+        return UNKNOWN;
+    }
+    link = sim_live_link(target);
+    sim_answer_free(sim_link_ask(link, NULL, "ASKING", NULL));
+    send_read(link, world->history, key);
+    answer = sim_link_await(link, NULL);
+    return answer != NULL ? number_in(answer, sim_history_counting(world->history, key))
+                          : UNKNOWN;
+}
+
 static bool
 read_batch(SimHost *host, SimLink *link, const uint32_t *keys, uint32_t count)
 {
+    SimProcessState *process = sim_live_process(host);
+
     for (uint32_t i = 0; i < count; i++) {
         send_read(link, host->world->history, keys[i]);
     }
     for (uint32_t i = 0; i < count; i++) {
-        if (!next_number(link, sim_history_counting(host->world->history, keys[i]),
-                         &sim_live_process(host)->finals[keys[i]])) {
+        g_autoptr(SimAnswer) answer = sim_link_await(link, NULL);
+
+        if (answer == NULL) {
             return false;
         }
+        process->redirected[keys[i]] =
+            sim_answer_has_code(answer, "ASK") || sim_answer_has_code(answer, "MOVED");
+        process->finals[keys[i]] =
+            process->redirected[keys[i]]
+                ? read_moved(host->world, answer->text, keys[i])
+                : number_in(answer, sim_history_counting(host->world->history, keys[i]));
     }
+    sim_live_wait(host->world->live, 0); /* the nodes must go on hearing each other */
     return true;
 }
 
@@ -75,11 +102,12 @@ read_keys(SimHost *host, SimLink *link)
     uint32_t keys[BATCH];
     uint32_t count = 0;
     uint32_t all = sim_history_key_count(host->world->history);
-    uint32_t ignored;
+    g_autoptr(SimAnswer) answer = NULL;
     bool fine = false;
 
     sim_link_say(link, "READONLY", NULL);
-    fine = next_number(link, SIM_COUNTING_NONE, &ignored);
+    answer = sim_link_await(link, NULL);
+    fine = answer != NULL;
     for (uint32_t key = 0; key < all && fine; key++) {
         if (is_wanted(host, key)) {
             keys[count++] = key;
@@ -100,7 +128,7 @@ collect_host(SimHost *host)
     uint32_t count = sim_history_key_count(world->history);
     g_autoptr(SimLink) link = sim_live_link(host);
 
-    g_free(process->finals);
+    process->redirected = g_new0(bool, count + 1);
     process->finals = g_new(uint32_t, count + 1);
     for (uint32_t key = 0; key < count; key++) {
         process->finals[key] = UNKNOWN;
@@ -111,13 +139,33 @@ collect_host(SimHost *host)
     }
 }
 
+/* Valkey and Redis refuse even reads while their cluster is down. */
+static void
+allow_reads(SimWorld *world)
+{
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        if (sim_host_runs(&world->hosts[i])) {
+            g_autoptr(SimLink) link = sim_live_link(&world->hosts[i]);
+
+            sim_answer_free(sim_link_ask(link, NULL, "CONFIG", "SET",
+                                         "cluster-allow-reads-when-down", "yes", NULL));
+        }
+    }
+}
+
 /* Primaries first: a replica that is asked later has what its primary had. */
 void
 sim_live_collect(SimWorld *world)
 {
+    sim_live_wait(world->live, QUIET_NS);
+    if (world->live->redis == NULL) {
+        sim_live_compare_nodes(world);
+    } else {
+        sim_live_refresh_views(world);
+        sim_live_wait(world->live, QUIET_NS);
+        allow_reads(world);
+    }
     world->live->finals_count = sim_history_key_count(world->history);
-    g_usleep(QUIET_US);
-    sim_live_compare_nodes(world);
     for (unsigned replicas = 0; replicas < 2; replicas++) {
         for (uint32_t i = 0; i < world->host_count; i++) {
             SimHost *host = &world->hosts[i];
@@ -153,7 +201,9 @@ sim_live_same_data(const SimHost *host, const SimHost *other)
 
     for (uint32_t key = 0; one != NULL && two != NULL && key < host->world->live->finals_count;
          key++) {
-        if (is_wanted(host, key) && one[key] != two[key]) {
+        if (is_wanted(host, key) && one[key] != two[key] &&
+            !sim_live_process(host)->redirected[key] &&
+            !sim_live_process(other)->redirected[key]) {
             return false;
         }
     }

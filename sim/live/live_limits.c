@@ -1,8 +1,12 @@
 /* What processes cannot do, and what cannot be seen of them from outside. */
-#include "live_state.h"
+#include "data/replication_kind.h"
+#include "fault.h"
+#include "redis.h"
 
-const char *
-sim_live_unseen(SimSentenceKind check)
+#define BEHIND_NOTED_NS (250 * ORR_NS_PER_MS)
+
+static const char *
+unseen_kind(SimSentenceKind check)
 {
     switch ((int)check) {
     case SIM_CHECK_MESSAGES_IN_FLIGHT:
@@ -26,9 +30,41 @@ sim_live_unseen(SimSentenceKind check)
     case SIM_CHECK_TOMBSTONES:
     case SIM_CHECK_SESSION_VIOLATIONS:
         return "live, the versions inside of lww members are not watched; use `orrery audit`";
+    case SIM_CHECK_EXPLAINED:
+    case SIM_CHECK_RUNS:
+    case SIM_CHECK_WARMING_ENDED:
+        return "it needs simulated nodes";
     default:
         return sim_kind_is_of_rebalancing(check) ? "moves of processes are not recorded" : NULL;
     }
+}
+
+static bool
+needs_final_data(SimSentenceKind check)
+{
+    return check == SIM_CHECK_WRITES_LOST || check == SIM_CHECK_LOST_IN_LEDGER ||
+           check == SIM_CHECK_LOST_BETWEEN || check == SIM_CHECK_KEYS_LOST ||
+           check == SIM_CHECK_KEYS_DELETED || check == SIM_CHECK_COUNTED_TWICE;
+}
+
+const char *
+sim_live_unseen(const SimWorld *world, const SimSentence *check, bool at_end)
+{
+    /* with lww a read may be old, so only the members' versions tell that a key has returned */
+    bool needs_versions = check->kind == SIM_CHECK_NO_DELETED_KEY_RETURNS &&
+                          orr_replication_kind(&world->scenario->settings)->merges;
+    const char *why = unseen_kind(needs_versions ? SIM_CHECK_LAST_WRITE_WINS : check->kind);
+
+    if (why == NULL && world->live->redis != NULL) {
+        why = sim_redis_unseen(world->live->redis, check);
+    }
+    if (why == NULL && !at_end && needs_final_data(check->kind)) {
+        why = "live, the data of the nodes is read only at the end; move it to `finally`";
+    }
+    if (why == NULL && sim_sentence_has(check, SIM_PART_MOVING)) {
+        why = unseen_kind(SIM_CHECK_SLOTS_MOVED);
+    }
+    return why;
 }
 
 static const char *
@@ -44,9 +80,14 @@ undoable_death(const SimSentence *command)
                : NULL;
 }
 
-const char *
-sim_live_undoable(const SimSentence *command)
+static const char *
+undoable_command(const SimLive *live, const SimSentence *command)
 {
+    const char *why = live->redis != NULL ? sim_redis_undoable(live, command) : NULL;
+
+    if (why != NULL) {
+        return why;
+    }
     switch ((int)command->kind) {
     case SIM_COMMAND_HOLD:
     case SIM_COMMAND_RELEASE:
@@ -57,7 +98,9 @@ sim_live_undoable(const SimSentence *command)
     case SIM_COMMAND_REORDER:
     case SIM_COMMAND_LATENCY:
     case SIM_COMMAND_BANDWIDTH:
-        return "real links can only be cut";
+        return live->redis == NULL ? "real links can only be cut" : NULL;
+    case SIM_COMMAND_WARM:
+        return "the simulated tool needs simulated nodes; run `orrery warm` by --with";
     case SIM_COMMAND_SLOW:
         return "a real processor cannot be slowed down";
     case SIM_COMMAND_CRASH_AT:
@@ -83,18 +126,63 @@ sim_live_undoable(const SimSentence *command)
     }
 }
 
-static void
-refuse(const SimLive *live, const SimWhere *where, const char *text, const char *why)
+const char *
+sim_live_undoable(const SimWorld *world, const SimSentence *command)
 {
-    fprintf(stderr, "%s:%u:%u: `%s` cannot be done live: %s\n", live->scenario->path,
-            where->line, where->column, text, why);
+    return undoable_command(world->live, command);
+}
+
+/* A trigger that cannot be seen would never fire, and its fault would be missing in silence. */
+static const char *
+unseen_trigger(const SimLive *live, const SimWhen *when)
+{
+    const SimSentence *trigger = &when->trigger;
+    unsigned phase = trigger->part[SIM_PART_CHOICE].choice;
+
+    if (!when->triggered) {
+        return NULL;
+    }
+    if (trigger->kind == SIM_TRIGGER_MOVE_MESSAGE ||
+        (trigger->kind == SIM_TRIGGER_MOVE_PHASE && phase != SIM_MOVE_IMPORTING &&
+         phase != SIM_MOVE_MIGRATING && phase != SIM_MOVE_ASSIGNING &&
+         phase != SIM_MOVE_RELEASING)) {
+        return "the messages of a move between processes are not seen";
+    }
+    if (trigger->kind == SIM_TRIGGER_CHECK) {
+        return unseen_kind(when->check.kind);
+    }
+    return live->redis != NULL ? sim_redis_unseen(live->redis, trigger) : NULL;
+}
+
+void
+sim_live_refuse(SimLive *live, const char *file, SimWhere where, const char *text,
+                const char *why, bool may_skip)
+{
+    if (why == NULL) {
+        return;
+    }
+    if (may_skip && live->skip) {
+        g_string_append_printf(live->left, "left out: %s (%s)\n", text, why);
+        return;
+    }
+    fprintf(stderr, "%s:%u:%u: `%s` cannot be done %s%s: %s\n", file, where.line, where.column,
+            text, live->redis != NULL ? "on " : "live", live->redis != NULL ? live->server : "",
+            why);
+    live->refusals++;
+    live->skip_would_fail |= !may_skip;
+}
+
+static void
+check_command(SimLive *live, const SimSentence *command, const char *text)
+{
+    sim_live_refuse(live, live->scenario->path, command->where, text,
+                    undoable_command(live, command), true);
 }
 
 bool
-sim_live_check_limits(SimLive *live, bool skip)
+sim_live_check_limits(SimLive *live, const SimOverrides *overrides)
 {
     const SimScenario *scenario = live->scenario;
-    unsigned refused = 0;
 
     if (scenario->node_count > SIM_LIVE_NODES_MAX) {
         fprintf(stderr,
@@ -102,34 +190,31 @@ sim_live_check_limits(SimLive *live, bool skip)
                 scenario->path, scenario->node_count, SIM_LIVE_NODES_MAX);
         return false;
     }
-    if (scenario->rebalance.kind != SIM_SENTENCE_NONE && !skip) {
-        refuse(live, &scenario->rebalance.where, scenario->rebalance.text,
-               sim_live_undoable(&scenario->rebalance));
-        refused++;
+    if (live->redis != NULL) {
+        sim_redis_check_cluster(live, overrides);
+    }
+    if (scenario->rebalance.kind != SIM_SENTENCE_NONE) {
+        check_command(live, &scenario->rebalance, scenario->rebalance.text);
     }
     for (unsigned i = 0; i < scenario->action_count; i++) {
         const SimAction *action = &scenario->timeline[i];
-        const char *why = sim_live_undoable(&action->command);
+        const char *why = undoable_command(live, &action->command);
 
+        why = why != NULL ? why : unseen_trigger(live, &action->when);
         live->left_out[i] = why != NULL;
-        if (why != NULL && !skip) {
-            refuse(live, &action->where, action->text, why);
-            refused++;
-        }
+        sim_live_refuse(live, scenario->path, action->where, action->text, why, true);
     }
     for (unsigned i = 0; i < scenario->chaos.line_count; i++) {
-        const SimChaosLine *line = &scenario->chaos.lines[i];
-        const char *why = sim_live_undoable(&line->command);
-
-        if (why != NULL && !skip) {
-            refuse(live, &line->command.where, line->text, why);
-            refused++;
-        }
+        check_command(live, &scenario->chaos.lines[i].command, scenario->chaos.lines[i].text);
     }
-    if (refused > 0) {
+    for (unsigned i = 0; i < scenario->settle.leave_count; i++) {
+        check_command(live, &scenario->settle.leave_broken[i],
+                      scenario->settle.leave_broken[i].text);
+    }
+    if (live->refusals > 0 && !live->skip_would_fail) {
         fprintf(stderr, "orrery: --skip leaves such lines out\n");
     }
-    return refused == 0;
+    return live->refusals == 0;
 }
 
 bool
@@ -138,19 +223,23 @@ sim_live_leaves_out(const SimWorld *world, uint32_t action)
     return world->live->left_out[action];
 }
 
+const char *
+sim_live_server(const SimLive *live)
+{
+    return live->server;
+}
+
 void
 sim_live_notes(const SimLive *live, FILE *out)
 {
-    const SimScenario *scenario = live->scenario;
-
-    fprintf(out, "live: %u processes of %s in real time; ", scenario->node_count, live->daemon);
-    fputs("latency, loss, disks and clocks are this machine's own;\n"
-          "a host without power is a stopped process, and keeps what it wrote\n",
-          out);
-    for (unsigned i = 0; i < scenario->action_count; i++) {
-        if (live->left_out[i]) {
-            fprintf(out, "left out: %s (%s)\n", scenario->timeline[i].text,
-                    sim_live_undoable(&scenario->timeline[i].command));
-        }
+    fprintf(out, "live: %u processes of %s (%s) in real time\n", live->scenario->node_count,
+            live->server, live->daemon);
+    fprintf(out,
+            "%s and clocks are this machine's own; a host without power keeps what it wrote\n",
+            live->redis != NULL ? "disks" : "latency, loss, disks");
+    fputs(live->left->str, out);
+    if (live->behind_ns > BEHIND_NOTED_NS) {
+        fprintf(out, "this machine was busy: events came up to %.1f s late\n",
+                (double)live->behind_ns / 1e9);
     }
 }

@@ -1,6 +1,6 @@
 /* Logs of processes: lines of logfmt that become decisions again. */
 #include "judge.h"
-#include "live_state.h"
+#include "redis.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -137,7 +137,9 @@ take_line(SimWorld *world, const SimLogLine *line)
     SimHost *host = &world->hosts[line->host];
     OrrTrace trace;
 
-    if (read_trace(line->text, &trace)) {
+    if (world->live->redis != NULL) {
+        sim_redis_take_line(host, line->text);
+    } else if (read_trace(line->text, &trace)) {
         trace.node = host->config.id;
         sim_host_trace(host, &trace);
         believe(host, &trace);
@@ -152,7 +154,7 @@ sim_live_take_lines(SimWorld *world)
 {
     GArray *lines = world->live->lines;
 
-    if (lines->len > 1) {
+    if (lines->len > 1 && world->live->redis == NULL) {
         g_array_sort(lines, compare_lines); /* they begin with their time */
     }
     for (guint i = 0; i < lines->len; i++) {
@@ -217,6 +219,17 @@ release(SimWatch *watch)
 }
 
 void
+sim_live_drain_log(SimHost *host)
+{
+    SimWatch *log = sim_live_process(host)->log;
+
+    if (log != NULL) {
+        on_ready(log, EPOLLIN);
+    }
+    sim_live_take_lines(host->world);
+}
+
+void
 sim_live_read_log(SimHost *host, int fd)
 {
     SimProcessState *process = sim_live_process(host);
@@ -224,7 +237,7 @@ sim_live_read_log(SimHost *host, int fd)
     g_autofree char *path = g_strdup_printf("%s.log", process->directory);
 
     if (process->copy == NULL) {
-        process->copy = fopen(path, "w");
+        process->copy = fopen(path, "we");
     }
     (void)fcntl(fd, F_SETFL, O_NONBLOCK);
     log->watch = (SimWatch){fd, on_ready, release, host->world};

@@ -1,108 +1,19 @@
-/* Processes of nodes: their ports, their birth, and the ways they end. */
+/* Processes of nodes: their arguments, their birth, and the ways they end. */
 #include "live_state.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <glib/gstdio.h>
 #include <setting.h>
 #include <signal.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define PORT_FIRST 10000u /* below the ports that the system deals out by itself */
-#define PORT_LAST 30000u
-#define PORT_TRIES 20000u
+#include "redis.h"
+
 #define STOP_MAX_MS 5000u
 #define SEEDS_MAX 16u
-
-/* ---- ports */
-
-/* A socket that is bound to the port, or -1. */
-static int
-bind_to(uint16_t port, int type)
-{
-    struct sockaddr_in name = {
-        .sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(INADDR_LOOPBACK)}};
-    int fd = socket(AF_INET, type | SOCK_CLOEXEC, 0);
-
-    if (fd >= 0 && bind(fd, (struct sockaddr *)&name, sizeof name) != 0) {
-        (void)close(fd);
-        return -1;
-    }
-    return fd;
-}
-
-/* Reserves a port for the whole run by a socket that never listens; -1 if the port is taken.
- * The node can bind it as well, because both set SO_REUSEADDR. Another run cannot, because it
- * sets that option only after it has bound. While the node is dead, connections are refused. */
-static int
-hold_port(uint16_t port)
-{
-    int fd = bind_to(port, SOCK_STREAM);
-    int datagrams = fd >= 0 ? bind_to(port, SOCK_DGRAM) : -1;
-    int yes = 1;
-
-    if (datagrams >= 0) {
-        (void)close(datagrams);
-        (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
-        return fd;
-    }
-    if (fd >= 0) {
-        (void)close(fd);
-    }
-    return -1;
-}
-
-void
-sim_live_release_ports(SimProcessState *process)
-{
-    for (unsigned i = 0; i < SIM_LIVE_PORTS; i++) {
-        if (process->held[i] >= 0) {
-            (void)close(process->held[i]);
-            process->held[i] = -1;
-        }
-    }
-}
-
-static uint16_t
-next_port(uint32_t *cursor, int *held)
-{
-    for (uint32_t i = 0; i < PORT_TRIES; i++) {
-        uint16_t port = (uint16_t)(PORT_FIRST + (*cursor)++ % (PORT_LAST - PORT_FIRST));
-
-        *held = hold_port(port);
-        if (*held >= 0) {
-            return port;
-        }
-    }
-    return 0;
-}
-
-bool
-sim_live_find_ports(SimLive *live)
-{
-    uint32_t cursor = g_random_int() % (PORT_LAST - PORT_FIRST);
-
-    for (unsigned i = 0; i < live->scenario->node_count; i++) {
-        SimProcessState *process = &live->processes[i];
-        const char *name = live->scenario->nodes[i].name;
-        uint16_t port = next_port(&cursor, &process->held[0]);
-        uint16_t bus_port = next_port(&cursor, &process->held[1]);
-
-        process->address = orr_address_v4(127, 0, 0, 1, port, bus_port);
-        process->metrics_port = next_port(&cursor, &process->held[2]);
-        process->directory = g_build_filename(live->directory, name, NULL);
-        process->filter = g_strdup_printf("%s.cuts", process->directory);
-        if (process->metrics_port == 0) {
-            fprintf(stderr, "orrery: no free ports for the nodes\n");
-            return false;
-        }
-    }
-    return true;
-}
 
 /* ---- arguments */
 
@@ -112,8 +23,8 @@ add(GPtrArray *words, char *word)
     g_ptr_array_add(words, word);
 }
 
-static void
-add_key(GPtrArray *words, const char *key, char *value)
+void
+sim_live_add_key(GPtrArray *words, const char *key, char *value)
 {
     add(words, g_strconcat("--", key, NULL));
     add(words, value);
@@ -126,7 +37,7 @@ add_id(GPtrArray *words, const char *key, const OrrId *id)
 
     if (!orr_id_is_none(id)) {
         orr_id_format(id, hex);
-        add_key(words, key, g_strdup(hex));
+        sim_live_add_key(words, key, g_strdup(hex));
     }
 }
 
@@ -140,7 +51,7 @@ add_settings(GPtrArray *words, const OrrSettings *settings)
         int64_t value = config_setting_get(setting, settings);
 
         if (value != config_setting_get(setting, &standard)) {
-            add_key(words, setting->name, config_setting_format(setting, value));
+            sim_live_add_key(words, setting->name, config_setting_format(setting, value));
         }
     }
 }
@@ -187,13 +98,13 @@ arguments(const SimHost *host)
     GPtrArray *words = g_ptr_array_new_with_free_func(g_free);
 
     add(words, g_strdup(host->world->live->daemon));
-    add_key(words, "port", g_strdup_printf("%u", process->address.port));
-    add_key(words, "bus-port", g_strdup_printf("%u", process->address.bus_port));
-    add_key(words, "metrics-port", g_strdup_printf("%u", process->metrics_port));
-    add_key(words, "dir", g_strdup(process->directory));
-    add_key(words, "test-link-filter", g_strdup(process->filter));
-    add_key(words, "log-level", g_strdup("info"));
-    add_key(words, "role", g_strdup(roles[host->config.role]));
+    sim_live_add_key(words, "port", g_strdup_printf("%u", process->address.port));
+    sim_live_add_key(words, "bus-port", g_strdup_printf("%u", process->address.bus_port));
+    sim_live_add_key(words, "metrics-port", g_strdup_printf("%u", process->view_port));
+    sim_live_add_key(words, "dir", g_strdup(process->directory));
+    sim_live_add_key(words, "test-link-filter", g_strdup(process->filter));
+    sim_live_add_key(words, "log-level", g_strdup("info"));
+    sim_live_add_key(words, "role", g_strdup(roles[host->config.role]));
     add_id(words, "node-id", &host->config.id);
     add_id(words, "cluster", &host->config.cluster);
     add_id(words, "shard", &host->config.shard);
@@ -201,7 +112,6 @@ arguments(const SimHost *host)
     add_slots(words, host);
     add_seeds(words, host);
     add_settings(words, &host->config.settings);
-    g_ptr_array_add(words, NULL);
     return words;
 }
 
@@ -225,9 +135,10 @@ export_plants(const OrrSettings *settings)
 }
 
 static void
-become(char **words, int out, pid_t parent)
+become(char **words, int out, pid_t parent, pid_t group)
 {
     (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
+    (void)setpgid(0, group);
     if (getppid() != parent || dup2(out, STDOUT_FILENO) < 0 || dup2(out, STDERR_FILENO) < 0) {
         _exit(127);
     }
@@ -240,17 +151,20 @@ static void
 spawn(SimHost *host)
 {
     SimProcessState *process = sim_live_process(host);
-    g_autoptr(GPtrArray) words = arguments(host);
+    SimLive *live = host->world->live;
+    g_autoptr(GPtrArray) words =
+        live->redis != NULL ? sim_redis_arguments(host) : arguments(host);
     pid_t parent = getpid();
     int ends[2];
 
     if (pipe2(ends, O_CLOEXEC) != 0) {
         g_error("pipe: %s", g_strerror(errno));
     }
+    g_ptr_array_add(words, NULL);
     export_plants(&host->config.settings); /* the daemon inherits it */
     process->pid = fork();
     if (process->pid == 0) {
-        become((char **)words->pdata, ends[1], parent);
+        become((char **)words->pdata, ends[1], parent, sim_keeper_group(live->keeper));
     }
     (void)close(ends[1]);
     if (process->pid < 0) {
@@ -273,8 +187,13 @@ end_old(SimProcessState *process)
 void
 sim_live_boot(SimHost *host)
 {
+    SimLive *live = host->world->live;
     SimProcessState *process = sim_live_process(host);
 
+    if (live->relay != NULL && process->pid > 0) {
+        sim_relay_discard(live->relay, host);
+        sim_relay_close(live->relay, host);
+    }
     end_old(process); /* one whose host had no power */
     host->shadow = g_new0(SimShadow, 1);
     host->shadow->slots = orr_slotmap_new();
@@ -284,6 +203,9 @@ sim_live_boot(SimHost *host)
                                .shard = host->config.shard,
                                .role = ORR_ROLE_REPLICA};
     (void)g_mkdir_with_parents(process->directory, 0755);
+    if (live->redis != NULL) {
+        sim_redis_boot(host);
+    }
     sim_live_apply_cuts(host->world);
     spawn(host);
     process->ask_at = host->world->now_ns + 20 * ORR_NS_PER_MS;
@@ -314,6 +236,9 @@ sim_live_kill(SimHost *host, bool power)
     } else {
         end_old(process);
     }
+    if (!power && host->world->live->relay != NULL) {
+        sim_relay_close(host->world->live->relay, host);
+    }
     forget(host);
 }
 
@@ -334,7 +259,7 @@ sim_live_stop(SimHost *host)
             process->pid = 0;
             break;
         }
-        g_usleep(5000);
+        sim_live_wait(host->world->live, 5 * ORR_NS_PER_MS);
     }
     if (process->pid != 0 || status != 0) {
         fprintf(stderr, "orrery: %s did not leave in order when it was asked to\n",
@@ -352,6 +277,7 @@ sim_live_pause(SimHost *host, bool pause)
     process->stopped = pause;
     if (pause) {
         sim_live_drop_ask(host);
+        sim_redis_on_silence(host);
     } else {
         sim_live_ask(host);
     }
@@ -361,9 +287,14 @@ void
 sim_live_wipe(SimHost *host, SimDiskFate fate)
 {
     const char *folder = sim_live_process(host)->directory;
-    GDir *directory = g_dir_open(folder, 0, NULL);
+    GDir *directory = NULL;
     const char *name;
 
+    if (host->world->live->redis != NULL) {
+        sim_redis_wipe(host, fate);
+        return;
+    }
+    directory = g_dir_open(folder, 0, NULL);
     while (directory != NULL && (name = g_dir_read_name(directory)) != NULL) {
         g_autofree char *path = g_build_filename(folder, name, NULL);
         bool data = g_str_has_prefix(name, "log.") || g_str_has_prefix(name, "snapshot.");
@@ -389,7 +320,8 @@ sim_live_reap(SimWorld *world)
             continue;
         }
         process->pid = 0;
-        sim_live_take_lines(world); /* its last words */
+        sim_live_drain_log(host); /* its last words */
+        sim_redis_tell_last_words(host);
         sim_story_addf(world->story, SIM_LINE_FAILED, world->now_ns,
                        "%s ended by itself, %s %d", host->spec->name,
                        WIFSIGNALED(status) ? "by signal" : "with exit code",

@@ -8,8 +8,9 @@
 #include <unistd.h>
 
 #include "client.h"
-#include "live_state.h"
+#include "mover.h"
 #include "operator.h"
+#include "redis.h"
 
 typedef struct SimSocket {
     SimWatch watch; /* fd -1 and not ended: its SYN is swallowed */
@@ -20,14 +21,15 @@ typedef struct SimSocket {
     bool stands;
     bool cut_in;
     bool cut_out;
-    bool is_operator;
+    uint64_t console; /* the client number of an operator, script or mover; 0: of a fleet */
 } SimSocket;
 
 int
-sim_live_dial(const OrrAddress *address, uint16_t port)
+sim_live_dial(const OrrAddress *from, const OrrAddress *address, uint16_t port)
 {
     struct sockaddr_in name = {.sin_family = AF_INET, .sin_port = htons(port)};
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    int fd = from != NULL ? sim_live_bind(from, 0, SOCK_STREAM | SOCK_NONBLOCK, false)
+                          : socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     int on = 1;
 
     memcpy(&name.sin_addr, address->ip + 12, 4);
@@ -90,10 +92,15 @@ lose(SimSocket *connection, SimConnectionEvent event)
 {
     SimWorld *world = connection->watch.world;
     SimConnection number = connection->number;
-    bool is_operator = connection->is_operator;
+    bool is_fleet = connection->console == 0;
 
+    if (!is_fleet && connection->console < SIM_SCRIPT_FIRST) {
+        sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
+                       "%s did not answer the operator",
+                       world->hosts[connection->host].spec->name);
+    }
     end(connection);
-    if (!is_operator) {
+    if (is_fleet) {
         sim_clients_on_connection(world, number, event);
     }
 }
@@ -118,9 +125,14 @@ take(SimSocket *connection, const char *data, size_t size)
 {
     SimWorld *world = connection->watch.world;
 
-    if (connection->is_operator) {
-        sim_operator_on_reply(world, &world->hosts[connection->host], 0, orr_bytes(data, size));
-        end(connection);
+    if (connection->console >= SIM_MOVER_FIRST) {
+        sim_mover_on_reply(world, connection->console, orr_bytes(data, size));
+    } else if (connection->console != 0) {
+        sim_operator_on_reply(world, &world->hosts[connection->host], connection->console,
+                              orr_bytes(data, size));
+        if (connection->console < SIM_SCRIPT_FIRST) {
+            end(connection); /* the first piece of its answer is all that an operator reads */
+        }
     } else {
         sim_clients_on_stream(world, connection->number, orr_bytes(data, size));
     }
@@ -143,7 +155,7 @@ on_ready(SimWatch *watch, uint32_t events)
             return;
         }
         connection->stands = true;
-        if (!connection->is_operator) {
+        if (connection->console == 0) {
             sim_clients_on_connection(watch->world, connection->number, SIM_CONNECTION_UP);
         }
         if (watch->fd >= 0) {
@@ -172,7 +184,7 @@ is_cut(SimWorld *world, const SimSocket *connection, bool inward)
 {
     SimEndpoint host = world->hosts[connection->host].endpoint;
 
-    if (connection->is_operator || world->hosts[connection->host].process == SIM_PROCESS_OFF) {
+    if (connection->console != 0 || world->hosts[connection->host].process == SIM_PROCESS_OFF) {
         return false;
     }
     return inward ? sim_network_is_cut(world->network, host, connection->place)
@@ -183,12 +195,15 @@ static void
 dial(SimSocket *connection)
 {
     SimWorld *world = connection->watch.world;
-    const OrrAddress *address = &world->hosts[connection->host].address;
+    const SimProcessState *process = &world->live->processes[connection->host];
+    const OrrAddress *address = connection->console != 0 ? &process->bound : &process->address;
+    OrrAddress from = sim_relay_address(connection->place, address);
+    bool relayed = world->live->relay != NULL && connection->console == 0;
 
     if (connection->cut_in || connection->cut_out) {
         return; /* neither SYN nor refusal come through */
     }
-    connection->watch.fd = sim_live_dial(address, address->port);
+    connection->watch.fd = sim_live_dial(relayed ? &from : NULL, address, address->port);
     if (connection->watch.fd >= 0) {
         sim_watch_begin(&connection->watch, interest(connection));
     } else {
@@ -214,7 +229,7 @@ sim_live_tell_refused(SimWorld *world)
 }
 
 static SimSocket *
-open_socket(SimWorld *world, SimEndpoint place, uint32_t host, bool is_operator)
+open_socket(SimWorld *world, SimEndpoint place, uint32_t host, uint64_t console)
 {
     SimSocket *connection = g_new0(SimSocket, 1);
 
@@ -222,7 +237,7 @@ open_socket(SimWorld *world, SimEndpoint place, uint32_t host, bool is_operator)
     connection->number = ++world->live->last_connection;
     connection->place = place;
     connection->host = host;
-    connection->is_operator = is_operator;
+    connection->console = console;
     connection->out = g_byte_array_new();
     connection->cut_in = is_cut(world, connection, true);
     connection->cut_out = is_cut(world, connection, false);
@@ -234,7 +249,7 @@ open_socket(SimWorld *world, SimEndpoint place, uint32_t host, bool is_operator)
 SimConnection
 sim_live_connect(SimWorld *world, SimEndpoint place, SimHost *host)
 {
-    return open_socket(world, place, host->index, false)->number;
+    return open_socket(world, place, host->index, 0)->number;
 }
 
 void
@@ -258,12 +273,35 @@ sim_live_close(SimWorld *world, SimConnection number)
     }
 }
 
-void
-sim_live_operator(SimHost *host, OrrBytes bytes)
+static gboolean
+is_of_console(gpointer key, gpointer value, gpointer console)
 {
-    SimSocket *connection = open_socket(host->world, 0, host->index, true);
+    (void)key;
+    return ((const SimSocket *)value)->console == *(const uint64_t *)console;
+}
 
-    g_byte_array_append(connection->out, bytes.data, (guint)bytes.size);
+void
+sim_live_deliver(SimHost *host, const OrrEvent *event)
+{
+    if (event->type == ORR_EVENT_REQUEST) {
+        SimSocket *connection = open_socket(host->world, 0, host->index, event->request.client);
+
+        g_byte_array_append(connection->out, event->request.bytes.data,
+                            (guint)event->request.bytes.size);
+        sim_redis_replace_ids(host->world, connection->out);
+        /* On loopback it stands at once, and the next line of the timeline may kill the node.
+         */
+        connection->stands = connection->watch.fd >= 0;
+        flush(connection);
+    } else if (event->type == ORR_EVENT_LINK && event->link.state == ORR_LINK_CLIENT_DOWN) {
+        uint64_t console = event->link.client;
+        SimSocket *connection =
+            g_hash_table_find(host->world->live->connections, is_of_console, &console);
+
+        if (connection != NULL) {
+            end(connection);
+        }
+    }
 }
 
 void
@@ -290,6 +328,6 @@ sim_live_link(const SimHost *host)
     static const SimAccess access = {.timeout_ns = 5 * ORR_NS_PER_S};
     char ip[ORR_ADDRESS_TEXT_SIZE];
 
-    orr_address_format_ip(&host->address, ip);
+    orr_address_format_ip(&sim_live_process(host)->bound, ip);
     return sim_link_new(&access, ip, host->address.port);
 }

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "judge.h"
-#include "live_state.h"
+#include "redis.h"
 
 #define ASK_EVERY_NS (100 * ORR_NS_PER_MS)
 #define ASK_TIMEOUT_NS (2 * ORR_NS_PER_S)
@@ -225,6 +225,26 @@ read_page(SimHost *host, char *answer)
 
 /* ---- asking */
 
+/* Each view of Valkey or Redis costs three commands, and their logs tell the urgent news. */
+static OrrTime
+next_ask_ns(const SimHost *host)
+{
+    bool costly = host->world->live->redis != NULL && host->world->begun;
+
+    return host->world->now_ns + (costly ? 2 : 1) * ASK_EVERY_NS;
+}
+
+static bool
+send_question(const SimAsk *ask)
+{
+    SimWorld *world = ask->watch.world;
+    g_autofree char *question = world->live->redis != NULL
+                                    ? sim_redis_question(&world->hosts[ask->host])
+                                    : g_strdup("GET /cluster HTTP/1.1\r\nHost: node\r\n\r\n");
+
+    return send(ask->watch.fd, question, strlen(question), MSG_NOSIGNAL) >= 0;
+}
+
 static void
 end_ask(SimAsk *ask)
 {
@@ -246,8 +266,11 @@ finish(SimAsk *ask)
     g_byte_array_append(ask->answer, &end, 1);
     end_ask(ask);
     process->ask_again = false;
-    process->ask_at = world->now_ns + ASK_EVERY_NS;
-    if (host->shadow != NULL && read_page(host, (char *)ask->answer->data)) {
+    process->ask_at = next_ask_ns(host);
+    if (host->shadow != NULL && world->live->redis != NULL) {
+        sim_redis_read_view(host, orr_bytes(ask->answer->data, ask->answer->len - 1),
+                            ask->begun_ns);
+    } else if (host->shadow != NULL && read_page(host, (char *)ask->answer->data)) {
         sim_judge_on_change(world, host);
         sim_judge_on_keys(world, host);
     }
@@ -259,14 +282,12 @@ finish(SimAsk *ask)
 static void
 on_ready(SimWatch *watch, uint32_t events)
 {
-    static const char request[] = "GET /cluster HTTP/1.1\r\nHost: node\r\n\r\n";
     SimAsk *ask = (SimAsk *)(void *)watch;
     char buffer[65536];
     ssize_t size;
 
     if (!ask->sent) {
-        if ((events & (EPOLLERR | EPOLLHUP)) != 0 ||
-            send(watch->fd, request, sizeof request - 1, MSG_NOSIGNAL) < 0) {
+        if ((events & (EPOLLERR | EPOLLHUP)) != 0 || !send_question(ask)) {
             end_ask(ask); /* it does not listen yet, or any more */
             return;
         }
@@ -304,12 +325,12 @@ sim_live_ask(SimHost *host)
         process->ask_again = true;
         return;
     }
-    process->ask_at = world->now_ns + ASK_EVERY_NS;
+    process->ask_at = next_ask_ns(host);
     if (host->shadow == NULL || host->process != SIM_PROCESS_RUNNING) {
         return;
     }
     ask = g_new0(SimAsk, 1);
-    ask->watch = (SimWatch){sim_live_dial(&process->address, process->metrics_port), on_ready,
+    ask->watch = (SimWatch){sim_live_dial(NULL, &process->bound, process->view_port), on_ready,
                             release, world};
     ask->host = host->index;
     ask->answer = g_byte_array_new();
@@ -341,6 +362,7 @@ sim_live_ask_due(SimWorld *world)
 
         if (process->ask != NULL && world->now_ns - process->ask->begun_ns > ASK_TIMEOUT_NS) {
             sim_live_drop_ask(&world->hosts[i]);
+            sim_redis_on_silence(&world->hosts[i]);
         }
         if (process->ask == NULL && process->ask_at <= world->now_ns) {
             sim_live_ask(&world->hosts[i]);

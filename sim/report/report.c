@@ -248,7 +248,8 @@ print_measured(FILE *out, const SimWorld *world, const SimMeasured *measured, bo
         fprintf(out, "  at %s s", time);
     }
     if (measured->note != NULL && measured->verdict != SIM_VERDICT_HELD) {
-        fprintf(out, "\n      %s%s%s", paint(color, SIM_COLOR_DIM), measured->note,
+        fprintf(out, "\n      %s%s%s%s", paint(color, SIM_COLOR_DIM),
+                measured->unseen ? "not checked: " : "", measured->note,
                 paint(color, SIM_COLOR_OFF));
     }
     fputc('\n', out);
@@ -261,7 +262,8 @@ print_expectations(FILE *out, const SimWorld *world, const SimReportFacts *facts
     for (size_t i = 0; i < sim_judge_count(world); i++) {
         const SimMeasured *measured = sim_judge_measured(world, i);
 
-        if (measured->verdict != SIM_VERDICT_SKIPPED || facts->options->verbosity > 0) {
+        if (measured->verdict != SIM_VERDICT_SKIPPED || measured->unseen ||
+            facts->options->verbosity > 0) {
             print_measured(out, world, measured, facts->options->color);
         }
     }
@@ -303,7 +305,16 @@ static void
 print_doubts(FILE *out, const SimWorld *world)
 {
     const char *joint = ", but";
+    unsigned unseen = 0;
 
+    for (size_t i = 0; i < sim_judge_count(world); i++) {
+        unseen += sim_judge_measured(world, i)->unseen;
+    }
+    if (unseen > 0) {
+        fprintf(out, "%s %u %s not be seen from outside", joint, unseen,
+                unseen == 1 ? "check could" : "checks could");
+        joint = ", and";
+    }
     if (world->judge->unserved[0] != '\0') {
         fprintf(out, "%s %s at the end", joint, world->judge->unserved);
         joint = ", and";

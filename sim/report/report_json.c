@@ -1,5 +1,6 @@
 #include "cli/json.h"
 #include "client.h"
+#include "live.h"
 #include "report.h"
 
 #include <glib.h>
@@ -127,6 +128,9 @@ sim_json_expectations(SimJson *json)
         cli_json_text(line, "text", measured->text);
         cli_json_text(line, "verdict", VERDICTS[measured->verdict]);
         cli_json_bool(line, "safety", measured->safety);
+        if (measured->unseen) {
+            cli_json_bool(line, "unseen", true);
+        }
         if (measured->has_value) {
             cli_json_int(line, "value", measured->value);
             cli_json_text(line, "unit", UNITS[measured->unit]);
@@ -157,6 +161,10 @@ sim_json_verdict(const SimJson *json, const SimRunResult *result, const char *re
     cli_json_uint(line, "writes_acknowledged", losses->acknowledged);
     cli_json_uint(line, "writes_lost", losses->lost);
     cli_json_uint(line, "lost_in_ledger", losses->lost_in_ledger);
+    if (json->world->live != NULL) {
+        cli_json_text(line, "server", sim_live_server(json->world->live));
+        cli_json_int(line, "behind_ns", sim_live_behind_ns(json->world->live));
+    }
     cli_json_text(line, "repeat", repeat != NULL ? repeat : "");
     write_line(json, line);
 }

@@ -562,9 +562,10 @@ begin_pipeline(SimWorld *world, SimFleetState *fleet, SimClient *client, uint32_
     }
 }
 
-/* Poisson arrivals: the time to the next is exponential. */
+/* Poisson arrivals: the time from `last_ns` to the next is exponential. In a live run an
+ * arrival may be handled late, which must not lower the rate. */
 static void
-plan_arrival(SimWorld *world, uint32_t index)
+plan_arrival(SimWorld *world, uint32_t index, OrrTime last_ns)
 {
     SimFleetState *fleet = &world->clients->fleets[index];
     SimDistribution gap;
@@ -579,12 +580,12 @@ plan_arrival(SimWorld *world, uint32_t index)
     OrrTime start = sim_world_virtual_ns(world, fleet->spec->from_ns);
 
     fleet->arrival_event = sim_world_plan(
-        world, MAX(world->now_ns, start) + MAX(sim_distribution_sample(&gap, &fleet->rng), 1),
+        world, MAX(last_ns, start) + MAX(sim_distribution_sample(&gap, &fleet->rng), 1),
         SIM_EVENT_CLIENT, index, SIM_CLIENT_ARRIVAL);
 }
 
 static void
-on_arrival(SimWorld *world, uint32_t index)
+on_arrival(SimWorld *world, uint32_t index, OrrTime due_ns)
 {
     SimFleetState *fleet = &world->clients->fleets[index];
     SimClient *client =
@@ -597,7 +598,7 @@ on_arrival(SimWorld *world, uint32_t index)
     fleet->turn++;
     begin_pipeline(world, fleet, client, 0);
     sim_fleet_expect_arrivals(world, fleet);
-    plan_arrival(world, index);
+    plan_arrival(world, index, due_ns);
 }
 
 /* A closed loop: it goes on when all that was sent together is answered. */
@@ -627,7 +628,7 @@ sim_clients_begin(SimWorld *world)
             continue;
         }
         if (fleet->spec->rate > 0) {
-            plan_arrival(world, i);
+            plan_arrival(world, i, world->now_ns);
             continue;
         }
         for (uint32_t k = 0; k < fleet->spec->clients * MAX(fleet->spec->workers, 1); k++) {
@@ -665,7 +666,7 @@ sim_clients_on_event(SimWorld *world, const SimEvent *event)
         sim_client_on_router_deadline(world, &self->clients[event->target]);
         break;
     case SIM_CLIENT_ARRIVAL:
-        on_arrival(world, event->target);
+        on_arrival(world, event->target, event->at_ns);
         break;
     case SIM_CLIENT_WORKER:
         on_worker(world, &self->clients[event->target], (uint32_t)(event->arg[0] >> 8));

@@ -116,7 +116,7 @@ sim_chaos_next(SimWorld *world)
         return;
     }
     if (line != NULL && world->live != NULL &&
-        world->processes->undoable(&line->command) != NULL) {
+        world->processes->undoable(world, &line->command) != NULL) {
         line = NULL;
     }
     if (line != NULL && (!world->scenario->chaos.keep_quorum || may_strike(world))) {

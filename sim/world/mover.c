@@ -5,6 +5,7 @@
 
 #include "fault.h"
 #include "movement.h"
+#include "processes.h"
 #include "protocol/slot_move.h"
 #include "rebalancer.h"
 
@@ -152,7 +153,7 @@ is_locked(const SimWorld *world, const SimMover *mover)
 static uint32_t
 next_target(SimWorld *world, const SimMover *mover, const SimHost *source)
 {
-    OrrSlotView view = orr_slotmap_get(orr_node_slotmap(source->node), (uint16_t)mover->slot);
+    OrrSlotView view = orr_slotmap_get(sim_host_slotmap(source), (uint16_t)mover->slot);
 
     for (uint32_t shard = 0; view.state == ORR_SLOT_MIGRATING &&
                              shard < sim_roster_count(world->names, SIM_ROSTER_SHARD);
@@ -180,7 +181,7 @@ make_machine(SimWorld *world, SimMover *mover)
         return false;
     }
     order.was_open =
-        orr_slotmap_get(orr_node_slotmap(source->node), order.slot).state != ORR_SLOT_STABLE;
+        orr_slotmap_get(sim_host_slotmap(source), order.slot).state != ORR_SLOT_STABLE;
     mover->machine = sim_slot_move_new(&order, add_command, mover);
     return true;
 }
@@ -211,6 +212,12 @@ start(SimWorld *world, SimMover *mover)
         !find_end(world, mover, SIM_SIDE_TARGET, &target)) {
         wake(world, mover, PAUSE_NS);
         return;
+    }
+    if (world->live != NULL) {
+        OrrAddress address = world->processes->route(mover->hosts[SIM_SIDE_SOURCE],
+                                                     mover->hosts[SIM_SIDE_TARGET]);
+
+        orr_address_format_ip(&address, mover->ips[SIM_SIDE_TARGET]);
     }
     sim_slot_move_start(mover->machine, &source, &target);
     send_round(world, mover);
@@ -260,7 +267,7 @@ is_elsewhere(SimWorld *world, const SimMover *mover)
     if (!sim_host_runs(source)) {
         return false;
     }
-    view = orr_slotmap_get(orr_node_slotmap(source->node), (uint16_t)mover->slot);
+    view = orr_slotmap_get(sim_host_slotmap(source), (uint16_t)mover->slot);
     owner = sim_roster_index(world->names, SIM_ROSTER_SHARD, &view.shard);
     return !orr_id_is_none(&view.shard) && owner != mover->shards[SIM_SIDE_SOURCE] &&
            owner != mover->shards[SIM_SIDE_TARGET];

@@ -211,6 +211,11 @@ OrrStatus sim_network_heal(SimNetwork *network, OrrTime now_ns, SimFaultName nam
 /* True when no datagram sent now from -> to would arrive: cut or host down. */
 bool sim_network_is_cut(SimNetwork *network, SimEndpoint from, SimEndpoint to);
 
+/* When `size` bytes of a stream that are sent now would arrive, by the latency, loss and
+ * bandwidth of the link. They occupy its wire, but the caller carries them and heeds cuts. */
+OrrTime sim_network_stream_arrival(SimNetwork *net, OrrTime now_ns, SimEndpoint from,
+                                   SimEndpoint to, size_t size);
+
 /* ------- traffic */
 
 /* A process sends. The network copies the bytes.

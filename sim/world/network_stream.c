@@ -223,6 +223,19 @@ sim_net_put_on_wire(SimNetwork *net, OrrTime now_ns, Connection *self, unsigned 
     sim_net_plan(net, frame->due_ns, HAPPENS_FRAME, frame->key, end, frame);
 }
 
+OrrTime
+sim_network_stream_arrival(SimNetwork *net, OrrTime now_ns, SimEndpoint from, SimEndpoint to,
+                           size_t size)
+{
+    Link *link = sim_net_link_at(net, sim_net_link(net, from, to));
+    const SimRule *rule = &sim_net_effective(net, link)->rule;
+    uint64_t number = link->number++;
+
+    return sim_net_occupy_wire(link, rule, ORR_LANE_DATA, now_ns, size) +
+           sim_net_latency(link, rule, number, DRAW_LATENCY, DRAW_JITTER) +
+           retransmission_ns(net, link, rule, number);
+}
+
 static gint
 by_arrival(gconstpointer a, gconstpointer b)
 {

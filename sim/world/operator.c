@@ -2,7 +2,6 @@
 
 #include "fault.h"
 #include "listener.h"
-#include "processes.h"
 
 #include <glib.h>
 
@@ -15,10 +14,6 @@ append_word(GString *text, const char *word)
 static void
 deliver(SimHost *host, const GString *text)
 {
-    if (host->world->live != NULL) {
-        host->world->processes->operate(host, orr_bytes(text->str, text->len));
-        return;
-    }
     uint64_t client = SIM_OPERATOR_FIRST + host->world->orders->len - 1;
     OrrEvent up = {.type = ORR_EVENT_LINK,
                    .link = {.state = ORR_LINK_CLIENT_UP, .client = client}};
@@ -80,19 +75,11 @@ sim_operator_send_line(SimWorld *world, SimHost *host, const char *line)
 
 /* The order that is answered; a long answer comes in pieces, of which the first counts. */
 static void
-note_reply(SimWorld *world, const SimHost *host, uint64_t client, OrrBytes bytes)
+note_reply(SimWorld *world, uint64_t client, OrrBytes bytes)
 {
-    guint index = world->orders->len;
+    guint index = (guint)(client - SIM_OPERATOR_FIRST);
     SimOrder *order = NULL;
 
-    if (client != 0) {
-        index = (guint)(client - SIM_OPERATOR_FIRST);
-    } else {
-        while (index-- > 0 &&
-               (g_array_index(world->orders, SimOrder, index).answered ||
-                g_array_index(world->orders, SimOrder, index).host != host->index)) {
-        }
-    }
     if (index < world->orders->len) {
         order = &g_array_index(world->orders, SimOrder, index);
     }
@@ -126,7 +113,7 @@ sim_operator_on_reply(SimWorld *world, SimHost *host, uint64_t client, OrrBytes 
         world->listener->on_script_reply(world, client, bytes);
         return;
     }
-    note_reply(world, host, client, bytes);
+    note_reply(world, client, bytes);
 
     for (size_t i = 1; i < bytes.size && used + 1 < sizeof text; i++) {
         if (bytes.data[i] == '\r') {

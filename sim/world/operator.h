@@ -17,7 +17,7 @@
 void sim_operator_send(SimWorld *world, SimHost *host, const char *const *words, size_t count);
 /* The same for a line as one would type it; `name`s of nodes become ids. */
 void sim_operator_send_line(SimWorld *world, SimHost *host, const char *line);
-/* A node answers operator number `client`; 0: the one that it was asked by last. */
+/* A node answers operator number `client`. */
 void sim_operator_on_reply(SimWorld *world, SimHost *host, uint64_t client, OrrBytes bytes);
 
 /* What became of one command. */

@@ -34,8 +34,11 @@ struct SimProcesses {
     SimConnection (*connect)(SimWorld *world, SimEndpoint place, SimHost *host);
     void (*write)(SimWorld *world, SimConnection number, OrrBytes bytes);
     void (*close)(SimWorld *world, SimConnection number);
-    /* Sends a command of an operator. */
-    void (*operate)(SimHost *host, OrrBytes bytes);
+    /* Takes the requests of operators, scripts and movers, and the ends of their connections.
+     * No cut affects them. */
+    void (*deliver)(SimHost *host, const OrrEvent *event);
+    /* The address to which `source` must connect, so that the cuts between the two apply. */
+    OrrAddress (*route)(const SimHost *source, const SimHost *target);
 
     bool (*serves)(const SimHost *host, uint16_t slot, uint64_t *version);
     bool (*same_data)(const SimHost *host, const SimHost *other);
@@ -46,9 +49,13 @@ struct SimProcesses {
     /* True if this line of the timeline is left out. */
     bool (*leaves_out)(const SimWorld *world, uint32_t action);
     /* The reason why processes cannot carry out a command, or NULL. */
-    const char *(*undoable)(const SimSentence *command);
-    /* The reason why a check cannot be made from outside of the processes, or NULL. */
-    const char *(*unseen)(SimSentenceKind check);
+    const char *(*undoable)(const SimWorld *world, const SimSentence *command);
+    /* The reason why a check cannot be made from outside of the processes, or NULL. `at_end`:
+     * it is made after collect(). */
+    const char *(*unseen)(const SimWorld *world, const SimSentence *check, bool at_end);
+    /* The text of the expectation about the user's program, or NULL if there is no program. It
+     * is the judge's last expectation, and the processes decide it. */
+    const char *(*program)(const SimWorld *world);
 };
 
 #endif

@@ -443,7 +443,7 @@ has_member(const SimHost *host, const OrrId *id)
 {
     OrrMemberView member;
 
-    for (size_t i = 0; orr_node_member(host->node, i, &member) == ORR_OK; i++) {
+    for (size_t i = 0; sim_host_member(host, i, &member) == ORR_OK; i++) {
         if (orr_id_equal(&member.id, id)) {
             return member.state != ORR_MEMBER_FORGOTTEN;
         }

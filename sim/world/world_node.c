@@ -241,6 +241,9 @@ sim_host_deliver(SimHost *host, const OrrEvent *event)
         (event->type == ORR_EVENT_RECEIVED && event->received.lane == ORR_LANE_CONTROL) ||
         event->type == ORR_EVENT_STORED;
 
+    if (host->shadow != NULL) {
+        host->world->processes->deliver(host, event);
+    }
     if (!sim_host_is_simulated(host)) {
         return;
     }
