@@ -358,6 +358,30 @@ unsynced_from(const ModelHost *host, bool *was_stalled)
     return from_ns;
 }
 
+/* A log marks its writes as synced with the next sync, and damage after the last mark looks
+ * like a torn write (log.h). Returns the time from which writes may have no mark. */
+static OrrTime
+risk_unmarked(const ModelHost *host, OrrTime unsynced_ns)
+{
+    const GPtrArray *writes = host->model->writes;
+    OrrTime from_ns = -1;
+
+    for (guint i = writes->len; i-- > 0;) {
+        ModelWrite *write = model_write_at(writes, i);
+
+        if (write->shard != host->shard || write->host == SIM_NONE || write->at_ns < from_ns) {
+            continue;
+        }
+        if (from_ns < 0 && write->at_ns < unsynced_ns) {
+            from_ns = MAX(write->at_ns - UNSYNCED_NS, 0);
+        }
+        if (write->host == host->host->index) {
+            write->is_wiped = write->key->is_marked = true;
+        }
+    }
+    return from_ns < 0 ? unsynced_ns : from_ns;
+}
+
 /* A process that is killed leaves its writes to the kernel, and a later power cut takes them.
  */
 void
@@ -380,6 +404,7 @@ sim_model_note_restart(ModelHost *host)
         host->host->config.settings.appendfsync == ORR_APPENDFSYNC_NO) {
         own_ns = 0;
     }
+    own_ns = harm == SIM_HARM_ROTTEN ? risk_unmarked(host, own_ns) : own_ns;
     forget_progress(host, own_ns);
     for (guint i = 0; i < writes->len; i++) {
         ModelWrite *write = model_write_at(writes, i);

@@ -149,7 +149,8 @@ uint32_t sim_disk_rot(SimHostDisk *disk, OrrFileKind kind, uint32_t bits);
 typedef enum SimDiskHarm {
     SIM_HARM_NONE,
     SIM_HARM_UNSYNCED, /* a power cut */
-    SIM_HARM_SYNCED,   /* a wipe, flipped bits, or a power cut after a sync that lied */
+    SIM_HARM_ROTTEN,   /* bitrot_ppm has flipped a bit of a log */
+    SIM_HARM_SYNCED,   /* a wipe, sim_disk_rot(), or a power cut after a sync that lied */
 } SimDiskHarm;
 
 /* The worst that has happened to the files since the last call. */

@@ -350,6 +350,8 @@ rot_at_boot(SimHostDisk *disk)
 
         if (rots && bit < (uint64_t)file->content->len * 8) {
             file->content->data[bit / 8] ^= (uint8_t)(1u << (bit % 8));
+            disk->harm =
+                MAX(disk->harm, file->kind == ORR_FILE_LOG ? SIM_HARM_ROTTEN : SIM_HARM_NONE);
         }
     }
 }
