@@ -1,5 +1,7 @@
 #include <orrery/context.h>
 
+#include "base/like.h"
+
 #include <glib.h>
 
 OrrTime
@@ -10,6 +12,9 @@ orr_heartbeat_ns(const OrrContext *context)
         settings->heartbeat_ns > 0 ? settings->heartbeat_ns : settings->node_timeout_ns / 5;
     OrrTime lease = context->lease_length.own_ns;
 
+    if (orr_imitates(settings)) {
+        heartbeat = MIN(heartbeat, ORR_LIKE_HEARTBEAT_MAX);
+    }
     return lease > 0 && lease < settings->node_timeout_ns ? MIN(heartbeat, lease / 5)
                                                           : heartbeat;
 }

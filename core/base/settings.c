@@ -66,6 +66,26 @@ orr_settings_default(void)
     };
 }
 
+OrrSettings
+orr_settings_like(OrrLike like)
+{
+    OrrSettings settings = orr_settings_default();
+
+    if (like == ORR_LIKE_ORRERYD) {
+        return settings;
+    }
+    settings.like = like;
+    settings.max_voters = 0;
+    settings.require_full_coverage = true;
+    settings.process_evidence = false;
+    settings.slow_threshold_ns = 0;
+    settings.rank_delay_ns = ORR_NS_PER_S;
+    settings.forget_ns = 60 * ORR_NS_PER_S;
+    settings.backlog_size = like == ORR_LIKE_VALKEY ? 10u << 20 : 1u << 20;
+    settings.full_syncs_max = 1000;
+    return settings;
+}
+
 bool
 orr_hostname_is_valid(OrrBytes name)
 {
@@ -107,5 +127,6 @@ orr_settings_may_become(const OrrSettings *now, const OrrSettings *next)
            now->debug_command == next->debug_command &&
            now->migrate_outside == next->migrate_outside &&
            memcmp(now->bus_key, next->bus_key, sizeof now->bus_key) == 0 &&
-           now->bus_extensions == next->bus_extensions && now->planted == next->planted;
+           now->bus_extensions == next->bus_extensions && now->like == next->like &&
+           now->planted == next->planted;
 }

@@ -1,5 +1,7 @@
 #include "data/replication_state.h"
 
+#include "base/like.h"
+
 #include <orrery/slots.h>
 
 #include <glib.h>
@@ -197,7 +199,7 @@ orr_losses_settle(OrrReplication *self, const OrrLineage *theirs, OrrEffects *ou
     self->settled_history = orr_lineage_newest(&self->lineage)->id;
     self->settled_offset = self->lineage.offset;
     self->settled_branch = branch.offset;
-    if (ORR_PLANTED(&self->config.settings, LEDGER_SILENT)) {
+    if (ORR_NAIVE(&self->config.settings, LEDGER_SILENT)) {
         return;
     }
     if (cut_short) {
@@ -219,7 +221,7 @@ orr_replication_lose_keys(OrrReplication *self, const OrrSlotRange *range, OrrVe
 {
     Listing listing = {.self = self, .out = out, .after = after, .slots = *range};
 
-    if (ORR_PLANTED(&self->config.settings, LEDGER_SILENT)) {
+    if (ORR_NAIVE(&self->config.settings, LEDGER_SILENT)) {
         return;
     }
     list_from_keyspace(&listing);
@@ -268,7 +270,7 @@ orr_replication_lose_deletes(OrrReplication *self, uint64_t epoch, OrrSlotTest i
         count--;
         to = MIN(to, histories[count].start_offset);
     }
-    if (count == 0 || ORR_PLANTED(&self->config.settings, LEDGER_SILENT)) {
+    if (count == 0 || ORR_NAIVE(&self->config.settings, LEDGER_SILENT)) {
         return;
     }
     listing.after = histories[count - 1].start_version;

@@ -1,5 +1,7 @@
 #include "data/replication_state.h"
 
+#include "base/like.h"
+
 #include <glib.h>
 
 #define ITERATE_BUDGET 16u /* records read between looks at the size of a chunk */
@@ -209,7 +211,7 @@ judge(const OrrReplication *self, const OrrLineage *asker)
     bool reaches = orr_backlog_reaches(&self->backlog, asker->offset);
     const OrrHistory *mine = orr_lineage_newest(&self->lineage);
     const OrrHistory *theirs = orr_lineage_newest(asker);
-    bool naive = ORR_PLANTED(&self->config.settings, NO_GENERATION_CHECK);
+    bool naive = ORR_NAIVE(&self->config.settings, NO_GENERATION_CHECK);
 
     switch (branch.kinship) {
     case ORR_KINSHIP_NOTHING:

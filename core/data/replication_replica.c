@@ -1,5 +1,7 @@
 #include "data/replication_state.h"
 
+#include "base/like.h"
+
 #include <orrery/slots.h>
 
 #include <glib.h>
@@ -358,7 +360,7 @@ is_older_generation(const OrrReplication *self, const OrrSync *sync, const OrrLi
     OrrBranch branch = orr_lineage_compare(&self->lineage, theirs);
     bool more = self->lineage.offset > theirs->offset;
 
-    if (ORR_PLANTED(&self->config.settings, NO_GENERATION_CHECK)) {
+    if (ORR_NAIVE(&self->config.settings, NO_GENERATION_CHECK)) {
         return false;
     }
     /* The primary has taken writes in a later epoch, so it will not hand over. This replica

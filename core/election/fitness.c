@@ -1,6 +1,8 @@
 /* fitness.c - whether the data of a replica allow it to become primary. */
 #include "election/fitness.h"
 
+#include "base/like.h"
+
 #include <glib.h>
 
 OrrStanding
@@ -19,6 +21,9 @@ orr_fitness_of_self(const OrrContext *context)
     }
     if (context->in_sync_ns < 0) {
         return ORR_STANDING_DATA_UNKNOWN;
+    }
+    if (orr_imitates(settings)) {
+        return orr_like_data_is_old(context) ? ORR_STANDING_DATA_OLD : ORR_STANDING_YES;
     }
     /* since its last word a primary cannot have written more than its lease allowed */
     return last_word - context->in_sync_ns > orr_replica_validity_ns(settings)
@@ -107,6 +112,9 @@ orr_fitness_of_candidate(const OrrContext *context, OrrTime now_ns, const OrrMem
 {
     const OrrMember *primary = orr_members_primary_of(context->members, candidate->shard);
 
+    if (orr_imitates(context->settings)) {
+        return ORR_VOTE_GRANTED; /* Their voters do not look at offsets. */
+    }
     if (primary != NULL && lacks_data(context, primary, request)) {
         return ORR_VOTE_DENIED_DATA_OLDER;
     }

@@ -1,5 +1,6 @@
 #include "membership/members.h"
 
+#include "base/like.h"
 #include "base/pool.h"
 #include "membership/reports.h"
 
@@ -324,6 +325,11 @@ orr_members_merge_member(OrrMembers *members, OrrTime now_ns, const OrrMemberRec
 
     OrrMerge verdict = compare_records(member, record);
 
+    if (verdict == ORR_MERGE_RETURNED && orr_imitates(members->settings) &&
+        orr_address_compare(&record->address, &member->address) == 0 &&
+        orr_like_verdict_stands(members->settings, now_ns, member)) {
+        return ORR_MERGE_KNOWN;
+    }
     if (verdict == ORR_MERGE_KNOWN && record->state == ORR_MEMBER_FORGOTTEN &&
         member->state == ORR_MEMBER_FORGOTTEN) {
         /* two tombstones: whoever is admitted must be above both */

@@ -15,6 +15,7 @@
  */
 #include "membership/detector.h"
 
+#include "base/like.h"
 #include "membership/tell.h"
 
 #include <glib.h>
@@ -29,7 +30,7 @@ is_owner(const OrrDetector *detector)
 
     return orr_member_is_primary(self) && self->shard->slot_count > 0 &&
            detector->hooks != NULL && detector->hooks->needs_quorum &&
-           !ORR_PLANTED(context->settings, HEARD_IS_WELL);
+           !ORR_NAIVE(context->settings, HEARD_IS_WELL);
 }
 
 /* True if a majority, this node included where it votes, has answered probes sent since then.

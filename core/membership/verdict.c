@@ -1,6 +1,7 @@
 /* verdict.c - from silence to a verdict: suspicion by one, reports, the majority. */
 #include "membership/detector.h"
 
+#include "base/like.h"
 #include "membership/members.h"
 #include "membership/tell.h"
 
@@ -13,12 +14,15 @@ is_silent(const OrrDetector *detector, OrrTime now_ns, const OrrMember *peer)
 {
     const OrrContext *context = detector->context;
     const OrrProbe *probe = &peer->probe;
+    OrrTime overdue;
 
     if (probe->awaiting == 0) {
         return false;
     }
-    return now_ns - MAX(probe->answered, probe->awaiting - orr_heartbeat_ns(context)) >=
-           context->settings->node_timeout_ns;
+    overdue = now_ns - MAX(probe->answered, probe->awaiting - orr_heartbeat_ns(context)) -
+              context->settings->node_timeout_ns;
+    return overdue >= 0 &&
+           (!orr_imitates(context->settings) || overdue >= orr_like_ping_delay(context, peer));
 }
 
 /* Refused twice, a grace apart, and no answer between: one refusal may be old news of a process
@@ -209,6 +213,7 @@ count_accusers(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrEffect
     trace.value = majority;
     orr_context_trace(context, out, &trace);
     orr_members_set_state(context->members, peer, ORR_MEMBER_FAILED);
+    peer->ban_until = now_ns;
     fact = orr_member_fact(peer, now_ns);
     orr_gossip_shout(context->gossip, &fact, 1, out);
 }
@@ -293,6 +298,12 @@ move(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrSuspicion to, Or
     }
     if (to == ORR_SUSPICION_NONE || peer->state != ORR_MEMBER_FAILED) { /* else it is no news */
         orr_context_trace(context, out, &trace);
+    }
+    if (to == ORR_SUSPICION_SILENT && orr_imitates(context->settings)) {
+        /* The report is repeated half a heartbeat after this moment. */
+        peer->probe.reported =
+            now_ns + orr_like_gossip_delay(context) - orr_heartbeat_ns(context) / 2;
+        return;
     }
     report(detector, now_ns, peer, out);
     if (orr_members_is_voter(members, members->self)) {

@@ -6,6 +6,7 @@
  */
 #include "election/epoch_vote/epoch_vote.h"
 
+#include "base/like.h"
 #include "data/replication_kind.h"
 #include "membership/lease_length.h"
 #include "membership/tell.h"
@@ -98,7 +99,7 @@ shard_rank_of(const OrrContext *context)
     const OrrMembers *members = context->members;
     uint32_t rank = 0;
 
-    if (ORR_PLANTED(context->settings, ALL_STAND_AT_ONCE)) {
+    if (orr_candidates_collide(context->settings)) {
         return 0;
     }
     for (size_t i = 0; i < members->shard_count; i++) {
@@ -138,6 +139,9 @@ wait_for_turn(EpochVote *self, OrrTime now_ns)
     }
     self->stand_at = now_ns + self->rank * context->settings->rank_delay_ns +
                      shard_rank * SHARD_DELAY + jitter;
+    if (orr_imitates(context->settings)) {
+        self->stand_at = now_ns + orr_like_election_delay(context, self->rank, shard_rank);
+    }
     self->stand_at =
         MAX(self->stand_at, self->claim_at + orr_heartbeat_ns(self->base.context) / 2);
     move(self, WAITING);
@@ -181,7 +185,8 @@ elect(EpochVote *self, OrrTime now_ns, OrrTime until_ns)
             voters[count++] = members->list[i]->id;
         }
     }
-    if (self->base.context->settings->voters == ORR_VOTERS_ALL) {
+    if (self->base.context->settings->voters == ORR_VOTERS_ALL ||
+        orr_imitates(self->base.context->settings)) {
         count = 0;
     }
     orr_lease_elected(&self->leases, now_ns, until_ns, voters, count);
@@ -225,7 +230,7 @@ withdraw(EpochVote *self, OrrEffects *out)
 {
     OrrMembers *members = self->base.context->members;
 
-    if (self->state != ASKING || ORR_PLANTED(self->base.context->settings, ALL_STAND_AT_ONCE)) {
+    if (self->state != ASKING || orr_candidates_collide(self->base.context->settings)) {
         return;
     }
     self->withdrawn = self->epoch;
@@ -267,7 +272,7 @@ orr_epoch_vote_meet_rival(EpochVote *self, OrrTime now_ns, const OrrMember *riva
     if (self->state == ASKING && self->flags == 0 && request->flags == 0 &&
         rival->shard == context->members->self->shard && request->epoch > self->epoch &&
         request->data_epoch >= context->data_epoch && request->offset >= context->offset &&
-        !ORR_PLANTED(context->settings, ALL_STAND_AT_ONCE)) {
+        !orr_candidates_collide(context->settings)) {
         try_again(self, now_ns, ORR_VOTE_COURTESY, out);
     }
 }
@@ -406,7 +411,7 @@ give_up_if_lost(EpochVote *self, OrrTime now_ns, OrrEffects *out)
 {
     count_own_vote_lost(self);
     if (orr_epoch_vote_count(self, BALLOT_LOST) > 0 && !can_still_win(self) &&
-        !ORR_PLANTED(self->base.context->settings, ALL_STAND_AT_ONCE)) {
+        !orr_candidates_collide(self->base.context->settings)) {
         try_again(self, now_ns, self->outdone ? orr_heartbeat_ns(self->base.context) : 0, out);
     }
 }
@@ -497,7 +502,7 @@ take(EpochVote *self, OrrNow now, OrrEffects *out)
     const OrrMember *owner = orr_members_primary_of(context->members, me->shard);
     bool gone = orr_epoch_vote_primary_failed(context->members, me->shard) || owner == NULL ||
                 orr_detector_process_dead(self->base.detector, owner) ||
-                ORR_PLANTED(context->settings, NO_LEASE);
+                ORR_NAIVE(context->settings, NO_LEASE);
 
     withdraw(self, out);
     move(self, IDLE);
@@ -600,7 +605,7 @@ on_expired(EpochVote *self, OrrNow now, OrrEffects *out)
         move(self, IDLE);
         return; /* an administrator's wish is not repeated */
     }
-    if (ORR_PLANTED(context->settings, ALL_STAND_AT_ONCE)) {
+    if (orr_candidates_collide(context->settings)) {
         pause = 3 * context->settings->node_timeout_ns;
     }
     try_again(self, now.mono_ns, pause, out);

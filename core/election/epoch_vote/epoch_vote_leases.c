@@ -1,10 +1,27 @@
 /* epoch_vote_leases.c - the leases of epoch-vote, behind the interface that the node uses. */
 #include "election/epoch_vote/epoch_vote.h"
 
+#include "base/like.h"
+
 static OrrLeases *
 leases_of(OrrElection *election)
 {
     return &((EpochVote *)election)->leases;
+}
+
+/* Valkey and Redis have no leases. A primary serves until it suspects a majority of the
+ * primaries, and again a while after that has ended. */
+static OrrTime
+end_without_lease(OrrElection *election, OrrTime now_ns)
+{
+    const OrrContext *context = election->context;
+    OrrLeases *leases = leases_of(election);
+
+    if (context->members->voters_there < orr_members_majority_now(context->members) &&
+        context->members->voters > 0) {
+        leases->rejoin_at = now_ns + orr_like_rejoin_delay(context->settings);
+    }
+    return now_ns < leases->rejoin_at ? 0 : ORR_NEVER;
 }
 
 static OrrTime
@@ -12,6 +29,9 @@ end(OrrElection *election, OrrTime now_ns)
 {
     if (ORR_PLANTED(election->context->settings, NO_FENCING)) {
         return ORR_NEVER;
+    }
+    if (orr_imitates(election->context->settings)) {
+        return end_without_lease(election, now_ns);
     }
     return orr_lease_end(leases_of(election), now_ns);
 }

@@ -2,6 +2,7 @@
  * and what that binds. */
 #include "election/epoch_vote/epoch_vote.h"
 
+#include "base/like.h"
 #include "data/replication_kind.h"
 #include "membership/lease_length.h"
 #include "membership/tell.h"
@@ -22,7 +23,7 @@ static bool
 has_just_booted(const OrrContext *context, OrrTime now_ns)
 {
     return context->rebooted && now_ns - context->boot_ns < context->lease_length.longest_ns &&
-           !ORR_PLANTED(context->settings, NO_LEASE);
+           !ORR_NAIVE(context->settings, NO_LEASE);
 }
 
 /* The last questions, which also a candidate that has a vote asks itself: "Changes of voters"

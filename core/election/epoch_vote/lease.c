@@ -1,6 +1,8 @@
 /* lease.c - the right to serve: what a voter grants, what a primary holds. */
 #include "election/epoch_vote/lease.h"
 
+#include "base/like.h"
+
 #include <glib.h>
 
 #define STEP_DOWN_TOLD 64u /* voters at once; the others hear of it in their turn */
@@ -25,7 +27,7 @@ static bool
 any_stands(const OrrLeases *leases, OrrTime now_ns, const OrrShard *shard,
            const OrrId *candidate, const OrrId *consenting, uint64_t epoch)
 {
-    if (ORR_PLANTED(leases->context->settings, NO_LEASE)) {
+    if (ORR_NAIVE(leases->context->settings, NO_LEASE)) {
         return false;
     }
     for (const OrrMember *holder = shard->mates; holder != NULL; holder = holder->next_mate) {
@@ -48,7 +50,7 @@ inherited_stands(const OrrLeases *leases, OrrTime now_ns, const OrrShard *shard)
     return now_ns < leases->inherited_until &&
            context->settings->voters == ORR_VOTERS_PRIMARIES &&
            (owner == NULL || !orr_detector_process_dead(leases->detector, owner)) &&
-           !ORR_PLANTED(context->settings, NO_LEASE) &&
+           !ORR_NAIVE(context->settings, NO_LEASE) &&
            !ORR_PLANTED(context->settings, WINNERS_FORGET);
 }
 
@@ -121,6 +123,9 @@ orr_lease_note_rival(OrrLeases *leases, uint64_t epoch)
     OrrContext *context = leases->context;
     OrrShard *shard = context->members->self->shard;
 
+    if (orr_imitates(context->settings)) {
+        return;
+    }
     shard->rival_epoch = MAX(shard->rival_epoch, epoch);
     context->current_epoch = MAX(context->current_epoch, epoch);
 }
@@ -224,7 +229,7 @@ orr_lease_note_follower(const OrrLeases *leases, OrrMember *peer, const OrrPulse
     if ((pulse->flags & ORR_PULSE_PRIMARY) == 0 && probe->granted_until != 0 &&
         !orr_member_is_primary(peer) && pulse->shard_epoch >= peer->shard->epoch &&
         pulse->shard_epoch >= probe->promised &&
-        !ORR_PLANTED(leases->context->settings, NO_LEASE)) {
+        !ORR_NAIVE(leases->context->settings, NO_LEASE)) {
         probe->granted_until = 0;
         probe->promised = 0;
     }

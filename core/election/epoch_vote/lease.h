@@ -101,6 +101,7 @@ typedef struct OrrLeases {
     OrrTime electors_until;  /* the electors are not needed after this */
     OrrTime inherited_until; /* end of the leases that this vote's previous holder granted */
     OrrTime bound_until;     /* end of a stored promise to a candidate that is not known */
+    OrrTime rejoin_at;       /* of an imitation: it serves from then on, after a minority */
     OrrId giver;             /* the shard from which the slots of the accord came */
     uint64_t giver_epoch;
     OrrTime *scratch; /* one for each voter */

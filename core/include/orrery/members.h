@@ -159,7 +159,7 @@ typedef struct OrrMember {
     /* A replica that does not have the data up to this offset may not replace the member. */
     uint64_t offset_then;
     uint64_t ballot_epoch;
-    OrrTime ban_until;   /* FORGOTTEN: when it may join again */
+    OrrTime ban_until;   /* FORGOTTEN: when it may join again. FAILED: since when it is. */
     OrrContact *contact; /* from its latest pulse; NULL: an empty one */
     bool named_voter;    /* with OrrMembers.voters_named: it has a vote */
 } OrrMember;

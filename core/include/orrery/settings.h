@@ -19,6 +19,14 @@ typedef enum OrrCoordination {
     ORR_COORDINATION_EPOCH_VOTE,
 } OrrCoordination;
 
+/* The server whose timers and rules of failover a node follows. The imitations are for
+ * simulations only: they have no leases, so they can lose writes that this node would keep. */
+typedef enum OrrLike {
+    ORR_LIKE_ORRERYD,
+    ORR_LIKE_VALKEY, /* Valkey 9 */
+    ORR_LIKE_REDIS,  /* Redis 7 and 8 */
+} OrrLike;
+
 typedef enum OrrVoters {
     ORR_VOTERS_PRIMARIES, /* primaries of shards that own slots, as in Redis Cluster */
     ORR_VOTERS_ALL,       /* every member */
@@ -257,12 +265,16 @@ struct OrrSettings {
      * only authenticated frames. Empty: no authentication. */
     char bus_key[ORR_SECRET_SIZE];
 
+    OrrLike like;     /* set by orr_settings_like() */
     uint64_t planted; /* bits of plant.h; only test builds use them */
 };
 
 /* The defaults: node timeout 15 s, ORR_COORDINATION_EPOCH_VOTE with at most 64 primaries as
  * voters, asynchronous replication. */
 ORR_API OrrSettings orr_settings_default(void);
+
+/* The defaults of that server, and its rules of failover. */
+ORR_API OrrSettings orr_settings_like(OrrLike like);
 
 /* Recommended pairs of heartbeat and node timeout. */
 typedef enum OrrHeartbeat {

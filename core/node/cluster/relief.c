@@ -14,6 +14,7 @@
  * longer than the second between two of them. */
 #include "node/internal.h"
 
+#include "base/like.h"
 #include "membership/tell.h"
 
 #define TIMES_FASTER 4       /* a replica's disk must be */
@@ -26,8 +27,7 @@ wants_relief(const OrrNode *node)
     bool slow = node->disk.lasting_ns != 0;
 
     return (slow || orr_node_refuses_writes(node)) && orr_node_leads(node) &&
-           orr_node_self(node)->shard->slot_count > 0 &&
-           !ORR_PLANTED(settings, SICK_DISK_STAYS);
+           orr_node_self(node)->shard->slot_count > 0 && !ORR_NAIVE(settings, SICK_DISK_STAYS);
 }
 
 /* The replica whose turn it is to hear of it, or NULL. */

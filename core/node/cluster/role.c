@@ -4,6 +4,7 @@
  *        ^                                  ^                             |
  *        `---- a newer claim is heard ------+------- lease ran out -------'
  */
+#include "base/like.h"
 #include "election/kinds.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
@@ -50,7 +51,7 @@ mates_have_spoken(const OrrNode *node)
 {
     const OrrMember *self = orr_node_self(node);
 
-    if (ORR_PLANTED(&node->config.settings, NO_GENERATION_CHECK)) {
+    if (ORR_NAIVE(&node->config.settings, NO_GENERATION_CHECK)) {
         return true;
     }
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
@@ -162,7 +163,7 @@ waits_since(const OrrNode *node)
 static bool
 has_compared(OrrNode *node, OrrTime now_ns)
 {
-    if (!node->role.has_led && !ORR_PLANTED(&node->config.settings, NO_GENERATION_CHECK) &&
+    if (!node->role.has_led && !ORR_NAIVE(&node->config.settings, NO_GENERATION_CHECK) &&
         fuller_mate(node) != NULL) {
         node->role.ready = false;
         return false; /* it will say so itself, and be handed the shard */
@@ -170,7 +171,10 @@ has_compared(OrrNode *node, OrrTime now_ns)
     if (node->role.ready) {
         return true;
     }
-    if (node->meets.count == 0 && orr_node_is_alone(node) && !orr_node_is_part_of_more(node)) {
+    if (orr_imitates(&node->config.settings) && node->context.rebooted) {
+        node->role.ready = now_ns - node->context.boot_ns >= ORR_LIKE_WRITABLE_DELAY;
+    } else if (node->meets.count == 0 && orr_node_is_alone(node) &&
+               !orr_node_is_part_of_more(node)) {
         node->role.ready = true;
     } else if (orr_detector_synced(node->detector) && mates_have_spoken(node)) {
         node->role.ready = true;
@@ -234,7 +238,7 @@ look_at_fence(OrrNode *node)
     OrrFence fence = fence_at(node, now_ns);
 
     if (fence == ORR_FENCE_NO_LEASE && node->role.fence == ORR_FENCE_NONE &&
-        node->role.serves_until > now_ns) {
+        node->role.serves_until > now_ns && !orr_imitates(&node->config.settings)) {
         node->role.renewing_until = now_ns + 2 * orr_heartbeat_ns(&node->context);
         fence = ORR_FENCE_RENEWING;
     }

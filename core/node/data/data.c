@@ -1,5 +1,6 @@
 /* data.c - the data of a node as a whole: recovery, flushes of the log, snapshots. See write.h.
  */
+#include "base/like.h"
 #include "data/replication_node.h"
 #include "node/internal.h"
 
@@ -112,7 +113,7 @@ on_behind(void *context, const OrrId *replica, uint64_t offset)
 {
     OrrNode *node = context;
 
-    if (ORR_PLANTED(&node->config.settings, NO_GENERATION_CHECK)) {
+    if (ORR_NAIVE(&node->config.settings, NO_GENERATION_CHECK)) {
         return;
     }
     if (!node->role.behind) {

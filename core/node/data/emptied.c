@@ -7,6 +7,8 @@
  * LEDGER ACKNOWLEDGE or it has copied data again from somebody who had them. */
 #include "node/internal.h"
 
+#include "base/like.h"
+
 /* The node may have lost its data files, and no member has said how much they held. No record
  * is so short. The primary then waits for its replicas, but has no loss to report. */
 #define HELD_UNKNOWN 1u
@@ -29,7 +31,7 @@ orr_node_hear_of_data(OrrNode *node, uint64_t held, OrrEffects *out)
     const OrrSettings *settings = &node->config.settings;
 
     if (held > node->emptied.held && node->context.offset == 0 &&
-        !orr_node_may_lose_data(node) && !ORR_PLANTED(settings, EMPTY_IN_SILENCE)) {
+        !orr_node_may_lose_data(node) && !ORR_NAIVE(settings, EMPTY_IN_SILENCE)) {
         set_held(node, held, out);
     }
 }

@@ -1,4 +1,5 @@
 /* stream.c - the row of era.h for `async` and `cache`: one primary streams to its replicas. */
+#include "base/like.h"
 #include "data/replication_node.h"
 #include "node/data/copies.h"
 
@@ -66,8 +67,11 @@ ask_acks(OrrNode *node, OrrEffects *out)
 static uint32_t
 good_copies(const OrrNode *node)
 {
+    const OrrSettings *settings = &node->config.settings;
+
     return orr_replication_good_replicas(node->replication, node->now,
-                                         node->config.settings.node_timeout_ns);
+                                         orr_imitates(settings) ? ORR_LIKE_REPLICA_LAG
+                                                                : settings->node_timeout_ns);
 }
 
 static OrrKeyspace *
