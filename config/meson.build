@@ -1,6 +1,6 @@
 # What both hosts need and the core must not contain: YAML with places, quantities, settings.
 config_sources = files('boolean.c', 'brief.c', 'input.c', 'nearest.c', 'problems.c', 'quantity.c', 'rewrite.c',
-  'secret.c', 'setting.c', 'setting_table.c', 'settings_command.c', 'tree.c')
+  'redis_conf.c', 'secret.c', 'setting.c', 'setting_table.c', 'settings_command.c', 'tree.c')
 config_include = include_directories('.')
 config_lib = static_library('config', config_sources,
   dependencies: [orrery_dep, glib_dep, yaml_dep])

@@ -16,6 +16,8 @@ static const ConfigQuantity quantities[] = {
     [CONFIG_SETTING_COUNT] = CONFIG_COUNT,
 };
 
+const char *const config_like_words[] = {"orreryd", "valkey", "redis", NULL};
+
 const ConfigSetting *
 config_setting_at(size_t index)
 {

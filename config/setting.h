@@ -65,6 +65,8 @@ int64_t config_setting_get(const ConfigSetting *setting, const OrrSettings *sett
 char *config_setting_format(const ConfigSetting *setting, int64_t value);
 /* The value as Redis writes it under `redis`; owned by the caller. */
 char *config_setting_format_redis(const ConfigSetting *setting, int64_t value);
+/* The values of `like` in scenarios, in the order of OrrLike, and NULL. */
+extern const char *const config_like_words[];
 /* "a duration, 10ms to 1h; default 15s": owned by the caller. */
 char *config_setting_describe(const ConfigSetting *setting);
 

@@ -1,5 +1,6 @@
 #include "options_redis.h"
 
+#include <redis_conf.h>
 #include <rewrite.h>
 #include <secret.h>
 #include <setting.h>
@@ -58,24 +59,6 @@ is_known(const char *word)
            reason_of(word) != NULL;
 }
 
-/* `key value` without a colon after the key. */
-static bool
-split_line(const char *line, char **key, char **value)
-{
-    size_t size = strcspn(line, " \t:");
-
-    if (size == 0 || (line[size] != ' ' && line[size] != '\t') || line[0] == '-') {
-        return false;
-    }
-    *value = g_strstrip(g_strdup(line + size));
-    if ((*value)[0] == ':') {
-        g_clear_pointer(value, g_free);
-        return false;
-    }
-    *key = g_ascii_strdown(line, (gssize)size);
-    return true;
-}
-
 /* The first line that says something is one of Redis's. */
 static bool
 is_redis_file(char **lines)
@@ -86,44 +69,10 @@ is_redis_file(char **lines)
         g_autofree char *value = NULL;
 
         if (line[0] != '\0' && line[0] != '#') {
-            return split_line(line, &key, &value) && is_known(key);
+            return config_redis_split(line, &key, &value) && is_known(key);
         }
     }
     return false;
-}
-
-/* Removes the quotes around a word, and reads its escapes as Redis does. */
-static char *
-unquote(const char *value)
-{
-    static const char LETTERS[] = "nrtba";
-    size_t size = strlen(value);
-    GString *text;
-
-    if (size < 2 || value[0] != value[size - 1] || (value[0] != '"' && value[0] != '\'')) {
-        return g_strdup(value);
-    }
-    text = g_string_new(NULL);
-    for (size_t i = 1; i + 1 < size; i++) {
-        char byte = value[i];
-
-        if (byte == '\\' && (value[0] == '"' || value[i + 1] == '\'')) {
-            byte = value[++i];
-            if (byte == 'x' && g_ascii_isxdigit(value[i + 1]) &&
-                g_ascii_isxdigit(value[i + 2])) {
-                int code = g_ascii_xdigit_value(value[i + 1]) * 16 +
-                           g_ascii_xdigit_value(value[i + 2]);
-
-                /* A NUL would cut a password short. Another control byte gets it refused. */
-                byte = (char)MAX(code, 1);
-                i += 2;
-            } else if (strchr(LETTERS, byte) != NULL) {
-                byte = "\n\r\t\b\a"[strchr(LETTERS, byte) - LETTERS];
-            }
-        }
-        g_string_append_c(text, byte);
-    }
-    return g_string_free(text, FALSE);
 }
 
 /* Redis ignores the case of words and units, so its 1GB is 1gb and not 10^9 bytes. */
@@ -132,7 +81,8 @@ value_of(const char *key, const char *words)
 {
     const ConfigSetting *setting = config_setting_find(key);
     const LiveKey *row = live_key_find(key);
-    g_autofree char *value = unquote(words + (strcmp(key, "bind") == 0 && words[0] == '-'));
+    g_autofree char *value =
+        config_redis_unquote(words + (strcmp(key, "bind") == 0 && words[0] == '-'));
 
     return (setting != NULL && setting->type != CONFIG_SETTING_TEXT) ||
                    (row != NULL && row->words != NULL)
@@ -150,7 +100,7 @@ last_value(char **lines, const char *name)
         g_autofree char *key = NULL;
         g_autofree char *value = NULL;
 
-        if (split_line(*lines, &key, &value) && strcmp(key, name) == 0) {
+        if (config_redis_split(*lines, &key, &value) && strcmp(key, name) == 0) {
             g_free(found);
             found = value_of(key, value);
         }
@@ -180,7 +130,7 @@ join_limits(char **lines)
         g_autofree char *key = NULL;
         g_autofree char *value = NULL;
 
-        if (split_line(lines[i], &key, &value) && strcmp(key, LIMITS) == 0 &&
+        if (config_redis_split(lines[i], &key, &value) && strcmp(key, LIMITS) == 0 &&
             !is_so_anyway(key, value)) {
             g_string_append_printf(all, "%s%s", all->len > 0 ? " " : "", value);
         }
@@ -239,7 +189,7 @@ typedef struct Translator {
 static const char *
 remedy_for(const Translator *self, const char *key, const char *words)
 {
-    g_autofree char *value = unquote(words);
+    g_autofree char *value = config_redis_unquote(words);
     bool guards = (strcmp(key, "aclfile") == 0 && value[0] != '\0') ||
                   (strcmp(key, "user") == 0 &&
                    !g_regex_match_simple("^default on .*\\bnopass\\b.* \\+@all$", value,
@@ -268,7 +218,7 @@ take_line(const Translator *self, unsigned index)
     g_autofree char *text = NULL;
     g_autofree char *why = NULL;
 
-    if (!split_line(line, &key, &value)) {
+    if (!config_redis_split(line, &key, &value)) {
         config_problems_add(self->problems, place, "%sexpected a key, a space and a value",
                             intro);
         return false;

@@ -308,6 +308,7 @@ print_verdict(const Show *show, const GPtrArray *seeds)
 
         cli_json_text(json, "type", "verdict");
         cli_json_text(json, "scenario", show->scenario->name);
+        cli_json_text(json, "server", sim_scenario_server(show->scenario));
         cli_json_int(json, "exit_code", worst);
         cli_json_uint(json, "seeds", seeds->len);
         cli_json_uint(json, "failed", failed);
@@ -322,9 +323,9 @@ print_verdict(const Show *show, const GPtrArray *seeds)
             sim_seed_command("shrink", show->path, first->seed, show->overrides);
         printf("The smallest file that fails so: %s\n", command);
     }
-    printf("%s: %u of %u seeds held, %u failed: %s (%.1f s, %.0f x real time)\n",
+    printf("%s: %u of %u seeds held, %u failed: %s (%s, %.1f s, %.0f x real time)\n",
            show->scenario->name, seeds->len - failed, seeds->len, failed, verdict_name(worst),
-           real_s, virtual_s / MAX(real_s, 1e-3));
+           sim_scenario_server(show->scenario), real_s, virtual_s / MAX(real_s, 1e-3));
     return worst;
 }
 

@@ -7,6 +7,8 @@
 #include "command_common.h"
 #include "report.h"
 
+#define SIDE_BY_SIDE_MAX 5u /* variants; more get a line each */
+
 /* One row in one column, over all seeds. */
 typedef struct Cell {
     unsigned verdicts[SIM_VERDICT_SKIPPED + 1];
@@ -196,22 +198,103 @@ count_failed(const SimColumn *column, char **repeat)
     return failed;
 }
 
+/* The expectations that did not hold in a variant. */
+static char *
+failures_text(const SimColumn *column, const GPtrArray *expectations)
+{
+    GString *text = g_string_new(NULL);
+
+    for (guint i = 0; i < expectations->len; i++) {
+        Cell cell = cell_of(column, expectations->pdata[i]);
+
+        if (cell.verdicts[SIM_VERDICT_FAILED] + cell.verdicts[SIM_VERDICT_UNDECIDED] > 0) {
+            g_autofree char *verdict = NULL;
+
+            cell.has_value = false;
+            verdict = cell_text(&cell, false, false);
+            g_string_append_printf(text, "%s%s %s", text->len > 0 ? "; " : "", verdict + 1,
+                                   (const char *)expectations->pdata[i]);
+        }
+    }
+    return g_string_free(text, FALSE);
+}
+
+static void
+print_lines(const GPtrArray *columns, bool ranges)
+{
+    g_autoptr(GPtrArray) measures = rows_of(columns, true);
+    g_autoptr(GPtrArray) expectations = rows_of(columns, false);
+    g_autofree CliColumn *layout = g_new(CliColumn, measures->len + 2);
+    CliTable *table = NULL;
+
+    layout[0] = (CliColumn){"variant", CLI_LEFT, 0, 0};
+    for (guint k = 0; k < measures->len; k++) {
+        layout[k + 1] = (CliColumn){measures->pdata[k], CLI_RIGHT, 3, 0};
+    }
+    layout[measures->len + 1] = (CliColumn){"what had to hold", CLI_LEFT, 3, 0};
+    table = cli_table_new(layout, measures->len + 2);
+    cli_table_add_line(table, "");
+    cli_table_add_titles(table);
+    for (guint i = 0; i < columns->len; i++) {
+        const SimColumn *column = columns->pdata[i];
+        g_autofree char *failures = failures_text(column, expectations);
+        g_autofree char *repeat = NULL;
+
+        cli_table_add(table, "%s", column->name);
+        for (guint k = 0; k < measures->len; k++) {
+            Cell cell = cell_of(column, measures->pdata[k]);
+            g_autofree char *text = cell_text(&cell, true, ranges);
+
+            cli_table_add(table, "%s", text);
+        }
+        cli_table_add(table, "%s",
+                      count_failed(column, &repeat) == 0 ? "✓"
+                      : failures[0] != '\0'              ? failures
+                                                         : "✗");
+    }
+    cli_table_print(table, stdout);
+}
+
+/* True if all variants simulate the same server. */
+static bool
+has_one_server(const GPtrArray *columns)
+{
+    const SimColumn *first = columns->pdata[0];
+    bool same = true;
+
+    for (guint i = 1; i < columns->len; i++) {
+        same &= ((const SimColumn *)columns->pdata[i])->scenario->settings.like ==
+                first->scenario->settings.like;
+    }
+    return same;
+}
+
 void
 sim_comparison_print(const GPtrArray *columns, bool ranges)
 {
     const SimColumn *first = columns->pdata[0];
+    bool side_by_side = columns->len <= SIDE_BY_SIDE_MAX;
+    bool one_server = has_one_server(columns);
 
-    printf("%s\n%s  medians of %u seed%s\n", first->scenario->name, first->scenario->path,
-           first->seeds->len, first->seeds->len == 1 ? "" : "s");
-    print_table(columns, ranges);
+    printf("%s\n%s  %s, medians of %u seed%s\n", first->scenario->name, first->scenario->path,
+           one_server ? sim_scenario_server(first->scenario) : "simulated", first->seeds->len,
+           first->seeds->len == 1 ? "" : "s");
+    if (first->scenario->unused_settings != NULL) {
+        printf("settings without effect%s%s: %s\n", one_server ? " here" : " in ",
+               one_server ? "" : first->name, first->scenario->unused_settings);
+    }
+    (side_by_side ? print_table : print_lines)(columns, ranges);
     putchar('\n');
     for (guint i = 0; i < columns->len; i++) {
         const SimColumn *column = columns->pdata[i];
         g_autofree char *repeat = NULL;
         unsigned failed = count_failed(column, &repeat);
 
-        printf("%s: %u of %u seeds held\n", column->name, column->seeds->len - failed,
-               column->seeds->len);
+        if (side_by_side || failed > 0 || !one_server) {
+            printf("%s: %u of %u seeds held%s%s\n", column->name, column->seeds->len - failed,
+                   column->seeds->len, one_server ? "" : ", ",
+                   one_server ? "" : sim_scenario_server(column->scenario));
+        }
         if (repeat != NULL) {
             printf("    %s\n", repeat);
         }
@@ -258,6 +341,7 @@ sim_comparison_print_json(const GPtrArray *columns)
         json = cli_json_begin();
         cli_json_text(json, "type", "variant");
         cli_json_text(json, "variant", column->name);
+        cli_json_text(json, "server", sim_scenario_server(column->scenario));
         cli_json_uint(json, "seeds", column->seeds->len);
         cli_json_uint(json, "failed", count_failed(column, &repeat));
         cli_json_print(json, stdout);

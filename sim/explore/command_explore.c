@@ -162,9 +162,9 @@ print_summary(const Explore *self, bool whole)
         cli_json_print(json, stdout);
         return;
     }
-    printf("%u cases of up to %u events: %u held, %u failed (%.1f s%s)\n", self->finished,
-           self->spec.depth, self->finished - self->failed, self->failed, seconds,
-           whole ? "" : ", not all of them");
+    printf("%u cases of up to %u events: %u held, %u failed (simulated orreryd, %.1f s%s)\n",
+           self->finished, self->spec.depth, self->finished - self->failed, self->failed,
+           seconds, whole ? "" : ", not all of them");
     printf("of %u in all; left out: %" G_GUINT64_FORMAT
            " that are the same but for names, %" G_GUINT64_FORMAT " that change nothing\n",
            self->cases.list->len, self->cases.symmetric, self->cases.idle);

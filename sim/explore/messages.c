@@ -252,9 +252,9 @@ print_summary(const Enumeration *self)
             printf("%6u %s\n", counts[type], name_of((OrrMessageType)type));
         }
     }
-    printf("%s: %u of %u cases (%u faults at each of %u messages): %u held, %u failed\n",
+    printf("%s: %u of %u cases (%u faults at each of %u messages): %u held, %u failed (%s)\n",
            self->scenario->name, self->finished, all, self->fault_count, self->messages->len,
-           self->finished - self->failed, self->failed);
+           self->finished - self->failed, self->failed, sim_scenario_server(self->scenario));
 }
 
 /* Runs the file as it is. Returns an exit code; `messages` is set if all held. */

@@ -276,6 +276,7 @@ print_summary(const Hunt *self)
             sim_coverage_print_json(&self->coverage, stdout);
         }
         cli_json_text(json, "type", "verdict");
+        cli_json_text(json, "server", "simulated orreryd");
         cli_json_int(json, "exit_code", self->worst);
         cli_json_uint(json, "runs", self->finished);
         cli_json_uint(json, "failed", self->failed);
@@ -292,7 +293,8 @@ print_summary(const Hunt *self)
         sim_coverage_print(&self->coverage, self->verbose, stdout);
     }
     printf("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs held, %" G_GUINT64_FORMAT
-           " failed, causes: %u (%.1f s); continue with --seed %" G_GUINT64_FORMAT "\n",
+           " failed, causes: %u (simulated orreryd, %.1f s); continue with --seed "
+           "%" G_GUINT64_FORMAT "\n",
            self->finished - self->failed, self->finished, self->failed, cause_count(self),
            seconds_of(self), self->next_seed);
 }
@@ -460,6 +462,12 @@ read_file(char *const *words, Hunt *self, SimSweepPlan *plan)
     }
     if (scenario != NULL && scenario->cluster_count > 1) {
         fprintf(stderr, "%s: has several clusters; give the hunt a file with one\n", paths[0]);
+        exit_code = SIM_EXIT_BAD_SCENARIO;
+    } else if (scenario != NULL && scenario->settings.like != ORR_LIKE_ORRERYD) {
+        fprintf(stderr,
+                "%s: the hunt checks promises that only orreryd makes; add --set like=orreryd, "
+                "or write a `chaos` section\n",
+                paths[0]);
         exit_code = SIM_EXIT_BAD_SCENARIO;
     } else if (scenario != NULL && has_password(scenario)) {
         fprintf(stderr, "%s: simulated clients do not log in; remove `requirepass`\n",

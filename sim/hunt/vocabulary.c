@@ -245,6 +245,8 @@ const SimHuntWord sim_hunt_left_out[] = {
     {"delete key", "fleets delete keys"},
     {"rebalance bounded-load", "it starts plans by load for ever, so the moves never end"},
     {"cas", "the language does not have it yet"},
+    {"like",
+     "Valkey and Redis have no leases and no ledger, so they fail the hunt's checks by design"},
     {"clients-max", ONE_CONNECTION},
     {"input-max", ONE_CONNECTION},
     {"inputs-max", ONE_CONNECTION},

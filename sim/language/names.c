@@ -14,6 +14,7 @@ struct SimNames {
     GHashTable *index[SIM_NAME_KINDS]; /* name -> index + 1 */
     GPtrArray *order[SIM_NAME_KINDS];
     GArray *verbs;
+    GPtrArray *hosts; /* of GArray */
 };
 
 static void
@@ -33,6 +34,7 @@ sim_names_new(void)
     }
     self->verbs = g_array_new(FALSE, FALSE, sizeof(Verb));
     g_array_set_clear_func(self->verbs, verb_clear);
+    self->hosts = g_ptr_array_new_with_free_func((GDestroyNotify)g_array_unref);
     return self;
 }
 
@@ -56,6 +58,7 @@ sim_names_free(SimNames *names)
         g_ptr_array_unref(names->order[kind]);
     }
     g_array_unref(names->verbs);
+    g_ptr_array_unref(names->hosts);
     g_free(names);
 }
 
@@ -85,11 +88,20 @@ sim_names_at(const SimNames *names, SimNameKind kind, unsigned position)
     return position < names->order[kind]->len ? names->order[kind]->pdata[position] : NULL;
 }
 
+GArray *
+sim_names_host(const SimNames *names, unsigned index)
+{
+    while (names->hosts->len <= index) {
+        g_ptr_array_add(names->hosts, g_array_new(FALSE, FALSE, sizeof(unsigned)));
+    }
+    return names->hosts->pdata[index];
+}
+
 const char *
 sim_name_kind_text(SimNameKind kind)
 {
     static const char *const texts[SIM_NAME_KINDS] = {
-        "node", "site", "shard", "cluster", "fleet", "store", "line of the timeline",
+        "node", "site", "host", "shard", "cluster", "fleet", "store", "line of the timeline",
     };
 
     return texts[kind];

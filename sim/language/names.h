@@ -13,6 +13,7 @@
 typedef enum SimNameKind {
     SIM_NAME_NODE,
     SIM_NAME_SITE,
+    SIM_NAME_HOST,
     SIM_NAME_SHARD,
     SIM_NAME_CLUSTER,
     SIM_NAME_FLEET,
@@ -36,6 +37,9 @@ bool sim_names_add(SimNames *names, SimNameKind kind, const char *name, unsigned
 unsigned sim_names_find(const SimNames *names, SimNameKind kind, const char *name);
 /* All names of a kind, in order of adding. */
 const char *sim_names_at(const SimNames *names, SimNameKind kind, unsigned position);
+/* The nodes of the host that was added with this index, as an array of unsigned. It is empty at
+ * first. */
+GArray *sim_names_host(const SimNames *names, unsigned index);
 /* "node", "site", ... */
 const char *sim_name_kind_text(SimNameKind kind);
 /* The first word of line `index` of the timeline: "kill". */

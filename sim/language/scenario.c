@@ -5,6 +5,7 @@
 #include <nearest.h>
 #include <orrery/plant.h>
 #include <quantity.h>
+#include <redis_conf.h>
 #include <setting.h>
 #include <stdarg.h>
 #include <string.h>
@@ -260,8 +261,8 @@ override_path(SimReader *self, const char *key, ConfigPlace place)
     if (strchr(key, '.') != NULL) {
         return g_strdup(key);
     }
-    if (setting != NULL) {
-        return g_strdup_printf("cluster.settings.%s", setting->name);
+    if (setting != NULL || config_redis_is_other(key)) {
+        return g_strdup_printf("cluster.settings.%s", key); /* the name decides the unit */
     }
     if (g_strv_length(paths) > 1) {
         g_autofree char *all = g_strjoinv(", ", paths);
@@ -474,6 +475,16 @@ sim_scenario_load(const char *path, const SimOverrides *overrides, FILE *err, bo
         return NULL;
     }
     return sim_scenario_parse(path, text, size, overrides, err, color, exit_code);
+}
+
+const char *
+sim_scenario_server(const SimScenario *scenario)
+{
+    static const char *const names[] = {[ORR_LIKE_ORRERYD] = "simulated orreryd",
+                                        [ORR_LIKE_VALKEY] = "simulated like Valkey 9",
+                                        [ORR_LIKE_REDIS] = "simulated like Redis 7 and 8"};
+
+    return names[scenario->settings.like];
 }
 
 void

@@ -24,7 +24,7 @@
 #define SIM_CLIENTS_MAX 100000u
 #define SIM_TIMELINE_MAX 10000u
 #define SIM_BATCH_MAX 64u
-#define SIM_VARIANTS_MAX 32u
+#define SIM_VARIANTS_MAX 1024u
 
 typedef struct SimNodeSpec {
     const char *name;
@@ -33,6 +33,7 @@ typedef struct SimNodeSpec {
     unsigned cluster; /* index; 0 where there is one only */
     OrrRole role;     /* at the start */
     bool spare;       /* not started, in no member list: waits for `join` */
+    bool in_memory;   /* `appendonly: no`: its data ends with its process */
     uint32_t weight;  /* for the dealing of slots; 100 is usual */
     OrrSettings settings;
     SimWhere where;
@@ -327,6 +328,8 @@ typedef struct SimScenario {
     const SimClusterSpec *clusters; /* at least one */
     unsigned cluster_count;
     SimDeal deal;
+    const uint16_t *slot_owners; /* the shard of each slot, instead of `deal`; or NULL */
+    const char *unused_settings; /* names of Redis's that have no effect here; or NULL */
     SimSentence rebalance; /* SIM_COMMAND_REBALANCE_BOUNDED of `use`, or SIM_SENTENCE_NONE */
     OrrSettings settings;  /* what nodes have unless they have their own */
     bool formed; /* nodes know each other at time 0; false: only seeds, and MEET does it */
@@ -380,6 +383,8 @@ SimScenario *sim_scenario_parse_into(const char *name, const char *text, size_t 
 /* The file as a tree, with what --set changes; NULL: it is no YAML. */
 ConfigTree *sim_scenario_tree(const char *name, const char *text, size_t size,
                               const SimOverrides *overrides, ConfigProblems *problems);
+/* The server that a simulation of it shows, for reports: "simulated orreryd". */
+const char *sim_scenario_server(const SimScenario *scenario);
 void sim_scenario_free(SimScenario *scenario);
 
 #endif

@@ -1,6 +1,7 @@
 /* The section `cluster`: nodes, sites, clusters, shards, and how slots are dealt. */
 #include <boolean.h>
 #include <orrery/plant.h>
+#include <orrery/slots.h>
 #include <quantity.h>
 #include <string.h>
 
@@ -279,6 +280,43 @@ read_sites(SimReader *self, const ConfigNode *cluster)
     self->scenario->sites = sim_read_keep(self, sites, &self->scenario->site_count);
 }
 
+static void
+each_on_host(SimReader *self, const char *name, ConfigPlace place, void *context)
+{
+    unsigned node = known_node(self, name, place);
+
+    if (node != SIM_NAMES_NONE) {
+        g_array_append_val((GArray *)context, node);
+    }
+}
+
+static void
+read_hosts(SimReader *self, const ConfigNode *cluster)
+{
+    static const SimNameKind rivals[] = {SIM_NAME_SITE, SIM_NAME_SHARD, SIM_NAME_CLUSTER};
+    const ConfigNode *map = sim_read_child(cluster, "hosts");
+
+    if (map == NULL || !sim_read_is(self, map, CONFIG_NODE_MAP)) {
+        return;
+    }
+    for (unsigned i = 0; i < map->child_count; i++) {
+        const ConfigNode *node = map->children[i];
+
+        for (size_t k = 0; k < G_N_ELEMENTS(rivals); k++) {
+            if (sim_names_find(self->names, rivals[k], node->key) != SIM_NAMES_NONE) {
+                sim_read_problem(self, node->key_place, "`%s` is the name of a %s already",
+                                 node->key, sim_name_kind_text(rivals[k]));
+            }
+        }
+        for_each_name(self, node, each_on_host, sim_names_host(self->names, i));
+        if (sim_names_host(self->names, i)->len == 0) {
+            sim_read_problem(self, node->place, "names nobody");
+        } else {
+            (void)take_name(self, SIM_NAME_HOST, node->key, i, node->key_place);
+        }
+    }
+}
+
 /* All nodes are one cluster unless the file tells several apart. */
 static void
 read_clusters(SimReader *self, const ConfigNode *cluster)
@@ -487,10 +525,70 @@ read_weights(SimReader *self, const ConfigNode *cluster)
     }
 }
 
-/* One of a few words; the index, or `standard`. */
-static unsigned
-read_word(SimReader *self, const ConfigNode *map, const char *key, const char *const *words,
-          unsigned standard)
+static void
+read_ranges(SimReader *self, const ConfigNode *node, unsigned shard, uint16_t *owners)
+{
+    SimWords words = sim_words_of_node(self->arena, node);
+
+    for (size_t i = 0; i < words.count; i++) {
+        g_auto(GStrv) ends = g_strsplit(words.tokens[i].text, "..", 2);
+        guint64 first = 0;
+        guint64 last = 0;
+
+        if (ends[0] == NULL ||
+            !g_ascii_string_to_unsigned(ends[0], 10, 0, ORR_SLOT_COUNT - 1, &first, NULL) ||
+            !g_ascii_string_to_unsigned(ends[ends[1] != NULL], 10, first, ORR_SLOT_COUNT - 1,
+                                        &last, NULL)) {
+            sim_read_problem(self, sim_words_place(&words, i),
+                             "`%s` is neither a slot nor a range such as 0..16383",
+                             words.tokens[i].text);
+            continue;
+        }
+        for (unsigned slot = (unsigned)first; slot <= last; slot++) {
+            if (owners[slot] != ORR_SLOT_UNOWNED) {
+                sim_read_problem(self, sim_words_place(&words, i), "slot %u is given twice",
+                                 slot);
+                break;
+            }
+            owners[slot] = (uint16_t)shard;
+        }
+    }
+}
+
+/* `slots: {a: 0..99 200, b: 100..199 201..16383}` */
+static void
+read_slot_owners(SimReader *self, const ConfigNode *map)
+{
+    uint16_t *owners = sim_arena_new0(self->arena, uint16_t, ORR_SLOT_COUNT);
+    size_t problems = config_problems_count(self->problems);
+
+    memset(owners, 0xff, ORR_SLOT_COUNT * sizeof *owners);
+    self->scenario->slot_owners = owners;
+    if (self->scenario->cluster_count > 1) {
+        sim_read_problem(self, map->key_place, "a map of slots is for one cluster only");
+    }
+    for (size_t i = 0; i < map->child_count; i++) {
+        const ConfigNode *node = map->children[i];
+        unsigned shard = sim_names_find(self->names, SIM_NAME_SHARD, node->key);
+
+        if (shard == SIM_NAMES_NONE) {
+            sim_read_problem(self, node->key_place, "no shard is called `%s`", node->key);
+        } else if (sim_read_is(self, node, CONFIG_NODE_TEXT)) {
+            read_ranges(self, node, shard, owners);
+        }
+    }
+    for (unsigned slot = 0;
+         slot < ORR_SLOT_COUNT && config_problems_count(self->problems) == problems; slot++) {
+        if (owners[slot] == ORR_SLOT_UNOWNED) {
+            sim_read_problem(self, map->key_place, "slot %u has no shard; all 16384 need one",
+                             slot);
+        }
+    }
+}
+
+unsigned
+sim_read_word(SimReader *self, const ConfigNode *map, const char *key, const char *const *words,
+              unsigned standard)
 {
     const ConfigNode *node = sim_read_child(map, key);
     g_autofree char *all = g_strjoinv(", ", (char **)(uintptr_t)words);
@@ -519,13 +617,21 @@ sim_read_cluster(SimReader *self)
     if (cluster == NULL) {
         sim_read_problem(self, root->place, "`cluster:` is missing: which nodes there are");
     } else if (sim_read_is(self, cluster, CONFIG_NODE_MAP)) {
+        const ConfigNode *slots = sim_read_child(cluster, "slots");
+
         read_nodes(self, cluster);
         read_sites(self, cluster);
         read_clusters(self, cluster);
         read_shards(self, cluster);
         read_weights(self, cluster);
-        self->scenario->deal = (SimDeal)read_word(self, cluster, "slots", deals, SIM_DEAL_EVEN);
-        self->scenario->formed = read_word(self, cluster, "formed", no_yes, 1) == 1;
+        read_hosts(self, cluster);
+        if (slots != NULL && slots->kind == CONFIG_NODE_MAP) {
+            read_slot_owners(self, slots);
+        } else {
+            self->scenario->deal =
+                (SimDeal)sim_read_word(self, cluster, "slots", deals, SIM_DEAL_EVEN);
+        }
+        self->scenario->formed = sim_read_word(self, cluster, "formed", no_yes, 1) == 1;
     }
     self->scenario->nodes = sim_read_keep(self, self->nodes, &self->scenario->node_count);
     self->nodes = NULL;

@@ -304,7 +304,7 @@ read_term(SimReader *self, const SimWords *words, size_t *at, bool *holds)
     if (text == NULL && *at < words->count) {
         text = words->tokens[(*at)++].text;
     }
-    if (text == NULL || !config_setting_read(setting, text, &value, &why)) {
+    if (text == NULL || !config_setting_read_as(setting, sides[0], text, &value, &why)) {
         sim_read_problem(self, place, "`%s` %s", text == NULL ? word : text,
                          text == NULL ? "needs a value here" : why);
         return false;

@@ -60,6 +60,10 @@ ConfigNode *sim_read_child(const ConfigNode *map, const char *key);
 const char *sim_read_text(SimReader *self, const ConfigNode *map, const char *key);
 /* A duration in a text child. True if it is there and right. */
 bool sim_read_time(SimReader *self, const ConfigNode *map, const char *key, OrrTime *time);
+/* The index of a text child among `words`; `standard` if it is not there, or (a problem)
+ * another word. */
+unsigned sim_read_word(SimReader *self, const ConfigNode *map, const char *key,
+                       const char *const *words, unsigned standard);
 /* Is it a map (a list, a text)? If not, a problem. */
 bool sim_read_is(SimReader *self, const ConfigNode *node, ConfigNodeKind kind);
 /* A problem for each child of `map` that is no key under `parent` in the table of keys. */

@@ -2,6 +2,7 @@
 #include "scenario_settings.h"
 
 #include <orrery/plant.h>
+#include <redis_conf.h>
 #include <setting.h>
 #include <string.h>
 
@@ -99,6 +100,9 @@ read_setting(SimReader *self, const ConfigNode *node, int64_t *value)
     const char *near = setting == NULL ? config_setting_nearest(node->key) : NULL;
     g_autofree char *why = NULL;
 
+    if (setting == NULL && config_redis_is_other(node->key)) {
+        return NULL; /* read_redis_setting() takes it */
+    }
     if (setting == NULL && near != NULL) {
         sim_read_problem(self, node->key_place, "there is no setting `%s`; did you mean `%s`?",
                          node->key, near);
@@ -113,11 +117,66 @@ read_setting(SimReader *self, const ConfigNode *node, int64_t *value)
     if (node->none || !sim_read_is(self, node, CONFIG_NODE_TEXT)) {
         return NULL;
     }
-    if (!config_setting_read(setting, node->text, value, &why)) {
+    if (!config_setting_read_as(setting, node->key, node->text, value, &why)) {
         sim_read_problem(self, node->place, "`%s` %s", node->text, why);
         return NULL;
     }
     return setting;
+}
+
+static void
+note_unused(SimReader *self, const char *name)
+{
+    const char *before = self->scenario->unused_settings;
+    g_auto(GStrv) names = g_strsplit(before != NULL ? before : "", ", ", -1);
+
+    if (!g_strv_contains((const char *const *)names, name)) {
+        self->scenario->unused_settings =
+            before == NULL ? sim_arena_text(self->arena, name)
+                           : sim_arena_format(self->arena, "%s, %s", before, name);
+    }
+}
+
+static void
+apply_validity(OrrSettings *settings, guint64 factor)
+{
+    settings->unsafe_promotion = factor == 0;
+    settings->replica_validity_ns = (OrrTime)factor * settings->node_timeout_ns;
+}
+
+/* Of Redis's other settings two change a failover of Redis, and none changes one of orreryd.
+ * `member` is NULL for all nodes. Call it when the nodes have their timeouts. */
+static void
+read_redis_setting(SimReader *self, const ConfigNode *map, const ConfigNode *node,
+                   const bool *member)
+{
+    static const char *const no_yes[] = {"no", "yes", NULL};
+    bool is_log = strcmp(node->key, "appendonly") == 0;
+    bool is_factor = g_str_has_suffix(node->key, "-validity-factor");
+    guint64 value = 0;
+
+    if (config_setting_find(node->key) != NULL || !config_redis_is_other(node->key)) {
+        return;
+    }
+    if (self->scenario->settings.like == ORR_LIKE_ORRERYD || !(is_log || is_factor)) {
+        note_unused(self, node->key);
+        return;
+    }
+    if (is_log) {
+        value = sim_read_word(self, map, node->key, no_yes, 1);
+    } else if (sim_read_is(self, node, CONFIG_NODE_TEXT) &&
+               !g_ascii_string_to_unsigned(node->text, 10, 0, CONFIG_VALIDITY_FACTOR_MAX,
+                                           &value, NULL)) {
+        sim_read_problem(self, node->place, "`%s` is no number from 0 to %u", node->text,
+                         CONFIG_VALIDITY_FACTOR_MAX);
+    }
+    for (unsigned i = 0; i < self->scenario->node_count; i++) {
+        if (is_log && (member == NULL || member[i])) {
+            node_at(self, i)->in_memory = value == 0;
+        } else if (member == NULL || member[i]) {
+            apply_validity(&node_at(self, i)->settings, value);
+        }
+    }
 }
 
 /* `n1..n3: {unsafe-promotion: yes}` */
@@ -145,6 +204,9 @@ read_settings_of(SimReader *self, const ConfigNode *map)
                 config_setting_apply(setting, value, &node_at(self, j)->settings);
             }
         }
+    }
+    for (size_t i = 0; i < map->child_count; i++) {
+        read_redis_setting(self, map, map->children[i], who != NULL ? member : NULL);
     }
 }
 
@@ -193,12 +255,28 @@ read_voters(SimReader *self, const ConfigNode *cluster)
     }
 }
 
+static void
+refuse_mixture(SimReader *self)
+{
+    const OrrSettings *settings = &self->scenario->settings;
+
+    if (settings->like != ORR_LIKE_ORRERYD &&
+        (settings->coordination != ORR_COORDINATION_EPOCH_VOTE || settings->active_replica ||
+         settings->replication != ORR_REPLICATION_ASYNC)) {
+        sim_read_problem(
+            self, sim_read_child(config_tree_root(self->tree), "like")->place,
+            "this server has only coordination `epoch-vote` and replication `async`; "
+            "say `like: orreryd` for the others");
+    }
+}
+
 void
 sim_read_settings(SimReader *self, const ConfigNode *cluster)
 {
     const ConfigNode *map = NULL;
 
-    self->scenario->settings = orr_settings_default();
+    self->scenario->settings = orr_settings_like((OrrLike)sim_read_word(
+        self, config_tree_root(self->tree), "like", config_like_words, ORR_LIKE_ORRERYD));
     if (cluster != NULL && cluster->kind == CONFIG_NODE_MAP) {
         map = sim_read_child(cluster, "settings");
         map = map != NULL && sim_read_is(self, map, CONFIG_NODE_MAP) ? map : NULL;
@@ -208,9 +286,15 @@ sim_read_settings(SimReader *self, const ConfigNode *cluster)
     if (map != NULL) {
         read_settings_of_all(self, map);
     }
+    refuse_mixture(self);
     self->scenario->settings.planted = planted(self->overrides);
     for (unsigned i = 0; i < self->scenario->node_count; i++) {
         node_at(self, i)->settings = self->scenario->settings;
+    }
+    for (size_t i = 0; map != NULL && i < map->child_count; i++) {
+        if (map->children[i]->kind != CONFIG_NODE_MAP) {
+            read_redis_setting(self, map, map->children[i], NULL);
+        }
     }
     for (size_t i = 0; map != NULL && i < map->child_count; i++) {
         if (map->children[i]->kind == CONFIG_NODE_MAP) {

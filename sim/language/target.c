@@ -15,8 +15,8 @@ static const char *const role_words[] = {
 void
 sim_target_offer(const SimNames *names, ConfigNearest *nearest)
 {
-    static const SimNameKind kinds[] = {SIM_NAME_NODE, SIM_NAME_SITE, SIM_NAME_SHARD,
-                                        SIM_NAME_CLUSTER, SIM_NAME_FLEET};
+    static const SimNameKind kinds[] = {SIM_NAME_NODE,  SIM_NAME_SITE,    SIM_NAME_HOST,
+                                        SIM_NAME_SHARD, SIM_NAME_CLUSTER, SIM_NAME_FLEET};
 
     for (size_t i = 0; i < G_N_ELEMENTS(kinds); i++) {
         const char *name = NULL;
@@ -307,6 +307,24 @@ node_range(SimParse *parse, const char *word)
     return target;
 }
 
+/* A host stands for the list of its nodes. */
+static SimTarget *
+host_nodes(SimParse *parse, unsigned host)
+{
+    const GArray *nodes = sim_names_host(parse->names, host);
+    SimTarget **items = sim_arena_new0(parse->arena, SimTarget *, nodes->len + 1);
+    SimTarget *target = target_new(parse, SIM_TARGET_UNION, 0);
+
+    for (guint i = 0; i < nodes->len; i++) {
+        items[i] = target_new(parse, SIM_TARGET_NODE, g_array_index(nodes, unsigned, i));
+        items[i]->text = sim_names_at(parse->names, SIM_NAME_NODE, items[i]->index);
+    }
+    parse->at++;
+    target->items = items;
+    target->item_count = nodes->len;
+    return target;
+}
+
 /* n9 where there are n1 to n5: meant as a node, whatever else could have stood here. */
 static bool
 looks_like_a_node(const SimNames *names, const char *word)
@@ -334,6 +352,9 @@ read_name(SimParse *parse)
 
     if (word != NULL && strstr(word, "..") != NULL && !g_ascii_isdigit(word[0])) {
         return node_range(parse, word);
+    }
+    if (word != NULL && sim_names_find(parse->names, SIM_NAME_HOST, word) != SIM_NAMES_NONE) {
+        return host_nodes(parse, sim_names_find(parse->names, SIM_NAME_HOST, word));
     }
     for (size_t i = 0; word != NULL && i < G_N_ELEMENTS(kinds); i++) {
         unsigned index = sim_names_find(parse->names, kinds[i].name, word);

@@ -546,7 +546,7 @@ read_setting(SimParse *parse, const char *word, SimSetting *out)
                                                   "`%s`?",
                                                   name, near));
     }
-    if (!config_setting_read(setting, equal + 1, &out->value, &why)) {
+    if (!config_setting_read_as(setting, name, equal + 1, &out->value, &why)) {
         return sim_parse_fail(parse, g_strdup_printf("`%s` %s", equal + 1, why));
     }
     out->setting = setting;

@@ -113,10 +113,16 @@ sim_report_setup(FILE *out, const SimWorld *world)
         sim_report_app_setup(out, world);
         return;
     }
+    if (world->live == NULL) {
+        fprintf(out, "%s: ", sim_scenario_server(world->scenario));
+    }
     fprintf(out, "%s, voters %s, %s, node timeout %.3g s\n", coordination, voters, replication,
             (double)settings->node_timeout_ns / 1e9);
     if (world->live != NULL) {
         sim_live_notes(world->live, out);
+    }
+    if (world->scenario->unused_settings != NULL) {
+        fprintf(out, "settings without effect here: %s\n", world->scenario->unused_settings);
     }
 }
 
@@ -335,6 +341,9 @@ print_verdict(FILE *out, const SimWorld *world, const SimReportFacts *facts)
             paint(color, SIM_COLOR_OFF), result->exit_code);
     if (result->exit_code == SIM_EXIT_HELD) {
         print_doubts(out, world);
+    }
+    if (facts->options->verbosity < 0 && world->live == NULL) {
+        fprintf(out, "  %s", sim_scenario_server(world->scenario));
     }
     fprintf(out, "  seed %" PRIu64 "  digest %016" PRIx64 "\n", result->seed, result->digest);
     if (facts->options->repeat != NULL) {

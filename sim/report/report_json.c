@@ -153,6 +153,9 @@ sim_json_verdict(const SimJson *json, const SimRunResult *result, const char *re
 
     cli_json_text(line, "type", "verdict");
     cli_json_text(line, "scenario", json->world->scenario->name);
+    if (json->world->live == NULL) {
+        cli_json_text(line, "server", sim_scenario_server(json->world->scenario));
+    }
     cli_json_int(line, "exit_code", result->exit_code);
     cli_json_uint(line, "seed", result->seed);
     cli_json_digest(line, "digest", result->digest);

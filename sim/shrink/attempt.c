@@ -37,7 +37,7 @@ sim_shrink_interrupted(void)
 static bool
 may_go(const char *section)
 {
-    static const char *const stay[] = {"scenario", "version", "run",        "seed",
+    static const char *const stay[] = {"scenario", "version", "like",       "run", "seed",
                                        "always",   "finally", "eventually", NULL};
 
     return section == NULL || !g_strv_contains(stay, section);

@@ -1,4 +1,5 @@
 /* The parts of a file that shrinking must keep: pinned lines, and the premises of the check. */
+#include <setting.h>
 #include <string.h>
 
 #include "judge_state.h"
@@ -7,16 +8,37 @@
 /* A promise of the cluster rests on each of these keys. With the default in its place a check
  * may fail although no node has a bug. */
 static const char *const PREMISES[] = {
-    "active-replica",    "appendfsync",      "backlog-size",
-    "coordination",      "failover",         "forget",
-    "heartbeat",         "lww-absent-max",   "lww-clock-ahead",
-    "lww-compare-every", "lww-compare-rate", "lww-conflicts-max",
-    "max-voters",        "maxmemory-policy", "min-replicas-to-write",
-    "process-evidence",  "process-grace",    "rank-delay",
-    "read-level",        "reads-when-down",  "replica-ack",
-    "replica-validity",  "replication",      "require-full-coverage",
-    "slow-return",       "slow-threshold",   "slow-window",
-    "unsafe-promotion",  "voters",           NULL,
+    "active-replica",
+    "appendfsync",
+    "backlog-size",
+    "coordination",
+    "failover",
+    "forget",
+    "heartbeat",
+    "lww-absent-max",
+    "lww-clock-ahead",
+    "lww-compare-every",
+    "lww-compare-rate",
+    "lww-conflicts-max",
+    "max-voters",
+    "maxmemory-policy",
+    "min-replicas-to-write",
+    "process-evidence",
+    "process-grace",
+    "rank-delay",
+    "read-level",
+    "reads-when-down",
+    "replica-ack",
+    "replica-validity",
+    "replication",
+    "require-full-coverage",
+    "slow-return",
+    "slow-threshold",
+    "slow-window",
+    "unsafe-promotion",
+    "voters",
+    "appendonly",
+    NULL,
 };
 
 static const char *const PINNABLE[] = {"cluster",  "network",  "clocks", "disk", "store",
@@ -91,8 +113,11 @@ sim_shrink_remove_unpinned(SimDraft *list, guint from, guint to)
 static void
 mark_setting(SimDraft *piece, void *context)
 {
+    const ConfigSetting *setting = piece->key != NULL ? config_setting_find(piece->key) : NULL;
+
     (void)context;
-    piece->premise |= piece->key != NULL && g_strv_contains(PREMISES, piece->key);
+    piece->premise |= piece->key != NULL &&
+                      g_strv_contains(PREMISES, setting != NULL ? setting->name : piece->key);
 }
 
 /* The answers that a script expects depend on the commands of the scripts before it. */

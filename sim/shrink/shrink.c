@@ -249,10 +249,10 @@ try_plain_machines(SimShrink *self)
 static void
 put_in_order(SimDraft *draft, uint64_t seed)
 {
-    static const char *const order[] = {"scenario", "version",  "seed",       "run",
-                                        "cluster",  "network",  "clocks",     "disk",
-                                        "store",    "workload", "timeline",   "chaos",
-                                        "settle",   "always",   "eventually", "finally"};
+    static const char *const order[] = {"scenario",   "version",  "like",   "seed",   "run",
+                                        "cluster",    "network",  "clocks", "disk",   "store",
+                                        "workload",   "timeline", "chaos",  "settle", "always",
+                                        "eventually", "finally"};
 
     g_autofree char *number = g_strdup_printf("%" G_GUINT64_FORMAT, seed);
 

@@ -15,8 +15,8 @@ typedef struct Piece {
 static bool
 may_go(const SimDraft *piece)
 {
-    static const char *const stay[] = {"nodes",    "shards", "node-timeout",
-                                       "detector", "at",     NULL};
+    static const char *const stay[] = {
+        "nodes", "shards", "node-timeout", "cluster-node-timeout", "detector", "at", NULL};
     bool may = !piece->pinned && !piece->premise &&
                (piece->key == NULL || !g_strv_contains(stay, piece->key));
 

@@ -128,6 +128,9 @@ end_process(SimWorld *world, SimStrike *strike, SimHost *host)
     if (power && fate == SIM_DISK_KEEP) {
         fate = SIM_DISK_LOSE_UNSYNCED;
     }
+    if (host->spec->in_memory && fate != SIM_DISK_LOSE_ALL) {
+        fate = SIM_DISK_LOSE_DATA;
+    }
     if (world->live != NULL && stop && sim_host_lives(host)) {
         world->processes->stop(host);
     }
@@ -185,7 +188,8 @@ sim_fault_try_exit(SimWorld *world, uint32_t index, SimHost *host)
 static void
 stop_process(SimWorld *world, SimStrike *strike, SimHost *host)
 {
-    if (!sim_host_is_simulated(host) || !sim_sentence_has(strike->command, SIM_PART_CHOICE)) {
+    if (!sim_host_is_simulated(host) || !sim_sentence_has(strike->command, SIM_PART_CHOICE) ||
+        host->config.settings.like != ORR_LIKE_ORRERYD) { /* They do not hand over. */
         end_process(world, strike, host);
         return;
     }

@@ -154,6 +154,12 @@ deal_slots(SimWorld *world, uint32_t cluster)
     g_autofree OrrBytes *names = g_new(OrrBytes, scenario->shard_count + 1);
     uint32_t count = 0;
 
+    if (scenario->slot_owners != NULL) {
+        for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+            owner[slot] = scenario->slot_owners[slot];
+        }
+        return;
+    }
     for (uint32_t i = 0; i < scenario->shard_count; i++) {
         if (scenario->shards[i].cluster == cluster) {
             names[count] = orr_bytes_of_string(scenario->shards[i].name);
