@@ -72,7 +72,8 @@ if get_option('simulator')
   endif
   # `link_depends` makes `ninja orrery` build the programs that it starts.
   orrery_exe = executable('orrery', 'program/main.c', link_depends: helpers,
-    dependencies: [sim_dep, tools_audit_dep, tools_top_dep, tools_place_dep, tools_launch_dep,
+    dependencies: [sim_dep, tools_audit_dep, tools_top_dep, tools_import_dep,
+                   tools_place_dep, tools_launch_dep,
                    tools_health_launch_dep, tools_warm_dep], install: true)
   # tells the program in this build directory where its scenarios are; not installed
   configure_file(output: 'orrery-sources', input: 'cli/sources.in',

@@ -12,6 +12,8 @@ orrery - simulate failures of a cluster
 
 *orrery* compare [options] FILE...
 
+*orrery* import [options] HOST:PORT|FILE
+
 *orrery* naive [options] FILE...
 
 *orrery* shrink [options] FILE
@@ -56,7 +58,8 @@ orrery - simulate failures of a cluster
 
 This program runs a cluster on a simulated network, with the code that *orreryd*(1) runs on real machines. A scenario file says
 what the cluster consists of, what happens to it, and what must hold; see *orrery-scenario*(5). All random choices come from a seed:
-the same file and seed give the same run, byte for byte, on every machine.
+the same file and seed give the same run, byte for byte, on every machine. With _like: valkey_ or _like: redis_ the nodes
+follow the timers and rules of failover of that server. Each report names the server that it simulates.
 
 FILE is a path, or the name of a scenario that comes with *orrery*, such as _first-steps_. A file at that path, or at that path with
 _.yaml_ appended, comes first.
@@ -82,6 +85,13 @@ _.yaml_ appended, comes first.
 	Runs each variant that a file names under _variants:_ with the same seeds, and prints a table with a column for each:
 	the medians of the numbers under _measure:_, and the result of each expectation. The exit code is the worst of all
 	runs. The other commands use the first variant, or the one that _--set variant=NAME_ chooses.
+	More than five variants get a line each, with the expectations that failed.
+
+*import*
+	Prints a scenario of a Redis, Valkey or *orreryd*(1) cluster: its shards, slots, hosts, zones, the settings that bear on
+	failures, and its rough load. The variants are the loss and the isolation of each host and zone, for *compare*. HOST:PORT is
+	any node; the nodes are only asked CLUSTER NODES, INFO and CONFIG GET, and never for a password. FILE is what CLUSTER NODES
+	printed, or a nodes.conf; _-_ is standard input.
 
 *naive*
 	Runs the naive variants that a file names under _naive:_. In at least one seed each variant must fail the expectation
@@ -303,6 +313,21 @@ _.yaml_ appended, comes first.
 
 *-V*, *--version*
 	Show the version.
+
+# OPTIONS OF IMPORT
+
+The options of connections apply, too.
+
+*--config* FILE
+	A redis.conf or valkey.conf. Its settings apply to all nodes, and win over what the nodes say. Repeat the option for files
+	that it includes.
+
+*--zones* NODE=ZONE,...
+	Zones of nodes that have no _availability-zone_. NODE is an IP address, IP:PORT or an announced host name.
+
+*--like* valkey|redis|orreryd
+	The server that the scenario simulates. By default it is the one that answers. For a FILE it is _redis_, or _valkey_ if the
+	path of *--config* has that word.
 
 # OPTIONS OF PLAN
 
@@ -770,7 +795,7 @@ _./dev install_ in the sources installs *orrery*, and _./dev package_ builds Deb
 # LIMITS
 
 A scenario file has at most 200,000 values, 16 levels, and 10,000 lines in its timeline. The first 200 mistakes are reported. It
-can describe 4,096 nodes, fleets of 100,000 clients each, and partitions with 16 sides. A simulated node takes 0.2 MB, and 1 kB for
+can describe 4,096 nodes, 1,024 variants, fleets of 100,000 clients each, and partitions with 16 sides. A simulated node takes 0.2 MB, and 1 kB for
 each other node that it knows: 1,000 nodes take 1.2 GB, 4,000 nodes 16 GB. A run that does not fit into memory is refused before it
 begins, and *sweep* runs only as many seeds at once as fit.
 

@@ -41,6 +41,10 @@ if get_option('daemon')
     test('live_warm_' + part, find_program('live_warm.py'), args: [orrery_exe, orreryd_exe, part],
       suite: ['tools', 'servers'], timeout: 240)
   endforeach
+  foreach part : ['files', 'servers']
+    test('live_import_' + part, find_program('live_import.py'), args: [orrery_exe, orreryd_exe, part],
+      suite: ['tools', 'servers'], timeout: 240)
+  endforeach
   test('live_copy', find_program('live_copy.py'), args: [orrery_exe, orreryd_exe],
     suite: ['tools', 'servers'], timeout: 240)
   foreach part : ['databases', 'formats', 'vectors', 'limits', 'members']

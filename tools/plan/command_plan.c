@@ -20,20 +20,6 @@ const SimOption sim_command_plan_options[] = {
     {NULL, 0, NULL, NULL},
 };
 
-static SimPlanNodes *
-read_nodes(const char *path, GError **error)
-{
-    bool piped = path == NULL || strcmp(path, "-") == 0;
-    size_t size = 0;
-    g_autofree char *text = sim_fault_read_text(piped ? NULL : path, &size, error);
-
-    if (text == NULL && !piped && strchr(path, ':') != NULL) {
-        g_prefix_error(error, "this is neither an address such as 127.0.0.1:7001 nor a file: ");
-    }
-    return text == NULL ? NULL
-                        : sim_plan_nodes_parse(piped ? "standard input" : path, text, error);
-}
-
 static bool
 read_figures(SimPlanFigures *figures, const SimOptions *options, GError **error)
 {
@@ -84,7 +70,7 @@ plan_file(const SimOptions *options, const char *path)
 {
     g_autofree SimPlanFigures *figures = sim_plan_figures_new();
     GError *error = NULL;
-    g_autoptr(SimPlanNodes) nodes = read_nodes(path, &error);
+    g_autoptr(SimPlanNodes) nodes = sim_plan_nodes_read(path, &error);
     OrrPlan *plan = NULL;
     int status;
 
@@ -130,14 +116,6 @@ plan_cluster(const SimOptions *options, const char *address)
     return status;
 }
 
-/* A file of that name comes first. */
-static bool
-is_cluster(const char *word)
-{
-    return word != NULL && sim_access_is_address(word) &&
-           !g_file_test(word, G_FILE_TEST_EXISTS);
-}
-
 int
 sim_command_plan(int count, char **words)
 {
@@ -152,9 +130,9 @@ sim_command_plan(int count, char **words)
         return sim_options_usage("plan", "one file or address, please, not '%s' as well",
                                  given[1]);
     }
-    if (!is_cluster(given[0]) && sim_options_has(options, "measure")) {
+    if (!sim_plan_is_cluster(given[0]) && sim_options_has(options, "measure")) {
         return sim_options_usage("plan", "--measure needs the address of a cluster");
     }
-    return is_cluster(given[0]) ? plan_cluster(options, given[0])
-                                : plan_file(options, given[0]);
+    return sim_plan_is_cluster(given[0]) ? plan_cluster(options, given[0])
+                                         : plan_file(options, given[0]);
 }

@@ -23,6 +23,7 @@ clear_node(gpointer data)
     g_free(node->address);
     g_free(node->host);
     g_free(node->ip);
+    g_free(node->zone);
 }
 
 static void
@@ -111,6 +112,8 @@ read_address(SimPlanNode *node, const SimNodeLine *line)
     node->address = line->ip != NULL ? config_brief(line->address) : g_strdup(node->id);
     node->ip = line->ip != NULL ? config_brief(line->ip) : NULL;
     node->port = line->port;
+    node->zone = g_strdup(line->zone);
+    node->no_failover = sim_node_line_has(line, "nofailover");
     if (line->host_name != NULL) {
         node->host = g_strconcat(line->host_name, strrchr(line->address, ':'), NULL);
     }
@@ -136,6 +139,7 @@ read_node(SimPlanNodes *self, const char *text, const Place *place, GError **err
     if (sim_node_line_has(line, "slave")) {
         read_address(&node, line);
         g_strlcpy(node.primary, line->primary, sizeof node.primary);
+        node.failed = sim_node_line_has(line, "fail") || sim_node_line_has(line, "noaddr");
         g_array_append_val(self->replicas, node);
         return true;
     }
@@ -226,6 +230,27 @@ SimPlanNodes *
 sim_plan_nodes_parse_broken(const char *text)
 {
     return parse("CLUSTER NODES", text, true, NULL);
+}
+
+SimPlanNodes *
+sim_plan_nodes_read(const char *path, GError **error)
+{
+    bool piped = path == NULL || strcmp(path, "-") == 0;
+    size_t size = 0;
+    g_autofree char *text = sim_fault_read_text(piped ? NULL : path, &size, error);
+
+    if (text == NULL && !piped && strchr(path, ':') != NULL) {
+        g_prefix_error(error, "this is neither an address such as 127.0.0.1:7001 nor a file: ");
+    }
+    return text == NULL ? NULL
+                        : sim_plan_nodes_parse(piped ? "standard input" : path, text, error);
+}
+
+bool
+sim_plan_is_cluster(const char *word)
+{
+    return word != NULL && sim_access_is_address(word) &&
+           !g_file_test(word, G_FILE_TEST_EXISTS);
 }
 
 /* A better match hides the worse ones. */

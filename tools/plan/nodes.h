@@ -14,11 +14,13 @@ typedef struct SimPlanNode {
     char *address; /* ip:port, or the id if there is none; for people */
     char *host;    /* the announced host name with port, or NULL */
     char *ip;      /* where it can be reached; NULL: at the address of whoever told of it */
+    char *zone;    /* that its entry names; or NULL */
     uint16_t port; /* 0: it has no address */
     char id[ORR_ID_HEX_SIZE + 1];
     char primary[ORR_ID_HEX_SIZE + 1]; /* of a replica */
     bool failed;                       /* also a suspected node without slots */
     bool suspected;                    /* flagged `fail?` */
+    bool no_failover;                  /* flagged `nofailover` */
     /* The next seven are known only of a live node. */
     bool drained;          /* an earlier plan took all its slots, and it was not added since */
     bool evicts;           /* it deletes keys when it is full */
@@ -50,7 +52,7 @@ typedef struct SimPlanNodes {
     GArray *nodes;  /* of SimPlanNode */
     GArray *shards; /* of OrrPlanShard */
     uint16_t owner[ORR_SLOT_COUNT];
-    GArray *replicas; /* of SimPlanNode; only to explain why a name is no primary */
+    GArray *replicas; /* of SimPlanNode */
     GPtrArray *zones; /* names */
     GArray *open;     /* of SimPlanOpen; only of the node that told */
     GArray *warnings; /* of SimPlanWarning, about the latest plan */
@@ -61,6 +63,10 @@ typedef struct SimPlanNodes {
 SimPlanNodes *sim_plan_nodes_parse(const char *path, const char *text, GError **error);
 /* The same, but failed nodes may own slots: only to learn of nodes. NULL after a mistake. */
 SimPlanNodes *sim_plan_nodes_parse_broken(const char *text);
+/* Reads and parses a file. NULL and "-" are standard input. */
+SimPlanNodes *sim_plan_nodes_read(const char *path, GError **error);
+/* True if a word of the command line is an address. A file of that name comes first. */
+bool sim_plan_is_cluster(const char *word);
 void sim_plan_nodes_free(SimPlanNodes *self);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(SimPlanNodes, sim_plan_nodes_free)
 

@@ -70,12 +70,18 @@ read_slots(SimNodeLine *line, const char *word)
 static void
 read_endpoint(SimNodeLine *line)
 {
+    static const char ZONE[] = ",availability-zone=";
     g_auto(GStrv) parts = g_strsplit(line->endpoint, ",", 3);
+    const char *zone = strstr(line->endpoint, ZONE);
 
     line->address = g_strndup(line->endpoint, strcspn(line->endpoint, "@,"));
     line->ip = sim_node_address_read(line->endpoint, &line->port);
     if (parts[1] != NULL && parts[1][0] != '\0' && strchr(parts[1], '=') == NULL) {
         line->host_name = g_strdup(parts[1]);
+    }
+    zone = zone != NULL ? zone + strlen(ZONE) : "";
+    if (strcspn(zone, ",") > 0) {
+        line->zone = g_strndup(zone, strcspn(zone, ","));
     }
 }
 
@@ -130,6 +136,7 @@ sim_node_line_free(SimNodeLine *line)
         g_free(line->address);
         g_free(line->ip);
         g_free(line->host_name);
+        g_free(line->zone);
         g_array_unref(line->ranges);
         g_array_unref(line->open);
         g_strfreev(line->flags);

@@ -31,6 +31,7 @@ typedef struct SimNodeLine {
     char *ip;             /* NULL: the node is at the address of the server that answered */
     uint16_t port;        /* 0: it has no address */
     char *host_name;      /* that it announces; or NULL */
+    char *zone;           /* from a nodes.conf of Valkey; or NULL */
     const char *primary;  /* the id that a replica follows; or "" */
     uint64_t epoch;
     GArray *ranges;        /* of OrrSlotRange */
