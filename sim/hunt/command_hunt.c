@@ -269,6 +269,8 @@ print_causes(const Hunt *self)
 static void
 print_summary(const Hunt *self)
 {
+    const char *server = self->sets.app != NULL ? SIM_SERVER_APP : SIM_SERVER_OWN;
+
     if (self->json) {
         GString *json = cli_json_begin();
 
@@ -276,7 +278,7 @@ print_summary(const Hunt *self)
             sim_coverage_print_json(&self->coverage, stdout);
         }
         cli_json_text(json, "type", "verdict");
-        cli_json_text(json, "server", "simulated orreryd");
+        cli_json_text(json, "server", server);
         cli_json_int(json, "exit_code", self->worst);
         cli_json_uint(json, "runs", self->finished);
         cli_json_uint(json, "failed", self->failed);
@@ -293,10 +295,10 @@ print_summary(const Hunt *self)
         sim_coverage_print(&self->coverage, self->verbose, stdout);
     }
     printf("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs held, %" G_GUINT64_FORMAT
-           " failed, causes: %u (simulated orreryd, %.1f s); continue with --seed "
+           " failed, causes: %u (%s, %.1f s); continue with --seed "
            "%" G_GUINT64_FORMAT "\n",
            self->finished - self->failed, self->finished, self->failed, cause_count(self),
-           seconds_of(self), self->next_seed);
+           server, seconds_of(self), self->next_seed);
 }
 
 /* ---- the command */

@@ -480,11 +480,11 @@ sim_scenario_load(const char *path, const SimOverrides *overrides, FILE *err, bo
 const char *
 sim_scenario_server(const SimScenario *scenario)
 {
-    static const char *const names[] = {[ORR_LIKE_ORRERYD] = "simulated orreryd",
+    static const char *const names[] = {[ORR_LIKE_ORRERYD] = SIM_SERVER_OWN,
                                         [ORR_LIKE_VALKEY] = "simulated like Valkey 9",
                                         [ORR_LIKE_REDIS] = "simulated like Redis 7 and 8"};
 
-    return names[scenario->settings.like];
+    return scenario->app != NULL ? SIM_SERVER_APP : names[scenario->settings.like];
 }
 
 void

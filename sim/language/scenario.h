@@ -383,7 +383,9 @@ SimScenario *sim_scenario_parse_into(const char *name, const char *text, size_t 
 /* The file as a tree, with what --set changes; NULL: it is no YAML. */
 ConfigTree *sim_scenario_tree(const char *name, const char *text, size_t size,
                               const SimOverrides *overrides, ConfigProblems *problems);
-/* The server that a simulation of it shows, for reports: "simulated orreryd". */
+#define SIM_SERVER_OWN "simulated orreryd"
+#define SIM_SERVER_APP "a simulated program of your own"
+/* The server that a simulation of it shows, for reports: one of these two, or an imitation. */
 const char *sim_scenario_server(const SimScenario *scenario);
 void sim_scenario_free(SimScenario *scenario);
 

@@ -240,8 +240,9 @@ adapt(SimScenario *scenario)
 void
 sim_read_app(SimReader *self)
 {
-    static const char *const of_cache[] = {"workload", "store", NULL};
-    static const char *const of_app[] = {"nodes", "sites", "zones", "spares", "options", NULL};
+    static const char *const of_cache[] = {"workload", "store", "like", NULL};
+    static const char *const of_app[] = {"nodes",  "sites",   "zones", "hosts",
+                                         "spares", "options", NULL};
     const ConfigNode *root = config_tree_root(self->tree);
     const ConfigNode *cluster = sim_read_child(root, "cluster");
     const ConfigNode *options = cluster == NULL ? NULL : sim_read_child(cluster, "options");

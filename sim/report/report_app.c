@@ -15,7 +15,7 @@ sim_report_app_setup(FILE *out, const SimWorld *world)
 {
     const SimScenario *scenario = world->scenario;
 
-    fputs("a simulated program of your own", out);
+    fputs(SIM_SERVER_APP, out);
     for (const char *const *option = scenario->app_options; *option != NULL; option++) {
         fprintf(out, ", %s", *option);
     }
