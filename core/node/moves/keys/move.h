@@ -186,13 +186,14 @@ enum {
 };
 
 struct OrrMoves {
-    GArray *open;     /* of OrrOpenSlot, by slot */
-    GArray *gifts;    /* of OrrSlotsRecord: the last slots that were given away */
-    uint64_t number;  /* of the table; grows with every change */
-    uint64_t on_disk; /* the newest that is */
-    uint64_t epoch;   /* of the shard, at a replica: of the primary that told the table */
-    GArray *mates;    /* of OrrMate */
-    GArray *waits;    /* of OrrOpenWait */
+    GArray *open;         /* of OrrOpenSlot, by slot */
+    GArray *gifts;        /* of OrrSlotsRecord: the last slots that were given away */
+    uint64_t number;      /* of the table; grows with every change */
+    uint64_t on_disk;     /* the newest that is */
+    uint64_t epoch;       /* of the shard, at a replica: of the primary that told the table */
+    uint64_t incarnation; /* of the primary, when this replica got its table */
+    GArray *mates;        /* of OrrMate */
+    GArray *waits;        /* of OrrOpenWait */
     OrrTime tell_at;
     uint64_t members_seen; /* the members' change at which mates were looked at */
     uint64_t reign;        /* the shard epoch in which this node leads; 0: it does not */

@@ -155,6 +155,7 @@ orr_mates_on_table(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
             return;
         }
         learn_table(node, move, out);
+        moves->incarnation = peer->incarnation;
     }
     if (orr_open_needs_sync(node) ||
         (orr_node_range_totals(node).imports_running > 0 && !orr_node_may_lose_data(node))) {

@@ -194,7 +194,8 @@ orr_node_restore_moves(OrrNode *node, OrrBytes table)
         orr_map_hear_claim(node, &g_array_index(node->moves->gifts, OrrSlotsRecord, i),
                            ORR_MAP_STORED, NULL);
     }
-    node->moves->number = 1; /* there was one: its replicas may know of it */
+    /* Its replicas may know of another table. They ask for one with the number 1. */
+    node->moves->number = 2;
 }
 
 static void

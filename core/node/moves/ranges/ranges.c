@@ -480,13 +480,15 @@ step_move(OrrNode *node, OrrRangeMove *move, bool news)
     }
 }
 
-/* A primary that has never had a table sends none. This answer makes it send one. */
+/* A primary that has never had a table, or has lost it with its disk, sends none. This answer
+ * makes it send one. */
 static void
 ask_for_table(OrrNode *node)
 {
     const OrrMember *primary = orr_move_primary(node, orr_range_own_shard(node));
 
-    if (primary != NULL && node->moves->epoch != primary->shard->epoch) {
+    if (primary != NULL && (node->moves->epoch != primary->shard->epoch ||
+                            node->moves->incarnation != primary->incarnation)) {
         orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_OPEN_ACK,
                       &(OrrMove){.number = 1}, node->out);
     }
