@@ -8,11 +8,16 @@
 #define HISTORY_SIZE (64u << 10) /* bytes; the format cannot refer further back */
 #define WINDOW_SIZE (256u << 10)
 #define ACCELERATION 2 /* higher values save little time on JSON, and cost much space */
+/* A pipeline's block of these sizes has enough repetitions of its own. Without a history the
+ * library takes a third less time, and the result is a third larger. */
+#define ALONE_MIN_SIZE (2u << 10)
+#define ALONE_MAX_SIZE (60u << 10)
+#define ALONE_ACCELERATION 6
 
 /* The library needs the earlier blocks in memory, so the stream copies them into a window. */
 typedef struct Stream {
     LZ4_stream_t compressor;
-    size_t used; /* bytes of the window */
+    size_t used; /* bytes of the window; with 0, `compressor` is not initialised */
     char window[WINDOW_SIZE];
 } Stream;
 
@@ -22,7 +27,6 @@ new_stream(bool compresses)
     Stream *stream = g_new(Stream, 1);
 
     (void)compresses;
-    (void)LZ4_initStream(&stream->compressor, sizeof stream->compressor);
     stream->used = 0;
     return stream;
 }
@@ -33,6 +37,18 @@ keep_history(Stream *stream)
     stream->used = (size_t)LZ4_saveDict(&stream->compressor, stream->window, HISTORY_SIZE);
 }
 
+/* The history begins anew after this block. A reader need not know that. */
+static size_t
+compress_alone(Stream *stream, OrrBytes plain, uint8_t *packed, size_t room)
+{
+    int size = LZ4_compress_fast_extState(&stream->compressor, (const char *)plain.data,
+                                          (char *)packed, (int)plain.size, (int)room,
+                                          ALONE_ACCELERATION);
+
+    stream->used = 0;
+    return (size_t)MAX(size, 0);
+}
+
 static size_t
 compress(void *state, OrrBytes plain, uint8_t *packed, size_t room)
 {
@@ -40,6 +56,12 @@ compress(void *state, OrrBytes plain, uint8_t *packed, size_t room)
     const bool fits = plain.size <= WINDOW_SIZE - HISTORY_SIZE;
     const char *source = (const char *)plain.data;
 
+    if (plain.size >= ALONE_MIN_SIZE && plain.size <= ALONE_MAX_SIZE) {
+        return compress_alone(stream, plain, packed, room);
+    }
+    if (stream->used == 0) {
+        (void)LZ4_initStream(&stream->compressor, sizeof stream->compressor);
+    }
     if (fits) {
         if (stream->used + plain.size > WINDOW_SIZE) {
             keep_history(stream);

@@ -325,6 +325,31 @@ test_a_wrong_head_is_refused(void)
 }
 
 static void
+check_mixed_blocks(RigCodec codec)
+{
+    static const unsigned RECORDS[] = {1, 1, 1, 30, 600, 2000};
+    Store store = store_new(codec);
+
+    for (unsigned block = 0; block < 60; block++) {
+        for (unsigned left = RECORDS[orr_rng_below(&store.rng, G_N_ELEMENTS(RECORDS))];
+             left > 0; left--) {
+            put(&store, 100, false);
+        }
+        (void)flush(&store);
+    }
+    T_TRUE(comes_back(&store, codec.table));
+    store_free(&store);
+}
+
+/* Single writes, pipelines and bulk loads may follow each other in any order, though a codec
+ * treats their blocks differently. */
+static void
+test_blocks_of_all_sizes_mix(void)
+{
+    for_each_codec(check_mixed_blocks);
+}
+
+static void
 check_later_type(RigCodec codec)
 {
     Store store = store_new(codec);
@@ -415,6 +440,7 @@ static const Test TESTS[] = {
     TEST(test_all_values_come_back),
     TEST(test_files_shrink_and_sizes_are_right),
     TEST(test_the_method_may_change),
+    TEST(test_blocks_of_all_sizes_mix),
     TEST(test_a_missing_codec_is_named),
     TEST(test_a_torn_tail_is_cut),
     TEST(test_a_wrong_head_is_refused),
