@@ -83,6 +83,17 @@ orr_warm_record_open(OrrBytes journal, OrrWarmRecord *record, size_t *size)
                : ORR_MALFORMED;
 }
 
+size_t
+orr_warm_record_count(const OrrWarmRecord *record)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < record->outcomes.size; i++) {
+        count += record->outcomes.data[i] == WARM_WRITTEN;
+    }
+    return count;
+}
+
 bool
 orr_warm_record_next(OrrWarmRecord *record, OrrWarmKey *key)
 {

@@ -50,6 +50,33 @@ put_line(uint8_t *at, char mark, size_t number)
     return at;
 }
 
+static inline uint8_t *
+put_word(uint8_t *at, OrrBytes word)
+{
+    at = put_line(at, '$', word.size);
+    memcpy(at, word.data, word.size);
+    at += word.size;
+    *at++ = '\r';
+    *at++ = '\n';
+    return at;
+}
+
+void
+orr_warm_put_set(OrrWarm *self, const WarmJob *job)
+{
+    static const char HEAD[] = "*4\r\n$3\r\nSET\r\n";
+    static const char TAIL[] = "$2\r\nNX\r\n";
+    uint8_t *at =
+        orr_warm_reserve(self, sizeof HEAD + sizeof TAIL + (size_t)2 * WORD_HEAD_SIZE +
+                                   job->key_size + job->value_size);
+
+    memcpy(at, HEAD, sizeof HEAD - 1);
+    at = put_word(put_word(at + sizeof HEAD - 1, warm_key(job)), warm_value(job));
+    memcpy(at, TAIL, sizeof TAIL - 1);
+    self->output->len = (guint)(at + sizeof TAIL - 1 - self->output->data);
+    self->commands++;
+}
+
 void
 orr_warm_put(OrrWarm *self, const char *format, const WarmJob *job)
 {
@@ -77,11 +104,7 @@ orr_warm_put(OrrWarm *self, const char *format, const WarmJob *job)
     uint8_t *at = put_line(orr_warm_reserve(self, size), '*', count);
 
     for (size_t i = 0; i < count; i++) {
-        at = put_line(at, '$', words[i].size);
-        memcpy(at, words[i].data, words[i].size);
-        at += words[i].size;
-        *at++ = '\r';
-        *at++ = '\n';
+        at = put_word(at, words[i]);
     }
     g_byte_array_set_size(self->output, (guint)(at - self->output->data));
     self->commands++;
@@ -118,12 +141,6 @@ orr_warm_take(OrrBytes *answers)
         left += item.count - 1;
     }
     return first;
-}
-
-bool
-orr_warm_begins(OrrBytes text, const char *prefix)
-{
-    return text.size >= strlen(prefix) && memcmp(text.data, prefix, strlen(prefix)) == 0;
 }
 
 OrrBytes

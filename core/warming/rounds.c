@@ -119,6 +119,27 @@ commands_of(const WarmJob *job)
     g_assert_not_reached();
 }
 
+static bool
+is_plain_set(const WarmJob *job)
+{
+    return job->stage == WARM_WRITE && !job->is_dump && job->expire_ms == 0 && !job->asking;
+}
+
+static void
+put_job(OrrWarm *self, const WarmJob *job)
+{
+    if (is_plain_set(job)) {
+        orr_warm_put_set(self, job);
+        return;
+    }
+    for (const char *const *command = commands_of(job); *command != NULL; command++) {
+        if (**command == '+' && job->asking) {
+            orr_warm_put(self, "ASKING", NULL);
+        }
+        orr_warm_put(self, *command + (**command == '+'), job);
+    }
+}
+
 /* Clients may take the room, and the shard may change to lww, between our INFO and a write. So
  * an orreryd checks both once more with each write. */
 static void
@@ -154,12 +175,7 @@ orr_warm_round_begin(OrrWarm *self, WarmNode *node)
         put_conditions(self, node);
     }
     for (const WarmJob *job = node->sent.first; job != NULL; job = job->next) {
-        for (const char *const *command = commands_of(job); *command != NULL; command++) {
-            if (**command == '+' && job->asking) {
-                orr_warm_put(self, "ASKING", NULL);
-            }
-            orr_warm_put(self, *command + (**command == '+'), job);
-        }
+        put_job(self, job);
     }
     if (node->writes > 0) {
         orr_warm_put(self, WARM_INFO_COMMAND, NULL);
@@ -374,6 +390,10 @@ on_answers(OrrWarm *self, WarmNode *node, WarmJob *job, OrrBytes *answers)
     OrrItem last = {0};
     OrrItem error = {0};
 
+    if (is_plain_set(job) && orr_warm_begins(*answers, WARM_OK)) {
+        *answers = orr_bytes(answers->data + strlen(WARM_OK), answers->size - strlen(WARM_OK));
+        return on_success(self, node, job, before, (OrrItem){.type = ORR_ITEM_SIMPLE});
+    }
     for (const char *const *command = commands_of(job); *command != NULL; command++) {
         if (**command == '+' && job->asking) {
             (void)orr_warm_take(answers);

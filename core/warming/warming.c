@@ -4,6 +4,7 @@
 #define COST_FACTOR 3u /* a value is in the request, in the keyspace and in the stream */
 #define COST_OF_KEY 256u
 #define TEXT_SHOWN_MAX 200u
+#define HOST_AWAY_NS (5 * WARM_PAUSE_NS)
 #define BIT(state) (1u << (state))
 
 OrrWarmConfig
@@ -74,7 +75,7 @@ orr_warm_new(const OrrWarmConfig *config, OrrNow now)
 
     self->config = *config;
     self->now = now;
-    self->progress_ns = self->tick_ns = now.mono_ns;
+    self->progress_ns = self->step_ns = self->tick_ns = now.mono_ns;
     self->reason = g_string_new("");
     self->trouble = g_string_new("no answer");
     self->nodes = g_ptr_array_new_with_free_func(free_node);
@@ -502,6 +503,11 @@ orr_warm_step(OrrWarm *warm, OrrNow now, const OrrWarmEvent *event)
     if (event->type != ORR_WARM_TIME && event->node >= warm->nodes->len) {
         return ORR_INVALID;
     }
+    /* The cluster is not to blame for the time in which the host has read or rested. */
+    if (now.mono_ns - warm->step_ns > HOST_AWAY_NS) {
+        warm->progress_ns = MIN(warm->progress_ns + now.mono_ns - warm->step_ns, now.mono_ns);
+    }
+    warm->step_ns = now.mono_ns;
     warm->now = now;
     warm->effects_taken = 0;
     g_array_set_size(warm->effects, 0);

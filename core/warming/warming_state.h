@@ -17,6 +17,7 @@
 #define WARM_PAUSE_NS (100 * ORR_NS_PER_MS) /* before another attempt */
 #define WARM_HEADROOM_PART 10u              /* of maxmemory stays free for clients */
 #define WARM_INFO_COMMAND "INFO server memory replication keyspace lww"
+#define WARM_OK "+OK\r\n"
 #define WARM_NO_NODE UINT16_MAX
 
 typedef enum WarmStage {
@@ -97,6 +98,7 @@ struct OrrWarm {
     GString *reason;
     GString *trouble;    /* the last error that was worth another attempt */
     OrrTime tick_ns;     /* the next ORR_WARM_TIME is due */
+    OrrTime step_ns;     /* of the last step */
     OrrTime progress_ns; /* when the last job has advanced */
 
     GPtrArray *nodes; /* of WarmNode */
@@ -141,6 +143,12 @@ static inline OrrBytes
 warm_value(const WarmJob *job)
 {
     return orr_bytes(job->data + job->key_size, job->value_size);
+}
+
+static inline bool
+orr_warm_begins(OrrBytes text, const char *prefix)
+{
+    return text.size >= strlen(prefix) && memcmp(text.data, prefix, strlen(prefix)) == 0;
 }
 
 static inline WarmNode *
@@ -211,11 +219,12 @@ void orr_warm_emit(OrrWarm *self, OrrWarmEffect effect, size_t begin);
 /* Appends a command. Blanks separate the words of `format`, in which @ is the job's key, $ its
  * value and # its expiry. */
 void orr_warm_put(OrrWarm *self, const char *format, const WarmJob *job);
+/* The same as "SET @ $ NX", and faster. */
+void orr_warm_put_set(OrrWarm *self, const WarmJob *job);
 /* Sends the commands that were appended from `begin` on. */
 void orr_warm_send(OrrWarm *self, WarmNode *node, WarmRound round, size_t begin);
 /* Removes one whole answer, and returns its first item. */
 OrrItem orr_warm_take(OrrBytes *answers);
-bool orr_warm_begins(OrrBytes text, const char *prefix);
 /* The rest of `text` after the first `part`; its data is NULL if there is none. */
 OrrBytes orr_warm_after(OrrBytes text, const char *part);
 

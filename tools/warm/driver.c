@@ -55,7 +55,8 @@ step(SimWarm *self, OrrWarmEvent event)
 {
     OrrWarmEffect effect;
 
-    (void)orr_warm_step(self->machine, sim_warm_now(), &event);
+    self->now = sim_warm_now();
+    (void)orr_warm_step(self->machine, self->now, &event);
     while (self->error == NULL && orr_warm_next(self->machine, &effect) == ORR_OK) {
         perform(self, &effect);
     }
@@ -206,13 +207,23 @@ pay(SimWarm *self, size_t bytes)
            turn(self, 0);
 }
 
+/* Reading the clocks costs a twentieth of an entry's time, and only a time to live needs it. */
+static OrrNow
+now_for(SimWarm *self, const OrrWarmEntry *entry)
+{
+    if (entry->ttl_ms > 0) {
+        self->now = sim_warm_now();
+    }
+    return self->now;
+}
+
 bool
 sim_warm_load(SimWarm *warm, const OrrWarmEntry *entry)
 {
     OrrStatus status = ORR_FULL;
 
     warm->position = entry->position;
-    while ((status = orr_warm_load(warm->machine, sim_warm_now(), entry)) == ORR_FULL) {
+    while ((status = orr_warm_load(warm->machine, now_for(warm, entry), entry)) == ORR_FULL) {
         if (!turn(warm, WAIT_MAX_NS)) {
             return false;
         }

@@ -98,6 +98,17 @@ read_record(SimJournal *self)
     return status;
 }
 
+uint64_t
+sim_journal_count(SimJournal *journal)
+{
+    uint64_t count = 0;
+
+    for (sim_journal_rewind(journal); read_record(journal) == ORR_OK;) {
+        count += orr_warm_record_count(&journal->record);
+    }
+    return count;
+}
+
 bool
 sim_journal_next(SimJournal *journal, OrrWarmKey *key)
 {

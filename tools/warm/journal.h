@@ -56,6 +56,8 @@ bool sim_journal_save_head(SimJournal *journal, GError **error);
 /* True if it has no record. */
 bool sim_journal_is_empty(const SimJournal *journal);
 
+/* Counts the confirmed keys. It moves the place of the reader. */
+uint64_t sim_journal_count(SimJournal *journal);
 void sim_journal_rewind(SimJournal *journal);
 /* The next key that was or may have been written; valid until the next call. */
 bool sim_journal_next(SimJournal *journal, OrrWarmKey *key);

@@ -299,8 +299,9 @@ sim_rows_skip(SimRows *rows, size_t size)
 {
     const uint8_t *end = rows->rest.data + size;
 
-    for (const uint8_t *at = rows->rest.data; at < end; at++) {
-        rows->line += *at == rows->newline;
+    for (const uint8_t *at = rows->rest.data;
+         at < end && (at = memchr(at, rows->newline, (size_t)(end - at))) != NULL; at++) {
+        rows->line++;
     }
     rows->rest = orr_bytes(end, rows->rest.size - size);
 }
@@ -513,6 +514,10 @@ sim_rows_make(SimRows *rows, const OrrBytes *cells, SimWarmRow *row)
     if (entry->key.size == 0 || entry->value.data == NULL) {
         return SIM_ROWS_REFUSE(rows, "the row has no %s",
                                entry->key.size == 0 ? "key" : "value");
+    }
+    if ((cells[SIM_COLUMN_TTL].size | cells[SIM_COLUMN_TTL_MS].size |
+         cells[SIM_COLUMN_EXPIRES_AT].size | cells[SIM_COLUMN_PRIORITY].size) == 0) {
+        return SIM_ROW_FOUND;
     }
     if (!read_ttl(rows, cells[SIM_COLUMN_TTL], 1000, &entry->ttl_ms) ||
         !read_ttl(rows, cells[SIM_COLUMN_TTL_MS], 1, &entry->ttl_ms) ||

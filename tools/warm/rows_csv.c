@@ -1,5 +1,6 @@
 /* Tables as in RFC 4180. Unlike sheet.c, this streams, and keeps every byte of a value. */
 #include "rows_state.h"
+#include "wire/bytes.h"
 
 #define SEPARATORS "\t;,|"
 
@@ -38,6 +39,29 @@ skip_padding(const SimRows *self, OrrBytes text, size_t at)
     return at;
 }
 
+/* The place of the next separator or line end, or `text.size`. It looks at eight bytes at a
+ * time: subtracting 1 from each sets the top bit of the lowest byte that is 0. */
+static size_t
+find_cell_end(const SimRows *self, OrrBytes text, size_t at)
+{
+    const uint64_t ones = UINT64_MAX / 255;
+
+    for (; at + sizeof(uint64_t) <= text.size; at += sizeof(uint64_t)) {
+        uint64_t a = orr_load_u64(text.data + at) ^ ones * self->separator;
+        uint64_t b = orr_load_u64(text.data + at) ^ ones * self->newline;
+        uint64_t found = (((a - ones) & ~a) | ((b - ones) & ~b)) & ones << 7;
+
+        if (found != 0) {
+            return at + (size_t)__builtin_ctzll(found) / 8;
+        }
+    }
+    while (at < text.size && text.data[at] != self->separator &&
+           text.data[at] != self->newline) {
+        at++;
+    }
+    return at;
+}
+
 /* Adds the cell at `at`, and returns the place of the separator or line end after it. */
 static size_t
 take_cell(const SimRows *self, OrrBytes text, size_t at, Cells *cells)
@@ -46,13 +70,7 @@ take_cell(const SimRows *self, OrrBytes text, size_t at, Cells *cells)
     bool has_quotes = false;
     bool quoted = first < text.size && text.data[first] == '"';
     size_t closing = quoted ? find_closing(text, first, &has_quotes) : first;
-    size_t end = closing;
-
-    while (end < text.size && text.data[end] != self->separator &&
-           text.data[end] != self->newline) {
-        end++;
-    }
-
+    size_t end = find_cell_end(self, text, closing);
     size_t last = end;
 
     while (last > closing && text.data[last - 1] == '\r' &&
@@ -252,7 +270,10 @@ make_row(SimRows *self, const Cells *cells, SimWarmRow *row)
                                "if the file is not cut off, add the line end",
                                cells->count, self->first_width);
     }
-    g_string_truncate(g_string_set_size(self->scratch, cells->size), 0);
+    self->scratch->len = 0;
+    if (self->scratch->allocated_len <= cells->size) {
+        g_string_truncate(g_string_set_size(self->scratch, cells->size), 0);
+    }
     for (size_t i = 0; i < SIM_COLUMNS; i++) {
         size_t index = self->index[i];
 

@@ -1,4 +1,5 @@
 /* The order of the entries: each pattern of --first, then the classes of priority. */
+#include <orrery/rng.h>
 #include <stdlib.h>
 
 #include "cli/fault.h"
@@ -91,7 +92,7 @@ bool
 sim_warm_read_ahead(SimWarm *warm)
 {
     g_autofree int64_t *sample = g_new(int64_t, SAMPLE_MAX);
-    g_autoptr(GRand) rand = g_rand_new_with_seed(1); /* a resumed run needs the same classes */
+    OrrRng rng = orr_rng_new(1); /* a resumed run needs the same classes */
     SimWarmRow row;
 
     while (!sim_walk_is_interrupted() && sim_rows_next(warm->rows, &row, &warm->error)) {
@@ -103,7 +104,7 @@ sim_warm_read_ahead(SimWarm *warm)
 
         note_priority(warm, row.priority);
         if (place >= SAMPLE_MAX) {
-            place = ((uint64_t)g_rand_int(rand) << 32 | g_rand_int(rand)) % warm->entries;
+            place = orr_rng_below(&rng, warm->entries);
         }
         if (place < SAMPLE_MAX) {
             sample[place] = row.priority;

@@ -14,13 +14,8 @@ typedef struct Sampler {
 static Sampler
 begin_sample(SimWarm *self, const char *status)
 {
-    Sampler sampler = {.journal = self->journal};
-    OrrWarmKey key;
+    Sampler sampler = {.journal = self->journal, .count = sim_journal_count(self->journal)};
 
-    sim_journal_rewind(self->journal);
-    while (sim_journal_next(self->journal, &key)) {
-        sampler.count += key.confirmed;
-    }
     sampler.wanted = MIN(sampler.count, self->sample);
     sim_journal_rewind(self->journal);
     sim_walk_begin(self->walk, sampler.wanted);

@@ -45,6 +45,7 @@ typedef struct SimWarm {
     /* the driver */
     OrrWarm *machine;
     const OrrWarmStatus *status;
+    OrrNow now;         /* at the last reading of the clocks */
     GPtrArray *links;   /* of SimLink, or NULL, by the machine's number of the node */
     GPtrArray *foreign; /* of GBytes: keys whose dumps the target has refused */
     uint32_t map_version;

@@ -206,6 +206,8 @@ typedef struct OrrWarmRecord {
  */
 ORR_API ORR_MUST_USE OrrStatus orr_warm_record_open(OrrBytes journal, OrrWarmRecord *record,
                                                     size_t *size);
+/* The number of confirmed keys that the record has left. */
+ORR_API size_t orr_warm_record_count(const OrrWarmRecord *record);
 /* Takes the next key that was or may have been written. False: there is none. */
 ORR_API bool orr_warm_record_next(OrrWarmRecord *record, OrrWarmKey *key);
 

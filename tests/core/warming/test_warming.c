@@ -251,12 +251,31 @@ test_shards_take_turns(void)
     rig_free(&rig);
 }
 
+/* A host may read a large file for minutes between two entries. Only the time in which the
+ * cluster does not serve uses up the patience. */
+static void
+test_a_slow_source_is_no_outage(void)
+{
+    Rig rig = rig_of(NO_MAP, PRIMARY);
+
+    load(&rig, "a", 0);
+    wait_ms(&rig, 100000);
+    T_EQ(orr_warm_status(rig.warm)->state, ORR_WARM_OPEN);
+
+    for (unsigned i = 0; i < 600; i++) {
+        wait_ms(&rig, 100);
+    }
+    T_EQ(orr_warm_status(rig.warm)->state, ORR_WARM_STOPPED);
+    rig_free(&rig);
+}
+
 static const Test tests[] = {
     TEST(test_the_journal_has_only_own_keys),
     TEST(test_an_existing_key_is_not_written),
     TEST(test_each_delete_has_its_own_guard),
     TEST(test_old_room_does_not_count),
     TEST(test_shards_take_turns),
+    TEST(test_a_slow_source_is_no_outage),
 };
 
 T_MAIN("warming", tests)
