@@ -21,8 +21,8 @@ while read -r package; do
 done < <(sed -n '1,/^WORKDIR/p' ops/docker/Dockerfile | grep -oE '\b(lib[a-z0-9-]+-dev|gcc|meson|ninja-build|pkg-config)\b' | sort -u)
 
 if command -v systemd-analyze >/dev/null; then
-    systemd-analyze verify ops/systemd/orreryd@.service 2>&1 |
-        grep -vE 'is not executable|orreryd\(1\)|^$' | grep . && bad "systemd-analyze complains"
+    systemd-analyze verify ops/systemd/orreryd@.service ops/systemd/orrery-monitor@.service 2>&1 |
+        grep -vE 'is not executable|orreryd?\(1\)|^$' | grep . && bad "systemd-analyze complains"
 fi
 
 # What an operator expects of the unit: it is started again however often it fails, but not with a file that is

@@ -9,6 +9,7 @@ import http.server
 import json
 import os
 import pathlib
+import re
 import shutil
 import signal
 import sqlite3
@@ -360,6 +361,24 @@ def check_locked_file(node):
     stop(monitor)
 
 
+def check_services(node):
+    """The command lines of the systemd unit and of compose run, with the paths and addresses of this test."""
+    ops = pathlib.Path(__file__).resolve().parents[2] / "ops"
+    unit = (ops / "systemd/orrery-monitor@.service").read_text()
+    line = re.search(r"(?m)^ExecStart=\S+ (.*)", unit)[1].replace("$OPTIONS", re.search(r"OPTIONS=(.*)", unit)[1])
+    command = json.loads(re.search(r'command: (\["monitor".*\])', (ops / "docker/compose.yaml").read_text())[1])
+    folder, hook = WORK / re.search(r"StateDirectory=(.*)", unit)[1].replace("%i", "shop"), Hook()
+    folder.mkdir(parents=True)
+    for words in (line.replace("%i", "shop").replace("/var/lib", str(WORK)).split(), command):
+        words = [hook.url if word.startswith("http") else re.sub(r"^[\d.]+:\d+$", at(node), word) for word in words]
+        monitor = spawn([ORRERY, *words], WORK / "monitor.log", cwd=folder)
+        eventually(lambda: "audit" in orrery("health", at(node), "-i", "50ms", "--history", folder / "history.db").stdout,
+                   f"a service runs: {words[1]}")
+        stop(monitor)
+        check(monitor.returncode == 0, "and ends well", log())
+        (folder / "history.db").unlink()
+
+
 def check_files():
     node, = start_orreryd(["0-16383"], 0)
     eventually(lambda: node.get("/readyz")[0] == 200, "a node is ready")
@@ -371,6 +390,7 @@ def check_files():
     check_start_without_named_node()
     check_other_cluster(node)
     check_mistakes(node)
+    check_services(node)
     check_locked_file(node)
 
 
