@@ -86,14 +86,18 @@ judge_fault(const SimWorld *world, const SimFaultSpan *fault, OrrTime next_ns,
             const GArray *stretches, Tally *tally)
 {
     const GArray *rounds = sim_monitor_rounds(world->monitor);
-    bool felt = false;
+    OrrTime felt_ns = ORR_NEVER;
     bool covered = false;
 
     for (guint i = 0; i < stretches->len; i++) {
-        felt |=
-            g_array_index(stretches, OrrTime, i) >= fault->from_ns &&
-            g_array_index(stretches, OrrTime, i) < MIN(next_ns, fault->from_ns + IN_TIME_NS);
+        OrrTime at_ns = g_array_index(stretches, OrrTime, i);
+
+        felt_ns = at_ns >= fault->from_ns ? MIN(felt_ns, at_ns) : felt_ns;
     }
+
+    const OrrTime end_ns = MIN(next_ns, fault->from_ns + IN_TIME_NS);
+    const bool felt = felt_ns < end_ns;
+
     tally->felt += felt;
     for (guint i = 0; felt && i < rounds->len; i++) {
         const SimAlertRound *round = &g_array_index(rounds, SimAlertRound, i);
@@ -110,9 +114,11 @@ judge_fault(const SimWorld *world, const SimFaultSpan *fault, OrrTime next_ns,
         }
     }
     if (felt) {
-        fprintf(stderr, "%s, seed %" G_GUINT64_FORMAT ", %.1f s: %s: %s\n",
+        fprintf(stderr,
+                "%s, seed %" G_GUINT64_FORMAT ", %.1f s, felt after %.1f of %.1f s: %s: %s\n",
                 world->scenario->path, world->options.seed,
                 (double)sim_world_scenario_ns(world, fault->from_ns) / S,
+                (double)(felt_ns - fault->from_ns) / S, (double)(end_ns - fault->from_ns) / S,
                 covered ? "only an older alert" : "no alert", fault->text);
     }
 }

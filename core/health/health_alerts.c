@@ -288,7 +288,10 @@ orr_health_update_alerts(OrrHealth *self, int64_t wall_ms)
             }
             if (node->finding[kind].alert == 0 && !rejoin(self, node, kind)) {
                 join(self, node, kind, wall_ms);
+            } else if (node->finding[kind].has_returned) {
+                find_alert(self, node->finding[kind].alert)->view.anomalies++;
             }
+            node->finding[kind].has_returned = false;
             OrrAnomaly anomaly = anomaly_of(node, kind);
 
             g_array_append_val(self->anomalies, anomaly);

@@ -17,6 +17,8 @@ typedef struct HealthFinding {
     uint32_t streak; /* rounds in a row in which the rule has held */
     uint32_t calm;   /* rounds in a row in which it has not */
     bool raised;
+    bool has_paused;   /* it is raised, and its condition was absent for a while */
+    bool has_returned; /* after that; its alert has yet to count it */
     uint64_t raised_round;
     uint64_t alert; /* 0: it has yet to join one */
     char text[ORR_HEALTH_TEXT_SIZE];
@@ -40,7 +42,11 @@ struct HealthNode {
     bool promoted;
     int64_t hits; /* sums that lose an eighth in each round */
     int64_t misses;
-    uint64_t flap_round[HEALTH_FLAPS]; /* of its last outages and promotions, newest first */
+    int64_t last_ops;     /* the figure of the sample before this one */
+    uint32_t slow_trips;  /* a bit for each of its last answers, the newest lowest */
+    uint64_t stall_round; /* of its last answer that took a second; 0: none */
+    uint64_t
+        flap_round[HEALTH_FLAPS]; /* of its last outages, stalls and promotions, newest first */
     HealthFinding finding[ORR_ANOMALY_KINDS];
 };
 

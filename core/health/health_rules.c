@@ -11,11 +11,14 @@
 #define FROZEN_ROUNDS 86400u /* after so long an alarm, the new level counts as normal */
 #define FLAP_ROUNDS 600u
 #define TIMES 3
-#define TIMES_ALONE                                                                            \
-    10 /* a latency of so many baselines is abnormal whatever the peers have                   \
-        */
+#define TIMES_ALONE 10 /* so many baselines of latency are abnormal whatever the peers have */
 #define FULL_PERCENT 90u
-#define STALL_US 1000000
+#define STALL_US INT64_C(1000000)
+#define STALL_SEEN_US 100000 /* a question may meet only the end of a stall */
+#define STALL_LOST_US 800000 /* of work; clients with waiting requests catch up at once */
+#define STALL_OPS_MIN 20     /* fewer say nothing about lost work */
+#define TRIPS 10u       /* answers, of which half must be slow if they are not so in a row */
+#define PAUSE_ROUNDS 2u /* without its condition, after which an anomaly can return */
 #define STALLED_MS 60000u
 #define HIT_DROP_PPM 200000
 /* Smaller figures are never abnormal. */
@@ -140,7 +143,7 @@ flapping(const Case *c)
     uint64_t oldest = c->node->flap_round[HEALTH_FLAPS - 1];
 
     return oldest != 0 && c->health->round - oldest < FLAP_ROUNDS
-               ? say(c, CERTAIN, "has failed or taken over %u times in a short while",
+               ? say(c, CERTAIN, "has failed, stalled or taken over %u times in a short while",
                      HEALTH_FLAPS)
                : NORMAL;
 }
@@ -206,13 +209,47 @@ is_slow(const Case *c, OrrFigure figure, int64_t least)
     return stands_out(c, figure, least) || exceeds_past(c, figure, least, TIMES_ALONE);
 }
 
+/* One late answer may be the bad luck of one packet. It counts at once only if the node has
+ * also done less work than usual, or if it is very late, or the second one. */
+static bool
+has_stalled(const Case *c)
+{
+    const HealthNode *node = c->node;
+    int64_t trip_us = c->figure[ORR_FIGURE_ROUND_TRIP_US];
+    int64_t ops = c->figure[ORR_FIGURE_OPS];
+    int64_t usual_ops = MIN(usual(c, ORR_FIGURE_OPS), node->last_ops);
+
+    if (!is_slow(c, ORR_FIGURE_ROUND_TRIP_US, STALL_SEEN_US)) {
+        return false;
+    }
+    if (ops < 0 || usual_ops < STALL_OPS_MIN) {
+        return trip_us >= STALL_US;
+    }
+
+    int64_t took_ms = (node->sample_ns - node->before_ns) / ORR_NS_PER_MS;
+    int64_t lost_us = took_ms * (MAX(usual_ops - ops, 0) * 1000 / usual_ops);
+    bool is_second =
+        node->stall_round != 0 && c->health->round - node->stall_round < FLAP_ROUNDS;
+
+    return trip_us >= (is_second ? STALL_US : 2 * STALL_US) ||
+           (lost_us >= STALL_LOST_US && ops * 5 < usual_ops * 3);
+}
+
+/* A node with a slow disk answers quickly now and then. */
+static bool
+is_often_slow(const HealthNode *node)
+{
+    return (node->slow_trips & 1) != 0 &&
+           (unsigned)__builtin_popcount(node->slow_trips) >= TRIPS / 2;
+}
+
 static Verdict
 latency(const Case *c)
 {
     int64_t trip_us = c->figure[ORR_FIGURE_ROUND_TRIP_US];
 
     if (is_slow(c, ORR_FIGURE_ROUND_TRIP_US, ROUND_TRIP_MIN_US)) {
-        return say(c, trip_us >= STALL_US ? CERTAIN : ABNORMAL,
+        return say(c, has_stalled(c) || is_often_slow(c->node) ? CERTAIN : ABNORMAL,
                    "answers after " I64 " us, usually " I64, trip_us,
                    usual(c, ORR_FIGURE_ROUND_TRIP_US));
     }
@@ -408,6 +445,18 @@ learn(const OrrHealth *self, HealthNode *node)
     }
 }
 
+static void
+remember(const OrrHealth *self, HealthNode *node)
+{
+    const int64_t *figure = node->view.figure;
+
+    if (node->fresh) {
+        node->last_ops = figure[ORR_FIGURE_OPS];
+        node->stall_round =
+            figure[ORR_FIGURE_ROUND_TRIP_US] >= STALL_US ? self->round : node->stall_round;
+    }
+}
+
 static gint
 compare_numbers(gconstpointer a, gconstpointer b)
 {
@@ -436,14 +485,17 @@ find_middle(OrrHealth *self, OrrFigure figure, bool replicas)
                     g_array_index(values, int64_t, values->len / 2)};
 }
 
-/* A restart counts only if its outage was too short to count. */
+/* A restart or a stall counts only if its outage was too short to count. */
 static bool
-is_flap(const HealthNode *node, OrrAnomalyKind kind)
+is_flap(const Case *c, OrrAnomalyKind kind)
 {
+    const HealthNode *node = c->node;
     const HealthFinding *down = &node->finding[ORR_ANOMALY_NODE_DOWN];
 
     return (kind == ORR_ANOMALY_NODE_DOWN && down->streak == RULES[kind].rounds) ||
            (kind == ORR_ANOMALY_RESTART && node->restarted && !down->raised) ||
+           (kind == ORR_ANOMALY_LATENCY && node->finding[kind].streak == 1 && !down->raised &&
+            has_stalled(c)) ||
            (kind == ORR_ANOMALY_FAILOVER && node->promoted);
 }
 
@@ -465,21 +517,30 @@ apply_rule(OrrHealth *self, HealthNode *node, OrrAnomalyKind kind, const Middle 
     if (rule->scope == OF_LIVE_NODE && health_is_up(node) && !node->fresh) {
         return; /* An answer is under way, and one sample must not count twice. */
     }
+    if (kind == ORR_ANOMALY_LATENCY) {
+        bool slow = exceeds_past(&c, ORR_FIGURE_ROUND_TRIP_US, ROUND_TRIP_MIN_US, TIMES_ALONE);
+
+        node->slow_trips = (node->slow_trips << 1 | slow) & ((1u << TRIPS) - 1);
+    }
     if (rule->scope != OF_LIVE_NODE || health_is_up(node)) {
         verdict = rule->judge(&c);
     }
     finding->streak = verdict == NORMAL ? 0 : finding->streak + (finding->streak < UINT32_MAX);
     finding->calm = verdict == NORMAL ? MIN(finding->calm + 1, HEALTH_CALM_ROUNDS) : 0;
-    if (is_flap(node, kind)) {
+    if (is_flap(&c, kind)) {
         note_flap(self, node);
     }
     if (verdict == NORMAL) {
         finding->raised &= finding->calm < HEALTH_CALM_ROUNDS && !self->settings.at_once;
         finding->alert = finding->raised ? finding->alert : 0;
-    } else if (!finding->raised && (verdict == CERTAIN || finding->streak >= rule->rounds ||
-                                    self->settings.at_once)) {
+        finding->has_paused =
+            finding->raised && (finding->has_paused || finding->calm >= PAUSE_ROUNDS);
+    } else if (verdict == CERTAIN || finding->streak >= rule->rounds ||
+               self->settings.at_once) {
+        finding->raised_round = finding->raised ? finding->raised_round : self->round;
         finding->raised = true;
-        finding->raised_round = self->round;
+        finding->has_returned = finding->has_paused;
+        finding->has_paused = false;
     }
 }
 
@@ -509,6 +570,7 @@ orr_health_apply_rules(OrrHealth *self)
             }
         }
         learn(self, node);
+        remember(self, node);
         node->view.is_hot = node->finding[ORR_ANOMALY_HOT_SLOT].streak > 0;
         node->fresh = false;
         node->restarted = false;

@@ -150,7 +150,7 @@ typedef struct OrrAlert {
     uint64_t id;
     OrrSeverity severity; /* the highest so far */
     OrrAnomaly cause;
-    uint32_t anomalies; /* that have joined it so far */
+    uint32_t anomalies; /* that have joined it so far; one that returns counts again */
     int64_t began_ms;   /* wall clock */
     int64_t ended_ms;   /* 0: it is open */
     bool acknowledged;  /* no reminders are sent; ends when the alert gets worse */

@@ -106,6 +106,11 @@ static void lags(Rig *rig) { rig->samples[3].offset = 1; }
 static void is_hot(Rig *rig) { rig->samples[0].commands += 4000; }
 static void is_slow(Rig *rig) { rig->samples[0].durations[12] += 100; }
 static void is_far(Rig *rig) { rig->samples[0].round_trip_us = 20000; }
+static void answers_late(Rig *rig) { rig->samples[0].round_trip_us = 1100000; }
+static void idles(Rig *rig) { rig->samples[0].commands -= 1000; }
+static void idles_and_is_far(Rig *rig) { idles(rig); rig->samples[0].round_trip_us = 200000; }
+static void stalls(Rig *rig) { rig->samples[0].round_trip_us = 400000; rig->samples[0].commands -= 900; }
+static void is_often_far(Rig *rig) { if (rig->round % 4 != 0) { is_far(rig); } }
 static void grows(Rig *rig) { rig->samples[0].memory_bytes *= 4; }
 static void is_full(Rig *rig) { rig->samples[0].memory_max_bytes = 105 << 20; }
 static void is_full_cache(Rig *rig) { is_full(rig); rig->samples[0].evicts = true; }
@@ -137,6 +142,7 @@ test_each_fault_is_one_alert(void)
         {is_hot, "warning hot-slot"},
         {is_slow, "warning latency"},
         {is_far, "warning latency"},
+        {is_often_far, "warning latency"},
         {grows, "warning memory"},
         {is_full, "warning memory"},
         {is_crowded, "warning connections"},
@@ -170,6 +176,8 @@ test_normal_life_raises_nothing(void)
     play(&rig, 100, is_promoted);
     play(&rig, 4, is_slow);
     play(&rig, 1, primary_down);
+    play(&rig, 30, idles);
+    play(&rig, 1, idles_and_is_far);
     play(&rig, 30, NULL);
     T_NOTICES(rig, "");
     rig_free(&rig);
@@ -269,6 +277,44 @@ test_flapping(void)
     T_EQ(orr_health_anomaly(rig.health, 0)->kind, ORR_ANOMALY_FLAPPING);
     play(&rig, 600, NULL);
     T_TRUE(orr_health_alert(rig.health, 0) == NULL);
+    rig_free(&rig);
+}
+
+/* One late answer of a node that does its usual work is no fault, but the second one is. */
+static void
+test_one_late_answer_raises_nothing(void)
+{
+    Rig rig = rig_new(700);
+
+    play(&rig, 1, answers_late);
+    play(&rig, 700, NULL);
+    play(&rig, 1, answers_late);
+    play(&rig, 100, NULL);
+    T_NOTICES(rig, "");
+
+    play(&rig, 1, answers_late);
+    T_NOTICES(rig, "firing 1 warning latency;");
+    rig_free(&rig);
+}
+
+/* A stall shows in the work that is missing, also if the question has met only its end. Each
+ * further stall counts in the open alert, and the fourth makes it worse. */
+static void
+test_each_stall_counts(void)
+{
+    Rig rig = rig_new(700);
+
+    for (unsigned i = 1; i <= 3; i++) {
+        play(&rig, 1, stalls);
+        play(&rig, 4, NULL);
+        T_REQUIRE(orr_health_alert(rig.health, 0) != NULL);
+        T_EQ(orr_health_alert(rig.health, 0)->anomalies, i);
+    }
+    T_NOTICES(rig, "firing 1 warning latency;");
+
+    play(&rig, 1, stalls);
+    play(&rig, 1, NULL);
+    T_NOTICES(rig, "worse 1 warning flapping;");
     rig_free(&rig);
 }
 
@@ -408,6 +454,8 @@ static const Test tests[] = {
     TEST(test_a_worse_alert_is_told_again),
     TEST(test_unrelated_faults_are_two_alerts),
     TEST(test_flapping),
+    TEST(test_one_late_answer_raises_nothing),
+    TEST(test_each_stall_counts),
     TEST(test_a_silence_covers_only_its_node),
     TEST(test_a_restart_keeps_the_alert),
     TEST(test_a_restart_repeats_no_notice),
