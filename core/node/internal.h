@@ -148,7 +148,7 @@ struct OrrNode {
 
     /* ahead.c fetches up to the peers in here; what follows is large, and rarely read */
     OrrFrames frames;
-    OrrObserved observe;
+    OrrObserving observe;
     OrrMeets meets;
     OrrDrain drain;
     OrrStrays strays;

@@ -43,14 +43,14 @@ typedef struct OrrClients {
 } OrrClients;
 
 /* Logs and counters about clients and their commands. */
-typedef struct OrrObserved {
+typedef struct OrrObserving {
     struct OrrSlowlog *slowlog;
     struct OrrSlowlog *request_log; /* of large ones, and ... */
     struct OrrSlowlog *reply_log;
     OrrRates rates;
     OrrLatency latency;
     struct OrrSlotUse *slot_uses; /* slot_use.h; NULL: nothing was counted */
-} OrrObserved;
+} OrrObserving;
 
 void orr_node_observe_begin(OrrNode *node);
 void orr_node_observe_free(OrrNode *node);
