@@ -22,6 +22,8 @@ orrery - simulate failures of a cluster
 
 *orrery* hunt [options] [FILE]
 
+*orrery* merge [options] DIR|FILE...
+
 *orrery* check [options] FILE...
 
 *orrery* scenarios [options]
@@ -116,6 +118,11 @@ _.yaml_ appended, comes first.
 	that file's cluster and clients. It checks what the settings promise, groups failures by cause, and shrinks one of each
 	to a file for *orrery run*. At the end it names the pairs of activities that never overlapped, and the decisions that
 	no node took. Ctrl-C ends it with this summary.
+
+*merge*
+	Makes one result of the parts that *sweep* or *hunt* have saved with _--part_: the result that one process would have had. A
+	directory stands for its files _\*.orrery-part_. It names missing parts (exit code 66), and refuses parts of another command,
+	program or scenario (65). It takes _--app_, _--html_, _-o_, _--json_, _-j_, _-q_ and _-v_, and repeats and shrinks the failures of a hunt.
 
 *check*
 	Checks files without running them, and reports every mistake with its place and the nearest known word.
@@ -268,6 +275,12 @@ _.yaml_ appended, comes first.
 *--skip*
 	With --live: leave out lines and settings that the processes cannot carry out, such as faults of clocks and disks. Without
 	it, a file with such lines is refused.
+
+*--part* FILE
+	sweep, hunt: save the result of this _--shard_ for *merge*. A hunt then leaves its failures to *merge*.
+
+*--partial*
+	merge: merge although parts are missing. If all else held, the exit code is 2.
 
 *--html* FILE
 	run, sweep, compare, hunt: also write the report as one page, which a browser opens offline. It is smaller than 3 MB, and

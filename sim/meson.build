@@ -12,6 +12,7 @@ subdir('shrink')
 subdir('command')
 subdir('explore')
 subdir('hunt')
+subdir('merge')
 
 sim_lib = static_library('sim', sim_sources,
   include_directories: [sim_include, core_private_include],

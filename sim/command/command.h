@@ -13,6 +13,7 @@ int sim_command_sweep(int count, char **words);
 int sim_command_compare(int count, char **words);
 int sim_command_explore(int count, char **words);
 int sim_command_hunt(int count, char **words);
+int sim_command_merge(int count, char **words);
 int sim_command_naive(int count, char **words);
 int sim_command_shrink(int count, char **words);
 

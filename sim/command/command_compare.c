@@ -247,7 +247,7 @@ sim_command_compare(int count, char **words)
                        sim_options_get(options, "output"))) {
         return SIM_EXIT_IO;
     }
-    page = sim_seeds_page_new("compare");
+    page = sim_seeds_page_new("compare", NULL);
     for (char **path = paths; *path != NULL && !sim_sweep_interrupted(); path++) {
         worst = sim_exit_worse(worst, compare_file(*path, options, &overrides, page));
     }

@@ -13,6 +13,7 @@ extern const SimOption sim_naive_options[];
 extern const SimOption sim_shrink_options[];
 extern const SimOption sim_explore_options[];
 extern const SimOption sim_hunt_options[];
+extern const SimOption sim_merge_options[];
 extern const SimOption sim_explain_options[];
 extern const SimOption sim_scenarios_options[];
 

@@ -10,6 +10,7 @@
 #include "command_common.h"
 #include "command_options.h"
 #include "page_seeds.h"
+#include "part.h"
 #include "scenario_files.h"
 #include "sweep.h"
 
@@ -21,6 +22,7 @@ const SimOption sim_sweep_options[] = {
     {"shard", 0, "I/N",
      "Run only every Nth seed, beginning with the Ith, to share the work between machines"},
     SIM_OPTION_APP,
+    SIM_OPTION_PART,
     {"set", 0, "KEY=VALUE", "Change a key of the file, or a setting of the nodes"},
     {"plant", 0, "NAME", "Reintroduce a known bug (only in builds for tests)"},
     {"json", 0, NULL,
@@ -40,7 +42,10 @@ typedef struct Show {
     const SimScenario *scenario;
     const SimOverrides *overrides;
     const char *path;
+    unsigned file; /* It counts the scenarios from 0. */
     SimSeedsPage *page;
+    SimPartFile *part;      /* of --part, or NULL */
+    const SimParts *merged; /* The seeds come from these parts, unless it is NULL. */
     bool json;
     bool quiet;
     bool verbose;
@@ -301,8 +306,10 @@ print_verdict(const Show *show, const GPtrArray *seeds)
         first = first == NULL && seed->exit_code != SIM_EXIT_HELD ? seed : first;
         failed += seed->exit_code != SIM_EXIT_HELD;
         virtual_s += (double)seed->virtual_ns / 1e9;
+        real_s += show->merged != NULL ? seed->real_s : 0;
         worst = sim_exit_worse(worst, seed->exit_code);
     }
+    worst = sim_parts_exit_code(show->merged, worst);
     if (show->json) {
         GString *json = cli_json_begin();
 
@@ -339,8 +346,12 @@ run_seeds(Show *show, SimSweepPlan *plan)
     plan->done = on_seed;
     plan->progress = on_progress;
     plan->context = show;
-    seeds = sim_sweep(plan);
+    seeds = show->merged != NULL ? sim_parts_sweep(show->merged, show->file, plan)
+                                 : sim_sweep(plan);
     clear_progress(show);
+    if (seeds != NULL && show->part != NULL) {
+        sim_part_add_seeds(show->part, show->file, seeds);
+    }
     return seeds;
 }
 
@@ -360,7 +371,7 @@ sweep_file(const char *path, const SimOptions *options, const SimOverrides *over
         sim_scenario_free(scenario);
         return SIM_EXIT_USAGE;
     }
-    if (!sim_fits_memory(scenario, &plan.jobs)) {
+    if (show.merged == NULL && !sim_fits_memory(scenario, &plan.jobs)) {
         sim_scenario_free(scenario);
         return SIM_EXIT_IO;
     }
@@ -384,17 +395,16 @@ sweep_file(const char *path, const SimOptions *options, const SimOverrides *over
     return exit_code;
 }
 
-int
-sim_command_sweep(int count, char **words)
+static int
+sweep_files(const SimOptions *options, const SimParts *merged)
 {
-    g_autoptr(SimOptions) options = sim_options_parse("sweep", sim_sweep_options, count, words);
     SimOverrides overrides = {0};
-    Show show = {0};
+    Show show = {.merged = merged};
     g_auto(GStrv) paths = NULL;
     SimPageFiles files = {0};
     int worst = SIM_EXIT_HELD;
 
-    if (options == NULL || !sim_overrides_of("sweep", options, &overrides) ||
+    if (!sim_overrides_of("sweep", options, &overrides) ||
         !sim_options_when(options, "color", stdout, &show.color) ||
         !sim_options_when(options, "progress", stderr, &show.progress)) {
         return SIM_EXIT_USAGE;
@@ -405,16 +415,35 @@ sim_command_sweep(int count, char **words)
     if (sim_options_words(options)[0] == NULL) {
         return sim_options_usage("sweep", "which file?");
     }
+    worst = sim_part_open("sweep", sim_sweep_options, options, &show.part);
+    if (worst != SIM_EXIT_HELD) {
+        return worst;
+    }
     paths = sim_scenario_paths(sim_options_words(options), &worst);
     if (!sim_page_open(&files, sim_options_get(options, "html"),
                        sim_options_get(options, "output"))) {
-        return SIM_EXIT_IO;
+        return sim_part_finish(show.part, SIM_EXIT_IO);
     }
-    show.page = sim_seeds_page_new("sweep");
+    show.page = sim_seeds_page_new("sweep", merged != NULL ? merged->missing : NULL);
     for (char **path = paths; *path != NULL && !sim_sweep_interrupted(); path++) {
         int exit_code = sweep_file(*path, options, &overrides, show);
         worst = sim_exit_worse(worst, exit_code);
+        show.file++;
     }
-    worst = sim_seeds_page_finish(show.page, &files, worst);
+    worst = sim_seeds_page_finish(show.page, &files, sim_part_finish(show.part, worst));
     return fflush(stdout) != 0 || ferror(stdout) != 0 ? SIM_EXIT_IO : worst;
+}
+
+int
+sim_merge_sweep(const SimOptions *options, const SimParts *parts)
+{
+    return sweep_files(options, parts);
+}
+
+int
+sim_command_sweep(int count, char **words)
+{
+    g_autoptr(SimOptions) options = sim_options_parse("sweep", sim_sweep_options, count, words);
+
+    return options != NULL ? sweep_files(options, NULL) : SIM_EXIT_USAGE;
 }

@@ -12,6 +12,8 @@ sim_sources += files(
   'comparison.c',
   'explain.c',
   'page_seeds.c',
+  'part.c',
+  'part_seeds.c',
   'run.c',
   'scenario_files.c',
   'sweep.c',

@@ -11,6 +11,7 @@
 
 struct SimSeedsPage {
     const char *kind;
+    const char *missing;
     GPtrArray *groups; /* of Written */
     uint64_t seed_count;
     uint64_t failed_count;
@@ -38,11 +39,12 @@ free_written(gpointer data)
 }
 
 SimSeedsPage *
-sim_seeds_page_new(const char *kind)
+sim_seeds_page_new(const char *kind, const char *missing)
 {
     SimSeedsPage *self = g_new0(SimSeedsPage, 1);
 
     self->kind = kind;
+    self->missing = missing;
     self->groups = g_ptr_array_new_with_free_func(free_written);
     return self;
 }
@@ -301,6 +303,7 @@ sim_seeds_page_finish(SimSeedsPage *self, SimPageFiles *files, int exit_code)
     if (list.count > 0 && sim_page_is_wanted(files)) {
         GString *json = sim_page_begin(self->kind);
 
+        sim_page_text(json, "missing", self->missing);
         cli_json_int(json, "exitCode", exit_code);
         cli_json_uint(json, "seeds", self->seed_count);
         cli_json_uint(json, "failed", self->failed_count);

@@ -60,8 +60,8 @@ sim_sweep_interrupted(void)
     return interrupted != 0;
 }
 
-static void
-seed_free(gpointer data)
+void
+sim_sweep_seed_free(gpointer data)
 {
     SimSweepSeed *seed = data;
 
@@ -76,6 +76,9 @@ seed_free(gpointer data)
 static uint64_t
 seed_at(const SimSweepPlan *plan, uint64_t index)
 {
+    if (plan->numbers != NULL) {
+        return g_array_index(plan->numbers, uint64_t, index);
+    }
     return plan->first + plan->shard + index * plan->shards;
 }
 
@@ -345,7 +348,7 @@ wait_for_children(Sweep *self, struct pollfd *polls)
 static void
 break_off(Sweep *self)
 {
-    GPtrArray *over = g_ptr_array_new_with_free_func(seed_free);
+    GPtrArray *over = g_ptr_array_new_with_free_func(sim_sweep_seed_free);
 
     for (unsigned i = 0; i < self->plan->jobs; i++) {
         Child *child = &self->children[i];
@@ -380,6 +383,9 @@ count_seeds(const SimSweepPlan *plan)
 {
     uint64_t seeds = plan->last - plan->first + 1;
 
+    if (plan->numbers != NULL) {
+        return plan->numbers->len;
+    }
     return seeds <= plan->shard ? 0 : (seeds - plan->shard + plan->shards - 1) / plan->shards;
 }
 
@@ -395,7 +401,7 @@ sim_sweep(const SimSweepPlan *plan)
     sigaction(SIGINT, &action, &before[0]);
     sigaction(SIGTERM, &action, &before[1]);
     self.children = g_new0(Child, plan->jobs);
-    self.seeds = g_ptr_array_new_with_free_func(seed_free);
+    self.seeds = g_ptr_array_new_with_free_func(sim_sweep_seed_free);
     g_ptr_array_set_size(self.seeds, (int)self.total);
     for (unsigned i = 0; i < plan->jobs; i++) {
         self.children[i].fd = -1;

@@ -50,6 +50,7 @@ typedef struct SimSweepPlan {
     gint64 until_us; /* No seed begins after this monotonic time, unless it is 0. */
     uint64_t first;
     uint64_t last;
+    const GArray *numbers; /* If this is set, these uint64_t run in place of the range. */
     unsigned jobs;
     unsigned shard;  /* from 0 */
     unsigned shards; /* only every so many seeds */
@@ -64,6 +65,8 @@ typedef struct SimSweepPlan {
  * be made, after a message. After SIGINT or SIGTERM the processes are ended at once, and those
  * seeds are returned that were over. */
 GPtrArray *sim_sweep(const SimSweepPlan *plan);
+/* Frees a SimSweepSeed, or nothing for NULL. */
+void sim_sweep_seed_free(gpointer data);
 /* Such a signal has come: nothing more should be begun. */
 bool sim_sweep_interrupted(void);
 

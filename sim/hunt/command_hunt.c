@@ -13,6 +13,7 @@
 #include "judge.h"
 #include "page.h"
 #include "page_hunt.h"
+#include "part_runs.h"
 #include "scenario_files.h"
 #include "shrink.h"
 #include "sweep.h"
@@ -30,6 +31,7 @@ const SimOption sim_hunt_options[] = {
     {"jobs", 'j', "N", "Number of parallel processes; by default one for each processor"},
     {"shard", 0, "I/N",
      "Run only every Nth seed, beginning with the Ith, to share the work between machines"},
+    SIM_OPTION_PART,
     {"output", 'o', "DIR",
      "The directory for scenarios that fail, and for report.html; by default hunt-failures"},
     {"shrink-runs", 0, "N",
@@ -53,6 +55,8 @@ typedef struct Hunt {
     SimOverrides sets;
     SimCauses causes;
     SimCoverage coverage;
+    GArray *unmerged;       /* With --part, the seeds that failed; otherwise NULL. */
+    const SimParts *merged; /* The runs come from these parts, unless it is NULL. */
     uint64_t finished;
     uint64_t failed;
     uint64_t next_seed; /* With this --seed, every shard continues where it has ended. */
@@ -228,6 +232,10 @@ on_run(const SimSweepSeed *run, void *context)
                 outcome->reason.note);
     }
     self->worst = sim_exit_worse(self->worst, run->exit_code);
+    if (self->unmerged != NULL && run->exit_code != SIM_EXIT_HELD) {
+        g_array_append_val(self->unmerged, run->seed);
+        return;
+    }
     if (outcome != NULL) {
         sim_coverage_add(&self->coverage, &outcome->coverage);
     }
@@ -303,19 +311,14 @@ print_summary(const Hunt *self)
 
 /* ---- the command */
 
-static int
-hunt(Hunt *self, SimSweepPlan *plan, uint64_t runs)
+/* Returns false after a message. */
+static bool
+run_range(Hunt *self, SimSweepPlan *plan, uint64_t runs)
 {
     uint64_t last = self->next_seed + runs - 1;
 
     self->end_seed = last + 1;
     self->shards = plan->shards;
-    self->causes.on_new = announce;
-    self->causes.context = self;
-    plan->run = run_number;
-    plan->result_size = sizeof(Outcome);
-    plan->done = on_run;
-    plan->context = self;
     for (plan->first = self->next_seed;
          plan->first <= last && !sim_sweep_interrupted() &&
          (plan->until_us == 0 || g_get_monotonic_time() < plan->until_us);
@@ -325,15 +328,77 @@ hunt(Hunt *self, SimSweepPlan *plan, uint64_t runs)
         plan->last = MIN(plan->first + (uint64_t)BATCH_RUNS * plan->shards - 1, last);
         done = sim_sweep(plan);
         if (done == NULL) {
-            return SIM_EXIT_IO;
+            return false;
         }
     }
     if (plan->until_us == 0 && !sim_sweep_interrupted()) {
         self->next_seed = self->end_seed;
     }
+    return true;
+}
+
+/* Counts the runs of the parts that held, and repeats the others. Returns false after a
+ * message. */
+static bool
+run_merged(Hunt *self, SimSweepPlan *plan)
+{
+    SimPartRuns runs = sim_parts_runs(self->merged);
+    g_autoptr(GPtrArray) done = NULL;
+
+    self->finished = runs.held;
+    self->coverage = runs.coverage;
+    self->worst = sim_parts_exit_code(self->merged, self->worst);
+    plan->numbers = runs.failed;
+    plan->until_us = 0;
+    done = sim_sweep(plan);
+    self->next_seed = runs.next_seed;
+    g_array_unref(runs.failed);
+    return done != NULL;
+}
+
+static int
+hunt(Hunt *self, SimSweepPlan *plan, uint64_t runs)
+{
+    self->causes.on_new = announce;
+    self->causes.context = self;
+    plan->run = run_number;
+    plan->result_size = sizeof(Outcome);
+    plan->done = on_run;
+    plan->context = self;
+    if (!(self->merged != NULL ? run_merged(self, plan) : run_range(self, plan, runs))) {
+        return SIM_EXIT_IO;
+    }
     clear_progress(self);
-    print_summary(self);
+    if (self->unmerged == NULL) {
+        print_summary(self);
+    }
     return sim_sweep_interrupted() ? SIM_EXIT_INTERRUPTED : self->worst;
+}
+
+/* A part neither groups nor shrinks its failures, because `merge` does that for all parts. */
+static int
+hunt_part(Hunt *self, const SimOptions *options, SimSweepPlan *plan, uint64_t runs)
+{
+    g_autoptr(GArray) failed = g_array_new(FALSE, FALSE, sizeof(uint64_t));
+    SimPartFile *part = NULL;
+    int exit_code = SIM_EXIT_HELD;
+
+    if (self->json || sim_options_has(options, "html") || sim_options_has(options, "output")) {
+        return sim_options_usage("hunt", "with --part, give --json, --html and -o to `merge`");
+    }
+    exit_code = sim_part_open("hunt", sim_hunt_options, options, &part);
+    if (exit_code != SIM_EXIT_HELD) {
+        return exit_code;
+    }
+    self->unmerged = failed;
+    exit_code = hunt(self, plan, runs);
+    self->unmerged = NULL;
+    sim_part_set_runs(part, &(SimPartRuns){self->finished - self->failed, self->coverage,
+                                           failed, self->next_seed});
+    printf("%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs failed; `orrery merge` finds "
+           "the causes\n",
+           self->failed, self->finished);
+    return sim_part_finish(part, exit_code);
 }
 
 /* A hunt without failures does not make its directory. */
@@ -346,6 +411,7 @@ write_page(const Hunt *self, const SimOptions *options, SimPageFiles *files, int
                             .runs = self->finished,
                             .failed = self->failed,
                             .next_seed = self->next_seed,
+                            .missing = self->merged != NULL ? self->merged->missing : NULL,
                             .exit_code = exit_code};
     SimPageFiles beside = {0};
     bool written = sim_page_finish(files, sim_page_of_hunt(&result));
@@ -482,17 +548,16 @@ read_file(char *const *words, Hunt *self, SimSweepPlan *plan)
     return exit_code;
 }
 
-int
-sim_command_hunt(int count, char **words)
+static int
+hunt_as_told(const SimOptions *options, const SimParts *merged)
 {
-    g_autoptr(SimOptions) options = sim_options_parse("hunt", sim_hunt_options, count, words);
-    Hunt self = {.next_seed = 1, .begun_us = g_get_monotonic_time()};
+    Hunt self = {.merged = merged, .next_seed = 1, .begun_us = g_get_monotonic_time()};
     SimSweepPlan plan = {0};
     uint64_t runs = NUMBER_MAX;
     g_autoptr(SimDraft) first = NULL;
     int exit_code = SIM_EXIT_USAGE;
 
-    if (options != NULL && read_options(options, &self, &plan, &runs)) {
+    if (read_options(options, &self, &plan, &runs)) {
         exit_code = read_file(sim_options_words(options), &self, &plan);
     }
     if (exit_code == SIM_EXIT_HELD) {
@@ -503,6 +568,8 @@ sim_command_hunt(int count, char **words)
         g_autofree char *text = sim_draft_write(first, true);
 
         fputs(text, stdout);
+    } else if (first != NULL && sim_options_has(options, "part")) {
+        exit_code = hunt_part(&self, options, &plan, runs);
     } else if (first != NULL) {
         SimPageFiles files = {0};
 
@@ -518,4 +585,18 @@ sim_command_hunt(int count, char **words)
         return SIM_EXIT_IO;
     }
     return exit_code;
+}
+
+int
+sim_merge_hunt(const SimOptions *options, const SimParts *parts)
+{
+    return hunt_as_told(options, parts);
+}
+
+int
+sim_command_hunt(int count, char **words)
+{
+    g_autoptr(SimOptions) options = sim_options_parse("hunt", sim_hunt_options, count, words);
+
+    return options != NULL ? hunt_as_told(options, NULL) : SIM_EXIT_USAGE;
 }

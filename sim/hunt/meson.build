@@ -9,6 +9,7 @@ sim_sources += files(
   'draw_targets.c',
   'draw_timeline.c',
   'page_hunt.c',
+  'part_runs.c',
   'template.c',
   'vocabulary.c',
   'vocabulary_commands.c',

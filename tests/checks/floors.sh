@@ -57,7 +57,7 @@ layers() {
         }' || status=1
 }
 
-layers sim library hunt explore command shrink report live judge world language
+layers sim library merge hunt explore command shrink report live judge world language
 layers tools balance place top health warm audit rebalance import plan remote protocol
 layers core node group warming+health+routing+raft election+membership+lww+data+wire+rebalance+slotmap+placement+base+include
 layers core/node . commands lww clients epoch_vote rebalance moves cluster data base

@@ -69,6 +69,9 @@ expect 1 'shows count = [0-9]+, after' hunt "${app[@]}" --runs 40 --shrink-runs 
 expect 1 'the program is deterministic' hunt "${app[@]}" --runs 3 --shrink-runs 0 --set bug=global lease.yaml
 sed 's/count never/cuont never/' lease.yaml >typo.yaml
 expect 2 'undecided: cuont never goes down: no node has ever shown' hunt "${app[@]}" --runs 2 typo.yaml
+expect 1 'runs failed' hunt "${app[@]}" --runs 4 --shrink-runs 0 --set bug=naive --part whole lease.yaml
+expect 65 'its --app' merge whole
+expect 1 'have leader' merge "${app[@]}" whole
 
 # Mistakes say what to do. A file cannot name code.
 expect 65 'lease.yaml:12:.* name it with --app' run lease.yaml

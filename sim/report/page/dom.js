@@ -118,6 +118,15 @@ export function badge(exitCode, word) {
 }
 
 /**
+ * Says why a result of many runs is incomplete, if it is.
+ * @param {Page & {missing: string}} data
+ */
+export function doubtOf({ exitCode, missing }) {
+    if (missing) return `The result is incomplete: these parts are missing: ${missing}.`;
+    return exitCode > 3 ? "The command did not finish all its work; its messages say why." : "";
+}
+
+/**
  * The top of every page: what ran, the verdict and its cause, and a few figures.
  * @param {{name: string, facts: string[], badge: Element, headline: string, detail: string, figures: Child[]}} top
  */

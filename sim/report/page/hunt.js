@@ -1,6 +1,6 @@
 // The page of a hunt.
 import { causeCard, causeText } from "./causes.js";
-import { badge, figure, html, masthead, omitted, section } from "./dom.js";
+import { badge, doubtOf, figure, html, masthead, omitted, section } from "./dom.js";
 import { count, plural } from "./format.js";
 
 /**
@@ -41,7 +41,7 @@ function coverageTable({ activities, overlaps, runs }) {
 export function showHunt(data, page) {
     const causes = [...data.causes.items].sort((a, b) => b.count - a.count);
     const pairs = data.overlaps.flatMap((row, i) => row.slice(0, i));
-    const next = `The hunt continues with --seed ${data.nextSeed}.`;
+    const next = doubtOf(data) || `The hunt continues with --seed ${data.nextSeed}.`;
     const top = masthead({
         name: data.name,
         facts: ["hunt", data.app ? "a simulated program of your own" : "orreryd, simulated"],

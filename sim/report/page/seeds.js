@@ -1,6 +1,19 @@
 // The pages of a sweep and of a comparison. A group is a scenario or a variant with its seeds.
 import { causeCard, causeText } from "./causes.js";
-import { badge, command, figure, folded, html, mark, masthead, omitted, section, svg, table } from "./dom.js";
+import {
+    badge,
+    command,
+    doubtOf,
+    figure,
+    folded,
+    html,
+    mark,
+    masthead,
+    omitted,
+    section,
+    svg,
+    table,
+} from "./dom.js";
 import { count, duration, enumerate, plural, quantity } from "./format.js";
 
 const ROWS_SHOWN = 16;
@@ -311,8 +324,7 @@ function verdictWords(data, nameOf) {
     const main =
         causes[0] &&
         `The most common cause: ${causes[0].check && causes[0].note ? `“${causes[0].check}” fails, because ` : ""}${causeText(causes[0])}.`;
-    const doubt = data.exitCode > 3 ? "The command did not finish all its work; its messages say why." : "";
-    const detail = [main, doubt].filter(Boolean).join(" ");
+    const detail = [main, doubtOf(data)].filter(Boolean).join(" ");
     if (data.kind === "sweep") {
         return [
             causes[0]

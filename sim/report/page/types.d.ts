@@ -208,6 +208,8 @@ interface SeedsData extends Page {
     seeds: number;
     failed: number;
     failedGroups: number;
+    /** The parts that a merge has done without. */
+    missing: string;
     groups: List<Group>;
 }
 
@@ -220,6 +222,7 @@ interface HuntData extends Page {
     runs: number;
     failed: number;
     nextSeed: string;
+    missing: string;
     causes: List<Cause>;
     activities: string[];
     overlaps: number[][];
