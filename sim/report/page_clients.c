@@ -115,6 +115,6 @@ sim_page_success(const SimWorld *world, uint8_t success[SIM_SUCCESS_STEPS])
         }
     }
     for (unsigned i = 0; i < SIM_SUCCESS_STEPS; i++) {
-        success[i] = all[i] == 0 ? SIM_SUCCESS_UNKNOWN : (uint8_t)(100 * fine[i] / all[i]);
+        success[i] = (uint8_t)(all[i] == 0 ? SIM_SUCCESS_UNKNOWN : 100 * fine[i] / all[i]);
     }
 }
