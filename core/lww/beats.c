@@ -339,6 +339,7 @@ get_beat(OrrLww *self, OrrLwwReader *reader)
 static void
 meet_anew(OrrLww *self, Peer *peer, uint64_t incarnation)
 {
+    orr_lww_drop_evictable(self);
     peer->incarnation = incarnation;
     peer->pending_at = ORR_NEVER;
     peer->position = 0;

@@ -249,6 +249,7 @@ orr_lww_set_members(OrrLww *lww, OrrNow now, const OrrId *members, size_t count)
     for (size_t i = 0; i < count; i++) {
         if (orr_lww_find_peer(lww, &members[i]) == NULL &&
             !orr_id_equal(&members[i], &lww->config.self)) {
+            orr_lww_drop_evictable(lww);
             g_ptr_array_add(lww->peers, peer_new(lww, &members[i]));
             lww->beat_at = now.mono_ns;
         }

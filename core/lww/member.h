@@ -491,6 +491,9 @@ void orr_lww_append(OrrLww *self, const OrrStamp *stamp, const OrrLwwName *name,
                     OrrBytes encoded);
 /* Forgets the backlog, so that the others compare. */
 void orr_lww_skip_backlog(OrrLww *self);
+/* Call it before a peer joins or starts anew. A cache forgets the operations that all have had:
+ * they may have evicted these writes, or later ones, and the peer would bring them back. */
+void orr_lww_drop_evictable(OrrLww *self);
 /* The peer has our operations up to `acked`. `repeat`: send those after it again now. */
 void orr_lww_acknowledge(OrrLww *self, Peer *peer, Mark acked, bool repeat);
 OrrStatus orr_lww_on_operations(OrrLww *self, Peer *peer, OrrLwwReader *reader);

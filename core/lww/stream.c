@@ -47,15 +47,28 @@ begin_of(const OrrLww *self, guint index)
     return index == 0 ? 0 : operation_at(self, index - 1)->end;
 }
 
+static void
+drop_operations(OrrLww *self, guint count)
+{
+    GArray *operations = self->backlog.operations;
+    size_t gone = begin_of(self, count);
+
+    self->backlog.start = operation_at(self, count - 1)->mark;
+    self->backlog.position += count;
+    g_array_remove_range(operations, 0, count);
+    g_byte_array_remove_range(self->backlog.bytes, 0, (guint)gone);
+    for (guint i = 0; i < operations->len; i++) {
+        operation_at(self, i)->end -= gone;
+    }
+}
+
 /* Drops the first operations if there are `slack` bytes too many. Half of the maximum goes at
  * once, so that the rest is moved rarely. */
 static void
 trim_backlog(OrrLww *self, size_t slack)
 {
-    GArray *operations = self->backlog.operations;
     size_t most = MIN(self->config.backlog_size, BACKLOG_SIZE_MAX);
     guint count = 1;
-    size_t gone;
 
     if (self->backlog.bytes->len <= most + slack) {
         return;
@@ -63,13 +76,25 @@ trim_backlog(OrrLww *self, size_t slack)
     while (self->backlog.bytes->len - begin_of(self, count) > most / 2) {
         count++;
     }
-    gone = begin_of(self, count);
-    self->backlog.start = operation_at(self, count - 1)->mark;
-    self->backlog.position += count;
-    g_array_remove_range(operations, 0, count);
-    g_byte_array_remove_range(self->backlog.bytes, 0, (guint)gone);
-    for (guint i = 0; i < operations->len; i++) {
-        operation_at(self, i)->end -= gone;
+    drop_operations(self, count);
+}
+
+void
+orr_lww_drop_evictable(OrrLww *self)
+{
+    Mark acked = UINT64_MAX;
+    guint count;
+
+    for (guint i = 0; i < self->peers->len; i++) {
+        const Peer *peer = lww_peer_at(self, i);
+
+        if (!lww_is_outdated(self, peer->seen, self->floor)) {
+            acked = MIN(acked, peer->acked);
+        }
+    }
+    count = first_after(self, acked);
+    if (count > 0 && (self->cache.is_one || self->cache.evicted)) {
+        drop_operations(self, count);
     }
 }
 

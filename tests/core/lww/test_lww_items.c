@@ -2,6 +2,8 @@
  */
 #include "lww_rig.h"
 
+#include "lww/host.h"
+
 #include <time.h>
 
 #define S ORR_NS_PER_S
@@ -221,6 +223,43 @@ test_lww_counts_increments_that_no_vector_had(void)
         heal(&rig);
 
         T_TRUE(all_read(&rig, "n", NULL, "1111"));
+        rig_clear(&rig);
+    }
+}
+
+/* All members evict a value that has replaced another one, and its writer restarts. A member
+ * that then joins, or restarts with old vectors, gets no replaced value from a backlog. */
+static void
+test_lww_repeats_no_evicted_write(void)
+{
+    for (unsigned joins = 0; joins < 2; joins++) {
+        Rig rig;
+
+        rig_fill(&rig, 3, 1);
+        rig_cut(&rig, 2, joins);
+        for (unsigned i = 0; i < 2 && joins; i++) {
+            orr_lww_set_members(rig.members[i].lww, rig_now(&rig.members[i]),
+                                &rig.members[1 - i].id, 1);
+        }
+        rig_run(&rig, 100 * MS);
+        rig_sync(&rig.members[2]);
+        rig_set(&rig, 0, "x", "old");
+        rig_run(&rig, 100 * MS);
+        rig_set(&rig, 1, "x", "new");
+        rig_run(&rig, 1200 * MS);
+        for (unsigned i = 0; i < 3 - joins; i++) {
+            orr_lww_set_cache(rig.members[i].lww, rig_now(&rig.members[i]), true);
+            T_EQ(orr_lww_evict(rig.members[i].lww, orr_bytes_of_string("x")), ORR_OK);
+        }
+
+        rig_stop(&rig, 1);
+        rig_start(&rig, 1);
+        rig_crash(&rig, 2, false);
+        orr_lww_set_members(rig.members[0].lww, rig_now(&rig.members[0]),
+                            (OrrId[]){rig.members[1].id, rig.members[2].id}, 2);
+        heal(&rig);
+
+        T_TRUE(all_read(&rig, "x", NULL, "-"));
         rig_clear(&rig);
     }
 }
@@ -532,6 +571,7 @@ static const Test TESTS[] = {
     TEST(test_lww_expires_hashes_and_counters),
     TEST(test_lww_gets_lost_operations_back),
     TEST(test_lww_outgrows_a_forgotten_incarnation),
+    TEST(test_lww_repeats_no_evicted_write),
     TEST(test_lww_deletes_a_write_that_no_vector_had),
     TEST(test_lww_counts_increments_that_no_vector_had),
     TEST(test_lww_lists_a_conflict_with_an_absent_member),
