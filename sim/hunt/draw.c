@@ -9,6 +9,7 @@
 /* A replica lags for up to 3.5 node timeouts, and bulk clients fill the default backlog in 8 s.
  */
 #define BULK_TIMEOUT_MAX_MS 2000u
+#define TOMBSTONES_MAX_MS 600000
 /* A move key by key takes a dozen round trips for each slot, and each lost packet 200 ms. */
 #define LOSSY_MOVES_MS 60000u
 
@@ -151,12 +152,25 @@ time_for_moves_ms(uint64_t traits)
     return (traits & (HUNT_PLANS | HUNT_KEY_MOVES | HUNT_WARMS)) != 0 ? MOVES_MS : 0;
 }
 
+/* Nodes drop the tombstone of a member at different instants, and their views differ in
+ * between. A tombstone that lasts longer than any run needs no time. */
+static unsigned
+time_for_tombstones_ms(const SimDraw *self)
+{
+    OrrTime forget_ms = self->cluster->settings.forget_ns / ORR_NS_PER_MS;
+
+    return (self->traits & HUNT_REMOVED) != 0 && forget_ms <= TOMBSTONES_MAX_MS
+               ? (unsigned)forget_ms
+               : 0;
+}
+
 static void
 finish(SimDraw *self)
 {
     SimDraft *fleets = sim_draw_section(self->draft, "workload", CONFIG_NODE_LIST);
     unsigned calm_ms = self->closed_ms - self->settle_ms + 5000 + 4 * self->timeout_ms;
-    unsigned moved_ms = calm_ms + time_for_moves_ms(self->traits);
+    unsigned moved_ms =
+        calm_ms + MAX(time_for_moves_ms(self->traits), time_for_tombstones_ms(self));
     unsigned probe_ms = self->settle_ms + moved_ms;
     g_autofree char *name = unused_fleet_name(self);
     g_autofree char *probe = g_strdup_printf(
