@@ -21,33 +21,33 @@ perform(LiveDriver *self, const OrrEffects *effects)
     size_t count = orr_effects_count(effects);
 
     for (size_t i = 0; i < count; i++) {
-        OrrEffect effect = orr_effects_get(effects, i);
+        const OrrEffect *effect = orr_effects_at(effects, i);
 
-        switch (effect.type) {
+        switch (effect->type) {
         case ORR_EFFECT_SEND:
-            if (effect.send.lane == ORR_LANE_CONTROL) {
+            if (effect->send.lane == ORR_LANE_CONTROL) {
                 live_files_write(self->files); /* datagrams leave at once */
             }
-            live_link_send(self->link, &effect.send.to, effect.send.lane, effect.send.frame);
+            live_link_send(self->link, &effect->send.to, effect->send.lane, effect->send.frame);
             break;
         case ORR_EFFECT_STORE:
-            live_files_store(self->files, &effect);
+            live_files_store(self->files, effect);
             break;
         case ORR_EFFECT_REPLY:
-            if (effect.reply.pushed) {
-                live_clients_push(self->clients, effect.reply.client, effect.reply.bytes);
+            if (effect->reply.pushed) {
+                live_clients_push(self->clients, effect->reply.client, effect->reply.bytes);
             } else {
-                live_clients_reply(self->clients, effect.reply.client, effect.reply.bytes,
-                                   effect.reply.close, effect.reply.more);
+                live_clients_reply(self->clients, effect->reply.client, effect->reply.bytes,
+                                   effect->reply.close, effect->reply.more);
             }
             break;
         case ORR_EFFECT_CALL:
-            live_calls_perform(self->calls, &effect);
+            live_calls_perform(self->calls, effect);
             break;
         case ORR_EFFECT_ASK:
         case ORR_EFFECT_TRACE:
         case ORR_EFFECT_HOST:
-            self->machine->perform(self->user, &effect);
+            self->machine->perform(self->user, effect);
             break;
         }
     }
