@@ -368,6 +368,7 @@ sim_model_on_death(SimHost *host)
 
     if (self != NULL) {
         sim_model_look(self);
+        sim_model_note_slots(self);
         self->died_ns = host->world->now_ns;
     }
 }

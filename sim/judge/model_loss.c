@@ -170,6 +170,19 @@ risk_own_slots(const ModelHost *host, const OrrId *shard)
     }
 }
 
+void
+sim_model_note_slots(ModelHost *host)
+{
+    const OrrSlotMap *map = sim_host_slotmap(host->host);
+    OrrNodeView view;
+
+    orr_node_view(host->host->node, sim_host_now(host->host).mono_ns, &view);
+    for (uint16_t slot = 0; slot < ORR_SLOT_COUNT && !orr_id_is_none(&view.shard); slot++) {
+        host->lacks_slot[slot] = !orr_slotmap_owns(map, slot, &view.shard) ||
+                                 (host->lacks_slot[slot] && !view.link_up && !view.serving);
+    }
+}
+
 /* A move does not wait for a replica whose process is dead. If a disk of the shard is lost
  * before that replica has caught up, the keys that came from other shards may have no copy
  * left. */
@@ -188,7 +201,8 @@ risk_moved_writes(const ModelHost *host, const OrrId *shard)
          i < model->writes->len && host->host->boots > 1 && wiped_ns > host->died_ns; i++) {
         ModelWrite *write = model_write_at(model->writes, i);
 
-        if (write->shard != host->shard && write->at_ns < MIN(wiped_ns, host->restarted_ns) &&
+        if ((write->shard != host->shard || host->lacks_slot[write->key->slot]) &&
+            write->at_ns < MIN(wiped_ns, host->restarted_ns) &&
             orr_slotmap_owns(sim_host_slotmap(host->host), write->key->slot, shard)) {
             write->risk = MODEL_AT_RISK;
             write->key->is_marked = true;

@@ -6,6 +6,8 @@
 
 #include "node/clients/tap.h"
 
+#include <orrery/slots.h>
+
 #define MODEL_FIELDS_MAX 64u /* the model does not judge a hash that has had more */
 #define MODEL_KEYS_MAX 64u   /* of one command */
 #define MODEL_NAMES_MAX 2u   /* fields that one command writes */
@@ -218,6 +220,9 @@ typedef struct ModelHost {
     OrrTime gap_ns;      /* when it last called its ledger incomplete; or -1 */
     GArray *progress;    /* of ModelProgress, in order of time */
     guint marked;        /* writes that were compared with its progress */
+    /* It died without this slot. The keys may be its own shard's, and return by a later move.
+     */
+    bool lacks_slot[ORR_SLOT_COUNT];
 } ModelHost;
 
 typedef struct ModelShard {
@@ -326,6 +331,8 @@ bool sim_model_look(ModelHost *host);
 bool sim_model_surely_has(const ModelHost *host, const ModelWrite *write);
 /* Finds out which writes of others the node has. */
 void sim_model_note_progress(ModelHost *host);
+/* The node dies: notes the slots whose keys it lacks. */
+void sim_model_note_slots(ModelHost *host);
 /* The node starts again: marks the writes that its death may have taken. */
 void sim_model_note_restart(ModelHost *host);
 /* The node has read its files. */
