@@ -71,7 +71,8 @@ typedef struct GroupView {
     GroupRing *ring;
     OrrId judges[GROUP_JUDGES_MAX]; /* the voters of the detector */
     size_t judge_count;
-    GArray *news; /* of GroupNews */
+    size_t table_count; /* OrrMembers.count at the last update */
+    GArray *news;       /* of GroupNews */
     size_t news_taken;
     uint64_t change;   /* OrrMembers.change at the last update */
     bool stale;        /* metadata has arrived since */

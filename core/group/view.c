@@ -1,6 +1,7 @@
 /* view.c - the living members as the application sees them: list, news and ring. */
 #include "group/machine.h"
 
+#include "membership/detector.h"
 #include "membership/members.h"
 
 #define XXH_INLINE_ALL
@@ -175,6 +176,12 @@ orr_group_update_view(OrrGroup *self)
     const OrrMembers *members = self->context.members;
     GroupView *view = &self->view;
 
+    /* The detector keeps its place in the table. In a table that has grown from a few entries,
+     * all members would be near its beginning, and would probe the same peers in step. */
+    if (view->table_count != members->count) {
+        view->table_count = members->count;
+        self->detector->cursor = orr_rng_below(&self->context.rng, members->count);
+    }
     name_judges(self);
     bool without_majority = members->voters_there < orr_members_majority(members);
 

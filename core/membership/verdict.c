@@ -97,9 +97,12 @@ static void
 tell_voters(OrrDetector *detector, const OrrFact *doubt, OrrEffects *out)
 {
     const OrrMembers *members = detector->context->members;
+    bool named = members->voters_named;
 
-    for (uint32_t i = 0; i < members->seat_count; i++) {
-        const OrrMember *voter = orr_members_primary_of(members, members->seats[i].shard);
+    for (uint32_t i = 0; i < (named ? members->voters : members->seat_count); i++) {
+        const OrrMember *voter = named
+                                     ? members->grants[i].voter
+                                     : orr_members_primary_of(members, members->seats[i].shard);
 
         if (voter != NULL && voter != members->self && voter->state == ORR_MEMBER_ALIVE &&
             !orr_id_equal(&voter->id, &doubt->doubt.id)) {
@@ -125,7 +128,9 @@ orr_verdict_doubt(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrEff
     fact.doubt.id = peer->id;
     fact.doubt.incarnation = peer->incarnation;
     orr_gossip_tell(detector->context->gossip, &fact);
-    if (orr_members_could_vote(members) > orr_members_voters(members)) {
+    if (orr_members_could_vote(members) > orr_members_voters(members) ||
+        (members->voters_named && members->voters > 2 * ORR_WITNESSES &&
+         members->counting > members->voters)) {
         tell_voters(detector, &fact, out);
         return;
     }

@@ -271,6 +271,22 @@ test_the_long_dead_are_forgotten(void)
     T_EQ(rig_free(rig), 0);
 }
 
+/* In a group with more members than judges, all find each other and notice failures in time. */
+static void
+test_a_large_group_agrees_in_time(void)
+{
+    Rig *rig = rig_new(150, 16, 1);
+
+    rig_start_all(rig);
+    T_TRUE(rig_await_agreement(rig, 4 * S));
+    for (int i = 100; i < 110; i++) {
+        rig_kill(rig, i);
+    }
+
+    T_TRUE(rig_await_agreement(rig, 8500 * MS));
+    T_EQ(rig_free(rig), 0);
+}
+
 /* Frames with a right checksum and any content harm no member. */
 static void
 test_arbitrary_content_is_harmless(void)
@@ -314,6 +330,7 @@ static const Test tests[] = {
     TEST(test_the_ring_follows_the_living),
     TEST(test_strangers_are_refused),
     TEST(test_the_long_dead_are_forgotten),
+    TEST(test_a_large_group_agrees_in_time),
     TEST(test_arbitrary_content_is_harmless),
 };
 
