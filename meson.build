@@ -79,6 +79,8 @@ if get_option('simulator')
   configure_file(output: 'orrery-sources', input: 'cli/sources.in',
     configuration: {'sources': meson.project_source_root()})
   install_subdir('scenarios', install_dir: get_option('datadir') / 'orrery')
+  install_subdir('examples', install_dir: get_option('datadir') / 'orrery', exclude_files: '.clang-format')
+  install_data('docs/embedding.md', 'docs/apps.md', 'docs/raft.md', install_dir: get_option('datadir') / 'doc/orrery')
 endif
 subdir('man')
 if get_option('tests')

@@ -62,6 +62,8 @@ server=
 
 export LD_LIBRARY_PATH=$lib PKG_CONFIG_SYSROOT_DIR=$root PKG_CONFIG_PATH=$lib/pkgconfig
 "$sources/tests/checks/apps.sh" "$root/usr/bin/orrery" >"$work/out" 2>&1 || { complain "a user's program:"; cat "$work/out"; }
+"$sources/tests/checks/examples.py" "$root/usr/bin/orrery" "$root/usr/share/orrery/examples" >"$work/out" 2>&1 ||
+    { complain "the examples:"; tail -40 "$work/out"; }
 
 # The library needs none of the programs' files.
 packages -P orrery || { complain "the programs are not removed:"; cat "$work/log"; }

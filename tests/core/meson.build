@@ -212,3 +212,5 @@ foreach name : ['group', 'group_leader', 'group_random']
       link_with: group_rig, include_directories: test_includes, dependencies: test_deps),
     suite: 'core/group', timeout: 120)
 endforeach
+shared_module('members_app', 'group/members_app.c', name_prefix: '', # for group/thousand.yaml
+  include_directories: core_public_include, link_with: liborrery.get_shared_lib())

@@ -1,0 +1,49 @@
+/* scheduler.c - a group of processes, of which exactly one runs a job each second. */
+#include <orrery/app.h>
+#include <orrery/group.h>
+#include <stdlib.h>
+
+typedef struct Scheduler {
+    OrrGroup *group;
+    OrrTime job_ns; /* when the next job is due */
+} Scheduler;
+
+static void *create(const OrrAppConfig *app) {
+    OrrGroupConfig config = orr_group_config(app->name, &app->address, app->seed);
+    config.seeds = app->nodes;
+    config.seed_count = app->node_count;
+    Scheduler *self = orr_group_config_fault(&config) ? NULL : calloc(1, sizeof *self);
+    if (self != NULL) {
+        self->group = orr_group_new(&config);
+    }
+    return self;
+}
+
+static void destroy(void *self) {
+    orr_group_free(((Scheduler *)self)->group);
+    free(self);
+}
+
+static OrrStatus step(void *instance, OrrNow now, const OrrEvent *event, OrrEffects *out) {
+    Scheduler *self = instance;
+    OrrStatus status = orr_group_step(self->group, now, event, out);
+    unsigned long long token = orr_group_token(self->group, now); /* 0: no lease */
+    if (token != 0 && now.mono_ns >= self->job_ns) {
+        orr_app_note(out, "runs a job with token %llu", token);
+        self->job_ns = now.mono_ns + ORR_NS_PER_S;
+    }
+    return status;
+}
+
+static OrrTime deadline(const void *self) {
+    return orr_group_deadline(((const Scheduler *)self)->group); /* often enough for the jobs */
+}
+
+static void observe(const void *instance, OrrNow now, OrrObservations *out) {
+    const Scheduler *self = instance;
+    uint64_t token = orr_group_token(self->group, now);
+    orr_observe(out, "leader", token != 0);
+    orr_observe(out, "token", (int64_t)token);
+}
+
+ORR_APP(create, destroy, step, deadline, observe);
