@@ -39,6 +39,16 @@ typedef struct SimNodeSpec {
     SimWhere where;
 } SimNodeSpec;
 
+/* A setting of Redis's that orreryd does not have. A real server gets it as it is written. */
+typedef struct SimRedisSetting {
+    const char *name;
+    const char *value;  /* NULL: it is a list or a map */
+    const bool *member; /* by node; NULL: all nodes */
+    const char *file;
+    SimWhere where;
+    const struct SimRedisSetting *next; /* in the order in which they apply */
+} SimRedisSetting;
+
 typedef struct SimShardSpec {
     const char *name;
     unsigned cluster;
@@ -330,6 +340,7 @@ typedef struct SimScenario {
     SimDeal deal;
     const uint16_t *slot_owners; /* the shard of each slot, instead of `deal`; or NULL */
     const char *unused_settings; /* names of Redis's that have no effect here; or NULL */
+    const SimRedisSetting *redis_settings;
     SimSentence rebalance; /* SIM_COMMAND_REBALANCE_BOUNDED of `use`, or SIM_SENTENCE_NONE */
     OrrSettings settings;  /* what nodes have unless they have their own */
     bool formed; /* nodes know each other at time 0; false: only seeds, and MEET does it */

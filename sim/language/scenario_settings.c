@@ -138,6 +138,26 @@ note_unused(SimReader *self, const char *name)
 }
 
 static void
+keep_for_real_servers(SimReader *self, const ConfigNode *node, const bool *member)
+{
+    const SimRedisSetting **end = &self->scenario->redis_settings;
+    SimRedisSetting kept = {
+        .name = sim_arena_text(self->arena, node->key),
+        .value =
+            node->kind == CONFIG_NODE_TEXT ? sim_arena_text(self->arena, node->text) : NULL,
+        .member = sim_arena_keep(
+            self->arena, g_memdup2(member, self->scenario->node_count * sizeof *member)),
+        .file = sim_arena_keep(self->arena, config_visible(node->place.source->name)),
+        .where = {node->place.line, node->place.column},
+    };
+
+    while (*end != NULL) {
+        end = (const SimRedisSetting **)(uintptr_t) & (*end)->next;
+    }
+    *end = sim_arena_keep(self->arena, g_memdup2(&kept, sizeof kept));
+}
+
+static void
 apply_validity(OrrSettings *settings, guint64 factor)
 {
     settings->unsafe_promotion = factor == 0;
@@ -157,6 +177,9 @@ read_redis_setting(SimReader *self, const ConfigNode *map, const ConfigNode *nod
 
     if (config_setting_find(node->key) != NULL || !config_redis_is_other(node->key)) {
         return;
+    }
+    if (!node->none) {
+        keep_for_real_servers(self, node, member);
     }
     if (self->scenario->settings.like == ORR_LIKE_ORRERYD || !(is_log || is_factor)) {
         note_unused(self, node->key);

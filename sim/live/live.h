@@ -54,6 +54,7 @@ void sim_live_end(SimLive *live);
 void sim_live_free(SimLive *live);
 /* The name and version of the server, such as "Valkey 9.1.0"; lent. */
 const char *sim_live_server(const SimLive *live);
+bool sim_live_is_orreryd(const SimLive *live);
 /* The longest time by which a busy machine delayed an event of the timeline or of a client. */
 OrrTime sim_live_behind_ns(const SimLive *live);
 /* Lines that were left out, and what is different from the simulated world; for the report. */

@@ -158,10 +158,12 @@ void
 sim_live_collect(SimWorld *world)
 {
     sim_live_wait(world->live, QUIET_NS);
+    if (world->live->redis != NULL || world->movers->len > 0) {
+        sim_live_refresh_views(world); /* a slot may have moved since the last ones */
+    }
     if (world->live->redis == NULL) {
         sim_live_compare_nodes(world);
     } else {
-        sim_live_refresh_views(world);
         sim_live_wait(world->live, QUIET_NS);
         allow_reads(world);
     }

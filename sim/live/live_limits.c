@@ -47,6 +47,20 @@ needs_final_data(SimSentenceKind check)
            check == SIM_CHECK_KEYS_DELETED || check == SIM_CHECK_COUNTED_TWICE;
 }
 
+static bool
+migrates_slots(const SimScenario *scenario)
+{
+    bool found = false;
+
+    for (unsigned i = 0; i < scenario->action_count; i++) {
+        found |= scenario->timeline[i].command.kind == SIM_COMMAND_MIGRATE;
+    }
+    for (unsigned i = 0; i < scenario->chaos.line_count; i++) {
+        found |= scenario->chaos.lines[i].command.kind == SIM_COMMAND_MIGRATE;
+    }
+    return found;
+}
+
 const char *
 sim_live_unseen(const SimWorld *world, const SimSentence *check, bool at_end)
 {
@@ -57,6 +71,10 @@ sim_live_unseen(const SimWorld *world, const SimSentence *check, bool at_end)
 
     if (why == NULL && world->live->redis != NULL) {
         why = sim_redis_unseen(world->live->redis, check);
+    }
+    if (check->kind == SIM_CHECK_ONE_SERVER_PER_SLOT && world->live->redis == NULL &&
+        migrates_slots(world->scenario)) {
+        why = "the views of orreryd do not show when the source of a slot stops serving it";
     }
     if (why == NULL && !at_end && needs_final_data(check->kind)) {
         why = "live, the data of the nodes is read only at the end; move it to `finally`";
@@ -229,11 +247,17 @@ sim_live_server(const SimLive *live)
     return live->server;
 }
 
+bool
+sim_live_is_orreryd(const SimLive *live)
+{
+    return live->redis == NULL;
+}
+
 void
 sim_live_notes(const SimLive *live, FILE *out)
 {
-    fprintf(out, "live: %u processes of %s (%s) in real time\n", live->scenario->node_count,
-            live->server, live->daemon);
+    fprintf(out, "live: %u processes of %s in real time\n", live->scenario->node_count,
+            live->daemon);
     fprintf(out,
             "%s and clocks are this machine's own; a host without power keeps what it wrote\n",
             live->redis != NULL ? "disks" : "latency, loss, disks");

@@ -43,6 +43,7 @@ typedef struct SimRedisNode {
 struct SimRedis {
     bool log_is_known;   /* it is a version whose log lines redis_log.c was tried with */
     GPtrArray *settings; /* of ConfigSetting: those that the nodes get as arguments */
+    GPtrArray *others;   /* of SimRedisSetting: the same */
     GHashTable *ids;     /* every id that a node has had -> its index + 1 */
     SimRedisNode *nodes;
     uint32_t node_count;

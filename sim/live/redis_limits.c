@@ -21,15 +21,16 @@ is_one_of(const char *name, const char *const *names)
 }
 
 /* The server reads its arguments, and only then finds that it has no port to listen on. */
-static bool
-server_accepts(const SimLive *live, const ConfigSetting *setting, int64_t value)
+static const char *
+refuse_argument(const SimLive *live, const char *name, const char *value)
 {
-    g_autofree char *name = g_strconcat("--", setting->redis, NULL);
-    g_autofree char *text = config_setting_format_redis(setting, value);
+    g_autofree char *option = g_strconcat("--", name, NULL);
     g_autofree char *said = sim_live_try_daemon(
-        live, (const char *const[]){name, text, "--port", "0", "--save", "", NULL});
+        live, (const char *const[]){option, value, "--port", "0", "--save", "", NULL});
 
-    return strstr(said, "not listen anywhere") != NULL;
+    return strstr(said, "not listen anywhere") != NULL
+               ? NULL
+               : "this server does not know the setting, or does not take the value";
 }
 
 static int64_t
@@ -45,6 +46,7 @@ static const char *
 refuse_value(const SimLive *live, const ConfigSetting *setting, int64_t value)
 {
     static const char *const addresses[] = {"requirepass", "preferred-endpoint-type", NULL};
+    g_autofree char *text = NULL;
 
     if (strcmp(setting->name, "process-evidence") == 0) {
         return value != 0 ? "this server always waits for the node timeout" : NULL;
@@ -59,9 +61,8 @@ refuse_value(const SimLive *live, const ConfigSetting *setting, int64_t value)
         (is_one_of(setting->name, addresses) || g_str_has_prefix(setting->name, "announce-"))) {
         return "the run itself decides how the nodes are reached";
     }
-    return server_accepts(live, setting, value)
-               ? NULL
-               : "this server does not know the setting, or does not take the value";
+    text = config_setting_format_redis(setting, value);
+    return refuse_argument(live, setting->redis, text);
 }
 
 /* Clients and checks follow these settings, so a run without them would be judged wrongly. */
@@ -171,6 +172,57 @@ check_setting(SimLive *live, const ConfigSetting *setting, const ConfigNode *key
     }
 }
 
+static bool
+begins_with_one_of(const char *name, const char *const *prefixes)
+{
+    for (size_t i = 0; prefixes[i] != NULL; i++) {
+        if (g_str_has_prefix(name, prefixes[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Only settings of behaviour pass. A file must not make the server write elsewhere, load code
+ * or connect to another one. */
+static const char *
+refuse_other(const SimLive *live, const SimRedisSetting *setting)
+{
+    static const char *const passed[] = {
+        "cluster-",       "repl-",        "replica-",   "slave-",     "min-",
+        "dual-channel-",  "appendonly",   "aof-",       "auto-aof-",  "no-appendfsync-",
+        "save",           "stop-writes-", "rdbc",       "hz",         "dynamic-hz",
+        "active",         "lazyfree-",    "lfu-",       "maxmemory-", "hash-max-",
+        "client-output-", "tcp-",         "io-threads", NULL};
+    static const char *const reserved[] = {
+        "cluster-enabled",   "cluster-config-file", "cluster-port",        "cluster-announce-",
+        "replica-announce-", "slave-announce-",     "aof-rewrite-cpulist", NULL};
+
+    if (!begins_with_one_of(setting->name, passed) ||
+        begins_with_one_of(setting->name, reserved)) {
+        return "the run itself sets up the files, addresses and processes of its nodes";
+    }
+    if (setting->value == NULL || strstr(setting->value, "--") != NULL ||
+        strpbrk(setting->value, "\r\n") != NULL) {
+        return "write its value on one line, as redis.conf has it";
+    }
+    return refuse_argument(live, setting->name, setting->value);
+}
+
+static void
+check_others(SimLive *live)
+{
+    for (const SimRedisSetting *setting = live->scenario->redis_settings; setting != NULL;
+         setting = setting->next) {
+        const char *why = refuse_other(live, setting);
+
+        sim_live_refuse(live, setting->file, setting->where, setting->name, why, true);
+        if (why == NULL) {
+            g_ptr_array_add(live->redis->others, (gpointer)(uintptr_t)setting);
+        }
+    }
+}
+
 /* ---- the cluster and its surroundings */
 
 static void
@@ -227,6 +279,7 @@ sim_redis_check_cluster(SimLive *live, const SimOverrides *overrides)
 
         check_setting(live, setting, find_written(config_node_find(root, "cluster"), setting));
     }
+    check_others(live);
     check_nodes_and_links(live);
     check_section(live, root, "disk", "the disk is the machine's own");
     check_section(live, root, "clocks", "the clock is the machine's own");

@@ -16,6 +16,7 @@ sim_redis_new(const SimScenario *scenario, bool is_valkey, unsigned major)
 
     self->log_is_known = major <= (is_valkey ? VALKEY_NEWEST : REDIS_NEWEST);
     self->settings = g_ptr_array_new();
+    self->others = g_ptr_array_new();
     self->ids = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     self->node_count = MIN(scenario->node_count, SIM_LIVE_NODES_MAX); /* more are refused */
     self->nodes = g_new0(SimRedisNode, self->node_count);
@@ -36,6 +37,7 @@ sim_redis_free(SimRedis *self)
         g_free(self->nodes[i].last_words);
     }
     g_ptr_array_unref(self->settings);
+    g_ptr_array_unref(self->others);
     g_hash_table_unref(self->ids);
     g_free(self->nodes);
     g_free(self);
@@ -167,6 +169,13 @@ sim_redis_arguments(const SimHost *host)
         int64_t value = config_setting_get(setting, &host->config.settings);
 
         sim_live_add_key(words, setting->redis, config_setting_format_redis(setting, value));
+    }
+    for (guint i = 0; i < live->redis->others->len; i++) {
+        const SimRedisSetting *setting = live->redis->others->pdata[i];
+
+        if (setting->member == NULL || setting->member[host->index]) {
+            sim_live_add_key(words, setting->name, g_strdup(setting->value));
+        }
     }
     return words;
 }

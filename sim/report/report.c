@@ -101,6 +101,13 @@ setting_text(const OrrSettings *settings, const char *name)
     return config_setting_format(setting, config_setting_get(setting, settings));
 }
 
+const char *
+sim_report_server(const SimWorld *world)
+{
+    return world->live != NULL ? sim_live_server(world->live)
+                               : sim_scenario_server(world->scenario);
+}
+
 void
 sim_report_setup(FILE *out, const SimWorld *world)
 {
@@ -108,20 +115,21 @@ sim_report_setup(FILE *out, const SimWorld *world)
     g_autofree char *coordination = setting_text(settings, "coordination");
     g_autofree char *voters = setting_text(settings, "voters");
     g_autofree char *replication = setting_text(settings, "replication");
+    bool runs_our_code = world->live == NULL || sim_live_is_orreryd(world->live);
 
     if (world->app != NULL) {
         sim_report_app_setup(out, world);
         return;
     }
-    if (world->live == NULL) {
-        fprintf(out, "%s: ", sim_scenario_server(world->scenario));
+    fprintf(out, "%s: ", sim_report_server(world));
+    if (runs_our_code) {
+        fprintf(out, "%s, voters %s, %s, ", coordination, voters, replication);
     }
-    fprintf(out, "%s, voters %s, %s, node timeout %.3g s\n", coordination, voters, replication,
-            (double)settings->node_timeout_ns / 1e9);
+    fprintf(out, "node timeout %.3g s\n", (double)settings->node_timeout_ns / 1e9);
     if (world->live != NULL) {
         sim_live_notes(world->live, out);
     }
-    if (world->scenario->unused_settings != NULL) {
+    if (world->scenario->unused_settings != NULL && runs_our_code) {
         fprintf(out, "settings without effect here: %s\n", world->scenario->unused_settings);
     }
 }
@@ -342,8 +350,8 @@ print_verdict(FILE *out, const SimWorld *world, const SimReportFacts *facts)
     if (result->exit_code == SIM_EXIT_HELD) {
         print_doubts(out, world);
     }
-    if (facts->options->verbosity < 0 && world->live == NULL) {
-        fprintf(out, "  %s", sim_scenario_server(world->scenario));
+    if (facts->options->verbosity < 0) {
+        fprintf(out, "  %s", sim_report_server(world));
     }
     fprintf(out, "  seed %" PRIu64 "  digest %016" PRIx64 "\n", result->seed, result->digest);
     if (facts->options->repeat != NULL) {

@@ -21,6 +21,8 @@ void sim_report_text(FILE *out, SimWorld *world, const SimReportFacts *facts);
 void sim_report_strips(FILE *out, SimWorld *world, bool color);
 void sim_report_numbers(FILE *out, SimWorld *world, const SimReportFacts *facts);
 void sim_report_movement(FILE *out, SimWorld *world);
+/* The server of a run, real or simulated, such as "Valkey 9.1.0"; lent. */
+const char *sim_report_server(const SimWorld *world);
 /* The lines that say which server ran, and with which settings. */
 void sim_report_setup(FILE *out, const SimWorld *world);
 /* True if the file has expectations of its own. */

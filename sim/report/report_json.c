@@ -153,9 +153,7 @@ sim_json_verdict(const SimJson *json, const SimRunResult *result, const char *re
 
     cli_json_text(line, "type", "verdict");
     cli_json_text(line, "scenario", json->world->scenario->name);
-    if (json->world->live == NULL) {
-        cli_json_text(line, "server", sim_scenario_server(json->world->scenario));
-    }
+    cli_json_text(line, "server", sim_report_server(json->world));
     cli_json_int(line, "exit_code", result->exit_code);
     cli_json_uint(line, "seed", result->seed);
     cli_json_digest(line, "digest", result->digest);
@@ -165,7 +163,6 @@ sim_json_verdict(const SimJson *json, const SimRunResult *result, const char *re
     cli_json_uint(line, "writes_lost", losses->lost);
     cli_json_uint(line, "lost_in_ledger", losses->lost_in_ledger);
     if (json->world->live != NULL) {
-        cli_json_text(line, "server", sim_live_server(json->world->live));
         cli_json_int(line, "behind_ns", sim_live_behind_ns(json->world->live));
     }
     cli_json_text(line, "repeat", repeat != NULL ? repeat : "");
