@@ -37,6 +37,8 @@ foreach name : ['report', 'cli_long_work', 'cli_shrink', 'cli_scenario']
 endforeach
 test('merge', find_program('merge.py'), args: orrery_exe, suite: ['sim', 'slow'], timeout: 240)
 test('page', find_program('page.py'), args: [orrery_exe, lease_module], suite: ['sim', 'slow'], timeout: 240)
+test('live_redis', find_program('live_redis.py'), args: orrery_exe, suite: ['sim', 'servers'],
+  is_parallel: false, timeout: 240)
 if get_option('daemon')
   test('live_scenario', find_program('live_scenario.sh'), args: [orrery_exe, orreryd_exe],
     suite: ['sim', 'servers'], is_parallel: false, timeout: 120)
