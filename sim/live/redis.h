@@ -76,7 +76,7 @@ void sim_redis_join(SimHost *host, const GPtrArray *lines);
 /* redis_view.c */
 /* The node's orders and the commands that read its view; the caller frees them. */
 char *sim_redis_question(SimHost *host);
-void sim_redis_read_view(SimHost *host, OrrBytes answers, OrrTime asked_ns);
+void sim_redis_read_view(SimHost *host, OrrBytes bytes, OrrTime asked_ns);
 /* Any run: the node is paused or does not answer, so it serves nothing. */
 void sim_redis_on_silence(SimHost *host);
 /* Any run: true if the judge must not count the node as a server of this slot of its own. The
