@@ -260,7 +260,8 @@ wake(Rig *rig, int member)
 {
     Member *self = &rig->members[member];
     OrrTime left_ns = orr_group_deadline(self->group) - rig_now(rig, member).mono_ns;
-    OrrTime delay_ns = MAX(left_ns, 0) / (1000 + self->fast_ppm / 1000) * 1000 + 1000;
+    OrrTime delay_ns =
+        CLAMP(left_ns, 0, 3600 * S) / (1000 + self->fast_ppm / 1000) * 1000 + 1000;
 
     if (self->wakes_ns <= rig->now_ns || rig->now_ns + delay_ns + 2000 < self->wakes_ns) {
         self->wakes_ns = rig->now_ns + delay_ns;
