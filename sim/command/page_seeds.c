@@ -258,7 +258,7 @@ sim_seeds_page_add(SimSeedsPage *self, const char *name, const SimScenario *scen
     sim_page_text(json, "name", scenario->name);
     sim_page_text(json, "variant", name);
     sim_page_text(json, "path", scenario->path);
-    sim_page_text(json, "server", scenario->app != NULL ? "your program" : "orreryd");
+    sim_page_text(json, "server", sim_scenario_server(scenario));
     cli_json_int(json, "end", scenario->run_ns / 1000);
     cli_json_int(json, "exitCode", worst);
     cli_json_uint(json, "seeds", seeds->len);

@@ -274,10 +274,16 @@ print_causes(const Hunt *self)
     }
 }
 
+static const char *
+server_of(const Hunt *self)
+{
+    return self->sets.app != NULL ? SIM_SERVER_APP : SIM_SERVER_OWN;
+}
+
 static void
 print_summary(const Hunt *self)
 {
-    const char *server = self->sets.app != NULL ? SIM_SERVER_APP : SIM_SERVER_OWN;
+    const char *server = server_of(self);
 
     if (self->json) {
         GString *json = cli_json_begin();
@@ -408,6 +414,7 @@ write_page(const Hunt *self, const SimOptions *options, SimPageFiles *files, int
     SimHuntResult result = {.path = sim_options_words(options)[0],
                             .causes = &self->causes,
                             .coverage = &self->coverage,
+                            .server = server_of(self),
                             .runs = self->finished,
                             .failed = self->failed,
                             .next_seed = self->next_seed,

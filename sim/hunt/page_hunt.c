@@ -74,6 +74,7 @@ sim_page_of_hunt(const SimHuntResult *result)
     GString *json = sim_page_begin("hunt");
 
     sim_page_text(json, "name", result->path != NULL ? result->path : "random clusters");
+    sim_page_text(json, "server", result->server);
     sim_page_text(json, "missing", result->missing);
     cli_json_int(json, "exitCode", result->exit_code);
     cli_json_bool(json, "app", result->causes->plants.app != NULL);

@@ -12,6 +12,7 @@ typedef struct SimHuntResult {
     uint64_t runs;
     uint64_t failed;
     uint64_t next_seed;
+    const char *server;
     const char *missing; /* as in SimParts */
     int exit_code;
 } SimHuntResult;

@@ -6,6 +6,7 @@
 #include "client.h"
 #include "fault.h"
 #include "judge_state.h"
+#include "live.h"
 #include "page.h"
 #include "recording.h"
 #include "tracing.h"
@@ -73,6 +74,7 @@ write_check(const void *context, size_t index, GString *json)
     sim_page_text(json, "verdict", verdicts[measured->verdict]);
     sim_page_text(json, "note", measured->note);
     cli_json_bool(json, "safety", measured->safety);
+    cli_json_bool(json, "unseen", measured->unseen);
     cli_json_bool(json, "measure",
                   sim_sentence_only_measures(world->judge->items[index].check));
     if (measured->has_value) {
@@ -169,6 +171,38 @@ write_period(const void *context, size_t index, GString *json)
     sim_page_time(json, NULL, run->world, MIN(period->to_ns, run->world->now_ns));
     add_index(json, NULL, value);
     add_index(json, NULL, period->host);
+    cli_json_end_array(json);
+}
+
+static const SimOutage *
+outage_at(const Run *run, size_t index)
+{
+    return &g_array_index(sim_judge_tally(run->world)->outages, SimOutage, index);
+}
+
+/* A node that a fault has hit may count as the server for a while, out of its clients' reach.
+ */
+static int64_t
+rank_struck(const void *context, size_t index)
+{
+    const SimOutage *outage = outage_at(context, index);
+
+    return outage->stopped_ns - outage->lost_ns < ORR_NS_PER_MS
+               ? -1
+               : distance(context, outage->lost_ns);
+}
+
+static void
+write_struck(const void *context, size_t index, GString *json)
+{
+    const SimWorld *world = ((const Run *)context)->world;
+    const SimOutage *outage = outage_at(context, index);
+
+    cli_json_array(json, NULL);
+    sim_page_time(json, NULL, world, outage->lost_ns);
+    sim_page_time(json, NULL, world, outage->stopped_ns);
+    add_index(json, NULL, outage->shard);
+    add_index(json, NULL, outage->from);
     cli_json_end_array(json);
 }
 
@@ -275,6 +309,7 @@ add_lists(GString *json, const SimWorld *world)
                             write_period}
             : (SimPageList){"episodes", sim_invariants_episode_count(world->invariants), 150000,
                             NULL, write_episode},
+        {"struck", sim_judge_tally(world)->outages->len, 50000, rank_struck, write_struck},
         {"faults", sim_faults_span_count(world), 120000, rank_fault, write_fault},
         {"messages", world->recording->messages->len, 200000, rank_message, write_message},
         {"losses", sim_judge_tally(world)->lost->len, 20000, rank_loss, write_loss},
@@ -352,6 +387,9 @@ sim_page_of_run(SimWorld *world, const SimBeliefs *beliefs, const SimReportFacts
     sim_page_text(json, "seed", seed);
     sim_page_text(json, "repeat", facts->options->repeat);
     sim_page_text(json, "unserved", world->judge->unserved);
+    sim_page_text(json, "server",
+                  world->live != NULL ? sim_live_server(world->live)
+                                      : sim_scenario_server(world->scenario));
     add_setup(json, world);
     cli_json_bool(json, "live", world->live != NULL);
     cli_json_bool(json, "app", world->app != NULL);

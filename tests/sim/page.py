@@ -103,6 +103,7 @@ def test_first_screen(page, plain):
     check(f"{plain['writes_lost']} acknowledged writes lost" in text(page, ".figures"), "the figures count the lost writes")
     check("n1 and n4 at once" in text(page, ".on-conflict"), "the timeline shows the two primaries")
     check(page.execute_script("return document.querySelector('.on-conflict').getBoundingClientRect().bottom < innerHeight"), "on the first screen")
+    check("simulated orreryd" in text(page, ".title"), "the page names the server")
     check(text(page, ".title strong") == MARKUP and MARKUP in page.title, "the name of the scenario stays text")
 
 
@@ -133,6 +134,15 @@ def test_mouse_and_keys(page):
     check(page.execute_script("return getComputedStyle(document.body).backgroundColor") != light, "the page follows the dark scheme")
     open_page(page, "run.html", fragment="#t=1e99&from=5&to=x")
     check(text(page, ".moment h2") == "At 8.000 s", "a link beyond the run shows its end")
+
+
+def test_outage(page):
+    """An isolated primary serves until its lease ends, but its outage begins with the cut."""
+    lines = map(json.loads, orrery("run", "cut.yaml", "--json", "--html", "held.html").stdout.splitlines())
+    seconds = next(line["value"] for line in lines if line.get("text") == "failover time <= 5s") / 1e9
+    open_page(page, "held.html")
+    lasted = f"{seconds:.3g} s" if seconds >= 1 else f"{seconds * 1e3:.3g} ms"
+    check(f"at 2.000 s, and n4 served it {lasted} later" in text(page, "h1 + p"), "the outage is the failover time", text(page, "h1 + p"))
 
 
 def test_large_cluster(page):
@@ -181,6 +191,7 @@ def main():
         pathlib.Path("large.yaml").write_text(LARGE)
         test_first_screen(page, test_files())
         test_mouse_and_keys(page)
+        test_outage(page)
         test_large_cluster(page)
         test_many_runs(page)
         test_program(page)

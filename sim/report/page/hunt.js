@@ -44,7 +44,7 @@ export function showHunt(data, page) {
     const next = doubtOf(data) || `The hunt continues with --seed ${data.nextSeed}.`;
     const top = masthead({
         name: data.name,
-        facts: ["hunt", data.app ? "a simulated program of your own" : "orreryd, simulated"],
+        facts: ["hunt", data.server],
         badge: badge(data.exitCode),
         headline:
             data.failed > 0

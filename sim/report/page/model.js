@@ -71,18 +71,19 @@ function ownsSlots(states, time) {
 /**
  * @param {number} shard
  * @param {Episode[]} episodes
+ * @param {Episode[]} struck
  * @param {(State & Span & {node: number})[]} states
  * @param {number} end
  * @param {boolean} isValue The lane is that of a program's value, which has no slots.
  */
-function servicesOf(shard, episodes, states, end, isValue) {
+function servicesOf(shard, episodes, struck, states, end, isValue) {
     const merging = states.filter(
         (state) => state.flags & FLAG.merging && state.process === PROCESS.running && state.slots > 0,
     );
     const edges = [
         0,
         end,
-        ...episodes.flatMap((episode) => episode.slice(0, 2)),
+        ...[...episodes, ...struck].flatMap((episode) => episode.slice(0, 2)),
         ...states.map((state) => state.from),
     ];
     const times = [...new Set(edges)].filter((time) => time >= 0 && time <= end).sort((a, b) => a - b);
@@ -97,7 +98,9 @@ function servicesOf(shard, episodes, states, end, isValue) {
             .map((e) => e[3]);
         const nodes = [...new Set([...primaries, ...writers])].sort((a, b) => a - b);
         const several = writers.length > 0 ? "merging" : "conflict";
-        const kind = nodes.length === 0 ? "nobody" : nodes.length === 1 ? "one" : several;
+        const isStruck = struck.some((span) => span[0] <= from && from < span[1] && span[3] === nodes[0]);
+        const single = isStruck && writers.length === 0 ? "struck" : "one";
+        const kind = nodes.length === 0 ? "nobody" : nodes.length === 1 ? single : several;
         const last = services[services.length - 1];
         if (nodes.length === 0 && !isValue && !ownsSlots(states, from)) return;
         if (last?.to === from && last.kind === kind && String(last.nodes) === String(nodes))
@@ -121,7 +124,8 @@ export function modelOf(data) {
     const services = data.shards.map((_, shard) => {
         const episodes = items.filter((episode) => episode[2] === shard);
         const members = tagged.filter((state) => state.shard === shard);
-        return servicesOf(shard, episodes, members, known, data.app);
+        const struck = data.struck.items.filter((span) => span[2] === shard);
+        return servicesOf(shard, episodes, struck, members, known, data.app);
     });
     const resolutions = data.clients.map(({ step, numbers }) =>
         entries(numbers, 5).map(([succeeded, failed, lost, median, p99], i) => {

@@ -27,7 +27,7 @@ function viewsAt(run, time) {
     const states = run.states.map((own) => spanAt(own, time));
     const believers = [...states.keys()].filter((node) => states[node]?.role !== ROLE.unknown);
     const views = believers.flatMap((node) => {
-        const opinions = opinionsAt(run, node, time);
+        const opinions = states[node] && opinionsAt(run, node, time);
         if (!opinions) return [];
         const primaries = run.data.shards.map(() => "");
         opinions.forEach(({ isPrimary, shard }, peer) => {
@@ -74,13 +74,16 @@ function partyCard(run, party, disputed) {
         ),
     );
     const rows = DOUBTS.flatMap(([title], i) => {
-        const nodes = [...new Set(party.flatMap((view) => view.doubts[i]))].sort((a, b) => a - b);
-        const isShared = party.every((view) => view.doubts[i].length === nodes.length);
-        const words = html("dd", "", namesOf(run, nodes), !isShared && html("span", "quiet", " (for some)"));
+        const votes = run.data.nodes.map(() => 0);
+        for (const node of party.flatMap((view) => view.doubts[i])) votes[node]++;
+        const nodes = [...votes.keys()].filter((node) => 2 * votes[node] > party.length);
+        const isShared = nodes.every((node) => votes[node] === party.length);
+        const words = html("dd", "", namesOf(run, nodes), !isShared && html("span", "quiet", " (for most)"));
         return nodes.length > 0 ? [html("dt", "", title), words] : [];
     });
     if (chips.length > 0) rows.unshift(html("dt", "", "primaries"), html("dd", "", ...chips));
-    const body = rows.length > 0 ? html("dl", "", ...rows) : html("p", "quiet", "No node is suspected.");
+    const body =
+        rows.length > 0 ? html("dl", "", ...rows) : html("p", "quiet", "Most of them suspect no node.");
     return html(
         "li",
         "",
@@ -109,7 +112,7 @@ function partiesOf(run, views) {
     }
     const parties = [...byPrimaries.values()].sort((a, b) => b.length - a.length);
     const disputed = [...run.data.shards.keys()].filter(
-        (shard) => new Set(views.map((view) => view.primaries[shard])).size > 1,
+        (shard) => new Set(views.map((view) => view.primaries[shard]).filter(Boolean)).size > 1,
     );
     return html(
         "div",
@@ -117,7 +120,7 @@ function partiesOf(run, views) {
         html(
             "h3",
             "",
-            parties.length > 1 ? "The nodes disagree about the primaries" : "What the nodes believe",
+            disputed.length > 0 ? "The nodes disagree about the primaries" : "What the nodes believe",
         ),
         html("ul", "views", ...parties.slice(0, VIEWS_SHOWN).map((party) => partyCard(run, party, disputed))),
         parties.length > VIEWS_SHOWN &&
@@ -180,7 +183,7 @@ export function momentPanel(run, controls) {
         body.replaceChildren(
             views.length > 0 ? partiesOf(run, views) : "",
             unrecorded > 0
-                ? html("p", "quiet", `The views of ${unrecorded} nodes did not fit into this page.`)
+                ? html("p", "quiet", `The views of ${unrecorded} nodes are not in this page.`)
                 : "",
             html("h3", "", "The last events"),
             events,

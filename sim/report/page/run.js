@@ -12,11 +12,16 @@ const EVENTS_LISTED = 1000;
 function checksSection(data) {
     const order = ["failed", "undecided", "held", "skipped"];
     const rows = data.checks.items
-        .filter((check) => check.verdict !== "skipped" || check.note)
+        .filter((check) => check.verdict !== "skipped" || check.unseen)
         .sort((a, b) => order.indexOf(a.verdict) - order.indexOf(b.verdict))
         .map((check) => [
             check.measure ? "" : mark(check.verdict),
-            html("div", "", check.text, check.verdict !== "held" && html("div", "quiet", check.note)),
+            html(
+                "div",
+                "",
+                check.text,
+                check.verdict !== "held" && html("div", "quiet", check.unseen && "Not checked: ", check.note),
+            ),
             check.value !== undefined && html("span", "nowrap", quantity(check.value, check.unit ?? "count")),
             check.verdict === "failed" && check.at !== undefined && linkTo(check.at, instant(check.at)),
         ]);

@@ -107,7 +107,7 @@ function timeAxis(end) {
     return html(
         "div",
         "axis",
-        ...[0, 1, 2, 3, 4].map((quarter) => html("span", "", duration((end * quarter) / 4))),
+        ...[0, 1, 2, 3, 4, 5].map((fifth) => html("span", "", duration((end * fifth) / 5))),
     );
 }
 
@@ -119,14 +119,27 @@ function timeAxis(end) {
 function overviewRows(groups, nameOf) {
     const rows = groups.flatMap((group, i) => {
         const cause = [...group.causes.items].sort((a, b) => b.count - a.count)[0];
+        const broken = group.checks.items
+            .filter((spread) => spread.failed > 0)
+            .map((spread) => `✗ ${spread.text}`);
         const words = cause
-            ? `${count(group.failed)} of ${plural(group.seeds, "seed")}: ${causeText(cause)}`
+            ? `${count(group.failed)} of ${plural(group.seeds, "seed")}: ${enumerate(broken, 2) || causeText(cause)}`
             : `${plural(group.seeds, "seed")} held`;
+        const measures = group.checks.items
+            .filter((spread) => spread.measure && spread.values.length > 0)
+            .slice(0, 2)
+            .map(({ text, values, unit }) => html("span", "", `${text}: ${quantity(median(values), unit)}`));
         const hasClients = group.success.some((shares) => shares.length > 0);
         const isLast = groups[i + 1]?.end !== group.end;
         return [
             html("div", "", badge(group.exitCode)),
-            html("div", "", html("b", "", nameOf(group)), html("div", "quiet", words)),
+            html(
+                "div",
+                "",
+                html("b", "", nameOf(group)),
+                html("span", "figures-inline", ...measures),
+                html("div", "quiet", words),
+            ),
             html(
                 "div",
                 "",
@@ -323,7 +336,7 @@ function verdictWords(data, nameOf) {
     const causes = groups.flatMap((group) => group.causes.items).sort((a, b) => b.count - a.count);
     const main =
         causes[0] &&
-        `The most common cause: ${causes[0].check && causes[0].note ? `“${causes[0].check}” fails, because ` : ""}${causeText(causes[0])}.`;
+        `The most common cause: ${causes[0].check && causes[0].note ? `“${causes[0].check}” fails (` : ""}${causeText(causes[0])}${causes[0].check && causes[0].note ? ")" : ""}.`;
     const detail = [main, doubtOf(data)].filter(Boolean).join(" ");
     if (data.kind === "sweep") {
         return [

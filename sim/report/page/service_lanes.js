@@ -12,6 +12,7 @@ export const SHARD_LANES_MAX = 8;
  */
 function serviceText(run, service) {
     const names = service.nodes.map((node) => nodeName(run, node));
+    if (service.kind === "struck") return `${names[0]} is hit`;
     if (service.kind === "merging") return `${enumerate(names, 4)}; the last write wins`;
     return service.kind === "conflict" ? `${names.join(" and ")} at once` : enumerate(names, 4) || "nobody";
 }
@@ -56,12 +57,14 @@ function shardLane(run, shard) {
 }
 
 /**
- * Counts the shards of a large cluster that have no server, or more than one.
+ * Counts the shards of a large cluster that do not have exactly one sound server.
  * @param {Run} run
  * @returns {Lane}
  */
 function troubleLane(run) {
-    const troubles = run.services.flat().filter((service) => ["nobody", "conflict"].includes(service.kind));
+    const troubles = run.services
+        .flat()
+        .filter((service) => ["nobody", "struck", "conflict"].includes(service.kind));
     const countIn = (/** @type {Service[]} */ found) => new Set(found.map((service) => service.shard)).size;
     return {
         label: `${count(run.data.shards.length)} shards`,
@@ -85,14 +88,11 @@ function troubleLane(run) {
                     "conflict",
                     bars((service) => service.kind === "conflict"),
                 ),
-                scaleNote(
-                    frame,
-                    shown.length > 0 ? `up to ${most} without exactly one server` : "all served",
-                ),
+                scaleNote(frame, shown.length > 0 ? `up to ${most} in trouble` : "all served"),
             ];
         },
         describe: (time) =>
-            `${plural(countIn(visible(troubles, { from: time, to: time })), "shard")} without exactly one server`,
+            `${plural(countIn(visible(troubles, { from: time, to: time })), "shard")} with no server, two servers, or one that a fault has hit`,
     };
 }
 
@@ -152,7 +152,7 @@ export function serviceLanes(run, showsAll) {
     const weight = (/** @type {number} */ shard) =>
         run.services[shard].reduce(
             (sum, { kind, from, to }) =>
-                sum + (kind === "conflict" ? 1e4 : kind === "nobody" ? 1 : 0) * (to - from),
+                sum + (kind === "conflict" ? 1e4 : ["nobody", "struck"].includes(kind) ? 1 : 0) * (to - from),
             0,
         );
     const all = [...run.services.keys()].filter((shard) => run.services[shard].length > 0);
@@ -167,6 +167,7 @@ export function serviceLanes(run, showsAll) {
         height: 28,
         legend: [
             ["server0", "one node"],
+            ["struck", "hit"],
             ["conflict", "two at once"],
             ["nobody", "nobody"],
         ],

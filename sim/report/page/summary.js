@@ -21,11 +21,17 @@ function culpritOf(data) {
 }
 
 /**
+ * An outage begins with the fault that ends a node's service, as the failover time does.
  * @param {Run} run
- * @returns {Service | undefined}
+ * @returns {(Span & {shard: number}) | undefined}
  */
 function longestOutage(run) {
-    const outages = run.services.flat().filter((service) => service.kind === "nobody");
+    const outages = run.services.flatMap((services, shard) =>
+        unite(services.filter(({ kind }) => kind === "nobody" || kind === "struck")).map((span) => ({
+            ...span,
+            shard,
+        })),
+    );
     return outages.sort((a, b) => b.to - b.from - (a.to - a.from))[0];
 }
 
@@ -105,7 +111,9 @@ function wordsOfFailure(run) {
             ? `${duration(failedAt - fault.from)} after “${fault.text}”, the`
             : "The";
     const more = others > 0 ? `, and so did ${count(others)} more` : "";
-    const headline = culprit.note ? `${when}, ${culprit.note}` : `${when}, “${culprit.text}” does not hold`;
+    // A short note, such as "3 of 20 failed", cannot be understood without its check.
+    const isSentence = culprit.note.split(" ").length > 5;
+    const headline = `${when}, ${isSentence ? culprit.note : [`“${culprit.text}” fails`, culprit.note].filter(Boolean).join(": ")}`;
     return [headline, `${since} check “${culprit.text}” failed${more}.`];
 }
 
@@ -117,17 +125,21 @@ function wordsOfSuccess(run) {
     const sentences = [];
     if (outage) {
         const next = run.services[outage.shard].find((service) => service.from === outage.to);
-        const ending = next ? `; then ${nodeName(run, next.nodes[0])} served it` : "";
+        const ending = next?.nodes.length
+            ? `, and ${nodeName(run, next.nodes[0])} served it ${duration(outage.to - outage.from)} later`
+            : "";
         const length = duration(outage.to - outage.from);
         sentences.push(
             data.app
                 ? `No node had ${data.shards[outage.shard]} for ${length} from ${instant(outage.from)}.`
-                : `Shard ${data.shards[outage.shard]} had no server for ${length} from ${instant(outage.from)}${ending}.`,
+                : `Shard ${data.shards[outage.shard]} lost its server at ${instant(outage.from)}${ending}.`,
         );
     }
+    const unseen = data.checks.items.filter((check) => check.unseen).length;
+    if (unseen > 0) sentences.push(`${plural(unseen, "check")} could not be seen from outside.`);
     if (!data.expects) sentences.push("The file has no expectations of its own.");
     const all =
-        data.checks.omitted > 0 ? "All checks held" : `${plural(held, "check")} held, and none failed`;
+        data.checks.omitted > 0 ? "No check failed" : `${plural(held, "check")} held, and none failed`;
     return [data.unserved ? `${all}, but ${data.unserved} at the end` : all, sentences.join(" ")];
 }
 
@@ -151,7 +163,7 @@ function figuresOf(run) {
         outage &&
             figure(
                 duration(outage.to - outage.from),
-                `longest time without a ${data.app ? "holder" : "server"}`,
+                data.app ? "longest time without a holder" : "longest outage of a shard",
             ),
         all > 0 && figure(percent(succeeded / all), "of operations succeeded"),
         data.acknowledged > 0 &&
@@ -180,7 +192,12 @@ export function summaryOf(run) {
     );
     const top = masthead({
         name: data.variant ? `${data.name}: ${data.variant}` : data.name,
-        facts: [data.setup.split("\n")[0], plural(data.nodes.length, "node"), `seed ${data.seed}`],
+        facts: [
+            data.live ? `real ${data.server}` : "",
+            data.setup.split("\n")[0],
+            plural(data.nodes.length, "node"),
+            `seed ${data.seed}`,
+        ],
         badge: badge(data.exitCode),
         headline,
         detail,

@@ -20,6 +20,8 @@ interface Check {
     verdict: "held" | "failed" | "undecided" | "skipped";
     note: string;
     safety: boolean;
+    /** Real processes do not show it. */
+    unseen: boolean;
     measure: boolean;
     value?: number;
     unit?: Unit;
@@ -70,6 +72,7 @@ interface RunData extends Page {
     variant: string;
     path: string;
     source: string;
+    server: string;
     setup: string;
     seed: string;
     digest: string;
@@ -93,6 +96,8 @@ interface RunData extends Page {
     checks: List<Check>;
     lines: List<Line>;
     episodes: List<Episode>;
+    /** The ends of episodes, from the fault that hit the node until it stopped serving. */
+    struck: List<Episode>;
     faults: List<Fault>;
     messages: List<Message>;
     losses: List<Loss>;
@@ -132,7 +137,7 @@ interface Interval extends Span {
 /** A time in which the same nodes served a shard. */
 interface Service extends Span {
     shard: number;
-    kind: "one" | "conflict" | "merging" | "nobody";
+    kind: "one" | "struck" | "conflict" | "merging" | "nobody";
     nodes: number[];
 }
 
@@ -221,6 +226,7 @@ interface HuntData extends Page {
     name: string;
     runs: number;
     failed: number;
+    server: string;
     nextSeed: string;
     missing: string;
     causes: List<Cause>;
