@@ -72,15 +72,32 @@ is_after(const OrrLww *self, const OrrVersioned *value, const OrrStamp *stamp, M
     return writer == NULL || !writer->is_old;
 }
 
-/* Takes the writes up to `end` out of a value. Returns false if it has none. */
 static bool
-cut(OrrLww *self, OrrVersioned *value, Mark end)
+is_own(const OrrLww *self, const OrrStamp *stamp)
+{
+    return orr_id_equal(&stamp->node, &self->config.self);
+}
+
+typedef struct Ends {
+    Mark own; /* for the writes and increments of this member */
+    Mark others;
+} Ends;
+
+static bool
+stays(const OrrLww *self, const OrrVersioned *value, const OrrStamp *stamp, Ends ends)
+{
+    return is_after(self, value, stamp, is_own(self, stamp) ? ends.own : ends.others);
+}
+
+/* Takes the writes up to their end out of a value. Returns false if it has none. */
+static bool
+cut(OrrLww *self, OrrVersioned *value, Ends ends)
 {
     GArray *shares = self->shares.rest;
     bool changed = false;
 
     if (value->write.kind == ORR_WRITE_STRING &&
-        !is_after(self, value, &value->write.stamp, end)) {
+        !stays(self, value, &value->write.stamp, ends)) {
         value->write.kind = ORR_WRITE_DELETE;
         changed = true;
     }
@@ -88,7 +105,7 @@ cut(OrrLww *self, OrrVersioned *value, Mark end)
     for (size_t i = 0; i < value->share_count; i++) {
         OrrCounterShare share = value->shares[i];
 
-        if (lww_counts(&share) && !is_after(self, value, &share.stamp, end)) {
+        if (lww_counts(&share) && !stays(self, value, &share.stamp, ends)) {
             share.known_count = share.count;
             share.known_sum = share.sum;
             changed = true;
@@ -104,7 +121,7 @@ orr_lww_after(OrrLww *self, const OrrVersioned *value, Mark end)
 {
     OrrVersioned rest = *value;
 
-    (void)cut(self, &rest, end);
+    (void)cut(self, &rest, (Ends){end, end});
     return rest;
 }
 
@@ -136,12 +153,6 @@ orr_lww_is_live(OrrLww *self, const OrrVersioned *value, int64_t wall_ms)
 /* Ending a life */
 
 static bool
-is_own(const OrrLww *self, const OrrStamp *stamp)
-{
-    return orr_id_equal(&stamp->node, &self->config.self);
-}
-
-static bool
 has_own_data(const OrrLww *self, const OrrVersioned *value)
 {
     for (size_t i = 0; i < value->share_count; i++) {
@@ -152,11 +163,6 @@ has_own_data(const OrrLww *self, const OrrVersioned *value)
     return value->write.kind == ORR_WRITE_STRING && is_own(self, &value->write.stamp);
 }
 
-typedef struct Ends {
-    Mark own; /* for fields that this member has written */
-    Mark others;
-} Ends;
-
 static void
 end_field(OrrLww *self, const Item *field, void *context)
 {
@@ -164,7 +170,7 @@ end_field(OrrLww *self, const Item *field, void *context)
     OrrVersioned rest = field->value;
     Mark end = has_own_data(self, &rest) ? ends->own : ends->others;
 
-    if (!cut(self, &rest, end)) {
+    if (!cut(self, &rest, *ends)) {
         return;
     }
     /* A member that lacked the end of the hash may have changed the field's expiry after it. */

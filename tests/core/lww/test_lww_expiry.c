@@ -194,6 +194,35 @@ test_a_life_ends_after_its_writer_has_dropped_it(void)
     rig_clear(&rig);
 }
 
+/* A member gets an expiry, and the delete of that hash, only after the deadline. Its own
+ * increment of a field goes. An increment of the new life, which came by a third member, stays.
+ */
+static void
+test_a_late_deadline_leaves_increments_after_the_delete(void)
+{
+    Rig rig;
+
+    begin(&rig, 3, BY_BACKLOG, 1);
+    rig_hset(&rig, 0, "h", "g", "1");
+    rig_run(&rig, 2 * S);
+    rig.cut[0][1] = rig.cut[1][0] = true;
+    rig_hadd(&rig, 1, "h", "f", 1);
+    rig_expire(&rig, 0, "h", 300);
+    rig_run(&rig, 100 * MS);
+    rig_set(&rig, 0, "h", NULL);
+    rig_hadd(&rig, 0, "h", "f", 10);
+    rig_run(&rig, 400 * MS);
+    rig_hadd(&rig, 2, "h", "f", 100);
+    rig_run(&rig, 100 * MS);
+    rig.cut[0][1] = rig.cut[1][0] = false;
+    rig_run(&rig, 8 * S);
+
+    for (unsigned at = 0; at < rig.count; at++) {
+        T_STR_EQ(rig_hget(&rig, at, "h", "f"), "110");
+    }
+    rig_clear(&rig);
+}
+
 static void
 evict(Rig *rig, unsigned at, const char *key)
 {
@@ -620,6 +649,7 @@ static const Test TESTS[] = {
     TEST(test_a_deadline_leaves_later_writes),
     TEST(test_expired_data_stays_away),
     TEST(test_a_renewal_keeps_the_key),
+    TEST(test_a_late_deadline_leaves_increments_after_the_delete),
     TEST(test_a_life_ends_after_its_writer_has_dropped_it),
     TEST(test_survivors_of_a_delete_expire),
     TEST(test_a_stamp_ahead_begins_no_life),
