@@ -373,6 +373,25 @@ sim_model_on_death(SimHost *host)
     }
 }
 
+/* An operator has brought a forgotten node back. It may have writes that no base of lww has. */
+static void
+note_return(const ModelHost *host, const OrrId *id)
+{
+    SimModel *model = host->model;
+    uint32_t index = sim_roster_index(model->world->names, SIM_ROSTER_NODE, id);
+
+    if (index >= model->world->host_count || !model->hosts[index].is_forgotten ||
+        model->hosts[index].shard != host->shard) {
+        return;
+    }
+    model->hosts[index].is_forgotten = false;
+    for (guint i = 0; i < model->keys->len; i++) {
+        ModelKey *key = g_ptr_array_index(model->keys, i);
+
+        key->is_adrift |= key->merges && key->tip->shard == host->shard;
+    }
+}
+
 void
 sim_model_on_trace(SimHost *host, const OrrTrace *trace)
 {
@@ -391,6 +410,9 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
         break;
     case ORR_TRACE_LEDGER_CLOSED:
         self->gap_ns = trace->value != 0 ? host->world->now_ns : self->gap_ns;
+        break;
+    case ORR_TRACE_MEMBER_ADDED:
+        note_return(self, &trace->other);
         break;
     case ORR_TRACE_MEMBER_FORGOTTEN:
         other = sim_roster_index(host->world->names, SIM_ROSTER_NODE, &trace->other);
