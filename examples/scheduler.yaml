@@ -16,7 +16,7 @@ chaos:
     - 1 x cut inbound of random 1             for exp 4s
     - 2 x kill leader                         restart after exp 2s
     - 1 x power off all losing unsynced       restart after exp 1s
-    - 1 x clock random 1 jump -1h..1h
+    - 1 x clock random 1 wall jump -1h..1h
 settle: {at: 60s}
 
 always:
