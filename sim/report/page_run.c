@@ -6,7 +6,6 @@
 #include "client.h"
 #include "fault.h"
 #include "judge_state.h"
-#include "live.h"
 #include "page.h"
 #include "recording.h"
 #include "tracing.h"
@@ -387,9 +386,7 @@ sim_page_of_run(SimWorld *world, const SimBeliefs *beliefs, const SimReportFacts
     sim_page_text(json, "seed", seed);
     sim_page_text(json, "repeat", facts->options->repeat);
     sim_page_text(json, "unserved", world->judge->unserved);
-    sim_page_text(json, "server",
-                  world->live != NULL ? sim_live_server(world->live)
-                                      : sim_scenario_server(world->scenario));
+    sim_page_text(json, "server", sim_report_server(world));
     add_setup(json, world);
     cli_json_bool(json, "live", world->live != NULL);
     cli_json_bool(json, "app", world->app != NULL);
