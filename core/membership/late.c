@@ -19,12 +19,14 @@
  */
 #include "membership/detector.h"
 
+#include "base/like.h"
+
 #include <glib.h>
 
 static bool
-is_planted(const OrrDetector *detector)
+is_naive(const OrrDetector *detector)
 {
-    return ORR_PLANTED(detector->context->settings, OLD_NEWS_COUNTS);
+    return ORR_NAIVE(detector->context->settings, OLD_NEWS_COUNTS);
 }
 
 /* A probe has waited for its answer for that long. */
@@ -57,7 +59,7 @@ orr_late_heard(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrEffect
     if (was_silent || was_away) {
         probe->back = now_ns;
     }
-    if (was_silent && peer->state == ORR_MEMBER_ALIVE && !is_planted(detector)) {
+    if (was_silent && peer->state == ORR_MEMBER_ALIVE && !is_naive(detector)) {
         orr_detector_probe(detector, now_ns, peer, out); /* so that it can prove it soon */
     }
 }
@@ -69,7 +71,7 @@ orr_detector_is_late(const OrrDetector *detector, OrrTime now_ns, const OrrMembe
     const OrrProbe *probe = &peer->probe;
     bool returned = probe->back != 0 && probe->answered < probe->back;
 
-    if (is_planted(detector)) {
+    if (is_naive(detector)) {
         return false;
     }
     switch ((int)orr_message_body(message->type)) {

@@ -92,6 +92,24 @@ report(OrrDetector *detector, OrrTime now_ns, OrrMember *accused, OrrEffects *ou
     }
 }
 
+/* The first packet of Valkey or Redis to a peer that is back carries all its suspicions. So
+ * primaries that were all cut off from each other declare each other failed when that ends. */
+static void
+share_suspicions(OrrDetector *detector, const OrrMember *to, OrrEffects *out)
+{
+    const OrrMembers *members = detector->context->members;
+
+    for (size_t i = 0;
+         orr_members_is_voter(members, members->self) && i < members->watched_count; i++) {
+        const OrrMember *accused = members->watched[i];
+
+        if (accused != to && accused->state == ORR_MEMBER_ALIVE &&
+            accused->probe.suspicion == ORR_SUSPICION_SILENT) {
+            send_report(detector, to, accused, out);
+        }
+    }
+}
+
 /* Where but few of many members vote, gossip takes its time to find them: they are told. */
 static void
 tell_voters(OrrDetector *detector, const OrrFact *doubt, OrrEffects *out)
@@ -372,6 +390,9 @@ orr_verdict_answered(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, Orr
 {
     if (peer->probe.suspicion == ORR_SUSPICION_SILENT ||
         peer->probe.suspicion == ORR_SUSPICION_DEAD) {
+        if (orr_imitates(detector->context->settings)) {
+            share_suspicions(detector, peer, out);
+        }
         orr_verdict_judge(detector, now_ns, peer, out);
     }
 }

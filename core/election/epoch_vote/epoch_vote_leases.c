@@ -9,6 +9,20 @@ leases_of(OrrElection *election)
     return &((EpochVote *)election)->leases;
 }
 
+/* A failed voter does not count, even if it answers again. */
+static bool
+is_in_minority(const OrrMembers *members)
+{
+    uint32_t reached = members->voters_there;
+
+    for (size_t i = 0; members->failed > 0 && i < members->voters; i++) {
+        const OrrMember *voter = members->grants[i].voter;
+
+        reached -= voter->state == ORR_MEMBER_FAILED && orr_member_answers(voter);
+    }
+    return members->voters > 0 && reached < orr_members_majority_now(members);
+}
+
 /* Valkey and Redis have no leases. A primary serves until it suspects a majority of the
  * primaries, and again a while after that has ended. */
 static OrrTime
@@ -17,8 +31,7 @@ end_without_lease(OrrElection *election, OrrTime now_ns)
     const OrrContext *context = election->context;
     OrrLeases *leases = leases_of(election);
 
-    if (context->members->voters_there < orr_members_majority_now(context->members) &&
-        context->members->voters > 0) {
+    if (is_in_minority(context->members)) {
         leases->rejoin_at = now_ns + orr_like_rejoin_delay(context->settings);
     }
     return now_ns < leases->rejoin_at ? 0 : ORR_NEVER;

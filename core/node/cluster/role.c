@@ -199,6 +199,24 @@ needs_own_epoch(const OrrNode *node)
             !ORR_PLANTED(&node->config.settings, EQUAL_EPOCH_IGNORED));
 }
 
+/* A primary of Valkey or Redis serves nothing while another shard has no primary. */
+static bool
+awaits_coverage(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    return orr_imitates(&node->config.settings) &&
+           node->config.settings.require_full_coverage && members->slots_unserved > 0 &&
+           members->voters_there >= orr_members_majority(members);
+}
+
+static const char *
+fence_reason(const OrrNode *node, OrrFence fence)
+{
+    return fence == ORR_FENCE_NO_LEASE && awaits_coverage(node) ? "another shard has no primary"
+                                                                : orr_fence_name(fence);
+}
+
 static OrrFence
 fence_at(OrrNode *node, OrrTime now_ns)
 {
@@ -221,7 +239,8 @@ fence_at(OrrNode *node, OrrTime now_ns)
         (node->era.change != NULL && node->era.change->is_due(node))) {
         return ORR_FENCE_BOOTING;
     }
-    node->role.lease_until = orr_election_lease(node->election, now_ns);
+    node->role.lease_until =
+        awaits_coverage(node) ? 0 : orr_election_lease(node->election, now_ns);
     if (node->role.lease_until > now_ns) {
         return needs_own_epoch(node) ? ORR_FENCE_COLLISION : ORR_FENCE_NONE;
     }
@@ -281,7 +300,7 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
             orr_context_trace(&node->context, out, &trace);
         } else if (node->role.fence == ORR_FENCE_NONE && fence != ORR_FENCE_NOT_PRIMARY) {
             trace = orr_node_shard_trace(node, ORR_TRACE_FENCED);
-            orr_trace_set_text(&trace, orr_bytes_of_string(orr_fence_name(fence)));
+            orr_trace_set_text(&trace, orr_bytes_of_string(fence_reason(node, fence)));
             orr_context_trace(&node->context, out, &trace);
         }
     }
@@ -326,7 +345,7 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
     if (*awaited != NULL) {
         return orr_fence_name(ORR_FENCE_BEHIND);
     }
-    return node->role.fence == ORR_FENCE_NONE ? NULL : orr_fence_name(node->role.fence);
+    return node->role.fence == ORR_FENCE_NONE ? NULL : fence_reason(node, node->role.fence);
 }
 
 /* Roles */
