@@ -218,6 +218,16 @@ orr_raft_on_election_timeout(OrrRaft *self)
 }
 
 void
+orr_raft_hurry(OrrRaft *raft)
+{
+    if (raft->booted &&
+        (raft->role == ORR_RAFT_FOLLOWER || raft->role == ORR_RAFT_PRE_CANDIDATE)) {
+        raft->leader_heard_ns = RAFT_LONG_AGO;
+        raft->election_ns = raft->now_ns;
+    }
+}
+
+void
 orr_raft_on_promises_stored(OrrRaft *self)
 {
     g_assert(self->role != ORR_RAFT_LEADER);

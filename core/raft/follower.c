@@ -151,6 +151,20 @@ on_log_matches(OrrRaft *self, const RaftMessage *request, uint64_t index, uint64
     g_assert(self->state.commit <= self->state.log.last);
 }
 
+/* A leader proposes nothing beyond `pending_size_max`, and its commit index lags little behind
+ * its predecessor's. So only forged frames make the entries after it this long. */
+static bool
+has_long_tail(const OrrRaft *self, const RaftMessage *request)
+{
+    const RaftState *state = &self->state;
+    uint64_t commit = MAX(state->commit, request->commit);
+
+    return request->index > commit &&
+           orr_raft_log_slice(&state->log, commit, request->index).size >=
+               self->config.log_size_max + self->config.pending_size_max +
+                   2 * ORR_RAFT_ENTRY_MAX;
+}
+
 void
 orr_raft_on_append(OrrRaft *self, const RaftMessage *request)
 {
@@ -163,7 +177,8 @@ orr_raft_on_append(OrrRaft *self, const RaftMessage *request)
         }
         return;
     }
-    bool full = orr_raft_log_size(self) >= self->config.log_size_max;
+    bool full =
+        orr_raft_log_size(self) >= self->config.log_size_max || has_long_tail(self, request);
     uint64_t last =
         merge_entries(self, request->index, full ? ORR_BYTES_EMPTY : request->payload);
 

@@ -85,6 +85,21 @@ orr_raft_new(const OrrRaftConfig *config)
     return self;
 }
 
+OrrStatus
+orr_raft_set_timers(OrrRaft *raft, OrrTime election_timeout_ns, OrrTime heartbeat_ns)
+{
+    OrrRaftConfig config = orr_raft_config(&raft->config.self, 0);
+
+    config.election_timeout_ns = election_timeout_ns;
+    config.heartbeat_ns = heartbeat_ns;
+    if (orr_raft_config_fault(&config) != NULL) {
+        return ORR_INVALID;
+    }
+    raft->config.election_timeout_ns = election_timeout_ns;
+    raft->config.heartbeat_ns = heartbeat_ns;
+    return ORR_OK;
+}
+
 void
 orr_raft_free(OrrRaft *raft)
 {

@@ -227,6 +227,21 @@ ORR_API ORR_MUST_USE OrrStatus orr_raft_transfer(OrrRaft *raft, const OrrId *to)
  * caught up or a message is lost; call again while the peer is ahead. */
 ORR_API void orr_raft_fetch(OrrRaft *raft, const OrrId *peer, const OrrAddress *address);
 
+/* Lets a follower or pre-candidate forget its leader and ask for pre-votes now, for a host that
+ * knows sooner than the election timeout that there is no leader. A wrong call deposes no
+ * leader that a majority follows. A host that calls it must not rely on OrrRaftStatus.lease_ns.
+ */
+ORR_API void orr_raft_hurry(OrrRaft *raft);
+
+/* Changes these two values of the configuration, from the next start of each timer on. Until
+ * all members have the same, OrrRaftStatus.lease_ns means nothing.
+ *
+ * ORR_OK
+ * ORR_INVALID  orr_raft_config_fault() would refuse them
+ */
+ORR_API ORR_MUST_USE OrrStatus orr_raft_set_timers(OrrRaft *raft, OrrTime election_timeout_ns,
+                                                   OrrTime heartbeat_ns);
+
 /* Founds a log, for a host that agrees on the first members by itself and has no `founders`.
  * Exactly one of the voters calls it. Each voter's `disk` is its OrrRaftStatus.disk. If the log
  * ever commits an entry, the first one is `first`.

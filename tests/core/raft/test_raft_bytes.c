@@ -173,6 +173,34 @@ test_votes_do_not_fill_the_disk(void)
     story_end(rig);
 }
 
+/* A sender that appends for ever and commits nothing cannot fill a follower's memory. */
+static void
+test_uncommitted_entries_have_a_limit(void)
+{
+    Rig *rig = story_of(3, 3);
+    OrrRaft *follower = rig->members[S2].raft;
+    RaftMessage append = story_message(rig, S1, S2, RAFT_APPEND);
+    g_autofree uint8_t *content = g_malloc0(ORR_RAFT_ENTRY_MAX / 2);
+    RaftLog one;
+
+    rig->check_promises = false;
+    rig_kill(rig, S1);
+    follower->config.log_size_max = follower->config.pending_size_max = 4096;
+    orr_raft_log_init(&one);
+    orr_raft_log_add(&one, &(RaftEntry){append.term, RAFT_ENTRY_COMMAND,
+                                        orr_bytes(content, ORR_RAFT_ENTRY_MAX / 2)});
+    append.payload = orr_raft_log_slice(&one, 0, 1);
+    append.commit = follower->state.commit;
+    for (int i = 0; i < 10; i++) {
+        append.index = follower->state.log.last;
+        T_EQ(story_tell(rig, S2, &append), ORR_OK);
+    }
+
+    T_EQ(follower->state.log.last, follower->state.commit + 5);
+    orr_raft_log_clear(&one);
+    story_end(rig);
+}
+
 static void
 expect_refusal(Rig *rig, size_t to, const RaftMessage *message, OrrStatus status,
                const char *reason)
@@ -417,6 +445,7 @@ static const Test TESTS[] = {
     TEST(test_foreign_files_are_refused),
     TEST(test_a_full_disk_promises_nothing),
     TEST(test_votes_do_not_fill_the_disk),
+    TEST(test_uncommitted_entries_have_a_limit),
     TEST(test_impossible_frames_are_refused),
     TEST(test_damaged_frames_are_refused),
     TEST(test_the_formats_keep_their_bytes),
