@@ -37,7 +37,7 @@
     .name = name_, .redis = redis_, .type = CONFIG_SETTING_TEXT, .check = check_hostname,      \
     FIELD(field_)
 
-static const char *const coordination_words[] = {"lowest-id", "epoch-vote", NULL};
+static const char *const coordination_words[] = {"lowest-id", "epoch-vote", "raft", NULL};
 static const char *const voters_words[] = {"primaries", "all", NULL};
 static const char *const replication_words[] = {"async", "cache", "lww", NULL};
 static const char *const read_words[] = {"local", "majority", "all", NULL};
@@ -173,9 +173,12 @@ tidy_events(const char *text)
 
 const ConfigSetting config_setting_table[] = {
     {WORD("coordination", NULL, coordination_words, coordination), .group = "Decisions", FIXED,
-     .doc = "How primaries are elected. `epoch-vote`: by a majority of the voters, as in Redis "
-            "Cluster, with known bugs fixed. `lowest-id`: the connected node with the smallest "
-            "id; unsafe, for comparison only"},
+     .doc =
+         "How primaries are elected. `epoch-vote`: by a majority of the voters, as in Redis "
+         "Cluster, with known bugs fixed. `raft`: by a replicated log, which holds the whole "
+         "cluster map and chooses its own voters. `lowest-id`: the connected node with the "
+         "smallest "
+         "id; unsafe, for comparison only"},
     {WORD("voters", NULL, voters_words, voters), .group = "Decisions", FIXED,
      .doc = "Which nodes vote and report failures: `primaries` that own slots, as in Redis "
             "Cluster, or `all` members"},

@@ -14,7 +14,8 @@
 #define BUFFER_KEPT (1u << 20) /* bytes */
 #define ROUNDS_MAX 16u         /* of results that lead to stores, before the loop waits */
 
-const char *const live_file_kinds[ORR_FILE_KINDS] = {"state", "config", "log", "snapshot"};
+const char *const live_file_kinds[ORR_FILE_KINDS] = {"state", "config", "log", "snapshot",
+                                                     "raft"};
 
 static uint64_t
 key_of(OrrFileKind kind, uint32_t generation)

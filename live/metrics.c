@@ -60,6 +60,24 @@ live_metric_escape(GString *out, const char *text, size_t size)
     }
 }
 
+static void
+add_raft(const OrrNodeView *view, GString *out)
+{
+    if (view->log_id == 0) {
+        return;
+    }
+    live_metric_gauge(out, "orrery_raft_leader",
+                      "1 if this node leads the log of the cluster map.", view->log_leader);
+    live_metric_gauge(out, "orrery_raft_voter", "1 if this node votes.", view->votes);
+    live_metric_gauge(out, "orrery_raft_term", "The latest term that this node knows.",
+                      (double)view->log_term);
+    live_metric_gauge(out, "orrery_raft_applied_index",
+                      "The last entry that this node has applied.", (double)view->log_applied);
+    live_metric_gauge(out, "orrery_raft_lag_entries",
+                      "Entries that this node knows of, and has not applied.",
+                      (double)view->log_lag);
+}
+
 void
 live_metrics_write(const LiveFigures *figures, OrrTime now_ns, GString *out)
 {
@@ -71,6 +89,7 @@ live_metrics_write(const LiveFigures *figures, OrrTime now_ns, GString *out)
     live_metrics_of_info(info, out);
     live_metrics_of_statistics(figures->node, out);
     live_metrics_own(figures, &view, now_ns, out);
+    add_raft(&view, out);
     live_metrics_of_moves(figures->node, out);
     live_metrics_of_lww(figures->node, (OrrNow){now_ns, g_get_real_time() / 1000}, out);
 }

@@ -15,7 +15,7 @@ typedef struct Value {
 
 struct OrrStateLog {
     OrrFileKind kind;
-    Value values[ORR_STATE_TAGS];
+    Value values[ORR_STATE_TAG_STRICT + 1];
     uint32_t generation; /* that the next flush writes to */
     uint32_t oldest;     /* files of older generations are gone */
     uint64_t sequence;
@@ -48,13 +48,19 @@ orr_state_free(OrrStateLog *state)
     if (state == NULL) {
         return;
     }
-    for (size_t i = 0; i < ORR_STATE_TAGS; i++) {
+    for (size_t i = 0; i <= ORR_STATE_TAG_STRICT; i++) {
         if (state->values[i].bytes != NULL) {
             g_byte_array_unref(state->values[i].bytes);
         }
     }
     g_byte_array_unref(state->scratch);
     g_free(state);
+}
+
+static bool
+is_tag(uint8_t tag)
+{
+    return tag < ORR_STATE_TAGS || tag == ORR_STATE_TAG_STRICT;
 }
 
 static void
@@ -92,7 +98,7 @@ take_values(OrrStateLog *state, OrrBytes payload, uint64_t *mark)
         uint32_t size = orr_take_u32(&reader);
         const uint8_t *data = orr_take(&reader, size);
 
-        if (reader.failed || tag > TAG_STORED || (tag == TAG_STORED && size != 8)) {
+        if (reader.failed || tag > ORR_STATE_TAG_STRICT || (tag == TAG_STORED && size != 8)) {
             return false;
         }
         if (tag == TAG_STORED) {
@@ -208,7 +214,7 @@ orr_state_recover(OrrStateLog *state, const OrrFile *files, size_t file_count,
 OrrStatus
 orr_state_get(const OrrStateLog *state, uint8_t tag, OrrBytes *payload)
 {
-    if (tag >= ORR_STATE_TAGS || state->values[tag].bytes == NULL) {
+    if (!is_tag(tag) || state->values[tag].bytes == NULL) {
         return ORR_NOT_FOUND;
     }
     *payload = orr_bytes(state->values[tag].bytes->data, state->values[tag].bytes->len);
@@ -220,7 +226,7 @@ orr_state_set(OrrStateLog *state, uint8_t tag, OrrBytes payload)
 {
     OrrBytes old;
 
-    if (tag >= ORR_STATE_TAGS || payload.size > ORR_STATE_PAYLOAD_MAX) {
+    if (!is_tag(tag) || payload.size > ORR_STATE_PAYLOAD_MAX) {
         return ORR_INVALID;
     }
     if (orr_state_get(state, tag, &old) == ORR_OK && orr_bytes_equal(old, payload)) {
@@ -247,7 +253,7 @@ orr_state_release(OrrStateLog *state, uint8_t tag)
 static bool
 has_changes(const OrrStateLog *state)
 {
-    for (size_t i = 0; i < ORR_STATE_TAGS; i++) {
+    for (size_t i = 0; i <= ORR_STATE_TAG_STRICT; i++) {
         if (state->values[i].changed) {
             return true;
         }
@@ -269,7 +275,7 @@ held_size(const OrrStateLog *state, bool all)
 {
     size_t size = 0;
 
-    for (size_t i = 0; i < ORR_STATE_TAGS; i++) {
+    for (size_t i = 0; i <= ORR_STATE_TAG_STRICT; i++) {
         const Value *value = &state->values[i];
 
         if (value->bytes != NULL && (all || value->changed)) {
@@ -287,7 +293,7 @@ put_values(OrrStateLog *state, bool all)
     size_t size = held_size(state, all) + (marks ? MARK_SIZE : 0);
     OrrWriter writer = {orr_frame_add_entry(state->scratch, size), 0};
 
-    for (size_t i = 0; i < ORR_STATE_TAGS; i++) {
+    for (size_t i = 0; i <= ORR_STATE_TAG_STRICT; i++) {
         Value *value = &state->values[i];
 
         if (value->bytes != NULL && (all || value->changed)) {
@@ -374,7 +380,7 @@ void
 orr_state_stored(OrrStateLog *state, uint64_t op, OrrStatus status, OrrEffects *out)
 {
     if (status != ORR_OK) {
-        for (size_t i = 0; i < ORR_STATE_TAGS; i++) {
+        for (size_t i = 0; i <= ORR_STATE_TAG_STRICT; i++) {
             state->values[i].changed = state->values[i].bytes != NULL;
         }
         state->fresh = true;

@@ -54,6 +54,7 @@ kind_of(OrrCoordination coordination)
     case ORR_COORDINATION_LOWEST_ID:
         return &orr_election_lowest_id;
     case ORR_COORDINATION_EPOCH_VOTE:
+    case ORR_COORDINATION_RAFT: /* the node replaces it when it has a log */
         return &orr_election_epoch_vote;
     }
     return &orr_election_epoch_vote;
@@ -104,7 +105,9 @@ void
 orr_election_step(OrrElection *election, OrrNow now, const OrrElectionInput *input,
                   OrrEffects *out)
 {
-    election->kind->step(election, now, input, out);
+    if (election->kind->step != NULL) {
+        election->kind->step(election, now, input, out);
+    }
 }
 
 void
@@ -175,13 +178,15 @@ orr_election_decide_alone(OrrElection *election, OrrNow now, const OrrProposal *
 void
 orr_election_time(OrrElection *election, OrrNow now, OrrEffects *out)
 {
-    election->kind->time(election, now, out);
+    if (election->kind->time != NULL) {
+        election->kind->time(election, now, out);
+    }
 }
 
 OrrTime
 orr_election_deadline(const OrrElection *election)
 {
-    return election->kind->deadline(election);
+    return election->kind->deadline == NULL ? ORR_NEVER : election->kind->deadline(election);
 }
 
 OrrTime
@@ -215,11 +220,17 @@ orr_election_yield(OrrElection *election, uint64_t epoch)
     }
 }
 
+static bool
+has_accords(const OrrElection *election)
+{
+    return election->kind->leases != NULL && election->kind->leases->seek_accord != NULL;
+}
+
 void
 orr_election_seek_accord(OrrElection *election, OrrTime now_ns, const OrrId *giver,
                          uint64_t giver_epoch)
 {
-    if (election->kind->leases != NULL) {
+    if (has_accords(election)) {
         election->kind->leases->seek_accord(election, now_ns, giver, giver_epoch);
     }
 }
@@ -227,14 +238,13 @@ orr_election_seek_accord(OrrElection *election, OrrTime now_ns, const OrrId *giv
 bool
 orr_election_has_accord(OrrElection *election, OrrTime now_ns)
 {
-    return election->kind->leases == NULL ||
-           election->kind->leases->has_accord(election, now_ns);
+    return !has_accords(election) || election->kind->leases->has_accord(election, now_ns);
 }
 
 void
 orr_election_end_accord(OrrElection *election)
 {
-    if (election->kind->leases != NULL) {
+    if (has_accords(election)) {
         election->kind->leases->end_accord(election);
     }
 }
@@ -270,5 +280,6 @@ orr_election_digest(const OrrElection *election)
 {
     uint64_t hash = XXH3_64bits(election->vote_for.bytes, ORR_ID_SIZE);
 
-    return election->vote_epoch ^ hash ^ election->kind->digest(election);
+    return election->vote_epoch ^ hash ^
+           (election->kind->digest == NULL ? 0 : election->kind->digest(election));
 }

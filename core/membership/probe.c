@@ -96,6 +96,7 @@ send_pulse(OrrDetector *detector, const OrrAddress *to, OrrMessage *message,
         used += put_contact(self, facts + used, sizeof facts - used);
     }
     message->pulse.facts = orr_bytes(facts, used);
+    message->reads_fields |= message->pulse.log.id != 0; /* no member of a log is too old */
     orr_sender_send(detector->context->sender, out, to, message);
 }
 

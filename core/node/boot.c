@@ -257,10 +257,19 @@ orr_node_on_boot(OrrNode *node, const OrrEvent *event, OrrEffects *out)
                             where) != ORR_OK) {
         return refuse_boot(node, where, out);
     }
+    if (saved.consensus.size > 0 && node->consensus == NULL) {
+        return refuse_boot(node, "this directory needs `coordination: raft`", out);
+    }
+    if (node->consensus != NULL && !node->config.settings.bus_extensions) {
+        return refuse_boot(node, "`coordination: raft` needs `bus-extensions: yes`", out);
+    }
     orr_cluster_clock_boot(&node->clock, node->now, saved.host_ahead_ms);
     node->context.host_ahead_ms = saved.host_ahead_ms;
     node->context.wall_ahead_ms = saved.host_ahead_ms;
     make_machines(node, &saved);
+    if (node->boot.fault != NULL) {
+        return refuse_boot(node, node->boot.fault, out);
+    }
     if (orr_id_is_none(&saved.data.node)) {
         saved.data.node = node->sender.self;
     }

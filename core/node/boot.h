@@ -16,6 +16,7 @@ typedef struct OrrBoots {
     /* Leaves the cluster, as CLUSTER RESET does: alone, without slots or data. The client is
      * answered when that is on disk. It is a callback, because it resets every layer. */
     void (*reset)(OrrNode *node, bool hard, uint64_t client, OrrEffects *out);
+    const char *fault; /* why the kind of coordination refuses its files; or NULL */
 } OrrBoots;
 
 void orr_node_set_incarnation(OrrNode *node, uint64_t incarnation, OrrEffects *out);

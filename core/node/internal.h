@@ -11,6 +11,7 @@
  *   commands/   the table of commands, and what each does
  *   lww/        the kind of replication in which every member of a shard takes writes
  *   clients/    connections, pipelines, transactions, and where a command may run
+ *   raft/       the kind of coordination that decides by a replicated log
  *   epoch_vote/ the kind of coordination that decides by epochs and votes
  *   rebalance/  chooses which slots move, and at which pace
  *   moves/      carries slots and keys from one shard to another
@@ -105,6 +106,7 @@ struct OrrNode {
     OrrElection *election;
     const struct OrrCoordinator *coordinator; /* base/coordinator.h */
     void *coordination;                       /* the state of that kind */
+    struct OrrConsensus *consensus;           /* of `raft`, which needs both; or NULL */
     const struct OrrMapWorkers *map_workers;  /* cluster/apply.h */
     struct {
         GPtrArray *undecided; /* in the order in which they were made */

@@ -9,6 +9,7 @@
 #include "node/internal.h"
 #include "node/lww/lww_node.h"
 #include "node/moves/ranges/ranges.h"
+#include "node/raft/kind.h"
 #include "node/rebalance/rebalance.h"
 
 /* NULL: the part has no need of it. */
@@ -62,7 +63,9 @@ static void
 coordination_begin(OrrNode *node)
 {
     node->map_workers = &map_workers;
-    node->coordinator = &orr_epoch_vote_coordinator; /* also for lowest-id */
+    node->coordinator = node->config.settings.coordination == ORR_COORDINATION_RAFT
+                            ? &orr_raft_coordinator
+                            : &orr_epoch_vote_coordinator; /* also for lowest-id */
     node->coordinator->begin(node);
 }
 

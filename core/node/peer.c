@@ -338,6 +338,10 @@ on_move(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *o
 {
     if (message->type == ORR_MESSAGE_FORWARD) {
         orr_forward_on_request(node, peer, &message->move, out);
+    } else if (message->type == ORR_MESSAGE_RAFT || message->type == ORR_MESSAGE_RAFT_DATA) {
+        if (node->consensus != NULL) {
+            node->coordinator->receive(node, peer, message, out);
+        }
     } else if (orr_message_is_of_plan(message->type)) {
         orr_node_on_plan(node, peer, message, out);
     } else if (message->type == ORR_MESSAGE_FORWARDED) {

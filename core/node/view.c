@@ -1,4 +1,6 @@
 /* view.c - what checks and operators see of a node. */
+#include "node/base/coordinator.h"
+#include "node/base/proposals.h"
 #include "node/data/copies.h"
 #include "node/internal.h"
 #include "node/moves/ranges/ranges.h"
@@ -86,6 +88,9 @@ orr_node_view(const OrrNode *node, OrrTime now_ns, OrrNodeView *view)
     view->frames_late = node->frames.late;
     view->writes_fenced = node->role.writes_fenced;
     view_data(node, view);
+    if (node->coordinator->view != NULL) {
+        node->coordinator->view(node, view);
+    }
 }
 
 uint64_t
@@ -119,7 +124,8 @@ orr_node_serves_slot(const OrrNode *node, OrrTime now_ns, uint16_t slot, uint64_
     if (!orr_slotmap_owns(node->context.slotmap, slot, &shard->id) ||
         node->era.writes == ORR_WRITES_NEVER ||
         (node->era.writes == ORR_WRITES_AS_PRIMARY && !serves(node, now_ns)) ||
-        orr_node_awaits_accord(node, slot) || orr_ranges_hold(node, slot) >= ORR_HOLD_WRITES) {
+        orr_node_awaits_accord(node, slot) || orr_ranges_hold(node, slot) >= ORR_HOLD_WRITES ||
+        orr_map_holds(node, (OrrSlotRange){slot, slot})) {
         return false;
     }
     if (node->slots.heritage_version != 0) {

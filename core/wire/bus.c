@@ -77,6 +77,8 @@ static const struct {
     [ORR_MESSAGE_LWW] = {"lww", ORR_BODY_MOVE},
     [ORR_MESSAGE_LWW_READ] = {"lww-read", ORR_BODY_MOVE},
     [ORR_MESSAGE_LWW_VERSIONS] = {"lww-versions", ORR_BODY_MOVE},
+    [ORR_MESSAGE_RAFT] = {"raft", ORR_BODY_MOVE},
+    [ORR_MESSAGE_RAFT_DATA] = {"raft-data", ORR_BODY_MOVE},
 };
 
 const char *
@@ -96,7 +98,8 @@ orr_message_body(OrrMessageType type)
 OrrLane
 orr_message_lane(OrrMessageType type)
 {
-    return type >= ORR_MESSAGE_SYNC_REQUEST ? ORR_LANE_DATA : ORR_LANE_CONTROL;
+    return type >= ORR_MESSAGE_SYNC_REQUEST && type != ORR_MESSAGE_RAFT ? ORR_LANE_DATA
+                                                                        : ORR_LANE_CONTROL;
 }
 
 uint64_t

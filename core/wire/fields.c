@@ -24,9 +24,17 @@ static const Field FIELDS[] = {
     FIELD(3, ORR_BODY_PULSE, pulse.host_ahead_ms),
     FIELD(16, ORR_BODY_PULSE, pulse.plan_stamp),
     FIELD(17, ORR_BODY_PULSE, pulse.rival_epoch),
+    FIELD(32, ORR_BODY_PULSE, pulse.log.id),
+    FIELD(33, ORR_BODY_PULSE, pulse.log.applied),
+    FIELD(34, ORR_BODY_PULSE, pulse.log.reign),
+    FIELD(35, ORR_BODY_PULSE, pulse.log.voters),
+    FIELD(36, ORR_BODY_PULSE, pulse.log.disk),
+    FIELD(37, ORR_BODY_PULSE, pulse.log.fence),
+    FIELD(38, ORR_BODY_PULSE, pulse.log.lease_ms),
+    FIELD(39, ORR_BODY_PULSE, pulse.log.flags),
 };
 
-#define FIELD_SIZE_MAX (2u + ORR_ID_SIZE)
+#define FIELD_SIZE_MAX (2u + 8u) /* no field is an id so far */
 G_STATIC_ASSERT(G_N_ELEMENTS(FIELDS) * FIELD_SIZE_MAX + 2 <= ORR_FIELDS_SIZE_MAX);
 
 size_t

@@ -194,6 +194,18 @@ finish(SimDraw *self)
     sim_draw_each(self, sim_hunt_expectations, add_expectation);
 }
 
+/* No drawn command changes the coordination. */
+static bool
+fixes_settings(const SimOverrides *sets)
+{
+    for (unsigned i = 0; sets != NULL && i < sets->set_count; i++) {
+        if (!g_str_has_prefix(sets->sets[i], "coordination=")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool
 draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
 {
@@ -205,7 +217,7 @@ draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
     } else {
         sim_draw_cluster(self);
     }
-    if (file == NULL && sets != NULL && sets->set_count > 0) { /* The user's settings stay. */
+    if (file == NULL && fixes_settings(sets)) { /* The user's settings stay. */
         sim_draft_remove(sim_draft_get(self->draft, "cluster.settings"), "active-replica");
     } else if (file == NULL) {
         self->traits |= HUNT_TUNABLE;

@@ -90,7 +90,8 @@ sim_draw_cluster(SimDraw *self)
 void
 sim_draw_old_node(SimDraw *self)
 {
-    if ((self->traits & HUNT_LWW) == 0 && sim_templates_chance(&self->templates, 5)) {
+    if ((self->traits & (HUNT_LWW | HUNT_RAFT)) == 0 &&
+        sim_templates_chance(&self->templates, 5)) {
         g_autofree char *path = sim_templates_expand(
             &self->templates, "cluster.settings.{any-member}.bus-extensions");
 
@@ -125,6 +126,7 @@ traits_of_settings(const OrrSettings *settings)
 
     traits |= is_cache ? HUNT_CACHE : 0;
     traits |= settings->coordination == ORR_COORDINATION_LOWEST_ID ? HUNT_LOWEST_ID : 0;
+    traits |= settings->coordination == ORR_COORDINATION_RAFT ? HUNT_RAFT : 0;
     traits |= settings->maxmemory != 0 ? HUNT_MAXMEMORY : 0;
     traits |= settings->appendfsync != ORR_APPENDFSYNC_ALWAYS ? HUNT_UNSYNCED : 0;
     traits |= !settings->bus_extensions ? HUNT_OLD_NODES : 0;

@@ -61,6 +61,7 @@
 #define HUNT_LOSSY HUNT_TRAIT(41)    /* The network loses packets also after the faults. */
 #define HUNT_WARMABLE HUNT_TRAIT(42) /* There is the fleet `warmed`. */
 #define HUNT_WARMS HUNT_TRAIT(43)
+#define HUNT_RAFT HUNT_TRAIT(44)
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */

@@ -131,6 +131,22 @@ count_marks(SimWorld *world, const SimSentence *check, const SimPeriod *period,
 }
 
 static SimNumber
+leader_changes(SimWorld *world, const SimPeriod *period)
+{
+    size_t count = 0;
+    const OrrTime *times = sim_invariants_leaderships(world->invariants, &count);
+    SimNumber number = sim_number_of(0);
+
+    for (size_t i = 1; i < count; i++) {
+        if (sim_period_has(world, period, times[i])) {
+            number.value++;
+            number.at_ns = times[i];
+        }
+    }
+    return number;
+}
+
+static SimNumber
 worst_of_each(SimWorld *world, const SimPeriod *period, OrrTraceKind kind)
 {
     const SimTally *tally = sim_judge_tally(world);
@@ -437,6 +453,8 @@ sim_check_measure(SimWorld *world, const SimSentence *check)
         return ownership_changes(world, check, &period);
     case SIM_CHECK_PROMOTIONS:
         return count_marks(world, check, &period, ORR_TRACE_PROMOTED);
+    case SIM_CHECK_LEADER_CHANGES:
+        return leader_changes(world, &period);
     case SIM_CHECK_ELECTIONS:
         return count_marks(world, check, &period, ORR_TRACE_STOOD);
     case SIM_CHECK_EXPIRED_ATTEMPTS:

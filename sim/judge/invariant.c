@@ -29,6 +29,12 @@ typedef struct Actor {
     OrrTime moved_ns; /* when the slot last came from another shard, or 0 */
 } Actor;
 
+typedef struct MapSeen {
+    int64_t key;
+    uint64_t digest;
+    uint32_t node;
+} MapSeen;
+
 struct SimInvariants {
     const SimRoster *names;
     SimInvariantSources sources;
@@ -39,9 +45,12 @@ struct SimInvariants {
     uint32_t *shard_server; /* by shard: the node that began to serve it last */
     uint32_t shard_count;
     GArray *episodes;
+    GArray *leaderships;    /* of OrrTime */
     GHashTable *winners;    /* (cluster or shard, epoch) -> node + 1; looked up, never walked */
     GHashTable *votes;      /* (voter, epoch) -> candidate + 1 */
     GHashTable *acting;     /* (shard, epoch) -> node + 1 */
+    GHashTable *maps;       /* (log, index) -> MapSeen */
+    GHashTable *leaders;    /* (log, term) -> node + 1 */
     GHashTable *violations; /* check -> how often */
 };
 
@@ -69,9 +78,12 @@ sim_invariants_new(const SimRoster *names, const SimInvariantSources *sources)
         self->shard_server[i] = SIM_ROSTER_NONE;
     }
     self->episodes = g_array_new(FALSE, TRUE, sizeof(SimEpisode));
+    self->leaderships = g_array_new(FALSE, FALSE, sizeof(OrrTime));
     self->winners = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
     self->votes = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
     self->acting = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
+    self->maps = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
+    self->leaders = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
     self->violations = g_hash_table_new(NULL, NULL);
     return self;
 }
@@ -85,8 +97,11 @@ sim_invariants_free(SimInvariants *self)
     g_hash_table_unref(self->winners);
     g_hash_table_unref(self->votes);
     g_hash_table_unref(self->acting);
+    g_hash_table_unref(self->maps);
+    g_hash_table_unref(self->leaders);
     g_hash_table_unref(self->violations);
     g_array_unref(self->episodes);
+    g_array_unref(self->leaderships);
     g_free(self->nodes);
     g_free(self->slots);
     g_free(self->shard_server);
@@ -184,6 +199,33 @@ check_numbers(SimInvariants *self, OrrTime now, uint32_t node, const OrrNodeView
     witness->is_primary = view->role == ORR_ROLE_PRIMARY;
     witness->shard = shard;
     witness->cluster = sim_roster_index(self->names, SIM_ROSTER_CLUSTER, &view->cluster);
+}
+
+/* The id of a log is a random number, so its sum with an index names one place of one log. */
+static void
+check_log(SimInvariants *self, OrrTime now, uint32_t node, const OrrNodeView *view)
+{
+    MapSeen seen = {(int64_t)(view->log_id + view->log_applied), view->map_digest, node};
+    const MapSeen *first = g_hash_table_lookup(self->maps, &seen);
+    uint32_t leader = view->log_leader
+                          ? first_noted(self->leaders, 0, view->log_id + view->log_term, node)
+                          : node;
+
+    if (g_hash_table_size(self->leaders) > self->leaderships->len) {
+        g_array_append_val(self->leaderships, now);
+    }
+    if (first == NULL) {
+        g_hash_table_add(self->maps, g_memdup2(&seen, sizeof seen));
+    } else if (first->digest != seen.digest) {
+        violate(self, now, SIM_CHECK_COMMITTED_NEVER_CHANGE,
+                "%s and %s have different maps after entry %" G_GUINT64_FORMAT,
+                node_name(self, first->node), node_name(self, node), view->log_applied);
+    }
+    if (leader != node) {
+        violate(self, now, SIM_CHECK_ONE_WINNER_PER_EPOCH,
+                "%s and %s both lead the log in term %" G_GUINT64_FORMAT,
+                node_name(self, leader), node_name(self, node), view->log_term);
+    }
 }
 
 static void
@@ -300,6 +342,9 @@ sim_invariants_look(SimInvariants *self, OrrTime now, uint32_t node, const OrrNo
     bool serving = view->serving && lease_end_ns > now;
 
     check_numbers(self, now, node, view);
+    if (view->log_id != 0) {
+        check_log(self, now, node, view);
+    }
     if (witness->lease_end_ns <= now) {
         close_episode(self, witness, witness->lease_end_ns);
     }
@@ -419,6 +464,13 @@ sim_invariants_finish(SimInvariants *self, OrrTime now)
 
         close_episode(self, witness, MIN(now, witness->lease_end_ns));
     }
+}
+
+const OrrTime *
+sim_invariants_leaderships(const SimInvariants *self, size_t *count)
+{
+    *count = self->leaderships->len;
+    return (const void *)self->leaderships->data;
 }
 
 size_t

@@ -3,6 +3,7 @@
  *     O1   per slot and version at most one node ever serves; at one instant at most one
  *     O2   at most one winner per cluster and epoch; one granted vote per voter and epoch
  *     O6   epochs, incarnations and vote epochs of a node never go down, restarts included
+ *     raft at most one leader per log and term; one map per log and applied index
  *
  * Fed with facts, not with nodes: views of nodes whose `change` has moved, their decisions, and
  * the moments when processes die. So a test feeds facts that no healthy cluster makes, and sees
@@ -80,6 +81,8 @@ void sim_invariants_unstored(SimInvariants *invariants, uint32_t node);
 /* Closes what is still going on; for the end of a run. */
 void sim_invariants_finish(SimInvariants *invariants, OrrTime now);
 
+/* Lends the times at which a node began to lead a term of a Raft log. */
+const OrrTime *sim_invariants_leaderships(const SimInvariants *invariants, size_t *count);
 size_t sim_invariants_episode_count(const SimInvariants *invariants);
 const SimEpisode *sim_invariants_episode(const SimInvariants *invariants, size_t index);
 /* When a shard last began to serve the slot after another shard; 0 if none did. */

@@ -22,6 +22,7 @@ static const SimSentence IMPLIED[] = {
     {.kind = SIM_CHECK_ONE_WINNER_PER_EPOCH, .text = "at most one winner per epoch"},
     {.kind = SIM_CHECK_ONE_VOTE_PER_EPOCH, .text = "at most one vote per voter and epoch"},
     {.kind = SIM_CHECK_EPOCHS_NEVER_DOWN, .text = "epochs never go down"},
+    {.kind = SIM_CHECK_COMMITTED_NEVER_CHANGE, .text = "committed entries never change"},
 };
 
 bool
@@ -210,7 +211,9 @@ sim_judge_new(SimWorld *world)
     for (size_t i = 0; i < (world->app != NULL ? SIM_APP_RULES : G_N_ELEMENTS(IMPLIED)); i++) {
         const SimSentence *rule = world->app != NULL ? &sim_app_rules[i] : &IMPLIED[i];
 
-        if (!is_listed(scenario, rule->kind)) {
+        if (!is_listed(scenario, rule->kind) &&
+            (rule->kind != SIM_CHECK_COMMITTED_NEVER_CHANGE ||
+             scenario->settings.coordination == ORR_COORDINATION_RAFT)) {
             SimItem *item = &self->items[self->count++];
 
             init_item(item, rule, rule->text, true);

@@ -24,8 +24,8 @@ const SimRow sim_grammar_checks[] = {
      "Another name for the same check", "every slot has at most one owner per epoch",
      RULE | SAFETY, NULL},
     {SIM_CHECK_ONE_WINNER_PER_EPOCH, C, "at most one (winner | leader) per (epoch | term)",
-     "No two nodes win an election of the same epoch", "at most one winner per epoch",
-     RULE | SAFETY, NULL},
+     "No two nodes win an election of the same epoch, or with raft of the same term",
+     "at most one winner per epoch", RULE | SAFETY, NULL},
     {SIM_CHECK_ONE_VOTE_PER_EPOCH, C, "at most one vote per voter and epoch",
      "No node votes twice in an epoch, not even after a restart",
      "at most one vote per voter and epoch", RULE | SAFETY, NULL},
@@ -59,8 +59,8 @@ const SimRow sim_grammar_checks[] = {
      "Only the settings and the faults that have happened excuse a loss",
      "the data model explains every answer and the final data", RULE | SAFETY, NULL},
     {SIM_CHECK_COMMITTED_NEVER_CHANGE, C, "committed entries never change",
-     "Committed entries of a replicated log never change", "committed entries never change",
-     RULE | SAFETY, "the replicated log"},
+     "With raft, all nodes have the same cluster map after the same entry of the log",
+     "committed entries never change", RULE | SAFETY, NULL},
 
     /* states */
     {SIM_CHECK_ONE_PRIMARY, C, "exactly one primary of <of:shard> [in <view:target>]",

@@ -265,7 +265,7 @@ setting_of_word(const char *word, int64_t *value)
 static bool
 read_term(SimReader *self, const SimWords *words, size_t *at, bool *holds)
 {
-    static const char *const later[] = {"raft", "quorum", "swim", NULL};
+    static const char *const later[] = {"quorum", "swim", NULL};
     const char *word = words->tokens[*at].text;
     g_auto(GStrv) sides = g_strsplit(word, "=", 2);
     const ConfigSetting *setting = config_setting_find(sides[0]);

@@ -101,6 +101,7 @@ typedef enum SimSentenceKind {
     SIM_CHECK_ONE_WINNER_PER_EPOCH,
     SIM_CHECK_ONE_VOTE_PER_EPOCH,
     SIM_CHECK_EPOCHS_NEVER_DOWN,
+    SIM_CHECK_COMMITTED_NEVER_CHANGE,
     SIM_CHECK_NO_DELETED_KEY_RETURNS,
     SIM_CHECK_STAMPS_RISE,
     SIM_CHECK_CONFLICTS_LISTED,
@@ -172,6 +173,7 @@ typedef enum SimSentenceKind {
     SIM_CHECK_FULL_SYNCS,           /* [WHO: into] BOUND, in total */
     SIM_CHECK_FULL_SYNCS_AT_ONCE,   /* BOUND: out of one primary */
     SIM_CHECK_FULL_SYNCS_PER_REPLICA,
+    SIM_CHECK_LEADER_CHANGES,    /* BOUND: of a Raft log */
     SIM_CHECK_ELECTIONS,         /* BOUND: attempts */
     SIM_CHECK_EXPIRED_ATTEMPTS,  /* BOUND */
     SIM_CHECK_PROMOTIONS,        /* [WHO] BOUND */
@@ -204,7 +206,6 @@ typedef enum SimSentenceKind {
     SIM_CHECK_REACHED,           /* CHOICE: SimReached; one per word */
 
     /* later issues; parsed and refused */
-    SIM_CHECK_COMMITTED_NEVER_CHANGE,
     SIM_CHECK_LINEARIZABLE,
 
     SIM_CHECK_ALERTS, /* BOUND */

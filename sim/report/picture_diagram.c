@@ -77,6 +77,8 @@ class_of(uint8_t type)
         return "ping";
     case ORR_MESSAGE_VOTE_REQUEST:
     case ORR_MESSAGE_VOTE:
+    case ORR_MESSAGE_RAFT:
+    case ORR_MESSAGE_RAFT_DATA:
     case ORR_MESSAGE_REPORT:
         return "vote";
     case ORR_MESSAGE_DIGESTS:

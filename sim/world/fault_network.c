@@ -179,6 +179,7 @@ drop_of(SimMessageClass class, uint32_t ppm)
         add_type(&drop, ORR_MESSAGE_PONG);
         break;
     case SIM_MESSAGE_VOTE:
+        add_type(&drop, ORR_MESSAGE_RAFT);
         add_type(&drop, ORR_MESSAGE_VOTE_REQUEST);
         add_type(&drop, ORR_MESSAGE_VOTE);
         break;

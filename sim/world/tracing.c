@@ -164,7 +164,8 @@ sim_tracing_event(SimWorld *world, const SimHost *host, const OrrEvent *event)
 static void
 print_effect(SimWorld *world, const OrrEffect *effect)
 {
-    static const char *const files[ORR_FILE_KINDS] = {"state", "config", "log", "snapshot"};
+    static const char *const files[ORR_FILE_KINDS] = {"state", "config", "log", "snapshot",
+                                                      "raft"};
     static const char *const actions[] = {"open", "send", "close"};
     FILE *file = world->options.trace;
     char text[400];

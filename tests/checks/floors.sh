@@ -59,8 +59,8 @@ layers() {
 
 layers sim library merge hunt explore command shrink report live judge world language
 layers tools balance place top health warm audit rebalance import plan remote protocol
-layers core node group warming+health+routing+raft election+membership+lww+data+wire+rebalance+slotmap+placement+base+include
-layers core/node . commands lww clients epoch_vote rebalance moves cluster data base
+layers core node group warming+health+routing+raft+map election+membership+lww+data+wire+rebalance+slotmap+placement+base+include
+layers core/node . commands lww clients raft epoch_vote rebalance moves cluster data base
 
 # The kind of replication answers: core/node/data/era.h. Only lww/ and the commands about lww itself look
 # at it. The files that put a node together may call its entry points, but ask it nothing.

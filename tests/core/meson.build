@@ -111,6 +111,12 @@ core_tests = {
     'reset',
     'meet',
   ],
+  'map': [
+    'map',
+  ],
+  'node/raft': [
+    'raft_node',
+  ],
   'node/moves': [
     'away',
     'move',
@@ -175,7 +181,8 @@ endif
 test_patterns = executable('test_patterns', 'node/test_patterns.c', c_args: test_args,
   link_with: rigs_lib, include_directories: test_includes, dependencies: test_deps)
 foreach shape : ['4-primaries', '4-one-replica', '4-copies',
-                 '5-primaries', '5-two-replicas', '5-witness', '5-copies']
+                 '5-primaries', '5-two-replicas', '5-witness', '5-copies',
+                 'raft-4-copies', 'raft-4-one-replica']
   test('patterns_' + shape, test_patterns, args: shape, suite: ['core/node', 'slow'], timeout: 300)
 endforeach
 

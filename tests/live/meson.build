@@ -26,6 +26,7 @@ live_scripts = {
   'live_migrate.py': 90,
   'live_operate.py': 90,
   'live_pressure.sh': 120,
+  'live_raft.py': 180,
   'live_ranges.py': 180,
   'live_reshard.py': 180,
   'live_sessions.py': 90,

@@ -1,5 +1,5 @@
-/* Leases for the primary of a shard, granted by the voters of a Raft log. This is a design; the
- * node does not have it yet.
+/* Leases for the primary of a shard, granted by the voters of a Raft log. The code is in
+ * core/node/raft/lease.c.
  *
  * The log replaces the primary, and changes the voters from {0,1,2} to {1,2,3}, in any order.
  * The successor is a new primary, or a node that fences the shard to take its slots. Once the

@@ -67,7 +67,9 @@ ORR_BEGIN_DECLS
 #define ORR_CAN_KEEP_PLANS (UINT64_C(1) << 3)  /* can read ORR_MESSAGE_PLAN... */
 #define ORR_CAN_MOVE_RANGES (UINT64_C(1) << 4) /* can read ORR_MESSAGE_RANGE_... */
 #define ORR_CAN_LWW (UINT64_C(1) << 5)         /* can read ORR_MESSAGE_LWW... */
-/* All capabilities of this release. */
+/* can read ORR_MESSAGE_RAFT..., and is set to ORR_COORDINATION_RAFT */
+#define ORR_CAN_RAFT (UINT64_C(1) << 6)
+/* The capabilities that this release has with any coordination. */
 #define ORR_CAN_ALL                                                                            \
     (ORR_CAN_READ_FIELDS | ORR_CAN_READ_EXTRAS | ORR_CAN_READ_CLAIMS | ORR_CAN_MOVE_RANGES |   \
      ORR_CAN_KEEP_PLANS | ORR_CAN_LWW)
@@ -150,6 +152,9 @@ typedef enum OrrMessageType {
     ORR_MESSAGE_LWW,        /* a message of lww.h */
     ORR_MESSAGE_LWW_READ,   /* the sender wants the receiver's versions of some keys */
     ORR_MESSAGE_LWW_VERSIONS, /* the answer */
+    /* The log of the cluster map: node/raft/. Only for members with ORR_CAN_RAFT. */
+    ORR_MESSAGE_RAFT,      /* fits a datagram, and uses the CONTROL lane */
+    ORR_MESSAGE_RAFT_DATA, /* the same content, if it is larger */
     ORR_MESSAGE_TYPES,
 } OrrMessageType;
 
@@ -292,6 +297,26 @@ typedef enum OrrVotersState {
     ORR_VOTERS_CHANGING,
 } OrrVotersState;
 
+#define ORR_PULSE_LOG_ALONE 1u /* the log has no other member */
+#define ORR_PULSE_LOG_FIT 2u   /* the sender is a replica whose data allow it to take over */
+
+/* The optional fields of a pulse whose sender is in a Raft log. All are 0 otherwise. */
+typedef struct OrrPulseLog {
+    uint64_t id;
+    uint64_t applied; /* the index of the last entry in the sender's map */
+    /* PING: the primary requests a lease of `lease_ms` for this reign. PONG: it is granted. */
+    uint64_t reign;
+    /* The index of a configuration of voters. PING: the primary has no lease of an earlier one.
+     * PONG: the last one in the sender's log. */
+    uint64_t voters;
+    uint64_t disk; /* PONG: the disk with which the sender votes */
+    /* PING: have all grants ended for the shards that were fenced up to this index? PONG: they
+     * have. */
+    uint64_t fence;
+    uint32_t lease_ms;
+    uint8_t flags;
+} OrrPulseLog;
+
 /* The content of PING, PONG and MEET. */
 typedef struct OrrPulse {
     uint64_t probe; /* PING: a number chosen by the sender; PONG: the number of the PING */
@@ -322,6 +347,7 @@ typedef struct OrrPulse {
     /* In a PONG that grants a lease: OrrShard.rival_epoch of the receiver's shard. Optional
      * field. */
     uint64_t rival_epoch;
+    OrrPulseLog log;
 } OrrPulse;
 
 typedef enum OrrRefusal {

@@ -142,7 +142,7 @@ typedef struct OrrElectionSink {
 } OrrElectionSink;
 
 /* The functions of an algorithm with leases. orr_election_lease() and the functions after it
- * describe them. */
+ * describe them. The three for accords may all be NULL: slots then need none. */
 typedef struct OrrLeaseKind {
     OrrTime (*end)(OrrElection *self, OrrTime now_ns);
     void (*renew)(OrrElection *self, OrrTime now_ns);
@@ -159,6 +159,7 @@ typedef struct OrrLeaseKind {
                    size_t candidate_count, const OrrId *voters, size_t voter_count);
 } OrrLeaseKind;
 
+/* `step`, `time`, `deadline` and `digest` may be NULL. */
 typedef struct OrrElectionKind {
     const char *name;
     size_t size; /* size of its state in bytes; the state begins with an OrrElection */

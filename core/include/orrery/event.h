@@ -70,8 +70,9 @@ typedef enum OrrFileKind {
     ORR_FILE_CONFIG,
     ORR_FILE_LOG,      /* write records, appended */
     ORR_FILE_SNAPSHOT, /* all data at one moment, as records */
+    ORR_FILE_RAFT,     /* the log of the cluster map; only with ORR_COORDINATION_RAFT */
 } OrrFileKind;
-#define ORR_FILE_KINDS 4u
+#define ORR_FILE_KINDS 5u
 
 typedef struct OrrFile {
     OrrFileKind kind;

@@ -209,7 +209,9 @@ ORR_API void orr_log_restart(OrrLog *log, const OrrLogMeta *meta, OrrEffects *ou
  * new generation loses nothing while the older one exists. */
 typedef struct OrrStateLog OrrStateLog;
 
-#define ORR_STATE_TAGS 63u               /* tags are 0 to 62 */
+#define ORR_STATE_TAGS 63u /* tags are 0 to 62 */
+/* One more tag. Releases before 0.4.0 refuse a file in which it was ever set. */
+#define ORR_STATE_TAG_STRICT 64u
 #define ORR_STATE_PAYLOAD_MAX (1u << 20) /* bytes of one value */
 
 /* Creates an empty state; the caller frees it. `kind` is ORR_FILE_STATE or ORR_FILE_CONFIG. */

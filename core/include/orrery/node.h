@@ -117,6 +117,14 @@ typedef struct OrrNodeView {
     /* Changes whenever the role, lease, epoch, slot map or members change. A test that checks
      * all nodes after each event can skip nodes with an unchanged number. */
     uint64_t change;
+    /* These are 0 unless the node is in a log of ORR_COORDINATION_RAFT. Nodes with the same id
+     * and index have the same digest. */
+    uint64_t log_id;
+    uint64_t log_applied;
+    uint64_t map_digest;
+    uint64_t log_term;
+    uint64_t log_lag; /* entries that the node knows of, and has not applied */
+    bool log_leader;
 } OrrNodeView;
 
 ORR_API void orr_node_view(const OrrNode *node, OrrTime now_ns, OrrNodeView *view);

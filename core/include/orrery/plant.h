@@ -82,7 +82,9 @@
     X(RANGE_UNBOUND, "range-unbound", "a hand-over of slots ignores the source's epoch")       \
     X(RANGE_UNTHROTTLED, "range-unthrottled", "writes may outrun the move of their slots")     \
     X(STAGED_VISIBLE, "staged-visible", "a target shows and evicts keys before they are its")  \
-    X(STAGED_DROPPED, "staged-dropped", "a target's new primary deletes a copy unasked")
+    X(STAGED_DROPPED, "staged-dropped", "a target's new primary deletes a copy unasked")       \
+    X(LEADER_IGNORED, "leader-ignored", "a Raft voter votes although it hears a leader")       \
+    X(OLD_TERM_BY_COUNT, "old-term-by-count", "a Raft leader commits an earlier term by count")
 
 enum {
 #define ORR_PLANT_BIT(name, text, meaning) ORR_PLANT_BIT_##name,

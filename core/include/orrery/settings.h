@@ -17,6 +17,9 @@ typedef enum OrrCoordination {
     ORR_COORDINATION_LOWEST_ID,
     /* The rules of Redis Cluster, with fixes for their known bugs. */
     ORR_COORDINATION_EPOCH_VOTE,
+    /* A node keeps the cluster map in a Raft log. An election that is embedded alone has no
+     * log, and takes this for ORR_COORDINATION_EPOCH_VOTE. */
+    ORR_COORDINATION_RAFT,
 } OrrCoordination;
 
 /* The server whose timers and rules of failover a node follows. The imitations are for

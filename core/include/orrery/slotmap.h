@@ -45,7 +45,7 @@ ORR_API void orr_slotmap_free(OrrSlotMap *map);
 /* Applies a claim. Returns the number of slots that changed their owner. If the shard of the
  * claim is none, the slots are given up. `range` must be within 0 to 16383. */
 ORR_API uint32_t orr_slotmap_claim(OrrSlotMap *map, const OrrSlotsRecord *claim);
-/* The same without a comparison of versions; only for a planted bug. */
+/* The same without a comparison of versions, for a map that copies another one. */
 ORR_API uint32_t orr_slotmap_overwrite(OrrSlotMap *map, const OrrSlotsRecord *claim);
 
 ORR_API OrrSlotView orr_slotmap_get(const OrrSlotMap *map, uint16_t slot);

@@ -19,8 +19,8 @@
  *   if it ignores all else: the failure detector needs them.
  *
  * The election (orrery/election.h) is the part of a kind that embedders can use alone. It
- * starts automatic failovers by itself, and reports them to `sink`. All other functions of the
- * table must be set. epoch_vote/kind.c is an example.
+ * starts automatic failovers by itself, and reports them to `sink`. All functions of the table
+ * but the last three must be set. epoch_vote/kind.c and raft/kind.c have the two tables.
  */
 #ifndef ORR_NODE_COORDINATOR_H
 #define ORR_NODE_COORDINATOR_H
@@ -87,6 +87,13 @@ typedef struct OrrCoordinator {
     void (*conclude_range)(OrrNode *node, struct OrrRangeMove *move);
     /* Gets the messages ASK, OUTCOME, QUERY, OWNERS and DONE of a move of ranges. */
     void (*receive_range)(OrrNode *node, struct OrrRangeMessage *message);
+
+    /* These three may be NULL. */
+    /* Says why the kind keeps this node from serving or from taking over; or NULL. */
+    const char *(*wait_reason)(const OrrNode *node);
+    /* Appends the kind's lines of CLUSTER INFO. */
+    void (*describe)(const OrrNode *node, GString *text);
+    void (*view)(const OrrNode *node, OrrNodeView *view);
 } OrrCoordinator;
 
 /* `news->origin` is ORR_MAP_HEARD or ORR_MAP_STORED; with the latter `out` may be NULL. */

@@ -38,7 +38,7 @@ enum {
     ORR_MAP_INHERITED = 1u << 1,
     /* The old and the new owner have agreed on the claims. */
     ORR_MAP_AGREED = 1u << 2,
-    /* PRIMARY: the record replaces one of the same epoch. */
+    /* PRIMARY, SLOTS: the record replaces one of the same or a later epoch or version. */
     ORR_MAP_OVERRIDES = 1u << 3,
     /* FORGET: of only two voters, one steps aside while both answer. */
     ORR_MAP_STEPS_ASIDE = 1u << 4,

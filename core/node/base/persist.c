@@ -165,6 +165,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
         saved->elected = orr_take_u64(&elected);
     }
     saved->drained = value_of(persist->state, TAG_DRAINED).rest;
+    saved->consensus = value_of(persist->state, ORR_STATE_TAG_STRICT).rest;
     saved->others = read_others(persist, saved);
     saved->data = read_owner(persist);
 }
@@ -183,6 +184,8 @@ orr_persist_recover(OrrPersist *persist, const OrrFile *files, size_t count,
         where[0] = '\0'; /* only a help: what was read before the damage must do */
     }
     read_state(persist, saved);
+    saved->files = files;
+    saved->file_count = count;
     if (ORR_PLANTED(persist->settings, EPOCH_FORGOTTEN)) {
         saved->current_epoch = 0;
         saved->vote.epoch = 0;
@@ -318,6 +321,14 @@ orr_persist_slots(OrrPersist *persist, const OrrSlotMap *map, const OrrId *shard
 {
     add_slots(persist->scratch, map, shard);
     set_scratch(persist, persist->state, TAG_SLOTS);
+}
+
+void
+orr_persist_consensus(OrrPersist *persist, OrrBytes value)
+{
+    if (value.size > 0 || !value_of(persist->state, ORR_STATE_TAG_STRICT).failed) {
+        set(persist->state, ORR_STATE_TAG_STRICT, value.data, value.size);
+    }
 }
 
 void

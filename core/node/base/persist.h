@@ -56,6 +56,9 @@ typedef struct OrrSavedState {
     uint64_t held;         /* data of its shard that no copy has: emptied.c */
     int64_t host_ahead_ms; /* steps of the host's wall clock: clock.h */
     OrrLogOwner data;      /* which data files are its own; no id: none were written */
+    OrrBytes consensus;    /* of `coordination: raft`; lent. Empty: the node never needed it */
+    const OrrFile *files;  /* all files of the BOOT event; lent */
+    size_t file_count;
 } OrrSavedState;
 
 OrrPersist *orr_persist_new(OrrGate *gate, const OrrSettings *settings);
@@ -101,6 +104,8 @@ void orr_persist_lease_length(OrrPersist *persist, uint64_t packed);
 /* By how much the host's wall clock is ahead of the clock by which data expires: clock.h. */
 void orr_persist_host_ahead(OrrPersist *persist, int64_t host_ahead_ms);
 void orr_persist_slots(OrrPersist *persist, const OrrSlotMap *map, const OrrId *shard);
+/* Earlier releases refuse the directory from now on. orr_persist_clear() keeps this value. */
+void orr_persist_consensus(OrrPersist *persist, OrrBytes value);
 void orr_persist_moves(OrrPersist *persist, OrrBytes table);
 void orr_persist_plan(OrrPersist *persist, OrrPlanValue which, OrrBytes value);
 /* The value that was set or recovered last, or empty; lent. */

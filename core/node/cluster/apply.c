@@ -84,8 +84,10 @@ apply_primary(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 /* Slots */
 
 static void
-apply_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *out)
+apply_claim(OrrNode *node, const OrrSlotsRecord *claim, const OrrMapChange *change,
+            OrrEffects *out)
 {
+    bool wanted = change->origin == ORR_MAP_PROPOSED;
     OrrContext *context = &node->context;
     uint64_t before = orr_slotmap_change(context->slotmap);
     const OrrId *own = &orr_node_self(node)->shard->id;
@@ -94,7 +96,8 @@ apply_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects 
     note_epoch(node, claim->version);
     (void)orr_members_shard(context->members, &claim->shard);
     orr_node_prepare_claim(node, claim, wanted, out);
-    if (ORR_PLANTED(&node->config.settings, CLAIMS_UNVERSIONED)) {
+    if ((change->flags & ORR_MAP_OVERRIDES) != 0 ||
+        ORR_PLANTED(&node->config.settings, CLAIMS_UNVERSIONED)) {
         (void)orr_slotmap_overwrite(context->slotmap, claim);
     } else {
         (void)orr_slotmap_claim(context->slotmap, claim);
@@ -120,7 +123,7 @@ apply_claims(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
         if (change->origin == ORR_MAP_STORED) {
             (void)orr_slotmap_claim(map, &change->claims[i]);
         } else {
-            apply_claim(node, &change->claims[i], change->origin == ORR_MAP_PROPOSED, out);
+            apply_claim(node, &change->claims[i], change, out);
         }
     }
     return orr_slotmap_change(map) == before ? ORR_MERGE_KNOWN : ORR_MERGE_CHANGED;

@@ -321,9 +321,15 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
 const char *
 orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
 {
+    const char *of_kind =
+        node->coordinator->wait_reason != NULL ? node->coordinator->wait_reason(node) : NULL;
+
     *awaited = NULL;
     if (node->role.forgotten) {
         return orr_fence_name(ORR_FENCE_FORGOTTEN);
+    }
+    if (of_kind != NULL) {
+        return of_kind;
     }
     if (node->role.claim.pending) {
         return "its victory is not on disk yet";

@@ -61,6 +61,10 @@ judge_leave(const OrrMembers *members, const OrrMember *member)
         ORR_PLANTED(members->settings, FORGOTTEN_UNCOUNTED)) {
         return LEAVE_NOW;
     }
+    if (members->voters_named && members->voters_there == members->voters &&
+        members->voters >= needed) {
+        return LEAVE_NOW; /* the kind of coordination moves the vote first */
+    }
     if (!orr_members_is_settled(members)) {
         return LEAVE_LATER;
     }

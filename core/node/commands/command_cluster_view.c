@@ -1,4 +1,5 @@
 /* command_cluster_view.c - how a node shows the cluster to clients and operators' tools. */
+#include "node/base/coordinator.h"
 #include "node/clients/client.h"
 #include "node/commands/command.h"
 #include "node/data/copies.h"
@@ -500,5 +501,8 @@ orr_reply_cluster_info(OrrNode *node, OrrReply *reply)
     g_string_append_printf(text, "cluster_stats_messages_received:%" G_GUINT64_FORMAT "\r\n",
                            node->frames.received);
     g_string_append(text, "total_cluster_links_buffer_limit_exceeded:0\r\n");
+    if (node->coordinator->describe != NULL) {
+        node->coordinator->describe(node, text);
+    }
     reply_text(reply, text);
 }

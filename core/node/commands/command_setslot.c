@@ -255,6 +255,12 @@ orr_cluster_setslot(OrrCommandContext *context)
     if (!orr_cluster_parse_slot(context, context->args[2], &slot)) {
         return;
     }
+    /* The target may have seen the commit before this node, and answered the tool. */
+    if (orr_map_holds(node, (OrrSlotRange){slot, slot}) &&
+        !orr_transaction_is_running(orr_command_client(context)) &&
+        orr_client_park(node, orr_command_client(context))) {
+        return;
+    }
     if (!orr_node_is_primary(node)) {
         orr_reply_error(context->reply, "ERR Please use SETSLOT only with masters.");
     } else if (error != NULL) {

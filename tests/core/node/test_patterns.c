@@ -39,22 +39,29 @@ typedef struct Shape {
     uint8_t shard_of[NODES_MAX]; /* the first node of a shard is its primary */
     size_t shards;
     OrrVoters voters;
+    bool raft; /* the log chooses the voters */
 } Shape;
 
 static const Shape SHAPES[] = {
-    {"4-primaries", 4, {0, 1, 2, 3}, 4, ORR_VOTERS_PRIMARIES},
-    {"4-one-replica", 4, {0, 1, 2, 0}, 3, ORR_VOTERS_PRIMARIES},
-    {"4-copies", 4, {0, 0, 0, 0}, 1, ORR_VOTERS_ALL},
-    {"5-primaries", 5, {0, 1, 2, 3, 4}, 5, ORR_VOTERS_PRIMARIES},
-    {"5-two-replicas", 5, {0, 1, 2, 0, 1}, 3, ORR_VOTERS_PRIMARIES},
-    {"5-witness", 5, {0, 1, 0, 1, WITNESS}, 2, ORR_VOTERS_ALL},
-    {"5-copies", 5, {0, 0, 0, 0, 0}, 1, ORR_VOTERS_ALL},
+    {"4-primaries", 4, {0, 1, 2, 3}, 4, ORR_VOTERS_PRIMARIES, false},
+    {"4-one-replica", 4, {0, 1, 2, 0}, 3, ORR_VOTERS_PRIMARIES, false},
+    {"4-copies", 4, {0, 0, 0, 0}, 1, ORR_VOTERS_ALL, false},
+    {"5-primaries", 5, {0, 1, 2, 3, 4}, 5, ORR_VOTERS_PRIMARIES, false},
+    {"5-two-replicas", 5, {0, 1, 2, 0, 1}, 3, ORR_VOTERS_PRIMARIES, false},
+    {"5-witness", 5, {0, 1, 0, 1, WITNESS}, 2, ORR_VOTERS_ALL, false},
+    {"5-copies", 5, {0, 0, 0, 0, 0}, 1, ORR_VOTERS_ALL, false},
+    {"raft-4-one-replica", 4, {0, 1, 2, 0}, 3, ORR_VOTERS_ALL, true},
+    {"raft-4-copies", 4, {0, 0, 0, 0}, 1, ORR_VOTERS_ALL, true},
+    {"raft-5-two-replicas", 5, {0, 1, 2, 0, 1}, 3, ORR_VOTERS_ALL, true},
+    {"raft-5-witness", 5, {0, 1, 0, 1, WITNESS}, 2, ORR_VOTERS_ALL, true},
+    {"raft-5-copies", 5, {0, 0, 0, 0, 0}, 1, ORR_VOTERS_ALL, true},
 };
 
 typedef struct Trial {
     const Shape *shape;
     Box *box;
     bool up[NODES_MAX][NODES_MAX];
+    bool votes[NODES_MAX];     /* with raft, before the cut */
     size_t owners[SHARDS_MAX]; /* at the end */
     const char *failed;
     size_t shard; /* that failed */
@@ -86,6 +93,7 @@ make(const Shape *shape, uint64_t planted)
 
     settings.node_timeout_ns = N;
     settings.voters = shape->voters;
+    settings.coordination = shape->raft ? ORR_COORDINATION_RAFT : ORR_COORDINATION_EPOCH_VOTE;
     settings.planted = planted;
     box = box_new(shape->nodes, 0, &settings);
     for (size_t i = 0; i < shape->nodes; i++) {
@@ -126,7 +134,7 @@ has_vote(const Trial *trial, const size_t *owners, size_t node)
     for (size_t shard = 0; shard < trial->shape->shards; shard++) {
         votes |= owners[shard] == node;
     }
-    return votes;
+    return trial->shape->raft ? trial->votes[node] : votes;
 }
 
 static bool
@@ -184,6 +192,18 @@ promotions(const Trial *trial, size_t shard)
     return count;
 }
 
+/* A replica needs a leader for its bid, and only a voter can lead. */
+static bool
+can_have_leader(const Trial *trial)
+{
+    for (size_t i = 0; i < trial->shape->nodes; i++) {
+        if (trial->votes[i] && reaches_majority(trial, trial->owners, i)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The first shard that must be served, and is not; or as many as there are. */
 static size_t
 find_unserved(Trial *trial)
@@ -194,7 +214,9 @@ find_unserved(Trial *trial)
 
         for (size_t i = 0; i < trial->shape->nodes; i++) {
             must |=
-                trial->shape->shard_of[i] == shard && reaches_majority(trial, trial->owners, i);
+                trial->shape->shard_of[i] == shard &&
+                reaches_majority(trial, trial->owners, i) &&
+                (!trial->shape->raft || i == trial->owners[shard] || can_have_leader(trial));
         }
         if (must && box_owner(trial->box, first_slot(trial->shape, shard)) < 0) {
             return shard;
@@ -260,8 +282,9 @@ run(Trial *trial, uint32_t cuts, bool one_way, uint64_t planted)
 
     trial->box = make(trial->shape, planted);
     box_boot_all(trial->box);
-    box_run(trial->box, N / 2);
+    box_run(trial->box, trial->shape->raft ? N : N / 2);
     for (size_t i = 0; i < nodes; i++) {
+        trial->votes[i] = box_view(trial->box, i).votes;
         for (size_t k = one_way ? 0 : i + 1; k < nodes; k++) {
             if (i == k) {
                 continue;
@@ -294,9 +317,10 @@ print_scenario(const Trial *trial, uint32_t cuts, bool one_way)
             printf(shape->shard_of[i] == shard ? " n%zu" : "", i + 1);
         }
     }
-    printf("}\n%s  voters: %s\n  settings: {node-timeout: 1s}\ntimeline:\n",
+    printf("}\n%s  voters: %s\n  settings: {node-timeout: 1s%s}\ntimeline:\n",
            shape->shard_of[shape->nodes - 1] == WITNESS ? "  witnesses: n5\n" : "",
-           shape->voters == ORR_VOTERS_ALL ? "all" : "primaries");
+           shape->voters == ORR_VOTERS_ALL ? "all" : "primaries",
+           shape->raft ? ", coordination: raft" : "");
     for (size_t i = 0; i < shape->nodes; i++) {
         for (size_t k = 0; k < shape->nodes; k++) {
             if (i != k && !trial->up[i][k] && (trial->up[k][i] || i < k)) {
@@ -344,7 +368,7 @@ static bool
 catches_planted_bug(const Shape *shape)
 {
 #ifdef ORR_PLANTED_BUGS
-    if (shape->nodes == 4 && shape->shards < shape->nodes) {
+    if (shape->nodes == 4 && shape->shards < shape->nodes && !shape->raft) {
         size_t failed =
             try_all(shape, false, 0, UINT64_C(1) << ORR_PLANT_BIT_HEARD_IS_WELL, false);
 

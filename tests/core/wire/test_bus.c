@@ -254,7 +254,8 @@ test_bus_lanes_and_names(void)
 {
     for (int type = ORR_MESSAGE_PING; type < ORR_MESSAGE_TYPES; type++) {
         T_EQ(orr_message_lane((OrrMessageType)type),
-             type < ORR_MESSAGE_SYNC_REQUEST ? ORR_LANE_CONTROL : ORR_LANE_DATA);
+             type < ORR_MESSAGE_SYNC_REQUEST || type == ORR_MESSAGE_RAFT ? ORR_LANE_CONTROL
+                                                                         : ORR_LANE_DATA);
         T_TRUE(strcmp(orr_message_name((OrrMessageType)type), "unknown") != 0);
     }
     T_STR_EQ(orr_message_name(ORR_MESSAGE_TYPES), "unknown");

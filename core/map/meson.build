@@ -1,0 +1,1 @@
+core_sources += files('apply.c', 'entry.c', 'map.c')

@@ -1,0 +1,208 @@
+/* failover.c - a replica of a failed primary bids for its shard, and the leader checks the bid.
+ * The log orders the bids, so the first that the leader lets pass wins. */
+#include "node/base/proposals.h"
+#include "node/raft/kind.h"
+
+static bool
+has_failed_primary(const OrrMembers *members, const OrrShard *shard)
+{
+    const OrrMember *primary = orr_members_primary_of(members, shard);
+
+    return primary == NULL ? shard->epoch > 0 : primary->state == ORR_MEMBER_FAILED;
+}
+
+bool
+orr_failover_is_fit(const OrrNode *node)
+{
+    const OrrSettings *settings = &node->config.settings;
+
+    return !orr_node_is_primary(node) && orr_node_self(node)->role != ORR_ROLE_WITNESS &&
+           settings->failover &&
+           orr_replication_kind(settings)->may_stand(&node->context) == ORR_STANDING_YES;
+}
+
+/* The leader */
+
+/* With `epoch-vote`, a voter refuses a candidate with older data than its own for as long as
+ * data may be old. The leader answers for these voters. True if no majority is left without
+ * them. */
+static bool
+would_voters_refuse(const OrrNode *node, const OrrMember *candidate, const OrrMapEntry *bid)
+{
+    const OrrMembers *members = node->context.members;
+    const OrrShard *shard = candidate->shard;
+    const OrrMember *primary = orr_members_primary_of(members, shard);
+    OrrTime heard_ns = MAX(primary != NULL ? primary->pulse_at : 0, node->context.boot_ns);
+    uint64_t offset =
+        bid->data_epoch >= shard->since ? bid->offset : MIN(bid->offset, shard->start_offset);
+    uint32_t refusing = 0;
+
+    if (node->now.mono_ns - heard_ns >= orr_replica_validity_ns(&node->config.settings) ||
+        ORR_PLANTED(&node->config.settings, OLDER_DATA_WIN)) {
+        return false;
+    }
+    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
+        refusing += mate != candidate && mate != members->self &&
+                    orr_members_is_voter(members, mate) && orr_member_answers(mate) &&
+                    orr_consensus_peer(node, &mate->id)->is_fit &&
+                    mate->shard_epoch == shard->epoch && mate->offset > offset;
+    }
+    return refusing > 0 && members->voters_there < orr_members_majority_now(members) + refusing;
+}
+
+OrrVoteVerdict
+orr_failover_check(const OrrNode *node, const OrrMember *candidate, const OrrMapEntry *bid)
+{
+    const OrrContext *context = &node->context;
+    OrrVoteRequest request = {.shard = bid->shard,
+                              .shard_epoch = bid->epoch,
+                              .offset = bid->offset,
+                              .data_epoch = bid->data_epoch};
+
+    if (!node->consensus->joined) {
+        return ORR_VOTE_DENIED_JUST_BOOTED;
+    }
+    if (!orr_id_equal(&candidate->shard->id, &bid->shard) || orr_member_is_primary(candidate) ||
+        candidate->role == ORR_ROLE_WITNESS) {
+        return ORR_VOTE_DENIED_NOT_REPLICA;
+    }
+    if (bid->epoch != candidate->shard->epoch) {
+        return ORR_VOTE_DENIED_CONFIG_OLDER;
+    }
+    if ((bid->flags & (ORR_VOTE_FORCE | ORR_VOTE_CONSENT)) != 0) {
+        return ORR_VOTE_GRANTED;
+    }
+    if (!has_failed_primary(context->members, candidate->shard)) {
+        return ORR_VOTE_DENIED_PRIMARY_ALIVE;
+    }
+    if ((bid->flags & ORR_VOTE_UNSAFE) != 0) {
+        return ORR_VOTE_GRANTED;
+    }
+    return would_voters_refuse(node, candidate, bid)
+               ? ORR_VOTE_DENIED_COPY_OLDER
+               : orr_replication_kind(context->settings)
+                     ->is_fit(context, node->now.mono_ns, candidate, &request);
+}
+
+/* The replica */
+
+static OrrStanding
+judge_standing(const OrrNode *node)
+{
+    const OrrContext *context = &node->context;
+    const OrrMember *self = orr_node_self(node);
+    OrrStanding standing;
+
+    if (orr_member_is_primary(self) || self->role == ORR_ROLE_WITNESS ||
+        !node->consensus->joined) {
+        return ORR_STANDING_NOT_REPLICA;
+    }
+    if (!has_failed_primary(context->members, self->shard)) {
+        return ORR_STANDING_PRIMARY_ALIVE;
+    }
+    if (self->shard->slot_count == 0) {
+        return ORR_STANDING_NO_SLOTS;
+    }
+    if (!context->settings->failover) {
+        return ORR_STANDING_SWITCHED_OFF;
+    }
+    standing = orr_replication_kind(context->settings)->may_stand(context);
+    /* It could win through one voter, but would get no lease. */
+    return standing == ORR_STANDING_YES &&
+                   context->members->voters_there < orr_members_majority_now(context->members)
+               ? ORR_STANDING_NO_QUORUM
+               : standing;
+}
+
+/* The number of answering replicas that have newer data, or the same and a smaller id. */
+static uint32_t
+rank_of(const OrrNode *node)
+{
+    const OrrMember *self = orr_node_self(node);
+    uint64_t offset = node->context.offset;
+    uint32_t rank = 0;
+
+    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        rank += mate != self && mate->state == ORR_MEMBER_ALIVE &&
+                !orr_member_is_primary(mate) && mate->role != ORR_ROLE_WITNESS &&
+                orr_member_answers(mate) &&
+                (mate->offset > offset ||
+                 (mate->offset == offset && orr_id_compare(&mate->id, &self->id) < 0));
+    }
+    return rank;
+}
+
+OrrLogRequest *
+orr_failover_bid(OrrNode *node, uint8_t flags, OrrEffects *out)
+{
+    OrrLogRequest *request = orr_log_request_add(node, ORR_MAP_ENTRY_PRIMARY);
+    OrrTrace trace = orr_node_shard_trace(node, ORR_TRACE_STOOD);
+
+    request->entry.flags = flags;
+    request->entry.number = node->context.current_epoch;
+    node->consensus->failover.denial = ORR_VOTE_GRANTED;
+    node->context.elections++;
+    trace.epoch = node->context.current_epoch + 1;
+    trace.value = node->context.offset;
+    trace.count = rank_of(node);
+    orr_context_trace(&node->context, out, &trace);
+    return request;
+}
+
+static void
+note_standing(OrrNode *node, OrrStanding standing, OrrEffects *out)
+{
+    OrrFailover *self = &node->consensus->failover;
+
+    if (standing != self->standing && standing > ORR_STANDING_PRIMARY_ALIVE) {
+        OrrTrace trace = orr_node_shard_trace(node, ORR_TRACE_NOT_STANDING);
+
+        orr_trace_set_text(&trace, orr_bytes_of_string(orr_standing_name(standing)));
+        orr_context_trace(&node->context, out, &trace);
+    }
+    self->standing = standing;
+}
+
+/* A verdict on a primary that this node has just begun to follow may be older than its reign,
+ * so that primary gets a moment to refute it. */
+void
+orr_failover_judge(OrrNode *node, OrrEffects *out)
+{
+    OrrFailover *self = &node->consensus->failover;
+    OrrLogRequest *bid = orr_log_request_find(node, ORR_MAP_ENTRY_PRIMARY, NULL);
+    OrrTime now_ns = node->now.mono_ns;
+
+    if (self->epoch != orr_node_self(node)->shard->epoch) {
+        self->epoch = orr_node_self(node)->shard->epoch;
+        self->epoch_at = now_ns;
+        self->stand_at = ORR_NEVER;
+    }
+    note_standing(node, judge_standing(node), out);
+    if (self->standing != ORR_STANDING_YES) {
+        self->stand_at = ORR_NEVER;
+        if (bid != NULL && bid->change.ticket == 0) { /* an operator's bid stays */
+            orr_log_request_end(node, bid, ORR_ERROR_MAP_REFUSED);
+        }
+    } else if (self->stand_at == ORR_NEVER) {
+        self->stand_at = MAX(now_ns + rank_of(node) * node->config.settings.rank_delay_ns,
+                             self->epoch_at + orr_heartbeat_ns(&node->context) / 2);
+    }
+}
+
+void
+orr_failover_work(OrrNode *node, OrrEffects *out)
+{
+    OrrFailover *self = &node->consensus->failover;
+    const OrrSettings *settings = &node->config.settings;
+    bool is_unsafe = settings->unsafe_promotion || ORR_PLANTED(settings, STALE_MAY_STAND);
+
+    if (node->now.mono_ns < self->stand_at) {
+        return;
+    }
+    self->stand_at = node->now.mono_ns + orr_heartbeat_ns(&node->context);
+    orr_failover_judge(node, out);
+    if (self->standing == ORR_STANDING_YES &&
+        orr_log_request_find(node, ORR_MAP_ENTRY_PRIMARY, NULL) == NULL) {
+        (void)orr_failover_bid(node, is_unsafe ? ORR_VOTE_UNSAFE : 0, out);
+    }
+}

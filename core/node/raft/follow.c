@@ -1,0 +1,223 @@
+/* follow.c - makes the node's tables equal to the map. It compares the two, so it does not
+ * matter whether the map came by entries or by a snapshot. */
+#include "node/base/proposals.h"
+#include "node/cluster/apply.h"
+#include "node/epoch_vote/kind.h"
+#include "node/raft/kind.h"
+
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
+/* Members */
+
+/* The entry names the incarnation and the end of the ban. So it does no harm when it is applied
+ * again at a boot, long after the node was admitted anew. */
+void
+orr_follow_forget(OrrNode *node, const OrrMapEntry *entry, OrrEffects *out)
+{
+    const OrrMember *member = orr_members_find(node->context.members, &entry->subject);
+    int64_t left_s = (entry->until_ms - MAX(node->context.cluster_ms, 0) + 999) / 1000;
+    uint8_t text[ORR_FACT_SIZE_MAX];
+    OrrFact fact;
+
+    if (member == NULL || left_s <= 0) {
+        return;
+    }
+    fact = orr_member_fact(member, node->now.mono_ns);
+    fact.member.state = ORR_MEMBER_FORGOTTEN;
+    fact.member.incarnation = entry->number;
+    fact.member.ban_s = (uint32_t)MIN(left_s, UINT32_MAX);
+    (void)orr_node_take_facts(node, orr_bytes(text, orr_fact_encode(&fact, text, sizeof text)),
+                              out);
+}
+
+/* The failure detector counts by the table. A voter that the table lacks is listed among the
+ * previous ones, so that it still counts for the size of a majority. */
+void
+orr_follow_voters(OrrNode *node)
+{
+    OrrConsensus *self = node->consensus;
+    const OrrRaftMembers *voters = &self->map->voters;
+    OrrId ids[2][ORR_RAFT_MEMBERS_MAX] = {0};
+    OrrMapChange change = {.type = ORR_MAP_VOTERS, .voters = {ids[0], 0, ids[1], 0}};
+    bool complete = !voters->joint;
+    uint64_t hash;
+
+    for (size_t i = 0; i < voters->count; i++) {
+        const OrrRaftMember *voter = &voters->member[i];
+        const OrrMember *member = orr_members_find(node->context.members, &voter->id);
+        bool known = member != NULL && orr_member_counts(member);
+
+        if (voter->disk != 0 && known) {
+            ids[0][change.voters.count++] = voter->id;
+        }
+        if (voters->joint ? voter->old_disk != 0 : voter->disk != 0) {
+            ids[1][change.voters.previous_count++] = voter->id;
+            complete &= known;
+        }
+    }
+    change.voters.previous_count = complete ? 0 : change.voters.previous_count;
+    hash = XXH3_64bits_withSeed(ids, sizeof ids, complete);
+    if (hash != self->named && orr_map_apply(node, &change, node->out) == ORR_MERGE_CHANGED) {
+        self->named = hash;
+        orr_node_unpark(node); /* a FORGET may have waited for that */
+    }
+}
+
+static void
+follow_own_shard(OrrNode *node, const OrrClusterMember *row, OrrEffects *out)
+{
+    const OrrMember *self = orr_node_self(node);
+    OrrMapChange change = {.type = ORR_MAP_REPLICATE,
+                           .member = {.id = self->id, .shard = row->shard}};
+    OrrFact fact;
+
+    if (!orr_id_equal(&row->shard, &self->shard->id)) {
+        (void)orr_map_apply(node, &change, out);
+        fact = orr_member_fact(self, node->now.mono_ns);
+        orr_gossip_shout(node->context.gossip, &fact, 1, out);
+    }
+}
+
+/* Primaries */
+
+static void
+follow_primary(OrrNode *node, const OrrShardRecord *record, OrrMapOrigin origin,
+               OrrEffects *out)
+{
+    const OrrShard *shard = orr_members_shard(node->context.members, &record->shard);
+    OrrMapChange change = {.type = ORR_MAP_PRIMARY,
+                           .origin = origin,
+                           .flags = ORR_MAP_OVERRIDES,
+                           .primary.record = *record};
+
+    if (shard != NULL &&
+        (shard->epoch != record->epoch || !orr_id_equal(&shard->primary, &record->primary))) {
+        (void)orr_map_apply(node, &change, out);
+    }
+}
+
+/* Slots */
+
+static void
+follow_run(OrrNode *node, const OrrSlotsRecord *run, OrrEffects *out)
+{
+    OrrMapChange change = orr_map_slots(run, 1, ORR_MAP_OVERRIDES);
+
+    change.origin = orr_map_holds(node, run->range) ? ORR_MAP_PROPOSED : ORR_MAP_HEARD;
+    (void)orr_map_apply(node, &change, out);
+}
+
+static bool
+is_run(const OrrSlotView *view, const OrrSlotsRecord *run)
+{
+    return view->version == run->version && orr_id_equal(&view->shard, &run->shard);
+}
+
+static void
+follow_slots(OrrNode *node, OrrEffects *out)
+{
+    const OrrSlotMap *map = node->consensus->map->slots;
+    const OrrSlotMap *own = node->context.slotmap;
+    OrrSlotsRecord run = {.version = 0};
+    bool open = false;
+
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        uint32_t bucket = slot / ORR_SLOTS_PER_BUCKET;
+        OrrSlotView view = orr_slotmap_get(map, (uint16_t)slot);
+        OrrSlotView known = orr_slotmap_get(own, (uint16_t)slot);
+        OrrSlotsRecord one = {view.shard, view.version, {(uint16_t)slot, (uint16_t)slot}};
+
+        if (open && is_run(&view, &run) && !is_run(&known, &run)) {
+            run.range.last = (uint16_t)slot;
+            continue;
+        }
+        if (open) {
+            follow_run(node, &run, out);
+        }
+        run = one;
+        open = !is_run(&known, &one);
+        if (!open &&
+            orr_slotmap_bucket_digest(map, bucket) == orr_slotmap_bucket_digest(own, bucket)) {
+            slot = (bucket + 1) * ORR_SLOTS_PER_BUCKET - 1;
+        }
+    }
+    if (open) {
+        follow_run(node, &run, out);
+    }
+}
+
+static void
+follow_plan(OrrNode *node, OrrEffects *out)
+{
+    const OrrClusterMap *map = node->consensus->map;
+    g_autoptr(OrrKeptPlan) plan = NULL;
+
+    if (map->plan_stamp == node->context.plan_stamp) {
+        return;
+    }
+    plan = orr_kept_plan_decode(orr_bytes(map->plan->data, map->plan->len));
+    plan = plan != NULL ? plan : orr_kept_plan_new();
+    plan->stamp = map->plan_stamp;
+    orr_store_adopt(node, plan, out);
+    orr_persist_write(node->persist, node->now, out);
+}
+
+/* A primary deletes the keys of slots that it loses, which is a write. So the node stops being
+ * primary before the slots change, and becomes primary after that. */
+static void
+follow_tables(OrrNode *node, bool is_first, OrrEffects *out)
+{
+    const OrrClusterMap *map = node->consensus->map;
+    const OrrClusterShard *led;
+
+    follow_own_shard(node, orr_cluster_map_member(map, &node->sender.self), out);
+    led = orr_consensus_led_shard(node);
+    for (guint i = 0; i < map->shards->len; i++) {
+        const OrrClusterShard *shard = &g_array_index(map->shards, OrrClusterShard, i);
+
+        if (shard != led) {
+            follow_primary(node, &shard->record, ORR_MAP_HEARD, out);
+        }
+    }
+    if (orr_slotmap_digest(map->slots) != orr_slotmap_digest(node->context.slotmap)) {
+        follow_slots(node, out);
+    }
+    if (led != NULL) { /* after its JOIN, only this process can have asked for the shard */
+        follow_primary(node, &led->record, is_first ? ORR_MAP_HEARD : ORR_MAP_PROPOSED, out);
+    }
+    orr_map_hear_epoch(node, map->epoch, out);
+    follow_plan(node, out);
+    node->saved.voters = map->members->len; /* for orr_node_is_part_of_more() */
+}
+
+void
+orr_follow_map(OrrNode *node, OrrEffects *out)
+{
+    OrrConsensus *self = node->consensus;
+    const OrrClusterMember *row = orr_cluster_map_member(self->map, &node->sender.self);
+    bool was_joined = self->joined;
+
+    self->joined = row != NULL && row->process == self->process;
+    self->digest = orr_cluster_map_digest(self->map);
+    self->due = true;
+    node->change++;
+    if (self->joined) {
+        follow_tables(node, !was_joined, out);
+    } else if (was_joined) { /* forgotten */
+        self->process = orr_consensus_nonce(node);
+        orr_raft_lease_drop(node);
+        orr_log_requests_clear(node, ORR_ERROR_MAP_UNDECIDED);
+    }
+    if (self->joined != was_joined) {
+        self->requests.again_at = 0;
+        self->requests.attempts = 0;
+        node->context.members->change++; /* the node may stand now */
+    }
+    orr_follow_voters(node);
+    orr_raft_lease_follow(node);
+    if (self->joined) {
+        orr_consensus_do_duties(node);
+        orr_voters_work(node);
+    }
+}

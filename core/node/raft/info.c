@@ -1,0 +1,130 @@
+/* info.c - the state of the log, for operators and for checks. */
+#include "node/raft/kind.h"
+
+#include <inttypes.h>
+
+static const char *
+log_wait_reason(const OrrNode *node)
+{
+    const OrrConsensus *self = node->consensus;
+    OrrRaftStatus status = orr_raft_status(self->log.raft);
+
+    if (self->phase != ORR_PHASE_LOG) {
+        return orr_founding_wait_reason(node);
+    }
+    if (status.voter && status.waits_for != NULL) {
+        return status.waits_for;
+    }
+    return self->joined ? NULL : "a leader to commit the JOIN of this process";
+}
+
+const char *
+orr_consensus_wait_reason(const OrrNode *node)
+{
+    const OrrConsensus *self = node->consensus;
+    const OrrFailover *failover = &self->failover;
+
+    if (!self->joined && self->saved.needs_log && !orr_node_leads(node)) {
+        return self->phase == ORR_PHASE_LOG ? "it has not joined the Raft log yet"
+                                            : "the cluster has no Raft log yet";
+    }
+    if (!self->joined || orr_node_is_primary(node) || node->role.handover.waiting) {
+        return NULL;
+    }
+    if (orr_log_request_find(node, ORR_MAP_ENTRY_PRIMARY, NULL) != NULL) {
+        return failover->denial != ORR_VOTE_GRANTED ? orr_vote_verdict_name(failover->denial)
+                                                    : "no leader has committed its bid";
+    }
+    if (failover->standing == ORR_STANDING_YES) {
+        return "other candidates ask first";
+    }
+    return failover->standing > ORR_STANDING_PRIMARY_ALIVE
+               ? orr_standing_name(failover->standing)
+               : NULL;
+}
+
+static void
+add_voters(GString *text, const char *name, const OrrRaftMembers *voters, bool old)
+{
+    const char *comma = "";
+    char id[ORR_ID_HEX_SIZE + 1];
+
+    g_string_append_printf(text, "cluster_raft_%s:", name);
+    for (size_t i = 0; i < voters->count; i++) {
+        if ((old ? voters->member[i].old_disk : voters->member[i].disk) != 0) {
+            orr_id_format(&voters->member[i].id, id);
+            g_string_append_printf(text, "%s%s", comma, id);
+            comma = ",";
+        }
+    }
+    g_string_append(text, "\r\n");
+}
+
+/* A voter knows the present leader. A learner knows the last one that has told it of entries.
+ */
+static OrrId
+leader_of(const OrrNode *node)
+{
+    OrrRaftStatus status = orr_raft_status(node->consensus->log.raft);
+
+    return status.voter ? status.leader : node->consensus->log.leader;
+}
+
+static uint64_t
+lag_of(const OrrNode *node)
+{
+    const OrrConsensus *self = node->consensus;
+    uint64_t last = orr_raft_status(self->log.raft).last_index;
+
+    return MAX(last, self->greatest_index) - self->map->index;
+}
+
+void
+orr_consensus_describe(const OrrNode *node, GString *text)
+{
+    const OrrConsensus *self = node->consensus;
+    OrrRaftStatus status = orr_raft_status(self->log.raft);
+    OrrId leader = leader_of(node);
+    const char *reason = log_wait_reason(node);
+    char id[ORR_ID_HEX_SIZE + 1] = "";
+
+    if (!orr_id_is_none(&leader)) {
+        orr_id_format(&leader, id);
+    }
+    g_string_append_printf(text, "cluster_raft_role:%s\r\n",
+                           self->phase != ORR_PHASE_LOG ? "founding"
+                           : status.voter || status.role == ORR_RAFT_LEADER
+                               ? orr_raft_role_name(status.role)
+                               : "learner");
+    g_string_append_printf(text,
+                           "cluster_raft_log:%016" PRIx64 "\r\ncluster_raft_leader:%s\r\n"
+                           "cluster_raft_term:%" PRIu64 "\r\ncluster_raft_applied:%" PRIu64
+                           "\r\ncluster_raft_lag:%" PRIu64 "\r\n",
+                           status.log_id, id, status.term, self->map->index, lag_of(node));
+    add_voters(text, "voters", &self->map->voters, false);
+    if (self->map->voters.joint) {
+        add_voters(text, "previous_voters", &self->map->voters, true);
+    }
+    if (reason != NULL) {
+        g_string_append_printf(text, "cluster_raft_waits_for:%s\r\n", reason);
+    }
+}
+
+/* The digest includes the node's own slot map, so that the check also sees follow.c. */
+void
+orr_consensus_view(const OrrNode *node, OrrNodeView *view)
+{
+    const OrrConsensus *self = node->consensus;
+    OrrRaftStatus status = orr_raft_status(self->log.raft);
+
+    view->log_term = status.term;
+    view->log_leader = status.role == ORR_RAFT_LEADER;
+    if (self->map->index > 0) {
+        view->log_id = status.log_id;
+        view->log_lag = lag_of(node);
+        view->log_applied = self->map->index;
+        view->map_digest =
+            self->digest +
+            (self->joined ? view->slots_digest - orr_slotmap_digest(self->map->slots) : 0);
+    }
+}

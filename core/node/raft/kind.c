@@ -1,0 +1,539 @@
+#include "node/raft/kind.h"
+
+#include "membership/detector.h"
+#include "membership/tell.h"
+#include "node/base/proposals.h"
+#include "node/cluster/apply.h"
+#include "node/epoch_vote/kind.h"
+
+#define WORK_ROUNDS 4
+#define DATAGRAM_BODY_MAX 1024u /* bytes; header, fields and tag fit beside them */
+#define SAVED_SIZE (1u + 3u * 8u + ORR_ID_SIZE + 4u)
+
+static const OrrCoordinator *const gossip = &orr_epoch_vote_coordinator;
+
+uint64_t
+orr_consensus_nonce(OrrNode *node)
+{
+    uint64_t clocks = (uint64_t)node->now.mono_ns + ((uint64_t)node->now.wall_ms << 20);
+
+    return (orr_rng_next(&node->context.rng) + clocks) | 1;
+}
+
+/* The disk */
+
+void
+orr_consensus_save(OrrNode *node)
+{
+    const OrrConsensusSaved *saved = &node->consensus->saved;
+    uint8_t text[SAVED_SIZE];
+    OrrWriter writer = {text, 0};
+
+    if (saved->needs_log || saved->attempt != 0) { /* or else `epoch-vote` may go on */
+        orr_put_u8(&writer, saved->needs_log);
+        orr_put_u64(&writer, saved->attempt);
+        orr_put_id(&writer, &saved->founder);
+        orr_put_u64(&writer, saved->founder_disk);
+        orr_put_u64(&writer, saved->left_log);
+        orr_put_u32(&writer, saved->first_generation);
+    }
+    orr_persist_consensus(node->persist, orr_bytes(text, writer.used));
+}
+
+static OrrConsensusSaved
+read_saved(OrrBytes bytes)
+{
+    OrrReader reader = {bytes, false};
+    OrrConsensusSaved saved;
+
+    saved.needs_log = orr_take_u8(&reader) != 0;
+    saved.attempt = orr_take_u64(&reader);
+    saved.founder = orr_take_id(&reader);
+    saved.founder_disk = orr_take_u64(&reader);
+    saved.left_log = orr_take_u64(&reader);
+    saved.first_generation = orr_take_u32(&reader);
+    return saved;
+}
+
+/* Phases */
+
+static bool
+runs_epoch_vote(const OrrNode *node)
+{
+    return node->election->kind != &orr_raft_election;
+}
+
+static void
+swap_elections(OrrNode *node)
+{
+    OrrConsensus *self = node->consensus;
+    OrrElection *before = node->election;
+    const OrrProbeHooks *hooks = node->detector->hooks;
+    void *owner = node->detector->owner;
+
+    node->election = self->other_election;
+    node->election->vote_epoch = before->vote_epoch;
+    node->election->vote_for = before->vote_for;
+    node->election->told_epoch = before->told_epoch;
+    orr_detector_set_hooks(node->detector, self->other_hooks, self->other_owner);
+    self->other_election = before;
+    self->other_hooks = hooks;
+    self->other_owner = owner;
+    node->context.members->change++; /* the election looks at the members */
+}
+
+void
+orr_consensus_enter(OrrNode *node, OrrPhase phase)
+{
+    OrrConsensus *self = node->consensus;
+
+    self->phase = phase;
+    self->due = true;
+    if (phase != ORR_PHASE_AGREED) {
+        self->saved.attempt = 0;
+        g_clear_pointer(&self->founding.map, orr_cluster_map_free);
+    }
+    if (phase == ORR_PHASE_LOG) {
+        self->saved.needs_log = true;
+        self->lease.since = node->now.mono_ns;
+        node->role.electors_saved = 0;
+        node->role.successor_unsettled = false;
+    }
+    if (runs_epoch_vote(node) != (phase == ORR_PHASE_GOSSIP && !self->saved.needs_log)) {
+        swap_elections(node);
+    }
+    orr_consensus_save(node);
+    node->change++;
+}
+
+/* Forgets all that belongs to one log. */
+static void
+begin_log(OrrNode *node)
+{
+    OrrConsensus *self = node->consensus;
+
+    orr_cluster_map_free(self->map);
+    self->map = orr_cluster_map_new();
+    self->process = orr_consensus_nonce(node);
+    self->joined = false;
+    self->leaving = false;
+    self->named = 0;
+    self->greatest_index = 0;
+    self->log_seen_until = 0;
+    self->failover = (OrrFailover){.stand_at = ORR_NEVER};
+    g_array_set_size(self->peers, 0);
+    orr_raft_lease_begin(node);
+}
+
+/* The node's tables stay. Gossip merges them with those of the other survivors by epochs and
+ * versions, and then the survivors found a new log. */
+static void
+leave_log(OrrNode *node, OrrEffects *out)
+{
+    OrrConsensus *self = node->consensus;
+    const OrrMembers *members = node->context.members;
+    OrrMove head = {.version = orr_raft_status(self->log.raft).log_id};
+
+    orr_node_trace(node, ORR_TRACE_NOTE, NULL, "gives up its Raft log", out);
+    for (size_t i = 0; i < members->count; i++) {
+        orr_consensus_send(node, members->list[i], ORR_CONSENSUS_DISSOLVE, head, out);
+    }
+    self->saved.left_log = head.version;
+    orr_raft_log_void(node);
+    begin_log(node);
+    (void)orr_raft_log_boot(node, NULL, 0, true);
+    orr_consensus_enter(node, ORR_PHASE_GOSSIP);
+    (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    orr_log_requests_clear(node, ORR_ERROR_MAP_UNDECIDED);
+}
+
+/* Life */
+
+static void
+begin(OrrNode *node)
+{
+    OrrConsensus *self = g_new0(OrrConsensus, 1);
+
+    gossip->begin(node);
+    self->peers = g_array_new(false, true, sizeof(OrrConsensusPeer));
+    self->log.effects = orr_effects_new();
+    self->log.generations = g_array_new(false, false, sizeof(uint32_t));
+    self->requests.bytes = g_byte_array_new();
+    node->consensus = self;
+}
+
+static void
+end_life(OrrNode *node)
+{
+    OrrConsensus *self = node->consensus;
+
+    orr_log_requests_clear(node, NULL);
+    g_clear_pointer(&self->other_election, orr_election_free);
+    g_clear_pointer(&self->founding.map, orr_cluster_map_free);
+    orr_raft_log_void(node);
+}
+
+static void
+free_state(OrrNode *node)
+{
+    OrrConsensus *self = node->consensus;
+
+    end_life(node);
+    orr_cluster_map_free(self->map);
+    orr_effects_free(self->log.effects);
+    g_array_unref(self->log.generations);
+    g_byte_array_unref(self->requests.bytes);
+    g_clear_pointer(&self->lease.grants, g_array_unref);
+    g_array_unref(self->peers);
+    g_clear_pointer(&node->consensus, g_free);
+    gossip->free(node);
+}
+
+static void
+reset(OrrNode *node)
+{
+    OrrConsensusSaved *saved = &node->consensus->saved;
+
+    gossip->reset(node);
+    end_life(node);
+    *saved =
+        (OrrConsensusSaved){.needs_log = true, .first_generation = saved->first_generation};
+}
+
+/* `saved` has no files at the first boot, and after reset(), which has set the kind's part. */
+static void
+restore(OrrNode *node, const OrrSavedState *saved)
+{
+    OrrConsensus *self = node->consensus;
+    OrrMember *me = orr_node_self(node);
+    OrrPhase phase;
+
+    orr_members_set_capabilities(me, UINT64_MAX, me->capabilities | ORR_CAN_RAFT);
+    self->phase = ORR_PHASE_GOSSIP;
+    begin_log(node);
+    gossip->restore(node, saved);
+    if (saved->file_count > 0) {
+        self->saved = read_saved(saved->consensus);
+    }
+    self->saved.needs_log |= !saved->found;
+    self->founding = (OrrFounding){.changed_at = node->now.mono_ns, .stored = true};
+    self->other_election = g_new0(OrrElection, 1);
+    *self->other_election = (OrrElection){.kind = &orr_raft_election,
+                                          .context = &node->context,
+                                          .detector = node->detector,
+                                          .sink.owner = node};
+    self->other_hooks = &orr_raft_probe_hooks;
+    self->other_owner = node;
+    node->boot.fault = orr_raft_log_boot(node, saved->files, saved->file_count, !saved->found);
+    phase = orr_raft_status(self->log.raft).log_id != 0 ? ORR_PHASE_LOG
+            : self->saved.attempt != 0                  ? ORR_PHASE_AGREED
+                                                        : ORR_PHASE_GOSSIP;
+    orr_consensus_enter(node, phase);
+    if (!runs_epoch_vote(node)) { /* clients wait for the first lease */
+        node->role.renewing_until = node->now.mono_ns + node->config.settings.node_timeout_ns;
+    }
+}
+
+static void
+store(OrrNode *node, OrrStoreMoment moment, OrrEffects *out)
+{
+    if (runs_epoch_vote(node)) {
+        gossip->store(node, moment, out);
+    }
+}
+
+/* Messages */
+
+OrrMove
+orr_consensus_head(const OrrNode *node, OrrBytes body)
+{
+    return (OrrMove){.number = orr_raft_status(node->consensus->log.raft).log_id,
+                     .index = node->consensus->map->index,
+                     .body = body};
+}
+
+void
+orr_consensus_send(OrrNode *node, const OrrMember *to, OrrConsensusMessage subtype,
+                   OrrMove head, OrrEffects *out)
+{
+    OrrMessage message;
+
+    if (to == NULL || to == orr_node_self(node) || !orr_member_counts(to)) {
+        return;
+    }
+    orr_message_begin(
+        &message,
+        head.body.size <= DATAGRAM_BODY_MAX ? ORR_MESSAGE_RAFT : ORR_MESSAGE_RAFT_DATA, 0);
+    message.move = head;
+    message.move.flags = (uint8_t)subtype;
+    orr_tell_member(&node->sender, out, to, &message);
+}
+
+/* A node that serves under `epoch-vote` enters only a log to which it has agreed. */
+static bool
+may_follow(const OrrNode *node, uint64_t log_id)
+{
+    const OrrConsensus *self = node->consensus;
+
+    if (self->phase == ORR_PHASE_LOG) {
+        return log_id == orr_raft_status(self->log.raft).log_id;
+    }
+    return log_id != 0 && log_id != self->saved.left_log && !runs_epoch_vote(node);
+}
+
+/* Two logs never merge. Only a log of one member is given up for another. */
+void
+orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLog *log)
+{
+    OrrConsensus *self = node->consensus;
+
+    if (may_follow(node, log->id)) {
+        self->log_seen_until = node->now.mono_ns + node->config.settings.node_timeout_ns;
+        self->greatest_index = MAX(self->greatest_index, log->applied);
+        if (log->applied > self->map->index) {
+            orr_raft_log_fetch(node, peer);
+        }
+    } else if (log->id != 0 && log->id == self->saved.left_log) {
+        orr_consensus_send(node, peer, ORR_CONSENSUS_DISSOLVE, (OrrMove){.version = log->id},
+                           node->out);
+    } else if (log->id != 0 && self->phase == ORR_PHASE_LOG && self->map->members->len == 1 &&
+               ((log->flags & ORR_PULSE_LOG_ALONE) == 0 ||
+                log->id < orr_raft_status(self->log.raft).log_id)) {
+        self->leaving = self->due = true;
+    }
+}
+
+static void
+receive_of_log(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *out)
+{
+    OrrConsensus *self = node->consensus;
+    const OrrMove *head = &message->move;
+
+    if (head->flags == ORR_CONSENSUS_FRAME) {
+        if (may_follow(node, head->number) ||
+            (head->number == 0 && self->phase == ORR_PHASE_LOG)) {
+            orr_raft_log_receive(node, peer, head->body, out);
+        }
+        return;
+    }
+    if (!may_follow(node, head->number)) {
+        return;
+    }
+    if (head->index > self->map->index) {
+        orr_raft_log_fetch(node, peer);
+    }
+    if (head->flags == ORR_CONSENSUS_PROPOSAL) {
+        orr_leader_on_proposal(node, peer, message, out);
+    } else if (head->flags == ORR_CONSENSUS_DENIAL && head->verdict < ORR_VOTE_VERDICTS) {
+        self->failover.denial = (OrrVoteVerdict)head->verdict;
+    } else if (head->verdict != 0) { /* NEWS of the leader itself */
+        self->log.leader = peer->id;
+    }
+}
+
+static void
+receive(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *out)
+{
+    OrrConsensus *self = node->consensus;
+    bool is_own = message->type == ORR_MESSAGE_RAFT || message->type == ORR_MESSAGE_RAFT_DATA;
+
+    if (!is_own) {
+        if (self->phase == ORR_PHASE_GOSSIP &&
+            (runs_epoch_vote(node) || orr_message_body(message->type) == ORR_BODY_MOVE)) {
+            gossip->receive(node, peer, message, out);
+        }
+    } else if (message->move.flags >= ORR_CONSENSUS_FOUND) {
+        orr_founding_receive(node, peer, &message->move, out);
+    } else if (message->move.flags != ORR_CONSENSUS_DISSOLVE) {
+        receive_of_log(node, peer, message, out);
+    } else if (self->phase == ORR_PHASE_LOG && may_follow(node, message->move.version)) {
+        leave_log(node, out);
+    }
+}
+
+static void
+on_won(void *owner, OrrNow now, uint64_t epoch, OrrTime until, OrrEffects *out)
+{
+    gossip->sink.won(owner, now, epoch, until, out);
+}
+
+static OrrEffects *
+on_vote(void *owner, OrrNow now, uint64_t epoch, const OrrId *candidate, OrrEffects *out)
+{
+    return gossip->sink.persist(owner, now, epoch, candidate, out);
+}
+
+/* News */
+
+/* Only the log removes a member. A node that is forgotten gets no more entries, though. */
+static bool
+may_hear_of_member(const OrrNode *node, const OrrMemberRecord *record)
+{
+    const OrrConsensus *self = node->consensus;
+
+    return record->state != ORR_MEMBER_FORGOTTEN ||
+           orr_id_equal(&record->id, &node->sender.self) ||
+           (self->phase == ORR_PHASE_LOG &&
+            orr_cluster_map_member(self->map, &record->id) == NULL);
+}
+
+static OrrMerge
+hear(OrrNode *node, const OrrMapChange *news, OrrEffects *out)
+{
+    if (news->type == ORR_MAP_MEMBER && news->member.state == ORR_MEMBER_FORGOTTEN) {
+        orr_founding_on_forgotten(node, &news->member.id, out);
+    }
+    if (node->consensus->phase == ORR_PHASE_GOSSIP || news->type == ORR_MAP_EPOCH ||
+        news->type == ORR_MAP_ERA ||
+        (news->type == ORR_MAP_MEMBER && may_hear_of_member(node, &news->member))) {
+        return gossip->hear(node, news, out);
+    }
+    if (news->type == ORR_MAP_SLOTS &&
+        ORR_PLANTED(&node->config.settings, CLAIMS_UNVERSIONED)) {
+        return orr_map_apply(node, news, out);
+    }
+    return ORR_MERGE_KNOWN;
+}
+
+static void
+notice(OrrNode *node, OrrKindNotice what, OrrEffects *out)
+{
+    OrrConsensus *self = node->consensus;
+
+    if (what == ORR_NOTICE_CHANGED && self->phase != ORR_PHASE_LOG) {
+        self->founding.changed_at = node->now.mono_ns;
+        self->founding.at = MIN(self->founding.at, node->now.mono_ns + 5 * ORR_NS_PER_MS);
+    } else if (what == ORR_NOTICE_CHANGED) {
+        orr_follow_voters(node);
+        orr_raft_log_watch(node);
+        orr_failover_judge(node, out);
+    }
+    if (runs_epoch_vote(node) || what == ORR_NOTICE_CHANGED || what == ORR_NOTICE_FENCE) {
+        gossip->notice(node, what, out); /* epoch_vote/heirs.c says when a dead cache is due */
+    } else if (what == ORR_NOTICE_OPEN_SLOTS && self->joined) {
+        orr_raft_close_given_slots(node, out);
+    }
+}
+
+/* Time */
+
+static void
+tick(OrrNode *node)
+{
+    OrrConsensus *self = node->consensus;
+
+    self->tick_at = node->now.mono_ns + orr_heartbeat_ns(&node->context) / 2;
+    orr_raft_log_watch(node);
+    if (self->joined) {
+        orr_consensus_do_duties(node);
+        orr_voters_work(node);
+    }
+}
+
+static OrrTime
+own_deadline(const OrrNode *node)
+{
+    const OrrConsensus *self = node->consensus;
+    OrrTime at = self->phase == ORR_PHASE_LOG ? self->tick_at : self->founding.at;
+
+    if (self->due) {
+        return node->now.mono_ns;
+    }
+    at = MIN(at, MIN(self->failover.stand_at, self->lease.hurry_at));
+    return orr_earlier(
+        at, orr_earlier(orr_log_requests_deadline(node), orr_raft_log_deadline(node)));
+}
+
+static void
+work_once(OrrNode *node, OrrEffects *out)
+{
+    OrrConsensus *self = node->consensus;
+
+    self->due = false;
+    if (self->leaving) {
+        leave_log(node, out);
+    }
+    gossip->time(node, out);
+    if (self->phase != ORR_PHASE_LOG) {
+        orr_founding_work(node, out);
+    } else if (node->now.mono_ns >= self->tick_at) {
+        tick(node);
+    }
+    orr_failover_work(node, out);
+    orr_log_requests_work(node, out);
+    orr_raft_log_work(node, out);
+    orr_raft_lease_work(node, out);
+}
+
+/* One part makes work for another, above all on a sole voter, which waits for nobody. */
+static void
+work(OrrNode *node, OrrEffects *out)
+{
+    unsigned rounds = 0;
+
+    do {
+        work_once(node, out);
+    } while (++rounds < WORK_ROUNDS && own_deadline(node) <= node->now.mono_ns);
+}
+
+static OrrTime
+deadline(const OrrNode *node)
+{
+    return orr_earlier(own_deadline(node), gossip->deadline(node));
+}
+
+/* Hand-overs and moves */
+
+static bool
+may_hand_over(const OrrNode *node)
+{
+    return runs_epoch_vote(node) ? gossip->may_hand_over(node) : node->consensus->joined;
+}
+
+static OrrTime
+open_slots_deadline(const OrrNode *node)
+{
+    return runs_epoch_vote(node) ? gossip->open_slots_deadline(node) : ORR_NEVER;
+}
+
+static void
+conclude_range(OrrNode *node, struct OrrRangeMove *move)
+{
+    if (runs_epoch_vote(node)) {
+        gossip->conclude_range(node, move);
+    } else if (node->consensus->joined) {
+        orr_raft_conclude_range(node, move);
+    }
+}
+
+static void
+receive_range(OrrNode *node, struct OrrRangeMessage *message)
+{
+    if (runs_epoch_vote(node)) {
+        gossip->receive_range(node, message);
+    }
+}
+
+const OrrCoordinator orr_raft_coordinator = {
+    .begin = begin,
+    .free = free_state,
+    .restore = restore,
+    .reset = reset,
+    .store = store,
+    .receive = receive,
+    .sink = {.won = on_won, .persist = on_vote},
+    .propose = orr_consensus_propose,
+    .hear = hear,
+    .notice = notice,
+    .time = work,
+    .deadline = deadline,
+    .may_hand_over = may_hand_over,
+    .shares_out_dead = orr_node_has_heirs,
+    .on_slots_taken = orr_node_note_heirs,
+    .open_slots_deadline = open_slots_deadline,
+    .conclude_range = conclude_range,
+    .receive_range = receive_range,
+    .wait_reason = orr_consensus_wait_reason,
+    .describe = orr_consensus_describe,
+    .view = orr_consensus_view,
+};

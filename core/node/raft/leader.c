@@ -1,0 +1,166 @@
+/* leader.c - the leader checks the conditions that only a failure detector knows, appends
+ * entries, and tells the learners. Only the voters are members of the Raft group. All other
+ * nodes fetch committed entries from any peer that has them. */
+#include "node/moves/moves.h"
+#include "node/raft/kind.h"
+
+#define MEMBERS_FEW 64u /* the leader tells so many of each entry; more hear it in probes */
+
+static bool
+leads(const OrrNode *node)
+{
+    return orr_raft_status(node->consensus->log.raft).role == ORR_RAFT_LEADER;
+}
+
+static void
+tell(OrrNode *node, const OrrMember *to, OrrEffects *out)
+{
+    OrrMove head = orr_consensus_head(node, ORR_BYTES_EMPTY);
+
+    head.verdict = leads(node);
+    orr_consensus_send(node, to, ORR_CONSENSUS_NEWS, head, out);
+}
+
+static void
+tell_learner(OrrNode *node, const OrrMember *to, OrrEffects *out)
+{
+    OrrRaftProgress progress;
+
+    if (orr_member_answers(to) &&
+        orr_raft_progress(node->consensus->log.raft, &to->id, &progress) == ORR_NOT_FOUND) {
+        tell(node, to, out);
+    }
+}
+
+static void
+tell_shard(OrrNode *node, const OrrId *id, OrrEffects *out)
+{
+    const OrrShard *shard = orr_cluster_map_shard(node->consensus->map, id) != NULL
+                                ? orr_members_shard(node->context.members, id)
+                                : NULL;
+
+    for (const OrrMember *mate = shard != NULL ? shard->mates : NULL; mate != NULL;
+         mate = mate->next_mate) {
+        tell_learner(node, mate, out);
+    }
+}
+
+void
+orr_leader_announce(OrrNode *node, const OrrMapEntry *entry, OrrEffects *out)
+{
+    const OrrMembers *members = node->context.members;
+    const OrrMember *proposer;
+
+    if ((entry == NULL) != (members->count <= MEMBERS_FEW) || !leads(node)) {
+        return;
+    }
+    if (entry == NULL) {
+        for (size_t i = 0; i < members->count; i++) {
+            tell_learner(node, members->list[i], out);
+        }
+    } else if (entry->type != ORR_MAP_ENTRY_JOIN) {
+        tell_shard(node, &entry->shard, out);
+        tell_shard(node, &entry->subject, out);
+    } else if ((proposer = orr_members_find(members, &entry->proposer)) != NULL) {
+        tell_learner(node, proposer, out);
+    }
+}
+
+/* True if the entry would be void, or is in this leader's log already. */
+static bool
+is_known(const OrrNode *node, const OrrMapEntry *entry, uint64_t term)
+{
+    const OrrClusterMember *row =
+        orr_cluster_map_member(node->consensus->map, &entry->proposer);
+    const OrrConsensusPeer *peer = orr_consensus_peer(node, &entry->proposer);
+
+    if (row != NULL && row->process == entry->process && row->ticket >= entry->ticket) {
+        return true;
+    }
+    return peer->appended.term == term && peer->appended.process == entry->process &&
+           peer->appended.ticket == entry->ticket && peer->appended.number == entry->number;
+}
+
+static bool
+is_allowed(OrrNode *node, const OrrMember *proposer, const OrrMapEntry *entry, OrrEffects *out)
+{
+    OrrMove head = orr_consensus_head(node, ORR_BYTES_EMPTY);
+    OrrVoteVerdict verdict;
+
+    if (entry->type == ORR_MAP_ENTRY_FENCE) {
+        return orr_node_shard_is_dead(node, &entry->subject);
+    }
+    if (entry->type != ORR_MAP_ENTRY_PRIMARY) {
+        return entry->type != ORR_MAP_ENTRY_FOUND;
+    }
+    verdict = orr_failover_check(node, proposer, entry);
+    if (verdict == ORR_VOTE_GRANTED) {
+        return true;
+    }
+    if (proposer == orr_node_self(node)) {
+        node->consensus->failover.denial = verdict;
+    }
+    head.verdict = (uint8_t)verdict;
+    orr_consensus_send(node, proposer, ORR_CONSENSUS_DENIAL, head, out);
+    return false;
+}
+
+bool
+orr_leader_offer(OrrNode *node, OrrBytes bytes, OrrEffects *out)
+{
+    OrrRaft *raft = node->consensus->log.raft;
+    OrrRaftStatus status = orr_raft_status(raft);
+    const OrrMember *proposer;
+    OrrMapEntry entry;
+
+    if (status.role != ORR_RAFT_LEADER) {
+        return false;
+    }
+    if (!orr_map_entry_decode(bytes, &entry)) {
+        return true;
+    }
+    proposer = orr_members_find(node->context.members, &entry.proposer);
+    if (proposer != NULL && orr_member_counts(proposer) &&
+        !is_known(node, &entry, status.term) && is_allowed(node, proposer, &entry, out) &&
+        orr_raft_propose(raft, bytes, NULL) == ORR_OK) {
+        OrrConsensusPeer *peer = orr_consensus_peer(node, &entry.proposer);
+
+        peer->appended.term = status.term;
+        peer->appended.process = entry.process;
+        peer->appended.ticket = entry.ticket;
+        peer->appended.number = entry.number;
+    }
+    return true;
+}
+
+/* A bid that a link has held back for long would depose a primary that is well again. */
+static bool
+is_late(const OrrNode *node, const OrrMember *peer, const OrrMessage *message)
+{
+    OrrMessage request;
+
+    orr_message_begin(&request, ORR_MESSAGE_VOTE_REQUEST, 0);
+    request.as_of_ns = message->as_of_ns;
+    return message->move.body.size > 0 && message->move.body.data[0] == ORR_MAP_ENTRY_PRIMARY &&
+           orr_detector_is_late(node->detector, node->now.mono_ns, peer, &request);
+}
+
+void
+orr_leader_on_proposal(OrrNode *node, OrrMember *peer, const OrrMessage *message,
+                       OrrEffects *out)
+{
+    const OrrMove *head = &message->move;
+    OrrRaftStatus status = orr_raft_status(node->consensus->log.raft);
+
+    if (head->index < node->consensus->map->index) {
+        tell(node, peer, out);
+    }
+    if (!is_late(node, peer, message) && !orr_leader_offer(node, head->body, out) &&
+        head->verdict == 0) {
+        OrrMove passed = orr_consensus_head(node, head->body);
+
+        passed.verdict = 1;
+        orr_consensus_send(node, orr_members_find(node->context.members, &status.leader),
+                           ORR_CONSENSUS_PROPOSAL, passed, out);
+    }
+}

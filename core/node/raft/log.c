@@ -1,0 +1,382 @@
+/* log.c - the Raft machine in a node: its files, its frames, and its committed entries. */
+#include "node/raft/kind.h"
+
+#include "raft/machine.h"
+
+#define TIMEOUT_SHARE 4              /* the election timeout is this part of the node timeout */
+#define HEARTBEAT_SHARE 3            /* and a leader's heartbeat this part of that */
+#define COMPACT_SIZE_MIN (32u << 10) /* bytes of entries */
+#define HURRY_PAUSE (20 * ORR_NS_PER_MS)
+
+static OrrTime
+election_timeout(const OrrNode *node)
+{
+    return CLAMP(node->config.settings.node_timeout_ns / TIMEOUT_SHARE, ORR_NS_PER_MS,
+                 3600 * ORR_NS_PER_S);
+}
+
+static uint64_t
+planted_bits(const OrrSettings *settings)
+{
+    return (uint64_t)ORR_PLANTED(settings, VOTE_NOT_PERSISTED)
+               << ORR_PLANT_BIT_RAFT_VOTE_NOT_STORED |
+           (uint64_t)ORR_PLANTED(settings, LEADER_IGNORED)
+               << ORR_PLANT_BIT_RAFT_VOTE_DURING_LEASE |
+           (uint64_t)ORR_PLANTED(settings, OLD_TERM_BY_COUNT)
+               << ORR_PLANT_BIT_RAFT_OLD_TERM_BY_COUNT |
+           (uint64_t)ORR_PLANTED(settings, FORGOTTEN_UNCOUNTED)
+               << ORR_PLANT_BIT_RAFT_REMOVED_VOTER_COUNTS;
+}
+
+static OrrStatus
+step(OrrNode *node, const OrrEvent *event)
+{
+    OrrRaftLog *log = &node->consensus->log;
+
+    log->now_ns = MAX(log->now_ns, node->now.mono_ns);
+    return orr_raft_step(log->raft, (OrrNow){log->now_ns, node->now.wall_ms}, event,
+                         log->effects);
+}
+
+/* Files */
+
+static void
+note_file(OrrRaftLog *log, uint32_t generation, bool exists)
+{
+    for (guint i = log->generations->len; i-- > 0;) {
+        if (g_array_index(log->generations, uint32_t, i) == generation) {
+            g_array_remove_index(log->generations, i);
+        }
+    }
+    if (exists) {
+        g_array_append_val(log->generations, generation);
+    }
+}
+
+void
+orr_raft_log_void(OrrNode *node)
+{
+    OrrRaftLog *log = &node->consensus->log;
+    uint32_t *first = &node->consensus->saved.first_generation;
+
+    for (guint i = 0; i < log->generations->len; i++) {
+        *first = MAX(*first, g_array_index(log->generations, uint32_t, i) + 1);
+    }
+    g_clear_pointer(&log->raft, orr_raft_free);
+    orr_effects_clear(log->effects);
+    log->op = 0;
+}
+
+/* Lists the files that count. If there are none, it lists the void ones without content, so
+ * that the machine removes them and goes on above them. False: there are none that count. */
+static bool
+list_files(OrrNode *node, const OrrFile *files, size_t count, bool is_new, GArray *listed)
+{
+    OrrRaftLog *log = &node->consensus->log;
+    uint32_t first = node->consensus->saved.first_generation;
+
+    for (size_t i = 0; i < count; i++) {
+        if (files[i].kind == ORR_FILE_RAFT) {
+            note_file(log, files[i].generation, true);
+            if (files[i].generation >= first && !is_new) {
+                g_array_append_val(listed, files[i]);
+            }
+        }
+    }
+    if (listed->len > 0) {
+        return true;
+    }
+    if (first > 1) {
+        note_file(log, first - 1, true);
+    }
+    for (guint i = 0; i < log->generations->len; i++) {
+        OrrFile file = {ORR_FILE_RAFT, g_array_index(log->generations, uint32_t, i), {NULL, 0}};
+
+        g_array_append_val(listed, file);
+    }
+    return false;
+}
+
+/* The effects wait until the node is up, because the files name an id that STATE must have. */
+const char *
+orr_raft_log_boot(OrrNode *node, const OrrFile *files, size_t count, bool is_new)
+{
+    OrrRaftLog *log = &node->consensus->log;
+    OrrRaftConfig config = orr_raft_config(&node->sender.self, orr_consensus_nonce(node));
+    g_autoptr(GArray) listed = g_array_new(false, false, sizeof(OrrFile));
+    OrrEvent event = {.type = ORR_EVENT_BOOT};
+
+    config.election_timeout_ns = election_timeout(node);
+    config.heartbeat_ns = config.election_timeout_ns / HEARTBEAT_SHARE;
+    config.file_kind = ORR_FILE_RAFT;
+    config.hold_joint = true;
+    config.planted = planted_bits(&node->config.settings);
+    config.discard = list_files(node, files, count, is_new, listed) ? ORR_RAFT_DISCARD_DAMAGED
+                                                                    : ORR_RAFT_DISCARD_ALL;
+    *log = (OrrRaftLog){.raft = orr_raft_new(&config),
+                        .effects = log->effects,
+                        .generations = log->generations,
+                        .hurry_at = ORR_NEVER};
+    event.boot.files = (const void *)listed->data;
+    event.boot.file_count = listed->len;
+    return step(node, &event) == ORR_OK
+               ? NULL
+               : "the files raft.* belong to another node, or to a later release";
+}
+
+/* Effects */
+
+static void settle(OrrNode *node, OrrEffects *out);
+
+static void
+on_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+    OrrRaftLog *log = &node->consensus->log;
+    OrrEvent event = {.type = ORR_EVENT_STORED, .stored = {log->raft_op, status}};
+
+    (void)now;
+    if (op == log->op) { /* or else the machine was replaced */
+        log->op = 0;
+        (void)step(node, &event);
+        node->consensus->due |= node->consensus->phase != ORR_PHASE_LOG;
+        settle(node, out);
+    }
+}
+
+static void
+store(OrrNode *node, const OrrEffect *effect, OrrEffects *out)
+{
+    OrrRaftLog *log = &node->consensus->log;
+    uint64_t op = 0;
+
+    note_file(log, effect->store.generation, effect->store.action == ORR_STORE_APPEND);
+    if (effect->store.op != 0) {
+        op = log->op = orr_gate_next_op(node->gate);
+        log->raft_op = effect->store.op;
+        (void)orr_gate_hold(node->gate, op, on_stored, node, op);
+    }
+    orr_effects_store(out, op, ORR_FILE_RAFT, effect->store.generation, effect->store.action,
+                      effect->store.sync, effect->store.bytes);
+}
+
+static void
+pass_effects_on(OrrNode *node, OrrEffects *out)
+{
+    OrrEffects *effects = node->consensus->log.effects;
+
+    for (size_t i = 0; i < orr_effects_count(effects); i++) {
+        const OrrEffect *effect = orr_effects_at(effects, i);
+
+        if (effect->type == ORR_EFFECT_SEND) {
+            OrrId to = orr_raft_recipient(effect->send.frame);
+
+            orr_consensus_send(node, orr_members_find(node->context.members, &to),
+                               ORR_CONSENSUS_FRAME,
+                               orr_consensus_head(node, effect->send.frame), out);
+        } else if (effect->type == ORR_EFFECT_STORE) {
+            store(node, effect, out);
+        } else {
+            OrrTrace trace = effect->trace;
+
+            /* The node goes on without damaged files, as a voter that has lost its disk. */
+            trace.kind = trace.kind == ORR_TRACE_STATE_REFUSED ? ORR_TRACE_NOTE : trace.kind;
+            orr_effects_trace(out, &trace);
+        }
+    }
+    orr_effects_clear(effects);
+}
+
+/* Entries */
+
+/* A later release may write entries that this one cannot read, but only when all members say
+ * that they can. So an unreadable entry is void at every node. */
+static void
+apply_entry(OrrNode *node, const OrrRaftItem *item, OrrEffects *out)
+{
+    OrrMapEntry entry;
+
+    if (!orr_map_entry_decode(item->bytes, &entry)) {
+        return;
+    }
+    if (orr_cluster_map_apply(node->consensus->map, item->index, &entry) ==
+            ORR_MAP_ENTRY_ACCEPTED &&
+        entry.type == ORR_MAP_ENTRY_FORGET) {
+        orr_follow_forget(node, &entry, out);
+    }
+    orr_leader_announce(node, &entry, out);
+}
+
+static void
+apply_item(OrrNode *node, const OrrRaftItem *item, OrrEffects *out)
+{
+    OrrConsensus *self = node->consensus;
+
+    if (item->type == ORR_RAFT_ITEM_ENTRY) {
+        apply_entry(node, item, out);
+    } else if (item->type == ORR_RAFT_ITEM_SNAPSHOT) {
+        self->log.snapshot_size = item->bytes.size;
+        if (!orr_cluster_map_decode(self->map, item->bytes)) {
+            orr_node_trace(node, ORR_TRACE_NOTE, NULL, "cannot read a snapshot of the map",
+                           out);
+            orr_cluster_map_free(self->map);
+            self->map = orr_cluster_map_new(); /* without members, no JOIN of this node fits */
+        }
+    }
+    if (item->members != NULL) {
+        self->map->voters = *item->members;
+        self->joint_at = node->now.mono_ns;
+    }
+    self->map->index = item->index;
+}
+
+static void
+compact(OrrNode *node)
+{
+    OrrRaftLog *log = &node->consensus->log;
+
+    if (orr_raft_status(log->raft).log_size >= MAX(log->snapshot_size, COMPACT_SIZE_MIN)) {
+        g_autoptr(GByteArray) bytes = g_byte_array_new();
+
+        orr_cluster_map_encode(node->consensus->map, bytes);
+        if (orr_raft_compact(log->raft, orr_bytes(bytes->data, bytes->len)) == ORR_OK) {
+            log->snapshot_size = bytes->len;
+        }
+    }
+}
+
+static void
+settle(OrrNode *node, OrrEffects *out)
+{
+    OrrConsensus *self = node->consensus;
+    OrrRaftStatus status = orr_raft_status(self->log.raft);
+    uint64_t applied = self->map->index;
+    OrrRaftItem item;
+
+    if (self->phase != ORR_PHASE_LOG && status.log_id != 0) {
+        orr_consensus_enter(node, ORR_PHASE_LOG);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    }
+    pass_effects_on(node, out);
+    if (!orr_id_is_none(&status.leader) && !orr_id_equal(&status.leader, &self->log.leader)) {
+        self->log.leader = status.leader;
+        self->requests.again_at = MIN(self->requests.again_at, node->now.mono_ns);
+        self->requests.attempts = 0;
+        node->change++;
+    }
+    node->change += status.term != self->log.led_term && status.role == ORR_RAFT_LEADER;
+    self->log.led_term = status.role == ORR_RAFT_LEADER ? status.term : 0;
+    while (orr_raft_next(self->log.raft, &item)) {
+        apply_item(node, &item, out);
+    }
+    if (self->map->index != applied) {
+        compact(node);
+        orr_follow_map(node, out);
+        orr_leader_announce(node, NULL, out);
+    }
+}
+
+void
+orr_raft_log_receive(OrrNode *node, const OrrMember *peer, OrrBytes frame, OrrEffects *out)
+{
+    OrrEvent event = {.type = ORR_EVENT_RECEIVED,
+                      .received = {peer->address, ORR_LANE_CONTROL, frame}};
+
+    (void)step(node, &event);
+    settle(node, out);
+}
+
+void
+orr_raft_log_fetch(OrrNode *node, const OrrMember *peer)
+{
+    OrrConsensus *self = node->consensus;
+
+    if (node->now.mono_ns >= self->log.fetch_at || self->map->index != self->log.fetched) {
+        self->log.fetch_at = node->now.mono_ns + orr_heartbeat_ns(&node->context) / 20;
+        self->log.fetched = self->map->index;
+        orr_raft_fetch(self->log.raft, &peer->id, &peer->address);
+    }
+}
+
+/* Time */
+
+static bool
+lacks_leader(const OrrNode *node, const OrrRaftStatus *status)
+{
+    const OrrMember *leader = orr_members_find(node->context.members, &status->leader);
+
+    return status->voter && (leader == NULL || !orr_member_counts(leader) ||
+                             orr_detector_process_dead(node->detector, leader));
+}
+
+/* Voters take turns, so that they rarely split the vote. */
+static OrrTime
+turn_ns(const OrrNode *node)
+{
+    const OrrRaftMembers *members = orr_raft_members(node->consensus->log.raft);
+    OrrTime wait_ns = 0;
+
+    for (size_t i = 0; i < members->count; i++) {
+        wait_ns += orr_id_compare(&members->member[i].id, &node->sender.self) < 0;
+    }
+    return wait_ns * HURRY_PAUSE;
+}
+
+/* A failover after a crash must not wait for the election timeout if the leader has crashed,
+ * too. Neither must a cluster whose nodes have all restarted. The node hurries only in the term
+ * in which it has missed the leader, so that slow elections can end. */
+void
+orr_raft_log_watch(OrrNode *node)
+{
+    OrrRaftLog *log = &node->consensus->log;
+    OrrRaftStatus status = orr_raft_status(log->raft);
+    OrrTime timeout = election_timeout(node);
+    OrrStatus timers = orr_raft_set_timers(log->raft, timeout, timeout / HEARTBEAT_SHARE);
+
+    g_assert(timers == ORR_OK);
+    if (lacks_leader(node, &status) && log->hurried_term <= status.term &&
+        (log->hurried_term == 0 || !orr_id_is_none(&status.leader))) {
+        log->hurried_term = status.term + 1;
+        log->hurry_since = node->now.mono_ns;
+        log->hurry_at = node->now.mono_ns + turn_ns(node);
+    }
+    log->hurried_term = MAX(log->hurried_term, 1);
+}
+
+static void
+hurry(OrrNode *node)
+{
+    OrrRaftLog *log = &node->consensus->log;
+    OrrRaftStatus status = orr_raft_status(log->raft);
+    OrrTime timeout = election_timeout(node);
+
+    log->hurry_at = ORR_NEVER;
+    if (lacks_leader(node, &status) && log->hurried_term == status.term + 1 &&
+        node->now.mono_ns - log->hurry_since < timeout) {
+        orr_raft_hurry(log->raft);
+        log->hurry_at = node->now.mono_ns + turn_ns(node) +
+                        orr_consensus_pause(node, log->hurry_since, HURRY_PAUSE, timeout);
+    }
+}
+
+void
+orr_raft_log_work(OrrNode *node, OrrEffects *out)
+{
+    OrrRaftLog *log = &node->consensus->log;
+
+    if (node->now.mono_ns >= log->hurry_at) {
+        hurry(node);
+    }
+    if (MAX(node->now.mono_ns, log->now_ns) >= orr_raft_deadline(log->raft)) {
+        (void)step(node, &(OrrEvent){.type = ORR_EVENT_TIME});
+    }
+    settle(node, out);
+}
+
+OrrTime
+orr_raft_log_deadline(const OrrNode *node)
+{
+    const OrrRaftLog *log = &node->consensus->log;
+
+    return orr_earlier(log->hurry_at, orr_raft_deadline(log->raft));
+}

@@ -1,0 +1,218 @@
+/* voters.c - the leader chooses the voters, and ends joint configurations.
+ *
+ *     members   1 or 2   3 or 4   5 or more
+ *     voters    1        3        5           or fewer, by `max-voters`
+ *
+ * A voter stays until it is forgotten or has failed for long. New voters are spread over zones,
+ * hosts and shards. A sole voter is a primary if there is one, so that the other member may
+ * fail. */
+#include "node/raft/kind.h"
+
+#define VOTERS_MAX 5u
+#define LOST_TIMEOUTS 4 /* node timeouts for which a voter may fail and keep its vote */
+
+/* The order in which members get a vote. */
+typedef enum Rank {
+    RANK_VOTES,
+    RANK_VOTES_ABSENT,
+    RANK_HEALTHY,
+    RANK_VOTES_LOST,
+    RANK_NONE,
+} Rank;
+
+static bool
+votes(const OrrNode *node, const OrrClusterMap *map, const OrrId *id)
+{
+    for (size_t i = 0; i < map->voters.count; i++) {
+        if (orr_id_equal(&map->voters.member[i].id, id)) {
+            return map->voters.member[i].disk != 0;
+        }
+    }
+    return map->index == 0 && orr_id_equal(id, &node->sender.self); /* the founder must */
+}
+
+static bool
+is_healthy(const OrrNode *node, const OrrMember *member)
+{
+    OrrRaftProgress progress = {.blocked = false};
+    bool listed =
+        orr_raft_progress(node->consensus->log.raft, &member->id, &progress) == ORR_OK;
+
+    return member == orr_node_self(node) ||
+           (member->state == ORR_MEMBER_ALIVE && orr_member_answers(member) &&
+            member->probe.answered != 0 && !(listed && progress.blocked));
+}
+
+static Rank
+rank_of(OrrNode *node, const OrrClusterMap *map, const OrrClusterMember *row)
+{
+    const OrrMember *member = orr_members_find(node->context.members, &row->id);
+    bool healthy = member != NULL && is_healthy(node, member);
+    OrrConsensusPeer *peer;
+
+    if (row->retiring) {
+        return RANK_NONE;
+    }
+    if (!votes(node, map, &row->id)) {
+        return healthy && (row->process != 0 || map->index == 0) ? RANK_HEALTHY : RANK_NONE;
+    }
+    peer = orr_consensus_peer(node, &row->id);
+    peer->failed_since = healthy                   ? 0
+                         : peer->failed_since != 0 ? peer->failed_since
+                                                   : node->now.mono_ns;
+    if (healthy) {
+        return RANK_VOTES;
+    }
+    return node->now.mono_ns - peer->failed_since <
+                   LOST_TIMEOUTS * node->config.settings.node_timeout_ns
+               ? RANK_VOTES_ABSENT
+               : RANK_VOTES_LOST;
+}
+
+static const char *
+zone_of(const OrrMember *member)
+{
+    return member->contact != NULL ? member->contact->zone : "";
+}
+
+/* How likely two members are to fail together. A sum over the voters stays below a rank. */
+static unsigned
+nearness_of(const OrrMember *a, const OrrMember *b)
+{
+    return (strcmp(zone_of(a), zone_of(b)) == 0 ? 1u << 8 : 0) +
+           (memcmp(a->address.ip, b->address.ip, sizeof a->address.ip) == 0 ? 1u << 5 : 0) +
+           (a->shard == b->shard ? 1u << 2 : 0);
+}
+
+/* The lower, the better. */
+static unsigned
+cost_of(const OrrNode *node, const OrrId *id, Rank rank, const OrrRaftMember *chosen,
+        size_t count, bool is_sole)
+{
+    const OrrMember *member = orr_members_find(node->context.members, id);
+    bool owns =
+        member != NULL && orr_member_is_primary(member) && member->shard->slot_count > 0;
+    unsigned cost = (unsigned)rank << 12 | (orr_id_equal(id, &node->sender.self) ? 0u : 2u) |
+                    (owns ? 0u : 1u);
+
+    if (is_sole) {
+        return cost | (unsigned)(rank != RANK_VOTES && rank != RANK_HEALTHY) << 17 |
+               (unsigned)!owns << 16;
+    }
+    for (size_t i = 0; member != NULL && i < count; i++) {
+        const OrrMember *other = orr_members_find(node->context.members, &chosen[i].id);
+
+        if (other != NULL) {
+            cost += nearness_of(member, other);
+        }
+    }
+    return cost;
+}
+
+size_t
+orr_voters_choose(OrrNode *node, const OrrClusterMap *map, OrrRaftMember *voters)
+{
+    const OrrClusterMember *rows = (const void *)map->members->data;
+    g_autofree Rank *ranks = g_new(Rank, map->members->len);
+    uint32_t most = node->config.settings.max_voters;
+    size_t size = 0;
+
+    for (guint i = 0; i < map->members->len; i++) {
+        ranks[i] = rank_of(node, map, &rows[i]);
+        size += ranks[i] != RANK_NONE;
+    }
+    size = MIN(size, most != 0 ? MIN(most, VOTERS_MAX) : VOTERS_MAX);
+    size -= size > 0 && size % 2 == 0;
+    for (size_t count = 0; count < size; count++) {
+        unsigned best_cost = UINT_MAX;
+        guint best = 0;
+
+        for (guint i = 0; i < map->members->len; i++) {
+            unsigned cost = ranks[i] == RANK_NONE ? UINT_MAX
+                                                  : cost_of(node, &rows[i].id, ranks[i], voters,
+                                                            count, size == 1);
+
+            best = cost < best_cost ? i : best;
+            best_cost = MIN(cost, best_cost);
+        }
+        ranks[best] = RANK_NONE;
+        voters[count] = (OrrRaftMember){.id = rows[best].id, .part = ORR_RAFT_VOTER};
+    }
+    return size;
+}
+
+static bool
+is_wished(const OrrRaftMembers *members, const OrrRaftMember *voters, size_t count)
+{
+    size_t wished = 0;
+    size_t found = 0;
+
+    for (size_t i = 0; i < members->count; i++) {
+        for (size_t k = 0; members->member[i].part == ORR_RAFT_VOTER && k < count; k++) {
+            found += orr_id_equal(&members->member[i].id, &voters[k].id);
+        }
+        wished += members->member[i].part == ORR_RAFT_VOTER;
+    }
+    return wished == count && found == count;
+}
+
+/* True if no primary can have a lease that only the previous voters have granted. The
+ * predecessor of a primary that is not settled may have one. */
+static bool
+have_all_renewed(const OrrNode *node)
+{
+    const OrrClusterMap *map = node->consensus->map;
+
+    for (guint i = 0; i < map->shards->len; i++) {
+        const OrrClusterShard *shard = &g_array_index(map->shards, OrrClusterShard, i);
+        const OrrId *primary = &shard->record.primary;
+        const OrrRaftLease *own = &node->consensus->lease;
+
+        if (orr_slotmap_count(map->slots, &shard->record.shard) == 0 &&
+            !orr_cluster_map_has_primary(map, shard)) {
+            continue;
+        }
+        if (!shard->settled ||
+            (orr_id_equal(primary, &node->sender.self)
+                 ? own->older_until > node->now.mono_ns
+                 : orr_consensus_peer(node, primary)->lease_voters < map->voters.index)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void
+orr_voters_end_joint(OrrNode *node)
+{
+    OrrConsensus *self = node->consensus;
+    OrrTime end_ns = self->joint_at + (OrrTime)self->map->lease_ms * ORR_NS_PER_MS;
+
+    if (self->map->voters.joint && orr_raft_status(self->log.raft).role == ORR_RAFT_LEADER &&
+        (node->now.mono_ns >= end_ns || have_all_renewed(node)) &&
+        orr_raft_end_joint(self->log.raft, self->map->voters.index) == ORR_OK) {
+        self->due = true;
+    }
+}
+
+/* The leader wishes only when it has applied its whole log, so that no FORGET of a new voter
+ * can come before the wish. The map guards those that come after it. */
+void
+orr_voters_work(OrrNode *node)
+{
+    OrrConsensus *self = node->consensus;
+    OrrRaftStatus status = orr_raft_status(self->log.raft);
+    OrrRaftMember voters[ORR_RAFT_VOTERS_MAX];
+    size_t count;
+
+    orr_voters_end_joint(node);
+    if (status.role != ORR_RAFT_LEADER || status.applied_index != status.last_index ||
+        self->map->voters.joint) {
+        return;
+    }
+    count = orr_voters_choose(node, self->map, voters);
+    if (count > 0 && !is_wished(&self->map->voters, voters, count) &&
+        orr_raft_set_members(self->log.raft, voters, count) == ORR_OK) {
+        self->due = true;
+    }
+}

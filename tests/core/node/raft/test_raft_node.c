@@ -1,0 +1,455 @@
+/* Nodes with `coordination: raft`: how a log begins and ends, its voters, and its commands. */
+#include "check.h"
+
+#include "box.h"
+#include "node/raft/kind.h"
+
+#define N ORR_NS_PER_S /* the node timeout */
+#define MS ORR_NS_PER_MS
+
+static Box *
+box_of(size_t primaries, size_t replicas, OrrCoordination coordination)
+{
+    OrrSettings settings = orr_settings_default();
+
+    settings.node_timeout_ns = N;
+    settings.coordination = coordination;
+    return box_new(primaries, replicas, &settings);
+}
+
+/* No slot has two servers at any moment. */
+static void
+run(Box *box, OrrTime duration_ns)
+{
+    for (OrrTime passed = 0; passed < duration_ns; passed += 10 * MS) {
+        box_run(box, 10 * MS);
+        T_REQUIRE(box_owner(box, 0) != -2 && box_owner(box, ORR_SLOT_COUNT - 1) != -2);
+    }
+}
+
+static Box *
+running(size_t primaries, size_t replicas)
+{
+    Box *box = box_of(primaries, replicas, ORR_COORDINATION_RAFT);
+
+    box_boot_all(box);
+    run(box, 2 * N);
+    return box;
+}
+
+static const char *
+ask(Box *box, size_t index, const char *line)
+{
+    (void)box_command(box, index, line);
+    run(box, N / 2);
+    return box->reply->str;
+}
+
+/* The command, with the id of node `about` at its end. */
+static const char *
+ask_about(Box *box, size_t index, const char *line, size_t about)
+{
+    char id[ORR_ID_HEX_SIZE + 1];
+    char text[200];
+
+    orr_id_format(&box->nodes[about].config.id, id);
+    g_snprintf(text, sizeof text, "%s %s", line, id);
+    return ask(box, index, text);
+}
+
+static bool
+tells(Box *box, size_t index, const char *text)
+{
+    return strstr(box_command(box, index, "CLUSTER INFO"), text) != NULL;
+}
+
+/* All running nodes have applied all of one log, and the first and last slots are served. */
+static bool
+is_whole(Box *box)
+{
+    OrrNodeView first = {.log_id = 0};
+
+    for (size_t i = 0; i < box->count; i++) {
+        OrrNodeView view = box->nodes[i].node != NULL ? box_view(box, i) : first;
+
+        first = first.log_id == 0 ? view : first;
+        if (box->nodes[i].node != NULL &&
+            (view.log_id == 0 || view.log_id != first.log_id ||
+             view.log_applied != first.log_applied || view.map_digest != first.map_digest)) {
+            return false;
+        }
+    }
+    return box_owner(box, 0) >= 0 && box_owner(box, ORR_SLOT_COUNT - 1) >= 0;
+}
+
+static size_t
+find_leader(Box *box)
+{
+    size_t i = 0;
+
+    while (i < box->count && (box->nodes[i].node == NULL || !box_view(box, i).log_leader)) {
+        i++;
+    }
+    T_REQUIRE(i < box->count);
+    return i;
+}
+
+static void
+restart_with(Box *box, size_t index, OrrCoordination coordination)
+{
+    box_kill(box, index);
+    box->nodes[index].config.settings.coordination = coordination;
+    box_boot(box, index);
+}
+
+/* Clusters of each size serve, have 1, 3 or 5 voters, and append nothing while they are idle.
+ */
+static void
+test_sizes_have_their_voters(void)
+{
+    static const uint32_t VOTERS[] = {1, 1, 3, 3, 5, 5, 5};
+
+    for (size_t size = 1; size <= G_N_ELEMENTS(VOTERS); size++) {
+        Box *box = running(1, size - 1);
+        uint64_t applied = box_view(box, 0).log_applied;
+
+        T_TRUE(is_whole(box));
+        T_EQ(box_view(box, size - 1).voter_count, VOTERS[size - 1]);
+        run(box, 3 * N);
+        T_EQ(box_view(box, 0).log_applied, applied);
+        box_free(box);
+    }
+}
+
+/* A new node serves nothing before it is in a log, and says what it waits for. */
+static void
+test_nothing_is_served_before_the_log(void)
+{
+    Box *box = box_of(3, 0, ORR_COORDINATION_RAFT);
+
+    box_boot(box, 0);
+    box_boot(box, 1);
+    run(box, 3 * N);
+    T_EQ(box_owner(box, 0), -1);
+    T_TRUE(tells(box, 0, "cluster_raft_waits_for:an owner for every slot"));
+    T_TRUE(strstr(ask(box, 0, "CLUSTER BUMPEPOCH"), "no Raft log yet") != NULL);
+
+    box_boot(box, 2);
+    run(box, N);
+    T_TRUE(is_whole(box));
+    box_free(box);
+}
+
+/* Founding */
+
+typedef enum Blow { CRASH_SENDER, CRASH_RECEIVER, CUT_LINK, ISOLATE_RECEIVER, BLOWS } Blow;
+
+typedef struct Trial {
+    Blow blow;
+    unsigned left; /* messages until the blow */
+    bool struck;
+} Trial;
+
+static bool
+strike(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    Trial *trial = box->context;
+
+    if (message->type < ORR_MESSAGE_RAFT || trial->struck || trial->left-- > 0) {
+        return true;
+    }
+    trial->struck = true;
+    if (trial->blow == CUT_LINK) {
+        box_cut(box, from, to, true);
+    } else if (trial->blow == ISOLATE_RECEIVER) {
+        box->nodes[to].silent = true;
+    } else {
+        box_cut_power(box, trial->blow == CRASH_SENDER ? from : to);
+    }
+    return trial->blow == CRASH_SENDER;
+}
+
+/* A cluster that serves under epoch-vote. Only its last node lacks the new setting. */
+static Box *
+switching(size_t primaries, size_t replicas)
+{
+    Box *box = box_of(primaries, replicas, ORR_COORDINATION_EPOCH_VOTE);
+
+    for (size_t i = 0; i < box->count; i++) {
+        box->nodes[i].config.settings.voters = ORR_VOTERS_ALL;
+        box->nodes[i].config.settings.appendfsync = ORR_APPENDFSYNC_ALWAYS;
+        box_boot(box, i);
+    }
+    run(box, N / 2);
+    for (size_t i = 0; i + 1 < box->count; i++) {
+        restart_with(box, i, ORR_COORDINATION_RAFT);
+    }
+    run(box, N / 2);
+    T_EQ(box_owner(box, 0), 0);
+    return box;
+}
+
+static void
+try_blow(bool switches, Trial trial)
+{
+    Box *box = switches ? switching(1, 2) : box_of(3, 0, ORR_COORDINATION_RAFT);
+
+    box->context = &trial;
+    box->on_frame = strike;
+    if (switches) {
+        restart_with(box, 2, ORR_COORDINATION_RAFT);
+    } else {
+        box_boot_all(box);
+    }
+    run(box, 3 * N);
+    T_TRUE(trial.struck);
+    box_heal(box);
+    for (size_t i = 0; i < box->count; i++) {
+        box->nodes[i].silent = false;
+        if (box->nodes[i].node == NULL) {
+            box_boot(box, i);
+        }
+    }
+    for (int i = 0; i < 20 && !is_whole(box); i++) {
+        run(box, N / 4);
+    }
+    T_TRUE(is_whole(box));
+    box_free(box);
+}
+
+/* A power cut or a cut link at any of the first messages ends with one log, which is served.
+ * The last of these messages come after the election of the first leader. */
+static void
+test_founding_survives_a_fault_at_each_message(void)
+{
+    for (unsigned message = 0; message < 24; message++) {
+        for (Blow blow = 0; blow < BLOWS; blow++) {
+            try_blow(false, (Trial){.blow = blow, .left = message});
+            try_blow(true, (Trial){.blow = blow, .left = message});
+        }
+    }
+}
+
+static bool
+strike_at_agreement(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    return message->type != ORR_MESSAGE_RAFT || message->move.flags != ORR_CONSENSUS_AGREE ||
+           strike(box, from, to, message);
+}
+
+/* The founder dies when the others have agreed. They go on when an operator forgets it. */
+static void
+test_dead_founder_is_forgotten(void)
+{
+    Box *box = switching(3, 1);
+    Trial trial = {.blow = CRASH_RECEIVER, .left = 4};
+
+    box->context = &trial;
+    box->on_frame = strike_at_agreement;
+    restart_with(box, 5, ORR_COORDINATION_RAFT);
+    run(box, 3 * N);
+    T_REQUIRE(box->nodes[0].node == NULL);
+    T_TRUE(tells(box, 1, "cluster_raft_waits_for:the founder to start the log or to abort"));
+
+    T_STR_EQ(ask_about(box, 1, "CLUSTER FORGET", 0), "+OK\r\n");
+    run(box, 3 * N);
+    T_TRUE(is_whole(box));
+    T_EQ(box_owner(box, 0), 3);
+    box_free(box);
+}
+
+/* A running cluster switches when its last node has the setting, and serves meanwhile. */
+static void
+test_running_cluster_switches(void)
+{
+    Box *box = switching(3, 1);
+
+    run(box, 2 * N);
+    T_STR_EQ(ask(box, 2, "SET x before"), "+OK\r\n");
+    T_TRUE(tells(box, 0, "cluster_raft_waits_for:every member to run with"));
+
+    restart_with(box, 5, ORR_COORDINATION_RAFT);
+    for (int i = 0; i < 300; i++) {
+        box_run(box, 10 * MS);
+        T_EQ(box_owner(box, 0), 0);
+    }
+    T_TRUE(is_whole(box));
+    T_STR_EQ(ask(box, 2, "GET x"), "$6\r\nbefore\r\n");
+    box_free(box);
+}
+
+/* Failovers */
+
+/* A crash of a primary costs less than a node timeout, also if it was the leader. */
+static void
+test_failover_does_not_wait_for_a_leader(void)
+{
+    Box *box = running(3, 1);
+    size_t leader = find_leader(box);
+    uint16_t slot = (uint16_t)(ORR_SLOT_COUNT * leader / 3);
+
+    T_REQUIRE(box_owner(box, slot) == (int)leader);
+    box_kill(box, leader);
+    run(box, N / 2);
+
+    T_EQ(box_owner(box, slot), (int)leader + 3);
+    box_free(box);
+}
+
+/* A voter that restarts has forgotten its grant to a primary that is cut off, and waits. */
+static void
+test_restarted_voters_wait_for_the_old_lease(void)
+{
+    Box *box = running(1, 2);
+
+    box->nodes[0].silent = true;
+    restart_with(box, 1, ORR_COORDINATION_RAFT);
+    restart_with(box, 2, ORR_COORDINATION_RAFT);
+    run(box, N / 10);
+    T_EQ(box_owner(box, 0), 0);
+
+    T_STR_EQ(ask(box, 1, "CLUSTER FAILOVER TAKEOVER"), "+OK\r\n");
+    T_EQ(box_view(box, 1).role, ORR_ROLE_PRIMARY);
+    T_EQ(box_owner(box, 0), 0);
+    run(box, 2 * N);
+    T_EQ(box_owner(box, 0), 1);
+    box_free(box);
+}
+
+/* Of two nodes the primary votes. The vote follows a failover, and the other node may then
+ * fail. */
+static void
+test_vote_of_two_follows_the_primary(void)
+{
+    Box *box = running(1, 1);
+
+    T_STR_EQ(ask(box, 1, "CLUSTER FAILOVER"), "+OK\r\n");
+    T_TRUE(box_view(box, 1).votes && !box_view(box, 0).votes);
+
+    box_kill(box, 0);
+    run(box, 3 * N);
+    T_EQ(box_owner(box, 0), 1);
+    box_free(box);
+}
+
+/* Members */
+
+/* A cluster shrinks from five nodes to one, and serves all the time. */
+static void
+test_voters_are_forgotten_one_by_one(void)
+{
+    Box *box = running(1, 4);
+
+    for (size_t gone = 4; gone > 0; gone--) {
+        T_STR_EQ(ask_about(box, 0, "CLUSTER FORGET", gone), "+OK\r\n");
+        box_kill(box, gone);
+        T_EQ(box_owner(box, 0), 0);
+    }
+    run(box, 2 * N);
+    T_EQ(box_view(box, 0).voter_count, 1);
+    T_TRUE(is_whole(box));
+    box_free(box);
+}
+
+/* Without a majority TAKEOVER is refused. FORGET-LOST founds a new log with the survivors. */
+static void
+test_forget_lost_founds_a_new_log(void)
+{
+    Box *box = running(1, 4);
+    uint64_t before = box_view(box, 4).log_id;
+    g_autoptr(GString) line = g_string_new("CLUSTER FORGET-LOST");
+
+    T_STR_EQ(ask(box, 0, "SET x before"), "+OK\r\n");
+    for (size_t lost = 0; lost < 3; lost++) {
+        char id[ORR_ID_HEX_SIZE + 1];
+
+        box_kill(box, lost);
+        orr_id_format(&box->nodes[lost].config.id, id);
+        g_string_append_printf(line, " %s", id);
+    }
+    run(box, 2 * N);
+    T_TRUE(strstr(ask(box, 3, "CLUSTER FAILOVER TAKEOVER"), "FORGET-LOST") != NULL);
+
+    T_STR_EQ(ask(box, 3, g_string_append(line, " ACCEPT-LOSS")->str), "+OK\r\n");
+    run(box, 3 * N);
+    T_REQUIRE(is_whole(box));
+    T_TRUE(box_view(box, 4).log_id != before);
+    T_STR_EQ(ask(box, (size_t)box_owner(box, 0), "GET x"), "$6\r\nbefore\r\n");
+
+    box_boot(box, 0);
+    run(box, 3 * N);
+    T_TRUE(box_owner(box, 0) >= 3);
+    box_free(box);
+}
+
+/* A voter without its Raft files, or after CLUSTER RESET, gets the log again from the others.
+ */
+static void
+test_node_without_its_log_returns(void)
+{
+    Box *box = running(1, 2);
+
+    box_kill(box, 1);
+    box_damage(box, 1, ORR_FILE_RAFT, 60);
+    box_boot(box, 1);
+    run(box, 3 * N);
+    T_TRUE(is_whole(box));
+
+    T_STR_EQ(ask_about(box, 0, "CLUSTER FORGET", 2), "+OK\r\n");
+    T_STR_EQ(ask(box, 2, "CLUSTER RESET"), "+OK\r\n");
+    T_EQ(box_view(box, 2).log_id, 0);
+    T_STR_EQ(ask(box, 2, "CLUSTER MEET 10.0.0.1 7000 17000"), "+OK\r\n");
+    T_STR_EQ(ask_about(box, 2, "CLUSTER REPLICATE", 0), "+OK\r\n");
+    restart_with(box, 2, ORR_COORDINATION_RAFT);
+    run(box, 3 * N);
+    T_TRUE(is_whole(box));
+    T_EQ(box_view(box, 2).voter_count, 3);
+    T_TRUE(box_view(box, 2).link_up);
+    box_free(box);
+}
+
+/* Slots */
+
+/* A learner that has missed many changes gets a snapshot, and has the same slots afterwards. */
+static void
+test_absent_node_gets_a_snapshot(void)
+{
+    Box *box = running(2, 1);
+    size_t absent = box_view(box, 2).votes ? 3 : 2;
+
+    box_kill(box, absent);
+    for (unsigned slot = 0; slot < 1400; slot++) {
+        g_autofree char *line =
+            g_strdup_printf("CLUSTER %s %u", slot % 2 == 0 ? "DELSLOTS" : "ADDSLOTS", slot / 2);
+
+        (void)box_command(box, slot % 2, line);
+        box_run(box, 20 * MS);
+        T_STR_EQ(box->reply->str, "+OK\r\n");
+    }
+    box_boot(box, absent);
+    run(box, N);
+
+    T_TRUE(box_traced(box, "installs the snapshot"));
+    T_TRUE(is_whole(box));
+    T_EQ(box_owner(box, 699), 1);
+    T_TRUE(box_view(box, absent).slots_digest == box_view(box, 0).slots_digest);
+    T_TRUE(g_str_has_prefix(ask(box, 2, "CLUSTER DELSLOTS 700"), "-ERR Only the primary"));
+    box_free(box);
+}
+
+static const Test tests[] = {
+    TEST(test_sizes_have_their_voters),
+    TEST(test_nothing_is_served_before_the_log),
+    TEST(test_founding_survives_a_fault_at_each_message),
+    TEST(test_dead_founder_is_forgotten),
+    TEST(test_running_cluster_switches),
+    TEST(test_failover_does_not_wait_for_a_leader),
+    TEST(test_restarted_voters_wait_for_the_old_lease),
+    TEST(test_vote_of_two_follows_the_primary),
+    TEST(test_voters_are_forgotten_one_by_one),
+    TEST(test_forget_lost_founds_a_new_log),
+    TEST(test_node_without_its_log_returns),
+    TEST(test_absent_node_gets_a_snapshot),
+};
+
+T_MAIN("raft_node", tests)
