@@ -10,6 +10,9 @@
 #
 # Must hold: new voters count when those before them know of them. n1 and n2 serve, the others stop,
 # and nobody is replaced.
+#
+# With `coordination: raft` the result differs: the voters are the same before and after the moves,
+# and n1 and n2 are a minority of them. So they stop serving, and n8 takes over.
 
 scenario: first slots behind a cut
 version: 1

@@ -10,6 +10,9 @@
 # Must hold: nothing moves before somebody says so; then the other hall serves within a node
 # timeout, for that long an owner that is merely not heard could go on. Those who return listen to
 # their replicas before they serve.
+#
+# With `coordination: raft` the result differs: three of the five voters are lost, so TAKEOVER is
+# refused, and the survivors need CLUSTER FORGET-LOST.
 
 scenario: hall lost
 version: 1

@@ -12,6 +12,10 @@
 #
 # Must hold: who counts on new voters counts on those who elected them, and for good. The old
 # majority knows that it is none; the new one serves; at most one node ever does.
+#
+# With `coordination: raft` the result differs: a vote does not pass to the successor of a primary.
+# n1, n2 and n3 are a majority of the five voters, so no shard is served while they are dead, and
+# their side serves when they return.
 
 scenario: old voters return
 version: 1

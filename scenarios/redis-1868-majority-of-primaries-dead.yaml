@@ -10,6 +10,9 @@
 #                     when one dead primary is back, everything is served in time.
 #   voters all        four of six live: both shards are served again in time.
 # Try both: orrery run --set voters=all scenarios/redis-1868-majority-of-primaries-dead.yaml
+#
+# With `coordination: raft` the result differs: `voters` has no effect. Three of the five voters
+# live, so both shards are served again, as with `voters: all`.
 
 scenario: redis 1868, majority of primaries dead
 version: 1

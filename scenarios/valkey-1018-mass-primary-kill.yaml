@@ -7,6 +7,9 @@
 # whole new attempt, four node timeouts.
 #
 # Must hold: all three shards are served again within FO, ranks 0 to 2, and no attempt expires.
+#
+# With `coordination: raft` the result differs: the three primaries are three of the five voters, so
+# no shard is served until one of them returns.
 
 scenario: valkey 1018, mass primary kill
 version: 1

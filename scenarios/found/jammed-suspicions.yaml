@@ -6,6 +6,8 @@
 # that all can hear again. They are deposed, and what they acknowledged is dropped.
 #
 # Must hold: old news is old, from nodes of the first release, too. Nobody changes places.
+#
+# With `coordination: raft` the result differs: a node with `bus-extensions: no` does not start.
 
 scenario: jammed suspicions
 version: 1

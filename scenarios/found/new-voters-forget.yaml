@@ -1,5 +1,8 @@
 # A cut between four of nine primaries and the rest, and one of the rest is cut off from three of
 # them a little later.
+#
+# With `coordination: raft` the result differs: n1 to n4 are four of the five voters, so the shards
+# that are cut off from them are not served until the cut heals.
 scenario: new voters forget
 version: 1
 source: random faults; Ongaro 2014, section 4.3

@@ -6,6 +6,8 @@
 # messages a second, on links that the cluster needs.
 #
 # Must hold: a probe is refused, and a refusal is not answered.
+#
+# With `coordination: raft` the result differs: a node with `bus-extensions: no` does not start.
 
 scenario: refusals end
 version: 1

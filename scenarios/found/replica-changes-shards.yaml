@@ -1,4 +1,7 @@
 # An operator gives a replica to another shard, and its process dies in the next moment.
+#
+# With `coordination: raft` the result differs: n4 is killed before it has applied its entry, and
+# the operator gets no answer. It returns in its old shard.
 scenario: a replica changes shards
 version: 1
 source: random faults; Redis manual, CLUSTER REPLICATE

@@ -6,6 +6,9 @@
 # so both served in one epoch, and two histories had the same version.
 #
 # Must hold: the voters tell of the twin, and the old primary takes a new epoch before it serves.
+#
+# With `coordination: raft` the result differs: n1 gets no new epoch behind the cut. It returns as a
+# replica that has never followed n2, so it does not take over, and the shard waits for n2.
 
 scenario: twins that never meet
 version: 1

@@ -1,4 +1,7 @@
 # The five primaries of a cluster where all members vote are cut off at once.
+#
+# With `coordination: raft` the result differs: the five primaries are the voters. No majority is
+# left while they are isolated, so no replica takes over.
 scenario: votes given away
 version: 1
 source: a story of another size
