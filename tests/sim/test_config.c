@@ -316,6 +316,7 @@ test_settings_are_all_named(void)
         memset(covered + setting->offset, 1, setting->size);
     }
     memset(covered + offsetof(OrrSettings, planted), 1, sizeof all.planted); /* by --plant */
+    memset(covered + offsetof(OrrSettings, like), 1, sizeof all.like);       /* by a scenario */
     /* padding is what no assignment of a whole struct's fields can tell apart */
     memset(&all, 0xff, sizeof all);
     memset(&none, 0, sizeof none);
