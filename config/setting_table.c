@@ -177,8 +177,7 @@ const ConfigSetting config_setting_table[] = {
          "How primaries are elected. `epoch-vote`: by a majority of the voters, as in Redis "
          "Cluster, with known bugs fixed. `raft`: by a replicated log, which holds the whole "
          "cluster map and chooses its own voters. `lowest-id`: the connected node with the "
-         "smallest "
-         "id; unsafe, for comparison only"},
+         "smallest id; unsafe, for comparison only"},
     {WORD("voters", NULL, voters_words, voters), .group = "Decisions", FIXED,
      .doc = "Which nodes vote and report failures: `primaries` that own slots, as in Redis "
             "Cluster, or `all` members"},

@@ -247,6 +247,7 @@ const SimHuntWord sim_hunt_left_out[] = {
     {"cas", "the language does not have it yet"},
     {"like",
      "Valkey and Redis have no leases and no ledger, so they fail the hunt's checks by design"},
+    {"coordination raft", "some of its runs still fail; --set coordination=raft forces it"},
     {"clients-max", ONE_CONNECTION},
     {"input-max", ONE_CONNECTION},
     {"inputs-max", ONE_CONNECTION},

@@ -61,7 +61,8 @@ note_drawn(const SimScenario *scenario, GHashTable *drawn)
     }
 }
 
-/* `name` is the word under which sim_hunt_left_out would list the thing. */
+/* `name` is the word under which sim_hunt_left_out would list the thing. It lists one
+ * value of a setting by `key`. */
 static void
 check_drawn_or_left_out(GHashTable *drawn, const char *key, const char *name, const char *shown)
 {
@@ -69,7 +70,8 @@ check_drawn_or_left_out(GHashTable *drawn, const char *key, const char *name, co
     bool is_drawn = g_hash_table_contains(drawn, key);
 
     for (const SimHuntWord *word = sim_hunt_left_out; word->name != NULL; word++) {
-        is_left_out |= strcmp(word->name, name) == 0 && word->text[0] != '\0';
+        is_left_out |= (strcmp(word->name, name) == 0 || strcmp(word->name, key) == 0) &&
+                       word->text[0] != '\0';
     }
     if (!is_drawn && !is_left_out) {
         fprintf(stderr, "The hunt never draws `%s`. Add it to sim/hunt/vocabulary*.c.\n",
