@@ -64,17 +64,22 @@ orr_group_renew(OrrGroup *self, uint64_t incarnation)
     orr_gossip_tell(context->gossip, &fact);
 }
 
-/* Two processes with one name would refute each other without end, so there is a pause. */
+/* A record with another address is of an earlier start, or of a second process with this name.
+ * Two such processes refute each other until one gives way, so there is a pause. */
 static void
 refute(OrrGroup *self, const OrrMemberRecord *record)
 {
     OrrTrace trace = orr_trace(ORR_TRACE_REFUTED);
     bool forgotten = record->state == ORR_MEMBER_FORGOTTEN;
 
-    if (self->now.mono_ns < self->refute_ns) {
+    if (self->now.mono_ns < self->refute_ns || orr_group_has_namesake(self)) {
         return;
     }
     self->refute_ns = self->now.mono_ns + orr_heartbeat_ns(&self->context) / 4;
+    if (!orr_address_is_none(&record->address) &&
+        orr_address_compare(&record->address, &self->config.address) != 0) {
+        orr_group_claim_name(self, &record->address);
+    }
     orr_group_renew(self, record->incarnation + (forgotten ? ORR_ADMIT_STEP : 0));
     OrrFact fact = orr_member_fact(self->context.members->self, self->now.mono_ns);
 

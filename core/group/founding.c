@@ -5,6 +5,9 @@
  * log. So two sets of founders are equal or have no address in common. The founders are the
  * members at the lowest addresses of the circle, and Raft's own protocol does the rest.
  *
+ * Wiped seeds know nothing of their group. Its members look for them in each heartbeat, so a
+ * founder first listens for those. rivals.c handles a group that was out of reach meanwhile.
+ *
  * An address may get another member meanwhile. Two logs with a common founder could then begin,
  * but a disk joins only one of them. So the first leader takes office only when all voters have
  * joined its log: orr_group_all_voters_joined().
@@ -15,6 +18,8 @@
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
+
+#define LISTEN_HEARTBEATS 2
 
 static bool
 is_self(const OrrGroup *self, const OrrAddress *address)
@@ -70,13 +75,9 @@ orr_group_begin_founding(OrrGroup *self)
     }
     founding->cursor = orr_rng_below(&self->context.rng, count);
     founding->ask_ns = self->now.mono_ns;
+    founding->listen_ns =
+        self->now.mono_ns + LISTEN_HEARTBEATS * orr_heartbeat_ns(&self->context);
     forget_answers(self);
-}
-
-static bool
-is_recent(const OrrGroup *self, OrrTime time_ns)
-{
-    return time_ns > self->now.mono_ns - self->config.failure_timeout_ns;
 }
 
 void
@@ -152,7 +153,7 @@ has_reported(const OrrGroup *self, uint64_t hash)
         const GroupAnswer *answer = &founding->circle[i];
 
         if (!is_self(self, &answer->address) && answer->hash == hash &&
-            is_recent(self, answer->at_ns - self->config.failure_timeout_ns / 2)) {
+            orr_group_is_recent(self, answer->at_ns - self->config.failure_timeout_ns / 2)) {
             return true;
         }
     }
@@ -216,7 +217,7 @@ waits_for_circle(OrrGroup *self)
         if (is_self(self, &answer->address)) {
             continue;
         }
-        if (!is_recent(self, answer->at_ns)) {
+        if (!orr_group_is_recent(self, answer->at_ns)) {
             silent = silent != NULL ? silent : answer;
         } else if (answer->hash != founding->hash) {
             orr_group_format_address(&answer->address, address);
@@ -242,7 +243,7 @@ may_found(OrrGroup *self)
     GroupFounding *founding = &self->founding;
     size_t count = founding->circle_count;
 
-    if (is_recent(self, founding->log_heard_ns)) {
+    if (orr_group_is_recent(self, founding->log_heard_ns)) {
         g_strlcpy(founding->reason, "a copy of the group's log", sizeof founding->reason);
         return false;
     }
@@ -250,12 +251,17 @@ may_found(OrrGroup *self)
         return false;
     }
     for (size_t i = 0; i < G_N_ELEMENTS(founding->others); i++) {
-        count += is_recent(self, founding->others[i].at_ns);
+        count += orr_group_is_recent(self, founding->others[i].at_ns);
     }
     if (count < self->config.voters) {
         g_snprintf(founding->reason, sizeof founding->reason,
                    "%u members, as `voters` says; it has found %zu", self->config.voters,
                    count);
+        return false;
+    }
+    if (self->now.mono_ns < founding->listen_ns) {
+        g_strlcpy(founding->reason, "members of an earlier group, in case there is one",
+                  sizeof founding->reason);
         return false;
     }
     g_strlcpy(founding->reason, "the founders to begin the log", sizeof founding->reason);
@@ -304,7 +310,7 @@ orr_group_advance_founding(OrrGroup *self)
     }
     if (self->now.mono_ns >= founding->ask_ns) {
         founding->ask_ns = self->now.mono_ns + orr_heartbeat_ns(&self->context) / 4;
-        if (!is_recent(self, founding->log_heard_ns)) {
+        if (!orr_group_is_recent(self, founding->log_heard_ns)) {
             ask_members(self);
         }
     }

@@ -101,10 +101,24 @@ on_publication(OrrGroup *self, const OrrAddress *from, const OrrMessage *message
     case GROUP_FOUNDING_ANSWER:
         orr_group_on_founding_answer(self, from, &message->sender, content);
         break;
+    case GROUP_RIVAL:
+        orr_group_on_rival(self, &message->sender, content);
+        break;
     default:
         break;
     }
     return ORR_OK;
+}
+
+static OrrStatus
+on_own_name(OrrGroup *self, const OrrAddress *from, const OrrMessage *message)
+{
+    if (message->type == ORR_MESSAGE_PUBLISH && message->publication.channel.size == 1 &&
+        message->publication.channel.data[0] == GROUP_NAME_CLAIM) {
+        orr_group_on_name_claim(self, from, message->publication.message);
+        return ORR_REFUSED;
+    }
+    return orr_group_refuse(self, from, "the name of this member; give each member its own");
 }
 
 OrrStatus
@@ -123,7 +137,7 @@ orr_group_on_received(OrrGroup *self, const OrrEvent *event)
         return orr_group_refuse(self, from, "another group_name");
     }
     if (orr_id_equal(&message.sender, &self->sender.self)) {
-        return orr_group_refuse(self, from, "the name of this member");
+        return on_own_name(self, from, &message);
     }
     if (message.type == ORR_MESSAGE_PUBLISH) {
         return on_publication(self, from, &message);

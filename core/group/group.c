@@ -140,6 +140,7 @@ orr_group_new(const OrrGroupConfig *config)
     create_raft(self);
     self->stop_ns = ORR_NEVER;
     self->refusal_traced_ns = self->founding.log_heard_ns = GROUP_LONG_AGO;
+    self->leader.beat_ns = self->namesake.heard_ns = GROUP_LONG_AGO;
     self->content = g_byte_array_new();
     self->inbox = g_byte_array_new();
     self->loopback = g_byte_array_new();
@@ -204,6 +205,7 @@ on_boot(OrrGroup *self, const OrrEvent *event)
     self->booted = true;
     self->context.boot_ns = self->now.mono_ns;
     orr_group_renew(self, (uint64_t)CLAMP(self->now.wall_ms, 0, INT64_C(1) << 50) << 10);
+    orr_group_begin_claim(self);
     orr_detector_boot(self->detector, self->now.mono_ns);
     orr_group_begin_founding(self);
     return ORR_OK;
@@ -225,7 +227,9 @@ on_leave(OrrGroup *self)
 {
     if (!self->leaving) {
         self->leaving = true;
-        orr_group_announce_leave(self);
+        if (!orr_group_has_namesake(self)) {
+            orr_group_announce_leave(self);
+        }
         OrrStatus status = orr_raft_transfer(self->raft, NULL);
 
         if (status == ORR_OK || status == ORR_AGAIN) {
@@ -286,6 +290,9 @@ run_membership(OrrGroup *self, bool ticks)
     if (ticks) {
         orr_group_meet_seeds(self);
         orr_group_forget_failed(self);
+    }
+    if (ticks && orr_group_has_namesake(self)) {
+        orr_group_claim_name(self, &self->namesake.address);
     }
     orr_group_advance_founding(self);
 }

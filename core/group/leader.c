@@ -13,6 +13,7 @@
 #define OFFICE_SIZE_MAX (24u + GROUP_NAME_SIZE)
 #define LOG_SIZE_MAX 4096u /* bytes after which a snapshot replaces the log */
 #define TOKEN_START_MAX (INT64_C(1) << 60)
+#define BEAT_MAX (INT64_C(1) << 60)
 
 static OrrBytes
 encode_office(const GroupOffice *office, uint8_t *bytes)
@@ -128,9 +129,28 @@ orr_group_on_raft(OrrGroup *self, const OrrAddress *from, OrrBytes content)
     return orr_group_step_raft(self, &event) == ORR_MALFORMED ? ORR_MALFORMED : ORR_OK;
 }
 
+/* An old beat counts, too, because a leader that has restarted must go on above it. */
+static void
+take_beat(OrrGroup *self, const OrrPulse *pulse)
+{
+    GroupLeader *leader = &self->leader;
+    int64_t beat = pulse->cluster_ms / 2;
+
+    if (beat > leader->beat && beat < BEAT_MAX) {
+        leader->beat = beat;
+        if (pulse->cluster_ms % 2 != 0) {
+            leader->beat_ns = self->now.mono_ns;
+        }
+    }
+}
+
 void
 orr_group_compare_logs(OrrGroup *self, const OrrMember *peer, const OrrPulse *pulse)
 {
+    if (orr_id_equal(&peer->id, &self->rival.witness) &&
+        pulse->current_epoch != self->rival.log_id) {
+        self->rival.witness = ORR_ID_NONE;
+    }
     if (pulse->offset == 0) {
         return;
     }
@@ -138,9 +158,12 @@ orr_group_compare_logs(OrrGroup *self, const OrrMember *peer, const OrrPulse *pu
 
     orr_group_on_log_heard(self);
     if (raft.log_id != 0 && raft.log_id != pulse->current_epoch) {
-        orr_group_refuse(self, &peer->address, "the log of another founding: wipe one side");
-    } else if (pulse->offset > raft.commit_index && raft.waits_for != NULL &&
-               self->now.mono_ns >= self->leader.fetch_ns) {
+        orr_group_on_other_log(self, peer);
+        return;
+    }
+    take_beat(self, pulse);
+    if (pulse->offset > raft.commit_index && raft.waits_for != NULL &&
+        self->now.mono_ns >= self->leader.fetch_ns) {
         self->leader.fetch_ns = self->now.mono_ns + self->config.election_timeout_ns / 4;
         orr_raft_fetch(self->raft, &peer->id, &peer->address);
     }
@@ -192,7 +215,7 @@ lead(OrrGroup *self, const OrrRaftStatus *raft, bool ticks)
     if (!leader->proposed && may_take_office(self)) {
         take_office(self, raft->term);
     }
-    if (ticks) {
+    if (ticks || orr_group_a_voter_has_left(self)) {
         orr_group_choose_voters(self);
     }
 }
@@ -233,12 +256,20 @@ reason_for_no_leader(const OrrGroup *self, const OrrRaftStatus *raft)
 {
     const GroupOffice *office = &self->leader.office;
     bool own = orr_id_equal(&office->id, &self->sender.self);
+    bool beats = orr_group_is_recent(self, self->leader.beat_ns);
 
     if (self->leaving) {
         return "nothing: this member has left";
     }
+    if (orr_group_has_rival(self)) {
+        return "an operator: the group was founded twice; stop and wipe all members that say "
+               "this";
+    }
     if (raft->waits_for == NULL && raft->term == office->term) {
         return NULL;
+    }
+    if (orr_group_has_namesake(self)) {
+        return self->namesake.reason;
     }
     if (raft->disk_failed || raft->disk == 0) {
         return raft->disk_failed ? "a disk that works" : "the STORED event for its first write";
@@ -257,10 +288,13 @@ reason_for_no_leader(const OrrGroup *self, const OrrRaftStatus *raft)
         return raft->waits_for;
     }
     if (is_wiped_voter(self, raft)) {
-        return "a leader to admit its new disk; if most voters were wiped, wipe all members";
+        return beats ? "the leader to admit its new disk"
+                     : "a leader to admit its new disk; if most voters were wiped, wipe all "
+                       "members";
     }
-    return !own && orr_group_is_living(self, &office->id) ? NULL
-                                                          : "the voters to elect a leader";
+    return beats && !own && orr_group_is_living(self, &office->id)
+               ? NULL
+               : "the voters to elect a leader";
 }
 
 static void
@@ -281,6 +315,7 @@ announce_leader(OrrGroup *self)
 void
 orr_group_run_leader(OrrGroup *self, bool ticks)
 {
+    GroupLeader *leader = &self->leader;
     OrrRaftStatus raft = orr_raft_status(self->raft);
 
     if (raft.role == ORR_RAFT_LEADER) {
@@ -289,6 +324,11 @@ orr_group_run_leader(OrrGroup *self, bool ticks)
     if (self->now.mono_ns >= orr_raft_deadline(self->raft)) {
         (void)orr_group_step_raft(self, &(OrrEvent){.type = ORR_EVENT_TIME});
     }
+    if (orr_group_token(self, self->now) != 0) {
+        leader->beat++;
+        leader->beat_ns = self->now.mono_ns;
+    }
+    self->context.cluster_ms = 2 * leader->beat + orr_group_is_recent(self, leader->beat_ns);
     announce_leader(self);
 }
 
@@ -298,7 +338,8 @@ orr_group_token(const OrrGroup *group, OrrNow now)
     OrrRaftStatus raft = orr_raft_status(group->raft);
     const GroupOffice *office = &group->leader.office;
 
-    return now.mono_ns < raft.lease_ns && raft.term == office->term && !group->leaving
+    return now.mono_ns < raft.lease_ns && raft.term == office->term && !group->leaving &&
+                   !orr_group_has_rival(group)
                ? office->token
                : 0;
 }

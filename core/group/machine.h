@@ -8,10 +8,12 @@
  *   founding.c   decides when Raft may found its log, and with which founders
  *   leader.c     runs Raft: its frames and files, the leader's entry, the lease
  *   voters.c     the leader's choice of the voters
+ *   rivals.c     notices a second log, and a second process with this member's name
  *
  * All frames are bus frames. The group's own messages are PUBLISH messages, whose channel is
- * one byte: a GroupChannel. In a probe, `current_epoch` is the id of the sender's log, and
- * `offset` is its commit index. A member ignores channels that it does not know.
+ * one byte: a GroupChannel. In a probe, `current_epoch` is the id of the sender's log,
+ * `offset` is its commit index, and `cluster_ms` is twice GroupLeader.beat, plus one if the
+ * beat has risen recently. A member ignores channels that it does not know.
  */
 #ifndef ORR_GROUP_MACHINE_H
 #define ORR_GROUP_MACHINE_H
@@ -41,6 +43,8 @@ typedef enum GroupChannel {
     GROUP_METADATA = 4,          /* for each: name | incarnation u64 | size u16 | metadata */
     GROUP_FOUNDING_QUESTION = 5, /* nonce u64 */
     GROUP_FOUNDING_ANSWER = 6,   /* nonce u64 | hash of the configuration u64 | has a log u8 */
+    GROUP_RIVAL = 7,             /* log id u64 | token u64 | id of a member with that log */
+    GROUP_NAME_CLAIM = 8,        /* the sender's rank u64; the higher rank keeps the name */
 } GroupChannel;
 
 /* A member whose name is known. */
@@ -106,6 +110,7 @@ typedef struct GroupFounding {
     uint64_t log_id; /* of this member when it drew the nonce */
     size_t cursor;
     OrrTime ask_ns;
+    OrrTime listen_ns;    /* the member founds nothing before this time */
     OrrTime log_heard_ns; /* when a member last reported a log */
     char reason[GROUP_REASON_SIZE];
 } GroupFounding;
@@ -137,7 +142,28 @@ typedef struct GroupLeader {
     GroupVoter voters[ORR_GROUP_VOTERS_MAX];
     size_t voter_count;
     OrrTime fetch_ns; /* of the next fetch, at the earliest */
+    /* A leader with a token raises this number in each step, and probes spread the highest. So
+     * a member that hears no frames of Raft still notices when no leader acts. */
+    int64_t beat;
+    OrrTime beat_ns; /* when it last rose */
 } GroupLeader;
+
+/* Another log of the same group, whose leader has a greater token. */
+typedef struct GroupRival {
+    uint64_t log_id;
+    uint64_t token; /* 0: there is none */
+    OrrId
+        witness; /* the last member that has reported it as its own; none: it no longer does */
+    OrrTime heard_ns;
+} GroupRival;
+
+/* Another process that has this member's name, and keeps it. */
+typedef struct GroupNamesake {
+    uint64_t own_rank; /* of this process */
+    OrrAddress address;
+    OrrTime heard_ns;
+    char reason[GROUP_REASON_SIZE];
+} GroupNamesake;
 
 struct OrrGroup {
     OrrGroupConfig config; /* without its pointers */
@@ -173,12 +199,20 @@ struct OrrGroup {
     GroupMetadata metadata;
     GroupFounding founding;
     GroupLeader leader;
+    GroupRival rival;
+    GroupNamesake namesake;
 };
 
 static inline OrrId
 orr_group_id_of(const char *name)
 {
     return orr_id_of_name(orr_bytes_of_string(name));
+}
+
+static inline bool
+orr_group_is_recent(const OrrGroup *self, OrrTime time_ns)
+{
+    return time_ns > self->now.mono_ns - self->config.failure_timeout_ns;
 }
 
 /* group.c */
@@ -247,6 +281,21 @@ void orr_group_run_leader(OrrGroup *self, bool ticks);
 
 /* voters.c; only for a leader */
 void orr_group_choose_voters(OrrGroup *self);
+bool orr_group_a_voter_has_left(const OrrGroup *self);
 bool orr_group_all_voters_joined(const OrrGroup *self);
+
+/* rivals.c */
+/* The peer has reported another log than that of this member. */
+void orr_group_on_other_log(OrrGroup *self, const OrrMember *peer);
+void orr_group_on_rival(OrrGroup *self, const OrrId *sender, OrrBytes content);
+/* True while this member's log gives way to another. */
+bool orr_group_has_rival(const OrrGroup *self);
+/* Call it at BOOT. */
+void orr_group_begin_claim(OrrGroup *self);
+/* Asks whether a process with this member's name runs at `to`. */
+void orr_group_claim_name(OrrGroup *self, const OrrAddress *to);
+void orr_group_on_name_claim(OrrGroup *self, const OrrAddress *from, OrrBytes content);
+/* True while this process leaves its name to another. */
+bool orr_group_has_namesake(const OrrGroup *self);
 
 #endif

@@ -24,6 +24,14 @@ is_in(const Wish *wish, const OrrId *id)
     return false;
 }
 
+static bool
+has_left(const OrrGroup *self, const OrrId *id)
+{
+    const OrrMember *member = orr_members_find(self->context.members, id);
+
+    return member != NULL && !orr_member_counts(member);
+}
+
 /* The search begins at random, so that the leader does not always try the same unfit member. */
 static const GroupPeer *
 find_spare(OrrGroup *self, const Wish *wish)
@@ -34,7 +42,7 @@ find_spare(OrrGroup *self, const Wish *wish)
     for (size_t i = 0; i < living->len; i++) {
         const GroupPeer *peer = living->pdata[(start + i) % living->len];
 
-        if (!is_in(wish, &peer->id)) {
+        if (!is_in(wish, &peer->id) && !has_left(self, &peer->id)) {
             return peer;
         }
     }
@@ -106,8 +114,10 @@ replace_one(OrrGroup *self, Wish *wish)
 
     for (size_t i = 0; i < wish->count; i++) {
         bool founder = self->leader.office.token == 0 && wish->members[i].disk != 0;
+        bool gone =
+            self->leader.voters[i].fit_ns <= since_ns || has_left(self, &wish->members[i].id);
 
-        if (self->leader.voters[i].fit_ns <= since_ns && !founder) {
+        if (gone && !founder) {
             const GroupPeer *spare = find_spare(self, wish);
 
             if (spare != NULL) {
@@ -134,6 +144,20 @@ orr_group_choose_voters(OrrGroup *self)
     if (wish.differs && orr_raft_set_members(self->raft, wish.members, wish.count) == ORR_OK) {
         orr_group_trace(self, ORR_TRACE_NOTE, NULL, "the leader updates the list of voters");
     }
+}
+
+bool
+orr_group_a_voter_has_left(const OrrGroup *self)
+{
+    const OrrRaftMembers *members = orr_raft_members(self->raft);
+
+    for (size_t i = 0; i < members->count; i++) {
+        if (members->member[i].part == ORR_RAFT_VOTER &&
+            has_left(self, &members->member[i].id)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool

@@ -11,12 +11,17 @@
  * each side has its own, so a key may have two owners. Only the leader is exclusive.
  *
  * A few members are voters, and elect the leader by Raft (raft.h). The leader replaces a voter
- * that stays unreachable, if there is a member to spare. A wiped voter does not vote until the
- * leader has admitted its new disk.
+ * that has left at once, and an unreachable one after two failure timeouts, if there is a
+ * member to spare. A wiped voter does not vote until the leader has admitted its new disk. Only
+ * a voter can lead, so a group with one voter has no failover.
  *
  * The first start needs all seeds and at least `voters` members; so a partition cannot found
  * two groups. Afterwards a leader needs a majority of the voters. If a majority of them loses
  * its files, there is no leader until all members are wiped. Never restore files from a backup.
+ *
+ * If all seeds are wiped, they listen for 2/5 of a failure timeout, and join the members that
+ * still have files. If they hear none, they cannot know of them, and found a second group with
+ * a leader of its own. Once the two groups meet, the one with the lower token has no leader.
  *
  * Limits: 4,096 members. Memory: about 1 kB for each member, and 3 kB more once the ring is
  * used. Threads: one at a time.
@@ -157,10 +162,11 @@ ORR_API OrrStatus orr_group_send(OrrGroup *group, const char *to, OrrBytes messa
  * otherwise 0. Ask before each action, with the present time.
  *
  * At most one member has a token at a time, if no monotonic clock runs more than a tenth faster
- * than another and none stands still. A process may be paused between this call and its action,
- * so pass the token to the resource, which refuses tokens below the highest that it has seen.
- * Each leader has a greater token than all before it, whatever the clocks do. Tokens begin at
- * the wall clock in ms, so they also grow if all members are wiped and that clock is right. */
+ * than another, stands still or jumps, and the group was founded only once. A process may be
+ * paused between this call and its action, so pass the token to the resource, which refuses
+ * tokens below the highest that it has seen. Each leader has a greater token than all before
+ * it, whatever the clocks do. Tokens begin at the wall clock in ms, so they also grow if all
+ * members are wiped and that clock is right. */
 ORR_API uint64_t orr_group_token(const OrrGroup *group, OrrNow now);
 
 /* The pointers are valid until the next step. */

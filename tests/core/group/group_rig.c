@@ -146,10 +146,11 @@ check_token(Rig *rig, int member)
 {
     uint64_t token = token_of(rig, member);
 
-    if (token == 0) {
+    if (token == 0 || (rig->expects_two_leaders && token < rig->token)) {
         return;
     }
-    if (member != rig->token_holder && token_of(rig, rig->token_holder) != 0) {
+    if (!rig->expects_two_leaders && member != rig->token_holder &&
+        token_of(rig, rig->token_holder) != 0) {
         complain(rig, member, "has a token while another member has one");
     }
     if (token < rig->token || (token == rig->token && member != rig->token_holder)) {

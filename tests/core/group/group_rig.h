@@ -47,8 +47,9 @@ typedef struct Rig {
     uint32_t loss_ppm; /* also the chance of a copy, and of a delay of up to three seconds */
     uint64_t token;    /* the highest so far */
     int token_holder;
-    unsigned faults; /* of the checks; each is printed */
-    uint64_t digest; /* of all frames */
+    bool expects_two_leaders; /* the rig then follows the greatest token, and checks none */
+    unsigned faults;          /* of the checks; each is printed */
+    uint64_t digest;          /* of all frames */
 } Rig;
 
 /* The members are a, b, c and so on, and do not run yet. The first `seeds` are the seeds. */

@@ -393,6 +393,146 @@ test_foreign_files_are_refused(void)
     T_EQ(rig_free(rig), 0);
 }
 
+/* Most or all voters are wiped and run again. The members without a vote notice that nobody
+ * leads, although the member with the leader's name lives. */
+static void
+test_members_stop_naming_a_wiped_leader(void)
+{
+    for (int spares_leader = 0; spares_leader < 2; spares_leader++) {
+        Rig *rig = formed(5, 5);
+        int leader = rig_leader(rig);
+
+        for (int i = A; i <= C; i++) {
+            spares_leader &&i == leader ? (void)0 : rig_wipe(rig, i);
+        }
+        rig_start_all(rig);
+        rig_run(rig, 8 * S);
+
+        T_EQ(rig_leader(rig), NOBODY);
+        T_WAITS_FOR(rig, D, "the voters to elect a leader");
+        T_WAITS_FOR(rig, E, "the voters to elect a leader");
+        rig_kill(rig, E);
+        rig_start(rig, E);
+        rig_run(rig, S);
+        T_WAITS_FOR(rig, E, "the voters to elect a leader");
+        T_EQ(rig_free(rig), 0);
+    }
+}
+
+/* Of five members, three leaders in a row leave within a second. The other two have a leader.
+ */
+static void
+test_a_voter_that_leaves_is_replaced_at_once(void)
+{
+    Rig *rig = formed(5, 3);
+
+    for (int round = 0; round < 3; round++) {
+        T_EQ(count_voters(rig), 3);
+        rig_leave(rig, rig_leader(rig));
+        rig_run(rig, 200 * MS);
+        T_REQUIRE(rig_leader(rig) != NOBODY);
+    }
+    T_EQ(rig_free(rig), 0);
+}
+
+/* The seeds a, b and c are away until d, e and f have their votes, and are then wiped. */
+static Rig *
+outlived_seeds(void)
+{
+    Rig *rig = formed(6, 3);
+
+    for (int i = A; i <= C; i++) {
+        rig_wipe(rig, i);
+        rig_run(rig, 20 * S);
+    }
+    T_TRUE(rig_leader(rig) >= D);
+    return rig;
+}
+
+/* All seeds start without files, at any moment between two probes. They join the old group. */
+static void
+test_wiped_seeds_listen_before_they_found(void)
+{
+    for (int moment = 0; moment < 8; moment++) {
+        Rig *rig = outlived_seeds();
+        uint64_t token = rig->token;
+
+        rig_run(rig, 130 * MS * moment);
+        rig_start_all(rig);
+        rig_run(rig, 5 * S);
+
+        T_TRUE(rig_agrees(rig));
+        T_EQ(rig->token, token);
+        T_EQ(rig_free(rig), 0);
+    }
+}
+
+/* Behind a partition the wiped seeds cannot know of the old group, and found a second. Once the
+ * two have met, only the one with the greater token leads, even after a new partition. Wiping
+ * either side mends the group. */
+static void
+test_of_two_groups_that_meet_one_gives_way(void)
+{
+    for (int wiped = A; wiped <= D; wiped += D) {
+        Rig *rig = outlived_seeds();
+        int old = rig_leader(rig);
+
+        for (int round = 0; round < 3; round++) {
+            rig->members[A].side = rig->members[B].side = rig->members[C].side = round != 1;
+            rig_start_all(rig);
+            rig->expects_two_leaders = round < 2;
+            rig_run(rig, round == 1 ? 2 * S : 20 * S);
+            T_EQ(orr_group_token(rig->members[old].group, rig_now(rig, old)) != 0, round == 0);
+        }
+        T_TRUE(rig_leader(rig) != NOBODY && rig_leader(rig) <= C);
+        T_WAITS_FOR(rig, old,
+                    "an operator: the group was founded twice; stop and wipe all members that "
+                    "say this");
+
+        for (int i = A; i <= C; i++) {
+            rig->members[i].side = 0;
+            rig_wipe(rig, wiped + i);
+        }
+        rig->token = 0; /* The old group goes on with its own tokens. */
+        rig_start_all(rig);
+        T_TRUE(rig_await_agreement(rig, 10 * S));
+        T_EQ(rig_free(rig), 0);
+    }
+}
+
+/* A fourth process takes the name of each voter in turn. Both say so, nobody advises a wipe,
+ * and the voter keeps its name, also when the fourth process leaves. */
+static void
+test_a_second_process_with_a_name_gives_way(void)
+{
+    for (int first = A; first <= C; first++) {
+        Rig *rig = rig_new(4, 3, 1);
+        Member *other = &rig->members[(first + 1) % 3];
+        g_autofree char *reason = g_strdup_printf(
+            "a name of its own: the member at 10.0.0.%d:7000 has the same", first + 1);
+
+        for (int i = A; i <= C; i++) {
+            rig_start(rig, i);
+        }
+        T_REQUIRE(rig_await_agreement(rig, 5 * S));
+        rig->members[D].config.name = rig->members[first].name;
+        rig_start(rig, D);
+        rig_run(rig, 3 * S);
+        g_string_truncate(other->news, 0);
+        rig_run(rig, 20 * S);
+
+        T_WAITS_FOR(rig, D, reason);
+        T_TRUE(strstr(rig->members[D].traces->str, "wipe") == NULL);
+        T_TRUE(strstr(rig->members[first].traces->str, "10.0.0.4:7000 has the name") != NULL);
+        T_TRUE(status_of(rig, first).voter);
+        rig_leave(rig, D);
+        rig_run(rig, S);
+        T_STR_EQ(other->news->str, "");
+        T_TRUE(rig_agrees(rig));
+        T_EQ(rig_free(rig), 0);
+    }
+}
+
 static const Test tests[] = {
     TEST(test_all_usual_seeds_give_a_leader),
     TEST(test_seeds_may_leave_the_member_out),
@@ -409,6 +549,11 @@ static const Test tests[] = {
     TEST(test_a_shorter_timeout_waits_for_the_old_lease),
     TEST(test_a_leaving_leader_hands_over),
     TEST(test_foreign_files_are_refused),
+    TEST(test_members_stop_naming_a_wiped_leader),
+    TEST(test_a_voter_that_leaves_is_replaced_at_once),
+    TEST(test_wiped_seeds_listen_before_they_found),
+    TEST(test_of_two_groups_that_meet_one_gives_way),
+    TEST(test_a_second_process_with_a_name_gives_way),
 };
 
 T_MAIN("group_leader", tests)
