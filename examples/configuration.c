@@ -31,7 +31,7 @@ typedef struct Store {
 static void *create(const OrrAppConfig *app) {
     OrrRaftMember founders[ORR_RAFT_VOTERS_MAX];
     if (app->node_count > ORR_RAFT_VOTERS_MAX || app->index == app->node_count) {
-        return NULL;
+        return orr_app_refuse(app, "it needs at most 9 nodes, with this one among them");
     }
     for (size_t i = 0; i < app->node_count; i++) {
         founders[i] = (OrrRaftMember){.id = {{(uint8_t)(i + 1)}}, .address = app->nodes[i]};

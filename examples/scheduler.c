@@ -12,7 +12,8 @@ static void *create(const OrrAppConfig *app) {
     OrrGroupConfig config = orr_group_config(app->name, &app->address, app->seed);
     config.seeds = app->nodes;
     config.seed_count = app->node_count;
-    Scheduler *self = orr_group_config_fault(&config) ? NULL : calloc(1, sizeof *self);
+    const char *fault = orr_group_config_fault(&config);
+    Scheduler *self = fault ? orr_app_refuse(app, fault) : calloc(1, sizeof *self);
     if (self != NULL) {
         self->group = orr_group_new(&config);
     }

@@ -11,6 +11,64 @@ struct OrrObservations {
     const char *problem;
 };
 
+struct OrrAppFeedback {
+    char refusal[256];
+    GArray *was_read; /* of bool, by option */
+};
+
+OrrAppFeedback *
+orr_app_feedback_new(void)
+{
+    OrrAppFeedback *self = g_new0(OrrAppFeedback, 1);
+
+    self->was_read = g_array_new(FALSE, TRUE, sizeof(bool));
+    return self;
+}
+
+void
+orr_app_feedback_free(OrrAppFeedback *feedback)
+{
+    if (feedback != NULL) {
+        g_array_unref(feedback->was_read);
+        g_free(feedback);
+    }
+}
+
+const char *
+orr_app_feedback_refusal(const OrrAppFeedback *feedback)
+{
+    return feedback->refusal[0] != '\0' ? feedback->refusal : NULL;
+}
+
+bool
+orr_app_feedback_was_read(const OrrAppFeedback *feedback, size_t index)
+{
+    return index < feedback->was_read->len && g_array_index(feedback->was_read, bool, index);
+}
+
+void *
+orr_app_refuse(const OrrAppConfig *config, const char *reason)
+{
+    OrrAppFeedback *feedback = config->feedback;
+
+    if (feedback != NULL && reason != NULL) {
+        g_strlcpy(feedback->refusal, reason, sizeof feedback->refusal);
+        for (char *at = feedback->refusal; *at != '\0'; at++) {
+            *at = (char)(g_ascii_isprint(*at) ? *at : '?');
+        }
+    }
+    return NULL;
+}
+
+static void
+note_read(OrrAppFeedback *feedback, guint index)
+{
+    if (feedback != NULL) {
+        g_array_set_size(feedback->was_read, MAX(feedback->was_read->len, index + 1));
+        g_array_index(feedback->was_read, bool, index) = true;
+    }
+}
+
 const char *
 orr_app_option(const OrrAppConfig *config, const char *name, const char *otherwise)
 {
@@ -21,6 +79,7 @@ orr_app_option(const OrrAppConfig *config, const char *name, const char *otherwi
          option++) {
         if (strncmp(*option, name, size) == 0 && (*option)[size] == '=') {
             value = *option + size + 1;
+            note_read(config->feedback, (guint)(option - config->options));
         }
     }
     return value;

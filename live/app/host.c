@@ -190,7 +190,14 @@ boot(Host *self, const LiveOptions *options)
 
     self->instance = self->app->create(self->config);
     if (self->instance == NULL) {
-        fail(self, EX_USAGE, g_strdup("the program refuses its configuration; check --option"));
+        const char *reason = orr_app_feedback_refusal(self->config->feedback);
+
+        fail(self, EX_USAGE,
+             g_strconcat("the program refuses its configuration: ",
+                         reason != NULL ? reason
+                                        : "check --name, --nodes and --option; create() can "
+                                          "say why with orr_app_refuse()",
+                         NULL));
         return false;
     }
     if (!live_driver_open(&self->driver, options, NULL, &why) ||
@@ -207,6 +214,18 @@ boot(Host *self, const LiveOptions *options)
                              options->directory, orr_status_name(status)));
     }
     return self->why == NULL;
+}
+
+static void
+warn_of_unread_options(const OrrAppConfig *config)
+{
+    for (size_t i = 0; config->options[i] != NULL; i++) {
+        if (!orr_app_feedback_was_read(config->feedback, i)) {
+            live_log(LIVE_LOG_WARNING,
+                     "the program has not read the option %.*s at its start; check the name",
+                     (int)strcspn(config->options[i], "="), config->options[i]);
+        }
+    }
 }
 
 static void
@@ -250,6 +269,7 @@ run(Host *self, const LiveOptions *options)
     self->observe_timer = live_timer_new(loop, log_values, self);
     self->leave_timer = live_timer_new(loop, on_leave_timeout, self);
     if (boot(self, options)) {
+        warn_of_unread_options(self->config);
         serve(self);
     }
     if (self->instance != NULL) {
@@ -277,7 +297,9 @@ orr_host_main(const OrrApp *app, int argc, char **argv)
         fail(&self, EX_USAGE, g_strconcat(why, "; --help lists the options", NULL));
     } else if (arguments != NULL) {
         self.config = &arguments->config;
+        arguments->config.feedback = orr_app_feedback_new();
         run(&self, &arguments->options);
+        orr_app_feedback_free(arguments->config.feedback);
         live_app_arguments_free(arguments);
     }
     if (self.why != NULL) {

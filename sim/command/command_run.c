@@ -132,13 +132,17 @@ run_one(const char *path, const SimOptions *options, const SimOverrides *overrid
     exit_code = sim_run(scenario, &run, &result);
     if (run.output == SIM_OUTPUT_REPORT && run.verbosity >= 0 &&
         !sim_options_has(options, "seed") && scenario->seed_last > scenario->seed_first) {
+        g_autofree char *sweep = sim_file_command("sweep", path, overrides);
+
         printf("seeds     %" G_GUINT64_FORMAT "..%" G_GUINT64_FORMAT
-               " are in the file: `%s sweep %s` runs them all\n",
-               scenario->seed_first, scenario->seed_last, g_get_prgname(), path);
+               " are in the file: `%s` runs them all\n",
+               scenario->seed_first, scenario->seed_last, sweep);
     }
     if (run.output == SIM_OUTPUT_REPORT && run.verbosity >= 0 && scenario->variant_count > 1) {
-        printf("variant   %s is one of %u: `%s compare %s` shows them side by side\n",
-               scenario->variant, scenario->variant_count, g_get_prgname(), path);
+        g_autofree char *compare = sim_file_command("compare", path, overrides);
+
+        printf("variant   %s is one of %u: `%s` shows them side by side\n", scenario->variant,
+               scenario->variant_count, compare);
     }
     sim_run_result_clear(&result);
     sim_scenario_free(scenario);

@@ -124,6 +124,20 @@ print_values(FILE *out, const SimHost *host, const GPtrArray *names)
     fputc('\n', out);
 }
 
+/* A program that has failed may not have come to its options. */
+static void
+print_unread_options(FILE *out, const SimWorld *world)
+{
+    const char *const *options = world->scenario->app_options;
+
+    for (size_t i = 0; options[i] != NULL && !sim_app_has_failed(world); i++) {
+        if (!sim_app_has_read_option(world, i)) {
+            fprintf(out, "\nwarning: no node has read the option %.*s; check the name\n",
+                    (int)strcspn(options[i], "="), options[i]);
+        }
+    }
+}
+
 void
 sim_report_app_values(FILE *out, const SimWorld *world, OrrTime from_ns, OrrTime to_ns)
 {
@@ -145,6 +159,7 @@ sim_report_app_values(FILE *out, const SimWorld *world, OrrTime from_ns, OrrTime
     if (world->host_count > NODES_SHOWN) {
         fprintf(out, "  … and %u more nodes\n", world->host_count - NODES_SHOWN);
     }
+    print_unread_options(out, world);
 }
 
 void

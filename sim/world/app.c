@@ -100,6 +100,12 @@ sim_app_has_failed(const SimWorld *world)
     return world->app->has_failed;
 }
 
+bool
+sim_app_has_read_option(const SimWorld *world, size_t index)
+{
+    return orr_app_feedback_was_read(world->app->feedback, index);
+}
+
 /* Returns false if the program has failed, now or before. */
 static bool
 run(void (*function)(void *), Call *call, SimAppCall about)
@@ -157,7 +163,11 @@ sim_app_start(SimHost *host)
     if (failure != NULL) {
         fail(self, SIM_CHECK_APP_NO_CRASH, failure);
     } else if (node->instances[0] == NULL) {
-        sim_app_break(self, "it returned NULL; check `cluster.options`");
+        const char *reason = orr_app_feedback_refusal(self->feedback);
+
+        sim_app_break(self, reason != NULL ? reason
+                                           : "it returned NULL; check `cluster.options`, or "
+                                             "say why with orr_app_refuse()");
     } else if (call.problem != NULL) {
         fail_to_repeat(self, call.problem);
     }
@@ -463,6 +473,7 @@ configure(SimApp *self)
             .node_count = self->address_count,
             .index = host->spec->spare ? self->address_count : index++,
             .options = world->scenario->app_options,
+            .feedback = self->feedback,
         };
     }
 }
@@ -482,6 +493,7 @@ sim_app_new(SimWorld *world)
     self->replica_effects = orr_effects_new();
     self->observations[0] = orr_observations_new();
     self->observations[1] = orr_observations_new();
+    self->feedback = orr_app_feedback_new();
     configure(self);
     sim_app_values_init(self);
     sim_app_requests_init(self);
@@ -502,6 +514,7 @@ sim_app_free(SimApp *app)
     orr_observations_free(app->observations[0]);
     orr_observations_free(app->observations[1]);
     orr_effects_free(app->replica_effects);
+    orr_app_feedback_free(app->feedback);
     g_free(app->addresses);
     g_free(app->nodes);
     g_free(app);

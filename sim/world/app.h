@@ -41,6 +41,8 @@ bool sim_app_is_leaving(const SimHost *host);
 /* The node's deadline stays in the past. */
 void sim_app_on_spin(SimWorld *world, SimHost *host);
 bool sim_app_has_failed(const SimWorld *world);
+/* True if a node has asked for the scenario's option at `index`. */
+bool sim_app_has_read_option(const SimWorld *world, size_t index);
 
 /* ------- app_values.c: the values that nodes show */
 

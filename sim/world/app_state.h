@@ -31,6 +31,7 @@ struct SimApp {
     SimAppNode *nodes; /* by host */
     OrrAddress *addresses;
     size_t address_count;
+    OrrAppFeedback *feedback; /* of all nodes */
     OrrEffects *replica_effects;
     OrrObservations *observations[2];
     SimAppCall call;

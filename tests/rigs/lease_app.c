@@ -213,11 +213,14 @@ step(void *instance, OrrNow now, const OrrEvent *event, OrrEffects *out)
 static void *
 create(const OrrAppConfig *config)
 {
-    Node *self = NULL;
-
-    if (strcmp(orr_app_option(config, "bug", ""), "create") != 0) {
-        self = calloc(1, sizeof *self);
+    if (strcmp(orr_app_option(config, "bug", ""), "create") == 0) {
+        return NULL;
     }
+    if (strcmp(orr_app_option(config, "bug", ""), "reason") == 0) {
+        return orr_app_refuse(config, "the bug\tis unwelcome");
+    }
+    Node *self = calloc(1, sizeof *self);
+
     if (self != NULL) {
         self->config = config;
         self->rng = orr_rng_new(config->seed);

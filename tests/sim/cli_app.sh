@@ -53,6 +53,16 @@ expect 0 '^ok set bug=naive' naive "${app[@]}" lease.yaml
 expect 1 'never crashes \(step\(\) of n2 at event [0-9]+ .*seed 2: aborted' \
     sweep "${app[@]}" --set bug=abort --seeds 1..2 lease.yaml
 
+# The hints can be pasted.
+{ cat lease.yaml; echo 'seed: 1..2'; echo 'variants: {one: bug=none, other: bug=naive}'; } >hints.yaml
+expect 0 ' sweep --app lease.so hints.yaml. runs them all' run "${app[@]}" hints.yaml
+grep -q ' compare --app lease.so hints.yaml' out || complain "the hint for variants lacks --app"
+
+# The report has the reason for a refusal, and the options that the program has not read.
+expect 1 'create\(\) of n1 .*: the bug\?is unwelcome' run "${app[@]}" --set bug=reason lease.yaml
+expect 0 'no node has read the option bgu' run "${app[@]}" --set cluster.options.bgu=1 lease.yaml
+! grep 'has read the option bug' out || complain "the report warns of an option that was read"
+
 # A crash shrinks to the request that causes it.
 expect 1 'Run it: .* --app lease.so small.yaml' shrink "${app[@]}" --set bug=abort lease.yaml -o small.yaml
 [ "$(grep -c 'the request' small.yaml)" -eq 1 ] || { complain "more than one request is left:"; cat small.yaml; }

@@ -27,6 +27,8 @@
 
 ORR_BEGIN_DECLS
 
+typedef struct OrrAppFeedback OrrAppFeedback;
+
 /* The host lends this until it destroys the instance. Later releases may append fields. */
 typedef struct OrrAppConfig {
     const char *name;   /* of this node; the same after a restart */
@@ -39,6 +41,7 @@ typedef struct OrrAppConfig {
     size_t index;  /* of this node in `nodes`; node_count if it joins later */
     uint64_t seed; /* for orr_rng_new(); differs between nodes and between starts */
     const char *const *options; /* "NAME=VALUE", ended by NULL; see orr_app_option() */
+    OrrAppFeedback *feedback;   /* the host's; may be NULL */
 } OrrAppConfig;
 
 /* The values that a node shows to the checks of a scenario, and in the log of a real host. */
@@ -51,7 +54,8 @@ typedef struct OrrObservations OrrObservations;
 
 typedef struct OrrApp {
     uint32_t version; /* ORR_APP_VERSION */
-    /* Returns a new instance, or NULL if the configuration is not acceptable. */
+    /* Returns a new instance, or NULL if the configuration is not acceptable; see
+     * orr_app_refuse(). */
     void *(*create)(const OrrAppConfig *config);
     /* Frees the instance. The simulator also calls this when it kills a node. */
     void (*destroy)(void *self);
@@ -78,9 +82,13 @@ typedef struct OrrApp {
 extern ORR_API const OrrApp orr_app;
 
 /* The value of an option, or `otherwise` if it is not given. A scenario has options under
- * `cluster.options`, and a real host takes them as `--option NAME=VALUE`. */
+ * `cluster.options`, and a real host takes them as `--option NAME=VALUE`. Both hosts warn of
+ * an option that the program has not asked for. */
 ORR_API const char *orr_app_option(const OrrAppConfig *config, const char *name,
                                    const char *otherwise);
+/* For `create`: gives the host the reason for a refusal, of which it copies and prints 255
+ * bytes. Returns NULL, so that `create` can return the result. */
+ORR_API void *orr_app_refuse(const OrrAppConfig *config, const char *reason);
 /* Appends a line for the report of a simulation, or for the log of a real host. */
 ORR_API void orr_app_note(OrrEffects *out, const char *format, ...)
 #if defined(__GNUC__)
@@ -98,6 +106,15 @@ ORR_API void orr_observe(OrrObservations *out, const char *name, int64_t number)
 ORR_API void orr_observe_text(OrrObservations *out, const char *name, const char *text);
 
 /* The rest of this header is for hosts, and for tests that call a table themselves. */
+
+/* Collects the calls of orr_app_refuse() and orr_app_option(). Nodes with the same options may
+ * share one. */
+ORR_API OrrAppFeedback *orr_app_feedback_new(void);
+ORR_API void orr_app_feedback_free(OrrAppFeedback *feedback);
+/* The last reason, with `?` for bytes that are not printable ASCII; NULL if there is none. */
+ORR_API const char *orr_app_feedback_refusal(const OrrAppFeedback *feedback);
+/* True if the program has asked for the option at `index` of OrrAppConfig.options. */
+ORR_API bool orr_app_feedback_was_read(const OrrAppFeedback *feedback, size_t index);
 
 typedef struct OrrObserved {
     char name[ORR_OBSERVED_NAME_MAX + 1];
