@@ -80,7 +80,7 @@ if get_option('simulator')
     configuration: {'sources': meson.project_source_root()})
   install_subdir('scenarios', install_dir: get_option('datadir') / 'orrery')
   install_subdir('examples', install_dir: get_option('datadir') / 'orrery', exclude_files: '.clang-format')
-  install_data('docs/embedding.md', 'docs/apps.md', 'docs/raft.md', install_dir: get_option('datadir') / 'doc/orrery')
+  install_subdir('docs', install_dir: get_option('datadir') / 'doc/orrery', strip_directory: true)
 endif
 subdir('man')
 if get_option('tests')

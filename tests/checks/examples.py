@@ -85,6 +85,14 @@ def check_page() -> None:
     assert len(Path("scheduler.c").read_text().splitlines()) <= 50
 
 
+def check_links() -> None:
+    """The pages that the installed pages link to are installed, too."""
+    folder = Path(EXAMPLES).parents[1] / "doc/orrery"
+    for page in {folder / "embedding.md", *folder.glob("*.md")}:
+        for name in re.findall(r"\]\(([\w-]+\.md)", page.read_text()):
+            assert (folder / name).exists(), f"{page} links to {name}, which is not installed"
+
+
 def check_simulations() -> None:
     for name in "scheduler", "naive_scheduler", "configuration", "sharded":
         build("orrery", "-shared", "-fPIC", f"{name}.c", "-o", f"{name}.so")
@@ -108,6 +116,7 @@ def check_size() -> None:
     print(f"a static program with a group has {size} bytes of code and data")
     assert size < 300_000
     assert not re.search(r" orr_(keyspace|resp|node)_", run("nm", "static"))
+    run("cc", "-static", "poll_loop.c", "-o", "static", *run("pkg-config", "--static", "--cflags", "--libs", "orrery").split())
 
 
 def check_leader(program: str) -> None:
@@ -151,10 +160,13 @@ def main() -> None:
         shutil.copytree(EXAMPLES, work, dirs_exist_ok=True)
         os.chdir(work)
         check_page()
+        check_links()
         check_size()
         check_simulations()
         for name in "scheduler", "configuration", "sharded":
             build("orrery-host", f"{name}.c", "-o", name)
+        address = f"127.0.0.1:{free_port()}"
+        assert "without spaces" in run("./scheduler", "--listen", address, "--nodes", address, "--name", "a b", code=64)
         build("orrery", "poll_loop.c", "-o", "poll_loop")
         check_leader("scheduler")
         check_leader("poll_loop")

@@ -30,7 +30,7 @@ touch "$root"/etc/{passwd,group,shadow,gshadow}
 awk -v RS= -v ORS='\n\n' '!/^Package: (lib)?orrery/' /var/lib/dpkg/status >"$root/var/lib/dpkg/status"
 as_root=()
 [ "$(id -u)" -eq 0 ] || as_root=(fakeroot)
-packages() { "${as_root[@]}" dpkg --root="$root" --force-script-chrootless "$@" >"$work/log" 2>&1; }
+packages() { "${as_root[@]}" dpkg --root="$root" --force-script-chrootless --path-include='*' "$@" >"$work/log" 2>&1; }
 packages -i "$work"/packages/*.deb ||
     { grep -v 'files list file for package' "$work/log"; complain "they do not install"; exit 1; }
 grep -q '^orrery:' "$root/etc/passwd" || complain "nobody is there for nodes to run as"
