@@ -71,6 +71,7 @@ def has(text: str, *lines: str) -> None:
 def refused(code: int, message: str, *words: object) -> None:
     result = run("import", *words)
     check(result.returncode == code and message in result.stderr and not result.stdout, f"refused: {message}", result)
+    check(SECRET not in result.stderr, "the error shows no secret", result.stderr)
 
 
 def test_forms(nodes: str) -> None:
@@ -101,10 +102,33 @@ def test_verdicts(nodes: str, conf: str) -> None:
     check({line["server"] for line in variants} == {"simulated like Valkey 9"}, "the server is named")
 
 
+def test_omissions(nodes: str, conf: str) -> None:
+    """The user learns of nodes without a zone, and of snapshots that the simulation lacks."""
+    some = run("import", nodes, "--zones", "10.0.0.1=a,10.0.0.2=b,10.0.0.4=c")
+    for text in (some.stdout, some.stderr):
+        has(text, "survive the loss of every zone: n3 (10.0.0.3:7003), n6 (10.0.0.3:7006).")
+    check(not run("import", nodes, "--zones", ZONES).stderr and not run("import", nodes).stderr, "all zones or none give no warning")
+    has(imported(nodes, "--config", save("rdb.conf", "save 60 1\n")), "# `save` is left out", "6 of 6 nodes", "n1 at 10.0.0.1:7001, n2 at")
+    check("`save`" not in imported(nodes, "--config", conf), "nodes with a log need no snapshot")
+
+
+def test_passwords(nodes: str, conf: str) -> None:
+    url = f"redis://:{SECRET}@127.0.0.1:1"
+    for source in (url, f"rediss://app:{SECRET}@127.0.0.1/0", f"{SECRET}@127.0.0.1:1", f"app:{SECRET}@127.0.0.1:1",
+                   f"127.0.0.1:1,password={SECRET}", f"127.0.0.1:1:{SECRET}", f"{SECRET}:127.0.0.1:1"):
+        refused(64, "--password-file FILE or REDISCLI_AUTH", source)
+    for option in ("--config", "--zones", "--like"):
+        refused(64, "no argument may be a URL", nodes, option, url)
+    refused(65, "no line of CLUSTER NODES", conf)
+    refused(65, "cluster-node-timeout", nodes, "--config", save("joined.conf", f"cluster-node-timeout 5\rrequirepass {SECRET}\n"))
+
+
 def test_files() -> None:
     nodes, conf = save("nodes.txt", NODES), save("redis.conf", CONF.replace("\n", "\r\n"))
     test_forms(nodes)
     test_verdicts(nodes, conf)
+    test_omissions(nodes, conf)
+    test_passwords(nodes, conf)
     refused(65, "slot 5001 has no owner", save("part", NODES.replace(" 5001-10922", "")))
     refused(65, "bad.conf:2:1: cluster-node-timeout: `soon`", nodes, "--config", save("bad.conf", "port 1\ncluster-node-timeout soon"))
     refused(65, "no redis.conf", nodes, "--config", nodes)

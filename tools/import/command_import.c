@@ -125,6 +125,34 @@ import_file(const SimOptions *options, const char *path, GError **error)
                                                     : NULL;
 }
 
+static bool
+is_plain_address(const char *word)
+{
+    g_autofree char *host = NULL;
+    uint16_t port = 0;
+
+    return word[strspn(word, G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS ".-_:[]%")] == '\0' &&
+           sim_access_is_address(word) && sim_access_read_address(word, &host, &port, NULL);
+}
+
+/* URLs and connection strings carry passwords, so no message may quote one, and no name server
+ * may be asked for one. */
+static bool
+may_hold_password(const SimOptions *options, const char *source)
+{
+    for (const SimOption *row = sim_command_import_options; row->name != NULL; row++) {
+        char *const *values = sim_options_all(options, row->name);
+
+        for (size_t i = 0; values != NULL && values[i] != NULL; i++) {
+            if (strcmp(row->name, "password") != 0 && strstr(values[i], "://") != NULL) {
+                return true;
+            }
+        }
+    }
+    return strpbrk(source, ":@=") != NULL && !is_plain_address(source) &&
+           !g_file_test(source, G_FILE_TEST_EXISTS);
+}
+
 int
 sim_command_import(int count, char **words)
 {
@@ -140,6 +168,13 @@ sim_command_import(int count, char **words)
     if (given[0] == NULL || given[1] != NULL) {
         return sim_options_usage("import", "name one node as HOST:PORT, or one file with the "
                                            "output of CLUSTER NODES; - is standard input");
+    }
+    if (may_hold_password(options, given[0])) {
+        return sim_options_usage(
+            "import", "name a node as HOST:PORT, such as 127.0.0.1:7001 or [::1]:7001, or a "
+                      "file that exists; no argument may be a URL.\n"
+                      "Give a password by --password-file FILE or REDISCLI_AUTH, a user by "
+                      "--user, and TLS by --tls");
     }
     text = sim_plan_is_cluster(given[0]) ? import_cluster(options, given[0], &error)
                                          : import_file(options, given[0], &error);

@@ -1,5 +1,7 @@
 /* Writes an inventory as a scenario. */
+#include <problems.h>
 #include <rewrite.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "cli/text.h"
@@ -10,6 +12,7 @@
 #define NAME_SIZE_MAX 48u
 #define RATE_MIN 200u /* commands per second in the scenario */
 #define RATE_MAX 1000u
+#define ADDRESSES_PER_LINE 4u
 #define FAULT_AT_S 5
 #define RECOVERY_S 15
 
@@ -282,6 +285,69 @@ add_victims(GPtrArray *victims, const SimInventory *self, const GPtrArray *group
     }
 }
 
+/* The scenario would show such nodes as survivors of the loss of every zone. */
+static void
+warn_of_nodes_without_zone(SimInventory *self)
+{
+    g_autoptr(GString) names = g_string_new(NULL);
+    g_autofree char *visible = NULL;
+
+    for (guint i = 0; i < self->nodes->len; i++) {
+        const SimImportNode *node = sim_inventory_node(self, i);
+
+        if (node->zone == NULL) {
+            g_string_append_printf(names, "%sn%u (%s:%u)", names->len > 0 ? ", " : "", i + 1,
+                                   node->ip, node->entry->port);
+        }
+    }
+    if (names->len == 0) {
+        return;
+    }
+    g_string_prepend(names,
+                     "These nodes have no zone, so they survive the loss of every zone: ");
+    g_string_append(names, ". --zones NODE=ZONE,... gives them one.");
+    sim_inventory_note(self, "%s", names->str);
+    visible = config_visible(names->str);
+    fprintf(stderr, "warning: %s\n", visible);
+}
+
+/* Redis takes snapshots by default, so this holds with and without a line `save`. */
+static void
+note_snapshots(SimInventory *self)
+{
+    unsigned count = 0;
+
+    for (guint k = 0; k < self->rows->len; k++) {
+        const ConfigSetting *row = self->rows->pdata[k];
+
+        for (guint i = 0; strcmp(row->name, "appendonly") == 0 && i < self->nodes->len; i++) {
+            count += sim_inventory_node(self, i)->values[k] == 0;
+        }
+    }
+    if (count > 0) {
+        sim_inventory_note(
+            self,
+            "`save` is left out, because snapshots are not simulated: %u of %u nodes have "
+            "no append-only file, and come back empty after a crash.",
+            count, self->nodes->len);
+    }
+}
+
+/* The pages of a report read the addresses from this text. */
+static void
+write_source(GString *out, const SimInventory *self)
+{
+    g_string_append(out, "source: >-");
+    for (guint i = 0; i < self->nodes->len; i++) {
+        const SimImportNode *node = sim_inventory_node(self, i);
+        g_autofree char *ip = g_strescape(node->ip, NULL);
+
+        g_string_append_printf(out, "%sn%u at %s:%u%s",
+                               i % ADDRESSES_PER_LINE == 0 ? "\n  " : " ", i + 1, ip,
+                               node->entry->port, i + 1 < self->nodes->len ? "," : "\n");
+    }
+}
+
 static GPtrArray *
 victims_of(SimInventory *self, const GPtrArray *zones, const GPtrArray *hosts)
 {
@@ -293,6 +359,9 @@ victims_of(SimInventory *self, const GPtrArray *zones, const GPtrArray *hosts)
         sim_inventory_note(self, "No node names its zone; --zones NODE=ZONE,... does.");
     } else if (zones->len == 1) {
         sim_inventory_note(self, "There is only one zone.");
+    }
+    if (zones->len > 0) {
+        warn_of_nodes_without_zone(self);
     }
     if (hosts->len == 1) {
         sim_inventory_note(self,
@@ -360,12 +429,15 @@ sim_inventory_scenario(SimInventory *self, const char *source)
     write_groups(cluster, "hosts", hosts);
     write_groups(cluster, "zones", zones);
     patience_s = 2 * write_settings(cluster, self) / ORR_NS_PER_S + 6;
+    note_snapshots(self);
     for (guint i = 0; i < self->notes->len; i++) {
         write_comment(out, self->notes->pdata[i]);
     }
     g_string_append_printf(
-        out, "scenario: %s\nversion: 1\nlike: %s\nseed: 1..100\nrun: " SIM_I64 "s\n%s", quoted,
-        config_like_words[self->like], FAULT_AT_S + patience_s + 3 + RECOVERY_S, cluster->str);
+        out, "scenario: %s\nversion: 1\nlike: %s\nseed: 1..100\nrun: " SIM_I64 "s\n", quoted,
+        config_like_words[self->like], FAULT_AT_S + patience_s + 3 + RECOVERY_S);
+    write_source(out, self);
+    g_string_append(out, cluster->str);
     write_workload(out, self);
     write_faults(out, victims, patience_s);
     return g_string_free(out, FALSE);

@@ -95,7 +95,9 @@ take_line(SimInventory *self, const char *key, const char *words)
 {
     g_autofree char *unquoted = config_redis_unquote(words);
     g_autofree char *value = g_ascii_strdown(unquoted, -1); /* Redis ignores the case */
-    g_autofree char *shown = config_brief(unquoted);
+    /* If a line end is missing, the rest of the line may be a `requirepass`. */
+    g_autofree char *first = g_strndup(unquoted, strcspn(unquoted, " \t\r"));
+    g_autofree char *shown = config_brief(first);
     g_autofree char *why = NULL;
     int64_t number = 0;
     guint index = 0;
@@ -108,7 +110,8 @@ take_line(SimInventory *self, const char *key, const char *words)
         return NULL;
     }
     if (!config_setting_read_as(row_of(key), key, value, &number, &why)) {
-        return g_strdup_printf("%s: `%s` %s", key, shown, why);
+        return g_strdup_printf("%s: `%s%s` %s", key, shown,
+                               strcmp(first, unquoted) != 0 ? " ..." : "", why);
     }
     for (guint i = 0; i < self->nodes->len; i++) {
         SimImportNode *node = sim_inventory_node(self, i);
