@@ -187,6 +187,10 @@ sim_command_run(int count, char **words)
     for (char **path = paths; *path != NULL && !sim_live_interrupted(); path++) {
         worst = sim_exit_worse(worst, run_one(*path, options, &overrides, run));
     }
+    if (sim_live_interrupted()) {
+        fputs("orrery run: interrupted; the servers are stopped, and nothing is judged\n",
+              stderr);
+    }
     if (fflush(stdout) != 0 || ferror(stdout) != 0) {
         return SIM_EXIT_IO;
     }

@@ -138,11 +138,13 @@ def test_nothing_is_left(kind: str, number: signal.Signals) -> None:
         (work / "tmp").mkdir()
         (work / "long.yaml").write_text(SMALL.format(run="200s") + "timeline:\n  - 0s: pause n2\n")
         words = command(peers.find(kind), "--with", "setsid sh -c 'touch begun; sleep 300' & sleep 300", "long.yaml")
-        with subprocess.Popen([os.path.abspath(words[0]), *words[1:]], cwd=work, stdout=subprocess.DEVNULL,
+        with subprocess.Popen([os.path.abspath(words[0]), *words[1:]], cwd=work, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE,
                               env={**os.environ, "TMPDIR": str(work / "tmp")}) as runner:
             begun = wait_for((work / "begun").exists, 100)
             count = len(processes_in(str(work)))
             runner.send_signal(number)
+            errors = runner.communicate(timeout=100)[1]
+        assert (b"interrupted" in errors) == (number == signal.SIGINT), errors
         assert begun and count >= 7, count
         assert wait_for(lambda: not processes_in(str(work)), 20), processes_in(str(work))
         assert not list((work / "tmp").iterdir())
