@@ -12,6 +12,7 @@
 struct SimSeedsPage {
     const char *kind;
     const char *missing;
+    char *source;      /* of the scenario, if all groups have the same; or NULL */
     GPtrArray *groups; /* of Written */
     uint64_t seed_count;
     uint64_t failed_count;
@@ -190,6 +191,7 @@ write_cause(const void *context, size_t index, GString *json)
     cli_json_bool(json, "crashed", first->signal != 0);
     sim_page_text(json, "check", culprit != NULL ? culprit->text : "");
     sim_page_text(json, "note", note_of(first));
+    sim_page_add_outage(json, &first->harm);
     cli_json_uint(json, "count", seeds->len);
     add_repeat(json, "repeat", "run", group, first);
     add_repeat(json, "shrink", "shrink", group, first);
@@ -231,6 +233,40 @@ add_success(GString *json, const GPtrArray *seeds)
     cli_json_end_array(json);
 }
 
+static void
+add_harm(GString *json, const GPtrArray *seeds)
+{
+    g_autoptr(GArray) outages = g_array_new(FALSE, FALSE, sizeof(int64_t));
+    g_autoptr(GArray) losses = g_array_new(FALSE, FALSE, sizeof(int64_t));
+    unsigned ends[SIM_OUTAGE_ENDLESS + 1] = {0};
+
+    for (guint i = 0; i < seeds->len; i++) {
+        const SimSweepSeed *seed = seeds->pdata[i];
+
+        if (seed->signal == 0 && seed->harm.outage_ns >= 0) {
+            g_array_append_val(outages, seed->harm.outage_ns);
+            ends[seed->harm.end]++;
+        }
+        if (seed->signal == 0 && seed->harm.lost >= 0) {
+            g_array_append_val(losses, seed->harm.lost);
+        }
+    }
+    add_quantiles(json, "outages", outages, 3);
+    add_quantiles(json, "losses", losses, 3);
+    cli_json_uint(json, "noFailover", ends[SIM_OUTAGE_RETURN] + ends[SIM_OUTAGE_ENDLESS]);
+    cli_json_uint(json, "lateFailover", ends[SIM_OUTAGE_LATE_FAILOVER]);
+}
+
+static void
+add_sets(GString *json, const SimOverrides *overrides)
+{
+    cli_json_array(json, "sets");
+    for (unsigned i = 0; i < overrides->set_count; i++) {
+        sim_page_text(json, NULL, overrides->sets[i]);
+    }
+    cli_json_end_array(json);
+}
+
 void
 sim_seeds_page_add(SimSeedsPage *self, const char *name, const SimScenario *scenario,
                    const SimOverrides *overrides, const GPtrArray *seeds)
@@ -256,7 +292,8 @@ sim_seeds_page_add(SimSeedsPage *self, const char *name, const SimScenario *scen
     group.causes = find_causes(&group);
     causes.count = group.causes->len;
     sim_page_text(json, "name", scenario->name);
-    sim_page_text(json, "variant", name);
+    sim_page_text(json, "variant", name != NULL ? name : scenario->variant);
+    add_sets(json, overrides);
     sim_page_text(json, "path", scenario->path);
     sim_page_text(json, "server", sim_scenario_server(scenario));
     cli_json_int(json, "end", scenario->run_ns / 1000);
@@ -269,9 +306,15 @@ sim_seeds_page_add(SimSeedsPage *self, const char *name, const SimScenario *scen
     sim_page_list(json, &checks, &group);
     sim_page_list(json, &causes, &group);
     add_success(json, seeds);
+    add_harm(json, seeds);
     cli_json_end_object(json);
     g_ptr_array_unref(group.causes);
     *written = (Written){failed > 0, g_string_free(json, FALSE)};
+    if (self->groups->len == 0) {
+        self->source = g_strdup(scenario->source);
+    } else if (g_strcmp0(self->source, scenario->source) != 0) {
+        g_clear_pointer(&self->source, g_free);
+    }
     g_ptr_array_add(self->groups, written);
     self->seed_count += seeds->len;
     self->failed_count += failed;
@@ -308,11 +351,13 @@ sim_seeds_page_finish(SimSeedsPage *self, SimPageFiles *files, int exit_code)
         cli_json_uint(json, "seeds", self->seed_count);
         cli_json_uint(json, "failed", self->failed_count);
         cli_json_uint(json, "failedGroups", self->failed_group_count);
+        sim_page_addresses(json, self->source);
         sim_page_list(json, &list, self);
         exit_code = sim_page_finish(files, json) ? exit_code : SIM_EXIT_IO;
     }
     sim_page_drop(files);
     g_ptr_array_unref(self->groups);
+    g_free(self->source);
     g_free(self);
     return exit_code;
 }

@@ -15,7 +15,7 @@ typedef struct SimSeedsPage SimSeedsPage;
 /* `kind` is "sweep" or "compare". `missing` is as in SimParts; both are borrowed. */
 SimSeedsPage *sim_seeds_page_new(const char *kind, const char *missing);
 /* Adds a scenario or a variant with its seeds, which are SimSweepSeed. `name` is that of the
- * variant, or NULL. Nothing is borrowed beyond the call. */
+ * variant, or NULL for the scenario's own. Nothing is borrowed beyond the call. */
 void sim_seeds_page_add(SimSeedsPage *self, const char *name, const SimScenario *scenario,
                         const SimOverrides *overrides, const GPtrArray *seeds);
 /* Writes the page if it has a scenario, closes the files, and frees `self`. `exit_code` is that

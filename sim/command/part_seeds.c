@@ -7,8 +7,9 @@
 #define TEXTS "expectations"
 
 /* A seed's value is a GVariant in Base64: exit code, signal, digest, virtual time, events,
- * real time, success, note, and for each expectation its verdict, unit, value and time. */
-#define SEED_TYPE "(iitxtdayaya(yymxx))"
+ * real time, success, harm, note, and for each expectation its verdict, unit, value and time.
+ */
+#define SEED_TYPE "(iitxtday(xxybay)aya(yymxx))"
 
 static char *
 group_of(unsigned file)
@@ -29,10 +30,11 @@ pack(const SimSweepSeed *seed)
                               value->value, value->at_ns);
     }
     return g_variant_ref_sink(g_variant_new(
-        "(iitxtd@ay^aya(yymxx))", seed->exit_code, seed->signal, seed->digest, seed->virtual_ns,
-        seed->events, seed->real_s,
+        "(iitxtd@ay(xxyb^ay)^aya(yymxx))", seed->exit_code, seed->signal, seed->digest,
+        seed->virtual_ns, seed->events, seed->real_s,
         g_variant_new_fixed_array(G_VARIANT_TYPE_BYTE, seed->success, sizeof seed->success, 1),
-        seed->note != NULL ? seed->note : "", &values));
+        seed->harm.lost, seed->harm.outage_ns, seed->harm.end, seed->harm.down,
+        seed->harm.reason, seed->note != NULL ? seed->note : "", &values));
 }
 
 static void
@@ -105,10 +107,17 @@ unpack(GVariant *packed, char *const *texts)
     SimSweepSeed *seed = g_new0(SimSweepSeed, 1);
     g_autoptr(GVariant) success = NULL;
     g_autoptr(GVariant) values = NULL;
+    const char *reason = NULL;
+    gboolean down = FALSE;
+    guchar end = 0;
 
-    g_variant_get(packed, "(iitxtd@ay^ay@a(yymxx))", &seed->exit_code, &seed->signal,
+    g_variant_get(packed, "(iitxtd@ay(xxyb^&ay)^ay@a(yymxx))", &seed->exit_code, &seed->signal,
                   &seed->digest, &seed->virtual_ns, &seed->events, &seed->real_s, &success,
-                  &seed->note, &values);
+                  &seed->harm.lost, &seed->harm.outage_ns, &end, &down, &reason, &seed->note,
+                  &values);
+    seed->harm.end = (SimOutageEnd)MIN(end, SIM_OUTAGE_ENDLESS);
+    seed->harm.down = down;
+    g_strlcpy(seed->harm.reason, reason, sizeof seed->harm.reason);
     if (g_variant_get_size(success) == sizeof seed->success) {
         g_variant_store(success, seed->success);
     }

@@ -131,6 +131,7 @@ fill_result(SimWorld *world, SimRunResult *result)
     result->virtual_ns = world->now_ns;
     result->events = world->events;
     sim_page_success(world, result->success);
+    result->harm = sim_page_harm(world);
     result->measured_count = (unsigned)count;
     result->measured = g_new0(SimMeasured, MAX(count, 1));
     for (size_t i = 0; i < count; i++) {

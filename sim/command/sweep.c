@@ -23,6 +23,7 @@ typedef struct Header {
     uint8_t success[SIM_SUCCESS_STEPS];
     uint32_t value_count;
     uint32_t note_size;
+    SimHarm harm;
 } Header;
 
 typedef struct Child {
@@ -142,6 +143,7 @@ run_child(const SimScenario *scenario, uint64_t seed, int fd)
     header.events = result.events;
     header.real_s = result.real_s;
     memcpy(header.success, result.success, sizeof header.success);
+    header.harm = result.harm;
     header.value_count = result.measured_count;
     header.note_size = (uint32_t)MIN(strlen(note), NOTE_MAX);
     write_all(fd, &header, sizeof header);
@@ -234,6 +236,7 @@ decode(const GByteArray *bytes, size_t result_size)
     seed->events = header.events;
     seed->real_s = header.real_s;
     memcpy(seed->success, header.success, sizeof seed->success);
+    seed->harm = header.harm;
     seed->value_count = header.value_count;
     seed->values = g_malloc0(values + 1);
     memcpy(seed->values, bytes->data + sizeof header, values);

@@ -32,6 +32,7 @@ typedef struct SimSweepSeed {
     uint64_t events;
     double real_s;
     uint8_t success[SIM_SUCCESS_STEPS]; /* as in SimRunResult */
+    SimHarm harm;
     SimSweepValue
         *values; /* one for each expectation, as sim_run() tells; NULL after a signal */
     unsigned value_count;

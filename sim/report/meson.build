@@ -3,6 +3,7 @@ sim_sources += files(
   'beliefs.c',
   'page.c',
   'page_clients.c',
+  'page_harm.c',
   'page_run.c',
   'picture_diagram.c',
   'picture_trace.c',
@@ -18,7 +19,7 @@ sim_sources += files(
 # Each script comes after those that it imports.
 page_files = []
 foreach name : ['page.html', 'page.css', 'run.css', 'tables.css', 'narrow.css',
-                'dom.js', 'format.js', 'model.js', 'summary.js', 'shapes.js',
+                'dom.js', 'format.js', 'harm.js', 'model.js', 'summary.js', 'shapes.js',
                 'service_lanes.js', 'client_lanes.js', 'node_lanes.js', 'lanes.js', 'timeline.js', 'moment.js',
                 'run.js', 'causes.js', 'seeds.js', 'hunt.js', 'main.js']
   page_files += files('page' / name)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #define TEXT_MAX_CHARACTERS 4000
+#define ADDRESSES_BUDGET_BYTES 30000u
 
 static bool
 open_file(SimFile **file, const char *path)
@@ -202,4 +203,32 @@ sim_page_list(GString *json, const SimPageList *list, const void *context)
     }
     cli_json_end_array(json);
     cli_json_end_object(json);
+}
+
+static void
+write_address(const void *context, size_t index, GString *json)
+{
+    char *const *pair = ((const GPtrArray *)context)->pdata[index];
+
+    cli_json_array(json, NULL);
+    sim_page_text(json, NULL, pair[1]);
+    sim_page_text(json, NULL, pair[2]);
+    cli_json_end_array(json);
+}
+
+void
+sim_page_addresses(GString *json, const char *source)
+{
+    g_autoptr(GRegex) regex =
+        g_regex_new("(?:^|, )([^ ,]+) at ([^ ,]+:[0-9]+)(?=,|$)", G_REGEX_RAW, 0, NULL);
+    g_autoptr(GPtrArray) pairs = g_ptr_array_new_with_free_func((GDestroyNotify)g_strfreev);
+    g_autoptr(GMatchInfo) match = NULL;
+    SimPageList list = {"addresses", 0, ADDRESSES_BUDGET_BYTES, NULL, write_address};
+
+    for (g_regex_match(regex, source != NULL ? source : "", 0, &match);
+         g_match_info_matches(match); g_match_info_next(match, NULL)) {
+        g_ptr_array_add(pairs, g_match_info_fetch_all(match));
+    }
+    list.count = pairs->len;
+    sim_page_list(json, &list, pairs);
 }

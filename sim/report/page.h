@@ -58,6 +58,10 @@ typedef struct SimPageList {
 /* Adds {"items": [...], "omitted": N}. The items keep their order. */
 void sim_page_list(GString *json, const SimPageList *list, const void *context);
 
+/* Adds the addresses of the real nodes, which `orrery import` writes into the `source` of a
+ * scenario as "n1 at 10.0.0.1:6379". `source` may be NULL. */
+void sim_page_addresses(GString *json, const char *source);
+
 /* page_run.c: the page of a run that has ended. */
 GString *sim_page_of_run(SimWorld *world, const SimBeliefs *beliefs,
                          const SimReportFacts *facts);
@@ -65,5 +69,8 @@ GString *sim_page_of_run(SimWorld *world, const SimBeliefs *beliefs,
 void sim_page_add_clients(GString *json, const SimWorld *world);
 /* Fills SimRunResult.success. */
 void sim_page_success(const SimWorld *world, uint8_t success[SIM_SUCCESS_STEPS]);
+/* page_harm.c: the longest outage and the lost writes of a run that has ended. */
+SimHarm sim_page_harm(const SimWorld *world);
+void sim_page_add_outage(GString *json, const SimHarm *harm);
 
 #endif

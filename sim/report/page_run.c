@@ -399,6 +399,9 @@ sim_page_of_run(SimWorld *world, const SimBeliefs *beliefs, const SimReportFacts
     cli_json_uint(json, "lost", losses->lost);
     cli_json_uint(json, "lostInLedger", losses->lost_in_ledger);
     cli_json_uint(json, "keysUnknown", losses->keys_unknown);
+    cli_json_bool(json, "ledger", sim_report_has_ledger(world));
+    sim_page_add_outage(json, &facts->result->harm);
+    sim_page_addresses(json, world->scenario->source);
     add_names(json, world);
     add_lists(json, world);
     sim_page_add_clients(json, world);

@@ -108,6 +108,13 @@ sim_report_server(const SimWorld *world)
                                : sim_scenario_server(world->scenario);
 }
 
+bool
+sim_report_has_ledger(const SimWorld *world)
+{
+    return world->live != NULL ? sim_live_is_orreryd(world->live)
+                               : world->scenario->settings.like == ORR_LIKE_ORRERYD;
+}
+
 void
 sim_report_setup(FILE *out, const SimWorld *world)
 {

@@ -27,6 +27,8 @@ const char *sim_report_server(const SimWorld *world);
 void sim_report_setup(FILE *out, const SimWorld *world);
 /* True if the file has expectations of its own. */
 bool sim_report_expects(const SimScenario *scenario);
+/* Valkey and Redis keep no ledger of lost writes, be they real or simulated. */
+bool sim_report_has_ledger(const SimWorld *world);
 /* The note of a failed check, with `#` for its names and numbers; owned by the caller. */
 char *sim_report_note_pattern(const SimScenario *scenario, const char *note);
 /* report_app.c: the parts for a user's program. */

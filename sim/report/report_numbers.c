@@ -48,11 +48,13 @@ print_writes(FILE *out, const SimWorld *world)
     const SimTally *tally = sim_judge_tally(world);
     const SimLosses *losses = &tally->losses;
 
-    fprintf(out,
-            "  writes       %" PRIu64 " acknowledged, %" PRIu64 " lost, %" PRIu64
-            " of them in the ledger (%zu lines)\n",
-            losses->acknowledged, losses->lost, losses->lost_in_ledger,
-            sim_history_ledger_count(world->history));
+    fprintf(out, "  writes       %" PRIu64 " acknowledged, %" PRIu64 " lost",
+            losses->acknowledged, losses->lost);
+    if (sim_report_has_ledger(world)) {
+        fprintf(out, ", %" PRIu64 " of them in the ledger (%zu lines)", losses->lost_in_ledger,
+                sim_history_ledger_count(world->history));
+    }
+    fputc('\n', out);
     if (losses->ambiguous + losses->returned + losses->keys_corrupt + losses->keys_unknown >
         0) {
         fprintf(out,

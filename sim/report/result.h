@@ -30,6 +30,23 @@ typedef struct SimRunOptions {
 #define SIM_SUCCESS_STEPS 120u
 #define SIM_SUCCESS_UNKNOWN UINT8_MAX
 
+typedef enum SimOutageEnd {
+    SIM_OUTAGE_NONE,          /* No shard was without service. */
+    SIM_OUTAGE_FAILOVER,      /* Another node took over. */
+    SIM_OUTAGE_LATE_FAILOVER, /* Another node took over, but only after the fault had ended. */
+    SIM_OUTAGE_RETURN,        /* The same node served again. */
+    SIM_OUTAGE_ENDLESS,       /* No node served again. */
+} SimOutageEnd;
+
+/* The longest outage of a shard, and the lost writes. */
+typedef struct SimHarm {
+    int64_t lost;      /* It is -1 if no write was acknowledged. */
+    OrrTime outage_ns; /* It is -1 if service does not depend on primaries. */
+    SimOutageEnd end;
+    bool down;        /* A check failed during an outage that no failover ended in time. */
+    char reason[200]; /* A node's own words for the wait in such an outage, or empty. */
+} SimHarm;
+
 typedef struct SimRunResult {
     int exit_code; /* 0, 1, 2, 3 or 74 */
     uint64_t seed;
@@ -41,6 +58,7 @@ typedef struct SimRunResult {
     unsigned measured_count;
     /* The percentage of operations that succeeded in each of these equal parts of the run. */
     uint8_t success[SIM_SUCCESS_STEPS];
+    SimHarm harm;
 } SimRunResult;
 
 #endif

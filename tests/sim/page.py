@@ -46,6 +46,11 @@ cluster: {nodes: n1..n32, shards: 16 x 1 primary + 1 replica}
 timeline:
   - 500ms: kill n7
 """
+# Zone a has two of the three primaries.
+NODES = "".join(f"{str(i) * 40} 10.0.0.{i}:7000@17000 {role} 0 0 1 connected {slots}\n" for i, role, slots in [
+    (1, "master -", "0-5000"), (2, "master -", "5001-10000"), (3, "master -", "10001-16383"),
+    (4, f"slave {'1' * 40}", ""), (5, f"slave {'2' * 40}", ""), (6, f"slave {'3' * 40}", "")])
+ZONES = ",".join(f"10.0.0.{i}={zone}" for i, zone in enumerate("aabbcc", 1))
 PROGRAM = """
 version: 1
 run: 10s
@@ -173,6 +178,43 @@ def test_many_runs(page):
     check(text(page, ".coverage tbody tr").count("|") > 10, "and its coverage")
 
 
+def test_imported(page):
+    """The pages of an imported cluster tell an outage from a failover, and show the writes that a variant loses although it holds."""
+    pathlib.Path("nodes").write_text(NODES)
+    pathlib.Path("valkey.conf").write_text("cluster-node-timeout 1000\nappendonly yes\n")
+    scenario = orrery("import", "nodes", "--config", "valkey.conf", "--zones", ZONES).stdout
+    pathlib.Path("mine.yaml").write_text(re.sub(r"  (\w+-host|\w+-zone-c|isolate-zone-a|lose-zone-b).*: timeline.*\n", "", scenario))
+    why = "waits: no majority of the voters"
+
+    def open_imported(path):
+        open_page(page, path, size=(1280, 900))
+        check("simulated like Valkey 9" in text(page, ".title"), f"{path} names the server", text(page, ".title"))
+        check("n4 10.0.0.4:7000" in text(page, ".addresses li"), "and the real nodes")
+        check(text(page, "h1 .badge") == "Down" and "failover time" not in text(page, "main"), "an outage is no failover", text(page, "main"))
+        check(all(words in text(page, ".verdict") for words in ("requests failed", "no failover ended that", why)), "the top says why", text(page, ".verdict"))
+
+    cells = [json.loads(line) for line in orrery("compare", "mine.yaml", "--seeds", "1..1", "--html", "mine.html", "--json").stdout.splitlines()]
+    lost = [cell["p50"] for cell in cells if cell.get("text") == "writes lost"][1]
+    open_imported("mine.html")
+    check(text(page, ".overview .badge") == "Down|Held", "each variant has a verdict", text(page, ".overview .badge"))
+    check(re.fullmatch(r"[\d.]+ sno failover\|[\d.]+ s", text(page, ".outage")), "its time without service", text(page, ".outage"))
+    check(lost > 0 and text(page, ".losses").endswith(f"|{lost}"), "and its lost writes", text(page, ".losses"), lost)
+
+    words = ["mine.yaml", "--set", "variant=lose-zone-a", "--set", "run=25s"]
+    report = orrery("run", *words, "--html", "down.html").stdout
+    check(" lost\n" in report and "ledger" not in report, "Valkey has no ledger", report)
+    open_imported("down.html")
+    marks = page.execute_script("return [...document.querySelectorAll('tr')].filter(e => e.textContent.includes('time without service'))"
+                                ".map(e => e.querySelectorAll('.mark').length)")
+    check(marks == [0] and "ledger" not in text(page, "main"), "a measure has no tick", marks)
+
+    orrery("sweep", *words, "--seeds", "1..1", "--part", "1.part", "--html", "swept.html")
+    orrery("merge", "1.part", "--html", "merged.html")
+    for path in ("swept.html", "merged.html"):
+        open_imported(path)
+        check(text(page, ".title strong").endswith(": lose-zone-a") and "--set run=25s" in text(page, ".title"), "it names variant and changes")
+
+
 def test_program(page):
     pathlib.Path("program.yaml").write_text(PROGRAM)
     orrery("run", *APP, "program.yaml", "--html", "program.html")
@@ -194,6 +236,7 @@ def main():
         test_outage(page)
         test_large_cluster(page)
         test_many_runs(page)
+        test_imported(page)
         test_program(page)
         check(not browser.errors(page), "no script has failed")
     finish()

@@ -1,10 +1,11 @@
 // The failures of many runs, grouped by cause.
 import { badge, command, html } from "./dom.js";
 import { count, instant, plural } from "./format.js";
+import { outageWords, plainNote, verdictBadge } from "./harm.js";
 
 /** @param {Cause} cause */
 export function causeText(cause) {
-    return cause.note || cause.check || "no check names a reason";
+    return plainNote(cause.note) || cause.check || "no check names a reason";
 }
 
 /**
@@ -39,12 +40,13 @@ export function causeCard(cause, runs, origin) {
             html(
                 "h3",
                 "",
-                badge(cause.exitCode, cause.crashed ? "Crashed" : undefined),
+                cause.crashed ? badge(cause.exitCode, "Crashed") : verdictBadge(cause.exitCode, cause.outage),
                 " ",
                 origin && `${origin}: `,
                 cause.check || causeText(cause),
             ),
-            cause.check && cause.note && html("p", "", `Seed ${cause.seeds[0]}: ${cause.note}`),
+            cause.check && cause.note && html("p", "", `Seed ${cause.seeds[0]}: ${plainNote(cause.note)}`),
+            cause.outage?.down && html("p", "", outageWords(cause.outage)),
             (cause.count > 1 || when || !cause.check) &&
                 html(
                     "p",

@@ -1,4 +1,5 @@
 // Derives from the records of a run who served when, and what a node believed at a moment.
+import { plainNote } from "./harm.js";
 
 // These are the values of SimProcess, OrrRole and OrrMemberState, and the flags of beliefs.c.
 export const PROCESS = { absent: 0, running: 1, paused: 2, dead: 3, off: 4 };
@@ -117,6 +118,8 @@ function servicesOf(shard, episodes, struck, states, end, isValue) {
 export function modelOf(data) {
     // The name of a line of the timeline says nothing to a reader.
     for (const fault of data.faults.items) fault.text = fault.text.replace(/ as [\w-]+$/, "");
+    for (const check of data.checks.items) check.note = plainNote(check.note);
+    for (const line of data.lines.items) if (line[1] === "check") line[2] = plainNote(line[2]);
     const states = data.beliefs.map((beliefs) => statesOf(beliefs.own, data.end));
     const tagged = states.flatMap((own, node) => own.map((state) => ({ ...state, node })));
     const { items, omitted } = data.episodes;

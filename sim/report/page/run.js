@@ -1,6 +1,7 @@
 // The page of one run.
 import { button, command, html, mark, omitted, section, table } from "./dom.js";
 import { count, instant, quantity } from "./format.js";
+import { addressesSection, checkName, outageWords } from "./harm.js";
 import { modelOf, nodeName } from "./model.js";
 import { eventRow, momentPanel } from "./moment.js";
 import { focusOf, linkTo, summaryOf } from "./summary.js";
@@ -19,7 +20,7 @@ function checksSection(data) {
             html(
                 "div",
                 "",
-                check.text,
+                checkName(check, outageWords(data.outage) !== ""),
                 check.verdict !== "held" && html("div", "quiet", check.unseen && "Not checked: ", check.note),
             ),
             check.value !== undefined && html("span", "nowrap", quantity(check.value, check.unit ?? "count")),
@@ -60,10 +61,15 @@ function lossesSection(run) {
         linkTo(loss.at, instant(loss.at)),
         html("code", "", `${loss.operation} ${loss.key}`),
         nodeName(run, loss.node),
-        loss.listed ? "yes" : "no",
+        data.ledger && (loss.listed ? "yes" : "no"),
     ]);
-    const words = `${count(data.lost)} of ${count(data.acknowledged)} acknowledged writes are gone; a loss ledger lists ${count(data.lostInLedger)} of them.`;
-    const list = html("div", "log", table(["acknowledged", "write", "by", "in a ledger"], rows));
+    const listed = data.ledger ? `; a loss ledger lists ${count(data.lostInLedger)} of them` : "";
+    const words = `${count(data.lost)} of ${count(data.acknowledged)} acknowledged writes are gone${listed}.`;
+    const list = html(
+        "div",
+        "log",
+        table(["acknowledged", "write", "by", data.ledger ? "in a ledger" : ""], rows),
+    );
     return section(
         "Lost writes",
         html("div", "card", html("p", "", words), list, omitted(data.losses.omitted, "writes")),
@@ -78,7 +84,7 @@ function aboutSection(data) {
             "div",
             "card",
             html("p", "lines", data.setup.trim()),
-            data.source && html("p", "", `Source: ${data.source}`),
+            data.source && data.addresses.items.length === 0 && html("p", "", `Source: ${data.source}`),
             html(
                 "p",
                 "",
@@ -115,6 +121,7 @@ export function showRun(data, page) {
     page.append(
         summaryOf(run),
         html("div", "stage", timeline.element, panel.element),
+        addressesSection(data.addresses) || "",
         html("div", "pair", checksSection(data), eventsSection(data)),
         html("div", "pair", data.lost > 0 && lossesSection(run), aboutSection(data)),
     );

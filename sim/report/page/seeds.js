@@ -1,7 +1,6 @@
 // The pages of a sweep and of a comparison. A group is a scenario or a variant with its seeds.
 import { causeCard, causeText } from "./causes.js";
 import {
-    badge,
     command,
     doubtOf,
     figure,
@@ -15,9 +14,11 @@ import {
     table,
 } from "./dom.js";
 import { count, duration, enumerate, plural, quantity } from "./format.js";
+import { addressesSection, checkName, outageWords, verdictBadge } from "./harm.js";
 
-const ROWS_SHOWN = 16;
+const ROWS_SHOWN = 18;
 const COLUMNS_MAX = 6;
+const IN_COLUMNS = ["failover time", "writes lost"];
 
 /** @param {number[]} values They are in order. */
 function median(values) {
@@ -44,7 +45,7 @@ function tallyOf(spread) {
     return bad > 0 ? ` ${count(bad)} of ${count(spread.held + spread.failed + spread.undecided)}` : "";
 }
 
-/** @param {Spread} spread */
+/** @param {{values: number[], unit: Unit}} spread */
 function spreadText({ values, unit }) {
     const [least, most] = [values[0], values[values.length - 1]].map((value) => quantity(value, unit));
     const range = least !== most && html("span", "quiet", ` ${least} to ${most}`);
@@ -111,35 +112,111 @@ function timeAxis(end) {
     );
 }
 
+/** @param {Group[]} groups */
+function mainCause(groups) {
+    /** @type {Cause | undefined} */
+    const cause = groups.flatMap((group) => group.causes.items).sort((a, b) => b.count - a.count)[0];
+    return cause;
+}
+
 /**
- * One row for each group: its verdict, its main cause, and how its clients fared.
+ * The badge of several causes says "Down" if one of them does.
+ * @param {number} exitCode
+ * @param {Group[]} groups
+ */
+function groupBadge(exitCode, groups) {
+    const causes = groups.flatMap((group) => group.causes.items);
+    return verdictBadge(exitCode, causes.find((cause) => cause.outage?.down)?.outage);
+}
+
+/**
+ * Says in how many seeds no failover ended the outage in time. The text is empty if there are none.
+ * @param {Group} group
+ */
+function stallWords({ noFailover, lateFailover, seeds }) {
+    const stalled = noFailover + lateFailover;
+    const words = lateFailover > 0 ? "no failover during the fault" : "no failover";
+    return stalled === 0
+        ? ""
+        : stalled === seeds
+          ? words
+          : `${words} in ${count(stalled)} of ${count(seeds)}`;
+}
+
+/**
+ * @param {number[]} values
+ * @param {Unit} unit
+ */
+function harmText(values, unit) {
+    if (values.length === 0) return html("span", "quiet", "–");
+    return values.some((value) => value > 0) ? spreadText({ values, unit }) : html("span", "quiet", "none");
+}
+
+/**
+ * @param {Group} group
+ * @param {Cause} cause
+ */
+function failureWords(group, cause) {
+    const broken = group.checks.items
+        .filter((spread) => spread.failed > 0)
+        .map((spread) => `✗ ${spread.text}`);
+    const why = cause.outage?.down
+        ? [causeText(cause), cause.outage.reason].filter(Boolean).join("; ")
+        : enumerate(broken, 2) || causeText(cause);
+    return `${count(group.failed)} of ${plural(group.seeds, "seed")}: ${why}`;
+}
+
+/**
+ * The name of a group, and those of its measures that have no column.
+ * @param {Group} group
+ * @param {string} name
+ */
+function nameCell(group, name) {
+    const cause = mainCause([group]);
+    const measures = group.checks.items
+        .filter(({ measure, values, text }) => measure && values.length > 0 && !IN_COLUMNS.includes(text))
+        .slice(0, 2)
+        .map((spread) => {
+            const value = quantity(median(spread.values), spread.unit);
+            return html("span", "", `${checkName(spread, stallWords(group) !== "")}: ${value}`);
+        });
+    return html(
+        "div",
+        "name",
+        html("b", "", name),
+        html("span", "figures-inline", ...measures),
+        cause && html("div", "quiet", failureWords(group, cause)),
+    );
+}
+
+/**
+ * One row for each group: its verdict, its main cause, its harm, and how its clients fared.
  * @param {Group[]} groups
  * @param {(group: Group) => string} nameOf
  */
 function overviewRows(groups, nameOf) {
+    const hasHarm = groups.some((group) => group.outages.length + group.losses.length > 0);
+    const titles = [
+        "",
+        "",
+        hasHarm && "time without service",
+        hasHarm && "lost writes",
+        "operations over time",
+    ];
     const rows = groups.flatMap((group, i) => {
-        const cause = [...group.causes.items].sort((a, b) => b.count - a.count)[0];
-        const broken = group.checks.items
-            .filter((spread) => spread.failed > 0)
-            .map((spread) => `✗ ${spread.text}`);
-        const words = cause
-            ? `${count(group.failed)} of ${plural(group.seeds, "seed")}: ${enumerate(broken, 2) || causeText(cause)}`
-            : `${plural(group.seeds, "seed")} held`;
-        const measures = group.checks.items
-            .filter((spread) => spread.measure && spread.values.length > 0)
-            .slice(0, 2)
-            .map(({ text, values, unit }) => html("span", "", `${text}: ${quantity(median(values), unit)}`));
         const hasClients = group.success.some((shares) => shares.length > 0);
         const isLast = groups[i + 1]?.end !== group.end;
+        const stall = stallWords(group);
         return [
-            html("div", "", badge(group.exitCode)),
+            html("div", "", groupBadge(group.exitCode, [group])),
+            nameCell(group, nameOf(group)),
             html(
                 "div",
-                "",
-                html("b", "", nameOf(group)),
-                html("span", "figures-inline", ...measures),
-                html("div", "quiet", words),
+                "outage",
+                hasHarm && harmText(group.outages, "ns"),
+                stall && html("div", "quiet", stall),
             ),
+            html("div", "losses", hasHarm && harmText(group.losses, "count")),
             html(
                 "div",
                 "",
@@ -148,7 +225,7 @@ function overviewRows(groups, nameOf) {
             ),
         ];
     });
-    return html("div", "overview", ...rows);
+    return html("div", "overview", ...titles.map((title) => html("div", "head", title)), ...rows);
 }
 
 /**
@@ -161,7 +238,7 @@ function overview(groups, nameOf) {
     const legend = html(
         "p",
         "keys quiet",
-        "Operations over time:",
+        html("span", "", "Numbers are the median and range of the seeds. Operations:"),
         key("succeeded", "succeeded"),
         key("refused", "failed in the median seed"),
         key("refused pale", "in the worst seed"),
@@ -202,7 +279,7 @@ function spreadTable(group) {
         .sort((a, b) => b.failed - a.failed)
         .map((spread) => [
             !spread.measure && html("span", "nowrap", mark(verdictOf(spread)), tallyOf(spread)),
-            spread.text,
+            checkName(spread, stallWords(group) !== ""),
             spread.values.length > 0 && spreadPlot(spread, Math.max(...spread.values)),
             spread.values.length > 0 && spreadText(spread),
         ]);
@@ -221,7 +298,9 @@ function spreadTable(group) {
  * @param {Spread[]} numbers
  */
 function numberCharts(groups, nameOf, numbers) {
-    return numbers.map(({ text }) => {
+    return numbers.map((number) => {
+        const { text } = number;
+        const name = checkName(number, groups.some(stallWords));
         const spreads = groups.map((group) => group.checks.items.find((spread) => spread.text === text));
         const most = Math.max(0, ...spreads.flatMap((spread) => spread?.values ?? []));
         const rows = spreads.map((spread, i) => [
@@ -233,7 +312,7 @@ function numberCharts(groups, nameOf, numbers) {
         return html(
             "figure",
             "card",
-            html("figcaption", "", text),
+            html("figcaption", "", name),
             folded(rows, ROWS_SHOWN, (part) => html("div", "variants", ...part.flat())),
         );
     });
@@ -310,14 +389,19 @@ function comparisonSections(groups, nameOf) {
     ];
 }
 
+/** @param {Group} group */
+function fullName({ name, variant }) {
+    return variant ? `${name}: ${variant}` : name;
+}
+
 /** @param {Group[]} groups */
 function sweepSections(groups) {
     const isSingle = groups.length === 1;
-    const nameOf = (/** @type {Group} */ group) => group.name;
+    const nameOf = fullName;
     const tables = groups.map((group) =>
         isSingle
             ? spreadTable(group)
-            : html("details", "", html("summary", "", group.name), spreadTable(group)),
+            : html("details", "", html("summary", "", nameOf(group)), spreadTable(group)),
     );
     return [
         causesSection(groups, isSingle ? () => "" : nameOf),
@@ -337,7 +421,9 @@ function verdictWords(data, nameOf) {
     const main =
         causes[0] &&
         `The most common cause: ${causes[0].check && causes[0].note ? `“${causes[0].check}” fails (` : ""}${causeText(causes[0])}${causes[0].check && causes[0].note ? ")" : ""}.`;
-    const detail = [main, doubtOf(data)].filter(Boolean).join(" ");
+    const detail = [main, causes[0]?.outage?.down && outageWords(causes[0].outage), doubtOf(data)]
+        .filter(Boolean)
+        .join(" ");
     if (data.kind === "sweep") {
         return [
             causes[0]
@@ -360,27 +446,33 @@ function verdictWords(data, nameOf) {
  * @param {HTMLElement} page
  */
 export function showSeeds(data, page) {
-    // Of many groups the reader sees the worst first: those that fail, then those whose clients suffer most.
+    // Of many groups the reader sees the worst first: those that fail, that lose writes, and whose clients suffer most.
     const harm = (/** @type {Group} */ group) =>
         group.success.reduce(
             (sum, shares) => sum + 100 - (median(shares) ?? 100),
-            group.failed > 0 ? 1e6 : 0,
+            (group.failed > 0 ? 1e6 : 0) + (group.losses.some((lost) => lost > 0) ? 1e5 : 0),
         );
     const groups = data.groups.items;
     if (groups.length > COLUMNS_MAX) groups.sort((a, b) => harm(b) - harm(a));
     const names = [...new Set(groups.map((group) => group.name))];
-    const nameOf = (/** @type {Group} */ group) =>
-        names.length > 1 ? `${group.name}: ${group.variant}` : group.variant;
+    const nameOf = (/** @type {Group} */ group) => (names.length > 1 ? fullName(group) : group.variant);
+    const sets = groups[0].sets.filter((set) => groups.every((group) => group.sets.includes(set)));
     const causes = groups.reduce((sum, { causes }) => sum + causes.items.length + causes.omitted, 0);
     const [headline, detail] = verdictWords(data, nameOf);
     const top = masthead({
-        name: names.length > 1 ? plural(names.length, "scenario") : names[0],
+        name:
+            names.length > 1
+                ? plural(names.length, "scenario")
+                : data.kind === "sweep"
+                  ? fullName(groups[0])
+                  : names[0],
         facts: [
             data.kind === "sweep" ? "sweep" : "comparison",
             enumerate([...new Set(groups.map((group) => group.server))]),
             names.length > 1 ? "" : groups[0].path,
+            sets.map((set) => `--set ${set}`).join(" "),
         ],
-        badge: badge(data.exitCode),
+        badge: groupBadge(data.exitCode, groups),
         headline,
         detail,
         figures: [
@@ -389,9 +481,10 @@ export function showSeeds(data, page) {
             data.kind === "sweep" && causes > 0 && figure(count(causes), causes > 1 ? "causes" : "cause"),
         ],
     });
+    const addresses = addressesSection(data.addresses);
     const parts =
         data.kind === "sweep"
-            ? sweepSections(groups)
-            : [overview(groups, nameOf), ...comparisonSections(groups, nameOf)];
+            ? [...sweepSections(groups), addresses]
+            : [overview(groups, nameOf), addresses, ...comparisonSections(groups, nameOf)];
     page.append(top, html("div", "", ...parts, omitted(data.groups.omitted, "scenarios or variants")));
 }

@@ -1,6 +1,7 @@
 // The first screen of a run: the verdict, its cause, and the steps that led there.
-import { badge, figure, html, masthead } from "./dom.js";
+import { figure, html, masthead } from "./dom.js";
 import { count, duration, instant, percent, plural } from "./format.js";
+import { outageWords, verdictBadge } from "./harm.js";
 import { nodeName, spanAt, unite } from "./model.js";
 
 /** @typedef {{at: number, text: string, kind: string}} Step */
@@ -111,10 +112,11 @@ function wordsOfFailure(run) {
             ? `${duration(failedAt - fault.from)} after “${fault.text}”, the`
             : "The";
     const more = others > 0 ? `, and so did ${count(others)} more` : "";
-    // A short note, such as "3 of 20 failed", cannot be understood without its check.
-    const isSentence = culprit.note.split(" ").length > 5;
+    // A short note, such as "3 of 20", cannot be understood without its check.
+    const isSentence = culprit.note.split(" ").length > 5 || culprit.note.endsWith("requests failed");
     const headline = `${when}, ${isSentence ? culprit.note : [`“${culprit.text}” fails`, culprit.note].filter(Boolean).join(": ")}`;
-    return [headline, `${since} check “${culprit.text}” failed${more}.`];
+    const outage = run.data.outage.down ? ` ${outageWords(run.data.outage)}` : "";
+    return [headline, `${since} check “${culprit.text}” failed${more}.${outage}`];
 }
 
 /** @param {Run} run */
@@ -123,7 +125,9 @@ function wordsOfSuccess(run) {
     const held = data.checks.items.filter((check) => check.verdict === "held" && !check.measure).length;
     const outage = longestOutage(run);
     const sentences = [];
-    if (outage) {
+    if (outageWords(data.outage)) {
+        sentences.push(outageWords(data.outage));
+    } else if (outage) {
         const next = run.services[outage.shard].find((service) => service.from === outage.to);
         const ending = next?.nodes.length
             ? `, and ${nodeName(run, next.nodes[0])} served it ${duration(outage.to - outage.from)} later`
@@ -198,7 +202,7 @@ export function summaryOf(run) {
             plural(data.nodes.length, "node"),
             `seed ${data.seed}`,
         ],
-        badge: badge(data.exitCode),
+        badge: verdictBadge(data.exitCode, data.outage),
         headline,
         detail,
         figures: figuresOf(run),

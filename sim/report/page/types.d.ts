@@ -13,6 +13,17 @@ interface Page {
     exitCode: number;
 }
 
+/** The longest outage of a shard in one run: page_harm.c. */
+interface Outage {
+    length: number;
+    end: "none" | "failover" | "lateFailover" | "return" | "endless";
+    /** A check failed during it, and no failover ended it in time. */
+    down: boolean;
+    reason: string;
+}
+
+type Address = [node: string, address: string];
+
 // ---- run: page_run.c, page_clients.c, beliefs.c
 
 interface Check {
@@ -87,6 +98,9 @@ interface RunData extends Page {
     acknowledged: number;
     lost: number;
     lostInLedger: number;
+    ledger: boolean;
+    outage: Outage;
+    addresses: List<Address>;
     keysUnknown: number;
     unrecorded: number;
     nodes: [name: string, site: number][];
@@ -188,6 +202,8 @@ interface Cause {
     /** The earliest and the latest time of the failure, as far as they are known. */
     times: number[];
     repeat: string;
+    /** That of the first seed. A hunt has none. */
+    outage?: Outage;
     shrink?: string;
     scenario?: string;
 }
@@ -206,6 +222,14 @@ interface Group {
     causes: List<Cause>;
     /** For equal parts of the run: the least, median and greatest percentage of successful operations. */
     success: number[][];
+    /** The words of --set, and those that make the variant. */
+    sets: string[];
+    /** The least, median and greatest of the seeds: the longest outage in nanoseconds, and the lost writes. */
+    outages: number[];
+    losses: number[];
+    /** In so many seeds no failover ended the longest outage, or one did only after the fault. */
+    noFailover: number;
+    lateFailover: number;
 }
 
 interface SeedsData extends Page {
@@ -215,6 +239,7 @@ interface SeedsData extends Page {
     failedGroups: number;
     /** The parts that a merge has done without. */
     missing: string;
+    addresses: List<Address>;
     groups: List<Group>;
 }
 
