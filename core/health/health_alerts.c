@@ -228,16 +228,23 @@ refresh(OrrHealth *self, HealthAlert *alert)
     const OrrAnomaly *named = NULL; /* the cause, or else one of its kind that still stands */
 
     alert->view.silenced = true;
+    alert->view.impact = (OrrAnomaly){0};
     for (guint i = 0; i < self->anomalies->len; i++) {
         const OrrAnomaly *anomaly = orr_health_anomaly(self, i);
 
         stands |= anomaly->alert == alert->view.id;
+        if (anomaly->alert == alert->view.id &&
+            anomaly->severity >
+                MAX(orr_anomaly_severity(cause->kind), alert->view.impact.severity)) {
+            alert->view.impact = *anomaly;
+        }
         if (anomaly->alert == alert->view.id && anomaly->kind == cause->kind) {
             alert->view.silenced &= is_silenced(self, anomaly);
             named = named == NULL || strcmp(anomaly->node, cause->node) == 0 ? anomaly : named;
         }
     }
     *cause = named != NULL ? *named : *cause;
+    alert->view.first = alert->is_new ? *cause : alert->view.first;
     alert->view.silenced &= is_silenced(self, cause);
     return stands;
 }
@@ -375,6 +382,9 @@ orr_health_restore_alert(OrrHealth *health, const OrrAlert *alert)
     }
     restored.view.cause.node[ORR_HEALTH_NAME_SIZE - 1] = '\0';
     restored.view.cause.text[ORR_HEALTH_TEXT_SIZE - 1] = '\0';
+    restored.view.first.node[ORR_HEALTH_NAME_SIZE - 1] = '\0';
+    restored.view.first.text[ORR_HEALTH_TEXT_SIZE - 1] = '\0';
+    restored.view.impact = (OrrAnomaly){0};
     g_array_append_val(health->alerts, restored);
     health->settings.last_alert = MAX(health->settings.last_alert, alert->id);
     return ORR_OK;

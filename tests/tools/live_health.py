@@ -217,7 +217,10 @@ def check_hanging_node(nodes, hook):
                "the others are asked while a primary hangs")
     report = health(nodes[1], "--timeout", "1s")
     check(report["code"] == 2 and report["slots"] <= 8192 and ("node-down", at(nodes[0])) in kinds(report), "health is critical", report)
-    eventually(lambda: hook.find(severity="critical", summary=f"{at(nodes[0])} is down: no answer"), "the alert is critical")
+    first = orrery("health", at(nodes[1]), "--timeout", "1s").stdout.split("\n")[0]
+    check(first.startswith("critical  the cluster has ") and "no node serves" in first, "and first names the slots", first)
+    eventually(lambda: any(notice["summary"].endswith(f"slots that no node serves; {at(nodes[0])} is down: no answer")
+                           for notice in hook.find(severity="critical")), "so does the alert", lambda: hook.notices)
     nodes[0].process.send_signal(signal.SIGCONT)
 
 
@@ -284,10 +287,12 @@ def check_retention(node):
 
 
 def check_page(node):
-    sql("INSERT INTO alerts VALUES (NULL, 'node-down', 'warning', ?, ?, 1, 1, NULL, 0, 0)", MARKUP, "\x1b[2J</pre>" + MARKUP)
+    sql("INSERT INTO alerts VALUES (NULL, 'node-down', 'warning', ?, ?, 1, 1, NULL, 0, 0, 'restart', ?, 'has restarted')",
+        MARKUP, "\x1b[2J</pre>" + MARKUP, MARKUP)
+    check("has restarted; later node-down: " in orrery("alerts", HISTORY).stdout, "an alert is listed with its first cause and its latest")
     done = orrery("health", at(node), "-i", "50ms", "--history", HISTORY, "--html", "page.html")
     page = Tags((WORK / "page.html").read_text())
-    check(page.tags.count("svg") == 12 and "script" not in page.tags and page.text.count(MARKUP) == 2, "text stays text in the page", page.tags)
+    check(page.tags.count("svg") == 12 and "script" not in page.tags and page.text.count(MARKUP) == 3, "text stays text in the page", page.tags)
     check("\x1b" not in done.stdout and "█" in done.stdout, "and in the terminal", done.stdout)
 
 

@@ -42,7 +42,7 @@ tell(Monitor *self, const OrrNotice *notice)
     const OrrAlert *alert = &notice->alert;
     g_autoptr(GString) json = cli_json_begin();
     g_autoptr(GString) line = g_string_new("");
-    g_autofree char *summary = sim_report_anomaly(&alert->cause);
+    g_autofree char *summary = sim_report_summary(alert);
 
     cli_json_text(json, "event", orr_notice_name(notice->kind));
     sim_report_time(json, "at", sim_wall_ms());

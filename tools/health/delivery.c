@@ -183,7 +183,7 @@ add_labelled(const SimDelivery *self, GString *json, const OrrAlert *alert,
              OrrSeverity severity, int64_t ended_ms)
 {
     g_autofree char *id = g_strdup_printf(SIM_U64, alert->id);
-    g_autofree char *summary = sim_report_anomaly(&alert->cause);
+    g_autofree char *summary = sim_report_summary(alert);
 
     cli_json_object(json, NULL);
     cli_json_object(json, "labels");

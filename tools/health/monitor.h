@@ -60,6 +60,8 @@ void sim_report_audits(SimStore *store, int64_t since_ms, GString *text, GString
 void sim_report_alert_json(const OrrAlert *alert, GString *json);
 /* "10.0.0.1:7001 is down: refused", without control characters; owned by the caller. */
 char *sim_report_anomaly(const OrrAnomaly *anomaly);
+/* The impact of an alert, if it has one, and then its cause. */
+char *sim_report_summary(const OrrAlert *alert);
 /* "1.5 MB", "99.1 %"; owned by the caller. */
 char *sim_report_value(OrrFigure figure, int64_t value);
 const char *sim_report_title(OrrFigure figure);

@@ -71,6 +71,16 @@ sim_report_anomaly(const OrrAnomaly *anomaly)
     return g_string_free(text, FALSE);
 }
 
+char *
+sim_report_summary(const OrrAlert *alert)
+{
+    g_autofree char *cause = sim_report_anomaly(&alert->cause);
+    g_autofree char *impact = sim_report_anomaly(&alert->impact);
+
+    return alert->impact.severity != ORR_SEVERITY_OK ? g_strdup_printf("%s; %s", impact, cause)
+                                                     : g_steal_pointer(&cause);
+}
+
 void
 sim_report_time(GString *json, const char *name, int64_t wall_ms)
 {
@@ -80,15 +90,26 @@ sim_report_time(GString *json, const char *name, int64_t wall_ms)
     cli_json_text(json, name, wall_ms != 0 ? time->str : NULL);
 }
 
+/* The first anomaly of the highest severity, or NULL. */
+static const OrrAnomaly *
+find_worst(const OrrHealth *health)
+{
+    const OrrAnomaly *worst = orr_health_anomaly(health, 0);
+    const OrrAnomaly *anomaly = NULL;
+
+    for (size_t i = 1; worst != NULL && (anomaly = orr_health_anomaly(health, i)) != NULL;
+         i++) {
+        worst = anomaly->severity > worst->severity ? anomaly : worst;
+    }
+    return worst;
+}
+
 OrrSeverity
 sim_report_severity(const OrrHealth *health)
 {
-    OrrSeverity worst = ORR_SEVERITY_OK;
+    const OrrAnomaly *worst = find_worst(health);
 
-    for (size_t i = 0; orr_health_anomaly(health, i) != NULL; i++) {
-        worst = MAX(worst, orr_health_anomaly(health, i)->severity);
-    }
-    return worst;
+    return worst != NULL ? worst->severity : ORR_SEVERITY_OK;
 }
 
 static Survey
@@ -178,8 +199,10 @@ write_figures(const OrrHealth *health, const Survey *survey, GString *text)
 static const char *
 advice_of(const OrrHealth *health, const Survey *survey)
 {
-    if (orr_health_anomaly(health, 0) != NULL) {
-        return orr_anomaly_advice(orr_health_anomaly(health, 0)->kind);
+    const OrrAnomaly *worst = find_worst(health);
+
+    if (worst != NULL) {
+        return orr_anomaly_advice(worst->kind);
     }
     if (survey->replicas_max == 0) {
         return "Nothing urgent. Add replicas, or each failure takes slots away";
@@ -251,7 +274,8 @@ sim_report_cluster(const OrrHealth *health, bool verbose, GString *text, GString
 {
     Survey survey = survey_of(health);
     g_autoptr(GString) list = g_string_new("");
-    g_autofree char *first = NULL;
+    const OrrAnomaly *worst = find_worst(health);
+    g_autofree char *first = worst != NULL ? sim_report_anomaly(worst) : NULL;
     const OrrAnomaly *anomaly = NULL;
     size_t count = 0;
 
@@ -270,7 +294,6 @@ sim_report_cluster(const OrrHealth *health, bool verbose, GString *text, GString
         cli_json_text(json, "summary", line);
         cli_json_text(json, "advice", orr_anomaly_advice(anomaly->kind));
         cli_json_end_object(json);
-        first = count == 0 ? g_steal_pointer(&line) : first;
     }
     cli_json_end_array(json);
     g_string_append_printf(text, "%-9s %s", orr_severity_name(sim_report_severity(health)),
@@ -355,7 +378,8 @@ sim_report_trends(const SimTrends *trends, GString *text, GString *json)
 void
 sim_report_alert_json(const OrrAlert *alert, GString *json)
 {
-    g_autofree char *summary = sim_report_anomaly(&alert->cause);
+    g_autofree char *summary = sim_report_summary(alert);
+    g_autofree char *first = sim_report_anomaly(&alert->first);
 
     cli_json_uint(json, "id", alert->id);
     cli_json_text(json, "kind", orr_anomaly_name(alert->cause.kind));
@@ -365,6 +389,7 @@ sim_report_alert_json(const OrrAlert *alert, GString *json)
     cli_json_text(json, "advice", orr_anomaly_advice(alert->cause.kind));
     cli_json_uint(json, "anomalies", alert->anomalies);
     sim_report_time(json, "began", alert->began_ms);
+    cli_json_text(json, "began_with", first);
     sim_report_time(json, "ended", alert->ended_ms);
     cli_json_bool(json, "acknowledged", alert->acknowledged);
     cli_json_bool(json, "silenced", alert->silenced);
@@ -374,6 +399,7 @@ static void
 add_alert(CliTable *table, const OrrAlert *alert)
 {
     g_autofree char *summary = sim_report_anomaly(&alert->cause);
+    g_autofree char *first = sim_report_anomaly(&alert->first);
     g_autoptr(GString) began = g_string_new("");
 
     sim_text_time(began, alert->began_ms);
@@ -389,7 +415,12 @@ add_alert(CliTable *table, const OrrAlert *alert)
                                             : "firing");
     }
     cli_table_add(table, "%s", orr_severity_name(alert->severity));
-    cli_table_add(table, "%s: %s", orr_anomaly_name(alert->cause.kind), summary);
+    if (strcmp(first, summary) == 0) {
+        cli_table_add(table, "%s: %s", orr_anomaly_name(alert->cause.kind), summary);
+    } else {
+        cli_table_add(table, "%s: %s; later %s: %s", orr_anomaly_name(alert->first.kind), first,
+                      orr_anomaly_name(alert->cause.kind), summary);
+    }
 }
 
 static void

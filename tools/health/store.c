@@ -10,14 +10,15 @@
 #include "cli/fault.h"
 
 #define APPLICATION_ID 0x4f727268 /* "Orrh" */
-#define FORMAT 2
+#define FORMAT 3
 #define BUSY_MONITOR_MS 250
 #define BUSY_COMMAND_MS 10000
 
 static const char TABLES[] =
     "CREATE TABLE alerts (id INTEGER PRIMARY KEY AUTOINCREMENT, kind TEXT, severity TEXT,"
     " node TEXT, text TEXT, anomalies INTEGER, began_ms INTEGER, ended_ms INTEGER,"
-    " acknowledged INTEGER, silenced INTEGER);"
+    " acknowledged INTEGER, silenced INTEGER, first_kind TEXT, first_node TEXT,"
+    " first_text TEXT);"
     "CREATE TABLE anomalies (alert INTEGER, kind TEXT, node TEXT);"
     "CREATE TABLE acknowledgements (alert INTEGER PRIMARY KEY);"
     "CREATE TABLE silences (what TEXT PRIMARY KEY, until_ms INTEGER);"

@@ -17,12 +17,15 @@ sim_anomaly_of_name(const char *name)
 void
 sim_store_save_alert(SimStore *store, const OrrAlert *alert)
 {
-    (void)SIM_STORE_DO(
-        store, "INSERT OR REPLACE INTO alerts VALUES (?, ?, ?, ?, ?, ?, ?, nullif(?, 0), ?, ?)",
-        "nssssnnnnn", (int64_t)alert->id, orr_anomaly_name(alert->cause.kind),
-        orr_severity_name(alert->severity), alert->cause.node, alert->cause.text,
-        (int64_t)alert->anomalies, alert->began_ms, alert->ended_ms,
-        (int64_t)alert->acknowledged, (int64_t)alert->silenced);
+    (void)SIM_STORE_DO(store,
+                       "INSERT OR REPLACE INTO alerts VALUES (?, ?, ?, ?, ?, ?, ?, nullif(?, "
+                       "0), ?, ?, ?, ?, ?)",
+                       "nssssnnnnnsss", (int64_t)alert->id, orr_anomaly_name(alert->cause.kind),
+                       orr_severity_name(alert->severity), alert->cause.node, alert->cause.text,
+                       (int64_t)alert->anomalies, alert->began_ms, alert->ended_ms,
+                       (int64_t)alert->acknowledged, (int64_t)alert->silenced,
+                       orr_anomaly_name(alert->first.kind), alert->first.node,
+                       alert->first.text);
 }
 
 GArray *
@@ -31,8 +34,8 @@ sim_store_alerts(SimStore *store, int64_t since_ms)
     g_autoptr(sqlite3_stmt) query = sim_store_query(
         store,
         "SELECT id, kind, severity = 'critical', node, text, anomalies, began_ms, ended_ms,"
-        " acknowledged, silenced FROM alerts WHERE ended_ms IS NULL OR ended_ms > ? ORDER BY "
-        "id",
+        " acknowledged, silenced, first_kind, first_node, first_text FROM alerts"
+        " WHERE ended_ms IS NULL OR ended_ms > ? ORDER BY id",
         "n", since_ms);
     GArray *alerts = g_array_new(FALSE, FALSE, sizeof(OrrAlert));
 
@@ -40,6 +43,7 @@ sim_store_alerts(SimStore *store, int64_t since_ms)
         OrrAlert alert = {
             .id = (uint64_t)sqlite3_column_int64(query, 0),
             .cause.kind = sim_anomaly_of_name(sim_store_text(query, 1)),
+            .first.kind = sim_anomaly_of_name(sim_store_text(query, 10)),
             .severity =
                 sqlite3_column_int(query, 2) ? ORR_SEVERITY_CRITICAL : ORR_SEVERITY_WARNING,
             .anomalies = (uint32_t)sqlite3_column_int(query, 5),
@@ -51,6 +55,8 @@ sim_store_alerts(SimStore *store, int64_t since_ms)
 
         (void)g_strlcpy(alert.cause.node, sim_store_text(query, 3), sizeof alert.cause.node);
         (void)g_strlcpy(alert.cause.text, sim_store_text(query, 4), sizeof alert.cause.text);
+        (void)g_strlcpy(alert.first.node, sim_store_text(query, 11), sizeof alert.first.node);
+        (void)g_strlcpy(alert.first.text, sim_store_text(query, 12), sizeof alert.first.text);
         g_array_append_val(alerts, alert);
     }
     return alerts;

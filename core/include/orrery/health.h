@@ -149,7 +149,9 @@ typedef struct OrrAnomaly {
 typedef struct OrrAlert {
     uint64_t id;
     OrrSeverity severity; /* the highest so far */
-    OrrAnomaly cause;
+    OrrAnomaly cause;     /* the latest */
+    OrrAnomaly first;     /* the cause when it began */
+    OrrAnomaly impact;  /* a critical effect of a lesser cause; ORR_SEVERITY_OK: none stands */
     uint32_t anomalies; /* that have joined it so far; one that returns counts again */
     int64_t began_ms;   /* wall clock */
     int64_t ended_ms;   /* 0: it is open */

@@ -233,7 +233,7 @@ test_the_baseline_is_frozen(void)
 }
 
 /* An acknowledgement ends when the alert gets worse. The alert names the newest node that is
- * still down. */
+ * still down, its first cause, and slots without a server while there are any. */
 static void
 test_a_worse_alert_is_told_again(void)
 {
@@ -246,8 +246,13 @@ test_a_worse_alert_is_told_again(void)
                    "worse 1 warning node-down;");
     T_FALSE(orr_health_alert(rig.health, 0)->acknowledged);
     T_STR_EQ(orr_health_alert(rig.health, 0)->cause.node, "host4:6379");
+    T_STR_EQ(orr_health_alert(rig.health, 0)->first.node, "host3:6379");
+    T_EQ(orr_health_alert(rig.health, 0)->impact.severity, ORR_SEVERITY_OK);
+    play(&rig, 3, primary_down);
+    T_EQ(orr_health_alert(rig.health, 0)->impact.kind, ORR_ANOMALY_SLOTS_UNSERVED);
     play(&rig, 20, replica_down);
     T_STR_EQ(orr_health_alert(rig.health, 0)->cause.node, "host3:6379");
+    T_EQ(orr_health_alert(rig.health, 0)->impact.severity, ORR_SEVERITY_OK);
     rig_free(&rig);
 }
 
