@@ -106,12 +106,13 @@ orr_warm_record_next(OrrWarmRecord *record, OrrWarmKey *key)
         key->key.size = orr_take_u32(&reader);
         key->key.data = orr_take(&reader, key->key.size);
         key->confirmed = outcome == WARM_WRITTEN;
+        key->is_foreign = outcome == WARM_LEFT_TO_HOST;
         if (reader.failed) {
             return false;
         }
         record->keys = reader.rest;
         record->outcomes = orr_bytes(record->outcomes.data + 1, record->outcomes.size - 1);
-        if (outcome == WARM_WRITTEN || outcome == WARM_UNKNOWN) {
+        if (key->confirmed || key->is_foreign || outcome == WARM_UNKNOWN) {
             return true;
         }
     }

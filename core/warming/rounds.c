@@ -255,7 +255,7 @@ on_foreign(OrrWarm *self, WarmJob *job)
     g_byte_array_append(self->output, job->data, job->key_size);
     orr_warm_emit(self, (OrrWarmEffect){.type = ORR_WARM_FOREIGN}, begin);
     orr_warm_finish(self, job, &self->status.counts.foreign);
-    return WARM_UNKNOWN;
+    return WARM_LEFT_TO_HOST;
 }
 
 static void

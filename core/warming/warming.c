@@ -172,6 +172,15 @@ void
 orr_warm_again(OrrWarm *warm, bool repeats)
 {
     g_return_if_fail(warm->status.state == ORR_WARM_PASSED);
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        if (repeats && warm->shaken[slot]) {
+            warm->status.counts.no_room -= warm->misses[slot].no_room;
+            warm->status.counts.failed -= warm->misses[slot].failed;
+        }
+        if (!repeats || warm->shaken[slot]) {
+            warm->misses[slot] = (WarmMisses){0};
+        }
+    }
     warm->repeats = repeats;
     warm->looks = true;
     orr_warm_move(warm, ORR_WARM_OPEN);
@@ -218,6 +227,8 @@ orr_warm_finish(OrrWarm *self, WarmJob *job, uint64_t *count)
     if (count != NULL) {
         (*count)++;
     }
+    self->misses[job->slot].no_room += count == &self->status.counts.no_room;
+    self->misses[job->slot].failed += count == &self->status.counts.failed;
     self->status.waiting--;
     self->waiting_bytes -= (uint64_t)job->key_size + job->value_size;
     self->progress_ns = self->now.mono_ns;

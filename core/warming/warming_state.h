@@ -30,7 +30,18 @@ typedef enum WarmStage {
 } WarmStage;
 
 /* A byte for each key of a record. */
-typedef enum WarmOutcome { WARM_UNKNOWN, WARM_WRITTEN, WARM_NOT_WRITTEN } WarmOutcome;
+typedef enum WarmOutcome {
+    WARM_UNKNOWN,
+    WARM_WRITTEN,
+    WARM_NOT_WRITTEN,
+    WARM_LEFT_TO_HOST,
+} WarmOutcome;
+
+/* The keys of a slot that its last pass has not finished. */
+typedef struct WarmMisses {
+    uint32_t no_room;
+    uint32_t failed;
+} WarmMisses;
 
 typedef struct WarmJob WarmJob;
 
@@ -120,6 +131,7 @@ struct OrrWarm {
     uint16_t owner[ORR_SLOT_COUNT];
     uint64_t lives[ORR_SLOT_COUNT]; /* of the owners at the last survey */
     bool shaken[ORR_SLOT_COUNT];
+    WarmMisses misses[ORR_SLOT_COUNT];
 
     GArray *effects; /* of WarmEffect */
     guint effects_taken;

@@ -6,6 +6,7 @@
 import gzip
 import json
 import os
+import shlex
 import signal
 import subprocess
 import sys
@@ -40,6 +41,15 @@ def outcome(process):
 
 def warm(*words):
     return outcome(begin(*words))
+
+
+def follow(text):
+    """Runs the command in the last line of a text."""
+    return warm(*shlex.split(text.splitlines()[-1])[2:])
+
+
+def warns(said, text):
+    return any(text in warning for warning in said["warnings"])
 
 
 def has(said, text, **wanted):
@@ -170,8 +180,35 @@ def file_changes(node):
     said = outcome(process)
     check(said["code"] == 74 and "has changed" in said["errors"], "a file that is rewritten stops the run", said)
     check(set(read_all(node).values()) == {b"v" * 700}, "before it stores a byte of the new content")
-    warm(node, path, "--rollback")
-    check(node.ask("DBSIZE") == 0, "and the run can be taken back")
+    again = warm(node, path, "--verify", "all", "--strict")
+    check(again["code"] == 64 and again["errors"].endswith(said["rollback"] + "\n"), "the new content is refused while old values stay", again)
+    follow(again["errors"])
+    check(node.ask("DBSIZE") == 0, "and the advised command takes them back")
+
+
+def empty_source(node):
+    for words in ([save("", "empty")], [save("a,1\n"), "--match", "b"]):
+        done = orrery("warm", node, *words)
+        check(done.returncode == 0 and " 0 entries in the source" in done.stdout and "warning: " in done.stdout, "0 entries get a warning", done)
+
+
+def source_is_lost(node, source, lose):
+    """`lose` empties the source during a run."""
+    path, wanted = table(3000, "source")
+    warm(source, path)
+    process = paused(node, source)
+    lose()
+    process.send_signal(signal.SIGCONT)
+    said = outcome(process)
+    check(said["code"] == 1 and said["result"] == "incomplete" and warns(said, "the source has restarted"), "a source that loses its keys", said)
+    warm(source, path)
+    has(warm(node, source), "the same command loads the rest when they are back", code=0, resumed=0)
+    same(read_all(node), wanted, "and all keys are there")
+
+
+def source_is_flushed(node):
+    source = Cluster("orreryd", [1]).servers[0]
+    source_is_lost(node, source, lambda: source.ask("FLUSHALL"))
 
 
 def rollback_selects_nothing(node):
@@ -182,6 +219,8 @@ def rollback_selects_nothing(node):
         said = warm(node, path, "--rollback", *words)
         check(said["code"] == 64 and "cannot select" in said["errors"] and node.ask("DBSIZE") == 2, f"--rollback refuses {words[0]}", said)
     has(warm(node, path, "--rollback"), "and works without a selection", code=0, rolled_back=2)
+    done = orrery("warm", node, path, "--match", "a", "--keep-journal", "--journal", os.path.join(WORK, "Ann's journal"))
+    has(follow(done.stdout), "the advised command works after a selection", code=0, rolled_back=1)
 
 
 def journal_has_one_source(node):
@@ -206,7 +245,7 @@ def interrupted(node, path):
     process = paused(node, path)
     process.send_signal(signal.SIGINT)
     process.send_signal(signal.SIGCONT)
-    outcome(process)
+    return outcome(process)
 
 
 def outlives_a_flush(node):
@@ -219,6 +258,44 @@ def outlives_a_flush(node):
     process.send_signal(signal.SIGCONT)
     has(outcome(process), "a run loads again what a flush has taken", code=0, missing=0)
     same(read_all(node), wanted, "and all keys are there")
+
+
+def unknown_dump():
+    """A payload with a right checksum, of a type that no server has."""
+    payload, crc = b"\x63x\x09\x00", 0
+    for byte in payload:
+        crc ^= byte
+        for _ in range(8):
+            crc = crc >> 1 ^ 0x95AC9329AC4BC9B5 * (crc & 1)
+    return payload + crc.to_bytes(8, "little")
+
+
+def counts_a_refusal_once(node):
+    path = save(encode("RESTORE", "bad", 0, unknown_dump()) + b"".join(encode("SET", f"k{n}", 1) for n in range(1500)) +
+                encode("SET", "large", "x" * 3000000))
+    node.ask("FLUSHALL")
+    node.ask("CONFIG", "SET", "maxmemory", int(node.ask("INFO", "memory").split(b"used_memory:")[1].split()[0]) * 10 // 9 + 4000000)
+    process = paused(node, path)
+    node.ask("FLUSHDB")
+    process.send_signal(signal.SIGCONT)
+    said = outcome(process)
+    check((said["failed"], said["no_room"]) == (1, 1) and said["reloaded"] > 0, "a second pass counts no entry again", said)
+    node.ask("CONFIG", "SET", "maxmemory", 0)
+    said = warm(node, path, "--first", "k1*")
+    check(warns(said, "the options differ") and not warns(said, "the source differs"), "other options are no other source", said)
+    follow(said["rollback"])
+
+
+def compares_unanswered_writes(node):
+    """The journal is that of a run which was killed before the answers to its first request."""
+    path, _ = table(1500, "unanswered")
+    said = interrupted(node, path)
+    with open(said["journal"], "r+b") as file:
+        file.seek(256 + 4)
+        count = int.from_bytes(file.read(4), "little")
+        file.seek(256 + 16)
+        file.write(bytes(count))
+    has(warm(node, path, "--verify", "all", "--strict"), "keys that were in flight are compared", code=0, compared=1500)
 
 
 def notices_mass_deletes(node):
@@ -378,11 +455,14 @@ def on_valkey():
         target = Cluster("orreryd", [1])
         has(warm(target, cluster, "--match", "more:*"), "a cluster is a source", code=0, loaded=4000)
         same(contents(target.servers), table(4000, "more")[1], "and arrives whole")
+        single = peers.Server("valkey9", WORK, ["--cluster-enabled", "no"])
+        source_is_lost(target.servers[0], single, lambda: (single.kill(), single.start()))
 
 
 def on_files():
     node = Cluster("orreryd", [1]).servers[0]
     for part in (fills_by_priority, formats, bad_rows, large_rows, file_changes, rollback_selects_nothing, journal_has_one_source,
+                 empty_source, source_is_flushed, counts_a_refusal_once, compares_unanswered_writes,
                  outlives_a_flush, notices_mass_deletes, races, refusals):
         part(node)
 

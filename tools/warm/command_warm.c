@@ -38,6 +38,9 @@ typedef struct Run {
     char *name;               /* of the source, wherever the command runs */
     char *list_path;
     const char *result;
+    bool has_entries_counted;
+    bool source_has_lost_keys;
+    bool advises_rollback; /* the command follows the error */
     bool rolls_back;
     gint64 began_us;
 } Run;
@@ -132,6 +135,46 @@ read_options(Run *self)
     return has(self, "rollback") ? check_rollback(self) : NULL;
 }
 
+static void
+add_word(GString *command, const char *word)
+{
+    static const char PLAIN[] = G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "/._-:";
+    g_autofree char *quoted = g_shell_quote(word);
+
+    g_string_append_printf(
+        command, " %s", word[0] != '\0' && word[strspn(word, PLAIN)] == '\0' ? word : quoted);
+}
+
+/* The command names only the journal, so it needs neither the source nor a selection. */
+static char *
+rollback_command(const Run *self)
+{
+    static const SimOption ACCESS[] = {SIM_ACCESS_OPTIONS};
+    const SimServers *target = self->warm.walk->servers;
+    g_autofree char *node = g_strdup_printf(
+        strchr(target->host, ':') != NULL ? "[%s]:%u" : "%s:%u", target->host, target->port);
+    g_autofree char *path = g_canonicalize_filename(self->warm.journal->path, NULL);
+    GString *command = g_string_new("orrery warm");
+
+    add_word(command, node);
+    add_word(command, path);
+    add_word(g_string_append(command, " --journal"), path);
+    g_string_append(command, " --rollback");
+    for (size_t i = 0; i < G_N_ELEMENTS(ACCESS); i++) {
+        const char *name = ACCESS[i].name;
+
+        if (has(self, name)) {
+            g_string_append_printf(command, " --%s", name);
+        }
+        if (has(self, name) && ACCESS[i].argument != NULL) {
+            add_word(command, strcmp(name, "password") == 0
+                                  ? "YOUR-PASSWORD"
+                                  : sim_options_get(self->options, name));
+        }
+    }
+    return g_string_free(command, FALSE);
+}
+
 /* The source */
 
 static bool
@@ -208,36 +251,91 @@ claim_journal(Run *self)
     return warm->error == NULL;
 }
 
+static uint64_t
+digest_options(const Run *self)
+{
+    const SimWarm *warm = &self->warm;
+    g_autofree char *text = g_strdup_printf("%s\n%d%d", warm->walk->selection->text,
+                                            has(self, "hottest"), self->format);
+    uint64_t digest = sim_value_hash(orr_bytes_of_string(text), 0);
+
+    for (uint32_t i = 0; i < warm->first_count; i++) {
+        digest = sim_value_hash(orr_bytes_of_string(warm->first[i]), digest);
+    }
+    return digest;
+}
+
+static bool
+list_source(Run *self, uint64_t request)
+{
+    SimWarm *warm = &self->warm;
+    SimJournalHead *head = &warm->journal->head;
+
+    if (!connect_source(self)) {
+        return false;
+    }
+
+    uint64_t stamp = sim_warm_source_stamp(warm);
+
+    if (head->request != request || !g_file_test(self->list_path, G_FILE_TEST_EXISTS)) {
+        head->origin = stamp;
+        return sim_warm_list(warm, self->list_path, has(self, "hottest"));
+    }
+    if (head->origin != stamp) { /* The interrupted run may have passed keys that were lost. */
+        head->position = 0;
+    }
+    return true;
+}
+
+/* No write replaces a key, so a run with a changed file would leave the old values in place. */
+static bool
+check_content(Run *self)
+{
+    SimWarm *warm = &self->warm;
+
+    if (self->from_file && !sim_journal_is_empty(warm->journal) &&
+        warm->journal->head.content != warm->content) {
+        self->advises_rollback = true;
+        g_set_error(&warm->error, SIM_FAULT, SIM_FAULT_USAGE,
+                    "%s has changed since an unfinished run, whose keys would keep the old "
+                    "values. To keep them, delete the journal %s. Otherwise take them back "
+                    "first:",
+                    self->from, warm->journal->path);
+    }
+    return warm->error == NULL;
+}
+
 static bool
 open_source(Run *self)
 {
     SimWarm *warm = &self->warm;
     SimJournalHead *head = &warm->journal->head;
-    g_autofree char *text =
-        g_strdup_printf("%s\n%s\n%d%d", self->name, warm->walk->selection->text,
-                        has(self, "hottest"), self->format);
-    uint64_t request = sim_value_hash(orr_bytes_of_string(text), 0);
-    bool is_listed =
-        head->request == request && g_file_test(self->list_path, G_FILE_TEST_EXISTS);
+    uint64_t request = digest_options(self);
 
-    if (!self->from_file &&
-        (!connect_source(self) ||
-         (!is_listed && !sim_warm_list(warm, self->list_path, has(self, "hottest"))))) {
-        return false;
-    }
-    if (!open_rows(self) || !sim_warm_read_ahead(warm)) {
+    if ((!self->from_file && !list_source(self, request)) || !open_rows(self) ||
+        !sim_warm_read_ahead(warm) || !check_content(self)) {
         return false;
     }
     if (head->request != request || head->content != warm->content) {
-        if (!warm->journal->is_new) {
+        if (!sim_journal_is_empty(warm->journal)) {
             g_ptr_array_add(warm->notes,
-                            g_strdup("the source differs from that of the "
-                                     "interrupted run; began with its first entry"));
+                            g_strdup_printf("%s of the earlier run; began with the first entry",
+                                            head->request != request
+                                                ? "the options differ from those"
+                                                : "the source differs from that"));
         }
         head->position = 0;
     }
+    if (warm->entries == 0) {
+        g_ptr_array_add(warm->notes,
+                        g_strdup(warm->walk->selection->all
+                                     ? "the source has 0 entries, so there is nothing to load"
+                                     : "0 entries of the source are selected, so there is "
+                                       "nothing to load; check --match and the like"));
+    }
     head->request = request;
     head->content = warm->content;
+    self->has_entries_counted = true;
     return true;
 }
 
@@ -250,7 +348,12 @@ judge_losses(Run *self)
     SimWarm *warm = &self->warm;
     uint64_t missing = warm->status->counts.missing;
 
-    if (missing > warm->compared / 2) {
+    if (self->source_has_lost_keys) {
+        g_ptr_array_add(warm->notes,
+                        g_strdup("the source has restarted, failed over or was flushed, and "
+                                 "lacks keys that it had; run again when it has them back"));
+    }
+    if (missing > warm->compared / 2 || self->source_has_lost_keys) {
         self->result = "incomplete";
         warm->journal->head.position = 0;
         (void)sim_journal_save_head(warm->journal, &warm->error);
@@ -267,20 +370,24 @@ static bool
 load(Run *self)
 {
     SimWarm *warm = &self->warm;
-    const SimJournalHead *head = &warm->journal->head;
+    SimJournalHead *head = &warm->journal->head;
 
     if (head->position != 0 && head->stamp != warm->status->stamp) {
         g_ptr_array_add(warm->notes,
                         g_strdup("a primary was flushed, has failed or has changed since "
                                  "the interrupted run; began with the first entry"));
-    } else {
-        warm->position = head->position;
+        head->position = 0;
     }
+    warm->position = head->position;
     warm->loads = true;
-    if (!sim_warm_run_passes(warm, sim_warm_load_all, true)) {
+    /* The head must name the content before the first record is written. */
+    if (!sim_journal_save_head(warm->journal, &warm->error) ||
+        !sim_warm_run_passes(warm, sim_warm_load_all, true)) {
         return false;
     }
     warm->loads = false;
+    self->source_has_lost_keys =
+        warm->source_has_shrunk && sim_warm_source_stamp(warm) != head->origin;
     return warm->sample == 0 || sim_warm_verify(warm);
 }
 
@@ -302,9 +409,10 @@ open_journal(Run *self)
     warm->journal = sim_journal_new(path, warm->walk->servers, &warm->error);
     if (warm->journal != NULL && warm->journal->head.phase == SIM_JOURNAL_DONE &&
         !has(self, "rollback")) {
+        self->advises_rollback = true;
         g_set_error(&warm->error, SIM_FAULT, SIM_FAULT_USAGE,
-                    "the journal %s is that of a finished run; delete it, add --rollback, "
-                    "or name another with --journal",
+                    "the journal %s is that of a finished run; delete it, name another with "
+                    "--journal, or take its keys back:",
                     path);
     }
     return warm->error == NULL;
@@ -405,7 +513,8 @@ add_counts(const Run *self, GString *text, GString *json)
 
     for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
         cli_json_uint(json, rows[i].name, rows[i].count);
-        if (rows[i].count != 0 && rows[i].text != NULL) {
+        if ((rows[i].count != 0 || (i == 0 && self->has_entries_counted)) &&
+            rows[i].text != NULL) {
             g_string_append_printf(text, "%10" G_GUINT64_FORMAT " %s\n", rows[i].count,
                                    rows[i].text);
         }
@@ -419,6 +528,24 @@ add_counts(const Run *self, GString *text, GString *json)
         g_string_append_printf(text, "the last failure: %s\n", reason->str);
         cli_json_text(json, "last_reason", reason->str);
     }
+}
+
+static void
+add_advice(const Run *self, int status, GString *text, GString *json)
+{
+    const SimWarm *warm = &self->warm;
+    g_autofree char *command = rollback_command(self);
+    const char *advice = "The same command goes on. This one takes the keys back:";
+
+    if (warm->rows != NULL && sim_rows_have_changed(warm->rows)) {
+        advice = "The loaded keys have the old values of the file. Take them back first:";
+    } else if (status == SIM_EXIT_HELD) {
+        advice = "This command takes its keys back:";
+    }
+    g_string_append_printf(text, "The journal is %s. %s\n    %s\n", warm->journal->path, advice,
+                           command);
+    sim_text_member(json, "journal", warm->journal->path);
+    cli_json_text(json, "rollback", g_utf8_validate(command, -1, NULL) ? command : NULL);
 }
 
 static int
@@ -446,12 +573,7 @@ report(Run *self, bool journal_stays)
     cli_json_end_array(json);
     sim_text_warnings(text, json, warm->notes);
     if (journal_stays) {
-        g_string_append_printf(
-            text, "The journal is %s. %s\n", warm->journal->path,
-            status == SIM_EXIT_HELD
-                ? "With --rollback the same command takes the keys back."
-                : "The same command goes on; with --rollback it takes the keys back.");
-        sim_text_member(json, "journal", warm->journal->path);
+        add_advice(self, status, text, json);
     }
     if (warm->error != NULL) {
         sim_text_member(json, "error", warm->error->message);
@@ -476,8 +598,15 @@ run(Run *self)
 
         status = warm->machine != NULL ? report(self, stays) : status;
     }
-    return warm->error != NULL ? sim_arguments_fault("warm", g_steal_pointer(&warm->error))
-                               : status;
+    if (warm->error != NULL) {
+        status = sim_arguments_fault("warm", g_steal_pointer(&warm->error));
+    }
+    if (self->advises_rollback) {
+        g_autofree char *command = rollback_command(self);
+
+        fprintf(stderr, "    %s\n", command);
+    }
+    return status;
 }
 
 static void
@@ -493,6 +622,7 @@ clear(Run *self)
     if (self->source_access != NULL) {
         sim_access_free(self->source_access);
     }
+    g_free(warm->unread_by_slot);
     g_free(self->name);
     g_free(self->list_path);
 }

@@ -229,7 +229,7 @@ sim_warm_load(SimWarm *warm, const OrrWarmEntry *entry)
         }
     }
     if (status != ORR_OK) {
-        warm->unread++;
+        sim_warm_count_unread(warm, entry->key);
         g_string_assign(warm->reason, "an entry has more than 512 MiB");
     }
     return pay(warm, entry->key.size + entry->value.size);

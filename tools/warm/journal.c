@@ -8,7 +8,7 @@
 #include "audit/value.h"
 #include "cli/fault.h"
 
-#define MAGIC "orrery warm 2\n"
+#define MAGIC "orrery warm 3\n"
 
 G_STATIC_ASSERT(sizeof(SimJournalHead) == 256);
 

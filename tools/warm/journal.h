@@ -14,7 +14,7 @@
 
 #include "remote/servers.h"
 
-#define SIM_JOURNAL_NODES 24u
+#define SIM_JOURNAL_NODES 23u
 
 typedef enum SimJournalPhase {
     SIM_JOURNAL_LOADS,
@@ -27,8 +27,9 @@ typedef struct SimJournalHead {
     char magic[16];
     uint64_t phase;
     uint64_t source;                   /* a digest of its name, or of the bytes of a pipe */
-    uint64_t request;                  /* a digest of the source's name and the selection */
-    uint64_t content;                  /* a digest of the entries and their order */
+    uint64_t request;                  /* a digest of the options that select and order */
+    uint64_t content;                  /* a digest of the file, or of the list of keys */
+    uint64_t origin;                   /* sim_warm_source_stamp() before the keys were listed */
     uint64_t stamp;                    /* OrrWarmStatus.stamp */
     uint64_t position;                 /* all entries before it are finished */
     uint64_t nodes[SIM_JOURNAL_NODES]; /* digests of ids; they tell the cluster from others */

@@ -1,5 +1,6 @@
 /* Servers as a source. Their keys are listed into a file first, so a run knows its total, can
  * order and resume like one from a file, and misses no key that moves at the source later. */
+#include "audit/value.h"
 #include "cli/fault.h"
 #include "cli/output.h"
 #include "warm.h"
@@ -52,7 +53,45 @@ recover(SimWarm *self, gint64 since_us, const char *why)
     return !sim_walk_is_interrupted();
 }
 
+uint64_t
+sim_warm_source_stamp(SimWarm *warm)
+{
+    static const char *const NAMES[] = {"\nrun_id:", "\ncmdstat_flushall:",
+                                        "\ncmdstat_flushdb:", "\ncmdstat_cluster|flushslot:"};
+    uint64_t stamp = 0;
+
+    for (guint i = 0; i < warm->servers->all->len; i++) {
+        SimServer *server = sim_server(warm->servers, i);
+        const char *info = server->is_primary
+                               ? sim_servers_call(warm->servers, server, "INFO all")->text
+                               : NULL;
+
+        for (size_t n = 0; info != NULL && n < G_N_ELEMENTS(NAMES); n++) {
+            const char *field = strstr(info, NAMES[n]);
+
+            stamp +=
+                field != NULL ? sim_value_hash(orr_bytes(field, strcspn(field, ",\r")), 0) : 0;
+        }
+    }
+    return stamp;
+}
+
 /* Names */
+
+static uint64_t
+count_keys(const SimWarm *self)
+{
+    SimWalk walk = *self->walk;
+    uint64_t count = 0;
+
+    walk.servers = self->servers;
+    for (guint i = 0; i < self->servers->all->len; i++) {
+        if (sim_server(self->servers, i)->is_primary) {
+            count += sim_walk_size(&walk, sim_server(self->servers, i));
+        }
+    }
+    return count;
+}
 
 /* A server counts either how often a key is used, or when it was used last. */
 static void
@@ -95,11 +134,7 @@ scan_all(Listing *listing)
     walk.paid_bytes = servers->received_bytes;
     sim_walk_begin(&walk, 0);
     g_strlcpy(walk.status, "lists the keys of the source", sizeof walk.status);
-    for (guint i = 0; i < servers->all->len; i++) {
-        if (sim_server(servers, i)->is_primary) {
-            walk.total += sim_walk_size(&walk, sim_server(servers, i));
-        }
-    }
+    walk.total = count_keys(listing->warm);
     for (guint i = 0; i < servers->all->len; i++) {
         if (sim_server(servers, i)->is_primary) {
             sim_walk_scan(&walk, sim_server(servers, i), write_names, listing);
@@ -129,7 +164,7 @@ sim_warm_list(SimWarm *warm, const char *path, bool hottest)
 
     note_databases(warm);
     greet(warm);
-    for (;;) {
+    for (uint64_t count = count_keys(warm);;) {
         SimFile *file = sim_file_new(path, &warm->error);
 
         if (file == NULL) {
@@ -145,6 +180,7 @@ sim_warm_list(SimWarm *warm, const char *path, bool hottest)
 
         if (failed == NULL && !sim_walk_is_interrupted() &&
             sim_servers_are_unchanged(warm->servers)) {
+            warm->source_has_shrunk = count_keys(warm) < count;
             if (!sim_file_finish(file, &warm->error)) {
                 warm->error->code = SIM_FAULT_IO;
             }
@@ -187,6 +223,23 @@ keep_value(void *context, const SimCopyValue *value)
     values->read_us[i] = g_get_monotonic_time();
 }
 
+/* If keys are gone, too, the failed ones are not known, and no later pass takes them back. */
+static void
+count_misses(SimWarm *self, const Values *values, const SimCopy *copy)
+{
+    uint64_t left = copy->failed;
+
+    for (size_t i = 0; copy->gone == 0 && left > 0 && i < values->count; i++) {
+        if (values->dumps[i] == NULL) {
+            sim_warm_count_unread(self, values->keys[i]);
+            left--;
+        }
+    }
+    self->unread += left;
+    self->gone += self->passes == 1 ? copy->gone : 0;
+    self->source_has_shrunk |= copy->gone > 0;
+}
+
 static bool
 read_values(SimWarm *self, Values *values)
 {
@@ -204,8 +257,7 @@ read_values(SimWarm *self, Values *values)
                                  strstr(self->reason->str, "CLUSTERDOWN") == NULL &&
                                  strstr(self->reason->str, "LOADING") == NULL &&
                                  strstr(self->reason->str, "no owner") == NULL)) {
-            self->gone += self->passes == 1 ? copy.gone : 0;
-            self->unread += copy.failed;
+            count_misses(self, values, &copy);
             return true;
         }
         if (!sim_warm_drain(self) || !recover(self, since_us, self->reason->str)) {
@@ -256,11 +308,14 @@ sim_warm_copy_foreign(SimWarm *warm, OrrBytes key)
     if (warm->servers == NULL) {
         sim_text_bytes(g_string_truncate(warm->reason, 0), key);
         g_string_append(warm->reason, ": the cluster cannot read this payload of RESTORE");
-        warm->unread++;
+        sim_warm_count_unread(warm, key);
         return;
     }
     sim_copy_keys(&copy, &key, 1);
     warm->by_values += copy.copied;
     warm->gone += copy.gone;
-    warm->unread += copy.failed;
+    warm->source_has_shrunk |= copy.gone > 0;
+    if (copy.failed > 0) {
+        sim_warm_count_unread(warm, key);
+    }
 }

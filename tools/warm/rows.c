@@ -43,9 +43,9 @@ is_unchanged(SimRows *self)
     if (S_ISREG(now.st_mode) && (now.st_size != self->facts.st_size ||
                                  now.st_mtim.tv_sec != self->facts.st_mtim.tv_sec ||
                                  now.st_mtim.tv_nsec != self->facts.st_mtim.tv_nsec)) {
+        self->has_changed = true;
         g_set_error(self->sheet.error, SIM_FAULT, SIM_FAULT_IO,
-                    "%s has changed during the run, and loaded keys have its old values; "
-                    "take them back with --rollback, and run again when the file is complete",
+                    "%s has changed during the run; run again when the file is complete",
                     self->sheet.path);
         return false;
     }
@@ -278,6 +278,12 @@ uint64_t
 sim_rows_digest(const SimRows *rows)
 {
     return rows->digest;
+}
+
+bool
+sim_rows_have_changed(const SimRows *rows)
+{
+    return rows->has_changed;
 }
 
 bool

@@ -38,6 +38,8 @@ bool sim_rows_next(SimRows *rows, SimWarmRow *row, GError **error);
 void sim_rows_rewind(SimRows *rows);
 /* Of all bytes that were read since the beginning. */
 uint64_t sim_rows_digest(const SimRows *rows);
+/* True if reading has failed because the file has changed. */
+bool sim_rows_have_changed(const SimRows *rows);
 /* Reads the whole file for a digest that does not depend on the format. False: *error. */
 bool sim_rows_identify(SimRows *rows, uint64_t *digest, GError **error);
 

@@ -37,6 +37,7 @@ struct SimRows {
     uint64_t begin;    /* in the file, after a byte-order mark */
     uint64_t offset;   /* of the next read */
     uint64_t digest;
+    bool has_changed;
     uint8_t *buffer;
     size_t room;
     OrrBytes rest; /* of the buffer; a reader removes what it has used */

@@ -112,10 +112,33 @@ sim_warm_read_ahead(SimWarm *warm)
     }
     make_classes(warm, sample, MIN(warm->entries, SAMPLE_MAX));
     warm->content = sim_rows_digest(warm->rows);
-    for (uint32_t i = 0; i < warm->first_count; i++) {
-        warm->content = sim_value_hash(orr_bytes_of_string(warm->first[i]), warm->content);
-    }
     return warm->error == NULL && !sim_walk_is_interrupted();
+}
+
+void
+sim_warm_count_unread(SimWarm *warm, OrrBytes key)
+{
+    if (warm->unread_by_slot == NULL) {
+        warm->unread_by_slot = g_new0(SimWarmUnread, ORR_SLOT_COUNT);
+    }
+
+    SimWarmUnread *slot = &warm->unread_by_slot[orr_slot_of_key(key)];
+
+    *slot = (SimWarmUnread){slot->count + 1, warm->passes};
+    warm->unread++;
+}
+
+/* A repeated pass tries the entries of a slot again, so their earlier failures do not count. */
+static void
+forget_unread(SimWarm *self, OrrBytes key)
+{
+    SimWarmUnread *slot =
+        self->unread_by_slot != NULL ? &self->unread_by_slot[orr_slot_of_key(key)] : NULL;
+
+    if (slot != NULL && slot->pass < self->passes) {
+        self->unread -= slot->count;
+        slot->count = 0;
+    }
 }
 
 /* Keys whose values are to be fetched from the source. */
@@ -142,6 +165,7 @@ fetch(SimWarm *self, Batch *batch)
 static bool
 take(SimWarm *self, Batch *batch, OrrWarmEntry *entry)
 {
+    forget_unread(self, entry->key);
     if (self->servers == NULL) {
         return sim_warm_load(self, entry);
     }

@@ -3,19 +3,54 @@
 
 #define LISTED_MAX 10u
 
-/* Takes `wanted` of the journal's `count` confirmed keys, evenly spread. */
+/* Takes `wanted` of the journal's `count` keys, evenly spread. A write that got no answer
+ * counts, unless a later record has its key, too. */
 typedef struct Sampler {
     SimJournal *journal;
+    GHashTable *unanswered; /* from a key to its last place in the journal */
+    size_t place;           /* counts from 1 */
+    uint64_t foreign;       /* keys whose values the journal does not know */
     uint64_t count;
     uint64_t wanted;
     uint64_t credit;
 } Sampler;
 
+static void
+end_sample(Sampler *sampler)
+{
+    g_hash_table_unref(sampler->unanswered);
+}
+
+G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(Sampler, end_sample)
+
+static void
+count_key(Sampler *sampler, const OrrWarmKey *key, size_t place)
+{
+    sampler->count += key->confirmed;
+    sampler->foreign += key->is_foreign;
+    if (!key->confirmed && !key->is_foreign) {
+        g_hash_table_insert(sampler->unanswered, g_bytes_new(key->key.data, key->key.size),
+                            GSIZE_TO_POINTER(place));
+    } else if (g_hash_table_size(sampler->unanswered) > 0) {
+        g_autoptr(GBytes) name = g_bytes_new(key->key.data, key->key.size);
+
+        g_hash_table_remove(sampler->unanswered, name);
+    }
+}
+
 static Sampler
 begin_sample(SimWarm *self, const char *status)
 {
-    Sampler sampler = {.journal = self->journal, .count = sim_journal_count(self->journal)};
+    Sampler sampler = {.journal = self->journal,
+                       .unanswered = g_hash_table_new_full(
+                           g_bytes_hash, g_bytes_equal, (GDestroyNotify)g_bytes_unref, NULL)};
+    OrrWarmKey key;
 
+    sim_journal_rewind(self->journal);
+    for (size_t place = 1; sim_journal_next(self->journal, &key); place++) {
+        count_key(&sampler, &key, place);
+    }
+    sampler.count += g_hash_table_size(sampler.unanswered);
     sampler.wanted = MIN(sampler.count, self->sample);
     sim_journal_rewind(self->journal);
     sim_walk_begin(self->walk, sampler.wanted);
@@ -24,11 +59,23 @@ begin_sample(SimWarm *self, const char *status)
 }
 
 static bool
+is_last_unanswered(const Sampler *sampler, OrrBytes key)
+{
+    g_autoptr(GBytes) name = g_bytes_new(key.data, key.size);
+
+    return GPOINTER_TO_SIZE(g_hash_table_lookup(sampler->unanswered, name)) == sampler->place;
+}
+
+static bool
 next_sample(Sampler *sampler, OrrWarmKey *key)
 {
     while (sim_journal_next(sampler->journal, key)) {
-        sampler->credit += key->confirmed ? sampler->wanted : 0;
-        if (key->confirmed && sampler->credit >= sampler->count) {
+        sampler->place++;
+        if (!key->confirmed && !is_last_unanswered(sampler, key->key)) {
+            continue;
+        }
+        sampler->credit += sampler->wanted;
+        if (sampler->credit >= sampler->count) {
             sampler->credit -= sampler->count;
             return true;
         }
@@ -39,10 +86,17 @@ next_sample(Sampler *sampler, OrrWarmKey *key)
 static bool
 check_primaries(SimWarm *self)
 {
-    Sampler sampler = begin_sample(self, "compares the primaries");
+    g_auto(Sampler) sampler = begin_sample(self, "compares the primaries");
     OrrWarmKey key;
 
     self->compared = sampler.wanted;
+    if (self->sample == UINT64_MAX && sampler.foreign > 0) {
+        g_ptr_array_add(
+            self->notes,
+            g_strdup_printf(SIM_U64
+                            " keys were not compared: the cluster could not read their dumps",
+                            sampler.foreign));
+    }
     while (next_sample(&sampler, &key)) {
         if (!sim_warm_add_key(self, &key, false)) {
             return false;
@@ -90,7 +144,7 @@ audit_copies(SimWarm *self)
                       .json = self->findings_json};
     const SimServers *servers = self->walk->servers;
     g_autofree SimAuditShard **shards = g_new0(SimAuditShard *, servers->all->len);
-    Sampler sampler = begin_sample(self, "compares the replicas");
+    g_auto(Sampler) sampler = begin_sample(self, "compares the replicas");
     OrrWarmKey key;
 
     while (!sim_walk_is_interrupted() && next_sample(&sampler, &key)) {
@@ -137,8 +191,9 @@ undo_all(SimWarm *self)
 {
     OrrWarmKey key;
 
-    self->sample = UINT64_MAX;
-    (void)begin_sample(self, "rolls back");
+    sim_walk_begin(self->walk, sim_journal_count(self->journal));
+    g_strlcpy(self->walk->status, "rolls back", sizeof self->walk->status);
+    sim_journal_rewind(self->journal);
     while (sim_journal_next(self->journal, &key)) {
         if (!sim_warm_add_key(self, &key, true)) {
             return false;

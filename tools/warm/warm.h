@@ -19,6 +19,12 @@
 #define SIM_WARM_FIRST_MAX 16u   /* patterns of --first */
 #define SIM_WARM_EXIT_NOT_ALL 1
 
+/* The entries of a slot that `pass` could not hand to the cluster. */
+typedef struct SimWarmUnread {
+    uint32_t count;
+    uint32_t pass;
+} SimWarmUnread;
+
 typedef struct SimWarm {
     SimWalk *walk; /* of the target */
     OrrWarmConfig config;
@@ -35,10 +41,12 @@ typedef struct SimWarm {
     uint32_t class_count;
     uint32_t passes; /* over the entries so far */
     uint64_t entries;
-    uint64_t content; /* a digest of the entries and their order */
-    uint64_t resumed; /* entries that an earlier run has finished */
-    uint64_t gone;    /* from the source since they were listed */
-    uint64_t unread;  /* The source has refused them. */
+    uint64_t content;              /* a digest of the file, or of the list of keys */
+    uint64_t resumed;              /* entries that an earlier run has finished */
+    uint64_t gone;                 /* from the source since they were listed */
+    uint64_t unread;               /* The source has refused them. */
+    SimWarmUnread *unread_by_slot; /* NULL until there is one */
+    bool source_has_shrunk;        /* during the listing, or by a listed key in any pass */
     uint64_t by_values;
     GString *reason; /* of the last failure outside of the machine */
 
@@ -80,6 +88,8 @@ bool sim_warm_run_passes(SimWarm *warm, bool (*pass)(SimWarm *warm), bool writes
 
 /* listing.c */
 
+/* Names the processes that are the primaries of `servers`, and their flushes. */
+uint64_t sim_warm_source_stamp(SimWarm *warm);
 /* Writes the names of the selected keys of `servers` to a file of SIM_ROWS_NAMES. */
 bool sim_warm_list(SimWarm *warm, const char *path, bool hottest);
 /* Reads the values of at most SIM_WALK_BATCH_MAX keys from `servers`, and loads them. */
@@ -91,6 +101,8 @@ void sim_warm_copy_foreign(SimWarm *warm, OrrBytes key);
 
 /* Reads all rows once: finds bad ones, counts the others, and makes the classes. */
 bool sim_warm_read_ahead(SimWarm *warm);
+/* Counts an entry that has failed outside of the machine. */
+void sim_warm_count_unread(SimWarm *warm, OrrBytes key);
 /* Loads the entries from `position` on. */
 bool sim_warm_load_all(SimWarm *warm);
 

@@ -74,6 +74,7 @@ typedef struct OrrWarmKey {
     uint64_t digest;   /* of the value, whatever its encoding */
     int64_t expire_ms; /* 0: never */
     bool confirmed;    /* false: the write was about to be sent, and no answer is known */
+    bool is_foreign;   /* It was left to the host by ORR_WARM_FOREIGN, and is not confirmed. */
 } OrrWarmKey;
 
 /* These three copy their argument into a queue; the next step sends it. In a repeated pass they
@@ -93,7 +94,7 @@ ORR_API bool orr_warm_wants(const OrrWarm *warm, OrrBytes key);
 /* In the state OPEN: the pass has all its entries. */
 ORR_API void orr_warm_end(OrrWarm *warm, OrrNow now);
 /* In the state PASSED: begins a pass over all slots, or one that `repeats` the last for the
- * `shaken_slots`. */
+ * `shaken_slots`. Those slots then leave the counts `no_room` and `failed` of the last pass. */
 ORR_API void orr_warm_again(OrrWarm *warm, bool repeats);
 
 typedef enum OrrWarmEventType {
