@@ -79,7 +79,7 @@ are_parts_valid(OrrBytes parts)
             return false;
         }
         for (uint32_t slot = range.first; slot <= range.last; slot++) {
-            if ((named[slot / 8] >> slot % 8 & 1u) != 0) {
+            if ((named[slot / 8] & 1u << slot % 8) != 0) {
                 return false;
             }
             named[slot / 8] |= (uint8_t)(1u << slot % 8);
