@@ -162,7 +162,7 @@ has_long_tail(const OrrRaft *self, const RaftMessage *request)
     return request->index > commit &&
            orr_raft_log_slice(&state->log, commit, request->index).size >=
                self->config.log_size_max + self->config.pending_size_max +
-                   2 * ORR_RAFT_ENTRY_MAX;
+                   (size_t)2 * ORR_RAFT_ENTRY_MAX;
 }
 
 void

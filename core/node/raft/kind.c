@@ -91,7 +91,8 @@ orr_consensus_enter(OrrNode *node, OrrPhase phase)
     self->due = true;
     if (phase != ORR_PHASE_AGREED) {
         self->saved.attempt = 0;
-        g_clear_pointer(&self->founding.map, orr_cluster_map_free);
+        orr_cluster_map_free(self->founding.map);
+        self->founding.map = NULL;
     }
     if (phase == ORR_PHASE_LOG) {
         self->saved.needs_log = true;
@@ -168,8 +169,10 @@ end_life(OrrNode *node)
     OrrConsensus *self = node->consensus;
 
     orr_log_requests_clear(node, NULL);
-    g_clear_pointer(&self->other_election, orr_election_free);
-    g_clear_pointer(&self->founding.map, orr_cluster_map_free);
+    orr_election_free(self->other_election);
+    self->other_election = NULL;
+    orr_cluster_map_free(self->founding.map);
+    self->founding.map = NULL;
     orr_raft_log_void(node);
 }
 
@@ -183,9 +186,13 @@ free_state(OrrNode *node)
     orr_effects_free(self->log.effects);
     g_array_unref(self->log.generations);
     g_byte_array_unref(self->requests.bytes);
-    g_clear_pointer(&self->lease.grants, g_array_unref);
+    if (self->lease.grants != NULL) {
+        g_array_unref(self->lease.grants);
+        self->lease.grants = NULL;
+    }
     g_array_unref(self->peers);
-    g_clear_pointer(&node->consensus, g_free);
+    g_free(node->consensus);
+    node->consensus = NULL;
     gossip->free(node);
 }
 

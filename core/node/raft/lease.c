@@ -327,7 +327,10 @@ orr_raft_lease_begin(OrrNode *node)
 {
     OrrRaftLease *self = &node->consensus->lease;
 
-    g_clear_pointer(&self->grants, g_array_unref);
+    if (self->grants != NULL) {
+        g_array_unref(self->grants);
+        self->grants = NULL;
+    }
     *self = (OrrRaftLease){.grants = g_array_new(false, true, sizeof(Grant)),
                            .since = node->now.mono_ns,
                            .hurry_at = ORR_NEVER};

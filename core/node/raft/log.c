@@ -62,7 +62,8 @@ orr_raft_log_void(OrrNode *node)
     for (guint i = 0; i < log->generations->len; i++) {
         *first = MAX(*first, g_array_index(log->generations, uint32_t, i) + 1);
     }
-    g_clear_pointer(&log->raft, orr_raft_free);
+    orr_raft_free(log->raft);
+    log->raft = NULL;
     orr_effects_clear(log->effects);
     log->op = 0;
 }
