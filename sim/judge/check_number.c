@@ -435,6 +435,42 @@ reached(SimWorld *world, const SimSentence *check)
     return sim_number_of((int64_t)(sim_judge_tally(world)->reached >> what & 1));
 }
 
+/* The numbers that concern requests and their data, and not the nodes. */
+static SimNumber
+measure_requests(SimWorld *world, const SimSentence *check, const SimPeriod *period)
+{
+    switch ((int)check->kind) {
+    case SIM_CHECK_LINEARIZABLE:
+        return sim_check_linearizable(world);
+    case SIM_CHECK_STALENESS:
+    case SIM_CHECK_STALE_READS:
+        return sim_check_staleness(world, check, period);
+    case SIM_CHECK_UNAVAILABLE_TIME:
+        return sim_check_unavailable_time(world, check, period);
+    case SIM_CHECK_COUNTED_TWICE:
+        return sim_number_of((int64_t)sim_judge_tally(world)->losses.counted_twice);
+    case SIM_CHECK_FETCHES_REFUSED:
+        return sim_check_fetches_refused(world, period);
+    case SIM_CHECK_REFUSALS:
+        return sim_check_refusals(world, check, period);
+    case SIM_CHECK_COMMANDS_REFUSED:
+        return sim_check_commands_refused(world, check, period);
+    case SIM_CHECK_WRITES_LOST:
+    case SIM_CHECK_LOST_IN_LEDGER:
+    case SIM_CHECK_LEDGER_COUNT:
+    case SIM_CHECK_LOST_BETWEEN:
+    case SIM_CHECK_ACKNOWLEDGES_NOTHING:
+    case SIM_CHECK_KEYS_LOST:
+    case SIM_CHECK_KEYS_DELETED:
+    case SIM_CHECK_TTL_ERROR:
+        return sim_check_measure_loss(world, check, period);
+    default:
+        return sim_kind_is_of_rebalancing(check->kind)
+                   ? sim_check_movement(world, check, period)
+                   : sim_check_measure_service(world, check, period);
+    }
+}
+
 SimNumber
 sim_check_measure(SimWorld *world, const SimSentence *check)
 {
@@ -481,33 +517,7 @@ sim_check_measure(SimWorld *world, const SimSentence *check)
         return refused_frames(world, check);
     case SIM_CHECK_REACHED:
         return reached(world, check);
-    case SIM_CHECK_LINEARIZABLE:
-        return sim_check_linearizable(world);
-    case SIM_CHECK_STALENESS:
-    case SIM_CHECK_STALE_READS:
-        return sim_check_staleness(world, check, &period);
-    case SIM_CHECK_UNAVAILABLE_TIME:
-        return sim_check_unavailable_time(world, check, &period);
-    case SIM_CHECK_COUNTED_TWICE:
-        return sim_number_of((int64_t)sim_judge_tally(world)->losses.counted_twice);
-    case SIM_CHECK_FETCHES_REFUSED:
-        return sim_check_fetches_refused(world, &period);
-    case SIM_CHECK_REFUSALS:
-        return sim_check_refusals(world, check, &period);
-    case SIM_CHECK_COMMANDS_REFUSED:
-        return sim_check_commands_refused(world, check, &period);
-    case SIM_CHECK_WRITES_LOST:
-    case SIM_CHECK_LOST_IN_LEDGER:
-    case SIM_CHECK_LEDGER_COUNT:
-    case SIM_CHECK_LOST_BETWEEN:
-    case SIM_CHECK_ACKNOWLEDGES_NOTHING:
-    case SIM_CHECK_KEYS_LOST:
-    case SIM_CHECK_KEYS_DELETED:
-    case SIM_CHECK_TTL_ERROR:
-        return sim_check_measure_loss(world, check, &period);
     default:
-        return sim_kind_is_of_rebalancing(check->kind)
-                   ? sim_check_movement(world, check, &period)
-                   : sim_check_measure_service(world, check, &period);
+        return measure_requests(world, check, &period);
     }
 }

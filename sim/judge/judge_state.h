@@ -48,7 +48,7 @@ struct SimJudge {
     bool unsafe;
 };
 
-/* judge.c: verdicts; the first one stands. */
+/* judge_item.c: verdicts; the first one stands. */
 void sim_item_decide(SimItem *item, SimVerdict verdict, OrrTime at, const char *note);
 void sim_item_fail(SimWorld *world, SimItem *item, const char *note);
 /* A state is not there at its deadline, or any more. */
@@ -56,6 +56,8 @@ void sim_item_fail_late(SimWorld *world, SimItem *item, const char *note);
 /* The bound does not hold for this value. */
 void sim_item_fail_number(SimWorld *world, SimItem *item, int64_t value, const char *note);
 void sim_item_set_value(SimItem *item, SimUnit unit, int64_t value);
+
+/* judge.c */
 OrrTime sim_item_deadline_ns(const SimItem *item);
 /* `all requests succeed`: of those that began in [from, to). */
 void sim_item_judge_requests(SimWorld *world, SimItem *item, OrrTime from, OrrTime to);

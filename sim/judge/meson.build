@@ -13,6 +13,7 @@ sim_sources += files(
   'invariant.c',
   'judge.c',
   'judge_end.c',
+  'judge_item.c',
   'judge_tally.c',
   'listener.c',
   'listener_app.c',

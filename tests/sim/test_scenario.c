@@ -44,6 +44,21 @@ read_text(const char *text)
     return scenario;
 }
 
+/* A fleet needs clients, a pace and keys, of which an example names one at most. */
+static char *
+file_with_fleet(const SimRow *row)
+{
+    return g_strdup_printf(
+        FIXTURE "workload:\n  - kv: %s %s %s %s\n",
+        g_str_has_prefix(row->example, "clients") ? "" : "clients 3",
+        g_str_has_prefix(row->example, "rate") || g_str_has_prefix(row->example, "think") ||
+                g_str_has_prefix(row->example, "workers")
+            ? ""
+        : strcmp(row->example, "tokens") == 0 ? "think 10ms"
+                                              : "rate 10/s",
+        g_str_has_prefix(row->example, "keys") ? "" : "keys one", row->example);
+}
+
 /* How an example of each context is put into a file. */
 static char *
 file_with(const SimRow *row)
@@ -91,15 +106,7 @@ file_with(const SimRow *row)
     case SIM_CONTEXT_DISK:
         return g_strdup_printf(FIXTURE "disk: %s\n", row->example);
     case SIM_CONTEXT_FLEET:
-        return g_strdup_printf(
-            FIXTURE "workload:\n  - kv: %s %s %s %s\n",
-            g_str_has_prefix(row->example, "clients") ? "" : "clients 3",
-            g_str_has_prefix(row->example, "rate") || g_str_has_prefix(row->example, "think") ||
-                    g_str_has_prefix(row->example, "workers")
-                ? ""
-            : strcmp(row->example, "tokens") == 0 ? "think 10ms"
-                                                  : "rate 10/s",
-            g_str_has_prefix(row->example, "keys") ? "" : "keys one", row->example);
+        return file_with_fleet(row);
     case SIM_CONTEXT_STORE:
         return g_strdup_printf(FIXTURE_CLUSTER "store:\n  db: %s\n", row->example);
     case SIM_CONTEXT_USE: {
