@@ -66,10 +66,11 @@ typedef enum OrrOpenState {
 typedef struct OrrOpenSlot {
     uint16_t slot;
     OrrOpenState state;
-    OrrId peer;       /* the other shard */
-    uint64_t version; /* TAKING: of the claim */
-    uint64_t number;  /* of the table in which it first stood so */
-    bool effective;   /* replicas know it: the slot map says so */
+    OrrId peer;         /* the other shard */
+    uint64_t version;   /* TAKING: of the claim */
+    uint64_t number;    /* of the table in which it first stood so */
+    bool effective;     /* replicas know it: the slot map says so */
+    uint64_t opened_at; /* the slot's version in the map when this node got the entry */
     /* TAKING, and the slot map says that it is here */
     uint64_t given_in;   /* the epoch in which the peer's owner said so, too; or 0 */
     OrrTime given_at;    /* when this node heard it */

@@ -67,9 +67,11 @@ orr_open_check_invariants(const OrrMoves *moves)
 }
 
 static OrrOpenSlot *
-find_or_add(OrrMoves *moves, uint16_t slot)
+find_or_add(OrrNode *node, uint16_t slot)
 {
-    OrrOpenSlot fresh = {.slot = slot};
+    OrrMoves *moves = node->moves;
+    OrrOpenSlot fresh = {.slot = slot,
+                         .opened_at = orr_slotmap_get(node->context.slotmap, slot).version};
     guint at = index_of(moves, slot);
 
     if (at == moves->open->len || g_array_index(moves->open, OrrOpenSlot, at).slot != slot) {
@@ -168,7 +170,7 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
         uint64_t version = orr_take_u64(&reader);
 
         if (slot < ORR_SLOT_COUNT && state >= ORR_OPEN_MIGRATING && state <= ORR_OPEN_TAKING) {
-            OrrOpenSlot *open = find_or_add(moves, slot);
+            OrrOpenSlot *open = find_or_add(node, slot);
 
             open->state = (OrrOpenState)state;
             open->peer = peer;
@@ -291,7 +293,7 @@ set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_
     OrrEffects *out)
 {
     OrrMoves *moves = node->moves;
-    OrrOpenSlot *open = find_or_add(moves, slot);
+    OrrOpenSlot *open = find_or_add(node, slot);
     bool same =
         open->state == state && orr_id_equal(&open->peer, peer) && open->version == version;
 

@@ -140,14 +140,26 @@ take(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     }
 }
 
-/* What the slot map says already, and nobody else has to agree to. */
+/* The primary of a cache does not wait for an absent replica. Its successor can thus have an
+ * entry for an import that has ended, although the slot is back with the old owner. */
+static bool
+is_outdated(const OrrNode *node, const OrrOpenSlot *open)
+{
+    return orr_node_may_lose_data(node) && open->state == ORR_OPEN_IMPORTING &&
+           open->opened_at != 0 &&
+           orr_slotmap_get(node->context.slotmap, open->slot).version > open->opened_at &&
+           orr_keyspace_count_slot(node->keyspace, open->slot) == 0;
+}
+
+/* The slot map has decided the move, and nobody else has to agree. */
 static bool
 is_over(const OrrNode *node, const OrrOpenSlot *open)
 {
     bool owned =
         orr_slotmap_owns(node->context.slotmap, open->slot, &orr_node_self(node)->shard->id);
 
-    return owned != (open->state == ORR_OPEN_MIGRATING) && !orr_given_is_pending(node, open);
+    return (owned != (open->state == ORR_OPEN_MIGRATING) || is_outdated(node, open)) &&
+           !orr_given_is_pending(node, open);
 }
 
 void
