@@ -36,7 +36,8 @@ struct OrrLog {
     uint32_t after;          /* the generation whose log follows a rotation; 0: none */
     uint64_t after_sequence; /* with which entry the log before it ends */
     FrameSyncs syncs;
-    uint64_t marked; /* of what is stored, how far the log says so */
+    uint64_t marked;     /* of what is stored, how far the log says so */
+    bool ends_with_mark; /* the last flush wrote only a mark, and did not sync it */
 };
 
 /* Bytes that the writer's records would take more without compression, modulo 2^64. */
@@ -240,8 +241,12 @@ orr_log_flush(OrrLog *log, uint64_t op, bool sync, OrrEffects *out)
     bool has_news = orr_log_pending(log) > 0;
 
     if (!has_news && !sync && !wants_mark(log)) {
-        return false;
+        if (!log->ends_with_mark) {
+            return false;
+        }
+        sync = true; /* The log is idle, so no other sync would take its last mark to disk. */
     }
+    log->ends_with_mark = !has_news && !sync;
     if (log->pending.open_size > 0) {
         orr_block_close(&log->pending);
     }

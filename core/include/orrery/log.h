@@ -171,7 +171,8 @@ ORR_API uint32_t orr_log_generation(const OrrLog *log);
 
 /* Appends a STORE effect for everything that waits. With `sync` and nothing waiting, the
  * effect has no bytes and only syncs. If necessary, the flush also writes a mark with the last
- * entry known to be on disk. Returns false if there was nothing to do. */
+ * entry known to be on disk. If the last flush wrote only that mark and nothing waits, this one
+ * syncs the mark. Returns false if there was nothing to do. */
 ORR_API bool orr_log_flush(OrrLog *log, uint64_t op, bool sync, OrrEffects *out);
 
 /* Call it when the flush `op` is stored, if it had `sync`. */

@@ -363,11 +363,33 @@ test_the_same_with_compression(void)
     codec.method = ORR_COMPRESSION_NO;
 }
 
+/* An idle log writes its last mark at one flush and syncs it at the next, and then rests. */
+static void
+test_idle_log_syncs_its_mark(void)
+{
+    Written written;
+
+    begin(&written);
+    write_one(&written, 0, 1000000, true);
+    orr_log_synced(written.log, 1);
+    orr_effects_clear(written.effects);
+
+    T_TRUE(orr_log_flush(written.log, 0, false, written.effects));
+    T_TRUE(orr_log_flush(written.log, 0, false, written.effects));
+    T_TRUE(!orr_log_flush(written.log, 0, false, written.effects));
+
+    T_TRUE(orr_effects_count(written.effects) == 2);
+    T_TRUE(!orr_effects_at(written.effects, 0)->store.sync);
+    T_TRUE(orr_effects_at(written.effects, 1)->store.sync);
+    end(&written);
+}
+
 static const Test TESTS[] = {
     TEST(test_any_block_may_be_torn),   TEST(test_a_torn_log_is_continued),
     TEST(test_logs_without_marks),      TEST(test_a_log_of_zeros_is_empty),
     TEST(test_the_right_file_is_named), TEST(test_the_log_before_is_missed),
     TEST(test_state_with_a_hole),       TEST(test_the_same_with_compression),
+    TEST(test_idle_log_syncs_its_mark),
 };
 
 T_MAIN("torn logs", TESTS)

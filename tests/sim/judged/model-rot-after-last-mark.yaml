@@ -11,6 +11,6 @@ disk:
 workload:
   - burst: clients 8  rate 500/s  keys unique  mix set 1  from 1s  until 1200ms
 timeline:
-  - 5s: power off n1..n24  restart after 100ms
+  - 2500ms: power off n1..n24  restart after 100ms
 always:
   - the data model explains every answer and the final data
