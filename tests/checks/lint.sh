@@ -2,6 +2,7 @@
 # Lints the files that were added after release 0.2.0: C with clang-tidy, and Python outside tests/ with mypy.
 # Every warning is an error. A moved file keeps its age. Exits with 77 if the history is missing.
 #   tests/checks/lint.sh BUILD [PATH...]     BUILD is configured with tests; without a path, all new files are linted
+#   ORR_LINT_STEPS=N                         states that the static analyzer visits in one function (225000, as in clang)
 set -uo pipefail
 build=$(realpath "$1")
 shift
@@ -27,10 +28,11 @@ sed 's/ -mstringop-strategy=[a-z]*//' "$build/compile_commands.json" >"$build/li
 # The build has no benchmarks, so clang-tidy guesses their options and needs these folders.
 folders=()
 for folder in . sim sim/*/ tools config; do folders+=("--extra-arg=-idirafter$PWD/$folder"); done
+for word in -Xclang -analyzer-config -Xclang "max-nodes=${ORR_LINT_STEPS:-225000}"; do budget+=("--extra-arg=$word"); done
 # Each new header is linted by itself, so the old headers that a new file includes stay out.
 new_files "$@" | sed '/\.[ch]$/!d' | xargs -r -d '\n' -n 1 -P "${ORR_LINT_JOBS:-$(nproc)}" \
     clang-tidy -p "$build/lint" --quiet --warnings-as-errors='*' --header-filter='^$' \
-    --extra-arg=-w "${folders[@]}" 2>&1 | sed '/ warnings* generated\.$/d' || status=1
+    --extra-arg=-w "${folders[@]}" "${budget[@]}" 2>&1 | sed '/ warnings* generated\.$/d' || status=1
 new_files "$@" | sed '/\.py$/!d; /^tests\//d' | MYPYPATH=tests xargs -r -d '\n' -n 1 \
     mypy --strict --allow-untyped-calls --follow-imports=silent --ignore-missing-imports --no-error-summary \
     --cache-dir "$build/mypy" || status=1
