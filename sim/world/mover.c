@@ -165,17 +165,30 @@ next_target(SimWorld *world, const SimMover *mover, const SimHost *source)
     return mover->to;
 }
 
+/* That also holds if the earlier run was taking the slot away from this run's destination. */
+static uint32_t
+next_source(SimWorld *world, const SimMover *mover)
+{
+    SimHost *target = sim_rebalancer_primary(world, mover->to);
+    bool leaves = target != NULL &&
+                  orr_slotmap_get(sim_host_slotmap(target), (uint16_t)mover->slot).state ==
+                      ORR_SLOT_MIGRATING;
+
+    return leaves && mover->holder == mover->from ? mover->to : mover->holder;
+}
+
 static bool
 make_machine(SimWorld *world, SimMover *mover)
 {
-    SimHost *source = sim_rebalancer_primary(world, mover->holder);
+    uint32_t holder = next_source(world, mover);
+    SimHost *source = sim_rebalancer_primary(world, holder);
     SimSlotOrder order = {
         .slot = (uint16_t)mover->slot, .keep = SIM_SIDE_NONE, .timeout_ms = MIGRATE_MS};
 
     if (source == NULL) {
         return false;
     }
-    mover->shards[SIM_SIDE_SOURCE] = mover->holder;
+    mover->shards[SIM_SIDE_SOURCE] = holder;
     mover->shards[SIM_SIDE_TARGET] = next_target(world, mover, source);
     if (is_locked(world, mover)) {
         return false;

@@ -150,6 +150,16 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
     }
 }
 
+/* Clients find these keys only while the slot is open. */
+static bool
+has_imported_keys(const OrrNode *node, uint16_t slot)
+{
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+
+    return open != NULL && open->state != ORR_OPEN_MIGRATING && !orr_node_may_lose_data(node) &&
+           orr_keyspace_count_slot(node->keyspace, slot) > 0;
+}
+
 /* An owner gives a slot away that is empty; a shard that knows nothing of it hears of it. */
 static void
 give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
@@ -161,7 +171,12 @@ give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
         orr_open_change(node, ORR_MAP_MOVE_COMMIT, slot, &to->shard->id, false, &claim);
 
     if (!orr_id_equal(&view.shard, &orr_node_self(node)->shard->id)) {
-        leave_owner(context, slot); /* the owner's claim is heard, or has been */
+        if (has_imported_keys(node, slot)) {
+            orr_reply_error(context->reply, "ERR This node has imported keys of the slot. "
+                                            "Finish that move, or migrate them back.");
+        } else {
+            leave_owner(context, slot); /* the owner's claim is heard, or has been */
+        }
         return;
     }
     if (orr_node_awaits_accord(node, slot)) {

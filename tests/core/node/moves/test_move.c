@@ -366,6 +366,22 @@ test_closing_a_slot_loses_nothing(void)
     box_free(box);
 }
 
+/* A target with keys keeps the slot open when a tool tells it that the source is the owner. */
+static void
+test_imported_keys_stay_in_reach(void)
+{
+    Box *box = rig();
+
+    set_keys(box, 2);
+    open_slot(box);
+    T_STR_EQ(migrate(box, "{b}0"), "+OK\r\n");
+    box_run(box, 10 * ORR_NS_PER_MS);
+
+    T_TRUE(strstr(setslot(box, TARGET, "NODE", SOURCE), "has imported keys") != NULL);
+    T_STR_EQ(asking(box, TARGET, "GET {b}0"), "$6\r\nvalue0\r\n");
+    box_free(box);
+}
+
 /* Fields that have gone ahead of their slot belong to their hash as before: for who reads all
  * of them, gives them a time, or deletes them. */
 static void
@@ -404,6 +420,7 @@ static const Test tests[] = {
     TEST(test_a_move_is_called_off),
     TEST(test_a_transaction_follows_its_keys),
     TEST(test_closing_a_slot_loses_nothing),
+    TEST(test_imported_keys_stay_in_reach),
     TEST(test_moved_fields_are_still_their_hash),
 };
 
