@@ -14,7 +14,7 @@
 typedef enum FrameType {
     FRAME_RECORD = 1,
     FRAME_META = 2,
-    FRAME_END = 3,   /* of a snapshot: count u64 */
+    FRAME_END = 3,   /* of a snapshot: count u64, trailer (log_trailer.h) */
     FRAME_VALUE = 4, /* of a state file: tag u8, bytes */
     FRAME_STORED =
         5, /* of a log: all entries up to this one, u64, were on the disk, here and before */

@@ -2,6 +2,7 @@
 #include <orrery/log.h>
 
 #include "data/block.h"
+#include "data/log_trailer.h"
 #include "wire/bytes.h"
 
 #define PIECE_MAX (256u << 10) /* bytes of a snapshot that are written at once, about */
@@ -37,6 +38,7 @@ struct OrrLog {
     uint64_t after_sequence; /* with which entry the log before it ends */
     FrameSyncs syncs;
     uint64_t marked;     /* of what is stored, how far the log says so */
+    GByteArray *end;     /* the payload of the snapshot's last entry */
     bool ends_with_mark; /* the last flush wrote only a mark, and did not sync it */
 };
 
@@ -79,6 +81,7 @@ orr_log_new(const OrrId *node, const OrrLogRecovery *recovery, const OrrLogMeta 
     log->node = *node;
     log->pending.entries = g_byte_array_new();
     log->piece.entries = g_byte_array_new();
+    log->end = g_byte_array_new();
     log->oldest = 1;
     if (recovery != NULL) {
         log->pending.sequence = recovery->sequence;
@@ -98,6 +101,7 @@ orr_log_free(OrrLog *log)
     if (log != NULL) {
         orr_block_writer_clear(&log->pending);
         orr_block_writer_clear(&log->piece);
+        g_byte_array_unref(log->end);
         g_free(log);
     }
 }
@@ -282,6 +286,7 @@ begin_snapshot(OrrLog *log, const OrrLogMeta *meta)
                         orr_bytes(meta->bytes, meta->size));
     log->piece.sequence = log->pending.sequence;
     log->snapshot_count = 0;
+    g_byte_array_set_size(log->end, sizeof log->snapshot_count);
     log->cursor = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
     log->cursor.in_pieces = true;
     log->snapshot = SNAPSHOT_WRITING;
@@ -334,6 +339,13 @@ orr_log_snapshotting(const OrrLog *log)
     return log != NULL && log->snapshot != SNAPSHOT_NONE;
 }
 
+void
+orr_log_add_trailer(OrrLog *log, OrrBytes bytes)
+{
+    g_assert(log->snapshot == SNAPSHOT_WRITING);
+    g_byte_array_append(log->end, bytes.data, (guint)bytes.size);
+}
+
 static void
 add_to_piece(const OrrRecord *record, void *context)
 {
@@ -361,15 +373,13 @@ bool
 orr_log_step(OrrLog *log, OrrKeyspace *keyspace, size_t budget, uint64_t end_op,
              OrrEffects *out)
 {
-    uint8_t text[8];
-
     if (log->snapshot != SNAPSHOT_WRITING) {
         return false;
     }
     add_records(log, keyspace, budget);
     if (log->cursor.done) {
-        orr_store_u64(text, log->snapshot_count);
-        orr_block_put_entry(&log->piece, FRAME_END, orr_bytes(text, sizeof text));
+        orr_store_u64(log->end->data, log->snapshot_count);
+        orr_block_put_entry(&log->piece, FRAME_END, orr_bytes(log->end->data, log->end->len));
         orr_block_end_stream(&log->piece.stream);
         log->snapshot = SNAPSHOT_ENDING;
         log->end_op = end_op;

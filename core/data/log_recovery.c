@@ -3,6 +3,7 @@
 #include <orrery/slots.h>
 
 #include "data/block.h"
+#include "data/log_trailer.h"
 #include "wire/bytes.h"
 
 /* Writes that were not on the disk yet are of a short time: where no mark tells how far a log
@@ -29,6 +30,7 @@ struct OrrLogLoader {
     OrrKeyspace *keyspace;
     void (*set_slot)(OrrRecord *record); /* or NULL */
     OrrLogRecoverySink sink;
+    OrrLogTrailerSink on_trailer; /* or NULL */
     OrrLogRecovery result;
     Phase phase;
     OrrStatus status;
@@ -210,6 +212,10 @@ take_entry(OrrLogLoader *self, size_t at, const FrameEntry *entry)
         self->mark = MAX(self->mark, mark_of(entry));
         return ORR_OK;
     case FRAME_END:
+        if (self->on_trailer != NULL && entry->payload.size > 8) {
+            self->on_trailer(self->sink.context,
+                             orr_bytes(entry->payload.data + 8, entry->payload.size - 8));
+        }
         return ORR_OK;
     case FRAME_VALUE:
     case FRAME_VALUES:
@@ -620,6 +626,12 @@ orr_log_loader_redirect(OrrLogLoader *loader, OrrKeyspace *keyspace,
 {
     loader->keyspace = keyspace;
     loader->set_slot = set_slot;
+}
+
+void
+orr_log_loader_on_trailer(OrrLogLoader *loader, OrrLogTrailerSink sink)
+{
+    loader->on_trailer = sink;
 }
 
 void

@@ -1,6 +1,7 @@
 #include "data/replication_state.h"
 
 #include "base/like.h"
+#include "data/log_trailer.h"
 
 #include <orrery/slots.h>
 
@@ -8,6 +9,8 @@
 
 #define SCAN_BUDGET 64u
 #define DELETES_SHARE 8u /* the copy of the deletes takes at most this part of the backlog */
+
+#define SAVED_DELETES_MAX (1u << 20) /* bytes in a snapshot */
 
 typedef struct Listing {
     OrrReplication *self;
@@ -112,6 +115,31 @@ orr_losses_keep_deletes(OrrReplication *self, OrrBytes encoded)
             orr_backlog_append(&self->deletes,
                                orr_bytes(copy, orr_record_encode(&record, copy)));
         }
+    }
+}
+
+void
+orr_replication_save_deletes(OrrReplication *self, OrrLog *log)
+{
+    for (uint64_t at = self->deletes.start; at < self->deletes.end;) {
+        OrrBytes record = orr_backlog_read(&self->deletes, at, 1);
+
+        g_assert(record.size > 0);
+        if (self->deletes.end - at <= SAVED_DELETES_MAX) {
+            orr_log_add_trailer(log, record);
+        }
+        at += record.size;
+    }
+}
+
+void
+orr_replication_restore_deletes(OrrReplication *self, OrrBytes trailer)
+{
+    size_t size;
+
+    while ((size = orr_backlog_record_size(trailer)) > 0) {
+        orr_losses_keep_deletes(self, orr_bytes(trailer.data, size));
+        trailer = orr_bytes(trailer.data + size, trailer.size - size);
     }
 }
 

@@ -2,6 +2,7 @@
 #ifndef ORR_DATA_REPLICATION_NODE_H
 #define ORR_DATA_REPLICATION_NODE_H
 
+#include <orrery/log.h>
 #include <orrery/replication.h>
 
 /* True if this primary has replaced that member as primary, and the member has not asked for
@@ -25,6 +26,10 @@ typedef bool (*OrrSlotTest)(const void *context, uint16_t slot);
  * for which `is_lost` is true. */
 void orr_replication_lose_deletes(OrrReplication *self, uint64_t epoch, OrrSlotTest is_lost,
                                   const void *context, OrrEffects *out);
+/* Puts the last deletes into the trailer of the snapshot that `log` has just begun. That
+ * snapshot replaces the log from which a restarted node would list them. */
+void orr_replication_save_deletes(OrrReplication *self, OrrLog *log);
+void orr_replication_restore_deletes(OrrReplication *self, OrrBytes trailer);
 /* As orr_replication_lose_slots(), for the keys with a version above `after`. */
 void orr_replication_lose_keys(OrrReplication *self, const OrrSlotRange *range,
                                OrrVersion after, OrrEffects *out);

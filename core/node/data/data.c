@@ -1,7 +1,9 @@
 /* data.c - the data of a node as a whole: recovery, flushes of the log, snapshots. See write.h.
  */
 #include "base/like.h"
+#include "data/log_trailer.h"
 #include "data/replication_node.h"
+#include "node/data/copies.h"
 #include "node/internal.h"
 
 /* Machines of the data */
@@ -207,6 +209,12 @@ recover_records(void *context, OrrBytes records)
     }
 }
 
+static void
+recover_deletes(void *context, OrrBytes trailer)
+{
+    orr_replication_restore_deletes(((OrrNode *)context)->replication, trailer);
+}
+
 void
 orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *owner,
                        void (*on_meta)(OrrNode *node, OrrBytes meta))
@@ -223,6 +231,7 @@ orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *
         orr_log_loader_new(event->boot.files, event->boot.file_count, owner,
                            node->config.settings.hash_slot_by, node->keyspace, &sink);
     orr_log_loader_set_codecs(node->data.loader, &node->data.codecs);
+    orr_log_loader_on_trailer(node->data.loader, recover_deletes);
     if (ORR_PLANTED(&node->config.settings, HOLES_REFUSED)) {
         orr_log_loader_refuse_holes(node->data.loader);
     }
@@ -485,6 +494,15 @@ orr_node_drop_data(OrrNode *node, OrrEffects *out)
     return orr_log_generation(node->data.log);
 }
 
+/* True if a replica could take over without this primary's last writes. */
+static bool
+may_lose_writes(OrrNode *node)
+{
+    return node->era.kind->streams && orr_node_is_primary(node) &&
+           !orr_node_is_safe(node, orr_replication_lineage(node->replication)->offset,
+                             (OrrHolders){.all = ORR_MATES_ELECTABLE});
+}
+
 /* A new log holds what is written from its beginning on: no value may be half written then. */
 static void
 save_when_due(OrrNode *node)
@@ -501,6 +519,9 @@ save_when_due(OrrNode *node)
     meta = meta_of(node, orr_replication_lineage(node->replication));
     op = orr_gate_next_op(node->gate);
     (void)orr_log_rotate(node->data.log, &meta, op, out);
+    if (may_lose_writes(node)) {
+        orr_replication_save_deletes(node->replication, node->data.log);
+    }
     note_generation(node);
     (void)orr_gate_hold(node->gate, op, on_rotation_stored, node, op);
     node->data.save.began_at = node->now.mono_ns;
