@@ -167,7 +167,8 @@ _.yaml_ appended, comes first.
 
 *top*
 	Shows a live cluster in the terminal until q or Ctrl-C: nodes, roles, slots, operations, memory, replication lag and
-	links, and below them what changed. The address of any node is enough, such as _127.0.0.1:7001_, which is the default.
+	links, and below them what changed. With _coordination: raft_ it adds leader, term and voters; _voter -3_ in the column RAFT
+	means that the node lacks three entries. The address of any node is enough, such as _127.0.0.1:7001_, which is the default.
 
 *health*
 	Says in ten lines how a Redis, Valkey or *orreryd*(1) cluster is, and what to do. The exit code is 0 if all is well, 1 for a

@@ -9,6 +9,7 @@
  *
  *   top_link.c   asks all nodes at once, and waits no longer than a deadline
  *   top_model.c  answers become nodes; changes become news
+ *   top_raft.c   leader, term, voters and lag of a cluster with a Raft log
  *   top_draw.c   the table, plain or with colours
  *   top_json.c   the same for programs
  *   top.c        the command: options, terminal, loop
@@ -19,6 +20,7 @@
 #define SIM_TOP_H
 
 #include <glib.h>
+#include <orrery/raft.h>
 #include <stdio.h>
 
 #include "remote/link.h"
@@ -32,6 +34,16 @@ typedef enum TopAnswer {
     TOP_ANSWER_CLUSTER_NODES,
     TOP_ANSWERS,
 } TopAnswer;
+
+/* The fields `cluster_raft_...` of CLUSTER INFO. */
+typedef struct TopRaft {
+    char role[16]; /* empty: the node has another coordination */
+    char voters[ORR_RAFT_MEMBERS_MAX * (ORR_ID_HEX_SIZE + 1)];
+    char waits_for[96];
+    uint64_t term;
+    uint64_t applied;
+    uint64_t lag;
+} TopRaft;
 
 /* What a node said of itself; zeros where it said nothing. */
 typedef struct TopFacts {
@@ -47,6 +59,7 @@ typedef struct TopFacts {
     bool loading;
     bool cluster_ok;
     uint64_t epoch;
+    TopRaft raft;
 } TopFacts;
 
 typedef struct TopNode {
@@ -82,7 +95,18 @@ typedef struct Top {
     uint32_t answered;
     uint32_t views; /* different maps among those who answered */
     unsigned samples;
+    uint64_t told_term; /* the last term whose leader is in the news */
 } Top;
+
+/* The log as the nodes of the last sample see it. The pointers are lent until the next one. */
+typedef struct TopLog {
+    bool is_wanted;        /* a node has `coordination: raft` */
+    const TopNode *leader; /* or NULL */
+    const char *voters;    /* their ids; or NULL */
+    const char *waits_for; /* the reason of a node without a leader; or NULL */
+    uint64_t term;
+    uint64_t applied; /* at the foremost node */
+} TopLog;
 
 /* `access` must live as long. */
 Top *top_new(const char *host, uint16_t port, const SimAccess *access);
@@ -102,6 +126,12 @@ double top_rate(const TopNode *node);
 /* Bytes that a replica is behind its primary; -1: not known. */
 gint64 top_lag(const Top *top, const TopNode *node);
 TopNode *top_find(const Top *top, const char *id);
+
+/* top_raft.c */
+TopLog top_log(const Top *top);
+bool top_log_votes(const TopLog *log, const TopNode *node);
+/* The entries that a node has yet to apply. */
+uint64_t top_log_lag(const TopLog *log, const TopNode *node);
 
 /* top_draw.c: `rows` and `columns` of the terminal, 0: no end. */
 void top_draw(const Top *top, FILE *out, bool color, unsigned rows, unsigned columns);

@@ -18,6 +18,7 @@ typedef struct Page {
     unsigned rows; /* left; G_MAXUINT: no end */
     unsigned columns;
     bool screen;
+    TopLog log;
 } Page;
 
 /* One line, cut to the width; the colour is not counted. */
@@ -75,6 +76,7 @@ typedef enum Column {
     ADDRESS,
     ROLE,
     STATE,
+    RAFT,
     SLOTS,
     KEYS,
     RATE,
@@ -91,13 +93,20 @@ static const struct {
     int width;      /* negative: to the left */
     unsigned worth; /* the least goes first */
 } TABLE[COLUMNS] = {
-    [NODE] = {"NODE", -9, 3},      [ADDRESS] = {"ADDRESS", -22, 12},
-    [ROLE] = {"ROLE", -8, 11},     [STATE] = {"STATE", -5, 10},
-    [SLOTS] = {"SLOTS", 6, 9},     [KEYS] = {"KEYS", 9, 6},
-    [RATE] = {"OPS/S", 8, 8},      [MEMORY] = {"MEMORY", 10, 4},
-    [CLIENTS] = {"CLIENTS", 8, 2}, [LAG] = {"LAG", 10, 7},
+    [NODE] = {"NODE", -9, 3},      [ADDRESS] = {"ADDRESS", -22, 13},
+    [ROLE] = {"ROLE", -8, 12},     [STATE] = {"STATE", -5, 11},
+    [SLOTS] = {"SLOTS", 6, 10},    [KEYS] = {"KEYS", 9, 6},
+    [RATE] = {"OPS/S", 8, 9},      [MEMORY] = {"MEMORY", 10, 4},
+    [CLIENTS] = {"CLIENTS", 8, 2}, [LAG] = {"LAG", 10, 8},
     [LINK] = {"LINK", 5, 5},       [UP] = {"UP", 7, 1},
+    [RAFT] = {"RAFT", -10, 7},
 };
+
+static bool
+exists(const Page *page, Column column)
+{
+    return column != RAFT || page->log.is_wanted;
+}
 
 /* The least worth that still has room. */
 static unsigned
@@ -108,7 +117,9 @@ least_shown(const Page *page)
 
     while (least > 1) {
         for (Column i = 0; i < COLUMNS; i++) {
-            used += TABLE[i].worth == least - 1 ? (unsigned)ABS(TABLE[i].width) + 1 : 0;
+            used += TABLE[i].worth == least - 1 && exists(page, i)
+                        ? (unsigned)ABS(TABLE[i].width) + 1
+                        : 0;
         }
         if (used > page->columns) {
             break;
@@ -128,7 +139,7 @@ put_row(Page *page, const char *color, const char *const *cells)
     for (Column i = 0; i < COLUMNS && cells[i] != NULL; i++) {
         bool last = i + 1 < COLUMNS && cells[i + 1] == NULL;
 
-        if (TABLE[i].worth >= least || last) {
+        if ((TABLE[i].worth >= least && exists(page, i)) || last) {
             g_string_append_c(text, ' ');
             cli_table_pad(text, cells[i], TABLE[i].width < 0 ? CLI_LEFT : CLI_RIGHT,
                           (unsigned)ABS(TABLE[i].width));
@@ -150,6 +161,39 @@ put_parts(Page *page, const char *color, const char *text)
         }
     }
     put(page, color, line->str);
+}
+
+static void
+put_log(Page *page, const Top *top)
+{
+    const TopLog *log = &page->log;
+    g_autoptr(GString) text = g_string_new("raft   ");
+    unsigned voters = 0;
+    unsigned answering = 0;
+    uint64_t lag = 0;
+
+    for (guint i = 0; i < top->nodes->len; i++) {
+        const TopNode *node = g_ptr_array_index(top->nodes, i);
+
+        voters += top_log_votes(log, node);
+        answering += top_log_votes(log, node) && node->answered;
+        lag = MAX(lag, top_log_lag(log, node));
+    }
+    if (log->leader != NULL) {
+        g_string_append_printf(text, "leader %s:%u", log->leader->host, log->leader->port);
+    } else {
+        g_string_append(text, log->applied > 0 ? "NO LEADER" : "no log yet");
+    }
+    if (log->applied > 0) {
+        g_string_append_printf(text,
+                               "   term %" G_GUINT64_FORMAT "   %u of %u voters answer   "
+                               "lag %" G_GUINT64_FORMAT " entries",
+                               log->term, answering, voters, lag);
+    }
+    if (log->leader == NULL && log->waits_for != NULL) {
+        g_string_append_printf(text, "   waits for %s", log->waits_for);
+    }
+    put_parts(page, log->leader == NULL ? RED : answering < voters ? YELLOW : GREEN, text->str);
 }
 
 static void
@@ -176,6 +220,9 @@ put_head(Page *page, const Top *top)
         top->cluster_ok ? "ok" : "FAIL", top->views > 1 ? "   NODES DISAGREE ABOUT OWNERS" : "",
         top->slots_served, top->answered, top->nodes->len, rate, keys, size, top->epoch);
     put_parts(page, !top->cluster_ok || top->views > 1 ? RED : GREEN, text);
+    if (page->log.is_wanted) {
+        put_log(page, top);
+    }
     put(page, "", "");
     for (Column i = 0; i < COLUMNS; i++) {
         titles[i] = TABLE[i].title;
@@ -195,6 +242,19 @@ color_of(const TopNode *node)
     return node->primary[0] == '\0' ? "" : DIM;
 }
 
+/* The node's part in the log, and the entries that it lacks. The caller frees the text. */
+static char *
+raft_text(const TopLog *log, const TopNode *node)
+{
+    uint64_t lag = top_log_lag(log, node);
+    const char *part = node == log->leader            ? "leader"
+                       : top_log_votes(log, node)     ? "voter"
+                       : node->facts.raft.applied > 0 ? "learner"
+                                                      : "-";
+
+    return lag > 0 ? g_strdup_printf("%s -%" G_GUINT64_FORMAT, part, lag) : g_strdup(part);
+}
+
 static void
 put_node(Page *page, const Top *top, const TopNode *node)
 {
@@ -210,11 +270,13 @@ put_node(Page *page, const Top *top, const TopNode *node)
     char clients[24];
     char behind[32] = "-";
     char up[32];
+    g_autofree char *raft = raft_text(&page->log, node);
     const char *cells[COLUMNS] = {
         [NODE] = id,
         [ADDRESS] = address,
         [ROLE] = primary ? "primary" : " replica",
         [STATE] = node->state,
+        [RAFT] = raft,
         [SLOTS] = slots,
         [KEYS] = keys,
         [RATE] = rate,
@@ -251,8 +313,12 @@ put_node(Page *page, const Top *top, const TopNode *node)
 void
 top_draw(const Top *top, FILE *out, bool color, unsigned rows, unsigned columns)
 {
-    Page page = {out, color, rows == 0 ? G_MAXUINT : rows - 1,
-                 columns == 0 ? (unsigned)G_MAXINT : columns, rows != 0};
+    Page page = {out,
+                 color,
+                 rows == 0 ? G_MAXUINT : rows - 1,
+                 columns == 0 ? (unsigned)G_MAXINT : columns,
+                 rows != 0,
+                 top_log(top)};
     guint shown;
 
     put_head(&page, top);

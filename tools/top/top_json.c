@@ -19,7 +19,27 @@ add_facts(GString *json, const Top *top, const TopNode *node)
 }
 
 static void
-add_node(GString *json, const Top *top, const TopNode *node)
+add_raft(GString *json, const Top *top, const TopLog *log)
+{
+    cli_json_object(json, "raft");
+    cli_json_text(json, "leader", log->leader != NULL ? log->leader->id : NULL);
+    cli_json_uint(json, "term", log->term);
+    cli_json_uint(json, "applied", log->applied);
+    cli_json_array(json, "voters");
+    for (guint i = 0; i < top->nodes->len; i++) {
+        const TopNode *node = g_ptr_array_index(top->nodes, i);
+
+        if (top_log_votes(log, node)) {
+            cli_json_text(json, NULL, node->id);
+        }
+    }
+    cli_json_end_array(json);
+    cli_json_text(json, "waits_for", log->waits_for);
+    cli_json_end_object(json);
+}
+
+static void
+add_node(GString *json, const Top *top, const TopLog *log, const TopNode *node)
 {
     cli_json_object(json, NULL);
     cli_json_text(json, "id", node->id);
@@ -36,6 +56,10 @@ add_node(GString *json, const Top *top, const TopNode *node)
     } else {
         cli_json_text(json, "error", node->error);
     }
+    if (node->answered && node->facts.raft.role[0] != '\0') {
+        cli_json_text(json, "raft_role", node->facts.raft.role);
+        cli_json_uint(json, "raft_lag", top_log_lag(log, node));
+    }
     cli_json_end_object(json);
 }
 
@@ -43,14 +67,18 @@ void
 top_print_json(const Top *top, FILE *out)
 {
     GString *json = cli_json_begin();
+    TopLog log = top_log(top);
 
     cli_json_bool(json, "cluster_ok", top->cluster_ok);
     cli_json_uint(json, "slots_served", top->slots_served);
     cli_json_uint(json, "epoch", top->epoch);
     cli_json_bool(json, "nodes_agree", top->views <= 1);
+    if (log.is_wanted) {
+        add_raft(json, top, &log);
+    }
     cli_json_array(json, "nodes");
     for (guint i = 0; i < top->nodes->len; i++) {
-        add_node(json, top, g_ptr_array_index(top->nodes, i));
+        add_node(json, top, &log, g_ptr_array_index(top->nodes, i));
     }
     cli_json_end_array(json);
     cli_json_print(json, out);

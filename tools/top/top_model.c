@@ -114,6 +114,30 @@ word_is(const char *text, const char *name, const char *word)
     return value != NULL && strncmp(value, word, strlen(word)) == 0;
 }
 
+/* Copies the printable start of a value, so that a server cannot steer the terminal. */
+static void
+copy_field(const char *text, const char *name, char *to, size_t size)
+{
+    const char *value = field(text, name);
+    size_t used = 0;
+
+    for (; value != NULL && used + 1 < size && g_ascii_isprint(value[used]); used++) {
+        to[used] = value[used];
+    }
+    to[used] = '\0';
+}
+
+static void
+read_raft(TopRaft *raft, const char *cluster)
+{
+    copy_field(cluster, "cluster_raft_role", raft->role, sizeof raft->role);
+    copy_field(cluster, "cluster_raft_voters", raft->voters, sizeof raft->voters);
+    copy_field(cluster, "cluster_raft_waits_for", raft->waits_for, sizeof raft->waits_for);
+    raft->term = number(cluster, "cluster_raft_term");
+    raft->applied = number(cluster, "cluster_raft_applied");
+    raft->lag = number(cluster, "cluster_raft_lag");
+}
+
 static void
 read_facts(TopNode *node)
 {
@@ -135,6 +159,7 @@ read_facts(TopNode *node)
         .cluster_ok = word_is(cluster, "cluster_state", "ok"),
         .epoch = number(cluster, "cluster_current_epoch"),
     };
+    read_raft(&node->facts.raft, cluster);
     if (field(info, "slave_repl_offset") != NULL) {
         node->facts.offset = number(info, "slave_repl_offset");
     }
@@ -419,6 +444,20 @@ note_answers(Top *top)
     }
 }
 
+static void
+note_leader(Top *top)
+{
+    TopLog log = top_log(top);
+
+    if (log.leader != NULL && log.term != top->told_term) {
+        if (top->told_term != 0 || top->samples > 1) { /* the first look takes two samples */
+            tell(top, "%s:%u leads term %" G_GUINT64_FORMAT, log.leader->host, log.leader->port,
+                 log.term);
+        }
+        top->told_term = log.term;
+    }
+}
+
 void
 top_understand(Top *top)
 {
@@ -430,6 +469,7 @@ top_understand(Top *top)
     if (witness != NULL) {
         take_map(top, witness->text[TOP_ANSWER_CLUSTER_NODES]);
     }
+    note_leader(top);
     top->slots_served = 0;
     for (guint i = 0; i < top->nodes->len; i++) {
         const TopNode *node = g_ptr_array_index(top->nodes, i);
