@@ -148,6 +148,16 @@ flapping(const Case *c)
                : NORMAL;
 }
 
+/* Clients notice nothing of this until a primary fails. */
+static Verdict
+no_leader(const Case *c)
+{
+    return c->sample->raft.waits_for[0] != '\0'
+               ? say(c, ABNORMAL, "has no Raft leader, and waits for %s",
+                     c->sample->raft.waits_for)
+               : NORMAL;
+}
+
 static Verdict
 refusals(const Case *c)
 {
@@ -367,6 +377,8 @@ static const Rule RULES[ORR_ANOMALY_KINDS] = {
      "Look for the reason in the log of the old primary"},
     {"flapping", flapping, OF_ANY_NODE, 1,
      "Check the node's host and network, or raise the node timeout"},
+    {"no-leader", no_leader, OF_LIVE_NODE, 10,
+     "Check that most voters run and can write; a new log needs all nodes and all slots"},
     {"refusals", refusals, OF_LIVE_NODE, 2,
      "INFO errorstats names the errors; check memory, disk and replicas"},
     {"lag", lag, OF_LIVE_NODE, 5,

@@ -9,6 +9,17 @@
 #define SPARK_WIDTH 40u
 #define AUDITS_LISTED 10
 
+/* The log of `coordination: raft`, as the nodes that are up see it. */
+typedef struct RaftSurvey {
+    bool is_used;
+    const char *leader; /* of the greatest term, or NULL */
+    uint64_t term;
+    uint64_t applied; /* at the foremost node */
+    uint64_t lag;     /* at the hindmost */
+    unsigned voters;
+    unsigned voters_up;
+} RaftSurvey;
+
 /* Sums and extremes over the nodes. */
 typedef struct Survey {
     unsigned nodes;
@@ -23,6 +34,7 @@ typedef struct Survey {
     double most[ORR_FIGURES]; /* among the shards */
     double sum[ORR_FIGURES];
     unsigned count[ORR_FIGURES];
+    RaftSurvey raft;
 } Survey;
 
 static const OrrFigure BALANCED[] = {ORR_FIGURE_SLOTS, ORR_FIGURE_KEYS, ORR_FIGURE_OPS};
@@ -112,10 +124,42 @@ sim_report_severity(const OrrHealth *health)
     return worst != NULL ? worst->severity : ORR_SEVERITY_OK;
 }
 
+static RaftSurvey
+raft_survey_of(const OrrHealth *health)
+{
+    RaftSurvey survey = {0};
+    uint64_t least = UINT64_MAX;
+    const OrrHealthNode *node = NULL;
+
+    for (size_t i = 0; (node = orr_health_node(health, i)) != NULL; i++) {
+        const OrrHealthRaft *raft = &node->sample.raft;
+
+        survey.is_used |= raft->is_used;
+        if (node->figure[ORR_FIGURE_UP] != 1 || raft->applied == 0) {
+            continue;
+        }
+        if (raft->term > survey.term) {
+            survey.term = raft->term;
+            survey.leader = NULL;
+        }
+        if (raft->leads && raft->term == survey.term) {
+            survey.leader = node->member.name;
+        }
+        if (raft->applied > survey.applied) {
+            survey.applied = raft->applied;
+            survey.voters = raft->voters;
+        }
+        least = MIN(least, raft->applied);
+        survey.lag = MAX(survey.lag, MAX(raft->lag, survey.applied - least));
+        survey.voters_up += raft->votes;
+    }
+    return survey;
+}
+
 static Survey
 survey_of(const OrrHealth *health)
 {
-    Survey survey = {0};
+    Survey survey = {.raft = raft_survey_of(health)};
     const OrrHealthNode *node = NULL;
 
     for (; (node = orr_health_node(health, survey.nodes)) != NULL; survey.nodes++) {
@@ -196,6 +240,23 @@ write_figures(const OrrHealth *health, const Survey *survey, GString *text)
         imbalance(survey, ORR_FIGURE_OPS));
 }
 
+static void
+write_raft(const RaftSurvey *raft, GString *text)
+{
+    if (!raft->is_used) {
+        return;
+    }
+    if (raft->applied == 0) {
+        g_string_append(text, "raft      no log yet\n");
+        return;
+    }
+    sim_text_bytes(g_string_append(text, "raft      "),
+                   orr_bytes_of_string(raft->leader != NULL ? raft->leader : "nobody"));
+    g_string_append_printf(
+        text, " leads term " SIM_U64 "; %u of %u voters up; lag " SIM_U64 " entries at most\n",
+        raft->term, raft->voters_up, raft->voters, raft->lag);
+}
+
 static const char *
 advice_of(const OrrHealth *health, const Survey *survey)
 {
@@ -252,6 +313,26 @@ json_nodes(const OrrHealth *health, GString *json)
 }
 
 static void
+json_raft(const RaftSurvey *raft, GString *json)
+{
+    if (!raft->is_used) {
+        return;
+    }
+    cli_json_object(json, "raft");
+    if (raft->leader != NULL) {
+        sim_text_member(json, "leader", raft->leader);
+    } else {
+        cli_json_null(json, "leader");
+    }
+    cli_json_uint(json, "term", raft->term);
+    cli_json_uint(json, "voters", raft->voters);
+    cli_json_uint(json, "voters_up", raft->voters_up);
+    cli_json_uint(json, "applied", raft->applied);
+    cli_json_uint(json, "lag", raft->lag);
+    cli_json_end_object(json);
+}
+
+static void
 json_cluster(const OrrHealth *health, const Survey *survey, GString *json)
 {
     cli_json_text(json, "status", orr_severity_name(sim_report_severity(health)));
@@ -266,6 +347,7 @@ json_cluster(const OrrHealth *health, const Survey *survey, GString *json)
                       imbalance(survey, BALANCED[i]));
     }
     cli_json_end_object(json);
+    json_raft(&survey->raft, json);
     json_nodes(health, json);
 }
 
@@ -303,6 +385,7 @@ sim_report_cluster(const OrrHealth *health, bool verbose, GString *text, GString
                                verbose ? "" : ": see --verbose");
     }
     write_figures(health, &survey, g_string_append_c(text, '\n'));
+    write_raft(&survey.raft, text);
     g_string_append_printf(text, "to do     %s.\n%s", advice_of(health, &survey),
                            verbose ? list->str : "");
 }

@@ -48,6 +48,9 @@ static const Field FIELDS[] = {
     FIELD("aof_last_write_status", disk_fails, IF_EQUAL, "err"),
     FIELD("rdb_last_bgsave_status", disk_fails, IF_EQUAL, "err"),
     FIELD("cluster_state", cluster_down, UNLESS_EQUAL, "ok"),
+    FIELD("cluster_raft_term", raft.term, NUMBER, NULL),
+    FIELD("cluster_raft_applied", raft.applied, NUMBER, NULL),
+    FIELD("cluster_raft_lag", raft.lag, NUMBER, NULL),
 };
 
 static uint64_t
@@ -77,6 +80,27 @@ read_field(OrrHealthSample *sample, const Field *field, const char *value)
 }
 
 static void
+copy_line(char *to, size_t size, const char *value)
+{
+    (void)g_strlcpy(to, value, MIN(strcspn(value, "\r\n") + 1, size));
+}
+
+static void
+read_raft(OrrHealthRaft *raft, OrrBytes name, const char *value)
+{
+    if (orr_bytes_equal(name, orr_bytes_of_string("cluster_raft_role"))) {
+        raft->is_used = true;
+        raft->leads = g_str_has_prefix(value, "leader");
+        raft->votes =
+            !g_str_has_prefix(value, "learner") && !g_str_has_prefix(value, "founding");
+    } else if (orr_bytes_equal(name, orr_bytes_of_string("cluster_raft_voters"))) {
+        raft->voters = (uint32_t)((strcspn(value, "\r\n") + 1) / (ORR_ID_HEX_SIZE + 1));
+    } else if (orr_bytes_equal(name, orr_bytes_of_string("cluster_raft_waits_for"))) {
+        copy_line(raft->waits_for, sizeof raft->waits_for, value);
+    }
+}
+
+static void
 read_line(OrrHealthSample *sample, OrrBytes name, const char *value)
 {
     for (size_t i = 0; i < G_N_ELEMENTS(FIELDS); i++) {
@@ -90,10 +114,11 @@ read_line(OrrHealthSample *sample, OrrBytes name, const char *value)
             sample->run = sample->run * 31 + (uint8_t)*at;
         }
     } else if (orr_bytes_equal(name, orr_bytes_of_string("availability_zone"))) {
-        (void)g_strlcpy(sample->zone, value,
-                        MIN(strcspn(value, "\r\n") + 1, sizeof sample->zone));
+        copy_line(sample->zone, sizeof sample->zone, value);
     } else if (name.size > 2 && memcmp(name.data, "db", 2) == 0) {
         sample->keys += number_after(value, "keys=");
+    } else {
+        read_raft(&sample->raft, name, value);
     }
 }
 

@@ -37,6 +37,7 @@ typedef enum OrrAnomalyKind {
     ORR_ANOMALY_PARTITION,
     ORR_ANOMALY_FAILOVER,
     ORR_ANOMALY_FLAPPING,
+    ORR_ANOMALY_NO_LEADER,
     ORR_ANOMALY_REFUSALS,
     ORR_ANOMALY_LAG,
     ORR_ANOMALY_NO_REPLICA,
@@ -90,6 +91,18 @@ typedef struct OrrHealthMember {
     bool suspected; /* or failed */
 } OrrHealthMember;
 
+/* A node's view of the log of `coordination: raft`; all zeros with another coordination. */
+typedef struct OrrHealthRaft {
+    uint64_t term;
+    uint64_t applied; /* the index of the last entry */
+    uint64_t lag;     /* entries that the node knows of, and has not applied */
+    uint32_t voters;
+    bool is_used;
+    bool leads;
+    bool votes;
+    char waits_for[ORR_HEALTH_NAME_SIZE]; /* empty: the node has a log and a leader */
+} OrrHealthRaft;
+
 /* The report of a node about itself. Counters run since its start; 0 stands for "not told". */
 typedef struct OrrHealthSample {
     int64_t round_trip_us; /* or ORR_HEALTH_UNKNOWN */
@@ -119,6 +132,7 @@ typedef struct OrrHealthSample {
     bool disk_fails;
     bool cluster_down;
     char zone[ORR_HEALTH_NAME_SIZE];
+    OrrHealthRaft raft;
 } OrrHealthSample;
 
 /* The normal figures of a node, for a host that keeps them across its own restarts. */

@@ -101,6 +101,7 @@ static void restarts(Rig *rig) { rig->samples[0].run = 7; }
 static void is_cut_off(Rig *rig) { rig->members[0].suspected = true; }
 static void is_promoted(Rig *rig) { rig->samples[3].replica = false; }
 static void takes_over(Rig *rig) { is_promoted(rig); rig->down[0] = rig->round == 700; }
+static void has_no_leader(Rig *rig) { strcpy(rig->samples[0].raft.waits_for, "votes"); }
 static void refuses(Rig *rig) { rig->samples[0].refusals += 5; }
 static void lags(Rig *rig) { rig->samples[3].offset = 1; }
 static void is_hot(Rig *rig) { rig->samples[0].commands += 4000; }
@@ -137,6 +138,7 @@ test_each_fault_is_one_alert(void)
         {restarts, "warning restart"},
         {is_cut_off, "warning partition"},
         {takes_over, "warning failover"},
+        {has_no_leader, "warning no-leader"},
         {refuses, "critical refusals"},
         {lags, "warning lag"},
         {is_hot, "warning hot-slot"},
