@@ -69,6 +69,8 @@ add_raft(const OrrNodeView *view, GString *out)
     live_metric_gauge(out, "orrery_raft_leader",
                       "1 if this node leads the log of the cluster map.", view->log_leader);
     live_metric_gauge(out, "orrery_raft_voter", "1 if this node votes.", view->votes);
+    live_metric_gauge(out, "orrery_raft_voters", "The number of voters that this node knows.",
+                      view->voter_count);
     live_metric_gauge(out, "orrery_raft_term", "The latest term that this node knows.",
                       (double)view->log_term);
     live_metric_gauge(out, "orrery_raft_applied_index",

@@ -104,6 +104,20 @@ put_cluster(GString *out, const OrrNodeView *view)
 }
 
 static void
+put_raft(GString *out, const OrrNodeView *view)
+{
+    if (view->log_id == 0) {
+        return;
+    }
+    g_string_append_printf(out, " \"raft\": {\"log\": \"%016" PRIx64 "\", ", view->log_id);
+    put_flag(out, "leader", view->log_leader);
+    put_number(out, "term", view->log_term);
+    put_number(out, "applied", view->log_applied);
+    put_number(out, "lag", view->log_lag);
+    g_string_append_printf(out, "\"map_digest\": \"%016" PRIx64 "\"},\n", view->map_digest);
+}
+
+static void
 put_members(GString *out, const OrrNode *node)
 {
     OrrMemberView member;
@@ -159,6 +173,7 @@ answer_cluster(const LiveFigures *figures, LiveHttpAnswer *answer)
     answer->type = "application/json";
     put_self(answer->text, figures, &view, now_ns);
     put_cluster(answer->text, &view);
+    put_raft(answer->text, &view);
     put_members(answer->text, figures->node);
     put_slots(answer->text, figures->node);
 }

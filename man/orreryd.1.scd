@@ -190,7 +190,7 @@ _/readyz_
 	operator sends *CLUSTER LEDGER ACKNOWLEDGE*
 
 _/cluster_
-	this node, its members, slots, epochs and states as it sees them, in JSON
+	this node, its members, slots, epochs, states and Raft log as it sees them, in JSON
 
 Each connection carries one request. A request may have 8 kB and take five seconds, and 64 may run at once.
 

@@ -18,9 +18,6 @@ unseen_kind(SimSentenceKind check)
     case SIM_CHECK_NO_ALERT_FIRES:
     case SIM_CHECK_ALERTS:
         return "live, no monitor is simulated; use `orrery monitor`";
-    case SIM_CHECK_COMMITTED_NEVER_CHANGE:
-    case SIM_CHECK_LEADER_CHANGES:
-        return "live, the Raft log is not watched; see CLUSTER INFO";
     case SIM_CHECK_STAMPS_RISE:
     case SIM_CHECK_CONFLICTS_LISTED:
     case SIM_CHECK_SUMS_AGREE:

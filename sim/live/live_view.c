@@ -18,7 +18,7 @@
 static const char *
 text_at(const ConfigNode *object, const char *key)
 {
-    const ConfigNode *value = config_node_find(object, key);
+    const ConfigNode *value = object != NULL ? config_node_find(object, key) : NULL;
 
     return value != NULL && value->kind == CONFIG_NODE_TEXT ? value->text : "";
 }
@@ -124,6 +124,18 @@ read_cluster(SimHost *host, const ConfigNode *object)
     view->slots_digest = slots;
 }
 
+/* `object` is NULL unless the node is in a Raft log. */
+static void
+read_raft(OrrNodeView *view, const ConfigNode *object)
+{
+    view->log_id = digest_at(object, "log");
+    view->log_leader = flag_at(object, "leader");
+    view->log_term = number_at(object, "term");
+    view->log_applied = number_at(object, "applied");
+    view->log_lag = number_at(object, "lag");
+    view->map_digest = digest_at(object, "map_digest");
+}
+
 static void
 read_member(SimShadow *shadow, const ConfigNode *object)
 {
@@ -179,6 +191,7 @@ read_parts(SimHost *host, const ConfigNode *page, bool with_lists)
     }
     read_node(host, node);
     read_cluster(host, cluster);
+    read_raft(&host->view, config_node_find(page, "raft"));
     if (with_lists) {
         read_lists(host->shadow, members, slots);
     }

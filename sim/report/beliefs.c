@@ -15,8 +15,9 @@
 #define FRAME_BYTES 100u          /* for the names and brackets around the logs of a node */
 
 /* These are the members of `State` in page/types.d.ts, in its order. -1 means none. */
-enum { PROCESS, ROLE, SHARD, PRIMARY, EPOCH, FLAGS, SLOTS, FIELDS };
+enum { PROCESS, ROLE, SHARD, PRIMARY, EPOCH, FLAGS, TERM, SLOTS, APPLIED, FIELDS };
 enum { FLAG_SERVING = 1, FLAG_MERGING = 2, FLAG_CLUSTER_DOWN = 4, FLAG_LOADING = 8 };
+enum { FLAG_RAFT_VOTER = 16, FLAG_RAFT_LEADER = 32 };
 
 /* An opinion has an OrrMemberState in bits 0 and 1, then this bit, then the shard + 1. */
 #define OPINION_PRIMARY 4u
@@ -34,7 +35,7 @@ typedef struct Believer {
     int64_t opined_us;  /* The time of the last entry in `peers`. */
     uint32_t *opinions; /* by peer */
     bool queued;
-    bool slots_wait; /* A change of its slots is not logged yet. */
+    bool slots_wait; /* A change of its slots or its applied index is not logged yet. */
     Log own;
     Log peers;
 } Believer;
@@ -195,7 +196,11 @@ read_state(const SimHost *host, int64_t state[FIELDS])
     state[EPOCH] = (int64_t)view.shard_epoch;
     state[FLAGS] = (view.serving ? FLAG_SERVING : 0) | (view.merging ? FLAG_MERGING : 0) |
                    (view.cluster_ok ? 0 : FLAG_CLUSTER_DOWN) |
-                   (view.loading ? FLAG_LOADING : 0);
+                   (view.loading ? FLAG_LOADING : 0) |
+                   (view.log_id != 0 && view.votes ? FLAG_RAFT_VOTER : 0) |
+                   (view.log_leader ? FLAG_RAFT_LEADER : 0);
+    state[TERM] = (int64_t)view.log_term;
+    state[APPLIED] = (int64_t)view.log_applied;
     state[SLOTS] =
         slots == NULL || state[SHARD] < 0 ? 0 : orr_slotmap_count(slots, &view.shard);
 }
@@ -215,9 +220,9 @@ log_state(SimBeliefs *self, const SimHost *host)
         state[ROLE] = -1;
         state[FLAGS] = 0;
     }
-    /* A rebalancing changes the slots thousands of times, so they are only sampled. */
+    /* A rebalancing changes slots and log thousands of times, so they are only sampled. */
     if (memcmp(state, node->state, SLOTS * sizeof state[0]) == 0) {
-        node->slots_wait = state[SLOTS] != node->state[SLOTS];
+        node->slots_wait = memcmp(state, node->state, sizeof state) != 0;
         if (!node->slots_wait || world->now_ns - node->logged_ns < self->sample_step_ns) {
             return;
         }
@@ -280,7 +285,8 @@ poll_hosts(SimBeliefs *self)
 
         if (host->shadow != NULL || node->state[PROCESS] != host->process) {
             enqueue(host);
-        } else if (node->slots_wait || (node->state[FLAGS] & (FLAG_SERVING | FLAG_LOADING))) {
+        } else if (node->slots_wait || node->state[TERM] != 0 ||
+                   (node->state[FLAGS] & (FLAG_SERVING | FLAG_LOADING))) {
             log_state(self, host);
         }
     }

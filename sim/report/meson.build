@@ -13,6 +13,7 @@ sim_sources += files(
   'report_json.c',
   'report_movement.c',
   'report_numbers.c',
+  'report_raft.c',
   'report_strip.c',
 )
 

@@ -130,7 +130,11 @@ sim_report_setup(FILE *out, const SimWorld *world)
     }
     fprintf(out, "%s: ", sim_report_server(world));
     if (runs_our_code) {
-        fprintf(out, "%s, voters %s, %s, ", coordination, voters, replication);
+        bool is_raft =
+            settings->coordination == ORR_COORDINATION_RAFT; /* It ignores `voters`. */
+
+        fprintf(out, "%s%s%s, %s, ", coordination, is_raft ? "" : ", voters ",
+                is_raft ? "" : voters, replication);
     }
     fprintf(out, "node timeout %.3g s\n", (double)settings->node_timeout_ns / 1e9);
     if (world->live != NULL) {

@@ -21,6 +21,9 @@ void sim_report_text(FILE *out, SimWorld *world, const SimReportFacts *facts);
 void sim_report_strips(FILE *out, SimWorld *world, bool color);
 void sim_report_numbers(FILE *out, SimWorld *world, const SimReportFacts *facts);
 void sim_report_movement(FILE *out, SimWorld *world);
+/* report_raft.c: leader, term, voters and lag at the end; nothing without a Raft log. */
+void sim_report_raft(FILE *out, SimWorld *world);
+void sim_report_raft_json(GString *json, SimWorld *world);
 /* The server of a run, real or simulated, such as "Valkey 9.1.0"; lent. */
 const char *sim_report_server(const SimWorld *world);
 /* The lines that say which server ran, and with which settings. */

@@ -162,6 +162,7 @@ sim_json_verdict(const SimJson *json, const SimRunResult *result, const char *re
     cli_json_uint(line, "writes_acknowledged", losses->acknowledged);
     cli_json_uint(line, "writes_lost", losses->lost);
     cli_json_uint(line, "lost_in_ledger", losses->lost_in_ledger);
+    sim_report_raft_json(line, json->world);
     if (json->world->live != NULL) {
         cli_json_int(line, "behind_ns", sim_live_behind_ns(json->world->live));
     }

@@ -189,6 +189,7 @@ sim_report_numbers(FILE *out, SimWorld *world, const SimReportFacts *facts)
     print_operations(out, world);
     (world->app != NULL ? sim_report_app_requests : print_writes)(out, world);
     sim_lww_report(out, world);
+    sim_report_raft(out, world);
     print_orders(out, world);
     print_outages(out, world);
     sim_report_movement(out, world);

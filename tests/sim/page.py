@@ -150,6 +150,18 @@ def test_outage(page):
     check(f"at 2.000 s, and n4 served it {lasted} later" in text(page, "h1 + p"), "the outage is the failover time", text(page, "h1 + p"))
 
 
+def test_raft(page):
+    """The isolated n1 was the leader, so the others elect a new one."""
+    words = "run", "cut.yaml", "--set", "coordination=raft"
+    raft = verdict(*words, "--html", "raft.html")["raft"]
+    check(f"raft         {raft['leader']} leads term {raft['term']}; 5 of 5 voters run: n1 n2 n3 n4 n5;" in orrery(*words).stdout and
+          raft["leader"] != "n1", "text and JSON name leader, term and voters", raft)
+    open_page(page, "raft.html", fragment="#t=1")
+    check(text(page, ".raft dd") == "n1|2|n1, n2, n3, n4, n5|none", "so does the page", text(page, ".raft"))
+    open_page(page, "raft.html", fragment="#t=5.5")
+    check(re.fullmatch(r"n[2-5]\|\d+\|.*\|\d+ of \d+ entries at n1", text(page, ".raft dd")), "and the lag of a cut-off node", text(page, ".raft"))
+
+
 def test_large_cluster(page):
     orrery("run", "large.yaml", "--html", "large.html")
     open_page(page, "large.html")
@@ -234,6 +246,7 @@ def main():
         test_first_screen(page, test_files())
         test_mouse_and_keys(page)
         test_outage(page)
+        test_raft(page)
         test_large_cluster(page)
         test_many_runs(page)
         test_imported(page)

@@ -5,7 +5,7 @@ import { plainNote } from "./harm.js";
 export const PROCESS = { absent: 0, running: 1, paused: 2, dead: 3, off: 4 };
 export const ROLE = { unknown: -1, primary: 0, replica: 1, witness: 2 };
 export const MEMBER = { alive: 0, suspected: 1, failed: 2, unknown: 3 };
-export const FLAG = { serving: 1, merging: 2, clusterDown: 4, loading: 8 };
+export const FLAG = { serving: 1, merging: 2, clusterDown: 4, loading: 8, raftVoter: 16, raftLeader: 32 };
 
 /**
  * @param {number[]} numbers
@@ -46,10 +46,10 @@ export function unite(spans) {
  * @param {number} end
  */
 function statesOf(log, end) {
-    return entries(log.numbers, 8).map(
-        ([from, process, role, shard, primary, epoch, flags, slots], i, all) => {
+    return entries(log.numbers, 10).map(
+        ([from, process, role, shard, primary, epoch, flags, term, slots, applied], i, all) => {
             const to = all[i + 1]?.[0] ?? log.until ?? end;
-            return { from, to, process, role, shard, primary, epoch, flags, slots };
+            return { from, to, process, role, shard, primary, epoch, flags, term, slots, applied };
         },
     );
 }

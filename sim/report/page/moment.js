@@ -1,7 +1,7 @@
 // The panel beside the timeline: what happened at one moment, and what each node believed then.
 import { html, table } from "./dom.js";
 import { enumerate, instant } from "./format.js";
-import { describeState, MEMBER, nodeName, opinionsAt, PROCESS, ROLE, spanAt } from "./model.js";
+import { describeState, FLAG, MEMBER, nodeName, opinionsAt, PROCESS, ROLE, spanAt } from "./model.js";
 import { linkTo } from "./summary.js";
 
 const EVENTS_SHOWN = 3;
@@ -128,6 +128,42 @@ function partiesOf(run, views) {
     );
 }
 
+/**
+ * Leader, term, voters and lag, as the running nodes saw them. It is empty without a Raft log.
+ * @param {Run} run
+ * @param {number} time
+ */
+function raftCard(run, time) {
+    const members = run.states.flatMap((own, node) => {
+        const state = spanAt(own, time);
+        return state?.process === PROCESS.running && state.role !== ROLE.unknown && state.applied > 0
+            ? [{ ...state, node }]
+            : [];
+    });
+    if (members.length === 0) return "";
+    const term = Math.max(...members.map((member) => member.term));
+    const newest = Math.max(...members.map((member) => member.applied));
+    const oldest = Math.min(...members.map((member) => member.applied));
+    const names = (/** @type {(member: State) => unknown} */ test) =>
+        namesOf(
+            run,
+            members.filter(test).map((member) => member.node),
+        ) || "none";
+    const slowest = names((member) => member.applied === oldest);
+    const rows = [
+        ["leader", names((member) => member.flags & FLAG.raftLeader && member.term === term)],
+        ["term", String(term)],
+        ["voters", names((member) => member.flags & FLAG.raftVoter)],
+        ["lag", oldest === newest ? "none" : `${newest - oldest} of ${newest} entries at ${slowest}`],
+    ].flatMap(([title, words]) => [html("dt", "", title), html("dd", "", words)]);
+    return html(
+        "div",
+        "raft",
+        html("h3", "", "The Raft log of the running nodes"),
+        html("ul", "views", html("li", "", html("dl", "", ...rows))),
+    );
+}
+
 /** @param {Line} line */
 export function eventRow([at, kind, text]) {
     const name = ["phase", "injected", "check"].includes(kind) ? kind : "decided";
@@ -185,6 +221,7 @@ export function momentPanel(run, controls) {
             unrecorded > 0
                 ? html("p", "quiet", `The views of ${unrecorded} nodes are not in this page.`)
                 : "",
+            raftCard(run, time),
             html("h3", "", "The last events"),
             events,
         );

@@ -137,7 +137,11 @@ interface State {
     primary: number;
     epoch: number;
     flags: number;
+    /** The term of the Raft log, or 0 without one. */
+    term: number;
     slots: number;
+    /** The last entry of that log that the node has applied. */
+    applied: number;
 }
 
 interface Interval extends Span {
