@@ -485,5 +485,8 @@ orr_node_on_link(OrrNode *node, const OrrEvent *event, OrrEffects *out)
     }
     if (peer != NULL && peer != orr_node_self(node)) {
         orr_detector_on_link(node->detector, node->now.mono_ns, peer, event->link.state, out);
+        if (event->link.state == ORR_LINK_REFUSED) {
+            node->coordinator->notice(node, ORR_NOTICE_REFUSED, out);
+        }
     }
 }

@@ -218,12 +218,12 @@ orr_raft_on_election_timeout(OrrRaft *self)
 }
 
 void
-orr_raft_hurry(OrrRaft *raft)
+orr_raft_hurry(OrrRaft *raft, OrrTime at_ns)
 {
     if (raft->booted &&
         (raft->role == ORR_RAFT_FOLLOWER || raft->role == ORR_RAFT_PRE_CANDIDATE)) {
         raft->leader_heard_ns = RAFT_LONG_AGO;
-        raft->election_ns = raft->now_ns;
+        raft->election_ns = CLAMP(at_ns, raft->now_ns, MAX(raft->election_ns, raft->now_ns));
     }
 }
 

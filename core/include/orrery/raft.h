@@ -227,11 +227,11 @@ ORR_API ORR_MUST_USE OrrStatus orr_raft_transfer(OrrRaft *raft, const OrrId *to)
  * caught up or a message is lost; call again while the peer is ahead. */
 ORR_API void orr_raft_fetch(OrrRaft *raft, const OrrId *peer, const OrrAddress *address);
 
-/* Lets a follower or pre-candidate forget its leader and ask for pre-votes now, for a host that
- * knows sooner than the election timeout that there is no leader. A wrong call deposes no
- * leader that a majority follows. A host that calls it must not rely on OrrRaftStatus.lease_ns.
- */
-ORR_API void orr_raft_hurry(OrrRaft *raft);
+/* Lets a follower or pre-candidate forget its leader now, and ask for pre-votes by `at_ns`, for
+ * a host that knows sooner than the election timeout that there is no leader. Members that get
+ * different times rarely split the vote. A wrong call deposes no leader that a majority
+ * follows. A host that calls it must not rely on OrrRaftStatus.lease_ns. */
+ORR_API void orr_raft_hurry(OrrRaft *raft, OrrTime at_ns);
 
 /* Changes these two values of the configuration, from the next start of each timer on. Until
  * all members have the same, OrrRaftStatus.lease_ns means nothing.

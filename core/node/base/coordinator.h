@@ -44,6 +44,7 @@ typedef enum OrrKindNotice {
     ORR_NOTICE_REIGN,      /* the node leads its shard in another epoch, or no longer */
     ORR_NOTICE_OPEN_SLOTS, /* a primary has worked on its moves of keys */
     ORR_NOTICE_PLAN,       /* the time of orr_rebalance_wake() has come */
+    ORR_NOTICE_REFUSED,    /* the host of a member has refused a connection */
 } OrrKindNotice;
 
 typedef struct OrrCoordinator {

@@ -46,6 +46,8 @@ notice(OrrNode *node, OrrKindNotice what, OrrEffects *out)
     case ORR_NOTICE_PLAN:
         orr_change_work(node, out);
         break;
+    case ORR_NOTICE_REFUSED:
+        break;
     }
 }
 

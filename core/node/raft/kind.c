@@ -419,6 +419,8 @@ notice(OrrNode *node, OrrKindNotice what, OrrEffects *out)
         gossip->notice(node, what, out); /* epoch_vote/heirs.c says when a dead cache is due */
     } else if (what == ORR_NOTICE_OPEN_SLOTS && self->joined) {
         orr_raft_close_given_slots(node, out);
+    } else if (what == ORR_NOTICE_REFUSED && self->phase == ORR_PHASE_LOG) {
+        orr_raft_log_watch(node);
     }
 }
 

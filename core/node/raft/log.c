@@ -301,26 +301,28 @@ orr_raft_log_fetch(OrrNode *node, const OrrMember *peer)
 
 /* Time */
 
+/* An election does no harm, so it need not wait for `process-grace` as a failover does. */
 static bool
 lacks_leader(const OrrNode *node, const OrrRaftStatus *status)
 {
     const OrrMember *leader = orr_members_find(node->context.members, &status->leader);
 
-    return status->voter && (leader == NULL || !orr_member_counts(leader) ||
-                             orr_detector_process_dead(node->detector, leader));
+    return status->voter &&
+           (leader == NULL || !orr_member_counts(leader) || leader->probe.refused_since != 0);
 }
 
-/* Voters take turns, so that they rarely split the vote. */
+/* Voters take turns, so that they rarely split the vote. The first one waits, too, until the
+ * others have missed the leader. */
 static OrrTime
 turn_ns(const OrrNode *node)
 {
     const OrrRaftMembers *members = orr_raft_members(node->consensus->log.raft);
-    OrrTime wait_ns = 0;
+    OrrTime turn = 1;
 
     for (size_t i = 0; i < members->count; i++) {
-        wait_ns += orr_id_compare(&members->member[i].id, &node->sender.self) < 0;
+        turn += orr_id_compare(&members->member[i].id, &node->sender.self) < 0;
     }
-    return wait_ns * HURRY_PAUSE;
+    return turn * HURRY_PAUSE;
 }
 
 /* A failover after a crash must not wait for the election timeout if the leader has crashed,
@@ -339,7 +341,7 @@ orr_raft_log_watch(OrrNode *node)
         (log->hurried_term == 0 || !orr_id_is_none(&status.leader))) {
         log->hurried_term = status.term + 1;
         log->hurry_since = node->now.mono_ns;
-        log->hurry_at = node->now.mono_ns + turn_ns(node);
+        log->hurry_at = node->now.mono_ns;
     }
     log->hurried_term = MAX(log->hurried_term, 1);
 }
@@ -354,9 +356,11 @@ hurry(OrrNode *node)
     log->hurry_at = ORR_NEVER;
     if (lacks_leader(node, &status) && log->hurried_term == status.term + 1 &&
         node->now.mono_ns - log->hurry_since < timeout) {
-        orr_raft_hurry(log->raft);
-        log->hurry_at = node->now.mono_ns + turn_ns(node) +
-                        orr_consensus_pause(node, log->hurry_since, HURRY_PAUSE, timeout);
+        OrrTime turn_at = node->now.mono_ns + turn_ns(node);
+
+        orr_raft_hurry(log->raft, turn_at);
+        log->hurry_at =
+            turn_at + orr_consensus_pause(node, log->hurry_since, HURRY_PAUSE, timeout);
     }
 }
 

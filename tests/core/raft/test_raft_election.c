@@ -36,6 +36,27 @@ test_a_failed_leader_is_replaced(void)
     story_end(rig);
 }
 
+/* Members that know of the leader's death elect the one with the earliest turn, at that time.
+ */
+static void
+test_hurried_members_stand_in_turns(void)
+{
+    Rig *rig = story_of(3, 3);
+
+    rig_kill(rig, S1);
+    orr_raft_hurry(rig->members[S2].raft, rig->now_ns + TIMEOUT_NS / 5);
+    orr_raft_hurry(rig->members[S3].raft, rig->now_ns + TIMEOUT_NS / 10);
+    rig_run(rig, TIMEOUT_NS / 10 - 1);
+    T_EQ(rig_leader(rig), RAFT_NOBODY);
+
+    rig_run(rig, 2);
+    T_EQ(rig_leader(rig), S3);
+
+    rig_run(rig, 3 * TIMEOUT_NS);
+    T_EQ(rig_status(rig, S2).term, 3);
+    story_end(rig);
+}
+
 /* A member that was cut off for long returns without deposing the leader (thesis 9.6). */
 static void
 test_a_returning_member_raises_no_term(void)
@@ -329,6 +350,7 @@ test_a_late_vote_counts_for_nothing(void)
 static const Test TESTS[] = {
     TEST(test_a_single_member_needs_only_its_disk),
     TEST(test_a_failed_leader_is_replaced),
+    TEST(test_hurried_members_stand_in_turns),
     TEST(test_a_returning_member_raises_no_term),
     TEST(test_a_broken_link_does_not_depose_the_leader),
     TEST(test_a_deaf_leader_steps_down),
