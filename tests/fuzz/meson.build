@@ -48,20 +48,26 @@ if cc.get_id() == 'clang'
     include_directories: [core_public_include, core_private_include, rigs_include], dependencies: bus_fuzz_deps)
 endif
 
-# Raft's frames and files, in the same way
-raft_fuzz_sources = [raft_sources] + files('../../core/base/effects.c', '../../core/base/rng.c',
-  '../../core/base/trace.c', '../../core/base/types.c', '../../core/data/crc32c.c')
-test('fuzz_raft',
-  executable('fuzz_raft_replay', 'fuzz_raft.c', whole_build_sanitized ? [] : raft_fuzz_sources,
-    c_args: ['-DFUZZ_REPLAY', '-DORR_PARANOID=1'] + resp_sanitize, link_args: resp_sanitize,
-    include_directories: [core_public_include, core_private_include], dependencies: replay_deps),
-  args: [meson.current_source_dir() / 'corpus' / 'raft', '100'], suite: 'fuzz', timeout: 120)
-if cc.get_id() == 'clang'
-  executable('fuzz_raft', 'fuzz_raft.c', raft_fuzz_sources, build_by_default: false,
-    c_args: ['-DORR_PARANOID=1', '-fsanitize=fuzzer,address,undefined'],
-    link_args: ['-fsanitize=fuzzer,address,undefined'],
-    include_directories: [core_public_include, core_private_include], dependencies: bus_fuzz_deps)
-endif
+# Raft's frames and files, and the entries and snapshots of the cluster map, in the same way
+log_fuzz_sources = {
+  'raft': [raft_sources] + files('../../core/base/effects.c', '../../core/base/rng.c',
+    '../../core/base/trace.c', '../../core/base/types.c', '../../core/data/crc32c.c'),
+  'map': files('../../core/map/apply.c', '../../core/map/entry.c', '../../core/map/map.c',
+    '../../core/slotmap/slotmap.c', '../../core/base/types.c'),
+}
+foreach name, sources : log_fuzz_sources
+  test('fuzz_' + name,
+    executable('fuzz_' + name + '_replay', 'fuzz_' + name + '.c', whole_build_sanitized ? [] : sources,
+      c_args: ['-DFUZZ_REPLAY', '-DORR_PARANOID=1'] + resp_sanitize, link_args: resp_sanitize,
+      include_directories: [core_public_include, core_private_include], dependencies: replay_deps),
+    args: [meson.current_source_dir() / 'corpus' / name, name == 'map' ? '10' : '100'], suite: 'fuzz', timeout: 120)
+  if cc.get_id() == 'clang'
+    executable('fuzz_' + name, 'fuzz_' + name + '.c', sources, build_by_default: false,
+      c_args: ['-DORR_PARANOID=1', '-fsanitize=fuzzer,address,undefined'],
+      link_args: ['-fsanitize=fuzzer,address,undefined'],
+      include_directories: [core_public_include, core_private_include], dependencies: bus_fuzz_deps)
+  endif
+endforeach
 
 # data: files and writes of any kind, and commands of any kind, replayed and mutated with the
 # sanitizers in the code itself
