@@ -2,8 +2,8 @@
 """Nodes die by kill -9 at any moment and come back, while slots move from shard to shard by the steps of
 redis-cli --cluster reshard, and clients write. At most one node of a shard is dead at a time.
 
-    live_kills.py ORRERYD [SEED [SECONDS]]          seed 1, 10 s of kills: about 13 s in all;
-                                                    SKIPs where redis-cli is missing
+    live_kills.py ORRERYD [SEED [SECONDS [COORDINATION]]]    seed 1, 10 s of kills, epoch-vote: about 13 s in all;
+                                                             SKIPs where redis-cli is missing
 
 Who writes says WAIT 1 after it. What a replica has then is on two disks (`appendfsync: always`), so it is
 never lost, and what was deleted so never returns. A write of which no replica said so may be there or not:
@@ -29,6 +29,7 @@ from rigs.resp import Refused
 ORRERYD = os.path.abspath(sys.argv[1])
 SEED = int(sys.argv[2]) if len(sys.argv) > 2 else 1
 SECONDS = float(sys.argv[3]) if len(sys.argv) > 3 else 10
+COORDINATION = sys.argv[4] if len(sys.argv) > 4 else "epoch-vote"
 WORK = tempfile.mkdtemp(prefix="kills-")
 SHARES = {"a": "0-5460", "b": "5461-10922", "c": "10923-16383", "d": None}
 TAGS = [f"t{i}" for i in range(16)]  # keys live in their slots, and these move
@@ -63,14 +64,12 @@ class Hand(threading.Thread):
 
 
 class Shard:
-    def __init__(self, name, first):
-        seeds = ["--seeds", *[f"127.0.0.1:{first + i}" for i in range(2 * len(SHARES))]]
-        own = first + 2 * list(SHARES).index(name)
+    def __init__(self, name):
         words = ["--cluster", "kills", "--shard", name, "--appendfsync", "always",
-                 "--require-full-coverage", "no", *seeds]
+                 "--require-full-coverage", "no", "--coordination", COORDINATION]
         slots = ["--slots", SHARES[name]] if SHARES[name] else []
         self.name = name
-        self.nodes = [live_nodes.Node(ORRERYD, WORK, f"{name}{i}", [*role, *words], own + i, "2s")
+        self.nodes = [live_nodes.Node(ORRERYD, WORK, f"{name}{i}", [*role, *words], node_timeout="2s")
                       for i, role in enumerate((slots, ["--role", "replica"]))]
         self.dead = None
 
@@ -231,6 +230,7 @@ class Mover(Hand):
 def form(shards):
     nodes = [node for shard in shards for node in shard.nodes]
     for node in nodes:
+        node.words += ["--seeds", *[f"127.0.0.1:{seed.port}@{seed.bus}" for seed in nodes]]
         node.start()
     return check(wait_for(lambda: are_well(nodes), 40), f"{len(nodes)} nodes form a cluster, seed={SEED}")
 
@@ -316,8 +316,7 @@ def main():
     if shutil.which("redis-cli") is None:
         print("SKIP: redis-cli (package redis-tools) is not installed")
         sys.exit(77)
-    first = live_nodes.free_ports(2 * len(SHARES))
-    shards = [Shard(name, first) for name in SHARES]
+    shards = [Shard(name) for name in SHARES]
     if not form(shards):
         return
     quiet = {tag: [threading.Lock() for _ in range(WRITERS)] for tag in TAGS}

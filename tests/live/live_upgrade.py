@@ -21,6 +21,7 @@ import tempfile
 from rigs.checks import check, finish, note
 from rigs.live_cluster import Client, Load, ask, cluster, is_primary, is_whole, node_id
 from rigs.live_nodes import Node, children, end_children, wait_for
+from rigs.raft_cluster import RAFT, has_one_log
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "..", ".."))
 VERSION = sys.argv[1]
@@ -275,6 +276,34 @@ def upgrade(old):
     check(wait_for(lambda: is_whole(nodes[0].port), 10), "all nodes agree, and every slot has an owner")
 
 
+def switch_to_raft(old):
+    """Each node gets the new program and `coordination: raft` in one restart, while clients write."""
+    nodes = start_cluster(old, "raft", RANGES, 6)
+    check(wait_for(lambda: agree(nodes), 20), "raft: six nodes of the old release form a cluster")
+    loads = [Load(number, [node.port for node in nodes], 50) for number in range(2)]
+    for load in loads:
+        load.start()
+    for done, index in enumerate([3, 0, 4, 1, 5, 2], 1):
+        nodes[index].words += RAFT
+        change(nodes, nodes[index], NEW, f"raft: {done} of 6 nodes want it")
+    check(wait_for(lambda: has_one_log(nodes), 60), "raft: the cluster switches with its last node",
+          ask(nodes[0].port, "CLUSTER", "INFO"))
+    counts = [load.count for load in loads]
+    wait_for(lambda: all(load.count > count + 100 for load, count in zip(loads, counts)), 60)
+    for load, count in zip(loads, counts):
+        load.stop = True
+        load.join(20)
+        load.verify()
+        check(load.dead is None and not load.lost and 0 < count < load.count, f"raft: {load.count} writes and reads, none lost",
+              load.dead, load.lost[:5])
+    stop(nodes[0])
+    del nodes[0].words[-len(RAFT):]
+    for program in old, NEW:
+        nodes[0].orreryd = program
+        nodes[0].start()
+        check(nodes[0].process.wait(60) != 0, "raft: a node with a log does not start without the setting")
+
+
 # --- last write wins
 
 
@@ -367,6 +396,9 @@ def main():
         check_compressed_folder(old, "zstd")
         upgrade(old)
         end_children()
+        if VERSION == "0.2.0":
+            switch_to_raft(old)
+            end_children()
         if VERSION != "0.1.0":
             change_to_lww(old, "old-primary", 0)
             change_to_lww(old, "new-primary", 1)

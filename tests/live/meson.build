@@ -26,7 +26,6 @@ live_scripts = {
   'live_migrate.py': 90,
   'live_operate.py': 90,
   'live_pressure.sh': 120,
-  'live_raft.py': 180,
   'live_ranges.py': 180,
   'live_reshard.py': 180,
   'live_sessions.py': 90,
@@ -72,6 +71,8 @@ foreach release : ['0.1.0', '0.2.0', '0.3.0']
   test('live_upgrade_' + release, find_program('live_upgrade.py'),
     args: [release, orreryd_exe, get_option('simulator') ? orrery_exe : []], suite: on_servers, is_parallel: false, timeout: 900)
 endforeach
+test('live_raft', find_program('live_raft.py'), args: [orreryd_exe, get_option('simulator') ? orrery_exe : []],
+  suite: on_servers, is_parallel: false, timeout: 180)
 test('live_lww', find_program('live_lww.py'), args: orreryd_exe, suite: on_servers, timeout: 300)
 if get_option('simulator')
   test('live_metrics_page', find_program('live_metrics.py'), args: [orrery_exe, orreryd_exe],
