@@ -60,7 +60,7 @@ foreach name, sources : log_fuzz_sources
     executable('fuzz_' + name + '_replay', 'fuzz_' + name + '.c', whole_build_sanitized ? [] : sources,
       c_args: ['-DFUZZ_REPLAY', '-DORR_PARANOID=1'] + resp_sanitize, link_args: resp_sanitize,
       include_directories: [core_public_include, core_private_include], dependencies: replay_deps),
-    args: [meson.current_source_dir() / 'corpus' / name, name == 'map' ? '10' : '100'], suite: 'fuzz', timeout: 120)
+    args: [meson.current_source_dir() / 'corpus' / name, name == 'map' ? '50' : '100'], suite: 'fuzz', timeout: 120)
   if cc.get_id() == 'clang'
     executable('fuzz_' + name, 'fuzz_' + name + '.c', sources, build_by_default: false,
       c_args: ['-DORR_PARANOID=1', '-fsanitize=fuzzer,address,undefined'],
