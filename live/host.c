@@ -372,7 +372,8 @@ end_loading(LiveHost *host, OrrStatus status)
     host->loading = false;
     live_files_unload(host->driver.files);
     if (status != ORR_OK && (strstr(host->refused, " is compressed with ") != NULL ||
-                             strstr(host->refused, " is of a later release") != NULL)) {
+                             strstr(host->refused, " a later release") != NULL ||
+                             strstr(host->refused, " needs `") != NULL)) {
         /* The files are whole, so the operator must not move them away. */
         host->failed = g_strdup_printf("%s: %s", host->options->directory, host->refused);
     } else if (status != ORR_OK) {

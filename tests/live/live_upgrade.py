@@ -300,8 +300,9 @@ def switch_to_raft(old):
     del nodes[0].words[-len(RAFT):]
     for program in old, NEW:
         nodes[0].orreryd = program
-        nodes[0].start()
-        check(nodes[0].process.wait(60) != 0, "raft: a node with a log does not start without the setting")
+        done = run(*map(str, nodes[0].command()), timeout=60)
+        check(done.returncode != 0, "raft: a node with a log does not start without the setting")
+    check(b"needs `coordination: raft`" in done.stdout and b"away" not in done.stdout, "raft: it asks for that alone", done.stdout)
 
 
 # --- last write wins
