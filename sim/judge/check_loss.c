@@ -123,6 +123,22 @@ count_unsynced(const SimWorld *world)
     return count;
 }
 
+/* True if this write is a delete, or if a lost delete has removed its value. */
+static bool
+ends_in_lost_delete(const SimWorld *world, const GArray *lost, size_t op)
+{
+    for (guint i = 0; i < lost->len; i++) {
+        size_t later = g_array_index(lost, SimLoss, i).op;
+        const SimCall *call = sim_history_at(world->history, later);
+
+        if (later >= op && call->key == sim_history_at(world->history, op)->key &&
+            (call->kind == SIM_DO_DEL || call->kind == SIM_DO_HDEL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A ledger that says it is incomplete still lists the last value of each key, but no deletes.
  */
 static uint64_t
@@ -138,10 +154,10 @@ count_unlistable(const SimWorld *world, const SimSentence *check)
     }
     for (guint i = 0; i < lost->len; i++) {
         const SimLoss *loss = &g_array_index(lost, SimLoss, i);
+        const SimCall *call = sim_history_at(world->history, loss->op);
 
-        count +=
-            !loss->in_ledger &&
-            sim_history_removed(world->history, sim_history_at(world->history, loss->op)->key);
+        count += !loss->in_ledger && (sim_history_removed(world->history, call->key) ||
+                                      ends_in_lost_delete(world, lost, loss->op));
     }
     return count;
 }

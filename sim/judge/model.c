@@ -289,6 +289,7 @@ sim_model_new(SimWorld *world)
                         .shard = SIM_NONE,
                         .unsynced_ns = ORR_NEVER,
                         .died_ns = -1,
+                        .absent_ns = -1,
                         .wiped_ns = -1,
                         .gap_ns = -1,
                         .progress = g_array_new(FALSE, FALSE, sizeof(ModelProgress))};

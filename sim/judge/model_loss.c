@@ -177,6 +177,9 @@ sim_model_note_slots(ModelHost *host)
     OrrNodeView view;
 
     orr_node_view(host->host->node, sim_host_now(host->host).mono_ns, &view);
+    if (view.link_up || view.serving || view.merging || host->absent_ns < 0) {
+        host->absent_ns = host->model->world->now_ns;
+    }
     for (uint16_t slot = 0; slot < ORR_SLOT_COUNT && !orr_id_is_none(&view.shard); slot++) {
         host->lacks_slot[slot] = !orr_slotmap_owns(map, slot, &view.shard) ||
                                  (host->lacks_slot[slot] && !view.link_up && !view.serving);
@@ -198,7 +201,7 @@ risk_moved_writes(const ModelHost *host, const OrrId *shard)
         }
     }
     for (guint i = 0;
-         i < model->writes->len && host->host->boots > 1 && wiped_ns > host->died_ns; i++) {
+         i < model->writes->len && host->host->boots > 1 && wiped_ns > host->absent_ns; i++) {
         ModelWrite *write = model_write_at(model->writes, i);
 
         if ((write->shard != host->shard || host->lacks_slot[write->key->slot]) &&

@@ -212,6 +212,7 @@ typedef struct ModelHost {
     bool was_harmed;   /* its disk has lost synced data, and it has not been stepped since */
     SimDiskHarm harm;
     OrrTime died_ns;
+    OrrTime absent_ns; /* its last death at which it led or followed a primary; or -1 */
     OrrTime restarted_ns;
     OrrTime unsynced_ns; /* writes from then on were not synced for certain at that restart */
     OrrTime wiped_ns;    /* when its disk last lost synced data; or -1 */
