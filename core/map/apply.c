@@ -72,7 +72,7 @@ static OrrMapEntryVerdict
 join(OrrClusterMap *map, const OrrMapEntry *entry)
 {
     OrrClusterMember *member = orr_cluster_map_member(map, &entry->proposer);
-    const OrrClusterShard *shard = orr_cluster_map_shard(map, &entry->shard);
+    OrrClusterShard *shard = orr_cluster_map_shard(map, &entry->shard);
     bool brings_shard =
         shard == NULL && (entry->flags & ORR_MAP_ENTRY_LEADS) != 0 && entry->epoch > 0;
 
@@ -87,6 +87,7 @@ join(OrrClusterMap *map, const OrrMapEntry *entry)
     }
     shard = member != NULL ? orr_cluster_map_shard(map, &member->shard) : shard;
     if (shard != NULL && orr_id_equal(&shard->record.primary, &entry->proposer)) {
+        shard->consents = false;
         close_moves(map, &shard->record.shard);
     }
     member = orr_cluster_map_add(map->members, &entry->proposer);
@@ -176,6 +177,7 @@ end_reign(OrrClusterMap *map, OrrClusterShard *shard)
     shard->reign = map->index;
     shard->settled = false;
     shard->fenced = false;
+    shard->consents = false;
     close_moves(map, &shard->record.shard);
 }
 
@@ -184,6 +186,7 @@ begin_epoch(OrrClusterMap *map, OrrClusterShard *shard, const OrrMapEntry *entry
 {
     map->epoch = MAX(map->epoch, entry->number) + 1;
     shard->record = (OrrShardRecord){entry->shard, entry->proposer, map->epoch, entry->offset};
+    shard->consents = false;
     close_moves(map, &entry->shard);
 }
 
@@ -192,7 +195,9 @@ replace_primary(OrrClusterMap *map, const OrrMapEntry *entry)
 {
     OrrClusterShard *shard = orr_cluster_map_shard(map, &entry->shard);
 
-    if (shard == NULL || shard->record.epoch != entry->epoch) {
+    if (shard == NULL || shard->record.epoch != entry->epoch ||
+        ((entry->flags & ORR_VOTE_CONSENT) != 0 &&
+         !orr_cluster_map_has_consent(shard, entry->offset))) {
         return ORR_MAP_ENTRY_OUTDATED;
     }
     end_reign(map, shard);
@@ -334,6 +339,9 @@ apply_of_primary(OrrClusterMap *map, const OrrMapEntry *entry)
         shard->settled = true;
     } else if (entry->type == ORR_MAP_ENTRY_BUMP) {
         begin_epoch(map, shard, entry);
+    } else if (entry->type == ORR_MAP_ENTRY_CONSENT) {
+        shard->consents = entry->number != 0;
+        shard->consent_offset = entry->offset;
     } else {
         shard->era = entry->number;
     }
@@ -357,6 +365,7 @@ apply_of_member(OrrClusterMap *map, const OrrMapEntry *entry)
     case ORR_MAP_ENTRY_RESUME:
     case ORR_MAP_ENTRY_MOVE_OPEN:
     case ORR_MAP_ENTRY_ERA:
+    case ORR_MAP_ENTRY_CONSENT:
         return apply_of_primary(map, entry);
     case ORR_MAP_ENTRY_SLOTS:
         return change_owners(map, entry);

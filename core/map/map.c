@@ -8,7 +8,7 @@
 
 #define FORMAT 1u
 #define HEAD_SIZE (1u + 8u + 4u + 8u + 4u * 4u)
-#define ROW_SIZE_MAX (3u * ORR_ID_SIZE + 4u * 8u + 2u)
+#define ROW_SIZE_MAX (3u * ORR_ID_SIZE + 5u * 8u + 3u)
 
 OrrClusterMap *
 orr_cluster_map_new(void)
@@ -108,6 +108,12 @@ orr_cluster_map_has_primary(const OrrClusterMap *map, const OrrClusterShard *sha
     return primary != NULL && orr_id_equal(&primary->shard, &shard->record.shard);
 }
 
+bool
+orr_cluster_map_has_consent(const OrrClusterShard *shard, uint64_t offset)
+{
+    return shard->consents && offset >= shard->consent_offset;
+}
+
 /* Encoding */
 
 static void
@@ -133,6 +139,8 @@ put_shard(OrrWriter *writer, const OrrClusterShard *shard)
     orr_put_u8(writer, shard->settled);
     orr_put_u8(writer, shard->fenced);
     orr_put_id(writer, &shard->predecessor);
+    orr_put_u8(writer, shard->consents);
+    orr_put_u64(writer, shard->consent_offset);
 }
 
 static void
@@ -238,6 +246,8 @@ take_shard(OrrReader *reader, void *row)
     shard->settled = orr_take_u8(reader) != 0;
     shard->fenced = orr_take_u8(reader) != 0;
     shard->predecessor = orr_take_id(reader);
+    shard->consents = orr_take_u8(reader) != 0;
+    shard->consent_offset = orr_take_u64(reader);
 }
 
 static void

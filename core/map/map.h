@@ -56,6 +56,10 @@ typedef struct OrrClusterShard {
     /* Unless it is settled: the only member that may have a lease of an earlier reign. None:
      * there may be several. */
     OrrId predecessor;
+    /* The primary has stopped at this offset, and a replica that has reached it may take over.
+     * The consent ends with the primary's process, epoch or reign, or when it is withdrawn. */
+    bool consents;
+    uint64_t consent_offset;
 } OrrClusterShard;
 
 /* A move of ranges that may still be committed. */
@@ -91,7 +95,7 @@ typedef enum OrrMapEntryType {
                            */
     ORR_MAP_ENTRY_REPLICATE, /* the proposer goes to the shard `subject` */
     /* The proposer replaces the primary of `epoch`, with an epoch above `number`; `offset`. The
-     * leader reads `flags` (ORR_VOTE_...) and `data_epoch`. */
+     * leader reads `flags` (ORR_VOTE_...) and `data_epoch`; the map checks ORR_VOTE_CONSENT. */
     ORR_MAP_ENTRY_PRIMARY,
     ORR_MAP_ENTRY_BUMP,    /* primary: an epoch above `number`; `offset` */
     ORR_MAP_ENTRY_SERVING, /* primary: it has had a lease in the reign `number` */
@@ -104,7 +108,8 @@ typedef enum OrrMapEntryType {
     ORR_MAP_ENTRY_PLAN, /* `bytes` replace the plan with the stamp `number`; empty: nothing does
                          */
     ORR_MAP_ENTRY_ERA,  /* primary: `number` */
-    ORR_MAP_ENTRY_LEASE, /* leases may last `number` ms */
+    ORR_MAP_ENTRY_LEASE,   /* leases may last `number` ms */
+    ORR_MAP_ENTRY_CONSENT, /* primary: `number` 1 gives it at `offset`, and 0 withdraws it */
     ORR_MAP_ENTRY_TYPES,
 } OrrMapEntryType;
 
@@ -149,6 +154,8 @@ OrrClusterMove *orr_cluster_map_move(const OrrClusterMap *map, const OrrId *name
 void *orr_cluster_map_add(GArray *rows, const OrrId *id);
 /* True if the primary that the shard names is a member of it. */
 bool orr_cluster_map_has_primary(const OrrClusterMap *map, const OrrClusterShard *shard);
+/* True if the primary has consented to a successor that has its writes up to `offset`. */
+bool orr_cluster_map_has_consent(const OrrClusterShard *shard, uint64_t offset);
 
 /* Appends the map, without `index` and `voters`. */
 void orr_cluster_map_encode(const OrrClusterMap *map, GByteArray *bytes);

@@ -1,5 +1,5 @@
 /* The switch of a running cluster from epoch-vote to a Raft log. The code is in
- * core/node/raft/founding.c.
+ * core/node/raft/founding.c and switch.c.
  *
  * Three members are the old voters, and member 2 alone is the voter of the log. Member 0 is the
  * primary that FOUND names, and member 1 is its replica. Two attempts to found may overlap or
@@ -35,6 +35,7 @@
 #define BOTH_OLD 11      /* A primary that has agreed needs a lease of the old voters. */
 #define BOTH_NEW 12      /* It also needs a lease of the voters in FOUND. */
 #define START_WAITS 13   /* For a lease length, a voter of the new log grants no other primary. */
+#define LOG_ENDS_RENEWAL 14 /* A voter in the log renews no lease of the founding. */
 
 byte without;
 #define RULE(rule) (without != rule)
@@ -55,6 +56,7 @@ bool voted[MEMBERS];        /* for the replica, under epoch-vote */
 /* The primary's grants, and those of them that it requested while it was FREE. */
 byte grant_left[MEMBERS];
 byte old_grant_left[MEMBERS];
+byte renewed_left; /* of its lease from the voter in FOUND, before that has entered the log */
 
 bool elected;  /* the replica has won under epoch-vote, so its map differs from FOUND */
 bool replaced; /* the voter of the log has granted a successor */
@@ -69,7 +71,7 @@ byte m;
      (phase[PRIMARY] == FREE && MAJORITY(grant_left)) || \
      (phase[PRIMARY] == IN_LOG && NEW_LEASE) || \
      (phase[PRIMARY] >= WAITING && (MAJORITY(grant_left) || !RULE(BOTH_OLD)) && \
-      (NEW_LEASE || !RULE(BOTH_NEW))))
+      (renewed_left > 0 || !RULE(BOTH_NEW))))
 
 #define HEARD(a) (RULE(AGREE_NAMES) -> agreed[a] : agreed[0] | agreed[1])
 #define ENOUGH(a) (HEARD(a) == 7 || (!RULE(ALL_AGREE) && HEARD(a) == BIT(1) + BIT(2)))
@@ -89,7 +91,8 @@ inline tick() {
         grant_left[m] = grant_left[m] - (grant_left[m] > 0);
         old_grant_left[m] = old_grant_left[m] - (old_grant_left[m] > 0)
     }
-    m = 0
+    m = 0;
+    renewed_left = renewed_left - (renewed_left > 0)
 }
 
 proctype member(byte i) {
@@ -106,6 +109,8 @@ proctype member(byte i) {
             granted_left[i] = LEASE;
             grant_left[i] = LEASE;
             old_grant_left[i] = (phase[PRIMARY] == FREE -> LEASE : old_grant_left[i]) }
+    :: d_step { i == LOG_VOTER && (phase[i] != IN_LOG || !RULE(LOG_ENDS_RENEWAL)) ->
+            renewed_left = LEASE }
     :: d_step { phase[i] != IN_LOG && granted_left[i] == 0 -> voted[i] = true }
     /* A restart. */
     :: d_step { granted_left[i] = LEASE;

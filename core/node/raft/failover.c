@@ -1,13 +1,19 @@
 /* failover.c - a replica of a failed primary bids for its shard, and the leader checks the bid.
  * The log orders the bids, so the first that the leader lets pass wins. */
+#include "membership/detector.h"
 #include "node/base/proposals.h"
 #include "node/raft/kind.h"
 
+/* A node never marks itself as failed, but it may be the leader that judges its replica's bid.
+ */
 static bool
-has_failed_primary(const OrrMembers *members, const OrrShard *shard)
+has_failed_primary(const OrrNode *node, const OrrShard *shard)
 {
-    const OrrMember *primary = orr_members_primary_of(members, shard);
+    const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
 
+    if (primary == orr_node_self(node)) {
+        return orr_detector_lost_quorum(node->detector, node->now.mono_ns);
+    }
     return primary == NULL ? shard->epoch > 0 : primary->state == ORR_MEMBER_FAILED;
 }
 
@@ -19,6 +25,33 @@ orr_failover_is_fit(const OrrNode *node)
     return !orr_node_is_primary(node) && orr_node_self(node)->role != ORR_ROLE_WITNESS &&
            settings->failover &&
            orr_replication_kind(settings)->may_stand(&node->context) == ORR_STANDING_YES;
+}
+
+/* The primary */
+
+/* A bid can be committed at any later time. So a primary that has stopped for a replica does
+ * not resume by its timer, but when the log refuses such bids (tests/models/handover.pml). */
+void
+orr_failover_tend_consent(OrrNode *node)
+{
+    OrrFailover *self = &node->consensus->failover;
+    const OrrClusterShard *shard = orr_consensus_led_shard(node);
+    OrrLogRequest *request = orr_log_request_find(node, ORR_MAP_ENTRY_CONSENT, NULL);
+
+    self->yields = orr_consensus_yields(node);
+    if (self->yields) { /* clients also wait for the withdrawal */
+        node->role.renewing_until = node->now.mono_ns + 2 * orr_heartbeat_ns(&node->context);
+    }
+    if (request != NULL && shard != NULL && request->entry.number == self->yields) {
+        return;
+    }
+    if (request != NULL) {
+        orr_log_request_end(node, request, NULL);
+    }
+    if (shard != NULL && !shard->fenced &&
+        (shard->consents != self->yields || self->consent_sent)) {
+        orr_log_request_add(node, ORR_MAP_ENTRY_CONSENT)->entry.number = self->yields;
+    }
 }
 
 /* The leader */
@@ -72,7 +105,7 @@ orr_failover_check(const OrrNode *node, const OrrMember *candidate, const OrrMap
     if ((bid->flags & (ORR_VOTE_FORCE | ORR_VOTE_CONSENT)) != 0) {
         return ORR_VOTE_GRANTED;
     }
-    if (!has_failed_primary(context->members, candidate->shard)) {
+    if (!has_failed_primary(node, candidate->shard)) {
         return ORR_VOTE_DENIED_PRIMARY_ALIVE;
     }
     if ((bid->flags & ORR_VOTE_UNSAFE) != 0) {
@@ -86,6 +119,20 @@ orr_failover_check(const OrrNode *node, const OrrMember *candidate, const OrrMap
 
 /* The replica */
 
+static bool
+reaches_majority(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+    uint32_t overdue = 0;
+
+    for (uint32_t i = 0; i < members->voters; i++) {
+        const OrrMember *voter = members->grants[i].voter;
+
+        overdue += orr_member_answers(voter) && orr_consensus_is_overdue(node, voter);
+    }
+    return members->voters_there >= orr_members_majority_now(members) + overdue;
+}
+
 static OrrStanding
 judge_standing(const OrrNode *node)
 {
@@ -97,7 +144,7 @@ judge_standing(const OrrNode *node)
         !node->consensus->joined) {
         return ORR_STANDING_NOT_REPLICA;
     }
-    if (!has_failed_primary(context->members, self->shard)) {
+    if (!has_failed_primary(node, self->shard)) {
         return ORR_STANDING_PRIMARY_ALIVE;
     }
     if (self->shard->slot_count == 0) {
@@ -108,10 +155,8 @@ judge_standing(const OrrNode *node)
     }
     standing = orr_replication_kind(context->settings)->may_stand(context);
     /* It could win through one voter, but would get no lease. */
-    return standing == ORR_STANDING_YES &&
-                   context->members->voters_there < orr_members_majority_now(context->members)
-               ? ORR_STANDING_NO_QUORUM
-               : standing;
+    return standing == ORR_STANDING_YES && !reaches_majority(node) ? ORR_STANDING_NO_QUORUM
+                                                                   : standing;
 }
 
 /* The number of answering replicas that have newer data, or the same and a smaller id. */

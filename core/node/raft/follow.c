@@ -197,6 +197,7 @@ orr_follow_map(OrrNode *node, OrrEffects *out)
     OrrConsensus *self = node->consensus;
     const OrrClusterMember *row = orr_cluster_map_member(self->map, &node->sender.self);
     bool was_joined = self->joined;
+    OrrLogRequest *bid;
 
     self->joined = row != NULL && row->process == self->process;
     self->digest = orr_cluster_map_digest(self->map);
@@ -216,6 +217,10 @@ orr_follow_map(OrrNode *node, OrrEffects *out)
     }
     orr_follow_voters(node);
     orr_raft_lease_follow(node);
+    bid = orr_log_request_find(node, ORR_MAP_ENTRY_PRIMARY, NULL);
+    if (bid != NULL) {
+        bid->not_before = 0; /* it may have waited for the primary's consent */
+    }
     if (self->joined) {
         orr_consensus_do_duties(node);
         orr_voters_work(node);

@@ -11,15 +11,15 @@
  * (START_STORED). So a founder that has no log can answer ABORT to any attempt but its present
  * one, also after a restart (ABORT_STORED).
  *
- * A primary that has agreed renews no lease of `epoch-vote` (BOTH_OLD, BOTH_NEW). It serves for
- * the rest of the one that it has, and the voters of the log wait for that (START_WAITS). */
+ * FOUND names the voters of the log. A primary that has agreed needs their lease, too: see
+ * switch.c. */
 #include "node/epoch_vote/kind.h"
 #include "node/moves/keys/move.h"
 #include "node/raft/kind.h"
 
 #define PAUSE_MIN (5 * ORR_NS_PER_MS)
 #define ASK_AGAIN (50 * ORR_NS_PER_MS)
-#define PATIENCE_SHARE 4 /* of the node timeout: a lease outlasts an attempt */
+#define PATIENCE_SHARE 4 /* of the node timeout */
 #define DOUBLINGS_MAX 5u /* of the patience, in a cluster that serves nothing anyway */
 
 static uint64_t
@@ -226,6 +226,7 @@ agree(OrrNode *node, const OrrId *founder, uint64_t disk, uint64_t attempt, OrrE
     OrrConsensus *self = node->consensus;
 
     orr_raft_lease_carry(node, orr_election_lease(node->election, node->now.mono_ns));
+    memset(self->founding.renewed, 0, sizeof self->founding.renewed);
     self->saved.attempt = attempt;
     self->saved.founder = *founder;
     self->saved.founder_disk = disk;
@@ -270,7 +271,11 @@ static void
 on_found(OrrNode *node, const OrrMember *founder, const OrrMove *head, OrrEffects *out)
 {
     OrrFoundingObstacle obstacle = find_own_obstacle(node);
+    OrrFoundingTerms terms;
 
+    if (!orr_founding_take_terms(&(OrrReader){head->body, false}, &terms)) {
+        return;
+    }
     if (head->version == node->consensus->saved.attempt) {
         send_agreement(node, out);
         return;
@@ -279,6 +284,7 @@ on_found(OrrNode *node, const OrrMember *founder, const OrrMove *head, OrrEffect
         obstacle = ORR_FOUNDING_OTHER_MAP; /* SAME_MAP */
     }
     if (obstacle == ORR_FOUNDING_READY) {
+        node->consensus->saved.terms = terms;
         agree(node, &founder->id, head->index, head->version, out);
     } else {
         orr_consensus_send(node, founder, ORR_CONSENSUS_REFUSE,
@@ -302,7 +308,11 @@ tell_all(OrrNode *node, OrrConsensusMessage subtype, OrrEffects *out)
     OrrMove head = {.version = self->saved.attempt,
                     .index = own_disk(node),
                     .epoch = self->founding.digest};
+    uint8_t text[ORR_FOUNDING_TERMS_SIZE_MAX];
+    OrrWriter writer = {text, 0};
 
+    orr_founding_put_terms(&writer, &self->saved.terms);
+    head.body = orr_bytes(text, writer.used);
     for (guint i = 0; i < self->founding.map->members->len; i++) {
         const OrrId *id = member_at(self->founding.map, i);
 
@@ -320,11 +330,18 @@ begin_attempt(OrrNode *node, OrrEffects *out)
     OrrConsensus *self = node->consensus;
     OrrFounding *founding = &self->founding;
     OrrTime patience_ns = node->config.settings.node_timeout_ns / PATIENCE_SHARE;
+    OrrFoundingTerms *terms = &self->saved.terms;
+    OrrRaftMember voters[ORR_RAFT_VOTERS_MAX];
 
     founding->map = describe_tables(node, true);
     founding->map->epoch =
         MAX(node->context.current_epoch, orr_slotmap_version(node->context.slotmap));
     founding->map->lease_ms = longest_lease_ms(node);
+    terms->lease_ms = founding->map->lease_ms;
+    terms->voter_count = orr_voters_choose(node, founding->map, voters);
+    for (size_t i = 0; i < terms->voter_count; i++) {
+        terms->voters[i] = voters[i].id;
+    }
     founding->digest = digest_of_tables(node);
     founding->until =
         node->now.mono_ns + (self->saved.needs_log
@@ -334,7 +351,7 @@ begin_attempt(OrrNode *node, OrrEffects *out)
     tell_all(node, ORR_CONSENSUS_FOUND, out);
 }
 
-/* In a cluster that serves, each attempt keeps primaries from renewing their leases. */
+/* In a cluster that serves, each attempt holds up failovers and changes of the map. */
 static void
 abort_attempt(OrrNode *node, OrrFoundingObstacle why, OrrEffects *out)
 {
@@ -373,12 +390,13 @@ start_log(OrrNode *node, OrrEffects *out)
 {
     OrrConsensus *self = node->consensus;
     OrrRaftMember voters[ORR_RAFT_VOTERS_MAX];
-    size_t count = orr_voters_choose(node, self->founding.map, voters);
+    size_t count = self->saved.terms.voter_count;
     g_autoptr(GByteArray) map = g_byte_array_new();
     g_autoptr(GByteArray) entry = g_byte_array_new();
 
     orr_consensus_peer(node, &node->sender.self)->disk = own_disk(node);
     for (size_t i = 0; i < count; i++) {
+        voters[i] = (OrrRaftMember){.id = self->saved.terms.voters[i], .part = ORR_RAFT_VOTER};
         voters[i].disk = orr_consensus_peer(node, &voters[i].id)->disk;
     }
     orr_cluster_map_encode(self->founding.map, map);
@@ -446,6 +464,8 @@ orr_founding_receive(OrrNode *node, OrrMember *peer, const OrrMove *head, OrrEff
         on_found(node, peer, head, out);
     } else if (head->flags == ORR_CONSENSUS_AGREE) {
         on_agreement(node, peer, head, out);
+    } else if (head->flags == ORR_CONSENSUS_RENEW || head->flags == ORR_CONSENSUS_RENEWED) {
+        orr_founding_on_renewal(node, peer, head, out);
     } else if (head->flags == ORR_CONSENSUS_ABORT && is_own_abort(node, head)) {
         release(node, out);
     } else if (head->flags == ORR_CONSENSUS_REFUSE && self->founding.map != NULL &&
@@ -525,6 +545,7 @@ orr_founding_work(OrrNode *node, OrrEffects *out)
                                             orr_heartbeat_ns(&node->context));
     if (node->consensus->phase == ORR_PHASE_AGREED) {
         pursue_attempt(node, out);
+        orr_founding_renew(node, out);
     } else if (now_ns >= self->not_before && is_founder(node)) {
         OrrFoundingObstacle obstacle = find_obstacle(node);
 

@@ -8,7 +8,7 @@
 
 #define WORK_ROUNDS 4
 #define DATAGRAM_BODY_MAX 1024u /* bytes; header, fields and tag fit beside them */
-#define SAVED_SIZE (1u + 3u * 8u + ORR_ID_SIZE + 4u)
+#define SAVED_SIZE (1u + 3u * 8u + ORR_ID_SIZE + 4u + ORR_FOUNDING_TERMS_SIZE_MAX)
 
 static const OrrCoordinator *const gossip = &orr_epoch_vote_coordinator;
 
@@ -36,6 +36,7 @@ orr_consensus_save(OrrNode *node)
         orr_put_u64(&writer, saved->founder_disk);
         orr_put_u64(&writer, saved->left_log);
         orr_put_u32(&writer, saved->first_generation);
+        orr_founding_put_terms(&writer, &saved->terms);
     }
     orr_persist_consensus(node->persist, orr_bytes(text, writer.used));
 }
@@ -52,6 +53,7 @@ read_saved(OrrBytes bytes)
     saved.founder_disk = orr_take_u64(&reader);
     saved.left_log = orr_take_u64(&reader);
     saved.first_generation = orr_take_u32(&reader);
+    (void)orr_founding_take_terms(&reader, &saved.terms); /* without voters, nobody renews */
     return saved;
 }
 
@@ -91,6 +93,7 @@ orr_consensus_enter(OrrNode *node, OrrPhase phase)
     self->due = true;
     if (phase != ORR_PHASE_AGREED) {
         self->saved.attempt = 0;
+        self->saved.terms.voter_count = 0;
         orr_cluster_map_free(self->founding.map);
         self->founding.map = NULL;
     }
@@ -314,8 +317,19 @@ static void
 receive_of_log(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *out)
 {
     OrrConsensus *self = node->consensus;
-    const OrrMove *head = &message->move;
+    OrrMove inner = message->move;
+    const OrrMove *head = &inner;
 
+    if (orr_leader_is_late(node, peer, message)) {
+        return;
+    }
+    if (head->flags == ORR_CONSENSUS_RELAY) {
+        peer =
+            may_follow(node, head->number) ? orr_relay_receive(node, peer, &inner, out) : NULL;
+    }
+    if (peer == NULL) {
+        return;
+    }
     if (head->flags == ORR_CONSENSUS_FRAME) {
         if (may_follow(node, head->number) ||
             (head->number == 0 && self->phase == ORR_PHASE_LOG)) {
@@ -330,7 +344,7 @@ receive_of_log(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEff
         orr_raft_log_fetch(node, peer);
     }
     if (head->flags == ORR_CONSENSUS_PROPOSAL) {
-        orr_leader_on_proposal(node, peer, message, out);
+        orr_leader_on_proposal(node, peer, head, out);
     } else if (head->flags == ORR_CONSENSUS_DENIAL && head->verdict < ORR_VOTE_VERDICTS) {
         self->failover.denial = (OrrVoteVerdict)head->verdict;
     } else if (head->verdict != 0) { /* NEWS of the leader itself */
@@ -414,6 +428,9 @@ notice(OrrNode *node, OrrKindNotice what, OrrEffects *out)
         orr_follow_voters(node);
         orr_raft_log_watch(node);
         orr_failover_judge(node, out);
+    } else if (what == ORR_NOTICE_FENCE && self->joined &&
+               orr_consensus_yields(node) != self->failover.yields) {
+        orr_failover_tend_consent(node);
     }
     if (runs_epoch_vote(node) || what == ORR_NOTICE_CHANGED || what == ORR_NOTICE_FENCE) {
         gossip->notice(node, what, out); /* epoch_vote/heirs.c says when a dead cache is due */
@@ -427,12 +444,15 @@ notice(OrrNode *node, OrrKindNotice what, OrrEffects *out)
 /* Time */
 
 static void
-tick(OrrNode *node)
+tick(OrrNode *node, OrrEffects *out)
 {
     OrrConsensus *self = node->consensus;
 
     self->tick_at = node->now.mono_ns + orr_heartbeat_ns(&node->context) / 2;
     orr_raft_log_watch(node);
+    if (self->failover.standing == ORR_STANDING_NO_QUORUM) {
+        orr_failover_judge(node, out);
+    }
     if (self->joined) {
         orr_consensus_do_duties(node);
         orr_voters_work(node);
@@ -466,7 +486,7 @@ work_once(OrrNode *node, OrrEffects *out)
     if (self->phase != ORR_PHASE_LOG) {
         orr_founding_work(node, out);
     } else if (node->now.mono_ns >= self->tick_at) {
-        tick(node);
+        tick(node, out);
     }
     orr_failover_work(node, out);
     orr_log_requests_work(node, out);

@@ -17,6 +17,8 @@
  *
  *   kind.c      the table, the phases, and messages
  *   founding.c  the agreement on the first entry; tests/models/founding.pml
+ *   switch.c    the leases of a running cluster during that agreement
+ *   relay.c     messages between voters without a direct link
  *   log.c       drives the Raft machine, and applies committed entries to the map
  *   follow.c    makes the node's tables equal to the map
  *   propose.c   turns proposals into requests
@@ -24,7 +26,7 @@
  *   leader.c    the leader checks and appends entries
  *   voters.c    the leader chooses the voters
  *   lease.c     leases; tests/models/leases.pml
- *   failover.c  a replica asks for its shard
+ *   failover.c  a replica asks for its shard, and a primary consents
  *   moves.c     the outcome of moves
  *   info.c      CLUSTER INFO, and the view
  */
@@ -34,6 +36,7 @@
 #include "map/map.h"
 #include "node/base/coordinator.h"
 #include "node/rebalance/keeper.h"
+#include "wire/bytes.h"
 
 #define ORR_ERROR_NO_LOG                                                                       \
     "TRYAGAIN The cluster has no Raft log yet: see cluster_raft_waits_for in CLUSTER INFO"
@@ -53,13 +56,26 @@ typedef enum OrrConsensusMessage {
     ORR_CONSENSUS_PROPOSAL,  /* `body`: an entry; `verdict` 1: a voter has passed it on */
     ORR_CONSENSUS_DENIAL,    /* of a bid; `verdict`: an OrrVoteVerdict */
     ORR_CONSENSUS_NEWS,      /* the sender has new entries; `verdict` 1: it leads */
+    ORR_CONSENSUS_RELAY,     /* `body`: two ids, and that of a message of the subtype `slot` */
     ORR_CONSENSUS_DISSOLVE,  /* FORGET-LOST has ended the log `version` */
     /* In these, `version` names the attempt, and `index` is the disk of the sender. */
-    ORR_CONSENSUS_FOUND,  /* `epoch`: the digest of the first map */
+    /* `epoch`: the digest of the first map; `body`: a lease in ms, 4 bytes, and the voters */
+    ORR_CONSENSUS_FOUND,
     ORR_CONSENSUS_AGREE,  /* `epoch`: the sender's; `body`: its longest lease in ms, 4 bytes */
     ORR_CONSENSUS_REFUSE, /* `verdict`: an OrrFoundingObstacle */
     ORR_CONSENSUS_ABORT,
+    ORR_CONSENSUS_RENEW,   /* of a primary to the voters in FOUND; `epoch`: its time */
+    ORR_CONSENSUS_RENEWED, /* the sender has entered no log yet; `epoch`: the same time */
 } OrrConsensusMessage;
+
+/* The terms of an attempt to found a log. */
+typedef struct OrrFoundingTerms {
+    uint32_t lease_ms; /* the voters wait at least so long before they grant another primary */
+    size_t voter_count;
+    OrrId voters[ORR_RAFT_VOTERS_MAX];
+} OrrFoundingTerms;
+
+#define ORR_FOUNDING_TERMS_SIZE_MAX (4u + ORR_RAFT_VOTERS_MAX * ORR_ID_SIZE)
 
 /* The part of STATE that this kind writes. */
 typedef struct OrrConsensusSaved {
@@ -69,6 +85,7 @@ typedef struct OrrConsensusSaved {
     uint64_t founder_disk;
     uint64_t left_log;         /* the log that it has given up; or 0 */
     uint32_t first_generation; /* earlier Raft files are void */
+    OrrFoundingTerms terms;    /* of `attempt` */
 } OrrConsensusSaved;
 
 /* The state of a peer. Only voters have a row for each member. */
@@ -82,6 +99,7 @@ typedef struct OrrConsensusPeer {
     uint64_t fence;        /* OrrPulseLog.fence of its answers */
     uint64_t agreed;       /* the attempt of this founder to which it has agreed */
     OrrTime failed_since;  /* as the leader sees it; 0: it has not failed */
+    OrrTime relay_until;   /* until then, messages to it also go through relays */
     struct {               /* its last entry that this node has appended as a leader */
         uint64_t term;
         uint64_t process;
@@ -105,6 +123,8 @@ typedef struct OrrRaftLog {
     OrrTime hurry_at;     /* of the next call of orr_raft_hurry(); or ORR_NEVER */
     OrrTime hurry_since;
     uint64_t hurried_term; /* one more than the last term that was found without a leader */
+    OrrTime led_at;        /* since then this voter has known no leader */
+    size_t relay_cursor;   /* in the table of members */
 } OrrRaftLog;
 
 typedef enum OrrFoundingObstacle {
@@ -124,6 +144,8 @@ typedef struct OrrFounding {
     OrrTime at;         /* of the next work */
     OrrTime changed_at; /* of the last change of members or slots */
     bool stored;        /* this node's agreement is on disk */
+    /* At a primary: when it sent the last RENEW that each voter of the terms has answered. */
+    OrrTime renewed[ORR_RAFT_VOTERS_MAX];
     /* only at the founder */
     OrrClusterMap *map; /* of the attempt that is under way; or NULL */
     uint64_t digest;
@@ -183,6 +205,10 @@ typedef struct OrrFailover {
     OrrTime stand_at;      /* or ORR_NEVER */
     uint64_t epoch;        /* of the shard */
     OrrTime epoch_at;      /* since when this node knows it */
+    /* as a primary */
+    bool yields;       /* it was handing over at the last look */
+    bool consents;     /* the map has its consent */
+    bool consent_sent; /* its consent is under way, and may take effect */
 } OrrFailover;
 
 typedef struct OrrConsensus {
@@ -232,6 +258,29 @@ orr_consensus_led_shard(const OrrNode *node)
     return shard != NULL && orr_id_equal(&shard->record.primary, &self->id) ? shard : NULL;
 }
 
+/* True while a node that has served under `epoch-vote` waits for the result of a founding. */
+static inline bool
+orr_founding_is_switching(const OrrNode *node)
+{
+    return node->consensus->phase == ORR_PHASE_AGREED && !node->consensus->saved.needs_log;
+}
+
+/* True if the member has let a probe wait so long that the link to it is probably cut. The
+ * failure detector takes longer for a suspicion. */
+static inline bool
+orr_consensus_is_overdue(const OrrNode *node, const OrrMember *member)
+{
+    return member->probe.awaiting != 0 &&
+           node->now.mono_ns - member->probe.awaiting > 2 * orr_heartbeat_ns(&node->context);
+}
+
+/* True while this primary has stopped for a replica. */
+static inline bool
+orr_consensus_yields(const OrrNode *node)
+{
+    return node->role.behind || node->role.paused_until > node->now.mono_ns;
+}
+
 /* The pause before a repetition, for work that began at `since_ns`. It grows with the age of
  * the work. */
 static inline OrrTime
@@ -261,6 +310,18 @@ void orr_founding_receive(OrrNode *node, OrrMember *peer, const OrrMove *head, O
 void orr_founding_on_forgotten(OrrNode *node, const OrrId *id, OrrEffects *out);
 const char *orr_founding_wait_reason(const OrrNode *node);
 
+/* switch.c */
+/* Writes at most ORR_FOUNDING_TERMS_SIZE_MAX bytes. */
+void orr_founding_put_terms(OrrWriter *writer, const OrrFoundingTerms *terms);
+/* Reads them from all the rest of the bytes. False: they are malformed. */
+bool orr_founding_take_terms(OrrReader *reader, OrrFoundingTerms *terms);
+/* A primary asks the voters of the terms to renew its lease. */
+void orr_founding_renew(OrrNode *node, OrrEffects *out);
+void orr_founding_on_renewal(OrrNode *node, const OrrMember *peer, const OrrMove *head,
+                             OrrEffects *out);
+/* Extends the lease that this primary takes into the log. */
+void orr_founding_carry_lease(OrrNode *node);
+
 /* log.c */
 /* Creates the machine from these files. Returns NULL, or the reason why it refuses them. */
 const char *orr_raft_log_boot(OrrNode *node, const OrrFile *files, size_t count, bool is_new);
@@ -273,6 +334,15 @@ void orr_raft_log_work(OrrNode *node, OrrEffects *out);
 OrrTime orr_raft_log_deadline(const OrrNode *node);
 /* Looks whether the leader is missing, and takes a changed node timeout. */
 void orr_raft_log_watch(OrrNode *node);
+
+/* relay.c */
+/* Sends a FRAME or a PROPOSAL to a voter: directly, and if need be through other members. */
+void orr_relay_send(OrrNode *node, const OrrId *to, OrrConsensusMessage subtype, OrrMove head,
+                    OrrEffects *out);
+/* Passes a RELAY on, and returns NULL. If it is for this node, it changes `head` to the message
+ * in it, and returns its sender. */
+OrrMember *orr_relay_receive(OrrNode *node, const OrrMember *peer, OrrMove *head,
+                             OrrEffects *out);
 
 /* follow.c */
 /* Call it when the map has changed. */
@@ -303,8 +373,10 @@ OrrTime orr_log_requests_deadline(const OrrNode *node);
 /* Appends the entry if this node leads and the entry passes its checks. False: it does not
  * lead. */
 bool orr_leader_offer(OrrNode *node, OrrBytes bytes, OrrEffects *out);
-void orr_leader_on_proposal(OrrNode *node, OrrMember *peer, const OrrMessage *message,
+void orr_leader_on_proposal(OrrNode *node, const OrrMember *peer, const OrrMove *head,
                             OrrEffects *out);
+/* True for a PROPOSAL or RELAY with a bid that was sent long ago. */
+bool orr_leader_is_late(const OrrNode *node, const OrrMember *peer, const OrrMessage *message);
 /* Tells learners of new entries: those that the entry concerns, or with NULL all. In a small
  * cluster only the latter sends anything, and in a large one only the former. */
 void orr_leader_announce(OrrNode *node, const OrrMapEntry *entry, OrrEffects *out);
@@ -338,6 +410,8 @@ void orr_failover_judge(OrrNode *node, OrrEffects *out);
 void orr_failover_work(OrrNode *node, OrrEffects *out);
 /* Requests PRIMARY for this node. `flags` are those of a vote request. */
 OrrLogRequest *orr_failover_bid(OrrNode *node, uint8_t flags, OrrEffects *out);
+/* A primary gives its consent to the log while it hands over, and withdraws it afterwards. */
+void orr_failover_tend_consent(OrrNode *node);
 /* True if this node is a replica whose data and settings allow it to take over. */
 bool orr_failover_is_fit(const OrrNode *node);
 /* The leader's verdict on a bid. */

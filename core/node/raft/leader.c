@@ -134,33 +134,34 @@ orr_leader_offer(OrrNode *node, OrrBytes bytes, OrrEffects *out)
 }
 
 /* A bid that a link has held back for long would depose a primary that is well again. */
-static bool
-is_late(const OrrNode *node, const OrrMember *peer, const OrrMessage *message)
+bool
+orr_leader_is_late(const OrrNode *node, const OrrMember *peer, const OrrMessage *message)
 {
+    const OrrMove *head = &message->move;
+    bool is_relayed = head->flags == ORR_CONSENSUS_RELAY;
+    size_t at = is_relayed ? 2u * ORR_ID_SIZE : 0;
     OrrMessage request;
 
     orr_message_begin(&request, ORR_MESSAGE_VOTE_REQUEST, 0);
     request.as_of_ns = message->as_of_ns;
-    return message->move.body.size > 0 && message->move.body.data[0] == ORR_MAP_ENTRY_PRIMARY &&
+    return (is_relayed ? head->slot : head->flags) == ORR_CONSENSUS_PROPOSAL &&
+           head->body.size > at && head->body.data[at] == ORR_MAP_ENTRY_PRIMARY &&
            orr_detector_is_late(node->detector, node->now.mono_ns, peer, &request);
 }
 
 void
-orr_leader_on_proposal(OrrNode *node, OrrMember *peer, const OrrMessage *message,
+orr_leader_on_proposal(OrrNode *node, const OrrMember *peer, const OrrMove *head,
                        OrrEffects *out)
 {
-    const OrrMove *head = &message->move;
     OrrRaftStatus status = orr_raft_status(node->consensus->log.raft);
 
     if (head->index < node->consensus->map->index) {
         tell(node, peer, out);
     }
-    if (!is_late(node, peer, message) && !orr_leader_offer(node, head->body, out) &&
-        head->verdict == 0) {
+    if (!orr_leader_offer(node, head->body, out) && head->verdict == 0) {
         OrrMove passed = orr_consensus_head(node, head->body);
 
         passed.verdict = 1;
-        orr_consensus_send(node, orr_members_find(node->context.members, &status.leader),
-                           ORR_CONSENSUS_PROPOSAL, passed, out);
+        orr_relay_send(node, &status.leader, ORR_CONSENSUS_PROPOSAL, passed, out);
     }
 }

@@ -15,6 +15,8 @@
  *   seems dead (NEWS_DATED), and a primary drops its grants with its reign (LATE_IGNORED).
  * - After a start it assumes that it has just granted (RESTART_WAITS), unless the log says that
  *   the primary has had a lease. All earlier primaries have then stopped for good.
+ * - A primary counts no lease from the moment at which it sends its consent to a planned
+ *   failover until it has applied the end of that consent (tests/models/handover.pml).
  *
  * Source: Gray and Cheriton, "Leases", SOSP 1989.
  */
@@ -103,8 +105,7 @@ seems_well(const OrrNode *node, const OrrMember *primary)
     return primary == orr_node_self(node) ||
            (primary->state == ORR_MEMBER_ALIVE && probe->refused_since == 0 &&
             !orr_detector_process_dead(node->detector, primary) &&
-            (probe->awaiting == 0 ||
-             node->now.mono_ns - probe->awaiting <= 2 * orr_heartbeat_ns(&node->context)));
+            !orr_consensus_is_overdue(node, primary));
 }
 
 static void
@@ -343,7 +344,7 @@ orr_raft_lease_carry(OrrNode *node, OrrTime until)
 
     self->shard = orr_node_self(node)->shard->id;
     self->reign = ORR_CLUSTER_FOUND_INDEX;
-    self->older_until = until;
+    self->older_until = MAX(self->older_until, until);
 }
 
 /* Leases get longer only when the log has the new length, which restarted voters wait for. */
@@ -371,6 +372,7 @@ orr_raft_lease_follow(OrrNode *node)
     uint64_t reign = shard != NULL && !shard->fenced ? shard->reign : 0;
 
     set_lengths(node);
+    node->consensus->failover.consents = shard != NULL && shard->consents;
     if (reign != self->reign || !orr_id_equal(own, &self->shard)) {
         orr_raft_lease_drop(node);
         self->reign = reign;
@@ -446,14 +448,16 @@ orr_raft_lease_work(OrrNode *node, OrrEffects *out)
     }
 }
 
-/* Probes */
+/* Probes. During a switch they also carry the leases of `epoch-vote`: see switch.c. */
 
 static void
 on_boot(void *owner, OrrTime now_ns)
 {
     OrrNode *node = owner;
 
-    (void)now_ns;
+    if (orr_founding_is_switching(node)) {
+        node->consensus->other_hooks->boot(node->consensus->other_owner, now_ns);
+    }
     node->consensus->due = true;
 }
 
@@ -463,7 +467,9 @@ on_tick(void *owner, OrrTime now_ns, OrrEffects *out)
     OrrNode *node = owner;
     OrrRaftLease *self = &node->consensus->lease;
 
-    (void)out;
+    if (orr_founding_is_switching(node)) {
+        node->consensus->other_hooks->tick(node->consensus->other_owner, now_ns, out);
+    }
     set_lengths(node);
     if (self->hurry_at == ORR_NEVER) {
         self->hurry_at = now_ns;
@@ -475,7 +481,10 @@ fill_probe(void *owner, OrrTime now_ns, const OrrMember *peer, OrrPulse *probe)
 {
     const OrrNode *node = owner;
 
-    (void)now_ns;
+    if (orr_founding_is_switching(node)) {
+        return node->consensus->other_hooks->fill_probe(node->consensus->other_owner, now_ns,
+                                                        peer, probe);
+    }
     if (node->consensus->phase == ORR_PHASE_LOG) {
         bool votes = is_listed(&node->consensus->map->voters, &peer->id);
 
@@ -491,8 +500,10 @@ fill_answer(void *owner, OrrTime now_ns, OrrMember *peer, const OrrPulse *probe,
 {
     OrrNode *node = owner;
 
-    (void)now_ns;
-    if (node->consensus->phase == ORR_PHASE_LOG) {
+    if (orr_founding_is_switching(node)) {
+        node->consensus->other_hooks->fill_answer(node->consensus->other_owner, now_ns, peer,
+                                                  probe, answer);
+    } else if (node->consensus->phase == ORR_PHASE_LOG) {
         answer->log = pulse_of(node);
         answer_request(node, peer, &probe->log, &answer->log);
     }
@@ -505,7 +516,10 @@ on_pulse(void *owner, OrrTime now_ns, OrrMember *peer, const OrrMessage *message
     const OrrPulseLog *log = &message->pulse.log;
     OrrConsensusPeer *row;
 
-    (void)now_ns;
+    if (orr_founding_is_switching(node)) {
+        node->consensus->other_hooks->on_pulse(node->consensus->other_owner, now_ns, peer,
+                                               message);
+    }
     orr_consensus_hear_of_log(node, peer, log);
     if (log->id == 0 || log->id != pulse_of(node).id || !may_vote(node)) {
         return;
@@ -522,7 +536,13 @@ on_pulse(void *owner, OrrTime now_ns, OrrMember *peer, const OrrMessage *message
 static void
 on_answer(void *owner, OrrTime sent_ns, OrrMember *peer, const OrrPulse *answer)
 {
-    take_answer(owner, sent_ns, &peer->id, &answer->log);
+    OrrNode *node = owner;
+
+    if (orr_founding_is_switching(node)) {
+        node->consensus->other_hooks->on_answer(node->consensus->other_owner, sent_ns, peer,
+                                                answer);
+    }
+    take_answer(node, sent_ns, &peer->id, &answer->log);
 }
 
 const OrrProbeHooks orr_raft_probe_hooks = {
@@ -542,8 +562,15 @@ static OrrTime
 lease_end(OrrElection *election, OrrTime now_ns)
 {
     OrrNode *node = election->sink.owner;
+    const OrrFailover *failover = &node->consensus->failover;
 
     (void)now_ns;
+    if (failover->consents || failover->consent_sent) {
+        return 0;
+    }
+    if (orr_founding_is_switching(node)) {
+        orr_founding_carry_lease(node);
+    }
     count_grants(node);
     return MAX(node->consensus->lease.until, node->consensus->lease.older_until);
 }

@@ -117,7 +117,8 @@ orr_raft_log_boot(OrrNode *node, const OrrFile *files, size_t count, bool is_new
     *log = (OrrRaftLog){.raft = orr_raft_new(&config),
                         .effects = log->effects,
                         .generations = log->generations,
-                        .hurry_at = ORR_NEVER};
+                        .hurry_at = ORR_NEVER,
+                        .led_at = node->now.mono_ns};
     event.boot.files = (const void *)listed->data;
     event.boot.file_count = listed->len;
     return step(node, &event) == ORR_OK
@@ -172,9 +173,8 @@ pass_effects_on(OrrNode *node, OrrEffects *out)
         if (effect->type == ORR_EFFECT_SEND) {
             OrrId to = orr_raft_recipient(effect->send.frame);
 
-            orr_consensus_send(node, orr_members_find(node->context.members, &to),
-                               ORR_CONSENSUS_FRAME,
-                               orr_consensus_head(node, effect->send.frame), out);
+            orr_relay_send(node, &to, ORR_CONSENSUS_FRAME,
+                           orr_consensus_head(node, effect->send.frame), out);
         } else if (effect->type == ORR_EFFECT_STORE) {
             store(node, effect, out);
         } else {
@@ -257,6 +257,9 @@ settle(OrrNode *node, OrrEffects *out)
     if (self->phase != ORR_PHASE_LOG && status.log_id != 0) {
         orr_consensus_enter(node, ORR_PHASE_LOG);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    }
+    if (!status.voter || !orr_id_is_none(&status.leader)) {
+        self->log.led_at = node->now.mono_ns;
     }
     pass_effects_on(node, out);
     if (!orr_id_is_none(&status.leader) && !orr_id_equal(&status.leader, &self->log.leader)) {

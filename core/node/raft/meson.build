@@ -10,6 +10,8 @@ core_sources += files(
   'log.c',
   'moves.c',
   'propose.c',
+  'relay.c',
   'requests.c',
+  'switch.c',
   'voters.c',
 )

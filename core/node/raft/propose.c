@@ -269,6 +269,7 @@ orr_consensus_do_duties(OrrNode *node)
     const OrrClusterShard *shard = orr_consensus_led_shard(node);
     uint64_t wanted_ms = (uint64_t)(orr_lease_length_wanted(&node->context) / ORR_NS_PER_MS);
 
+    orr_failover_tend_consent(node);
     if (shard == NULL) {
         return;
     }

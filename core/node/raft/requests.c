@@ -12,7 +12,7 @@
 #define PATIENCE_MIN (4 * ORR_NS_PER_S)
 #define AGAIN_FIRST (20 * ORR_NS_PER_MS) /* until the first repetition; then it doubles */
 #define BID_AGAIN_MAX (100 * ORR_NS_PER_MS)
-#define WAIT_PAUSE (10 * ORR_NS_PER_MS) /* between two looks at a fence */
+#define WAIT_PAUSE (10 * ORR_NS_PER_MS) /* between two looks at a fence or a consent */
 #define ERROR_NO_QUORUM                                                                        \
     "NOQUORUM This node has not reached the Raft leader; nothing has changed"
 #define ERROR_VOTER_NEEDED                                                                     \
@@ -248,18 +248,29 @@ prepare_plan(OrrNode *node, OrrLogRequest *request, OrrMapEntry *entry)
     return true;
 }
 
-/* The map shows the result of a bid also if a later ticket has hidden its verdict. */
+/* The map shows the result of a bid also if a later ticket has hidden its verdict. A planned
+ * failover waits for the primary's consent, unless that primary has failed meanwhile. */
 static bool
-prepare_bid(OrrNode *node, OrrLogRequest *request)
+prepare_bid(OrrNode *node, OrrLogRequest *request, OrrMapEntry *entry)
 {
     const OrrShard *shard = orr_node_self(node)->shard;
+    const OrrClusterShard *row = orr_cluster_map_shard(node->consensus->map, &shard->id);
 
-    if (shard->epoch == request->entry.epoch &&
-        orr_id_equal(&shard->id, &request->entry.shard)) {
+    if (row == NULL || shard->epoch != entry->epoch ||
+        !orr_id_equal(&shard->id, &entry->shard)) {
+        orr_log_request_end(node, request,
+                            orr_node_is_primary(node) ? NULL : ORR_ERROR_MAP_REFUSED);
+        return false;
+    }
+    if ((entry->flags & ORR_VOTE_CONSENT) == 0 ||
+        orr_cluster_map_has_consent(row, node->context.offset)) {
         return true;
     }
-    orr_log_request_end(node, request,
-                        orr_node_is_primary(node) ? NULL : ORR_ERROR_MAP_REFUSED);
+    if (node->consensus->failover.standing == ORR_STANDING_YES) {
+        entry->flags = 0;
+        return true;
+    }
+    postpone(node, request, WAIT_PAUSE);
     return false;
 }
 
@@ -275,7 +286,7 @@ begin(OrrNode *node, OrrLogRequest *request)
     }
     if ((entry.type == ORR_MAP_ENTRY_SLOTS && !prepare_slots(node, request, &entry)) ||
         (entry.type == ORR_MAP_ENTRY_PLAN && !prepare_plan(node, request, &entry)) ||
-        (entry.type == ORR_MAP_ENTRY_PRIMARY && !prepare_bid(node, request))) {
+        (entry.type == ORR_MAP_ENTRY_PRIMARY && !prepare_bid(node, request, &entry))) {
         return;
     }
     if (entry.type == ORR_MAP_ENTRY_REPLICATE && !orr_node_may_leave_shard(node)) {
@@ -318,6 +329,7 @@ on_verdict(OrrNode *node, OrrLogRequest *request, OrrMapEntryVerdict verdict, Or
     bool accepted = verdict == ORR_MAP_ENTRY_ACCEPTED;
 
     self->current = NULL;
+    node->consensus->failover.consent_sent = false; /* the map has it, or it is void */
     request->sent = false;
     request->checked = true;
     request->order.written |= accepted;
@@ -404,9 +416,13 @@ send_current(OrrNode *node, OrrEffects *out)
         node->consensus->due = true;
         return;
     }
-    self->entry.offset = node->context.offset;
+    /* Members that merge their writes have no common offset, and lose nothing in a failover. */
+    self->entry.offset =
+        type != ORR_MAP_ENTRY_CONSENT || node->era.kind->streams ? node->context.offset : 0;
     self->entry.data_epoch = node->context.data_epoch;
     self->current->sent |= send_entry(node, &self->entry, out) && type != ORR_MAP_ENTRY_FENCE;
+    node->consensus->failover.consent_sent |=
+        type == ORR_MAP_ENTRY_CONSENT && self->current->sent;
 }
 
 void

@@ -1,14 +1,15 @@
 /* voters.c - the leader chooses the voters, and ends joint configurations.
  *
  *     members   1 or 2   3 or 4   5 or more
- *     voters    1        3        5           or fewer, by `max-voters`
+ *     voters    1        3        5           or up to 7, by `max-voters`
  *
  * A voter stays until it is forgotten or has failed for long. New voters are spread over zones,
  * hosts and shards. A sole voter is a primary if there is one, so that the other member may
  * fail. */
 #include "node/raft/kind.h"
 
-#define VOTERS_MAX 5u
+#define VOTERS_USUAL 5u
+#define VOTERS_MAX 7u   /* a greater `max-voters` is meant for `epoch-vote` */
 #define LOST_TIMEOUTS 4 /* node timeouts for which a voter may fail and keep its vote */
 
 /* The order in which members get a vote. */
@@ -121,7 +122,7 @@ orr_voters_choose(OrrNode *node, const OrrClusterMap *map, OrrRaftMember *voters
         ranks[i] = rank_of(node, map, &rows[i]);
         size += ranks[i] != RANK_NONE;
     }
-    size = MIN(size, most != 0 ? MIN(most, VOTERS_MAX) : VOTERS_MAX);
+    size = MIN(size, most != 0 && most <= VOTERS_MAX ? most : VOTERS_USUAL);
     size -= size > 0 && size % 2 == 0;
     for (size_t count = 0; count < size; count++) {
         unsigned best_cost = UINT_MAX;
@@ -196,7 +197,8 @@ orr_voters_end_joint(OrrNode *node)
 }
 
 /* The leader wishes only when it has applied its whole log, so that no FORGET of a new voter
- * can come before the wish. The map guards those that come after it. */
+ * can come before the wish. The map guards those that come after it. A leader that depends on
+ * relays cannot tell which voters are lost. */
 void
 orr_voters_work(OrrNode *node)
 {
@@ -207,7 +209,8 @@ orr_voters_work(OrrNode *node)
 
     orr_voters_end_joint(node);
     if (status.role != ORR_RAFT_LEADER || status.applied_index != status.last_index ||
-        self->map->voters.joint) {
+        self->map->voters.joint ||
+        node->context.members->voters_there < orr_members_majority_now(node->context.members)) {
         return;
     }
     count = orr_voters_choose(node, self->map, voters);

@@ -168,6 +168,48 @@ test_only_a_settled_primary_gives_slots(void)
     T_TRUE(owns_slot_0(map, 2));
 }
 
+static OrrMapEntryVerdict
+consent(OrrClusterMap *map, bool gives)
+{
+    OrrMapEntry entry = entry_of(map, 1, ORR_MAP_ENTRY_CONSENT);
+
+    entry.number = gives;
+    entry.offset = 100;
+    return apply(map, entry);
+}
+
+static OrrMapEntryVerdict
+bid_with_consent(OrrClusterMap *map, uint64_t offset)
+{
+    OrrMapEntry bid = entry_of(map, 3, ORR_MAP_ENTRY_PRIMARY);
+
+    bid.flags = ORR_VOTE_CONSENT;
+    bid.offset = offset;
+    return apply(map, bid);
+}
+
+/* A planned failover needs all writes of the primary, and a consent that neither a withdrawal
+ * nor a restart has ended. */
+static void
+test_planned_failover_needs_a_standing_consent(void)
+{
+    g_autoptr(OrrClusterMap) map = three_members();
+    OrrMapEntry restart = entry_of(map, 1, ORR_MAP_ENTRY_JOIN);
+
+    T_EQ(consent(map, true), ORR_MAP_ENTRY_ACCEPTED);
+    T_EQ(consent(map, false), ORR_MAP_ENTRY_ACCEPTED);
+    T_EQ(bid_with_consent(map, 100), ORR_MAP_ENTRY_OUTDATED);
+
+    T_EQ(consent(map, true), ORR_MAP_ENTRY_ACCEPTED);
+    restart.number = restart.process++;
+    T_EQ(apply(map, restart), ORR_MAP_ENTRY_ACCEPTED);
+    T_EQ(bid_with_consent(map, 100), ORR_MAP_ENTRY_OUTDATED);
+
+    T_EQ(consent(map, true), ORR_MAP_ENTRY_ACCEPTED);
+    T_EQ(bid_with_consent(map, 99), ORR_MAP_ENTRY_OUTDATED);
+    T_EQ(bid_with_consent(map, 100), ORR_MAP_ENTRY_ACCEPTED);
+}
+
 /* The map names the one member that may have an earlier lease, and none if there may be two. */
 static void
 test_predecessor_is_unknown_after_two_failovers(void)
@@ -313,6 +355,7 @@ static const Test tests[] = {
     TEST(test_join_voids_the_previous_process),
     TEST(test_newcomer_takes_no_owned_slots),
     TEST(test_only_a_settled_primary_gives_slots),
+    TEST(test_planned_failover_needs_a_standing_consent),
     TEST(test_predecessor_is_unknown_after_two_failovers),
     TEST(test_slots_are_taken_behind_a_fence),
     TEST(test_commit_needs_an_open_move),

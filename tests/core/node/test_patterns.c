@@ -192,18 +192,6 @@ promotions(const Trial *trial, size_t shard)
     return count;
 }
 
-/* A replica needs a leader for its bid, and only a voter can lead. */
-static bool
-can_have_leader(const Trial *trial)
-{
-    for (size_t i = 0; i < trial->shape->nodes; i++) {
-        if (trial->votes[i] && reaches_majority(trial, trial->owners, i)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* The first shard that must be served, and is not; or as many as there are. */
 static size_t
 find_unserved(Trial *trial)
@@ -214,9 +202,7 @@ find_unserved(Trial *trial)
 
         for (size_t i = 0; i < trial->shape->nodes; i++) {
             must |=
-                trial->shape->shard_of[i] == shard &&
-                reaches_majority(trial, trial->owners, i) &&
-                (!trial->shape->raft || i == trial->owners[shard] || can_have_leader(trial));
+                trial->shape->shard_of[i] == shard && reaches_majority(trial, trial->owners, i);
         }
         if (must && box_owner(trial->box, first_slot(trial->shape, shard)) < 0) {
             return shard;
@@ -380,8 +366,6 @@ catches_planted_bug(const Shape *shape)
     return true;
 }
 
-/* "all" leaves out the raft shapes. One-way links are untried with them, and in some patterns
- * of raft-5-copies the shard still changes hands twice. */
 int
 main(int argc, char **argv)
 {
@@ -391,8 +375,7 @@ main(int argc, char **argv)
     size_t found = 0;
 
     for (size_t i = 0; i < G_N_ELEMENTS(SHAPES) && argc > 1; i++) {
-        if (strcmp(argv[1], SHAPES[i].name) == 0 ||
-            (strcmp(argv[1], "all") == 0 && !SHAPES[i].raft)) {
+        if (strcmp(argv[1], SHAPES[i].name) == 0 || strcmp(argv[1], "all") == 0) {
             failed += try_all(&SHAPES[i], one_way, sample, 0, true);
             failed += !one_way && !catches_planted_bug(&SHAPES[i]);
             found++;

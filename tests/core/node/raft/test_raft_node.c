@@ -121,6 +121,30 @@ test_sizes_have_their_voters(void)
     }
 }
 
+/* With `max-voters: 7` the cluster survives the loss of any three of them. */
+static void
+test_seven_voters_survive_three_failures(void)
+{
+    Box *box = box_of(1, 7, ORR_COORDINATION_RAFT);
+
+    for (size_t i = 0; i < box->count; i++) {
+        box->nodes[i].config.settings.max_voters = 7;
+        box_boot(box, i);
+    }
+    run(box, 2 * N);
+    T_EQ(box_view(box, 0).voter_count, 7);
+
+    for (size_t i = 0, killed = 0; killed < 3; i++) {
+        if (box_view(box, i).votes) {
+            box_kill(box, i);
+            killed++;
+        }
+    }
+    run(box, 2 * N);
+    T_TRUE(is_whole(box));
+    box_free(box);
+}
+
 /* A new node serves nothing before it is in a log, and says what it waits for. */
 static void
 test_nothing_is_served_before_the_log(void)
@@ -237,7 +261,8 @@ strike_at_agreement(Box *box, size_t from, size_t to, const OrrMessage *message)
            strike(box, from, to, message);
 }
 
-/* The founder dies when the others have agreed. They go on when an operator forgets it. */
+/* The founder dies when the others have agreed. The other primaries go on serving, also after a
+ * restart. The log starts when an operator forgets the founder. */
 static void
 test_dead_founder_is_forgotten(void)
 {
@@ -250,11 +275,45 @@ test_dead_founder_is_forgotten(void)
     run(box, 3 * N);
     T_REQUIRE(box->nodes[0].node == NULL);
     T_TRUE(tells(box, 1, "cluster_raft_waits_for:the founder to start the log or to abort"));
+    T_EQ(box_owner(box, ORR_SLOT_COUNT / 2), 1);
+    restart_with(box, 2, ORR_COORDINATION_RAFT);
+    run(box, 2 * N);
+    T_EQ(box_owner(box, ORR_SLOT_COUNT - 1), 2);
 
     T_STR_EQ(ask_about(box, 1, "CLUSTER FORGET", 0), "+OK\r\n");
     run(box, 3 * N);
     T_TRUE(is_whole(box));
     T_EQ(box_owner(box, 0), 3);
+    box_free(box);
+}
+
+/* Cuts the founder off at its first message after the start of the log. */
+static bool
+cut_at_start(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    (void)from;
+    (void)to;
+    (void)message;
+    box->nodes[0].silent = box->nodes[0].node->consensus->phase == ORR_PHASE_LOG;
+    return !box->nodes[0].silent;
+}
+
+/* The founder is the only voter of its log, and can replace any primary. So the leases of the
+ * old voters, which have not heard of the start, keep no other primary serving. */
+static void
+test_old_voters_alone_renew_no_lease(void)
+{
+    Box *box = switching(3, 0);
+
+    box->nodes[0].config.settings.max_voters = 2;
+    restart_with(box, 0, ORR_COORDINATION_RAFT);
+    box->on_frame = cut_at_start;
+    restart_with(box, 2, ORR_COORDINATION_RAFT);
+    run(box, 4 * N);
+
+    T_REQUIRE(box->nodes[0].silent);
+    T_EQ(box_owner(box, 0), 0);
+    T_EQ(box_owner(box, ORR_SLOT_COUNT / 2), -1);
     box_free(box);
 }
 
@@ -313,6 +372,64 @@ test_restarted_voters_wait_for_the_old_lease(void)
     T_EQ(box_owner(box, 0), 0);
     run(box, 2 * N);
     T_EQ(box_owner(box, 0), 1);
+    box_free(box);
+}
+
+/* The leader appends the bid of node 3, and then hears no voter. */
+static bool
+cut_log_at_bid(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    const OrrMove *head = &message->move;
+    bool *is_cut = box->context;
+
+    (void)to;
+    if (message->type < ORR_MESSAGE_RAFT) {
+        return true;
+    }
+    if (!*is_cut && head->flags == ORR_CONSENSUS_PROPOSAL && from == 3) {
+        *is_cut = head->body.data[0] == ORR_MAP_ENTRY_PRIMARY;
+        return true;
+    }
+    return !*is_cut;
+}
+
+/* The bid of a planned failover is committed long after the primary's pause. The primary has
+ * taken no write meanwhile, although the voters have answered it. */
+static void
+test_late_bid_loses_no_write(void)
+{
+    Box *box = running(3, 1);
+    bool is_cut = false;
+
+    T_REQUIRE(find_leader(box) != 3);
+    box->context = &is_cut;
+    box->on_frame = cut_log_at_bid;
+    T_STR_EQ(ask(box, 3, "CLUSTER FAILOVER"), "+OK\r\n");
+    box_cut(box, 0, 3, true);
+    run(box, 3 * N);
+    T_REQUIRE(is_cut);
+    T_TRUE(!g_str_has_prefix(ask(box, 0, "SET b late"), "+OK"));
+
+    box->on_frame = NULL;
+    box_heal(box);
+    run(box, 2 * N);
+    T_TRUE(is_whole(box));
+    box_free(box);
+}
+
+/* A replica dies during a planned failover. The primary withdraws its consent, and goes on. */
+static void
+test_primary_resumes_after_its_pause(void)
+{
+    Box *box = running(1, 2);
+
+    (void)box_command(box, 1, "CLUSTER FAILOVER");
+    box_kill(box, 1);
+    run(box, N);
+    T_EQ(box_owner(box, 0), -1);
+
+    run(box, 3 * N / 2);
+    T_EQ(box_owner(box, 0), 0);
     box_free(box);
 }
 
@@ -439,12 +556,16 @@ test_absent_node_gets_a_snapshot(void)
 
 static const Test tests[] = {
     TEST(test_sizes_have_their_voters),
+    TEST(test_seven_voters_survive_three_failures),
     TEST(test_nothing_is_served_before_the_log),
     TEST(test_founding_survives_a_fault_at_each_message),
     TEST(test_dead_founder_is_forgotten),
+    TEST(test_old_voters_alone_renew_no_lease),
     TEST(test_running_cluster_switches),
     TEST(test_failover_does_not_wait_for_a_leader),
     TEST(test_restarted_voters_wait_for_the_old_lease),
+    TEST(test_late_bid_loses_no_write),
+    TEST(test_primary_resumes_after_its_pause),
     TEST(test_vote_of_two_follows_the_primary),
     TEST(test_voters_are_forgotten_one_by_one),
     TEST(test_forget_lost_founds_a_new_log),
