@@ -53,8 +53,11 @@ may_arrive(const OrrLww *self, const MarkOf *entry)
         return entry->incarnation >= writer->incarnation || !writer->settled ||
                !orr_lww_has_earlier(self, writer->seen, &writer->id, writer->incarnation);
     }
+    /* Any member may have converted data or the writes of a former member. */
     for (guint i = 0; i < self->peers->len; i++) {
-        if (orr_marks_imply(lww_peer_at(self, i)->seen, entry)) {
+        const Peer *peer = lww_peer_at(self, i);
+
+        if (peer->heard_at == ORR_NEVER || orr_marks_imply(peer->seen, entry)) {
             return true;
         }
     }

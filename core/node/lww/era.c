@@ -589,8 +589,7 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
 
 /* Serving */
 
-/* Until the machine itself has heard of a mate, it takes converted data and the writes of
- * former members for lost, and covers a token without them. */
+/* Only a mate that the machine itself has heard in this era counts as a source. */
 static void
 end_filling(OrrNode *node)
 {
