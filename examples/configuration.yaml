@@ -12,8 +12,8 @@ timeline:
   - 4s: power off all losing unsynced  restart after 1s
   - 5s..60s/200ms: send leader the request set size {n}
   - 12s: expect all answers get colour -> green
-  - 72s: expect leader answers set colour blue -> ok
-  - 73s: expect all answers get colour -> blue
+  - 72s: expect leader answers set colour blue -> ok  unless 3 disks were lost
+  - 73s: expect all answers get colour -> blue  unless 3 disks were lost
 
 chaos:
   during: 15s..60s
@@ -26,10 +26,10 @@ chaos:
 settle: {at: 60s}
 
 always:
-  - at most one node has leader
+  - at most one node has leader  unless a clock was 4% off in the last 1s
   - all nodes agree on settings-*
   - version never goes down while a node runs
 eventually:
-  - within 10s of settle: exactly one node has leader
+  - within 10s of settle: exactly one node has leader  unless 3 disks were lost
 finally:
-  - all nodes agree on version
+  - all nodes agree on version  unless 3 disks were lost

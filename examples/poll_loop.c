@@ -1,5 +1,6 @@
 /* poll_loop.c - a group inside a daemon's own loop: one UDP socket, and files in one folder.
  *
+ *     poll_loop --init NAME FOLDER IP:PORT      once for each seed of a new group
  *     poll_loop NAME FOLDER IP:PORT SEED...
  *
  * It prints the news of the group, and `token N` when it gains or loses the lease.
@@ -116,7 +117,7 @@ static OrrStatus deliver(OrrEvent event) {
     return status;
 }
 
-static void boot(void) {
+static void boot(bool first_start) {
     OrrFile files[FILES_MAX];
     void *contents[FILES_MAX];
     size_t count = 0;
@@ -144,6 +145,9 @@ static void boot(void) {
         count++;
     }
     closedir(folder);
+    if (first_start && count > 0) {
+        errx(65, "the folder has the files of a member; start it without --init");
+    }
     if (deliver((OrrEvent){ORR_EVENT_BOOT, .boot = {files, count, false}}) != ORR_OK) {
         errx(74, "the group refuses its files");
     }
@@ -183,14 +187,18 @@ static void run(void) {
 int main(int argc, char **argv) {
     OrrAddress seeds[ORR_GROUP_SEEDS_MAX];
     uint64_t random_seed;
+    bool first_start = argc > 1 && strcmp(argv[1], "--init") == 0;
+    argc -= first_start;
+    argv += first_start;
     if (argc < 4 || argc - 4 > (int)ORR_GROUP_SEEDS_MAX) {
-        errx(64, "usage: poll_loop NAME FOLDER IP:PORT SEED...");
+        errx(64, "usage: poll_loop [--init] NAME FOLDER IP:PORT SEED...");
     }
     if (getrandom(&random_seed, sizeof random_seed, 0) != sizeof random_seed) {
         err(74, "no random numbers");
     }
     OrrAddress address = parse_address(argv[3]);
     OrrGroupConfig config = orr_group_config(argv[1], &address, random_seed);
+    config.first_start = first_start;
     config.seeds = seeds;
     for (int i = 4; i < argc; i++) {
         seeds[config.seed_count++] = parse_address(argv[i]);
@@ -209,6 +217,9 @@ int main(int argc, char **argv) {
     }
     setvbuf(stdout, NULL, _IOLBF, 0);
     effects = orr_effects_new();
-    boot();
-    run();
+    boot(first_start);
+    if (!first_start) { /* --init only stores the permission, so it cannot stay in a unit file
+                         */
+        run();
+    }
 }

@@ -12,6 +12,7 @@ static void *create(const OrrAppConfig *app) {
     OrrGroupConfig config = orr_group_config(app->name, &app->address, app->seed);
     config.seeds = app->nodes;
     config.seed_count = app->node_count;
+    config.first_start = app->first_start;
     const char *fault = orr_group_config_fault(&config);
     Scheduler *self = fault ? orr_app_refuse(app, fault) : calloc(1, sizeof *self);
     if (self != NULL) {
@@ -40,9 +41,8 @@ static OrrTime deadline(const void *self) {
     return orr_group_deadline(((const Scheduler *)self)->group); /* often enough for the jobs */
 }
 
-static void observe(const void *instance, OrrNow now, OrrObservations *out) {
-    const Scheduler *self = instance;
-    uint64_t token = orr_group_token(self->group, now);
+static void observe(const void *self, OrrNow now, OrrObservations *out) {
+    uint64_t token = orr_group_token(((const Scheduler *)self)->group, now);
     orr_observe(out, "leader", token != 0);
     orr_observe(out, "token", (int64_t)token);
 }

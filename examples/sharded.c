@@ -38,6 +38,7 @@ static void *create(const OrrAppConfig *app) {
     OrrGroupConfig config = orr_group_config(app->name, &app->address, app->seed);
     config.seeds = app->nodes;
     config.seed_count = app->node_count;
+    config.first_start = app->first_start;
     const char *fault = orr_group_config_fault(&config);
     Service *self = fault ? orr_app_refuse(app, fault) : calloc(1, sizeof *self);
     if (self != NULL) {

@@ -5,8 +5,11 @@
  * log. So two sets of founders are equal or have no address in common. The founders are the
  * members at the lowest addresses of the circle, and Raft's own protocol does the rest.
  *
- * Wiped seeds know nothing of their group. Its members look for them in each heartbeat, so a
- * founder first listens for those. rivals.c handles a group that was out of reach meanwhile.
+ * Wiped seeds know nothing of their group. So a majority of the founders must have a first
+ * disk, which only the operator can give them. Such a majority has never stored an entry, so no
+ * earlier log of these founders has committed one. In case the operator errs, a founder first
+ * listens for members that look for their seeds, and rivals.c handles a group that was out of
+ * reach.
  *
  * An address may get another member meanwhile. Two logs with a common founder could then begin,
  * but a disk joins only one of them. So the first leader takes office only when all voters have
@@ -86,6 +89,15 @@ orr_group_on_log_heard(OrrGroup *self)
     self->founding.log_heard_ns = self->now.mono_ns;
 }
 
+static GroupDisk
+own_disk(const OrrGroup *self)
+{
+    if (orr_raft_status(self->raft).last_index > 0) {
+        return GROUP_DISK_WITH_LOG;
+    }
+    return orr_raft_has_first_disk(self->raft) ? GROUP_DISK_FIRST : GROUP_DISK_EMPTY;
+}
+
 void
 orr_group_on_founding_question(OrrGroup *self, const OrrAddress *from, OrrBytes content)
 {
@@ -95,7 +107,7 @@ orr_group_on_founding_question(OrrGroup *self, const OrrAddress *from, OrrBytes 
     if (content.size >= 8 && !self->leaving) {
         orr_put_u64(&writer, orr_load_u64(content.data));
         orr_put_u64(&writer, self->founding.hash);
-        orr_put_u8(&writer, orr_raft_status(self->raft).last_index > 0);
+        orr_put_u8(&writer, (uint8_t)own_disk(self));
         orr_group_publish(self, from, GROUP_FOUNDING_ANSWER, orr_bytes(bytes, writer.used),
                           self->out);
     }
@@ -129,17 +141,17 @@ orr_group_on_founding_answer(OrrGroup *self, const OrrAddress *from, const OrrId
     OrrReader reader = {content, false};
     uint64_t nonce = orr_take_u64(&reader);
     uint64_t hash = orr_take_u64(&reader);
-    bool has_log = orr_take_u8(&reader) != 0;
+    GroupDisk disk = orr_take_u8(&reader);
 
     if (reader.failed || nonce != self->founding.nonce) {
         return;
     }
-    if (has_log) {
+    if (disk == GROUP_DISK_WITH_LOG) {
         orr_group_on_log_heard(self);
         return;
     }
     *place_of_answer(self, from, sender) =
-        (GroupAnswer){*from, *sender, hash, self->now.mono_ns};
+        (GroupAnswer){*from, *sender, hash, disk, self->now.mono_ns};
 }
 
 /* True if a member of the circle has reported this hash, and the answer is not about to expire.
@@ -237,6 +249,26 @@ waits_for_circle(OrrGroup *self)
     return silent != NULL;
 }
 
+static size_t
+count_founders(const OrrGroup *self)
+{
+    return MIN(self->founding.circle_count, self->config.voters);
+}
+
+static bool
+most_founders_are_new(const OrrGroup *self)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < count_founders(self); i++) {
+        const GroupAnswer *answer = &self->founding.circle[i];
+        GroupDisk disk = is_self(self, &answer->address) ? own_disk(self) : answer->disk;
+
+        count += disk == GROUP_DISK_FIRST;
+    }
+    return count > count_founders(self) / 2;
+}
+
 static bool
 may_found(OrrGroup *self)
 {
@@ -248,6 +280,12 @@ may_found(OrrGroup *self)
         return false;
     }
     if (waits_for_circle(self)) {
+        return false;
+    }
+    if (!most_founders_are_new(self)) {
+        g_strlcpy(founding->reason,
+                  "a member with files; a new group needs first_start (--init) on its seeds",
+                  sizeof founding->reason);
         return false;
     }
     for (size_t i = 0; i < G_N_ELEMENTS(founding->others); i++) {
@@ -272,7 +310,7 @@ may_found(OrrGroup *self)
 static size_t
 list_founders(const OrrGroup *self, OrrRaftMember *founders)
 {
-    size_t count = MIN(self->founding.circle_count, self->config.voters);
+    size_t count = count_founders(self);
     bool listed = false;
 
     for (size_t i = 0; i < count; i++) {
@@ -317,7 +355,7 @@ orr_group_advance_founding(OrrGroup *self)
     size_t count = may_found(self) ? list_founders(self, founders) : 0;
 
     if (count > 0 && raft.log_id != 0) {
-        orr_raft_leave_empty_log(self->raft);
+        orr_raft_leave_log(self->raft);
     }
     orr_raft_set_founders(self->raft, founders, count);
 }

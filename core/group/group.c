@@ -1,6 +1,8 @@
 /* group.c - the configuration of a member, and its step. */
 #include "group/machine.h"
 
+#include "raft/founding.h"
+
 #define TIMEOUT_MIN_NS (10 * ORR_NS_PER_MS)
 #define TIMEOUT_MAX_NS (3600 * ORR_NS_PER_S)
 #define PROBE_FANOUT 4u
@@ -121,6 +123,9 @@ create_raft(OrrGroup *self)
     self->raft = orr_raft_new(&raft);
     self->raft_out = orr_effects_new();
     g_assert(self->raft != NULL);
+    if (self->config.first_start) {
+        orr_raft_set_first_start(self->raft);
+    }
 }
 
 OrrGroup *

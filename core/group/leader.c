@@ -147,10 +147,6 @@ take_beat(OrrGroup *self, const OrrPulse *pulse)
 void
 orr_group_compare_logs(OrrGroup *self, const OrrMember *peer, const OrrPulse *pulse)
 {
-    if (orr_id_equal(&peer->id, &self->rival.witness) &&
-        pulse->current_epoch != self->rival.log_id) {
-        self->rival.witness = ORR_ID_NONE;
-    }
     if (pulse->offset == 0) {
         return;
     }
@@ -261,10 +257,6 @@ reason_for_no_leader(const OrrGroup *self, const OrrRaftStatus *raft)
     if (self->leaving) {
         return "nothing: this member has left";
     }
-    if (orr_group_has_rival(self)) {
-        return "an operator: the group was founded twice; stop and wipe all members that say "
-               "this";
-    }
     if (raft->waits_for == NULL && raft->term == office->term) {
         return NULL;
     }
@@ -290,7 +282,7 @@ reason_for_no_leader(const OrrGroup *self, const OrrRaftStatus *raft)
     if (is_wiped_voter(self, raft)) {
         return beats ? "the leader to admit its new disk"
                      : "a leader to admit its new disk; if most voters were wiped, wipe all "
-                       "members";
+                       "members and found anew";
     }
     return beats && !own && orr_group_is_living(self, &office->id)
                ? NULL
@@ -338,8 +330,7 @@ orr_group_token(const OrrGroup *group, OrrNow now)
     OrrRaftStatus raft = orr_raft_status(group->raft);
     const GroupOffice *office = &group->leader.office;
 
-    return now.mono_ns < raft.lease_ns && raft.term == office->term && !group->leaving &&
-                   !orr_group_has_rival(group)
+    return now.mono_ns < raft.lease_ns && raft.term == office->term && !group->leaving
                ? office->token
                : 0;
 }

@@ -42,8 +42,8 @@ typedef enum GroupChannel {
     GROUP_METADATA_REQUEST = 3,  /* for each member, the first bits of its id u32 */
     GROUP_METADATA = 4,          /* for each: name | incarnation u64 | size u16 | metadata */
     GROUP_FOUNDING_QUESTION = 5, /* nonce u64 */
-    GROUP_FOUNDING_ANSWER = 6,   /* nonce u64 | hash of the configuration u64 | has a log u8 */
-    GROUP_RIVAL = 7,             /* log id u64 | token u64 | id of a member with that log */
+    GROUP_FOUNDING_ANSWER = 6,   /* nonce u64 | hash of the configuration u64 | GroupDisk u8 */
+    GROUP_RIVAL = 7,             /* log id u64 | token u64 */
     GROUP_NAME_CLAIM = 8,        /* the sender's rank u64; the higher rank keeps the name */
 } GroupChannel;
 
@@ -92,11 +92,18 @@ typedef struct GroupMetadata {
     OrrTime paid_ns;   /* the answers so far have used the bandwidth up to this time */
 } GroupMetadata;
 
+typedef enum GroupDisk {
+    GROUP_DISK_EMPTY,
+    GROUP_DISK_WITH_LOG,
+    GROUP_DISK_FIRST, /* It has had no entry since a start with `first_start`. */
+} GroupDisk;
+
 /* The last answer of a member without a log. */
 typedef struct GroupAnswer {
     OrrAddress address;
     OrrId id;
     uint64_t hash;
+    GroupDisk disk;
     OrrTime at_ns;
 } GroupAnswer;
 
@@ -148,15 +155,6 @@ typedef struct GroupLeader {
     OrrTime beat_ns; /* when it last rose */
 } GroupLeader;
 
-/* Another log of the same group, whose leader has a greater token. */
-typedef struct GroupRival {
-    uint64_t log_id;
-    uint64_t token; /* 0: there is none */
-    OrrId
-        witness; /* the last member that has reported it as its own; none: it no longer does */
-    OrrTime heard_ns;
-} GroupRival;
-
 /* Another process that has this member's name, and keeps it. */
 typedef struct GroupNamesake {
     uint64_t own_rank; /* of this process */
@@ -199,7 +197,6 @@ struct OrrGroup {
     GroupMetadata metadata;
     GroupFounding founding;
     GroupLeader leader;
-    GroupRival rival;
     GroupNamesake namesake;
 };
 
@@ -288,8 +285,6 @@ bool orr_group_all_voters_joined(const OrrGroup *self);
 /* The peer has reported another log than that of this member. */
 void orr_group_on_other_log(OrrGroup *self, const OrrMember *peer);
 void orr_group_on_rival(OrrGroup *self, const OrrId *sender, OrrBytes content);
-/* True while this member's log gives way to another. */
-bool orr_group_has_rival(const OrrGroup *self);
 /* Call it at BOOT. */
 void orr_group_begin_claim(OrrGroup *self);
 /* Asks whether a process with this member's name runs at `to`. */

@@ -1,84 +1,70 @@
 /* rivals.c - a second log in the same group, and a second process with this member's name.
  *
- * Seeds that have lost their files behind a partition cannot tell that the group exists, and
- * found a second log. When the two sides meet, the side with the lower token gives way, because
- * a resource that has seen both tokens refuses the lower one anyway.
+ * An operator who gives wiped seeds `first_start` behind a partition founds a second log. When
+ * the two sides meet, the side with the lower token gives way, because a resource that has seen
+ * both tokens refuses the lower one anyway. Its members drop their log and join the other as
+ * wiped members do, so no restart brings their log back.
  */
 #include "group/machine.h"
+
+#include "raft/founding.h"
 
 #define VOTER_BIT (UINT64_C(1) << 63)
 #define WALL_MAX_MS (INT64_C(1) << 46)
 
-static void
-send_rival(OrrGroup *self, const OrrAddress *to, const GroupRival *rival)
-{
-    uint8_t bytes[16 + sizeof rival->witness.bytes];
-    OrrWriter writer = {bytes, 0};
-
-    orr_put_u64(&writer, rival->log_id);
-    orr_put_u64(&writer, rival->token);
-    orr_put_id(&writer, &rival->witness);
-    orr_group_publish(self, to, GROUP_RIVAL, orr_bytes(bytes, writer.used), self->out);
-}
-
 void
 orr_group_on_other_log(OrrGroup *self, const OrrMember *peer)
 {
-    GroupRival own = {.log_id = orr_raft_status(self->raft).log_id,
-                      .token = self->leader.office.token,
-                      .witness = self->sender.self};
+    uint8_t bytes[16];
 
-    orr_group_refuse(self, &peer->address, "the log of another founding: wipe one side");
-    if (own.token != 0) {
-        send_rival(self, &peer->address, &own);
+    orr_group_refuse(self, &peer->address, "the log of another founding");
+    orr_store_u64(bytes, orr_raft_status(self->raft).log_id);
+    orr_store_u64(bytes + 8, self->leader.office.token);
+    if (self->leader.office.token != 0) {
+        orr_group_publish(self, &peer->address, GROUP_RIVAL, orr_bytes(bytes, sizeof bytes),
+                          self->out);
     }
 }
 
-static bool
-outranks(const OrrGroup *self, const GroupRival *rival)
+/* In a large group a voter seldom meets a given member, so the others pass the news on. */
+static void
+tell_voters(OrrGroup *self, OrrBytes content)
 {
-    uint64_t log_id = orr_raft_status(self->raft).log_id;
-    uint64_t token = self->leader.office.token;
+    const OrrRaftMembers *voters = orr_raft_members(self->raft);
 
-    return token != 0 && rival->log_id != log_id &&
-           (rival->token != token ? rival->token > token : rival->log_id > log_id);
+    for (size_t i = 0; i < voters->count; i++) {
+        const OrrMember *voter = orr_members_find(self->context.members, &voters->member[i].id);
+
+        if (voter != NULL && voter != self->context.members->self) {
+            orr_group_publish(self, &voter->address, GROUP_RIVAL, content, self->out);
+        }
+    }
 }
 
-/* In a large group the leader seldom meets a given member, so the others pass the news on. */
+/* A dropped log does not come back, so only a living member is believed. */
 void
 orr_group_on_rival(OrrGroup *self, const OrrId *sender, OrrBytes content)
 {
-    const OrrMembers *members = self->context.members;
-    const OrrMember *leader = orr_members_find(members, &self->leader.office.id);
+    GroupLeader *leader = &self->leader;
     OrrReader reader = {content, false};
-    GroupRival rival = {.heard_ns = self->now.mono_ns};
+    uint64_t log_id = orr_take_u64(&reader);
+    uint64_t token = orr_take_u64(&reader);
+    uint64_t own_log_id = orr_raft_status(self->raft).log_id;
 
-    rival.log_id = orr_take_u64(&reader);
-    rival.token = orr_take_u64(&reader);
-    rival.witness = orr_take_id(&reader);
-    if (reader.failed || !outranks(self, &rival)) {
+    if (reader.failed || !orr_group_is_living(self, sender) || leader->office.token == 0 ||
+        log_id == own_log_id ||
+        (token != leader->office.token ? token < leader->office.token : log_id < own_log_id)) {
         return;
     }
-    self->rival = rival;
-    if (orr_id_equal(sender, &rival.witness) && leader != NULL && leader != members->self) {
-        send_rival(self, &leader->address, &rival);
-    }
-}
-
-/* Silence does not end the rivalry, because a new partition would then bring two leaders back.
- * The witness must have another log, or have left, or be forgotten. */
-bool
-orr_group_has_rival(const OrrGroup *self)
-{
-    const GroupRival *rival = &self->rival;
-
-    if (rival->token == 0 || !outranks(self, rival)) {
-        return false;
-    }
-    const OrrMember *witness = orr_members_find(self->context.members, &rival->witness);
-
-    return orr_group_is_recent(self, rival->heard_ns) ||
-           (witness != NULL && orr_member_counts(witness));
+    tell_voters(self, content);
+    orr_group_trace(self, ORR_TRACE_NOTE, NULL,
+                    "the group was founded twice; this member joins the one with the greater "
+                    "token");
+    orr_raft_leave_log(self->raft);
+    leader->office = (GroupOffice){0};
+    leader->term = 0;
+    orr_group_begin_founding(self);
+    orr_group_on_log_heard(self);
 }
 
 void

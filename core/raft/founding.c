@@ -211,20 +211,42 @@ orr_raft_set_founders(OrrRaft *raft, const OrrRaftMember *founders, size_t count
 }
 
 void
-orr_raft_leave_empty_log(OrrRaft *raft)
+orr_raft_set_first_start(OrrRaft *raft)
 {
-    RaftState *state = &raft->state;
+    raft->first_start = true;
+}
 
-    g_assert(state->log.last == 0 && raft->role == ORR_RAFT_FOLLOWER);
-    state->disk = orr_raft_new_nonce(raft);
-    state->log_id = state->term = state->vote = 0;
-    raft->leader = (RaftContact){0};
-    raft->leader_heard_ns = RAFT_LONG_AGO;
-    raft->following = (RaftFollower){0};
-    orr_raft_drop_incoming(raft);
+bool
+orr_raft_has_first_disk(const OrrRaft *raft)
+{
+    return raft->state.disk % 2 != 0;
+}
+
+/* The member becomes a new machine, and keeps only its clock, its random numbers and its files.
+ * The next file replaces those. */
+void
+orr_raft_leave_log(OrrRaft *raft)
+{
+    bool first = orr_raft_has_first_disk(raft) && raft->state.log.last == 0;
+
+    raft->config.founder_count = 0;
+    OrrRaft *spare = orr_raft_new(&raft->config);
+    OrrRaft old = *raft;
+
+    *raft = *spare;
+    *spare = old;
+    spare->storage = raft->storage;
+    orr_raft_free(spare);
+
+    raft->storage = old.storage;
+    raft->storage.written.index = raft->storage.stored.index = 0;
     raft->storage.promises++;
     raft->storage.held_count = 0;
     raft->storage.new_file_due = true;
-    raft->tick_ns = raft->now_ns;
-    raft->due = true;
+    raft->rng = old.rng;
+    raft->boot_ns = old.boot_ns;
+    raft->now_ns = old.now_ns;
+    raft->booted = raft->due = true;
+    raft->leader_heard_ns = RAFT_LONG_AGO;
+    raft->state.disk = orr_raft_new_disk(raft, first);
 }

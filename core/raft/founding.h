@@ -8,8 +8,12 @@
  * the founding begins anew. Lists that share a member must not lead to two logs that are both
  * used; the caller sees to that. */
 void orr_raft_set_founders(OrrRaft *raft, const OrrRaftMember *founders, size_t count);
-/* The member has voted in a log, and has no entry of it. It leaves that log and takes a new
- * disk id, so the others see it as wiped. */
-void orr_raft_leave_empty_log(OrrRaft *raft);
+/* Call it before BOOT. If BOOT then finds no state, it draws the id of a first disk. The id is
+ * stored with the state, so that property lasts until the files are lost. */
+void orr_raft_set_first_start(OrrRaft *raft);
+bool orr_raft_has_first_disk(const OrrRaft *raft);
+/* The member drops its log and its founders, and takes a new disk id, so the others see it as
+ * wiped. A first disk stays one only if the log had no entry. */
+void orr_raft_leave_log(OrrRaft *raft);
 
 #endif

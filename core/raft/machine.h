@@ -140,7 +140,8 @@ struct OrrRaft {
     OrrRaftConfig config;
     OrrRng rng;
     bool booted;
-    bool due; /* a call has left work for the next step */
+    bool first_start; /* see orr_raft_set_first_start() */
+    bool due;         /* a call has left work for the next step */
     OrrTime boot_ns;
     OrrTime now_ns;
     OrrEffects *out; /* during a step; otherwise NULL */
@@ -222,6 +223,13 @@ static inline uint64_t
 orr_raft_new_nonce(OrrRaft *self)
 {
     return 1 + orr_rng_below(&self->rng, RAFT_NUMBER_MAX - 1);
+}
+
+/* The lowest bit marks a first disk: see founding.h. */
+static inline uint64_t
+orr_raft_new_disk(OrrRaft *self, bool first)
+{
+    return (orr_raft_new_nonce(self) | 3) - !first;
 }
 
 /* raft.c */

@@ -165,7 +165,7 @@ on_boot(OrrRaft *self, OrrNow now, const OrrEvent *event)
     self->boot_ns = self->now_ns = now.mono_ns;
     self->rng = rng_of(&self->config, now);
     if (self->state.disk == 0) {
-        self->state.disk = orr_raft_new_nonce(self);
+        self->state.disk = orr_raft_new_disk(self, self->first_start);
     }
     /* The member may have answered a leader just before it stopped. */
     self->leader_heard_ns = self->state.log_id != 0 ? now.mono_ns : RAFT_LONG_AGO;

@@ -180,7 +180,9 @@ read_words(LiveAppArguments *self, const Words *words)
 {
     char *why = read_own_address(self, words);
 
-    why = why != NULL ? why : read_nodes(self, words->nodes);
+    if (why == NULL && (words->nodes != NULL || !self->only_inits)) {
+        why = read_nodes(self, words->nodes);
+    }
     for (char **option = self->app_options; why == NULL && option != NULL && *option != NULL;
          option++) {
         if (strchr(*option, '=') == NULL) {
@@ -212,6 +214,8 @@ parse(LiveAppArguments *self, Words *words, int argc, char **argv)
          "Listen on this IP address instead of that of --listen", "IP"},
         {"option", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &self->app_options,
          "An option for the program; may be repeated", "NAME=VALUE"},
+        {"init", 0, 0, G_OPTION_ARG_NONE, &self->only_inits,
+         "Prepare the directory for the first start of a new cluster, and exit", NULL},
         {"help", 'h', 0, G_OPTION_ARG_NONE, &words->wants_help, "Print this text", NULL},
         G_OPTION_ENTRY_NULL,
     };

@@ -10,6 +10,7 @@
 typedef struct LiveAppArguments {
     OrrAppConfig config; /* Its texts and arrays are those below. */
     LiveOptions options; /* as far as the driver reads them */
+    gboolean only_inits;
     char *name;
     GArray *nodes;
     char **app_options;

@@ -7,6 +7,7 @@
 
 #include "arguments.h"
 #include "driver.h"
+#include "first_start.h"
 #include "log.h"
 #include "notify.h"
 #include "process.h"
@@ -19,6 +20,8 @@
 typedef struct Host {
     const OrrApp *app;
     const OrrAppConfig *config;
+    const char *directory;
+    bool is_marked; /* The directory has the file of --init. */
     void *instance;
     LiveDriver driver;
     LiveNotify *notify;
@@ -96,8 +99,15 @@ on_stepped(void *user, const OrrEvent *event, OrrStatus status, OrrTime began_ns
 {
     Host *self = user;
 
-    (void)event;
     (void)status;
+    if (self->is_marked && event->type == ORR_EVENT_STORED && event->stored.status == ORR_OK) {
+        char *why = live_first_start_mark(self->directory, false);
+
+        self->is_marked = false;
+        if (why != NULL) {
+            fail(self, EX_IOERR, why);
+        }
+    }
     if (!self->observes_soon) {
         self->observes_soon = true;
         live_timer_set(self->observe_timer, began_ns + OBSERVE_EVERY_NS);
@@ -282,6 +292,33 @@ run(Host *self, const LiveOptions *options)
     g_free(self->logged);
 }
 
+/* The lock of the directory keeps a running node out. */
+static void
+init_directory(Host *self)
+{
+    LiveLoop *loop = live_loop_new(LIVE_LOOP_AUTO);
+    char *why = NULL;
+    LiveFiles *files = live_files_new(loop, self->directory, NULL, NULL, &why);
+    const OrrFile *list = NULL;
+    size_t count = 0;
+
+    if (files != NULL && live_files_load(files, &list, &count, &why) && count == 0) {
+        why = live_first_start_mark(self->directory, true);
+    }
+    if (why != NULL) {
+        fail(self, EX_IOERR, why);
+    } else if (count > 0) {
+        fail(self, EX_DATAERR,
+             g_strdup_printf("%s has the files of a node; start it without --init",
+                             self->directory));
+    } else {
+        (void)printf("%s is ready for a new cluster; now start the node without --init\n",
+                     self->directory);
+    }
+    live_files_free(files);
+    live_loop_free(loop);
+}
+
 int
 orr_host_main(const OrrApp *app, int argc, char **argv)
 {
@@ -297,8 +334,15 @@ orr_host_main(const OrrApp *app, int argc, char **argv)
         fail(&self, EX_USAGE, g_strconcat(why, "; --help lists the options", NULL));
     } else if (arguments != NULL) {
         self.config = &arguments->config;
+        self.directory = arguments->options.directory;
+        self.is_marked = live_first_start_is_marked(self.directory);
+        arguments->config.first_start = self.is_marked;
         arguments->config.feedback = orr_app_feedback_new();
-        run(&self, &arguments->options);
+        if (arguments->only_inits) {
+            init_directory(&self);
+        } else {
+            run(&self, &arguments->options);
+        }
         orr_app_feedback_free(arguments->config.feedback);
         live_app_arguments_free(arguments);
     }

@@ -1,6 +1,7 @@
 # liborrery-host: a user's program on the loop, links and files of orreryd.
 host_library_include = include_directories('.')
-liborrery_host = shared_library('orrery-host', 'arguments.c', 'host.c', dependencies: live_dep,
+liborrery_host = shared_library('orrery-host', 'arguments.c', 'first_start.c', 'host.c',
+  dependencies: live_dep,
   link_args: no_lto_args + ['-Wl,--version-script=' + meson.current_source_dir() / 'exports.map'],
   link_depends: 'exports.map', version: meson.project_version(), soversion: soversion, install: true)
 liborrery_main = static_library('orrery-main', 'main.c', include_directories: core_public_include,

@@ -1,8 +1,8 @@
 /* The hunt for a user's program. The file gives the cluster, the requests and the expectations,
  * and the hunt draws the faults until `settle`.
  *
- * The hunt does not know what the program promises. So it draws only faults that a correct
- * program survives: no disk loses what it has synced, and no monotonic clock jumps.
+ * The hunt does not know what the program promises. So it also draws faults that few programs
+ * survive, such as lost disks and wild clocks, and a check names its limits with `unless`.
  */
 #include <quantity.h>
 #include <string.h>
@@ -25,7 +25,8 @@ typedef struct Fault {
     const char *text;
 } Fault;
 
-/* Each run draws from a few of these rows. */
+/* Each run draws from a few of these rows. The lines of a row strike at the same time, and
+ * {one} is the same node in all of them. */
 static const Fault FAULTS[] = {
     {NETWORK, "isolate {who}" FOR},
     {NETWORK, "partition {random halves|majorities-ring|bridge|one node}" FOR},
@@ -45,6 +46,12 @@ static const Fault FAULTS[] = {
     {NODE, "disk {full {who}|errors {who} {1|10|50}%}" FOR},
     {NODE, "clock {who} wall jump {-2s..2s|-60s..60s|-3600s..3600s}" FOR},
     {NODE, "clock {who} drift {-400|400|-4000|4000}ppm" FOR},
+    {NODE, "clock {who} {mono |}jump 0s..{200ms|2s|60s|7200s}"},
+    {NODE, "clock {who} {mono |}drift {-999000|-500000|-40000|40000|500000|9000000}ppm" FOR},
+    /* A lease usually outlives a wrong clock, unless its holder cannot hear its successor. */
+    {NETWORK, "isolate {one}" FOR "\nclock any except {one} mono jump 0s..{2s|60s}"},
+    {NETWORK, "isolate {one}" FOR "\nclock {one} mono drift {-999000|-500000|-40000}ppm" FOR},
+    {NODE, "{kill|power off} {{who}|random {count}} losing disk" RESTART},
 };
 
 /* ---- the parts of the file that stay */
@@ -195,6 +202,7 @@ list_targets(SimDraw *self)
 
     for (unsigned i = 0; i < file->node_count; i++) {
         sim_templates_add(lists, "node", "%s", file->nodes[i].name);
+        sim_templates_add(lists, "count", "%u", i + 1);
         count += !file->nodes[i].spare;
     }
     sim_templates_set(lists, "who", "{{node}|{node}|{node}|random 2}");
@@ -235,6 +243,22 @@ compare_times(gconstpointer a, gconstpointer b)
            (*(const int64_t *)a < *(const int64_t *)b);
 }
 
+static void
+append_fault(SimDraw *self, const Fault *fault, int64_t at_ms)
+{
+    g_autofree char *one = sim_templates_expand(&self->templates, "{node}");
+
+    sim_templates_set(&self->templates, "one", one);
+    g_autofree char *text = sim_templates_expand(&self->templates, fault->text);
+    g_auto(GStrv) commands = g_strsplit(text, "\n", -1);
+
+    for (char **command = commands; *command != NULL; command++) {
+        g_autofree char *line = g_strdup_printf("%" G_GINT64_FORMAT "ms: %s", at_ms, *command);
+
+        sim_draw_append(self, "timeline", line);
+    }
+}
+
 /* The program's timeouts are unknown, so each run has its own scale of time. A fault comes
  * either at any time, or soon after the one before. */
 static void
@@ -260,17 +284,13 @@ draw_faults(SimDraw *self, int64_t settle_ms)
         int64_t lasts_ms = orr_rng_between(&lists->rng, 1, MIN(scale_ms, settle_ms - from_ms));
         g_autofree char *lasts = g_strdup_printf("%" G_GINT64_FORMAT "ms", lasts_ms);
         const Fault *fault = rows->pdata[sim_templates_below(lists, rows->len)];
-        g_autofree char *command = NULL;
-        g_autofree char *line = NULL;
 
         if (fault->class == SLOWNESS && from_ms <= slow_until_ms) {
             continue;
         }
         slow_until_ms = fault->class == SLOWNESS ? from_ms + lasts_ms : slow_until_ms;
         sim_templates_set(lists, "lasts", lasts);
-        command = sim_templates_expand(lists, fault->text);
-        line = g_strdup_printf("%" G_GINT64_FORMAT "ms: %s", from_ms, command);
-        sim_draw_append(self, "timeline", line);
+        append_fault(self, fault, from_ms);
     }
 }
 

@@ -7,7 +7,7 @@
 #ifndef SIM_CHECK_APP_H
 #define SIM_CHECK_APP_H
 
-#include "judge.h"
+#include "judge_state.h"
 
 #define SIM_APP_RULES 3u
 
@@ -18,6 +18,10 @@ extern const SimSentence sim_app_rules[SIM_APP_RULES];
 void sim_judge_attach_app(SimWorld *world);
 /* A state of grammar_app.c, as sim_check_state() judges it. */
 bool sim_check_app_state(SimWorld *world, const SimSentence *check, char *text, size_t size);
+
+/* Call it for a check that is about to fail. Returns true if its `unless` applies. A rule is
+ * then judged again when the clocks are right, and any other check is skipped. */
+bool sim_check_app_excuses(SimWorld *world, SimItem *item, const char *note);
 
 /* The rest of this header is for listener_app.c. */
 

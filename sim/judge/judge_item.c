@@ -1,6 +1,7 @@
 /* The verdict on one expectation. The first verdict stands. */
 #include "judge_state.h"
 
+#include "check_app.h"
 #include "waits.h"
 
 void
@@ -21,6 +22,9 @@ sim_item_decide(SimItem *item, SimVerdict verdict, OrrTime at, const char *note)
 void
 sim_item_fail(SimWorld *world, SimItem *item, const char *note)
 {
+    if (world->app != NULL && sim_check_app_excuses(world, item, note)) {
+        return;
+    }
     item->failures++;
     if (item->decided) {
         return;

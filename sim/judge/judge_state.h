@@ -24,6 +24,7 @@ typedef struct SimItem {
     bool guarded;          /* the deadline has passed; it must stay true */
     bool came;             /* it was true at some time since the moment */
     bool polling;
+    bool excused; /* a rule was broken while a clock was off, and was not judged since */
     uint64_t failures;
 } SimItem;
 

@@ -32,10 +32,80 @@ typedef struct Peak {
 
 struct SimAppJudge {
     GArray *suspects;
-    GHashTable *peaks; /* of Peak, by rule, name and the scope of the rule */
-    uint32_t *wipes;   /* by host: how often it has lost its disk */
+    GHashTable *peaks;  /* of Peak, by rule, name and the scope of the rule */
+    GHashTable *owners; /* of SimHost, by rule, name and value: the node that had it first */
+    uint32_t *wipes;    /* by host: how often it has lost its disk */
     bool is_judging;
 };
+
+static bool
+has_lost_too_many_disks(const SimWorld *world, const SimSentence *check)
+{
+    const SimValue *limit = &check->part[SIM_PART_DISK];
+    int64_t lost = 0;
+
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        lost += world->judge->app->wipes[i] > 0;
+    }
+    return sim_sentence_has(check, SIM_PART_DISK) &&
+           lost >= (limit->type == SIM_VALUE_NUMBER ? MAX(limit->number, 1) : 1);
+}
+
+static bool
+has_wrong_clock(const SimWorld *world, const SimSentence *check)
+{
+    return sim_sentence_has(check, SIM_PART_AMOUNT) &&
+           sim_faults_clock_was_off(world, check->part[SIM_PART_AMOUNT].number,
+                                    world->now_ns - check->part[SIM_PART_AMOUNT2].number);
+}
+
+bool
+sim_check_app_excuses(SimWorld *world, SimItem *item, const char *note)
+{
+    bool takes_unless =
+        item->check->row != NULL && (item->check->row->flags & SIM_TAKES_UNLESS) != 0;
+
+    if (!takes_unless || item->decided) {
+        return false;
+    }
+    bool disks = has_lost_too_many_disks(world, item->check);
+
+    if (!disks && !has_wrong_clock(world, item->check)) {
+        return false;
+    }
+    g_autofree char *text =
+        g_strdup_printf("%s, %s", note, disks ? "after lost disks" : "while a clock was off");
+
+    if (disks || item->section != SIM_SECTION_ALWAYS || item->has_deadline) {
+        sim_item_decide(item, SIM_VERDICT_SKIPPED, world->now_ns, text);
+        return true;
+    }
+    item->excused = true;
+    if (item->measured.note == NULL) {
+        item->measured.note = g_steal_pointer(&text);
+    }
+    return true;
+}
+
+static void
+check_owner(SimItem *item, SimHost *host, const OrrObserved *value)
+{
+    const SimJudge *judge = host->world->judge;
+    g_autofree char *key = g_strdup_printf("%u %s %" PRId64, (unsigned)(item - judge->items),
+                                           value->name, value->number);
+    const SimHost *owner = g_hash_table_lookup(judge->app->owners, key);
+    char shown[ORR_OBSERVED_TEXT_MAX + 3];
+    char note[SIM_NOTE_SIZE];
+
+    if (owner == NULL && value->number != 0) {
+        g_hash_table_insert(judge->app->owners, g_steal_pointer(&key), host);
+    } else if (owner != NULL && owner != host) {
+        sim_app_format(value, shown, sizeof shown);
+        g_snprintf(note, sizeof note, "%s shows %s = %s, as %s did", host->spec->name,
+                   value->name, shown, owner->spec->name);
+        sim_item_fail(host->world, item, note);
+    }
+}
 
 static char *
 key_of_peak(const SimItem *item, const SimHost *host, const char *name)
@@ -100,24 +170,30 @@ check_rule(SimItem *item, SimHost *host, const char *name)
 }
 
 static void
+check_value(SimItem *item, SimHost *host, const char *name)
+{
+    SimSentenceKind kind = item->check->kind;
+
+    if (item->decided ||
+        (kind != SIM_CHECK_APP_RULE && kind != SIM_CHECK_APP_NEVER_DOWN &&
+         kind != SIM_CHECK_APP_UNIQUE) ||
+        !g_pattern_match_simple(item->check->part[SIM_PART_NAME].text, name)) {
+        return;
+    }
+    if (kind == SIM_CHECK_APP_RULE) {
+        check_rule(item, host, name);
+    } else if (sim_check_app_concerns(host->world, item->check, host) &&
+               sim_app_value(host, name) != NULL) {
+        (kind == SIM_CHECK_APP_UNIQUE ? check_owner : check_rise)(item, host,
+                                                                  sim_app_value(host, name));
+    }
+}
+
+static void
 on_app_value(SimHost *host, const char *name)
 {
-    SimWorld *world = host->world;
-
-    for (uint32_t i = 0; i < world->judge->count; i++) {
-        SimItem *item = &world->judge->items[i];
-        SimSentenceKind kind = item->check->kind;
-
-        if (item->decided || (kind != SIM_CHECK_APP_RULE && kind != SIM_CHECK_APP_NEVER_DOWN) ||
-            !g_pattern_match_simple(item->check->part[SIM_PART_NAME].text, name)) {
-            continue;
-        }
-        if (kind == SIM_CHECK_APP_RULE) {
-            check_rule(item, host, name);
-        } else if (sim_check_app_concerns(world, item->check, host) &&
-                   sim_app_value(host, name) != NULL) {
-            check_rise(item, host, sim_app_value(host, name));
-        }
+    for (uint32_t i = 0; i < host->world->judge->count; i++) {
+        check_value(&host->world->judge->items[i], host, name);
     }
 }
 
@@ -167,10 +243,34 @@ on_app_failure(SimWorld *world, SimSentenceKind rule, const char *note)
     }
 }
 
+/* A rule is judged only when a value changes, and a violation may outlast its excuse. */
+static void
+judge_excused_rules(SimWorld *world)
+{
+    for (uint32_t i = 0; i < world->judge->count; i++) {
+        SimItem *item = &world->judge->items[i];
+
+        if (!item->excused || has_wrong_clock(world, item->check)) {
+            continue;
+        }
+        g_autoptr(GPtrArray) names =
+            sim_app_names(world, item->check->part[SIM_PART_NAME].text);
+
+        item->excused = false;
+        for (guint k = 0; k < names->len; k++) {
+            for (uint32_t host = 0; host < world->host_count; host++) {
+                check_value(item, &world->hosts[host], names->pdata[k]);
+            }
+        }
+        on_change(world, NULL);
+    }
+}
+
 static void
 on_event(SimWorld *world, const SimEvent *event)
 {
     sim_app_observe_all(world);
+    judge_excused_rules(world);
     sim_judge_on_event(world, event);
 }
 
@@ -203,6 +303,7 @@ static void
 on_end(SimWorld *world)
 {
     sim_app_observe_all(world);
+    judge_excused_rules(world);
     sim_app_close(world);
     sim_judge_finish(world);
     for (uint32_t i = 0; i < world->judge->count && !sim_app_has_failed(world); i++) {
@@ -218,6 +319,7 @@ static void
 on_wiped(SimHost *host)
 {
     host->world->judge->app->wipes[host->index]++;
+    sim_app_on_wiped(host);
 }
 
 static void
@@ -241,6 +343,7 @@ attach(SimWorld *world)
 
     self->suspects = g_array_new(FALSE, FALSE, sizeof(Suspect));
     self->peaks = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    self->owners = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     self->wipes = g_new0(uint32_t, world->host_count);
     world->judge->app = self;
 }
@@ -252,6 +355,7 @@ detach(SimWorld *world)
 
     g_array_unref(self->suspects);
     g_hash_table_unref(self->peaks);
+    g_hash_table_unref(self->owners);
     g_free(self->wipes);
     g_free(self);
     sim_judge_listener.detach(world);

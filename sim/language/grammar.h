@@ -48,6 +48,7 @@ enum {
     SIM_TAKES_OUTSIDE = 1u << 3, /* outside faults */
     SIM_TAKES_OF = 1u << 4,      /* of WHO */
     SIM_TAKES_HOLD = 1u << 5,    /* for D */
+    SIM_TAKES_UNLESS = 1u << 6,  /* unless a disk was lost, or a clock was off */
     SIM_IS_SAFETY = 1u << 8,     /* failing it is exit code 1 */
     SIM_IS_STATE = 1u << 9,      /* true or false at an instant: expect, when, eventually */
     SIM_IS_RULE = 1u << 10,      /* looked at after every event: always */

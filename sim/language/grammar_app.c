@@ -3,7 +3,7 @@
 
 #define C SIM_CONTEXT_CHECK
 #define RULE (SIM_OF_APP | SIM_IS_RULE | SIM_IS_SAFETY)
-#define STATE (SIM_OF_APP | SIM_IS_STATE | SIM_TAKES_WITHIN)
+#define STATE (SIM_OF_APP | SIM_IS_STATE | SIM_TAKES_WITHIN | SIM_TAKES_UNLESS)
 #define OF "[of <of:target>]"
 
 const SimRow sim_grammar_app[] = {
@@ -36,7 +36,10 @@ const SimRow sim_grammar_app[] = {
      "With --app: no node shows a smaller number than it has shown before, not even after a "
      "restart, unless it has lost its disk. `across nodes`: no node gets a number, other than "
      "0, below one that any node has had",
-     "token never goes down", RULE, NULL},
+     "token never goes down", RULE | SIM_TAKES_UNLESS, NULL},
+    {SIM_CHECK_APP_UNIQUE, C, "no two nodes " OF " ever have the same <name:observed>",
+     "With --app: no node gets a value that another node has had at any time",
+     "no two nodes ever have the same token", RULE | SIM_TAKES_UNLESS, NULL},
     {SIM_CHECK_APP_BOUND, C, "[<choice!sum of>] <name:observed> " OF " <bound:bound-count>",
      "With --app: every running node shows this number within the bound, or the sum of their "
      "numbers is within it. Under `always` only the nodes that show the number count",
@@ -53,5 +56,16 @@ const SimRow sim_grammar_app[] = {
      "With --app: the program starts, its effects and names are valid, and its deadline does "
      "not stay in the past. This is checked in every scenario",
      "the program keeps its contract", RULE, NULL},
+
+    {SIM_SCOPE_UNLESS_DISKS, SIM_CONTEXT_SCOPE,
+     "unless (<disk!a disk was> | <disk:count> disks were) lost",
+     "With --app: the check does not fail once so many different nodes have lost their disks",
+     "unless 2 disks were lost", SIM_TAKES_UNLESS, NULL},
+    {SIM_SCOPE_UNLESS_CLOCK, SIM_CONTEXT_SCOPE,
+     "unless a clock was <amount:percent> off in the last <amount2:duration>",
+     "With --app: the check does not fail while a monotonic clock drifts by more than this, "
+     "nor "
+     "for this time after such a drift or after a jump. A rule that is still broken then fails",
+     "unless a clock was 4% off in the last 1s", SIM_TAKES_UNLESS, NULL},
     {0},
 };

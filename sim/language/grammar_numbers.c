@@ -206,7 +206,8 @@ const SimRow sim_grammar_numbers[] = {
      "commas separate them. After `->` stands the answer: a value, nil, the elements of a "
      "list, empty, or the first word of an error; `*` and `?` are wildcards. A command without "
      "`->` must not fail",
-     "n1 answers SET k 1, INCR k -> 2, HGET k f -> WRONGTYPE", NUMBER | SAFETY, NULL},
+     "n1 answers SET k 1, INCR k -> 2, HGET k f -> WRONGTYPE",
+     NUMBER | SAFETY | SIM_TAKES_UNLESS, NULL},
     {SIM_CHECK_REACHED, C,
      "reached <choice=leader changed | view split | fenced | writes lost | full sync | partial "
      "sync | epoch collision | probe refuted | vote denied | torn write | frame refused | "

@@ -127,13 +127,24 @@ check_sentence(SimReader *self, const SimSentence *sentence)
 }
 
 static void
+check_trigger(SimReader *self, const SimSentence *check)
+{
+    check_sentence(self, check);
+    if (check->kind != SIM_SENTENCE_NONE && (check->row->flags & SIM_TAKES_UNLESS) != 0 &&
+        (sim_sentence_has(check, SIM_PART_DISK) || sim_sentence_has(check, SIM_PART_AMOUNT))) {
+        sim_read_problem(self, place_of(self, check->where),
+                         "`unless` belongs to an expectation, and not to `when`");
+    }
+}
+
+static void
 check_sentences(SimReader *self)
 {
     const SimScenario *scenario = self->scenario;
 
     for (unsigned i = 0; i < scenario->action_count; i++) {
         check_sentence(self, &scenario->timeline[i].when.trigger);
-        check_sentence(self, &scenario->timeline[i].when.check);
+        check_trigger(self, &scenario->timeline[i].when.check);
         check_sentence(self, &scenario->timeline[i].command);
         check_sentence(self, &scenario->timeline[i].check);
     }

@@ -110,6 +110,7 @@ typedef enum SimSentenceKind {
     SIM_CHECK_APP_DETERMINISTIC,
     SIM_CHECK_APP_CONTRACT,
     SIM_CHECK_APP_NEVER_DOWN,     /* NAME [OF] [CHOICE: SimRiseScope] */
+    SIM_CHECK_APP_UNIQUE,         /* NAME [OF] */
     SIM_CHECK_APP_RULE,           /* a state under `always`; its row says which */
     SIM_CHECK_MESSAGES_IN_FLIGHT, /* BOUND */
     SIM_CHECK_BYTES_PER_LINK,     /* BOUND: queued on any one link */
@@ -239,6 +240,8 @@ typedef enum SimSentenceKind {
     SIM_SCOPE_MOVING,
     SIM_SCOPE_OF,
     SIM_SCOPE_HOLD,
+    SIM_SCOPE_UNLESS_DISKS, /* DISK: a number, or a flag for one */
+    SIM_SCOPE_UNLESS_CLOCK, /* AMOUNT: ppm; AMOUNT2: ns */
     SIM_SCOPE_AT,
     SIM_MODIFIER_FOR,
     SIM_MODIFIER_AS,

@@ -460,11 +460,25 @@ read_rest(SimParse *parse, SimValue *value)
     return read_until(parse, parse->words->count, value);
 }
 
+/* With a program, `unless` may follow the last answer of `expect WHO answers`. */
+static size_t
+end_before_unless(const SimParse *parse)
+{
+    bool answers = parse->at > 0 && sim_words_is(parse->words, parse->at - 1, "answers");
+
+    for (size_t i = parse->at + 1; answers && i < parse->words->count; i++) {
+        if (sim_names_have_app(parse->names) && sim_words_is(parse->words, i, "unless")) {
+            return i;
+        }
+    }
+    return parse->words->count;
+}
+
 /* `as NAME`, `for TIME` and `once` at the end of a line are the line's, not the command's. */
 static bool
 read_command_line(SimParse *parse, SimValue *value)
 {
-    size_t end = parse->words->count;
+    size_t end = end_before_unless(parse);
 
     for (bool more = true; more;) {
         more = false;

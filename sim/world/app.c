@@ -152,6 +152,7 @@ sim_app_start(SimHost *host)
     host->app = node;
     node->config.address = host->address;
     node->config.seed = host->config.seed;
+    node->config.first_start = node->is_new;
     node->deadline_ns = ORR_NEVER;
     node->leave_until_ns = 0;
     node->wants_exit = false;
@@ -204,6 +205,12 @@ sim_app_stop(SimHost *host)
         destroy(host->world->app, host);
         sim_app_observe(host);
     }
+}
+
+void
+sim_app_on_wiped(SimHost *host)
+{
+    host->world->app->nodes[host->index].is_new = false;
 }
 
 void
@@ -335,6 +342,8 @@ sim_app_step(SimHost *host, OrrNow now, const OrrEvent *event, OrrEffects *out)
         about.size = event->received.frame.size;
     } else if (event->type == ORR_EVENT_REQUEST) {
         about.size = event->request.bytes.size;
+    } else if (event->type == ORR_EVENT_STORED && event->stored.status == ORR_OK) {
+        host->app->is_new = false;
     }
     orr_effects_clear(self->replica_effects);
     if (run(call_step, &call, about)) {
@@ -466,6 +475,7 @@ configure(SimApp *self)
     for (uint32_t i = 0; i < world->host_count; i++) {
         const SimHost *host = &world->hosts[i];
 
+        self->nodes[i].is_new = !host->spec->spare;
         self->nodes[i].config = (OrrAppConfig){
             .name = host->spec->name,
             .id = host->config.id,

@@ -30,6 +30,8 @@ void sim_app_free(SimApp *app);
 void sim_app_start(SimHost *host);
 /* Destroys the instance, if the host has one. */
 void sim_app_stop(SimHost *host);
+/* The node has lost its disk, so no later start is its first. */
+void sim_app_on_wiped(SimHost *host);
 /* Destroys all instances at the end of the run. Their values stay. */
 void sim_app_close(SimWorld *world);
 OrrStatus sim_app_step(SimHost *host, OrrNow now, const OrrEvent *event, OrrEffects *out);

@@ -11,6 +11,7 @@ struct SimAppNode {
     OrrTime deadline_ns;
     OrrTime leave_until_ns; /* virtual; 0: it was not told to leave */
     bool wants_exit;
+    bool is_new;        /* OrrAppConfig.first_start of the next start */
     GArray *shown;      /* of OrrObserved: the result of the last observation */
     GHashTable *values; /* app_values.c: each name that it has ever shown */
 };

@@ -80,6 +80,10 @@ const SimFaultSpan *sim_faults_span(const SimWorld *world, size_t index);
 /* True when some fault was on at `at`, or ended less than `margin` before. */
 bool sim_faults_any_at(const SimWorld *world, OrrTime at, OrrTime margin);
 
+/* True if a monotonic clock has jumped at `since` or later, or has drifted by more than `ppm`.
+ */
+bool sim_faults_clock_was_off(const SimWorld *world, int64_t ppm, OrrTime since);
+
 bool sim_fault_is_network(SimSentenceKind kind);
 
 /* The plan of span number `index` moves these slots to the shard of `host`. */

@@ -213,3 +213,37 @@ sim_fault_mend(SimWorld *world, const SimStrike *strike)
         restore(world, strike, &world->hosts[host]);
     }
 }
+
+static bool
+upsets_monotonic_clock(const SimStrike *strike, int64_t ppm, OrrTime since)
+{
+    const SimValue *parts = strike->command->part;
+
+    if (strike->command->kind == SIM_COMMAND_CLOCK_DRIFT) {
+        return parts[SIM_PART_CHOICE].choice != SIM_WHICH_CLOCK_WALL &&
+               strike->saved->len > 0 && strike->span.to_ns >= since &&
+               ABS(parts[SIM_PART_AMOUNT].number) > ppm;
+    }
+    for (guint i = 0; strike->draws != NULL && i < strike->draws->len; i++) {
+        if (g_strcmp0(g_array_index(strike->draws, SimDraw, i).clock, "mono") == 0) {
+            return strike->span.from_ns >= since;
+        }
+    }
+    return false;
+}
+
+bool
+sim_faults_clock_was_off(const SimWorld *world, int64_t ppm, OrrTime since)
+{
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        if (ABS(world->hosts[i].clock.piece[SIM_HOST_CLOCK_MONO].drift_ppb) > ppm * 1000) {
+            return true;
+        }
+    }
+    for (guint i = 0; i < world->faults->strikes->len; i++) {
+        if (upsets_monotonic_clock(sim_strike_at(world->faults, i), ppm, since)) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -42,17 +42,25 @@ class Cluster:
         self.addresses = [f"127.0.0.1:{free_port()}" for _ in range(3)]
         self.ports = [free_port() for _ in range(3)]
         self.running: dict[int, subprocess.Popen[bytes]] = {}
+        self.init()
         self.start(0, 1, 2)
+
+    def words(self, node: int) -> list[str]:
+        name = f"{self.program}-{node}"
+        if self.program == "poll_loop":
+            return [name, name, self.addresses[node], *self.addresses]
+        return ["--name", name, "--dir", name, "--listen", self.addresses[node],
+                "--nodes", ",".join(self.addresses), "--client-port", str(self.ports[node])]
+
+    def init(self, code: int = 0) -> None:
+        for i in range(3):
+            run(f"./{self.program}", "--init", *self.words(i), code=code)
 
     def start(self, *nodes: int) -> None:
         for i in nodes:
             name = f"{self.program}-{i}"
-            words = ["--name", name, "--dir", name, "--listen", self.addresses[i],
-                     "--nodes", ",".join(self.addresses), "--client-port", str(self.ports[i])]
-            if self.program == "poll_loop":
-                words = [name, name, self.addresses[i], *self.addresses]
             Path(f"{name}.log").write_text("")
-            self.running[i] = spawn([f"./{self.program}", *words], f"{name}.log")
+            self.running[i] = spawn([f"./{self.program}", *self.words(i)], f"{name}.log")
 
     def kill(self, *nodes: int) -> None:
         for i in nodes:
@@ -120,7 +128,9 @@ def check_size() -> None:
 
 
 def check_leader(program: str) -> None:
-    """There is a greater token after kill -9 of the leader, and again after that of all."""
+    """There is a greater token after kill -9 of the leader, and again after that of all.
+
+    Wiped members found no group until the operator says so."""
     cluster = Cluster(program)
     cluster.expect(lambda: cluster.newest_token()[0] > 0)
     first, leader = cluster.newest_token()
@@ -130,6 +140,17 @@ def check_leader(program: str) -> None:
     cluster.kill(*list(cluster.running))
     cluster.start(0, 1, 2)
     cluster.expect(lambda: cluster.newest_token()[0] > second)
+    third = cluster.newest_token()[0]
+    cluster.kill(0, 1, 2)
+    cluster.init(code=65)
+    for i in range(3):
+        shutil.rmtree(f"{program}-{i}")
+    cluster.start(0, 1, 2)
+    cluster.expect(lambda: all("a new group needs first_start" in cluster.log(i) for i in range(3)))
+    cluster.kill(0, 1, 2)
+    cluster.init()
+    cluster.start(0, 1, 2)
+    cluster.expect(lambda: cluster.newest_token()[0] > third)
     cluster.kill(0, 1, 2)
 
 

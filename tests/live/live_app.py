@@ -89,6 +89,27 @@ def test_cluster(nodes: list[Node]) -> None:
     holds(lambda: len(leaders(nodes)) == 1, "they elect a leader again", *nodes)
 
 
+def test_init(node: Node) -> None:
+    """--init declares starts as first ones until a write is confirmed."""
+    def starts_with(value: str) -> None:
+        node.start([node])
+        holds(lambda: node.shows(value), f"the start has {value}", node)
+
+    starts_with("first=0")
+    refuses(node.command([node], "--init"), 74, node.directory)
+    node.kill()
+    refuses([PROGRAM, "--listen", node.address, "--dir", node.directory, "--init"], 0, "")
+    starts_with("first=1")
+    node.kill()
+    starts_with("first=1")
+    check(node.ask("add") == "1", "a write is confirmed")
+    node.kill()
+    refuses(node.command([node], "--init"), 65, "start it without --init")
+    os.remove(os.path.join(node.directory, "log.1"))
+    starts_with("first=0")
+    node.kill()
+
+
 def test_ends(nodes: list[Node]) -> None:
     first, second, third = nodes
     refuses(first.command(nodes), 74, first.directory)
@@ -117,6 +138,7 @@ with tempfile.TemporaryDirectory() as work:
         cluster = [Node(work) for _ in range(3)]
         test_cluster(cluster)
         test_ends(cluster)
+        test_init(Node(work))
     finally:
         end_children()
 finish()

@@ -257,6 +257,7 @@ observe(const void *instance, OrrNow now, OrrObservations *out)
                                        : now.mono_ns < self->leads_until_ns);
     orr_observe(out, has_bug(self, "name") ? "a count" : "count", self->count);
     orr_observe(out, has_bug(self, "twice") ? "count" : "clients", self->clients);
+    orr_observe(out, "first", self->config->first_start);
     orr_observe(out, "flooded", self->flooded);
     orr_observe_text(out, "word", self->word);
 }

@@ -32,13 +32,13 @@ timeline:
   - 9s: send n2 the request fail
 settle: {at: 12s}
 always:
-  - at most one node has leader
+  - at most one node has leader unless a clock was 4% off in the last 1s
   - count never goes down
 eventually:
   - within 6s of settle: exactly one node has leader
   - within 2s of cut: cut has no leader
 naive:
-  - set bug=naive fails: at most one node has leader
+  - set bug=naive fails: at most one node has leader unless a clock was 4% off in the last 1s
 report: {diagram: space-time 4s..5s, trace: perfetto}
 END
 app=(--app lease.so)
@@ -77,6 +77,9 @@ found=$(grep -o 'naive/run-[0-9]*.yaml' out | xargs wc -l | sort -n | awk 'NR ==
 expect 1 'have leader' run "${app[@]}" "$found"
 expect 1 'shows count = [0-9]+, after' hunt "${app[@]}" --runs 40 --shrink-runs 0 --set bug=unsynced lease.yaml
 expect 1 'the program is deterministic' hunt "${app[@]}" --runs 3 --shrink-runs 0 --set bug=global lease.yaml
+{ sed 's/random 1 the request add/all the request add/' lease.yaml; echo 'finally: [count >= 1]'; } >any-disk.yaml
+expect 3 'shows count = 0' hunt "${app[@]}" --runs 30 --shrink-runs 0 -o lost any-disk.yaml
+grep -q 'losing disk' lost/*.yaml || complain "the hunt loses no disk"
 sed 's/count never/cuont never/' lease.yaml >typo.yaml
 expect 2 'undecided: cuont never goes down: no node has ever shown' hunt "${app[@]}" --runs 2 typo.yaml
 expect 1 'runs failed' hunt "${app[@]}" --runs 4 --shrink-runs 0 --set bug=naive --part whole lease.yaml
@@ -88,6 +91,8 @@ expect 65 'lease.yaml:12:.* name it with --app' run lease.yaml
 expect 65 'first-steps.yaml:[0-9]+:.* is about the cache' run "${app[@]}" first-steps
 { cat lease.yaml; echo 'app: ./lease.so'; } >loads.yaml
 expect 65 'there is no key .app' run loads.yaml
+sed 's/4s: isolate/when n1 has leader unless a disk was lost: isolate/' lease.yaml >when.yaml
+expect 65 'when.yaml:8:.* belongs to an expectation' run "${app[@]}" when.yaml
 expect 64 'missing.so: cannot open' run --app missing.so lease.yaml
 expect 64 'build it with: cc -shared' run --app lease.yaml lease.yaml
 expect 64 'has no table' run --app "$(cc -print-file-name=libm.so.6)" lease.yaml

@@ -59,16 +59,29 @@ file_with_fleet(const SimRow *row)
         g_str_has_prefix(row->example, "keys") ? "" : "keys one", row->example);
 }
 
+static bool
+needs_app(const SimRow *row)
+{
+    return (row->flags & SIM_OF_APP) != 0 || row->flags == SIM_TAKES_UNLESS;
+}
+
+static char *
+file_with_app(const SimRow *row)
+{
+    return g_strdup_printf("version: 1\nrun: 9s\ncluster: {nodes: n1..n3}\n%s%s\n",
+                           row->context == SIM_CONTEXT_COMMAND ? "timeline:\n  - 1s: "
+                           : row->context == SIM_CONTEXT_SCOPE ? "finally:\n  - n1 has leader "
+                           : (row->flags & SIM_IS_RULE) != 0   ? "always:\n  - "
+                                                               : "finally:\n  - ",
+                           row->example);
+}
+
 /* How an example of each context is put into a file. */
 static char *
 file_with(const SimRow *row)
 {
-    if ((row->flags & SIM_OF_APP) != 0) {
-        return g_strdup_printf("version: 1\nrun: 9s\ncluster: {nodes: n1..n3}\n%s%s\n",
-                               row->context == SIM_CONTEXT_COMMAND ? "timeline:\n  - 1s: "
-                               : (row->flags & SIM_IS_RULE) != 0   ? "always:\n  - "
-                                                                   : "finally:\n  - ",
-                               row->example);
+    if (needs_app(row)) {
+        return file_with_app(row);
     }
     switch (row->context) {
     case SIM_CONTEXT_COMMAND:
@@ -133,7 +146,7 @@ overrides_for(const SimRow *row)
 {
     static const SimOverrides with_app = {.app = &orr_app};
 
-    return (row->flags & SIM_OF_APP) != 0 ? &with_app : NULL;
+    return needs_app(row) ? &with_app : NULL;
 }
 
 /* The example in every row of the grammar is a sentence of the language, in its place. */

@@ -2,11 +2,10 @@
  * must.
  *
  * Files in tests/sim/judged are scenarios. An expectation with `# fails` behind it must fail,
- * one with
- * `# undecided` must not be decided, every other must hold. `# plant NAME` in the first line
- * brings a bug back, and `# app` runs tests/rigs/lease_app.c. The test walks the tables of the
- * grammar: an expectation, a scope or a word of `reached` that no file shows in both ways fails
- * it.
+ * one with `# undecided` must not be decided, one with `# skipped` must be skipped, and every
+ * other must hold. `# plant NAME` in the first line brings a bug back, and `# app` runs
+ * tests/rigs/lease_app.c. The test walks the tables of the grammar: an expectation, a scope or
+ * a word of `reached` that no file shows in both ways fails it.
  */
 #include "check.h"
 
@@ -65,6 +64,7 @@ wanted(char **lines, unsigned line)
 
     return remark == NULL                        ? SIM_VERDICT_HELD
            : strstr(remark, "fails") != NULL     ? SIM_VERDICT_FAILED
+           : strstr(remark, "skipped") != NULL   ? SIM_VERDICT_SKIPPED
            : strstr(remark, "undecided") != NULL ? SIM_VERDICT_UNDECIDED
                                                  : SIM_VERDICT_HELD;
 }
@@ -168,6 +168,10 @@ part_of(const SimRow *row)
         return SIM_PART_OUTSIDE;
     case SIM_SCOPE_MOVING:
         return SIM_PART_MOVING;
+    case SIM_SCOPE_UNLESS_DISKS:
+        return SIM_PART_DISK;
+    case SIM_SCOPE_UNLESS_CLOCK:
+        return SIM_PART_AMOUNT2;
     case SIM_SCOPE_OF:
         return SIM_PART_OF;
     case SIM_SCOPE_HOLD:

@@ -42,6 +42,11 @@ typedef struct OrrAppConfig {
     uint64_t seed; /* for orr_rng_new(); differs between nodes and between starts */
     const char *const *options; /* "NAME=VALUE", ended by NULL; see orr_app_option() */
     OrrAppFeedback *feedback;   /* the host's; may be NULL */
+    /* The operator has declared that the cluster is new: with --init on a real host, and for
+     * all `nodes` at time 0 of a scenario. It is true until a write of this node is confirmed,
+     * and never after a lost disk. Without it, no files may mean that the node has lost them.
+     */
+    bool first_start;
 } OrrAppConfig;
 
 /* The values that a node shows to the checks of a scenario, and in the log of a real host. */

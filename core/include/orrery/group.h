@@ -15,13 +15,12 @@
  * member to spare. A wiped voter does not vote until the leader has admitted its new disk. Only
  * a voter can lead, so a group with one voter has no failover.
  *
- * The first start needs all seeds and at least `voters` members; so a partition cannot found
- * two groups. Afterwards a leader needs a majority of the voters. If a majority of them loses
- * its files, there is no leader until all members are wiped. Never restore files from a backup.
- *
- * If all seeds are wiped, they listen for 2/5 of a failure timeout, and join the members that
- * still have files. If they hear none, they cannot know of them, and found a second group with
- * a leader of its own. Once the two groups meet, the one with the lower token has no leader.
+ * A member without files cannot tell a new group from one that it has forgotten. So founding
+ * takes an explicit act: the seeds start once with `first_start`. It also needs all seeds and
+ * at least `voters` members. No partition and no loss of files then founds a second group.
+ * Afterwards a leader needs a majority of the voters. If a majority of them loses its files,
+ * there is no leader until all members are stopped and wiped, and the group is founded again.
+ * Never restore files from a backup.
  *
  * Limits: 4,096 members. Memory: about 1 kB for each member, and 3 kB more once the ring is
  * used. Threads: one at a time.
@@ -51,6 +50,11 @@ typedef struct OrrGroupConfig {
     const char *name;     /* of this member: unique in the group, and the same at each start */
     OrrAddress address;   /* ip and bus_port at which the others reach it; may change */
     uint64_t random_seed; /* draw it at random for each start */
+    /* This seed starts for the first time, in a group that does not exist yet. The member
+     * stores the permission with its first write, so later starts do without it. Take it from
+     * a separate command of the operator, never from a lasting setting or from the absence of
+     * files: wiped seeds would then found a second group. See OrrAppConfig.first_start. */
+    bool first_start;
 
     /* The addresses of some members; this one may be among them. Of a longer list, only the
      * lowest ORR_GROUP_SEEDS_MAX count. Without seeds, the member is its own only seed. */
@@ -161,12 +165,14 @@ ORR_API OrrStatus orr_group_send(OrrGroup *group, const char *to, OrrBytes messa
 /* Returns the fencing token if this member is the leader and has a lease at `now`, and
  * otherwise 0. Ask before each action, with the present time.
  *
- * At most one member has a token at a time, if no monotonic clock runs more than a tenth faster
- * than another, stands still or jumps, and the group was founded only once. A process may be
- * paused between this call and its action, so pass the token to the resource, which refuses
- * tokens below the highest that it has seen. Each leader has a greater token than all before
- * it, whatever the clocks do. Tokens begin at the wall clock in ms, so they also grow if all
- * members are wiped and that clock is right. */
+ * The lease rests on clocks: at most one member has a token at a time, unless a monotonic clock
+ * has jumped, or has run a tenth faster than another, within the last election timeout. A
+ * process may also be paused between this call and its action. So pass the token to the
+ * resource, which refuses tokens below the highest that it has seen.
+ *
+ * The token does not rest on clocks: no two members ever get the same one, and a leader that is
+ * elected later gets a greater one. Only the first token of a group is the wall clock in ms, so
+ * that a group which is founded again goes on above the old one, if that clock is right. */
 ORR_API uint64_t orr_group_token(const OrrGroup *group, OrrNow now);
 
 /* The pointers are valid until the next step. */

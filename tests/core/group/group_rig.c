@@ -85,6 +85,7 @@ rig_new(int count, int seeds, uint64_t seed)
         g_snprintf(member->name, sizeof member->name, i < 26 ? "%c" : "m%d",
                    i < 26 ? 'a' + i : i);
         member->config = orr_group_config(member->name, &address, 0);
+        member->config.first_start = true;
         member->config.seeds = rig->seeds;
         member->config.seed_count = (size_t)seeds;
         member->files = g_array_new(FALSE, FALSE, sizeof(File));
@@ -360,6 +361,7 @@ rig_wipe(Rig *rig, int member)
 {
     rig_kill(rig, member);
     g_array_set_size(rig->members[member].files, 0);
+    rig->members[member].config.first_start = false;
 }
 
 OrrStatus
@@ -426,6 +428,7 @@ deliver(Rig *rig, Pending *pending)
     }
     if (file != NULL) {
         file->synced = MAX(file->synced, pending->size);
+        self->config.first_start = false;
     }
     rig_step(rig, member, &pending->event);
 }

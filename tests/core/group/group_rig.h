@@ -52,7 +52,8 @@ typedef struct Rig {
     uint64_t digest;          /* of all frames */
 } Rig;
 
-/* The members are a, b, c and so on, and do not run yet. The first `seeds` are the seeds. */
+/* The members are a, b, c and so on, and do not run yet. The first `seeds` are the seeds. Each
+ * has `first_start` until a write is confirmed or it is wiped. */
 Rig *rig_new(int count, int seeds, uint64_t seed);
 /* Returns the number of faults. */
 unsigned rig_free(Rig *rig);

@@ -9,6 +9,7 @@ create(const OrrAppConfig *app)
 
     config.seeds = app->nodes;
     config.seed_count = app->node_count;
+    config.first_start = app->first_start;
     config.failure_timeout_ns = 15 * ORR_NS_PER_S;
     return orr_group_new(&config);
 }

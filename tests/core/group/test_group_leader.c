@@ -254,7 +254,8 @@ test_a_wiped_voter_does_not_vote(void)
     T_EQ(rig_await_leader(rig, 30 * S), NOBODY);
     T_FALSE(status_of(rig, wiped).voter);
     T_WAITS_FOR(rig, wiped,
-                "a leader to admit its new disk; if most voters were wiped, wipe all members");
+                "a leader to admit its new disk; if most voters were wiped, wipe all members "
+                "and found anew");
 
     rig->members[leader].side = 0;
     T_TRUE(rig_await_agreement(rig, 10 * S));
@@ -449,15 +450,75 @@ outlived_seeds(void)
     return rig;
 }
 
-/* All seeds start without files, at any moment between two probes. They join the old group. */
 static void
-test_wiped_seeds_listen_before_they_found(void)
+declare_seeds_new(Rig *rig)
+{
+    for (int i = A; i <= C; i++) {
+        rig->members[i].config.first_start = true;
+    }
+}
+
+static void
+cut_seeds_off(Rig *rig, bool cut)
+{
+    rig->members[A].side = rig->members[B].side = rig->members[C].side = cut;
+}
+
+/* Wiped seeds that hear nobody found nothing, even after a restart, or if the operator declares
+ * one of them new. They join the old group when they meet it. */
+static void
+test_wiped_seeds_found_no_second_group(void)
+{
+    Rig *rig = outlived_seeds();
+    uint64_t token = rig->token;
+
+    cut_seeds_off(rig, true);
+    rig->members[A].config.first_start = true;
+    for (int round = 0; round < 2; round++) {
+        for (int i = A; i <= C; i++) {
+            rig_kill(rig, i);
+        }
+        rig_start_all(rig);
+        rig_run(rig, 30 * S);
+        T_WAITS_FOR(rig, A,
+                    "a member with files; a new group needs first_start (--init) on its seeds");
+    }
+    cut_seeds_off(rig, false);
+
+    T_TRUE(rig_await_agreement(rig, 10 * S));
+    T_EQ(rig->token, token);
+    T_EQ(rig_free(rig), 0);
+}
+
+/* The permission to found outlasts a restart, so the seeds may start in any order. */
+static void
+test_a_first_start_is_stored(void)
+{
+    Rig *rig = rig_new(3, 3, 1);
+
+    for (int i = A; i <= C; i++) {
+        rig_start(rig, i);
+        rig_run(rig, S);
+        rig_kill(rig, i);
+        T_FALSE(rig->members[i].config.first_start);
+    }
+    rig_start_all(rig);
+
+    T_TRUE(rig_await_agreement(rig, 5 * S));
+    T_EQ(rig_free(rig), 0);
+}
+
+/* The operator declares wiped seeds new by mistake, at any moment between two probes. They join
+ * the old group. */
+static void
+test_new_seeds_listen_before_they_found(void)
 {
     for (int moment = 0; moment < 8; moment++) {
         Rig *rig = outlived_seeds();
         uint64_t token = rig->token;
 
         rig_run(rig, 130 * MS * moment);
+        declare_seeds_new(rig);
         rig_start_all(rig);
         rig_run(rig, 5 * S);
 
@@ -467,34 +528,38 @@ test_wiped_seeds_listen_before_they_found(void)
     }
 }
 
-/* Behind a partition the wiped seeds cannot know of the old group, and found a second. Once the
- * two have met, only the one with the greater token leads, even after a new partition. Wiping
- * either side mends the group. */
+/* The operator founds a second group behind a partition, with a clock that is right or a day
+ * slow. Once the two have met, they are one group with the greater token. A new partition and a
+ * restart of all do not bring the other back. */
 static void
 test_of_two_groups_that_meet_one_gives_way(void)
 {
-    for (int wiped = A; wiped <= D; wiped += D) {
+    for (int run = 0; run < 8; run++) {
         Rig *rig = outlived_seeds();
         int old = rig_leader(rig);
 
-        for (int round = 0; round < 3; round++) {
-            rig->members[A].side = rig->members[B].side = rig->members[C].side = round != 1;
-            rig_start_all(rig);
-            rig->expects_two_leaders = round < 2;
-            rig_run(rig, round == 1 ? 2 * S : 20 * S);
-            T_EQ(orr_group_token(rig->members[old].group, rig_now(rig, old)) != 0, round == 0);
-        }
-        T_TRUE(rig_leader(rig) != NOBODY && rig_leader(rig) <= C);
-        T_WAITS_FOR(rig, old,
-                    "an operator: the group was founded twice; stop and wipe all members that "
-                    "say this");
-
         for (int i = A; i <= C; i++) {
-            rig->members[i].side = 0;
-            rig_wipe(rig, wiped + i);
+            rig->members[i].wall_ahead_ms = run % 2 * INT64_C(-86400000);
         }
-        rig->token = 0; /* The old group goes on with its own tokens. */
+        rig->expects_two_leaders = true;
+        declare_seeds_new(rig);
+        cut_seeds_off(rig, true);
         rig_start_all(rig);
+        rig_run(rig, 20 * S + run * 130 * MS);
+        T_TRUE(orr_group_token(rig->members[old].group, rig_now(rig, old)) != 0);
+        T_TRUE(status_of(rig, A).leader != NULL && status_of(rig, A).leader[0] <= 'c');
+        cut_seeds_off(rig, false);
+        rig_run(rig, 3 * S);
+
+        rig->expects_two_leaders = false;
+        cut_seeds_off(rig, true);
+        for (int i = A; i <= F; i++) {
+            rig_kill(rig, i);
+        }
+        rig_start_all(rig);
+        rig_run(rig, 20 * S);
+        T_TRUE(rig_leader(rig) != NOBODY && (rig_leader(rig) >= D) == (run % 2 != 0));
+        cut_seeds_off(rig, false);
         T_TRUE(rig_await_agreement(rig, 10 * S));
         T_EQ(rig_free(rig), 0);
     }
@@ -551,7 +616,9 @@ static const Test tests[] = {
     TEST(test_foreign_files_are_refused),
     TEST(test_members_stop_naming_a_wiped_leader),
     TEST(test_a_voter_that_leaves_is_replaced_at_once),
-    TEST(test_wiped_seeds_listen_before_they_found),
+    TEST(test_wiped_seeds_found_no_second_group),
+    TEST(test_a_first_start_is_stored),
+    TEST(test_new_seeds_listen_before_they_found),
     TEST(test_of_two_groups_that_meet_one_gives_way),
     TEST(test_a_second_process_with_a_name_gives_way),
 };

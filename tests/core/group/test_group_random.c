@@ -121,6 +121,50 @@ test_random_histories_hold(void)
     }
 }
 
+/* Wipes all seeds, or each member with a chance of one half. */
+static void
+wipe_many(Rig *rig)
+{
+    bool seeds = below(rig, 2) == 0;
+
+    for (int i = 0; i < rig->count; i++) {
+        if (seeds ? (size_t)i < rig->members[i].config.seed_count : below(rig, 2) == 0) {
+            rig_wipe(rig, i);
+            rig->members[i].side = below(rig, 4) != 0;
+            rig_start(rig, i);
+        }
+    }
+}
+
+/* Any number of members may lose their disks at any time, also during the founding. The group
+ * may then stay without a leader, but there is at most one token, and tokens grow. */
+static void
+test_any_wipes_are_safe(void)
+{
+    uint64_t first = t_seed(1);
+
+    for (uint64_t seed = first; seed < first + history_count; seed++) {
+        int count = 4 + (int)(seed % 5);
+        Rig *rig = rig_new(count, 1 + (int)(seed / 5 % 5) % count, seed);
+        int calm = below(rig, 12); /* faults before the first wipe */
+
+        for (int i = 0; i < count; i++) {
+            rig->members[i].config.voters = count > 5 && seed % 3 == 0 ? 5 : 3;
+            rig->members[i].config.failure_timeout_ns = S; /* so that the votes move often */
+        }
+        rig->loss_ppm = (uint32_t)below(rig, 3) * 50000;
+        rig_start_all(rig);
+        for (int i = 0; i < 20; i++) {
+            rig_run(rig, orr_rng_between(&rig->rng, 0, MS << (6 + below(rig, 8))));
+            i >= calm &&below(rig, 4) == 0 ? wipe_many(rig) : draw_fault(rig, NOBODY);
+        }
+        if (rig->faults > 0) {
+            printf("the history with seed %" PRIu64 " fails\n", seed);
+        }
+        T_EQ(rig_free(rig), 0);
+    }
+}
+
 /* The same seed gives the same frames. */
 static void
 test_a_history_repeats(void)
@@ -130,7 +174,8 @@ test_a_history_repeats(void)
     T_EQ(run_history(7), first);
 }
 
-static const Test tests[] = {TEST(test_random_histories_hold), TEST(test_a_history_repeats)};
+static const Test tests[] = {TEST(test_random_histories_hold), TEST(test_any_wipes_are_safe),
+                             TEST(test_a_history_repeats)};
 
 int
 main(int argc, char **argv)
