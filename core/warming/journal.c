@@ -98,19 +98,22 @@ bool
 orr_warm_record_next(OrrWarmRecord *record, OrrWarmKey *key)
 {
     while (record->outcomes.size > 0) {
-        OrrReader reader = {record->keys, false};
+        const OrrBytes keys = record->keys;
         uint8_t outcome = record->outcomes.data[0];
 
-        key->digest = orr_take_u64(&reader);
-        key->expire_ms = (int64_t)(orr_take_u64(&reader) & INT64_MAX);
-        key->key.size = orr_take_u32(&reader);
-        key->key.data = orr_take(&reader, key->key.size);
-        key->confirmed = outcome == WARM_WRITTEN;
-        key->is_foreign = outcome == WARM_LEFT_TO_HOST;
-        if (reader.failed) {
+        if (keys.size < KEY_HEAD_SIZE ||
+            keys.size - KEY_HEAD_SIZE < orr_load_u32(keys.data + 16)) {
             return false;
         }
-        record->keys = reader.rest;
+
+        const size_t size = orr_load_u32(keys.data + 16);
+
+        key->digest = orr_load_u64(keys.data);
+        key->expire_ms = (int64_t)(orr_load_u64(keys.data + 8) & INT64_MAX);
+        key->key = orr_bytes(keys.data + KEY_HEAD_SIZE, size);
+        key->confirmed = outcome == WARM_WRITTEN;
+        key->is_foreign = outcome == WARM_LEFT_TO_HOST;
+        record->keys = orr_bytes(key->key.data + size, keys.size - KEY_HEAD_SIZE - size);
         record->outcomes = orr_bytes(record->outcomes.data + 1, record->outcomes.size - 1);
         if (key->confirmed || key->is_foreign || outcome == WARM_UNKNOWN) {
             return true;

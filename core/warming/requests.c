@@ -149,7 +149,13 @@ orr_warm_after(OrrBytes text, const char *part)
     size_t size = strlen(part);
 
     for (size_t i = 0; i + size <= text.size; i++) {
-        if (text.data[i] == (uint8_t)part[0] && memcmp(text.data + i, part, size) == 0) {
+        const uint8_t *first = memchr(text.data + i, part[0], text.size - size + 1 - i);
+
+        if (first == NULL) {
+            break;
+        }
+        i = (size_t)(first - text.data);
+        if (first[size - 1] == (uint8_t)part[size - 1] && memcmp(first, part, size) == 0) {
             return orr_bytes(text.data + i + size, text.size - i - size);
         }
     }

@@ -10,6 +10,7 @@
  * are only so many kinds of pages and tables. */
 #define STEP_SIZE UINT64_C(16384)
 #define STEPS_MAX 128u
+#define INFO_FRESH_NS (20 * ORR_NS_PER_MS)
 #define HOPS_MAX 4u
 #define EXPIRY_SLACK_MS 1000 /* MIGRATE passes the time that is left, so an expiry drifts */
 #define KEY_SHOWN_MAX 200u
@@ -156,6 +157,15 @@ put_conditions(OrrWarm *self, const WarmNode *node)
     orr_warm_put(self, command, NULL);
 }
 
+/* INFO costs a node as much as 300 writes. Without a limit there is no room to count, and with
+ * CLIENT WARMING the node itself refuses a write that would evict or meet lww. */
+static bool
+needs_info(const OrrWarm *self, const WarmNode *node)
+{
+    return node->limit_bytes != 0 || !node->checks_conditions ||
+           node->info_until_ns - self->now.mono_ns < WARM_INFO_VALID_NS - INFO_FRESH_NS;
+}
+
 void
 orr_warm_round_begin(OrrWarm *self, WarmNode *node)
 {
@@ -177,7 +187,8 @@ orr_warm_round_begin(OrrWarm *self, WarmNode *node)
     for (const WarmJob *job = node->sent.first; job != NULL; job = job->next) {
         put_job(self, job);
     }
-    if (node->writes > 0) {
+    node->has_info = node->writes > 0 && needs_info(self, node);
+    if (node->has_info) {
         orr_warm_put(self, WARM_INFO_COMMAND, NULL);
     }
     orr_warm_send(self, node, WARM_WORK, begin);
@@ -414,9 +425,9 @@ orr_warm_round_end(OrrWarm *self, WarmNode *node, OrrBytes answers)
     uint8_t outcomes[ORR_WARM_ROUND_MAX];
     uint32_t count = 0;
 
-    if (node->has_conditions) {
-        (void)orr_warm_take(&answers); /* Releases before 0.4.0 answer with an error. */
-    }
+    /* Releases before 0.4.0 answer with an error. */
+    node->checks_conditions =
+        node->has_conditions && orr_warm_take(&answers).type == ORR_ITEM_SIMPLE;
     for (WarmJob *job = warm_pop(&node->sent); job != NULL; job = warm_pop(&node->sent)) {
         bool writes = job->stage == WARM_WRITE;
         WarmOutcome outcome = on_answers(self, node, job, &answers);
@@ -432,6 +443,8 @@ orr_warm_round_end(OrrWarm *self, WarmNode *node, OrrBytes answers)
         orr_warm_emit(self,
                       (OrrWarmEffect){.type = ORR_WARM_STORE, .offset = node->outcomes_offset},
                       begin);
+    }
+    if (node->has_info) {
         node->info_until_ns = self->now.mono_ns;
         orr_warm_on_info(self, node, &answers);
     }

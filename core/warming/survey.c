@@ -5,8 +5,6 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-#define INFO_VALID_NS (250 * ORR_NS_PER_MS)
-
 /* The map */
 
 static bool
@@ -176,7 +174,7 @@ read_info(OrrWarm *self, WarmNode *node, OrrBytes info)
     uint64_t used = (uint64_t)number_of(info, "\nused_memory:");
     int64_t clock_ms = number_of(info, "\nserver_time_usec:") / 1000;
 
-    node->info_until_ns = self->now.mono_ns + INFO_VALID_NS;
+    node->info_until_ns = self->now.mono_ns + WARM_INFO_VALID_NS;
     node->limit_bytes = limit;
     node->room_bytes = usable - MIN(usable, used);
     node->has_keys = orr_warm_after(info, "\ndb0:keys=").data != NULL;

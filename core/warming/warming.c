@@ -5,22 +5,59 @@
 #define COST_OF_KEY 256u
 #define TEXT_SHOWN_MAX 200u
 #define HOST_AWAY_NS (5 * WARM_PAUSE_NS)
+#define SLAB_SIZE 8192u /* A job that waits long holds so many bytes. */
 #define BIT(state) (1u << (state))
 
 OrrWarmConfig
 orr_warm_config_default(void)
 {
     return (OrrWarmConfig){.concurrency = 3,
-                           .round_keys = 1000,
+                           .round_keys = ORR_WARM_ROUND_MAX,
                            .answer_ns = 5 * ORR_NS_PER_S,
                            .patience_ns = 60 * ORR_NS_PER_S};
+}
+
+static void
+release(WarmSlab *slab)
+{
+    if (slab != NULL && --slab->users == 0) {
+        g_free(slab);
+    }
+}
+
+/* Only `slab` is set in the result. A large job fills a slab of its own. */
+static WarmJob *
+allocate_job(WarmNode *node, size_t data_size)
+{
+    const size_t size = (sizeof(WarmJob) + data_size + 7) / 8 * 8;
+
+    if (node->slab == NULL || node->slab->free_size < size) {
+        const size_t room = size > SLAB_SIZE / 4 ? size : SLAB_SIZE;
+
+        release(node->slab);
+        node->slab = g_malloc(sizeof(WarmSlab) + room);
+        *node->slab = (WarmSlab){.users = 1, .free_size = room, .next = node->slab->bytes};
+    }
+
+    WarmSlab *slab = node->slab;
+    WarmJob *job = (void *)slab->next;
+
+    job->slab = slab;
+    slab->users++;
+    slab->next += size;
+    slab->free_size -= size;
+    if (slab->free_size == 0) {
+        slab->users--;
+        node->slab = NULL;
+    }
+    return job;
 }
 
 static void
 free_jobs(WarmQueue *queue)
 {
     for (WarmJob *job = warm_pop(queue); job != NULL; job = warm_pop(queue)) {
-        g_free(job);
+        release(job->slab);
     }
 }
 
@@ -31,6 +68,7 @@ free_node(gpointer data)
 
     free_jobs(&node->queue);
     free_jobs(&node->sent);
+    release(node->slab);
     g_byte_array_unref(node->input);
     g_free(node->host);
     g_free(node);
@@ -227,12 +265,15 @@ orr_warm_finish(OrrWarm *self, WarmJob *job, uint64_t *count)
     if (count != NULL) {
         (*count)++;
     }
-    self->misses[job->slot].no_room += count == &self->status.counts.no_room;
-    self->misses[job->slot].failed += count == &self->status.counts.failed;
+    if (count == &self->status.counts.no_room) {
+        self->misses[job->slot].no_room++;
+    } else if (count == &self->status.counts.failed) {
+        self->misses[job->slot].failed++;
+    }
     self->status.waiting--;
     self->waiting_bytes -= (uint64_t)job->key_size + job->value_size;
     self->progress_ns = self->now.mono_ns;
-    g_free(job);
+    release(job->slab);
 }
 
 bool
@@ -259,11 +300,14 @@ make_job(OrrWarm *self, OrrNow now, OrrBytes key, OrrBytes value, WarmJob **made
         return ORR_OK;
     }
 
-    WarmJob *job = g_malloc(sizeof *job + key.size + value.size);
+    const uint16_t slot = orr_slot_of_key(key);
+    const uint16_t owner = self->owner[slot] == WARM_NO_NODE ? 0 : self->owner[slot];
+    WarmJob *job = allocate_job(warm_node(self, owner), key.size + value.size);
 
-    *job = (WarmJob){.key_size = (uint32_t)key.size,
+    *job = (WarmJob){.slab = job->slab,
+                     .key_size = (uint32_t)key.size,
                      .value_size = (uint32_t)value.size,
-                     .slot = orr_slot_of_key(key),
+                     .slot = slot,
                      .position = UINT64_MAX};
     if (key.size > 0) {
         memcpy(job->data, key.data, key.size);

@@ -17,6 +17,7 @@
 #define WARM_PAUSE_NS (100 * ORR_NS_PER_MS) /* before another attempt */
 #define WARM_HEADROOM_PART 10u              /* of maxmemory stays free for clients */
 #define WARM_INFO_COMMAND "INFO server memory replication keyspace lww"
+#define WARM_INFO_VALID_NS (250 * ORR_NS_PER_MS)
 #define WARM_OK "+OK\r\n"
 #define WARM_NO_NODE UINT16_MAX
 
@@ -45,8 +46,18 @@ typedef struct WarmMisses {
 
 typedef struct WarmJob WarmJob;
 
+/* The jobs of a node are cut from a slab one after the other, so its queue is read in the order
+ * of memory. With malloc() for each job, cache misses took a third of the time. */
+typedef struct WarmSlab {
+    size_t users; /* its jobs, and the node while it cuts from this slab */
+    size_t free_size;
+    uint8_t *next;
+    uint8_t bytes[];
+} WarmSlab;
+
 struct WarmJob {
     WarmJob *next;
+    WarmSlab *slab;
     uint64_t position;
     uint64_t digest;
     uint64_t cost_bytes; /* of the node's memory, at most */
@@ -77,6 +88,7 @@ typedef struct WarmNode {
     uint16_t port;
     bool owns_slots;
     WarmQueue queue;
+    WarmSlab *slab;        /* that the next job for its slots is cut from; or NULL */
     OrrTime rest_until_ns; /* after a failure */
 
     /* the request that is under way */
@@ -85,6 +97,7 @@ typedef struct WarmNode {
     uint32_t due;        /* answers that are still to come */
     uint32_t writes;     /* keys of its record */
     bool has_conditions; /* it begins with CLIENT WARMING */
+    bool has_info;       /* it ends with INFO */
     uint64_t outcomes_offset;
     int64_t sent_ms;
     OrrTime heard_ns;
@@ -100,6 +113,7 @@ typedef struct WarmNode {
     uint64_t room_bytes;
     int64_t clock_ahead_ms;
     bool has_keys;
+    bool checks_conditions; /* it has accepted the last CLIENT WARMING */
 } WarmNode;
 
 struct OrrWarm {

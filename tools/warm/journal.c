@@ -121,6 +121,18 @@ sim_journal_next(SimJournal *journal, OrrWarmKey *key)
     return true;
 }
 
+size_t
+sim_journal_skip_confirmed(SimJournal *journal)
+{
+    const size_t count = orr_warm_record_count(&journal->record);
+
+    if (count < journal->record.outcomes.size) {
+        return 0;
+    }
+    journal->record = (OrrWarmRecord){0};
+    return count;
+}
+
 static bool
 is_about(const SimJournal *self, const SimServers *target)
 {

@@ -62,5 +62,7 @@ uint64_t sim_journal_count(SimJournal *journal);
 void sim_journal_rewind(SimJournal *journal);
 /* The next key that was or may have been written; valid until the next call. */
 bool sim_journal_next(SimJournal *journal, OrrWarmKey *key);
+/* Skips the rest of the present record if all its keys are confirmed. Returns their number. */
+size_t sim_journal_skip_confirmed(SimJournal *journal);
 
 #endif

@@ -49,6 +49,12 @@ begin_sample(SimWarm *self, const char *status)
     sim_journal_rewind(self->journal);
     for (size_t place = 1; sim_journal_next(self->journal, &key); place++) {
         count_key(&sampler, &key, place);
+        if (g_hash_table_size(sampler.unanswered) == 0) {
+            size_t skipped = sim_journal_skip_confirmed(self->journal);
+
+            place += skipped;
+            sampler.count += skipped;
+        }
     }
     sampler.count += g_hash_table_size(sampler.unanswered);
     sampler.wanted = MIN(sampler.count, self->sample);

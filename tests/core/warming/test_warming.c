@@ -269,7 +269,42 @@ test_a_slow_source_is_no_outage(void)
     rig_free(&rig);
 }
 
+/* INFO is left out only for a moment, and only if the node has no limit and checks each write.
+ */
+static void
+test_info_is_left_out_only_where_it_is_safe(void)
+{
+    static const struct {
+        const char *fields;
+        const char *answers; /* to CLIENT WARMING, if it is sent, and SET */
+        int64_t later_ms;
+        bool has_info;
+    } rows[] = {
+        {PRIMARY "orrery_version:1\r\n", "+OK\r\n+OK\r\n", 10, false},
+        {PRIMARY "orrery_version:1\r\n", "+OK\r\n+OK\r\n", 30, true},
+        {PRIMARY "orrery_version:1\r\nmaxmemory:9000000\r\n", "+OK\r\n+OK\r\n", 10, true},
+        {PRIMARY "orrery_version:1\r\n", "-ERR unknown\r\n+OK\r\n", 10, true},
+        {PRIMARY, "+OK\r\n", 10, true},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(rows); i++) {
+        Rig rig = rig_of(NO_MAP, rows[i].fields);
+
+        load(&rig, "a", 0);
+        wait_ms(&rig, 0);
+        answer_info(&rig, 0, rows[i].answers, rows[i].fields, "");
+
+        load(&rig, "b", 0);
+        wait_ms(&rig, rows[i].later_ms);
+
+        T_TRUE(has_sent(&rig, "SET $1 b"));
+        T_EQ(has_sent(&rig, "INFO"), rows[i].has_info);
+        rig_free(&rig);
+    }
+}
+
 static const Test tests[] = {
+    TEST(test_info_is_left_out_only_where_it_is_safe),
     TEST(test_the_journal_has_only_own_keys),
     TEST(test_an_existing_key_is_not_written),
     TEST(test_each_delete_has_its_own_guard),
