@@ -384,7 +384,22 @@ def check_services(node):
         (folder / "history.db").unlink()
 
 
+def check_early_audit():
+    """A monitor that starts with its cluster must not wait a whole period for the first result."""
+    words = ["--cluster", "early", "--shard", "early"]
+    primary = Node(ORRERYD, WORK, "early", [*words, "--slots", "0-16383"], node_timeout="10s")
+    primary.start()
+    monitor = start_monitor(primary, "--audit-every", "24h")
+    eventually(lambda: sql("SELECT 1 FROM audits WHERE result = 'incomplete'"), "an audit without a second copy is incomplete")
+    Node(ORRERYD, WORK, "late", [*words, "--role", "replica", "--seeds", f"{at(primary)}@{primary.bus}"], node_timeout="10s").start()
+    eventually(lambda: sql("SELECT 1 FROM audits WHERE result = 'equal'"), "and is repeated soon", lambda: sql("SELECT * FROM audits"))
+    stop(monitor)
+    end_children()
+    HISTORY.unlink()
+
+
 def check_files():
+    check_early_audit()
     node, = start_orreryd(["0-16383"], 0)
     eventually(lambda: node.get("/readyz")[0] == 200, "a node is ready")
     stop(start_monitor(node))

@@ -9,6 +9,9 @@
 #include "monitor.h"
 
 #define REPORT_MAX (16u << 20)
+#define RETRY_FIRST_US INT64_C(2000000)
+/* An audit could not begin, as when the cluster has yet to form. It does not count as done. */
+#define IS_VOID "(result != 'equal' AND coalesce(compared, 0) = 0)"
 
 /* An audit that is incomplete and has found nothing says nothing about earlier differences. */
 static void
@@ -25,7 +28,8 @@ void
 sim_auditor_resume(SimAuditor *auditor, SimStore *store, OrrHealth *health)
 {
     int64_t ago_ms =
-        sim_wall_ms() - SIM_STORE_DO(store, "SELECT max(began_ms) FROM audits", "");
+        sim_wall_ms() -
+        SIM_STORE_DO(store, "SELECT max(began_ms) FROM audits WHERE NOT " IS_VOID, "");
 
     if (auditor->every_ns > 0) {
         auditor->due_us = g_get_monotonic_time() +
@@ -104,6 +108,19 @@ store_result(SimAuditor *self, SimStore *store)
     self->child = 0;
 }
 
+static void
+retry_if_void(SimAuditor *self, SimStore *store)
+{
+    if (SIM_STORE_DO(store, "SELECT " IS_VOID " FROM audits WHERE began_ms = ?", "n",
+                     self->began_ms) == 0) {
+        self->retry_us = 0;
+        return;
+    }
+    self->retry_us =
+        MIN(MAX(2 * self->retry_us, RETRY_FIRST_US), self->every_ns / ORR_NS_PER_US);
+    self->due_us = MIN(self->due_us, g_get_monotonic_time() + self->retry_us);
+}
+
 void
 sim_auditor_work(SimAuditor *auditor, SimStore *store, const SimPoller *poller)
 {
@@ -111,6 +128,7 @@ sim_auditor_work(SimAuditor *auditor, SimStore *store, const SimPoller *poller)
 
     if (auditor->child != 0 && waitpid(auditor->child, NULL, WNOHANG) != 0) {
         store_result(auditor, store);
+        retry_if_void(auditor, store);
         apply_last_result(store, poller->health);
     }
     if (auditor->every_ns == 0 || auditor->child != 0 ||

@@ -93,6 +93,7 @@ bool sim_delivery_work(SimDelivery *delivery);
 typedef struct SimAuditor {
     const SimOptions *options;
     int64_t every_ns; /* 0: never */
+    int64_t retry_us; /* the last pause after an audit that could not begin; or 0 */
     int64_t due_us;   /* monotonic */
     int64_t began_ms;
     GPid child; /* or 0 */
