@@ -19,6 +19,10 @@
 #define IN_TIME_NS (60 * S)
 #define SLOW_MIN_NS (10 * ORR_NS_PER_MS)
 #define GAP_NS (S / 4) /* between bad operations that are one stretch */
+/* Where clients are slow now and then without a fault, a stretch must be so many times worse,
+ * and come during a fault or so soon after it. */
+#define BACKGROUND_TIMES 4
+#define AFTER_NS (3 * S)
 #define QUIET_NODES 6u
 #define QUIET_DAYS 17
 #define DAY_S 86400
@@ -26,9 +30,11 @@
 typedef struct Tally {
     unsigned runs;
     unsigned felt;
-    unsigned covered; /* reported, or within an alert that was open */
+    unsigned background; /* not reported, and clients were only as slow as without a fault */
     unsigned alerts;
     unsigned true_alerts;
+    unsigned notices; /* firing, worse and updated */
+    unsigned true_notices;
     GArray *delays; /* of the reported faults */
 } Tally;
 
@@ -46,15 +52,17 @@ median(GArray *times)
     return times->len > 0 ? g_array_index(times, OrrTime, times->len / 2) : 0;
 }
 
-/* For each stretch of a second or more in which operations failed or were slow: when the first
- * of them ended. */
-static GArray *
-find_stretches(const SimHistory *history)
+/* Operations that have failed or were slow, in a stretch of time. */
+typedef struct Trouble {
+    double count;
+    double waited_ns; /* of all of them together */
+    double length_ns;
+} Trouble;
+
+static OrrTime
+find_slow_ns(const SimHistory *history)
 {
     g_autoptr(GArray) took = g_array_new(FALSE, FALSE, sizeof(OrrTime));
-    GArray *stretches = g_array_new(FALSE, FALSE, sizeof(OrrTime));
-    const SimCall *first = NULL;
-    OrrTime end_ns = INT64_MIN / 2;
 
     for (size_t i = 0; i < sim_history_count(history); i++) {
         const SimCall *call = sim_history_at(history, i);
@@ -62,71 +70,153 @@ find_stretches(const SimHistory *history)
 
         g_array_append_vals(took, &took_ns, call->outcome == SIM_OUTCOME_OK);
     }
-    OrrTime slow_ns = MAX(10 * median(took), SLOW_MIN_NS);
+    return MAX(10 * median(took), SLOW_MIN_NS);
+}
+
+static bool
+is_bad(const SimCall *call, OrrTime slow_ns)
+{
+    return call->outcome != SIM_OUTCOME_PENDING &&
+           (call->outcome != SIM_OUTCOME_OK || call->done_ns - call->invoked_ns >= slow_ns);
+}
+
+/* A network that always loses packets makes some operations slow before the first fault. */
+static Trouble
+find_background(const SimWorld *world, OrrTime slow_ns)
+{
+    const SimHistory *history = world->history;
+    Trouble trouble = {0};
 
     for (size_t i = 0; i < sim_history_count(history); i++) {
         const SimCall *call = sim_history_at(history, i);
 
-        if (call->outcome == SIM_OUTCOME_PENDING ||
-            (call->outcome == SIM_OUTCOME_OK && call->done_ns - call->invoked_ns < slow_ns)) {
+        if (sim_faults_any_at(world, call->invoked_ns + 2 * S, INT64_MAX / 2)) {
+            break;
+        }
+        trouble.length_ns = (double)(call->invoked_ns - sim_history_at(history, 0)->invoked_ns);
+        if (call->outcome == SIM_OUTCOME_OK && is_bad(call, slow_ns)) {
+            trouble.count++;
+            trouble.waited_ns += (double)(call->done_ns - call->invoked_ns);
+        }
+    }
+    return trouble;
+}
+
+static bool
+stands_out(const Trouble *trouble, const Trouble *background)
+{
+    const double times = BACKGROUND_TIMES * trouble->length_ns / MAX(background->length_ns, S);
+
+    return trouble->count > times * background->count ||
+           trouble->waited_ns > times * background->waited_ns;
+}
+
+/* For each stretch of a second or more in which operations failed or were slow, and more so
+ * than in `background`: when the first of them ended. The first ones may belong to the
+ * background, so with one it is the end of the operation that makes the stretch stand out. */
+static GArray *
+find_stretches(const SimWorld *world, OrrTime slow_ns, const Trouble *background)
+{
+    const SimHistory *history = world->history;
+    GArray *stretches = g_array_new(FALSE, FALSE, sizeof(OrrTime));
+    const SimCall *first = NULL;
+    OrrTime end_ns = INT64_MIN / 2;
+    Trouble trouble = {0};
+    bool has_failed = false;
+
+    for (size_t i = 0; i < sim_history_count(history); i++) {
+        const SimCall *call = sim_history_at(history, i);
+
+        if (!is_bad(call, slow_ns)) {
             continue;
         }
-        first = call->invoked_ns > end_ns + GAP_NS ? call : first;
+        if (call->invoked_ns > end_ns + GAP_NS) {
+            first = call;
+            trouble = (Trouble){0};
+            has_failed = false;
+        }
         end_ns = MAX(end_ns, call->done_ns);
-        if (first != NULL && end_ns - first->invoked_ns >= S) {
-            g_array_append_val(stretches, first->done_ns);
+        if (first == NULL) {
+            continue;
+        }
+        trouble.count++;
+        trouble.waited_ns += (double)(call->done_ns - call->invoked_ns);
+        trouble.length_ns = (double)(end_ns - first->invoked_ns);
+        has_failed |= call->outcome != SIM_OUTCOME_OK;
+        if (trouble.length_ns >= S && (has_failed || stands_out(&trouble, background)) &&
+            (background->count == 0 || sim_faults_any_at(world, call->invoked_ns, AFTER_NS))) {
+            g_array_append_val(stretches, (background->count > 0 ? call : first)->done_ns);
             first = NULL;
         }
     }
     return stretches;
 }
 
-static void
-judge_fault(const SimWorld *world, const SimFaultSpan *fault, OrrTime next_ns,
-            const GArray *stretches, Tally *tally)
+static bool
+has_stretch(const GArray *stretches, OrrTime from_ns, OrrTime to_ns)
+{
+    for (guint i = 0; i < stretches->len; i++) {
+        if (g_array_index(stretches, OrrTime, i) >= from_ns &&
+            g_array_index(stretches, OrrTime, i) < to_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The time to the first notice of an anomaly that was found after the fault began and before
+ * the next one did; or ORR_NEVER. */
+static OrrTime
+find_delay(const SimWorld *world, OrrTime from_ns, OrrTime next_ns)
 {
     const GArray *rounds = sim_monitor_rounds(world->monitor);
-    OrrTime felt_ns = ORR_NEVER;
-    bool covered = false;
 
-    for (guint i = 0; i < stretches->len; i++) {
-        OrrTime at_ns = g_array_index(stretches, OrrTime, i);
-
-        felt_ns = at_ns >= fault->from_ns ? MIN(felt_ns, at_ns) : felt_ns;
-    }
-
-    const OrrTime end_ns = MIN(next_ns, fault->from_ns + IN_TIME_NS);
-    const bool felt = felt_ns < end_ns;
-
-    tally->felt += felt;
-    for (guint i = 0; felt && i < rounds->len; i++) {
+    for (guint i = 0; i < rounds->len; i++) {
         const SimAlertRound *round = &g_array_index(rounds, SimAlertRound, i);
-        OrrTime delay_ns = round->at_ns - fault->from_ns;
 
-        if (delay_ns <= 0 || delay_ns > IN_TIME_NS || round->at_ns > next_ns) {
-            continue;
-        }
-        tally->covered += !covered;
-        covered = true;
-        if (round->has_news) {
-            g_array_append_val(tally->delays, delay_ns);
-            return;
+        if (round->news_ns > from_ns && round->news_ns <= next_ns &&
+            round->at_ns - from_ns <= IN_TIME_NS) {
+            return round->at_ns - from_ns;
         }
     }
-    if (felt) {
-        fprintf(stderr,
-                "%s, seed %" G_GUINT64_FORMAT ", %.1f s, felt after %.1f of %.1f s: %s: %s\n",
-                world->scenario->path, world->options.seed,
-                (double)sim_world_scenario_ns(world, fault->from_ns) / S,
-                (double)(felt_ns - fault->from_ns) / S, (double)(end_ns - fault->from_ns) / S,
-                covered ? "only an older alert" : "no alert", fault->text);
+    return ORR_NEVER;
+}
+
+typedef struct Stretches {
+    GArray *all;
+    GArray *felt; /* without those that are like the background */
+} Stretches;
+
+static void
+judge_fault(const SimWorld *world, const SimFaultSpan *fault, OrrTime next_ns,
+            const Stretches *stretches, Tally *tally)
+{
+    const OrrTime end_ns = MIN(next_ns, fault->from_ns + IN_TIME_NS);
+    const OrrTime delay_ns = find_delay(world, fault->from_ns, next_ns);
+
+    if (!has_stretch(stretches->felt, fault->from_ns, end_ns)) {
+        tally->background +=
+            delay_ns == ORR_NEVER && has_stretch(stretches->all, fault->from_ns, end_ns);
+        return;
     }
+    tally->felt++;
+    if (delay_ns != ORR_NEVER) {
+        g_array_append_val(tally->delays, delay_ns);
+        return;
+    }
+    fprintf(stderr, "%s, seed %" G_GUINT64_FORMAT ", %.1f s: not reported: %s\n",
+            world->scenario->path, world->options.seed,
+            (double)sim_world_scenario_ns(world, fault->from_ns) / S, fault->text);
 }
 
 static void
 judge_faults(const SimWorld *world, Tally *tally)
 {
-    g_autoptr(GArray) stretches = find_stretches(world->history);
+    const OrrTime slow_ns = find_slow_ns(world->history);
+    const Trouble background = find_background(world, slow_ns);
+    g_autoptr(GArray) all = find_stretches(world, slow_ns, &(Trouble){0});
+    g_autoptr(GArray) felt = find_stretches(world, slow_ns, &background);
+    const Stretches *stretches = &(Stretches){all, felt};
     const SimFaultSpan *first = NULL;
 
     for (size_t i = 0; i < sim_faults_span_count(world); i++) {
@@ -155,9 +245,11 @@ judge_alerts(const SimWorld *world, Tally *tally)
 
         tally->alerts += round->fired;
         tally->true_alerts += is_true ? round->fired : 0;
-        if (round->fired > 0 && !is_true) {
+        tally->notices += round->told;
+        tally->true_notices += is_true ? round->told : 0;
+        if (!is_true) {
             fprintf(stderr,
-                    "%s, seed %" G_GUINT64_FORMAT ", %.1f s: an alert without a fault\n",
+                    "%s, seed %" G_GUINT64_FORMAT ", %.1f s: a notice without a fault\n",
                     world->scenario->path, world->options.seed,
                     (double)sim_world_scenario_ns(world, round->at_ns) / S);
         }
@@ -167,9 +259,9 @@ judge_alerts(const SimWorld *world, Tally *tally)
 static void
 print_tally(const char *name, Tally *tally)
 {
-    printf("%s,%u,%u,%u,%u,%u,%u,%.1f\n", name, tally->runs, tally->felt, tally->delays->len,
-           tally->covered, tally->alerts, tally->true_alerts,
-           (double)median(tally->delays) / S);
+    printf("%s,%u,%u,%u,%u,%u,%u,%u,%u,%.1f\n", name, tally->runs, tally->felt,
+           tally->delays->len, tally->background, tally->alerts, tally->true_alerts,
+           tally->notices, tally->true_notices, (double)median(tally->delays) / S);
     (void)fflush(stdout);
     g_array_unref(tally->delays);
 }
@@ -180,7 +272,8 @@ run_files(uint64_t first_seed, uint64_t last_seed, char **paths)
     Tally all = {.delays = g_array_new(FALSE, FALSE, sizeof(OrrTime))};
     int status = 0;
 
-    puts("scenario,runs,felt_faults,reported,covered,alerts,true_alerts,median_delay_s");
+    puts("scenario,runs,felt_faults,reported,like_background,alerts,true_alerts,notices,true_"
+         "notices,median_delay_s");
     for (; *paths != NULL && status == 0; paths++) {
         SimScenario *scenario = sim_scenario_load(*paths, NULL, stderr, false, &status);
         Tally one = {.delays = g_array_new(FALSE, FALSE, sizeof(OrrTime))};
@@ -198,8 +291,10 @@ run_files(uint64_t first_seed, uint64_t last_seed, char **paths)
             sim_world_free(world);
         }
         all.runs += one.runs;
+        all.background += one.background;
         all.felt += one.felt;
-        all.covered += one.covered;
+        all.notices += one.notices;
+        all.true_notices += one.true_notices;
         all.alerts += one.alerts;
         all.true_alerts += one.true_alerts;
         g_array_append_vals(all.delays, one.delays->data, one.delays->len);

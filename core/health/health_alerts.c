@@ -3,6 +3,11 @@
 
 #define GROUP_ROUNDS 60u    /* an alert takes up anomalies of other shards for so long */
 #define RESTORED_ROUNDS 70u /* longer than any rule needs to find its anomaly again */
+#define RETURN_ROUNDS 3u    /* after an outage, in which its node is still catching up */
+/* An update waits for so many rounds after the last notice; longer, once there were many. */
+#define UPDATE_ROUNDS 5u
+#define UPDATES_QUICK_MAX 20u
+#define UPDATE_SLOW_ROUNDS 300u
 
 const char *
 orr_severity_name(OrrSeverity severity)
@@ -15,8 +20,8 @@ orr_severity_name(OrrSeverity severity)
 const char *
 orr_notice_name(OrrNoticeKind kind)
 {
-    static const char *const names[] = {"firing",       "worse",    "reminder",
-                                        "acknowledged", "silenced", "recovered"};
+    static const char *const names[] = {"firing",   "worse",     "reminder", "acknowledged",
+                                        "silenced", "recovered", "updated"};
 
     return (unsigned)kind < G_N_ELEMENTS(names) ? names[kind] : "unknown";
 }
@@ -112,6 +117,59 @@ choose_alert(const OrrHealth *self, const HealthNode *node, OrrAnomalyKind kind)
     return chosen;
 }
 
+static bool
+has_member_down(const HealthNode *node)
+{
+    const HealthNode *member = node->head;
+
+    while (member != NULL && !member->finding[ORR_ANOMALY_NODE_DOWN].raised) {
+        member = member->sibling;
+    }
+    return member != NULL;
+}
+
+/* These follow an outage, so they tell of no further fault. A node that has just come back
+ * answers late, and is still suspected. */
+static bool
+is_aftermath(const HealthAlert *alert, const HealthNode *node, OrrAnomalyKind kind)
+{
+    const HealthFinding *down = &node->finding[ORR_ANOMALY_NODE_DOWN];
+
+    if (kind == ORR_ANOMALY_LATENCY || kind == ORR_ANOMALY_PARTITION) {
+        return down->raised && down->calm <= RETURN_ROUNDS;
+    }
+    if (kind == ORR_ANOMALY_FAILOVER) {
+        return has_member_down(node);
+    }
+    return is_outage(alert->view.cause.kind) &&
+           (kind == ORR_ANOMALY_FLAPPING || kind == ORR_ANOMALY_LAG ||
+            kind == ORR_ANOMALY_NO_REPLICA || kind == ORR_ANOMALY_HIT_RATE ||
+            kind == ORR_ANOMALY_MANY_MOVED);
+}
+
+/* Of several anomalies in one round, the first is the deepest. */
+static void
+note_news(const OrrHealth *self, HealthAlert *alert, const HealthNode *node,
+          OrrAnomalyKind kind)
+{
+    if (alert->news.severity == ORR_SEVERITY_OK || alert->news_round != self->round) {
+        alert->news = anomaly_of(node, kind);
+        alert->news_round = self->round;
+    }
+}
+
+/* An acknowledgement covers the return of an anomaly. */
+static void
+on_return(OrrHealth *self, const HealthNode *node, OrrAnomalyKind kind)
+{
+    HealthAlert *alert = find_alert(self, node->finding[kind].alert);
+
+    alert->view.anomalies++;
+    if (!alert->view.acknowledged && !is_aftermath(alert, node, kind)) {
+        note_news(self, alert, node, kind);
+    }
+}
+
 static void
 join(OrrHealth *self, HealthNode *node, OrrAnomalyKind kind, int64_t wall_ms)
 {
@@ -128,12 +186,18 @@ join(OrrHealth *self, HealthNode *node, OrrAnomalyKind kind, int64_t wall_ms)
         g_array_append_val(self->alerts, fresh);
         alert = alert_at(self, self->alerts->len - 1);
     }
+
+    const bool is_known = alert->restored && is_cause(alert, node, kind);
+
     node->finding[kind].alert = alert->view.id;
-    alert->restored &= !is_cause(alert, node, kind);
+    alert->restored &= !is_known;
     alert->is_worse |= severity > alert->view.severity ||
                        (kind <= alert->view.cause.kind && !is_cause(alert, node, kind));
     alert->view.severity = MAX(alert->view.severity, severity);
     alert->view.anomalies++;
+    if (alert->is_worse || (!is_known && !is_aftermath(alert, node, kind))) {
+        note_news(self, alert, node, kind);
+    }
     /* The notice of a further node with the same cause must name that node. */
     if (kind < alert->view.cause.kind || (kind == alert->view.cause.kind && !alert->is_new)) {
         alert->view.cause = anomaly_of(node, kind);
@@ -177,9 +241,14 @@ is_silenced(const OrrHealth *self, const OrrAnomaly *anomaly)
 static void
 notify(OrrHealth *self, HealthAlert *alert, OrrNoticeKind kind)
 {
-    OrrNotice notice = {kind, alert->view};
+    OrrNotice notice = {.kind = kind, .alert = alert->view, .news = alert->news};
 
+    if (alert->news.severity != ORR_SEVERITY_OK) {
+        notice.news_rounds = (uint32_t)(self->round - alert->news_round);
+    }
     g_array_append_val(self->notices, notice);
+    alert->news = (OrrAnomaly){0};
+    alert->updates += kind == ORR_NOTICE_UPDATED;
     alert->told_round = self->round;
 }
 
@@ -249,6 +318,14 @@ refresh(OrrHealth *self, HealthAlert *alert)
     return stands;
 }
 
+static bool
+is_update_due(const OrrHealth *self, const HealthAlert *alert)
+{
+    return alert->news.severity != ORR_SEVERITY_OK &&
+           self->round - alert->told_round >=
+               (alert->updates < UPDATES_QUICK_MAX ? UPDATE_ROUNDS : UPDATE_SLOW_ROUNDS);
+}
+
 /* False: the alert has recovered. */
 static bool
 review(OrrHealth *self, HealthAlert *alert, int64_t wall_ms)
@@ -271,6 +348,8 @@ review(OrrHealth *self, HealthAlert *alert, int64_t wall_ms)
         notify(self, alert, ORR_NOTICE_WORSE);
     } else if (alert->is_acknowledged) {
         notify(self, alert, ORR_NOTICE_ACKNOWLEDGED);
+    } else if (is_update_due(self, alert)) {
+        notify(self, alert, ORR_NOTICE_UPDATED);
     } else if (remind_rounds > 0 && !alert->view.acknowledged && !alert->view.silenced &&
                self->round - alert->told_round >= remind_rounds && has_condition(self, alert)) {
         notify(self, alert, ORR_NOTICE_REMINDER);
@@ -296,7 +375,7 @@ orr_health_update_alerts(OrrHealth *self, int64_t wall_ms)
             if (node->finding[kind].alert == 0 && !rejoin(self, node, kind)) {
                 join(self, node, kind, wall_ms);
             } else if (node->finding[kind].has_returned) {
-                find_alert(self, node->finding[kind].alert)->view.anomalies++;
+                on_return(self, node, kind);
             }
             node->finding[kind].has_returned = false;
             OrrAnomaly anomaly = anomaly_of(node, kind);

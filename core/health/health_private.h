@@ -54,6 +54,9 @@ typedef struct HealthAlert {
     OrrAlert view;
     uint64_t began_round;
     uint64_t told_round;
+    OrrAnomaly news; /* for the next notice; ORR_SEVERITY_OK: none */
+    uint64_t news_round;
+    uint32_t updates; /* notices of that kind so far */
     bool restored;
     bool is_new; /* these three ask for a notice */
     bool is_worse;

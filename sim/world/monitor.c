@@ -22,7 +22,6 @@ struct SimMonitor {
     SimWatch *watch;
     GHashTable *links; /* by connection; never iterated */
     GArray *rounds;
-    uint64_t anomalies; /* that the open alerts had after the last round */
     SimEventHandle event;
 };
 
@@ -191,7 +190,8 @@ sim_monitor_host_of(const SimMonitor *self, const OrrAnomaly *anomaly)
 static void
 tell(SimMonitor *self, const OrrNotice *notice)
 {
-    const OrrAnomaly *cause = &notice->alert.cause;
+    const OrrAnomaly *cause =
+        notice->kind == ORR_NOTICE_UPDATED ? &notice->news : &notice->alert.cause;
     const SimHost *host = sim_monitor_host_of(self, cause);
     const char *address = cause->node[0] != '\0' ? cause->node : "the cluster";
 
@@ -208,19 +208,17 @@ end_round(SimMonitor *self)
 {
     SimAlertRound round = {.at_ns = self->world->now_ns};
     const OrrNotice *notice = NULL;
-    uint64_t anomalies = 0;
 
     for (size_t i = 0; (notice = orr_health_notice(self->health, i)) != NULL; i++) {
         tell(self, notice);
         round.fired += notice->kind == ORR_NOTICE_FIRING;
-        self->anomalies -= notice->kind == ORR_NOTICE_RECOVERED ? notice->alert.anomalies : 0;
+        if (notice->kind != ORR_NOTICE_RECOVERED && notice->news.severity != ORR_SEVERITY_OK) {
+            round.told++;
+            round.news_ns =
+                MAX(round.news_ns, round.at_ns - notice->news_rounds * SIM_WATCH_ROUND_NS);
+        }
     }
-    for (size_t i = 0; orr_health_alert(self->health, i) != NULL; i++) {
-        anomalies += orr_health_alert(self->health, i)->anomalies;
-    }
-    round.has_news = anomalies > self->anomalies;
-    self->anomalies = anomalies;
-    if (anomalies > 0) {
+    if (round.told > 0) {
         g_array_append_val(self->rounds, round);
     }
 }

@@ -13,11 +13,12 @@
 
 typedef struct SimMonitor SimMonitor;
 
-/* A round in which an alert was open. */
+/* A round in which the monitor has told of an anomaly. */
 typedef struct SimAlertRound {
     OrrTime at_ns;
-    uint32_t fired; /* alerts that began in it */
-    bool has_news;  /* an anomaly has joined an alert */
+    uint32_t fired;  /* alerts that began in it */
+    uint32_t told;   /* notices that an alert fires, is worse or is updated */
+    OrrTime news_ns; /* when the monitor found the newest anomaly that they tell of */
 } SimAlertRound;
 
 /* NULL if the world needs none. */

@@ -42,18 +42,22 @@ tell(Monitor *self, const OrrNotice *notice)
     const OrrAlert *alert = &notice->alert;
     g_autoptr(GString) json = cli_json_begin();
     g_autoptr(GString) line = g_string_new("");
+    const bool updates = notice->kind == ORR_NOTICE_UPDATED;
+    g_autofree char *news = sim_report_anomaly(&notice->news);
     g_autofree char *summary = sim_report_summary(alert);
 
     cli_json_text(json, "event", orr_notice_name(notice->kind));
     sim_report_time(json, "at", sim_wall_ms());
     sim_text_member(json, "cluster", self->name);
     sim_report_alert_json(alert, json);
+    cli_json_text(json, "news", notice->news.severity != ORR_SEVERITY_OK ? news : NULL);
     cli_json_end_line(json);
     sim_text_time(line, sim_wall_ms());
     g_string_append_printf(
         line, " %s: alert " SIM_U64 ", %s%s, %s: %s", orr_notice_name(notice->kind), alert->id,
         orr_severity_name(alert->severity), alert->silenced ? ", silenced" : "",
-        orr_anomaly_name(alert->cause.kind), summary);
+        orr_anomaly_name(updates ? notice->news.kind : alert->cause.kind),
+        updates ? news : summary);
     if (notice->kind == ORR_NOTICE_FIRING) {
         g_string_append_printf(line, ". %s.", orr_anomaly_advice(alert->cause.kind));
     }

@@ -180,6 +180,7 @@ typedef enum OrrNoticeKind {
     ORR_NOTICE_ACKNOWLEDGED,
     ORR_NOTICE_SILENCED,
     ORR_NOTICE_RECOVERED,
+    ORR_NOTICE_UPDATED, /* an anomaly has joined or returned that may be a fault of its own */
 } OrrNoticeKind;
 
 ORR_API const char *orr_notice_name(OrrNoticeKind kind);
@@ -187,6 +188,8 @@ ORR_API const char *orr_notice_name(OrrNoticeKind kind);
 typedef struct OrrNotice {
     OrrNoticeKind kind;
     OrrAlert alert;
+    OrrAnomaly news;      /* the newest that no notice has told; ORR_SEVERITY_OK: none */
+    uint32_t news_rounds; /* for which it was held back, so that notices stay apart */
 } OrrNotice;
 
 typedef struct OrrHealthSettings {

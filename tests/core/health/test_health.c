@@ -111,6 +111,7 @@ static void answers_late(Rig *rig) { rig->samples[0].round_trip_us = 1100000; }
 static void idles(Rig *rig) { rig->samples[0].commands -= 1000; }
 static void idles_and_is_far(Rig *rig) { idles(rig); rig->samples[0].round_trip_us = 200000; }
 static void stalls(Rig *rig) { rig->samples[0].round_trip_us = 400000; rig->samples[0].commands -= 900; }
+static void replica_down_and_stalls(Rig *rig) { replica_down(rig); stalls(rig); }
 static void is_often_far(Rig *rig) { if (rig->round % 4 != 0) { is_far(rig); } }
 static void grows(Rig *rig) { rig->samples[0].memory_bytes *= 4; }
 static void is_full(Rig *rig) { rig->samples[0].memory_max_bytes = 105 << 20; }
@@ -305,7 +306,7 @@ test_one_late_answer_raises_nothing(void)
 }
 
 /* A stall shows in the work that is missing, also if the question has met only its end. Each
- * further stall counts in the open alert, and the fourth makes it worse. */
+ * further stall is told in the open alert, and the fourth makes it worse. */
 static void
 test_each_stall_counts(void)
 {
@@ -317,11 +318,60 @@ test_each_stall_counts(void)
         T_REQUIRE(orr_health_alert(rig.health, 0) != NULL);
         T_EQ(orr_health_alert(rig.health, 0)->anomalies, i);
     }
-    T_NOTICES(rig, "firing 1 warning latency;");
+    T_NOTICES(rig,
+              "firing 1 warning latency;updated 1 warning latency;updated 1 warning latency;");
 
     play(&rig, 1, stalls);
     play(&rig, 1, NULL);
-    T_NOTICES(rig, "worse 1 warning flapping;");
+    T_NOTICES(rig, "updated 1 warning latency;worse 1 warning flapping;");
+    rig_free(&rig);
+}
+
+/* A further fault in an open alert is told, five rounds after the last notice at the earliest.
+ */
+static void
+test_a_fault_in_an_open_alert_is_told(void)
+{
+    Rig rig = rig_new(700);
+
+    play(&rig, 3, replica_down);
+    play(&rig, 1, replica_down_and_stalls);
+    play(&rig, 2, replica_down);
+    T_NOTICES(rig, "firing 1 warning node-down;");
+
+    play(&rig, 1, replica_down);
+    T_NOTICES(rig, "updated 1 warning node-down;");
+    T_EQ(orr_health_notice(rig.health, 0)->news.kind, ORR_ANOMALY_LATENCY);
+    T_STR_EQ(orr_health_notice(rig.health, 0)->news.node, "host0:6379");
+    T_EQ(orr_health_notice(rig.health, 0)->news_rounds, 3);
+    rig_free(&rig);
+}
+
+static void
+come_and_go(Rig *rig, unsigned times)
+{
+    for (unsigned i = 0; i < times; i++) {
+        play(rig, 3, is_cut_off);
+        play(rig, 3, NULL);
+    }
+}
+
+/* An anomaly that keeps returning is told twenty times, then every five minutes, and not at all
+ * once somebody has acknowledged it. */
+static void
+test_updates_are_limited(void)
+{
+    Rig rig = rig_new(20);
+
+    come_and_go(&rig, 21);
+    T_EQ(g_string_replace(rig.notices, "updated 1 warning partition;", "", 0), 20);
+    come_and_go(&rig, 101);
+    T_EQ(g_string_replace(rig.notices, "updated 1 warning partition;", "", 0), 2);
+    T_NOTICES(rig, "firing 1 warning partition;");
+
+    T_EQ(orr_health_acknowledge(rig.health, 1), ORR_OK);
+    come_and_go(&rig, 100);
+    T_NOTICES(rig, "acknowledged 1 warning partition;");
     rig_free(&rig);
 }
 
@@ -463,6 +513,8 @@ static const Test tests[] = {
     TEST(test_flapping),
     TEST(test_one_late_answer_raises_nothing),
     TEST(test_each_stall_counts),
+    TEST(test_a_fault_in_an_open_alert_is_told),
+    TEST(test_updates_are_limited),
     TEST(test_a_silence_covers_only_its_node),
     TEST(test_a_restart_keeps_the_alert),
     TEST(test_a_restart_repeats_no_notice),
