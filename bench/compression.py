@@ -7,7 +7,8 @@ Each node is alone on 127.0.0.1 with `appendfsync everysec`. The output is CSV; 
 
 - Disk: 20,000 JSON documents of an online shop, about 500 bytes each, in the log and then in a snapshot.
 - Time: processor time of all threads for 50 connections with pipelines of 16 and 100,000 random keys. The nodes take turns in
-  short rounds, so that other load on the machine hits them alike; each figure is the median of the rounds. The values are
+  short rounds, so that other load on the machine hits them alike; each figure is the median of the rounds, which leaves
+  out the few with a snapshot, and `total_ratio` compares the sums of all rounds. The values are
   100 bytes that never change, as redis-benchmark sends them, or 100 bytes of JSON, or whole documents.
 
 With EARLIER_ORRERYD, a program without the setting takes part in the timing.
@@ -99,7 +100,7 @@ def measure_disk(program: str, work: str) -> None:
         end_children()
     for what, by_method in sizes.items():
         for method, size in by_method.items():
-            print(f"{what},{method},{size:.0f},bytes per document,{size / by_method['no']:.3f}", flush=True)
+            print(f"{what},{method},{size:.0f},bytes per document,{size / by_method['no']:.3f},", flush=True)
 
 
 def processor_ns(node: Node) -> int:
@@ -127,7 +128,7 @@ def measure_time(programs: list[str], work: str, what: str, value: Callable[[], 
     end_children()
     for name, rounds in times.items():
         ratio = statistics.median(one / plain for one, plain in zip(rounds, times["no"]))
-        print(f"SET of {what},{name},{statistics.median(rounds):.0f},ns,{ratio:.3f}", flush=True)
+        print(f"SET of {what},{name},{statistics.median(rounds):.0f},ns,{ratio:.3f},{sum(rounds) / sum(times['no']):.3f}", flush=True)
 
 
 def main() -> None:
@@ -135,7 +136,7 @@ def main() -> None:
         sys.exit(__doc__)
     programs = [os.path.abspath(path) for path in sys.argv[1:]]
     constant = rng.randbytes(100)
-    print("what,compression,value,unit,ratio")
+    print("what,compression,value,unit,ratio,total_ratio")
     with tempfile.TemporaryDirectory(prefix="compression-") as work:
         measure_disk(programs[0], work)
         measure_time(programs, work, "the same 100 bytes", lambda: constant)

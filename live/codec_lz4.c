@@ -8,11 +8,14 @@
 #define HISTORY_SIZE (64u << 10) /* bytes; the format cannot refer further back */
 #define WINDOW_SIZE (256u << 10)
 #define ACCELERATION 2 /* higher values save little time on JSON, and cost much space */
-/* A pipeline's block of these sizes has enough repetitions of its own. Without a history the
- * library takes a third less time, and the result is a third larger. */
+/* Blocks of this size come from pipelines and snapshots, where compression is a large part of a
+ * write's time. They have enough repetitions of their own, and the library is faster without a
+ * history. Their acceleration keeps the cost of a pipelined SET of JSON below 15 %. */
 #define ALONE_MIN_SIZE (2u << 10)
-#define ALONE_MAX_SIZE (60u << 10)
-#define ALONE_ACCELERATION 6
+#define ALONE_ACCELERATION 32
+/* In larger blocks, as in those of snapshots, a high value saves little time. */
+#define LARGE_MIN_SIZE (64u << 10)
+#define LARGE_ACCELERATION 14
 
 /* The library needs the earlier blocks in memory, so the stream copies them into a window. */
 typedef struct Stream {
@@ -31,19 +34,14 @@ new_stream(bool compresses)
     return stream;
 }
 
-static void
-keep_history(Stream *stream)
-{
-    stream->used = (size_t)LZ4_saveDict(&stream->compressor, stream->window, HISTORY_SIZE);
-}
-
 /* The history begins anew after this block. A reader need not know that. */
 static size_t
 compress_alone(Stream *stream, OrrBytes plain, uint8_t *packed, size_t room)
 {
-    int size = LZ4_compress_fast_extState(&stream->compressor, (const char *)plain.data,
-                                          (char *)packed, (int)plain.size, (int)room,
-                                          ALONE_ACCELERATION);
+    int acceleration = plain.size < LARGE_MIN_SIZE ? ALONE_ACCELERATION : LARGE_ACCELERATION;
+    int size =
+        LZ4_compress_fast_extState(&stream->compressor, (const char *)plain.data,
+                                   (char *)packed, (int)plain.size, (int)room, acceleration);
 
     stream->used = 0;
     return (size_t)MAX(size, 0);
@@ -53,29 +51,22 @@ static size_t
 compress(void *state, OrrBytes plain, uint8_t *packed, size_t room)
 {
     Stream *stream = state;
-    const bool fits = plain.size <= WINDOW_SIZE - HISTORY_SIZE;
-    const char *source = (const char *)plain.data;
 
-    if (plain.size >= ALONE_MIN_SIZE && plain.size <= ALONE_MAX_SIZE) {
+    if (plain.size >= ALONE_MIN_SIZE) {
         return compress_alone(stream, plain, packed, room);
     }
     if (stream->used == 0) {
         (void)LZ4_initStream(&stream->compressor, sizeof stream->compressor);
     }
-    if (fits) {
-        if (stream->used + plain.size > WINDOW_SIZE) {
-            keep_history(stream);
-        }
-        source = memcpy(stream->window + stream->used, plain.data, plain.size);
-        stream->used += plain.size;
+    if (stream->used + plain.size > WINDOW_SIZE) {
+        stream->used = (size_t)LZ4_saveDict(&stream->compressor, stream->window, HISTORY_SIZE);
     }
 
+    const char *source = memcpy(stream->window + stream->used, plain.data, plain.size);
     int size = LZ4_compress_fast_continue(&stream->compressor, source, (char *)packed,
                                           (int)plain.size, (int)room, ACCELERATION);
 
-    if (size > 0 && !fits) {
-        keep_history(stream);
-    }
+    stream->used += plain.size;
     return (size_t)MAX(size, 0);
 }
 
