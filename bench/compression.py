@@ -33,6 +33,7 @@ CONNECTIONS = 50
 PIPELINE = 16
 TURNS = 12  # pipelines of each connection in one round
 ROUNDS = 40
+CORES = sorted(os.sched_getaffinity(0))
 OK = b"+OK\r\n"
 
 rng = random.Random(1)
@@ -58,7 +59,10 @@ def document() -> bytes:
 def start(program: str, work: str, name: str, method: str | None) -> Node:
     setting = ["--storage-compression", method] if method else []
     node = Node(program, work, name, ["--cluster", "bench", "--slots", "0-16383", *setting], node_timeout="15s")
+    # A node that shares the sender's core reads larger batches, and then seems a third faster.
+    os.sched_setaffinity(0, CORES[-1:])
     node.start()
+    os.sched_setaffinity(0, CORES[:1])
     if not wait_for(lambda: Connection(node.port).ask("SET", "probe", "1") == b"OK", 60):
         sys.exit(f"{program} does not serve with storage-compression {method}")
     return node
