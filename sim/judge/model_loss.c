@@ -234,7 +234,7 @@ risk_unreplicated_writes(const ModelHost *host)
 }
 
 static void
-risk_last_writes(ModelHost *host)
+risk_last_writes(ModelHost *host, ModelRisk risk)
 {
     const GPtrArray *writes = host->model->writes;
 
@@ -244,7 +244,7 @@ risk_last_writes(ModelHost *host)
 
         if (write->shard == host->shard && write->host != host->host->index && !write->merges &&
             write->at_ns >= host->joined_ns && write->number > progress_of(host, write->host)) {
-            write->risk = MAX(write->risk, MODEL_IF_LISTED);
+            write->risk = MAX(write->risk, risk);
         }
     }
 }
@@ -286,6 +286,20 @@ note_rebuild(ModelHost *host)
     host->rebuilds = view.rebuilds;
 }
 
+/* A successor that completes the change to lww may lack the last async writes. They merge when
+ * the old primary returns, so no ledger lists them. */
+static void
+note_kind(ModelHost *host, const OrrNodeView *view, const ModelShard *shard)
+{
+    bool ran_lww = host->runs_lww;
+
+    host->runs_lww = orr_node_lww(host->host->node) != NULL;
+    if (host->runs_lww && !ran_lww && view->role == ORR_ROLE_PRIMARY &&
+        shard->leader != host->host->index) {
+        risk_last_writes(host, MODEL_AT_RISK);
+    }
+}
+
 bool
 sim_model_look(ModelHost *host)
 {
@@ -313,7 +327,8 @@ sim_model_look(ModelHost *host)
     host->is_blank &= !host->has_copy;
     host->takes_writes = view.serving || view.merging;
     shard = sim_model_shard(host->model, number);
-    if (orr_node_lww(host->host->node) != NULL) {
+    note_kind(host, &view, shard);
+    if (host->runs_lww) {
         note_rebuild(host);
         host->is_forced = false;
         return view.serving;
@@ -329,7 +344,7 @@ sim_model_look(ModelHost *host)
             risk_unreplicated_writes(host);
         }
         risk_moved_writes(host, &view.shard);
-        risk_last_writes(host);
+        risk_last_writes(host, MODEL_IF_LISTED);
         shard->leader = host->host->index;
         shard->term = host->term;
         host->has_copy = true;
@@ -337,7 +352,9 @@ sim_model_look(ModelHost *host)
     } else if (view.role == ORR_ROLE_PRIMARY && shard->leader != SIM_NONE &&
                view.shard_epoch > host->model->world->hosts[shard->leader].view.shard_epoch &&
                shard->leader != host->host->index) {
-        risk_last_writes(host); /* A new primary replaces the others' data before it serves. */
+        risk_last_writes(
+            host,
+            MODEL_IF_LISTED); /* A new primary replaces the others' data before it serves. */
     }
     return view.serving;
 }

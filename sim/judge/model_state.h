@@ -207,6 +207,7 @@ typedef struct ModelHost {
     bool has_copy;     /* it has had all data of its shard at some time since */
     bool is_forgotten;
     bool is_blank;     /* it has started without any file, and has had no copy since */
+    bool runs_lww;     /* at the last look */
     bool takes_writes; /* as of the last look */
     bool is_forced;    /* an operator has told it to take over whatever it lacks */
     bool was_harmed;   /* its disk has lost synced data, and it has not been stepped since */
