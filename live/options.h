@@ -15,13 +15,14 @@
 #define LIVE_OPTIONS_H
 
 #include <orrery/settings.h>
+#include <orrery/slots.h>
 #include <problems.h>
 #include <stdio.h>
 
 #include "log.h"
 
 #define LIVE_SEEDS_MAX 64u
-#define LIVE_SLOT_RANGES_MAX 1024u
+#define LIVE_SLOT_RANGES_MAX ORR_SLOT_COUNT
 
 /* Clients by what they do, each with a bound for replies that they do not take. */
 typedef enum LiveClientClass {
