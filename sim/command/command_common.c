@@ -175,6 +175,16 @@ duration_text(int64_t value)
                            unit == ORR_NS_PER_S ? "s" : "ms");
 }
 
+int
+sim_exit_after_output(const char *command, int exit_code)
+{
+    if (fflush(stdout) != 0 || ferror(stdout) != 0) {
+        fprintf(stderr, "orrery %s: cannot write standard output\n", command);
+        return SIM_EXIT_IO;
+    }
+    return exit_code;
+}
+
 char *
 sim_value_text(SimUnit unit, int64_t value)
 {

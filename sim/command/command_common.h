@@ -23,6 +23,8 @@ char *sim_file_command(const char *command, const char *path, const SimOverrides
 bool sim_fits_memory(const SimScenario *scenario, unsigned *jobs);
 /* The worse of two exit codes: usage and I/O over unsafe over late over undecided over held. */
 int sim_exit_worse(int a, int b);
+/* Returns `exit_code` if all standard output was written; else SIM_EXIT_IO, after a message. */
+int sim_exit_after_output(const char *command, int exit_code);
 /* A measured value as a person reads it: "6.512s", "99.97%", "12"; owned by the caller. */
 char *sim_value_text(SimUnit unit, int64_t value);
 /* Appends a word so that a shell reads it as one word. */

@@ -252,5 +252,5 @@ sim_command_compare(int count, char **words)
         worst = sim_exit_worse(worst, compare_file(*path, options, &overrides, page));
     }
     worst = sim_seeds_page_finish(page, &files, worst);
-    return fflush(stdout) != 0 || ferror(stdout) != 0 ? SIM_EXIT_IO : worst;
+    return sim_exit_after_output("compare", worst);
 }

@@ -191,8 +191,5 @@ sim_command_run(int count, char **words)
         fputs("orrery run: interrupted; the servers are stopped, and nothing is judged\n",
               stderr);
     }
-    if (fflush(stdout) != 0 || ferror(stdout) != 0) {
-        return SIM_EXIT_IO;
-    }
-    return worst;
+    return sim_exit_after_output("run", worst);
 }

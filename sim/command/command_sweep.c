@@ -431,7 +431,7 @@ sweep_files(const SimOptions *options, const SimParts *merged)
         show.file++;
     }
     worst = sim_seeds_page_finish(show.page, &files, sim_part_finish(show.part, worst));
-    return fflush(stdout) != 0 || ferror(stdout) != 0 ? SIM_EXIT_IO : worst;
+    return sim_exit_after_output("sweep", worst);
 }
 
 int

@@ -587,11 +587,7 @@ hunt_as_told(const SimOptions *options, const SimParts *merged)
     }
     sim_causes_clear(&self.causes);
     sim_draft_free(self.file);
-    if (fflush(stdout) != 0 || ferror(stdout) != 0) {
-        fputs("orrery hunt: cannot write standard output\n", stderr);
-        return SIM_EXIT_IO;
-    }
-    return exit_code;
+    return sim_exit_after_output("hunt", exit_code);
 }
 
 int
