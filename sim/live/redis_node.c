@@ -92,15 +92,21 @@ sim_redis_replace_ids(const SimWorld *world, GByteArray *request)
 
 /* ---- files and arguments */
 
-/* The node begins alone, with the roster's id and its slots. Its epoch is distinct from all
- * others, as after `redis-cli --cluster create`. */
+/* The node begins alone, as a primary with the roster's id and its slots. Its epoch is distinct
+ * from all others, so no collision raises it, and the owners of slots have the highest.
+ *
+ * A replica's last message as a primary can arrive after its first as a replica. If the former
+ * had a higher epoch than its primary, Valkey would take the node for a primary for good. */
 static void
 write_first_state(SimHost *host)
 {
     g_autofree char *path =
         g_build_filename(sim_live_process(host)->directory, "nodes.conf", NULL);
     g_autoptr(GString) text = g_string_new(NULL);
-    unsigned epoch = host->config.slot_range_count > 0 ? host->spec->shard + 1 : 0;
+    const SimScenario *scenario = host->world->scenario;
+    unsigned epoch = host->config.slot_range_count > 0
+                         ? scenario->node_count + host->spec->shard + 1
+                         : host->index + 1;
     char id[ORR_ID_HEX_SIZE + 1];
 
     orr_id_format(&host->config.id, id);
@@ -112,7 +118,7 @@ write_first_state(SimHost *host)
                                host->config.slots[i].last);
     }
     g_string_append_printf(text, "\nvars currentEpoch %u lastVoteEpoch 0\n",
-                           host->world->scenario->shard_count);
+                           scenario->node_count + scenario->shard_count);
     (void)g_file_set_contents_full(path, text->str, (gssize)text->len, G_FILE_SET_CONTENTS_NONE,
                                    0644, NULL);
 }
