@@ -272,6 +272,7 @@ _.yaml_ appended, comes first.
 	With --live: run this shell command from the start of the timeline, and expect exit code 0. ORRERY_NODES has the addresses
 	of the nodes, ORRERY_HOST and ORRERY_PORT that of the first, ORRERY_NODE_NAME that of each, ORRERY_SECONDS the length of
 	the run, and ORRERY_SERVER the server. Its output goes to standard error. It gets SIGTERM 3 s after the end of the run.
+	On Valkey and Redis it has the cuts and delays of the scenario's first client.
 
 *--skip*
 	With --live: leave out lines and settings that the processes cannot carry out, such as faults of clocks and disks. Without

@@ -4,8 +4,9 @@
  *
  * A node announces the relay's address and connects from an address of its own, so the relay
  * knows both ends of every connection: the cluster bus, replication, and the clients of the
- * scenario. Other clients are outside of the network: only a host without power is silent to
- * them.
+ * scenario. Other clients, such as the user's program, share the place of the scenario's first
+ * client. If it has none, they are outside of the network: only a host without power is silent
+ * to them.
  *
  * A cut keeps the bytes of its direction back, as TCP does. They arrive when the cut ends. A
  * connection that begins during a cut of either direction reaches the node only if its client
@@ -21,6 +22,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
+#include "client.h"
 #include "live_state.h"
 
 #define NET_BYTE 79u /* the second byte of the endpoints' addresses */
@@ -99,10 +101,11 @@ endpoint_of(const SimWorld *world, const struct sockaddr_in *name)
     uint32_t ip = ntohl(name->sin_addr.s_addr);
     SimEndpoint endpoint = (ip & UINT16_MAX) - 1;
 
-    return (ip >> 16 & UINT8_MAX) == NET_BYTE &&
-                   endpoint < sim_network_endpoint_count(world->network)
-               ? endpoint
-               : OUTSIDE;
+    if ((ip >> 16 & UINT8_MAX) == NET_BYTE &&
+        endpoint < sim_network_endpoint_count(world->network)) {
+        return endpoint;
+    }
+    return sim_clients_count(world) > 0 ? sim_clients_endpoint_of(world, 0) : OUTSIDE;
 }
 
 static void

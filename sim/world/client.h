@@ -49,6 +49,7 @@ void sim_clients_add_places(const SimWorld *world, uint32_t host, uint32_t site,
 void sim_clients_add_fleet(const SimWorld *world, uint32_t fleet, SimSet *set);
 /* True when a client of history sits at one of the endpoints of the set. */
 bool sim_clients_sits_in(const SimWorld *world, uint32_t client, const SimSet *set);
+SimEndpoint sim_clients_endpoint_of(const SimWorld *world, uint32_t client);
 uint32_t sim_clients_fleet_of(const SimWorld *world, uint32_t client);
 /* Operations that it can wait for at once: 1 in an open loop. */
 uint32_t sim_clients_workers_of(const SimWorld *world, uint32_t client);

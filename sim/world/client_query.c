@@ -22,6 +22,12 @@ sim_clients_add_places(const SimWorld *world, uint32_t host, uint32_t site, SimS
     }
 }
 
+SimEndpoint
+sim_clients_endpoint_of(const SimWorld *world, uint32_t client)
+{
+    return world->clients->places[world->clients->clients[client].place].endpoint;
+}
+
 void
 sim_clients_add_fleet(const SimWorld *world, uint32_t fleet, SimSet *set)
 {
@@ -29,17 +35,15 @@ sim_clients_add_fleet(const SimWorld *world, uint32_t fleet, SimSet *set)
     const SimFleetState *state = &self->fleets[fleet];
 
     for (uint32_t i = 0; i < state->spec->clients; i++) {
-        sim_set_add(set, self->places[self->clients[state->first_client + i].place].endpoint);
+        sim_set_add(set, sim_clients_endpoint_of(world, state->first_client + i));
     }
 }
 
 bool
 sim_clients_sits_in(const SimWorld *world, uint32_t client, const SimSet *set)
 {
-    const SimClients *self = world->clients;
-
-    return client < self->client_count &&
-           sim_set_has(set, self->places[self->clients[client].place].endpoint);
+    return client < world->clients->client_count &&
+           sim_set_has(set, sim_clients_endpoint_of(world, client));
 }
 
 uint32_t

@@ -7,6 +7,7 @@ import concurrent.futures
 import json
 import os
 import pathlib
+import select
 import signal
 import socket
 import subprocess
@@ -88,6 +89,22 @@ def test_links(kind: str) -> None:
     assert verdict["exit_code"] == 1, verdict
 
 
+def client_behind_cut() -> None:
+    """The user's program in redis-program.yaml."""
+    behind_cut = ask("n2", ("PING",))
+    nodes = read_until(ask("n1", ("CLUSTER", "NODES"), ("PING",)), b"+PONG").decode()
+    assert not select.select([behind_cut], [], [], 0.5)[0], "the program has reached a node across the cut"
+    lines = [line.split() for line in nodes.splitlines() if "connected" in line]
+    assert min(int(words[6]) for words in lines if "master" in words[2]) > len(lines), nodes
+
+
+def test_program_is_cut(kind: str) -> None:
+    """A program has the cuts of the first client. The primaries begin with epochs that no replica has had."""
+    done = run(peers.find(kind), "--json", "--with", f"'{sys.executable}' '{__file__}' --client-behind-cut",
+               HERE / "live/redis-program.yaml")
+    assert expect_verdicts(done, {})["exit_code"] == 0, done.stdout
+
+
 def test_members(kind: str) -> None:
     """Nodes return after a stop, a power cut and the loss of their disk, and a spare joins."""
     expect_verdicts(run(peers.find(kind), "--json", HERE / "live/redis-members.yaml"), {})
@@ -157,7 +174,7 @@ def main() -> None:
         sys.exit(77)
     cases = [(test_loss, kind) for kind in kinds]
     cases += [(test, kinds[number % len(kinds)]) for number, test in enumerate([test_programs, test_members, test_links])]
-    cases += [(test_refusals, kinds[0]), (test_nothing_is_left, kinds[0], signal.SIGINT),
+    cases += [(test_refusals, kinds[0]), (test_program_is_cut, kinds[0]), (test_nothing_is_left, kinds[0], signal.SIGINT),
               (test_nothing_is_left, kinds[-1], signal.SIGKILL)]
     with concurrent.futures.ThreadPoolExecutor(6) as pool:
         errors = [future.exception() for future in [pool.submit(*case) for case in cases]]
@@ -167,4 +184,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    client_of_links() if sys.argv[1] == "--client" else main()
+    {"--client": client_of_links, "--client-behind-cut": client_behind_cut}.get(sys.argv[1], main)()
