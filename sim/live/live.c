@@ -14,6 +14,7 @@
 #define EVENTS_MAX 64
 #define LOOK_EVERY 64u /* events of the world between two looks at sockets */
 #define WAIT_MAX_NS (50 * ORR_NS_PER_MS)
+#define SLOW_START_NS (60 * ORR_NS_PER_S)
 
 static volatile sig_atomic_t interrupted;
 
@@ -127,6 +128,11 @@ sim_live_step(SimWorld *world)
     world->now_ns = now;
     if (world->begun) {
         live->behind_ns = MAX(live->behind_ns, now - MAX(due, world->origin_ns));
+    } else if (now > SLOW_START_NS && !live->told_slow_start) {
+        live->told_slow_start = true;
+        fprintf(stderr, "orrery: after a minute, %s; -o DIR keeps the nodes' logs\n",
+                world->formed ? "the nodes still load or copy their data"
+                              : "the nodes have not formed a cluster yet");
     }
     if (due > now || ++live->turn % LOOK_EVERY == 0) {
         OrrTime next = MIN(due, sim_live_ask_next_ns(world));

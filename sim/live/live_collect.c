@@ -158,9 +158,7 @@ void
 sim_live_collect(SimWorld *world)
 {
     sim_live_wait(world->live, QUIET_NS);
-    if (world->live->redis != NULL || world->movers->len > 0) {
-        sim_live_refresh_views(world); /* a slot may have moved since the last ones */
-    }
+    sim_live_refresh_views(world); /* Offsets and slots have moved since the last ones. */
     if (world->live->redis == NULL) {
         sim_live_compare_nodes(world);
     } else {
@@ -194,6 +192,17 @@ sim_live_final(const SimWorld *world, uint32_t host, uint32_t key)
     return final;
 }
 
+/* The nodes are read one after the other, so a key may have expired between two of them. The
+ * history has the time that the client computed, and the server's is a little different. */
+static bool
+may_have_expired(const SimWorld *world, uint32_t key)
+{
+    OrrTime expires_ns = sim_history_expiry(world->history, key);
+
+    return expires_ns == ORR_NEVER ||
+           (expires_ns != 0 && expires_ns <= sim_live_now(world) + ORR_NS_PER_S);
+}
+
 /* Until the end has been read, equal offsets of one history are all that can be known. */
 bool
 sim_live_same_data(const SimHost *host, const SimHost *other)
@@ -205,7 +214,8 @@ sim_live_same_data(const SimHost *host, const SimHost *other)
          key++) {
         if (is_wanted(host, key) && one[key] != two[key] &&
             !sim_live_process(host)->redirected[key] &&
-            !sim_live_process(other)->redirected[key]) {
+            !sim_live_process(other)->redirected[key] &&
+            !(MIN(one[key], two[key]) == ABSENT && may_have_expired(host->world, key))) {
             return false;
         }
     }

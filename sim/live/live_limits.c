@@ -64,8 +64,10 @@ migrates_slots(const SimScenario *scenario)
 const char *
 sim_live_unseen(const SimWorld *world, const SimSentence *check, bool at_end)
 {
-    /* with lww a read may be old, so only the members' versions tell that a key has returned */
-    bool needs_versions = check->kind == SIM_CHECK_NO_DELETED_KEY_RETURNS &&
+    /* With lww a read may be old, and each member has an offset of its own. So only their
+     * versions tell that a key has returned, or that they have converged. */
+    bool needs_versions = (check->kind == SIM_CHECK_NO_DELETED_KEY_RETURNS ||
+                           check->kind == SIM_CHECK_REPLICAS_CONVERGE) &&
                           orr_replication_kind(&world->scenario->settings)->merges;
     const char *why = unseen_kind(needs_versions ? SIM_CHECK_LAST_WRITE_WINS : check->kind);
 

@@ -71,6 +71,7 @@ struct SimLive {
     unsigned refusals;    /* lines of the file that keep the run from starting */
     GString *left;        /* a line for each that was left out */
     OrrTime behind_ns;
+    bool told_slow_start;
     char *directory;
     bool keep;
     bool *left_out; /* by line of the timeline */
@@ -186,6 +187,9 @@ void sim_live_ask(SimHost *host);
 void sim_live_ask_due(SimWorld *world);
 OrrTime sim_live_ask_next_ns(const SimWorld *world);
 void sim_live_drop_ask(SimHost *host);
+/* A replica that was asked later than its primary seems to be ahead of it. This raises the
+ * primary's offset to that of a replica that follows its stream. */
+void sim_live_align_offsets(SimWorld *world);
 
 /* live_socket.c */
 /* A new connection to a node's port, under way; -1: none. `from` may be NULL. */

@@ -6,12 +6,15 @@
 #include <tree.h>
 #include <unistd.h>
 
+#include "data/replication_kind.h"
 #include "judge.h"
 #include "redis.h"
 
 #define ASK_EVERY_NS (100 * ORR_NS_PER_MS)
 #define ASK_TIMEOUT_NS (2 * ORR_NS_PER_S)
 #define ANSWER_MAX (4u << 20)
+#define REST_PER_BYTE_NS                                                                       \
+    INT64_C(400) /* A node with a map in many pieces is asked less often. */
 
 /* ---- members of JSON objects; a missing one counts as empty, 0 or false */
 
@@ -150,50 +153,61 @@ read_member(SimShadow *shadow, const ConfigNode *object)
     g_array_append_val(shadow->members, member);
 }
 
-static void
-read_claim(SimShadow *shadow, const ConfigNode *object)
+/* The number after the next colon, behind which *text then points. */
+static uint64_t
+next_number(const char **text)
 {
-    OrrSlotsRecord claim = {.shard = id_at(object, "shard"),
-                            .version = number_at(object, "version")};
+    const char *colon = strchr(*text, ':');
 
-    claim.range.first = (uint16_t)MIN(number_at(object, "first"), ORR_SLOT_COUNT - 1);
-    claim.range.last = (uint16_t)MIN(number_at(object, "last"), ORR_SLOT_COUNT - 1);
-    if (claim.range.first <= claim.range.last) {
-        (void)orr_slotmap_overwrite(shadow->slots, &claim);
-    }
+    *text = colon != NULL ? colon + 1 : "";
+    return g_ascii_strtoull(*text, NULL, 10);
 }
 
+/* A map can have 16,384 claims, which the general parser would read for a tenth of a second.
+ * Each is {"shard": "ID", "first": N, "last": N, "version": N}. */
 static void
-read_lists(SimShadow *shadow, const ConfigNode *members, const ConfigNode *slots)
+read_claims(SimShadow *shadow, const char *text)
 {
-    OrrSlotsRecord nobody = {ORR_ID_NONE, 0, {0, ORR_SLOT_COUNT - 1}};
+    static const char start[] = "{\"shard\": \"";
 
-    g_array_set_size(shadow->members, 0);
-    for (size_t i = 0; i < members->child_count; i++) {
-        read_member(shadow, members->children[i]);
-    }
-    (void)orr_slotmap_overwrite(shadow->slots, &nobody);
-    for (size_t i = 0; i < slots->child_count; i++) {
-        read_claim(shadow, slots->children[i]);
+    orr_slotmap_free(shadow->slots);
+    shadow->slots = orr_slotmap_new();
+    while ((text = strchr(text + 1, '{')) != NULL && strncmp(text, start, strlen(start)) == 0) {
+        const char *id = text + strlen(start);
+        const char *rest = id;
+        OrrSlotsRecord claim = {0};
+        uint64_t first = next_number(&rest);
+        uint64_t last = next_number(&rest);
+
+        claim.version = next_number(&rest);
+        claim.range = (OrrSlotRange){(uint16_t)first, (uint16_t)last};
+        if (orr_id_parse(orr_bytes(id, strcspn(id, "\"")), &claim.shard) != ORR_OK) {
+            claim.shard = ORR_ID_NONE;
+        }
+        if (first <= last && last < ORR_SLOT_COUNT) {
+            (void)orr_slotmap_overwrite(shadow->slots, &claim);
+        }
     }
 }
 
 static bool
-read_parts(SimHost *host, const ConfigNode *page, bool with_lists)
+read_parts(SimHost *host, const ConfigNode *page, bool with_members)
 {
     const ConfigNode *node = config_node_find(page, "node");
     const ConfigNode *cluster = config_node_find(page, "cluster");
     const ConfigNode *members = config_node_find(page, "members");
-    const ConfigNode *slots = config_node_find(page, "slots");
 
-    if (node == NULL || cluster == NULL || (with_lists && (members == NULL || slots == NULL))) {
+    if (node == NULL || cluster == NULL || (with_members && members == NULL)) {
         return false;
     }
     read_node(host, node);
     read_cluster(host, cluster);
     read_raft(&host->view, config_node_find(page, "raft"));
-    if (with_lists) {
-        read_lists(host->shadow, members, slots);
+    if (with_members) {
+        g_array_set_size(host->shadow->members, 0);
+        for (size_t i = 0; i < members->child_count; i++) {
+            read_member(host->shadow, members->children[i]);
+        }
     }
     host->shadow->seen = true;
     return true;
@@ -201,12 +215,12 @@ read_parts(SimHost *host, const ConfigNode *page, bool with_lists)
 
 /* JSON is a subset of YAML, so the reader of configuration files reads the body. */
 static bool
-read_json(SimHost *host, const char *text, bool with_lists)
+read_json(SimHost *host, const char *text, bool with_members)
 {
     ConfigProblems *problems = config_problems_new();
     const ConfigSource *source = config_problems_source(problems, "page", text, strlen(text));
     ConfigTree *tree = config_tree_parse(source, problems);
-    bool fine = tree != NULL && read_parts(host, config_tree_root(tree), with_lists);
+    bool fine = tree != NULL && read_parts(host, config_tree_root(tree), with_members);
 
     if (tree != NULL) {
         config_tree_free(tree);
@@ -223,17 +237,54 @@ read_page(SimHost *host, char *answer)
     SimProcessState *process = sim_live_process(host);
     char *body = strstr(answer, "\r\n\r\n");
     char *lists = body != NULL ? strstr(body, ",\n \"members\": [") : NULL;
+    char *slots = lists != NULL ? strstr(lists, ",\n \"slots\": [") : NULL;
+    g_autofree char *copy = NULL;
 
-    if (lists != NULL && host->shadow->seen && g_strcmp0(lists, process->lists) == 0) {
+    if (slots == NULL) {
+        return false;
+    }
+    if (host->shadow->seen && g_strcmp0(lists, process->lists) == 0) {
         memcpy(lists, "}", sizeof "}");
         return read_json(host, body, false);
     }
-    if (body == NULL || !read_json(host, body, true)) {
+    copy = g_strdup(lists);
+    memcpy(slots, "}", sizeof "}");
+    if (!read_json(host, body, true)) {
         return false;
     }
+    read_claims(host->shadow, copy + (slots - lists));
     g_free(process->lists);
-    process->lists = g_strdup(lists);
+    process->lists = g_steal_pointer(&copy);
     return true;
+}
+
+/* ---- views of different moments */
+
+static bool
+follows_stream(const SimHost *replica, const SimHost *primary)
+{
+    if (!sim_host_runs(replica) || !replica->view.link_up ||
+        orr_replication_kind(&replica->config.settings)->merges) {
+        return false;
+    }
+    return replica->world->live->redis != NULL
+               ? strcmp(sim_redis_node(replica)->history, sim_redis_node(primary)->history) == 0
+               : replica->view.shard_epoch == primary->view.shard_epoch;
+}
+
+void
+sim_live_align_offsets(SimWorld *world)
+{
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        const SimHost *replica = &world->hosts[i];
+        uint32_t index =
+            sim_roster_index(world->names, SIM_ROSTER_NODE, &replica->view.primary);
+        SimHost *primary = index != SIM_ROSTER_NONE ? &world->hosts[index] : NULL;
+
+        if (primary != NULL && follows_stream(replica, primary)) {
+            primary->view.offset = MAX(primary->view.offset, replica->view.offset);
+        }
+    }
 }
 
 /* ---- asking */
@@ -279,11 +330,12 @@ finish(SimAsk *ask)
     g_byte_array_append(ask->answer, &end, 1);
     end_ask(ask);
     process->ask_again = false;
-    process->ask_at = next_ask_ns(host);
+    process->ask_at = next_ask_ns(host) + ask->answer->len * REST_PER_BYTE_NS;
     if (host->shadow != NULL && world->live->redis != NULL) {
         sim_redis_read_view(host, orr_bytes(ask->answer->data, ask->answer->len - 1),
                             ask->begun_ns);
     } else if (host->shadow != NULL && read_page(host, (char *)ask->answer->data)) {
+        sim_live_align_offsets(world);
         sim_judge_on_change(world, host);
         sim_judge_on_keys(world, host);
     }

@@ -270,23 +270,6 @@ read_numbers(SimHost *host, const SimAnswer *cluster, const SimAnswer *info)
     g_strlcpy(node->history, history != NULL ? history : "", sizeof node->history);
 }
 
-/* A replica that was asked later than its primary seems to be ahead of it. */
-static void
-align_offsets(SimWorld *world)
-{
-    for (uint32_t i = 0; i < world->host_count; i++) {
-        const SimHost *replica = &world->hosts[i];
-        uint32_t index =
-            sim_roster_index(world->names, SIM_ROSTER_NODE, &replica->view.primary);
-        SimHost *primary = index != SIM_ROSTER_NONE ? &world->hosts[index] : NULL;
-
-        if (sim_host_runs(replica) && replica->view.link_up && primary != NULL &&
-            strcmp(sim_redis_node(replica)->history, sim_redis_node(primary)->history) == 0) {
-            primary->view.offset = MAX(primary->view.offset, replica->view.offset);
-        }
-    }
-}
-
 /* ---- two nodes that serve one slot */
 
 /* The source of a slot that moves sends clients on to its target, so it does not count. */
@@ -479,7 +462,7 @@ take_view(SimHost *host, SimAnswer *const *answers, const GPtrArray *lines)
     read_members(host, lines);
     changed = read_slots(host, myself, lines);
     read_numbers(host, answers[ANSWER_CLUSTER], answers[ANSWER_INFO]);
-    align_offsets(host->world);
+    sim_live_align_offsets(host->world);
     if (host->shadow->seen) {
         tell_members(host, members);
         tell_role(host, &before);

@@ -46,6 +46,7 @@ else
     begin deletes-forgotten --plant deletes-forgotten "$here/live/cut.yaml"
     begin ledger-silent --plant ledger-silent "$here/live/cut.yaml"
 fi
+begin busy "$here/live/busy.yaml"
 begin refused "$here/live/clock.yaml"
 begin many "$here/../../scenarios/scale/1000-nodes.yaml"
 printf '#!/bin/sh\necho "orreryd: no luck" >&2\nexit 9\n' >"$work/dies"
@@ -59,6 +60,7 @@ expect loss 1 '✗ acknowledged writes lost = 0  \[[1-9]'
 expect members 0 'all held'
 expect cut 0 'all held'
 expect links 0 'all held'
+expect busy 0 '✓ replicas converge'
 if [ -e "$work/no-fencing.code" ]; then
     expect no-fencing 1 '✗ at most one node serves writes of a slot'
     expect no-fencing 1 '✗ n1 acknowledges no write between'
