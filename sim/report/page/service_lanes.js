@@ -149,10 +149,14 @@ function slotLanes(run) {
  * @returns {Lane[]}
  */
 export function serviceLanes(run, showsAll) {
+    // The time in which the cluster forms says nothing about the shards that a fault has hit.
+    const firstFault = run.data.faults.items[0]?.from ?? 0;
     const weight = (/** @type {number} */ shard) =>
         run.services[shard].reduce(
             (sum, { kind, from, to }) =>
-                sum + (kind === "conflict" ? 1e4 : ["nobody", "struck"].includes(kind) ? 1 : 0) * (to - from),
+                sum +
+                (kind === "conflict" ? 1e4 : ["nobody", "struck"].includes(kind) && to > firstFault ? 1 : 0) *
+                    (to - from),
             0,
         );
     const all = [...run.services.keys()].filter((shard) => run.services[shard].length > 0);

@@ -197,8 +197,7 @@ export function summaryOf(run) {
     const top = masthead({
         name: data.variant ? `${data.name}: ${data.variant}` : data.name,
         facts: [
-            data.live ? `real ${data.server}` : "",
-            data.setup.split("\n")[0],
+            `${data.live ? "real " : ""}${data.setup.split("\n")[0]}`,
             plural(data.nodes.length, "node"),
             `seed ${data.seed}`,
         ],
