@@ -261,7 +261,7 @@ on_run(const SimSweepSeed *run, void *context)
 static void
 print_causes(const Hunt *self)
 {
-    for (guint i = 0; i < cause_count(self); i++) {
+    for (guint i = 0; self->causes.list != NULL && i < self->causes.list->len; i++) {
         const SimCause *cause = self->causes.list->pdata[i];
 
         printf("%s%6" G_GUINT64_FORMAT " %-7s %s, seeds",
