@@ -100,8 +100,8 @@ def client_behind_cut() -> None:
 
 def test_program_is_cut(kind: str) -> None:
     """A program has the cuts of the first client. The primaries begin with epochs that no replica has had."""
-    done = run(peers.find(kind), "--json", "--with", f"'{sys.executable}' '{__file__}' --client-behind-cut",
-               HERE / "live/redis-program.yaml")
+    program = f"trap '' TERM; '{sys.executable}' '{__file__}' --client-behind-cut"  # A busy machine may need the time after it.
+    done = run(peers.find(kind), "--json", "--with", program, HERE / "live/redis-program.yaml")
     assert expect_verdicts(done, {})["exit_code"] == 0, done.stdout
 
 

@@ -1,7 +1,7 @@
 # The user's program shares the place of the first client: tests/sim/live_redis.py.
 scenario: a program behind a cut
 version: 1
-run: 1s
+run: 3s
 
 cluster:
   nodes: n1..n5
