@@ -70,18 +70,33 @@ orr_crc32c_sse42(uint32_t crc, const uint8_t *at, size_t size)
 {
     uint64_t sum = (uint32_t)~crc;
 
-    for (; size >= 8; size -= 8, at += 8) {
+    for (; size >= 32; size -= 32, at += 32) {
         sum = _mm_crc32_u64(sum, word_at(at, 0));
+        sum = _mm_crc32_u64(sum, word_at(at, 1));
+        sum = _mm_crc32_u64(sum, word_at(at, 2));
+        sum = _mm_crc32_u64(sum, word_at(at, 3));
     }
-    if (size >= sizeof(uint32_t)) {
+    if ((size & 16) != 0) {
+        sum = _mm_crc32_u64(sum, word_at(at, 0));
+        sum = _mm_crc32_u64(sum, word_at(at, 1));
+        at += 16;
+    }
+    if ((size & 8) != 0) {
+        sum = _mm_crc32_u64(sum, word_at(at, 0));
+        at += 8;
+    }
+    if ((size & 4) != 0) {
         uint32_t half;
 
         memcpy(&half, at, sizeof half);
         sum = _mm_crc32_u32((uint32_t)sum, half);
-        size -= sizeof half;
         at += sizeof half;
     }
-    for (; size > 0; size--, at++) {
+    if ((size & 2) != 0) {
+        sum = _mm_crc32_u16((uint32_t)sum, (uint16_t)(at[0] | at[1] << 8));
+        at += 2;
+    }
+    if ((size & 1) != 0) {
         sum = _mm_crc32_u8((uint32_t)sum, *at);
     }
     return ~(uint32_t)sum;
@@ -144,17 +159,44 @@ orr_crc32c_pclmul(uint32_t crc, const uint8_t *at, size_t size)
     }
     return orr_crc32c_sse42(~(uint32_t)sum, at, size);
 }
+
+#define LINE ((size_t)64) /* bytes in a register of AVX-512 */
+
+/* Moves a line of 64 bytes over the next line and adds that, until one line is left. It has the
+ * checksum of all of them.
+ *
+ * Source: Gopal et al., "Fast CRC Computation for Generic Polynomials Using PCLMULQDQ
+ * Instruction", Intel 2009. */
+__attribute__((target("sse4.2,avx512f,vpclmulqdq"))) static uint32_t
+fold_lines(uint32_t crc, const uint8_t *at, size_t size)
+{
+    __m512i factors = _mm512_broadcast_i32x4((__m128i){MOVES[8], MOVES[7]});
+    __m512i sum = _mm512_loadu_si512(at) ^ (__m512i) { (uint32_t) ~crc };
+    uint8_t line[LINE];
+
+    for (; size >= 2 * LINE; size -= LINE, at += LINE) {
+        sum = _mm512_clmulepi64_epi128(sum, factors, 0x00) ^
+              _mm512_clmulepi64_epi128(sum, factors, 0x11) ^ _mm512_loadu_si512(at + LINE);
+    }
+    _mm512_storeu_si512(line, sum);
+    return orr_crc32c_sse42(orr_crc32c_sse42(UINT32_MAX, line, LINE), at + LINE, size - LINE);
+}
+
+/* The processor overlaps the plain loop over fewer bytes with the caller's work. */
+#define PARALLEL_MIN (4 * LINE)
 #endif
 
 uint32_t
 orr_crc32c(uint32_t crc, OrrBytes bytes)
 {
 #if CRC32C_HAS_SSE42
-    if (__builtin_cpu_supports("pclmul") && __builtin_cpu_supports("sse4.2")) {
-        return orr_crc32c_pclmul(crc, bytes.data, bytes.size);
-    }
     if (__builtin_cpu_supports("sse4.2")) {
-        return orr_crc32c_sse42(crc, bytes.data, bytes.size);
+        if (bytes.size < PARALLEL_MIN || !__builtin_cpu_supports("pclmul")) {
+            return orr_crc32c_sse42(crc, bytes.data, bytes.size);
+        }
+        return __builtin_cpu_supports("avx512f") && __builtin_cpu_supports("vpclmulqdq")
+                   ? fold_lines(crc, bytes.data, bytes.size)
+                   : orr_crc32c_pclmul(crc, bytes.data, bytes.size);
     }
 #endif
     return orr_crc32c_bytewise(crc, bytes.data, bytes.size);

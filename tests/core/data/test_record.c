@@ -52,6 +52,9 @@ test_checksum_is_castagnoli(void)
         if (__builtin_cpu_supports("sse4.2")) { /* for processors that have no more */
             T_EQ(orr_crc32c_sse42(0, mixed, size), whole);
         }
+        if (__builtin_cpu_supports("sse4.2") && __builtin_cpu_supports("pclmul")) {
+            T_EQ(orr_crc32c_pclmul(0, mixed, size), whole);
+        }
 #endif
     }
 }
