@@ -1,7 +1,7 @@
 /* apply.c - the application's side of the log: items, compaction and reads. */
 #include "raft/machine.h"
 
-static void
+G_GNUC_NO_INLINE static void
 take_snapshot(OrrRaft *self, OrrRaftItem *item)
 {
     const RaftSnapshot *snapshot = self->state.snapshot;
@@ -14,7 +14,7 @@ take_snapshot(OrrRaft *self, OrrRaftItem *item)
                           .members = &self->item_members};
 }
 
-static void
+G_GNUC_NO_INLINE static void
 take_entry(OrrRaft *self, OrrRaftItem *item)
 {
     g_assert(self->applied < self->state.commit);
@@ -37,7 +37,7 @@ take_entry(OrrRaft *self, OrrRaftItem *item)
     }
 }
 
-static void
+G_GNUC_NO_INLINE static void
 take_read(OrrRaft *self, OrrRaftItem *item)
 {
     RaftReads *reads = &self->reads;

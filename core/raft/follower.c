@@ -293,7 +293,7 @@ acknowledge(OrrRaft *self)
 }
 
 /* The follower asks for more only when it has stored the last answer. */
-static void
+G_GNUC_NO_INLINE static void
 fetch(OrrRaft *self)
 {
     const RaftIncoming *incoming = &self->incoming;

@@ -259,7 +259,7 @@ window_is_open(const OrrRaft *self, const RaftPeer *peer)
                self->config.window_size;
 }
 
-static void
+G_GNUC_NO_INLINE static void
 send_entries(OrrRaft *self, size_t place, bool tell_commit)
 {
     const RaftLog *log = &self->state.log;
@@ -280,7 +280,7 @@ send_entries(OrrRaft *self, size_t place, bool tell_commit)
 
 /* A transfer begins with an empty piece, which asks how much the member has. It keeps to its
  * snapshot while the member takes pieces, so that compactions cannot starve it. */
-static void
+G_GNUC_NO_INLINE static void
 send_snapshot(OrrRaft *self, size_t place)
 {
     RaftPeer *peer = &self->peers[place];

@@ -11,7 +11,8 @@
  *     founding.c  the first configuration
  *
  * A handler of an event mostly changes state. Each step then ends with the flush functions,
- * which derive the writes and messages that the new state calls for.
+ * which derive the writes and messages that the new state calls for. Most steps call for
+ * little, so G_GNUC_NO_INLINE keeps the rarer work out of the functions that every step passes.
  */
 #ifndef ORR_RAFT_MACHINE_H
 #define ORR_RAFT_MACHINE_H
@@ -212,6 +213,36 @@ orr_raft_log_size(const OrrRaft *self)
     return orr_raft_log_slice(&state->log, orr_raft_snapshot_index(state), state->commit).size;
 }
 
+/* The time that the last write took, or that the present one has taken, if that is longer. */
+static inline OrrTime
+orr_raft_write_time(const OrrRaft *self)
+{
+    const RaftStorage *storage = &self->storage;
+
+    return MAX(storage->took_ns, storage->writing ? self->now_ns - storage->began_ns : 0);
+}
+
+/* RAFT_BLOCKED and RAFT_SLOW for this member. */
+static inline unsigned
+orr_raft_health(const OrrRaft *self)
+{
+    bool blocked = self->storage.failed || orr_raft_log_size(self) >= self->config.log_size_max;
+    bool slow = orr_raft_write_time(self) > self->config.election_timeout_ns / 4;
+
+    return (blocked ? RAFT_BLOCKED : 0) | (slow ? RAFT_SLOW : 0);
+}
+
+/* True if the member has something to write, and no write is under way. */
+static inline bool
+orr_raft_write_is_due(const OrrRaft *self)
+{
+    const RaftStorage *storage = &self->storage;
+
+    return !storage->writing &&
+           (storage->new_file_due || storage->written.index != self->state.log.last ||
+            storage->written.promises != storage->promises);
+}
+
 /* The member at `place`, whichever disk it has. */
 static inline RaftContact
 orr_raft_contact(const OrrRaftMembers *members, size_t place)
@@ -295,12 +326,9 @@ OrrStatus orr_raft_recover(OrrRaft *self, const OrrFile *files, size_t count);
 void orr_raft_send(OrrRaft *self, RaftMessage *message, OrrLane lane);
 /* Call it before the entries after `index` are replaced. */
 void orr_raft_unstore_after(OrrRaft *self, uint64_t index);
-/* The time that the last write took, or that the present one has taken, if that is longer. */
-OrrTime orr_raft_write_time(const OrrRaft *self);
-/* RAFT_BLOCKED and RAFT_SLOW for this member. */
-unsigned orr_raft_health(const OrrRaft *self);
 void orr_raft_on_stored(OrrRaft *self, OrrStatus status);
 OrrTime orr_raft_storage_deadline(const OrrRaft *self);
+/* Call it only if a write is due. */
 void orr_raft_flush_storage(OrrRaft *self);
 
 /* founding.c */

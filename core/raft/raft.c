@@ -153,7 +153,7 @@ rng_of(const OrrRaftConfig *config, OrrNow now)
     return orr_rng_stream(config->seed, orr_bytes(name, sizeof name));
 }
 
-static OrrStatus
+G_GNUC_NO_INLINE static OrrStatus
 on_boot(OrrRaft *self, OrrNow now, const OrrEvent *event)
 {
     OrrStatus status = orr_raft_recover(self, event->boot.files, event->boot.file_count);
@@ -342,7 +342,7 @@ on_stored(OrrRaft *self, OrrNow now, const OrrEvent *event)
     return ORR_OK;
 }
 
-static OrrStatus
+G_GNUC_NO_INLINE static OrrStatus
 on_time(OrrRaft *self, OrrNow now)
 {
     self->now_ns = now.mono_ns;
@@ -406,7 +406,9 @@ flush(OrrRaft *self, bool is_time)
             orr_raft_flush_transfer(self);
         }
     }
-    orr_raft_flush_storage(self);
+    if (orr_raft_write_is_due(self)) {
+        orr_raft_flush_storage(self);
+    }
     if (self->role <= ORR_RAFT_PRE_CANDIDATE) {
         orr_raft_flush_follower(self);
     }

@@ -90,23 +90,6 @@ orr_raft_unstore_after(OrrRaft *self, uint64_t index)
     self->following.verified = MIN(self->following.verified, index);
 }
 
-OrrTime
-orr_raft_write_time(const OrrRaft *self)
-{
-    const RaftStorage *storage = &self->storage;
-
-    return MAX(storage->took_ns, storage->writing ? self->now_ns - storage->began_ns : 0);
-}
-
-unsigned
-orr_raft_health(const OrrRaft *self)
-{
-    bool blocked = self->storage.failed || orr_raft_log_size(self) >= self->config.log_size_max;
-    bool slow = orr_raft_write_time(self) > self->config.election_timeout_ns / 4;
-
-    return (blocked ? RAFT_BLOCKED : 0) | (slow ? RAFT_SLOW : 0);
-}
-
 static void
 remove_file(OrrRaft *self, uint32_t generation)
 {
@@ -258,10 +241,8 @@ orr_raft_flush_storage(OrrRaft *self)
     RaftStorage *storage = &self->storage;
     RaftMark all = {self->state.log.last, storage->promises};
 
-    if (storage->writing ||
-        (storage->failed && self->now_ns < orr_raft_storage_deadline(self)) ||
-        (!storage->new_file_due && storage->written.index == all.index &&
-         storage->written.promises == all.promises)) {
+    g_assert(!storage->writing);
+    if (storage->failed && self->now_ns < orr_raft_storage_deadline(self)) {
         return;
     }
     const RaftState *state = &self->state;
