@@ -8,7 +8,7 @@
     move        the write pause of a move of ranges, as its source reports it, and the time of one commit
     idle        bytes that an idle cluster adds to its files
 
-Each real cluster has three shards of two nodes on 127.0.0.1. The two clusters take turns, so other work on the machine
+Each real cluster has three shards of two nodes on 127.0.0.1. The two clusters run side by side, so other work on the machine
 disturbs both alike."""
 import argparse
 import glob
@@ -22,6 +22,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 from typing import Callable, Iterator
 
 sys.dont_write_bytecode = True
@@ -89,7 +90,7 @@ class Cluster:
 
 
 def report(figure: str, unit: str, values: list[list[float]]) -> None:
-    print(figure, unit, *(f"{pick(some):.4g}" if some else "" for some in values for pick in (statistics.median, max)), sep=",", flush=True)
+    print(figure, unit, *(f"{statistics.median(some):.4g},{max(some):.4g}" if some else "," for some in values), sep=",", flush=True)
 
 
 def in_turns(clusters: list[Cluster], runs: int, measure: Callable[[Cluster], float]) -> list[list[float]]:
@@ -116,7 +117,8 @@ def failover_ms(cluster: Cluster, fault: signal.Signals, with_leader: bool) -> f
     begun = time.monotonic()
     victim.process.send_signal(fault)
     while heir.ask("SET", KEYS[cluster.shard(victim)], 2) != b"OK":
-        need(lambda: since_ms(begun) < PATIENCE * 1000, "a replica takes over")
+        if since_ms(begun) > PATIENCE * 1000:
+            sys.exit("bench/coordination.py: no replica takes over")
         time.sleep(0.002)
     took = since_ms(begun)
     cluster.recover(victim, fault)
@@ -165,18 +167,22 @@ def command_us(node: Node, words: list[str], pipeline: int, count: int) -> float
 
 
 def commands(clusters: list[Cluster], args: argparse.Namespace) -> None:
-    """The primary is also the leader, which has the most to do."""
+    """The primary is also the leader, which has the most to do. Both clusters get their load at the same time, because the
+    speed of a shared processor changes from one second to the next."""
     servers = {cluster: cluster.promote(cluster.leader()) for cluster in clusters}
     keys = {cluster: f"{{{KEYS[cluster.shard(node)]}}}__rand_int__" for cluster, node in servers.items()}
     for pipeline, (name, *value) in itertools.product((1, 16), (("SET", "v" * 100), ("GET",))):
         count = args.commands * (1 if pipeline == 1 else 8)
-        report(f"{name} in pipelines of {pipeline}", "us",
-               in_turns(clusters, 2 * args.runs + 1, lambda cluster: command_us(servers[cluster], [name, keys[cluster], *value], pipeline, count)))
+        with ThreadPoolExecutor(len(clusters)) as pool:
+            pairs = [list(pool.map(lambda cluster: command_us(servers[cluster], [name, keys[cluster], *value], pipeline, count), clusters))
+                     for _ in range(2 * args.runs + 1)]
+        report(f"{name} in pipelines of {pipeline}", "us", [list(some) for some in zip(*pairs)])
+        report(f"{name} in pipelines of {pipeline}: against epoch-vote", "ratio", [[], [raft / other for other, raft in pairs]])
 
 
 def write_pause_ms(source: Node, target: Node, slot: int) -> float:
     def has_moved() -> bool:
-        return ask(target.port, "CLUSTER", "COUNTKEYSINSLOT", slot) == 1 and ask(source.port, "CLUSTER", "COUNTKEYSINSLOT", slot) == 0
+        return [ask(node.port, "CLUSTER", "COUNTKEYSINSLOT", slot) for node in (source, target)] == [0, 1]
 
     ask(source.port, "SET", next(key for key in map(str, itertools.count()) if slot_of(key) == slot), 4)
     ask(source.port, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", slot, slot, "NODE", node_id(target.port))
