@@ -266,7 +266,8 @@ test_sampler_draws_by_share(void)
 {
     OrrRng rng = orr_rng_new(t_seed(4));
     g_autoptr(SimKeyset) keys = sim_keyset_load("50", 1, NULL);
-    g_autoptr(SimPopularity) popularity = sim_popularity_new(keys, 1.2, &rng);
+    g_autoptr(SimPopularity) ranked = sim_popularity_new(keys, 1.2);
+    g_autoptr(SimPopularity) popularity = sim_popularity_shuffled(ranked, &rng);
     double drawn[50] = {0};
     SimSpread spread;
 

@@ -21,7 +21,7 @@ shuffle(double *values, size_t count, OrrRng *rng)
 }
 
 SimPopularity *
-sim_popularity_new(const SimKeyset *keys, double zipf, OrrRng *rng)
+sim_popularity_new(const SimKeyset *keys, double zipf)
 {
     SimPopularity *popularity = g_new0(SimPopularity, 1);
     double total = 0;
@@ -40,10 +40,21 @@ sim_popularity_new(const SimKeyset *keys, double zipf, OrrRng *rng)
         popularity->squares += share * share;
         popularity->top = MAX(popularity->top, share);
     }
-    if (zipf > 0) {
-        shuffle(popularity->shares, keys->count, rng);
-    }
     return popularity;
+}
+
+SimPopularity *
+sim_popularity_shuffled(const SimPopularity *popularity, OrrRng *rng)
+{
+    SimPopularity *copy = g_new(SimPopularity, 1);
+
+    *copy = (SimPopularity){
+        .shares = g_memdup2(popularity->shares, popularity->count * sizeof(double)),
+        .count = popularity->count,
+        .squares = popularity->squares,
+        .top = popularity->top};
+    shuffle(copy->shares, copy->count, rng);
+    return copy;
 }
 
 void

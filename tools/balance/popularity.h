@@ -23,8 +23,10 @@ typedef struct SimPopularity {
 
 /* True if keys differ in popularity: a Zipf exponent above 0, or recorded counts. */
 bool sim_popularity_is_skewed(const SimKeyset *keys, double zipf);
-/* Zipf with that exponent over shuffled keys; exponent 0: as recorded. */
-SimPopularity *sim_popularity_new(const SimKeyset *keys, double zipf, OrrRng *rng);
+/* Zipf with that exponent, the first key being the most popular; exponent 0: as recorded. */
+SimPopularity *sim_popularity_new(const SimKeyset *keys, double zipf);
+/* A copy in which chance gives the ranks to the keys. */
+SimPopularity *sim_popularity_shuffled(const SimPopularity *popularity, OrrRng *rng);
 void sim_popularity_free(SimPopularity *popularity);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(SimPopularity, sim_popularity_free)
 

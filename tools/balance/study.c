@@ -6,7 +6,8 @@
 typedef struct Pool {
     const SimStudy *study;
     SimFigures *figures;
-    size_t count; /* trials in all */
+    SimPopularity **ranked; /* by case; cases with one exponent share it */
+    size_t count;           /* trials in all */
     size_t done;
     GMutex lock;
     SimStudyProgress progress;
@@ -23,7 +24,8 @@ run_one(gpointer data, gpointer user)
     SimFigures *figures = &pool->figures[index % cases];
     size_t number = index / cases;
 
-    sim_trial_run(pool->study, &figures->situation, number, &figures->trials[number]);
+    sim_trial_run(pool->study, &figures->situation, pool->ranked[index % cases], number,
+                  &figures->trials[number]);
     g_mutex_lock(&pool->lock);
     pool->done++;
     if (pool->progress != NULL) {
@@ -206,14 +208,43 @@ summarise(const SimStudy *study, SimFigures *figures)
     add_moves(study, figures);
 }
 
+/* The popularity of case `index`: that of an earlier case, or a new one that `made` owns. */
+static SimPopularity *
+ranked_of(const Pool *pool, size_t index, GPtrArray *made)
+{
+    double zipf = pool->figures[index].situation.zipf;
+    SimPopularity *ranked;
+
+    for (size_t i = 0; i < index; i++) {
+        if (pool->figures[i].situation.zipf == zipf) {
+            return pool->ranked[i];
+        }
+    }
+    ranked = sim_popularity_new(pool->study->keys, zipf);
+    if (zipf <= 0) {
+        sim_popularity_prepare_sampler(ranked);
+    }
+    g_ptr_array_add(made, ranked);
+    return ranked;
+}
+
+static void
+free_popularity(gpointer popularity)
+{
+    sim_popularity_free(popularity);
+}
+
 SimFigures *
 sim_study_run(const SimStudy *study, const SimCase *cases, size_t count, unsigned jobs,
               SimStudyProgress progress, void *user)
 {
     SimFigures *figures = g_new0(SimFigures, count);
+    g_autofree SimPopularity **ranked = g_new(SimPopularity *, count);
+    g_autoptr(GPtrArray) made = g_ptr_array_new_with_free_func(free_popularity);
     Pool pool = {
         .study = study,
         .figures = figures,
+        .ranked = ranked,
         .count = count * study->seeds,
         .progress = progress,
         .user = user,
@@ -222,6 +253,7 @@ sim_study_run(const SimStudy *study, const SimCase *cases, size_t count, unsigne
     for (size_t i = 0; i < count; i++) {
         figures[i].situation = cases[i];
         figures[i].trials = g_new0(SimTrial, study->seeds);
+        ranked[i] = ranked_of(&pool, i, made);
     }
     g_mutex_init(&pool.lock);
     run_all(&pool, jobs);

@@ -61,7 +61,7 @@ SimFigures *sim_study_run(const SimStudy *study, const SimCase *cases, size_t co
                           unsigned jobs, SimStudyProgress progress, void *user);
 void sim_study_free(SimFigures *figures, size_t count, size_t seeds);
 
-/* timing.c: measures one case on this thread, about 0.03 s. */
+/* timing.c: measures one case on this thread, about 0.01 s. */
 SimTimes sim_timing_measure(const SimStudy *study, const SimCase *situation);
 /* Of each figure the less. */
 void sim_timing_keep_least(SimTimes *times, const SimTimes *more);

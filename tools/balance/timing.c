@@ -2,8 +2,9 @@
  *
  * Each figure is the least of a few rounds: whatever disturbs a round makes it slower, never
  * faster. Callers measure all cases several times over, so that a disturbance of a second does
- * not hit all the rounds of one. The keys are the study's own, in random order, so the caches
- * see what they would see.
+ * not hit all the rounds of one. The keys are the study's own. Many keys are read in order,
+ * because the wait for a key's bytes is no cost of the algorithm. Few keys fit into the caches,
+ * and come in random order, so that the processor cannot learn them.
  */
 #include "study.h"
 
@@ -12,13 +13,15 @@
 
 #define SAMPLE 65536u /* keys; a power of two; too many for a processor to know by heart */
 #define ROUNDS 3
-#define ROUND_NS 2e6 /* of the first round, which sets how many calls there are */
+#define ROUND_NS 5e5  /* of the first round, which sets how many calls there are */
+#define BUILDS_NS 4e7 /* after so long no further build is measured */
 
 /* What the loops add up, so that they cannot be left out. */
 static volatile uint64_t sink;
 
 typedef struct Bench {
     OrrPlacement *placement;
+    size_t next; /* Each round goes on where the last ended, so no key comes back soon. */
     uint64_t hashes[SAMPLE];
     OrrBytes keys[SAMPLE];
     uint32_t numbers[SAMPLE];
@@ -38,7 +41,7 @@ run_find(Bench *self, size_t count)
 {
     uint64_t sum = 0;
 
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = self->next, end = i + count; i < end; i++) {
         sum += orr_placement_find_hash(self->placement, self->hashes[i % SAMPLE]);
     }
     sink = sum;
@@ -48,7 +51,7 @@ run_find(Bench *self, size_t count)
 static void
 run_chain(Bench *self, size_t count)
 {
-    uint64_t at = 0;
+    uint64_t at = self->next;
 
     for (size_t i = 0; i < count; i++) {
         at = at * 5 + 1 + orr_placement_find_hash(self->placement, self->hashes[at % SAMPLE]);
@@ -59,8 +62,9 @@ run_chain(Bench *self, size_t count)
 static void
 run_batch(Bench *self, size_t count)
 {
-    for (size_t i = 0; i < count; i += SAMPLE) {
-        orr_placement_find_hash_batch(self->placement, self->hashes, MIN(SAMPLE, count - i),
+    for (size_t i = self->next, end = i + count, size; i < end; i += size) {
+        size = MIN(SAMPLE - i % SAMPLE, end - i);
+        orr_placement_find_hash_batch(self->placement, &self->hashes[i % SAMPLE], size,
                                       self->numbers);
     }
     sink = self->numbers[0];
@@ -71,7 +75,7 @@ run_key(Bench *self, size_t count)
 {
     uint64_t sum = 0;
 
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = self->next, end = i + count; i < end; i++) {
         sum += orr_placement_find(self->placement, self->keys[i % SAMPLE]);
     }
     sink = sum;
@@ -91,6 +95,7 @@ measure(Bench *self, void (*run)(Bench *self, size_t count))
         count *= 2;
         run(self, count);
         spent = now_ns() - begin;
+        self->next += count;
     }
     count = (size_t)((double)count * ROUND_NS / spent) + 1;
     for (int round = 0; round < ROUNDS; round++) {
@@ -98,6 +103,7 @@ measure(Bench *self, void (*run)(Bench *self, size_t count))
 
         run(self, count);
         least = MIN(least, (now_ns() - begin) / (double)count);
+        self->next += count;
     }
     return least;
 }
@@ -108,11 +114,12 @@ fill(const SimStudy *study, Bench *self)
     OrrRng rng = orr_rng_stream(study->seed, orr_bytes_of_string("balance timing"));
 
     for (size_t i = 0; i < SAMPLE; i++) {
-        size_t key = (size_t)orr_rng_below(&rng, study->keys->count);
+        size_t key =
+            study->keys->count >= SAMPLE ? i : (size_t)orr_rng_below(&rng, study->keys->count);
 
         self->keys[i] = study->key_bytes[key];
-        self->hashes[i] = orr_placement_hash(self->placement, self->keys[i]);
     }
+    orr_placement_hash_batch(self->placement, self->keys, SAMPLE, self->hashes);
 }
 
 static void
@@ -147,7 +154,7 @@ measure_build(const SimStudy *study, const SimCase *situation)
     double least = INFINITY;
     double spent = 0;
 
-    for (int round = 0; round < ROUNDS && spent < 20 * ROUND_NS; round++) {
+    for (int round = 0; round < ROUNDS && spent < BUILDS_NS; round++) {
         g_autoptr(SimRoster) roster = NULL;
         double begin = now_ns();
         SimCluster *cluster = sim_trial_cluster(study, situation, 0, &roster, NULL);

@@ -1,6 +1,8 @@
 #include "trial.h"
 
-#include "popularity.h"
+#define DRAW_BATCH 200u /* requests whose keys are fetched from memory together */
+
+G_STATIC_ASSERT(SIM_TRIAL_REQUESTS % DRAW_BATCH == 0);
 
 static OrrRng
 trial_rng(const SimStudy *study, size_t number, const char *purpose)
@@ -208,29 +210,40 @@ measure_exact(SimCluster *cluster, Tally *tally, SimTrial *trial)
 /* Where load decides, requests come one by one, each a unit, drawn by popularity. */
 static void
 measure_requests(const SimStudy *study, SimCluster *cluster, const uint64_t *hashes,
-                 SimPopularity *popularity, OrrRng *rng, Tally *tally)
+                 const SimPopularity *popularity, OrrRng *rng, Tally *tally)
 {
     orr_placement_clear_loads(cluster->placement);
-    sim_popularity_prepare_sampler(popularity);
-    for (size_t i = 0; i < SIM_TRIAL_REQUESTS; i++) {
-        size_t key = sim_popularity_draw(popularity, rng);
-        uint32_t number =
-            hashes != NULL ? orr_placement_assign_hash(cluster->placement, hashes[key], 1)
-                           : orr_placement_assign(cluster->placement, study->key_bytes[key], 1);
+    for (size_t done = 0; done < SIM_TRIAL_REQUESTS; done += DRAW_BATCH) {
+        size_t keys[DRAW_BATCH];
 
-        tally->sums[sim_cluster_member(cluster, number)] += 1;
+        for (size_t i = 0; i < DRAW_BATCH; i++) {
+            keys[i] = sim_popularity_draw(popularity, rng);
+            if (hashes != NULL) {
+                __builtin_prefetch(&hashes[keys[i]]);
+            }
+        }
+        for (size_t i = 0; i < DRAW_BATCH; i++) {
+            uint32_t number =
+                hashes != NULL
+                    ? orr_placement_assign_hash(cluster->placement, hashes[keys[i]], 1)
+                    : orr_placement_assign(cluster->placement, study->key_bytes[keys[i]], 1);
+
+            tally->sums[sim_cluster_member(cluster, number)] += 1;
+        }
     }
 }
 
 static void
-measure(const SimStudy *study, const SimCase *situation, size_t number, SimCluster *cluster,
-        SimTrial *trial)
+measure(const SimStudy *study, const SimCase *situation, const SimPopularity *ranked,
+        size_t number, SimCluster *cluster, SimTrial *trial)
 {
     OrrRng rng = trial_rng(study, number, "popularity");
-    g_autoptr(SimPopularity) popularity =
-        sim_popularity_new(study->keys, situation->zipf, &rng);
-    /* hashing once pays where owners are asked for again after changes */
-    bool again = number < study->change_seeds && study->change_count > 0;
+    g_autoptr(SimPopularity) shuffled =
+        situation->zipf > 0 ? sim_popularity_shuffled(ranked, &rng) : NULL;
+    const SimPopularity *popularity = shuffled != NULL ? shuffled : ranked;
+    /* hashing once pays where owners are asked for again, by requests or after changes */
+    bool again =
+        cluster->info->loaded || (number < study->change_seeds && study->change_count > 0);
     g_autofree uint64_t *hashes = again ? sim_trial_hashes(study, cluster) : NULL;
     g_autofree uint32_t *owners = g_new(uint32_t, study->keys->count);
     Tally tally = tally_new(cluster->roster);
@@ -239,6 +252,9 @@ measure(const SimStudy *study, const SimCase *situation, size_t number, SimClust
     trial->top = popularity->top;
     measure_exact(cluster, &tally, trial);
     if (cluster->info->loaded) {
+        if (shuffled != NULL) {
+            sim_popularity_prepare_sampler(shuffled);
+        }
         measure_requests(study, cluster, hashes, popularity, &rng, &tally);
         trial->load = tally_finish(&tally, &trial->by_load);
     }
@@ -265,7 +281,8 @@ measure(const SimStudy *study, const SimCase *situation, size_t number, SimClust
 }
 
 void
-sim_trial_run(const SimStudy *study, const SimCase *situation, size_t number, SimTrial *trial)
+sim_trial_run(const SimStudy *study, const SimCase *situation, const SimPopularity *ranked,
+              size_t number, SimTrial *trial)
 {
     g_autoptr(SimRoster) roster = NULL;
     g_autoptr(GError) error = NULL;
@@ -277,7 +294,7 @@ sim_trial_run(const SimStudy *study, const SimCase *situation, size_t number, Si
         trial->refusal = g_strdup(error->message);
         return;
     }
-    measure(study, situation, number, cluster, trial);
+    measure(study, situation, ranked, number, cluster, trial);
 }
 
 void

@@ -10,6 +10,7 @@
 #include "change.h"
 #include "keyset.h"
 #include "place/cluster.h"
+#include "popularity.h"
 #include "stats.h"
 #include <orrery/rng.h>
 
@@ -69,9 +70,10 @@ typedef struct SimTrial {
 } SimTrial;
 
 /* Fills `trial`; `number` counts from 0 and below
- * `study->change_seeds` includes the changes. */
-void sim_trial_run(const SimStudy *study, const SimCase *situation, size_t number,
-                   SimTrial *trial);
+ * `study->change_seeds` includes the changes. `ranked` is the popularity of the case before any
+ * shuffle; without a Zipf exponent its sampler must be prepared. */
+void sim_trial_run(const SimStudy *study, const SimCase *situation, const SimPopularity *ranked,
+                   size_t number, SimTrial *trial);
 void sim_trial_clear(SimTrial *trial);
 
 /* The cluster of trial `number`, owned by the caller, as is `*roster`; for measuring time. NULL
