@@ -4,6 +4,7 @@
 #include <xxhash.h>
 
 #define TABLE_FIRST 16u
+#define RUN_BLOCK 64u /* slots compared at once */
 
 /* --- nodes by address
  * -------------------------------------------------------------------------
@@ -359,12 +360,25 @@ read_range(OrrRouter *self, const Node *from, OrrBytes *rest, uint16_t *fresh)
     return true;
 }
 
+/* The first slot after `slot` that has another owner, or the number of slots. */
+static size_t
+run_end(const uint16_t *owners, size_t slot)
+{
+    while (slot + RUN_BLOCK < ORR_SLOT_COUNT &&
+           memcmp(&owners[slot], &owners[slot + 1], RUN_BLOCK * sizeof *owners) == 0) {
+        slot += RUN_BLOCK;
+    }
+    while (slot + 1 < ORR_SLOT_COUNT && owners[slot + 1] == owners[slot]) {
+        slot++;
+    }
+    return slot + 1;
+}
+
 /* Reads a whole answer into `fresh`; false if it is none, or nobody owns anything. */
 static bool
 read_map(OrrRouter *self, const Node *from, OrrBytes reply, uint16_t *fresh)
 {
     OrrItem array;
-    bool any = false;
 
     memset(fresh, 0xff, ORR_SLOT_COUNT * sizeof *fresh);
     if (orr_item_read(&reply, &array) != ORR_OK || array.type != ORR_ITEM_ARRAY) {
@@ -375,10 +389,7 @@ read_map(OrrRouter *self, const Node *from, OrrBytes reply, uint16_t *fresh)
             return false;
         }
     }
-    for (size_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
-        any |= fresh[slot] != NO_NODE;
-    }
-    return any;
+    return fresh[0] != NO_NODE || run_end(fresh, 0) < ORR_SLOT_COUNT;
 }
 
 static void
@@ -389,8 +400,8 @@ take_map(OrrRouter *self, const uint16_t *fresh)
     }
     g_array_set_size(self->primaries, 0);
     memcpy(self->owner, fresh, sizeof self->owner);
-    for (size_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
-        if (fresh[slot] != NO_NODE && (slot == 0 || fresh[slot] != fresh[slot - 1])) {
+    for (size_t slot = 0; slot < ORR_SLOT_COUNT; slot = run_end(fresh, slot)) {
+        if (fresh[slot] != NO_NODE) {
             add_primary(self, node_at(self, fresh[slot]));
         }
     }

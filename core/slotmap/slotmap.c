@@ -15,7 +15,7 @@ typedef struct Claim {
 } Claim;
 
 #define MOVE_STATE_SHIFT 14u /* a move is a peer's index and, above it, an OrrSlotState */
-#define RUN_BLOCK 64u        /* slots compared at once */
+#define WORD_BITS 64u
 
 typedef struct Shard {
     OrrId id;
@@ -39,8 +39,10 @@ struct OrrSlotMap {
     uint64_t buckets[ORR_SLOT_BUCKETS];
     uint16_t claimed[ORR_SLOT_BUCKETS]; /* slots that have a version */
     uint32_t moving;                    /* slots that are not stable */
-    uint16_t slots[ORR_SLOT_COUNT];     /* indices into claims */
-    uint16_t moves[ORR_SLOT_COUNT];     /* 0: stable */
+    uint16_t *moves;                    /* by slot, 0: stable; NULL before the first move */
+    uint64_t
+        edges[ORR_SLOT_COUNT / WORD_BITS]; /* A set bit: the next slot has another claim. */
+    uint16_t slots[ORR_SLOT_COUNT];        /* indices into claims */
 };
 
 static_assert(ORR_SLOT_SHARDS_MAX < 1u << MOVE_STATE_SHIFT, "a peer and its state are a word");
@@ -89,23 +91,26 @@ claim_of(const OrrSlotMap *map, uint32_t slot)
 static uint32_t
 run_end(const OrrSlotMap *map, uint32_t first, uint32_t last)
 {
-    uint16_t claim = map->slots[first];
-    uint32_t end = first + 1;
+    uint32_t word = first / WORD_BITS;
+    uint64_t edges = map->edges[word] & UINT64_MAX << first % WORD_BITS;
 
-    for (; end + RUN_BLOCK <= last + 1; end += RUN_BLOCK) {
-        unsigned differs = 0;
+    while (edges == 0 && word < last / WORD_BITS) {
+        edges = map->edges[++word];
+    }
+    return 1 +
+           (edges == 0 ? last : MIN(last, word * WORD_BITS + (uint32_t)__builtin_ctzll(edges)));
+}
 
-        for (uint32_t i = 0; i < RUN_BLOCK; i++) { /* without a way out: so it is vectorized */
-            differs |= (unsigned)(map->slots[end + i] ^ claim);
-        }
-        if (differs != 0) {
-            break;
-        }
+/* Notes whether `slot` names another claim than the slot before it. */
+static void
+note_edge(OrrSlotMap *map, uint32_t slot)
+{
+    if (slot > 0 && slot < ORR_SLOT_COUNT) {
+        uint64_t *word = &map->edges[(slot - 1) / WORD_BITS];
+        uint64_t bit = UINT64_C(1) << (slot - 1) % WORD_BITS;
+
+        *word = map->slots[slot] != map->slots[slot - 1] ? *word | bit : *word & ~bit;
     }
-    while (end <= last && map->slots[end] == claim) {
-        end++;
-    }
-    return end;
 }
 
 static guint
@@ -147,6 +152,7 @@ orr_slotmap_free(OrrSlotMap *map)
         g_array_unref(map->touched);
         g_array_unref(map->claims);
         g_hash_table_unref(map->by_id);
+        g_free(map->moves);
         g_free(map);
     }
 }
@@ -251,6 +257,12 @@ add_hash(OrrSlotMap *map, uint32_t bucket, uint64_t hash)
 static void
 set_move(OrrSlotMap *map, uint32_t slot, uint16_t move)
 {
+    if (map->moves == NULL) {
+        if (move == 0) {
+            return;
+        }
+        map->moves = g_new0(uint16_t, ORR_SLOT_COUNT);
+    }
     map->moving += (move != 0);
     map->moving -= (map->moves[slot] != 0);
     map->moves[slot] = move;
@@ -310,6 +322,8 @@ assign(OrrSlotMap *map, uint32_t first, uint32_t end, uint16_t index)
     for (uint32_t slot = first; slot < end; slot++) {
         map->slots[slot] = index;
     }
+    note_edge(map, first);
+    note_edge(map, end);
     after->count += count;
     before->count -= count;
     if (before->count == 0 && old != 0) {
@@ -322,7 +336,7 @@ assign(OrrSlotMap *map, uint32_t first, uint32_t end, uint16_t index)
 }
 
 /* O(n): every slot is counted once, for its claim and for its owner, and the bucket of `slot`
- * is the sum of what is in it. */
+ * is the sum of what is in it and has the right edges. */
 static void
 check_counts(const OrrSlotMap *map, uint32_t slot)
 {
@@ -340,6 +354,8 @@ check_counts(const OrrSlotMap *map, uint32_t slot)
     }
     for (uint32_t i = first; i < first + ORR_SLOTS_PER_BUCKET; i++) {
         bucket += slot_hash(map, i, claim_of(map, i));
+        g_assert(i == 0 ||
+                 (run_end(map, i - 1, i) == i) == (map->slots[i] != map->slots[i - 1]));
     }
     g_assert(owned == ORR_SLOT_COUNT);
     g_assert(claimed == ORR_SLOT_COUNT);
@@ -511,7 +527,7 @@ orr_slotmap_widen(const OrrSlotMap *map, OrrSlotRange *range)
     }
     while (range->last < ORR_SLOT_COUNT - 1 &&
            is_same_claim(claim_of(map, range->last + 1u), claim)) {
-        range->last++;
+        range->last = (uint16_t)(run_end(map, range->last + 1u, ORR_SLOT_COUNT - 1) - 1);
     }
 }
 

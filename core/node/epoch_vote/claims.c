@@ -112,18 +112,26 @@ counterclaims(const OrrNode *node, const OrrSlotsRecord *rival)
 {
     const OrrId *own = &orr_node_self(node)->shard->id;
     GArray *claims = NULL;
+    uint32_t cursor = rival->range.first;
+    OrrSlotsRecord held;
 
     if ((node->role.fence != ORR_FENCE_NONE && node->role.fence != ORR_FENCE_RENEWING) ||
         !orr_node_is_primary(node) || orr_id_equal(&rival->shard, own) ||
         node->role.lease_until == ORR_NEVER) {
         return NULL;
     }
-    for (uint32_t slot = rival->range.first; slot <= rival->range.last; slot++) {
-        if (keeps_slot(node, rival, (uint16_t)slot)) {
-            OrrSlotsRecord claim = {*own, rival->version, {(uint16_t)slot, (uint16_t)slot}};
+    while (orr_slotmap_next(node->context.slotmap, &cursor, rival->range.last, &held) ==
+           ORR_OK) {
+        if (!orr_id_equal(&held.shard, own)) {
+            continue;
+        }
+        for (uint16_t slot = held.range.first; slot <= held.range.last; slot++) {
+            if (keeps_slot(node, rival, slot)) {
+                OrrSlotsRecord claim = {*own, rival->version, {slot, slot}};
 
-            claims = claims != NULL ? claims : g_array_new(false, false, sizeof claim);
-            g_array_append_val(claims, claim);
+                claims = claims != NULL ? claims : g_array_new(false, false, sizeof claim);
+                g_array_append_val(claims, claim);
+            }
         }
     }
     return claims;
