@@ -86,9 +86,9 @@ is_named(const char *path, const char *word)
     return g_str_has_suffix(whole, end);
 }
 
-/* The path of the scenario that `word` names, or NULL. */
+/* The path of the file that `word` names, or NULL. */
 static char *
-find_path(const char *word, const char *folder, const GPtrArray *known)
+find_file(const char *word)
 {
     g_autofree char *ended = g_strconcat(word, ENDING, NULL);
 
@@ -96,9 +96,13 @@ find_path(const char *word, const char *folder, const GPtrArray *known)
         (access(word, F_OK) == 0 || (errno != ENOENT && errno != ENOTDIR))) {
         return g_strdup(word); /* or it may not be looked at, which the reader reports */
     }
-    if (g_file_test(ended, G_FILE_TEST_IS_REGULAR)) {
-        return g_steal_pointer(&ended);
-    }
+    return g_file_test(ended, G_FILE_TEST_IS_REGULAR) ? g_steal_pointer(&ended) : NULL;
+}
+
+/* The path of the shipped scenario or the folder that `word` names, or NULL. */
+static char *
+find_scenario(const char *word, const char *folder, const GPtrArray *known)
+{
     for (guint i = 0; i < known->len; i++) {
         if (is_named(known->pdata[i], word)) {
             return g_build_filename(folder, known->pdata[i], NULL);
@@ -163,12 +167,16 @@ char **
 sim_scenario_paths(char *const *words, int *exit_code)
 {
     g_autofree char *folder = sim_scenario_folder();
-    g_autoptr(GPtrArray) known = folder != NULL ? sim_scenario_list(folder) : g_ptr_array_new();
+    g_autoptr(GPtrArray) known = NULL;
     GPtrArray *paths = g_ptr_array_new();
 
     for (; *words != NULL; words++) {
-        char *path = find_path(*words, folder, known);
+        char *path = find_file(*words);
 
+        if (path == NULL && known == NULL) {
+            known = folder != NULL ? sim_scenario_list(folder) : g_ptr_array_new();
+        }
+        path = path != NULL ? path : find_scenario(*words, folder, known);
         if (path != NULL) {
             g_ptr_array_add(paths, path);
         } else {

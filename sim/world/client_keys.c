@@ -132,6 +132,28 @@ sim_fleet_first_write(const SimFleet *spec)
                                           : SIM_DO_STRINGS;
 }
 
+/* Writes "%s%s%u" as g_snprintf() does, which would take a fiftieth of a run. */
+static void
+write_name(char *text, size_t size, const char *prefix, const char *mark, uint32_t number)
+{
+    char end[16];
+    char *at = &end[sizeof end - 1];
+
+    *at = '\0';
+    do {
+        *--at = (char)('0' + number % 10);
+        number /= 10;
+    } while (number > 0);
+    for (size_t i = strlen(mark); i > 0; i--) {
+        *--at = mark[i - 1];
+    }
+    size_t used = g_strlcpy(text, prefix, size);
+
+    if (used < size) {
+        g_strlcpy(text + used, at, size - used);
+    }
+}
+
 /* Key `number` of a fleet enters the history; `serial` goes on over names that do not suit. */
 static uint32_t
 add_key(SimWorld *world, const SimFleetState *fleet, const char *prefix, uint32_t number,
@@ -145,16 +167,16 @@ add_key(SimWorld *world, const SimFleetState *fleet, const char *prefix, uint32_
 
     for (uint32_t i = 0;; i++) {
         if (class == KEY_HASH) {
-            g_snprintf(key, sizeof key, "%s:h%u", prefix, *serial / fields);
-            g_snprintf(field, sizeof field, "f%u", *serial % fields);
+            write_name(key, sizeof key, prefix, ":h", *serial / fields);
+            write_name(field, sizeof field, "", "f", *serial % fields);
         } else if (class == KEY_COUNTER) {
-            g_snprintf(key, sizeof key, "%s:c%u", prefix, *serial);
+            write_name(key, sizeof key, prefix, ":c", *serial);
         } else if (class == KEY_GROUP) {
             g_snprintf(key, sizeof key, "{%.80s:%u}", prefix, *serial);
         } else if (spec->batch > 0) {
             g_snprintf(key, sizeof key, "{%u.%u}%u:%s", first, i, number, prefix);
         } else {
-            g_snprintf(key, sizeof key, "%s:%u", prefix, *serial);
+            write_name(key, sizeof key, prefix, ":", *serial);
         }
         (*serial)++;
         uint16_t slot = slot_of(world, orr_bytes_of_string(key), orr_bytes_of_string(field));
@@ -288,7 +310,7 @@ new_unique_key(SimWorld *world, SimClient *client, KeyClass class)
     char prefix[80];
     uint32_t key;
 
-    g_snprintf(prefix, sizeof prefix, "%s.%u", fleet->spec->name, client->number);
+    write_name(prefix, sizeof prefix, fleet->spec->name, ".", client->number);
     key = add_key(world, fleet, prefix, client->unique_count, client->index, class,
                   &client->unique_count);
     g_array_append_val(client->own_keys, key);

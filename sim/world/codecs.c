@@ -87,6 +87,10 @@ find_match(Stream *stream, size_t at, size_t *distance)
 
     *distance = at + 1 - *seen;
     if (*seen > 0 && *distance <= stream->distance_max) {
+        while (size + 8 <= most &&
+               memcmp(&text[at + size], &text[at + size - *distance], 8) == 0) {
+            size += 8;
+        }
         while (size < most && text[at + size] == text[at + size - *distance]) {
             size++;
         }
@@ -146,10 +150,16 @@ expand_token(GByteArray *text, size_t *at, OrrBytes rest)
     }
 
     const uint8_t *from = is_run ? rest.data + 1 : text->data + *at - distance;
+    uint8_t *to = text->data + *at;
 
-    for (size_t i = 0; i < count; i++) { /* a match may overlap itself */
-        text->data[(*at)++] = from[i];
+    if (is_run || distance >= count) {
+        memcpy(to, from, count);
+    } else {
+        for (size_t i = 0; i < count; i++) { /* The match overlaps itself. */
+            to[i] = from[i];
+        }
     }
+    *at += count;
     return size;
 }
 

@@ -98,9 +98,14 @@ append(SimHostDisk *disk, const Waiting *waiting)
     const GByteArray *bytes = waiting->bytes;
     File *file = file_to_write(disk, op);
 
-    if (file->content->len == 0 && bytes->len > SPARE_BYTES) {
+    if (bytes->len > MAX(file->content->len, SPARE_BYTES)) {
+        gsize size = 0;
+        uint8_t *data = g_byte_array_steal(file->content, &size);
+
+        data = g_realloc(data, size + bytes->len);
+        memcpy(data + size, bytes->data, bytes->len);
         g_byte_array_unref(file->content);
-        file->content = g_byte_array_new_take(g_memdup2(bytes->data, bytes->len), bytes->len);
+        file->content = g_byte_array_new_take(data, size + bytes->len);
     } else {
         g_byte_array_append(file->content, bytes->data, bytes->len);
     }

@@ -9,7 +9,7 @@
 #include <sys/resource.h>
 
 #define FEW_HOSTS 64u         /* with fewer, the keys take more memory than the nodes */
-#define PER_HOST (192u << 10) /* bytes: slots, queues, counters */
+#define PER_HOST (160u << 10) /* bytes: slots, queues, counters */
 #define PER_ACQUAINTANCE 960u /* what one host knows of another, in memory and on disk */
 
 size_t
