@@ -376,20 +376,21 @@ members_are(SimWorld *world, const SimSentence *check, const Why *why)
     bool asked = false;
 
     for (guint i = 0; i < viewers->len && fine; i++) {
-        const uint8_t *seen = read_members(world, sim_set_at(viewers, i));
+        uint32_t viewer = sim_set_at(viewers, i);
+        const uint8_t *seen = read_members(world, viewer);
 
         for (guint k = 0; k < who->len && fine; k++) {
-            uint32_t viewer = sim_set_at(viewers, i);
-            uint32_t node = sim_set_at(who, k);
+            uint32_t node = g_array_index(who, uint32_t, k);
             bool listed = seen[node] != UNLISTED;
             OrrMemberState state = listed ? seen[node] : ORR_MEMBER_FORGOTTEN;
+            bool fits = state_is(check->kind, listed, state);
 
-            if (viewer == node ||
+            if ((asked && fits) || viewer == node ||
                 world->hosts[viewer].spec->cluster != world->hosts[node].spec->cluster) {
                 continue;
             }
             asked = true;
-            if (!state_is(check->kind, listed, state)) {
+            if (!fits) {
                 static const char *const states[] = {"alive", "suspected", "failed",
                                                      "forgotten"};
 
