@@ -38,6 +38,12 @@ glib_dep = dependency('glib-2.0', version: '>=2.74')
 libm_dep = cc.find_library('m', required: false)
 xxhash_dep = dependency('libxxhash', version: '>=0.8.1').partial_dependency(includes: true, compile_args: true)
 
+# The path is relative to the folders of the three large libraries.
+precompiled = get_option('precompile') and cc.get_id() == 'gcc' ? ['../ops/pch/glib_pch.h'] : []
+# These arguments link the objects as compiled, which saves optimising the whole tree once more.
+no_lto_args = get_option('b_lto') and cc.get_id() == 'gcc' ? ['-fno-lto'] : []
+beside_daemon_args = get_option('lto_daemon_only') ? no_lto_args : []
+
 subdir('core')
 if meson.is_subproject()
   subdir_done() # another project wants the library; options of programs and tests do not count
@@ -64,14 +70,14 @@ if get_option('simulator')
   helpers = []
   if get_option('balance')
     helpers += executable('orrery-balance', balance_main, dependencies: tools_balance_dep,
-      install: true, install_dir: helpers_folder)
+      link_args: beside_daemon_args, install: true, install_dir: helpers_folder)
   endif
   if get_option('monitor')
     helpers += executable('orrery-monitor', monitor_main, dependencies: tools_health_dep,
-      install: true, install_dir: helpers_folder)
+      link_args: beside_daemon_args, install: true, install_dir: helpers_folder)
   endif
   # `link_depends` makes `ninja orrery` build the programs that it starts.
-  orrery_exe = executable('orrery', 'program/main.c', link_depends: helpers,
+  orrery_exe = executable('orrery', 'program/main.c', link_depends: helpers, link_args: beside_daemon_args,
     dependencies: [sim_dep, tools_audit_dep, tools_top_dep, tools_import_dep,
                    tools_place_dep, tools_launch_dep,
                    tools_health_launch_dep, tools_warm_dep], install: true)

@@ -23,6 +23,7 @@ subdir('node')
 liborrery = both_libraries('orrery', core_sources,
   include_directories: [core_public_include, core_private_include],
   dependencies: [glib_dep, libm_dep, xxhash_dep],
+  c_pch: precompiled, link_args: beside_daemon_args,
   gnu_symbol_visibility: 'hidden',
   version: meson.project_version(),
   soversion: '0.4', # the last release that changed the ABI; tests/checks/abi.sh says when to raise it
@@ -36,8 +37,6 @@ endif
 
 # liborrery-sim and liborrery-host accept programs of their own minor version only.
 soversion = '.'.join([meson.project_version().split('.')[0], meson.project_version().split('.')[1]])
-# They link the objects as compiled, which saves optimising the whole tree twice more.
-no_lto_args = get_option('b_lto') and cc.get_id() == 'gcc' ? ['-fno-lto'] : []
 
 orrery_dep = declare_dependency(include_directories: core_public_include,
   link_with: liborrery.get_static_lib(), dependencies: [glib_dep, libm_dep])

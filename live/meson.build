@@ -53,7 +53,7 @@ live_lib = static_library('live',
   'tls.c',
   'waits.c',
   dependencies: [orrery_dep, config_dep, glib_dep, uv_dep, uring_dep, ssl_dep],
-  link_with: codecs_lib)
+  c_pch: precompiled, link_with: codecs_lib)
 live_dep = declare_dependency(include_directories: include_directories('.'), link_with: live_lib,
   dependencies: [orrery_dep, config_dep, glib_dep, uv_dep, uring_dep, ssl_dep])
 live_main = files('main.c')

@@ -14,7 +14,7 @@ subdir('explore')
 subdir('hunt')
 subdir('merge')
 
-sim_lib = static_library('sim', sim_sources,
+sim_lib = static_library('sim', sim_sources, c_pch: precompiled,
   include_directories: [sim_include, core_private_include],
   dependencies: [tools_remote_dep, libm_dep])
 sim_dep = declare_dependency(include_directories: sim_include, link_with: sim_lib,
