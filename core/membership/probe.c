@@ -273,6 +273,7 @@ note_what_it_knows(OrrDetector *detector, OrrMember *peer, const OrrPulse *pulse
     }
     orr_members_note_knowing(members, peer, same_members, same_slots,
                              pulse->voters_state == ORR_VOTERS_SETTLED);
+    peer->probe.had_same_slots |= same_slots;
     detector->synced |= same_members && same_slots;
 }
 

@@ -101,6 +101,7 @@ typedef struct OrrProbe {
     uint8_t withdrawals;    /* how many more times to report that the suspicion is withdrawn */
     bool slow;              /* a majority of the voters finds it slow */
     bool new_voter;         /* it reports that it became a voter recently */
+    bool had_same_slots;    /* it has reported the slot map that this node had at that time */
     /* only used for members that are suspected, and to find slow ones */
     OrrTime refused_last;    /* when its host last refused a connection */
     OrrTime suspected_since; /* since when this node suspects it; 0: it does not */

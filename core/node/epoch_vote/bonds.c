@@ -87,6 +87,18 @@ orr_bonds_restore(OrrNode *node, const OrrSavedState *saved)
                         node->role.electors_saved);
 }
 
+/* The stored slot map may be older than the shard's first slots. So a shard counts as one
+ * without slots only when its primary has confirmed that, or is forgotten. */
+static bool
+is_known(const OrrMembers *members, const OrrShard *shard)
+{
+    const OrrMember *primary = orr_members_find(members, &shard->primary);
+
+    return shard->epoch > 0 && (shard->slot_count > 0 || primary == members->self ||
+                                (primary != NULL && (primary->probe.had_same_slots ||
+                                                     !orr_member_counts(primary))));
+}
+
 /* True when all who voted before the restart are known again, or known to vote no more: a shard
  * without slots, a member that was forgotten. That somebody else knows no more than this node
  * proves nothing: it may have restarted, too. */
@@ -99,7 +111,7 @@ knows_as_many(const OrrMembers *members)
         return members->count >= members->voters_once; /* with the forgotten */
     }
     for (size_t i = 0; i < members->shard_count && known < members->voters_once; i++) {
-        known += members->shards[i]->epoch > 0;
+        known += is_known(members, members->shards[i]);
     }
     return known >= members->voters_once;
 }
