@@ -100,21 +100,36 @@ follow_host_and_peer(OrrClusterClock *clock, OrrNow now, const OrrMember *peer)
     return peer->probe.answered - clock->tied_at >= 2 * TIE_NS ? peer->clock_ahead_ms : 0;
 }
 
+/* The step of a clock when half of the nodes have another time. The hosts decide between the
+ * halves. `ahead` is sorted; `hosts` has the wall clocks, on the same scale. */
+static int64_t
+break_even_split(const int64_t *ahead, int64_t *hosts, size_t count)
+{
+    int64_t low = ahead[count / 2 - 1];
+    int64_t other = is_step(low) ? low : ahead[count / 2];
+
+    return is_step(median_of(hosts, count) - other) ? 0 : other;
+}
+
 /* By how much the median of all, this node included, is ahead of this node. */
 static int64_t
 median_ahead(OrrClusterClock *clock, OrrNow now, const OrrMembers *members, bool *differ)
 {
     int64_t ahead[HOSTS_MAX];
+    int64_t hosts[HOSTS_MAX];
     const OrrMember *peer = NULL;
     size_t count = 0;
+    int64_t median;
 
     *differ = false;
+    hosts[count] = now.wall_ms - orr_cluster_clock_ms(clock, now);
     ahead[count++] = 0;
     for (size_t i = 0; i < members->count && count < G_N_ELEMENTS(ahead); i++) {
         const OrrMember *member = members->list[i];
 
         if (is_heard(members, member)) {
             peer = member;
+            hosts[count] = member->clock_ahead_ms + member->wall_ahead_ms;
             ahead[count++] = member->clock_ahead_ms;
             *differ |= is_step(member->clock_ahead_ms);
             clock->confirmed |= !is_step(member->clock_ahead_ms);
@@ -124,7 +139,8 @@ median_ahead(OrrClusterClock *clock, OrrNow now, const OrrMembers *members, bool
         return (clock->confirmed ? follow_host_and_peer : break_tie)(clock, now, peer);
     }
     clock->tied_at = 0;
-    return median_of(ahead, count);
+    median = median_of(ahead, count);
+    return count % 2 == 0 && !is_step(median) ? break_even_split(ahead, hosts, count) : median;
 }
 
 /* By how much the wall clocks of the hosts are ahead of the cluster clock. One that was stepped
