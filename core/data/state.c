@@ -329,8 +329,7 @@ begin_file(OrrStateLog *state, uint64_t op)
 
     orr_frame_put_header(state->scratch, &header);
     put_values(state, true);
-    /* an entry behind it that is whole: without one, damage would pass for a torn tail */
-    orr_frame_put_entry(state->scratch, ++state->sequence, FRAME_VALUES, ORR_BYTES_EMPTY);
+
     state->size = 0;
     state->fresh = false;
     state->begin_op = op;
@@ -357,6 +356,8 @@ orr_state_flush(OrrStateLog *state, uint64_t op, OrrEffects *out)
     } else if (has_changes(state)) {
         put_values(state, false);
     }
+    /* Without a whole entry behind them, damage to the values would pass for a torn tail. */
+    orr_frame_put_entry(state->scratch, ++state->sequence, FRAME_VALUES, ORR_BYTES_EMPTY);
     orr_frame_syncs_begin(&state->syncs, op, state->sequence);
     store(state, op, true, out);
     return true;
