@@ -219,7 +219,7 @@ list_conflicts(OrrLww *self, const OrrLwwName *name, const OrrVersioned *ours,
              (OrrConflict){.lost = side_of(&verdict->lost),
                            .won = side_of(&result->write),
                            .reason = verdict->reason,
-                           .certain = true});
+                           .certain = self->settled || verdict->first_won});
     }
     if (result->share_count > 0 && orr_versioned_read(result, -1).kind == ORR_READING_STRING) {
         list_hidden_increments(self, name, result);

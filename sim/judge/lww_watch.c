@@ -292,15 +292,16 @@ write_of_side(const LwwItem *item, const OrrConflictSide *side, guint end)
 }
 
 /* True if `won` descends from `lost`, and a member can still tell: it has neither dropped
- * `lost`, nor evicted a value that came between them. */
+ * `lost`, nor evicted a value that came between them. A conflict that is not certain may also
+ * overlook a dropped delete. */
 static bool
-remembers(const LwwWrite *won, const LwwWrite *lost)
+remembers(const OrrConflict *conflict, const LwwWrite *won, const LwwWrite *lost)
 {
     if (!sim_lww_descends(won, lost) || lost->dropped) {
         return false;
     }
     for (const LwwWrite *write = won->parent; write != lost; write = write->parent) {
-        if (write->dropped && !write->is_delete) {
+        if (write->dropped && (!write->is_delete || !conflict->certain)) {
             return false;
         }
     }
@@ -316,7 +317,7 @@ winner_of(const LwwItem *item, const OrrConflict *conflict, const LwwWrite *lost
 
     for (const LwwWrite *other = won; other != NULL && lost != NULL;
          other = write_of_side(item, &conflict->won, other->index)) {
-        if (!remembers(other, lost)) {
+        if (!remembers(conflict, other, lost)) {
             return other;
         }
     }
@@ -337,10 +338,10 @@ check_listed(LwwMember *member, const OrrConflict *conflict)
     LwwConflict entry = {world->now_ns,
                          conflict->lost.stamp.wall_ms == conflict->won.stamp.wall_ms &&
                              conflict->lost.stamp.logical == conflict->won.stamp.logical};
-    const char *fault = lost == NULL || won == NULL     ? "one of the writes never happened"
-                        : sim_lww_order(won, lost) <= 0 ? "the loser is the later one"
-                        : remembers(won, lost)          ? "the winner knew the loser"
-                                                        : NULL;
+    const char *fault = lost == NULL || won == NULL      ? "one of the writes never happened"
+                        : sim_lww_order(won, lost) <= 0  ? "the loser is the later one"
+                        : remembers(conflict, won, lost) ? "the winner knew the loser"
+                                                         : NULL;
 
     /* Conflicts of types are between items; only an operator's command makes them. */
     if (fault != NULL && conflict->reason != ORR_MERGE_TYPE &&

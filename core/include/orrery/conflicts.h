@@ -33,7 +33,9 @@ typedef struct OrrConflict {
     OrrConflictSide won;
     OrrMergeReason reason;
     /* False between a string and a field of a hash. They are different items, so it is possible
-     * that the winner followed a delete of the loser that had not arrived yet. */
+     * that the winner followed a delete of the loser that had not arrived yet. Also false if
+     * the member has just restarted with the loser: a power cut may have taken such a delete.
+     */
     bool certain;
 } OrrConflict;
 
