@@ -65,7 +65,6 @@ test_state_survives_a_cut_at_every_byte(void)
 
     write_states(&disk, writer, 1, sizes);
     orr_state_free(writer);
-    sizes[0] -= FRAME_ENTRY_SIZE; /* the empty entry that shows damage before it */
     for (size_t size = sizes[5] + 1; size-- > 0;) {
         OrrStateLog *state = orr_state_new(ORR_FILE_STATE);
         OrrFile file = {ORR_FILE_STATE, 1,
@@ -74,13 +73,39 @@ test_state_survives_a_cut_at_every_byte(void)
         char where[160];
         unsigned whole = 0;
 
-        while (whole < 6 && sizes[whole] <= size) {
+        while (whole < 6 &&
+               sizes[whole] - FRAME_ENTRY_SIZE <= size) { /* without the empty entry */
             whole++;
         }
         T_EQ(orr_state_recover(state, &file, 1, &torn, where), ORR_OK);
         g_autofree char *text = state_text(state);
 
         T_STR_EQ(text, STATES[whole]);
+        orr_state_free(state);
+    }
+    disk_free(&disk);
+}
+
+/* A flipped bit in the last synced values is refused, and never taken for a torn write. */
+static void
+test_state_notices_damage_to_its_last_values(void)
+{
+    Disk disk = {{{NULL}}};
+    OrrStateLog *state = orr_state_new(ORR_FILE_STATE);
+    size_t sizes[6];
+
+    write_states(&disk, state, 1, sizes);
+    orr_state_free(state);
+    for (size_t at = sizes[4]; at < sizes[5] - FRAME_ENTRY_SIZE; at++) {
+        uint8_t *bytes = disk.content[ORR_FILE_STATE][1]->data;
+        OrrFile file = {ORR_FILE_STATE, 1, orr_bytes(bytes, sizes[5])};
+        uint64_t torn = 0;
+        char where[160];
+
+        state = orr_state_new(ORR_FILE_STATE);
+        bytes[at] ^= 4;
+        T_EQ(orr_state_recover(state, &file, 1, &torn, where), ORR_MALFORMED);
+        bytes[at] ^= 4;
         orr_state_free(state);
     }
     disk_free(&disk);
@@ -240,6 +265,7 @@ test_a_large_value_takes_its_size_once(void)
 
 static const Test TESTS[] = {
     TEST(test_state_survives_a_cut_at_every_byte),
+    TEST(test_state_notices_damage_to_its_last_values),
     TEST(test_state_moves_to_a_new_file),
     TEST(test_state_is_written_now_and_synced_later),
     TEST(test_state_files_do_not_grow_for_ever),
