@@ -493,3 +493,22 @@ sim_model_finish(SimWorld *world)
     }
     sim_model_check_ledgers(model);
 }
+
+char *
+sim_model_name_window(const ModelWindow *window)
+{
+    GString *text = g_string_new(NULL);
+    g_autofree char *base =
+        sim_model_name_data(&window->writes[0]->after, window->sight->now_ms);
+    unsigned first = window->count - MIN(window->count - 1, 8);
+
+    g_string_printf(text, "%s%s", base, first > 1 ? ", ..." : "");
+    for (unsigned i = first; i < window->count; i++) {
+        g_autofree char *write =
+            sim_model_name_write(window->sight->host->model, window->writes[i]);
+
+        g_string_append_printf(text, ", %s%s", write,
+                               (window->known >> i & 1) != 0 ? "" : " (may be missing)");
+    }
+    return g_string_free(text, FALSE);
+}

@@ -149,6 +149,19 @@ is_renewed(const ModelWindow *window, unsigned carrier, int64_t deadline_ms,
     return false;
 }
 
+/* Rule 3: the member lacks this write, or one that lacked it wrote after the deadline. */
+static bool
+may_be_missed(const ModelWindow *window, unsigned index, int64_t deadline_ms)
+{
+    for (unsigned i = 1; i < window->count; i++) {
+        if (i != index && !knew(window, index, i) && !knew(window, i, index) &&
+            window->writes[i]->clock_ms + window->slack_ms >= deadline_ms) {
+            return true;
+        }
+    }
+    return !has(window->known, index);
+}
+
 /* True if the write knew that the life with the deadline of `carrier` had ended. */
 static bool
 is_of_later_life(const ModelWindow *window, unsigned index, unsigned carrier,
@@ -160,8 +173,14 @@ is_of_later_life(const ModelWindow *window, unsigned index, unsigned carrier,
         const ModelWrite *write = window->writes[i];
         bool is_first = !has_level(&write->before, field) && write->key->evicted_ns < 0;
 
-        has_ended |= knew(window, i, carrier) && (i == index || knew(window, index, i)) &&
-                     (replaces(write, field) || is_first);
+        bool is_seen =
+            i == index ||
+            (knew(window, index, i) &&
+             (field != NULL || write->host == window->writes[index]->host ||
+              !may_be_missed(window, i, deadline_in(&window->writes[carrier]->after, NULL))));
+
+        has_ended |=
+            knew(window, i, carrier) && is_seen && (replaces(write, field) || is_first);
         /* Rule 5: data that survives a delete gets its deadline back from its writer. */
         if (i != carrier && replaces(write, field) && !knew(window, i, carrier) &&
             !knew(window, carrier, i) && i < index &&
@@ -455,29 +474,10 @@ is_explained(const Item *item)
 
 /* ---- notes */
 
-static char *
-name_writes(const ModelWindow *window)
-{
-    GString *text = g_string_new(NULL);
-    g_autofree char *base =
-        sim_model_name_data(&window->writes[0]->after, window->sight->now_ms);
-    unsigned first = window->count - MIN(window->count - 1, 8);
-
-    g_string_printf(text, "%s%s", base, first > 1 ? ", ..." : "");
-    for (unsigned i = first; i < window->count; i++) {
-        g_autofree char *write =
-            sim_model_name_write(window->sight->host->model, window->writes[i]);
-
-        g_string_append_printf(text, ", %s%s", write,
-                               has(window->known, i) ? "" : " (may be missing)");
-    }
-    return g_string_free(text, FALSE);
-}
-
 static void
 fail(const ModelWindow *window, const char *what, const ModelText *field)
 {
-    g_autofree char *writes = name_writes(window);
+    g_autofree char *writes = sim_model_name_window(window);
     g_autoptr(GString) about = g_string_new(NULL);
 
     if (field != NULL && field->size > 0) {
@@ -603,7 +603,7 @@ has_value(const ModelData *data, const ModelText *name, const ModelItem *value)
 
 /* True if the value of this write is gone, and only a write that never found it explains that.
  * A rebuild drops such a value without seeing the winner, and the delete of a cache also
- * replaces the fields that its member lacks. */
+ * replaces the fields, or their values, that its member lacks. */
 static bool
 has_lost_conflict(const Item *item, unsigned index, const ModelItem *value)
 {
@@ -613,7 +613,8 @@ has_lost_conflict(const Item *item, unsigned index, const ModelItem *value)
     for (unsigned i = 1; i < window->count; i++) {
         if ((i > index && has(item->puts | item->deletes, i) &&
              has_value(&window->writes[i]->before, item->name, value)) ||
-            (window->is_cache && i != index && !surely_touches(item, i))) {
+            (window->is_cache && i != index && is_whole(window->writes[i]) &&
+             item->name->size > 0)) {
             return false;
         }
     }

@@ -383,5 +383,7 @@ typedef struct ModelWindow {
 } ModelWindow;
 
 void sim_model_merge_check(const ModelWindow *window);
+/* The base and the last writes, for a message. The caller frees the text. */
+char *sim_model_name_window(const ModelWindow *window);
 
 #endif
