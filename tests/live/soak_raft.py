@@ -23,7 +23,7 @@ from rigs.live_nodes import Node, end_children, wait_for
 from rigs.peers import FETCHED
 from rigs.raft_cluster import (PATIENCE, RAFT, CopiedWrites, address, are_linked, has_one_log, info, kill, nodes_with_seeds,
                                print_logs_of_failure)
-from rigs.resp import Refused
+from rigs.resp import Connection, Refused
 
 ORRERY, ORRERYD = map(os.path.abspath, sys.argv[1:3])
 WORK = tempfile.mkdtemp(prefix="soak-raft-")
@@ -151,11 +151,11 @@ def lost() -> None:
     for node, words, hint in ((replica, ("FAILOVER", "TAKEOVER"), "FORGET-LOST"), (primary, ("FORGET", names[0]), "FORGET-LOST"),
                               (primary, ("DELSLOTS", 16383), "TRYAGAIN"),
                               (primary, ("FORGET-LOST", *names[:1], "ACCEPT-LOSS"), "name all")):
-        answer = ask(node.port, "CLUSTER", *words)
+        answer = Connection(node.port, PATIENCE).ask("CLUSTER", *words)
         check(isinstance(answer, Refused) and hint in str(answer), f"{words[0]} is refused: {answer}")
-    ask(replica.port, "CLUSTER", "FAILOVER", "FORCE")
+    Connection(replica.port, PATIENCE).ask("CLUSTER", "FAILOVER", "FORCE")
     check(not wait_for(lambda: is_primary(replica.port), 3), "FAILOVER FORCE has no effect")
-    answer = ask(primary.port, "CLUSTER", "FORGET-LOST", *names, "ACCEPT-LOSS")
+    answer = Connection(primary.port, PATIENCE).ask("CLUSTER", "FORGET-LOST", *names, "ACCEPT-LOSS")
     check(wait_for(lambda: is_primary(replica.port), PATIENCE), "after FORGET-LOST the replica takes over", answer, info(replica))
     text = ask(primary.port, "CLUSTER", "ADDSLOTSRANGE", 0, 5460)
     check(is_well(list(survivors), 0) and info(primary)["cluster_raft_log"] != old_log, "the survivors serve in a new log", text)
