@@ -8,7 +8,7 @@ status=0
 complain() { printf '%s\n' "$*"; status=1; }
 
 # What the core may call: GLib without I/O, time and threads; memory and strings; libm.
-allowed='^(g_[a-z0-9_]+|mem(cpy|move|set|cmp|chr|mem)|str(cpy|len|cmp|ncmp|chr|rchr|str|tod|nlen)|__(memcpy|memset|memmove|strcpy|strcat|snprintf|vsnprintf|sprintf)_chk|__stack_chk_fail|__[a-z]+[dt]i[0-9]|__cpu_(model|indicator_init)|_GLOBAL_OFFSET_TABLE_|abort|bcmp|l?round[fl]?|l{0,2}rint[fl]?|(f?abs|floor|ceil|log|log2|log10|log1p|exp|exp2|expm1|pow|sqrt|cbrt|trunc|fmod|ldexp|frexp)[fl]?)$'
+allowed='^(g_[a-z0-9_]+|mem(cpy|move|set|cmp|chr|mem)|str(cpy|len|cmp|ncmp|chr|rchr|str|tod|nlen)|__(memcpy|memset|memmove|strcpy|strcat|snprintf|vsnprintf|sprintf)_chk|__stack_chk_fail|__[a-z]+[dt]i[0-9]|__cpu_(features2|model|indicator_init)|_GLOBAL_OFFSET_TABLE_|abort|bcmp|l?round[fl]?|l{0,2}rint[fl]?|(f?abs|floor|ceil|log|log2|log10|log1p|exp|exp2|expm1|pow|sqrt|cbrt|trunc|fmod|ldexp|frexp)[fl]?)$'
 forbidden='^g_(file|io|dir|get_(current|real|monotonic|environ|user|host|tmp|home|prgname|application|cur)|getenv|setenv|unsetenv|listenv|open|fopen|creat|read|write|remove|unlink|mkdir|rmdir|rename|stat|lstat|access|chdir|chmod|spawn|thread|mutex|rec_mutex|rw_lock|cond|usleep|main|source|timeout|idle|date_time|timer|time_|random|rand|log|print|printerr|message|socket|unix|mapped|bookmark|key_file_load_from|async_queue)'
 undefined=$(nm -u "$library" | awk '$1 == "U" {print $2}' | sort -u)
 defined=$(nm --defined-only "$library" | awk 'NF == 3 {print $3}' | sort -u)
