@@ -192,7 +192,8 @@ test_state_is_written_now_and_synced_later(void)
 
     T_TRUE(orr_state_flush(state, 20, effects));
     effect = orr_effects_get(effects, 0);
-    T_TRUE(effect.store.sync && effect.store.op == 20 && effect.store.bytes.size == 0);
+    T_TRUE(effect.store.sync && effect.store.op == 20 &&
+           effect.store.bytes.size == FRAME_ENTRY_SIZE);
     T_FALSE(orr_state_pending(state));
     orr_state_free(state);
     orr_effects_free(effects);
