@@ -194,7 +194,7 @@ finish(SimDraw *self)
     sim_draw_each(self, sim_hunt_expectations, add_expectation);
 }
 
-/* No drawn command changes the coordination. */
+/* A fixed coordination still lets commands change the other settings. */
 static bool
 fixes_settings(const SimOverrides *sets)
 {
@@ -220,7 +220,8 @@ draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
     if (file == NULL && fixes_settings(sets)) { /* The user's settings stay. */
         sim_draft_remove(sim_draft_get(self->draft, "cluster.settings"), "active-replica");
     } else if (file == NULL) {
-        self->traits |= HUNT_TUNABLE;
+        self->traits |=
+            HUNT_TUNABLE | (sets != NULL && sets->set_count > 0 ? HUNT_KEEPS_KIND : 0);
     }
     if (!parse(self, sets)) {
         return false;

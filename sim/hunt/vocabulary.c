@@ -38,9 +38,10 @@ const SimHuntRow sim_hunt_settings[] = {
     {100, "replication: {async|async|async|async|async|async|lww|lww|lww|cache}", 0, 0, 0,
      NULL},
     {2, "active-replica: yes", 0, 0, 0, NULL},
+    {25, "coordination: raft", 0, 0, 0, NULL},
     {3, "coordination: lowest-id", 0, 0, 0, NULL},
     {35, "voters: all", 0, 0, 0, NULL},
-    {5, "max-voters: {2|4}", 0, 0, 0, NULL},
+    {5, "max-voters: {2|4|7}", 0, 0, 0, NULL},
     {6, "hash-slot-by: field", 0, 0, 0, NULL},
     {2, "spread-commands: refuse", 0, 0, 0, NULL},
     {8, "require-full-coverage: yes", 0, 0, 0, NULL},
@@ -161,9 +162,9 @@ const SimHuntRow sim_hunt_fleets[] = {
 
 const SimHuntRow sim_hunt_consequences[] = {
     FOLLOWS(HUNT_NO_ELECTION, HUNT_LOWEST_ID),
-    FOLLOWS(HUNT_NO_ELECTION, HUNT_TAKEOVER | HUNT_FEW_VOTERS),
+    {100, "", HUNT_TAKEOVER | HUNT_FEW_VOTERS, HUNT_RAFT, HUNT_NO_ELECTION, NULL},
     /* Among primaries, a replica that takes over also takes the vote of its shard. */
-    {100, "", HUNT_TAKEOVER, HUNT_ALL_VOTE, HUNT_NO_ELECTION, NULL},
+    {100, "", HUNT_TAKEOVER, HUNT_ALL_VOTE | HUNT_RAFT, HUNT_NO_ELECTION, NULL},
     FOLLOWS(HUNT_TWO_SERVERS, HUNT_NO_ELECTION),
     FOLLOWS(HUNT_TWO_SERVERS, HUNT_TIMERS),
 
@@ -247,7 +248,6 @@ const SimHuntWord sim_hunt_left_out[] = {
     {"cas", "the language does not have it yet"},
     {"like",
      "Valkey and Redis have no leases and no ledger, so they fail the hunt's checks by design"},
-    {"coordination raft", "some of its runs still fail; --set coordination=raft forces it"},
     {"clients-max", ONE_CONNECTION},
     {"input-max", ONE_CONNECTION},
     {"inputs-max", ONE_CONNECTION},

@@ -155,6 +155,17 @@ static const SimHuntRow changes[] = {
     {0},
 };
 
+#define TO_RAFT " with coordination=raft"
+#define UNSWITCHABLE (HUNT_RAFT | HUNT_LOWEST_ID | HUNT_OLD_NODES | HUNT_KEEPS_KIND)
+
+/* The log is founded when the last member has the setting, while the others serve. */
+static const SimHuntRow switches[] = {
+    {8, "restart any except {node}" TO_RAFT, HUNT_NODES, UNSWITCHABLE, 0,
+     "restart any" TO_RAFT},
+    {8, "restart {{node}|{node}|any}" TO_RAFT, 0, UNSWITCHABLE, 0, "restart any" TO_RAFT},
+    {0},
+};
+
 static const SimHuntRow tuning[] = {
     {2, "admin {who} CONFIG SET appendfsync {fsync}", HUNT_TUNABLE, 0, HUNT_UNSYNCED, NULL},
     {1, "admin {who} CONFIG SET maxmemory {0|100kb|300kb}", HUNT_TUNABLE | HUNT_MAXMEMORY, 0, 0,
@@ -225,6 +236,7 @@ const SimHuntFeature sim_hunt_features[] = {
     {30, HUNT_OPERATION, key_moves, HUNT_PRIMARY},
     {15, HUNT_OPERATION, changes, 0},
     {20, HUNT_OPERATION, changes, HUNT_PRIMARY | HUNT_SHARDS},
+    {12, HUNT_OPERATION, switches, HUNT_TUNABLE},
     {12, HUNT_OPERATION, tuning, 0},
     {100, HUNT_OPERATION, warmings, HUNT_WARMABLE},
     {90, HUNT_DEPOSITION, depositions, 0},
