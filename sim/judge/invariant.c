@@ -1,5 +1,7 @@
 #include "invariant.h"
 
+#include "node/raft/tap.h"
+
 #include <glib.h>
 #include <orrery/slots.h>
 #include <stdio.h>
@@ -21,6 +23,7 @@ typedef struct Witness {
     uint32_t episode; /* open, or NO_EPISODE */
     OrrTime lease_end_ns;
     OrrTime ordered_ns; /* an operator gave it an epoch then */
+    OrrRaftTap raft;    /* at the last look at which term and vote were stored */
 } Witness;
 
 typedef struct Actor {
@@ -225,6 +228,35 @@ check_log(SimInvariants *self, OrrTime now, uint32_t node, const OrrNodeView *vi
         violate(self, now, SIM_CHECK_ONE_WINNER_PER_EPOCH,
                 "%s and %s both lead the log in term %" G_GUINT64_FORMAT,
                 node_name(self, leader), node_name(self, node), view->log_term);
+    }
+}
+
+/* A forgotten vote and a commit by count do harm only in rare sequences of faults. So these
+ * checks look at the rules themselves: figure 2 of the Raft paper. */
+void
+sim_invariants_look_at_raft(SimInvariants *self, OrrTime now, uint32_t node,
+                            const OrrRaftTap *tap)
+{
+    OrrRaftTap before = self->nodes[node].raft;
+
+    if (tap->disk == 0) {
+        return;
+    }
+    self->nodes[node].raft = *tap;
+    if (tap->disk != before.disk || tap->log_id != before.log_id) {
+        return;
+    }
+    check_never_down(self, now, node, "the Raft term", before.term, tap->term);
+    if (tap->term == before.term && before.has_voted && !tap->has_voted) {
+        violate(self, now, SIM_CHECK_EPOCHS_NEVER_DOWN,
+                "%s has forgotten its vote in term %" G_GUINT64_FORMAT, node_name(self, node),
+                tap->term);
+    }
+    if (tap->term == before.term && before.first_index != 0 &&
+        tap->commit_index > before.commit_index && tap->commit_index < tap->first_index) {
+        violate(self, now, SIM_CHECK_COMMITTED_NEVER_CHANGE,
+                "%s commits entry %" G_GUINT64_FORMAT " without an entry of its own term",
+                node_name(self, node), tap->commit_index);
     }
 }
 
@@ -446,6 +478,7 @@ void
 sim_invariants_wiped(SimInvariants *self, uint32_t node)
 {
     self->nodes[node].known = false;
+    self->nodes[node].raft.disk = 0;
 }
 
 void

@@ -65,6 +65,10 @@ void sim_invariants_free(SimInvariants *invariants);
  * time, ORR_NEVER for none. `slots_moved`: its own slots may be others than before. */
 void sim_invariants_look(SimInvariants *invariants, OrrTime now, uint32_t node,
                          const OrrNodeView *view, OrrTime lease_end_ns, bool slots_moved);
+/* The same for the node's Raft machine. */
+struct OrrRaftTap;
+void sim_invariants_look_at_raft(SimInvariants *invariants, OrrTime now, uint32_t node,
+                                 const struct OrrRaftTap *tap);
 /* After a step that moved nothing but the lease of a node that serves; cheap. */
 void sim_invariants_renew(SimInvariants *invariants, uint32_t node, OrrTime lease_end_ns);
 /* A decision of the node. */

@@ -1,5 +1,7 @@
 /* info.c - the state of the log, for operators and for checks. */
 #include "node/raft/kind.h"
+#include "node/raft/tap.h"
+#include "raft/machine.h"
 
 #include <inttypes.h>
 
@@ -127,4 +129,21 @@ orr_consensus_view(const OrrNode *node, OrrNodeView *view)
             self->digest +
             (self->joined ? view->slots_digest - orr_slotmap_digest(self->map->slots) : 0);
     }
+}
+
+OrrRaftTap
+orr_node_raft_tap(const OrrNode *node)
+{
+    const OrrRaft *raft = node->consensus != NULL ? node->consensus->log.raft : NULL;
+
+    if (raft == NULL || raft->state.log_id == 0) {
+        return (OrrRaftTap){.disk = 0};
+    }
+    return (OrrRaftTap){.disk = orr_raft_promises_stored(raft) ? raft->state.disk : 0,
+                        .log_id = raft->state.log_id,
+                        .term = raft->state.term,
+                        .has_voted = raft->state.vote != 0,
+                        .commit_index = raft->state.commit,
+                        .first_index =
+                            raft->role == ORR_RAFT_LEADER ? raft->leading.first_index : 0};
 }
