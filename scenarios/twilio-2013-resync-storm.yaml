@@ -11,6 +11,9 @@
 # Must hold: two full copies at once, at most two for each replica; clients hardly notice;
 # heartbeats have a lane of their own, so that load makes nobody dead; a node that is told to
 # replicate itself refuses, and its stored role wins.
+#
+# With `coordination: raft` the result differs: `voters` has no effect, so the replicas replace n1
+# during the cut, as with `voters: all`. The last writes of n1 are lost.
 
 scenario: twilio 2013, resync storm
 version: 1

@@ -7,9 +7,6 @@
 #
 # Must hold: who has newer data and may succeed does not vote for older data. When the cut is over, one
 # of the three is elected, and what was acknowledged is there.
-#
-# With `coordination: raft` the result differs: n1 is refused until it has copied the newer data from
-# another replica. Then it wins, and nothing is lost.
 
 scenario: newer data wins
 version: 1
