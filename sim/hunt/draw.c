@@ -164,6 +164,26 @@ time_for_tombstones_ms(const SimDraw *self)
                : 0;
 }
 
+/* A Raft voter that has lost its disk gets its vote back from a majority. If that is lost, only
+ * an operator can go on. A single node founds a new log by itself. */
+static bool
+may_lose_raft_majority(const SimDraw *self)
+{
+    g_autofree char *text = sim_draft_write(self->draft, true);
+    g_auto(GStrv) parts = g_strsplit(text, "losing disk", -1);
+    uint32_t most = self->cluster->settings.max_voters;
+    uint32_t members = 0;
+    uint32_t voters;
+
+    for (unsigned i = 0; i < self->cluster->node_count; i++) {
+        members += !self->cluster->nodes[i].spare;
+    }
+    voters = MIN(members, most != 0 && most <= 7 ? most : 5);
+    voters -= voters % 2 == 0;
+    return ((self->traits & HUNT_RAFT) != 0 || strstr(text, "coordination=raft") != NULL) &&
+           members > 1 && g_strv_length(parts) - 1 > voters / 2;
+}
+
 static void
 finish(SimDraw *self)
 {
@@ -189,6 +209,9 @@ finish(SimDraw *self)
     sim_templates_add(&self->templates, "moved", "%ums", moved_ms);
     if ((self->traits & HUNT_BULK) != 0 && self->timeout_ms > BULK_TIMEOUT_MAX_MS) {
         self->traits |= HUNT_SHORT_BACKLOG;
+    }
+    if (may_lose_raft_majority(self)) {
+        self->traits |= HUNT_NEEDS_REPAIR;
     }
     sim_draw_each(self, sim_hunt_consequences, NULL);
     sim_draw_each(self, sim_hunt_expectations, add_expectation);
