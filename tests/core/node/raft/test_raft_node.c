@@ -291,11 +291,9 @@ test_dead_founder_is_forgotten(void)
 static bool
 cut_at_start(Box *box, size_t from, size_t to, const OrrMessage *message)
 {
-    (void)from;
-    (void)to;
     (void)message;
     box->nodes[0].silent = box->nodes[0].node->consensus->phase == ORR_PHASE_LOG;
-    return !box->nodes[0].silent;
+    return !box->nodes[0].silent || (from != 0 && to != 0);
 }
 
 /* The founder is the only voter of its log, and can replace any primary. So the leases of the
