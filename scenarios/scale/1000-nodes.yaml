@@ -11,6 +11,9 @@
 # all, and in the storm. The report says what it sends in the median second, when nothing happens:
 # probes, and leases, for which a primary asks more than half of the voters in each node timeout.
 # Neither grows with the number of nodes: of many primaries 64 vote (`max-voters`).
+#
+# With `coordination: raft` the result differs: in the second in which the log is founded, every
+# node fetches the map and joins. Nodes then send about 130 kB each.
 
 scenario: a thousand nodes
 version: 1
