@@ -1,4 +1,5 @@
 /* handover.c - a living primary gives its shard to a replica. */
+#include "election/fitness.h"
 #include "membership/lease_length.h"
 #include "membership/tell.h"
 #include "node/base/coordinator.h"
@@ -33,6 +34,30 @@ stand(OrrNode *node, uint8_t flags, OrrTime until, OrrEffects *out)
     (void)orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, out);
 }
 
+/* An empty primary offers its shard to any replica with data. A replica that has not caught up
+ * since its start leaves it to a mate that may have more, unless that mate stays silent. */
+static bool
+defers_to_mate(const OrrNode *node)
+{
+    const OrrMember *self = orr_node_self(node);
+    OrrTime since_ns = node->now.mono_ns - 2 * node->config.settings.node_timeout_ns;
+
+    if (node->context.offset == 0 || orr_fitness_of_self(&node->context) == ORR_STANDING_YES) {
+        return false;
+    }
+    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        bool may_have_more = mate->pulse_at == 0 ? node->context.boot_ns > since_ns
+                                                 : mate->pulse_at > since_ns &&
+                                                       mate->offset > node->context.offset;
+
+        if (mate != self && !orr_member_is_primary(mate) && orr_member_counts(mate) &&
+            mate->role != ORR_ROLE_WITNESS && may_have_more) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *out)
 {
@@ -57,7 +82,7 @@ orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message, 
             orr_node_send_handover(node, ORR_MESSAGE_HANDOVER_READY, peer, out);
         }
     } else if (from_primary && message->type == ORR_MESSAGE_HANDOVER) {
-        if (!node->context.loading) {
+        if (!node->context.loading && (handover->offset > 0 || !defers_to_mate(node))) {
             stand(node, ORR_VOTE_CONSENT, node->now.mono_ns + node->context.lease_length.own_ns,
                   out);
         }
