@@ -1,39 +1,26 @@
 #!/usr/bin/env python3
-"""Processor time per command with `replication: lww` beside `async`, and the time until a member that was away is equal.
+"""Processor time per command and memory per key with `replication: lww` beside `async`, and the time until a member that was away is equal.
 
     bench/live_lww.py ORRERYD [COMMANDS]
 
 Each shard has three nodes on 127.0.0.1 with `appendfsync everysec`. 50 clients of redis-benchmark use 100,000 random keys and
 values of 100 bytes on the first node. The output is CSV: the time of that node, and of each other member; the better of two runs.
 """
-import glob
 import os
 import signal
 import subprocess
 import sys
 import tempfile
 import time
-from typing import Callable
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "..", "tests"))
-from rigs.live_nodes import Node, end_children, wait_for  # noqa: E402
+from rigs.live_nodes import Node, end_children  # noqa: E402
 from rigs.resp import TextConnection  # noqa: E402
+from usage import ask, bytes_per_key, need, processor_us  # noqa: E402
 
 ORRERYD = os.path.abspath(sys.argv[1])
 COMMANDS = int(sys.argv[2]) if len(sys.argv) > 2 else 300000
 KINDS = ("async", "lww")
-
-
-def ask(node: Node, *words: object) -> object:
-    try:
-        return TextConnection(node.port).ask(*words)
-    except OSError as error:
-        return error
-
-
-def need(condition: Callable[[], object], text: str) -> None:
-    if not wait_for(condition, 120):
-        sys.exit(f"live_lww: waited in vain until {text}")
 
 
 def settle(shard: list[Node]) -> None:
@@ -47,23 +34,15 @@ def start_shard(work: str, kind: str) -> list[Node]:
     shard = [Node(ORRERYD, work, f"{kind}-{i}", ["--replication", kind, "--appendfsync", "everysec"], node_timeout="15s") for i in range(3)]
     for node in shard:
         node.start()
-        need(lambda: ask(node, "PING") == "PONG", "a node starts")
+        need(lambda: ask(node.port, "PING") == "PONG", "a node starts")
     first = shard[0]
-    need(lambda: ask(first, "CLUSTER", "ADDSLOTSRANGE", 0, 16383) == "OK", "it has slots")
+    need(lambda: ask(first.port, "CLUSTER", "ADDSLOTSRANGE", 0, 16383) == "OK", "it has slots")
     for node in shard[1:]:
-        ask(node, "CLUSTER", "MEET", "127.0.0.1", first.port, first.bus)
-        need(lambda: ask(node, "CLUSTER", "REPLICATE", ask(first, "CLUSTER", "MYID")) == "OK", "a member joins")
-    need(lambda: all(f"lww_active:{kind == 'lww':d}" in str(ask(node, "INFO", "lww")) for node in shard), f"the shard runs {kind}")
+        ask(node.port, "CLUSTER", "MEET", "127.0.0.1", first.port, first.bus)
+        need(lambda: ask(node.port, "CLUSTER", "REPLICATE", ask(first.port, "CLUSTER", "MYID")) == "OK", "a member joins")
+    need(lambda: all(f"lww_active:{kind == 'lww':d}" in str(ask(node.port, "INFO", "lww")) for node in shard), f"the shard runs {kind}")
     settle(shard)
     return shard
-
-
-def processor_us(node: Node) -> float:
-    total = 0
-    for path in glob.glob(f"/proc/{node.process.pid}/task/*/schedstat"):
-        with open(path, encoding="ascii") as file:
-            total += int(file.read().split()[0])
-    return total / 1000
 
 
 def send(node: Node, test: str, pipeline: int, count: int) -> None:
@@ -72,10 +51,10 @@ def send(node: Node, test: str, pipeline: int, count: int) -> None:
 
 
 def measure(shard: list[Node], test: str, pipeline: int) -> tuple[float, float]:
-    before = [processor_us(node) for node in shard]
+    before = [processor_us(node.process.pid) for node in shard]
     send(shard[0], test, pipeline, COMMANDS)
     settle(shard)
-    first, *others = [(processor_us(node) - old) / COMMANDS for node, old in zip(shard, before)]
+    first, *others = [(processor_us(node.process.pid) - old) / COMMANDS for node, old in zip(shard, before)]
     return first, sum(others) / len(others)
 
 
@@ -99,6 +78,11 @@ def main(work: str) -> None:
     print("missed_writes,async_ms_until_equal,lww_ms_until_equal")
     for writes in (100, COMMANDS // 30, COMMANDS):
         print(writes, *(f"{catch_up_ms(shard, writes):.0f}" for shard in shards), sep=",")
+    end_children()
+    print("replication,bytes_per_key")
+    for kind in KINDS:
+        first = start_shard(tempfile.mkdtemp(dir=work), kind)[0]
+        print(f"{kind},{bytes_per_key(first.port, first.process.pid):.1f}")
 
 
 with tempfile.TemporaryDirectory() as folder:
