@@ -1,3 +1,4 @@
+#include "data/keyspace_fetch.h"
 #include "data/keyspace_private.h"
 
 #include <glib.h>
@@ -408,6 +409,35 @@ orr_keyspace_prefetch(const OrrKeyspace *keyspace, const OrrKeyRef *keys, size_t
         if (buckets[i] != NULL) {
             orr_bucket_prefetch_entry(&keyspace->store, buckets[i], hashes[i]);
         }
+    }
+}
+
+void
+orr_keyspace_prefetch_fields(const OrrKeyspace *keyspace, const OrrFieldRef *fields,
+                             size_t count)
+{
+    uint64_t hashes[ORR_PREFETCH_MAX];
+    const OrrBucket *buckets[ORR_PREFETCH_MAX];
+    const OrrEntry *entry = NULL;
+    size_t found = 0;
+
+    for (size_t i = 0; i < MIN(count, (size_t)ORR_PREFETCH_MAX); i++) {
+        const OrrKeyRef *key = &fields[i].hash;
+
+        if (i == 0 || key->slot != fields[i - 1].hash.slot ||
+            !orr_bytes_equal(key->key, fields[i - 1].hash.key)) {
+            entry = find_live(keyspace, key->slot, key->key, ORR_ANY_TIME);
+        }
+        if (entry != NULL && orr_entry_type(entry) == ORR_ENTRY_TABLE_HASH) {
+            OrrTable table = orr_hash_read(entry).table;
+
+            hashes[found] = orr_store_hash(&keyspace->store, fields[i].field);
+            buckets[found] = orr_table_prefetch_bucket(&keyspace->store, &table, hashes[found]);
+            found += buckets[found] != NULL;
+        }
+    }
+    for (size_t i = 0; i < found; i++) {
+        orr_bucket_prefetch_entry(&keyspace->store, buckets[i], hashes[i]);
     }
 }
 

@@ -1,5 +1,7 @@
 #include "node/clients/pipeline.h"
 
+#include "data/keyspace_fetch.h"
+
 #include <orrery/slots.h>
 
 #include <glib.h>
@@ -100,18 +102,28 @@ orr_pipeline_fetch(const OrrPipeline *pipeline, const OrrKeyspace *keyspace,
                    const OrrSlotMap *slotmap)
 {
     OrrKeyRef keys[ORR_PREFETCH_MAX];
+    OrrFieldRef fields[ORR_PREFETCH_MAX];
     size_t count = 0;
+    size_t field_count = 0;
 
     for (size_t i = 0; i < pipeline->count; i++) {
         const OrrPipelined *item = &pipeline->commands[i];
+        const OrrCommand *command = item->command;
 
-        if (item->kind == ORR_SLOT_ONE && item->command->first_key > 0) {
-            keys[count].key = item->args[item->command->first_key];
-            keys[count++].slot = item->slot;
-            orr_slotmap_prefetch(slotmap, item->slot);
+        if (item->kind != ORR_SLOT_ONE || command->first_key <= 0) {
+            continue;
         }
+        keys[count] = (OrrKeyRef){item->args[command->first_key], item->slot};
+        if (command->field > 0 && (size_t)command->field < item->arg_count) {
+            fields[field_count++] = (OrrFieldRef){keys[count], item->args[command->field]};
+        }
+        count++;
+        orr_slotmap_prefetch(slotmap, item->slot);
     }
     if (count > 1) { /* one alone would only be looked up twice */
         orr_keyspace_prefetch(keyspace, keys, count);
+    }
+    if (field_count > 1) {
+        orr_keyspace_prefetch_fields(keyspace, fields, field_count);
     }
 }

@@ -45,7 +45,7 @@ typedef struct OrrPipeline {
  */
 OrrStatus orr_pipeline_read(OrrPipeline *pipeline, OrrRequestParser *parser, OrrBytes bytes,
                             OrrHashSlotBy hash_slot_by);
-/* Fetches what looking up their keys and slots will touch into the cache. */
+/* Fetches what looking up their keys, fields and slots will touch into the cache. */
 void orr_pipeline_fetch(const OrrPipeline *pipeline, const OrrKeyspace *keyspace,
                         const OrrSlotMap *slotmap);
 
