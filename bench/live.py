@@ -2,7 +2,8 @@
 """Processor time per command and memory per key of orreryd, beside Valkey 9 and Redis 8 in the same run.
 
 Each server is one node with all slots and an append-only file, on 127.0.0.1. 50 clients of redis-benchmark use 100,000 random keys,
-or fields of one hash, with values of 100 bytes. The servers take turns, and the output has the median round of each, as CSV. The ratio is
+or fields of one hash, with values of 100 bytes. The servers run on one core and the clients on another: a server that
+shares its core with them needs about a third less time. The servers take turns, and the output has the median round of each, as CSV. The ratio is
 orreryd's figure divided by that of the row. Redis 7 takes part only if there is neither of the other two (tests/rigs/peers.py).
 """
 import argparse
@@ -20,6 +21,7 @@ from rigs import peers  # noqa: E402
 from rigs.live_nodes import Node, end_children, stop  # noqa: E402
 from usage import ask, bytes_per_key, need, processor_us  # noqa: E402
 
+CORES = sorted(os.sched_getaffinity(0))
 VALUE = "x" * 100
 COMMANDS = {
     "set": ["SET", "key:__rand_int__", VALUE],
@@ -75,6 +77,8 @@ def start_all(options: argparse.Namespace, kinds: list[str], work: str, appendfs
     servers += [start_orreryd(program, program, work, appendfsync) for program in options.beside]
     servers += [start_peer(kind, work, appendfsync) for kind in kinds]
     for server in servers:
+        for thread in os.listdir(f"/proc/{server.process.pid}/task"):
+            os.sched_setaffinity(int(thread), CORES[:1])
         need(lambda: ask(server.port, "SET", "warm", "up") == "OK", f"{server.name} takes writes")
     return servers
 
@@ -109,6 +113,7 @@ def main(work: str) -> None:
     options = parser.parse_args()
     with contextlib.redirect_stdout(sys.stderr):
         kinds = peers.available(*(options.peer or ["valkey9", "redis8"])) or peers.available("redis7")
+    os.sched_setaffinity(0, CORES[-1:])
     wanted = options.case or ["memory", *names]
 
     print("test,pipeline,appendfsync,server,figure,unit,ratio,requests_per_second,p50_ms,p99_ms")
