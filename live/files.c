@@ -13,6 +13,11 @@
 #define NAME_SIZE 32u
 #define BUFFER_KEPT (1u << 20) /* bytes */
 #define ROUNDS_MAX 16u         /* of results that lead to stores, before the loop waits */
+#define CROWD_MIN 8u           /* synced writes to the log in one job */
+#define CROWD_SIZE_MAX                                                                         \
+    (32u << 10) /* bytes of them; with more, work and syncs should overlap                     \
+                 */
+#define HOLD_MAX_NS ORR_NS_PER_MS
 
 const char *const live_file_kinds[ORR_FILE_KINDS] = {"state", "config", "log", "snapshot",
                                                      "raft"};
@@ -321,6 +326,11 @@ end_job(void *user)
             g_array_append_val(files->done, *store);
         }
     }
+    if (job->of_crowd && job->items->len > 0) {
+        /* The clients that get their answers now may join the next sync. */
+        live_loop_hold(files->loop,
+                       MIN(g_array_index(job->items, SyncItem, 0).took_ns / 2, HOLD_MAX_NS));
+    }
     g_array_set_size(job->stores, 0);
     g_array_set_size(job->items, 0);
     g_ptr_array_set_size(job->gone, 0);
@@ -340,6 +350,21 @@ add_item(SyncJob *job, File *file)
     g_array_append_val(job->items, item);
 }
 
+static bool
+is_of_crowd(const SyncJob *job)
+{
+    size_t count = 0;
+    size_t size = 0;
+
+    for (guint i = 0; i < job->stores->len; i++) {
+        const Store *store = &g_array_index(job->stores, Store, i);
+
+        count += store->kind == ORR_FILE_LOG && store->sync;
+        size += store->size;
+    }
+    return count >= CROWD_MIN && size <= CROWD_SIZE_MAX;
+}
+
 static void
 begin_job(LiveFiles *files)
 {
@@ -355,6 +380,7 @@ begin_job(LiveFiles *files)
     }
     job.directory = job.items->len > 0 && files->directory_dirty;
     job.directory_error = 0;
+    job.of_crowd = is_of_crowd(&job);
     files->directory_dirty = files->directory_dirty && !job.directory;
     files->running = job;
     files->under_way = true;
@@ -383,11 +409,15 @@ live_files_flush(LiveFiles *files)
 
     do { /* results lead to more stores */
         live_files_write(files);
-        if (!files->under_way && (files->next.stores->len > 0 || files->next.gone->len > 0)) {
+        if (!files->under_way && !live_loop_will_hold(files->loop) &&
+            (files->next.stores->len > 0 || files->next.gone->len > 0)) {
             begin_job(files);
         }
         tell_results(files);
     } while ((files->queue->len > 0 || files->done->len > 0) && ++rounds < ROUNDS_MAX);
+    if (files->under_way && files->running.of_crowd) {
+        live_loop_hold(files->loop, HOLD_MAX_NS); /* no answer can leave before the sync ends */
+    }
 }
 
 LiveFilesStatistics

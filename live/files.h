@@ -3,8 +3,10 @@
  * Writes go to the kernel in the order in which they were asked for, many in one call, before
  * anything that was asked for later leaves the process: a killed process has written whatever
  * it acknowledged. Syncs are done on another thread, so that a slow disk stalls nobody; what
- * wants one while one is under way shares the next (group commit). A write that failed is cut
- * off again, and its file takes no more: what follows a gap could not be read back.
+ * wants one while one is under way shares the next (group commit). While many clients wait
+ * for syncs, the next one begins a little later, so that more of them share it. A write that
+ * failed is cut off again, and its file takes no more: what follows a gap could not be read
+ * back.
  *
  * Memory: nothing waits but results. Threads: the loop's.
  */

@@ -43,6 +43,7 @@ typedef struct SyncJob {
     GPtrArray *gone; /* of File, removed */
     bool directory;  /* has new names */
     int directory_error;
+    bool of_crowd; /* many clients wait for it, with few bytes each */
 } SyncJob;
 
 struct LiveFiles {

@@ -255,6 +255,18 @@ live_loop_work(LiveLoop *loop, void (*work)(void *user), void (*done)(void *user
     g_assert(uv_queue_work(&loop->uv, &request->uv, on_work, on_worked) == 0);
 }
 
+void
+live_loop_hold(LiveLoop *loop, OrrTime duration_ns)
+{
+    loop->hold_ns = loop->ring != NULL ? duration_ns : 0;
+}
+
+bool
+live_loop_will_hold(const LiveLoop *loop)
+{
+    return loop->hold_ns > 0;
+}
+
 static void
 on_timer(uv_timer_t *handle)
 {

@@ -47,6 +47,12 @@ void live_loop_on_signal(LiveLoop *loop, int number, void (*call)(void *user), v
 /* Runs `work` on another thread, then `done` on the loop's. */
 void live_loop_work(LiveLoop *loop, void (*work)(void *user), void (*done)(void *user),
                     void *user);
+/* Lets the bytes of streams collect instead of the next wait: for `duration_ns`, less than a
+ * second, or until work is done or a datagram arrives. A turn follows even if nothing has come.
+ * Without io_uring it has no effect. */
+void live_loop_hold(LiveLoop *loop, OrrTime duration_ns);
+/* True from that call until the loop has waited. */
+bool live_loop_will_hold(const LiveLoop *loop);
 
 LiveTimer *live_timer_new(LiveLoop *loop, void (*due)(void *user), void *user);
 /* Calls once, not before `at_ns` (monotonic) and at most a millisecond and the loop's work

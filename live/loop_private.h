@@ -20,6 +20,7 @@ struct LiveLoop {
     uv_prepare_t prepare;
     void (*before_wait)(void *user);
     void *before_wait_user;
+    OrrTime hold_ns;  /* live_loop_hold() */
     GPtrArray *dirty; /* of LiveStream that have something to send; NULL: dropped meanwhile */
     GPtrArray *spare; /* the other of two lists: one is walked, one is filled */
     char *read_buffer;
@@ -36,6 +37,7 @@ typedef struct LiveRinged {
     bool cancelled;   /* and was told to end it */
     int sent;         /* bytes that the last flush sent, or an error */
     GByteArray *held; /* came when its owner wanted none; NULL: nothing */
+    uint64_t period;  /* the last one of loop_ring.c in which bytes came */
     bool resuming;    /* and is about to be given that */
 } LiveRinged;
 

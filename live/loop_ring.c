@@ -7,6 +7,9 @@
  * or whose other end is slow. The ring watches its epoll descriptor, and libuv has a turn when
  * that, or one of its timers, is due.
  *
+ * Waking up costs as much as a request. So while many clients are active, the loop waits a
+ * moment for several requests, and serves them in one turn.
+ *
  * A stream has one standing request to receive, which the kernel answers again and again, each
  * time with a buffer of the pool that is returned as soon as the bytes were delivered. Requests
  * name a descriptor by its number: so they are written only by live_ring_flush(), which submits
@@ -26,6 +29,10 @@
 #define BUFFER_STRIDE (BUFFER_SIZE + 2048u + 64u) /* beginnings share no lines of the cache */
 #define TURN_MAX 64u /* answers in one turn: then those who were served get to know */
 #define GROUP 0
+#define PERIOD_MS 4u  /* in which the streams that receive are counted */
+#define CROWD_MIN 16u /* with fewer of them, the loop wakes up for each request */
+#define GATHER_MAX 16u
+#define GATHER_NS (200 * ORR_NS_PER_US) /* the longest that a request waits for others */
 
 /* What an answer is about stands in the low bits of its data, above them the stream. */
 typedef enum About {
@@ -56,6 +63,11 @@ struct LiveRing {
     GArray *later;    /* of Answer: seen when those about sending were wanted */
     unsigned sending; /* requests */
     bool stopped;
+    struct {
+        uint64_t period;   /* the number of the present one */
+        unsigned count;    /* streams that have received in it */
+        unsigned previous; /* and in the one before */
+    } crowd;
 };
 
 /* Requests */
@@ -216,6 +228,13 @@ live_ring_flush(LiveRing *ring, LiveStream *const *streams, size_t count)
 
 /* Receiving */
 
+static void
+count_in_crowd(LiveRing *ring, LiveStream *stream)
+{
+    ring->crowd.count += stream->ring.period != ring->crowd.period;
+    stream->ring.period = ring->crowd.period;
+}
+
 /* Bytes that came after the reader had enough wait in `held`: never more than the pool has. */
 static void
 deliver(LiveStream *stream, OrrBytes bytes)
@@ -300,6 +319,7 @@ on_received(LiveRing *ring, LiveStream *stream, int result, unsigned flags)
         OrrBytes bytes = orr_bytes(ring->buffers + (size_t)index * BUFFER_STRIDE,
                                    result > 0 ? (size_t)result : 0);
 
+        count_in_crowd(ring, stream);
         if (stream->ring.held != NULL && !stream->closing) {
             g_byte_array_append(stream->ring.held, bytes.data, (guint)bytes.size);
         } else {
@@ -395,20 +415,64 @@ wait_for_answers(LiveRing *ring, int timeout_ms)
                                             timeout_ms < 0 ? NULL : &time, NULL) != -ETIME;
 }
 
+/* The number of answers that are worth a turn. Three quarters of the active clients can go on
+ * while the loop waits for these. */
+static unsigned
+answers_to_gather(LiveRing *ring, uint64_t now_ms)
+{
+    uint64_t period = now_ms / PERIOD_MS;
+
+    if (period != ring->crowd.period) {
+        ring->crowd.previous = period == ring->crowd.period + 1 ? ring->crowd.count : 0;
+        ring->crowd.period = period;
+        ring->crowd.count = 0;
+    }
+    return ring->crowd.previous >= CROWD_MIN ? MIN(ring->crowd.previous / 4, GATHER_MAX) : 1;
+}
+
+/* False: none has come. */
+static bool
+gather_answers(LiveRing *ring, unsigned count)
+{
+    struct __kernel_timespec time = {0, GATHER_NS};
+    struct io_uring_cqe *cqe;
+
+    (void)io_uring_submit_and_wait_timeout(&ring->uring, &cqe, count, &time, NULL);
+    return io_uring_cq_ready(&ring->uring) > 0;
+}
+
+/* Bytes that arrive meanwhile do not wake the thread. */
+static void
+hold(LiveLoop *loop)
+{
+    struct pollfd rest = {.fd = uv_backend_fd(&loop->uv), .events = POLLIN};
+
+    if (io_uring_cq_ready(&loop->ring->uring) == 0) {
+        (void)ppoll(&rest, 1, &(struct timespec){0, loop->hold_ns}, NULL);
+    }
+}
+
 void
 live_ring_run(LiveLoop *loop)
 {
     LiveRing *ring = loop->ring;
 
     while (!ring->stopped) {
+        unsigned wanted;
         int timeout_ms;
 
         live_loop_prepare(loop);
         watch_rest(ring, &loop->uv);
         uv_update_time(&loop->uv);
         timeout_ms = ring->later->len > 0 ? 0 : uv_backend_timeout(&loop->uv);
-        if (!wait_for_answers(ring, timeout_ms) || timeout_ms == 0) {
-            ring->rest_due = true;
+        if (loop->hold_ns > 0 && timeout_ms != 0) {
+            hold(loop);
+            timeout_ms = 0;
+        }
+        loop->hold_ns = 0;
+        wanted = answers_to_gather(ring, uv_now(&loop->uv));
+        if (wanted == 1 || timeout_ms == 0 || !gather_answers(ring, wanted)) {
+            ring->rest_due |= !wait_for_answers(ring, timeout_ms) || timeout_ms == 0;
         }
         take_answers(ring);
         if (ring->few_buffers) {
