@@ -57,14 +57,54 @@ orr_put_bytes(GByteArray *bytes, OrrBytes value)
     orr_put_raw(bytes, value);
 }
 
+/* Returns room for `most` bytes at the end of the array; end_at() gives the unused rest back.
+ */
+static uint8_t *
+reserve(GByteArray *bytes, size_t most)
+{
+    g_byte_array_set_size(bytes, bytes->len + (guint)most);
+    return bytes->data + bytes->len - most;
+}
+
+static void
+end_at(GByteArray *bytes, const uint8_t *end)
+{
+    g_byte_array_set_size(bytes, (guint)(end - bytes->data));
+}
+
+static uint8_t *
+write_bytes(uint8_t *to, OrrBytes value)
+{
+    return orr_lww_copy(write_number(to, value.size), value);
+}
+
+static size_t
+name_size_max(const OrrLwwName *name)
+{
+    return (size_t)3 * NUMBER_SIZE_MAX + name->key.size + name->field.size;
+}
+
+static uint8_t *
+write_name(uint8_t *to, const OrrLwwName *name)
+{
+    to = write_number(to, name->slot * 2u + name->is_field);
+    to = write_bytes(to, name->key);
+    return name->is_field ? write_bytes(to, name->field) : to;
+}
+
 void
 orr_put_name(GByteArray *bytes, const OrrLwwName *name)
 {
-    orr_put_number(bytes, name->slot * 2u + name->is_field);
-    orr_put_bytes(bytes, name->key);
-    if (name->is_field) {
-        orr_put_bytes(bytes, name->field);
-    }
+    end_at(bytes, write_name(reserve(bytes, name_size_max(name)), name));
+}
+
+void
+orr_put_operation(GByteArray *bytes, Mark mark, const OrrLwwName *name, OrrBytes encoded)
+{
+    uint8_t *to = reserve(bytes, NUMBER_SIZE_MAX + name_size_max(name) + encoded.size);
+
+    to = write_name(write_number(to, mark), name);
+    end_at(bytes, orr_lww_copy(to, encoded));
 }
 
 void
@@ -78,16 +118,6 @@ orr_put_marks(GByteArray *bytes, const Marks *marks)
         orr_put_number(bytes, entry->incarnation * 2 + entry->folded);
         orr_put_number(bytes, entry->mark);
     }
-}
-
-static uint8_t *
-write_bytes(uint8_t *to, OrrBytes value)
-{
-    to = write_number(to, value.size);
-    if (value.size > 0) {
-        memcpy(to, value.data, value.size);
-    }
-    return to + value.size;
 }
 
 static uint8_t *
@@ -141,10 +171,8 @@ orr_put_versioned(GByteArray *bytes, const OrrVersioned *value)
     int parts = parts_of(value);
     size_t most = FRAME_SIZE_MAX + value->share_count * SHARE_SIZE_MAX + write->ancestors.size +
                   write->bytes.size;
-    uint8_t *to;
+    uint8_t *to = reserve(bytes, most);
 
-    g_byte_array_set_size(bytes, bytes->len + (guint)most);
-    to = bytes->data + bytes->len - most;
     to = write_number(to, (uint64_t)parts);
     if (parts & HAS_STAMP) {
         to = write_stamp(to, &write->stamp);
@@ -174,7 +202,7 @@ orr_put_versioned(GByteArray *bytes, const OrrVersioned *value)
     if (parts & IS_STRING) {
         to = write_bytes(to, write->bytes);
     }
-    g_byte_array_set_size(bytes, (guint)(to - bytes->data));
+    end_at(bytes, to);
 }
 
 OrrBytes

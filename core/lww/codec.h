@@ -13,6 +13,8 @@ void orr_put_number(GByteArray *bytes, uint64_t value);
 void orr_put_bytes(GByteArray *bytes, OrrBytes value); /* with their size */
 void orr_put_raw(GByteArray *bytes, OrrBytes value);   /* without */
 void orr_put_name(GByteArray *bytes, const OrrLwwName *name);
+/* A mark, a name, and the bytes of a value. */
+void orr_put_operation(GByteArray *bytes, Mark mark, const OrrLwwName *name, OrrBytes encoded);
 void orr_put_marks(GByteArray *bytes, const Marks *marks);
 void orr_put_versioned(GByteArray *bytes, const OrrVersioned *value);
 
@@ -38,6 +40,16 @@ static inline OrrBytes
 orr_lww_bytes(const GByteArray *array)
 {
     return orr_bytes(array->data, array->len);
+}
+
+/* Returns the end of the copy. */
+static inline uint8_t *
+orr_lww_copy(uint8_t *to, OrrBytes bytes)
+{
+    if (bytes.size > 0) {
+        memcpy(to, bytes.data, bytes.size);
+    }
+    return to + bytes.size;
 }
 
 #endif

@@ -21,13 +21,18 @@ operation_at(const OrrLww *self, guint index)
     return &g_array_index(self->backlog.operations, Operation, index);
 }
 
-/* The index of the first operation after `mark`. */
+/* The index of the first operation after `mark`. It is usually near the end, which is in the
+ * processor's cache, so the search begins there. */
 static guint
 first_after(const OrrLww *self, Mark mark)
 {
-    guint low = 0;
     guint high = self->backlog.operations->len;
+    guint low = high;
 
+    for (guint step = 16; low > 0 && operation_at(self, low - 1)->mark > mark; step *= 2) {
+        high = low - 1;
+        low -= MIN(low, step);
+    }
     while (low < high) {
         guint middle = low + (high - low) / 2;
 
@@ -103,9 +108,7 @@ orr_lww_append(OrrLww *self, const OrrStamp *stamp, const OrrLwwName *name, OrrB
 {
     Operation operation = {.mark = orr_mark_of(stamp)};
 
-    orr_put_number(self->backlog.bytes, operation.mark);
-    orr_put_name(self->backlog.bytes, name);
-    orr_put_raw(self->backlog.bytes, encoded);
+    orr_put_operation(self->backlog.bytes, operation.mark, name, encoded);
     operation.end = self->backlog.bytes->len;
     g_array_append_val(self->backlog.operations, operation);
     orr_marks_raise(self->seen, orr_marks_entry(stamp));

@@ -324,10 +324,10 @@ take(OrrLww *self, OrrNow now, OrrLwwName *name, OrrWrite *write)
         return ORR_FULL;
     }
     self->now = now;
-    g_byte_array_set_size(self->input, 0);
-    orr_put_raw(self->input, name->key);
-    orr_put_raw(self->input, name->field);
-    orr_put_raw(self->input, write->bytes);
+    g_byte_array_set_size(self->input,
+                          (guint)(name->key.size + name->field.size + write->bytes.size));
+    (void)orr_lww_copy(orr_lww_copy(orr_lww_copy(self->input->data, name->key), name->field),
+                       write->bytes);
     name->key.data = self->input->data;
     name->field.data = name->key.data + name->key.size;
     write->bytes.data = name->field.data + name->field.size;
