@@ -175,6 +175,9 @@ free_small(OrrArena *arena, OrrRef ref)
     if (page_is_full(self)) {
         link_page(arena, page);
     }
+#ifdef ORR_PARANOID /* so that a use of the freed block shows */
+    memset(orr_arena_small(arena, ref), 0xdd, (size_t)self->class_ * 8);
+#endif
     memcpy(orr_arena_small(arena, ref), &self->free_block, sizeof self->free_block);
     self->free_block = (uint16_t)(ref % PAGE_UNITS / self->class_);
     self->live--;

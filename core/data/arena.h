@@ -47,6 +47,8 @@ typedef struct OrrArena {
     uint32_t with_room[ORR_ARENA_CLASSES]; /* first page of each size that has a free block */
     size_t big_size;                       /* bytes of big blocks */
     size_t small_size;                     /* of small ones in use */
+    unsigned users;                        /* keyspaces; see keyspace_share.h */
+    size_t second_size; /* bytes in use that only a second keyspace can have */
 } OrrArena;
 
 void orr_arena_init(OrrArena *arena);
@@ -89,6 +91,13 @@ static inline size_t
 orr_arena_rounded(size_t size)
 {
     return size <= ORR_ARENA_BLOCK_MAX ? (size + 7) & ~(size_t)7 : (size + 15) & ~(size_t)15;
+}
+
+/* Bytes that it adds to orr_arena_used(). */
+static inline size_t
+orr_arena_cost(size_t size)
+{
+    return orr_arena_rounded(size) + (size <= ORR_ARENA_BLOCK_MAX ? 0 : sizeof(void *) + 16);
 }
 
 #endif

@@ -6,6 +6,11 @@
  *
  * With 16-byte keys and values that is 48 bytes. In memory only: native byte order. Of a large
  * value only the pointer to its blob lies here.
+ *
+ * A string that two keyspaces may hold (keyspace_share.h) has more around its key and value:
+ *
+ *     ... | prefix u16 | key | value | trailer size u8 | padding size and ORR_HELD_TWICE u8 |
+ *     trailer | padding
  */
 #ifndef ORR_DATA_ENTRY_H
 #define ORR_DATA_ENTRY_H
@@ -28,6 +33,11 @@ typedef enum OrrEntryType {
 #define ORR_ENTRY_LARGE 0x20u    /* and LONG: it has a reference of the blob with the value */
 #define ORR_ENTRY_OWN_TIME 0x40u /* the expiry is newer than `version`; not in hashes */
 #define ORR_ENTRY_FIELDS_EXPIRE 0x80u /* a hash, and some of its fields expire */
+#define ORR_ENTRY_TRAILER 0x80u       /* the same bit in a string, which is not LONG then */
+
+#define ORR_ENTRY_PREFIX_SIZE 2u
+#define ORR_TRAILER_HEAD_SIZE 2u
+#define ORR_HELD_TWICE 0x80u
 
 typedef struct OrrEntry {
     uint64_t version; /* of a string or a deletion; of a hash: of its expiry */
@@ -61,12 +71,25 @@ orr_entry_is_live(const OrrEntry *entry)
     return orr_flags_are_live(entry->flags);
 }
 
+static inline bool
+orr_flags_have_trailer(uint8_t flags)
+{
+    return (flags & (ORR_ENTRY_TRAILER | ORR_ENTRY_TYPE)) == ORR_ENTRY_TRAILER;
+}
+
+static inline bool
+orr_flags_have_expiring_fields(uint8_t flags)
+{
+    return (flags & ORR_ENTRY_FIELDS_EXPIRE) != 0 && !orr_flags_have_trailer(flags);
+}
+
 static inline size_t
 orr_entry_header_size(uint8_t flags)
 {
     return sizeof(OrrEntry) + ((flags & ORR_ENTRY_EXPIRES) != 0 ? 8u : 0u) +
            ((flags & ORR_ENTRY_OWN_TIME) != 0 ? 8u : 0u) +
-           ((flags & ORR_ENTRY_LONG) != 0 ? 8u : 0u);
+           ((flags & ORR_ENTRY_LONG) != 0 ? 8u : 0u) +
+           (orr_flags_have_trailer(flags) ? ORR_ENTRY_PREFIX_SIZE : 0u);
 }
 
 static inline const uint8_t *
@@ -170,12 +193,23 @@ orr_entry_flags_for(OrrEntryType type, size_t key_size, size_t value_size, int64
     return (uint8_t)flags;
 }
 
+static inline bool
+orr_entry_is_held_twice(const OrrEntry *entry)
+{
+    return orr_flags_have_trailer(entry->flags) &&
+           orr_entry_stored(entry).data[entry->value_size + 1] >= ORR_HELD_TWICE;
+}
+
 static inline size_t
 orr_entry_size(const OrrEntry *entry)
 {
     OrrBytes stored = orr_entry_stored(entry);
+    const uint8_t *end = stored.data + stored.size;
 
-    return (size_t)(stored.data - (const uint8_t *)entry) + stored.size;
+    if (orr_flags_have_trailer(entry->flags)) {
+        end += ORR_TRAILER_HEAD_SIZE + end[0] + end[1] % ORR_HELD_TWICE;
+    }
+    return (size_t)(end - (const uint8_t *)entry);
 }
 
 /* Everything but the key and the value; the key's place follows from the flags. */

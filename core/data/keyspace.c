@@ -3,12 +3,18 @@
 
 #include <glib.h>
 
+/* About the size of an empty keyspace. It is fixed, so that eviction does not depend on the
+ * layout of structs. */
+#define EMPTY_SIZE 5176u
+
 OrrKeyspace *
 orr_keyspace_new(uint64_t seed)
 {
     OrrKeyspace *keyspace = g_new0(OrrKeyspace, 1);
 
-    orr_arena_init(&keyspace->store.arena);
+    keyspace->store.arena = g_new(OrrArena, 1);
+    orr_arena_init(keyspace->store.arena);
+    keyspace->store.arena->users = 1;
     keyspace->store.seed = seed;
     keyspace->piece_size = ORR_PIECE_SIZE;
     return keyspace;
@@ -72,7 +78,7 @@ count_entry(OrrKeyspace *keyspace, const OrrCell *cell, int sign)
 {
     uint8_t flags = cell->entry->flags;
     size_t page = cell->slot_number / ORR_PAGE_SLOTS;
-    bool expires = (flags & ORR_ENTRY_EXPIRES) != 0;
+    bool expires = (flags & ORR_ENTRY_EXPIRES) != 0 && !keyspace->store.is_second;
     int shown = orr_slot_is_hidden(keyspace, cell->slot_number) ? 0 : sign;
 
     if ((flags & ORR_ENTRY_TYPE) == ORR_ENTRY_DELETED) {
@@ -85,7 +91,7 @@ count_entry(OrrKeyspace *keyspace, const OrrCell *cell, int sign)
     cell->slot->live += (uint32_t)sign;
     keyspace->page_live[page] += (uint32_t)shown;
     keyspace->live += (size_t)(int64_t)shown;
-    if ((flags & ORR_ENTRY_FIELDS_EXPIRE) != 0) {
+    if (orr_flags_have_expiring_fields(flags)) {
         cell->slot->with_expiring_fields += (uint32_t)sign;
         keyspace->with_expiring_fields += (size_t)(int64_t)sign;
     }
@@ -102,9 +108,9 @@ static OrrRef
 entry_new(OrrKeyspace *keyspace, OrrBytes key, uint8_t flags, OrrShape shape, OrrBytes value,
           uint32_t used)
 {
-    OrrRef ref = orr_arena_alloc(&keyspace->store.arena,
-                                 orr_entry_header_size(flags) + key.size + value.size);
-    OrrEntry *entry = orr_arena_at(&keyspace->store.arena, ref);
+    OrrRef ref =
+        orr_store_alloc(&keyspace->store, orr_entry_header_size(flags) + key.size + value.size);
+    OrrEntry *entry = orr_arena_at(keyspace->store.arena, ref);
     uint8_t *bytes = (uint8_t *)entry + orr_entry_header_size(flags);
 
     orr_entry_set_header(entry, flags, key.size, value.size, shape.expire_ms,
@@ -175,12 +181,12 @@ write_cell(OrrKeyspace *keyspace, OrrTable *table, OrrCell *cell, OrrShape shape
     if (old != NULL) {
         OrrRef *place = &cell->spot.bucket->refs[cell->spot.index];
 
-        orr_arena_free(&keyspace->store.arena, *place, orr_entry_size(old));
+        orr_entry_release(keyspace, *place);
         *place = ref;
     } else {
         cell->spot.bucket = orr_table_insert(&keyspace->store, table, cell->hash, ref);
     }
-    cell->entry = orr_arena_at(&keyspace->store.arena, ref);
+    cell->entry = orr_arena_at(keyspace->store.arena, ref);
     cell->key = orr_entry_key(cell->entry);
 }
 
@@ -256,6 +262,22 @@ orr_cell_remove(OrrKeyspace *keyspace, OrrCell *cell)
     }
 }
 
+void
+orr_cell_replace(OrrKeyspace *keyspace, OrrCell *cell, OrrRef ref)
+{
+    if (cell->entry != NULL) {
+        OrrRef *place = &cell->spot.bucket->refs[cell->spot.index];
+
+        count_entry(keyspace, cell, -1);
+        orr_entry_free(keyspace, *place);
+        *place = ref;
+    } else {
+        (void)orr_table_insert(&keyspace->store, &cell->slot->table, cell->hash, ref);
+    }
+    cell->entry = orr_arena_at(keyspace->store.arena, ref);
+    count_entry(keyspace, cell, 1);
+}
+
 bool
 orr_entry_expired(const OrrEntry *entry, int64_t wall_ms)
 {
@@ -268,7 +290,7 @@ orr_entry_describe(const OrrEntry *entry, uint16_t slot, OrrValue *value)
 {
     value->version = orr_entry_expire_version(entry);
     value->expire_ms = orr_entry_expire_ms(entry);
-    value->fields_expire = (entry->flags & ORR_ENTRY_FIELDS_EXPIRE) != 0;
+    value->fields_expire = orr_flags_have_expiring_fields(entry->flags);
     value->field_expire_ms = ORR_EXPIRE_NEVER;
     value->key = orr_entry_key(entry);
     value->used = entry->used;
@@ -299,9 +321,8 @@ orr_field_describe(const OrrField *field, const OrrEntry *hash, uint16_t slot)
                       .slot = slot};
 }
 
-/* A live entry that has not expired, or NULL. */
-static OrrEntry *
-find_live(const OrrKeyspace *keyspace, uint16_t slot, OrrBytes key, int64_t wall_ms)
+OrrEntry *
+orr_find_live(const OrrKeyspace *keyspace, uint16_t slot, OrrBytes key, int64_t wall_ms)
 {
     const OrrSlotData *data = orr_slot_data(keyspace, slot);
     OrrSpot spot;
@@ -323,7 +344,7 @@ OrrStatus
 orr_keyspace_get(const OrrKeyspace *keyspace, uint16_t slot, OrrBytes key, int64_t wall_ms,
                  OrrValue *value)
 {
-    const OrrEntry *entry = find_live(keyspace, slot, key, wall_ms);
+    const OrrEntry *entry = orr_find_live(keyspace, slot, key, wall_ms);
 
     if (entry == NULL) {
         return ORR_NOT_FOUND;
@@ -337,7 +358,7 @@ __attribute__((flatten)) OrrStatus
 orr_keyspace_read(OrrKeyspace *keyspace, uint16_t slot, OrrBytes key, int64_t wall_ms,
                   OrrValue *value)
 {
-    OrrEntry *entry = find_live(keyspace, slot, key, wall_ms);
+    OrrEntry *entry = orr_find_live(keyspace, slot, key, wall_ms);
 
     if (entry == NULL) {
         return ORR_NOT_FOUND;
@@ -351,7 +372,7 @@ void
 orr_keyspace_remember_use(OrrKeyspace *keyspace, uint16_t slot, OrrBytes key, int64_t idle_ms,
                           int frequency)
 {
-    OrrEntry *entry = find_live(keyspace, slot, key, ORR_ANY_TIME);
+    OrrEntry *entry = orr_find_live(keyspace, slot, key, ORR_ANY_TIME);
 
     if (entry != NULL) {
         entry->used = orr_access_remembered(keyspace, entry->used, idle_ms, frequency);
@@ -362,7 +383,7 @@ OrrStatus
 orr_keyspace_get_field(const OrrKeyspace *keyspace, uint16_t slot, OrrBytes key, OrrBytes field,
                        int64_t wall_ms, OrrValue *value)
 {
-    const OrrEntry *entry = find_live(keyspace, slot, key, wall_ms);
+    const OrrEntry *entry = orr_find_live(keyspace, slot, key, wall_ms);
     OrrField found;
 
     if (entry == NULL) {
@@ -397,7 +418,7 @@ orr_keyspace_prefetch(const OrrKeyspace *keyspace, const OrrKeyRef *keys, size_t
     }
     for (size_t i = 0; i < count; i++) {
         if (slots[i] != NULL && slots[i]->table.depth > 0) {
-            __builtin_prefetch(orr_arena_small(&keyspace->store.arena, slots[i]->table.root));
+            __builtin_prefetch(orr_arena_small(keyspace->store.arena, slots[i]->table.root));
         }
     }
     for (size_t i = 0; i < count; i++) {
@@ -426,7 +447,7 @@ orr_keyspace_prefetch_fields(const OrrKeyspace *keyspace, const OrrFieldRef *fie
 
         if (i == 0 || key->slot != fields[i - 1].hash.slot ||
             !orr_bytes_equal(key->key, fields[i - 1].hash.key)) {
-            entry = find_live(keyspace, key->slot, key->key, ORR_ANY_TIME);
+            entry = orr_find_live(keyspace, key->slot, key->key, ORR_ANY_TIME);
         }
         if (entry != NULL && orr_entry_type(entry) == ORR_ENTRY_TABLE_HASH) {
             OrrTable table = orr_hash_read(entry).table;
@@ -444,7 +465,7 @@ orr_keyspace_prefetch_fields(const OrrKeyspace *keyspace, const OrrFieldRef *fie
 bool
 orr_keyspace_expect(const OrrKeyspace *keyspace, uint16_t slot, unsigned stage)
 {
-    const OrrArena *arena = &keyspace->store.arena;
+    const OrrArena *arena = keyspace->store.arena;
     const OrrSlotData *data = orr_slot_data(keyspace, slot);
 
     if (stage == 0 || data == NULL) {
@@ -548,7 +569,7 @@ orr_keyspace_count_deleted(const OrrKeyspace *keyspace)
 static size_t
 memory_beside(const OrrKeyspace *keyspace)
 {
-    return sizeof *keyspace + keyspace->page_count * sizeof(OrrSlotPage) +
+    return EMPTY_SIZE + keyspace->page_count * sizeof(OrrSlotPage) +
            keyspace->garbage_room * sizeof(OrrGarbage) + keyspace->expired_keys_room +
            keyspace->expired_room * sizeof(OrrExpired) + keyspace->scratch_room +
            (keyspace->floors != NULL ? ORR_KEYSPACE_SLOTS * sizeof(OrrVersion) : 0) +
@@ -559,11 +580,15 @@ memory_beside(const OrrKeyspace *keyspace)
 size_t
 orr_keyspace_used(const OrrKeyspace *keyspace)
 {
-    return memory_beside(keyspace) + orr_arena_used(&keyspace->store.arena);
+    const OrrArena *arena = keyspace->store.arena;
+
+    return memory_beside(keyspace) + (keyspace->store.is_second
+                                          ? arena->second_size
+                                          : orr_arena_used(arena) - arena->second_size);
 }
 
 size_t
 orr_keyspace_memory(const OrrKeyspace *keyspace)
 {
-    return memory_beside(keyspace) + orr_arena_memory(&keyspace->store.arena);
+    return memory_beside(keyspace) + orr_arena_memory(keyspace->store.arena);
 }

@@ -6,8 +6,6 @@
 
 #include <glib.h>
 
-#define GARBAGE_PER_WRITE 4u /* entries of dropped tables that each write frees in passing */
-
 /* Merging */
 
 OrrField
@@ -133,6 +131,10 @@ apply_write(OrrKeyspace *keyspace, uint16_t slot, OrrBytes key, const OrrField *
     if (cell.entry != NULL && orr_entry_is_hash(cell.entry)) {
         return orr_hash_merge(keyspace, &cell, write);
     }
+    if (keyspace->store.is_second && cell.entry != NULL &&
+        orr_flags_have_trailer(cell.entry->flags)) {
+        latest = 0; /* that version is of the first keyspace, and records come in order now */
+    }
     if (write->version <= latest && (cell.entry != NULL || latest > 0)) {
         state = orr_cell_state(keyspace, &cell);
         if (!orr_field_merge(&state, write)) {
@@ -236,7 +238,7 @@ orr_apply_kind(OrrKeyspace *keyspace, const OrrRecord *record)
 bool
 orr_keyspace_has_room(const OrrKeyspace *keyspace)
 {
-    return orr_arena_has_room(&keyspace->store.arena);
+    return orr_arena_has_room(keyspace->store.arena);
 }
 
 OrrStatus
@@ -245,7 +247,7 @@ orr_keyspace_apply(OrrKeyspace *keyspace, const OrrRecord *record)
     if (!record_is_valid(record)) {
         return ORR_INVALID;
     }
-    if (!orr_arena_has_room(&keyspace->store.arena)) {
+    if (!orr_arena_has_room(keyspace->store.arena)) {
         return ORR_FULL;
     }
 
@@ -256,7 +258,7 @@ orr_keyspace_apply(OrrKeyspace *keyspace, const OrrRecord *record)
         keyspace->version = MAX(keyspace->version, record->version);
     }
     if (keyspace->garbage_count > 0) {
-        (void)orr_keyspace_step(keyspace, GARBAGE_PER_WRITE);
+        (void)orr_keyspace_step(keyspace, ORR_GARBAGE_PER_WRITE);
     }
     return status;
 }

@@ -20,9 +20,23 @@ orr_garbage_add(OrrKeyspace *keyspace, OrrTable table)
 }
 
 void
+orr_entry_release(OrrKeyspace *keyspace, OrrRef ref)
+{
+    OrrEntry *entry = orr_arena_at(keyspace->store.arena, ref);
+
+    if (!orr_flags_have_trailer(entry->flags)) {
+        orr_store_free(&keyspace->store, ref, orr_entry_size(entry));
+    } else if (orr_entry_is_held_twice(entry)) {
+        orr_entry_room(entry)[entry->value_size + 1] %= ORR_HELD_TWICE;
+    } else {
+        orr_arena_free(keyspace->store.arena, ref, orr_entry_size(entry));
+    }
+}
+
+void
 orr_entry_free(OrrKeyspace *keyspace, OrrRef ref)
 {
-    const OrrEntry *entry = orr_arena_at(&keyspace->store.arena, ref);
+    const OrrEntry *entry = orr_arena_at(keyspace->store.arena, ref);
 
     if (orr_entry_type(entry) == ORR_ENTRY_TABLE_HASH) {
         orr_garbage_add(keyspace, orr_hash_read(entry).table);
@@ -30,7 +44,7 @@ orr_entry_free(OrrKeyspace *keyspace, OrrRef ref)
     if ((entry->flags & ORR_ENTRY_LARGE) != 0) {
         orr_large_release(keyspace, orr_entry_blob(entry));
     }
-    orr_arena_free(&keyspace->store.arena, ref, orr_entry_size(entry));
+    orr_entry_release(keyspace, ref);
 }
 
 /* Frees the entries of one bucket and leaves it empty. */
@@ -175,11 +189,13 @@ orr_keyspace_drop_all(OrrKeyspace *keyspace)
     return live;
 }
 
-/* Big blocks, and blobs, are the only ones that the arena does not free as a whole. */
+/* Big blocks, and blobs, are the only ones that the arena does not free as a whole. An arena
+ * that another keyspace uses must stay. */
 static bool
 must_free_entries(const OrrKeyspace *keyspace)
 {
-    return keyspace->store.arena.big_size > 0 || keyspace->large_count > 0;
+    return keyspace->store.arena->big_size > 0 || keyspace->store.arena->users > 1 ||
+           keyspace->large_count > 0;
 }
 
 bool
@@ -193,7 +209,7 @@ orr_keyspace_free_some(OrrKeyspace *keyspace)
             return true;
         }
     }
-    if (!must_free_entries(keyspace) && orr_arena_free_region(&keyspace->store.arena)) {
+    if (!must_free_entries(keyspace) && orr_arena_free_region(keyspace->store.arena)) {
         return true;
     }
     orr_keyspace_free(keyspace);
@@ -217,7 +233,10 @@ orr_keyspace_free(OrrKeyspace *keyspace)
     for (size_t i = 0; i < ORR_SLOT_PAGES; i++) {
         g_free(keyspace->pages[i]);
     }
-    orr_arena_clear(&keyspace->store.arena);
+    if (--keyspace->store.arena->users == 0) {
+        orr_arena_clear(keyspace->store.arena);
+        g_free(keyspace->store.arena);
+    }
     g_free(keyspace->garbage);
     g_free(keyspace->expired);
     g_free(keyspace->expired_keys);

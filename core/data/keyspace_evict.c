@@ -77,7 +77,7 @@ prefetch_entries(const OrrStore *store, const OrrBucket *bucket)
 {
     for (unsigned i = 0; i < ORR_BUCKET_ENTRIES; i++) {
         if (bucket->tags[i] != 0) {
-            __builtin_prefetch(orr_arena_small(&store->arena, bucket->refs[i]));
+            __builtin_prefetch(orr_arena_small(store->arena, bucket->refs[i]));
         }
     }
 }
@@ -128,7 +128,7 @@ draw_bucket(OrrKeyspace *keyspace, OrrEviction policy, uint16_t slot, uint64_t p
         prefetch_entries(store, bucket);
         for (unsigned i = 0; i < ORR_BUCKET_ENTRIES; i++) {
             const OrrEntry *entry =
-                bucket->tags[i] != 0 ? orr_arena_at(&store->arena, bucket->refs[i]) : NULL;
+                bucket->tags[i] != 0 ? orr_arena_at(store->arena, bucket->refs[i]) : NULL;
 
             if (entry != NULL && may_go(entry, only_volatile)) {
                 offer(keyspace, slot, entry, score_of(keyspace, policy, entry));
@@ -169,7 +169,7 @@ entry_of(const OrrKeyspace *keyspace, const OrrCandidate *candidate, bool only_v
          bucket != NULL; bucket = orr_bucket_next(store, bucket)) {
         for (unsigned i = 0; i < ORR_BUCKET_ENTRIES; i++) {
             const OrrEntry *entry =
-                bucket->tags[i] != 0 ? orr_arena_at(&store->arena, bucket->refs[i]) : NULL;
+                bucket->tags[i] != 0 ? orr_arena_at(store->arena, bucket->refs[i]) : NULL;
 
             if (entry != NULL && entry->used == candidate->used &&
                 may_go(entry, only_volatile) &&

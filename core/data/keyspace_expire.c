@@ -140,7 +140,7 @@ look_into_table(const Look *look, const OrrTable *table)
                 for (unsigned i = 0; i < ORR_BUCKET_ENTRIES; i++) {
                     if (bucket->tags[i] != 0) {
                         OrrField field =
-                            orr_field_of_entry(orr_arena_at(&store->arena, bucket->refs[i]));
+                            orr_field_of_entry(orr_arena_at(store->arena, bucket->refs[i]));
 
                         due = earlier(look->wall_ms, due, look_at_field(look, &field));
                     }
@@ -180,14 +180,14 @@ look_into(OrrKeyspace *keyspace, OrrBucket *bucket, uint16_t slot, int64_t wall_
 
     for (unsigned i = 0; i < ORR_BUCKET_ENTRIES; i++) {
         const OrrEntry *entry =
-            bucket->tags[i] != 0 ? orr_arena_at(&keyspace->store.arena, bucket->refs[i]) : NULL;
+            bucket->tags[i] != 0 ? orr_arena_at(keyspace->store.arena, bucket->refs[i]) : NULL;
 
         if (entry == NULL || !orr_entry_is_live(entry)) {
             continue;
         }
         if (orr_entry_expired(entry, wall_ms)) {
             note_expired(keyspace, entry, NULL, slot);
-        } else if ((entry->flags & ORR_ENTRY_FIELDS_EXPIRE) != 0) {
+        } else if (orr_flags_have_expiring_fields(entry->flags)) {
             Look look = {keyspace, entry, wall_ms, budget, slot};
 
             due = earlier(wall_ms, due, look_into_hash(&look));

@@ -17,6 +17,7 @@ typedef struct Walk {
     size_t count;
     OrrRecordFunc visit;
     void *context;
+    bool expands; /* the entries with a trailer of a second keyspace */
 } Walk;
 
 static void
@@ -116,6 +117,19 @@ tell_string(Walk *walk, const OrrEntry *entry)
                     orr_entry_expire_ms(entry));
     }
     return whole;
+}
+
+static void
+tell_shared(Walk *walk, const OrrEntry *entry)
+{
+    const OrrKeyspace *second = walk->keyspace;
+    OrrRecord record = orr_shared_record(second, entry, walk->cursor->slot);
+
+    if (walk->expands) {
+        record.value = second->expand(second->expand_context, record.field, record.value);
+        record.field = ORR_BYTES_EMPTY;
+    }
+    tell(walk, &record);
 }
 
 static void
@@ -234,6 +248,10 @@ walk_entry(Walk *walk, const OrrEntry *entry)
 {
     switch (orr_entry_type(entry)) {
     case ORR_ENTRY_STRING:
+        if (walk->keyspace->store.is_second && orr_flags_have_trailer(entry->flags)) {
+            tell_shared(walk, entry);
+            return true;
+        }
         return tell_string(walk, entry);
     case ORR_ENTRY_DELETED:
         tell_deleted_key(walk, entry);
@@ -301,14 +319,13 @@ next_slot(OrrKeyspaceCursor *cursor)
     }
 }
 
-size_t
-orr_keyspace_iterate(const OrrKeyspace *keyspace, OrrKeyspaceCursor *cursor, size_t budget,
-                     OrrRecordFunc visit, void *context)
+static size_t
+iterate(Walk walk)
 {
-    Walk walk = {keyspace, cursor, MAX(budget, (size_t)1), 0, visit, context};
+    OrrKeyspaceCursor *cursor = walk.cursor;
 
     while (!cursor->done && walk.count < walk.budget) {
-        const OrrSlotData *data = orr_slot_data(keyspace, cursor->slot);
+        const OrrSlotData *data = orr_slot_data(walk.keyspace, cursor->slot);
 
         tell_floor(&walk);
         if (data == NULL || data->table.root == ORR_REF_NONE) {
@@ -321,4 +338,18 @@ orr_keyspace_iterate(const OrrKeyspace *keyspace, OrrKeyspaceCursor *cursor, siz
         }
     }
     return walk.count;
+}
+
+size_t
+orr_keyspace_iterate(const OrrKeyspace *keyspace, OrrKeyspaceCursor *cursor, size_t budget,
+                     OrrRecordFunc visit, void *context)
+{
+    return iterate((Walk){keyspace, cursor, MAX(budget, (size_t)1), 0, visit, context, true});
+}
+
+size_t
+orr_keyspace_iterate_shared(const OrrKeyspace *second, OrrKeyspaceCursor *cursor, size_t budget,
+                            OrrRecordFunc visit, void *context)
+{
+    return iterate((Walk){second, cursor, MAX(budget, (size_t)1), 0, visit, context, false});
 }

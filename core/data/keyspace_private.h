@@ -2,6 +2,7 @@
 #ifndef ORR_DATA_KEYSPACE_PRIVATE_H
 #define ORR_DATA_KEYSPACE_PRIVATE_H
 
+#include "data/keyspace_share.h"
 #include "data/table.h"
 
 #include <orrery/keyspace.h>
@@ -111,6 +112,9 @@ struct OrrKeyspace {
     size_t dying_count;
     size_t dying_room;
     size_t piece_size;
+
+    OrrExpandFunc expand; /* of a second keyspace */
+    void *expand_context;
 };
 
 /* A key and where it is, or would be. */
@@ -147,6 +151,8 @@ typedef struct OrrField {
 } OrrField;
 
 /* keyspace_apply.c */
+#define ORR_GARBAGE_PER_WRITE                                                                  \
+    4u /* entries of dropped tables that each write frees in passing */
 /* A record whose value is all there. */
 OrrStatus orr_apply_kind(OrrKeyspace *keyspace, const OrrRecord *record);
 /* A deletion of that version, or what there is before any write. */
@@ -167,6 +173,9 @@ OrrStatus orr_apply_delete(OrrKeyspace *keyspace, uint16_t slot, OrrBytes key,
 const OrrSlotData *orr_slot_data(const OrrKeyspace *keyspace, uint16_t slot); /* or NULL */
 OrrSlotData *orr_slot_data_make(OrrKeyspace *keyspace, uint16_t slot);
 OrrCell orr_cell_find(OrrKeyspace *keyspace, uint16_t slot, OrrBytes key);
+/* A live entry that has not expired, or NULL. */
+OrrEntry *orr_find_live(const OrrKeyspace *keyspace, uint16_t slot, OrrBytes key,
+                        int64_t wall_ms);
 /* The most frequent write: a short string without expiry replaces an older one of about its
  * size, and no count changes. False: it is another case, and nothing has changed. */
 bool orr_cell_overwrite(OrrKeyspace *keyspace, const OrrCell *cell, OrrVersion version,
@@ -178,6 +187,8 @@ void orr_cell_write(OrrKeyspace *keyspace, OrrTable *table, OrrCell *cell, OrrSh
                     OrrBytes value);
 /* Takes the entry out and frees it, and a hash's fields with it, by and by. */
 void orr_cell_remove(OrrKeyspace *keyspace, OrrCell *cell);
+/* The key gets this string, which has the expiry of its old entry, if it had one. */
+void orr_cell_replace(OrrKeyspace *keyspace, OrrCell *cell, OrrRef ref);
 void orr_count_deleted(OrrKeyspace *keyspace, OrrSlotData *slot, int64_t change);
 static inline bool
 orr_slot_is_hidden(const OrrKeyspace *keyspace, size_t slot)
@@ -252,6 +263,8 @@ orr_field_expired(const OrrField *field, int64_t wall_ms)
 /* keyspace_drop.c */
 /* The entry's blocks; a table of fields becomes garbage. */
 void orr_entry_free(OrrKeyspace *keyspace, OrrRef ref);
+/* Frees only the entry's own block, unless another keyspace still holds it. */
+void orr_entry_release(OrrKeyspace *keyspace, OrrRef ref);
 void orr_garbage_add(OrrKeyspace *keyspace, OrrTable table);
 OrrStatus orr_apply_flush(OrrKeyspace *keyspace, const OrrRecord *record);
 
@@ -267,6 +280,10 @@ bool orr_large_free_some(OrrKeyspace *keyspace);
 void orr_large_clear(OrrKeyspace *keyspace);
 /* In the number of a value that an iteration tells; the others are versions. */
 #define ORR_TOLD (UINT64_C(1) << 63)
+
+/* keyspace_share.c */
+/* The record of an entry with a trailer in a second keyspace, with the trailer as its field. */
+OrrRecord orr_shared_record(const OrrKeyspace *second, const OrrEntry *entry, uint16_t slot);
 
 /* keyspace_parts.c */
 /* From now on there is a live hash of that name in the slot, or none. */

@@ -47,9 +47,9 @@ orr_table_batch(const OrrStore *store, const OrrTable *table, uint64_t position,
                 continue;
             }
 
-            OrrBatch item = {orr_arena_at(&store->arena, bucket->refs[i]), 0};
+            OrrBatch item = {orr_arena_at(store->arena, bucket->refs[i]), 0};
 
-            item.hash = orr_store_hash(store, orr_entry_key(item.entry));
+            item.hash = orr_store_hash(store, orr_store_key(store, item.entry));
             if (item.hash >= position) {
                 uint64_t fell_off = batch_insert(batch, &count, item);
 
@@ -244,7 +244,7 @@ random_entry(const OrrStore *store, const OrrTable *table, OrrRng *rng)
              bucket != NULL; bucket = orr_bucket_next(store, bucket)) {
             for (unsigned i = 0; i < ORR_BUCKET_ENTRIES; i++) {
                 const OrrEntry *entry =
-                    bucket->tags[i] != 0 ? orr_arena_at(&store->arena, bucket->refs[i]) : NULL;
+                    bucket->tags[i] != 0 ? orr_arena_at(store->arena, bucket->refs[i]) : NULL;
 
                 if (entry != NULL && orr_entry_is_live(entry) &&
                     orr_rng_below(rng, ++seen) == 0) {
@@ -431,6 +431,14 @@ weigh_fields(const OrrKeyspace *keyspace, uint16_t slot, OrrBytes key, const Orr
     return weight.size / weight.count * orr_hash_read(entry).live;
 }
 
+/* A key weighs the same on all nodes, also on those that share its entry. */
+static size_t
+size_without_trailer(const OrrEntry *entry)
+{
+    return orr_entry_header_size(entry->flags & (uint8_t)~ORR_ENTRY_TRAILER) +
+           orr_entry_key(entry).size + orr_entry_stored(entry).size;
+}
+
 size_t
 orr_keyspace_sample_memory(const OrrKeyspace *keyspace, uint16_t slot, OrrBytes key,
                            size_t fields)
@@ -452,7 +460,7 @@ orr_keyspace_sample_memory(const OrrKeyspace *keyspace, uint16_t slot, OrrBytes 
     if (orr_entry_blob(entry) != NULL) {
         size += orr_entry_value(entry).size;
     }
-    return size + orr_arena_rounded(orr_entry_size(entry)) + ORR_TABLE_SHARE;
+    return size + orr_arena_rounded(size_without_trailer(entry)) + ORR_TABLE_SHARE;
 }
 
 size_t

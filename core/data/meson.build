@@ -1,7 +1,7 @@
 core_sources += files('arena.c', 'crc32c.c', 'keyspace.c', 'keyspace_access.c', 'keyspace_apply.c',
   'keyspace_drop.c', 'keyspace_evict.c', 'keyspace_expire.c',
   'keyspace_hash.c', 'keyspace_iterate.c', 'keyspace_large.c', 'keyspace_parts.c', 'keyspace_scan.c',
-  'record.c', 'table.c')
+  'keyspace_share.c', 'record.c', 'table.c')
 # replication
 core_sources += files('backlog.c', 'ledger.c', 'lineage.c', 'replication.c', 'replication_kinds.c',
   'replication_losses.c', 'replication_primary.c', 'replication_replica.c', 'replication_stream.c',

@@ -80,7 +80,7 @@ index_in(const OrrTable *table, uint64_t hash, unsigned bits)
 static OrrRef *
 directory_of(const OrrStore *store, const OrrTable *table)
 {
-    return orr_arena_at(&store->arena, table->root);
+    return orr_arena_at(store->arena, table->root);
 }
 
 /* Down to the table whose directory names the bucket; returns the bucket's reference. */
@@ -98,7 +98,7 @@ descend(const OrrStore *store, const OrrTable *table, uint64_t hash, Place *plac
             *place = (Place){(OrrTable *)(uintptr_t)table, bits, index};
             return ref;
         }
-        table = orr_arena_small(&store->arena, ref & ~BELOW);
+        table = orr_arena_small(store->arena, ref & ~BELOW);
         bits += ORR_TABLE_DEPTH_MAX;
     }
 }
@@ -106,7 +106,7 @@ descend(const OrrStore *store, const OrrTable *table, uint64_t hash, Place *plac
 OrrBucket *
 orr_bucket_next(const OrrStore *store, const OrrBucket *bucket)
 {
-    return bucket->chained ? orr_arena_small(&store->arena, bucket->refs[CHAIN_INDEX]) : NULL;
+    return bucket->chained ? orr_arena_small(store->arena, bucket->refs[CHAIN_INDEX]) : NULL;
 }
 
 static inline OrrEntry *
@@ -115,9 +115,9 @@ find_in_bucket(const OrrStore *store, OrrBucket *bucket, OrrBytes key, uint8_t t
 {
     for (uint32_t bits = match(bucket, tag); bits != 0; bits &= bits - 1) {
         unsigned index = (unsigned)__builtin_ctz(bits);
-        OrrEntry *entry = orr_arena_at(&store->arena, bucket->refs[index]);
+        OrrEntry *entry = orr_arena_at(store->arena, bucket->refs[index]);
 
-        if (orr_bytes_equal(orr_entry_key(entry), key)) {
+        if (orr_bytes_equal(orr_store_key(store, entry), key)) {
             *spot = (OrrSpot){bucket, index};
             return entry;
         }
@@ -136,7 +136,7 @@ bucket_ref_of(const OrrStore *store, const OrrTable *table, uint64_t hash)
         if ((ref & BELOW) == 0) {
             return ref;
         }
-        table = orr_arena_small(&store->arena, ref & ~BELOW);
+        table = orr_arena_small(store->arena, ref & ~BELOW);
         hash <<= ORR_TABLE_DEPTH_MAX;
     }
     return table->root;
@@ -151,7 +151,7 @@ orr_table_find(const OrrStore *store, const OrrTable *table, OrrBytes key, uint6
     if (ref == ORR_REF_NONE) {
         return NULL;
     }
-    for (OrrBucket *bucket = orr_arena_small(&store->arena, ref); bucket != NULL;
+    for (OrrBucket *bucket = orr_arena_small(store->arena, ref); bucket != NULL;
          bucket = orr_bucket_next(store, bucket)) {
         OrrEntry *entry = find_in_bucket(store, bucket, key, tag_of(hash), spot);
 
@@ -165,8 +165,8 @@ orr_table_find(const OrrStore *store, const OrrTable *table, OrrBytes key, uint6
 static OrrRef
 new_bucket(OrrStore *store, unsigned depth)
 {
-    OrrRef ref = orr_arena_alloc(&store->arena, sizeof(OrrBucket));
-    OrrBucket *bucket = orr_arena_small(&store->arena, ref);
+    OrrRef ref = orr_store_alloc(store, sizeof(OrrBucket));
+    OrrBucket *bucket = orr_arena_small(store->arena, ref);
 
     memset(bucket, 0, sizeof *bucket);
     bucket->depth = (uint8_t)depth;
@@ -184,8 +184,8 @@ static void
 double_directory(OrrStore *store, OrrTable *table)
 {
     size_t count = (size_t)1 << table->depth;
-    OrrRef ref = orr_arena_alloc(&store->arena, directory_size(table->depth + 1));
-    OrrRef *larger = orr_arena_at(&store->arena, ref);
+    OrrRef ref = orr_store_alloc(store, directory_size(table->depth + 1));
+    OrrRef *larger = orr_arena_at(store->arena, ref);
     const OrrRef *old = table->depth == 0 ? &table->root : directory_of(store, table);
 
     for (size_t i = 0; i < count; i++) {
@@ -193,7 +193,7 @@ double_directory(OrrStore *store, OrrTable *table)
         larger[2 * i + 1] = old[i];
     }
     if (table->depth > 0) {
-        orr_arena_free(&store->arena, table->root, directory_size(table->depth));
+        orr_store_free(store, table->root, directory_size(table->depth));
     }
     table->root = ref;
     table->depth++;
@@ -203,9 +203,9 @@ double_directory(OrrStore *store, OrrTable *table)
 static void
 push_below(OrrStore *store, const Place *place, OrrRef bucket_ref)
 {
-    OrrRef ref = orr_arena_alloc(&store->arena, sizeof(OrrTable));
-    OrrTable *below = orr_arena_small(&store->arena, ref);
-    OrrBucket *bucket = orr_arena_small(&store->arena, bucket_ref);
+    OrrRef ref = orr_store_alloc(store, sizeof(OrrTable));
+    OrrTable *below = orr_arena_small(store->arena, ref);
+    OrrBucket *bucket = orr_arena_small(store->arena, bucket_ref);
 
     *below = (OrrTable){bucket_ref, 0};
     bucket->depth = 0;
@@ -219,12 +219,12 @@ move_upper_half(const OrrStore *store, OrrBucket *bucket, OrrBucket *other, unsi
     unsigned moved = 0;
 
     for (unsigned i = 0; i < ORR_BUCKET_ENTRIES; i++) {
-        __builtin_prefetch(orr_arena_small(&store->arena, bucket->refs[i]));
+        __builtin_prefetch(orr_arena_small(store->arena, bucket->refs[i]));
     }
     for (unsigned i = 0; i < ORR_BUCKET_ENTRIES; i++) {
-        const OrrEntry *entry = orr_arena_at(&store->arena, bucket->refs[i]);
+        const OrrEntry *entry = orr_arena_at(store->arena, bucket->refs[i]);
 
-        if ((orr_store_hash(store, orr_entry_key(entry)) >> (63 - bit) & 1) != 0) {
+        if ((orr_store_hash(store, orr_store_key(store, entry)) >> (63 - bit) & 1) != 0) {
             other->tags[moved] = bucket->tags[i];
             other->refs[moved++] = bucket->refs[i];
             bucket->tags[i] = 0;
@@ -248,9 +248,9 @@ span_of(const OrrTable *table, const OrrBucket *bucket, size_t index, size_t *fi
 static void
 split(OrrStore *store, const Place *place, OrrRef bucket_ref)
 {
-    OrrBucket *bucket = orr_arena_small(&store->arena, bucket_ref);
+    OrrBucket *bucket = orr_arena_small(store->arena, bucket_ref);
     OrrRef other_ref = new_bucket(store, bucket->depth + 1u);
-    OrrBucket *other = orr_arena_small(&store->arena, other_ref);
+    OrrBucket *other = orr_arena_small(store->arena, other_ref);
     OrrRef *directory = directory_of(store, place->table);
     size_t first;
     size_t span = span_of(place->table, bucket, place->index, &first);
@@ -269,7 +269,7 @@ chain(OrrStore *store, OrrBucket *bucket)
     while (match(bucket, 0) == (bucket->chained ? 1u << CHAIN_INDEX : 0)) {
         if (!bucket->chained) {
             OrrRef ref = new_bucket(store, bucket->depth);
-            OrrBucket *next = orr_arena_small(&store->arena, ref);
+            OrrBucket *next = orr_arena_small(store->arena, ref);
 
             next->tags[0] = bucket->tags[CHAIN_INDEX];
             next->refs[0] = bucket->refs[CHAIN_INDEX];
@@ -303,7 +303,7 @@ orr_table_insert(OrrStore *store, OrrTable *table, uint64_t hash, OrrRef ref)
     for (;;) {
         Place place;
         OrrRef bucket_ref = descend(store, table, hash, &place);
-        OrrBucket *bucket = orr_arena_small(&store->arena, bucket_ref);
+        OrrBucket *bucket = orr_arena_small(store->arena, bucket_ref);
         unsigned bits = place.bits + bucket->depth;
 
         if (!bucket->chained && match(bucket, 0) != 0) {
@@ -345,8 +345,8 @@ tighten(OrrStore *store, OrrTable *table)
         OrrRef first = directory[0];
 
         if (table->depth > 1) {
-            table->root = orr_arena_alloc(&store->arena, directory_size(table->depth - 1));
-            OrrRef *smaller = orr_arena_at(&store->arena, table->root);
+            table->root = orr_store_alloc(store, directory_size(table->depth - 1));
+            OrrRef *smaller = orr_arena_at(store->arena, table->root);
 
             for (size_t i = 0; i < (size_t)1 << (table->depth - 1); i++) {
                 smaller[i] = directory[2 * i];
@@ -354,7 +354,7 @@ tighten(OrrStore *store, OrrTable *table)
         } else {
             table->root = first;
         }
-        orr_arena_free(&store->arena, old, directory_size(table->depth));
+        orr_store_free(store, old, directory_size(table->depth));
         table->depth--;
     }
 }
@@ -379,7 +379,7 @@ absorb(OrrBucket *bucket, const OrrBucket *other)
 static bool
 merge(OrrStore *store, const Place *place, OrrRef bucket_ref)
 {
-    OrrBucket *bucket = orr_arena_small(&store->arena, bucket_ref);
+    OrrBucket *bucket = orr_arena_small(store->arena, bucket_ref);
 
     if (bucket->depth == 0) {
         return false;
@@ -394,7 +394,7 @@ merge(OrrStore *store, const Place *place, OrrRef bucket_ref)
         return false;
     }
 
-    OrrBucket *other = orr_arena_small(&store->arena, other_ref);
+    OrrBucket *other = orr_arena_small(store->arena, other_ref);
 
     if (other->depth != bucket->depth || bucket->chained || other->chained ||
         entries_of(bucket) + entries_of(other) > MERGE_MAX) {
@@ -404,7 +404,7 @@ merge(OrrStore *store, const Place *place, OrrRef bucket_ref)
     for (size_t i = first ^ span; i < (first ^ span) + span; i++) {
         directory[i] = bucket_ref;
     }
-    orr_arena_free(&store->arena, other_ref, sizeof(OrrBucket));
+    orr_store_free(store, other_ref, sizeof(OrrBucket));
     tighten(store, place->table);
     return true;
 }
@@ -425,7 +425,7 @@ orr_table_remove(OrrStore *store, OrrTable *table, uint64_t hash, OrrSpot spot)
         ref = descend(store, table, hash, &place);
     }
     if (table->depth == 0 && entries_of(spot.bucket) == 0 && !spot.bucket->chained &&
-        orr_arena_small(&store->arena, table->root) == (void *)spot.bucket) {
+        orr_arena_small(store->arena, table->root) == (void *)spot.bucket) {
         orr_table_clear(store, table);
     }
 }
@@ -434,17 +434,17 @@ static void
 clear_ref(OrrStore *store, OrrRef ref)
 {
     if ((ref & BELOW) != 0) {
-        OrrTable *below = orr_arena_small(&store->arena, ref & ~BELOW);
+        OrrTable *below = orr_arena_small(store->arena, ref & ~BELOW);
 
         orr_table_clear(store, below);
-        orr_arena_free(&store->arena, ref & ~BELOW, sizeof(OrrTable));
+        orr_store_free(store, ref & ~BELOW, sizeof(OrrTable));
         return;
     }
     while (ref != ORR_REF_NONE) {
-        const OrrBucket *bucket = orr_arena_small(&store->arena, ref);
+        const OrrBucket *bucket = orr_arena_small(store->arena, ref);
         OrrRef next = bucket->chained ? bucket->refs[CHAIN_INDEX] : ORR_REF_NONE;
 
-        orr_arena_free(&store->arena, ref, sizeof(OrrBucket));
+        orr_store_free(store, ref, sizeof(OrrBucket));
         ref = next;
     }
 }
@@ -466,7 +466,7 @@ orr_table_clear(OrrStore *store, OrrTable *table)
             }
             last = ref;
         }
-        orr_arena_free(&store->arena, table->root, directory_size(table->depth));
+        orr_store_free(store, table->root, directory_size(table->depth));
     }
     *table = (OrrTable){ORR_REF_NONE, 0};
 }
@@ -483,7 +483,7 @@ orr_table_bucket_at(const OrrStore *store, const OrrTable *table, uint64_t posit
         return NULL;
     }
 
-    OrrBucket *bucket = orr_arena_small(&store->arena, ref);
+    OrrBucket *bucket = orr_arena_small(store->arena, ref);
     unsigned bits = place.bits + bucket->depth;
 
     if (bits > 0) {
@@ -501,7 +501,7 @@ orr_table_prefetch_bucket(const OrrStore *store, const OrrTable *table, uint64_t
         return NULL;
     }
 
-    const OrrBucket *bucket = orr_arena_small(&store->arena, ref);
+    const OrrBucket *bucket = orr_arena_small(store->arena, ref);
 
     __builtin_prefetch(bucket);
     return bucket;
@@ -514,7 +514,7 @@ orr_bucket_prefetch_entry(const OrrStore *store, const OrrBucket *bucket, uint64
 
     if (bits != 0) {
         uintptr_t entry = (uintptr_t)orr_arena_small(
-            &store->arena, bucket->refs[(unsigned)__builtin_ctz(bits)]);
+            store->arena, bucket->refs[(unsigned)__builtin_ctz(bits)]);
 
         /* The size is not known yet. Three cache lines hold the key and a usual value. */
         for (uintptr_t line = 0; line < 3; line++) {

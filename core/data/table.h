@@ -25,9 +25,36 @@
 #define ORR_TABLE_BITS_MAX 39u  /* of a hash that directories use; then buckets are chained */
 
 typedef struct OrrStore {
-    OrrArena arena;
+    OrrArena *arena;
     uint64_t seed;
+    bool is_second; /* of two keyspaces that share entries */
 } OrrStore;
+
+/* The key of an entry in the tables of this store. */
+static inline OrrBytes
+orr_store_key(const OrrStore *store, const OrrEntry *entry)
+{
+    OrrBytes key = orr_entry_key(entry);
+
+    return store->is_second && orr_flags_have_trailer(entry->flags)
+               ? orr_bytes(key.data - ORR_ENTRY_PREFIX_SIZE, key.size + ORR_ENTRY_PREFIX_SIZE)
+               : key;
+}
+
+/* These two are for all blocks but entries with a trailer. */
+static inline OrrRef
+orr_store_alloc(OrrStore *store, size_t size)
+{
+    store->arena->second_size += store->is_second ? orr_arena_cost(size) : 0;
+    return orr_arena_alloc(store->arena, size);
+}
+
+static inline void
+orr_store_free(OrrStore *store, OrrRef ref, size_t size)
+{
+    store->arena->second_size -= store->is_second ? orr_arena_cost(size) : 0;
+    orr_arena_free(store->arena, ref, size);
+}
 
 typedef struct OrrTable {
     OrrRef root; /* a bucket at depth 0, else a directory; 0: empty */

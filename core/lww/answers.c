@@ -28,7 +28,7 @@ orr_lww_put_item(OrrLww *self, const Item *item, void *bytes)
 {
     (void)self;
     orr_put_name(bytes, &item->name);
-    orr_put_raw(bytes, item->encoded);
+    orr_put_versioned(bytes, &item->value);
 }
 
 bool

@@ -4,6 +4,15 @@
 
 #include <orrery/lww.h>
 
+/* Memory */
+
+/* `*readers` is the keyspace to which the host applies the records of sink.changed(). From now
+ * on a string that both have takes one entry (data/keyspace_share.h). Call it once, before the
+ * start, while that keyspace or the store is new. The pointer must outlive the member. */
+void orr_lww_share_with(OrrLww *lww, OrrKeyspace *const *readers);
+/* As orr_lww_free(), but the caller frees the store. */
+OrrKeyspace *orr_lww_free_but_store(OrrLww *lww);
+
 /* Eviction */
 
 /* A full member waits only for seconds for a silent one, if both are caches. */

@@ -5,6 +5,8 @@
  *
  * The digest needs no secret, since the sums hash it with theirs. Its first 16 bits depend
  * only on the name, so that recovery can tell a damaged name from a damaged value.
+ *
+ * In a node, most strings share their entries with the keyspace of the readers (trailers.h).
  */
 #include "lww/member.h"
 #include "lww/sums.h"
@@ -18,7 +20,6 @@
 
 #define NAME_BITS (UINT64_C(0xffff) << 48) /* of a digest */
 #define PREFIX_SIZE 2u
-#define DIGEST_SIZE 8u
 #define PREFETCH_KEY_SIZE 128u /* longer keys are not prefetched */
 #define SCAN_STEP 8u           /* fields at a time, in search of a live one */
 
@@ -57,9 +58,11 @@ put_prefix(uint8_t *key, unsigned prefix)
 static OrrBytes
 stored_key(OrrLww *self, const OrrLwwName *name, bool of_fields)
 {
-    g_byte_array_set_size(self->key, PREFIX_SIZE);
+    if (self->key->len != PREFIX_SIZE + name->key.size) {
+        g_byte_array_set_size(self->key, (guint)(PREFIX_SIZE + name->key.size));
+    }
     put_prefix(self->key->data, name->slot * 2u + of_fields);
-    orr_put_raw(self->key, name->key);
+    (void)orr_lww_copy(self->key->data + PREFIX_SIZE, name->key);
     return orr_lww_bytes(self->key);
 }
 
@@ -90,18 +93,37 @@ decode(Item *item, OrrBytes stored, GArray *shares)
     return !reader.failed;
 }
 
+/* The same for a record of the store, in which a string may have a trailer. */
+static bool
+decode_record(const OrrLww *self, Item *item, const OrrRecord *record, GArray *shares)
+{
+    if (record->kind != ORR_RECORD_STRING || record->field.size == 0) {
+        return decode(item, record->value, shares);
+    }
+    item->digest = little_endian_64(record->field.data);
+    item->encoded = ORR_BYTES_EMPTY;
+    item->value = orr_trailers_read(self->trailers, record->field, record->value, shares);
+    return true;
+}
+
 static Item
 read_item(OrrLww *self, const OrrLwwName *name, GArray *shares)
 {
     OrrBytes key = stored_key(self, name, name->is_field);
     Item item = {.name = *name};
-    OrrValue stored;
-    OrrStatus status =
-        name->is_field ? orr_keyspace_get_field(self->store, name->slot, key, name->field,
-                                                ORR_ANY_TIME, &stored)
-                       : orr_keyspace_get(self->store, name->slot, key, ORR_ANY_TIME, &stored);
+    OrrRecord record;
+    OrrValue field;
+    bool damaged;
 
-    if (status == ORR_OK && !decode(&item, stored.value, shares)) {
+    if (name->is_field) {
+        damaged = orr_keyspace_get_field(self->store, name->slot, key, name->field,
+                                         ORR_ANY_TIME, &field) == ORR_OK &&
+                  !decode(&item, field.value, shares);
+    } else {
+        damaged = orr_keyspace_get_shared(self->store, name->slot, key, &record) &&
+                  !decode_record(self, &item, &record, shares);
+    }
+    if (damaged) {
         item.value = (OrrVersioned){0}; /* damaged; only before the start */
     }
     return item;
@@ -189,8 +211,9 @@ walk_record(const OrrRecord *record, void *context)
             orr_bytes(record->key.data + PREFIX_SIZE, record->key.size - PREFIX_SIZE);
 
         walk->foreign |= prefix_of(record->key) % 2 != is_field;
-        walk->item.name = (OrrLwwName){record->slot, is_field, key, record->field};
-        if (!decode(&walk->item, record->value, walk->self->shares.walked)) {
+        walk->item.name = (OrrLwwName){record->slot, is_field, key,
+                                       is_field ? record->field : ORR_BYTES_EMPTY};
+        if (!decode_record(walk->self, &walk->item, record, walk->self->shares.walked)) {
             walk->item.digest = 0;
         }
         walk->visit(walk->self, &walk->item, walk->context);
@@ -207,7 +230,8 @@ orr_lww_walk(OrrLww *self, OrrKeyspaceCursor *cursor, size_t budget, ItemFunc vi
     /* slot by slot, since orr_keyspace_next_slot() passes empty ones much faster */
     for (size_t count = 0; !cursor->done && count < budget;) {
         cursor->last = cursor->slot;
-        count += orr_keyspace_iterate(self->store, cursor, budget - count, walk_record, &walk);
+        count += orr_keyspace_iterate_shared(self->store, cursor, budget - count, walk_record,
+                                             &walk);
         cursor->last = last;
         if (cursor->done && cursor->slot < last) {
             uint32_t next = orr_keyspace_next_slot(self->store, cursor->slot + 1u);
@@ -410,9 +434,27 @@ encode(OrrLww *self, const OrrLwwName *name, const OrrVersioned *value)
     return encoded;
 }
 
-/* Applies `blob` to the store. */
+/* Applies a record of the store, which has `value`, in the entry of the readers. Returns false
+ * unless it is a string that they see as it is. */
+static bool
+share(OrrLww *self, const OrrRecord *stored, const OrrVersioned *value)
+{
+    size_t size = value->write.bytes.size;
+    OrrRecord record = *stored;
+
+    if (self->readers == NULL || stored->kind != ORR_RECORD_STRING ||
+        value->write.kind != ORR_WRITE_STRING) {
+        return false;
+    }
+    record.field = orr_trailers_pack(self->trailers, stored->value, value);
+    record.value = orr_bytes(stored->value.data + stored->value.size - size, size);
+    return record.field.size > 0 && orr_keyspace_share(*self->readers, self->store, &record);
+}
+
+/* Applies `blob` to the store. `shown` is its value if the readers have just got it; or NULL.
+ */
 static OrrRecord
-store(OrrLww *self, const OrrLwwName *name)
+store(OrrLww *self, const OrrLwwName *name, const OrrVersioned *shown)
 {
     OrrRecord record = {.kind = name->is_field ? ORR_RECORD_DELETE_FIELD : ORR_RECORD_DELETE,
                         .slot = name->slot,
@@ -424,7 +466,9 @@ store(OrrLww *self, const OrrLwwName *name)
         record.kind = name->is_field ? ORR_RECORD_HASH_FIELD : ORR_RECORD_STRING;
         record.value = orr_lww_bytes(self->blob);
     }
-    (void)orr_keyspace_apply(self->store, &record);
+    if (shown == NULL || !share(self, &record, shown)) {
+        (void)orr_keyspace_apply(self->store, &record);
+    }
     return record;
 }
 
@@ -453,13 +497,30 @@ recount(OrrLww *self, const Item *old, const OrrVersioned *value)
     }
 }
 
+/* True if the item has the value that is in `blob`. */
+static bool
+is_unchanged(const OrrLww *self, const Item *old, OrrBytes encoded)
+{
+    g_autoptr(GByteArray) bytes = NULL;
+
+    if (old->digest == 0 || old->encoded.size > 0) {
+        return orr_bytes_equal(encoded, old->encoded);
+    }
+    if (old->digest != little_endian_64(self->blob->data)) {
+        return false;
+    }
+    bytes = g_byte_array_new();
+    orr_put_versioned(bytes, &old->value);
+    return orr_bytes_equal(encoded, orr_lww_bytes(bytes));
+}
+
 OrrBytes
 orr_lww_put(OrrLww *self, const Item *old, const OrrVersioned *value, OrrLwwChangeKind kind)
 {
     OrrBytes encoded = encode(self, &old->name, value);
     OrrRecord record;
 
-    if (orr_bytes_equal(encoded, old->encoded)) {
+    if (is_unchanged(self, old, encoded)) {
         return encoded;
     }
     recount(self, old, value);
@@ -467,7 +528,7 @@ orr_lww_put(OrrLww *self, const Item *old, const OrrVersioned *value, OrrLwwChan
         self->watch(self->watch_context, &(OrrLwwChange){kind, old->name, old->value, *value});
     }
     orr_lww_show_change(self, old, value); /* first: `value` may point into the store */
-    record = store(self, &old->name);
+    record = store(self, &old->name, value);
     self->config.sink.store(self->config.sink.context, &record);
     return encoded;
 }
@@ -479,7 +540,7 @@ import_item(OrrLww *self, const Item *old, void *value)
 {
     if (!orr_bytes_equal(encode(self, &old->name, value), old->encoded)) {
         recount(self, old, value);
-        (void)store(self, &old->name);
+        (void)store(self, &old->name, NULL);
     }
 }
 
@@ -569,7 +630,7 @@ demote(OrrLww *self, const Item *item, void *context)
                                  .bytes = item->value.write.bytes};
     }
     (void)encode(self, &item->name, &value);
-    (void)store(self, &item->name);
+    (void)store(self, &item->name, NULL);
     self->view.damaged++;
 }
 
@@ -598,6 +659,20 @@ recover_item(OrrLww *self, const Item *item, void *context)
     orr_lww_note_shown(self, &item->value);
 }
 
+/* An entry that changes its place stays in its bucket, so the iteration can go on. */
+static void
+recover_record(const OrrRecord *record, void *context)
+{
+    Walk *walk = context;
+    OrrRecord stored = *record;
+
+    walk_record(record, walk);
+    if (record->kind == ORR_RECORD_STRING) {
+        stored.key = stored_key(walk->self, &walk->item.name, false);
+        (void)share(walk->self, &stored, &walk->item.value);
+    }
+}
+
 bool
 orr_lww_recover(OrrLww *self)
 {
@@ -616,6 +691,8 @@ orr_lww_recover(OrrLww *self)
         self->sums->total = self->view.keys = self->mortal = 0;
     }
     orr_lww_each(self, damaged, demote, NULL);
-    orr_lww_walk_slots(self, 0, ORR_SLOT_COUNT - 1, recover_item, NULL);
+    cursor = orr_keyspace_cursor(0, ORR_SLOT_COUNT - 1);
+    walk.visit = recover_item;
+    (void)orr_keyspace_iterate(self->store, &cursor, SIZE_MAX, recover_record, &walk);
     return true;
 }

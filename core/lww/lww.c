@@ -101,6 +101,7 @@ orr_lww_new(const OrrLwwConfig *config)
     self->config = *config;
     self->clock.last.node = config->self;
     self->store = orr_keyspace_new(config->seed);
+    self->trailers = orr_trailers_new();
     self->due = orr_lww_due_new();
     self->merger = orr_merger_new();
     self->sums = orr_reconcile_sums_new(config->secret);
@@ -116,12 +117,18 @@ orr_lww_new(const OrrLwwConfig *config)
 }
 
 void
-orr_lww_free(OrrLww *lww)
+orr_lww_share_with(OrrLww *lww, OrrKeyspace *const *readers)
 {
-    if (lww == NULL) {
-        return;
-    }
-    orr_keyspace_free(lww->store);
+    orr_keyspace_pair(*readers, lww->store, orr_trailers_expand, lww->trailers);
+    lww->readers = readers;
+}
+
+OrrKeyspace *
+orr_lww_free_but_store(OrrLww *lww)
+{
+    OrrKeyspace *store = lww->store;
+
+    orr_trailers_free(lww->trailers);
     g_tree_unref(lww->due);
     orr_merger_free(lww->merger);
     orr_reconcile_free(lww->reconcile);
@@ -132,6 +139,15 @@ orr_lww_free(OrrLww *lww)
     g_ptr_array_unref(lww->arrays);
     g_ptr_array_unref(lww->byte_arrays);
     g_free(lww);
+    return store;
+}
+
+void
+orr_lww_free(OrrLww *lww)
+{
+    if (lww != NULL) {
+        orr_keyspace_free(orr_lww_free_but_store(lww));
+    }
 }
 
 OrrKeyspace *

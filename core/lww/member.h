@@ -29,6 +29,7 @@
 
 #include "lww/codec.h"
 #include "lww/host.h"
+#include "lww/trailers.h"
 #include "lww/versioned.h"
 
 #include <orrery/plant.h>
@@ -173,9 +174,11 @@ struct OrrLww {
     Mark recovered; /* the latest stamp at the start */
     OrrTime restamp_by; /* not 0: no item leaves, and by then wrong stamps are replaced */
 
-    OrrKeyspace *store; /* items.c has the format */
-    OrrVersion version; /* of the last record */
-    size_t mortal;      /* items that are deleted or expire */
+    OrrKeyspace *store;          /* items.c has the format */
+    OrrVersion version;          /* of the last record */
+    OrrKeyspace *const *readers; /* orr_lww_share_with(); or NULL */
+    Trailers *trailers;
+    size_t mortal; /* items that are deleted or expire */
     bool full;
     bool imported;
     uint64_t live_hints[LIVE_HINTS]; /* by hash of a key: a cursor near a field with a value */
@@ -372,7 +375,7 @@ typedef struct Item {
     OrrLwwName name;
     OrrVersioned value; /* all zeros if nothing is stored */
     uint64_t digest;    /* 0 if nothing is stored */
-    OrrBytes encoded;   /* the value, as orr_put_versioned() has it */
+    OrrBytes encoded;   /* the value, as orr_put_versioned() has it; empty if it is shared */
 } Item;
 
 typedef void (*ItemFunc)(OrrLww *self, const Item *item, void *context);

@@ -50,6 +50,7 @@ core_tests = {
     'keyspace',
     'keyspace_order',
     'keyspace_random',
+    'keyspace_share',
     'log',
     'state',
     'large',

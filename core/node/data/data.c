@@ -691,6 +691,6 @@ orr_node_data_free(OrrNode *node)
     orr_log_loader_free(node->data.loader);
     orr_log_free(node->data.log);
     orr_keyspace_free(node->keyspace);
-    g_ptr_array_unref(node->data.old_keyspaces);
+    g_clear_pointer(&node->data.old_keyspaces, g_ptr_array_unref);
     g_byte_array_unref(node->data.record_buffer);
 }

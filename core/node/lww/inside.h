@@ -140,6 +140,8 @@ extern const OrrEraChange orr_era_change;
 OrrLwwInside *orr_node_lww_inside(OrrNode *node);
 /* A machine without data. */
 OrrLww *orr_node_lww_new_machine(OrrNode *node);
+/* Frees a machine, or does nothing for NULL. A large store goes in later steps. */
+void orr_node_lww_free_machine(OrrNode *node, OrrLww *machine);
 /* Starts node->lww.machine with inside->marks. Unless it is `prepared`, it fills the keyspace.
  * Sets inside->damaged if it cannot. */
 void orr_node_lww_start(OrrNode *node, bool prepared);

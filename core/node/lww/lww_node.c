@@ -13,6 +13,7 @@
                                      */
 #define GONE_NS (60 * ORR_NS_PER_S) /* otherwise */
 #define TRACE_EVERY_NS (60 * ORR_NS_PER_S) /* of new conflicts */
+#define FREED_AT_ONCE 20000u               /* keys of a store */
 
 OrrLww *
 orr_node_lww(const OrrNode *node)
@@ -56,7 +57,7 @@ orr_node_lww_free(OrrNode *node)
     OrrLwwInside *self = node->lww.inside;
 
     if (self != NULL) {
-        orr_lww_free(node->lww.machine);
+        orr_node_lww_free_machine(node, node->lww.machine);
         orr_prepare_drop(node);
         orr_lww_cache_clear(node);
         g_array_unref(self->mates);
@@ -142,6 +143,22 @@ orr_node_lww_new_machine(OrrNode *node)
     config.secret[1] = orr_load_u64(secret + 8);
     config.seed = orr_rng_next(&node->context.rng);
     return orr_lww_new(&config);
+}
+
+void
+orr_node_lww_free_machine(OrrNode *node, OrrLww *machine)
+{
+    OrrKeyspace *store;
+
+    if (machine == NULL) {
+        return;
+    }
+    store = orr_lww_free_but_store(machine);
+    if (orr_keyspace_count(store) > FREED_AT_ONCE && node->data.old_keyspaces != NULL) {
+        g_ptr_array_add(node->data.old_keyspaces, store);
+    } else {
+        orr_keyspace_free(store);
+    }
 }
 
 void

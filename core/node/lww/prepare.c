@@ -195,6 +195,7 @@ copy_new(OrrNode *node)
     OrrLwwCopy *self = g_new0(OrrLwwCopy, 1);
 
     self->machine = orr_node_lww_new_machine(node);
+    orr_lww_share_with(self->machine, &node->keyspace);
     self->source = node->keyspace;
     self->shard = orr_node_lww_shard(node);
     self->cursor = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
@@ -210,7 +211,7 @@ orr_prepare_drop(OrrNode *node)
 
     orr_listeners_set(&node->listeners, &LISTENER, false);
     if (self != NULL) {
-        orr_lww_free(self->machine);
+        orr_node_lww_free_machine(node, self->machine);
         g_byte_array_unref(self->written);
         g_byte_array_unref(self->too_large);
         g_free(self);
@@ -261,7 +262,7 @@ orr_prepare_step(OrrNode *node)
         self->step_at = node->now.mono_ns + PAUSE;
     }
     if (self->too_large->len > 0) {
-        orr_lww_free(self->machine);
+        orr_node_lww_free_machine(node, self->machine);
         self->machine = NULL;
     }
 }

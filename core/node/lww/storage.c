@@ -192,6 +192,7 @@ to_lww(OrrNode *node)
                                        node->lww.machine);
         }
         orr_node_empty_keyspace(node);
+        orr_lww_share_with(node->lww.machine, &node->keyspace);
     }
     if (!node->lww.inside->filling) {
         orr_lww_set_import_end(node->lww.machine, import_end(node));
@@ -211,7 +212,7 @@ to_async(OrrNode *node, uint64_t base)
     if (!self->started) {
         orr_node_lww_start(node, false);
     }
-    orr_lww_free(node->lww.machine);
+    orr_node_lww_free_machine(node, node->lww.machine);
     node->lww.machine = NULL;
     node->era.kind = &orr_era_stream;
     self->started = false;

@@ -172,7 +172,41 @@ test_no_token_for_unstored_writes(void)
     box_free(box);
 }
 
+static size_t
+used_by(const Box *box, size_t index)
+{
+    return orr_keyspace_used(orr_node_keyspace(box->nodes[index].node)) +
+           orr_keyspace_used(orr_lww_store(machine_of(box, index)));
+}
+
+/* Each member holds a string once, also after a restart from its log or from a snapshot. */
+static void
+test_strings_are_held_once(void)
+{
+    g_autofree char *value = g_strnfill(1000, 'v');
+    Box *box = boot(1, lww_settings());
+    size_t most = used_by(box, 1) + (size_t)100 * 1400;
+
+    for (size_t i = 0; i < 200; i++) {
+        T_STR_EQ(say(box, i / 100, "SET {t}%zu %s", i % 100, value), "OK");
+    }
+    box_run(box, 2 * SECOND);
+    T_TRUE(used_by(box, 0) < most);
+
+    isolate(box, 1);
+    for (unsigned i = 0; i < 2; i++) {
+        restart(box, 1);
+        T_TRUE(used_by(box, 1) < most);
+        T_STR_EQ(say(box, 1, "GET {t}7"), value);
+        T_EQ(orr_lww_digest(machine_of(box, 1)), orr_lww_digest(machine_of(box, 0)));
+        (void)say(box, 1, "BGSAVE");
+        box_run(box, 2 * SECOND);
+    }
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_strings_are_held_once),
     TEST(test_no_token_for_unstored_writes),
     TEST(test_slots_stay_while_a_member_is_away),
     TEST(test_long_vectors_survive_restarts),

@@ -270,7 +270,7 @@ test_eviction_is_no_delete(void)
     T_EQ(box_event(box, 1, &change), ORR_OK);
     (void)say(box, 1, "HSET h f v;INCR n");
     for (int i = 0; i < 100; i++) {
-        T_STR_EQ(say(box, 1, "SETRANGE k%d 9999 x", i), "10000");
+        T_STR_EQ(say(box, 1, "SETRANGE k%d 19999 x", i), "20000");
     }
     box_run(box, 70 * SECOND);
     kept = box_view(box, 1).key_count;
@@ -278,7 +278,7 @@ test_eviction_is_no_delete(void)
     T_HAS(say(box, 1, "INFO lww"), "lww_keys_fetched:0 ");
     T_STR_EQ(say(box, 1, "EXISTS h;EXISTS n;DEL h;DEL n"), "0 0 1 1");
     T_STR_EQ(say(box, 0, "DBSIZE"), "100");
-    T_STR_EQ(say(box, 1, "LWW READ ALL;STRLEN k0"), "OK 10000");
+    T_STR_EQ(say(box, 1, "LWW READ ALL;STRLEN k0"), "OK 20000");
     settings.maxmemory = 0;
     T_EQ(box_event(box, 1, &change), ORR_OK);
     box_run(box, 70 * SECOND);
@@ -301,7 +301,7 @@ test_flushall_of_evicted_keys(void)
              ORR_OK);
         (void)say(box, 1, "HSET h f v;INCRBY n 5;SET s old");
         for (int i = 0; i < 100; i++) {
-            (void)say(box, 1, "SETRANGE k%d 9999 x", i);
+            (void)say(box, 1, "SETRANGE k%d 19999 x", i);
         }
         T_STR_EQ(say(box, 1, "EXISTS h;EXISTS n;EXISTS s"), "0 0 0");
         if (cut) {
