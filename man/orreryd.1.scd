@@ -161,7 +161,8 @@ that waits. Above a limit a client gets an error after its answers and is discon
 - _client-output-buffer-limit_: answers for one client, by its class
 
 The node uses io_uring if the kernel (6.1 or newer) and the container allow it, and epoll otherwise. The first line of the log says
-which; _event-loop_ chooses.
+which; _event-loop_ chooses. With io_uring and 16 or more busy connections, a request waits up to 0.2 ms for others, so that the node
+wakes up once for all of them.
 
 # OPTIONS
 
