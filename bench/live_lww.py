@@ -30,8 +30,8 @@ def settle(shard: list[Node]) -> None:
     need(lambda: connection.ask("WAIT", 2, 10000) == 2, "all members have all writes")
 
 
-def start_shard(work: str, kind: str) -> list[Node]:
-    shard = [Node(ORRERYD, work, f"{kind}-{i}", ["--replication", kind, "--appendfsync", "everysec"], node_timeout="15s") for i in range(3)]
+def start_shard(work: str, kind: str, *more: str) -> list[Node]:
+    shard = [Node(ORRERYD, work, f"{kind}-{i}", ["--replication", kind, "--appendfsync", "everysec", *more], node_timeout="15s") for i in range(3)]
     for node in shard:
         node.start()
         need(lambda: ask(node.port, "PING") == "PONG", "a node starts")
@@ -81,7 +81,7 @@ def main(work: str) -> None:
     end_children()
     print("replication,bytes_per_key")
     for kind in KINDS:
-        first = start_shard(tempfile.mkdtemp(dir=work), kind)[0]
+        first = start_shard(tempfile.mkdtemp(dir=work), kind, "--backlog-size", "1MB")[0]  # The backlog does not grow with the keys.
         print(f"{kind},{bytes_per_key(first.port, first.process.pid):.1f}")
 
 
