@@ -132,6 +132,26 @@ def end_with_clients(node):
         link.close()
 
 
+def crowd_with_syncs(work):
+    """The node lets the requests of a crowd collect. The last ones must not wait for others that never come."""
+    node = Node(ORRERYD, work, "syncs", ["--slots", "0-16383", "--appendfsync", "always"])
+    node.start()
+    check(wait_for(lambda: serves(node), 10), "a node with appendfsync always serves")
+    links = [connect(node) for _ in range(40)]
+    answered = 0
+    for count in [40, 40, 40, 1] * 5:
+        for link in links[:count]:
+            link.sendall(encode(b"SET", b"key%d" % (answered + links.index(link)), b"v"))
+        answered += sum(receive(link, 5) == b"+OK\r\n" for link in links[:count])
+    check(answered == 605, "crowds and single clients get their answers in turn", answered)
+    node.process.kill()
+    node.process.wait()
+    node.start()
+    check(wait_for(lambda: serves(node), 10) and node.ask("DBSIZE") == ":606\r\n", "and their writes are in the log")
+    for link in links:
+        link.close()
+
+
 def forbid_io_uring():
     """By the means of containers: io_uring_setup() is told EPERM."""
     program = struct.pack("HBBIHBBIHBBIHBBI", 0x20, 0, 0, 0, 0x15, 0, 1, 425, 0x06, 0, 0, 0x00050001, 0x06, 0, 0, 0x7FFF0000)
@@ -167,6 +187,7 @@ def main():
         more_than_the_queue(node)
         last_words(node)
         end_with_clients(node)
+        crowd_with_syncs(work)
         forbidden(work)
 
 
