@@ -113,6 +113,22 @@ orr_lww_remove_seen(OrrLww *lww, OrrNow now, OrrBytes seen)
     return ORR_OK;
 }
 
+/* Deleting the keys of slots that have moved */
+
+OrrStatus
+orr_lww_remove_some(OrrLww *lww, OrrNow now, OrrBytes token, OrrKeyspaceCursor *cursor)
+{
+    g_autoptr(GByteArray) names = g_byte_array_new();
+
+    if (!read_token(token, lww->read[0])) {
+        return ORR_MALFORMED;
+    }
+    lww->now = now;
+    orr_lww_walk(lww, cursor, PURGE_ITEMS, list_seen, names);
+    orr_lww_each(lww, names, orr_lww_remove, NULL);
+    return ORR_OK;
+}
+
 /* Exports: seen | items */
 
 OrrBytes

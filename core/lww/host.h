@@ -52,6 +52,14 @@ void orr_lww_set_unlinking(OrrLww *lww, bool unlinks);
 /* True until then. A token does not cover these deletes yet. */
 bool orr_lww_is_unlinking(const OrrLww *lww);
 
+/* True while any items are being removed in the background. */
+bool orr_lww_is_purging(const OrrLww *lww);
+
+/* Removes the next items at the cursor of which the token has all writes. So it may be late or
+ * repeated. Returns ORR_OK or ORR_MALFORMED. */
+OrrStatus orr_lww_remove_some(OrrLww *lww, OrrNow now, OrrBytes token,
+                              OrrKeyspaceCursor *cursor);
+
 /* Before the start: the imported data are those of a log up to `offset`. A member that has
  * imported less of it is rebuilt, since it may have keys that the rest deletes. */
 void orr_lww_set_import_end(OrrLww *lww, uint64_t offset);

@@ -211,6 +211,12 @@ orr_lww_is_unlinking(const OrrLww *lww)
     return lww->purge.end == UINT64_MAX;
 }
 
+bool
+orr_lww_is_purging(const OrrLww *lww)
+{
+    return lww->purge.all->len > 0;
+}
+
 /* On disk: count | (until | 1 and the name of a hash, or 0 | writes) ... */
 
 void

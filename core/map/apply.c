@@ -302,8 +302,14 @@ close_move(OrrClusterMap *map, const OrrMapEntry *entry)
     }
     g_array_remove_index(map->moves,
                          (guint)(move - &g_array_index(map->moves, OrrClusterMove, 0)));
-    return entry->type == ORR_MAP_ENTRY_MOVE_COMMIT ? change_owners(map, entry)
-                                                    : ORR_MAP_ENTRY_ACCEPTED;
+    if (entry->type != ORR_MAP_ENTRY_MOVE_COMMIT) {
+        return ORR_MAP_ENTRY_ACCEPTED;
+    }
+    /* Under lww, a member that the source has not stopped would go on accepting writes. */
+    if (entry->number != 0 && entry->number != orr_cluster_map_roster(map, &entry->shard)) {
+        return ORR_MAP_ENTRY_OUTDATED;
+    }
+    return change_owners(map, entry);
 }
 
 static OrrMapEntryVerdict

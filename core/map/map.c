@@ -327,3 +327,18 @@ orr_cluster_map_decode(OrrClusterMap *map, OrrBytes bytes)
     *read = before;
     return true;
 }
+
+uint64_t
+orr_cluster_map_roster(const OrrClusterMap *map, const OrrId *shard)
+{
+    uint64_t hash = 0;
+
+    for (guint i = 0; i < map->members->len; i++) {
+        const OrrClusterMember *member = &g_array_index(map->members, OrrClusterMember, i);
+
+        if (orr_id_equal(&member->shard, shard)) {
+            hash = XXH3_64bits_withSeed(member->id.bytes, ORR_ID_SIZE, hash + member->process);
+        }
+    }
+    return hash % ORR_CLUSTER_NUMBER_MAX | 1;
+}

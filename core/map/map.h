@@ -103,7 +103,7 @@ typedef enum OrrMapEntryType {
     ORR_MAP_ENTRY_RESUME,  /* primary: ends the fence of the reign `number` */
     ORR_MAP_ENTRY_SLOTS,   /* `parts`; no lease is left from before the fences up to `number` */
     ORR_MAP_ENTRY_MOVE_OPEN,   /* primary: `name`, to the shard `subject` */
-    ORR_MAP_ENTRY_MOVE_COMMIT, /* primary: `name`, `parts` */
+    ORR_MAP_ENTRY_MOVE_COMMIT, /* primary: `name`, `parts`; `number`: its roster, or 0 */
     ORR_MAP_ENTRY_MOVE_ABORT,  /* `name` */
     ORR_MAP_ENTRY_PLAN, /* `bytes` replace the plan with the stamp `number`; empty: nothing does
                          */
@@ -156,6 +156,8 @@ void *orr_cluster_map_add(GArray *rows, const OrrId *id);
 bool orr_cluster_map_has_primary(const OrrClusterMap *map, const OrrClusterShard *shard);
 /* True if the primary has consented to a successor that has its writes up to `offset`. */
 bool orr_cluster_map_has_consent(const OrrClusterShard *shard, uint64_t offset);
+/* A number above 0 that changes when a member joins the shard, leaves it or restarts. O(n). */
+uint64_t orr_cluster_map_roster(const OrrClusterMap *map, const OrrId *shard);
 
 /* Appends the map, without `index` and `voters`. */
 void orr_cluster_map_encode(const OrrClusterMap *map, GByteArray *bytes);

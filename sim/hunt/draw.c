@@ -230,6 +230,17 @@ fixes_settings(const SimOverrides *sets)
 }
 
 static bool
+forces_raft(const SimOverrides *sets)
+{
+    for (unsigned i = 0; sets != NULL && i < sets->set_count; i++) {
+        if (strcmp(sets->sets[i], "coordination=raft") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
 draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
 {
     if (sets != NULL && sets->app != NULL) {
@@ -238,6 +249,7 @@ draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
     if (file != NULL) {
         keep_set_up(self, file);
     } else {
+        self->traits |= forces_raft(sets) ? HUNT_RAFT : 0;
         sim_draw_cluster(self);
     }
     if (file == NULL && fixes_settings(sets)) { /* The user's settings stay. */

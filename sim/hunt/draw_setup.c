@@ -40,8 +40,11 @@ draw_shards(SimDraw *self)
     SimTemplates *templates = &self->templates;
     bool is_lww =
         strcmp(sim_draft_get(self->draft, "cluster.settings.replication")->text, "lww") == 0;
-    unsigned shards = sim_templates_number(templates, is_lww ? "{1|1|1|1|1|2|2|3}"
-                                                             : "{1|1|2|2|2|3|3|3|3|3|3|3|4|5}");
+    /* The shards of lww have to do with each other only under raft, where slots move. */
+    bool is_raft = (self->traits & HUNT_RAFT) != 0;
+    unsigned shards = sim_templates_number(templates, !is_lww ? "{1|1|2|2|2|3|3|3|3|3|3|3|4|5}"
+                                                      : is_raft ? "{1|2|2|2|2|2|3|3}"
+                                                                : "{1|1|1|1|1|2|2|3}");
     unsigned replicas = sim_templates_number(templates, is_lww ? "{0|1|1|1|2|2|2|2|2|3}"
                                                                : "{0|1|1|1|1|1|1|2|2|3}");
     bool is_uneven = sim_templates_chance(templates, 30);

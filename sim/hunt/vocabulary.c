@@ -114,10 +114,20 @@ const SimHuntRow sim_hunt_fleets[] = {
      "mixed: clients {2|4}  {place}  {rate}  keys uniform {6|20|60}  {only}  {families}  "
      "{timeout}{|  retries 0}",
      0, 0, 0, NULL},
+    /* Under raft, slots move while several members write to them. */
+    {45,
+     "sites: clients {3|6}  {lww-place}  {rate}  keys uniform {4|10|40}  only slots "
+     "{busy-slots}  "
+     "shared  {families}  retries 0  timeout 300ms",
+     HUNT_LWW | HUNT_RAFT | HUNT_SHARDS, 0, HUNT_SHARED_KEYS, NULL},
+    {45,
+     "all: clients {3|6}  {lww-place}  {rate}  keys uniform {10|40}  only slots {busy-slots}  "
+     "shared  mix set 4 del 2 get 2 hset 3 hdel 1 incr 2  retries 0  timeout 300ms",
+     HUNT_LWW | HUNT_RAFT | HUNT_SHARDS, HUNT_SHARED_KEYS, HUNT_SHARED_KEYS, NULL},
     {60,
      "sites: clients {3|6}  {lww-place}  {rate}  keys uniform {4|10|40}  shared  {families}  "
      "retries 0  timeout 300ms",
-     HUNT_LWW, 0, HUNT_SHARED_KEYS, NULL},
+     HUNT_LWW, HUNT_SHARED_KEYS, HUNT_SHARED_KEYS, NULL},
     {35,
      "kv: clients {2|4}  {place}  {rate}  keys {uniform 20|uniform 100|zipf 100 0.99}  {only}  "
      "mix {set 5 get 4 del 1|set 2 get 3 del 2|set 4 get 5 expire 1|"

@@ -232,6 +232,7 @@ const SimHuntFeature sim_hunt_features[] = {
     {15, HUNT_OPERATION, members, 0},
     {10, HUNT_OPERATION, plans, 0},
     {55, HUNT_OPERATION, plans, HUNT_PRIMARY},
+    {70, HUNT_OPERATION, plans, HUNT_LWW | HUNT_RAFT},
     {5, HUNT_OPERATION, key_moves, 0},
     {30, HUNT_OPERATION, key_moves, HUNT_PRIMARY},
     {15, HUNT_OPERATION, changes, 0},

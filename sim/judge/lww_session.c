@@ -73,6 +73,14 @@ may_be_gone(const LwwWrite *known)
     return false;
 }
 
+/* The stamps of two shards have no order. A slot moves with all its writes, so time decides. */
+static int
+order_of(const LwwWrite *a, const LwwWrite *b)
+{
+    return a->item == b->item ? sim_lww_order(a, b)
+                              : (a->at_ns > b->at_ns) - (a->at_ns < b->at_ns);
+}
+
 void
 sim_lww_on_call(SimWorld *world, size_t op)
 {
@@ -91,13 +99,13 @@ sim_lww_on_call(SimWorld *world, size_t op)
     write = item != NULL && call->number != 0 ? write_of_call(item, call, op) : NULL;
     session = g_hash_table_lookup(self->sessions, &id);
     if (session != NULL && !session->write->outdated && session->since_ns <= call->invoked_ns &&
-        (write != NULL ? sim_lww_order(write, session->write) < 0
+        (write != NULL ? order_of(write, session->write) < 0
                        : call->number == 0 && !may_be_gone(session->write) &&
                              !sim_lww_has_expiry(self, session->write->item))) {
         g_array_append_val(self->violations, op);
     }
-    if (write != NULL && (session == NULL || session->write->outdated ||
-                          sim_lww_order(write, session->write) > 0)) {
+    if (write != NULL &&
+        (session == NULL || session->write->outdated || order_of(write, session->write) > 0)) {
         g_hash_table_add(self->sessions,
                          g_memdup2(&(Session){id, write, world->now_ns}, sizeof(Session)));
     }

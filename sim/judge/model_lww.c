@@ -6,6 +6,8 @@
  *
  *     async writes --> base --> lww writes --> base --> lww writes --> base --> async writes
  *
+ * When its slot has moved, the members of the new shard must have all these writes.
+ *
  * A key is adrift, and is not judged until its next base, if a member wrote to it without
  * having the base, if the base may be lost, or if there are more writes than a window holds.
  */
@@ -15,6 +17,7 @@
 #include "data/replication_kind.h"
 
 #include <orrery/lww.h>
+#include <orrery/slotmap.h>
 #include <orrery/slots.h>
 
 #define CLOCK_STEP_MS 2
@@ -39,6 +42,18 @@ is_member(const ModelHost *host, const ModelKey *key)
     return host->shard == base_of(key)->shard && !host->host->left && !host->is_forgotten;
 }
 
+/* False if the slot of the key has moved away from the member's shard, or has yet to come. */
+static bool
+has_slot(const ModelHost *host, const ModelKey *key)
+{
+    OrrSlotView slot = orr_slotmap_get(sim_host_slotmap(host->host), key->slot);
+
+    return host->model->has_parts ||
+           host->host->config.settings.coordination != ORR_COORDINATION_RAFT ||
+           sim_roster_index(host->model->world->names, SIM_ROSTER_SHARD, &slot.shard) ==
+               host->shard;
+}
+
 static bool
 is_calm(const ModelHost *host)
 {
@@ -55,14 +70,15 @@ static bool
 may_be_lost(const SimModel *model, const ModelWrite *write)
 {
     return sim_model_risk(write) == MODEL_AT_RISK ||
-           (write->host != SIM_NONE && !is_member(&model->hosts[write->host], write->key));
+           (write->host != SIM_NONE && !write->has_moved &&
+            !is_member(&model->hosts[write->host], write->key));
 }
 
 static bool
 has_write(const ModelHost *host, const ModelWrite *write)
 {
     return !may_be_lost(host->model, write) &&
-           orr_tap_has_write(host->host->node, &write->stamp);
+           (write->has_moved || orr_tap_has_write(host->host->node, &write->stamp));
 }
 
 static bool
@@ -268,8 +284,8 @@ find_agreement(SimModel *model, ModelKey *key, ModelDraft *agreed, bool *all_hav
             *all_have_it &= !is_member(host, key);
             continue;
         }
-        if (machine_of(host) == NULL || !is_complete(host) || awaits_more(host, key) ||
-            (!key->is_adrift && !has_base(host, key)) ||
+        if (machine_of(host) == NULL || !is_complete(host) || !has_slot(host, key) ||
+            awaits_more(host, key) || (!key->is_adrift && !has_base(host, key)) ||
             !sim_model_read(host->host, key, &found, NULL)) {
             return NULL;
         }
@@ -321,7 +337,7 @@ sim_model_lww_settle(SimModel *model, ModelKey *key)
     for (guint i = key->is_adrift ? key->era : key->base; i < key->writes->len; i++) {
         const ModelWrite *write = model_write_at(key->writes, i);
 
-        if (write->host != SIM_NONE &&
+        if (write->host != SIM_NONE && !write->has_moved &&
             orr_tap_has_write(sight.host->host->node, &write->stamp)) {
             note_in_base(key, &write->stamp);
         }
@@ -414,6 +430,36 @@ leave_lww(const ModelSight *sight)
     key->merges = false;
 }
 
+/* A member of another shard serves the key. The move has waited for all members of the source.
+ */
+static void
+follow_move(const ModelSight *sight)
+{
+    ModelKey *key = sight->key;
+    const SimModel *model = sight->host->model;
+
+    for (guint i = key->era; i < key->writes->len; i++) {
+        ModelWrite *write = model_write_at(key->writes, i);
+
+        if (i > key->base && may_be_lost(model, write)) {
+            write->risk = MODEL_AT_RISK;
+        }
+        write->has_moved = true;
+    }
+    base_of(key)->shard = sight->host->shard;
+    key->based_ns = model->world->now_ns;
+    g_array_set_size(key->in_base, 0);
+}
+
+static bool
+has_come_by_move(const ModelHost *host, const ModelKey *key)
+{
+    return host->shard != base_of(key)->shard && !host->is_forgotten && !host->host->left &&
+           !host->model->has_parts &&
+           host->host->config.settings.coordination == ORR_COORDINATION_RAFT &&
+           has_slot(host, key);
+}
+
 void
 sim_model_check(const ModelSight *sight)
 {
@@ -426,6 +472,9 @@ sim_model_check(const ModelSight *sight)
         merges ? sight->host->takes_writes && is_complete(sight->host) : sight->is_primary;
     if (key->merges && owner.is_primary && (!merges || era_is_over(model, key))) {
         leave_lww(sight);
+    }
+    if (key->merges && owner.is_primary && has_come_by_move(sight->host, key)) {
+        follow_move(sight);
     }
     if (!key->merges) {
         sim_model_async_check(&owner);

@@ -148,6 +148,7 @@ typedef struct ModelWrite {
     bool is_synced_first; /* Its node had `appendfsync: always` when it was made. */
     bool disk_failed;     /* and its disk lost what was not synced, or was stalled */
     bool is_wiped;        /* lww: its node has lost its disk since */
+    bool has_moved;       /* lww: its slot has gone to another shard since */
     bool undone;          /* a primary was seen without it */
     char command[MODEL_TEXT_SIZE];
     /* lww */

@@ -99,6 +99,7 @@ core_tests = {
     'lww_change',
     'lww_clocks',
     'lww_map',
+    'lww_moves',
     'lww_limits',
   ],
   'node/cluster': [

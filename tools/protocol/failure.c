@@ -98,7 +98,7 @@ sim_failure_remedy(const char *text)
         {{"unknown command", "unknown subcommand"},
          "Enable the command on that node, or choose another --method"},
         {{"MISCONF"}, "Repair the disk of that node"},
-        {{"lww"}, "Slots move only with replication async or cache"},
+        {{"lww"}, "Under lww, slots move only with coordination: raft, and not key by key"},
     };
 
     for (size_t i = 0; i < G_N_ELEMENTS(lasting); i++) {

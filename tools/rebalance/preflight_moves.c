@@ -192,14 +192,41 @@ check_replicas(Trials *self, const SimServer *primary)
     }
 }
 
-static void
-check_lww(Trials *self, SimServer *server)
+static bool
+runs_lww(Trials *self, SimServer *server)
 {
-    if (sim_answer_info_number(call(self, server, "INFO lww"), "lww_active") != 0) {
-        sim_preflight_refuse(self->check, SIM_TOPIC_NODES,
-                             "%s runs replication lww, with which slots do not move. Change "
-                             "its shard to async, move the slots, and change back",
-                             server->name);
+    return sim_answer_info_number(call(self, server, "INFO lww"), "lww_active") != 0;
+}
+
+static void
+check_lww(Trials *self, SimServer *source, SimServer *target)
+{
+    bool at_source = runs_lww(self, source);
+    bool at_target = runs_lww(self, target);
+    const char *name = (at_source ? source : target)->name;
+
+    if (!at_source && !at_target) {
+        return;
+    }
+    if (sim_answer_info_number(call(self, source, "CLUSTER INFO"), "cluster_raft_applied") ==
+        0) {
+        sim_preflight_refuse(
+            self->check, SIM_TOPIC_NODES,
+            "%s runs replication lww, with which slots move only under "
+            "coordination: raft. Switch to raft, or change to async for the move",
+            name);
+    } else if (at_source != at_target) {
+        sim_preflight_refuse(
+            self->check, SIM_TOPIC_NODES,
+            "%s runs replication lww, and %s does not. Give all members of both "
+            "shards the same setting",
+            name, (at_source ? target : source)->name);
+    } else if (self->mover == &sim_mover_keys) {
+        sim_preflight_refuse(
+            self->check, SIM_TOPIC_NODES,
+            "%s runs replication lww, with which slots do not move key by key. "
+            "Leave out --method",
+            name);
     }
 }
 
@@ -379,8 +406,7 @@ check_pair(Trials *self, uint32_t from, uint32_t to)
     check_rights(self, source, target);
     check_databases(self, from, target);
     if (!self->check->shards->is_redis) {
-        check_lww(self, source);
-        check_lww(self, target);
+        check_lww(self, source, target);
         return; /* orreryd sends records over its cluster bus. */
     }
     check_writes(self, source);

@@ -127,6 +127,9 @@ show_news(const SimSteer *self, const OrrRebalanceView *before, OrrRebalanceView
     if (view->retries > before->retries &&
         strcmp(view->last_reason, before->last_reason) != 0) {
         fprintf(stderr, "A move failed: %s\n", view->last_reason);
+    } else if (g_str_has_prefix(view->last_reason, "Waits") &&
+               strcmp(view->last_reason, before->last_reason) != 0) {
+        fprintf(stderr, "%s\n", view->last_reason);
     }
     if (self->progress) {
         sim_progress_draw(&figures, stderr);

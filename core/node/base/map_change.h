@@ -111,6 +111,9 @@ typedef struct OrrMapMove {
     /* The kind sets it when it accepts an OPEN of ranges or with ORR_MAP_WANTED: the least
      * version for the claims of the commit. It is above 0. */
     uint64_t version;
+    /* Not 0: a commit is refused unless orr_cluster_map_roster() of the source is still this.
+     */
+    uint64_t roster;
 } OrrMapMove;
 
 /* One of the three is set. rebalance/keeper.h has the types. */

@@ -229,7 +229,8 @@ waits_for_range(OrrNode *node, const OrrCommandContext *context, uint16_t number
     if (hold == ORR_HOLD_NONE || (reads && hold != ORR_HOLD_ALL)) {
         return false;
     }
-    if (!orr_node_is_primary(node)) {
+    if (!orr_node_is_primary(node) &&
+        orr_copies_contact(node, orr_node_self(node)->shard) != orr_node_self(node)) {
         return !redirect_to_shard(node, context->client, "MOVED", number,
                                   &orr_node_self(node)->shard->id);
     }
@@ -267,7 +268,9 @@ waits_to_flush(OrrNode *node, const OrrCommandContext *context)
         flushes |= is_flush(queued->command);
     }
     if (flushes && !orr_client_park(node, context->client)) {
-        orr_reply_error(node->reply, "TRYAGAIN Slots are being handed over to this node");
+        orr_reply_error(node->reply, node->era.kind->merges
+                                         ? "TRYAGAIN Slots are moving to or from this shard"
+                                         : "TRYAGAIN Slots are being handed over to this node");
     }
     return flushes;
 }

@@ -1,6 +1,7 @@
 /* command_rebalance.c - CLUSTER REBALANCE: submits, steers and shows the cluster's plan. */
 #include "node/commands/command_rebalance.h"
 
+#include "node/moves/ranges/ranges.h"
 #include "node/rebalance/keeper.h"
 #include "node/rebalance/map_plan.h"
 
@@ -270,9 +271,11 @@ run_start(OrrRebalanceOptions *options)
         !shards_can_take_part(context, draft)) {
         return;
     }
-    if (node->era.kind->moves_error != NULL &&
+    if (orr_ranges_obstacle(node) != NULL &&
         orr_kept_plan_find(draft, &orr_node_self(node)->shard->id) >= 0) {
-        orr_reply_error(context->reply, node->era.kind->moves_error);
+        g_autofree char *error = g_strconcat("ERR ", orr_ranges_obstacle(node), NULL);
+
+        orr_reply_error(context->reply, error);
         return;
     }
     for (size_t i = 3; i < context->arg_count; i++) {

@@ -58,8 +58,10 @@ typedef struct OrrEraKind {
     /* Every member takes writes. So a delete also counts for a key that this node lacks, and
      * the expiry of a hash or a field has a version of its own. */
     bool merges;
-    /* The error for an order to move slots; NULL: slots may move. */
+    /* The error for an order to move a slot key by key; NULL: slots may move so. */
     const char *moves_error;
+    /* moves/ranges/range.h; NULL: a move of ranges needs only the primary's stream. */
+    const struct OrrEraMoves *moves;
     /* The members that must have all writes before an answer leaves: promise.h. The setting
      * `appendfsync` adds the disk. */
     OrrHolders answers_need;

@@ -307,14 +307,20 @@ tell_status(OrrNode *node, uint8_t flags)
     }
 }
 
+bool
+orr_era_owes_flush(const OrrNode *node, const OrrId *id)
+{
+    const GByteArray *flushed = node->lww.inside->flushed;
+    const OrrLwwMate *mate = flushed->len > 0 ? orr_node_lww_mate(node, id) : NULL;
+
+    return mate != NULL && mate->flush_done != XXH3_64bits(flushed->data, flushed->len);
+}
+
 void
 orr_era_tell_flush(OrrNode *node, const OrrId *id)
 {
-    const GByteArray *flushed = node->lww.inside->flushed;
-    OrrLwwMate *mate = flushed->len > 0 ? orr_node_lww_mate(node, id) : NULL;
-
-    if (mate != NULL && mate->flush_done != XXH3_64bits(flushed->data, flushed->len)) {
-        mate->told_incarnation = 0;
+    if (orr_era_owes_flush(node, id)) {
+        orr_node_lww_mate(node, id)->told_incarnation = 0;
         tell_status(node, node->lww.inside->flags_told);
     }
 }
@@ -474,10 +480,9 @@ find_obstacle(OrrNode *node, bool moves_keys)
     if (!may_convert(node) || orr_keyspace_coming(node->keyspace) > 0) {
         return "the data files are being written";
     }
-    if (node->lww.machine != NULL) {
-        return NULL;
-    }
-    return moves_keys || node->transit.holds != NULL ? "slots are moving" : NULL;
+    return (moves_keys && node->lww.machine == NULL) || node->transit.holds != NULL
+               ? "slots are moving"
+               : NULL;
 }
 
 static void
@@ -621,6 +626,9 @@ decide_writes(const OrrNode *node, uint8_t flags)
     if (node->lww.machine == NULL) {
         return ORR_WRITES_AS_PRIMARY;
     }
+    if (node->lww.inside->filling && orr_lww_awaits_log(node)) {
+        return ORR_WRITES_NEVER; /* it may have lost the news that slots have moved */
+    }
     if ((flags & ORR_ERA_FILLING) != 0 && node->now.mono_ns - node->lww.inside->source_at <
                                               node->config.settings.node_timeout_ns) {
         return ORR_WRITES_NEVER;
@@ -658,7 +666,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
         self->was_blank = false;
         orr_era_log(node);
     }
-    if (self->filling) {
+    if (self->filling && !orr_lww_awaits_log(node)) {
         end_filling(node);
     }
     if (was_lww && node->lww.machine == NULL) {

@@ -7,6 +7,7 @@
  *   storage.c   the data in either form, in memory and on disk
  *   writes.c    from the records of commands to operations of the machine
  *   cache.c     eviction: waiting for room, and hashes of which only a part is here
+ *   moves.c     moves of slots: the rounds in which all members of a shard take part
  *   conflict_log.c  the list of conflicts on disk
  *   client_*.c  the commands of clients: client_lww.h
  */
@@ -157,6 +158,8 @@ void orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *messag
 /* Sends the status now, if the mate has not confirmed the last FLUSHALL. So the mate hears of
  * it before it gets later writes, and adds no new increment to an old counter. */
 void orr_era_tell_flush(OrrNode *node, const OrrId *id);
+/* True if the mate has not confirmed the last FLUSHALL of this node. */
+bool orr_era_owes_flush(const OrrNode *node, const OrrId *id);
 /* Sends the status to all mates at the end of the step. */
 void orr_era_tell_again(OrrNode *node);
 
@@ -200,6 +203,11 @@ bool orr_lww_cache_is_part(const OrrNode *node, OrrBytes key);
 void orr_lww_cache_on_rest(OrrNode *node, uint64_t hash, OrrBytes versions);
 /* Evicts the parts whose rest has not come. */
 void orr_lww_cache_time(OrrNode *node);
+
+/* moves.c */
+extern const struct OrrEraMoves orr_lww_moves;
+/* True if the cluster has a Raft log, and this process has yet to enter it. */
+bool orr_lww_awaits_log(const OrrNode *node);
 
 /* conflict_log.c; only while node->lww.machine exists */
 uint64_t orr_conflict_log_next_id(const OrrNode *node);

@@ -46,7 +46,7 @@ is_connected(const OrrNode *node, const OrrLwwPeerView *peer)
     return peer->heard_ns != ORR_NEVER && node->now.mono_ns - peer->heard_ns <= patience_ns;
 }
 
-/* Only moves of slots ask for the disk and for whole sets, and slots do not move in this era.
+/* Only moves of slots ask for the disk and for whole sets, and in this era moves.c does that.
  * So the answer errs on the safe side: a set counts only if it is empty. */
 static OrrHolders
 holders(const OrrNode *node, uint64_t position)
@@ -257,8 +257,9 @@ static const OrrEraCommands COMMANDS = {
 const OrrEraKind orr_era_lww = {
     .merges = true,
     .moves_error =
-        "ERR slots do not move while a shard runs replication lww: change both shards "
-        "to async, move the slots, and change back",
+        "ERR slots do not move key by key while a shard runs replication lww: use orrery "
+        "rebalance or CLUSTER MIGRATESLOTS, with coordination: raft",
+    .moves = &orr_lww_moves,
     .commands = &COMMANDS,
     .write = write_record,
     .evict = evict,

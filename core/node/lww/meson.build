@@ -7,6 +7,7 @@ core_sources += files(
   'era.c',
   'kind.c',
   'lww_node.c',
+  'moves.c',
   'prepare.c',
   'storage.c',
   'writes.c',

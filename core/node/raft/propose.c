@@ -75,6 +75,7 @@ request_owners(OrrNode *node, const OrrMapChange *change)
 
     if (of_ranges) {
         request->entry.name = change->move.name;
+        request->entry.number = change->move.roster;
     } else if ((change->flags & (ORR_MAP_NEW_EPOCH | ORR_MAP_INHERITED)) != 0) {
         request->entry.flags = ORR_MAP_ENTRY_NEW_EPOCH;
     }

@@ -147,6 +147,17 @@ class_of(OrrRangeFailure failure)
 }
 
 static void
+tell_reason(OrrNode *node, const char *reason)
+{
+    OrrPlanProgress *progress = &node->rebalance->progress;
+    OrrPlanCounts *counts = &progress->own->counts;
+
+    counts->reason_ms = MAX(orr_rebalance_now_ms(node), counts->reason_ms + 1);
+    g_strlcpy(counts->reason, reason, sizeof counts->reason);
+    progress->report_at = node->now.mono_ns;
+}
+
+static void
 fail(OrrNode *node, OrrRangeFailure failure, const char *reason)
 {
     OrrRebalance *self = node->rebalance;
@@ -162,9 +173,7 @@ fail(OrrNode *node, OrrRangeFailure failure, const char *reason)
     target->again_at =
         node->now.mono_ns + orr_rng_between(&node->context.rng, wait_ns / 2, wait_ns);
     counts->failures[class_of(failure)]++;
-    counts->reason_ms = MAX(orr_rebalance_now_ms(node), counts->reason_ms + 1);
-    g_strlcpy(counts->reason, reason, sizeof counts->reason);
-    self->progress.report_at = node->now.mono_ns;
+    tell_reason(node, reason);
 }
 
 bool
@@ -209,6 +218,12 @@ watch_move(OrrNode *node)
         follow_latency(node);
     }
     if (view != NULL && view->state < ORR_RANGE_DONE) {
+        const char *told = node->rebalance->progress.own->counts.reason;
+
+        if (view->failure == ORR_RANGE_NO_FAILURE && view->message[0] != '\0' &&
+            (told[0] == '\0' || !g_str_has_prefix(view->message, told))) {
+            tell_reason(node, view->message); /* the move waits for a member */
+        }
         if (plan->rolls_back) {
             (void)orr_ranges_cancel(node, &self->move);
         }

@@ -144,7 +144,7 @@ orr_mates_on_table(OrrNode *node, const OrrMember *peer, const OrrMove *move, Or
     OrrMoves *moves = node->moves;
 
     if (orr_node_is_primary(node) || !orr_id_equal(&shard->primary, &peer->id) ||
-        move->epoch != shard->epoch) {
+        move->epoch != shard->epoch || orr_ranges_await_map(node, move->body)) {
         return;
     }
     if (move->epoch != moves->epoch) {

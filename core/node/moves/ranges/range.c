@@ -40,6 +40,12 @@ orr_range_new(OrrNode *node, const OrrId *name, bool imports, const OrrId *shard
     move->slots = g_array_ref(slots);
     move->shard = *shard;
     move->heard_at = node->now.mono_ns;
+    move->merges = node->era.kind->merges;
+    move->round = (OrrRangeRound){.needed = g_byte_array_new(),
+                                  .theirs = g_byte_array_new(),
+                                  .answered = g_array_new(false, false, sizeof(OrrId)),
+                                  .doomed = g_array_new(false, false, sizeof(OrrSlotRange)),
+                                  .limit = g_byte_array_new()};
     view->name = *name;
     view->imports = imports;
     view->source = imports ? other : orr_node_self(node)->shard->primary;
@@ -64,6 +70,11 @@ orr_range_free(gpointer data)
 
     g_clear_pointer(&move->out.stream, orr_stream_free);
     g_array_unref(move->slots);
+    g_byte_array_unref(move->round.needed);
+    g_byte_array_unref(move->round.theirs);
+    g_array_unref(move->round.answered);
+    g_array_unref(move->round.doomed);
+    g_byte_array_unref(move->round.limit);
     g_free(move);
 }
 
@@ -100,6 +111,7 @@ orr_range_enter(OrrNode *node, OrrRangeMove *move, OrrRangeState state)
         g_clear_pointer(&move->out.stream, orr_stream_free);
         view->pending_bytes = 0;
         move->in.piece = 0;
+        move->round.tasks = NULL;
     }
     orr_ranges_changed(node);
 }
@@ -189,12 +201,18 @@ orr_range_delete(OrrNode *node, const OrrRangeMove *move, bool all)
 {
     g_autoptr(GArray) owners = orr_range_owners(node, move->slots);
 
+    g_array_set_size(move->round.doomed, 0);
     for (guint i = 0; i < owners->len; i++) {
         const OrrSlotsRecord *owner = &g_array_index(owners, OrrSlotsRecord, i);
         bool stays = orr_id_equal(&owner->shard, orr_range_own_shard(node)) ||
                      (orr_id_is_none(&owner->shard) && !move->view.imports);
 
-        if (all || !stays) {
+        if (stays && !all) {
+            continue;
+        }
+        if (node->era.kind->moves != NULL) {
+            g_array_append_val(move->round.doomed, owner->range);
+        } else {
             orr_range_flush(node, owner->range);
         }
     }
@@ -210,7 +228,7 @@ orr_range_clean(OrrNode *node, OrrRangeMove *move, bool all)
     if (move->listed) {
         orr_range_delete(node, move, all);
     }
-    if (orr_replication_offset(node->replication) == offset) {
+    if (orr_replication_offset(node->replication) == offset && move->round.doomed->len == 0) {
         orr_range_unlist(node, move);
     } else {
         orr_range_barrier_set(node, move, true);
@@ -248,7 +266,11 @@ orr_range_barrier_set(OrrNode *node, OrrRangeMove *move, bool sync)
     if (move->barrier.op != 0) {
         (void)orr_gate_hold(node->gate, move->barrier.op, on_synced, node, move->barrier.op);
     }
-    orr_replication_ask_acks(node->replication, node->now, node->out);
+    if (node->era.kind->moves != NULL) {
+        node->era.kind->moves->begin(node, move);
+    } else {
+        orr_replication_ask_acks(node->replication, node->now, node->out);
+    }
 }
 
 bool
@@ -256,7 +278,9 @@ orr_range_barrier_passed(const OrrNode *node, const OrrRangeMove *move)
 {
     return ORR_PLANTED(&node->config.settings, MOVED_UNREPLICATED) ||
            (move->barrier.op == 0 &&
-            orr_mates_have(node, orr_range_mates(move), move->barrier.offset));
+            (node->era.kind->moves != NULL
+                 ? move->round.tasks == NULL
+                 : orr_mates_have(node, orr_range_mates(move), move->barrier.offset)));
 }
 
 bool
@@ -412,7 +436,8 @@ propose(OrrNode *node, OrrRangeMove *move, OrrMapChange change)
     change.move = (OrrMapMove){.way = ORR_MOVE_OF_RANGES,
                                .name = move->view.name,
                                .peer = move->shard,
-                               .imports = move->view.imports};
+                               .imports = move->view.imports,
+                               .roster = move->round.roster};
     status = orr_map_propose(node, &change, receipt, node->out).status;
     move->proposing = status == ORR_AGAIN;
     return status;

@@ -14,6 +14,8 @@
  * at the replicas. A primary that finds a listed move serves none of its slots until it knows
  * the outcome. The kind of coordination finds that out: epoch_vote/outcome.h.
  *
+ * Under lww both primaries also need all other members of their shards: node/lww/moves.c.
+ *
  * Each message begins with the name of the move. The sender repeats it until it is answered.
  *
  *   ranges.c        the moves of a node: steps, views, and what commands may do meanwhile
@@ -45,6 +47,7 @@ enum {
     ORR_RANGE_NOT_READY = 1u << 2, /* ACK: the target still prepares itself */
     ORR_RANGE_UNKNOWN = 1u << 3,   /* FAILED: the source does not know the move */
     ORR_RANGE_ON_DISK = 1u << 4,   /* DONE: the target will not forget that it owns the slots */
+    ORR_RANGE_MERGES = 1u << 5,    /* BEGIN: the source runs lww */
 };
 
 typedef struct OrrRangeStream OrrRangeStream;
@@ -54,6 +57,23 @@ typedef struct OrrRangeBarrier {
     uint64_t op; /* the sync that is under way; or 0 */
     uint64_t offset;
 } OrrRangeBarrier;
+
+/* The work that a primary has the other members of its shard do, one task in each round. A
+ * member keeps the task that it has been given in the same struct. */
+typedef struct OrrRangeRound {
+    const uint8_t *tasks; /* the present one and the later ones, up to a 0; or NULL */
+    uint64_t number;      /* of the round; 0: the primary has not asked yet */
+    uint64_t roster;      /* of the source's shard when its members were stopped; or 0 */
+    OrrTime asked_at;     /* for the first time */
+    OrrTime again_at;
+    GByteArray *needed; /* a token: the members do the task when they have these writes */
+    GByteArray *theirs; /* a token: the writes of the members that have answered */
+    GArray *answered;   /* of OrrId */
+    GArray *doomed;     /* of OrrSlotRange: the slots whose keys are to be deleted, */
+    GByteArray *limit;  /* as far as this token has their writes */
+    guint range;        /* the index in `doomed` that `cursor` is in */
+    OrrKeyspaceCursor cursor;
+} OrrRangeRound;
 
 typedef struct OrrRangeMove {
     OrrRangeView view; /* a failure in a running move is noted, and acted on in the next step */
@@ -72,6 +92,8 @@ typedef struct OrrRangeMove {
     uint64_t sync;    /* the number of the last SYNC */
     bool stored;      /* the target has answered it */
     OrrRangeBarrier barrier;
+    bool merges; /* the shard ran lww when the move began */
+    OrrRangeRound round;
     uint64_t map_seen;            /* the change of the slot map that was last checked */
     const OrrKeyspace *hidden_in; /* the slots were last hidden in this keyspace, */
     uint64_t hidden_by;           /* and by this change of the slot map */
@@ -117,6 +139,22 @@ typedef struct OrrRangeMessage {
     OrrReader body;     /* behind the name */
     OrrRangeMove *move; /* the running move of this name with the sender's shard; or NULL */
 } OrrRangeMessage;
+
+/* The part of a move that differs in an era in which every member takes writes. */
+typedef struct OrrEraMoves {
+    /* Why no range can move; NULL: one can. */
+    const char *(*obstacle)(const OrrNode *node);
+    /* At the primary: begins the rounds that the state of the move calls for. */
+    void (*begin)(OrrNode *node, OrrRangeMove *move);
+    /* In each step, at every member. It sets `round.tasks` to NULL when all are done. */
+    void (*settle)(OrrNode *node, OrrRangeMove *move);
+    /* A message of another member of this shard. */
+    void (*receive)(OrrNode *node, OrrRangeMessage *message);
+    /* Writes a record of the source. False: it cannot be written. */
+    bool (*import)(OrrNode *node, const OrrRecord *record);
+    /* True if this node's own map has the outcome of the move. */
+    bool (*is_decided)(const OrrNode *node, const OrrRangeMove *move);
+} OrrEraMoves;
 
 static inline const OrrId *
 orr_range_own_shard(const OrrNode *node)
@@ -167,7 +205,8 @@ void orr_range_forget_failure(OrrRangeMove *move);
 /* Ends the move in the state that its failure says. */
 void orr_range_end(OrrNode *node, OrrRangeMove *move);
 void orr_range_flush(OrrNode *node, OrrSlotRange range);
-/* Deletes the keys of slots that other shards own, or with `all` of all its slots. */
+/* Deletes the keys of slots that other shards own, or with `all` of all its slots. Under lww
+ * the next barrier does that. */
 void orr_range_delete(OrrNode *node, const OrrRangeMove *move, bool all);
 /* The same; the move ends when disk and replicas have that. */
 void orr_range_clean(OrrNode *node, OrrRangeMove *move, bool all);

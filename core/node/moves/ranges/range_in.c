@@ -57,6 +57,12 @@ admits(OrrNode *node, const OrrRangeMessage *message, const GArray *slots,
         return orr_range_refuse(refusal, ORR_RANGE_UNSUPPORTED,
                                 "Source and target differ in hash-slot-by");
     }
+    if (((message->head->flags & ORR_RANGE_MERGES) != 0) != node->era.kind->merges) {
+        return orr_range_refuse(refusal, ORR_RANGE_CONFLICT,
+                                "Only the %s runs replication lww. Give all members of both "
+                                "shards the same setting",
+                                node->era.kind->merges ? "target" : "source");
+    }
     if (message->move == NULL && orr_ranges_get(node)->running->len >= ORR_RANGE_MOVES_MAX) {
         return orr_range_refuse(refusal, ORR_RANGE_CONFLICT,
                                 "The target runs too many migrations");
@@ -118,6 +124,9 @@ begin(OrrNode *node, const OrrRangeMessage *message, GArray *slots)
     list_called_off(node, slots);
     orr_range_delete(node, move, true);
     orr_range_list(node, move);
+    if (move->merges) {
+        orr_range_barrier_set(node, move, false);
+    }
 }
 
 void
@@ -150,7 +159,9 @@ orr_range_on_begin(OrrNode *node, OrrRangeMessage *message)
 static bool
 apply_record(OrrNode *node, OrrRangeMove *move, OrrRecord *record)
 {
-    if (record->kind == ORR_RECORD_PIECE) {
+    const OrrEraMoves *of_era = node->era.kind->moves;
+
+    if (record->kind == ORR_RECORD_PIECE && of_era == NULL) {
         if ((record->offset == 0) != (move->in.piece == 0)) {
             return false;
         }
@@ -176,7 +187,11 @@ apply_record(OrrNode *node, OrrRangeMove *move, OrrRecord *record)
         return false;
     }
     move->view.keys -= orr_keyspace_count_slot(node->keyspace, record->slot);
-    orr_node_write_as(node, record, node->out);
+    if (of_era == NULL) {
+        orr_node_write_as(node, record, node->out);
+    } else if (!of_era->import(node, record)) {
+        return false;
+    }
     move->view.keys += orr_keyspace_count_slot(node->keyspace, record->slot);
     return true;
 }
@@ -331,7 +346,7 @@ replicas_have_synced(OrrNode *node, OrrRangeMove *move)
     const OrrMember *self = orr_node_self(node);
 
     if (move->in.replicas_synced || move->view.bytes == 0 || orr_node_may_lose_data(node) ||
-        (self->shard->mates == self && self->next_mate == NULL)) {
+        move->merges || (self->shard->mates == self && self->next_mate == NULL)) {
         move->in.replicas_synced = true;
     } else if (!move->in.replicas_sync) {
         move->in.replicas_sync = true;
@@ -346,7 +361,8 @@ replicas_have_synced(OrrNode *node, OrrRangeMove *move)
 static void
 answer(OrrNode *node, OrrRangeMove *move)
 {
-    if (move->view.state == ORR_RANGE_STARTING && orr_range_is_listed_safely(node, move)) {
+    if (move->view.state == ORR_RANGE_STARTING && orr_range_is_listed_safely(node, move) &&
+        move->round.tasks == NULL) {
         orr_range_enter(node, move, ORR_RANGE_COPYING);
         move->in.owes_ack = true;
     }

@@ -41,12 +41,18 @@ has_no_old_member(const OrrNode *node, const OrrShard *shard, OrrRangeRefusal *r
     return true;
 }
 
+const char *
+orr_ranges_obstacle(const OrrNode *node)
+{
+    return node->era.kind->moves != NULL ? node->era.kind->moves->obstacle(node) : NULL;
+}
+
 bool
 orr_range_is_supported(const OrrNode *node, const OrrId *shard, OrrRangeRefusal *refusal)
 {
-    if (node->era.kind->moves_error != NULL) {
+    if (orr_ranges_obstacle(node) != NULL) {
         return orr_range_refuse(refusal, ORR_RANGE_UNSUPPORTED, "%s",
-                                &node->era.kind->moves_error[strlen("ERR ")]);
+                                orr_ranges_obstacle(node));
     }
     return has_no_old_member(node, orr_node_self(node)->shard, refusal) &&
            has_no_old_member(node, orr_members_shard(node->context.members, shard), refusal);

@@ -118,6 +118,7 @@ repeat(OrrNode *node, OrrRangeMove *move)
     if (move->view.state == ORR_RANGE_STARTING) {
         OrrMove head = {.version = move->version,
                         .number = move->view.keys_expected,
+                        .flags = move->merges ? ORR_RANGE_MERGES : 0,
                         .verdict = (uint8_t)node->config.settings.hash_slot_by};
 
         orr_range_tell(node, move, ORR_MESSAGE_RANGE_BEGIN, head, true);
@@ -156,7 +157,9 @@ pause_writes(OrrNode *node, OrrRangeMove *move)
 {
     move->out.paused_at = node->now.mono_ns;
     enter_sync(node, move, ORR_RANGE_PAUSED);
-    orr_range_list(node, move);
+    if (!move->merges || !move->listed) {
+        orr_range_list(node, move);
+    }
 }
 
 void
@@ -250,7 +253,7 @@ watch(OrrNode *node, OrrRangeMove *move)
         orr_range_fail(node, move, ORR_RANGE_TARGET_GONE,
                        "The target takes no writes, and clients wait for it");
     } else if (waits && node->now.mono_ns - view->state_since_ns > patience_ns &&
-               !(move->stored && orr_range_barrier_passed(node, move))) {
+               !(move->stored && (move->merges || orr_range_barrier_passed(node, move)))) {
         orr_range_fail(node, move, move->stored ? ORR_RANGE_SOURCE_GONE : ORR_RANGE_TARGET_GONE,
                        "A disk or a replica does not answer");
     }

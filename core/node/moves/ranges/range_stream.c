@@ -14,8 +14,9 @@
     (128u << 10) /* bytes of the copy in the queues; writes get twice as many                  \
                   */
 #define WINDOW_MAX (1u << 20)
-#define WINDOW_SHARE 800u /* of the memory for keys */
-#define LARGE_NUMBER 1u   /* large values go one after the other, so one number serves all */
+#define WINDOW_SHARE 800u  /* of the memory for keys */
+#define LARGE_NUMBER 1u    /* large values go one after the other, so one number serves all */
+#define DELAY_MAX_MS 30000 /* of a record; a move fails after a silence of 10 s at most */
 
 typedef struct Chunk {
     GByteArray *body;
@@ -165,9 +166,11 @@ static void
 copy_record(const OrrRecord *record, void *context)
 {
     OrrRangeStream *stream = context;
+    /* A value of lww fits into one message. */
+    bool in_pieces = record->value.size > ORR_RANGE_CHUNK_SIZE && !stream->move->merges;
 
     stream->move->view.keys += begins_key(stream, record);
-    add(stream, record, record->value.size > ORR_RANGE_CHUNK_SIZE ? record->blob : NULL, false);
+    add(stream, record, in_pieces ? record->blob : NULL, false);
 }
 
 /* Moves the cursor to the next slot with keys. False: there is none. */
@@ -221,6 +224,41 @@ has_reached(const OrrRangeStream *stream, uint16_t slot)
            (slot == cursor->slot && (cursor->position != 0 || cursor->inside));
 }
 
+typedef struct Renewal {
+    OrrRangeStream *stream;
+    OrrRecord record;
+} Renewal;
+
+static bool
+add_field(const OrrValue *field, void *context)
+{
+    Renewal *renewal = context;
+
+    renewal->record.field = field->key;
+    renewal->record.value = field->value;
+    renewal->record.field_expire_ms = field->field_expire_ms;
+    add(renewal->stream, &renewal->record, NULL, true);
+    return true;
+}
+
+/* Under lww the target ends a hash at its deadline, also in a hidden slot. A renewal that may
+ * arrive later than that brings the fields again. */
+static void
+add_renewed_fields(const OrrNode *node, OrrRangeStream *stream, const OrrRecord *record)
+{
+    Renewal renewal = {stream, *record};
+    OrrValue hash;
+
+    if (orr_keyspace_get(node->keyspace, record->slot, record->key, ORR_ANY_TIME, &hash) ==
+            ORR_OK &&
+        hash.expire_ms != ORR_EXPIRE_NEVER &&
+        hash.expire_ms < node->context.cluster_ms + DELAY_MAX_MS) {
+        renewal.record.kind = ORR_RECORD_HASH_FIELD;
+        (void)orr_keyspace_scan_fields(node->keyspace, record->slot, record->key, 0, SIZE_MAX,
+                                       add_field, &renewal);
+    }
+}
+
 void
 orr_stream_add_write(OrrNode *node, OrrRangeStream *stream, const OrrRecord *record)
 {
@@ -236,6 +274,9 @@ orr_stream_add_write(OrrNode *node, OrrRangeStream *stream, const OrrRecord *rec
         }
     }
     add(stream, record, blob, true);
+    if (record->kind == ORR_RECORD_EXPIRE && stream->move->merges) {
+        add_renewed_fields(node, stream, record);
+    }
     node->transit.ranges->due |= stream->sent.length == 0;
     if (stream->move->view.pending_bytes - stream->blob_size > ORR_RANGE_BACKLOG_MAX) {
         orr_range_fail(node, stream->move, ORR_RANGE_TARGET_GONE,

@@ -254,6 +254,38 @@ orr_ranges_decode(OrrNode *node, OrrBytes table, bool from_disk)
     }
 }
 
+static bool
+lists(OrrBytes table, const OrrId *name)
+{
+    g_autoptr(GArray) slots = g_array_new(false, false, sizeof(OrrSlotRange));
+    Reading reading = {.reader = {table, false}, .slots = slots};
+
+    (void)orr_take_u8(&reading.reader);
+    while (read_next(&reading)) {
+        if (reading.entry.kind == MOVE && orr_id_equal(&reading.entry.id, name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+orr_ranges_await_map(const OrrNode *node, OrrBytes table)
+{
+    const OrrEraMoves *of_era = node->era.kind->moves;
+    const OrrRanges *ranges = node->transit.ranges;
+
+    for (guint i = 0; of_era != NULL && ranges != NULL && i < ranges->running->len; i++) {
+        const OrrRangeMove *move = g_ptr_array_index(ranges->running, i);
+
+        if (move->listed && !of_era->is_decided(node, move) &&
+            !lists(table, &move->view.name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 OrrEffects *
 orr_ranges_table_taken(OrrNode *node, OrrEffects *out)
 {

@@ -186,8 +186,9 @@ hold_of(const OrrNode *node, const OrrRangeMove *move, bool owned)
         return owned || state == ORR_RANGE_PAUSED ? ORR_HOLD_ALL : ORR_HOLD_NONE;
     }
     if (state == ORR_RANGE_HANDING_OVER) {
-        return owned && !move->agreed && orr_node_is_primary(node) ? ORR_HOLD_ALL
-                                                                   : ORR_HOLD_NONE;
+        bool would_serve = orr_node_is_primary(node) || node->era.kind->merges;
+
+        return owned && !move->agreed && would_serve ? ORR_HOLD_ALL : ORR_HOLD_NONE;
     }
     if (state == ORR_RANGE_PAUSED) {
         return ORR_PLANTED(settings, RANGE_UNPAUSED) ? ORR_HOLD_NONE : ORR_HOLD_WRITES;
@@ -226,6 +227,9 @@ orr_ranges_hold_any(const OrrNode *node)
 bool
 orr_ranges_guard_copy(const OrrNode *node)
 {
+    if (node->era.kind->merges) {
+        return running_count(node) > 0;
+    }
     for (guint i = 0; i < running_count(node) && orr_node_is_primary(node); i++) {
         const OrrRangeView *view = &running_at(node, i)->view;
 
@@ -354,7 +358,7 @@ static const struct {
     [ORR_MESSAGE_RANGE_DONE] = {tell_kind, AT_SOURCE},
 };
 
-/* Only the present primaries of two shards speak of a move. */
+/* Between two shards, only their present primaries speak of a move. */
 void
 orr_ranges_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *message)
 {
@@ -365,6 +369,11 @@ orr_ranges_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *me
     Side side = HANDLERS[message->type].side;
 
     heard.name = orr_take_id(&heard.body);
+    if (peer->shard == orr_node_self(node)->shard && node->era.kind->moves != NULL) {
+        heard.move = orr_ranges_running(node, &heard.name);
+        node->era.kind->moves->receive(node, &heard);
+        return;
+    }
     if (HANDLERS[message->type].handle == NULL || heard.body.failed ||
         !orr_node_is_primary(node) || !orr_member_is_primary(peer) ||
         peer->shard == orr_node_self(node)->shard ||
@@ -425,6 +434,7 @@ follow_role(OrrNode *node, OrrRanges *ranges)
             continue;
         }
         orr_range_inherit(node, move);
+        move->round.tasks = NULL;
         if (ranges->reign > 0) {
             orr_range_list(node, move);
         }
@@ -459,8 +469,9 @@ static bool
 is_cleaned(const OrrNode *node, const OrrRangeMove *move)
 {
     return orr_range_barrier_passed(node, move) ||
-           (move->barrier.op == 0 && node->now.mono_ns - move->view.state_since_ns >=
-                                         node->config.settings.node_timeout_ns);
+           (move->barrier.op == 0 && !node->era.kind->merges &&
+            node->now.mono_ns - move->view.state_since_ns >=
+                node->config.settings.node_timeout_ns);
 }
 
 /* A hand-over reads the owners of all its slots, so it is stepped only if there is `news`. */
@@ -470,6 +481,9 @@ step_move(OrrNode *node, OrrRangeMove *move, bool news)
     bool imports = move->view.imports;
 
     if (move->view.state <= ORR_RANGE_PAUSED) {
+        if (move->merges != node->era.kind->merges) {
+            orr_range_fail(node, move, ORR_RANGE_CONFLICT, "The replication has changed");
+        }
         (imports ? orr_range_in_settle : orr_range_out_settle)(node, move);
     } else if (move->view.state == ORR_RANGE_CLEANING) {
         if (is_cleaned(node, move)) {
@@ -554,6 +568,9 @@ orr_ranges_settle(OrrNode *node, OrrEffects *out)
 
         ranges->due = false;
         ranges->change_seen = node->change;
+        for (guint i = 0; node->era.kind->moves != NULL && i < running_count(node); i++) {
+            node->era.kind->moves->settle(node, running_at(node, i));
+        }
         for (guint i = running_count(node); ranges->reign > 0 && i-- > 0;) {
             step_move(node, running_at(node, i), news);
         }

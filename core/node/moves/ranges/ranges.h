@@ -38,6 +38,8 @@ bool orr_ranges_check(const OrrNode *node, const OrrRangeOrder *order,
 /* The same for the slots alone, without `order->shard`. */
 bool orr_ranges_check_slots(const OrrNode *node, const OrrRangeOrder *order,
                             OrrRangeRefusal *refusal);
+/* Why the replication of this node's shard lets no range move; NULL: it does. */
+const char *orr_ranges_obstacle(const OrrNode *node);
 /* How many more moves may start. */
 size_t orr_ranges_room(const OrrNode *node);
 /* Starts a move and sets `name`; or returns false, sets `refusal` and changes nothing. */
@@ -67,7 +69,8 @@ typedef enum OrrRangeHold {
 OrrRangeHold orr_ranges_hold(const OrrNode *node, uint16_t slot);
 /* The strongest hold of any slot. */
 OrrRangeHold orr_ranges_hold_any(const OrrNode *node);
-/* True while this node has a copy on which a source may rely: FLUSHALL must wait. */
+/* True while this node has a copy on which a source may rely, and under lww during any move:
+ * FLUSHALL must wait. */
 bool orr_ranges_guard_copy(const OrrNode *node);
 /* True if the slot is in a move with a shard that is alive: SETSLOT must leave it alone. */
 bool orr_ranges_reserve(const OrrNode *node, uint16_t slot);
@@ -89,6 +92,9 @@ void orr_ranges_on_message(OrrNode *node, const OrrMember *peer, const OrrMessag
 void orr_ranges_encode(const OrrNode *node, GByteArray *table);
 /* Takes them from a table that orr_open_decode() has accepted. */
 void orr_ranges_decode(OrrNode *node, OrrBytes table, bool from_disk);
+/* True if this member must not take its primary's table yet: it ends a move, and under lww the
+ * member would serve the slots again before it knows their owner. */
+bool orr_ranges_await_map(const OrrNode *node, OrrBytes table);
 /* The list for a replica's answer to the table. It waits for a sync of the log if a move asks
  * for that. NULL: the log is not usable now, and the primary has to ask again. */
 OrrEffects *orr_ranges_table_taken(OrrNode *node, OrrEffects *out);

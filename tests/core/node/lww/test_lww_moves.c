@@ -1,0 +1,382 @@
+/* Moves of slots under `replication: lww`. The source has the nodes 0, 2 and 4, the target 1, 3
+ * and 5. Keys with the tag {b} are in the slot that moves. */
+#include "lww_box.h"
+
+#define SLOT 3300
+#define MOVED_AWAY "-MOVED 3300 10.0.0.2:"
+
+static OrrSettings
+raft_settings(void)
+{
+    OrrSettings settings = lww_settings();
+
+    settings.coordination = ORR_COORDINATION_RAFT;
+    return settings;
+}
+
+static const char *
+id_of(const Box *box, size_t index)
+{
+    static char id[ORR_ID_HEX_SIZE + 1];
+
+    orr_id_format(&box->nodes[index].config.id, id);
+    return id;
+}
+
+static const char *
+order(Box *box, size_t from, size_t to)
+{
+    return say(box, from, "CLUSTER MIGRATESLOTS SLOTSRANGE %d %d NODE %s", SLOT, SLOT,
+               id_of(box, to));
+}
+
+static const OrrRangeView *
+last_move(const Box *box, size_t index)
+{
+    const OrrRangeView *view = orr_node_range_move(box->nodes[index].node, 0);
+
+    g_assert(view != NULL);
+    return view;
+}
+
+static bool
+serves(Box *box, size_t index)
+{
+    uint64_t version;
+
+    return box->nodes[index].node != NULL &&
+           orr_node_serves_slot(box->nodes[index].node, box_now(box, index).mono_ns, SLOT,
+                                &version);
+}
+
+/* The two shards never serve the slot at the same moment. */
+static void
+run(Box *box, OrrTime duration_ns)
+{
+    for (OrrTime passed = 0; passed < duration_ns; passed += 2 * MS) {
+        box_run(box, 2 * MS);
+        T_TRUE(!((serves(box, 0) || serves(box, 2) || serves(box, 4)) &&
+                 (serves(box, 1) || serves(box, 3) || serves(box, 5))));
+    }
+}
+
+/* Runs until the source's move has this state. */
+static void
+run_until(Box *box, OrrRangeState state)
+{
+    for (int i = 0; i < 20000 && last_move(box, 0)->state < state; i++) {
+        box_run(box, MS / 4);
+    }
+    T_REQUIRE(last_move(box, 0)->state == state);
+}
+
+static void
+begin_move(Box *box, OrrRangeState state)
+{
+    g_autofree char *line = g_strdup_printf("CLUSTER MIGRATESLOTS SLOTSRANGE %d %d NODE %s",
+                                            SLOT, SLOT, id_of(box, 1));
+
+    (void)box_command(box, 0, line);
+    run_until(box, state);
+}
+
+#define T_IN_SHARD(box_, shard_, command_, expected_)                                          \
+    for (size_t node_ = (shard_); node_ < 6; node_ += 2) {                                     \
+        T_STR_EQ(say(box_, node_, command_), expected_);                                       \
+    }
+
+/* A move waits for a member that is cut off, and names it. The others go on writing. Afterwards
+ * the target has the writes, deletes, increments and expiries of both sides. */
+static void
+test_a_move_waits_for_a_member(void)
+{
+    Box *box = boot(2, raft_settings());
+
+    (void)say(box, 0, "SET {b}gone 1;SET {b}n 100;HSET {b}h old 1 stays 1");
+    isolate(box, 4);
+    run(box, 3 * SECOND);
+    T_STR_EQ(order(box, 0, 1), "OK");
+    run(box, 15 * SECOND);
+    T_HAS(say(box, 0, "CLUSTER GETSLOTMIGRATIONS"), id_of(box, 4));
+    T_TRUE(box_traced(box, "Waits for member"));
+    T_STR_EQ(say(box, 2, "INCRBY {b}n 20;HSET {b}h a 1;SET {b}s left"), "120 1 OK");
+    T_STR_EQ(say(box, 4, "INCRBY {b}n 3;DEL {b}gone;HDEL {b}h old;SET {b}s right"),
+             "103 1 1 OK");
+    T_STR_EQ(say(box, 4, "EXPIREAT {b}h 4000000000;HEXPIREAT {b}h 3000000000 FIELDS 1 stays"),
+             "1 1");
+    box_heal(box);
+    run(box, 5 * SECOND);
+
+    T_STR_EQ(last_move(box, 0)->message, "");
+    T_IN_SHARD(box, 1, "MGET {b}gone {b}n {b}s;HMGET {b}h old a stays",
+               "nil 123 right nil 1 1");
+    T_IN_SHARD(box, 1, "EXPIRETIME {b}h;HEXPIRETIME {b}h FIELDS 1 stays",
+               "4000000000 3000000000");
+    T_IN_SHARD(box, 0, "DBSIZE", "0");
+    T_HAS(say(box, 4, "GET {b}n"), MOVED_AWAY);
+    T_HAS(say(box, 2, "LWW CONFLICTS"), "lost_value left");
+    box_free(box);
+}
+
+/* The wait ends when the operator forgets the member. */
+static void
+test_a_forgotten_member_is_not_awaited(void)
+{
+    Box *box = boot(2, raft_settings());
+
+    (void)say(box, 2, "SET {b}k v");
+    box_kill(box, 4);
+    (void)order(box, 0, 1);
+    run(box, 12 * SECOND);
+    T_TRUE(last_move(box, 0)->state == ORR_RANGE_FOLLOWING);
+    (void)say(box, 0, "CLUSTER FORGET %s", id_of(box, 4));
+    run(box, 4 * SECOND);
+    T_IN_SHARD(box, 1, "GET {b}k", "v");
+    box_free(box);
+}
+
+/* A slot that comes back has the data of the target, and nothing from its first stay. */
+static void
+test_a_slot_moves_back(void)
+{
+    Box *box = boot(2, raft_settings());
+    g_autofree char *large = g_strnfill(30000, 'x');
+
+    (void)say(box, 2, "SET {b}gone 1;INCRBY {b}n 5;HSET {b}h old 1;EXPIRE {b}h 100");
+    (void)say(box, 2, "SETRANGE {b}large 1500000 %s", large);
+    (void)order(box, 0, 1);
+    run(box, SECOND / 2);
+    T_STR_EQ(say(box, 3, "DEL {b}gone {b}h;INCR {b}n;HSET {b}h new 1"), "2 6 1");
+    (void)order(box, 1, 0);
+    run(box, SECOND / 2);
+    T_STR_EQ(say(box, 4, "INCR {b}n"), "7");
+    T_IN_SHARD(box, 0, "MGET {b}gone {b}n;HKEYS {b}h;TTL {b}h;STRLEN {b}large",
+               "nil 7 new -1 1530000");
+    box_run(box, 8 * SECOND);
+    T_HAS(say(box, 3, "INFO lww"), "lww_items:0 ");
+    box_free(box);
+}
+
+/* A member that has stopped stays so after a power cut, although it reaches nobody. */
+static void
+test_a_member_remembers_its_stop(void)
+{
+    Box *box = boot(2, raft_settings());
+
+    (void)say(box, 4, "SET {b}k v");
+    begin_move(box, ORR_RANGE_PAUSED);
+    isolate(box, 4);
+    box_cut_power(box, 4);
+    box_boot(box, 4);
+    run(box, 4 * SECOND);
+    T_STR_EQ(say(box, 3, "GET {b}k"), "v");
+    T_STR_EQ(say(box, 4, "SET stays-here-{f} 1"), "OK");
+    (void)say(box, 4, "SET {b}k late;FLUSHALL");
+    run(box, 5 * SECOND);
+    T_HAS(heard(box),
+          "-TRYAGAIN The slot is being handed over to another node -TRYAGAIN Slots");
+    box_free(box);
+}
+
+static bool
+withhold_log(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    (void)box;
+    (void)from;
+    return to != 4 ||
+           (message->type != ORR_MESSAGE_RAFT && message->type != ORR_MESSAGE_RAFT_DATA);
+}
+
+/* A member that hears from its primary that the move is over still waits for the log. */
+static void
+test_a_member_waits_for_the_new_owner(void)
+{
+    Box *box = boot(2, raft_settings());
+
+    box->on_frame = withhold_log;
+    (void)order(box, 0, 1);
+    run(box, 2 * SECOND);
+    T_TRUE(last_move(box, 0)->state == ORR_RANGE_DONE && !serves(box, 4));
+    box->on_frame = NULL;
+    run(box, 3 * SECOND);
+    T_HAS(say(box, 4, "GET {b}k"), MOVED_AWAY);
+    box_free(box);
+}
+
+/* Members that have lost their disks are configured with the old slots, and do not serve them.
+ */
+static void
+test_a_wiped_member_waits_for_the_log(void)
+{
+    Box *box = boot(2, raft_settings());
+
+    (void)order(box, 0, 1);
+    run(box, SECOND);
+    box->on_frame = withhold_log;
+    box->nodes[4].config.role = ORR_ROLE_PRIMARY;
+    box->nodes[4].config.slot_range_count = 1;
+    box_kill(box, 4);
+    box_wipe(box, 4, false);
+    box_boot(box, 4);
+    run(box, 6 * SECOND);
+    T_HAS(say(box, 4, "INFO lww"), "lww_active:1");
+    T_HAS(heard(box), "lww_takes_writes:0");
+    box->on_frame = NULL;
+    run(box, 6 * SECOND);
+    T_HAS(say(box, 4, "GET {b}k"), MOVED_AWAY);
+    T_STR_EQ(say(box, 4, "SET {f}k v"), "OK");
+    box_free(box);
+}
+
+static bool
+withhold_stored(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    (void)box;
+    return from != 1 || to != 0 || message->type != ORR_MESSAGE_RANGE_STORED;
+}
+
+/* The log refuses the hand-over if a member has come that the source has not stopped. */
+static void
+test_a_restart_voids_the_stop(void)
+{
+    Box *box = boot(2, raft_settings());
+
+    (void)say(box, 0, "SET {b}k v");
+    begin_move(box, ORR_RANGE_PAUSED);
+    box->on_frame = withhold_stored;
+    restart(box, 4);
+    run(box, SECOND / 2);
+    box->on_frame = NULL;
+    run(box, 2 * SECOND);
+    T_TRUE(last_move(box, 0)->state == ORR_RANGE_FAILED);
+    T_IN_SHARD(box, 0, "GET {b}k", "v");
+    T_IN_SHARD(box, 1, "DBSIZE", "0");
+    box_free(box);
+}
+
+/* Every member of the target has the keys on its disk when the slot arrives. */
+static void
+test_the_target_has_synced_everywhere(void)
+{
+    OrrSettings settings = raft_settings();
+    Box *box;
+
+    settings.appendfsync = ORR_APPENDFSYNC_NO;
+    box = boot(2, settings);
+    (void)say(box, 0, "SET {b}k v");
+    (void)order(box, 0, 1);
+    run(box, SECOND / 5);
+    box_kill(box, 1);
+    box_kill(box, 3);
+    box_cut_power(box, 5);
+    box_boot(box, 5);
+    run(box, 3 * SECOND);
+    T_STR_EQ(say(box, 5, "GET {b}k"), "v");
+    box_free(box);
+}
+
+/* A move fails if a member of the target is down, and names it. */
+static void
+test_the_target_needs_all_members(void)
+{
+    Box *box = boot(2, raft_settings());
+
+    box_kill(box, 5);
+    (void)order(box, 0, 1);
+    run(box, 5 * SECOND);
+    T_TRUE(last_move(box, 0)->state == ORR_RANGE_FAILED);
+    T_HAS(last_move(box, 0)->message, id_of(box, 5));
+    box_free(box);
+}
+
+static bool
+withhold_chunks(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    (void)box;
+    (void)from;
+    (void)to;
+    return message->type != ORR_MESSAGE_RANGE_CHUNK || message->move.body.size == ORR_ID_SIZE;
+}
+
+/* A hash keeps its fields although its renewal reaches the target after the old deadline. */
+static void
+test_a_late_renewal_keeps_the_hash(void)
+{
+    Box *box = boot(2, raft_settings());
+
+    isolate(box, 4); /* the move waits */
+    (void)say(box, 0, "HSET {b}h f 1;PEXPIRE {b}h 2000");
+    (void)order(box, 0, 1);
+    run(box, SECOND / 2);
+    box->on_frame = withhold_chunks;
+    T_STR_EQ(say(box, 0, "PERSIST {b}h"), "1");
+    run(box, 2 * SECOND);
+    box->on_frame = NULL;
+    box_heal(box);
+    run(box, 4 * SECOND);
+    T_IN_SHARD(box, 1, "HGET {b}h f;TTL {b}h", "1 -1");
+    box_free(box);
+}
+
+/* The other members also delete a key that the source's primary has evicted. */
+static void
+test_evicted_keys_do_not_stay_behind(void)
+{
+    Box *box = boot(2, raft_settings());
+
+    (void)say(box, 0, "SET {b}k v");
+    run(box, 3 * SECOND);
+    T_TRUE(orr_lww_evict(orr_node_lww(box->nodes[0].node), orr_bytes_of_string("{b}k")) ==
+           ORR_OK);
+    (void)order(box, 0, 1);
+    run(box, SECOND);
+    T_TRUE(last_move(box, 0)->state == ORR_RANGE_DONE);
+    T_EVERYWHERE(box, "DBSIZE", "0");
+    box_free(box);
+}
+
+/* Each move that lww cannot make is refused with the reason. */
+static void
+test_refusals(void)
+{
+    OrrSettings spread = raft_settings();
+    Box *box = boot(2, lww_settings());
+
+    T_HAS(order(box, 0, 1), "except with coordination: raft");
+    box_free(box);
+
+    spread.hash_slot_by = ORR_HASH_SLOT_BY_FIELD;
+    box = boot(2, spread);
+    T_HAS(order(box, 0, 1), "with hash-slot-by: field");
+    box_free(box);
+
+    box = boot(2, raft_settings());
+    T_HAS(say(box, 0, "CLUSTER SETSLOT 1 MIGRATING %s", id_of(box, 1)), "not move key by key");
+    for (size_t i = 1; i < 6; i += 2) {
+        box->nodes[i].config.settings.replication = ORR_REPLICATION_ASYNC;
+        restart(box, i);
+        run(box, 2 * SECOND);
+    }
+    run(box, 3 * SECOND);
+    (void)order(box, 0, 1);
+    run(box, SECOND);
+    T_HAS(last_move(box, 0)->message, "Only the source runs replication lww");
+    box_free(box);
+}
+
+static const Test TESTS[] = {
+    TEST(test_a_move_waits_for_a_member),
+    TEST(test_a_forgotten_member_is_not_awaited),
+    TEST(test_a_slot_moves_back),
+    TEST(test_a_member_remembers_its_stop),
+    TEST(test_a_member_waits_for_the_new_owner),
+    TEST(test_a_wiped_member_waits_for_the_log),
+    TEST(test_a_restart_voids_the_stop),
+    TEST(test_the_target_has_synced_everywhere),
+    TEST(test_the_target_needs_all_members),
+    TEST(test_a_late_renewal_keeps_the_hash),
+    TEST(test_evicted_keys_do_not_stay_behind),
+    TEST(test_refusals),
+};
+
+T_MAIN("lww_moves", TESTS)
