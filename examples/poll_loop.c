@@ -146,7 +146,8 @@ static void boot(bool first_start) {
     }
     closedir(folder);
     if (first_start && count > 0) {
-        errx(65, "the folder has the files of a member; start it without --init");
+        errx(65, "the folder has the files of a member; start it without --init, or, for a new "
+                 "group, stop all members and remove their folders first");
     }
     if (deliver((OrrEvent){ORR_EVENT_BOOT, .boot = {files, count, false}}) != ORR_OK) {
         errx(74, "the group refuses its files");

@@ -309,7 +309,8 @@ init_directory(Host *self)
         fail(self, EX_IOERR, why);
     } else if (count > 0) {
         fail(self, EX_DATAERR,
-             g_strdup_printf("%s has the files of a node; start it without --init",
+             g_strdup_printf("%s has the files of a node; start it without --init, or, for a "
+                             "new cluster, stop all nodes and remove their directories first",
                              self->directory));
     } else {
         (void)printf("%s is ready for a new cluster; now start the node without --init\n",

@@ -56,6 +56,10 @@ class Cluster:
         for i in range(3):
             run(f"./{self.program}", "--init", *self.words(i), code=code)
 
+    def wipe(self) -> None:
+        for i in range(3):
+            shutil.rmtree(f"{self.program}-{i}")
+
     def start(self, *nodes: int) -> None:
         for i in nodes:
             name = f"{self.program}-{i}"
@@ -143,11 +147,11 @@ def check_leader(program: str) -> None:
     third = cluster.newest_token()[0]
     cluster.kill(0, 1, 2)
     cluster.init(code=65)
-    for i in range(3):
-        shutil.rmtree(f"{program}-{i}")
+    cluster.wipe()
     cluster.start(0, 1, 2)
     cluster.expect(lambda: all("a new group needs first_start" in cluster.log(i) for i in range(3)))
     cluster.kill(0, 1, 2)
+    cluster.wipe()
     cluster.init()
     cluster.start(0, 1, 2)
     cluster.expect(lambda: cluster.newest_token()[0] > third)
