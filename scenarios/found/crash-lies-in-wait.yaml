@@ -19,6 +19,8 @@ cluster:
 timeline:
   - 5s:  kill n2
   - 8s:  crash n2 at booted
+  - 9s:  crash n3 at recovered-peer   # n3 restarts meanwhile, and finds n2 again only after the healing
+  - 15s: restart n3
 
 settle:
   at: 20s

@@ -142,6 +142,10 @@ disarm(SimWorld *world)
             sim_fault_undo(world, strike, "settled");
         }
     }
+    /* A restart for another reason ends the strike, and leaves the host armed. */
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        world->faults->tears[i].armed = false;
+    }
 }
 
 void
