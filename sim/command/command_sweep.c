@@ -232,13 +232,19 @@ print_spread(const Show *show, const Spread *spread)
     const char *paint = !show->color ? "" : spread->failed > 0 ? "\033[31m" : "\033[32m";
 
     if (spread->held + spread->failed + spread->undecided == 0) {
-        return; /* belongs to another mode */
+        if (spread->text == NULL || strstr(spread->text, " unless ") == NULL) {
+            return; /* belongs to another mode */
+        }
+        mark = "-";
     }
     printf("  %s%s%s %s", paint, mark, show->color ? "\033[0m" : "", spread->text);
     if (spread->failed + spread->undecided > 0) {
         printf(" (%u of %u failed", spread->failed,
                spread->held + spread->failed + spread->undecided);
         printf(spread->undecided > 0 ? ", %u undecided)" : ")", spread->undecided);
+    }
+    if (spread->skipped > 0) {
+        printf(" (skipped in %u seeds)", spread->skipped);
     }
     if (spread->values->len > 0) {
         g_autofree char *low = sim_value_text(spread->unit, percentile(spread->values, 0));

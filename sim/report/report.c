@@ -287,8 +287,9 @@ print_expectations(FILE *out, const SimWorld *world, const SimReportFacts *facts
     for (size_t i = 0; i < sim_judge_count(world); i++) {
         const SimMeasured *measured = sim_judge_measured(world, i);
 
+        /* A check that `unless` has skipped has a time; one of another mode has none. */
         if (measured->verdict != SIM_VERDICT_SKIPPED || measured->unseen ||
-            facts->options->verbosity > 0) {
+            measured->at_ns >= 0 || facts->options->verbosity > 0) {
             print_measured(out, world, measured, facts->options->color);
         }
     }

@@ -86,6 +86,17 @@ expect 1 'runs failed' hunt "${app[@]}" --runs 4 --shrink-runs 0 --set bug=naive
 expect 65 'its --app' merge whole
 expect 1 'have leader' merge "${app[@]}" whole
 
+cat >skips.yaml <<'END'
+version: 1
+run: 3s
+cluster: {nodes: n1..n3}
+timeline:
+  - 1s: kill n1 losing disk  restart after 1s
+finally: ["count >= 1 unless a disk was lost"]
+END
+expect 0 'after lost disks' run "${app[@]}" skips.yaml
+expect 0 'skipped in 2 seeds' sweep "${app[@]}" --seeds 1..2 skips.yaml
+
 # Mistakes say what to do. A file cannot name code.
 expect 65 'lease.yaml:12:.* name it with --app' run lease.yaml
 expect 65 'first-steps.yaml:[0-9]+:.* is about the cache' run "${app[@]}" first-steps
