@@ -244,7 +244,7 @@ waits_for_circle(OrrGroup *self)
     if (silent != NULL) {
         orr_group_format_address(&silent->address, address);
         g_snprintf(founding->reason, sizeof founding->reason,
-                   "the seed %s: the first start needs all seeds", address);
+                   "the seed %s, or any member with files", address);
     }
     return silent != NULL;
 }
@@ -284,7 +284,8 @@ may_found(OrrGroup *self)
     }
     if (!most_founders_are_new(self)) {
         g_strlcpy(founding->reason,
-                  "a member with files; a new group needs first_start (--init) on its seeds",
+                  "a member with files; a new group needs first_start (--init) on seeds "
+                  "without files",
                   sizeof founding->reason);
         return false;
     }

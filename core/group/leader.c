@@ -245,6 +245,8 @@ is_wiped_voter(const OrrGroup *self, const OrrRaftStatus *raft)
     return false;
 }
 
+#define ADVICE "start all voters, and found the group anew only if most of them were wiped"
+
 /* Returns NULL if the leader in the last entry is still in office, as far as this member knows.
  */
 static const char *
@@ -277,12 +279,13 @@ reason_for_no_leader(const OrrGroup *self, const OrrRaftStatus *raft)
         return "a majority of the voters: too few of them answer";
     }
     if (raft->voter) {
-        return raft->waits_for;
+        return beats || office->token == 0 || raft->role == ORR_RAFT_LEADER
+                   ? raft->waits_for
+                   : "the votes of a majority; " ADVICE;
     }
     if (is_wiped_voter(self, raft)) {
         return beats ? "the leader to admit its new disk"
-                     : "a leader to admit its new disk; if most voters were wiped, wipe all "
-                       "members and found anew";
+                     : "a leader to admit its new disk; " ADVICE;
     }
     return beats && !own && orr_group_is_living(self, &office->id)
                ? NULL

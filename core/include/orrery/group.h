@@ -182,7 +182,8 @@ typedef struct OrrGroupStatus {
     const char *leader;
     const char *waits_for; /* NULL if there is a leader, and otherwise the reason, for people */
     size_t member_count;   /* of the living members, with this one */
-    bool voter;
+    bool
+        voter; /* in the last list of voters that this member has, which may not be committed */
 } OrrGroupStatus;
 
 ORR_API OrrGroupStatus orr_group_status(const OrrGroup *group);

@@ -86,7 +86,7 @@ test_no_leader_has_a_reason(void)
 
     rig_start(rig, A);
     rig_run(rig, 2 * S);
-    T_WAITS_FOR(rig, A, "the seed 10.0.0.2:7000: the first start needs all seeds");
+    T_WAITS_FOR(rig, A, "the seed 10.0.0.2:7000, or any member with files");
     T_TRUE(strstr(rig->members[A].traces->str, "no leader: waits for the seed") != NULL);
 
     rig->members[B].config.voters = 5;
@@ -254,8 +254,8 @@ test_a_wiped_voter_does_not_vote(void)
     T_EQ(rig_await_leader(rig, 30 * S), NOBODY);
     T_FALSE(status_of(rig, wiped).voter);
     T_WAITS_FOR(rig, wiped,
-                "a leader to admit its new disk; if most voters were wiped, wipe all members "
-                "and found anew");
+                "a leader to admit its new disk; start all voters, and found the group anew "
+                "only if most of them were wiped");
 
     rig->members[leader].side = 0;
     T_TRUE(rig_await_agreement(rig, 10 * S));
@@ -481,7 +481,8 @@ test_wiped_seeds_found_no_second_group(void)
         rig_start_all(rig);
         rig_run(rig, 30 * S);
         T_WAITS_FOR(rig, A,
-                    "a member with files; a new group needs first_start (--init) on its seeds");
+                    "a member with files; a new group needs first_start (--init) on seeds "
+                    "without files");
     }
     cut_seeds_off(rig, false);
 
