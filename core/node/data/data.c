@@ -1,5 +1,4 @@
-/* data.c - the data of a node as a whole: recovery, flushes of the log, snapshots. See write.h.
- */
+/* data.c - the data of a node as a whole: recovery, the log, snapshots. See write.h. */
 #include "base/like.h"
 #include "data/log_trailer.h"
 #include "data/replication_node.h"
@@ -377,9 +376,13 @@ orr_node_flush_data(OrrNode *node, OrrEffects *out)
     node->era.change->release(node, out);
 }
 
+/* A stored snapshot replaces the older files. */
 static void
-note_save(OrrNode *node, OrrStatus status)
+end_save(OrrNode *node, OrrStatus status, OrrEffects *out)
 {
+    orr_log_stored(node->data.log, node->data.save.op, status, out);
+    node->data.save.op = 0;
+
     node->data.save.failed = status != ORR_OK;
     node->data.save.took_ns = node->now.mono_ns - node->data.save.began_at;
     if (status == ORR_OK) {
@@ -407,6 +410,7 @@ on_log_tried(void *owner, OrrStatus status, uint64_t generation, OrrNow now, Orr
     if (generation != orr_log_generation(node->data.log)) {
         return;
     }
+    end_save(node, status, out);
     if (status != ORR_OK) {
         node->data.log_file.restart_due = true;
         return;
@@ -417,7 +421,7 @@ on_log_tried(void *owner, OrrStatus status, uint64_t generation, OrrNow now, Orr
 }
 
 /* A stored snapshot says nothing of the log beside it. After one failed write that file takes
- * no more, so one more write shows whether it is whole. */
+ * no more, so one more write shows whether it is whole. The older files stay until then. */
 static void
 try_log(OrrNode *node, OrrEffects *out)
 {
@@ -433,19 +437,19 @@ on_snapshot_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEf
     OrrNode *node = owner;
 
     (void)now;
-    orr_log_stored(node->data.log, op, status, out);
-    node->data.save.op = 0;
-    if (orr_log_snapshotting(node->data.log)) {
+    if (op != node->data.save.op) {
         return; /* of a snapshot that was given up for a newer one */
     }
-    note_save(node, status);
     if (status == ORR_OK && node->data.disk_failed) {
         try_log(node, out);
-    } else if (status == ORR_OK) {
+        return;
+    }
+    end_save(node, status, out);
+    if (status == ORR_OK) {
         end_restart(node, out);
     } else if (node->data.log_file.restarting) {
-        node->data.log_file.restart_due =
-            true; /* a generation without its snapshot counts for nothing */
+        /* A generation without its snapshot counts for nothing. */
+        node->data.log_file.restart_due = true;
     }
 }
 
