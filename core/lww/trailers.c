@@ -108,7 +108,7 @@ orr_trailers_read(const Trailers *self, OrrBytes trailer, OrrBytes string, GArra
     size_t rest_size = trailer.size - REST_AT;
     uint8_t encoded[HEAD_SIZE_MAX + ORR_TRAILER_SIZE_MAX];
     uint8_t *rest = encoded + head->size;
-    OrrLwwReader reader = {.rest = orr_bytes(encoded, head->size + rest_size + 1)};
+    OrrLwwReader reader = {.rest = {encoded, head->size + rest_size + 1}};
     OrrVersioned value;
 
     memcpy(encoded, head->bytes, HEAD_SIZE_MAX);
