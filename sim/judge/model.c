@@ -346,7 +346,8 @@ sim_model_on_step(SimHost *host)
         sim_model_note_clock(self->model, sim_model_clock(host));
         self->model->has_had_cache |=
             settings->maxmemory > 0 && settings->maxmemory_policy != ORR_EVICTION_NONE;
-        if (self->was_harmed) {
+        /* A node that has refused its state files has no keyspace. */
+        if (self->was_harmed && orr_node_keyspace(host->node) != NULL) {
             sim_model_note_recovery(self);
         }
     }
