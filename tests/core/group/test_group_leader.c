@@ -546,7 +546,7 @@ test_of_two_groups_that_meet_one_gives_way(void)
         declare_seeds_new(rig);
         cut_seeds_off(rig, true);
         rig_start_all(rig);
-        rig_run(rig, 20 * S + run * 130 * MS);
+        rig_run(rig, 20 * S + 130 * MS * run);
         T_TRUE(orr_group_token(rig->members[old].group, rig_now(rig, old)) != 0);
         T_TRUE(status_of(rig, A).leader != NULL && status_of(rig, A).leader[0] <= 'c');
         cut_seeds_off(rig, false);
