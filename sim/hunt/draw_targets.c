@@ -123,6 +123,8 @@ sim_draw_targets(SimDraw *self)
     }
     choose_unique_nodes(self);
     sim_templates_add(lists, "long", "%ums", 10 * self->timeout_ms);
+    sim_templates_add(lists, "outage", "%ums..%ums", 4 * self->timeout_ms,
+                      7 * self->timeout_ms);
     /* A plan would try a full target for an hour. */
     sim_templates_add(lists, "plan", "{strategy}%s",
                       (self->traits & HUNT_MAXMEMORY) != 0 ? " retries 2" : "{||| retries 2}");

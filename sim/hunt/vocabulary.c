@@ -214,6 +214,7 @@ const SimHuntRow sim_hunt_expectations[] = {
     EXPECT("always: at most one winner per epoch", 0, HUNT_LOWEST_ID),
     EXPECT("always: at most one vote per voter and epoch", 0, 0),
     EXPECT("always: epochs never go down", 0, 0),
+    EXPECT("always: committed entries never change", 0, 0),
     EXPECT("always: the data model explains every answer and the final data", 0,
            HUNT_TWO_SERVERS),
     EXPECT("always: no deleted key returns", 0, HUNT_UNLISTED | HUNT_SHORT_BACKLOG),

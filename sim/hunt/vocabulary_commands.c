@@ -109,6 +109,16 @@ static const SimHuntRow members[] = {
     {0},
 };
 
+#define VOTER "random 1 of voters"
+
+/* A Raft leader replaces a voter that has failed for four node timeouts. The voter returns
+ * before, during or after that change. */
+static const SimHuntRow outages[] = {
+    {4, "{isolate|pause} " VOTER "  for {outage}", HUNT_NODES, 0, 0, NULL},
+    {4, "kill " VOTER "  restart after {outage}", HUNT_NODES, 0, 0, NULL},
+    {0},
+};
+
 #define FINISH_PLAN "rebalance change strategy immediate"
 
 static const SimHuntRow plans[] = {
@@ -227,9 +237,11 @@ const SimHuntFeature sim_hunt_features[] = {
     {15, HUNT_FAULT, clocks, 0},
     {45, HUNT_FAULT, clocks, HUNT_LWW},
     {100, HUNT_FAULT, stores, HUNT_STORE},
+    {40, HUNT_FAULT, outages, HUNT_RAFT},
     {50, HUNT_OPERATION, failovers, 0},
     {6, HUNT_OPERATION, overrides, 0},
     {15, HUNT_OPERATION, members, 0},
+    {15, HUNT_OPERATION, members, HUNT_RAFT},
     {10, HUNT_OPERATION, plans, 0},
     {55, HUNT_OPERATION, plans, HUNT_PRIMARY},
     {70, HUNT_OPERATION, plans, HUNT_LWW | HUNT_RAFT},

@@ -1,6 +1,6 @@
 #include "invariant.h"
 
-#include "node/raft/tap.h"
+#include "raft_rules.h"
 
 #include <glib.h>
 #include <orrery/slots.h>
@@ -23,7 +23,6 @@ typedef struct Witness {
     uint32_t episode; /* open, or NO_EPISODE */
     OrrTime lease_end_ns;
     OrrTime ordered_ns; /* an operator gave it an epoch then */
-    OrrRaftTap raft;    /* at the last look at which term and vote were stored */
 } Witness;
 
 typedef struct Actor {
@@ -55,6 +54,7 @@ struct SimInvariants {
     GHashTable *maps;       /* (log, index) -> MapSeen */
     GHashTable *leaders;    /* (log, term) -> node + 1 */
     GHashTable *violations; /* check -> how often */
+    SimRaftRules *raft;     /* NULL until a node has a log */
 };
 
 SimInvariants *
@@ -103,6 +103,7 @@ sim_invariants_free(SimInvariants *self)
     g_hash_table_unref(self->maps);
     g_hash_table_unref(self->leaders);
     g_hash_table_unref(self->violations);
+    sim_raft_rules_free(self->raft);
     g_array_unref(self->episodes);
     g_array_unref(self->leaderships);
     g_free(self->nodes);
@@ -231,32 +232,17 @@ check_log(SimInvariants *self, OrrTime now, uint32_t node, const OrrNodeView *vi
     }
 }
 
-/* A forgotten vote and a commit by count do harm only in rare sequences of faults. So these
- * checks look at the rules themselves: figure 2 of the Raft paper. */
 void
 sim_invariants_look_at_raft(SimInvariants *self, OrrTime now, uint32_t node,
                             const OrrRaftTap *tap)
 {
-    OrrRaftTap before = self->nodes[node].raft;
+    if (self->raft == NULL) {
+        self->raft = sim_raft_rules_new(self->node_count);
+    }
+    const SimRaftBreach *breach = sim_raft_rules_look(self->raft, node, tap);
 
-    if (tap->disk == 0) {
-        return;
-    }
-    self->nodes[node].raft = *tap;
-    if (tap->disk != before.disk || tap->log_id != before.log_id) {
-        return;
-    }
-    check_never_down(self, now, node, "the Raft term", before.term, tap->term);
-    if (tap->term == before.term && before.has_voted && !tap->has_voted) {
-        violate(self, now, SIM_CHECK_EPOCHS_NEVER_DOWN,
-                "%s has forgotten its vote in term %" G_GUINT64_FORMAT, node_name(self, node),
-                tap->term);
-    }
-    if (tap->term == before.term && before.first_index != 0 &&
-        tap->commit_index > before.commit_index && tap->commit_index < tap->first_index) {
-        violate(self, now, SIM_CHECK_COMMITTED_NEVER_CHANGE,
-                "%s commits entry %" G_GUINT64_FORMAT " without an entry of its own term",
-                node_name(self, node), tap->commit_index);
+    if (breach != NULL) {
+        violate(self, now, breach->check, "%s %s", node_name(self, node), breach->text);
     }
 }
 
@@ -478,7 +464,9 @@ void
 sim_invariants_wiped(SimInvariants *self, uint32_t node)
 {
     self->nodes[node].known = false;
-    self->nodes[node].raft.disk = 0;
+    if (self->raft != NULL) {
+        sim_raft_rules_wiped(self->raft, node);
+    }
 }
 
 void

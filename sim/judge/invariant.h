@@ -3,7 +3,7 @@
  *     O1   per slot and version at most one node ever serves; at one instant at most one
  *     O2   at most one winner per cluster and epoch; one granted vote per voter and epoch
  *     O6   epochs, incarnations and vote epochs of a node never go down, restarts included
- *     raft at most one leader per log and term; one map per log and applied index
+ *     raft at most one leader per log and term; one map per log and applied index; raft_rules.h
  *
  * Fed with facts, not with nodes: views of nodes whose `change` has moved, their decisions, and
  * the moments when processes die. So a test feeds facts that no healthy cluster makes, and sees
@@ -65,7 +65,7 @@ void sim_invariants_free(SimInvariants *invariants);
  * time, ORR_NEVER for none. `slots_moved`: its own slots may be others than before. */
 void sim_invariants_look(SimInvariants *invariants, OrrTime now, uint32_t node,
                          const OrrNodeView *view, OrrTime lease_end_ns, bool slots_moved);
-/* The same for the node's Raft machine. */
+/* The node's Raft machine, after every step. */
 struct OrrRaftTap;
 void sim_invariants_look_at_raft(SimInvariants *invariants, OrrTime now, uint32_t node,
                                  const struct OrrRaftTap *tap);

@@ -7,7 +7,6 @@
 #include "grammar.h"
 #include "lww_judge.h"
 #include "model.h"
-#include "node/raft/tap.h"
 #include "processes.h"
 #include "script.h"
 
@@ -316,11 +315,6 @@ sim_judge_on_change(SimWorld *world, SimHost *host)
         lease_end = world->now_ns;
     }
     sim_invariants_look(world->invariants, world->now_ns, host->index, view, lease_end, moved);
-    if (host->node != NULL && view->log_term != 0) {
-        OrrRaftTap tap = orr_node_raft_tap(host->node);
-
-        sim_invariants_look_at_raft(world->invariants, world->now_ns, host->index, &tap);
-    }
     sim_model_on_change(host);
     sim_faults_on_change(world);
 }

@@ -6,6 +6,7 @@
 #include "judge.h"
 #include "lww_judge.h"
 #include "model.h"
+#include "node/raft/tap.h"
 #include "script.h"
 
 static bool
@@ -70,6 +71,12 @@ detach(SimWorld *world)
 static void
 on_step(SimHost *host)
 {
+    OrrRaftTap tap;
+
+    if (orr_node_raft_tap(host->node, &tap)) {
+        sim_invariants_look_at_raft(host->world->invariants, host->world->now_ns, host->index,
+                                    &tap);
+    }
     sim_model_on_step(host);
     if (orr_node_lww(host->node) != NULL) {
         sim_lww_on_step(host->world, host);

@@ -30,6 +30,7 @@ sim_sources += files(
   'model_merge.c',
   'model_tap.c',
   'model_warm.c',
+  'raft_rules.c',
   'script.c',
   'short_text.c',
   'waits.c',

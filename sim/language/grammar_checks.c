@@ -24,7 +24,8 @@ const SimRow sim_grammar_checks[] = {
      "Another name for the same check", "every slot has at most one owner per epoch",
      RULE | SAFETY, NULL},
     {SIM_CHECK_ONE_WINNER_PER_EPOCH, C, "at most one (winner | leader) per (epoch | term)",
-     "No two nodes win an election of the same epoch, or with raft of the same term",
+     "No two nodes win an election of the same epoch, or with raft of the same term. A Raft "
+     "leader has the votes of a majority of its voters",
      "at most one winner per epoch", RULE | SAFETY, NULL},
     {SIM_CHECK_ONE_VOTE_PER_EPOCH, C, "at most one vote per voter and epoch",
      "No node votes twice in an epoch, not even after a restart",
@@ -59,7 +60,9 @@ const SimRow sim_grammar_checks[] = {
      "Only the settings and the faults that have happened excuse a loss",
      "the data model explains every answer and the final data", RULE | SAFETY, NULL},
     {SIM_CHECK_COMMITTED_NEVER_CHANGE, C, "committed entries never change",
-     "With raft, all nodes have the same cluster map after the same entry of the log",
+     "With raft, a leader commits only an entry of its own term that a majority of its voters "
+     "has stored, later leaders have that entry, and all nodes have the same cluster map after "
+     "it",
      "committed entries never change", RULE | SAFETY, NULL},
 
     /* states */

@@ -40,6 +40,21 @@ for pair in 'no-fencing:at most one node serves writes' 'ledger-silent:in no led
     [ "$(wc -l <"$small")" -lt "$(wc -l <"${small%.yaml}-drawn.yaml")" ] || complain "$small is not smaller"
 done
 
+# The planted bugs of Raft. Of two nodes only the primary votes, so a failover removes a voter.
+sed 's/{node-timeout/{coordination: raft, node-timeout/; s/rate 60/rate 6/' mine.yaml >six.yaml
+sed 's/n1..n[36]/n1..n2/; s/3 x/1 x/' six.yaml >two.yaml
+while read -r plant file runs note; do
+    exits 1 "$file" --runs "$runs" --plant "$plant" --shrink-runs 0 -o "$plant"
+    grep -q "$note" out || complain "$plant is not reported under raft: $(cat out)"
+    drawn=$(sed -n 's/^    orrery run --plant [a-z-]* //p' out | head -1)
+    "$orrery" run -q "$drawn" >/dev/null || complain "$drawn fails without $plant"
+done <<'EOT'
+vote-not-persisted six.yaml 5 has forgotten its vote
+old-term-by-count six.yaml 40 of a term that it does not lead
+forgotten-uncounted two.yaml 20 which no majority of the voters has stored
+no-lease six.yaml 40 at the same time
+EOT
+
 # The result does not depend on the number of processes, and shards share the seeds.
 failures() { "$orrery" hunt mine.yaml --runs 60 --plant no-fencing --shrink-runs 0 --json "$@" | grep -o '"seed":[0-9]*'; }
 failures -j 1 >one

@@ -15,6 +15,7 @@ sim_tests = [
   'sim_judged',
   'sim_network',
   'sim_queue',
+  'sim_raft_rules',
   'sim_stream',
   'sim_world',
   'sweep',

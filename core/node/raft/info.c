@@ -131,19 +131,31 @@ orr_consensus_view(const OrrNode *node, OrrNodeView *view)
     }
 }
 
-OrrRaftTap
-orr_node_raft_tap(const OrrNode *node)
+static OrrRaftPosition
+position_of(const RaftLog *log, uint64_t index)
+{
+    return (OrrRaftPosition){index, index >= log->base ? orr_raft_log_term(log, index) : 0};
+}
+
+bool
+orr_node_raft_tap(const OrrNode *node, OrrRaftTap *tap)
 {
     const OrrRaft *raft = node->consensus != NULL ? node->consensus->log.raft : NULL;
 
     if (raft == NULL || raft->state.log_id == 0) {
-        return (OrrRaftTap){.disk = 0};
+        return false;
     }
-    return (OrrRaftTap){.disk = orr_raft_promises_stored(raft) ? raft->state.disk : 0,
-                        .log_id = raft->state.log_id,
-                        .term = raft->state.term,
-                        .has_voted = raft->state.vote != 0,
-                        .commit_index = raft->state.commit,
-                        .first_index =
-                            raft->role == ORR_RAFT_LEADER ? raft->leading.first_index : 0};
+    const RaftState *state = &raft->state;
+
+    *tap = (OrrRaftTap){.disk = state->disk,
+                        .log_id = state->log_id,
+                        .term = state->term,
+                        .vote = state->vote,
+                        .stored = position_of(&state->log, raft->storage.stored.index),
+                        .commit = position_of(&state->log, state->commit),
+                        .last = position_of(&state->log, state->log.last),
+                        .promises_stored = orr_raft_promises_stored(raft),
+                        .leads = raft->role == ORR_RAFT_LEADER,
+                        .members = &raft->members};
+    return true;
 }
