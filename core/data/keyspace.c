@@ -89,6 +89,12 @@ count_entry(OrrKeyspace *keyspace, const OrrCell *cell, int sign)
     }
     /* unsigned arithmetic wraps, so adding (unsigned)-1 takes one away */
     cell->slot->live += (uint32_t)sign;
+    if (cell->slot->live <= 1) {
+        unsigned bit = cell->slot_number % ORR_PAGE_SLOTS;
+
+        keyspace->page_used[page] &= ~(UINT64_C(1) << bit);
+        keyspace->page_used[page] |= (uint64_t)cell->slot->live << bit;
+    }
     keyspace->page_live[page] += (uint32_t)shown;
     keyspace->live += (size_t)(int64_t)shown;
     if (orr_flags_have_expiring_fields(flags)) {
@@ -538,19 +544,13 @@ orr_keyspace_version(const OrrKeyspace *keyspace)
 uint32_t
 orr_keyspace_next_slot(const OrrKeyspace *keyspace, uint32_t from)
 {
-    while (from < ORR_KEYSPACE_SLOTS) {
-        uint32_t page = from / ORR_PAGE_SLOTS;
+    uint32_t slot = orr_next_used_slot(keyspace, from);
 
-        if (keyspace->page_live[page] == 0) {
-            from = (page + 1) * ORR_PAGE_SLOTS;
-        } else if (keyspace->pages[page]->slots[from % ORR_PAGE_SLOTS].live > 0 &&
-                   !orr_slot_is_hidden(keyspace, from)) {
-            return from;
-        } else {
-            from++;
-        }
+    while (slot < ORR_KEYSPACE_SLOTS && (orr_slot_data(keyspace, (uint16_t)slot)->live == 0 ||
+                                         orr_slot_is_hidden(keyspace, slot))) {
+        slot = orr_next_used_slot(keyspace, slot + 1);
     }
-    return ORR_KEYSPACE_SLOTS;
+    return slot;
 }
 
 void

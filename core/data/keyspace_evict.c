@@ -46,6 +46,8 @@ may_go(const OrrEntry *entry, bool only_volatile)
 
 /* Drawing */
 
+#define PAGE_GROUP 16u /* The compiler adds the counts of so many pages with vectors. */
+
 /* A slot, the likelier the more such keys it holds; there is one. */
 static uint16_t
 random_slot(const OrrKeyspace *keyspace, bool only_volatile, OrrRng *rng)
@@ -53,12 +55,23 @@ random_slot(const OrrKeyspace *keyspace, bool only_volatile, OrrRng *rng)
     const uint32_t *pages = only_volatile ? keyspace->page_expiring : keyspace->page_live;
     uint64_t rank = orr_rng_below(rng, only_volatile ? keyspace->expiring : keyspace->live);
     uint32_t page = 0;
-    uint32_t slot = 0;
 
+    for (;; page += PAGE_GROUP) {
+        uint64_t sum = 0;
+
+        for (uint32_t i = 0; i < PAGE_GROUP; i++) {
+            sum += pages[page + i];
+        }
+        if (rank < sum) {
+            break;
+        }
+        rank -= sum;
+    }
     while (rank >= pages[page]) {
         rank -= pages[page++];
     }
-    for (;; slot++) {
+    for (uint64_t used = keyspace->page_used[page];; used &= used - 1) {
+        uint32_t slot = (uint32_t)__builtin_ctzll(used);
         const OrrSlotData *data = &keyspace->pages[page]->slots[slot];
         uint32_t count = only_volatile ? data->expiring : data->live;
 

@@ -218,13 +218,14 @@ sweep_bucket(OrrKeyspace *keyspace, int64_t wall_ms, size_t budget)
     return looked_at;
 }
 
+/* Goes on by `count` slots, at most to the end of the round. */
 static void
-next_slot(OrrKeyspace *keyspace)
+pass_slots(OrrKeyspace *keyspace, uint32_t count)
 {
-    keyspace->sweep_slot = (keyspace->sweep_slot + 1) % ORR_KEYSPACE_SLOTS;
+    keyspace->sweep_slot = (keyspace->sweep_slot + count) % ORR_KEYSPACE_SLOTS;
     keyspace->sweep_position = 0;
     keyspace->sweep_rounds += keyspace->sweep_slot == 0;
-    keyspace->sweep_blind -= keyspace->sweep_blind > 0;
+    keyspace->sweep_blind -= MIN(keyspace->sweep_blind, count);
 }
 
 /* Once around at most. */
@@ -239,7 +240,11 @@ sweep(OrrKeyspace *keyspace, int64_t wall_ms, size_t budget)
         const OrrSlotData *data = orr_slot_data(keyspace, (uint16_t)keyspace->sweep_slot);
 
         if (data == NULL || (data->expiring | data->with_expiring_fields) == 0) {
-            next_slot(keyspace);
+            uint32_t next = orr_next_used_slot(keyspace, keyspace->sweep_slot + 1);
+            uint32_t count = MIN(next - keyspace->sweep_slot, ORR_KEYSPACE_SLOTS + 1 - slots);
+
+            pass_slots(keyspace, count);
+            slots += count - 1;
             continue;
         }
         do {
@@ -247,7 +252,7 @@ sweep(OrrKeyspace *keyspace, int64_t wall_ms, size_t budget)
         } while (keyspace->sweep_position != 0 && looked_at < budget &&
                  keyspace->expired_count < budget);
         if (keyspace->sweep_position == 0) {
-            next_slot(keyspace);
+            pass_slots(keyspace, 1);
         }
     }
 }

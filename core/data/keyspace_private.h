@@ -59,6 +59,9 @@ struct OrrKeyspace {
     size_t page_count;
     uint32_t page_live[ORR_SLOT_PAGES];
     uint32_t page_expiring[ORR_SLOT_PAGES];
+    /* A bit for each slot, by page. It is set in each slot with live keys, and in few others.
+     */
+    uint64_t page_used[ORR_SLOT_PAGES];
     /* A bit for each hidden slot, by page; NULL: there never was one. Hidden keys count in
      * their slot, but not in `live`, `expiring` and `expire_sum` of pages and keyspace. */
     uint64_t *hidden;
@@ -195,6 +198,20 @@ orr_slot_is_hidden(const OrrKeyspace *keyspace, size_t slot)
 {
     return keyspace->hidden != NULL &&
            (keyspace->hidden[slot / ORR_PAGE_SLOTS] >> (slot % ORR_PAGE_SLOTS) & 1u) != 0;
+}
+
+/* The first slot from `from` on that may have live keys, or ORR_KEYSPACE_SLOTS. */
+static inline uint32_t
+orr_next_used_slot(const OrrKeyspace *keyspace, uint32_t from)
+{
+    for (; from < ORR_KEYSPACE_SLOTS; from += ORR_PAGE_SLOTS - from % ORR_PAGE_SLOTS) {
+        uint64_t bits = keyspace->page_used[from / ORR_PAGE_SLOTS] >> from % ORR_PAGE_SLOTS;
+
+        if (bits != 0) {
+            return from + (uint32_t)__builtin_ctzll(bits);
+        }
+    }
+    return ORR_KEYSPACE_SLOTS;
 }
 /* Up to this version everything in the slot was deleted at once. */
 static inline OrrVersion

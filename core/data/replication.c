@@ -1,3 +1,4 @@
+#include "base/xxh3.h"
 #include "data/replication_kind.h"
 #include "data/replication_state.h"
 
@@ -123,7 +124,7 @@ orr_sync_advance(OrrReplication *self, OrrBytes records)
 uint64_t
 orr_sync_digest_of(OrrBytes record)
 {
-    return XXH3_64bits(record.data, record.size);
+    return orr_xxh3(record, 0);
 }
 
 void

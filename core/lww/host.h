@@ -13,6 +13,12 @@ void orr_lww_share_with(OrrLww *lww, OrrKeyspace *const *readers);
 /* As orr_lww_free(), but the caller frees the store. */
 OrrKeyspace *orr_lww_free_but_store(OrrLww *lww);
 
+/* Parts of orr_lww_view() that are read at each step */
+
+bool orr_lww_is_rebuilding(const OrrLww *lww);
+/* Only the counters of the result are up to date. */
+const OrrLwwView *orr_lww_counters(const OrrLww *lww);
+
 /* Eviction */
 
 /* A full member waits only for seconds for a silent one, if both are caches. */

@@ -8,15 +8,13 @@
  *
  * In a node, most strings share their entries with the keyspace of the readers (trailers.h).
  */
+#include "base/xxh3.h"
 #include "lww/member.h"
 #include "lww/sums.h"
 #include "placement/bits.h"
 #include "placement/siphash.h"
 
 #include <orrery/slots.h>
-
-#define XXH_INLINE_ALL
-#include <xxhash.h>
 
 #define NAME_BITS (UINT64_C(0xffff) << 48) /* of a digest */
 #define PREFIX_SIZE 2u
@@ -322,8 +320,7 @@ orr_lww_has_live_field(OrrLww *self, const OrrLwwName *name, int64_t wall_ms)
 {
     Search search = {wall_ms, false};
     Walk walk = {.self = self, .visit = search_live, .context = &search, .item.name = *name};
-    uint64_t *hint =
-        &self->live_hints[XXH3_64bits(name->key.data, name->key.size) % LIVE_HINTS];
+    uint64_t *hint = &self->live_hints[orr_xxh3(name->key, 0) % LIVE_HINTS];
     uint64_t cursor = walk_fields(&walk, *hint, &search.found);
 
     if (!search.found && *hint != 0) {
@@ -405,17 +402,17 @@ digest_of(const OrrLww *self, const OrrLwwName *name, const OrrVersioned *value,
 {
     OrrBytes string =
         value->write.kind == ORR_WRITE_STRING ? value->write.bytes : ORR_BYTES_EMPTY;
-    uint64_t of_name = XXH3_64bits_withSeed(name->key.data, name->key.size, name->slot);
+    uint64_t of_name = orr_xxh3(name->key, name->slot);
     uint64_t of_all;
 
     if (ORR_PLANTED(&self->config, SUMS_BY_XOR)) {
         return (orr_siphash_2_4(0, 0, string) & ~NAME_BITS) | 1;
     }
     if (name->is_field) {
-        of_name = XXH3_64bits_withSeed(name->field.data, name->field.size, of_name);
+        of_name = orr_xxh3(name->field, of_name);
     }
     encoded.size -= MIN(encoded.size, string.size);
-    of_all = orr_siphash_2_4(of_name, XXH3_64bits(string.data, string.size), encoded);
+    of_all = orr_siphash_2_4(of_name, orr_xxh3(string, 0), encoded);
     return (of_name & NAME_BITS) | (of_all & ~NAME_BITS) | 1;
 }
 

@@ -1,3 +1,4 @@
+#include "lww/host.h"
 #include "lww/member.h"
 #include "lww/sums.h"
 
@@ -414,6 +415,23 @@ unequal_ns(const OrrLww *self, const Peer *peer)
     return since != ORR_NEVER ? self->now.mono_ns - since : 0;
 }
 
+bool
+orr_lww_is_rebuilding(const OrrLww *lww)
+{
+    bool rebuilding = lww->view.rebuilding;
+
+    for (guint i = 0; i < lww->peers->len; i++) {
+        rebuilding |= lww_is_outdated(lww, lww->seen, lww_peer_at(lww, i)->floor);
+    }
+    return rebuilding;
+}
+
+const OrrLwwView *
+orr_lww_counters(const OrrLww *lww)
+{
+    return &lww->view;
+}
+
 void
 orr_lww_view(const OrrLww *lww, OrrLwwView *view)
 {
@@ -421,11 +439,11 @@ orr_lww_view(const OrrLww *lww, OrrLwwView *view)
     view->behind = orr_lww_compare_rest(lww);
     view->comparing = lww->compare.stage != COMPARE_NONE;
     view->clock_ahead_ms = lww->clock_ahead_ms;
+    view->rebuilding = orr_lww_is_rebuilding(lww);
     for (guint i = 0; i < lww->peers->len; i++) {
         const Peer *peer = lww_peer_at(lww, i);
         OrrTime unequal = unequal_ns(lww, peer);
 
-        view->rebuilding |= lww_is_outdated(lww, lww->seen, peer->floor);
         view->comparing |= peer->asked && lww_is_in_reach(lww, peer);
         view->unequal_ns = MAX(view->unequal_ns, unequal);
     }

@@ -1,6 +1,7 @@
 /* view.c - what checks and operators see of a node. */
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
+#include "node/clients/tap.h"
 #include "node/data/copies.h"
 #include "node/internal.h"
 #include "node/moves/ranges/ranges.h"
@@ -138,6 +139,25 @@ orr_node_serves_slot(const OrrNode *node, OrrTime now_ns, uint16_t slot, uint64_
     *version = shard->epoch << 32 |
                (orr_slotmap_get(node->context.slotmap, slot).version & UINT32_MAX);
     return true;
+}
+
+/* Each condition above that depends on the slot must end the range here. */
+uint16_t
+orr_tap_served_alike(const OrrNode *node, OrrSlotRange claimed)
+{
+    if (node->life != ORR_LIFE_UP) {
+        return claimed.last;
+    }
+
+    uint32_t open = orr_node_next_open_slot(node, claimed.first);
+    uint32_t moving = orr_ranges_first_moving(node, claimed);
+    uint32_t end = MIN(MIN(open, moving), claimed.last + 1u);
+    OrrSlotRange alike = {claimed.first, (uint16_t)(MAX(end, claimed.first + 1u) - 1)};
+
+    while (alike.last > alike.first && orr_map_holds(node, alike)) {
+        alike.last = (uint16_t)((alike.first + alike.last) / 2);
+    }
+    return alike.last;
 }
 
 static OrrMemberState

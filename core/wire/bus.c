@@ -1,5 +1,6 @@
 #include <orrery/bus.h>
 
+#include "base/xxh3.h"
 #include "wire/body.h"
 #include "wire/fields.h"
 #include "wire/seal.h"
@@ -126,8 +127,8 @@ checksum_of(const uint8_t *frame, size_t size)
 {
     uint64_t head = XXH3_64bits(frame, CHECKSUM_AT);
 
-    return (uint32_t)XXH3_64bits_withSeed(frame + ORR_BUS_HEADER_SIZE,
-                                          size - ORR_BUS_HEADER_SIZE, head);
+    return (uint32_t)orr_xxh3(
+        orr_bytes(frame + ORR_BUS_HEADER_SIZE, size - ORR_BUS_HEADER_SIZE), head);
 }
 
 /* Bytes of header and body; the tag, if there is one, comes after them. */

@@ -261,16 +261,12 @@ close_episode(SimInvariants *self, Witness *witness, OrrTime at)
  * ever have done so at this version. Returns false when something was wrong: one line of the
  * many that 5000 slots would give is enough. */
 static bool
-examine_slot(SimInvariants *self, OrrTime now, uint32_t node, uint16_t slot)
+examine_slot(SimInvariants *self, OrrTime now, uint32_t node, uint16_t slot, uint64_t version)
 {
     Actor *actor = &self->slots[(size_t)self->nodes[node].cluster * ORR_SLOT_COUNT + slot];
     Actor before = *actor;
-    uint64_t version = 0;
     uint64_t ignored;
 
-    if (!self->sources.serves(self->sources.context, node, slot, &version)) {
-        return true;
-    }
     *actor = (Actor){node, version, before.moved_ns};
     if (before.node == SIM_ROSTER_NONE || before.node == node) {
         return true;
@@ -300,6 +296,50 @@ examine_slot(SimInvariants *self, OrrTime now, uint32_t node, uint16_t slot)
     return true;
 }
 
+/* Asks the node once for all slots that it serves alike, and returns the last of them. */
+static uint16_t
+ask_alike(const SimInvariants *self, uint32_t node, OrrSlotRange range, bool *serves,
+          uint64_t *version)
+{
+    const SimInvariantSources *ask = &self->sources;
+    uint16_t last = ask->alike != NULL ? ask->alike(ask->context, node, range) : range.first;
+    uint64_t last_version = 0;
+
+    *version = 0;
+    *serves = ask->serves(ask->context, node, range.first, version);
+    if (last > range.first) {
+        bool serves_last = ask->serves(ask->context, node, last, &last_version);
+
+        g_assert(serves_last == *serves);
+        g_assert(last_version == *version);
+    }
+    return last;
+}
+
+/* `fine`: no earlier slot of the node was wrong. Returns the same with this range. */
+static bool
+examine_range(SimInvariants *self, OrrTime now, uint32_t node, OrrSlotRange range, bool fine)
+{
+    uint32_t slot = range.first;
+
+    while (fine && slot <= range.last) {
+        bool serves = false;
+        uint64_t version = 0;
+        uint32_t last = ask_alike(self, node, (OrrSlotRange){(uint16_t)slot, range.last},
+                                  &serves, &version);
+
+        for (slot = serves ? slot : last + 1; fine && slot <= last; slot++) {
+            fine = examine_slot(self, now, node, (uint16_t)slot, version);
+        }
+    }
+    for (; slot <= range.last; slot++) {
+        /* at a version that no slot has: that of its owner before is not this one's */
+        self->slots[(size_t)self->nodes[node].cluster * ORR_SLOT_COUNT + slot] =
+            (Actor){.node = node};
+    }
+    return fine;
+}
+
 static uint32_t
 examine_slots(SimInvariants *self, OrrTime now, uint32_t node)
 {
@@ -312,15 +352,7 @@ examine_slots(SimInvariants *self, OrrTime now, uint32_t node)
         return 0;
     }
     while (self->sources.next_range(self->sources.context, node, &cursor, &range)) {
-        for (uint32_t slot = range.first; slot <= range.last; slot++) {
-            if (fine) {
-                fine = examine_slot(self, now, node, (uint16_t)slot);
-            } else {
-                /* at a version that no slot has: that of its owner before is not this one's */
-                self->slots[(size_t)self->nodes[node].cluster * ORR_SLOT_COUNT + slot] =
-                    (Actor){.node = node};
-            }
-        }
+        fine = examine_range(self, now, node, range, fine);
         owned += (uint32_t)(range.last - range.first) + 1;
     }
     return owned;

@@ -56,6 +56,8 @@ typedef struct SimInvariantSources {
     void *context;
     /* Does the node take writes beside the other members of its shard (lww)? May be NULL. */
     bool (*merges)(void *context, uint32_t node);
+    /* The slot of such a range up to which `serves` answers as for the first. May be NULL. */
+    uint16_t (*alike)(void *context, uint32_t node, OrrSlotRange range);
 } SimInvariantSources;
 
 SimInvariants *sim_invariants_new(const SimRoster *names, const SimInvariantSources *sources);

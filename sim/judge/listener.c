@@ -6,6 +6,7 @@
 #include "judge.h"
 #include "lww_judge.h"
 #include "model.h"
+#include "node/clients/tap.h"
 #include "node/raft/tap.h"
 #include "script.h"
 
@@ -23,6 +24,15 @@ ask_merges(void *context, uint32_t node)
     const SimHost *host = &((SimWorld *)context)->hosts[node];
 
     return host->node != NULL && orr_node_lww(host->node) != NULL;
+}
+
+static uint16_t
+ask_alike(void *context, uint32_t node, OrrSlotRange range)
+{
+    const SimHost *host = &((SimWorld *)context)->hosts[node];
+
+    return host->node != NULL && host->shadow == NULL ? orr_tap_served_alike(host->node, range)
+                                                      : range.first;
 }
 
 static bool
@@ -51,8 +61,8 @@ ask_next_range(void *context, uint32_t node, uint32_t *cursor, OrrSlotRange *ran
 static void
 attach(SimWorld *world)
 {
-    SimInvariantSources sources = {ask_serves, ask_next_range, sim_judge_on_violation, world,
-                                   ask_merges};
+    SimInvariantSources sources = {ask_serves, ask_next_range, sim_judge_on_violation,
+                                   world,      ask_merges,     ask_alike};
 
     world->invariants = sim_invariants_new(world->names, &sources);
     world->judge = sim_judge_new(world);

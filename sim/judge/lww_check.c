@@ -1,4 +1,5 @@
 /* States and numbers of lww (lww_judge.h), and the rules that are checked each second. */
+#include "base/xxh3.h"
 #include "client.h"
 #include "lww_state.h"
 
@@ -401,15 +402,14 @@ sim_lww_fate(const SimWorld *world, size_t op)
 static void
 add_to_fingerprint(void *context, const OrrLwwName *name, const OrrVersioned *value)
 {
-    uint64_t of_name[2] = {name->slot, name->is_field};
+    uint64_t of_name[2] = {orr_xxh3(name->key, name->slot),
+                           orr_xxh3(name->field, name->is_field)};
+    OrrVersioned rest = *value;
 
-    for (size_t i = 0; i < name->key.size; i++) {
-        of_name[0] = of_name[0] * 1000003 + name->key.data[i];
-    }
-    for (size_t i = 0; i < name->field.size; i++) {
-        of_name[1] = of_name[1] * 1000003 + name->field.data[i];
-    }
-    ((LwwMember *)context)->fingerprint += orr_versioned_digest(value, of_name);
+    /* The digest would take ten times as long for a large value. */
+    of_name[1] = orr_xxh3(value->write.bytes, of_name[1]);
+    rest.write.bytes = ORR_BYTES_EMPTY;
+    ((LwwMember *)context)->fingerprint += orr_versioned_digest(&rest, of_name);
 }
 
 /* A hash of all items, made by reading them. Members make their sums otherwise. */

@@ -1,4 +1,5 @@
 /* The rules that are checked at each change of an item (lww_judge.h). */
+#include "lww/host.h"
 #include "lww_state.h"
 #include "model.h"
 #include "tracing.h"
@@ -424,9 +425,8 @@ static void
 count(LwwMember *member)
 {
     SimLww *self = member->world->judge->lww;
-    OrrLwwView view;
+    OrrLwwView view = *orr_lww_counters(member->machine);
 
-    orr_lww_view(member->machine, &view);
     self->refused += view.refused - member->counted.refused;
     self->rebuilds += view.rebuilds - member->counted.rebuilds;
     member->was_rebuilt |= view.rebuilds > 0;

@@ -1,11 +1,9 @@
 /* model_data.c - the content of a key in the model: reading, comparing and showing it. */
+#include "base/xxh3.h"
 #include "model_state.h"
 
 #include <orrery/keyspace.h>
 #include <orrery/resp.h>
-
-#define XXH_INLINE_ALL
-#include <xxhash.h>
 
 ModelText
 sim_model_text(OrrBytes bytes)
@@ -13,7 +11,7 @@ sim_model_text(OrrBytes bytes)
     ModelText text = {.size = (uint32_t)bytes.size};
 
     if (bytes.size > 0) {
-        text.hash = XXH3_64bits(bytes.data, bytes.size);
+        text.hash = orr_xxh3(bytes, 0);
         memcpy(text.head, bytes.data, MIN(bytes.size, sizeof text.head));
     }
     return text;

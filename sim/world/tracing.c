@@ -1,12 +1,10 @@
 #include "tracing.h"
 
+#include "base/xxh3.h"
 #include "recording.h"
 
 #include <inttypes.h>
 #include <orrery/bus.h>
-
-#define XXH_INLINE_ALL
-#include <xxhash.h>
 
 /* The byte of the frame's header that says what type of message it is; bus.h. */
 #define TYPE_OFFSET 5u
@@ -14,7 +12,7 @@
 static uint64_t
 hash_bytes(OrrBytes bytes)
 {
-    return XXH3_64bits_withSeed(bytes.data, bytes.size, bytes.size);
+    return orr_xxh3(bytes, bytes.size);
 }
 
 OrrMessageType

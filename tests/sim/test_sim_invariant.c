@@ -63,7 +63,7 @@ rig_init(Rig *rig)
     for (size_t i = 0; i < 4; i++) {
         sim_roster_add(rig->names, SIM_ROSTER_NODE, nodes[i]);
     }
-    SimInvariantSources sources = {rig_serves, rig_next_range, rig_violated, rig, NULL};
+    SimInvariantSources sources = {rig_serves, rig_next_range, rig_violated, rig, NULL, NULL};
 
     rig->invariants = sim_invariants_new(rig->names, &sources);
 }

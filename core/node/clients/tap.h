@@ -43,6 +43,10 @@ void orr_tap_attach(OrrNode *node, const OrrTap *tap);
 OrrStamp orr_tap_last_stamp(const OrrNode *node);
 bool orr_tap_has_write(const OrrNode *node, const OrrStamp *stamp);
 
+/* `claimed` has one owner and version in the node's map. Returns a slot of it up to which
+ * orr_node_serves_slot() answers as for the first. */
+uint16_t orr_tap_served_alike(const OrrNode *node, OrrSlotRange claimed);
+
 /* For client_run.c and forward_run.c. `size` is that of the whole reply. */
 struct OrrCommandContext;
 void orr_tap_before(const OrrNode *node, const struct OrrCommandContext *context);

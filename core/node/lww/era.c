@@ -24,6 +24,7 @@
  *     body of a status: recall or proposal u64 | echo u64 | flush_done u64 | size u32 | flushed
  * | token
  */
+#include "lww/host.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
 #include "node/lww/inside.h"
@@ -37,13 +38,8 @@
 static bool
 lacks_data(const OrrNode *node)
 {
-    OrrLwwView view;
-
-    if (node->lww.machine == NULL) {
-        return false;
-    }
-    orr_lww_view(node->lww.machine, &view);
-    return node->lww.inside->filling || view.rebuilding;
+    return node->lww.machine != NULL &&
+           (node->lww.inside->filling || orr_lww_is_rebuilding(node->lww.machine));
 }
 
 /* Whatever `appendfsync` says: a node that forgets its era or its promise takes writes that the

@@ -47,6 +47,8 @@ bool orr_node_is_unchecked(const OrrNode *node, uint16_t slot);
 /* True while the slot is this shard's by the slot map, and a majority of the voters may not
  * know it: nobody serves it. */
 bool orr_node_awaits_accord(const OrrNode *node, uint16_t slot);
+/* The first slot from `from` on that moves key by key, or ORR_SLOT_COUNT. */
+uint32_t orr_node_next_open_slot(const OrrNode *node, uint16_t from);
 /* Nobody of it is left who could give a slot away. */
 bool orr_node_shard_is_dead(const OrrNode *node, const OrrId *shard);
 /* Makes this shard the owner of a slot. ORR_OK: it is. ORR_AGAIN: others are being asked, and

@@ -1,8 +1,12 @@
+#include "base/xxh3.h"
 #include "check.h"
 
 #include <arpa/inet.h>
 #include <glib.h>
 #include <orrery/orrery.h>
+
+#define XXH_INLINE_ALL
+#include <xxhash.h>
 
 /* A stream depends on the seed and its name only, and two names share no draws. */
 static void
@@ -163,6 +167,22 @@ test_addresses_agree_with_the_system(void)
     }
 }
 
+/* The hash of some bytes does not depend on the instructions that the processor has. */
+static void
+test_xxh3_is_the_published_one(void)
+{
+    OrrRng rng = orr_rng_new(1);
+    uint8_t bytes[3000] = {0};
+
+    for (size_t size = 0; size < sizeof bytes; size++) {
+        uint64_t seed = size % 2 * orr_rng_next(&rng);
+
+        T_TRUE(orr_xxh3(orr_bytes(bytes, size), seed) ==
+               XXH3_64bits_withSeed(bytes, size, seed));
+        bytes[size] = (uint8_t)orr_rng_next(&rng);
+    }
+}
+
 static const Test TESTS[] = {
     TEST(test_streams_are_named),
     TEST(test_draws_stay_inside),
@@ -171,6 +191,7 @@ static const Test TESTS[] = {
     TEST(test_ids_are_forty_hex_digits),
     TEST(test_addresses_have_one_text),
     TEST(test_addresses_agree_with_the_system),
+    TEST(test_xxh3_is_the_published_one),
 };
 
 T_MAIN("base", TESTS)

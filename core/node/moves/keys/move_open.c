@@ -43,6 +43,15 @@ orr_open_find(const OrrMoves *moves, uint16_t slot)
     return open != NULL && open->slot == slot ? open : NULL;
 }
 
+uint32_t
+orr_node_next_open_slot(const OrrNode *node, uint16_t from)
+{
+    const GArray *open = node->moves->open;
+    guint at = index_of(node->moves, from);
+
+    return at < open->len ? g_array_index(open, OrrOpenSlot, at).slot : ORR_SLOT_COUNT;
+}
+
 /* O(n): each slot is in the table once, in order, and on its way somewhere. */
 static void
 check_table(const OrrMoves *moves)

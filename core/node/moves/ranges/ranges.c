@@ -67,6 +67,17 @@ orr_ranges_running(const OrrNode *node, const OrrId *name)
     return NULL;
 }
 
+uint32_t
+orr_ranges_first_moving(const OrrNode *node, OrrSlotRange range)
+{
+    uint32_t first = ORR_SLOT_COUNT;
+
+    for (guint i = 0; i < running_count(node); i++) {
+        first = MIN(first, orr_range_first_in(running_at(node, i)->slots, range));
+    }
+    return first;
+}
+
 OrrRangeMove *
 orr_ranges_at(const OrrNode *node, uint16_t slot)
 {

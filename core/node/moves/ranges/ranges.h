@@ -67,6 +67,8 @@ typedef enum OrrRangeHold {
 } OrrRangeHold;
 
 OrrRangeHold orr_ranges_hold(const OrrNode *node, uint16_t slot);
+/* The first slot of `range` that is in a running move, or ORR_SLOT_COUNT. */
+uint32_t orr_ranges_first_moving(const OrrNode *node, OrrSlotRange range);
 /* The strongest hold of any slot. */
 OrrRangeHold orr_ranges_hold_any(const OrrNode *node);
 /* True while this node has a copy on which a source may rely, and under lww during any move:
