@@ -418,7 +418,8 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
         break;
     case ORR_TRACE_MEMBER_FORGOTTEN:
         other = sim_roster_index(host->world->names, SIM_ROSTER_NODE, &trace->other);
-        if (other < host->world->host_count) {
+        if (other < host->world->host_count && !self->model->hosts[other].is_forgotten) {
+            self->model->hosts[other].forgotten_ns = host->world->now_ns;
             self->model->hosts[other].is_forgotten = true;
         }
         break;
@@ -488,7 +489,7 @@ sim_model_finish(SimWorld *world)
         return;
     }
     for (uint32_t i = 0; i < world->host_count; i++) {
-        if (sim_host_runs(&world->hosts[i])) {
+        if (sim_host_runs(&world->hosts[i]) && !sim_model_is_left_behind(&model->hosts[i])) {
             check_final(&model->hosts[i]);
         }
     }

@@ -359,6 +359,14 @@ sim_model_look(ModelHost *host)
     return view.serving;
 }
 
+bool
+sim_model_is_left_behind(const ModelHost *host)
+{
+    return host->is_forgotten && orr_node_lww(host->host->node) != NULL &&
+           host->shard != SIM_NONE &&
+           sim_model_shard(host->model, host->shard)->async_ns > host->forgotten_ns;
+}
+
 /* ---- restarts */
 
 static bool
@@ -446,6 +454,11 @@ sim_model_note_restart(ModelHost *host)
         /* The node may have older data again, whose replacement the others have evicted. */
         write->key->is_adrift |=
             harm != SIM_HARM_NONE && write->key->merges && write->key->gone_ns > MAX(own_ns, 0);
+        /* The node may also have lost the copy that it had fetched of an evicted key. */
+        if ((harm != SIM_HARM_NONE || was_stalled) && write->key->gone_ns > 0 &&
+            write->key->based_ns >= own_ns) {
+            write->key->evicted_ns = write->key->gone_ns;
+        }
         if (write->at_ns < own_ns || write->host == SIM_NONE) {
             continue;
         }

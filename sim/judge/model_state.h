@@ -207,11 +207,12 @@ typedef struct ModelHost {
     OrrTime joined_ns; /* since then it is in this shard with this disk */
     bool has_copy;     /* it has had all data of its shard at some time since */
     bool is_forgotten;
-    bool is_blank;     /* it has started without any file, and has had no copy since */
-    bool runs_lww;     /* at the last look */
-    bool takes_writes; /* as of the last look */
-    bool is_forced;    /* an operator has told it to take over whatever it lacks */
-    bool was_harmed;   /* its disk has lost synced data, and it has not been stepped since */
+    OrrTime forgotten_ns; /* when the first node forgot it */
+    bool is_blank;        /* it has started without any file, and has had no copy since */
+    bool runs_lww;        /* at the last look */
+    bool takes_writes;    /* as of the last look */
+    bool is_forced;       /* an operator has told it to take over whatever it lacks */
+    bool was_harmed;      /* its disk has lost synced data, and it has not been stepped since */
     SimDiskHarm harm;
     OrrTime died_ns;
     OrrTime absent_ns; /* its last death at which it led or followed a primary; or -1 */
@@ -337,6 +338,9 @@ void sim_model_note_progress(ModelHost *host);
 /* The node dies: notes the slots whose keys it lacks. */
 void sim_model_note_slots(ModelHost *host);
 /* The node starts again: marks the writes that its death may have taken. */
+/* A member of lww that is forgotten behind a cut cannot know that, and goes on serving. Returns
+ * true if its shard has run async since: its data is then no longer that of the shard. */
+bool sim_model_is_left_behind(const ModelHost *host);
 void sim_model_note_restart(ModelHost *host);
 /* The node has read its files. */
 void sim_model_note_recovery(ModelHost *host);

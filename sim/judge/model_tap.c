@@ -126,7 +126,8 @@ on_before(void *context, const OrrTapCommand *command)
         model->exec_first = model->writes->len;
     }
     if (model->has_failed || command->first_key == 0 || is_one_of(command, MOVES) ||
-        !read_operands(host, command) || is_elsewhere(host, command)) {
+        sim_model_is_left_behind(host) || !read_operands(host, command) ||
+        is_elsewhere(host, command)) {
         run->count = 0;
         return;
     }
@@ -327,7 +328,7 @@ note_eviction(ModelHost *host, ModelKey *key)
     ModelSight sight = {host, key, &found.data, .now_ms = sim_model_clock(host->host),
                         .moment = "an eviction"};
 
-    if (host->model->has_failed || sight.key->is_ignored ||
+    if (host->model->has_failed || sight.key->is_ignored || sim_model_is_left_behind(host) ||
         !sim_model_read(host->host, sight.key, &found, NULL)) {
         return;
     }
