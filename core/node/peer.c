@@ -153,6 +153,23 @@ own_record(const OrrMessage *message, OrrMemberRecord *record)
     return true;
 }
 
+static bool
+lacks_raft(const OrrNode *node, const OrrMessage *message)
+{
+    OrrBytes facts = message->pulse.facts;
+    OrrFact fact;
+
+    if (node->coordinator->needs_raft == NULL || !node->coordinator->needs_raft(node)) {
+        return false;
+    }
+    while (orr_fact_next(&facts, &fact) == ORR_OK) {
+        if (fact.kind == ORR_FACT_CAPABILITIES) {
+            return (fact.capabilities & ORR_CAN_RAFT) == 0;
+        }
+    }
+    return true;
+}
+
 /* Until the cluster has decided, the sender stays a stranger, and will introduce itself again.
  */
 static OrrMember *
@@ -161,6 +178,11 @@ admit(OrrNode *node, const OrrAddress *from, const OrrMessage *message, OrrEffec
     OrrMapChange join = {.type = ORR_MAP_JOIN};
     OrrMember *member;
 
+    if (lacks_raft(node, message)) {
+        refuse(node, from, message, ORR_REFUSAL_NEEDS_RAFT,
+               "it needs `coordination: raft` to join this cluster", out);
+        return NULL;
+    }
     if (!own_record(message, &join.member) || join.member.state != ORR_MEMBER_ALIVE ||
         orr_map_propose(node, &join, ORR_NO_MAP_RECEIPT, out).status != ORR_OK) {
         return NULL;
@@ -213,7 +235,8 @@ find_speaker(OrrNode *node, const OrrAddress *from, const OrrMessage *message, O
     if (introduces || message->type == ORR_MESSAGE_PING) {
         member = admit(node, from, message, out);
     }
-    if (member == NULL && message->type == ORR_MESSAGE_PING && has_room(node)) {
+    if (member == NULL && message->type == ORR_MESSAGE_PING && has_room(node) &&
+        !lacks_raft(node, message)) {
         orr_detector_meet(node->detector, node->now.mono_ns, from, out); /* who are you? */
     }
     return member;
@@ -255,6 +278,19 @@ note_speaker(const OrrNode *node, OrrMember *peer, const OrrMessage *message,
     }
 }
 
+/* With its previous disk, this node may have won or granted epochs that no peer has heard of.
+ * It skips more than failovers use up, so that none of them gets a second winner. */
+#define EPOCHS_SKIPPED 100u
+
+static void
+hear_epoch(OrrNode *node, const OrrPulse *pulse, OrrEffects *out)
+{
+    bool skips = node->role.lost_epochs && pulse->log.id == 0;
+
+    node->role.lost_epochs = false;
+    orr_map_hear_epoch(node, pulse->current_epoch + (skips ? EPOCHS_SKIPPED : 0), out);
+}
+
 static void
 on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessage *message,
          OrrEffects *out)
@@ -263,13 +299,19 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     const OrrMember *self = orr_node_self(node);
     OrrTime now_ns = node->now.mono_ns;
 
-    orr_map_hear_epoch(node, pulse->current_epoch, out);
+    if (node->role.forgotten_before && message->type == ORR_MESSAGE_PONG) {
+        orr_node_set_forgotten(node, false, out); /* a peer refuses a node that it bans */
+    }
+    hear_epoch(node, pulse, out);
     note_speaker(node, peer, message, orr_node_take_facts(node, pulse->facts, out));
     if (pulse->plan_stamp > node->context.plan_stamp) {
         OrrMapChange news = {
             .type = ORR_MAP_PLAN, .origin = ORR_MAP_HEARD, .plan.holder = peer};
 
         (void)orr_map_hear(node, &news, out);
+    }
+    if (pulse->log.id != 0 && node->consensus != NULL) {
+        node->coordinator->receive(node, peer, message, out);
     }
     orr_node_hear_of_data(node, pulse->held, out);
     orr_detector_on_pulse(node->detector, now_ns, from, peer, message, out);
@@ -446,6 +488,11 @@ orr_node_on_received(OrrNode *node, const OrrEvent *event, OrrEffects *out)
     }
     if (!orr_id_equal(&message.cluster, &node->sender.cluster) &&
         !admit_foreign(node, from, &message, out)) {
+        return ORR_OK;
+    }
+    if (message.type == ORR_MESSAGE_REFUSAL && message.refusal == ORR_REFUSAL_NEEDS_RAFT) {
+        refuse(node, from, &message, ORR_REFUSAL_NEEDS_RAFT,
+               "its cluster runs Raft: restart this node with `coordination: raft`", out);
         return ORR_OK;
     }
     peer = find_speaker(node, from, &message, out);

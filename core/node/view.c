@@ -125,7 +125,7 @@ orr_node_serves_slot(const OrrNode *node, OrrTime now_ns, uint16_t slot, uint64_
     if (!orr_slotmap_owns(node->context.slotmap, slot, &shard->id) ||
         node->era.writes == ORR_WRITES_NEVER ||
         (node->era.writes == ORR_WRITES_AS_PRIMARY && !serves(node, now_ns)) ||
-        orr_node_awaits_accord(node, slot) || orr_ranges_hold(node, slot) >= ORR_HOLD_WRITES ||
+        orr_node_is_unchecked(node, slot) || orr_ranges_hold(node, slot) >= ORR_HOLD_WRITES ||
         orr_map_holds(node, (OrrSlotRange){slot, slot})) {
         return false;
     }

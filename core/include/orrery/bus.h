@@ -353,7 +353,8 @@ typedef struct OrrPulse {
 typedef enum OrrRefusal {
     ORR_REFUSAL_FOREIGN_CLUSTER = 1,
     ORR_REFUSAL_FORGOTTEN,
-    ORR_REFUSAL_NOT_ME, /* the frame was meant for the previous node at this address */
+    ORR_REFUSAL_NOT_ME,     /* the frame was meant for the previous node at this address */
+    ORR_REFUSAL_NEEDS_RAFT, /* the cluster has a Raft log, and the sender cannot follow it */
 } OrrRefusal;
 
 #define ORR_MEMBER_BUCKETS 1024u

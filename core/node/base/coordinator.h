@@ -89,7 +89,9 @@ typedef struct OrrCoordinator {
     /* Gets the messages ASK, OUTCOME, QUERY, OWNERS and DONE of a move of ranges. */
     void (*receive_range)(OrrNode *node, struct OrrRangeMessage *message);
 
-    /* These three may be NULL. */
+    /* These four may be NULL. */
+    /* Returns true if only nodes with ORR_CAN_RAFT may join. */
+    bool (*needs_raft)(const OrrNode *node);
     /* Says why the kind keeps this node from serving or from taking over; or NULL. */
     const char *(*wait_reason)(const OrrNode *node);
     /* Appends the kind's lines of CLUSTER INFO. */

@@ -4,6 +4,7 @@
 
 #include "base/buffer.h"
 #include "base/fetch.h"
+#include "node/base/slot_set.h"
 #include "wire/bytes.h"
 
 #include <glib.h>
@@ -30,6 +31,7 @@ enum {
     TAG_ELECTED = 19,
     TAG_PLAN = 20, /* three tags, in the order of OrrPlanValue */
     TAG_PLAN_LAST = 22,
+    TAG_SELF_FORGOTTEN = 23,
     TAGS,           /* in STATE */
     TAG_OTHERS = 1, /* in CONFIG */
     TAG_OF = 2,     /* the cluster that they belong to */
@@ -47,6 +49,11 @@ struct OrrPersist {
      * rely on the earlier. */
     uint64_t writing_op;
     bool config_writing;
+    /* The slots that the shard has owned since the stored CONFIG was made, and since the one
+     * that is being written was made. STATE names their present owners. Otherwise, after a
+     * power cut, the old claim that a peer remembers would bring a lost slot back. */
+    OrrSlotSet owned;
+    OrrSlotSet owned_next;
 };
 
 OrrPersist *
@@ -164,10 +171,21 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     if (!elected.failed) {
         saved->elected = orr_take_u64(&elected);
     }
+    saved->self_forgotten = value_of(persist->state, TAG_SELF_FORGOTTEN).rest.size > 0;
     saved->drained = value_of(persist->state, TAG_DRAINED).rest;
     saved->consensus = value_of(persist->state, ORR_STATE_TAG_STRICT).rest;
     saved->others = read_others(persist, saved);
     saved->data = read_owner(persist);
+}
+
+static void
+recover_owned(OrrPersist *persist, OrrBytes slots)
+{
+    OrrFact fact;
+
+    while (orr_fact_next(&slots, &fact) == ORR_OK && fact.kind == ORR_FACT_SLOTS) {
+        orr_slot_set_add_range(&persist->owned, fact.slots.range);
+    }
 }
 
 OrrStatus
@@ -184,6 +202,7 @@ orr_persist_recover(OrrPersist *persist, const OrrFile *files, size_t count,
         where[0] = '\0'; /* only a help: what was read before the damage must do */
     }
     read_state(persist, saved);
+    recover_owned(persist, saved->slots);
     saved->files = files;
     saved->file_count = count;
     if (ORR_PLANTED(persist->settings, EPOCH_FORGOTTEN)) {
@@ -232,6 +251,7 @@ orr_persist_clear(OrrPersist *persist, uint32_t from)
         set(persist->state, tag, NULL, 0);
     }
     set_owner(persist, &owner);
+    persist->owned = persist->owned_next = (OrrSlotSet){0};
 }
 
 void
@@ -303,15 +323,20 @@ add_fact(GByteArray *bytes, const OrrFact *fact)
     g_byte_array_append(bytes, text, (guint)size);
 }
 
+/* Adds the whole map to the scratch, or only the slots that are or lately were the shard's. */
 static void
-add_slots(GByteArray *bytes, const OrrSlotMap *map, const OrrId *shard)
+add_slots(OrrPersist *persist, const OrrSlotMap *map, const OrrId *shard, bool whole)
 {
     uint32_t cursor = 0;
     OrrFact fact = {.kind = ORR_FACT_SLOTS};
 
     while (orr_slotmap_next(map, &cursor, ORR_SLOT_COUNT - 1, &fact.slots) == ORR_OK) {
-        if (shard == NULL || orr_id_equal(&fact.slots.shard, shard)) {
-            add_fact(bytes, &fact);
+        if (orr_id_equal(&fact.slots.shard, shard)) {
+            orr_slot_set_add_range(&persist->owned, fact.slots.range);
+            orr_slot_set_add_range(&persist->owned_next, fact.slots.range);
+        }
+        if (whole || orr_slot_set_overlaps(&persist->owned, fact.slots.range)) {
+            add_fact(persist->scratch, &fact);
         }
     }
 }
@@ -319,7 +344,7 @@ add_slots(GByteArray *bytes, const OrrSlotMap *map, const OrrId *shard)
 void
 orr_persist_slots(OrrPersist *persist, const OrrSlotMap *map, const OrrId *shard)
 {
-    add_slots(persist->scratch, map, shard);
+    add_slots(persist, map, shard, false);
     set_scratch(persist, persist->state, TAG_SLOTS);
 }
 
@@ -452,6 +477,14 @@ orr_persist_elected(OrrPersist *persist, uint64_t incarnation)
 }
 
 void
+orr_persist_self_forgotten(OrrPersist *persist, bool forgotten)
+{
+    uint8_t yes = 1;
+
+    set(persist->state, TAG_SELF_FORGOTTEN, &yes, forgotten ? 1 : 0);
+}
+
+void
 orr_persist_lease_length(OrrPersist *persist, uint64_t packed)
 {
     uint8_t text[8];
@@ -537,6 +570,7 @@ config_stored(void *owner, OrrStatus status, uint64_t argument, OrrNow now, OrrE
     orr_state_stored(persist->config, argument, status, out);
     if (status == ORR_OK) {
         orr_state_release(persist->config, TAG_OTHERS);
+        persist->owned = persist->owned_next;
     }
 }
 
@@ -568,7 +602,8 @@ orr_persist_config(OrrPersist *persist, const OrrContext *context, OrrTime now_n
             add_fact(persist->scratch, &fact);
         }
     }
-    add_slots(persist->scratch, context->slotmap, NULL);
+    persist->owned_next = (OrrSlotSet){0};
+    add_slots(persist, context->slotmap, &members->self->shard->id, true);
     if (persist->scratch->len > ORR_STATE_PAYLOAD_MAX) {
         persist->scratch = orr_buffer_empty(persist->scratch);
         return true; /* too many for a help; the seeds will have to do */

@@ -39,7 +39,7 @@ typedef struct OrrSavedState {
     OrrSavedVote vote;
     bool shard_found;
     OrrShardRecord shard_record; /* of its own shard, as it last knew */
-    OrrBytes slots;              /* facts: the slots of its own shard; lent */
+    OrrBytes slots;              /* facts: the shard's slots, and those it lost lately; lent */
     bool moves_found;
     OrrBytes moves;        /* its slots that are on the move: move.h; lent */
     OrrBytes others;       /* facts out of CONFIG; lent */
@@ -53,6 +53,7 @@ typedef struct OrrSavedState {
     uint64_t lease_length; /* how long leases were: orr_lease_length_pack(); 0: not said */
     OrrBytes drained;      /* facts: slots of a cache that others have for a while; lent */
     uint64_t elected;      /* the incarnation that its last election began; 0: not said */
+    bool self_forgotten;   /* the node knew that the cluster had forgotten it */
     uint64_t held;         /* data of its shard that no copy has: emptied.c */
     int64_t host_ahead_ms; /* steps of the host's wall clock: clock.h */
     OrrLogOwner data;      /* which data files are its own; no id: none were written */
@@ -77,6 +78,7 @@ void orr_persist_data(OrrPersist *persist, uint32_t from);
 void orr_persist_drained(OrrPersist *persist, const OrrSlotRange *ranges, size_t count);
 /* The incarnation that begins with its election: it refutes tombstones of earlier ones. */
 void orr_persist_elected(OrrPersist *persist, uint64_t incarnation);
+void orr_persist_self_forgotten(OrrPersist *persist, bool forgotten);
 void orr_persist_held(OrrPersist *persist, uint64_t held);
 void orr_persist_identity(OrrPersist *persist, const OrrId *id, const OrrId *cluster,
                           const OrrId *shard);

@@ -28,6 +28,20 @@ was_elected_since(const OrrNode *node, const OrrMemberRecord *tombstone)
            !ORR_PLANTED(&node->config.settings, WINNERS_FORGOTTEN);
 }
 
+/* A member of lww serves without a lease. So it must know after a restart behind a cut, too,
+ * that it is no member any more. */
+void
+orr_node_set_forgotten(OrrNode *node, bool forgotten, OrrEffects *out)
+{
+    node->role.forgotten_before = false;
+    if (node->role.forgotten != forgotten) {
+        node->role.forgotten = forgotten;
+        node->context.members->change++;
+        orr_persist_self_forgotten(node->persist, forgotten);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    }
+}
+
 /* Somebody believes that this node failed, was forgotten,
  * or lives a later life than it does. */
 static void
@@ -41,14 +55,16 @@ answer_for_self(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
             refute(node, record->incarnation + ORR_ADMIT_STEP, out);
             return;
         }
-        if (!node->role.forgotten) {
-            node->role.forgotten = true;
+        if (!node->role.forgotten || node->role.forgotten_before) {
+            orr_node_set_forgotten(node, true, out);
             orr_node_trace(node, ORR_TRACE_MEMBER_FORGOTTEN, &node->sender.self, "this node",
                            out);
         }
         return;
     }
-    node->role.forgotten = false;
+    orr_node_set_forgotten(node, false, out);
+    node->role.lost_epochs |=
+        node->boot.count == 1 && record->incarnation > orr_node_self(node)->incarnation;
     if (!failed || orr_detector_accused(node->detector, node->now.mono_ns, out)) {
         refute(node, record->incarnation, out);
     }

@@ -15,6 +15,8 @@ typedef struct OrrSpeaker {
 OrrSpeaker orr_node_take_facts(OrrNode *node, OrrBytes facts, OrrEffects *out);
 /* An owner that was said to have failed, and that a majority has answered since, says so. */
 void orr_node_refute(OrrNode *node, OrrEffects *out);
+/* Notes, also on disk, whether the cluster has forgotten this node. */
+void orr_node_set_forgotten(OrrNode *node, bool forgotten, OrrEffects *out);
 /* News that a peer told: tells it on. */
 void orr_node_retell(OrrNode *node, const OrrFact *fact);
 

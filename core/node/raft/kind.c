@@ -313,6 +313,25 @@ orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLo
     }
 }
 
+/* This node ran `epoch-vote` alone before it met a cluster with a log. If the log has the slot
+ * map that gossip has given this node, no owner is left that could need its vote. */
+static void
+catch_up_with_switch(OrrNode *node, const OrrPulse *pulse, OrrEffects *out)
+{
+    if (runs_epoch_vote(node) &&
+        pulse->slots_digest == orr_slotmap_digest(node->context.slotmap)) {
+        node->consensus->saved.needs_log = true;
+        orr_consensus_enter(node, ORR_PHASE_GOSSIP);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    }
+}
+
+static bool
+needs_raft(const OrrNode *node)
+{
+    return node->consensus->phase != ORR_PHASE_GOSSIP;
+}
+
 static void
 receive_of_log(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *out)
 {
@@ -358,7 +377,9 @@ receive(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *o
     OrrConsensus *self = node->consensus;
     bool is_own = message->type == ORR_MESSAGE_RAFT || message->type == ORR_MESSAGE_RAFT_DATA;
 
-    if (!is_own) {
+    if (orr_message_body(message->type) == ORR_BODY_PULSE) {
+        catch_up_with_switch(node, &message->pulse, out);
+    } else if (!is_own) {
         if (self->phase == ORR_PHASE_GOSSIP &&
             (runs_epoch_vote(node) || orr_message_body(message->type) == ORR_BODY_MOVE)) {
             gossip->receive(node, peer, message, out);
@@ -562,6 +583,7 @@ const OrrCoordinator orr_raft_coordinator = {
     .open_slots_deadline = open_slots_deadline,
     .conclude_range = conclude_range,
     .receive_range = receive_range,
+    .needs_raft = needs_raft,
     .wait_reason = orr_consensus_wait_reason,
     .describe = orr_consensus_describe,
     .view = orr_consensus_view,

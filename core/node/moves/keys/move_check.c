@@ -165,6 +165,7 @@ set_checked(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 {
     open->checked = true;
     node->moves->stir = true;
+    node->change++;
     if (open->state != ORR_OPEN_MIGRATING) {
         tell_source(node, open, out);
     }
@@ -302,9 +303,16 @@ compare_all(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffect
 {
     OrrOpenSlot *open = orr_open_find(node->moves, move->slot);
     OrrMove answer = {.number = move->number, .slot = move->slot, .flags = ORR_CHECK_ALL};
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, move->slot);
 
-    if (open == NULL || open->state == ORR_OPEN_MIGRATING ||
-        !orr_id_equal(&open->peer, &peer->shard->id)) {
+    if (open == NULL && orr_id_equal(&view.shard, &orr_node_self(node)->shard->id)) {
+        /* A power cut has made the source forget that it gave the slot away. */
+        OrrFact claim = {.kind = ORR_FACT_SLOTS,
+                         .slots = {view.shard, view.version, {move->slot, move->slot}}};
+
+        orr_gossip_send(node->context.gossip, &peer->address, &claim, 1, out);
+    } else if (open == NULL || open->state == ORR_OPEN_MIGRATING ||
+               !orr_id_equal(&open->peer, &peer->shard->id)) {
         if (!orr_in_hurry(node, &peer->shard->id, move->slot)) {
             orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_CHECKED, &answer, out);
         }

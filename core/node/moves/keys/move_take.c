@@ -252,14 +252,25 @@ is_sending(const OrrNode *node, uint16_t slot)
     return false;
 }
 
-/* A power cut may make this node forget that it gave the slot away. It will hear of it: after a
- * boot it serves nothing before it has compared itself with the others. */
+/* A power cut may make this node forget that it gave the slot away. If the slot was MIGRATING,
+ * the node then asks the target before it serves (move_check.c). Otherwise the answer waits for
+ * the disk. */
+static OrrEffects *
+after_gift(OrrNode *node, bool was_open, OrrEffects *out)
+{
+    return was_open || orr_node_may_lose_data(node)
+               ? orr_open_written(node, out)
+               : orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+}
+
 static void
 give(OrrNode *node, const OrrMember *peer, OrrMove *answer, OrrEffects *out)
 {
     OrrSlotsRecord claim;
     OrrMapChange change = orr_open_change(node, ORR_MAP_MOVE_COMMIT, answer->slot,
                                           &peer->shard->id, false, &claim);
+    const OrrOpenSlot *open = orr_open_find(node->moves, answer->slot);
+    bool was_open = open != NULL && orr_id_equal(&open->peer, &peer->shard->id);
 
     claim.version = answer->version;
     change.flags = ORR_MAP_AGREED;
@@ -268,7 +279,7 @@ give(OrrNode *node, const OrrMember *peer, OrrMove *answer, OrrEffects *out)
     }
     answer->version = orr_slotmap_get(node->context.slotmap, answer->slot).version;
     orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_GIVEN, answer,
-                  orr_open_written(node, out));
+                  after_gift(node, was_open, out));
 }
 
 /* An owner before this one has given the slot away, and this one was elected where nobody knew:
@@ -304,6 +315,7 @@ orr_take_on_take(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects
     answer.version = MAX(move->version, view.version + 1);
     if (orr_id_equal(&view.shard, &peer->shard->id)) {
         answer.version = view.version;
+        out = after_gift(node, false, out);
     } else if (!orr_id_equal(&view.shard, &orr_node_self(node)->shard->id)) {
         answer.verdict = TAKE_NOT_MINE;
     } else if (has_keys(node, move->slot) || is_sending(node, move->slot)) {
