@@ -1,6 +1,7 @@
 #include "placement/circle.h"
 #include "placement/hash.h"
 #include "placement/sieve.h"
+#include "placement/vectors.h"
 
 /* One point a node of unit weight, at the hash of its name; further ones at "name-k". */
 static void
@@ -127,6 +128,47 @@ probe_find(const OrrPlacement *placement, OrrBytes key)
                     orr_hash_by(options->hash, options->seed + 2, key));
 }
 
+#if defined(__x86_64__) && defined(__GNUC__)
+#include <immintrin.h>
+
+#define LANES 8u
+#define FEW_POINTS 16u /* With more points, the sieve is faster than vectors. */
+
+/* Finds the owners of LANES keys by comparing each probe with each point. */
+__attribute__((target("avx512f"))) static void
+owners_by_vectors(const OrrPlacement *placement, const uint64_t *h1, const uint64_t *h2,
+                  uint32_t *numbers)
+{
+    const Circle *circle = &((const Probing *)placement->state)->circle;
+    const __m128i shift = _mm_cvtsi32_si128((int)circle->shift);
+    const __m512i first = _mm512_sll_epi64(_mm512_loadu_si512(h1), shift);
+    const __m512i step = _mm512_sll_epi64(_mm512_loadu_si512(h2), shift);
+    __m512i best = _mm512_set1_epi64(-1);
+    __m512i owners = _mm512_setzero_si512();
+    unsigned ties = 0;
+
+    for (size_t point = 0; point < circle->points.count; point++) {
+        /* The gap is the distance from a probe to the point, less one. */
+        __m512i gap = _mm512_sub_epi64(
+            _mm512_set1_epi64((int64_t)(circle->points.positions[point] - 1)), first);
+        __m512i least = gap;
+
+        for (uint32_t probe = 1; probe < placement->options.probes; probe++) {
+            gap = _mm512_sub_epi64(gap, step);
+            least = _mm512_min_epu64(least, gap);
+        }
+        ties |= _mm512_cmpeq_epu64_mask(least, best);
+        owners = _mm512_mask_set1_epi64(owners, _mm512_cmplt_epu64_mask(least, best),
+                                        orr_points_owner_at(&circle->points, point));
+        best = _mm512_min_epu64(least, best);
+    }
+    _mm256_storeu_si256((void *)numbers, _mm512_cvtepi64_epi32(owners));
+    for (size_t k = 0; k < LANES && ties != 0; k++) {
+        numbers[k] = owner_of(placement, h1[k], h2[k]);
+    }
+}
+#endif
+
 static void
 probe_find_keys(const OrrPlacement *placement, const OrrBytes *keys, size_t count,
                 uint32_t *numbers)
@@ -134,10 +176,19 @@ probe_find_keys(const OrrPlacement *placement, const OrrBytes *keys, size_t coun
     const OrrPlacementOptions *options = &placement->options;
     uint64_t h1[KIND_BATCH];
     uint64_t h2[KIND_BATCH];
+    size_t done = 0;
 
     orr_hash_many_by(options->hash, options->seed + 1, keys, count, h1);
     orr_hash_many_by(options->hash, options->seed + 2, keys, count, h2);
-    for (size_t i = 0; i < count; i++) {
+#if defined(__x86_64__) && defined(__GNUC__)
+    if (((const Probing *)placement->state)->circle.points.count <= FEW_POINTS &&
+        vectors_here() == VECTORS_AVX512) {
+        for (; done + LANES <= count; done += LANES) {
+            owners_by_vectors(placement, h1 + done, h2 + done, numbers + done);
+        }
+    }
+#endif
+    for (size_t i = done; i < count; i++) {
         numbers[i] = owner_of(placement, h1[i], h2[i]);
     }
 }

@@ -1,6 +1,7 @@
 #include <orrery/slots.h>
 
 #include "placement/circle.h"
+#include "wire/decimal.h"
 
 #define NOBODY ORR_PLACEMENT_NO_NODE
 
@@ -257,9 +258,9 @@ slots_ring_change(OrrPlacement *placement, const Change *change)
 
     orr_circle_change(&slots->circle, &ORR_DIALECT_RING, placement, change);
     for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
-        char text[8];
-        int size = g_snprintf(text, sizeof text, "%u", slot);
-        uint64_t hash = orr_kind_hash(placement, orr_bytes(text, (size_t)size));
+        uint8_t text[ORR_DECIMAL_SIZE_MAX];
+        size_t size = orr_decimal_write(slot, text);
+        uint64_t hash = orr_kind_hash(placement, orr_bytes(text, size));
 
         slots->owner[slot] =
             placement->eligible != 0 ? orr_points_owner(&slots->circle.points, hash) : NOBODY;

@@ -15,9 +15,14 @@ orr_bounded_has_room(const OrrPlacement *placement, uint32_t number, uint64_t lo
     if (node->weight == 0 || holds == 0) {
         return node->weight != 0;
     }
+
+    Wide left = (holds - 1) * placement->total_weight; /* below 2^117 */
+
+    if ((left | due) >> 64 == 0) {
+        return (Wide)(uint64_t)left * 1000000u < (Wide)(uint64_t)due * parts;
+    }
     /* (holds - 1) * weights * 10^6 < due * parts may pass 2^128: both sides are divided by
      * 10^6 * parts, and the remainders decide between equal quotients. */
-    Wide left = (holds - 1) * placement->total_weight; /* below 2^117 */
     Wide left_whole = left / parts;
     Wide right_whole = due / 1000000u;
     if (left_whole != right_whole) {

@@ -64,15 +64,22 @@ compress(Md5 *state, const uint32_t m[16])
 
 /* The last block: up to 55 bytes, a 1 bit, zeros, and the length of all in bits. */
 static void
-pad_short(uint32_t m[16], const uint8_t *at, size_t size, uint64_t total_size)
+pad_block(uint8_t block[BLOCK_SIZE], const uint8_t *at, size_t size, uint64_t total_size)
 {
-    uint8_t block[BLOCK_SIZE] = {0};
-
+    memset(block, 0, BLOCK_SIZE);
     if (size != 0) {
         memcpy(block, at, size);
     }
     block[size] = 0x80;
     store_little_endian_64(block + BLOCK_SIZE - 8, total_size * 8);
+}
+
+static void
+pad_short(uint32_t m[16], const uint8_t *at, size_t size, uint64_t total_size)
+{
+    uint8_t block[BLOCK_SIZE];
+
+    pad_block(block, at, size, total_size);
     for (size_t i = 0; i < 16; i++) {
         m[i] = little_endian_32(block + 4 * i);
     }
@@ -177,15 +184,17 @@ compress_eight(Vectors vectors, Lanes state[4], const Lanes m[16])
 static void
 digest_eight(Vectors vectors, const OrrBytes *bytes, Md5 *digests)
 {
+    uint8_t blocks[LANES][BLOCK_SIZE];
     Lanes m[16];
     Lanes state[4];
 
+    /* All blocks are filled first: a load waits long if it spans several recent stores. */
     for (int lane = 0; lane < LANES; lane++) {
-        uint32_t words[16];
-
-        pad_short(words, bytes[lane].data, bytes[lane].size, bytes[lane].size);
-        for (int i = 0; i < 16; i++) {
-            m[i][lane] = words[i];
+        pad_block(blocks[lane], bytes[lane].data, bytes[lane].size, bytes[lane].size);
+    }
+    for (int i = 0; i < 16; i++) {
+        for (int lane = 0; lane < LANES; lane++) {
+            m[i][lane] = little_endian_32(blocks[lane] + 4 * i);
         }
     }
     compress_eight(vectors, state, m);

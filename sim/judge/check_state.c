@@ -57,12 +57,15 @@ running(SimWorld *world, const SimSentence *check, SimPart part)
     OrrRng rng = orr_rng_new(world->options.seed);
     SimSet *set = sim_set_new();
     SimSet *named = target != NULL ? sim_target_nodes(world, target, &rng, NULL) : NULL;
+    guint count = 0;
 
+    g_array_set_size(set, world->host_count);
     for (uint32_t i = 0; i < world->host_count; i++) {
         if (sim_host_runs(&world->hosts[i]) && (named == NULL || sim_set_has(named, i))) {
-            sim_set_add(set, i);
+            g_array_index(set, uint32_t, count++) = i;
         }
     }
+    g_array_set_size(set, count);
     sim_set_free(named);
     return set;
 }

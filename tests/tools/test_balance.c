@@ -272,8 +272,13 @@ test_sampler_draws_by_share(void)
     SimSpread spread;
 
     sim_popularity_prepare_sampler(popularity);
-    for (size_t i = 0; i < 200000; i++) {
-        drawn[sim_popularity_draw(popularity, &rng)] += 1;
+    for (size_t i = 0; i < 200000; i += SIM_DRAW_BATCH) {
+        size_t batch[SIM_DRAW_BATCH];
+
+        sim_popularity_draw(popularity, &rng, batch);
+        for (size_t k = 0; k < SIM_DRAW_BATCH; k++) {
+            drawn[batch[k]] += 1;
+        }
     }
     spread = sim_stats_spread(drawn, popularity->shares, 50);
 

@@ -107,11 +107,17 @@ sim_popularity_prepare_sampler(SimPopularity *self)
     }
 }
 
-size_t
-sim_popularity_draw(const SimPopularity *self, OrrRng *rng)
+void
+sim_popularity_draw(const SimPopularity *self, OrrRng *rng, size_t keys[SIM_DRAW_BATCH])
 {
-    size_t column = (size_t)orr_rng_below(rng, self->count);
-    uint64_t height = orr_rng_next(rng) >> 32;
+    uint64_t heights[SIM_DRAW_BATCH];
 
-    return height < self->own_of_2_32[column] ? column : self->other[column];
+    for (size_t i = 0; i < SIM_DRAW_BATCH; i++) {
+        keys[i] = (size_t)orr_rng_below(rng, self->count);
+        heights[i] = orr_rng_next(rng) >> 32;
+        __builtin_prefetch(&self->own_of_2_32[keys[i]]);
+    }
+    for (size_t i = 0; i < SIM_DRAW_BATCH; i++) {
+        keys[i] = heights[i] < self->own_of_2_32[keys[i]] ? keys[i] : self->other[keys[i]];
+    }
 }

@@ -32,7 +32,10 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(SimPopularity, sim_popularity_free)
 
 /* Before the first draw. O(n). */
 void sim_popularity_prepare_sampler(SimPopularity *popularity);
-/* The index of a key, each with its share as probability (rounded to 2^-32 of a column). */
-size_t sim_popularity_draw(const SimPopularity *popularity, OrrRng *rng);
+#define SIM_DRAW_BATCH 200u /* keys that are fetched from memory together */
+
+/* Indices of keys, each with its share as probability (rounded to 2^-32 of a column). */
+void sim_popularity_draw(const SimPopularity *popularity, OrrRng *rng,
+                         size_t keys[SIM_DRAW_BATCH]);
 
 #endif

@@ -1,8 +1,6 @@
 #include "trial.h"
 
-#define DRAW_BATCH 200u /* requests whose keys are fetched from memory together */
-
-G_STATIC_ASSERT(SIM_TRIAL_REQUESTS % DRAW_BATCH == 0);
+G_STATIC_ASSERT(SIM_TRIAL_REQUESTS % SIM_DRAW_BATCH == 0);
 
 static OrrRng
 trial_rng(const SimStudy *study, size_t number, const char *purpose)
@@ -68,7 +66,11 @@ sim_trial_owners(const SimStudy *study, SimCluster *cluster, const uint64_t *has
 {
     OrrPlacement *placement = cluster->placement;
     size_t count = study->keys->count;
+    bool renumbers = false;
 
+    for (uint32_t number = 0; number < cluster->limit; number++) {
+        renumbers |= sim_cluster_member(cluster, number) != number;
+    }
     if (cluster->info->loaded) {
         orr_placement_clear_loads(placement);
         for (size_t i = 0; i < count; i++) {
@@ -81,7 +83,7 @@ sim_trial_owners(const SimStudy *study, SimCluster *cluster, const uint64_t *has
     } else {
         orr_placement_find_batch(placement, study->key_bytes, count, owners);
     }
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < count && renumbers; i++) {
         owners[i] = sim_cluster_member(cluster, owners[i]);
     }
 }
@@ -213,16 +215,14 @@ measure_requests(const SimStudy *study, SimCluster *cluster, const uint64_t *has
                  const SimPopularity *popularity, OrrRng *rng, Tally *tally)
 {
     orr_placement_clear_loads(cluster->placement);
-    for (size_t done = 0; done < SIM_TRIAL_REQUESTS; done += DRAW_BATCH) {
-        size_t keys[DRAW_BATCH];
+    for (size_t done = 0; done < SIM_TRIAL_REQUESTS; done += SIM_DRAW_BATCH) {
+        size_t keys[SIM_DRAW_BATCH];
 
-        for (size_t i = 0; i < DRAW_BATCH; i++) {
-            keys[i] = sim_popularity_draw(popularity, rng);
-            if (hashes != NULL) {
-                __builtin_prefetch(&hashes[keys[i]]);
-            }
+        sim_popularity_draw(popularity, rng, keys);
+        for (size_t i = 0; i < SIM_DRAW_BATCH && hashes != NULL; i++) {
+            __builtin_prefetch(&hashes[keys[i]]);
         }
-        for (size_t i = 0; i < DRAW_BATCH; i++) {
+        for (size_t i = 0; i < SIM_DRAW_BATCH; i++) {
             uint32_t number =
                 hashes != NULL
                     ? orr_placement_assign_hash(cluster->placement, hashes[keys[i]], 1)
@@ -246,6 +246,7 @@ measure(const SimStudy *study, const SimCase *situation, const SimPopularity *ra
         cluster->info->loaded || (number < study->change_seeds && study->change_count > 0);
     g_autofree uint64_t *hashes = again ? sim_trial_hashes(study, cluster) : NULL;
     g_autofree uint32_t *owners = g_new(uint32_t, study->keys->count);
+    g_autofree double *loads = g_new0(double, cluster->roster->count);
     Tally tally = tally_new(cluster->roster);
 
     trial->squares = popularity->squares;
@@ -261,12 +262,11 @@ measure(const SimStudy *study, const SimCase *situation, const SimPopularity *ra
     sim_trial_owners(study, cluster, hashes, owners);
     for (size_t i = 0; i < study->keys->count; i++) {
         tally.sums[owners[i]] += 1;
+        loads[owners[i]] += popularity->shares[i];
     }
     trial->keys = tally_finish(&tally, &trial->by_keys);
     if (!cluster->info->loaded) {
-        for (size_t i = 0; i < study->keys->count; i++) {
-            tally.sums[owners[i]] += popularity->shares[i];
-        }
+        memcpy(tally.sums, loads, tally.members * sizeof *loads);
         trial->load = tally_finish(&tally, &trial->by_load);
     }
     trial->nodes = tally.kept;
