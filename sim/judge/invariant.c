@@ -303,16 +303,18 @@ ask_alike(const SimInvariants *self, uint32_t node, OrrSlotRange range, bool *se
 {
     const SimInvariantSources *ask = &self->sources;
     uint16_t last = ask->alike != NULL ? ask->alike(ask->context, node, range) : range.first;
-    uint64_t last_version = 0;
 
     *version = 0;
     *serves = ask->serves(ask->context, node, range.first, version);
-    if (last > range.first) {
-        bool serves_last = ask->serves(ask->context, node, last, &last_version);
+#ifdef ORR_PARANOID
+    for (uint16_t slot = last; slot > range.first; slot--) {
+        uint64_t its_version = 0;
+        bool serves_it = ask->serves(ask->context, node, slot, &its_version);
 
-        g_assert(serves_last == *serves);
-        g_assert(last_version == *version);
+        g_assert(serves_it == *serves);
+        g_assert(its_version == *version);
     }
+#endif
     return last;
 }
 
