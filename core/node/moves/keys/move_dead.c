@@ -111,6 +111,16 @@ orr_dead_has(const OrrNode *node, const OrrId *shard, const OrrCellName *name)
 }
 
 bool
+orr_node_has_void_copy(const OrrNode *node, uint16_t slot, OrrBytes key)
+{
+    const OrrOpenSlot *open =
+        node->moves->dead->len > 0 ? orr_open_find(node->moves, slot) : NULL;
+
+    return open != NULL && open->state == ORR_OPEN_MIGRATING &&
+           orr_dead_has(node, &open->peer, &(OrrCellName){slot, key});
+}
+
+bool
 orr_dead_holds(const OrrNode *node, const OrrTransfer *transfer)
 {
     for (guint i = 0; node->moves->dead->len > 0 && i < transfer->cells->len; i++) {
@@ -148,6 +158,7 @@ orr_dead_forget(OrrNode *node, uint64_t number)
     for (guint i = list->len; i-- > 0;) {
         if (((const Dead *)g_ptr_array_index(list, i))->number == number) {
             g_ptr_array_remove_index(list, i);
+            node->moves->stir = true;
         }
     }
 }
