@@ -26,4 +26,5 @@ cli_lib = static_library('cli',
   'text.c',
   dependencies: [config_dep])
 cli_dep = declare_dependency(link_with: cli_lib, include_directories: include_directories('..'),
+  compile_args: beside_daemon_args,
   dependencies: [config_dep])

@@ -1,10 +1,8 @@
+#include "base/xxh3.h"
 #include "data/keyspace_private.h"
 #include "data/keyspace_sample.h"
 
 #include <glib.h>
-
-#define XXH_INLINE_ALL
-#include <xxhash.h>
 
 #define CURSOR_SHIFT (64 - ORR_TABLE_BITS_MAX)
 #define CURSOR_REST ((UINT64_C(1) << CURSOR_SHIFT) - 1)
@@ -336,14 +334,10 @@ static uint64_t
 digest_of(uint64_t key, OrrBytes field, OrrBytes value, OrrVersion version, int64_t expire_ms,
           OrrKeyType type)
 {
-    uint64_t words[6] = {key,
-                         XXH3_64bits_withSeed(field.data, field.size, 2),
-                         XXH3_64bits_withSeed(value.data, value.size, 3),
-                         version,
-                         (uint64_t)expire_ms,
-                         (uint64_t)type};
+    uint64_t words[6] = {key,     orr_xxh3(field, 2),  orr_xxh3(value, 3),
+                         version, (uint64_t)expire_ms, (uint64_t)type};
 
-    return XXH3_64bits(words, sizeof words);
+    return orr_xxh3(orr_bytes(words, sizeof words), 0);
 }
 
 typedef struct Digest {
@@ -360,7 +354,7 @@ digest_field(const OrrValue *value, void *context)
                              value->expire_ms, ORR_KEY_HASH);
 
     if (value->field_expire_ms != ORR_EXPIRE_NEVER) {
-        sum = XXH3_64bits_withSeed(&sum, sizeof sum, (uint64_t)value->field_expire_ms);
+        sum = orr_xxh3(orr_bytes(&sum, sizeof sum), (uint64_t)value->field_expire_ms);
     }
     digest->sum += sum;
     return true;
@@ -371,7 +365,7 @@ digest_value(const OrrValue *value, void *context)
 {
     Digest *digest = context;
 
-    digest->key = XXH3_64bits_withSeed(value->key.data, value->key.size, 1);
+    digest->key = orr_xxh3(value->key, 1);
     if (value->type == ORR_KEY_STRING) {
         digest->sum += digest_of(digest->key, ORR_BYTES_EMPTY, value->value, value->version,
                                  value->expire_ms, ORR_KEY_STRING);

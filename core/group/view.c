@@ -1,11 +1,9 @@
 /* view.c - the living members as the application sees them: list, news and ring. */
 #include "group/machine.h"
 
+#include "base/xxh3.h"
 #include "membership/detector.h"
 #include "membership/members.h"
-
-#define XXH_INLINE_ALL
-#include <xxhash.h>
 
 #define RING_POINTS 160u
 /* An update reads the whole table, so a large group pauses between two of them. */
@@ -249,7 +247,8 @@ build_ring(const OrrGroup *self, GroupRing *ring)
             int size =
                 g_snprintf(text, sizeof text, "%s-%u", orr_group_member(self, i)->name, k);
 
-            points[i * RING_POINTS + k] = (Point){XXH3_64bits(text, (size_t)size), i};
+            points[i * RING_POINTS + k] =
+                (Point){orr_xxh3(orr_bytes(text, (size_t)size), 0), i};
         }
     }
     orr_points_clear(&ring->points);
@@ -269,6 +268,5 @@ orr_group_owner(const OrrGroup *group, OrrBytes key)
     if (!ring->valid) {
         build_ring(group, ring);
     }
-    return orr_group_member(group,
-                            orr_points_owner(&ring->points, XXH3_64bits(key.data, key.size)));
+    return orr_group_member(group, orr_points_owner(&ring->points, orr_xxh3(key, 0)));
 }

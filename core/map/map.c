@@ -1,10 +1,8 @@
 /* map.c - the rows of the map, and its bytes in FOUND and in snapshots. */
 #include "map/map.h"
 
+#include "base/xxh3.h"
 #include "wire/bytes.h"
-
-#define XXH_INLINE_ALL
-#include <xxhash.h>
 
 #define FORMAT 1u
 #define HEAD_SIZE (1u + 8u + 4u + 8u + 4u * 4u)
@@ -211,10 +209,10 @@ orr_cluster_map_digest(const OrrClusterMap *map)
     for (size_t i = 0; i < map->voters.count; i++) {
         const OrrRaftMember *voter = &map->voters.member[i];
 
-        digest = XXH3_64bits_withSeed(voter->id.bytes, ORR_ID_SIZE, digest + voter->disk);
+        digest = orr_xxh3(orr_bytes(voter->id.bytes, ORR_ID_SIZE), digest + voter->disk);
     }
     encode_rows(map, bytes);
-    return XXH3_64bits_withSeed(bytes->data, bytes->len, digest);
+    return orr_xxh3(orr_bytes(bytes->data, bytes->len), digest);
 }
 
 /* Decoding */
@@ -337,7 +335,7 @@ orr_cluster_map_roster(const OrrClusterMap *map, const OrrId *shard)
         const OrrClusterMember *member = &g_array_index(map->members, OrrClusterMember, i);
 
         if (orr_id_equal(&member->shard, shard)) {
-            hash = XXH3_64bits_withSeed(member->id.bytes, ORR_ID_SIZE, hash + member->process);
+            hash = orr_xxh3(orr_bytes(member->id.bytes, ORR_ID_SIZE), hash + member->process);
         }
     }
     return hash % ORR_CLUSTER_NUMBER_MAX | 1;

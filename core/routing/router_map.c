@@ -1,5 +1,7 @@
 #include "routing/router_state.h"
 
+#include "base/xxh3.h"
+
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
@@ -439,7 +441,7 @@ orr_router_topology_answered(OrrRouter *self, Node *node, OrrBytes reply)
 {
     uint16_t fresh[ORR_SLOT_COUNT];
     /* an answer may leave out the host of who gives it */
-    uint64_t read = XXH3_64bits_withSeed(reply.data, reply.size, node->index) | 1;
+    uint64_t read = orr_xxh3(reply, node->index) | 1;
     bool known = read == self->read;
 
     if (self->refresh_node != node) {

@@ -5,12 +5,10 @@
  *
  * A record is stored before its request is sent. The answers then overwrite its outcomes.
  */
+#include "base/xxh3.h"
 #include "data/rdb.h"
 #include "warming_state.h"
 #include "wire/bytes.h"
-
-#define XXH_INLINE_ALL
-#include <xxhash.h>
 
 #define HEAD_SIZE 16u
 #define KEY_HEAD_SIZE 20u
@@ -50,7 +48,7 @@ orr_warm_journal_add(OrrWarm *self, WarmNode *node)
     }
     orr_store_u32(record, (uint32_t)size);
     orr_store_u32(record + 4, node->writes);
-    orr_store_u64(record + 8, XXH3_64bits(keys.buffer, keys.used));
+    orr_store_u64(record + 8, orr_xxh3(orr_bytes(keys.buffer, keys.used), 0));
     memset(record + HEAD_SIZE, WARM_UNKNOWN, node->writes);
     orr_warm_emit(self, (OrrWarmEffect){.type = ORR_WARM_STORE, .offset = self->journal_size},
                   begin);
@@ -78,9 +76,7 @@ orr_warm_record_open(OrrBytes journal, OrrWarmRecord *record, size_t *size)
     }
     record->outcomes = orr_bytes(journal.data + HEAD_SIZE, count);
     record->keys = orr_bytes(journal.data + HEAD_SIZE + count, *size - HEAD_SIZE - count);
-    return XXH3_64bits(record->keys.data, record->keys.size) == orr_load_u64(journal.data + 8)
-               ? ORR_OK
-               : ORR_MALFORMED;
+    return orr_xxh3(record->keys, 0) == orr_load_u64(journal.data + 8) ? ORR_OK : ORR_MALFORMED;
 }
 
 size_t
@@ -133,7 +129,7 @@ typedef struct Sum {
 static uint64_t
 hash(OrrBytes bytes, uint64_t seed)
 {
-    return XXH3_64bits_withSeed(bytes.data, bytes.size, seed);
+    return orr_xxh3(bytes, seed);
 }
 
 uint64_t

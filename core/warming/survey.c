@@ -1,9 +1,7 @@
 /* The map of slots, the state of the primaries, and the surveys around a pass. */
+#include "base/xxh3.h"
 #include "warming_state.h"
 #include "wire/decimal.h"
-
-#define XXH_INLINE_ALL
-#include <xxhash.h>
 
 /* The map */
 
@@ -160,8 +158,9 @@ life_of(OrrBytes info)
         OrrBytes text = field_of(info, NAMES[i]);
         const uint8_t *comma = text.size > 0 ? memchr(text.data, ',', text.size) : NULL;
 
-        life = XXH3_64bits_withSeed(
-            text.data, comma != NULL ? (size_t)(comma - text.data) : text.size, life);
+        life = orr_xxh3(
+            orr_bytes(text.data, comma != NULL ? (size_t)(comma - text.data) : text.size),
+            life);
     }
     return life | 1;
 }

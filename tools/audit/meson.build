@@ -16,6 +16,7 @@ tools_audit_lib = static_library('tools_audit',
   'value.c',
   'walk.c',
   include_directories: [tools_include, core_private_include],
+  kwargs: large_tool,
   dependencies: [tools_rebalance_dep, xxhash_dep])
 tools_audit_dep = declare_dependency(link_with: tools_audit_lib, include_directories: tools_include,
   dependencies: [tools_rebalance_dep, xxhash_dep])

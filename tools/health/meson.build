@@ -22,6 +22,7 @@ tools_health_lib = static_library('tools_health',
   'store.c',
   'store_alerts.c',
   'store_figures.c',
+  kwargs: large_tool,
   include_directories: tools_include,
   dependencies: tools_health_deps)
 tools_health_dep = declare_dependency(link_with: tools_health_lib, include_directories: tools_include,

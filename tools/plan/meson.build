@@ -10,6 +10,7 @@ tools_plan_lib = static_library('tools_plan',
   'survey.c',
   'survey_figures.c',
   'warnings.c',
+  kwargs: large_tool,
   include_directories: tools_include,
   dependencies: [tools_remote_dep])
 tools_plan_dep = declare_dependency(link_with: tools_plan_lib, include_directories: tools_include,

@@ -19,6 +19,7 @@ tools_rebalance_lib = static_library('tools_rebalance',
   'rebalance_moves.c',
   'shards.c',
   'steer.c',
+  kwargs: large_tool,
   include_directories: tools_include,
   dependencies: [tools_plan_dep])
 tools_rebalance_dep = declare_dependency(link_with: tools_rebalance_lib, include_directories: tools_include,

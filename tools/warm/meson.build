@@ -11,6 +11,7 @@ tools_warm_lib = static_library('tools_warm',
   'source.c',
   'verify.c',
   include_directories: [tools_include, core_private_include],
+  kwargs: large_tool,
   dependencies: [tools_audit_dep])
 tools_warm_dep = declare_dependency(link_with: tools_warm_lib, include_directories: tools_include,
   dependencies: [tools_audit_dep])

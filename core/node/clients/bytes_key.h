@@ -5,12 +5,11 @@
 #ifndef ORR_NODE_BYTES_KEY_H
 #define ORR_NODE_BYTES_KEY_H
 
+#include "base/xxh3.h"
+
 #include <orrery/types.h>
 
 #include <glib.h>
-
-#define XXH_INLINE_ALL
-#include <xxhash.h>
 
 /* Lent as long as `key` is kept. */
 static inline OrrBytes
@@ -25,9 +24,7 @@ orr_bytes_of_key(GBytes *key)
 static inline guint
 orr_bytes_key_hash(gconstpointer key)
 {
-    OrrBytes bytes = orr_bytes_of_key((GBytes *)(uintptr_t)key);
-
-    return (guint)XXH3_64bits(bytes.data, bytes.size);
+    return (guint)orr_xxh3(orr_bytes_of_key((GBytes *)(uintptr_t)key), 0);
 }
 
 #endif

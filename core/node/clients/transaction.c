@@ -1,11 +1,9 @@
 #include "node/clients/transaction.h"
 
+#include "base/xxh3.h"
 #include "node/clients/command_util.h"
 #include "node/clients/transaction_size.h"
 #include "node/data/copies.h"
-
-#define XXH_INLINE_ALL
-#include <xxhash.h>
 
 typedef struct OrrWatched {
     uint16_t slot;
@@ -249,7 +247,7 @@ watch(OrrCommandContext *context, OrrTransaction *transaction, OrrBytes key)
 
     watched->slot = orr_key_slot(context, key);
     watched->version = version_now(context, watched->slot, key);
-    watched->hash = XXH3_64bits(key.data, key.size);
+    watched->hash = orr_xxh3(key, 0);
     if (key.size > 0) {
         memcpy(room, key.data, key.size);
     }
@@ -270,8 +268,7 @@ run_watch(OrrCommandContext *context)
         orr_listeners_set(&orr_command_node(context)->listeners, &LISTENER, true);
     }
     for (size_t i = 1; i < context->arg_count; i++) {
-        if (watches(transaction, context->args[i],
-                    XXH3_64bits(context->args[i].data, context->args[i].size))) {
+        if (watches(transaction, context->args[i], orr_xxh3(context->args[i], 0))) {
             continue;
         }
         if (g_hash_table_size(transaction->watched) == ORR_WATCHED_KEYS_MAX) {
@@ -293,7 +290,7 @@ note_write(OrrNode *node, const OrrRecord *record)
     if (record->kind == ORR_RECORD_FLUSH || record->kind == ORR_RECORD_PIECE) {
         return; /* what a FLUSH took is missed by its version */
     }
-    hash = XXH3_64bits(record->key.data, record->key.size);
+    hash = orr_xxh3(record->key, 0);
     for (guint i = 0; i < node->clients.watchers->len; i++) {
         OrrClient *client = g_ptr_array_index(node->clients.watchers, i);
 
@@ -358,8 +355,8 @@ run_discard(OrrCommandContext *context)
     orr_reply_ok(context->reply);
 }
 
-static_assert(ORR_PART_SIZE_MAX == 3u << 20 && ORR_TRANSACTION_SIZE_MAX == 1u << 30,
-              "what clients are told");
+_Static_assert(ORR_PART_SIZE_MAX == 3u << 20 && ORR_TRANSACTION_SIZE_MAX == 1u << 30,
+               "what clients are told");
 
 #define TOO_MUCH                                                                               \
     "a transaction writes at most 3 MiB in small values, so that nobody sees half of it; "

@@ -4,13 +4,11 @@
  * hash before it acknowledges the write, so the mate has not evicted it yet. Commands on the
  * hash wait meanwhile (client_reads.c).
  */
+#include "base/xxh3.h"
 #include "node/lww/inside.h"
 #include "wire/bytes.h"
 
 #include <orrery/slots.h>
-
-#define XXH_INLINE_ALL
-#include <xxhash.h>
 
 #define FULL_EIGHTHS 7u /* of maxmemory: above it, evicted keys are not fetched again */
 #define ROOM_WAIT_NS (4 * ORR_NS_PER_S) /* a silent mate holds eviction back for 3 s */
@@ -127,7 +125,7 @@ find_part(const OrrNode *node, uint64_t hash)
 bool
 orr_lww_cache_is_part(const OrrNode *node, OrrBytes key)
 {
-    return find_part(node, XXH3_64bits(key.data, key.size)) != NULL;
+    return find_part(node, orr_xxh3(key, 0)) != NULL;
 }
 
 /* A hash that is spread by field has no whole in one shard. */
@@ -149,7 +147,7 @@ orr_lww_cache_on_part(void *context, const OrrId *from, OrrBytes key)
     part = g_malloc(sizeof *part + sizeof(uint32_t) + key.size);
     body = (OrrWriter){(uint8_t *)(part + 1), 0};
     orr_put_u32(&body, (uint32_t)key.size);
-    *part = (Part){.hash = XXH3_64bits(key.data, key.size),
+    *part = (Part){.hash = orr_xxh3(key, 0),
                    .link.data = part,
                    .due_at = node->now.mono_ns + PART_WAIT_NS,
                    .key = orr_bytes((uint8_t *)(part + 1) + body.used, key.size)};

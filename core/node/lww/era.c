@@ -24,14 +24,12 @@
  *     body of a status: recall or proposal u64 | echo u64 | flush_done u64 | size u32 | flushed
  * | token
  */
+#include "base/xxh3.h"
 #include "lww/host.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
 #include "node/lww/inside.h"
 #include "wire/bytes.h"
-
-#define XXH_INLINE_ALL
-#include <xxhash.h>
 
 #define STATUS_HEAD_SIZE 28u
 
@@ -268,7 +266,7 @@ status_body(OrrNode *node, const OrrLwwMate *mate)
     writer = (OrrWriter){self->scratch->data, 0};
     orr_put_u64(&writer, self->proposal != 0 ? self->proposal : self->recall);
     orr_put_u64(&writer, mate->recall);
-    orr_put_u64(&writer, XXH3_64bits(mate->flushed->data, mate->flushed->len));
+    orr_put_u64(&writer, orr_xxh3(orr_bytes(mate->flushed->data, mate->flushed->len), 0));
     orr_put_u32(&writer, self->flushed->len);
     orr_put_bytes(&writer, orr_array_bytes(self->flushed));
     orr_put_bytes(&writer, token);
@@ -309,7 +307,8 @@ orr_era_owes_flush(const OrrNode *node, const OrrId *id)
     const GByteArray *flushed = node->lww.inside->flushed;
     const OrrLwwMate *mate = flushed->len > 0 ? orr_node_lww_mate(node, id) : NULL;
 
-    return mate != NULL && mate->flush_done != XXH3_64bits(flushed->data, flushed->len);
+    return mate != NULL &&
+           mate->flush_done != orr_xxh3(orr_bytes(flushed->data, flushed->len), 0);
 }
 
 void
