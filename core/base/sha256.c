@@ -31,7 +31,7 @@ store_big_endian(uint8_t *at, uint32_t value)
 
 /* 6.2.2: the schedule of words, then 64 rounds */
 static void
-take_block(OrrSha256 *self, const uint8_t *block)
+take_block_plainly(OrrSha256 *self, const uint8_t *block)
 {
     uint32_t w[64];
     uint32_t s[8];
@@ -66,6 +66,58 @@ take_block(OrrSha256 *self, const uint8_t *block)
     for (unsigned i = 0; i < 8; i++) {
         self->state[i] += s[i];
     }
+}
+
+/* clang 14 cannot ask the processor for these instructions. */
+#if defined(__x86_64__) && __GNUC__ >= 11
+#include <immintrin.h>
+
+/* Gulley et al., "Intel SHA Extensions", 2013. */
+__attribute__((target("sha,ssse3"))) static void
+take_block_by_extensions(OrrSha256 *self, const uint8_t *block)
+{
+    const __m128i big_endian = _mm_set_epi64x(0x0c0d0e0f08090a0b, 0x0405060700010203);
+    const __m128i dcba = _mm_shuffle_epi32(_mm_loadu_si128((void *)self->state), 0x1b);
+    const __m128i hgfe = _mm_shuffle_epi32(_mm_loadu_si128((void *)(self->state + 4)), 0x1b);
+    __m128i abef = _mm_unpackhi_epi64(hgfe, dcba);
+    __m128i cdgh = _mm_unpacklo_epi64(hgfe, dcba);
+    __m128i w[16];
+
+#pragma GCC unroll 16
+    for (size_t i = 0; i < 16; i++) {
+        if (i < 4) {
+            w[i] =
+                _mm_shuffle_epi8(_mm_loadu_si128((const void *)(block + 16 * i)), big_endian);
+        } else {
+            w[i] = _mm_add_epi32(_mm_sha256msg1_epu32(w[i - 4], w[i - 3]),
+                                 _mm_alignr_epi8(w[i - 1], w[i - 2], 4));
+            w[i] = _mm_sha256msg2_epu32(w[i], w[i - 1]);
+        }
+
+        __m128i words = _mm_add_epi32(w[i], _mm_loadu_si128((const void *)(K + 4 * i)));
+
+        cdgh = _mm_sha256rnds2_epu32(cdgh, abef, words);
+        abef = _mm_sha256rnds2_epu32(abef, cdgh, _mm_shuffle_epi32(words, 0x0e));
+    }
+    _mm_storeu_si128(
+        (void *)self->state,
+        _mm_shuffle_epi32(_mm_add_epi32(dcba, _mm_unpackhi_epi64(cdgh, abef)), 0x1b));
+    _mm_storeu_si128(
+        (void *)(self->state + 4),
+        _mm_shuffle_epi32(_mm_add_epi32(hgfe, _mm_unpacklo_epi64(cdgh, abef)), 0x1b));
+}
+#endif
+
+static void
+take_block(OrrSha256 *self, const uint8_t *block)
+{
+#if defined(__x86_64__) && __GNUC__ >= 11
+    if (__builtin_cpu_supports("sha")) {
+        take_block_by_extensions(self, block);
+        return;
+    }
+#endif
+    take_block_plainly(self, block);
 }
 
 void
