@@ -164,8 +164,14 @@ add_key(SimWorld *world, const SimFleetState *fleet, const char *prefix, uint32_
     char field[24] = "";
     uint32_t fields = MAX(spec->fields, 1);
     uint32_t first = spec->batch > 0 ? sim_batch_first(spec, number) : number;
+    bool by_field = world->scenario->settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD;
 
     for (uint32_t i = 0;; i++) {
+        if (class == KEY_HASH && by_field && i == fields && i < NAME_TRIES) {
+            /* No field has a slot that suits, so further names would fail, too. */
+            *serial += NAME_TRIES - i;
+            i = NAME_TRIES;
+        }
         if (class == KEY_HASH) {
             write_name(key, sizeof key, prefix, ":h", *serial / fields);
             write_name(field, sizeof field, "", "f", *serial % fields);
