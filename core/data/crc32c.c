@@ -162,24 +162,42 @@ orr_crc32c_pclmul(uint32_t crc, const uint8_t *at, size_t size)
 
 #define LINE ((size_t)64) /* bytes in a register of AVX-512 */
 
-/* Moves a line of 64 bytes over the next line and adds that, until one line is left. It has the
- * checksum of all of them.
+/* Moves the line `sum` over some lines, and adds it to the last of them. */
+__attribute__((target("avx512f,vpclmulqdq"))) static inline __m512i
+fold(__m512i sum, size_t lines, __m512i last)
+{
+    __m512i factors = _mm512_broadcast_i32x4((__m128i){MOVES[8 * lines], MOVES[8 * lines - 1]});
+
+    return _mm512_clmulepi64_epi128(sum, factors, 0x00) ^
+           _mm512_clmulepi64_epi128(sum, factors, 0x11) ^ last;
+}
+
+/* Folds at least four lines into one, which has the checksum of all of them. Each fold waits
+ * for the one before it, so four sums take turns.
  *
  * Source: Gopal et al., "Fast CRC Computation for Generic Polynomials Using PCLMULQDQ
  * Instruction", Intel 2009. */
 __attribute__((target("sse4.2,avx512f,vpclmulqdq"))) static uint32_t
 fold_lines(uint32_t crc, const uint8_t *at, size_t size)
 {
-    __m512i factors = _mm512_broadcast_i32x4((__m128i){MOVES[8], MOVES[7]});
     __m512i sum = _mm512_loadu_si512(at) ^ (__m512i) { (uint32_t) ~crc };
+    __m512i second = _mm512_loadu_si512(at + LINE);
+    __m512i third = _mm512_loadu_si512(at + 2 * LINE);
+    __m512i fourth = _mm512_loadu_si512(at + 3 * LINE);
     uint8_t line[LINE];
 
-    for (; size >= 2 * LINE; size -= LINE, at += LINE) {
-        sum = _mm512_clmulepi64_epi128(sum, factors, 0x00) ^
-              _mm512_clmulepi64_epi128(sum, factors, 0x11) ^ _mm512_loadu_si512(at + LINE);
+    for (at += 4 * LINE, size -= 4 * LINE; size >= 4 * LINE; at += 4 * LINE, size -= 4 * LINE) {
+        sum = fold(sum, 4, _mm512_loadu_si512(at));
+        second = fold(second, 4, _mm512_loadu_si512(at + LINE));
+        third = fold(third, 4, _mm512_loadu_si512(at + 2 * LINE));
+        fourth = fold(fourth, 4, _mm512_loadu_si512(at + 3 * LINE));
+    }
+    sum = fold(sum, 3, fold(second, 2, fold(third, 1, fourth)));
+    for (; size >= LINE; at += LINE, size -= LINE) {
+        sum = fold(sum, 1, _mm512_loadu_si512(at));
     }
     _mm512_storeu_si512(line, sum);
-    return orr_crc32c_sse42(orr_crc32c_sse42(UINT32_MAX, line, LINE), at + LINE, size - LINE);
+    return orr_crc32c_sse42(orr_crc32c_sse42(UINT32_MAX, line, LINE), at, size);
 }
 
 /* The processor overlaps the plain loop over fewer bytes with the caller's work. */

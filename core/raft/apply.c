@@ -1,6 +1,8 @@
 /* apply.c - the application's side of the log: items, compaction and reads. */
 #include "raft/machine.h"
 
+#define PREFETCH_AHEAD 16u /* entries */
+
 G_GNUC_NO_INLINE static void
 take_snapshot(OrrRaft *self, OrrRaftItem *item)
 {
@@ -18,8 +20,12 @@ G_GNUC_NO_INLINE static void
 take_entry(OrrRaft *self, OrrRaftItem *item)
 {
     g_assert(self->applied < self->state.commit);
-    RaftEntry entry = orr_raft_log_entry(&self->state.log, ++self->applied);
+    const RaftLog *log = &self->state.log;
+    RaftEntry entry = orr_raft_log_entry(log, ++self->applied);
 
+    /* A large batch has left the processor's cache by the time it is committed. */
+    __builtin_prefetch(log->bytes +
+                       log->ends[MIN(self->applied + PREFETCH_AHEAD, log->last) - log->base]);
     *item = (OrrRaftItem){.index = self->applied, .term = entry.term};
     switch (entry.type) {
     case RAFT_ENTRY_COMMAND:
