@@ -256,15 +256,6 @@ put_sized(GByteArray *body, OrrBytes bytes)
     return true;
 }
 
-static OrrBytes
-take_sized(OrrReader *reader)
-{
-    size_t size = orr_take_u32(reader);
-    const uint8_t *data = orr_take(reader, size);
-
-    return reader->failed ? ORR_BYTES_EMPTY : orr_bytes(data, size);
-}
-
 static void
 ask_mates(OrrNode *node, OrrClient *client, OrrBytes body, bool one_field, uint8_t flags)
 {
@@ -334,10 +325,10 @@ on_question(OrrNode *node, const OrrMember *peer, const OrrMove *question)
     (void)put_sized(body, orr_lww_token(node->lww.machine));
     token_end = body->len;
     while (whole && keys.rest.size > 0) {
-        OrrBytes key = take_sized(&keys);
+        OrrBytes key = orr_take_sized(&keys);
         OrrBytes versions =
             (question->flags & ONE_FIELD) != 0
-                ? orr_lww_export_field(node->lww.machine, key, take_sized(&keys))
+                ? orr_lww_export_field(node->lww.machine, key, orr_take_sized(&keys))
                 : orr_lww_export(node->lww.machine, key);
 
         whole = !keys.failed && put_sized(body, versions);
@@ -366,7 +357,7 @@ absorb(OrrNode *node, const OrrReads *reads, const OrrId *from, OrrBytes all)
 
     node->lww.inside->cache.takes_whole = !reads->one_field;
     while (!reader.failed && reader.rest.size > 0) {
-        OrrBytes versions = take_sized(&reader);
+        OrrBytes versions = orr_take_sized(&reader);
 
         merged &= !reader.failed && orr_lww_absorb(node->lww.machine, orr_node_lww_now(node),
                                                    from, versions) == ORR_OK;
@@ -382,11 +373,11 @@ on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer)
     const OrrClient *client = orr_client_find(node, answer->index);
     OrrReads *reads = client != NULL ? client->reads : NULL;
     OrrReader reader = {answer->body, false};
-    OrrBytes token = take_sized(&reader);
+    OrrBytes token = orr_take_sized(&reader);
     bool merged = (answer->flags & ONLY_TOKEN) == 0;
 
     if (answer->index == ORR_LWW_FOR_PART) {
-        orr_lww_cache_on_rest(node, answer->epoch, take_sized(&reader));
+        orr_lww_cache_on_rest(node, answer->epoch, orr_take_sized(&reader));
         return;
     }
     if (reads == NULL || reads->round == 0 || reads->round != answer->epoch || reader.failed ||
@@ -598,7 +589,10 @@ find_obstacle(OrrNode *node, const OrrCommandContext *context, guint needed, boo
     if (has_part && !(needed > 0 && reads->one_field)) {
         return "TRYAGAIN This node has evicted the hash, and has only a part of it again";
     }
-    return has_writes(node, reads->after)
+    /* The writes of another shard may have moved here, and this member may lack them. */
+    return has_writes(node, reads->after) &&
+                   (reads->others->len == 0 ||
+                    (node->lww.inside->flags_told & ORR_ERA_FILLING) == 0)
                ? NULL
                : "TRYAGAIN This node does not have all writes of the token yet";
 }

@@ -266,7 +266,9 @@ status_body(OrrNode *node, const OrrLwwMate *mate)
     writer = (OrrWriter){self->scratch->data, 0};
     orr_put_u64(&writer, self->proposal != 0 ? self->proposal : self->recall);
     orr_put_u64(&writer, mate->recall);
-    orr_put_u64(&writer, orr_xxh3(orr_bytes(mate->flushed->data, mate->flushed->len), 0));
+    orr_put_u64(&writer, orr_lww_compares_slots(node)
+                             ? orr_lww_stored_slots(node)
+                             : orr_xxh3(orr_array_bytes(mate->flushed), 0));
     orr_put_u32(&writer, self->flushed->len);
     orr_put_bytes(&writer, orr_array_bytes(self->flushed));
     orr_put_bytes(&writer, token);
@@ -379,9 +381,8 @@ orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
     uint64_t recall = orr_take_u64(&body);
     uint64_t echo = orr_take_u64(&body);
     uint64_t flush_done = orr_take_u64(&body);
-    OrrBytes flushed = {.size = orr_take_u32(&body)};
+    OrrBytes flushed = orr_take_sized(&body);
 
-    flushed.data = orr_take(&body, flushed.size);
     if (body.failed || era.number > UINT32_MAX || era.offset > INT64_MAX) {
         return;
     }
@@ -442,6 +443,9 @@ obstacle_of(const OrrNode *node, const OrrLwwMate *mate)
     }
     if ((mate->flags & ORR_ERA_CONVERTS) != 0) {
         return ORR_ERA_STILL_CONVERTS;
+    }
+    if (orr_lww_compares_slots(node) && mate->flush_done != orr_lww_slots_digest(node)) {
+        return "a member has yet to learn which slots the shard owns";
     }
     if (node->lww.machine == NULL) {
         return is_in_step(node, mate) ? NULL : "a replica is behind";

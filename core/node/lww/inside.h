@@ -137,6 +137,9 @@ extern const OrrEraKind orr_era_lww;
 extern const OrrEraChange orr_era_change;
 
 /* lww_node.c */
+struct OrrReader;
+/* Reads a size u32 and as many bytes. They are empty if the reader has failed. */
+OrrBytes orr_take_sized(struct OrrReader *reader);
 /* Creates node->lww.inside if there is none. */
 OrrLwwInside *orr_node_lww_inside(OrrNode *node);
 /* A machine without data. */
@@ -208,6 +211,14 @@ void orr_lww_cache_time(OrrNode *node);
 extern const struct OrrEraMoves orr_lww_moves;
 /* True if the cluster has a Raft log, and this process has yet to enter it. */
 bool orr_lww_awaits_log(const OrrNode *node);
+/* True under async with a Raft log. A replica may then follow its primary and still lack a
+ * change of owners, and under lww it would accept writes to slots that have gone. So its status
+ * has orr_lww_stored_slots() in place of `flush_done`, and the change to lww waits for that. */
+bool orr_lww_compares_slots(const OrrNode *node);
+/* A digest of the slots of this shard; never 0. */
+uint64_t orr_lww_slots_digest(const OrrNode *node);
+/* The same if the node's state is on disk. Otherwise it begins a sync, and returns 0. */
+uint64_t orr_lww_stored_slots(OrrNode *node);
 
 /* conflict_log.c; only while node->lww.machine exists */
 uint64_t orr_conflict_log_next_id(const OrrNode *node);

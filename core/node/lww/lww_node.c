@@ -293,6 +293,15 @@ is_of_shard(const OrrNode *node, const OrrMember *peer, const OrrMove *move)
            node->config.role != ORR_ROLE_WITNESS;
 }
 
+OrrBytes
+orr_take_sized(OrrReader *reader)
+{
+    size_t size = orr_take_u32(reader);
+    const uint8_t *data = orr_take(reader, size);
+
+    return reader->failed ? ORR_BYTES_EMPTY : orr_bytes(data, size);
+}
+
 bool
 orr_node_lww_accepts(const OrrNode *node, const OrrMember *peer, const OrrMove *move)
 {

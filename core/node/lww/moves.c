@@ -48,6 +48,27 @@ orr_lww_awaits_log(const OrrNode *node)
     return node->election->kind == &orr_raft_election && !is_in_log(node);
 }
 
+bool
+orr_lww_compares_slots(const OrrNode *node)
+{
+    return node->lww.machine == NULL && node->consensus != NULL &&
+           node->consensus->phase == ORR_PHASE_LOG;
+}
+
+uint64_t
+orr_lww_slots_digest(const OrrNode *node)
+{
+    return orr_slotmap_shard_digest(node->context.slotmap, orr_range_own_shard(node)) | 1;
+}
+
+uint64_t
+orr_lww_stored_slots(OrrNode *node)
+{
+    OrrEffects *stored = orr_persist_commit(node->persist, node->now, NULL, NULL, 0, node->out);
+
+    return stored == node->out ? orr_lww_slots_digest(node) : 0;
+}
+
 static const char *
 obstacle(const OrrNode *node)
 {
@@ -170,15 +191,6 @@ put_sized(GByteArray *body, const GByteArray *bytes)
     g_byte_array_append(body, bytes->data, bytes->len);
 }
 
-static OrrBytes
-take_sized(OrrReader *body)
-{
-    size_t size = orr_take_u32(body);
-    const uint8_t *data = orr_take(body, size);
-
-    return body->failed ? ORR_BYTES_EMPTY : orr_bytes(data, size);
-}
-
 /* A member that is not the primary */
 
 static void
@@ -186,8 +198,8 @@ on_task(OrrNode *node, OrrRangeMessage *message)
 {
     OrrRangeRound *round = &message->move->round;
     unsigned task = message->head->verdict;
-    OrrBytes needed = take_sized(&message->body);
-    OrrBytes limit = take_sized(&message->body);
+    OrrBytes needed = orr_take_sized(&message->body);
+    OrrBytes limit = orr_take_sized(&message->body);
     g_autoptr(GArray) doomed = task == CLEAR ? orr_range_take_slots(&message->body) : NULL;
 
     if (message->body.failed || task == DONE || task >= TASKS) {

@@ -335,6 +335,194 @@ test_evicted_keys_do_not_stay_behind(void)
     box_free(box);
 }
 
+/* The target gets the result of the merge, also where that depends on the order of stamps or on
+ * a renewal that arrives after the deadline. The member was away for too long, and is rebuilt.
+ */
+static void
+test_late_writes_merge_before_the_move(void)
+{
+    OrrSettings settings = raft_settings();
+    Box *box;
+
+    settings.lww_absent_max_ns = 4 * SECOND;
+    box = boot(2, settings);
+    (void)say(box, 0, "MSET {b}deleted 1 {b}s 1;INCRBY {b}n 10;INCRBY {b}reset 10");
+    (void)say(box, 0, "HSET {b}h f 1;HSET {b}g f 1;HEXPIRE {b}g 3 FIELDS 1 f");
+    (void)say(box, 0, "EXPIRE {b}s 3;EXPIRE {b}n 3;EXPIRE {b}h 3");
+    isolate(box, 4);
+    (void)say(box, 4, "SET {b}older loses;INCRBY {b}reset 5");
+    T_STR_EQ(say(box, 4, "PERSIST {b}s;PERSIST {b}n;PERSIST {b}h;HPERSIST {b}g FIELDS 1 f"),
+             "1 1 1 1");
+    (void)order(box, 0, 1);
+    (void)say(box, 2, "SET {b}older wins;SET {b}reset 100;DEL {b}deleted");
+    run(box, 9 * SECOND);
+    box_heal(box);
+    run(box, 8 * SECOND);
+
+    T_IN_SHARD(box, 1, "MGET {b}older {b}reset {b}deleted {b}s {b}n;HGET {b}h f;HGET {b}g f",
+               "wins 105 nil 1 10 1 1");
+    T_IN_SHARD(box, 1, "TTL {b}s;TTL {b}n;TTL {b}h;HTTL {b}g FIELDS 1 f", "-1 -1 -1 -1");
+    box_free(box);
+}
+
+/* A counter that has arrived as a sum merges with concurrent writes like any other. */
+static void
+test_a_moved_counter_still_counts(void)
+{
+    Box *box = boot(2, raft_settings());
+
+    (void)say(box, 2, "INCRBY {b}add 7;INCRBY {b}del 7;INCRBY {b}set 7;HINCRBY {b}h f 7");
+    (void)say(box, 4, "INCR {b}add;INCR {b}del;INCR {b}set;EXPIREAT {b}del 4000000000");
+    (void)order(box, 0, 1);
+    run(box, SECOND);
+    isolate(box, 5);
+    T_STR_EQ(say(box, 5, "INCR {b}add;INCR {b}del;INCR {b}set;HINCRBY {b}h f 1"), "9 9 9 8");
+    (void)say(box, 1, "INCRBY {b}add 10;DEL {b}del;SET {b}set 100;HINCRBY {b}h f 10");
+    heal(box);
+
+    T_IN_SHARD(box, 1, "MGET {b}add {b}del {b}set;HGET {b}h f;EXPIRETIME {b}del",
+               "19 1 101 18 4000000000");
+    T_IN_SHARD(box, 1, "LWW CONFLICTS", "");
+    box_free(box);
+}
+
+static bool
+withhold_data(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    (void)box;
+    (void)from;
+    return to != 5 || message->type != ORR_MESSAGE_LWW;
+}
+
+/* Each member of the target has the writes of a token from the source. One that has lost them
+ * with its disk does not answer without them. */
+static void
+test_a_token_outlasts_the_move(void)
+{
+    Box *box = boot(2, raft_settings());
+    g_autofree char *token = NULL;
+
+    (void)say(box, 4, "SET {b}k v;INCR {b}n");
+    token = g_strdup(say(box, 4, "LWW TOKEN"));
+    (void)order(box, 0, 1);
+    run(box, SECOND / 2);
+    for (size_t i = 1; i < 6; i += 2) {
+        T_STR_EQ(say(box, i, "LWW AFTER %s;GET {b}k", token), "OK v");
+    }
+
+    box->on_frame = withhold_data;
+    box_kill(box, 5);
+    box_wipe(box, 5, true);
+    box_boot(box, 5);
+    run(box, 2 * SECOND);
+    isolate(box, 5);
+    run(box, 4 * SECOND);
+    T_STR_EQ(say(box, 5, "GET {b}k"), "nil");
+    (void)say(box, 5, "LWW AFTER %s;GET {b}k", token);
+    run(box, 3 * SECOND);
+    T_HAS(heard(box), "OK -TRYAGAIN");
+    T_STR_EQ(say(box, 5, "DEL {b}n"), "0");
+    box->on_frame = NULL;
+    heal(box);
+    T_IN_SHARD(box, 1, "GET {b}n", "nil"); /* the sum has arrived as a SET */
+    T_STR_EQ(say(box, 5, "LWW AFTER %s;GET {b}k", token), "OK v");
+    box_free(box);
+}
+
+/* A transaction that was begun before its member stopped does not write afterwards. */
+static void
+test_an_open_transaction_is_stopped(void)
+{
+    Box *box = boot(2, raft_settings());
+    OrrEvent exec = {.type = ORR_EVENT_REQUEST};
+
+    T_STR_EQ(say(box, 4, "MULTI;SET {b}k late"), "OK QUEUED");
+    exec.request.client = box->next_client;
+    exec.request.bytes = orr_bytes_of_string("EXEC\r\n");
+    begin_move(box, ORR_RANGE_PAUSED);
+    isolate(box, 4);
+    (void)box_event(box, 4, &exec);
+    run(box, 4 * SECOND);
+    T_HAS(heard(box), "-MOVED 3300");
+    box_free(box);
+}
+
+static void
+set_active(Box *box, size_t shard, bool is_active)
+{
+    for (size_t i = shard; i < 6; i += 2) {
+        OrrEvent event = {.type = ORR_EVENT_SETTINGS};
+
+        box->nodes[i].config.settings.active_replica = is_active;
+        event.settings = &box->nodes[i].config.settings;
+        T_EQ(box_event(box, i, &event), ORR_OK);
+    }
+}
+
+static Box *
+boot_switchable(bool is_active)
+{
+    OrrSettings settings = raft_settings();
+
+    settings.replication = ORR_REPLICATION_ASYNC;
+    settings.active_replica = is_active;
+    return boot(2, settings);
+}
+
+/* A replica that has missed a move under async takes no writes to the slot under lww. */
+static void
+test_a_replica_that_missed_a_move_takes_no_writes(void)
+{
+    Box *box = boot_switchable(false);
+
+    (void)say(box, 0, "SET {b}k v");
+    box->on_frame = withhold_log;
+    (void)order(box, 0, 1);
+    run(box, 2 * SECOND);
+    T_STR_EQ(say(box, 1, "GET {b}k"), "v");
+    set_active(box, 0, true);
+    run(box, 4 * SECOND);
+    T_HAS(say(box, 4, "SET {b}k lost"), "-MOVED");
+    T_HAS(say(box, 0, "INFO lww"), "a member has yet to learn which slots the shard owns");
+
+    box->on_frame = NULL;
+    for (int i = 0; i < 400 && strcmp(say(box, 4, "SET {f}k v"), "OK") != 0; i++) {
+        T_HAS(heard(box), "-MOVED");
+    }
+    isolate(box, 4);
+    box_cut_power(box, 4);
+    box_boot(box, 4);
+    run(box, 4 * SECOND);
+    T_HAS(say(box, 4, "SET {b}k lost"), MOVED_AWAY);
+    T_STR_EQ(say(box, 4, "SET {f}k v"), "OK");
+    box_free(box);
+}
+
+/* Either shard may be told to change its replication in any state of a move. Exactly one shard
+ * then has the slot, with all writes, and the change is made. */
+static void
+test_a_change_of_replication_in_mid_move(void)
+{
+    for (unsigned i = 0; i < 4 * ORR_RANGE_CLEANING; i++) {
+        bool was_lww = i % 2 == 1;
+        size_t shard = i / 2 % 2;
+        Box *box = boot_switchable(was_lww);
+        size_t owner;
+
+        (void)say(box, 0, "SET {b}gone 1;INCRBY {b}n 5;DEL {b}gone");
+        (void)say(box, was_lww ? 4 : 0, "INCR {b}n");
+        begin_move(box, (OrrRangeState)(i / 4));
+        set_active(box, shard, !was_lww);
+        run(box, 4 * SECOND);
+
+        owner = last_move(box, 0)->state == ORR_RANGE_DONE;
+        T_IN_SHARD(box, owner, "READONLY;MGET {b}gone {b}n", "OK nil 6");
+        T_IN_SHARD(box, 1 - owner, "DBSIZE", "0");
+        T_HAS(say(box, shard + 4, "INFO lww"), was_lww ? "lww_active:0" : "lww_active:1");
+        box_free(box);
+    }
+}
+
 /* Each move that lww cannot make is refused with the reason. */
 static void
 test_refusals(void)
@@ -376,6 +564,12 @@ static const Test TESTS[] = {
     TEST(test_the_target_needs_all_members),
     TEST(test_a_late_renewal_keeps_the_hash),
     TEST(test_evicted_keys_do_not_stay_behind),
+    TEST(test_late_writes_merge_before_the_move),
+    TEST(test_a_moved_counter_still_counts),
+    TEST(test_a_token_outlasts_the_move),
+    TEST(test_an_open_transaction_is_stopped),
+    TEST(test_a_replica_that_missed_a_move_takes_no_writes),
+    TEST(test_a_change_of_replication_in_mid_move),
     TEST(test_refusals),
 };
 
