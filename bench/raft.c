@@ -31,15 +31,6 @@ typedef struct Group {
     OrrNow now;
 } Group;
 
-void
-raft_bench_write(const void *bytes, size_t size)
-{
-    static uint8_t platter[1u << 20];
-
-    memcpy(platter, bytes, size < sizeof platter ? size : sizeof platter);
-    __asm__ volatile("" : : "r"(platter) : "memory"); /* the compiler must keep the copy */
-}
-
 static void
 require(bool condition, const char *what)
 {
@@ -47,6 +38,19 @@ require(bool condition, const char *what)
         fprintf(stderr, "bench_raft: %s\n", what);
         exit(1);
     }
+}
+
+void
+raft_bench_write(const void *bytes, size_t size)
+{
+    static uint8_t platter[512u << 10];
+    static size_t used;
+
+    require(size <= sizeof platter, "a write is too large");
+    used = used + size <= sizeof platter ? used : 0;
+    memcpy(platter + used, bytes, size);
+    used += size;
+    __asm__ volatile("" : : "r"(platter) : "memory"); /* the compiler must keep the copy */
 }
 
 static void

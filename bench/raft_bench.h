@@ -19,7 +19,7 @@ typedef struct RaftBench {
     uint64_t (*close)(void *group);
 } RaftBench;
 
-/* The disk of both: it copies the bytes once, and forgets them. */
+/* The disk of both: it appends the bytes to a ring of 512 KiB. */
 void raft_bench_write(const void *bytes, size_t size);
 
 extern const RaftBench raft_bench_libraft;

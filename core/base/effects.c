@@ -86,18 +86,12 @@ point_into_arena(const OrrEffects *effects, Entry *entry)
     }
 }
 
-G_GNUC_NO_INLINE static void
-grow_entries(OrrEffects *effects)
-{
-    effects->entry_room = MAX(16, effects->entry_room * 2);
-    effects->entries = g_renew(Entry, effects->entries, effects->entry_room);
-}
-
 static inline Entry *
 append(OrrEffects *effects, OrrEffectType type, size_t size)
 {
     if (effects->count == effects->entry_room) {
-        grow_entries(effects);
+        effects->entry_room = MAX(16, effects->entry_room * 2);
+        effects->entries = g_renew(Entry, effects->entries, effects->entry_room);
     }
 
     Entry *entry = &effects->entries[effects->count++];
