@@ -333,6 +333,7 @@ sim_model_look(ModelHost *host)
         host->is_forced = false;
         return view.serving;
     }
+    shard->epoch = view.serving ? view.shard_epoch : shard->epoch;
     shard->async_ns = view.serving ? host->model->world->now_ns : shard->async_ns;
     if (view.serving && (shard->leader != host->host->index || shard->term != host->term)) {
         bool may_be_empty =
@@ -350,8 +351,7 @@ sim_model_look(ModelHost *host)
         host->has_copy = true;
         host->is_forced = false;
     } else if (view.role == ORR_ROLE_PRIMARY && shard->leader != SIM_NONE &&
-               view.shard_epoch > host->model->world->hosts[shard->leader].view.shard_epoch &&
-               shard->leader != host->host->index) {
+               view.shard_epoch > shard->epoch && shard->leader != host->host->index) {
         risk_last_writes(
             host,
             MODEL_IF_LISTED); /* A new primary replaces the others' data before it serves. */

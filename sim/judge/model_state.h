@@ -232,6 +232,7 @@ typedef struct ModelHost {
 typedef struct ModelShard {
     uint32_t leader;  /* the host that served last, or SIM_NONE */
     uint32_t term;    /* of that host */
+    uint64_t epoch;   /* in which it served */
     OrrTime async_ns; /* when a primary last served it without lww */
 } ModelShard;
 

@@ -316,6 +316,10 @@ on_failed(SimWorld *world, SimMover *mover, const char *reason)
     mover->repeats++;
     sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
                    "the move of slot %u begins anew: %s", mover->slot, reason);
+    /* The destination was down when the tool looked for an earlier run's open slot. */
+    if (mover->shards[SIM_SIDE_SOURCE] != mover->to && next_source(world, mover) == mover->to) {
+        g_clear_pointer(&mover->machine, sim_slot_move_free);
+    }
     wake(world, mover, PAUSE_NS);
 }
 
