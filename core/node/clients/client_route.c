@@ -70,9 +70,10 @@ count_key(const OrrNode *node, uint16_t slot, OrrBytes key, bool writes, KeyCoun
 
     result->keys++;
     result->missing += missing;
-    result->under_way += orr_node_is_staged(node, slot, key) ||
-                         ((writes || missing) && orr_node_is_frozen(node, slot, key)) ||
-                         (missing && orr_node_has_void_copy(node, slot, key));
+    result->under_way +=
+        orr_node_is_staged(node, slot, key) ||
+        ((writes || missing) && (orr_node_is_frozen(node, slot, key) ||
+                                 orr_node_has_void_copy(node, slot, key, missing)));
 }
 
 static void

@@ -40,9 +40,9 @@ void orr_node_slot_changed_hands(OrrNode *node, uint16_t slot, OrrEffects *out);
 bool orr_node_moves_keys(const OrrNode *node);
 /* True while the object is on its way to another node: it may be read, not written. */
 bool orr_node_is_frozen(const OrrNode *node, uint16_t slot, OrrBytes key);
-/* True if the target of the slot has yet to throw its copy of this key away. A client must not
- * be sent there: it would read that copy, or lose its write with it. */
-bool orr_node_has_void_copy(const OrrNode *node, uint16_t slot, OrrBytes key);
+/* True if a command must wait because of a copy of this key that a target has yet to throw away
+ * (move_dead.c). For a key that is `missing`, the client would be sent to that copy. */
+bool orr_node_has_void_copy(const OrrNode *node, uint16_t slot, OrrBytes key, bool missing);
 /* True while the object has come, but still is the source's to serve. */
 bool orr_node_is_staged(const OrrNode *node, uint16_t slot, OrrBytes key);
 /* True while a slot on the move may hold keys that the other end has, too. */

@@ -184,7 +184,8 @@ orr_node_moves_keys(const OrrNode *node)
 {
     const OrrMoves *moves = node->moves;
 
-    return (moves->open->len | moves->out->len | moves->in->len | moves->away->len) > 0;
+    return (moves->open->len | moves->out->len | moves->in->len | moves->away->len |
+            moves->dead->len) > 0;
 }
 
 void
@@ -202,6 +203,7 @@ orr_node_moves_reset(OrrNode *node, OrrEffects *out)
     orr_out_drop_all(node);
     orr_in_drop_all(node);
     orr_away_drop_all(node);
+    g_ptr_array_set_size(moves->dead, 0);
     while (moves->open->len > 0) {
         orr_open_clear(node, g_array_index(moves->open, OrrOpenSlot, 0).slot, out);
     }
@@ -325,6 +327,7 @@ follow_role(OrrNode *node, OrrEffects *out)
         for (guint i = 0; i < moves->open->len; i++) {
             g_array_index(moves->open, OrrOpenSlot, i).number = moves->number;
         }
+        orr_dead_inherit(moves);
     }
     moves->stir = true;
 }
@@ -391,7 +394,7 @@ orr_node_moves_settle(OrrNode *node, OrrEffects *out)
     if (moves->out->len > 0) {
         orr_out_settle(node, out);
     }
-    if (moves->dead->len > 0) {
+    if (moves->reign > 0 && moves->dead->len > 0) {
         orr_dead_settle(node, out);
     }
     if (moves->in->len > 0) {
@@ -433,7 +436,7 @@ orr_node_moves_deadline(const OrrNode *node)
         deadline = orr_earlier(deadline, orr_check_deadline(node));
     }
     deadline = orr_earlier(deadline, orr_out_deadline(node));
-    if (moves->dead->len > 0) {
+    if (moves->reign > 0 && moves->dead->len > 0) {
         deadline = MIN(deadline, moves->dead_at);
     }
     deadline = orr_earlier(deadline, orr_away_deadline(node));
@@ -458,7 +461,7 @@ orr_node_on_move(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrE
     } else if (message->type == ORR_MESSAGE_MOVE_ABORT) {
         orr_in_on_abort(node, peer, move, out);
     } else if (message->type == ORR_MESSAGE_MOVE_ABORTED) {
-        orr_out_on_aborted(node, peer, move);
+        orr_out_on_aborted(node, peer, move, out);
     } else if (message->type == ORR_MESSAGE_MOVE_CHECK) {
         orr_check_on_check(node, peer, move, out);
     } else if (message->type == ORR_MESSAGE_MOVE_CHECKED) {

@@ -54,8 +54,9 @@
 #define ORR_MOVE_AGAIN (100 * ORR_NS_PER_MS)   /* between repetitions of a question */
 #define ORR_MOVE_SILENCE (500 * ORR_NS_PER_MS) /* of a source, before a target asks */
 #define ORR_MOVE_CHECK_KEYS 256u               /* of one question */
-#define ORR_GIFTS_MAX 64u  /* slots given away that the table names; older are forgotten */
-#define ORR_DEAD_MAX 1024u /* transfers to dead shards; older are forgotten */
+#define ORR_GIFTS_MAX 64u       /* slots given away that the table names; older are forgotten */
+#define ORR_DEAD_KEYS_MAX 8192u /* keys that move_dead.c lists; more wait for their target */
+#define ORR_OPEN_DEAD_KEY 10u   /* the state of such a key's entry in the table */
 
 typedef enum OrrOpenState {
     ORR_OPEN_MIGRATING = 1,
@@ -289,7 +290,7 @@ void orr_mates_on_ack(OrrNode *node, const OrrMember *peer, const OrrMove *move,
 
 /* move_out.c */
 void orr_out_on_stored(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
-void orr_out_on_aborted(OrrNode *node, OrrMember *peer, const OrrMove *move);
+void orr_out_on_aborted(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
 void orr_out_settle(OrrNode *node, OrrEffects *out);
 OrrTime orr_out_deadline(const OrrNode *node);
 void orr_out_drop_all(OrrNode *node);
@@ -359,19 +360,23 @@ char *orr_moves_describe_wait(const OrrNode *node);
 /* move_dead.c */
 /* True if nobody of the shard is alive. */
 bool orr_dead_is(const OrrNode *node, const OrrId *shard);
-/* Remembers a transfer that this node gives up without an answer. */
-void orr_dead_add(OrrNode *node, const OrrTransfer *transfer);
+/* Lists the keys of a transfer that this node gives up without an answer. Returns false, and
+ * changes nothing, if the list would exceed ORR_DEAD_KEYS_MAX. */
+bool orr_dead_add(OrrNode *node, const OrrTransfer *transfer, OrrEffects *out);
 /* The same for all keys of a slot that this node serves again, without an answer to that
  * question (ORR_CHECK_ALL). */
-void orr_dead_add_slot(OrrNode *node, const OrrOpenSlot *open);
+bool orr_dead_add_slot(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out);
 /* True if a transfer must wait for the answer. */
 bool orr_dead_holds(const OrrNode *node, const OrrTransfer *transfer);
 /* True if the shard may have a copy of the object that is to be thrown away. */
 bool orr_dead_has(const OrrNode *node, const OrrId *shard, const OrrCellName *name);
-/* Some of the keys are to go there again: the number of the transfer that is to be aborted
- * first, or 0. */
-uint64_t orr_dead_take(OrrNode *node, const OrrTransfer *transfer);
-void orr_dead_forget(OrrNode *node, uint64_t number);
+/* The target has confirmed the abort, or answered the question, with this number. */
+void orr_dead_forget(OrrNode *node, uint64_t number, OrrEffects *out);
+/* These write the list's entries of the table, and read one of them. */
+void orr_dead_encode(const OrrMoves *moves, GByteArray *table);
+void orr_dead_restore(OrrMoves *moves, uint16_t slot, const OrrId *shard, uint64_t hash);
+/* The node has become primary, and has given its table a new number. */
+void orr_dead_inherit(OrrMoves *moves);
 void orr_dead_settle(OrrNode *node, OrrEffects *out);
 void orr_dead_free(gpointer dead);
 

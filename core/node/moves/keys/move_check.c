@@ -192,8 +192,7 @@ ask_target(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
         orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_CHECK, &move, out);
     } else if (node->now.mono_ns - open->asked_at >=
                    2 * node->config.settings.node_timeout_ns &&
-               orr_dead_is(node, &open->peer)) {
-        orr_dead_add_slot(node, open);
+               orr_dead_is(node, &open->peer) && orr_dead_add_slot(node, open, out)) {
         set_checked(node, open, out);
     }
 }
@@ -395,7 +394,7 @@ orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEff
         return;
     }
     if ((move->flags & ORR_CHECK_ALL) != 0) {
-        orr_dead_forget(node, move->number);
+        orr_dead_forget(node, move->number, out);
     }
     if (arrival != NULL) {
         arrival->asked = 0;

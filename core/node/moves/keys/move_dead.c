@@ -1,24 +1,30 @@
-/* move_dead.c - keys that were on their way to a shard of which nobody is left.
+/* move_dead.c - keys that were on their way to a shard of which no member is alive.
  *
- * The source serves them again as if nothing had been. Should the shard return it may have a
- * copy, and asks (move_check.c): that is to be thrown away, also where the key was deleted here
- * meanwhile. So the source remembers what it had sent, until nothing of it is there any more.
+ * The source serves them again. If the shard returns, it may have copies, and asks about them
+ * (move_check.c). It must throw them away, also where the source has deleted the key since. So
+ * the source lists these keys until the target has confirmed that. A new primary of the source
+ * does not know what was sent, and lists all keys of the slot.
  *
- * A source with a new primary does not know what was sent: of all that it has of the slot.
+ * The table of open slots has a hash of each listed key, so the list outlasts restarts and
+ * failovers. A change of the list takes effect when the disk and the replicas have it.
  */
+#include "base/xxh3.h"
 #include "node/moves/keys/move.h"
 
 typedef struct Dead {
-    uint64_t number; /* of the transfer */
+    uint64_t number; /* of the transfer, or of the question about the slot; 0: not asked yet */
     OrrId shard;
-    GPtrArray *cells; /* of GBytes */
-    bool all;         /* of the slot, and the number is that of a question */
+    uint16_t slot;
+    GArray *hashes; /* of uint64_t */
+    bool all;       /* the target compares the whole slot, instead of aborting one transfer */
+    bool cleared;   /* the target has confirmed, and the table no longer lists the keys */
+    uint64_t table; /* the number of the table with the last change; 0: that is in effect */
 } Dead;
 
 void
 orr_dead_free(gpointer data)
 {
-    g_ptr_array_unref(((Dead *)data)->cells);
+    g_array_unref(((Dead *)data)->hashes);
     g_free(data);
 }
 
@@ -42,150 +48,260 @@ orr_dead_is(const OrrNode *node, const OrrId *shard)
     return !has_members(node, shard, ORR_MEMBER_ALIVE);
 }
 
-static void
-add(OrrNode *node, const Dead *fresh)
+/* Questions */
+
+static uint64_t
+hash_of(OrrBytes key)
 {
-    GPtrArray *list = node->moves->dead;
-
-    if (list->len == ORR_DEAD_MAX) {
-        g_ptr_array_remove_index(list, 0);
-    }
-    g_ptr_array_add(list, g_memdup2(fresh, sizeof *fresh));
-    node->moves->dead_at = node->now.mono_ns + ORR_MOVE_SILENCE;
-}
-
-void
-orr_dead_add(OrrNode *node, const OrrTransfer *transfer)
-{
-    Dead dead = {transfer->number, transfer->shard, g_ptr_array_ref(transfer->cells), false};
-
-    add(node, &dead);
+    return orr_xxh3(key, 0);
 }
 
 static bool
-list_key(const OrrValue *value, void *context)
+lists(const Dead *dead, const OrrCellName *name)
 {
-    g_ptr_array_add(context, orr_cell_bytes(value->slot, value->key));
-    return true;
-}
+    uint64_t hash = dead->slot == name->slot ? hash_of(name->key) : 0;
 
-void
-orr_dead_add_slot(OrrNode *node, const OrrOpenSlot *open)
-{
-    Dead dead = {open->asked, open->peer,
-                 g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref), true};
-    uint64_t cursor = 0;
-
-    do {
-        cursor = orr_keyspace_scan_slot(node->keyspace, open->slot, cursor, 64, ORR_ANY_TIME,
-                                        list_key, dead.cells);
-    } while (cursor != 0);
-    if (dead.cells->len > 0) {
-        add(node, &dead);
-    } else {
-        g_ptr_array_unref(dead.cells);
-    }
-}
-
-static const Dead *
-find(const OrrNode *node, const OrrId *shard, const OrrCellName *name, bool all)
-{
-    const GPtrArray *list = node->moves->dead;
-    g_autoptr(GBytes) cell = list->len == 0 ? NULL : orr_cell_bytes(name->slot, name->key);
-
-    for (guint i = 0; i < list->len; i++) {
-        const Dead *dead = g_ptr_array_index(list, i);
-
-        if (dead->all == all && orr_id_equal(&dead->shard, shard) &&
-            g_ptr_array_find_with_equal_func(dead->cells, cell, g_bytes_equal, NULL)) {
-            return dead;
-        }
-    }
-    return NULL;
-}
-
-bool
-orr_dead_has(const OrrNode *node, const OrrId *shard, const OrrCellName *name)
-{
-    return find(node, shard, name, false) != NULL || find(node, shard, name, true) != NULL;
-}
-
-bool
-orr_node_has_void_copy(const OrrNode *node, uint16_t slot, OrrBytes key)
-{
-    const OrrOpenSlot *open =
-        node->moves->dead->len > 0 ? orr_open_find(node->moves, slot) : NULL;
-
-    return open != NULL && open->state == ORR_OPEN_MIGRATING &&
-           orr_dead_has(node, &open->peer, &(OrrCellName){slot, key});
-}
-
-bool
-orr_dead_holds(const OrrNode *node, const OrrTransfer *transfer)
-{
-    for (guint i = 0; node->moves->dead->len > 0 && i < transfer->cells->len; i++) {
-        OrrCellName name = orr_cell_name(g_ptr_array_index(transfer->cells, i));
-
-        if (find(node, &transfer->shard, &name, true) != NULL) {
+    for (guint i = 0; dead->slot == name->slot && i < dead->hashes->len; i++) {
+        if (g_array_index(dead->hashes, uint64_t, i) == hash) {
             return true;
         }
     }
     return false;
 }
 
-uint64_t
-orr_dead_take(OrrNode *node, const OrrTransfer *transfer)
+bool
+orr_dead_has(const OrrNode *node, const OrrId *shard, const OrrCellName *name)
 {
-    uint64_t number = 0;
+    for (guint i = 0; i < node->moves->dead->len; i++) {
+        const Dead *dead = g_ptr_array_index(node->moves->dead, i);
 
-    for (guint i = 0; i < transfer->cells->len; i++) {
-        OrrCellName name = orr_cell_name(g_ptr_array_index(transfer->cells, i));
-        const Dead *dead;
-
-        while ((dead = find(node, &transfer->shard, &name, false)) != NULL) {
-            number = dead->number;
-            orr_dead_forget(node, number);
+        if (!dead->cleared && orr_id_equal(&dead->shard, shard) && lists(dead, name)) {
+            return true;
         }
     }
-    return number;
+    return false;
+}
+
+bool
+orr_node_has_void_copy(const OrrNode *node, uint16_t slot, OrrBytes key, bool missing)
+{
+    for (guint i = 0; i < node->moves->dead->len && node->moves->reign > 0; i++) {
+        const Dead *dead = g_ptr_array_index(node->moves->dead, i);
+        const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+        bool redirects = missing && open != NULL && orr_id_equal(&open->peer, &dead->shard);
+
+        if ((redirects || (dead->table != 0 && !dead->cleared)) &&
+            lists(dead, &(OrrCellName){slot, key})) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+orr_dead_holds(const OrrNode *node, const OrrTransfer *transfer)
+{
+    for (guint i = 0; i < node->moves->dead->len; i++) {
+        const Dead *dead = g_ptr_array_index(node->moves->dead, i);
+
+        for (guint k = 0; k < transfer->cells->len; k++) {
+            OrrCellName name = orr_cell_name(g_ptr_array_index(transfer->cells, k));
+
+            if (orr_id_equal(&dead->shard, &transfer->shard) && lists(dead, &name)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Changes */
+
+static bool
+has_room(const OrrMoves *moves, size_t count)
+{
+    for (guint i = 0; i < moves->dead->len; i++) {
+        count += ((const Dead *)g_ptr_array_index(moves->dead, i))->hashes->len;
+    }
+    return count <= ORR_DEAD_KEYS_MAX;
+}
+
+static Dead *
+add(OrrMoves *moves, uint16_t slot, const OrrId *shard, bool all)
+{
+    Dead *dead = g_new(Dead, 1);
+
+    *dead = (Dead){.shard = *shard,
+                   .slot = slot,
+                   .hashes = g_array_new(false, false, sizeof(uint64_t)),
+                   .all = all};
+    g_ptr_array_add(moves->dead, dead);
+    return dead;
+}
+
+/* The target answers only the last question about a slot, so a slot has one such entry. */
+static Dead *
+entry_of_slot(OrrMoves *moves, uint16_t slot, const OrrId *shard)
+{
+    for (guint i = 0; i < moves->dead->len; i++) {
+        Dead *dead = g_ptr_array_index(moves->dead, i);
+
+        if (dead->all && !dead->cleared && dead->slot == slot &&
+            orr_id_equal(&dead->shard, shard)) {
+            return dead;
+        }
+    }
+    return add(moves, slot, shard, true);
+}
+
+static void
+publish(OrrNode *node, Dead *dead, OrrEffects *out)
+{
+    orr_open_changed(node, out);
+    dead->table = node->moves->number;
+}
+
+bool
+orr_dead_add(OrrNode *node, const OrrTransfer *transfer, OrrEffects *out)
+{
+    Dead *dead;
+
+    if (!has_room(node->moves, transfer->cells->len)) {
+        return false;
+    }
+    dead = add(node->moves, orr_cell_name(g_ptr_array_index(transfer->cells, 0)).slot,
+               &transfer->shard, false);
+    dead->number = transfer->number;
+    for (guint i = 0; i < transfer->cells->len; i++) {
+        uint64_t hash = hash_of(orr_cell_name(g_ptr_array_index(transfer->cells, i)).key);
+
+        g_array_append_val(dead->hashes, hash);
+    }
+    publish(node, dead, out);
+    return true;
+}
+
+static bool
+list_key(const OrrValue *value, void *context)
+{
+    Dead *dead = context;
+    uint64_t hash = hash_of(value->key);
+
+    if (!lists(dead, &(OrrCellName){value->slot, value->key})) {
+        g_array_append_val(dead->hashes, hash);
+    }
+    return true;
+}
+
+bool
+orr_dead_add_slot(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out)
+{
+    size_t count = orr_keyspace_count_slot(node->keyspace, open->slot);
+    uint64_t cursor = 0;
+    Dead *dead;
+
+    if (count == 0 || !has_room(node->moves, count)) {
+        return count == 0;
+    }
+    dead = entry_of_slot(node->moves, open->slot, &open->peer);
+    dead->number = open->asked;
+    do {
+        cursor = orr_keyspace_scan_slot(node->keyspace, open->slot, cursor, 64, ORR_ANY_TIME,
+                                        list_key, dead);
+    } while (cursor != 0);
+    publish(node, dead, out);
+    return true;
 }
 
 void
-orr_dead_forget(OrrNode *node, uint64_t number)
+orr_dead_forget(OrrNode *node, uint64_t number, OrrEffects *out)
 {
-    GPtrArray *list = node->moves->dead;
+    for (guint i = 0; i < node->moves->dead->len && number != 0; i++) {
+        Dead *dead = g_ptr_array_index(node->moves->dead, i);
 
-    for (guint i = list->len; i-- > 0;) {
-        if (((const Dead *)g_ptr_array_index(list, i))->number == number) {
-            g_ptr_array_remove_index(list, i);
-            node->moves->stir = true;
+        if (dead->number == number && !dead->cleared) {
+            dead->cleared = true;
+            publish(node, dead, out);
         }
     }
+}
+
+/* The table */
+
+void
+orr_dead_encode(const OrrMoves *moves, GByteArray *table)
+{
+    for (guint i = 0; i < moves->dead->len; i++) {
+        const Dead *dead = g_ptr_array_index(moves->dead, i);
+
+        for (guint k = 0; k < dead->hashes->len && !dead->cleared; k++) {
+            orr_open_add_entry(table, dead->slot, ORR_OPEN_DEAD_KEY, &dead->shard,
+                               g_array_index(dead->hashes, uint64_t, k));
+        }
+    }
+}
+
+void
+orr_dead_restore(OrrMoves *moves, uint16_t slot, const OrrId *shard, uint64_t hash)
+{
+    g_array_append_val(entry_of_slot(moves, slot, shard)->hashes, hash);
+}
+
+void
+orr_dead_inherit(OrrMoves *moves)
+{
+    for (guint i = 0; i < moves->dead->len; i++) {
+        Dead *dead = g_ptr_array_index(moves->dead, i);
+
+        dead->number = dead->all ? 0 : dead->number;
+        dead->table = moves->number;
+    }
+}
+
+/* Steps */
+
+/* An open slot that is unchecked asks the same question itself. */
+static void
+ask(OrrNode *node, Dead *dead, const OrrMember *primary, OrrEffects *out)
+{
+    const OrrOpenSlot *open = orr_open_find(node->moves, dead->slot);
+    OrrMove move = {.slot = dead->slot, .flags = dead->all ? ORR_CHECK_ALL : 0u};
+
+    if (dead->all && open != NULL && open->state == ORR_OPEN_MIGRATING && !open->checked &&
+        orr_id_equal(&open->peer, &dead->shard)) {
+        return;
+    }
+    dead->number = dead->number != 0 ? dead->number : orr_move_next_number(node);
+    move.number = dead->number;
+    orr_move_send(node, &primary->address,
+                  dead->all ? ORR_MESSAGE_MOVE_CHECK : ORR_MESSAGE_MOVE_ABORT, &move, out);
 }
 
 void
 orr_dead_settle(OrrNode *node, OrrEffects *out)
 {
-    GPtrArray *list = node->moves->dead;
+    OrrMoves *moves = node->moves;
+    bool is_due = node->now.mono_ns >= moves->dead_at;
 
-    if (node->now.mono_ns < node->moves->dead_at) {
-        return;
-    }
-    node->moves->dead_at = node->now.mono_ns + ORR_MOVE_SILENCE;
-    for (guint i = list->len; i-- > 0;) {
-        const Dead *dead = g_ptr_array_index(list, i);
-        const OrrMember *primary = orr_move_primary(node, &dead->shard);
-        OrrMove move = {.number = dead->number};
+    moves->dead_at = is_due ? node->now.mono_ns + ORR_MOVE_AGAIN : moves->dead_at;
+    for (guint i = moves->dead->len; i-- > 0;) {
+        Dead *dead = g_ptr_array_index(moves->dead, i);
+        const OrrMember *primary = is_due ? orr_move_primary(node, &dead->shard) : NULL;
 
-        if (primary != NULL) {
-            move.slot = orr_cell_name(g_ptr_array_index(dead->cells, 0)).slot;
-            move.flags = dead->all ? ORR_CHECK_ALL : 0u;
-            orr_move_send(node, &primary->address,
-                          dead->all ? ORR_MESSAGE_MOVE_CHECK : ORR_MESSAGE_MOVE_ABORT, &move,
-                          out);
-        } else if (orr_dead_is(node, &dead->shard) &&
+        if (dead->table != 0 && orr_open_is_known(node, ORR_MATES_ELECTABLE, dead->table)) {
+            dead->table = 0;
+            moves->stir = true;
+        }
+        if (dead->cleared) {
+            if (dead->table == 0) {
+                g_ptr_array_remove_index(moves->dead, i);
+            }
+        } else if (primary != NULL) {
+            ask(node, dead, primary, out);
+        } else if (is_due && orr_node_leads(node) && orr_dead_is(node, &dead->shard) &&
                    !has_members(node, &dead->shard, ORR_MEMBER_FAILED)) {
-            g_ptr_array_remove_index(list, i); /* all of them are forgotten */
+            dead->cleared = true; /* all members are forgotten */
+            publish(node, dead, out);
         }
     }
 }

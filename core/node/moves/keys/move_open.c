@@ -127,6 +127,7 @@ orr_open_encode(const OrrNode *node)
             orr_open_add_entry(bytes, slot, CALLED_OFF, &ORR_ID_NONE, 0);
         }
     }
+    orr_dead_encode(moves, bytes);
     orr_ranges_encode(node, bytes);
     return bytes;
 }
@@ -171,6 +172,7 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
     }
     g_array_set_size(moves->open, 0);
     g_array_set_size(moves->gifts, 0);
+    g_ptr_array_set_size(moves->dead, 0);
     moves->called_off = (OrrSlotSet){0};
     while (reader.rest.size > 0) {
         uint16_t slot = orr_take_u16(&reader);
@@ -190,6 +192,8 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
             add_gift(moves, &gift);
         } else if (slot < ORR_SLOT_COUNT && state == CALLED_OFF) {
             orr_slot_set_put(&moves->called_off, slot, true);
+        } else if (slot < ORR_SLOT_COUNT && state == ORR_OPEN_DEAD_KEY) {
+            orr_dead_restore(moves, slot, &peer, version);
         }
     }
     return true;
@@ -249,7 +253,8 @@ orr_open_needs_sync(const OrrNode *node)
             return true;
         }
     }
-    return node->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS;
+    return node->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS ||
+           node->moves->dead->len > 0;
 }
 
 static void

@@ -219,13 +219,12 @@ interrupt(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
 /* Nobody is left who could throw away what was sent: writes to the keys wait no longer. Not at
  * once, for a shard that was killed may be started again. */
 static void
-look_for_life(OrrNode *node, OrrTransfer *transfer)
+look_for_life(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
 {
     OrrTime patience = 2 * node->config.settings.node_timeout_ns;
 
     if (node->now.mono_ns - transfer->interrupted_at >= patience &&
-        orr_dead_is(node, &transfer->shard)) {
-        orr_dead_add(node, transfer);
+        orr_dead_is(node, &transfer->shard) && orr_dead_add(node, transfer, out)) {
         finish(node, transfer, ORR_ERROR_MIGRATE_IO);
     }
 }
@@ -323,7 +322,6 @@ orr_out_drop_all(OrrNode *node)
     while (transfers->len > 0) {
         finish(node, g_ptr_array_index(transfers, transfers->len - 1), ORR_ERROR_MIGRATE_IO);
     }
-    g_ptr_array_set_size(node->moves->dead, 0);
 }
 
 /* Answers of the target */
@@ -401,11 +399,11 @@ orr_out_on_stored(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffect
 }
 
 void
-orr_out_on_aborted(OrrNode *node, OrrMember *peer, const OrrMove *move)
+orr_out_on_aborted(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
     OrrTransfer *transfer = find_transfer(node, move->number);
 
-    orr_dead_forget(node, move->number);
+    orr_dead_forget(node, move->number, out);
     if (transfer != NULL && transfer->phase == ORR_TRANSFER_ABORTING &&
         orr_id_equal(&peer->shard->id, &transfer->shard)) {
         if (transfer->receipt.done != NULL && node->now.mono_ns < transfer->until) {
@@ -514,7 +512,7 @@ look_after(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
         if (now_ns >= transfer->until) {
             orr_receipt_answer(node, &transfer->receipt, ORR_ERROR_MIGRATE_IO);
         }
-        look_for_life(node, transfer);
+        look_for_life(node, transfer, out);
         break;
     }
 }
@@ -596,7 +594,6 @@ orr_node_migrate(OrrNode *node, const OrrMigrate *wish, OrrEffects *out)
 {
     g_autoptr(GPtrArray) cells = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
     OrrTransfer *transfer;
-    uint64_t before;
     uint16_t slot;
 
     if (node->moves->out->len >= ORR_TRANSFERS_MAX) {
@@ -628,11 +625,7 @@ orr_node_migrate(OrrNode *node, const OrrMigrate *wish, OrrEffects *out)
     transfer->until = node->now.mono_ns + wish->timeout_ns;
     g_ptr_array_add(node->moves->out, transfer);
     freeze(node, transfer);
-    before = orr_dead_take(node, transfer);
-    if (before != 0) {
-        transfer->number = before;
-        interrupt(node, transfer, out);
-    } else if (!may_send(node, transfer)) {
+    if (!may_send(node, transfer)) {
         transfer->phase = ORR_TRANSFER_WAITING;
     } else {
         pump(node, transfer, out);
