@@ -28,6 +28,7 @@ struct OrrDetector {
     OrrTime quorum_lost_at; /* since when no majority answers this owner; 0: one does */
     OrrTime accused_at;     /* when this owner heard that it failed; 0: nobody says so */
     uint64_t accused_in;    /* its incarnation then */
+    OrrTime settled_at;     /* when a peer last said that its voters are settled */
     bool synced;
 };
 

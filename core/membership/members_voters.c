@@ -82,6 +82,7 @@ clear_departed(OrrMembers *members)
         members->departed_count = 0;
         members->departed_before = 0;
         members->departures++;
+        members->change++; /* a replica may have a majority to stand with now */
         members->voters_change++;
     }
 }

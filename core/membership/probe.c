@@ -260,7 +260,8 @@ note_offset(const OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const 
 }
 
 static void
-note_what_it_knows(OrrDetector *detector, OrrMember *peer, const OrrPulse *pulse)
+note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
+                   const OrrPulse *pulse)
 {
     OrrMembers *members = detector->context->members;
     bool same_members = pulse->members_digest == orr_members_digest(members);
@@ -273,6 +274,9 @@ note_what_it_knows(OrrDetector *detector, OrrMember *peer, const OrrPulse *pulse
     }
     orr_members_note_knowing(members, peer, same_members, same_slots,
                              pulse->voters_state == ORR_VOTERS_SETTLED);
+    if (pulse->voters_state == ORR_VOTERS_SETTLED && !members->voters_named) {
+        detector->settled_at = now_ns;
+    }
     peer->probe.had_same_slots |= same_slots;
     detector->synced |= same_members && same_slots;
 }
@@ -299,7 +303,7 @@ orr_detector_on_pulse(OrrDetector *detector, OrrTime now_ns, const OrrAddress *f
     peer->pulse_at = now_ns;
     orr_members_set_face(peer, pulse->hostname, pulse->tls_port,
                          (pulse->flags & ORR_PULSE_NO_FAILOVER) != 0);
-    note_what_it_knows(detector, peer, pulse);
+    note_what_it_knows(detector, now_ns, peer, pulse);
     if (message->type == ORR_MESSAGE_PONG) {
         on_answer(detector, now_ns, peer, message, out);
         return;

@@ -51,6 +51,11 @@ majority_answered(const OrrDetector *detector, OrrTime since_ns)
     if (count < orr_members_majority_now(members)) {
         return false;
     }
+    /* This node takes a peer's word that a change is settled only if their records are equal,
+     * and they differ until it has refuted its failure. */
+    if (members->departed_count > 0 && detector->settled_at > MAX(since_ns, 0)) {
+        return true;
+    }
     /* While the voters change, `majority` is one of the previous voters, too. */
     for (uint32_t i = electors - members->departed_count; i < electors; i++) {
         const OrrMember *voter = orr_members_elector(members, i).member;

@@ -438,6 +438,7 @@ follow_move(const ModelSight *sight)
     ModelKey *key = sight->key;
     const SimModel *model = sight->host->model;
 
+    (void)is_adrift(model, key); /* by the members of the source */
     for (guint i = key->era; i < key->writes->len; i++) {
         ModelWrite *write = model_write_at(key->writes, i);
 

@@ -217,7 +217,19 @@ on_agreement_stored(void *owner, OrrStatus status, uint64_t attempt, OrrNow now,
     if (status == ORR_OK && attempt == self->saved.attempt) { /* AGREE_STORED */
         self->founding.stored = true;
         self->founding.at = now.mono_ns;
+    } else if (attempt == self->saved.attempt) {
+        self->founding.store_failed = true;
     }
+}
+
+/* A member asks for the result only with a stored agreement, so it repeats a failed write. */
+static void
+store_agreement(OrrNode *node, OrrEffects *out)
+{
+    node->consensus->founding.stored = false;
+    node->consensus->founding.store_failed = false;
+    (void)orr_persist_commit(node->persist, node->now, on_agreement_stored, node,
+                             node->consensus->saved.attempt, out);
 }
 
 static void
@@ -230,9 +242,8 @@ agree(OrrNode *node, const OrrId *founder, uint64_t disk, uint64_t attempt, OrrE
     self->saved.attempt = attempt;
     self->saved.founder = *founder;
     self->saved.founder_disk = disk;
-    self->founding.stored = false;
     orr_consensus_enter(node, ORR_PHASE_AGREED); /* MAP_FROZEN */
-    (void)orr_persist_commit(node->persist, node->now, on_agreement_stored, node, attempt, out);
+    store_agreement(node, out);
 }
 
 static void
@@ -515,7 +526,9 @@ pursue_attempt(OrrNode *node, OrrEffects *out)
     OrrConsensus *self = node->consensus;
 
     if (self->founding.map == NULL) {
-        if (!orr_id_equal(&self->saved.founder, &node->sender.self)) {
+        if (self->founding.store_failed) {
+            store_agreement(node, out);
+        } else if (!orr_id_equal(&self->saved.founder, &node->sender.self)) {
             send_agreement(node, out);
         } else if (own_disk(node) == self->saved.founder_disk ||
                    (own_disk(node) != 0 && self->saved.needs_log)) {

@@ -244,11 +244,20 @@ restore(OrrNode *node, const OrrSavedState *saved)
     }
 }
 
+/* No log has the members that FORGET-LOST has removed, so they go to the disk. */
 static void
 store(OrrNode *node, OrrStoreMoment moment, OrrEffects *out)
 {
+    OrrConsensus *self = node->consensus;
+    const OrrMembers *members = node->context.members;
+
     if (runs_epoch_vote(node)) {
         gossip->store(node, moment, out);
+    } else if (self->phase != ORR_PHASE_LOG &&
+               self->forgotten_saved != members->count - members->counting) {
+        self->forgotten_saved = members->count - members->counting;
+        orr_persist_departed(node->persist, members, node->now.mono_ns);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
     }
 }
 

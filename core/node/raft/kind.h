@@ -144,6 +144,7 @@ typedef struct OrrFounding {
     OrrTime at;         /* of the next work */
     OrrTime changed_at; /* of the last change of members or slots */
     bool stored;        /* this node's agreement is on disk */
+    bool store_failed;  /* the disk has refused it */
     /* At a primary: when it sent the last RENEW that each voter of the terms has answered. */
     OrrTime renewed[ORR_RAFT_VOTERS_MAX];
     /* only at the founder */
@@ -230,6 +231,7 @@ typedef struct OrrConsensus {
     uint64_t greatest_index; /* that a peer has reported */
     uint64_t process;        /* the name in this node's JOIN */
     bool joined;             /* it has applied that entry, and is still a member */
+    size_t forgotten_saved;  /* members that the disk lists as forgotten */
     uint64_t named;          /* a hash of the voters in the node's table */
     OrrTime joint_at;        /* when it has applied the last configuration */
 
