@@ -28,7 +28,6 @@ timeline:
   - 1671.503ms: kill n1 n2 n6 n7 n8
   - 4171.503ms: admin n9 CLUSTER FORGET-LOST n1 n2 n6 n7 n8 ACCEPT-LOSS
   - 4178.722ms: disk full n9 for 960ms
-  - 4217.864ms: kill n3 restart after 0s
   - 4517.864ms: admin n4 CLUSTER FORGET-LOST n1 n2 n6 n7 n8 ACCEPT-LOSS
   - 4767.563ms: power off n4 restart after 1077ms
   - 4768.837ms: disk full n5 for 743ms

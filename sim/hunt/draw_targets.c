@@ -61,6 +61,7 @@ add_slots(SimDraw *self)
 
     sim_templates_add(lists, "busy-slots", "%u..%u", first, last);
     sim_templates_add(lists, "few-slots", "%u..{%u|%u|%u}", first, first + 3, first + 15, last);
+    sim_templates_add(lists, "first-slot", "%u..%u", first, first);
     sim_templates_add(lists, "many-slots", "%u..%u", first,
                       MIN(first + 2000, ORR_SLOT_COUNT - 1));
 }
@@ -123,6 +124,8 @@ sim_draw_targets(SimDraw *self)
     }
     choose_unique_nodes(self);
     sim_templates_add(lists, "long", "%ums", 10 * self->timeout_ms);
+    sim_templates_add(lists, "shorter-timeout", "{%u|%u}", self->timeout_ms * 3 / 4,
+                      self->timeout_ms);
     sim_templates_add(lists, "outage", "%ums..%ums", 4 * self->timeout_ms,
                       7 * self->timeout_ms);
     /* A plan would try a full target for an hour. */

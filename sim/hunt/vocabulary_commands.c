@@ -45,6 +45,9 @@ static const SimHuntRow processes[] = {
 static const SimHuntRow power[] = {
     {8, "power off {who}{| tearing| tearing at byte seed}" RESTART, 0, 0, HUNT_POWER, NULL},
     {1, "power off {members}" RESTART, 0, 0, HUNT_POWER, NULL},
+    /* The nodes that have forgotten a change may be a majority behind the cut. */
+    {2, "isolate {who}" FOR "; power off {members}{| except {node}}  restart after 0s",
+     HUNT_NODES, 0, HUNT_POWER, NULL},
     {3, "tear {node} next {state|config|log|snapshot|any} write at byte {seed|3|17}" RESTART, 0,
      0, HUNT_POWER, NULL},
     {0},
@@ -119,6 +122,13 @@ static const SimHuntRow outages[] = {
     {0},
 };
 
+/* The other shards stop waiting for one that has failed for two node timeouts. */
+static const SimHuntRow shard_outages[] = {
+    {4, "{isolate|pause} shard {shard}  for {outage}", HUNT_SHARDS, 0, 0, NULL},
+    {4, "kill shard {shard}  restart after {outage}", HUNT_SHARDS, 0, 0, NULL},
+    {0},
+};
+
 #define FINISH_PLAN "rebalance change strategy immediate"
 
 static const SimHuntRow plans[] = {
@@ -142,6 +152,9 @@ static const SimHuntRow key_moves[] = {
      NULL},
     {3, "migrate slots {few-slots} from {source} to {target}" FOR, HUNT_SHARDS, 0,
      HUNT_KEY_MOVES, "{again}"},
+    /* The tool stops early, so the first slot stays open during the later episodes. */
+    {5, "migrate slots {few-slots} from {source} to {target}  for {5|10|20|40}ms", HUNT_SHARDS,
+     0, HUNT_KEY_MOVES, "{again}"},
     {0},
 };
 
@@ -181,6 +194,8 @@ static const SimHuntRow tuning[] = {
     {1, "admin {who} CONFIG SET maxmemory {0|100kb|300kb}", HUNT_TUNABLE | HUNT_MAXMEMORY, 0, 0,
      NULL},
     {1, "admin {who} CONFIG SET storage-compression {no|lz4|zstd}", HUNT_TUNABLE, 0, 0, NULL},
+    {3, "admin {who} CONFIG SET cluster-node-timeout {shorter-timeout}", HUNT_TUNABLE,
+     HUNT_OLD_NODES, 0, NULL},
     {2, "admin {who} BGSAVE", 0, 0, 0, NULL},
     {2, "rate clients {5|200}/s" FOR, HUNT_CLIENTS, 0, 0, NULL},
     {0},
@@ -238,6 +253,7 @@ const SimHuntFeature sim_hunt_features[] = {
     {45, HUNT_FAULT, clocks, HUNT_LWW},
     {100, HUNT_FAULT, stores, HUNT_STORE},
     {40, HUNT_FAULT, outages, HUNT_RAFT},
+    {15, HUNT_FAULT, shard_outages, HUNT_SHARDS},
     {50, HUNT_OPERATION, failovers, 0},
     {6, HUNT_OPERATION, overrides, 0},
     {15, HUNT_OPERATION, members, 0},
