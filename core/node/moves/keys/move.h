@@ -370,6 +370,8 @@ bool orr_dead_add_slot(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out);
 bool orr_dead_holds(const OrrNode *node, const OrrTransfer *transfer);
 /* True if the shard may have a copy of the object that is to be thrown away. */
 bool orr_dead_has(const OrrNode *node, const OrrId *shard, const OrrCellName *name);
+/* True if it may have such a copy of any key of the slot, and so must not get the slot yet. */
+bool orr_dead_lists_slot(const OrrNode *node, const OrrId *shard, uint16_t slot);
 /* The target has confirmed the abort, or answered the question, with this number. */
 void orr_dead_forget(OrrNode *node, uint64_t number, OrrEffects *out);
 /* These write the list's entries of the table, and read one of them. */

@@ -18,6 +18,7 @@ typedef enum CheckVerdict {
     CHECK_GONE = 1, /* the source has it no longer: serve it */
     CHECK_HERE,     /* the source has it: throw it away */
     CHECK_PENDING,  /* it is under way: ask again */
+    CHECK_OWNED,    /* of a whole slot: the target owns it, so the source must not serve it */
 } CheckVerdict;
 
 bool
@@ -310,6 +311,8 @@ compare_all(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffect
                          .slots = {view.shard, view.version, {move->slot, move->slot}}};
 
         orr_gossip_send(node->context.gossip, &peer->address, &claim, 1, out);
+        answer.verdict = CHECK_OWNED;
+        orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_CHECKED, &answer, out);
     } else if (open == NULL || open->state == ORR_OPEN_MIGRATING ||
                !orr_id_equal(&open->peer, &peer->shard->id)) {
         if (!orr_in_hurry(node, &peer->shard->id, move->slot)) {
@@ -404,7 +407,7 @@ orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEff
         return;
     }
     if (open == NULL || open->asked != move->number || open->checked ||
-        !orr_id_equal(&peer->shard->id, &open->peer)) {
+        move->verdict == CHECK_OWNED || !orr_id_equal(&peer->shard->id, &open->peer)) {
         return;
     }
     if ((move->flags & ORR_CHECK_ALL) != 0) {

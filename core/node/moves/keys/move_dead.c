@@ -83,6 +83,19 @@ orr_dead_has(const OrrNode *node, const OrrId *shard, const OrrCellName *name)
 }
 
 bool
+orr_dead_lists_slot(const OrrNode *node, const OrrId *shard, uint16_t slot)
+{
+    for (guint i = 0; i < node->moves->dead->len; i++) {
+        const Dead *dead = g_ptr_array_index(node->moves->dead, i);
+
+        if (dead->slot == slot && orr_id_equal(&dead->shard, shard)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
 orr_node_has_void_copy(const OrrNode *node, uint16_t slot, OrrBytes key, bool missing)
 {
     for (guint i = 0; i < node->moves->dead->len && node->moves->reign > 0; i++) {
