@@ -123,11 +123,13 @@ was_lost_openly(const SimWorld *world, const SimCall *deletion)
 }
 
 /* The deleting node was replaced, and elected again before it had followed its successor. It
- * has dropped nothing that it could list, and the deletion holds again. */
+ * has dropped nothing that it could list, and the deletion holds again. After a TAKEOVER the
+ * successor may answer reads a little longer. */
 static bool
 was_suspended(const SimWorld *world, const SimCall *deletion, const SimCall *read)
 {
     const GArray *marks = world->judge->tally->marks;
+    bool is_back = false;
 
     for (guint i = 0; i < marks->len && read->node != deletion->node; i++) {
         const SimMark *mark = &g_array_index(marks, SimMark, i);
@@ -135,12 +137,40 @@ was_suspended(const SimWorld *world, const SimCall *deletion, const SimCall *rea
         if (mark->at_ns < deletion->done_ns) {
             continue;
         }
+        if (is_back && mark->at_ns >= read->invoked_ns) {
+            return true;
+        }
         if (mark->other == deletion->node &&
             (mark->kind == ORR_TRACE_SYNC_PARTIAL || mark->kind == ORR_TRACE_SYNC_FULL_DONE)) {
             return false;
         }
-        if (mark->node == deletion->node && mark->kind == ORR_TRACE_PROMOTED &&
-            mark->at_ns >= read->invoked_ns) {
+        if (mark->kind == ORR_TRACE_PROMOTED &&
+            (mark->node == deletion->node || mark->node == read->node)) {
+            is_back = mark->node == deletion->node;
+        }
+    }
+    return is_back;
+}
+
+/* The deleting node had never received the value, and so wrote nothing that it could list. The
+ * value's own node was then forced to take over again, before it had followed that one. */
+static bool
+deleted_nothing(const SimCall *deletion, const SimCall *found, const SimCall *read)
+{
+    return deletion->found_none && !deletion->may_linger && found != NULL &&
+           found->node == read->node && found->node != deletion->node;
+}
+
+static bool
+was_promoted(const SimWorld *world, uint32_t node, const SimCall *after, const SimCall *before)
+{
+    const GArray *marks = world->judge->tally->marks;
+
+    for (guint i = 0; i < marks->len; i++) {
+        const SimMark *mark = &g_array_index(marks, SimMark, i);
+
+        if (mark->node == node && mark->kind == ORR_TRACE_PROMOTED &&
+            mark->at_ns >= after->invoked_ns && mark->at_ns <= before->done_ns) {
             return true;
         }
     }
@@ -161,6 +191,8 @@ finish_returned(SimWorld *world, SimItem *item)
 
         if (deletion == NULL || was_lost_openly(world, deletion) ||
             was_suspended(world, deletion, read) ||
+            (deleted_nothing(deletion, found, read) &&
+             was_promoted(world, read->node, found, read)) ||
             (found != NULL && sim_call_may_be_late(found))) {
             continue;
         }

@@ -399,8 +399,9 @@ finish(SimWorld *world, SimClient *client, const OrrRouterEffect *done)
     if (write) {
         set_busy(self, pending.key, false);
     }
-    if (write && completion.outcome != SIM_OUTCOME_REFUSED &&
-        !orr_bytes_equal(done->bytes, orr_bytes_of_string(":0\r\n"))) { /* no such key */
+    completion.found_none =
+        write && orr_bytes_equal(done->bytes, orr_bytes_of_string(":0\r\n"));
+    if (write && completion.outcome != SIM_OUTCOME_REFUSED && !completion.found_none) {
         note_expiry(world, &pending, (SimOperation)call->kind,
                     completion.outcome == SIM_OUTCOME_OK);
     }

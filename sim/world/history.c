@@ -272,6 +272,7 @@ sim_history_complete(SimHistory *history, size_t op, OrrTime now,
     call->node = completion->node;
     call->attempts = completion->attempts;
     call->may_linger = completion->may_linger;
+    call->found_none = completion->found_none;
     call->refusal = completion->refusal;
     if (sim_call_may_be_late(call)) {
         key->late_delete |= removes((SimOperation)call->kind);

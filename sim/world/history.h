@@ -44,6 +44,7 @@ typedef struct SimCall {
     uint8_t outcome;
     uint8_t attempts; /* sendings, redirections included */
     bool may_linger;  /* writes: a sending may still be under way and be done later */
+    bool found_none;  /* deletes: the node answered that it had no such key */
     bool was_removed; /* the key, as far as was known when it began */
     uint8_t refusal;  /* as sim_refusal_of() says */
 } SimCall;
@@ -141,6 +142,7 @@ typedef struct SimCompletion {
     uint16_t node;
     uint8_t attempts;
     bool may_linger;
+    bool found_none;
     uint8_t refusal;
     bool expires; /* the write sets an expiry */
 } SimCompletion;

@@ -91,6 +91,7 @@ take_member(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
 {
     OrrContext *context = &node->context;
     OrrMapChange news = {.type = ORR_MAP_MEMBER, .origin = ORR_MAP_HEARD, .member = *record};
+    uint32_t forgotten = (uint32_t)context->members->count - context->members->counting;
     OrrMerge merge = orr_map_hear(node, &news, out);
     OrrMember *member = orr_members_find(context->members, &record->id);
     OrrFact fact;
@@ -126,6 +127,10 @@ take_member(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
         break;
     case ORR_MERGE_FAILED:
         break;
+    }
+    if (context->members->count - context->members->counting < forgotten &&
+        orr_member_counts(member) && merge != ORR_MERGE_ADDED) {
+        orr_node_trace(node, ORR_TRACE_MEMBER_ADDED, &record->id, NULL, out); /* once more */
     }
     fact = orr_member_fact(member, node->now.mono_ns);
     orr_node_retell(node, &fact);

@@ -76,6 +76,20 @@ digest_of_tables(const OrrNode *node)
 
 /* Conditions */
 
+/* A plan that waits does not count. It may wait for a node that has lost its disk, and that
+ * serves only in a log. */
+static bool
+has_busy_plan(const OrrNode *node)
+{
+    OrrRebalanceView view;
+
+    if (!orr_rebalance_is_active(node->rebalance->plan->state)) {
+        return false;
+    }
+    orr_node_rebalance_view(node, &view);
+    return view.waiting == ORR_REBALANCE_NO_WAIT;
+}
+
 static OrrFoundingObstacle
 find_own_obstacle(const OrrNode *node)
 {
@@ -94,7 +108,7 @@ find_own_obstacle(const OrrNode *node)
         (node->role.claim.pending || !orr_epoch_vote_coordinator.may_hand_over(node) ||
          node->proposals.undecided->len > 0 || node->moves->open->len > 0 ||
          node->transit.holds != NULL || node->slots.heritage_version != 0 ||
-         orr_rebalance_is_active(node->rebalance->plan->state))) {
+         has_busy_plan(node))) {
         return ORR_FOUNDING_BUSY;
     }
     return ORR_FOUNDING_READY;
