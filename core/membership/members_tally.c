@@ -168,9 +168,14 @@ void
 orr_members_set_slot_count(OrrMembers *members, OrrShard *shard, uint32_t count)
 {
     if (shard->slot_count != count) {
+        OrrMember *primary = orr_members_find(members, &shard->primary);
+
+        if (primary != NULL && count < shard->slot_count) {
+            primary->probe.had_same_slots = false; /* it may not know of the loss */
+        }
         shard->slot_count = count;
         members->change++;
-        orr_members_tally(members, orr_members_find(members, &shard->primary));
+        orr_members_tally(members, primary);
         count_shard(members, shard);
     }
 }

@@ -1,6 +1,8 @@
 /* accord.c - for which slots a lease is: "Accord" in lease.h. */
 #include "election/epoch_vote/lease.h"
 
+#include "data/replication_kind.h"
+
 #include <glib.h>
 
 static bool
@@ -11,8 +13,34 @@ is_off(const OrrLeases *leases)
 
 /* The voter */
 
+/* A cache shares out the slots of a node that a majority has found dead. That node may have
+ * refuted this behind a cut, with a lease from this voter. So the voter agrees with no heir
+ * until the node knows of its loss, or that lease has ended. */
+static bool
+has_granted_to_dead(const OrrLeases *leases, OrrTime now_ns, const OrrMember *heir)
+{
+    const OrrMembers *members = leases->context->members;
+
+    if (!orr_replication_kind(leases->context->settings)->may_lose_data) {
+        return false;
+    }
+    for (size_t i = 0; i < members->shard_count; i++) {
+        const OrrShard *shard = members->shards[i];
+        const OrrMember *owner = orr_members_primary_of(members, shard);
+
+        if (owner != NULL && owner != heir && owner != members->self &&
+            (shard->slot_count == 0 || owner->state == ORR_MEMBER_FAILED) &&
+            !owner->probe.had_same_slots && owner->probe.granted_until > now_ns &&
+            !orr_detector_process_dead(leases->detector, owner)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool
-orr_accord_agrees(const OrrLeases *leases, const OrrMember *owner, const OrrPulse *pulse)
+orr_accord_agrees(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
+                  const OrrPulse *pulse)
 {
     const OrrContext *context = leases->context;
     const OrrAccord *accord = &pulse->accord;
@@ -23,6 +51,9 @@ orr_accord_agrees(const OrrLeases *leases, const OrrMember *owner, const OrrPuls
     }
     if (orr_slotmap_shard_digest(context->slotmap, &owner->shard->id) != accord->slots) {
         return false; /* digests differ, so both will hear what they do not know */
+    }
+    if (has_granted_to_dead(leases, now_ns, owner)) {
+        return false;
     }
     if (orr_id_is_none(&accord->giver)) {
         return true;
@@ -62,7 +93,9 @@ orr_lease_seek_accord(OrrLeases *leases, OrrTime now_ns, const OrrId *giver,
 bool
 orr_lease_has_accord(OrrLeases *leases, OrrTime now_ns)
 {
-    return is_off(leases) || orr_lease_is_newer(leases, now_ns, leases->accord_since);
+    return is_off(leases) ||
+           (orr_lease_is_newer(leases, now_ns, leases->accord_since) &&
+            !has_granted_to_dead(leases, now_ns, leases->context->members->self));
 }
 
 void

@@ -81,7 +81,7 @@ orr_lease_may_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *ow
 
     bool elected = (pulse->flags & ORR_PULSE_ELECTED) != 0;
 
-    if (!orr_accord_agrees(leases, owner, pulse) || !orr_lease_settled(leases) ||
+    if (!orr_accord_agrees(leases, now_ns, owner, pulse) || !orr_lease_settled(leases) ||
         (elected && owner->shard->kept < pulse->shard_epoch)) {
         return false; /* it must know of the claim for good: a restart would undo the grant */
     }

@@ -177,7 +177,8 @@ bool orr_lease_may_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMembe
 uint64_t orr_lease_rival_epoch(const OrrMember *owner);
 void orr_lease_note_rival(OrrLeases *leases, uint64_t epoch);
 void orr_accord_ask(const OrrLeases *leases, OrrPulse *pulse);
-bool orr_accord_agrees(const OrrLeases *leases, const OrrMember *owner, const OrrPulse *pulse);
+bool orr_accord_agrees(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
+                       const OrrPulse *pulse);
 /* Ends the lease of a member whose pulse says that it is no primary. */
 void orr_lease_note_follower(const OrrLeases *leases, OrrMember *peer, const OrrPulse *pulse);
 /* Makes this node's leases shorter. False: it would have none left, and nothing has changed. */

@@ -22,7 +22,8 @@
  * timeout N, and stopped granting two heartbeats after the first unanswered probe; that one was
  * sent N less a heartbeat before the verdict, or earlier. So the last lease ends three
  * heartbeats after the verdict, and among the majority that accuses is one of each majority
- * that grants. */
+ * that grants. An owner that refutes the verdict gets new leases, and the voters that have
+ * granted them hold up the accord (election/epoch_vote/accord.c). */
 #include "node/epoch_vote/kind.h"
 #include "node/moves/keys/move.h"
 
