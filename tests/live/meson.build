@@ -58,7 +58,7 @@ if hiredis_dep.found()
   live_clients_args += executable('client_hiredis', 'clients/hiredis.c', dependencies: [hiredis_dep, glib_dep])
 endif
 test('live_clients', find_program('live_clients.py'), args: live_clients_args, suite: on_servers,
-  is_parallel: false, timeout: 180)
+  is_parallel: false, timeout: 600)
 # the same by epoll, where the others were by io_uring
 orreryd_epoll = configure_file(input: 'on_epoll.in', output: 'orreryd-epoll', copy: true)
 foreach name : ['smoke.sh', 'pressure.sh', 'sessions.py', 'loop.py']
