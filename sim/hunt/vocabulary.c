@@ -143,7 +143,7 @@ const SimHuntRow sim_hunt_fleets[] = {
     {25,
      "hot: clients 2  {rate}  keys uniform {10|30}  preload 10  only slots {first-slot}  mix "
      "set 1 get 1 del 1  timeout 300ms",
-     HUNT_PRIMARY | HUNT_SHARDS, 0, 0, NULL},
+     HUNT_PRIMARY | HUNT_SHARDS, HUNT_REFUSALS, 0, NULL},
     {8, "many: clients 2  think exp 100ms  keys uniform 40  batch 4  {only}  mix set 1 get 1",
      0, 0, 0, NULL},
     {25, "log: clients 2  {place}  {rate}  keys unique  mix set 1  {timeout}", 0, 0, 0, NULL},

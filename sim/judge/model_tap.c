@@ -111,6 +111,23 @@ is_elsewhere(const ModelHost *host, const OrrTapCommand *command)
            (!owns_slot(host, slot) || slot.state == ORR_SLOT_MIGRATING);
 }
 
+/* A replica that lacks a key of an open slot sends its client to the target, also if it only
+ * lags. The target's miss is then that replica's old answer. */
+static bool
+may_answer_for_replica(const ModelHost *host, const OrrTapCommand *command)
+{
+    const SimScenario *scenario = host->model->world->scenario;
+    bool reads_replicas = false;
+
+    for (unsigned i = 0; i < scenario->fleet_count; i++) {
+        reads_replicas |= scenario->fleets[i].read_replicas;
+    }
+    return reads_replicas && !command->writes &&
+           host->model->run.operands->found.data.type == MODEL_NONE &&
+           orr_slotmap_get(sim_host_slotmap(host->host), command->slot).state ==
+               ORR_SLOT_IMPORTING;
+}
+
 static void
 on_before(void *context, const OrrTapCommand *command)
 {
@@ -134,7 +151,7 @@ on_before(void *context, const OrrTapCommand *command)
     sim_model_note_clock(model, command->now_ms);
     /* A command on a whole spread hash also meets the copies that a move has made. */
     model->runs_at_primary =
-        sim_model_look(host) &&
+        sim_model_look(host) && !may_answer_for_replica(host, command) &&
         (!model->has_parts ||
          owns_slot(host, orr_slotmap_get(sim_host_slotmap(host->host), command->slot)));
     run->command = command;

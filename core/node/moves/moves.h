@@ -36,8 +36,11 @@ void orr_node_moves_flush(OrrNode *node, OrrEffects *out);
 void orr_node_moves_reset(OrrNode *node, OrrEffects *out);
 /* The slot has been given or taken: it is not on the move any more. */
 void orr_node_slot_changed_hands(OrrNode *node, uint16_t slot, OrrEffects *out);
-/* False: none of the four below can be true of anything. */
+/* False: none of those below can be true of anything. */
 bool orr_node_moves_keys(const OrrNode *node);
+/* True while clients must not be sent to the slot's target: a replica that could be elected may
+ * not know that the slot is open, and would not look for their writes there. */
+bool orr_node_holds_redirects(const OrrNode *node, uint16_t slot);
 /* True while the object is on its way to another node: it may be read, not written. */
 bool orr_node_is_frozen(const OrrNode *node, uint16_t slot, OrrBytes key);
 /* True if a command must wait because of a copy of this key that a target has yet to throw away

@@ -180,6 +180,15 @@ orr_move_version(const OrrNode *node, const OrrCellName *cell, OrrVersion *versi
 }
 
 bool
+orr_node_holds_redirects(const OrrNode *node, uint16_t slot)
+{
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+
+    return open != NULL && open->state == ORR_OPEN_MIGRATING && open->inherited &&
+           !orr_node_may_lose_data(node);
+}
+
+bool
 orr_node_moves_keys(const OrrNode *node)
 {
     const OrrMoves *moves = node->moves;
@@ -303,6 +312,7 @@ follow_role(OrrNode *node, OrrEffects *out)
     moves->reign = reign;
     node->coordinator->notice(node, ORR_NOTICE_REIGN, out);
     moves->thrown = 0;
+    moves->reign_offset = 0;
     g_array_set_size(moves->mates, 0);
     orr_out_drop_all(node);
     orr_in_drop_all(node);
@@ -315,7 +325,8 @@ follow_role(OrrNode *node, OrrEffects *out)
         open->wanted = 0;
         open->again_at = 0;
         open->given_in = 0;
-        open->effective = reign > 0; /* its replicas knew, or the last primary's would not */
+        open->effective = reign > 0; /* keys may have left already */
+        open->inherited = reign > 0;
         if (reign > 0) {
             orr_open_show(node, open);
         } else {
@@ -348,6 +359,10 @@ put_into_effect(OrrNode *node)
     for (guint i = 0; i < moves->open->len; i++) {
         OrrOpenSlot *open = &g_array_index(moves->open, OrrOpenSlot, i);
 
+        if (open->inherited && orr_open_is_known(node, ORR_MATES_ELECTABLE, open->number)) {
+            open->inherited = false;
+            moves->stir = true;
+        }
         if (open->effective ? !is_shown(node, open)
                             : orr_open_is_known(node, ORR_MATES_ELECTABLE, open->number)) {
             open->effective = true;

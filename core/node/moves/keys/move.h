@@ -70,6 +70,7 @@ typedef struct OrrOpenSlot {
     OrrId peer;         /* the other shard */
     uint64_t version;   /* TAKING: of the claim */
     uint64_t number;    /* of the table in which it first stood so */
+    bool inherited;     /* it is from a disk or a predecessor, and a replica may not know it */
     bool effective;     /* replicas know it: the slot map says so */
     uint64_t opened_at; /* the slot's version in the map when this node got the entry */
     /* TAKING, and the slot map says that it is here */
@@ -206,6 +207,7 @@ struct OrrMoves {
     GPtrArray *dead;       /* transfers to shards that died; move_dead.c */
     OrrTime dead_at;       /* the next look at them */
     uint64_t thrown;       /* offset of the last copy that was thrown away; or 0 */
+    uint64_t reign_offset; /* its offset at the first question of this reign; or 0 */
     GPtrArray *in;         /* of OrrArrival, in order of coming */
     GHashTable *staged;    /* GBytes -> OrrArrival; looked up, never iterated */
     GArray *done;          /* of OrrMate: the last transfer of each sender that is over */

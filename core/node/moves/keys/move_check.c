@@ -12,6 +12,7 @@
  *                                       <-- MOVE_CHECKED, ORR_CHECK_ALL */
 #include "node/moves/keys/move.h"
 
+#include "data/replication_node.h"
 #include "wire/bytes.h"
 
 typedef enum CheckVerdict {
@@ -267,6 +268,24 @@ has_a_say(const OrrNode *node, uint16_t slot)
            orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id);
 }
 
+/* Before a restart or failover, the deletion of a moved key may have reached only a replica. If
+ * that replica were elected after the target had dropped its copy, the key would be nowhere. So
+ * all replicas must first follow this primary. */
+static CheckVerdict
+claim_key(OrrNode *node, OrrEffects *out)
+{
+    OrrMoves *moves = node->moves;
+
+    if (moves->reign_offset == 0) {
+        moves->reign_offset = orr_replication_offset(node->replication);
+    }
+    if (orr_mates_have(node, ORR_MATES_ELECTABLE, moves->reign_offset)) {
+        return CHECK_HERE;
+    }
+    orr_replication_ask_acks(node->replication, node->now, out);
+    return CHECK_PENDING;
+}
+
 /* The source's word on one key; an older copy than the target's came back from the dead, and is
  * deleted. */
 static CheckVerdict
@@ -280,7 +299,7 @@ judge(OrrNode *node, const OrrId *shard, const OrrCellName *cell, const Copy *th
         return CHECK_PENDING;
     }
     if (orr_dead_has(node, shard, cell)) {
-        return CHECK_HERE;
+        return claim_key(node, out);
     }
     if (orr_in_is_from(node, cell, shard)) {
         orr_in_resolve(node, cell, false, out); /* on its way back, and given up */
@@ -293,7 +312,7 @@ judge(OrrNode *node, const OrrId *shard, const OrrCellName *cell, const Copy *th
         orr_move_delete(node, cell, out);
         return CHECK_GONE;
     }
-    return CHECK_HERE;
+    return claim_key(node, out);
 }
 
 /* A source wants everything of that slot to be compared with what it has: once for each number,
