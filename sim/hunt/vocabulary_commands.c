@@ -152,8 +152,8 @@ static const SimHuntRow key_moves[] = {
      NULL},
     {3, "migrate slots {few-slots} from {source} to {target}" FOR, HUNT_SHARDS, 0,
      HUNT_KEY_MOVES, "{again}"},
-    /* The tool stops early, so the first slot stays open during the later episodes. */
-    {5, "migrate slots {few-slots} from {source} to {target}  for {5|10|20|40}ms", HUNT_SHARDS,
+    /* The tool stops early, so the slot stays open during the later episodes. */
+    {5, "migrate slots {first-slot} from {source} to {target}  for {5|10|20|40}ms", HUNT_SHARDS,
      0, HUNT_KEY_MOVES, "{again}"},
     {0},
 };
