@@ -5,7 +5,7 @@
 # Shows: after the restart it took the slot for open, and sent clients to the target. The replica then
 # served the slot without their writes.
 #
-# Must hold: the source sends nobody there before its replicas know.
+# Must hold: the source sends no writer there before its replicas know.
 
 scenario: replica misses an open slot
 version: 1

@@ -72,7 +72,7 @@ count_key(const OrrNode *node, uint16_t slot, OrrBytes key, bool writes, KeyCoun
     result->missing += missing;
     result->under_way +=
         orr_node_is_staged(node, slot, key) ||
-        (missing && orr_node_holds_redirects(node, slot)) ||
+        (missing && writes && orr_node_holds_redirects(node, slot)) ||
         ((writes || missing) && (orr_node_is_frozen(node, slot, key) ||
                                  orr_node_has_void_copy(node, slot, key, missing)));
 }
