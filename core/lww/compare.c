@@ -92,6 +92,7 @@ end(OrrLww *self, Peer *peer, bool done)
     }
     g_array_append_val(compare->history, compare->sync);
     g_free(g_array_steal(compare->received, NULL));
+    g_free(g_byte_array_steal(compare->postponed, NULL));
     orr_lww_plan_background(self);
 }
 
@@ -207,12 +208,29 @@ finish_rebuild(OrrLww *self, Peer *source)
     self->view.rebuilds++;
 }
 
+static Source
+source_of(const OrrLww *self, Peer *peer)
+{
+    const Compare *compare = &self->compare;
+
+    return (Source){.peer = peer,
+                    .outdated = lww_is_outdated(self, peer->seen, self->floor),
+                    .rebuild = compare->sync.cause == ORR_LWW_REBUILD ? compare->theirs : NULL,
+                    .postponed = compare->postponed};
+}
+
 /* All that the peer had when the comparison began is here. */
 static void
 finish(OrrLww *self, Peer *peer)
 {
+    Source source = source_of(self, peer);
+
     if (self->compare.sync.cause == ORR_LWW_REBUILD) {
         finish_rebuild(self, peer);
+    }
+    if (orr_lww_merge_postponed(self, &source) != ORR_OK) {
+        end(self, peer, false);
+        return;
     }
     orr_marks_join(self->seen, self->compare.theirs);
     orr_marks_join(self->floor, self->compare.their_floor);
@@ -332,10 +350,7 @@ static OrrStatus
 on_values(OrrLww *self, Peer *peer, OrrLwwReader *reader)
 {
     Compare *compare = &self->compare;
-    Source source = {.peer = peer,
-                     .outdated = lww_is_outdated(self, peer->seen, self->floor),
-                     .rebuild =
-                         compare->sync.cause == ORR_LWW_REBUILD ? compare->theirs : NULL};
+    Source source = source_of(self, peer);
 
     pause_for(self, reader->rest.size);
     compare->continues = orr_get_number(reader) != 0;

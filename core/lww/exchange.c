@@ -177,8 +177,10 @@ OrrStatus
 orr_lww_absorb(OrrLww *lww, OrrNow now, const OrrId *from, OrrBytes items)
 {
     OrrLwwReader reader = {.rest = items};
+    g_autoptr(GByteArray) postponed = g_byte_array_new();
     Source source = {.peer = from != NULL ? orr_lww_find_peer(lww, from) : NULL,
-                     .wanted = true};
+                     .wanted = true,
+                     .postponed = postponed};
     OrrStatus status = ORR_OK;
 
     lww->now = now;
@@ -189,7 +191,7 @@ orr_lww_absorb(OrrLww *lww, OrrNow now, const OrrId *from, OrrBytes items)
 
         status = orr_lww_merge_in(lww, &reader, &source, &name);
     }
-    return status;
+    return status == ORR_OK ? orr_lww_merge_postponed(lww, &source) : status;
 }
 
 /* Reading items */

@@ -292,10 +292,35 @@ orr_lww_end_before_merge(OrrLww *self, const Item *item, const OrrVersioned *new
 
 /* After a merge */
 
+typedef struct Survivors {
+    const Marks *known; /* the writer of the delete had these operations before it; or NULL */
+    bool found;
+} Survivors;
+
 static void
-find_own(OrrLww *self, const Item *field, void *found)
+find_survivor(OrrLww *self, const Item *field, void *context)
 {
-    *(bool *)found |= has_own_data(self, &field->value);
+    Survivors *survivors = context;
+
+    survivors->found |=
+        has_own_data(self, &field->value) &&
+        (survivors->known == NULL || !orr_lww_is_within(survivors->known, &field->value));
+}
+
+/* The delete of a field can follow that of its hash: UNLINK writes it in the background, and
+ * that of a third member takes another way. */
+bool
+orr_lww_has_surviving_field(OrrLww *self, const OrrLwwName *name, const OrrStamp *by)
+{
+    const Peer *writer = orr_lww_find_peer(self, &by->node);
+    Survivors survivors = {0};
+
+    if (writer != NULL && writer->incarnation == by->incarnation &&
+        !orr_marks_have(writer->seen, by)) {
+        survivors.known = writer->seen;
+    }
+    orr_lww_walk_fields(self, name, find_survivor, &survivors);
+    return survivors.found;
 }
 
 /* The expiry returns with the stamp of the delete, so it loses against each later write. A new
@@ -312,7 +337,7 @@ orr_lww_restore_expiry(OrrLww *self, const OrrLwwName *name, int64_t expire_ms)
         }
     }
     if (!name->is_field && !lww_has_value(&item.value)) {
-        orr_lww_walk_fields(self, name, find_own, &survives);
+        survives = orr_lww_has_surviving_field(self, name, &item.value.write.stamp);
     }
     if (survives) {
         orr_lww_keep_only(self, &item, &item.value, expire_ms);

@@ -73,9 +73,9 @@ make_buffers(OrrLww *self)
     GArray **shares[] = {&self->shares.item,     &self->shares.head,   &self->shares.walked,
                          &self->shares.received, &self->shares.ours,   &self->shares.theirs,
                          &self->shares.rest,     &self->shares.evicted};
-    GByteArray **bytes[] = {&self->stored_marks, &self->backlog.bytes, &self->key,
-                            &self->blob,         &self->input,         &self->message,
-                            &self->result};
+    GByteArray **bytes[] = {
+        &self->stored_marks, &self->backlog.bytes, &self->key,    &self->blob,
+        &self->input,        &self->message,       &self->result, &self->compare.postponed};
 
     self->arrays = g_ptr_array_new_with_free_func((GDestroyNotify)g_array_unref);
     self->byte_arrays = g_ptr_array_new_with_free_func((GDestroyNotify)g_byte_array_unref);

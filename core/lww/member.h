@@ -159,7 +159,8 @@ typedef struct Compare {
     bool continues;   /* the peer has more for the last request */
     bool refills;     /* the member has had room since the beginning */
     GArray *received; /* of uint64_t: hashes of the items that a rebuild has fetched */
-    GArray *history;  /* of OrrLwwSync */
+    GByteArray *postponed; /* as in Source */
+    GArray *history;       /* of OrrLwwSync */
 } Compare;
 
 struct OrrLww {
@@ -444,6 +445,9 @@ void orr_lww_end_fields(OrrLww *self, const OrrLwwName *name, Mark own, Mark oth
 Item orr_lww_read_current(OrrLww *self, const OrrLwwName *name);
 /* The item has expired. Removes that life if a merge with `news` would bring it back. */
 void orr_lww_end_before_merge(OrrLww *self, const Item *item, const OrrVersioned *news);
+/* True if this member has written a field of the hash, and the writer of the delete `by` may
+ * not have known that. */
+bool orr_lww_has_surviving_field(OrrLww *self, const OrrLwwName *name, const OrrStamp *by);
 /* A delete of another member has taken this expiry. Gives it back to own writes that stay. */
 void orr_lww_restore_expiry(OrrLww *self, const OrrLwwName *name, int64_t expire_ms);
 
@@ -472,6 +476,9 @@ typedef struct Source {
     /* Not NULL if it is the other way round: the sender's `seen`. */
     const Marks *rebuild;
     bool wanted; /* the host has asked for it, so it is stored also while the member is full */
+    /* Not NULL if items come in another order than they were written. This list then gets the
+     * deletes of hashes that must follow the deletes of their fields. */
+    GByteArray *postponed;
 } Source;
 
 /* True if all operations of the value are in `marks`. */
@@ -486,6 +493,8 @@ OrrVersioned orr_lww_without_dropped(const OrrLww *self, const OrrVersioned *val
  * ORR_REFUSED: the stamp is too far ahead. */
 OrrStatus orr_lww_merge_in(OrrLww *self, OrrLwwReader *reader, const Source *source,
                            OrrLwwName *name);
+/* Merges the items in Source.postponed, after all others. Returns as orr_lww_merge_in(). */
+OrrStatus orr_lww_merge_postponed(OrrLww *self, const Source *source);
 
 /* stream.c */
 

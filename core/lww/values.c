@@ -443,6 +443,16 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     return ORR_OK;
 }
 
+/* True if `news` is the delete of a hash that expires. Own fields would get that expiry back,
+ * which is wrong if their deletes are still to come. */
+static bool
+must_follow_fields(OrrLww *self, const Item *item, const OrrVersioned *news)
+{
+    return !item->name.is_field && lww_is_deleted(news) && !lww_has_value(&item->value) &&
+           orr_versioned_expire_ms(&item->value) > self->now.wall_ms &&
+           orr_lww_has_surviving_field(self, &item->name, &news->write.stamp);
+}
+
 static OrrStatus
 merge_item(OrrLww *self, const OrrLwwName *name, const OrrVersioned *received,
            const Source *source)
@@ -451,6 +461,11 @@ merge_item(OrrLww *self, const OrrLwwName *name, const OrrVersioned *received,
     OrrVersioned news = *received;
     OrrVersioned ours;
 
+    if (source->postponed != NULL && must_follow_fields(self, &item, received)) {
+        orr_put_name(source->postponed, name);
+        orr_put_versioned(source->postponed, received);
+        return ORR_OK;
+    }
     if (source->outdated) {
         news = orr_lww_without_dropped(self, received, &item.value, self->seen,
                                        self->shares.theirs);
@@ -488,4 +503,20 @@ orr_lww_merge_in(OrrLww *self, OrrLwwReader *reader, const Source *source, OrrLw
     latest = orr_versioned_latest(&news);
     return orr_lww_accept(self, source->peer, &latest) ? merge_item(self, name, &news, source)
                                                        : ORR_REFUSED;
+}
+
+OrrStatus
+orr_lww_merge_postponed(OrrLww *self, const Source *source)
+{
+    OrrLwwReader reader = {.rest = orr_lww_bytes(source->postponed)};
+    Source at_once = *source;
+    OrrStatus status = ORR_OK;
+
+    at_once.postponed = NULL;
+    while (status == ORR_OK && reader.rest.size > 0) {
+        OrrLwwName name;
+
+        status = orr_lww_merge_in(self, &reader, &at_once, &name);
+    }
+    return status;
 }

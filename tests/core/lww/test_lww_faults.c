@@ -290,7 +290,47 @@ test_lww_survives_damaged_messages(void)
     T_TRUE(malformed > 0);
 }
 
+/* Member 0 has written the only field of a hash that expires. */
+static void
+begin_with_hash(Rig *rig, size_t backlog_size)
+{
+    rig_fill(rig, 3, 1);
+    rig->config.backlog_size = backlog_size;
+    rig_restart_all(rig);
+    rig_run(rig, 3 * S);
+    rig_hset(rig, 0, "h", "a", "1");
+    rig_expire(rig, 0, "h", 30000);
+    rig_run(rig, 5 * S);
+}
+
+/* The delete of the hash arrives before that of its field. No field survives, so the hash must
+ * not get its expiry back: that would take a later field of a member that lacks both. */
+static void
+test_a_deleted_field_restores_no_expiry(void)
+{
+    for (int by_comparison = 0; by_comparison <= 1; by_comparison++) {
+        Rig rig;
+        OrrVersioned head;
+
+        begin_with_hash(&rig, by_comparison ? 0 : 1u << 20);
+        rig.cut[2][0] = true;
+        rig.cut[1][0] = by_comparison;
+        rig_hset(&rig, 2, "h", "a", NULL);
+        rig_run(&rig, 10 * MS);
+        rig_set(&rig, 1, "h", NULL);
+        rig_run(&rig, 4 * S);
+        rig.cut[1][0] = false;
+        rig_run(&rig, 4 * S);
+
+        T_REQUIRE(orr_lww_get(rig.members[0].lww, orr_bytes_of_string("h"), &head) == ORR_OK);
+        T_EQ(head.write.expire_ms, 0);
+        T_EQ(head.expiry.expire_ms, 0);
+        rig_clear(&rig);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_deleted_field_restores_no_expiry),
     TEST(test_lww_ends_equal_under_all_faults),
     TEST(test_lww_survives_damaged_messages),
 #ifdef ORR_PLANTED_BUGS
