@@ -46,13 +46,16 @@ sim_model_warm_before(ModelHost *host, const OrrTapCommand *command)
     }
 }
 
+/* A field that a client has added does not count after its expiry. */
 static bool
-was_loaded(const ModelSight *sight)
+was_loaded(const ModelSight *sight, const ModelData *visible)
 {
     for (guint i = 0; i < sight->key->writes->len; i++) {
         const ModelWrite *write = model_write_at(sight->key->writes, i);
 
-        if (write->by_warming && sim_model_same(&write->after, sight->found, EXPIRY_SLACK_MS)) {
+        if (write->by_warming &&
+            (sim_model_same(&write->after, sight->found, EXPIRY_SLACK_MS) ||
+             sim_model_same(&write->after, visible, EXPIRY_SLACK_MS))) {
             return true;
         }
     }
@@ -97,7 +100,7 @@ sim_model_warm_after(const ModelSight *sight, const ModelData *after, guint firs
     if (orr_node_lww(sight->host->host->node) != NULL) {
         sim_model_fail(sight, "warming writes under lww", "expected it to stop");
     } else if (strcmp(sight->command->name, "del") == 0) {
-        if (visible.data.count > 0 && !was_loaded(sight)) {
+        if (visible.data.count > 0 && !was_loaded(sight, &visible.data)) {
             sim_model_fail(sight, "a rollback deletes a client's data", "expected it to stay");
         }
     } else if (visible.data.count > 0) {
