@@ -25,6 +25,7 @@ typedef struct Timeline {
     GArray *moments;             /* Something of the episode begins or ends at these times. */
     GArray *lines;
     GPtrArray *closings;
+    bool stops_leaver;
     unsigned last_ms; /* No command comes later. */
 } Timeline;
 
@@ -150,6 +151,7 @@ draw_command(Timeline *self, SimHuntPart part, const char *victims, unsigned at_
     command = sim_templates_expand(templates, row->text);
     add_lines(self, command, at_ms, trigger);
     draw->traits |= row->adds;
+    self->stops_leaver |= g_str_has_prefix(command, "leave ");
     if (row->closing != NULL) {
         add_closing(self, row, command);
     }
@@ -235,6 +237,14 @@ close_timeline(Timeline *self)
     unsigned step_ms = 2 * draw->timeout_ms + 500;
 
     draw->closed_ms = draw->settle_ms + step_ms;
+    /* A former primary may have been stopped before it had passed its vote on. The cluster
+     * then refuses to forget it, so the operators start it before they try again. */
+    if (self->stops_leaver && (draw->traits & HUNT_FEW_VOTERS) != 0) {
+        g_autofree char *leaver = sim_templates_expand(&draw->templates, "{leaver}");
+        g_autofree char *line = g_strdup_printf("%ums: start %s", draw->settle_ms + 1, leaver);
+
+        sim_draw_append(draw, "timeline", line);
+    }
     for (guint i = 0; i < self->closings->len; i++) {
         const char *command = self->closings->pdata[i];
         bool is_repeated = !g_str_has_prefix(command, "restart");
