@@ -9,6 +9,12 @@
  * data since. The member then does not know the age of its data, and starts no election. */
 bool orr_replication_has_replaced(const OrrReplication *self, const OrrId *member);
 
+/* True if this primary would answer that SYNC_REQUEST with its data, now or later. */
+bool orr_replication_would_send(const OrrReplication *self, const OrrMessage *request);
+
+/* If this replica waits for the answer to its SYNC_REQUEST, it repeats the request soon. */
+void orr_replication_hurry_request(OrrReplication *self, OrrNow now);
+
 /* While `on`, replicas acknowledge only what they have synced, as with `appendfsync: always`.
  */
 void orr_replication_sync_acks(OrrReplication *self, bool on);

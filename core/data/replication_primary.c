@@ -233,6 +233,16 @@ judge(const OrrReplication *self, const OrrLineage *asker)
     return VERDICT_COPY;
 }
 
+bool
+orr_replication_would_send(const OrrReplication *self, const OrrMessage *request)
+{
+    OrrLineage asker;
+
+    return self->role == ORR_REPLICATION_LEADING && request->sync.epoch <= self->epoch &&
+           orr_lineage_decode(request->sync.records, &asker) == ORR_OK &&
+           judge(self, &asker) != VERDICT_BEHIND;
+}
+
 /* A replica may have applied more than its disk has: its first acknowledgement says so. */
 static bool
 waits_for_disks(const OrrReplication *self)

@@ -100,6 +100,14 @@ ask(OrrReplication *self, OrrNow now, OrrEffects *out)
     self->attempts++;
 }
 
+void
+orr_replication_hurry_request(OrrReplication *self, OrrNow now)
+{
+    if (self->asking == ASKING_ASKED) {
+        self->retry_ns = MIN(self->retry_ns, now.mono_ns + RETRY_MIN_NS);
+    }
+}
+
 static bool
 waits_for_disk(const OrrReplication *self)
 {

@@ -454,9 +454,10 @@ dispatch(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
             orr_node_trace(
                 node, ORR_TRACE_SYNC_REFUSED, &peer->id,
                 "fields of hashes expire, which its release cannot store: upgrade it", out);
-            break;
+        } else if (message->type != ORR_MESSAGE_SYNC_REQUEST ||
+                   !orr_mates_needs_table_first(node, peer, message, out)) {
+            (void)orr_replication_received(node->replication, node->now, from, message, out);
         }
-        (void)orr_replication_received(node->replication, node->now, from, message, out);
         break;
     case ORR_BODY_ECHO:
         orr_detector_on_echo(node->detector, now_ns, peer, message, out);

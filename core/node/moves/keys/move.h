@@ -284,6 +284,11 @@ bool orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number);
 bool orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset);
 /* True if an electable replica has failed, so that a move would wait for it. Sets `id`. */
 bool orr_mates_find_absent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1]);
+/* Moves do not wait for a replica that starts no election before it has caught up. So it must
+ * not catch up before it has the table. True if this node has sent the table in place of an
+ * answer to the replica's SYNC_REQUEST, which the replica repeats. */
+bool orr_mates_needs_table_first(OrrNode *node, const OrrMember *peer,
+                                 const OrrMessage *request, OrrEffects *out);
 void orr_mates_tell(OrrNode *node, OrrEffects *out);
 void orr_mates_on_table(OrrNode *node, const OrrMember *peer, const OrrMove *move,
                         OrrEffects *out);

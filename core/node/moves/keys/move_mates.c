@@ -3,7 +3,7 @@
 #include "data/replication_node.h"
 #include "node/data/copies.h"
 #include "node/moves/keys/move.h"
-#include "node/moves/ranges/ranges.h"
+#include "node/moves/ranges/range.h"
 
 static OrrMate *
 find_mate(OrrMoves *moves, const OrrMember *member)
@@ -67,14 +67,51 @@ orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset)
            orr_node_is_safe(node, offset, (OrrHolders){.all = set});
 }
 
+static void
+send_table(OrrNode *node, const OrrMember *mate, OrrEffects *out)
+{
+    g_autoptr(GByteArray) table = orr_open_encode(node);
+    OrrMove move = {.number = node->moves->number, .body = orr_bytes(table->data, table->len)};
+
+    orr_move_send(node, &mate->address, ORR_MESSAGE_MOVE_OPEN, &move, out);
+}
+
+/* The number of the oldest table that explains this node's data; 0 if nothing moves. */
+static uint64_t
+table_of_data(const OrrNode *node)
+{
+    const OrrMoves *moves = node->moves;
+    uint64_t number = moves->dead->len > 0 ||
+                      (node->transit.ranges != NULL && node->transit.ranges->running->len > 0);
+
+    for (guint i = 0; i < moves->open->len; i++) {
+        const OrrOpenSlot *open = &g_array_index(moves->open, OrrOpenSlot, i);
+
+        number = MAX(number, open->effective ? open->number : 0);
+    }
+    return MIN(number, moves->number);
+}
+
+bool
+orr_mates_needs_table_first(OrrNode *node, const OrrMember *peer, const OrrMessage *request,
+                            OrrEffects *out)
+{
+    if (node->moves->reign == 0 || peer->shard != orr_node_self(node)->shard ||
+        orr_node_may_lose_data(node) || ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD) ||
+        find_mate(node->moves, peer)->known >= table_of_data(node) ||
+        !orr_replication_would_send(node->replication, request)) {
+        return false;
+    }
+    send_table(node, peer, out);
+    return true;
+}
+
 /* Sends the table to whoever does not know it; sets when to do so again. */
 void
 orr_mates_tell(OrrNode *node, OrrEffects *out)
 {
     OrrMoves *moves = node->moves;
     const OrrMembers *members = node->context.members;
-    g_autoptr(GByteArray) table = orr_open_encode(node);
-    OrrMove move = {.number = moves->number, .body = orr_bytes(table->data, table->len)};
 
     moves->tell_at = ORR_NEVER;
     moves->members_seen = members->change;
@@ -89,7 +126,7 @@ orr_mates_tell(OrrNode *node, OrrEffects *out)
         if (orr_mates_include(node, ORR_MATES_ALIVE, member) &&
             find_mate(moves, member)->known < moves->number &&
             !ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
-            orr_move_send(node, &member->address, ORR_MESSAGE_MOVE_OPEN, &move, out);
+            send_table(node, member, out);
             moves->tell_at = node->now.mono_ns + ORR_MOVE_AGAIN;
         }
     }
@@ -123,7 +160,6 @@ acknowledge(void *owner, OrrStatus status, uint64_t number, OrrNow now, OrrEffec
     const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
     OrrEffects *safe;
 
-    (void)now;
     if (status != ORR_OK || primary == NULL || shard->epoch != node->moves->epoch) {
         return;
     }
@@ -131,6 +167,7 @@ acknowledge(void *owner, OrrStatus status, uint64_t number, OrrNow now, OrrEffec
     if (safe != NULL) {
         orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_OPEN_ACK,
                       &(OrrMove){.number = number}, safe);
+        orr_replication_hurry_request(node->replication, now);
     }
 }
 
