@@ -12,6 +12,8 @@ bool orr_replication_has_replaced(const OrrReplication *self, const OrrId *membe
 /* True if this primary would answer that SYNC_REQUEST with its data, now or later. */
 bool orr_replication_would_send(const OrrReplication *self, const OrrMessage *request);
 
+/* Replicas that have only writes up to the present offset get a full copy. */
+void orr_replication_renew_copies(OrrReplication *self);
 /* If this replica waits for the answer to its SYNC_REQUEST, it repeats the request soon. */
 void orr_replication_hurry_request(OrrReplication *self, OrrNow now);
 

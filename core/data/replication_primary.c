@@ -208,7 +208,8 @@ static Verdict
 judge(const OrrReplication *self, const OrrLineage *asker)
 {
     OrrBranch branch = orr_lineage_compare(asker, &self->lineage);
-    bool reaches = orr_backlog_reaches(&self->backlog, asker->offset);
+    bool reaches = orr_backlog_reaches(&self->backlog, asker->offset) &&
+                   asker->offset >= self->resumes_from;
     const OrrHistory *mine = orr_lineage_newest(&self->lineage);
     const OrrHistory *theirs = orr_lineage_newest(asker);
     bool naive = ORR_NAIVE(&self->config.settings, NO_GENERATION_CHECK);
@@ -231,6 +232,12 @@ judge(const OrrReplication *self, const OrrLineage *asker)
                    : VERDICT_COPY;
     }
     return VERDICT_COPY;
+}
+
+void
+orr_replication_renew_copies(OrrReplication *self)
+{
+    self->resumes_from = self->lineage.offset + 1;
 }
 
 bool

@@ -220,7 +220,7 @@ check_log(SimInvariants *self, OrrTime now, uint32_t node, const OrrNodeView *vi
     }
     if (first == NULL) {
         g_hash_table_add(self->maps, g_memdup2(&seen, sizeof seen));
-    } else if (first->digest != seen.digest) {
+    } else if (first->digest != seen.digest && !sim_raft_rules_disk_lied(self->raft)) {
         violate(self, now, SIM_CHECK_COMMITTED_NEVER_CHANGE,
                 "%s and %s have different maps after entry %" G_GUINT64_FORMAT,
                 node_name(self, first->node), node_name(self, node), view->log_applied);

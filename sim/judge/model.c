@@ -446,16 +446,20 @@ sim_model_on_second(SimWorld *world)
 /* ---- the end */
 
 /* True if clients that ask this node now get its data of the key. While a slot moves key by
- * key, they get the target's data for a key that the source lacks. */
+ * key, they get the target's data for a key that the source lacks, or that has expired there.
+ */
 static bool
 answers_for(const SimHost *host, const ModelKey *key, const ModelData *found)
 {
     OrrSlotView slot = orr_slotmap_get(sim_host_slotmap(host), key->slot);
     uint64_t version;
+    ModelDraft visible;
 
+    sim_model_draft(&visible, found);
+    sim_model_expire(&visible.data, sim_model_clock(host));
     return orr_node_serves_slot(host->node, sim_host_now(host).mono_ns, key->slot, &version) &&
            !orr_keyspace_is_hidden(orr_node_keyspace(host->node), key->slot) &&
-           (slot.state != ORR_SLOT_MIGRATING || found->type != MODEL_NONE);
+           (slot.state != ORR_SLOT_MIGRATING || visible.data.type != MODEL_NONE);
 }
 
 static void

@@ -236,3 +236,9 @@ sim_raft_rules_wiped(SimRaftRules *self, uint32_t node)
 {
     self->nodes[node].wiped = true;
 }
+
+bool
+sim_raft_rules_disk_lied(const SimRaftRules *self)
+{
+    return self != NULL && self->disk_lied;
+}

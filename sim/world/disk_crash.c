@@ -209,7 +209,7 @@ sim_disk_forgets_promises(const SimHostDisk *disk)
     for (unsigned i = 0; i < disk->files->len; i++) {
         const File *file = sim_disk_file_at(disk, i);
 
-        if (file->kind == ORR_FILE_STATE && file->lied_of) {
+        if ((file->kind == ORR_FILE_STATE || file->kind == ORR_FILE_RAFT) && file->lied_of) {
             return true;
         }
     }

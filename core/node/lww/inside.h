@@ -88,7 +88,12 @@ typedef struct OrrLwwInside {
     GByteArray *needed; /* filling: a token of a mate that has the data; empty: none yet */
     OrrTime source_at;  /* when such a mate was last heard */
 
-    bool started; /* orr_lww_start() was called */
+    /* This primary has got a key of another shard's slot, such as the late part of an import
+     * that has failed. */
+    bool has_strays;
+    int64_t changed_ms; /* the time of a change to async, while it is logged or replayed */
+    bool has_replayed_change; /* no snapshot had replaced the last change to async */
+    bool started;             /* orr_lww_start() was called */
     OrrTime started_at;
     bool damaged;       /* and has refused the files */
     GByteArray *marks;  /* the last ones of the machine */

@@ -84,7 +84,15 @@ on_send(void *context, const OrrId *member, OrrBytes message)
 static void
 on_changed(void *context, const OrrRecord *record)
 {
-    orr_node_show(context, record);
+    OrrNode *node = context;
+
+    orr_node_show(node, record);
+    node->lww.inside->has_strays |=
+        (record->kind == ORR_RECORD_STRING || record->kind == ORR_RECORD_HASH_FIELD) &&
+        node->life == ORR_LIFE_UP && orr_node_is_primary(node) &&
+        !orr_slotmap_owns(node->context.slotmap, record->slot,
+                          &orr_node_self(node)->shard->id) &&
+        orr_node_is_foreign(node, record->slot);
 }
 
 static void
@@ -170,6 +178,7 @@ orr_node_lww_start(OrrNode *node, bool prepared)
     node->context.cluster_ms =
         orr_cluster_clock_ms(&node->clock, node->now); /* BOOT has not set it */
     now = orr_node_lww_now(node);
+    now.wall_ms = self->changed_ms != 0 ? self->changed_ms : now.wall_ms;
     orr_array_assign(self->scratch, orr_array_bytes(self->marks)); /* it may store new ones */
     if (prepared) {
         OrrLwwConfig config = config_of(node);

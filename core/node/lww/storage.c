@@ -5,10 +5,12 @@
  *     lineage, keys ... | era 1, versions ..., era 1 + marks, ... | era 2, lineage, keys ...
  *
  * Recovery converts the data at the same places as the running node did. So a change is as
- * safe as any write, and needs no snapshot first.
+ * safe as any write, and needs no snapshot first. The meta of a change to async has the time,
+ * because hashes that expire later must be there for the records behind it.
  *
  *     meta: "ORRL" | number u64 | epoch u64 | offset u64 | base u64 | flags u8 |
- *           size u32 | marks | zeros, or the agreement to begin lww: primary | epoch u64
+ *           size u32 | marks | zeros, or the agreement to begin lww: primary | epoch u64,
+ *           or the change to async: zeros for a primary | time u64
  *
  * Long marks have metas of their own. They replace the earlier marks with their last piece.
  *
@@ -72,6 +74,9 @@ encode(const OrrNode *node, OrrLogMeta *meta)
     if (node->lww.machine == NULL && orr_node_lww_must_begin(node)) {
         orr_put_id(&writer, &self->agreed.primary);
         orr_put_u64(&writer, self->agreed.epoch);
+    } else if (self->changed_ms != 0) {
+        orr_put_id(&writer, &ORR_ID_NONE);
+        orr_put_u64(&writer, (uint64_t)self->changed_ms);
     }
     meta->size = writer.used;
 }
@@ -260,8 +265,11 @@ orr_era_enter(OrrNode *node, const OrrEra *era)
         uint64_t end = MAX(orr_node_lww_offset(node), orr_node_self(node)->shard->start_offset);
 
         to_async(node, end + orr_node_is_primary(node));
+        node->lww.inside->changed_ms = node->context.cluster_ms;
+        node->lww.inside->agreed.primary = ORR_ID_NONE;
     }
     orr_era_log(node);
+    node->lww.inside->changed_ms = 0;
 }
 
 /* Recovery */
@@ -325,12 +333,17 @@ orr_node_lww_recover(OrrNode *node, OrrBytes meta)
     self->era = era;
     self->agreed.primary = orr_take_id(&reader); /* none if the meta ends here */
     self->agreed.epoch = orr_take_u64(&reader);
+    bool has_time = orr_id_is_none(&self->agreed.primary);
+
     if (orr_era_is_lww(&era) && node->lww.machine == NULL) {
         (void)to_lww(node);
         orr_log_loader_redirect(node->data.loader, orr_lww_store(node->lww.machine),
                                 orr_lww_set_slot);
     } else if (!orr_era_is_lww(&era) && node->lww.machine != NULL) {
+        self->changed_ms = has_time ? (int64_t)MIN(self->agreed.epoch, INT64_MAX) : 0;
         to_async(node, base);
+        self->changed_ms = 0;
+        self->has_replayed_change = true;
         orr_log_loader_redirect(node->data.loader, node->keyspace, NULL);
     }
     if ((flags & MARKS_APART) == 0) {
@@ -348,6 +361,11 @@ orr_node_lww_loaded(OrrNode *node)
             node->lww.inside->was_blank = true;
         }
         orr_node_lww_note_generation(node);
+    }
+    /* Each conversion gives the keys other versions, so earlier copies of them differ. */
+    if (node->lww.machine == NULL && node->lww.inside->has_replayed_change) {
+        orr_replication_renew_copies(node->replication);
+        node->data.save.due = true;
     }
     return !node->lww.inside->damaged;
 }
