@@ -228,6 +228,11 @@ is_undisputed(const ModelWindow *window, unsigned carrier, int64_t deadline_ms,
         if (!has(window->known, i) && deadline_in(&other->after, field) == deadline_ms) {
             return false; /* a field can arrive before the deadline of its hash */
         }
+        /* The member has a later life, and lacks the write that removed the expired fields. */
+        if (field == NULL && !has(window->known, i) && window->known >> i != 0 &&
+            other->clock_ms >= deadline_ms && window->visible->type == MODEL_HASH) {
+            return false;
+        }
         if (i != carrier && !knew(window, carrier, i) &&
             ((seen & ~other->knew) != 0 || (is_timely && sets_deadline(other, field)))) {
             return false;
