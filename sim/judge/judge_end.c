@@ -122,13 +122,14 @@ was_lost_openly(const SimWorld *world, const SimCall *deletion)
     return sim_history_ledger_of(world->history, deletion->key) > 0;
 }
 
-/* The deleting node was replaced, and elected again before it had followed its successor. It
- * has dropped nothing that it could list, and the deletion holds again. After a TAKEOVER the
- * successor may answer reads a little longer. */
+/* The reading node had replaced the deleting one, and was replaced itself before that one had
+ * followed it. So the deleting node has dropped nothing that it could list. After a TAKEOVER
+ * the replaced node may answer reads a little longer. */
 static bool
 was_suspended(const SimWorld *world, const SimCall *deletion, const SimCall *read)
 {
     const GArray *marks = world->judge->tally->marks;
+    uint32_t shard = SIM_NONE;
     bool is_back = false;
 
     for (guint i = 0; i < marks->len && read->node != deletion->node; i++) {
@@ -140,13 +141,16 @@ was_suspended(const SimWorld *world, const SimCall *deletion, const SimCall *rea
         if (is_back && mark->at_ns >= read->invoked_ns) {
             return true;
         }
-        if (mark->other == deletion->node &&
+        if (mark->other == deletion->node && (mark->node == read->node || !is_back) &&
             (mark->kind == ORR_TRACE_SYNC_PARTIAL || mark->kind == ORR_TRACE_SYNC_FULL_DONE)) {
             return false;
         }
+        if (mark->kind == ORR_TRACE_PROMOTED && mark->node == read->node) {
+            shard = mark->shard;
+        }
         if (mark->kind == ORR_TRACE_PROMOTED &&
-            (mark->node == deletion->node || mark->node == read->node)) {
-            is_back = mark->node == deletion->node;
+            (mark->shard == shard || mark->node == deletion->node)) {
+            is_back = mark->node != read->node;
         }
     }
     return is_back;
