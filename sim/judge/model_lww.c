@@ -501,10 +501,21 @@ has_deadline(const ModelData *data)
     return data->deadline_ms != 0;
 }
 
+/* A successor may have completed the change to lww without the last writes of the old primary,
+ * which still has them. */
+static bool
+has_async_rest(const ModelKey *key)
+{
+    const ModelWrite *last = model_write_at(key->writes, key->writes->len - 1);
+
+    return last->undone && last->risk == MODEL_AT_RISK && !last->merges;
+}
+
 static void
 enter_lww(const ModelSight *sight)
 {
     ModelKey *key = sight->key;
+    bool has_rest = has_async_rest(key);
 
     /* A fast clock may hide the result of the last write from this member only. */
     key->has_expired |= has_deadline(sight->found) || has_deadline(&key->tip->after);
@@ -513,7 +524,7 @@ enter_lww(const ModelSight *sight)
     key->merges = true;
     key->era = key->base;
     key->evicted_ns = -1;
-    key->is_adrift = !is_complete(sight->host);
+    key->is_adrift = has_rest || !is_complete(sight->host);
 }
 
 void
