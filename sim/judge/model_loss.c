@@ -296,6 +296,7 @@ note_kind(ModelHost *host, const OrrNodeView *view, const ModelShard *shard)
     host->runs_lww = orr_node_lww(host->host->node) != NULL;
     if (host->runs_lww && !ran_lww && view->role == ORR_ROLE_PRIMARY &&
         shard->leader != host->host->index) {
+        host->marked = 0; /* Its election may have marked them as writes to be listed. */
         risk_last_writes(host, MODEL_AT_RISK);
     }
 }

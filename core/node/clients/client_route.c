@@ -62,12 +62,19 @@ typedef struct KeyCount {
 /* Of a key that goes away, all may be read but that it has gone: should this node die before
  * its replicas know, it has not, and the other end throws away what it has. */
 static void
-count_key(const OrrNode *node, uint16_t slot, OrrBytes key, bool writes, KeyCount *result)
+count_key(OrrNode *node, uint16_t slot, OrrBytes key, bool writes, KeyCount *result)
 {
     OrrValue value;
     bool missing =
         orr_keyspace_get(node->keyspace, slot, key, node->context.cluster_ms, &value) != ORR_OK;
 
+    /* A replica that lacks the expiry must get a delete before the writer goes to the target.
+     */
+    if (missing && writes && orr_node_may_write(node) &&
+        (node->transit.of_slot(node, slot) & ORR_TRANSIT_LEAVES) != 0 &&
+        !orr_node_is_frozen(node, slot, key)) {
+        orr_node_expire_key(node, slot, key);
+    }
     result->keys++;
     result->missing += missing;
     result->under_way +=
@@ -78,8 +85,8 @@ count_key(const OrrNode *node, uint16_t slot, OrrBytes key, bool writes, KeyCoun
 }
 
 static void
-count_keys_of(const OrrNode *node, const OrrCommand *command, const OrrBytes *args,
-              size_t arg_count, uint16_t slot, KeyCount *result)
+count_keys_of(OrrNode *node, const OrrCommand *command, const OrrBytes *args, size_t arg_count,
+              uint16_t slot, KeyCount *result)
 {
     bool writes = (command->flags & ORR_COMMAND_WRITE) != 0;
     size_t few[64];
@@ -100,7 +107,7 @@ count_keys_of(const OrrNode *node, const OrrCommand *command, const OrrBytes *ar
 
 /* Of the command, or of all that EXEC will run. */
 static KeyCount
-count_keys(const OrrNode *node, const OrrCommandContext *context, uint16_t slot)
+count_keys(OrrNode *node, const OrrCommandContext *context, uint16_t slot)
 {
     const OrrClient *client = context->client;
     KeyCount result = {0, 0, 0};

@@ -40,6 +40,16 @@ expire(const OrrRecord *record, void *context)
     node->statistics.expired_keys++;
 }
 
+void
+orr_node_expire_key(OrrNode *node, uint16_t slot, OrrBytes key)
+{
+    OrrValue value;
+
+    if (orr_keyspace_get(node->keyspace, slot, key, ORR_ANY_TIME, &value) == ORR_OK) {
+        expire(&(OrrRecord){.kind = ORR_RECORD_DELETE, .slot = slot, .key = key}, node);
+    }
+}
+
 /* So that all parts together take a round. */
 static OrrTime
 pause_between(const OrrNode *node)

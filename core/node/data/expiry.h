@@ -10,6 +10,8 @@ typedef struct OrrExpiry {
     bool off;         /* DEBUG SET-ACTIVE-EXPIRE 0 */
 } OrrExpiry;
 
+/* Deletes a key that readers no longer see, if the sweep has not done so yet. */
+void orr_node_expire_key(OrrNode *node, uint16_t slot, OrrBytes key);
 void orr_node_expiry_time(OrrNode *node);
 OrrTime orr_node_expiry_deadline(const OrrNode *node);
 

@@ -13,7 +13,7 @@ enum {
 };
 
 typedef struct OrrTransit {
-    /* True while the key is on its way to another node, or from one. */
+    /* True while the key is on its way to another node or from one, or may be. */
     bool (*has_key)(const OrrNode *node, uint16_t slot, OrrBytes key);
     /* Returns ORR_TRANSIT_... */
     unsigned (*of_slot)(const OrrNode *node, uint16_t slot);

@@ -39,7 +39,8 @@ void orr_node_slot_changed_hands(OrrNode *node, uint16_t slot, OrrEffects *out);
 /* False: none of those below can be true of anything. */
 bool orr_node_moves_keys(const OrrNode *node);
 /* True while writers must not be sent to the slot's target: a replica that could be elected may
- * not know that the slot is open, and would not look for their writes there. */
+ * not know that the slot is open, or may still have their key. It would not look for their
+ * writes there. */
 bool orr_node_holds_redirects(const OrrNode *node, uint16_t slot);
 /* True while the object is on its way to another node: it may be read, not written. */
 bool orr_node_is_frozen(const OrrNode *node, uint16_t slot, OrrBytes key);

@@ -12,7 +12,8 @@
 static bool
 has_key(const OrrNode *node, uint16_t slot, OrrBytes key)
 {
-    return orr_node_is_frozen(node, slot, key) || orr_node_is_staged(node, slot, key);
+    return orr_node_is_frozen(node, slot, key) || orr_node_is_staged(node, slot, key) ||
+           orr_node_is_unchecked(node, slot);
 }
 
 static unsigned
@@ -180,15 +181,6 @@ orr_move_version(const OrrNode *node, const OrrCellName *cell, OrrVersion *versi
 }
 
 bool
-orr_node_holds_redirects(const OrrNode *node, uint16_t slot)
-{
-    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
-
-    return open != NULL && open->state == ORR_OPEN_MIGRATING && open->inherited &&
-           !orr_node_may_lose_data(node);
-}
-
-bool
 orr_node_moves_keys(const OrrNode *node)
 {
     const OrrMoves *moves = node->moves;
@@ -327,6 +319,8 @@ follow_role(OrrNode *node, OrrEffects *out)
         open->given_in = 0;
         open->effective = reign > 0; /* keys may have left already */
         open->inherited = reign > 0;
+        open->has_removal = true;
+        open->removed_at = 0;
         if (reign > 0) {
             orr_open_show(node, open);
         } else {
@@ -400,6 +394,7 @@ orr_node_moves_settle(OrrNode *node, OrrEffects *out)
             orr_mates_tell(node, out);
         }
         put_into_effect(node);
+        orr_mates_follow_removals(node, out);
         orr_take_settle(node, out);
         orr_check_settle(node, out);
     }

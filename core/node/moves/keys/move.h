@@ -67,12 +67,15 @@ typedef enum OrrOpenState {
 typedef struct OrrOpenSlot {
     uint16_t slot;
     OrrOpenState state;
-    OrrId peer;         /* the other shard */
-    uint64_t version;   /* TAKING: of the claim */
-    uint64_t number;    /* of the table in which it first stood so */
-    bool inherited;     /* it is from a disk or a predecessor, and a replica may not know it */
-    bool effective;     /* replicas know it: the slot map says so */
-    uint64_t opened_at; /* the slot's version in the map when this node got the entry */
+    OrrId peer;       /* the other shard */
+    uint64_t version; /* TAKING: of the claim */
+    uint64_t number;  /* of the table in which it first stood so */
+    bool inherited;   /* it is from a disk or a predecessor, and a replica may not know it */
+    /* MIGRATING: a key may have gone, and the disk or a replica may still have it. */
+    bool has_removal;
+    uint64_t removed_at; /* the offset of that; 0: it has not been noted yet */
+    bool effective;      /* replicas know it: the slot map says so */
+    uint64_t opened_at;  /* the slot's version in the map when this node got the entry */
     /* TAKING, and the slot map says that it is here */
     uint64_t given_in;   /* the epoch in which the peer's owner said so, too; or 0 */
     OrrTime given_at;    /* when this node heard it */
@@ -289,6 +292,8 @@ bool orr_mates_find_absent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1]);
  * answer to the replica's SYNC_REQUEST, which the replica repeats. */
 bool orr_mates_needs_table_first(OrrNode *node, const OrrMember *peer,
                                  const OrrMessage *request, OrrEffects *out);
+/* In each step of a primary: finds out when the removals of keys from open slots are safe. */
+void orr_mates_follow_removals(OrrNode *node, OrrEffects *out);
 void orr_mates_tell(OrrNode *node, OrrEffects *out);
 void orr_mates_on_table(OrrNode *node, const OrrMember *peer, const OrrMove *move,
                         OrrEffects *out);

@@ -238,3 +238,59 @@ orr_mates_on_ack(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrE
         count_on_from(node, move->number, out);
     }
 }
+
+/* Removals. A writer is sent to the target for a key that the source lacks. If a failover or a
+ * power cut brought that key back, it would count, and the target would drop the write. */
+
+static void
+on_write(OrrNode *node, const OrrRecord *record)
+{
+    GArray *slots = node->moves->open;
+    bool deletes = record->kind == ORR_RECORD_DELETE_FIELD ||
+                   (record->kind == ORR_RECORD_DELETE &&
+                    !orr_node_is_frozen(node, record->slot, record->key));
+
+    for (guint i = 0; i < slots->len && (deletes || record->kind == ORR_RECORD_FLUSH); i++) {
+        OrrOpenSlot *open = &g_array_index(slots, OrrOpenSlot, i);
+
+        if (!deletes || open->slot == record->slot) {
+            open->has_removal = true;
+            open->removed_at = 0;
+            node->moves->stir = true;
+        }
+    }
+}
+
+void
+orr_mates_follow_removals(OrrNode *node, OrrEffects *out)
+{
+    static const OrrListener LISTENER = {.on_write = on_write};
+    GArray *slots = node->moves->open;
+
+    orr_listeners_set(&node->listeners, &LISTENER, slots->len > 0);
+    for (guint i = 0; i < slots->len; i++) {
+        OrrOpenSlot *open = &g_array_index(slots, OrrOpenSlot, i);
+
+        if (open->state != ORR_OPEN_MIGRATING || !open->has_removal) {
+            continue;
+        }
+        if (open->removed_at == 0 && orr_replication_offset(node->replication) > 0) {
+            open->removed_at = orr_replication_offset(node->replication);
+            orr_replication_ask_acks(node->replication, node->now, out);
+        }
+        if (orr_move_is_synced(node, open->removed_at, out) &&
+            orr_mates_have(node, ORR_MATES_ELECTABLE, open->removed_at)) {
+            open->has_removal = false;
+            node->moves->stir = true;
+        }
+    }
+}
+
+bool
+orr_node_holds_redirects(const OrrNode *node, uint16_t slot)
+{
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+
+    return open != NULL && open->state == ORR_OPEN_MIGRATING &&
+           (open->inherited || open->has_removal) && !orr_node_may_lose_data(node);
+}

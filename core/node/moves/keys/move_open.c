@@ -323,6 +323,8 @@ set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_
     open->peer = *peer;
     open->version = version;
     open->again_at = 0;
+    open->has_removal = true;
+    open->removed_at = 0;
     orr_open_changed(node, out);
     open->number = moves->number;
 }
