@@ -382,8 +382,9 @@ sim_lww_fate(const SimWorld *world, size_t op)
             write->number == (deletes ? 0 : call->number)) {
             own = write;
         }
-        bool outlasted = write->is_delete && sim_lww_order(held, write) < 0 &&
-                         may_stay(world->judge->lww, held, write);
+        /* A corrected clock may have given the delete an earlier stamp than that write has. */
+        bool outlasted = write->is_delete && may_stay(world->judge->lww, held, write) &&
+                         (sim_lww_order(held, write) < 0 || held->at_ns < write->at_ns);
 
         if (own != NULL && (write->listed || write->agreed_with || outlasted) &&
             sim_lww_descends(write, own)) {

@@ -128,6 +128,16 @@ may_answer_for_replica(const ModelHost *host, const OrrTapCommand *command)
                ORR_SLOT_IMPORTING;
 }
 
+/* Under lww, the delete of a cache also takes the parts that its member has evicted. */
+static void
+delete_other_parts(ModelHost *host, const ModelKey *key)
+{
+    if (key->next_part != NULL && host->model->has_had_cache &&
+        orr_node_lww(host->host->node) != NULL) {
+        host->tap.evicted(host, key->name);
+    }
+}
+
 static void
 on_before(void *context, const OrrTapCommand *command)
 {
@@ -143,8 +153,14 @@ on_before(void *context, const OrrTapCommand *command)
         model->exec_first = model->writes->len;
     }
     if (model->has_failed || command->first_key == 0 || is_one_of(command, MOVES) ||
-        sim_model_is_left_behind(host) || !read_operands(host, command) ||
-        is_elsewhere(host, command)) {
+        sim_model_is_left_behind(host) || !read_operands(host, command)) {
+        run->count = 0;
+        return;
+    }
+    if (is_elsewhere(host, command)) {
+        if (strcmp(command->name, "del") == 0 || strcmp(command->name, "unlink") == 0) {
+            delete_other_parts(host, run->operands->key);
+        }
         run->count = 0;
         return;
     }
@@ -235,10 +251,8 @@ take_result(ModelHost *host, const OrrTapCommand *command, ModelOperand *operand
         record(&sight, &operand->effect, &after.data);
         sim_model_warm_after(&sight, &after.data, first_write);
     }
-    /* Under lww, the delete of a cache also takes the parts that its member has evicted. */
-    if (operand->effect.act == MODEL_DELETES && operand->key->next_part != NULL &&
-        host->model->has_had_cache && orr_node_lww(host->host->node) != NULL) {
-        host->tap.evicted(host, operand->key->name);
+    if (operand->effect.act == MODEL_DELETES) {
+        delete_other_parts(host, operand->key);
     }
 }
 
