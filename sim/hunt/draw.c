@@ -165,7 +165,8 @@ time_for_tombstones_ms(const SimDraw *self)
 }
 
 /* A Raft voter that has lost its disk gets its vote back from a majority. If that is lost, only
- * an operator can go on. A single node founds a new log by itself. */
+ * an operator can go on. A single node founds a new log by itself, unless a spare has joined.
+ */
 static bool
 may_lose_raft_majority(const SimDraw *self)
 {
@@ -181,7 +182,8 @@ may_lose_raft_majority(const SimDraw *self)
     voters = MIN(members, most != 0 && most <= 7 ? most : 5);
     voters -= voters % 2 == 0;
     return ((self->traits & HUNT_RAFT) != 0 || strstr(text, "coordination=raft") != NULL) &&
-           members > 1 && g_strv_length(parts) - 1 > voters / 2;
+           (members > 1 || strstr(text, " join ") != NULL) &&
+           g_strv_length(parts) - 1 > voters / 2;
 }
 
 static void
