@@ -1,6 +1,6 @@
 # The source of a move deletes keys while its replica is cut off, and then dies.
 #
-# Source: the hunt, shrunk.
+# Source: written after a failure of the hunt.
 #
 # Shows: clients wrote these keys again at the target. The replica took over with the old keys, so the
 # target dropped the new ones in silence.
@@ -9,7 +9,7 @@
 
 scenario: deleted key returns to the source
 version: 1
-source: the hunt, shrunk
+source: a failure of the hunt
 shows: a key is deleted at the source, and written at the target
 holds: a failover of the source does not lose that write
 seed: 1..3

@@ -1,6 +1,6 @@
 # Keys expire at the source of a move while its replica is cut off, and the source dies.
 #
-# Source: the hunt, shrunk.
+# Source: written after a failure of the hunt.
 #
 # Shows: the replica lacked the expiry, and took over with keys that clients had written again at the
 # target.
@@ -9,7 +9,7 @@
 
 scenario: expired key returns to the source
 version: 1
-source: the hunt, shrunk
+source: a failure of the hunt
 shows: a key expires at the source, and is written at the target
 holds: a failover of the source does not lose that write
 seed: 1..3

@@ -1,6 +1,6 @@
 # A hash loses its expiry just after a change to async, and the node dies before its snapshot.
 #
-# Source: the hunt, shrunk.
+# Source: written after a failure of the hunt.
 #
 # Shows: the restart converted the data of lww again, at a time after the old deadline. The hash was
 # gone before its PERSIST was replayed.
@@ -9,7 +9,7 @@
 
 scenario: renewal after the change to async
 version: 1
-source: the hunt, shrunk
+source: a failure of the hunt
 shows: a node dies between a change to async and its snapshot
 holds: a renewed hash stays
 seed: 1

@@ -1,6 +1,6 @@
 # A member of lww returns, its primary changes to async at once, and dies.
 #
-# Source: the hunt, shrunk.
+# Source: written after a failure of the hunt.
 #
 # Shows: the member had yet to fetch the writes of its absence, and took over. It then followed the
 # change, and replaced the data of the old primary.
@@ -9,7 +9,7 @@
 
 scenario: replica misses the change to async
 version: 1
-source: the hunt, shrunk
+source: a failure of the hunt
 shows: a primary dies just after its change to async
 holds: the writes that only it has stay
 seed: 1..3

@@ -61,6 +61,7 @@ orr_forward_new(const OrrNode *node, OrrMergeKind merge)
     forward->merge = merge;
     forward->map = orr_slotmap_change(node->context.slotmap);
     forward->until = orr_forward_patience(node);
+    forward->round_at = node->now.mono_ns;
     forward->wall_ahead_ms = node->context.wall_ahead_ms;
     forward->parts = g_ptr_array_new_with_free_func(free_part);
     return forward;
@@ -343,6 +344,7 @@ fail_part(OrrForwardPart *part)
     g_byte_array_append(part->answer, (const guint8 *)TEXT, sizeof TEXT - 1);
     part->done = true;
     part->slots = 0;
+    part->has_moved = false;
 }
 
 /* "-ASK 3999 127.0.0.1:6381": that node, if it is a member. */
@@ -426,8 +428,8 @@ ask(OrrNode *node, OrrForward *forward, OrrForwardPart *part, OrrEffects *out)
                            (part->all ? ORR_FORWARD_ALL : 0u));
     move.verdict = (uint8_t)protocol;
     if (!part->asking && owner == orr_node_self(node)) {
-        orr_forward_run(node, &move, part->answer);
-        part->slots = orr_whole_slots(node);
+        move = orr_forward_run(node, &move, part->answer);
+        orr_whole_hear_moves(node, forward, part, &move);
         judge_answer(node, part);
         return;
     }
@@ -445,10 +447,10 @@ ask(OrrNode *node, OrrForward *forward, OrrForwardPart *part, OrrEffects *out)
 /* Answers */
 
 static OrrForwardPart *
-find_part(const OrrNode *node, uint64_t number)
+find_part(const OrrNode *node, uint64_t number, const OrrForward **whole)
 {
     for (guint i = 0; i < node->forward.list->len; i++) {
-        const OrrForward *forward = g_ptr_array_index(node->forward.list, i);
+        const OrrForward *forward = *whole = g_ptr_array_index(node->forward.list, i);
 
         for (guint k = 0; k < forward->parts->len; k++) {
             OrrForwardPart *part = g_ptr_array_index(forward->parts, k);
@@ -464,7 +466,8 @@ find_part(const OrrNode *node, uint64_t number)
 void
 orr_forward_on_answer(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
-    OrrForwardPart *part = move->number == 0 ? NULL : find_part(node, move->number);
+    const OrrForward *forward = NULL;
+    OrrForwardPart *part = move->number == 0 ? NULL : find_part(node, move->number, &forward);
 
     (void)peer;
     (void)out;
@@ -473,7 +476,7 @@ orr_forward_on_answer(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEf
     }
     g_byte_array_append(part->answer, move->body.data, (guint)move->body.size);
     if ((move->flags & ORR_FORWARD_LAST) != 0) {
-        part->slots = move->version;
+        orr_whole_hear_moves(node, forward, part, move);
         judge_answer(node, part);
     }
 }

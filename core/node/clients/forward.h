@@ -33,6 +33,8 @@ enum {
      * follow a change of the wall clocks at different moments. Releases before 0.4.0 ignore
      * this. */
     ORR_FORWARD_TIMED = 1u << 3,
+    /* FORWARDED: keys of the sender move to a shard that owns no slots yet. */
+    ORR_FORWARD_NEW_SHARD = 1u << 4,
 };
 
 /* How the answers of the parts become one. */
@@ -60,7 +62,10 @@ typedef struct OrrForwardPart {
     bool asking;
     OrrAddress to; /* whom it was asked of, or is to be with ASKING */
     OrrTime again_at;
-    uint64_t slots; /* orr_whole_slots() of the node that has answered */
+    uint64_t slots; /* a digest of the slots of the node that has answered; or 0 */
+    bool has_moved; /* a part of the key has come to that node or left it, during this round */
+    bool has_new_shard; /* ORR_FORWARD_NEW_SHARD */
+    bool is_repeated;   /* a later part asks the same */
 } OrrForwardPart;
 
 typedef struct OrrAsked OrrAsked;
@@ -71,6 +76,7 @@ typedef struct OrrForward {
     OrrMergeKind merge;
     bool writes;
     OrrTime until;
+    OrrTime round_at;      /* since then all shards have been asked */
     int64_t wall_ahead_ms; /* of this node when it began */
     uint64_t map;          /* the change of the slot map when it began */
     GPtrArray *parts;      /* of OrrForwardPart */
@@ -104,8 +110,8 @@ void orr_forward_free(gpointer forward);
 /* forward_run.c: at the other end */
 void orr_forward_on_request(OrrNode *node, OrrMember *peer, const OrrMove *move,
                             OrrEffects *out);
-/* Runs the words of a FORWARD here; the answer is appended to `answer`. */
-void orr_forward_run(OrrNode *node, const OrrMove *request, GByteArray *answer);
+/* Runs the words of a FORWARD here; the answer is appended to `answer`. Returns its head. */
+OrrMove orr_forward_run(OrrNode *node, const OrrMove *request, GByteArray *answer);
 /* True for the client in whose name that is done. */
 bool orr_forward_is_guest(const OrrNode *node, const struct OrrClient *client);
 
@@ -129,10 +135,14 @@ void orr_whole_delete(OrrCommandContext *context, OrrBytes key);
 /* True if something of the keys is between two nodes, so that neither can say what it is. */
 bool orr_whole_is_under_way(const OrrNode *node, const OrrPipelined *item);
 
-/* A digest of the slots for which this node answers; 0 if it has never moved a range. */
-uint64_t orr_whole_slots(const OrrNode *node);
-/* All parts are answered. False if slots were handed over between two answers, so that some
- * counted twice or not at all: the shards concerned are then asked again. */
+/* Tells in the head of an answer what has moved here: `version` is a digest of the shard's
+ * slots, and `index` the nanoseconds, plus one, since a part of the key has come or left; or 0.
+ */
+void orr_whole_tell_moves(const OrrNode *node, OrrBytes key, OrrMove *answer);
+void orr_whole_hear_moves(const OrrNode *node, const OrrForward *forward, OrrForwardPart *part,
+                          const OrrMove *answer);
+/* All parts are answered. False if slots or keys were handed over between two answers, so that
+ * some counted twice or not at all: the shards concerned are then asked again. */
 bool orr_whole_is_covered(const OrrNode *node, OrrForward *forward);
 
 /* forward_expiry.c */

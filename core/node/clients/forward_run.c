@@ -130,9 +130,11 @@ run_all(OrrNode *node, OrrClient *guest, const OrrPipelined *item, GByteArray *a
     take_reply(node, answer);
 }
 
-static void
+/* Returns the head of the answer. */
+static OrrMove
 run_words(OrrNode *node, OrrBytes words, unsigned flags, int protocol, GByteArray *answer)
 {
+    OrrMove head = {0};
     OrrClient *guest = guest_of(node, protocol, (flags & ORR_FORWARD_ASKING) != 0);
     OrrPipeline *pipeline = node->forward.guest_pipeline;
     bool all = (flags & ORR_FORWARD_ALL) != 0;
@@ -157,43 +159,46 @@ run_words(OrrNode *node, OrrBytes words, unsigned flags, int protocol, GByteArra
         /* and the other node is told why */
     } else if (orr_whole_takes(item->command)) {
         orr_whole_run(node, guest, item);
+        orr_whole_tell_moves(node, item->args[1], &head);
     } else {
         run_all(node, guest, item, answer);
+        orr_whole_tell_moves(node, item->args[1], &head);
     }
     take_reply(node, answer);
+    return head;
 }
 
-void
+OrrMove
 orr_forward_run(OrrNode *node, const OrrMove *request, GByteArray *answer)
 {
     int64_t own_ms = node->context.wall_ahead_ms;
     int64_t ahead_ms = (int64_t)request->index;
+    OrrMove head;
 
     if ((request->flags & ORR_FORWARD_TIMED) != 0) {
         node->context.wall_ahead_ms = CLAMP(ahead_ms, -AHEAD_MAX_MS, AHEAD_MAX_MS);
     }
-    run_words(node, request->body, request->flags, request->verdict == 3 ? 3 : 2, answer);
+    head =
+        run_words(node, request->body, request->flags, request->verdict == 3 ? 3 : 2, answer);
     node->context.wall_ahead_ms = own_ms;
+    return head;
 }
 
 void
 orr_forward_on_request(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
     g_autoptr(GByteArray) answer = g_byte_array_new();
-    OrrEffects *list;
+    OrrMove piece = orr_forward_run(node, move, answer);
+    OrrEffects *list = orr_node_promised(node, NULL, 0, out);
     size_t at = 0;
 
-    orr_forward_run(node, move, answer);
-    list = orr_node_promised(node, NULL, 0, out);
+    piece.number = move->number;
+    piece.slot = move->slot;
     do {
-        size_t size = MIN(answer->len - at, (size_t)ORR_FORWARD_PIECE);
-        OrrMove piece = {.number = move->number,
-                         .slot = move->slot,
-                         .version = orr_whole_slots(node),
-                         .body = orr_bytes(answer->data + at, size)};
-
-        at += size;
-        piece.flags = at == answer->len ? ORR_FORWARD_LAST : 0;
+        piece.body =
+            orr_bytes(answer->data + at, MIN(answer->len - at, (size_t)ORR_FORWARD_PIECE));
+        at += piece.body.size;
+        piece.flags |= at == answer->len ? ORR_FORWARD_LAST : 0;
         orr_move_send(node, &peer->address, ORR_MESSAGE_FORWARDED, &piece, list);
     } while (at < answer->len);
 }

@@ -104,14 +104,28 @@ orr_whole_is_refused(const OrrForward *forward, OrrReply *reply)
 
 /* Slots that move meanwhile */
 
-uint64_t
-orr_whole_slots(const OrrNode *node)
+void
+orr_whole_tell_moves(const OrrNode *node, OrrBytes key, OrrMove *answer)
 {
-    if (node->transit.ranges == NULL) {
-        return 0;
+    OrrTime moved_at = orr_node_key_moved_at(node, key);
+
+    if (node->transit.ranges != NULL || orr_node_moves_wait(node)) {
+        answer->version =
+            orr_slotmap_shard_digest(node->context.slotmap, &orr_node_self(node)->shard->id) |
+            1u;
     }
-    return orr_slotmap_shard_digest(node->context.slotmap, &orr_node_self(node)->shard->id) |
-           1u;
+    answer->index = moved_at != 0 ? (uint64_t)(node->now.mono_ns - moved_at) + 1 : 0;
+    answer->flags |= orr_node_fills_new_shard(node) ? ORR_FORWARD_NEW_SHARD : 0u;
+}
+
+void
+orr_whole_hear_moves(const OrrNode *node, const OrrForward *forward, OrrForwardPart *part,
+                     const OrrMove *answer)
+{
+    part->slots = answer->version;
+    part->has_moved = answer->index != 0 &&
+                      answer->index - 1 <= (uint64_t)(node->now.mono_ns - forward->round_at);
+    part->has_new_shard = (answer->flags & ORR_FORWARD_NEW_SHARD) != 0;
 }
 
 static void
@@ -131,9 +145,10 @@ is_for_shard(gconstpointer part, gconstpointer shard)
     return orr_id_equal(&((const OrrForwardPart *)part)->shard, shard);
 }
 
-/* A shard that has got its first slots gets the same questions as any other. */
+/* A shard that has got its first slots gets the same questions as any other. With `all`, so do
+ * the shards without slots, since one of them has got its first keys. */
 static void
-add_new_shards(const OrrNode *node, OrrForward *forward)
+add_new_shards(const OrrNode *node, OrrForward *forward, bool all)
 {
     const OrrMembers *members = node->context.members;
     const OrrForwardPart *first = g_ptr_array_index(forward->parts, 0);
@@ -141,8 +156,10 @@ add_new_shards(const OrrNode *node, OrrForward *forward)
 
     for (size_t i = 0; i < members->shard_count; i++) {
         const OrrId *shard = &members->shards[i]->id;
+        bool has_keys = orr_slotmap_count(node->context.slotmap, shard) > 0 ||
+                        (all && orr_members_primary_of(members, members->shards[i]) != NULL);
 
-        if (orr_slotmap_count(node->context.slotmap, shard) == 0 ||
+        if (!has_keys ||
             g_ptr_array_find_with_equal_func(forward->parts, shard, is_for_shard, NULL)) {
             continue;
         }
@@ -163,25 +180,37 @@ by_group(gconstpointer a, gconstpointer b)
     return (x->group > y->group) - (x->group < y->group);
 }
 
-/* The writes among these commands may be repeated, and the greatest answer counts. */
+/* A part of the key that moves between the answers of two shards is in none of them, or in
+ * both. So all shards are asked again. The writes among these commands may be repeated, and the
+ * greatest answer counts. */
 bool
 orr_whole_is_covered(const OrrNode *node, OrrForward *forward)
 {
     const OrrSlotMap *map = node->context.slotmap;
+    bool has_moved = false;
+    bool has_new_shard = false;
     bool moved = false;
     bool covered = true;
     guint count;
 
+    for (guint i = 0; i < forward->parts->len; i++) {
+        const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
+
+        has_moved |= part->all && !part->is_repeated && part->has_moved;
+        has_new_shard |= part->all && part->has_new_shard;
+    }
+    forward->round_at = has_moved ? node->now.mono_ns : forward->round_at;
     for (guint i = forward->parts->len; i-- > 0;) {
         OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
 
-        if (!part->all || part->slots == 0) {
+        if (!part->all || part->is_repeated) {
             continue;
         }
-        moved = true;
-        if (part->slots != (orr_slotmap_shard_digest(map, &part->shard) | 1u)) {
+        moved |= part->slots != 0;
+        if (has_moved || (part->slots != 0 &&
+                          part->slots != (orr_slotmap_shard_digest(map, &part->shard) | 1u))) {
             covered = false;
-            part->slots = 0;
+            part->is_repeated = true;
             ask_again(node, forward, part, &part->shard);
             if (!forward->writes) {
                 g_ptr_array_remove_index(forward->parts, i);
@@ -189,8 +218,8 @@ orr_whole_is_covered(const OrrNode *node, OrrForward *forward)
         }
     }
     count = forward->parts->len;
-    if (moved && forward->map != orr_slotmap_change(map)) {
-        add_new_shards(node, forward);
+    if (has_new_shard || (moved && forward->map != orr_slotmap_change(map))) {
+        add_new_shards(node, forward, has_new_shard);
     }
     if (covered && forward->parts->len == count) {
         return true;
@@ -250,7 +279,8 @@ orr_whole_is_under_way(const OrrNode *node, const OrrPipelined *item)
     if (orr_ranges_hold_any(node) >= (writes ? ORR_HOLD_SLOW : ORR_HOLD_ALL)) {
         return true;
     }
-    for (int i = 1; orr_node_moves_keys(node) && i <= item->command->last_key; i++) {
+    /* A part of a command with any number of keys has one of them. */
+    for (int i = 1; orr_node_moves_keys(node) && i <= MAX(item->command->last_key, 1); i++) {
         OrrBytes key = item->args[i];
         uint32_t slot = next_object(node, key, 0);
 

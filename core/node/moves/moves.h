@@ -54,6 +54,11 @@ bool orr_node_is_unchecked(const OrrNode *node, uint16_t slot);
 /* True while the slot is this shard's by the slot map, and a majority of the voters may not
  * know it: nobody serves it. */
 bool orr_node_awaits_accord(const OrrNode *node, uint16_t slot);
+/* With `hash-slot-by: field`: the last time at which a part of this key, or of one with a
+ * similar hash, has come or left in a move key by key; or 0. */
+OrrTime orr_node_key_moved_at(const OrrNode *node, OrrBytes key);
+/* True while keys move from here to a shard that owns no slots. */
+bool orr_node_fills_new_shard(const OrrNode *node);
 /* The first slot from `from` on that moves key by key, or ORR_SLOT_COUNT. */
 uint32_t orr_node_next_open_slot(const OrrNode *node, uint16_t from);
 /* Nobody of it is left who could give a slot away. */

@@ -69,6 +69,7 @@ orr_node_moves_free(OrrNode *node)
     g_array_unref(moves->mates);
     g_array_unref(moves->waits);
     g_array_unref(moves->done);
+    g_free(moves->moved_at);
     g_free(moves);
 }
 
@@ -138,6 +139,39 @@ orr_move_delete(OrrNode *node, const OrrCellName *cell, OrrEffects *out)
         !orr_spread_write(node, &record, out)) {
         orr_node_write(node, &record, out);
     }
+}
+
+void
+orr_move_note_moved(OrrNode *node, OrrBytes key)
+{
+    OrrMoves *moves = node->moves;
+
+    if (node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
+        if (moves->moved_at == NULL) {
+            moves->moved_at = g_new0(OrrTime, ORR_SLOT_COUNT);
+        }
+        moves->moved_at[orr_slot_of_key(key)] = node->now.mono_ns;
+    }
+}
+
+OrrTime
+orr_node_key_moved_at(const OrrNode *node, OrrBytes key)
+{
+    return node->moves->moved_at != NULL ? node->moves->moved_at[orr_slot_of_key(key)] : 0;
+}
+
+bool
+orr_node_fills_new_shard(const OrrNode *node)
+{
+    for (guint i = 0; i < node->moves->open->len; i++) {
+        const OrrOpenSlot *open = &g_array_index(node->moves->open, OrrOpenSlot, i);
+
+        if (open->state == ORR_OPEN_MIGRATING &&
+            orr_slotmap_count(node->context.slotmap, &open->peer) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool

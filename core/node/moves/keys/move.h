@@ -214,6 +214,7 @@ struct OrrMoves {
     GPtrArray *in;         /* of OrrArrival, in order of coming */
     GHashTable *staged;    /* GBytes -> OrrArrival; looked up, never iterated */
     GArray *done;          /* of OrrMate: the last transfer of each sender that is over */
+    OrrTime *moved_at; /* for orr_node_key_moved_at(), by the slot of a key's name; or NULL */
     bool in_batch;
     bool stir; /* something changed for those who wait */
     /* An operator has closed these slots after keys had come. They may be the only copies, so
@@ -270,6 +271,7 @@ OrrCellName orr_cell_name(GBytes *bytes);
 /* A number that no transfer or question of this node ever had. */
 uint64_t orr_move_next_number(OrrNode *node);
 void orr_move_delete(OrrNode *node, const OrrCellName *cell, OrrEffects *out);
+void orr_move_note_moved(OrrNode *node, OrrBytes key);
 /* True if a power cut would not undo the data up to `offset`, or the settings allow that. If
  * not, it starts a sync. */
 bool orr_move_is_synced(OrrNode *node, uint64_t offset, OrrEffects *out);

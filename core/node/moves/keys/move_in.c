@@ -119,6 +119,7 @@ forget_arrival(OrrNode *node, OrrArrival *arrival)
 
         if (g_hash_table_lookup(moves->staged, cell) == arrival) {
             g_hash_table_remove(moves->staged, cell);
+            orr_move_note_moved(node, orr_cell_name(cell).key);
         }
     }
     note_done(moves, &arrival->sender, arrival->number);
@@ -225,6 +226,7 @@ orr_in_resolve(OrrNode *node, const OrrCellName *cell, bool keep, OrrEffects *ou
         return;
     }
     g_hash_table_remove(node->moves->staged, bytes);
+    orr_move_note_moved(node, cell->key);
     node->moves->stir = true;
     for (guint i = 0; i < arrival->cells->len; i++) {
         if (g_bytes_equal(g_ptr_array_index(arrival->cells, i), bytes)) {

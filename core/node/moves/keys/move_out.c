@@ -433,6 +433,7 @@ delete_cells(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
         OrrCellName cell = orr_cell_name(g_ptr_array_index(transfer->cells, i));
 
         orr_move_delete(node, &cell, out);
+        orr_move_note_moved(node, cell.key);
     }
     node->statistics.keys_moved_out += transfer->cells->len;
     transfer->offset = orr_replication_offset(node->replication);
