@@ -50,13 +50,33 @@ add_split(SimDraw *self)
     sim_templates_add(&self->templates, "split", "%s |%s", left->str + 1, right->str);
 }
 
+/* The fields of a spread hash are in the slots of their own names. The busy slots begin with
+ * one of these if the home shard has any. */
+static unsigned
+first_busy_slot(const SimDraw *self)
+{
+    static const char *const FIELDS[] = {"a", "b", "c"};
+    unsigned count = self->cluster->shard_count;
+    unsigned first = self->home * ORR_SLOT_COUNT / count + 2;
+
+    for (size_t i = 0; i < G_N_ELEMENTS(FIELDS) &&
+                       self->cluster->settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD;
+         i++) {
+        unsigned slot = orr_slot_of_key(orr_bytes_of_string(FIELDS[i]));
+
+        if (slot >= first && slot + BUSY_SLOTS < (self->home + 1) * ORR_SLOT_COUNT / count) {
+            return slot;
+        }
+    }
+    return MIN(first, ORR_SLOT_COUNT - BUSY_SLOTS);
+}
+
 /* Fleets keep their keys in a few busy slots of the home shard, and most moves take those. */
 static void
 add_slots(SimDraw *self)
 {
     SimTemplates *lists = &self->templates;
-    unsigned count = self->cluster->shard_count;
-    unsigned first = MIN(self->home * ORR_SLOT_COUNT / count + 2, ORR_SLOT_COUNT - BUSY_SLOTS);
+    unsigned first = first_busy_slot(self);
     unsigned last = first + BUSY_SLOTS - 1;
 
     sim_templates_add(lists, "busy-slots", "%u..%u", first, last);
