@@ -178,6 +178,8 @@ enum {
     ORR_CHUNK_LAST = 1u << 0,
     ORR_CHUNK_REPLACE = 1u << 1,
     ORR_CHUNK_COPY = 1u << 2,
+    /* Clients have used these keys at the sender until now, so they replace any others. */
+    ORR_CHUNK_SERVED = 1u << 3,
 };
 
 enum {

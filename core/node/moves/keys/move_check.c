@@ -286,8 +286,17 @@ claim_key(OrrNode *node, OrrEffects *out)
     return CHECK_PENDING;
 }
 
-/* The source's word on one key; an older copy than the target's came back from the dead, and is
- * deleted. */
+/* True if a restart or failover may have brought back a key that had left, or its copy that was
+ * on the way back. Otherwise clients have used this node's key, whatever the versions say. */
+static bool
+may_be_back(const OrrNode *node, uint16_t slot)
+{
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+
+    return open != NULL && (open->state != ORR_OPEN_MIGRATING || !open->checked);
+}
+
+/* The source's word on one key. A key that is back is deleted if the target has a newer one. */
 static CheckVerdict
 judge(OrrNode *node, const OrrId *shard, const OrrCellName *cell, const Copy *theirs,
       OrrEffects *out)
@@ -308,7 +317,7 @@ judge(OrrNode *node, const OrrId *shard, const OrrCellName *cell, const Copy *th
     if (!has_a_say(node, cell->slot) || !look_at(node, cell, &mine)) {
         return CHECK_GONE;
     }
-    if (is_less(&mine, theirs)) {
+    if (may_be_back(node, cell->slot) && is_less(&mine, theirs)) {
         orr_move_delete(node, cell, out);
         return CHECK_GONE;
     }

@@ -308,7 +308,8 @@ make_way(OrrNode *node, OrrArrival *arrival, GBytes *bytes, unsigned flags, OrrE
         if (owned && (flags & ORR_CHUNK_REPLACE) == 0) {
             return ORR_MOVE_BUSY;
         }
-        if (!owned) { /* served here before: the source's copy came back from the dead */
+        /* A source of an earlier release may send a key that a restart has brought back. */
+        if (!owned && (flags & ORR_CHUNK_SERVED) == 0) {
             g_hash_table_add(arrival->kept, g_bytes_ref(bytes));
             return ORR_MOVE_TAKEN;
         }

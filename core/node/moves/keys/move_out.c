@@ -170,7 +170,7 @@ send_frame(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
     OrrMove move = {.number = transfer->number, .index = transfer->sent++, .slot = first.slot};
 
     move.body = take_frame(transfer);
-    move.flags = (uint8_t)((transfer->replace ? ORR_CHUNK_REPLACE : 0u) |
+    move.flags = (uint8_t)(ORR_CHUNK_SERVED | (transfer->replace ? ORR_CHUNK_REPLACE : 0u) |
                            (transfer->copy ? ORR_CHUNK_COPY : 0u));
     if (transfer->read && transfer->taken == transfer->buffer->len) {
         move.flags |= ORR_CHUNK_LAST;
