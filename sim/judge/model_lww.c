@@ -117,7 +117,8 @@ known_to(const ModelHost *host, const ModelKey *key, bool has_all)
     return known;
 }
 
-/* True if some member has kept its memory and its disk since then. */
+/* True if some member has kept its memory and its disk since then, and was up at the key's
+ * base. */
 static bool
 has_survivor(const SimModel *model, const ModelKey *key, OrrTime since_ns)
 {
@@ -125,7 +126,7 @@ has_survivor(const SimModel *model, const ModelKey *key, OrrTime since_ns)
         const ModelHost *host = &model->hosts[i];
 
         if (is_member(host, key) && host->has_copy && host->joined_ns <= since_ns &&
-            host->died_ns < since_ns) {
+            host->died_ns < since_ns && host->restarted_ns <= key->based_ns) {
             return true;
         }
     }
