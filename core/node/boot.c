@@ -67,7 +67,7 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     node->coordinator->restore(node, saved);
     node->emptied.held = saved->held;
     node->role.elected = saved->elected;
-    node->role.forgotten = node->role.forgotten_before =
+    node->role.forgotten =
         saved->self_forgotten && (!orr_node_is_alone(node) || orr_node_is_part_of_more(node));
     orr_node_rebalance_restore(node);
     orr_node_restore_drained(node, saved->drained);

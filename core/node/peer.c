@@ -299,7 +299,8 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     const OrrMember *self = orr_node_self(node);
     OrrTime now_ns = node->now.mono_ns;
 
-    if (node->role.forgotten_before && message->type == ORR_MESSAGE_PONG) {
+    if (node->role.forgotten && now_ns >= node->role.banned_until &&
+        message->type == ORR_MESSAGE_PONG) {
         orr_node_set_forgotten(node, false, out); /* a peer refuses a node that it bans */
     }
     hear_epoch(node, pulse, out);

@@ -33,7 +33,6 @@ was_elected_since(const OrrNode *node, const OrrMemberRecord *tombstone)
 void
 orr_node_set_forgotten(OrrNode *node, bool forgotten, OrrEffects *out)
 {
-    node->role.forgotten_before = false;
     if (node->role.forgotten != forgotten) {
         node->role.forgotten = forgotten;
         node->context.members->change++;
@@ -55,11 +54,13 @@ answer_for_self(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
             refute(node, record->incarnation + ORR_ADMIT_STEP, out);
             return;
         }
-        if (!node->role.forgotten || node->role.forgotten_before) {
+        if (!node->role.forgotten || node->role.banned_until == 0) {
             orr_node_set_forgotten(node, true, out);
             orr_node_trace(node, ORR_TRACE_MEMBER_FORGOTTEN, &node->sender.self, "this node",
                            out);
         }
+        node->role.banned_until =
+            node->now.mono_ns + (record->ban_s + INT64_C(1)) * ORR_NS_PER_S;
         return;
     }
     orr_node_set_forgotten(node, false, out);

@@ -40,7 +40,8 @@ typedef struct OrrRoleState {
     bool promoted;         /* since its boot it has won an epoch */
     bool has_led;          /* since its boot it has served, or has won an epoch */
     bool forgotten;
-    bool forgotten_before; /* `forgotten` comes from the disk, and a peer's answer ends it */
+    /* From then on a peer's answer ends `forgotten`. It is 0 if that comes from the disk. */
+    OrrTime banned_until;
     bool lost_epochs; /* it has learned that it had another disk, and has skipped none yet */
     uint64_t elected; /* facts.c: the incarnation that its last election began; or 0 */
     OrrTime introduced_at; /* when it last told a peer that it has refuted a tombstone */

@@ -26,7 +26,9 @@ orr_follow_forget(OrrNode *node, const OrrMapEntry *entry, OrrEffects *out)
     fact = orr_member_fact(member, node->now.mono_ns);
     fact.member.state = ORR_MEMBER_FORGOTTEN;
     fact.member.incarnation = entry->number;
-    fact.member.ban_s = (uint32_t)MIN(left_s, UINT32_MAX);
+    /* This node's clock may be behind. */
+    fact.member.ban_s =
+        (uint32_t)MIN(left_s, node->config.settings.forget_ns / ORR_NS_PER_S + 1);
     (void)orr_node_take_facts(node, orr_bytes(text, orr_fact_encode(&fact, text, sizeof text)),
                               out);
 }
