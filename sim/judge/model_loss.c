@@ -455,6 +455,8 @@ sim_model_note_restart(ModelHost *host)
         /* The node may have older data again, whose replacement the others have evicted. */
         write->key->is_adrift |=
             harm != SIM_HARM_NONE && write->key->merges && write->key->gone_ns > MAX(own_ns, 0);
+        /* The node may have had the last copy of a write that its writer has lost. */
+        write->key->is_marked |= write->merges && write->shard == host->shard;
         /* The node may also have lost the copy that it had fetched of an evicted key. */
         if ((harm != SIM_HARM_NONE || was_stalled) && write->key->gone_ns > 0 &&
             write->key->based_ns >= own_ns) {
