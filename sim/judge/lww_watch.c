@@ -102,10 +102,17 @@ on_written(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     }
 }
 
-/* The member has held a delete, and now gets a value that this delete had replaced. */
+/* The member has held a delete, and now gets a value that this delete had replaced. The target
+ * of a failed move may get a key again that it has cleaned up, but does not serve it. */
 static void
 check_return(LwwMember *member, const LwwWrite *latest, const LwwWrite *got)
 {
+    const SimHost *host = &member->world->hosts[member->host];
+
+    if (got->is_copy &&
+        !orr_slotmap_owns(sim_host_slotmap(host), got->item->name.slot, &host->view.shard)) {
+        return;
+    }
     while (got->is_copy) {
         got = got->parent;
     }
