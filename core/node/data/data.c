@@ -382,7 +382,6 @@ end_save(OrrNode *node, OrrStatus status, OrrEffects *out)
 {
     orr_log_stored(node->data.log, node->data.save.op, status, out);
     node->data.save.op = 0;
-
     node->data.save.failed = status != ORR_OK;
     node->data.save.took_ns = node->now.mono_ns - node->data.save.began_at;
     if (status == ORR_OK) {
@@ -528,6 +527,7 @@ save_when_due(OrrNode *node)
     }
     note_generation(node);
     (void)orr_gate_hold(node->gate, op, on_rotation_stored, node, op);
+    orr_node_promise_after(node, op);
     node->data.save.began_at = node->now.mono_ns;
     node->data.save.changes = 0;
 }
