@@ -288,6 +288,14 @@ lww_is_outdated(const OrrLww *self, const Marks *seen, const Marks *floor)
     return !orr_marks_cover(seen, floor) && !ORR_PLANTED(&self->config, NO_REBUILD);
 }
 
+/* A rebuild drops only the items that differed before it fetched. So no late operation may add
+ * one meanwhile: its delete could be gone on the others. */
+static inline bool
+lww_fetches_rebuild(const OrrLww *self)
+{
+    return self->compare.stage != COMPARE_NONE && self->compare.sync.cause == ORR_LWW_REBUILD;
+}
+
 /* True for a string or a counter, also an expired one. */
 static inline bool
 lww_has_value(const OrrVersioned *value)

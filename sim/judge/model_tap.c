@@ -9,6 +9,8 @@ record(const ModelSight *sight, const ModelEffect *effect, const ModelData *afte
     if (orr_node_lww(sight->host->host->node) != NULL) {
         sim_model_lww_write(sight, effect, after);
     } else if (!sim_model_same(after, sight->found, 0)) {
+        /* The target of a move may write a part before any owner has shown it since lww. */
+        sight->key->is_adrift |= sight->key->merges;
         sim_model_add_write(sight, effect, after)->risk =
             effect->act == MODEL_EVICTS ? MODEL_AT_RISK : MODEL_SAFE;
     }

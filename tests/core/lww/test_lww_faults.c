@@ -329,7 +329,84 @@ test_a_deleted_field_restores_no_expiry(void)
     }
 }
 
+/* Takes the messages to a member out of the network. */
+static void
+take_letters(Rig *rig, unsigned to, GQueue *taken)
+{
+    for (guint count = rig->letters.length; count > 0; count--) {
+        Letter *letter = g_queue_pop_head(&rig->letters);
+
+        g_queue_push_tail(letter->to == to ? taken : &rig->letters, letter);
+    }
+}
+
+static void
+deliver_letters(Rig *rig, GQueue *letters)
+{
+    for (Letter *letter; (letter = g_queue_pop_head(letters)) != NULL; g_free(letter)) {
+        RigMember *to = &rig->members[letter->to];
+        gsize size;
+        const void *data = g_bytes_get_data(letter->bytes, &size);
+
+        T_EQ(orr_lww_received(to->lww, rig_now(to), &rig->members[letter->from].id,
+                              orr_bytes(data, size)),
+             ORR_OK);
+        g_bytes_unref(letter->bytes);
+    }
+}
+
+/* An old write of member 0 reaches member 2 at this time, or after its rebuild by member 1. The
+ * others have dropped the delete of that write. Returns the time at which the rebuild ended. */
+static OrrTime
+rebuild_with_late_write(OrrTime late_at)
+{
+    GQueue late = G_QUEUE_INIT;
+    OrrTime rebuilt_at;
+    Rig rig;
+
+    rig_fill(&rig, 3, 1);
+    rig.config.absent_max_ns = 3 * S;
+    rig_restart_all(&rig);
+    rig_run(&rig, 3 * S);
+    rig_set(&rig, 0, "k", "old");
+    rig_run(&rig, MS);
+    take_letters(&rig, 2, &late);
+    rig_cut(&rig, 2, true);
+    rig_set(&rig, 0, "k", NULL);
+    rig_set(&rig, 0, "other", "to be fetched");
+    rig_run(&rig, 10 * S);
+    T_EQ(rig_view(&rig, 0).keys, 1);
+
+    rig.cut[1][2] = rig.cut[2][1] = false;
+    while (rig_view(&rig, 2).rebuilds == 0) {
+        if (rig.now_ns == late_at) {
+            deliver_letters(&rig, &late);
+        }
+        rig_run(&rig, MS);
+    }
+    rebuilt_at = rig.now_ns;
+    deliver_letters(&rig, &late);
+    rig_cut(&rig, 2, false);
+    rig_run(&rig, 5 * S);
+
+    T_STR_EQ(rig_get(&rig, 2, "k"), "-");
+    T_STR_EQ(rig_get(&rig, 0, "k"), "-");
+    rig_clear(&rig);
+    return rebuilt_at;
+}
+
+static void
+test_a_late_write_does_not_outlast_a_rebuild(void)
+{
+    OrrTime rebuilt_at = rebuild_with_late_write(ORR_NEVER);
+
+    for (OrrTime before_ns = MS; before_ns <= 4 * MS; before_ns += MS) {
+        (void)rebuild_with_late_write(rebuilt_at - before_ns);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_late_write_does_not_outlast_a_rebuild),
     TEST(test_a_deleted_field_restores_no_expiry),
     TEST(test_lww_ends_equal_under_all_faults),
     TEST(test_lww_survives_damaged_messages),
