@@ -375,6 +375,11 @@ sim_lww_fate(const SimWorld *world, size_t op)
     const LwwWrite *held = member != NULL ? sim_lww_copy(item, member)->held : NULL;
     const LwwWrite *own = NULL;
 
+    /* After a change to `async`, the copies still show what the members held last. */
+    for (guint i = 0; item != NULL && member == NULL && held == NULL && i < item->copies->len;
+         i++) {
+        held = g_array_index(item->copies, LwwCopy, i).held;
+    }
     for (guint i = 0; item != NULL && i < item->writes->len; i++) {
         const LwwWrite *write = lww_write_at(item, i);
 
@@ -391,7 +396,7 @@ sim_lww_fate(const SimWorld *world, size_t op)
             return SIM_LWW_LISTED;
         }
     }
-    return own != NULL && held != NULL && held != own && !held->is_copy &&
+    return own != NULL && member != NULL && held != NULL && held != own && !held->is_copy &&
                    held->removed.wall_ms == 0 && (held->is_delete || !held->dropped) &&
                    sim_lww_descends(held, own)
                ? SIM_LWW_REPLACED

@@ -241,6 +241,23 @@ is_undisputed(const ModelWindow *window, unsigned carrier, int64_t deadline_ms,
     return true;
 }
 
+/* Rule 5: data that survives a delete gets its deadline back by an answer of its writer. That
+ * is no write of a client, so the model cannot tell who has received it. */
+static bool
+may_lack_restored_deadline(const ModelWindow *window, unsigned index, unsigned carrier)
+{
+    if (window->is_settled || sets_deadline(window->writes[carrier], NULL)) {
+        return false;
+    }
+    for (unsigned i = 1; i < carrier; i++) {
+        if (i != index && replaces(window->writes[i], NULL) && knew(window, carrier, i) &&
+            !knew(window, i, index) && !knew(window, index, i)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Rule 4. */
 static bool
 must_expire(const ModelWindow *window, unsigned index, const ModelText *field)
@@ -250,7 +267,8 @@ must_expire(const ModelWindow *window, unsigned index, const ModelText *field)
 
         if (deadline_ms != 0 && deadline_ms + window->slack_ms < window->sight->now_ms &&
             has(window->known, i) && (i == index || knew(window, i, index)) &&
-            is_undisputed(window, i, deadline_ms, field)) {
+            is_undisputed(window, i, deadline_ms, field) &&
+            (field != NULL || !may_lack_restored_deadline(window, index, i))) {
             return true;
         }
     }
