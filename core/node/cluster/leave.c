@@ -36,6 +36,15 @@ look_at_replicas(const OrrNode *node)
     return result;
 }
 
+/* Where the kind of coordination names the voters, the vote follows the primary later. */
+static bool
+is_needed_as_voter(const OrrMembers *members)
+{
+    return members->voters_named &&
+           (!orr_members_is_settled(members) ||
+            (members->voters == 1 && orr_members_is_voter(members, members->self)));
+}
+
 static bool
 has_cause_to_stay(const OrrNode *node)
 {
@@ -46,8 +55,8 @@ has_cause_to_stay(const OrrNode *node)
         return false;
     }
     if (!orr_node_is_primary(node)) {
-        return node->role.successor_unsettled && orr_member_answers(primary) &&
-               primary->probe.refused_since == 0;
+        return (node->role.successor_unsettled || is_needed_as_voter(node->context.members)) &&
+               orr_member_answers(primary) && primary->probe.refused_since == 0;
     }
     return (orr_node_leads(node) || orr_fence_is_short(node->role.fence)) &&
            look_at_replicas(node).following > 0;

@@ -227,6 +227,10 @@ restore(OrrNode *node, const OrrSavedState *saved)
     }
     self->saved.needs_log |= !saved->found;
     self->founding = (OrrFounding){.changed_at = node->now.mono_ns, .stored = true};
+    if (!saved->found && node->config.slot_range_count > 0) {
+        /* This node may replace a lost one. The survivors get time to tell of their log. */
+        self->founding.not_before = node->now.mono_ns + 2 * orr_heartbeat_ns(&node->context);
+    }
     self->other_election = g_new0(OrrElection, 1);
     *self->other_election = (OrrElection){.kind = &orr_raft_election,
                                           .context = &node->context,

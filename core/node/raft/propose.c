@@ -9,6 +9,9 @@
     "ERR With `coordination: raft`, TAKEOVER needs a majority of the voters. If they are "     \
     "lost "                                                                                    \
     "for good, see CLUSTER FORGET-LOST"
+#define ERROR_STRANGER                                                                         \
+    "ERR A node answers that is not in the Raft log, such as a replacement with an empty "     \
+    "directory. Stop all such nodes and name them, too. Start them empty afterwards"
 #define ERROR_NOT_PRIMARY "ERR Only the primary of a shard can give its slots away"
 
 /* The log holds neither the nodes that gossip has found, nor open moves of keys or of a cache:
@@ -184,6 +187,25 @@ request_change(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
     return request;
 }
 
+/* After FORGET-LOST the survivors merge their maps by gossip. The claims that such a node has
+ * from its configuration could then displace a replica that has the data. */
+static bool
+hears_member_outside_log(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (member != members->self && orr_member_counts(member) &&
+            orr_member_answers(member) &&
+            orr_cluster_map_member(node->consensus->map, &member->id) == NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static const char *
 find_objection(const OrrNode *node, const OrrMapChange *change)
 {
@@ -195,6 +217,10 @@ find_objection(const OrrNode *node, const OrrMapChange *change)
     if (change->type == ORR_MAP_PRIMARY && change->primary.way == ORR_PRIMARY_TAKEOVER &&
         members->voters_there < orr_members_majority_now(members)) {
         return ERROR_NO_MAJORITY;
+    }
+    if (change->type == ORR_MAP_FORGET && (change->flags & ORR_MAP_LOST) != 0 &&
+        node->consensus->phase == ORR_PHASE_LOG && hears_member_outside_log(node)) {
+        return ERROR_STRANGER;
     }
     if (change->type == ORR_MAP_SLOTS && !orr_node_is_primary(node) &&
         gives_own_slots(node, change)) {

@@ -447,6 +447,23 @@ test_vote_of_two_follows_the_primary(void)
     box_free(box);
 }
 
+/* The sole voter leaves only when its successor has the vote. */
+static void
+test_sole_voter_passes_its_vote_before_it_leaves(void)
+{
+    Box *box = running(1, 1);
+
+    box->nodes[0].disk_ns = box->nodes[1].disk_ns = 20 * MS;
+    T_EQ(box_event(box, 0, &(OrrEvent){.type = ORR_EVENT_LEAVE}), ORR_OK);
+    while (box_view(box, 0).handing_over) {
+        box_run(box, MS);
+    }
+    box_kill(box, 0);
+    run(box, 3 * N);
+    T_EQ(box_owner(box, 0), 1);
+    box_free(box);
+}
+
 /* Members */
 
 /* A cluster shrinks from five nodes to one, and serves all the time. */
@@ -494,6 +511,53 @@ test_forget_lost_founds_a_new_log(void)
     box_boot(box, 0);
     run(box, 3 * N);
     T_TRUE(box_owner(box, 0) >= 3);
+    box_free(box);
+}
+
+/* All primaries return as new nodes with their old configuration. They found no second log, and
+ * FORGET-LOST waits until they are off, because their claims could displace the replicas. */
+static void
+test_empty_replacements_found_no_log(void)
+{
+    Box *box = running(3, 1);
+    g_autoptr(GString) line = g_string_new("CLUSTER FORGET-LOST");
+    g_autofree char *early = NULL;
+    char id[ORR_ID_HEX_SIZE + 1];
+
+    T_STR_EQ(ask(box, 2, "SET x before"), "+OK\r\n");
+    for (size_t i = 0; i < 3; i++) {
+        orr_id_format(&box->nodes[i].config.id, id);
+        g_string_append_printf(line, " %s", id);
+        box_kill(box, i);
+        box_wipe(box, i, false);
+        box->nodes[i].config.id.bytes[1] ^= 0xFF;
+        box->nodes[i].config.seed += 100;
+    }
+    for (size_t i = 0; i < 3; i++) {
+        box_boot(box, i);
+    }
+    for (size_t i = 3; i < 6; i++) {
+        box->nodes[i].silent = true;
+    }
+    run(box, N / 10);
+    for (size_t i = 3; i < 6; i++) {
+        box->nodes[i].silent = false;
+    }
+    run(box, 3 * N);
+    T_EQ(box_owner(box, 0), -1);
+    early = g_strconcat(line->str, " ACCEPT-LOSS", NULL);
+    T_TRUE(strstr(ask(box, 3, early), "not in the Raft log") != NULL);
+
+    for (size_t i = 0; i < 3; i++) {
+        orr_id_format(&box->nodes[i].config.id, id);
+        g_string_append_printf(line, " %s", id);
+        box_kill(box, i);
+    }
+    run(box, 2 * N);
+    T_STR_EQ(ask(box, 3, g_string_append(line, " ACCEPT-LOSS")->str), "+OK\r\n");
+    run(box, 3 * N);
+    T_REQUIRE(is_whole(box));
+    T_STR_EQ(ask(box, 5, "GET x"), "$6\r\nbefore\r\n");
     box_free(box);
 }
 
@@ -565,8 +629,10 @@ static const Test tests[] = {
     TEST(test_late_bid_loses_no_write),
     TEST(test_primary_resumes_after_its_pause),
     TEST(test_vote_of_two_follows_the_primary),
+    TEST(test_sole_voter_passes_its_vote_before_it_leaves),
     TEST(test_voters_are_forgotten_one_by_one),
     TEST(test_forget_lost_founds_a_new_log),
+    TEST(test_empty_replacements_found_no_log),
     TEST(test_node_without_its_log_returns),
     TEST(test_absent_node_gets_a_snapshot),
 };
