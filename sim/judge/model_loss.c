@@ -152,6 +152,22 @@ has_other_copy(const ModelHost *host)
     return false;
 }
 
+/* A target that has lost its disk may not know of the move any more. */
+static bool
+is_moving_to(const SimWorld *world, uint16_t slot, const OrrId *shard)
+{
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        if (world->hosts[i].node != NULL) {
+            OrrSlotView view = orr_slotmap_get(sim_host_slotmap(&world->hosts[i]), slot);
+
+            if (view.state == ORR_SLOT_MIGRATING && orr_id_equal(&view.peer, shard)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* The node's data replaces all that any shard has written to its slots. */
 static void
 risk_own_slots(const ModelHost *host, const OrrId *shard)
@@ -163,7 +179,8 @@ risk_own_slots(const ModelHost *host, const OrrId *shard)
         ModelWrite *write = model_write_at(writes, i);
 
         if (write->shard == host->shard || orr_slotmap_owns(map, write->key->slot, shard) ||
-            orr_slotmap_get(map, write->key->slot).state == ORR_SLOT_IMPORTING) {
+            orr_slotmap_get(map, write->key->slot).state == ORR_SLOT_IMPORTING ||
+            is_moving_to(host->model->world, write->key->slot, shard)) {
             write->risk = MODEL_AT_RISK;
             write->key->is_marked = true;
         }
