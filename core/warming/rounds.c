@@ -367,7 +367,12 @@ on_success(OrrWarm *self, WarmNode *node, WarmJob *job, OrrItem before, OrrItem 
         }
         job->stage = WARM_WRITE;
         job->unsure = false;
-        warm_push(&node->queue, job);
+        if (job->asking) {
+            /* The source may redirect a read while a write must still wait for its replicas. */
+            orr_warm_route(self, job);
+        } else {
+            warm_push(&node->queue, job);
+        }
         break;
     case WARM_WRITE:
         if (last.type != ORR_ITEM_SIMPLE) {
