@@ -141,14 +141,18 @@ take(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 }
 
 /* The primary of a cache does not wait for an absent replica. Its successor can thus have an
- * entry for an import that has ended, although the slot is back with the old owner. */
+ * entry for an import that has ended, although the slot is back with the old owner. A target
+ * that died at the end of a move may find the slot with a third shard, and its keys stale. */
 static bool
 is_outdated(const OrrNode *node, const OrrOpenSlot *open)
 {
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, open->slot);
+    bool is_with_third =
+        !orr_id_is_none(&view.shard) && !orr_id_equal(&view.shard, &open->peer);
+
     return orr_node_may_lose_data(node) && open->state == ORR_OPEN_IMPORTING &&
-           open->opened_at != 0 &&
-           orr_slotmap_get(node->context.slotmap, open->slot).version > open->opened_at &&
-           orr_keyspace_count_slot(node->keyspace, open->slot) == 0;
+           open->opened_at != 0 && view.version > open->opened_at &&
+           (is_with_third || orr_keyspace_count_slot(node->keyspace, open->slot) == 0);
 }
 
 /* The slot map has decided the move, and nobody else has to agree. */
@@ -162,6 +166,24 @@ is_over(const OrrNode *node, const OrrOpenSlot *open)
            !orr_given_is_pending(node, open);
 }
 
+/* The keys of an outdated import are stale, so the node does not keep them for a repair. */
+static void
+close_slot(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out)
+{
+    uint16_t slot = open->slot;
+    bool is_stale = is_outdated(node, open);
+
+    orr_node_slot_changed_hands(node, slot, out);
+    if (is_stale && orr_slot_set_has(&node->moves->called_off, slot)) {
+        orr_slot_set_put(&node->moves->called_off, slot, false);
+        orr_open_changed(node, out);
+        node->role.strays = true;
+        if (orr_node_leads(node)) {
+            orr_node_drop_strays(node, out);
+        }
+    }
+}
+
 void
 orr_take_settle(OrrNode *node, OrrEffects *out)
 {
@@ -171,7 +193,7 @@ orr_take_settle(OrrNode *node, OrrEffects *out)
         OrrOpenSlot *one = &g_array_index(open, OrrOpenSlot, i);
 
         if (is_over(node, one)) {
-            orr_node_slot_changed_hands(node, one->slot, out);
+            close_slot(node, one, out);
         } else if (one->state == ORR_OPEN_IMPORTING && orr_given_is_pending(node, one)) {
             /* given before anybody asked for it */
             orr_open_turn(node, one, ORR_OPEN_TAKING, one->version, out);
