@@ -25,6 +25,8 @@ void orr_client_lww_prefetch(OrrNode *node);
 
 /* The part of orr_client_lww_admits() that waits for other members. */
 bool orr_reads_admit(OrrNode *node, const OrrCommandContext *context);
+/* The node is about to evict the key. Writes that are fetching it keep its present versions. */
+void orr_reads_before_eviction(OrrNode *node, OrrBytes key);
 /* False: other nodes would run the read without its level or token; the client is told. */
 bool orr_reads_may_forward(OrrNode *node, const OrrCommandContext *context);
 /* ORR_MESSAGE_LWW_READ and ORR_MESSAGE_LWW_VERSIONS. */

@@ -1,4 +1,5 @@
 /* writes.c - from the records of commands to operations of the machine. */
+#include "node/lww/client_lww.h"
 #include "node/lww/inside.h"
 
 bool
@@ -158,6 +159,7 @@ orr_node_lww_evict(OrrNode *node, OrrBytes key)
     orr_array_assign(node->lww.inside->scratch, key); /* it may lie in the keyspace */
     key = orr_array_bytes(node->lww.inside->scratch);
     orr_lww_cache_update(node);
+    orr_reads_before_eviction(node, key);
     if (orr_lww_evict(node->lww.machine, key) != ORR_OK) {
         return false;
     }
