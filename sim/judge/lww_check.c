@@ -365,6 +365,18 @@ sim_lww_last_write_wins(SimWorld *world, char *why, size_t size)
     return true;
 }
 
+/* A move removes the value from its source, and the target keeps it. */
+static const LwwWrite *
+kept_value(const LwwItem *item, const LwwWrite *held)
+{
+    const LwwWrite *last =
+        item->writes->len > 0 ? lww_write_at(item, item->writes->len - 1) : NULL;
+
+    return last != NULL && last->removed.wall_ms != 0 && (held == NULL || held == last)
+               ? last->parent
+               : held;
+}
+
 SimLwwFate
 sim_lww_fate(const SimWorld *world, size_t op)
 {
@@ -380,6 +392,8 @@ sim_lww_fate(const SimWorld *world, size_t op)
          i++) {
         held = g_array_index(item->copies, LwwCopy, i).held;
     }
+    const LwwWrite *kept = item != NULL ? kept_value(item, held) : NULL;
+
     for (guint i = 0; item != NULL && i < item->writes->len; i++) {
         const LwwWrite *write = lww_write_at(item, i);
 
@@ -388,8 +402,8 @@ sim_lww_fate(const SimWorld *world, size_t op)
             own = write;
         }
         /* A corrected clock may have given the delete an earlier stamp than that write has. */
-        bool outlasted = write->is_delete && may_stay(world->judge->lww, held, write) &&
-                         (sim_lww_order(held, write) < 0 || held->at_ns < write->at_ns);
+        bool outlasted = write->is_delete && may_stay(world->judge->lww, kept, write) &&
+                         (sim_lww_order(kept, write) < 0 || kept->at_ns < write->at_ns);
 
         if (own != NULL && (write->listed || write->agreed_with || outlasted) &&
             sim_lww_descends(write, own)) {
