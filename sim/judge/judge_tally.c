@@ -313,13 +313,19 @@ note_ttl(const SimWorld *world, const SimCall *call)
 }
 
 /* An lww member may answer with a value whose delete has yet to reach it. A node that is set to
- * async runs lww until its whole shard changes. */
+ * async runs lww until its whole shard changes. After a change of address, the call may not
+ * name the node that has answered. */
 static bool
 merges(const SimWorld *world, const SimCall *call)
 {
-    return call->node != SIM_NODE_NONE &&
-           (orr_replication_kind(&world->hosts[call->node].config.settings)->merges ||
-            sim_lww_ran_since(world, call->node, call->invoked_ns));
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        if ((call->node == i || call->node == SIM_NODE_NONE) &&
+            (orr_replication_kind(&world->hosts[i].config.settings)->merges ||
+             sim_lww_ran_since(world, i, call->invoked_ns))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void
