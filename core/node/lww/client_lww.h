@@ -25,8 +25,9 @@ void orr_client_lww_prefetch(OrrNode *node);
 
 /* The part of orr_client_lww_admits() that waits for other members. */
 bool orr_reads_admit(OrrNode *node, const OrrCommandContext *context);
-/* The node is about to evict the key. Writes that are fetching it keep its present versions. */
-void orr_reads_before_eviction(OrrNode *node, OrrBytes key);
+/* True if a write waits for the versions of this key. The key must not be evicted then: a newer
+ * write may have arrived after an answer, and the answer alone would undo it. */
+bool orr_reads_are_fetching(const OrrNode *node, OrrBytes key);
 /* False: other nodes would run the read without its level or token; the client is told. */
 bool orr_reads_may_forward(OrrNode *node, const OrrCommandContext *context);
 /* ORR_MESSAGE_LWW_READ and ORR_MESSAGE_LWW_VERSIONS. */

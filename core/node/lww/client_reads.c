@@ -572,36 +572,35 @@ fetch_evicted(OrrNode *node, OrrClient *client, const Evicted *evicted)
     return expects_answer(node, reads);
 }
 
-/* A mate's write may have arrived after its answer, and the answer alone would undo it. */
-static void
-keep_versions(OrrNode *node, const OrrClient *client, OrrBytes key)
+static bool
+fetches(const OrrClient *client, OrrBytes key)
 {
-    const OrrReads *reads = client != NULL ? client->reads : NULL;
+    const OrrReads *reads = client != NULL && client->park_until != 0 ? client->reads : NULL;
     OrrReader names = {ORR_BYTES_EMPTY, false};
 
     if (reads != NULL && reads->asked != NULL) {
         names.rest = orr_array_bytes(reads->asked);
     }
     while (!names.failed && names.rest.size > 0) {
-        OrrBytes name = orr_take_sized(&names);
-        OrrBytes field = reads->one_field ? orr_take_sized(&names) : ORR_BYTES_EMPTY;
-
-        if (orr_bytes_equal(name, key)) {
-            (void)put_sized(reads->fetched,
-                            reads->one_field
-                                ? orr_lww_export_field(node->lww.machine, key, field)
-                                : orr_lww_export(node->lww.machine, key));
+        if (orr_bytes_equal(orr_take_sized(&names), key)) {
+            return true;
+        }
+        if (reads->one_field) {
+            (void)orr_take_sized(&names);
         }
     }
+    return false;
 }
 
-void
-orr_reads_before_eviction(OrrNode *node, OrrBytes key)
+bool
+orr_reads_are_fetching(const OrrNode *node, OrrBytes key)
 {
-    keep_versions(node, node->clients.running, key);
     for (guint i = 0; i < node->clients.waiting->len; i++) {
-        keep_versions(node, g_ptr_array_index(node->clients.waiting, i), key);
+        if (fetches(g_ptr_array_index(node->clients.waiting, i), key)) {
+            return true;
+        }
     }
+    return fetches(node->clients.running, key);
 }
 
 /* The reason why the command cannot run yet, or NULL. A read of one field that has asked the

@@ -159,8 +159,7 @@ orr_node_lww_evict(OrrNode *node, OrrBytes key)
     orr_array_assign(node->lww.inside->scratch, key); /* it may lie in the keyspace */
     key = orr_array_bytes(node->lww.inside->scratch);
     orr_lww_cache_update(node);
-    orr_reads_before_eviction(node, key);
-    if (orr_lww_evict(node->lww.machine, key) != ORR_OK) {
+    if (orr_reads_are_fetching(node, key) || orr_lww_evict(node->lww.machine, key) != ORR_OK) {
         return false;
     }
     orr_node_note_evicted(node, key);
