@@ -3,7 +3,7 @@
 
     live_raft.py ORRERYD [ORRERY]         about 10 s; SKIPs where redis-cli is missing
 
-redis-cli creates a cluster, moves slots and removes a node. The leader is killed, and the next one is stopped. ORRERY's
+redis-cli creates a cluster, moves and fixes slots, and removes a node. The leader is killed, and the next one is stopped. ORRERY's
 tools show the log. live_upgrade.py switches a running cluster, and soak_raft.py has the slower cases.
 """
 import json
@@ -20,6 +20,7 @@ from rigs.live_cluster import ask, cluster, is_primary, is_whole, node_id
 from rigs.live_nodes import Node, end_children, wait_for
 from rigs.raft_cluster import (PATIENCE, RAFT, CopiedWrites, address, are_linked, has_one_log, info, leader_of,
                                print_logs_of_failure)
+from rigs.resp import Connection
 
 ORRERYD = os.path.abspath(sys.argv[1])
 ORRERY = sys.argv[2] if len(sys.argv) > 2 else None
@@ -74,6 +75,24 @@ def shows_log(nodes: list[Node]) -> bool:
         (not health or f"raft      {at} leads term {term}; 5 of 5 voters up; lag 0 entries at most" in health)
 
 
+def fix_slots(nodes: list[Node]) -> None:
+    """redis-cli gives a slot an owner by DELSLOTS, ADDSLOTS and BUMPEPOCH in one transaction."""
+    owner = next(node for node in nodes if is_primary(node.port) and ask(node.port, "SET", "kept", "v") == b"OK")
+    slot = ask(owner.port, "CLUSTER", "KEYSLOT", "kept")
+    connection = Connection(owner.port, PATIENCE)
+    for words in (["MULTI"], ["CLUSTER", "DELSLOTS", slot], ["CLUSTER", "ADDSLOTS", slot], ["CLUSTER", "ADDSLOTS", slot]):
+        connection.ask(*words)
+    answers = connection.ask("EXEC")
+    check(answers[:2] == [b"OK", b"OK"] and "busy" in str(answers[2]) and connection.ask("GET", "kept") == b"v",
+          "each change in a transaction sees the one before it", answers)
+    check(ask(owner.port, "CLUSTER", "DELSLOTS", slot) == b"OK" and
+          wait_for(lambda: all(info(node)["cluster_slots_assigned"] == "16383" for node in nodes), PATIENCE), "a slot has no owner")
+    fix = subprocess.run(["redis-cli", "--cluster", "fix", address(nodes[0])], input="yes\n", capture_output=True, text=True,
+                         timeout=PATIENCE, check=False)
+    check(fix.returncode == 0 and wait_for(lambda: is_whole(owner.port), PATIENCE) and ask(owner.port, "GET", "kept") == b"v",
+          "redis-cli gives it to the node that has its keys", fix.stdout)
+
+
 def new_cluster() -> None:
     nodes = create()
     check(wait_for(lambda: has_one_log(nodes), PATIENCE), "all nodes are in one log", info(nodes[0]))
@@ -87,6 +106,8 @@ def new_cluster() -> None:
     check(wait_for(lambda: shows_log(nodes), PATIENCE), "metrics and tools show leader, term, voters and lag")
     lost = writes.lost()
     check(writes.keys and not lost, f"none of {len(writes.keys)} copied writes is lost", lost)
+
+    fix_slots(nodes)
 
     leaver = next(node for node in nodes if not is_primary(node.port))
     nodes.remove(leaver)

@@ -217,6 +217,9 @@ void orr_owed_free(OrrOwed *owed);
 /* The command that is being judged or run is read again later: a key of it is under way. False:
  * that has lasted long enough, and it is to be answered. */
 bool orr_client_park(OrrNode *node, OrrClient *client);
+/* At the end of the step the client gets `reply`, and `requests` run as if it had sent them
+ * next. */
+void orr_client_run_later(OrrNode *node, OrrClient *client, OrrBytes reply, OrrBytes requests);
 
 /* CLUSTER NODES, SLOTS, SHARDS: command_cluster_view.c. */
 void orr_reply_cluster_nodes(const OrrCommandContext *context);

@@ -5,14 +5,16 @@
  * client's command. */
 #include "node/clients/client.h"
 
+#include "node/clients/bytes_key.h"
 #include "node/clients/forward.h"
 
 #define PARK_MAX (2 * ORR_NS_PER_S) /* then the client is told to try again itself */
 
 typedef struct LaterAnswer {
     uint64_t client;
-    GBytes *reply; /* as it goes out; or NULL: */
-    char *error;   /* or NULL: OK */
+    GBytes *reply;    /* as it goes out; or NULL: */
+    char *error;      /* or NULL: OK */
+    GBytes *requests; /* to run before the rest of the client's input; or NULL */
 } LaterAnswer;
 
 static void
@@ -22,6 +24,7 @@ clear_answer(gpointer data)
 
     g_clear_pointer(&answer->reply, g_bytes_unref);
     g_clear_pointer(&answer->error, g_free);
+    g_clear_pointer(&answer->requests, g_bytes_unref);
 }
 
 static GArray *
@@ -90,13 +93,33 @@ add_answer(OrrNode *node, LaterAnswer answer)
 void
 orr_client_answer_later(OrrNode *node, uint64_t client, const char *error)
 {
-    add_answer(node, (LaterAnswer){client, NULL, g_strdup(error)});
+    add_answer(node, (LaterAnswer){.client = client, .error = g_strdup(error)});
 }
 
 void
 orr_client_reply_later(OrrNode *node, uint64_t client, OrrBytes reply)
 {
-    add_answer(node, (LaterAnswer){client, g_bytes_new(reply.data, reply.size), NULL});
+    add_answer(node,
+               (LaterAnswer){.client = client, .reply = g_bytes_new(reply.data, reply.size)});
+}
+
+void
+orr_client_run_later(OrrNode *node, OrrClient *client, OrrBytes reply, OrrBytes requests)
+{
+    add_answer(node, (LaterAnswer){.client = client->id,
+                                   .reply = g_bytes_new(reply.data, reply.size),
+                                   .requests = g_bytes_new(requests.data, requests.size)});
+    orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_PEER, ORR_NEVER);
+}
+
+static void
+prepend_input(OrrNode *node, OrrClient *client, OrrBytes requests)
+{
+    g_byte_array_remove_range(client->input, 0, (guint)client->input_at);
+    g_byte_array_prepend(client->input, requests.data, (guint)requests.size);
+    client->input_at = 0;
+    node->clients.input_size += requests.size;
+    orr_request_parser_reset(client->parser);
 }
 
 static void
@@ -110,14 +133,14 @@ give_answer(OrrNode *node, const LaterAnswer *answer, OrrEffects *out)
     orr_reply_clear(node->reply);
     orr_reply_set_protocol(node->reply, client->protocol);
     if (answer->reply != NULL) {
-        gsize size = 0;
-        const void *bytes = g_bytes_get_data(answer->reply, &size);
-
-        orr_reply_raw(node->reply, orr_bytes(bytes, size));
+        orr_reply_raw(node->reply, orr_bytes_of_key(answer->reply));
     } else if (answer->error != NULL) {
         orr_reply_error(node->reply, answer->error);
     } else {
         orr_reply_ok(node->reply);
+    }
+    if (answer->requests != NULL) {
+        prepend_input(node, client, orr_bytes_of_key(answer->requests));
     }
     orr_client_go_on(node, client, out);
 }

@@ -1,6 +1,7 @@
 #include "node/clients/transaction.h"
 
 #include "base/xxh3.h"
+#include "node/base/coordinator.h"
 #include "node/clients/command_util.h"
 #include "node/clients/transaction_size.h"
 #include "node/data/copies.h"
@@ -394,6 +395,47 @@ run_queue(OrrNode *node, OrrClient *client, OrrTransaction *transaction)
     }
 }
 
+/* A change of the map waits for the log, and the next command may depend on it. `redis-cli
+ * --cluster fix` sends such transactions. No pushed message may come between their answers. */
+static bool
+waits_for_log(const OrrNode *node, const OrrClient *client)
+{
+    const OrrTransaction *transaction = client->transaction;
+
+    for (guint i = 0; i < transaction->queue->len; i++) {
+        const OrrQueued *queued = g_ptr_array_index(transaction->queue, i);
+
+        if (!g_str_has_prefix(queued->command->name, "cluster|")) {
+            return false;
+        }
+    }
+    return (transaction->flags & ORR_COMMAND_ADMIN) != 0 &&
+           node->coordinator->needs_raft != NULL && node->coordinator->needs_raft(node) &&
+           client->reply_mode == ORR_REPLY_ON && client->subscriptions == NULL &&
+           client->tracker == NULL && !client->monitor;
+}
+
+/* The answers of the commands become the elements of the answer to EXEC. */
+static void
+run_as_pipeline(OrrNode *node, OrrClient *client, const GPtrArray *queue)
+{
+    OrrReply *head = orr_reply_new();
+    OrrReply *requests = orr_reply_new();
+
+    orr_reply_array(head, queue->len);
+    for (guint i = 0; i < queue->len; i++) {
+        const OrrQueued *queued = g_ptr_array_index(queue, i);
+
+        orr_reply_array(requests, queued->arg_count);
+        for (size_t word = 0; word < queued->arg_count; word++) {
+            orr_reply_bulk(requests, queued->args[word]);
+        }
+    }
+    orr_client_run_later(node, client, orr_reply_bytes(head), orr_reply_bytes(requests));
+    orr_reply_free(head);
+    orr_reply_free(requests);
+}
+
 static void
 run_exec(OrrCommandContext *context)
 {
@@ -413,6 +455,8 @@ run_exec(OrrCommandContext *context)
     } else if (!orr_transaction_fits(node, client)) {
         orr_reply_error(context->reply,
                         "EXECABORT Transaction discarded: " TOO_MUCH "make it two");
+    } else if (waits_for_log(node, client)) {
+        run_as_pipeline(node, client, transaction->queue);
     } else {
         uint64_t before = orr_copies_position(node);
 
