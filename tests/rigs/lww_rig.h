@@ -374,10 +374,9 @@ rig_hget(Rig *rig, unsigned at, const char *key, const char *field)
              ? orr_keyspace_get_field(member->visible, slot, name, orr_bytes_of_string(field),
                                       wall_ms, &value)
              : orr_keyspace_get(member->visible, slot, name, wall_ms, &value)) != ORR_OK) {
-        return "-";
-    }
-    if (field == NULL && value.type == ORR_KEY_HASH) {
-        return "{}";
+        value.value = orr_bytes_of_string("-");
+    } else if (field == NULL && value.type == ORR_KEY_HASH) {
+        value.value = orr_bytes_of_string("{}");
     }
     (void)g_snprintf(text, sizeof text, "%.*s", (int)MIN(value.value.size, sizeof text),
                      (const char *)value.value.data);
