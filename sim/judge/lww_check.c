@@ -365,16 +365,15 @@ sim_lww_last_write_wins(SimWorld *world, char *why, size_t size)
     return true;
 }
 
-/* A move removes the value from its source, and the target keeps it. */
-static const LwwWrite *
-kept_value(const LwwItem *item, const LwwWrite *held)
+/* True if the members dropped this delete or expired value, and then got an absent member's
+ * older write. A corrected clock may have given the delete the earlier stamp. */
+static bool
+was_outlasted(const SimLww *self, const LwwWrite *write)
 {
-    const LwwWrite *last =
-        item->writes->len > 0 ? lww_write_at(item, item->writes->len - 1) : NULL;
+    const LwwWrite *kept = write->item->last_held;
 
-    return last != NULL && last->removed.wall_ms != 0 && (held == NULL || held == last)
-               ? last->parent
-               : held;
+    return (write->is_delete || write->has_expired) && may_stay(self, kept, write) &&
+           (sim_lww_order(kept, write) < 0 || kept->at_ns < write->at_ns);
 }
 
 SimLwwFate
@@ -387,13 +386,6 @@ sim_lww_fate(const SimWorld *world, size_t op)
     const LwwWrite *held = member != NULL ? sim_lww_copy(item, member)->held : NULL;
     const LwwWrite *own = NULL;
 
-    /* After a change to `async`, the copies still show what the members held last. */
-    for (guint i = 0; item != NULL && member == NULL && held == NULL && i < item->copies->len;
-         i++) {
-        held = g_array_index(item->copies, LwwCopy, i).held;
-    }
-    const LwwWrite *kept = item != NULL ? kept_value(item, held) : NULL;
-
     for (guint i = 0; item != NULL && i < item->writes->len; i++) {
         const LwwWrite *write = lww_write_at(item, i);
 
@@ -401,16 +393,13 @@ sim_lww_fate(const SimWorld *world, size_t op)
             write->number == (deletes ? 0 : call->number)) {
             own = write;
         }
-        /* A corrected clock may have given the delete an earlier stamp than that write has. */
-        bool outlasted = write->is_delete && may_stay(world->judge->lww, kept, write) &&
-                         (sim_lww_order(kept, write) < 0 || kept->at_ns < write->at_ns);
-
-        if (own != NULL && (write->listed || write->agreed_with || outlasted) &&
+        if (own != NULL &&
+            (write->listed || write->agreed_with || was_outlasted(world->judge->lww, write)) &&
             sim_lww_descends(write, own)) {
             return SIM_LWW_LISTED;
         }
     }
-    return own != NULL && member != NULL && held != NULL && held != own && !held->is_copy &&
+    return own != NULL && held != NULL && held != own && !held->is_copy &&
                    held->removed.wall_ms == 0 && (held->is_delete || !held->dropped) &&
                    sim_lww_descends(held, own)
                ? SIM_LWW_REPLACED

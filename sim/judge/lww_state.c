@@ -277,6 +277,7 @@ sim_lww_hold(LwwMember *member, LwwItem *item, const OrrVersioned *value)
     LwwCopy *copy = sim_lww_copy(item, member);
 
     copy->held = write != NULL ? write : copy->held;
+    item->last_held = write != NULL && write->removed.wall_ms == 0 ? write : item->last_held;
     copy->latest = sim_lww_order(write, copy->latest) > 0 ? write : copy->latest;
     if (sim_lww_order_stamps(&value->expiry.stamp, &copy->expiry.stamp) > 0) {
         copy->expiry = value->expiry;

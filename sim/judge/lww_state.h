@@ -46,10 +46,11 @@ typedef struct LwwCopy {
 struct LwwItem {
     uint32_t shard;
     OrrLwwName name;
-    char *text;        /* for messages */
-    uint32_t key;      /* of the history, or SIM_NONE */
-    GPtrArray *writes; /* of LwwWrite */
-    GArray *copies;    /* of LwwCopy */
+    char *text;                /* for messages */
+    uint32_t key;              /* of the history, or SIM_NONE */
+    GPtrArray *writes;         /* of LwwWrite */
+    GArray *copies;            /* of LwwCopy */
+    const LwwWrite *last_held; /* by any member; it outlives a move and a change to `async` */
     OrrTime written_ns;
     OrrNewExpiry dropped_expiry; /* the latest that some member has dropped with the item */
     bool expires;                /* it has had an expiry by itself */

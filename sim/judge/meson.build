@@ -25,6 +25,7 @@ sim_sources += files(
   'model_async.c',
   'model_command.c',
   'model_data.c',
+  'model_deadline.c',
   'model_loss.c',
   'model_lww.c',
   'model_merge.c',

@@ -4,10 +4,8 @@
  * of a value that nothing has surely replaced, plus some increments, such that every other
  * write that the member has received may be gone for a reason. Where the page leaves the result
  * open, or the model cannot know the order, each possible result passes.
- *
- * Sets of writes are bits: bit i stands for ModelWindow.writes[i].
  */
-#include "model_state.h"
+#include "model_merge.h"
 
 #define OPEN_INCREMENTS_MAX 12u /* with more that may or may not count, any sum passes */
 #define NO_WRITE MODEL_WINDOW_MAX
@@ -26,254 +24,6 @@ typedef struct Item {
     uint64_t must_go;   /* those that the member cannot have any more */
     bool has_split_sum; /* a part of the sum in the base may be gone */
 } Item;
-
-static uint64_t
-bit(unsigned index)
-{
-    return index < MODEL_WINDOW_MAX ? UINT64_C(1) << index : 0;
-}
-
-static bool
-has(uint64_t set, unsigned index)
-{
-    return (set & bit(index)) != 0;
-}
-
-/* ---- order */
-
-static bool
-knew(const ModelWindow *window, unsigned later, unsigned earlier)
-{
-    return has(window->writes[later]->knew, earlier);
-}
-
-/* Stamps of one millisecond, and all stamps under wrong clocks, tell the model nothing. */
-static bool
-is_later(const ModelWindow *window, unsigned a, unsigned b)
-{
-    return knew(window, a, b) ||
-           (window->trusts_clocks && !knew(window, b, a) &&
-            window->writes[a]->stamp.wall_ms > window->writes[b]->stamp.wall_ms);
-}
-
-static bool
-names(const ModelWrite *write, const ModelText *name)
-{
-    for (uint32_t i = 0; i < write->effect.name_count; i++) {
-        if (sim_model_same_text(&write->effect.names[i], name)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool
-is_whole(const ModelWrite *write)
-{
-    return write->effect.act == MODEL_REPLACES || write->effect.act == MODEL_DELETES;
-}
-
-/* ---- deadlines. `field` is NULL for the deadline of the key. */
-
-static bool
-has_level(const ModelData *data, const ModelText *field)
-{
-    return field == NULL ? data->type != MODEL_NONE : sim_model_item(data, field) != NULL;
-}
-
-static int64_t
-deadline_in(const ModelData *data, const ModelText *field)
-{
-    const ModelItem *item = field != NULL ? sim_model_item(data, field) : NULL;
-
-    return field == NULL ? data->deadline_ms : item != NULL ? item->deadline_ms : 0;
-}
-
-static bool
-only_sets_deadline(const ModelWrite *write, const ModelText *field)
-{
-    return field == NULL ? write->effect.act == MODEL_EXPIRES
-                         : write->effect.act == MODEL_EXPIRES_FIELDS && names(write, field);
-}
-
-static bool
-replaces(const ModelWrite *write, const ModelText *field)
-{
-    return is_whole(write) || (field != NULL && names(write, field) &&
-                               (write->effect.act == MODEL_PUTS_FIELDS ||
-                                write->effect.act == MODEL_DELETES_FIELDS));
-}
-
-static bool
-sets_deadline(const ModelWrite *write, const ModelText *field)
-{
-    return only_sets_deadline(write, field) || replaces(write, field);
-}
-
-/* Rule 3: the member has a renewal, and nothing ended the old life in ignorance of it. */
-static bool
-is_renewed_by(const ModelWindow *window, unsigned carrier, unsigned renewal,
-              int64_t deadline_ms, const ModelText *field)
-{
-    const ModelWrite *write = window->writes[renewal];
-    int64_t next_ms = deadline_in(&write->after, field);
-
-    if (!has(window->known, renewal) || !only_sets_deadline(write, field) ||
-        !knew(window, renewal, carrier) || (next_ms != 0 && next_ms <= window->peak_ms) ||
-        write->stamp.wall_ms + window->slack_ms >= deadline_ms) {
-        return false;
-    }
-    for (unsigned i = 0; i < window->count; i++) {
-        const ModelWrite *other = window->writes[i];
-
-        if (i > carrier && replaces(other, field)) {
-            return false; /* a new life ends the old one, by the deadline that a member has */
-        }
-        if (i != renewal && !knew(window, renewal, i) && !knew(window, i, renewal) &&
-            (other->clock_ms + window->slack_ms >= deadline_ms || replaces(other, field))) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static bool
-is_renewed(const ModelWindow *window, unsigned carrier, int64_t deadline_ms,
-           const ModelText *field)
-{
-    for (unsigned i = 0; i < window->count && window->trusts_clocks && !window->is_cache; i++) {
-        if (is_renewed_by(window, carrier, i, deadline_ms, field)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Rule 3: the member lacks this write, or one that lacked it wrote after the deadline. */
-static bool
-may_be_missed(const ModelWindow *window, unsigned index, int64_t deadline_ms)
-{
-    for (unsigned i = 1; i < window->count; i++) {
-        if (i != index && !knew(window, index, i) && !knew(window, i, index) &&
-            window->writes[i]->clock_ms + window->slack_ms >= deadline_ms) {
-            return true;
-        }
-    }
-    return !has(window->known, index);
-}
-
-/* True if the write knew that the life with the deadline of `carrier` had ended. */
-static bool
-is_of_later_life(const ModelWindow *window, unsigned index, unsigned carrier,
-                 const ModelText *field)
-{
-    bool has_ended = false;
-
-    for (unsigned i = 1; i <= index; i++) {
-        const ModelWrite *write = window->writes[i];
-        bool is_first = !has_level(&write->before, field) && write->key->evicted_ns < 0;
-
-        bool is_seen =
-            i == index ||
-            (knew(window, index, i) &&
-             (field != NULL || write->host == window->writes[index]->host ||
-              !may_be_missed(window, i, deadline_in(&window->writes[carrier]->after, NULL))));
-
-        has_ended |=
-            knew(window, i, carrier) && is_seen && (replaces(write, field) || is_first);
-        /* Rule 5: data that survives a delete gets its deadline back from its writer. */
-        if (i != carrier && replaces(write, field) && !knew(window, i, carrier) &&
-            !knew(window, carrier, i) && i < index &&
-            has_level(&window->writes[index]->before, field)) {
-            return false;
-        }
-    }
-    return has_ended;
-}
-
-/* Rule 2. Returns the first deadline that may have taken this write, or INT64_MAX. */
-static int64_t
-may_expire_at(const ModelWindow *window, unsigned index, const ModelText *field)
-{
-    int64_t first_ms = INT64_MAX;
-
-    for (unsigned i = 0; i < window->count; i++) {
-        int64_t deadline_ms = deadline_in(&window->writes[i]->after, field);
-
-        if (deadline_ms == 0 || deadline_ms > window->peak_ms) {
-            continue;
-        }
-        if (!window->trusts_clocks ||
-            (!is_of_later_life(window, index, i, field) &&
-             (index == 0 || window->writes[index]->clock_ms < deadline_ms + window->slack_ms) &&
-             !is_renewed(window, i, deadline_ms, field))) {
-            first_ms = MIN(first_ms, deadline_ms);
-        }
-    }
-    return first_ms;
-}
-
-/* True if every other write came before the one that has this deadline, or knew all of these
- * and did not change it in time. */
-static bool
-is_undisputed(const ModelWindow *window, unsigned carrier, int64_t deadline_ms,
-              const ModelText *field)
-{
-    uint64_t seen = window->writes[carrier]->knew | bit(carrier);
-
-    for (unsigned i = 0; i < window->count; i++) {
-        const ModelWrite *other = window->writes[i];
-        bool is_timely = other->clock_ms < deadline_ms + window->slack_ms;
-
-        if (!has(window->known, i) && deadline_in(&other->after, field) == deadline_ms) {
-            return false; /* a field can arrive before the deadline of its hash */
-        }
-        /* The member has a later life, and lacks the write that removed the expired fields. */
-        if (field == NULL && !has(window->known, i) && window->known >> i != 0 &&
-            other->clock_ms >= deadline_ms && window->visible->type == MODEL_HASH) {
-            return false;
-        }
-        if (i != carrier && !knew(window, carrier, i) &&
-            ((seen & ~other->knew) != 0 || (is_timely && sets_deadline(other, field)))) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* Rule 5: data that survives a delete gets its deadline back by an answer of its writer. That
- * is no write of a client, so the model cannot tell who has received it. */
-static bool
-may_lack_restored_deadline(const ModelWindow *window, unsigned index, unsigned carrier)
-{
-    if (window->is_settled || sets_deadline(window->writes[carrier], NULL)) {
-        return false;
-    }
-    for (unsigned i = 1; i < carrier; i++) {
-        if (i != index && replaces(window->writes[i], NULL) && knew(window, carrier, i) &&
-            !knew(window, i, index) && !knew(window, index, i)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Rule 4. */
-static bool
-must_expire(const ModelWindow *window, unsigned index, const ModelText *field)
-{
-    for (unsigned i = index; i < window->count && window->trusts_clocks; i++) {
-        int64_t deadline_ms = deadline_in(&window->writes[i]->after, field);
-
-        if (deadline_ms != 0 && deadline_ms + window->slack_ms < window->sight->now_ms &&
-            has(window->known, i) && (i == index || knew(window, i, index)) &&
-            is_undisputed(window, i, deadline_ms, field) &&
-            (field != NULL || !may_lack_restored_deadline(window, index, i))) {
-            return true;
-        }
-    }
-    return false;
-}
 
 /* ---- one item */
 
@@ -351,8 +101,9 @@ find_fate(Item *item, unsigned index)
 {
     const ModelWindow *window = item->window;
     const ModelText *field = item->name->size > 0 ? item->name : NULL;
-    int64_t deadline_ms = MIN(may_expire_at(window, index, NULL),
-                              field != NULL ? may_expire_at(window, index, field) : INT64_MAX);
+    int64_t deadline_ms =
+        MIN(sim_model_may_expire_at(window, index, NULL),
+            field != NULL ? sim_model_may_expire_at(window, index, field) : INT64_MAX);
     bool is_evicted =
         window->sight->key->evicted_ns >= (index > 0 ? window->writes[index]->at_ns : 0);
     uint64_t removers = has(item->adds, index) ? item->deletes | item->puts : item->deletes;
@@ -364,8 +115,8 @@ find_fate(Item *item, unsigned index)
         item->has_split_sum = is_evicted;
         note_split_sum(item, deadline_ms);
     }
-    if (must_expire(window, index, NULL) ||
-        (field != NULL && must_expire(window, index, field))) {
+    if (sim_model_must_expire(window, index, NULL) ||
+        (field != NULL && sim_model_must_expire(window, index, field))) {
         item->must_go |= bit(index);
     }
     for (unsigned i = 1; i < window->count; i++) {
@@ -528,92 +279,6 @@ name_fault(const Item *item)
     return "no write gave this data";
 }
 
-/* ---- the deadline that the member shows */
-
-/* True if one life has lasted through all writes, so that rule 1 alone decides. */
-static bool
-is_one_life(const ModelWindow *window)
-{
-    bool has_deadline = false;
-
-    for (unsigned i = 0; i < window->count; i++) {
-        const ModelWrite *write = window->writes[i];
-        ModelDraft rest;
-
-        /* A member that has a deadline and none of its data yet begins a new life. */
-        if (has_deadline && write->before.type == MODEL_NONE) {
-            return false;
-        }
-        has_deadline |= write->after.deadline_ms != 0;
-        sim_model_draft(&rest, &write->after);
-        sim_model_expire(&rest.data, window->peak_ms);
-        if (rest.data.count != write->after.count ||
-            (i > 0 &&
-             (write->effect.act == MODEL_DELETES || write->effect.act == MODEL_DELETES_FIELDS ||
-              (write->effect.act == MODEL_REPLACES &&
-               (write->after.type == MODEL_HASH || write->key->has_counted))))) {
-            return false;
-        }
-    }
-    return window->sight->key->evicted_ns < 0;
-}
-
-static bool
-has_passed_deadline(const ModelWindow *window, const ModelText *field)
-{
-    for (unsigned i = 0; i < window->count; i++) {
-        const ModelData *after = &window->writes[i]->after;
-
-        if ((after->deadline_ms != 0 && after->deadline_ms <= window->peak_ms) ||
-            (deadline_in(after, field) != 0 && deadline_in(after, field) <= window->peak_ms)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool
-is_superseded(const ModelWindow *window, unsigned carrier, const ModelText *field,
-              bool one_life)
-{
-    bool is_change = sets_deadline(window->writes[carrier], field);
-
-    for (unsigned i = 1; i < window->count; i++) {
-        if (i != carrier && has(window->known, i) && sets_deadline(window->writes[i], field) &&
-            (one_life ? !is_change || is_later(window, i, carrier)
-                      : knew(window, i, carrier) && window->is_settled && !window->has_races)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Rules 1 and 5. */
-static bool
-explains_deadline(const ModelWindow *window, const ModelText *field)
-{
-    int64_t found_ms = deadline_in(window->visible, field);
-    bool one_life = is_one_life(window);
-
-    if (found_ms == 0 && !one_life &&
-        (!window->is_settled || window->sight->key->evicted_ns >= 0 ||
-         has_passed_deadline(window, field))) {
-        return true;
-    }
-    if (found_ms == 0 && !window->is_settled && !has_level(&window->writes[0]->after, field)) {
-        return true; /* a field can arrive before the deadline of its hash */
-    }
-    for (unsigned i = 0; i < window->count; i++) {
-        const ModelData *after = &window->writes[i]->after;
-
-        if (has_level(after, field) && deadline_in(after, field) == found_ms &&
-            !is_superseded(window, i, field, one_life)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* ---- conflicts */
 
 static bool
@@ -653,7 +318,7 @@ check_conflicts(const Item *item)
     const ModelKey *key = window->sight->key;
 
     if (!window->is_settled || !window->trusts_clocks || key->gone_ns > 0 || key->has_counted ||
-        has_passed_deadline(window, item->name->size > 0 ? item->name : NULL)) {
+        sim_model_has_passed_deadline(window, item->name->size > 0 ? item->name : NULL)) {
         return;
     }
     for (unsigned i = 1; i < window->count; i++) {
@@ -677,7 +342,7 @@ check_item(const ModelWindow *window, const ModelText *name)
     if (!is_explained(&item)) {
         fail(window, name_fault(&item), name);
     } else if (item.found != NULL && name->size > 0 && window->trusts_clocks &&
-               !explains_deadline(window, name)) {
+               !sim_model_explains_deadline(window, name)) {
         fail(window, "lww has a wrong expiry", name);
     }
     check_conflicts(&item);
@@ -712,7 +377,7 @@ sim_model_merge_check(const ModelWindow *window)
         check_item(window, &all.room[i].name);
     }
     if (window->visible->type != MODEL_NONE && window->trusts_clocks &&
-        !explains_deadline(window, NULL)) {
+        !sim_model_explains_deadline(window, NULL)) {
         fail(window, "lww has a wrong expiry", NULL);
     }
 }
