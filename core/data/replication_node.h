@@ -14,6 +14,8 @@ bool orr_replication_would_send(const OrrReplication *self, const OrrMessage *re
 
 /* Replicas that have only writes up to the present offset get a full copy. */
 void orr_replication_renew_copies(OrrReplication *self);
+/* A provisional primary gives way to a replica with unrelated data, however little that is. */
+void orr_replication_set_provisional(OrrReplication *self, bool provisional);
 /* If this replica waits for the answer to its SYNC_REQUEST, it repeats the request soon. */
 void orr_replication_hurry_request(OrrReplication *self, OrrNow now);
 

@@ -226,7 +226,7 @@ judge(const OrrReplication *self, const OrrLineage *asker)
                                                                    : VERDICT_COPY;
     case ORR_KINSHIP_UNRELATED:
         /* a primary that was emptied knows nothing of the histories before */
-        return !naive && asker->offset > self->lineage.offset &&
+        return !naive && asker->offset > (self->provisional ? 0 : self->lineage.offset) &&
                        (self->counters.lost_data || theirs->epoch >= mine->epoch)
                    ? VERDICT_BEHIND
                    : VERDICT_COPY;
@@ -238,6 +238,12 @@ void
 orr_replication_renew_copies(OrrReplication *self)
 {
     self->resumes_from = self->lineage.offset + 1;
+}
+
+void
+orr_replication_set_provisional(OrrReplication *self, bool provisional)
+{
+    self->provisional = provisional;
 }
 
 bool

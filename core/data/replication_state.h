@@ -78,6 +78,7 @@ struct OrrReplication {
     OrrVersion ledger_gap; /* orr_replication_ledger_gap() */
     OrrRng rng;
     OrrReplicationView counters;
+    bool provisional;      /* see orr_replication_set_provisional() */
     uint64_t resumes_from; /* a replica with a lower offset gets a full copy */
     bool syncs_acks;       /* orr_replication_sync_acks() */
     bool restored;         /* recovery has begun */

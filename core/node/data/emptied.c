@@ -8,6 +8,7 @@
 #include "node/internal.h"
 
 #include "base/like.h"
+#include "data/replication_node.h"
 
 /* The node may have lost its data files, and no member has said how much they held. No record
  * is so short. The primary then waits for its replicas, but has no loss to report. */
@@ -60,17 +61,33 @@ orr_node_lost_data(const OrrNode *node)
                : 0;
 }
 
+/* A primary without files may have replaced one whose replicas have yet to reach it. Their old
+ * data counts for more than its first writes, which a failover could lose as well. */
+static void
+set_provisional(OrrNode *node, OrrTime until)
+{
+    node->emptied.provisional_until = until;
+    orr_replication_set_provisional(node->replication, until != 0);
+}
+
 void
 orr_node_warn_of_loss(OrrNode *node, OrrEffects *out)
 {
     bool serves = node->role.has_led && orr_node_leads(node);
 
+    if (node->emptied.provisional_until != 0 &&
+        (node->now.mono_ns >= node->emptied.provisional_until || !orr_node_is_primary(node) ||
+         !node->era.kind->streams)) {
+        set_provisional(node, 0);
+    }
     if (node->emptied.held == 0) {
         return;
     }
     if (!orr_node_is_primary(node) && node->context.offset > 0 && !node->context.loading) {
         set_held(node, 0, out); /* its primary has data, and this node has copied them */
     } else if (node->emptied.held == HELD_UNKNOWN && serves) {
+        set_provisional(node,
+                        node->now.mono_ns + orr_replica_validity_ns(&node->config.settings));
         set_held(node, 0, out);
     } else if (!node->emptied.told && serves && orr_node_lost_data(node) > 0) {
         OrrTrace trace = orr_node_shard_trace(node, ORR_TRACE_EMPTIED);
