@@ -4,6 +4,7 @@ sanitizers_link = cc.links('int main(void) { return 0; }', args: '-fsanitize=add
 # In a build with sanitizers the library has them, too; in any other a replay brings its own sources.
 whole_build_sanitized = get_option('b_sanitize').contains('address')
 replay_deps = [whole_build_sanitized ? orrery_dep : glib_dep, libm_dep, xxhash_dep]
+xxh3_sources = files('../../core/base/xxh3.c', '../../core/base/xxh3_avx2.c')
 resp_sources = files('../../core/base/blob.c', '../../core/wire/resp_item.c', '../../core/wire/resp_reply.c', '../../core/wire/resp_request.c')
 resp_sanitize = sanitizers_link and not whole_build_sanitized ? ['-fsanitize=address,undefined', '-fno-sanitize-recover=all'] : []
 test('fuzz_resp',
@@ -11,7 +12,7 @@ test('fuzz_resp',
     c_args: ['-DFUZZ_REPLAY'] + resp_sanitize, link_args: resp_sanitize,
     include_directories: [core_public_include, core_private_include, rigs_include], dependencies: replay_deps),
   args: meson.current_source_dir() / 'corpus' / 'resp', suite: 'fuzz', timeout: 120)
-router_sources = [resp_sources] + files(
+router_sources = [resp_sources, xxh3_sources] + files(
   '../../core/routing/router.c', '../../core/routing/router_address.c', '../../core/routing/router_group.c',
   '../../core/routing/router_key.c', '../../core/routing/router_link.c', '../../core/routing/router_map.c',
   '../../core/routing/router_pool.c', '../../core/base/rng.c', '../../core/base/types.c',
@@ -34,7 +35,7 @@ if cc.get_id() == 'clang'
 endif
 
 # the bus codec, in the same way
-bus_sources = files('../../core/wire/bus.c', '../../core/wire/body.c', '../../core/wire/claims.c', '../../core/wire/fact.c', '../../core/wire/fields.c', '../../core/wire/bus_seal.c', '../../core/base/sha256.c', '../../core/base/rng.c', '../../core/base/types.c', '../../core/base/settings.c',
+bus_sources = [xxh3_sources] + files('../../core/wire/bus.c', '../../core/wire/body.c', '../../core/wire/claims.c', '../../core/wire/fact.c', '../../core/wire/fields.c', '../../core/wire/bus_seal.c', '../../core/base/sha256.c', '../../core/base/rng.c', '../../core/base/types.c', '../../core/base/settings.c',
   '../../core/data/lineage.c')
 bus_fuzz_deps = [glib_dep, libm_dep, xxhash_dep]
 test('fuzz_bus',
@@ -52,7 +53,7 @@ endif
 log_fuzz_sources = {
   'raft': [raft_sources] + files('../../core/base/effects.c', '../../core/base/rng.c',
     '../../core/base/trace.c', '../../core/base/types.c', '../../core/data/crc32c.c'),
-  'map': files('../../core/map/apply.c', '../../core/map/entry.c', '../../core/map/map.c',
+  'map': [xxh3_sources] + files('../../core/map/apply.c', '../../core/map/entry.c', '../../core/map/map.c',
     '../../core/slotmap/slotmap.c', '../../core/base/types.c'),
 }
 foreach name, sources : log_fuzz_sources
