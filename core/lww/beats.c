@@ -440,6 +440,7 @@ orr_lww_on_beat(OrrLww *self, Peer *peer, uint64_t incarnation, OrrLwwReader *re
     peer->its_time = beat.time;
     take_state(self, peer, &beat);
     peer->knows_us = beat.your_incarnation == self->clock.last.incarnation;
+    self->is_known |= peer->knows_us;
     take_vectors(self, peer, &beat);
     orr_lww_raise_firm(self, beat.firm);
     if (!peer->knows_us) {

@@ -202,6 +202,7 @@ struct OrrLww {
     bool settled;
     Marks *folded;   /* their entries, which `seen` now has as one */
     OrrTime born_at; /* of this incarnation */
+    bool is_known;   /* some peer has accepted this incarnation */
     GByteArray *stored_marks;
 
     struct {

@@ -68,27 +68,35 @@ tag_of(const OrrStamp *stamp)
 /* The ancestors of a write that replaces `old`. The node of `old` needs no entry, since
  * `replaced` has its latest write. So an item with one writer has none. */
 static OrrBytes
-inherit(const OrrWrite *old, Parts *parts)
+inherit(const OrrWrite *old, uint8_t *room)
 {
     bool adds =
         orr_lww_is_set(&old->replaced) && !orr_id_equal(&old->replaced.node, &old->stamp.node);
     size_t size = 0;
 
     if (adds) {
-        store_little_endian_64(parts->ancestors, tag_of(&old->replaced));
-        store_little_endian_64(parts->ancestors + 8, orr_mark_of(&old->replaced));
+        store_little_endian_64(room, tag_of(&old->replaced));
+        store_little_endian_64(room + 8, orr_mark_of(&old->replaced));
         size = ANCESTOR_SIZE;
     }
     uint64_t own = old->ancestors.size > 0 ? tag_of(&old->stamp) : 0;
 
-    for (size_t at = 0; at < old->ancestors.size && size < sizeof parts->ancestors;
+    for (size_t at = 0;
+         at < old->ancestors.size && size < (size_t)ORR_ANCESTORS_MAX * ANCESTOR_SIZE;
          at += ANCESTOR_SIZE) {
         if (little_endian_64(old->ancestors.data + at) != own) {
-            memcpy(parts->ancestors + size, old->ancestors.data + at, ANCESTOR_SIZE);
+            memcpy(room + size, old->ancestors.data + at, ANCESTOR_SIZE);
             size += ANCESTOR_SIZE;
         }
     }
-    return orr_bytes(parts->ancestors, size);
+    return orr_bytes(room, size);
+}
+
+void
+orr_lww_succeed(OrrWrite *write, const OrrWrite *old, uint8_t *room)
+{
+    write->replaced = old->stamp;
+    write->ancestors = inherit(old, room);
 }
 
 bool
@@ -140,6 +148,17 @@ compare_writes(const OrrWrite *a, const OrrWrite *b, OrrMergeReason *reason)
     return order != 0 ? order : orr_lww_compare_bytes(a->ancestors, b->ancestors);
 }
 
+/* A write that got a new incarnation (skew.c) is known to those who knew it before. */
+static const OrrStamp *
+first_stamp(const OrrWrite *write)
+{
+    return !orr_lww_is_set(&write->removed) &&
+                   orr_id_equal(&write->stamp.node, &write->replaced.node) &&
+                   orr_mark_of(&write->stamp) == orr_mark_of(&write->replaced)
+               ? &write->replaced
+               : &write->stamp;
+}
+
 /* Returns the later of two writes, and notes the verdict. */
 static const OrrWrite *
 contest(OrrMerger *self, const OrrWrite *a, const OrrWrite *b)
@@ -155,8 +174,8 @@ contest(OrrMerger *self, const OrrWrite *a, const OrrWrite *b)
         verdict->lost = *lost;
         verdict->relation = orr_stamp_compare(&won->replaced, &lost->stamp) == 0
                                 ? ORR_MERGE_REPLACED
-                            : orr_lww_descends(won, &lost->stamp) ? ORR_MERGE_OVERTAKEN
-                                                                  : ORR_MERGE_CONCURRENT;
+                            : orr_lww_descends(won, first_stamp(lost)) ? ORR_MERGE_OVERTAKEN
+                                                                       : ORR_MERGE_CONCURRENT;
     }
     return won;
 }
@@ -251,8 +270,7 @@ orr_merge_write(OrrMerger *merger, const OrrVersioned *current, const OrrWrite *
         return ORR_MALFORMED;
     }
     parts = next_parts(merger);
-    made.write.replaced = current->write.stamp;
-    made.write.ancestors = inherit(&current->write, parts);
+    orr_lww_succeed(&made.write, &current->write, parts->ancestors);
     for (size_t i = 0; i < current->share_count; i++) {
         OrrCounterShare share = current->shares[i];
 

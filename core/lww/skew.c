@@ -190,6 +190,24 @@ limit_ancestors(OrrWrite *write, uint8_t *room)
     write->ancestors.data = room;
 }
 
+/* A peer may have replaced a write of the outgrown incarnation. With a later time, the write
+ * would undo that. */
+static bool
+keeps_its_time(const OrrLww *self, const Restamp *restamp, const OrrStamp *stamp)
+{
+    return self->is_known && is_outgrown(self, restamp, stamp) &&
+           stamp->wall_ms <= restamp->limit_ms;
+}
+
+static OrrStamp
+new_stamp(const OrrLww *self, const Restamp *restamp, const OrrStamp *old, OrrStamp fresh)
+{
+    if (keeps_its_time(self, restamp, old)) {
+        orr_stamp_set_mark(&fresh, orr_mark_of(old));
+    }
+    return fresh;
+}
+
 static void
 restamp_item(OrrLww *self, const Item *item, void *context)
 {
@@ -198,18 +216,26 @@ restamp_item(OrrLww *self, const Item *item, void *context)
     OrrStamp stamp = orr_hlc_next(&self->clock, lww_wall_ms(self));
     OrrVersioned value = item->value;
     bool rewritten = is_wrong(self, restamp, &value.write.stamp);
+    bool keeps_time = keeps_its_time(self, restamp, &value.write.stamp);
     GArray *shares = self->shares.ours;
 
-    if (rewritten) {
+    if (keeps_time) {
+        value.write.stamp = new_stamp(self, restamp, &value.write.stamp, stamp);
+        orr_lww_succeed(&value.write, &item->value.write, ancestors);
+    } else if (rewritten) {
         value.write.stamp = stamp;
         limit_ancestors(&value.write, ancestors);
     }
     if (is_wrong(self, restamp, &value.write.removed)) {
-        value.write.removed = stamp;
+        value.write.removed = new_stamp(self, restamp, &value.write.removed, stamp);
     }
     if (is_wrong(self, restamp, &value.expiry.stamp) ||
-        (rewritten && orr_lww_is_set(&value.expiry.stamp))) {
-        value.expiry.stamp = orr_hlc_next(&self->clock, lww_wall_ms(self));
+        (rewritten && !keeps_time && orr_lww_is_set(&value.expiry.stamp))) {
+        OrrStamp fresh = orr_hlc_next(&self->clock, lww_wall_ms(self));
+
+        value.expiry.stamp = rewritten && !keeps_time
+                                 ? fresh
+                                 : new_stamp(self, restamp, &value.expiry.stamp, fresh);
     }
     g_array_set_size(shares, 0);
     for (size_t i = 0; i < value.share_count; i++) {
@@ -242,6 +268,7 @@ restamp_all(OrrLww *self, uint64_t outgrown, uint64_t incarnation)
     orr_lww_store_marks(self);
     sort_names(&restamp, sorted);
     orr_lww_each(self, sorted, restamp_item, &restamp);
+    self->is_known = false;
     for (guint i = 0; i < self->peers->len; i++) {
         Peer *peer = lww_peer_at(self, i);
 

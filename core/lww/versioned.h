@@ -21,6 +21,8 @@ bool orr_lww_is_valid(const OrrVersioned *value);
  * mark (marks.h) of its write, u64 each. */
 #define ANCESTOR_SIZE 16u
 
+/* Makes `write` a descendant of `old`. `room` takes ORR_ANCESTORS_MAX ancestors. */
+void orr_lww_succeed(OrrWrite *write, const OrrWrite *old, uint8_t *room);
 /* True if `won` descends from the write `lost`, or from a later one of its node. */
 bool orr_lww_descends(const OrrWrite *won, const OrrStamp *lost);
 

@@ -176,26 +176,6 @@ on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     }
 }
 
-/* The write stays the same. Its ancestors whose stamps were too late are gone with them. */
-static void
-on_restamped(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
-{
-    LwwWrite *write = sim_lww_write_in(member->world, item, &change->before);
-    LwwCopy *copy = sim_lww_copy(item, member);
-
-    item->written_ns = member->world->now_ns;
-    copy->expiry = change->after.expiry;
-    if (write == NULL) {
-        return;
-    }
-    write->stamp = change->after.write.stamp;
-    write->removed = change->after.write.removed;
-    for (const LwwWrite *old = write->parent; sim_lww_order(old, write) > 0;
-         old = old->parent) {
-        lww_write_at(item, old->index)->outdated = true;
-    }
-}
-
 static bool
 has_reached_others(const LwwMember *member, const LwwWrite *write)
 {
@@ -207,6 +187,39 @@ has_reached_others(const LwwMember *member, const LwwWrite *write)
         }
     }
     return false;
+}
+
+/* The write stays the same, unless another member has it with the old stamp. Its ancestors
+ * whose stamps were too late are gone with them. */
+static void
+on_restamped(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
+{
+    LwwWrite *write = sim_lww_write_in(member->world, item, &change->before);
+    LwwCopy *copy = sim_lww_copy(item, member);
+
+    item->written_ns = member->world->now_ns;
+    copy->expiry = change->after.expiry;
+    if (write == NULL) {
+        return;
+    }
+    if (has_reached_others(member, write) &&
+        !sim_lww_same_stamp(&write->stamp, &change->after.write.stamp)) {
+        LwwWrite *old = write;
+
+        write = sim_lww_add_write(member->world, item, &change->after.write);
+        write->parent = old;
+        write->writer = member;
+        write->op = old->op;
+        write->at_ns = old->at_ns;
+        write->is_copy = !write->is_delete;
+        old->has_child = true;
+    }
+    write->stamp = change->after.write.stamp;
+    write->removed = change->after.write.removed;
+    for (const LwwWrite *old = write->parent; sim_lww_order(old, write) > 0;
+         old = old->parent) {
+        lww_write_at(item, old->index)->outdated = true;
+    }
 }
 
 /* In a new incarnation a running member may go back to the right time. Its refused stamps are

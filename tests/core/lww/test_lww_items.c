@@ -168,6 +168,50 @@ test_lww_outgrows_a_forgotten_incarnation(void)
     rig_clear(&rig);
 }
 
+static void
+isolate(Rig *rig, unsigned member)
+{
+    for (unsigned i = 0; i < rig->count; i++) {
+        for (unsigned j = 0; j < rig->count; j++) {
+            rig->cut[i][j] = (i == member) != (j == member);
+        }
+    }
+}
+
+/* Only member 2 knows an incarnation that member 0 has forgotten. Member 1 gets writes of the
+ * next one, and replaces one of them. */
+static void
+test_lww_outgrows_without_undoing_a_later_write(void)
+{
+    Rig rig;
+
+    begin(&rig, 3);
+    rig_sync(&rig.members[0]);
+    isolate(&rig, 1);
+    rig.members[0].clock_ahead_ms = 100000;
+    rig_crash(&rig, 0, false);
+    rig_run(&rig, 2 * S);
+    isolate(&rig, 2);
+    rig.members[0].clock_ahead_ms = 0;
+    rig_crash(&rig, 0, false);
+    rig_run(&rig, 2 * S);
+    rig_set(&rig, 0, "x", "old");
+    rig_set(&rig, 0, "y", "1");
+    rig_add(&rig, 0, "n", 5);
+    rig_run(&rig, 2 * S);
+    T_STR_EQ(rig_get(&rig, 1, "x"), "old");
+    isolate(&rig, 1);
+    rig_set(&rig, 1, "x", "new");
+    rig_run(&rig, 3 * S);
+    T_EQ(orr_lww_restamped(rig.members[0].lww), 3);
+    heal(&rig);
+
+    T_TRUE(all_read(&rig, "x", NULL, "new") && all_read(&rig, "y", NULL, "1"));
+    T_TRUE(all_read(&rig, "n", NULL, "5"));
+    T_EQ(rig_conflicts(&rig, 0) + rig_conflicts(&rig, 1) + rig_conflicts(&rig, 2), 0);
+    rig_clear(&rig);
+}
+
 /* All members lose power. Only the disk of member 1 has the last writes of member 0, and its
  * stored vectors lack them. */
 static void
@@ -571,6 +615,7 @@ static const Test TESTS[] = {
     TEST(test_lww_expires_hashes_and_counters),
     TEST(test_lww_gets_lost_operations_back),
     TEST(test_lww_outgrows_a_forgotten_incarnation),
+    TEST(test_lww_outgrows_without_undoing_a_later_write),
     TEST(test_lww_repeats_no_evicted_write),
     TEST(test_lww_deletes_a_write_that_no_vector_had),
     TEST(test_lww_counts_increments_that_no_vector_had),
