@@ -578,6 +578,8 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
             self->filling = true;
             enter(node, &(OrrEra){.number = self->era.number + 1}, out);
         }
+    } else if (!is_lww && orr_node_wants_lww(node) && !node->config.settings.bus_extensions) {
+        self->obstacle = "lww needs `bus-extensions: yes`";
     } else if (awaits_upgrade(node)) {
         self->obstacle = "a member runs release 0.2.0";
     } else if (orr_node_is_primary(node) && is_lww != orr_node_wants_lww(node)) {
