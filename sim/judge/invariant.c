@@ -225,7 +225,7 @@ check_log(SimInvariants *self, OrrTime now, uint32_t node, const OrrNodeView *vi
                 "%s and %s have different maps after entry %" G_GUINT64_FORMAT,
                 node_name(self, first->node), node_name(self, node), view->log_applied);
     }
-    if (leader != node) {
+    if (leader != node && !sim_raft_rules_disk_lied(self->raft)) {
         violate(self, now, SIM_CHECK_ONE_WINNER_PER_EPOCH,
                 "%s and %s both lead the log in term %" G_GUINT64_FORMAT,
                 node_name(self, leader), node_name(self, node), view->log_term);

@@ -37,7 +37,7 @@ const SimRaftBreach *sim_raft_rules_look(SimRaftRules *self, uint32_t node,
 /* The node's disk has lost writes that it had confirmed, so its promises are void. If it comes
  * back under the same id, no leader of the run has to be complete. */
 void sim_raft_rules_wiped(SimRaftRules *self, uint32_t node);
-/* True once that has happened, so a committed entry may have been replaced. */
+/* True once that has happened, so an entry may have been replaced, or a term led twice. */
 bool sim_raft_rules_disk_lied(const SimRaftRules *self);
 
 #endif
