@@ -50,10 +50,35 @@ take_answers(TopNode *node)
     }
 }
 
+/* A node that has lost its disk has a new id, and its old one stays listed at the same address.
+ */
+static bool
+is_replaced(const Top *top, const TopNode *node)
+{
+    const char *table = node->text[TOP_ANSWER_CLUSTER_NODES];
+    const char *line = table != NULL ? strstr(table, " myself,") : NULL;
+
+    while (line != NULL && line > table && line[-1] != '\n') {
+        line--;
+    }
+    for (guint i = 0; line != NULL && i < top->nodes->len; i++) {
+        const TopNode *other = g_ptr_array_index(top->nodes, i);
+
+        if (other != node && other->id[0] != '\0' && g_str_has_prefix(line, other->id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
-end(TopNode *node)
+end(const Top *top, TopNode *node)
 {
     node->answered = node->got == TOP_ANSWERS && node->text[TOP_ANSWER_INFO] != NULL;
+    if (node->answered && is_replaced(top, node)) {
+        node->answered = false;
+        g_strlcpy(node->error, "another node has its address", sizeof node->error);
+    }
     if (node->answered) {
         node->before = node->facts;
         node->before_us = node->at_us;
@@ -96,7 +121,7 @@ top_sample(Top *top, int wait_ms, bool (*stop)(void))
         left = until - g_get_monotonic_time();
     }
     for (guint i = 0; i < top->nodes->len; i++) {
-        end(g_ptr_array_index(top->nodes, i));
+        end(top, g_ptr_array_index(top->nodes, i));
     }
     return !stop();
 }
