@@ -14,6 +14,7 @@ void
 orr_node_add_meet(OrrNode *node, const OrrAddress *address, bool explicit_wish)
 {
     OrrMeet meet = {.address = *address,
+                    .since = node->now.mono_ns,
                     .again_at = node->now.mono_ns,
                     .until = ORR_NEVER,
                     .explicit_wish = explicit_wish};
@@ -121,14 +122,18 @@ meet_again(OrrNode *node, OrrEffects *out)
         OrrMeet meet = node->meets.list[i];
         const OrrMember *known = orr_members_find_address(node->context.members, &meet.address);
 
-        if (meet.until <= now_ns || (meet.explicit_wish && known != NULL)) {
+        /* The member at an address may have lost its disk, and run with another id now. */
+        bool is_met = known != NULL && (meet.explicit_wish ? known->probe.heard > meet.since
+                                                           : known->probe.answered != 0);
+
+        if (meet.until <= now_ns || (meet.explicit_wish && is_met)) {
             continue;
         }
-        if (meet.again_at <= now_ns && (known == NULL || known->probe.answered == 0)) {
+        if (meet.again_at <= now_ns && !is_met) {
             orr_detector_meet(node->detector, now_ns, &meet.address, out);
             meet.again_at = orr_node_next_round(node);
         }
-        all_met &= known != NULL && known->probe.answered != 0;
+        all_met &= is_met;
         node->meets.list[kept++] = meet;
     }
     node->meets.count = kept;

@@ -9,6 +9,7 @@
 
 typedef struct OrrMeet {
     OrrAddress address;
+    OrrTime since;
     OrrTime again_at;
     OrrTime until;
     bool explicit_wish; /* an administrator's, not a seed's */
