@@ -14,6 +14,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
 from rigs.checks import check, finish
 from rigs.live_cluster import ask, cluster, is_primary, is_whole, node_id
@@ -93,6 +94,31 @@ def fix_slots(nodes: list[Node]) -> None:
           "redis-cli gives it to the node that has its keys", fix.stdout)
 
 
+def misuse_directory(nodes: list[Node], replica: Node) -> None:
+    """A second node starts from a copy of the replica's directory. Then the replica loses its own."""
+    twin = Node(ORRERYD, WORK, "twin", RAFT, node_timeout="2s")
+    replica.process.send_signal(signal.SIGSTOP)
+    shutil.copytree(replica.directory, twin.directory)
+    replica.process.send_signal(signal.SIGCONT)
+    twin.start()
+    check(wait_for(lambda: f"same id as the node at 127.0.0.1 port {twin.port}" in Path(replica.log).read_text(), PATIENCE),
+          "a node names the one that has its id")
+    twin.process.kill()
+    check(wait_for(lambda: all(str(twin.port).encode() + b"@" not in ask(node.port, "CLUSTER", "NODES") for node in nodes), PATIENCE),
+          "the others return to the original")
+    replica.process.kill()
+    replica.process.wait()
+    shutil.rmtree(replica.directory)
+    replica.start()
+    other = next(node for node in nodes if node is not replica)
+    wait_for(lambda: ask(replica.port, "PING"), PATIENCE)
+    ask(other.port, "CLUSTER", "MEET", "127.0.0.1", replica.port, replica.bus)
+    check(wait_for(lambda: info(replica)["cluster_known_nodes"] == "6", PATIENCE), "CLUSTER MEET reaches it at the old address")
+    if ORRERY:
+        check(wait_for(lambda: "5 of 6 nodes answer" in tool("top", address(other), "-i", "100ms", "--once"), PATIENCE),
+              "top does not take a new node for the old one at its address")
+
+
 def new_cluster() -> None:
     nodes = create()
     check(wait_for(lambda: has_one_log(nodes), PATIENCE), "all nodes are in one log", info(nodes[0]))
@@ -114,6 +140,7 @@ def new_cluster() -> None:
     code, text = cluster("del-node", f"127.0.0.1:{nodes[0].port}", node_id(leaver.port))
     check(code == 0 and wait_for(lambda: has_one_log(nodes) and info(nodes[0])["cluster_known_nodes"] == "5", PATIENCE),
           "redis-cli removes a node", text)
+    misuse_directory(nodes, next(node for node in nodes if not is_primary(node.port)))
 
 
 if not shutil.which("redis-cli"):

@@ -41,6 +41,34 @@ orr_node_set_forgotten(OrrNode *node, bool forgotten, OrrEffects *out)
     }
 }
 
+/* One such record may be of an earlier process. Two in quick succession are of a running one.
+ */
+static void
+warn_of_duplicate(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
+{
+    OrrTime now_ns = node->now.mono_ns;
+    OrrTime timeout_ns = node->config.settings.node_timeout_ns;
+    char ip[ORR_ADDRESS_TEXT_SIZE];
+    char text[2 * ORR_TRACE_TEXT_MAX];
+
+    if (record->incarnation < orr_node_self(node)->incarnation ||
+        orr_address_compare(&record->address, &orr_node_self(node)->address) == 0) {
+        return;
+    }
+    if (node->role.displaced_at != 0 && now_ns - node->role.displaced_at < timeout_ns &&
+        (node->role.duplicate_told_at == 0 ||
+         now_ns - node->role.duplicate_told_at >= timeout_ns)) {
+        node->role.duplicate_told_at = now_ns;
+        orr_address_format_ip(&record->address, ip);
+        g_snprintf(
+            text, sizeof text,
+            "has the same id as the node at %s port %u: stop the one with the copied directory",
+            ip, record->address.port);
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, text, out);
+    }
+    node->role.displaced_at = now_ns;
+}
+
 /* Somebody believes that this node failed, was forgotten,
  * or lives a later life than it does. */
 static void
@@ -64,6 +92,7 @@ answer_for_self(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
         return;
     }
     orr_node_set_forgotten(node, false, out);
+    warn_of_duplicate(node, record, out);
     node->role.lost_epochs |=
         node->boot.count == 1 && record->incarnation > orr_node_self(node)->incarnation;
     if (!failed || orr_detector_accused(node->detector, node->now.mono_ns, out)) {

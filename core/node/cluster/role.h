@@ -42,6 +42,8 @@ typedef struct OrrRoleState {
     bool forgotten;
     /* From then on a peer's answer ends `forgotten`. It is 0 if that comes from the disk. */
     OrrTime banned_until;
+    OrrTime displaced_at; /* when it last heard of itself at another address; or 0 */
+    OrrTime duplicate_told_at;
     bool lost_epochs; /* it has learned that it had another disk, and has skipped none yet */
     uint64_t elected; /* facts.c: the incarnation that its last election began; or 0 */
     OrrTime introduced_at; /* when it last told a peer that it has refuted a tombstone */
