@@ -519,6 +519,26 @@ next_snapshot(const OrrLogLoader *self, uint32_t generation)
     return best;
 }
 
+/* A snapshot is removed if its log cannot be written, and a power cut may undo that. A start in
+ * between has continued the older files, so its log begins before the snapshot. */
+static bool
+was_given_up(const OrrLogLoader *self, const FrameHeader *snapshot)
+{
+    for (guint i = 0;
+         self->result.oldest_generation < snapshot->generation && i < self->files->len; i++) {
+        const OrrFile *file = &g_array_index(self->files, OrrFile, i);
+        FrameReader reader;
+        FrameHeader header;
+
+        if (file->kind == ORR_FILE_LOG && file->generation > snapshot->generation &&
+            orr_frame_open(&reader, file->content, &header) == ORR_OK &&
+            (header.flags & FRAME_RESTART) == 0 && header.sequence < snapshot->sequence) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A snapshot is whole if it ends with its END entry, and so is everything before it. */
 static OrrStatus
 step_check(OrrLogLoader *self)
@@ -535,7 +555,8 @@ step_check(OrrLogLoader *self)
         }
         self->generation = self->file->generation;
         if (orr_frame_open(&self->reader, self->file->content, &header) != ORR_OK ||
-            header.kind != ORR_FILE_SNAPSHOT || header.generation != self->generation) {
+            header.kind != ORR_FILE_SNAPSHOT || header.generation != self->generation ||
+            was_given_up(self, &header)) {
             self->file = NULL;
             return ORR_OK;
         }
