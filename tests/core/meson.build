@@ -187,6 +187,11 @@ foreach shape : ['4-primaries', '4-one-replica', '4-copies',
                  'raft-4-copies', 'raft-4-one-replica']
   test('patterns_' + shape, test_patterns, args: shape, suite: ['core/node', 'slow'], timeout: 300)
 endforeach
+# In these one-way patterns a bid needs a relay, or a replica that is cut off stands too early.
+foreach shape, patterns : {'raft-5-copies': ['283854', '349405', '671837', '684816', '852952'],
+                           'raft-5-two-replicas': ['354715', '460099', '468035', '492594']}
+  test('patterns_' + shape, test_patterns, args: [shape, 'one-way', 'these', patterns], suite: 'core/node', timeout: 300)
+endforeach
 
 # files with each codec of this build
 foreach name : ['log_torn', 'log_compressed']

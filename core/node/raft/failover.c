@@ -119,6 +119,22 @@ orr_failover_check(const OrrNode *node, const OrrMember *candidate, const OrrMap
 
 /* The replica */
 
+/* The failure detector forgets an unanswered probe when gossip says that the member is alive.
+ */
+void
+orr_failover_note_overdue(OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (uint32_t i = 0; i < members->voters; i++) {
+        const OrrMember *voter = members->grants[i].voter;
+
+        if (orr_consensus_is_overdue(node, voter)) {
+            orr_consensus_peer(node, &voter->id)->overdue = voter->probe.awaiting;
+        }
+    }
+}
+
 static bool
 reaches_majority(const OrrNode *node)
 {
@@ -128,7 +144,9 @@ reaches_majority(const OrrNode *node)
     for (uint32_t i = 0; i < members->voters; i++) {
         const OrrMember *voter = members->grants[i].voter;
 
-        overdue += orr_member_answers(voter) && orr_consensus_is_overdue(node, voter);
+        overdue += orr_member_answers(voter) &&
+                   (orr_consensus_is_overdue(node, voter) ||
+                    orr_consensus_peer(node, &voter->id)->overdue > voter->probe.answered);
     }
     return members->voters_there >= orr_members_majority_now(members) + overdue;
 }

@@ -484,6 +484,7 @@ tick(OrrNode *node, OrrEffects *out)
 
     self->tick_at = node->now.mono_ns + orr_heartbeat_ns(&node->context) / 2;
     orr_raft_log_watch(node);
+    orr_failover_note_overdue(node);
     if (self->failover.standing == ORR_STANDING_NO_QUORUM) {
         orr_failover_judge(node, out);
     }

@@ -106,6 +106,7 @@ typedef struct OrrConsensusPeer {
         uint64_t ticket;
         uint64_t number;
     } appended;
+    OrrTime overdue; /* when the last probe was sent that this voter has let wait too long */
 } OrrConsensusPeer;
 
 typedef struct OrrRaftLog {
@@ -338,6 +339,8 @@ OrrTime orr_raft_log_deadline(const OrrNode *node);
 void orr_raft_log_watch(OrrNode *node);
 
 /* relay.c */
+/* True while this node talks to the leader through relays. */
+bool orr_relay_reaches_leader(const OrrNode *node);
 /* Sends a FRAME or a PROPOSAL to a voter: directly, and if need be through other members. */
 void orr_relay_send(OrrNode *node, const OrrId *to, OrrConsensusMessage subtype, OrrMove head,
                     OrrEffects *out);
@@ -408,6 +411,7 @@ bool orr_raft_lease_is_fenced(OrrNode *node, uint64_t index);
 void orr_raft_lease_work(OrrNode *node, OrrEffects *out);
 
 /* failover.c */
+void orr_failover_note_overdue(OrrNode *node);
 void orr_failover_judge(OrrNode *node, OrrEffects *out);
 void orr_failover_work(OrrNode *node, OrrEffects *out);
 /* Requests PRIMARY for this node. `flags` are those of a vote request. */

@@ -17,6 +17,32 @@ wait_ns(const OrrNode *node)
     return node->config.settings.node_timeout_ns / WAIT_SHARE;
 }
 
+/* A leader that a bid reaches only through a relay may not have heard that the primary failed.
+ */
+static void
+pass_on(OrrNode *node, const OrrMember *to, const OrrMove *wrapped, OrrEffects *out)
+{
+    const size_t ids = 2 * (size_t)ORR_ID_SIZE;
+    const OrrMembers *members = node->context.members;
+    OrrMapEntry entry;
+
+    if (to != NULL && wrapped->slot == ORR_CONSENSUS_PROPOSAL &&
+        orr_map_entry_decode(orr_bytes(wrapped->body.data + ids, wrapped->body.size - ids),
+                             &entry) &&
+        entry.type == ORR_MAP_ENTRY_PRIMARY) {
+        const OrrMember *bidder = orr_members_find(members, &entry.proposer);
+        const OrrMember *primary =
+            bidder != NULL ? orr_members_primary_of(members, bidder->shard) : NULL;
+
+        if (primary != NULL && primary->state == ORR_MEMBER_FAILED) {
+            OrrFact fact = orr_member_fact(primary, node->now.mono_ns);
+
+            orr_gossip_send(node->context.gossip, &to->address, &fact, 1, out);
+        }
+    }
+    orr_consensus_send(node, to, ORR_CONSENSUS_RELAY, *wrapped, out);
+}
+
 static void
 send_through_any(OrrNode *node, const OrrMove *wrapped, OrrEffects *out)
 {
@@ -28,10 +54,20 @@ send_through_any(OrrNode *node, const OrrMove *wrapped, OrrEffects *out)
 
         if (relay != members->self && relay->state == ORR_MEMBER_ALIVE &&
             orr_member_answers(relay)) {
-            orr_consensus_send(node, relay, ORR_CONSENSUS_RELAY, *wrapped, out);
+            pass_on(node, relay, wrapped, out);
             sent++;
         }
     }
+}
+
+bool
+orr_relay_reaches_leader(const OrrNode *node)
+{
+    const OrrMember *leader =
+        orr_members_find(node->context.members, &node->consensus->log.leader);
+
+    return leader != NULL && orr_member_counts(leader) && !orr_member_answers(leader) &&
+           node->now.mono_ns < orr_consensus_peer(node, &leader->id)->relay_until;
 }
 
 void
@@ -79,8 +115,7 @@ orr_relay_receive(OrrNode *node, const OrrMember *peer, OrrMove *head, OrrEffect
     }
     if (!orr_id_equal(&to, &node->sender.self)) {
         if (sender == peer) { /* there is no second relay */
-            orr_consensus_send(node, orr_members_find(node->context.members, &to),
-                               ORR_CONSENSUS_RELAY, *head, out);
+            pass_on(node, orr_members_find(node->context.members, &to), head, out);
         }
         return NULL;
     }

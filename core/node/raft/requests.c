@@ -114,20 +114,21 @@ choose_receiver(const OrrNode *node, unsigned attempt)
     const OrrRaftMembers *voters = orr_raft_members(node->consensus->log.raft);
     const OrrMembers *members = node->context.members;
     const OrrMember *leader = orr_members_find(members, &node->consensus->log.leader);
+    bool has_leader = leader != NULL && leader != members->self && orr_member_answers(leader);
+    const OrrMember *answering[ORR_RAFT_MEMBERS_MAX];
+    size_t count = 0;
 
-    if (attempt % 2 == 0 && leader != NULL && leader != members->self &&
-        orr_member_answers(leader)) {
+    if (has_leader && attempt % 2 == 0) {
         return leader;
     }
     for (size_t i = 0; i < voters->count; i++) {
-        size_t at = (attempt / 2 + i) % voters->count;
-        const OrrMember *voter = orr_members_find(members, &voters->member[at].id);
+        const OrrMember *voter = orr_members_find(members, &voters->member[i].id);
 
         if (voter != NULL && voter != members->self && orr_member_answers(voter)) {
-            return voter;
+            answering[count++] = voter;
         }
     }
-    return NULL;
+    return count > 0 ? answering[(has_leader ? attempt / 2 : attempt) % count] : NULL;
 }
 
 /* False: there is nobody to send it to. */
@@ -148,6 +149,10 @@ send_entry(OrrNode *node, const OrrMapEntry *entry, OrrEffects *out)
     }
     orr_consensus_send(node, to, ORR_CONSENSUS_PROPOSAL,
                        orr_consensus_head(node, orr_bytes(bytes->data, bytes->len)), out);
+    if (orr_relay_reaches_leader(node)) { /* no other voter may know that leader */
+        orr_relay_send(node, &node->consensus->log.leader, ORR_CONSENSUS_PROPOSAL,
+                       orr_consensus_head(node, orr_bytes(bytes->data, bytes->len)), out);
+    }
     return to != NULL;
 }
 

@@ -1,6 +1,6 @@
 /* test_patterns.c - every way in which the links of a small cluster can be cut.
  *
- *     test_patterns SHAPE [two-way | one-way [HOW_MANY]]
+ *     test_patterns SHAPE [two-way | one-way [HOW_MANY | these PATTERN...]]
  *
  * Each pair of nodes is connected or not (two-way), or each direction of it by itself
  * (one-way). A healthy cluster is cut in that way, at once and for good. Two nodes reach each
@@ -320,6 +320,22 @@ print_scenario(const Trial *trial, uint32_t cuts, bool one_way)
            (char)('a' + trial->shard), trial->failed);
 }
 
+static bool
+holds(const Shape *shape, uint32_t cuts, bool one_way, uint64_t planted, bool print)
+{
+    Trial trial = {.shape = shape};
+
+    run(&trial, cuts, one_way, planted);
+    if (trial.failed != NULL && print) {
+        print_scenario(&trial, cuts, one_way);
+        if (getenv("BOX_TRACE") != NULL) {
+            fputs(trial.box->traces->str, stdout);
+        }
+    }
+    box_free(trial.box);
+    return trial.failed == NULL;
+}
+
 static size_t
 try_all(const Shape *shape, bool one_way, uint32_t sample, uint64_t planted, bool print)
 {
@@ -330,17 +346,11 @@ try_all(const Shape *shape, bool one_way, uint32_t sample, uint64_t planted, boo
 
     for (uint32_t i = 0; i < count; i++) {
         uint32_t cuts = count == 1u << links ? i : (uint32_t)orr_rng_below(&rng, 1u << links);
-        Trial trial = {.shape = shape};
 
-        run(&trial, cuts, one_way, planted);
-        if (trial.failed != NULL && print && failed < SHOWN_MAX) {
-            print_scenario(&trial, cuts, one_way);
-            if (getenv("BOX_TRACE") != NULL) {
-                fputs(trial.box->traces->str, stdout);
-            }
+        if (!holds(shape, cuts, one_way, planted, print && failed < SHOWN_MAX)) {
+            failed++;
+            printf(print ? "failed: %u\n" : "", cuts);
         }
-        failed += trial.failed != NULL;
-        box_free(trial.box);
     }
     if (print) {
         printf("%s: %u of %u %s link patterns, %zu failed\n", shape->name, count, 1u << links,
@@ -372,17 +382,23 @@ main(int argc, char **argv)
     bool one_way = argc > 2 && strcmp(argv[2], "one-way") == 0;
     uint32_t sample = argc > 3 ? (uint32_t)strtoul(argv[3], NULL, 10) : 0;
     size_t failed = 0;
+    bool is_list = argc > 4 && strcmp(argv[3], "these") == 0;
     size_t found = 0;
 
     for (size_t i = 0; i < G_N_ELEMENTS(SHAPES) && argc > 1; i++) {
         if (strcmp(argv[1], SHAPES[i].name) == 0 || strcmp(argv[1], "all") == 0) {
-            failed += try_all(&SHAPES[i], one_way, sample, 0, true);
+            for (int word = 4; is_list && word < argc; word++) {
+                failed += !holds(&SHAPES[i], (uint32_t)strtoul(argv[word], NULL, 10), one_way,
+                                 0, true);
+            }
+            failed += is_list ? 0 : try_all(&SHAPES[i], one_way, sample, 0, true);
             failed += !one_way && !catches_planted_bug(&SHAPES[i]);
             found++;
         }
     }
     if (found == 0) {
-        fprintf(stderr, "usage: test_patterns SHAPE|all [two-way | one-way [HOW_MANY]]\n");
+        fprintf(stderr, "usage: test_patterns SHAPE|all [two-way | one-way [HOW_MANY | these "
+                        "PATTERN...]]\n");
         return 64;
     }
     return failed == 0 ? 0 : 1;
