@@ -4,6 +4,7 @@
 #include "lww_state.h"
 
 #include "data/replication_kind.h"
+#include "lww/host.h"
 
 #include <inttypes.h>
 
@@ -221,6 +222,26 @@ sim_lww_are_equal(SimWorld *world, uint32_t shard, char *why, size_t size)
     return all_run_lww(world, shard, why, size) && items_are_equal(world, shard, why, size);
 }
 
+/* Members that evict never become equal. It is enough that all have received all writes. */
+static bool
+are_full_caches(const SimWorld *world)
+{
+    bool has_evicted = false;
+    OrrLwwPeerView peer;
+
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        const OrrLww *machine = lww_machine(&world->hosts[i]);
+
+        for (size_t k = 0; machine != NULL && orr_lww_peer(machine, k, &peer) == ORR_OK; k++) {
+            if (!peer.has_all) {
+                return false;
+            }
+        }
+        has_evicted |= machine != NULL && orr_lww_has_evicted(machine);
+    }
+    return has_evicted;
+}
+
 bool
 sim_lww_is_ready(SimWorld *world)
 {
@@ -235,7 +256,8 @@ sim_lww_is_ready(SimWorld *world)
         host->dirty = true;
         waits |= has_data(host) && !host->view.merging;
     }
-    return !waits && (!sim_lww_is_used(world) || items_are_equal(world, SIM_NONE, NULL, 0));
+    return !waits && (!sim_lww_is_used(world) || items_are_equal(world, SIM_NONE, NULL, 0) ||
+                      are_full_caches(world));
 }
 
 /* ---- the last write */
