@@ -69,6 +69,22 @@ find_other_state(SimWorld *world, const SimSentence *check)
     return wanted == ORR_REBALANCE_DONE ? find_unplanned(world, plan) : NULL;
 }
 
+/* A source that has lost all its disks forgets its move key by key, and may give the slot to a
+ * third shard. The target has the only copies of the moved keys, and keeps them for an
+ * operator. */
+static bool
+imports_from_former_owner(const SimWorld *world, uint32_t shard, uint16_t slot)
+{
+    uint32_t server = sim_invariants_server(world->invariants, world->now_ns, shard);
+    OrrSlotView view;
+
+    if (server == SIM_ROSTER_NONE) {
+        return false;
+    }
+    view = orr_slotmap_get(sim_host_slotmap(&world->hosts[server]), slot);
+    return view.state == ORR_SLOT_IMPORTING && !orr_id_equal(&view.peer, &view.shard);
+}
+
 static char *
 find_stray_keys(SimHost *host)
 {
@@ -79,7 +95,8 @@ find_stray_keys(SimHost *host)
         sim_roster_index(host->world->names, SIM_ROSTER_SHARD, &sim_host_view(host)->shard);
 
     for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) { /* hidden ones, too */
-        if (owner[slot] != shard && orr_keyspace_count_slot(keyspace, (uint16_t)slot) > 0) {
+        if (owner[slot] != shard && orr_keyspace_count_slot(keyspace, (uint16_t)slot) > 0 &&
+            !imports_from_former_owner(host->world, shard, (uint16_t)slot)) {
             return g_strdup_printf("%s has keys of slot %u", host->spec->name, slot);
         }
     }

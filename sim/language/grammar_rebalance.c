@@ -72,7 +72,8 @@ const SimRow sim_grammar_rebalance[] = {
      "rebalance is done", STATE | SIM_TAKES_VIEW, NULL},
     {SIM_CHECK_NO_STRAY_KEYS, CHECK, "no key is outside its shard",
      "No running node keeps keys of a slot that another shard owns: sources have deleted the "
-     "slots that moved, and targets those that did not",
+     "slots that moved, and targets those that did not. Keys of an open import whose source no "
+     "longer owns the slot may stay",
      "no key is outside its shard", STATE, NULL},
     {SIM_CHECK_REBALANCE_TIME, CHECK, "rebalance time <bound:bound-duration>",
      "Longest time from the start of a plan to its end. Undecided if a plan that has not ended "
