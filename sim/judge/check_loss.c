@@ -139,8 +139,8 @@ ends_in_lost_delete(const SimWorld *world, const GArray *lost, size_t op)
     return false;
 }
 
-/* A ledger that says it is incomplete still lists the last value of each key, but no deletes.
- */
+/* A ledger that says it is incomplete still lists the last value of each key, but no deletes,
+ * and no keys that a move has brought. */
 static uint64_t
 count_unlistable(const SimWorld *world, const SimSentence *check)
 {
@@ -157,7 +157,8 @@ count_unlistable(const SimWorld *world, const SimSentence *check)
         const SimCall *call = sim_history_at(world->history, loss->op);
 
         count += !loss->in_ledger && (sim_history_removed(world->history, call->key) ||
-                                      ends_in_lost_delete(world, lost, loss->op));
+                                      ends_in_lost_delete(world, lost, loss->op) ||
+                                      sim_judge_has_moved_since(world, call));
     }
     return count;
 }

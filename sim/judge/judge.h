@@ -134,5 +134,7 @@ void sim_tally_on_second(SimWorld *world);
 void sim_tally_finish(SimWorld *world);
 
 SimTally *sim_judge_tally(const SimWorld *world);
+/* True if the slot of the key has changed its owner since this call was answered. */
+bool sim_judge_has_moved_since(const SimWorld *world, const SimCall *call);
 
 #endif

@@ -601,6 +601,14 @@ final_of(uint32_t key, void *context)
     return taker == SIM_NONE ? final : final_at(world, taker, key);
 }
 
+bool
+sim_judge_has_moved_since(const SimWorld *world, const SimCall *call)
+{
+    return call->done_ns < sim_invariants_moved_at(
+                               world->invariants, sim_clients_cluster_of_key(world, call->key),
+                               sim_history_key_slot(world->history, call->key));
+}
+
 /* A move carries only the last value of a key. So one line in the ledger of the new shard
  * stands for all writes to the key before the move. */
 static bool
@@ -609,9 +617,7 @@ is_listed_after_move(SimWorld *world, size_t op)
     const SimCall *call = sim_history_at(world->history, op);
 
     return sim_history_ledger_of(world->history, call->key) > 0 &&
-           call->done_ns < sim_invariants_moved_at(
-                               world->invariants, sim_clients_cluster_of_key(world, call->key),
-                               sim_history_key_slot(world->history, call->key));
+           sim_judge_has_moved_since(world, call);
 }
 
 static void

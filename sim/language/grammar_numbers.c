@@ -75,7 +75,8 @@ const SimRow sim_grammar_numbers[] = {
      "every lost write is in the ledger unless unsynced", NUMBER | SAFETY, NULL},
     {SIM_CHECK_LOST_IN_LEDGER, C,
      "every lost write is in the ledger <choice=- | - | unless incomplete>",
-     "The same, except for deletes if a node has said that its ledger is incomplete",
+     "The same, except for deletes and moved keys if a node has said that its ledger is "
+     "incomplete",
      "every lost write is in the ledger unless incomplete", NUMBER | SAFETY, NULL},
     {SIM_CHECK_LEDGER_COUNT, C, "ledger lists <bound:bound-count> [writes]",
      "Number of writes in all loss ledgers together", "ledger lists exactly 1000 writes",
