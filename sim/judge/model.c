@@ -321,6 +321,19 @@ sim_model_free(SimModel *model)
     g_free(model);
 }
 
+/* A node returns to its shard, and may have writes that no base of lww has. */
+static void
+drop_bases(const ModelHost *host)
+{
+    const SimModel *model = host->model;
+
+    for (guint i = 0; i < model->keys->len; i++) {
+        ModelKey *key = g_ptr_array_index(model->keys, i);
+
+        key->is_adrift |= key->merges && key->tip->shard == host->shard;
+    }
+}
+
 void
 sim_model_on_boot(SimHost *host)
 {
@@ -332,6 +345,11 @@ sim_model_on_boot(SimHost *host)
         if (host->boots > 1) {
             sim_model_note_restart(self);
         }
+        if (self->was_left_out &&
+            !self->is_forgotten) { /* the cluster has refused to forget it */
+            drop_bases(self);
+        }
+        self->was_left_out = false;
     }
 }
 
@@ -375,7 +393,7 @@ sim_model_on_death(SimHost *host)
     }
 }
 
-/* An operator has brought a forgotten node back. It may have writes that no base of lww has. */
+/* An operator has brought a forgotten node back. */
 static void
 note_return(const ModelHost *host, const OrrId *id)
 {
@@ -387,11 +405,7 @@ note_return(const ModelHost *host, const OrrId *id)
         return;
     }
     model->hosts[index].is_forgotten = false;
-    for (guint i = 0; i < model->keys->len; i++) {
-        ModelKey *key = g_ptr_array_index(model->keys, i);
-
-        key->is_adrift |= key->merges && key->tip->shard == host->shard;
-    }
+    drop_bases(host);
 }
 
 void

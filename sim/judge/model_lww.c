@@ -283,6 +283,7 @@ find_agreement(SimModel *model, ModelKey *key, ModelDraft *agreed, bool *all_hav
 
         if (!is_member(host, key) || (host->host->node == NULL && key->is_adrift)) {
             *all_have_it &= !is_member(host, key);
+            host->was_left_out |= host->host->left;
             continue;
         }
         if (machine_of(host) == NULL || !is_complete(host) || !has_slot(host, key) ||

@@ -207,6 +207,7 @@ typedef struct ModelHost {
     OrrTime joined_ns; /* since then it is in this shard with this disk */
     bool has_copy;     /* it has had all data of its shard at some time since */
     bool is_forgotten;
+    bool was_left_out;    /* a base was sought without it, after `leave` */
     OrrTime forgotten_ns; /* when the first node forgot it */
     bool is_blank;        /* it has started without any file, and has had no copy since */
     bool runs_lww;        /* at the last look */
