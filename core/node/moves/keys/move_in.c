@@ -96,17 +96,17 @@ note_done(OrrMoves *moves, const OrrId *sender, uint64_t number)
     g_array_append_val(moves->done, fresh);
 }
 
-static bool
-is_done(const OrrMoves *moves, const OrrId *sender, uint64_t number)
+static uint64_t
+last_done(const OrrMoves *moves, const OrrId *sender)
 {
     for (guint i = 0; i < moves->done->len; i++) {
         const OrrMate *done = &g_array_index(moves->done, OrrMate, i);
 
         if (orr_id_equal(&done->id, sender)) {
-            return number <= done->known;
+            return done->known;
         }
     }
-    return false;
+    return 0;
 }
 
 static void
@@ -426,7 +426,18 @@ orr_in_on_chunk(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects 
         return;
     }
     if (arrival == NULL) {
-        if (is_done(node->moves, &peer->id, move->number)) {
+        uint64_t last = last_done(node->moves, &peer->id);
+
+        if (move->number <= last) {
+            /* A sender that has lost its disk counts anew, and must go on above this number. */
+            OrrMove later = {.number = move->number,
+                             .version = last,
+                             .slot = move->slot,
+                             .verdict = ORR_MOVE_LATER};
+
+            if (move->index == 0) {
+                orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_STORED, &later, out);
+            }
             return;
         }
         if (verdict == ORR_MOVE_TAKEN && move->index > 0) {

@@ -371,6 +371,7 @@ orr_out_on_stored(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffect
         return;
     }
     if (move->verdict == ORR_MOVE_LATER && move->index == 0) {
+        node->moves->last = MAX(node->moves->last, move->version);
         begin_anew(node, transfer, node->now.mono_ns + ORR_MOVE_AGAIN);
         return;
     }
