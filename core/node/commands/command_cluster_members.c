@@ -1,5 +1,6 @@
 /* command_cluster_members.c - CLUSTER MEET, FORGET, REPLICATE, FAILOVER, RESET, ...: who
  * belongs to the cluster, and as what. */
+#include "node/clients/transaction.h"
 #include "node/commands/command_cluster.h"
 #include "node/moves/ranges/ranges.h"
 
@@ -63,6 +64,12 @@ orr_cluster_replicate(OrrCommandContext *context)
     }
     if (member == orr_node_self(node)) {
         orr_reply_error(context->reply, "ERR Can't replicate myself");
+        return;
+    }
+    /* A new node is the primary of its shard only when this node has applied its entry. */
+    if (node->consensus != NULL && member->shard->epoch == 0 &&
+        !orr_transaction_is_running(orr_command_client(context)) &&
+        orr_client_park(node, orr_command_client(context))) {
         return;
     }
     if (!orr_member_is_primary(member)) {
