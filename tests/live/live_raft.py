@@ -11,6 +11,7 @@ import os
 import re
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
@@ -86,6 +87,11 @@ def fix_slots(nodes: list[Node]) -> None:
     answers = connection.ask("EXEC")
     check(answers[:2] == [b"OK", b"OK"] and "busy" in str(answers[2]) and connection.ask("GET", "kept") == b"v",
           "each change in a transaction sees the one before it", answers)
+    applied = info(owner)["cluster_raft_applied"]
+    connection.socket.sendall(b"MULTI\r\nCLUSTER DELSLOTS %d\r\nCLUSTER ADDSLOTS %d\r\nEXEC\r\n" % (slot, slot))
+    connection.socket.shutdown(socket.SHUT_WR)
+    check(wait_for(lambda: int(info(owner)["cluster_raft_applied"]) >= int(applied) + 2 and ask(owner.port, "GET", "kept") == b"v",
+                   PATIENCE), "it ends also if its client leaves")
     check(ask(owner.port, "CLUSTER", "DELSLOTS", slot) == b"OK" and
           wait_for(lambda: all(info(node)["cluster_slots_assigned"] == "16383" for node in nodes), PATIENCE), "a slot has no owner")
     fix = subprocess.run(["redis-cli", "--cluster", "fix", address(nodes[0])], input="yes\n", capture_output=True, text=True,

@@ -68,9 +68,22 @@ leaves_commands(const OrrClient *client)
            client->export == NULL && !client->closing && !client->refused && !client->gone;
 }
 
+/* A transaction that runs one command at a time must end, also without its client. */
+static bool
+is_in_slow_transaction(const OrrClient *client)
+{
+    return client->has_slow_transaction && !client->closing &&
+           (client->waiting == ORR_CLIENT_WAITS_FOR_PEER ||
+            client->waiting == ORR_CLIENT_WAITS_FOR_KEY);
+}
+
 static OrrStatus
 on_client_link_down(OrrNode *node, OrrClient *client)
 {
+    if (client != NULL && is_in_slow_transaction(client) && !client->gone) {
+        client->gone = true; /* orr_client_go_on() adds it to node->clients.gone */
+        return ORR_OK;
+    }
     if (client == NULL || !leaves_commands(client)) {
         return on_client_down(node, client);
     }
@@ -93,8 +106,10 @@ orr_clients_run_gone(OrrNode *node, OrrEffects *out)
         client->waiting = ORR_CLIENT_GOES_ON;
         orr_client_process(node, client, out);
         g_clear_pointer(&client->rest, orr_reply_free);
-        if (client->waiting != ORR_CLIENT_WAITS_FOR_ROOM ||
-            orr_client_input_size(client) == before) {
+        if (is_in_slow_transaction(client)) {
+            (void)g_ptr_array_remove_index_fast(node->clients.gone, i);
+        } else if (client->waiting != ORR_CLIENT_WAITS_FOR_ROOM ||
+                   orr_client_input_size(client) == before) {
             (void)g_ptr_array_remove_index_fast(node->clients.gone, i);
             (void)on_client_down(node, client);
         }

@@ -84,11 +84,12 @@ typedef struct OrrClient {
     OrrAhead *ahead;                 /* NULL: nothing of its command goes ahead */
     struct OrrReads *reads; /* of the kind of replication; NULL: it reads what this node has */
     void (*free_reads)(struct OrrReads *reads);
-    OrrOwed *owed;       /* NULL: its answers are whole */
-    bool gone;           /* it has left; what it sent before is still run */
-    bool refused;        /* too many bytes of requests: closed once it has its answers */
-    size_t refused_size; /* bytes that came since, and were dropped */
-    OrrReply *rest;      /* of answers with large values, that it is to take first; or NULL */
+    OrrOwed *owed;             /* NULL: its answers are whole */
+    bool has_slow_transaction; /* it has had one: orr_client_run_later() */
+    bool gone;                 /* it has left; what it sent before is still run */
+    bool refused;              /* too many bytes of requests: closed once it has its answers */
+    size_t refused_size;       /* bytes that came since, and were dropped */
+    OrrReply *rest; /* of answers with large values, that it is to take first; or NULL */
     /* waiting */
     OrrClientWait waiting;
     OrrTime wait_until;

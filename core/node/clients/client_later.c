@@ -109,6 +109,7 @@ orr_client_run_later(OrrNode *node, OrrClient *client, OrrBytes reply, OrrBytes 
     add_answer(node, (LaterAnswer){.client = client->id,
                                    .reply = g_bytes_new(reply.data, reply.size),
                                    .requests = g_bytes_new(requests.data, requests.size)});
+    client->has_slow_transaction = true;
     orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_PEER, ORR_NEVER);
 }
 

@@ -16,6 +16,11 @@ orr_client_go_on(OrrNode *node, OrrClient *client, OrrEffects *out)
 {
     (void)g_ptr_array_remove(node->clients.waiting, client);
     client->waiting = ORR_CLIENT_GOES_ON;
+    if (client->gone) {
+        orr_reply_clear(node->reply);
+        g_ptr_array_add(node->clients.gone, client);
+        return;
+    }
     if (orr_reply_size(node->reply) > 0) {
         client->output_bytes += orr_reply_left(node->reply);
         orr_node_answer(node, client->id, false, out);

@@ -396,7 +396,7 @@ run_queue(OrrNode *node, OrrClient *client, OrrTransaction *transaction)
 }
 
 /* A change of the map waits for the log, and the next command may depend on it. `redis-cli
- * --cluster fix` sends such transactions. No pushed message may come between their answers. */
+ * --cluster fix` sends such transactions. */
 static bool
 waits_for_log(const OrrNode *node, const OrrClient *client)
 {
@@ -410,9 +410,7 @@ waits_for_log(const OrrNode *node, const OrrClient *client)
         }
     }
     return (transaction->flags & ORR_COMMAND_ADMIN) != 0 &&
-           node->coordinator->needs_raft != NULL && node->coordinator->needs_raft(node) &&
-           client->reply_mode == ORR_REPLY_ON && client->subscriptions == NULL &&
-           client->tracker == NULL && !client->monitor;
+           node->coordinator->needs_raft != NULL && node->coordinator->needs_raft(node);
 }
 
 /* The answers of the commands become the elements of the answer to EXEC. */
@@ -455,6 +453,12 @@ run_exec(OrrCommandContext *context)
     } else if (!orr_transaction_fits(node, client)) {
         orr_reply_error(context->reply,
                         "EXECABORT Transaction discarded: " TOO_MUCH "make it two");
+    } else if (waits_for_log(node, client) &&
+               (client->reply_mode != ORR_REPLY_ON || client->subscriptions != NULL ||
+                client->tracker != NULL || client->monitor)) {
+        orr_reply_error(context->reply,
+                        "EXECABORT Transaction discarded: it waits for the Raft log. Send it "
+                        "on a connection with replies, and without pushed messages");
     } else if (waits_for_log(node, client)) {
         run_as_pipeline(node, client, transaction->queue);
     } else {
