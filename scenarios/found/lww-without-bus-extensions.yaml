@@ -6,6 +6,8 @@
 # data.
 #
 # Must hold: The node stays with async, and the replica follows it.
+#
+# With `coordination: raft` the result differs: a node with `bus-extensions: no` does not start.
 
 scenario: lww without bus extensions
 version: 1

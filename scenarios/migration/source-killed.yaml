@@ -1,4 +1,7 @@
 # The owner of moving slots is killed, again and again, at moments that each seed draws anew.
+#
+# With `coordination: raft` the result differs: in some seeds the replica learns of the kill before the last
+# write arrives, and drops that write. The ledger lists it.
 scenario: source killed while slots move
 version: 1
 source: redis issues 1616 and 9421, slots left open for ever; the failures that every mover must survive

@@ -6,7 +6,7 @@ source: power cuts while slots move
 shows: keys that were synced long ago are lost by one power cut, in no ledger
 holds: a shard without a replica has them on its disk before the source deletes them
 seed: 1..200
-run: 15s
+run: 20s
 
 cluster:
   nodes: n1..n5

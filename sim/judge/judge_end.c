@@ -157,11 +157,12 @@ was_suspended(const SimWorld *world, const SimCall *deletion, const SimCall *rea
 }
 
 /* The deleting node had never received the value, and so wrote nothing that it could list. The
- * value's own node was then forced to take over again, before it had followed that one. */
+ * value's own node was then forced to take over again, before it had followed that one. It may
+ * have redirected the first attempt. */
 static bool
 deleted_nothing(const SimCall *deletion, const SimCall *found, const SimCall *read)
 {
-    return deletion->found_none && !deletion->may_linger && found != NULL &&
+    return deletion->found_none && deletion->attempts <= 2 && found != NULL &&
            found->node == read->node && found->node != deletion->node;
 }
 

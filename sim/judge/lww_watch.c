@@ -189,7 +189,7 @@ has_reached_others(const LwwMember *member, const LwwWrite *write)
     return false;
 }
 
-/* The write stays the same, unless another member has it with the old stamp. Its ancestors
+/* The write stays the same, unless another member may have it with the old stamp. Its ancestors
  * whose stamps were too late are gone with them. */
 static void
 on_restamped(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
@@ -202,7 +202,9 @@ on_restamped(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     if (write == NULL) {
         return;
     }
-    if (has_reached_others(member, write) &&
+    if ((has_reached_others(member, write) ||
+         (write->stamp.wall_ms == change->after.write.stamp.wall_ms &&
+          write->stamp.logical == change->after.write.stamp.logical)) &&
         !sim_lww_same_stamp(&write->stamp, &change->after.write.stamp)) {
         LwwWrite *old = write;
 

@@ -90,7 +90,8 @@ is_of_later_life(const ModelWindow *window, unsigned index, unsigned carrier,
 
     for (unsigned i = 1; i <= index; i++) {
         const ModelWrite *write = window->writes[i];
-        bool is_first = !has_level(&write->before, field) && write->key->evicted_ns < 0;
+        bool is_first = !has_level(&write->before, field) && write->key->evicted_ns < 0 &&
+                        (field == NULL || names(write, field));
 
         bool is_seen =
             i == index ||
@@ -254,6 +255,27 @@ is_superseded(const ModelWindow *window, unsigned carrier, const ModelText *fiel
     return false;
 }
 
+/* Rule 3: the member lacks the write that began this life, and still has the deadline of a hash
+ * whose last field was deleted before the base. */
+static bool
+is_of_earlier_life(const ModelWindow *window, int64_t deadline_ms)
+{
+    const ModelKey *key = window->sight->key;
+    bool lacks_start = false;
+
+    for (unsigned i = 1; i < window->count; i++) {
+        lacks_start |= !has(window->known, i) && window->writes[i]->before.type == MODEL_NONE;
+    }
+    for (guint i = 0; lacks_start && !window->is_settled && i < key->base; i++) {
+        const ModelData *after = &model_write_at(key->writes, i)->after;
+
+        if (after->type == MODEL_HASH && after->deadline_ms == deadline_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Rules 1 and 5. */
 bool
 sim_model_explains_deadline(const ModelWindow *window, const ModelText *field)
@@ -277,5 +299,5 @@ sim_model_explains_deadline(const ModelWindow *window, const ModelText *field)
             return true;
         }
     }
-    return false;
+    return field == NULL && found_ms != 0 && is_of_earlier_life(window, found_ms);
 }
