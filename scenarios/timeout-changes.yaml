@@ -11,6 +11,9 @@
 #
 # Must hold: at most one node serves a slot, whoever was told what, and in which order. Where all
 # hear each other nobody notices; afterwards a failover is as quick as the new timeout allows.
+#
+# With `coordination: raft` the result differs: in some seeds n1 has got a longer lease before the first
+# cut, and its successor waits for up to 5 s.
 
 scenario: timeout changes
 version: 1

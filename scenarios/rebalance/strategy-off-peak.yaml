@@ -4,6 +4,9 @@
 # Shows: slots move during the peak, because an operator started the plan then.
 #
 # Must hold: no slot begins to move outside of a window. Those that are moving when it closes are finished.
+#
+# With `coordination: raft` the result differs: the cluster takes 2.6 s longer to form, so the windows
+# close and open that much earlier on the timeline.
 scenario: strategy off-peak
 version: 1
 shows: slots move at the busiest time of the day

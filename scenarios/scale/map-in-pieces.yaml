@@ -7,6 +7,9 @@
 # than nodes may send to repair their knowledge in seven seconds, and every peer sends much the same.
 #
 # Must hold: all nodes know all owners within 7 s, where they take 3 s if each shard has one range. Before nodes told claims in lists (`bus-extensions: no` in `settings`) it took 23 s.
+#
+# With `coordination: raft` the result differs: the nodes found their log only when all know all owners,
+# so some seeds serve a moment after the 7 s.
 
 scenario: a map in many pieces
 version: 1
