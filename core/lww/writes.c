@@ -197,6 +197,29 @@ orr_lww_start_of(const OrrCounterShare *share)
     return mark <= orr_mark_of(&share->stamp) ? mark : 0;
 }
 
+/* The expiry came after the delete. A removal that followed the expiry would also take a SET
+ * from between them. So the expiry is cancelled under its own stamp, where 0 wins. */
+static void
+begin_counter(OrrLww *self, const Item *item)
+{
+    OrrWrite write = {.stamp = item->value.write.stamp};
+    OrrNewExpiry cancelled = {item->value.expiry.stamp, 0};
+    OrrVersioned value;
+    OrrStatus status;
+
+    if (orr_mark_of(&cancelled.stamp) <= orr_mark_of(&write.stamp)) {
+        begin_life(self, item);
+    } else if (!orr_lww_is_set(&write.stamp)) {
+        set_expiry(self, &item->name, 0);
+    } else {
+        write.removed = next_stamp(self);
+        write.stamp.incarnation++;
+        status = orr_merge_write(self->merger, &item->value, &write, &value);
+        value.expiry = cancelled;
+        commit(self, status, &write.removed, item, &value);
+    }
+}
+
 static void
 add_to_item(OrrLww *self, const OrrLwwName *name, Item item, int64_t by, int64_t hash_expire_ms)
 {
@@ -208,7 +231,7 @@ add_to_item(OrrLww *self, const OrrLwwName *name, Item item, int64_t by, int64_t
     if (lww_is_expired(&item.value, self->now.wall_ms)) {
         item = orr_lww_read_current(self, name);
     } else if (!lww_has_value(&item.value) && has_past(&item.value)) {
-        begin_life(self, &item);
+        begin_counter(self, &item);
         item = orr_lww_read(self, name);
     }
     stamp = next_stamp(self);

@@ -212,6 +212,34 @@ test_lww_outgrows_without_undoing_a_later_write(void)
     rig_clear(&rig);
 }
 
+/* Member 0 sets an expiry, then gets an earlier delete, and begins a counter. A SET that it
+ * lacks came between the delete and the expiry. */
+static void
+test_lww_keeps_a_set_under_a_new_counter(void)
+{
+    Rig rig;
+
+    begin(&rig, 3);
+    rig_add(&rig, 0, "n", 1);
+    rig_run(&rig, S);
+    isolate(&rig, 0);
+    rig_set(&rig, 1, "n", NULL);
+    rig_run(&rig, S);
+    memset(rig.cut, true, sizeof rig.cut);
+    rig_set(&rig, 2, "n", "100");
+    rig_run(&rig, S);
+    rig_expire(&rig, 0, "n", 60000);
+    isolate(&rig, 2);
+    rig_run(&rig, 4 * S);
+    T_STR_EQ(rig_get(&rig, 0, "n"), "-");
+    rig_add(&rig, 0, "n", 5);
+    heal(&rig);
+    T_TRUE(all_read(&rig, "n", NULL, "105"));
+    rig_run(&rig, 60 * S);
+    T_TRUE(all_read(&rig, "n", NULL, "105"));
+    rig_clear(&rig);
+}
+
 /* All members lose power. Only the disk of member 1 has the last writes of member 0, and its
  * stored vectors lack them. */
 static void
@@ -615,6 +643,7 @@ static const Test TESTS[] = {
     TEST(test_lww_expires_hashes_and_counters),
     TEST(test_lww_gets_lost_operations_back),
     TEST(test_lww_outgrows_a_forgotten_incarnation),
+    TEST(test_lww_keeps_a_set_under_a_new_counter),
     TEST(test_lww_outgrows_without_undoing_a_later_write),
     TEST(test_lww_repeats_no_evicted_write),
     TEST(test_lww_deletes_a_write_that_no_vector_had),
