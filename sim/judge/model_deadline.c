@@ -81,6 +81,20 @@ may_be_missed(const ModelWindow *window, unsigned index, int64_t deadline_ms)
     return !has(window->known, index);
 }
 
+/* True if this delete did not know of some write before `index`, whose data has survived it. */
+static bool
+has_missed_data(const ModelWindow *window, unsigned delete, unsigned index)
+{
+    for (unsigned i = 1; i < index && window->writes[delete]->effect.act == MODEL_DELETES;
+         i++) {
+        if (i != delete &&!knew(window, delete, i) && !knew(window, i, delete) &&
+            knew(window, index, i) && window->writes[i]->after.type != MODEL_NONE) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* True if the write knew that the life with the deadline of `carrier` had ended. */
 static bool
 is_of_later_life(const ModelWindow *window, unsigned index, unsigned carrier,
@@ -102,9 +116,10 @@ is_of_later_life(const ModelWindow *window, unsigned index, unsigned carrier,
         has_ended |=
             knew(window, i, carrier) && is_seen && (replaces(write, field) || is_first);
         /* Rule 5: data that survives a delete gets its deadline back from its writer. */
-        if (i != carrier && replaces(write, field) && !knew(window, i, carrier) &&
-            !knew(window, carrier, i) && i < index &&
-            has_level(&window->writes[index]->before, field)) {
+        if (i != carrier && replaces(write, field) &&
+            ((!knew(window, i, carrier) && !knew(window, carrier, i)) ||
+             has_missed_data(window, i, index)) &&
+            i < index && has_level(&window->writes[index]->before, field)) {
             return false;
         }
     }
@@ -148,9 +163,10 @@ is_undisputed(const ModelWindow *window, unsigned carrier, int64_t deadline_ms,
         if (!has(window->known, i) && deadline_in(&other->after, field) == deadline_ms) {
             return false; /* a field can arrive before the deadline of its hash */
         }
-        /* The member has a later life, and lacks the write that removed the expired fields. */
-        if (field == NULL && !has(window->known, i) && window->known >> i != 0 &&
-            other->clock_ms >= deadline_ms && window->visible->type == MODEL_HASH) {
+        /* A comparison may have fetched the end of the expiry, and not yet that of the fields.
+         */
+        if (field == NULL && !has(window->known, i) && other->clock_ms >= deadline_ms &&
+            window->visible->type == MODEL_HASH) {
             return false;
         }
         if (i != carrier && !knew(window, carrier, i) &&
