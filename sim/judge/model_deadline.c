@@ -126,11 +126,45 @@ is_of_later_life(const ModelWindow *window, unsigned index, unsigned carrier,
     return has_ended;
 }
 
+/* The deadline of the hash whose last field was deleted before the base, or 0. Members keep it
+ * until the next life begins. */
+static int64_t
+deadline_of_emptied(const ModelWindow *window)
+{
+    const ModelKey *key = window->sight->key;
+
+    for (guint i = key->base; window->writes[0]->after.type == MODEL_NONE && i-- > 0;) {
+        const ModelData *after = &model_write_at(key->writes, i)->after;
+
+        if (after->type != MODEL_NONE) {
+            return after->type == MODEL_HASH ? after->deadline_ms : 0;
+        }
+    }
+    return 0;
+}
+
+/* Rule 3: a member that lacked the start of the new life wrote after the old deadline. */
+static bool
+may_end_with_emptied(const ModelWindow *window, unsigned index, int64_t deadline_ms)
+{
+    if (deadline_ms == 0 || window->writes[index]->clock_ms >= deadline_ms + window->slack_ms) {
+        return false;
+    }
+    for (unsigned i = 2; i < window->count; i++) {
+        if (!knew(window, i, 1) &&
+            window->writes[i]->clock_ms + window->slack_ms >= deadline_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Rule 2. Returns the first deadline that may have taken this write, or INT64_MAX. */
 int64_t
 sim_model_may_expire_at(const ModelWindow *window, unsigned index, const ModelText *field)
 {
-    int64_t first_ms = INT64_MAX;
+    int64_t emptied_ms = field == NULL ? deadline_of_emptied(window) : 0;
+    int64_t first_ms = may_end_with_emptied(window, index, emptied_ms) ? emptied_ms : INT64_MAX;
 
     for (unsigned i = 0; i < window->count; i++) {
         int64_t deadline_ms = deadline_in(&window->writes[i]->after, field);
@@ -276,20 +310,12 @@ is_superseded(const ModelWindow *window, unsigned carrier, const ModelText *fiel
 static bool
 is_of_earlier_life(const ModelWindow *window, int64_t deadline_ms)
 {
-    const ModelKey *key = window->sight->key;
     bool lacks_start = false;
 
     for (unsigned i = 1; i < window->count; i++) {
         lacks_start |= !has(window->known, i) && window->writes[i]->before.type == MODEL_NONE;
     }
-    for (guint i = 0; lacks_start && !window->is_settled && i < key->base; i++) {
-        const ModelData *after = &model_write_at(key->writes, i)->after;
-
-        if (after->type == MODEL_HASH && after->deadline_ms == deadline_ms) {
-            return true;
-        }
-    }
-    return false;
+    return lacks_start && !window->is_settled && deadline_ms == deadline_of_emptied(window);
 }
 
 /* Rules 1 and 5. */
