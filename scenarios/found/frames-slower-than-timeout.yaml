@@ -13,7 +13,7 @@ source: the hunt, shrunk
 shows: a replica behind a slow link never advances
 holds: it catches up
 seed: 1..200
-run: 20s
+run: 30s
 
 cluster:
   nodes: n1..n4
