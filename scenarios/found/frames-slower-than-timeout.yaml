@@ -13,7 +13,7 @@ source: the hunt, shrunk
 shows: a replica behind a slow link never advances
 holds: it catches up
 seed: 1..200
-run: 30s
+run: 80s # Up to seven repeated windows of 1 MiB wait on the link.
 
 cluster:
   nodes: n1..n4
