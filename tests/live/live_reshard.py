@@ -248,7 +248,7 @@ def large_value():
     watcher = threading.Thread(target=watch)
     watcher.start()
     begun = time.monotonic()
-    answer = ask(owner, "MIGRATE", "127.0.0.1", target, key, 0, 20000)
+    answer = Connection(owner, 60.0).ask("MIGRATE", "127.0.0.1", target, key, 0, 20000)
     took = time.monotonic() - begun
     stop.append(True)
     watcher.join()
