@@ -207,6 +207,9 @@ on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out)
         !orr_codecs_have(&node->data.codecs, settings->storage_compression)) {
         return ORR_REFUSED;
     }
+    if (settings->appendfsync != node->config.settings.appendfsync) {
+        node->data.sync_at = node->now.mono_ns; /* The new setting covers earlier writes. */
+    }
     node->config.settings = *settings;
     orr_detector_on_settings(node->detector, node->now.mono_ns);
     node->housekeeping_at =

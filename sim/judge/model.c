@@ -288,6 +288,7 @@ sim_model_new(SimWorld *world)
                         .tap = sim_model_tap(&model->hosts[i]),
                         .shard = SIM_NONE,
                         .unsynced_ns = ORR_NEVER,
+                        .no_sync_ns = INT64_MIN,
                         .died_ns = -1,
                         .absent_ns = -1,
                         .wiped_ns = -1,
@@ -362,6 +363,9 @@ sim_model_on_step(SimHost *host)
         const OrrSettings *settings = &host->config.settings;
 
         sim_model_note_clock(self->model, sim_model_clock(host));
+        if (settings->appendfsync == ORR_APPENDFSYNC_NO) {
+            self->no_sync_ns = host->world->now_ns;
+        }
         self->model->has_had_cache |=
             settings->maxmemory > 0 && settings->maxmemory_policy != ORR_EVICTION_NONE;
         /* A node that has refused its state files has no keyspace. */

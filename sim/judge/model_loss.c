@@ -461,7 +461,8 @@ sim_model_note_restart(ModelHost *host)
     host->restarted_ns = host->model->world->now_ns;
     host->was_harmed = harm == SIM_HARM_SYNCED;
     if (harm != SIM_HARM_NONE &&
-        host->host->config.settings.appendfsync == ORR_APPENDFSYNC_NO) {
+        (host->host->config.settings.appendfsync == ORR_APPENDFSYNC_NO ||
+         host->no_sync_ns >= from_ns)) {
         own_ns = 0;
     }
     own_ns = harm == SIM_HARM_ROTTEN ? risk_unmarked(host, own_ns) : own_ns;

@@ -218,6 +218,7 @@ typedef struct ModelHost {
     OrrTime died_ns;
     OrrTime absent_ns; /* its last death at which it led or followed a primary; or -1 */
     OrrTime restarted_ns;
+    OrrTime no_sync_ns;  /* The node last ran with `appendfsync: no` at this time. */
     OrrTime unsynced_ns; /* writes from then on were not synced for certain at that restart */
     OrrTime wiped_ns;    /* when its disk last lost synced data; or -1 */
     OrrTime rebuilt_ns;  /* lww: when it was last seen in or after a new rebuild; or 0 */

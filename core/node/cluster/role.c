@@ -401,6 +401,22 @@ orr_node_lead_or_follow(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* A move does not wait for an absent replica, which receives the moved keys later and without a
+ * sync. They may be years old, so the replica syncs them as soon as it may have to take over.
+ */
+static void
+sync_before_takeover(OrrNode *node, const OrrMember *primary, OrrEffects *out)
+{
+    bool may_take_over =
+        primary == NULL || primary->state != ORR_MEMBER_ALIVE || orr_node_is_primary(node);
+
+    if (may_take_over && !node->role.followed.was_primary && node->era.kind->streams &&
+        !orr_node_may_lose_data(node) && !node->data.disk_failed) {
+        orr_node_flush_data(node, out);
+        (void)orr_node_sync_data(node, out);
+    }
+}
+
 /* Follows the shard's record: the only place where the role changes. */
 void
 orr_node_update_role(OrrNode *node, OrrEffects *out)
@@ -409,6 +425,7 @@ orr_node_update_role(OrrNode *node, OrrEffects *out)
     const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
     OrrAddress address = primary != NULL ? primary->address : (OrrAddress){{0}, 0, 0};
 
+    sync_before_takeover(node, primary, out);
     if (shard->epoch == node->role.followed.epoch &&
         orr_id_equal(&shard->primary, &node->role.followed.primary) &&
         orr_address_compare(&address, &node->role.followed.address) == 0) {
