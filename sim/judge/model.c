@@ -412,6 +412,20 @@ note_return(const ModelHost *host, const OrrId *id)
     drop_bases(host);
 }
 
+/* An operator has closed a slot whose target is dead. The keys that had moved are missing until
+ * the target returns. */
+static void
+note_abandoned_move(const SimModel *model, const char *note)
+{
+    static const char PREFIX[] = "closed slot ";
+
+    for (guint i = 0; g_str_has_prefix(note, PREFIX) && i < model->keys->len; i++) {
+        ModelKey *key = g_ptr_array_index(model->keys, i);
+
+        key->is_ignored |= key->slot == g_ascii_strtoull(note + strlen(PREFIX), NULL, 10);
+    }
+}
+
 void
 sim_model_on_trace(SimHost *host, const OrrTrace *trace)
 {
@@ -430,6 +444,9 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
         break;
     case ORR_TRACE_LEDGER_CLOSED:
         self->gap_ns = trace->value != 0 ? host->world->now_ns : self->gap_ns;
+        break;
+    case ORR_TRACE_NOTE:
+        note_abandoned_move(self->model, trace->text);
         break;
     case ORR_TRACE_MEMBER_ADDED:
         note_return(self, &trace->other);

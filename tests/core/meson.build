@@ -124,6 +124,7 @@ core_tests = {
     'move',
     'move_failures',
     'move_copies',
+    'move_back',
     'strays',
     'slot_claims',
     'ranges',

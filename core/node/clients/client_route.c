@@ -78,6 +78,7 @@ count_key(OrrNode *node, uint16_t slot, OrrBytes key, bool writes, KeyCount *res
     result->keys++;
     result->missing += missing;
     result->under_way +=
+        (writes && !orr_node_lists_write(node, slot, key)) ||
         orr_node_is_staged(node, slot, key) ||
         (missing && writes && orr_node_holds_redirects(node, slot)) ||
         ((writes || missing) && (orr_node_is_frozen(node, slot, key) ||

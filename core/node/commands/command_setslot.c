@@ -95,15 +95,50 @@ closing(const OrrNode *node, uint16_t slot, OrrSlotsRecord *claim)
                            open != NULL && open->state != ORR_OPEN_MIGRATING, claim);
 }
 
+/* Begins the rollback of a move of this node's slot. False: there is none. */
+static bool
+roll_back(OrrNode *node, uint16_t slot)
+{
+    OrrOpenSlot *open = orr_open_find(node->moves, slot);
+
+    if (open == NULL || open->state != ORR_OPEN_MIGRATING ||
+        !orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id)) {
+        return false;
+    }
+    orr_back_begin(node, open, node->out);
+    return true;
+}
+
+/* True if the slot must first return from another target; the command is then taken care of. */
+static bool
+awaits_rollback(OrrCommandContext *context, uint16_t slot, const OrrId *target)
+{
+    OrrNode *node = orr_command_node(context);
+    OrrClient *client = orr_command_client(context);
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+
+    if ((open == NULL || orr_id_equal(&open->peer, target) || !roll_back(node, slot)) &&
+        !orr_back_must_discard(node->moves, slot, target)) {
+        return false;
+    }
+    if (orr_transaction_is_running(client) || !orr_client_park(node, client)) {
+        orr_reply_error(context->reply,
+                        "TRYAGAIN An earlier move of the slot is being rolled back");
+    }
+    return true;
+}
+
 /* NODE needs no new owner, and only closes the move. */
 static void
 leave_owner(OrrCommandContext *context, uint16_t slot)
 {
-    const OrrNode *node = orr_command_node(context);
+    OrrNode *node = orr_command_node(context);
     OrrSlotsRecord claim;
     OrrMapChange change = closing(node, slot, &claim);
 
-    if (orr_open_find(node->moves, slot) != NULL) {
+    if (roll_back(node, slot)) {
+        wait_for(context, slot, 0);
+    } else if (orr_open_find(node->moves, slot) != NULL) {
         orr_cluster_change(context, &change);
     } else {
         orr_reply_ok(context->reply);
@@ -144,7 +179,7 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
     } else if (orr_mates_find_absent(node, absent)) {
         g_snprintf(text, sizeof text, "ERR " ORR_MATE_ABSENT, absent);
         orr_reply_error(context->reply, text);
-    } else {
+    } else if (!awaits_rollback(context, slot, &member->shard->id)) {
         orr_cluster_trace_admin(context);
         propose_open(context, slot, &member->shard->id, state == ORR_OPEN_IMPORTING);
     }
@@ -181,6 +216,9 @@ give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
     }
     if (orr_node_awaits_accord(node, slot)) {
         orr_reply_error(context->reply, "ERR The slot is just changing hands; try again");
+        return;
+    }
+    if (awaits_rollback(context, slot, &to->shard->id)) {
         return;
     }
     if (orr_keyspace_count_slot(context->keyspace, slot) > 0) {
@@ -243,7 +281,11 @@ close_slot(OrrCommandContext *context, uint16_t slot)
 
     change.flags = ORR_MAP_CALLED_OFF;
     orr_cluster_trace_admin(context);
-    orr_cluster_change(context, &change);
+    if (roll_back(orr_command_node(context), slot)) {
+        wait_for(context, slot, 0);
+    } else {
+        orr_cluster_change(context, &change);
+    }
 }
 
 /* NODE moves nothing if no living shard owns the slot. */

@@ -45,8 +45,12 @@ bool orr_node_holds_redirects(const OrrNode *node, uint16_t slot);
 /* True while the object is on its way to another node: it may be read, not written. */
 bool orr_node_is_frozen(const OrrNode *node, uint16_t slot, OrrBytes key);
 /* True if a command must wait because of a copy of this key that a target has yet to throw away
- * (move_dead.c). For a key that is `missing`, the client would be sent to that copy. */
+ * (move_dead.c). For a key that is `missing`, the client would be sent to that copy, or to a
+ * target that is returning its keys. */
 bool orr_node_has_void_copy(const OrrNode *node, uint16_t slot, OrrBytes key, bool missing);
+/* A client is about to write the key, of which a dead target may have a copy (move_back.c).
+ * False: the node cannot list one more key, and the write must wait. */
+bool orr_node_lists_write(OrrNode *node, uint16_t slot, OrrBytes key);
 /* True while the object has come, but still is the source's to serve. */
 bool orr_node_is_staged(const OrrNode *node, uint16_t slot, OrrBytes key);
 /* True while a slot on the move may hold keys that the other end has, too. */

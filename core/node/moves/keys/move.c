@@ -41,6 +41,7 @@ orr_node_moves_begin(OrrNode *node)
     moves->done = g_array_new(false, true, sizeof(OrrMate));
     moves->out = g_ptr_array_new_with_free_func(orr_transfer_free);
     moves->dead = g_ptr_array_new_with_free_func(orr_dead_free);
+    moves->abandoned = g_array_new(false, true, sizeof(OrrAbandoned));
     moves->in = g_ptr_array_new_with_free_func(orr_arrival_free);
     moves->away = g_ptr_array_new_with_free_func(orr_away_free);
     moves->frozen =
@@ -64,6 +65,7 @@ orr_node_moves_free(OrrNode *node)
     g_ptr_array_unref(moves->dead);
     g_ptr_array_unref(moves->in);
     g_ptr_array_unref(moves->away);
+    g_array_unref(moves->abandoned);
     g_array_unref(moves->open);
     g_array_unref(moves->gifts);
     g_array_unref(moves->mates);
@@ -220,7 +222,7 @@ orr_node_moves_keys(const OrrNode *node)
     const OrrMoves *moves = node->moves;
 
     return (moves->open->len | moves->out->len | moves->in->len | moves->away->len |
-            moves->dead->len) > 0;
+            moves->dead->len | moves->abandoned->len) > 0;
 }
 
 void
@@ -239,6 +241,7 @@ orr_node_moves_reset(OrrNode *node, OrrEffects *out)
     orr_in_drop_all(node);
     orr_away_drop_all(node);
     g_ptr_array_set_size(moves->dead, 0);
+    g_array_set_size(moves->abandoned, 0);
     while (moves->open->len > 0) {
         orr_open_clear(node, g_array_index(moves->open, OrrOpenSlot, 0).slot, out);
     }
@@ -306,6 +309,9 @@ look_after_waits(OrrNode *node, OrrEffects *out)
             answer_wait(node, i, NULL);
         } else if (node->now.mono_ns >= wait.until && wait.number > 0) {
             answer_wait(node, i, "ERR the replicas of this shard do not answer; try again");
+        } else if (node->now.mono_ns >= wait.until &&
+                   orr_back_is_closing(orr_open_find(node->moves, wait.slot))) {
+            answer_wait(node, i, ORR_ERROR_CLOSING);
         } else if (node->now.mono_ns >= wait.until) {
             OrrOpenSlot *open = orr_open_find(node->moves, wait.slot);
 
@@ -349,6 +355,8 @@ follow_role(OrrNode *node, OrrEffects *out)
         open->checked = false;
         open->asked = 0;
         open->wanted = 0;
+        open->rollback = 0;
+        open->returns_keys = false;
         open->again_at = 0;
         open->given_in = 0;
         open->effective = reign > 0; /* keys may have left already */
@@ -391,8 +399,12 @@ put_into_effect(OrrNode *node)
             open->inherited = false;
             moves->stir = true;
         }
-        if (open->effective ? !is_shown(node, open)
-                            : orr_open_is_known(node, ORR_MATES_ELECTABLE, open->number)) {
+        if (open->effective && open->returns_keys) {
+            node->change += is_shown(node, open);
+            orr_open_hide(node, open->slot); /* A client with ASKING is sent to the source. */
+        } else if (open->effective
+                       ? !is_shown(node, open)
+                       : orr_open_is_known(node, ORR_MATES_ELECTABLE, open->number)) {
             open->effective = true;
             orr_open_show(node, open);
             node->change++;
@@ -441,6 +453,9 @@ orr_node_moves_settle(OrrNode *node, OrrEffects *out)
     if (moves->reign > 0 && moves->dead->len > 0) {
         orr_dead_settle(node, out);
     }
+    if (moves->reign > 0 && moves->number > 0) {
+        orr_back_settle(node, out);
+    }
     if (moves->in->len > 0) {
         orr_in_settle(node, out);
     }
@@ -482,6 +497,9 @@ orr_node_moves_deadline(const OrrNode *node)
     deadline = orr_earlier(deadline, orr_out_deadline(node));
     if (moves->reign > 0 && moves->dead->len > 0) {
         deadline = MIN(deadline, moves->dead_at);
+    }
+    if (moves->reign > 0) {
+        deadline = orr_earlier(deadline, orr_back_deadline(node));
     }
     deadline = orr_earlier(deadline, orr_away_deadline(node));
     return orr_earlier(deadline, orr_in_deadline(node));

@@ -30,6 +30,7 @@
  *   move_large.c large values of both, in pieces
  *   move_check.c what a new primary asks before it serves what it found
  *   move_dead.c  what was sent to a shard that died
+ *   move_back.c  the rollback of a move that is closed at its source
  *   move_take.c  the last step: the slot changes hands
  *   move_waits.c what a move waits for, for INFO
  *   away.c       keys that go to servers outside of the cluster
@@ -46,6 +47,7 @@
 #include "node/base/receipt.h"
 #include "node/base/slot_set.h"
 #include "node/internal.h"
+#include "node/moves/migrate.h"
 
 #define ORR_MOVE_CHUNK_SIZE (64u << 10) /* bytes of records read for one piece, about */
 #define ORR_MOVE_FRAME_MAX (1u << 20)   /* bytes of a frame; one larger record goes alone */
@@ -57,6 +59,7 @@
 #define ORR_GIFTS_MAX 64u       /* slots given away that the table names; older are forgotten */
 #define ORR_DEAD_KEYS_MAX 8192u /* keys that move_dead.c lists; more wait for their target */
 #define ORR_OPEN_DEAD_KEY 10u   /* the state of such a key's entry in the table */
+#define ORR_OPEN_CLOSING 1u /* A migrating slot has this `version` while it is rolled back. */
 
 typedef enum OrrOpenState {
     ORR_OPEN_MIGRATING = 1,
@@ -86,7 +89,19 @@ typedef struct OrrOpenSlot {
     uint64_t asked;      /* number of the question that is open, or 0 */
     OrrTime asked_at;    /* MIGRATING: for the first time */
     OrrTime again_at;
+    uint64_t rollback; /* MIGRATING: the number of the request for the keys; or 0 */
+    bool is_returned;  /* MIGRATING: the target has answered it. */
+    bool returns_keys; /* IMPORTING: the source has asked for the keys. */
+    size_t keys_left;  /* The slot had this many keys when the last ones were sent back. */
 } OrrOpenSlot;
+
+/* A move that was closed at its source while the target was dead. */
+typedef struct OrrAbandoned {
+    OrrId shard;
+    uint16_t slot;
+    bool is_outdated; /* The slot has moved to a third shard since. */
+    uint64_t asked;   /* the number of the request to discard the keys; or 0 */
+} OrrAbandoned;
 
 /* What a replica of this shard has acknowledged, in one life of it. */
 typedef struct OrrMate {
@@ -183,7 +198,9 @@ enum {
 };
 
 enum {
-    ORR_CHECK_ALL = 1u << 0, /* MOVE_CHECK by a source: of all keys of the slot */
+    ORR_CHECK_ALL = 1u << 0,     /* MOVE_CHECK by a source: of all keys of the slot */
+    ORR_CHECK_RETURN = 1u << 1,  /* The target then returns the keys, and closes the slot. */
+    ORR_CHECK_DISCARD = 1u << 2, /* The target gives the keys up, and closes the slot. */
 };
 
 enum {
@@ -211,6 +228,8 @@ struct OrrMoves {
     GHashTable *frozen;    /* GBytes -> OrrTransfer, NULL: away; looked up, never iterated */
     GPtrArray *dead;       /* transfers to shards that died; move_dead.c */
     OrrTime dead_at;       /* the next look at them */
+    GArray *abandoned;     /* of OrrAbandoned; a part of the table */
+    OrrTime rollback_at;   /* the next look at them, and at slots that are closing */
     uint64_t thrown;       /* offset of the last copy that was thrown away; or 0 */
     uint64_t reign_offset; /* its offset at the first question of this reign; or 0 */
     GPtrArray *in;         /* of OrrArrival, in order of coming */
@@ -319,6 +338,10 @@ bool orr_out_is_under_way(const OrrTransfer *transfer);
 /* The other end has forgotten what it got of that slot: it is to come anew. False: some of it
  * has just arrived, and is deleted here in a moment. */
 bool orr_out_recall(OrrNode *node, uint16_t slot, OrrEffects *out);
+/* True if keys of the slot are on their way from this node. */
+bool orr_out_is_sending(const OrrNode *node, uint16_t slot);
+/* Begins a transfer of `cells`, which it takes over. The keys of the wish do not count. */
+void orr_out_begin(OrrNode *node, const OrrMigrate *wish, GPtrArray *cells, OrrEffects *out);
 /* The transfer under way with that object, or NULL. */
 OrrTransfer *orr_out_transfer_of(const OrrNode *node, const OrrCellName *name);
 
@@ -346,6 +369,7 @@ bool orr_in_is_clean(OrrNode *node, OrrEffects *out);
 /* Asks the shard at once about what has come of that slot, if anything has and is not handed
  * over yet. */
 bool orr_in_hurry(OrrNode *node, const OrrId *shard, uint16_t slot);
+bool orr_in_is_receiving(const OrrNode *node, uint16_t slot);
 /* True if the object has come from that shard and is still its to serve. */
 bool orr_in_is_from(const OrrNode *node, const OrrCellName *cell, const OrrId *shard);
 /* The arrival that this question was about, or NULL. */
@@ -361,6 +385,32 @@ void orr_in_flush(OrrNode *node, OrrEffects *out);
 void orr_in_drop_slot(OrrNode *node, uint16_t slot, OrrEffects *out);
 void orr_arrival_free(gpointer arrival);
 
+/* move_back.c */
+#define ORR_ERROR_CLOSING                                                                      \
+    "ERR The slot closes when the target has returned its keys; see orrery_moves_waiting in "  \
+    "INFO"
+
+/* `open` may be NULL. */
+bool orr_back_is_closing(const OrrOpenSlot *open);
+/* Begins the rollback of a migrating slot. orr_open_wait() brings the result. */
+void orr_back_begin(OrrNode *node, OrrOpenSlot *open, OrrEffects *out);
+/* The entry leaves the table. A rollback that has not ended is noted as abandoned. */
+void orr_back_on_closed(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out);
+/* The slot opens towards that shard. True if this resumes an abandoned move. */
+bool orr_back_resume(OrrMoves *moves, uint16_t slot, const OrrId *shard);
+/* True while that shard has yet to discard the keys of an abandoned move. */
+bool orr_back_must_discard(const OrrMoves *moves, uint16_t slot, const OrrId *shard);
+/* A target with hidden keys must compare them before it tells the slot's owner anything. True
+ * if this call has opened the slot for that. */
+bool orr_back_reopen(OrrNode *node, const OrrMember *peer, uint16_t slot);
+/* Carries out ORR_CHECK_DISCARD. True when no disk or replica has the keys any more. */
+bool orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEffects *out);
+/* `is_owned`: the peer has answered that it owns the slot. */
+void orr_back_on_checked(OrrNode *node, const OrrMember *peer, const OrrMove *answer,
+                         bool is_owned, OrrEffects *out);
+void orr_back_settle(OrrNode *node, OrrEffects *out);
+OrrTime orr_back_deadline(const OrrNode *node);
+
 /* move_check.c */
 void orr_check_settle(OrrNode *node, OrrEffects *out);
 OrrTime orr_check_deadline(const OrrNode *node);
@@ -374,6 +424,11 @@ void orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, O
 char *orr_moves_describe_wait(const OrrNode *node);
 
 /* move_dead.c */
+/* True if the shard has no members any more. */
+bool orr_dead_is_forgotten(const OrrNode *node, const OrrId *shard);
+/* Lists one key, unless it is listed. False: the list is full. */
+bool orr_dead_add_key(OrrNode *node, const OrrId *shard, const OrrCellName *name,
+                      OrrEffects *out);
 /* True if nobody of the shard is alive. */
 bool orr_dead_is(const OrrNode *node, const OrrId *shard);
 /* Lists the keys of a transfer that this node gives up without an answer. Returns false, and
@@ -399,6 +454,8 @@ void orr_dead_settle(OrrNode *node, OrrEffects *out);
 void orr_dead_free(gpointer dead);
 
 /* move_take.c */
+/* Deletes the slot's expired keys. True if others are left. */
+bool orr_move_has_keys(OrrNode *node, uint16_t slot);
 void orr_take_settle(OrrNode *node, OrrEffects *out);
 OrrTime orr_take_deadline(const OrrNode *node);
 void orr_take_on_take(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);

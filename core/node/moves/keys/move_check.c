@@ -156,7 +156,8 @@ tell_source(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out)
     const OrrMember *primary = orr_move_primary(node, &open->peer);
     OrrMove move = {.number = open->wanted, .slot = open->slot, .flags = ORR_CHECK_ALL};
 
-    if (open->wanted != 0 && primary != NULL && orr_in_is_clean(node, out)) {
+    if (open->wanted != 0 && !open->returns_keys && primary != NULL &&
+        orr_in_is_clean(node, out)) {
         orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_CHECKED, &move,
                       orr_node_promised(node, NULL, 0, out));
     }
@@ -168,6 +169,7 @@ set_checked(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     open->checked = true;
     node->moves->stir = true;
     node->change++;
+    open->again_at = 0;
     if (open->state != ORR_OPEN_MIGRATING) {
         tell_source(node, open, out);
     }
@@ -333,7 +335,11 @@ compare_all(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffect
     OrrMove answer = {.number = move->number, .slot = move->slot, .flags = ORR_CHECK_ALL};
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, move->slot);
 
-    if (open == NULL && orr_id_equal(&view.shard, &orr_node_self(node)->shard->id)) {
+    if ((move->flags & ORR_CHECK_DISCARD) != 0) {
+        if (orr_back_discard(node, peer, move->slot, out)) {
+            orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_CHECKED, &answer, out);
+        }
+    } else if (open == NULL && orr_id_equal(&view.shard, &orr_node_self(node)->shard->id)) {
         /* A power cut has made the source forget that it gave the slot away. */
         OrrFact claim = {.kind = ORR_FACT_SLOTS,
                          .slots = {view.shard, view.version, {move->slot, move->slot}}};
@@ -348,6 +354,7 @@ compare_all(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffect
         }
     } else if (open->wanted != move->number) {
         open->wanted = move->number;
+        open->returns_keys = (move->flags & ORR_CHECK_RETURN) != 0;
         open->checked = false;
         open->cursor = 0;
         open->again_at = 0;
@@ -367,7 +374,11 @@ orr_check_on_check(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffec
         return; /* whoever serves is asked again */
     }
     if ((move->flags & ORR_CHECK_ALL) != 0) {
-        compare_all(node, peer, move, out);
+        if ((move->flags & ORR_CHECK_DISCARD) != 0 ||
+            !orr_back_reopen(node, peer, move->slot) ||
+            orr_open_find(node->moves, move->slot) != NULL) {
+            compare_all(node, peer, move, out);
+        }
         return;
     }
     while (reader.rest.size > 0 && !reader.failed) {
@@ -418,7 +429,7 @@ take_verdicts(OrrNode *node, const OrrMove *move, OrrEffects *out)
 void
 orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
-    OrrOpenSlot *open = orr_open_find(node->moves, move->slot);
+    OrrOpenSlot *open;
     OrrArrival *arrival = orr_in_asked(node, move->number);
 
     if (!orr_node_leads(node) || !orr_member_is_primary(peer)) {
@@ -426,7 +437,9 @@ orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEff
     }
     if ((move->flags & ORR_CHECK_ALL) != 0) {
         orr_dead_forget(node, move->number, out);
+        orr_back_on_checked(node, peer, move, move->verdict == CHECK_OWNED, out);
     }
+    open = orr_open_find(node->moves, move->slot);
     if (arrival != NULL) {
         arrival->asked = 0;
         if (orr_id_equal(&peer->shard->id, &arrival->shard)) {

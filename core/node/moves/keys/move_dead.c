@@ -48,6 +48,12 @@ orr_dead_is(const OrrNode *node, const OrrId *shard)
     return !has_members(node, shard, ORR_MEMBER_ALIVE);
 }
 
+bool
+orr_dead_is_forgotten(const OrrNode *node, const OrrId *shard)
+{
+    return orr_dead_is(node, shard) && !has_members(node, shard, ORR_MEMBER_FAILED);
+}
+
 /* Questions */
 
 static uint64_t
@@ -98,6 +104,9 @@ orr_dead_lists_slot(const OrrNode *node, const OrrId *shard, uint16_t slot)
 bool
 orr_node_has_void_copy(const OrrNode *node, uint16_t slot, OrrBytes key, bool missing)
 {
+    if (missing && orr_back_is_closing(orr_open_find(node->moves, slot))) {
+        return true;
+    }
     for (guint i = 0; i < node->moves->dead->len && node->moves->reign > 0; i++) {
         const Dead *dead = g_ptr_array_index(node->moves->dead, i);
         const OrrOpenSlot *open = orr_open_find(node->moves, slot);
@@ -190,6 +199,25 @@ orr_dead_add(OrrNode *node, const OrrTransfer *transfer, OrrEffects *out)
 
         g_array_append_val(dead->hashes, hash);
     }
+    publish(node, dead, out);
+    return true;
+}
+
+bool
+orr_dead_add_key(OrrNode *node, const OrrId *shard, const OrrCellName *name, OrrEffects *out)
+{
+    uint64_t hash = hash_of(name->key);
+    Dead *dead;
+
+    if (orr_dead_has(node, shard, name)) {
+        return true;
+    }
+    if (!has_room(node->moves, 1)) {
+        return false;
+    }
+    dead = entry_of_slot(node->moves, name->slot, shard);
+    dead->number = 0; /* The answer to an earlier question does not cover this key. */
+    g_array_append_val(dead->hashes, hash);
     publish(node, dead, out);
     return true;
 }
@@ -311,9 +339,9 @@ orr_dead_settle(OrrNode *node, OrrEffects *out)
             }
         } else if (primary != NULL) {
             ask(node, dead, primary, out);
-        } else if (is_due && orr_node_leads(node) && orr_dead_is(node, &dead->shard) &&
-                   !has_members(node, &dead->shard, ORR_MEMBER_FAILED)) {
-            dead->cleared = true; /* all members are forgotten */
+        } else if (is_due && orr_node_leads(node) &&
+                   orr_dead_is_forgotten(node, &dead->shard)) {
+            dead->cleared = true;
             publish(node, dead, out);
         }
     }

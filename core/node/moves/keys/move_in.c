@@ -42,6 +42,17 @@ orr_in_hurry(OrrNode *node, const OrrId *shard, uint16_t slot)
     return found;
 }
 
+bool
+orr_in_is_receiving(const OrrNode *node, uint16_t slot)
+{
+    for (guint i = 0; i < node->moves->in->len; i++) {
+        if (((const OrrArrival *)g_ptr_array_index(node->moves->in, i))->slot == slot) {
+            return true;
+        }
+    }
+    return false;
+}
+
 OrrArrival *
 orr_in_asked(const OrrNode *node, uint64_t question)
 {
@@ -265,7 +276,7 @@ admit(OrrNode *node, const OrrMember *peer, uint16_t slot)
 
     if (!orr_node_leads(node) || node->moves->in->len >= ORR_TRANSFERS_MAX ||
         (open != NULL && !(open->checked && open->effective)) ||
-        orr_mates_find_absent(node, absent)) {
+        orr_mates_find_absent(node, absent) || orr_back_reopen(node, peer, slot)) {
         return ORR_MOVE_LATER;
     }
     if (!imports &&
@@ -491,7 +502,9 @@ orr_in_on_abort(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects 
     }
     if (arrival != NULL) {
         throw_away(node, arrival, out);
-    } else if (open != NULL && !open->checked) {
+    } else if ((open != NULL && !open->checked) ||
+               (move->number > last_done(node->moves, &peer->id) &&
+                orr_back_reopen(node, peer, move->slot))) {
         return; /* what the primary before this one had taken is still to be found */
     }
     note_done(node->moves, &peer->id, move->number);

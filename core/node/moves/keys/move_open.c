@@ -13,6 +13,7 @@
 #define OPEN_ENTRY_SIZE (2u + 1u + ORR_ID_SIZE + 8u) /* bytes of one, encoded */
 #define GIVEN 4u                                     /* for a state: a gift */
 #define CALLED_OFF 9u                                /* for a state; range_table.c has 5 to 8 */
+#define ABANDONED 11u /* for a state; the version says whether the move is outdated */
 
 /* The first index whose slot is not below `slot`. */
 static guint
@@ -127,6 +128,11 @@ orr_open_encode(const OrrNode *node)
             orr_open_add_entry(bytes, slot, CALLED_OFF, &ORR_ID_NONE, 0);
         }
     }
+    for (guint i = 0; i < moves->abandoned->len; i++) {
+        const OrrAbandoned *move = &g_array_index(moves->abandoned, OrrAbandoned, i);
+
+        orr_open_add_entry(bytes, move->slot, ABANDONED, &move->shard, move->is_outdated);
+    }
     orr_dead_encode(moves, bytes);
     orr_ranges_encode(node, bytes);
     return bytes;
@@ -173,6 +179,7 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
     g_array_set_size(moves->open, 0);
     g_array_set_size(moves->gifts, 0);
     g_ptr_array_set_size(moves->dead, 0);
+    g_array_set_size(moves->abandoned, 0);
     moves->called_off = (OrrSlotSet){0};
     while (reader.rest.size > 0) {
         uint16_t slot = orr_take_u16(&reader);
@@ -194,6 +201,10 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
             orr_slot_set_put(&moves->called_off, slot, true);
         } else if (slot < ORR_SLOT_COUNT && state == ORR_OPEN_DEAD_KEY) {
             orr_dead_restore(moves, slot, &peer, version);
+        } else if (slot < ORR_SLOT_COUNT && state == ABANDONED) {
+            OrrAbandoned move = {.shard = peer, .slot = slot, .is_outdated = version != 0};
+
+            g_array_append_val(moves->abandoned, move);
         }
     }
     return true;
@@ -254,7 +265,7 @@ orr_open_needs_sync(const OrrNode *node)
         }
     }
     return node->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS ||
-           node->moves->dead->len > 0;
+           node->moves->dead->len > 0 || node->moves->abandoned->len > 0;
 }
 
 static void
@@ -319,6 +330,14 @@ set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_
     if (open->number == 0) {
         open->checked = state == ORR_OPEN_MIGRATING; /* nothing has gone there yet */
     }
+    if (state == ORR_OPEN_MIGRATING &&
+        (orr_back_resume(moves, slot, peer) || open->rollback != 0)) {
+        open->checked = false; /* The comparison also stops a target that returns keys. */
+        open->asked = 0;
+    }
+    open->rollback = 0;
+    open->is_returned = false;
+    open->returns_keys = false;
     open->state = state;
     open->peer = *peer;
     open->version = version;
@@ -373,6 +392,7 @@ orr_open_on_aborted(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
     if (called_off) {
         orr_in_drop_slot(node, slot, out);
     }
+    orr_back_on_closed(node, orr_open_find(node->moves, slot), out);
     orr_open_clear(node, slot, out);
     if (called_off) {
         orr_open_answer(node, slot, "ERR the move was called off");

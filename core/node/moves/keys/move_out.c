@@ -2,7 +2,6 @@
  * arrived. */
 #include "node/moves/keys/move.h"
 
-#include "node/moves/migrate.h"
 #include "wire/bytes.h"
 
 void
@@ -264,6 +263,19 @@ bool
 orr_out_is_under_way(const OrrTransfer *transfer)
 {
     return transfer->phase != ORR_TRANSFER_ABORTING && transfer->phase != ORR_TRANSFER_WAITING;
+}
+
+bool
+orr_out_is_sending(const OrrNode *node, uint16_t slot)
+{
+    for (guint i = 0; i < node->moves->out->len; i++) {
+        const OrrTransfer *transfer = g_ptr_array_index(node->moves->out, i);
+
+        if (orr_cell_name(g_ptr_array_index(transfer->cells, 0)).slot == slot) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool
@@ -591,11 +603,35 @@ can_take(const OrrNode *node, const OrrMember *target, uint16_t slot, OrrBytes k
            !value.fields_expire;
 }
 
+void
+orr_out_begin(OrrNode *node, const OrrMigrate *wish, GPtrArray *cells, OrrEffects *out)
+{
+    OrrTransfer *transfer = g_new0(OrrTransfer, 1);
+
+    transfer->number = orr_move_next_number(node);
+    transfer->receipt = wish->receipt;
+    transfer->shard = wish->target->shard->id;
+    transfer->to = wish->target->address;
+    transfer->copy = wish->copy;
+    transfer->replace = wish->replace;
+    transfer->cells = cells;
+    transfer->buffer = g_byte_array_new();
+    transfer->loads = orr_loads_new();
+    transfer->patience_ns = wish->timeout_ns;
+    transfer->until = node->now.mono_ns + wish->timeout_ns;
+    g_ptr_array_add(node->moves->out, transfer);
+    freeze(node, transfer);
+    if (!may_send(node, transfer)) {
+        transfer->phase = ORR_TRANSFER_WAITING;
+    } else {
+        pump(node, transfer, out);
+    }
+}
+
 OrrMigrateStatus
 orr_node_migrate(OrrNode *node, const OrrMigrate *wish, OrrEffects *out)
 {
     g_autoptr(GPtrArray) cells = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
-    OrrTransfer *transfer;
     uint16_t slot;
 
     if (node->moves->out->len >= ORR_TRANSFERS_MAX) {
@@ -613,25 +649,7 @@ orr_node_migrate(OrrNode *node, const OrrMigrate *wish, OrrEffects *out)
     if (cells->len == 0) {
         return ORR_MIGRATE_NO_KEY;
     }
-    transfer = g_new0(OrrTransfer, 1);
-    transfer->number = orr_move_next_number(node);
-    transfer->receipt = wish->receipt;
-    transfer->shard = wish->target->shard->id;
-    transfer->to = wish->target->address;
-    transfer->copy = wish->copy;
-    transfer->replace = wish->replace;
-    transfer->cells = g_steal_pointer(&cells);
-    transfer->buffer = g_byte_array_new();
-    transfer->loads = orr_loads_new();
-    transfer->patience_ns = wish->timeout_ns;
-    transfer->until = node->now.mono_ns + wish->timeout_ns;
-    g_ptr_array_add(node->moves->out, transfer);
-    freeze(node, transfer);
-    if (!may_send(node, transfer)) {
-        transfer->phase = ORR_TRANSFER_WAITING;
-    } else {
-        pump(node, transfer, out);
-    }
+    orr_out_begin(node, wish, g_steal_pointer(&cells), out);
     return ORR_MIGRATE_BEGUN;
 }
 

@@ -251,27 +251,13 @@ delete_expired(OrrNode *node, uint16_t slot)
     }
 }
 
-static bool
-has_keys(OrrNode *node, uint16_t slot)
+bool
+orr_move_has_keys(OrrNode *node, uint16_t slot)
 {
     if (orr_keyspace_count_slot(node->keyspace, slot) > 0) {
         delete_expired(node, slot);
     }
     return orr_keyspace_count_slot(node->keyspace, slot) > 0;
-}
-
-/* Keys that are on their way still count as this node's. */
-static bool
-is_sending(const OrrNode *node, uint16_t slot)
-{
-    for (guint i = 0; i < node->moves->out->len; i++) {
-        const OrrTransfer *transfer = g_ptr_array_index(node->moves->out, i);
-
-        if (orr_cell_name(g_ptr_array_index(transfer->cells, 0)).slot == slot) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* A power cut may make this node forget that it gave the slot away. If the slot was MIGRATING,
@@ -319,7 +305,8 @@ orr_take_may_give(const OrrNode *node, const OrrMember *peer, uint16_t slot)
 {
     return orr_node_leads(node) && orr_member_is_primary(peer) &&
            !orr_node_awaits_accord(node, slot) &&
-           !orr_dead_lists_slot(node, &peer->shard->id, slot);
+           !orr_dead_lists_slot(node, &peer->shard->id, slot) &&
+           !orr_back_must_discard(node->moves, slot, &peer->shard->id);
 }
 
 void
@@ -327,6 +314,7 @@ orr_take_on_take(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects
 {
     OrrMove answer = {.slot = move->slot};
     OrrSlotView view;
+    OrrOpenSlot *open;
 
     if (!orr_take_may_give(node, peer, move->slot)) {
         return;
@@ -335,14 +323,19 @@ orr_take_on_take(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects
         hear_of_gift(node, peer, move, out);
     }
     view = orr_slotmap_get(node->context.slotmap, move->slot);
+    open = orr_open_find(node->moves, move->slot);
     answer.version = MAX(move->version, view.version + 1);
     if (orr_id_equal(&view.shard, &peer->shard->id)) {
         answer.version = view.version;
         out = after_gift(node, false, out);
     } else if (!orr_id_equal(&view.shard, &orr_node_self(node)->shard->id)) {
         answer.verdict = TAKE_NOT_MINE;
-    } else if (has_keys(node, move->slot) || is_sending(node, move->slot)) {
+    } else if (orr_move_has_keys(node, move->slot) || orr_out_is_sending(node, move->slot)) {
         answer.verdict = TAKE_HAS_KEYS;
+    } else if (open != NULL && open->state == ORR_OPEN_MIGRATING &&
+               !orr_id_equal(&open->peer, &peer->shard->id)) {
+        orr_back_begin(node, open, out); /* A third shard has keys; the taker asks again. */
+        return;
     } else {
         give(node, peer, &answer, out);
         return;

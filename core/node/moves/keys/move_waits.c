@@ -50,7 +50,7 @@ wait_of_slot(const OrrNode *node, const OrrOpenSlot *open)
             return arrival->on_disk ? OWN_REPLICA : OWN_DISK;
         }
     }
-    return !open->checked || open->state == ORR_OPEN_TAKING
+    return !open->checked || open->state == ORR_OPEN_TAKING || orr_back_is_closing(open)
                ? OTHER_SHARD
                : "the next command of the tool that moves it";
 }

@@ -161,7 +161,7 @@ static const Command COMMANDS[] = {
     {ORR_MAP_MOVE_OPEN, rig, TARGET, "CLUSTER SETSLOT " SLOT " IMPORTING @0", OK},
     {ORR_MAP_MOVE_OPEN, with_an_open_slot, TARGET, "CLUSTER SETSLOT " SLOT " NODE @1", OK},
     {ORR_MAP_MOVE_COMMIT, with_an_open_slot, SOURCE, "CLUSTER SETSLOT " SLOT " NODE @1", OK},
-    {ORR_MAP_MOVE_ABORT, with_an_open_slot, SOURCE, "CLUSTER SETSLOT " SLOT " NODE @0", OK},
+    {ORR_MAP_MOVE_ABORT, with_an_open_slot, TARGET, "CLUSTER SETSLOT " SLOT " NODE @0", OK},
     {ORR_MAP_MOVE_ABORT, with_an_open_slot, TARGET, "CLUSTER SETSLOT " SLOT " STABLE", OK},
     {ORR_MAP_PLAN, rig, OTHER, "CLUSTER REBALANCE START MOVE 0 9 @0 @1", ":1\r\n"},
     {ORR_MAP_PLAN, with_a_paused_plan, OTHER, "CLUSTER REBALANCE RESUME", OK},

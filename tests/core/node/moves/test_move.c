@@ -64,7 +64,7 @@ test_a_replica_sends_readers_after_keys(void)
 
     T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), "+OK\r\n");
     box_run(box, ORR_NS_PER_S);
-    T_STR_EQ(ask(box, SOURCE_REPLICA, "READONLY\r\nGET {b}0"), "+OK\r\n$-1\r\n");
+    T_STR_EQ(ask(box, SOURCE_REPLICA, "READONLY\r\nGET {b}0"), "+OK\r\n$6\r\nvalue0\r\n");
     box_free(box);
 }
 

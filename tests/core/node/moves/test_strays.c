@@ -63,11 +63,9 @@ rig_called_off(void)
 {
     Box *box = rig();
 
-    set_keys(box, 2);
-    open_slot(box);
-    T_STR_EQ(migrate(box, "{b}0"), OK);
+    T_STR_EQ(setslot(box, TARGET, "IMPORTING", SOURCE), OK);
+    T_STR_EQ(asking(box, TARGET, "SET {b}0 value0"), OK);
     T_STR_EQ(setslot(box, TARGET, "STABLE", -1), OK);
-    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
     box_run(box, SECOND);
     return box;
 }

@@ -1,0 +1,341 @@
+/* move_back.c - the rollback of a move that an operator closes at its source.
+ *
+ * A source that closed the slot at once would serve it without the keys that have left. If a
+ * client then deleted such a key, a later move would bring the old value back. So the slot
+ * stays open until the target has returned its keys:
+ *
+ *     source: MOVE_CHECK, ORR_CHECK_RETURN --> the target compares, and stops serving the slot
+ *                                          <-- MOVE_CHUNK ..., as for MIGRATE
+ *     closes the slot                      <-- MOVE_CHECKED: the target is empty, and closed
+ *
+ * If no member of the target is alive, the source closes the slot and notes the move as
+ * abandoned. It lists each key of the slot before a client writes it (move_dead.c), and rolls
+ * back when the target returns. If the slot moves to a third shard before that, the list is
+ * incomplete, and the target puts its keys into the loss ledger instead (ORR_CHECK_DISCARD).
+ */
+#include "node/moves/keys/move.h"
+
+#include "data/replication_node.h"
+#include "node/moves/ranges/ranges.h"
+
+#define RETURN_KEYS 1000u /* A transfer returns about this many keys. */
+
+static bool
+owns(const OrrNode *node, uint16_t slot)
+{
+    return orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id);
+}
+
+static bool
+propose(OrrNode *node, OrrMapChangeType type, uint16_t slot, OrrId peer, OrrMapReceipt receipt)
+{
+    OrrSlotsRecord claim;
+    OrrMapChange change = orr_open_change(node, type, slot, &peer, !owns(node, slot), &claim);
+
+    return orr_map_propose(node, &change, receipt, node->out).status == ORR_OK;
+}
+
+/* The source */
+
+bool
+orr_back_is_closing(const OrrOpenSlot *open)
+{
+    return open != NULL && open->state == ORR_OPEN_MIGRATING &&
+           open->version == ORR_OPEN_CLOSING;
+}
+
+void
+orr_back_begin(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
+{
+    if (!orr_back_is_closing(open)) {
+        open->version = ORR_OPEN_CLOSING;
+        orr_open_changed(node, out);
+        open->number = node->moves->number;
+    }
+}
+
+static void
+on_closed(OrrNode *node, uint64_t slot, const OrrMapChange *change, const char *error)
+{
+    (void)change;
+    orr_open_answer(node, (uint16_t)slot, error);
+}
+
+static void
+close_source(OrrNode *node, const OrrOpenSlot *open)
+{
+    uint16_t slot = open->slot;
+
+    if (propose(node, ORR_MAP_MOVE_ABORT, slot, open->peer,
+                (OrrMapReceipt){on_closed, slot, false})) {
+        orr_open_answer(node, slot, NULL);
+    }
+}
+
+void
+orr_back_on_closed(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out)
+{
+    if (orr_back_is_closing(open) && !open->is_returned) {
+        OrrAbandoned move = {.shard = open->peer, .slot = open->slot};
+        g_autofree char *note =
+            g_strdup_printf("closed slot %u without the keys at its dead target", open->slot);
+
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, note, out);
+        g_array_append_val(node->moves->abandoned, move);
+    }
+}
+
+static void
+ask(OrrNode *node, const OrrId *shard, OrrMove move, OrrEffects *out)
+{
+    const OrrMember *primary = orr_move_primary(node, shard);
+
+    move.flags |= ORR_CHECK_ALL;
+    if (primary != NULL) {
+        orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_CHECK, &move, out);
+    }
+}
+
+static void
+ask_for_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
+{
+    if (orr_dead_is(node, &open->peer)) {
+        close_source(node, open);
+    } else if (open->checked && node->now.mono_ns >= open->again_at &&
+               orr_open_is_known(node, ORR_MATES_ELECTABLE, open->number) &&
+               !orr_out_is_sending(node, open->slot) &&
+               !orr_dead_lists_slot(node, &open->peer, open->slot)) {
+        open->rollback = open->rollback != 0 ? open->rollback : orr_move_next_number(node);
+        open->again_at = node->now.mono_ns + ORR_MOVE_AGAIN;
+        ask(node, &open->peer,
+            (OrrMove){.number = open->rollback, .slot = open->slot, .flags = ORR_CHECK_RETURN},
+            out);
+    }
+}
+
+bool
+orr_back_resume(OrrMoves *moves, uint16_t slot, const OrrId *shard)
+{
+    for (guint i = 0; i < moves->abandoned->len; i++) {
+        const OrrAbandoned *move = &g_array_index(moves->abandoned, OrrAbandoned, i);
+
+        if (move->slot == slot && orr_id_equal(&move->shard, shard) && !move->is_outdated) {
+            g_array_remove_index(moves->abandoned, i);
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+orr_back_must_discard(const OrrMoves *moves, uint16_t slot, const OrrId *shard)
+{
+    for (guint i = 0; i < moves->abandoned->len; i++) {
+        const OrrAbandoned *move = &g_array_index(moves->abandoned, OrrAbandoned, i);
+
+        if (move->slot == slot && orr_id_equal(&move->shard, shard) && move->is_outdated) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void
+forget_abandoned(OrrNode *node, guint index, OrrEffects *out)
+{
+    g_array_remove_index(node->moves->abandoned, index);
+    orr_open_changed(node, out);
+}
+
+static void
+look_after_abandoned(OrrNode *node, guint index, bool is_due, OrrEffects *out)
+{
+    OrrAbandoned *move = &g_array_index(node->moves->abandoned, OrrAbandoned, index);
+    uint16_t slot = move->slot;
+    bool is_open = orr_open_find(node->moves, slot) != NULL;
+
+    if (!move->is_outdated && (is_open || !owns(node, slot))) {
+        move->is_outdated = true;
+        orr_open_changed(node, out);
+    }
+    if (!is_due || !orr_node_leads(node)) {
+        return;
+    }
+    if (orr_dead_is_forgotten(node, &move->shard)) {
+        forget_abandoned(node, index, out);
+    } else if (move->is_outdated) {
+        move->asked = move->asked != 0 ? move->asked : orr_move_next_number(node);
+        ask(node, &move->shard,
+            (OrrMove){.number = move->asked, .slot = slot, .flags = ORR_CHECK_DISCARD}, out);
+    } else if (orr_move_primary(node, &move->shard) != NULL &&
+               !orr_ranges_reserve(node, slot)) {
+        uint64_t batch = orr_open_begin_batch(node);
+        OrrOpenSlot *open;
+
+        (void)propose(node, ORR_MAP_MOVE_OPEN, slot, move->shard, ORR_NO_MAP_RECEIPT);
+        open = orr_open_find(node->moves, slot);
+        if (open != NULL) {
+            orr_back_begin(node, open, out);
+        }
+        orr_open_end_batch(node, batch, out);
+    }
+}
+
+bool
+orr_node_lists_write(OrrNode *node, uint16_t slot, OrrBytes key)
+{
+    bool is_listed = true;
+
+    for (guint i = 0; i < node->moves->abandoned->len && orr_node_leads(node); i++) {
+        const OrrAbandoned *move = &g_array_index(node->moves->abandoned, OrrAbandoned, i);
+
+        if (move->slot == slot && !move->is_outdated) {
+            is_listed &=
+                orr_dead_add_key(node, &move->shard, &(OrrCellName){slot, key}, node->out);
+        }
+    }
+    return is_listed;
+}
+
+void
+orr_back_on_checked(OrrNode *node, const OrrMember *peer, const OrrMove *answer, bool is_owned,
+                    OrrEffects *out)
+{
+    OrrOpenSlot *open = orr_open_find(node->moves, answer->slot);
+
+    for (guint i = node->moves->abandoned->len; i-- > 0;) {
+        const OrrAbandoned *move = &g_array_index(node->moves->abandoned, OrrAbandoned, i);
+
+        if (move->asked == answer->number && orr_id_equal(&move->shard, &peer->shard->id)) {
+            forget_abandoned(node, i, out);
+        }
+    }
+    if (orr_back_is_closing(open) && open->rollback == answer->number && !is_owned &&
+        orr_id_equal(&open->peer, &peer->shard->id) && !orr_out_is_sending(node, open->slot)) {
+        open->is_returned = true;
+        close_source(node, open);
+    }
+}
+
+/* The target */
+
+bool
+orr_back_reopen(OrrNode *node, const OrrMember *peer, uint16_t slot)
+{
+    if (!orr_slot_set_has(&node->moves->called_off, slot) ||
+        orr_open_find(node->moves, slot) != NULL || !orr_node_leads(node) ||
+        !orr_slotmap_owns(node->context.slotmap, slot, &peer->shard->id) ||
+        orr_keyspace_count_slot(node->keyspace, slot) == 0) {
+        return false;
+    }
+    (void)propose(node, ORR_MAP_MOVE_OPEN, slot, peer->shard->id, ORR_NO_MAP_RECEIPT);
+    return true;
+}
+
+static bool
+list_cell(const OrrValue *value, void *cells)
+{
+    g_ptr_array_add(cells, orr_cell_bytes(value->slot, value->key));
+    return true;
+}
+
+static GPtrArray *
+list_cells(const OrrNode *node, uint16_t slot, size_t enough)
+{
+    GPtrArray *cells = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
+    uint64_t cursor = 0;
+
+    do {
+        cursor = orr_keyspace_scan_slot(node->keyspace, slot, cursor, 64, ORR_ANY_TIME,
+                                        list_cell, cells);
+    } while (cursor != 0 && cells->len < enough);
+    return cells;
+}
+
+bool
+orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEffects *out)
+{
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+    bool has_old_keys = open != NULL ? open->state == ORR_OPEN_IMPORTING &&
+                                           orr_id_equal(&open->peer, &peer->shard->id)
+                                     : orr_slot_set_has(&node->moves->called_off, slot);
+
+    if (has_old_keys && !owns(node, slot)) {
+        g_autoptr(GPtrArray) cells = list_cells(node, slot, SIZE_MAX);
+
+        orr_replication_lose_keys(node->replication, &(OrrSlotRange){slot, slot}, 0, out);
+        for (guint i = 0; i < cells->len; i++) {
+            OrrCellName cell = orr_cell_name(g_ptr_array_index(cells, i));
+
+            orr_in_resolve(node, &cell, false, out);
+        }
+        orr_slot_set_put(&node->moves->called_off, slot, false);
+        orr_open_changed(node, out);
+        orr_open_clear(node, slot, out);
+    }
+    return orr_in_is_clean(node, out);
+}
+
+static void
+return_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
+{
+    const OrrMember *source = orr_move_primary(node, &open->peer);
+    OrrMove answer = {.number = open->wanted, .slot = open->slot, .flags = ORR_CHECK_ALL};
+
+    if (source == NULL || !open->checked || !orr_node_leads(node) ||
+        orr_out_is_sending(node, open->slot) || orr_in_is_receiving(node, open->slot)) {
+        return;
+    }
+    if (orr_move_has_keys(node, open->slot)) {
+        size_t count = orr_keyspace_count_slot(node->keyspace, open->slot);
+        OrrMigrate wish = {.target = source,
+                           .timeout_ns = node->config.settings.node_timeout_ns};
+
+        /* After a transfer that failed, the next one waits. */
+        if (count != open->keys_left || node->now.mono_ns >= open->again_at) {
+            open->keys_left = count;
+            open->again_at = node->now.mono_ns + ORR_MOVE_AGAIN;
+            orr_out_begin(node, &wish, list_cells(node, open->slot, RETURN_KEYS), out);
+        }
+    } else if (orr_in_is_clean(node, out) &&
+               propose(node, ORR_MAP_MOVE_ABORT, open->slot, open->peer, ORR_NO_MAP_RECEIPT)) {
+        orr_move_send(node, &source->address, ORR_MESSAGE_MOVE_CHECKED, &answer,
+                      orr_node_promised(node, NULL, 0, out));
+    }
+}
+
+/* Steps */
+
+void
+orr_back_settle(OrrNode *node, OrrEffects *out)
+{
+    OrrMoves *moves = node->moves;
+    bool is_due = node->now.mono_ns >= moves->rollback_at;
+
+    moves->rollback_at = is_due ? node->now.mono_ns + ORR_MOVE_AGAIN : moves->rollback_at;
+    for (guint i = moves->abandoned->len; i-- > 0;) {
+        look_after_abandoned(node, i, is_due, out);
+    }
+    for (guint i = moves->open->len; i-- > 0;) {
+        OrrOpenSlot *open = &g_array_index(moves->open, OrrOpenSlot, i);
+
+        if (orr_back_is_closing(open)) {
+            ask_for_keys(node, open, out);
+        } else if (open->returns_keys && open->state == ORR_OPEN_IMPORTING) {
+            return_keys(node, open, out);
+        }
+    }
+}
+
+/* The questions of the source make the target take its steps. */
+OrrTime
+orr_back_deadline(const OrrNode *node)
+{
+    const OrrMoves *moves = node->moves;
+    bool waits = moves->abandoned->len > 0;
+
+    for (guint i = 0; i < moves->open->len; i++) {
+        waits |= orr_back_is_closing(&g_array_index(moves->open, OrrOpenSlot, i));
+    }
+    return waits ? moves->rollback_at : ORR_NEVER;
+}

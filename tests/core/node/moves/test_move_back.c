@@ -1,0 +1,212 @@
+/* An operator closes a half-done move at its source. */
+#include "move_rig.h"
+
+#define OK "+OK\r\n"
+#define NIL "$-1\r\n"
+#define SECOND ORR_NS_PER_S
+
+/* The keys 0 and 1 are at the target, and key 2 is at the source. */
+static Box *
+rig_half_done(void)
+{
+    Box *box = rig();
+
+    set_keys(box, 3);
+    open_slot(box);
+    T_STR_EQ(migrate(box, "{b}0 {b}1"), OK);
+    return box;
+}
+
+static Box *
+rig_abandoned(void)
+{
+    Box *box = rig_half_done();
+
+    box_kill(box, TARGET);
+    box_kill(box, TARGET_REPLICA);
+    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
+    T_STR_EQ(ask(box, SOURCE, "SET {b}0 new"), OK);
+    T_STR_EQ(ask(box, SOURCE, "DEL {b}0"), ":1\r\n");
+    return box;
+}
+
+static void
+revive_target(Box *box)
+{
+    box_boot(box, TARGET);
+    box_boot(box, TARGET_REPLICA);
+    box_run(box, 15 * SECOND);
+}
+
+static void
+expect_closed_and_empty_target(Box *box, size_t source)
+{
+    box_run(box, SECOND);
+    T_EQ(box_view(box, TARGET).key_count, 0);
+    T_EQ(box_view(box, TARGET_REPLICA).key_count, 0);
+    T_TRUE(strstr(ask(box, source, "CLUSTER NODES"), "[" SLOT) == NULL);
+    T_TRUE(strstr(ask(box, TARGET, "CLUSTER NODES"), "[" SLOT) == NULL);
+}
+
+/* The source has all keys again when it answers, also those that the target had hidden. */
+static void
+test_the_keys_return(void)
+{
+    for (unsigned way = 0; way < 4; way++) {
+        Box *box = rig_half_done();
+
+        T_STR_EQ(asking(box, TARGET, "SET {b}1 newer"), OK);
+        if (way % 2 == 1) {
+            T_STR_EQ(setslot(box, TARGET, "STABLE", -1), OK);
+        }
+
+        T_STR_EQ(way < 2 ? setslot(box, SOURCE, "STABLE", -1)
+                         : setslot(box, SOURCE, "NODE", SOURCE),
+                 OK);
+
+        T_EQ(box_view(box, SOURCE).key_count, 3);
+        T_STR_EQ(ask(box, SOURCE, "GET {b}1"), "$5\r\nnewer\r\n");
+        T_TRUE(g_ascii_strtoll(ask(box, SOURCE, "TTL {b}0") + 1, NULL, 10) > 99000);
+        expect_closed_and_empty_target(box, SOURCE);
+        box_free(box);
+    }
+}
+
+/* A slot that is opened towards a third shard first gets its keys back. */
+static void
+test_another_target_gets_all_keys(void)
+{
+    Box *box = rig_half_done();
+
+    T_STR_EQ(setslot(box, SOURCE, "MIGRATING", OTHER), OK);
+
+    T_EQ(box_view(box, SOURCE).key_count, 3);
+    T_STR_EQ(ask(box, SOURCE, "GET {b}none"), "-ASK 3300 10.0.0.3:7000\r\n");
+    box_free(box);
+}
+
+/* A third shard that takes a slot whose keys have all left its owner is refused. */
+static void
+test_a_third_shard_takes_no_slot_without_its_keys(void)
+{
+    Box *box = rig_half_done();
+
+    T_STR_EQ(migrate(box, "{b}2"), OK);
+
+    T_TRUE(strstr(setslot(box, OTHER, "NODE", OTHER), "still holds keys") != NULL);
+    T_STR_EQ(ask(box, SOURCE, "GET {b}0"), "$6\r\nvalue0\r\n");
+    box_free(box);
+}
+
+/* A large hash returns whole, whichever end dies while it is on its way. */
+static void
+test_a_rollback_outlasts_a_failover(void)
+{
+    for (size_t victim = SOURCE; victim <= TARGET; victim++) {
+        for (OrrTime wait_ms = 2; wait_ms <= 26; wait_ms += 8) {
+            Box *box = rig();
+            size_t source = victim == SOURCE ? SOURCE_REPLICA : SOURCE;
+
+            fill_hash(box, 2000);
+            open_slot(box);
+            T_STR_EQ(migrate(box, "{b}h"), OK);
+            (void)box_command(box, SOURCE, "CLUSTER SETSLOT " SLOT " STABLE");
+            box_run(box, wait_ms * ORR_NS_PER_MS);
+
+            box_kill(box, victim);
+            box_run(box, 3 * SECOND);
+            box_boot(box, victim);
+            box_run(box, 10 * SECOND);
+
+            T_STR_EQ(ask(box, source, "HLEN {b}h"), ":2000\r\n");
+            expect_closed_and_empty_target(box, source);
+            box_free(box);
+        }
+    }
+}
+
+/* A rollback that cannot end says so, and MIGRATING calls it off. */
+static void
+test_a_rollback_is_called_off(void)
+{
+    Box *box = rig_half_done();
+
+    box_cut(box, SOURCE, TARGET, true);
+    T_TRUE(strstr(setslot(box, SOURCE, "STABLE", -1), "has returned its keys") != NULL);
+    T_TRUE(g_str_has_prefix(ask(box, SOURCE, "DEL {b}0"), "-TRYAGAIN"));
+
+    T_STR_EQ(setslot(box, SOURCE, "MIGRATING", TARGET), OK);
+    box_heal(box);
+    box_run(box, 5 * SECOND);
+
+    T_STR_EQ(ask(box, SOURCE, "GET {b}0"), "-ASK 3300 10.0.0.2:7000\r\n");
+    T_STR_EQ(asking(box, TARGET, "GET {b}0"), "$6\r\nvalue0\r\n");
+    box_free(box);
+}
+
+/* A dead target later returns the keys that no client has written, also to a successor. */
+static void
+test_a_dead_target_revives_no_deleted_key(void)
+{
+    for (unsigned fails_over = 0; fails_over < 2; fails_over++) {
+        Box *box = rig_abandoned();
+        size_t source = fails_over ? SOURCE_REPLICA : SOURCE;
+
+        if (fails_over) {
+            T_STR_EQ(ask(box, SOURCE_REPLICA, "CLUSTER FAILOVER"), OK);
+            box_run(box, 3 * SECOND);
+        }
+        revive_target(box);
+
+        T_STR_EQ(ask(box, source, "GET {b}0"), NIL);
+        T_STR_EQ(ask(box, source, "GET {b}1"), "$6\r\nvalue1\r\n");
+        expect_closed_and_empty_target(box, source);
+        box_free(box);
+    }
+}
+
+/* The slot has gone to a third shard, so the old target puts its keys into the ledger. */
+static void
+test_outdated_keys_are_listed(void)
+{
+    Box *box = rig_abandoned();
+    g_autofree char *line = migrate_line_to(box, OTHER, 5000, "{b}2");
+
+    T_STR_EQ(setslot(box, OTHER, "IMPORTING", SOURCE), OK);
+    T_STR_EQ(setslot(box, SOURCE, "MIGRATING", OTHER), OK);
+    T_STR_EQ(ask(box, SOURCE, line), OK);
+    T_STR_EQ(setslot(box, OTHER, "NODE", OTHER), OK);
+
+    revive_target(box);
+
+    expect_closed_and_empty_target(box, SOURCE);
+    T_TRUE(strstr(ask(box, TARGET, "CLUSTER LEDGER"), "{b}1") != NULL);
+    box_free(box);
+}
+
+/* A target that an operator has closed over its keys takes more of them, as `fix` needs. */
+static void
+test_a_move_goes_on_after_stable_at_the_target(void)
+{
+    Box *box = rig_half_done();
+
+    T_STR_EQ(setslot(box, TARGET, "STABLE", -1), OK);
+
+    T_STR_EQ(migrate(box, "{b}2"), OK);
+    T_STR_EQ(setslot(box, TARGET, "NODE", TARGET), OK);
+    T_EQ(box_view(box, TARGET).key_count, 3);
+    box_free(box);
+}
+
+static const Test tests[] = {
+    TEST(test_the_keys_return),
+    TEST(test_another_target_gets_all_keys),
+    TEST(test_a_third_shard_takes_no_slot_without_its_keys),
+    TEST(test_a_rollback_outlasts_a_failover),
+    TEST(test_a_rollback_is_called_off),
+    TEST(test_a_dead_target_revives_no_deleted_key),
+    TEST(test_outdated_keys_are_listed),
+    TEST(test_a_move_goes_on_after_stable_at_the_target),
+};
+
+T_MAIN("rollback of a move", tests)
