@@ -417,7 +417,7 @@ note_return(const ModelHost *host, const OrrId *id)
 static void
 note_abandoned_move(const SimModel *model, const char *note)
 {
-    static const char PREFIX[] = "closed slot ";
+    static const char PREFIX[] = "closes slot ";
 
     for (guint i = 0; g_str_has_prefix(note, PREFIX) && i < model->keys->len; i++) {
         ModelKey *key = g_ptr_array_index(model->keys, i);

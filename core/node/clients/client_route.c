@@ -57,6 +57,7 @@ typedef struct KeyCount {
     size_t keys;
     size_t missing;
     size_t under_way; /* to another node, or from one */
+    size_t returned;
 } KeyCount;
 
 /* Of a key that goes away, all may be read but that it has gone: should this node die before
@@ -77,6 +78,7 @@ count_key(OrrNode *node, uint16_t slot, OrrBytes key, bool writes, KeyCount *res
     }
     result->keys++;
     result->missing += missing;
+    result->returned += missing && orr_node_has_returned(node, slot, key);
     result->under_way +=
         (writes && !orr_node_lists_write(node, slot, key)) ||
         orr_node_is_staged(node, slot, key) ||
@@ -111,7 +113,7 @@ static KeyCount
 count_keys(OrrNode *node, const OrrCommandContext *context, uint16_t slot)
 {
     const OrrClient *client = context->client;
-    KeyCount result = {0, 0, 0};
+    KeyCount result = {0, 0, 0, 0};
 
     if (!orr_transaction_is_open(client) || !orr_transaction_is_exec(context->command)) {
         count_keys_of(node, context->command, context->args, context->arg_count, slot, &result);
@@ -224,6 +226,11 @@ may_run_importing(OrrNode *node, const OrrCommandContext *context, uint16_t numb
         return false;
     }
     keys = count_keys(node, context, number);
+    if (keys.returned > 0) {
+        OrrSlotView slot = orr_slotmap_get(node->context.slotmap, number);
+
+        return redirect_to_shard(node, context->client, "MOVED", number, &slot.shard);
+    }
     if (keys.keys > 1 && keys.missing > 0) {
         orr_reply_error(node->reply, "TRYAGAIN Multiple keys request during rehashing of slot");
         return false;

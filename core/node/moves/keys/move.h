@@ -90,6 +90,8 @@ typedef struct OrrOpenSlot {
     OrrTime asked_at;    /* MIGRATING: for the first time */
     OrrTime again_at;
     uint64_t rollback; /* MIGRATING: the number of the request for the keys; or 0 */
+    OrrTime abandon_at; /* MIGRATING: from then on a dead target is not waited for; or 0 */
+    bool is_abandoned;
     bool is_returned;  /* MIGRATING: the target has answered it. */
     bool returns_keys; /* IMPORTING: the source has asked for the keys. */
     size_t keys_left;  /* The slot had this many keys when the last ones were sent back. */
@@ -230,6 +232,8 @@ struct OrrMoves {
     OrrTime dead_at;       /* the next look at them */
     GArray *abandoned;     /* of OrrAbandoned; a part of the table */
     OrrTime rollback_at;   /* the next look at them, and at slots that are closing */
+    GHashTable *returned[2]; /* hashes of keys that went back lately, newer first; or NULL */
+    OrrTime returned_until;  /* Then the older set ends. */
     uint64_t thrown;       /* offset of the last copy that was thrown away; or 0 */
     uint64_t reign_offset; /* its offset at the first question of this reign; or 0 */
     GPtrArray *in;         /* of OrrArrival, in order of coming */
@@ -395,19 +399,21 @@ bool orr_back_is_closing(const OrrOpenSlot *open);
 /* Begins the rollback of a migrating slot. orr_open_wait() brings the result. */
 void orr_back_begin(OrrNode *node, OrrOpenSlot *open, OrrEffects *out);
 /* The entry leaves the table. A rollback that has not ended is noted as abandoned. */
-void orr_back_on_closed(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out);
+void orr_back_on_closed(OrrNode *node, const OrrOpenSlot *open);
 /* The slot opens towards that shard. True if this resumes an abandoned move. */
 bool orr_back_resume(OrrMoves *moves, uint16_t slot, const OrrId *shard);
 /* True while that shard has yet to discard the keys of an abandoned move. */
 bool orr_back_must_discard(const OrrMoves *moves, uint16_t slot, const OrrId *shard);
-/* A target with hidden keys must compare them before it tells the slot's owner anything. True
- * if this call has opened the slot for that. */
+/* A target that has closed the slot over its keys, or imports it from the wrong shard, must
+ * compare them before it tells the owner anything. True if this call opens the slot for that. */
 bool orr_back_reopen(OrrNode *node, const OrrMember *peer, uint16_t slot);
 /* Carries out ORR_CHECK_DISCARD. True when no disk or replica has the keys any more. */
 bool orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEffects *out);
 /* `is_owned`: the peer has answered that it owns the slot. */
 void orr_back_on_checked(OrrNode *node, const OrrMember *peer, const OrrMove *answer,
                          bool is_owned, OrrEffects *out);
+/* The key leaves this node, which imports its slot. */
+void orr_back_note_returned(OrrNode *node, const OrrCellName *cell);
 void orr_back_settle(OrrNode *node, OrrEffects *out);
 OrrTime orr_back_deadline(const OrrNode *node);
 

@@ -15,10 +15,12 @@
  */
 #include "node/moves/keys/move.h"
 
+#include "base/xxh3.h"
 #include "data/replication_node.h"
 #include "node/moves/ranges/ranges.h"
 
 #define RETURN_KEYS 1000u /* A transfer returns about this many keys. */
+#define ASK_LASTS (5 * ORR_NS_PER_S) /* A client follows an ASK within this time. */
 
 static bool
 owns(const OrrNode *node, uint16_t slot)
@@ -44,14 +46,34 @@ orr_back_is_closing(const OrrOpenSlot *open)
            open->version == ORR_OPEN_CLOSING;
 }
 
-void
-orr_back_begin(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
+static void
+begin(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 {
     if (!orr_back_is_closing(open)) {
         open->version = ORR_OPEN_CLOSING;
         orr_open_changed(node, out);
         open->number = node->moves->number;
     }
+}
+
+/* The source abandons a move only while an operator waits for the slot. A target that dies
+ * after the command has a node timeout in which to return. */
+static bool
+may_abandon(const OrrNode *node, const OrrOpenSlot *open)
+{
+    return open->abandon_at != 0 && node->now.mono_ns >= open->abandon_at &&
+           node->now.mono_ns < open->abandon_at + node->config.settings.node_timeout_ns;
+}
+
+void
+orr_back_begin(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
+{
+    if (orr_dead_is(node, &open->peer)) {
+        open->abandon_at = node->now.mono_ns;
+    } else if (open->abandon_at <= node->now.mono_ns && !may_abandon(node, open)) {
+        open->abandon_at = node->now.mono_ns + node->config.settings.node_timeout_ns;
+    }
+    begin(node, open, out);
 }
 
 static void
@@ -73,14 +95,11 @@ close_source(OrrNode *node, const OrrOpenSlot *open)
 }
 
 void
-orr_back_on_closed(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out)
+orr_back_on_closed(OrrNode *node, const OrrOpenSlot *open)
 {
     if (orr_back_is_closing(open) && !open->is_returned) {
         OrrAbandoned move = {.shard = open->peer, .slot = open->slot};
-        g_autofree char *note =
-            g_strdup_printf("closed slot %u without the keys at its dead target", open->slot);
 
-        orr_node_trace(node, ORR_TRACE_NOTE, NULL, note, out);
         g_array_append_val(node->moves->abandoned, move);
     }
 }
@@ -99,8 +118,16 @@ ask(OrrNode *node, const OrrId *shard, OrrMove move, OrrEffects *out)
 static void
 ask_for_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 {
-    if (orr_dead_is(node, &open->peer)) {
+    if (open->is_abandoned || orr_dead_is_forgotten(node, &open->peer)) {
         close_source(node, open);
+    } else if (orr_dead_is(node, &open->peer) && may_abandon(node, open)) {
+        g_autofree char *note =
+            g_strdup_printf("closes slot %u without the keys at its dead target", open->slot);
+
+        /* The next step closes the slot, so this note precedes the answers that it explains. */
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, note, out);
+        open->is_abandoned = true;
+        node->moves->rollback_at = node->now.mono_ns;
     } else if (open->checked && node->now.mono_ns >= open->again_at &&
                orr_open_is_known(node, ORR_MATES_ELECTABLE, open->number) &&
                !orr_out_is_sending(node, open->slot) &&
@@ -175,7 +202,7 @@ look_after_abandoned(OrrNode *node, guint index, bool is_due, OrrEffects *out)
         (void)propose(node, ORR_MAP_MOVE_OPEN, slot, move->shard, ORR_NO_MAP_RECEIPT);
         open = orr_open_find(node->moves, slot);
         if (open != NULL) {
-            orr_back_begin(node, open, out);
+            begin(node, open, out);
         }
         orr_open_end_batch(node, batch, out);
     }
@@ -222,8 +249,12 @@ orr_back_on_checked(OrrNode *node, const OrrMember *peer, const OrrMove *answer,
 bool
 orr_back_reopen(OrrNode *node, const OrrMember *peer, uint16_t slot)
 {
-    if (!orr_slot_set_has(&node->moves->called_off, slot) ||
-        orr_open_find(node->moves, slot) != NULL || !orr_node_leads(node) ||
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+    bool is_hidden = open == NULL ? orr_slot_set_has(&node->moves->called_off, slot)
+                                  : open->state == ORR_OPEN_IMPORTING &&
+                                        !orr_id_equal(&open->peer, &peer->shard->id);
+
+    if (!is_hidden || !orr_node_leads(node) ||
         !orr_slotmap_owns(node->context.slotmap, slot, &peer->shard->id) ||
         orr_keyspace_count_slot(node->keyspace, slot) == 0) {
         return false;
@@ -304,6 +335,49 @@ return_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     }
 }
 
+/* Keys that have gone back, in a rollback or with MIGRATE */
+
+static gpointer
+hash_of(uint16_t slot, OrrBytes key)
+{
+    return GSIZE_TO_POINTER(orr_xxh3(key, slot));
+}
+
+void
+orr_back_note_returned(OrrNode *node, const OrrCellName *cell)
+{
+    OrrMoves *moves = node->moves;
+
+    if (moves->returned[0] == NULL) {
+        moves->returned[0] = g_hash_table_new(NULL, NULL);
+        moves->returned_until = node->now.mono_ns + ASK_LASTS;
+    }
+    g_hash_table_add(moves->returned[0], hash_of(cell->slot, cell->key));
+}
+
+bool
+orr_node_has_returned(const OrrNode *node, uint16_t slot, OrrBytes key)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(node->moves->returned); i++) {
+        GHashTable *set = node->moves->returned[i];
+
+        if (set != NULL && g_hash_table_contains(set, hash_of(slot, key))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void
+age_returned(OrrMoves *moves, OrrTime now_ns)
+{
+    if (now_ns >= moves->returned_until) {
+        g_clear_pointer(&moves->returned[1], g_hash_table_unref);
+        moves->returned[1] = g_steal_pointer(&moves->returned[0]);
+        moves->returned_until = now_ns + ASK_LASTS;
+    }
+}
+
 /* Steps */
 
 void
@@ -312,6 +386,7 @@ orr_back_settle(OrrNode *node, OrrEffects *out)
     OrrMoves *moves = node->moves;
     bool is_due = node->now.mono_ns >= moves->rollback_at;
 
+    age_returned(moves, node->now.mono_ns);
     moves->rollback_at = is_due ? node->now.mono_ns + ORR_MOVE_AGAIN : moves->rollback_at;
     for (guint i = moves->abandoned->len; i-- > 0;) {
         look_after_abandoned(node, i, is_due, out);

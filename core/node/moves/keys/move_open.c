@@ -330,12 +330,17 @@ set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_
     if (open->number == 0) {
         open->checked = state == ORR_OPEN_MIGRATING; /* nothing has gone there yet */
     }
-    if (state == ORR_OPEN_MIGRATING &&
-        (orr_back_resume(moves, slot, peer) || open->rollback != 0)) {
-        open->checked = false; /* The comparison also stops a target that returns keys. */
+    /* A source that asks for a comparison also stops a target that returns keys. */
+    if (state == ORR_OPEN_MIGRATING ? orr_back_resume(moves, slot, peer) || open->rollback != 0
+                                    : !orr_id_equal(&open->peer, peer)) {
+        open->checked = false;
+        open->cursor = 0;
+        open->wanted = 0;
         open->asked = 0;
     }
     open->rollback = 0;
+    open->abandon_at = 0;
+    open->is_abandoned = false;
     open->is_returned = false;
     open->returns_keys = false;
     open->state = state;
@@ -392,7 +397,7 @@ orr_open_on_aborted(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
     if (called_off) {
         orr_in_drop_slot(node, slot, out);
     }
-    orr_back_on_closed(node, orr_open_find(node->moves, slot), out);
+    orr_back_on_closed(node, orr_open_find(node->moves, slot));
     orr_open_clear(node, slot, out);
     if (called_off) {
         orr_open_answer(node, slot, "ERR the move was called off");

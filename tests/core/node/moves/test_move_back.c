@@ -198,7 +198,38 @@ test_a_move_goes_on_after_stable_at_the_target(void)
     box_free(box);
 }
 
+/* A client follows an ASK after its key has gone back, and is sent to the owner again. */
+static void
+test_a_late_client_finds_its_key(void)
+{
+    Box *box = rig_half_done();
+    g_autofree char *line = migrate_line_to(box, SOURCE, 5000, "{b}0");
+
+    T_STR_EQ(ask(box, TARGET, line), OK);
+    T_STR_EQ(asking(box, TARGET, "APPEND {b}0 x"), "-MOVED 3300 10.0.0.1:7000\r\n");
+
+    box_run(box, 11 * SECOND);
+    T_STR_EQ(ask(box, SOURCE, "DEL {b}0"), ":1\r\n");
+    T_STR_EQ(asking(box, TARGET, "SET {b}0 again"), OK);
+    box_free(box);
+}
+
+/* The target was told to import from a shard that does not own the slot. */
+static void
+test_keys_return_to_the_owner(void)
+{
+    Box *box = rig_half_done();
+
+    T_STR_EQ(setslot(box, TARGET, "IMPORTING", OTHER), OK);
+
+    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
+    T_EQ(box_view(box, SOURCE).key_count, 3);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_late_client_finds_its_key),
+    TEST(test_keys_return_to_the_owner),
     TEST(test_the_keys_return),
     TEST(test_another_target_gets_all_keys),
     TEST(test_a_third_shard_takes_no_slot_without_its_keys),
