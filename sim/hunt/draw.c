@@ -173,6 +173,7 @@ may_lose_raft_majority(const SimDraw *self)
     g_autofree char *text = sim_draft_write(self->draft, true);
     g_auto(GStrv) parts = g_strsplit(text, "losing disk", -1);
     uint32_t most = self->cluster->settings.max_voters;
+    uint32_t lost = g_strv_length(parts) - 1;
     uint32_t members = 0;
     uint32_t voters;
 
@@ -181,9 +182,10 @@ may_lose_raft_majority(const SimDraw *self)
     }
     voters = MIN(members, most != 0 && most <= 7 ? most : 5);
     voters -= voters % 2 == 0;
+    /* A node that leaves is stopped, perhaps before the log has taken its vote away. */
+    lost += lost > 0 && strstr(text, " leave ") != NULL;
     return ((self->traits & HUNT_RAFT) != 0 || strstr(text, "coordination=raft") != NULL) &&
-           (members > 1 || strstr(text, " join ") != NULL) &&
-           g_strv_length(parts) - 1 > voters / 2;
+           (members > 1 || strstr(text, " join ") != NULL) && lost > voters / 2;
 }
 
 static void

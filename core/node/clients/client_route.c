@@ -166,6 +166,9 @@ may_run_migrating(OrrNode *node, const OrrCommandContext *context, uint16_t numb
         orr_reply_error(node->reply, "TRYAGAIN Multiple keys request during rehashing of slot");
         return false;
     }
+    if (keys.missing > 0 && orr_open_find(node->moves, number) != NULL) {
+        orr_open_find(node->moves, number)->has_redirected = true;
+    }
     return keys.missing == 0 || redirect_to_shard(node, context->client, "ASK", number, peer);
 }
 

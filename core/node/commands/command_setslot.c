@@ -128,6 +128,19 @@ awaits_rollback(OrrCommandContext *context, uint16_t slot, const OrrId *target)
     return true;
 }
 
+/* A client may still follow an ASK from before a rollback, for a key that the source has now.
+ * So the slot opens again only when the command has waited for as long as it can. */
+static bool
+awaits_late_clients(OrrCommandContext *context, uint16_t slot)
+{
+    OrrNode *node = orr_command_node(context);
+    OrrClient *client = orr_command_client(context);
+
+    return orr_open_find(node->moves, slot) == NULL &&
+           orr_node_has_returned(node, slot, ORR_WHOLE_SLOT) &&
+           !orr_transaction_is_running(client) && orr_client_park(node, client);
+}
+
 /* NODE needs no new owner, and only closes the move. */
 static void
 leave_owner(OrrCommandContext *context, uint16_t slot)
@@ -179,7 +192,8 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
     } else if (orr_mates_find_absent(node, absent)) {
         g_snprintf(text, sizeof text, "ERR " ORR_MATE_ABSENT, absent);
         orr_reply_error(context->reply, text);
-    } else if (!awaits_rollback(context, slot, &member->shard->id)) {
+    } else if (!(owned ? awaits_rollback(context, slot, &member->shard->id)
+                       : awaits_late_clients(context, slot))) {
         orr_cluster_trace_admin(context);
         propose_open(context, slot, &member->shard->id, state == ORR_OPEN_IMPORTING);
     }

@@ -358,6 +358,7 @@ follow_role(OrrNode *node, OrrEffects *out)
         open->asked = 0;
         open->wanted = 0;
         open->rollback = 0;
+        open->has_redirected = true;
         open->returns_keys = false;
         open->again_at = 0;
         open->given_in = 0;

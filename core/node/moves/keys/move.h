@@ -89,12 +89,13 @@ typedef struct OrrOpenSlot {
     uint64_t asked;      /* number of the question that is open, or 0 */
     OrrTime asked_at;    /* MIGRATING: for the first time */
     OrrTime again_at;
-    uint64_t rollback; /* MIGRATING: the number of the request for the keys; or 0 */
+    uint64_t rollback;  /* MIGRATING: the number of the request for the keys; or 0 */
     OrrTime abandon_at; /* MIGRATING: from then on a dead target is not waited for; or 0 */
     bool is_abandoned;
-    bool is_returned;  /* MIGRATING: the target has answered it. */
-    bool returns_keys; /* IMPORTING: the source has asked for the keys. */
-    size_t keys_left;  /* The slot had this many keys when the last ones were sent back. */
+    bool has_redirected; /* MIGRATING: a client may have been answered with ASK. */
+    bool is_returned;    /* MIGRATING: the target has answered it. */
+    bool returns_keys;   /* IMPORTING: the source has asked for the keys. */
+    size_t keys_left;    /* The slot had this many keys when the last ones were sent back. */
 } OrrOpenSlot;
 
 /* A move that was closed at its source while the target was dead. */
@@ -200,9 +201,10 @@ enum {
 };
 
 enum {
-    ORR_CHECK_ALL = 1u << 0,     /* MOVE_CHECK by a source: of all keys of the slot */
-    ORR_CHECK_RETURN = 1u << 1,  /* The target then returns the keys, and closes the slot. */
-    ORR_CHECK_DISCARD = 1u << 2, /* The target gives the keys up, and closes the slot. */
+    ORR_CHECK_ALL = 1u << 0,        /* MOVE_CHECK by a source: of all keys of the slot */
+    ORR_CHECK_RETURN = 1u << 1,     /* The target then returns the keys, and closes the slot. */
+    ORR_CHECK_DISCARD = 1u << 2,    /* The target gives the keys up, and closes the slot. */
+    ORR_CHECK_REDIRECTED = 1u << 3, /* The source may have sent clients to the target. */
 };
 
 enum {
@@ -222,23 +224,23 @@ struct OrrMoves {
     GArray *mates;        /* of OrrMate */
     GArray *waits;        /* of OrrOpenWait */
     OrrTime tell_at;
-    uint64_t members_seen; /* the members' change at which mates were looked at */
-    uint64_t reign;        /* the shard epoch in which this node leads; 0: it does not */
-    uint64_t last;         /* number of a transfer or question */
-    GPtrArray *out;        /* of OrrTransfer, by number */
-    GPtrArray *away;       /* of OrrAway: away.h */
-    GHashTable *frozen;    /* GBytes -> OrrTransfer, NULL: away; looked up, never iterated */
-    GPtrArray *dead;       /* transfers to shards that died; move_dead.c */
-    OrrTime dead_at;       /* the next look at them */
-    GArray *abandoned;     /* of OrrAbandoned; a part of the table */
-    OrrTime rollback_at;   /* the next look at them, and at slots that are closing */
+    uint64_t members_seen;   /* the members' change at which mates were looked at */
+    uint64_t reign;          /* the shard epoch in which this node leads; 0: it does not */
+    uint64_t last;           /* number of a transfer or question */
+    GPtrArray *out;          /* of OrrTransfer, by number */
+    GPtrArray *away;         /* of OrrAway: away.h */
+    GHashTable *frozen;      /* GBytes -> OrrTransfer, NULL: away; looked up, never iterated */
+    GPtrArray *dead;         /* transfers to shards that died; move_dead.c */
+    OrrTime dead_at;         /* the next look at them */
+    GArray *abandoned;       /* of OrrAbandoned; a part of the table */
+    OrrTime rollback_at;     /* the next look at them, and at slots that are closing */
     GHashTable *returned[2]; /* hashes of keys that went back lately, newer first; or NULL */
     OrrTime returned_until;  /* Then the older set ends. */
-    uint64_t thrown;       /* offset of the last copy that was thrown away; or 0 */
-    uint64_t reign_offset; /* its offset at the first question of this reign; or 0 */
-    GPtrArray *in;         /* of OrrArrival, in order of coming */
-    GHashTable *staged;    /* GBytes -> OrrArrival; looked up, never iterated */
-    GArray *done;          /* of OrrMate: the last transfer of each sender that is over */
+    uint64_t thrown;         /* offset of the last copy that was thrown away; or 0 */
+    uint64_t reign_offset;   /* its offset at the first question of this reign; or 0 */
+    GPtrArray *in;           /* of OrrArrival, in order of coming */
+    GHashTable *staged;      /* GBytes -> OrrArrival; looked up, never iterated */
+    GArray *done;            /* of OrrMate: the last transfer of each sender that is over */
     OrrTime *moved_at; /* for orr_node_key_moved_at(), by the slot of a key's name; or NULL */
     bool in_batch;
     bool stir; /* something changed for those who wait */
@@ -405,13 +407,16 @@ bool orr_back_resume(OrrMoves *moves, uint16_t slot, const OrrId *shard);
 /* True while that shard has yet to discard the keys of an abandoned move. */
 bool orr_back_must_discard(const OrrMoves *moves, uint16_t slot, const OrrId *shard);
 /* A target that has closed the slot over its keys, or imports it from the wrong shard, must
- * compare them before it tells the owner anything. True if this call opens the slot for that. */
+ * compare them before it tells the owner anything. True if this call opens the slot for that.
+ */
 bool orr_back_reopen(OrrNode *node, const OrrMember *peer, uint16_t slot);
 /* Carries out ORR_CHECK_DISCARD. True when no disk or replica has the keys any more. */
 bool orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEffects *out);
 /* `is_owned`: the peer has answered that it owns the slot. */
 void orr_back_on_checked(OrrNode *node, const OrrMember *peer, const OrrMove *answer,
                          bool is_owned, OrrEffects *out);
+/* This name in place of a key stands for the rollback of the whole slot. */
+#define ORR_WHOLE_SLOT orr_bytes_of_string("{}")
 /* The key leaves this node, which imports its slot. */
 void orr_back_note_returned(OrrNode *node, const OrrCellName *cell);
 void orr_back_settle(OrrNode *node, OrrEffects *out);

@@ -19,7 +19,7 @@
 #include "data/replication_node.h"
 #include "node/moves/ranges/ranges.h"
 
-#define RETURN_KEYS 1000u /* A transfer returns about this many keys. */
+#define RETURN_KEYS 1000u            /* A transfer returns about this many keys. */
 #define ASK_LASTS (5 * ORR_NS_PER_S) /* A client follows an ASK within this time. */
 
 static bool
@@ -132,11 +132,12 @@ ask_for_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
                orr_open_is_known(node, ORR_MATES_ELECTABLE, open->number) &&
                !orr_out_is_sending(node, open->slot) &&
                !orr_dead_lists_slot(node, &open->peer, open->slot)) {
+        uint8_t flags = ORR_CHECK_RETURN | (open->has_redirected ? ORR_CHECK_REDIRECTED : 0);
+
         open->rollback = open->rollback != 0 ? open->rollback : orr_move_next_number(node);
         open->again_at = node->now.mono_ns + ORR_MOVE_AGAIN;
         ask(node, &open->peer,
-            (OrrMove){.number = open->rollback, .slot = open->slot, .flags = ORR_CHECK_RETURN},
-            out);
+            (OrrMove){.number = open->rollback, .slot = open->slot, .flags = flags}, out);
     }
 }
 
@@ -313,7 +314,7 @@ return_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     const OrrMember *source = orr_move_primary(node, &open->peer);
     OrrMove answer = {.number = open->wanted, .slot = open->slot, .flags = ORR_CHECK_ALL};
 
-    if (source == NULL || !open->checked || !orr_node_leads(node) ||
+    if (source == NULL || !open->checked || !open->effective || !orr_node_leads(node) ||
         orr_out_is_sending(node, open->slot) || orr_in_is_receiving(node, open->slot)) {
         return;
     }

@@ -335,6 +335,9 @@ compare_all(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffect
     OrrMove answer = {.number = move->number, .slot = move->slot, .flags = ORR_CHECK_ALL};
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, move->slot);
 
+    if ((move->flags & ORR_CHECK_REDIRECTED) != 0) {
+        orr_back_note_returned(node, &(OrrCellName){move->slot, ORR_WHOLE_SLOT});
+    }
     if ((move->flags & ORR_CHECK_DISCARD) != 0) {
         if (orr_back_discard(node, peer, move->slot, out)) {
             orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_CHECKED, &answer, out);

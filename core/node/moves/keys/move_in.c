@@ -276,6 +276,7 @@ admit(OrrNode *node, const OrrMember *peer, uint16_t slot)
 
     if (!orr_node_leads(node) || node->moves->in->len >= ORR_TRANSFERS_MAX ||
         (open != NULL && !(open->checked && open->effective)) ||
+        orr_map_holds(node, (OrrSlotRange){slot, slot}) ||
         orr_mates_find_absent(node, absent) || orr_back_reopen(node, peer, slot)) {
         return ORR_MOVE_LATER;
     }

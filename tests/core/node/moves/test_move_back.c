@@ -214,6 +214,22 @@ test_a_late_client_finds_its_key(void)
     box_free(box);
 }
 
+/* A client follows an ASK after the rollback, while a tool opens the slot again. */
+static void
+test_a_slot_does_not_reopen_for_a_late_client(void)
+{
+    Box *box = rig_half_done();
+    OrrTime closed_ns;
+
+    T_STR_EQ(ask(box, SOURCE, "GET {b}none"), "-ASK 3300 10.0.0.2:7000\r\n");
+    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
+    closed_ns = box->now_ns;
+
+    T_STR_EQ(setslot(box, TARGET, "IMPORTING", SOURCE), OK);
+    T_TRUE(box->now_ns - closed_ns >= 2 * SECOND);
+    box_free(box);
+}
+
 /* The target was told to import from a shard that does not own the slot. */
 static void
 test_keys_return_to_the_owner(void)
@@ -229,6 +245,7 @@ test_keys_return_to_the_owner(void)
 
 static const Test tests[] = {
     TEST(test_a_late_client_finds_its_key),
+    TEST(test_a_slot_does_not_reopen_for_a_late_client),
     TEST(test_keys_return_to_the_owner),
     TEST(test_the_keys_return),
     TEST(test_another_target_gets_all_keys),
