@@ -147,6 +147,8 @@ static const SimHuntRow plans[] = {
     {0},
 };
 
+#define CLOSE_ALL "admin primaries {close-slot}"
+
 static const SimHuntRow key_moves[] = {
     {10, "migrate slots {few-slots} from {source} to {target}", HUNT_SHARDS, 0, HUNT_KEY_MOVES,
      NULL},
@@ -155,8 +157,9 @@ static const SimHuntRow key_moves[] = {
     /* The tool stops early, so the slot stays open during the later episodes. */
     {5, "migrate slots {first-slot} from {source} to {target}  for {5|10|20|40}ms", HUNT_SHARDS,
      0, HUNT_KEY_MOVES, "{again}"},
-    {4, "admin {{source}|{target}|{target}} {close-slot}", HUNT_SHARDS, 0, 0, NULL},
-    {2, "admin {target} {close-slot}; admin {source} {close-slot}", HUNT_SHARDS, 0, 0, NULL},
+    {4, "admin {{source}|{target}|{target}} {close-slot}", HUNT_SHARDS, 0, 0, CLOSE_ALL},
+    {2, "admin {target} {close-slot}; admin {source} {close-slot}", HUNT_SHARDS, 0, 0,
+     CLOSE_ALL},
     {0},
 };
 

@@ -162,6 +162,7 @@ orr_lease_elected(OrrLeases *leases, OrrTime since_ns, OrrTime until_ns, const O
     g_free(leases->electors);
     leases->electors = g_memdup2(voters, count * sizeof voters[0]);
     leases->elector_count = count;
+    leases->has_taken_over = count == 0;
     leases->elected_at = since_ns;
     leases->electors_until = until_ns;
     leases->inherited_until = since_ns + leases->context->lease_length.longest_ns;
@@ -321,6 +322,19 @@ electors_asked_at(OrrLeases *leases, OrrTime now_ns)
     return asked;
 }
 
+/* A primary grants to itself at any time. But after a TAKEOVER the lease that it has granted to
+ * its predecessor may still stand. */
+static OrrTime
+own_grant(const OrrLeases *leases, OrrTime now_ns)
+{
+    const OrrMember *self = leases->context->members->self;
+
+    return leases->has_taken_over &&
+                   any_stands(leases, now_ns, self->shard, &self->id, NULL, self->shard->epoch)
+               ? 0
+               : now_ns;
+}
+
 /* While the set of voters changes: the same of those who voted before, and of all together. */
 static OrrTime
 electors_now_and_before(OrrLeases *leases, OrrTime now_ns, bool before)
@@ -334,8 +348,9 @@ electors_now_and_before(OrrLeases *leases, OrrTime now_ns, bool before)
         OrrElector elector = orr_members_elector(members, i);
 
         if (elector.before || !before) {
-            leases->scratch[count++] = elector.member == members->self ? now_ns
-                                       : elector.member == NULL        ? 0
+            leases->scratch[count++] = elector.member == members->self
+                                           ? own_grant(leases, now_ns)
+                                       : elector.member == NULL ? 0
                                                                 : elector.member->probe.leased;
         }
     }
@@ -353,8 +368,8 @@ majority_asked_at(OrrLeases *leases, OrrTime now_ns)
     for (size_t i = 0; i < members->voters; i++) {
         leases->scratch[i] = members->grants[i].leased;
     }
-    if (members->self->place != ORR_NO_VOTE) { /* it grants to itself, always */
-        leases->scratch[members->self->place] = now_ns;
+    if (members->self->place != ORR_NO_VOTE) {
+        leases->scratch[members->self->place] = own_grant(leases, now_ns);
     }
     asked = asked_by(leases, members->voters, orr_members_majority_now(members));
     if (!orr_members_is_settled(members)) {

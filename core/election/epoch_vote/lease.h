@@ -85,6 +85,7 @@
 
 typedef struct OrrLeases {
     OrrContext *context;
+    bool has_taken_over; /* It became primary without an election. */
     OrrDetector *detector;
     OrrTime hurry_at;    /* when a primary without a lease asks again */
     OrrTime lease_until; /* as computed last */
