@@ -221,7 +221,8 @@ may_lack_restored_deadline(const ModelWindow *window, unsigned index, unsigned c
     }
     for (unsigned i = 1; i < carrier; i++) {
         if (i != index && replaces(window->writes[i], NULL) && knew(window, carrier, i) &&
-            !knew(window, i, index) && !knew(window, index, i)) {
+            ((!knew(window, i, index) && !knew(window, index, i)) ||
+             has_missed_data(window, i, carrier))) {
             return true;
         }
     }

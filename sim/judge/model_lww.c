@@ -242,7 +242,7 @@ set_base(const ModelSight *sight, const ModelData *data)
     base->merges = true;
     key->base = key->writes->len - 1;
     key->based_ns = sight->host->model->world->now_ns;
-    key->is_adrift = false;
+    key->is_adrift = key->has_async_rest = false;
 }
 
 /* True if a write of the key may still reach this member, or be hidden by its clock only. */
@@ -281,7 +281,8 @@ find_agreement(SimModel *model, ModelKey *key, ModelDraft *agreed, bool *all_hav
         ModelHost *host = &model->hosts[i];
         ModelDraft found;
 
-        if (!is_member(host, key) || (host->host->node == NULL && key->is_adrift)) {
+        if (!is_member(host, key) ||
+            (host->host->node == NULL && key->is_adrift && !key->has_async_rest)) {
             *all_have_it &= !is_member(host, key);
             host->was_left_out |= host->host->left;
             continue;
@@ -526,6 +527,7 @@ enter_lww(const ModelSight *sight)
     key->merges = true;
     key->era = key->base;
     key->evicted_ns = -1;
+    key->has_async_rest = has_rest;
     key->is_adrift = has_rest || !is_complete(sight->host);
 }
 

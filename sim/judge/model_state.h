@@ -166,10 +166,11 @@ struct ModelKey {
     uint32_t cluster;
     uint16_t slot;
     bool is_ignored;
-    GPtrArray *writes; /* of ModelWrite, in order of time */
-    ModelWrite *tip;   /* async: the write whose result a primary must have */
-    uint32_t seen_at;  /* the primary that had the key last, */
-    uint32_t seen_in;  /* and its ModelHost.term then */
+    bool has_async_rest; /* A member that is down may still bring writes from before lww. */
+    GPtrArray *writes;   /* of ModelWrite, in order of time */
+    ModelWrite *tip;     /* async: the write whose result a primary must have */
+    uint32_t seen_at;    /* the primary that had the key last, */
+    uint32_t seen_in;    /* and its ModelHost.term then */
     /* model_lww.c */
     guint base;         /* an index of `writes`; 0: the key has never been under lww */
     guint era;          /* its first base since the last change to lww */
