@@ -263,6 +263,12 @@ orr_replication_lose_keys(OrrReplication *self, const OrrSlotRange *range, OrrVe
 }
 
 void
+orr_replication_lose_write(OrrReplication *self, const OrrRecord *record, OrrEffects *out)
+{
+    list(&(Listing){.self = self, .out = out}, record);
+}
+
+void
 orr_replication_lose_slots(OrrReplication *self, const OrrSlotRange *range, OrrEffects *out)
 {
     const OrrHistory *history = orr_lineage_newest(&self->lineage);

@@ -43,6 +43,8 @@ void orr_replication_restore_deletes(OrrReplication *self, OrrBytes trailer);
 /* As orr_replication_lose_slots(), for the keys with a version above `after`. */
 void orr_replication_lose_keys(OrrReplication *self, const OrrSlotRange *range,
                                OrrVersion after, OrrEffects *out);
+/* Lists one write in the ledger. */
+void orr_replication_lose_write(OrrReplication *self, const OrrRecord *record, OrrEffects *out);
 /* 0: the loss ledger lists every write that this node has dropped. Otherwise writes of this
  * version or a later one may be missing. */
 OrrVersion orr_replication_ledger_gap(const OrrReplication *self);

@@ -240,6 +240,35 @@ orr_lww_items(OrrLww *lww, OrrBytes key, OrrLwwItemFunc visit, void *context)
     orr_lww_walk_key(lww, key, visit_item, &(Visitor){visit, context});
 }
 
+static bool
+is_unshared(const OrrLww *self, const OrrStamp *stamp)
+{
+    bool is_shared =
+        !orr_id_equal(&stamp->node, &self->config.self) || orr_marks_have(self->stable, stamp);
+
+    for (guint i = 0; i < self->peers->len && !is_shared; i++) {
+        is_shared = orr_marks_have(lww_peer_at(self, i)->seen, stamp);
+    }
+    return !is_shared;
+}
+
+static void
+visit_unshared(OrrLww *self, const Item *item, void *context)
+{
+    for (size_t i = 0; i < lww_part_count(&item->value); i++) {
+        if (is_unshared(self, lww_part(&item->value, i))) {
+            visit_item(self, item, context);
+            return;
+        }
+    }
+}
+
+void
+orr_lww_unshared_items(OrrLww *lww, OrrLwwItemFunc visit, void *context)
+{
+    orr_lww_walk_slots(lww, 0, ORR_SLOT_COUNT - 1, visit_unshared, &(Visitor){visit, context});
+}
+
 void
 orr_lww_slot_items(OrrLww *lww, uint16_t first, uint16_t last, OrrLwwItemFunc visit,
                    void *context)

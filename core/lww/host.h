@@ -40,6 +40,11 @@ bool orr_lww_export_has_fields(OrrLww *lww, OrrBytes items);
  * sends a message: a power cut must not bring back a stamp whose replacement others have. */
 uint64_t orr_lww_restamped(const OrrLww *lww);
 
+/* A member that the others have forgotten */
+
+/* Visits the items with a write of this member that no peer is known to have. */
+void orr_lww_unshared_items(OrrLww *lww, OrrLwwItemFunc visit, void *context);
+
 /* Before a command */
 
 /* Shows the writes that have outlasted a deadline since the last call. Returns true if the

@@ -208,6 +208,21 @@ new_stamp(const OrrLww *self, const Restamp *restamp, const OrrStamp *old, OrrSt
     return fresh;
 }
 
+/* A change of the expiry was made before its deadline. With a later stamp it would take a value
+ * that another member has written after the deadline. */
+static void
+precede_deadline(OrrVersioned *value)
+{
+    OrrNewExpiry *expiry = &value->expiry;
+
+    if (expiry->expire_ms > 0 && expiry->stamp.wall_ms >= expiry->expire_ms) {
+        expiry->stamp.wall_ms = expiry->expire_ms - 1;
+        if (orr_stamp_compare(&expiry->stamp, &value->write.stamp) <= 0) {
+            *expiry = (OrrNewExpiry){0};
+        }
+    }
+}
+
 static void
 restamp_item(OrrLww *self, const Item *item, void *context)
 {
@@ -236,6 +251,9 @@ restamp_item(OrrLww *self, const Item *item, void *context)
         value.expiry.stamp = rewritten && !keeps_time
                                  ? fresh
                                  : new_stamp(self, restamp, &value.expiry.stamp, fresh);
+        if (!rewritten) {
+            precede_deadline(&value);
+        }
     }
     g_array_set_size(shares, 0);
     for (size_t i = 0; i < value.share_count; i++) {

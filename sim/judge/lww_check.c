@@ -479,7 +479,9 @@ check_one_shard(SimWorld *world, SimHost *member, SimHost *other)
 
     if (theirs == NULL || ours->slots_digest == theirs->slots_digest ||
         orr_id_equal(&ours->shard, &theirs->shard) ||
-        member->spec->cluster != other->spec->cluster) {
+        member->spec->cluster != other->spec->cluster ||
+        world->judge->lww->members[member->index].is_forgotten ||
+        world->judge->lww->members[other->index].is_forgotten) {
         return;
     }
     OrrSlotsRecord claim;
@@ -499,6 +501,22 @@ check_one_shard(SimWorld *world, SimHost *member, SimHost *other)
                                 "slot %u is served by %s and by %s of another shard",
                                 rival.range.first, member->spec->name, other->spec->name);
             }
+        }
+    }
+}
+
+/* A member that is cut off cannot know that an operator has forgotten it. It serves on, and
+ * lists its writes in its ledger when it hears of that. */
+void
+sim_lww_on_trace(SimWorld *world, const OrrTrace *trace)
+{
+    bool forgets = trace->kind == ORR_TRACE_MEMBER_FORGOTTEN;
+
+    if ((forgets || trace->kind == ORR_TRACE_MEMBER_ADDED) && sim_lww_is_used(world)) {
+        uint32_t index = sim_roster_index(world->names, SIM_ROSTER_NODE, &trace->other);
+
+        if (index < world->host_count) {
+            world->judge->lww->members[index].is_forgotten = forgets;
         }
     }
 }

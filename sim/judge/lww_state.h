@@ -69,8 +69,9 @@ struct LwwMember {
     OrrStamp last;      /* that it gave, or found on its disk */
     uint64_t conflicts; /* of its list, that were checked */
     OrrLwwView counted; /* its counters that are in SimLww */
-    bool was_rebuilt;   /* in any life */
-    bool changed;       /* since `fingerprint` was made */
+    bool is_forgotten;
+    bool was_rebuilt; /* in any life */
+    bool changed;     /* since `fingerprint` was made */
     uint64_t fingerprint;
 };
 

@@ -311,6 +311,7 @@ note_kind(ModelHost *host, const OrrNodeView *view, const ModelShard *shard)
     bool ran_lww = host->runs_lww;
 
     host->runs_lww = orr_node_lww(host->host->node) != NULL;
+    host->lww_since_ns = ran_lww ? host->lww_since_ns : host->model->world->now_ns;
     if (host->runs_lww && !ran_lww && view->role == ORR_ROLE_PRIMARY &&
         shard->leader != host->host->index) {
         host->marked = 0; /* Its election may have marked them as writes to be listed. */

@@ -464,6 +464,25 @@ has_come_by_move(const ModelHost *host, const ModelKey *key)
            has_slot(host, key);
 }
 
+/* A node without its data was forced to serve beside a member that has never left lww.
+ * Either side may win. */
+static bool
+has_member_of_older_era(const ModelSight *sight)
+{
+    SimModel *model = sight->host->model;
+    OrrTime async_ns = sim_model_shard(model, sight->host->shard)->async_ns;
+
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        const ModelHost *host = &model->hosts[i];
+
+        if (host->shard == sight->host->shard && host->runs_lww && host->takes_writes &&
+            host->lww_since_ns < MIN(async_ns, sight->host->wiped_ns)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 sim_model_check(const ModelSight *sight)
 {
@@ -474,6 +493,10 @@ sim_model_check(const ModelSight *sight)
 
     owner.is_primary =
         merges ? sight->host->takes_writes && is_complete(sight->host) : sight->is_primary;
+    if (key->merges && owner.is_primary && has_member_of_older_era(sight)) {
+        key->is_ignored = true;
+        return;
+    }
     if (key->merges && owner.is_primary && (!merges || era_is_over(model, key))) {
         leave_lww(sight);
     }

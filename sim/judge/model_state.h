@@ -216,6 +216,7 @@ typedef struct ModelHost {
     bool is_forced;       /* an operator has told it to take over whatever it lacks */
     bool was_harmed;      /* its disk has lost synced data, and it has not been stepped since */
     SimDiskHarm harm;
+    OrrTime lww_since_ns;
     OrrTime died_ns;
     OrrTime absent_ns; /* its last death at which it led or followed a primary; or -1 */
     OrrTime restarted_ns;

@@ -79,6 +79,7 @@ typedef struct OrrLwwInside {
         bool has_changed; /* since the log got it */
     } agreed;
     uint64_t sync_op; /* not 0: messages wait until it has stored era, promise and agreement */
+    bool has_listed;  /* orr_era_list_unshared_writes() has done its work. */
     uint64_t restamped; /* orr_lww_restamped() at the last sync for new stamps */
 
     /* It has started without data files while it was set to lww, and has not served since;
@@ -178,6 +179,9 @@ void orr_era_enter(OrrNode *node, const OrrEra *era);
 /* Before the node follows its shard to lww: lists the async writes that it has taken since the
  * shard changed, in the loss ledger. */
 void orr_era_list_stray_writes(OrrNode *node, OrrEffects *out);
+/* Once the node hears that it is forgotten: lists the writes that only it has in the loss
+ * ledger. */
+void orr_era_list_unshared_writes(OrrNode *node);
 /* Appends the era and the marks to the log. */
 void orr_era_log(OrrNode *node);
 /* Syncs the part of the log that is flushed. Later messages to the mates wait for that. */

@@ -289,6 +289,9 @@ const OrrEraKind orr_era_lww = {
 static void
 settle(OrrNode *node, OrrEffects *out)
 {
+    if (node->lww.inside != NULL) {
+        orr_era_list_unshared_writes(node);
+    }
     if (orr_node_lww_settle(node, orr_node_moves_keys(node), out)) {
         orr_node_lead_or_follow(node, out);
     }

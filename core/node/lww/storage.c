@@ -249,6 +249,38 @@ orr_era_list_stray_writes(OrrNode *node, OrrEffects *out)
     }
 }
 
+static void
+list_item(void *context, const OrrLwwName *name, const OrrVersioned *value)
+{
+    OrrNode *node = context;
+    bool is_delete = value->write.kind == ORR_WRITE_DELETE && value->share_count == 0;
+    OrrRecord record = {.kind = is_delete ? ORR_RECORD_DELETE : ORR_RECORD_STRING,
+                        .wall_ms = MAX(value->write.stamp.wall_ms, value->expiry.stamp.wall_ms),
+                        .key = name->key,
+                        .field = name->field};
+
+    for (size_t i = 0; i < value->share_count; i++) {
+        record.wall_ms = MAX(record.wall_ms, value->shares[i].stamp.wall_ms);
+    }
+    if (name->is_field) {
+        record.kind = is_delete ? ORR_RECORD_DELETE_FIELD : ORR_RECORD_HASH_FIELD;
+    } else if (is_delete && value->expiry.stamp.wall_ms != 0) {
+        record.kind = ORR_RECORD_EXPIRE;
+    }
+    orr_replication_lose_write(node->replication, &record, node->out);
+}
+
+void
+orr_era_list_unshared_writes(OrrNode *node)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    if (node->role.forgotten && !self->has_listed && self->started) {
+        orr_lww_unshared_items(node->lww.machine, list_item, node);
+    }
+    self->has_listed = node->role.forgotten && self->started;
+}
+
 void
 orr_era_enter(OrrNode *node, const OrrEra *era)
 {
