@@ -358,7 +358,11 @@ sim_model_look(ModelHost *host)
         bool may_be_empty =
             host->host->config.settings.unsafe_promotion || !has_other_copy(host);
 
-        if (host->is_forced || (!host->has_copy && may_be_empty)) {
+        /* Moves do not wait for a forgotten replica, and no voter checks its data. */
+        bool may_lack_moves =
+            host->host->config.settings.unsafe_promotion && host->forgotten_ns > 0;
+
+        if (host->is_forced || may_lack_moves || (!host->has_copy && may_be_empty)) {
             risk_own_slots(host, &view.shard);
         } else if (!host->has_copy) {
             risk_unreplicated_writes(host);
