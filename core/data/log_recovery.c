@@ -1,69 +1,7 @@
 /* log_recovery.c - from the bytes of a node's data files to its keyspace, in steps. */
-#include <orrery/log.h>
-#include <orrery/slots.h>
-
-#include "data/block.h"
-#include "data/log_trailer.h"
-#include "wire/bytes.h"
-
-/* Writes that were not on the disk yet are of a short time: where no mark tells how far a log
- * was synced, what spans more than this was. The kernel writes everything back within 30 s. */
-#define UNSYNCED_MAX_MS 60000
-
-typedef enum Phase {
-    PHASE_CHECK,    /* is a snapshot whole? The newest first */
-    PHASE_SNAPSHOT, /* read it */
-    PHASE_LOGS,     /* then the logs from its generation on */
-    PHASE_DONE,
-} Phase;
-
-/* Where the last log that counted ends, or was cut. */
-typedef struct Cut {
-    const OrrFile *file; /* NULL: there was none */
-    size_t at;
-} Cut;
-
-struct OrrLogLoader {
-    GArray *files; /* OrrFile: logs and snapshots */
-    OrrLogOwner owner;
-    OrrHashSlotBy hash_slot_by;
-    OrrKeyspace *keyspace;
-    void (*set_slot)(OrrRecord *record); /* or NULL */
-    OrrLogRecoverySink sink;
-    OrrLogTrailerSink on_trailer; /* or NULL */
-    OrrLogRecovery result;
-    Phase phase;
-    OrrStatus status;
-    uint32_t generation; /* that is read now */
-    uint32_t first;      /* of the logs */
-    const OrrFile *file; /* being read; NULL: the next is to be opened */
-    FrameReader reader;
-    BlockReader blocks;
-    uint64_t begin; /* the first entry of the file */
-    uint64_t mark;  /* up to which entry it says to be stored */
-    Cut cut;
-    size_t budget;
-    uint64_t read; /* bytes, of all files */
-    uint64_t size;
-    bool refuses_holes;
-};
+#include "data/log_loader.h"
 
 /* Refusals */
-
-static const char *
-kind_name(OrrFileKind kind)
-{
-    return kind == ORR_FILE_LOG ? "log" : "snapshot";
-}
-
-static OrrStatus
-refuse(OrrLogLoader *self, const OrrFile *file, size_t at, const char *why)
-{
-    g_snprintf(self->result.refused, sizeof self->result.refused,
-               "%s.%u is damaged at byte %zu: %s", kind_name(file->kind), file->generation, at,
-               why);
-    return ORR_MALFORMED;
-}
 
 static const OrrFile *
 find_file(const OrrLogLoader *self, OrrFileKind kind, uint32_t generation)
@@ -102,206 +40,17 @@ refuse_gap(OrrLogLoader *self, uint32_t generation)
     const OrrFile *snapshot = find_file(self, ORR_FILE_SNAPSHOT, generation);
 
     if (self->cut.file != NULL && self->cut.file->generation + 1 == generation) {
-        return refuse(self, self->cut.file, self->cut.at,
-                      "more was on the disk, and is broken or missing");
+        return orr_replay_refuse(self, self->cut.file, self->cut.at,
+                                 "more was on the disk, and is broken or missing");
     }
     if (snapshot != NULL) {
-        return refuse(self, snapshot, whole_size(snapshot),
-                      "it was whole once, and older files are gone");
+        return orr_replay_refuse(self, snapshot, whole_size(snapshot),
+                                 "it was whole once, and older files are gone");
     }
     g_snprintf(self->result.refused, sizeof self->result.refused,
                "log.%u and snapshot.%u are missing: log.%u goes on from one of them",
                generation - 1, generation, generation);
     return ORR_MALFORMED;
-}
-
-/* Entries */
-
-static void
-apply_record(OrrLogLoader *self, OrrRecord *record)
-{
-    if (self->set_slot != NULL) {
-        self->set_slot(record);
-    } else {
-        orr_record_set_slot(record, self->hash_slot_by);
-    }
-    (void)orr_keyspace_apply(self->keyspace, record); /* older than what is there: no matter */
-    self->result.version = MAX(self->result.version, record->version);
-}
-
-/* One record, or one group of them. */
-static OrrStatus
-apply(OrrLogLoader *self, size_t at, OrrBytes payload)
-{
-    OrrRecord record;
-
-    while (orr_record_next(&payload, &record) == ORR_OK) {
-        apply_record(self, &record);
-    }
-    return payload.size == 0
-               ? ORR_OK
-               : refuse(self, self->file, at, "its checksum is right, but it is no record");
-}
-
-static uint64_t
-mark_of(const FrameEntry *entry)
-{
-    return entry->type == FRAME_STORED && entry->payload.size == 8
-               ? orr_load_u64(entry->payload.data)
-               : 0;
-}
-
-static OrrStatus
-take_record(OrrLogLoader *self, size_t at, OrrBytes record)
-{
-    if (self->file->kind == ORR_FILE_LOG) {
-        self->result.records++;
-        if (self->sink.records != NULL) {
-            self->sink.records(self->sink.context, record);
-        }
-    } else {
-        self->result.snapshot_records++;
-    }
-    return apply(self, at, record);
-}
-
-static OrrStatus
-take_block(OrrLogLoader *self, size_t at, OrrBytes payload)
-{
-    OrrBytes records;
-    OrrStatus status = orr_block_expand(&self->blocks, payload, &records);
-
-    if (status == ORR_NOT_FOUND) {
-        g_snprintf(self->result.refused, sizeof self->result.refused,
-                   "%s.%u is compressed with %s: start a program that has this codec",
-                   kind_name(self->file->kind), self->file->generation,
-                   orr_compression_name(self->blocks.stream.method));
-        return ORR_MALFORMED;
-    }
-    if (status != ORR_OK) {
-        return refuse(self, self->file, at, "its checksum is right, but it does not expand");
-    }
-    self->budget -= MIN(self->budget, records.size); /* the work is that of the records */
-    while (status == ORR_OK && records.size > 0) {
-        status = take_record(self, at, orr_block_take_record(&records));
-    }
-    return status;
-}
-
-static OrrStatus
-take_entry(OrrLogLoader *self, size_t at, const FrameEntry *entry)
-{
-    OrrLogRecovery *result = &self->result;
-
-    switch (entry->type) {
-    case FRAME_RECORD:
-        return take_record(self, at, entry->payload);
-    case FRAME_BLOCK:
-        return take_block(self, at, entry->payload);
-    case FRAME_META:
-        if (entry->payload.size > ORR_LOG_META_MAX) {
-            return refuse(self, self->file, at, "a meta entry that is too long");
-        }
-        result->meta.size = entry->payload.size;
-        memcpy(result->meta.bytes, entry->payload.data, entry->payload.size);
-        if (self->sink.meta != NULL) {
-            self->sink.meta(self->sink.context, entry->payload);
-        }
-        return ORR_OK;
-    case FRAME_STORED:
-        self->mark = MAX(self->mark, mark_of(entry));
-        return ORR_OK;
-    case FRAME_END:
-        if (self->on_trailer != NULL && entry->payload.size > 8) {
-            self->on_trailer(self->sink.context,
-                             orr_bytes(entry->payload.data + 8, entry->payload.size - 8));
-        }
-        return ORR_OK;
-    case FRAME_VALUE:
-    case FRAME_VALUES:
-        return refuse(self, self->file, at, "an entry of a state file");
-    }
-    /* The checksum is right, so this is no damage. */
-    g_snprintf(result->refused, sizeof result->refused,
-               "%s.%u is of a later release, with entries of type %u: start that release",
-               kind_name(self->file->kind), self->file->generation, (unsigned)entry->type);
-    return ORR_MALFORMED;
-}
-
-/* Damage that a power cut explains */
-
-static void
-note_time(const FrameEntry *entry, int64_t *first_ms, int64_t *last_ms)
-{
-    OrrBytes rest = entry->payload;
-    OrrRecord record;
-
-    if (entry->type == FRAME_BLOCK) {
-        *last_ms = orr_block_wall_ms(entry->payload);
-    } else if (entry->type == FRAME_RECORD && orr_record_next(&rest, &record) == ORR_OK) {
-        *last_ms = record.wall_ms;
-    }
-    *first_ms = *first_ms == 0 ? *last_ms : *first_ms;
-}
-
-/* Blocks of a file reach the disk in any order, and its size before them: what was not synced
- * may have holes anywhere, with whole entries behind them. A mark that covers the hole says
- * that it was synced, and is damaged. A log without any mark is of a version that wrote none,
- * is never synced (appendfsync: no), or is a second old: then a hole is of zeros, and of the
- * last minute. */
-static bool
-is_torn(const OrrLogLoader *self, FrameReader rest)
-{
-    const uint64_t missing = rest.next_sequence;
-    const size_t from = rest.at;
-    size_t to = 0;
-    uint64_t mark = self->mark;
-    int64_t first_ms = 0;
-    int64_t last_ms = 0;
-    FrameEntry entry;
-
-    while (orr_frame_skip(&rest, &entry)) {
-        to = to == 0 ? rest.at - entry.payload.size - FRAME_ENTRY_SIZE : to;
-        mark = MAX(mark, mark_of(&entry));
-        note_time(&entry, &first_ms, &last_ms);
-    }
-    if (mark >= self->begin) {
-        return mark < missing;
-    }
-    to = to == 0 ? rest.content.size : to;
-    return orr_frame_has_hole(rest.content, from, to) && last_ms - first_ms < UNSYNCED_MAX_MS;
-}
-
-/* Reads on in the present file. ORR_OK: it is over; ORR_AGAIN: the budget is */
-static OrrStatus
-read_on(OrrLogLoader *self)
-{
-    FrameEntry entry;
-    OrrStatus status;
-    size_t at = self->reader.at;
-
-    while ((status = orr_frame_next(&self->reader, &entry)) == ORR_OK) {
-        size_t size = self->reader.at - at;
-
-        self->read += size;
-        status = take_entry(self, at, &entry);
-        if (status != ORR_OK) {
-            return status;
-        }
-        at = self->reader.at;
-        if (size >= self->budget) {
-            self->budget = 0;
-            return ORR_AGAIN;
-        }
-        self->budget -= size;
-    }
-    if (status == ORR_MALFORMED && (self->file->kind != ORR_FILE_LOG || self->refuses_holes ||
-                                    !is_torn(self, self->reader))) {
-        return refuse(self, self->file, at, "a broken entry with whole ones after it");
-    }
-    self->cut = (Cut){self->file, at};
-    self->result.torn_size += self->file->content.size - at;
-    return ORR_OK;
 }
 
 /* Files */
@@ -318,7 +67,7 @@ open_file(OrrLogLoader *self, const OrrFile *file, FrameHeader *header)
         self->mark = 0;
         self->begin = rest.next_sequence;
         status = orr_frame_has_hole(file->content, 0, MIN(file->content.size, 512)) &&
-                         is_torn(self, rest)
+                         orr_replay_is_torn(self, rest)
                      ? ORR_AGAIN
                      : status;
     }
@@ -328,37 +77,17 @@ open_file(OrrLogLoader *self, const OrrFile *file, FrameHeader *header)
     }
     if (status != ORR_OK || header->kind != file->kind ||
         header->generation != file->generation) {
-        return refuse(self, file, 0, "not a file of this kind, or its header is broken");
+        return orr_replay_refuse(self, file, 0,
+                                 "not a file of this kind, or its header is broken");
     }
     if (!orr_id_is_none(&self->owner.node) && !orr_id_equal(&self->owner.node, &header->node)) {
-        return refuse(self, file, 0, "another node wrote it");
+        return orr_replay_refuse(self, file, 0, "another node wrote it");
     }
     orr_block_end_stream(&self->blocks.stream);
     self->file = file;
     self->begin = header->sequence;
     self->mark = 0;
     return ORR_OK;
-}
-
-/* A write at the end of one log failed when the next had begun. As long as the next does not
- * say that all before it was stored, nothing in it has been acknowledged. Logs that a process
- * began when it started say so a moment later; those of a version that did not say it are older
- * than a minute when it was so. */
-static bool
-follows_what_was_stored(const OrrLogLoader *self)
-{
-    FrameReader reader = self->reader;
-    FrameEntry entry;
-    int64_t first_ms = 0;
-    int64_t last_ms = 0;
-
-    while (orr_frame_next(&reader, &entry) == ORR_OK) {
-        if (mark_of(&entry) > self->result.sequence) {
-            return true;
-        }
-        note_time(&entry, &first_ms, &last_ms);
-    }
-    return last_ms - first_ms >= UNSYNCED_MAX_MS;
 }
 
 /* Whether a log counts. One that begins with other data counts only with its own snapshot, and
@@ -379,7 +108,7 @@ counts(const OrrLogLoader *self, const FrameHeader *header)
         return header->sequence == result->sequence + 1;
     }
     return header->sequence <= result->sequence + 1 || self->generation == self->first ||
-           follows_what_was_stored(self);
+           orr_replay_follows_stored(self);
 }
 
 /* The first log after all before it was given up: it begins with nothing, and needs neither a
@@ -445,7 +174,7 @@ step_logs(OrrLogLoader *self)
         status = status == ORR_AGAIN ? check_log_lost(self) : status;
     }
     if (status == ORR_OK) {
-        status = read_on(self);
+        status = orr_replay_read_on(self);
         if (status != ORR_OK) {
             return status;
         }
@@ -476,7 +205,7 @@ begin_logs(OrrLogLoader *self, uint32_t first)
 static OrrStatus
 step_snapshot(OrrLogLoader *self)
 {
-    OrrStatus status = read_on(self);
+    OrrStatus status = orr_replay_read_on(self);
 
     if (status == ORR_OK) {
         orr_keyspace_told(self->keyspace);

@@ -7,6 +7,6 @@ core_sources += files('backlog.c', 'ledger.c', 'lineage.c', 'replication.c', 're
   'replication_losses.c', 'replication_primary.c', 'replication_replica.c', 'replication_stream.c',
   'sync_history.c')
 # log
-core_sources += files('block.c', 'frame.c', 'log.c', 'log_recovery.c', 'state.c')
+core_sources += files('block.c', 'frame.c', 'log.c', 'log_recovery.c', 'log_replay.c', 'state.c')
 # what Redis exchanges
 core_sources += files('rdb.c', 'rdb_packed.c')

@@ -132,6 +132,8 @@ void sim_tally_on_call(SimWorld *world, size_t op);
 void sim_tally_on_second(SimWorld *world);
 /* What is lost, and who was without an owner, by now: at the end, and for each `expect`. */
 void sim_tally_finish(SimWorld *world);
+/* This part of sim_tally_finish() fills in the outages and the losses. */
+void sim_tally_find_losses(SimWorld *world);
 
 SimTally *sim_judge_tally(const SimWorld *world);
 /* True if the slot of the key has changed its owner since this call was answered. */

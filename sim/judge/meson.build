@@ -14,6 +14,7 @@ sim_sources += files(
   'judge.c',
   'judge_end.c',
   'judge_item.c',
+  'judge_losses.c',
   'judge_tally.c',
   'listener.c',
   'listener_app.c',
