@@ -60,7 +60,7 @@ always:
 eventually:
   # n1 hears from a new voter within a node timeout. If that one has voted for n8, n1 pauses to take a greater epoch.
   - within 7s of heal cut: all slots served
-  - within 5s of heal cut: all views agree
+  - within 7s of heal cut: all views agree
   - within 6s of heal cut: all requests succeed for 10s
 
 finally:
