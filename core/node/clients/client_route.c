@@ -60,11 +60,20 @@ typedef struct KeyCount {
     size_t returned;
 } KeyCount;
 
+static bool
+changes_only_expiry(const OrrCommand *command)
+{
+    return strstr(command->name, "expire") != NULL ||
+           strstr(command->name, "persist") != NULL || strstr(command->name, "getex") != NULL;
+}
+
 /* Of a key that goes away, all may be read but that it has gone: should this node die before
  * its replicas know, it has not, and the other end throws away what it has. */
 static void
-count_key(OrrNode *node, uint16_t slot, OrrBytes key, bool writes, KeyCount *result)
+count_key(OrrNode *node, const OrrCommand *command, uint16_t slot, OrrBytes key,
+          KeyCount *result)
 {
+    bool writes = (command->flags & ORR_COMMAND_WRITE) != 0;
     OrrValue value;
     bool missing =
         orr_keyspace_get(node->keyspace, slot, key, node->context.cluster_ms, &value) != ORR_OK;
@@ -80,7 +89,8 @@ count_key(OrrNode *node, uint16_t slot, OrrBytes key, bool writes, KeyCount *res
     result->missing += missing;
     result->returned += missing && orr_node_has_returned(node, slot, key);
     result->under_way +=
-        (writes && !orr_node_lists_write(node, slot, key)) ||
+        (writes && !(missing && changes_only_expiry(command)) &&
+         !orr_node_lists_write(node, slot, key)) ||
         orr_node_is_staged(node, slot, key) ||
         (missing && writes && orr_node_holds_redirects(node, slot)) ||
         ((writes || missing) && (orr_node_is_frozen(node, slot, key) ||
@@ -91,7 +101,6 @@ static void
 count_keys_of(OrrNode *node, const OrrCommand *command, const OrrBytes *args, size_t arg_count,
               uint16_t slot, KeyCount *result)
 {
-    bool writes = (command->flags & ORR_COMMAND_WRITE) != 0;
     size_t few[64];
     size_t count = orr_command_keys(command, args, arg_count, few, G_N_ELEMENTS(few));
     g_autofree size_t *many = count > G_N_ELEMENTS(few) ? g_new(size_t, count) : NULL;
@@ -104,7 +113,7 @@ count_keys_of(OrrNode *node, const OrrCommand *command, const OrrBytes *args, si
         (void)orr_command_keys(command, args, arg_count, many, count);
     }
     for (size_t i = 0; i < count; i++) {
-        count_key(node, slot, args[words[i]], writes, result);
+        count_key(node, command, slot, args[words[i]], result);
     }
 }
 

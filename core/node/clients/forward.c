@@ -427,7 +427,8 @@ ask(OrrNode *node, OrrForward *forward, OrrForwardPart *part, OrrEffects *out)
     move.flags = (uint8_t)(ORR_FORWARD_TIMED | (part->asking ? ORR_FORWARD_ASKING : 0u) |
                            (part->all ? ORR_FORWARD_ALL : 0u));
     move.verdict = (uint8_t)protocol;
-    if (!part->asking && owner == orr_node_self(node)) {
+    if (part->asking ? orr_address_compare(&part->to, &orr_node_self(node)->address) == 0
+                     : owner == orr_node_self(node)) {
         move = orr_forward_run(node, &move, part->answer);
         orr_whole_hear_moves(node, forward, part, &move);
         judge_answer(node, part);

@@ -333,6 +333,9 @@ orr_cluster_flushslot(OrrCommandContext *context)
                         "TRYAGAIN Keys of this slot are on their way to another node");
         return;
     }
+    orr_node_flushes_slots(orr_command_node(context),
+                           (OrrSlotRange){context->slot, context->slot},
+                           orr_command_node(context)->out);
     (void)orr_keyspace_scan_slot(context->keyspace, context->slot, 0, SIZE_MAX, ORR_ANY_TIME,
                                  copy_key, keys);
     for (guint i = 0; i < keys->len; i++) {

@@ -129,7 +129,7 @@ awaits_rollback(OrrCommandContext *context, uint16_t slot, const OrrId *target)
 }
 
 /* A client may still follow an ASK from before a rollback, for a key that the source has now.
- * So the slot opens again only when the command has waited for as long as it can. */
+ * So the command waits before it opens the slot again. */
 static bool
 awaits_late_clients(OrrCommandContext *context, uint16_t slot)
 {
@@ -221,8 +221,9 @@ give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
 
     if (!orr_id_equal(&view.shard, &orr_node_self(node)->shard->id)) {
         if (has_imported_keys(node, slot)) {
-            orr_reply_error(context->reply, "ERR This node has imported keys of the slot. "
-                                            "Finish that move, or migrate them back.");
+            orr_reply_error(context->reply,
+                            "ERR This node has imported keys of the slot. "
+                            "Finish that move, or send SETSLOT STABLE to its source.");
         } else {
             leave_owner(context, slot); /* the owner's claim is heard, or has been */
         }

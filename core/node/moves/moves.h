@@ -32,6 +32,8 @@ void orr_node_moves_sync(OrrNode *node, OrrEffects *out);
 /* All keys of this node are about to be deleted: of those on their way no half is to be left.
  */
 void orr_node_moves_flush(OrrNode *node, OrrEffects *out);
+/* A client deletes all keys of these slots, so a dead target must not return any. */
+void orr_node_flushes_slots(OrrNode *node, OrrSlotRange range, OrrEffects *out);
 /* Nothing is on the move any more: the node leaves its cluster. */
 void orr_node_moves_reset(OrrNode *node, OrrEffects *out);
 /* The slot has been given or taken: it is not on the move any more. */

@@ -9,6 +9,7 @@ core_sources += files(
   'move_mates.c',
   'move_open.c',
   'move_out.c',
+  'move_returned.c',
   'move_take.c',
   'move_waits.c',
 )

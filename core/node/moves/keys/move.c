@@ -232,6 +232,7 @@ orr_node_moves_flush(OrrNode *node, OrrEffects *out)
 {
     orr_out_flush(node, out);
     orr_in_flush(node, out);
+    orr_node_flushes_slots(node, (OrrSlotRange){0, ORR_SLOT_COUNT - 1}, out);
 }
 
 void
@@ -458,6 +459,7 @@ orr_node_moves_settle(OrrNode *node, OrrEffects *out)
     }
     if (moves->reign > 0 && moves->number > 0) {
         orr_back_settle(node, out);
+        orr_returned_age(moves, node->now.mono_ns);
     }
     if (moves->in->len > 0) {
         orr_in_settle(node, out);

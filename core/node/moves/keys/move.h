@@ -31,6 +31,7 @@
  *   move_check.c what a new primary asks before it serves what it found
  *   move_dead.c  what was sent to a shard that died
  *   move_back.c  the rollback of a move that is closed at its source
+ *   move_returned.c keys that have gone back, for clients with an old ASK
  *   move_take.c  the last step: the slot changes hands
  *   move_waits.c what a move waits for, for INFO
  *   away.c       keys that go to servers outside of the cluster
@@ -92,6 +93,7 @@ typedef struct OrrOpenSlot {
     uint64_t rollback;  /* MIGRATING: the number of the request for the keys; or 0 */
     OrrTime abandon_at; /* MIGRATING: from then on a dead target is not waited for; or 0 */
     bool is_abandoned;
+    bool lacks_room;     /* This node has refused keys because of maxmemory. */
     bool has_redirected; /* MIGRATING: a client may have been answered with ASK. */
     bool is_returned;    /* MIGRATING: the target has answered it. */
     bool returns_keys;   /* IMPORTING: the source has asked for the keys. */
@@ -102,7 +104,7 @@ typedef struct OrrOpenSlot {
 typedef struct OrrAbandoned {
     OrrId shard;
     uint16_t slot;
-    bool is_outdated; /* The slot has moved to a third shard since. */
+    bool is_outdated; /* The slot was flushed, or has moved to a third shard since. */
     uint64_t asked;   /* the number of the request to discard the keys; or 0 */
 } OrrAbandoned;
 
@@ -205,6 +207,8 @@ enum {
     ORR_CHECK_RETURN = 1u << 1,     /* The target then returns the keys, and closes the slot. */
     ORR_CHECK_DISCARD = 1u << 2,    /* The target gives the keys up, and closes the slot. */
     ORR_CHECK_REDIRECTED = 1u << 3, /* The source may have sent clients to the target. */
+    /* MOVE_CHECKED: clients have written these keys without their values, which are lost. */
+    ORR_CHECK_OVERWRITTEN = 1u << 4,
 };
 
 enum {
@@ -234,7 +238,7 @@ struct OrrMoves {
     OrrTime dead_at;         /* the next look at them */
     GArray *abandoned;       /* of OrrAbandoned; a part of the table */
     OrrTime rollback_at;     /* the next look at them, and at slots that are closing */
-    GHashTable *returned[2]; /* hashes of keys that went back lately, newer first; or NULL */
+    GHashTable *returned[2]; /* move_returned.c, the newer table first; or NULL */
     OrrTime returned_until;  /* Then the older set ends. */
     uint64_t thrown;         /* offset of the last copy that was thrown away; or 0 */
     uint64_t reign_offset;   /* its offset at the first question of this reign; or 0 */
@@ -402,6 +406,10 @@ bool orr_back_is_closing(const OrrOpenSlot *open);
 void orr_back_begin(OrrNode *node, OrrOpenSlot *open, OrrEffects *out);
 /* The entry leaves the table. A rollback that has not ended is noted as abandoned. */
 void orr_back_on_closed(OrrNode *node, const OrrOpenSlot *open);
+/* True if a move of the slot is abandoned, or is rolled back after that. */
+bool orr_back_is_abandoned(const OrrMoves *moves, uint16_t slot);
+/* Puts the target's copy of a key into its loss ledger. */
+void orr_back_list_loss(OrrNode *node, const OrrCellName *cell, OrrEffects *out);
 /* The slot opens towards that shard. True if this resumes an abandoned move. */
 bool orr_back_resume(OrrMoves *moves, uint16_t slot, const OrrId *shard);
 /* True while that shard has yet to discard the keys of an abandoned move. */
@@ -415,12 +423,15 @@ bool orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEf
 /* `is_owned`: the peer has answered that it owns the slot. */
 void orr_back_on_checked(OrrNode *node, const OrrMember *peer, const OrrMove *answer,
                          bool is_owned, OrrEffects *out);
+void orr_back_settle(OrrNode *node, OrrEffects *out);
+OrrTime orr_back_deadline(const OrrNode *node);
+
+/* move_returned.c */
 /* This name in place of a key stands for the rollback of the whole slot. */
 #define ORR_WHOLE_SLOT orr_bytes_of_string("{}")
 /* The key leaves this node, which imports its slot. */
-void orr_back_note_returned(OrrNode *node, const OrrCellName *cell);
-void orr_back_settle(OrrNode *node, OrrEffects *out);
-OrrTime orr_back_deadline(const OrrNode *node);
+void orr_returned_add(OrrNode *node, const OrrCellName *cell);
+void orr_returned_age(OrrMoves *moves, OrrTime now_ns);
 
 /* move_check.c */
 void orr_check_settle(OrrNode *node, OrrEffects *out);

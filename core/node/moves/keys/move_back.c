@@ -10,17 +10,16 @@
  *
  * If no member of the target is alive, the source closes the slot and notes the move as
  * abandoned. It lists each key of the slot before a client writes it (move_dead.c), and rolls
- * back when the target returns. If the slot moves to a third shard before that, the list is
- * incomplete, and the target puts its keys into the loss ledger instead (ORR_CHECK_DISCARD).
+ * back when the target returns. If the slot is flushed or moves to a third shard first, the
+ * list is incomplete, and the target puts its keys into the loss ledger instead
+ * (ORR_CHECK_DISCARD).
  */
 #include "node/moves/keys/move.h"
 
-#include "base/xxh3.h"
 #include "data/replication_node.h"
 #include "node/moves/ranges/ranges.h"
 
-#define RETURN_KEYS 1000u            /* A transfer returns about this many keys. */
-#define ASK_LASTS (5 * ORR_NS_PER_S) /* A client follows an ASK within this time. */
+#define RETURN_KEYS 1000u /* A transfer returns about this many keys. */
 
 static bool
 owns(const OrrNode *node, uint16_t slot)
@@ -156,6 +155,17 @@ orr_back_resume(OrrMoves *moves, uint16_t slot, const OrrId *shard)
 }
 
 bool
+orr_back_is_abandoned(const OrrMoves *moves, uint16_t slot)
+{
+    for (guint i = 0; i < moves->abandoned->len; i++) {
+        if (g_array_index(moves->abandoned, OrrAbandoned, i).slot == slot) {
+            return true;
+        }
+    }
+    return orr_back_is_closing(orr_open_find(moves, slot));
+}
+
+bool
 orr_back_must_discard(const OrrMoves *moves, uint16_t slot, const OrrId *shard)
 {
     for (guint i = 0; i < moves->abandoned->len; i++) {
@@ -206,6 +216,19 @@ look_after_abandoned(OrrNode *node, guint index, bool is_due, OrrEffects *out)
             begin(node, open, out);
         }
         orr_open_end_batch(node, batch, out);
+    }
+}
+
+void
+orr_node_flushes_slots(OrrNode *node, OrrSlotRange range, OrrEffects *out)
+{
+    for (guint i = 0; i < node->moves->abandoned->len; i++) {
+        OrrAbandoned *move = &g_array_index(node->moves->abandoned, OrrAbandoned, i);
+
+        if (!move->is_outdated && move->slot >= range.first && move->slot <= range.last) {
+            move->is_outdated = true;
+            orr_open_changed(node, out);
+        }
     }
 }
 
@@ -284,6 +307,23 @@ list_cells(const OrrNode *node, uint16_t slot, size_t enough)
     return cells;
 }
 
+void
+orr_back_list_loss(OrrNode *node, const OrrCellName *cell, OrrEffects *out)
+{
+    OrrValue value;
+
+    if (orr_keyspace_get(node->keyspace, cell->slot, cell->key, node->context.cluster_ms,
+                         &value) == ORR_OK) {
+        OrrRecord record = {.kind = value.type == ORR_KEY_HASH ? ORR_RECORD_HASH_FIELD
+                                                               : ORR_RECORD_STRING,
+                            .version = value.version,
+                            .wall_ms = node->context.cluster_ms,
+                            .key = cell->key};
+
+        orr_replication_lose_write(node->replication, &record, out);
+    }
+}
+
 bool
 orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEffects *out)
 {
@@ -330,52 +370,11 @@ return_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
             orr_out_begin(node, &wish, list_cells(node, open->slot, RETURN_KEYS), out);
         }
     } else if (orr_in_is_clean(node, out) &&
-               propose(node, ORR_MAP_MOVE_ABORT, open->slot, open->peer, ORR_NO_MAP_RECEIPT)) {
+               propose(node, ORR_MAP_MOVE_ABORT, open->slot, open->peer, ORR_NO_MAP_RECEIPT) &&
+               orr_open_is_known(node, ORR_MATES_ALIVE, node->moves->number)) {
+        /* If a replica has yet to hear of this, the source's next question gets the answer. */
         orr_move_send(node, &source->address, ORR_MESSAGE_MOVE_CHECKED, &answer,
                       orr_node_promised(node, NULL, 0, out));
-    }
-}
-
-/* Keys that have gone back, in a rollback or with MIGRATE */
-
-static gpointer
-hash_of(uint16_t slot, OrrBytes key)
-{
-    return GSIZE_TO_POINTER(orr_xxh3(key, slot));
-}
-
-void
-orr_back_note_returned(OrrNode *node, const OrrCellName *cell)
-{
-    OrrMoves *moves = node->moves;
-
-    if (moves->returned[0] == NULL) {
-        moves->returned[0] = g_hash_table_new(NULL, NULL);
-        moves->returned_until = node->now.mono_ns + ASK_LASTS;
-    }
-    g_hash_table_add(moves->returned[0], hash_of(cell->slot, cell->key));
-}
-
-bool
-orr_node_has_returned(const OrrNode *node, uint16_t slot, OrrBytes key)
-{
-    for (size_t i = 0; i < G_N_ELEMENTS(node->moves->returned); i++) {
-        GHashTable *set = node->moves->returned[i];
-
-        if (set != NULL && g_hash_table_contains(set, hash_of(slot, key))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static void
-age_returned(OrrMoves *moves, OrrTime now_ns)
-{
-    if (now_ns >= moves->returned_until) {
-        g_clear_pointer(&moves->returned[1], g_hash_table_unref);
-        moves->returned[1] = g_steal_pointer(&moves->returned[0]);
-        moves->returned_until = now_ns + ASK_LASTS;
     }
 }
 
@@ -387,7 +386,6 @@ orr_back_settle(OrrNode *node, OrrEffects *out)
     OrrMoves *moves = node->moves;
     bool is_due = node->now.mono_ns >= moves->rollback_at;
 
-    age_returned(moves, node->now.mono_ns);
     moves->rollback_at = is_due ? node->now.mono_ns + ORR_MOVE_AGAIN : moves->rollback_at;
     for (guint i = moves->abandoned->len; i-- > 0;) {
         look_after_abandoned(node, i, is_due, out);

@@ -336,7 +336,7 @@ compare_all(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffect
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, move->slot);
 
     if ((move->flags & ORR_CHECK_REDIRECTED) != 0) {
-        orr_back_note_returned(node, &(OrrCellName){move->slot, ORR_WHOLE_SLOT});
+        orr_returned_add(node, &(OrrCellName){move->slot, ORR_WHOLE_SLOT});
     }
     if ((move->flags & ORR_CHECK_DISCARD) != 0) {
         if (orr_back_discard(node, peer, move->slot, out)) {
@@ -352,7 +352,9 @@ compare_all(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffect
         orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_CHECKED, &answer, out);
     } else if (open == NULL || open->state == ORR_OPEN_MIGRATING ||
                !orr_id_equal(&open->peer, &peer->shard->id)) {
-        if (!orr_in_hurry(node, &peer->shard->id, move->slot)) {
+        if (!orr_in_hurry(node, &peer->shard->id, move->slot) &&
+            ((move->flags & ORR_CHECK_RETURN) == 0 ||
+             orr_open_is_known(node, ORR_MATES_ALIVE, node->moves->number))) {
             orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_CHECKED, &answer, out);
         }
     } else if (open->wanted != move->number) {
@@ -394,6 +396,10 @@ orr_check_on_check(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffec
         if (!reader.failed) {
             uint8_t verdict = (uint8_t)judge(node, &peer->shard->id, &cell, &copy, out);
 
+            if (orr_dead_has(node, &peer->shard->id, &cell) &&
+                orr_back_is_abandoned(node->moves, move->slot)) {
+                answer.flags = ORR_CHECK_OVERWRITTEN;
+            }
             g_byte_array_append(body, &verdict, 1);
             add_u32(body, size);
             g_byte_array_append(body, key, size);
@@ -422,6 +428,9 @@ take_verdicts(OrrNode *node, const OrrMove *move, OrrEffects *out)
             return false;
         }
         settled &= verdict != CHECK_PENDING;
+        if (verdict == CHECK_HERE && (move->flags & ORR_CHECK_OVERWRITTEN) != 0) {
+            orr_back_list_loss(node, &cell, out);
+        }
         if (verdict == CHECK_GONE || verdict == CHECK_HERE) {
             orr_in_resolve(node, &cell, verdict == CHECK_GONE, out);
         }

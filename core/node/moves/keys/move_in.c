@@ -269,7 +269,7 @@ orr_in_flush(OrrNode *node, OrrEffects *out)
 static OrrMoveVerdict
 admit(OrrNode *node, const OrrMember *peer, uint16_t slot)
 {
-    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+    OrrOpenSlot *open = orr_open_find(node->moves, slot);
     bool imports = open != NULL && open->state != ORR_OPEN_MIGRATING &&
                    orr_id_equal(&open->peer, &peer->shard->id);
     char absent[ORR_ID_HEX_SIZE + 1];
@@ -284,7 +284,13 @@ admit(OrrNode *node, const OrrMember *peer, uint16_t slot)
         !orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id)) {
         return ORR_MOVE_NOT_HERE;
     }
-    return orr_node_make_room(node) ? ORR_MOVE_TAKEN : ORR_MOVE_NO_ROOM;
+    if (orr_node_make_room(node)) {
+        return ORR_MOVE_TAKEN;
+    }
+    if (open != NULL) {
+        open->lacks_room = true;
+    }
+    return ORR_MOVE_NO_ROOM;
 }
 
 static OrrArrival *

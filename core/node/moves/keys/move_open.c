@@ -330,6 +330,9 @@ set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_
     if (open->number == 0) {
         open->checked = state == ORR_OPEN_MIGRATING; /* nothing has gone there yet */
     }
+    if (orr_back_is_closing(open)) {
+        orr_open_answer(node, slot, "ERR The slot was opened again before it had closed");
+    }
     /* A source that asks for a comparison also stops a target that returns keys. */
     if (state == ORR_OPEN_MIGRATING ? orr_back_resume(moves, slot, peer) || open->rollback != 0
                                     : !orr_id_equal(&open->peer, peer)) {
@@ -341,6 +344,7 @@ set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_
     open->rollback = 0;
     open->abandon_at = 0;
     open->is_abandoned = false;
+    open->lacks_room = false;
     open->is_returned = false;
     open->returns_keys = false;
     open->state = state;

@@ -447,8 +447,9 @@ delete_cells(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
 
         orr_move_delete(node, &cell, out);
         orr_move_note_moved(node, cell.key);
-        if (!orr_slotmap_owns(node->context.slotmap, cell.slot, &orr_node_self(node)->shard->id)) {
-            orr_back_note_returned(node, &cell);
+        if (!orr_slotmap_owns(node->context.slotmap, cell.slot,
+                              &orr_node_self(node)->shard->id)) {
+            orr_returned_add(node, &cell);
         }
     }
     node->statistics.keys_moved_out += transfer->cells->len;

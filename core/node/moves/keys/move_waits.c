@@ -29,6 +29,9 @@ wait_of_slot(const OrrNode *node, const OrrOpenSlot *open)
     if (!orr_open_is_known(node, ORR_MATES_ELECTABLE, open->number)) {
         return moves->on_disk < open->number ? OWN_DISK : OWN_REPLICA;
     }
+    if (orr_back_is_closing(open) && open->lacks_room) {
+        return "room within maxmemory at this node";
+    }
     if (open->given_in > 0) {
         return VOTERS;
     }
@@ -66,6 +69,12 @@ orr_moves_describe_wait(const OrrNode *node)
     char absent[ORR_ID_HEX_SIZE + 1];
     unsigned slot;
 
+    if (orr_node_is_primary(node) && move == NULL && node->moves->open->len == 0 &&
+        node->moves->abandoned->len > 0) {
+        return g_strdup_printf(
+            "slot %u waits for the dead target of its move to return or be forgotten",
+            g_array_index(node->moves->abandoned, OrrAbandoned, 0).slot);
+    }
     if (!orr_node_is_primary(node) || (move == NULL && node->moves->open->len == 0)) {
         return g_strdup("no");
     }

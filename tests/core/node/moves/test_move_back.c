@@ -156,13 +156,65 @@ test_a_dead_target_revives_no_deleted_key(void)
             T_STR_EQ(ask(box, SOURCE_REPLICA, "CLUSTER FAILOVER"), OK);
             box_run(box, 3 * SECOND);
         }
+        T_STR_EQ(ask(box, source, "EXPIRE {b}1 100"), ":0\r\n");
+        T_TRUE(strstr(ask(box, source, "INFO everything"), "waits for the dead target") !=
+               NULL);
         revive_target(box);
 
+        T_TRUE(strstr(ask(box, TARGET, "CLUSTER LEDGER"), "{b}0") != NULL ||
+               strstr(ask(box, TARGET_REPLICA, "CLUSTER LEDGER"), "{b}0") != NULL);
         T_STR_EQ(ask(box, source, "GET {b}0"), NIL);
         T_STR_EQ(ask(box, source, "GET {b}1"), "$6\r\nvalue1\r\n");
         expect_closed_and_empty_target(box, source);
         box_free(box);
     }
+}
+
+/* A flush at the source also takes the keys at its dead target. */
+static void
+test_a_dead_target_undoes_no_flush(void)
+{
+    const char *const flushes[] = {"FLUSHALL", "CLUSTER FLUSHSLOT " SLOT};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(flushes); i++) {
+        Box *box = rig_abandoned();
+
+        T_STR_EQ(ask(box, SOURCE, flushes[i]), OK);
+        revive_target(box);
+
+        T_EQ(box_view(box, SOURCE).key_count, 0);
+        expect_closed_and_empty_target(box, SOURCE);
+        box_free(box);
+    }
+}
+
+/* The target's replica has closed the slot, too, when the source answers. */
+static void
+test_the_slot_stays_closed_after_a_failover(void)
+{
+    Box *box = rig_half_done();
+
+    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
+    box_kill(box, TARGET);
+    box_run(box, 3 * SECOND);
+
+    T_TRUE(strstr(ask(box, TARGET_REPLICA, "CLUSTER NODES"), "[" SLOT) == NULL);
+    box_free(box);
+}
+
+/* With `hash-slot-by: field` the target forwards a command to the source, which sends it back.
+ */
+static void
+test_a_target_follows_an_ask_to_itself(void)
+{
+    Box *box = rig_with(ORR_HASH_SLOT_BY_FIELD, 1);
+
+    T_STR_EQ(ask(box, SOURCE, "HSET users b value"), ":1\r\n");
+    open_slot(box);
+    T_STR_EQ(migrate(box, "users"), OK);
+
+    T_STR_EQ(ask(box, TARGET, "HGET users b"), "$5\r\nvalue\r\n");
+    box_free(box);
 }
 
 /* The slot has gone to a third shard, so the old target puts its keys into the ledger. */
@@ -208,7 +260,7 @@ test_a_late_client_finds_its_key(void)
     T_STR_EQ(ask(box, TARGET, line), OK);
     T_STR_EQ(asking(box, TARGET, "APPEND {b}0 x"), "-MOVED 3300 10.0.0.1:7000\r\n");
 
-    box_run(box, 11 * SECOND);
+    box_run(box, 2 * SECOND);
     T_STR_EQ(ask(box, SOURCE, "DEL {b}0"), ":1\r\n");
     T_STR_EQ(asking(box, TARGET, "SET {b}0 again"), OK);
     box_free(box);
@@ -226,7 +278,8 @@ test_a_slot_does_not_reopen_for_a_late_client(void)
     closed_ns = box->now_ns;
 
     T_STR_EQ(setslot(box, TARGET, "IMPORTING", SOURCE), OK);
-    T_TRUE(box->now_ns - closed_ns >= 2 * SECOND);
+    T_TRUE(box->now_ns - closed_ns >= 19 * SECOND / 10);
+    T_STR_EQ(asking(box, TARGET, "GET {b}0"), NIL); /* and then it believes each ASK */
     box_free(box);
 }
 
@@ -253,6 +306,9 @@ static const Test tests[] = {
     TEST(test_a_rollback_outlasts_a_failover),
     TEST(test_a_rollback_is_called_off),
     TEST(test_a_dead_target_revives_no_deleted_key),
+    TEST(test_a_dead_target_undoes_no_flush),
+    TEST(test_the_slot_stays_closed_after_a_failover),
+    TEST(test_a_target_follows_an_ask_to_itself),
     TEST(test_outdated_keys_are_listed),
     TEST(test_a_move_goes_on_after_stable_at_the_target),
 };
