@@ -192,9 +192,17 @@ test_a_dead_target_undoes_no_flush(void)
 static void
 test_the_slot_stays_closed_after_a_failover(void)
 {
-    Box *box = rig_half_done();
+    Box *box = rig();
 
-    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
+    open_slot(box);
+    box_cut(box, TARGET, TARGET_REPLICA, true);
+    (void)box_command(box, SOURCE, "CLUSTER SETSLOT " SLOT " STABLE");
+    box_run(box, SECOND / 2);
+    T_STR_EQ(box->reply->str, "");
+
+    box_heal(box);
+    box_run(box, 2 * SECOND);
+    T_STR_EQ(box->reply->str, OK);
     box_kill(box, TARGET);
     box_run(box, 3 * SECOND);
 
