@@ -336,8 +336,9 @@ wait_for_children(Sweep *self, struct pollfd *polls)
     if (active == 0) {
         return false;
     }
-    if (poll(polls, self->plan->jobs, LISTEN_MS) < 0) {
-        return true; /* interrupted: look again */
+    /* A SIGTERM to the process group also ends the children, and that is no crash. */
+    if (poll(polls, self->plan->jobs, LISTEN_MS) < 0 || interrupted) {
+        return true;
     }
     for (unsigned i = 0; i < self->plan->jobs; i++) {
         if (self->children[i].fd >= 0 && (polls[i].revents & (POLLIN | POLLHUP)) != 0) {
