@@ -377,6 +377,15 @@ note_eviction(ModelHost *host, ModelKey *key)
     record(&sight, &(ModelEffect){.act = MODEL_EVICTS}, &(ModelData){0});
 }
 
+static bool
+owns(const ModelHost *host, const ModelKey *part)
+{
+    OrrSlotView slot = orr_slotmap_get(sim_host_slotmap(host->host), part->slot);
+
+    return sim_roster_index(host->model->world->names, SIM_ROSTER_SHARD, &slot.shard) ==
+           host->shard;
+}
+
 /* The node does not say which part of a spread hash it evicts, so each that it may evict
  * counts. */
 static void
@@ -390,7 +399,8 @@ on_evicted(void *context, OrrBytes name)
 
         if (first->next_part == NULL ||
             (orr_node_lww(host->host->node) != NULL
-                 ? part->tip->number != 0 && part->tip->shard == host->shard
+                 ? part->tip->number != 0 &&
+                       (part->tip->shard == host->shard || owns(host, part))
                  : sim_model_read(host->host, part, &found, NULL) && found.data.count > 0 &&
                        may_evict(&host->host->config.settings, &found.data))) {
             note_eviction(host, part);
