@@ -483,9 +483,12 @@ did_nothing(const Judge *judge, uint32_t at)
     }
     for (at = judge->chains.before[at - 1]; at != 0; at = judge->chains.before[at - 1]) {
         const SimCall *before = sim_history_at(judge->history, at - 1);
+        bool is_removal = removes((SimOperation)before->kind);
 
-        if (before->outcome != SIM_OUTCOME_REFUSED && before->kind != SIM_DO_EXPIRE) {
-            return before->outcome == SIM_OUTCOME_OK && removes((SimOperation)before->kind);
+        /* A removal without an answer leaves the key gone, whether it ran or not. */
+        if (before->outcome != SIM_OUTCOME_REFUSED && before->kind != SIM_DO_EXPIRE &&
+            (before->outcome == SIM_OUTCOME_OK || !is_removal)) {
+            return is_removal;
         }
     }
     return false;
