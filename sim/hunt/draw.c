@@ -168,7 +168,7 @@ time_for_tombstones_ms(const SimDraw *self)
  * an operator can go on. A single node founds a new log by itself, unless a spare has joined.
  */
 static bool
-may_lose_raft_majority(const SimDraw *self)
+may_lose_majority(const SimDraw *self)
 {
     g_autofree char *text = sim_draft_write(self->draft, true);
     g_auto(GStrv) parts = g_strsplit(text, "losing disk", -1);
@@ -184,7 +184,10 @@ may_lose_raft_majority(const SimDraw *self)
     voters -= voters % 2 == 0;
     /* A node that leaves is stopped, perhaps before the log has taken its vote away. */
     lost += lost > 0 && strstr(text, " leave ") != NULL;
-    return ((self->traits & HUNT_RAFT) != 0 || strstr(text, "coordination=raft") != NULL) &&
+    /* Under epoch-vote a blank node may count the one that leaves among two earlier voters. */
+    return ((self->traits & HUNT_RAFT) != 0 || strstr(text, "coordination=raft") != NULL ||
+            ((self->traits & HUNT_ALL_VOTE) != 0 && members <= 3 &&
+             strstr(text, " leave ") != NULL && lost > 2)) &&
            (members > 1 || strstr(text, " join ") != NULL) && lost > voters / 2;
 }
 
@@ -214,7 +217,7 @@ finish(SimDraw *self)
     if ((self->traits & HUNT_BULK) != 0 && self->timeout_ms > BULK_TIMEOUT_MAX_MS) {
         self->traits |= HUNT_SHORT_BACKLOG;
     }
-    if (may_lose_raft_majority(self)) {
+    if (may_lose_majority(self)) {
         self->traits |= HUNT_NEEDS_REPAIR;
     }
     sim_draw_each(self, sim_hunt_consequences, NULL);
