@@ -223,7 +223,7 @@ orr_replay_follows_stored(const OrrLogLoader *self)
     int64_t first_ms = 0;
     int64_t last_ms = 0;
 
-    while (orr_frame_next(&reader, &entry) == ORR_OK) {
+    while (orr_frame_skip(&reader, &entry)) { /* A mark may follow a damaged entry. */
         if (mark_of(&entry) > self->result.sequence) {
             return true;
         }

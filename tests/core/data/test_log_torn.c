@@ -303,6 +303,32 @@ test_the_log_before_is_missed(void)
     end(&written);
 }
 
+/* log.1 has lost its end, and log.2 is damaged before its first mark. The later marks show that
+ * log.2 has acknowledged writes, so it is not dropped. */
+static void
+test_damage_hides_no_mark(void)
+{
+    Written written;
+    OrrLogRecovery recovery;
+    OrrId node = node_id();
+    size_t first_end;
+
+    write_log(&written, true, 1);
+    T_EQ(recover(&written.disk, &recovery), ORR_OK);
+    orr_log_free(written.log);
+    written.log = orr_log_new(&node, &recovery, &recovery.meta);
+    write_one(&written, 100, 1000, true);
+    first_end = written.disk.content[ORR_FILE_LOG][2]->len;
+    orr_log_synced(written.log, 101);
+    write_one(&written, 101, 1000, true);
+
+    g_byte_array_set_size(written.disk.content[ORR_FILE_LOG][1], (guint)written.ends[20]);
+    written.disk.content[ORR_FILE_LOG][2]->data[first_end - 10] ^= 1;
+
+    T_EQ(recover(&written.disk, &recovery), ORR_MALFORMED);
+    end(&written);
+}
+
 /* Votes, too: the last write may have a hole with its end behind it; a vote that was synced is
  * missed. */
 static void
@@ -389,7 +415,7 @@ static const Test TESTS[] = {
     TEST(test_logs_without_marks),      TEST(test_a_log_of_zeros_is_empty),
     TEST(test_the_right_file_is_named), TEST(test_the_log_before_is_missed),
     TEST(test_state_with_a_hole),       TEST(test_the_same_with_compression),
-    TEST(test_idle_log_syncs_its_mark),
+    TEST(test_idle_log_syncs_its_mark), TEST(test_damage_hides_no_mark),
 };
 
 T_MAIN("torn logs", TESTS)
