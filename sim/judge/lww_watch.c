@@ -274,6 +274,10 @@ on_change(void *context, const OrrLwwChange *change)
         break;
     case ORR_LWW_RESTAMPED:
         on_restamped(member, item, change);
+        if (sim_lww_order_stamps(&change->before.expiry.stamp, &change->after.expiry.stamp) !=
+            0) {
+            item->restamped_deadline_ms = change->after.expiry.expire_ms;
+        }
         break;
     case ORR_LWW_DROPPED:
         dropped = sim_lww_write_in(member->world, item, &change->before);
@@ -282,6 +286,8 @@ on_change(void *context, const OrrLwwChange *change)
             int64_t expire_ms = orr_versioned_expire_ms(&change->before);
 
             dropped->dropped = true;
+            dropped->has_late_expiry |=
+                expire_ms == item->restamped_deadline_ms && dropped->stamp.wall_ms < expire_ms;
             dropped->has_expired |=
                 expire_ms != 0 &&
                 expire_ms <= orr_node_cluster_ms(host->node, sim_host_now(host));
