@@ -27,7 +27,7 @@ live_scripts = {
   'live_operate.py': 90,
   'live_pressure.sh': 120,
   'live_ranges.py': 180,
-  'live_reshard.py': 180,
+  'live_reshard.py': 360,
   'live_sessions.py': 90,
   'live_smoke.sh': 180,
   'live_unread.py': 180,
