@@ -65,8 +65,7 @@ orr_node_moves_free(OrrNode *node)
     g_ptr_array_unref(moves->dead);
     g_ptr_array_unref(moves->in);
     g_ptr_array_unref(moves->away);
-    g_clear_pointer(&moves->returned[0], g_hash_table_unref);
-    g_clear_pointer(&moves->returned[1], g_hash_table_unref);
+    orr_returned_free(moves);
     g_array_unref(moves->abandoned);
     g_array_unref(moves->open);
     g_array_unref(moves->gifts);

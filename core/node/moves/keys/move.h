@@ -432,6 +432,7 @@ OrrTime orr_back_deadline(const OrrNode *node);
 /* The key leaves this node, which imports its slot. */
 void orr_returned_add(OrrNode *node, const OrrCellName *cell);
 void orr_returned_age(OrrMoves *moves, OrrTime now_ns);
+void orr_returned_free(OrrMoves *moves);
 
 /* move_check.c */
 void orr_check_settle(OrrNode *node, OrrEffects *out);

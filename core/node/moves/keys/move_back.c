@@ -343,7 +343,9 @@ orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEffects
         }
         orr_slot_set_put(&node->moves->called_off, slot, false);
         orr_open_changed(node, out);
-        orr_open_clear(node, slot, out);
+        if (open != NULL) {
+            (void)propose(node, ORR_MAP_MOVE_ABORT, slot, open->peer, ORR_NO_MAP_RECEIPT);
+        }
     }
     return orr_in_is_clean(node, out);
 }

@@ -46,8 +46,21 @@ void
 orr_returned_age(OrrMoves *moves, OrrTime now_ns)
 {
     if (now_ns >= moves->returned_until) {
-        g_clear_pointer(&moves->returned[1], g_hash_table_unref);
-        moves->returned[1] = g_steal_pointer(&moves->returned[0]);
+        if (moves->returned[1] != NULL) {
+            g_hash_table_unref(moves->returned[1]);
+        }
+        moves->returned[1] = moves->returned[0];
+        moves->returned[0] = NULL;
         moves->returned_until = now_ns + ASK_LASTS_MAX;
+    }
+}
+
+void
+orr_returned_free(OrrMoves *moves)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(moves->returned); i++) {
+        if (moves->returned[i] != NULL) {
+            g_hash_table_unref(moves->returned[i]);
+        }
     }
 }
