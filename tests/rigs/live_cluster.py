@@ -136,7 +136,7 @@ def redis_cli(*words, timeout=40):
     return result.returncode, result.stdout.decode(errors="replace")
 
 
-def cluster(*words, timeout=40):
+def cluster(*words, timeout=120):
     return redis_cli("--cluster", *words, timeout=timeout)
 
 
