@@ -121,6 +121,16 @@ test_successor_replaces_nothing(void)
     }
 }
 
+/* The tool opens the slot again, and does not repeat a MIGRATE that has no effect. */
+static void
+test_listed_key_that_is_not_sent(void)
+{
+    Rig rig = {0};
+
+    fail_to_send(&rig, 'a', "+NOKEY\r\n");
+    ends_in(&rig, SIM_SLOT_FAILED);
+}
+
 /* A tool that has stood still does not hand the slot over on the word of a replaced source. */
 static void
 test_old_list_is_not_trusted(void)
@@ -264,6 +274,7 @@ main(int argc, char **argv)
     g_test_init(&argc, &argv, NULL);
     g_test_add_func("/slot-move/remainder", test_remainder_is_replaced);
     g_test_add_func("/slot-move/successor", test_successor_replaces_nothing);
+    g_test_add_func("/slot-move/not-sent", test_listed_key_that_is_not_sent);
     g_test_add_func("/slot-move/old-list", test_old_list_is_not_trusted);
     g_test_add_func("/slot-move/short-stall", test_short_stall_voids_the_list);
     g_test_add_func("/slot-move/late-key", test_late_key_keeps_slot_open);

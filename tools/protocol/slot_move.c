@@ -176,6 +176,23 @@ on_listed(SimSlotMove *self, OrrTime now_ns)
     }
 }
 
+/* NOKEY is normal for keys that have expired. With `hash-slot-by: field`, a node also answers
+ * so for keys that it still lists, if somebody has closed the slot. */
+static void
+on_sent(SimSlotMove *self, OrrTime now_ns)
+{
+    if (self->sent_nothing && self->listed->len > 0 &&
+        g_bytes_equal(g_array_index(self->listed, Key, 0).name, key_at(self, 0)->name)) {
+        fail(self, SIM_FAILURE_MAP_CHANGED, "MIGRATE does not find the keys of the slot");
+        return;
+    }
+    for (guint i = 0; i < self->keys->len; i++) {
+        self->status.keys++;
+        self->status.bytes += key_at(self, i)->bytes;
+    }
+    on_listed(self, now_ns);
+}
+
 /* After BUSYKEY, each key of the batch is compared. Those that may be replaced stay in `keys`.
  */
 static void
@@ -300,11 +317,8 @@ go_on(SimSlotMove *self, OrrTime now_ns)
         on_opened(self);
         break;
     case SEND:
-        for (guint i = 0; i < self->keys->len; i++) {
-            self->status.keys++;
-            self->status.bytes += key_at(self, i)->bytes;
-        }
-        G_GNUC_FALLTHROUGH;
+        on_sent(self, now_ns);
+        break;
     case SURVEY:
     case LIST:
         on_listed(self, now_ns);

@@ -77,7 +77,8 @@ struct SimSlotMove {
     GArray *listed;    /* of Key: the answer of this round */
     guint at;          /* the key that is measured or compared */
     uint32_t list_max;
-    bool replace; /* `keys` may overwrite the receiver's copies. */
+    bool sent_nothing; /* The last MIGRATE was answered with NOKEY. */
+    bool replace;      /* `keys` may overwrite the receiver's copies. */
 
     /* The source has served the open slot without a break, and it had all keys at first. */
     bool unbroken;

@@ -5,7 +5,7 @@
 
 #define DUMP_FOOTER_SIZE 10u /* version and checksum */
 
-typedef enum Kind { PLAIN, STATE, DATABASES, NAMES, SIZE, VALUE, TRIAL } Kind;
+typedef enum Kind { PLAIN, STATE, DATABASES, NAMES, SIZE, SENT, VALUE, TRIAL } Kind;
 
 /* Two servers dump an equal hash table in different orders, so unequal dumps prove nothing. */
 static const struct {
@@ -103,7 +103,7 @@ migrate(SimSlotMove *self)
 
         g_array_append_val(words, name);
     }
-    ask(self, PLAIN, words);
+    ask(self, SENT, words);
 }
 
 static void
@@ -268,6 +268,9 @@ take(SimSlotMove *self, Kind kind, const SimAnswer *answer)
     case SIZE:
         key_at(self, self->at++)->bytes = (uint64_t)MAX(answer->integer, 0);
         return NULL; /* A key of unknown size moves, too. */
+    case SENT:
+        self->sent_nothing = strcmp(sim_answer_string(answer), "NOKEY") == 0;
+        break;
     case VALUE:
         if (sim_answer_has_code(answer, "ASK") || sim_answer_has_code(answer, "WRONGTYPE")) {
             self->copies[self->status.side] =
