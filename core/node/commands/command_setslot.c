@@ -118,7 +118,7 @@ awaits_rollback(OrrCommandContext *context, uint16_t slot, const OrrId *target)
     const OrrOpenSlot *open = orr_open_find(node->moves, slot);
 
     if ((open == NULL || orr_id_equal(&open->peer, target) || !roll_back(node, slot)) &&
-        !orr_back_must_discard(node->moves, slot, target)) {
+        !orr_abandoned_is_outdated(node->moves, slot, target)) {
         return false;
     }
     if (orr_transaction_is_running(client) || !orr_client_park(node, client)) {

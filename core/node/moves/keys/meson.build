@@ -1,6 +1,7 @@
 # A slot moves key by key.
 core_sources += files(
   'move.c',
+  'move_abandoned.c',
   'move_back.c',
   'move_check.c',
   'move_dead.c',

@@ -90,6 +90,13 @@ orr_cell_bytes(uint16_t slot, OrrBytes key)
     return g_bytes_new_take(text, key.size + 2);
 }
 
+bool
+orr_cell_collect(const OrrValue *value, void *cells)
+{
+    g_ptr_array_add(cells, orr_cell_bytes(value->slot, value->key));
+    return true;
+}
+
 OrrCellName
 orr_cell_name(GBytes *bytes)
 {
@@ -223,7 +230,8 @@ orr_node_moves_keys(const OrrNode *node)
     const OrrMoves *moves = node->moves;
 
     return (moves->open->len | moves->out->len | moves->in->len | moves->away->len |
-            moves->dead->len | moves->abandoned->len) > 0;
+            moves->dead->len) > 0 ||
+           (moves->abandoned->len > 0 && orr_abandoned_find_waiting(node) != NULL);
 }
 
 void

@@ -31,6 +31,7 @@
  *   move_check.c what a new primary asks before it serves what it found
  *   move_dead.c  what was sent to a shard that died
  *   move_back.c  the rollback of a move that is closed at its source
+ *   move_abandoned.c moves that were closed while their target was dead
  *   move_returned.c keys that have gone back, for clients with an old ASK
  *   move_take.c  the last step: the slot changes hands
  *   move_waits.c what a move waits for, for INFO
@@ -104,7 +105,7 @@ typedef struct OrrOpenSlot {
 typedef struct OrrAbandoned {
     OrrId shard;
     uint16_t slot;
-    bool is_outdated; /* The slot was flushed, or has moved to a third shard since. */
+    bool is_outdated; /* The target must discard its keys. */
     uint64_t asked;   /* the number of the request to discard the keys; or 0 */
 } OrrAbandoned;
 
@@ -299,6 +300,8 @@ void orr_move_send(OrrNode *node, const OrrAddress *to, OrrMessageType type,
 /* The name of an object as bytes: a key of the tables above; the caller unrefs. */
 GBytes *orr_cell_bytes(uint16_t slot, OrrBytes key);
 OrrCellName orr_cell_name(GBytes *bytes);
+/* This visitor of a scan adds the name of each object to the GPtrArray `cells`. */
+bool orr_cell_collect(const OrrValue *value, void *cells);
 /* A number that no transfer or question of this node ever had. */
 uint64_t orr_move_next_number(OrrNode *node);
 void orr_move_delete(OrrNode *node, const OrrCellName *cell, OrrEffects *out);
@@ -406,14 +409,10 @@ bool orr_back_is_closing(const OrrOpenSlot *open);
 void orr_back_begin(OrrNode *node, OrrOpenSlot *open, OrrEffects *out);
 /* The entry leaves the table. A rollback that has not ended is noted as abandoned. */
 void orr_back_on_closed(OrrNode *node, const OrrOpenSlot *open);
-/* True if a move of the slot is abandoned, or is rolled back after that. */
-bool orr_back_is_abandoned(const OrrMoves *moves, uint16_t slot);
+/* Opens a closed slot towards the target of an abandoned move, and begins its rollback. */
+void orr_back_open_and_begin(OrrNode *node, uint16_t slot, OrrId target, OrrEffects *out);
 /* Puts the target's copy of a key into its loss ledger. */
 void orr_back_list_loss(OrrNode *node, const OrrCellName *cell, OrrEffects *out);
-/* The slot opens towards that shard. True if this resumes an abandoned move. */
-bool orr_back_resume(OrrMoves *moves, uint16_t slot, const OrrId *shard);
-/* True while that shard has yet to discard the keys of an abandoned move. */
-bool orr_back_must_discard(const OrrMoves *moves, uint16_t slot, const OrrId *shard);
 /* A target that has closed the slot over its keys, or imports it from the wrong shard, must
  * compare them before it tells the owner anything. True if this call opens the slot for that.
  */
@@ -422,9 +421,26 @@ bool orr_back_reopen(OrrNode *node, const OrrMember *peer, uint16_t slot);
 bool orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEffects *out);
 /* `is_owned`: the peer has answered that it owns the slot. */
 void orr_back_on_checked(OrrNode *node, const OrrMember *peer, const OrrMove *answer,
-                         bool is_owned, OrrEffects *out);
+                         bool is_owned);
 void orr_back_settle(OrrNode *node, OrrEffects *out);
 OrrTime orr_back_deadline(const OrrNode *node);
+
+/* move_abandoned.c */
+/* Returns the entry of that slot and target, which may exist already. The caller writes the
+ * table. */
+OrrAbandoned *orr_abandoned_add(OrrMoves *moves, uint16_t slot, const OrrId *shard);
+/* The slot opens towards that shard. True if this resumes an abandoned move. */
+bool orr_abandoned_resume(OrrMoves *moves, uint16_t slot, const OrrId *shard);
+/* True if the move to that shard is abandoned, or if the slot is being rolled back. */
+bool orr_abandoned_has(const OrrMoves *moves, uint16_t slot, const OrrId *shard);
+/* True while that shard has yet to discard the keys of an abandoned move. */
+bool orr_abandoned_is_outdated(const OrrMoves *moves, uint16_t slot, const OrrId *shard);
+/* Returns a move whose target is still expected to return, or NULL. */
+const OrrAbandoned *orr_abandoned_find_waiting(const OrrNode *node);
+void orr_abandoned_on_checked(OrrNode *node, const OrrMember *peer, const OrrMove *answer,
+                              OrrEffects *out);
+/* `is_due` is true when questions are to be repeated. */
+void orr_abandoned_settle(OrrNode *node, bool is_due, OrrEffects *out);
 
 /* move_returned.c */
 /* This name in place of a key stands for the rollback of the whole slot. */
@@ -437,6 +453,8 @@ void orr_returned_free(OrrMoves *moves);
 /* move_check.c */
 void orr_check_settle(OrrNode *node, OrrEffects *out);
 OrrTime orr_check_deadline(const OrrNode *node);
+/* Sends a MOVE_CHECK about a whole slot to the shard's primary, if that is alive. */
+void orr_check_ask_all(OrrNode *node, const OrrId *shard, OrrMove move, OrrEffects *out);
 /* Asks the source about everything that is staged of it. */
 void orr_check_arrival(OrrNode *node, OrrArrival *arrival, OrrEffects *out);
 void orr_check_on_check(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);

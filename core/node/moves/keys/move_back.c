@@ -8,16 +8,12 @@
  *                                          <-- MOVE_CHUNK ..., as for MIGRATE
  *     closes the slot                      <-- MOVE_CHECKED: the target is empty, and closed
  *
- * If no member of the target is alive, the source closes the slot and notes the move as
- * abandoned. It lists each key of the slot before a client writes it (move_dead.c), and rolls
- * back when the target returns. If the slot is flushed or moves to a third shard first, the
- * list is incomplete, and the target puts its keys into the loss ledger instead
- * (ORR_CHECK_DISCARD).
+ * If no member of the target is alive, the source closes the slot without these keys
+ * (move_abandoned.c).
  */
 #include "node/moves/keys/move.h"
 
 #include "data/replication_node.h"
-#include "node/moves/ranges/ranges.h"
 
 #define RETURN_KEYS 1000u /* A transfer returns about this many keys. */
 
@@ -97,20 +93,7 @@ void
 orr_back_on_closed(OrrNode *node, const OrrOpenSlot *open)
 {
     if (orr_back_is_closing(open) && !open->is_returned) {
-        OrrAbandoned move = {.shard = open->peer, .slot = open->slot};
-
-        g_array_append_val(node->moves->abandoned, move);
-    }
-}
-
-static void
-ask(OrrNode *node, const OrrId *shard, OrrMove move, OrrEffects *out)
-{
-    const OrrMember *primary = orr_move_primary(node, shard);
-
-    move.flags |= ORR_CHECK_ALL;
-    if (primary != NULL) {
-        orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_CHECK, &move, out);
+        (void)orr_abandoned_add(node->moves, open->slot, &open->peer);
     }
 }
 
@@ -135,132 +118,31 @@ ask_for_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 
         open->rollback = open->rollback != 0 ? open->rollback : orr_move_next_number(node);
         open->again_at = node->now.mono_ns + ORR_MOVE_AGAIN;
-        ask(node, &open->peer,
+        orr_check_ask_all(
+            node, &open->peer,
             (OrrMove){.number = open->rollback, .slot = open->slot, .flags = flags}, out);
     }
 }
 
-bool
-orr_back_resume(OrrMoves *moves, uint16_t slot, const OrrId *shard)
+void
+orr_back_open_and_begin(OrrNode *node, uint16_t slot, OrrId target, OrrEffects *out)
 {
-    for (guint i = 0; i < moves->abandoned->len; i++) {
-        const OrrAbandoned *move = &g_array_index(moves->abandoned, OrrAbandoned, i);
+    uint64_t batch = orr_open_begin_batch(node);
+    OrrOpenSlot *open;
 
-        if (move->slot == slot && orr_id_equal(&move->shard, shard) && !move->is_outdated) {
-            g_array_remove_index(moves->abandoned, i);
-            return true;
-        }
+    (void)propose(node, ORR_MAP_MOVE_OPEN, slot, target, ORR_NO_MAP_RECEIPT);
+    open = orr_open_find(node->moves, slot);
+    if (open != NULL) {
+        begin(node, open, out);
     }
-    return false;
-}
-
-bool
-orr_back_is_abandoned(const OrrMoves *moves, uint16_t slot)
-{
-    for (guint i = 0; i < moves->abandoned->len; i++) {
-        if (g_array_index(moves->abandoned, OrrAbandoned, i).slot == slot) {
-            return true;
-        }
-    }
-    return orr_back_is_closing(orr_open_find(moves, slot));
-}
-
-bool
-orr_back_must_discard(const OrrMoves *moves, uint16_t slot, const OrrId *shard)
-{
-    for (guint i = 0; i < moves->abandoned->len; i++) {
-        const OrrAbandoned *move = &g_array_index(moves->abandoned, OrrAbandoned, i);
-
-        if (move->slot == slot && orr_id_equal(&move->shard, shard) && move->is_outdated) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static void
-forget_abandoned(OrrNode *node, guint index, OrrEffects *out)
-{
-    g_array_remove_index(node->moves->abandoned, index);
-    orr_open_changed(node, out);
-}
-
-static void
-look_after_abandoned(OrrNode *node, guint index, bool is_due, OrrEffects *out)
-{
-    OrrAbandoned *move = &g_array_index(node->moves->abandoned, OrrAbandoned, index);
-    uint16_t slot = move->slot;
-    bool is_open = orr_open_find(node->moves, slot) != NULL;
-
-    if (!move->is_outdated && (is_open || !owns(node, slot))) {
-        move->is_outdated = true;
-        orr_open_changed(node, out);
-    }
-    if (!is_due || !orr_node_leads(node)) {
-        return;
-    }
-    if (orr_dead_is_forgotten(node, &move->shard)) {
-        forget_abandoned(node, index, out);
-    } else if (move->is_outdated) {
-        move->asked = move->asked != 0 ? move->asked : orr_move_next_number(node);
-        ask(node, &move->shard,
-            (OrrMove){.number = move->asked, .slot = slot, .flags = ORR_CHECK_DISCARD}, out);
-    } else if (orr_move_primary(node, &move->shard) != NULL &&
-               !orr_ranges_reserve(node, slot)) {
-        uint64_t batch = orr_open_begin_batch(node);
-        OrrOpenSlot *open;
-
-        (void)propose(node, ORR_MAP_MOVE_OPEN, slot, move->shard, ORR_NO_MAP_RECEIPT);
-        open = orr_open_find(node->moves, slot);
-        if (open != NULL) {
-            begin(node, open, out);
-        }
-        orr_open_end_batch(node, batch, out);
-    }
+    orr_open_end_batch(node, batch, out);
 }
 
 void
-orr_node_flushes_slots(OrrNode *node, OrrSlotRange range, OrrEffects *out)
-{
-    for (guint i = 0; i < node->moves->abandoned->len; i++) {
-        OrrAbandoned *move = &g_array_index(node->moves->abandoned, OrrAbandoned, i);
-
-        if (!move->is_outdated && move->slot >= range.first && move->slot <= range.last) {
-            move->is_outdated = true;
-            orr_open_changed(node, out);
-        }
-    }
-}
-
-bool
-orr_node_lists_write(OrrNode *node, uint16_t slot, OrrBytes key)
-{
-    bool is_listed = true;
-
-    for (guint i = 0; i < node->moves->abandoned->len && orr_node_leads(node); i++) {
-        const OrrAbandoned *move = &g_array_index(node->moves->abandoned, OrrAbandoned, i);
-
-        if (move->slot == slot && !move->is_outdated) {
-            is_listed &=
-                orr_dead_add_key(node, &move->shard, &(OrrCellName){slot, key}, node->out);
-        }
-    }
-    return is_listed;
-}
-
-void
-orr_back_on_checked(OrrNode *node, const OrrMember *peer, const OrrMove *answer, bool is_owned,
-                    OrrEffects *out)
+orr_back_on_checked(OrrNode *node, const OrrMember *peer, const OrrMove *answer, bool is_owned)
 {
     OrrOpenSlot *open = orr_open_find(node->moves, answer->slot);
 
-    for (guint i = node->moves->abandoned->len; i-- > 0;) {
-        const OrrAbandoned *move = &g_array_index(node->moves->abandoned, OrrAbandoned, i);
-
-        if (move->asked == answer->number && orr_id_equal(&move->shard, &peer->shard->id)) {
-            forget_abandoned(node, i, out);
-        }
-    }
     if (orr_back_is_closing(open) && open->rollback == answer->number && !is_owned &&
         orr_id_equal(&open->peer, &peer->shard->id) && !orr_out_is_sending(node, open->slot)) {
         open->is_returned = true;
@@ -287,13 +169,6 @@ orr_back_reopen(OrrNode *node, const OrrMember *peer, uint16_t slot)
     return true;
 }
 
-static bool
-list_cell(const OrrValue *value, void *cells)
-{
-    g_ptr_array_add(cells, orr_cell_bytes(value->slot, value->key));
-    return true;
-}
-
 static GPtrArray *
 list_cells(const OrrNode *node, uint16_t slot, size_t enough)
 {
@@ -302,7 +177,7 @@ list_cells(const OrrNode *node, uint16_t slot, size_t enough)
 
     do {
         cursor = orr_keyspace_scan_slot(node->keyspace, slot, cursor, 64, ORR_ANY_TIME,
-                                        list_cell, cells);
+                                        orr_cell_collect, cells);
     } while (cursor != 0 && cells->len < enough);
     return cells;
 }
@@ -356,8 +231,10 @@ return_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     const OrrMember *source = orr_move_primary(node, &open->peer);
     OrrMove answer = {.number = open->wanted, .slot = open->slot, .flags = ORR_CHECK_ALL};
 
-    if (source == NULL || !open->checked || !open->effective || !orr_node_leads(node) ||
-        orr_out_is_sending(node, open->slot) || orr_in_is_receiving(node, open->slot)) {
+    /* A successor of the source that runs the first release would lose the expiry of fields. */
+    if (source == NULL || !orr_member_can(source, ORR_CAN_READ_EXTRAS) || !open->checked ||
+        !open->effective || !orr_node_leads(node) || orr_out_is_sending(node, open->slot) ||
+        orr_in_is_receiving(node, open->slot)) {
         return;
     }
     if (orr_move_has_keys(node, open->slot)) {
@@ -389,9 +266,7 @@ orr_back_settle(OrrNode *node, OrrEffects *out)
     bool is_due = node->now.mono_ns >= moves->rollback_at;
 
     moves->rollback_at = is_due ? node->now.mono_ns + ORR_MOVE_AGAIN : moves->rollback_at;
-    for (guint i = moves->abandoned->len; i-- > 0;) {
-        look_after_abandoned(node, i, is_due, out);
-    }
+    orr_abandoned_settle(node, is_due, out);
     for (guint i = moves->open->len; i-- > 0;) {
         OrrOpenSlot *open = &g_array_index(moves->open, OrrOpenSlot, i);
 
@@ -408,7 +283,7 @@ OrrTime
 orr_back_deadline(const OrrNode *node)
 {
     const OrrMoves *moves = node->moves;
-    bool waits = moves->abandoned->len > 0;
+    bool waits = orr_abandoned_find_waiting(node) != NULL;
 
     for (guint i = 0; i < moves->open->len; i++) {
         waits |= orr_back_is_closing(&g_array_index(moves->open, OrrOpenSlot, i));

@@ -112,17 +112,15 @@ orr_check_arrival(OrrNode *node, OrrArrival *arrival, OrrEffects *out)
     ask(node, &arrival->shard, &move, body, out);
 }
 
-typedef struct KeyList {
-    GPtrArray *keys;
-} KeyList;
-
-static bool
-list_key(const OrrValue *value, void *context)
+void
+orr_check_ask_all(OrrNode *node, const OrrId *shard, OrrMove move, OrrEffects *out)
 {
-    KeyList *list = context;
+    const OrrMember *primary = orr_move_primary(node, shard);
 
-    g_ptr_array_add(list->keys, orr_cell_bytes(value->slot, value->key));
-    return true;
+    move.flags |= ORR_CHECK_ALL;
+    if (primary != NULL) {
+        orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_CHECK, &move, out);
+    }
 }
 
 /* Some keys of an importing slot, from where the comparison is. */
@@ -132,10 +130,10 @@ ask_slot(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     g_autoptr(GPtrArray) keys = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
     g_autoptr(GByteArray) body = g_byte_array_new();
     OrrMove move = {.number = orr_move_next_number(node), .slot = open->slot};
-    KeyList list = {keys};
 
-    move.index = orr_keyspace_scan_slot(node->keyspace, open->slot, open->cursor,
-                                        ORR_MOVE_CHECK_KEYS, ORR_ANY_TIME, list_key, &list);
+    move.index =
+        orr_keyspace_scan_slot(node->keyspace, open->slot, open->cursor, ORR_MOVE_CHECK_KEYS,
+                               ORR_ANY_TIME, orr_cell_collect, keys);
     for (guint i = 0; i < keys->len && body->len < ORR_MOVE_FRAME_MAX; i++) {
         OrrCellName cell = orr_cell_name(g_ptr_array_index(keys, i));
 
@@ -397,7 +395,7 @@ orr_check_on_check(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffec
             uint8_t verdict = (uint8_t)judge(node, &peer->shard->id, &cell, &copy, out);
 
             if (orr_dead_has(node, &peer->shard->id, &cell) &&
-                orr_back_is_abandoned(node->moves, move->slot)) {
+                orr_abandoned_has(node->moves, move->slot, &peer->shard->id)) {
                 answer.flags = ORR_CHECK_OVERWRITTEN;
             }
             g_byte_array_append(body, &verdict, 1);
@@ -449,7 +447,8 @@ orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEff
     }
     if ((move->flags & ORR_CHECK_ALL) != 0) {
         orr_dead_forget(node, move->number, out);
-        orr_back_on_checked(node, peer, move, move->verdict == CHECK_OWNED, out);
+        orr_abandoned_on_checked(node, peer, move, out);
+        orr_back_on_checked(node, peer, move, move->verdict == CHECK_OWNED);
     }
     open = orr_open_find(node->moves, move->slot);
     if (arrival != NULL) {

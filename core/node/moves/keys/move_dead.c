@@ -123,6 +123,11 @@ orr_node_has_void_copy(const OrrNode *node, uint16_t slot, OrrBytes key, bool mi
 bool
 orr_dead_holds(const OrrNode *node, const OrrTransfer *transfer)
 {
+    uint16_t slot = orr_cell_name(g_ptr_array_index(transfer->cells, 0)).slot;
+
+    if (orr_abandoned_is_outdated(node->moves, slot, &transfer->shard)) {
+        return true; /* The target would discard these keys with the old ones. */
+    }
     for (guint i = 0; i < node->moves->dead->len; i++) {
         const Dead *dead = g_ptr_array_index(node->moves->dead, i);
 
@@ -341,6 +346,7 @@ orr_dead_settle(OrrNode *node, OrrEffects *out)
             ask(node, dead, primary, out);
         } else if (is_due && orr_node_leads(node) &&
                    orr_dead_is_forgotten(node, &dead->shard)) {
+            orr_abandoned_add(moves, dead->slot, &dead->shard)->is_outdated = true;
             dead->cleared = true;
             publish(node, dead, out);
         }

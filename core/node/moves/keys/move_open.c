@@ -202,9 +202,7 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
         } else if (slot < ORR_SLOT_COUNT && state == ORR_OPEN_DEAD_KEY) {
             orr_dead_restore(moves, slot, &peer, version);
         } else if (slot < ORR_SLOT_COUNT && state == ABANDONED) {
-            OrrAbandoned move = {.shard = peer, .slot = slot, .is_outdated = version != 0};
-
-            g_array_append_val(moves->abandoned, move);
+            orr_abandoned_add(moves, slot, &peer)->is_outdated |= version != 0;
         }
     }
     return true;
@@ -334,8 +332,9 @@ set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_
         orr_open_answer(node, slot, "ERR The slot was opened again before it had closed");
     }
     /* A source that asks for a comparison also stops a target that returns keys. */
-    if (state == ORR_OPEN_MIGRATING ? orr_back_resume(moves, slot, peer) || open->rollback != 0
-                                    : !orr_id_equal(&open->peer, peer)) {
+    if (state == ORR_OPEN_MIGRATING
+            ? orr_abandoned_resume(moves, slot, peer) || open->rollback != 0
+            : !orr_id_equal(&open->peer, peer)) {
         open->checked = false;
         open->cursor = 0;
         open->wanted = 0;

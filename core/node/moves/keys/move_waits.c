@@ -66,14 +66,15 @@ orr_moves_describe_wait(const OrrNode *node)
                                    ? g_ptr_array_index(ranges->running, 0)
                                    : NULL;
     const OrrOpenSlot *open = (const void *)node->moves->open->data;
+    const OrrAbandoned *abandoned = orr_abandoned_find_waiting(node);
     char absent[ORR_ID_HEX_SIZE + 1];
     unsigned slot;
 
     if (orr_node_is_primary(node) && move == NULL && node->moves->open->len == 0 &&
-        node->moves->abandoned->len > 0) {
+        abandoned != NULL) {
         return g_strdup_printf(
             "slot %u waits for the dead target of its move to return or be forgotten",
-            g_array_index(node->moves->abandoned, OrrAbandoned, 0).slot);
+            abandoned->slot);
     }
     if (!orr_node_is_primary(node) || (move == NULL && node->moves->open->len == 0)) {
         return g_strdup("no");

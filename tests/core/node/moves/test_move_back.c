@@ -17,16 +17,22 @@ rig_half_done(void)
     return box;
 }
 
-static Box *
-rig_abandoned(void)
+static void
+abandon(Box *box)
 {
-    Box *box = rig_half_done();
-
     box_kill(box, TARGET);
     box_kill(box, TARGET_REPLICA);
     T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
     T_STR_EQ(ask(box, SOURCE, "SET {b}0 new"), OK);
     T_STR_EQ(ask(box, SOURCE, "DEL {b}0"), ":1\r\n");
+}
+
+static Box *
+rig_abandoned(void)
+{
+    Box *box = rig_half_done();
+
+    abandon(box);
     return box;
 }
 
@@ -188,6 +194,34 @@ test_a_dead_target_undoes_no_flush(void)
     }
 }
 
+/* A target that joins again after FORGET gives up its keys, so that no tool brings them back.
+ */
+static void
+test_a_forgotten_target_revives_no_deleted_key(void)
+{
+    Box *box = rig_half_done();
+    const OrrId ids[] = {box_view(box, TARGET_REPLICA).id, box_view(box, TARGET).id};
+
+    abandon(box);
+    box_run(box, 5 * SECOND);
+    for (size_t i = 0; i < G_N_ELEMENTS(ids); i++) {
+        char line[] = "CLUSTER FORGET 0123456789012345678901234567890123456789";
+
+        orr_id_format(&ids[i], line + strlen("CLUSTER FORGET "));
+        T_STR_EQ(ask(box, SOURCE, line), OK);
+    }
+    box_run(box, 70 * SECOND);
+    T_TRUE(strstr(ask(box, SOURCE, "INFO everything"), "orrery_moves_waiting:no") != NULL);
+
+    box_boot(box, TARGET);
+    T_STR_EQ(ask(box, SOURCE, "CLUSTER MEET 10.0.0.2 7000"), OK);
+    box_run(box, 15 * SECOND);
+
+    T_EQ(box_view(box, TARGET).key_count, 0);
+    T_TRUE(strstr(ask(box, TARGET, "CLUSTER LEDGER"), "{b}1") != NULL);
+    box_free(box);
+}
+
 /* The target's replica has closed the slot, too, when the source answers. */
 static void
 test_the_slot_stays_closed_after_a_failover(void)
@@ -315,6 +349,7 @@ static const Test tests[] = {
     TEST(test_a_rollback_is_called_off),
     TEST(test_a_dead_target_revives_no_deleted_key),
     TEST(test_a_dead_target_undoes_no_flush),
+    TEST(test_a_forgotten_target_revives_no_deleted_key),
     TEST(test_the_slot_stays_closed_after_a_failover),
     TEST(test_a_target_follows_an_ask_to_itself),
     TEST(test_outdated_keys_are_listed),
