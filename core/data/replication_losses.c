@@ -2,6 +2,7 @@
 
 #include "base/like.h"
 #include "data/log_trailer.h"
+#include "wire/bytes.h"
 
 #include <orrery/slots.h>
 
@@ -20,6 +21,7 @@ typedef struct Listing {
     OrrSlotRange slots;
     OrrSlotTest is_lost; /* for deletes */
     const void *context;
+    const OrrKeyspace *old; /* The full copy has replaced this keyspace; or NULL. */
     uint64_t count;
 } Listing;
 
@@ -36,6 +38,20 @@ orr_replication_ledger_gap(const OrrReplication *self)
 }
 
 static void
+note_lost_flush(OrrReplication *self, const OrrRecord *record)
+{
+    OrrSlotRange range = {orr_load_u16(record->value.data),
+                          orr_load_u16(record->value.data + 2)};
+
+    if (self->has_lost_flush) {
+        range.first = MIN(range.first, self->flushed.first);
+        range.last = MAX(range.last, self->flushed.last);
+    }
+    self->flushed = range;
+    self->has_lost_flush = true;
+}
+
+static void
 list(Listing *listing, const OrrRecord *record)
 {
     OrrReplication *self = listing->self;
@@ -46,6 +62,9 @@ list(Listing *listing, const OrrRecord *record)
                     .key = record->key,
                     .field = record->field};
 
+    if (record->kind == ORR_RECORD_FLUSH) {
+        note_lost_flush(self, record);
+    }
     if (orr_ledger_add(self->ledger, &loss) != ORR_OK) {
         note_gap(self, record->version); /* it is counted, and the trace still names it */
     }
@@ -143,10 +162,25 @@ orr_replication_restore_deletes(OrrReplication *self, OrrBytes trailer)
     }
 }
 
+/* True if the record deletes a key or field of a slot for which `is_lost` holds. */
+static bool
+deletes_in_lost_slot(const Listing *listing, const OrrRecord *record)
+{
+    OrrRecord placed = *record;
+
+    if (!orr_sync_is_delete(record->kind) || record->kind == ORR_RECORD_FLUSH) {
+        return false;
+    }
+    orr_record_set_slot(&placed, listing->self->config.settings.hash_slot_by);
+    return listing->is_lost(listing->context, placed.slot);
+}
+
 static void
 list_older_delete(Listing *listing, const OrrRecord *record)
 {
-    scan_record(record, listing);
+    if (listing->is_lost == NULL || deletes_in_lost_slot(listing, record)) {
+        scan_record(record, listing);
+    }
 }
 
 static void
@@ -168,6 +202,17 @@ walk(Listing *listing, OrrBacklog *backlog, uint64_t from, uint64_t to,
         }
         from += size;
     }
+}
+
+/* Lists the deletes that have left the backlog, and sets `in_backlog`. */
+static void
+list_older_deletes(Listing *listing)
+{
+    OrrReplication *self = listing->self;
+
+    listing->in_backlog = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
+    walk(listing, &self->backlog, self->backlog.start, self->backlog.end, note_in_backlog);
+    walk(listing, &self->deletes, self->deletes.start, self->deletes.end, list_older_delete);
 }
 
 /* Where the part begins that is listed already: a second primary may have even less. */
@@ -227,20 +272,64 @@ orr_losses_settle(OrrReplication *self, const OrrLineage *theirs, OrrEffects *ou
     self->settled_history = orr_lineage_newest(&self->lineage)->id;
     self->settled_offset = self->lineage.offset;
     self->settled_branch = branch.offset;
+    self->settled_version = branch.version;
     if (ORR_NAIVE(&self->config.settings, LEDGER_SILENT)) {
         return;
     }
     if (cut_short) {
-        listing.in_backlog = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
-        walk(&listing, &self->backlog, self->backlog.start, self->backlog.end, note_in_backlog);
-        walk(&listing, &self->deletes, self->deletes.start, self->deletes.end,
-             list_older_delete);
+        list_older_deletes(&listing);
         list_from_keyspace(&listing);
         g_hash_table_unref(listing.in_backlog);
     }
     walk(&listing, &self->backlog, from, to, list);
     /* so many promotions ago that nobody knows where they parted: some may not be lost */
     close_ledger(&listing, cut_short || beyond_memory);
+}
+
+/* A record of the copy is listed as a lost delete if it is from before the branch, and this
+ * node no longer has its key or field. */
+static void
+list_if_revived(const OrrRecord *record, void *context)
+{
+    Listing *listing = context;
+    const OrrKeyspace *mine = listing->old;
+    bool is_field = record->kind == ORR_RECORD_HASH_FIELD;
+    OrrValue value;
+
+    if ((is_field || record->kind == ORR_RECORD_STRING) && record->version <= listing->after &&
+        listing->is_lost(listing->context, record->slot) &&
+        (is_field ? orr_keyspace_get_field(mine, record->slot, record->key, record->field,
+                                           ORR_ANY_TIME, &value)
+                  : orr_keyspace_get(mine, record->slot, record->key, ORR_ANY_TIME, &value)) !=
+            ORR_OK) {
+        list(listing,
+             &(OrrRecord){.kind = is_field ? ORR_RECORD_DELETE_FIELD : ORR_RECORD_DELETE,
+                          .version = listing->after + 1,
+                          .key = record->key,
+                          .field = record->field});
+    }
+}
+
+void
+orr_replication_list_revived(OrrReplication *self, const OrrKeyspace *old, OrrSlotTest is_owned,
+                             const void *context, OrrEffects *out)
+{
+    Listing listing = {.self = self,
+                       .out = out,
+                       .after = self->settled_version,
+                       .is_lost = is_owned,
+                       .context = context,
+                       .old = old};
+    OrrKeyspaceCursor cursor = orr_keyspace_cursor(self->flushed.first, self->flushed.last);
+
+    while (self->has_lost_flush &&
+           orr_keyspace_iterate(self->config.keyspace, &cursor, SCAN_BUDGET, list_if_revived,
+                                &listing) > 0) {
+    }
+    self->has_lost_flush = false;
+    if (listing.count > 0) {
+        close_ledger(&listing, true); /* One line stands for all writes to its key. */
+    }
 }
 
 void
@@ -281,13 +370,8 @@ orr_replication_lose_slots(OrrReplication *self, const OrrSlotRange *range, OrrE
 static void
 list_delete(Listing *listing, const OrrRecord *record)
 {
-    OrrRecord placed = *record;
-
-    if (orr_sync_is_delete(record->kind)) {
-        orr_record_set_slot(&placed, listing->self->config.settings.hash_slot_by);
-        if (listing->is_lost(listing->context, placed.slot)) {
-            list(listing, record);
-        }
+    if (deletes_in_lost_slot(listing, record)) {
+        list(listing, record);
     }
 }
 
@@ -307,9 +391,9 @@ orr_replication_lose_deletes(OrrReplication *self, uint64_t epoch, OrrSlotTest i
     if (count == 0 || ORR_NAIVE(&self->config.settings, LEDGER_SILENT)) {
         return;
     }
-    listing.after = histories[count - 1].start_version;
-    walk(&listing, &self->backlog, MAX(histories[count - 1].start_offset, self->backlog.start),
-         to, list_delete);
+    list_older_deletes(&listing);
+    g_hash_table_unref(listing.in_backlog);
+    walk(&listing, &self->backlog, self->backlog.start, to, list_delete);
     if (listing.count > 0) {
         close_ledger(&listing, true); /* the new owner may have some of them */
     }

@@ -32,7 +32,7 @@ void orr_replication_expect_replicas(OrrReplication *self);
  * them. */
 void orr_replication_expect_import(OrrReplication *self);
 typedef bool (*OrrSlotTest)(const void *context, uint16_t slot);
-/* Lists the deletes of the last history before `epoch` that the backlog still has, in the slots
+/* Lists the deletes from before `epoch` that this node still knows of, in the slots
  * for which `is_lost` is true. */
 void orr_replication_lose_deletes(OrrReplication *self, uint64_t epoch, OrrSlotTest is_lost,
                                   const void *context, OrrEffects *out);
@@ -40,6 +40,10 @@ void orr_replication_lose_deletes(OrrReplication *self, uint64_t epoch, OrrSlotT
  * snapshot replaces the log from which a restarted node would list them. */
 void orr_replication_save_deletes(OrrReplication *self, OrrLog *log);
 void orr_replication_restore_deletes(OrrReplication *self, OrrBytes trailer);
+/* A lost FLUSH names no keys. So after a full copy has replaced the keyspace `old`, this lists
+ * the keys that are back in the flushed slots for which `is_owned` holds. */
+void orr_replication_list_revived(OrrReplication *self, const OrrKeyspace *old,
+                                  OrrSlotTest is_owned, const void *context, OrrEffects *out);
 /* As orr_replication_lose_slots(), for the keys with a version above `after`. */
 void orr_replication_lose_keys(OrrReplication *self, const OrrSlotRange *range,
                                OrrVersion after, OrrEffects *out);

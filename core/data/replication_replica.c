@@ -223,13 +223,6 @@ note_offset(OrrReplication *self, OrrNow now, uint64_t primary_offset)
 
 /* Applying */
 
-static bool
-is_deletion(const OrrRecord *record)
-{
-    return record->kind == ORR_RECORD_DELETE || record->kind == ORR_RECORD_DELETE_FIELD ||
-           record->kind == ORR_RECORD_FLUSH;
-}
-
 /* Applies whole records; returns the bytes of those that were sound. A group is decoded as a
  * whole before the first of its records is applied. */
 static size_t
@@ -239,7 +232,8 @@ apply(OrrReplication *self, OrrKeyspace *keyspace, OrrBytes records)
     OrrRecord record;
 
     while (orr_record_next(&rest, &record) == ORR_OK) {
-        if (!is_deletion(&record) || !ORR_PLANTED(&self->config.settings, DELETES_FORGOTTEN)) {
+        if (!orr_sync_is_delete(record.kind) ||
+            !ORR_PLANTED(&self->config.settings, DELETES_FORGOTTEN)) {
             orr_record_set_slot(&record, self->config.settings.hash_slot_by);
             (void)orr_keyspace_apply(keyspace, &record); /* stale or absent: as it should be */
         }

@@ -126,6 +126,9 @@ struct OrrReplication {
     uint64_t settled_history; /* losses of these data are listed from settled_branch on */
     uint64_t settled_offset;
     uint64_t settled_branch;
+    OrrVersion settled_version; /* Both sides have the writes up to this one. */
+    bool has_lost_flush;        /* The listed writes include a FLUSH. */
+    OrrSlotRange flushed;       /* This range covers the slots of all such records. */
 };
 
 /* shared */
@@ -177,7 +180,8 @@ void orr_losses_keep_deletes(OrrReplication *self, OrrBytes encoded);
 static inline bool
 orr_sync_is_delete(OrrRecordKind kind)
 {
-    return kind == ORR_RECORD_DELETE || kind == ORR_RECORD_DELETE_FIELD;
+    return kind == ORR_RECORD_DELETE || kind == ORR_RECORD_DELETE_FIELD ||
+           kind == ORR_RECORD_FLUSH;
 }
 
 #endif

@@ -318,6 +318,12 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
     node->change++;
 }
 
+bool
+orr_node_is_forgotten(const OrrNode *node)
+{
+    return node->role.forgotten;
+}
+
 const char *
 orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
 {

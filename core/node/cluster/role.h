@@ -82,6 +82,8 @@ void orr_node_update_fence(OrrNode *node, OrrEffects *out);
 /* Says why this primary does not serve, or why this replica has not taken over; NULL if it does
  * not wait. `*awaited` is the replica with newer data, or NULL. */
 const char *orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited);
+/* True if the node has heard that the cluster has forgotten it. */
+bool orr_node_is_forgotten(const OrrNode *node);
 /* True while this primary must leave the shard to that replica, which has newer data. */
 bool orr_node_waits_for_copy(const OrrNode *node, const OrrMember *replica);
 /* True while it knows only itself, but owns a part of the slots as one among others. */

@@ -106,11 +106,20 @@ begin_new_log(OrrNode *node, const OrrLineage *lineage, OrrEffects *out)
     note_generation(node);
 }
 
+static bool
+owns_slot(const void *context, uint16_t slot)
+{
+    const OrrNode *node = context;
+
+    return orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id);
+}
+
 static void
 on_replaced(void *context, OrrKeyspace *fresh, const OrrLineage *lineage)
 {
     OrrNode *node = context;
 
+    orr_replication_list_revived(node->replication, node->keyspace, owns_slot, node, node->out);
     g_ptr_array_add(node->data.old_keyspaces, node->keyspace);
     node->keyspace = fresh;
     ORR_TELL_LISTENERS(on_replaced, node);
