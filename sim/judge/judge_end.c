@@ -122,16 +122,18 @@ was_lost_openly(const SimWorld *world, const SimCall *deletion)
     return sim_history_ledger_of(world->history, deletion->key) > 0;
 }
 
-/* The reading node had replaced the deleting one, and was replaced itself before that one had
- * followed it. So the deleting node has dropped nothing that it could list. After a TAKEOVER
- * the replaced node may answer reads a little longer. */
+/* The reading node lacked the delete, but was replaced by a node that had not copied from it,
+ * directly or through others. That node has dropped nothing that it could list. After a
+ * TAKEOVER the replaced node may answer reads a little longer. */
 static bool
 was_suspended(const SimWorld *world, const SimCall *deletion, const SimCall *read)
 {
     const GArray *marks = world->judge->tally->marks;
+    g_autofree bool *lacks = g_new0(bool, world->host_count);
     uint32_t shard = SIM_NONE;
     bool is_back = false;
 
+    lacks[read->node] = true;
     for (guint i = 0; i < marks->len && read->node != deletion->node; i++) {
         const SimMark *mark = &g_array_index(marks, SimMark, i);
 
@@ -141,16 +143,16 @@ was_suspended(const SimWorld *world, const SimCall *deletion, const SimCall *rea
         if (is_back && mark->at_ns >= read->invoked_ns) {
             return true;
         }
-        if (mark->other == deletion->node && (mark->node == read->node || !is_back) &&
-            (mark->kind == ORR_TRACE_SYNC_PARTIAL || mark->kind == ORR_TRACE_SYNC_FULL_DONE)) {
-            return false;
+        if ((mark->kind == ORR_TRACE_SYNC_PARTIAL || mark->kind == ORR_TRACE_SYNC_FULL_DONE) &&
+            mark->other < world->host_count && mark->other != read->node) {
+            lacks[mark->other] = lacks[mark->node];
         }
         if (mark->kind == ORR_TRACE_PROMOTED && mark->node == read->node) {
             shard = mark->shard;
         }
         if (mark->kind == ORR_TRACE_PROMOTED &&
             (mark->shard == shard || mark->node == deletion->node)) {
-            is_back = mark->node != read->node;
+            is_back = !lacks[mark->node];
         }
     }
     return is_back;

@@ -485,9 +485,10 @@ did_nothing(const Judge *judge, uint32_t at)
         const SimCall *before = sim_history_at(judge->history, at - 1);
         bool is_removal = removes((SimOperation)before->kind);
 
-        /* A removal without an answer leaves the key gone, whether it ran or not. */
+        /* A removal without an answer leaves the key gone, whether it ran or not. Another write
+         * without one has not run if this removal found nothing. */
         if (before->outcome != SIM_OUTCOME_REFUSED && before->kind != SIM_DO_EXPIRE &&
-            (before->outcome == SIM_OUTCOME_OK || !is_removal)) {
+            (before->outcome == SIM_OUTCOME_OK || (!is_removal && !op->found_none))) {
             return is_removal;
         }
     }

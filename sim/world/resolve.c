@@ -5,6 +5,8 @@
 #include "fault.h"
 #include "listener.h"
 
+#include "node/cluster/role.h"
+
 SimSet *
 sim_set_new(void)
 {
@@ -132,6 +134,7 @@ sim_shard_primary(SimWorld *world, uint32_t shard)
 
         if (view != NULL && view->role == ORR_ROLE_PRIMARY &&
             sim_roster_index(world->names, SIM_ROSTER_SHARD, &view->shard) == shard &&
+            (world->hosts[i].node == NULL || !orr_node_is_forgotten(world->hosts[i].node)) &&
             (best == SIM_NONE || view->shard_epoch > best_epoch)) {
             best = i;
             best_epoch = view->shard_epoch;
