@@ -660,7 +660,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     uint8_t flags;
 
     orr_node_lww_update_mates(node);
-    if (self->has_strays && orr_node_leads(node)) {
+    if (self->has_strays && node->transit.holds == NULL && orr_node_leads(node)) {
         self->has_strays = false;
         node->role.strays = true;
         orr_node_drop_strays(node, out);

@@ -89,8 +89,8 @@ typedef struct OrrLwwInside {
     GByteArray *needed; /* filling: a token of a mate that has the data; empty: none yet */
     OrrTime source_at;  /* when such a mate was last heard */
 
-    /* This primary has got a key of another shard's slot, such as the late part of an import
-     * that has failed. */
+    /* This member may have a key of another shard's slot, such as the late part of an import
+     * that has failed. A primary looks for such keys when no range is moving. */
     bool has_strays;
     int64_t changed_ms; /* the time of a change to async, while it is logged or replayed */
     bool has_replayed_change; /* no snapshot had replaced the last change to async */
