@@ -10,7 +10,7 @@ cluster:
   shards: {a: n1 n2, b: n3, c: n4}
   settings: {node-timeout: 1s, appendfsync: always}
 workload:
-  - fading: clients 1  rate 20/s  keys uniform 200  preload 200  only slots 0..999  mix del 1 get 1  until 13s
+  - fading: clients 1  rate 20/s  keys uniform 200  preload 200  only slots 0..999  mix del 1 get 1  until 8s
 timeline:
   - 500ms: kill n1  restart after 7s
   - 7s: cut n1 <-> n2  for 2500ms

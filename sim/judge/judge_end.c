@@ -168,22 +168,6 @@ deleted_nothing(const SimCall *deletion, const SimCall *found, const SimCall *re
            found->node == read->node && found->node != deletion->node;
 }
 
-static bool
-was_promoted(const SimWorld *world, uint32_t node, const SimCall *after, const SimCall *before)
-{
-    const GArray *marks = world->judge->tally->marks;
-
-    for (guint i = 0; i < marks->len; i++) {
-        const SimMark *mark = &g_array_index(marks, SimMark, i);
-
-        if (mark->node == node && mark->kind == ORR_TRACE_PROMOTED &&
-            mark->at_ns >= after->invoked_ns && mark->at_ns <= before->done_ns) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void
 finish_returned(SimWorld *world, SimItem *item)
 {
@@ -199,7 +183,7 @@ finish_returned(SimWorld *world, SimItem *item)
         if (deletion == NULL || was_lost_openly(world, deletion) ||
             was_suspended(world, deletion, read) ||
             (deleted_nothing(deletion, found, read) &&
-             was_promoted(world, read->node, found, read)) ||
+             sim_judge_was_promoted(world, read->node, found->invoked_ns, read->done_ns)) ||
             (found != NULL && sim_call_may_be_late(found))) {
             continue;
         }

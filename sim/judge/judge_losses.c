@@ -13,8 +13,8 @@
 #include <orrery/keyspace.h>
 #include <orrery/slots.h>
 
-/* When the loss of a server began: the last fault that hit it while it served, or else the end
- * of its service. */
+/* The loss of a server begins with the last fault that hit it while it served, or else at the
+ * end of its service. */
 static OrrTime
 loss_of(const SimWorld *world, const SimEpisode *episode)
 {
@@ -84,7 +84,7 @@ typedef struct Finals {
     uint32_t *owner; /* by cluster and slot: host, or SIM_NONE */
 } Finals;
 
-/* Who owns each slot at the end, by his own map: whoever serves, or would be the newest. */
+/* The final owner of a slot is the primary with the newest epoch whose own map says so. */
 static void
 find_owners(Finals *finals)
 {
@@ -128,7 +128,7 @@ number_in(const OrrValue *value, SimCounting counting)
                                             : sim_client_number_of_value(value->value);
 }
 
-/* What a node holds of a key; clients who ask it are told the same. */
+/* Returns the value that a client would get from this node. */
 static SimFinal
 final_at(SimWorld *world, uint32_t host, uint32_t key)
 {
@@ -159,8 +159,8 @@ final_at(SimWorld *world, uint32_t host, uint32_t key)
     return final;
 }
 
-/* Who takes the slot from its owner, if a tool began to move it and did not end: what the owner
- * does not have, clients find there by ASK. SIM_NONE: nobody. */
+/* Returns the target of an unfinished move, where clients find by ASK the keys that the owner
+ * lacks; or SIM_NONE. */
 static uint32_t
 taker_of(const SimWorld *world, uint32_t owner, uint16_t slot)
 {
@@ -202,6 +202,22 @@ final_of(uint32_t key, void *context)
 }
 
 bool
+sim_judge_was_promoted(const SimWorld *world, uint32_t node, OrrTime from_ns, OrrTime to_ns)
+{
+    const GArray *marks = sim_judge_tally(world)->marks;
+
+    for (guint i = 0; i < marks->len; i++) {
+        const SimMark *mark = &g_array_index(marks, SimMark, i);
+
+        if (mark->node == node && mark->kind == ORR_TRACE_PROMOTED && mark->at_ns >= from_ns &&
+            mark->at_ns <= to_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
 sim_judge_has_moved_since(const SimWorld *world, const SimCall *call)
 {
     return call->done_ns < sim_invariants_moved_at(
@@ -220,6 +236,25 @@ is_listed_after_move(SimWorld *world, size_t op)
            sim_judge_has_moved_since(world, call);
 }
 
+/* A removal found nothing, because its node had never received the value. The value's own node
+ * then took over again. So the removal wrote no record that a ledger could list. */
+static bool
+removed_nothing(const SimWorld *world, size_t op)
+{
+    const SimCall *removal = sim_history_at(world->history, op);
+
+    while (op-- > 0 && removal->found_none && removal->attempts <= 2) {
+        const SimCall *write = sim_history_at(world->history, op);
+
+        if (write->key == removal->key && write->outcome == SIM_OUTCOME_OK &&
+            sim_operation_is_write((SimOperation)write->kind) && !write->found_none) {
+            return write->node != removal->node &&
+                   sim_judge_was_promoted(world, write->node, removal->invoked_ns, ORR_NEVER);
+        }
+    }
+    return false;
+}
+
 static void
 on_loss(const SimLoss *loss, void *context)
 {
@@ -229,7 +264,8 @@ on_loss(const SimLoss *loss, void *context)
     SimLoss judged = {loss->op, loss->in_ledger || fate == SIM_LWW_LISTED ||
                                     is_listed_after_move(finals->world, loss->op)};
 
-    if (fate == SIM_LWW_REPLACED) {
+    if (fate == SIM_LWW_REPLACED ||
+        (!judged.in_ledger && removed_nothing(finals->world, loss->op))) {
         return;
     }
     g_array_append_val(tally->lost, judged);

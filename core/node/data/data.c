@@ -77,19 +77,6 @@ free_old_keyspaces(OrrNode *node)
     }
 }
 
-/* A snapshot keeps the last deletes for the loss ledger. Only a primary can know that every
- * possible successor has them. */
-static void
-save_deletes(OrrNode *node)
-{
-    if (node->era.kind->streams &&
-        (!orr_node_is_primary(node) ||
-         !orr_node_is_safe(node, orr_replication_lineage(node->replication)->offset,
-                           (OrrHolders){.all = ORR_MATES_ELECTABLE}))) {
-        orr_replication_save_deletes(node->replication, node->data.log);
-    }
-}
-
 /* The new log begins with a snapshot. When that is stored, the disk has all data so far, and a
  * replica acknowledges them even if no further write comes. */
 static void
@@ -102,7 +89,7 @@ begin_new_log(OrrNode *node, const OrrLineage *lineage, OrrEffects *out)
     node->data.log_file.offset = lineage->offset;
     node->data.save.op = 0;
     orr_log_restart(node->data.log, &meta, out);
-    save_deletes(node);
+    orr_replication_save_deletes(node->replication, node->data.log);
     note_generation(node);
 }
 
@@ -536,7 +523,7 @@ save_when_due(OrrNode *node)
     meta = meta_of(node, orr_replication_lineage(node->replication));
     op = orr_gate_next_op(node->gate);
     (void)orr_log_rotate(node->data.log, &meta, op, out);
-    save_deletes(node);
+    orr_replication_save_deletes(node->replication, node->data.log);
     note_generation(node);
     (void)orr_gate_hold(node->gate, op, on_rotation_stored, node, op);
     orr_node_promise_after(node, op);
