@@ -282,6 +282,11 @@ orr_losses_settle(OrrReplication *self, const OrrLineage *theirs, OrrEffects *ou
         g_hash_table_unref(listing.in_backlog);
     }
     walk(&listing, &self->backlog, from, to, list);
+    /* This history began with data, as after lww. The new primary may lack some of those. */
+    if (branch.kinship == ORR_KINSHIP_UNRELATED && branch.offset > 0) {
+        listing.after = 0;
+        cut_short = true;
+    }
     /* so many promotions ago that nobody knows where they parted: some may not be lost */
     close_ledger(&listing, cut_short || beyond_memory);
 }
