@@ -494,10 +494,30 @@ sim_invariants_gone(SimInvariants *self, OrrTime now, uint32_t node)
     self->nodes[node].lease_end_ns = 0;
 }
 
+static bool
+is_an_election_remembered(const SimInvariants *self)
+{
+    for (uint32_t i = 0; i < self->node_count; i++) {
+        if (self->nodes[i].known && self->nodes[i].current_epoch > 1) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* When all disks are lost, the nodes form a new cluster, whose epochs begin again. */
 void
 sim_invariants_wiped(SimInvariants *self, uint32_t node)
 {
     self->nodes[node].known = false;
+    if (g_hash_table_size(self->winners) > 0 && !is_an_election_remembered(self)) {
+        for (size_t i = 0; i < (size_t)self->cluster_count * ORR_SLOT_COUNT; i++) {
+            self->slots[i].version = UINT64_MAX;
+        }
+        g_hash_table_remove_all(self->acting);
+        g_hash_table_remove_all(self->votes);
+        g_hash_table_remove_all(self->winners);
+    }
     if (self->raft != NULL) {
         sim_raft_rules_wiped(self->raft, node);
     }
