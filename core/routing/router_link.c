@@ -56,16 +56,22 @@ send_readonly(OrrRouter *self, Node *node)
     orr_router_emit_send(self, node, offset);
 }
 
+/* Only a command that got an ASK itself goes behind ASKING, since the key of another may still
+ * be at the source. The target redirects such a command, and to keep the order also all after
+ * it. */
 static void
 send_request(OrrRouter *self, Node *node, Request *request)
 {
     Group *group = request->group;
+    const GList *before = request->in_group.prev;
 
-    if (group->asking) {
+    request->may_ask &=
+        group->asking && (before == NULL || ((const Request *)before->data)->may_ask);
+    if (request->may_ask) {
         g_byte_array_append(self->arena, (const guint8 *)ASKING, sizeof ASKING - 1);
     }
     g_byte_array_append(self->arena, request->wire.data, (guint)request->wire.size);
-    request->asking_due = group->asking;
+    request->asking_due = request->may_ask;
     request->state = REQUEST_SENT;
     request->attempts++;
     if (request->attempts > 1) {
@@ -341,6 +347,7 @@ on_refusal(OrrRouter *self, Node *node, Request *request, Refusal refusal, OrrBy
     Group *group = request->group;
     Verdict verdict = judge(self, node, group, refusal, reply);
 
+    request->may_ask = refusal == REFUSAL_ASK || (request->may_ask && refusal != REFUSAL_MOVED);
     request->refused = true;
     request->state = REQUEST_REFUSED;
     group->sent--;

@@ -55,6 +55,7 @@ orr_router_request_take(OrrRouter *self)
     request->hurry_ns = 0;
     request->sent_ns = 0;
     request->attempts = 0;
+    request->may_ask = false;
     request->asking_due = false;
     request->unanswered = false;
     request->refused = false;

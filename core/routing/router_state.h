@@ -51,6 +51,7 @@ typedef struct Request {
     OrrTime hurry_ns; /* when it ends if its node is slow; 0: past, or never */
     OrrTime sent_ns;
     uint32_t attempts;
+    bool may_ask;    /* A node has answered this command with ASK. */
     bool asking_due; /* the answer to an ASKING comes before its own */
     bool unanswered; /* some attempt was sent and never answered */
     bool refused;    /* `refusal` is what came last */
@@ -87,7 +88,7 @@ struct Group {
     Node *target;  /* where it must go next, whatever the map says; or NULL */
     Node *chosen;  /* by the caller: a new map does not take the group away from it */
     bool admitted; /* counted in node->held */
-    bool asking;   /* each command behind an ASKING */
+    bool asking;   /* It follows an ASK. */
     bool reads;    /* a replica may answer */
     Verdict verdict;
     uint32_t sent;      /* members in flight */

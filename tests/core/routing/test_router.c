@@ -140,6 +140,21 @@ test_ask_goes_behind_asking_once(void)
     rig_free(&rig);
 }
 
+/* The key of the second command is still at the source, so the target must not run it. */
+static void
+test_an_ask_covers_only_its_own_command(void)
+{
+    Rig rig = rig_new();
+
+    submit(&rig, 1, "SET {b}1 x|SET {b}2 x|SET {b}3 x");
+    wants(&rig);
+    hear(&rig, 0, "-ASK 3300 10.0.0.2:7000\r\n-TRYAGAIN\r\n-ASK 3300 10.0.0.2:7000\r\n");
+    WANTS(&rig, "send 1 [ASKING] [SET {b}1 x] [SET {b}2 x] [SET {b}3 x]\n");
+    hear(&rig, 1, "+OK\r\n+OK\r\n-MOVED 3300 10.0.0.1:7000\r\n-MOVED 3300 10.0.0.1:7000\r\n");
+    T_TRUE(strstr(wants(&rig), "[SET {b}2 x] [SET {b}3 x]\n") != NULL);
+    rig_free(&rig);
+}
+
 /* TRYAGAIN pauses and asks the same node again, even the one that was asked behind ASKING. */
 static void
 test_tryagain_asks_the_same_node_again(void)
@@ -237,7 +252,7 @@ test_group_is_tried_again_as_one_piece(void)
     hear(&rig, 0, "+OK\r\n");
     WANTS(&rig, "4 answered +OK\n");
     hear(&rig, 0, "-MOVED 3300 10.0.0.2:7000\r\n");
-    WANTS(&rig, "send 1 [CLUSTER SLOTS] [ASKING] [SET b 2] [ASKING] [SET b 4]\n");
+    WANTS(&rig, "send 1 [CLUSTER SLOTS] [ASKING] [SET b 2] [SET b 4]\n");
     rig_free(&rig);
 }
 
@@ -251,7 +266,7 @@ test_first_refusal_decides_for_the_group(void)
     submit(&rig, 1, "SET b 1|MGET b b");
     wants(&rig);
     hear(&rig, 0, "-ASK 3300 10.0.0.2:7000\r\n-TRYAGAIN x\r\n");
-    WANTS(&rig, "send 1 [ASKING] [SET b 1] [ASKING] [MGET b b]\n");
+    WANTS(&rig, "send 1 [ASKING] [SET b 1] [MGET b b]\n");
     rig_free(&rig);
 }
 
@@ -515,6 +530,7 @@ static const Test TESTS[] = {
     TEST(test_known_map_undoes_what_moved_said),
     TEST(test_replicas_answer_reads_that_may_be_old),
     TEST(test_ask_goes_behind_asking_once),
+    TEST(test_an_ask_covers_only_its_own_command),
     TEST(test_tryagain_asks_the_same_node_again),
     TEST(test_down_is_tried_a_bounded_number_of_times),
     TEST(test_wait_goes_where_the_write_went),
