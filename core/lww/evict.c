@@ -8,12 +8,14 @@
 
 /* A peer that still has operations to send may have an earlier, concurrent write among them,
  * which would take the place of the evicted one. A peer that lacks a write of the floor is
- * rebuilt, and so drops the value that this write has replaced. */
+ * rebuilt, and so drops the value that this write has replaced. The floor may be that of
+ * another member; only `stable` proves that this one has had the earlier writes. */
 static bool
 peer_has(const OrrLww *self, const Peer *peer, const OrrStamp *stamp)
 {
     if (!orr_lww_is_set(stamp) || orr_id_equal(&stamp->node, &peer->id) ||
-        orr_marks_have(self->floor, stamp) || orr_marks_have(peer->confirmed, stamp)) {
+        (orr_marks_have(self->floor, stamp) && orr_marks_have(self->stable, stamp)) ||
+        orr_marks_have(peer->confirmed, stamp)) {
         return true;
     }
     if (orr_marks_get(self->seen, &peer->id, peer->incarnation) <
