@@ -48,7 +48,7 @@ struct SimInvariants {
     uint32_t shard_count;
     GArray *episodes;
     GArray *leaderships;    /* of OrrTime */
-    GHashTable *winners;    /* (cluster or shard, epoch) -> node + 1; looked up, never walked */
+    GHashTable *winners;    /* (cluster or shard, epoch) -> node + 1 */
     GHashTable *votes;      /* (voter, epoch) -> candidate + 1 */
     GHashTable *acting;     /* (shard, epoch) -> node + 1 */
     GHashTable *maps;       /* (log, index) -> MapSeen */
@@ -494,30 +494,36 @@ sim_invariants_gone(SimInvariants *self, OrrTime now, uint32_t node)
     self->nodes[node].lease_end_ns = 0;
 }
 
-static bool
-is_an_election_remembered(const SimInvariants *self)
+static gboolean
+is_after_epoch(gpointer key, gpointer value, gpointer epoch)
 {
-    for (uint32_t i = 0; i < self->node_count; i++) {
-        if (self->nodes[i].known && self->nodes[i].current_epoch > 1) {
-            return true;
-        }
-    }
-    return false;
+    (void)value;
+    return (*(const uint64_t *)key & ((UINT64_C(1) << 44) - 1)) > *(const uint64_t *)epoch;
 }
 
-/* When all disks are lost, the nodes form a new cluster, whose epochs begin again. */
+/* The nodes may use an epoch again if every disk that knew of it is lost. */
+static void
+forget_lost_epochs(SimInvariants *self)
+{
+    uint64_t known = 1;
+
+    for (uint32_t i = 0; i < self->node_count; i++) {
+        known = MAX(known, self->nodes[i].known ? self->nodes[i].current_epoch : 0);
+    }
+    g_hash_table_foreach_remove(self->votes, is_after_epoch, &known);
+    g_hash_table_foreach_remove(self->winners, is_after_epoch, &known);
+    if (g_hash_table_foreach_remove(self->acting, is_after_epoch, &known) > 0) {
+        for (size_t i = 0; i < (size_t)self->cluster_count * ORR_SLOT_COUNT; i++) {
+            self->slots[i].version = UINT64_MAX;
+        }
+    }
+}
+
 void
 sim_invariants_wiped(SimInvariants *self, uint32_t node)
 {
     self->nodes[node].known = false;
-    if (g_hash_table_size(self->winners) > 0 && !is_an_election_remembered(self)) {
-        for (size_t i = 0; i < (size_t)self->cluster_count * ORR_SLOT_COUNT; i++) {
-            self->slots[i].version = UINT64_MAX;
-        }
-        g_hash_table_remove_all(self->acting);
-        g_hash_table_remove_all(self->votes);
-        g_hash_table_remove_all(self->winners);
-    }
+    forget_lost_epochs(self);
     if (self->raft != NULL) {
         sim_raft_rules_wiped(self->raft, node);
     }
