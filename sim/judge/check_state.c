@@ -613,6 +613,10 @@ converged(SimWorld *world, const SimSentence *check, const Why *why)
             continue;
         }
         primary = sim_shard_primary(world, shard);
+        if (primary == SIM_NONE &&
+            orr_slotmap_count(sim_host_slotmap(host), &view->shard) == 0) {
+            continue; /* The primary has left a shard that had no slots. */
+        }
         if (primary == SIM_NONE || primary == i) {
             return no(why, "shard %s has no primary",
                       sim_roster_text(world->names, SIM_ROSTER_SHARD, shard));

@@ -1,7 +1,6 @@
 #include "network_private.h"
 
-#define NEEDS_A_WAY 2u /* in the argument of a reset: a packet, not the end's own clock */
-#define TRIES_MAX 16u  /* of doubling the time to the next retransmission */
+#define TRIES_MAX 16u /* of doubling the time to the next retransmission */
 
 static void
 stall(SimNetwork *net, OrrTime now_ns, Connection *self, unsigned end)

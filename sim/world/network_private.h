@@ -15,6 +15,7 @@
 
 #define GROUP_WORDS (SIM_ENDPOINTS_MAX / 64)
 #define FRAME_CLASSES 20u /* 64 bytes to 32 MiB, by powers of two */
+#define NEEDS_A_WAY 2u    /* in the argument of a reset: a packet, not the end's own clock */
 #define NO_INDEX UINT32_MAX
 
 /* ------- frames */

@@ -422,6 +422,12 @@ sim_net_send_data(SimNetwork *net, OrrTime now_ns, SimEndpoint from, SimEndpoint
         sim_net_count_lost(net, self->link[end], ORR_LANE_DATA, false);
         sim_net_plan(net, now_ns + net->options.data_timeout_ns, HAPPENS_RESET,
                      sim_net_key_of(self) - (UINT64_C(1) << 32), end, NULL);
+        /* The peer has closed its new attempt, too, so its kernel answers with a reset. */
+        if (self->state[1 - end] == END_CLOSED && sim_net_leads_there(net, self, end)) {
+            sim_net_plan(net, now_ns + 2 * sim_net_packet_latency(net, self, end),
+                         HAPPENS_RESET, sim_net_key_of(self) - (UINT64_C(1) << 32),
+                         end | NEEDS_A_WAY, NULL);
+        }
         return;
     }
     if (self->state[end] == END_CLOSED) {
