@@ -635,7 +635,7 @@ decide_writes(const OrrNode *node, uint8_t flags)
         return ORR_WRITES_NEVER;
     }
     return (flags & ORR_ERA_WANTS_LWW) != 0 && !node->lww.inside->promised &&
-                   !node->role.forgotten && !node->data.log_file.closing
+                   !node->lww.inside->was_forgotten && !node->data.log_file.closing
                ? ORR_WRITES_ALWAYS
                : ORR_WRITES_AS_PRIMARY;
 }
@@ -660,6 +660,8 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     uint8_t flags;
 
     orr_node_lww_update_mates(node);
+    self->was_forgotten =
+        node->role.forgotten || (self->was_forgotten && orr_lww_awaits_log(node));
     if (self->has_strays && node->transit.holds == NULL && orr_node_leads(node)) {
         self->has_strays = false;
         node->role.strays = true;

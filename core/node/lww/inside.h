@@ -92,6 +92,8 @@ typedef struct OrrLwwInside {
     /* This member may have a key of another shard's slot, such as the late part of an import
      * that has failed. A primary looks for such keys when no range is moving. */
     bool has_strays;
+    /* The member is forgotten, or has yet to enter the log again. Its slots may have moved. */
+    bool was_forgotten;
     int64_t changed_ms; /* the time of a change to async, while it is logged or replayed */
     bool has_replayed_change; /* no snapshot had replaced the last change to async */
     bool started;             /* orr_lww_start() was called */
