@@ -266,6 +266,20 @@ risk_last_writes(ModelHost *host, ModelRisk risk)
     }
 }
 
+/* A former primary that serves again, and has not followed its successor, still has its own
+ * writes. The data does not show that if the successor gave a key the same result. */
+static void
+restore_own_writes(const ModelHost *host)
+{
+    const GPtrArray *writes = host->model->writes;
+
+    for (guint i = writes->len; i-- > 0;) {
+        ModelWrite *write = model_write_at(writes, i);
+
+        write->undone &= write->host != host->host->index || write->at_ns <= host->followed_ns;
+    }
+}
+
 static void
 begin_anew(ModelHost *host)
 {
@@ -345,6 +359,9 @@ sim_model_look(ModelHost *host)
     host->has_copy |= has_copy_now(host, &view);
     host->is_blank &= !host->has_copy;
     host->takes_writes = view.serving || view.merging;
+    if (view.merging || (view.role == ORR_ROLE_REPLICA && (view.link_up || view.loading))) {
+        host->followed_ns = host->model->world->now_ns;
+    }
     shard = sim_model_shard(host->model, number);
     note_kind(host, &view, shard);
     if (host->runs_lww) {
@@ -368,6 +385,7 @@ sim_model_look(ModelHost *host)
             risk_unreplicated_writes(host);
         }
         risk_moved_writes(host, &view.shard);
+        restore_own_writes(host);
         risk_last_writes(host, MODEL_IF_LISTED);
         shard->leader = host->host->index;
         shard->term = host->term;

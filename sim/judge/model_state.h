@@ -218,7 +218,8 @@ typedef struct ModelHost {
     SimDiskHarm harm;
     OrrTime lww_since_ns;
     OrrTime died_ns;
-    OrrTime absent_ns; /* its last death at which it led or followed a primary; or -1 */
+    OrrTime absent_ns;   /* its last death at which it led or followed a primary; or -1 */
+    OrrTime followed_ns; /* It was last seen to follow a primary at this time. */
     OrrTime restarted_ns;
     OrrTime no_sync_ns;  /* The node last ran with `appendfsync: no` at this time. */
     OrrTime unsynced_ns; /* writes from then on were not synced for certain at that restart */
