@@ -146,7 +146,8 @@ bool
 orr_node_lww_must_begin(const OrrNode *node)
 {
     return node->lww.inside != NULL &&
-           (has_agreed(node->lww.inside) || (may_have_lost_era(node) && !may_convert(node)));
+           (has_agreed(node->lww.inside) || node->lww.inside->begins_alone ||
+            (may_have_lost_era(node) && !may_convert(node)));
 }
 
 static void
@@ -562,6 +563,9 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
 
     self->obstacle = NULL;
     self->proposal = 0;
+    self->begins_alone = !is_lww && orr_node_is_primary(node) &&
+                         (self->begins_alone ||
+                          (may_have_lost_era(node) && orr_node_leads(node) && !moves_keys));
     if (is_later(&self->heard, &self->era)) {
         if (may_convert(node)) {
             follow_era(node, out);
@@ -571,9 +575,8 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
             may_begin_era(node, out)) {
             begin_era(node, out);
         }
-    } else if (may_have_lost_era(node) && orr_node_leads(node) && !moves_keys &&
-               may_convert(node)) {
-        if (may_begin_era(node, out)) {
+    } else if (self->begins_alone) {
+        if (may_convert(node) && may_begin_era(node, out)) {
             /* With epoch 0, a mate that still runs async keeps its data. */
             self->filling = true;
             enter(node, &(OrrEra){.number = self->era.number + 1}, out);

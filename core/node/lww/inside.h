@@ -85,6 +85,8 @@ typedef struct OrrLwwInside {
     /* It has started without data files while it was set to lww, and has not served since;
      * stored. */
     bool was_blank;
+    bool
+        begins_alone; /* It leads without its files, and serves only after its change to lww. */
     bool filling;
     GByteArray *needed; /* filling: a token of a mate that has the data; empty: none yet */
     OrrTime source_at;  /* when such a mate was last heard */

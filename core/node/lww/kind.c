@@ -295,6 +295,9 @@ settle(OrrNode *node, OrrEffects *out)
     if (orr_node_lww_settle(node, orr_node_moves_keys(node), out)) {
         orr_node_lead_or_follow(node, out);
     }
+    if (orr_node_leads(node) && orr_node_lww_must_begin(node)) {
+        orr_node_update_fence(node, out); /* Parked commands run later in this step. */
+    }
 }
 
 static void

@@ -285,7 +285,7 @@ void
 orr_era_enter(OrrNode *node, const OrrEra *era)
 {
     node->lww.inside->era = *era;
-    node->lww.inside->was_blank = false;
+    node->lww.inside->was_blank = node->lww.inside->begins_alone = false;
     if (orr_era_is_lww(era) && node->lww.machine == NULL) {
         bool prepared = to_lww(node);
 
