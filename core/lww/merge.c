@@ -99,25 +99,36 @@ orr_lww_succeed(OrrWrite *write, const OrrWrite *old, uint8_t *room)
     write->ancestors = inherit(old, room);
 }
 
-bool
-orr_lww_descends(const OrrWrite *won, const OrrStamp *lost)
+Mark
+orr_lww_ancestor_mark(const OrrWrite *write, const OrrId *node)
 {
     uint64_t tag;
 
+    if (orr_id_equal(&write->replaced.node, node)) {
+        return orr_mark_of(&write->replaced);
+    }
+    tag = write->ancestors.size > 0 ? tag_of(&(OrrStamp){.node = *node}) : 0;
+    for (size_t at = 0; at < write->ancestors.size; at += ANCESTOR_SIZE) {
+        if (little_endian_64(write->ancestors.data + at) == tag) {
+            return little_endian_64(write->ancestors.data + at + 8);
+        }
+    }
+    return 0;
+}
+
+bool
+orr_lww_descends(const OrrWrite *won, const OrrStamp *lost)
+{
     if (orr_lww_same_origin(&won->stamp, lost) &&
         orr_mark_of(&won->stamp) > orr_mark_of(lost)) {
         return true;
     }
     if (orr_id_equal(&won->replaced.node, &lost->node)) {
-        return orr_stamp_compare(&won->replaced, lost) >= 0;
+        /* A node whose clock was set back gives earlier times in a later incarnation. */
+        return won->replaced.incarnation >= lost->incarnation &&
+               orr_stamp_compare(&won->replaced, lost) >= 0;
     }
-    tag = won->ancestors.size > 0 ? tag_of(lost) : 0;
-    for (size_t at = 0; at < won->ancestors.size; at += ANCESTOR_SIZE) {
-        if (little_endian_64(won->ancestors.data + at) == tag) {
-            return little_endian_64(won->ancestors.data + at + 8) >= orr_mark_of(lost);
-        }
-    }
-    return false;
+    return orr_lww_ancestor_mark(won, &lost->node) >= MAX(orr_mark_of(lost), 1);
 }
 
 /* Merging */

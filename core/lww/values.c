@@ -152,18 +152,48 @@ list(OrrLww *self, const OrrLwwName *name, OrrConflict conflict)
     }
 }
 
+/* True if a peer has this mark from an earlier incarnation of the stamp's node, and none has it
+ * from the stamp's own. */
+static bool
+is_of_earlier_incarnation(const OrrLww *self, const OrrStamp *stamp)
+{
+    bool is_earlier = false;
+
+    for (guint i = 0; i < self->peers->len; i++) {
+        const Marks *seen = lww_peer_at(self, i)->seen;
+
+        for (guint k = 0; k < seen->len; k++) {
+            const MarkOf *entry = orr_marks_at(seen, k);
+
+            if (orr_id_equal(&entry->node, &stamp->node) && entry->mark >= orr_mark_of(stamp)) {
+                if (entry->incarnation == stamp->incarnation) {
+                    return false;
+                }
+                is_earlier |= entry->incarnation < stamp->incarnation;
+            }
+        }
+    }
+    return is_earlier;
+}
+
 /* This member holds its own last write of an item. If the winner descends from a write of this
  * node with a later mark, that one is from before a power cut, which has set the clock back.
- * The removal of an expired value counts as a write with the stamp of the expiry. */
+ * After another restart it may also be a later write that this member has lost. The removal of
+ * an expired value counts as a write with the stamp of the expiry. */
 static bool
 knows_only_lost_writes(const OrrLww *self, const OrrVersioned *ours, const OrrWrite *won)
 {
     OrrStamp latest = orr_versioned_latest(ours);
-    OrrStamp next = ours->write.stamp;
+    OrrStamp ancestor = ours->write.stamp;
 
-    orr_stamp_set_mark(&next, orr_mark_of(&latest) + 1);
-    return orr_lww_same_origin(&next, &self->clock.last) &&
-           !orr_lww_same_origin(&next, &won->stamp) && orr_lww_descends(won, &next);
+    if (!orr_id_equal(&ancestor.node, &self->config.self) ||
+        orr_lww_same_origin(&ancestor, &won->stamp)) {
+        return false;
+    }
+    orr_stamp_set_mark(&ancestor, orr_lww_ancestor_mark(won, &ancestor.node));
+    return orr_mark_of(&ancestor) > orr_mark_of(&latest) &&
+           (ancestor.incarnation == self->clock.last.incarnation ||
+            is_of_earlier_incarnation(self, &ancestor));
 }
 
 static bool
@@ -205,6 +235,30 @@ list_hidden_increments(OrrLww *self, const OrrLwwName *name, const OrrVersioned 
                      .reason = ORR_MERGE_TYPE,
                      .certain = true});
         }
+    }
+}
+
+/* The writer of an expiry had another value than the string that wins. If that expiry ends the
+ * string sooner, it acts as a concurrent delete. A new incarnation makes no other value. */
+static void
+list_shortened(OrrLww *self, const OrrLwwName *name, const OrrVersioned *won,
+               const OrrVersioned *other)
+{
+    const OrrStamp *replaced = &other->write.stamp;
+    const OrrNewExpiry *expiry = &other->expiry;
+    OrrStamp latest = orr_versioned_latest(won);
+    int64_t expire_ms = orr_versioned_expire_ms(won);
+
+    if (won->write.kind == ORR_WRITE_STRING && orr_lww_is_set(replaced) &&
+        (orr_mark_of(replaced) != orr_mark_of(&won->write.stamp) ||
+         !orr_id_equal(&replaced->node, &won->write.stamp.node)) &&
+        expiry->expire_ms != 0 && orr_stamp_compare(&expiry->stamp, &latest) > 0 &&
+        (expire_ms == 0 || expiry->expire_ms < expire_ms)) {
+        list(self, name,
+             (OrrConflict){.lost = side_of(&won->write),
+                           .won = {expiry->stamp, ORR_WRITE_DELETE, ORR_BYTES_EMPTY},
+                           .reason = ORR_MERGE_DEADLINE,
+                           .certain = true});
     }
 }
 
@@ -429,6 +483,7 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     }
     sequel.repeats = order < 0 && must_repeat(self, ours, news);
     list_conflicts(self, name, ours, &result);
+    list_shortened(self, name, order > 0 ? news : ours, order > 0 ? ours : news);
     orr_lww_note_shown(self, news);
     sequel.valued = lww_has_value(&result) && !lww_has_value(&item->value);
     if (lww_is_deleted(&result) && !lww_is_expired(&item->value, self->now.wall_ms)) {

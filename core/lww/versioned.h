@@ -25,6 +25,8 @@ bool orr_lww_is_valid(const OrrVersioned *value);
 void orr_lww_succeed(OrrWrite *write, const OrrWrite *old, uint8_t *room);
 /* True if `won` descends from the write `lost`, or from a later one of its node. */
 bool orr_lww_descends(const OrrWrite *won, const OrrStamp *lost);
+/* The mark of the last write of `node` that `write` descends from, or 0. */
+uint64_t orr_lww_ancestor_mark(const OrrWrite *write, const OrrId *node);
 
 /* True for a stamp that a clock gave. */
 static inline bool

@@ -420,10 +420,6 @@ sim_lww_fate(const SimWorld *world, size_t op)
             sim_lww_descends(write, own)) {
             return SIM_LWW_LISTED;
         }
-        if (own != NULL && write->has_late_expiry && write->has_expired &&
-            sim_lww_descends(write, own)) {
-            return SIM_LWW_REPLACED;
-        }
     }
     return own != NULL && held != NULL && held != own && !held->is_copy &&
                    held->removed.wall_ms == 0 && (held->is_delete || !held->dropped) &&

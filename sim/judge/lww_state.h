@@ -30,9 +30,8 @@ typedef struct LwwWrite {
     bool outdated;    /* its stamp was refused, and a descendant got an earlier one */
     bool dropped;     /* by some member */
     bool has_expired; /* by the clock of a member that dropped it, which may go back later */
-    bool has_late_expiry; /* It expired by an earlier change that got a new stamp. */
-    bool listed;          /* as a loser, by some member */
-    bool agreed_with;     /* a delete that lost to another one */
+    bool listed;      /* as a loser, by some member */
+    bool agreed_with; /* a delete that lost to another one */
 } LwwWrite;
 
 /* An item on one host since its last boot. */
@@ -53,10 +52,9 @@ struct LwwItem {
     GArray *copies;            /* of LwwCopy */
     const LwwWrite *last_held; /* by any member; it outlives a move and a change to `async` */
     OrrTime written_ns;
-    OrrNewExpiry dropped_expiry;   /* the latest that some member has dropped with the item */
-    int64_t restamped_deadline_ms; /* of the last expiry that got a new stamp; or 0 */
-    bool expires;                  /* it has had an expiry by itself */
-    bool counts;                   /* it has had increments */
+    OrrNewExpiry dropped_expiry; /* the latest that some member has dropped with the item */
+    bool expires;                /* it has had an expiry by itself */
+    bool counts;                 /* it has had increments */
     uint64_t equal_in; /* SimLww.epoch in which it was found equal on all members; or 0 */
 };
 

@@ -139,6 +139,19 @@ may_know(const LwwWrite *later, const LwwWrite *earlier)
     return false;
 }
 
+/* True if `won` descends from a later stamp that the writer of `lost` gave before its clock was
+ * set back. Only that writer can tell this from a successor of `lost`. */
+static bool
+seems_to_know(const LwwWrite *won, const LwwWrite *lost)
+{
+    for (; sim_lww_order(won, lost) > 0; won = won->parent) {
+        if (orr_id_equal(&won->stamp.node, &lost->stamp.node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* True if `won` is, or descends from, a later delete than the delete `lost`. Two deletes agree.
  */
 static bool
@@ -166,7 +179,7 @@ on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     }
     check_return(member, sim_lww_copy(item, member)->latest, won);
     if (lost == NULL || lost->removed.wall_ms != 0 || orr_id_is_none(&lost->stamp.node) ||
-        may_know(won, lost)) {
+        may_know(won, lost) || (lost->writer != member && seems_to_know(won, lost))) {
         return;
     }
     if (agrees(won, lost)) {
@@ -274,10 +287,6 @@ on_change(void *context, const OrrLwwChange *change)
         break;
     case ORR_LWW_RESTAMPED:
         on_restamped(member, item, change);
-        if (sim_lww_order_stamps(&change->before.expiry.stamp, &change->after.expiry.stamp) !=
-            0) {
-            item->restamped_deadline_ms = change->after.expiry.expire_ms;
-        }
         break;
     case ORR_LWW_DROPPED:
         dropped = sim_lww_write_in(member->world, item, &change->before);
@@ -286,8 +295,6 @@ on_change(void *context, const OrrLwwChange *change)
             int64_t expire_ms = orr_versioned_expire_ms(&change->before);
 
             dropped->dropped = true;
-            dropped->has_late_expiry |=
-                expire_ms == item->restamped_deadline_ms && dropped->stamp.wall_ms < expire_ms;
             dropped->has_expired |=
                 expire_ms != 0 &&
                 expire_ms <= orr_node_cluster_ms(host->node, sim_host_now(host));
@@ -372,6 +379,11 @@ check_listed(LwwMember *member, const OrrConflict *conflict)
                         : remembers(conflict, won, lost) ? "the winner knew the loser"
                                                          : NULL;
 
+    if (conflict->reason == ORR_MERGE_DEADLINE && lost != NULL) {
+        fault = sim_lww_order_stamps(&conflict->won.stamp, &lost->stamp) <= 0
+                    ? "the expiry is the earlier one"
+                    : NULL;
+    }
     /* Conflicts of types are between items; only an operator's command makes them. */
     if (fault != NULL && conflict->reason != ORR_MERGE_TYPE &&
         conflict->reason != ORR_MERGE_CLEARED) {

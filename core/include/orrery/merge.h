@@ -92,8 +92,9 @@ typedef enum OrrMergeReason {
     ORR_MERGE_EXPIRY,    /* equal stamps; the winner stays longer */
     ORR_MERGE_CONTENT,   /* equal stamps; the winner has the greater bytes */
     /* only in lists of conflicts (lww.h) */
-    ORR_MERGE_CLEARED, /* a later string removed the field */
-    ORR_MERGE_TYPE,    /* a later field removed the string, or a text hides increments */
+    ORR_MERGE_CLEARED,  /* a later string removed the field */
+    ORR_MERGE_TYPE,     /* a later field removed the string, or a text hides increments */
+    ORR_MERGE_DEADLINE, /* a later expiry, set for another value, ends the string sooner */
 } OrrMergeReason;
 
 typedef enum OrrMergeRelation {

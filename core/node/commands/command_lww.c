@@ -145,6 +145,8 @@ reason_name(OrrMergeReason reason)
         return "later-string-over-field";
     case ORR_MERGE_TYPE:
         return "later-field-over-string";
+    case ORR_MERGE_DEADLINE:
+        return "later-expiry-over-set";
     }
     return "unknown";
 }

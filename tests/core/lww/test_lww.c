@@ -26,6 +26,43 @@ test_lww_spreads_writes(void)
     rig_clear(&rig);
 }
 
+/* An expiry for the old value ends a concurrent SET, and both writers list that. Nothing is
+ * listed if the value lives at least as long as its writer meant it to, or if the expiry knew
+ * of it. */
+static void
+test_an_expiry_that_ends_a_concurrent_set_is_a_conflict(void)
+{
+    Rig rig;
+
+    rig_fill(&rig, 2, 1);
+    rig_set(&rig, 0, "ended", "old");
+    rig_set(&rig, 0, "renewed", "old");
+    rig_set(&rig, 0, "known", "old");
+    rig_run(&rig, 2 * S);
+    rig_cut(&rig, 1, true);
+    rig_set(&rig, 0, "ended", "new");
+    T_EQ(orr_lww_write(rig.members[0].lww, rig_now(&rig.members[0]),
+                       orr_bytes_of_string("renewed"), ORR_WRITE_STRING,
+                       orr_bytes_of_string("new"), rig_now(&rig.members[0]).wall_ms + 5000),
+         ORR_OK);
+    rig_run(&rig, 5 * MS);
+    rig_expire(&rig, 1, "ended", 9000);
+    rig_expire(&rig, 1, "renewed", 9000);
+    rig_expire(&rig, 1, "known", 9000);
+    rig_cut(&rig, 1, false);
+    rig_run(&rig, 10 * S);
+
+    for (unsigned i = 0; i < 2; i++) {
+        T_STR_EQ(rig_get(&rig, i, "ended"), "-");
+        T_REQUIRE(rig_conflicts(&rig, i) == 1);
+        OrrConflict conflict = orr_conflicts_get(orr_lww_conflicts(rig.members[i].lww), 0);
+        T_TRUE(orr_bytes_equal(conflict.key, orr_bytes_of_string("ended")));
+        T_TRUE(orr_bytes_equal(conflict.lost.value, orr_bytes_of_string("new")));
+        T_EQ(conflict.reason, ORR_MERGE_DEADLINE);
+    }
+    rig_clear(&rig);
+}
+
 /* Both sides of a partition write. After it, all have the later write, and the list of
  * conflicts has both. */
 static void
@@ -384,6 +421,7 @@ test_lww_random_partitions_end_equal(void)
 static const Test TESTS[] = {
     TEST(test_lww_spreads_writes),
     TEST(test_lww_heals_a_partition),
+    TEST(test_an_expiry_that_ends_a_concurrent_set_is_a_conflict),
     TEST(test_lww_adds_up_counters),
     TEST(test_lww_keeps_deletes_until_all_have_them),
     TEST(test_lww_rebuilds_who_was_away_too_long),

@@ -420,7 +420,10 @@ test_merge_explains_itself(void)
     T_EQ(verdict_of(merger, first, next).relation, ORR_MERGE_REPLACED);
     next.replaced.wall_ms = 3;
     T_EQ(verdict_of(merger, first, next).relation, ORR_MERGE_OVERTAKEN);
+    other.stamp.incarnation = 1; /* Its node has restarted with a clock that was set back. */
+    T_EQ(verdict_of(merger, other, next).relation, ORR_MERGE_CONCURRENT);
 
+    other = first;
     other.kind = ORR_WRITE_DELETE;
     verdict = verdict_of(merger, first, other);
     T_TRUE(verdict.first_won);
