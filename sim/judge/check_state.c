@@ -3,6 +3,7 @@
 #include "check_alerts.h"
 #include "check_app.h"
 #include "check_movement.h"
+#include "check_views.h"
 #include "judge_state.h"
 #include "lww_judge.h"
 #include "movement.h"
@@ -11,86 +12,10 @@
 
 #include <inttypes.h>
 
-typedef struct Why {
-    char *text; /* or NULL */
-    size_t size;
-} Why;
-
-static bool G_GNUC_PRINTF(2, 3) no(const Why *why, const char *format, ...)
-{
-    va_list arguments;
-
-    if (why->text != NULL) {
-        va_start(arguments, format);
-        g_vsnprintf(why->text, (gulong)why->size, format, arguments);
-        va_end(arguments);
-    }
-    return false;
-}
-
-/* An opinion that nobody holds is no opinion: those who are asked must run. */
-static bool
-somebody(const SimSet *viewers, const Why *why)
-{
-    return viewers->len > 0 || no(why, "no node is running");
-}
-
-static const char *
-name_of(const SimWorld *world, uint32_t host)
-{
-    return world->hosts[host].spec->name;
-}
-
-/* What a node thinks at this very instant, leases included. */
-static const OrrNodeView *
-fresh_view(SimHost *host)
-{
-    host->dirty = true;
-    return sim_host_view(host);
-}
-
-/* The running nodes that the sentence asks: those of `part`, or all. */
-static SimSet *
-running(SimWorld *world, const SimSentence *check, SimPart part)
-{
-    const SimTarget *target = sim_sentence_target(check, part);
-    OrrRng rng = orr_rng_new(world->options.seed);
-    SimSet *set = sim_set_new();
-    SimSet *named = target != NULL ? sim_target_nodes(world, target, &rng, NULL) : NULL;
-    guint count = 0;
-
-    g_array_set_size(set, world->host_count);
-    for (uint32_t i = 0; i < world->host_count; i++) {
-        if (sim_host_runs(&world->hosts[i]) && (named == NULL || sim_set_has(named, i))) {
-            g_array_index(set, uint32_t, count++) = i;
-        }
-    }
-    g_array_set_size(set, count);
-    sim_set_free(named);
-    return set;
-}
-
-static SimSet *
-named(SimWorld *world, const SimSentence *check, SimPart part)
-{
-    const SimTarget *target = sim_sentence_target(check, part);
-    OrrRng rng = orr_rng_new(world->options.seed);
-
-    return target != NULL ? sim_target_nodes(world, target, &rng, NULL) : sim_set_new();
-}
-
 static uint32_t
 shard_of(SimWorld *world, const SimSentence *check)
 {
     return sim_target_shard(world, sim_sentence_target(check, SIM_PART_OF));
-}
-
-static bool
-bound_holds(const SimSentence *check, int64_t value)
-{
-    const SimBound *bound = &check->part[SIM_PART_BOUND].bound;
-
-    return check->part[SIM_PART_BOUND].type != SIM_VALUE_BOUND || sim_bound_holds(bound, value);
 }
 
 /* ---- owners */
@@ -293,187 +218,6 @@ epochs_distinct(SimWorld *world, const Why *why)
     return true;
 }
 
-/* ---- views */
-
-static bool
-views_agree(SimWorld *world, const SimSentence *check, const Why *why)
-{
-    SimSet *nodes = running(world, check, SIM_PART_WHO);
-    g_autofree const OrrNodeView **first =
-        g_new0(const OrrNodeView *, world->scenario->cluster_count + 1);
-    bool agree = somebody(nodes, why);
-
-    for (guint i = 0; i < nodes->len && agree; i++) {
-        uint32_t node = sim_set_at(nodes, i);
-        const OrrNodeView *view = sim_host_view(&world->hosts[node]);
-        uint32_t cluster = world->hosts[node].spec->cluster;
-
-        if (first[cluster] == NULL) {
-            first[cluster] = view;
-        } else if (view->members_digest != first[cluster]->members_digest) {
-            agree = no(why, "%s sees other members than others", name_of(world, node));
-        } else if (view->slots_digest != first[cluster]->slots_digest) {
-            agree = no(why, "%s sees other owners than others", name_of(world, node));
-        }
-    }
-    sim_set_free(nodes);
-    return agree;
-}
-
-#define UNLISTED 0xffu
-
-/* The OrrMemberState of each node in the view of `viewer`, or UNLISTED. The list is read again
- * only when that node has changed. */
-static const uint8_t *
-read_members(SimWorld *world, uint32_t viewer)
-{
-    SimHost *host = &world->hosts[viewer];
-    SimMembersSeen *seen = &world->judge->members_seen[viewer];
-    OrrMemberView member;
-
-    if (seen->states == NULL) {
-        seen->states = g_malloc(world->host_count);
-    } else if (host->node != NULL && seen->boots == host->boots &&
-               seen->change == orr_node_change(host->node)) {
-        return seen->states;
-    }
-    seen->boots = host->boots;
-    seen->change = host->node != NULL ? orr_node_change(host->node) : 0;
-    memset(seen->states, UNLISTED, world->host_count);
-    for (size_t i = 0; sim_host_member(host, i, &member) == ORR_OK; i++) {
-        uint32_t node = sim_roster_index(world->names, SIM_ROSTER_NODE, &member.id);
-
-        if (node < world->host_count) {
-            seen->states[node] = (uint8_t)member.state;
-        }
-    }
-    return seen->states;
-}
-
-static bool
-state_is(SimSentenceKind kind, bool listed, OrrMemberState state)
-{
-    bool known = listed && state != ORR_MEMBER_FORGOTTEN;
-
-    switch ((int)kind) {
-    case SIM_CHECK_IS_FAILED:
-        return known && state == ORR_MEMBER_FAILED;
-    case SIM_CHECK_IS_SUSPECTED:
-        return known && state != ORR_MEMBER_ALIVE;
-    case SIM_CHECK_IS_ALIVE:
-        return known && state == ORR_MEMBER_ALIVE;
-    case SIM_CHECK_IS_MEMBER:
-        return known;
-    default: /* SIM_CHECK_IN_NO_LIST */
-        return !known;
-    }
-}
-
-/* Each of WHO, in the view of each of VIEW but itself. */
-static bool
-members_are(SimWorld *world, const SimSentence *check, const Why *why)
-{
-    SimSet *viewers = running(world, check, SIM_PART_VIEW);
-    SimSet *who = named(world, check, SIM_PART_WHO);
-    bool fine = true;
-    bool asked = false;
-
-    for (guint i = 0; i < viewers->len && fine; i++) {
-        uint32_t viewer = sim_set_at(viewers, i);
-        const uint8_t *seen = read_members(world, viewer);
-
-        for (guint k = 0; k < who->len && fine; k++) {
-            uint32_t node = g_array_index(who, uint32_t, k);
-            bool listed = seen[node] != UNLISTED;
-            OrrMemberState state = listed ? seen[node] : ORR_MEMBER_FORGOTTEN;
-            bool fits = state_is(check->kind, listed, state);
-
-            if ((asked && fits) || viewer == node ||
-                world->hosts[viewer].spec->cluster != world->hosts[node].spec->cluster) {
-                continue;
-            }
-            asked = true;
-            if (!fits) {
-                static const char *const states[] = {"alive", "suspected", "failed",
-                                                     "forgotten"};
-
-                fine = no(why, "in the view of %s, %s is %s", name_of(world, viewer),
-                          name_of(world, node), listed ? states[state] : "unknown");
-            }
-        }
-    }
-    sim_set_free(viewers);
-    sim_set_free(who);
-    return fine && (asked || no(why, "no other node is running"));
-}
-
-/* The member lists of VIEW hold exactly WHO. */
-static bool
-members_exactly(SimWorld *world, const SimSentence *check, const Why *why)
-{
-    SimSet *viewers = running(world, check, SIM_PART_VIEW);
-    SimSet *who = named(world, check, SIM_PART_WHO);
-    bool fine = somebody(viewers, why);
-
-    for (guint i = 0; i < viewers->len && fine; i++) {
-        uint32_t viewer = sim_set_at(viewers, i);
-        OrrMemberView member;
-        guint seen = 0;
-
-        for (size_t k = 0; fine && sim_host_member(&world->hosts[viewer], k, &member) == ORR_OK;
-             k++) {
-            uint32_t node = sim_roster_index(world->names, SIM_ROSTER_NODE, &member.id);
-
-            if (member.state == ORR_MEMBER_FORGOTTEN) {
-                continue;
-            }
-            seen++;
-            if (node == SIM_ROSTER_NONE || !sim_set_has(who, node)) {
-                fine = no(why, "%s also lists %s", name_of(world, viewer),
-                          node == SIM_ROSTER_NONE ? "a stranger" : name_of(world, node));
-            }
-        }
-        if (fine && seen != who->len) {
-            fine = no(why, "%s lists %u of %u", name_of(world, viewer), seen, who->len);
-        }
-    }
-    sim_set_free(viewers);
-    sim_set_free(who);
-    return fine;
-}
-
-static bool
-cluster_state(SimWorld *world, const SimSentence *check, const Why *why)
-{
-    SimSet *viewers = running(world, check, SIM_PART_VIEW);
-    bool wanted = check->part[SIM_PART_CHOICE].choice == 0;
-    bool fine = somebody(viewers, why);
-
-    for (guint i = 0; i < viewers->len && fine; i++) {
-        uint32_t node = sim_set_at(viewers, i);
-
-        if (fresh_view(&world->hosts[node])->cluster_ok != wanted) {
-            fine = no(why, "%s sees it %s", name_of(world, node), wanted ? "failed" : "well");
-        }
-    }
-    sim_set_free(viewers);
-    return fine;
-}
-
-static bool
-uncovered(SimWorld *world, const SimSentence *check, const Why *why)
-{
-    SimSet *viewers = running(world, check, SIM_PART_VIEW);
-    bool asked = somebody(viewers, why);
-    uint32_t worst = 0;
-
-    for (guint i = 0; i < viewers->len; i++) {
-        worst = MAX(worst, fresh_view(&world->hosts[sim_set_at(viewers, i)])->slots_uncovered);
-    }
-    sim_set_free(viewers);
-    return asked && (bound_holds(check, worst) || no(why, "%u slots are uncovered", worst));
-}
-
 /* ---- single nodes */
 
 static bool
@@ -658,8 +402,6 @@ sim_check_state(SimWorld *world, const SimSentence *check, char *text, size_t si
                         sim_movers_moved(world));
     case SIM_CHECK_SLOTS_HAVE_COPIES:
         return slots_have_copies(world, check, &why);
-    case SIM_CHECK_VIEWS_AGREE:
-        return views_agree(world, check, &why);
     case SIM_CHECK_SLOTS_SERVED:
         return slots_served(world, check, &why);
     case SIM_CHECK_SLOTS_NOT_SERVED:
@@ -671,11 +413,11 @@ sim_check_state(SimWorld *world, const SimSentence *check, char *text, size_t si
     case SIM_CHECK_IS_ALIVE:
     case SIM_CHECK_IN_NO_LIST:
     case SIM_CHECK_IS_MEMBER:
-        return members_are(world, check, &why);
     case SIM_CHECK_MEMBERS:
-        return members_exactly(world, check, &why);
     case SIM_CHECK_CLUSTER_STATE:
-        return cluster_state(world, check, &why);
+    case SIM_CHECK_VIEWS_AGREE:
+    case SIM_CHECK_SLOTS_UNCOVERED:
+        return sim_check_views(world, check, &why);
     case SIM_CHECK_APP_HOLDERS:
     case SIM_CHECK_APP_AGREE:
     case SIM_CHECK_APP_HAS:
@@ -693,8 +435,6 @@ sim_check_state(SimWorld *world, const SimSentence *check, char *text, size_t si
         return sim_lww_last_write_wins(world, text, size);
     case SIM_CHECK_REPLICAS_CONVERGE:
         return converged(world, check, &why);
-    case SIM_CHECK_SLOTS_UNCOVERED:
-        return uncovered(world, check, &why);
     case SIM_CHECK_REQUESTS_SUCCEED:
         return true; /* decided from the history, when its time is over: judge.c */
     default:

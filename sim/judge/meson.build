@@ -10,6 +10,7 @@ sim_sources += files(
   'check_number.c',
   'check_service.c',
   'check_state.c',
+  'check_views.c',
   'invariant.c',
   'judge.c',
   'judge_end.c',
