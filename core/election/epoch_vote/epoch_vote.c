@@ -7,7 +7,6 @@
 #include "election/epoch_vote/epoch_vote.h"
 
 #include "base/like.h"
-#include "data/replication_kind.h"
 #include "membership/lease_length.h"
 #include "membership/tell.h"
 
@@ -36,81 +35,12 @@ move(EpochVote *self, State to)
 
 /* Whether to stand, and when */
 
-static OrrStanding
-judge_standing(const EpochVote *self)
-{
-    const OrrContext *context = self->base.context;
-    const OrrMember *me = context->members->self;
-    OrrStanding standing;
-
-    if (orr_member_is_primary(me) || me->role == ORR_ROLE_WITNESS || me->shard->epoch == 0 ||
-        me->state == ORR_MEMBER_FORGOTTEN) {
-        return ORR_STANDING_NOT_REPLICA;
-    }
-    if (!orr_epoch_vote_primary_failed(context->members, me->shard)) {
-        return ORR_STANDING_PRIMARY_ALIVE;
-    }
-    if (me->shard->slot_count == 0) {
-        return ORR_STANDING_NO_SLOTS;
-    }
-    if (!context->settings->failover) {
-        return ORR_STANDING_SWITCHED_OFF;
-    }
-    standing = orr_replication_kind(context->settings)->may_stand(context);
-    if (standing == ORR_STANDING_YES &&
-        context->members->voters_there < orr_members_majority(context->members)) {
-        return ORR_STANDING_NO_QUORUM;
-    }
-    return standing;
-}
-
 /* A verdict is about serving. A voter that has failed for most may well answer this node. */
 static bool
 may_answer(const OrrMember *voter)
 {
     return voter->state == ORR_MEMBER_ALIVE ||
            (orr_member_answers(voter) && voter->probe.awaiting == 0);
-}
-
-/* How many replicas of the shard have newer data, as their last probes said. Those that do not
- * answer will not stand: if some count them and others do not, two come first. */
-static uint32_t
-rank_of(const OrrContext *context)
-{
-    const OrrMember *self = context->members->self;
-    uint32_t rank = 0;
-
-    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != self && mate->state == ORR_MEMBER_ALIVE && !orr_member_is_primary(mate) &&
-            mate->role != ORR_ROLE_WITNESS && orr_member_answers(mate) &&
-            (mate->offset > context->offset ||
-             (mate->offset == context->offset && orr_id_compare(&mate->id, &self->id) < 0))) {
-            rank++;
-        }
-    }
-    return rank;
-}
-
-/* How many other shards that wait for a new primary have a smaller id: they ask first, so that
- * candidates do not take each other's epochs. */
-static uint32_t
-shard_rank_of(const OrrContext *context)
-{
-    const OrrMembers *members = context->members;
-    uint32_t rank = 0;
-
-    if (orr_candidates_collide(context->settings)) {
-        return 0;
-    }
-    for (size_t i = 0; i < members->shard_count; i++) {
-        const OrrShard *shard = members->shards[i];
-
-        if (orr_id_compare(&shard->id, &members->self->shard->id) < 0 &&
-            shard->slot_count > 0 && orr_epoch_vote_primary_failed(members, shard)) {
-            rank++;
-        }
-    }
-    return rank;
 }
 
 /* A verdict on a primary that this node has just begun to follow is older than its claim: the
@@ -131,9 +61,9 @@ wait_for_turn(EpochVote *self, OrrTime now_ns)
 {
     OrrContext *context = self->base.context;
     OrrTime jitter = 0;
-    uint32_t shard_rank = shard_rank_of(context);
+    uint32_t shard_rank = orr_epoch_vote_shard_rank(context);
 
-    self->rank = rank_of(context);
+    self->rank = orr_epoch_vote_rank(context);
     if (self->rank > 0 || shard_rank > 0) {
         jitter = orr_rng_between(&context->rng, 0, SHARD_DELAY / 2);
     }
@@ -252,7 +182,8 @@ static void
 try_again(EpochVote *self, OrrTime now_ns, OrrTime at_least, OrrEffects *out)
 {
     OrrContext *context = self->base.context;
-    OrrTime pause = (10 + 20 * (OrrTime)(self->rank + shard_rank_of(context))) * ORR_NS_PER_MS;
+    OrrTime pause =
+        (10 + 20 * (OrrTime)(self->rank + orr_epoch_vote_shard_rank(context))) * ORR_NS_PER_MS;
 
     withdraw(self, out);
     self->lost++;
@@ -520,7 +451,7 @@ static void
 on_changed(EpochVote *self, OrrNow now, OrrEffects *out)
 {
     OrrContext *context = self->base.context;
-    OrrStanding standing = judge_standing(self);
+    OrrStanding standing = orr_epoch_vote_standing(self);
 
     note_claim(self, now.mono_ns);
     if (self->flags != 0 && self->state != IDLE) {

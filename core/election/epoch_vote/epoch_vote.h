@@ -87,4 +87,10 @@ void orr_epoch_vote_check_invariants(const EpochVote *self);
  * too. */
 #define ORR_VOTE_COURTESY (200 * ORR_NS_PER_MS)
 
+/* epoch_vote_rank.c */
+
+OrrStanding orr_epoch_vote_standing(const EpochVote *self);
+uint32_t orr_epoch_vote_rank(const OrrContext *context);
+uint32_t orr_epoch_vote_shard_rank(const OrrContext *context);
+
 #endif

@@ -4,6 +4,7 @@ core_sources += files(
   'epoch_vote.c',
   'epoch_vote_ballots.c',
   'epoch_vote_leases.c',
+  'epoch_vote_rank.c',
   'epoch_vote_voter.c',
   'lease.c',
   'lease_change.c',

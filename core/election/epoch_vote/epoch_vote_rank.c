@@ -1,0 +1,73 @@
+/* epoch_vote_rank.c - whether a replica may stand, and which candidates go before it. */
+#include "base/like.h"
+#include "data/replication_kind.h"
+#include "election/epoch_vote/epoch_vote.h"
+
+OrrStanding
+orr_epoch_vote_standing(const EpochVote *self)
+{
+    const OrrContext *context = self->base.context;
+    const OrrMember *me = context->members->self;
+    OrrStanding standing;
+
+    if (orr_member_is_primary(me) || me->role == ORR_ROLE_WITNESS || me->shard->epoch == 0 ||
+        me->state == ORR_MEMBER_FORGOTTEN) {
+        return ORR_STANDING_NOT_REPLICA;
+    }
+    if (!orr_epoch_vote_primary_failed(context->members, me->shard)) {
+        return ORR_STANDING_PRIMARY_ALIVE;
+    }
+    if (me->shard->slot_count == 0) {
+        return ORR_STANDING_NO_SLOTS;
+    }
+    if (!context->settings->failover) {
+        return ORR_STANDING_SWITCHED_OFF;
+    }
+    standing = orr_replication_kind(context->settings)->may_stand(context);
+    if (standing == ORR_STANDING_YES &&
+        context->members->voters_there < orr_members_majority(context->members)) {
+        return ORR_STANDING_NO_QUORUM;
+    }
+    return standing;
+}
+
+/* How many replicas of the shard have newer data, as their last probes said. Those that do not
+ * answer will not stand: if some count them and others do not, two come first. */
+uint32_t
+orr_epoch_vote_rank(const OrrContext *context)
+{
+    const OrrMember *self = context->members->self;
+    uint32_t rank = 0;
+
+    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != self && mate->state == ORR_MEMBER_ALIVE && !orr_member_is_primary(mate) &&
+            mate->role != ORR_ROLE_WITNESS && orr_member_answers(mate) &&
+            (mate->offset > context->offset ||
+             (mate->offset == context->offset && orr_id_compare(&mate->id, &self->id) < 0))) {
+            rank++;
+        }
+    }
+    return rank;
+}
+
+/* How many other shards that wait for a new primary have a smaller id: they ask first, so that
+ * candidates do not take each other's epochs. */
+uint32_t
+orr_epoch_vote_shard_rank(const OrrContext *context)
+{
+    const OrrMembers *members = context->members;
+    uint32_t rank = 0;
+
+    if (orr_candidates_collide(context->settings)) {
+        return 0;
+    }
+    for (size_t i = 0; i < members->shard_count; i++) {
+        const OrrShard *shard = members->shards[i];
+
+        if (orr_id_compare(&shard->id, &members->self->shard->id) < 0 &&
+            shard->slot_count > 0 && orr_epoch_vote_primary_failed(members, shard)) {
+            rank++;
+        }
+    }
+    return rank;
+}
