@@ -271,11 +271,108 @@ test_random_writes_answer_as_one_server(void)
     }
 }
 
+/* A member with little memory forgets its own copies. The others keep theirs, and it fetches
+ * them again when it has room. */
+static void
+test_eviction_is_no_delete(void)
+{
+    OrrSettings settings = lww_settings();
+    OrrEvent change = {.type = ORR_EVENT_SETTINGS, .settings = &settings};
+    Box *box = boot(1, settings);
+    uint64_t kept;
+
+    settings.maxmemory = 1u << 20;
+    settings.maxmemory_policy = ORR_EVICTION_ALLKEYS_LRU;
+    T_EQ(box_event(box, 1, &change), ORR_OK);
+    (void)say(box, 1, "HSET h f v;INCR n");
+    for (int i = 0; i < 100; i++) {
+        T_STR_EQ(say(box, 1, "SETRANGE k%d 19999 x", i), "20000");
+    }
+    box_run(box, 70 * SECOND);
+    kept = box_view(box, 1).key_count;
+    T_TRUE(kept > 10 && kept < 55);
+    T_HAS(say(box, 1, "INFO lww"), "lww_keys_fetched:0 ");
+    T_STR_EQ(say(box, 1, "EXISTS h;EXISTS n;DEL h;DEL n"), "0 0 1 1");
+    T_STR_EQ(say(box, 0, "DBSIZE"), "100");
+    T_STR_EQ(say(box, 1, "LWW READ ALL;STRLEN k0"), "OK 20000");
+    settings.maxmemory = 0;
+    T_EQ(box_event(box, 1, &change), ORR_OK);
+    box_run(box, 70 * SECOND);
+    T_EVERYWHERE(box, "DBSIZE", "100");
+    box_free(box);
+}
+
+/* FLUSHALL also deletes the keys that its member has evicted, at once or after a cut. It keeps
+ * the writes that this member had not seen. */
+static void
+test_flushall_of_evicted_keys(void)
+{
+    for (int cut = 0; cut < 2; cut++) {
+        OrrSettings settings = lww_settings();
+        Box *box = boot(1, settings);
+
+        settings.maxmemory = 1u << 20;
+        settings.maxmemory_policy = ORR_EVICTION_ALLKEYS_LRU;
+        T_EQ(box_event(box, 1, &(OrrEvent){.type = ORR_EVENT_SETTINGS, .settings = &settings}),
+             ORR_OK);
+        (void)say(box, 1, "HSET h f v;INCRBY n 5;SET s old");
+        for (int i = 0; i < 100; i++) {
+            (void)say(box, 1, "SETRANGE k%d 19999 x", i);
+        }
+        T_STR_EQ(say(box, 1, "EXISTS h;EXISTS n;EXISTS s"), "0 0 0");
+        if (cut) {
+            isolate(box, 1);
+            box_run(box, 3 * SECOND); /* until then, writes wait for their evicted keys */
+        }
+        (void)box_command(box, 0, "SET k0 unseen");
+        T_STR_EQ(say(box, 1, "FLUSHALL;HSET h g w;INCR n;SET s new"), "OK 1 1 OK");
+        heal(box);
+        restart(box, 2);
+        box_run(box, 5 * SECOND);
+        T_EVERYWHERE(box, "DBSIZE;HKEYS h;GET n;GET s;GET k0", "4 g 1 new unseen");
+        box_free(box);
+    }
+}
+
+/* A member makes room for the writes of others as fast as they arrive. */
+static void
+test_eviction_keeps_up_with_mates(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box = box_new(1, 1, &settings);
+    uint64_t most = 0;
+
+    box->nodes[1].config.settings.maxmemory = 1u << 20;
+    box->nodes[1].config.settings.maxmemory_policy = ORR_EVICTION_ALLKEYS_LRU;
+    box_boot_all(box);
+    box_run(box, 6 * SECOND);
+    for (int i = 0; i < 12; i++) {
+        g_autoptr(GString) line = g_string_new("MSET");
+
+        for (int k = 0; k < 1000; k++) {
+            g_string_append_printf(line, " {a}%d:%d %040d", i, k, k);
+        }
+        T_STR_EQ(box_command(box, 0, line->str), "+OK\r\n");
+        box_run(box, MS);
+        most = MAX(most, box_view(box, 1).key_count);
+    }
+    box_run(box, SECOND);
+    T_TRUE(most > 1000 && most < box_view(box, 1).key_count * 5 / 4);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
-    TEST(test_writes_see_evicted_keys),     TEST(test_writes_to_evicted_keys_behind_a_cut),
-    TEST(test_a_part_is_not_the_whole),     TEST(test_delete_of_an_evicted_spread_hash),
-    TEST(test_a_large_evicted_hash),        TEST(test_a_cache_stays_writable),
-    TEST(test_caches_wait_for_a_full_copy), TEST(test_random_writes_answer_as_one_server),
+    TEST(test_eviction_is_no_delete),
+    TEST(test_flushall_of_evicted_keys),
+    TEST(test_eviction_keeps_up_with_mates),
+    TEST(test_writes_see_evicted_keys),
+    TEST(test_writes_to_evicted_keys_behind_a_cut),
+    TEST(test_a_part_is_not_the_whole),
+    TEST(test_delete_of_an_evicted_spread_hash),
+    TEST(test_a_large_evicted_hash),
+    TEST(test_a_cache_stays_writable),
+    TEST(test_caches_wait_for_a_full_copy),
+    TEST(test_random_writes_answer_as_one_server),
 };
 
 int
