@@ -184,6 +184,13 @@ orr_node_may_lose_data(const OrrNode *node)
     return orr_replication_kind(&node->config.settings)->may_lose_data;
 }
 
+/* True if the node's map gives this slot to its own shard. */
+static inline bool
+orr_node_owns(const OrrNode *node, uint16_t slot)
+{
+    return orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id);
+}
+
 /* It serves as the primary of its shard: it may claim slots, and move keys to and from it. */
 static inline bool
 orr_node_leads(const OrrNode *node)

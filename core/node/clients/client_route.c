@@ -423,8 +423,7 @@ orr_route_command(OrrNode *node, const OrrCommandContext *context, OrrCommandSlo
                   bool asking)
 {
     if (kind == ORR_SLOT_ONE && serves_undisturbed(node) &&
-        orr_slotmap_owns(node->context.slotmap, context->slot,
-                         &orr_node_self(node)->shard->id)) {
+        orr_node_owns(node, context->slot)) {
         return true;
     }
     return route_by_all_rules(node, context, kind, asking);

@@ -235,7 +235,7 @@ orr_whole_owns(const OrrCommandContext *context, uint16_t slot)
 {
     const OrrNode *node = orr_command_node(context);
 
-    return orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id);
+    return orr_node_owns(node, slot);
 }
 
 /* The first slot at or after `from` where an object of the key is in memory, served or not. */

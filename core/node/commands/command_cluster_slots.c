@@ -180,9 +180,7 @@ gives_up_own_slots(const OrrNode *node, const GArray *claims)
     for (guint i = 0; i < claims->len; i++) {
         const OrrSlotsRecord *claim = &g_array_index(claims, OrrSlotsRecord, i);
 
-        if (orr_id_is_none(&claim->shard) &&
-            orr_slotmap_owns(node->context.slotmap, claim->range.first,
-                             &orr_node_self(node)->shard->id)) {
+        if (orr_id_is_none(&claim->shard) && orr_node_owns(node, claim->range.first)) {
             return true;
         }
     }

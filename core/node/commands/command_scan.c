@@ -155,8 +155,7 @@ scan_slots(OrrCommandContext *context, bool one_slot, OrrSlotCursor *cursor, Lis
         do {
             cursor->slot = one_slot ? ORR_SLOT_COUNT : cursor->slot + 1;
             if (cursor->slot == ORR_SLOT_COUNT ||
-                !orr_slotmap_owns(node->context.slotmap, (uint16_t)cursor->slot,
-                                  &orr_node_self(node)->shard->id)) {
+                !orr_node_owns(node, (uint16_t)cursor->slot)) {
                 return true;
             }
         } while (orr_keyspace_count_slot(context->keyspace, (uint16_t)cursor->slot) == 0);

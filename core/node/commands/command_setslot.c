@@ -101,8 +101,7 @@ roll_back(OrrNode *node, uint16_t slot)
 {
     OrrOpenSlot *open = orr_open_find(node->moves, slot);
 
-    if (open == NULL || open->state != ORR_OPEN_MIGRATING ||
-        !orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id)) {
+    if (open == NULL || open->state != ORR_OPEN_MIGRATING || !orr_node_owns(node, slot)) {
         return false;
     }
     orr_back_begin(node, open, node->out);

@@ -96,9 +96,7 @@ begin_new_log(OrrNode *node, const OrrLineage *lineage, OrrEffects *out)
 static bool
 owns_slot(const void *context, uint16_t slot)
 {
-    const OrrNode *node = context;
-
-    return orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id);
+    return orr_node_owns(context, slot);
 }
 
 static void

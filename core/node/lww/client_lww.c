@@ -211,12 +211,6 @@ orr_client_lww_emit(OrrNode *node, const OrrCommandContext *context, OrrRecord *
     }
 }
 
-static bool
-owns(const OrrNode *node, uint16_t slot)
-{
-    return orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id);
-}
-
 /* Other members may have a key that this one has not yet got, or has evicted. The delete of
  * evicted fields is kept in the slot of their key, also if that is of another shard. */
 static void
@@ -229,7 +223,7 @@ delete_unseen(OrrNode *node, OrrCommandContext *context)
 
         record.slot = orr_key_slot(context, record.key);
         if (record.key.size <= ORR_KEY_SIZE_MAX &&
-            (owns(node, record.slot) || orr_lww_has_evicted(node->lww.machine))) {
+            (orr_node_owns(node, record.slot) || orr_lww_has_evicted(node->lww.machine))) {
             write_record(node, context, &record);
             context->writes++;
         }
@@ -248,7 +242,7 @@ delete_unseen_fields(OrrNode *node, OrrCommandContext *context)
 
         record.slot = orr_field_slot(context, record.key, record.field);
         if (record.key.size + record.field.size <= ORR_KEY_SIZE_MAX &&
-            owns(node, record.slot)) {
+            orr_node_owns(node, record.slot)) {
             orr_node_lww_apply(node, &record);
             context->writes++;
         }

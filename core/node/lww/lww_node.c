@@ -89,8 +89,7 @@ on_changed(void *context, const OrrRecord *record)
     orr_node_show(node, record);
     node->lww.inside->has_strays |=
         (record->kind == ORR_RECORD_STRING || record->kind == ORR_RECORD_HASH_FIELD) &&
-        (node->life != ORR_LIFE_UP || !orr_slotmap_owns(node->context.slotmap, record->slot,
-                                                        &orr_node_self(node)->shard->id));
+        (node->life != ORR_LIFE_UP || !orr_node_owns(node, record->slot));
 }
 
 static void

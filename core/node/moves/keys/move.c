@@ -267,11 +267,8 @@ orr_node_slot_changed_hands(OrrNode *node, uint16_t slot, OrrEffects *out)
         return;
     }
     orr_open_clear(node, slot, out);
-    orr_open_answer(
-        node, slot,
-        orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id)
-            ? NULL
-            : "ERR the slot has another owner now");
+    orr_open_answer(node, slot,
+                    orr_node_owns(node, slot) ? NULL : "ERR the slot has another owner now");
 }
 
 /* Whoever waits */

@@ -133,8 +133,7 @@ look_after(OrrNode *node, OrrAbandoned *move, bool is_due, OrrEffects *out)
     uint16_t slot = move->slot;
     bool may_act = is_due && orr_node_leads(node);
 
-    if (orr_open_find(node->moves, slot) != NULL ||
-        !orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id) ||
+    if (orr_open_find(node->moves, slot) != NULL || !orr_node_owns(node, slot) ||
         (may_act && orr_dead_is_forgotten(node, &move->shard))) {
         outdate(node, move, out);
     }

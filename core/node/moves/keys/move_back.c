@@ -18,16 +18,11 @@
 #define RETURN_KEYS 1000u /* A transfer returns about this many keys. */
 
 static bool
-owns(const OrrNode *node, uint16_t slot)
-{
-    return orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id);
-}
-
-static bool
 propose(OrrNode *node, OrrMapChangeType type, uint16_t slot, OrrId peer, OrrMapReceipt receipt)
 {
     OrrSlotsRecord claim;
-    OrrMapChange change = orr_open_change(node, type, slot, &peer, !owns(node, slot), &claim);
+    OrrMapChange change =
+        orr_open_change(node, type, slot, &peer, !orr_node_owns(node, slot), &claim);
 
     return orr_map_propose(node, &change, receipt, node->out).status == ORR_OK;
 }
@@ -207,7 +202,7 @@ orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEffects
                                            orr_id_equal(&open->peer, &peer->shard->id)
                                      : orr_slot_set_has(&node->moves->called_off, slot);
 
-    if (has_old_keys && !owns(node, slot)) {
+    if (has_old_keys && !orr_node_owns(node, slot)) {
         g_autoptr(GPtrArray) cells = list_cells(node, slot, SIZE_MAX);
 
         orr_replication_lose_keys(node->replication, &(OrrSlotRange){slot, slot}, 0, out);

@@ -264,8 +264,7 @@ has_a_say(const OrrNode *node, uint16_t slot)
 {
     const OrrOpenSlot *open = orr_open_find(node->moves, slot);
 
-    return (open != NULL && open->state != ORR_OPEN_MIGRATING) ||
-           orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id);
+    return (open != NULL && open->state != ORR_OPEN_MIGRATING) || orr_node_owns(node, slot);
 }
 
 /* Before a restart or failover, the deletion of a moved key may have reached only a replica. If

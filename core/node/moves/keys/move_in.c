@@ -280,8 +280,7 @@ admit(OrrNode *node, const OrrMember *peer, uint16_t slot)
         orr_mates_find_absent(node, absent) || orr_back_reopen(node, peer, slot)) {
         return ORR_MOVE_LATER;
     }
-    if (!imports &&
-        !orr_slotmap_owns(node->context.slotmap, slot, &orr_node_self(node)->shard->id)) {
+    if (!imports && !orr_node_owns(node, slot)) {
         return ORR_MOVE_NOT_HERE;
     }
     if (orr_node_make_room(node)) {
@@ -315,8 +314,7 @@ make_way(OrrNode *node, OrrArrival *arrival, GBytes *bytes, unsigned flags, OrrE
 {
     OrrCellName cell = orr_cell_name(bytes);
     OrrArrival *older = g_hash_table_lookup(node->moves->staged, bytes);
-    bool owned =
-        orr_slotmap_owns(node->context.slotmap, cell.slot, &orr_node_self(node)->shard->id);
+    bool owned = orr_node_owns(node, cell.slot);
     OrrValue value;
 
     if (older != NULL) {

@@ -447,8 +447,7 @@ delete_cells(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
 
         orr_move_delete(node, &cell, out);
         orr_move_note_moved(node, cell.key);
-        if (!orr_slotmap_owns(node->context.slotmap, cell.slot,
-                              &orr_node_self(node)->shard->id)) {
+        if (!orr_node_owns(node, cell.slot)) {
             orr_returned_add(node, &cell);
         }
     }

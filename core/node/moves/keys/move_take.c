@@ -60,7 +60,7 @@ orr_given_is_pending(const OrrNode *node, const OrrOpenSlot *open)
 {
     return open->state != ORR_OPEN_MIGRATING &&
            !ORR_PLANTED(&node->config.settings, GIVEN_UNTOLD) &&
-           orr_slotmap_owns(node->context.slotmap, open->slot, &orr_node_self(node)->shard->id);
+           orr_node_owns(node, open->slot);
 }
 
 bool
@@ -159,8 +159,7 @@ is_outdated(const OrrNode *node, const OrrOpenSlot *open)
 static bool
 is_over(const OrrNode *node, const OrrOpenSlot *open)
 {
-    bool owned =
-        orr_slotmap_owns(node->context.slotmap, open->slot, &orr_node_self(node)->shard->id);
+    bool owned = orr_node_owns(node, open->slot);
 
     return (owned != (open->state == ORR_OPEN_MIGRATING) || is_outdated(node, open)) &&
            !orr_given_is_pending(node, open);
