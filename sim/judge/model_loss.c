@@ -366,7 +366,13 @@ sim_model_look(ModelHost *host)
     note_kind(host, &view, shard);
     if (host->runs_lww) {
         note_rebuild(host);
-        host->is_forced = false;
+        /* The others may have changed to async with writes that this member has not received.
+         */
+        host->is_forced &= shard->async_ns > host->lww_since_ns;
+        if (host->is_forced && view.serving) {
+            risk_own_slots(host, &view.shard);
+            host->is_forced = false;
+        }
         return view.serving;
     }
     shard->epoch = view.serving ? view.shard_epoch : shard->epoch;
