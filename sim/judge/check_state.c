@@ -365,6 +365,10 @@ converged(SimWorld *world, const SimSentence *check, const Why *why)
             return no(why, "shard %s has no primary",
                       sim_roster_text(world->names, SIM_ROSTER_SHARD, shard));
         }
+        if (world->hosts[primary].node != NULL && !host->config.settings.bus_extensions &&
+            orr_node_lww(world->hosts[primary].node) != NULL) {
+            continue; /* A node of 0.1.0 cannot follow a shard that runs lww. */
+        }
         if (!has_converged(world, host, &world->hosts[primary], why)) {
             return false;
         }

@@ -208,6 +208,7 @@ all_run_lww(SimWorld *world, uint32_t shard, char *why, size_t size)
         SimHost *host = &world->hosts[i];
 
         if (lww_machine(host) == NULL && has_data(host) &&
+            host->config.settings.bus_extensions &&
             (shard == SIM_NONE ||
              sim_roster_index(world->names, SIM_ROSTER_SHARD, &host->view.shard) == shard)) {
             return no(why, size, "%s does not run lww", host->spec->name);

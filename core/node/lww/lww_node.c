@@ -421,11 +421,16 @@ orr_node_lww_advise(const OrrNode *node, const OrrLwwPeerView *peer, char *text)
     char id[ORR_ID_HEX_SIZE + 1];
     bool replaced;
 
-    if (silent_ns < REPLACED_NS || member == NULL || orr_member_answers(member)) {
+    if (silent_ns < REPLACED_NS || member == NULL) {
         return false;
     }
-    replaced = is_replaced(node, &peer->id);
     orr_id_format(&peer->id, id);
+    if (orr_member_answers(member)) {
+        g_snprintf(text, ORR_TRACE_TEXT_MAX + 1,
+                   "a member cannot run lww and gets no data: upgrade or remove %s", id);
+        return member->pulse_at != 0 && !orr_member_can(member, ORR_CAN_LWW);
+    }
+    replaced = is_replaced(node, &peer->id);
     g_snprintf(text, ORR_TRACE_TEXT_MAX + 1, "deletes are kept for a %s run CLUSTER FORGET %s",
                replaced ? "replaced member:" : "silent member; if it is gone,", id);
     return replaced || silent_ns >= GONE_NS;

@@ -610,7 +610,25 @@ test_random_faults_end_equal(void)
     box_free(box);
 }
 
+/* A member whose release has no lww gets no data, and the others say so. */
+static void
+test_advice_for_an_old_member(void)
+{
+    Box *box = boot(1, lww_settings());
+
+    box_kill(box, 2);
+    box_wipe(box, 2, false);
+    box->nodes[2].config.settings.bus_extensions = false;
+    box_boot(box, 2);
+    box_run(box, 15 * SECOND);
+    T_HAS(say(box, 0, "LWW PEERS"), "cannot run lww");
+    T_EQ(box_trace_count(box, "cannot run lww"), 2);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_advice_for_an_old_member),
+
     TEST(test_every_member_writes),
     TEST(test_both_sides_merge),
     TEST(test_different_writes_merge),
