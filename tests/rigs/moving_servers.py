@@ -41,6 +41,7 @@ class Servers:
         self.tasks = []
         self.asked = []
         self.down = None  # the port of a node that is out of touch with the cluster
+        self.more_lines = {}  # from a port to further lines of its CLUSTER NODES
         self.lock = threading.Lock()
         for port in ports:
             server = socketserver.ThreadingTCPServer(("127.0.0.1", port), self.handler(port), bind_and_activate=False)
@@ -73,7 +74,7 @@ class Servers:
             ranges = "".join(f" {first}-{last}" for first, last in zip(begins, ends))
             flags = "myself,master" if port == asked else "master"
             lines.append(f"{self.ids[port]} 127.0.0.1:{port}@{port + 10000} {flags} - 0 0 1 connected{ranges}\n")
-        return "".join(lines)
+        return "".join(lines) + self.more_lines.get(asked, "")
 
     def state(self, task):
         if time.monotonic() < task.ends:

@@ -65,6 +65,17 @@ def out_of_touch():
         check("cluster_state" in err and all(servers.down not in (task.source, task.target) for task in servers.tasks), "takes no part", err)
 
 
+def new_replica():
+    """One node has not heard yet that a new node has become a replica, and shows it as a primary with the greatest epoch."""
+    servers = servers_of("redis")
+    port = free_ports(1)
+    replica = f"{'a' * 40} 127.0.0.1:{port}@{port + 10000}"
+    servers.more_lines = {known: f"{replica} slave {servers.ids[servers.ports[1]]} 0 0 1 connected\n" for known in servers.ports}
+    servers.more_lines[servers.ports[2]] = f"{replica} master - 0 0 9 connected\n"
+    said, err = ended(begin(servers, "-s", "immediate"), 0, "a view that does not know of a new replica")
+    check("has taken over" not in err and said["moved_slots"] == 4096, "is no sign of a failover", said, err)
+
+
 def windows():
     servers = servers_of("valkey")
     now = datetime.datetime.now(datetime.timezone.utc)
@@ -84,5 +95,6 @@ for name in ("valkey", "redis"):
     moves(name)
     takes_up(name)
 out_of_touch()
+new_replica()
 windows()
 finish()

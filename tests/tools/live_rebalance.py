@@ -31,8 +31,7 @@ def start(kind, port, *words):
     command = [ORRERYD, "--port", str(port), "--dir", folder, "--node-timeout", "5s", *words] if kind == "orreryd" else [
         f"{kind}-server", "--port", str(port), "--dir", folder, "--cluster-enabled", "yes", "--cluster-node-timeout", "5000", "--save", "",
         "--bind", "127.0.0.1", "--repl-diskless-sync-delay", "0",
-        "--cluster-migration-barrier", "9",  # the replica stays with the primary that will die
-        "--cluster-replica-no-failover", "yes"]  # A stall of a busy machine must not replace a primary; failover() allows it.
+        "--cluster-migration-barrier", "9"]  # the replica stays with the primary that will die
     spawn(command, os.path.join(WORK, f"{kind}-{port}.log"))
 
 
@@ -56,7 +55,8 @@ def form(kind, ports):
         code, text = cluster("add-node", f"127.0.0.1:{port}", f"127.0.0.1:{ports[0]}", *(replica if port == ports[5] else []))
         check(code == 0, f"{kind}: {'a replica' if port == ports[5] else 'an empty node'} joins", text)
     return check(wait_for(lambda: all(ask(port, "CLUSTER", "NODES").count(b" connected") == 6 and
-                                      b"cluster_state:ok" in ask(port, "CLUSTER", "INFO") for port in ports), 20),
+                                      b"slave " in ask(port, "CLUSTER", "NODES") and
+                                      b"cluster_state:ok" in ask(port, "CLUSTER", "INFO") for port in ports), 30),
                  f"{kind}: all know all")
 
 
@@ -249,8 +249,6 @@ def left_open(kind, ports):
 def failover(kind, ports):
     """The source dies while slots leave it; its replica takes over, and the moves go on from there."""
     wait_for(lambda: b"master_link_status:up" in ask(ports[5], "INFO", "replication"), 10)
-    if kind != "orreryd":
-        ask(ports[5], "CONFIG", "SET", "cluster-replica-no-failover", "no")
     before = owned(ports[4])
     run = subprocess.Popen([ORRERY, "rebalance", "--yes", "-s", "gradual", "--keys-per-second", "400", "--p99", "0", "--method", "keys",
                             *(["--add", f"127.0.0.1:{ports[3]}"] if kind == "orreryd" else []),

@@ -132,8 +132,9 @@ living_primary(const SimPlanNodes *view, const char *id)
     return node != NULL && !node->failed ? node : NULL;
 }
 
-/* A view may be out of date, so a successor needs a greater epoch. An equal one suffices if the
- * view has given the predecessor up: it may have raised its epoch just before it failed. */
+/* A view may be out of date, so a successor needs a greater epoch and slots: a new replica was
+ * a primary without slots before, with an epoch of its own. An equal epoch suffices if the view
+ * has given the predecessor up: it may have raised its epoch just before it failed. */
 static void
 read_primary(SimShards *self, const SimNodeLine *line, const SimPlanNodes *view)
 {
@@ -146,8 +147,8 @@ read_primary(SimShards *self, const SimNodeLine *line, const SimPlanNodes *view)
     }
     if (strcmp(shard->id, node->id) == 0) {
         shard->epoch = epoch;
-    } else if (node->ip != NULL &&
-               (epoch > shard->epoch || living_primary(view, shard->id) == NULL)) {
+    } else if (node->ip != NULL && ((epoch > shard->epoch && line->ranges->len != 0) ||
+                                    living_primary(view, shard->id) == NULL)) {
         shard->epoch = epoch;
         promote(self, shard, node);
     }
