@@ -340,6 +340,10 @@ set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_
         open->wanted = 0;
         open->asked = 0;
     }
+    /* The source would take the answer to a rollback's question for the return of all keys. */
+    if (open->returns_keys) {
+        open->wanted = 0;
+    }
     open->rollback = 0;
     open->abandon_at = 0;
     open->is_abandoned = false;
