@@ -351,7 +351,7 @@ sim_judge_on_trace(SimWorld *world, SimHost *host, const OrrTrace *trace)
     default:
         break;
     }
-    sim_lww_on_trace(world, trace);
+    sim_lww_on_trace(host, trace);
     sim_model_on_trace(host, trace);
     if (world->begun) {
         sim_tally_on_trace(world, host, trace);

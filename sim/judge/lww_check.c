@@ -423,8 +423,8 @@ sim_lww_fate(const SimWorld *world, size_t op)
         }
     }
     return own != NULL && held != NULL && held != own && !held->is_copy &&
-                   held->removed.wall_ms == 0 && (held->is_delete || !held->dropped) &&
-                   sim_lww_descends(held, own)
+                   (held->op != own->op || !own->by_outsider) && held->removed.wall_ms == 0 &&
+                   (held->is_delete || !held->dropped) && sim_lww_descends(held, own)
                ? SIM_LWW_REPLACED
                : SIM_LWW_GONE;
 }
@@ -506,19 +506,40 @@ check_one_shard(SimWorld *world, SimHost *member, SimHost *other)
     }
 }
 
+/* Under raft a member of lww has the old map of slots until it has entered the log again. */
+uint32_t
+sim_lww_returning_member(const SimHost *host, const OrrTrace *trace)
+{
+    SimWorld *world = host->world;
+    uint32_t index;
+
+    if (trace->kind == ORR_TRACE_NOTE && strcmp(trace->text, "is a member again") == 0) {
+        return host->index;
+    }
+    if (trace->kind != ORR_TRACE_MEMBER_ADDED) {
+        return SIM_NONE;
+    }
+    index = sim_roster_index(world->names, SIM_ROSTER_NODE, &trace->other);
+    if (index >= world->host_count ||
+        (lww_machine(&world->hosts[index]) != NULL &&
+         world->hosts[index].config.settings.coordination == ORR_COORDINATION_RAFT)) {
+        return SIM_NONE;
+    }
+    return index;
+}
+
 /* A member that is cut off cannot know that an operator has forgotten it. It serves on, and
  * lists its writes in its ledger when it hears of that. */
 void
-sim_lww_on_trace(SimWorld *world, const OrrTrace *trace)
+sim_lww_on_trace(SimHost *host, const OrrTrace *trace)
 {
+    SimWorld *world = host->world;
     bool forgets = trace->kind == ORR_TRACE_MEMBER_FORGOTTEN;
+    uint32_t index = forgets ? sim_roster_index(world->names, SIM_ROSTER_NODE, &trace->other)
+                             : sim_lww_returning_member(host, trace);
 
-    if ((forgets || trace->kind == ORR_TRACE_MEMBER_ADDED) && sim_lww_is_used(world)) {
-        uint32_t index = sim_roster_index(world->names, SIM_ROSTER_NODE, &trace->other);
-
-        if (index < world->host_count) {
-            world->judge->lww->members[index].is_forgotten = forgets;
-        }
+    if (index < world->host_count && sim_lww_is_used(world)) {
+        world->judge->lww->members[index].is_forgotten = forgets;
     }
 }
 

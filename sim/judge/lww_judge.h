@@ -33,7 +33,10 @@ void sim_lww_on_step(SimWorld *world, SimHost *host);
 /* A client's operation has ended: its place in the history. */
 void sim_lww_on_call(SimWorld *world, size_t op);
 void sim_lww_on_second(SimWorld *world);
-void sim_lww_on_trace(SimWorld *world, const OrrTrace *trace);
+void sim_lww_on_trace(SimHost *host, const OrrTrace *trace);
+/* The index of the node that the trace makes a member again, if it was forgotten; or SIM_NONE.
+ */
+uint32_t sim_lww_returning_member(const SimHost *host, const OrrTrace *trace);
 
 /* True if every running member that is set to lww takes writes, and all are equal. */
 bool sim_lww_is_ready(SimWorld *world);

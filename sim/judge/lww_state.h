@@ -24,8 +24,9 @@ typedef struct LwwWrite {
     uint32_t number; /* in the value; 0 for a delete */
     int64_t expire_ms;
     bool is_delete;
-    bool is_copy; /* of the parent's value: the client asked only for an expiry */
-    bool unseen;  /* found on a disk; its parent is unknown */
+    bool is_copy;     /* of the parent's value: the client asked only for an expiry */
+    bool unseen;      /* found on a disk; its parent is unknown */
+    bool by_outsider; /* Its writer was forgotten, so no move has carried it along. */
     bool has_child;
     bool outdated;    /* its stamp was refused, and a descendant got an earlier one */
     bool dropped;     /* by some member */

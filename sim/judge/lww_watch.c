@@ -92,6 +92,7 @@ on_written(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     write = sim_lww_add_write(world, item, made);
     write->parent = parent;
     write->writer = member;
+    write->by_outsider = member->is_forgotten;
     write->op =
         item->key != SIM_NONE ? g_array_index(world->judge->lww->ops, size_t, item->key) : 0;
     if (parent != NULL) {
@@ -224,6 +225,7 @@ on_restamped(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
         write = sim_lww_add_write(member->world, item, &change->after.write);
         write->parent = old;
         write->writer = member;
+        write->by_outsider = member->is_forgotten;
         write->op = old->op;
         write->at_ns = old->at_ns;
         write->is_copy = !write->is_delete;

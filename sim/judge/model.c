@@ -1,5 +1,6 @@
 /* model.c - the keys and writes of the model, its notes, and what the world tells it. */
 #include "judge_state.h"
+#include "lww_judge.h"
 #include "model_state.h"
 
 #include <orrery/keyspace.h>
@@ -399,10 +400,9 @@ sim_model_on_death(SimHost *host)
 
 /* An operator has brought a forgotten node back. */
 static void
-note_return(const ModelHost *host, const OrrId *id)
+note_return(const ModelHost *host, uint32_t index)
 {
     SimModel *model = host->model;
-    uint32_t index = sim_roster_index(model->world->names, SIM_ROSTER_NODE, id);
 
     if (index >= model->world->host_count || !model->hosts[index].is_forgotten ||
         model->hosts[index].shard != host->shard) {
@@ -435,6 +435,7 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
     if (self == NULL) {
         return;
     }
+    note_return(self, sim_lww_returning_member(host, trace));
     switch ((int)trace->kind) {
     case ORR_TRACE_BOOTED:
         self->is_blank |= trace->count == 1;
@@ -447,9 +448,6 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
         break;
     case ORR_TRACE_NOTE:
         note_abandoned_move(self->model, trace->text);
-        break;
-    case ORR_TRACE_MEMBER_ADDED:
-        note_return(self, &trace->other);
         break;
     case ORR_TRACE_MEMBER_FORGOTTEN:
         other = sim_roster_index(host->world->names, SIM_ROSTER_NODE, &trace->other);

@@ -663,8 +663,11 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     uint8_t flags;
 
     orr_node_lww_update_mates(node);
-    self->was_forgotten =
-        node->role.forgotten || (self->was_forgotten && orr_lww_awaits_log(node));
+    if (self->was_forgotten && !node->role.forgotten && !orr_lww_awaits_log(node)) {
+        self->was_forgotten = false;
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, "is a member again", out);
+    }
+    self->was_forgotten |= node->role.forgotten;
     if (self->has_strays && node->transit.holds == NULL && orr_node_leads(node)) {
         self->has_strays = false;
         node->role.strays = true;

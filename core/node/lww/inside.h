@@ -224,6 +224,10 @@ void orr_lww_cache_time(OrrNode *node);
 extern const struct OrrEraMoves orr_lww_moves;
 /* True if the cluster has a Raft log, and this process has yet to enter it. */
 bool orr_lww_awaits_log(const OrrNode *node);
+/* True if this node is in the Raft log, and the peer is not. A forgotten member enters the log
+ * only after it has listed the writes that no other member has, so none may take them before.
+ */
+bool orr_lww_is_outside_log(const OrrNode *node, const OrrId *peer);
 /* True under async with a Raft log. A replica may then follow its primary and still lack a
  * change of owners, and under lww it would accept writes to slots that have gone. So its status
  * has orr_lww_stored_slots() in place of `flush_done`, and the change to lww waits for that. */

@@ -312,7 +312,7 @@ bool
 orr_node_lww_accepts(const OrrNode *node, const OrrMember *peer, const OrrMove *move)
 {
     return node->lww.machine != NULL && move->number == node->lww.inside->era.number &&
-           is_of_shard(node, peer, move);
+           is_of_shard(node, peer, move) && !orr_lww_is_outside_log(node, &peer->id);
 }
 
 void

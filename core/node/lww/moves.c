@@ -49,6 +49,12 @@ orr_lww_awaits_log(const OrrNode *node)
 }
 
 bool
+orr_lww_is_outside_log(const OrrNode *node, const OrrId *peer)
+{
+    return is_in_log(node) && orr_cluster_map_member(node->consensus->map, peer) == NULL;
+}
+
+bool
 orr_lww_compares_slots(const OrrNode *node)
 {
     return node->lww.machine == NULL && node->consensus != NULL &&

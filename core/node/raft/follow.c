@@ -201,6 +201,12 @@ orr_follow_map(OrrNode *node, OrrEffects *out)
     bool was_joined = self->joined;
     OrrLogRequest *bid;
 
+    /* No peer tells a node that it was forgotten once the ban is over. A member of lww has
+     * accepted writes meanwhile, and must list them. */
+    if (self->is_listed && row == NULL && !node->era.kind->streams) {
+        orr_node_set_forgotten(node, true, out);
+    }
+    self->is_listed = row != NULL;
     self->joined = row != NULL && row->process == self->process;
     self->digest = orr_cluster_map_digest(self->map);
     self->due = true;

@@ -120,6 +120,7 @@ begin_log(OrrNode *node)
     self->map = orr_cluster_map_new();
     self->process = orr_consensus_nonce(node);
     self->joined = false;
+    self->is_listed = false;
     self->leaving = false;
     self->named = 0;
     self->greatest_index = 0;
