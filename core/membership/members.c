@@ -312,11 +312,13 @@ orr_members_merge_member(OrrMembers *members, OrrTime now_ns, const OrrMemberRec
                                                            : ORR_MERGE_REFUSED;
     }
     if (member == members->self) {
-        /* A node that lost its disk may have its old incarnation again, in another shard. */
+        /* A node that lost its disk may have its old incarnation again, in another shard or at
+         * another address. */
         bool same =
             record->incarnation < member->incarnation ||
             (record->incarnation == member->incarnation && record->state == ORR_MEMBER_ALIVE &&
-             orr_id_equal(&record->shard, &member->shard->id));
+             orr_id_equal(&record->shard, &member->shard->id) &&
+             orr_address_compare(&record->address, &member->address) == 0);
         bool banned = record->state == ORR_MEMBER_FORGOTTEN &&
                       member->incarnation < record->incarnation + ORR_ADMIT_STEP;
 

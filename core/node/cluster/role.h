@@ -48,6 +48,7 @@ typedef struct OrrRoleState {
     uint64_t elected; /* facts.c: the incarnation that its last election began; or 0 */
     OrrTime introduced_at; /* when it last told a peer that it has refuted a tombstone */
     OrrId behind_replica;
+    uint64_t behind_offset;   /* of that replica */
     bool successor_unsettled; /* the next primary may still need a lease from this node */
     OrrTime paused_until;
     OrrTime collision_until;

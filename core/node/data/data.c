@@ -115,6 +115,17 @@ on_replaced(void *context, OrrKeyspace *fresh, const OrrLineage *lineage)
     begin_new_log(node, lineage, node->out);
 }
 
+/* A replica leaves the offer of an empty primary to a mate with more data (handover.c). */
+static bool
+awaits_fuller_replica(const OrrNode *node, uint64_t offset)
+{
+    const OrrMember *awaited =
+        orr_members_find(node->context.members, &node->role.behind_replica);
+
+    return node->role.behind && node->context.offset == 0 && awaited != NULL &&
+           orr_member_answers(awaited) && awaited->offset > offset;
+}
+
 /* This primary's replica has more of its own history: a disk was lost. It is the replica's
  * turn. */
 static void
@@ -135,8 +146,11 @@ on_behind(void *context, const OrrId *replica, uint64_t offset)
         orr_context_trace(&node->context, node->out, &trace);
         node->role.handover.until = node->now.mono_ns;
     }
+    if (!awaits_fuller_replica(node, offset)) {
+        node->role.behind_replica = *replica;
+        node->role.behind_offset = offset;
+    }
     node->role.behind = true;
-    node->role.behind_replica = *replica;
 }
 
 void

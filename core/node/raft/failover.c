@@ -49,7 +49,9 @@ orr_failover_tend_consent(OrrNode *node)
         orr_log_request_end(node, request, NULL);
     }
     if (shard != NULL && !shard->fenced &&
-        (shard->consents != self->yields || self->consent_sent)) {
+        (shard->consents != self->yields || self->consent_sent ||
+         (node->role.behind &&
+          !orr_cluster_map_has_consent(shard, node->role.behind_offset)))) {
         orr_log_request_add(node, ORR_MAP_ENTRY_CONSENT)->entry.number = self->yields;
     }
 }

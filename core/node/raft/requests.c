@@ -424,6 +424,10 @@ send_current(OrrNode *node, OrrEffects *out)
     /* Members that merge their writes have no common offset, and lose nothing in a failover. */
     self->entry.offset =
         type != ORR_MAP_ENTRY_CONSENT || node->era.kind->streams ? node->context.offset : 0;
+    /* A primary that has lost data may have written since, in a history that no replica has. */
+    if (type == ORR_MAP_ENTRY_CONSENT && node->role.behind) {
+        self->entry.offset = MIN(self->entry.offset, node->role.behind_offset);
+    }
     self->entry.data_epoch = node->context.data_epoch;
     self->current->sent |= send_entry(node, &self->entry, out) && type != ORR_MAP_ENTRY_FENCE;
     node->consensus->failover.consent_sent |=
