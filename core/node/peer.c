@@ -303,6 +303,7 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
         message->type == ORR_MESSAGE_PONG) {
         orr_node_set_forgotten(node, false, out); /* a peer refuses a node that it bans */
     }
+    orr_node_note_answer(node, from);
     hear_epoch(node, pulse, out);
     note_speaker(node, peer, message, orr_node_take_facts(node, pulse->facts, out));
     if (pulse->plan_stamp > node->context.plan_stamp) {

@@ -120,6 +120,14 @@ resume(OrrElection *election, OrrTime now_ns, const OrrId *candidates, size_t ca
         election->vote_epoch > chosen->shard->epoch) {
         chosen->probe.promised = election->vote_epoch; /* it may have won: "Rivals" */
     }
+    /* Grants are not stored. A successor by TAKEOVER has not waited for their end. */
+    for (size_t i = 0; i < context->members->count; i++) {
+        OrrMember *member = context->members->list[i];
+
+        if (member != context->members->self && orr_member_is_primary(member)) {
+            member->probe.granted_until = now_ns + context->lease_length.longest_ns;
+        }
+    }
     for (size_t i = 0; i < candidate_count; i++) {
         OrrMember *candidate = orr_members_find(context->members, &candidates[i]);
 

@@ -56,6 +56,30 @@ orr_node_is_alone(const OrrNode *node)
 }
 
 void
+orr_node_note_answer(OrrNode *node, const OrrAddress *from)
+{
+    for (size_t i = 0; i < node->config.seed_count && !node->meets.seed_has_answered; i++) {
+        node->meets.seed_has_answered = orr_address_compare(&node->config.seeds[i], from) == 0;
+    }
+}
+
+bool
+orr_node_knows_only_spares(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count && !node->meets.seed_has_answered; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (member != members->self && orr_member_counts(member) &&
+            (member->shard == members->self->shard || member->shard->slot_count > 0)) {
+            return false;
+        }
+    }
+    return !node->meets.seed_has_answered;
+}
+
+void
 orr_node_note_founding(OrrNode *node)
 {
     OrrTime now_ns = node->now.mono_ns;

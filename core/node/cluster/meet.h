@@ -20,7 +20,8 @@ typedef struct OrrMeets {
     uint64_t all_met_at; /* members->change by which all had answered; ORR_NOT_MET */
     OrrTime alone_at;    /* when it last was alone */
     bool settled;        /* it came to a cluster that was there before */
-    bool silence_told;   /* that no seed answers */
+    bool seed_has_answered;
+    bool silence_told; /* that no seed answers */
     OrrMeet list[ORR_MEETS_MAX];
 } OrrMeets;
 
@@ -35,5 +36,9 @@ void orr_node_note_founding(OrrNode *node);
 /* The explicit wish to meet this address that is still open, or NULL. */
 OrrMeet *orr_node_find_meet(OrrNode *node, const OrrAddress *address);
 bool orr_node_is_alone(const OrrNode *node);
+void orr_node_note_answer(OrrNode *node, const OrrAddress *from);
+/* True if no seed has answered, and each known peer is in another shard without slots. Such
+ * peers may be new nodes that know nothing of this node's cluster. */
+bool orr_node_knows_only_spares(const OrrNode *node);
 
 #endif

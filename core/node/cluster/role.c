@@ -126,6 +126,14 @@ has_other_seeds(const OrrNode *node)
     return false;
 }
 
+/* The node has never served with this disk, so a seed may have replaced it. */
+static bool
+may_be_replaced(const OrrNode *node)
+{
+    return node->saved.voters == 0 && !node->role.ready && node->config.slot_range_count > 0 &&
+           has_other_seeds(node);
+}
+
 /* A cluster of which this node owns but a part: the others will come. Until then it cannot know
  * who has a vote, and would take itself for the majority. */
 bool
@@ -140,9 +148,8 @@ orr_node_is_part_of_more(const OrrNode *node)
         has_other_seeds(node)) {
         return true; /* new, or without the disk that it had: those others vote, too */
     }
-    if (node->saved.voters == 0 && !node->role.ready && node->config.slot_range_count > 0 &&
-        has_other_seeds(node)) {
-        return true; /* it has never served with this disk: a seed may have replaced it */
+    if (may_be_replaced(node)) {
+        return true;
     }
     return (node->context.rebooted || !orr_id_is_none(&node->config.cluster)) && slots > 0 &&
            slots < ORR_SLOT_COUNT;
@@ -173,6 +180,8 @@ has_compared(OrrNode *node, OrrTime now_ns)
     }
     if (orr_imitates(&node->config.settings) && node->context.rebooted) {
         node->role.ready = now_ns - node->context.boot_ns >= ORR_LIKE_WRITABLE_DELAY;
+    } else if (may_be_replaced(node) && orr_node_knows_only_spares(node)) {
+        return false;
     } else if (node->meets.count == 0 && orr_node_is_alone(node) &&
                !orr_node_is_part_of_more(node)) {
         node->role.ready = true;

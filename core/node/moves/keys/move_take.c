@@ -329,8 +329,9 @@ orr_take_on_take(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects
         out = after_gift(node, false, out);
     } else if (!orr_id_equal(&view.shard, &orr_node_self(node)->shard->id)) {
         answer.verdict = TAKE_NOT_MINE;
-    } else if (orr_move_has_keys(node, move->slot) || orr_out_is_sending(node, move->slot)) {
-        answer.verdict = TAKE_HAS_KEYS;
+    } else if (!node->era.kind->streams || orr_move_has_keys(node, move->slot) ||
+               orr_out_is_sending(node, move->slot)) {
+        answer.verdict = TAKE_HAS_KEYS; /* Under lww another member may have some. */
     } else if (open != NULL && open->state == ORR_OPEN_MIGRATING &&
                !orr_id_equal(&open->peer, &peer->shard->id)) {
         orr_back_begin(node, open, out); /* A third shard has keys; the taker asks again. */
