@@ -120,6 +120,15 @@ begins_anew(const OrrLogLoader *self)
            self->result.snapshot_generation == 0;
 }
 
+/* Older files are removed only when a snapshot is whole. Without them, a log that needs its
+ * snapshot is not part of an unfinished copy: the snapshot was damaged later. */
+static bool
+has_lost_snapshot(const OrrLogLoader *self, const FrameHeader *header)
+{
+    return (header->flags & FRAME_RESTART) != 0 && self->result.snapshot_generation == 0 &&
+           self->generation == self->result.oldest_generation && self->generation > self->first;
+}
+
 /* ORR_OK: read it; ORR_AGAIN: there is nothing in it that counts */
 static OrrStatus
 open_log(OrrLogLoader *self, const OrrFile *file)
@@ -133,6 +142,8 @@ open_log(OrrLogLoader *self, const OrrFile *file)
     }
     if (begins_anew(self)) {
         result->sequence = header.sequence - 1;
+    } else if (has_lost_snapshot(self, &header)) {
+        return refuse_gap(self, self->generation);
     } else if (!counts(self, &header)) {
         result->ignored_from =
             result->ignored_from > 0 ? result->ignored_from : self->generation;

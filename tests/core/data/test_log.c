@@ -408,6 +408,29 @@ test_restart_counts_when_it_is_whole(void)
     }
 }
 
+/* Once the older files are gone, a damaged or missing snapshot is no unfinished copy. */
+static void
+test_restart_without_its_snapshot_is_refused(void)
+{
+    for (unsigned is_missing = 0; is_missing < 2; is_missing++) {
+        Disk disk = {{{NULL}}};
+        OrrKeyspace *keyspace = orr_keyspace_new(2);
+        OrrLogRecovery recovery;
+        GByteArray **snapshot = &disk.content[ORR_FILE_SNAPSHOT][2];
+
+        write_two_histories(&disk, true);
+        T_TRUE(disk.content[ORR_FILE_LOG][1] == NULL);
+        (*snapshot)->data[(*snapshot)->len / 2] ^= 1;
+        if (is_missing) {
+            g_clear_pointer(snapshot, g_byte_array_unref);
+        }
+        T_EQ(recover(&disk, keyspace, &recovery), ORR_MALFORMED);
+        T_TRUE(strstr(recovery.refused, "snapshot.2") != NULL);
+        orr_keyspace_free(keyspace);
+        disk_free(&disk);
+    }
+}
+
 /* A million keys are read back in under two seconds. */
 static void
 test_a_million_keys_come_back_in_time(void)
@@ -496,6 +519,7 @@ static const Test TESTS[] = {
     TEST(test_damage_is_refused),
     TEST(test_missing_files_are_noticed),
     TEST(test_restart_counts_when_it_is_whole),
+    TEST(test_restart_without_its_snapshot_is_refused),
     TEST(test_a_start_syncs_what_it_has_read),
     TEST(test_a_million_keys_come_back_in_time),
 };
