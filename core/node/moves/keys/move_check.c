@@ -372,8 +372,10 @@ orr_check_on_check(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffec
     OrrReader reader = {move->body, false};
     OrrMove answer = {.number = move->number, .index = move->index, .slot = move->slot};
 
-    if (!orr_node_leads(node)) {
-        return; /* whoever serves is asked again */
+    /* A question changes keys here, so it must come from the present primary of the other
+     * shard. The primaries of both shards ask again. */
+    if (!orr_node_leads(node) || !orr_member_is_primary(peer)) {
+        return;
     }
     if ((move->flags & ORR_CHECK_ALL) != 0) {
         if ((move->flags & ORR_CHECK_DISCARD) != 0 ||
