@@ -147,20 +147,38 @@ sweep_hash(OrrLww *self, const Item *head)
     }
 }
 
-/* True for the expiry of a hash whose last field was deleted. It goes by an operation: a member
- * that has dropped it begins the next hash without ending it, and on the others it would take
- * the new fields. In a cache the fields may only be evicted. */
 static bool
-is_expiry_of_empty(const OrrLww *self, const Item *item)
+has_cache(const OrrLww *self)
 {
-    bool has_cache = self->cache.is_one || self->cache.evicted;
+    bool found = self->cache.is_one || self->cache.evicted;
 
     for (guint i = 0; i < self->peers->len; i++) {
         const Peer *peer = lww_peer_at(self, i);
 
-        has_cache |= peer->is_cache || peer->has_evicted || peer->is_old;
+        found |= peer->is_cache || peer->has_evicted;
     }
-    return !item->name.is_field && !lww_has_value(&item->value) && !has_cache &&
+    return found;
+}
+
+static bool
+has_old_peer(const OrrLww *self)
+{
+    for (guint i = 0; i < self->peers->len; i++) {
+        if (lww_peer_at(self, i)->is_old) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* True for the expiry of a hash whose last field was deleted. It goes by an operation: a member
+ * that has dropped it begins the next hash without ending it, and on the others it would take
+ * the new fields. In a cache the fields may only be evicted, so it stays while there is room.
+ */
+static bool
+is_expiry_of_empty(const OrrLww *self, const Item *item)
+{
+    return !item->name.is_field && !lww_has_value(&item->value) &&
            orr_versioned_expire_ms(&item->value) > expired_everywhere_ms(self) &&
            orr_versioned_expire_ms(&item->value) != 0;
 }
@@ -180,8 +198,13 @@ sweep_item(OrrLww *self, const Item *item, void *context)
         if (may_go(self, value)) {
             (void)orr_lww_read_current(self, &item->name);
         }
+    } else if (is_expiry_of_empty(self, item) && has_cache(self)) {
+        if (orr_lww_is_pressed(self) && may_go(self, value)) {
+            orr_lww_drop(self, item, context);
+        }
     } else if (may_go(self, value)) {
-        (is_expiry_of_empty(self, item) ? orr_lww_remove : orr_lww_drop)(self, item, context);
+        (is_expiry_of_empty(self, item) && !has_old_peer(self) ? orr_lww_remove : orr_lww_drop)(
+            self, item, context);
     } else {
         self->sweep.oldest_ms =
             self->sweep.deletes == 0 ? since_ms : MIN(self->sweep.oldest_ms, since_ms);
