@@ -34,6 +34,7 @@ forget(OrrNode *node, const OrrMapForget *gone, OrrEffects *out)
             orr_node_trace(node, ORR_TRACE_MEMBER_FORGOTTEN, &member->id, "by an administrator",
                            out);
             verdict = ORR_MERGE_FORGOTTEN;
+            node->saved.members_at = node->now.mono_ns; /* A restart must not undo it. */
         }
     }
     return verdict;
