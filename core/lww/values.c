@@ -152,34 +152,30 @@ list(OrrLww *self, const OrrLwwName *name, OrrConflict conflict)
     }
 }
 
-/* True if a peer has this mark from an earlier incarnation of the stamp's node, and none has it
- * from the stamp's own. */
+/* True if a peer has this mark from an earlier incarnation of the stamp's node. */
 static bool
-is_of_earlier_incarnation(const OrrLww *self, const OrrStamp *stamp)
+may_be_of_earlier_incarnation(const OrrLww *self, const OrrStamp *stamp)
 {
-    bool is_earlier = false;
-
     for (guint i = 0; i < self->peers->len; i++) {
         const Marks *seen = lww_peer_at(self, i)->seen;
 
         for (guint k = 0; k < seen->len; k++) {
             const MarkOf *entry = orr_marks_at(seen, k);
 
-            if (orr_id_equal(&entry->node, &stamp->node) && entry->mark >= orr_mark_of(stamp)) {
-                if (entry->incarnation == stamp->incarnation) {
-                    return false;
-                }
-                is_earlier |= entry->incarnation < stamp->incarnation;
+            if (orr_id_equal(&entry->node, &stamp->node) && entry->mark >= orr_mark_of(stamp) &&
+                entry->incarnation < stamp->incarnation) {
+                return true;
             }
         }
     }
-    return is_earlier;
+    return false;
 }
 
 /* This member holds its own last write of an item. If the winner descends from a write of this
  * node with a later mark, that one is from before a power cut, which has set the clock back.
- * After another restart it may also be a later write that this member has lost. The removal of
- * an expired value counts as a write with the stamp of the expiry. */
+ * After another restart it may also be a later write that this member has lost: only `replaced`
+ * names its incarnation. The removal of an expired value counts as a write with the stamp of
+ * the expiry. */
 static bool
 knows_only_lost_writes(const OrrLww *self, const OrrVersioned *ours, const OrrWrite *won)
 {
@@ -193,7 +189,8 @@ knows_only_lost_writes(const OrrLww *self, const OrrVersioned *ours, const OrrWr
     orr_stamp_set_mark(&ancestor, orr_lww_ancestor_mark(won, &ancestor.node));
     return orr_mark_of(&ancestor) > orr_mark_of(&latest) &&
            (ancestor.incarnation == self->clock.last.incarnation ||
-            is_of_earlier_incarnation(self, &ancestor));
+            (!orr_id_equal(&won->replaced.node, &ancestor.node) &&
+             may_be_of_earlier_incarnation(self, &ancestor)));
 }
 
 static bool
@@ -269,11 +266,14 @@ list_conflicts(OrrLww *self, const OrrLwwName *name, const OrrVersioned *ours,
     const OrrMergeVerdict *verdict = orr_merge_verdict(self->merger);
 
     if (verdict != NULL && is_conflict(self, verdict, ours, &result->write)) {
+        bool is_guess = verdict->relation != ORR_MERGE_CONCURRENT &&
+                        !orr_lww_same_origin(&verdict->lost.stamp, &self->clock.last);
+
         list(self, name,
              (OrrConflict){.lost = side_of(&verdict->lost),
                            .won = side_of(&result->write),
                            .reason = verdict->reason,
-                           .certain = self->settled || verdict->first_won});
+                           .certain = !is_guess && (self->settled || verdict->first_won)});
     }
     if (result->share_count > 0 && orr_versioned_read(result, -1).kind == ORR_READING_STRING) {
         list_hidden_increments(self, name, result);

@@ -62,8 +62,9 @@ struct LwwItem {
 struct LwwMember {
     SimWorld *world;
     uint32_t host;
-    OrrLww *machine; /* as of the last step; see lww_machine() */
-    uint32_t life;   /* counts its machines */
+    OrrLww *machine;  /* as of the last step; see lww_machine() */
+    uint32_t life;    /* counts its machines */
+    OrrTime begun_ns; /* when it got the present one */
     OrrTime stepped_ns;
     uint64_t incarnation; /* of its machine */
     uint32_t shard;
@@ -71,6 +72,7 @@ struct LwwMember {
     uint64_t conflicts; /* of its list, that were checked */
     OrrLwwView counted; /* its counters that are in SimLww */
     bool is_forgotten;
+    bool was_away;    /* Some peer has not heard it for lww-absent-max. */
     bool was_rebuilt; /* in any life */
     bool changed;     /* since `fingerprint` was made */
     uint64_t fingerprint;

@@ -362,6 +362,15 @@ winner_of(const LwwItem *item, const OrrConflict *conflict, const LwwWrite *lost
     return won;
 }
 
+/* After two restarts a member may doubt whether the winner knew its write, if its clock was set
+ * back before that write (docs/lww.md). */
+static bool
+may_doubt(const LwwMember *member, const OrrConflict *conflict, const LwwWrite *lost)
+{
+    return !conflict->certain && lost->writer == member && lost->stamp.incarnation > 1 &&
+           lost->stamp.incarnation < member->incarnation;
+}
+
 static void
 check_listed(LwwMember *member, const OrrConflict *conflict)
 {
@@ -376,10 +385,11 @@ check_listed(LwwMember *member, const OrrConflict *conflict)
     LwwConflict entry = {world->now_ns,
                          conflict->lost.stamp.wall_ms == conflict->won.stamp.wall_ms &&
                              conflict->lost.stamp.logical == conflict->won.stamp.logical};
-    const char *fault = lost == NULL || won == NULL      ? "one of the writes never happened"
-                        : sim_lww_order(won, lost) <= 0  ? "the loser is the later one"
-                        : remembers(conflict, won, lost) ? "the winner knew the loser"
-                                                         : NULL;
+    const char *fault = lost == NULL || won == NULL     ? "one of the writes never happened"
+                        : sim_lww_order(won, lost) <= 0 ? "the loser is the later one"
+                        : remembers(conflict, won, lost) && !may_doubt(member, conflict, lost)
+                            ? "the winner knew the loser"
+                            : NULL;
 
     if (conflict->reason == ORR_MERGE_DEADLINE && lost != NULL) {
         fault = sim_lww_order_stamps(&conflict->won.stamp, &lost->stamp) <= 0
@@ -455,6 +465,7 @@ begin_watching(LwwMember *member, const SimHost *host)
     member->shard = sim_roster_index(member->world->names, SIM_ROSTER_SHARD, &view.shard);
     member->life++;
     member->incarnation = orr_tap_last_stamp(host->node).incarnation;
+    member->begun_ns = host->world->now_ns;
     member->last = (OrrStamp){0};
     member->conflicts = orr_conflicts_total(orr_lww_conflicts(member->machine));
     member->counted = (OrrLwwView){0};
