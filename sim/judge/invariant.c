@@ -14,6 +14,7 @@ typedef struct Witness {
     bool known; /* a view was seen since the disk was new */
     OrrId id;   /* of the node that it was then: CLUSTER RESET HARD makes it another */
     uint64_t incarnation;
+    bool is_on_new_disk; /* The present process is the first after a wipe. */
     uint64_t current_epoch;
     uint64_t vote_epoch;
     uint64_t shard_epoch;
@@ -492,6 +493,12 @@ sim_invariants_gone(SimInvariants *self, OrrTime now, uint32_t node)
 {
     close_episode(self, &self->nodes[node], MIN(now, self->nodes[node].lease_end_ns));
     self->nodes[node].lease_end_ns = 0;
+    /* A wiped node takes its incarnation from its peers, and may die before it has stored it.
+     */
+    if (self->nodes[node].is_on_new_disk) {
+        self->nodes[node].is_on_new_disk = false;
+        self->nodes[node].incarnation = 0;
+    }
 }
 
 static gboolean
@@ -523,6 +530,7 @@ void
 sim_invariants_wiped(SimInvariants *self, uint32_t node)
 {
     self->nodes[node].known = false;
+    self->nodes[node].is_on_new_disk = true;
     forget_lost_epochs(self);
     if (self->raft != NULL) {
         sim_raft_rules_wiped(self->raft, node);

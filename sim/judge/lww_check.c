@@ -268,7 +268,8 @@ static bool
 may_stay(const SimLww *self, const LwwWrite *held, const LwwWrite *latest)
 {
     return held != NULL && latest->dropped && !sim_lww_descends(latest, held) &&
-           (held->writer != NULL ? held->writer->was_rebuilt : self->rebuilds > 0);
+           (held->writer != NULL ? held->writer->was_rebuilt || held->writer->was_away
+                                 : self->rebuilds > 0);
 }
 
 /* `expiry` is the latest that was set by itself. */
@@ -543,6 +544,27 @@ sim_lww_on_trace(SimHost *host, const OrrTrace *trace)
     }
 }
 
+/* A member may be away for one peer while it is in touch with another, and is not rebuilt then.
+ */
+static void
+note_absent_peers(SimWorld *world, SimHost *host)
+{
+    const OrrLww *machine = lww_machine(host);
+    OrrLwwPeerView peer;
+
+    for (size_t i = 0; machine != NULL && orr_lww_peer(machine, i, &peer) == ORR_OK; i++) {
+        uint32_t index = sim_roster_index(world->names, SIM_ROSTER_NODE, &peer.id);
+        OrrTime silent_ns =
+            peer.heard_ns != ORR_NEVER
+                ? sim_host_now(host).mono_ns - peer.heard_ns
+                : world->now_ns - world->judge->lww->members[host->index].begun_ns;
+
+        if (index < world->host_count && silent_ns >= host->config.settings.lww_absent_max_ns) {
+            world->judge->lww->members[index].was_away = true;
+        }
+    }
+}
+
 void
 sim_lww_on_second(SimWorld *world)
 {
@@ -557,6 +579,7 @@ sim_lww_on_second(SimWorld *world)
     for (uint32_t i = 0; i < world->host_count; i++) {
         LwwMember *members = world->judge->lww->members;
 
+        note_absent_peers(world, &world->hosts[i]);
         for (uint32_t k = 0; lww_machine(&world->hosts[i]) != NULL && k < world->host_count;
              k++) {
             check_one_shard(world, &world->hosts[i], &world->hosts[k]);

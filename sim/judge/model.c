@@ -394,6 +394,7 @@ sim_model_on_death(SimHost *host)
     if (self != NULL) {
         sim_model_look(self);
         sim_model_note_slots(self);
+        sim_model_note_mates(self);
         self->died_ns = host->world->now_ns;
     }
 }
@@ -415,14 +416,20 @@ note_return(const ModelHost *host, uint32_t index)
 /* An operator has closed a slot whose target is dead. The keys that had moved are missing until
  * the target returns. */
 static void
-note_abandoned_move(const SimModel *model, const char *note)
+note_abandoned_move(SimModel *model, const char *note)
 {
     static const char PREFIX[] = "closes slot ";
+    uint64_t slot;
 
-    for (guint i = 0; g_str_has_prefix(note, PREFIX) && i < model->keys->len; i++) {
+    if (!g_str_has_prefix(note, PREFIX)) {
+        return;
+    }
+    slot = g_ascii_strtoull(note + strlen(PREFIX), NULL, 10);
+    model->was_abandoned[slot] = true;
+    for (guint i = 0; i < model->keys->len; i++) {
         ModelKey *key = g_ptr_array_index(model->keys, i);
 
-        key->is_ignored |= key->slot == g_ascii_strtoull(note + strlen(PREFIX), NULL, 10);
+        key->is_ignored |= key->slot == slot;
     }
 }
 

@@ -9,6 +9,7 @@
  *     a copy of the data         operator has forced it
  */
 #include "fault.h"
+#include "invariant.h"
 #include "model_state.h"
 
 #include <orrery/keyspace.h>
@@ -203,6 +204,27 @@ sim_model_note_slots(ModelHost *host)
     }
 }
 
+void
+sim_model_note_mates(ModelHost *host)
+{
+    SimModel *model = host->model;
+
+    memset(host->has_only_copy, true, sizeof host->has_only_copy);
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        ModelHost *mate = &model->hosts[i];
+
+        if (mate == host || mate->shard != host->shard || mate->is_forgotten) {
+            continue;
+        }
+        if (mate->host->node != NULL) {
+            sim_model_note_slots(mate);
+        }
+        for (uint16_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+            host->has_only_copy[slot] &= mate->lacks_slot[slot];
+        }
+    }
+}
+
 /* A move does not wait for a replica whose process is dead. If a disk of the shard is lost
  * before that replica has caught up, the keys that came from other shards may have no copy
  * left. */
@@ -230,9 +252,10 @@ risk_moved_writes(const ModelHost *host, const OrrId *shard)
     }
 }
 
-/* A wiped node that serves again has lost those of its own writes that no replica had. */
+/* A wiped node that serves again has lost those of its own writes that no replica had, and the
+ * keys of a move that no replica had received. */
 static void
-risk_unreplicated_writes(const ModelHost *host)
+risk_unreplicated_writes(const ModelHost *host, const OrrId *shard)
 {
     const SimModel *model = host->model;
     uint32_t replicated = 0;
@@ -242,9 +265,12 @@ risk_unreplicated_writes(const ModelHost *host)
     }
     for (guint i = 0; i < model->writes->len; i++) {
         ModelWrite *write = model_write_at(model->writes, i);
+        uint16_t slot = write->key->slot;
+        bool was_only_here = (write->host == host->host->index && write->number > replicated) ||
+                             (host->has_only_copy[slot] &&
+                              orr_slotmap_owns(sim_host_slotmap(host->host), slot, shard));
 
-        if (write->host == host->host->index && write->at_ns < host->wiped_ns &&
-            write->number > replicated) {
+        if (was_only_here && write->at_ns < host->wiped_ns) {
             write->is_wiped = write->key->is_marked = true;
         }
     }
@@ -388,7 +414,7 @@ sim_model_look(ModelHost *host)
         if (host->is_forced || may_lack_moves || (!host->has_copy && may_be_empty)) {
             risk_own_slots(host, &view.shard);
         } else if (!host->has_copy) {
-            risk_unreplicated_writes(host);
+            risk_unreplicated_writes(host, &view.shard);
         }
         risk_moved_writes(host, &view.shard);
         restore_own_writes(host);
@@ -541,14 +567,29 @@ sim_model_note_recovery(ModelHost *host)
     host->wiped_ns = host->model->world->now_ns;
     for (guint i = 0; i < writes->len; i++) {
         ModelWrite *write = model_write_at(writes, i);
+        /* A move does not wait for a replica that has failed. */
+        bool was_only_here = is_empty && host->has_only_copy[write->key->slot] &&
+                             !host->lacks_slot[write->key->slot];
 
-        if (write->host == host->host->index && write->merges) {
+        if ((write->host == host->host->index && write->merges) || was_only_here) {
             write->is_wiped = write->key->is_marked = true;
         }
     }
 }
 
 /* ---- the ledgers */
+
+/* The primary that drops the keys of a slot that has left lists them for the whole shard. */
+static bool
+has_incomplete_ledger(const SimModel *model, const ModelWrite *write)
+{
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        if (model->hosts[i].shard == write->shard && model->hosts[i].gap_ns >= write->at_ns) {
+            return true;
+        }
+    }
+    return false;
+}
 
 /* A node lists its lost writes when it follows the new primary. */
 static bool
@@ -561,6 +602,11 @@ could_list(ModelHost *writer, const ModelWrite *write)
         return false;
     }
     orr_node_view(writer->host->node, sim_host_now(writer->host).mono_ns, &view);
+    if (write->at_ns < sim_invariants_moved_at(writer->model->world->invariants,
+                                               write->key->cluster, write->key->slot) &&
+        has_incomplete_ledger(writer->model, write)) {
+        return false;
+    }
     return view.role == ORR_ROLE_REPLICA && view.link_up && !view.loading &&
            !sim_faults_any_at(writer->model->world, writer->model->world->now_ns, ORR_NS_PER_S);
 }

@@ -483,6 +483,17 @@ has_member_of_older_era(const ModelSight *sight)
     return false;
 }
 
+/* A target that returns serves old ASKs until it hears that the source has closed the slot. */
+static bool
+is_at_abandoned_target(const ModelSight *sight)
+{
+    uint16_t slot = sight->key->slot;
+
+    return sight->host->model->was_abandoned[slot] &&
+           orr_slotmap_get(sim_host_slotmap(sight->host->host), slot).state ==
+               ORR_SLOT_IMPORTING;
+}
+
 void
 sim_model_check(const ModelSight *sight)
 {
@@ -493,7 +504,8 @@ sim_model_check(const ModelSight *sight)
 
     owner.is_primary =
         merges ? sight->host->takes_writes && is_complete(sight->host) : sight->is_primary;
-    if (key->merges && owner.is_primary && has_member_of_older_era(sight)) {
+    if (is_at_abandoned_target(sight) ||
+        (key->merges && owner.is_primary && has_member_of_older_era(sight))) {
         key->is_ignored = true;
         return;
     }

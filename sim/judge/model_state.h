@@ -232,6 +232,7 @@ typedef struct ModelHost {
     /* It died without this slot. The keys may be its own shard's, and return by a later move.
      */
     bool lacks_slot[ORR_SLOT_COUNT];
+    bool has_only_copy[ORR_SLOT_COUNT]; /* When it died last, all its mates lacked the slot. */
 } ModelHost;
 
 typedef struct ModelShard {
@@ -278,7 +279,8 @@ struct SimModel {
     guint exec_first; /* the number of writes before the transaction that runs now */
     bool in_exec;
     bool has_failed;
-    bool has_parts;       /* `hash-slot-by: field` */
+    bool was_abandoned[ORR_SLOT_COUNT]; /* An operator has closed it without its target. */
+    bool has_parts;                     /* `hash-slot-by: field` */
     bool has_had_cache;   /* some node has had `maxmemory` and a policy that evicts */
     bool runs_at_primary; /* the command of `run` */
     GString *scratch;
@@ -343,6 +345,8 @@ bool sim_model_surely_has(const ModelHost *host, const ModelWrite *write);
 void sim_model_note_progress(ModelHost *host);
 /* The node dies: notes the slots whose keys it lacks. */
 void sim_model_note_slots(ModelHost *host);
+/* At the death of a node: notes the slots that no other member of its shard has received. */
+void sim_model_note_mates(ModelHost *host);
 /* The node starts again: marks the writes that its death may have taken. */
 /* A member of lww that is forgotten behind a cut cannot know that, and goes on serving. Returns
  * true if its shard has run async since: its data is then no longer that of the shard. */

@@ -1,15 +1,23 @@
-# The replica is away from the start, so the wiped primary had the only copy of every write.
-scenario: only copy wiped
+# The only node of a shard loses its data, and its slot moves before it serves again.
+scenario: model only copy wiped
 version: 1
-run: 5s
+seed: 1034429
+run: 10s
 cluster:
-  nodes: n1..n2
-  shards: 1 x 1 primary + 1 replica
-  settings: {node-timeout: 1s}
+  nodes: n1 n2
+  settings:
+    node-timeout: 2s
+    appendfsync: always
+    replication: async
+    voters: all
+    slow-window: 500ms
+    lww-compare-rate: 256KiB
+    coordination: raft
 workload:
-  - kv: clients 1  rate 30/s  keys uniform 20
+  - hot: clients 2 rate 10/s keys uniform 30 only slots 8194..8194 mix set 1 get 1 del 1
 timeline:
-  - 0s: stop n2
-  - 3s: kill n1 losing data  restart after 0s
+  - 5s: isolate n2
+  - 5s: kill n2 losing data restart after 0s
+  - 5s: migrate slots 8194..8197 from n2 to n1
 always:
   - the data model explains every answer and the final data
