@@ -96,6 +96,26 @@ may_be_forgotten(const Item *item, unsigned index)
            hosts[write->host].rebuilt_ns >= write->at_ns;
 }
 
+/* A write after the deadline deletes the old life. In a cache, that delete can take concurrent
+ * increments to a counter that its member had evicted. */
+static bool
+may_end_with_evicted(const Item *item, unsigned index)
+{
+    const ModelWindow *window = item->window;
+
+    if (!window->is_cache || !has(item->adds, index) || window->sight->key->gone_ns == 0 ||
+        !sim_model_has_passed_deadline(window, NULL)) {
+        return false;
+    }
+    for (unsigned i = 1; i < window->count; i++) {
+        if (i != index && has(item->adds | item->puts, i) && !knew(window, i, index) &&
+            !knew(window, index, i) && window->writes[i]->before.count == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 find_fate(Item *item, unsigned index)
 {
@@ -108,7 +128,8 @@ find_fate(Item *item, unsigned index)
         window->sight->key->evicted_ns >= (index > 0 ? window->writes[index]->at_ns : 0);
     uint64_t removers = has(item->adds, index) ? item->deletes | item->puts : item->deletes;
 
-    if (deadline_ms != INT64_MAX || is_evicted || may_be_forgotten(item, index)) {
+    if (deadline_ms != INT64_MAX || is_evicted || may_be_forgotten(item, index) ||
+        may_end_with_evicted(item, index)) {
         item->may_go |= bit(index);
     }
     if (index == 0 && window->sight->key->has_counted) {
