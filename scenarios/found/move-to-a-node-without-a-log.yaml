@@ -1,0 +1,33 @@
+# During the switch to raft, a tool begins a move to a node that has lost its disk.
+#
+# Source: the hunt, shrunk.
+#
+# Shows: that node serves only in a log, and the log is founded only when no slot is open.
+#
+# Must hold: the node refuses to open the slot, and the move follows the switch.
+
+scenario: move to a node without a log
+version: 1
+source: the hunt, shrunk
+shows: a move meets the switch to raft
+holds: the log is founded, and the move ends
+seed: 1..4
+run: 14s
+
+cluster:
+  nodes: n1..n3
+  shards: {a: n1, b: n2, c: n3}
+  settings: {node-timeout: 1s}
+
+workload:
+  - kv: clients 1 rate 10/s keys uniform 30 preload 30 only slots 5463..5463 mix get 1 until 1s
+
+timeline:
+  - 1s:   kill n1 losing disk
+  - 1.1s: restart n1 with coordination=raft
+  - 2s:   migrate slots 5463..5466 from n2 to n1
+  - 4s:   restart n2 n3 with coordination=raft
+
+finally:
+  - all slots served
+  - moves of slots are done
