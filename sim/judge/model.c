@@ -399,6 +399,17 @@ sim_model_on_death(SimHost *host)
     }
 }
 
+/* A forgotten member may have had the last copy of a write that its writer has lost. */
+static void
+mark_keys_of(const ModelHost *host)
+{
+    for (guint i = 0; i < host->model->keys->len; i++) {
+        ModelKey *key = g_ptr_array_index(host->model->keys, i);
+
+        key->is_marked |= key->merges && key->tip->shard == host->shard;
+    }
+}
+
 /* An operator has brought a forgotten node back. */
 static void
 note_return(const ModelHost *host, uint32_t index)
@@ -461,6 +472,7 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
         if (other < host->world->host_count && !self->model->hosts[other].is_forgotten) {
             self->model->hosts[other].forgotten_ns = host->world->now_ns;
             self->model->hosts[other].is_forgotten = true;
+            mark_keys_of(&self->model->hosts[other]);
         }
         break;
     default:
