@@ -68,6 +68,14 @@ orr_lease_yield(OrrMember *owner, uint64_t epoch)
     owner->probe.yielded = epoch;
 }
 
+/* A wiped voter may hear first from a primary whose successor still has its lease. */
+static bool
+may_have_lost_grant(const OrrContext *context, OrrTime now_ns)
+{
+    return context->has_lost_disk &&
+           now_ns - context->boot_ns < context->lease_length.longest_ns;
+}
+
 /* A voter grants a lease to the primary it knows of, in the epoch it knows of, as long as that
  * primary answers it: one that does not hear us does not hear the grant either, and would only
  * hold up its successor. */
@@ -91,7 +99,7 @@ orr_lease_may_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *ow
         owner->state != ORR_MEMBER_ALIVE) {
         return false;
     }
-    if (now_ns < leases->bound_until) {
+    if (now_ns < leases->bound_until || may_have_lost_grant(leases->context, now_ns)) {
         return false;
     }
     if (probe->refused_since != 0) {
