@@ -4,7 +4,7 @@
 #
 # Shows: the successor is cut off, and still has the lease that this voter granted before the loss.
 #
-# Must hold: a voter that learns of its earlier incarnation grants nothing until that lease has ended.
+# Must hold: a voter that has not heard from the successor grants nothing until that lease has ended.
 
 scenario: wiped voter meets an old primary
 version: 1

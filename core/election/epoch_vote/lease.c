@@ -68,12 +68,29 @@ orr_lease_yield(OrrMember *owner, uint64_t epoch)
     owner->probe.yielded = epoch;
 }
 
-/* A wiped voter may hear first from a primary whose successor still has its lease. */
+/* A node with an empty disk cannot tell whether it is new or wiped. If it is wiped, a successor
+ * of `owner` may still hold its lease. That is possible only if the owner's lease has lapsed,
+ * and some other member of the shard is unknown, or has not yet reported that it is a replica.
+ */
 static bool
-may_have_lost_grant(const OrrContext *context, OrrTime now_ns)
+may_have_lost_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
+                    const OrrPulse *pulse)
 {
-    return context->has_lost_disk &&
-           now_ns - context->boot_ns < context->lease_length.longest_ns;
+    const OrrContext *context = leases->context;
+
+    if (context->rebooted || now_ns - context->boot_ns >= context->lease_length.longest_ns ||
+        (pulse->flags & ORR_PULSE_ACCORD) == 0 || orr_imitates(context->settings)) {
+        return false;
+    }
+    if (!orr_detector_synced(leases->detector)) {
+        return true;
+    }
+    for (const OrrMember *mate = owner->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != owner && mate != context->members->self && !mate->probe.is_replica) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* A voter grants a lease to the primary it knows of, in the epoch it knows of, as long as that
@@ -99,7 +116,7 @@ orr_lease_may_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *ow
         owner->state != ORR_MEMBER_ALIVE) {
         return false;
     }
-    if (now_ns < leases->bound_until || may_have_lost_grant(leases->context, now_ns)) {
+    if (now_ns < leases->bound_until || may_have_lost_grant(leases, now_ns, owner, pulse)) {
         return false;
     }
     if (probe->refused_since != 0) {
@@ -235,9 +252,9 @@ orr_lease_note_follower(const OrrLeases *leases, OrrMember *peer, const OrrPulse
 {
     OrrProbe *probe = &peer->probe;
 
-    if ((pulse->flags & ORR_PULSE_PRIMARY) == 0 && probe->granted_until != 0 &&
-        !orr_member_is_primary(peer) && pulse->shard_epoch >= peer->shard->epoch &&
-        pulse->shard_epoch >= probe->promised &&
+    probe->is_replica = (pulse->flags & ORR_PULSE_PRIMARY) == 0;
+    if (probe->is_replica && probe->granted_until != 0 && !orr_member_is_primary(peer) &&
+        pulse->shard_epoch >= peer->shard->epoch && pulse->shard_epoch >= probe->promised &&
         !ORR_NAIVE(leases->context->settings, NO_LEASE)) {
         probe->granted_until = 0;
         probe->promised = 0;

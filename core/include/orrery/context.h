@@ -44,7 +44,6 @@ typedef struct OrrContext {
     OrrTime boot_ns;
     /* The node has run before, so others may rely on leases or votes that it has forgotten. */
     bool rebooted;
-    bool has_lost_disk;     /* A peer has told this process of an earlier one. */
     uint64_t current_epoch; /* the greatest epoch seen from any node; also on disk */
     int64_t cluster_ms;     /* the common clock of the cluster in this step; expiry uses it */
     bool clocks_differ;     /* the clock of a peer differs by more than ORR_CLOCK_STEP_MS */

@@ -95,7 +95,6 @@ answer_for_self(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
     warn_of_duplicate(node, record, out);
     node->role.lost_epochs |=
         node->boot.count == 1 && record->incarnation > orr_node_self(node)->incarnation;
-    node->context.has_lost_disk |= node->role.lost_epochs;
     if (!failed || orr_detector_accused(node->detector, node->now.mono_ns, out)) {
         refute(node, record->incarnation, out);
     }
