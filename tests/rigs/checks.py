@@ -12,13 +12,16 @@ def note(text):
 
 def check(holds, text, *details):
     """Of the details the last 3000 characters are shown where it does not hold."""
-    note(text if holds else f"FAIL {text}: {' '.join(map(str, details))[-3000:]}")
     if not holds:
+        text = f"FAIL {text}: {' '.join(map(str, details))[-3000:]}"
         failures.append(text)
+    note(text)
     return holds
 
 
 def finish():
-    """The last call of a test."""
+    """A test calls this last. It repeats the first failures, because CI shows only the end of the output."""
+    for text in failures[:3]:
+        print(text)
     note(f"{len(failures)} failed" if failures else "all held")
     sys.exit(1 if failures else 0)
