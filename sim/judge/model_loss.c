@@ -225,6 +225,18 @@ sim_model_note_mates(ModelHost *host)
     }
 }
 
+/* The node has sent the key away, and its successor may have taken the key back. */
+static bool
+has_sent_away(const ModelHost *host, const ModelKey *key)
+{
+    OrrValue value;
+
+    return orr_slotmap_get(sim_host_slotmap(host->host), key->slot).state ==
+               ORR_SLOT_MIGRATING &&
+           orr_keyspace_get(orr_node_keyspace(host->host->node), key->slot, key->name,
+                            ORR_ANY_TIME, &value) != ORR_OK;
+}
+
 /* A move does not wait for a replica whose process is dead. If a disk of the shard is lost
  * before that replica has caught up, the keys that came from other shards may have no copy
  * left. */
@@ -243,7 +255,8 @@ risk_moved_writes(const ModelHost *host, const OrrId *shard)
          i < model->writes->len && host->host->boots > 1 && wiped_ns > host->absent_ns; i++) {
         ModelWrite *write = model_write_at(model->writes, i);
 
-        if ((write->shard != host->shard || host->lacks_slot[write->key->slot]) &&
+        if ((write->shard != host->shard || host->lacks_slot[write->key->slot] ||
+             has_sent_away(host, write->key)) &&
             write->at_ns < MIN(wiped_ns, host->restarted_ns) &&
             orr_slotmap_owns(sim_host_slotmap(host->host), write->key->slot, shard)) {
             write->risk = MODEL_AT_RISK;
