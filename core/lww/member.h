@@ -610,8 +610,9 @@ int64_t orr_lww_peer_ahead_ms(const OrrLww *self, const Peer *peer);
 /* Follows the median of the clocks. */
 void orr_lww_correct_clock(OrrLww *self);
 void orr_lww_raise_firm(OrrLww *self, Mark firm);
-/* Takes notice of a stamp that `peer`, which may be NULL, has sent. False: it is refused. */
-bool orr_lww_accept(OrrLww *self, Peer *peer, const OrrStamp *stamp);
+/* Checks the stamps of a value that `peer`, which may be NULL, has sent. False: it is refused.
+ */
+bool orr_lww_accept(OrrLww *self, Peer *peer, const OrrVersioned *value);
 /* Call it before items go to the peer; NULL: to any in reach. False: they must not go now. */
 bool orr_lww_offer(OrrLww *self, Peer *peer);
 /* A heartbeat has told the `firm` of a peer that had read our messages up to `read_ns`. */

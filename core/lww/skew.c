@@ -81,11 +81,32 @@ limit_ms(const OrrLww *self)
     return MAX(lww_wall_ms(self), orr_mark_ms(self->firm)) + self->clock.ahead_max_ms;
 }
 
-bool
-orr_lww_accept(OrrLww *self, Peer *peer, const OrrStamp *stamp)
+/* Earlier releases have stored increments with any stamp, and nobody would replace those. So
+ * only increments of the sender's present incarnation can be refused. */
+static OrrStamp
+latest_stamp(const OrrVersioned *value, const Peer *sender)
 {
-    if (stamp->wall_ms <= limit_ms(self) || ORR_PLANTED(&self->config, WALL_CLOCK_ONLY)) {
-        orr_lww_raise_firm(self, orr_mark_of(stamp));
+    OrrStamp latest = orr_versioned_latest(value);
+
+    for (size_t i = 0; i < value->share_count && sender != NULL; i++) {
+        const OrrCounterShare *share = &value->shares[i];
+
+        if (share->count > 0 && orr_id_equal(&share->stamp.node, &sender->id) &&
+            share->stamp.incarnation >= sender->incarnation &&
+            orr_stamp_compare(&share->stamp, &latest) > 0) {
+            latest = share->stamp;
+        }
+    }
+    return latest;
+}
+
+bool
+orr_lww_accept(OrrLww *self, Peer *peer, const OrrVersioned *value)
+{
+    OrrStamp stamp = latest_stamp(value, peer);
+
+    if (stamp.wall_ms <= limit_ms(self) || ORR_PLANTED(&self->config, WALL_CLOCK_ONLY)) {
+        orr_lww_raise_firm(self, orr_mark_of(&stamp));
         return true;
     }
     self->view.refused++;
@@ -127,6 +148,12 @@ is_wrong(const OrrLww *self, const Restamp *restamp, const OrrStamp *stamp)
     return stamp->wall_ms > restamp->limit_ms || is_outgrown(self, restamp, stamp);
 }
 
+static bool
+is_own_increment(const OrrLww *self, const OrrCounterShare *share)
+{
+    return share->count > 0 && orr_id_equal(&share->stamp.node, &self->config.self);
+}
+
 static void
 list_wrong(OrrLww *self, const Item *item, void *context)
 {
@@ -143,6 +170,11 @@ list_wrong(OrrLww *self, const Item *item, void *context)
     }
     for (size_t i = 0; i < lww_part_count(&item->value); i++) {
         wrong |= is_outgrown(self, restamp, lww_part(&item->value, i));
+    }
+    for (size_t i = 0; i < item->value.share_count; i++) {
+        const OrrCounterShare *share = &item->value.shares[i];
+
+        wrong |= is_own_increment(self, share) && is_wrong(self, restamp, &share->stamp);
     }
     if (wrong) {
         Wrong entry = {orr_mark_of(&item->value.write.stamp), restamp->names->len, 0};
@@ -259,7 +291,10 @@ restamp_item(OrrLww *self, const Item *item, void *context)
     for (size_t i = 0; i < value.share_count; i++) {
         OrrCounterShare share = value.shares[i];
 
-        share.stamp = is_outgrown(self, restamp, &share.stamp) ? stamp : share.stamp;
+        if (is_own_increment(self, &share) ? is_wrong(self, restamp, &share.stamp)
+                                           : is_outgrown(self, restamp, &share.stamp)) {
+            share.stamp = stamp;
+        }
         g_array_append_val(shares, share);
     }
     orr_lww_lend_shares(shares, &value);

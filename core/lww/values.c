@@ -547,7 +547,6 @@ OrrStatus
 orr_lww_merge_in(OrrLww *self, OrrLwwReader *reader, const Source *source, OrrLwwName *name)
 {
     OrrVersioned news;
-    OrrStamp latest;
 
     *name = orr_get_name(reader);
     news = orr_get_versioned(reader, self->shares.received);
@@ -555,9 +554,8 @@ orr_lww_merge_in(OrrLww *self, OrrLwwReader *reader, const Source *source, OrrLw
         return ORR_MALFORMED;
     }
     orr_lww_purge_item(self, name);
-    latest = orr_versioned_latest(&news);
-    return orr_lww_accept(self, source->peer, &latest) ? merge_item(self, name, &news, source)
-                                                       : ORR_REFUSED;
+    return orr_lww_accept(self, source->peer, &news) ? merge_item(self, name, &news, source)
+                                                     : ORR_REFUSED;
 }
 
 OrrStatus
