@@ -184,7 +184,7 @@ struct OrrLww {
     bool imported;
     uint64_t live_hints[LIVE_HINTS]; /* by hash of a key: a cursor near a field with a value */
     uint64_t cleared[LIVE_HINTS]; /* expired hashes whose old fields the host does not have */
-    Mark last_increment;          /* the clock does not follow the stamps of increments */
+    Mark last_increment;          /* The clock does not follow the stamps of all increments. */
     OrrMerger *merger;
     OrrReconcileSums *sums;
     OrrReconcile *reconcile;

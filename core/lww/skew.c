@@ -81,20 +81,19 @@ limit_ms(const OrrLww *self)
     return MAX(lww_wall_ms(self), orr_mark_ms(self->firm)) + self->clock.ahead_max_ms;
 }
 
-/* Earlier releases have stored increments with any stamp, and nobody would replace those. So
- * only increments of the sender's present incarnation can be refused. */
+/* Earlier releases have stored increments and removals with any stamp, and nobody would replace
+ * those. So such a stamp counts only if it is of the sender's present incarnation. */
 static OrrStamp
 latest_stamp(const OrrVersioned *value, const Peer *sender)
 {
     OrrStamp latest = orr_versioned_latest(value);
 
-    for (size_t i = 0; i < value->share_count && sender != NULL; i++) {
-        const OrrCounterShare *share = &value->shares[i];
+    for (size_t i = 0; i < lww_part_count(value) && sender != NULL; i++) {
+        const OrrStamp *part = lww_part(value, i);
 
-        if (share->count > 0 && orr_id_equal(&share->stamp.node, &sender->id) &&
-            share->stamp.incarnation >= sender->incarnation &&
-            orr_stamp_compare(&share->stamp, &latest) > 0) {
-            latest = share->stamp;
+        if (orr_id_equal(&part->node, &sender->id) &&
+            part->incarnation >= sender->incarnation && orr_stamp_compare(part, &latest) > 0) {
+            latest = *part;
         }
     }
     return latest;
@@ -149,9 +148,9 @@ is_wrong(const OrrLww *self, const Restamp *restamp, const OrrStamp *stamp)
 }
 
 static bool
-is_own_increment(const OrrLww *self, const OrrCounterShare *share)
+is_own_wrong(const OrrLww *self, const Restamp *restamp, const OrrStamp *stamp)
 {
-    return share->count > 0 && orr_id_equal(&share->stamp.node, &self->config.self);
+    return orr_id_equal(&stamp->node, &self->config.self) && is_wrong(self, restamp, stamp);
 }
 
 static void
@@ -169,12 +168,7 @@ list_wrong(OrrLww *self, const Item *item, void *context)
         }
     }
     for (size_t i = 0; i < lww_part_count(&item->value); i++) {
-        wrong |= is_outgrown(self, restamp, lww_part(&item->value, i));
-    }
-    for (size_t i = 0; i < item->value.share_count; i++) {
-        const OrrCounterShare *share = &item->value.shares[i];
-
-        wrong |= is_own_increment(self, share) && is_wrong(self, restamp, &share->stamp);
+        wrong |= is_own_wrong(self, restamp, lww_part(&item->value, i));
     }
     if (wrong) {
         Wrong entry = {orr_mark_of(&item->value.write.stamp), restamp->names->len, 0};
@@ -291,9 +285,12 @@ restamp_item(OrrLww *self, const Item *item, void *context)
     for (size_t i = 0; i < value.share_count; i++) {
         OrrCounterShare share = value.shares[i];
 
-        if (is_own_increment(self, &share) ? is_wrong(self, restamp, &share.stamp)
-                                           : is_outgrown(self, restamp, &share.stamp)) {
+        if (is_own_wrong(self, restamp, &share.stamp)) {
             share.stamp = stamp;
+            if (share.count == 0 && orr_mark_ms((Mark)share.sum) > restamp->limit_ms) {
+                share.sum = share.known_sum =
+                    (int64_t)orr_mark_of(&stamp); /* A note has a mark. */
+            }
         }
         g_array_append_val(shares, share);
     }
@@ -318,6 +315,8 @@ restamp_all(OrrLww *self, uint64_t outgrown, uint64_t incarnation)
     self->born_at = self->now.mono_ns;
     self->settled = false;
     self->recovered = MIN(self->recovered, restamp.kept);
+    self->last_increment =
+        MIN(self->last_increment, (Mark)restamp.limit_ms << MARK_LOGICAL_BITS);
     orr_lww_store_marks(self);
     sort_names(&restamp, sorted);
     orr_lww_each(self, sorted, restamp_item, &restamp);
