@@ -288,6 +288,7 @@ find_agreement(SimModel *model, ModelKey *key, ModelDraft *agreed, bool *all_hav
             continue;
         }
         if (machine_of(host) == NULL || !is_complete(host) || !has_slot(host, key) ||
+            orr_keyspace_is_hidden(orr_node_keyspace(host->host->node), key->slot) ||
             awaits_more(host, key) || (!key->is_adrift && !has_base(host, key)) ||
             !sim_model_read(host->host, key, &found, NULL)) {
             return NULL;

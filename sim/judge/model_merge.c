@@ -84,7 +84,7 @@ note_split_sum(Item *item, int64_t deadline_ms)
 }
 
 /* A cache that is rebuilt forgets a counter to which it had added before, if its source has
- * evicted that, or seen it end. */
+ * evicted that, or seen it end. An increment with a new stamp no longer tells when it began. */
 static bool
 may_be_forgotten(const Item *item, unsigned index)
 {
@@ -92,7 +92,8 @@ may_be_forgotten(const Item *item, unsigned index)
     const ModelHost *hosts = item->window->sight->host->model->hosts;
 
     return item->window->is_cache && has(item->adds, index) &&
-           sim_model_item(&write->before, item->name) != NULL &&
+           (sim_model_item(&write->before, item->name) != NULL ||
+            !item->window->trusts_clocks) &&
            hosts[write->host].rebuilt_ns >= write->at_ns;
 }
 
