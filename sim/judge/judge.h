@@ -138,6 +138,10 @@ void sim_tally_find_losses(SimWorld *world);
 SimTally *sim_judge_tally(const SimWorld *world);
 /* True if the slot of the key has changed its owner since this call was answered. */
 bool sim_judge_has_moved_since(const SimWorld *world, const SimCall *call);
+/* True if a removal found nothing, because its node had never received the value, and the
+ * value's own node then took over again. Such a removal wrote no record that a ledger could
+ * list. */
+bool sim_judge_removed_nothing(const SimWorld *world, size_t op);
 /* True if the node became a primary in this period. */
 bool sim_judge_was_promoted(const SimWorld *world, uint32_t node, OrrTime from_ns,
                             OrrTime to_ns);

@@ -158,16 +158,6 @@ was_suspended(const SimWorld *world, const SimCall *deletion, const SimCall *rea
     return is_back;
 }
 
-/* The deleting node had never received the value, and so wrote nothing that it could list. The
- * value's own node was then forced to take over again, before it had followed that one. It may
- * have redirected the first attempt. */
-static bool
-deleted_nothing(const SimCall *deletion, const SimCall *found, const SimCall *read)
-{
-    return deletion->found_none && deletion->attempts <= 2 && found != NULL &&
-           found->node == read->node && found->node != deletion->node;
-}
-
 static void
 finish_returned(SimWorld *world, SimItem *item)
 {
@@ -182,8 +172,8 @@ finish_returned(SimWorld *world, SimItem *item)
 
         if (deletion == NULL || was_lost_openly(world, deletion) ||
             was_suspended(world, deletion, read) ||
-            (deleted_nothing(deletion, found, read) &&
-             sim_judge_was_promoted(world, read->node, found->invoked_ns, read->done_ns)) ||
+            sim_judge_removed_nothing(world,
+                                      (size_t)(deletion - sim_history_at(world->history, 0))) ||
             (found != NULL && sim_call_may_be_late(found))) {
             continue;
         }

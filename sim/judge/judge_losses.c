@@ -236,14 +236,12 @@ is_listed_after_move(SimWorld *world, size_t op)
            sim_judge_has_moved_since(world, call);
 }
 
-/* A removal found nothing, because its node had never received the value. The value's own node
- * then took over again. So the removal wrote no record that a ledger could list. */
-static bool
-removed_nothing(const SimWorld *world, size_t op)
+bool
+sim_judge_removed_nothing(const SimWorld *world, size_t op)
 {
     const SimCall *removal = sim_history_at(world->history, op);
 
-    while (op-- > 0 && removal->found_none && removal->attempts <= 2) {
+    while (op-- > 0 && removal->found_none) {
         const SimCall *write = sim_history_at(world->history, op);
 
         if (write->key == removal->key && write->outcome == SIM_OUTCOME_OK &&
@@ -265,7 +263,7 @@ on_loss(const SimLoss *loss, void *context)
                                     is_listed_after_move(finals->world, loss->op)};
 
     if (fate == SIM_LWW_REPLACED ||
-        (!judged.in_ledger && removed_nothing(finals->world, loss->op))) {
+        (!judged.in_ledger && sim_judge_removed_nothing(finals->world, loss->op))) {
         return;
     }
     g_array_append_val(tally->lost, judged);
