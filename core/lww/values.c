@@ -537,7 +537,10 @@ merge_item(OrrLww *self, const OrrLwwName *name, const OrrVersioned *received,
                ? item.value
                : orr_lww_without_dropped(self, &item.value, received, source->rebuild,
                                          self->shares.ours);
-    if (item.digest != 0 && is_outlived(self, name, &ours, &news)) {
+    /* A rebuild can come before the source's first heartbeat, but says what the source has had.
+     */
+    if (item.digest != 0 && is_outlived(self, name, &ours, &news) &&
+        (source->rebuild == NULL || orr_lww_is_within(source->rebuild, &ours))) {
         ours = (OrrVersioned){0};
     }
     return merge_values(self, &item, &ours, &news, source);
