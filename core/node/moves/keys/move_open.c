@@ -426,10 +426,16 @@ orr_open_clear(OrrNode *node, uint16_t slot, OrrEffects *out)
             if (open->state == ORR_OPEN_MIGRATING && orr_id_equal(&view.shard, &open->peer)) {
                 add_gift(moves, &gift);
             }
+            /* A cache may give the slot to a third shard, which never asks for these keys. */
+            bool is_orphaned = open->state != ORR_OPEN_MIGRATING &&
+                               orr_node_may_lose_data(node) &&
+                               !orr_id_equal(&view.shard, &open->peer);
+
             orr_slot_set_put(&moves->called_off, slot,
-                             open->state != ORR_OPEN_MIGRATING &&
+                             open->state != ORR_OPEN_MIGRATING && !is_orphaned &&
                                  !orr_id_equal(&view.shard, &orr_node_self(node)->shard->id) &&
                                  orr_keyspace_count_slot(node->keyspace, slot) > 0);
+            node->role.strays |= is_orphaned;
             g_array_remove_index(moves->open, i);
             orr_open_changed(node, out);
             return;
