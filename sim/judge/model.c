@@ -392,7 +392,10 @@ sim_model_on_death(SimHost *host)
     ModelHost *self = host_of(host);
 
     if (self != NULL) {
-        sim_model_look(self);
+        /* A node that dies in the step in which it leaves lww may run lww again. */
+        if (!self->runs_lww || orr_node_lww(host->node) != NULL) {
+            sim_model_look(self);
+        }
         sim_model_note_slots(self);
         sim_model_note_mates(self);
         self->died_ns = host->world->now_ns;

@@ -472,12 +472,18 @@ has_member_of_older_era(const ModelSight *sight)
 {
     SimModel *model = sight->host->model;
     OrrTime async_ns = sim_model_shard(model, sight->host->shard)->async_ns;
+    OrrTime wiped_ns = 0;
 
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        if (model->hosts[i].shard == sight->host->shard) {
+            wiped_ns = MAX(wiped_ns, model->hosts[i].wiped_ns);
+        }
+    }
     for (uint32_t i = 0; i < model->world->host_count; i++) {
         const ModelHost *host = &model->hosts[i];
 
         if (host->shard == sight->host->shard && host->runs_lww && host->takes_writes &&
-            host->lww_since_ns < MIN(async_ns, sight->host->wiped_ns)) {
+            host->lww_since_ns < MIN(async_ns, wiped_ns)) {
             return true;
         }
     }
