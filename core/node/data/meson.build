@@ -8,6 +8,7 @@ core_sources += files(
   'expiry.c',
   'large.c',
   'promise.c',
+  'recovery.c',
   'spread.c',
   'stream.c',
   'write.c',

@@ -49,6 +49,10 @@ typedef struct OrrDataState {
 void orr_node_data_begin(OrrNode *node);
 void orr_node_data_free(OrrNode *node);
 
+void orr_node_make_keyspace(OrrNode *node);
+/* The backlog gets its full size as soon as the shard has another member. */
+void orr_node_size_backlog(OrrNode *node);
+
 /* `on_meta` gets the metas that are no lineage of the stream. It may begin another era. */
 void orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *owner,
                             void (*on_meta)(OrrNode *node, OrrBytes meta));

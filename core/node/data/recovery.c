@@ -1,0 +1,103 @@
+/* recovery.c - a node reads its snapshot and its logs when it starts. See write.h. */
+#include "data/log_trailer.h"
+#include "data/replication_node.h"
+#include "node/data/copies.h"
+#include "node/internal.h"
+
+static void
+recover_meta(void *context, OrrBytes bytes)
+{
+    OrrNode *node = context;
+    OrrLineage lineage;
+
+    if (orr_lineage_decode(bytes, &lineage) == ORR_OK) {
+        (void)orr_replication_restore(node->replication, &lineage);
+    } else {
+        node->data.on_meta(node, bytes);
+    }
+}
+
+static void
+recover_records(void *context, OrrBytes records)
+{
+    OrrNode *node = context;
+
+    if (node->era.kind->streams) {
+        (void)orr_replication_replay(node->replication, records);
+    }
+}
+
+static void
+recover_deletes(void *context, OrrBytes trailer)
+{
+    orr_replication_restore_deletes(((OrrNode *)context)->replication, trailer);
+}
+
+void
+orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *owner,
+                       void (*on_meta)(OrrNode *node, OrrBytes meta))
+{
+    OrrLogRecoverySink sink = {node, recover_meta, recover_records};
+
+    orr_node_make_keyspace(node);
+    orr_node_new_replication(node);
+    orr_node_size_backlog(node);
+    node->data.save.last_s = node->now.wall_ms / 1000;
+    node->data.owner = owner->node;
+    node->data.on_meta = on_meta;
+    node->data.loader =
+        orr_log_loader_new(event->boot.files, event->boot.file_count, owner,
+                           node->config.settings.hash_slot_by, node->keyspace, &sink);
+    orr_log_loader_set_codecs(node->data.loader, &node->data.codecs);
+    orr_log_loader_on_trailer(node->data.loader, recover_deletes);
+    if (ORR_PLANTED(&node->config.settings, HOLES_REFUSED)) {
+        orr_log_loader_refuse_holes(node->data.loader);
+    }
+}
+
+/* All is read: the log goes on from there. */
+static void
+end_loading(OrrNode *node, const OrrLogRecovery *recovery, OrrEffects *out)
+{
+    OrrTrace trace = orr_trace(ORR_TRACE_RECOVERED);
+    OrrLogMeta meta;
+
+    node->era.kind->meta(node, orr_replication_lineage(node->replication), &meta);
+    node->data.version = MAX(recovery->version, orr_keyspace_version(node->keyspace));
+    node->data.log = orr_log_new(&node->data.owner, recovery, &meta);
+    orr_node_set_compression(node);
+    /* Without any file, a node cannot tell its first start from the loss of its disk. A member
+     * of lww need not wait for that reason: its writes merge with the old data. */
+    if (recovery->oldest_generation == 0 &&
+        (node->context.rebooted || !orr_replication_kind(&node->config.settings)->merges)) {
+        orr_node_note_missing_files(node);
+    }
+    trace.count = recovery->records + recovery->snapshot_records;
+    trace.value = recovery->torn_size;
+    if (trace.count > 0 || trace.value > 0) {
+        orr_context_trace(&node->context, out, &trace);
+    }
+}
+
+OrrStatus
+orr_node_load(OrrNode *node, size_t budget, OrrEffects *out)
+{
+    OrrStatus status = orr_log_loader_step(node->data.loader, budget);
+    const OrrLogRecovery *recovery = orr_log_loader_result(node->data.loader);
+
+    if (status == ORR_AGAIN) {
+        return status;
+    }
+    if (status == ORR_OK) {
+        end_loading(node, recovery, out);
+        if (node->era.change != NULL && !node->era.change->on_loaded(node)) {
+            orr_node_trace(node, ORR_TRACE_STATE_REFUSED, NULL,
+                           "the versions in the data files cannot be read", out);
+            status = ORR_MALFORMED;
+        }
+    } else {
+        orr_node_trace(node, ORR_TRACE_STATE_REFUSED, NULL, recovery->refused, out);
+    }
+    g_clear_pointer(&node->data.loader, orr_log_loader_free);
+    return status;
+}
