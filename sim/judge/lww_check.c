@@ -1,4 +1,4 @@
-/* States and numbers of lww (lww_judge.h), and the rules that are checked each second. */
+/* States of lww (lww_judge.h), and the rules that are checked each second. */
 #include "base/xxh3.h"
 #include "client.h"
 #include "lww_state.h"
@@ -591,7 +591,7 @@ sim_lww_on_second(SimWorld *world)
     }
 }
 
-/* ---- numbers */
+/* ---- tombstones */
 
 typedef struct Tombstones {
     const LwwMember *member;
@@ -612,8 +612,8 @@ count_tombstone(void *context, const OrrLwwName *name, const OrrVersioned *value
                                           name->key, clock_of(member), &key) != ORR_OK;
 }
 
-static int64_t
-most_tombstones(SimWorld *world)
+int64_t
+sim_lww_most_tombstones(SimWorld *world)
 {
     int64_t most = 0;
 
@@ -627,75 +627,4 @@ most_tombstones(SimWorld *world)
         }
     }
     return most;
-}
-
-static void
-count_violations(SimWorld *world, const SimSentence *check, const SimPeriod *period,
-                 SimNumber *number)
-{
-    const GArray *violations = world->judge->lww->violations;
-    SimFilter filter = sim_filter_of(world, check);
-
-    for (guint i = 0; i < violations->len; i++) {
-        const SimCall *call =
-            sim_history_at(world->history, g_array_index(violations, size_t, i));
-
-        if (sim_period_has(world, period, call->invoked_ns) &&
-            sim_filter_passes(world, &filter, call) && number->value++ == 0) {
-            number->at_ns = call->invoked_ns;
-            g_snprintf(number->note, sizeof number->note, "the first: %s of %s, at %s",
-                       sim_operation_name((SimOperation)call->kind),
-                       sim_history_key_text(world->history, call->key, NULL),
-                       sim_check_node_name(world, call->node));
-        }
-    }
-    sim_filter_clear(&filter);
-}
-
-SimNumber
-sim_lww_measure(SimWorld *world, const SimSentence *check, const SimPeriod *period)
-{
-    const SimLww *self = world->judge->lww;
-    SimNumber number = {.known = true, .at_ns = -1};
-
-    if (self == NULL) {
-        return check->kind != SIM_CHECK_SESSION_VIOLATIONS
-                   ? number
-                   : (SimNumber){.at_ns = -1, .note = "no node runs lww"};
-    }
-    switch ((int)check->kind) {
-    case SIM_CHECK_REFUSED_STAMPS:
-        number.value = (int64_t)self->refused;
-        break;
-    case SIM_CHECK_REBUILDS:
-        number.value = (int64_t)self->rebuilds;
-        break;
-    case SIM_CHECK_TOMBSTONES:
-        number.value = most_tombstones(world);
-        break;
-    case SIM_CHECK_SESSION_VIOLATIONS:
-        count_violations(world, check, period, &number);
-        break;
-    default:
-        for (guint i = 0; i < self->conflicts->len; i++) {
-            const LwwConflict *conflict = &g_array_index(self->conflicts, LwwConflict, i);
-
-            number.value += sim_period_has(world, period, conflict->at_ns) &&
-                            (check->kind == SIM_CHECK_CONFLICTS || conflict->is_tie);
-        }
-    }
-    return number;
-}
-
-void
-sim_lww_report(FILE *out, SimWorld *world)
-{
-    const SimLww *self = world->judge->lww;
-
-    if (self != NULL) {
-        fprintf(out,
-                "  lww          %u conflicts listed, %" PRIu64 " refused stamps, %" PRIu64
-                " rebuilds, %" PRId64 " tombstones left\n",
-                self->conflicts->len, self->refused, self->rebuilds, most_tombstones(world));
-    }
 }

@@ -13,7 +13,8 @@
  *
  *     lww_watch.c   the trees; rules that are checked at each change
  *     lww_session.c the order of each client's operations
- *     lww_check.c   states, numbers, and rules that are checked each second
+ *     lww_check.c   states, and rules that are checked each second
+ *     lww_numbers.c numbers for checks and for the report
  */
 #ifndef SIM_LWW_JUDGE_H
 #define SIM_LWW_JUDGE_H

@@ -139,6 +139,8 @@ void sim_lww_hold(LwwMember *member, LwwItem *item, const OrrVersioned *value);
 LwwItem *sim_lww_item_of_call(const SimWorld *world, const SimCall *call);
 /* True if the item, or its hash, has had an expiry by itself. */
 bool sim_lww_has_expiry(const SimLww *self, const LwwItem *item);
+/* The greatest number of deletes that one member holds. */
+int64_t sim_lww_most_tombstones(SimWorld *world);
 void sim_lww_violate(SimWorld *world, SimSentenceKind check, const char *format, ...)
     G_GNUC_PRINTF(3, 4);
 
