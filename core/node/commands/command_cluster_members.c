@@ -88,6 +88,14 @@ orr_cluster_replicate(OrrCommandContext *context)
     }
 }
 
+/* Such a node would take itself for the only voter. */
+static bool
+has_yet_to_join(const OrrNode *node)
+{
+    return node->config.seed_count > 0 && orr_node_self(node)->shard->slot_count == 0 &&
+           orr_node_knows_only_spares(node);
+}
+
 void
 orr_cluster_failover(OrrCommandContext *context)
 {
@@ -115,6 +123,9 @@ orr_cluster_failover(OrrCommandContext *context)
         orr_reply_error(context->reply, "ERR You should send CLUSTER FAILOVER to a replica");
     } else if (takes_over && orr_node_self(node)->role != ORR_ROLE_WITNESS) {
         orr_cluster_change(context, &takeover);
+    } else if (wish == ORR_FAILOVER_FORCE && has_yet_to_join(node)) {
+        orr_reply_error(context->reply, "ERR This node has not joined its cluster yet, and "
+                                        "does not know the voters. Wait until a seed answers");
     } else if (orr_node_failover(node, wish, node->out) == ORR_OK) {
         orr_reply_ok(context->reply);
     } else {
