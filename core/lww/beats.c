@@ -357,6 +357,7 @@ take_state(OrrLww *self, Peer *peer, const Beat *beat)
 {
     peer->start = beat->start;
     peer->is_old = (beat->flags & BEAT_LIVES) == 0;
+    orr_lww_name_incarnations(self->merger, !orr_lww_has_old_peer(self));
     peer->stable_ms = beat->stable_ms;
     peer->parted_ms = beat->parted_ms;
     peer->settled = (beat->flags & BEAT_SETTLED) != 0;

@@ -160,17 +160,6 @@ has_cache(const OrrLww *self)
     return found;
 }
 
-static bool
-has_old_peer(const OrrLww *self)
-{
-    for (guint i = 0; i < self->peers->len; i++) {
-        if (lww_peer_at(self, i)->is_old) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* True for the expiry of a hash whose last field was deleted. It goes by an operation: a member
  * that has dropped it begins the next hash without ending it, and on the others it would take
  * the new fields. In a cache the fields may only be evicted, so it stays while there is room.
@@ -203,8 +192,9 @@ sweep_item(OrrLww *self, const Item *item, void *context)
             orr_lww_drop(self, item, context);
         }
     } else if (may_go(self, value)) {
-        (is_expiry_of_empty(self, item) && !has_old_peer(self) ? orr_lww_remove : orr_lww_drop)(
-            self, item, context);
+        (is_expiry_of_empty(self, item) && !orr_lww_has_old_peer(self)
+             ? orr_lww_remove
+             : orr_lww_drop)(self, item, context);
     } else {
         self->sweep.oldest_ms =
             self->sweep.deletes == 0 ? since_ms : MIN(self->sweep.oldest_ms, since_ms);

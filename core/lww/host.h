@@ -36,9 +36,10 @@ bool orr_lww_export_has_fields(OrrLww *lww, OrrBytes items);
 
 /* Wrong clocks */
 
-/* How many items have got new stamps. When that changes, the host syncs the store before it
- * sends a message: a power cut must not bring back a stamp whose replacement others have. */
-uint64_t orr_lww_restamped(const OrrLww *lww);
+/* When the incarnation changes, the host syncs the store before it sends a message. Otherwise a
+ * power cut could bring back an earlier incarnation, or a stamp whose replacement others have.
+ */
+uint64_t orr_lww_incarnation(const OrrLww *lww);
 
 /* A member that the others have forgotten */
 

@@ -331,10 +331,8 @@ orr_lww_restore_expiry(OrrLww *self, const OrrLwwName *name, int64_t expire_ms)
     Item item = orr_lww_read(self, name);
     bool survives = has_own_data(self, &item.value);
 
-    for (guint i = 0; i < self->peers->len; i++) {
-        if (lww_peer_at(self, i)->is_old) {
-            return;
-        }
+    if (orr_lww_has_old_peer(self)) {
+        return;
     }
     if (!name->is_field && !lww_has_value(&item.value)) {
         survives = orr_lww_has_surviving_field(self, name, &item.value.write.stamp);

@@ -105,6 +105,7 @@ orr_lww_new(const OrrLwwConfig *config)
     self->trailers = orr_trailers_new();
     self->due = orr_lww_due_new();
     self->merger = orr_merger_new();
+    orr_lww_name_incarnations(self->merger, true);
     self->sums = orr_reconcile_sums_new(config->secret);
     self->sums->planted = config->planted;
     self->reconcile = orr_reconcile_new(self->sums, orr_lww_visit_slot, self);
@@ -220,6 +221,17 @@ orr_lww_start(OrrLww *lww, OrrNow now, OrrBytes marks)
 }
 
 /* Members */
+
+bool
+orr_lww_has_old_peer(const OrrLww *self)
+{
+    for (guint i = 0; i < self->peers->len; i++) {
+        if (lww_peer_at(self, i)->is_old) {
+            return true;
+        }
+    }
+    return false;
+}
 
 Peer *
 orr_lww_find_peer(const OrrLww *self, const OrrId *id)

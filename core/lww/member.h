@@ -375,6 +375,7 @@ lww_part(const OrrVersioned *value, size_t index)
 /* The first incarnation from `least` on whose low bits are the number of this start. So a later
  * start does not repeat it, even if the disk has lost it. */
 uint64_t orr_lww_own_incarnation(const OrrLww *self, uint64_t least);
+bool orr_lww_has_old_peer(const OrrLww *self);
 Peer *orr_lww_find_peer(const OrrLww *self, const OrrId *id);
 void orr_lww_begin_message(OrrLww *self, MessageKind kind);
 void orr_lww_send_message(OrrLww *self, const Peer *peer);

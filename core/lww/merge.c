@@ -8,6 +8,7 @@
 /* The parts of a result. There are several, used in turn, so that results can be arguments of
  * the next calls. */
 #define RESULTS 3u
+#define INCARNATIONS (UINT64_C(1) << 43) /* An entry of the ancestors can name this many. */
 
 typedef struct Parts {
     GArray *shares; /* of OrrCounterShare */
@@ -17,6 +18,7 @@ typedef struct Parts {
 struct OrrMerger {
     Parts parts[RESULTS];
     unsigned turn;
+    bool names_incarnations; /* in the ancestors of new writes */
     bool has_verdict;
     OrrMergeVerdict verdict;
 };
@@ -60,31 +62,46 @@ next_parts(OrrMerger *self)
 /* Ancestors */
 
 static uint64_t
-tag_of(const OrrStamp *stamp)
+hash_of(const OrrId *node)
 {
-    return orr_siphash_2_4(0, 0, orr_bytes(stamp->node.bytes, ORR_ID_SIZE));
+    return orr_siphash_2_4(0, 0, orr_bytes(node->bytes, ORR_ID_SIZE));
+}
+
+/* The result is INCARNATIONS or more if the entry is of another node. */
+static uint64_t
+incarnation_in(const uint8_t *entry, uint64_t node_hash)
+{
+    return little_endian_64(entry) ^ node_hash;
+}
+
+void
+orr_lww_name_incarnations(OrrMerger *merger, bool names)
+{
+    merger->names_incarnations = names;
 }
 
 /* The ancestors of a write that replaces `old`. The node of `old` needs no entry, since
  * `replaced` has its latest write. So an item with one writer has none. */
 static OrrBytes
-inherit(const OrrWrite *old, uint8_t *room)
+inherit(const OrrMerger *self, const OrrWrite *old, uint8_t *room)
 {
-    bool adds =
-        orr_lww_is_set(&old->replaced) && !orr_id_equal(&old->replaced.node, &old->stamp.node);
+    const OrrStamp *replaced = &old->replaced;
     size_t size = 0;
 
-    if (adds) {
-        store_little_endian_64(room, tag_of(&old->replaced));
-        store_little_endian_64(room + 8, orr_mark_of(&old->replaced));
+    if (orr_lww_is_set(replaced) && !orr_id_equal(&replaced->node, &old->stamp.node)) {
+        bool names = self->names_incarnations && replaced->incarnation < INCARNATIONS;
+
+        store_little_endian_64(room,
+                               hash_of(&replaced->node) ^ (names ? replaced->incarnation : 0));
+        store_little_endian_64(room + 8, orr_mark_of(replaced));
         size = ANCESTOR_SIZE;
     }
-    uint64_t own = old->ancestors.size > 0 ? tag_of(&old->stamp) : 0;
+    uint64_t own = old->ancestors.size > 0 ? hash_of(&old->stamp.node) : 0;
 
     for (size_t at = 0;
          at < old->ancestors.size && size < (size_t)ORR_ANCESTORS_MAX * ANCESTOR_SIZE;
          at += ANCESTOR_SIZE) {
-        if (little_endian_64(old->ancestors.data + at) != own) {
+        if (incarnation_in(old->ancestors.data + at, own) >= INCARNATIONS) {
             memcpy(room + size, old->ancestors.data + at, ANCESTOR_SIZE);
             size += ANCESTOR_SIZE;
         }
@@ -93,42 +110,37 @@ inherit(const OrrWrite *old, uint8_t *room)
 }
 
 void
-orr_lww_succeed(OrrWrite *write, const OrrWrite *old, uint8_t *room)
+orr_lww_succeed(const OrrMerger *merger, OrrWrite *write, const OrrWrite *old, uint8_t *room)
 {
     write->replaced = old->stamp;
-    write->ancestors = inherit(old, room);
+    write->ancestors = inherit(merger, old, room);
 }
 
-Mark
-orr_lww_ancestor_mark(const OrrWrite *write, const OrrId *node)
-{
-    uint64_t tag;
-
-    if (orr_id_equal(&write->replaced.node, node)) {
-        return orr_mark_of(&write->replaced);
-    }
-    tag = write->ancestors.size > 0 ? tag_of(&(OrrStamp){.node = *node}) : 0;
-    for (size_t at = 0; at < write->ancestors.size; at += ANCESTOR_SIZE) {
-        if (little_endian_64(write->ancestors.data + at) == tag) {
-            return little_endian_64(write->ancestors.data + at + 8);
-        }
-    }
-    return 0;
-}
-
+/* A node whose clock was set back gives earlier times in a later incarnation. So a later time
+ * alone does not show that a write of the same node came after `lost`. */
 bool
 orr_lww_descends(const OrrWrite *won, const OrrStamp *lost)
 {
+    uint64_t hash;
+
     if (orr_lww_same_origin(&won->stamp, lost) &&
         orr_mark_of(&won->stamp) > orr_mark_of(lost)) {
         return true;
     }
     if (orr_id_equal(&won->replaced.node, &lost->node)) {
-        /* A node whose clock was set back gives earlier times in a later incarnation. */
         return won->replaced.incarnation >= lost->incarnation &&
                orr_stamp_compare(&won->replaced, lost) >= 0;
     }
-    return orr_lww_ancestor_mark(won, &lost->node) >= MAX(orr_mark_of(lost), 1);
+    hash = won->ancestors.size > 0 ? hash_of(&lost->node) : 0;
+    for (size_t at = 0; at < won->ancestors.size; at += ANCESTOR_SIZE) {
+        uint64_t incarnation = incarnation_in(won->ancestors.data + at, hash);
+
+        if (incarnation < INCARNATIONS) {
+            return (incarnation == 0 || incarnation >= lost->incarnation) &&
+                   little_endian_64(won->ancestors.data + at + 8) >= MAX(orr_mark_of(lost), 1);
+        }
+    }
+    return false;
 }
 
 /* Merging */
@@ -281,7 +293,7 @@ orr_merge_write(OrrMerger *merger, const OrrVersioned *current, const OrrWrite *
         return ORR_MALFORMED;
     }
     parts = next_parts(merger);
-    orr_lww_succeed(&made.write, &current->write, parts->ancestors);
+    orr_lww_succeed(merger, &made.write, &current->write, parts->ancestors);
     for (size_t i = 0; i < current->share_count; i++) {
         OrrCounterShare share = current->shares[i];
 

@@ -262,7 +262,7 @@ restamp_item(OrrLww *self, const Item *item, void *context)
 
     if (keeps_time) {
         value.write.stamp = new_stamp(self, restamp, &value.write.stamp, stamp);
-        orr_lww_succeed(&value.write, &item->value.write, ancestors);
+        orr_lww_succeed(self->merger, &value.write, &item->value.write, ancestors);
     } else if (rewritten) {
         value.write.stamp = stamp;
         limit_ancestors(&value.write, ancestors);
@@ -332,9 +332,9 @@ restamp_all(OrrLww *self, uint64_t outgrown, uint64_t incarnation)
 }
 
 uint64_t
-orr_lww_restamped(const OrrLww *lww)
+orr_lww_incarnation(const OrrLww *lww)
 {
-    return lww->view.restamped;
+    return lww->clock.last.incarnation;
 }
 
 /* A stamp that is only a little too late is accepted when it is sent again. */

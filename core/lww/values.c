@@ -152,57 +152,12 @@ list(OrrLww *self, const OrrLwwName *name, OrrConflict conflict)
     }
 }
 
-/* True if a peer has this mark from an earlier incarnation of the stamp's node. */
 static bool
-may_be_of_earlier_incarnation(const OrrLww *self, const OrrStamp *stamp)
-{
-    for (guint i = 0; i < self->peers->len; i++) {
-        const Marks *seen = lww_peer_at(self, i)->seen;
-
-        for (guint k = 0; k < seen->len; k++) {
-            const MarkOf *entry = orr_marks_at(seen, k);
-
-            if (orr_id_equal(&entry->node, &stamp->node) && entry->mark >= orr_mark_of(stamp) &&
-                entry->incarnation < stamp->incarnation) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-/* This member holds its own last write of an item. If the winner descends from a write of this
- * node with a later mark, that one is from before a power cut, which has set the clock back.
- * After another restart it may also be a later write that this member has lost: only `replaced`
- * names its incarnation. The removal of an expired value counts as a write with the stamp of
- * the expiry. */
-static bool
-knows_only_lost_writes(const OrrLww *self, const OrrVersioned *ours, const OrrWrite *won)
-{
-    OrrStamp latest = orr_versioned_latest(ours);
-    OrrStamp ancestor = ours->write.stamp;
-
-    if (!orr_id_equal(&ancestor.node, &self->config.self) ||
-        orr_lww_same_origin(&ancestor, &won->stamp)) {
-        return false;
-    }
-    orr_stamp_set_mark(&ancestor, orr_lww_ancestor_mark(won, &ancestor.node));
-    return orr_mark_of(&ancestor) > orr_mark_of(&latest) &&
-           (ancestor.incarnation == self->clock.last.incarnation ||
-            (!orr_id_equal(&won->replaced.node, &ancestor.node) &&
-             may_be_of_earlier_incarnation(self, &ancestor)));
-}
-
-static bool
-is_conflict(const OrrLww *self, const OrrMergeVerdict *verdict, const OrrVersioned *ours,
-            const OrrWrite *won)
+is_conflict(const OrrLww *self, const OrrMergeVerdict *verdict, const OrrWrite *won)
 {
     const OrrWrite *lost = &verdict->lost;
-    bool is_concurrent = verdict->relation == ORR_MERGE_CONCURRENT ||
-                         (verdict->relation == ORR_MERGE_OVERTAKEN && !verdict->first_won &&
-                          knows_only_lost_writes(self, ours, won));
 
-    if (!is_concurrent || orr_lww_is_set(&lost->removed) ||
+    if (verdict->relation != ORR_MERGE_CONCURRENT || orr_lww_is_set(&lost->removed) ||
         (lost->kind == ORR_WRITE_DELETE && won->kind == ORR_WRITE_DELETE)) {
         return false;
     }
@@ -260,20 +215,16 @@ list_shortened(OrrLww *self, const OrrLwwName *name, const OrrVersioned *won,
 }
 
 static void
-list_conflicts(OrrLww *self, const OrrLwwName *name, const OrrVersioned *ours,
-               const OrrVersioned *result)
+list_conflicts(OrrLww *self, const OrrLwwName *name, const OrrVersioned *result)
 {
     const OrrMergeVerdict *verdict = orr_merge_verdict(self->merger);
 
-    if (verdict != NULL && is_conflict(self, verdict, ours, &result->write)) {
-        bool is_guess = verdict->relation != ORR_MERGE_CONCURRENT &&
-                        !orr_lww_same_origin(&verdict->lost.stamp, &self->clock.last);
-
+    if (verdict != NULL && is_conflict(self, verdict, &result->write)) {
         list(self, name,
              (OrrConflict){.lost = side_of(&verdict->lost),
                            .won = side_of(&result->write),
                            .reason = verdict->reason,
-                           .certain = !is_guess && (self->settled || verdict->first_won)});
+                           .certain = self->settled || verdict->first_won});
     }
     if (result->share_count > 0 && orr_versioned_read(result, -1).kind == ORR_READING_STRING) {
         list_hidden_increments(self, name, result);
@@ -482,7 +433,7 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
         sequel.cleared = MAX(sequel.cleared, orr_lww_blind_until(news));
     }
     sequel.repeats = order < 0 && must_repeat(self, ours, news);
-    list_conflicts(self, name, ours, &result);
+    list_conflicts(self, name, &result);
     list_shortened(self, name, order > 0 ? news : ours, order > 0 ? ours : news);
     orr_lww_note_shown(self, news);
     sequel.valued = lww_has_value(&result) && !lww_has_value(&item->value);

@@ -17,16 +17,18 @@ const OrrCounterShare *orr_lww_find_share(const OrrVersioned *value,
 /* Checks what merge.h demands of an argument; it may come from outside. */
 bool orr_lww_is_valid(const OrrVersioned *value);
 
-/* OrrWrite.ancestors has entries of this size, the latest first: a hash of the node and the
- * mark (marks.h) of its write, u64 each. */
+/* OrrWrite.ancestors has entries of this size, the latest first: a hash of the node XOR its
+ * incarnation, and the mark (marks.h) of its write, u64 each. Incarnation 0 is unknown. */
 #define ANCESTOR_SIZE 16u
 
+/* A member of 0.2.0 finds only ancestors without an incarnation, and a new merger writes those.
+ */
+void orr_lww_name_incarnations(OrrMerger *merger, bool names);
 /* Makes `write` a descendant of `old`. `room` takes ORR_ANCESTORS_MAX ancestors. */
-void orr_lww_succeed(OrrWrite *write, const OrrWrite *old, uint8_t *room);
+void orr_lww_succeed(const OrrMerger *merger, OrrWrite *write, const OrrWrite *old,
+                     uint8_t *room);
 /* True if `won` descends from the write `lost`, or from a later one of its node. */
 bool orr_lww_descends(const OrrWrite *won, const OrrStamp *lost);
-/* The mark of the last write of `node` that `write` descends from, or 0. */
-uint64_t orr_lww_ancestor_mark(const OrrWrite *write, const OrrId *node);
 
 /* True for a stamp that a clock gave. */
 static inline bool

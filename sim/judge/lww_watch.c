@@ -140,19 +140,6 @@ may_know(const LwwWrite *later, const LwwWrite *earlier)
     return false;
 }
 
-/* True if `won` descends from a later stamp that the writer of `lost` gave before its clock was
- * set back. Only that writer can tell this from a successor of `lost`. */
-static bool
-seems_to_know(const LwwWrite *won, const LwwWrite *lost)
-{
-    for (; sim_lww_order(won, lost) > 0; won = won->parent) {
-        if (orr_id_equal(&won->stamp.node, &lost->stamp.node)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* True if `won` is, or descends from, a later delete than the delete `lost`. Two deletes agree.
  */
 static bool
@@ -180,7 +167,7 @@ on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     }
     check_return(member, sim_lww_copy(item, member)->latest, won);
     if (lost == NULL || lost->removed.wall_ms != 0 || orr_id_is_none(&lost->stamp.node) ||
-        may_know(won, lost) || (lost->writer != member && seems_to_know(won, lost))) {
+        may_know(won, lost)) {
         return;
     }
     if (agrees(won, lost)) {
@@ -362,15 +349,6 @@ winner_of(const LwwItem *item, const OrrConflict *conflict, const LwwWrite *lost
     return won;
 }
 
-/* After two restarts a member may doubt whether the winner knew its write, if its clock was set
- * back before that write (docs/lww.md). */
-static bool
-may_doubt(const LwwMember *member, const OrrConflict *conflict, const LwwWrite *lost)
-{
-    return !conflict->certain && lost->writer == member && lost->stamp.incarnation > 1 &&
-           lost->stamp.incarnation < member->incarnation;
-}
-
 static void
 check_listed(LwwMember *member, const OrrConflict *conflict)
 {
@@ -385,11 +363,10 @@ check_listed(LwwMember *member, const OrrConflict *conflict)
     LwwConflict entry = {world->now_ns,
                          conflict->lost.stamp.wall_ms == conflict->won.stamp.wall_ms &&
                              conflict->lost.stamp.logical == conflict->won.stamp.logical};
-    const char *fault = lost == NULL || won == NULL     ? "one of the writes never happened"
-                        : sim_lww_order(won, lost) <= 0 ? "the loser is the later one"
-                        : remembers(conflict, won, lost) && !may_doubt(member, conflict, lost)
-                            ? "the winner knew the loser"
-                            : NULL;
+    const char *fault = lost == NULL || won == NULL      ? "one of the writes never happened"
+                        : sim_lww_order(won, lost) <= 0  ? "the loser is the later one"
+                        : remembers(conflict, won, lost) ? "the winner knew the loser"
+                                                         : NULL;
 
     if (conflict->reason == ORR_MERGE_DEADLINE && lost != NULL) {
         fault = sim_lww_order_stamps(&conflict->won.stamp, &lost->stamp) <= 0

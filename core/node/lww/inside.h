@@ -80,7 +80,7 @@ typedef struct OrrLwwInside {
     } agreed;
     uint64_t sync_op; /* not 0: messages wait until it has stored era, promise and agreement */
     bool has_listed;  /* orr_era_list_unshared_writes() has done its work. */
-    uint64_t restamped; /* orr_lww_restamped() at the last sync for new stamps */
+    uint64_t incarnation; /* orr_lww_incarnation() at the last sync for a new one */
 
     /* It has started without data files while it was set to lww, and has not served since;
      * stored. */

@@ -362,8 +362,9 @@ orr_node_lww_release(OrrNode *node, OrrEffects *out)
     if (orr_effects_count(outbox) == 0 || node->data.group.depth > 0) {
         return;
     }
-    if (node->lww.machine != NULL && orr_lww_restamped(node->lww.machine) != self->restamped) {
-        self->restamped = orr_lww_restamped(node->lww.machine);
+    if (node->lww.machine != NULL &&
+        orr_lww_incarnation(node->lww.machine) != self->incarnation) {
+        self->incarnation = orr_lww_incarnation(node->lww.machine);
         orr_node_lww_sync(node, out);
     }
     op = MAX(node->data.log_file.op, self->sync_op);

@@ -203,7 +203,10 @@ test_lww_outgrows_without_undoing_a_later_write(void)
     isolate(&rig, 1);
     rig_set(&rig, 1, "x", "new");
     rig_run(&rig, 3 * S);
-    T_EQ(orr_lww_restamped(rig.members[0].lww), 3);
+    OrrLwwView view;
+
+    orr_lww_view(rig.members[0].lww, &view);
+    T_EQ(view.restamped, 3);
     heal(&rig);
 
     T_TRUE(all_read(&rig, "x", NULL, "new") && all_read(&rig, "y", NULL, "1"));

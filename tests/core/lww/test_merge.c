@@ -1,4 +1,5 @@
 #include "check.h"
+#include "lww/versioned.h"
 
 #include <orrery/merge.h>
 #include <orrery/rng.h>
@@ -536,7 +537,44 @@ test_merge_refuses_what_is_malformed(void)
     orr_merger_free(merger);
 }
 
+/* How a write of A at that time stands to the second successor of A's write 100 of
+ * incarnation 2. */
+static OrrMergeRelation
+relation_to_successor(bool names_incarnations, int64_t wall_ms, uint64_t incarnation)
+{
+    const OrrStamp stamps[] = {{.wall_ms = 100, .node = A, .incarnation = 2},
+                               {.wall_ms = 101, .node = B, .incarnation = 1},
+                               {.wall_ms = 102, .node = B, .incarnation = 1}};
+    OrrVersioned lost = {
+        .write.stamp = {.wall_ms = wall_ms, .node = A, .incarnation = incarnation}};
+    OrrMerger *merger = orr_merger_new();
+    OrrVersioned won = NOTHING;
+    OrrMergeRelation relation;
+
+    orr_lww_name_incarnations(merger, names_incarnations);
+    for (size_t i = 0; i < G_N_ELEMENTS(stamps); i++) {
+        T_REQUIRE(orr_merge_write(merger, &won, &(OrrWrite){.stamp = stamps[i]}, &won) ==
+                  ORR_OK);
+    }
+    (void)merged(merger, won, lost);
+    relation = orr_merge_verdict(merger)->relation;
+    orr_merger_free(merger);
+    return relation;
+}
+
+/* The ancestors of 0.2.0 have no incarnation, and are still understood. */
+static void
+test_ancestors_tell_incarnations_apart(void)
+{
+    T_EQ(relation_to_successor(true, 100, 2), ORR_MERGE_OVERTAKEN);
+    T_EQ(relation_to_successor(true, 50, 1), ORR_MERGE_OVERTAKEN);
+    T_EQ(relation_to_successor(true, 50, 3), ORR_MERGE_CONCURRENT);
+    T_EQ(relation_to_successor(false, 100, 2), ORR_MERGE_OVERTAKEN);
+    T_EQ(relation_to_successor(false, 101, 2), ORR_MERGE_CONCURRENT);
+}
+
 static const Test TESTS[] = {
+    TEST(test_ancestors_tell_incarnations_apart),
     TEST(test_merge_is_commutative_associative_idempotent),
     TEST(test_merge_ends_equal_in_every_order),
     TEST(test_merge_adds_up_counters),
