@@ -362,8 +362,13 @@ sim_model_on_step(SimHost *host)
 
     if (self != NULL) {
         const OrrSettings *settings = &host->config.settings;
+        int64_t clock_ms = sim_model_clock(host);
 
-        sim_model_note_clock(self->model, sim_model_clock(host));
+        sim_model_note_clock(self->model, clock_ms);
+        if (clock_ms < self->clock_ms - ORR_HLC_AHEAD_MAX_MS) {
+            self->model->set_back_ns = host->world->now_ns;
+        }
+        self->clock_ms = clock_ms;
         if (settings->appendfsync == ORR_APPENDFSYNC_NO) {
             self->no_sync_ns = host->world->now_ns;
         }

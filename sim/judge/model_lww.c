@@ -189,7 +189,8 @@ judge(const ModelSight *sight, uint64_t known, bool is_settled)
         /* The clock of a paused member runs on without a step. */
         .peak_ms = MAX(sim_model_peak_ms(model, base_of(key)->at_ns), sight->now_ms),
         .slack_ms = spread_ms,
-        .trusts_clocks = spread_ms * ORR_NS_PER_MS < settings->lww_clock_ahead_ns,
+        .trusts_clocks = spread_ms * ORR_NS_PER_MS < settings->lww_clock_ahead_ns &&
+                         model->set_back_ns <= key->based_ns,
         .is_cache = is_cache,
         .keeps_deletes = !is_cache && model->world->now_ns < settings->lww_absent_max_ns,
         .may_hide = is_cache || key->has_expired,

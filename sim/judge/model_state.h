@@ -225,6 +225,7 @@ typedef struct ModelHost {
     OrrTime unsynced_ns; /* writes from then on were not synced for certain at that restart */
     OrrTime wiped_ns;    /* when its disk last lost synced data; or -1 */
     OrrTime rebuilt_ns;  /* lww: when it was last seen in or after a new rebuild; or 0 */
+    int64_t clock_ms;    /* its cluster clock in its last step */
     uint64_t rebuilds;   /* that its process had finished at the last look */
     OrrTime gap_ns;      /* when it last called its ledger incomplete; or -1 */
     GArray *progress;    /* of ModelProgress, in order of time */
@@ -271,6 +272,7 @@ struct SimModel {
     /* The least and the most by which any clock has been ahead of the simulated time. */
     int64_t ahead_least_ms;
     int64_t ahead_most_ms;
+    OrrTime set_back_ns;    /* A node last corrected a fast cluster clock at this time; or 0. */
     GArray *answers;        /* of ModelAnswer, in order of time */
     ModelRun run;           /* of the command that a node executes now */
     GHashTable *budgets;    /* of model_warm.c, by connection; looked up, never walked */
