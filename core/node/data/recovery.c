@@ -98,6 +98,7 @@ orr_node_load(OrrNode *node, size_t budget, OrrEffects *out)
     } else {
         orr_node_trace(node, ORR_TRACE_STATE_REFUSED, NULL, recovery->refused, out);
     }
-    g_clear_pointer(&node->data.loader, orr_log_loader_free);
+    orr_log_loader_free(node->data.loader);
+    node->data.loader = NULL;
     return status;
 }
