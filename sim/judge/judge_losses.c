@@ -247,7 +247,7 @@ sim_judge_removed_nothing(const SimWorld *world, size_t op)
         if (write->key == removal->key && write->outcome == SIM_OUTCOME_OK &&
             sim_operation_is_write((SimOperation)write->kind) && !write->found_none) {
             return write->node != removal->node &&
-                   sim_judge_was_promoted(world, write->node, removal->invoked_ns, ORR_NEVER);
+                   sim_judge_was_promoted(world, write->node, write->invoked_ns, ORR_NEVER);
         }
     }
     return false;
