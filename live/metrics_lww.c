@@ -72,7 +72,7 @@ live_metrics_of_lww(const OrrNode *node, OrrNow now, GString *out)
                       "For how long this member or another has lacked a write.",
                       (double)view.unequal_ns / 1e9);
     live_metric_gauge(out, "orrery_lww_rebuilding", "1: this member's data is incomplete.",
-                      view.rebuilding);
+                      orr_node_lww_lacks_data(node));
     live_metric_gauge(out, "orrery_lww_tombstones", "Deletes that are kept for other members.",
                       (double)view.deletes);
     live_metric_gauge(out, "orrery_lww_oldest_tombstone_seconds",

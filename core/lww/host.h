@@ -34,13 +34,6 @@ void orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part);
 /* True if a result of orr_lww_export() has a field, or the delete of one. */
 bool orr_lww_export_has_fields(OrrLww *lww, OrrBytes items);
 
-/* Wrong clocks */
-
-/* When the incarnation changes, the host syncs the store before it sends a message. Otherwise a
- * power cut could bring back an earlier incarnation, or a stamp whose replacement others have.
- */
-uint64_t orr_lww_incarnation(const OrrLww *lww);
-
 /* A member that the others have forgotten */
 
 /* Visits the items with a write of this member that no peer is known to have. */

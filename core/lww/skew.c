@@ -288,8 +288,8 @@ restamp_item(OrrLww *self, const Item *item, void *context)
         if (is_own_wrong(self, restamp, &share.stamp)) {
             share.stamp = stamp;
             if (share.count == 0 && orr_mark_ms((Mark)share.sum) > restamp->limit_ms) {
-                share.sum = share.known_sum =
-                    (int64_t)orr_mark_of(&stamp); /* A note has a mark. */
+                /* A share with the count 0 is a note (life.c), and its sum is a time. */
+                share.sum = share.known_sum = (int64_t)orr_mark_of(&stamp);
             }
         }
         g_array_append_val(shares, share);

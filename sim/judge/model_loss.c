@@ -330,18 +330,14 @@ begin_anew(ModelHost *host)
 static bool
 has_copy_now(const ModelHost *host, const OrrNodeView *view)
 {
-    OrrLww *machine = orr_node_lww(host->host->node);
-    OrrLwwView lww;
-
-    if (machine == NULL) {
+    if (orr_node_lww(host->host->node) == NULL) {
         uint32_t primary =
             sim_roster_index(host->model->world->names, SIM_ROSTER_NODE, &view->primary);
 
         return view->role == ORR_ROLE_REPLICA && view->link_up && !view->loading &&
                primary != SIM_ROSTER_NONE && host->model->hosts[primary].has_copy;
     }
-    orr_lww_view(machine, &lww);
-    return view->merging && !lww.rebuilding;
+    return view->merging && !orr_node_lww_lacks_data(host->host->node);
 }
 
 static void

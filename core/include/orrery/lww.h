@@ -40,7 +40,8 @@
  *     orr_lww_deadline():  orr_lww_step(lww, now);
  *
  * Messages may be lost and repeated. Those between two members must arrive in order. The log
- * may lose its end in a crash, or be lost as a whole.
+ * may lose its end in a crash, or be lost as a whole. orr_lww_incarnation() says when to sync
+ * it.
  *
  * Memory: all data, deletes included, plus backlog_size. Threads: one at a time.
  */
@@ -195,6 +196,10 @@ ORR_API ORR_MUST_USE OrrStatus orr_lww_received(OrrLww *lww, OrrNow now, const O
 /* Call it when the deadline is reached. */
 ORR_API void orr_lww_step(OrrLww *lww, OrrNow now);
 ORR_API OrrTime orr_lww_deadline(const OrrLww *lww);
+/* The incarnation in this member's stamps. It rises at each start, and when the member corrects
+ * its clock. After a change, sync the log before you send the next message. Otherwise a power
+ * cut can bring an earlier incarnation back, and conflicts can then stay unlisted. */
+ORR_API uint64_t orr_lww_incarnation(const OrrLww *lww);
 /* Equal on members with equal items. Members drop a delete at different times. O(1). */
 ORR_API uint64_t orr_lww_digest(const OrrLww *lww);
 

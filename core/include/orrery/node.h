@@ -183,6 +183,9 @@ ORR_API const OrrSlotMap *orr_node_slotmap(const OrrNode *node);
  * not run `replication: lww`. It belongs to the node and is valid until the next step. A host
  * may only read from it. */
 ORR_API OrrLww *orr_node_lww(const OrrNode *node);
+/* True if the node runs lww and lacks data of its shard: it is new, has lost its disk, or was
+ * away too long. OrrLwwView.rebuilding says that only once a member with the data is heard. */
+ORR_API bool orr_node_lww_lacks_data(const OrrNode *node);
 /* The cluster's common wall clock in ms since 1970, as this node computes it at `now`. */
 ORR_API int64_t orr_node_cluster_ms(const OrrNode *node, OrrNow now);
 

@@ -73,7 +73,8 @@ orr_audit_run_state(OrrCommandContext *context)
     orr_lww_view(lww, &view);
     orr_audit_reply_number(context->reply, "position", (int64_t)orr_lww_position(lww));
     orr_audit_reply_number(context->reply, "confirmed", (int64_t)confirmed);
-    orr_audit_reply_number(context->reply, "complete", !view.rebuilding);
+    orr_audit_reply_number(context->reply, "complete",
+                           !orr_node_lww_lacks_data(orr_command_node(context)));
     orr_audit_reply_number(context->reply, "comparing", view.comparing);
 }
 

@@ -379,7 +379,7 @@ add_machine(OrrInfo *info, const OrrLww *machine)
         behind += !peer.has_all;
     }
     orr_info_number(info, "lww_takes_writes", orr_node_may_write(node));
-    orr_info_number(info, "lww_rebuilding", view.rebuilding || node->lww.inside->filling);
+    orr_info_number(info, "lww_rebuilding", orr_node_lww_lacks_data(node));
     orr_info_number(info, "lww_peers", peers);
     orr_info_number(info, "lww_peers_behind", behind);
     orr_info_number(info, "lww_unequal_seconds", (uint64_t)(view.unequal_ns / ORR_NS_PER_S));

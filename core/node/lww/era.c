@@ -33,8 +33,8 @@
 
 #define STATUS_HEAD_SIZE 28u
 
-static bool
-lacks_data(const OrrNode *node)
+bool
+orr_node_lww_lacks_data(const OrrNode *node)
 {
     return node->lww.machine != NULL &&
            (node->lww.inside->filling || orr_lww_is_rebuilding(node->lww.machine));
@@ -237,7 +237,7 @@ own_flags(const OrrNode *node)
     bool converts = orr_prepare_obstacle(node) != NULL || awaits_upgrade(node);
 
     return (uint8_t)((orr_node_wants_lww(node) ? ORR_ERA_WANTS_LWW : 0) |
-                     (lacks_data(node) ? ORR_ERA_FILLING : 0) |
+                     (orr_node_lww_lacks_data(node) ? ORR_ERA_FILLING : 0) |
                      (self->promised && self->recall == 0 ? ORR_ERA_QUIET : 0) |
                      (converts ? ORR_ERA_CONVERTS : 0) |
                      (orr_node_is_primary(node) ? ORR_ERA_PRIMARY : 0) |
@@ -464,7 +464,7 @@ find_obstacle(OrrNode *node, bool moves_keys)
 {
     OrrLwwInside *self = node->lww.inside;
 
-    if (!orr_node_leads(node) || lacks_data(node)) {
+    if (!orr_node_leads(node) || orr_node_lww_lacks_data(node)) {
         return "the primary does not serve";
     }
     if (orr_prepare_obstacle(node) != NULL) {
