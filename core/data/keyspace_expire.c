@@ -228,20 +228,21 @@ pass_slots(OrrKeyspace *keyspace, uint32_t count)
     keyspace->sweep_blind -= MIN(keyspace->sweep_blind, count);
 }
 
-/* Once around at most. */
+/* The sweep ends before the slot at which it began. It would find that slot's keys again, since
+ * they are deleted only afterwards, and under lww the second delete would be a write. */
 static void
 sweep(OrrKeyspace *keyspace, int64_t wall_ms, size_t budget)
 {
     size_t looked_at = 0;
 
     for (uint32_t slots = 0;
-         slots <= ORR_KEYSPACE_SLOTS && looked_at < budget && keyspace->expired_count < budget;
+         slots < ORR_KEYSPACE_SLOTS && looked_at < budget && keyspace->expired_count < budget;
          slots++) {
         const OrrSlotData *data = orr_slot_data(keyspace, (uint16_t)keyspace->sweep_slot);
 
         if (data == NULL || (data->expiring | data->with_expiring_fields) == 0) {
             uint32_t next = orr_next_used_slot(keyspace, keyspace->sweep_slot + 1);
-            uint32_t count = MIN(next - keyspace->sweep_slot, ORR_KEYSPACE_SLOTS + 1 - slots);
+            uint32_t count = MIN(next - keyspace->sweep_slot, ORR_KEYSPACE_SLOTS - slots);
 
             pass_slots(keyspace, count);
             slots += count - 1;

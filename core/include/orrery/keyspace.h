@@ -272,8 +272,8 @@ ORR_API uint64_t orr_keyspace_purge_deleted(OrrKeyspace *keyspace, OrrVersion ve
                                             uint64_t cursor, size_t budget);
 
 /* Searches about `budget` buckets, from where the last call ended, for expired keys and fields.
- * Calls `visit` with a DELETE or DELETE_FIELD record (version 0, wall_ms now) for each, about
- * `budget` times at most. `visit` may apply records. Returns the number of these records.
+ * Calls `visit` with a DELETE or DELETE_FIELD record (version 0, wall_ms now) once for each,
+ * about `budget` times at most. `visit` may apply records. Returns the number of these records.
  * Searching a million keys takes about a millisecond if none has expired. */
 ORR_API size_t orr_keyspace_expire_step(OrrKeyspace *keyspace, int64_t wall_ms, size_t budget,
                                         OrrRecordFunc visit, void *context);

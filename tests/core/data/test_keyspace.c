@@ -214,6 +214,27 @@ test_expired_keys_go(void)
     orr_keyspace_free(keyspace);
 }
 
+/* One step reports an expired key once, in whichever slot the sweep begins. */
+static void
+test_expired_keys_are_found_once(void)
+{
+    OrrKeyspace *keyspace = orr_keyspace_new(1);
+    int64_t now = 1700000000000;
+    OrrRecord record = string_record("key", "v", 1);
+
+    record.expire_ms = now;
+    for (record.slot = 0; record.slot < 3; record.slot++) {
+        T_EQ(orr_keyspace_apply(keyspace, &record), ORR_OK);
+    }
+    for (int64_t step = 1; step <= 3; step++) {
+        size_t found = 0;
+
+        T_EQ(orr_keyspace_expire_step(keyspace, now + 2000 * step, 100, count_record, &found),
+             3);
+    }
+    orr_keyspace_free(keyspace);
+}
+
 /* Keys that share a slot, and so buckets that split, are swept, too, when they come after the
  * first sweep. */
 static void
@@ -501,6 +522,7 @@ static const Test TESTS[] = {
     TEST(test_fields_have_versions),
     TEST(test_types_change_by_newer_writes),
     TEST(test_expired_keys_go),
+    TEST(test_expired_keys_are_found_once),
     TEST(test_expiry_survives_splits),
     TEST(test_expiry_can_be_changed),
     TEST(test_scan_survives_growth),
