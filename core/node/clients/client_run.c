@@ -48,14 +48,36 @@ emit(OrrCommandContext *context, const OrrRecord *record)
     context->writes++;
 }
 
-/* The first release can neither store nor pass on when a field expires. */
+static bool
+is_streamed_to(const OrrNode *node, const OrrMember *member)
+{
+    OrrReplicaView replica;
+
+    for (size_t i = 0; orr_replication_replica(node->replication, i, &replica) == ORR_OK; i++) {
+        if (orr_id_equal(&replica.id, &member->id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Release 0.1.0 can neither store nor pass on when a field expires. A member that has not told
+ * its release matters only if it gets this node's stream: copies and moves check it again. */
 static bool
 may_expire_fields(const OrrCommandContext *context)
 {
     const OrrNode *node = context->owner;
+    const OrrMembers *members = node->context.members;
 
-    return node->era.kind->merges ||
-           orr_members_all_can(node->context.members, ORR_CAN_READ_EXTRAS);
+    for (size_t i = 0; !node->era.kind->merges && i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (orr_member_counts(member) && !orr_member_can(member, ORR_CAN_READ_EXTRAS) &&
+            (member->capabilities_of >= member->incarnation || is_streamed_to(node, member))) {
+            return false;
+        }
+    }
+    return true;
 }
 
 static int64_t
