@@ -125,6 +125,15 @@ orr_lww_share_with(OrrLww *lww, OrrKeyspace *const *readers)
     lww->readers = readers;
 }
 
+OrrConflicts *
+orr_lww_steal_conflicts(OrrLww *lww)
+{
+    OrrConflicts *list = lww->conflicts;
+
+    lww->conflicts = orr_conflicts_new();
+    return list;
+}
+
 OrrKeyspace *
 orr_lww_free_but_store(OrrLww *lww)
 {

@@ -21,6 +21,18 @@ machine_of(OrrCommandContext *context)
     return machine;
 }
 
+/* The list outlasts a change to async. NULL: the client is told. */
+static OrrConflicts *
+conflicts_of(OrrCommandContext *context)
+{
+    OrrConflicts *list = orr_conflict_log_list(orr_command_node(context));
+
+    if (list == NULL) {
+        (void)machine_of(context);
+    }
+    return list;
+}
+
 /* A map in the reply, or a JSON object with the same names. */
 typedef struct Entry {
     OrrReply *reply;
@@ -243,17 +255,16 @@ matches(const Query *query, const OrrConflict *conflict)
 static void
 run_conflicts(OrrCommandContext *context)
 {
-    const OrrLww *machine = machine_of(context);
+    const OrrConflicts *list = conflicts_of(context);
     Query query = {.count = CONFLICTS_DEFAULT};
     g_autoptr(GString) json = g_string_new(NULL);
     size_t at = orr_reply_size(context->reply);
     size_t found = 0;
 
-    if (machine == NULL || !read_query(context, &query)) {
+    if (list == NULL || !read_query(context, &query)) {
         return;
     }
 
-    const OrrConflicts *list = orr_lww_conflicts(machine);
     uint64_t total = orr_conflict_log_next_id(orr_command_node(context));
     uint64_t first = total - orr_conflicts_count(list);
 
@@ -272,13 +283,17 @@ run_conflicts(OrrCommandContext *context)
 static void
 run_reset(OrrCommandContext *context)
 {
-    const OrrLww *machine = machine_of(context);
+    OrrNode *node = orr_command_node(context);
+    OrrConflicts *list = conflicts_of(context);
 
-    if (machine != NULL) {
-        orr_conflicts_clear(orr_lww_conflicts(machine));
-        orr_conflict_log_all(orr_command_node(context));
-        orr_reply_ok(context->reply);
+    if (list == NULL) {
+        return;
     }
+    orr_conflicts_clear(list);
+    if (node->lww.machine != NULL) {
+        orr_conflict_log_all(node);
+    }
+    orr_reply_ok(context->reply);
 }
 
 /* PEERS */

@@ -10,15 +10,42 @@
 
 #define MAGIC_NEW UINT32_C(0x4e52524f)
 #define MAGIC_CONFLICT UINT32_C(0x4352524f)
+#define TRACE_EVERY_NS (60 * ORR_NS_PER_S)
 #define NAME_SIZE_MAX (8u << 10) /* longer keys and fields are cut off */
 
 G_STATIC_ASSERT(3 * NAME_SIZE_MAX < ORR_LOG_META_MAX);
 
+OrrConflicts *
+orr_conflict_log_list(const OrrNode *node)
+{
+    if (node->lww.machine != NULL) {
+        return orr_lww_conflicts(node->lww.machine);
+    }
+    return node->lww.inside != NULL ? node->lww.inside->conflicts.kept : NULL;
+}
+
 uint64_t
 orr_conflict_log_next_id(const OrrNode *node)
 {
-    return node->lww.inside->conflicts.base +
-           orr_conflicts_total(orr_lww_conflicts(node->lww.machine));
+    return node->lww.inside->conflicts.base + orr_conflicts_total(orr_conflict_log_list(node));
+}
+
+void
+orr_conflict_log_trace(OrrNode *node, bool at_once, OrrEffects *out)
+{
+    OrrLwwInside *self = node->lww.inside;
+    uint64_t total = orr_conflicts_total(orr_conflict_log_list(node));
+    char text[64];
+
+    if (total > self->conflicts.traced &&
+        (at_once || node->now.mono_ns >= self->conflicts.trace_at)) {
+        g_snprintf(text, sizeof text,
+                   "conflicts settled: %" G_GUINT64_FORMAT " (LWW CONFLICTS)",
+                   total - self->conflicts.traced);
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, text, out);
+        self->conflicts.traced = total;
+        self->conflicts.trace_at = node->now.mono_ns + TRACE_EVERY_NS;
+    }
 }
 
 /* Writing */

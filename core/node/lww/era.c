@@ -500,6 +500,7 @@ enter(OrrNode *node, const OrrEra *era, OrrEffects *out)
     if (!converts) {
         return;
     }
+    orr_conflict_log_trace(node, true, out);
     orr_node_trace(node, ORR_TRACE_NOTE, NULL,
                    orr_era_is_lww(era) ? "runs replication lww" : "runs replication async",
                    out);

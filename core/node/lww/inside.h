@@ -108,6 +108,7 @@ typedef struct OrrLwwInside {
     const char *failure;  /* the error for the command that runs; or NULL */
     size_t log_head_size; /* bytes with which this generation of the log began */
     struct {
+        OrrConflicts *kept; /* the list of the last era of lww, while the shard runs async */
         uint64_t base;   /* added to the machine's numbers, so that ids go on after a restart */
         uint64_t logged; /* the machine's total when the log last got the new ones */
         uint64_t traced; /* the same for traces */
@@ -237,8 +238,16 @@ uint64_t orr_lww_slots_digest(const OrrNode *node);
 /* The same if the node's state is on disk. Otherwise it begins a sync, and returns 0. */
 uint64_t orr_lww_stored_slots(OrrNode *node);
 
-/* conflict_log.c; only while node->lww.machine exists */
+/* conflict_log.c */
+
+/* The machine's list, or the kept one, or NULL. The next two functions need a list. */
+OrrConflicts *orr_conflict_log_list(const OrrNode *node);
 uint64_t orr_conflict_log_next_id(const OrrNode *node);
+/* Writes the number of new conflicts to the trace: once a minute, or `at_once`. */
+void orr_conflict_log_trace(OrrNode *node, bool at_once, OrrEffects *out);
+
+/* The rest needs node->lww.machine. */
+
 /* Appends the conflicts that the log does not have yet. */
 void orr_conflict_log_new(OrrNode *node);
 /* Appends the whole list, which replaces earlier ones. */

@@ -12,8 +12,7 @@
     (3 * ORR_NS_PER_S)              /* of silence, if another node has the mate's address      \
                                      */
 #define GONE_NS (60 * ORR_NS_PER_S) /* otherwise */
-#define TRACE_EVERY_NS (60 * ORR_NS_PER_S) /* of new conflicts */
-#define FREED_AT_ONCE 20000u               /* keys of a store */
+#define FREED_AT_ONCE 20000u        /* keys of a store */
 
 OrrLww *
 orr_node_lww(const OrrNode *node)
@@ -60,6 +59,7 @@ orr_node_lww_free(OrrNode *node)
         orr_node_lww_free_machine(node, node->lww.machine);
         orr_prepare_drop(node);
         orr_lww_cache_clear(node);
+        orr_conflicts_free(self->conflicts.kept);
         g_array_unref(self->mates);
         g_byte_array_unref(self->flushed);
         g_byte_array_unref(self->needed);
@@ -377,23 +377,6 @@ orr_node_lww_release(OrrNode *node, OrrEffects *out)
 
 /* Time */
 
-static void
-trace_conflicts(OrrNode *node, OrrEffects *out)
-{
-    OrrLwwInside *self = node->lww.inside;
-    uint64_t total = orr_conflicts_total(orr_lww_conflicts(node->lww.machine));
-    char text[64];
-
-    if (total > self->conflicts.traced && node->now.mono_ns >= self->conflicts.trace_at) {
-        g_snprintf(text, sizeof text,
-                   "conflicts settled: %" G_GUINT64_FORMAT " (LWW CONFLICTS)",
-                   total - self->conflicts.traced);
-        orr_node_trace(node, ORR_TRACE_NOTE, NULL, text, out);
-        self->conflicts.traced = total;
-        self->conflicts.trace_at = node->now.mono_ns + TRACE_EVERY_NS;
-    }
-}
-
 /* A member that returns with an empty directory has a new id. */
 static bool
 is_replaced(const OrrNode *node, const OrrId *id)
@@ -486,7 +469,7 @@ orr_node_lww_time(OrrNode *node, OrrEffects *out)
             orr_node_unpark(node); /* there may be room now */
         }
     }
-    trace_conflicts(node, out);
+    orr_conflict_log_trace(node, false, out);
 }
 
 OrrTime

@@ -188,6 +188,7 @@ to_lww(OrrNode *node)
     OrrKeyspaceCursor all = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
     OrrLww *prepared = orr_prepare_take(node);
 
+    orr_conflicts_free(node->lww.inside->conflicts.kept);
     memset(&node->lww.inside->conflicts, 0, sizeof node->lww.inside->conflicts);
     node->lww.machine = prepared != NULL ? prepared : orr_node_lww_new_machine(node);
     node->era.kind = &orr_era_lww;
@@ -217,6 +218,8 @@ to_async(OrrNode *node, uint64_t base)
     if (!self->started) {
         orr_node_lww_start(node, false);
     }
+    /* The last writes merge just before the change, so nobody has read their conflicts yet. */
+    self->conflicts.kept = orr_lww_steal_conflicts(node->lww.machine);
     orr_node_lww_free_machine(node, node->lww.machine);
     node->lww.machine = NULL;
     node->era.kind = &orr_era_stream;
