@@ -88,8 +88,9 @@ have the new setting; *INFO lww* shows which it runs.
 	The first returns a token for all that the connection has written and read. After the second, commands at another member
 	wait until it has these writes.
 
-*INCRBYFLOAT*, *HINCRBYFLOAT*, *BITFIELD INCRBY*, *MIGRATE*, values above 2 MiB and moves of slots are refused. *SET NX* and
-*WATCH* hold for one member only. Eviction removes only the member's own copy.
+*INCRBYFLOAT*, *HINCRBYFLOAT*, *BITFIELD INCRBY*, *MIGRATE* and values above 2 MiB are refused. Slots move only with
+_coordination: raft_, and not key by key. *SET NX* and *WATCH* hold for one member only.
+Eviction removes only the member's own copy.
 
 # CLOCKS
 
@@ -213,7 +214,8 @@ lines, and *log-file* names the file.
 	Open the log again.
 
 *SIGUSR2*
-	For tests: read the file of *test-link-filter* again.
+	For tests: read the file of *test-link-filter* again. Its lines _in IP:BUS-PORT_ and _out IP:BUS-PORT_ cut the link
+	from or to a node.
 
 # EXIT STATUS
 
