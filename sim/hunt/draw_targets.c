@@ -51,13 +51,15 @@ add_split(SimDraw *self)
 }
 
 /* The fields of a spread hash are in the slots of their own names. The busy slots begin with
- * one of these if the home shard has any. */
+ * one of these if the home shard has any. Otherwise they often begin at the shard's edge, where
+ * ranges and walks over slots begin, too. */
 static unsigned
-first_busy_slot(const SimDraw *self)
+first_busy_slot(SimDraw *self)
 {
     static const char *const FIELDS[] = {"a", "b", "c"};
     unsigned count = self->cluster->shard_count;
-    unsigned first = self->home * ORR_SLOT_COUNT / count + 2;
+    unsigned first = (self->home * ORR_SLOT_COUNT + count / 2) / count +
+                     (sim_templates_chance(&self->templates, 50) ? 0 : 2);
 
     for (size_t i = 0; i < G_N_ELEMENTS(FIELDS) &&
                        self->cluster->settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD;

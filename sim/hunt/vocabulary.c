@@ -8,7 +8,7 @@ const SimHuntWord sim_hunt_lists[] = {
     {"primary", "primary of shard {shard}"},
     {"who", "{{node}|{node}|{node}|{node}|{node}|{node}|{group}}"},
     {"link", "{{node} {arrow} {shard {shard}|{any-node}}|{any-node} -> {node}}"},
-    {"only", "{only slots {busy-slots}|only slots {busy-slots}|}"},
+    {"only", "{only slots {{busy-slots}|{busy-slots}|{first-slot}}|only slots {busy-slots}|}"},
     {"families",
      "mix {strings 3 hashes 2 counters 2 expiries 3 renames 1 transactions 1 large 1|"
      "strings 3 hashes 2 counters 2 expiries 3|counters 2 strings 1 expiries 1|hashes 2 "
@@ -125,8 +125,8 @@ const SimHuntRow sim_hunt_fleets[] = {
      "shared  mix set 4 del 2 get 2 hset 3 hdel 1 incr 2  retries 0  timeout 300ms",
      HUNT_LWW | HUNT_RAFT | HUNT_SHARDS, HUNT_SHARED_KEYS, HUNT_SHARED_KEYS, NULL},
     {60,
-     "sites: clients {3|6}  {lww-place}  {rate}  keys uniform {4|10|40}  shared  {families}  "
-     "retries 0  timeout 300ms",
+     "sites: clients {3|6}  {lww-place}  {rate}  keys uniform {4|10|40}  "
+     "{||only slots {first-slot}}  shared  {families}  retries 0  timeout 300ms",
      HUNT_LWW, HUNT_SHARED_KEYS, HUNT_SHARED_KEYS, NULL},
     {35,
      "kv: clients {2|4}  {place}  {rate}  keys {uniform 20|uniform 100|zipf 100 0.99}  {only}  "
