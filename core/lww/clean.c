@@ -172,6 +172,49 @@ is_expiry_of_empty(const OrrLww *self, const Item *item)
            orr_versioned_expire_ms(&item->value) != 0;
 }
 
+typedef struct Emptied {
+    const Marks *confirmed; /* by the writer of the new field */
+    bool is_known;          /* all members had the expiry and the deletes before that write */
+} Emptied;
+
+static void
+check_emptied(OrrLww *self, const Item *item, void *context)
+{
+    Emptied *emptied = context;
+
+    emptied->is_known &= !lww_has_value(&item->value) &&
+                         orr_lww_is_within(self->stable, &item->value) &&
+                         orr_lww_is_within(emptied->confirmed, &item->value);
+}
+
+/* A writer that still has the expiry of an empty hash ends it before the first new field. So
+ * this writer has dropped it, and the sweep here is only later. If the fields are merely
+ * evicted here, the expiry comes back with them, as it does after the sweep. */
+void
+orr_lww_follow_drop(OrrLww *self, const OrrLwwName *field, const Peer *writer)
+{
+    Emptied emptied = {writer->confirmed, true};
+    Item head;
+
+    if (!has_cache(self) || writer->is_old ||
+        (self->cache.evicted && !orr_lww_is_pressed(self))) {
+        return;
+    }
+    head = orr_lww_read_head(self, field);
+    check_emptied(self, &head, &emptied);
+    if (!emptied.is_known || !is_expiry_of_empty(self, &head) ||
+        orr_lww_has_live_field(self, field, -1)) {
+        return;
+    }
+    orr_lww_walk_fields(self, field, check_emptied, &emptied);
+    if (emptied.is_known) {
+        OrrLwwName whole = lww_whole_key(field);
+
+        head = orr_lww_read(self, &whole);
+        orr_lww_drop(self, &head, NULL);
+    }
+}
+
 static void
 sweep_item(OrrLww *self, const Item *item, void *context)
 {

@@ -481,8 +481,9 @@ Mark orr_lww_start_of(const OrrCounterShare *share);
 
 /* Where the item of another member comes from. */
 typedef struct Source {
-    Peer *peer;    /* or NULL */
-    bool outdated; /* the sender may have versions whose deletes this member has dropped */
+    Peer *peer;     /* or NULL */
+    bool is_stream; /* the item is the peer's next operation */
+    bool outdated;  /* the sender may have versions whose deletes this member has dropped */
     /* Not NULL if it is the other way round: the sender's `seen`. */
     const Marks *rebuild;
     bool wanted; /* the host has asked for it, so it is stored also while the member is full */
@@ -559,6 +560,9 @@ bool orr_lww_has_hash(const uint64_t *hashes, size_t count, uint64_t hash);
 
 /* An ItemFunc that forgets an item on this member. */
 void orr_lww_drop(OrrLww *self, const Item *item, void *context);
+/* Call it before a field from the stream of `writer` is merged. It drops the expiry of an empty
+ * hash if the writer has done so. */
+void orr_lww_follow_drop(OrrLww *self, const OrrLwwName *field, const Peer *writer);
 /* Drops deletes that every member has, and counts the others. */
 void orr_lww_sweep(OrrLww *self);
 

@@ -295,7 +295,7 @@ orr_lww_on_operations(OrrLww *self, Peer *peer, OrrLwwReader *reader)
     MarkOf seen = {.node = peer->id, .incarnation = peer->incarnation};
     Mark after = orr_get_number(reader);
     bool hurry = reader->rest.size == 0 || reader->rest.size >= ORR_LWW_MESSAGE_SIZE / 2;
-    Source source = {.peer = peer};
+    Source source = {.peer = peer, .is_stream = true};
     OrrStatus status = ORR_OK;
 
     seen.mark = orr_marks_get(self->seen, &peer->id, peer->incarnation);

@@ -508,8 +508,13 @@ orr_lww_merge_in(OrrLww *self, OrrLwwReader *reader, const Source *source, OrrLw
         return ORR_MALFORMED;
     }
     orr_lww_purge_item(self, name);
-    return orr_lww_accept(self, source->peer, &news) ? merge_item(self, name, &news, source)
-                                                     : ORR_REFUSED;
+    if (!orr_lww_accept(self, source->peer, &news)) {
+        return ORR_REFUSED;
+    }
+    if (source->is_stream && name->is_field && lww_has_value(&news)) {
+        orr_lww_follow_drop(self, name, source->peer);
+    }
+    return merge_item(self, name, &news, source);
 }
 
 OrrStatus
