@@ -158,6 +158,28 @@ lose_keys(OrrNode *node, const OrrSlotRange *range, bool wanted, OrrEffects *out
     }
 }
 
+/* A slot whose import is still open has never been served here, and its keys belong to the
+ * move. The giver's successor may keep such a slot (epoch_vote/claims.c), and then relies on
+ * them. */
+static void
+lose_own_keys(OrrNode *node, const OrrSlotRange *range, bool wanted, OrrEffects *out)
+{
+    uint32_t first = range->first;
+
+    for (uint32_t slot = first; slot <= range->last && !orr_node_may_lose_data(node); slot++) {
+        if ((node->transit.of_slot(node, (uint16_t)slot) & ORR_TRANSIT_ARRIVES) != 0) {
+            if (first < slot) {
+                lose_keys(node, &(OrrSlotRange){(uint16_t)first, (uint16_t)(slot - 1)}, wanted,
+                          out);
+            }
+            first = slot + 1;
+        }
+    }
+    if (first <= range->last) {
+        lose_keys(node, &(OrrSlotRange){(uint16_t)first, range->last}, wanted, out);
+    }
+}
+
 /* The slots of a cache come without keys. Keys that are here are from an earlier time, also if
  * this node has missed that the slots were away. */
 static void
@@ -212,7 +234,7 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
                 node->coordinator->on_slots_taken(node, &part.range);
             }
             if (!orr_id_is_none(&claim->shard)) { /* given up, they have no better place */
-                lose_keys(node, &part.range, wanted, out);
+                lose_own_keys(node, &part.range, wanted, out);
             }
         }
     }
