@@ -1,5 +1,5 @@
-# A source gives a slot away, but its answer is held up. Its replica takes over, and the move goes
-# on.
+# A source gives a slot away, but its answer is held up. Its replica is forced to take over, and
+# begins a new move.
 #
 # Source: a sweep of migration/moves-called-off.
 #
@@ -22,11 +22,13 @@ cluster:
   settings: {node-timeout: 1s}
 
 timeline:
-  - 500ms: migrate slots 1..1 from n1 to n3
+  - 100ms: migrate slots 1..1 from n1 to n3
+  - 300ms: kill n2 restart after 1.2s
   - 1s:    hold n1 -> n3 for 3.5s
   - 1s:    cut n1 -> n2 n4 n5 n6 for 5s
   - 1.1s:  admin n3 CLUSTER SETSLOT 0 NODE n3
   - 1.3s:  admin n3 CLUSTER SETSLOT 0 STABLE
+  - 2.2s:  failover n2 force
   - 3s:    expect n2 answers SET k596 moves, SET {k596}b stays
   - 3.2s:  admin n3 CLUSTER SETSLOT 0 IMPORTING n2
   - 3.4s:  admin n2 CLUSTER SETSLOT 0 MIGRATING n3

@@ -208,6 +208,29 @@ has_imported_keys(const OrrNode *node, uint16_t slot)
            orr_keyspace_count_slot(node->keyspace, slot) > 0;
 }
 
+/* True if the replicas have yet to hear that the slot leaves; the command is then taken care
+ * of. A transaction cannot wait. */
+static bool
+awaits_replicas(OrrCommandContext *context, uint16_t slot, const OrrId *target)
+{
+    OrrNode *node = orr_command_node(context);
+    OrrClient *client = orr_command_client(context);
+    char absent[ORR_ID_HEX_SIZE + 1];
+
+    if (orr_transaction_is_running(client) || orr_take_prepare_gift(node, slot, target)) {
+        return false;
+    }
+    if (orr_mates_find_absent(node, absent)) {
+        g_autofree char *text = g_strdup_printf("ERR " ORR_MATE_ABSENT, absent);
+
+        orr_reply_error(context->reply, text);
+    } else if (!orr_client_park(node, client)) {
+        orr_reply_error(context->reply,
+                        "ERR the replicas of this shard do not answer; try again");
+    }
+    return true;
+}
+
 /* An owner gives a slot away that is empty; a shard that knows nothing of it hears of it. */
 static void
 give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
@@ -238,6 +261,9 @@ give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
     if (orr_keyspace_count_slot(context->keyspace, slot) > 0) {
         orr_reply_error(context->reply, "ERR Can't assign hashslot to a different node while I "
                                         "still hold keys for this hash slot.");
+        return;
+    }
+    if (awaits_replicas(context, slot, &to->shard->id)) {
         return;
     }
     orr_cluster_trace_admin(context);

@@ -189,6 +189,7 @@ const OrrCoordinator orr_epoch_vote_coordinator = {
     .may_hand_over = may_hand_over,
     .shares_out_dead = orr_node_has_heirs,
     .on_slots_taken = orr_node_note_heirs,
+    .gives_alone = true,
     .open_slots_deadline = orr_given_deadline,
     .conclude_range = conclude_range,
     .receive_range = receive_range,

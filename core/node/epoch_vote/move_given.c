@@ -205,6 +205,29 @@ seek(OrrNode *node)
     }
 }
 
+/* The previous primary may have given an open slot away without anybody hearing of it. That
+ * claim can turn up at any later time, and would take the slot with all that was written since.
+ * This primary has a lease, so the target has not served the slot. It outbids such a claim when
+ * the target has answered, and has so told its epoch, or is dead. */
+static void
+outbid_late_gift(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
+{
+    OrrSlotsRecord claim = {orr_node_self(node)->shard->id,
+                            orr_slotmap_get(node->context.slotmap, open->slot).version + 1,
+                            {open->slot, open->slot}};
+    OrrMapChange change = orr_map_slots(&claim, 1, ORR_MAP_INHERITED);
+
+    if (!orr_node_leads(node) || !(open->checked || orr_dead_is(node, &open->peer))) {
+        return;
+    }
+    open->may_be_given = false;
+    if (open->state == ORR_OPEN_MIGRATING && orr_node_owns(node, open->slot) &&
+        !orr_node_may_lose_data(node)) {
+        (void)orr_claims_decide(node, &change, out);
+        orr_open_show(node, open); /* The claim has closed the slot in the map. */
+    }
+}
+
 void
 orr_given_settle(OrrNode *node, OrrEffects *out)
 {
@@ -217,6 +240,9 @@ orr_given_settle(OrrNode *node, OrrEffects *out)
         if (open->given_in > 0 && epoch_of(node, &open->peer) > open->given_in) {
             open->given_in = 0; /* his successor may know nothing of it */
             open->again_at = 0;
+        }
+        if (open->may_be_given) {
+            outbid_late_gift(node, open, out);
         }
     }
     if (accord->accord_at > 0) {

@@ -368,7 +368,7 @@ follow_role(OrrNode *node, OrrEffects *out)
         open->again_at = 0;
         open->given_in = 0;
         open->effective = reign > 0; /* keys may have left already */
-        open->inherited = reign > 0;
+        open->inherited = open->may_be_given = reign > 0;
         open->has_removal = true;
         open->removed_at = 0;
         if (reign > 0) {
@@ -415,6 +415,7 @@ put_into_effect(OrrNode *node)
                        : orr_open_is_known(node, ORR_MATES_ELECTABLE, open->number)) {
             open->effective = true;
             orr_open_show(node, open);
+            moves->stir = true;
             node->change++;
         }
     }

@@ -72,10 +72,11 @@ typedef enum OrrOpenState {
 typedef struct OrrOpenSlot {
     uint16_t slot;
     OrrOpenState state;
-    OrrId peer;       /* the other shard */
-    uint64_t version; /* TAKING: of the claim */
-    uint64_t number;  /* of the table in which it first stood so */
-    bool inherited;   /* it is from a disk or a predecessor, and a replica may not know it */
+    OrrId peer;        /* the other shard */
+    uint64_t version;  /* TAKING: of the claim */
+    uint64_t number;   /* of the table in which it first stood so */
+    bool inherited;    /* it is from a disk or a predecessor, and a replica may not know it */
+    bool may_be_given; /* The predecessor, or this node before a restart, may have given it. */
     /* MIGRATING: a key may have gone, and the disk or a replica may still have it. */
     bool has_removal;
     uint64_t removed_at; /* the offset of that; 0: it has not been noted yet */
@@ -502,6 +503,9 @@ OrrTime orr_take_deadline(const OrrNode *node);
 void orr_take_on_take(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
 /* False if this node must ignore that peer's MOVE_TAKE for now. */
 bool orr_take_may_give(const OrrNode *node, const OrrMember *peer, uint16_t slot);
+/* True if this primary may give its slot to `target`. Otherwise it opens the slot, unless a
+ * replica is absent, and the caller asks again. */
+bool orr_take_prepare_gift(OrrNode *node, uint16_t slot, const OrrId *target);
 void orr_take_on_given(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
 /* True if the slot map says that this shard has the slot, and it is not served yet. */
 bool orr_given_is_pending(const OrrNode *node, const OrrOpenSlot *open);

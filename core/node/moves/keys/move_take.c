@@ -9,6 +9,8 @@
  * know, to forget who. */
 #include "node/moves/keys/move.h"
 
+#include "node/data/copies.h"
+
 #define REFUTE_HEARTBEATS 2
 
 typedef enum TakeVerdict {
@@ -308,6 +310,42 @@ orr_take_may_give(const OrrNode *node, const OrrMember *peer, uint16_t slot)
            !orr_abandoned_is_outdated(node->moves, slot, &peer->shard->id);
 }
 
+static bool
+has_electable_replica(const OrrNode *node)
+{
+    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (orr_mates_include(node, ORR_MATES_ELECTABLE, mate)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A gift that nobody has heard of may turn up long after a successor has begun to serve the
+ * slot. A successor that finds the slot open claims it anew (epoch_vote/move_given.c). */
+bool
+orr_take_prepare_gift(OrrNode *node, uint16_t slot, const OrrId *target)
+{
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+    char absent[ORR_ID_HEX_SIZE + 1];
+
+    if (!node->coordinator->gives_alone || orr_node_may_lose_data(node) ||
+        !node->era.kind->streams || !has_electable_replica(node) ||
+        ORR_PLANTED(&node->config.settings, GIVEN_UNTOLD)) {
+        return true;
+    }
+    if (open == NULL && !orr_mates_find_absent(node, absent)) {
+        OrrSlotsRecord claim;
+        OrrMapChange change =
+            orr_open_change(node, ORR_MAP_MOVE_OPEN, slot, target, false, &claim);
+
+        (void)orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, node->out);
+        return false;
+    }
+    return open != NULL && open->effective;
+}
+
 void
 orr_take_on_take(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
@@ -337,7 +375,9 @@ orr_take_on_take(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects
         orr_back_begin(node, open, out); /* A third shard has keys; the taker asks again. */
         return;
     } else {
-        give(node, peer, &answer, out);
+        if (orr_take_prepare_gift(node, move->slot, &peer->shard->id)) {
+            give(node, peer, &answer, out);
+        }
         return;
     }
     orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_GIVEN, &answer, out);
