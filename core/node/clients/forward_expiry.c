@@ -101,11 +101,18 @@ orr_expiry_is_open(const OrrNode *node, const OrrRecord *record)
 void
 orr_expiry_ask(OrrNode *node, const OrrRecord *record)
 {
-    OrrAsked *asked = g_new0(OrrAsked, 1);
+    OrrAsked *asked;
+    OrrValue hash;
 
+    /* Under lww the record has no version, and the write may have failed. */
+    if (orr_keyspace_get(node->keyspace, record->slot, record->key, ORR_ANY_TIME, &hash) !=
+        ORR_OK) {
+        return;
+    }
+    asked = g_new0(OrrAsked, 1);
     asked->key = g_bytes_new(record->key.data, record->key.size);
     asked->slot = record->slot;
-    asked->version = record->version;
+    asked->version = hash.version;
     if (node->forward.expiries == NULL) {
         node->forward.expiries = g_new0(OrrExpiries, 1);
     }
