@@ -80,6 +80,13 @@ orr_lww_covers(OrrLww *lww, OrrBytes token)
     return ORR_OK;
 }
 
+bool
+orr_lww_token_has(OrrLww *lww, OrrBytes token, OrrBytes seen)
+{
+    return read_token(token, lww->read[0]) && read_token(seen, lww->read[1]) &&
+           orr_marks_cover(lww->read[0], lww->read[1]);
+}
+
 /* Deleting the keys that another member has evicted */
 
 OrrBytes

@@ -29,12 +29,18 @@ void orr_lww_set_cache(OrrLww *lww, OrrNow now, bool is_cache);
 bool orr_lww_has_evicted(const OrrLww *lww);
 /* The host needs room and can evict nothing. Members then exchange heartbeats faster. */
 void orr_lww_hurry(OrrLww *lww, OrrNow now);
-/* `on_part` gets the context of the sink when the first field of a hash arrives from another
- * member, and the other fields may have been evicted. It must not call the machine. */
+/* `on_part` gets the context of the sink when the first field of a hash, or its PERSIST,
+ * arrives from another member, and the fields may have been evicted. It must not call the
+ * machine. */
 typedef void (*OrrLwwPartFunc)(void *context, const OrrId *from, OrrBytes key);
 void orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part);
 /* True if a result of orr_lww_export() has a field, or the delete of one. */
 bool orr_lww_export_has_fields(OrrLww *lww, OrrBytes items);
+
+/* The change to async */
+
+/* True if a member with this token has all operations of `seen`, a result of orr_lww_seen(). */
+bool orr_lww_token_has(OrrLww *lww, OrrBytes token, OrrBytes seen);
 
 /* A member that the others have forgotten */
 

@@ -411,6 +411,16 @@ must_repeat(OrrLww *self, const OrrVersioned *won, const OrrVersioned *lost)
            !orr_lww_is_live(self, won, self->now.wall_ms);
 }
 
+/* True if the merge applies a PERSIST to a hash. A policy that has evicted its fields for their
+ * expiry must have them again. */
+static bool
+persists_hash(const Item *item, const OrrVersioned *result)
+{
+    return !item->name.is_field && !lww_has_value(result) &&
+           orr_versioned_expire_ms(result) == 0 &&
+           orr_stamp_compare(&result->expiry.stamp, &item->value.expiry.stamp) > 0;
+}
+
 static OrrStatus
 merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const OrrVersioned *news,
              const Source *source)
@@ -440,8 +450,9 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     if (lww_is_deleted(&result) && !lww_is_expired(&item->value, self->now.wall_ms)) {
         sequel.lost_expire_ms = orr_versioned_expire_ms(&item->value);
     }
-    if (sequel.valued && name->is_field && self->cache.evicted && self->cache.on_part != NULL &&
-        source->peer != NULL && !orr_lww_has_live_field(self, name, -1)) {
+    if (self->cache.evicted && self->cache.on_part != NULL && source->peer != NULL &&
+        ((sequel.valued && name->is_field) || persists_hash(item, &result)) &&
+        !orr_lww_has_live_field(self, name, -1)) {
         self->cache.on_part(self->config.sink.context, &source->peer->id, name->key);
     }
     (void)orr_lww_put(self, item, &result, ORR_LWW_MERGED);

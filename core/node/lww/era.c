@@ -17,9 +17,10 @@
  * bring deleted keys back: it drops its data and fetches them.
  *
  * To async. A replica that wants async takes no more writes. The primary waits until it has
- * the writes of all replicas. They then get a full copy. Once a replica has told the primary
- * that it is quiet, the primary may change at any moment. So if the replica is set back to lww,
- * it stays quiet until every mate has confirmed that news, also after a restart.
+ * the writes of all replicas, and then their answers to the writes that they lacked
+ * (lww/life.c). They then get a full copy. Once a replica has told the primary that it is
+ * quiet, the primary may change at any moment. So if the replica is set back to lww, it stays
+ * quiet until every mate has confirmed that news, also after a restart.
  *
  *     body of a status: recall or proposal u64 | echo u64 | flush_done u64 | size u32 | flushed
  * | token
@@ -295,6 +296,9 @@ tell_status(OrrNode *node, uint8_t flags)
             continue;
         }
         mate->told_incarnation = member->incarnation;
+        if (self->last_merged->len > 0) {
+            status.flags |= ORR_ERA_ASKS;
+        }
         if (mate->incarnation < member->incarnation) {
             /* The mate may run 0.2.0, and begin lww on this status alone. */
             status.flags |= ORR_ERA_ASKS | (node->lww.machine == NULL ? ORR_ERA_CONVERTS : 0);
@@ -458,6 +462,27 @@ obstacle_of(const OrrNode *node, const OrrLwwMate *mate)
     return NULL;
 }
 
+/* A member corrects the expiry of its own data when a concurrent write reaches it. Writes after
+ * `last_merged` are not concurrent with any of a quiet member. */
+static bool
+has_corrections(OrrNode *node)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    if (self->last_merged->len == 0) {
+        orr_array_assign(self->last_merged, orr_lww_seen(node->lww.machine));
+        orr_era_tell_again(node);
+    }
+    for (guint i = 0; i < self->mates->len; i++) {
+        if (!orr_lww_token_has(node->lww.machine,
+                               orr_array_bytes(g_array_index(self->mates, OrrLwwMate, i).token),
+                               orr_array_bytes(self->last_merged))) {
+            return false;
+        }
+    }
+    return self->cache.due.length == 0; /* No part of an evicted hash is under way. */
+}
+
 /* Why this primary cannot begin the next era now; NULL: it can. */
 static const char *
 find_obstacle(OrrNode *node, bool moves_keys)
@@ -476,6 +501,9 @@ find_obstacle(OrrNode *node, bool moves_keys)
         if (obstacle != NULL) {
             return obstacle;
         }
+    }
+    if (node->lww.machine != NULL && !has_corrections(node)) {
+        return "a member lacks writes of the primary";
     }
     if (!may_convert(node) || orr_keyspace_coming(node->keyspace) > 0) {
         return "the data files are being written";
@@ -564,6 +592,10 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
 
     self->obstacle = NULL;
     self->proposal = 0;
+    if (!is_lww || !orr_node_is_primary(node) || orr_node_wants_lww(node) ||
+        has_mate_with(node, ORR_ERA_QUIET, 0)) {
+        g_byte_array_set_size(self->last_merged, 0);
+    }
     self->begins_alone = !is_lww && orr_node_is_primary(node) &&
                          (self->begins_alone ||
                           (may_have_lost_era(node) && orr_node_leads(node) && !moves_keys));

@@ -88,6 +88,9 @@ typedef struct OrrLwwInside {
     bool
         begins_alone; /* It leads without its files, and serves only after its change to lww. */
     bool filling;
+    /* For the change to async: the primary's operations when it first had all writes of its
+     * quiet mates. Empty: they are not quiet yet. */
+    GByteArray *last_merged;
     GByteArray *needed; /* filling: a token of a mate that has the data; empty: none yet */
     OrrTime source_at;  /* when such a mate was last heard */
 

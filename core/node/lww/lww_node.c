@@ -39,6 +39,7 @@ orr_node_lww_inside(OrrNode *node)
         g_array_set_clear_func(self->mates, clear_mate);
         self->members_seen = UINT64_MAX;
         self->needed = g_byte_array_new();
+        self->last_merged = g_byte_array_new();
         self->flushed = g_byte_array_new();
         self->pieces = g_byte_array_new();
         self->marks = g_byte_array_new();
@@ -63,6 +64,7 @@ orr_node_lww_free(OrrNode *node)
         g_array_unref(self->mates);
         g_byte_array_unref(self->flushed);
         g_byte_array_unref(self->needed);
+        g_byte_array_unref(self->last_merged);
         g_byte_array_unref(self->marks);
         g_byte_array_unref(self->pieces);
         g_byte_array_unref(self->scratch);
