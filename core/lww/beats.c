@@ -63,7 +63,8 @@ orr_lww_store_marks(OrrLww *self)
     orr_put_number(bytes, orr_mark_of(&self->clock.last));
     orr_put_number(bytes, self->firm);
     orr_put_marks(bytes, self->seen);
-    orr_put_marks(bytes, self->floor);
+    orr_marks_join(self->evicted, self->floor); /* After a restart this is the floor. */
+    orr_put_marks(bytes, self->evicted);
     orr_put_number(bytes, stored_flags(self));
     orr_lww_put_purges(self, bytes);
     if (!orr_bytes_equal(orr_lww_bytes(bytes), orr_lww_bytes(self->stored_marks))) {
@@ -347,6 +348,11 @@ meet_anew(OrrLww *self, Peer *peer, uint64_t incarnation)
     peer->clock_known = false;
     peer->knows_us = false;
     orr_marks_meet(peer->confirmed, self->read[0]);
+    /* The peer may have lost a write that it had acknowledged, and that is evicted here. It
+     * then has the value before that write, and only a rebuild removes it. */
+    if (!orr_marks_cover(self->read[0], self->evicted)) {
+        orr_marks_join(self->floor, self->evicted);
+    }
     if (orr_id_equal(&self->compare.sync.peer, &peer->id)) {
         orr_lww_give_up(self);
     }

@@ -46,6 +46,21 @@ forget_refills(OrrLww *self)
     }
 }
 
+static void
+evict_item(OrrLww *self, const Item *item, void *context)
+{
+    for (size_t part = 0; part < lww_part_count(&item->value); part++) {
+        const OrrStamp *stamp = lww_part(&item->value, part);
+
+        if (orr_lww_is_set(stamp) && !orr_marks_have(self->floor, stamp) &&
+            !orr_marks_have(self->evicted, stamp) && orr_marks_have(self->seen, stamp)) {
+            orr_marks_raise(self->evicted, orr_marks_entry(stamp));
+            orr_lww_store_marks(self);
+        }
+    }
+    orr_lww_drop(self, item, context);
+}
+
 OrrStatus
 orr_lww_evict(OrrLww *lww, OrrBytes key)
 {
@@ -65,7 +80,7 @@ orr_lww_evict(OrrLww *lww, OrrBytes key)
             orr_lww_beat(lww);
         }
     }
-    orr_lww_each(lww, names, orr_lww_drop, NULL);
+    orr_lww_each(lww, names, evict_item, NULL);
     return ORR_OK;
 }
 

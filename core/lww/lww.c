@@ -59,17 +59,10 @@ new_array(OrrLww *self, guint element_size)
 static void
 make_buffers(OrrLww *self)
 {
-    Marks **marks[] = {&self->seen,
-                       &self->stable,
-                       &self->floor,
-                       &self->shown,
-                       &self->folded,
-                       &self->compare.theirs,
-                       &self->compare.their_floor,
-                       &self->read[0],
-                       &self->read[1],
-                       &self->read[2],
-                       &self->read[3]};
+    Marks **marks[] = {
+        &self->seen,    &self->stable,  &self->floor,          &self->shown,
+        &self->evicted, &self->folded,  &self->compare.theirs, &self->compare.their_floor,
+        &self->read[0], &self->read[1], &self->read[2],        &self->read[3]};
     GArray **shares[] = {&self->shares.item,     &self->shares.head,   &self->shares.walked,
                          &self->shares.received, &self->shares.ours,   &self->shares.theirs,
                          &self->shares.rest,     &self->shares.evicted};

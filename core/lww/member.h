@@ -197,7 +197,8 @@ struct OrrLww {
     bool some_absent;  /* `stable` leaves out a member that has been silent for too long */
     int64_t parted_ms; /* such members have no write of the others from after this time */
     Marks *floor;
-    Marks *shown; /* operations in the store that came without those before them */
+    Marks *shown;   /* operations in the store that came without those before them */
+    Marks *evicted; /* an earlier floor, and the later writes that this member has evicted */
     /* This member has all operations of its earlier incarnations that anybody has. */
     bool settled;
     Marks *folded;   /* their entries, which `seen` now has as one */
