@@ -185,7 +185,8 @@ apply_changes(SimPlanNodes *nodes, const SimOptions *options, GError **error)
         if (sim_plan_node(nodes, i)->suspected) {
             sim_plan_shard(nodes, i)->room_bytes = 0;
         }
-        if (sim_plan_node(nodes, i)->failed || sim_plan_node(nodes, i)->drained) {
+        if (sim_plan_node(nodes, i)->failed || sim_plan_node(nodes, i)->drained ||
+            sim_plan_node(nodes, i)->witness) {
             sim_plan_shard(nodes, i)->state = ORR_PLAN_DRAINING; /* and it owns no slots */
         }
     }

@@ -126,6 +126,8 @@ warn_of_node(const Subject *self)
         warn(self, node->suspected ? "suspected" : "failed",
              "with the id %.8s %s, and gets no slots.", node->id,
              node->suspected ? "is suspected to have failed" : "has failed");
+    } else if (node->witness) {
+        warn(self, "witness", "is a witness, and gets no slots.");
     } else if (node->drained) {
         warn(self, "drained", "was drained, and gets no slots until you name it with --add.");
     } else if (shard->state == ORR_PLAN_DRAINING && node->new && self->plan->move_count != 0) {
