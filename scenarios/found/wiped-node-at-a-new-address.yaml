@@ -6,6 +6,9 @@
 # majority, and cannot declare it failed.
 #
 # Must hold: the node begins a new incarnation when it hears of the old address.
+#
+# With `coordination: raft` the result differs: of two nodes only one votes. The log is lost with its
+# disk, and the cluster waits for CLUSTER FORGET-LOST.
 
 scenario: wiped node at a new address
 version: 1

@@ -250,7 +250,8 @@ orr_cluster_forget_lost(OrrCommandContext *context)
     if (orr_members_agree(members, answers, NULL)) {
         orr_reply_error(context->reply,
                         "ERR A majority of the voters answers, so nothing has to "
-                        "be given up: use CLUSTER FORGET");
+                        "be given up: use CLUSTER FORGET. If these voters have lost their Raft "
+                        "log, stop them first");
         return;
     }
     if (!names_the_lost(context, end) || !names_all(context, end)) {
