@@ -7,6 +7,9 @@
 #
 # Must hold: both ends and their replicas keep what is on the move. Every key can be read all the time,
 # and whoever runs the tool again finishes the work.
+#
+# With `coordination: raft` the result differs: the source may learn of a commit some milliseconds before
+# the target, which meanwhile sends a client back.
 scenario: redis 3776, the tool dies
 version: 1
 source: redis 3776; valkey 1532

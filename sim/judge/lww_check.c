@@ -5,6 +5,7 @@
 
 #include "data/replication_kind.h"
 #include "lww/host.h"
+#include "node/clients/tap.h"
 
 #include <inttypes.h>
 
@@ -514,7 +515,7 @@ sim_lww_returning_member(const SimHost *host, const OrrTrace *trace)
     SimWorld *world = host->world;
     uint32_t index;
 
-    if (trace->kind == ORR_TRACE_NOTE && strcmp(trace->text, "is a member again") == 0) {
+    if (trace->kind == ORR_TRACE_NOTE && strcmp(trace->text, ORR_TAP_MEMBER_AGAIN) == 0) {
         return host->index;
     }
     if (trace->kind != ORR_TRACE_MEMBER_ADDED) {

@@ -418,9 +418,10 @@ mark_keys_of(const ModelHost *host)
     }
 }
 
-/* An operator has brought a forgotten node back. */
+/* An operator has brought a forgotten node back. Under raft the members take its writes before
+ * it has entered the log again. */
 static void
-note_return(const ModelHost *host, uint32_t index)
+note_return(const ModelHost *host, uint32_t index, bool is_complete)
 {
     SimModel *model = host->model;
 
@@ -428,7 +429,7 @@ note_return(const ModelHost *host, uint32_t index)
         model->hosts[index].shard != host->shard) {
         return;
     }
-    model->hosts[index].is_forgotten = false;
+    model->hosts[index].is_forgotten = model->hosts[index].is_readmitted = !is_complete;
     drop_bases(host);
 }
 
@@ -461,7 +462,7 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
     if (self == NULL) {
         return;
     }
-    note_return(self, sim_lww_returning_member(host, trace));
+    note_return(self, sim_lww_returning_member(host, trace), true);
     switch ((int)trace->kind) {
     case ORR_TRACE_BOOTED:
         self->is_blank |= trace->count == 1;
@@ -475,8 +476,15 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
     case ORR_TRACE_NOTE:
         note_abandoned_move(self->model, trace->text);
         break;
+    case ORR_TRACE_MEMBER_ADDED:
+        note_return(self, sim_roster_index(host->world->names, SIM_ROSTER_NODE, &trace->other),
+                    false);
+        break;
     case ORR_TRACE_MEMBER_FORGOTTEN:
         other = sim_roster_index(host->world->names, SIM_ROSTER_NODE, &trace->other);
+        if (other < host->world->host_count && other != host->index) {
+            self->model->hosts[other].is_readmitted = false;
+        }
         if (other < host->world->host_count && !self->model->hosts[other].is_forgotten) {
             self->model->hosts[other].forgotten_ns = host->world->now_ns;
             self->model->hosts[other].is_forgotten = true;

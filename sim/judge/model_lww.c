@@ -282,6 +282,9 @@ find_agreement(SimModel *model, ModelKey *key, ModelDraft *agreed, bool *all_hav
         ModelHost *host = &model->hosts[i];
         ModelDraft found;
 
+        if (host->is_readmitted && host->shard == base_of(key)->shard) {
+            return NULL;
+        }
         if (!is_member(host, key) ||
             (host->host->node == NULL && key->is_adrift && !key->has_async_rest)) {
             *all_have_it &= !is_member(host, key);

@@ -208,6 +208,7 @@ typedef struct ModelHost {
     OrrTime joined_ns; /* since then it is in this shard with this disk */
     bool has_copy;     /* it has had all data of its shard at some time since */
     bool is_forgotten;
+    bool is_readmitted;   /* It is still forgotten, but a member takes its writes again. */
     bool was_left_out;    /* a base was sought without it, after `leave` */
     OrrTime forgotten_ns; /* when the first node forgot it */
     bool is_blank;        /* it has started without any file, and has had no copy since */

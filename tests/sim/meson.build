@@ -36,7 +36,7 @@ foreach name : ['report', 'cli_long_work', 'cli_shrink', 'cli_scenario']
   test(name, find_program(name + '.sh'), args: orrery_exe,
     suite: ['sim'] + (name in slow_tests ? ['slow'] : []), timeout: 240)
 endforeach
-test('merge', find_program('merge.py'), args: orrery_exe, suite: ['sim', 'slow'], timeout: 240)
+test('merge_parts', find_program('merge.py'), args: orrery_exe, suite: ['sim', 'slow'], timeout: 240)
 test('page', find_program('page.py'), args: [orrery_exe, lease_module], suite: ['sim', 'slow'], timeout: 360)
 test('live_redis', find_program('live_redis.py'), args: orrery_exe, suite: ['sim', 'servers'],
   is_parallel: false, timeout: 240)

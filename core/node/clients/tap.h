@@ -9,6 +9,9 @@
 #include <orrery/hlc.h>
 #include <orrery/node.h>
 
+/* The text of the note with which a forgotten member of lww begins to serve again. */
+#define ORR_TAP_MEMBER_AGAIN "is a member again"
+
 typedef struct OrrTapCommand {
     const char *name; /* in lower case, such as "get" or "cluster|reset" */
     const OrrBytes *args;
