@@ -90,6 +90,7 @@ late_begin(Box *box, size_t index)
     late.real = node->coordinator;
     late.kind = *node->coordinator;
     late.kind.propose = late_propose;
+    late.kind.gives_alone = false;
     late.kind.time = late_time;
     node->coordinator = &late.kind;
 }

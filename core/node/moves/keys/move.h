@@ -94,6 +94,10 @@ typedef struct OrrOpenSlot {
     OrrTime again_at;
     uint64_t rollback;  /* MIGRATING: the number of the request for the keys; or 0 */
     OrrTime abandon_at; /* MIGRATING: from then on a dead target is not waited for; or 0 */
+    /* MIGRATING: the version of a MOVE_TAKE that waits for the replicas until that time; or 0
+     */
+    uint64_t taken_as;
+    OrrTime taken_until;
     bool is_abandoned;
     bool lacks_room;     /* This node has refused keys because of maxmemory. */
     bool has_redirected; /* MIGRATING: a client may have been answered with ASK. */

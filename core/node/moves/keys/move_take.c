@@ -185,6 +185,19 @@ close_slot(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out)
     }
 }
 
+/* The source answers as soon as its replicas know of the move, before the taker asks again. */
+static void
+resume_take(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
+{
+    OrrMember *taker = orr_move_primary(node, &open->peer);
+    OrrMove move = {.slot = open->slot, .version = open->taken_as};
+
+    open->taken_as = 0;
+    if (taker != NULL && node->now.mono_ns < open->taken_until && !orr_back_is_closing(open)) {
+        orr_take_on_take(node, taker, &move, out);
+    }
+}
+
 void
 orr_take_settle(OrrNode *node, OrrEffects *out)
 {
@@ -200,6 +213,8 @@ orr_take_settle(OrrNode *node, OrrEffects *out)
             orr_open_turn(node, one, ORR_OPEN_TAKING, one->version, out);
         } else if (one->state == ORR_OPEN_TAKING) {
             take(node, one, out);
+        } else if (one->taken_as != 0 && one->effective) {
+            resume_take(node, one, out);
         }
     }
     node->coordinator->notice(node, ORR_NOTICE_OPEN_SLOTS, out);
@@ -377,6 +392,9 @@ orr_take_on_take(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects
     } else {
         if (orr_take_prepare_gift(node, move->slot, &peer->shard->id)) {
             give(node, peer, &answer, out);
+        } else if ((open = orr_open_find(node->moves, move->slot)) != NULL) {
+            open->taken_as = answer.version;
+            open->taken_until = node->now.mono_ns + ORR_MOVE_AGAIN;
         }
         return;
     }
