@@ -77,8 +77,10 @@ due_at(const OrrNode *node, const OrrShard *shard)
     const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
     OrrTime lease_over =
         shard->dead_since + LEASE_HEARTBEATS * orr_heartbeat_ns(&node->context);
-    OrrTime grace =
-        primary == NULL ? 0 : primary->pulse_at + node->context.lease_length.longest_ns;
+    /* A node that can send but not receive goes on probing after the verdict. */
+    OrrTime grace = primary == NULL ? 0
+                                    : MIN(primary->pulse_at, shard->dead_since) +
+                                          node->context.lease_length.longest_ns;
 
     return MAX(lease_over, grace);
 }
