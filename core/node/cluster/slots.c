@@ -131,6 +131,20 @@ orr_node_drop_strays(OrrNode *node, OrrEffects *out)
     sync_drops(node, before, out);
 }
 
+/* orr_node_drop_strays() deletes the keys of these slots, and lists them unless `wanted`. */
+static void
+note_strays(OrrNode *node, const OrrSlotRange *range, bool wanted)
+{
+    node->role.strays = true;
+    node->strays.taken_in = orr_node_self(node)->shard->epoch;
+    for (uint32_t slot = range->first; slot <= range->last; slot++) {
+        orr_slot_set_put(&node->strays.taken, slot,
+                         !wanted && !orr_node_may_lose_data(node) &&
+                             (node->transit.of_slot(node, (uint16_t)slot) &
+                              (ORR_TRANSIT_LEAVES | ORR_TRANSIT_ARRIVES)) == 0);
+    }
+}
+
 /* A primary that has just started writes nothing before it knows whether a replica has newer
  * data, because a write would make their histories differ. It also lists nothing yet: its
  * successor may have moved the keys. */
@@ -148,14 +162,7 @@ lose_keys(OrrNode *node, const OrrSlotRange *range, bool wanted, OrrEffects *out
         drop_keys(node, range, out);
         return;
     }
-    node->role.strays = true;
-    node->strays.taken_in = orr_node_self(node)->shard->epoch;
-    for (uint32_t slot = range->first; slot <= range->last; slot++) {
-        orr_slot_set_put(&node->strays.taken, slot,
-                         !wanted && !orr_node_may_lose_data(node) &&
-                             (node->transit.of_slot(node, (uint16_t)slot) &
-                              (ORR_TRANSIT_LEAVES | ORR_TRANSIT_ARRIVES)) == 0);
-    }
+    note_strays(node, range, wanted);
 }
 
 /* A slot whose import is still open has never been served here, and its keys belong to the
@@ -236,6 +243,11 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
             if (!orr_id_is_none(&claim->shard)) { /* given up, they have no better place */
                 lose_own_keys(node, &part.range, wanted, out);
             }
+        } else if (orr_id_is_none(&part.shard) && !orr_id_is_none(&claim->shard) &&
+                   part.version != 0 && part.version < claim->version &&
+                   orr_keyspace_next_slot(node->keyspace, part.range.first) <=
+                       part.range.last) {
+            note_strays(node, &part.range, wanted); /* The keys have stayed after DELSLOTS. */
         }
     }
     if (trace.count > 0 && !wanted) { /* what it gives away is no news */

@@ -197,6 +197,33 @@ reaches_all_writers(OrrCommandContext *context)
            node->era.kind->reaches_writers(node, context->reply);
 }
 
+/* True if the claims give up a slot whose keys are partly elsewhere; the client is then told. A
+ * transaction of `redis-cli --cluster fix` takes the slot again at once. */
+static bool
+splits_a_move(OrrCommandContext *context, const GArray *claims)
+{
+    const OrrNode *node = orr_command_node(context);
+
+    for (guint i = 0;
+         i < claims->len && !orr_transaction_is_running(orr_command_client(context)); i++) {
+        const OrrSlotsRecord *claim = &g_array_index(claims, OrrSlotsRecord, i);
+
+        for (uint32_t slot = claim->range.first;
+             slot <= claim->range.last && orr_id_is_none(&claim->shard); slot++) {
+            if ((node->transit.of_slot(node, (uint16_t)slot) & ORR_TRANSIT_LEAVES) != 0 &&
+                orr_keyspace_count_slot(node->keyspace, (uint16_t)slot) > 0) {
+                g_autofree char *text = g_strdup_printf(
+                    "ERR Slot %u is migrating: finish the move, or send SETSLOT STABLE first",
+                    slot);
+
+                orr_reply_error(context->reply, text);
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static void
 propose(OrrCommandContext *context, const GArray *claims)
 {
@@ -204,7 +231,8 @@ propose(OrrCommandContext *context, const GArray *claims)
     OrrMapChange change = orr_map_slots((const void *)claims->data, claims->len, 0);
     bool decided;
 
-    if (gives_up_own_slots(node, claims) && !reaches_all_writers(context)) {
+    if (gives_up_own_slots(node, claims) &&
+        (splits_a_move(context, claims) || !reaches_all_writers(context))) {
         return;
     }
     decided = orr_cluster_propose(context, &change, NULL);
