@@ -98,6 +98,7 @@ typedef struct OrrOpenSlot {
      */
     uint64_t taken_as;
     OrrTime taken_until;
+    OrrTime closes_at; /* MIGRATING for a SETSLOT NODE alone: it is rolled back then; or 0 */
     bool is_abandoned;
     bool lacks_room;     /* This node has refused keys because of maxmemory. */
     bool has_redirected; /* MIGRATING: a client may have been answered with ASK. */

@@ -96,6 +96,13 @@ bool
 orr_mates_needs_table_first(OrrNode *node, const OrrMember *peer, const OrrMessage *request,
                             OrrEffects *out)
 {
+    /* A successor that has never had a table sends an empty one. The old primary may have
+     * opened a slot behind a cut, and would do so again when it is elected. */
+    if (node->moves->reign > 0 && node->moves->number == 0 && peer->shard->since > 1 &&
+        peer->shard == orr_node_self(node)->shard &&
+        orr_replication_would_send(node->replication, request)) {
+        send_table(node, peer, out);
+    }
     if (node->moves->reign == 0 || peer->shard != orr_node_self(node)->shard ||
         orr_node_may_lose_data(node) || ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD) ||
         find_mate(node->moves, peer)->known >= table_of_data(node) ||

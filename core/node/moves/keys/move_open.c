@@ -320,6 +320,7 @@ set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_
     bool same =
         open->state == state && orr_id_equal(&open->peer, peer) && open->version == version;
 
+    open->closes_at = 0;
     if (same) {
         return;
     }

@@ -215,6 +215,9 @@ orr_take_settle(OrrNode *node, OrrEffects *out)
             take(node, one, out);
         } else if (one->taken_as != 0 && one->effective) {
             resume_take(node, one, out);
+        } else if (one->closes_at != 0 && node->now.mono_ns >= one->closes_at) {
+            one->closes_at = 0;
+            orr_back_begin(node, one, out);
         }
     }
     node->coordinator->notice(node, ORR_NOTICE_OPEN_SLOTS, out);
@@ -342,7 +345,7 @@ has_electable_replica(const OrrNode *node)
 bool
 orr_take_prepare_gift(OrrNode *node, uint16_t slot, const OrrId *target)
 {
-    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+    OrrOpenSlot *open = orr_open_find(node->moves, slot);
     char absent[ORR_ID_HEX_SIZE + 1];
 
     if (!node->coordinator->gives_alone || orr_node_may_lose_data(node) ||
@@ -356,6 +359,10 @@ orr_take_prepare_gift(OrrNode *node, uint16_t slot, const OrrId *target)
             orr_open_change(node, ORR_MAP_MOVE_OPEN, slot, target, false, &claim);
 
         (void)orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, node->out);
+        open = orr_open_find(node->moves, slot);
+        if (open != NULL) {
+            open->closes_at = node->now.mono_ns + 2 * node->config.settings.node_timeout_ns;
+        }
         return false;
     }
     return open != NULL && open->effective;
