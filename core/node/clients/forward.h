@@ -151,6 +151,8 @@ bool orr_whole_is_covered(const OrrNode *node, OrrForward *forward);
 bool orr_expiry_is_open(const OrrNode *node, const OrrRecord *record);
 /* It has been written: they are asked. */
 void orr_expiry_ask(OrrNode *node, const OrrRecord *record);
+/* A command on the whole hash runs here, so an answer that is under way may be out of date. */
+void orr_expiry_on_command(OrrNode *node, const OrrCommand *command, OrrBytes key);
 void orr_expiry_answered(OrrNode *node, OrrForward *forward, OrrBytes answer);
 void orr_expiry_drop(OrrForward *forward);
 

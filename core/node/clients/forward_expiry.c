@@ -22,6 +22,8 @@ struct OrrAsked {
     OrrVersion version; /* of the object; another one is another hash */
     uint16_t slot;      /* of the object that was the node's first */
     unsigned tries;
+    bool is_outdated;  /* The expiry has been changed since the question left. */
+    bool is_cancelled; /* PERSIST has reached this node since. */
 };
 
 struct OrrExpiries {
@@ -120,6 +122,25 @@ orr_expiry_ask(OrrNode *node, const OrrRecord *record)
     begin_some(node);
 }
 
+void
+orr_expiry_on_command(OrrNode *node, const OrrCommand *command, OrrBytes key)
+{
+    bool persists = strcmp(command->name, "persist") == 0;
+
+    if (node->forward.expiries == NULL || node->forward.expiries->under_way == 0 ||
+        (command->flags & ORR_COMMAND_WRITE) == 0) {
+        return;
+    }
+    for (guint i = 0; i < node->forward.list->len; i++) {
+        OrrAsked *asked = ((OrrForward *)g_ptr_array_index(node->forward.list, i))->asked;
+
+        if (asked != NULL && orr_bytes_equal(key_of(asked), key)) {
+            asked->is_outdated = true;
+            asked->is_cancelled |= persists;
+        }
+    }
+}
+
 static void
 apply(OrrNode *node, const OrrAsked *asked, int64_t expire_ms, int64_t wall_ahead_ms)
 {
@@ -155,7 +176,9 @@ orr_expiry_answered(OrrNode *node, OrrForward *forward, OrrBytes answer)
     bool known = orr_item_read(&answer, &item) == ORR_OK && item.type == ORR_ITEM_INTEGER;
 
     node->forward.expiries->under_way--;
-    if (!known && ++asked->tries < TRIES_MAX) {
+    known &= !asked->is_outdated;
+    if (!known && !asked->is_cancelled && ++asked->tries < TRIES_MAX) {
+        asked->is_outdated = false;
         add(node, asked);
     } else {
         if (known && item.integer > 0) {

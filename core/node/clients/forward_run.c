@@ -161,6 +161,7 @@ run_words(OrrNode *node, OrrBytes words, unsigned flags, int protocol, GByteArra
         orr_whole_run(node, guest, item);
         orr_whole_tell_moves(node, item->args[1], &head);
     } else {
+        orr_expiry_on_command(node, item->command, item->args[1]);
         run_all(node, guest, item, answer);
         orr_whole_tell_moves(node, item->args[1], &head);
     }
