@@ -122,7 +122,8 @@ Other differences from an ordinary hash:
 - *MULTI*, *HGETDEL* and the commands for the expiry of fields (*HEXPIRE*, *HTTL*, *HSETEX*, ...) work on fields of one slot.
 - *CLIENT TRACKING*, and *MIGRATE* to servers outside the cluster, are refused. Instead of *MIGRATE* use *DUMP* here and
   *RESTORE* there.
-- A command of more than 4 MiB that another node would have to run is refused.
+- A command of more than 4 MiB that another node would have to run is refused, and so is one with fields of more than 4,096
+  slots.
 - When a shard gets its first field of a hash, it learns of the hash's expiry a moment later. If that node fails or the slot
   moves before all shards have answered, its fields get no expiry until the next *EXPIRE*.
 
