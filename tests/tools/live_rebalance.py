@@ -283,6 +283,18 @@ def refusals(kind, ports):
     check(done.returncode == 64 and "needs servers that count" in done.stderr, "--by load, which nobody counts", done)
 
 
+def witness():
+    """CLUSTER NODES shows a witness as a primary without slots, but a plan gives it none."""
+    ports = range((first := free_ports(2)), first + 2)
+    words = ["--cluster", "witness", "--seeds", f"127.0.0.1:{ports[0]}"]
+    start("orreryd", ports[0], *words, "--shard", "a", "--slots", "0-16383")
+    start("orreryd", ports[1], *words, "--role", "witness")
+    check(wait_for(lambda: all(ask(port, "CLUSTER", "NODES").count(b" connected") == 2 and
+                               b"cluster_state:ok" in ask(port, "CLUSTER", "INFO") for port in ports), 30), "a witness joins")
+    planned = json.loads(orrery("plan", "--json", f"127.0.0.1:{ports[0]}", text="a plan beside a witness").stdout)
+    check(not planned["moves"], "the witness gets no slots", planned)
+
+
 def scene(kind):
     ports = range((first := free_ports(6)), first + 6)
     if not form(kind, ports):
@@ -328,6 +340,8 @@ try:
         end_children()
         if name == "orreryd":
             losses()
+            end_children()
+            witness()
             end_children()
         children.clear()
 finally:

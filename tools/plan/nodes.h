@@ -21,7 +21,7 @@ typedef struct SimPlanNode {
     bool failed;                       /* also a suspected node without slots */
     bool suspected;                    /* flagged `fail?` */
     bool no_failover;                  /* flagged `nofailover` */
-    /* The next seven are known only of a live node. */
+    /* The next eight are known only of a live node. */
     bool witness;          /* it votes and holds no data, though the map shows a primary */
     bool drained;          /* an earlier plan took all its slots, and it was not added since */
     bool evicts;           /* it deletes keys when it is full */

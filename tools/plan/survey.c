@@ -48,7 +48,7 @@ on_info(void *context, uint32_t index, const SimAnswer *answer, const char *fail
     node->data_bytes = memory.data_bytes;
     node->evicted_keys = sim_answer_info_number(answer, "evicted_keys");
     node->drained = sim_answer_info_number(answer, "rebalance_drained") != 0;
-    node->witness = node->new &&strstr(answer->text, "\nrole:slave") != NULL;
+    node->witness = strstr(answer->text, "\nrole:slave") != NULL && node->new;
     if (zone != NULL && zone[0] != '\0') {
         shard->zone = sim_plan_nodes_zone(look->survey->nodes, zone);
     }
