@@ -3,6 +3,7 @@
  *   kind.c      the tables through which the lower layers reach all this
  *   lww_node.c  the machine of lww.h in the node: its life, its messages, time
  *   era.c       the change of a shard from async to lww, and back
+ *   status.c    the message in which members tell each other their era
  *   prepare.c   converting the data in small steps, before that change
  *   storage.c   the data in either form, in memory and on disk
  *   writes.c    from the records of commands to operations of the machine
@@ -171,6 +172,12 @@ OrrLwwMate *orr_node_lww_mate(const OrrNode *node, const OrrId *id);
 bool orr_node_lww_advise(const OrrNode *node, const OrrLwwPeerView *peer, char *text);
 
 /* era.c */
+/* A status of the mate has arrived, and may begin or end an agreement to change to lww. */
+void orr_era_hear_proposal(OrrNode *node, OrrLwwMate *mate);
+
+/* status.c */
+/* Sends the status to the mates that lack it; to all if the flags have changed. */
+void orr_era_tell_status(OrrNode *node, uint8_t flags);
 void orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message);
 /* Sends the status now, if the mate has not confirmed the last FLUSHALL. So the mate hears of
  * it before it gets later writes, and adds no new increment to an old counter. */
