@@ -48,19 +48,6 @@ emit(OrrCommandContext *context, const OrrRecord *record)
     context->writes++;
 }
 
-static bool
-is_streamed_to(const OrrNode *node, const OrrMember *member)
-{
-    OrrReplicaView replica;
-
-    for (size_t i = 0; orr_replication_replica(node->replication, i, &replica) == ORR_OK; i++) {
-        if (orr_id_equal(&replica.id, &member->id)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Release 0.1.0 can neither store nor pass on when a field expires. A member that has not told
  * its release matters only if it gets this node's stream: copies and moves check it again. */
 static bool
@@ -73,7 +60,8 @@ may_expire_fields(const OrrCommandContext *context)
         const OrrMember *member = members->list[i];
 
         if (orr_member_counts(member) && !orr_member_can(member, ORR_CAN_READ_EXTRAS) &&
-            (member->capabilities_of >= member->incarnation || is_streamed_to(node, member))) {
+            (member->capabilities_of >= member->incarnation ||
+             orr_copies_is_attached(node, member))) {
             return false;
         }
     }

@@ -8,6 +8,7 @@
 #include "election/kinds.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
+#include "node/data/copies.h"
 #include "node/internal.h"
 
 static const char *const FENCE_NAMES[] = {
@@ -71,19 +72,6 @@ may_have_lost_data(const OrrNode *node, const OrrMember *mate)
            mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate);
 }
 
-static bool
-is_attached(const OrrNode *node, const OrrMember *mate)
-{
-    OrrReplicaView view;
-
-    for (size_t i = 0; orr_replication_replica(node->replication, i, &view) == ORR_OK; i++) {
-        if (orr_id_equal(&view.id, &mate->id)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* A greater offset may also be of a history that a failover has ended. The primary finds that
  * out when the replica attaches, and must not wait for the full copy, which may need its
  * writes. A primary that has lost all its data also waits for a replica that missed an epoch.
@@ -94,7 +82,7 @@ has_more_data(const OrrNode *node, const OrrMember *mate)
     return mate->pulse_at != 0 && mate->offset > node->context.offset &&
            (mate->shard_epoch == orr_node_self(node)->shard->epoch ||
             node->emptied.held != 0) &&
-           orr_node_waits_for_copy(node, mate) && !is_attached(node, mate);
+           orr_node_waits_for_copy(node, mate) && !orr_copies_is_attached(node, mate);
 }
 
 /* A replica that has more of this history than its primary says that the primary lost data. */

@@ -53,6 +53,19 @@ orr_copies_acked(const OrrNode *node, uint64_t position)
     return node->era.kind->holders(node, position).copies;
 }
 
+bool
+orr_copies_is_attached(const OrrNode *node, const OrrMember *member)
+{
+    OrrReplicaView view;
+
+    for (size_t i = 0; orr_replication_replica(node->replication, i, &view) == ORR_OK; i++) {
+        if (orr_id_equal(&view.id, &member->id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool
 can_be_reached(const OrrNode *node, const OrrMember *member)
 {

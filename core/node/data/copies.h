@@ -17,6 +17,9 @@ bool orr_node_is_safe(const OrrNode *node, uint64_t position, OrrHolders need);
 /* The number of other members that have them, for WAIT. */
 uint32_t orr_copies_acked(const OrrNode *node, uint64_t position);
 
+/* True if the member is a replica to which this node sends its stream or a full copy. */
+bool orr_copies_is_attached(const OrrNode *node, const OrrMember *member);
+
 bool orr_mates_include(const OrrNode *node, OrrMateSet set, const OrrMember *member);
 /* The largest set within `set` that does not include the member. */
 OrrMateSet orr_mates_without(const OrrNode *node, OrrMateSet set, const OrrMember *member);
