@@ -209,7 +209,7 @@ has_imported_keys(const OrrNode *node, uint16_t slot)
 }
 
 /* True if the replicas have yet to hear that the slot leaves; the command is then taken care
- * of. A transaction cannot wait. */
+ * of. */
 static bool
 awaits_replicas(OrrCommandContext *context, uint16_t slot, const OrrId *target)
 {
@@ -217,13 +217,17 @@ awaits_replicas(OrrCommandContext *context, uint16_t slot, const OrrId *target)
     OrrClient *client = orr_command_client(context);
     char absent[ORR_ID_HEX_SIZE + 1];
 
-    if (orr_transaction_is_running(client) || orr_take_prepare_gift(node, slot, target)) {
+    if (orr_take_prepare_gift(node, slot, target)) {
         return false;
     }
     if (orr_mates_find_absent(node, absent)) {
         g_autofree char *text = g_strdup_printf("ERR " ORR_MATE_ABSENT, absent);
 
         orr_reply_error(context->reply, text);
+    } else if (orr_transaction_is_running(client)) {
+        orr_reply_error(context->reply,
+                        "TRYAGAIN The replicas must first hear that the slot leaves, and a "
+                        "transaction cannot wait. Repeat the command.");
     } else if (!orr_client_park(node, client)) {
         orr_reply_error(context->reply,
                         "ERR the replicas of this shard do not answer; try again");

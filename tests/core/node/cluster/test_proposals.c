@@ -240,6 +240,23 @@ test_a_transaction_gets_no_early_ok(void)
     box_free(box);
 }
 
+/* A transaction gives a slot away only when the replicas know that it leaves. */
+static void
+test_a_transaction_gives_no_slot_in_secret(void)
+{
+    static const char GIVE[] = "MULTI\r\nCLUSTER SETSLOT " SLOT " NODE @1\r\nEXEC";
+    Box *box = rig();
+
+    T_TRUE(strstr(order(box, SOURCE, GIVE), "*1\r\n-TRYAGAIN The replicas") != NULL);
+    box_run(box, SECOND);
+    T_EQ(box_owner(box, SLOT_NUMBER), SOURCE);
+
+    T_TRUE(strstr(order(box, SOURCE, GIVE), "*1\r\n+OK") != NULL);
+    box_run(box, SECOND);
+    T_EQ(box_owner(box, SLOT_NUMBER), TARGET);
+    box_free(box);
+}
+
 /* With a short node timeout, SETSLOT NODE still blames the missing decision, not the owner. */
 static void
 test_a_short_timeout_names_the_decision(void)
@@ -640,6 +657,7 @@ static const Test tests[] = {
     TEST(test_a_refused_command_gets_an_error),
     TEST(test_an_undecided_command_gets_an_error),
     TEST(test_a_transaction_gets_no_early_ok),
+    TEST(test_a_transaction_gives_no_slot_in_secret),
     TEST(test_a_short_timeout_names_the_decision),
     TEST(test_a_reset_answers_waiting_commands),
     TEST(test_an_outdated_change_is_refused),
