@@ -375,6 +375,9 @@ sim_faults_on_event(SimWorld *world, const SimEvent *event)
     case SIM_FAULT_SETTLE:
         sim_chaos_settle(world);
         break;
+    case SIM_FAULT_LEAVE:
+        sim_fault_try_leave(world, &world->hosts[event->target], event->arg[1]);
+        break;
     case SIM_FAULT_EXIT:
         sim_fault_try_exit(world, (uint32_t)event->arg[1], &world->hosts[event->target]);
         break;

@@ -266,24 +266,6 @@ join(SimWorld *world, SimStrike *strike, SimHost *host)
     sim_fault_restart(world, host, host->boots);
 }
 
-static void
-leave(SimWorld *world, SimHost *host)
-{
-    const char *const words[] = {"CLUSTER", "FORGET", host->spec->name};
-
-    if (sim_host_lives(host)) {
-        sim_host_kill(host, false);
-        sim_disk_kill(host->disk, world->now_ns);
-    }
-    host->left = true;
-    for (uint32_t i = 0; i < world->host_count; i++) {
-        if (sim_host_runs(&world->hosts[i]) &&
-            world->hosts[i].spec->cluster == host->spec->cluster) {
-            sim_operator_send(world, &world->hosts[i], words, G_N_ELEMENTS(words));
-        }
-    }
-}
-
 /* ---- writes and decisions that are the last */
 
 static void
@@ -489,7 +471,7 @@ strike_host(SimWorld *world, SimStrike *strike, SimHost *host)
         join(world, strike, host);
         break;
     case SIM_COMMAND_LEAVE:
-        leave(world, host);
+        sim_fault_leave(world, host);
         break;
     case SIM_COMMAND_MOVE_ADDRESS:
         move_address(world, strike, host);

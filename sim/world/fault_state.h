@@ -13,6 +13,7 @@ typedef enum SimFaultEvent {
     SIM_FAULT_CHAOS,      /* the next random fault */
     SIM_FAULT_SETTLE,
     SIM_FAULT_ISOLATE_ONE, /* target: host; arg[1]: for so long, ns; of a swizzle */
+    SIM_FAULT_LEAVE,       /* target: host; arg[1]: its number of boots */
     SIM_FAULT_EXIT,        /* target: host; arg[1]: the strike that stops it gracefully */
 } SimFaultEvent;
 
@@ -134,6 +135,10 @@ void sim_fault_undo_node(SimWorld *world, SimStrike *strike);
 void sim_fault_restart(SimWorld *world, SimHost *host, uint64_t boots);
 /* Ends the process if its hand-over is over; otherwise plans the next look. */
 void sim_fault_try_exit(SimWorld *world, uint32_t strike, SimHost *host);
+/* fault_leave.c */
+void sim_fault_leave(SimWorld *world, SimHost *host);
+/* Removes the node if its hand-over is over; otherwise plans the next look. */
+void sim_fault_try_leave(SimWorld *world, SimHost *host, uint64_t boots);
 /* fault_client.c */
 void sim_fault_strike_clients(SimWorld *world, SimStrike *strike);
 void sim_fault_undo_clients(SimWorld *world, const SimStrike *strike);

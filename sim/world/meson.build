@@ -24,6 +24,7 @@ sim_sources += files(
   'fault_client.c',
   'fault_drawn.c',
   'fault_network.c',
+  'fault_leave.c',
   'fault_node.c',
   'fault_trigger.c',
   'fault_wear.c',

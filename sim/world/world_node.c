@@ -14,6 +14,8 @@
 #include "warmer.h"
 #include "world.h"
 
+#include "node/clients/tap.h"
+
 #include <glib.h>
 #include <orrery/bus.h>
 #include <settings_command.h>
@@ -474,6 +476,9 @@ perform(SimHost *host, OrrEffects *effects)
             break;
         case ORR_EFFECT_TRACE:
             sim_host_trace(host, &effect->trace);
+            host->stops_unconfirmed |=
+                effect->trace.kind == ORR_TRACE_NOTE &&
+                strcmp(effect->trace.text, ORR_TAP_STOPS_UNCONFIRMED) == 0;
             /* orreryd exits, too. A program says so by its status. */
             if (effect->trace.kind == ORR_TRACE_STATE_REFUSED && host->node != NULL) {
                 sim_host_kill(host, false);

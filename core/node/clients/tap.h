@@ -11,6 +11,10 @@
 
 /* The text of the note with which a forgotten member of lww begins to serve again. */
 #define ORR_TAP_MEMBER_AGAIN "is a member again"
+/* The text of the note with which a primary stops that could not hand over. */
+#define ORR_TAP_STOPS_UNCONFIRMED                                                              \
+    "stops with writes that no replica has confirmed; start it again before any CLUSTER "      \
+    "FORGET of it"
 
 typedef struct OrrTapCommand {
     const char *name; /* in lower case, such as "get" or "cluster|reset" */

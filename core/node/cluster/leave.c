@@ -4,6 +4,7 @@
  * has no majority of its electors without it. Without a replica that follows, or a majority
  * that votes, it just goes. */
 #include "node/base/coordinator.h"
+#include "node/clients/tap.h"
 #include "node/data/copies.h"
 #include "node/internal.h"
 
@@ -62,6 +63,27 @@ has_cause_to_stay(const OrrNode *node)
            look_at_replicas(node).following > 0;
 }
 
+/* If the node never starts again, no ledger will list these writes. */
+static void
+warn_of_unconfirmed_writes(OrrNode *node, OrrEffects *out)
+{
+    const OrrMember *self = orr_node_self(node);
+    bool has_replica = false;
+
+    if (!node->era.kind->streams || !orr_node_is_primary(node) ||
+        self->shard->slot_count == 0 || orr_copies_position(node) == 0 ||
+        orr_copies_acked(node, orr_copies_position(node)) > 0) {
+        return;
+    }
+    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        has_replica |=
+            mate != self && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate);
+    }
+    if (has_replica) {
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, ORR_TAP_STOPS_UNCONFIRMED, out);
+    }
+}
+
 OrrStatus
 orr_node_on_leave(OrrNode *node, OrrEffects *out)
 {
@@ -70,7 +92,11 @@ orr_node_on_leave(OrrNode *node, OrrEffects *out)
     if (node->life == ORR_LIFE_UP) {
         orr_node_close_log(node, out);
     }
-    if (node->life != ORR_LIFE_UP || node->leaving.until != 0 || !has_cause_to_stay(node)) {
+    if (node->life != ORR_LIFE_UP || node->leaving.until != 0) {
+        return ORR_REFUSED;
+    }
+    if (!has_cause_to_stay(node)) {
+        warn_of_unconfirmed_writes(node, out);
         return ORR_REFUSED;
     }
     node->leaving.until = node->now.mono_ns + wait_ns;
@@ -92,6 +118,7 @@ orr_node_leave_time(OrrNode *node, OrrEffects *out)
     node->leaving.again_at = MIN(now_ns + ACK_PAUSE, node->leaving.until);
     if (!has_cause_to_stay(node) || now_ns >= node->leaving.until) {
         node->leaving.until = 0;
+        warn_of_unconfirmed_writes(node, out);
         return;
     }
     if (!orr_node_is_primary(node) || !node->role.ready ||
