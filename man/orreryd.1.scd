@@ -126,6 +126,7 @@ Other differences from an ordinary hash:
   slots.
 - When a shard gets its first field of a hash, it learns of the hash's expiry a moment later. If that node fails or the slot
   moves before all shards have answered, its fields get no expiry until the next *EXPIRE*.
+- With _replication: lww_, *EXPIRE* and *PERSIST* of a hash need an answer from every member of every shard.
 
 # SECURITY
 

@@ -338,10 +338,19 @@ says(const OrrForwardPart *part, const char *begin)
 static void
 fail_part(OrrForwardPart *part)
 {
-    static const char TEXT[] = "-IOERR error or timeout waiting for another node\r\n";
+    char id[ORR_ID_HEX_SIZE + 1];
+    char text[320] = "-IOERR error or timeout waiting for another node\r\n";
 
+    if (!orr_id_is_none(&part->member)) {
+        orr_id_format(&part->member, id);
+        g_snprintf(text, sizeof text,
+                   "-IOERR member %s has not confirmed the new expiry, and its new fields may "
+                   "keep the old one (lww, hash-slot-by: field): repeat the command when it is "
+                   "back, or stop it and run CLUSTER FORGET\r\n",
+                   id);
+    }
     g_byte_array_set_size(part->answer, 0);
-    g_byte_array_append(part->answer, (const guint8 *)TEXT, sizeof TEXT - 1);
+    g_byte_array_append(part->answer, (const guint8 *)text, (guint)strlen(text));
     part->done = true;
     part->slots = 0;
     part->has_moved = false;
@@ -405,6 +414,11 @@ contact_of(const OrrNode *node, const OrrId *shard)
 static const OrrMember *
 owner_of(const OrrNode *node, const OrrForwardPart *part)
 {
+    if (!orr_id_is_none(&part->member)) {
+        const OrrMember *member = orr_members_find(node->context.members, &part->member);
+
+        return member != NULL && member->state == ORR_MEMBER_ALIVE ? member : NULL;
+    }
     if (part->all) {
         return contact_of(node, &part->shard);
     }
@@ -427,6 +441,12 @@ ask(OrrNode *node, OrrForward *forward, OrrForwardPart *part, OrrEffects *out)
     move.flags = (uint8_t)(ORR_FORWARD_TIMED | (part->asking ? ORR_FORWARD_ASKING : 0u) |
                            (part->all ? ORR_FORWARD_ALL : 0u));
     move.verdict = (uint8_t)protocol;
+    if (owner != NULL) {
+        part->asked_of = owner->id;
+    } else if (!orr_id_is_none(&part->member)) {
+        fail_part(part);
+        return;
+    }
     if (part->asking ? orr_address_compare(&part->to, &orr_node_self(node)->address) == 0
                      : owner == orr_node_self(node)) {
         move = orr_forward_run(node, &move, part->answer);
@@ -559,7 +579,8 @@ look_after(OrrNode *node, OrrForward *forward, OrrEffects *out)
         }
         done &= part->done;
     }
-    return done && orr_whole_is_covered(node, forward);
+    return done && (forward->asks_members || (orr_whole_is_covered(node, forward) &&
+                                              !orr_expiry_tell_members(node, forward)));
 }
 
 void

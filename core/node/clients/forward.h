@@ -35,6 +35,10 @@ enum {
     ORR_FORWARD_TIMED = 1u << 3,
     /* FORWARDED: keys of the sender move to a shard that owns no slots yet. */
     ORR_FORWARD_NEW_SHARD = 1u << 4,
+    /* FORWARDED, after a change of an expiry: the sender has fields of the key. */
+    ORR_FORWARD_HAS_FIELDS = 1u << 5,
+    /* FORWARDED, after a change of an expiry: all members of the sender's shard take writes. */
+    ORR_FORWARD_MERGES = 1u << 6,
 };
 
 /* How the answers of the parts become one. */
@@ -55,6 +59,9 @@ typedef struct OrrForwardPart {
     uint16_t slot;   /* asked of its owner, unless: */
     bool all;        /* of `shard`, about all that it has of the key */
     OrrId shard;
+    OrrId member;   /* Only this member of `shard` may answer; or none. */
+    OrrId asked_of; /* the member to which the question went */
+    uint8_t flags;  /* of the answer */
     unsigned group;
     GBytes *words;
     GByteArray *answer;
@@ -64,8 +71,7 @@ typedef struct OrrForwardPart {
     OrrTime again_at;
     uint64_t slots; /* a digest of the slots of the node that has answered; or 0 */
     bool has_moved; /* a part of the key has come to that node or left it, during this round */
-    bool has_new_shard; /* ORR_FORWARD_NEW_SHARD */
-    bool is_repeated;   /* a later part asks the same */
+    bool is_repeated; /* a later part asks the same */
 } OrrForwardPart;
 
 typedef struct OrrAsked OrrAsked;
@@ -75,6 +81,7 @@ typedef struct OrrForward {
     int protocol;
     OrrMergeKind merge;
     bool writes;
+    bool asks_members; /* orr_expiry_tell_members() has added parts */
     OrrTime until;
     OrrTime round_at;      /* since then all shards have been asked */
     int64_t wall_ahead_ms; /* of this node when it began */
@@ -130,6 +137,9 @@ bool orr_whole_owns(const OrrCommandContext *context, uint16_t slot);
  * string, or fields; those, too, that have come already of a slot that it imports. Behind the
  * last: ORR_SLOT_COUNT. */
 uint32_t orr_whole_next(const OrrNode *node, OrrBytes key, uint32_t from);
+/* The same for a delete. If members merge their writes, it also runs in the slot of the key's
+ * string: another member may have one, and that delete takes the evicted fields, too. */
+uint32_t orr_whole_next_to_delete(const OrrNode *node, OrrBytes key, uint32_t from);
 /* Deletes every such object. */
 void orr_whole_delete(OrrCommandContext *context, OrrBytes key);
 /* True if something of the keys is between two nodes, so that neither can say what it is. */
@@ -153,6 +163,10 @@ bool orr_expiry_is_open(const OrrNode *node, const OrrRecord *record);
 void orr_expiry_ask(OrrNode *node, const OrrRecord *record);
 /* A command on the whole hash runs here, so an answer that is under way may be out of date. */
 void orr_expiry_on_command(OrrNode *node, const OrrCommand *command, OrrBytes key);
+/* The flags for the head of the answer to a command on the whole key. */
+uint8_t orr_expiry_flags(const OrrNode *node, const OrrCommand *command, OrrBytes key);
+/* All shards have answered. True if the command now goes to their other members, too. */
+bool orr_expiry_tell_members(const OrrNode *node, OrrForward *forward);
 void orr_expiry_answered(OrrNode *node, OrrForward *forward, OrrBytes answer);
 void orr_expiry_drop(OrrForward *forward);
 

@@ -8,7 +8,10 @@
  *                            and tells itself:  PEXPIREAT users <the greatest> NX
  *
  * The client does not wait for that. Where the hash was deleted meanwhile and made anew, the
- * answer is about another one, and counts for nothing. */
+ * answer is about another one, and counts for nothing.
+ *
+ * Under lww another member of a shard may add a field meanwhile, with the old deadline. So a
+ * change of the expiry goes to all members, and the client gets an error if one is missing. */
 #include "node/clients/forward.h"
 
 #include "node/clients/command_util.h"
@@ -187,4 +190,59 @@ orr_expiry_answered(OrrNode *node, OrrForward *forward, OrrBytes answer)
         free_asked(asked);
     }
     begin_some(node);
+}
+
+uint8_t
+orr_expiry_flags(const OrrNode *node, const OrrCommand *command, OrrBytes key)
+{
+    bool has_fields = orr_keyspace_next_part(node->keyspace, key, 0) < ORR_SLOT_COUNT;
+
+    if ((command->flags & ORR_COMMAND_WRITE) == 0 ||
+        (strstr(command->name, "expire") == NULL && strcmp(command->name, "persist") != 0)) {
+        return 0;
+    }
+    return (uint8_t)((has_fields ? ORR_FORWARD_HAS_FIELDS : 0u) |
+                     (node->era.kind->merges ? ORR_FORWARD_MERGES : 0u));
+}
+
+static void
+add_mates(const OrrNode *node, OrrForward *forward, const OrrForwardPart *answered)
+{
+    const OrrShard *shard = orr_members_shard(node->context.members, &answered->shard);
+
+    for (const OrrMember *mate = shard != NULL ? shard->mates : NULL; mate != NULL;
+         mate = mate->next_mate) {
+        if (mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate) &&
+            !orr_id_equal(&mate->id, &answered->asked_of)) {
+            OrrForwardPart *part = orr_forward_add_words(forward, answered->words, 0);
+
+            part->all = true;
+            part->shard = answered->shard;
+            part->member = mate->id;
+        }
+    }
+}
+
+bool
+orr_expiry_tell_members(const OrrNode *node, OrrForward *forward)
+{
+    guint count = forward->parts->len;
+    unsigned flags = 0;
+
+    for (guint i = 0; i < count; i++) {
+        flags |= ((const OrrForwardPart *)g_ptr_array_index(forward->parts, i))->flags;
+    }
+    for (guint i = 0; i < count && (flags & ORR_FORWARD_HAS_FIELDS) != 0; i++) {
+        const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
+
+        if ((part->flags & ORR_FORWARD_MERGES) != 0 && !part->is_repeated) {
+            add_mates(node, forward, part);
+        }
+    }
+    if (forward->parts->len == count) {
+        return false;
+    }
+    forward->asks_members = true;
+    forward->until = orr_forward_patience(node);
+    return true;
 }

@@ -90,16 +90,11 @@ run_one(OrrNode *node, OrrClient *guest, const OrrPipelined *item, uint16_t slot
     }
 }
 
-/* If members merge their writes, a delete also runs in the slot of the key's string: another
- * member may have one. */
 static uint32_t
 next_slot(const OrrNode *node, const OrrPipelined *item, uint32_t from)
 {
-    uint32_t slot = orr_whole_next(node, item->args[1], from);
-    uint16_t home = orr_slot_of_key(item->args[1]);
-
-    return node->era.kind->merges && deletes(item->command) && home >= from ? MIN(home, slot)
-                                                                            : slot;
+    return deletes(item->command) ? orr_whole_next_to_delete(node, item->args[1], from)
+                                  : orr_whole_next(node, item->args[1], from);
 }
 
 /* On every object of the key; where there is none, once on nothing, for the answer to that. */
@@ -162,6 +157,7 @@ run_words(OrrNode *node, OrrBytes words, unsigned flags, int protocol, GByteArra
         orr_whole_tell_moves(node, item->args[1], &head);
     } else {
         orr_expiry_on_command(node, item->command, item->args[1]);
+        head.flags = orr_expiry_flags(node, item->command, item->args[1]);
         run_all(node, guest, item, answer);
         orr_whole_tell_moves(node, item->args[1], &head);
     }

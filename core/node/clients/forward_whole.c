@@ -125,7 +125,7 @@ orr_whole_hear_moves(const OrrNode *node, const OrrForward *forward, OrrForwardP
     part->slots = answer->version;
     part->has_moved = answer->index != 0 &&
                       answer->index - 1 <= (uint64_t)(node->now.mono_ns - forward->round_at);
-    part->has_new_shard = (answer->flags & ORR_FORWARD_NEW_SHARD) != 0;
+    part->flags = answer->flags;
 }
 
 static void
@@ -197,7 +197,7 @@ orr_whole_is_covered(const OrrNode *node, OrrForward *forward)
         const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
 
         has_moved |= part->all && !part->is_repeated && part->has_moved;
-        has_new_shard |= part->all && part->has_new_shard;
+        has_new_shard |= part->all && (part->flags & ORR_FORWARD_NEW_SHARD) != 0;
     }
     forward->round_at = has_moved ? node->now.mono_ns : forward->round_at;
     for (guint i = forward->parts->len; i-- > 0;) {
@@ -295,13 +295,22 @@ orr_whole_is_under_way(const OrrNode *node, const OrrPipelined *item)
     return false;
 }
 
+uint32_t
+orr_whole_next_to_delete(const OrrNode *node, OrrBytes key, uint32_t from)
+{
+    uint32_t slot = orr_whole_next(node, key, from);
+    uint16_t home = orr_slot_of_key(key);
+
+    return node->era.kind->merges && home >= from ? MIN(home, slot) : slot;
+}
+
 void
 orr_whole_delete(OrrCommandContext *context, OrrBytes key)
 {
     const OrrNode *node = orr_command_node(context);
 
-    for (uint32_t slot = orr_whole_next(node, key, 0); slot < ORR_SLOT_COUNT;
-         slot = orr_whole_next(node, key, slot + 1)) {
+    for (uint32_t slot = orr_whole_next_to_delete(node, key, 0); slot < ORR_SLOT_COUNT;
+         slot = orr_whole_next_to_delete(node, key, slot + 1)) {
         orr_emit_delete(context, (uint16_t)slot, key);
     }
 }

@@ -104,9 +104,9 @@ test_writes_to_evicted_keys_behind_a_cut(void)
     box_free(box);
 }
 
-/* DEL also takes the evicted fields of a hash that is spread over two shards. */
-static void
-test_delete_of_an_evicted_spread_hash(void)
+/* Node 0 has evicted its fields of the hashes a and b, which are spread over two shards. */
+static Box *
+boot_with_evicted_fields(const char *first_commands)
 {
     OrrSettings settings = lww_settings();
     Box *box;
@@ -118,17 +118,47 @@ test_delete_of_an_evicted_spread_hash(void)
     box_boot_all(box);
     box_run(box, 6 * SECOND);
     T_STR_EQ(say(box, 0, "HSET a b 1 c 1 d 1;HSET b f 1 g 1 h 1"), "3 3");
+    (void)say(box, 0, first_commands);
     for (int i = 0; i < 180; i++) {
         g_autofree char *line = g_strdup_printf("SET {b}%d %010000d", i, 0);
 
         T_STR_EQ(await(box, 0, line), "OK");
     }
     T_STR_EQ(say(box, 0, "HLEN a;HLEN b"), "1 1");
+    return box;
+}
+
+static void
+test_delete_of_an_evicted_spread_hash(void)
+{
+    Box *box = boot_with_evicted_fields("PING");
 
     (void)say(box, 0, "DEL a b");
     box_run(box, 5 * SECOND);
     T_EVERYWHERE(box, "HLEN a;HLEN b", "0 0");
     T_HAS(say(box, 2, "INFO lww"), "lww_tombstones:0");
+    box_free(box);
+}
+
+static void
+test_copy_replaces_evicted_fields(void)
+{
+    Box *box = boot_with_evicted_fields("PING");
+
+    T_STR_EQ(say(box, 0, "HSET {a}new e 1;COPY {a}new a REPLACE"), "1 1");
+    box_run(box, 5 * SECOND);
+    T_EVERYWHERE(box, "HLEN a;HGET a e", "1 1");
+    box_free(box);
+}
+
+static void
+test_new_expiry_reaches_evicted_fields(void)
+{
+    Box *box = boot_with_evicted_fields("EXPIRE a 100");
+
+    T_STR_EQ(say(box, 0, "PERSIST a;EXPIRE b 100"), "1 1");
+    box_run(box, 101 * SECOND);
+    T_STR_EQ(say(box, 2, "HLEN a;HLEN b"), "3 0");
     box_free(box);
 }
 
@@ -369,6 +399,8 @@ static const Test TESTS[] = {
     TEST(test_writes_to_evicted_keys_behind_a_cut),
     TEST(test_a_part_is_not_the_whole),
     TEST(test_delete_of_an_evicted_spread_hash),
+    TEST(test_copy_replaces_evicted_fields),
+    TEST(test_new_expiry_reaches_evicted_fields),
     TEST(test_a_large_evicted_hash),
     TEST(test_a_cache_stays_writable),
     TEST(test_caches_wait_for_a_full_copy),
