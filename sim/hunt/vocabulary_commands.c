@@ -158,8 +158,10 @@ static const SimHuntRow key_moves[] = {
     {5, "migrate slots {first-slot} from {source} to {target}  for {5|10|20|40}ms", HUNT_SHARDS,
      0, HUNT_KEY_MOVES, "{again}"},
     /* The slot is not opened first, so only an empty one changes hands. */
-    {4, "admin {{source}|{source}|{target}|primaries} {give-slot} {any-member}", HUNT_SHARDS, 0,
-     HUNT_KEY_MOVES, NULL},
+    {2, "admin {source} {give-slot} {any-member}", HUNT_SHARDS, 0, HUNT_KEY_MOVES, NULL},
+    /* The new owner takes the slot of a dead shard without its keys. */
+    {2, "admin {{target}|primaries} {give-slot} {any-member}", HUNT_SHARDS, 0,
+     HUNT_KEY_MOVES | HUNT_FORCED, NULL},
     {4, "admin {{source}|{target}|{target}} {close-slot}", HUNT_SHARDS, 0, 0, CLOSE_ALL},
     {2, "admin {target} {close-slot}; admin {source} {close-slot}", HUNT_SHARDS, 0, 0,
      CLOSE_ALL},

@@ -433,18 +433,27 @@ note_return(const ModelHost *host, uint32_t index, bool is_complete)
     drop_bases(host);
 }
 
-/* An operator has closed a slot whose target is dead. The keys that had moved are missing until
- * the target returns. */
-static void
-note_abandoned_move(SimModel *model, const char *note)
+/* The slot of a note that begins with the prefix; or ORR_SLOT_COUNT. */
+static uint64_t
+slot_of_note(const char *note, const char *prefix)
 {
-    static const char PREFIX[] = "closes slot ";
-    uint64_t slot;
+    return g_str_has_prefix(note, prefix) ? g_ascii_strtoull(note + strlen(prefix), NULL, 10)
+                                          : ORR_SLOT_COUNT;
+}
 
-    if (!g_str_has_prefix(note, PREFIX)) {
+/* An operator has closed a slot whose target is dead, or has given away a slot whose owner is
+ * dead. The keys of the dead shard are missing. */
+static void
+note_abandoned_slot(SimModel *model, const char *note)
+{
+    uint64_t slot = slot_of_note(note, ORR_TAP_TAKES_SLOT);
+
+    if (slot >= ORR_SLOT_COUNT || !model->was_assigned[slot]) {
+        slot = slot_of_note(note, "closes slot ");
+    }
+    if (slot >= ORR_SLOT_COUNT) {
         return;
     }
-    slot = g_ascii_strtoull(note + strlen(PREFIX), NULL, 10);
     model->was_abandoned[slot] = true;
     for (guint i = 0; i < model->keys->len; i++) {
         ModelKey *key = g_ptr_array_index(model->keys, i);
@@ -474,7 +483,7 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
         self->gap_ns = trace->value != 0 ? host->world->now_ns : self->gap_ns;
         break;
     case ORR_TRACE_NOTE:
-        note_abandoned_move(self->model, trace->text);
+        note_abandoned_slot(self->model, trace->text);
         break;
     case ORR_TRACE_MEMBER_ADDED:
         note_return(self, sim_roster_index(host->world->names, SIM_ROSTER_NODE, &trace->other),

@@ -282,7 +282,8 @@ struct SimModel {
     guint exec_first; /* the number of writes before the transaction that runs now */
     bool in_exec;
     bool has_failed;
-    bool was_abandoned[ORR_SLOT_COUNT]; /* An operator has closed it without its target. */
+    bool was_abandoned[ORR_SLOT_COUNT]; /* An operator has given up its dead shard. */
+    bool was_assigned[ORR_SLOT_COUNT];  /* An operator, not a tool, has sent SETSLOT NODE. */
     bool has_parts;                     /* `hash-slot-by: field` */
     bool has_had_cache;   /* some node has had `maxmemory` and a policy that evicts */
     bool runs_at_primary; /* the command of `run` */

@@ -1,6 +1,8 @@
 /* model_tap.c - follows the commands that nodes execute, and the answers that clients get. */
 #include "model_state.h"
 
+#include "operator.h"
+
 #include <orrery/slotmap.h>
 
 static void
@@ -38,6 +40,13 @@ note_operator(ModelHost *host, const OrrTapCommand *command)
         sim_model_risk_all(host->model);
     } else if (strcmp(command->name, "cluster|failover") == 0 && command->arg_count > 2) {
         host->is_forced = true;
+    } else if (strcmp(command->name, "cluster|setslot") == 0 &&
+               command->client >= SIM_OPERATOR_FIRST && command->args[3].size == 4 &&
+               g_ascii_strncasecmp((const char *)command->args[3].data, "node", 4) == 0) {
+        g_autofree char *slot =
+            g_strndup((const char *)command->args[2].data, command->args[2].size);
+
+        host->model->was_assigned[g_ascii_strtoull(slot, NULL, 10) % ORR_SLOT_COUNT] = true;
     }
 }
 

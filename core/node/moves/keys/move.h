@@ -100,6 +100,7 @@ typedef struct OrrOpenSlot {
     OrrTime taken_until;
     OrrTime closes_at; /* MIGRATING for a SETSLOT NODE alone: it is rolled back then; or 0 */
     bool is_abandoned;
+    bool has_warned;     /* TAKING: the log says that the slot is taken from a dead shard. */
     bool lacks_room;     /* This node has refused keys because of maxmemory. */
     bool has_redirected; /* MIGRATING: a client may have been answered with ASK. */
     bool is_returned;    /* MIGRATING: the target has answered it. */
@@ -258,6 +259,8 @@ struct OrrMoves {
     /* An operator has closed these slots after keys had come. They may be the only copies, so
      * they stay until the slot is opened again. This is a part of the table. */
     OrrSlotSet called_off;
+    /* SETSLOT NODE has asked for these slots when their owner's shard had failed already. */
+    OrrSlotSet asked_of_dead;
 };
 
 /* move_open.c */

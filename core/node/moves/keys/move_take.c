@@ -9,6 +9,7 @@
  * know, to forget who. */
 #include "node/moves/keys/move.h"
 
+#include "node/clients/tap.h"
 #include "node/data/copies.h"
 
 #define REFUTE_HEARTBEATS 2
@@ -93,18 +94,36 @@ ask(OrrNode *node, const OrrId *shard, const OrrMove *move, OrrEffects *out)
     }
 }
 
+/* The keys of a dead owner are lost with the slot. So a cut that begins after the command does
+ * not suffice, unless the command ends a move that has brought keys. */
+static bool
+may_take_unasked(const OrrNode *node, uint16_t slot, const OrrId *owner)
+{
+    return is_surely_dead(node, owner) &&
+           (orr_slot_set_has(&node->moves->asked_of_dead, slot) ||
+            orr_node_may_lose_data(node) || orr_keyspace_count_slot(node->keyspace, slot) > 0);
+}
+
 static void
 ask_owner(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 {
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, open->slot);
     OrrMove move = {.slot = open->slot, .version = open->version};
 
-    if (orr_id_is_none(&view.shard) || is_surely_dead(node, &view.shard)) {
+    if (orr_id_is_none(&view.shard) || may_take_unasked(node, open->slot, &view.shard)) {
+        g_autofree char *note = g_strdup_printf(
+            ORR_TAP_TAKES_SLOT
+            "%u from a shard that has failed; keys that have not moved are lost",
+            open->slot);
         OrrSlotsRecord claim;
         OrrMapChange commit =
             orr_open_change(node, ORR_MAP_MOVE_COMMIT, open->slot, &open->peer, true, &claim);
 
         claim.version = open->version;
+        if (!orr_id_is_none(&view.shard) && !open->has_warned) {
+            open->has_warned = true;
+            orr_node_trace(node, ORR_TRACE_NOTE, NULL, note, out);
+        }
         /* take() repeats this until it is decided */
         (void)orr_map_propose(node, &commit, ORR_NO_MAP_RECEIPT, out);
     } else {
@@ -174,6 +193,7 @@ close_slot(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out)
     uint16_t slot = open->slot;
     bool is_stale = is_outdated(node, open);
 
+    orr_slot_set_put(&node->moves->asked_of_dead, slot, false);
     orr_node_slot_changed_hands(node, slot, out);
     if (is_stale && orr_slot_set_has(&node->moves->called_off, slot)) {
         orr_slot_set_put(&node->moves->called_off, slot, false);
@@ -475,6 +495,8 @@ orr_node_take_slot(OrrNode *node, uint16_t slot, OrrEffects *out)
         }
         return status;
     }
+    orr_slot_set_put(&node->moves->asked_of_dead, slot,
+                     orr_node_shard_is_dead(node, &view.shard));
     change.flags = ORR_MAP_WANTED;
     status =
         orr_map_propose(node, &change, (OrrMapReceipt){on_wanted, slot, false}, out).status;
