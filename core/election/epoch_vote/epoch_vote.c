@@ -401,6 +401,14 @@ on_vote(EpochVote *self, OrrNow now, OrrMember *voter, const OrrVote *vote, OrrE
         orr_epoch_vote_put_ballot(self, voter, BALLOT_LOST);
         self->outdone = true;
         break;
+    case ORR_VOTE_DENIED_UNSETTLED:
+        /* The candidate's primary settles by leases, which the granted votes withhold. */
+        if (self->refusal == ORR_VOTE_DENIED_UNSETTLED &&
+            voter->shard == members->self->shard) {
+            orr_epoch_vote_put_ballot(self, voter, BALLOT_LOST);
+            self->outdone = true;
+        }
+        break;
     case ORR_VOTE_DENIED_LEASE:
         orr_epoch_vote_put_ballot(self, voter, BALLOT_LEASED);
         if (!self->passed_on && owner_must_yield(self)) {
@@ -414,7 +422,6 @@ on_vote(EpochVote *self, OrrNow now, OrrMember *voter, const OrrVote *vote, OrrE
     case ORR_VOTE_DENIED_PRIMARY_ALIVE:
     case ORR_VOTE_DENIED_DATA_OLDER:
     case ORR_VOTE_DENIED_JUST_BOOTED:
-    case ORR_VOTE_DENIED_UNSETTLED:
     case ORR_VOTE_YIELDED:
     case ORR_VOTE_VERDICTS:
         break; /* it may think otherwise soon: asked again */
