@@ -181,6 +181,7 @@ risk_own_slots(const ModelHost *host, const OrrId *shard)
 
         if (write->shard == host->shard || orr_slotmap_owns(map, write->key->slot, shard) ||
             orr_slotmap_get(map, write->key->slot).state == ORR_SLOT_IMPORTING ||
+            (host->was_importing[write->key->slot] && write->at_ns < host->wiped_ns) ||
             is_moving_to(host->model->world, write->key->slot, shard)) {
             write->risk = MODEL_AT_RISK;
             write->key->is_marked = true;
@@ -209,6 +210,10 @@ sim_model_note_mates(ModelHost *host)
 {
     SimModel *model = host->model;
 
+    for (uint16_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        host->was_importing[slot] =
+            orr_slotmap_get(sim_host_slotmap(host->host), slot).state == ORR_SLOT_IMPORTING;
+    }
     memset(host->has_only_copy, true, sizeof host->has_only_copy);
     for (uint32_t i = 0; i < model->world->host_count; i++) {
         ModelHost *mate = &model->hosts[i];

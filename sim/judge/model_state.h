@@ -235,6 +235,7 @@ typedef struct ModelHost {
      */
     bool lacks_slot[ORR_SLOT_COUNT];
     bool has_only_copy[ORR_SLOT_COUNT]; /* When it died last, all its mates lacked the slot. */
+    bool was_importing[ORR_SLOT_COUNT]; /* When it died last, the slot was open towards it. */
 } ModelHost;
 
 typedef struct ModelShard {
