@@ -112,7 +112,8 @@ fields of several slots (*HGETALL*, *HLEN*, *HSCAN*; *HSET*, *HMGET* and *HDEL* 
 strings. With _spread-commands: refuse_ they are refused.
 
 These commands are atomic on each shard, but not in the whole cluster: another client may see the change on some shards only. If a
-shard fails, the client gets an error, no old data is lost, and the command can be repeated.
+shard fails, the client gets an error, the other shards may have run the command, and it can be repeated. Each part of
+the hash judges *NX*, *XX*, *GT* and *LT* for itself, so repeat *EXPIRE* without them.
 
 Other differences from an ordinary hash:
 

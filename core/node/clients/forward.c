@@ -548,6 +548,9 @@ finish(OrrNode *node, OrrForward *forward)
 {
     orr_reply_clear(node->reply);
     orr_reply_set_protocol(node->reply, forward->protocol);
+    if (forward->asks_members) {
+        orr_expiry_members_told(forward);
+    }
     if (forward->then == NULL) {
         merge(forward, node->reply);
     } else if (!orr_whole_is_refused(forward, node->reply)) {

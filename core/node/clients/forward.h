@@ -39,6 +39,8 @@ enum {
     ORR_FORWARD_HAS_FIELDS = 1u << 5,
     /* FORWARDED, after a change of an expiry: all members of the sender's shard take writes. */
     ORR_FORWARD_MERGES = 1u << 6,
+    /* FORWARDED, after a change of an expiry: the sender has a string of that name. */
+    ORR_FORWARD_HAS_STRING = 1u << 7,
 };
 
 /* How the answers of the parts become one. */
@@ -159,6 +161,9 @@ bool orr_whole_is_covered(const OrrNode *node, OrrForward *forward);
 /* True if this record, which is about to be written, begins a hash on this node that other
  * nodes may have fields of, and know when it expires. */
 bool orr_expiry_is_open(const OrrNode *node, const OrrRecord *record);
+/* Under lww, this record is about to be shown. The first field of a hash may come from a mate
+ * that has yet to learn the expiry, so this node's own next write to the hash asks, too. */
+void orr_expiry_note_first(OrrNode *node, const OrrRecord *record);
 /* It has been written: they are asked. */
 void orr_expiry_ask(OrrNode *node, const OrrRecord *record);
 /* A command on the whole hash runs here, so an answer that is under way may be out of date. */
@@ -167,6 +172,8 @@ void orr_expiry_on_command(OrrNode *node, const OrrCommand *command, OrrBytes ke
 uint8_t orr_expiry_flags(const OrrNode *node, const OrrCommand *command, OrrBytes key);
 /* All shards have answered. True if the command now goes to their other members, too. */
 bool orr_expiry_tell_members(const OrrNode *node, OrrForward *forward);
+/* The members have answered. If none has fields, those that are out of reach do not count. */
+void orr_expiry_members_told(OrrForward *forward);
 void orr_expiry_answered(OrrNode *node, OrrForward *forward, OrrBytes answer);
 void orr_expiry_drop(OrrForward *forward);
 

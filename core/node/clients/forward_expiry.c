@@ -14,6 +14,7 @@
  * change of the expiry goes to all members, and the client gets an error if one is missing. */
 #include "node/clients/forward.h"
 
+#include "base/xxh3.h"
 #include "node/clients/command_util.h"
 
 #define AT_ONCE 64u
@@ -32,6 +33,7 @@ struct OrrAsked {
 struct OrrExpiries {
     GQueue waiting; /* of OrrAsked */
     guint under_way;
+    GHashTable *unasked; /* hashes of the names that orr_expiry_note_first() has seen */
 };
 
 static OrrBytes
@@ -55,6 +57,7 @@ orr_expiries_free(OrrExpiries *expiries)
 {
     if (expiries != NULL) {
         g_queue_clear_full(&expiries->waiting, free_asked);
+        g_hash_table_unref(expiries->unasked);
         g_free(expiries);
     }
 }
@@ -92,15 +95,47 @@ add(OrrNode *node, OrrAsked *asked)
     }
 }
 
+static OrrExpiries *
+expiries_of(OrrNode *node)
+{
+    if (node->forward.expiries == NULL) {
+        node->forward.expiries = g_new0(OrrExpiries, 1);
+        node->forward.expiries->unasked = g_hash_table_new(NULL, NULL);
+    }
+    return node->forward.expiries;
+}
+
+static gpointer
+hash_of(OrrBytes key)
+{
+    return GUINT_TO_POINTER((guint)orr_xxh3(key, 0));
+}
+
 bool
 orr_expiry_is_open(const OrrNode *node, const OrrRecord *record)
 {
     const OrrSettings *settings = &node->config.settings;
+    const OrrExpiries *expiries = node->forward.expiries;
 
     return record->kind == ORR_RECORD_HASH_FIELD && record->expire_ms == ORR_EXPIRE_NEVER &&
            settings->hash_slot_by == ORR_HASH_SLOT_BY_FIELD &&
            settings->spread_commands == ORR_SPREAD_GATHER &&
-           orr_keyspace_next_part(node->keyspace, record->key, 0) == ORR_SLOT_COUNT;
+           (orr_keyspace_next_part(node->keyspace, record->key, 0) == ORR_SLOT_COUNT ||
+            (expiries != NULL &&
+             g_hash_table_contains(expiries->unasked, hash_of(record->key))));
+}
+
+void
+orr_expiry_note_first(OrrNode *node, const OrrRecord *record)
+{
+    if (node->life == ORR_LIFE_UP && orr_expiry_is_open(node, record)) {
+        GHashTable *unasked = expiries_of(node)->unasked;
+
+        if (g_hash_table_size(unasked) == WAITING_MAX) {
+            g_hash_table_remove_all(unasked);
+        }
+        g_hash_table_add(unasked, hash_of(record->key));
+    }
 }
 
 void
@@ -118,9 +153,7 @@ orr_expiry_ask(OrrNode *node, const OrrRecord *record)
     asked->key = g_bytes_new(record->key.data, record->key.size);
     asked->slot = record->slot;
     asked->version = hash.version;
-    if (node->forward.expiries == NULL) {
-        node->forward.expiries = g_new0(OrrExpiries, 1);
-    }
+    g_hash_table_remove(expiries_of(node)->unasked, hash_of(record->key));
     add(node, asked);
     begin_some(node);
 }
@@ -196,12 +229,17 @@ uint8_t
 orr_expiry_flags(const OrrNode *node, const OrrCommand *command, OrrBytes key)
 {
     bool has_fields = orr_keyspace_next_part(node->keyspace, key, 0) < ORR_SLOT_COUNT;
+    OrrValue value;
+    bool has_string = orr_keyspace_get(node->keyspace, orr_slot_of_key(key), key,
+                                       node->context.cluster_ms, &value) == ORR_OK &&
+                      value.type == ORR_KEY_STRING;
 
     if ((command->flags & ORR_COMMAND_WRITE) == 0 ||
         (strstr(command->name, "expire") == NULL && strcmp(command->name, "persist") != 0)) {
         return 0;
     }
     return (uint8_t)((has_fields ? ORR_FORWARD_HAS_FIELDS : 0u) |
+                     (has_string ? ORR_FORWARD_HAS_STRING : 0u) |
                      (node->era.kind->merges ? ORR_FORWARD_MERGES : 0u));
 }
 
@@ -223,16 +261,39 @@ add_mates(const OrrNode *node, OrrForward *forward, const OrrForwardPart *answer
     }
 }
 
+static bool
+has_flag(const OrrForward *forward, unsigned flag)
+{
+    unsigned flags = 0;
+
+    for (guint i = 0; i < forward->parts->len; i++) {
+        flags |= ((const OrrForwardPart *)g_ptr_array_index(forward->parts, i))->flags;
+    }
+    return (flags & flag) != 0;
+}
+
+void
+orr_expiry_members_told(OrrForward *forward)
+{
+    for (guint i = has_flag(forward, ORR_FORWARD_HAS_FIELDS) ? 0 : forward->parts->len;
+         i-- > 0;) {
+        const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
+
+        if (!orr_id_is_none(&part->member) && part->flags == 0) {
+            g_ptr_array_remove_index(forward->parts, i);
+        }
+    }
+}
+
+/* A key that no shard has shown may be a hash that the answering members have evicted. */
 bool
 orr_expiry_tell_members(const OrrNode *node, OrrForward *forward)
 {
     guint count = forward->parts->len;
-    unsigned flags = 0;
+    bool may_be_hash =
+        has_flag(forward, ORR_FORWARD_HAS_FIELDS) || !has_flag(forward, ORR_FORWARD_HAS_STRING);
 
-    for (guint i = 0; i < count; i++) {
-        flags |= ((const OrrForwardPart *)g_ptr_array_index(forward->parts, i))->flags;
-    }
-    for (guint i = 0; i < count && (flags & ORR_FORWARD_HAS_FIELDS) != 0; i++) {
+    for (guint i = 0; i < count && may_be_hash; i++) {
         const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
 
         if ((part->flags & ORR_FORWARD_MERGES) != 0 && !part->is_repeated) {

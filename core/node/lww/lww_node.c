@@ -1,6 +1,7 @@
 /* lww_node.c - the machine of lww.h in a node: its life, its messages, time. */
 #include "base/sha256.h"
 #include "membership/tell.h"
+#include "node/clients/forward.h"
 #include "node/lww/inside.h"
 #include "wire/bytes.h"
 
@@ -88,6 +89,7 @@ on_changed(void *context, const OrrRecord *record)
 {
     OrrNode *node = context;
 
+    orr_expiry_note_first(node, record);
     orr_node_show(node, record);
     node->lww.inside->has_strays |=
         (record->kind == ORR_RECORD_STRING || record->kind == ORR_RECORD_HASH_FIELD) &&
