@@ -357,6 +357,18 @@ orr_replication_lose_keys(OrrReplication *self, const OrrSlotRange *range, OrrVe
 }
 
 void
+orr_replication_lose_after(OrrReplication *self, uint64_t offset, OrrEffects *out)
+{
+    Listing listing = {.self = self, .out = out};
+
+    if (offset < self->lineage.offset && !ORR_NAIVE(&self->config.settings, LEDGER_SILENT)) {
+        walk(&listing, &self->backlog, MAX(offset, self->backlog.start), self->lineage.offset,
+             list);
+        close_ledger(&listing, offset < self->backlog.start);
+    }
+}
+
+void
 orr_replication_lose_write(OrrReplication *self, const OrrRecord *record, OrrEffects *out)
 {
     list(&(Listing){.self = self, .out = out}, record);

@@ -101,7 +101,7 @@ const SimRow sim_grammar_commands[] = {
      "Starts a spare node and introduces it to the cluster", "join n10 in zone west", 0, NULL},
     {SIM_COMMAND_LEAVE, C, "leave <who:target>",
      "Stops these nodes, and makes all others forget them. A primary hands over first, and "
-     "stays if no replica has its last writes",
+     "stays if it cannot and a replica lags",
      "leave n9", 0, NULL},
     {SIM_COMMAND_MOVE_ADDRESS, C,
      "(move | rebind) <who:target> to (address of <whom:target> | <choice=a new address>)",

@@ -1,7 +1,7 @@
 /* fault_leave.c - the command `leave`: an operator stops a node and has the others forget it.
  *
- * A primary gets SIGTERM, so that it can hand over. If it then warns that only it has its last
- * writes, the operator starts it again and does not remove it.
+ * A primary gets SIGTERM, so that it can hand over. If it then warns that its successor may
+ * lack writes, the operator starts it again and does not remove it.
  */
 #include "fault_state.h"
 
@@ -73,7 +73,7 @@ sim_fault_try_leave(SimWorld *world, SimHost *host, uint64_t boots)
         sim_queue_schedule(world->queue, &again);
     } else if (host->stops_unconfirmed) {
         sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
-                       "%s is not removed: no replica has its last writes", host->spec->name);
+                       "%s is not removed: a replica lacks its last writes", host->spec->name);
         stop(world, host);
         sim_fault_restart(world, host, boots);
     } else {

@@ -90,7 +90,7 @@ typedef struct SimHost {
     OrrRng rng;
     uint32_t boots;
     bool left;              /* it was told to leave, and stays away */
-    bool stops_unconfirmed; /* It has warned that no replica has its last writes. */
+    bool stops_unconfirmed; /* It has warned that a replica lacks its last writes. */
     /* the processor */
     uint32_t slow_milli; /* everything takes this / 1000 as long */
     OrrTime busy_until_ns;

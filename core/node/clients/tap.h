@@ -15,8 +15,8 @@
 #define ORR_TAP_TAKES_SLOT "takes slot "
 /* The text of the note with which a primary stops that could not hand over. */
 #define ORR_TAP_STOPS_UNCONFIRMED                                                              \
-    "stops with writes that no replica has confirmed; start it again before any CLUSTER "      \
-    "FORGET of it"
+    "stops with writes that its successor may lack; start it again before any CLUSTER FORGET " \
+    "of it"
 
 typedef struct OrrTapCommand {
     const char *name; /* in lower case, such as "get" or "cluster|reset" */

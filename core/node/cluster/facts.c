@@ -1,6 +1,8 @@
 /* facts.c - what a fact that a peer tells changes here, and what follows from it. */
+#include "data/replication_node.h"
 #include "membership/members.h"
 #include "node/base/coordinator.h"
+#include "node/data/copies.h"
 #include "node/internal.h"
 
 static void
@@ -28,12 +30,34 @@ was_elected_since(const OrrNode *node, const OrrMemberRecord *tombstone)
            !ORR_PLANTED(&node->config.settings, WINNERS_FORGOTTEN);
 }
 
+/* A forgotten primary never copies from a successor. So it lists at once what that one may
+ * lack, and the keys that an unfinished move has brought. */
+static void
+list_stranded_writes(OrrNode *node, OrrEffects *out)
+{
+    if (!orr_node_is_primary(node) || !node->era.kind->streams ||
+        orr_node_may_lose_data(node)) {
+        return;
+    }
+    orr_replication_lose_after(node->replication, orr_copies_least_offset(node), out);
+    for (uint32_t slot = orr_keyspace_next_slot(node->keyspace, 0); slot < ORR_SLOT_COUNT;
+         slot = orr_keyspace_next_slot(node->keyspace, slot + 1)) {
+        if ((node->transit.of_slot(node, (uint16_t)slot) & ORR_TRANSIT_ARRIVES) != 0) {
+            orr_replication_lose_keys(node->replication,
+                                      &(OrrSlotRange){(uint16_t)slot, (uint16_t)slot}, 0, out);
+        }
+    }
+}
+
 /* A member of lww serves without a lease. So it must know after a restart behind a cut, too,
  * that it is no member any more. */
 void
 orr_node_set_forgotten(OrrNode *node, bool forgotten, OrrEffects *out)
 {
     if (node->role.forgotten != forgotten) {
+        if (forgotten) {
+            list_stranded_writes(node, out);
+        }
         node->role.forgotten = forgotten;
         node->context.members->change++;
         orr_persist_self_forgotten(node->persist, forgotten);

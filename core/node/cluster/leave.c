@@ -67,19 +67,9 @@ has_cause_to_stay(const OrrNode *node)
 static void
 warn_of_unconfirmed_writes(OrrNode *node, OrrEffects *out)
 {
-    const OrrMember *self = orr_node_self(node);
-    bool has_replica = false;
-
-    if (!node->era.kind->streams || !orr_node_is_primary(node) ||
-        self->shard->slot_count == 0 || orr_copies_position(node) == 0 ||
-        orr_copies_acked(node, orr_copies_position(node)) > 0) {
-        return;
-    }
-    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        has_replica |=
-            mate != self && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate);
-    }
-    if (has_replica) {
+    if (node->era.kind->streams && orr_node_is_primary(node) && !node->role.forgotten &&
+        orr_node_self(node)->shard->slot_count > 0 &&
+        orr_copies_least_offset(node) < node->context.offset) {
         orr_node_trace(node, ORR_TRACE_NOTE, NULL, ORR_TAP_STOPS_UNCONFIRMED, out);
     }
 }

@@ -66,6 +66,33 @@ orr_copies_is_attached(const OrrNode *node, const OrrMember *member)
     return false;
 }
 
+static uint64_t
+known_offset(const OrrNode *node, const OrrMember *mate)
+{
+    OrrReplicaView view;
+
+    for (size_t i = 0; orr_replication_replica(node->replication, i, &view) == ORR_OK; i++) {
+        if (orr_id_equal(&view.id, &mate->id) && !view.copying) {
+            return view.acked_offset;
+        }
+    }
+    return mate->shard_epoch == mate->shard->epoch ? mate->offset : 0;
+}
+
+uint64_t
+orr_copies_least_offset(const OrrNode *node)
+{
+    const OrrMember *self = orr_node_self(node);
+    uint64_t least = node->context.offset;
+
+    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != self && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate)) {
+            least = MIN(least, known_offset(node, mate));
+        }
+    }
+    return least;
+}
+
 static bool
 can_be_reached(const OrrNode *node, const OrrMember *member)
 {

@@ -20,6 +20,9 @@ uint32_t orr_copies_acked(const OrrNode *node, uint64_t position);
 /* True if the member is a replica to which this node sends its stream or a full copy. */
 bool orr_copies_is_attached(const OrrNode *node, const OrrMember *member);
 
+/* The offset up to which this primary knows all its replicas to have its stream. */
+uint64_t orr_copies_least_offset(const OrrNode *node);
+
 bool orr_mates_include(const OrrNode *node, OrrMateSet set, const OrrMember *member);
 /* The largest set within `set` that does not include the member. */
 OrrMateSet orr_mates_without(const OrrNode *node, OrrMateSet set, const OrrMember *member);
