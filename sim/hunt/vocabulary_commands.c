@@ -157,11 +157,9 @@ static const SimHuntRow key_moves[] = {
     /* The tool stops early, so the slot stays open during the later episodes. */
     {5, "migrate slots {first-slot} from {source} to {target}  for {5|10|20|40}ms", HUNT_SHARDS,
      0, HUNT_KEY_MOVES, "{again}"},
-    /* The slot is not opened first, so only an empty one changes hands. */
-    {2, "admin {source} {give-slot} {any-member}", HUNT_SHARDS, 0, HUNT_KEY_MOVES, NULL},
-    /* The new owner takes the slot of a dead shard without its keys. */
-    {2, "admin {{target}|primaries} {give-slot} {any-member}", HUNT_SHARDS, 0,
-     HUNT_KEY_MOVES | HUNT_FORCED, NULL},
+    /* The slot is not opened first. It changes hands if it is empty, or its shard is dead. */
+    {4, "admin {{source}|{source}|{target}|primaries} {set-slot} NODE {any-member}",
+     HUNT_SHARDS, 0, HUNT_KEY_MOVES | HUNT_FORCED, "admin primaries {set-slot} STABLE"},
     {4, "admin {{source}|{target}|{target}} {close-slot}", HUNT_SHARDS, 0, 0, CLOSE_ALL},
     {2, "admin {target} {close-slot}; admin {source} {close-slot}", HUNT_SHARDS, 0, 0,
      CLOSE_ALL},

@@ -210,8 +210,7 @@ splits_a_move(OrrCommandContext *context, const GArray *claims)
 
         for (uint32_t slot = claim->range.first;
              slot <= claim->range.last && orr_id_is_none(&claim->shard); slot++) {
-            if ((node->transit.of_slot(node, (uint16_t)slot) & ORR_TRANSIT_LEAVES) != 0 &&
-                orr_keyspace_count_slot(node->keyspace, (uint16_t)slot) > 0) {
+            if ((node->transit.of_slot(node, (uint16_t)slot) & ORR_TRANSIT_LEAVES) != 0) {
                 g_autofree char *text = g_strdup_printf(
                     "ERR Slot %u is migrating: finish the move, or send SETSLOT STABLE first",
                     slot);

@@ -194,6 +194,7 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
     } else if (!(owned ? awaits_rollback(context, slot, &member->shard->id)
                        : awaits_late_clients(context, slot))) {
         orr_cluster_trace_admin(context);
+        orr_slot_set_put(&node->moves->asked_unopened, slot, false);
         propose_open(context, slot, &member->shard->id, state == ORR_OPEN_IMPORTING);
     }
 }

@@ -261,6 +261,7 @@ struct OrrMoves {
     OrrSlotSet called_off;
     /* SETSLOT NODE has asked for these slots when their owner's shard had failed already. */
     OrrSlotSet asked_of_dead;
+    OrrSlotSet asked_unopened; /* These slots were not open when SETSLOT NODE asked for them. */
 };
 
 /* move_open.c */

@@ -194,6 +194,7 @@ close_slot(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out)
     bool is_stale = is_outdated(node, open);
 
     orr_slot_set_put(&node->moves->asked_of_dead, slot, false);
+    orr_slot_set_put(&node->moves->asked_unopened, slot, false);
     orr_node_slot_changed_hands(node, slot, out);
     if (is_stale && orr_slot_set_has(&node->moves->called_off, slot)) {
         orr_slot_set_put(&node->moves->called_off, slot, false);
@@ -430,6 +431,22 @@ orr_take_on_take(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects
 
 /* The taker */
 
+/* A refused command leaves no slot open that it has opened itself: plans would wait for it. */
+static void
+close_if_unopened(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out)
+{
+    OrrSlotsRecord claim;
+    OrrMapChange change =
+        orr_open_change(node, ORR_MAP_MOVE_ABORT, open->slot, &open->peer, true, &claim);
+    bool closes = orr_slot_set_has(&node->moves->asked_unopened, open->slot) &&
+                  orr_keyspace_count_slot(node->keyspace, open->slot) == 0;
+
+    orr_slot_set_put(&node->moves->asked_unopened, open->slot, false);
+    if (closes) {
+        (void)orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, out);
+    }
+}
+
 void
 orr_take_on_given(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
@@ -456,6 +473,7 @@ orr_take_on_given(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffect
     }
     orr_open_turn(node, open, ORR_OPEN_IMPORTING, 0, out);
     orr_open_answer(node, move->slot, error);
+    close_if_unopened(node, open, out);
 }
 
 static void
@@ -484,6 +502,7 @@ orr_node_take_slot(OrrNode *node, uint16_t slot, OrrEffects *out)
     OrrSlotsRecord claim;
     OrrMapChange change =
         orr_open_change(node, ORR_MAP_MOVE_OPEN, slot, &view.shard, true, &claim);
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
     OrrStatus status;
 
     if (orr_id_is_none(&view.shard) || ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
@@ -497,6 +516,9 @@ orr_node_take_slot(OrrNode *node, uint16_t slot, OrrEffects *out)
     }
     orr_slot_set_put(&node->moves->asked_of_dead, slot,
                      orr_node_shard_is_dead(node, &view.shard));
+    if (open == NULL || open->state != ORR_OPEN_TAKING) {
+        orr_slot_set_put(&node->moves->asked_unopened, slot, open == NULL);
+    }
     change.flags = ORR_MAP_WANTED;
     status =
         orr_map_propose(node, &change, (OrrMapReceipt){on_wanted, slot, false}, out).status;
