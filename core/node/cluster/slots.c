@@ -72,6 +72,14 @@ has_other_history(const OrrNode *node)
            !orr_node_may_lose_data(node);
 }
 
+/* A move deletes the keys that it has carried. So a serving primary that still has keys of
+ * another shard's slot may have their only copies. */
+static bool
+lists_all_strays(const OrrNode *node)
+{
+    return node->era.kind->streams && !orr_node_may_lose_data(node);
+}
+
 static bool
 is_foreign(const void *node, uint16_t slot)
 {
@@ -116,6 +124,8 @@ orr_node_drop_strays(OrrNode *node, OrrEffects *out)
             if ((taken && lists) || has_other_history(node)) {
                 orr_replication_lose_keys(node->replication, &range, 0, out);
                 lists_deletes |= may_be_unfollowed(node);
+            } else if (lists_all_strays(node)) {
+                orr_replication_lose_keys(node->replication, &range, 0, out);
             }
             drop_keys(node, &range, out);
         }
@@ -146,16 +156,21 @@ note_strays(OrrNode *node, const OrrSlotRange *range, bool wanted)
 }
 
 /* A primary that has just started writes nothing before it knows whether a replica has newer
- * data, because a write would make their histories differ. It also lists nothing yet: its
- * successor may have moved the keys. */
+ * data, because a write would make their histories differ. It also lists nothing yet, nor
+ * does one without a lease: its successor may have moved the keys. */
 static void
 lose_keys(OrrNode *node, const OrrSlotRange *range, bool wanted, OrrEffects *out)
 {
-    if (node->role.ready && !node->role.behind) {
+    bool is_taken = !wanted && lists_all_strays(node);
+
+    if (node->role.ready && !node->role.behind &&
+        (!is_taken || orr_node_leads(node) || has_other_history(node))) {
         if (!wanted && has_other_history(node)) {
             orr_replication_lose_keys(node->replication, range, 0, out);
             orr_replication_lose_deletes(node->replication, orr_node_self(node)->shard->since,
                                          is_in_range, range, out);
+        } else if (is_taken) {
+            orr_replication_lose_keys(node->replication, range, 0, out);
         } else if (!wanted) {
             orr_replication_lose_slots(node->replication, range, out);
         }
@@ -243,6 +258,10 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
             if (!orr_id_is_none(&claim->shard)) { /* given up, they have no better place */
                 lose_own_keys(node, &part.range, wanted, out);
             }
+        } else if (orr_id_equal(&part.shard, &own->id) && part.version == claim->version &&
+                   !wanted) {
+            /* A node without files claims its configured slots as its former self did. */
+            node->coordinator->on_slots_taken(node, &part.range);
         } else if (orr_id_is_none(&part.shard) && !orr_id_is_none(&claim->shard) &&
                    part.version != 0 && part.version < claim->version &&
                    orr_keyspace_next_slot(node->keyspace, part.range.first) <=
