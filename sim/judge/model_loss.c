@@ -208,11 +208,12 @@ sim_model_note_slots(ModelHost *host)
 void
 sim_model_note_mates(ModelHost *host)
 {
+    const OrrSlotMap *map = sim_host_slotmap(host->host); /* NULL if the node refused to boot */
     SimModel *model = host->model;
 
     for (uint16_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
         host->was_importing[slot] =
-            orr_slotmap_get(sim_host_slotmap(host->host), slot).state == ORR_SLOT_IMPORTING;
+            map != NULL && orr_slotmap_get(map, slot).state == ORR_SLOT_IMPORTING;
     }
     memset(host->has_only_copy, true, sizeof host->has_only_copy);
     for (uint32_t i = 0; i < model->world->host_count; i++) {
