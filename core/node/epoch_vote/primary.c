@@ -150,6 +150,15 @@ override(OrrNode *node, const OrrShardRecord *record, OrrEffects *out)
     (void)orr_map_apply(node, &change, out);
 }
 
+/* An empty node has started with the configuration of a forgotten primary. Without a Raft log
+ * nobody is elected, and no log is founded while the maps differ. So the node gives way. */
+static bool
+replaces_lost_twin(const OrrNode *node, const OrrMember *twin)
+{
+    return node->consensus != NULL && twin != NULL && twin->state == ORR_MEMBER_FORGOTTEN &&
+           node->context.offset == 0 && node->role.served_epoch == 0;
+}
+
 /* Twins: two primaries of one shard in one epoch, after a TAKEOVER or a collision of numbers.
  * The newer data wins, then the smaller id; Redis goes by id alone, and loses writes (valkey
  * 974). Both stop serving until it is settled, so the offsets that they compare stand still. */
@@ -167,6 +176,11 @@ on_collision(OrrNode *node, const OrrShardRecord *record, bool knows_start, OrrE
     }
     orr_members_note_twin(self->shard, &record->primary);
     node->role.collision_until = node->now.mono_ns + node->config.settings.node_timeout_ns;
+    if (replaces_lost_twin(node, twin)) {
+        node->role.collision_until = 0;
+        override(node, record, out);
+        return;
+    }
     if (twin == NULL || twin->pulse_at == 0 || twin->shard_epoch != record->epoch) {
         return; /* how much it has is not known yet: its next probe says */
     }

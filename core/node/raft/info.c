@@ -107,6 +107,10 @@ orr_consensus_describe(const OrrNode *node, GString *text)
     if (self->map->voters.joint) {
         add_voters(text, "previous_voters", &self->map->voters, true);
     }
+    if (node->now.mono_ns < self->other_log_until) {
+        orr_id_format(&self->other_log_at, id);
+        g_string_append_printf(text, "cluster_raft_other_log_at:%s\r\n", id);
+    }
     if (reason != NULL) {
         g_string_append_printf(text, "cluster_raft_waits_for:%s\r\n", reason);
     }

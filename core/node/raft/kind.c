@@ -305,6 +305,21 @@ may_follow(const OrrNode *node, uint64_t log_id)
     return log_id != 0 && log_id != self->saved.left_log && !runs_epoch_vote(node);
 }
 
+static void
+note_other_log(OrrNode *node, const OrrMember *peer)
+{
+    OrrConsensus *self = node->consensus;
+
+    if (node->now.mono_ns >= self->other_log_until) {
+        orr_node_trace(node, ORR_TRACE_NOTE, &peer->id,
+                       "a member follows another Raft log: stop the nodes of one log, and run "
+                       "CLUSTER FORGET-LOST at the others",
+                       node->out);
+    }
+    self->other_log_at = peer->id;
+    self->other_log_until = node->now.mono_ns + 2 * node->config.settings.node_timeout_ns;
+}
+
 /* Two logs never merge. Only a log of one member is given up for another. */
 void
 orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLog *log)
@@ -324,6 +339,9 @@ orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLo
                ((log->flags & ORR_PULSE_LOG_ALONE) == 0 ||
                 log->id < orr_raft_status(self->log.raft).log_id)) {
         self->leaving = self->due = true;
+    } else if (log->id != 0 && self->phase == ORR_PHASE_LOG &&
+               (log->flags & ORR_PULSE_LOG_ALONE) == 0) {
+        note_other_log(node, peer);
     }
 }
 

@@ -219,6 +219,9 @@ typedef struct OrrConsensus {
     bool due;               /* there is work for the next step */
     bool leaving;           /* the next step gives up the log */
     OrrTime log_seen_until; /* a peer has a log that this node could enter */
+    OrrId other_log_at;     /* This member follows another log; that news holds until the time
+                               below. */
+    OrrTime other_log_until;
     OrrTime tick_at;
     /* Of the elections of `epoch-vote` and of lease.c, one is node->election, and one waits
      * here with its hooks. */

@@ -3,9 +3,9 @@
  *     members   1 or 2   3 or 4   5 or more
  *     voters    1        3        5           or up to 7, by `max-voters`
  *
- * A voter stays until it is forgotten or has failed for long. New voters are spread over zones,
- * hosts and shards. A sole voter is a primary if there is one, so that the other member may
- * fail. */
+ * A voter stays until it is forgotten, has failed for long, or a new node has its address. New
+ * voters are spread over zones, hosts and shards. A sole voter is a primary if there is one, so
+ * that the other member may fail. */
 #include "node/raft/kind.h"
 
 #define VOTERS_USUAL 5u
@@ -44,6 +44,21 @@ is_healthy(const OrrNode *node, const OrrMember *member)
             member->probe.answered != 0 && !(listed && progress.blocked));
 }
 
+/* True if a healthy member has this one's address, as after a start with an empty directory. */
+static bool
+is_replaced(const OrrNode *node, const OrrMember *member)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; member != NULL && i < members->count; i++) {
+        if (orr_address_compare(&members->list[i]->address, &member->address) == 0 &&
+            is_healthy(node, members->list[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static Rank
 rank_of(OrrNode *node, const OrrClusterMap *map, const OrrClusterMember *row)
 {
@@ -65,7 +80,8 @@ rank_of(OrrNode *node, const OrrClusterMap *map, const OrrClusterMember *row)
         return RANK_VOTES;
     }
     return node->now.mono_ns - peer->failed_since <
-                   LOST_TIMEOUTS * node->config.settings.node_timeout_ns
+                       LOST_TIMEOUTS * node->config.settings.node_timeout_ns &&
+                   !is_replaced(node, member)
                ? RANK_VOTES_ABSENT
                : RANK_VOTES_LOST;
 }
