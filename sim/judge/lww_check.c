@@ -515,7 +515,7 @@ sim_lww_returning_member(const SimHost *host, const OrrTrace *trace)
     SimWorld *world = host->world;
     uint32_t index;
 
-    if (trace->kind == ORR_TRACE_NOTE && strcmp(trace->text, ORR_TAP_MEMBER_AGAIN) == 0) {
+    if (trace->kind == ORR_TRACE_NOTE && strcmp(trace->text, ORR_NOTE_MEMBER_AGAIN) == 0) {
         return host->index;
     }
     if (trace->kind != ORR_TRACE_MEMBER_ADDED) {

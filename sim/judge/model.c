@@ -446,7 +446,7 @@ slot_of_note(const char *note, const char *prefix)
 static void
 note_abandoned_slot(SimModel *model, const char *note)
 {
-    uint64_t slot = slot_of_note(note, ORR_TAP_TAKES_SLOT);
+    uint64_t slot = slot_of_note(note, ORR_NOTE_TAKES_SLOT);
 
     if (slot >= ORR_SLOT_COUNT || !model->was_assigned[slot]) {
         slot = slot_of_note(note, "closes slot ");

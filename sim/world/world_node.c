@@ -478,7 +478,7 @@ perform(SimHost *host, OrrEffects *effects)
             sim_host_trace(host, &effect->trace);
             host->stops_unconfirmed |=
                 effect->trace.kind == ORR_TRACE_NOTE &&
-                strcmp(effect->trace.text, ORR_TAP_STOPS_UNCONFIRMED) == 0;
+                strcmp(effect->trace.text, ORR_NOTE_STOPS_UNCONFIRMED) == 0;
             /* orreryd exits, too. A program says so by its status. */
             if (effect->trace.kind == ORR_TRACE_STATE_REFUSED && host->node != NULL) {
                 sim_host_kill(host, false);

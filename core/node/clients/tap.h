@@ -9,14 +9,7 @@
 #include <orrery/hlc.h>
 #include <orrery/node.h>
 
-/* The text of the note with which a forgotten member of lww begins to serve again. */
-#define ORR_TAP_MEMBER_AGAIN "is a member again"
-/* The note begins so, and goes on with a number, when a node takes a slot of a dead shard. */
-#define ORR_TAP_TAKES_SLOT "takes slot "
-/* The text of the note with which a primary stops that could not hand over. */
-#define ORR_TAP_STOPS_UNCONFIRMED                                                              \
-    "stops with writes that its successor may lack; start it again before any CLUSTER FORGET " \
-    "of it"
+#include "node/base/notes.h"
 
 typedef struct OrrTapCommand {
     const char *name; /* in lower case, such as "get" or "cluster|reset" */

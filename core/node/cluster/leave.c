@@ -4,7 +4,7 @@
  * has no majority of its electors without it. Without a replica that follows, or a majority
  * that votes, it just goes. */
 #include "node/base/coordinator.h"
-#include "node/clients/tap.h"
+#include "node/base/notes.h"
 #include "node/data/copies.h"
 #include "node/internal.h"
 
@@ -70,7 +70,7 @@ warn_of_unconfirmed_writes(OrrNode *node, OrrEffects *out)
     if (node->era.kind->streams && orr_node_is_primary(node) && !node->role.forgotten &&
         orr_node_self(node)->shard->slot_count > 0 &&
         orr_copies_least_offset(node) < node->context.offset) {
-        orr_node_trace(node, ORR_TRACE_NOTE, NULL, ORR_TAP_STOPS_UNCONFIRMED, out);
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, ORR_NOTE_STOPS_UNCONFIRMED, out);
     }
 }
 

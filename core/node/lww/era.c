@@ -543,7 +543,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     orr_node_lww_update_mates(node);
     if (self->was_forgotten && !node->role.forgotten && !orr_lww_awaits_log(node)) {
         self->was_forgotten = false;
-        orr_node_trace(node, ORR_TRACE_NOTE, NULL, ORR_TAP_MEMBER_AGAIN, out);
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, ORR_NOTE_MEMBER_AGAIN, out);
     }
     self->was_forgotten |= node->role.forgotten;
     if (self->has_strays && node->transit.holds == NULL && orr_node_leads(node)) {

@@ -9,7 +9,7 @@
  * know, to forget who. */
 #include "node/moves/keys/move.h"
 
-#include "node/clients/tap.h"
+#include "node/base/notes.h"
 #include "node/data/copies.h"
 
 #define REFUTE_HEARTBEATS 2
@@ -112,7 +112,7 @@ ask_owner(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 
     if (orr_id_is_none(&view.shard) || may_take_unasked(node, open->slot, &view.shard)) {
         g_autofree char *note = g_strdup_printf(
-            ORR_TAP_TAKES_SLOT
+            ORR_NOTE_TAKES_SLOT
             "%u from a shard that has failed; keys that have not moved are lost",
             open->slot);
         OrrSlotsRecord claim;

@@ -10,7 +10,8 @@ restart(Box *box, size_t index)
     box_run(box, 3 * SECOND);
 }
 
-/* A replica that has missed a move deletes the moved keys when it becomes primary. */
+/* A replica that has missed a move deletes the moved keys when it becomes primary. It lists
+ * them, because an operator who takes a slot without its keys leaves the same map. */
 static void
 test_a_successor_deletes_moved_keys(void)
 {
@@ -28,7 +29,8 @@ test_a_successor_deletes_moved_keys(void)
 
     T_EQ(box_owner(box, 5000), SOURCE_REPLICA);
     T_EQ(box_view(box, SOURCE_REPLICA).key_count, 0);
-    T_EQ(box_view(box, SOURCE_REPLICA).writes_dropped, 0);
+    T_EQ(box_view(box, SOURCE_REPLICA).writes_dropped, 3);
+    T_EQ(box_view(box, TARGET).key_count, 3);
     box_free(box);
 }
 
