@@ -100,8 +100,8 @@ const SimRow sim_grammar_commands[] = {
     {SIM_COMMAND_JOIN, C, "join <who:target> [in <of:target>] [as replica of <whom:shard>]",
      "Starts a spare node and introduces it to the cluster", "join n10 in zone west", 0, NULL},
     {SIM_COMMAND_LEAVE, C, "leave <who:target>",
-     "Stops these nodes, and makes all others forget them. A primary hands over first, and "
-     "stays if it cannot and a replica lags",
+     "Stops these nodes, and makes all others forget them. A primary or a member of lww hands "
+     "over first, and stays if the others may lack its writes",
      "leave n9", 0, NULL},
     {SIM_COMMAND_MOVE_ADDRESS, C,
      "(move | rebind) <who:target> to (address of <whom:target> | <choice=a new address>)",

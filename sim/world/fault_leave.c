@@ -1,7 +1,7 @@
 /* fault_leave.c - the command `leave`: an operator stops a node and has the others forget it.
  *
- * A primary gets SIGTERM, so that it can hand over. If it then warns that its successor may
- * lack writes, the operator starts it again and does not remove it.
+ * A primary or a member of lww gets SIGTERM, so that it can hand over. If it then warns that
+ * its successor may lack writes, the operator starts it again and does not remove it.
  */
 #include "fault_state.h"
 
@@ -41,7 +41,7 @@ can_hand_over(SimHost *host)
         return false;
     }
     view = sim_host_view(host);
-    return view->role == ORR_ROLE_PRIMARY && !view->merging;
+    return view->role == ORR_ROLE_PRIMARY || view->merging;
 }
 
 void

@@ -2,7 +2,7 @@
  * acknowledges no more writes, waits until a replica has all of them, and lets that one stand
  * with its consent. It stays until that election is settled: in a small cluster the successor
  * has no majority of its electors without it. Without a replica that follows, or a majority
- * that votes, it just goes. */
+ * that votes, it just goes. Under lww every member also waits until another has its writes. */
 #include "node/base/coordinator.h"
 #include "node/base/notes.h"
 #include "node/data/copies.h"
@@ -46,6 +46,38 @@ is_needed_as_voter(const OrrMembers *members)
             (members->voters == 1 && orr_members_is_voter(members, members->self)));
 }
 
+typedef enum Sharing {
+    SHARING_DONE,
+    SHARING_UNDER_WAY, /* Only members that have yet to confirm the writes are alive. */
+    SHARING_IMPOSSIBLE,
+} Sharing;
+
+/* Under lww one member that has the writes suffices, because it passes them on. */
+static Sharing
+look_at_mates(const OrrNode *node)
+{
+    const OrrMember *self = orr_node_self(node);
+    Sharing result = SHARING_DONE;
+
+    if (node->era.kind->has_confirmed == NULL || node->role.forgotten ||
+        self->shard->slot_count == 0) {
+        return SHARING_DONE;
+    }
+    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate == self || mate->role == ORR_ROLE_WITNESS || !orr_member_counts(mate)) {
+            continue;
+        }
+        if (!orr_member_answers(mate) || mate->probe.refused_since != 0) {
+            result = result == SHARING_DONE ? SHARING_IMPOSSIBLE : result;
+        } else if (node->era.kind->has_confirmed(node, &mate->id)) {
+            return SHARING_DONE;
+        } else {
+            result = SHARING_UNDER_WAY;
+        }
+    }
+    return result;
+}
+
 static bool
 has_cause_to_stay(const OrrNode *node)
 {
@@ -54,6 +86,9 @@ has_cause_to_stay(const OrrNode *node)
 
     if (shard->slot_count == 0 || primary == NULL) {
         return false;
+    }
+    if (look_at_mates(node) == SHARING_UNDER_WAY) {
+        return true;
     }
     if (!orr_node_is_primary(node)) {
         return (node->role.successor_unsettled || is_needed_as_voter(node->context.members)) &&
@@ -67,9 +102,11 @@ has_cause_to_stay(const OrrNode *node)
 static void
 warn_of_unconfirmed_writes(OrrNode *node, OrrEffects *out)
 {
-    if (node->era.kind->streams && orr_node_is_primary(node) && !node->role.forgotten &&
-        orr_node_self(node)->shard->slot_count > 0 &&
-        orr_copies_least_offset(node) < node->context.offset) {
+    bool replica_lags = node->era.kind->streams && orr_node_is_primary(node) &&
+                        !node->role.forgotten && orr_node_self(node)->shard->slot_count > 0 &&
+                        orr_copies_least_offset(node) < node->context.offset;
+
+    if (replica_lags || look_at_mates(node) != SHARING_DONE) {
         orr_node_trace(node, ORR_TRACE_NOTE, NULL, ORR_NOTE_STOPS_UNCONFIRMED, out);
     }
 }

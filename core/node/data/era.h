@@ -84,6 +84,8 @@ typedef struct OrrEraKind {
     void (*ask_acks)(OrrNode *node, OrrEffects *out);
     /* The number of copies that were heard within the node timeout. */
     uint32_t (*good_copies)(const OrrNode *node);
+    /* True if that member has confirmed all writes of this one; NULL: only a primary writes. */
+    bool (*has_confirmed)(const OrrNode *node, const OrrId *member);
     /* False, with an error in `reply`: a member is out of reach that may still take writes to
      * the shard's slots. NULL: a lease rules that out. */
     bool (*reaches_writers)(const OrrNode *node, OrrReply *reply);

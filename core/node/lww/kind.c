@@ -78,6 +78,19 @@ good_copies(const OrrNode *node)
     return holders(node, 0).copies;
 }
 
+static bool
+has_confirmed(const OrrNode *node, const OrrId *member)
+{
+    OrrLwwPeerView peer;
+
+    for (size_t i = 0; orr_lww_peer(node->lww.machine, i, &peer) == ORR_OK; i++) {
+        if (orr_id_equal(&peer.id, member)) {
+            return is_connected(node, &peer) && peer.has_all && !peer.away_too_long;
+        }
+    }
+    return false;
+}
+
 /* A member that is cut off keeps accepting writes to the slots that it knows. */
 static bool
 reaches_writers(const OrrNode *node, OrrReply *reply)
@@ -272,6 +285,7 @@ const OrrEraKind orr_era_lww = {
     .holders = holders,
     .ask_acks = ask_acks,
     .good_copies = good_copies,
+    .has_confirmed = has_confirmed,
     .reaches_writers = reaches_writers,
     .snapshot = snapshot,
     .meta = encode_meta,
