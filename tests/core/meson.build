@@ -117,6 +117,7 @@ core_tests = {
     'map',
   ],
   'node/raft': [
+    'raft_lost',
     'raft_node',
   ],
   'node/moves': [

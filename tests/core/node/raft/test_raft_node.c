@@ -1,86 +1,5 @@
 /* Nodes with `coordination: raft`: how a log begins and ends, its voters, and its commands. */
-#include "check.h"
-
-#include "box.h"
-#include "node/raft/kind.h"
-
-#define N ORR_NS_PER_S /* the node timeout */
-#define MS ORR_NS_PER_MS
-
-static Box *
-box_of(size_t primaries, size_t replicas, OrrCoordination coordination)
-{
-    OrrSettings settings = orr_settings_default();
-
-    settings.node_timeout_ns = N;
-    settings.coordination = coordination;
-    return box_new(primaries, replicas, &settings);
-}
-
-/* No slot has two servers at any moment. */
-static void
-run(Box *box, OrrTime duration_ns)
-{
-    for (OrrTime passed = 0; passed < duration_ns; passed += 10 * MS) {
-        box_run(box, 10 * MS);
-        T_REQUIRE(box_owner(box, 0) != -2 && box_owner(box, ORR_SLOT_COUNT - 1) != -2);
-    }
-}
-
-static Box *
-running(size_t primaries, size_t replicas)
-{
-    Box *box = box_of(primaries, replicas, ORR_COORDINATION_RAFT);
-
-    box_boot_all(box);
-    run(box, 2 * N);
-    return box;
-}
-
-static const char *
-ask(Box *box, size_t index, const char *line)
-{
-    (void)box_command(box, index, line);
-    run(box, N / 2);
-    return box->reply->str;
-}
-
-/* The command, with the id of node `about` at its end. */
-static const char *
-ask_about(Box *box, size_t index, const char *line, size_t about)
-{
-    char id[ORR_ID_HEX_SIZE + 1];
-    char text[200];
-
-    orr_id_format(&box->nodes[about].config.id, id);
-    g_snprintf(text, sizeof text, "%s %s", line, id);
-    return ask(box, index, text);
-}
-
-static bool
-tells(Box *box, size_t index, const char *text)
-{
-    return strstr(box_command(box, index, "CLUSTER INFO"), text) != NULL;
-}
-
-/* All running nodes have applied all of one log, and the first and last slots are served. */
-static bool
-is_whole(Box *box)
-{
-    OrrNodeView first = {.log_id = 0};
-
-    for (size_t i = 0; i < box->count; i++) {
-        OrrNodeView view = box->nodes[i].node != NULL ? box_view(box, i) : first;
-
-        first = first.log_id == 0 ? view : first;
-        if (box->nodes[i].node != NULL &&
-            (view.log_id == 0 || view.log_id != first.log_id ||
-             view.log_applied != first.log_applied || view.map_digest != first.map_digest)) {
-            return false;
-        }
-    }
-    return box_owner(box, 0) >= 0 && box_owner(box, ORR_SLOT_COUNT - 1) >= 0;
-}
+#include "raft_node_rig.h"
 
 static size_t
 find_leader(Box *box)
@@ -483,84 +402,6 @@ test_voters_are_forgotten_one_by_one(void)
     box_free(box);
 }
 
-/* Without a majority TAKEOVER is refused. FORGET-LOST founds a new log with the survivors. */
-static void
-test_forget_lost_founds_a_new_log(void)
-{
-    Box *box = running(1, 4);
-    uint64_t before = box_view(box, 4).log_id;
-    g_autoptr(GString) line = g_string_new("CLUSTER FORGET-LOST");
-
-    T_STR_EQ(ask(box, 0, "SET x before"), "+OK\r\n");
-    for (size_t lost = 0; lost < 3; lost++) {
-        char id[ORR_ID_HEX_SIZE + 1];
-
-        box_kill(box, lost);
-        orr_id_format(&box->nodes[lost].config.id, id);
-        g_string_append_printf(line, " %s", id);
-    }
-    run(box, 2 * N);
-    T_TRUE(strstr(ask(box, 3, "CLUSTER FAILOVER TAKEOVER"), "FORGET-LOST") != NULL);
-
-    T_STR_EQ(ask(box, 3, g_string_append(line, " ACCEPT-LOSS")->str), "+OK\r\n");
-    run(box, 3 * N);
-    T_REQUIRE(is_whole(box));
-    T_TRUE(box_view(box, 4).log_id != before);
-    T_STR_EQ(ask(box, (size_t)box_owner(box, 0), "GET x"), "$6\r\nbefore\r\n");
-
-    box_boot(box, 0);
-    run(box, 3 * N);
-    T_TRUE(box_owner(box, 0) >= 3);
-    box_free(box);
-}
-
-/* All primaries return as new nodes with their old configuration. They found no second log, and
- * FORGET-LOST waits until they are off, because their claims could displace the replicas. */
-static void
-test_empty_replacements_found_no_log(void)
-{
-    Box *box = running(3, 1);
-    g_autoptr(GString) line = g_string_new("CLUSTER FORGET-LOST");
-    g_autofree char *early = NULL;
-    char id[ORR_ID_HEX_SIZE + 1];
-
-    T_STR_EQ(ask(box, 2, "SET x before"), "+OK\r\n");
-    for (size_t i = 0; i < 3; i++) {
-        orr_id_format(&box->nodes[i].config.id, id);
-        g_string_append_printf(line, " %s", id);
-        box_kill(box, i);
-        box_wipe(box, i, false);
-        box->nodes[i].config.id.bytes[1] ^= 0xFF;
-        box->nodes[i].config.seed += 100;
-    }
-    for (size_t i = 0; i < 3; i++) {
-        box_boot(box, i);
-    }
-    for (size_t i = 3; i < 6; i++) {
-        box->nodes[i].silent = true;
-    }
-    run(box, N / 10);
-    for (size_t i = 3; i < 6; i++) {
-        box->nodes[i].silent = false;
-    }
-    run(box, 3 * N);
-    T_EQ(box_owner(box, 0), -1);
-    early = g_strconcat(line->str, " ACCEPT-LOSS", NULL);
-    T_TRUE(strstr(ask(box, 3, early), "not in the Raft log") != NULL);
-
-    for (size_t i = 0; i < 3; i++) {
-        orr_id_format(&box->nodes[i].config.id, id);
-        g_string_append_printf(line, " %s", id);
-        box_kill(box, i);
-    }
-    run(box, 2 * N);
-    T_STR_EQ(ask(box, 3, g_string_append(line, " ACCEPT-LOSS")->str), "+OK\r\n");
-    run(box, 3 * N);
-    T_REQUIRE(is_whole(box));
-    T_STR_EQ(ask(box, 5, "GET x"), "$6\r\nbefore\r\n");
-    box_free(box);
-}
-
 /* A voter without its Raft files, or after CLUSTER RESET, gets the log again from the others.
  */
 static void
@@ -631,8 +472,6 @@ static const Test tests[] = {
     TEST(test_vote_of_two_follows_the_primary),
     TEST(test_sole_voter_passes_its_vote_before_it_leaves),
     TEST(test_voters_are_forgotten_one_by_one),
-    TEST(test_forget_lost_founds_a_new_log),
-    TEST(test_empty_replacements_found_no_log),
     TEST(test_node_without_its_log_returns),
     TEST(test_absent_node_gets_a_snapshot),
 };
