@@ -1,5 +1,6 @@
 #include "data/keyspace_private.h"
 
+#include "data/keyspace_trim.h"
 #include "wire/bytes.h"
 
 #include <glib.h>
@@ -106,6 +107,34 @@ bool
 orr_keyspace_is_freeing(const OrrKeyspace *keyspace)
 {
     return keyspace->garbage_count > 0 || keyspace->dying_count > 0;
+}
+
+static bool
+is_unused(const OrrSlotPage *page)
+{
+    for (size_t i = 0; i < ORR_PAGE_SLOTS; i++) {
+        if (page->slots[i].table.root != ORR_REF_NONE) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void
+orr_keyspace_trim(OrrKeyspace *keyspace)
+{
+    if (keyspace->live > 0) {
+        return;
+    }
+    for (size_t i = 0; i < ORR_SLOT_PAGES && keyspace->page_count > 0; i++) {
+        if (keyspace->pages[i] != NULL && is_unused(keyspace->pages[i])) {
+            g_clear_pointer(&keyspace->pages[i], g_free);
+            keyspace->page_used[i] = 0;
+            keyspace->page_count--;
+        }
+    }
+    g_clear_pointer(&keyspace->scratch, g_free);
+    keyspace->scratch_room = 0;
 }
 
 /* Adds the keys of a slot to the totals (`sign` 1), or subtracts them (-1). */

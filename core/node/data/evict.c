@@ -2,6 +2,7 @@
  *
  * The primary decides, and deletes by records, as expiry does; replicas and the log follow.
  * With lww each member forgets only its own copy. */
+#include "data/keyspace_trim.h"
 #include "node/internal.h"
 
 #define AT_ONCE 256u     /* keys that one command gives up at most, where little is missing */
@@ -87,7 +88,9 @@ evict(OrrNode *node, size_t count)
 {
     while (excess(node) > 0 && count > 0) {
         if (!evict_one(node)) {
-            return false;
+            /* The tables of empty slots alone can exceed a small limit. */
+            orr_keyspace_trim(node->keyspace);
+            return excess(node) == 0;
         }
         count--;
     }

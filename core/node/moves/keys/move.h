@@ -261,6 +261,8 @@ struct OrrMoves {
     OrrSlotSet called_off;
     /* SETSLOT NODE has asked for these slots when their owner's shard had failed already. */
     OrrSlotSet asked_of_dead;
+    /* These slots may still be open in the table of a replica that can be elected. */
+    OrrSlotSet once_open;
     OrrSlotSet asked_unopened; /* These slots were not open when SETSLOT NODE asked for them. */
 };
 

@@ -230,6 +230,21 @@ count_on_from(OrrNode *node, uint64_t number, OrrEffects *out)
     }
 }
 
+static void
+forget_closed_slots(OrrNode *node)
+{
+    OrrMoves *moves = node->moves;
+
+    if (moves->once_open.count > moves->open->len &&
+        orr_open_is_known(node, ORR_MATES_ELECTABLE, moves->number)) {
+        moves->once_open = (OrrSlotSet){0};
+        for (guint i = 0; i < moves->open->len; i++) {
+            orr_slot_set_put(&moves->once_open, g_array_index(moves->open, OrrOpenSlot, i).slot,
+                             true);
+        }
+    }
+}
+
 void
 orr_mates_on_ack(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
@@ -241,6 +256,7 @@ orr_mates_on_ack(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrE
         OrrMate *mate = find_mate(node->moves, peer);
 
         mate->known = MAX(mate->known, move->number);
+        forget_closed_slots(node);
     } else {
         count_on_from(node, move->number, out);
     }

@@ -58,6 +58,31 @@ orr_range_is_supported(const OrrNode *node, const OrrId *shard, OrrRangeRefusal 
            has_no_old_member(node, orr_members_shard(node->context.members, shard), refusal);
 }
 
+/* A replica that has missed the end of an import would resume it as primary, with keys that are
+ * stale once the slot has moved on. */
+static bool
+is_closed_at_replicas(const OrrNode *node, const GArray *slots, OrrRangeRefusal *refusal)
+{
+    char absent[ORR_ID_HEX_SIZE + 1];
+
+    if (node->moves->once_open.count == 0 || !orr_mates_find_absent(node, absent)) {
+        return true;
+    }
+    for (guint i = 0; i < slots->len; i++) {
+        OrrSlotRange range = g_array_index(slots, OrrSlotRange, i);
+
+        for (uint32_t slot = range.first; slot <= range.last; slot++) {
+            if (orr_slot_set_has(&node->moves->once_open, slot)) {
+                return orr_range_refuse(refusal, ORR_RANGE_CONFLICT,
+                                        "Replica %s does not answer, and has missed the end of "
+                                        "a move. Bring it back, or CLUSTER FORGET it",
+                                        absent);
+            }
+        }
+    }
+    return true;
+}
+
 bool
 orr_range_is_closed(const OrrNode *node, const GArray *slots, OrrRangeRefusal *refusal)
 {
@@ -71,7 +96,7 @@ orr_range_is_closed(const OrrNode *node, const GArray *slots, OrrRangeRefusal *r
                                                                       : "imported");
         }
     }
-    return true;
+    return is_closed_at_replicas(node, slots, refusal);
 }
 
 static gint

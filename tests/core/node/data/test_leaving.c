@@ -344,6 +344,19 @@ test_many_expire_at_once(void)
     box_free(box);
 }
 
+/* The tables of all slots need more than this limit. The node must not refuse writes for good
+ * when it has evicted every key. */
+static void
+test_an_emptied_cache_takes_writes(void)
+{
+    Box *box = box_with(0, ORR_EVICTION_ALLKEYS_LRU, 100000);
+
+    for (unsigned i = 0; i < 2000; i++) {
+        T_REQUIRE(strcmp(command_with_number(box, "SET key:", i, " v"), "+OK\r\n") == 0);
+    }
+    box_free(box);
+}
+
 static const Test TESTS[] = {
     TEST(test_volatile_policies_spare_the_others),
     TEST(test_allkeys_policies_empty_a_keyspace),
@@ -352,6 +365,7 @@ static const Test TESTS[] = {
     TEST(test_eviction_reaches_the_replica),
     TEST(test_noeviction_refuses_writes),
     TEST(test_large_value_takes_the_room_of_many),
+    TEST(test_an_emptied_cache_takes_writes),
     TEST(test_many_expire_at_once),
 };
 

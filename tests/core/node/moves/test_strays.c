@@ -102,6 +102,32 @@ test_a_replaced_copy_is_listed(void)
     box_free(box);
 }
 
+/* A replica misses the end of an import. Were the slot to go back meanwhile, that replica would
+ * resume the import as primary, with stale keys. */
+static void
+test_a_slot_stays_while_a_replica_thinks_it_open(void)
+{
+    Box *box = rig();
+    g_autofree char *back = g_strdup_printf(
+        "CLUSTER MIGRATESLOTS SLOTSRANGE " SLOT " " SLOT " NODE %s", id_of(box, SOURCE));
+
+    set_keys(box, 1);
+    open_slot(box);
+    T_STR_EQ(migrate(box, "{b}0"), OK);
+    lose_contact(box, TARGET_REPLICA);
+    T_STR_EQ(setslot(box, TARGET, "NODE", TARGET), OK);
+    box_run(box, SECOND);
+
+    T_TRUE(strstr(ask(box, TARGET, back), "has missed the end of a move") != NULL);
+
+    regain_contact(box, TARGET_REPLICA);
+    lose_contact(box, TARGET_REPLICA);
+    T_STR_EQ(ask(box, TARGET, back), OK);
+    box_run(box, SECOND);
+    T_EQ(box_owner(box, SLOT_NUMBER), SOURCE);
+    box_free(box);
+}
+
 /* A cache has missed that its slot was away, and only hears that it has the slot again. It does
  * not serve its old keys. */
 static void
@@ -128,6 +154,7 @@ static const Test tests[] = {
     TEST(test_a_restarted_node_lists_the_keys_of_a_lost_slot),
     TEST(test_the_only_copy_stays),
     TEST(test_a_replaced_copy_is_listed),
+    TEST(test_a_slot_stays_while_a_replica_thinks_it_open),
     TEST(test_a_cache_gets_its_slots_back_empty),
 };
 

@@ -1,0 +1,10 @@
+/* keyspace_trim.h - frees what an empty keyspace has kept for later. Private to the core. */
+#ifndef ORR_DATA_KEYSPACE_TRIM_H
+#define ORR_DATA_KEYSPACE_TRIM_H
+
+#include <orrery/keyspace.h>
+
+/* Frees the tables of slots and the scratch buffer. Does nothing while there is a key. */
+void orr_keyspace_trim(OrrKeyspace *keyspace);
+
+#endif
