@@ -300,7 +300,8 @@ restamp_item(OrrLww *self, const Item *item, void *context)
 }
 
 /* Begins a new incarnation, so that the stamps of none go back. The others fetch the items with
- * new stamps by a comparison. */
+ * new stamps by a comparison. This member compares, too: a write that has lost against an old
+ * stamp may win against the new one. */
 static void
 restamp_all(OrrLww *self, uint64_t outgrown, uint64_t incarnation)
 {
@@ -325,6 +326,7 @@ restamp_all(OrrLww *self, uint64_t outgrown, uint64_t incarnation)
         Peer *peer = lww_peer_at(self, i);
 
         peer->knows_us = false;
+        peer->asked = true;
         peer->sent = peer->acked = 0;
     }
     orr_lww_skip_backlog(self);

@@ -311,17 +311,42 @@ risk_last_writes(ModelHost *host, ModelRisk risk)
     }
 }
 
-/* A former primary that serves again, and has not followed its successor, still has its own
- * writes. The data does not show that if the successor gave a key the same result. */
+/* The node has this result, so the earlier writes of its writer to that key do not count as
+ * lost, either. */
 static void
-restore_own_writes(const ModelHost *host)
+restore_if_present(const ModelHost *host, ModelWrite *write)
 {
-    const GPtrArray *writes = host->model->writes;
+    uint32_t writer = write->host;
+    ModelDraft found;
 
-    for (guint i = writes->len; i-- > 0;) {
-        ModelWrite *write = model_write_at(writes, i);
+    if (sim_model_read(host->host, write->key, &found, NULL) &&
+        sim_model_same(&found.data, &write->after, 0)) {
+        for (; write->undone && write->host == writer; write = write->parent) {
+            write->undone = false;
+        }
+    }
+}
 
-        write->undone &= write->host != host->host->index || write->at_ns <= host->followed_ns;
+/* A former primary that has not followed its successor still has its own writes. So has a
+ * replica that has one of them, for all that precede it. The data does not show that if the
+ * successor gave a key the same result. */
+static void
+restore_writes(const ModelHost *host)
+{
+    const SimModel *model = host->model;
+    g_autofree bool *has_later = g_new0(bool, model->world->host_count);
+
+    has_later[host->host->index] = true;
+    for (guint i = model->writes->len; i-- > 0;) {
+        ModelWrite *write = model_write_at(model->writes, i);
+
+        if (write->undone && write->host != SIM_NONE &&
+            (write->shard == host->shard || write->host == host->host->index) &&
+            write->at_ns > model->hosts[write->host].followed_ns) {
+            has_later[write->host] |= sim_model_surely_has(host, write);
+            write->undone = !has_later[write->host];
+            restore_if_present(host, write);
+        }
     }
 }
 
@@ -428,11 +453,13 @@ sim_model_look(ModelHost *host)
 
         if (host->is_forced || may_lack_moves || (!host->has_copy && may_be_empty)) {
             risk_own_slots(host, &view.shard);
-        } else if (!host->has_copy) {
+        } else if (!host->has_copy ||
+                   (shard->leader == host->host->index && host->wiped_ns > 0)) {
+            /* Its copy may be from a former primary that has not heard of the failover. */
             risk_unreplicated_writes(host, &view.shard);
         }
         risk_moved_writes(host, &view.shard);
-        restore_own_writes(host);
+        restore_writes(host);
         risk_last_writes(host, MODEL_IF_LISTED);
         shard->leader = host->host->index;
         shard->term = host->term;
