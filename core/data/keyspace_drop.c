@@ -131,6 +131,7 @@ orr_keyspace_trim(OrrKeyspace *keyspace)
             g_clear_pointer(&keyspace->pages[i], g_free);
             keyspace->page_used[i] = 0;
             keyspace->page_count--;
+            keyspace->pool_count = 0; /* The candidates for eviction may name this page. */
         }
     }
     g_clear_pointer(&keyspace->scratch, g_free);

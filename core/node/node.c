@@ -112,7 +112,7 @@ is_calm(const OrrNode *node)
 {
     return (node->role.fence == ORR_FENCE_NONE || node->role.fence == ORR_FENCE_NOT_PRIMARY) &&
            node->slots.cluster_ok && node->era.change == NULL && node->promises.length == 0 &&
-           node->transit.holds == NULL &&
+           node->transit.holds == NULL && node->slots.added.count == 0 &&
            node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_KEY &&
            node->clients.waiting->len == 0 && !node->clients.kept;
 }

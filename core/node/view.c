@@ -126,7 +126,8 @@ orr_node_serves_slot(const OrrNode *node, OrrTime now_ns, uint16_t slot, uint64_
         node->era.writes == ORR_WRITES_NEVER ||
         (node->era.writes == ORR_WRITES_AS_PRIMARY && !serves(node, now_ns)) ||
         orr_node_is_unchecked(node, slot) || orr_ranges_hold(node, slot) >= ORR_HOLD_WRITES ||
-        orr_map_holds(node, (OrrSlotRange){slot, slot})) {
+        orr_map_holds(node, (OrrSlotRange){slot, slot}) ||
+        orr_slot_set_has(&node->slots.added, slot)) {
         return false;
     }
     if (node->slots.heritage_version != 0) {
@@ -154,7 +155,9 @@ orr_tap_served_alike(const OrrNode *node, OrrSlotRange claimed)
     uint32_t end = MIN(MIN(open, moving), claimed.last + 1u);
     OrrSlotRange alike = {claimed.first, (uint16_t)(MAX(end, claimed.first + 1u) - 1)};
 
-    while (alike.last > alike.first && orr_map_holds(node, alike)) {
+    while (alike.last > alike.first &&
+           (orr_map_holds(node, alike) || (node->slots.added.count > 0 &&
+                                           orr_slot_set_overlaps(&node->slots.added, alike)))) {
         alike.last = (uint16_t)((alike.first + alike.last) / 2);
     }
     return alike.last;

@@ -85,6 +85,7 @@ add_slots(SimDraw *self)
     sim_templates_add(lists, "few-slots", "%u..{%u|%u|%u}", first, first + 3, first + 15, last);
     sim_templates_add(lists, "first-slot", "%u..%u", first, first);
     sim_templates_add(lists, "close-slot", "CLUSTER SETSLOT %u STABLE", first);
+    sim_templates_add(lists, "one-slot", "%u", first + first % 3);
     sim_templates_add(lists, "set-slot", "CLUSTER SETSLOT %u", first + first % 3);
     sim_templates_add(lists, "many-slots", "%u..%u", first,
                       MIN(first + 2000, ORR_SLOT_COUNT - 1));

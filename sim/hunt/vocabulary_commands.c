@@ -148,6 +148,7 @@ static const SimHuntRow plans[] = {
 };
 
 #define CLOSE_ALL "admin primaries {close-slot}"
+#define ADD_SLOT "admin primaries CLUSTER ADDSLOTS {one-slot}"
 
 static const SimHuntRow key_moves[] = {
     {10, "migrate slots {few-slots} from {source} to {target}", HUNT_SHARDS, 0, HUNT_KEY_MOVES,
@@ -160,6 +161,8 @@ static const SimHuntRow key_moves[] = {
     /* The slot is not opened first. It changes hands if it is empty, or its shard is dead. */
     {4, "admin {{source}|{source}|{target}|primaries} {set-slot} NODE {any-member}",
      HUNT_SHARDS, 0, HUNT_KEY_MOVES | HUNT_FORCED, "admin primaries {set-slot} STABLE"},
+    {2, "admin primaries CLUSTER DELSLOTS {one-slot}; " ADD_SLOT, HUNT_SHARDS, 0,
+     HUNT_KEY_MOVES | HUNT_FORCED, ADD_SLOT},
     {4, "admin {{source}|{target}|{target}} {close-slot}", HUNT_SHARDS, 0, 0, CLOSE_ALL},
     {2, "admin {target} {close-slot}; admin {source} {close-slot}", HUNT_SHARDS, 0, 0,
      CLOSE_ALL},

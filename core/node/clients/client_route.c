@@ -215,7 +215,7 @@ may_run_as_owner(OrrNode *node, const OrrCommandContext *context, const OrrSlotV
         reply_fenced(node, flags);
         return false;
     }
-    if (orr_node_awaits_heritage(node, slot)) {
+    if (orr_node_awaits_heritage(node, slot) || orr_slot_set_has(&node->slots.added, number)) {
         return park(node, context, "TRYAGAIN The slot has just come to this node");
     }
     if (node->proposals.undecided->len > 0 &&
@@ -414,8 +414,8 @@ serves_undisturbed(const OrrNode *node)
 {
     return orr_node_leads(node) && node->era.writes == ORR_WRITES_AS_PRIMARY &&
            node->slots.cluster_ok && node->transit.holds == NULL &&
-           node->slots.heritage_version == 0 && node->proposals.undecided->len == 0 &&
-           !orr_node_moves_keys(node);
+           node->slots.heritage_version == 0 && node->slots.added.count == 0 &&
+           node->proposals.undecided->len == 0 && !orr_node_moves_keys(node);
 }
 
 bool

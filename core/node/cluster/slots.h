@@ -20,6 +20,7 @@ typedef struct OrrSlotsState {
     /* The kind of coordination sets it while a majority may not know of inherited slots. Slots
      * with this version or a later one are not served yet. 0: all are served. */
     uint64_t heritage_version;
+    OrrSlotSet added; /* These slots are not served yet, because a rival may have added them. */
 } OrrSlotsState;
 
 /* Keys of slots that this shard no longer owns. */

@@ -57,6 +57,9 @@ orr_claims_decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
                                    inherited || (change->flags & ORR_MAP_NEW_EPOCH) != 0)) {
         return false;
     }
+    for (size_t i = 0; i < count; i++) {
+        orr_added_hold(node, &claims[i]);
+    }
     obey(node, claims, count, change->flags, out);
     return true;
 }

@@ -47,6 +47,7 @@ typedef struct OrrAccordRequest {
 typedef struct OrrVoteState {
     OrrAccordRequest accord;
     OrrHeirs heirs;
+    OrrTime added_until; /* added.c: the end of the wait for rivals */
     OrrBonds bonds;
     OrrChange change;
     uint64_t
@@ -97,6 +98,11 @@ bool orr_claims_decide(OrrNode *node, const OrrMapChange *change, OrrEffects *ou
 /* Opens a move, with a new version if it needs one. */
 bool orr_claims_open(OrrNode *node, const OrrMapChange *change, OrrEffects *out);
 OrrMerge orr_claims_hear(OrrNode *node, const OrrMapChange *news, OrrEffects *out);
+
+/* added.c */
+/* An own claim is about to be applied. Slots of it that have no owner are not served yet. */
+void orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim);
+void orr_added_settle(OrrNode *node);
 
 /* move_given.c */
 /* A heard claim is about to be applied. Slots that it gives to this shard are served only when

@@ -1,5 +1,6 @@
 # The kind of coordination `epoch-vote`. The other layers reach it only through its table.
 core_sources += files(
+  'added.c',
   'bonds.c',
   'change.c',
   'claims.c',

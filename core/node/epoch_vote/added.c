@@ -1,0 +1,87 @@
+/* added.c - slots without an owner that a primary adds to its shard, as by CLUSTER ADDSLOTS.
+ *
+ * No previous owner orders such claims, so two primaries may add one slot at the same time. A
+ * primary therefore serves an added slot only when every other primary has reported the same
+ * slot map, or cannot have a lease.
+ *
+ * It stops waiting when it has held its own lease for two lease lengths. After the first, a
+ * majority of the voters knows of the claim. After the second, a rival has lost its lease, or
+ * has renewed it with one of those voters and has so heard of the claim. */
+#include "node/epoch_vote/kind.h"
+
+static void
+restart_wait(OrrNode *node)
+{
+    orr_vote_state(node)->added_until = node->now.mono_ns +
+                                        2 * node->context.lease_length.longest_ns +
+                                        orr_heartbeat_ns(&node->context);
+}
+
+static bool
+may_be_rival(const OrrNode *node, const OrrMember *member)
+{
+    OrrTime suspected_ns = member->probe.suspected_since;
+    bool is_gone = member->state == ORR_MEMBER_FAILED &&
+                   (orr_detector_process_dead(node->detector, member) ||
+                    (suspected_ns != 0 &&
+                     node->now.mono_ns - suspected_ns > node->context.lease_length.longest_ns));
+
+    return member->shard != orr_node_self(node)->shard && orr_member_counts(member) &&
+           orr_member_is_primary(member) && !member->probe.had_same_slots && !is_gone;
+}
+
+static bool
+has_rival(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        if (may_be_rival(node, members->list[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void
+orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim)
+{
+    const OrrMembers *members = node->context.members;
+    uint32_t cursor = claim->range.first;
+    OrrSlotsRecord part;
+    bool adds = false;
+
+    if (!orr_id_equal(&claim->shard, &members->self->shard->id) || orr_node_is_alone(node) ||
+        node->election->kind->leases == NULL || node->era.writes != ORR_WRITES_AS_PRIMARY) {
+        return;
+    }
+    while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
+           ORR_OK) {
+        if (orr_id_is_none(&part.shard)) {
+            orr_slot_set_add_range(&node->slots.added, part.range);
+            adds = true;
+        }
+    }
+    for (size_t i = 0; adds && i < members->count; i++) {
+        members->list[i]->probe.had_same_slots = false;
+    }
+    if (adds) {
+        restart_wait(node);
+    }
+}
+
+void
+orr_added_settle(OrrNode *node)
+{
+    if (node->slots.added.count == 0) {
+        return;
+    }
+    if (!orr_node_leads(node) && !orr_fence_is_short(node->role.fence)) {
+        restart_wait(node);
+    }
+    if (!has_rival(node) || node->now.mono_ns >= orr_vote_state(node)->added_until) {
+        node->slots.added = (OrrSlotSet){0};
+        node->change++;
+        orr_node_unpark(node);
+    }
+}
