@@ -93,6 +93,31 @@ may_have_lost_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *ow
     return false;
 }
 
+/* The primary that this one has replaced may have voted for a successor of `owner`, and that
+ * vote is a lease. It is possible only if the owner's lease has lapsed, and another member of
+ * its shard has not said since that it is a replica. */
+static bool
+may_have_inherited_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
+                         const OrrPulse *pulse)
+{
+    const OrrContext *context = leases->context;
+
+    if (now_ns >= leases->inherited_until ||
+        context->settings->voters != ORR_VOTERS_PRIMARIES ||
+        (pulse->flags & (ORR_PULSE_ACCORD | ORR_PULSE_ELECTED)) != ORR_PULSE_ACCORD ||
+        orr_imitates(context->settings)) {
+        return false;
+    }
+    for (const OrrMember *mate = owner->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != owner && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate) &&
+            !orr_detector_process_dead(leases->detector, mate) &&
+            !(mate->probe.is_replica && mate->probe.heard > leases->elected_at)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A voter grants a lease to the primary it knows of, in the epoch it knows of, as long as that
  * primary answers it: one that does not hear us does not hear the grant either, and would only
  * hold up its successor. */
@@ -116,7 +141,8 @@ orr_lease_may_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *ow
         owner->state != ORR_MEMBER_ALIVE) {
         return false;
     }
-    if (now_ns < leases->bound_until || may_have_lost_grant(leases, now_ns, owner, pulse)) {
+    if (now_ns < leases->bound_until || may_have_lost_grant(leases, now_ns, owner, pulse) ||
+        may_have_inherited_grant(leases, now_ns, owner, pulse)) {
         return false;
     }
     if (probe->refused_since != 0) {

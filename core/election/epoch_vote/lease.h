@@ -22,7 +22,8 @@
  *               previous primary. It uses this vote only when its electors know of its victory
  *               (orr_lease_elected()) and not in the epoch that it won. For another N it
  *               does not vote against a primary that may be alive
- *               (orr_lease_stands()).
+ *               (orr_lease_stands()), and gives no new lease to a primary that may
+ *               have a successor (orr_lease_may_grant()).
  *   restarted   Votes are on disk, but leases are not. After a restart a voter elects nobody
  *               for N (epoch_vote_voter.c).
  *   max_voters  If more shards own slots than `max_voters`, a few of them vote, and others may
