@@ -140,6 +140,10 @@ sweep_hash(OrrLww *self, const Item *head)
         is_known_to_absent(self, &head->value)) {
         return;
     }
+    /* A member that has evicted fields cannot delete them. The others need the expiry first. */
+    if (self->cache.evicted && !orr_lww_is_within(self->stable, &head->value)) {
+        return;
+    }
     orr_lww_walk_fields(self, &head->name, check_expired, &expired);
     if (!expired.must_stay && (expired.count <= PURGE_ITEMS ||
                                !orr_lww_purge(self, &head->name, NULL, expired.end))) {
