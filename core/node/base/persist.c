@@ -188,6 +188,25 @@ recover_owned(OrrPersist *persist, OrrBytes slots)
     }
 }
 
+/* A state file is removed only when its successor is synced. So a later generation without a
+ * whole entry is damaged, not torn, unless the node has never got as far as its first log. */
+static bool
+has_lost_state(const OrrFile *files, size_t count, char *where)
+{
+    uint32_t oldest = UINT32_MAX;
+    bool has_log = false;
+
+    for (size_t i = 0; i < count; i++) {
+        oldest = files[i].kind == ORR_FILE_STATE ? MIN(oldest, files[i].generation) : oldest;
+        has_log |= files[i].kind == ORR_FILE_LOG;
+    }
+    if (!has_log || oldest <= 1 || oldest == UINT32_MAX) {
+        return false;
+    }
+    g_snprintf(where, 160, "state.%u is damaged in all its entries", oldest);
+    return true;
+}
+
 OrrStatus
 orr_persist_recover(OrrPersist *persist, const OrrFile *files, size_t count,
                     OrrSavedState *saved, char *where)
@@ -200,6 +219,9 @@ orr_persist_recover(OrrPersist *persist, const OrrFile *files, size_t count,
     }
     if (orr_state_recover(persist->config, files, count, &torn, where) != ORR_OK) {
         where[0] = '\0'; /* only a help: what was read before the damage must do */
+    }
+    if (value_of(persist->state, TAG_IDENTITY).failed && has_lost_state(files, count, where)) {
+        return ORR_MALFORMED;
     }
     read_state(persist, saved);
     recover_owned(persist, saved->slots);

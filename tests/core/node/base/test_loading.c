@@ -116,6 +116,27 @@ test_damage_is_found_late(void)
     box_free(box);
 }
 
+/* A state file that has replaced an earlier one was synced. If damage leaves no entry of it,
+ * the node must not start as a new one with its old keys. */
+static void
+test_keys_without_their_state_are_refused(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = box_new(1, 0, &settings);
+
+    for (int life = 0; life < 2; life++) {
+        box_boot(box, 0);
+        box_run(box, 2 * ORR_NS_PER_S);
+        T_TRUE(says(box, "SET key value", "+OK\r\n"));
+        box_kill(box, 0);
+    }
+    g_byte_array_set_size(box_find_file(&box->nodes[0], ORR_FILE_STATE, 2, false)->bytes, 60);
+    box_boot(box, 0);
+
+    T_TRUE(box_traced(box, "state-refused state.2 is damaged"));
+    box_free(box);
+}
+
 /* A program can free a node that has not started, as after a refusal of its state file. */
 static void
 test_node_that_never_started_is_freed(void)
@@ -154,6 +175,7 @@ test_compression_needs_a_codec(void)
 }
 
 static const Test TESTS[] = {
+    TEST(test_keys_without_their_state_are_refused),
     TEST(test_node_that_never_started_is_freed),
     TEST(test_clients_are_told),
     TEST(test_it_may_be_given_up),
