@@ -303,10 +303,13 @@ const OrrEraKind orr_era_lww = {
 static void
 settle(OrrNode *node, OrrEffects *out)
 {
+    bool moves_keys = orr_node_moves_keys(node) ||
+                      (node->lww.machine == NULL && orr_node_keeps_called_off(node));
+
     if (node->lww.inside != NULL) {
         orr_era_list_unshared_writes(node);
     }
-    if (orr_node_lww_settle(node, orr_node_moves_keys(node), out)) {
+    if (orr_node_lww_settle(node, moves_keys, out)) {
         orr_node_lead_or_follow(node, out);
     }
     if (orr_node_leads(node) && orr_node_lww_must_begin(node)) {

@@ -225,6 +225,20 @@ orr_move_version(const OrrNode *node, const OrrCellName *cell, OrrVersion *versi
 }
 
 bool
+orr_node_keeps_called_off(const OrrNode *node)
+{
+    const OrrSlotSet *slots = &node->moves->called_off;
+
+    for (uint16_t slot = 0; slots->count > 0 && slot < ORR_SLOT_COUNT; slot++) {
+        if (orr_slot_set_has(slots, slot) &&
+            orr_keyspace_count_slot(node->keyspace, slot) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
 orr_node_moves_keys(const OrrNode *node)
 {
     const OrrMoves *moves = node->moves;
