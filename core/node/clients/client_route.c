@@ -215,7 +215,12 @@ may_run_as_owner(OrrNode *node, const OrrCommandContext *context, const OrrSlotV
         reply_fenced(node, flags);
         return false;
     }
-    if (orr_node_awaits_heritage(node, slot) || orr_slot_set_has(&node->slots.added, number)) {
+    if (orr_slot_set_has(&node->slots.added, number)) {
+        return park(node, context,
+                    "TRYAGAIN The slot was added, and a node of another shard has not "
+                    "confirmed that. If it is gone, run CLUSTER FORGET");
+    }
+    if (orr_node_awaits_heritage(node, slot)) {
         return park(node, context, "TRYAGAIN The slot has just come to this node");
     }
     if (node->proposals.undecided->len > 0 &&

@@ -229,6 +229,16 @@ cut_at_transit(const OrrNode *node, OrrSlotRange *range, const OrrId *shard)
     return in_transit;
 }
 
+/* The smaller id wins a tie. Version 1 is that of configured slots, where a tie is an error in
+ * the files, and costs no keys before the next restart. */
+static bool
+is_beaten(const OrrSlotsRecord *own, const OrrSlotsRecord *claim)
+{
+    return own->version < claim->version ||
+           (own->version == claim->version && own->version > 1 &&
+            orr_id_compare(&claim->shard, &own->shard) < 0);
+}
+
 /* The parts of `range` that this shard owns and that a claim would take away. */
 static void
 lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *out)
@@ -243,7 +253,7 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
     }
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
            ORR_OK) {
-        if (orr_id_equal(&part.shard, &own->id) && part.version < claim->version) {
+        if (orr_id_equal(&part.shard, &own->id) && is_beaten(&part, claim)) {
             bool in_transit = cut_at_transit(node, &part.range, &claim->shard);
 
             cursor = part.range.last + 1u;

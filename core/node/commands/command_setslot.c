@@ -157,6 +157,16 @@ leave_owner(OrrCommandContext *context, uint16_t slot)
     }
 }
 
+/* An import would take the keys that DELSLOTS has left for moved ones, and never list them. */
+static bool
+has_keys_given_up(const OrrNode *node, uint16_t slot)
+{
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
+
+    return orr_id_is_none(&view.shard) && node->transit.of_slot(node, slot) == 0 &&
+           orr_keyspace_count_slot(node->keyspace, slot) > 0;
+}
+
 static void
 open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrBytes peer)
 {
@@ -188,6 +198,10 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
                orr_keyspace_count_slot(node->keyspace, slot) > 0) {
         orr_reply_error(context->reply,
                         "TRYAGAIN This node has yet to delete old keys of the slot");
+    } else if (has_keys_given_up(node, slot)) {
+        orr_reply_error(context->reply,
+                        "ERR The slot has no owner, and this node still has its "
+                        "keys: send CLUSTER ADDSLOTS here instead");
     } else if (orr_mates_find_absent(node, absent)) {
         g_snprintf(text, sizeof text, "ERR " ORR_MATE_ABSENT, absent);
         orr_reply_error(context->reply, text);

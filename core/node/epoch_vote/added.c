@@ -6,7 +6,10 @@
  *
  * It stops waiting when it has held its own lease for two lease lengths. After the first, a
  * majority of the voters knows of the claim. After the second, a rival has lost its lease, or
- * has renewed it with one of those voters and has so heard of the claim. */
+ * has renewed it with one of those voters and has so heard of the claim.
+ *
+ * Under lww all members accept writes without a lease. So each waits for all members of the
+ * other shards, and without a limit. That holds under raft, too. */
 #include "node/epoch_vote/kind.h"
 
 static void
@@ -21,13 +24,16 @@ static bool
 may_be_rival(const OrrNode *node, const OrrMember *member)
 {
     OrrTime suspected_ns = member->probe.suspected_since;
+    bool has_no_lease =
+        !node->era.kind->merges && suspected_ns != 0 &&
+        node->now.mono_ns - suspected_ns > node->context.lease_length.longest_ns;
     bool is_gone = member->state == ORR_MEMBER_FAILED &&
-                   (orr_detector_process_dead(node->detector, member) ||
-                    (suspected_ns != 0 &&
-                     node->now.mono_ns - suspected_ns > node->context.lease_length.longest_ns));
+                   (orr_detector_process_dead(node->detector, member) || has_no_lease);
 
     return member->shard != orr_node_self(node)->shard && orr_member_counts(member) &&
-           orr_member_is_primary(member) && !member->probe.had_same_slots && !is_gone;
+           (orr_member_is_primary(member) ||
+            (node->era.kind->merges && member->role != ORR_ROLE_WITNESS)) &&
+           !member->probe.had_same_slots && !is_gone;
 }
 
 static bool
@@ -44,7 +50,7 @@ has_rival(const OrrNode *node)
 }
 
 void
-orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim)
+orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own)
 {
     const OrrMembers *members = node->context.members;
     uint32_t cursor = claim->range.first;
@@ -52,12 +58,14 @@ orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim)
     bool adds = false;
 
     if (!orr_id_equal(&claim->shard, &members->self->shard->id) || orr_node_is_alone(node) ||
-        node->election->kind->leases == NULL || node->era.writes != ORR_WRITES_AS_PRIMARY) {
+        node->election->kind->leases == NULL) {
         return;
     }
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
            ORR_OK) {
-        if (orr_id_is_none(&part.shard)) {
+        /* A member that has yet to learn the map knows no version of its shard's slots. */
+        if (orr_id_is_none(&part.shard) && part.version < claim->version &&
+            (is_own || (node->era.kind->merges && part.version != 0))) {
             orr_slot_set_add_range(&node->slots.added, part.range);
             adds = true;
         }
@@ -76,7 +84,8 @@ orr_added_settle(OrrNode *node)
     if (node->slots.added.count == 0) {
         return;
     }
-    if (!orr_node_leads(node) && !orr_fence_is_short(node->role.fence)) {
+    if (node->era.kind->merges ||
+        (!orr_node_leads(node) && !orr_fence_is_short(node->role.fence))) {
         restart_wait(node);
     }
     if (!has_rival(node) || node->now.mono_ns >= orr_vote_state(node)->added_until) {

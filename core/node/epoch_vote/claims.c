@@ -11,6 +11,7 @@ apply(OrrNode *node, const OrrSlotsRecord *claim, OrrMapOrigin origin, OrrEffect
 
     change.origin = origin;
     orr_node_expect_heritage(node, claim);
+    orr_added_hold(node, claim, origin == ORR_MAP_PROPOSED);
     return orr_map_apply(node, &change, out) == ORR_MERGE_CHANGED;
 }
 
@@ -56,9 +57,6 @@ orr_claims_decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
     if (!orr_election_judge_claims(node->election, claims, count,
                                    inherited || (change->flags & ORR_MAP_NEW_EPOCH) != 0)) {
         return false;
-    }
-    for (size_t i = 0; i < count; i++) {
-        orr_added_hold(node, &claims[i]);
     }
     obey(node, claims, count, change->flags, out);
     return true;

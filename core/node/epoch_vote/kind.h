@@ -100,8 +100,9 @@ bool orr_claims_open(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 OrrMerge orr_claims_hear(OrrNode *node, const OrrMapChange *news, OrrEffects *out);
 
 /* added.c */
-/* An own claim is about to be applied. Slots of it that have no owner are not served yet. */
-void orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim);
+/* A claim is about to be applied, which this node has made if `is_own` is set. Slots without an
+ * owner that it gives to this shard are not served yet. */
+void orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own);
 void orr_added_settle(OrrNode *node);
 
 /* move_given.c */

@@ -128,6 +128,19 @@ test_a_slot_stays_while_a_replica_thinks_it_open(void)
     box_free(box);
 }
 
+/* The keys that DELSLOTS has left do not pass for imported ones. */
+static void
+test_a_slot_that_was_given_up_is_not_imported(void)
+{
+    Box *box = rig();
+
+    set_keys(box, 1);
+    T_STR_EQ(ask(box, SOURCE, "CLUSTER DELSLOTS " SLOT), OK);
+
+    T_TRUE(strstr(setslot(box, SOURCE, "IMPORTING", TARGET), "has no owner") != NULL);
+    box_free(box);
+}
+
 /* A cache has missed that its slot was away, and only hears that it has the slot again. It does
  * not serve its old keys. */
 static void
@@ -155,6 +168,7 @@ static const Test tests[] = {
     TEST(test_the_only_copy_stays),
     TEST(test_a_replaced_copy_is_listed),
     TEST(test_a_slot_stays_while_a_replica_thinks_it_open),
+    TEST(test_a_slot_that_was_given_up_is_not_imported),
     TEST(test_a_cache_gets_its_slots_back_empty),
 };
 
