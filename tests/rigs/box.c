@@ -406,8 +406,8 @@ box_event(Box *box, size_t index, const OrrEvent *event)
     return step(box, index, event);
 }
 
-void
-box_boot(Box *box, size_t index)
+OrrStatus
+box_try_boot(Box *box, size_t index)
 {
     BoxNode *node = &box->nodes[index];
     g_autofree OrrFile *files = g_new0(OrrFile, node->files->len + 1);
@@ -424,7 +424,13 @@ box_boot(Box *box, size_t index)
     event.boot.files = files;
     event.boot.file_count = node->files->len;
     event.boot.in_steps = box->boots_in_steps;
-    OrrStatus status = step(box, index, &event);
+    return step(box, index, &event);
+}
+
+void
+box_boot(Box *box, size_t index)
+{
+    OrrStatus status = box_try_boot(box, index);
 
     if (status != ORR_OK && (status != ORR_AGAIN || !box->boots_in_steps)) {
         g_printerr("%s", box->traces->str);

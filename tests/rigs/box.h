@@ -73,6 +73,8 @@ typedef struct Box {
 Box *box_new(size_t primaries, size_t replicas, const OrrSettings *settings);
 void box_free(Box *box);
 void box_boot(Box *box, size_t index);
+/* The same for a node that may refuse its files. */
+OrrStatus box_try_boot(Box *box, size_t index);
 void box_boot_all(Box *box);
 void box_run(Box *box, OrrTime duration_ns);
 void box_kill(Box *box, size_t index);

@@ -77,7 +77,7 @@ has_other_history(const OrrNode *node)
 static bool
 lists_all_strays(const OrrNode *node)
 {
-    return node->era.kind->streams && !orr_node_may_lose_data(node);
+    return !orr_node_may_lose_data(node);
 }
 
 static bool

@@ -49,6 +49,22 @@ has_rival(const OrrNode *node)
     return false;
 }
 
+/* A member of lww hears of the claim from its primary, and may have missed that the slots were
+ * given up. Without a Raft log no slots move under lww, so it holds all that it gains. A member
+ * that has yet to learn the map knows no version of them. */
+static bool
+is_added(const OrrNode *node, const OrrSlotsRecord *before, bool is_own)
+{
+    bool was_free = orr_id_is_none(&before->shard);
+
+    if (is_own || !node->era.kind->merges) {
+        return is_own && was_free;
+    }
+    return before->version != 0 &&
+           !orr_id_equal(&before->shard, &orr_node_self(node)->shard->id) &&
+           (was_free || node->consensus == NULL);
+}
+
 void
 orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own)
 {
@@ -63,9 +79,7 @@ orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own)
     }
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
            ORR_OK) {
-        /* A member that has yet to learn the map knows no version of its shard's slots. */
-        if (orr_id_is_none(&part.shard) && part.version < claim->version &&
-            (is_own || (node->era.kind->merges && part.version != 0))) {
+        if (part.version < claim->version && is_added(node, &part, is_own)) {
             orr_slot_set_add_range(&node->slots.added, part.range);
             adds = true;
         }

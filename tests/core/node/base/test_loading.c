@@ -131,8 +131,8 @@ test_keys_without_their_state_are_refused(void)
         box_kill(box, 0);
     }
     g_byte_array_set_size(box_find_file(&box->nodes[0], ORR_FILE_STATE, 2, false)->bytes, 60);
-    box_boot(box, 0);
 
+    T_EQ(box_try_boot(box, 0), ORR_MALFORMED);
     T_TRUE(box_traced(box, "state-refused state.2 is damaged"));
     box_free(box);
 }
