@@ -136,6 +136,7 @@ check_majority(EpochVote *self, OrrNow now, OrrEffects *out)
         move(self, IDLE);
         self->lost = 0;
         elect(self, now.mono_ns, ORR_NEVER);
+        orr_lease_inherit_vote(&self->leases);
         self->base.sink.won(self->base.sink.owner, now, self->epoch,
                             self->asked_at + length - length / ORR_LEASE_MARGIN, out);
     }

@@ -100,18 +100,13 @@ static bool
 may_have_inherited_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                          const OrrPulse *pulse)
 {
-    const OrrContext *context = leases->context;
-
     if (now_ns >= leases->inherited_until ||
-        context->settings->voters != ORR_VOTERS_PRIMARIES ||
-        (pulse->flags & (ORR_PULSE_ACCORD | ORR_PULSE_ELECTED)) != ORR_PULSE_ACCORD ||
-        orr_imitates(context->settings)) {
+        (pulse->flags & (ORR_PULSE_ACCORD | ORR_PULSE_ELECTED)) != ORR_PULSE_ACCORD) {
         return false;
     }
     for (const OrrMember *mate = owner->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != owner && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate) &&
-            !orr_detector_process_dead(leases->detector, mate) &&
-            !(mate->probe.is_replica && mate->probe.heard > leases->elected_at)) {
+        if (mate != owner && mate->probe.may_have_won && orr_member_counts(mate) &&
+            !orr_detector_process_dead(leases->detector, mate)) {
             return true;
         }
     }
@@ -223,6 +218,20 @@ orr_lease_elected(OrrLeases *leases, OrrTime since_ns, OrrTime until_ns, const O
     leases->hurry_at = MIN(leases->hurry_at, since_ns);
 }
 
+void
+orr_lease_inherit_vote(OrrLeases *leases)
+{
+    const OrrMembers *members = leases->context->members;
+
+    for (size_t i = 0; i < members->count && leases->elector_count > 0; i++) {
+        OrrMember *member = members->list[i];
+
+        member->probe.may_have_won = member->state == ORR_MEMBER_ALIVE &&
+                                     member->role != ORR_ROLE_WITNESS &&
+                                     !orr_member_is_primary(member);
+    }
+}
+
 bool
 orr_lease_settled(const OrrLeases *leases)
 {
@@ -279,6 +288,7 @@ orr_lease_note_follower(const OrrLeases *leases, OrrMember *peer, const OrrPulse
     OrrProbe *probe = &peer->probe;
 
     probe->is_replica = (pulse->flags & ORR_PULSE_PRIMARY) == 0;
+    probe->may_have_won &= !probe->is_replica;
     if (probe->is_replica && probe->granted_until != 0 && !orr_member_is_primary(peer) &&
         pulse->shard_epoch >= peer->shard->epoch && pulse->shard_epoch >= probe->promised &&
         !ORR_NAIVE(leases->context->settings, NO_LEASE)) {

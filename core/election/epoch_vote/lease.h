@@ -151,6 +151,8 @@ void orr_lease_release(OrrMember *candidate, uint64_t epoch);
  */
 void orr_lease_elected(OrrLeases *leases, OrrTime since_ns, OrrTime until_ns,
                        const OrrId *voters, size_t count);
+/* After a victory: notes the replicas for which the previous primary may have voted. */
+void orr_lease_inherit_vote(OrrLeases *leases);
 /* False while this node is a primary whose electors may not know of its victory. */
 bool orr_lease_settled(const OrrLeases *leases);
 /* The electors of orr_lease_elected(), while they are needed. Returns their number. */

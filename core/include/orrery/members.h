@@ -103,6 +103,8 @@ typedef struct OrrProbe {
     bool new_voter;         /* it reports that it became a voter recently */
     bool had_same_slots;    /* it has reported the slot map that this node had at that time */
     bool is_replica;        /* Its latest probe or answer said that it is no primary. */
+    /* It was a replica when this node was elected, and has not said so since. */
+    bool may_have_won;
     /* only used for members that are suspected, and to find slow ones */
     OrrTime refused_last;    /* when its host last refused a connection */
     OrrTime suspected_since; /* since when this node suspects it; 0: it does not */
