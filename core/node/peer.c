@@ -3,6 +3,7 @@
 #include "node/base/proposals.h"
 #include "node/clients/forward.h"
 #include "node/clients/pubsub.h"
+#include "node/data/copies.h"
 #include "node/lww/client_lww.h"
 #include "node/lww/lww_node.h"
 #include "node/moves/keys/move.h"
@@ -458,6 +459,7 @@ dispatch(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
                 "fields of hashes expire, which its release cannot store: upgrade it", out);
         } else if (message->type != ORR_MESSAGE_SYNC_REQUEST ||
                    !orr_mates_needs_table_first(node, peer, message, out)) {
+            orr_copies_note_request(node, peer, message);
             (void)orr_replication_received(node->replication, node->now, from, message, out);
         }
         break;

@@ -399,6 +399,30 @@ note_kind(ModelHost *host, const OrrNodeView *view, const ModelShard *shard)
     }
 }
 
+static void
+begin_term(ModelHost *host, const OrrNodeView *view, ModelShard *shard)
+{
+    bool may_be_empty = host->host->config.settings.unsafe_promotion || !has_other_copy(host);
+
+    /* Moves do not wait for a forgotten replica, and no voter checks its data. */
+    bool may_lack_moves =
+        host->host->config.settings.unsafe_promotion && host->forgotten_ns > 0;
+
+    if (host->is_forced || may_lack_moves || (!host->has_copy && may_be_empty)) {
+        risk_own_slots(host, &view->shard);
+    } else if (!host->has_copy || (shard->leader == host->host->index && host->wiped_ns > 0)) {
+        /* Its copy may be from a former primary that has not heard of the failover. */
+        risk_unreplicated_writes(host, &view->shard);
+    }
+    risk_moved_writes(host, &view->shard);
+    restore_writes(host);
+    risk_last_writes(host, MODEL_IF_LISTED);
+    shard->leader = host->host->index;
+    shard->term = host->term;
+    host->has_copy = true;
+    host->is_forced = false;
+}
+
 bool
 sim_model_look(ModelHost *host)
 {
@@ -444,27 +468,7 @@ sim_model_look(ModelHost *host)
     shard->epoch = view.serving ? view.shard_epoch : shard->epoch;
     shard->async_ns = view.serving ? host->model->world->now_ns : shard->async_ns;
     if (view.serving && (shard->leader != host->host->index || shard->term != host->term)) {
-        bool may_be_empty =
-            host->host->config.settings.unsafe_promotion || !has_other_copy(host);
-
-        /* Moves do not wait for a forgotten replica, and no voter checks its data. */
-        bool may_lack_moves =
-            host->host->config.settings.unsafe_promotion && host->forgotten_ns > 0;
-
-        if (host->is_forced || may_lack_moves || (!host->has_copy && may_be_empty)) {
-            risk_own_slots(host, &view.shard);
-        } else if (!host->has_copy ||
-                   (shard->leader == host->host->index && host->wiped_ns > 0)) {
-            /* Its copy may be from a former primary that has not heard of the failover. */
-            risk_unreplicated_writes(host, &view.shard);
-        }
-        risk_moved_writes(host, &view.shard);
-        restore_writes(host);
-        risk_last_writes(host, MODEL_IF_LISTED);
-        shard->leader = host->host->index;
-        shard->term = host->term;
-        host->has_copy = true;
-        host->is_forced = false;
+        begin_term(host, &view, shard);
     } else if (view.role == ORR_ROLE_PRIMARY && shard->leader != SIM_NONE &&
                view.shard_epoch > shard->epoch && shard->leader != host->host->index) {
         risk_last_writes(

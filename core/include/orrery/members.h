@@ -105,6 +105,8 @@ typedef struct OrrProbe {
     bool is_replica;        /* Its latest probe or answer said that it is no primary. */
     /* It was a replica when this node was elected, and has not said so since. */
     bool may_have_won;
+    /* Its latest request for data showed that this primary may replace what it has. */
+    bool takes_our_data;
     /* only used for members that are suspected, and to find slow ones */
     OrrTime refused_last;    /* when its host last refused a connection */
     OrrTime suspected_since; /* since when this node suspects it; 0: it does not */

@@ -10,7 +10,7 @@
 #include <orrery/record.h>
 #include <orrery/slotmap.h>
 
-#define ORR_LISTENERS_MAX 8u /* at least as many as the node has */
+#define ORR_LISTENERS_MAX 9u /* at least as many as the node has */
 
 /* The reason why the node deletes data that no command has named. */
 typedef enum OrrDrop {

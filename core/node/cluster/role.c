@@ -73,7 +73,7 @@ may_have_lost_data(const OrrNode *node, const OrrMember *mate)
 }
 
 /* A greater offset may also be of a history that a failover has ended. The primary finds that
- * out when the replica attaches, and must not wait for the full copy, which may need its
+ * out when the replica asks for data, and must not wait for the full copy, which may need its
  * writes. A primary that has lost all its data also waits for a replica that missed an epoch.
  */
 static bool
@@ -82,7 +82,7 @@ has_more_data(const OrrNode *node, const OrrMember *mate)
     return mate->pulse_at != 0 && mate->offset > node->context.offset &&
            (mate->shard_epoch == orr_node_self(node)->shard->epoch ||
             node->emptied.held != 0) &&
-           orr_node_waits_for_copy(node, mate) && !orr_copies_is_attached(node, mate);
+           orr_node_waits_for_copy(node, mate) && !mate->probe.takes_our_data;
 }
 
 /* A replica that has more of this history than its primary says that the primary lost data. */
@@ -367,6 +367,10 @@ demote(OrrNode *node, OrrEffects *out)
     trace.other = orr_node_self(node)->shard->primary;
     trace.value = node->context.offset;
     orr_context_trace(&node->context, out, &trace);
+    for (OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        mate->probe.takes_our_data = false;
+    }
     node->role.behind = false;
     node->role.paused_until = 0;
     node->role.collision_until = 0;
@@ -457,6 +461,8 @@ orr_node_on_promoted(OrrNode *node, bool unfollowed, OrrEffects *out)
     if (unfollowed) {
         node->role.unfollowed_in = orr_node_self(node)->shard->epoch;
     }
+    node->role.was_out_of_sync |=
+        !node->role.followed.was_primary && node->context.in_sync_ns < 0;
     trace.value = node->context.offset;
     orr_context_trace(&node->context, out, &trace);
     node->role.ready = true;

@@ -37,6 +37,7 @@ typedef struct OrrRoleState {
     bool ready;            /* has compared itself with the others since boot */
     bool strays;           /* and then drops keys of slots that it has lost */
     bool behind;           /* its data was lost; behind_replica has more */
+    bool was_out_of_sync;  /* It was elected before it had caught up with its primary. */
     bool promoted;         /* since its boot it has won an epoch */
     bool has_led;          /* since its boot it has served, or has won an epoch */
     bool forgotten;

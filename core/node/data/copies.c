@@ -66,6 +66,14 @@ orr_copies_is_attached(const OrrNode *node, const OrrMember *member)
     return false;
 }
 
+void
+orr_copies_note_request(const OrrNode *node, OrrMember *member, const OrrMessage *message)
+{
+    if (message->type == ORR_MESSAGE_SYNC_REQUEST) {
+        member->probe.takes_our_data = orr_replication_would_send(node->replication, message);
+    }
+}
+
 static uint64_t
 known_offset(const OrrNode *node, const OrrMember *mate)
 {

@@ -19,6 +19,8 @@ uint32_t orr_copies_acked(const OrrNode *node, uint64_t position);
 
 /* True if the member is a replica to which this node sends its stream or a full copy. */
 bool orr_copies_is_attached(const OrrNode *node, const OrrMember *member);
+/* Sets `takes_our_data` of the member, if the message is a request for data. */
+void orr_copies_note_request(const OrrNode *node, OrrMember *member, const OrrMessage *message);
 
 /* The offset up to which this primary knows all its replicas to have its stream. */
 uint64_t orr_copies_least_offset(const OrrNode *node);

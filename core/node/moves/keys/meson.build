@@ -8,6 +8,7 @@ core_sources += files(
   'move_in.c',
   'move_large.c',
   'move_mates.c',
+  'move_missed.c',
   'move_open.c',
   'move_out.c',
   'move_returned.c',

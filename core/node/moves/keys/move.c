@@ -358,12 +358,14 @@ follow_role(OrrNode *node, OrrEffects *out)
     OrrMoves *moves = node->moves;
     uint64_t reign =
         orr_node_is_primary(node) ? orr_node_self(node)->shard->epoch : UINT64_C(0);
+    bool was_replica = moves->reign == 0;
 
     if (reign == moves->reign) {
         return;
     }
     moves->reign = reign;
     node->coordinator->notice(node, ORR_NOTICE_REIGN, out);
+    orr_missed_follow_role(node);
     moves->thrown = 0;
     moves->reign_offset = 0;
     g_array_set_size(moves->mates, 0);
@@ -383,6 +385,7 @@ follow_role(OrrNode *node, OrrEffects *out)
         open->given_in = 0;
         open->effective = reign > 0; /* keys may have left already */
         open->inherited = open->may_be_given = reign > 0;
+        open->is_from_predecessor |= was_replica;
         open->has_removal = true;
         open->removed_at = 0;
         if (reign > 0) {

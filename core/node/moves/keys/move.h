@@ -32,6 +32,7 @@
  *   move_dead.c  what was sent to a shard that died
  *   move_back.c  the rollback of a move that is closed at its source
  *   move_abandoned.c moves that were closed while their target was dead
+ *   move_missed.c deletions by a primary that may have missed the start of a move
  *   move_returned.c keys that have gone back, for clients with an old ASK
  *   move_take.c  the last step: the slot changes hands
  *   move_waits.c what a move waits for, for INFO
@@ -72,10 +73,11 @@ typedef enum OrrOpenState {
 typedef struct OrrOpenSlot {
     uint16_t slot;
     OrrOpenState state;
-    OrrId peer;        /* the other shard */
-    uint64_t version;  /* TAKING: of the claim */
-    uint64_t number;   /* of the table in which it first stood so */
-    bool inherited;    /* it is from a disk or a predecessor, and a replica may not know it */
+    OrrId peer;       /* the other shard */
+    uint64_t version; /* TAKING: of the claim */
+    uint64_t number;  /* of the table in which it first stood so */
+    bool inherited;   /* it is from a disk or a predecessor, and a replica may not know it */
+    bool is_from_predecessor; /* It was open when this node became primary. */
     bool may_be_given; /* The predecessor, or this node before a restart, may have given it. */
     /* MIGRATING: a key may have gone, and the disk or a replica may still have it. */
     bool has_removal;
@@ -88,6 +90,7 @@ typedef struct OrrOpenSlot {
     bool checked;        /* what the target has was compared with what the source has; ... */
     uint64_t peer_epoch; /* ... importing: in this epoch of its shard, */
     uint64_t wanted;     /* and when the source had asked for it by this number; or 0 */
+    uint64_t checked_in; /* the source's epoch at the end of the last comparison; or 0 */
     uint64_t cursor;     /* of the comparison */
     uint64_t asked;      /* number of the question that is open, or 0 */
     OrrTime asked_at;    /* MIGRATING: for the first time */
@@ -217,6 +220,7 @@ enum {
     ORR_CHECK_REDIRECTED = 1u << 3, /* The source may have sent clients to the target. */
     /* MOVE_CHECKED: clients have written these keys without their values, which are lost. */
     ORR_CHECK_OVERWRITTEN = 1u << 4,
+    ORR_CHECK_EARLIER = 1u << 5, /* The target got these keys from an earlier primary. */
 };
 
 enum {
@@ -263,6 +267,7 @@ struct OrrMoves {
     OrrSlotSet asked_of_dead;
     /* These slots may still be open in the table of a replica that can be elected. */
     OrrSlotSet once_open;
+    OrrSlotSet deleted;        /* the bits of the Bloom filter of move_missed.c */
     OrrSlotSet asked_unopened; /* These slots were not open when SETSLOT NODE asked for them. */
 };
 
@@ -471,6 +476,12 @@ void orr_check_ask_all(OrrNode *node, const OrrId *shard, OrrMove move, OrrEffec
 void orr_check_arrival(OrrNode *node, OrrArrival *arrival, OrrEffects *out);
 void orr_check_on_check(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
 void orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
+
+/* move_missed.c */
+void orr_missed_follow_role(OrrNode *node);
+void orr_missed_note_flush(OrrNode *node);
+/* True if the key that a target asks about may have been deleted here after it had moved. */
+bool orr_missed_has_deleted(const OrrNode *node, const OrrMove *question, OrrBytes key);
 
 /* move_waits.c */
 /* For INFO: the wait of the oldest range or the first open slot, or "no". The caller frees. */

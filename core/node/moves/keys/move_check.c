@@ -97,11 +97,24 @@ ask(OrrNode *node, const OrrId *shard, OrrMove *move, const GByteArray *body, Or
     }
 }
 
+static uint8_t
+flags_of(const OrrNode *node, const OrrOpenSlot *open)
+{
+    const OrrShard *source =
+        open == NULL ? NULL : orr_members_shard(node->context.members, &open->peer);
+
+    return source != NULL && open->checked_in != 0 && open->checked_in < source->since
+               ? ORR_CHECK_EARLIER
+               : 0;
+}
+
 void
 orr_check_arrival(OrrNode *node, OrrArrival *arrival, OrrEffects *out)
 {
     g_autoptr(GByteArray) body = g_byte_array_new();
-    OrrMove move = {.number = orr_move_next_number(node), .slot = arrival->slot};
+    OrrMove move = {.number = orr_move_next_number(node),
+                    .slot = arrival->slot,
+                    .flags = flags_of(node, orr_open_find(node->moves, arrival->slot))};
 
     for (guint i = 0; i < arrival->cells->len; i++) {
         OrrCellName cell = orr_cell_name(g_ptr_array_index(arrival->cells, i));
@@ -129,7 +142,9 @@ ask_slot(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 {
     g_autoptr(GPtrArray) keys = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
     g_autoptr(GByteArray) body = g_byte_array_new();
-    OrrMove move = {.number = orr_move_next_number(node), .slot = open->slot};
+    OrrMove move = {.number = orr_move_next_number(node),
+                    .slot = open->slot,
+                    .flags = flags_of(node, open)};
 
     move.index =
         orr_keyspace_scan_slot(node->keyspace, open->slot, open->cursor, ORR_MOVE_CHECK_KEYS,
@@ -213,6 +228,9 @@ look_after(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
             ask_target(node, open, out);
         }
         return;
+    }
+    if (open->checked) {
+        open->checked_in = open->peer_epoch;
     }
     if (open->checked && shard->epoch != open->peer_epoch) {
         open->checked = false;
@@ -395,6 +413,10 @@ orr_check_on_check(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffec
         if (!reader.failed) {
             uint8_t verdict = (uint8_t)judge(node, &peer->shard->id, &cell, &copy, out);
 
+            if (verdict == CHECK_GONE && orr_missed_has_deleted(node, move, cell.key)) {
+                verdict = (uint8_t)claim_key(node, out);
+                answer.flags = ORR_CHECK_OVERWRITTEN;
+            }
             if (orr_dead_has(node, &peer->shard->id, &cell) &&
                 orr_abandoned_has(node->moves, move->slot, &peer->shard->id)) {
                 answer.flags = ORR_CHECK_OVERWRITTEN;
