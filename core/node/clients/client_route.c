@@ -201,6 +201,16 @@ park(OrrNode *node, const OrrCommandContext *context, const char *error)
     return false;
 }
 
+/* Another shard may have added the slot, too. True: the command waits, or has been answered. */
+static bool
+waits_for_rivals(OrrNode *node, const OrrCommandContext *context, uint16_t number)
+{
+    return orr_slot_set_has(&node->slots.added, number) &&
+           !park(node, context,
+                 "TRYAGAIN The slot was added, and a node of another shard has not "
+                 "confirmed that. If it is gone, run CLUSTER FORGET");
+}
+
 /* The slot is this shard's, and this node is its primary. */
 static bool
 may_run_as_owner(OrrNode *node, const OrrCommandContext *context, const OrrSlotView *slot,
@@ -215,10 +225,8 @@ may_run_as_owner(OrrNode *node, const OrrCommandContext *context, const OrrSlotV
         reply_fenced(node, flags);
         return false;
     }
-    if (orr_slot_set_has(&node->slots.added, number)) {
-        return park(node, context,
-                    "TRYAGAIN The slot was added, and a node of another shard has not "
-                    "confirmed that. If it is gone, run CLUSTER FORGET");
+    if (waits_for_rivals(node, context, number)) {
+        return false;
     }
     if (orr_node_awaits_heritage(node, slot)) {
         return park(node, context, "TRYAGAIN The slot has just come to this node");
@@ -331,8 +339,9 @@ orr_route_slot(OrrNode *node, const OrrCommandContext *context, bool asking, uin
         return false;
     }
     if (node->era.writes != ORR_WRITES_AS_PRIMARY) {
-        return (node->era.writes == ORR_WRITES_ALWAYS && orr_id_equal(&slot.shard, &own->id)) ||
-               redirect_to_shard(node, client, "MOVED", number, &slot.shard);
+        return node->era.writes == ORR_WRITES_ALWAYS && orr_id_equal(&slot.shard, &own->id)
+                   ? !waits_for_rivals(node, context, number)
+                   : redirect_to_shard(node, client, "MOVED", number, &slot.shard);
     }
     if (node->config.settings.require_full_coverage && !node->slots.cluster_ok &&
         !(reads && node->config.settings.reads_when_down)) {

@@ -53,7 +53,7 @@ has_rival(const OrrNode *node)
  * given up. Without a Raft log no slots move under lww, so it holds all that it gains. A member
  * that has yet to learn the map knows no version of them. */
 static bool
-is_added(const OrrNode *node, const OrrSlotsRecord *before, bool is_own)
+is_added(const OrrNode *node, const OrrSlotView *before, bool is_own)
 {
     bool was_free = orr_id_is_none(&before->shard);
 
@@ -69,18 +69,17 @@ void
 orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own)
 {
     const OrrMembers *members = node->context.members;
-    uint32_t cursor = claim->range.first;
-    OrrSlotsRecord part;
     bool adds = false;
 
     if (!orr_id_equal(&claim->shard, &members->self->shard->id) || orr_node_is_alone(node) ||
         node->election->kind->leases == NULL) {
         return;
     }
-    while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
-           ORR_OK) {
-        if (part.version < claim->version && is_added(node, &part, is_own)) {
-            orr_slot_set_add_range(&node->slots.added, part.range);
+    for (uint32_t slot = claim->range.first; slot <= claim->range.last; slot++) {
+        OrrSlotView before = orr_slotmap_get(node->context.slotmap, (uint16_t)slot);
+
+        if (before.version < claim->version && is_added(node, &before, is_own)) {
+            orr_slot_set_put(&node->slots.added, slot, true);
             adds = true;
         }
     }

@@ -1,4 +1,5 @@
 # An operator takes a shard for dead and gives its slot away, but it is only cut off.
+# The new owner waits for that shard, but only until it restarts.
 scenario: two lww shards
 version: 1
 run: 12s
@@ -11,5 +12,6 @@ timeline:
   - 1s: isolate n2
   - 8s: admin n3 CLUSTER DELSLOTS 0
   - 9s: admin n3 CLUSTER ADDSLOTS 0
+  - 10s: kill n3 restart after 0s
 always:
   - at most one node serves writes of a slot        # fails
