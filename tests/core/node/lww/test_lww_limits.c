@@ -92,6 +92,32 @@ test_too_many_writers_are_refused(void)
     box_free(box);
 }
 
+/* The slot of the key `a` has never had an owner. The member that is away may have added it. */
+static void
+test_clients_wait_for_an_added_slot(void)
+{
+    static const OrrSlotRange range = {8192, 15494};
+    OrrSettings settings = lww_settings();
+    Box *box = box_new(2, 2, &settings);
+    const OrrSlotRange *allocated = box->nodes[1].config.slots;
+
+    box->nodes[1].config.slots = &range;
+    box_boot_all(box);
+    box_run(box, 6 * SECOND);
+    isolate(box, 3);
+    T_STR_EQ(say(box, 0, "CLUSTER ADDSLOTS 15495"), "OK");
+
+    (void)say(box, 0, "SET a 1");
+    box_run(box, 3 * SECOND);
+    T_HAS(heard(box), "TRYAGAIN The slot was added");
+
+    heal(box);
+    box_run(box, 3 * SECOND);
+    T_STR_EQ(say(box, 0, "SET a 1"), "OK");
+    box->nodes[1].config.slots = allocated;
+    box_free(box);
+}
+
 static void
 test_slots_stay_while_a_member_is_away(void)
 {
@@ -209,6 +235,7 @@ static const Test tests[] = {
     TEST(test_strings_are_held_once),
     TEST(test_no_token_for_unstored_writes),
     TEST(test_slots_stay_while_a_member_is_away),
+    TEST(test_clients_wait_for_an_added_slot),
     TEST(test_long_vectors_survive_restarts),
     TEST(test_too_many_writers_are_refused),
     TEST(test_unlisted_losses),
