@@ -15,6 +15,7 @@ enum {
     BEAT_FULL = 1 << 5,
     BEAT_EVICTED = 1 << 6,
     BEAT_HURRY = 1 << 7, /* it asks for a heartbeat soon */
+    BEAT_LEAVING = 1 << 8,
 };
 
 /* These flags and the purges follow the stored vectors, where 0.2.0 stops reading. */
@@ -271,7 +272,8 @@ send_beat(OrrLww *self, Peer *peer)
     orr_put_number(
         bytes,
         (uint64_t)(BEAT_LIVES | cache_flags(self) | (peer->refusing ? BEAT_REFUSING : 0) |
-                   (self->settled ? BEAT_SETTLED : 0) | (peer->ignored ? BEAT_REPEAT : 0)));
+                   (self->settled ? BEAT_SETTLED : 0) | (peer->ignored ? BEAT_REPEAT : 0) |
+                   (self->is_leaving ? BEAT_LEAVING | BEAT_HURRY : 0)));
     orr_put_number(bytes, peer->incarnation);
     orr_put_number(bytes, (uint64_t)CLAMP(self->now.wall_ms, 0, MARK_WALL_MAX_MS));
     orr_put_number(bytes, (uint64_t)(self->now.mono_ns - self->born_at));
@@ -296,7 +298,8 @@ void
 orr_lww_beat(OrrLww *self)
 {
     self->cache.hurry_beats -= self->cache.hurry_beats > 0;
-    self->beat_at = self->now.mono_ns + (self->cache.hurry_beats > 0 ? HURRY_NS : BEAT_NS);
+    self->beat_at = self->now.mono_ns +
+                    (self->cache.hurry_beats > 0 || self->is_leaving ? HURRY_NS : BEAT_NS);
     if (self->now.mono_ns - self->born_at >= YOUNG_NS) {
         advance(self);
         if (!self->settled) {
@@ -308,6 +311,42 @@ orr_lww_beat(OrrLww *self)
     for (guint i = 0; i < self->peers->len; i++) {
         send_beat(self, lww_peer_at(self, i));
     }
+}
+
+/* Leaving */
+
+void
+orr_lww_begin_leave(OrrLww *lww, OrrNow now)
+{
+    if (!lww->is_leaving) {
+        lww->is_leaving = true;
+        orr_marks_copy(lww->to_pass_on, lww->seen);
+        lww->beat_at = now.mono_ns;
+    }
+}
+
+bool
+orr_lww_has_passed_on(const OrrLww *lww, const OrrId *member)
+{
+    const Peer *peer = orr_lww_find_peer(lww, member);
+
+    for (guint i = 0; peer != NULL && i < lww->to_pass_on->len; i++) {
+        const MarkOf *entry = orr_marks_at(lww->to_pass_on, i);
+
+        if (!orr_id_equal(&entry->node, &lww->config.self) &&
+            !orr_id_equal(&entry->node, member) && !orr_marks_imply(peer->seen, entry)) {
+            return false;
+        }
+    }
+    return peer != NULL;
+}
+
+bool
+orr_lww_is_leaving(const OrrLww *lww, const OrrId *member)
+{
+    const Peer *peer = orr_lww_find_peer(lww, member);
+
+    return peer != NULL && peer->is_leaving;
 }
 
 /* Receiving */
@@ -370,6 +409,7 @@ take_state(OrrLww *self, Peer *peer, const Beat *beat)
     peer->is_cache = (beat->flags & BEAT_CACHE) != 0;
     peer->is_full = (beat->flags & BEAT_FULL) != 0;
     peer->has_evicted = (beat->flags & BEAT_EVICTED) != 0;
+    peer->is_leaving = (beat->flags & BEAT_LEAVING) != 0;
     if ((beat->flags & BEAT_HURRY) != 0) {
         self->beat_at = MIN(self->beat_at, self->now.mono_ns + HURRY_NS / 2);
     }

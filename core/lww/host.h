@@ -42,6 +42,15 @@ bool orr_lww_export_has_fields(OrrLww *lww, OrrBytes items);
 /* True if a member with this token has all operations of `seen`, a result of orr_lww_seen(). */
 bool orr_lww_token_has(OrrLww *lww, OrrBytes token, OrrBytes seen);
 
+/* A member that leaves */
+
+/* From now on the member acknowledges operations only in heartbeats, which say that it leaves.
+ * So no other member relies on it for more than it has at this moment. */
+void orr_lww_begin_leave(OrrLww *lww, OrrNow now);
+/* True if `member` has all operations of third members that this one had at that moment. */
+bool orr_lww_has_passed_on(const OrrLww *lww, const OrrId *member);
+bool orr_lww_is_leaving(const OrrLww *lww, const OrrId *member);
+
 /* A member that the others have forgotten */
 
 /* Visits the items with a write of this member that no peer is known to have. */

@@ -60,9 +60,10 @@ static void
 make_buffers(OrrLww *self)
 {
     Marks **marks[] = {
-        &self->seen,    &self->stable,  &self->floor,          &self->shown,
-        &self->evicted, &self->folded,  &self->compare.theirs, &self->compare.their_floor,
-        &self->read[0], &self->read[1], &self->read[2],        &self->read[3]};
+        &self->seen,      &self->stable,  &self->floor,          &self->shown,
+        &self->evicted,   &self->folded,  &self->compare.theirs, &self->compare.their_floor,
+        &self->read[0],   &self->read[1], &self->read[2],        &self->read[3],
+        &self->to_pass_on};
     GArray **shares[] = {&self->shares.item,     &self->shares.head,   &self->shares.walked,
                          &self->shares.received, &self->shares.ours,   &self->shares.theirs,
                          &self->shares.rest,     &self->shares.evicted};

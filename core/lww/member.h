@@ -88,6 +88,7 @@ typedef struct Peer {
     bool is_cache;
     bool is_full; /* and a cache */
     bool has_evicted;
+    bool is_leaving;
     /* An earlier `seen` of it waits in `pending` until this member has all of it, too. */
     Marks *pending;
     OrrTime pending_at; /* ORR_NEVER: none waits */
@@ -205,6 +206,8 @@ struct OrrLww {
     OrrTime born_at; /* of this incarnation */
     bool is_known;   /* some peer has accepted this incarnation */
     GByteArray *stored_marks;
+    bool is_leaving;
+    Marks *to_pass_on; /* It is `seen` at the moment when the member began to leave. */
 
     struct {
         GByteArray *bytes;

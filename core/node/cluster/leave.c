@@ -2,7 +2,8 @@
  * acknowledges no more writes, waits until a replica has all of them, and lets that one stand
  * with its consent. It stays until that election is settled: in a small cluster the successor
  * has no majority of its electors without it. Without a replica that follows, or a majority
- * that votes, it just goes. Under lww every member also waits until another has its writes. */
+ * that votes, it just goes. Under lww every member also waits until one that stays has its
+ * data. */
 #include "node/base/coordinator.h"
 #include "node/base/notes.h"
 #include "node/data/copies.h"
@@ -46,36 +47,41 @@ is_needed_as_voter(const OrrMembers *members)
             (members->voters == 1 && orr_members_is_voter(members, members->self)));
 }
 
-typedef enum Sharing {
-    SHARING_DONE,
-    SHARING_UNDER_WAY, /* Only members that have yet to confirm the writes are alive. */
-    SHARING_IMPOSSIBLE,
-} Sharing;
-
-/* Under lww one member that has the writes suffices, because it passes them on. */
-static Sharing
+/* Under lww one member that has the writes suffices, because it passes them on in its turn. */
+static OrrSharing
 look_at_mates(const OrrNode *node)
 {
     const OrrMember *self = orr_node_self(node);
-    Sharing result = SHARING_DONE;
+    OrrSharing result = ORR_SHARING_DONE;
 
-    if (node->era.kind->has_confirmed == NULL || node->role.forgotten ||
+    if (node->era.kind->handed_to == NULL || node->role.forgotten ||
         self->shard->slot_count == 0) {
-        return SHARING_DONE;
+        return ORR_SHARING_DONE;
     }
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        OrrSharing sharing = ORR_SHARING_IMPOSSIBLE;
+
         if (mate == self || mate->role == ORR_ROLE_WITNESS || !orr_member_counts(mate)) {
             continue;
         }
-        if (!orr_member_answers(mate) || mate->probe.refused_since != 0) {
-            result = result == SHARING_DONE ? SHARING_IMPOSSIBLE : result;
-        } else if (node->era.kind->has_confirmed(node, &mate->id)) {
-            return SHARING_DONE;
-        } else {
-            result = SHARING_UNDER_WAY;
+        if (orr_member_answers(mate) && mate->probe.refused_since == 0) {
+            sharing = node->era.kind->handed_to(node, &mate->id);
         }
+        if (sharing == ORR_SHARING_DONE) {
+            return sharing;
+        }
+        result = result == ORR_SHARING_UNDER_WAY ? result : sharing;
     }
     return result;
+}
+
+/* The node calls this at each look, because the shard may change to lww while it leaves. */
+static void
+tell_mates(OrrNode *node)
+{
+    if (node->era.kind->begin_leave != NULL) {
+        node->era.kind->begin_leave(node);
+    }
 }
 
 static bool
@@ -87,7 +93,7 @@ has_cause_to_stay(const OrrNode *node)
     if (shard->slot_count == 0 || primary == NULL) {
         return false;
     }
-    if (look_at_mates(node) == SHARING_UNDER_WAY) {
+    if (look_at_mates(node) == ORR_SHARING_UNDER_WAY) {
         return true;
     }
     if (!orr_node_is_primary(node)) {
@@ -106,7 +112,7 @@ warn_of_unconfirmed_writes(OrrNode *node, OrrEffects *out)
                         !node->role.forgotten && orr_node_self(node)->shard->slot_count > 0 &&
                         orr_copies_least_offset(node) < node->context.offset;
 
-    if (replica_lags || look_at_mates(node) != SHARING_DONE) {
+    if (replica_lags || look_at_mates(node) != ORR_SHARING_DONE) {
         orr_node_trace(node, ORR_TRACE_NOTE, NULL, ORR_NOTE_STOPS_UNCONFIRMED, out);
     }
 }
@@ -122,6 +128,7 @@ orr_node_on_leave(OrrNode *node, OrrEffects *out)
     if (node->life != ORR_LIFE_UP || node->leaving.until != 0) {
         return ORR_REFUSED;
     }
+    tell_mates(node);
     if (!has_cause_to_stay(node)) {
         warn_of_unconfirmed_writes(node, out);
         return ORR_REFUSED;
@@ -143,6 +150,7 @@ orr_node_leave_time(OrrNode *node, OrrEffects *out)
         return;
     }
     node->leaving.again_at = MIN(now_ns + ACK_PAUSE, node->leaving.until);
+    tell_mates(node);
     if (!has_cause_to_stay(node) || now_ns >= node->leaving.until) {
         node->leaving.until = 0;
         warn_of_unconfirmed_writes(node, out);

@@ -52,6 +52,13 @@ typedef struct OrrSyncRow {
 typedef void (*OrrLossFunc)(const OrrLoss *loss, void *context);
 typedef void (*OrrSyncFunc)(void *context, const OrrSyncRow *row);
 
+/* How far a member that leaves has passed its writes on. */
+typedef enum OrrSharing {
+    ORR_SHARING_DONE,
+    ORR_SHARING_UNDER_WAY,
+    ORR_SHARING_IMPOSSIBLE, /* The other member is down, or it leaves, too. */
+} OrrSharing;
+
 typedef struct OrrEraKind {
     /* node->replication carries the writes from the primary to its replicas. */
     bool streams;
@@ -84,8 +91,10 @@ typedef struct OrrEraKind {
     void (*ask_acks)(OrrNode *node, OrrEffects *out);
     /* The number of copies that were heard within the node timeout. */
     uint32_t (*good_copies)(const OrrNode *node);
-    /* True if that member has confirmed all writes of this one; NULL: only a primary writes. */
-    bool (*has_confirmed)(const OrrNode *node, const OrrId *member);
+    /* The node begins to leave. This and `handed_to` are NULL if only a primary writes. */
+    void (*begin_leave)(OrrNode *node);
+    /* Tells whether that member has confirmed all writes that the node must pass on. */
+    OrrSharing (*handed_to)(const OrrNode *node, const OrrId *member);
     /* False, with an error in `reply`: a member is out of reach that may still take writes to
      * the shard's slots. NULL: a lease rules that out. */
     bool (*reaches_writers)(const OrrNode *node, OrrReply *reply);

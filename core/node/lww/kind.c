@@ -78,17 +78,26 @@ good_copies(const OrrNode *node)
     return holders(node, 0).copies;
 }
 
-static bool
-has_confirmed(const OrrNode *node, const OrrId *member)
+static void
+begin_leave(OrrNode *node)
 {
+    orr_lww_begin_leave(node->lww.machine, orr_node_lww_now(node));
+}
+
+static OrrSharing
+handed_to(const OrrNode *node, const OrrId *member)
+{
+    const OrrLww *machine = node->lww.machine;
     OrrLwwPeerView peer;
 
-    for (size_t i = 0; orr_lww_peer(node->lww.machine, i, &peer) == ORR_OK; i++) {
-        if (orr_id_equal(&peer.id, member)) {
-            return is_connected(node, &peer) && peer.has_all && !peer.away_too_long;
+    for (size_t i = 0; orr_lww_peer(machine, i, &peer) == ORR_OK; i++) {
+        if (orr_id_equal(&peer.id, member) && is_connected(node, &peer) && peer.has_all &&
+            !peer.away_too_long && orr_lww_has_passed_on(machine, member)) {
+            return orr_lww_is_leaving(machine, member) ? ORR_SHARING_IMPOSSIBLE
+                                                       : ORR_SHARING_DONE;
         }
     }
-    return false;
+    return ORR_SHARING_UNDER_WAY;
 }
 
 /* A member that is cut off keeps accepting writes to the slots that it knows. */
@@ -285,7 +294,8 @@ const OrrEraKind orr_era_lww = {
     .holders = holders,
     .ask_acks = ask_acks,
     .good_copies = good_copies,
-    .has_confirmed = has_confirmed,
+    .begin_leave = begin_leave,
+    .handed_to = handed_to,
     .reaches_writers = reaches_writers,
     .snapshot = snapshot,
     .meta = encode_meta,
