@@ -7,6 +7,7 @@
 #     orrery run scenarios/first-steps.yaml        runs the file; the result is always the same
 #     orrery run --seed 7 ...                      uses other random numbers
 #     orrery run --set node-timeout=2s ...         changes a setting, or any key of the file
+#     orrery run --set coordination=raft ...       uses Raft, as a new cluster of orreryd should
 #     orrery explain kill                          documents a word; `orrery explain` lists chapters
 #
 # Add a typo, and see what `orrery check` reports.

@@ -4,6 +4,7 @@ port: 7001
 bind: 0.0.0.0
 announce-ip: 10.0.0.1          # how clients and other nodes reach this one
 cluster: main
+coordination: raft             # the same on all nodes; leave it out to join a cluster without it
 slots: 0-5460                  # the others: 5461-10922 and 10923-16383
 seeds:
   - 10.0.0.1:7001

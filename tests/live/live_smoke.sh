@@ -82,11 +82,16 @@ else
 fi
 
 # --- the cluster that `./dev live` starts, and how it ends: asked to, and killed
-for signal in TERM KILL; do
-    "$here/../../live/cluster" "$orreryd" --port "$port" --dir "$work/live" >"$work/live.out" 2>&1 &
+# A new directory gets Raft. One from before keeps its coordination.
+for way in 'TERM 1 new' 'KILL 1 kept' 'TERM 0 new --coordination epoch-vote' 'TERM 0 kept'; do
+    read -r signal logs directory options <<<"$way"
+    [ "$directory" = kept ] || rm -rf "$work/live"
+    # shellcheck disable=SC2086
+    "$here/../../live/cluster" "$orreryd" --port "$port" --dir "$work/live" $options >"$work/live.out" 2>&1 &
     pid[live]=$!
     printed() { grep -q "redis-cli -c" "$work/live.out"; }
     wait_for 20 printed || bad "live/cluster: $(cat "$work/live.out")"
+    [ "$(cli -p "$port" cluster info | grep -c '^cluster_raft_log')" = "$logs" ] || bad "live/cluster, $way: wrong coordination"
     second=$("$here/../../live/cluster" "$orreryd" --port $((port + 3)) 2>&1) && bad "a second cluster on its ports: $second"
     grep -q "port $((port + 3)) is in use" <<<"$second" || bad "a second cluster on its ports is refused with: $second"
     nodes=$(pgrep -f -- "--port 2?[0-9]* --dir $work/live/")
@@ -100,7 +105,7 @@ for signal in TERM KILL; do
     else
         bad "live/cluster, $signal: nodes $nodes"
     fi
-    rm -rf "$work/live" "$work/live.out"
+    rm -f "$work/live.out"
 done
 
 # --- a cluster that forms by itself
