@@ -1,6 +1,7 @@
 #include "node/clients/forward.h"
 #include "node/clients/era_commands.h"
 #include "node/data/copies.h"
+#include "node/data/disk_health.h"
 
 #include "node/clients/client.h"
 #include "node/clients/command_util.h"
@@ -450,6 +451,7 @@ ask(OrrNode *node, OrrForward *forward, OrrForwardPart *part, OrrEffects *out)
     if (part->asking ? orr_address_compare(&part->to, &orr_node_self(node)->address) == 0
                      : owner == orr_node_self(node)) {
         move = orr_forward_run(node, &move, part->answer);
+        forward->wrote_here |= forward->writes && !says(part, "-");
         orr_whole_hear_moves(node, forward, part, &move);
         judge_answer(node, part);
         return;
@@ -586,6 +588,20 @@ look_after(OrrNode *node, OrrForward *forward, OrrEffects *out)
                                               !orr_expiry_tell_members(node, forward)));
 }
 
+/* The answer waits for other nodes, so the gate does not hold it and cannot revoke it. */
+static bool
+fails_with_log(OrrNode *node, const OrrForward *forward)
+{
+    static const char ERROR[] =
+        "-IOERR the disk of this node has failed, and the command may have run in part\r\n";
+
+    if (!forward->wrote_here || !orr_node_refuses_writes(node)) {
+        return false;
+    }
+    orr_client_reply_later(node, forward->client, orr_bytes_of_string(ERROR));
+    return true;
+}
+
 void
 orr_forward_settle(OrrNode *node, OrrEffects *out)
 {
@@ -597,7 +613,8 @@ orr_forward_settle(OrrNode *node, OrrEffects *out)
     for (guint i = 0; i < node->forward.list->len; i++) {
         OrrForward *forward = g_ptr_array_index(node->forward.list, i);
 
-        if (look_after(node, forward, out) && finish(node, forward)) {
+        if (fails_with_log(node, forward) ||
+            (look_after(node, forward, out) && finish(node, forward))) {
             orr_forward_free(forward);
         } else {
             node->forward.list->pdata[kept++] = forward;

@@ -83,6 +83,7 @@ typedef struct OrrForward {
     int protocol;
     OrrMergeKind merge;
     bool writes;
+    bool wrote_here;   /* This node has run a part of the write itself. */
     bool asks_members; /* orr_expiry_tell_members() has added parts */
     OrrTime until;
     OrrTime round_at;      /* since then all shards have been asked */
