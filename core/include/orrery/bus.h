@@ -348,6 +348,7 @@ typedef struct OrrPulse {
      * field. */
     uint64_t rival_epoch;
     OrrPulseLog log;
+    uint8_t holds_slots; /* OrrContext.holds_slots; optional field */
 } OrrPulse;
 
 typedef enum OrrRefusal {

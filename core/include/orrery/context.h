@@ -74,6 +74,9 @@ typedef struct OrrContext {
     /* counters for OrrNodeView */
     uint64_t elections;
     uint64_t expired_attempts;
+
+    bool holds_slots; /* Some slots of its shard are new, and another shard may have them, too.
+                       */
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

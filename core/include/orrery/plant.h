@@ -84,7 +84,9 @@
     X(STAGED_VISIBLE, "staged-visible", "a target shows and evicts keys before they are its")  \
     X(STAGED_DROPPED, "staged-dropped", "a target's new primary deletes a copy unasked")       \
     X(LEADER_IGNORED, "leader-ignored", "a Raft voter votes although it hears a leader")       \
-    X(OLD_TERM_BY_COUNT, "old-term-by-count", "a Raft leader commits an earlier term by count")
+    X(OLD_TERM_BY_COUNT, "old-term-by-count",                                                  \
+      "a Raft leader commits an earlier term by count")                                        \
+    X(ADDED_UNHELD, "added-unheld", "an added slot is served before other shards know of it")
 
 enum {
 #define ORR_PLANT_BIT(name, text, meaning) ORR_PLANT_BIT_##name,

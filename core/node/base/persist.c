@@ -4,7 +4,6 @@
 
 #include "base/buffer.h"
 #include "base/fetch.h"
-#include "node/base/slot_set.h"
 #include "wire/bytes.h"
 
 #include <glib.h>
@@ -32,6 +31,7 @@ enum {
     TAG_PLAN = 20, /* three tags, in the order of OrrPlanValue */
     TAG_PLAN_LAST = 22,
     TAG_SELF_FORGOTTEN = 23,
+    TAG_ADDED = 24,
     TAGS,           /* in STATE */
     TAG_OTHERS = 1, /* in CONFIG */
     TAG_OF = 2,     /* the cluster that they belong to */
@@ -173,6 +173,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     }
     saved->self_forgotten = value_of(persist->state, TAG_SELF_FORGOTTEN).rest.size > 0;
     saved->drained = value_of(persist->state, TAG_DRAINED).rest;
+    saved->added = value_of(persist->state, TAG_ADDED).rest;
     saved->consensus = value_of(persist->state, ORR_STATE_TAG_STRICT).rest;
     saved->others = read_others(persist, saved);
     saved->data = read_owner(persist);
@@ -478,6 +479,24 @@ orr_persist_drained(OrrPersist *persist, const OrrSlotRange *ranges, size_t coun
         add_fact(persist->scratch, &fact);
     }
     set_scratch(persist, persist->state, TAG_DRAINED);
+}
+
+void
+orr_persist_added(OrrPersist *persist, const OrrSlotSet *slots)
+{
+    OrrFact fact = {.kind = ORR_FACT_SLOTS};
+
+    for (uint32_t slot = 0; slots->count > 0 && slot < ORR_SLOT_COUNT; slot++) {
+        if (orr_slot_set_has(slots, slot)) {
+            fact.slots.range.first = (uint16_t)slot;
+            while (slot + 1 < ORR_SLOT_COUNT && orr_slot_set_has(slots, slot + 1)) {
+                slot++;
+            }
+            fact.slots.range.last = (uint16_t)slot;
+            add_fact(persist->scratch, &fact);
+        }
+    }
+    set_scratch(persist, persist->state, TAG_ADDED);
 }
 
 void

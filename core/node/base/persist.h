@@ -11,6 +11,7 @@
 #include <orrery/log.h>
 
 #include "node/base/gate.h"
+#include "node/base/slot_set.h"
 
 typedef struct OrrPersist OrrPersist;
 
@@ -52,6 +53,7 @@ typedef struct OrrSavedState {
     OrrBytes forgotten;    /* facts: who had been forgotten then; lent */
     uint64_t lease_length; /* how long leases were: orr_lease_length_pack(); 0: not said */
     OrrBytes drained;      /* facts: slots of a cache that others have for a while; lent */
+    OrrBytes added;        /* facts: new slots that it does not serve yet; lent */
     uint64_t elected;      /* the incarnation that its last election began; 0: not said */
     bool self_forgotten;   /* the node knew that the cluster had forgotten it */
     uint64_t held;         /* data of its shard that no copy has: emptied.c */
@@ -76,6 +78,7 @@ void orr_persist_clear(OrrPersist *persist, uint32_t from);
 void orr_persist_data(OrrPersist *persist, uint32_t from);
 /* Each remembers a value; commit makes them durable. */
 void orr_persist_drained(OrrPersist *persist, const OrrSlotRange *ranges, size_t count);
+void orr_persist_added(OrrPersist *persist, const OrrSlotSet *slots);
 /* The incarnation that begins with its election: it refutes tombstones of earlier ones. */
 void orr_persist_elected(OrrPersist *persist, uint64_t incarnation);
 void orr_persist_self_forgotten(OrrPersist *persist, bool forgotten);

@@ -9,7 +9,11 @@
  * has renewed it with one of those voters and has so heard of the claim.
  *
  * Under lww all members accept writes without a lease. So each waits for all members of the
- * other shards, and without a limit. That holds under raft, too. */
+ * other shards, and without a limit. That holds under raft, too.
+ *
+ * The hold is stored, so it outlasts a restart. The other members of the shard cannot tell an
+ * added slot from one that has moved. So they hold all that it gains, until their primary
+ * reports that it serves these slots. A successor that has no such report waits by itself. */
 #include "node/epoch_vote/kind.h"
 
 static void
@@ -49,51 +53,82 @@ has_rival(const OrrNode *node)
     return false;
 }
 
-/* A member of lww hears of the claim from its primary, and may have missed that the slots were
- * given up. Without a Raft log no slots move under lww, so it holds all that it gains. A member
- * that has yet to learn the map knows no version of them. */
 static bool
-is_added(const OrrNode *node, const OrrSlotView *before, bool is_own)
+is_served_by_primary(const OrrNode *node)
 {
-    bool was_free = orr_id_is_none(&before->shard);
-
-    if (is_own || !node->era.kind->merges) {
-        return is_own && was_free;
+    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (mate->probe.serves_same_slots) {
+            return true;
+        }
     }
-    return before->version != 0 &&
-           !orr_id_equal(&before->shard, &orr_node_self(node)->shard->id) &&
-           (was_free || node->consensus == NULL);
+    return false;
+}
+
+/* A node that hears of the claim may have missed that the slots were given up. A primary with
+ * a lease does not hold them then, because that would delay every move. */
+static bool
+may_be_added(const OrrNode *node, const OrrSlotView *before, bool knows_owner)
+{
+    return orr_id_is_none(&before->shard) ||
+           (!knows_owner && !orr_id_equal(&before->shard, &orr_node_self(node)->shard->id) &&
+            (node->era.kind->merges || !orr_node_is_primary(node)));
+}
+
+static void
+note_change(OrrNode *node)
+{
+    node->context.holds_slots = node->slots.added.count > 0;
+    orr_persist_added(node->persist, &node->slots.added);
+    restart_wait(node);
 }
 
 void
-orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own)
+orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool knows_owner)
 {
     const OrrMembers *members = node->context.members;
     bool adds = false;
 
     if (!orr_id_equal(&claim->shard, &members->self->shard->id) || orr_node_is_alone(node) ||
-        node->election->kind->leases == NULL) {
+        node->election->kind->leases == NULL ||
+        ORR_PLANTED(&node->config.settings, ADDED_UNHELD)) {
         return;
     }
     for (uint32_t slot = claim->range.first; slot <= claim->range.last; slot++) {
         OrrSlotView before = orr_slotmap_get(node->context.slotmap, (uint16_t)slot);
 
-        if (before.version < claim->version && is_added(node, &before, is_own)) {
+        if (before.version < claim->version && may_be_added(node, &before, knows_owner)) {
             orr_slot_set_put(&node->slots.added, slot, true);
             adds = true;
         }
     }
     for (size_t i = 0; adds && i < members->count; i++) {
         members->list[i]->probe.had_same_slots = false;
+        members->list[i]->probe.serves_same_slots = false;
     }
     if (adds) {
-        restart_wait(node);
+        note_change(node);
     }
 }
 
 void
-orr_added_settle(OrrNode *node)
+orr_added_restore(OrrNode *node, OrrBytes facts)
 {
+    OrrFact fact;
+
+    node->slots.added = (OrrSlotSet){0};
+    while (orr_fact_next(&facts, &fact) == ORR_OK && fact.kind == ORR_FACT_SLOTS) {
+        orr_slot_set_add_range(&node->slots.added, fact.slots.range);
+    }
+    node->context.holds_slots = node->slots.added.count > 0;
+    restart_wait(node);
+}
+
+void
+orr_added_settle(OrrNode *node, OrrEffects *out)
+{
+    bool knows_members = orr_detector_synced(node->detector) || orr_node_is_alone(node);
+
     if (node->slots.added.count == 0) {
         return;
     }
@@ -101,8 +136,11 @@ orr_added_settle(OrrNode *node)
         (!orr_node_leads(node) && !orr_fence_is_short(node->role.fence))) {
         restart_wait(node);
     }
-    if (!has_rival(node) || node->now.mono_ns >= orr_vote_state(node)->added_until) {
+    if ((knows_members && !has_rival(node)) || is_served_by_primary(node) ||
+        node->now.mono_ns >= orr_vote_state(node)->added_until) {
         node->slots.added = (OrrSlotSet){0};
+        note_change(node);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
         node->change++;
         orr_node_unpark(node);
     }

@@ -107,7 +107,9 @@ follow_run(OrrNode *node, const OrrSlotsRecord *run, OrrEffects *out)
     OrrMapChange change = orr_map_slots(run, 1, ORR_MAP_OVERRIDES);
 
     change.origin = orr_map_holds(node, run->range) ? ORR_MAP_PROPOSED : ORR_MAP_HEARD;
-    orr_added_hold(node, run, false);
+    if (node->era.kind->merges) {
+        orr_added_hold(node, run, true);
+    }
     (void)orr_map_apply(node, &change, out);
 }
 

@@ -1,5 +1,6 @@
+# plant added-unheld
 # An operator takes a shard for dead and gives its slot away, but it is only cut off.
-# The new owner waits for that shard, but only until it restarts.
+# A planted bug keeps the new owner from waiting for that shard.
 scenario: two lww shards
 version: 1
 run: 12s
@@ -12,6 +13,5 @@ timeline:
   - 1s: isolate n2
   - 8s: admin n3 CLUSTER DELSLOTS 0
   - 9s: admin n3 CLUSTER ADDSLOTS 0
-  - 10s: kill n3 restart after 0s
 always:
   - at most one node serves writes of a slot        # fails
