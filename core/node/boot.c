@@ -8,6 +8,7 @@
 #include "node/lww/lww_node.h"
 #include "node/moves/keys/move.h"
 #include "node/parts.h"
+#include "node/raft/kind.h"
 #include "node/rebalance/rebalance.h"
 
 #define LOAD_FIRST (4u << 20) /* bytes of data files that are read before anybody is served */
@@ -243,6 +244,41 @@ reset(OrrNode *node, bool hard, uint64_t client, OrrEffects *out)
     orr_node_begin_life(node, out);
 }
 
+static void
+on_following_stored(void *owner, OrrStatus status, uint64_t argument, OrrNow now,
+                    OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    (void)argument;
+    (void)now;
+    if (status == ORR_OK && node->consensus == NULL && node->life == ORR_LIFE_UP) {
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL,
+                       "runs `coordination: raft`, as its cluster does", out);
+        orr_consensus_adopt(node);
+    }
+}
+
+/* There is no way back from Raft, so a node that has anything to serve waits for its operator.
+ */
+bool
+orr_node_follow_raft(OrrNode *node, OrrEffects *out)
+{
+    const OrrSettings *settings = &node->config.settings;
+    bool owns_slots = orr_node_is_primary(node) && orr_node_self(node)->shard->slot_count > 0;
+
+    if (node->consensus != NULL) {
+        return true;
+    }
+    if (settings->coordination != ORR_COORDINATION_EPOCH_VOTE || !settings->bus_extensions ||
+        node->boot.has_raft_files || owns_slots || orr_keyspace_count(node->keyspace) > 0) {
+        return false;
+    }
+    orr_persist_follows_raft(node->persist);
+    (void)orr_persist_commit(node->persist, node->now, on_following_stored, node, 0, out);
+    return true;
+}
+
 OrrStatus
 orr_node_on_boot(OrrNode *node, const OrrEvent *event, OrrEffects *out)
 {
@@ -258,6 +294,12 @@ orr_node_on_boot(OrrNode *node, const OrrEvent *event, OrrEffects *out)
     if (orr_persist_recover(node->persist, event->boot.files, event->boot.file_count, &saved,
                             where) != ORR_OK) {
         return refuse_boot(node, where, out);
+    }
+    if (saved.follows_raft && node->consensus == NULL) {
+        orr_consensus_adopt(node);
+    }
+    for (size_t i = 0; i < event->boot.file_count; i++) {
+        node->boot.has_raft_files |= event->boot.files[i].kind == ORR_FILE_RAFT;
     }
     if (saved.consensus.size > 0 && node->consensus == NULL) {
         return refuse_boot(node, "this directory needs `coordination: raft`", out);

@@ -16,13 +16,17 @@ typedef struct OrrBoots {
     /* Leaves the cluster, as CLUSTER RESET does: alone, without slots or data. The client is
      * answered when that is on disk. It is a callback, because it resets every layer. */
     void (*reset)(OrrNode *node, bool hard, uint64_t client, OrrEffects *out);
-    const char *fault; /* why the kind of coordination refuses its files; or NULL */
+    const char *fault;   /* why the kind of coordination refuses its files; or NULL */
+    bool has_raft_files; /* They were there at the boot. */
 } OrrBoots;
 
 void orr_node_set_incarnation(OrrNode *node, uint64_t incarnation, OrrEffects *out);
 void orr_node_save_identity(OrrNode *node, OrrEffects *out);
 /* A host has looked up the names of its seeds. */
 void orr_node_on_seeds(OrrNode *node, const OrrEvent *event);
+/* The cluster that the node is to join runs Raft. Returns false if the node cannot follow it.
+ */
+bool orr_node_follow_raft(OrrNode *node, OrrEffects *out);
 /* BOOT: takes back what the files hold, or refuses them. */
 OrrStatus orr_node_on_boot(OrrNode *node, const OrrEvent *event, OrrEffects *out);
 /* Writes the incarnation of this life; others may hear of it when that is on disk. */

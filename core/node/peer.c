@@ -496,8 +496,10 @@ orr_node_on_received(OrrNode *node, const OrrEvent *event, OrrEffects *out)
         return ORR_OK;
     }
     if (message.type == ORR_MESSAGE_REFUSAL && message.refusal == ORR_REFUSAL_NEEDS_RAFT) {
-        refuse(node, from, &message, ORR_REFUSAL_NEEDS_RAFT,
-               "its cluster runs Raft: restart this node with `coordination: raft`", out);
+        if (!orr_node_follow_raft(node, out)) {
+            refuse(node, from, &message, ORR_REFUSAL_NEEDS_RAFT,
+                   "its cluster runs Raft: restart this node with `coordination: raft`", out);
+        }
         return ORR_OK;
     }
     peer = find_speaker(node, from, &message, out);

@@ -270,7 +270,7 @@ draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
     }
     sim_draw_targets(self);
     if (file == NULL) {
-        sim_draw_old_node(self);
+        sim_draw_odd_nodes(self);
     }
     sim_draw_fleets(self);
     if (!parse(self, NULL)) {

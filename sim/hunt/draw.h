@@ -56,8 +56,9 @@ bool sim_draw_for_app(SimDraw *self, const SimDraft *file, const SimOverrides *s
 
 /* draw_setup.c */
 void sim_draw_cluster(SimDraw *self);
-/* Sometimes lets a node behave as release 0.1.0, as in a rolling upgrade. */
-void sim_draw_old_node(SimDraw *self);
+/* Sometimes lets a node behave as release 0.1.0, as in a rolling upgrade, or lets a spare lack
+ * the setting of a cluster with Raft. */
+void sim_draw_odd_nodes(SimDraw *self);
 /* Adds fleets unless the draft has some. */
 void sim_draw_fleets(SimDraw *self);
 uint64_t sim_draw_traits_of(const SimScenario *scenario);

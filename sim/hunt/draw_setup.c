@@ -91,7 +91,7 @@ sim_draw_cluster(SimDraw *self)
 }
 
 void
-sim_draw_old_node(SimDraw *self)
+sim_draw_odd_nodes(SimDraw *self)
 {
     if ((self->traits & (HUNT_LWW | HUNT_RAFT)) == 0 &&
         sim_templates_chance(&self->templates, 5)) {
@@ -99,6 +99,13 @@ sim_draw_old_node(SimDraw *self)
             &self->templates, "cluster.settings.{any-member}.bus-extensions");
 
         set_key(self, path, "no");
+    }
+    if ((self->traits & HUNT_RAFT) != 0 && (self->traits & HUNT_SPARES) != 0 &&
+        sim_templates_chance(&self->templates, 50)) {
+        g_autofree char *path =
+            sim_templates_expand(&self->templates, "cluster.settings.{spare}.coordination");
+
+        set_key(self, path, "epoch-vote"); /* The spare follows the cluster when it joins. */
     }
 }
 

@@ -522,9 +522,8 @@ sim_lww_returning_member(const SimHost *host, const OrrTrace *trace)
         return SIM_NONE;
     }
     index = sim_roster_index(world->names, SIM_ROSTER_NODE, &trace->other);
-    if (index >= world->host_count ||
-        (lww_machine(&world->hosts[index]) != NULL &&
-         world->hosts[index].config.settings.coordination == ORR_COORDINATION_RAFT)) {
+    if (index >= world->host_count || (lww_machine(&world->hosts[index]) != NULL &&
+                                       sim_host_has_raft(&world->hosts[index]))) {
         return SIM_NONE;
     }
     return index;

@@ -280,6 +280,8 @@ uint64_t sim_host_memory(const SimHost *host);
 bool sim_host_same_data(const SimHost *host, const SimHost *other);
 /* A simulated node that was told to leave has not finished yet. */
 bool sim_host_is_leaving(const SimHost *host);
+/* The node has `coordination: raft`, or follows a cluster that has it. */
+bool sim_host_has_raft(const SimHost *host);
 /* A decision of the node, on its way to story, checks and triggers. */
 void sim_host_trace(SimHost *host, const OrrTrace *trace);
 /* A node becomes primary of a shard. One that was its primary already and takes a new epoch, by

@@ -59,6 +59,13 @@ sim_host_serves(const SimHost *host, uint16_t slot, uint64_t *version)
 }
 
 bool
+sim_host_has_raft(const SimHost *host)
+{
+    return host->config.settings.coordination == ORR_COORDINATION_RAFT ||
+           host->world->scenario->settings.coordination == ORR_COORDINATION_RAFT;
+}
+
+bool
 sim_host_is_leaving(const SimHost *host)
 {
     OrrNodeView view;

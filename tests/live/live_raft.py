@@ -125,6 +125,29 @@ def misuse_directory(nodes: list[Node], replica: Node) -> None:
               "top does not take a new node for the old one at its address")
 
 
+def add_nodes_without_the_setting(nodes):
+    plain = Node(ORRERYD, WORK, "plain", [], node_timeout="2s")
+    witness = Node(ORRERYD, WORK, "witness", ["--role", "witness"], node_timeout="2s")
+    added = [plain, witness]
+    for node in added:
+        node.start()
+    wait_for(lambda: all(ask(node.port, "PING") for node in added), PATIENCE)
+    code, text = cluster("add-node", address(plain), address(nodes[0]))
+    ask(nodes[0].port, "CLUSTER", "MEET", "127.0.0.1", witness.port, witness.bus)
+    check(code == 0 and wait_for(lambda: has_one_log(nodes + added), PATIENCE), "nodes without the setting follow the log", text)
+    plain.process.kill()
+    plain.process.wait()
+    plain.start()
+    check(wait_for(lambda: has_one_log(nodes + added), PATIENCE), "they do so after a restart, too")
+    if ORRERY:
+        check(wait_for(lambda: " witness " in tool("top", address(nodes[0]), "-i", "100ms", "--once"), PATIENCE), "top names a witness")
+    for node in added:
+        gone = node_id(node.port)
+        node.process.kill()
+        check(wait_for(lambda: ask(nodes[0].port, "CLUSTER", "FORGET", gone) is not None and
+                       all(gone.encode() not in ask(other.port, "CLUSTER", "NODES") for other in nodes), PATIENCE), "it is forgotten")
+
+
 def new_cluster() -> None:
     nodes = create()
     check(wait_for(lambda: has_one_log(nodes), PATIENCE), "all nodes are in one log", info(nodes[0]))
@@ -140,6 +163,7 @@ def new_cluster() -> None:
     check(writes.keys and not lost, f"none of {len(writes.keys)} copied writes is lost", lost)
 
     fix_slots(nodes)
+    add_nodes_without_the_setting(nodes)
 
     leaver = next(node for node in nodes if not is_primary(node.port))
     nodes.remove(leaver)

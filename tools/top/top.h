@@ -125,6 +125,8 @@ void top_understand(Top *top);
 double top_rate(const TopNode *node);
 /* Bytes that a replica is behind its primary; -1: not known. */
 gint64 top_lag(const Top *top, const TopNode *node);
+/* Returns `primary`, `replica` or `witness`. */
+const char *top_role(const TopNode *node);
 TopNode *top_find(const Top *top, const char *id);
 
 /* top_raft.c */

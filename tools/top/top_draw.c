@@ -274,7 +274,7 @@ put_node(Page *page, const Top *top, const TopNode *node)
     const char *cells[COLUMNS] = {
         [NODE] = id,
         [ADDRESS] = address,
-        [ROLE] = primary ? "primary" : " replica",
+        [ROLE] = primary ? top_role(node) : " replica",
         [STATE] = node->state,
         [RAFT] = raft,
         [SLOTS] = slots,

@@ -45,7 +45,7 @@ add_node(GString *json, const Top *top, const TopLog *log, const TopNode *node)
     cli_json_text(json, "id", node->id);
     cli_json_text(json, "host", node->host);
     cli_json_uint(json, "port", node->port);
-    cli_json_text(json, "role", node->primary[0] == '\0' ? "primary" : "replica");
+    cli_json_text(json, "role", top_role(node));
     cli_json_text(json, "state", node->state);
     cli_json_uint(json, "slots", node->slots);
     if (node->primary[0] != '\0') {

@@ -72,6 +72,16 @@ top_rate(const TopNode *node)
     return (double)(node->facts.commands - node->before.commands) * 1e6 / (double)took;
 }
 
+/* CLUSTER NODES has no flag for a witness, and lists it as a primary without slots. */
+const char *
+top_role(const TopNode *node)
+{
+    if (node->primary[0] != '\0') {
+        return "replica";
+    }
+    return node->facts.replica && node->slots == 0 ? "witness" : "primary";
+}
+
 gint64
 top_lag(const Top *top, const TopNode *node)
 {

@@ -6,6 +6,8 @@
  */
 #include "node/clients/client.h"
 
+#include "node/data/disk_health.h"
+
 typedef struct Gap {
     size_t at;                 /* in the reply, as it was written */
     const OrrCommand *command; /* that fills it; NULL: the host does */
@@ -15,6 +17,7 @@ struct OrrOwed {
     OrrReply *reply; /* NULL: the command that makes it is still running */
     GArray *gaps;    /* of Gap */
     size_t filled;   /* bytes that were put in since */
+    bool had_log;    /* The log was in order when the transaction ran. */
 };
 
 void
@@ -23,6 +26,7 @@ orr_client_owe(OrrNode *node, OrrClient *client)
     if (client->owed == NULL) {
         client->owed = g_new0(OrrOwed, 1);
         client->owed->gaps = g_array_new(false, false, sizeof(Gap));
+        client->owed->had_log = !node->data.disk_failed;
         orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_HOST, ORR_NEVER);
     }
     orr_client_owe_command(node, client, NULL);
@@ -72,6 +76,10 @@ orr_client_pay(OrrNode *node, OrrClient *client, OrrBytes bytes)
     }
     orr_reply_free(node->reply);
     node->reply = g_steal_pointer(&owed->reply);
+    if (owed->had_log && orr_node_refuses_writes(node)) {
+        orr_reply_clear(node->reply);
+        orr_reply_error(node->reply, ORR_ERROR_LOG_FAILED);
+    }
     g_clear_pointer(&client->owed, orr_owed_free);
     return true;
 }

@@ -592,13 +592,10 @@ look_after(OrrNode *node, OrrForward *forward, OrrEffects *out)
 static bool
 fails_with_log(OrrNode *node, const OrrForward *forward)
 {
-    static const char ERROR[] =
-        "-IOERR the disk of this node has failed, and the command may have run in part\r\n";
-
     if (!forward->wrote_here || !orr_node_refuses_writes(node)) {
         return false;
     }
-    orr_client_reply_later(node, forward->client, orr_bytes_of_string(ERROR));
+    orr_client_answer_later(node, forward->client, ORR_ERROR_LOG_FAILED);
     return true;
 }
 

@@ -4,6 +4,10 @@
 
 #include <orrery/node.h>
 
+/* This replaces an answer that was still waiting when the log failed. */
+#define ORR_ERROR_LOG_FAILED                                                                   \
+    "IOERR the disk of this node has failed, and the command may have run in part"
+
 typedef struct OrrDiskHealth {
     uint64_t op;        /* the write that is timed; 0: none is */
     OrrTime since;      /* it was given to the disk */

@@ -155,16 +155,22 @@ leave_log(OrrNode *node, OrrEffects *out)
 /* Life */
 
 static void
-begin(OrrNode *node)
+make_state(OrrNode *node)
 {
     OrrConsensus *self = g_new0(OrrConsensus, 1);
 
-    gossip->begin(node);
     self->peers = g_array_new(false, true, sizeof(OrrConsensusPeer));
     self->log.effects = orr_effects_new();
     self->log.generations = g_array_new(false, false, sizeof(uint32_t));
     self->requests.bytes = g_byte_array_new();
     node->consensus = self;
+}
+
+static void
+begin(OrrNode *node)
+{
+    gossip->begin(node);
+    make_state(node);
 }
 
 static void
@@ -211,22 +217,27 @@ reset(OrrNode *node)
         (OrrConsensusSaved){.needs_log = true, .first_generation = saved->first_generation};
 }
 
-/* `saved` has no files at the first boot, and after reset(), which has set the kind's part. */
 static void
-restore(OrrNode *node, const OrrSavedState *saved)
+begin_gossip_phase(OrrNode *node)
 {
-    OrrConsensus *self = node->consensus;
     OrrMember *me = orr_node_self(node);
-    OrrPhase phase;
 
     orr_members_set_capabilities(me, UINT64_MAX, me->capabilities | ORR_CAN_RAFT);
-    self->phase = ORR_PHASE_GOSSIP;
+    node->consensus->phase = ORR_PHASE_GOSSIP;
     begin_log(node);
-    gossip->restore(node, saved);
+}
+
+/* `saved` has no files at the first boot, and after reset(), which has set the kind's part. */
+static void
+restore_log(OrrNode *node, const OrrSavedState *saved)
+{
+    OrrConsensus *self = node->consensus;
+    OrrPhase phase;
+
     if (saved->file_count > 0) {
         self->saved = read_saved(saved->consensus);
     }
-    self->saved.needs_log |= !saved->found;
+    self->saved.needs_log |= !saved->found || saved->follows_raft;
     self->founding = (OrrFounding){.changed_at = node->now.mono_ns, .stored = true};
     if (!saved->found && node->config.slot_range_count > 0) {
         /* This node may replace a lost one. The survivors get time to tell of their log. */
@@ -246,6 +257,25 @@ restore(OrrNode *node, const OrrSavedState *saved)
     orr_consensus_enter(node, phase);
     if (!runs_epoch_vote(node)) { /* clients wait for the first lease */
         node->role.renewing_until = node->now.mono_ns + node->config.settings.node_timeout_ns;
+    }
+}
+
+static void
+restore(OrrNode *node, const OrrSavedState *saved)
+{
+    begin_gossip_phase(node);
+    gossip->restore(node, saved);
+    restore_log(node, saved);
+}
+
+void
+orr_consensus_adopt(OrrNode *node)
+{
+    node->coordinator = &orr_raft_coordinator;
+    make_state(node);
+    if (node->life == ORR_LIFE_UP) {
+        begin_gossip_phase(node);
+        restore_log(node, &(OrrSavedState){0});
     }
 }
 

@@ -43,6 +43,9 @@
 
 extern const OrrCoordinator orr_raft_coordinator;
 
+/* A node that was made for `epoch-vote` runs Raft from now on, or from its boot on. */
+void orr_consensus_adopt(OrrNode *node);
+
 typedef enum OrrPhase {
     ORR_PHASE_GOSSIP,
     ORR_PHASE_AGREED,

@@ -480,6 +480,24 @@ test_a_transaction_may_ask_the_host(void)
     box_free(box);
 }
 
+static void
+test_a_failed_log_revokes_a_transaction_that_waits(void)
+{
+    OrrSettings settings = fast();
+    Box *box = NULL;
+
+    settings.appendfsync = ORR_APPENDFSYNC_ALWAYS;
+    box = box_ready(1, 0, &settings);
+    say(box, 0, FIRST, "MULTI\r\nSET a 1\r\nCONFIG GET port");
+    box->nodes[0].disk_fails = true;
+    T_STR_EQ(say(box, 0, FIRST, "EXEC"), "");
+    box_run(box, 10 * ORR_NS_PER_MS);
+    answer(box, FIRST, "*0\r\n");
+    box_run(box, 10 * ORR_NS_PER_MS);
+    T_TRUE(g_str_has_prefix(box->reply->str, "-IOERR"));
+    box_free(box);
+}
+
 /* Shard channels belong to a slot: they are asked for at its nodes, heard there and nowhere
  * else, and end when the slot leaves. */
 static void
@@ -525,6 +543,7 @@ static const Test TESTS[] = {
     TEST(test_messages_reach_the_whole_cluster),
     TEST(test_shard_channels_follow_their_slot),
     TEST(test_a_transaction_may_ask_the_host),
+    TEST(test_a_failed_log_revokes_a_transaction_that_waits),
 };
 
 T_MAIN("transactions", TESTS)
