@@ -22,6 +22,7 @@ enum {
 enum {
     STORED_EVICTED = 1 << 0,
     STORED_AMONG_OTHERS = 1 << 1,
+    STORED_STALE_PEER = 1 << 2,
 };
 
 /* A heartbeat. Four vectors follow: seen, stable, floor, folded. */
@@ -39,18 +40,31 @@ typedef struct Beat {
     int64_t parted_ms;
 } Beat;
 
+/* True if the peer may lack a delete that this member has dropped. */
+static bool
+may_be_outdated(const OrrLww *self, const Peer *peer)
+{
+    return peer->incarnation != 0 ? lww_is_outdated(self, peer->seen, self->floor)
+                                  : peer->was_absent || self->had_stale_peer;
+}
+
 /* On disk */
 
 static uint64_t
 stored_flags(const OrrLww *self)
 {
     bool among_others = self->peers->len == 0 && self->cache.among_others;
+    bool has_stale_peer = self->peers->len == 0 && self->had_stale_peer;
 
     for (guint i = 0; i < self->peers->len; i++) {
-        among_others |= !lww_peer_at(self, i)->is_cache;
+        const Peer *peer = lww_peer_at(self, i);
+
+        among_others |= !peer->is_cache;
+        has_stale_peer |= may_be_outdated(self, peer) || lww_has_stale_operations(self, peer);
     }
     return (uint64_t)((self->cache.evicted ? STORED_EVICTED : 0) |
-                      (among_others ? STORED_AMONG_OTHERS : 0));
+                      (among_others ? STORED_AMONG_OTHERS : 0) |
+                      (has_stale_peer ? STORED_STALE_PEER : 0));
 }
 
 void
@@ -93,6 +107,7 @@ orr_lww_load_marks(OrrLww *self, OrrBytes marks)
     flags = self->cache.has_old_marks ? STORED_AMONG_OTHERS : orr_get_number(&reader);
     self->cache.evicted = (flags & STORED_EVICTED) != 0;
     self->cache.among_others = (flags & STORED_AMONG_OTHERS) != 0;
+    self->had_stale_peer = (flags & STORED_STALE_PEER) != 0;
     orr_lww_get_purges(self, &reader);
     return !reader.failed;
 }
@@ -383,6 +398,7 @@ meet_anew(OrrLww *self, Peer *peer, uint64_t incarnation)
     peer->incarnation = incarnation;
     peer->pending_at = ORR_NEVER;
     peer->position = 0;
+    peer->stale_until = 0;
     peer->request = 0;
     peer->clock_known = false;
     peer->knows_us = false;
@@ -465,6 +481,7 @@ orr_lww_on_beat(OrrLww *self, Peer *peer, uint64_t incarnation, OrrLwwReader *re
 {
     Beat beat = get_beat(self, reader);
     uint64_t known = known_incarnation(self, &beat);
+    bool was_outdated = may_be_outdated(self, peer);
     bool returns = incarnation != peer->incarnation || !peer->knows_us ||
                    self->now.mono_ns - peer->beat_at >= SILENT_NS;
 
@@ -489,6 +506,9 @@ orr_lww_on_beat(OrrLww *self, Peer *peer, uint64_t incarnation, OrrLwwReader *re
     peer->knows_us = beat.your_incarnation == self->clock.last.incarnation;
     self->is_known |= peer->knows_us;
     take_vectors(self, peer, &beat);
+    if (was_outdated) {
+        peer->stale_until = orr_marks_get(peer->seen, &peer->id, incarnation);
+    }
     orr_lww_raise_firm(self, beat.firm);
     if (!peer->knows_us) {
         return ORR_OK;

@@ -398,6 +398,7 @@ static bool
 has_gap(const OrrLww *self, const Peer *peer)
 {
     if (peer->start > orr_marks_get(self->seen, &peer->id, peer->incarnation) ||
+        lww_has_stale_operations(self, peer) ||
         !orr_lww_has_earlier(self, peer->seen, &peer->id, peer->incarnation) ||
         !orr_lww_has_earlier(self, peer->seen, &self->config.self, UINT64_MAX)) {
         return true;

@@ -95,6 +95,9 @@ typedef struct Peer {
     int64_t pending_ms; /* by its wall clock */
     Marks *confirmed;
     int64_t confirmed_ms;
+    /* It may have made its operations up to here while it lacked a delete that is dropped here.
+     * So their values are out of date, and a comparison replaces them. */
+    Mark stale_until;
     bool was_absent; /* `stable` has once left it out */
     /* Both have seen the same operations, and yet their digests differ by this much. */
     uint64_t difference;
@@ -206,6 +209,7 @@ struct OrrLww {
     OrrTime born_at; /* of this incarnation */
     bool is_known;   /* some peer has accepted this incarnation */
     GByteArray *stored_marks;
+    bool had_stale_peer; /* Some peer had such operations before this start. */
     bool is_leaving;
     Marks *to_pass_on; /* It is `seen` at the moment when the member began to leave. */
 
@@ -291,6 +295,13 @@ static inline bool
 lww_is_outdated(const OrrLww *self, const Marks *seen, const Marks *floor)
 {
     return !orr_marks_cover(seen, floor) && !ORR_PLANTED(&self->config, NO_REBUILD);
+}
+
+static inline bool
+lww_has_stale_operations(const OrrLww *self, const Peer *peer)
+{
+    return peer->stale_until != 0 &&
+           peer->stale_until > orr_marks_get(self->seen, &peer->id, peer->incarnation);
 }
 
 /* A rebuild drops only the items that differed before it fetched. So no late operation may add

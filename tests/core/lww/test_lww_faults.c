@@ -405,7 +405,53 @@ test_a_late_write_does_not_outlast_a_rebuild(void)
     }
 }
 
+/* Member 0 misses a delete and adds to the old value. Member 2 drops the delete. Member 1 has
+ * stopped hearing member 2 at `deaf_at`, so it may pass the delete on without a rebuild. */
+static void
+return_with_stale_backlog(OrrTime deaf_at, OrrTime together_ns, bool restarts)
+{
+    Rig rig;
+
+    rig_fill(&rig, 3, 1);
+    rig.config.absent_max_ns = 1000 * MS;
+    rig_restart_all(&rig);
+    rig_set(&rig, 2, "count", "5");
+    rig_run(&rig, 6000 * MS);
+    rig_cut(&rig, 1, true);
+    rig_set(&rig, 2, "count", NULL);
+    rig_add(&rig, 0, "count", 1);
+    rig_run(&rig, deaf_at);
+    rig.cut[2][1] = true;
+    rig_run(&rig, 2000 * MS);
+    rig.cut[1][2] = true;
+    rig.cut[0][1] = rig.cut[1][0] = false;
+    rig_run(&rig, together_ns);
+    if (restarts) {
+        rig_stop(&rig, 2);
+        rig_start(&rig, 2);
+    }
+    rig.cut[0][2] = rig.cut[2][0] = false;
+    for (unsigned i = 0; i < 4000 && strcmp(rig_get(&rig, 2, "count"), "6") != 0; i++) {
+        rig_run(&rig, MS);
+    }
+    T_STR_EQ(rig_get(&rig, 2, "count"), "1");
+    rig_clear(&rig);
+}
+
+static void
+test_a_stale_backlog_brings_no_deleted_value_back(void)
+{
+    for (OrrTime deaf_at = 500 * MS; deaf_at < 4000 * MS; deaf_at += 1000 * MS) {
+        for (OrrTime together_ns = 1000 * MS; together_ns < 4000 * MS;
+             together_ns += 500 * MS) {
+            return_with_stale_backlog(deaf_at, together_ns, false);
+            return_with_stale_backlog(deaf_at, together_ns, true);
+        }
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_stale_backlog_brings_no_deleted_value_back),
     TEST(test_a_late_write_does_not_outlast_a_rebuild),
     TEST(test_a_deleted_field_restores_no_expiry),
     TEST(test_lww_ends_equal_under_all_faults),
