@@ -481,6 +481,7 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
         break;
     case ORR_TRACE_LEDGER_CLOSED:
         self->gap_ns = trace->value != 0 ? host->world->now_ns : self->gap_ns;
+        sim_model_risk_given_up(self);
         break;
     case ORR_TRACE_NOTE:
         note_abandoned_slot(self->model, trace->text);

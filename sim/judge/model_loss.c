@@ -48,6 +48,24 @@ sim_model_risk_all(SimModel *model)
     }
 }
 
+void
+sim_model_risk_given_up(const ModelHost *host)
+{
+    const SimModel *model = host->model;
+
+    for (guint i = 0; i < model->writes->len; i++) {
+        ModelWrite *write = model_write_at(model->writes, i);
+
+        if (model->was_given_up[write->key->slot] && write->merges &&
+            write->shard == host->shard &&
+            !orr_slotmap_owns(sim_host_slotmap(host->host), write->key->slot,
+                              &host->host->view.shard)) {
+            write->risk = MODEL_AT_RISK;
+            write->key->is_marked = true;
+        }
+    }
+}
+
 /* ---- progress of replicas */
 
 static uint32_t

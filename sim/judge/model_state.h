@@ -285,6 +285,7 @@ struct SimModel {
     bool has_failed;
     bool was_abandoned[ORR_SLOT_COUNT]; /* An operator has given up its dead shard. */
     bool was_assigned[ORR_SLOT_COUNT];  /* An operator, not a tool, has sent SETSLOT NODE. */
+    bool was_given_up[ORR_SLOT_COUNT];  /* An operator has named it in DELSLOTS. */
     bool has_parts;                     /* `hash-slot-by: field` */
     bool has_had_cache;   /* some node has had `maxmemory` and a policy that evicts */
     bool runs_at_primary; /* the command of `run` */
@@ -361,6 +362,9 @@ void sim_model_note_restart(ModelHost *host);
 void sim_model_note_recovery(ModelHost *host);
 /* An operator has given up data: every write so far may be lost. */
 void sim_model_risk_all(SimModel *model);
+/* The host has listed lost keys. A member of lww writes to a slot until it hears of a DELSLOTS.
+ */
+void sim_model_risk_given_up(const ModelHost *host);
 ModelRisk sim_model_risk(const ModelWrite *write);
 /* Fails for a lost write that a ledger should list, and none does. */
 void sim_model_check_ledgers(SimModel *model);

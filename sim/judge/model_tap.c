@@ -24,6 +24,14 @@ is_one_of(const OrrTapCommand *command, const char *const *names)
     return g_strv_contains(names, command->name);
 }
 
+static size_t
+slot_named(OrrBytes word)
+{
+    g_autofree char *text = g_strndup((const char *)word.data, word.size);
+
+    return g_ascii_strtoull(text, NULL, 10) % ORR_SLOT_COUNT;
+}
+
 static void
 note_operator(ModelHost *host, const OrrTapCommand *command)
 {
@@ -36,6 +44,10 @@ note_operator(ModelHost *host, const OrrTapCommand *command)
                                           "cluster|forget-lost",
                                           NULL};
 
+    for (size_t i = 2; i < command->arg_count && strcmp(command->name, "cluster|delslots") == 0;
+         i++) {
+        host->model->was_given_up[slot_named(command->args[i])] = true;
+    }
     if (is_one_of(command, GIVE_UP)) {
         sim_model_risk_all(host->model);
     } else if (strcmp(command->name, "cluster|failover") == 0 && command->arg_count > 2) {
@@ -43,10 +55,7 @@ note_operator(ModelHost *host, const OrrTapCommand *command)
     } else if (strcmp(command->name, "cluster|setslot") == 0 &&
                command->client >= SIM_OPERATOR_FIRST && command->args[3].size == 4 &&
                g_ascii_strncasecmp((const char *)command->args[3].data, "node", 4) == 0) {
-        g_autofree char *slot =
-            g_strndup((const char *)command->args[2].data, command->args[2].size);
-
-        host->model->was_assigned[g_ascii_strtoull(slot, NULL, 10) % ORR_SLOT_COUNT] = true;
+        host->model->was_assigned[slot_named(command->args[2])] = true;
     }
 }
 

@@ -9,12 +9,14 @@
  * has renewed it with one of those voters and has so heard of the claim.
  *
  * Under lww all members accept writes without a lease. So each waits for all members of the
- * other shards, and without a limit. That holds under raft, too.
+ * other shards, and without a limit: a dead one may start again behind a cut. That holds under
+ * raft, too, and also for a slot that SETSLOT NODE takes from a failed shard.
  *
  * The hold is stored, so it outlasts a restart. The other members of the shard cannot tell an
  * added slot from one that has moved. So they hold all that it gains, until their primary
  * reports that it serves these slots. A successor that has no such report waits by itself. */
 #include "node/epoch_vote/kind.h"
+#include "node/moves/ranges/range.h"
 
 static void
 restart_wait(OrrNode *node)
@@ -28,10 +30,9 @@ static bool
 may_be_rival(const OrrNode *node, const OrrMember *member)
 {
     OrrTime suspected_ns = member->probe.suspected_since;
-    bool has_no_lease =
-        !node->era.kind->merges && suspected_ns != 0 &&
-        node->now.mono_ns - suspected_ns > node->context.lease_length.longest_ns;
-    bool is_gone = member->state == ORR_MEMBER_FAILED &&
+    bool has_no_lease = suspected_ns != 0 && node->now.mono_ns - suspected_ns >
+                                                 node->context.lease_length.longest_ns;
+    bool is_gone = !node->era.kind->merges && member->state == ORR_MEMBER_FAILED &&
                    (orr_detector_process_dead(node->detector, member) || has_no_lease);
 
     return member->shard != orr_node_self(node)->shard && orr_member_counts(member) &&
@@ -66,13 +67,18 @@ is_served_by_primary(const OrrNode *node)
 }
 
 /* A node that hears of the claim may have missed that the slots were given up. A primary with
- * a lease does not hold them then, because that would delay every move. */
+ * a lease does not hold them then, because that would delay every move. Under lww only a move
+ * of ranges stops the members of the previous owner. */
 static bool
-may_be_added(const OrrNode *node, const OrrSlotView *before, bool knows_owner)
+may_be_added(const OrrNode *node, uint16_t slot, const OrrId *owner, bool is_own)
 {
-    return orr_id_is_none(&before->shard) ||
-           (!knows_owner && !orr_id_equal(&before->shard, &orr_node_self(node)->shard->id) &&
-            (node->era.kind->merges || !orr_node_is_primary(node)));
+    if (orr_id_equal(owner, &orr_node_self(node)->shard->id)) {
+        return false;
+    }
+    if (node->era.kind->merges) {
+        return orr_ranges_of_slot(node, slot) == NULL;
+    }
+    return orr_id_is_none(owner) || (!is_own && !orr_node_is_primary(node));
 }
 
 static void
@@ -84,7 +90,7 @@ note_change(OrrNode *node)
 }
 
 void
-orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool knows_owner)
+orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own)
 {
     const OrrMembers *members = node->context.members;
     bool adds = false;
@@ -97,7 +103,8 @@ orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool knows_owner)
     for (uint32_t slot = claim->range.first; slot <= claim->range.last; slot++) {
         OrrSlotView before = orr_slotmap_get(node->context.slotmap, (uint16_t)slot);
 
-        if (before.version < claim->version && may_be_added(node, &before, knows_owner)) {
+        if (before.version < claim->version &&
+            may_be_added(node, (uint16_t)slot, &before.shard, is_own)) {
             orr_slot_set_put(&node->slots.added, slot, true);
             adds = true;
         }

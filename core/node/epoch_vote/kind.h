@@ -100,9 +100,9 @@ bool orr_claims_open(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 OrrMerge orr_claims_hear(OrrNode *node, const OrrMapChange *news, OrrEffects *out);
 
 /* added.c */
-/* A claim is about to be applied. Slots that it may add to this shard are not served yet.
- * `knows_owner` says that the claim is this node's own or an entry of a Raft log. */
-void orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool knows_owner);
+/* A claim is about to be applied, which this node has made if `is_own` is set. Slots that it
+ * may add to this shard are not served yet. */
+void orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own);
 void orr_added_restore(OrrNode *node, OrrBytes facts);
 void orr_added_settle(OrrNode *node, OrrEffects *out);
 

@@ -108,7 +108,7 @@ follow_run(OrrNode *node, const OrrSlotsRecord *run, OrrEffects *out)
 
     change.origin = orr_map_holds(node, run->range) ? ORR_MAP_PROPOSED : ORR_MAP_HEARD;
     if (node->era.kind->merges) {
-        orr_added_hold(node, run, true);
+        orr_added_hold(node, run, false);
     }
     (void)orr_map_apply(node, &change, out);
 }
