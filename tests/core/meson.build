@@ -140,6 +140,7 @@ core_tests = {
     'forward',
     'conversations',
     'conversations_random',
+    'transcripts',
   ],
   'node/commands': [
     'commands',
