@@ -45,6 +45,22 @@ static const uint32_t REMAINDERS[256] = {
     0xbe2da0a5, 0x4c4623a6, 0x5f16d052, 0xad7d5351,
 };
 
+#define MOVE_MAX 64u /* words */
+
+/* x^(64 * n - 33), n from 1. Each multiplication below adds the 33. */
+static const uint32_t MOVES[MOVE_MAX] = {
+    0x00000001, 0x493c7d27, 0xf20c0dfe, 0xba4fc28e, 0x3da6d0cb, 0xddc0152b, 0x1c291d04,
+    0x9e4addf8, 0x740eef02, 0x39d3b296, 0x083a6eec, 0x0715ce53, 0xc49f4f67, 0x47db8317,
+    0x2ad91c30, 0x0d3b6092, 0x6992cea2, 0xc96cfdc0, 0x7e908048, 0x878a92a7, 0x1b3d8f29,
+    0xdaece73e, 0xf1d0f55e, 0xab7aff2a, 0xa87ab8a8, 0x2162d385, 0x8462d800, 0x83348832,
+    0x71d111a8, 0x299847d5, 0xffd852c6, 0xb9e02b86, 0xdcb17aa4, 0x18b33a4e, 0xf37c5aee,
+    0xb6dd949b, 0x6051d5a2, 0x78d9ccb7, 0x18b0d4ff, 0xbac2fd7b, 0x21f3d99c, 0xa60ce07b,
+    0x8f158014, 0xce7f39f4, 0xa00457f7, 0x61d82e56, 0x8d6d2c43, 0xd270f1a2, 0x00ac29cf,
+    0xc619809d, 0xe9adf796, 0x2b3cac5d, 0x96638b34, 0x65863b64, 0xe0e9f351, 0x1b03397f,
+    0x9af01f2d, 0xebb883bd, 0x2cff42cf, 0xb3e32c28, 0x88f25a3a, 0x064f7f26, 0x4e36f0b0,
+    0xdd7e3b0c,
+};
+
 uint32_t
 orr_crc32c_bytewise(uint32_t crc, const uint8_t *at, size_t size)
 {
@@ -53,6 +69,20 @@ orr_crc32c_bytewise(uint32_t crc, const uint8_t *at, size_t size)
         crc = crc >> 8 ^ REMAINDERS[(crc ^ at[i]) & 0xff];
     }
     return ~crc;
+}
+
+uint32_t
+orr_crc32c_multiply_bitwise(uint32_t a, uint32_t b)
+{
+    uint64_t product = 0;
+
+    for (unsigned bit = 0; bit < 32; bit++) {
+        product ^= (uint64_t)a * (b & 1u << bit);
+    }
+    for (size_t i = 0; i < sizeof product; i++) {
+        product = product >> 8 ^ REMAINDERS[product & 0xff];
+    }
+    return (uint32_t)product;
 }
 
 #if CRC32C_HAS_SSE42
@@ -110,22 +140,7 @@ orr_crc32c_sse42(uint32_t crc, const uint8_t *at, size_t size)
  * Intel 2011. */
 
 #define THIRD_MIN ((size_t)4) /* words; below, putting together costs more than it saves */
-#define THIRD_MAX 32u         /* words */
-
-/* x^(64 * n - 33), n from 1: the product of two such numbers, and the instruction that takes
- * it, add the 33. */
-static const uint32_t MOVES[2 * THIRD_MAX] = {
-    0x00000001, 0x493c7d27, 0xf20c0dfe, 0xba4fc28e, 0x3da6d0cb, 0xddc0152b, 0x1c291d04,
-    0x9e4addf8, 0x740eef02, 0x39d3b296, 0x083a6eec, 0x0715ce53, 0xc49f4f67, 0x47db8317,
-    0x2ad91c30, 0x0d3b6092, 0x6992cea2, 0xc96cfdc0, 0x7e908048, 0x878a92a7, 0x1b3d8f29,
-    0xdaece73e, 0xf1d0f55e, 0xab7aff2a, 0xa87ab8a8, 0x2162d385, 0x8462d800, 0x83348832,
-    0x71d111a8, 0x299847d5, 0xffd852c6, 0xb9e02b86, 0xdcb17aa4, 0x18b33a4e, 0xf37c5aee,
-    0xb6dd949b, 0x6051d5a2, 0x78d9ccb7, 0x18b0d4ff, 0xbac2fd7b, 0x21f3d99c, 0xa60ce07b,
-    0x8f158014, 0xce7f39f4, 0xa00457f7, 0x61d82e56, 0x8d6d2c43, 0xd270f1a2, 0x00ac29cf,
-    0xc619809d, 0xe9adf796, 0x2b3cac5d, 0x96638b34, 0x65863b64, 0xe0e9f351, 0x1b03397f,
-    0x9af01f2d, 0xebb883bd, 0x2cff42cf, 0xb3e32c28, 0x88f25a3a, 0x064f7f26, 0x4e36f0b0,
-    0xdd7e3b0c,
-};
+#define THIRD_MAX (MOVE_MAX / 2)
 
 __attribute__((target("sse4.2,pclmul"))) static inline uint64_t
 move_over(uint64_t sum, size_t words)
@@ -158,6 +173,16 @@ orr_crc32c_pclmul(uint32_t crc, const uint8_t *at, size_t size)
         size -= 3 * third * sizeof sum;
     }
     return orr_crc32c_sse42(~(uint32_t)sum, at, size);
+}
+
+__attribute__((target("sse4.2,pclmul"))) uint32_t
+orr_crc32c_multiply_pclmul(uint32_t a, uint32_t b)
+{
+    __m128i left = {a, 0};
+    __m128i right = {b, 0};
+    __m128i product = _mm_clmulepi64_si128(left, right, 0);
+
+    return (uint32_t)_mm_crc32_u64(0, (uint64_t)product[0]);
 }
 
 #define LINE ((size_t)64) /* bytes in a register of AVX-512 */
@@ -218,4 +243,35 @@ orr_crc32c(uint32_t crc, OrrBytes bytes)
     }
 #endif
     return orr_crc32c_bytewise(crc, bytes.data, bytes.size);
+}
+
+static uint32_t
+multiply(uint32_t a, uint32_t b)
+{
+#if CRC32C_HAS_SSE42
+    if (__builtin_cpu_supports("sse4.2") && __builtin_cpu_supports("pclmul")) {
+        return orr_crc32c_multiply_pclmul(a, b);
+    }
+#endif
+    return orr_crc32c_multiply_bitwise(a, b);
+}
+
+/* The function multiplies the first checksum by x^(bits of the second string), by repeated
+ * squaring. Source: crc32_combine() of zlib. */
+uint32_t
+orr_crc32c_combine(uint32_t first, uint32_t second, size_t second_size)
+{
+    static const uint8_t zeros[sizeof(uint64_t)];
+    size_t words = second_size / sizeof zeros;
+    uint32_t factor = MOVES[MOVE_MAX - 1];
+
+    first = ~orr_crc32c(~first, orr_bytes(zeros, second_size % sizeof zeros));
+    if (words % MOVE_MAX != 0) {
+        first = multiply(first, MOVES[words % MOVE_MAX - 1]);
+    }
+    for (size_t moves = words / MOVE_MAX; moves != 0; moves /= 2) {
+        first = moves % 2 != 0 ? multiply(first, factor) : first;
+        factor = multiply(factor, factor);
+    }
+    return first ^ second;
 }
