@@ -64,8 +64,16 @@ orr_raft_log_clear(RaftLog *log)
 void
 orr_raft_log_restart(RaftLog *log, uint64_t base, uint64_t base_term)
 {
-    log->base = log->last = base;
+    log->base = base;
     log->base_term = base_term;
+    orr_raft_log_truncate(log, base);
+}
+
+void
+orr_raft_log_truncate(RaftLog *log, uint64_t last)
+{
+    log->last = last;
+    memset(log->batches, 0, sizeof log->batches);
 }
 
 static inline uint8_t *
@@ -176,6 +184,33 @@ orr_raft_log_find_size(const RaftLog *log, uint64_t after, uint64_t last, size_t
         }
     }
     return last;
+}
+
+void
+orr_raft_log_cache_batch(RaftLog *log, RaftBatch batch)
+{
+    g_assert(batch.last <= log->last);
+    log->batches[batch.after % RAFT_BATCHES_MAX] = batch;
+}
+
+uint32_t
+orr_raft_log_checksum(const RaftLog *log, uint64_t after, uint64_t last)
+{
+    uint32_t checksum = 0;
+
+    for (uint64_t index = after; index < last;) {
+        const RaftBatch *batch = &log->batches[index % RAFT_BATCHES_MAX];
+
+        if (batch->after != index || batch->last <= index || batch->last > last) {
+            return orr_crc32c(checksum, orr_raft_log_slice(log, index, last));
+        }
+        size_t size = orr_raft_log_slice(log, index, batch->last).size;
+
+        checksum = index == after ? batch->checksum
+                                  : orr_crc32c_combine(checksum, batch->checksum, size);
+        index = batch->last;
+    }
+    return checksum;
 }
 
 void

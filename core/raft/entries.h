@@ -8,7 +8,8 @@
  *     entry:     term u64 | type u8 | size u32 | content
  *     snapshot:  index of the configuration u64 | configuration (members.h) | state
  *
- * All integers are little endian.
+ * All integers are little endian. The log caches the checksums of recent batches, so that a
+ * member computes each once for all messages and the file.
  */
 #ifndef ORR_RAFT_ENTRIES_H
 #define ORR_RAFT_ENTRIES_H
@@ -22,6 +23,11 @@
 #define RAFT_ENTRY_HEAD 13u                                    /* bytes before the content */
 #define RAFT_SNAPSHOT_SIZE_MAX (ORR_RAFT_SNAPSHOT_MAX + 4096u) /* with its configuration */
 
+/* The size of the cache is a prime, so that batches of equal length rarely collide. */
+#define RAFT_BATCHES_MAX 17u
+/* Below this number of bytes, computing a checksum again is faster than combining two. */
+#define RAFT_COMBINE_MIN 1024u
+
 typedef enum RaftEntryType {
     RAFT_ENTRY_COMMAND = 1,
     RAFT_ENTRY_MEMBERS = 2,
@@ -34,6 +40,13 @@ typedef struct RaftEntry {
     OrrBytes content;
 } RaftEntry;
 
+/* The entries after the index `after`, up to the index `last`, as one message had them. */
+typedef struct RaftBatch {
+    uint64_t after;
+    uint64_t last;
+    uint32_t checksum;
+} RaftBatch;
+
 typedef struct RaftLog {
     uint64_t base; /* the index before the first entry */
     uint64_t base_term;
@@ -42,6 +55,7 @@ typedef struct RaftLog {
     size_t bytes_room;
     size_t *ends; /* the entry at base + k ends at bytes + ends[k]; ends[0] is 0 */
     size_t ends_room;
+    RaftBatch batches[RAFT_BATCHES_MAX]; /* a cache, indexed by `after` modulo its size */
 } RaftLog;
 
 /* A snapshot is shared by reference, because a transfer may outlast the next compaction. */
@@ -103,6 +117,8 @@ void orr_raft_log_init(RaftLog *log);
 void orr_raft_log_clear(RaftLog *log);
 /* Drops all entries, and continues after the given one. */
 void orr_raft_log_restart(RaftLog *log, uint64_t base, uint64_t base_term);
+/* Drops the entries after `last`. */
+void orr_raft_log_truncate(RaftLog *log, uint64_t last);
 void orr_raft_log_add(RaftLog *log, const RaftEntry *entry);
 /* Appends checked entries. Returns true if a configuration is among them. */
 bool orr_raft_log_add_encoded(RaftLog *log, OrrBytes entries);
@@ -114,6 +130,10 @@ uint64_t orr_raft_log_find_term(const RaftLog *log, uint64_t index, uint64_t ter
 /* The end of a batch that begins after `after`: the first index at which it has `size` bytes,
  * or `last`. */
 uint64_t orr_raft_log_find_size(const RaftLog *log, uint64_t after, uint64_t last, size_t size);
+/* The batch replaces any other at its place in the cache. */
+void orr_raft_log_cache_batch(RaftLog *log, RaftBatch batch);
+/* Returns the checksum of orr_raft_log_slice(), with the help of the cached batches. */
+uint32_t orr_raft_log_checksum(const RaftLog *log, uint64_t after, uint64_t last);
 /* Reads the configuration that is in force at `index`. `snapshot` may be NULL. */
 void orr_raft_log_members(const RaftLog *log, const RaftSnapshot *snapshot, uint64_t index,
                           OrrRaftMembers *members);

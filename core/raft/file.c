@@ -47,13 +47,19 @@ orr_raft_block_seal(uint8_t *block, uint32_t salt)
     orr_store_u32(block, block_checksum(block, salt));
 }
 
-static size_t
-finish_block(const RaftFile *file, RaftBlockKind kind, const OrrWriter *writer)
+static void
+put_block_head(const RaftFile *file, RaftBlockKind kind, const OrrWriter *writer)
 {
     g_assert(writer->used <= UINT32_MAX);
     orr_store_u32(writer->buffer + 4, (uint32_t)(writer->used - RAFT_BLOCK_HEAD));
     orr_store_u64(writer->buffer + 8, file->sequence);
     writer->buffer[16] = (uint8_t)kind;
+}
+
+static size_t
+finish_block(const RaftFile *file, RaftBlockKind kind, const OrrWriter *writer)
+{
+    put_block_head(file, kind, writer);
     orr_raft_block_seal(writer->buffer, file->salt);
     return writer->used;
 }
@@ -95,7 +101,18 @@ orr_raft_file_change(RaftFile *file, const RaftState *state, uint64_t after, uin
 
     file->sequence++;
     put_change(&writer, state, after);
-    return finish_block(file, RAFT_BLOCK_CHANGE, &writer);
+    size_t size = writer.used - RAFT_BLOCK_HEAD - RAFT_CHANGE_HEAD;
+
+    if (size < RAFT_COMBINE_MIN) {
+        return finish_block(file, RAFT_BLOCK_CHANGE, &writer);
+    }
+    put_block_head(file, RAFT_BLOCK_CHANGE, &writer);
+    uint32_t heads =
+        orr_crc32c(file->salt, orr_bytes(buffer + 4, RAFT_BLOCK_HEAD - 4 + RAFT_CHANGE_HEAD));
+    uint32_t entries = orr_raft_log_checksum(&state->log, after, state->log.last);
+
+    orr_store_u32(buffer, orr_crc32c_combine(heads, entries, size));
+    return writer.used;
 }
 
 size_t
@@ -197,7 +214,7 @@ take_change(OrrReader *reader, RaftState *state)
     state->term = term;
     state->vote = vote;
     state->commit = commit;
-    state->log.last = after;
+    orr_raft_log_truncate(&state->log, after);
     orr_raft_log_add_encoded(&state->log, reader->rest);
     return commit <= state->log.last;
 }

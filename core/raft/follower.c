@@ -122,7 +122,7 @@ merge_entries(OrrRaft *self, uint64_t index, OrrBytes entries)
         orr_raft_note(self, NULL, "replaces the entries from %" PRIu64 " to %" PRIu64,
                       index + 1, log->last);
         orr_raft_unstore_after(self, index);
-        log->last = index;
+        orr_raft_log_truncate(log, index);
     }
     if (orr_raft_log_add_encoded(log, entries) || self->members.index > index) {
         orr_raft_load_members(self);
@@ -177,11 +177,17 @@ orr_raft_on_append(OrrRaft *self, const RaftMessage *request)
         }
         return;
     }
+    bool at_end = request->index == self->state.log.last;
     bool full =
         orr_raft_log_size(self) >= self->config.log_size_max || has_long_tail(self, request);
     uint64_t last =
         merge_entries(self, request->index, full ? ORR_BYTES_EMPTY : request->payload);
 
+    /* The checksum holds for the log only if the follower has copied the whole payload. */
+    if (at_end && !full && request->payload_checksum != 0) {
+        orr_raft_log_cache_batch(&self->state.log,
+                                 (RaftBatch){request->index, last, request->payload_checksum});
+    }
     on_log_matches(self, request, last, request->commit);
 }
 

@@ -226,7 +226,8 @@ piece_of(const RaftSnapshot *snapshot, size_t offset, size_t size)
 static inline void
 send_to_peer(OrrRaft *self, size_t place, RaftMessage *message, bool payload_in_flight)
 {
-    message->to = orr_raft_contact(&self->members, place);
+    message->to.id = self->members.member[place].id;
+    message->to.address = self->members.member[place].address;
     message->round = orr_raft_next_round(self);
     orr_raft_send(self, message, payload_in_flight ? ORR_LANE_DATA : ORR_LANE_CONTROL);
 }
@@ -237,6 +238,13 @@ send_append(OrrRaft *self, size_t place, uint64_t last, unsigned flags)
     RaftPeer *peer = &self->peers[place];
     RaftMessage message = append_of(self, peer->next - 1, last);
 
+    if (message.payload.size >= RAFT_COMBINE_MIN) {
+        RaftLog *log = &self->state.log;
+
+        message.payload_checksum = orr_raft_log_checksum(log, message.index, last);
+        orr_raft_log_cache_batch(log,
+                                 (RaftBatch){message.index, last, message.payload_checksum});
+    }
     message.flags = flags;
     peer->next = last + 1;
     peer->told_commit = MIN(self->state.commit, last);

@@ -6,17 +6,24 @@
 #define CHECKED_FROM 8u /* the checksum ends here, and the recipient begins */
 
 static uint32_t
-checksum_of(const uint8_t *frame, size_t size)
+checksum_of(const uint8_t *frame, size_t size, uint32_t payload_checksum)
 {
-    return orr_crc32c(orr_load_u32(frame),
-                      orr_bytes(frame + CHECKED_FROM, size - CHECKED_FROM));
+    uint32_t start = orr_load_u32(frame);
+
+    if (payload_checksum == 0) {
+        return orr_crc32c(start, orr_bytes(frame + CHECKED_FROM, size - CHECKED_FROM));
+    }
+    uint32_t head =
+        orr_crc32c(start, orr_bytes(frame + CHECKED_FROM, RAFT_MESSAGE_HEAD - CHECKED_FROM));
+
+    return orr_crc32c_combine(head, payload_checksum, size - RAFT_MESSAGE_HEAD);
 }
 
 void
 orr_raft_message_seal(uint8_t *frame, size_t size)
 {
     g_assert(size >= RAFT_MESSAGE_HEAD);
-    orr_store_u32(frame + 4, checksum_of(frame, size));
+    orr_store_u32(frame + 4, checksum_of(frame, size, 0));
 }
 
 void
@@ -43,7 +50,7 @@ orr_raft_message_encode(const RaftMessage *message, uint8_t *frame)
     orr_put_u32(&writer, message->size);
     g_assert(writer.used == RAFT_MESSAGE_HEAD);
     orr_put_bytes(&writer, message->payload);
-    orr_raft_message_seal(frame, writer.used);
+    orr_store_u32(frame + 4, checksum_of(frame, writer.used, message->payload_checksum));
 }
 
 /* Only the index 0 has the term 0, and no entry is of a later term than its holder. */
@@ -118,12 +125,15 @@ orr_raft_message_decode(OrrBytes frame, RaftMessage *message)
     if (frame.size < RAFT_MESSAGE_HEAD || frame.size > ORR_DATA_FRAME_MAX) {
         return "wrong size";
     }
-    if (orr_load_u32(frame.data + 4) != checksum_of(frame.data, frame.size)) {
+    message->payload =
+        orr_bytes(frame.data + RAFT_MESSAGE_HEAD, frame.size - RAFT_MESSAGE_HEAD);
+    message->payload_checksum =
+        message->payload.size >= RAFT_COMBINE_MIN ? orr_crc32c(0, message->payload) : 0;
+    if (orr_load_u32(frame.data + 4) !=
+        checksum_of(frame.data, frame.size, message->payload_checksum)) {
         return "wrong checksum";
     }
     take_head(frame.data, message);
-    message->payload =
-        orr_bytes(frame.data + RAFT_MESSAGE_HEAD, frame.size - RAFT_MESSAGE_HEAD);
     uint64_t numbers = message->term | message->round | message->index | message->commit;
 
     if (numbers >= RAFT_NUMBER_MAX || message->flags > RAFT_FLAGS || message->from.disk == 0 ||

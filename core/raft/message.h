@@ -85,6 +85,7 @@ typedef struct RaftMessage {
     uint32_t offset;
     uint32_t size;
     OrrBytes payload;
+    uint32_t payload_checksum; /* orr_crc32c(0, payload), or 0 if it is unknown */
 } RaftMessage;
 
 /* Writes RAFT_MESSAGE_HEAD bytes and the payload. */

@@ -324,7 +324,8 @@ test_the_formats_keep_their_bytes(void)
                            5,
                            9,
                            10,
-                           orr_raft_log_slice(&state.log, 2, 3)};
+                           orr_raft_log_slice(&state.log, 2, 3),
+                           0};
 
     orr_raft_message_encode(&message, bytes);
     expect_bytes(bytes, RAFT_MESSAGE_HEAD + message.payload.size,
@@ -438,6 +439,89 @@ test_a_write_without_its_mark_promises_nothing(void)
     story_end(rig);
 }
 
+/* The checksums of two parts combine to the checksum of the whole, on every processor. */
+static void
+test_checksums_combine(void)
+{
+    const size_t size_max = (size_t)2 * ORR_RAFT_ENTRY_MAX;
+    g_autofree uint8_t *bytes = g_malloc(size_max);
+    OrrRng rng = orr_rng_new(1);
+
+    for (size_t i = 0; i < size_max; i++) {
+        bytes[i] = (uint8_t)orr_rng_next(&rng);
+    }
+    for (size_t size = 0; size <= size_max; size += size < 2100 ? 1 : size / 7) {
+        uint32_t first = (uint32_t)orr_rng_next(&rng);
+        uint32_t second = orr_crc32c(0, orr_bytes(bytes, size));
+
+        T_EQ(orr_crc32c_combine(first, second, size),
+             orr_crc32c(first, orr_bytes(bytes, size)));
+#if CRC32C_HAS_SSE42
+        if (__builtin_cpu_supports("sse4.2") && __builtin_cpu_supports("pclmul")) {
+            T_EQ(orr_crc32c_multiply_bitwise(first, second),
+                 orr_crc32c_multiply_pclmul(first, second));
+        }
+#endif
+    }
+}
+
+/* A long frame has the same bytes with a cached checksum as without, and each flipped bit in it
+ * is noticed. */
+static void
+test_a_cached_checksum_changes_no_frame(void)
+{
+    Rig *rig = story_of(3, 3);
+    const RaftLog *log = &rig->members[S1].raft->state.log;
+    RaftMessage message = story_message(rig, S1, S2, RAFT_APPEND);
+    uint8_t plain[RAFT_MESSAGE_HEAD + RAFT_ENTRY_HEAD + RAFT_COMBINE_MIN];
+    uint8_t frame[sizeof plain];
+
+    story_propose(rig, S1, 1, RAFT_COMBINE_MIN);
+    message.payload = orr_raft_log_slice(log, 2, 3);
+    orr_raft_message_encode(&message, plain);
+    message.payload_checksum = orr_raft_log_checksum(log, 2, 3);
+    orr_raft_message_encode(&message, frame);
+
+    T_EQ(memcmp(frame, plain, sizeof frame), 0);
+    T_TRUE(orr_raft_message_decode(orr_bytes(frame, sizeof frame), &message) == NULL);
+    for (size_t bit = 0; bit < 8 * sizeof frame; bit++) {
+        frame[bit / 8] ^= (uint8_t)(1u << bit % 8);
+        T_TRUE(orr_raft_message_decode(orr_bytes(frame, sizeof frame), &message) != NULL);
+        frame[bit / 8] = plain[bit / 8];
+    }
+    story_end(rig);
+}
+
+/* The checksum of any range of entries is right, whichever batches are cached, also when later
+ * batches have displaced them, and after their entries were dropped or replaced. */
+static void
+test_cached_checksums_follow_the_log(void)
+{
+    OrrRng rng = orr_rng_new(1);
+    RaftLog log;
+
+    orr_raft_log_init(&log);
+    for (unsigned i = 0; i < 20000; i++) {
+        uint64_t content = orr_rng_next(&rng);
+
+        orr_raft_log_add(&log, &(RaftEntry){1, RAFT_ENTRY_COMMAND, orr_bytes(&content, i % 9)});
+        uint64_t after = log.base + orr_rng_below(&rng, log.last - log.base);
+        uint64_t last = after + orr_rng_below(&rng, log.last - after + 1);
+        uint32_t checksum = orr_crc32c(0, orr_raft_log_slice(&log, after, last));
+
+        T_EQ(orr_raft_log_checksum(&log, after, last), checksum);
+        orr_raft_log_cache_batch(&log, (RaftBatch){after, last, checksum});
+        if (i % 101 == 0) {
+            orr_raft_log_restart(&log, after, 1);
+        } else if (i % 43 == 0) {
+            orr_raft_log_truncate(&log, after);
+        } else if (i % 31 == 0) {
+            orr_raft_log_drop(&log, after);
+        }
+    }
+    orr_raft_log_clear(&log);
+}
+
 static const Test TESTS[] = {
     TEST(test_a_torn_write_is_dropped),
     TEST(test_no_flipped_bit_loses_an_entry_silently),
@@ -453,6 +537,9 @@ static const Test TESTS[] = {
     TEST(test_steps_allocate_nothing),
     TEST(test_the_last_write_is_not_taken_for_torn),
     TEST(test_a_write_without_its_mark_promises_nothing),
+    TEST(test_checksums_combine),
+    TEST(test_a_cached_checksum_changes_no_frame),
+    TEST(test_cached_checksums_follow_the_log),
 };
 
 T_MAIN("raft_bytes", TESTS)

@@ -116,6 +116,30 @@ test_a_late_append_removes_nothing(void)
     story_end(rig);
 }
 
+/* A follower stores long entries, and then others in their places. It finds the later ones in
+ * its file after a power cut. */
+static void
+test_replaced_long_entries_are_stored(void)
+{
+    Rig *rig = story_of(5, 5);
+
+    rig->network.cut[S1][S3] = rig->network.cut[S1][S4] = rig->network.cut[S1][S5] = true;
+    story_propose(rig, S1, 2, RAFT_COMBINE_MIN);
+    rig_kill(rig, S1);
+    rig_isolate(rig, S2, true);
+    rig_time_out(rig, S3);
+    story_propose(rig, S3, 2, RAFT_COMBINE_MIN);
+    rig_isolate(rig, S2, false);
+    rig_run(rig, 2 * HEARTBEAT_NS);
+    T_TRACED(rig, "S2: replaces the entries from 3 to 4");
+
+    rig_isolate(rig, S2, true);
+    story_restart(rig, S2);
+
+    T_EQ(rig_status(rig, S2).last_index, 5);
+    story_end(rig);
+}
+
 /* The end of a write does not count for entries that replaced the written ones meanwhile. */
 static void
 test_a_write_of_replaced_entries_counts_for_nothing(void)
@@ -308,6 +332,7 @@ static const Test TESTS[] = {
     TEST(test_the_window_bounds_a_slow_follower),
     TEST(test_a_lost_batch_is_sent_again),
     TEST(test_a_late_append_removes_nothing),
+    TEST(test_replaced_long_entries_are_stored),
     TEST(test_a_write_of_replaced_entries_counts_for_nothing),
     TEST(test_proposals_have_limits),
     TEST(test_a_full_log_waits_for_compaction),
