@@ -16,7 +16,7 @@ take_snapshot(OrrRaft *self, OrrRaftItem *item)
                           .members = &self->item_members};
 }
 
-G_GNUC_NO_INLINE static void
+static void
 take_entry(OrrRaft *self, OrrRaftItem *item)
 {
     g_assert(self->applied < self->state.commit);
