@@ -158,6 +158,17 @@ was_suspended(const SimWorld *world, const SimCall *deletion, const SimCall *rea
     return is_back;
 }
 
+/* The deleting node lacked the value, which a failover had taken. So it wrote no delete that it
+ * could list. A second failover then elected a node that still had the value. */
+static bool
+was_revived_by_failover(const SimWorld *world, const SimCall *found, const SimCall *deletion,
+                        const SimCall *read)
+{
+    return deletion->found_none && found != NULL && found->node != deletion->node &&
+           read->node != deletion->node &&
+           sim_judge_was_promoted(world, read->node, deletion->done_ns, read->done_ns);
+}
+
 static void
 finish_returned(SimWorld *world, SimItem *item)
 {
@@ -172,6 +183,7 @@ finish_returned(SimWorld *world, SimItem *item)
 
         if (deletion == NULL || was_lost_openly(world, deletion) ||
             was_suspended(world, deletion, read) ||
+            was_revived_by_failover(world, found, deletion, read) ||
             sim_judge_removed_nothing(world,
                                       (size_t)(deletion - sim_history_at(world->history, 0))) ||
             (found != NULL && sim_call_may_be_late(found))) {

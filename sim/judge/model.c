@@ -237,19 +237,22 @@ sim_model_add_write(const ModelSight *sight, const ModelEffect *effect, const Mo
     ModelKey *key = sight->key;
     ModelWrite *write = g_new(ModelWrite, 1);
 
-    *write = (ModelWrite){.key = key,
-                          .parent = key->tip,
-                          .number = model->writes->len + 1,
-                          .depth = key->tip->depth + 1,
-                          .host = sight->host->host->index,
-                          .shard = sight->host->shard,
-                          .at_ns = model->world->now_ns,
-                          .clock_ms = sight->now_ms,
-                          .effect = *effect,
-                          .after = sim_model_copy(after),
-                          .is_synced_first = sight->host->host->config.settings.appendfsync ==
-                                             ORR_APPENDFSYNC_ALWAYS,
-                          .merges = orr_node_lww(sight->host->host->node) != NULL};
+    *write = (ModelWrite){
+        .key = key,
+        .parent = key->tip,
+        .number = model->writes->len + 1,
+        .depth = key->tip->depth + 1,
+        .host = sight->host->host->index,
+        .shard = sight->host->shard,
+        .slot_version = orr_slotmap_get(sim_host_slotmap(sight->host->host), key->slot).version,
+        .at_ns = model->world->now_ns,
+        .clock_ms = sight->now_ms,
+        .effect = *effect,
+        .after = sim_model_copy(after),
+        .is_synced_first =
+            sight->host->host->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS,
+        .merges = orr_node_lww(sight->host->host->node) != NULL};
+    write->risk = write->slot_version < model->free_at[key->slot] ? MODEL_AT_RISK : MODEL_SAFE;
     g_string_assign(model->scratch, sight->command != NULL ? "" : "an eviction");
     if (sight->command != NULL) {
         show_command(model->scratch, sight->command);
@@ -481,7 +484,6 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
         break;
     case ORR_TRACE_LEDGER_CLOSED:
         self->gap_ns = trace->value != 0 ? host->world->now_ns : self->gap_ns;
-        sim_model_risk_given_up(self);
         break;
     case ORR_TRACE_NOTE:
         note_abandoned_slot(self->model, trace->text);

@@ -49,17 +49,19 @@ sim_model_risk_all(SimModel *model)
 }
 
 void
-sim_model_risk_given_up(const ModelHost *host)
+sim_model_note_added(const ModelHost *host, uint16_t slot)
 {
-    const SimModel *model = host->model;
+    SimModel *model = host->model;
+    OrrSlotView view = orr_slotmap_get(sim_host_slotmap(host->host), slot);
 
+    if (!orr_id_is_none(&view.shard) || view.version <= model->free_at[slot]) {
+        return;
+    }
+    model->free_at[slot] = view.version;
     for (guint i = 0; i < model->writes->len; i++) {
         ModelWrite *write = model_write_at(model->writes, i);
 
-        if (model->was_given_up[write->key->slot] && write->merges &&
-            write->shard == host->shard &&
-            !orr_slotmap_owns(sim_host_slotmap(host->host), write->key->slot,
-                              &host->host->view.shard)) {
+        if (write->key->slot == slot && write->slot_version < view.version) {
             write->risk = MODEL_AT_RISK;
             write->key->is_marked = true;
         }

@@ -134,6 +134,7 @@ typedef struct ModelWrite {
     uint32_t number;           /* among all writes, from 1; 0: the key before any write */
     uint32_t group;            /* the number of the first write of its command or transaction */
     uint32_t depth;            /* ancestors */
+    uint64_t slot_version;     /* in the map of its node */
     uint32_t host;             /* SIM_NONE: no write, but the start or a base of model_lww.c */
     uint32_t shard;
     OrrTime at_ns;
@@ -285,8 +286,9 @@ struct SimModel {
     bool has_failed;
     bool was_abandoned[ORR_SLOT_COUNT]; /* An operator has given up its dead shard. */
     bool was_assigned[ORR_SLOT_COUNT];  /* An operator, not a tool, has sent SETSLOT NODE. */
-    bool was_given_up[ORR_SLOT_COUNT];  /* An operator has named it in DELSLOTS. */
-    bool has_parts;                     /* `hash-slot-by: field` */
+    /* An operator has added the slot when it had no owner, at this version; or 0. */
+    uint64_t free_at[ORR_SLOT_COUNT];
+    bool has_parts;       /* `hash-slot-by: field` */
     bool has_had_cache;   /* some node has had `maxmemory` and a policy that evicts */
     bool runs_at_primary; /* the command of `run` */
     GString *scratch;
@@ -362,9 +364,9 @@ void sim_model_note_restart(ModelHost *host);
 void sim_model_note_recovery(ModelHost *host);
 /* An operator has given up data: every write so far may be lost. */
 void sim_model_risk_all(SimModel *model);
-/* The host has listed lost keys. A member of lww writes to a slot until it hears of a DELSLOTS.
+/* The host gets ADDSLOTS. The previous owner writes to the slot until it hears of the DELSLOTS.
  */
-void sim_model_risk_given_up(const ModelHost *host);
+void sim_model_note_added(const ModelHost *host, uint16_t slot);
 ModelRisk sim_model_risk(const ModelWrite *write);
 /* Fails for a lost write that a ledger should list, and none does. */
 void sim_model_check_ledgers(SimModel *model);

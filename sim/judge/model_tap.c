@@ -13,8 +13,9 @@ record(const ModelSight *sight, const ModelEffect *effect, const ModelData *afte
     } else if (!sim_model_same(after, sight->found, 0)) {
         /* The target of a move may write a part before any owner has shown it since lww. */
         sight->key->is_adrift |= sight->key->merges;
-        sim_model_add_write(sight, effect, after)->risk =
-            effect->act == MODEL_EVICTS ? MODEL_AT_RISK : MODEL_SAFE;
+        ModelWrite *write = sim_model_add_write(sight, effect, after);
+
+        write->risk = effect->act == MODEL_EVICTS ? MODEL_AT_RISK : write->risk;
     }
 }
 
@@ -24,12 +25,12 @@ is_one_of(const OrrTapCommand *command, const char *const *names)
     return g_strv_contains(names, command->name);
 }
 
-static size_t
+static uint16_t
 slot_named(OrrBytes word)
 {
     g_autofree char *text = g_strndup((const char *)word.data, word.size);
 
-    return g_ascii_strtoull(text, NULL, 10) % ORR_SLOT_COUNT;
+    return (uint16_t)(g_ascii_strtoull(text, NULL, 10) % ORR_SLOT_COUNT);
 }
 
 static void
@@ -44,9 +45,9 @@ note_operator(ModelHost *host, const OrrTapCommand *command)
                                           "cluster|forget-lost",
                                           NULL};
 
-    for (size_t i = 2; i < command->arg_count && strcmp(command->name, "cluster|delslots") == 0;
+    for (size_t i = 2; i < command->arg_count && strcmp(command->name, "cluster|addslots") == 0;
          i++) {
-        host->model->was_given_up[slot_named(command->args[i])] = true;
+        sim_model_note_added(host, slot_named(command->args[i]));
     }
     if (is_one_of(command, GIVE_UP)) {
         sim_model_risk_all(host->model);
