@@ -26,7 +26,8 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
         orr_members_is_settled(context->members) ? ORR_VOTERS_SETTLED : ORR_VOTERS_CHANGING;
     pulse->cluster_ms = context->cluster_ms;
     pulse->plan_stamp = context->plan_stamp;
-    pulse->holds_slots = context->holds_slots;
+    pulse->more_flags = (uint8_t)((context->holds_slots ? ORR_PULSE_HOLDS_SLOTS : 0) |
+                                  (context->merges ? ORR_PULSE_MERGES : 0));
     pulse->host_ahead_ms = context->host_ahead_ms;
     orr_lease_length_fill(context, pulse);
     pulse->facts = orr_bytes(facts, orr_gossip_fill(context->gossip, facts, room));
@@ -280,8 +281,10 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
     }
     peer->probe.had_same_slots |= same_slots;
     peer->probe.serves_same_slots |=
-        same_slots && (pulse->flags & ORR_PULSE_PRIMARY) != 0 && pulse->holds_slots == 0 &&
+        same_slots && (pulse->flags & ORR_PULSE_PRIMARY) != 0 &&
+        (pulse->more_flags & ORR_PULSE_HOLDS_SLOTS) == 0 &&
         pulse->voters_state != ORR_VOTERS_UNKNOWN; /* The pulse has its optional fields. */
+    peer->probe.merges = (pulse->more_flags & ORR_PULSE_MERGES) != 0;
     detector->synced |= same_members && same_slots;
 }
 

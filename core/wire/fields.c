@@ -24,7 +24,7 @@ static const Field FIELDS[] = {
     FIELD(3, ORR_BODY_PULSE, pulse.host_ahead_ms),
     FIELD(16, ORR_BODY_PULSE, pulse.plan_stamp),
     FIELD(17, ORR_BODY_PULSE, pulse.rival_epoch),
-    FIELD(18, ORR_BODY_PULSE, pulse.holds_slots),
+    FIELD(18, ORR_BODY_PULSE, pulse.more_flags),
     FIELD(32, ORR_BODY_PULSE, pulse.log.id),
     FIELD(33, ORR_BODY_PULSE, pulse.log.applied),
     FIELD(34, ORR_BODY_PULSE, pulse.log.reign),

@@ -282,6 +282,10 @@ ORR_API ORR_MUST_USE OrrStatus orr_fact_next(OrrBytes *rest, OrrFact *fact);
 /* With LEASE: the sender requests the lease for the slots that `accord` describes. */
 #define ORR_PULSE_ACCORD 128u
 
+/* These flags are in `more_flags`, and say the same as their fields in OrrContext. */
+#define ORR_PULSE_HOLDS_SLOTS 1u
+#define ORR_PULSE_MERGES 2u
+
 /* A primary asks the voters to agree to this before it serves new slots. */
 typedef struct OrrAccord {
     uint64_t slots; /* digest of the slots of its shard: orr_slotmap_shard_digest() */
@@ -348,7 +352,7 @@ typedef struct OrrPulse {
      * field. */
     uint64_t rival_epoch;
     OrrPulseLog log;
-    uint8_t holds_slots; /* OrrContext.holds_slots; optional field */
+    uint8_t more_flags; /* optional field */
 } OrrPulse;
 
 typedef enum OrrRefusal {

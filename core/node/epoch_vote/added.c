@@ -32,12 +32,12 @@ may_be_rival(const OrrNode *node, const OrrMember *member)
     OrrTime suspected_ns = member->probe.suspected_since;
     bool has_no_lease = suspected_ns != 0 && node->now.mono_ns - suspected_ns >
                                                  node->context.lease_length.longest_ns;
-    bool is_gone = !node->era.kind->merges && member->state == ORR_MEMBER_FAILED &&
+    bool merges = node->era.kind->merges || member->probe.merges;
+    bool is_gone = !merges && member->state == ORR_MEMBER_FAILED &&
                    (orr_detector_process_dead(node->detector, member) || has_no_lease);
 
     return member->shard != orr_node_self(node)->shard && orr_member_counts(member) &&
-           (orr_member_is_primary(member) ||
-            (node->era.kind->merges && member->role != ORR_ROLE_WITNESS)) &&
+           (orr_member_is_primary(member) || (merges && member->role != ORR_ROLE_WITNESS)) &&
            !member->probe.had_same_slots && !is_gone;
 }
 
@@ -48,6 +48,33 @@ has_rival(const OrrNode *node)
 
     for (size_t i = 0; i < members->count; i++) {
         if (may_be_rival(node, members->list[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+orr_added_meets_lww(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+    bool found = node->era.kind->merges;
+
+    for (size_t i = 0; i < members->count && !found; i++) {
+        found = members->list[i]->probe.merges && orr_member_counts(members->list[i]) &&
+                members->list[i]->shard != members->self->shard;
+    }
+    return found;
+}
+
+static bool
+has_dead_lww_member(const OrrNode *node, const OrrId *shard_id)
+{
+    const OrrShard *shard = orr_members_shard(node->context.members, shard_id);
+
+    for (const OrrMember *mate = shard != NULL ? shard->mates : NULL; mate != NULL;
+         mate = mate->next_mate) {
+        if (mate->probe.merges && mate->state == ORR_MEMBER_FAILED) {
             return true;
         }
     }
@@ -78,7 +105,8 @@ may_be_added(const OrrNode *node, uint16_t slot, const OrrId *owner, bool is_own
     if (node->era.kind->merges) {
         return orr_ranges_of_slot(node, slot) == NULL;
     }
-    return orr_id_is_none(owner) || (!is_own && !orr_node_is_primary(node));
+    return orr_id_is_none(owner) || (!is_own && !orr_node_is_primary(node)) ||
+           has_dead_lww_member(node, owner);
 }
 
 static void
@@ -136,10 +164,11 @@ orr_added_settle(OrrNode *node, OrrEffects *out)
 {
     bool knows_members = orr_detector_synced(node->detector) || orr_node_is_alone(node);
 
+    node->context.merges = node->era.kind->merges;
     if (node->slots.added.count == 0) {
         return;
     }
-    if (node->era.kind->merges ||
+    if (orr_added_meets_lww(node) ||
         (!orr_node_leads(node) && !orr_fence_is_short(node->role.fence))) {
         restart_wait(node);
     }

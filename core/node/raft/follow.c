@@ -107,7 +107,8 @@ follow_run(OrrNode *node, const OrrSlotsRecord *run, OrrEffects *out)
     OrrMapChange change = orr_map_slots(run, 1, ORR_MAP_OVERRIDES);
 
     change.origin = orr_map_holds(node, run->range) ? ORR_MAP_PROPOSED : ORR_MAP_HEARD;
-    if (node->era.kind->merges) {
+    if (orr_id_equal(&run->shard, &orr_node_self(node)->shard->id) &&
+        orr_added_meets_lww(node)) {
         orr_added_hold(node, run, false);
     }
     (void)orr_map_apply(node, &change, out);
