@@ -178,8 +178,11 @@ settle(OrrNode *node, OrrEffects *out)
         orr_pubsub_slots_changed(node, out);
         orr_tracking_slots_changed(node);
     }
-    if (!node->slots.cluster_ok && node->slots.state_traced) {
-        orr_node_update_cluster_state(node, out); /* previous voters may no longer count */
+    /* Previous voters may no longer count, or the time for learning the cluster may be over. */
+    if (!node->slots.cluster_ok &&
+        (node->slots.state_traced ||
+         node->now.mono_ns - node->context.boot_ns >= node->config.settings.node_timeout_ns)) {
+        orr_node_update_cluster_state(node, out);
         node->change += node->slots.cluster_ok;
     }
     orr_node_update_fence(node, out);
