@@ -205,6 +205,10 @@ why_not_ready(const OrrNodeView *view)
     if (view->role == ORR_ROLE_REPLICA && !view->link_up) {
         return "this replica does not follow its primary";
     }
+    if (view->log_awaits_voter) {
+        return "the Raft log has yet to admit this node, or to replace the voter at its "
+               "address";
+    }
     return NULL;
 }
 

@@ -125,6 +125,8 @@ typedef struct OrrNodeView {
     uint64_t log_term;
     uint64_t log_lag; /* entries that the node knows of, and has not applied */
     bool log_leader;
+    /* The node has no log yet, or its former self with a lost disk is still a voter. */
+    bool log_awaits_voter;
 } OrrNodeView;
 
 ORR_API void orr_node_view(const OrrNode *node, OrrTime now_ns, OrrNodeView *view);

@@ -153,6 +153,22 @@ reaches_majority(const OrrNode *node)
     return members->voters_there >= orr_members_majority_now(members) + overdue;
 }
 
+/* An empty node with `slots` in its configuration replaces a primary that an operator has
+ * forgotten. No other member of the shard is left that could have its data. */
+static bool
+replaces_forgotten_primary(const OrrNode *node)
+{
+    const OrrMember *self = orr_node_self(node);
+
+    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != self && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate)) {
+            return false;
+        }
+    }
+    return node->config.slot_range_count > 0 && node->context.offset == 0 &&
+           orr_cluster_map_member(node->consensus->map, &self->shard->primary) == NULL;
+}
+
 static OrrStanding
 judge_standing(const OrrNode *node)
 {
@@ -173,7 +189,9 @@ judge_standing(const OrrNode *node)
     if (!context->settings->failover) {
         return ORR_STANDING_SWITCHED_OFF;
     }
-    standing = orr_replication_kind(context->settings)->may_stand(context);
+    standing = replaces_forgotten_primary(node)
+                   ? ORR_STANDING_YES
+                   : orr_replication_kind(context->settings)->may_stand(context);
     /* It could win through one voter, but would get no lease. */
     return standing == ORR_STANDING_YES && !reaches_majority(node) ? ORR_STANDING_NO_QUORUM
                                                                    : standing;
@@ -268,6 +286,7 @@ orr_failover_work(OrrNode *node, OrrEffects *out)
     orr_failover_judge(node, out);
     if (self->standing == ORR_STANDING_YES &&
         orr_log_request_find(node, ORR_MAP_ENTRY_PRIMARY, NULL) == NULL) {
-        (void)orr_failover_bid(node, is_unsafe ? ORR_VOTE_UNSAFE : 0, out);
+        (void)orr_failover_bid(
+            node, is_unsafe || replaces_forgotten_primary(node) ? ORR_VOTE_UNSAFE : 0, out);
     }
 }

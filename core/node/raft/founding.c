@@ -121,6 +121,20 @@ answers(const OrrNode *node, const OrrMember *member)
            (member != NULL && member->probe.answered != 0 && orr_member_answers(member));
 }
 
+static const OrrAddress *
+find_silent_seed(const OrrNode *node)
+{
+    for (size_t i = 0; i < node->config.seed_count && node->consensus->saved.needs_log; i++) {
+        const OrrAddress *seed = &node->config.seeds[i];
+
+        if (orr_address_compare(seed, &node->config.address) != 0 &&
+            !answers(node, orr_members_find_address(node->context.members, seed))) {
+            return seed;
+        }
+    }
+    return NULL;
+}
+
 /* A seed that is silent may have a log. After FORGET-LOST, seeds and owners may be gone. */
 static OrrFoundingObstacle
 find_gap(const OrrNode *node)
@@ -130,11 +144,8 @@ find_gap(const OrrNode *node)
     if (node->consensus->saved.left_log != 0) {
         return ORR_FOUNDING_READY;
     }
-    for (size_t i = 0; i < node->config.seed_count && node->consensus->saved.needs_log; i++) {
-        if (orr_address_compare(&node->config.seeds[i], &node->config.address) != 0 &&
-            !answers(node, orr_members_find_address(members, &node->config.seeds[i]))) {
-            return ORR_FOUNDING_SEED_SILENT;
-        }
+    if (find_silent_seed(node) != NULL) {
+        return ORR_FOUNDING_SEED_SILENT;
     }
     if (orr_slotmap_uncovered(node->context.slotmap) > 0) {
         return ORR_FOUNDING_FREE_SLOTS;
@@ -217,6 +228,12 @@ orr_founding_wait_reason(const OrrNode *node)
     }
     return REASONS[obstacle != ORR_FOUNDING_READY ? obstacle
                                                   : node->consensus->founding.refusal];
+}
+
+const OrrAddress *
+orr_founding_awaited_seed(const OrrNode *node)
+{
+    return find_obstacle(node) == ORR_FOUNDING_SEED_SILENT ? find_silent_seed(node) : NULL;
 }
 
 /* Every member */

@@ -88,6 +88,7 @@ orr_consensus_describe(const OrrNode *node, GString *text)
     OrrRaftStatus status = orr_raft_status(self->log.raft);
     OrrId leader = leader_of(node);
     const char *reason = log_wait_reason(node);
+    const OrrAddress *seed = orr_founding_awaited_seed(node);
     char id[ORR_ID_HEX_SIZE + 1] = "";
 
     if (!orr_id_is_none(&leader)) {
@@ -111,9 +112,35 @@ orr_consensus_describe(const OrrNode *node, GString *text)
         orr_id_format(&self->other_log_at, id);
         g_string_append_printf(text, "cluster_raft_other_log_at:%s\r\n", id);
     }
-    if (reason != NULL) {
+    if (seed != NULL) {
+        char ip[ORR_ADDRESS_TEXT_SIZE];
+
+        orr_address_format_ip(seed, ip);
+        g_string_append_printf(
+            text, "cluster_raft_waits_for:%s, and %s port %u is no member that answers\r\n",
+            reason, ip, seed->port);
+    } else if (reason != NULL) {
         g_string_append_printf(text, "cluster_raft_waits_for:%s\r\n", reason);
     }
+}
+
+/* The voter has lost its disk, and this node runs at its address with a new id. */
+static bool
+has_former_self_among_voters(const OrrNode *node)
+{
+    const OrrRaftMembers *voters = &node->consensus->map->voters;
+    const OrrMember *self = orr_node_self(node);
+
+    for (size_t i = 0; i < voters->count; i++) {
+        const OrrMember *voter = orr_members_find(node->context.members, &voters->member[i].id);
+
+        if (voter != NULL && voter != self &&
+            (voters->member[i].disk != 0 || voters->member[i].old_disk != 0) &&
+            orr_address_compare(&voter->address, &self->address) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* The digest includes the node's own slot map, so that the check also sees follow.c. */
@@ -125,6 +152,8 @@ orr_consensus_view(const OrrNode *node, OrrNodeView *view)
 
     view->log_term = status.term;
     view->log_leader = status.role == ORR_RAFT_LEADER;
+    view->log_awaits_voter =
+        has_former_self_among_voters(node) || (self->saved.needs_log && self->map->index == 0);
     if (self->map->index > 0) {
         view->log_id = status.log_id;
         view->log_lag = lag_of(node);

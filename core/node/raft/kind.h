@@ -319,6 +319,8 @@ void orr_founding_receive(OrrNode *node, OrrMember *peer, const OrrMove *head, O
 /* An operator has forgotten this member. If it is the founder, the wait for it ends. */
 void orr_founding_on_forgotten(OrrNode *node, const OrrId *id, OrrEffects *out);
 const char *orr_founding_wait_reason(const OrrNode *node);
+/* Returns the seed whose silence is that reason, or NULL. */
+const OrrAddress *orr_founding_awaited_seed(const OrrNode *node);
 
 /* switch.c */
 /* Writes at most ORR_FOUNDING_TERMS_SIZE_MAX bytes. */

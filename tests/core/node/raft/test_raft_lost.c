@@ -97,10 +97,34 @@ test_wiped_voter_is_replaced_at_once(void)
     T_TRUE(tells(box, 0, id));
     wipe(box, 2);
     box_boot(box, 2);
+    run(box, N / 4);
+    T_TRUE(box_view(box, 2).log_applied > 0 && box_view(box, 2).log_awaits_voter);
     run(box, 3 * N);
 
+    T_FALSE(box_view(box, 2).log_awaits_voter);
     T_FALSE(tells(box, 0, id));
     T_EQ(box_view(box, 0).voter_count, 3);
+    box_free(box);
+}
+
+/* The only node of a shard returns empty. It serves when its former self is forgotten. */
+static void
+test_only_primary_is_replaced_after_forget(void)
+{
+    Box *box = running(3, 0);
+    g_autofree char *forget = NULL;
+    char id[ORR_ID_HEX_SIZE + 1];
+
+    orr_id_format(&box->nodes[1].config.id, id);
+    forget = g_strconcat("CLUSTER FORGET ", id, NULL);
+    wipe(box, 1);
+    box_boot(box, 1);
+    run(box, 4 * N);
+    T_EQ(box_owner(box, 8000), -1);
+
+    T_STR_EQ(ask(box, 0, forget), "+OK\r\n");
+    run(box, 2 * N);
+    T_EQ(box_owner(box, 8000), 1);
     box_free(box);
 }
 
@@ -133,6 +157,7 @@ static const Test TESTS[] = {
     TEST(test_forget_lost_founds_a_new_log),
     TEST(test_empty_replacements_found_no_log),
     TEST(test_wiped_voter_is_replaced_at_once),
+    TEST(test_only_primary_is_replaced_after_forget),
     TEST(test_second_log_is_announced),
 };
 

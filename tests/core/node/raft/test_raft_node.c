@@ -83,6 +83,21 @@ test_nothing_is_served_before_the_log(void)
     box_free(box);
 }
 
+static void
+test_a_silent_seed_is_named(void)
+{
+    Box *box = box_of(3, 1, ORR_COORDINATION_RAFT);
+
+    box->nodes[0].config.seeds = &box->nodes[5].address;
+    box->nodes[0].config.seed_count = 1;
+    for (size_t i = 0; i < 5; i++) {
+        box_boot(box, i);
+    }
+    run(box, 3 * N);
+    T_TRUE(tells(box, 0, "every seed, and 10.0.0.6 port 7000 is no member that answers"));
+    box_free(box);
+}
+
 /* Founding */
 
 typedef enum Blow { CRASH_SENDER, CRASH_RECEIVER, CUT_LINK, ISOLATE_RECEIVER, BLOWS } Blow;
@@ -461,6 +476,7 @@ static const Test tests[] = {
     TEST(test_sizes_have_their_voters),
     TEST(test_seven_voters_survive_three_failures),
     TEST(test_nothing_is_served_before_the_log),
+    TEST(test_a_silent_seed_is_named),
     TEST(test_founding_survives_a_fault_at_each_message),
     TEST(test_dead_founder_is_forgotten),
     TEST(test_old_voters_alone_renew_no_lease),
