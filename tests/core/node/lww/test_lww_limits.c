@@ -72,6 +72,7 @@ test_too_many_writers_are_refused(void)
     Box *box = boot(1, lww_settings());
 
     add_former_writers(box, 2047);
+    box_run(box, 2 * SECOND); /* The members hear of each other's new vectors. */
     T_STR_EQ(say(box, 0, "INCR n;INCR n"), "1 2");
     T_HAS(say(box, 1, "INCR n"), "-ERR this shard has had 2048 writers");
     T_HAS(say(box, 1, "DEL n"), "-ERR this shard has had 2048 writers");

@@ -88,7 +88,8 @@ test_a_silent_seed_is_named(void)
 {
     Box *box = box_of(3, 1, ORR_COORDINATION_RAFT);
 
-    box->nodes[0].config.seeds = &box->nodes[5].address;
+    g_free((void *)(uintptr_t)box->nodes[0].config.seeds);
+    box->nodes[0].config.seeds = g_memdup2(&box->nodes[5].address, sizeof(OrrAddress));
     box->nodes[0].config.seed_count = 1;
     for (size_t i = 0; i < 5; i++) {
         box_boot(box, i);
