@@ -2,7 +2,7 @@
 #
 # Source: a review of the wait after ADDSLOTS.
 #
-# Shows: the successor did not wait, so two nodes served the slot.
+# Shows: only the node that had got the command waited, and its successor did not.
 #
 # Must hold: one node serves the slot at a time, and no write is lost.
 

@@ -2,7 +2,7 @@
 #
 # Source: a review of the wait after ADDSLOTS.
 #
-# Shows: the restart ended the wait, so both served the slot.
+# Shows: the wait was only in memory, so a restart ended it.
 #
 # Must hold: one node serves the slot at a time, and no write is lost.
 
