@@ -113,7 +113,8 @@ strings. With _spread-commands: refuse_ they are refused.
 
 These commands are atomic on each shard, but not in the whole cluster: another client may see the change on some shards only. If a
 shard fails, the client gets an error, the other shards may have run the command, and it can be repeated. Each part of
-the hash judges *NX*, *XX*, *GT* and *LT* for itself, so repeat *EXPIRE* without them.
+the hash judges *NX*, *XX*, *GT* and *LT* for itself, so repeat *EXPIRE* without them. While a slot has lost its owner, as after
+*CLUSTER DELSLOTS*, the writes among them are refused.
 
 Other differences from an ordinary hash:
 

@@ -328,6 +328,15 @@ merges(const SimWorld *world, const SimCall *call)
     return false;
 }
 
+/* With `reads-when-down`, a primary without a lease answers from data that may be old. */
+static bool
+may_be_old(const SimWorld *world, const SimCall *read)
+{
+    const SimHost *host = read->node < world->host_count ? &world->hosts[read->node] : NULL;
+
+    return host != NULL && host->config.settings.reads_when_down && !host->view.serving;
+}
+
 void
 sim_tally_on_call(SimWorld *world, size_t op)
 {
@@ -350,7 +359,8 @@ sim_tally_on_call(SimWorld *world, size_t op)
                             sim_history_expiry(world->history, call->key) == 0;
     } else if (call->number < call->expected) {
         tally->stale_reads++;
-        if (!merges(world, call) && sim_history_deleted(world->history, call->key) &&
+        if (!merges(world, call) && !may_be_old(world, call) &&
+            sim_history_deleted(world->history, call->key) &&
             sim_history_acknowledged(world->history, call->key) == call->expected) {
             g_array_append_val(tally->returned, op);
         }

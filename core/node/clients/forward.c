@@ -259,8 +259,12 @@ forward_whole(OrrNode *node, const OrrCommandContext *context)
 static bool
 gather(OrrNode *node, const OrrCommandContext *context, OrrMergeKind kind)
 {
-    OrrForward *forward = forward_new(node, context, kind);
+    OrrForward *forward;
 
+    if (orr_whole_is_unreachable(node, context->command, context->reply)) {
+        return true;
+    }
+    forward = forward_new(node, context, kind);
     if (orr_whole_takes(context->command)) {
         orr_whole_plan(node, forward, context);
     } else if (kind == ORR_MERGE_SCAN) {

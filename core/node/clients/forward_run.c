@@ -150,7 +150,8 @@ run_words(OrrNode *node, OrrBytes words, unsigned flags, int protocol, GByteArra
     } else if (orr_whole_is_under_way(node, item)) {
         orr_reply_error(node->reply,
                         "TRYAGAIN a part of the key is on its way to another node");
-    } else if (!orr_route_may_write(node, item->command->flags)) {
+    } else if (orr_whole_is_unreachable(node, item->command, node->reply) ||
+               !orr_route_may_write(node, item->command->flags)) {
         /* and the other node is told why */
     } else if (orr_whole_takes(item->command)) {
         orr_whole_run(node, guest, item);

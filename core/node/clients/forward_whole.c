@@ -228,6 +228,30 @@ orr_whole_is_covered(const OrrNode *node, OrrForward *forward)
     return false;
 }
 
+bool
+orr_whole_is_unreachable(const OrrNode *node, const OrrCommand *command, OrrReply *reply)
+{
+    const OrrSlotMap *map = node->context.slotmap;
+    OrrSlotsRecord claim;
+    uint32_t cursor = 0;
+
+    if ((command->flags & ORR_COMMAND_WRITE) == 0 || orr_slotmap_uncovered(map) == 0) {
+        return false;
+    }
+    while (orr_slotmap_next(map, &cursor, ORR_SLOT_COUNT - 1, &claim) == ORR_OK) {
+        if (orr_id_is_none(&claim.shard)) {
+            g_autofree char *text = g_strdup_printf(
+                "CLUSTERDOWN Hash slot %u has lost its owner, and may have a part of the key "
+                "(hash-slot-by: field): give it one with CLUSTER ADDSLOTS",
+                (unsigned)claim.range.first);
+
+            orr_reply_error(reply, text);
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Here */
 
 bool

@@ -539,6 +539,19 @@ find_evicted(const OrrNode *node, const OrrCommandContext *context)
     return evicted;
 }
 
+/* A member that has just started may not have had a heartbeat of a mate yet. */
+static bool
+is_in_reach(const OrrNode *node, const OrrLwwPeerView *peer)
+{
+    const OrrMember *member = orr_members_find(node->context.members, &peer->id);
+
+    if (peer->heard_ns != ORR_NEVER) {
+        return node->now.mono_ns - peer->heard_ns <= REACH_NS;
+    }
+    return node->now.mono_ns - node->lww.inside->started_at <= REACH_NS && member != NULL &&
+           orr_member_answers(member);
+}
+
 static bool
 expects_answer(const OrrNode *node, const OrrReads *reads)
 {
@@ -547,8 +560,7 @@ expects_answer(const OrrNode *node, const OrrReads *reads)
     for (size_t i = 0; orr_lww_peer(node->lww.machine, i, &peer) == ORR_OK; i++) {
         const OrrLwwMate *mate = orr_node_lww_mate(node, &peer.id);
 
-        if (peer.heard_ns != ORR_NEVER && node->now.mono_ns - peer.heard_ns <= REACH_NS &&
-            mate != NULL && (mate->flags & ORR_ERA_FILLING) == 0 &&
+        if (is_in_reach(node, &peer) && mate != NULL && (mate->flags & ORR_ERA_FILLING) == 0 &&
             !has_answered(reads, &peer.id)) {
             return true;
         }
