@@ -197,5 +197,8 @@ sim_draw_traits_of(const SimScenario *scenario)
     traits |= members > 1 ? HUNT_NODES : 0;
     traits |= members < 4 ? HUNT_FEW_NODES : 0;
     traits |= scenario->shard_count > 1 ? HUNT_SHARDS : 0;
+    traits |= members >= 5 && voters >= ((traits & HUNT_ALL_VOTE) != 0 ? 5 : 3)
+                  ? HUNT_MANY_VOTERS
+                  : 0;
     return traits | (voters < 3 ? HUNT_FEW_VOTERS : 0);
 }

@@ -13,20 +13,20 @@ add_nodes(SimDraw *self)
     SimTemplates *lists = &self->templates;
     g_autoptr(GString) nodes = g_string_new(NULL);
     g_autoptr(GString) members = g_string_new(NULL);
+    g_autoptr(GString) spares = g_string_new(NULL);
 
     for (unsigned i = 0; i < self->cluster->node_count; i++) {
         const SimNodeSpec *node = &self->cluster->nodes[i];
 
         sim_templates_add(lists, node->spare ? "spare" : "any-node", "%s", node->name);
-        if (!node->spare) {
-            g_string_append_printf(nodes, " %s", node->name);
-        }
+        g_string_append_printf(node->spare ? spares : nodes, " %s", node->name);
         if (node->shard != SIM_NONE) {
             g_string_append_printf(members, " %s", node->name);
             sim_templates_add(lists, "any-member", "%s", node->name);
         }
     }
     sim_templates_add(lists, "nodes", "%s", g_strchug(nodes->str));
+    sim_templates_add(lists, "spares", "%s", g_strchug(spares->str));
     sim_templates_add(lists, "members", "%s", g_strchug(members->str));
 }
 
@@ -91,8 +91,23 @@ add_slots(SimDraw *self)
                       MIN(first + 2000, ORR_SLOT_COUNT - 1));
 }
 
-/* Only one node of a run changes its address, and one replica leaves. Otherwise clients and
- * voters might find nobody. */
+/* Returns the name of a replica, and that of a second one if its shard has any. */
+static char *
+name_with_mate(const SimScenario *cluster, unsigned replica)
+{
+    const SimShardSpec *shard = &cluster->shards[cluster->nodes[replica].shard];
+
+    for (unsigned i = 0; i < shard->node_count; i++) {
+        if (shard->nodes[i] != replica && shard->nodes[i] != shard->primary) {
+            return g_strjoin(" ", cluster->nodes[replica].name,
+                             cluster->nodes[shard->nodes[i]].name, NULL);
+        }
+    }
+    return g_strdup(cluster->nodes[replica].name);
+}
+
+/* Only one node of a run changes its address, and one or two replicas of one shard leave.
+ * Otherwise clients and voters might find nobody. */
 static void
 choose_unique_nodes(SimDraw *self)
 {
@@ -107,6 +122,9 @@ choose_unique_nodes(SimDraw *self)
 
         if (node->shard != SIM_NONE && node->role == ORR_ROLE_REPLICA &&
             sim_templates_below(lists, ++replicas) == 0) {
+            g_autofree char *leavers = name_with_mate(cluster, i);
+
+            sim_templates_set(lists, "leavers", leavers);
             sim_templates_set(lists, "leaver", node->name);
             sim_templates_set(lists, "leaver-shard", cluster->shards[node->shard].name);
         }
@@ -127,6 +145,9 @@ name_ends(SimDraw *self)
 void
 sim_draw_targets(SimDraw *self)
 {
+    static const char *const FSYNCS[] = {[ORR_APPENDFSYNC_ALWAYS] = "always",
+                                         [ORR_APPENDFSYNC_EVERYSEC] = "everysec",
+                                         [ORR_APPENDFSYNC_NO] = "no"};
     const SimScenario *cluster = self->cluster;
     SimTemplates *lists = &self->templates;
     unsigned count = cluster->shard_count;
@@ -148,6 +169,7 @@ sim_draw_targets(SimDraw *self)
         sim_templates_add(lists, "store", "%s", cluster->stores[i].name);
     }
     choose_unique_nodes(self);
+    sim_templates_set(lists, "first-fsync", FSYNCS[cluster->settings.appendfsync]);
     sim_templates_add(lists, "long", "%ums", 10 * self->timeout_ms);
     sim_templates_add(lists, "shorter-timeout", "{%u|%u}", self->timeout_ms * 3 / 4,
                       self->timeout_ms);

@@ -13,6 +13,7 @@
 
 #define FIRST_MS 1000u
 #define CLOSINGS 3u /* The cluster may not be ready for an operator's first attempt. */
+#define LOSES_SEEDS (HUNT_ROAMS | HUNT_REMOVED | HUNT_SPARES | HUNT_FEW_NODES)
 
 typedef struct Line {
     unsigned at_ms; /* Lines with a trigger have UINT_MAX. */
@@ -244,6 +245,11 @@ close_timeline(Timeline *self)
         g_autofree char *line = g_strdup_printf("%ums: start %s", draw->settle_ms + 1, leaver);
 
         sim_draw_append(draw, "timeline", line);
+    }
+    /* In a small cluster, all seeds of a spare may have moved or left before it joins. */
+    if ((draw->traits & LOSES_SEEDS) == LOSES_SEEDS) {
+        g_ptr_array_add(self->closings,
+                        sim_templates_expand(&draw->templates, "meet {spares} via {roamer}"));
     }
     for (guint i = 0; i < self->closings->len; i++) {
         const char *command = self->closings->pdata[i];

@@ -38,7 +38,7 @@ static const SimHuntRow processes[] = {
     {1, "stop {who}" RESTART, 0, 0, 0, NULL},
     {4, "stop {who} gracefully" RESTART, 0, 0, 0, NULL},
     {3, "crash {node} at {decision}" RESTART, 0, 0, 0, NULL},
-    {1, "rebind {roamer} to a new address", HUNT_NODES, 0, 0, NULL},
+    {1, "rebind {roamer} to a new address", HUNT_NODES, 0, HUNT_ROAMS, NULL},
     {0},
 };
 
@@ -101,13 +101,16 @@ static const SimHuntRow overrides[] = {
 #define LEAVER "{leaver} except primary of shard {leaver-shard}"
 #define LEAVE "leave " LEAVER
 /* A primary that is down may be removed. Its replica may then need an operator's consent. */
-#define END_LEAVE LEAVE "; failover orphaned replica of shard {leaver-shard} force"
+#define FORCE_ORPHAN "; failover orphaned replica of shard {leaver-shard} force"
+#define END_LEAVE LEAVE FORCE_ORPHAN
+#define LEAVE_BOTH "leave {leavers} except primary of shard {leaver-shard}"
 
 static const SimHuntRow members[] = {
     {3, "join {spare}", HUNT_SPARES, 0, 0, NULL},
     {4, "join {spare} as replica of shard {shard}", HUNT_SPARES, 0, 0, NULL},
     {1, "meet {any-node} via {node}", HUNT_NODES, 0, 0, NULL},
     {2, LEAVE, HUNT_REPLICAS, 0, HUNT_REMOVED, END_LEAVE},
+    {2, LEAVE_BOTH, HUNT_REPLICAS | HUNT_MANY_VOTERS, 0, HUNT_REMOVED, LEAVE_BOTH FORCE_ORPHAN},
     {1, "forget " LEAVER " on {who}", HUNT_REPLICAS, 0, HUNT_REMOVED, END_LEAVE},
     {0},
 };
@@ -201,7 +204,9 @@ static const SimHuntRow switches[] = {
 };
 
 static const SimHuntRow tuning[] = {
-    {2, "admin {who} CONFIG SET appendfsync {fsync}", HUNT_TUNABLE, 0, HUNT_UNSYNCED, NULL},
+    /* While the nodes differ in this, a primary may hand over to a replica that syncs less. */
+    {2, "admin {who} CONFIG SET appendfsync {fsync}", HUNT_TUNABLE, 0, HUNT_UNSYNCED,
+     "admin any CONFIG SET appendfsync {first-fsync}"},
     {1, "admin {who} CONFIG SET maxmemory {0|100kb|300kb}", HUNT_TUNABLE | HUNT_MAXMEMORY, 0, 0,
      NULL},
     {1, "admin {who} CONFIG SET storage-compression {no|lz4|zstd}", HUNT_TUNABLE, 0, 0, NULL},

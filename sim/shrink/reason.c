@@ -236,6 +236,20 @@ bit_of_fault(SimSentenceKind kind)
     return UINT64_C(1) << (sim_fault_is_network(kind) ? 0 : 1 + (unsigned)kind % 63);
 }
 
+/* True if an operator has removed the node, and its shard has another member. */
+static bool
+is_dispensable(const SimWorld *world, const SimHost *host)
+{
+    for (uint32_t i = 0; host->left && i < world->host_count; i++) {
+        const SimHost *other = &world->hosts[i];
+
+        if (!other->left && orr_id_equal(&other->view.shard, &host->view.shard)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 set_state(const SimWorld *world, SimReason *reason)
 {
@@ -255,7 +269,8 @@ set_state(const SimWorld *world, SimReason *reason)
     for (uint32_t i = 0; i < world->host_count; i++) {
         const SimHost *host = &world->hosts[i];
 
-        reason->down += host->boots > 0 && !host->left && !sim_host_lives(host);
+        reason->down +=
+            host->boots > 0 && !sim_host_lives(host) && !is_dispensable(world, host);
     }
     reason->quiet_ns = world->now_ns - last_ns;
     reason->idle_ns = ORR_NEVER;
