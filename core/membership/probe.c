@@ -27,7 +27,8 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
     pulse->cluster_ms = context->cluster_ms;
     pulse->plan_stamp = context->plan_stamp;
     pulse->more_flags = (uint8_t)((context->holds_slots ? ORR_PULSE_HOLDS_SLOTS : 0) |
-                                  (context->merges ? ORR_PULSE_MERGES : 0));
+                                  (context->merges ? ORR_PULSE_MERGES : 0) |
+                                  (context->misses_lww ? ORR_PULSE_MISSES_LWW : 0));
     pulse->host_ahead_ms = context->host_ahead_ms;
     orr_lease_length_fill(context, pulse);
     pulse->facts = orr_bytes(facts, orr_gossip_fill(context->gossip, facts, room));
@@ -262,6 +263,17 @@ note_offset(const OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const 
 }
 
 static void
+assume_lww_of_failed(const OrrMembers *members)
+{
+    for (size_t i = 0; i < members->count; i++) {
+        OrrMember *member = members->list[i];
+
+        member->probe.merges |=
+            member->state == ORR_MEMBER_FAILED && member->role != ORR_ROLE_WITNESS;
+    }
+}
+
+static void
 note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
                    const OrrPulse *pulse)
 {
@@ -285,6 +297,9 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
         (pulse->more_flags & ORR_PULSE_HOLDS_SLOTS) == 0 &&
         pulse->voters_state != ORR_VOTERS_UNKNOWN; /* The pulse has its optional fields. */
     peer->probe.merges = (pulse->more_flags & ORR_PULSE_MERGES) != 0;
+    if ((pulse->more_flags & ORR_PULSE_MISSES_LWW) != 0) {
+        assume_lww_of_failed(members);
+    }
     detector->synced |= same_members && same_slots;
 }
 

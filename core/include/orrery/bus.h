@@ -285,6 +285,7 @@ ORR_API ORR_MUST_USE OrrStatus orr_fact_next(OrrBytes *rest, OrrFact *fact);
 /* These flags are in `more_flags`, and say the same as their fields in OrrContext. */
 #define ORR_PULSE_HOLDS_SLOTS 1u
 #define ORR_PULSE_MERGES 2u
+#define ORR_PULSE_MISSES_LWW 4u
 
 /* A primary asks the voters to agree to this before it serves new slots. */
 typedef struct OrrAccord {

@@ -78,6 +78,7 @@ typedef struct OrrContext {
     bool holds_slots; /* Some slots of its shard are new, and another shard may have them, too.
                        */
     bool merges;      /* It runs lww, so it accepts writes without a lease. */
+    bool misses_lww;  /* A failed member of another shard may run lww. */
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

@@ -103,7 +103,7 @@ typedef struct OrrProbe {
     bool new_voter;         /* it reports that it became a voter recently */
     bool had_same_slots;    /* it has reported the slot map that this node had at that time */
     bool serves_same_slots; /* It has done so as a primary that held back none of its slots. */
-    bool merges;            /* Its latest probe or answer said that it runs lww. */
+    bool merges;            /* It has said that it runs lww, or this node must assume that. */
     bool is_replica;        /* Its latest probe or answer said that it is no primary. */
     /* It was a replica when this node was elected, and has not said so since. */
     bool may_have_won;

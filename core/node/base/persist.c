@@ -32,6 +32,7 @@ enum {
     TAG_PLAN_LAST = 22,
     TAG_SELF_FORGOTTEN = 23,
     TAG_ADDED = 24,
+    TAG_LWW_MEMBER = 25,
     TAGS,                                  /* in STATE */
     TAG_FOLLOWS_RAFT = ORR_STATE_TAGS - 1, /* It is in STATE, too, and outlasts a reset. */
     TAG_OTHERS = 1,                        /* in CONFIG */
@@ -175,6 +176,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     saved->self_forgotten = value_of(persist->state, TAG_SELF_FORGOTTEN).rest.size > 0;
     saved->drained = value_of(persist->state, TAG_DRAINED).rest;
     saved->added = value_of(persist->state, TAG_ADDED).rest;
+    saved->has_lww_member = value_of(persist->state, TAG_LWW_MEMBER).rest.size > 0;
     saved->follows_raft = value_of(persist->state, TAG_FOLLOWS_RAFT).rest.size > 0;
     saved->consensus = value_of(persist->state, ORR_STATE_TAG_STRICT).rest;
     saved->others = read_others(persist, saved);
@@ -525,6 +527,12 @@ orr_persist_self_forgotten(OrrPersist *persist, bool forgotten)
     uint8_t yes = 1;
 
     set(persist->state, TAG_SELF_FORGOTTEN, &yes, forgotten ? 1 : 0);
+}
+
+void
+orr_persist_has_lww_member(OrrPersist *persist, bool has_one)
+{
+    set(persist->state, TAG_LWW_MEMBER, &(uint8_t){1}, has_one ? 1 : 0);
 }
 
 void

@@ -56,6 +56,7 @@ typedef struct OrrSavedState {
     OrrBytes added;        /* facts: new slots that it does not serve yet; lent */
     uint64_t elected;      /* the incarnation that its last election began; 0: not said */
     bool self_forgotten;   /* the node knew that the cluster had forgotten it */
+    bool has_lww_member;   /* A member of another shard may run lww. */
     bool follows_raft;     /* It runs Raft without the setting, because its cluster does. */
     uint64_t held;         /* data of its shard that no copy has: emptied.c */
     int64_t host_ahead_ms; /* steps of the host's wall clock: clock.h */
@@ -82,6 +83,7 @@ void orr_persist_drained(OrrPersist *persist, const OrrSlotRange *ranges, size_t
 void orr_persist_added(OrrPersist *persist, const OrrSlotSet *slots);
 /* The incarnation that begins with its election: it refutes tombstones of earlier ones. */
 void orr_persist_elected(OrrPersist *persist, uint64_t incarnation);
+void orr_persist_has_lww_member(OrrPersist *persist, bool has_one);
 void orr_persist_follows_raft(OrrPersist *persist);
 void orr_persist_self_forgotten(OrrPersist *persist, bool forgotten);
 void orr_persist_held(OrrPersist *persist, uint64_t held);

@@ -164,7 +164,6 @@ orr_added_settle(OrrNode *node, OrrEffects *out)
 {
     bool knows_members = orr_detector_synced(node->detector) || orr_node_is_alone(node);
 
-    node->context.merges = node->era.kind->merges;
     if (node->slots.added.count == 0) {
         return;
     }

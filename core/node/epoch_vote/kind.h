@@ -48,6 +48,9 @@ typedef struct OrrVoteState {
     OrrAccordRequest accord;
     OrrHeirs heirs;
     OrrTime added_until; /* added.c: the end of the wait for rivals */
+
+    OrrTime lww_members_at; /* lww_members.c looks at the members again after this time. */
+    bool has_lww_member;    /* The state file has this value. */
     OrrBonds bonds;
     OrrChange change;
     uint64_t
@@ -107,6 +110,11 @@ void orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own);
 bool orr_added_meets_lww(const OrrNode *node);
 void orr_added_restore(OrrNode *node, OrrBytes facts);
 void orr_added_settle(OrrNode *node, OrrEffects *out);
+
+/* lww_members.c */
+
+void orr_lww_members_restore(OrrNode *node, bool has_lww_member);
+void orr_lww_members_settle(OrrNode *node, OrrEffects *out);
 
 /* move_given.c */
 /* A heard claim is about to be applied. Slots that it gives to this shard are served only when

@@ -6,6 +6,7 @@ core_sources += files(
   'claims.c',
   'heirs.c',
   'kind.c',
+  'lww_members.c',
   'membership.c',
   'move_given.c',
   'primary.c',

@@ -1,0 +1,49 @@
+/* lww_members.c - which members may run lww, and so accept writes without a lease (added.c).
+ *
+ * Each member says that in its probes, but a dead one says nothing to a node that has started
+ * since. So a node stores whether any member runs lww. After a restart it then assumes that of
+ * each member until it hears otherwise. A node that knows of a failed member with lww also says
+ * so in its probes, and the receivers assume lww of all failed members. */
+#include "node/epoch_vote/kind.h"
+
+void
+orr_lww_members_restore(OrrNode *node, bool has_lww_member)
+{
+    const OrrMembers *members = node->context.members;
+
+    orr_vote_state(node)->has_lww_member = has_lww_member;
+    for (size_t i = 0; has_lww_member && i < members->count; i++) {
+        OrrMember *member = members->list[i];
+
+        member->probe.merges = member != members->self && member->role != ORR_ROLE_WITNESS;
+    }
+}
+
+void
+orr_lww_members_settle(OrrNode *node, OrrEffects *out)
+{
+    const OrrMembers *members = node->context.members;
+    OrrVoteState *state = orr_vote_state(node);
+    bool has_lww_member = false;
+
+    node->context.merges = node->era.kind->merges;
+    if (node->now.mono_ns < state->lww_members_at) {
+        return;
+    }
+    state->lww_members_at = node->now.mono_ns + orr_heartbeat_ns(&node->context);
+    node->context.misses_lww = false;
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (member->probe.merges && orr_member_counts(member) &&
+            member->shard != members->self->shard) {
+            has_lww_member = true;
+            node->context.misses_lww |= member->state == ORR_MEMBER_FAILED;
+        }
+    }
+    if (has_lww_member != state->has_lww_member) {
+        state->has_lww_member = has_lww_member;
+        orr_persist_has_lww_member(node->persist, has_lww_member);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    }
+}
