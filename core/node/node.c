@@ -171,6 +171,7 @@ settle(OrrNode *node, OrrEffects *out)
         }
         node->change_seen = context->members->change;
         node->change++;
+        orr_node_sync_for_forgotten(node, out);
         orr_node_update_role(node, out);
         orr_election_step(node->election, node->now, &input, out);
         node->coordinator->notice(node, ORR_NOTICE_CHANGED, out);

@@ -509,7 +509,27 @@ orr_node_sync_data(OrrNode *node, OrrEffects *out)
     return op;
 }
 
-/* With `appendfsync: no` only moves of slots have the log synced. */
+/* A forgotten member may have had the only synced copy of old writes that it has just passed
+ * on.
+ */
+void
+orr_node_sync_for_forgotten(OrrNode *node, OrrEffects *out)
+{
+    uint32_t count = 0;
+
+    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        count += !orr_member_counts(mate);
+    }
+    if (count > node->data.forgotten_mates && node->data.log != NULL &&
+        !node->data.disk_failed) {
+        orr_node_flush_data(node, out);
+        (void)orr_node_sync_data(node, out);
+    }
+    node->data.forgotten_mates = count;
+}
+
+/* With `appendfsync: no` only moves of slots and forgotten members have the log synced. */
 static void
 sync_or_mark(OrrNode *node, OrrEffects *out)
 {

@@ -16,6 +16,7 @@ typedef struct OrrDataState {
     OrrId owner;                                   /* that its data files bear */
     GPtrArray *old_keyspaces; /* of OrrKeyspace: being freed, a little in each step */
     OrrTime sync_at;
+    uint32_t forgotten_mates; /* The log was synced when so many were forgotten. */
     struct {
         uint64_t op;      /* the last write under way that wants an answer */
         uint64_t sync_op; /* the last sync of orr_node_sync_data() while it is under way */
@@ -88,6 +89,8 @@ void orr_node_set_compression(OrrNode *node);
 /* Syncs the log now, whatever `appendfsync` says. Returns the op of the sync; or 0, where there
  * is nothing to sync. */
 uint64_t orr_node_sync_data(OrrNode *node, OrrEffects *out);
+/* Syncs the log if a member of the shard has been forgotten since the last call. */
+void orr_node_sync_for_forgotten(OrrNode *node, OrrEffects *out);
 /* Before the process ends: the log says up to its end that it was synced. */
 void orr_node_close_log(OrrNode *node, OrrEffects *out);
 /* An append to the log failed that nobody waits for. */
