@@ -1,6 +1,7 @@
 /* probe.c - probes and what comes back: what a node says of itself, and learns of its peers. */
 #include "membership/detector.h"
 
+#include "membership/coverage.h"
 #include "membership/lease_length.h"
 #include "membership/tell.h"
 #include "wire/contact.h"
@@ -58,6 +59,7 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
 typedef struct Extras {
     size_t count;
     OrrFact facts[EXTRAS_MAX];
+    bool is_to_stranger;
 } Extras;
 
 /* After the rumours: nodes of the first release read no further. */
@@ -86,7 +88,8 @@ send_pulse(OrrDetector *detector, const OrrAddress *to, OrrMessage *message,
     uint8_t facts[ORR_FACT_SIZE_MAX * (ORR_PULSE_FACTS_MAX + EXTRAS_MAX + 1)];
     const OrrMember *self = detector->context->members->self;
     bool has_contact = self->contact != NULL && self->capabilities != 0;
-    size_t reserved = ORR_FACT_SIZE_MAX + (has_contact ? ORR_CONTACT_SIZE_MAX : 0);
+    size_t reserved = ORR_FACT_SIZE_MAX + (has_contact ? ORR_CONTACT_SIZE_MAX : 0) +
+                      (extras->is_to_stranger ? ORR_FACT_SIZE_MAX : 0);
     size_t used = 0;
 
     for (size_t i = 0; i < extras->count; i++) {
@@ -97,6 +100,9 @@ send_pulse(OrrDetector *detector, const OrrAddress *to, OrrMessage *message,
     used += put_capabilities(self, facts + used, sizeof facts - used);
     if (has_contact) {
         used += put_contact(self, facts + used, sizeof facts - used);
+    }
+    if (extras->is_to_stranger && self->capabilities != 0) {
+        used += orr_coverage_encode(detector->context, facts + used, sizeof facts - used);
     }
     message->pulse.facts = orr_bytes(facts, used);
     message->reads_fields |= message->pulse.log.id != 0; /* no member of a log is too old */
@@ -160,7 +166,7 @@ void
 orr_detector_meet(OrrDetector *detector, OrrTime now_ns, const OrrAddress *at, OrrEffects *out)
 {
     OrrMessage message = {.type = ORR_MESSAGE_MEET};
-    Extras self = {1, {orr_member_fact(detector->context->members->self, now_ns)}};
+    Extras self = {1, {orr_member_fact(detector->context->members->self, now_ns)}, true};
 
     message.pulse.probe = (uint64_t)now_ns;
     send_pulse(detector, at, &message, &self, out);
@@ -171,7 +177,7 @@ orr_detector_welcome(OrrDetector *detector, OrrTime now_ns, const OrrAddress *to
                      const OrrMessage *question, OrrEffects *out)
 {
     OrrMessage message = {.type = ORR_MESSAGE_PONG};
-    Extras self = {1, {orr_member_fact(detector->context->members->self, now_ns)}};
+    Extras self = {1, {orr_member_fact(detector->context->members->self, now_ns)}, true};
 
     message.pulse.probe = question->pulse.probe;
     send_pulse(detector, to, &message, &self, out);
@@ -185,6 +191,7 @@ answer(OrrDetector *detector, OrrTime now_ns, const OrrAddress *to, OrrMember *p
     Extras extras;
 
     extras.count = 0;
+    extras.is_to_stranger = false;
     orr_message_begin(&message, ORR_MESSAGE_PONG, sizeof message.pulse);
     message.pulse.probe = question->pulse.probe;
     message.pulse.held = held_by_shard_of(peer);

@@ -1,4 +1,5 @@
 /* peer.c - frames from peers: who may speak here, and which machine hears it. */
+#include "membership/coverage.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
 #include "node/clients/forward.h"
@@ -100,6 +101,26 @@ is_invited(OrrNode *node, const OrrAddress *from, const OrrMessage *message)
     }
 }
 
+/* Returns true after a refusal. A node with seeds may have lost its disk, and then claims the
+ * slots of its configuration file. A known member asks this node to follow it. */
+static bool
+refuses_same_slots(OrrNode *node, const OrrAddress *from, const OrrMessage *message,
+                   OrrEffects *out)
+{
+    char text[96];
+    uint32_t slot = ORR_SLOT_COUNT;
+
+    if (node->config.seed_count == 0 &&
+        orr_members_find(node->context.members, &message->sender) == NULL) {
+        slot = orr_coverage_conflict(&node->context, &message->pulse);
+    }
+    if (slot < ORR_SLOT_COUNT) {
+        g_snprintf(text, sizeof text, "foreign cluster that also owns slot %u", slot);
+        refuse(node, from, message, ORR_REFUSAL_FOREIGN_CLUSTER, text, out);
+    }
+    return slot < ORR_SLOT_COUNT;
+}
+
 /* A frame of another cluster. Two clusters become one only by an administrator's MEET, and only
  * when one of them is a node all alone, or has no slots: then it comes over. A script may well
  * introduce ten nodes to each other before the first has answered, so that each has gone over
@@ -118,6 +139,9 @@ admit_foreign(OrrNode *node, const OrrAddress *from, const OrrMessage *message, 
     order = is_invited(node, from, message) ? compare_clusters(node, message) : 0;
     if (order == 0 || (order < 0 && node->role.forgotten)) {
         refuse(node, from, message, ORR_REFUSAL_FOREIGN_CLUSTER, "foreign cluster", out);
+        return false;
+    }
+    if (order < 0 && refuses_same_slots(node, from, message, out)) {
         return false;
     }
     if (order < 0) {

@@ -49,6 +49,10 @@ put_fact(OrrWriter *writer, const OrrFact *fact)
         orr_put_u8(writer, (uint8_t)fact->contact.size);
         orr_put_bytes(writer, fact->contact);
         break;
+    case ORR_FACT_COVERAGE:
+        orr_put_u8(writer, (uint8_t)fact->coverage.size);
+        orr_put_bytes(writer, fact->coverage);
+        break;
     }
 }
 
@@ -99,6 +103,8 @@ take_sized(OrrReader *reader, OrrFact *fact)
         take_claims(reader, orr_bytes(data, size), &fact->claims);
     } else if (data != NULL && fact->kind == ORR_FACT_CONTACT) {
         fact->contact = orr_bytes(data, size);
+    } else if (data != NULL && fact->kind == ORR_FACT_COVERAGE) {
+        fact->coverage = orr_bytes(data, size);
     }
 }
 
@@ -137,6 +143,7 @@ take_fact(OrrReader *reader, OrrFact *fact)
     case ORR_FACT_CAPABILITIES:
     case ORR_FACT_CLAIMS:
     case ORR_FACT_CONTACT:
+    case ORR_FACT_COVERAGE:
     default:
         take_sized(reader, fact);
         break;
@@ -159,6 +166,6 @@ orr_fact_next(OrrBytes *rest, OrrFact *fact)
             return ORR_MALFORMED;
         }
         *rest = reader.rest;
-    } while (fact->kind > ORR_FACT_CONTACT);
+    } while (fact->kind > ORR_FACT_COVERAGE);
     return ORR_OK;
 }

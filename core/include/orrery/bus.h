@@ -226,7 +226,9 @@ typedef enum OrrFactKind {
     ORR_FACT_DOUBT,
     ORR_FACT_CAPABILITIES, /* ORR_CAN_... of the sender */
     ORR_FACT_CLAIMS,
-    ORR_FACT_CONTACT, /* the OrrContact of the sender of a pulse, unless it is empty */
+    ORR_FACT_CONTACT,  /* the OrrContact of the sender of a pulse, unless it is empty */
+    ORR_FACT_COVERAGE, /* The sender of a MEET, or of its answer, knows owners of these slots.
+                        */
 } OrrFactKind;
 
 typedef struct OrrFact {
@@ -238,7 +240,8 @@ typedef struct OrrFact {
         OrrDoubtRecord doubt;
         uint64_t capabilities;
         OrrClaimsRecord claims;
-        OrrBytes contact; /* encoded; only the node reads it */
+        OrrBytes contact;  /* encoded; only the node reads it */
+        OrrBytes coverage; /* encoded; only the node reads it */
     };
 } OrrFact;
 

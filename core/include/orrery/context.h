@@ -79,6 +79,7 @@ typedef struct OrrContext {
                        */
     bool merges;      /* It runs lww, so it accepts writes without a lease. */
     bool misses_lww;  /* A failed member of another shard may run lww. */
+    bool has_keys;    /* The node sets this together with `founding`. */
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

@@ -232,6 +232,7 @@ expect_facts(const OrrMembers *members, OrrBytes facts, unsigned stage)
             break;
         case ORR_FACT_CAPABILITIES:
         case ORR_FACT_CONTACT:
+        case ORR_FACT_COVERAGE:
             break;
         }
     }
@@ -286,6 +287,7 @@ orr_node_take_facts(OrrNode *node, OrrBytes facts, OrrEffects *out)
             speaker.capabilities = fact.capabilities;
             break;
         case ORR_FACT_CONTACT:
+        case ORR_FACT_COVERAGE:
             speaker.contact = fact.contact;
             break;
         case ORR_FACT_CLAIMS:

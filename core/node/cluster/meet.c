@@ -89,6 +89,7 @@ orr_node_note_founding(OrrNode *node)
     if (alone) {
         node->meets.alone_at = now_ns;
     }
+    node->context.has_keys = node->keyspace != NULL && orr_keyspace_count(node->keyspace) > 0;
     node->context.founding =
         alone || (orr_id_is_none(&node->config.cluster) && !node->meets.settled &&
                   node->meets.alone_at != 0 && now_ns - node->meets.alone_at < founding);

@@ -64,6 +64,7 @@ restore_facts(OrrNode *node, OrrBytes facts, const OrrId *own)
         case ORR_FACT_DOUBT:
         case ORR_FACT_CAPABILITIES:
         case ORR_FACT_CONTACT:
+        case ORR_FACT_COVERAGE:
         case ORR_FACT_CLAIMS:
             break;
         }

@@ -404,7 +404,7 @@ test_bus_refuses_damaged_claims(void)
 static void
 test_bus_skips_facts_of_later_releases(void)
 {
-    static const uint8_t later[] = {ORR_FACT_CONTACT + 1, 3, 7, 7, 7};
+    static const uint8_t later[] = {ORR_FACT_COVERAGE + 1, 3, 7, 7, 7};
     OrrFact doubt = {.kind = ORR_FACT_DOUBT, .doubt = {.incarnation = 5}};
     OrrFact out;
     size_t size;

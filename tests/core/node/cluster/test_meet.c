@@ -201,12 +201,56 @@ test_slots_in_pieces_are_told_together(void)
     box_free(box);
 }
 
+/* Either node may be the one that gives way, and either may get the MEET. */
+static void
+test_keys_keep_owners_of_the_same_slot_apart(void)
+{
+    for (size_t form = 0; form < 8; form++) {
+        Box *box = strangers();
+        size_t full = form & 1u;
+        bool overlaps = (form & 4u) != 0;
+
+        give_slots(box, full, 12000, 13000);
+        give_slots(box, 1 - full, 0, 100);
+        give_slots(box, 1 - full, overlaps ? 13000 : 13001, ORR_SLOT_COUNT - 1);
+        box_run(box, ORR_NS_PER_S);
+        T_STR_EQ(box_command(box, full, "SET foo kept"), "+OK\r\n");
+        introduce(box, (form & 2u) / 2, 1 - (form & 2u) / 2);
+        box_run(box, 5 * ORR_NS_PER_S);
+        T_EQ(box_view(box, 0).member_count, overlaps ? 1 : 2);
+        T_EQ(box_view(box, 1).member_count, overlaps ? 1 : 2);
+        T_STR_EQ(box_command(box, full, "GET foo"), "$4\r\nkept\r\n");
+        box_free(box);
+    }
+}
+
+/* The node that gets the MEET is empty, but its peer is not. */
+static void
+test_a_lone_node_takes_no_slot_of_a_cluster(void)
+{
+    Box *box = strangers();
+
+    give_slots(box, 0, 0, 100);
+    give_slots(box, 1, 101, ORR_SLOT_COUNT - 1);
+    give_slots(box, 2, 12182, 12182);
+    introduce(box, 0, 1);
+    box_run(box, 10 * ORR_NS_PER_S);
+    T_STR_EQ(box_command(box, 1, "SET foo kept"), "+OK\r\n");
+    introduce(box, 0, 2);
+    box_run(box, 5 * ORR_NS_PER_S);
+    check_members(box, 0, 2);
+    T_STR_EQ(box_command(box, 1, "GET foo"), "$4\r\nkept\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_a_chain_of_meets_makes_one_cluster),
     TEST(test_all_that_restart_at_once_find_each_other),
     TEST(test_two_meet_halfway),
     TEST(test_any_tree_of_meets_makes_one_cluster),
     TEST(test_clusters_with_slots_stay_apart),
+    TEST(test_keys_keep_owners_of_the_same_slot_apart),
+    TEST(test_a_lone_node_takes_no_slot_of_a_cluster),
     TEST(test_who_serves_goes_on_when_it_meets),
     TEST(test_slots_in_pieces_are_told_together),
 };
