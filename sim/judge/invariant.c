@@ -23,6 +23,7 @@ typedef struct Witness {
     uint32_t cluster;
     uint32_t episode; /* open, or NO_EPISODE */
     OrrTime lease_end_ns;
+    bool took_over;     /* An operator has sent it TAKEOVER since it was last demoted. */
     OrrTime ordered_ns; /* an operator gave it an epoch then */
 } Witness;
 
@@ -201,6 +202,7 @@ check_numbers(SimInvariants *self, OrrTime now, uint32_t node, const OrrNodeView
     witness->known = true;
     witness->id = view->id;
     witness->incarnation = incarnation;
+    witness->took_over &= !witness->is_primary || view->role == ORR_ROLE_PRIMARY;
     witness->is_primary = view->role == ORR_ROLE_PRIMARY;
     witness->shard = shard;
     witness->cluster = sim_roster_index(self->names, SIM_ROSTER_CLUSTER, &view->cluster);
@@ -425,6 +427,24 @@ sim_invariants_renew(SimInvariants *self, uint32_t node, OrrTime lease_end_ns)
     self->nodes[node].lease_end_ns = lease_end_ns;
 }
 
+/* A node that has taken over votes for its shard, and so does the primary that has not heard of
+ * that. Both sides of a cut can then have a majority. */
+static bool
+has_doubled_vote(const SimInvariants *self)
+{
+    for (uint32_t i = 0; i < self->node_count; i++) {
+        const Witness *taker = &self->nodes[i];
+
+        for (uint32_t k = 0; taker->took_over && taker->is_primary && k < self->node_count;
+             k++) {
+            if (k != i && self->nodes[k].is_primary && self->nodes[k].shard == taker->shard) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static void
 check_winner(SimInvariants *self, OrrTime now, uint32_t node, const OrrTrace *trace)
 {
@@ -440,7 +460,8 @@ check_winner(SimInvariants *self, OrrTime now, uint32_t node, const OrrTrace *tr
     }
     /* A primary takes a later epoch of its own shard without a vote, so another shard may have
      * the same. */
-    if (first == node && !(witness->is_primary && witness->shard == shard)) {
+    if (first == node && !(witness->is_primary && witness->shard == shard) &&
+        !has_doubled_vote(self)) {
         first = first_noted(self->winners, witness->cluster, trace->epoch, node);
     }
     if (first != node) {
@@ -485,6 +506,7 @@ sim_invariants_trace(SimInvariants *self, OrrTime now, uint32_t node, const OrrT
         check_vote(self, now, node, trace);
     } else if (trace->kind == ORR_TRACE_ADMIN && gives_epoch(trace->text)) {
         self->nodes[node].ordered_ns = now;
+        self->nodes[node].took_over |= g_str_match_string("takeover", trace->text, FALSE);
     }
 }
 
