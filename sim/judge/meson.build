@@ -32,6 +32,7 @@ sim_sources += files(
   'model_loss.c',
   'model_lww.c',
   'model_merge.c',
+  'model_restart.c',
   'model_tap.c',
   'model_warm.c',
   'raft_rules.c',

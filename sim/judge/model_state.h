@@ -355,13 +355,15 @@ void sim_model_note_progress(ModelHost *host);
 void sim_model_note_slots(ModelHost *host);
 /* At the death of a node: notes the slots that no other member of its shard has received. */
 void sim_model_note_mates(ModelHost *host);
-/* The node starts again: marks the writes that its death may have taken. */
 /* A member of lww that is forgotten behind a cut cannot know that, and goes on serving. Returns
  * true if its shard has run async since: its data is then no longer that of the shard. */
 bool sim_model_is_left_behind(const ModelHost *host);
-void sim_model_note_restart(ModelHost *host);
-/* The node has read its files. */
-void sim_model_note_recovery(ModelHost *host);
+/* The node may no longer have the writes of others that it has got since `from_ns`. */
+void sim_model_forget_progress(ModelHost *host, OrrTime from_ns);
+/* Returns the worst that has happened to the node's disk since the node last started. */
+SimDiskHarm sim_model_harm(ModelHost *host);
+/* The node has no copy of any data. */
+void sim_model_begin_anew(ModelHost *host);
 /* An operator has given up data: every write so far may be lost. */
 void sim_model_risk_all(SimModel *model);
 /* The host gets ADDSLOTS. The previous owner writes to the slot until it hears of the DELSLOTS.
@@ -370,6 +372,13 @@ void sim_model_note_added(const ModelHost *host, uint16_t slot);
 ModelRisk sim_model_risk(const ModelWrite *write);
 /* Fails for a lost write that a ledger should list, and none does. */
 void sim_model_check_ledgers(SimModel *model);
+
+/* ---- model_restart.c */
+
+/* The node starts again: marks the writes that its death may have taken. */
+void sim_model_note_restart(ModelHost *host);
+/* The node has read its files. */
+void sim_model_note_recovery(ModelHost *host);
 
 /* ---- model_async.c */
 

@@ -55,6 +55,20 @@ typedef struct Named {
     uint8_t bits[ORR_SLOT_COUNT / 8];
 } Named;
 
+static bool
+is_of_forgotten_shard(const OrrNode *node, const OrrSlotView *view)
+{
+    const OrrShard *shard = orr_members_shard(node->context.members, &view->shard);
+
+    for (const OrrMember *mate = shard != NULL ? shard->mates : NULL; mate != NULL;
+         mate = mate->next_mate) {
+        if (orr_member_counts(mate)) {
+            return false;
+        }
+    }
+    return !orr_id_is_none(&view->shard);
+}
+
 /* One slot of a command that adds or deletes; false: it may not, and the client is told. */
 static bool
 slot_fits(OrrCommandContext *context, uint32_t slot, bool must_be_owned, Named *named)
@@ -63,9 +77,12 @@ slot_fits(OrrCommandContext *context, uint32_t slot, bool must_be_owned, Named *
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, (uint16_t)slot);
     unsigned bit = 1u << slot % 8;
     const char *why = NULL;
-    char text[64];
+    char text[128];
 
-    if (orr_id_is_none(&view.shard) == must_be_owned) {
+    if (!must_be_owned && is_of_forgotten_shard(node, &view)) {
+        why = "ERR Slot %u is already busy: its owner is forgotten, so send CLUSTER DELSLOTS "
+              "first";
+    } else if (orr_id_is_none(&view.shard) == must_be_owned) {
         why =
             must_be_owned ? "ERR Slot %u is already unassigned" : "ERR Slot %u is already busy";
     } else if ((named->bits[slot / 8] & bit) != 0) {
