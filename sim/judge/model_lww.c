@@ -83,10 +83,7 @@ has_write(const ModelHost *host, const ModelWrite *write)
 static bool
 is_complete(const ModelHost *host)
 {
-    OrrLwwView view;
-
-    orr_lww_view(machine_of(host), &view);
-    return !view.rebuilding && host->has_copy;
+    return host->has_copy && !orr_node_lww_lacks_data(host->host->node);
 }
 
 static bool

@@ -478,7 +478,7 @@ change_if_due(OrrNode *node, bool moves_keys, OrrEffects *out)
 
 /* Only a mate that the machine itself has heard in this era counts as a source. */
 static void
-end_filling(OrrNode *node)
+end_filling(OrrNode *node, OrrEffects *out)
 {
     OrrLwwInside *self = node->lww.inside;
     OrrLww *machine = node->lww.machine;
@@ -498,6 +498,7 @@ end_filling(OrrNode *node)
         (has_source && orr_lww_covers(machine, orr_array_bytes(self->needed)) == ORR_OK)) {
         self->filling = false;
         orr_era_log(node);
+        sync_era(node, out); /* The fetched data are older than `appendfsync` may lose. */
     }
 }
 
@@ -559,7 +560,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
         orr_era_log(node);
     }
     if (self->filling && !orr_lww_awaits_log(node)) {
-        end_filling(node);
+        end_filling(node, out);
     }
     if (was_lww && node->lww.machine == NULL) {
         orr_prepare_step(node); /* it may have followed against its wish */
