@@ -184,11 +184,16 @@ answer_cluster(const LiveFigures *figures, LiveHttpAnswer *answer)
 static const char *
 why_not_ready(const OrrNodeView *view)
 {
+    const char *log_wait =
+        view->log_awaits_voter
+            ? "the Raft log has yet to admit this node, or to replace the voter at its address"
+            : NULL;
+
     if (view->reading_files) {
         return "this node reads its files";
     }
     if (view->merging && (view->cluster_ok || view->voter_count > 0)) {
-        return view->disk_failed ? "the disk takes no writes" : NULL;
+        return view->disk_failed ? "the disk takes no writes" : log_wait;
     }
     if (!view->cluster_ok) {
         return "the cluster is not ok";
@@ -205,11 +210,7 @@ why_not_ready(const OrrNodeView *view)
     if (view->role == ORR_ROLE_REPLICA && !view->link_up) {
         return "this replica does not follow its primary";
     }
-    if (view->log_awaits_voter) {
-        return "the Raft log has yet to admit this node, or to replace the voter at its "
-               "address";
-    }
-    return NULL;
+    return log_wait;
 }
 
 static void

@@ -67,7 +67,8 @@ that have just started vote only after a _node-timeout_.
 A replica that does not take over gives the reason in its log (_event=not-standing_). There are two common reasons. After a restart
 it has not heard of its primary yet: for example, all machines lost power, and one never came back. Or its copy is older than
 _replica-validity_. Then decide yourself: bring the primary back, or send *CLUSTER FAILOVER FORCE* to the replica, which drops the
-data that only the primary had. Use *TAKEOVER* if a majority of the primaries is gone.
+data that only the primary had. Choose the replica with the greatest offset in *ROLE*; an empty one refuses while
+another has data. Use *TAKEOVER* if a majority of the primaries is gone.
 
 # LAST WRITE WINS
 
@@ -114,7 +115,7 @@ strings. With _spread-commands: refuse_ they are refused.
 These commands are atomic on each shard, but not in the whole cluster: another client may see the change on some shards only. If a
 shard fails, the client gets an error, the other shards may have run the command, and it can be repeated. Each part of
 the hash judges *NX*, *XX*, *GT* and *LT* for itself, so repeat *EXPIRE* without them. While a slot has lost its owner, as after
-*CLUSTER DELSLOTS*, the writes among them are refused.
+*CLUSTER DELSLOTS*, they are refused.
 
 Other differences from an ordinary hash:
 

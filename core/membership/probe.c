@@ -8,6 +8,9 @@
 
 #include <glib.h>
 
+/* Under lww the offset does not grow, and is 1 also for a shard without data. */
+#define FILLED_BY_LWW 2u
+
 static void
 fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
 {
@@ -27,9 +30,11 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
         orr_members_is_settled(context->members) ? ORR_VOTERS_SETTLED : ORR_VOTERS_CHANGING;
     pulse->cluster_ms = context->cluster_ms;
     pulse->plan_stamp = context->plan_stamp;
-    pulse->more_flags = (uint8_t)((context->holds_slots ? ORR_PULSE_HOLDS_SLOTS : 0) |
-                                  (context->merges ? ORR_PULSE_MERGES : 0) |
-                                  (context->misses_lww ? ORR_PULSE_MISSES_LWW : 0));
+    pulse->more_flags =
+        (uint8_t)((context->holds_slots ? ORR_PULSE_HOLDS_SLOTS : 0) |
+                  (context->merges ? ORR_PULSE_MERGES : 0) |
+                  (context->misses_lww ? ORR_PULSE_MISSES_LWW : 0) |
+                  (context->merges && context->has_keys ? ORR_PULSE_HAS_KEYS : 0));
     pulse->host_ahead_ms = context->host_ahead_ms;
     orr_lease_length_fill(context, pulse);
     pulse->facts = orr_bytes(facts, orr_gossip_fill(context->gossip, facts, room));
@@ -267,6 +272,9 @@ note_offset(const OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const 
     }
     peer->offset = pulse->offset;
     peer->shard->filled = MAX(peer->shard->filled, pulse->offset);
+    if ((pulse->more_flags & ORR_PULSE_HAS_KEYS) != 0) {
+        peer->shard->filled = MAX(peer->shard->filled, FILLED_BY_LWW);
+    }
 }
 
 static void

@@ -289,6 +289,7 @@ ORR_API ORR_MUST_USE OrrStatus orr_fact_next(OrrBytes *rest, OrrFact *fact);
 #define ORR_PULSE_HOLDS_SLOTS 1u
 #define ORR_PULSE_MERGES 2u
 #define ORR_PULSE_MISSES_LWW 4u
+#define ORR_PULSE_HAS_KEYS 8u /* Only a sender that runs lww sets it. */
 
 /* A primary asks the voters to agree to this before it serves new slots. */
 typedef struct OrrAccord {

@@ -17,7 +17,9 @@ redirect_to_shard(OrrNode *node, const OrrClient *client, const char *word, uint
     OrrShard *shard = orr_members_shard(node->context.members, shard_id);
     OrrMember *primary = orr_copies_contact(node, shard);
 
-    if (primary == NULL || primary == orr_node_self(node)) {
+    /* A node that has lost its disk runs at the address of its former self. */
+    if (primary == NULL ||
+        orr_address_compare(&primary->address, &orr_node_self(node)->address) == 0) {
         orr_reply_error(node->reply, "CLUSTERDOWN Hash slot not served");
         return false;
     }

@@ -259,12 +259,8 @@ forward_whole(OrrNode *node, const OrrCommandContext *context)
 static bool
 gather(OrrNode *node, const OrrCommandContext *context, OrrMergeKind kind)
 {
-    OrrForward *forward;
+    OrrForward *forward = forward_new(node, context, kind);
 
-    if (orr_whole_is_unreachable(node, context->command, context->reply)) {
-        return true;
-    }
-    forward = forward_new(node, context, kind);
     if (orr_whole_takes(context->command)) {
         orr_whole_plan(node, forward, context);
     } else if (kind == ORR_MERGE_SCAN) {
@@ -320,6 +316,9 @@ orr_forward_takes(OrrNode *node, const OrrCommandContext *context, OrrCommandSlo
     merge = orr_merge_kind(context->command);
     if (merge == ORR_MERGE_NONE || settings->spread_commands == ORR_SPREAD_REFUSE) {
         return merge != ORR_MERGE_NONE && refuses(node, context);
+    }
+    if (orr_whole_is_unreachable(node, context->reply)) {
+        return true;
     }
     if (hash && kind == ORR_SLOT_CROSS) {
         OrrForward *forward = forward_new(node, context, merge);

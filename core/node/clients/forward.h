@@ -157,10 +157,9 @@ void orr_whole_hear_moves(const OrrNode *node, const OrrForward *forward, OrrFor
 /* All parts are answered. False if slots or keys were handed over between two answers, so that
  * some counted twice or not at all: the shards concerned are then asked again. */
 bool orr_whole_is_covered(const OrrNode *node, OrrForward *forward);
-/* True, with an error in `reply`, for a write to all parts of a key while a slot has lost its
- * owner. The former owner keeps the keys of that slot, and serves them if it gets the slot
- * back. */
-bool orr_whole_is_unreachable(const OrrNode *node, const OrrCommand *command, OrrReply *reply);
+/* True, with an error in `reply`, while a slot has lost its owner. The former owner keeps the
+ * keys of that slot, and serves them if it gets the slot back. */
+bool orr_whole_is_unreachable(const OrrNode *node, OrrReply *reply);
 
 /* forward_expiry.c */
 /* True if this record, which is about to be written, begins a hash on this node that other

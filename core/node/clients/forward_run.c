@@ -150,7 +150,7 @@ run_words(OrrNode *node, OrrBytes words, unsigned flags, int protocol, GByteArra
     } else if (orr_whole_is_under_way(node, item)) {
         orr_reply_error(node->reply,
                         "TRYAGAIN a part of the key is on its way to another node");
-    } else if (orr_whole_is_unreachable(node, item->command, node->reply) ||
+    } else if (orr_whole_is_unreachable(node, node->reply) ||
                !orr_route_may_write(node, item->command->flags)) {
         /* and the other node is told why */
     } else if (orr_whole_takes(item->command)) {

@@ -229,13 +229,13 @@ orr_whole_is_covered(const OrrNode *node, OrrForward *forward)
 }
 
 bool
-orr_whole_is_unreachable(const OrrNode *node, const OrrCommand *command, OrrReply *reply)
+orr_whole_is_unreachable(const OrrNode *node, OrrReply *reply)
 {
     const OrrSlotMap *map = node->context.slotmap;
     OrrSlotsRecord claim;
     uint32_t cursor = 0;
 
-    if ((command->flags & ORR_COMMAND_WRITE) == 0 || orr_slotmap_uncovered(map) == 0) {
+    if (orr_slotmap_uncovered(map) == 0) {
         return false;
     }
     while (orr_slotmap_next(map, &cursor, ORR_SLOT_COUNT - 1, &claim) == ORR_OK) {

@@ -96,6 +96,31 @@ has_yet_to_join(const OrrNode *node)
            orr_node_knows_only_spares(node);
 }
 
+/* An empty primary would make that replica drop the shard's last copy. */
+static bool
+refuses_for_fuller_replica(OrrCommandContext *context)
+{
+    const OrrNode *node = orr_command_node(context);
+    const OrrMember *self = orr_node_self(node);
+    char id[ORR_ID_HEX_SIZE + 1];
+    char text[192];
+
+    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (node->context.offset == 0 && mate != self && mate->offset > 0 &&
+            !orr_member_is_primary(mate) && orr_member_counts(mate) &&
+            orr_member_answers(mate)) {
+            orr_id_format(&mate->id, id);
+            g_snprintf(text, sizeof text,
+                       "ERR This node has no data, and replica %s has. Send the command there, "
+                       "or forget that replica first",
+                       id);
+            orr_reply_error(context->reply, text);
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 orr_cluster_failover(OrrCommandContext *context)
 {
@@ -126,6 +151,8 @@ orr_cluster_failover(OrrCommandContext *context)
     } else if (wish == ORR_FAILOVER_FORCE && has_yet_to_join(node)) {
         orr_reply_error(context->reply, "ERR This node has not joined its cluster yet, and "
                                         "does not know the voters. Wait until a seed answers");
+    } else if (wish == ORR_FAILOVER_FORCE && refuses_for_fuller_replica(context)) {
+        return;
     } else if (orr_node_failover(node, wish, node->out) == ORR_OK) {
         orr_reply_ok(context->reply);
     } else {

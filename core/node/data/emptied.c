@@ -83,7 +83,9 @@ orr_node_warn_of_loss(OrrNode *node, OrrEffects *out)
     if (node->emptied.held == 0) {
         return;
     }
-    if (!orr_node_is_primary(node) && node->context.offset > 0 && !node->context.loading) {
+    if (!orr_node_is_primary(node) && !node->context.loading &&
+        (node->era.kind->merges ? orr_keyspace_count(node->keyspace) > 0
+                                : node->context.offset > 0)) {
         set_held(node, 0, out); /* its primary has data, and this node has copied them */
     } else if (node->emptied.held == HELD_UNKNOWN && serves) {
         set_provisional(node,

@@ -499,6 +499,9 @@ end_filling(OrrNode *node, OrrEffects *out)
         self->filling = false;
         orr_era_log(node);
         sync_era(node, out); /* The fetched data are older than `appendfsync` may lose. */
+        if (has_source && orr_keyspace_count(node->keyspace) > 0) {
+            orr_node_acknowledge_loss(node, out);
+        }
     }
 }
 

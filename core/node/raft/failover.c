@@ -153,19 +153,20 @@ reaches_majority(const OrrNode *node)
     return members->voters_there >= orr_members_majority_now(members) + overdue;
 }
 
-/* An empty node with `slots` in its configuration replaces a primary that an operator has
- * forgotten. No other member of the shard is left that could have its data. */
+/* An empty node replaces a primary that an operator has forgotten, if the other members of the
+ * shard answer and are empty, too. */
 static bool
 replaces_forgotten_primary(const OrrNode *node)
 {
     const OrrMember *self = orr_node_self(node);
 
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != self && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate)) {
+        if (mate != self && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate) &&
+            (mate->pulse_at == 0 || mate->offset != 0 || !orr_member_answers(mate))) {
             return false;
         }
     }
-    return node->config.slot_range_count > 0 && node->context.offset == 0 &&
+    return node->context.offset == 0 &&
            orr_cluster_map_member(node->consensus->map, &self->shard->primary) == NULL;
 }
 

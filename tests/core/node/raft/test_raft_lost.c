@@ -128,6 +128,100 @@ test_only_primary_is_replaced_after_forget(void)
     box_free(box);
 }
 
+/* Wipes the node and starts it again. Returns the command that forgets its former self. */
+static char *
+replace(Box *box, size_t index)
+{
+    char id[ORR_ID_HEX_SIZE + 1];
+
+    orr_id_format(&box->nodes[index].config.id, id);
+    wipe(box, index);
+    box_boot(box, index);
+    return g_strconcat("CLUSTER FORGET ", id, NULL);
+}
+
+/* Both copies return empty. Until the shard serves, no client is sent round in a circle. */
+static void
+test_wiped_shard_serves_after_forget(void)
+{
+    Box *box = running(3, 1);
+    g_autofree char *forget_primary = NULL;
+    g_autofree char *forget_replica = NULL;
+
+    T_STR_EQ(ask(box, 1, "SET c 1"), "+OK\r\n");
+    forget_primary = replace(box, 1);
+    forget_replica = replace(box, 4);
+    for (int i = 0; i < 40; i++) {
+        run(box, N / 10);
+        T_FALSE(g_str_has_prefix(box_command(box, 1, "GET c"), "-MOVED 7365 10.0.0.2:"));
+    }
+    T_STR_EQ(ask(box, 0, forget_primary), "+OK\r\n");
+    run(box, 2 * N);
+    T_EQ(box_owner(box, 7365), -1);
+
+    T_STR_EQ(ask(box, 0, forget_replica), "+OK\r\n");
+    run(box, 2 * N);
+    T_REQUIRE(box_owner(box, 7365) >= 0);
+    T_TRUE(box_view(box, (size_t)box_owner(box, 7365)).lost_data > 0);
+    box_free(box);
+}
+
+/* The replica has restarted, so it needs FORCE. The empty node must not take that instead. */
+static void
+test_empty_node_refuses_force_beside_a_copy(void)
+{
+    Box *box = running(3, 1);
+    g_autofree char *forget = NULL;
+
+    T_STR_EQ(ask(box, 1, "SET c 1"), "+OK\r\n");
+    run(box, 2 * N);
+    box_kill(box, 4);
+    forget = replace(box, 1);
+    box_boot(box, 4);
+    run(box, 4 * N);
+    T_STR_EQ(ask(box, 0, forget), "+OK\r\n");
+    run(box, 2 * N);
+    T_EQ(box_owner(box, 7365), -1);
+
+    T_TRUE(
+        g_str_has_prefix(ask(box, 1, "CLUSTER FAILOVER FORCE"), "-ERR This node has no data"));
+    T_STR_EQ(ask(box, 4, "CLUSTER FAILOVER FORCE"), "+OK\r\n");
+    run(box, 2 * N);
+    T_STR_EQ(ask(box, 4, "GET c"), "$1\r\n1\r\n");
+    box_free(box);
+}
+
+/* The warning needs a shard that had keys, and no mate that has kept them. */
+static void
+test_wiped_lww_shard_warns(void)
+{
+    for (size_t form = 0; form < 4; form++) {
+        OrrSettings settings = orr_settings_default();
+        bool had_keys = (form & 1u) != 0;
+        size_t replicas = form / 2;
+        g_autofree char *forget = NULL;
+        Box *box;
+
+        settings.node_timeout_ns = N;
+        settings.coordination = ORR_COORDINATION_RAFT;
+        settings.replication = ORR_REPLICATION_LWW;
+        box = box_new(3, replicas, &settings);
+        box_boot_all(box);
+        box_run(box, 3 * N);
+        (void)box_command(box, 1, had_keys ? "SET c 1" : "GET c");
+        box_run(box, 2 * N);
+        forget = replace(box, 1);
+        box_run(box, 4 * N);
+        (void)box_command(box, 0, forget);
+        box_run(box, 3 * N);
+        (void)box_command(box, 1, "CLUSTER FAILOVER");
+        box_run(box, 3 * N);
+        T_EQ(box_view(box, 1).role, ORR_ROLE_PRIMARY);
+        T_EQ(box_view(box, 1).lost_data > 0, had_keys && replicas == 0);
+        box_free(box);
+    }
+}
+
 /* Wiped seeds found a second log behind a cut. The old members say so when they meet them. */
 static void
 test_second_log_is_announced(void)
@@ -158,6 +252,9 @@ static const Test TESTS[] = {
     TEST(test_empty_replacements_found_no_log),
     TEST(test_wiped_voter_is_replaced_at_once),
     TEST(test_only_primary_is_replaced_after_forget),
+    TEST(test_wiped_shard_serves_after_forget),
+    TEST(test_empty_node_refuses_force_beside_a_copy),
+    TEST(test_wiped_lww_shard_warns),
     TEST(test_second_log_is_announced),
 };
 
