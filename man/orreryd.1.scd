@@ -105,7 +105,8 @@ If only one host's clock is wrong, the others outvote it, and the decision _cloc
 # HASHES SPREAD BY FIELD
 
 With _hash-slot-by: field_ each field of a hash has the slot of its own name, so one hash can use the whole cluster. Fields with the
-same {tag} stay together. The setting must be the same on all nodes from their first start on.
+same {tag} stay together. The setting must be the same on all nodes from their first start on; a node that has hashes
+does not start with the other value.
 
 A client can send *HSET users alice 1* to any node, which forwards it to the owner of _alice_. Commands on all fields or on
 fields of several slots (*HGETALL*, *HLEN*, *HSCAN*; *HSET*, *HMGET* and *HDEL* of many fields), and *DEL*, *EXISTS*, *TYPE*,

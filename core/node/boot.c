@@ -186,6 +186,25 @@ refuse_boot(OrrNode *node, const char *where, OrrEffects *out)
     return ORR_MALFORMED;
 }
 
+static void
+note_hash(const OrrRecord *record, void *found)
+{
+    *(bool *)found |= record->kind == ORR_RECORD_HASH_FIELD;
+}
+
+/* With another `hash-slot-by`, the fields are in other slots, where deletes miss them. */
+static bool
+has_misplaced_hashes(const OrrNode *node)
+{
+    OrrKeyspaceCursor all = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
+    bool found = false;
+
+    if (orr_persist_has_other_hash_slots(node->persist)) {
+        (void)orr_keyspace_iterate(node->keyspace, &all, SIZE_MAX, note_hash, &found);
+    }
+    return found;
+}
+
 /* The node is born when its data are there. Until then it is silent, as if it were dead: its
  * replica takes over where that takes longer than the node timeout. */
 static OrrStatus
@@ -200,6 +219,10 @@ go_on_loading(OrrNode *node, size_t budget, OrrEffects *out)
     if (status != ORR_OK) {
         node->life = ORR_LIFE_BROKEN;
         return ORR_MALFORMED;
+    }
+    if (has_misplaced_hashes(node)) {
+        return refuse_boot(
+            node, "this directory has hashes, and needs `hash-slot-by` as it was", out);
     }
     node->context.boot_ns = node->now.mono_ns;
     orr_node_begin_life(node, out);

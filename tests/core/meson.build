@@ -112,6 +112,7 @@ core_tests = {
     'leave',
     'reset',
     'meet',
+    'mistakes',
   ],
   'map': [
     'map',

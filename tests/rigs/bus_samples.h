@@ -65,6 +65,9 @@ sample_fact(OrrRng *rng)
     case ORR_FACT_CONTACT:
         fact.contact = orr_bytes_of_string("encoded");
         break;
+    case ORR_FACT_COVERAGE:
+        fact.coverage = orr_bytes_of_string("encoded");
+        break;
     case ORR_FACT_CLAIMS: /* has an encoder of its own */
         break;
     }

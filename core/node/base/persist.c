@@ -33,6 +33,7 @@ enum {
     TAG_SELF_FORGOTTEN = 23,
     TAG_ADDED = 24,
     TAG_LWW_MEMBER = 25,
+    TAG_HASH_SLOT_BY = 26,
     TAGS,                                  /* in STATE */
     TAG_FOLLOWS_RAFT = ORR_STATE_TAGS - 1, /* It is in STATE, too, and outlasts a reset. */
     TAG_OTHERS = 1,                        /* in CONFIG */
@@ -302,6 +303,8 @@ orr_persist_life(OrrPersist *persist, uint64_t incarnation, uint64_t boots)
     orr_store_u64(text, incarnation);
     orr_store_u64(text + 8, boots);
     set(persist->state, TAG_LIFE, text, sizeof text);
+    set(persist->state, TAG_HASH_SLOT_BY, &(uint8_t){(uint8_t)persist->settings->hash_slot_by},
+        1);
 }
 
 void
@@ -527,6 +530,14 @@ orr_persist_self_forgotten(OrrPersist *persist, bool forgotten)
     uint8_t yes = 1;
 
     set(persist->state, TAG_SELF_FORGOTTEN, &yes, forgotten ? 1 : 0);
+}
+
+bool
+orr_persist_has_other_hash_slots(const OrrPersist *persist)
+{
+    OrrReader stored = value_of(persist->state, TAG_HASH_SLOT_BY);
+
+    return stored.rest.size > 0 && orr_take_u8(&stored) != persist->settings->hash_slot_by;
 }
 
 void

@@ -83,6 +83,8 @@ void orr_persist_drained(OrrPersist *persist, const OrrSlotRange *ranges, size_t
 void orr_persist_added(OrrPersist *persist, const OrrSlotSet *slots);
 /* The incarnation that begins with its election: it refutes tombstones of earlier ones. */
 void orr_persist_elected(OrrPersist *persist, uint64_t incarnation);
+/* True if the last start had another `hash-slot-by`. orr_persist_life() stores the setting. */
+bool orr_persist_has_other_hash_slots(const OrrPersist *persist);
 void orr_persist_has_lww_member(OrrPersist *persist, bool has_one);
 void orr_persist_follows_raft(OrrPersist *persist);
 void orr_persist_self_forgotten(OrrPersist *persist, bool forgotten);

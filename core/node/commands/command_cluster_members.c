@@ -51,6 +51,22 @@ orr_cluster_meet(OrrCommandContext *context)
     orr_cluster_change(context, &(OrrMapChange){.type = ORR_MAP_MEET, .address = address});
 }
 
+/* A replica drops its keys when it leaves its shard, and lists none of them. */
+static bool
+may_have_last_copy(const OrrNode *node)
+{
+    const OrrMember *self = orr_node_self(node);
+
+    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != self && mate->offset > 0 && orr_member_counts(mate) &&
+            orr_member_answers(mate)) {
+            return false;
+        }
+    }
+    return !orr_node_is_primary(node) && !orr_node_may_lose_data(node) &&
+           self->shard->slot_count > 0 && orr_keyspace_count(node->keyspace) > 0;
+}
+
 void
 orr_cluster_replicate(OrrCommandContext *context)
 {
@@ -74,6 +90,13 @@ orr_cluster_replicate(OrrCommandContext *context)
     }
     if (!orr_member_is_primary(member)) {
         orr_reply_error(context->reply, "ERR I can only replicate a master, not a replica.");
+        return;
+    }
+    if (member->shard != orr_node_self(node)->shard && may_have_last_copy(node)) {
+        orr_reply_error(
+            context->reply,
+            "ERR This replica may have the last copy of its shard's keys. Keep them with "
+            "CLUSTER FAILOVER FORCE, or give them up with CLUSTER RESET");
         return;
     }
     orr_cluster_trace_admin(context);

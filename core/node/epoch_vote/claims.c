@@ -145,6 +145,9 @@ hear_claim(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
 
     node->context.current_epoch = MAX(node->context.current_epoch, claim->version);
     (void)orr_members_shard(node->context.members, &claim->shard);
+    if (orr_configured_settle(node, claim, out)) {
+        return;
+    }
     kept = counterclaims(node, claim);
     if (kept != NULL) {
         OrrMapChange change =

@@ -36,7 +36,7 @@ notice(OrrNode *node, OrrKindNotice what, OrrEffects *out)
         break;
     case ORR_NOTICE_FENCE:
         orr_node_settle_heritage(node);
-        orr_lww_members_settle(node, out);
+        orr_merging_members_settle(node, out);
         orr_added_settle(node, out);
         break;
     case ORR_NOTICE_REIGN:

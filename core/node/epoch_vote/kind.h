@@ -49,7 +49,8 @@ typedef struct OrrVoteState {
     OrrHeirs heirs;
     OrrTime added_until; /* added.c: the end of the wait for rivals */
 
-    OrrTime lww_members_at; /* lww_members.c looks at the members again after this time. */
+    OrrTime
+        merging_members_at; /* merging_members.c looks at the members again after this time. */
     bool has_lww_member;    /* The state file has this value. */
     OrrBonds bonds;
     OrrChange change;
@@ -111,10 +112,16 @@ bool orr_added_meets_lww(const OrrNode *node);
 void orr_added_restore(OrrNode *node, OrrBytes facts);
 void orr_added_settle(OrrNode *node, OrrEffects *out);
 
-/* lww_members.c */
+/* configured.c */
 
-void orr_lww_members_restore(OrrNode *node, bool has_lww_member);
-void orr_lww_members_settle(OrrNode *node, OrrEffects *out);
+/* Returns true if the claim ties with a configured one, and the data of the shards have settled
+ * that. The caller then ignores the claim; gossip repeats any other part of it. */
+bool orr_configured_settle(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out);
+
+/* merging_members.c */
+
+void orr_merging_members_restore(OrrNode *node, bool has_lww_member);
+void orr_merging_members_settle(OrrNode *node, OrrEffects *out);
 
 /* move_given.c */
 /* A heard claim is about to be applied. Slots that it gives to this shard are served only when

@@ -105,7 +105,7 @@ orr_epoch_vote_restore(OrrNode *node, const OrrSavedState *saved)
     if (!saved->found) {
         claim_initial(node);
     }
-    orr_lww_members_restore(node, saved->has_lww_member);
+    orr_merging_members_restore(node, saved->has_lww_member);
     orr_added_restore(node, saved->added);
     orr_store_restore(node);
     orr_bonds_restore(node, saved);

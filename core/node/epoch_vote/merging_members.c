@@ -1,4 +1,4 @@
-/* lww_members.c - which members may run lww, and so accept writes without a lease (added.c).
+/* merging_members.c - which members may run lww, and so accept writes without a lease (added.c).
  *
  * Each member says that in its probes, but a dead one says nothing to a node that has started
  * since. So a node stores whether any member runs lww. After a restart it then assumes that of
@@ -7,7 +7,7 @@
 #include "node/epoch_vote/kind.h"
 
 void
-orr_lww_members_restore(OrrNode *node, bool has_lww_member)
+orr_merging_members_restore(OrrNode *node, bool has_lww_member)
 {
     const OrrMembers *members = node->context.members;
 
@@ -20,17 +20,17 @@ orr_lww_members_restore(OrrNode *node, bool has_lww_member)
 }
 
 void
-orr_lww_members_settle(OrrNode *node, OrrEffects *out)
+orr_merging_members_settle(OrrNode *node, OrrEffects *out)
 {
     const OrrMembers *members = node->context.members;
     OrrVoteState *state = orr_vote_state(node);
     bool has_lww_member = false;
 
     node->context.merges = node->era.kind->merges;
-    if (node->now.mono_ns < state->lww_members_at) {
+    if (node->now.mono_ns < state->merging_members_at) {
         return;
     }
-    state->lww_members_at = node->now.mono_ns + orr_heartbeat_ns(&node->context);
+    state->merging_members_at = node->now.mono_ns + orr_heartbeat_ns(&node->context);
     node->context.misses_lww = false;
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];

@@ -1,0 +1,135 @@
+/* Ordinary mistakes of operators, each of which could cost data. The key `c` is in slot 7365.
+ */
+#include "check.h"
+
+#include "box.h"
+
+#define N ORR_NS_PER_S /* This is the node timeout. */
+
+static Box *
+three_shards(OrrReplicationMode replication)
+{
+    OrrSettings settings = orr_settings_default();
+
+    settings.node_timeout_ns = N;
+    settings.replication = replication;
+    return box_new(3, 1, &settings);
+}
+
+/* Starts all nodes except the last one, and stores a key in the second shard. */
+static void
+start_five(Box *box)
+{
+    for (size_t i = 0; i < 5; i++) {
+        box_boot(box, i);
+    }
+    box_run(box, 3 * N);
+    T_STR_EQ(box_command(box, 1, "SET c kept"), "+OK\r\n");
+    box_run(box, 2 * N);
+}
+
+/* The new shard has the smallest id, or the greatest. The primary may have just died. */
+static void
+test_copied_slots_stay_with_their_data(void)
+{
+    for (unsigned form = 0; form < 8; form++) {
+        Box *box = three_shards((form & 1u) != 0 ? ORR_REPLICATION_LWW : ORR_REPLICATION_ASYNC);
+        OrrNodeConfig *copy = &box->nodes[5].config;
+        OrrNodeConfig own = *copy;
+        size_t owner = (form & 4u) != 0 ? 4 : 1;
+
+        start_five(box);
+        if (owner == 4) {
+            box_kill(box, 1);
+        }
+        copy->role = ORR_ROLE_PRIMARY;
+        copy->slots = box->nodes[1].config.slots;
+        copy->slot_range_count = 1;
+        memset(copy->shard.bytes, (form & 2u) != 0 ? 0 : 0xFF, ORR_ID_SIZE - 1);
+        box_boot(box, 5);
+        box_run(box, 6 * N);
+        T_STR_EQ(box_command(box, owner, "GET c"), "$4\r\nkept\r\n");
+        T_TRUE(g_str_has_prefix(box_command(box, 5, "SET c lost"), "-MOVED"));
+        T_EQ(box_view(box, 5).slots_digest, box_view(box, owner).slots_digest);
+        T_EQ(box_view(box, 0).slots_digest, box_view(box, owner).slots_digest);
+        copy->slots = own.slots;
+        box_free(box);
+    }
+}
+
+static void
+test_hashes_need_their_hash_slot_by(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_ASYNC);
+    OrrSettings *settings = &box->nodes[1].config.settings;
+
+    start_five(box);
+    T_STR_EQ(box_command(box, 1, "HSET {c}h a 1 b 2"), ":2\r\n");
+    box_kill(box, 1);
+    settings->hash_slot_by = ORR_HASH_SLOT_BY_FIELD;
+    T_EQ(box_try_boot(box, 1), ORR_MALFORMED);
+    T_TRUE(box_traced(box, "needs `hash-slot-by`"));
+
+    box_kill(box, 1);
+    settings->hash_slot_by = ORR_HASH_SLOT_BY_KEY;
+    box_boot(box, 1);
+    box_run(box, 2 * N);
+    T_STR_EQ(box_command(box, 1, "HLEN {c}h"), ":2\r\n");
+    box_free(box);
+}
+
+static void
+test_last_copy_refuses_another_primary(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_ASYNC);
+    g_autofree char *replicate = NULL;
+    char id[ORR_ID_HEX_SIZE + 1];
+
+    orr_id_format(&box->nodes[0].config.id, id);
+    replicate = g_strconcat("CLUSTER REPLICATE ", id, NULL);
+    start_five(box);
+    box_kill(box, 1);
+    box_kill(box, 4);
+    box_boot(box, 4);
+    box_run(box, 3 * N);
+    T_TRUE(g_str_has_prefix(box_command(box, 4, replicate), "-ERR This replica may have"));
+
+    box_boot(box, 1);
+    box_run(box, 3 * N);
+    T_STR_EQ(box_command(box, 4, replicate), "+OK\r\n");
+    box_free(box);
+}
+
+static void
+test_copied_directory_serves_no_slots(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_ASYNC);
+    const GPtrArray *files = box->nodes[1].files;
+
+    start_five(box);
+    for (guint i = 0; i < files->len; i++) {
+        const BoxFile *file = files->pdata[i];
+        BoxFile *copy = box_find_file(&box->nodes[5], file->kind, file->generation, true);
+
+        g_byte_array_append(copy->bytes, file->bytes->data, file->bytes->len);
+    }
+    box_boot(box, 5);
+    box_run(box, 2 * N);
+    for (int i = 0; i < 50; i++) {
+        box_run(box, N / 10);
+        T_REQUIRE(box_owner(box, 7365) != -2);
+    }
+    box_kill(box, 5);
+    box_run(box, 5 * N);
+    T_TRUE(box_owner(box, 7365) >= 0);
+    box_free(box);
+}
+
+static const Test TESTS[] = {
+    TEST(test_copied_slots_stay_with_their_data),
+    TEST(test_hashes_need_their_hash_slot_by),
+    TEST(test_last_copy_refuses_another_primary),
+    TEST(test_copied_directory_serves_no_slots),
+};
+
+T_MAIN("mistakes of operators", TESTS)
