@@ -12,7 +12,8 @@ has_data(const OrrNode *node, const OrrId *shard_id)
 {
     const OrrShard *shard = orr_members_shard(node->context.members, shard_id);
 
-    if (shard == orr_node_self(node)->shard && orr_keyspace_count(node->keyspace) > 0) {
+    if (orr_id_equal(shard_id, &orr_node_self(node)->shard->id) &&
+        orr_keyspace_count(node->keyspace) > 0) {
         return true;
     }
     for (const OrrMember *mate = shard != NULL && shard->filled > 1 ? shard->mates : NULL;

@@ -1,4 +1,4 @@
-/* merging_members.c - which members may run lww, and so accept writes without a lease (added.c).
+/* merging_members.c - the members that may run lww, and so write without a lease (added.c).
  *
  * Each member says that in its probes, but a dead one says nothing to a node that has started
  * since. So a node stores whether any member runs lww. After a restart it then assumes that of

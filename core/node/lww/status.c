@@ -135,11 +135,6 @@ orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
     }
     bool is_new = node->lww.machine == NULL && mate->incarnation != message->incarnation;
 
-    /* The first heartbeat after a start is not sent, since the mate's release is unknown then.
-     */
-    if (node->lww.machine != NULL && mate->incarnation == 0) {
-        orr_lww_hurry(node->lww.machine, orr_node_lww_now(node));
-    }
     mate->incarnation = message->incarnation;
     mate->era = era.number;
     mate->flags = status->flags;
