@@ -51,6 +51,17 @@ find_coverage(OrrBytes facts)
     return ORR_BYTES_EMPTY;
 }
 
+/* After CLUSTER RESET, an earlier release may have stored owners of its former cluster. */
+static bool
+has_member_as_owner(const OrrContext *context, uint32_t slot)
+{
+    OrrSlotView view = orr_slotmap_get(context->slotmap, (uint16_t)slot);
+    const OrrShard *shard =
+        orr_id_is_none(&view.shard) ? NULL : orr_members_shard(context->members, &view.shard);
+
+    return shard != NULL && shard->mates != NULL;
+}
+
 uint32_t
 orr_coverage_conflict(const OrrContext *context, const OrrPulse *pulse)
 {
@@ -63,7 +74,7 @@ orr_coverage_conflict(const OrrContext *context, const OrrPulse *pulse)
         uint32_t last = orr_take_u16(&reader);
 
         for (; slot <= last && slot < ORR_SLOT_COUNT; slot++) {
-            if (has_owner(context->slotmap, slot)) {
+            if (has_member_as_owner(context, slot)) {
                 return slot;
             }
         }

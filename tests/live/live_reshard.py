@@ -144,6 +144,7 @@ def reborn():
         check(answer == b"OK" and new not in seen and ask(PORT + 7, "DBSIZE") == 0 and
               ask(PORT + 7, "CLUSTER", "NODES").count(b"\n") == 1,
               "CLUSTER RESET HARD and kill -9: another node, alone and empty", (answer, old, new, seen))
+        check(b"cluster_slots_assigned:0\r" in ask(PORT + 7, "CLUSTER", "INFO"), "it knows no owner of its former cluster")
         seen.add(new)
         check(old.encode() in ask(PORT, "CLUSTER", "NODES"), "the others still wait for the old one")
         code, text = cluster("call", f"127.0.0.1:{PORT}", "CLUSTER", "FORGET", old)

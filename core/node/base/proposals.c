@@ -66,6 +66,20 @@ orr_map_holds(const OrrNode *node, OrrSlotRange range)
 }
 
 bool
+orr_map_gives_up(const OrrNode *node, OrrSlotRange range)
+{
+    for (guint i = 0; i < node->proposals.undecided->len; i++) {
+        const OrrMapChange *change = &proposal_at(node, i)->change;
+
+        if (changes_owners(change) && names_slots(change, range) &&
+            orr_id_is_none(&change->claims[0].shard)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
 orr_map_is_undecided(const OrrNode *node, OrrMapChangeType type)
 {
     for (guint i = 0; i < node->proposals.undecided->len; i++) {

@@ -47,6 +47,8 @@ OrrMapResult orr_map_propose(OrrNode *node, const OrrMapChange *change, OrrMapRe
                              OrrEffects *out);
 /* True if an undecided proposal holds one of these slots. */
 bool orr_map_holds(const OrrNode *node, OrrSlotRange range);
+/* True if that proposal leaves the slots without an owner, as CLUSTER DELSLOTS does. */
+bool orr_map_gives_up(const OrrNode *node, OrrSlotRange range);
 /* True if a proposal of this type waits. */
 bool orr_map_is_undecided(const OrrNode *node, OrrMapChangeType type);
 

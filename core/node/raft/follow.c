@@ -105,8 +105,11 @@ static void
 follow_run(OrrNode *node, const OrrSlotsRecord *run, OrrEffects *out)
 {
     OrrMapChange change = orr_map_slots(run, 1, ORR_MAP_OVERRIDES);
+    /* Another shard may have added the slots before this node sees its own DELSLOTS. */
+    bool is_taken = !orr_id_is_none(&run->shard) && orr_map_gives_up(node, run->range);
 
-    change.origin = orr_map_holds(node, run->range) ? ORR_MAP_PROPOSED : ORR_MAP_HEARD;
+    change.origin =
+        orr_map_holds(node, run->range) && !is_taken ? ORR_MAP_PROPOSED : ORR_MAP_HEARD;
     if (orr_id_equal(&run->shard, &orr_node_self(node)->shard->id) &&
         orr_added_meets_lww(node)) {
         orr_added_hold(node, run, false);

@@ -266,6 +266,7 @@ orr_node_moves_reset(OrrNode *node, OrrEffects *out)
     orr_away_drop_all(node);
     g_ptr_array_set_size(moves->dead, 0);
     g_array_set_size(moves->abandoned, 0);
+    g_array_set_size(moves->gifts, 0);
     while (moves->open->len > 0) {
         orr_open_clear(node, g_array_index(moves->open, OrrOpenSlot, 0).slot, out);
     }
