@@ -52,7 +52,9 @@ sim_model_note_added(const ModelHost *host, uint16_t slot)
     SimModel *model = host->model;
     OrrSlotView view = orr_slotmap_get(sim_host_slotmap(host->host), slot);
 
-    if (!orr_id_is_none(&view.shard) || view.version <= model->free_at[slot]) {
+    /* Under epoch-vote the host already owns the slot; with Raft it has yet to get it. */
+    if (!(orr_id_is_none(&view.shard) || orr_id_equal(&view.shard, &host->host->view.shard)) ||
+        view.version <= model->free_at[slot]) {
         return;
     }
     model->free_at[slot] = view.version;

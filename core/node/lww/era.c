@@ -404,6 +404,14 @@ follow_era(OrrNode *node, OrrEffects *out)
     const OrrContext *context = &node->context;
     OrrEra era = self->heard;
 
+    /* A forgotten member may have missed a whole era of async, and the deletes with it. So it
+     * goes through that era, and then fetches the data. An era with epoch 0 was begun alone by
+     * an empty node, whose writes must merge. */
+    if (orr_era_is_lww(&era) && node->lww.machine != NULL && era.number > self->era.number &&
+        self->era.epoch != 0) {
+        orr_era_list_before_drop(node);
+        era = (OrrEra){era.number - 1, self->era.epoch, self->era.offset};
+    }
     if (orr_era_is_lww(&era) && node->lww.machine == NULL) {
         self->filling = context->offset == 0 || context->data_epoch < era.epoch ||
                         (context->data_epoch == era.epoch && context->offset < era.offset);

@@ -197,6 +197,9 @@ void orr_era_list_stray_writes(OrrNode *node, OrrEffects *out);
 /* Once the node hears that it is forgotten: lists the writes that only it has in the loss
  * ledger. */
 void orr_era_list_unshared_writes(OrrNode *node);
+/* Lists the same writes of a member that drops its data and has not heard that it was
+ * forgotten. */
+void orr_era_list_before_drop(OrrNode *node);
 /* Appends the era and the marks to the log. */
 void orr_era_log(OrrNode *node);
 /* Syncs the part of the log that is flushed. Later messages to the mates wait for that. */

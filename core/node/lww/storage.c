@@ -285,6 +285,14 @@ orr_era_list_unshared_writes(OrrNode *node)
 }
 
 void
+orr_era_list_before_drop(OrrNode *node)
+{
+    if (!node->lww.inside->was_forgotten) {
+        orr_lww_unshared_items(node->lww.machine, list_item, node);
+    }
+}
+
+void
 orr_era_enter(OrrNode *node, const OrrEra *era)
 {
     node->lww.inside->era = *era;
