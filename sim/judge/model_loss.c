@@ -375,18 +375,39 @@ sim_model_begin_anew(ModelHost *host)
 {
     host->joined_ns = host->model->world->now_ns;
     host->has_copy = false;
+    host->copy_offset = 0;
     sim_model_forget_progress(host, 0);
 }
 
+/* A replica without data may get them from the backlog. Its link is then up from the start. */
 static bool
-has_copy_now(const ModelHost *host, const OrrNodeView *view)
+has_caught_up(ModelHost *host, const OrrNodeView *view, const SimHost *primary)
+{
+    if (!host->has_copy && host->copy_offset == 0) {
+        OrrNodeView ahead;
+
+        if (primary->node == NULL) {
+            return false;
+        }
+        orr_node_view(primary->node, sim_host_now(primary).mono_ns, &ahead);
+        host->copy_offset = ahead.offset;
+    }
+    return view->offset >= host->copy_offset;
+}
+
+static bool
+has_copy_now(ModelHost *host, const OrrNodeView *view)
 {
     if (orr_node_lww(host->host->node) == NULL) {
         uint32_t primary =
             sim_roster_index(host->model->world->names, SIM_ROSTER_NODE, &view->primary);
 
-        return view->role == ORR_ROLE_REPLICA && view->link_up && !view->loading &&
-               primary != SIM_ROSTER_NONE && host->model->hosts[primary].has_copy;
+        if (view->role != ORR_ROLE_REPLICA || !view->link_up || view->loading ||
+            primary == SIM_ROSTER_NONE || !host->model->hosts[primary].has_copy) {
+            host->copy_offset = 0;
+            return false;
+        }
+        return has_caught_up(host, view, host->model->hosts[primary].host);
     }
     return view->merging && !orr_node_lww_lacks_data(host->host->node);
 }

@@ -208,6 +208,7 @@ typedef struct ModelHost {
     uint64_t slots_digest;
     OrrTime joined_ns; /* since then it is in this shard with this disk */
     bool has_copy;     /* it has had all data of its shard at some time since */
+    uint64_t copy_offset; /* It has a copy when its stream has passed this offset; or 0. */
     bool is_forgotten;
     bool is_readmitted;   /* It is still forgotten, but a member takes its writes again. */
     bool was_left_out;    /* a base was sought without it, after `leave` */
