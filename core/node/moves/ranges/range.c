@@ -1,5 +1,6 @@
 /* range.c - one move of ranges, at either side: its states, its slots, its messages. */
 #include "node/moves/ranges/range.h"
+#include "data/replication_node.h"
 
 #define BIT(state) (1u << ORR_RANGE_##state)
 #define SILENCE_MIN (2 * ORR_NS_PER_S)
@@ -200,15 +201,24 @@ void
 orr_range_delete(OrrNode *node, const OrrRangeMove *move, bool all)
 {
     g_autoptr(GArray) owners = orr_range_owners(node, move->slots);
+    const OrrId *own = orr_range_own_shard(node);
+    bool has_arrived =
+        !all && move->view.imports && orr_range_count_owned(node, move, own, move->version) > 0;
 
     g_array_set_size(move->round.doomed, 0);
     for (guint i = 0; i < owners->len; i++) {
         const OrrSlotsRecord *owner = &g_array_index(owners, OrrSlotsRecord, i);
-        bool stays = orr_id_equal(&owner->shard, orr_range_own_shard(node)) ||
-                     (orr_id_is_none(&owner->shard) && !move->view.imports);
+        /* The target may have got these slots, and have given them up by DELSLOTS since. */
+        bool is_newer = owner->version > move->version;
+        bool stays = orr_id_equal(&owner->shard, own) ||
+                     (orr_id_is_none(&owner->shard) && (!move->view.imports || is_newer));
 
         if (stays && !all) {
             continue;
+        }
+        if (has_arrived && is_newer && !orr_id_equal(&owner->shard, &move->shard) &&
+            !orr_node_may_lose_data(node)) {
+            orr_replication_lose_keys(node->replication, &owner->range, 0, node->out);
         }
         if (node->era.kind->moves != NULL) {
             g_array_append_val(move->round.doomed, owner->range);
