@@ -206,8 +206,8 @@ typedef struct ModelHost {
     uint32_t shard; /* as of the last look; or SIM_NONE */
     uint32_t term;  /* rises when it starts, is elected, or its map of slots changes */
     uint64_t slots_digest;
-    OrrTime joined_ns; /* since then it is in this shard with this disk */
-    bool has_copy;     /* it has had all data of its shard at some time since */
+    OrrTime joined_ns;    /* since then it is in this shard with this disk */
+    bool has_copy;        /* it has had all data of its shard at some time since */
     uint64_t copy_offset; /* It has a copy when its stream has passed this offset; or 0. */
     bool is_forgotten;
     bool is_readmitted;   /* It is still forgotten, but a member takes its writes again. */
