@@ -2,9 +2,9 @@
 #
 # Source: the hunt, shrunk.
 #
-# Shows: that node serves only in a log, and the log is founded only when no slot is open.
+# Shows: that node serves only in a log, so the move cannot end before the switch.
 #
-# Must hold: the node refuses to open the slot, and the move follows the switch.
+# Must hold: the log is founded although a slot is open, and the move then ends.
 
 scenario: move to a node without a log
 version: 1

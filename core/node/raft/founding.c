@@ -14,7 +14,6 @@
  * FOUND names the voters of the log. A primary that has agreed needs their lease, too: see
  * switch.c. */
 #include "node/epoch_vote/kind.h"
-#include "node/moves/keys/move.h"
 #include "node/raft/kind.h"
 
 #define PAUSE_MIN (5 * ORR_NS_PER_MS)
@@ -90,6 +89,8 @@ has_busy_plan(const OrrNode *node)
     return view.waiting == ORR_REBALANCE_NO_WAIT;
 }
 
+/* An open move of keys is no obstacle, because only its commit changes the map. Its other end
+ * may be a node that serves only in a log. */
 static OrrFoundingObstacle
 find_own_obstacle(const OrrNode *node)
 {
@@ -106,9 +107,8 @@ find_own_obstacle(const OrrNode *node)
     }
     if (!self->saved.needs_log &&
         (node->role.claim.pending || !orr_epoch_vote_coordinator.may_hand_over(node) ||
-         node->proposals.undecided->len > 0 || node->moves->open->len > 0 ||
-         node->transit.holds != NULL || node->slots.heritage_version != 0 ||
-         has_busy_plan(node))) {
+         node->proposals.undecided->len > 0 || node->transit.holds != NULL ||
+         node->slots.heritage_version != 0 || has_busy_plan(node))) {
         return ORR_FOUNDING_BUSY;
     }
     return ORR_FOUNDING_READY;

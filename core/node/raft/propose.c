@@ -255,14 +255,6 @@ is_for_gossip(const OrrNode *node, const OrrMapChange *change)
             (needs_no_log(change) && node->now.mono_ns >= self->log_seen_until));
 }
 
-/* The founding waits for the other end to close the slot, and that waits for this node to
- * serve. */
-static bool
-would_block_founding(const OrrNode *node, const OrrMapChange *change)
-{
-    return change->type == ORR_MAP_MOVE_OPEN && node->consensus->phase == ORR_PHASE_GOSSIP;
-}
-
 void
 orr_consensus_propose(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 {
@@ -270,8 +262,7 @@ orr_consensus_propose(OrrNode *node, const OrrMapChange *change, OrrEffects *out
     OrrLogRequest *request;
 
     give_up_founder(node, change, out);
-    if (is_for_gossip(node, change) ||
-        (is_local(change) && !would_block_founding(node, change))) {
+    if (is_for_gossip(node, change) || is_local(change)) {
         orr_epoch_vote_coordinator.propose(node, change, out);
         return;
     }
