@@ -129,6 +129,8 @@ sim_model_note_recovery(ModelHost *host)
     } else {
         sim_model_forget_progress(host, 0);
         host->is_forced = true;
+        host->has_copy = false;
+        host->copy_offset = 0;
     }
     host->wiped_ns = host->model->world->now_ns;
     for (guint i = 0; i < writes->len; i++) {
