@@ -114,9 +114,9 @@ has_agreed(const OrrLwwInside *self)
     return !orr_id_is_none(&self->agreed.primary);
 }
 
-/* True if this node may have lost its files, was set to lww then, and a mate that it has not
- * heard may run lww. Its async writes would lose against all writes of that mate, also older
- * ones. */
+/* True if this node has lost its files or come from another shard, was set to lww then, and a
+ * mate whose status it lacks may run lww. Its async writes would lose against all writes of
+ * that mate, also older ones. */
 static bool
 may_have_lost_era(const OrrNode *node)
 {
@@ -130,7 +130,8 @@ may_have_lost_era(const OrrNode *node)
         const OrrLwwMate *mate = &g_array_index(mates, OrrLwwMate, i);
         const OrrMember *member = orr_members_find(node->context.members, &mate->id);
 
-        if (member != NULL && mate->incarnation == 0 && member->pulse_at == 0) {
+        if (member != NULL && mate->incarnation == 0 &&
+            (member->pulse_at == 0 || member->probe.merges)) {
             return true;
         }
     }

@@ -83,8 +83,8 @@ typedef struct OrrLwwInside {
     bool has_listed;  /* orr_era_list_unshared_writes() has done its work. */
     uint64_t incarnation; /* orr_lww_incarnation() at the last sync for a new one */
 
-    /* It has started without data files while it was set to lww, and has not served since;
-     * stored. */
+    /* It has started without data files, or dropped its data, while it was set to lww. It has
+     * not served since. Stored. */
     bool was_blank;
     bool
         begins_alone; /* It leads without its files, and serves only after its change to lww. */

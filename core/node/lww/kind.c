@@ -332,6 +332,9 @@ forget(OrrNode *node)
 {
     orr_node_lww_free(node);
     orr_node_lww_configure(node);
+    if (node->lww.inside != NULL) {
+        node->lww.inside->was_blank = true;
+    }
 }
 
 const OrrEraChange orr_era_change = {
