@@ -37,6 +37,11 @@ void orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part);
 /* True if a result of orr_lww_export() has a field, or the delete of one. */
 bool orr_lww_export_has_fields(OrrLww *lww, OrrBytes items);
 
+/* For a checker: the function is called with the context of orr_lww_watch() after each new
+ * entry of the list of conflicts. One step can add more entries than the list keeps. */
+typedef void (*OrrLwwListedFunc)(void *context);
+void orr_lww_watch_conflicts(OrrLww *lww, OrrLwwListedFunc on_listed);
+
 /* The change to async */
 
 /* True if a member with this token has all operations of `seen`, a result of orr_lww_seen(). */

@@ -416,6 +416,12 @@ orr_lww_watch(OrrLww *lww, OrrLwwWatchFunc watch, void *context)
     return watched;
 }
 
+void
+orr_lww_watch_conflicts(OrrLww *lww, OrrLwwListedFunc on_listed)
+{
+    lww->on_listed = on_listed;
+}
+
 static OrrTime
 unequal_ns(const OrrLww *self, const Peer *peer)
 {

@@ -248,6 +248,7 @@ struct OrrLww {
 
     OrrLwwWatchFunc watch;
     void *watch_context;
+    OrrLwwListedFunc on_listed;
     OrrLwwView view; /* the counters, and what the last sweep found */
 
     /* buffers */

@@ -144,11 +144,16 @@ list(OrrLww *self, const OrrLwwName *name, OrrConflict conflict)
     conflict.key = name->key;
     conflict.is_field = name->is_field;
     conflict.field = name->field;
-    if (!orr_id_is_none(&conflict.lost.stamp.node) &&
-        !ORR_PLANTED(&self->config, LEDGER_SILENT) &&
-        orr_conflicts_add(self->conflicts, &conflict) == ORR_OK &&
-        self->config.sink.conflict != NULL) {
+    if (orr_id_is_none(&conflict.lost.stamp.node) ||
+        ORR_PLANTED(&self->config, LEDGER_SILENT) ||
+        orr_conflicts_add(self->conflicts, &conflict) != ORR_OK) {
+        return;
+    }
+    if (self->config.sink.conflict != NULL) {
         self->config.sink.conflict(self->config.sink.context, &conflict);
+    }
+    if (self->on_listed != NULL) {
+        self->on_listed(self->watch_context);
     }
 }
 

@@ -256,8 +256,6 @@ follow_incarnation(LwwMember *member)
     }
 }
 
-static void read_conflicts(LwwMember *member);
-
 static void
 on_change(void *context, const OrrLwwChange *change)
 {
@@ -295,7 +293,6 @@ on_change(void *context, const OrrLwwChange *change)
         break;
     }
     sim_lww_hold(member, item, &change->after);
-    read_conflicts(member); /* one step can add more entries than the list keeps */
 }
 
 /* ---- lists of conflicts */
@@ -386,8 +383,9 @@ check_listed(LwwMember *member, const OrrConflict *conflict)
 }
 
 static void
-read_conflicts(LwwMember *member)
+read_conflicts(void *context)
 {
+    LwwMember *member = context;
     const OrrConflicts *list = orr_lww_conflicts(member->machine);
     uint64_t total = orr_conflicts_total(list);
     uint64_t first = total - orr_conflicts_count(list);
@@ -406,7 +404,6 @@ check_conflicts(LwwMember *member)
 {
     GPtrArray *unlisted = member->world->judge->lww->unlisted;
 
-    read_conflicts(member);
     while (unlisted->len > 0) {
         const LwwWrite *lost = g_ptr_array_steal_index(unlisted, unlisted->len - 1);
 
@@ -445,6 +442,7 @@ begin_watching(LwwMember *member, const SimHost *host)
     member->begun_ns = host->world->now_ns;
     member->last = (OrrStamp){0};
     member->conflicts = orr_conflicts_total(orr_lww_conflicts(member->machine));
+    orr_lww_watch_conflicts(member->machine, read_conflicts);
     member->counted = (OrrLwwView){0};
     member->changed = true;
     orr_lww_slot_items(member->machine, 0, ORR_SLOT_COUNT - 1, on_found, member);
