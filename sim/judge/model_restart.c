@@ -1,6 +1,7 @@
 /* model_restart.c - the writes that a node may have lost when it starts again: those that
  * `appendfsync` allowed to be on no disk, and those that a damaged disk has taken. */
 #include "fault.h"
+#include "invariant.h"
 #include "model_state.h"
 
 #include <orrery/keyspace.h>
@@ -94,6 +95,11 @@ sim_model_note_restart(ModelHost *host)
         /* The node may have older data again, whose replacement the others have evicted. */
         write->key->is_adrift |=
             harm != SIM_HARM_NONE && write->key->merges && write->key->gone_ns > MAX(own_ns, 0);
+        /* The node may have an expired counter again, and then ends its own increments. */
+        write->key->is_adrift |= harm != SIM_HARM_NONE && write->merges &&
+                                 write->host == host->host->index &&
+                                 write->effect.act == MODEL_ADDS && write->key->has_expired &&
+                                 write->key->based_ns >= own_ns;
         /* The node may have had the last copy of a write that its writer has lost. */
         write->key->is_marked |= write->merges && write->shard == host->shard;
         /* The node may also have lost the copy that it had fetched of an evicted key. */
@@ -139,6 +145,13 @@ sim_model_note_recovery(ModelHost *host)
         bool was_only_here = is_empty && host->has_only_copy[write->key->slot] &&
                              !host->lacks_slot[write->key->slot];
 
+        /* No stamp shows whether a member of lww still has a value that a move has brought. */
+        if (!is_empty && host->runs_lww && !host->lacks_slot[write->key->slot] &&
+            write->at_ns < sim_invariants_moved_at(host->model->world->invariants,
+                                                   write->key->cluster, write->key->slot)) {
+            write->key->is_adrift |= write->merges;
+            was_only_here = !write->merges;
+        }
         if ((write->host == host->host->index && write->merges) || was_only_here) {
             write->is_wiped = write->key->is_marked = true;
         }
