@@ -12,7 +12,8 @@ bool orr_replication_has_replaced(const OrrReplication *self, const OrrId *membe
 /* True if this primary would answer that SYNC_REQUEST with its data, now or later. */
 bool orr_replication_would_send(const OrrReplication *self, const OrrMessage *request);
 
-/* Replicas that have only writes up to the present offset get a full copy. */
+/* Replicas that have only writes up to the present offset get a full copy. If this node follows
+ * another one, it asks for a full copy itself. */
 void orr_replication_renew_copies(OrrReplication *self);
 /* A provisional primary gives way to a replica with unrelated data, however little that is. */
 void orr_replication_set_provisional(OrrReplication *self, bool provisional);

@@ -86,18 +86,24 @@ orr_replica_lost(OrrReplication *self, OrrNow now)
 }
 
 static void
-ask(OrrReplication *self, OrrNow now, OrrEffects *out)
+ask_from(OrrReplication *self, const OrrLineage *lineage, OrrNow now, OrrEffects *out)
 {
     uint8_t buffer[ORR_LINEAGE_SIZE_MAX];
     OrrSync sync = orr_sync_blank(self);
 
     sync.count = self->copies_begun > 0 && now.mono_ns < self->pause_ns ? PARTIAL_ONLY : 0;
-    sync.records = orr_bytes(buffer, orr_lineage_encode(&self->lineage, buffer));
+    sync.records = orr_bytes(buffer, orr_lineage_encode(lineage, buffer));
     orr_sync_send(self, &self->address, ORR_MESSAGE_SYNC_REQUEST, &sync, out);
     self->asking = ASKING_ASKED;
     self->told_to_wait = false;
     self->retry_ns = now.mono_ns + MAX(ANSWER_MIN_NS, back_off(self));
     self->attempts++;
+}
+
+static void
+ask(OrrReplication *self, OrrNow now, OrrEffects *out)
+{
+    ask_from(self, &self->lineage, now, out);
 }
 
 void
@@ -345,6 +351,12 @@ on_continue(OrrReplication *self, OrrNow now, const OrrSync *sync, const OrrLine
         sync->offset > self->lineage.offset) {
         return; /* an answer to an older question */
     }
+    /* The primary has all writes of this replica, but with other versions. */
+    if (kinship == ORR_KINSHIP_PREFIX && self->lineage.offset < self->resumes_from &&
+        theirs->histories[0].start_offset > 0) {
+        ask_from(self, &(OrrLineage){0}, now, out);
+        return;
+    }
     self->counters.partial_syncs_in += self->asking != ASKING_FOLLOWS;
     adopt(self, theirs);
     follow_on(self, now);
@@ -403,6 +415,7 @@ on_full(OrrReplication *self, OrrNow now, const OrrSync *sync, const OrrLineage 
         (void)orr_keyspace_drop_all(self->config.keyspace);
     }
     orr_replica_drop_copy(self);
+    self->resumes_from = 0;
     self->copies++;
     self->copy.keyspace = orr_keyspace_new(self->config.keyspace_seed + self->copies);
     if (self->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {

@@ -228,6 +228,11 @@ begin(OrrCommandContext *context, OrrMigrate *wish)
     case ORR_MIGRATE_BUSY:
         orr_reply_error(context->reply, "TRYAGAIN too many transfers are under way");
         break;
+    case ORR_MIGRATE_CLOSING:
+        orr_reply_error(context->reply,
+                        "ERR The move of the slot is being rolled back. To go on "
+                        "with it, send CLUSTER SETSLOT MIGRATING again.");
+        break;
     case ORR_MIGRATE_OLD:
         orr_reply_error(context->reply,
                         "ERR fields of a hash expire, and the target node is of a release that "

@@ -332,12 +332,30 @@ set_owner(OrrCommandContext *context, uint16_t slot, OrrBytes owner)
     }
 }
 
+/* Only the source of an import asks for its keys, and only while it owns the slot. */
+static bool
+would_strand_keys(const OrrNode *node, uint16_t slot)
+{
+    return has_imported_keys(node, slot) && !orr_node_owns(node, slot) &&
+           !orr_slotmap_owns(node->context.slotmap, slot,
+                             &orr_open_find(node->moves, slot)->peer);
+}
+
 static void
 close_slot(OrrCommandContext *context, uint16_t slot)
 {
     OrrSlotsRecord claim;
     OrrMapChange change = closing(orr_command_node(context), slot, &claim);
 
+    /* In a transaction, `redis-cli --cluster fix` has just asked for the slot. */
+    if (would_strand_keys(orr_command_node(context), slot) &&
+        !orr_transaction_is_running(orr_command_client(context))) {
+        orr_reply_error(
+            context->reply,
+            "ERR This node has imported keys of the slot, and their source no longer "
+            "owns it. Run redis-cli --cluster fix, or delete the keys after ASKING.");
+        return;
+    }
     change.flags = ORR_MAP_CALLED_OFF;
     orr_cluster_trace_admin(context);
     if (roll_back(orr_command_node(context), slot)) {

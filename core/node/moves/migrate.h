@@ -25,10 +25,11 @@ typedef struct OrrMigrate {
 } OrrMigrate;
 
 typedef enum OrrMigrateStatus {
-    ORR_MIGRATE_BEGUN,  /* the receipt is answered later */
-    ORR_MIGRATE_NO_KEY, /* none of them is here */
-    ORR_MIGRATE_BUSY,   /* too many at once */
-    ORR_MIGRATE_OLD,    /* the target cannot store when fields expire, and some of them do */
+    ORR_MIGRATE_BEGUN,   /* the receipt is answered later */
+    ORR_MIGRATE_NO_KEY,  /* none of them is here */
+    ORR_MIGRATE_BUSY,    /* too many at once */
+    ORR_MIGRATE_OLD,     /* the target cannot store when fields expire, and some of them do */
+    ORR_MIGRATE_CLOSING, /* The target returns the keys of the slot. */
 } OrrMigrateStatus;
 
 /* The slot whose objects of these keys go to the target: that of the keys, or with

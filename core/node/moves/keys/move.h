@@ -84,6 +84,7 @@ typedef struct OrrOpenSlot {
     uint64_t removed_at; /* the offset of that; 0: it has not been noted yet */
     bool effective;      /* replicas know it: the slot map says so */
     uint64_t opened_at;  /* the slot's version in the map when this node got the entry */
+    OrrId first_owner;   /* The slot had this owner then. */
     /* TAKING, and the slot map says that it is here */
     uint64_t given_in;   /* the epoch in which the peer's owner said so, too; or 0 */
     OrrTime given_at;    /* when this node heard it */

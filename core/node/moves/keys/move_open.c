@@ -80,8 +80,8 @@ static OrrOpenSlot *
 find_or_add(OrrNode *node, uint16_t slot)
 {
     OrrMoves *moves = node->moves;
-    OrrOpenSlot fresh = {.slot = slot,
-                         .opened_at = orr_slotmap_get(node->context.slotmap, slot).version};
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
+    OrrOpenSlot fresh = {.slot = slot, .opened_at = view.version, .first_owner = view.shard};
     guint at = index_of(moves, slot);
 
     if (at == moves->open->len || g_array_index(moves->open, OrrOpenSlot, at).slot != slot) {

@@ -641,6 +641,9 @@ orr_node_migrate(OrrNode *node, const OrrMigrate *wish, OrrEffects *out)
         return ORR_MIGRATE_BUSY;
     }
     slot = orr_node_migrate_slot(node, wish);
+    if (orr_back_is_closing(orr_open_find(node->moves, slot))) {
+        return ORR_MIGRATE_CLOSING;
+    }
     for (size_t i = 0; i < wish->key_count; i++) {
         if (!can_take(node, wish->target, slot, wish->keys[i])) {
             return ORR_MIGRATE_OLD;

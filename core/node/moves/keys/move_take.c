@@ -163,17 +163,20 @@ take(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 
 /* The primary of a cache does not wait for an absent replica. Its successor can thus have an
  * entry for an import that has ended, although the slot is back with the old owner. A target
- * that died at the end of a move may find the slot with a third shard, and its keys stale. */
+ * that died at the end of a move may find the slot with a third shard or back with the source,
+ * and its keys stale. */
 static bool
 is_outdated(const OrrNode *node, const OrrOpenSlot *open)
 {
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, open->slot);
     bool is_with_third =
         !orr_id_is_none(&view.shard) && !orr_id_equal(&view.shard, &open->peer);
+    bool has_come_back = orr_id_equal(&view.shard, &open->first_owner);
 
     return orr_node_may_lose_data(node) && open->state == ORR_OPEN_IMPORTING &&
            open->opened_at != 0 && view.version > open->opened_at &&
-           (is_with_third || orr_keyspace_count_slot(node->keyspace, open->slot) == 0);
+           (is_with_third || has_come_back ||
+            orr_keyspace_count_slot(node->keyspace, open->slot) == 0);
 }
 
 /* The slot map has decided the move, and nobody else has to agree. */

@@ -140,6 +140,7 @@ test_a_rollback_is_called_off(void)
     box_cut(box, SOURCE, TARGET, true);
     T_TRUE(strstr(setslot(box, SOURCE, "STABLE", -1), "has returned its keys") != NULL);
     T_TRUE(g_str_has_prefix(ask(box, SOURCE, "DEL {b}0"), "-TRYAGAIN"));
+    T_TRUE(strstr(migrate(box, "{b}2"), "is being rolled back") != NULL);
 
     T_STR_EQ(setslot(box, SOURCE, "MIGRATING", TARGET), OK);
     box_heal(box);
@@ -332,6 +333,7 @@ test_keys_return_to_the_owner(void)
     Box *box = rig_half_done();
 
     T_STR_EQ(setslot(box, TARGET, "IMPORTING", OTHER), OK);
+    T_TRUE(strstr(setslot(box, TARGET, "STABLE", -1), "has imported keys") != NULL);
 
     T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
     T_EQ(box_view(box, SOURCE).key_count, 3);
