@@ -95,6 +95,16 @@ is_in_range(const void *context, uint16_t slot)
 }
 
 void
+orr_node_list_other_history(OrrNode *node, const OrrSlotRange *range, OrrEffects *out)
+{
+    if (has_other_history(node)) {
+        orr_replication_lose_keys(node->replication, range, 0, out);
+        orr_replication_lose_deletes(node->replication, orr_node_self(node)->shard->since,
+                                     is_in_range, range, out);
+    }
+}
+
+void
 orr_node_drop_strays(OrrNode *node, OrrEffects *out)
 {
     OrrStrays *strays = &node->strays;
@@ -166,9 +176,7 @@ lose_keys(OrrNode *node, const OrrSlotRange *range, bool wanted, OrrEffects *out
     if (node->role.ready && !node->role.behind &&
         (!is_taken || orr_node_leads(node) || has_other_history(node))) {
         if (!wanted && has_other_history(node)) {
-            orr_replication_lose_keys(node->replication, range, 0, out);
-            orr_replication_lose_deletes(node->replication, orr_node_self(node)->shard->since,
-                                         is_in_range, range, out);
+            orr_node_list_other_history(node, range, out);
         } else if (is_taken) {
             orr_replication_lose_keys(node->replication, range, 0, out);
         } else if (!wanted) {

@@ -39,6 +39,9 @@ bool orr_node_is_foreign(const OrrNode *node, uint16_t slot);
 /* A primary that begins to serve deletes the keys of such slots. It may have missed their
  * deletion as a replica, or lost it in a restart. */
 void orr_node_drop_strays(OrrNode *node, OrrEffects *out);
+/* If this primary has replaced one that it never followed, it lists its keys and deletes of
+ * these slots in the ledger. That primary has given the slots away without them. */
+void orr_node_list_other_history(OrrNode *node, const OrrSlotRange *range, OrrEffects *out);
 /* True while this shard's slot is not served, because a majority may not know of it. */
 bool orr_node_awaits_heritage(const OrrNode *node, const OrrSlotView *slot);
 void orr_node_update_cluster_state(OrrNode *node, OrrEffects *out);

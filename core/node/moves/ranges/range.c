@@ -219,6 +219,8 @@ orr_range_delete(OrrNode *node, const OrrRangeMove *move, bool all)
         if (has_arrived && is_newer && !orr_id_equal(&owner->shard, &move->shard) &&
             !orr_node_may_lose_data(node)) {
             orr_replication_lose_keys(node->replication, &owner->range, 0, node->out);
+        } else if (move->inherited && !move->view.imports && !all) {
+            orr_node_list_other_history(node, &owner->range, node->out);
         }
         if (node->era.kind->moves != NULL) {
             g_array_append_val(move->round.doomed, owner->range);
