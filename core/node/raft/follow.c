@@ -87,7 +87,7 @@ static void
 follow_primary(OrrNode *node, const OrrShardRecord *record, OrrMapOrigin origin,
                OrrEffects *out)
 {
-    const OrrShard *shard = orr_members_shard(node->context.members, &record->shard);
+    OrrShard *shard = orr_members_shard(node->context.members, &record->shard);
     OrrMapChange change = {.type = ORR_MAP_PRIMARY,
                            .origin = origin,
                            .flags = ORR_MAP_OVERRIDES,
@@ -95,6 +95,10 @@ follow_primary(OrrNode *node, const OrrShardRecord *record, OrrMapOrigin origin,
 
     if (shard != NULL &&
         (shard->epoch != record->epoch || !orr_id_equal(&shard->primary, &record->primary))) {
+        /* Only an election changes the offset, so this node may have missed another primary. */
+        if (shard->start_offset != record->start_offset && origin != ORR_MAP_STORED) {
+            shard->since = record->epoch;
+        }
         (void)orr_map_apply(node, &change, out);
     }
 }
