@@ -18,6 +18,8 @@
 #include "node/epoch_vote/kind.h"
 #include "node/moves/ranges/range.h"
 
+#define RIVAL_EPOCHS 16u /* A rival that is cut off may have used this many epochs. */
+
 static void
 restart_wait(OrrNode *node)
 {
@@ -159,6 +161,51 @@ orr_added_restore(OrrNode *node, OrrBytes facts)
     restart_wait(node);
 }
 
+static bool
+has_silent_member(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (member->shard != members->self->shard && orr_member_counts(member) &&
+            member->role != ORR_ROLE_WITNESS && !member->probe.had_same_slots) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A silent member may have added the same slots, and may return with that claim at any time. So
+ * this primary claims them again before it serves, with a version that the rival lacks. */
+static void
+outbid_silent_rivals(OrrNode *node, OrrEffects *out)
+{
+    g_autoptr(GArray) claims = g_array_new(false, false, sizeof(OrrSlotsRecord));
+    OrrSlotsRecord run;
+    OrrMapChange change;
+
+    if (node->coordinator != &orr_epoch_vote_coordinator || !orr_node_leads(node) ||
+        !has_silent_member(node)) {
+        return;
+    }
+    for (uint32_t at = 0;
+         orr_slotmap_next(node->context.slotmap, &at, ORR_SLOT_COUNT - 1, &run) == ORR_OK;) {
+        if (orr_node_owns(node, run.range.first) && run.version > 1 &&
+            orr_slot_set_overlaps(&node->slots.added, run.range) &&
+            !orr_node_is_in_transit(node, run.range.first, NULL)) {
+            run.version++;
+            g_array_append_val(claims, run);
+        }
+    }
+    if (claims->len > 0) {
+        node->context.current_epoch += RIVAL_EPOCHS;
+        change = orr_map_slots((const void *)claims->data, claims->len, ORR_MAP_NEW_EPOCH);
+        (void)orr_claims_decide(node, &change, out);
+    }
+}
+
 void
 orr_added_settle(OrrNode *node, OrrEffects *out)
 {
@@ -173,6 +220,7 @@ orr_added_settle(OrrNode *node, OrrEffects *out)
     }
     if ((knows_members && !has_rival(node)) || is_served_by_primary(node) ||
         node->now.mono_ns >= orr_vote_state(node)->added_until) {
+        outbid_silent_rivals(node, out);
         node->slots.added = (OrrSlotSet){0};
         note_change(node);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
