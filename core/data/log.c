@@ -378,6 +378,8 @@ orr_log_step(OrrLog *log, OrrKeyspace *keyspace, size_t budget, uint64_t end_op,
     }
     add_records(log, keyspace, budget);
     if (log->cursor.done) {
+        bool was_dirty = log->dirty || orr_log_pending(log) > 0;
+
         orr_store_u64(log->end->data, log->snapshot_count);
         orr_block_put_entry(&log->piece, FRAME_END, orr_bytes(log->end->data, log->end->len));
         orr_block_end_stream(&log->piece.stream);
@@ -385,6 +387,8 @@ orr_log_step(OrrLog *log, OrrKeyspace *keyspace, size_t budget, uint64_t end_op,
         log->end_op = end_op;
         /* the snapshot says how the data were when the log began: that must be there, too */
         (void)orr_log_flush(log, 0, true, out);
+        log->dirty =
+            was_dirty; /* The host gets no answer for that sync, so it needs its own. */
     }
     orr_effects_store(out, log->cursor.done ? end_op : 0, ORR_FILE_SNAPSHOT, log->generation,
                       ORR_STORE_APPEND, log->cursor.done,

@@ -161,7 +161,7 @@ ORR_API void orr_log_meta(OrrLog *log, const OrrLogMeta *meta);
 /* Bytes that wait for a flush. In this function and orr_log_size(), `log` may be NULL for a
  * log that does not exist yet. */
 ORR_API size_t orr_log_pending(const OrrLog *log);
-/* True if bytes were flushed without `sync` after the last flush with `sync`. */
+/* True if bytes were flushed without `sync` after the host's last flush with `sync`. */
 ORR_API bool orr_log_dirty(const OrrLog *log);
 /* Bytes of the present generation of the log, with those that wait, before compression. */
 ORR_API size_t orr_log_size(const OrrLog *log);

@@ -512,7 +512,33 @@ test_a_start_syncs_what_it_has_read(void)
     }
 }
 
+/* The end of a snapshot syncs the log with op 0. A host that waits for its last write to be
+ * stored still needs a sync with an answer. */
+static void
+test_a_snapshot_leaves_the_log_dirty(void)
+{
+    OrrKeyspace *keyspace = orr_keyspace_new(1);
+    OrrEffects *effects = orr_effects_new();
+    OrrId node = node_id();
+    OrrLogMeta meta = meta_of("meta 1");
+    OrrLog *log = orr_log_new(&node, NULL, &meta);
+    char key[16];
+    OrrRecord record = write_number(0, key);
+
+    T_EQ(orr_log_rotate(log, &meta, 1, effects), ORR_OK);
+    (void)orr_log_record(log, &record);
+    T_TRUE(orr_log_flush(log, 0, false, effects));
+
+    T_TRUE(orr_log_step(log, keyspace, SIZE_MAX, 2, effects));
+
+    T_TRUE(orr_log_dirty(log));
+    orr_log_free(log);
+    orr_effects_free(effects);
+    orr_keyspace_free(keyspace);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_snapshot_leaves_the_log_dirty),
     TEST(test_killed_at_any_moment),
     TEST(test_rotation_removes_old_files),
     TEST(test_a_torn_tail_is_cut),
