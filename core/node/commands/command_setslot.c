@@ -8,6 +8,10 @@
 #include "node/moves/ranges/ranges.h"
 
 #define TIMEOUT_MAX_MS INT64_C(86400000)
+#define ERROR_STRANDED                                                                         \
+    "ERR This node has imported keys of the slot, and their source no longer owns it. "        \
+    "Delete after ASKING those that clients have written since, then run redis-cli --cluster " \
+    "fix."
 
 /* The number of words before `TIMEOUT ms`, or of all words. */
 static size_t
@@ -223,6 +227,15 @@ has_imported_keys(const OrrNode *node, uint16_t slot)
            orr_keyspace_count_slot(node->keyspace, slot) > 0;
 }
 
+/* Only the source of an import asks for its keys, and only while it owns the slot. */
+static bool
+would_strand_keys(const OrrNode *node, uint16_t slot)
+{
+    return has_imported_keys(node, slot) && !orr_node_owns(node, slot) &&
+           !orr_slotmap_owns(node->context.slotmap, slot,
+                             &orr_open_find(node->moves, slot)->peer);
+}
+
 /* True if the replicas have yet to hear that the slot leaves; the command is then taken care
  * of. */
 static bool
@@ -261,7 +274,9 @@ give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
         orr_open_change(node, ORR_MAP_MOVE_COMMIT, slot, &to->shard->id, false, &claim);
 
     if (!orr_id_equal(&view.shard, &orr_node_self(node)->shard->id)) {
-        if (has_imported_keys(node, slot)) {
+        if (would_strand_keys(node, slot)) {
+            orr_reply_error(context->reply, ERROR_STRANDED);
+        } else if (has_imported_keys(node, slot)) {
             orr_reply_error(context->reply,
                             "ERR This node has imported keys of the slot. "
                             "Finish that move, or send SETSLOT STABLE to its source.");
@@ -332,15 +347,6 @@ set_owner(OrrCommandContext *context, uint16_t slot, OrrBytes owner)
     }
 }
 
-/* Only the source of an import asks for its keys, and only while it owns the slot. */
-static bool
-would_strand_keys(const OrrNode *node, uint16_t slot)
-{
-    return has_imported_keys(node, slot) && !orr_node_owns(node, slot) &&
-           !orr_slotmap_owns(node->context.slotmap, slot,
-                             &orr_open_find(node->moves, slot)->peer);
-}
-
 static void
 close_slot(OrrCommandContext *context, uint16_t slot)
 {
@@ -350,10 +356,7 @@ close_slot(OrrCommandContext *context, uint16_t slot)
     /* In a transaction, `redis-cli --cluster fix` has just asked for the slot. */
     if (would_strand_keys(orr_command_node(context), slot) &&
         !orr_transaction_is_running(orr_command_client(context))) {
-        orr_reply_error(
-            context->reply,
-            "ERR This node has imported keys of the slot, and their source no longer "
-            "owns it. Run redis-cli --cluster fix, or delete the keys after ASKING.");
+        orr_reply_error(context->reply, ERROR_STRANDED);
         return;
     }
     change.flags = ORR_MAP_CALLED_OFF;

@@ -240,6 +240,14 @@ orr_node_lww_offset(const OrrNode *node)
     return node->lww.inside->era.offset + 1; /* 0 would mean that the shard has no data */
 }
 
+static bool
+is_any_slot(const void *context, uint16_t slot)
+{
+    (void)context;
+    (void)slot;
+    return true;
+}
+
 /* A primary that has taken no part in the change has served beside the members of lww: it lost
  * its disk, and was forced to, or knew none of them. Its writes lose against all of theirs. */
 void
@@ -249,6 +257,7 @@ orr_era_list_stray_writes(OrrNode *node, OrrEffects *out)
         !orr_node_lww_must_begin(node)) {
         orr_replication_lose_keys(node->replication, &(OrrSlotRange){0, ORR_KEYSPACE_SLOTS - 1},
                                   0, out);
+        orr_replication_lose_deletes(node->replication, UINT64_MAX, is_any_slot, NULL, out);
     }
 }
 

@@ -371,7 +371,11 @@ follow_role(OrrNode *node, OrrEffects *out)
     moves->reign_offset = 0;
     g_array_set_size(moves->mates, 0);
     orr_out_drop_all(node);
-    orr_in_drop_all(node);
+    /* A primary that only raises its epoch, as for `redis-cli --cluster fix`, keeps its
+     * arrivals. Nothing would compare the keys that have come for a slot which it owns. */
+    if (was_replica || reign == 0) {
+        orr_in_drop_all(node);
+    }
     orr_away_drop_all(node);
     for (guint i = 0; i < moves->open->len; i++) {
         OrrOpenSlot *open = &g_array_index(moves->open, OrrOpenSlot, i);

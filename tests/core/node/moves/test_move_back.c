@@ -340,7 +340,36 @@ test_keys_return_to_the_owner(void)
     box_free(box);
 }
 
+/* As `redis-cli --cluster fix` does, the new owner raises its epoch while the keys come. */
+static void
+test_keys_reach_an_owner_that_raises_its_epoch(void)
+{
+    const size_t other_replica = 5;
+    Box *box = rig_half_done();
+    g_autofree char *line = migrate_line_to(box, OTHER, 5000, "{b}0 {b}1");
+
+    box_kill(box, SOURCE);
+    box_kill(box, SOURCE_REPLICA);
+    box_run(box, 15 * SECOND);
+    T_STR_EQ(ask(box, OTHER, "CLUSTER DELSLOTS " SLOT), OK);
+    T_STR_EQ(ask(box, OTHER, "CLUSTER ADDSLOTS " SLOT), OK);
+    box_run(box, 15 * SECOND);
+    T_TRUE(strstr(setslot(box, TARGET, "NODE", OTHER), "--cluster fix") != NULL);
+
+    box->nodes[other_replica].paused = true;
+    (void)box_command(box, TARGET, line);
+    box_run(box, SECOND / 10);
+    T_TRUE(g_str_has_prefix(ask(box, OTHER, "CLUSTER BUMPEPOCH"), "+BUMPED"));
+    box_resume(box, other_replica);
+    box_run(box, 10 * SECOND);
+
+    T_EQ(box_view(box, OTHER).key_count, 2);
+    T_EQ(box_view(box, TARGET).key_count, 0);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_keys_reach_an_owner_that_raises_its_epoch),
     TEST(test_a_late_client_finds_its_key),
     TEST(test_a_slot_does_not_reopen_for_a_late_client),
     TEST(test_keys_return_to_the_owner),
