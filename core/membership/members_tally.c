@@ -124,6 +124,12 @@ orr_members_note_twin(OrrShard *shard, const OrrId *twin)
     shard->twin = *twin;
 }
 
+void
+orr_members_note_elected(OrrShard *shard)
+{
+    shard->since = shard->epoch;
+}
+
 /* Since when the owner that the record names has had the shard, as far as this node knows. Of
  * two that claimed one epoch each had it from then on. */
 static uint64_t

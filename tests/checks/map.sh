@@ -23,7 +23,7 @@ only() {
 
 only '\borr_map_apply\b' "cluster/apply|$kinds"
 only '\borr_slotmap_(claim|overwrite)\b' 'cluster/apply|raft/founding' # founding fills the log's own map
-only '\borr_members_(set_(primary|self|state|slot_count)|merge_(shard|member)|admit|forget|name_voters)\b' cluster/apply
+only '\borr_members_(set_(primary|self|state|slot_count)|merge_(shard|member)|admit|forget|name_voters|note_elected)\b' cluster/apply
 only '\borr_members_(settle|firm_up|restore_departed|note_(voter|twin|knowing))\b' "$kinds"
 only 'context(\.|->)current_epoch *(=[^=]|\+[+=])|\+\+[a-z>.-]*current_epoch|\borr_election_new_epoch\b' "cluster/apply|$kinds"
 only '\borr_election_((seek|has|end)_accord|promises|electors|resume|yield)\b' "$kinds"

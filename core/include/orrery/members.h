@@ -339,6 +339,9 @@ ORR_API void orr_members_set_self(OrrMembers *members, uint64_t incarnation,
 ORR_API void orr_members_set_primary(OrrMembers *members, const OrrShardRecord *record);
 /* Notes that another node claims the shard in the same epoch as its present primary. */
 ORR_API void orr_members_note_twin(OrrShard *shard, const OrrId *twin);
+/* Notes that the present primary was elected in the present epoch, also if it had led before.
+ */
+ORR_API void orr_members_note_elected(OrrShard *shard);
 /* Sets what clients need to know of a member besides its address, and whether it refuses to
  * start elections. */
 ORR_API void orr_members_set_face(OrrMember *member, OrrBytes hostname, uint16_t tls_port,

@@ -75,6 +75,9 @@ apply_primary(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
         return orr_members_merge_shard(node->context.members, record);
     }
     orr_members_set_primary(node->context.members, record);
+    if ((change->flags & ORR_MAP_ELECTED) != 0) {
+        orr_members_note_elected(orr_members_shard(node->context.members, &record->shard));
+    }
     if (decided && change->primary.way == ORR_PRIMARY_RECORD &&
         orr_id_equal(&record->primary, &self->id)) {
         orr_node_on_promoted(node, unfollowed, out);

@@ -87,7 +87,7 @@ static void
 follow_primary(OrrNode *node, const OrrShardRecord *record, OrrMapOrigin origin,
                OrrEffects *out)
 {
-    OrrShard *shard = orr_members_shard(node->context.members, &record->shard);
+    const OrrShard *shard = orr_members_shard(node->context.members, &record->shard);
     OrrMapChange change = {.type = ORR_MAP_PRIMARY,
                            .origin = origin,
                            .flags = ORR_MAP_OVERRIDES,
@@ -95,9 +95,10 @@ follow_primary(OrrNode *node, const OrrShardRecord *record, OrrMapOrigin origin,
 
     if (shard != NULL &&
         (shard->epoch != record->epoch || !orr_id_equal(&shard->primary, &record->primary))) {
-        /* Only an election changes the offset, so this node may have missed another primary. */
-        if (shard->start_offset != record->start_offset && origin != ORR_MAP_STORED) {
-            shard->since = record->epoch;
+        /* Only the primary itself can tell its BUMPEPOCH from another election. */
+        if (shard->start_offset != record->start_offset && origin != ORR_MAP_STORED &&
+            !orr_id_equal(&record->primary, &orr_node_self(node)->id)) {
+            change.flags |= ORR_MAP_ELECTED;
         }
         (void)orr_map_apply(node, &change, out);
     }

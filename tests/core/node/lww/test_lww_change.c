@@ -362,6 +362,8 @@ test_async_writes_in_an_lww_shard_are_listed(void)
     T_STR_EQ(say(box, 1, "CLUSTER FAILOVER TAKEOVER"), "OK");
     box_run(box, 5 * SECOND);
     T_STR_EQ(say(box, 1, "SET old 2"), "OK");
+    T_STR_EQ(say(box, 1, "SET gone 2"), "OK");
+    T_STR_EQ(say(box, 1, "DEL gone"), "1");
 
     box_boot(box, 0);
     box_boot(box, 2);
@@ -370,6 +372,7 @@ test_async_writes_in_an_lww_shard_are_listed(void)
     T_EQ(count_lww(box), 3);
     T_STR_EQ(say(box, 0, "GET old"), "1");
     T_HAS(say(box, 1, "CLUSTER LEDGER"), "old");
+    T_HAS(say(box, 1, "CLUSTER LEDGER"), "gone");
     box_free(box);
 }
 
