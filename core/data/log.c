@@ -387,8 +387,8 @@ orr_log_step(OrrLog *log, OrrKeyspace *keyspace, size_t budget, uint64_t end_op,
         log->end_op = end_op;
         /* the snapshot says how the data were when the log began: that must be there, too */
         (void)orr_log_flush(log, 0, true, out);
-        log->dirty =
-            was_dirty; /* The host gets no answer for that sync, so it needs its own. */
+        /* The host gets no answer for that sync, so it needs its own. */
+        log->dirty = was_dirty;
     }
     orr_effects_store(out, log->cursor.done ? end_op : 0, ORR_FILE_SNAPSHOT, log->generation,
                       ORR_STORE_APPEND, log->cursor.done,

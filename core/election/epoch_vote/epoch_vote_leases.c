@@ -94,8 +94,12 @@ promises(OrrElection *election, OrrTime now_ns, const OrrId *except, OrrId *cand
 
     for (size_t i = 0; i < members->count && count < room; i++) {
         const OrrMember *member = members->list[i];
+        /* "Rivals": the vote counts beyond its lease, until the shard has a later epoch. */
+        bool may_have_won =
+            orr_member_counts(member) && member->probe.promised > member->shard->epoch;
 
-        if (member->probe.promised != 0 && member->probe.granted_until > now_ns &&
+        if (member->probe.promised != 0 &&
+            (member->probe.granted_until > now_ns || may_have_won) &&
             !orr_id_equal(&member->id, except)) {
             candidates[count++] = member->id;
         }

@@ -59,8 +59,11 @@ forget_promises(OrrNode *node, OrrEffects *out)
     OrrTime now_ns = node->now.mono_ns;
     OrrId candidate;
 
-    if (now_ns - node->context.lease_length.longest_ns > bonds_of(node)->promised_at &&
-        orr_election_promises(node->election, now_ns, &ORR_ID_NONE, &candidate, 1) == 0) {
+    if (now_ns - node->context.lease_length.longest_ns <= bonds_of(node)->promised_at) {
+        return;
+    }
+    bonds_of(node)->promised_at = now_ns;
+    if (orr_election_promises(node->election, now_ns, &ORR_ID_NONE, &candidate, 1) == 0) {
         bonds_of(node)->promised_at = ORR_NEVER;
         orr_persist_promises(node->persist, NULL, 0);
         orr_persist_write(node->persist, node->now, out);
