@@ -182,6 +182,7 @@ static void
 restore(SimWorld *world, const SimStrike *over, SimHost *host)
 {
     bool clock = over->command->kind == SIM_COMMAND_CLOCK_DRIFT;
+    uint32_t slow_milli = host->slow_milli;
 
     if (over->command->kind == SIM_COMMAND_CLOCK_JUMP) {
         set_right(world, over, host);
@@ -199,6 +200,7 @@ restore(SimWorld *world, const SimStrike *over, SimHost *host)
         }
         change(world, strike, host);
     }
+    sim_host_speed_up(host, slow_milli);
     if (clock) {
         sim_host_replan(host);
     }

@@ -303,6 +303,8 @@ void sim_host_resume(SimHost *host);
 void sim_host_kill(SimHost *host, bool power);
 /* The processor is free, or a deadline has come. */
 void sim_host_on_processor(SimHost *host);
+/* If the host has become faster, the work under way goes on at its new speed. */
+void sim_host_speed_up(SimHost *host, uint32_t old_slow_milli);
 void sim_host_on_deadline(SimHost *host);
 /* The clock was changed: deadlines are planned anew. */
 void sim_host_replan(SimHost *host);

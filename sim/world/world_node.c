@@ -215,6 +215,21 @@ plan_processor(SimHost *host, const OrrEvent *event)
     }
 }
 
+void
+sim_host_speed_up(SimHost *host, uint32_t old_slow_milli)
+{
+    OrrTime now_ns = host->world->now_ns;
+
+    if (host->processor_event == SIM_NO_EVENT || host->slow_milli >= old_slow_milli) {
+        return;
+    }
+    host->busy_until_ns =
+        now_ns + (host->busy_until_ns - now_ns) / old_slow_milli * host->slow_milli;
+    (void)sim_queue_cancel(host->world->queue, host->processor_event);
+    host->processor_event =
+        sim_world_plan(host->world, host->busy_until_ns, SIM_EVENT_WORLD, host->index, 0);
+}
+
 /* Plans the work on whatever waits, if anything does. */
 static void
 plan_waiting(SimHost *host)
