@@ -359,7 +359,10 @@ test_keys_reach_an_owner_that_raises_its_epoch(void)
     box->nodes[other_replica].paused = true;
     (void)box_command(box, TARGET, line);
     box_run(box, SECOND / 10);
+    T_EQ(box_view(box, OTHER).key_count, 2);
+    T_EQ(box_view(box, TARGET).key_count, 2);
     T_TRUE(g_str_has_prefix(ask(box, OTHER, "CLUSTER BUMPEPOCH"), "+BUMPED"));
+    box_run(box, SECOND / 10);
     box_resume(box, other_replica);
     box_run(box, 10 * SECOND);
 
