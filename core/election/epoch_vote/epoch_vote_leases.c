@@ -143,6 +143,7 @@ resume(OrrElection *election, OrrTime now_ns, const OrrId *candidates, size_t ca
         }
     }
     orr_lease_elected(leases_of(election), now_ns, ORR_NEVER, voters, voter_count);
+    leases_of(election)->is_first_lease = false;
 }
 
 const OrrLeaseKind orr_epoch_vote_leases = {

@@ -210,6 +210,8 @@ orr_lease_elected(OrrLeases *leases, OrrTime since_ns, OrrTime until_ns, const O
     leases->elector_count = count;
     leases->has_taken_over = count == 0;
     leases->elected_at = since_ns;
+    leases->is_first_lease = true;
+    leases->regained_at = 0;
     leases->electors_until = until_ns;
     leases->inherited_until = since_ns + leases->context->lease_length.longest_ns;
     leases->lease_until = 0; /* that of an earlier life as primary */
@@ -560,12 +562,41 @@ note_lapse(OrrLeases *leases, OrrTime now_ns, OrrTime before)
         leases->hurry_at = MIN(leases->hurry_at, now_ns + 1);
     }
     if (leases->lease_until > now_ns) {
+        if (leases->unknown && !leases->is_first_lease) {
+            leases->regained_at = now_ns;
+        }
+        leases->is_first_lease = false;
         leases->unknown = false;
         leases->cut_short_at = 0;
     } else if (before != 0 && !leases->unknown && !is_newborn(leases->context, now_ns)) {
         orr_lease_renew(leases, now_ns);
         leases->unknown = true;
     }
+}
+
+/* "Rivals": a mate may have been elected while this primary had no lease. */
+static void
+note_silent_mates(OrrLeases *leases)
+{
+    const OrrContext *context = leases->context;
+    const OrrMember *self = context->members->self;
+    bool waits = false;
+
+    if (leases->regained_at == 0 || self->shard->rival_epoch > self->shard->epoch) {
+        return;
+    }
+    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate == self || !orr_member_counts(mate) || mate->role == ORR_ROLE_WITNESS ||
+            mate->pulse_at >= leases->regained_at) {
+            continue;
+        }
+        if (orr_member_answers(mate) && mate->state == ORR_MEMBER_ALIVE) {
+            waits = true;
+        } else if (context->current_epoch > self->shard->epoch) {
+            orr_lease_note_rival(leases, context->current_epoch);
+        }
+    }
+    leases->regained_at = waits ? leases->regained_at : 0;
 }
 
 OrrTime
@@ -576,6 +607,7 @@ orr_lease_end(OrrLeases *leases, OrrTime now_ns)
     if (!orr_member_is_primary(leases->context->members->self)) {
         return 0; /* it has nothing to serve, and asks nobody */
     }
+    note_silent_mates(leases);
     if (count_will_do(leases, now_ns, orr_members_voters(leases->context->members))) {
         return leases->lease_until;
     }
@@ -585,6 +617,7 @@ orr_lease_end(OrrLeases *leases, OrrTime now_ns)
     leases->lease_stale = false;
     leases->lease_change = leases->context->members->voters_change;
     note_lapse(leases, now_ns, before);
+    note_silent_mates(leases);
     if (leases->lease_until > now_ns) { /* this node is one of the voters that grant */
         orr_lease_note_rival(leases, orr_lease_rival_epoch(leases->context->members->self));
     }

@@ -58,7 +58,9 @@
  * and TAKEOVER take an epoch without a vote, so two nodes may claim the same one and never hear
  * of each other. In both cases the majority that grants a lease has a voter that knows of the
  * rival. That voter names the rival's epoch in its grant, and the primary takes a greater one
- * before it serves (node/cluster/role.c, node/epoch_vote/primary.c).
+ * before it serves (node/cluster/role.c, node/epoch_vote/primary.c). That voter may
+ * have been replaced or wiped. So a primary whose lease has lapsed also takes a greater epoch
+ * if a mate falls silent before it has spoken again, and the cluster has used a later epoch.
  *
  * Planned failover. A primary that agrees to be replaced stops serving before it says so. Each
  * voter asks the primary itself, because it may have restarted and got a new lease since it
@@ -100,6 +102,8 @@ typedef struct OrrLeases {
     OrrTime cut_short_at;  /* when a change of voters ended the lease early; 0: it has not */
     OrrId *electors;       /* the voters that elected this node, until they know it */
     OrrTime elected_at;
+    bool is_first_lease; /* This process has won the epoch, and has had no lease in it yet. */
+    OrrTime regained_at; /* Its lease returned then, and a mate has not spoken since; or 0. */
     OrrTime electors_until;  /* the electors are not needed after this */
     OrrTime inherited_until; /* end of the leases that this vote's previous holder granted */
     OrrTime bound_until;     /* end of a stored promise to a candidate that is not known */
