@@ -1,6 +1,6 @@
 # The target of a move in a cache dies. Its shard gets the slot, and loses it again.
 #
-# Source: orrery hunt.
+# Source: a variation of a run of the hunt.
 #
 # Shows: the target learns only the last owner, which is its source again.
 #
@@ -8,7 +8,7 @@
 
 scenario: cache slot comes and goes
 version: 1
-source: orrery hunt
+source: a variation of a run of the hunt
 shows: a target misses its own ownership
 holds: no stale key stays
 seed: 1..4

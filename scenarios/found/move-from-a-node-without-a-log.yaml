@@ -1,6 +1,6 @@
 # During the switch to raft, a tool begins a move from a node that has lost its disk.
 #
-# Source: the hunt, shrunk.
+# Source: a variation of a run of the hunt.
 #
 # Shows: that node serves only in a log, so the move cannot end before the switch.
 #
@@ -8,7 +8,7 @@
 
 scenario: move from a node without a log
 version: 1
-source: the hunt, shrunk
+source: a variation of a run of the hunt
 shows: a move meets the switch to raft
 holds: the log is founded, and the move ends
 seed: 1..4

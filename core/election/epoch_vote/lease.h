@@ -103,7 +103,9 @@ typedef struct OrrLeases {
     OrrId *electors;       /* the voters that elected this node, until they know it */
     OrrTime elected_at;
     bool is_first_lease; /* This process has won the epoch, and has had no lease in it yet. */
-    OrrTime regained_at; /* Its lease returned then, and a mate has not spoken since; or 0. */
+    /* The lease was renewed at this time, after a lapse. It is 0 once every other member of the
+     * shard has sent a probe since, or has fallen silent. */
+    OrrTime regained_at;
     OrrTime electors_until;  /* the electors are not needed after this */
     OrrTime inherited_until; /* end of the leases that this vote's previous holder granted */
     OrrTime bound_until;     /* end of a stored promise to a candidate that is not known */

@@ -48,7 +48,8 @@ enum {
     ORR_MAP_WANTED = 1u << 6,
     /* MOVE_ABORT: an operator calls the move off, so keys that are half here are deleted. */
     ORR_MAP_CALLED_OFF = 1u << 7,
-    /* PRIMARY: it may have been elected anew, after a primary that this node has missed. */
+    /* PRIMARY: the named node may have been elected again, after a primary that this node has
+     * missed. */
     ORR_MAP_ELECTED = 1u << 8,
 };
 

@@ -161,6 +161,7 @@ orr_added_restore(OrrNode *node, OrrBytes facts)
     restart_wait(node);
 }
 
+/* True if a member of another shard has not confirmed this node's map of slots. */
 static bool
 has_silent_member(const OrrNode *node)
 {
@@ -178,7 +179,8 @@ has_silent_member(const OrrNode *node)
 }
 
 /* A silent member may have added the same slots, and may return with that claim at any time. So
- * this primary claims them again before it serves, with a version that the rival lacks. */
+ * this primary claims them again before it serves, RIVAL_EPOCHS ahead. A rival that has used
+ * more epochs still wins. */
 static void
 outbid_silent_rivals(OrrNode *node, OrrEffects *out)
 {
