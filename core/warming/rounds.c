@@ -12,6 +12,7 @@
 #define STEPS_MAX 128u
 #define INFO_FRESH_NS (20 * ORR_NS_PER_MS)
 #define HOPS_MAX 4u
+#define ASK_FRESH_NS (100 * ORR_NS_PER_MS)
 #define EXPIRY_SLACK_MS 1000 /* MIGRATE passes the time that is left, so an expiry drifts */
 #define KEY_SHOWN_MAX 200u
 
@@ -56,6 +57,16 @@ fits(const WarmNode *node, uint64_t cost_bytes, uint32_t keys)
             cost_bytes + MIN(keys, STEPS_MAX) * STEP_SIZE <= node->room_bytes);
 }
 
+/* The key may have returned to its source while the job waited in the target's queue. A write
+ * may always wait for one INFO. A delete needs no new ASK, because its WATCH notices a move. */
+static bool
+has_stale_ask(const OrrWarm *self, const WarmNode *node, const WarmJob *job)
+{
+    return job->asking && job->stage != WARM_DELETE &&
+           self->now.mono_ns - job->asked_ns >
+               ASK_FRESH_NS + node->info_took_ms * ORR_NS_PER_MS;
+}
+
 /* Moves jobs from the queue to `sent`. */
 static void
 choose(OrrWarm *self, WarmNode *node)
@@ -73,6 +84,11 @@ choose(OrrWarm *self, WarmNode *node)
             return;
         }
         (void)warm_pop(&node->queue);
+        if (has_stale_ask(self, node, job)) {
+            job->hops = 0;
+            orr_warm_route(self, job);
+            continue;
+        }
         if (writes && !prepare_write(self, node, job)) {
             continue;
         }
@@ -221,6 +237,7 @@ redirect(OrrWarm *self, const WarmNode *from, WarmJob *job, OrrBytes error)
         return;
     }
     job->asking = orr_warm_begins(error, "ASK");
+    job->asked_ns = self->now.mono_ns;
     job->stage = job->stage == WARM_DELETE ? WARM_GUARD : job->stage;
     if (!job->asking) {
         self->owner[job->slot] = to->number;

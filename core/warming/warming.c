@@ -443,6 +443,7 @@ on_answered(OrrWarm *self, WarmNode *node)
         orr_warm_on_map(self, node, answers);
         break;
     case WARM_INFO:
+        node->info_took_ms = CLAMP(self->now.wall_ms - node->sent_ms, 0, 1000);
         orr_warm_on_info(self, node, &answers);
         orr_warm_on_settings(self, node, answers);
         break;
@@ -523,7 +524,9 @@ offer_work(OrrWarm *self)
 {
     uint32_t first = self->turn;
 
-    for (guint i = 0; i < self->nodes->len && self->working < self->config.concurrency; i++) {
+    /* The second lap finds the jobs that a stale ASK has sent back to a node of the first. */
+    for (guint i = 0; i < 2 * self->nodes->len && self->working < self->config.concurrency;
+         i++) {
         WarmNode *node = warm_node(self, (first + i) % self->nodes->len);
 
         if (node->queue.first != NULL && node->round == WARM_IDLE &&

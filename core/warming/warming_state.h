@@ -63,6 +63,7 @@ struct WarmJob {
     uint64_t cost_bytes; /* of the node's memory, at most */
     int64_t expire_ms;   /* by the node's clock; 0: never */
     OrrTime expire_ns;   /* by our monotonic clock; 0: `expire_ms` was given */
+    OrrTime asked_ns;    /* The last ASK arrived at this time. */
     uint32_t key_size;
     uint32_t value_size;
     WarmStage stage;
@@ -101,6 +102,7 @@ typedef struct WarmNode {
     uint64_t outcomes_offset;
     int64_t sent_ms;
     OrrTime heard_ns;
+    int64_t info_took_ms; /* The last INFO that was sent alone took this long. */
     GByteArray *input;
     size_t scanned; /* bytes of whole answers in `input` */
     OrrReplyScanner scanner;

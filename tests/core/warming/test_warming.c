@@ -303,7 +303,34 @@ test_info_is_left_out_only_where_it_is_safe(void)
     }
 }
 
+/* A slot may move again while a job waits for its target. A slow INFO alone must not send the
+ * job back, or a distant target would never get it. */
+static void
+test_a_stale_ask_is_not_followed(void)
+{
+    for (int is_stale = 0; is_stale <= 1; is_stale++) {
+        Rig rig = rig_of(TWO_SHARDS, PRIMARY);
+
+        wait_ms(&rig, 200);
+        load(&rig, "b", 0);
+        wait_ms(&rig, 0);
+        wait_ms(&rig, 200);
+        answer_info(&rig, 0, "-ASK 3300 :2\r\n", PRIMARY, "");
+        T_REQUIRE(has_sent(&rig, "INFO") && !has_sent(&rig, "SET"));
+        wait_ms(&rig, 300);
+        if (is_stale) {
+            rig.now.mono_ns += ORR_NS_PER_S; /* The host was suspended. */
+        }
+        answer_info(&rig, 1, "", PRIMARY, "*0\r\n");
+
+        T_EQ(rig.requests, 1);
+        T_EQ(has_sent(&rig, "ASKING"), !is_stale);
+        rig_free(&rig);
+    }
+}
+
 static const Test tests[] = {
+    TEST(test_a_stale_ask_is_not_followed),
     TEST(test_info_is_left_out_only_where_it_is_safe),
     TEST(test_the_journal_has_only_own_keys),
     TEST(test_an_existing_key_is_not_written),
