@@ -2,6 +2,7 @@
 #include "check_number.h"
 #include "check_state.h"
 #include "judge_state.h"
+#include "lww_judge.h"
 #include "model.h"
 #include "script.h"
 
@@ -115,11 +116,14 @@ write_before(const SimHistory *history, size_t read, uint32_t number)
 }
 
 /* A deletion can be lost with its owner like any write, and the key is back: then the ledger
- * has to list it. */
+ * has to list it. Under lww it can lose against a concurrent write, and is listed as a
+ * conflict. */
 static bool
 was_lost_openly(const SimWorld *world, const SimCall *deletion)
 {
-    return sim_history_ledger_of(world->history, deletion->key) > 0;
+    return sim_history_ledger_of(world->history, deletion->key) > 0 ||
+           sim_lww_fate(world, (size_t)(deletion - sim_history_at(world->history, 0))) ==
+               SIM_LWW_LISTED;
 }
 
 /* The reading node lacked the delete, but was replaced by a node that had not copied from it,

@@ -390,12 +390,24 @@ sim_lww_last_write_wins(SimWorld *world, char *why, size_t size)
     return true;
 }
 
+/* A move that returns a slot to its shard writes each value once more. */
+static const LwwWrite *
+first_with_value_of(const LwwWrite *write)
+{
+    for (guint i = 0; write != NULL && !write->is_delete && i < write->index; i++) {
+        if (lww_write_at(write->item, i)->number == write->number) {
+            return lww_write_at(write->item, i);
+        }
+    }
+    return write;
+}
+
 /* True if the members dropped this delete or expired value, and then got an absent member's
  * older write. A corrected clock may have given the delete the earlier stamp. */
 static bool
 was_outlasted(const SimLww *self, const LwwWrite *write)
 {
-    const LwwWrite *kept = write->item->last_held;
+    const LwwWrite *kept = first_with_value_of(write->item->last_held);
 
     return (write->is_delete || write->has_expired) && may_stay(self, kept, write) &&
            (sim_lww_order(kept, write) < 0 || kept->at_ns < write->at_ns);

@@ -48,7 +48,7 @@ has_slot(const ModelHost *host, const ModelKey *key)
 {
     OrrSlotView slot = orr_slotmap_get(sim_host_slotmap(host->host), key->slot);
 
-    return host->model->has_parts || !sim_host_has_raft(host->host) ||
+    return host->model->has_parts ||
            sim_roster_index(host->model->world->names, SIM_ROSTER_SHARD, &slot.shard) ==
                host->shard;
 }
@@ -460,7 +460,7 @@ static bool
 has_come_by_move(const ModelHost *host, const ModelKey *key)
 {
     return host->shard != base_of(key)->shard && !host->is_forgotten && !host->host->left &&
-           !host->model->has_parts && sim_host_has_raft(host->host) && has_slot(host, key);
+           !host->model->has_parts && has_slot(host, key);
 }
 
 /* A node without its data was forced to serve beside a member that has never left lww.
