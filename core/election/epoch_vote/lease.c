@@ -116,6 +116,19 @@ may_have_inherited_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMembe
 /* A voter grants a lease to the primary it knows of, in the epoch it knows of, as long as that
  * primary answers it: one that does not hear us does not hear the grant either, and would only
  * hold up its successor. */
+/* A restart must not make the voter forget a new primary that has its lease. Where all members
+ * vote, the winner of an election names no electors, and its first lease asks for accord. */
+static bool
+has_stored_claim(const OrrLeases *leases, const OrrShard *shard, const OrrPulse *pulse)
+{
+    if ((pulse->flags & ORR_PULSE_ELECTED) != 0) {
+        return shard->kept >= pulse->shard_epoch;
+    }
+    return leases->context->settings->voters != ORR_VOTERS_ALL ||
+           (pulse->flags & ORR_PULSE_ACCORD) == 0 || shard->since <= 1 ||
+           shard->kept >= shard->since;
+}
+
 bool
 orr_lease_may_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                     const OrrPulse *pulse)
@@ -127,8 +140,8 @@ orr_lease_may_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *ow
     bool elected = (pulse->flags & ORR_PULSE_ELECTED) != 0;
 
     if (!orr_accord_agrees(leases, now_ns, owner, pulse) || !orr_lease_settled(leases) ||
-        (elected && owner->shard->kept < pulse->shard_epoch)) {
-        return false; /* it must know of the claim for good: a restart would undo the grant */
+        !has_stored_claim(leases, owner->shard, pulse)) {
+        return false;
     }
     if (!(orr_members_is_voter(members, members->self) || elected ||
           orr_members_has_departed(members)) ||

@@ -197,16 +197,16 @@ on_claims_stored(void *owner, OrrStatus status, uint64_t argument, OrrNow now, O
     }
 }
 
-/* A new primary of another shard changes who has a vote. If all voters restart with the old
- * list, they form a majority that does not know the new primary. So the list goes to disk. */
+/* If all voters restart with the old list of primaries, they form a majority that does not know
+ * the new one. Its predecessor would then serve again, without the keys that have moved to the
+ * shard meanwhile. So the list goes to disk. */
 static void
 save_claims(OrrNode *node, bool in_time, OrrEffects *out)
 {
     const OrrMembers *members = node->context.members;
 
     if (bonds_of(node)->writing || (bonds_of(node)->failed && !in_time) ||
-        (bonds_of(node)->claims_saved == members->claims && !bonds_of(node)->failed) ||
-        members->settings->voters == ORR_VOTERS_ALL) {
+        (bonds_of(node)->claims_saved == members->claims && !bonds_of(node)->failed)) {
         return;
     }
     for (size_t i = 0; i < members->shard_count; i++) {

@@ -90,6 +90,9 @@ orr_epoch_vote_restore(OrrNode *node, const OrrSavedState *saved)
     orr_members_note_voter(context->members, context->members->self,
                            saved->new_voter || is_new_where_all_vote(context, saved));
     restore_facts(node, saved->claims, NULL); /* the first: they say since when, too */
+    for (size_t i = 0; i < context->members->shard_count; i++) {
+        context->members->shards[i]->kept = context->members->shards[i]->epoch;
+    }
     if (saved->shard_found) {
         node->role.followed.kept = saved->shard_record.epoch;
         if (saved->shard_record.epoch >= own->epoch) {
