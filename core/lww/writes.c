@@ -312,6 +312,25 @@ write_name(OrrLww *self, const OrrLwwName *name, OrrWrite write, const int64_t *
     }
 }
 
+/* A delete would also take a concurrent write that begins the key anew. So data that readers no
+ * longer see is only removed. */
+static void
+flush_item(OrrLww *self, const Item *item, void *context)
+{
+    OrrLwwName name = item->name;
+    OrrLwwName whole = lww_whole_key(&name);
+    Item rest;
+
+    orr_lww_purge_item(self, &name);
+    if (name.is_field) {
+        (void)orr_lww_read_current(self, &whole);
+    }
+    rest = orr_lww_read_current(self, &name);
+    if (lww_has_value(&rest.value)) {
+        delete_item(self, &rest, context);
+    }
+}
+
 static OrrStatus
 delete_slots(OrrLww *self, OrrBytes range)
 {
@@ -328,7 +347,7 @@ delete_slots(OrrLww *self, OrrBytes range)
         return ORR_OK;
     }
     orr_lww_walk_slots(self, first, last, orr_lww_list_valued, names);
-    orr_lww_each(self, names, delete_item, NULL);
+    orr_lww_each(self, names, flush_item, NULL);
     return ORR_OK;
 }
 

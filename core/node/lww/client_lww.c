@@ -71,6 +71,11 @@ refusal_of(const OrrNode *node, const OrrCommandContext *context)
         return UNMERGED("MIGRATE", "other members may write the keys meanwhile. Use DUMP and "
                                    "RESTORE, or change to async");
     }
+    if (is_named(context, "cluster|flushslot") && orr_lww_has_evicted(node->lww.machine)) {
+        return UNMERGED("CLUSTER FLUSHSLOT",
+                        "this member has evicted keys, which would return. "
+                        "Use FLUSHALL, or a member that has all keys");
+    }
     for (size_t i = 1; i < context->arg_count; i++) {
         if (context->args[i - 1].size + context->args[i].size > ORR_LWW_VALUE_SIZE_MAX &&
             !is_named(context, "restore")) {

@@ -305,6 +305,43 @@ test_a_delete_ends_an_evicted_key(void)
     }
 }
 
+/* The flushing member still stores the expired life, but has not seen the next one. */
+static void
+test_a_flush_spares_a_concurrent_new_life(void)
+{
+    static const uint8_t ALL_SLOTS[4] = {0, 0, 0xff, 0x3f};
+    OrrRecord flush = {.kind = ORR_RECORD_FLUSH, .value = {ALL_SLOTS, sizeof ALL_SLOTS}};
+
+    for (Kind kind = COUNTER; kind <= KINDS; kind++) {
+        bool is_string = kind == KINDS;
+        Rig rig;
+
+        begin(&rig, 2, BY_BACKLOG, 1);
+        if (is_string) {
+            rig_set(&rig, 0, "k", "old");
+        } else {
+            add_bit(&rig, 0, kind, "k", 0);
+        }
+        expire(&rig, 0, kind, "k", 1000);
+        rig_run(&rig, 500 * MS);
+        rig_cut(&rig, 1, true);
+        rig_run(&rig, S);
+        if (is_string) {
+            rig_set(&rig, 0, "k", "1");
+        } else {
+            add_bit(&rig, 0, kind, "k", 0);
+        }
+        rig_run(&rig, 100 * MS);
+        T_EQ(orr_lww_apply(rig.members[1].lww, rig_now(&rig.members[1]), &flush), ORR_OK);
+        rig_cut(&rig, 1, false);
+        rig_run(&rig, 5 * S);
+
+        T_EQ(bits_at(&rig, 0, is_string ? COUNTER : kind, "k"), 1);
+        T_EQ(bits_at(&rig, 1, is_string ? COUNTER : kind, "k"), 1);
+        rig_clear(&rig);
+    }
+}
+
 /* A write just before the deadline expires, though its stamp is past the deadline. */
 static void
 test_a_stamp_ahead_begins_no_life(void)
@@ -663,6 +700,7 @@ static const Test TESTS[] = {
     TEST(test_random_histories_follow_the_rules),
     TEST(test_a_rebuild_keeps_the_expiry_of_an_evicted_key),
     TEST(test_a_delete_ends_an_evicted_key),
+    TEST(test_a_flush_spares_a_concurrent_new_life),
 };
 
 int

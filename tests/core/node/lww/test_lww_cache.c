@@ -350,6 +350,7 @@ test_flushall_of_evicted_keys(void)
             (void)say(box, 1, "SETRANGE k%d 19999 x", i);
         }
         T_STR_EQ(say(box, 1, "EXISTS h;EXISTS n;EXISTS s"), "0 0 0");
+        T_HAS(say(box, 1, "CLUSTER FLUSHSLOT 3828"), "has evicted keys");
         if (cut) {
             isolate(box, 1);
             box_run(box, 3 * SECOND); /* until then, writes wait for their evicted keys */
