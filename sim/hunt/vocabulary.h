@@ -61,7 +61,9 @@
 #define HUNT_LOSSY HUNT_TRAIT(41)    /* The network loses packets also after the faults. */
 #define HUNT_WARMABLE HUNT_TRAIT(42) /* There is the fleet `warmed`. */
 #define HUNT_WARMS HUNT_TRAIT(43)
-#define HUNT_RAFT HUNT_TRAIT(44)        /* The cluster begins with `coordination: raft`. */
+#define HUNT_RAFT HUNT_TRAIT(44) /* The cluster begins with `coordination: raft`. */
+#define HUNT_FLUSHED                                                                           \
+    HUNT_TRAIT(45) /* An operator deletes keys, and only the model knows which. */
 #define HUNT_KEEPS_KIND HUNT_TRAIT(47)  /* The user has fixed the coordination. */
 #define HUNT_ROAMS HUNT_TRAIT(48)       /* A node changes its address. */
 #define HUNT_MANY_VOTERS HUNT_TRAIT(49) /* A majority remains if two nodes of a shard stop. */

@@ -172,6 +172,13 @@ static const SimHuntRow key_moves[] = {
     {0},
 };
 
+static const SimHuntRow flushes[] = {
+    {6, "admin {{primary}|{primary}|{member}|{source}|{target}|primaries} FLUSHALL{| ASYNC}", 0,
+     0, HUNT_FLUSHED, NULL},
+    {2, "admin {{primary}|{member}} CLUSTER FLUSHSLOT {one-slot}", 0, 0, HUNT_FLUSHED, NULL},
+    {0},
+};
+
 #define WARM                                                                                   \
     "warm warmed{|| with 5 keys}{| at 100/s| at 1000/s}{| and roll back| and roll back}"
 
@@ -283,6 +290,7 @@ const SimHuntFeature sim_hunt_features[] = {
     {20, HUNT_OPERATION, changes, HUNT_PRIMARY | HUNT_SHARDS},
     {12, HUNT_OPERATION, switches, HUNT_TUNABLE},
     {12, HUNT_OPERATION, tuning, 0},
+    {10, HUNT_OPERATION, flushes, 0},
     {100, HUNT_OPERATION, warmings, HUNT_WARMABLE},
     {90, HUNT_DEPOSITION, depositions, 0},
     {100, HUNT_TRIGGER, triggers, 0},

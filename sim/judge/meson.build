@@ -29,6 +29,7 @@ sim_sources += files(
   'model_command.c',
   'model_data.c',
   'model_deadline.c',
+  'model_flush.c',
   'model_loss.c',
   'model_lww.c',
   'model_merge.c',

@@ -525,11 +525,8 @@ sim_model_on_second(SimWorld *world)
 
 /* ---- the end */
 
-/* True if clients that ask this node now get its data of the key. While a slot moves key by
- * key, they get the target's data for a key that the source lacks, or that has expired there.
- */
-static bool
-answers_for(const SimHost *host, const ModelKey *key, const ModelData *found)
+bool
+sim_model_answers_for(const SimHost *host, const ModelKey *key, const ModelData *found)
 {
     OrrSlotView slot = orr_slotmap_get(sim_host_slotmap(host), key->slot);
     uint64_t version;
@@ -558,7 +555,7 @@ check_final(ModelHost *host)
         sight.key = g_ptr_array_index(model->keys, i);
         if (!sight.key->is_ignored && sight.key->cluster == host->host->spec->cluster &&
             sim_model_read(host->host, sight.key, &found, NULL) &&
-            answers_for(host->host, sight.key, &found.data)) {
+            sim_model_answers_for(host->host, sight.key, &found.data)) {
             sim_model_check(&sight);
         }
     }

@@ -386,8 +386,9 @@ must_fetch(const OrrTapCommand *command)
     bool is_plain_set = strcmp(command->name, "set") == 0 &&
                         (command->arg_count == 3 || command->arg_count == 5);
 
-    return command->writes && !is_plain_set && strcmp(command->name, "mset") != 0 &&
-           strcmp(command->name, "setex") != 0 && strcmp(command->name, "psetex") != 0;
+    return command->writes && command->first_key != 0 && !is_plain_set &&
+           strcmp(command->name, "mset") != 0 && strcmp(command->name, "setex") != 0 &&
+           strcmp(command->name, "psetex") != 0;
 }
 
 /* A member that has evicted a key fetches it before a write that depends on it. */

@@ -265,6 +265,13 @@ typedef struct ModelAnswer {
     bool is_taken;
 } ModelAnswer;
 
+/* A flush is about to delete this key. */
+typedef struct ModelFlushed {
+    ModelKey *key;
+    ModelData found;
+    bool is_certain; /* The node answers for the key, so no other copy may count. */
+} ModelFlushed;
+
 struct SimModel {
     SimWorld *world;
     ModelHost *hosts;
@@ -279,6 +286,7 @@ struct SimModel {
     OrrTime set_back_ns;    /* A node last corrected a fast cluster clock at this time; or 0. */
     GArray *answers;        /* of ModelAnswer, in order of time */
     ModelRun run;           /* of the command that a node executes now */
+    GArray *flushed;        /* of ModelFlushed, while a node executes a flush; or NULL */
     GHashTable *budgets;    /* of model_warm.c, by connection; looked up, never walked */
     uint64_t memory_before; /* the command of `run` */
     bool knows_command;
@@ -329,6 +337,10 @@ void sim_model_note_clock(SimModel *model, int64_t ms);
 int64_t sim_model_peak_ms(const SimModel *model, OrrTime since_ns);
 
 int64_t sim_model_clock(const SimHost *host);
+/* True if clients that ask this node now get its data of the key. While a slot moves key by
+ * key, they get the target's data for a key that the source lacks, or that has expired there.
+ */
+bool sim_model_answers_for(const SimHost *host, const ModelKey *key, const ModelData *found);
 /* Makes it the tip of its key. */
 ModelWrite *sim_model_add_write(const ModelSight *sight, const ModelEffect *effect,
                                 const ModelData *after);
@@ -336,6 +348,16 @@ ModelWrite *sim_model_add_write(const ModelSight *sight, const ModelEffect *effe
 /* ---- model_tap.c */
 
 OrrTap sim_model_tap(ModelHost *host);
+/* Adds a write by the rules of the replication that the node runs. */
+void sim_model_record(const ModelSight *sight, const ModelEffect *effect,
+                      const ModelData *after);
+uint16_t sim_model_slot_named(OrrBytes word);
+
+/* ---- model_flush.c */
+
+bool sim_model_is_flush(const OrrTapCommand *command);
+void sim_model_flush_before(ModelHost *host, const OrrTapCommand *command);
+void sim_model_flush_after(ModelHost *host, const OrrTapCommand *command, bool has_run);
 
 /* ---- model_warm.c */
 

@@ -5,8 +5,8 @@
 
 #include <orrery/slotmap.h>
 
-static void
-record(const ModelSight *sight, const ModelEffect *effect, const ModelData *after)
+void
+sim_model_record(const ModelSight *sight, const ModelEffect *effect, const ModelData *after)
 {
     if (orr_node_lww(sight->host->host->node) != NULL) {
         sim_model_lww_write(sight, effect, after);
@@ -25,8 +25,8 @@ is_one_of(const OrrTapCommand *command, const char *const *names)
     return g_strv_contains(names, command->name);
 }
 
-static uint16_t
-slot_named(OrrBytes word)
+uint16_t
+sim_model_slot_named(OrrBytes word)
 {
     g_autofree char *text = g_strndup((const char *)word.data, word.size);
 
@@ -36,18 +36,13 @@ slot_named(OrrBytes word)
 static void
 note_operator(ModelHost *host, const OrrTapCommand *command)
 {
-    static const char *const GIVE_UP[] = {"flushall",
-                                          "flushdb",
-                                          "cluster|reset",
-                                          "cluster|delslots",
-                                          "cluster|flushslots",
-                                          "cluster|delslotsrange",
-                                          "cluster|forget-lost",
-                                          NULL};
+    static const char *const GIVE_UP[] = {"cluster|reset",       "cluster|delslots",
+                                          "cluster|flushslots",  "cluster|delslotsrange",
+                                          "cluster|forget-lost", NULL};
 
     for (size_t i = 2; i < command->arg_count && strcmp(command->name, "cluster|addslots") == 0;
          i++) {
-        sim_model_note_added(host, slot_named(command->args[i]));
+        sim_model_note_added(host, sim_model_slot_named(command->args[i]));
     }
     if (is_one_of(command, GIVE_UP)) {
         sim_model_risk_all(host->model);
@@ -56,7 +51,7 @@ note_operator(ModelHost *host, const OrrTapCommand *command)
     } else if (strcmp(command->name, "cluster|setslot") == 0 &&
                command->client >= SIM_OPERATOR_FIRST && command->args[3].size == 4 &&
                g_ascii_strncasecmp((const char *)command->args[3].data, "node", 4) == 0) {
-        host->model->was_assigned[slot_named(command->args[2])] = true;
+        host->model->was_assigned[sim_model_slot_named(command->args[2])] = true;
     }
 }
 
@@ -169,6 +164,10 @@ on_before(void *context, const OrrTapCommand *command)
 
     run->count = 0;
     sim_model_warm_before(host, command);
+    if (sim_model_is_flush(command)) {
+        sim_model_flush_before(host, command);
+        return;
+    }
     if (strcmp(command->name, "exec") == 0) {
         model->in_exec = true;
         model->exec_first = model->writes->len;
@@ -269,7 +268,7 @@ take_result(ModelHost *host, const OrrTapCommand *command, ModelOperand *operand
     if (operand->effect.act != MODEL_READS) {
         guint first_write = host->model->writes->len;
 
-        record(&sight, &operand->effect, &after.data);
+        sim_model_record(&sight, &operand->effect, &after.data);
         sim_model_warm_after(&sight, &after.data, first_write);
     }
     if (operand->effect.act == MODEL_DELETES) {
@@ -332,6 +331,10 @@ on_after(void *context, const OrrTapCommand *command, OrrBytes reply, bool is_wh
     ModelAnswer answer = {.first_write = is_exec ? model->exec_first : model->writes->len,
                           .has_pairs = strcmp(command->name, "hgetall") == 0};
 
+    if (sim_model_is_flush(command)) {
+        sim_model_flush_after(host, command, reply.size > 0 && reply.data[0] == '+');
+        return;
+    }
     if (command->first_key == 0 && !is_exec) {
         if (reply.size == 0 || reply.data[0] != '-') {
             note_operator(host, command);
@@ -393,7 +396,7 @@ note_eviction(ModelHost *host, ModelKey *key)
     if (sight.found == &found.data && !may_evict(&host->host->config.settings, &found.data)) {
         sim_model_fail(&sight, "a key is evicted against the policy", "expected it to stay");
     }
-    record(&sight, &(ModelEffect){.act = MODEL_EVICTS}, &(ModelData){0});
+    sim_model_record(&sight, &(ModelEffect){.act = MODEL_EVICTS}, &(ModelData){0});
 }
 
 static bool
