@@ -57,6 +57,9 @@ sim_model_flush_before(ModelHost *host, const OrrTapCommand *command)
         }
         if (orr_node_lww(host->host->node) != NULL) {
             sim_model_expire(&found.data, command->now_ms);
+            /* The flush ends an expired life, although its renewal may be under way. */
+            key->is_adrift |= flushed.is_certain && found.data.type == MODEL_NONE &&
+                              sim_model_lacks_expiry_change(host, key);
         }
         if (found.data.type != MODEL_NONE || slot.state == ORR_SLOT_IMPORTING) {
             flushed.found = sim_model_copy(&found.data);

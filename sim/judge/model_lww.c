@@ -48,9 +48,8 @@ has_slot(const ModelHost *host, const ModelKey *key)
 {
     OrrSlotView slot = orr_slotmap_get(sim_host_slotmap(host->host), key->slot);
 
-    return host->model->has_parts ||
-           sim_roster_index(host->model->world->names, SIM_ROSTER_SHARD, &slot.shard) ==
-               host->shard;
+    return sim_roster_index(host->model->world->names, SIM_ROSTER_SHARD, &slot.shard) ==
+           host->shard;
 }
 
 static bool
@@ -152,6 +151,20 @@ is_adrift(const SimModel *model, ModelKey *key)
         key->is_adrift |= sim_model_may_lose_base(model, key);
     }
     return key->is_adrift;
+}
+
+bool
+sim_model_lacks_expiry_change(const ModelHost *host, const ModelKey *key)
+{
+    for (guint i = key->base + 1; key->merges && i < key->writes->len; i++) {
+        const ModelWrite *write = model_write_at(key->writes, i);
+
+        if ((write->effect.act == MODEL_EXPIRES || write->effect.act == MODEL_EXPIRES_FIELDS) &&
+            !has_write(host, write)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- judging one member */
@@ -461,7 +474,7 @@ static bool
 has_come_by_move(const ModelHost *host, const ModelKey *key)
 {
     return host->shard != base_of(key)->shard && !host->is_forgotten && !host->host->left &&
-           !host->model->has_parts && has_slot(host, key);
+           has_slot(host, key);
 }
 
 /* A node without its data was forced to serve beside a member that has never left lww.
