@@ -1,8 +1,8 @@
 /* model_flush.c - judges FLUSHALL and CLUSTER FLUSHSLOT as a delete of each key that they
  * cover.
  *
- * A node also has keys that it does not own, while they move key by key. The source may still
- * have such a key, so that delete may or may not hold. */
+ * While a slot moves key by key, both shards may have a key that is under way. A flush at one
+ * of them may or may not delete it. */
 #include "model_state.h"
 
 #include "lww/host.h"
@@ -55,6 +55,7 @@ sim_model_flush_before(ModelHost *host, const OrrTapCommand *command)
         if (flushed.is_certain) {
             sim_model_check(&sight);
         }
+        flushed.is_certain &= slot.state != ORR_SLOT_MIGRATING;
         if (orr_node_lww(host->host->node) != NULL) {
             sim_model_expire(&found.data, command->now_ms);
             /* The flush ends an expired life, although its renewal may be under way. */
