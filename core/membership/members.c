@@ -207,7 +207,12 @@ orr_members_new(const OrrSettings *settings, const OrrId *self, const OrrId *sha
     orr_members_index_rebuild(members);
     members->self = add_member(members, 0, &record);
     orr_members_set_capabilities(members->self, UINT64_MAX,
-                                 settings->bus_extensions ? ORR_CAN_ALL : 0);
+                                 settings->bus_extensions
+                                     ? ORR_CAN_ALL |
+                                           (settings->hash_slot_by == ORR_HASH_SLOT_BY_FIELD
+                                                ? ORR_CAN_HASH_BY_FIELD
+                                                : ORR_CAN_HASH_BY_KEY)
+                                     : 0);
     return members;
 }
 

@@ -178,19 +178,46 @@ own_record(const OrrMessage *message, OrrMemberRecord *record)
     return true;
 }
 
-static bool
-lacks_raft(const OrrNode *node, const OrrMessage *message)
+static uint64_t
+capabilities_in(const OrrMessage *message)
 {
     OrrBytes facts = message->pulse.facts;
     OrrFact fact;
 
-    if (node->coordinator->needs_raft == NULL || !node->coordinator->needs_raft(node)) {
-        return false;
-    }
     while (orr_fact_next(&facts, &fact) == ORR_OK) {
         if (fact.kind == ORR_FACT_CAPABILITIES) {
-            return (fact.capabilities & ORR_CAN_RAFT) == 0;
+            return fact.capabilities;
         }
+    }
+    return 0;
+}
+
+static bool
+lacks_raft(const OrrNode *node, const OrrMessage *message)
+{
+    return node->coordinator->needs_raft != NULL && node->coordinator->needs_raft(node) &&
+           (capabilities_in(message) & ORR_CAN_RAFT) == 0;
+}
+
+/* Returns true after a refusal. The stranger would look for the fields of hashes in other
+ * slots. It learns the same from the answer to its MEET, so that both logs have the reason. */
+static bool
+refuses_other_hash_slots(OrrNode *node, const OrrAddress *from, const OrrMessage *message,
+                         OrrEffects *out)
+{
+    uint64_t other = node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD
+                         ? ORR_CAN_HASH_BY_KEY
+                         : ORR_CAN_HASH_BY_FIELD;
+
+    if (orr_message_body(message->type) != ORR_BODY_PULSE ||
+        orr_members_find(node->context.members, &message->sender) != NULL ||
+        (capabilities_in(message) & other) == 0) {
+        return false;
+    }
+    refuse(node, from, message, ORR_REFUSAL_FOREIGN_CLUSTER,
+           "it has another `hash-slot-by`: all nodes of a cluster need the same", out);
+    if (message->type == ORR_MESSAGE_MEET) {
+        orr_detector_welcome(node->detector, node->now.mono_ns, from, message, out);
     }
     return true;
 }
@@ -515,8 +542,9 @@ orr_node_on_received(OrrNode *node, const OrrEvent *event, OrrEffects *out)
     if (orr_id_equal(&message.sender, &node->sender.self)) {
         return ORR_OK; /* our own echo, or a node that took our identity: facts will tell */
     }
-    if (!orr_id_equal(&message.cluster, &node->sender.cluster) &&
-        !admit_foreign(node, from, &message, out)) {
+    if (refuses_other_hash_slots(node, from, &message, out) ||
+        (!orr_id_equal(&message.cluster, &node->sender.cluster) &&
+         !admit_foreign(node, from, &message, out))) {
         return ORR_OK;
     }
     if (message.type == ORR_MESSAGE_REFUSAL && message.refusal == ORR_REFUSAL_NEEDS_RAFT) {

@@ -69,6 +69,9 @@ ORR_BEGIN_DECLS
 #define ORR_CAN_LWW (UINT64_C(1) << 5)         /* can read ORR_MESSAGE_LWW... */
 /* can read ORR_MESSAGE_RAFT..., and is set to ORR_COORDINATION_RAFT */
 #define ORR_CAN_RAFT (UINT64_C(1) << 6)
+/* A node announces its `hash-slot-by` with one of these. Earlier releases have neither. */
+#define ORR_CAN_HASH_BY_KEY (UINT64_C(1) << 7)
+#define ORR_CAN_HASH_BY_FIELD (UINT64_C(1) << 8)
 /* The capabilities that this release has with any coordination. */
 #define ORR_CAN_ALL                                                                            \
     (ORR_CAN_READ_FIELDS | ORR_CAN_READ_EXTRAS | ORR_CAN_READ_CLAIMS | ORR_CAN_MOVE_RANGES |   \

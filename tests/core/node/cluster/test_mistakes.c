@@ -79,6 +79,28 @@ test_hashes_need_their_hash_slot_by(void)
 }
 
 static void
+test_a_stranger_needs_the_same_hash_slot_by(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_ASYNC);
+    OrrSettings *settings = &box->nodes[5].config.settings;
+
+    start_five(box);
+    settings->hash_slot_by = ORR_HASH_SLOT_BY_FIELD;
+    box_boot(box, 5);
+    box_run(box, 4 * N);
+    T_TRUE(box_traced(box, "another `hash-slot-by`"));
+    T_TRUE(strstr(box_command(box, 0, "CLUSTER INFO"), "cluster_known_nodes:5") != NULL);
+    T_TRUE(strstr(box_command(box, 5, "CLUSTER INFO"), "cluster_known_nodes:1") != NULL);
+
+    box_kill(box, 5);
+    settings->hash_slot_by = ORR_HASH_SLOT_BY_KEY;
+    box_boot(box, 5);
+    box_run(box, 4 * N);
+    T_TRUE(strstr(box_command(box, 0, "CLUSTER INFO"), "cluster_known_nodes:6") != NULL);
+    box_free(box);
+}
+
+static void
 test_last_copy_refuses_another_primary(void)
 {
     Box *box = three_shards(ORR_REPLICATION_ASYNC);
@@ -128,6 +150,7 @@ test_copied_directory_serves_no_slots(void)
 static const Test TESTS[] = {
     TEST(test_copied_slots_stay_with_their_data),
     TEST(test_hashes_need_their_hash_slot_by),
+    TEST(test_a_stranger_needs_the_same_hash_slot_by),
     TEST(test_last_copy_refuses_another_primary),
     TEST(test_copied_directory_serves_no_slots),
 };
