@@ -207,19 +207,25 @@ awaits_coverage(const OrrNode *node)
            members->voters_there >= orr_members_majority(members);
 }
 
-/* Under epoch-vote the voters would grant leases to both processes (facts.c). */
-static bool
-has_duplicate(const OrrNode *node)
+bool
+orr_node_has_duplicate(const OrrNode *node)
 {
-    return node->role.duplicate_told_at != 0 && node->consensus == NULL &&
+    return node->role.duplicate_told_at != 0 &&
            node->now.mono_ns - node->role.duplicate_told_at <
                2 * node->config.settings.node_timeout_ns;
+}
+
+/* Under epoch-vote the voters would grant leases to both processes. */
+static bool
+shares_lease(const OrrNode *node)
+{
+    return node->consensus == NULL && orr_node_has_duplicate(node);
 }
 
 static const char *
 fence_reason(const OrrNode *node, OrrFence fence)
 {
-    if (fence == ORR_FENCE_NO_LEASE && has_duplicate(node)) {
+    if (fence == ORR_FENCE_NO_LEASE && shares_lease(node)) {
         return "another process has the id of this node";
     }
     return fence == ORR_FENCE_NO_LEASE && awaits_coverage(node) ? "another shard has no primary"
@@ -248,7 +254,7 @@ fence_at(OrrNode *node, OrrTime now_ns)
         (node->era.change != NULL && node->era.change->is_due(node))) {
         return ORR_FENCE_BOOTING;
     }
-    node->role.lease_until = awaits_coverage(node) || has_duplicate(node)
+    node->role.lease_until = awaits_coverage(node) || shares_lease(node)
                                  ? 0
                                  : orr_election_lease(node->election, now_ns);
     if (node->role.lease_until > now_ns) {

@@ -21,7 +21,7 @@
 typedef enum OrrWrites {
     ORR_WRITES_AS_PRIMARY, /* only as the primary, with a lease */
     ORR_WRITES_ALWAYS,
-    ORR_WRITES_NEVER, /* it still fetches the data of its shard */
+    ORR_WRITES_NEVER, /* It still fetches the data of its shard, or shares its id. */
 } OrrWrites;
 
 /* Sets of the other members of a shard. Each contains the one before it. */

@@ -521,6 +521,9 @@ decide_writes(const OrrNode *node, uint8_t flags)
     if (node->lww.machine == NULL) {
         return ORR_WRITES_AS_PRIMARY;
     }
+    if (orr_node_has_duplicate(node)) {
+        return ORR_WRITES_NEVER; /* The other members would take the writes of only one. */
+    }
     if (node->lww.inside->filling && orr_lww_awaits_log(node)) {
         return ORR_WRITES_NEVER; /* it may have lost the news that slots have moved */
     }

@@ -123,12 +123,10 @@ test_last_copy_refuses_another_primary(void)
 }
 
 static void
-test_copied_directory_serves_no_slots(void)
+boot_copy(Box *box, size_t original)
 {
-    Box *box = three_shards(ORR_REPLICATION_ASYNC);
-    const GPtrArray *files = box->nodes[1].files;
+    const GPtrArray *files = box->nodes[original].files;
 
-    start_five(box);
     for (guint i = 0; i < files->len; i++) {
         const BoxFile *file = files->pdata[i];
         BoxFile *copy = box_find_file(&box->nodes[5], file->kind, file->generation, true);
@@ -136,15 +134,63 @@ test_copied_directory_serves_no_slots(void)
         g_byte_array_append(copy->bytes, file->bytes->data, file->bytes->len);
     }
     box_boot(box, 5);
-    box_run(box, 2 * N);
-    for (int i = 0; i < 50; i++) {
-        box_run(box, N / 10);
-        T_REQUIRE(box_owner(box, 7365) != -2);
+}
+
+/* Sends an increment to both members and to the copy. Returns the number that is acknowledged.
+ */
+static int
+count_everywhere(Box *box)
+{
+    int count = box_command(box, 1, "INCR {c}n")[0] == ':';
+
+    count += box_command(box, 4, "INCR {c}n")[0] == ':';
+    return count + (box_command(box, 5, "INCR {c}n")[0] == ':');
+}
+
+/* Under lww both members serve. */
+static size_t
+server_of_second_shard(Box *box)
+{
+    return box_owner(box, 7365) == 4 ? 4 : 1;
+}
+
+/* The copy is that of a primary or of a replica. Once it is noticed, no write may be lost. */
+static void
+test_copied_directory_loses_no_writes(void)
+{
+    for (unsigned form = 0; form < 8; form++) {
+        OrrSettings settings = orr_settings_default();
+        size_t original = (form & 1u) != 0 ? 4 : 1;
+        int count = 0;
+        Box *box;
+
+        settings.node_timeout_ns = N;
+        settings.replication = (form & 2u) != 0 ? ORR_REPLICATION_LWW : ORR_REPLICATION_ASYNC;
+        settings.coordination =
+            (form & 4u) != 0 ? ORR_COORDINATION_RAFT : settings.coordination;
+        box = box_new(3, 1, &settings);
+        start_five(box);
+        boot_copy(box, original);
+        box_run(box, 2 * N);
+        for (int i = 0; i < 100; i++) {
+            box_run(box, N / 10);
+            T_REQUIRE((form & 2u) != 0 || box_owner(box, 7365) != -2);
+            count += count_everywhere(box);
+        }
+        box_kill(box, 5);
+        box_run(box, 6 * N);
+        T_EQ(g_ascii_strtoll(box_command(box, server_of_second_shard(box), "INCR {c}n") + 1,
+                             NULL, 10),
+             count + 1);
+        box_run(box, 3 * N);
+        T_EQ(box_view(box, 1).key_count, 2);
+        T_EQ(box_view(box, 4).key_count, 2);
+        for (size_t i = 1; i <= 4 && (form & 2u) != 0; i += 3) {
+            T_EQ(g_ascii_strtoll(box_command(box, i, "INCRBY {c}n 0") + 1, NULL, 10),
+                 count + 1);
+        }
+        box_free(box);
     }
-    box_kill(box, 5);
-    box_run(box, 5 * N);
-    T_TRUE(box_owner(box, 7365) >= 0);
-    box_free(box);
 }
 
 static const Test TESTS[] = {
@@ -152,7 +198,7 @@ static const Test TESTS[] = {
     TEST(test_hashes_need_their_hash_slot_by),
     TEST(test_a_stranger_needs_the_same_hash_slot_by),
     TEST(test_last_copy_refuses_another_primary),
-    TEST(test_copied_directory_serves_no_slots),
+    TEST(test_copied_directory_loses_no_writes),
 };
 
 T_MAIN("mistakes of operators", TESTS)
