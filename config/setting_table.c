@@ -258,7 +258,9 @@ const ConfigSetting config_setting_table[] = {
             "them; `no` makes this node behave like release 0.1.0, to test upgrades"},
 
     {SIZE("backlog-size", "repl-backlog-size", backlog_size, 1024, TB), .group = "Replication",
-     FIXED, .doc = "Bytes of recent writes that a primary keeps for partial resynchronisation"},
+     FIXED,
+     .doc = "Bytes of recent writes that a primary keeps for partial resynchronisation; up to "
+            "8 MiB while a replica that answers has not got them"},
     {COUNT("full-syncs-max", NULL, full_syncs_max, 1, 1000), .group = "Replication",
      .doc = "Maximum number of full copies that a primary sends at once"},
     {SIZE("sync-window-size", NULL, sync_window_size, 4096, TB), .group = "Replication",

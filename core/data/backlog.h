@@ -5,12 +5,15 @@
  * room]
  *
  * Appending beyond the limit forgets whole records at the start. A record larger than the limit
- * is kept alone. Memory: grows by doubling up to the limit, never shrinks.
+ * is kept alone. Records from `keep_from` on stay beyond the limit, up to ORR_BACKLOG_KEEP_MAX.
+ * Memory: grows by doubling, never shrinks.
  */
 #ifndef ORR_DATA_BACKLOG_H
 #define ORR_DATA_BACKLOG_H
 
 #include <orrery/record.h>
+
+#define ORR_BACKLOG_KEEP_MAX ((size_t)8 << 20)
 
 typedef struct OrrBacklog {
     uint8_t *ring;
@@ -18,7 +21,8 @@ typedef struct OrrBacklog {
     size_t limit; /* bytes */
     uint64_t start;
     uint64_t end;
-    uint8_t *scratch; /* for pieces that wrap around */
+    uint64_t keep_from; /* This is an offset, or UINT64_MAX. */
+    uint8_t *scratch;   /* for pieces that wrap around */
     size_t scratch_room;
 } OrrBacklog;
 

@@ -87,6 +87,7 @@ void
 orr_primary_detach_all(OrrReplication *self)
 {
     self->replica_count = 0;
+    self->backlog.keep_from = UINT64_MAX;
     self->dirty = false;
     self->gathered = 0;
 }
@@ -516,6 +517,22 @@ pump_copy(OrrReplication *self, Replica *replica, OrrEffects *out)
     }
 }
 
+/* A burst of writes must not push out of a small backlog what a healthy replica has yet to get.
+ */
+static void
+keep_unsent(OrrReplication *self, OrrNow now)
+{
+    self->backlog.keep_from = UINT64_MAX;
+    for (size_t i = 0; i < self->replica_count; i++) {
+        const Replica *replica = &self->replicas[i];
+
+        if (!replica->copying &&
+            now.mono_ns - replica->heard_ns < 2 * orr_sync_heartbeat(self)) {
+            self->backlog.keep_from = MIN(self->backlog.keep_from, replica->sent);
+        }
+    }
+}
+
 void
 orr_primary_flush(OrrReplication *self, OrrNow now, bool ask_acks, OrrEffects *out)
 {
@@ -534,6 +551,7 @@ orr_primary_flush(OrrReplication *self, OrrNow now, bool ask_acks, OrrEffects *o
             pump_copy(self, replica, out);
         }
     }
+    keep_unsent(self, now);
 }
 
 bool
