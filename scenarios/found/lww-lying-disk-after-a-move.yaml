@@ -11,7 +11,7 @@ version: 1
 source: orrery hunt
 shows: a lying disk loses an import
 holds: the model explains the loss
-seed: 1555468
+seed: 1..10
 run: 10s
 
 cluster:

@@ -573,6 +573,7 @@ enter_lww(const ModelSight *sight)
 {
     ModelKey *key = sight->key;
     bool has_rest = has_async_rest(key);
+    bool is_wiped = key->tip->is_wiped; /* Some member's disk may have lost that value. */
 
     /* A fast clock may hide the result of the last write from this member only. */
     key->has_expired |= has_deadline(sight->found) || has_deadline(&key->tip->after);
@@ -582,7 +583,7 @@ enter_lww(const ModelSight *sight)
     key->era = key->base;
     key->evicted_ns = -1;
     key->has_async_rest = has_rest;
-    key->is_adrift = has_rest || !is_complete(sight->host);
+    key->is_adrift = has_rest || is_wiped || !is_complete(sight->host);
 }
 
 void
