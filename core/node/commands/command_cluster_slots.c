@@ -354,7 +354,8 @@ copy_key(const OrrValue *value, void *keys)
     return true;
 }
 
-/* Deletes key by key, as DEL would, so that subscribers and caches hear of each. */
+/* Deletes key by key, as DEL would, so that subscribers and caches hear of each. Under lww the
+ * delete of an expired key would also take its next life, so client_lww.c ends those. */
 void
 orr_cluster_flushslot(OrrCommandContext *context)
 {
@@ -378,7 +379,10 @@ orr_cluster_flushslot(OrrCommandContext *context)
     orr_node_flushes_slots(orr_command_node(context),
                            (OrrSlotRange){context->slot, context->slot},
                            orr_command_node(context)->out);
-    (void)orr_keyspace_scan_slot(context->keyspace, context->slot, 0, SIZE_MAX, ORR_ANY_TIME,
+    (void)orr_keyspace_scan_slot(context->keyspace, context->slot, 0, SIZE_MAX,
+                                 orr_command_node(context)->era.kind->merges
+                                     ? orr_command_node(context)->context.cluster_ms
+                                     : ORR_ANY_TIME,
                                  copy_key, keys);
     for (guint i = 0; i < keys->len; i++) {
         orr_emit_delete(context, context->slot, orr_bytes_of_key(g_ptr_array_index(keys, i)));

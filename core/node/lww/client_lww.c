@@ -7,6 +7,7 @@
 #include "node/clients/pipeline.h"
 #include "node/clients/transaction.h"
 #include "node/lww/inside.h"
+#include "wire/bytes.h"
 
 static bool
 is_named(const OrrCommandContext *context, const char *name)
@@ -254,6 +255,18 @@ delete_unseen_fields(OrrNode *node, OrrCommandContext *context)
     }
 }
 
+/* A late renewal would otherwise bring back a key that has expired at this member. */
+static void
+flush_expired(OrrNode *node, uint16_t slot)
+{
+    uint8_t range[4];
+
+    orr_store_u16(range, slot);
+    orr_store_u16(range + 2, slot);
+    orr_node_lww_apply(
+        node, &(OrrRecord){.kind = ORR_RECORD_FLUSH, .value = orr_bytes(range, sizeof range)});
+}
+
 void
 orr_client_lww_finish(OrrNode *node, OrrCommandContext *context, size_t at)
 {
@@ -264,6 +277,9 @@ orr_client_lww_finish(OrrNode *node, OrrCommandContext *context, size_t at)
     } else if (is_named(context, "hdel") &&
                orr_reply_since(context->reply, at).data[0] != '-') {
         delete_unseen_fields(node, context);
+    } else if (is_named(context, "cluster|flushslot") &&
+               orr_reply_since(context->reply, at).data[0] != '-') {
+        flush_expired(node, context->slot);
     }
     failure = orr_node_lww_take_failure(node);
     if (failure != NULL) {

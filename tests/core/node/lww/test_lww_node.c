@@ -220,6 +220,28 @@ test_flushall(void)
     box_free(box);
 }
 
+/* A flush ends a key that has expired at its member, and spares the next life of another. */
+static void
+test_flushes_of_expired_keys(void)
+{
+    static const char *const FLUSHES[] = {"FLUSHALL", "CLUSTER FLUSHSLOT 15495"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(FLUSHES); i++) {
+        Box *box = boot(1, lww_settings());
+
+        (void)say(box, 0, "SET {a}renewed old PX 900;SET {a}next old PX 900");
+        box_run(box, 200 * MS);
+        isolate(box, 1);
+        T_STR_EQ(say(box, 0, "PERSIST {a}renewed"), "1");
+        box_run(box, SECOND);
+        T_STR_EQ(say(box, 0, "SET {a}next new"), "OK");
+        T_STR_EQ(say(box, 1, "%s", FLUSHES[i]), "OK");
+        heal(box);
+        T_EVERYWHERE(box, "KEYS *", "{a}next");
+        box_free(box);
+    }
+}
+
 /* A transaction runs at any member, and WATCH sees the writes of the others. */
 static void
 test_transactions(void)
@@ -652,6 +674,7 @@ static const Test tests[] = {
     TEST(test_hashes_spread_by_field),
     TEST(test_spread_delete_of_an_unseen_key),
     TEST(test_a_plan_for_other_shards_fails),
+    TEST(test_flushes_of_expired_keys),
     TEST(test_replies_as_with_async),
     TEST(test_random_faults_end_equal),
 };
