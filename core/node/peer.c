@@ -214,11 +214,11 @@ refuses_other_hash_slots(OrrNode *node, const OrrAddress *from, const OrrMessage
         (capabilities_in(message) & other) == 0) {
         return false;
     }
-    refuse(node, from, message, ORR_REFUSAL_FOREIGN_CLUSTER,
-           "it has another `hash-slot-by`: all nodes of a cluster need the same", out);
     if (message->type == ORR_MESSAGE_MEET) {
         orr_detector_welcome(node->detector, node->now.mono_ns, from, message, out);
     }
+    refuse(node, from, message, ORR_REFUSAL_FOREIGN_CLUSTER,
+           "it has another `hash-slot-by`: all nodes of a cluster need the same", out);
     return true;
 }
 

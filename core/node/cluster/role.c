@@ -215,17 +215,10 @@ orr_node_has_duplicate(const OrrNode *node)
                2 * node->config.settings.node_timeout_ns;
 }
 
-/* Under epoch-vote the voters would grant leases to both processes. */
-static bool
-shares_lease(const OrrNode *node)
-{
-    return node->consensus == NULL && orr_node_has_duplicate(node);
-}
-
 static const char *
 fence_reason(const OrrNode *node, OrrFence fence)
 {
-    if (fence == ORR_FENCE_NO_LEASE && shares_lease(node)) {
+    if (fence == ORR_FENCE_NO_LEASE && orr_node_has_duplicate(node)) {
         return "another process has the id of this node";
     }
     return fence == ORR_FENCE_NO_LEASE && awaits_coverage(node) ? "another shard has no primary"
@@ -254,7 +247,7 @@ fence_at(OrrNode *node, OrrTime now_ns)
         (node->era.change != NULL && node->era.change->is_due(node))) {
         return ORR_FENCE_BOOTING;
     }
-    node->role.lease_until = awaits_coverage(node) || shares_lease(node)
+    node->role.lease_until = awaits_coverage(node) || orr_node_has_duplicate(node)
                                  ? 0
                                  : orr_election_lease(node->election, now_ns);
     if (node->role.lease_until > now_ns) {

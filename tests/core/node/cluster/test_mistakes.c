@@ -136,15 +136,14 @@ boot_copy(Box *box, size_t original)
     box_boot(box, 5);
 }
 
-/* Sends an increment to both members and to the copy. Returns the number that is acknowledged.
- */
-static int
-count_everywhere(Box *box)
+/* Sends an increment to both members and to the copy. Only the member without a twin may accept
+ * it. */
+static bool
+increment_everywhere(Box *box, size_t original)
 {
-    int count = box_command(box, 1, "INCR {c}n")[0] == ':';
-
-    count += box_command(box, 4, "INCR {c}n")[0] == ':';
-    return count + (box_command(box, 5, "INCR {c}n")[0] == ':');
+    T_TRUE(box_command(box, original, "INCR {c}n")[0] == '-');
+    T_TRUE(box_command(box, 5, "INCR {c}n")[0] == '-');
+    return box_command(box, original == 1 ? 4 : 1, "INCR {c}n")[0] == ':';
 }
 
 /* Under lww both members serve. */
@@ -175,7 +174,7 @@ test_copied_directory_loses_no_writes(void)
         for (int i = 0; i < 100; i++) {
             box_run(box, N / 10);
             T_REQUIRE((form & 2u) != 0 || box_owner(box, 7365) != -2);
-            count += count_everywhere(box);
+            count += increment_everywhere(box, original);
         }
         box_kill(box, 5);
         box_run(box, 6 * N);
