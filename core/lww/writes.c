@@ -268,6 +268,16 @@ read_for_write(OrrLww *self, const OrrLwwName *name, ItemFunc end)
     return orr_lww_read(self, name);
 }
 
+/* Some member may still have the expiry that another one has removed from this empty item. */
+static bool
+has_recent_removal(const OrrLww *self, const OrrVersioned *value)
+{
+    const OrrStamp *removed = &value->write.removed;
+
+    return orr_lww_is_set(removed) && !orr_id_equal(&removed->node, &self->config.self) &&
+           !orr_marks_have(self->stable, removed);
+}
+
 /* Before a field is written: a string, an expired hash, or the expiry of an empty one goes.
  * Returns the expiry of the hash. */
 static int64_t
@@ -277,7 +287,8 @@ open_hash(OrrLww *self, const OrrLwwName *name)
     Item head = orr_lww_read_current(self, &whole);
 
     if (lww_has_value(&head.value) ||
-        (has_past(&head.value) && !orr_lww_has_live_field(self, name, self->now.wall_ms))) {
+        ((has_past(&head.value) || has_recent_removal(self, &head.value)) &&
+         !orr_lww_has_live_field(self, name, self->now.wall_ms))) {
         begin_life(self, &head);
         return 0;
     }

@@ -6,7 +6,7 @@
 # Shows: the voters had not stored the new primary, so its predecessor served again without the
 # moved keys.
 #
-# Must hold: a voter stores a new primary before it grants the first lease.
+# Must hold: a voter stores a new primary before it agrees to a move to it.
 
 scenario: voters forget target of move
 version: 1

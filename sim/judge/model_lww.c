@@ -420,7 +420,9 @@ check_fetch(const ModelSight *sight)
         const ModelHost *other = &model->hosts[i];
         ModelDraft found;
 
+        /* A member that has just restarted does not answer yet. */
         if (!is_member(other, key) || machine_of(other) == NULL ||
+            (other->host->boots > 1 && model->world->now_ns - other->restarted_ns < CALM_NS) ||
             !sim_model_read(other->host, key, &found, NULL)) {
             continue;
         }

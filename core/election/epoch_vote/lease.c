@@ -116,8 +116,8 @@ may_have_inherited_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMembe
 /* A voter grants a lease to the primary it knows of, in the epoch it knows of, as long as that
  * primary answers it: one that does not hear us does not hear the grant either, and would only
  * hold up its successor. */
-/* A restart must not make the voter forget a new primary that has its lease. Where all members
- * vote, the winner of an election names no electors, and its first lease asks for accord. */
+/* A restart must not make the voter forget a new primary to which slots have moved. Where all
+ * members vote, the winner of an election names no electors, but each move asks for accord. */
 static bool
 has_stored_claim(const OrrLeases *leases, const OrrShard *shard, const OrrPulse *pulse)
 {

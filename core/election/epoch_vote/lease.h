@@ -44,11 +44,11 @@
  *
  * Accord: agreement on slots. A lease is for a shard and does not name its slots. But slots
  * move between shards, and a replica that is elected by voters that have not heard of a move
- * would serve a slot that its shard gave away. So a primary that was just elected or has just
- * received slots asks the voters for more than a lease. A voter then grants the lease only if
- * it knows the same slots of the shard and, if the slots came from another shard, knows no
- * later primary there than the one that gave them away. There are two possible results. Either
- * a majority knows of the move before a successor of the giving primary serves, and the
+ * would serve a slot that its shard gave away. So a primary whose lease has lapsed, or that has
+ * just received slots, asks the voters for more than a lease. A voter then grants the lease
+ * only if it knows the same slots of the shard and, if the slots came from another shard, knows
+ * no later primary there than the one that gave them away. There are two possible results.
+ * Either a majority knows of the move before a successor of the giving primary serves, and the
  * successor learns of it from them. Or the majority knows the successor first; then nobody
  * serves the slots because of the move, and the receiving shard must ask the successor for
  * them.
