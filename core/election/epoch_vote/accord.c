@@ -1,7 +1,9 @@
 /* accord.c - for which slots a lease is: "Accord" in lease.h. */
 #include "election/epoch_vote/lease.h"
 
+#include "base/like.h"
 #include "data/replication_kind.h"
+#include "wire/bytes.h"
 
 #include <glib.h>
 
@@ -62,7 +64,39 @@ orr_accord_agrees(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owne
     return giver != NULL && giver->epoch <= accord->giver_epoch;
 }
 
+size_t
+orr_accord_encode_vote(const OrrLeases *leases, const OrrId *shard, uint8_t *facts, size_t room)
+{
+    const OrrContext *context = leases->context;
+    uint8_t digest[8];
+    OrrFact fact = {.kind = ORR_FACT_COVERAGE, .coverage = orr_bytes(digest, sizeof digest)};
+
+    orr_store_u64(digest, orr_slotmap_shard_digest(context->slotmap, shard));
+    return context->settings->bus_extensions && !orr_imitates(context->settings)
+               ? orr_fact_encode(&fact, facts, room)
+               : 0;
+}
+
 /* The owner */
+
+bool
+orr_accord_is_in_vote(const OrrLeases *leases, const OrrVote *vote)
+{
+    const OrrContext *context = leases->context;
+    OrrBytes facts = vote->facts;
+    OrrFact fact;
+
+    if (is_off(leases) || orr_imitates(context->settings)) {
+        return true;
+    }
+    while (orr_fact_next(&facts, &fact) == ORR_OK) {
+        if (fact.kind == ORR_FACT_COVERAGE && fact.coverage.size == 8) {
+            return orr_load_u64(fact.coverage.data) ==
+                   orr_slotmap_shard_digest(context->slotmap, &vote->shard);
+        }
+    }
+    return false;
+}
 
 void
 orr_accord_ask(const OrrLeases *leases, OrrPulse *pulse)

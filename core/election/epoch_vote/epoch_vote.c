@@ -391,7 +391,9 @@ on_vote(EpochVote *self, OrrNow now, OrrMember *voter, const OrrVote *vote, OrrE
     switch ((OrrVoteVerdict)vote->verdict) {
     case ORR_VOTE_GRANTED:
         orr_epoch_vote_put_ballot(self, voter, BALLOT_GRANTED);
-        orr_members_set_leased(members, voter, MAX(voter->probe.leased, self->asked_at));
+        if (orr_accord_is_in_vote(&self->leases, vote)) {
+            orr_members_set_leased(members, voter, MAX(voter->probe.leased, self->asked_at));
+        }
         check_majority(self, now, out);
         return;
     case ORR_VOTE_DENIED_EPOCH_OLD:

@@ -148,7 +148,7 @@ send_vote(EpochVote *self, OrrVoteVerdict verdict, const OrrMember *candidate,
 {
     OrrContext *context = self->base.context;
     OrrMessage message = {.type = ORR_MESSAGE_VOTE};
-    uint8_t facts[FACTS_OF_VOTE * ORR_FACT_SIZE_MAX];
+    uint8_t facts[(FACTS_OF_VOTE + 1) * ORR_FACT_SIZE_MAX];
 
     message.vote.shard = request->shard;
     message.vote.epoch = request->epoch;
@@ -157,6 +157,8 @@ send_vote(EpochVote *self, OrrVoteVerdict verdict, const OrrMember *candidate,
     if (verdict == ORR_VOTE_GRANTED) {
         size_t size = put_latest_shards(context->members, request->epoch, facts, sizeof facts);
 
+        size += orr_accord_encode_vote(&self->leases, &request->shard, facts + size,
+                                       sizeof facts - size);
         message.vote.facts = orr_bytes(facts, size);
     } else if (candidate->shard->epoch > 0) {
         OrrFact fact = orr_shard_fact(candidate->shard);

@@ -51,7 +51,7 @@
  * Either a majority knows of the move before a successor of the giving primary serves, and the
  * successor learns of it from them. Or the majority knows the successor first; then nobody
  * serves the slots because of the move, and the receiving shard must ask the successor for
- * them.
+ * them. A vote is the winner's first lease only if that voter knows the same slots, too.
  *
  * Rivals. A candidate may store its victory and die before anybody hears of it. Its claim would
  * depose the old primary when it returns, however much that has written since. And BUMPEPOCH
@@ -189,6 +189,12 @@ void orr_lease_note_rival(OrrLeases *leases, uint64_t epoch);
 void orr_accord_ask(const OrrLeases *leases, OrrPulse *pulse);
 bool orr_accord_agrees(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                        const OrrPulse *pulse);
+/* A voter tells a candidate which slots it knows for its shard. Returns the size of the fact.
+ */
+size_t orr_accord_encode_vote(const OrrLeases *leases, const OrrId *shard, uint8_t *facts,
+                              size_t room);
+/* True if the voter knows the same slots as this candidate. Earlier releases do not say. */
+bool orr_accord_is_in_vote(const OrrLeases *leases, const OrrVote *vote);
 /* Ends the lease of a member whose pulse says that it is no primary. */
 void orr_lease_note_follower(const OrrLeases *leases, OrrMember *peer, const OrrPulse *pulse);
 /* Makes this node's leases shorter. False: it would have none left, and nothing has changed. */

@@ -229,9 +229,10 @@ typedef enum OrrFactKind {
     ORR_FACT_DOUBT,
     ORR_FACT_CAPABILITIES, /* ORR_CAN_... of the sender */
     ORR_FACT_CLAIMS,
-    ORR_FACT_CONTACT,  /* the OrrContact of the sender of a pulse, unless it is empty */
-    ORR_FACT_COVERAGE, /* The sender of a MEET, or of its answer, knows owners of these slots.
-                        */
+    ORR_FACT_CONTACT, /* the OrrContact of the sender of a pulse, unless it is empty */
+    /* In a MEET, or its answer: the sender knows owners of these slots. In a VOTE: a digest of
+     * the slots that the sender knows for the candidate's shard. */
+    ORR_FACT_COVERAGE,
 } OrrFactKind;
 
 typedef struct OrrFact {

@@ -1,8 +1,8 @@
 /* added.c - slots without an owner that a primary adds to its shard, as by CLUSTER ADDSLOTS.
  *
  * No previous owner orders such claims, so two primaries may add one slot at the same time. A
- * primary therefore serves an added slot only when every other primary has reported the same
- * slot map, or cannot have a lease.
+ * primary therefore serves an added slot only when every other primary and voter has reported
+ * the same slot map, or cannot have a lease.
  *
  * It stops waiting when it has held its own lease for two lease lengths. After the first, a
  * majority of the voters knows of the claim. After the second, a rival has lost its lease, or
@@ -37,10 +37,16 @@ may_be_rival(const OrrNode *node, const OrrMember *member)
     bool merges = node->era.kind->merges || member->probe.merges;
     bool is_gone = !merges && member->state == ORR_MEMBER_FAILED &&
                    (orr_detector_process_dead(node->detector, member) || has_no_lease);
+    bool may_serve =
+        member->shard != orr_node_self(node)->shard &&
+        (orr_member_is_primary(member) || (merges && member->role != ORR_ROLE_WITNESS));
+    /* Other voters could elect a replica that takes the slot for one of its own shard. */
+    bool votes = node->coordinator == &orr_epoch_vote_coordinator &&
+                 member != orr_node_self(node) &&
+                 node->config.settings.voters == ORR_VOTERS_ALL && orr_node_is_primary(node);
 
-    return member->shard != orr_node_self(node)->shard && orr_member_counts(member) &&
-           (orr_member_is_primary(member) || (merges && member->role != ORR_ROLE_WITNESS)) &&
-           !member->probe.had_same_slots && !is_gone;
+    return (may_serve || votes) && orr_member_counts(member) && !member->probe.had_same_slots &&
+           !is_gone;
 }
 
 static bool

@@ -107,7 +107,8 @@ keeps_slot(const OrrNode *node, const OrrSlotsRecord *rival, uint16_t slot)
            !orr_node_is_in_transit(node, slot, &rival->shard);
 }
 
-/* The claims with which a primary that has a lease answers a rival one; or NULL. */
+/* The claims with which a primary that has a lease answers a rival one; or NULL. Before its
+ * first lease the voters may know of the rival claim, whose owner may then have served. */
 static GArray *
 counterclaims(const OrrNode *node, const OrrSlotsRecord *rival)
 {
@@ -117,6 +118,7 @@ counterclaims(const OrrNode *node, const OrrSlotsRecord *rival)
     OrrSlotsRecord held;
 
     if ((node->role.fence != ORR_FENCE_NONE && node->role.fence != ORR_FENCE_RENEWING) ||
+        node->role.served_epoch < orr_node_self(node)->shard->since ||
         !orr_node_is_primary(node) || orr_id_equal(&rival->shard, own) ||
         node->role.lease_until == ORR_NEVER) {
         return NULL;

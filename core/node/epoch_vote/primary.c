@@ -7,17 +7,6 @@
 
 /* This node's own claim */
 
-static bool
-has_foreign_keys(const OrrNode *node)
-{
-    uint32_t slot = orr_keyspace_next_slot(node->keyspace, 0);
-
-    while (slot < ORR_SLOT_COUNT && !orr_node_is_foreign(node, (uint16_t)slot)) {
-        slot = orr_keyspace_next_slot(node->keyspace, slot + 1);
-    }
-    return slot < ORR_SLOT_COUNT;
-}
-
 static void
 on_claim_stored(void *owner, OrrStatus status, uint64_t epoch, OrrNow now, OrrEffects *out)
 {
@@ -37,11 +26,6 @@ on_claim_stored(void *owner, OrrStatus status, uint64_t epoch, OrrNow now, OrrEf
         (void)orr_persist_commit(node->persist, now, NULL, NULL, 0, out);
         node->context.members->change++; /* whoever may stand looks again */
         return;
-    }
-    /* The votes are a lease, but no accord on slots. The previous primary may have added a slot
-     * whose keys have come before that news, and this node would drop them when it serves. */
-    if (elected && has_foreign_keys(node)) {
-        orr_election_renew(node->election, now.mono_ns);
     }
     (void)orr_map_apply(
         node, &(OrrMapChange){.type = ORR_MAP_PRIMARY, .primary.record = record}, out);
