@@ -166,6 +166,10 @@ static const SimHuntRow key_moves[] = {
      HUNT_SHARDS, 0, HUNT_KEY_MOVES | HUNT_FORCED, "admin primaries {set-slot} STABLE"},
     {2, "admin primaries CLUSTER DELSLOTS {one-slot}; " ADD_SLOT, HUNT_SHARDS, 0,
      HUNT_KEY_MOVES | HUNT_FORCED, ADD_SLOT},
+    {2,
+     "admin {source} CLUSTER DELSLOTS {one-slot}; admin {target} CLUSTER DELSLOTS {one-slot}; "
+     "admin {target} CLUSTER ADDSLOTS {one-slot}",
+     HUNT_SHARDS, 0, HUNT_KEY_MOVES | HUNT_FORCED, ADD_SLOT},
     {4, "admin {{source}|{target}|{target}} {close-slot}", HUNT_SHARDS, 0, 0, CLOSE_ALL},
     {2, "admin {target} {close-slot}; admin {source} {close-slot}", HUNT_SHARDS, 0, 0,
      CLOSE_ALL},
@@ -243,6 +247,8 @@ static const SimHuntRow depositions[] = {
     {2, "power off {node}" RESTART, 0, 0, HUNT_POWER, NULL},
     {2, "isolate {node}{| with its clients}" FOR, 0, 0, 0, NULL},
     {1, "pause {node}" FOR, 0, 0, 0, NULL},
+    /* A replica that is still cut off then stands before it has heard any news. */
+    {1, "failover {member}", HUNT_REPLICAS, 0, 0, NULL},
     {0},
 };
 
