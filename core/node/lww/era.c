@@ -22,6 +22,7 @@
  * quiet, the primary may change at any moment. So if the replica is set back to lww, it stays
  * quiet until every mate has confirmed that news, also after a restart.
  */
+#include "base/xxh3.h"
 #include "lww/host.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
@@ -295,7 +296,9 @@ obstacle_of(const OrrNode *node, const OrrLwwMate *mate)
     if ((mate->flags & ORR_ERA_CONVERTS) != 0) {
         return ORR_ERA_STILL_CONVERTS;
     }
-    if (orr_lww_compares_slots(node) && mate->flush_done != orr_lww_slots_digest(node)) {
+    /* An earlier release sends the hash of an empty flush, and no digest. */
+    if (orr_lww_compares_slots(node) && mate->flush_done != orr_lww_slots_digest(node) &&
+        mate->flush_done != orr_xxh3(ORR_BYTES_EMPTY, 0)) {
         return "a member has yet to learn which slots the shard owns";
     }
     if (node->lww.machine == NULL) {

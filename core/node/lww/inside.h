@@ -242,7 +242,7 @@ bool orr_lww_awaits_log(const OrrNode *node);
  * only after it has listed the writes that no other member has, so none may take them before.
  */
 bool orr_lww_is_outside_log(const OrrNode *node, const OrrId *peer);
-/* True under async with a Raft log. A replica may then follow its primary and still lack a
+/* True under async. A replica may then follow its primary and still lack a
  * change of owners, and under lww it would accept writes to slots that have gone. So its status
  * has orr_lww_stored_slots() in place of `flush_done`, and the change to lww waits for that. */
 bool orr_lww_compares_slots(const OrrNode *node);

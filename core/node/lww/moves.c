@@ -57,8 +57,7 @@ orr_lww_is_outside_log(const OrrNode *node, const OrrId *peer)
 bool
 orr_lww_compares_slots(const OrrNode *node)
 {
-    return node->lww.machine == NULL && node->consensus != NULL &&
-           node->consensus->phase == ORR_PHASE_LOG;
+    return node->lww.machine == NULL;
 }
 
 uint64_t
