@@ -444,6 +444,10 @@ orr_persist_claims(OrrPersist *persist, const OrrMembers *members)
                 fact.shard.epoch = shard->epoch;
             }
             add_fact(persist->scratch, &fact);
+            if (!orr_id_is_none(&shard->twin)) {
+                fact.shard.primary = shard->twin;
+                add_fact(persist->scratch, &fact);
+            }
         }
     }
     set_scratch(persist, persist->state, TAG_CLAIMS);

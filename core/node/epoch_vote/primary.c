@@ -225,6 +225,7 @@ on_same_epoch(OrrNode *node, const OrrFact *fact, OrrEffects *out)
         override(node, record, out);
         orr_gossip_tell(node->context.gossip, fact);
     } else {
+        node->context.members->claims += !orr_id_equal(&shard->twin, &record->primary);
         orr_members_note_twin(shard, &record->primary);
     }
 }

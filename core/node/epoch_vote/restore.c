@@ -11,7 +11,10 @@ restore_primary(OrrNode *node, const OrrShardRecord *record, unsigned flags)
                            .flags = flags,
                            .primary.record = *record};
 
-    (void)orr_map_apply(node, &change, NULL);
+    if (orr_map_apply(node, &change, NULL) == ORR_MERGE_COLLISION) {
+        orr_members_note_twin(orr_members_shard(node->context.members, &record->shard),
+                              &record->primary);
+    }
 }
 
 static void
