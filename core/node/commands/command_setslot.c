@@ -8,6 +8,7 @@
 #include "node/moves/ranges/ranges.h"
 
 #define TIMEOUT_MAX_MS INT64_C(86400000)
+#define ERROR_OLD_KEYS "TRYAGAIN This node has yet to delete old keys of the slot"
 #define ERROR_STRANDED                                                                         \
     "ERR This node has imported keys of the slot, and their source no longer owns it. "        \
     "Delete after ASKING those that clients have written since, then run redis-cli --cluster " \
@@ -161,6 +162,14 @@ leave_owner(OrrCommandContext *context, uint16_t slot)
     }
 }
 
+/* A primary deletes the keys of a lost slot only while it serves. An import would keep them. */
+static bool
+has_old_keys(const OrrNode *node, uint16_t slot)
+{
+    return !orr_node_leads(node) && orr_node_is_foreign(node, slot) &&
+           orr_keyspace_count_slot(node->keyspace, slot) > 0;
+}
+
 /* An import would take the keys that DELSLOTS has left for moved ones, and never list them. */
 static bool
 has_keys_given_up(const OrrNode *node, uint16_t slot)
@@ -198,10 +207,8 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
         orr_reply_error(context->reply, "ERR Target node is myself");
     } else if (member->shard == own || !orr_member_is_primary(member)) {
         orr_reply_error(context->reply, "ERR Target node is not a master of another shard");
-    } else if (!orr_node_leads(node) && orr_node_is_foreign(node, slot) &&
-               orr_keyspace_count_slot(node->keyspace, slot) > 0) {
-        orr_reply_error(context->reply,
-                        "TRYAGAIN This node has yet to delete old keys of the slot");
+    } else if (has_old_keys(node, slot)) {
+        orr_reply_error(context->reply, ERROR_OLD_KEYS);
     } else if (has_keys_given_up(node, slot)) {
         orr_reply_error(context->reply,
                         "ERR The slot has no owner, and this node still has its "
@@ -342,6 +349,8 @@ set_owner(OrrCommandContext *context, uint16_t slot, OrrBytes owner)
         wait_for(context, slot, 0);
     } else if (orr_slotmap_owns(node->context.slotmap, slot, &own->id)) {
         leave_owner(context, slot);
+    } else if (has_old_keys(node, slot)) {
+        orr_reply_error(context->reply, ERROR_OLD_KEYS);
     } else {
         take_slot(context, slot);
     }
