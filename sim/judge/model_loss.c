@@ -265,16 +265,18 @@ has_sent_away(const ModelHost *host, const ModelKey *key)
 
 /* A move does not wait for a replica whose process is dead. If a disk of the shard is lost
  * before that replica has caught up, the keys that came from other shards may have no copy
- * left. */
+ * left. The same holds if an operator forgets the primary, and an empty replica replaces it. */
 static void
 risk_moved_writes(const ModelHost *host, const OrrId *shard)
 {
     const SimModel *model = host->model;
+    bool is_empty = orr_keyspace_count(orr_node_keyspace(host->host->node)) == 0;
     OrrTime wiped_ns = -1;
 
     for (uint32_t i = 0; i < model->world->host_count; i++) {
         if (&model->hosts[i] != host && model->hosts[i].shard == host->shard) {
             wiped_ns = MAX(wiped_ns, model->hosts[i].wiped_ns);
+            wiped_ns = is_empty ? MAX(wiped_ns, model->hosts[i].forgotten_ns) : wiped_ns;
         }
     }
     for (guint i = 0;
