@@ -68,7 +68,7 @@ size_t
 orr_accord_encode_vote(const OrrLeases *leases, const OrrId *shard, uint8_t *facts, size_t room)
 {
     const OrrContext *context = leases->context;
-    uint8_t digest[8];
+    uint8_t digest[8] = {0};
     OrrFact fact = {.kind = ORR_FACT_COVERAGE, .coverage = orr_bytes(digest, sizeof digest)};
 
     orr_store_u64(digest, orr_slotmap_shard_digest(context->slotmap, shard));
