@@ -14,7 +14,6 @@ orr_backlog_init(OrrBacklog *backlog, size_t limit)
 {
     memset(backlog, 0, sizeof *backlog);
     backlog->limit = limit;
-    backlog->keep_from = UINT64_MAX;
 }
 
 void
@@ -120,7 +119,8 @@ orr_backlog_append(OrrBacklog *backlog, OrrBytes record)
 
     g_assert(record.size > LENGTH_SIZE && orr_backlog_record_size(record) == record.size);
     while (backlog->end - backlog->start + record.size > limit) {
-        if (backlog->start >= backlog->keep_from && limit < ORR_BACKLOG_KEEP_MAX) {
+        if (backlog->keeps && backlog->start >= backlog->keep_from &&
+            limit < ORR_BACKLOG_KEEP_MAX) {
             limit = ORR_BACKLOG_KEEP_MAX;
             continue;
         }

@@ -21,8 +21,9 @@ typedef struct OrrBacklog {
     size_t limit; /* bytes */
     uint64_t start;
     uint64_t end;
-    uint64_t keep_from; /* This is an offset, or UINT64_MAX. */
-    uint8_t *scratch;   /* for pieces that wrap around */
+    bool keeps; /* `keep_from` is set. */
+    uint64_t keep_from;
+    uint8_t *scratch; /* for pieces that wrap around */
     size_t scratch_room;
 } OrrBacklog;
 

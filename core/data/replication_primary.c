@@ -87,7 +87,7 @@ void
 orr_primary_detach_all(OrrReplication *self)
 {
     self->replica_count = 0;
-    self->backlog.keep_from = UINT64_MAX;
+    self->backlog.keeps = false;
     self->dirty = false;
     self->gathered = 0;
 }
@@ -531,6 +531,7 @@ keep_unsent(OrrReplication *self, OrrNow now)
             self->backlog.keep_from = MIN(self->backlog.keep_from, replica->sent);
         }
     }
+    self->backlog.keeps = self->backlog.keep_from != UINT64_MAX;
 }
 
 void
