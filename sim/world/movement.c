@@ -230,6 +230,19 @@ note_hand_over(SimHost *host, uint16_t slot, uint32_t from, uint32_t to)
     last->emptied = --self->slot_count[from] == 0;
 }
 
+/* Of two claims with one version, all nodes prefer that of the smaller shard id. */
+static bool
+is_newer(const SimWorld *world, size_t place, const OrrSlotsRecord *claim)
+{
+    const SimMovement *self = world->movement;
+
+    if (claim->version != self->version[place] || self->owner[place] >= self->shard_count) {
+        return claim->version > self->version[place];
+    }
+    return orr_id_compare(&claim->shard, sim_roster_id(world->names, SIM_ROSTER_SHARD,
+                                                       self->owner[place])) < 0;
+}
+
 static void
 note_claim(SimHost *host, const OrrSlotsRecord *claim)
 {
@@ -238,7 +251,7 @@ note_claim(SimHost *host, const OrrSlotsRecord *claim)
     for (uint32_t slot = claim->range.first; slot <= claim->range.last; slot++) {
         size_t place = (size_t)host->spec->cluster * ORR_SLOT_COUNT + slot;
 
-        if (claim->version <= self->version[place]) {
+        if (!is_newer(host->world, place, claim)) {
             continue;
         }
         if (self->owner[place] != host->leads) {
