@@ -97,21 +97,25 @@ reason_of_signal(const SimCauses *self, uint64_t number, const SimDraft *drawn, 
     return reason;
 }
 
+/* The directory is not made for this trial, because other hunts may share it. */
 bool
 sim_causes_can_write(const SimCauses *self)
 {
-    bool was_there = g_file_test(self->directory, G_FILE_TEST_EXISTS);
-    g_autofree char *trial = g_build_filename(self->directory, "trial-XXXXXX", NULL);
+    g_autofree char *existing = g_canonicalize_filename(self->directory, NULL);
+    g_autofree char *trial = NULL;
 
-    if (g_mkdir_with_parents(self->directory, 0777) != 0 || g_mkdtemp(trial) == NULL) {
+    while (!g_file_test(existing, G_FILE_TEST_EXISTS | G_FILE_TEST_IS_SYMLINK)) {
+        g_autofree char *missing = existing;
+
+        existing = g_path_get_dirname(missing);
+    }
+    trial = g_build_filename(existing, "trial-XXXXXX", NULL);
+    if (g_mkdtemp(trial) == NULL) {
         fprintf(stderr, "orrery hunt: cannot write to %s: %s; name another directory with -o\n",
                 self->directory, g_strerror(errno));
         return false;
     }
     (void)g_rmdir(trial);
-    if (!was_there) {
-        (void)g_rmdir(self->directory);
-    }
     return true;
 }
 
