@@ -196,6 +196,9 @@ _.yaml_ appended, comes first.
 *--for* TIME
 	hunt: begin new runs for this time; by default 1m, or no limit with _--runs_.
 
+*--small*
+	hunt: draw small runs, in which a replica misses a change and is then elected.
+
 *--print*
 	hunt: print the scenario of _--seed_, and run nothing.
 

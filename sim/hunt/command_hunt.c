@@ -36,6 +36,8 @@ const SimOption sim_hunt_options[] = {
      "The directory for scenarios that fail, and for report.html; by default hunt-failures"},
     {"shrink-runs", 0, "N",
      "Maximum number of simulations that shrink one failure; by default 300"},
+    {"small", 0, NULL,
+     "Draw small runs, in which a replica misses a change and is then elected"},
     {"print", 0, NULL, "Print the scenario of --seed, and run nothing"},
     SIM_OPTION_APP,
     {"set", 0, "KEY=VALUE", "Change a key of each cluster, or a setting of its nodes"},
@@ -53,6 +55,7 @@ const SimOption sim_hunt_options[] = {
 typedef struct Hunt {
     SimDraft *file; /* It is NULL if the hunt draws the clusters. */
     SimOverrides sets;
+    SimHuntSize size;
     SimCauses causes;
     SimCoverage coverage;
     GArray *unmerged;       /* With --part, the seeds that failed; otherwise NULL. */
@@ -107,7 +110,7 @@ static int
 run_number(uint64_t number, void *result, void *context)
 {
     const Hunt *self = context;
-    SimDraft *drawn = sim_hunt_draw(number, self->file, &self->sets);
+    SimDraft *drawn = sim_hunt_draw(number, self->size, self->file, &self->sets);
     char *text = drawn == NULL ? NULL : sim_draft_write(drawn, true);
     int exit_code = SIM_EXIT_HELD;
     const SimScenario *scenario =
@@ -243,7 +246,7 @@ on_run(const SimSweepSeed *run, void *context)
         show_progress(self, "");
         return;
     }
-    drawn = sim_hunt_draw(run->seed, self->file, &self->sets);
+    drawn = sim_hunt_draw(run->seed, self->size, self->file, &self->sets);
     cause = sim_causes_add(&self->causes, run->seed, drawn,
                            outcome != NULL ? &outcome->reason : NULL, run->signal);
     self->worst = cause->path == NULL ? SIM_EXIT_IO : self->worst;
@@ -482,6 +485,12 @@ read_options(const SimOptions *options, Hunt *self, SimSweepPlan *plan, uint64_t
         !read_time(options, self, plan)) {
         return false;
     }
+    if (overrides.app != NULL && sim_options_has(options, "small")) {
+        sim_options_usage("hunt",
+                          "with --app, the file sets the size of a run; leave --small out");
+        return false;
+    }
+    self->size = sim_options_has(options, "small") ? SIM_HUNT_SMALL : SIM_HUNT_FULL;
     self->sets = (SimOverrides){
         .sets = overrides.sets, .set_count = overrides.set_count, .app = overrides.app};
     self->causes = (SimCauses){
@@ -568,7 +577,7 @@ hunt_as_told(const SimOptions *options, const SimParts *merged)
         exit_code = read_file(sim_options_words(options), &self, &plan);
     }
     if (exit_code == SIM_EXIT_HELD) {
-        first = sim_hunt_draw(self.next_seed, self.file, &self.sets);
+        first = sim_hunt_draw(self.next_seed, self.size, self.file, &self.sets);
         exit_code = first == NULL ? SIM_EXIT_BAD_SCENARIO : SIM_EXIT_HELD;
     }
     if (first != NULL && sim_options_has(options, "print")) {

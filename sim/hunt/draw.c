@@ -282,9 +282,10 @@ draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
 }
 
 SimDraft *
-sim_hunt_draw(uint64_t number, const SimDraft *file, const SimOverrides *sets)
+sim_hunt_draw(uint64_t number, SimHuntSize size, const SimDraft *file, const SimOverrides *sets)
 {
-    SimDraw self = {.draft = sim_draft_new(CONFIG_NODE_MAP, NULL, NULL)};
+    SimDraw self = {.draft = sim_draft_new(CONFIG_NODE_MAP, NULL, NULL),
+                    .traits = size == SIM_HUNT_SMALL ? HUNT_SMALL : 0};
     g_autofree char *seed = g_strdup_printf("%" G_GUINT64_FORMAT, number);
     g_autofree char *name = g_strconcat("hunt ", seed, NULL);
 

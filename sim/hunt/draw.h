@@ -13,10 +13,17 @@
 #include "template.h"
 #include "vocabulary.h"
 
+typedef enum SimHuntSize {
+    SIM_HUNT_FULL,
+    SIM_HUNT_SMALL, /* A run has few nodes, keys and episodes, and always a replica that lags.
+                     */
+} SimHuntSize;
+
 /* Draws the scenario of this number, whose seed is the same number. `file` is a scenario whose
  * cluster, machines and clients are kept, or NULL. `sets` changes the cluster before the
  * timeline is drawn. The result is NULL after a message if the cluster is not valid then. */
-SimDraft *sim_hunt_draw(uint64_t number, const SimDraft *file, const SimOverrides *sets);
+SimDraft *sim_hunt_draw(uint64_t number, SimHuntSize size, const SimDraft *file,
+                        const SimOverrides *sets);
 
 /* For a user's program: prints the requests and checks of the file that the hunt cannot keep.
  */
@@ -67,6 +74,9 @@ uint64_t sim_draw_traits_of(const SimScenario *scenario);
 void sim_draw_targets(SimDraw *self);
 /* Points the lists `{shard}`, `{member}`, `{primary}` and `{replica}` at a shard. */
 void sim_draw_aim_at(SimDraw *self, unsigned shard);
+/* Lets `{replica}` name one node of that shard, which is a replica at the start if it has any.
+ */
+void sim_draw_choose_replica(SimDraw *self, unsigned shard);
 /* Swaps `{source}` and `{target}`, so that the next move brings the slots back. */
 void sim_draw_swap_ends(SimDraw *self);
 

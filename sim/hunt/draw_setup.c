@@ -33,6 +33,17 @@ add_setting(SimDraw *self, const char *name, const char *value)
                   value);
 }
 
+static const char *
+shard_counts(const SimDraw *self, bool is_lww)
+{
+    /* The shards of lww have to do with each other only under raft, where slots move. */
+    if (is_lww) {
+        return (self->traits & HUNT_RAFT) != 0 ? "{1|2|2|2|2|2|3|3}" : "{1|1|1|1|1|2|2|3}";
+    }
+    return (self->traits & HUNT_SMALL) != 0 ? "{2|2|2|3|3|3|4}"
+                                            : "{1|1|2|2|2|3|3|3|3|3|3|3|4|5}";
+}
+
 /* Returns the number of nodes in the shards. In some clusters the shards differ in size. */
 static unsigned
 draw_shards(SimDraw *self)
@@ -40,14 +51,12 @@ draw_shards(SimDraw *self)
     SimTemplates *templates = &self->templates;
     bool is_lww =
         strcmp(sim_draft_get(self->draft, "cluster.settings.replication")->text, "lww") == 0;
-    /* The shards of lww have to do with each other only under raft, where slots move. */
-    bool is_raft = (self->traits & HUNT_RAFT) != 0;
-    unsigned shards = sim_templates_number(templates, !is_lww ? "{1|1|2|2|2|3|3|3|3|3|3|3|4|5}"
-                                                      : is_raft ? "{1|2|2|2|2|2|3|3}"
-                                                                : "{1|1|1|1|1|2|2|3}");
-    unsigned replicas = sim_templates_number(templates, is_lww ? "{0|1|1|1|2|2|2|2|2|3}"
-                                                               : "{0|1|1|1|1|1|1|2|2|3}");
-    bool is_uneven = sim_templates_chance(templates, 30);
+    bool is_small = (self->traits & HUNT_SMALL) != 0;
+    unsigned shards = sim_templates_number(templates, shard_counts(self, is_lww));
+    unsigned replicas = sim_templates_number(templates, is_small ? "{1|1|1|2}"
+                                                        : is_lww ? "{0|1|1|1|2|2|2|2|2|3}"
+                                                                 : "{0|1|1|1|1|1|1|2|2|3}");
+    bool is_uneven = sim_templates_chance(templates, is_small ? 50 : 30);
     unsigned nodes = 0;
 
     for (unsigned shard = 0; shard < shards; shard++) {
@@ -61,7 +70,7 @@ draw_shards(SimDraw *self)
         nodes += size;
     }
     /* With fewer than three voters no replica takes over by itself. */
-    if (shards < 3 && sim_templates_chance(templates, 40)) {
+    if (shards < 3 && sim_templates_chance(templates, is_small ? 80 : 40)) {
         add_setting(self, "voters", "all");
     }
     return nodes;
@@ -121,7 +130,9 @@ void
 sim_draw_fleets(SimDraw *self)
 {
     while (sim_draft_find(self->draft, "workload") == NULL) {
-        sim_draw_each(self, sim_hunt_fleets, add_fleet);
+        sim_draw_each(
+            self, (self->traits & HUNT_SMALL) != 0 ? sim_hunt_small_fleets : sim_hunt_fleets,
+            add_fleet);
     }
 }
 

@@ -6,6 +6,7 @@
 
 #define SPLITS 8u /* Each run has this many partitions to choose from. */
 #define BUSY_SLOTS 64u
+#define SMALL_BUSY_SLOTS 4u
 
 static void
 add_nodes(SimDraw *self)
@@ -79,10 +80,13 @@ add_slots(SimDraw *self)
 {
     SimTemplates *lists = &self->templates;
     unsigned first = first_busy_slot(self);
-    unsigned last = first + BUSY_SLOTS - 1;
+    unsigned last =
+        first - 1 + ((self->traits & HUNT_SMALL) != 0 ? SMALL_BUSY_SLOTS : BUSY_SLOTS);
 
     sim_templates_add(lists, "busy-slots", "%u..%u", first, last);
-    sim_templates_add(lists, "few-slots", "%u..{%u|%u|%u}", first, first + 3, first + 15, last);
+    sim_templates_add(lists, "busy-range", "%u {%u|%u}", first, first, last);
+    sim_templates_add(lists, "few-slots", "%u..{%u|%u|%u}", first, first + 3,
+                      MIN(first + 15, last), last);
     sim_templates_add(lists, "first-slot", "%u..%u", first, first);
     sim_templates_add(lists, "close-slot", "CLUSTER SETSLOT %u STABLE", first);
     sim_templates_add(lists, "one-slot", "%u", first + first % 3);
@@ -126,6 +130,8 @@ choose_unique_nodes(SimDraw *self)
 
             sim_templates_set(lists, "leavers", leavers);
             sim_templates_set(lists, "leaver", node->name);
+            sim_templates_set(lists, "leaver-mate",
+                              cluster->nodes[cluster->shards[node->shard].primary].name);
             sim_templates_set(lists, "leaver-shard", cluster->shards[node->shard].name);
         }
     }
@@ -170,6 +176,11 @@ sim_draw_targets(SimDraw *self)
     }
     choose_unique_nodes(self);
     sim_templates_set(lists, "first-fsync", FSYNCS[cluster->settings.appendfsync]);
+    for (unsigned i = 0; i < count; i++) {
+        sim_templates_add(lists, "any-primary", "primary of shard %s", cluster->shards[i].name);
+    }
+    sim_templates_add(lists, "election", "%ums..%ums", self->timeout_ms * 3 / 2,
+                      4 * self->timeout_ms);
     sim_templates_add(lists, "long", "%ums", 10 * self->timeout_ms);
     sim_templates_add(lists, "shorter-timeout", "{%u|%u}", self->timeout_ms * 3 / 4,
                       self->timeout_ms);
@@ -197,6 +208,19 @@ sim_draw_aim_at(SimDraw *self, unsigned shard)
         spec->node_count > 1
             ? "{best replica of shard {shard}|best replica of shard {shard}|{member}}"
             : "{member}");
+}
+
+void
+sim_draw_choose_replica(SimDraw *self, unsigned shard)
+{
+    const SimShardSpec *spec = &self->cluster->shards[shard];
+    unsigned node = spec->primary;
+
+    /* The first primary is a replica after a failover, so it keeps a small chance. */
+    for (unsigned i = 0; i < 2 && node == spec->primary; i++) {
+        node = spec->nodes[sim_templates_below(&self->templates, spec->node_count)];
+    }
+    sim_templates_set(&self->templates, "replica", self->cluster->nodes[node].name);
 }
 
 void

@@ -5,7 +5,8 @@
  *                ^ ^ further faults strike near these moments
  *                                                       ^ the primary is taken away
  *
- * Each part may be missing. The last one shows what the other copies have missed.
+ * Each part may be missing. The last one shows what the other copies have missed. In a small
+ * run the long fault always hits a replica, and the primary goes just as that fault ends.
  */
 #include "draw.h"
 
@@ -30,6 +31,26 @@ typedef struct Timeline {
     unsigned last_ms; /* No command comes later. */
 } Timeline;
 
+static bool
+is_small(const SimDraw *draw)
+{
+    return (draw->traits & HUNT_SMALL) != 0;
+}
+
+/* A small run has few commands, so its rare rows and features get a better chance. */
+static unsigned
+weight_of(const SimDraw *draw, const SimHuntRow *row)
+{
+    return is_small(draw) ? MIN(row->weight, 6u) + 1 : row->weight;
+}
+
+static unsigned
+percent_of(const SimDraw *draw, const SimHuntFeature *feature)
+{
+    return is_small(draw) && feature->percent < 100 ? 15 + feature->percent / 2
+                                                    : feature->percent;
+}
+
 /* Returns NULL if no row fits. */
 static const SimHuntRow *
 pick(SimDraw *draw, const GPtrArray *rows)
@@ -41,8 +62,10 @@ pick(SimDraw *draw, const GPtrArray *rows)
         const SimHuntRow *row = rows->pdata[i];
 
         if (sim_draw_fits(draw, row)) {
-            total += row->weight;
-            picked = sim_templates_below(&draw->templates, total) < row->weight ? row : picked;
+            total += weight_of(draw, row);
+            picked = sim_templates_below(&draw->templates, total) < weight_of(draw, row)
+                         ? row
+                         : picked;
         }
     }
     return picked;
@@ -57,7 +80,7 @@ switch_features_on(Timeline *self)
         for (const SimHuntFeature *feature = sim_hunt_features; feature->percent != 0;
              feature++) {
             bool is_on = (feature->needs & ~draw->traits) == 0 &&
-                         sim_templates_chance(&draw->templates, feature->percent);
+                         sim_templates_chance(&draw->templates, percent_of(draw, feature));
 
             for (const SimHuntRow *row = feature->rows; is_on && row->weight != 0; row++) {
                 if (sim_templates_chance(&draw->templates, 60)) {
@@ -220,6 +243,37 @@ draw_episode(Timeline *self, unsigned begin_ms)
     return end_ms;
 }
 
+/* A replica is away while something changes, and is elected before it has caught up. Returns
+ * the time at which it is back. */
+static unsigned
+draw_small_episode(Timeline *self, unsigned begin_ms)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    unsigned lasts_ms = draw_between_ms(draw, 20, 400);
+    unsigned end_ms = begin_ms + lasts_ms;
+    unsigned at_ms = begin_ms + draw_span_ms(draw, lasts_ms / 2);
+    unsigned early_ms = sim_templates_number(templates, "{0|2|2|50|250|310}");
+    unsigned shard = sim_templates_chance(templates, 50) ? draw->home : draw->away;
+
+    sim_draw_aim_at(draw, shard);
+    sim_draw_choose_replica(draw, shard);
+    g_array_set_size(self->moments, 0);
+    draw_command(self, HUNT_LAG, "{replica}", begin_ms, lasts_ms, NULL);
+    g_array_append_val(self->moments, end_ms);
+    for (unsigned i = sim_templates_number(templates, "{1|1|2|3}"); i > 0; i--) {
+        draw_command(self, HUNT_OPERATION, "{member}", at_ms, 1 + draw_span_ms(draw, lasts_ms),
+                     NULL);
+        at_ms += draw_span_ms(draw, draw->timeout_ms);
+    }
+    draw_command(self, HUNT_DEPOSITION, "{primary}", end_ms - MIN(early_ms, lasts_ms),
+                 draw_between_ms(draw, 100, 400), NULL);
+    for (unsigned i = sim_templates_number(templates, "{0|1|1|2|3|4}"); i > 0; i--) {
+        draw_strike(self);
+    }
+    return end_ms;
+}
+
 static gint
 compare_lines(gconstpointer a, gconstpointer b)
 {
@@ -278,12 +332,14 @@ draw_episodes(Timeline *self)
 {
     SimDraw *draw = self->draw;
     bool is_dense = sim_templates_chance(&draw->templates, 25);
-    unsigned count =
-        sim_templates_number(&draw->templates, is_dense ? "{4|8|12}" : "{1|3|4|6|8}");
+    unsigned count = sim_templates_number(&draw->templates, is_small(draw) ? "{1|1|2|2|3}"
+                                                            : is_dense     ? "{4|8|12}"
+                                                                           : "{1|3|4|6|8}");
     unsigned at_ms = FIRST_MS;
 
     while (count-- > 0) {
-        unsigned end_ms = draw_episode(self, at_ms);
+        unsigned end_ms =
+            is_small(draw) ? draw_small_episode(self, at_ms) : draw_episode(self, at_ms);
 
         at_ms = is_dense ? at_ms + draw_between_ms(draw, 0, 150)
                          : end_ms + draw_between_ms(draw, 50, 400);

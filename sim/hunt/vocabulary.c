@@ -34,6 +34,7 @@ const SimHuntWord sim_hunt_lists[] = {
 /* A later row replaces an earlier one of the same setting. */
 const SimHuntRow sim_hunt_settings[] = {
     {100, "node-timeout: {500ms|500ms|500ms|1s|1s|1s|1s|2s|2s|5s}", 0, 0, 0, NULL},
+    {80, "node-timeout: 500ms", HUNT_SMALL, 0, 0, NULL},
     {100, "appendfsync: {always|always|always|everysec|everysec|no}", 0, 0, 0, NULL},
     {100, "replication: {async|async|async|async|async|async|lww|lww|lww|cache}", 0, 0, 0,
      NULL},
@@ -72,7 +73,7 @@ const SimHuntRow sim_hunt_settings[] = {
     {30, "log-rotate-size: {4|16|64}KiB", 0, 0, 0, NULL},
     {25, "storage-compression: {lz4|zstd}", 0, 0, 0, NULL},
     {10, "piece-size: {64B|1KiB}", 0, 0, 0, NULL},
-    {15, "maxmemory: {32|100|150|150|250|500}KiB", 0, 0, HUNT_MAXMEMORY, NULL},
+    {15, "maxmemory: {32|100|150|150|250|500}KiB", 0, HUNT_SMALL, HUNT_MAXMEMORY, NULL},
     {100, "maxmemory-policy: {policy}", HUNT_MAXMEMORY, 0, 0, NULL},
     {20, "maxmemory-samples: {1|16}", HUNT_MAXMEMORY, 0, 0, NULL},
     {3, "timeout: 1s", 0, 0, 0, NULL},
@@ -93,7 +94,7 @@ const SimHuntRow sim_hunt_machines[] = {
     {70, "disk.default: sync exp {1|1|2|10}ms  torn {0|50|100}%", 0, 0, 0, NULL},
     {1, "disk.default: sync exp 1ms  bitrot 10%", 0, 0, 0, NULL},
     {25, "clocks.default: skew uniform -50ms 50ms{|  drift normal 0ppm 100ppm}", 0, 0, 0, NULL},
-    {4, "store.db: capacity 500/s  latency exp 5ms", 0, 0, 0, NULL},
+    {4, "store.db: capacity 500/s  latency exp 5ms", 0, HUNT_SMALL, 0, NULL},
     {0},
 };
 
@@ -167,6 +168,26 @@ const SimHuntRow sim_hunt_fleets[] = {
     {20,
      "carts: clients 2  asks any member  tokens  think 200ms  keys uniform 10  mix set 1 get 2",
      HUNT_LWW, 0, HUNT_TOKENS, NULL},
+    {0},
+};
+
+#define FEW_KEYS                                                                               \
+    "rate 15/s  keys uniform {4|10}  only slots {{first-slot}|{busy-slots}}  timeout 200ms  "
+#define SMALL_MIX                                                                              \
+    "mix {set 3 get 2 del 1|set 1 get 2 del 2|hset 3 hget 2 hdel 1|counters 2 hashes "         \
+    "1|strings 2 counters 1 hashes 1 expiries 2|strings 1 renames 1 transactions 1}"
+
+const SimHuntRow sim_hunt_small_fleets[] = {
+    {90,
+     "old: clients 1  rate 1/s  keys uniform 8  preload 8  only slots {busy-slots}  mix get 1",
+     0, HUNT_MAXMEMORY | HUNT_REFUSALS, HUNT_OLD_KEYS, NULL},
+    {80, "sites: clients 2  asks any member  shared  retries 0  " FEW_KEYS SMALL_MIX, HUNT_LWW,
+     0, HUNT_SHARED_KEYS, NULL},
+    {100, "kv: clients 2  retries 0  " FEW_KEYS SMALL_MIX, 0, HUNT_SHARED_KEYS, 0, NULL},
+    {30,
+     "fading: clients 1  rate 4/s  keys uniform 20  preload 20  only slots {busy-slots}  mix "
+     "del 1 get 1",
+     0, HUNT_REFUSALS, 0, NULL},
     {0},
 };
 

@@ -64,9 +64,11 @@
 #define HUNT_RAFT HUNT_TRAIT(44) /* The cluster begins with `coordination: raft`. */
 #define HUNT_FLUSHED                                                                           \
     HUNT_TRAIT(45) /* An operator deletes keys, and only the model knows which. */
+#define HUNT_SMALL HUNT_TRAIT(46)       /* The user has asked for small runs. */
 #define HUNT_KEEPS_KIND HUNT_TRAIT(47)  /* The user has fixed the coordination. */
 #define HUNT_ROAMS HUNT_TRAIT(48)       /* A node changes its address. */
 #define HUNT_MANY_VOTERS HUNT_TRAIT(49) /* A majority remains if two nodes of a shard stop. */
+#define HUNT_RESETS HUNT_TRAIT(50)      /* A replica gets CLUSTER RESET. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */
@@ -102,6 +104,7 @@ extern const SimHuntFeature sim_hunt_features[];
 extern const SimHuntRow sim_hunt_settings[];
 extern const SimHuntRow sim_hunt_machines[];
 extern const SimHuntRow sim_hunt_fleets[];
+extern const SimHuntRow sim_hunt_small_fleets[];
 extern const SimHuntRow sim_hunt_consequences[]; /* These rows only add traits. */
 extern const SimHuntRow sim_hunt_expectations[];
 

@@ -115,6 +115,20 @@ static const SimHuntRow members[] = {
     {0},
 };
 
+#define ADD_AGAIN                                                                              \
+    "meet {leaver} via {members} except {leaver}; admin {leaver} CLUSTER REPLICATE "           \
+    "{leaver-mate}"
+#define RESET "admin " LEAVER " CLUSTER RESET"
+
+/* A replica forgets its cluster and its data, and is added again. Meanwhile it is the primary
+ * of another cluster, and must not get the commands that give slots to all primaries. */
+static const SimHuntRow resets[] = {
+    {4, RESET, HUNT_REPLICAS, HUNT_FORCED, HUNT_WIPED | HUNT_RESETS, ADD_AGAIN FORCE_ORPHAN},
+    {4, RESET "; " ADD_AGAIN, HUNT_REPLICAS, HUNT_FORCED, HUNT_WIPED | HUNT_RESETS,
+     ADD_AGAIN FORCE_ORPHAN},
+    {0},
+};
+
 #define VOTER "random 1 of voters"
 
 /* A Raft leader replaces a voter that has failed for four node timeouts. The voter returns
@@ -163,16 +177,32 @@ static const SimHuntRow key_moves[] = {
      0, HUNT_KEY_MOVES, "{again}"},
     /* The slot is not opened first. It changes hands if it is empty, or its shard is dead. */
     {4, "admin {{source}|{source}|{target}|primaries} {set-slot} NODE {any-member}",
-     HUNT_SHARDS, 0, HUNT_KEY_MOVES | HUNT_FORCED, "admin primaries {set-slot} STABLE"},
-    {2, "admin primaries CLUSTER DELSLOTS {one-slot}; " ADD_SLOT, HUNT_SHARDS, 0,
+     HUNT_SHARDS, HUNT_RESETS, HUNT_KEY_MOVES | HUNT_FORCED,
+     "admin primaries {set-slot} STABLE"},
+    {2, "admin primaries CLUSTER DELSLOTS {one-slot}; " ADD_SLOT, HUNT_SHARDS, HUNT_RESETS,
      HUNT_KEY_MOVES | HUNT_FORCED, ADD_SLOT},
     {2,
      "admin {source} CLUSTER DELSLOTS {one-slot}; admin {target} CLUSTER DELSLOTS {one-slot}; "
      "admin {target} CLUSTER ADDSLOTS {one-slot}",
-     HUNT_SHARDS, 0, HUNT_KEY_MOVES | HUNT_FORCED, ADD_SLOT},
+     HUNT_SHARDS, HUNT_RESETS, HUNT_KEY_MOVES | HUNT_FORCED, ADD_SLOT},
     {4, "admin {{source}|{target}|{target}} {close-slot}", HUNT_SHARDS, 0, 0, CLOSE_ALL},
     {2, "admin {target} {close-slot}; admin {source} {close-slot}", HUNT_SHARDS, 0, 0,
      CLOSE_ALL},
+    {0},
+};
+
+/* An operator gives the commands of a move by hand, without a plan or a tool. */
+static const SimHuntRow manual_moves[] = {
+    {6, "admin {source} CLUSTER MIGRATESLOTS SLOTSRANGE {busy-range} NODE {target}",
+     HUNT_SHARDS, 0, HUNT_PLANS, NULL},
+    {6, "admin {target} CLUSTER MIGRATION IMPORT {busy-range}", HUNT_SHARDS, 0, HUNT_PLANS,
+     NULL},
+    {3, "admin {{source}|primaries} CLUSTER {CANCELSLOTMIGRATIONS|MIGRATION CANCEL ALL}",
+     HUNT_PLANS, 0, 0, NULL},
+    {2, "admin {any-primary} {set-slot} IMPORTING {source}", HUNT_SHARDS, 0, HUNT_KEY_MOVES,
+     "admin primaries {set-slot} STABLE"},
+    {2, "admin {source} {set-slot} MIGRATING {any-member}", HUNT_SHARDS, 0, HUNT_KEY_MOVES,
+     "admin primaries {set-slot} STABLE"},
     {0},
 };
 
@@ -241,6 +271,32 @@ static const SimHuntRow lags[] = {
     {0},
 };
 
+/* The replica misses news of the whole cluster, and not only its primary's writes. */
+static const SimHuntRow absences[] = {
+    {6, "isolate {node}" FOR, HUNT_REPLICAS, 0, 0, NULL},
+    {2, "isolate {node} {any-node}" FOR, HUNT_REPLICAS, 0, 0, NULL},
+    {2, "partition replicas | primaries" FOR, HUNT_REPLICAS, 0, 0, NULL},
+    {2, "kill {node}" RESTART, HUNT_REPLICAS, 0, 0, NULL},
+    {1, "pause {node}" FOR, HUNT_REPLICAS, 0, 0, NULL},
+    {2, "drop any -> {node} {control|update} 100%" FOR, HUNT_REPLICAS, 0, 0, NULL},
+    {1, "hold any -> {node}" FOR, HUNT_REPLICAS, 0, 0, NULL},
+    {0},
+};
+
+static const SimHuntRow elections[] = {
+    {6, "failover {replica}", HUNT_REPLICAS, 0, 0, NULL},
+    {2, "stop {node} gracefully" RESTART, 0, 0, 0, NULL},
+    {0},
+};
+
+/* The other end of a move or of a vote changes its primary meanwhile. */
+static const SimHuntRow other_depositions[] = {
+    {2, "{kill|stop} {any-primary}  restart after {election}", 0, 0, 0, NULL},
+    {1, "power off {any-primary}  restart after {election}", 0, 0, HUNT_POWER, NULL},
+    {2, "{isolate|pause} {any-primary}  for {election}", 0, 0, 0, NULL},
+    {0},
+};
+
 static const SimHuntRow depositions[] = {
     {3, "kill {node}" RESTART, 0, 0, 0, NULL},
     {1, "stop {node}" RESTART, 0, 0, 0, NULL},
@@ -300,5 +356,10 @@ const SimHuntFeature sim_hunt_features[] = {
     {100, HUNT_OPERATION, warmings, HUNT_WARMABLE},
     {90, HUNT_DEPOSITION, depositions, 0},
     {100, HUNT_TRIGGER, triggers, 0},
+    {100, HUNT_LAG, absences, HUNT_SMALL},
+    {100, HUNT_DEPOSITION, elections, HUNT_SMALL},
+    {50, HUNT_OPERATION, resets, HUNT_SMALL},
+    {100, HUNT_OPERATION, manual_moves, HUNT_SMALL},
+    {40, HUNT_OPERATION, other_depositions, HUNT_SMALL},
     {0},
 };

@@ -55,13 +55,17 @@ forgotten-uncounted two.yaml 20 which no majority of the voters has stored
 no-lease six.yaml 40 at the same time
 EOT
 
+# A small run elects a replica that has been away, so it finds a lease that is not awaited.
+exits 1 --small --runs 30 --plant no-lease --shrink-runs 0 -o small
+grep -q 'at the same time' out || complain "small runs miss no-lease: $(cat out)"
+
 # The result does not depend on the number of processes, and shards share the seeds.
 failures() { "$orrery" hunt mine.yaml --runs 60 --plant no-fencing --shrink-runs 0 --json "$@" | grep -o '"seed":[0-9]*'; }
 failures -j 1 >one
 [ -s one ] && [ "$(failures -j 3)" = "$(cat one)" ] || complain "-j changes the failures"
 [ "$({ failures --shard 1/2; failures --shard 2/2; } | sort)" = "$(sort one)" ] || complain "shards miss failures"
 
-exits 0 mine.yaml --runs 20 --json -o untouched
+exits 0 mine.yaml --runs 20 --json -o untouched/below
 [ ! -e untouched ] || complain "a hunt without failures made its directory"
 python3 - <<'EOT' || complain "the coverage is wrong: $(cat out)"
 import json

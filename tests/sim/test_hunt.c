@@ -9,9 +9,9 @@
 #define DRAWS 1500u
 
 static SimScenario *
-scenario_of(uint64_t number, const SimDraft *file)
+scenario_of(uint64_t number, SimHuntSize size, const SimDraft *file)
 {
-    g_autoptr(SimDraft) draft = sim_hunt_draw(number, file, NULL);
+    g_autoptr(SimDraft) draft = sim_hunt_draw(number, size, file, NULL);
     g_autofree char *text = draft == NULL ? g_strdup("") : sim_draft_write(draft, true);
     int exit_code = 0;
 
@@ -118,7 +118,7 @@ test_hunt_draws_the_whole_language(void)
     g_autoptr(GHashTable) drawn = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
 
     for (uint64_t number = 1; number <= DRAWS; number++) {
-        SimScenario *scenario = scenario_of(number, NULL);
+        SimScenario *scenario = scenario_of(number, SIM_HUNT_FULL, NULL);
 
         T_TRUE(scenario != NULL);
         if (scenario != NULL) {
@@ -160,7 +160,8 @@ test_hunt_keeps_the_cluster_of_a_file(void)
     g_autoptr(SimDraft) file = sim_draft_parse(text, strlen(text), NULL);
 
     for (uint64_t number = 1; number <= 50; number++) {
-        SimScenario *scenario = scenario_of(number, file);
+        SimScenario *scenario =
+            scenario_of(number, number % 2 == 0 ? SIM_HUNT_FULL : SIM_HUNT_SMALL, file);
 
         g_assert(scenario != NULL);
         T_EQ(scenario->node_count, 4);
@@ -178,9 +179,29 @@ test_hunt_keeps_the_cluster_of_a_file(void)
     }
 }
 
+/* A small run is a valid scenario with few nodes and clients. */
+static void
+test_hunt_draws_small_runs(void)
+{
+    for (uint64_t number = 1; number <= DRAWS / 3; number++) {
+        SimScenario *scenario = scenario_of(number, SIM_HUNT_SMALL, NULL);
+        unsigned clients = 0;
+
+        g_assert(scenario != NULL);
+        for (unsigned i = 0; i < scenario->fleet_count; i++) {
+            clients += scenario->fleets[i].clients;
+        }
+        T_TRUE(clients <= 5);
+        T_TRUE(scenario->shard_count <= 4);
+        T_TRUE(scenario->action_count > 0);
+        sim_scenario_free(scenario);
+    }
+}
+
 static const Test TESTS[] = {
     TEST(test_hunt_draws_the_whole_language),
     TEST(test_hunt_keeps_the_cluster_of_a_file),
+    TEST(test_hunt_draws_small_runs),
 };
 
 T_MAIN("hunt", TESTS)
