@@ -4,7 +4,6 @@
 
 #include <glib.h>
 
-#define ITERATE_BUDGET 16u /* records read between looks at the size of a chunk */
 /* With a replica that holds up large values, and stands. */
 #define PATIENCE_NS (1 * ORR_NS_PER_S)
 /* A replica waits longer than this before it repeats a question. */
@@ -158,39 +157,6 @@ put_off(OrrReplication *self, Replica *replica, const char *why, OrrEffects *out
     detach(self, replica);
 }
 
-/* A copy says what is, and the stream behind it what is written from then on: of a value that
- * is half written, the first half would be in neither. */
-static bool
-is_half_written(const OrrReplication *self)
-{
-    return orr_keyspace_coming(self->config.keyspace) > 0;
-}
-
-static void
-begin_copy(OrrReplication *self, Replica *replica, OrrEffects *out)
-{
-    uint8_t buffer[ORR_LINEAGE_SIZE_MAX];
-    OrrSync sync = orr_sync_blank(self);
-
-    replica->copying = true;
-    replica->begun = !is_half_written(self);
-    replica->all_read = false;
-    replica->cursor = orr_keyspace_cursor(0, ORR_KEYSPACE_SLOTS - 1);
-    replica->cursor.in_pieces = true;
-    replica->sent = self->lineage.offset;
-    replica->received = self->lineage.offset;
-    replica->asked = self->lineage.offset;
-    self->dirty = true;
-    if (!replica->begun) {
-        return; /* the next flush tries again */
-    }
-    sync.count = orr_keyspace_count(self->config.keyspace);
-    sync.records = lineage_bytes(self, buffer);
-    orr_sync_send(self, &replica->address, ORR_MESSAGE_SYNC_FULL, &sync, out);
-    orr_sync_trace(self, ORR_TRACE_SYNC_FULL_BEGUN, &replica->id, sync.count, 0, NULL, out);
-    self->counters.full_syncs_out++;
-}
-
 /* It leads with less than it had when it was elected, has written nothing since, and the asker
  * goes on from there: by how the present epoch began, or with data of before it. */
 static bool
@@ -285,7 +251,7 @@ answer(OrrReplication *self, Replica *replica, const OrrLineage *asker, bool par
         } else if (!may_copy(self, replica)) {
             put_off(self, replica, "busy", out);
         } else {
-            begin_copy(self, replica, out);
+            orr_primary_begin_copy(self, replica, out);
         }
         break;
     case VERDICT_BEHIND:
@@ -427,96 +393,6 @@ pump_stream(OrrReplication *self, OrrNow now, Replica *replica, bool ask, OrrEff
     return true;
 }
 
-/* Full copies */
-
-static void
-gather_record(const OrrRecord *record, void *context)
-{
-    OrrReplication *self = context;
-    size_t size = orr_record_size(record);
-
-    if (self->chunk_room - self->chunk_used < size) {
-        self->chunk_room =
-            MAX(2 * ORR_SYNC_CHUNK_SIZE, MAX(self->chunk_room, self->chunk_used + size));
-        self->chunk = g_realloc(self->chunk, self->chunk_room);
-    }
-    self->chunk_used += orr_record_encode(record, self->chunk + self->chunk_used);
-}
-
-/* Sends what was gathered in frames of about a chunk. All of it leaves at once: a write that
- * slipped in between would be older than it looks, and a deleted key could return. */
-static void
-send_chunks(OrrReplication *self, Replica *replica, OrrEffects *out)
-{
-    OrrBytes rest = orr_bytes(self->chunk, self->chunk_used);
-
-    while (rest.size > 0) {
-        OrrSync sync = orr_sync_blank(self);
-        size_t used = 0;
-
-        while (used < rest.size && used < ORR_SYNC_CHUNK_SIZE) {
-            size_t size =
-                orr_backlog_record_size(orr_bytes(rest.data + used, rest.size - used));
-
-            if (used > 0 && used + size > ORR_SYNC_CHUNK_SIZE) {
-                break;
-            }
-            replica->records_sent++;
-            replica->records_digest += orr_sync_digest_of(orr_bytes(rest.data + used, size));
-            used += size;
-        }
-        sync.offset = replica->sent;
-        sync.count = replica->chunks_sent++;
-        sync.records = orr_bytes(rest.data, used);
-        replica->bytes_sent += used;
-        orr_sync_send(self, &replica->address, ORR_MESSAGE_SYNC_CHUNK, &sync, out);
-        rest = orr_bytes(rest.data + used, rest.size - used);
-    }
-    self->chunk_used = 0;
-}
-
-static void
-send_done(OrrReplication *self, Replica *replica, OrrEffects *out)
-{
-    OrrSync sync = orr_sync_blank(self);
-
-    sync.offset = replica->sent;
-    sync.count = replica->records_sent;
-    sync.digest = replica->records_digest;
-    orr_sync_send(self, &replica->address, ORR_MESSAGE_SYNC_DONE, &sync, out);
-    replica->all_read = true;
-}
-
-static bool
-copy_window_open(const OrrReplication *self, const Replica *replica)
-{
-    uint64_t under_way = replica->chunks_sent - replica->chunks_acked;
-
-    return under_way == 0 ||
-           under_way * ORR_SYNC_CHUNK_SIZE < self->config.settings.sync_window_size;
-}
-
-static void
-pump_copy(OrrReplication *self, Replica *replica, OrrEffects *out)
-{
-    while (!replica->all_read && replica->sent == self->lineage.offset &&
-           copy_window_open(self, replica)) {
-        size_t found = 1;
-
-        while (found > 0 && self->chunk_used < ORR_SYNC_CHUNK_SIZE) {
-            found = orr_keyspace_iterate(self->config.keyspace, &replica->cursor,
-                                         ITERATE_BUDGET, gather_record, self);
-        }
-        send_chunks(self, replica, out);
-        if (found == 0 && is_half_written(self)) {
-            return;
-        }
-        if (found == 0) {
-            send_done(self, replica, out);
-        }
-    }
-}
-
 /* A burst of writes must not push out of a small backlog what a healthy replica has yet to get.
  */
 static void
@@ -543,30 +419,16 @@ orr_primary_flush(OrrReplication *self, OrrNow now, bool ask_acks, OrrEffects *o
         Replica *replica = &self->replicas[i];
 
         if (replica->copying && !replica->begun) {
-            begin_copy(self, replica, out);
+            orr_primary_begin_copy(self, replica, out);
         }
         if (replica->copying && !replica->begun) {
             continue;
         }
         if (pump_stream(self, now, replica, ask_acks, out) && replica->copying) {
-            pump_copy(self, replica, out);
+            orr_primary_pump_copy(self, replica, out);
         }
     }
     keep_unsent(self, now);
-}
-
-bool
-orr_replication_wants_pause(const OrrReplication *self)
-{
-    for (size_t i = 0; i < self->replica_count; i++) {
-        const Replica *replica = &self->replicas[i];
-
-        if (replica->copying && !replica->all_read &&
-            (!replica->begun || replica->cursor.done)) {
-            return true;
-        }
-    }
-    return false;
 }
 
 bool

@@ -2,7 +2,8 @@
  *
  *     replication.c          life, recovery, views: common to all machines
  *     replication_stream.c   the machine with one primary: roles, input, time
- *     replication_primary.c  requests, streaming, full copies out
+ *     replication_primary.c  requests, streaming
+ *     replication_copy.c     full copies out
  *     replication_replica.c  asking, applying, full copies in
  *     replication_losses.c   what a node had that its new primary has not
  */
@@ -159,6 +160,8 @@ OrrTime orr_primary_deadline(const OrrReplication *self);
 void orr_primary_link_down(OrrReplication *self, const OrrAddress *peer);
 void orr_primary_announce(OrrReplication *self, OrrNow now, OrrEffects *out);
 void orr_primary_detach_all(OrrReplication *self);
+void orr_primary_begin_copy(OrrReplication *self, Replica *replica, OrrEffects *out);
+void orr_primary_pump_copy(OrrReplication *self, Replica *replica, OrrEffects *out);
 
 /* replica */
 OrrStatus orr_replica_on_message(OrrReplication *self, OrrNow now, const OrrMessage *message,
