@@ -610,11 +610,17 @@ orr_forward_settle(OrrNode *node, OrrEffects *out)
     if (node->forward.list->len == 0) {
         return;
     }
+    /* A part that runs here may read the list or add to it, so nothing is freed meanwhile. */
     for (guint i = 0; i < node->forward.list->len; i++) {
         OrrForward *forward = g_ptr_array_index(node->forward.list, i);
 
-        if (fails_with_log(node, forward) ||
-            (look_after(node, forward, out) && finish(node, forward))) {
+        forward->is_finished = fails_with_log(node, forward) ||
+                               (look_after(node, forward, out) && finish(node, forward));
+    }
+    for (guint i = 0; i < node->forward.list->len; i++) {
+        OrrForward *forward = g_ptr_array_index(node->forward.list, i);
+
+        if (forward->is_finished) {
             orr_forward_free(forward);
         } else {
             node->forward.list->pdata[kept++] = forward;

@@ -85,6 +85,7 @@ typedef struct OrrForward {
     bool writes;
     bool wrote_here;   /* This node has run a part of the write itself. */
     bool asks_members; /* orr_expiry_tell_members() has added parts */
+    bool is_finished;
     OrrTime until;
     OrrTime round_at;      /* since then all shards have been asked */
     int64_t wall_ahead_ms; /* of this node when it began */

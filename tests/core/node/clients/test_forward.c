@@ -340,6 +340,30 @@ test_silence_ends(void)
     box_free(box);
 }
 
+/* A node gives up its question for the expiry of a hash in the step in which a client changes
+ * an expiry. The command must not look at the freed question. */
+static void
+test_a_command_meets_a_question_that_ends(void)
+{
+    Box *box = rig(ORR_SPREAD_GATHER);
+    OrrEvent request = {.type = ORR_EVENT_REQUEST};
+
+    T_STR_EQ(ask(box, 0, "SET {b}s 1"), "+OK\r\n");
+    box_cut(box, 0, 2, true);
+    T_STR_EQ(box_command(box, 0, "HSET u {b} 1"), ":1\r\n");
+    box_run(box, box->nodes[0].config.settings.node_timeout_ns - 1);
+    box->now_ns++;
+    box_heal(box);
+
+    request.request.client = box->next_client;
+    request.request.bytes = orr_bytes_of_string("EXPIRE {b}s 100\r\n");
+    T_EQ(box_event(box, 0, &request), ORR_OK);
+    box_run(box, 2 * ORR_NS_PER_S);
+
+    T_STR_EQ(box->reply->str, ":1\r\n:1\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_any_node_serves_any_field),
     TEST(test_pipelines_keep_their_order),
@@ -350,6 +374,7 @@ static const Test tests[] = {
     TEST(test_commands_over_all_fields_are_refused),
     TEST(test_the_successor_of_an_owner_answers),
     TEST(test_silence_ends),
+    TEST(test_a_command_meets_a_question_that_ends),
     TEST(test_large_fields_are_forwarded_or_refused),
     TEST(test_a_spread_hash_is_copied_and_restored),
     TEST(test_strings_are_copied_beside_spread_hashes),
