@@ -79,8 +79,8 @@ static const LiveKey table[] = {
             "address of `bind`",
      PORT(metrics_port)},
     {"test-link-filter", NULL, "Log and metrics", .form = "a path; default none",
-     .doc =
-         "For tests: file with the nodes that this node is cut off from; read again on SIGUSR2",
+     .doc = "For tests: file whose lines `in IP:BUS-PORT` and `out IP:BUS-PORT` cut links; "
+            "read again on SIGUSR2",
      TEXT(link_filter)},
 
     {"tcp-keepalive", NULL, "Connections", LIVE,

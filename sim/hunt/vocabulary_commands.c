@@ -93,7 +93,7 @@ static const SimHuntRow failovers[] = {
 
 static const SimHuntRow overrides[] = {
     {2, "failover {replica} takeover", HUNT_REPLICAS, 0, HUNT_TAKEOVER | HUNT_FORCED, NULL},
-    {2, "bump-epoch {node}", 0, 0, 0, NULL},
+    {3, "{bump-epoch {node}|admin {{node}|{primary}} CLUSTER BUMPEPOCH}", 0, 0, 0, NULL},
     {1, "admin {replica} CLUSTER REPLICATE {any-member}", HUNT_REPLICAS, 0, HUNT_REMOVED, NULL},
     {0},
 };

@@ -484,7 +484,9 @@ strike_host(SimWorld *world, SimStrike *strike, SimHost *host)
         fail_over(world, strike, host);
         break;
     case SIM_COMMAND_BUMP_EPOCH:
-        sim_operator_send_line(world, host, "CLUSTER BUMPEPOCH");
+        /* Valkey, Redis and earlier releases always force it, and refuse that word. */
+        sim_operator_send_line(
+            world, host, world->live != NULL ? "CLUSTER BUMPEPOCH" : "CLUSTER BUMPEPOCH FORCE");
         break;
     case SIM_COMMAND_FORGET:
         send_for_each(world, strike, host, "FORGET");

@@ -71,6 +71,8 @@ typedef struct OrrMapPrimary {
     uint8_t vote_flags; /* as in OrrElectionInput */
     OrrTime until;
     bool outbids; /* BUMP: the primary has a lease, and needs an epoch above that of a rival */
+    bool is_forced;   /* BUMP: the primary asks no voter first. */
+    bool cannot_wait; /* BUMP: the proposer needs its answer in this step. */
 } OrrMapPrimary;
 
 typedef struct OrrMapForget {

@@ -33,13 +33,14 @@ typedef struct OrrRoleState {
     OrrTime serves_until; /* the same, when it served last */
     /* The epoch in which it replaced a primary whose data it had never followed; or 0. */
     uint64_t unfollowed_in;
-    uint64_t served_epoch; /* the epoch in which it served last */
-    bool ready;            /* has compared itself with the others since boot */
-    bool strays;           /* and then drops keys of slots that it has lost */
-    bool behind;           /* its data was lost; behind_replica has more */
-    bool was_out_of_sync;  /* It was elected before it had caught up with its primary. */
-    bool promoted;         /* since its boot it has won an epoch */
-    bool has_led;          /* since its boot it has served, or has won an epoch */
+    uint64_t served_epoch;  /* the epoch in which it served last */
+    uint64_t skipped_epoch; /* This node has announced the epoch, but no shard has taken it. */
+    bool ready;             /* has compared itself with the others since boot */
+    bool strays;            /* and then drops keys of slots that it has lost */
+    bool behind;            /* its data was lost; behind_replica has more */
+    bool was_out_of_sync;   /* It was elected before it had caught up with its primary. */
+    bool promoted;          /* since its boot it has won an epoch */
+    bool has_led;           /* since its boot it has served, or has won an epoch */
     bool forgotten;
     /* From then on a peer's answer ends `forgotten`. It is 0 if that comes from the disk. */
     OrrTime banned_until;

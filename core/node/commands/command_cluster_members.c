@@ -211,6 +211,14 @@ orr_cluster_reset(OrrCommandContext *context)
     node->boot.reset(node, hard, client->id, node->out);
 }
 
+static uint64_t
+greatest_epoch(const OrrNode *node)
+{
+    uint64_t epoch = node->context.current_epoch;
+
+    return epoch > 0 && epoch == node->role.skipped_epoch ? epoch - 1 : epoch;
+}
+
 /* No other shard's epoch is greater, or will be by what is being written. */
 static bool
 has_greatest_epoch(const OrrNode *node)
@@ -218,7 +226,7 @@ has_greatest_epoch(const OrrNode *node)
     uint64_t epoch = orr_node_self(node)->shard->epoch;
 
     return node->role.claim.pending ||
-           (epoch == node->context.current_epoch && orr_epoch_for_redis(epoch) > 0);
+           (epoch == greatest_epoch(node) && orr_epoch_for_redis(epoch) > 0);
 }
 
 static void
@@ -232,7 +240,7 @@ answer_bumped(OrrNode *node, uint64_t client, const OrrMapChange *change, const 
         return;
     }
     g_snprintf(text, sizeof text, "+BUMPED %" G_GUINT64_FORMAT "\r\n",
-               orr_epoch_for_redis(node->context.current_epoch));
+               orr_epoch_for_redis(greatest_epoch(node)));
     orr_client_reply_later(node, client, orr_bytes_of_string(text));
 }
 
@@ -241,8 +249,13 @@ orr_cluster_bumpepoch(OrrCommandContext *context)
 {
     OrrNode *node = orr_command_node(context);
     const char *what = "STILL";
+    bool is_forced = context->arg_count == 3 && orr_word_is(context->args[2], "force");
     char text[64];
 
+    if (context->arg_count != 2u + is_forced) {
+        orr_command_reply_arity(context->reply, context->command);
+        return;
+    }
     if (orr_node_is_primary(node) && (!node->role.ready || node->role.behind)) {
         /* A new epoch would make this node's data newer than those of its replicas. */
         orr_reply_error(context->reply, "ERR A replica may have newer data than this primary: "
@@ -251,7 +264,11 @@ orr_cluster_bumpepoch(OrrCommandContext *context)
     }
     orr_cluster_trace_admin(context);
     if (orr_node_is_primary(node) && !has_greatest_epoch(node)) {
-        OrrMapChange bump = {.type = ORR_MAP_PRIMARY, .primary.way = ORR_PRIMARY_BUMP};
+        OrrMapChange bump = {.type = ORR_MAP_PRIMARY,
+                             .primary = {.way = ORR_PRIMARY_BUMP,
+                                         .is_forced = is_forced,
+                                         .cannot_wait = orr_transaction_is_running(
+                                             orr_command_client(context))}};
 
         if (!orr_cluster_propose(context, &bump, answer_bumped)) {
             return;
@@ -259,7 +276,7 @@ orr_cluster_bumpepoch(OrrCommandContext *context)
         what = "BUMPED";
     }
     g_snprintf(text, sizeof text, "%s %" G_GUINT64_FORMAT, what,
-               orr_epoch_for_redis(node->context.current_epoch));
+               orr_epoch_for_redis(greatest_epoch(node)));
     orr_reply_simple(context->reply, text);
 }
 

@@ -38,6 +38,7 @@ notice(OrrNode *node, OrrKindNotice what, OrrEffects *out)
         orr_node_settle_heritage(node);
         orr_merging_members_settle(node, out);
         orr_added_settle(node, out);
+        orr_bump_settle(node, out);
         break;
     case ORR_NOTICE_REIGN:
         orr_given_reset(node);
@@ -143,7 +144,7 @@ propose(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 {
     if (change->type == ORR_MAP_PLAN) {
         orr_change_order(node, change);
-    } else {
+    } else if (!is_current(node, change) || !orr_bump_begin(node, change)) {
         orr_map_answer(node, change, decide(node, change, out) ? NULL : ORR_ERROR_MAP_REFUSED);
     }
 }

@@ -44,7 +44,15 @@ typedef struct OrrAccordRequest {
     uint64_t given_in;   /* its epoch then */
 } OrrAccordRequest;
 
+/* The state of bump.c. */
+typedef struct OrrBump {
+    uint64_t epoch;  /* The primary has reserved this epoch; it is 0 if none is wanted. */
+    uint64_t ticket; /* This proposal waits for the answer. */
+    bool is_claimed;
+} OrrBump;
+
 typedef struct OrrVoteState {
+    OrrBump bump;
     OrrAccordRequest accord;
     OrrHeirs heirs;
     OrrTime added_until; /* added.c: the end of the wait for rivals */
@@ -86,6 +94,14 @@ void orr_primary_on_won(void *owner, OrrNow now, uint64_t epoch, OrrTime until,
 void orr_primary_on_vote_request(OrrNode *node, OrrMember *peer, const OrrMessage *message,
                                  OrrEffects *out);
 void orr_primary_reset(OrrNode *node);
+/* Returns an epoch that this primary may claim once it has a lease again. */
+uint64_t orr_primary_reserve_epoch(OrrNode *node);
+
+/* bump.c */
+/* Returns false if the proposal needs no confirmation by the voters, and is left to the caller.
+ */
+bool orr_bump_begin(OrrNode *node, const OrrMapChange *change);
+void orr_bump_settle(OrrNode *node, OrrEffects *out);
 
 /* bonds.c */
 OrrEffects *orr_bonds_save_vote(void *owner, OrrNow now, uint64_t vote_epoch,

@@ -1,7 +1,7 @@
 # The kind of coordination `epoch-vote`. The other layers reach it only through its table.
 core_sources += files(
   'added.c',
-  'bonds.c',
+  'bonds.c', 'bump.c',
   'change.c',
   'claims.c',
   'configured.c',

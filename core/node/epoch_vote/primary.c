@@ -70,6 +70,8 @@ orr_primary_reset(OrrNode *node)
 {
     orr_gate_doom(node->gate, on_claim_stored);
     orr_vote_state(node)->reserved_epoch = 0;
+    orr_vote_state(node)->bump = (OrrBump){0};
+    node->role.skipped_epoch = 0;
 }
 
 static bool
@@ -90,6 +92,16 @@ set_epoch(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
  * the primary first announces a later epoch than the one that it reserves, and renews its
  * lease. When it has a lease again, a majority of the voters refuses every vote in the reserved
  * epoch and below, and has named the votes that it gave before. */
+uint64_t
+orr_primary_reserve_epoch(OrrNode *node)
+{
+    uint64_t reserved = orr_election_new_epoch(node->election);
+
+    node->role.skipped_epoch = orr_election_new_epoch(node->election);
+    orr_election_renew(node->election, node->now.mono_ns);
+    return reserved;
+}
+
 static void
 outbid(OrrNode *node, OrrEffects *out)
 {
@@ -100,9 +112,7 @@ outbid(OrrNode *node, OrrEffects *out)
         orr_primary_on_won(node, node->now, *reserved, ORR_NEVER, out);
         return;
     }
-    *reserved = orr_election_new_epoch(node->election);
-    (void)orr_election_new_epoch(node->election);
-    orr_election_renew(node->election, node->now.mono_ns);
+    *reserved = orr_primary_reserve_epoch(node);
     node->role.collision_until = 0;
 }
 

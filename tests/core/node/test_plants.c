@@ -86,7 +86,7 @@ winner_of_twins(uint64_t planted)
     box_run(box, 3 * N / 2);
     (void)box_command(box, 3, "CLUSTER FAILOVER TAKEOVER");
     while (box_view(box, 0).current_epoch < box_view(box, 3).current_epoch) {
-        (void)box_command(box, 0, "CLUSTER BUMPEPOCH");
+        (void)box_command(box, 0, "CLUSTER BUMPEPOCH FORCE");
         box_run(box, 10 * ORR_NS_PER_MS);
     }
     box_run(box, 3 * N);

@@ -274,11 +274,28 @@ test_epochs_are_those_of_redis(void)
     box_free(box);
 }
 
+/* A primary with a replica has its new epoch when it answers, and needs no further one. In a
+ * transaction it answers before the voters do. */
+static void
+test_a_confirmed_epoch_is_the_greatest(void)
+{
+    Box *box = cluster(ORR_APPENDFSYNC_EVERYSEC);
+
+    T_STR_EQ(ask(box, OWNER, "CLUSTER BUMPEPOCH"), "+BUMPED 1\r\n");
+    T_TRUE(strstr(ask(box, OWNER, "CLUSTER INFO"), "cluster_my_epoch:1\r\n") != NULL);
+    T_STR_EQ(ask(box, OWNER, "CLUSTER BUMPEPOCH"), "+STILL 1\r\n");
+
+    T_STR_EQ(ask(box, 0, "MULTI\r\nCLUSTER BUMPEPOCH\r\nEXEC"),
+             "+OK\r\n+QUEUED\r\n*1\r\n+BUMPED 3\r\n");
+    T_TRUE(strstr(ask(box, 0, "CLUSTER INFO"), "cluster_my_epoch:3\r\n") != NULL);
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_ends_at_each_write),        TEST(test_lives_on),
     TEST(test_comes_back_as_another),     TEST(test_in_the_middle_of_things),
     TEST(test_waits_for_the_disk),        TEST(test_soft_keeps_its_vote),
-    TEST(test_epochs_are_those_of_redis),
+    TEST(test_epochs_are_those_of_redis), TEST(test_a_confirmed_epoch_is_the_greatest),
 };
 
 T_MAIN("reset", tests)
