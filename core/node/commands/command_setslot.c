@@ -197,7 +197,11 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
             return;
         }
     }
-    if (member == NULL) {
+    if (member == NULL && owned && !orr_node_leads(node)) {
+        /* A tool takes "already the owner" as the end of its move. */
+        orr_reply_error(context->reply,
+                        "TRYAGAIN This node does not serve, so it may have lost the slot");
+    } else if (member == NULL) {
         g_snprintf(text, sizeof text,
                    owned ? "ERR I'm already the owner of hash slot %u"
                          : "ERR I'm not the owner of hash slot %u",
