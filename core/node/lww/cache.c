@@ -168,6 +168,16 @@ end_part(OrrNode *node, Part *part)
     orr_node_unpark(node);
 }
 
+void
+orr_lww_cache_end_parts(OrrNode *node)
+{
+    Part *part;
+
+    while ((part = g_queue_peek_head(&node->lww.inside->cache.due)) != NULL) {
+        end_part(node, part);
+    }
+}
+
 /* A hash that the policy never evicts is a new one, and whole. */
 static void
 evict_part(OrrNode *node, Part *part)

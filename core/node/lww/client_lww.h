@@ -28,6 +28,8 @@ bool orr_reads_admit(OrrNode *node, const OrrCommandContext *context);
 /* True if a write waits for the versions of this key. The key must not be evicted then: a newer
  * write may have arrived after an answer, and the answer alone would undo it. */
 bool orr_reads_are_fetching(const OrrNode *node, OrrBytes key);
+/* Waiting commands ignore the answers to their questions, and ask the mates again. */
+void orr_reads_ask_again(OrrNode *node);
 /* False: other nodes would run the read without its level or token; the client is told. */
 bool orr_reads_may_forward(OrrNode *node, const OrrCommandContext *context);
 /* ORR_MESSAGE_LWW_READ and ORR_MESSAGE_LWW_VERSIONS. */

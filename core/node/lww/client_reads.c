@@ -615,6 +615,19 @@ orr_reads_are_fetching(const OrrNode *node, OrrBytes key)
     return fetches(node->clients.running, key);
 }
 
+void
+orr_reads_ask_again(OrrNode *node)
+{
+    for (guint i = 0; i < node->clients.waiting->len; i++) {
+        const OrrClient *client = g_ptr_array_index(node->clients.waiting, i);
+
+        if (client != NULL && client->reads != NULL) {
+            end_round(client->reads);
+        }
+    }
+    orr_node_unpark(node);
+}
+
 /* The reason why the command cannot run yet, or NULL. A read of one field that has asked the
  * mates needs no more of its hash. */
 static const char *

@@ -232,6 +232,7 @@ bool orr_lww_cache_is_part(const OrrNode *node, OrrBytes key);
 /* The answer for a part. `versions` is empty if the hash is too large. */
 void orr_lww_cache_on_rest(OrrNode *node, uint64_t hash, OrrBytes versions);
 /* Evicts the parts whose rest has not come. */
+void orr_lww_cache_end_parts(OrrNode *node);
 void orr_lww_cache_time(OrrNode *node);
 
 /* moves.c */

@@ -176,5 +176,8 @@ orr_node_lww_flush_evicted(OrrNode *node)
         for (guint i = 0; i < mates->len; i++) {
             orr_era_tell_flush(node, &g_array_index(mates, OrrLwwMate, i).id);
         }
+        /* The answers to earlier questions would bring flushed keys back. */
+        orr_reads_ask_again(node);
+        orr_lww_cache_end_parts(node);
     }
 }

@@ -365,6 +365,25 @@ test_flushall_of_evicted_keys(void)
     }
 }
 
+/* A write has asked the mates for an evicted key when FLUSHALL runs. It acts on an empty key.
+ */
+static void
+test_a_fetch_does_not_undo_flushall(void)
+{
+    Box *box = boot_caches(1);
+
+    (void)say(box, 0, "INCRBY n 5");
+    T_EQ(flood(box, 0, ""), 0);
+    T_STR_EQ(say(box, 0, "EXISTS n"), "0");
+
+    T_STR_EQ(box_command(box, 0, "APPEND n 7"), "");
+    (void)box_command(box, 0, "FLUSHALL");
+    box_run(box, 5 * SECOND);
+
+    T_EVERYWHERE(box, "GET n", "7");
+    box_free(box);
+}
+
 /* A member makes room for the writes of others as fast as they arrive. */
 static void
 test_eviction_keeps_up_with_mates(void)
@@ -393,19 +412,13 @@ test_eviction_keeps_up_with_mates(void)
 }
 
 static const Test TESTS[] = {
-    TEST(test_eviction_is_no_delete),
-    TEST(test_flushall_of_evicted_keys),
-    TEST(test_eviction_keeps_up_with_mates),
-    TEST(test_writes_see_evicted_keys),
-    TEST(test_writes_to_evicted_keys_behind_a_cut),
-    TEST(test_a_part_is_not_the_whole),
-    TEST(test_delete_of_an_evicted_spread_hash),
-    TEST(test_copy_replaces_evicted_fields),
-    TEST(test_new_expiry_reaches_evicted_fields),
-    TEST(test_a_large_evicted_hash),
-    TEST(test_a_cache_stays_writable),
-    TEST(test_caches_wait_for_a_full_copy),
-    TEST(test_random_writes_answer_as_one_server),
+    TEST(test_eviction_is_no_delete),          TEST(test_flushall_of_evicted_keys),
+    TEST(test_a_fetch_does_not_undo_flushall), TEST(test_eviction_keeps_up_with_mates),
+    TEST(test_writes_see_evicted_keys),        TEST(test_writes_to_evicted_keys_behind_a_cut),
+    TEST(test_a_part_is_not_the_whole),        TEST(test_delete_of_an_evicted_spread_hash),
+    TEST(test_copy_replaces_evicted_fields),   TEST(test_new_expiry_reaches_evicted_fields),
+    TEST(test_a_large_evicted_hash),           TEST(test_a_cache_stays_writable),
+    TEST(test_caches_wait_for_a_full_copy),    TEST(test_random_writes_answer_as_one_server),
 };
 
 int
