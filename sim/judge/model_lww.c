@@ -281,6 +281,20 @@ awaits_more(const ModelHost *host, const ModelKey *key)
     return false;
 }
 
+/* Rules 4 and 5: a member that is down may yet apply the deadline of its own writes. */
+static bool
+may_restore_deadline(uint32_t host, const ModelKey *key)
+{
+    for (guint i = key->era; i < key->writes->len; i++) {
+        const ModelWrite *write = model_write_at(key->writes, i);
+
+        if (write->host == host && write->after.deadline_ms != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Finds a member with the data that all have, apart from those that have evicted the key. */
 static ModelHost *
 find_agreement(SimModel *model, ModelKey *key, ModelDraft *agreed, bool *all_have_it)
@@ -294,8 +308,8 @@ find_agreement(SimModel *model, ModelKey *key, ModelDraft *agreed, bool *all_hav
         if (host->is_readmitted && host->shard == base_of(key)->shard) {
             return NULL;
         }
-        if (!is_member(host, key) ||
-            (host->host->node == NULL && key->is_adrift && !key->has_async_rest)) {
+        if (!is_member(host, key) || (host->host->node == NULL && key->is_adrift &&
+                                      !key->has_async_rest && !may_restore_deadline(i, key))) {
             *all_have_it &= !is_member(host, key);
             host->was_left_out |= host->host->left;
             continue;
