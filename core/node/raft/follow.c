@@ -107,16 +107,16 @@ follow_primary(OrrNode *node, const OrrShardRecord *record, OrrMapOrigin origin,
 /* A node that became a replica before it was in the log knows its former shard, which the map
  * never gets. The digests of gossip would differ for ever. */
 static void
-drop_unmapped_primaries(OrrNode *node)
+drop_unmapped_primaries(OrrNode *node, OrrEffects *out)
 {
-    OrrMembers *members = node->context.members;
+    const OrrMembers *members = node->context.members;
 
     for (size_t i = 0; i < members->shard_count; i++) {
         const OrrShard *shard = members->shards[i];
 
         if (shard->epoch > 0 && shard != members->self->shard &&
             orr_cluster_map_shard(node->consensus->map, &shard->id) == NULL) {
-            orr_members_set_primary(members, &(OrrShardRecord){.shard = shard->id});
+            follow_primary(node, &(OrrShardRecord){.shard = shard->id}, ORR_MAP_STORED, out);
         }
     }
 }
@@ -211,7 +211,7 @@ follow_tables(OrrNode *node, bool is_first, OrrEffects *out)
             follow_primary(node, &shard->record, ORR_MAP_HEARD, out);
         }
     }
-    drop_unmapped_primaries(node);
+    drop_unmapped_primaries(node, out);
     if (orr_slotmap_digest(map->slots) != orr_slotmap_digest(node->context.slotmap)) {
         follow_slots(node, out);
     }
