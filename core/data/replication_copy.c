@@ -3,8 +3,8 @@
 
 #include <glib.h>
 
-#define ITERATE_BUDGET 16u /* The primary checks the size of a chunk after this many records.  \
-                            */
+/* The primary checks the size of a chunk after this many records. */
+#define ITERATE_BUDGET 16u
 
 /* A copy holds finished values, and the stream holds later writes. The first half of a value
  * that is being written would be in neither. */
@@ -46,8 +46,8 @@ gather_record(const OrrRecord *record, void *context)
     size_t size = orr_record_size(record);
 
     if (self->chunk_room - self->chunk_used < size) {
-        self->chunk_room =
-            MAX(2 * ORR_SYNC_CHUNK_SIZE, MAX(self->chunk_room, self->chunk_used + size));
+        self->chunk_room = MAX((size_t)2 * ORR_SYNC_CHUNK_SIZE,
+                               MAX(self->chunk_room, self->chunk_used + size));
         self->chunk = g_realloc(self->chunk, self->chunk_room);
     }
     self->chunk_used += orr_record_encode(record, self->chunk + self->chunk_used);
