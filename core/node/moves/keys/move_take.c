@@ -179,6 +179,18 @@ is_outdated(const OrrNode *node, const OrrOpenSlot *open)
             orr_keyspace_count_slot(node->keyspace, open->slot) == 0);
 }
 
+/* The successor can also have an entry for an export that has ended, although the slot is back.
+ * Its map may merely have been late, so it rolls the move back, and does not just close it. */
+static bool
+is_outdated_export(const OrrNode *node, const OrrOpenSlot *open)
+{
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, open->slot);
+
+    return orr_node_may_lose_data(node) && open->state == ORR_OPEN_MIGRATING &&
+           open->is_from_predecessor && open->opened_at != 0 &&
+           view.version > open->opened_at && orr_id_equal(&view.shard, &open->first_owner);
+}
+
 /* The slot map has decided the move, and nobody else has to agree. */
 static bool
 is_over(const OrrNode *node, const OrrOpenSlot *open)
@@ -241,6 +253,9 @@ orr_take_settle(OrrNode *node, OrrEffects *out)
             resume_take(node, one, out);
         } else if (one->closes_at != 0 && node->now.mono_ns >= one->closes_at) {
             one->closes_at = 0;
+            orr_back_begin(node, one, out);
+        } else if (is_outdated_export(node, one)) {
+            one->opened_at = orr_slotmap_get(node->context.slotmap, one->slot).version;
             orr_back_begin(node, one, out);
         }
     }
