@@ -219,6 +219,9 @@ const SimHuntRow sim_hunt_consequences[] = {
     FOLLOWS(HUNT_NEEDS_REPAIR, HUNT_LYING_DISK | HUNT_POWER),
     /* The voter that remains of two is no majority. */
     FOLLOWS(HUNT_NEEDS_REPAIR, HUNT_REMOVED | HUNT_ALL_VOTE | HUNT_FEW_VOTERS),
+    /* A node without its disk returns to the shard of its file, and may leave another one
+       empty. */
+    FOLLOWS(HUNT_NEEDS_REPAIR, HUNT_LOST_DISK | HUNT_CHANGES_SHARD),
     FOLLOWS(HUNT_MOVES_WAIT, HUNT_NEEDS_REPAIR),
     FOLLOWS(HUNT_MOVES_WAIT, HUNT_PLANS | HUNT_OLD_NODES),
     FOLLOWS(HUNT_MOVES_WAIT, HUNT_PLANS | HUNT_ENDS_LWW | HUNT_PRIMARY),

@@ -69,6 +69,8 @@
 #define HUNT_ROAMS HUNT_TRAIT(48)       /* A node changes its address. */
 #define HUNT_MANY_VOTERS HUNT_TRAIT(49) /* A majority remains if two nodes of a shard stop. */
 #define HUNT_RESETS HUNT_TRAIT(50)      /* A replica gets CLUSTER RESET. */
+#define HUNT_LOST_DISK HUNT_TRAIT(51)
+#define HUNT_CHANGES_SHARD HUNT_TRAIT(52) /* A replica is told to follow another shard. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */

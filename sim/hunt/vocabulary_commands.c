@@ -68,7 +68,7 @@ static const SimHuntRow disks[] = {
 
 static const SimHuntRow lost_disks[] = {
     {3, "kill {node} losing data" RESTART, 0, 0, HUNT_WIPED, NULL},
-    {2, "kill {node} losing disk" RESTART, 0, 0, HUNT_WIPED, NULL},
+    {2, "kill {node} losing disk" RESTART, 0, 0, HUNT_WIPED | HUNT_LOST_DISK, NULL},
     {1, "fsync lies {node}" FOR, 0, 0, HUNT_WIPED | HUNT_LYING_DISK, NULL},
     {0},
 };
@@ -94,7 +94,8 @@ static const SimHuntRow failovers[] = {
 static const SimHuntRow overrides[] = {
     {2, "failover {replica} takeover", HUNT_REPLICAS, 0, HUNT_TAKEOVER | HUNT_FORCED, NULL},
     {3, "{bump-epoch {node}|admin {{node}|{primary}} CLUSTER BUMPEPOCH}", 0, 0, 0, NULL},
-    {1, "admin {replica} CLUSTER REPLICATE {any-member}", HUNT_REPLICAS, 0, HUNT_REMOVED, NULL},
+    {1, "admin {replica} CLUSTER REPLICATE {any-member}", HUNT_REPLICAS, 0,
+     HUNT_REMOVED | HUNT_CHANGES_SHARD, NULL},
     {0},
 };
 
