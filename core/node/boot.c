@@ -161,6 +161,7 @@ orr_node_begin_life(OrrNode *node, OrrEffects *out)
     node->life = ORR_LIFE_BOOTING;
     node->housekeeping_at = ORR_NEVER;
     node->boot.incarnation_reserved = node->sender.incarnation + ORR_INCARNATION_BLOCK;
+    node->boot.incarnation_synced = node->boot.incarnation_reserved; /* when the life begins */
     orr_persist_life(node->persist, node->boot.incarnation_reserved, node->boot.count);
     orr_persist_epoch(node->persist, node->context.current_epoch);
     node->saved.epoch.saved = node->saved.epoch.saving = node->context.current_epoch;

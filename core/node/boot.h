@@ -12,7 +12,8 @@
 typedef struct OrrBoots {
     uint64_t count;
     uint64_t reset_by; /* the client that waits for this life to begin, by CLUSTER RESET; 0 */
-    uint64_t incarnation_reserved; /* up to here it is on disk as used */
+    uint64_t incarnation_reserved; /* up to here it is written as used */
+    uint64_t incarnation_synced;   /* and up to here that has reached the disk */
     /* Leaves the cluster, as CLUSTER RESET does: alone, without slots or data. The client is
      * answered when that is on disk. It is a callback, because it resets every layer. */
     void (*reset)(OrrNode *node, bool hard, uint64_t client, OrrEffects *out);

@@ -6,7 +6,7 @@
 #include "node/internal.h"
 
 static void
-refute(OrrNode *node, uint64_t incarnation, OrrEffects *out)
+announce_above(OrrNode *node, uint64_t incarnation, OrrEffects *out)
 {
     OrrTrace trace = orr_trace(ORR_TRACE_REFUTED);
     OrrFact fact;
@@ -16,6 +16,39 @@ refute(OrrNode *node, uint64_t incarnation, OrrEffects *out)
     orr_gossip_shout(node->context.gossip, &fact, 1, out);
     trace.value = node->sender.incarnation;
     orr_context_trace(&node->context, out, &trace);
+}
+
+static void
+on_block_stored(void *owner, OrrStatus status, uint64_t incarnation, OrrNow now,
+                OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    (void)now;
+    if (status != ORR_OK || node->life != ORR_LIFE_UP) {
+        return; /* The peers repeat what they believe. */
+    }
+    node->boot.incarnation_synced =
+        MAX(node->boot.incarnation_synced, incarnation + ORR_INCARNATION_BLOCK);
+    if (incarnation >= node->sender.incarnation) {
+        announce_above(node, incarnation, out);
+    }
+}
+
+/* An incarnation beyond the reserved block waits for the disk, or a power cut would undo it. */
+static void
+refute(OrrNode *node, uint64_t incarnation, OrrEffects *out)
+{
+    OrrBoots *boot = &node->boot;
+
+    if (incarnation + 1 < boot->incarnation_synced) {
+        announce_above(node, incarnation, out);
+        return;
+    }
+    boot->incarnation_reserved =
+        MAX(boot->incarnation_reserved, incarnation + ORR_INCARNATION_BLOCK);
+    orr_persist_life(node->persist, boot->incarnation_reserved, boot->count);
+    (void)orr_persist_commit(node->persist, node->now, on_block_stored, node, incarnation, out);
 }
 
 /* An operator may tell a node to forget this one behind a cut, while the others elect it. The
