@@ -193,10 +193,17 @@ capabilities_in(const OrrMessage *message)
 }
 
 static bool
-lacks_raft(const OrrNode *node, const OrrMessage *message)
+lacks_raft(const OrrNode *node, uint64_t capabilities)
 {
     return node->coordinator->needs_raft != NULL && node->coordinator->needs_raft(node) &&
-           (capabilities_in(message) & ORR_CAN_RAFT) == 0;
+           (capabilities & ORR_CAN_RAFT) == 0;
+}
+
+static void
+demand_raft(OrrNode *node, const OrrAddress *from, const OrrMessage *message, OrrEffects *out)
+{
+    refuse(node, from, message, ORR_REFUSAL_NEEDS_RAFT,
+           "it needs `coordination: raft` to join this cluster", out);
 }
 
 /* Returns true after a refusal. The stranger would look for the fields of hashes in other
@@ -230,9 +237,8 @@ admit(OrrNode *node, const OrrAddress *from, const OrrMessage *message, OrrEffec
     OrrMapChange join = {.type = ORR_MAP_JOIN};
     OrrMember *member;
 
-    if (lacks_raft(node, message)) {
-        refuse(node, from, message, ORR_REFUSAL_NEEDS_RAFT,
-               "it needs `coordination: raft` to join this cluster", out);
+    if (lacks_raft(node, capabilities_in(message))) {
+        demand_raft(node, from, message, out);
         return NULL;
     }
     if (!own_record(message, &join.member) || join.member.state != ORR_MEMBER_ALIVE ||
@@ -288,7 +294,7 @@ find_speaker(OrrNode *node, const OrrAddress *from, const OrrMessage *message, O
         member = admit(node, from, message, out);
     }
     if (member == NULL && message->type == ORR_MESSAGE_PING && has_room(node) &&
-        !lacks_raft(node, message)) {
+        !lacks_raft(node, capabilities_in(message))) {
         orr_detector_meet(node->detector, node->now.mono_ns, from, out); /* who are you? */
     }
     return member;
@@ -358,6 +364,9 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     orr_node_note_answer(node, from);
     hear_epoch(node, pulse, out);
     note_speaker(node, peer, message, orr_node_take_facts(node, pulse->facts, out));
+    if (peer->capabilities_of == message->incarnation && lacks_raft(node, peer->capabilities)) {
+        demand_raft(node, from, message, out); /* A member without the log has let it in. */
+    }
     if (pulse->plan_stamp > node->context.plan_stamp) {
         OrrMapChange news = {
             .type = ORR_MAP_PLAN, .origin = ORR_MAP_HEARD, .plan.holder = peer};
