@@ -176,8 +176,9 @@ orr_members_set_slot_count(OrrMembers *members, OrrShard *shard, uint32_t count)
     if (shard->slot_count != count) {
         OrrMember *primary = orr_members_find(members, &shard->primary);
 
-        if (primary != NULL && count < shard->slot_count) {
-            primary->probe.had_same_slots = false; /* it may not know of the loss */
+        for (OrrMember *mate = shard->mates; mate != NULL && count < shard->slot_count;
+             mate = mate->next_mate) {
+            mate->probe.had_same_slots = false; /* it may not know of the loss */
         }
         shard->slot_count = count;
         members->change++;

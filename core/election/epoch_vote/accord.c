@@ -7,6 +7,8 @@
 
 #include <glib.h>
 
+#define PROBE_AFTER ORR_NS_PER_MS /* The claim may still be on its way to the loser. */
+
 static bool
 is_off(const OrrLeases *leases)
 {
@@ -15,33 +17,65 @@ is_off(const OrrLeases *leases)
 
 /* The voter */
 
-/* A cache shares out the slots of a node that a majority has found dead. That node may have
- * refuted this behind a cut, with a lease from this voter. So the voter agrees with no heir
- * until the node knows of its loss, or that lease has ended. */
+/* True if the member may serve, by this voter's lease or vote, slots that its shard has lost.
+ * A cache passes slots on without asking the next primary of their owner. That primary may have
+ * been elected without news of a gift, or may have refuted its death behind a cut. */
 static bool
-has_granted_to_dead(const OrrLeases *leases, OrrTime now_ns, const OrrMember *heir)
+may_serve_lost_slots(const OrrLeases *leases, OrrTime now_ns, const OrrMember *member)
+{
+    const OrrShard *shard = member->shard;
+
+    if (member == leases->context->members->self || member->probe.had_same_slots ||
+        member->probe.granted_until <= now_ns ||
+        orr_detector_process_dead(leases->detector, member)) {
+        return false;
+    }
+    return orr_member_is_primary(member)
+               ? shard->slot_count == 0 || member->state == ORR_MEMBER_FAILED ||
+                     shard->since > 1
+               : member->probe.promised > shard->epoch;
+}
+
+/* The voter agrees with no heir until such a member knows of the loss, or its lease has ended.
+ */
+static bool
+awaits_losers(OrrLeases *leases, OrrTime now_ns, const OrrMember *heir)
 {
     const OrrMembers *members = leases->context->members;
 
     if (!orr_replication_kind(leases->context->settings)->may_lose_data) {
         return false;
     }
-    for (size_t i = 0; i < members->shard_count; i++) {
-        const OrrShard *shard = members->shards[i];
-        const OrrMember *owner = orr_members_primary_of(members, shard);
-
-        if (owner != NULL && owner != heir && owner != members->self &&
-            (shard->slot_count == 0 || owner->state == ORR_MEMBER_FAILED) &&
-            !owner->probe.had_same_slots && owner->probe.granted_until > now_ns &&
-            !orr_detector_process_dead(leases->detector, owner)) {
+    for (size_t i = 0; i < members->count; i++) {
+        if (members->list[i]->shard != heir->shard &&
+            may_serve_lost_slots(leases, now_ns, members->list[i])) {
+            if (members->list[i]->probe.awaiting == 0) {
+                leases->probes_losers = true;
+                leases->hurry_at = MIN(leases->hurry_at, now_ns + PROBE_AFTER);
+            }
             return true;
         }
     }
     return false;
 }
 
+void
+orr_accord_probe_losers(OrrLeases *leases, OrrTime now_ns, OrrEffects *out)
+{
+    const OrrMembers *members = leases->context->members;
+
+    for (size_t i = 0; leases->probes_losers && i < members->count; i++) {
+        OrrMember *member = members->list[i];
+
+        if (member->probe.awaiting == 0 && may_serve_lost_slots(leases, now_ns, member)) {
+            orr_detector_probe(leases->detector, now_ns, member, out);
+        }
+    }
+    leases->probes_losers = false;
+}
+
 bool
-orr_accord_agrees(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
+orr_accord_agrees(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                   const OrrPulse *pulse)
 {
     const OrrContext *context = leases->context;
@@ -54,7 +88,7 @@ orr_accord_agrees(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owne
     if (orr_slotmap_shard_digest(context->slotmap, &owner->shard->id) != accord->slots) {
         return false; /* digests differ, so both will hear what they do not know */
     }
-    if (has_granted_to_dead(leases, now_ns, owner)) {
+    if (awaits_losers(leases, now_ns, owner)) {
         return false;
     }
     if (orr_id_is_none(&accord->giver)) {
@@ -127,9 +161,8 @@ orr_lease_seek_accord(OrrLeases *leases, OrrTime now_ns, const OrrId *giver,
 bool
 orr_lease_has_accord(OrrLeases *leases, OrrTime now_ns)
 {
-    return is_off(leases) ||
-           (orr_lease_is_newer(leases, now_ns, leases->accord_since) &&
-            !has_granted_to_dead(leases, now_ns, leases->context->members->self));
+    return is_off(leases) || (orr_lease_is_newer(leases, now_ns, leases->accord_since) &&
+                              !awaits_losers(leases, now_ns, leases->context->members->self));
 }
 
 void

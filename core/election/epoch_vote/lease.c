@@ -130,7 +130,7 @@ has_stored_claim(const OrrLeases *leases, const OrrShard *shard, const OrrPulse 
 }
 
 bool
-orr_lease_may_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
+orr_lease_may_grant(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                     const OrrPulse *pulse)
 {
     const OrrMembers *members = leases->context->members;

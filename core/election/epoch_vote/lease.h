@@ -51,7 +51,8 @@
  * Either a majority knows of the move before a successor of the giving primary serves, and the
  * successor learns of it from them. Or the majority knows the successor first; then nobody
  * serves the slots because of the move, and the receiving shard must ask the successor for
- * them. A vote is the winner's first lease only if that voter knows the same slots, too.
+ * them. A vote is the winner's first lease only if that voter knows the same slots, too. A
+ * cache gets slots from many shards at once and names no giver: accord.c has its rule.
  *
  * Rivals. A candidate may store its victory and die before anybody hears of it. Its claim would
  * depose the old primary when it returns, however much that has written since. And BUMPEPOCH
@@ -112,7 +113,8 @@ typedef struct OrrLeases {
     OrrTime rejoin_at;       /* of an imitation: it serves from then on, after a minority */
     OrrId giver;             /* the shard from which the slots of the accord came */
     uint64_t giver_epoch;
-    OrrTime *scratch; /* one for each voter */
+    bool probes_losers; /* This voter has withheld an accord: orr_accord_probe_losers(). */
+    OrrTime *scratch;   /* one for each voter */
     size_t scratch_room;
 } OrrLeases;
 
@@ -180,15 +182,17 @@ void orr_lease_end_accord(OrrLeases *leases);
 
 /* Between the files named above. */
 bool orr_lease_may_ask(const OrrLeases *leases);
-bool orr_lease_may_grant(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
+bool orr_lease_may_grant(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                          const OrrPulse *pulse);
 /* The epoch, not below the owner's, that another member has claimed or may have won with this
  * node's vote; or 0. */
 uint64_t orr_lease_rival_epoch(const OrrMember *owner);
 void orr_lease_note_rival(OrrLeases *leases, uint64_t epoch);
 void orr_accord_ask(const OrrLeases *leases, OrrPulse *pulse);
-bool orr_accord_agrees(const OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
+bool orr_accord_agrees(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
                        const OrrPulse *pulse);
+/* Clients wait for an accord, so the voter asks at once the members that hold it up. */
+void orr_accord_probe_losers(OrrLeases *leases, OrrTime now_ns, OrrEffects *out);
 /* A voter tells a candidate which slots it knows for its shard. Returns the size of the fact.
  */
 size_t orr_accord_encode_vote(const OrrLeases *leases, const OrrId *shard, uint8_t *facts,

@@ -52,7 +52,7 @@ request(void *owner, OrrTime now_ns, const OrrMember *peer, OrrPulse *probe)
 static void
 grant(void *owner, OrrTime now_ns, OrrMember *peer, const OrrPulse *probe, OrrPulse *answer)
 {
-    const OrrLeases *leases = owner;
+    OrrLeases *leases = owner;
 
     if ((probe->flags & ORR_PULSE_LEASE) != 0 &&
         orr_lease_may_grant(leases, now_ns, peer, probe)) {
@@ -188,6 +188,7 @@ orr_leases_time(OrrLeases *leases, OrrTime now_ns, OrrEffects *out)
     size_t asked = 0;
     size_t passed = 0;
 
+    orr_accord_probe_losers(leases, now_ns, out);
     leases->hurry_at = leases->context->claiming ? now_ns + soon : ORR_NEVER;
     if (!orr_member_is_primary(members->self) || !orr_lease_may_ask(leases)) {
         return;
