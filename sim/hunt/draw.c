@@ -184,6 +184,8 @@ may_lose_majority(const SimDraw *self)
     voters -= voters % 2 == 0;
     /* A node that leaves is stopped, perhaps before the log has taken its vote away. */
     lost += lost > 0 && strstr(text, " leave ") != NULL;
+    /* CLUSTER RESET wipes the log of its node. */
+    lost += lost > 0 && (self->traits & HUNT_RESETS) != 0;
     /* Under epoch-vote a blank node may count the one that leaves among two earlier voters. */
     return ((self->traits & HUNT_RAFT) != 0 || strstr(text, "coordination=raft") != NULL ||
             ((self->traits & HUNT_ALL_VOTE) != 0 && members <= 3 &&

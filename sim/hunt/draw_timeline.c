@@ -208,6 +208,23 @@ draw_strike(Timeline *self)
     g_array_append_val(self->moments, end_ms);
 }
 
+/* Operators give `count` commands, from `at_ms` on. In a full run their times count twice
+ * among the moments at which faults strike. */
+static void
+draw_operations(Timeline *self, const char *count, unsigned at_ms, unsigned lasts_ms)
+{
+    SimDraw *draw = self->draw;
+
+    for (unsigned i = sim_templates_number(&draw->templates, count); i > 0; i--) {
+        draw_command(self, HUNT_OPERATION, "{member}", at_ms, 1 + draw_span_ms(draw, lasts_ms),
+                     NULL);
+        if (!is_small(draw)) {
+            g_array_append_val(self->moments, at_ms);
+        }
+        at_ms += draw_span_ms(draw, draw->timeout_ms);
+    }
+}
+
 /* Returns the time at which the long fault ends. */
 static unsigned
 draw_episode(Timeline *self, unsigned begin_ms)
@@ -226,12 +243,7 @@ draw_episode(Timeline *self, unsigned begin_ms)
         draw_command(self, HUNT_FAULT, "{{replica}|{replica}|{replica}|{primary}|{any-node}}",
                      begin_ms, lasts_ms, NULL);
     }
-    for (unsigned i = sim_templates_number(templates, "{1|1|1|2|2|3}"); i > 0; i--) {
-        draw_command(self, HUNT_OPERATION, "{member}", at_ms, 1 + draw_span_ms(draw, lasts_ms),
-                     NULL);
-        g_array_append_val(self->moments, at_ms);
-        at_ms += draw_span_ms(draw, draw->timeout_ms);
-    }
+    draw_operations(self, "{1|1|1|2|2|3}", at_ms, lasts_ms);
     g_array_append_val(self->moments, end_ms);
     for (unsigned i = sim_templates_number(templates, "{0|0|1|1|1|2|3}"); i > 0; i--) {
         draw_strike(self);
@@ -261,11 +273,7 @@ draw_small_episode(Timeline *self, unsigned begin_ms)
     g_array_set_size(self->moments, 0);
     draw_command(self, HUNT_LAG, "{replica}", begin_ms, lasts_ms, NULL);
     g_array_append_val(self->moments, end_ms);
-    for (unsigned i = sim_templates_number(templates, "{1|1|2|3}"); i > 0; i--) {
-        draw_command(self, HUNT_OPERATION, "{member}", at_ms, 1 + draw_span_ms(draw, lasts_ms),
-                     NULL);
-        at_ms += draw_span_ms(draw, draw->timeout_ms);
-    }
+    draw_operations(self, "{1|1|2|3}", at_ms, lasts_ms);
     draw_command(self, HUNT_DEPOSITION, "{primary}", end_ms - MIN(early_ms, lasts_ms),
                  draw_between_ms(draw, 100, 400), NULL);
     for (unsigned i = sim_templates_number(templates, "{0|1|1|2|3|4}"); i > 0; i--) {
