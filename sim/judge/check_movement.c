@@ -85,17 +85,37 @@ imports_from_former_owner(const SimWorld *world, uint32_t shard, uint16_t slot)
     return view.state == ORR_SLOT_IMPORTING && !orr_id_equal(&view.peer, &view.shard);
 }
 
+/* The shard of the newest claim. If every node has lost that claim, with its disk or in a power
+ * cut, the host's own map counts. */
+static uint32_t
+owner_of(const SimHost *host, uint16_t slot)
+{
+    const SimWorld *world = host->world;
+    size_t place = (size_t)host->spec->cluster * ORR_SLOT_COUNT + slot;
+    OrrSlotView view = orr_slotmap_get(sim_host_slotmap(host), slot);
+
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        const SimHost *other = &world->hosts[i];
+
+        if (other->spec->cluster == host->spec->cluster && sim_host_runs(other) &&
+            orr_slotmap_get(sim_host_slotmap(other), slot).version >=
+                world->movement->version[place]) {
+            return world->movement->owner[place];
+        }
+    }
+    return sim_roster_index(world->names, SIM_ROSTER_SHARD, &view.shard);
+}
+
 static char *
 find_stray_keys(SimHost *host)
 {
     const OrrKeyspace *keyspace = orr_node_keyspace(host->node);
-    const uint32_t *owner =
-        &host->world->movement->owner[(size_t)host->spec->cluster * ORR_SLOT_COUNT];
     uint32_t shard =
         sim_roster_index(host->world->names, SIM_ROSTER_SHARD, &sim_host_view(host)->shard);
 
     for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) { /* hidden ones, too */
-        if (owner[slot] != shard && orr_keyspace_count_slot(keyspace, (uint16_t)slot) > 0 &&
+        if (orr_keyspace_count_slot(keyspace, (uint16_t)slot) > 0 &&
+            owner_of(host, (uint16_t)slot) != shard &&
             !imports_from_former_owner(host->world, shard, (uint16_t)slot)) {
             return g_strdup_printf("%s has keys of slot %u", host->spec->name, slot);
         }
