@@ -128,6 +128,7 @@ core_tests = {
     'move_failures',
     'move_copies',
     'move_back',
+    'move_missed',
     'strays',
     'slot_claims',
     'ranges',

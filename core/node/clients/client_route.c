@@ -69,6 +69,12 @@ changes_only_expiry(const OrrCommand *command)
            strstr(command->name, "persist") != NULL || strstr(command->name, "getex") != NULL;
 }
 
+static bool
+deletes(const OrrCommand *command)
+{
+    return strstr(command->name, "del") != NULL || strcmp(command->name, "unlink") == 0;
+}
+
 /* Of a key that goes away, all may be read but that it has gone: should this node die before
  * its replicas know, it has not, and the other end throws away what it has. */
 static void
@@ -86,6 +92,9 @@ count_key(OrrNode *node, const OrrCommand *command, uint16_t slot, OrrBytes key,
         (node->transit.of_slot(node, slot) & ORR_TRANSIT_LEAVES) != 0 &&
         !orr_node_is_frozen(node, slot, key)) {
         orr_node_expire_key(node, slot, key);
+    }
+    if (missing && writes && deletes(command)) {
+        orr_node_note_deletion(node, slot, key);
     }
     result->keys++;
     result->missing += missing;
@@ -138,12 +147,18 @@ count_keys(OrrNode *node, const OrrCommandContext *context, uint16_t slot)
     return result;
 }
 
+static bool
+watches_keys(const OrrNode *node)
+{
+    return orr_node_moves_keys(node) || node->moves->search.is_running;
+}
+
 /* A key of the command is under way, or may be: it waits, or the client is told. */
 static bool
 must_wait(OrrNode *node, const OrrCommandContext *context, uint16_t slot)
 {
-    if (!orr_node_moves_keys(node) || (!orr_node_is_unchecked(node, slot) &&
-                                       count_keys(node, context, slot).under_way == 0)) {
+    if (!watches_keys(node) || (!orr_node_is_unchecked(node, slot) &&
+                                count_keys(node, context, slot).under_way == 0)) {
         return false;
     }
     if (!orr_client_park(node, context->client)) {
@@ -431,7 +446,7 @@ serves_undisturbed(const OrrNode *node)
     return orr_node_leads(node) && node->era.writes == ORR_WRITES_AS_PRIMARY &&
            node->slots.cluster_ok && node->transit.holds == NULL &&
            node->slots.heritage_version == 0 && node->slots.added.count == 0 &&
-           node->proposals.undecided->len == 0 && !orr_node_moves_keys(node);
+           node->proposals.undecided->len == 0 && !watches_keys(node);
 }
 
 bool

@@ -473,8 +473,9 @@ orr_node_on_promoted(OrrNode *node, bool unfollowed, OrrEffects *out)
     if (unfollowed) {
         node->role.unfollowed_in = orr_node_self(node)->shard->epoch;
     }
-    node->role.was_out_of_sync |=
-        !node->role.followed.was_primary && node->context.in_sync_ns < 0;
+    if (!node->role.followed.was_primary && node->context.in_sync_ns < 0) {
+        node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;
+    }
     trace.value = node->context.offset;
     orr_context_trace(&node->context, out, &trace);
     node->role.ready = true;

@@ -27,6 +27,14 @@ const char *orr_fence_name(OrrFence fence);
  * under way, before they are refused. */
 bool orr_fence_is_short(OrrFence fence);
 
+/* The reason why a primary may not know that keys of its slots have moved to another shard. */
+typedef enum OrrUnknownMoves {
+    ORR_UNKNOWN_MOVES_NONE,
+    ORR_UNKNOWN_MOVES_BY_FAULT,    /* It lacks data of its predecessor. */
+    ORR_UNKNOWN_MOVES_BY_OPERATOR, /* It has got a slot without the consent of the last owner.
+                                    */
+} OrrUnknownMoves;
+
 typedef struct OrrRoleState {
     OrrFence fence;
     OrrTime lease_until;  /* as of the last look at the fence */
@@ -38,9 +46,9 @@ typedef struct OrrRoleState {
     bool ready;             /* has compared itself with the others since boot */
     bool strays;            /* and then drops keys of slots that it has lost */
     bool behind;            /* its data was lost; behind_replica has more */
-    bool was_out_of_sync;   /* It was elected before it had caught up with its primary. */
-    bool promoted;          /* since its boot it has won an epoch */
-    bool has_led;           /* since its boot it has served, or has won an epoch */
+    OrrUnknownMoves unknown_moves; /* The moves take this over in the same step. */
+    bool promoted;                 /* since its boot it has won an epoch */
+    bool has_led;                  /* since its boot it has served, or has won an epoch */
     bool forgotten;
     /* From then on a peer's answer ends `forgotten`. It is 0 if that comes from the disk. */
     OrrTime banned_until;

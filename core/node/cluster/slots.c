@@ -294,15 +294,34 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
     }
 }
 
+/* True if the claim assigns a slot that an earlier owner has given up or lost. */
+static bool
+assigns_anew(const OrrNode *node, const OrrSlotsRecord *claim)
+{
+    uint32_t cursor = claim->range.first;
+    OrrSlotsRecord part;
+
+    while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
+           ORR_OK) {
+        if (orr_id_is_none(&part.shard) && part.version != 0 && part.version < claim->version) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *out)
 {
     OrrVersion written = node->data.version;
+    bool is_own = orr_node_is_primary(node) &&
+                  orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id);
 
     lose_slots(node, claim, wanted, out);
-    if (!wanted && orr_node_may_lose_data(node) && orr_node_is_primary(node) &&
-        orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id)) {
+    if (is_own && !wanted && orr_node_may_lose_data(node)) {
         empty_gained_slots(node, claim, out);
+    } else if (is_own && assigns_anew(node, claim)) {
+        node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_OPERATOR;
     }
     sync_drops(node, written, out);
 }

@@ -11,8 +11,8 @@
 #define ERROR_OLD_KEYS "TRYAGAIN This node has yet to delete old keys of the slot"
 #define ERROR_STRANDED                                                                         \
     "ERR This node has imported keys of the slot, and their source no longer owns it. "        \
-    "Delete after ASKING those that clients have written since, then run redis-cli --cluster " \
-    "fix."
+    "The new owner fetches them in a moment. If it does not, delete after ASKING those that "  \
+    "clients have written since, then run redis-cli --cluster fix."
 
 /* The number of words before `TIMEOUT ms`, or of all words. */
 static size_t
@@ -120,14 +120,17 @@ awaits_rollback(OrrCommandContext *context, uint16_t slot, const OrrId *target)
     OrrNode *node = orr_command_node(context);
     OrrClient *client = orr_command_client(context);
     const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+    bool is_unknown = orr_missed_has(node, target, slot);
 
     if ((open == NULL || orr_id_equal(&open->peer, target) || !roll_back(node, slot)) &&
-        !orr_abandoned_is_outdated(node->moves, slot, target)) {
+        !orr_abandoned_is_outdated(node->moves, slot, target) && !is_unknown) {
         return false;
     }
     if (orr_transaction_is_running(client) || !orr_client_park(node, client)) {
-        orr_reply_error(context->reply,
-                        "TRYAGAIN An earlier move of the slot is being rolled back");
+        orr_reply_error(
+            context->reply,
+            is_unknown ? "TRYAGAIN The target has yet to say whether it has keys of the slot"
+                       : "TRYAGAIN An earlier move of the slot is being rolled back");
     }
     return true;
 }

@@ -95,6 +95,7 @@ orr_node_warn_of_loss(OrrNode *node, OrrEffects *out)
         OrrTrace trace = orr_node_shard_trace(node, ORR_TRACE_EMPTIED);
 
         node->emptied.told = true;
+        node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;
         trace.value = node->emptied.held;
         orr_context_trace(&node->context, out, &trace);
     }

@@ -48,6 +48,7 @@ orr_node_moves_begin(OrrNode *node)
         g_hash_table_new_full(g_bytes_hash, g_bytes_equal, (GDestroyNotify)g_bytes_unref, NULL);
     moves->staged =
         g_hash_table_new_full(g_bytes_hash, g_bytes_equal, (GDestroyNotify)g_bytes_unref, NULL);
+    moves->search.answered = g_array_new(false, false, sizeof(OrrId));
     moves->tell_at = ORR_NEVER;
     node->moves = moves;
     node->transit.has_key = has_key;
@@ -72,6 +73,7 @@ orr_node_moves_free(OrrNode *node)
     g_array_unref(moves->mates);
     g_array_unref(moves->waits);
     g_array_unref(moves->done);
+    g_array_unref(moves->search.answered);
     g_free(moves->moved_at);
     g_free(moves);
 }
@@ -271,6 +273,7 @@ orr_node_moves_reset(OrrNode *node, OrrEffects *out)
         orr_open_clear(node, g_array_index(moves->open, OrrOpenSlot, 0).slot, out);
     }
     moves->called_off = (OrrSlotSet){0};
+    orr_missed_end(&moves->search);
 }
 
 void
@@ -280,6 +283,9 @@ orr_node_slot_changed_hands(OrrNode *node, uint16_t slot, OrrEffects *out)
 
     if (open == NULL) {
         return;
+    }
+    if (open->has_warned && !orr_node_may_lose_data(node)) {
+        node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_OPERATOR;
     }
     orr_open_clear(node, slot, out);
     orr_open_answer(node, slot,
@@ -366,7 +372,6 @@ follow_role(OrrNode *node, OrrEffects *out)
     }
     moves->reign = reign;
     node->coordinator->notice(node, ORR_NOTICE_REIGN, out);
-    orr_missed_follow_role(node);
     moves->thrown = 0;
     moves->reign_offset = 0;
     g_array_set_size(moves->mates, 0);
@@ -464,6 +469,7 @@ orr_node_moves_settle(OrrNode *node, OrrEffects *out)
     OrrMoves *moves = node->moves;
 
     follow_role(node, out);
+    orr_missed_settle(node, out);
     sync_for_primary(node, out);
     if (moves->reign > 0 && moves->number > 0) {
         if (node->now.mono_ns >= moves->tell_at ||
@@ -507,7 +513,8 @@ orr_node_moves_wait(const OrrNode *node)
     const OrrMoves *moves = node->moves;
 
     return moves->stir || moves->number > 0 || moves->waits->len > 0 || moves->out->len > 0 ||
-           moves->in->len > 0 || moves->away->len > 0;
+           moves->in->len > 0 || moves->away->len > 0 ||
+           node->role.unknown_moves != ORR_UNKNOWN_MOVES_NONE;
 }
 
 OrrTime
@@ -529,6 +536,9 @@ orr_node_moves_deadline(const OrrNode *node)
     deadline = orr_earlier(deadline, orr_out_deadline(node));
     if (moves->reign > 0 && moves->dead->len > 0) {
         deadline = MIN(deadline, moves->dead_at);
+    }
+    if (moves->reign > 0 && moves->search.is_running) {
+        deadline = MIN(deadline, moves->search.ask_at);
     }
     if (moves->reign > 0) {
         deadline = orr_earlier(deadline, orr_back_deadline(node));

@@ -32,7 +32,7 @@
  *   move_dead.c  what was sent to a shard that died
  *   move_back.c  the rollback of a move that is closed at its source
  *   move_abandoned.c moves that were closed while their target was dead
- *   move_missed.c deletions by a primary that may have missed the start of a move
+ *   move_missed.c the search for moves that the owner of their slot does not know
  *   move_returned.c keys that have gone back, for clients with an old ASK
  *   move_take.c  the last step: the slot changes hands
  *   move_waits.c what a move waits for, for INFO
@@ -91,7 +91,6 @@ typedef struct OrrOpenSlot {
     bool checked;        /* what the target has was compared with what the source has; ... */
     uint64_t peer_epoch; /* ... importing: in this epoch of its shard, */
     uint64_t wanted;     /* and when the source had asked for it by this number; or 0 */
-    uint64_t checked_in; /* the source's epoch at the end of the last comparison; or 0 */
     uint64_t cursor;     /* of the comparison */
     uint64_t asked;      /* number of the question that is open, or 0 */
     OrrTime asked_at;    /* MIGRATING: for the first time */
@@ -119,6 +118,20 @@ typedef struct OrrAbandoned {
     bool is_outdated; /* The target must discard its keys. */
     uint64_t asked;   /* the number of the request to discard the keys; or 0 */
 } OrrAbandoned;
+
+/* The state of move_missed.c. Each bit of a mask stands for a group of 256 slots. */
+typedef struct OrrMoveSearch {
+    bool is_running;
+    bool is_in_table;
+    uint64_t number; /* of the question; 0: nobody has been asked */
+    OrrTime ask_at;
+    GArray *answered;   /* of OrrId: the shards that have no keys left to compare */
+    OrrSlotSet found;   /* The keys of these slots are still to be compared. */
+    OrrSlotSet deleted; /* the bits of the Bloom filter */
+    uint64_t groups;    /* A key of these groups has been deleted. */
+    uint64_t groups_in_table;
+    uint64_t void_groups; /* Any key of these groups may have been deleted. */
+} OrrMoveSearch;
 
 /* What a replica of this shard has acknowledged, in one life of it. */
 typedef struct OrrMate {
@@ -221,7 +234,7 @@ enum {
     ORR_CHECK_REDIRECTED = 1u << 3, /* The source may have sent clients to the target. */
     /* MOVE_CHECKED: clients have written these keys without their values, which are lost. */
     ORR_CHECK_OVERWRITTEN = 1u << 4,
-    ORR_CHECK_EARLIER = 1u << 5, /* The target got these keys from an earlier primary. */
+    ORR_CHECK_HELD = 1u << 5, /* An owner asks which of its slots have keys at the receiver. */
 };
 
 enum {
@@ -268,7 +281,7 @@ struct OrrMoves {
     OrrSlotSet asked_of_dead;
     /* These slots may still be open in the table of a replica that can be elected. */
     OrrSlotSet once_open;
-    OrrSlotSet deleted;        /* the bits of the Bloom filter of move_missed.c */
+    OrrMoveSearch search;
     OrrSlotSet asked_unopened; /* These slots were not open when SETSLOT NODE asked for them. */
 };
 
@@ -479,10 +492,21 @@ void orr_check_on_check(OrrNode *node, OrrMember *peer, const OrrMove *move, Orr
 void orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
 
 /* move_missed.c */
-void orr_missed_follow_role(OrrNode *node);
-void orr_missed_note_flush(OrrNode *node);
-/* True if the key that a target asks about may have been deleted here after it had moved. */
-bool orr_missed_has_deleted(const OrrNode *node, const OrrMove *question, OrrBytes key);
+/* True while that shard may have keys of a move that this node does not know. */
+bool orr_missed_awaits(const OrrNode *node, const OrrId *shard);
+/* True if that shard's keys of the slot are from such a move. */
+bool orr_missed_has(const OrrNode *node, const OrrId *shard, uint16_t slot);
+/* True if a client may have deleted the key during the search. */
+bool orr_missed_has_deleted(const OrrNode *node, const OrrCellName *cell);
+void orr_missed_note_flush(OrrNode *node, OrrSlotRange range);
+/* The search must not disturb `redis-cli --cluster fix`, which brings the same keys. */
+void orr_missed_postpone(OrrNode *node);
+void orr_missed_on_question(OrrNode *node, const OrrMember *peer, const OrrMove *question,
+                            OrrEffects *out);
+void orr_missed_on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer,
+                          OrrEffects *out);
+void orr_missed_end(OrrMoveSearch *search);
+void orr_missed_settle(OrrNode *node, OrrEffects *out);
 
 /* move_waits.c */
 /* For INFO: the wait of the oldest range or the first open slot, or "no". The caller frees. */

@@ -90,7 +90,7 @@ outdate(OrrNode *node, OrrAbandoned *move, OrrEffects *out)
 void
 orr_node_flushes_slots(OrrNode *node, OrrSlotRange range, OrrEffects *out)
 {
-    orr_missed_note_flush(node);
+    orr_missed_note_flush(node, range);
     for (guint i = 0; i < node->moves->abandoned->len; i++) {
         OrrAbandoned *move = move_at(node->moves, i);
 

@@ -97,24 +97,11 @@ ask(OrrNode *node, const OrrId *shard, OrrMove *move, const GByteArray *body, Or
     }
 }
 
-static uint8_t
-flags_of(const OrrNode *node, const OrrOpenSlot *open)
-{
-    const OrrShard *source =
-        open == NULL ? NULL : orr_members_shard(node->context.members, &open->peer);
-
-    return source != NULL && open->checked_in != 0 && open->checked_in < source->since
-               ? ORR_CHECK_EARLIER
-               : 0;
-}
-
 void
 orr_check_arrival(OrrNode *node, OrrArrival *arrival, OrrEffects *out)
 {
     g_autoptr(GByteArray) body = g_byte_array_new();
-    OrrMove move = {.number = orr_move_next_number(node),
-                    .slot = arrival->slot,
-                    .flags = flags_of(node, orr_open_find(node->moves, arrival->slot))};
+    OrrMove move = {.number = orr_move_next_number(node), .slot = arrival->slot};
 
     for (guint i = 0; i < arrival->cells->len; i++) {
         OrrCellName cell = orr_cell_name(g_ptr_array_index(arrival->cells, i));
@@ -142,9 +129,7 @@ ask_slot(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 {
     g_autoptr(GPtrArray) keys = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
     g_autoptr(GByteArray) body = g_byte_array_new();
-    OrrMove move = {.number = orr_move_next_number(node),
-                    .slot = open->slot,
-                    .flags = flags_of(node, open)};
+    OrrMove move = {.number = orr_move_next_number(node), .slot = open->slot};
 
     move.index =
         orr_keyspace_scan_slot(node->keyspace, open->slot, open->cursor, ORR_MOVE_CHECK_KEYS,
@@ -228,9 +213,6 @@ look_after(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
             ask_target(node, open, out);
         }
         return;
-    }
-    if (open->checked) {
-        open->checked_in = open->peer_epoch;
     }
     if (open->checked && shard->epoch != open->peer_epoch) {
         open->checked = false;
@@ -334,11 +316,27 @@ judge(OrrNode *node, const OrrId *shard, const OrrCellName *cell, const Copy *th
     if (!has_a_say(node, cell->slot) || !look_at(node, cell, &mine)) {
         return CHECK_GONE;
     }
-    if (may_be_back(node, cell->slot) && is_less(&mine, theirs)) {
+    if (may_be_back(node, cell->slot) && !orr_missed_has(node, shard, cell->slot) &&
+        is_less(&mine, theirs)) {
         orr_move_delete(node, cell, out);
         return CHECK_GONE;
     }
     return claim_key(node, out);
+}
+
+/* In a move that this node has missed, clients have not seen the target's copy. True if that
+ * copy is lost, because they have deleted the key here or have used another value. */
+static bool
+is_overwritten(const OrrNode *node, const OrrId *shard, const OrrCellName *cell,
+               const Copy *theirs)
+{
+    Copy mine = {0, 0};
+
+    if (!orr_missed_has(node, shard, cell->slot)) {
+        return false;
+    }
+    return look_at(node, cell, &mine) ? is_less(&mine, theirs) || is_less(theirs, &mine)
+                                      : orr_missed_has_deleted(node, cell);
 }
 
 /* A source wants everything of that slot to be compared with what it has: once for each number,
@@ -395,6 +393,10 @@ orr_check_on_check(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffec
     if (!orr_node_leads(node) || !orr_member_is_primary(peer)) {
         return;
     }
+    if ((move->flags & ORR_CHECK_HELD) != 0) {
+        orr_missed_on_question(node, peer, move, out);
+        return;
+    }
     if ((move->flags & ORR_CHECK_ALL) != 0) {
         if ((move->flags & ORR_CHECK_DISCARD) != 0 ||
             !orr_back_reopen(node, peer, move->slot) ||
@@ -413,7 +415,8 @@ orr_check_on_check(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffec
         if (!reader.failed) {
             uint8_t verdict = (uint8_t)judge(node, &peer->shard->id, &cell, &copy, out);
 
-            if (verdict == CHECK_GONE && orr_missed_has_deleted(node, move, cell.key)) {
+            if (verdict != CHECK_PENDING &&
+                is_overwritten(node, &peer->shard->id, &cell, &copy)) {
                 verdict = (uint8_t)claim_key(node, out);
                 answer.flags = ORR_CHECK_OVERWRITTEN;
             }
@@ -468,6 +471,10 @@ orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEff
     if (!orr_node_leads(node) || !orr_member_is_primary(peer)) {
         return;
     }
+    if (move->number != 0 && move->number == node->moves->search.number) {
+        orr_missed_on_answer(node, peer, move, out);
+        return;
+    }
     if ((move->flags & ORR_CHECK_ALL) != 0) {
         orr_dead_forget(node, move->number, out);
         orr_abandoned_on_checked(node, peer, move, out);
@@ -486,6 +493,7 @@ orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEff
         return;
     }
     if ((move->flags & ORR_CHECK_ALL) != 0) {
+        orr_slot_set_put(&node->moves->search.found, move->slot, false);
         set_checked(node, open, out);
         return;
     }

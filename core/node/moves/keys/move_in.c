@@ -301,6 +301,9 @@ begin(OrrNode *node, const OrrMember *peer, const OrrMove *piece)
     arrival->number = piece->number;
     arrival->shard = peer->shard->id;
     arrival->slot = piece->slot;
+    if (orr_missed_has(node, &arrival->shard, piece->slot)) {
+        orr_missed_postpone(node);
+    }
     arrival->cells = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
     arrival->kept =
         g_hash_table_new_full(g_bytes_hash, g_bytes_equal, (GDestroyNotify)g_bytes_unref, NULL);

@@ -1,13 +1,26 @@
-/* move_missed.c - deletions by a primary that may have missed the start of a move.
+/* move_missed.c - the search for moves that the owner of their slot does not know.
  *
- * A move does not wait for a replica whose process is dead. That replica is still elected if
- * its primary loses its data, or by CLUSTER FAILOVER FORCE, and then serves a slot of which a
- * target has keys. The target would take a key that is deleted here for one that has moved. So
- * such a primary notes its deletions in a Bloom filter, and has the target drop and list those
- * keys when it asks about them (move_check.c). A false positive drops and lists one more key.
+ * Another shard may have keys of a slot although the owner's table shows no move. This happens
+ * when the owner was elected before it had caught up, when its shard has lost all disks, and
+ * when an operator has assigned the slot anew. Such an owner asks every other shard:
+ *
+ *     owner: MOVE_CHECK, ORR_CHECK_HELD, digest of the slot map -->
+ *                                  <-- MOVE_CHECKED, body: slot u16, for each that has keys
+ *
+ * It treats each of these moves as abandoned, and so rolls it back (move_abandoned.c). No move
+ * to a shard begins before that shard has answered and has compared its keys.
+ *
+ * A key that a client deletes during the search must not come back. So the owner notes its
+ * deletions in a Bloom filter, and the other shard drops and lists the keys that match. A false
+ * positive drops and lists one more key. The table has only the groups of slots that had a
+ * deletion, so after a restart or a failover every key of those groups matches.
  */
 #include "base/xxh3.h"
 #include "node/moves/keys/move.h"
+#include "node/moves/ranges/ranges.h"
+#include "wire/bytes.h"
+
+#define GROUP_SLOTS (ORR_SLOT_COUNT / 64u)
 
 static uint32_t
 bit_of(OrrBytes key)
@@ -15,44 +28,251 @@ bit_of(OrrBytes key)
     return (uint32_t)(orr_xxh3(key, 0) % ORR_SLOT_COUNT);
 }
 
+static uint64_t
+group_of(uint32_t slot)
+{
+    return UINT64_C(1) << slot / GROUP_SLOTS;
+}
+
+static bool
+is_searching(const OrrNode *node)
+{
+    return node->moves->search.is_running && node->moves->reign > 0;
+}
+
+/* Deletions */
+
+void
+orr_node_note_deletion(OrrNode *node, uint16_t slot, OrrBytes key)
+{
+    OrrMoveSearch *search = &node->moves->search;
+
+    if (is_searching(node) && orr_node_owns(node, slot)) {
+        orr_slot_set_put(&search->deleted, bit_of(key), true);
+        search->groups |= group_of(slot);
+    }
+}
+
 static void
 on_write(OrrNode *node, const OrrRecord *record)
 {
     if ((record->kind == ORR_RECORD_DELETE || record->kind == ORR_RECORD_DELETE_FIELD) &&
-        orr_node_owns(node, record->slot) &&
         !orr_node_is_frozen(node, record->slot, record->key)) {
-        orr_slot_set_put(&node->moves->deleted, bit_of(record->key), true);
+        orr_node_note_deletion(node, record->slot, record->key);
     }
 }
 
 void
-orr_missed_follow_role(OrrNode *node)
+orr_missed_note_flush(OrrNode *node, OrrSlotRange range)
 {
-    static const OrrListener LISTENER = {.on_write = on_write};
-
-    if (!orr_node_is_primary(node)) {
-        node->role.was_out_of_sync = false;
-        node->moves->deleted = (OrrSlotSet){0};
-    }
-    orr_listeners_set(&node->listeners, &LISTENER, node->role.was_out_of_sync);
-}
-
-void
-orr_missed_note_flush(OrrNode *node)
-{
-    if (node->role.was_out_of_sync) {
-        orr_slot_set_add_range(&node->moves->deleted, (OrrSlotRange){0, ORR_SLOT_COUNT - 1});
+    for (uint32_t slot = range.first; slot <= range.last && is_searching(node); slot++) {
+        node->moves->search.groups |= group_of(slot);
+        node->moves->search.void_groups |= group_of(slot);
     }
 }
 
 bool
-orr_missed_has_deleted(const OrrNode *node, const OrrMove *question, OrrBytes key)
+orr_missed_awaits(const OrrNode *node, const OrrId *shard)
 {
-    const OrrOpenSlot *open = orr_open_find(node->moves, question->slot);
-    bool is_of_missed_move =
-        open == NULL || (!open->is_from_predecessor && open->state == ORR_OPEN_MIGRATING &&
-                         (question->flags & ORR_CHECK_EARLIER) != 0);
+    const GArray *answered = node->moves->search.answered;
 
-    return is_of_missed_move && orr_node_owns(node, question->slot) &&
-           orr_slot_set_has(&node->moves->deleted, bit_of(key));
+    for (guint i = 0; i < answered->len; i++) {
+        if (orr_id_equal(&g_array_index(answered, OrrId, i), shard)) {
+            return false;
+        }
+    }
+    return is_searching(node);
+}
+
+bool
+orr_missed_has(const OrrNode *node, const OrrId *shard, uint16_t slot)
+{
+    return orr_missed_awaits(node, shard) && orr_node_owns(node, slot) &&
+           (orr_slot_set_has(&node->moves->search.found, slot) ||
+            (orr_open_find(node->moves, slot) == NULL &&
+             !orr_abandoned_has(node->moves, slot, shard)));
+}
+
+bool
+orr_missed_has_deleted(const OrrNode *node, const OrrCellName *cell)
+{
+    const OrrMoveSearch *search = &node->moves->search;
+
+    return (search->void_groups & group_of(cell->slot)) != 0 ||
+           ((search->groups & group_of(cell->slot)) != 0 &&
+            orr_slot_set_has(&search->deleted, bit_of(cell->key)));
+}
+
+/* The other shards */
+
+static bool
+holds_keys_for(const OrrNode *node, uint16_t slot, const OrrId *owner)
+{
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
+
+    if (open == NULL) {
+        return orr_slot_set_has(&node->moves->called_off, slot);
+    }
+    return open->state == ORR_OPEN_IMPORTING ||
+           (open->state == ORR_OPEN_TAKING && orr_id_equal(&open->peer, owner));
+}
+
+void
+orr_missed_on_question(OrrNode *node, const OrrMember *peer, const OrrMove *question,
+                       OrrEffects *out)
+{
+    g_autoptr(GByteArray) body = g_byte_array_new();
+    OrrMove answer = {.number = question->number};
+
+    if (question->version != orr_slotmap_digest(node->context.slotmap)) {
+        return; /* The peer asks again. */
+    }
+    for (uint32_t slot = orr_keyspace_next_slot(node->keyspace, 0); slot < ORR_SLOT_COUNT;
+         slot = orr_keyspace_next_slot(node->keyspace, slot + 1)) {
+        if (orr_slotmap_owns(node->context.slotmap, (uint16_t)slot, &peer->shard->id) &&
+            holds_keys_for(node, (uint16_t)slot, &peer->shard->id)) {
+            uint8_t text[2];
+
+            orr_store_u16(text, (uint16_t)slot);
+            g_byte_array_append(body, text, sizeof text);
+        }
+    }
+    answer.body = orr_bytes(body->data, body->len);
+    orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_CHECKED, &answer, out);
+}
+
+/* The owner */
+
+static void
+adopt(OrrNode *node, uint16_t slot, const OrrId *shard, OrrEffects *out)
+{
+    g_autofree char *note =
+        g_strdup_printf("takes back the keys of slot %u, whose move it did not know", slot);
+
+    orr_node_trace(node, ORR_TRACE_NOTE, NULL, note, out);
+    orr_slot_set_put(&node->moves->search.found, slot, true);
+    (void)orr_abandoned_add(node->moves, slot, shard);
+    node->moves->rollback_at = node->now.mono_ns;
+    orr_open_changed(node, out);
+}
+
+void
+orr_missed_on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer,
+                     OrrEffects *out)
+{
+    const OrrId *shard = &peer->shard->id;
+    OrrReader reader = {answer->body, false};
+    uint64_t batch = orr_open_begin_batch(node);
+    bool is_complete = orr_missed_awaits(node, shard);
+
+    while (reader.rest.size >= 2 && orr_missed_awaits(node, shard)) {
+        uint16_t slot = orr_take_u16(&reader) % ORR_SLOT_COUNT;
+
+        if (!orr_missed_has(node, shard, slot) || orr_ranges_reserve(node, slot)) {
+            continue;
+        }
+        is_complete = false;
+        if (orr_open_find(node->moves, slot) == NULL &&
+            !orr_abandoned_has(node->moves, slot, shard)) {
+            adopt(node, slot, shard, out);
+        }
+    }
+    orr_open_end_batch(node, batch, out);
+    if (is_complete) {
+        g_array_append_val(node->moves->search.answered, *shard);
+        node->moves->stir = true;
+    }
+}
+
+void
+orr_missed_end(OrrMoveSearch *search)
+{
+    *search = (OrrMoveSearch){.answered = g_array_set_size(search->answered, 0)};
+}
+
+void
+orr_missed_postpone(OrrNode *node)
+{
+    node->moves->search.ask_at = node->now.mono_ns + ORR_MOVE_SILENCE;
+}
+
+static bool
+may_hold_keys(const OrrNode *node, const OrrShard *shard)
+{
+    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (orr_member_counts(mate) && mate->role != ORR_ROLE_WITNESS) {
+            return shard != orr_node_self(node)->shard;
+        }
+    }
+    return false;
+}
+
+/* Returns false if every shard has answered. */
+static bool
+ask_shards(OrrNode *node, OrrEffects *out)
+{
+    const OrrMembers *members = node->context.members;
+    OrrMoveSearch *search = &node->moves->search;
+    OrrMove question = {.version = orr_slotmap_digest(node->context.slotmap),
+                        .flags = ORR_CHECK_HELD};
+    bool waits = false;
+
+    search->number = search->number != 0 ? search->number : orr_move_next_number(node);
+    search->ask_at = node->now.mono_ns + ORR_MOVE_AGAIN;
+    question.number = search->number;
+    for (size_t i = 0; i < members->shard_count; i++) {
+        const OrrShard *shard = members->shards[i];
+
+        if (may_hold_keys(node, shard) && orr_missed_awaits(node, &shard->id)) {
+            const OrrMember *primary = orr_move_primary(node, &shard->id);
+
+            waits = true;
+            if (primary != NULL && orr_node_leads(node)) {
+                orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_CHECK, &question, out);
+            }
+        }
+    }
+    return waits;
+}
+
+static void
+begin(OrrNode *node)
+{
+    OrrMoveSearch *search = &node->moves->search;
+
+    search->is_running = true;
+    search->number = 0;
+    g_array_set_size(search->answered, 0);
+    if (node->role.unknown_moves == ORR_UNKNOWN_MOVES_BY_OPERATOR) {
+        orr_missed_postpone(node);
+    }
+}
+
+void
+orr_missed_settle(OrrNode *node, OrrEffects *out)
+{
+    static const OrrListener LISTENER = {.on_write = on_write};
+    OrrMoveSearch *search = &node->moves->search;
+
+    if (node->role.unknown_moves != ORR_UNKNOWN_MOVES_NONE && node->moves->reign > 0) {
+        begin(node);
+    }
+    node->role.unknown_moves = ORR_UNKNOWN_MOVES_NONE;
+    if (is_searching(node) &&
+        (!node->era.kind->streams ||
+         (node->now.mono_ns >= search->ask_at && !ask_shards(node, out)))) {
+        bool is_in_table = search->is_in_table;
+
+        orr_missed_end(search);
+        node->moves->stir = true;
+        if (is_in_table) {
+            orr_open_changed(node, out);
+        }
+    } else if (is_searching(node) &&
+               (!search->is_in_table || search->groups != search->groups_in_table)) {
+        search->is_in_table = true;
+        search->groups_in_table = search->groups;
+        orr_open_changed(node, out);
+    }
+    orr_listeners_set(&node->listeners, &LISTENER, is_searching(node));
 }

@@ -14,6 +14,7 @@
 #define GIVEN 4u                                     /* for a state: a gift */
 #define CALLED_OFF 9u                                /* for a state; range_table.c has 5 to 8 */
 #define ABANDONED 11u /* for a state; the version says whether the move is outdated */
+#define SEARCH 12u    /* for a state; the version is OrrMoveSearch.groups */
 
 /* The first index whose slot is not below `slot`. */
 static guint
@@ -134,6 +135,9 @@ orr_open_encode(const OrrNode *node)
 
         orr_open_add_entry(bytes, move->slot, ABANDONED, &move->shard, move->is_outdated);
     }
+    if (moves->search.is_running) {
+        orr_open_add_entry(bytes, 0, SEARCH, &ORR_ID_NONE, moves->search.groups);
+    }
     orr_dead_encode(moves, bytes);
     orr_ranges_encode(node, bytes);
     return bytes;
@@ -182,6 +186,7 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
     g_ptr_array_set_size(moves->dead, 0);
     g_array_set_size(moves->abandoned, 0);
     moves->called_off = (OrrSlotSet){0};
+    orr_missed_end(&moves->search);
     while (reader.rest.size > 0) {
         uint16_t slot = orr_take_u16(&reader);
         unsigned state = orr_take_u8(&reader);
@@ -204,6 +209,9 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
             orr_dead_restore(moves, slot, &peer, version);
         } else if (slot < ORR_SLOT_COUNT && state == ABANDONED) {
             orr_abandoned_add(moves, slot, &peer)->is_outdated |= version != 0;
+        } else if (state == SEARCH) {
+            moves->search.is_running = true;
+            moves->search.groups = moves->search.void_groups = version;
         }
     }
     return true;

@@ -464,10 +464,11 @@ delete_cells(OrrNode *node, OrrTransfer *transfer, OrrEffects *out)
 static bool
 may_send(const OrrNode *node, const OrrTransfer *transfer)
 {
-    const OrrOpenSlot *open =
-        orr_open_find(node->moves, orr_cell_name(g_ptr_array_index(transfer->cells, 0)).slot);
+    uint16_t slot = orr_cell_name(g_ptr_array_index(transfer->cells, 0)).slot;
+    const OrrOpenSlot *open = orr_open_find(node->moves, slot);
 
-    return (open == NULL || open->effective) && !orr_dead_holds(node, transfer);
+    return (open == NULL || open->effective) && !orr_missed_has(node, &transfer->shard, slot) &&
+           !orr_dead_holds(node, transfer);
 }
 
 /* To whoever is primary there now. */

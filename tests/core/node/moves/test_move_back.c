@@ -353,7 +353,7 @@ test_keys_reach_an_owner_that_raises_its_epoch(void)
     box_run(box, 15 * SECOND);
     T_STR_EQ(ask(box, OTHER, "CLUSTER DELSLOTS " SLOT), OK);
     T_STR_EQ(ask(box, OTHER, "CLUSTER ADDSLOTS " SLOT), OK);
-    box_run(box, 15 * SECOND);
+    box_run(box, SECOND / 4); /* The new owner would soon fetch the keys itself. */
     T_TRUE(strstr(setslot(box, TARGET, "NODE", OTHER), "--cluster fix") != NULL);
 
     box->nodes[other_replica].paused = true;
