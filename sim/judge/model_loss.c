@@ -309,7 +309,8 @@ risk_unreplicated_writes(const ModelHost *host, const OrrId *shard)
         uint16_t slot = write->key->slot;
         bool was_only_here = (write->host == host->host->index && write->number > replicated) ||
                              (host->has_only_copy[slot] &&
-                              orr_slotmap_owns(sim_host_slotmap(host->host), slot, shard));
+                              (host->was_importing[slot] ||
+                               orr_slotmap_owns(sim_host_slotmap(host->host), slot, shard)));
 
         if (was_only_here && write->at_ns < host->wiped_ns) {
             write->is_wiped = write->key->is_marked = true;
