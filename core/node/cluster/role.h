@@ -46,7 +46,7 @@ typedef struct OrrRoleState {
     bool ready;             /* has compared itself with the others since boot */
     bool strays;            /* and then drops keys of slots that it has lost */
     bool behind;            /* its data was lost; behind_replica has more */
-    OrrUnknownMoves unknown_moves; /* The moves take this over in the same step. */
+    OrrUnknownMoves unknown_moves; /* It lasts until a search begins: move_missed.c */
     bool promoted;                 /* since its boot it has won an epoch */
     bool has_led;                  /* since its boot it has served, or has won an epoch */
     bool forgotten;

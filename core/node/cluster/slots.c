@@ -210,14 +210,24 @@ lose_own_keys(OrrNode *node, const OrrSlotRange *range, bool wanted, OrrEffects 
     }
 }
 
+/* The smaller id wins a tie. Version 1 is that of configured slots, where a tie is an error in
+ * the files, and costs no keys before the next restart. */
+bool
+orr_claim_beats(const OrrSlotsRecord *claim, const OrrId *owner, uint64_t version)
+{
+    return version < claim->version || (version == claim->version && version > 1 &&
+                                        orr_id_compare(&claim->shard, owner) < 0);
+}
+
 /* The slots of a cache come without keys. Keys that are here are from an earlier time, also if
  * this node has missed that the slots were away. */
 static void
 empty_gained_slots(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
 {
     for (uint16_t slot = claim->range.first; slot <= claim->range.last; slot++) {
-        if (orr_slotmap_get(node->context.slotmap, slot).version < claim->version &&
-            !is_moving(node, slot)) {
+        OrrSlotView before = orr_slotmap_get(node->context.slotmap, slot);
+
+        if (orr_claim_beats(claim, &before.shard, before.version) && !is_moving(node, slot)) {
             drop_keys(node, &(OrrSlotRange){slot, slot}, out);
         }
     }
@@ -237,16 +247,6 @@ cut_at_transit(const OrrNode *node, OrrSlotRange *range, const OrrId *shard)
     return in_transit;
 }
 
-/* The smaller id wins a tie. Version 1 is that of configured slots, where a tie is an error in
- * the files, and costs no keys before the next restart. */
-static bool
-is_beaten(const OrrSlotsRecord *own, const OrrSlotsRecord *claim)
-{
-    return own->version < claim->version ||
-           (own->version == claim->version && own->version > 1 &&
-            orr_id_compare(&claim->shard, &own->shard) < 0);
-}
-
 /* The parts of `range` that this shard owns and that a claim would take away. */
 static void
 lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *out)
@@ -261,7 +261,8 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
     }
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
            ORR_OK) {
-        if (orr_id_equal(&part.shard, &own->id) && is_beaten(&part, claim)) {
+        if (orr_id_equal(&part.shard, &own->id) &&
+            orr_claim_beats(claim, &part.shard, part.version)) {
             bool in_transit = cut_at_transit(node, &part.range, &claim->shard);
 
             cursor = part.range.last + 1u;

@@ -36,6 +36,8 @@ void orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wan
                             OrrEffects *out);
 /* True if another shard owns the slot, and no move explains keys of it at this node. */
 bool orr_node_is_foreign(const OrrNode *node, uint16_t slot);
+/* True if the claim takes a slot that `owner` has in that version. */
+bool orr_claim_beats(const OrrSlotsRecord *claim, const OrrId *owner, uint64_t version);
 /* A primary that begins to serve deletes the keys of such slots. It may have missed their
  * deletion as a replica, or lost it in a restart. */
 void orr_node_drop_strays(OrrNode *node, OrrEffects *out);

@@ -31,8 +31,14 @@ orr_node_hear_of_data(OrrNode *node, uint64_t held, OrrEffects *out)
 {
     const OrrSettings *settings = &node->config.settings;
 
-    if (held > node->emptied.held && node->context.offset == 0 &&
-        !orr_node_may_lose_data(node) && !ORR_NAIVE(settings, EMPTY_IN_SILENCE)) {
+    if (held <= node->emptied.held || node->context.offset != 0) {
+        return;
+    }
+    if (!node->emptied.has_heard) { /* The table of open slots may have gone with the data. */
+        node->emptied.has_heard = true;
+        node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;
+    }
+    if (!orr_node_may_lose_data(node) && !ORR_NAIVE(settings, EMPTY_IN_SILENCE)) {
         set_held(node, held, out);
     }
 }
@@ -95,7 +101,6 @@ orr_node_warn_of_loss(OrrNode *node, OrrEffects *out)
         OrrTrace trace = orr_node_shard_trace(node, ORR_TRACE_EMPTIED);
 
         node->emptied.told = true;
-        node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;
         trace.value = node->emptied.held;
         orr_context_trace(&node->context, out, &trace);
     }

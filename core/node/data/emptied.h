@@ -7,6 +7,7 @@
 typedef struct OrrEmptied {
     uint64_t held; /* how far its shard's data went that nobody has; 0: nothing is lost */
     bool told;
+    bool has_heard; /* This process was empty when it heard that its shard had data. */
     OrrTime provisional_until; /* it has begun to serve without files; or 0 */
 } OrrEmptied;
 

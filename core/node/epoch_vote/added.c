@@ -139,7 +139,7 @@ orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own)
     for (uint32_t slot = claim->range.first; slot <= claim->range.last; slot++) {
         OrrSlotView before = orr_slotmap_get(node->context.slotmap, (uint16_t)slot);
 
-        if (before.version < claim->version &&
+        if (orr_claim_beats(claim, &before.shard, before.version) &&
             may_be_added(node, (uint16_t)slot, &before.shard, is_own)) {
             orr_slot_set_put(&node->slots.added, slot, true);
             adds = true;

@@ -154,7 +154,7 @@ orr_node_expect_heritage(OrrNode *node, const OrrSlotsRecord *claim)
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
            ORR_OK) {
         if (!orr_id_is_none(&part.shard) && !orr_id_equal(&part.shard, own) &&
-            part.version < claim->version) {
+            orr_claim_beats(claim, &part.shard, part.version)) {
             node->slots.heritage_version =
                 node->slots.heritage_version == 0
                     ? claim->version

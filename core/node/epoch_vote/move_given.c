@@ -63,7 +63,7 @@ orr_given_expect(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
            ORR_OK) {
         if (orr_id_is_none(&part.shard) || orr_id_equal(&part.shard, own) ||
-            part.version >= claim->version) {
+            !orr_claim_beats(claim, &part.shard, part.version)) {
             continue;
         }
         for (uint32_t slot = part.range.first; slot <= part.range.last; slot++) {

@@ -168,11 +168,11 @@ orr_missed_on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer
     while (reader.rest.size >= 2 && orr_missed_awaits(node, shard)) {
         uint16_t slot = orr_take_u16(&reader) % ORR_SLOT_COUNT;
 
-        if (!orr_missed_has(node, shard, slot) || orr_ranges_reserve(node, slot)) {
+        if (!orr_missed_has(node, shard, slot)) {
             continue;
         }
         is_complete = false;
-        if (orr_open_find(node->moves, slot) == NULL &&
+        if (orr_open_find(node->moves, slot) == NULL && !orr_ranges_reserve(node, slot) &&
             !orr_abandoned_has(node->moves, slot, shard)) {
             adopt(node, slot, shard, out);
         }
@@ -257,7 +257,10 @@ orr_missed_settle(OrrNode *node, OrrEffects *out)
     if (node->role.unknown_moves != ORR_UNKNOWN_MOVES_NONE && node->moves->reign > 0) {
         begin(node);
     }
-    node->role.unknown_moves = ORR_UNKNOWN_MOVES_NONE;
+    /* A replica that has caught up has the table of its primary. */
+    if (node->moves->reign > 0 || node->context.in_sync_ns >= 0) {
+        node->role.unknown_moves = ORR_UNKNOWN_MOVES_NONE;
+    }
     if (is_searching(node) &&
         (!node->era.kind->streams ||
          (node->now.mono_ns >= search->ask_at && !ask_shards(node, out)))) {

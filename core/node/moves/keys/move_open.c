@@ -448,6 +448,9 @@ orr_open_clear(OrrNode *node, uint16_t slot, OrrEffects *out)
             node->role.strays |= is_orphaned;
             g_array_remove_index(moves->open, i);
             orr_open_changed(node, out);
+            if (is_orphaned && orr_node_leads(node)) {
+                orr_node_drop_strays(node, out);
+            }
             return;
         }
     }

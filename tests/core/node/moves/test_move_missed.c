@@ -9,15 +9,28 @@ enum { OTHER_REPLICA = 5 };
 
 /* The keys 0 to 3 are at the target, and key 4 is at the source. */
 static Box *
-rig_half_done(void)
+move_half(Box *box)
 {
-    Box *box = rig();
-
     set_keys(box, 5);
     open_slot(box);
     T_STR_EQ(migrate(box, "{b}0 {b}1 {b}2 {b}3"), OK);
     box_run(box, 3 * SECOND);
     return box;
+}
+
+static Box *
+rig_half_done(void)
+{
+    return move_half(rig());
+}
+
+static Box *
+rig_half_done_in_cache(void)
+{
+    OrrSettings settings = orr_settings_default();
+
+    settings.replication = ORR_REPLICATION_CACHE;
+    return move_half(rig_of(&settings, 1));
 }
 
 static bool
@@ -234,12 +247,37 @@ test_a_known_move_goes_on(void)
     box_free(box);
 }
 
+static void
+test_a_cache_takes_its_keys_back(void)
+{
+    Box *box = rig_half_done_in_cache();
+
+    expect_closed(box, lose_all_disks(box));
+    T_STR_EQ(ask(box, SOURCE, "GET {b}3"), "$6\r\nvalue3\r\n");
+    box_free(box);
+}
+
+/* Nobody would ask for these keys, and a later import would serve their old values. */
+static void
+test_a_cache_drops_keys_of_an_import_from_a_third_shard(void)
+{
+    Box *box = rig_half_done_in_cache();
+
+    T_STR_EQ(setslot(box, TARGET, "IMPORTING", OTHER), OK);
+    T_STR_EQ(setslot(box, TARGET, "STABLE", -1), OK);
+
+    T_EQ(box_view(box, TARGET).key_count, 0);
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_the_keys_come_to_the_owner),
     TEST(test_writes_during_the_search_count),
     TEST(test_the_search_outlasts_its_primary),
     TEST(test_no_move_begins_before_the_target_has_answered),
     TEST(test_a_known_move_goes_on),
+    TEST(test_a_cache_takes_its_keys_back),
+    TEST(test_a_cache_drops_keys_of_an_import_from_a_third_shard),
 };
 
 T_MAIN("moves that the owner has missed", tests)
