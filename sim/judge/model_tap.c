@@ -127,6 +127,17 @@ is_elsewhere(const ModelHost *host, const OrrTapCommand *command)
            (!owns_slot(host, slot) || slot.state == ORR_SLOT_MIGRATING);
 }
 
+/* The owner may have missed the move that brought this copy, and has written the key since. The
+ * removal of the copy then changes nothing. If a client reads it, that still fails. */
+static bool
+is_outdated_copy(const ModelHost *host, const ModelKey *key, const ModelData *found)
+{
+    OrrSlotView slot = orr_slotmap_get(sim_host_slotmap(host->host), key->slot);
+
+    return !owns_slot(host, slot) && orr_node_lww(host->host->node) == NULL &&
+           key->tip->shard != host->shard && !sim_model_same(found, &key->tip->after, 0);
+}
+
 /* A replica that lacks a key of an open slot sends its client to the target, also if it only
  * lags. The target's miss is then that replica's old answer. */
 static bool
@@ -177,8 +188,12 @@ on_before(void *context, const OrrTapCommand *command)
         run->count = 0;
         return;
     }
-    if (is_elsewhere(host, command)) {
-        if (strcmp(command->name, "del") == 0 || strcmp(command->name, "unlink") == 0) {
+    bool deletes = strcmp(command->name, "del") == 0 || strcmp(command->name, "unlink") == 0;
+
+    if (is_elsewhere(host, command) ||
+        (deletes && model->has_parts &&
+         is_outdated_copy(host, run->operands->key, &run->operands->found.data))) {
+        if (deletes) {
             delete_other_parts(host, run->operands->key);
         }
         run->count = 0;
@@ -384,7 +399,8 @@ note_eviction(ModelHost *host, ModelKey *key)
                         .moment = "an eviction"};
 
     if (host->model->has_failed || sight.key->is_ignored || sim_model_is_left_behind(host) ||
-        !sim_model_read(host->host, sight.key, &found, NULL)) {
+        !sim_model_read(host->host, sight.key, &found, NULL) ||
+        is_outdated_copy(host, key, &found.data)) {
         return;
     }
     sight.is_primary = sim_model_look(host);

@@ -318,6 +318,7 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
     bool is_own = orr_node_is_primary(node) &&
                   orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id);
 
+    node->transit.on_claim(node, claim, out);
     lose_slots(node, claim, wanted, out);
     if (is_own && !wanted && orr_node_may_lose_data(node)) {
         empty_gained_slots(node, claim, out);

@@ -17,6 +17,8 @@ typedef struct OrrTransit {
     bool (*has_key)(const OrrNode *node, uint16_t slot, OrrBytes key);
     /* Returns ORR_TRANSIT_... */
     unsigned (*of_slot)(const OrrNode *node, uint16_t slot);
+    /* The claim is about to be applied. */
+    void (*on_claim)(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out);
     /* True if a move of ranges with that shard decides what becomes of the slot and its keys. A
      * claim of that shard then neither deletes the keys nor is contested. `shard` NULL: with
      * any shard. The function is NULL while no range moves. */

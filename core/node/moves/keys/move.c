@@ -29,6 +29,33 @@ of_slot(const OrrNode *node, uint16_t slot)
     return flags;
 }
 
+/* A move that was called off is over when this shard gets the slot. In a cache it is over with
+ * any new owner, which never asks for the keys. */
+static void
+on_claim(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
+{
+    OrrSlotSet *called_off = &node->moves->called_off;
+    uint32_t count = called_off->count;
+
+    if (count == 0 || node->moves->reign == 0 ||
+        !(orr_node_may_lose_data(node) ||
+          orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id))) {
+        return;
+    }
+    for (uint16_t slot = claim->range.first; slot <= claim->range.last; slot++) {
+        OrrSlotView before = orr_slotmap_get(node->context.slotmap, slot);
+
+        if (!orr_id_equal(&claim->shard, &before.shard) &&
+            orr_claim_beats(claim, &before.shard, before.version)) {
+            orr_slot_set_put(called_off, slot, false);
+        }
+    }
+    if (called_off->count < count) {
+        node->role.strays = true;
+        orr_open_changed(node, out);
+    }
+}
+
 void
 orr_node_moves_begin(OrrNode *node)
 {
@@ -53,6 +80,7 @@ orr_node_moves_begin(OrrNode *node)
     node->moves = moves;
     node->transit.has_key = has_key;
     node->transit.of_slot = of_slot;
+    node->transit.on_claim = on_claim;
 }
 
 void

@@ -331,12 +331,17 @@ is_overwritten(const OrrNode *node, const OrrId *shard, const OrrCellName *cell,
                const Copy *theirs)
 {
     Copy mine = {0, 0};
+    OrrValue expired;
 
     if (!orr_missed_has(node, shard, cell->slot)) {
         return false;
     }
-    return look_at(node, cell, &mine) ? is_less(&mine, theirs) || is_less(theirs, &mine)
-                                      : orr_missed_has_deleted(node, cell);
+    if (look_at(node, cell, &mine)) {
+        return is_less(&mine, theirs) || is_less(theirs, &mine);
+    }
+    return orr_missed_has_deleted(node, cell) ||
+           orr_keyspace_get(node->keyspace, cell->slot, cell->key, ORR_ANY_TIME, &expired) ==
+               ORR_OK;
 }
 
 /* A source wants everything of that slot to be compared with what it has: once for each number,

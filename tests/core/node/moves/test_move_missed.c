@@ -270,12 +270,26 @@ test_a_cache_drops_keys_of_an_import_from_a_third_shard(void)
     box_free(box);
 }
 
+static void
+test_a_cache_drops_called_off_keys_of_a_dead_source(void)
+{
+    Box *box = rig_half_done_in_cache();
+
+    T_STR_EQ(setslot(box, TARGET, "STABLE", -1), OK);
+    kill_source(box);
+
+    T_REQUIRE(box_owner(box, SLOT_NUMBER) == OTHER);
+    T_EQ(box_view(box, TARGET).key_count, 0);
+    box_free(box);
+}
+
 static const Test tests[] = {
     TEST(test_the_keys_come_to_the_owner),
     TEST(test_writes_during_the_search_count),
     TEST(test_the_search_outlasts_its_primary),
     TEST(test_no_move_begins_before_the_target_has_answered),
     TEST(test_a_known_move_goes_on),
+    TEST(test_a_cache_drops_called_off_keys_of_a_dead_source),
     TEST(test_a_cache_takes_its_keys_back),
     TEST(test_a_cache_drops_keys_of_an_import_from_a_third_shard),
 };
