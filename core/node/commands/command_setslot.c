@@ -120,17 +120,18 @@ awaits_rollback(OrrCommandContext *context, uint16_t slot, const OrrId *target)
     OrrNode *node = orr_command_node(context);
     OrrClient *client = orr_command_client(context);
     const OrrOpenSlot *open = orr_open_find(node->moves, slot);
-    bool is_unknown = orr_missed_has(node, target, slot);
+    bool is_unknown = orr_missed_holds_up(node, target, slot);
 
     if ((open == NULL || orr_id_equal(&open->peer, target) || !roll_back(node, slot)) &&
         !orr_abandoned_is_outdated(node->moves, slot, target) && !is_unknown) {
         return false;
     }
     if (orr_transaction_is_running(client) || !orr_client_park(node, client)) {
-        orr_reply_error(
-            context->reply,
-            is_unknown ? "TRYAGAIN The target has yet to say whether it has keys of the slot"
-                       : "TRYAGAIN An earlier move of the slot is being rolled back");
+        orr_reply_error(context->reply,
+                        is_unknown
+                            ? "TRYAGAIN A shard has yet to say whether it has keys of the "
+                              "slot; see orrery_moves_waiting in INFO"
+                            : "TRYAGAIN An earlier move of the slot is being rolled back");
     }
     return true;
 }

@@ -212,13 +212,25 @@ on_collision(OrrNode *node, const OrrShardRecord *record, bool knows_start, OrrE
     }
 }
 
-/* Two claims of one epoch that neither claimant settles: both may be dead. Everybody else takes
- * the same one, so that they agree: that with the longer history, then the smaller id. */
 static bool
-is_preferred(const OrrShard *shard, const OrrShardRecord *record)
+is_member(const OrrNode *node, const OrrId *id)
+{
+    const OrrMember *member = orr_members_find(node->context.members, id);
+
+    return member != NULL && orr_member_counts(member);
+}
+
+/* Two claims of one epoch that neither claimant settles: both may be dead. Everybody else takes
+ * the same one, so that they agree: that with the longer history, then that of a node that is
+ * not forgotten, then the smaller id. */
+static bool
+is_preferred(const OrrNode *node, const OrrShard *shard, const OrrShardRecord *record)
 {
     if (record->start_offset != shard->start_offset) {
         return record->start_offset > shard->start_offset;
+    }
+    if (is_member(node, &record->primary) != is_member(node, &shard->primary)) {
+        return is_member(node, &record->primary);
     }
     return orr_id_compare(&record->primary, &shard->primary) < 0;
 }
@@ -231,7 +243,7 @@ on_same_epoch(OrrNode *node, const OrrFact *fact, OrrEffects *out)
 
     if (shard == orr_node_self(node)->shard && orr_node_is_primary(node)) {
         on_collision(node, record, true, out);
-    } else if (is_preferred(shard, record)) {
+    } else if (is_preferred(node, shard, record)) {
         override(node, record, out);
         orr_gossip_tell(node->context.gossip, fact);
     } else {

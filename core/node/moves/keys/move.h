@@ -203,7 +203,7 @@ typedef struct OrrArrival {
     uint64_t ticket;  /* of the write that is to be on disk */
     uint64_t asked;   /* number of the question that is open, or 0 */
     GPtrArray *cells; /* of GBytes: staged */
-    GHashTable *kept; /* of GBytes: those that this node has, and served, already */
+    GHashTable *kept; /* of GBytes: this node has served or deleted these, and ignores them */
     uint64_t offset;
     OrrTime again_at;
 } OrrArrival;
@@ -492,11 +492,17 @@ void orr_check_on_check(OrrNode *node, OrrMember *peer, const OrrMove *move, Orr
 void orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out);
 
 /* move_missed.c */
-/* True while that shard may have keys of a move that this node does not know. */
-bool orr_missed_awaits(const OrrNode *node, const OrrId *shard);
-/* True if that shard's keys of the slot are from such a move. */
+#define ORR_SHARD_SILENT                                                                       \
+    "Node %s has yet to say whether it has keys of these slots. If it is gone, CLUSTER "       \
+    "FORGET it"
+
+/* True if no slot may leave, because the shard of node `id` has not answered. */
+bool orr_missed_find_silent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1]);
+/* True if that shard may have keys of the slot from a move that this node does not know. */
 bool orr_missed_has(const OrrNode *node, const OrrId *shard, uint16_t slot);
-/* True if a client may have deleted the key during the search. */
+/* True if neither the slot nor its keys may go to `target` yet. */
+bool orr_missed_holds_up(const OrrNode *node, const OrrId *target, uint16_t slot);
+/* True if a key that this node lacks may have been deleted during the search. */
 bool orr_missed_has_deleted(const OrrNode *node, const OrrCellName *cell);
 void orr_missed_note_flush(OrrNode *node, OrrSlotRange range);
 /* The search must not disturb `redis-cli --cluster fix`, which brings the same keys. */

@@ -199,6 +199,15 @@ ask_target(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     }
 }
 
+static bool
+is_with_third_shard(const OrrNode *node, const OrrOpenSlot *open)
+{
+    OrrId owner = orr_slotmap_get(node->context.slotmap, open->slot).shard;
+
+    return !orr_id_is_none(&owner) && !orr_id_equal(&owner, &open->peer) &&
+           !orr_node_owns(node, open->slot);
+}
+
 static void
 look_after(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 {
@@ -226,7 +235,9 @@ look_after(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     if (!orr_node_leads(node)) {
         return;
     }
-    if (orr_keyspace_count_slot(node->keyspace, open->slot) == 0) {
+    /* A dead source that has lost the slot has no say over these keys any more. */
+    if (orr_keyspace_count_slot(node->keyspace, open->slot) == 0 ||
+        (orr_dead_is(node, &open->peer) && is_with_third_shard(node, open))) {
         set_checked(node, open, out);
     } else if (node->now.mono_ns >= open->again_at && orr_out_recall(node, open->slot, out)) {
         ask_slot(node, open, out);
@@ -331,17 +342,12 @@ is_overwritten(const OrrNode *node, const OrrId *shard, const OrrCellName *cell,
                const Copy *theirs)
 {
     Copy mine = {0, 0};
-    OrrValue expired;
 
     if (!orr_missed_has(node, shard, cell->slot)) {
         return false;
     }
-    if (look_at(node, cell, &mine)) {
-        return is_less(&mine, theirs) || is_less(theirs, &mine);
-    }
-    return orr_missed_has_deleted(node, cell) ||
-           orr_keyspace_get(node->keyspace, cell->slot, cell->key, ORR_ANY_TIME, &expired) ==
-               ORR_OK;
+    return look_at(node, cell, &mine) ? is_less(&mine, theirs) || is_less(theirs, &mine)
+                                      : orr_missed_has_deleted(node, cell);
 }
 
 /* A source wants everything of that slot to be compared with what it has: once for each number,

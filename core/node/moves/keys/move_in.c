@@ -313,7 +313,8 @@ begin(OrrNode *node, const OrrMember *peer, const OrrMove *piece)
 
 /* The first record of an object: what becomes of what is here under that name? */
 static OrrMoveVerdict
-make_way(OrrNode *node, OrrArrival *arrival, GBytes *bytes, unsigned flags, OrrEffects *out)
+make_way(OrrNode *node, OrrArrival *arrival, const OrrRecord *record, GBytes *bytes,
+         unsigned flags, OrrEffects *out)
 {
     OrrCellName cell = orr_cell_name(bytes);
     OrrArrival *older = g_hash_table_lookup(node->moves->staged, bytes);
@@ -332,6 +333,16 @@ make_way(OrrNode *node, OrrArrival *arrival, GBytes *bytes, unsigned flags, OrrE
             g_hash_table_add(arrival->kept, g_bytes_ref(bytes));
             return ORR_MOVE_TAKEN;
         }
+    } else if (orr_missed_has(node, &arrival->shard, cell.slot) &&
+               orr_missed_has_deleted(node, &cell)) { /* A tool brings the key. */
+        OrrRecord lost = {.kind = record->kind,
+                          .version = record->version,
+                          .wall_ms = node->context.cluster_ms,
+                          .key = cell.key};
+
+        orr_replication_lose_write(node->replication, &lost, out);
+        g_hash_table_add(arrival->kept, g_bytes_ref(bytes));
+        return ORR_MOVE_TAKEN;
     }
     orr_move_delete(node, &cell, out);
     g_ptr_array_add(arrival->cells, g_bytes_ref(bytes));
@@ -356,7 +367,7 @@ take_record(OrrNode *node, OrrArrival *arrival, OrrRecord *record, unsigned flag
     cell = orr_cell_bytes(record->slot, record->key);
     if (g_hash_table_lookup(node->moves->staged, cell) != arrival &&
         !g_hash_table_contains(arrival->kept, cell)) {
-        OrrMoveVerdict verdict = make_way(node, arrival, cell, flags, out);
+        OrrMoveVerdict verdict = make_way(node, arrival, record, cell, flags, out);
 
         if (verdict != ORR_MOVE_TAKEN) {
             return verdict;

@@ -7,8 +7,9 @@
  *     owner: MOVE_CHECK, ORR_CHECK_HELD, digest of the slot map -->
  *                                  <-- MOVE_CHECKED, body: slot u16, for each that has keys
  *
- * It treats each of these moves as abandoned, and so rolls it back (move_abandoned.c). No move
- * to a shard begins before that shard has answered and has compared its keys.
+ * It treats each of these moves as abandoned, and so rolls it back (move_abandoned.c). No slot
+ * leaves before the shards have answered and have compared their keys: the next owner would not
+ * know which keys were deleted.
  *
  * A key that a client deletes during the search must not come back. So the owner notes its
  * deletions in a Bloom filter, and the other shard drops and lists the keys that match. A false
@@ -71,8 +72,8 @@ orr_missed_note_flush(OrrNode *node, OrrSlotRange range)
     }
 }
 
-bool
-orr_missed_awaits(const OrrNode *node, const OrrId *shard)
+static bool
+awaits(const OrrNode *node, const OrrId *shard)
 {
     const GArray *answered = node->moves->search.answered;
 
@@ -84,20 +85,67 @@ orr_missed_awaits(const OrrNode *node, const OrrId *shard)
     return is_searching(node);
 }
 
+static bool
+is_silent(const OrrNode *node, const OrrShard *shard)
+{
+    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (orr_member_counts(mate) && mate->role != ORR_ROLE_WITNESS) {
+            return shard != orr_node_self(node)->shard && awaits(node, &shard->id);
+        }
+    }
+    return false;
+}
+
+/* A cache must be able to pass slots on while nodes are dead. A dead shard without slots is as
+ * a rule the one whose slots an operator has assigned anew. */
+bool
+orr_missed_find_silent(const OrrNode *node, char id[ORR_ID_HEX_SIZE + 1])
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0;
+         is_searching(node) && !orr_node_may_lose_data(node) && i < members->shard_count; i++) {
+        const OrrShard *shard = members->shards[i];
+
+        if (is_silent(node, shard) &&
+            (shard->slot_count > 0 || !orr_dead_is(node, &shard->id))) {
+            orr_id_format(orr_id_is_none(&shard->primary) ? &shard->mates->id : &shard->primary,
+                          id);
+            return true;
+        }
+    }
+    return false;
+}
+
 bool
 orr_missed_has(const OrrNode *node, const OrrId *shard, uint16_t slot)
 {
-    return orr_missed_awaits(node, shard) && orr_node_owns(node, slot) &&
+    return awaits(node, shard) && orr_node_owns(node, slot) &&
            (orr_slot_set_has(&node->moves->search.found, slot) ||
             (orr_open_find(node->moves, slot) == NULL &&
              !orr_abandoned_has(node->moves, slot, shard)));
 }
 
 bool
+orr_missed_holds_up(const OrrNode *node, const OrrId *target, uint16_t slot)
+{
+    char silent[ORR_ID_HEX_SIZE + 1];
+
+    return orr_missed_has(node, target, slot) ||
+           (orr_node_owns(node, slot) && orr_open_find(node->moves, slot) == NULL &&
+            orr_missed_find_silent(node, silent));
+}
+
+bool
 orr_missed_has_deleted(const OrrNode *node, const OrrCellName *cell)
 {
     const OrrMoveSearch *search = &node->moves->search;
+    OrrValue value;
 
+    if (orr_keyspace_get(node->keyspace, cell->slot, cell->key, ORR_ANY_TIME, &value) ==
+        ORR_OK) {
+        return true; /* The key has expired, and is still to be deleted. */
+    }
     return (search->void_groups & group_of(cell->slot)) != 0 ||
            ((search->groups & group_of(cell->slot)) != 0 &&
             orr_slot_set_has(&search->deleted, bit_of(cell->key)));
@@ -163,9 +211,9 @@ orr_missed_on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer
     const OrrId *shard = &peer->shard->id;
     OrrReader reader = {answer->body, false};
     uint64_t batch = orr_open_begin_batch(node);
-    bool is_complete = orr_missed_awaits(node, shard);
+    bool is_complete = awaits(node, shard);
 
-    while (reader.rest.size >= 2 && orr_missed_awaits(node, shard)) {
+    while (reader.rest.size >= 2 && awaits(node, shard)) {
         uint16_t slot = orr_take_u16(&reader) % ORR_SLOT_COUNT;
 
         if (!orr_missed_has(node, shard, slot)) {
@@ -196,17 +244,6 @@ orr_missed_postpone(OrrNode *node)
     node->moves->search.ask_at = node->now.mono_ns + ORR_MOVE_SILENCE;
 }
 
-static bool
-may_hold_keys(const OrrNode *node, const OrrShard *shard)
-{
-    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (orr_member_counts(mate) && mate->role != ORR_ROLE_WITNESS) {
-            return shard != orr_node_self(node)->shard;
-        }
-    }
-    return false;
-}
-
 /* Returns false if every shard has answered. */
 static bool
 ask_shards(OrrNode *node, OrrEffects *out)
@@ -223,7 +260,7 @@ ask_shards(OrrNode *node, OrrEffects *out)
     for (size_t i = 0; i < members->shard_count; i++) {
         const OrrShard *shard = members->shards[i];
 
-        if (may_hold_keys(node, shard) && orr_missed_awaits(node, &shard->id)) {
+        if (is_silent(node, shard)) {
             const OrrMember *primary = orr_move_primary(node, &shard->id);
 
             waits = true;

@@ -437,9 +437,10 @@ orr_open_clear(OrrNode *node, uint16_t slot, OrrEffects *out)
                 add_gift(moves, &gift);
             }
             /* A cache may give the slot to a third shard, which never asks for these keys. */
-            bool is_orphaned = open->state != ORR_OPEN_MIGRATING &&
-                               orr_node_may_lose_data(node) &&
-                               !orr_id_equal(&view.shard, &open->peer);
+            bool is_orphaned =
+                open->state != ORR_OPEN_MIGRATING && orr_node_may_lose_data(node) &&
+                !orr_id_equal(&view.shard, &open->peer) &&
+                (open->is_from_predecessor || !orr_id_equal(&view.shard, &open->first_owner));
 
             orr_slot_set_put(&moves->called_off, slot,
                              open->state != ORR_OPEN_MIGRATING && !is_orphaned &&

@@ -467,7 +467,8 @@ may_send(const OrrNode *node, const OrrTransfer *transfer)
     uint16_t slot = orr_cell_name(g_ptr_array_index(transfer->cells, 0)).slot;
     const OrrOpenSlot *open = orr_open_find(node->moves, slot);
 
-    return (open == NULL || open->effective) && !orr_missed_has(node, &transfer->shard, slot) &&
+    return (open == NULL || open->effective) &&
+           !orr_missed_holds_up(node, &transfer->shard, slot) &&
            !orr_dead_holds(node, transfer);
 }
 

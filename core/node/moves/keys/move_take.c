@@ -363,7 +363,7 @@ orr_take_may_give(const OrrNode *node, const OrrMember *peer, uint16_t slot)
 {
     return orr_node_leads(node) && orr_member_is_primary(peer) &&
            !orr_node_awaits_accord(node, slot) &&
-           !orr_missed_has(node, &peer->shard->id, slot) &&
+           !orr_missed_holds_up(node, &peer->shard->id, slot) &&
            !orr_dead_lists_slot(node, &peer->shard->id, slot) &&
            !orr_abandoned_is_outdated(node->moves, slot, &peer->shard->id);
 }

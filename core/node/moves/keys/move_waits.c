@@ -76,6 +76,11 @@ orr_moves_describe_wait(const OrrNode *node)
             "slot %u waits for the dead target of its move to return or be forgotten",
             abandoned->slot);
     }
+    if (move == NULL && node->moves->open->len == 0 && orr_missed_find_silent(node, absent)) {
+        return g_strdup_printf(
+            "the slots wait for node %s to say whether it has keys of them, or to be forgotten",
+            absent);
+    }
     if (!orr_node_is_primary(node) || (move == NULL && node->moves->open->len == 0)) {
         return g_strdup("no");
     }

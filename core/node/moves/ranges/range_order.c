@@ -86,6 +86,12 @@ is_closed_at_replicas(const OrrNode *node, const GArray *slots, OrrRangeRefusal 
 bool
 orr_range_is_closed(const OrrNode *node, const GArray *slots, OrrRangeRefusal *refusal)
 {
+    char silent[ORR_ID_HEX_SIZE + 1];
+
+    if (orr_node_owns(node, g_array_index(slots, OrrSlotRange, 0).first) &&
+        orr_missed_find_silent(node, silent)) {
+        return orr_range_refuse(refusal, ORR_RANGE_CONFLICT, ORR_SHARD_SILENT, silent);
+    }
     for (guint i = 0; i < node->moves->open->len; i++) {
         const OrrOpenSlot *open = &g_array_index(node->moves->open, OrrOpenSlot, i);
 

@@ -63,7 +63,39 @@ test_forget_tells_to_move_the_slots_first(void)
     box_free(box);
 }
 
+/* The new node claims the shard in the same epoch, whichever of the two ids is smaller. */
+static void
+test_an_empty_node_replaces_a_forgotten_primary(void)
+{
+    const uint8_t first_bytes[] = {0x00, 0xff};
+
+    for (size_t i = 0; i < sizeof first_bytes; i++) {
+        OrrSettings settings = orr_settings_default();
+        char line[] = "CLUSTER FORGET 0123456789012345678901234567890123456789";
+        Box *box;
+
+        settings.node_timeout_ns = ORR_NS_PER_S;
+        box = box_new(5, 0, &settings);
+        box_boot_all(box);
+        box_run(box, 5 * ORR_NS_PER_S);
+        orr_id_format(&box->nodes[4].config.id, line + strlen("CLUSTER FORGET "));
+        box_kill(box, 4);
+        box_wipe(box, 4, false);
+        box_run(box, 3 * ORR_NS_PER_S);
+        memset(box->nodes[4].config.id.bytes, first_bytes[i], 4);
+        box_boot(box, 4);
+        box_run(box, ORR_NS_PER_S);
+
+        (void)box_command(box, 0, line);
+        box_run(box, 10 * ORR_NS_PER_S);
+
+        T_EQ(box_owner(box, ORR_SLOT_COUNT - 1), 4);
+        box_free(box);
+    }
+}
+
 static const Test tests[] = {
+    TEST(test_an_empty_node_replaces_a_forgotten_primary),
     TEST(test_forget_takes_those_without_slots_at_once),
     TEST(test_forget_tells_to_move_the_slots_first),
 };

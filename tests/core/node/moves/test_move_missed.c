@@ -211,12 +211,19 @@ static void
 test_no_move_begins_before_the_target_has_answered(void)
 {
     Box *box = rig_half_done();
+    char id[ORR_ID_HEX_SIZE + 1];
+    g_autofree char *range = NULL;
 
+    orr_id_format(&box->nodes[OTHER].config.id, id);
+    range = g_strconcat("CLUSTER MIGRATESLOTS SLOTSRANGE " SLOT " " SLOT " NODE ", id, NULL);
     box->on_frame = drop_searches;
     (void)lose_all_disks(box);
     T_STR_EQ(ask(box, SOURCE, "DEL {b}1"), ":0\r\n");
-    T_TRUE(g_str_has_prefix(setslot(box, SOURCE, "MIGRATING", TARGET), "-TRYAGAIN The target"));
-    T_TRUE(g_str_has_prefix(setslot(box, SOURCE, "NODE", TARGET), "-TRYAGAIN The target"));
+    T_TRUE(g_str_has_prefix(setslot(box, SOURCE, "MIGRATING", TARGET), "-TRYAGAIN A shard"));
+    T_TRUE(g_str_has_prefix(setslot(box, SOURCE, "NODE", TARGET), "-TRYAGAIN A shard"));
+    T_TRUE(g_str_has_prefix(setslot(box, SOURCE, "MIGRATING", OTHER), "-TRYAGAIN A shard"));
+    T_TRUE(strstr(ask(box, SOURCE, range), "has yet to say") != NULL);
+    T_TRUE(strstr(ask(box, SOURCE, "INFO everything"), "the slots wait for node") != NULL);
     T_TRUE(g_str_has_prefix(setslot(box, TARGET, "NODE", TARGET), "-ERR"));
 
     box->on_frame = NULL;
@@ -257,16 +264,39 @@ test_a_cache_takes_its_keys_back(void)
     box_free(box);
 }
 
-/* Nobody would ask for these keys, and a later import would serve their old values. */
 static void
-test_a_cache_drops_keys_of_an_import_from_a_third_shard(void)
+test_a_cache_keeps_keys_that_its_source_asks_for(void)
 {
     Box *box = rig_half_done_in_cache();
 
     T_STR_EQ(setslot(box, TARGET, "IMPORTING", OTHER), OK);
     T_STR_EQ(setslot(box, TARGET, "STABLE", -1), OK);
+    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
 
-    T_EQ(box_view(box, TARGET).key_count, 0);
+    T_EQ(box_view(box, SOURCE).key_count, 5);
+    box_free(box);
+}
+
+/* `redis-cli --cluster fix` is faster than the owner. The target has restarted, and cannot ask
+ * its dead source. */
+static void
+test_a_tool_brings_no_deleted_key(void)
+{
+    Box *box = rig_half_done();
+    g_autofree char *line = migrate_line_to(box, OTHER, 5000, "{b}1 {b}3");
+
+    box->on_frame = drop_searches;
+    (void)add_again(box);
+    box_kill(box, TARGET);
+    box_boot(box, TARGET);
+    box_run(box, 15 * SECOND);
+    write_while_the_keys_are_away(box, OTHER);
+
+    T_STR_EQ(ask(box, TARGET, line), OK);
+
+    T_STR_EQ(ask(box, OTHER, "GET {b}1"), NIL);
+    T_STR_EQ(ask(box, OTHER, "GET {b}3"), "$6\r\nvalue3\r\n");
+    T_TRUE(strstr(ask(box, OTHER, "CLUSTER LEDGER"), "{b}1") != NULL);
     box_free(box);
 }
 
@@ -291,7 +321,8 @@ static const Test tests[] = {
     TEST(test_a_known_move_goes_on),
     TEST(test_a_cache_drops_called_off_keys_of_a_dead_source),
     TEST(test_a_cache_takes_its_keys_back),
-    TEST(test_a_cache_drops_keys_of_an_import_from_a_third_shard),
+    TEST(test_a_cache_keeps_keys_that_its_source_asks_for),
+    TEST(test_a_tool_brings_no_deleted_key),
 };
 
 T_MAIN("moves that the owner has missed", tests)
