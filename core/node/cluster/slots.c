@@ -295,7 +295,8 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
     }
 }
 
-/* True if the claim assigns a slot that an earlier owner has given up or lost. */
+/* True if the claim assigns a slot that an earlier owner has given up, or that it takes from
+ * a dead one. A cache does the latter by itself, and without keys. */
 static bool
 assigns_anew(const OrrNode *node, const OrrSlotsRecord *claim)
 {
@@ -304,7 +305,9 @@ assigns_anew(const OrrNode *node, const OrrSlotsRecord *claim)
 
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
            ORR_OK) {
-        if (orr_id_is_none(&part.shard) && part.version != 0 && part.version < claim->version) {
+        if (part.version != 0 && orr_claim_beats(claim, &part.shard, part.version) &&
+            (orr_id_is_none(&part.shard) ||
+             (!orr_node_may_lose_data(node) && orr_node_shard_is_dead(node, &part.shard)))) {
             return true;
         }
     }

@@ -312,9 +312,6 @@ orr_node_slot_changed_hands(OrrNode *node, uint16_t slot, OrrEffects *out)
     if (open == NULL) {
         return;
     }
-    if (open->has_warned && !orr_node_may_lose_data(node)) {
-        node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_OPERATOR;
-    }
     orr_open_clear(node, slot, out);
     orr_open_answer(node, slot,
                     orr_node_owns(node, slot) ? NULL : "ERR the slot has another owner now");

@@ -216,7 +216,7 @@ orr_missed_on_answer(OrrNode *node, const OrrMember *peer, const OrrMove *answer
     while (reader.rest.size >= 2 && awaits(node, shard)) {
         uint16_t slot = orr_take_u16(&reader) % ORR_SLOT_COUNT;
 
-        if (!orr_missed_has(node, shard, slot)) {
+        if (!orr_missed_has(node, shard, slot) && !orr_node_awaits_accord(node, slot)) {
             continue;
         }
         is_complete = false;
