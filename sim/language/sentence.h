@@ -34,7 +34,7 @@ typedef enum SimTargetKind {
     SIM_TARGET_FIRST_PRIMARY, /* the node that began as primary of `of` */
     SIM_TARGET_REPLICAS,      /* the replicas now of `of` */
     SIM_TARGET_BEST_REPLICA,  /* of `of`: largest offset, then smallest id */
-    SIM_TARGET_ORPHAN,        /* the same, if it has forgotten its primary */
+    SIM_TARGET_ORPHAN,        /* the same, if its primary has left the shard */
     SIM_TARGET_OWNER,         /* whoever serves slot `index` now */
     SIM_TARGET_PRIMARIES,     /* all primaries now */
     SIM_TARGET_ALL_REPLICAS,  /* all replicas now */

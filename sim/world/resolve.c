@@ -441,14 +441,16 @@ add_fixed(const SimWorld *world, const SimTarget *target, SimSet *set)
     }
 }
 
+/* After CLUSTER RESET a node returns in a shard of its own. */
 static bool
-has_member(const SimHost *host, const OrrId *id)
+has_mate(SimHost *host, const OrrId *id)
 {
     OrrMemberView member;
 
     for (size_t i = 0; sim_host_member(host, i, &member) == ORR_OK; i++) {
         if (orr_id_equal(&member.id, id)) {
-            return member.state != ORR_MEMBER_FORGOTTEN;
+            return member.state != ORR_MEMBER_FORGOTTEN &&
+                   orr_id_equal(&member.shard, &sim_host_view(host)->shard);
         }
     }
     return false;
@@ -463,7 +465,7 @@ add_orphan(SimWorld *world, uint32_t shard, SimSet *set)
     if (best->len > 0) {
         SimHost *host = &world->hosts[sim_set_at(best, 0)];
 
-        if (!has_member(host, &sim_host_view(host)->primary)) {
+        if (!has_mate(host, &sim_host_view(host)->primary)) {
             sim_set_add(set, host->index);
         }
     }
