@@ -224,6 +224,11 @@ on_retry(SimNetwork *net, OrrTime now_ns, Connection *self, unsigned end)
     if (there && back) {
         way->stalled_ns = ORR_NEVER;
         way->unacknowledged_size = 0;
+        if (self->state[end] == END_DIALLING && self->state[1 - end] == END_CLOSED &&
+            way->waiting.head == NULL) { /* The refusal was lost, so TCP repeats the SYN. */
+            sim_net_dial_again(net, now_ns, self, end);
+            return;
+        }
     }
     if (there && !window_is_full(net, self, end)) {
         send_again(net, now_ns, self, end);
