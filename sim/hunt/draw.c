@@ -188,7 +188,7 @@ may_lose_majority(const SimDraw *self)
     lost += lost > 0 && (self->traits & HUNT_RESETS) != 0;
     /* Under epoch-vote a blank node may count the one that leaves among two earlier voters. */
     return ((self->traits & HUNT_RAFT) != 0 || strstr(text, "coordination=raft") != NULL ||
-            ((self->traits & HUNT_ALL_VOTE) != 0 && members <= 3 &&
+            ((self->traits & HUNT_ALL_VOTE) != 0 && lost > members / 2 &&
              strstr(text, " leave ") != NULL && lost > 2)) &&
            (members > 1 || strstr(text, " join ") != NULL) && lost > voters / 2;
 }

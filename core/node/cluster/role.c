@@ -122,6 +122,15 @@ may_be_replaced(const OrrNode *node)
            has_other_seeds(node);
 }
 
+/* Nodes that have lost their disks behind a cut know only each other, and would take themselves
+ * for the majority. */
+bool
+orr_node_knows_minority(const OrrNode *node)
+{
+    return may_be_replaced(node) && node->meets.all_met_at == ORR_NOT_MET &&
+           orr_slotmap_uncovered(node->context.slotmap) >= ORR_SLOT_COUNT / 2;
+}
+
 /* A cluster of which this node owns but a part: the others will come. Until then it cannot know
  * who has a vote, and would take itself for the majority. */
 bool
@@ -168,7 +177,8 @@ has_compared(OrrNode *node, OrrTime now_ns)
     }
     if (orr_imitates(&node->config.settings) && node->context.rebooted) {
         node->role.ready = now_ns - node->context.boot_ns >= ORR_LIKE_WRITABLE_DELAY;
-    } else if (may_be_replaced(node) && orr_node_knows_only_spares(node)) {
+    } else if ((may_be_replaced(node) && orr_node_knows_only_spares(node)) ||
+               orr_node_knows_minority(node)) {
         return false;
     } else if (node->meets.count == 0 && orr_node_is_alone(node) &&
                !orr_node_is_part_of_more(node)) {

@@ -99,6 +99,7 @@ bool orr_node_is_forgotten(const OrrNode *node);
 bool orr_node_waits_for_copy(const OrrNode *node, const OrrMember *replica);
 /* True while it knows only itself, but owns a part of the slots as one among others. */
 bool orr_node_is_part_of_more(const OrrNode *node);
+bool orr_node_knows_minority(const OrrNode *node);
 /* True while another process seems to run with the id of this node (facts.c). The voters would
  * grant leases to both. */
 bool orr_node_has_duplicate(const OrrNode *node);

@@ -546,7 +546,7 @@ OrrTime
 orr_node_moves_deadline(const OrrNode *node)
 {
     const OrrMoves *moves = node->moves;
-    OrrTime deadline = moves->reign > 0 ? moves->tell_at : ORR_NEVER;
+    OrrTime deadline = moves->reign > 0 && moves->number > 0 ? moves->tell_at : ORR_NEVER;
 
     if (!orr_node_moves_wait(node)) {
         return ORR_NEVER;
