@@ -55,6 +55,21 @@ note_operator(ModelHost *host, const OrrTapCommand *command)
     }
 }
 
+/* SETSLOT NODE of a slot without an owner is the same as ADDSLOTS. */
+static void
+note_free_slot(const ModelHost *host, const OrrTapCommand *command)
+{
+    if (strcmp(command->name, "cluster|setslot") == 0 && command->args[3].size == 4 &&
+        g_ascii_strncasecmp((const char *)command->args[3].data, "node", 4) == 0) {
+        uint16_t slot = sim_model_slot_named(command->args[2]);
+        OrrSlotView view = orr_slotmap_get(sim_host_slotmap(host->host), slot);
+
+        if (orr_id_is_none(&view.shard)) {
+            sim_model_note_added(host, slot);
+        }
+    }
+}
+
 /* Reads the keys of the command. Returns false if the model does not judge one of them. */
 static bool
 read_operands(ModelHost *host, const OrrTapCommand *command)
@@ -174,6 +189,7 @@ on_before(void *context, const OrrTapCommand *command)
     ModelRun *run = &model->run;
 
     run->count = 0;
+    note_free_slot(host, command);
     sim_model_warm_before(host, command);
     if (sim_model_is_flush(command)) {
         sim_model_flush_before(host, command);
