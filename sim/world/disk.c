@@ -378,6 +378,35 @@ begin_group(SimHostDisk *disk, OrrTime now_ns)
     plan_next(disk);
 }
 
+static OrrTime
+hurried(const SimHostDisk *disk, OrrTime at_ns, uint32_t old_slow_milli)
+{
+    OrrTime now_ns = sim_queue_now_ns(disk->queue);
+
+    return at_ns <= now_ns
+               ? at_ns
+               : now_ns + (at_ns - now_ns) / old_slow_milli * disk->model.slow_milli;
+}
+
+/* The event for the old time still comes, and finds nothing to do. */
+void
+sim_disk_speed_up(SimHostDisk *disk, uint32_t old_slow_milli)
+{
+    GList *link = disk->waiting.head;
+
+    if (disk->group_count == 0 || disk->model.slow_milli >= old_slow_milli) {
+        return;
+    }
+    for (unsigned i = 0; i < disk->group_count; i++, link = link->next) {
+        Waiting *waiting = link->data;
+
+        waiting->begins_ns = hurried(disk, waiting->begins_ns, old_slow_milli);
+        waiting->written_ns = hurried(disk, waiting->written_ns, old_slow_milli);
+        waiting->done_ns = hurried(disk, waiting->done_ns, old_slow_milli);
+    }
+    plan_next(disk);
+}
+
 void
 sim_disk_spare(SimHostDisk *disk, Waiting *waiting)
 {

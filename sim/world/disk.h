@@ -83,6 +83,8 @@ void sim_disk_free(SimHostDisk *disk);
 
 /* How it behaves from the next group on. */
 void sim_disk_set_model(SimHostDisk *disk, const SimDiskModel *model);
+/* The slow factor has fallen, so the operations under way end sooner. */
+void sim_disk_speed_up(SimHostDisk *disk, uint32_t old_slow_milli);
 const SimDiskModel *sim_disk_model(const SimHostDisk *disk);
 
 /* Takes an operation. The handler hears of it once, when it is done, unless the node crashes

@@ -183,6 +183,7 @@ restore(SimWorld *world, const SimStrike *over, SimHost *host)
 {
     bool clock = over->command->kind == SIM_COMMAND_CLOCK_DRIFT;
     uint32_t slow_milli = host->slow_milli;
+    uint32_t disk_milli = sim_disk_model(host->disk)->slow_milli;
 
     if (over->command->kind == SIM_COMMAND_CLOCK_JUMP) {
         set_right(world, over, host);
@@ -201,6 +202,7 @@ restore(SimWorld *world, const SimStrike *over, SimHost *host)
         change(world, strike, host);
     }
     sim_host_speed_up(host, slow_milli);
+    sim_disk_speed_up(host->disk, disk_milli);
     if (clock) {
         sim_host_replan(host);
     }
