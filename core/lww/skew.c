@@ -153,6 +153,21 @@ is_own_wrong(const OrrLww *self, const Restamp *restamp, const OrrStamp *stamp)
     return orr_id_equal(&stamp->node, &self->config.self) && is_wrong(self, restamp, stamp);
 }
 
+/* The time of the write, or of a later increment that gets a new stamp. */
+static Mark
+last_change(const OrrLww *self, const Restamp *restamp, const OrrVersioned *value)
+{
+    Mark last = orr_mark_of(&value->write.stamp);
+
+    for (size_t i = 0; i < value->share_count; i++) {
+        if (value->shares[i].count > 0 &&
+            is_own_wrong(self, restamp, &value->shares[i].stamp)) {
+            last = MAX(last, orr_mark_of(&value->shares[i].stamp));
+        }
+    }
+    return last;
+}
+
 static void
 list_wrong(OrrLww *self, const Item *item, void *context)
 {
@@ -171,7 +186,7 @@ list_wrong(OrrLww *self, const Item *item, void *context)
         wrong |= is_own_wrong(self, restamp, lww_part(&item->value, i));
     }
     if (wrong) {
-        Wrong entry = {orr_mark_of(&item->value.write.stamp), restamp->names->len, 0};
+        Wrong entry = {last_change(self, restamp, &item->value), restamp->names->len, 0};
 
         orr_put_name(restamp->names, &item->name);
         entry.name_size = restamp->names->len - entry.name_at;
