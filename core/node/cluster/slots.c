@@ -295,6 +295,22 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
     }
 }
 
+bool
+orr_node_shard_is_dead(const OrrNode *node, const OrrId *shard)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (orr_id_equal(&member->shard->id, shard) && orr_member_counts(member) &&
+            member->state == ORR_MEMBER_ALIVE) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* True if the claim assigns a slot that an earlier owner has given up, or that it takes from
  * a dead one. A cache does the latter by itself, and without keys. */
 static bool

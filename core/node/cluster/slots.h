@@ -36,6 +36,8 @@ void orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wan
                             OrrEffects *out);
 /* True if another shard owns the slot, and no move explains keys of it at this node. */
 bool orr_node_is_foreign(const OrrNode *node, uint16_t slot);
+/* Nobody of it is left who could give a slot away. */
+bool orr_node_shard_is_dead(const OrrNode *node, const OrrId *shard);
 /* True if the claim takes a slot that `owner` has in that version. */
 bool orr_claim_beats(const OrrSlotsRecord *claim, const OrrId *owner, uint64_t version);
 /* A primary that begins to serve deletes the keys of such slots. It may have missed their

@@ -74,8 +74,6 @@ OrrTime orr_node_key_moved_at(const OrrNode *node, OrrBytes key);
 bool orr_node_fills_new_shard(const OrrNode *node);
 /* The first slot from `from` on that moves key by key, or ORR_SLOT_COUNT. */
 uint32_t orr_node_next_open_slot(const OrrNode *node, uint16_t from);
-/* Nobody of it is left who could give a slot away. */
-bool orr_node_shard_is_dead(const OrrNode *node, const OrrId *shard);
 /* Makes this shard the owner of a slot. ORR_OK: it is. ORR_AGAIN: others are being asked, and
  * orr_open_wait() brings the result. ORR_REFUSED: the cluster refused. */
 OrrStatus orr_node_take_slot(OrrNode *node, uint16_t slot, OrrEffects *out);

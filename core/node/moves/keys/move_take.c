@@ -20,22 +20,6 @@ typedef enum TakeVerdict {
     TAKE_NOT_MINE,
 } TakeVerdict;
 
-bool
-orr_node_shard_is_dead(const OrrNode *node, const OrrId *shard)
-{
-    const OrrMembers *members = node->context.members;
-
-    for (size_t i = 0; i < members->count; i++) {
-        const OrrMember *member = members->list[i];
-
-        if (orr_id_equal(&member->shard->id, shard) && orr_member_counts(member) &&
-            member->state == ORR_MEMBER_ALIVE) {
-            return false;
-        }
-    }
-    return true;
-}
-
 /* When a partition heals, each side brings verdicts about nodes that lived on the other side.
  * Their keys would be lost with the slot. So this node must have found them silent itself, and
  * have been in touch with the majority long enough to hear them refute. */
