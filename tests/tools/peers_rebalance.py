@@ -333,7 +333,8 @@ def drain_with_open_slot(kind):
         second.must("CONFIG", "SET", "maxmemory", 0)
         half_move(first, second, range(50))
         ends(begin(cluster, *FAST, "--drain", second), 0)
-        assert first.key_count() == 100 and len(first.slots()) == peers.SLOTS
+        assert first.key_count() == 100
+        until(lambda: len(first.slots()) == peers.SLOTS, "the other node has all slots")
 
 
 @case("redis8", "redis7", "valkey9")
