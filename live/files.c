@@ -160,11 +160,14 @@ wants_answer(const Store *store)
                               store->action == ORR_STORE_APPEND);
 }
 
-/* Results of one file are told in the order of its stores. */
+/* The node gets the results of one file in the order of its stores. An append without an `op`
+ * has no place in that order, so its failure does not wait for a sync. */
 static void
 settle(LiveFiles *files, Store *store)
 {
-    if (store->action == ORR_STORE_APPEND &&
+    bool is_urgent = store->op == 0 && store->status != ORR_OK;
+
+    if (store->action == ORR_STORE_APPEND && !is_urgent &&
         (store->file->waiting > 0 || (store->sync && store->status == ORR_OK))) {
         store->file->waiting++;
         files->statistics.queued += store->size;

@@ -20,6 +20,7 @@ static struct {
     int fdatasync;
     int interrupts;   /* syncs and writes that are to end with EINTR first */
     size_t write_max; /* bytes that a write takes at once; 0: all */
+    int write;        /* Writes of more than 100 bytes fail with this errno. */
     unsigned fsyncs;  /* of directories */
 } faults;
 
@@ -90,6 +91,10 @@ write(int fd, const void *data, size_t size)
         (ssize_t(*)(int, const void *, size_t))original("write");
 
     if (size > 100 && is_interrupted()) { /* not those that wake the loop */
+        return -1;
+    }
+    if (size > 100 && faults.write != 0) {
+        errno = faults.write;
         return -1;
     }
     return real(fd, data, faults.write_max == 0 ? size : MIN(size, faults.write_max));
@@ -163,12 +168,13 @@ close_rig(Rig *rig)
     g_free(rig->top);
 }
 
+/* An append is synced unless `op` is 0. */
 static void
-store(Rig *rig, uint64_t op, uint32_t generation, size_t size)
+append(Rig *rig, uint64_t op, uint32_t generation, size_t size)
 {
     g_autofree char *bytes = g_strnfill(size, 'x');
 
-    orr_effects_store(rig->effects, op, ORR_FILE_LOG, generation, ORR_STORE_APPEND, true,
+    orr_effects_store(rig->effects, op, ORR_FILE_LOG, generation, ORR_STORE_APPEND, op != 0,
                       orr_bytes(bytes, size));
     for (size_t i = 0; i < orr_effects_count(rig->effects); i++) {
         OrrEffect effect = orr_effects_get(rig->effects, i);
@@ -176,6 +182,12 @@ store(Rig *rig, uint64_t op, uint32_t generation, size_t size)
         live_files_store(rig->files, &effect);
     }
     orr_effects_clear(rig->effects);
+}
+
+static void
+store(Rig *rig, uint64_t op, uint32_t generation, size_t size)
+{
+    append(rig, op, generation, size);
     live_loop_run(rig->loop);
 }
 
@@ -222,6 +234,26 @@ test_a_failed_sync_is_not_forgotten(void)
     store(&rig, 4, 2, 10);
     T_STR_EQ(rig.told->str, "1 ok 2 io 3 io 4 ok ");
     T_FALSE(live_files_sync(rig.files));
+    close_rig(&rig);
+}
+
+/* The node acknowledges writes until it hears that an append has failed. So that result must
+ * not wait for a sync, which ends here only when the loop runs. */
+static void
+test_a_failed_append_does_not_wait_for_a_sync(void)
+{
+    Rig rig;
+
+    open_rig(&rig, "node");
+    append(&rig, 1, 1, 10);
+    live_files_flush(rig.files);
+    faults.write = ENOSPC;
+    append(&rig, 0, 1, 500);
+    live_files_flush(rig.files);
+    faults.write = 0;
+    T_STR_EQ(rig.told->str, "0 io ");
+    live_loop_run(rig.loop);
+    T_STR_EQ(rig.told->str, "0 io 1 io ");
     close_rig(&rig);
 }
 
@@ -287,7 +319,7 @@ test_new_directories_are_synced(void)
 static const Test TESTS[] = {
     TEST(test_short_and_interrupted),      TEST(test_a_failed_sync_is_not_forgotten),
     TEST(test_an_unreadable_directory),    TEST(test_an_unreadable_block),
-    TEST(test_new_directories_are_synced),
+    TEST(test_new_directories_are_synced), TEST(test_a_failed_append_does_not_wait_for_a_sync),
 };
 
 T_MAIN("disk errors", TESTS)
