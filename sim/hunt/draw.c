@@ -159,7 +159,7 @@ time_for_tombstones_ms(const SimDraw *self)
 {
     OrrTime forget_ms = self->cluster->settings.forget_ns / ORR_NS_PER_MS;
 
-    return (self->traits & HUNT_REMOVED) != 0 && forget_ms <= TOMBSTONES_MAX_MS
+    return (self->traits & (HUNT_REMOVED | HUNT_NEW_IDS)) != 0 && forget_ms <= TOMBSTONES_MAX_MS
                ? (unsigned)forget_ms
                : 0;
 }
@@ -171,7 +171,7 @@ static bool
 may_lose_majority(const SimDraw *self)
 {
     g_autofree char *text = sim_draft_write(self->draft, true);
-    g_auto(GStrv) parts = g_strsplit(text, "losing disk", -1);
+    g_auto(GStrv) parts = g_regex_split_simple("losing (?:disk|id)", text, 0, 0);
     uint32_t most = self->cluster->settings.max_voters;
     uint32_t lost = g_strv_length(parts) - 1;
     uint32_t members = 0;
@@ -182,6 +182,8 @@ may_lose_majority(const SimDraw *self)
     }
     voters = MIN(members, most != 0 && most <= 7 ? most : 5);
     voters -= voters % 2 == 0;
+    /* This many nodes lose their disks beside the one that is counted. */
+    lost += (self->traits & HUNT_LOST_SHARD) != 0 ? 4 : 0;
     /* A node that leaves is stopped, perhaps before the log has taken its vote away. */
     lost += lost > 0 && strstr(text, " leave ") != NULL;
     /* CLUSTER RESET wipes the log of its node. */

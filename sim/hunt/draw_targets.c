@@ -157,6 +157,7 @@ sim_draw_targets(SimDraw *self)
     const SimScenario *cluster = self->cluster;
     SimTemplates *lists = &self->templates;
     unsigned count = cluster->shard_count;
+    g_autoptr(GString) orphans = g_string_new(NULL);
 
     self->home = sim_templates_below(lists, count);
     self->away =
@@ -178,7 +179,10 @@ sim_draw_targets(SimDraw *self)
     sim_templates_set(lists, "first-fsync", FSYNCS[cluster->settings.appendfsync]);
     for (unsigned i = 0; i < count; i++) {
         sim_templates_add(lists, "any-primary", "primary of shard %s", cluster->shards[i].name);
+        g_string_append_printf(orphans, " orphaned replica of shard %s",
+                               cluster->shards[i].name);
     }
+    sim_templates_set(lists, "orphans", orphans->str + 1);
     sim_templates_add(lists, "election", "%ums..%ums", self->timeout_ms * 3 / 2,
                       4 * self->timeout_ms);
     sim_templates_add(lists, "long", "%ums", 10 * self->timeout_ms);

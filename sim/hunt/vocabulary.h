@@ -71,6 +71,8 @@
 #define HUNT_RESETS HUNT_TRAIT(50)      /* A replica gets CLUSTER RESET. */
 #define HUNT_LOST_DISK HUNT_TRAIT(51)
 #define HUNT_CHANGES_SHARD HUNT_TRAIT(52) /* A replica is told to follow another shard. */
+#define HUNT_NEW_IDS HUNT_TRAIT(53)       /* A node returns under another id. */
+#define HUNT_LOST_SHARD HUNT_TRAIT(54)    /* All nodes of a shard lose their disks. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */

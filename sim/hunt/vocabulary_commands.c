@@ -73,6 +73,24 @@ static const SimHuntRow lost_disks[] = {
     {0},
 };
 
+#define FORGET_OLD "forget old ids on any"
+/* These are the steps of "Recover when a majority is lost for good" in docs/failover.md. */
+#define REPLACE                                                                                \
+    FORGET_OLD "; " FORGET_OLD                                                                 \
+               " accepting loss; failover {orphans} force; failover {orphans} takeover"
+#define NEW_ID (HUNT_WIPED | HUNT_LOST_DISK | HUNT_NEW_IDS)
+
+/* A node without `node-id` returns from the loss of its disk as a new one. */
+static const SimHuntRow replacements[] = {
+    {6, "{kill|kill|power off} {node} losing id" RESTART, HUNT_NODES, 0, NEW_ID, REPLACE},
+    {3, "kill {node} losing id" RESTART "; " FORGET_OLD, HUNT_NODES, 0, NEW_ID, REPLACE},
+    {2, "kill shard {shard} losing {id|disk}" RESTART, HUNT_SHARDS, 0, NEW_ID | HUNT_LOST_SHARD,
+     REPLACE},
+    {6, "forget old ids on {any|{who}}", HUNT_NEW_IDS, 0, 0, NULL},
+    {2, "forget old ids on {node} accepting loss", HUNT_NEW_IDS, 0, 0, NULL},
+    {0},
+};
+
 #define JUMP "wall jump {-2s..2s|-60s..60s|-3600s..3600s}"
 
 static const SimHuntRow clocks[] = {
@@ -335,6 +353,7 @@ const SimHuntFeature sim_hunt_features[] = {
     {15, HUNT_FAULT, stalls, 0},
     {15, HUNT_FAULT, disks, 0},
     {7, HUNT_FAULT, lost_disks, 0},
+    {12, HUNT_FAULT, replacements, 0},
     {15, HUNT_FAULT, clocks, 0},
     {45, HUNT_FAULT, clocks, HUNT_LWW},
     {100, HUNT_FAULT, stores, HUNT_STORE},

@@ -112,6 +112,9 @@ static void
 on_wiped(SimHost *host)
 {
     sim_invariants_wiped(host->world->invariants, host->index);
+    if (sim_roster_is_old(host->world->names, &host->view.id)) {
+        sim_model_on_new_id(host);
+    }
 }
 
 static void

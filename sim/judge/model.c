@@ -339,6 +339,17 @@ drop_bases(const ModelHost *host)
     }
 }
 
+/* The member's data merges with that of the empty nodes that have served without it. */
+static void
+ignore_keys(const ModelHost *host)
+{
+    for (guint i = 0; i < host->model->keys->len; i++) {
+        ModelKey *key = g_ptr_array_index(host->model->keys, i);
+
+        key->is_ignored |= key->tip->shard == host->shard;
+    }
+}
+
 void
 sim_model_on_boot(SimHost *host)
 {
@@ -353,6 +364,9 @@ sim_model_on_boot(SimHost *host)
         if (self->was_left_out &&
             !self->is_forgotten) { /* the cluster has refused to forget it */
             drop_bases(self);
+        }
+        if (sim_model_is_of_older_era(self)) {
+            ignore_keys(self);
         }
         self->was_left_out = false;
     }
@@ -379,7 +393,9 @@ sim_model_on_step(SimHost *host)
             settings->maxmemory > 0 && settings->maxmemory_policy != ORR_EVICTION_NONE;
         /* A node that has refused its state files has no keyspace. */
         if (self->was_harmed && orr_node_keyspace(host->node) != NULL) {
-            sim_model_note_recovery(self);
+            self->was_harmed = false;
+            sim_model_note_lost_copy(self,
+                                     orr_keyspace_count(orr_node_keyspace(host->node)) == 0);
         }
     }
 }
@@ -407,6 +423,18 @@ sim_model_on_death(SimHost *host)
         sim_model_note_slots(self);
         sim_model_note_mates(self);
         self->died_ns = host->world->now_ns;
+    }
+}
+
+/* The cluster may forget the old id, and so give up its writes, before the node starts again.
+ */
+void
+sim_model_on_new_id(SimHost *host)
+{
+    ModelHost *self = host_of(host);
+
+    if (self != NULL) {
+        sim_model_note_lost_copy(self, true);
     }
 }
 

@@ -34,6 +34,7 @@ void sim_model_on_step(SimHost *host);
 void sim_model_on_change(SimHost *host);
 /* The process ends now; its node still exists. */
 void sim_model_on_death(SimHost *host);
+void sim_model_on_new_id(SimHost *host);
 void sim_model_on_trace(SimHost *host, const OrrTrace *trace);
 void sim_model_on_second(SimWorld *world);
 /* The node has added this entry to its list of conflicts. */

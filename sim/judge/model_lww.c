@@ -493,25 +493,33 @@ has_come_by_move(const ModelHost *host, const ModelKey *key)
            has_slot(host, key);
 }
 
+bool
+sim_model_is_of_older_era(const ModelHost *host)
+{
+    SimModel *model = host->model;
+    OrrTime wiped_ns = 0;
+
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        if (model->hosts[i].shard == host->shard) {
+            wiped_ns = MAX(wiped_ns, model->hosts[i].wiped_ns);
+        }
+    }
+    return host->runs_lww &&
+           host->lww_since_ns < MIN(sim_model_shard(model, host->shard)->async_ns, wiped_ns);
+}
+
 /* A node without its data was forced to serve beside a member that has never left lww.
  * Either side may win. */
 static bool
 has_member_of_older_era(const ModelSight *sight)
 {
     SimModel *model = sight->host->model;
-    OrrTime async_ns = sim_model_shard(model, sight->host->shard)->async_ns;
-    OrrTime wiped_ns = 0;
 
-    for (uint32_t i = 0; i < model->world->host_count; i++) {
-        if (model->hosts[i].shard == sight->host->shard) {
-            wiped_ns = MAX(wiped_ns, model->hosts[i].wiped_ns);
-        }
-    }
     for (uint32_t i = 0; i < model->world->host_count; i++) {
         const ModelHost *host = &model->hosts[i];
 
-        if (host->shard == sight->host->shard && host->runs_lww && host->takes_writes &&
-            host->lww_since_ns < MIN(async_ns, wiped_ns)) {
+        if (host->shard == sight->host->shard && host->takes_writes &&
+            sim_model_is_of_older_era(host)) {
             return true;
         }
     }

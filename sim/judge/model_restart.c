@@ -124,12 +124,10 @@ sim_model_note_restart(ModelHost *host)
 /* An empty node knows that it has no copy. A disk that lied leaves a copy with any part gone.
  */
 void
-sim_model_note_recovery(ModelHost *host)
+sim_model_note_lost_copy(ModelHost *host, bool is_empty)
 {
     const GPtrArray *writes = host->model->writes;
-    bool is_empty = orr_keyspace_count(orr_node_keyspace(host->host->node)) == 0;
 
-    host->was_harmed = false;
     if (is_empty) {
         sim_model_begin_anew(host);
     } else {

@@ -400,8 +400,8 @@ void sim_model_check_ledgers(SimModel *model);
 
 /* The node starts again: marks the writes that its death may have taken. */
 void sim_model_note_restart(ModelHost *host);
-/* The node has read its files. */
-void sim_model_note_recovery(ModelHost *host);
+/* The disk of the node has lost synced data. */
+void sim_model_note_lost_copy(ModelHost *host, bool is_empty);
 
 /* ---- model_async.c */
 
@@ -412,6 +412,8 @@ void sim_model_async_check(const ModelSight *sight);
 
 /* ---- model_lww.c */
 
+/* True if empty nodes of its shard have served async, and this member has never left lww. */
+bool sim_model_is_of_older_era(const ModelHost *host);
 /* Checks the data by the rules of the replication that the node runs. */
 void sim_model_check(const ModelSight *sight);
 void sim_model_lww_write(const ModelSight *sight, const ModelEffect *effect,

@@ -25,7 +25,7 @@ const SimTypeRow sim_grammar_types[] = {
     {"target", "WHO",
      "Nodes or clients: names and ranges (n1 n3..n5), sites, `shard a`, `leader`, `primary of "
      "a`, `first primary of a`, `replicas of a`, `best replica of a`, `orphaned replica of a` "
-     "(the best one, if its primary has left the shard), `owner of slot 2048`, "
+     "(the best one, if its primary has left the shard or lost its id), `owner of slot 2048`, "
      "`primaries`, `replicas`, `voters`, `witnesses`, `spares`, `any`, `others`, `random 2 of "
      "east`, `minority`, `majority`, `clients in east`, `clients of n1`, the name of a fleet, "
      "or the name of a line of the timeline, which means the nodes that the line affected. "

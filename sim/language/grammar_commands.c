@@ -3,7 +3,7 @@
 
 #define LINK "<who:target> <direction:arrow> <whom:target>"
 #define FATE                                                                                   \
-    "[(<disk=- | losing unsynced | losing data | losing disk>"                                 \
+    "[(<disk=- | losing unsynced | losing data | losing disk | - | losing id>"                 \
     " | <disk=- | - | - | - | tearing> [at byte (<byte:count> | <byte=seed>)])]"               \
     " [restart after <restart:dist>]"
 #define C SIM_CONTEXT_COMMAND
@@ -70,7 +70,8 @@ const SimRow sim_grammar_commands[] = {
      "Kills the process, as SIGKILL does. Its host lives and refuses connections. All written "
      "data is kept, except what is lost by `losing`: `unsynced`: data not synced yet, as in a "
      "power cut; `data`: log and snapshot, so the node is still the same member and knows its "
-     "epochs and votes; `disk`: everything, so it returns as a new, unknown node. `tearing`: "
+     "epochs and votes; `disk`: everything, so it returns empty under its old id, as with "
+     "`node-id`; `id`: the same, but it returns as a new node at its old address. `tearing`: "
      "as `unsynced`, but part of the last write is there",
      "kill leader losing unsynced restart after 4s", 0, NULL},
     {SIM_COMMAND_POWER_OFF, C, "power off <who:target> " FATE,
@@ -148,6 +149,11 @@ const SimRow sim_grammar_commands[] = {
      NULL},
     {SIM_COMMAND_FORGET, C, "forget <whom:target> on <who:target>",
      "An operator makes these nodes forget a member", "forget n6 on n1..n5", 0, NULL},
+    {SIM_COMMAND_FORGET_OLD, C, "forget old ids on <who:target> [<choice=accepting loss>]",
+     "An operator makes these nodes forget the ids that `losing id` has ended. `accepting "
+     "loss` "
+     "gives them up with CLUSTER FORGET-LOST, together with the nodes that `leave` has stopped",
+     "forget old ids on any", 0, NULL},
     {SIM_COMMAND_MEET, C, "meet <whom:target> via <who:target>",
      "An operator introduces a node to a member", "meet n6 via n1", 0, NULL},
     {SIM_COMMAND_ADMIN, C, "admin <who:target> <text:command>",

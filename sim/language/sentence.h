@@ -124,7 +124,8 @@ typedef enum SimDiskFate {
     SIM_DISK_LOSE_UNSYNCED, /* what was not synced is gone */
     SIM_DISK_LOSE_DATA,     /* log and snapshot are gone; identity, epochs and votes stay */
     SIM_DISK_LOSE_ALL,      /* a new, empty disk */
-    SIM_DISK_TEAR, /* the last unsynced write is cut at part BYTE, or where the seed says */
+    SIM_DISK_TEAR,    /* the last unsynced write is cut at part BYTE, or where the seed says */
+    SIM_DISK_LOSE_ID, /* The node gets an empty disk, and a new id. */
 } SimDiskFate;
 
 typedef enum SimDirection {

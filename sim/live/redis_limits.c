@@ -351,6 +351,12 @@ sim_redis_undoable(const SimLive *live, const SimSentence *command)
     case SIM_COMMAND_DUPLICATE:
     case SIM_COMMAND_REORDER:
         return TCP_HIDES;
+    case SIM_COMMAND_KILL:
+    case SIM_COMMAND_POWER_OFF:
+        return sim_sentence_has(command, SIM_PART_DISK) &&
+                       command->part[SIM_PART_DISK].choice == SIM_DISK_LOSE_ID
+                   ? "say `losing disk`, which gives this server a new id"
+                   : NULL;
     case SIM_COMMAND_STOP:
         return sim_sentence_has(command, SIM_PART_CHOICE)
                    ? "only orreryd hands over when it is stopped; say `failover` first"

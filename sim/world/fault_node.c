@@ -62,7 +62,7 @@ strike_disk(SimWorld *world, SimHost *host, const SimSentence *command, SimDiskF
     SimPowerCut lose = {.mode = SIM_POWER_LOSE};
 
     if (world->live != NULL) {
-        world->processes->wipe(host, fate);
+        world->processes->wipe(host, fate == SIM_DISK_LOSE_ID ? SIM_DISK_LOSE_ALL : fate);
     }
     if ((fate == SIM_DISK_LOSE_UNSYNCED || fate == SIM_DISK_TEAR) &&
         sim_disk_forgets_promises(host->disk)) {
@@ -82,6 +82,9 @@ strike_disk(SimWorld *world, SimHost *host, const SimSentence *command, SimDiskF
         sim_disk_kill(host->disk, world->now_ns);
         sim_disk_wipe(host->disk, SIM_WIPE_DATA);
         break;
+    case SIM_DISK_LOSE_ID:
+        host->config.id = *sim_roster_renew(world->names, host->index);
+        G_GNUC_FALLTHROUGH;
     case SIM_DISK_LOSE_ALL:
         sim_disk_kill(host->disk, world->now_ns);
         sim_disk_wipe(host->disk, SIM_WIPE_ALL);
@@ -128,7 +131,7 @@ end_process(SimWorld *world, SimStrike *strike, SimHost *host)
     if (power && fate == SIM_DISK_KEEP) {
         fate = SIM_DISK_LOSE_UNSYNCED;
     }
-    if (host->spec->in_memory && fate != SIM_DISK_LOSE_ALL) {
+    if (host->spec->in_memory && fate != SIM_DISK_LOSE_ALL && fate != SIM_DISK_LOSE_ID) {
         fate = SIM_DISK_LOSE_DATA;
     }
     if (world->live != NULL && stop && sim_host_lives(host)) {
@@ -490,6 +493,10 @@ strike_host(SimWorld *world, SimStrike *strike, SimHost *host)
         break;
     case SIM_COMMAND_FORGET:
         send_for_each(world, strike, host, "FORGET");
+        break;
+    case SIM_COMMAND_FORGET_OLD:
+        sim_operator_forget_old_ids(world, host,
+                                    sim_sentence_has(strike->command, SIM_PART_CHOICE));
         break;
     case SIM_COMMAND_MEET:
         send_for_each(world, strike, host, "MEET");

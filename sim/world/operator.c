@@ -73,6 +73,56 @@ sim_operator_send_line(SimWorld *world, SimHost *host, const char *line)
     }
 }
 
+static char *
+hex_of(const OrrId *id)
+{
+    char *hex = g_malloc(ORR_ID_HEX_SIZE + 1);
+
+    orr_id_format(id, hex);
+    return hex;
+}
+
+static bool
+has_left(const SimWorld *world, const OrrId *id)
+{
+    uint32_t node = sim_roster_index(world->names, SIM_ROSTER_NODE, id);
+
+    return node != SIM_ROSTER_NONE && world->hosts[node].left;
+}
+
+void
+sim_operator_forget_old_ids(SimWorld *world, SimHost *host, bool as_lost)
+{
+    g_autoptr(GPtrArray) words = g_ptr_array_new_with_free_func(g_free);
+    OrrMemberView member;
+
+    for (size_t i = 0; sim_host_runs(host) && sim_host_member(host, i, &member) == ORR_OK;
+         i++) {
+        bool is_old = sim_roster_is_old(world->names, &member.id);
+
+        if (as_lost ? is_old || has_left(world, &member.id)
+                    : is_old && member.state != ORR_MEMBER_FORGOTTEN) {
+            g_ptr_array_add(words, hex_of(&member.id));
+        }
+    }
+    /* The node may have dropped the tombstone of an id that still counts as a voter. */
+    if (as_lost && words->len == 0 && sim_roster_last_old(world->names) != NULL) {
+        g_ptr_array_add(words, hex_of(sim_roster_last_old(world->names)));
+    }
+    if (as_lost && words->len > 0) {
+        g_ptr_array_insert(words, 0, g_strdup("CLUSTER"));
+        g_ptr_array_insert(words, 1, g_strdup("FORGET-LOST"));
+        g_ptr_array_add(words, g_strdup("ACCEPT-LOSS"));
+        sim_operator_send(world, host, (const char *const *)words->pdata, words->len);
+        return;
+    }
+    for (guint i = 0; i < words->len; i++) {
+        const char *const forget[] = {"CLUSTER", "FORGET", words->pdata[i]};
+
+        sim_operator_send(world, host, forget, G_N_ELEMENTS(forget));
+    }
+}
+
 /* The order that is answered; a long answer comes in pieces, of which the first counts. */
 static void
 note_reply(SimWorld *world, uint64_t client, OrrBytes bytes)

@@ -17,6 +17,8 @@
 void sim_operator_send(SimWorld *world, SimHost *host, const char *const *words, size_t count);
 /* The same for a line as one would type it; `name`s of nodes become ids. */
 void sim_operator_send_line(SimWorld *world, SimHost *host, const char *line);
+/* The node is told to forget those of its members that now run under another id. */
+void sim_operator_forget_old_ids(SimWorld *world, SimHost *host, bool as_lost);
 /* A node answers operator number `client`. */
 void sim_operator_on_reply(SimWorld *world, SimHost *host, uint64_t client, OrrBytes bytes);
 

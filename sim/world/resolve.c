@@ -464,8 +464,9 @@ add_orphan(SimWorld *world, uint32_t shard, SimSet *set)
     add_replicas(world, shard, true, best);
     if (best->len > 0) {
         SimHost *host = &world->hosts[sim_set_at(best, 0)];
+        const OrrId *primary = &sim_host_view(host)->primary;
 
-        if (!has_mate(host, &sim_host_view(host)->primary)) {
+        if (!has_mate(host, primary) || sim_roster_is_old(world->names, primary)) {
             sim_set_add(set, host->index);
         }
     }

@@ -2,6 +2,8 @@
 
 #include <glib.h>
 
+#define PREFIX_SIZE 5u /* These bytes of an id have the number and the kind. */
+
 typedef struct Entry {
     char *text;
     OrrId id;
@@ -9,6 +11,7 @@ typedef struct Entry {
 
 struct SimRoster {
     GArray *kinds[SIM_ROSTER_KINDS]; /* of Entry */
+    GArray *old;                     /* These entries have the former ids of nodes. */
 };
 
 static void
@@ -26,6 +29,8 @@ sim_roster_new(void)
         names->kinds[i] = g_array_new(FALSE, TRUE, sizeof(Entry));
         g_array_set_clear_func(names->kinds[i], clear_entry);
     }
+    names->old = g_array_new(FALSE, TRUE, sizeof(Entry));
+    g_array_set_clear_func(names->old, clear_entry);
     return names;
 }
 
@@ -38,6 +43,7 @@ sim_roster_free(SimRoster *names)
     for (size_t i = 0; i < SIM_ROSTER_KINDS; i++) {
         g_array_unref(names->kinds[i]);
     }
+    g_array_unref(names->old);
     g_free(names);
 }
 
@@ -106,6 +112,44 @@ sim_roster_find(const SimRoster *names, SimRosterKind kind, const char *name)
     return SIM_ROSTER_NONE;
 }
 
+const OrrId *
+sim_roster_renew(SimRoster *names, uint32_t node)
+{
+    Entry *entry = &g_array_index(names->kinds[SIM_ROSTER_NODE], Entry, node);
+    Entry old = {g_strconcat("old ", entry->text, NULL), entry->id};
+    OrrId fresh = orr_id_of_name(orr_bytes(old.id.bytes, sizeof old.id.bytes));
+
+    g_array_append_val(names->old, old);
+    memcpy(entry->id.bytes + PREFIX_SIZE, fresh.bytes, sizeof fresh.bytes - PREFIX_SIZE);
+    return &entry->id;
+}
+
+const OrrId *
+sim_roster_last_old(const SimRoster *names)
+{
+    return names->old->len == 0 ? NULL
+                                : &g_array_index(names->old, Entry, names->old->len - 1).id;
+}
+
+static const char *
+old_name(const SimRoster *names, const OrrId *id)
+{
+    for (guint i = 0; i < names->old->len; i++) {
+        const Entry *entry = &g_array_index(names->old, Entry, i);
+
+        if (orr_id_equal(&entry->id, id)) {
+            return entry->text;
+        }
+    }
+    return NULL;
+}
+
+bool
+sim_roster_is_old(const SimRoster *names, const OrrId *id)
+{
+    return old_name(names, id) != NULL;
+}
+
 void
 sim_roster_format(const OrrId *id, char *text, size_t size, void *context)
 {
@@ -118,6 +162,10 @@ sim_roster_format(const OrrId *id, char *text, size_t size, void *context)
             g_strlcpy(text, sim_roster_text(names, (SimRosterKind)kind, index), size);
             return;
         }
+    }
+    if (sim_roster_is_old(names, id)) {
+        g_strlcpy(text, old_name(names, id), size);
+        return;
     }
     g_snprintf(text, (gulong)size, "%02x%02x%02x%02x", id->bytes[0], id->bytes[1], id->bytes[2],
                id->bytes[3]);

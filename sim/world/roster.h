@@ -7,7 +7,7 @@
  *
  *     bytes 0..3  number + 1, big endian      4  kind      5..19  from the name
  *
- * Memory: only new() and add() allocate. Threads: one at a time.
+ * Memory: only new(), add() and renew() allocate. Threads: one at a time.
  */
 #ifndef SIM_ROSTER_H
 #define SIM_ROSTER_H
@@ -39,6 +39,11 @@ const OrrId *sim_roster_id(const SimRoster *names, SimRosterKind kind, uint32_t 
 uint32_t sim_roster_index(const SimRoster *names, SimRosterKind kind, const OrrId *id);
 /* The number of the first thing called `name`, or SIM_ROSTER_NONE. O(n). */
 uint32_t sim_roster_find(const SimRoster *names, SimRosterKind kind, const char *name);
+/* The node gets another id, which is returned. Its old id has no number from now on. */
+const OrrId *sim_roster_renew(SimRoster *names, uint32_t node);
+/* Returns the id that was replaced last, or NULL. */
+const OrrId *sim_roster_last_old(const SimRoster *names);
+bool sim_roster_is_old(const SimRoster *names, const OrrId *id);
 /* An OrrNameFunc; `context` is a SimRoster. Unknown ids are written as 8 hex digits. */
 void sim_roster_format(const OrrId *id, char *text, size_t size, void *context);
 

@@ -517,22 +517,33 @@ perform(SimHost *host, OrrEffects *effects)
 /* ---- births and deaths */
 
 /* A node without its disk waits until a seed answers. If all its seeds have left the cluster,
- * the operator takes them out of its configuration. */
+ * the operator replaces them with a replica that has joined since, if there is one. */
 static OrrNodeConfig
 config_at_boot(const SimHost *host)
 {
     const SimWorld *world = host->world;
     OrrNodeConfig config = host->config;
+    const SimHost *joined = NULL;
     size_t left = 0;
 
     for (uint32_t i = 0; i < world->host_count; i++) {
-        for (size_t k = 0; world->hosts[i].left && k < config.seed_count; k++) {
+        const SimHost *other = &world->hosts[i];
+
+        for (size_t k = 0; other->left && k < config.seed_count; k++) {
             OrrAddress first = sim_address_of_number(i + 1);
 
             left += orr_address_compare(&config.seeds[k], &first) == 0;
         }
+        if (other != host && other->spec->spare && other->boots > 0 && !other->left &&
+            other->config.role == ORR_ROLE_REPLICA &&
+            other->spec->cluster == host->spec->cluster) {
+            joined = other;
+        }
     }
-    config.seed_count = left < config.seed_count ? config.seed_count : 0;
+    if (left > 0 && left == config.seed_count) {
+        config.seeds = joined != NULL ? &joined->address : NULL;
+        config.seed_count = joined != NULL;
+    }
     return config;
 }
 
