@@ -30,6 +30,13 @@ is_forgotten(const OrrNode *node, OrrBytes text)
     return member != NULL && !orr_member_counts(member);
 }
 
+static bool
+answers(const OrrMembers *members, const OrrMember *elector, const void *context)
+{
+    (void)context;
+    return elector == members->self || orr_member_answers(elector);
+}
+
 /* FORGET */
 
 typedef enum Leave {
@@ -39,6 +46,7 @@ typedef enum Leave {
     LEAVE_ALONE,     /* no majority answers */
     LEAVE_NEEDED,    /* without it no majority would: other voters are dead */
     LEAVE_OWNER,     /* the same, where all voters answer: it is one of the only two owners */
+    LEAVE_REPLACED,  /* Enough voters answer, but too many of them are new. */
 } Leave;
 
 /* A primary with slots may be served by others at once; a replica only steps aside. */
@@ -57,9 +65,13 @@ judge_leave(const OrrMembers *members, const OrrMember *member)
     bool votes = orr_members_is_voter(members, member);
     uint32_t others = members->voters_there - (votes && orr_member_answers(member));
 
-    if (others >= needed || members->voters == 0 ||
-        ORR_PLANTED(members->settings, FORGOTTEN_UNCOUNTED)) {
+    if (members->voters == 0 || ORR_PLANTED(members->settings, FORGOTTEN_UNCOUNTED)) {
         return LEAVE_NOW;
+    }
+    if (others >= needed) {
+        return members->voters_named || orr_members_agree(members, answers, NULL)
+                   ? LEAVE_NOW
+                   : LEAVE_REPLACED;
     }
     if (members->voters_named && members->voters_there == members->voters &&
         members->voters >= needed) {
@@ -117,6 +129,12 @@ forget(OrrCommandContext *context, OrrMember *member)
     case LEAVE_NEEDED:
         refuse(context, "Without this one they are too few: forget the dead ones first.");
         break;
+    case LEAVE_REPLACED:
+        orr_reply_error(
+            context->reply,
+            "ERR Nothing was forgotten: the voters are changing, and no majority of the "
+            "previous ones answers. If those are lost for good, see CLUSTER FORGET-LOST.");
+        break;
     case LEAVE_OWNER:
         orr_reply_error(context->reply,
                         "ERR Nothing was forgotten: this node owns slots, and without it no "
@@ -150,13 +168,6 @@ orr_cluster_forget(OrrCommandContext *context)
 }
 
 /* FORGET-LOST */
-
-static bool
-answers(const OrrMembers *members, const OrrMember *elector, const void *context)
-{
-    (void)context;
-    return elector == members->self || orr_member_answers(elector);
-}
 
 static bool
 is_named(const OrrCommandContext *context, size_t end, const OrrId *id)
@@ -194,6 +205,17 @@ names_all(OrrCommandContext *context, size_t end)
     return missing == 0;
 }
 
+/* A voter may still count when its tombstone has expired, or when the node has stored only the
+ * number of the voters. */
+static bool
+may_be_unlisted_voter(const OrrMembers *members, OrrBytes text)
+{
+    OrrId id;
+
+    return (members->departed_count > 0 || members->voters_once > members->voters) &&
+           orr_id_parse(text, &id) == ORR_OK && orr_members_find(members, &id) == NULL;
+}
+
 /* Each is a member that does not answer, or was forgotten before. */
 static bool
 names_the_lost(OrrCommandContext *context, size_t end)
@@ -203,7 +225,8 @@ names_the_lost(OrrCommandContext *context, size_t end)
     for (size_t i = 2; i < end; i++) {
         const OrrMember *member;
 
-        if (is_forgotten(node, context->args[i])) {
+        if (is_forgotten(node, context->args[i]) ||
+            may_be_unlisted_voter(node->context.members, context->args[i])) {
             continue;
         }
         member = orr_cluster_parse_node(context, context->args[i]);
@@ -247,7 +270,9 @@ orr_cluster_forget_lost(OrrCommandContext *context)
         orr_command_reply_subcommand_syntax(context);
         return;
     }
-    if (orr_members_agree(members, answers, NULL)) {
+    if (orr_members_agree(members, answers, NULL) &&
+        (members->voters_once == 0 ||
+         members->voters_there >= orr_members_majority_now(members))) {
         orr_reply_error(context->reply,
                         "ERR A majority of the voters answers, so nothing has to "
                         "be given up: use CLUSTER FORGET. If these voters have lost their Raft "
