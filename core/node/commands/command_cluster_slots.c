@@ -85,6 +85,9 @@ slot_fits(OrrCommandContext *context, uint32_t slot, bool must_be_owned, Named *
     } else if (orr_id_is_none(&view.shard) == must_be_owned) {
         why =
             must_be_owned ? "ERR Slot %u is already unassigned" : "ERR Slot %u is already busy";
+    } else if (!must_be_owned && orr_node_knows_minority(node)) {
+        why = "TRYAGAIN Slot %u may have an owner: this node is new, and has not heard from "
+              "its seeds";
     } else if ((named->bits[slot / 8] & bit) != 0) {
         why = "ERR Slot %u specified multiple times";
     }
