@@ -53,6 +53,14 @@ static bool
 admits(OrrNode *node, const OrrRangeMessage *message, const GArray *slots,
        OrrRangeRefusal *refusal)
 {
+    const char *waits =
+        node->coordinator->wait_reason != NULL ? node->coordinator->wait_reason(node) : NULL;
+
+    /* A move that cannot end would keep the cluster from founding its Raft log. */
+    if (waits != NULL) {
+        return orr_range_refuse(refusal, ORR_RANGE_TARGET_GONE, "The target does not serve: %s",
+                                waits);
+    }
     if (message->head->verdict != node->config.settings.hash_slot_by) {
         return orr_range_refuse(refusal, ORR_RANGE_UNSUPPORTED,
                                 "Source and target differ in hash-slot-by");
