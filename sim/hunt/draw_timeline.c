@@ -317,7 +317,7 @@ close_timeline(Timeline *self)
         const char *command = self->closings->pdata[i];
         bool is_last_resort = g_str_has_suffix(command, " takeover");
         bool is_repeated = !g_str_has_prefix(command, "restart") && !is_last_resort;
-        unsigned first_ms = draw->settle_ms + (is_last_resort ? CLOSINGS + 1 : 1) * step_ms + i;
+        unsigned first_ms = draw->settle_ms + (is_last_resort ? CLOSINGS - 1 : 1) * step_ms + i;
         unsigned last_ms = first_ms + (is_repeated ? (CLOSINGS - 1) * step_ms : 0);
         g_autofree char *line = is_repeated ? g_strdup_printf("%ums..%ums/%ums: %s", first_ms,
                                                               last_ms, step_ms, command)
