@@ -20,42 +20,48 @@ services:
       dockerfile: ops/docker/Dockerfile
     command: ["--announce-ip", "10.77.0.11", "--slots", "0-5460", "--shard", "a", "--cluster", "compose",
       "--coordination", "raft", "--bind", "0.0.0.0", "--node-timeout", "5s",
-      "--seeds", "10.77.0.11:6379", "10.77.0.12:6379", "10.77.0.13:6379"]
+      "--seeds", "10.77.0.11:6379", "10.77.0.12:6379", "10.77.0.13:6379",
+      "10.77.0.21:6379", "10.77.0.22:6379", "10.77.0.23:6379"]
     networks: {cluster: {ipv4_address: 10.77.0.11}}
     volumes: [primary1:/data]
   primary2:
     <<: *node
     command: ["--announce-ip", "10.77.0.12", "--slots", "5461-10922", "--shard", "b", "--cluster", "compose",
       "--coordination", "raft", "--bind", "0.0.0.0", "--node-timeout", "5s",
-      "--seeds", "10.77.0.11:6379", "10.77.0.12:6379", "10.77.0.13:6379"]
+      "--seeds", "10.77.0.11:6379", "10.77.0.12:6379", "10.77.0.13:6379",
+      "10.77.0.21:6379", "10.77.0.22:6379", "10.77.0.23:6379"]
     networks: {cluster: {ipv4_address: 10.77.0.12}}
     volumes: [primary2:/data]
   primary3:
     <<: *node
     command: ["--announce-ip", "10.77.0.13", "--slots", "10923-16383", "--shard", "c", "--cluster", "compose",
       "--coordination", "raft", "--bind", "0.0.0.0", "--node-timeout", "5s",
-      "--seeds", "10.77.0.11:6379", "10.77.0.12:6379", "10.77.0.13:6379"]
+      "--seeds", "10.77.0.11:6379", "10.77.0.12:6379", "10.77.0.13:6379",
+      "10.77.0.21:6379", "10.77.0.22:6379", "10.77.0.23:6379"]
     networks: {cluster: {ipv4_address: 10.77.0.13}}
     volumes: [primary3:/data]
   replica1:
     <<: *node
     command: ["--announce-ip", "10.77.0.21", "--role", "replica", "--shard", "a", "--cluster", "compose",
       "--coordination", "raft", "--bind", "0.0.0.0", "--node-timeout", "5s",
-      "--seeds", "10.77.0.11:6379", "10.77.0.12:6379", "10.77.0.13:6379"]
+      "--seeds", "10.77.0.11:6379", "10.77.0.12:6379", "10.77.0.13:6379",
+      "10.77.0.21:6379", "10.77.0.22:6379", "10.77.0.23:6379"]
     networks: {cluster: {ipv4_address: 10.77.0.21}}
     volumes: [replica1:/data]
   replica2:
     <<: *node
     command: ["--announce-ip", "10.77.0.22", "--role", "replica", "--shard", "b", "--cluster", "compose",
       "--coordination", "raft", "--bind", "0.0.0.0", "--node-timeout", "5s",
-      "--seeds", "10.77.0.11:6379", "10.77.0.12:6379", "10.77.0.13:6379"]
+      "--seeds", "10.77.0.11:6379", "10.77.0.12:6379", "10.77.0.13:6379",
+      "10.77.0.21:6379", "10.77.0.22:6379", "10.77.0.23:6379"]
     networks: {cluster: {ipv4_address: 10.77.0.22}}
     volumes: [replica2:/data]
   replica3:
     <<: *node
     command: ["--announce-ip", "10.77.0.23", "--role", "replica", "--shard", "c", "--cluster", "compose",
       "--coordination", "raft", "--bind", "0.0.0.0", "--node-timeout", "5s",
-      "--seeds", "10.77.0.11:6379", "10.77.0.12:6379", "10.77.0.13:6379"]
+      "--seeds", "10.77.0.11:6379", "10.77.0.12:6379", "10.77.0.13:6379",
+      "10.77.0.21:6379", "10.77.0.22:6379", "10.77.0.23:6379"]
     networks: {cluster: {ipv4_address: 10.77.0.23}}
     volumes: [replica3:/data]
 

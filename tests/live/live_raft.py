@@ -173,11 +173,40 @@ def new_cluster() -> None:
     misuse_directory(nodes, next(node for node in nodes if not is_primary(node.port)))
 
 
+def wipe_the_only_seed() -> None:
+    """Without `slots`, an empty seed waits for the members that have the log, instead of founding a second one."""
+    words = [*RAFT, "--cluster", "c", "--shard", "a"]
+    seed = Node(ORRERYD, WORK, "seed", words, node_timeout="2s")
+    others = [Node(ORRERYD, WORK, f"other{i}", [*words, "--role", "replica", "--seeds", f"127.0.0.1:{seed.port}@{seed.bus}"],
+                   node_timeout="2s") for i in range(2)]
+    seed.start("--slots", "0-16383")
+    for node in others:
+        node.start()
+    check(wait_for(lambda: has_one_log([seed, *others]) and len(info(seed).get("cluster_raft_voters", "").split(",")) == 3 and
+                   "cluster_raft_previous_voters" not in info(seed) and ask(seed.port, "SET", "kept", "v") == b"OK" and
+                   all(ask(node.port, "DBSIZE") == 1 for node in others), PATIENCE), "a seed founds a cluster")
+    for node in others:
+        node.process.send_signal(signal.SIGSTOP)
+    seed.process.kill()
+    seed.process.wait()
+    shutil.rmtree(seed.directory)
+    seed.start()
+    check(wait_for(lambda: info(seed).get("cluster_raft_waits_for") == "an owner for every slot", PATIENCE),
+          "wiped and without slots, it founds no log")
+    for node in others:
+        node.process.send_signal(signal.SIGCONT)
+    check(wait_for(lambda: has_one_log([seed, *others]) and
+                   any(is_primary(node.port) and ask(node.port, "GET", "kept") == b"v" for node in [seed, *others]), PATIENCE),
+          "it joins the old log, and the key is there")
+
+
 if not shutil.which("redis-cli"):
     print("SKIP: redis-cli is missing")
     sys.exit(77)
 try:
     new_cluster()
+    end_children()
+    wipe_the_only_seed()
 finally:
     end_children()
     print_logs_of_failure(WORK)
