@@ -460,6 +460,8 @@ note_return(const ModelHost *host, uint32_t index, bool is_complete)
         model->hosts[index].shard != host->shard) {
         return;
     }
+    /* A node that has lost its disk since does not know of the FORGET. */
+    is_complete |= host->wiped_ns > model->hosts[index].forgotten_ns;
     model->hosts[index].is_forgotten = model->hosts[index].is_readmitted = !is_complete;
     drop_bases(host);
 }
