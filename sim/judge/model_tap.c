@@ -33,6 +33,13 @@ sim_model_slot_named(OrrBytes word)
     return (uint16_t)(g_ascii_strtoull(text, NULL, 10) % ORR_SLOT_COUNT);
 }
 
+static bool
+is_setslot_node(const OrrTapCommand *command)
+{
+    return strcmp(command->name, "cluster|setslot") == 0 && command->args[3].size == 4 &&
+           g_ascii_strncasecmp((const char *)command->args[3].data, "node", 4) == 0;
+}
+
 static void
 note_operator(ModelHost *host, const OrrTapCommand *command)
 {
@@ -48,9 +55,7 @@ note_operator(ModelHost *host, const OrrTapCommand *command)
         sim_model_risk_all(host->model);
     } else if (strcmp(command->name, "cluster|failover") == 0 && command->arg_count > 2) {
         host->is_forced = true;
-    } else if (strcmp(command->name, "cluster|setslot") == 0 &&
-               command->client >= SIM_OPERATOR_FIRST && command->args[3].size == 4 &&
-               g_ascii_strncasecmp((const char *)command->args[3].data, "node", 4) == 0) {
+    } else if (is_setslot_node(command) && command->client >= SIM_OPERATOR_FIRST) {
         host->model->was_assigned[sim_model_slot_named(command->args[2])] = true;
     }
 }
@@ -59,8 +64,7 @@ note_operator(ModelHost *host, const OrrTapCommand *command)
 static void
 note_free_slot(const ModelHost *host, const OrrTapCommand *command)
 {
-    if (strcmp(command->name, "cluster|setslot") == 0 && command->args[3].size == 4 &&
-        g_ascii_strncasecmp((const char *)command->args[3].data, "node", 4) == 0) {
+    if (is_setslot_node(command)) {
         uint16_t slot = sim_model_slot_named(command->args[2]);
         OrrSlotView view = orr_slotmap_get(sim_host_slotmap(host->host), slot);
 
