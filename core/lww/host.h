@@ -32,7 +32,7 @@ void orr_lww_hurry(OrrLww *lww, OrrNow now);
 /* `on_part` gets the context of the sink when the first field of a hash, or its PERSIST,
  * arrives from another member, and the fields may have been evicted. It must not call the
  * machine. */
-typedef void (*OrrLwwPartFunc)(void *context, const OrrId *from, OrrBytes key);
+typedef void (*OrrLwwPartFunc)(void *context, const OrrId *from, const OrrLwwName *name);
 void orr_lww_watch_parts(OrrLww *lww, OrrLwwPartFunc on_part);
 /* True if a result of orr_lww_export() has a field, or the delete of one. */
 bool orr_lww_export_has_fields(OrrLww *lww, OrrBytes items);

@@ -458,7 +458,7 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     if (self->cache.evicted && self->cache.on_part != NULL && source->peer != NULL &&
         ((sequel.valued && name->is_field) || persists_hash(item, &result)) &&
         !orr_lww_has_live_field(self, name, -1)) {
-        self->cache.on_part(self->config.sink.context, &source->peer->id, name->key);
+        self->cache.on_part(self->config.sink.context, &source->peer->id, name);
     }
     (void)orr_lww_put(self, item, &result, ORR_LWW_MERGED);
     follow_merge(self, name, &sequel);

@@ -2,7 +2,8 @@
  *
  * A mate's write to an evicted hash brings one field. The node asks that mate for the whole
  * hash before it acknowledges the write, so the mate has not evicted it yet. Commands on the
- * hash wait meanwhile (client_reads.c).
+ * hash wait meanwhile (client_reads.c). A hash that is spread by field has no whole in one
+ * shard, so the node asks only for its expiry.
  */
 #include "base/xxh3.h"
 #include "node/lww/inside.h"
@@ -128,17 +129,43 @@ orr_lww_cache_is_part(const OrrNode *node, OrrBytes key)
     return find_part(node, orr_xxh3(key, 0)) != NULL;
 }
 
-/* A hash that is spread by field has no whole in one shard. */
+static bool
+spreads_hashes(const OrrNode *node)
+{
+    return node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD;
+}
+
+/* The answer for one field also has the expiry of its hash. */
+static void
+ask_for_expiry(OrrNode *node, const OrrId *from, const OrrLwwName *name)
+{
+    g_autofree uint8_t *text =
+        g_malloc(2 * sizeof(uint32_t) + name->key.size + name->field.size);
+    OrrWriter body = {text, 0};
+
+    orr_put_u32(&body, (uint32_t)name->key.size);
+    orr_put_bytes(&body, name->key);
+    orr_put_u32(&body, (uint32_t)name->field.size);
+    orr_put_bytes(&body, name->field);
+    orr_node_lww_send(node, from, ORR_MESSAGE_LWW_READ,
+                      (OrrMove){.index = ORR_LWW_FOR_PART,
+                                .flags = ORR_LWW_ONE_FIELD,
+                                .body = orr_bytes(text, body.used)});
+}
+
 void
-orr_lww_cache_on_part(void *context, const OrrId *from, OrrBytes key)
+orr_lww_cache_on_part(void *context, const OrrId *from, const OrrLwwName *name)
 {
     OrrNode *node = context;
+    OrrBytes key = name->key;
     OrrLwwInside *self = node->lww.inside;
     OrrWriter body;
     Part *part;
 
-    if (self->cache.takes_whole || orr_lww_cache_is_part(node, key) ||
-        node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
+    if (spreads_hashes(node) && name->is_field) {
+        ask_for_expiry(node, from, name);
+    }
+    if (spreads_hashes(node) || self->cache.takes_whole || orr_lww_cache_is_part(node, key)) {
         return;
     }
     if (self->cache.parts == NULL) {
@@ -207,6 +234,9 @@ orr_lww_cache_on_rest(OrrNode *node, uint64_t hash, OrrBytes versions)
     OrrLww *machine = node->lww.machine;
     Part *part = find_part(node, hash);
 
+    if (spreads_hashes(node) && versions.size > 0) {
+        (void)orr_lww_absorb(machine, orr_node_lww_now(node), NULL, versions);
+    }
     if (part == NULL) {
         return;
     }

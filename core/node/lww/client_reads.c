@@ -26,7 +26,6 @@
 #include "wire/bytes.h"
 
 #define BODY_SIZE_MAX (2u << 20)
-#define ONE_FIELD 1u                /* flag of LWW_READ: a field follows the key */
 #define FOR_WRITE 2u                /* flag of LWW_READ: the keys are evicted */
 #define ONLY_TOKEN 1u               /* flag of LWW_VERSIONS */
 #define REACH_NS (2 * ORR_NS_PER_S) /* two heartbeats of a mate */
@@ -261,8 +260,9 @@ ask_mates(OrrNode *node, OrrClient *client, OrrBytes body, bool one_field, uint8
 {
     const GArray *mates = node->lww.inside->mates;
     OrrReads *reads = client->reads;
-    OrrMove question = {
-        .index = client->id, .flags = one_field ? flags | ONE_FIELD : flags, .body = body};
+    OrrMove question = {.index = client->id,
+                        .flags = one_field ? flags | ORR_LWW_ONE_FIELD : flags,
+                        .body = body};
 
     end_round(reads);
     reads->round = orr_rng_next(&node->context.rng) | 1; /* differs after a restart, too */
@@ -327,7 +327,7 @@ on_question(OrrNode *node, const OrrMember *peer, const OrrMove *question)
     while (whole && keys.rest.size > 0) {
         OrrBytes key = orr_take_sized(&keys);
         OrrBytes versions =
-            (question->flags & ONE_FIELD) != 0
+            (question->flags & ORR_LWW_ONE_FIELD) != 0
                 ? orr_lww_export_field(node->lww.machine, key, orr_take_sized(&keys))
                 : orr_lww_export(node->lww.machine, key);
 

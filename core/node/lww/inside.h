@@ -220,6 +220,8 @@ void orr_prepare_drop(OrrNode *node);
 /* cache.c */
 /* In place of a client, in LWW_READ and LWW_VERSIONS. */
 #define ORR_LWW_FOR_PART UINT64_MAX
+/* With this flag of LWW_READ, a field follows each key. */
+#define ORR_LWW_ONE_FIELD 1u
 
 /* Tells the machine the eviction policy, and whether the node is full. */
 void orr_lww_cache_update(OrrNode *node);
@@ -227,7 +229,7 @@ void orr_lww_cache_clear(OrrNode *node);
 /* Makes room for a command. Returns until when it should wait for more, or 0. */
 OrrTime orr_lww_cache_make_room(OrrNode *node);
 /* An OrrLwwPartFunc for a node. */
-void orr_lww_cache_on_part(void *context, const OrrId *from, OrrBytes key);
+void orr_lww_cache_on_part(void *context, const OrrId *from, const OrrLwwName *name);
 bool orr_lww_cache_is_part(const OrrNode *node, OrrBytes key);
 /* The answer for a part. `versions` is empty if the hash is too large. */
 void orr_lww_cache_on_rest(OrrNode *node, uint64_t hash, OrrBytes versions);
