@@ -158,6 +158,7 @@ on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
 {
     LwwWrite *lost = sim_lww_write_in(member->world, item, &change->before);
     LwwWrite *won = sim_lww_write_in(member->world, item, &change->after);
+    int64_t expire_ms = orr_versioned_expire_ms(&change->before);
 
     if (won == NULL && lost != NULL) {
         lost->dropped = true; /* by a rebuild */
@@ -168,6 +169,10 @@ on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     check_return(member, sim_lww_copy(item, member)->latest, won);
     if (lost == NULL || lost->removed.wall_ms != 0 || orr_id_is_none(&lost->stamp.node) ||
         may_know(won, lost)) {
+        return;
+    }
+    /* A value that had expired before the winner was written has lost nothing. */
+    if (expire_ms != 0 && expire_ms <= won->stamp.wall_ms) {
         return;
     }
     if (agrees(won, lost)) {
