@@ -514,6 +514,7 @@ dispatch(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
         break;
     case ORR_BODY_SYNC:
         if (message->type == ORR_MESSAGE_SYNC_REQUEST && !can_copy(node, peer, message)) {
+            orr_copies_note_request(node, peer, message);
             orr_node_trace(
                 node, ORR_TRACE_SYNC_REFUSED, &peer->id,
                 "fields of hashes expire, which its release cannot store: upgrade it", out);
