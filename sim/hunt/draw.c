@@ -182,7 +182,7 @@ may_lose_majority(const SimDraw *self)
     }
     voters = MIN(members, most != 0 && most <= 7 ? most : 5);
     voters -= voters % 2 == 0;
-    /* This many nodes lose their disks beside the one that is counted. */
+    /* The nodes of one shard may be all five voters. */
     lost += (self->traits & HUNT_LOST_SHARD) != 0 ? 4 : 0;
     /* A node that leaves is stopped, perhaps before the log has taken its vote away. */
     lost += lost > 0 && strstr(text, " leave ") != NULL;

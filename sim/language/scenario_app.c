@@ -95,6 +95,11 @@ check_parts(SimReader *self, const SimSentence *sentence)
         sim_read_problem(self, place_of(self, message->where),
                          "`%s` " FOR_THE_CACHE "; say `all`, `control` or `data`",
                          sim_words_message[message->choice]);
+    } else if ((sentence->kind == SIM_COMMAND_KILL ||
+                sentence->kind == SIM_COMMAND_POWER_OFF) &&
+               sim_sentence_has(sentence, SIM_PART_DISK) &&
+               sentence->part[SIM_PART_DISK].choice == SIM_DISK_LOSE_ID) {
+        sim_read_problem(self, place, "`losing id` " FOR_THE_CACHE "; say `losing disk`");
     } else if (starts && (sim_sentence_has(sentence, SIM_PART_SETTINGS) ||
                           sim_sentence_has(sentence, SIM_PART_WHOM))) {
         sim_read_problem(self, place, "a start `with` settings " FOR_THE_CACHE);

@@ -98,6 +98,8 @@ expect 0 'after lost disks' run "${app[@]}" skips.yaml
 expect 0 'skipped in 2 seeds' sweep "${app[@]}" --seeds 1..2 skips.yaml
 
 # Mistakes say what to do. A file cannot name code.
+sed 's/losing disk/losing id/' skips.yaml >ids.yaml
+expect 65 'say .losing disk' run "${app[@]}" ids.yaml
 expect 65 'lease.yaml:12:.* name it with --app' run lease.yaml
 expect 65 'first-steps.yaml:[0-9]+:.* is about the cache' run "${app[@]}" first-steps
 { cat lease.yaml; echo 'app: ./lease.so'; } >loads.yaml
