@@ -186,6 +186,7 @@ may_lose_majority(const SimDraw *self)
     lost += (self->traits & HUNT_LOST_SHARD) != 0 ? 4 : 0;
     /* A node that leaves is stopped, perhaps before the log has taken its vote away. */
     lost += lost > 0 && strstr(text, " leave ") != NULL;
+    lost += lost > 0 && g_regex_match_simple(" leave \\S+ \\S+ except", text, 0, 0);
     /* CLUSTER RESET wipes the log of its node. */
     lost += lost > 0 && (self->traits & HUNT_RESETS) != 0;
     /* Under epoch-vote a blank node may count the one that leaves among two earlier voters. */
