@@ -217,6 +217,12 @@ follow_on(OrrReplication *self, OrrNow now)
     self->acked_ns = now.mono_ns - ack_interval(self);
 }
 
+void
+orr_replication_forget_age(OrrReplication *self)
+{
+    self->in_sync_ns = -1;
+}
+
 static void
 note_offset(OrrReplication *self, OrrNow now, uint64_t primary_offset)
 {

@@ -45,6 +45,19 @@ lacks_data(const OrrContext *context, const OrrMember *primary, const OrrVoteReq
            request->offset < (followed ? primary->offset_then : primary->offset);
 }
 
+/* Moves do not wait for a forgotten replica. One that was cut off until its ban had ended does
+ * not know that, so it must have all that the primary has reported since its return. */
+static bool
+may_lack_moves(const OrrContext *context, const OrrMember *primary, const OrrMember *candidate,
+               const OrrVoteRequest *request)
+{
+    OrrTime back_ns = primary->pulse_at - candidate->returned_at;
+
+    return candidate->returned_at != 0 && primary->pulse_at != 0 &&
+           back_ns < orr_replica_validity_ns(context->settings) &&
+           (back_ns < 0 || request->offset < primary->offset);
+}
+
 /* How far data go in the shard's present history: what a node wrote or copied before the
  * present owner's time, and beyond its beginning, belongs to no history that goes on. */
 static uint64_t
@@ -115,7 +128,8 @@ orr_fitness_of_candidate(const OrrContext *context, OrrTime now_ns, const OrrMem
     if (orr_imitates(context->settings)) {
         return ORR_VOTE_GRANTED; /* Their voters do not look at offsets. */
     }
-    if (primary != NULL && lacks_data(context, primary, request)) {
+    if (primary != NULL && (lacks_data(context, primary, request) ||
+                            may_lack_moves(context, primary, candidate, request))) {
         return ORR_VOTE_DENIED_DATA_OLDER;
     }
     if (knows_newer_copy(context, now_ns, candidate, request)) {

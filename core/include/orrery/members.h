@@ -69,6 +69,8 @@ typedef struct OrrShard {
     uint64_t filled;
     /* With a cache: when all members of the shard were first found dead. 0: one is alive. */
     OrrTime dead_since;
+    /* One bit, chosen by the id, is set for each member whose tombstone has expired. */
+    uint64_t expired_bans;
 } OrrShard;
 
 /* The detector's data about a member: see detector.h. Times are monotonic. */
@@ -170,6 +172,8 @@ typedef struct OrrMember {
     OrrTime ban_until;   /* FORGOTTEN: when it may join again. FAILED: since when it is. */
     OrrContact *contact; /* from its latest pulse; NULL: an empty one */
     bool named_voter;    /* with OrrMembers.voters_named: it has a vote */
+    /* It was added at this time, and may have been forgotten before. 0: it was not. */
+    OrrTime returned_at;
 } OrrMember;
 
 /* The size of the part of an entry that is used while the member is healthy. */

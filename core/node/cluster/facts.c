@@ -82,6 +82,14 @@ list_stranded_writes(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* Moves do not wait for a forgotten replica, so it must catch up before it stands again. */
+void
+orr_node_note_exclusion(OrrNode *node)
+{
+    orr_replication_forget_age(node->replication);
+    orr_node_sync_data_view(node);
+}
+
 /* A member of lww serves without a lease. So it must know after a restart behind a cut, too,
  * that it is no member any more. */
 void
@@ -91,6 +99,7 @@ orr_node_set_forgotten(OrrNode *node, bool forgotten, OrrEffects *out)
         if (forgotten) {
             list_stranded_writes(node, out);
         }
+        orr_node_note_exclusion(node);
         node->role.forgotten = forgotten;
         node->context.members->change++;
         orr_persist_self_forgotten(node->persist, forgotten);

@@ -17,6 +17,7 @@ OrrSpeaker orr_node_take_facts(OrrNode *node, OrrBytes facts, OrrEffects *out);
 void orr_node_refute(OrrNode *node, OrrEffects *out);
 /* Notes, also on disk, whether the cluster has forgotten this node. */
 void orr_node_set_forgotten(OrrNode *node, bool forgotten, OrrEffects *out);
+void orr_node_note_exclusion(OrrNode *node);
 /* News that a peer told: tells it on. */
 void orr_node_retell(OrrNode *node, const OrrFact *fact);
 

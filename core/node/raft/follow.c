@@ -235,6 +235,8 @@ orr_follow_map(OrrNode *node, OrrEffects *out)
      * accepted writes meanwhile, and must list them. */
     if (self->is_listed && row == NULL && !node->era.kind->streams) {
         orr_node_set_forgotten(node, true, out);
+    } else if (self->is_listed && row == NULL) {
+        orr_node_note_exclusion(node);
     }
     self->is_listed = row != NULL;
     self->joined = row != NULL && row->process == self->process;
