@@ -16,8 +16,9 @@ typedef enum FrameType {
     FRAME_META = 2,
     FRAME_END = 3,   /* of a snapshot: count u64, trailer (log_trailer.h) */
     FRAME_VALUE = 4, /* of a state file: tag u8, bytes */
-    FRAME_STORED =
-        5, /* of a log: all entries up to this one, u64, were on the disk, here and before */
+    /* In a log, a u64 says that all entries up to that one were on the disk, here and before.
+     * A u32 says that the snapshot of that generation was whole. */
+    FRAME_STORED = 5,
     FRAME_VALUES =
         6,           /* of a state file: several that count together: tag u8, size u32, bytes */
     FRAME_BLOCK = 7, /* compressed records: block.h */

@@ -37,9 +37,12 @@ struct OrrLog {
     uint32_t after;          /* the generation whose log follows a rotation; 0: none */
     uint64_t after_sequence; /* with which entry the log before it ends */
     FrameSyncs syncs;
-    uint64_t marked;     /* of what is stored, how far the log says so */
-    GByteArray *end;     /* the payload of the snapshot's last entry */
-    bool ends_with_mark; /* the last flush wrote only a mark, and did not sync it */
+    uint64_t marked; /* of what is stored, how far the log says so */
+    GByteArray *end; /* the payload of the snapshot's last entry */
+    bool is_copy;    /* This generation began with other data. */
+    uint32_t
+        unnoted_snapshot; /* The next mark also says that this snapshot is whole; 0: none. */
+    bool ends_with_mark;  /* the last flush wrote only a mark, and did not sync it */
 };
 
 /* Bytes that the writer's records would take more without compression, modulo 2^64. */
@@ -65,6 +68,7 @@ begin_generation(OrrLog *log, uint32_t generation, uint8_t flags, const OrrLogMe
                           log->node};
 
     log->generation = generation;
+    log->is_copy = (flags & FRAME_RESTART) != 0;
     orr_block_end_file(&log->pending);
     log->saved_before = saved_size(&log->pending);
     orr_frame_put_header(log->pending.entries, &header);
@@ -90,6 +94,7 @@ orr_log_new(const OrrId *node, const OrrLogRecovery *recovery, const OrrLogMeta 
         log->ignored_to = newest;
         log->synced_old = recovery->last_generation; /* newer ones may be empty */
         log->old_snapshot = recovery->snapshot_generation;
+        log->unnoted_snapshot = log->oldest < log->old_snapshot ? log->old_snapshot : 0;
     }
     begin_generation(log, newest + 1, 0, meta);
     return log;
@@ -223,11 +228,26 @@ wants_mark(const OrrLog *log)
     return log->after != log->generation && log->syncs.stored > log->marked;
 }
 
+/* A power cut may undo the removal of the older files. Without this entry, later damage to the
+ * snapshot would then look like a copy that was never finished. */
+static void
+note_whole_snapshot(OrrLog *log, uint32_t generation)
+{
+    uint8_t text[4];
+
+    orr_store_u32(text, generation);
+    orr_block_put_entry(&log->pending, FRAME_STORED, orr_bytes(text, sizeof text));
+    log->unnoted_snapshot = 0;
+}
+
 static void
 put_mark(OrrLog *log)
 {
     uint8_t text[8];
 
+    if (log->unnoted_snapshot != 0) {
+        note_whole_snapshot(log, log->unnoted_snapshot);
+    }
     log->marked = log->syncs.stored;
     orr_store_u64(text, log->marked);
     orr_block_put_entry(&log->pending, FRAME_STORED, orr_bytes(text, sizeof text));
@@ -409,6 +429,9 @@ orr_log_stored(OrrLog *log, uint64_t op, OrrStatus status, OrrEffects *out)
         orr_effects_store(out, 0, ORR_FILE_SNAPSHOT, log->generation, ORR_STORE_REMOVE, false,
                           ORR_BYTES_EMPTY);
         return;
+    }
+    if (log->is_copy) {
+        note_whole_snapshot(log, log->generation);
     }
     remove_files(out, log->oldest, log->generation - 1);
     log->oldest = log->generation;

@@ -53,5 +53,7 @@ OrrStatus orr_replay_refuse(OrrLogLoader *self, const OrrFile *file, size_t at,
 bool orr_replay_is_torn(const OrrLogLoader *self, FrameReader rest);
 OrrStatus orr_replay_read_on(OrrLogLoader *self);
 bool orr_replay_follows_stored(const OrrLogLoader *self);
+/* Returns the generation of which the open log says that its snapshot was whole, or 0. */
+uint32_t orr_replay_whole_snapshot(const OrrLogLoader *self);
 
 #endif

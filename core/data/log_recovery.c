@@ -45,7 +45,7 @@ refuse_gap(OrrLogLoader *self, uint32_t generation)
     }
     if (snapshot != NULL) {
         return orr_replay_refuse(self, snapshot, whole_size(snapshot),
-                                 "it was whole once, and older files are gone");
+                                 "it was whole once, and no older file can replace it");
     }
     g_snprintf(self->result.refused, sizeof self->result.refused,
                "log.%u and snapshot.%u are missing: log.%u goes on from one of them",
@@ -145,6 +145,12 @@ open_log(OrrLogLoader *self, const OrrFile *file)
     } else if (has_lost_snapshot(self, &header)) {
         return refuse_gap(self, self->generation);
     } else if (!counts(self, &header)) {
+        uint32_t whole = orr_replay_whole_snapshot(self);
+
+        if (whole > result->snapshot_generation) {
+            self->cut.file = NULL; /* The log before a copy is not at fault. */
+            return refuse_gap(self, whole);
+        }
         result->ignored_from =
             result->ignored_from > 0 ? result->ignored_from : self->generation;
         self->file = NULL;

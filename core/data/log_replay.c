@@ -231,3 +231,17 @@ orr_replay_follows_stored(const OrrLogLoader *self)
     }
     return last_ms - first_ms >= UNSYNCED_MAX_MS;
 }
+
+uint32_t
+orr_replay_whole_snapshot(const OrrLogLoader *self)
+{
+    FrameReader reader = self->reader;
+    FrameEntry entry;
+
+    while (orr_frame_skip(&reader, &entry)) {
+        if (entry.type == FRAME_STORED && entry.payload.size == 4) {
+            return orr_load_u32(entry.payload.data);
+        }
+    }
+    return 0;
+}

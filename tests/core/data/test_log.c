@@ -336,6 +336,7 @@ write_two_histories(Disk *disk, bool whole)
     while (whole && !orr_log_step(log, fresh, 10, 9, effects)) {
     }
     orr_log_stored(log, 9, ORR_OK, effects);
+    (void)orr_log_flush(log, 0, false, effects);
     disk_perform_all(disk, effects);
     orr_keyspace_free(fresh);
     orr_effects_free(effects);
@@ -354,6 +355,8 @@ write_one_more(Disk *disk, const OrrLogRecovery *recovery)
     T_EQ(orr_log_generation(log), 3);
     (void)orr_log_record(log, &record);
     T_TRUE(orr_log_flush(log, 5, true, effects));
+    orr_log_synced(log, 5);
+    (void)orr_log_flush(log, 0, false, effects);
     disk_perform_all(disk, effects);
     orr_effects_free(effects);
     orr_log_free(log);
@@ -428,6 +431,38 @@ test_restart_without_its_snapshot_is_refused(void)
         T_TRUE(strstr(recovery.refused, "snapshot.2") != NULL);
         orr_keyspace_free(keyspace);
         disk_free(&disk);
+    }
+}
+
+/* A power cut has undone the removal of the older files. It may also have taken the entry that
+ * says that the copy was whole; the next process then writes that again. */
+static void
+test_older_files_do_not_replace_a_damaged_copy(void)
+{
+    for (unsigned loses_entry = 0; loses_entry < 2; loses_entry++) {
+        Disk disk = {{{NULL}}};
+        Disk before = {{{NULL}}};
+        OrrKeyspace *keyspaces[2] = {orr_keyspace_new(2), orr_keyspace_new(2)};
+        OrrLogRecovery recovery;
+        GByteArray *snapshot;
+
+        write_two_histories(&before, false);
+        write_two_histories(&disk, true);
+        disk.content[ORR_FILE_LOG][1] = g_steal_pointer(&before.content[ORR_FILE_LOG][1]);
+        if (loses_entry) {
+            g_byte_array_set_size(disk.content[ORR_FILE_LOG][2],
+                                  before.content[ORR_FILE_LOG][2]->len);
+            T_EQ(recover(&disk, keyspaces[0], &recovery), ORR_OK);
+            write_one_more(&disk, &recovery);
+        }
+        snapshot = disk.content[ORR_FILE_SNAPSHOT][2];
+        snapshot->data[snapshot->len / 2] ^= 1;
+        T_EQ(recover(&disk, keyspaces[1], &recovery), ORR_MALFORMED);
+        T_TRUE(strstr(recovery.refused, "snapshot.2") != NULL);
+        orr_keyspace_free(keyspaces[0]);
+        orr_keyspace_free(keyspaces[1]);
+        disk_free(&disk);
+        disk_free(&before);
     }
 }
 
@@ -546,6 +581,7 @@ static const Test TESTS[] = {
     TEST(test_missing_files_are_noticed),
     TEST(test_restart_counts_when_it_is_whole),
     TEST(test_restart_without_its_snapshot_is_refused),
+    TEST(test_older_files_do_not_replace_a_damaged_copy),
     TEST(test_a_start_syncs_what_it_has_read),
     TEST(test_a_million_keys_come_back_in_time),
 };
