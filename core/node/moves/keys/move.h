@@ -62,6 +62,7 @@
 #define ORR_GIFTS_MAX 64u       /* slots given away that the table names; older are forgotten */
 #define ORR_DEAD_KEYS_MAX 8192u /* keys that move_dead.c lists; more wait for their target */
 #define ORR_OPEN_DEAD_KEY 10u   /* the state of such a key's entry in the table */
+#define ORR_OPEN_WRITTEN_KEY 13u /* The same, if a client has written a key of the entry. */
 #define ORR_OPEN_CLOSING 1u /* A migrating slot has this `version` while it is rolled back. */
 
 typedef enum OrrOpenState {
@@ -521,7 +522,7 @@ char *orr_moves_describe_wait(const OrrNode *node);
 /* move_dead.c */
 /* True if the shard has no members any more. */
 bool orr_dead_is_forgotten(const OrrNode *node, const OrrId *shard);
-/* Lists one key, unless it is listed. False: the list is full. */
+/* Lists a key that a client is about to write. False: the list is full. */
 bool orr_dead_add_key(OrrNode *node, const OrrId *shard, const OrrCellName *name,
                       OrrEffects *out);
 /* True if nobody of the shard is alive. */
@@ -536,13 +537,16 @@ bool orr_dead_add_slot(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out);
 bool orr_dead_holds(const OrrNode *node, const OrrTransfer *transfer);
 /* True if the shard may have a copy of the object that is to be thrown away. */
 bool orr_dead_has(const OrrNode *node, const OrrId *shard, const OrrCellName *name);
+/* True if that copy may be the only one of an older value, which the ledger must list. */
+bool orr_dead_is_overwritten(const OrrNode *node, const OrrId *shard, const OrrCellName *name);
 /* True if it may have such a copy of any key of the slot, and so must not get the slot yet. */
 bool orr_dead_lists_slot(const OrrNode *node, const OrrId *shard, uint16_t slot);
 /* The target has confirmed the abort, or answered the question, with this number. */
 void orr_dead_forget(OrrNode *node, uint64_t number, OrrEffects *out);
 /* These write the list's entries of the table, and read one of them. */
 void orr_dead_encode(const OrrMoves *moves, GByteArray *table);
-void orr_dead_restore(OrrMoves *moves, uint16_t slot, const OrrId *shard, uint64_t hash);
+void orr_dead_restore(OrrMoves *moves, uint16_t slot, const OrrId *shard, uint64_t hash,
+                      bool is_written);
 /* The node has become primary, and has given its table a new number. */
 void orr_dead_inherit(OrrMoves *moves);
 void orr_dead_settle(OrrNode *node, OrrEffects *out);

@@ -431,8 +431,7 @@ orr_check_on_check(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffec
                 verdict = (uint8_t)claim_key(node, out);
                 answer.flags = ORR_CHECK_OVERWRITTEN;
             }
-            if (orr_dead_has(node, &peer->shard->id, &cell) &&
-                orr_abandoned_has(node->moves, move->slot, &peer->shard->id)) {
+            if (orr_dead_is_overwritten(node, &peer->shard->id, &cell)) {
                 answer.flags = ORR_CHECK_OVERWRITTEN;
             }
             g_byte_array_append(body, &verdict, 1);

@@ -15,10 +15,11 @@ typedef struct Dead {
     uint64_t number; /* of the transfer, or of the question about the slot; 0: not asked yet */
     OrrId shard;
     uint16_t slot;
-    GArray *hashes; /* of uint64_t */
-    bool all;       /* the target compares the whole slot, instead of aborting one transfer */
-    bool cleared;   /* the target has confirmed, and the table no longer lists the keys */
-    uint64_t table; /* the number of the table with the last change; 0: that is in effect */
+    GArray *hashes;  /* of uint64_t */
+    bool all;        /* the target compares the whole slot, instead of aborting one transfer */
+    bool is_written; /* Clients have written keys of an abandoned move without their values. */
+    bool cleared;    /* the target has confirmed, and the table no longer lists the keys */
+    uint64_t table;  /* the number of the table with the last change; 0: that is in effect */
 } Dead;
 
 void
@@ -75,17 +76,32 @@ lists(const Dead *dead, const OrrCellName *name)
     return false;
 }
 
+static Dead *
+find_key(const OrrNode *node, const OrrId *shard, const OrrCellName *name)
+{
+    for (guint i = 0; i < node->moves->dead->len; i++) {
+        Dead *dead = g_ptr_array_index(node->moves->dead, i);
+
+        if (!dead->cleared && orr_id_equal(&dead->shard, shard) && lists(dead, name)) {
+            return dead;
+        }
+    }
+    return NULL;
+}
+
 bool
 orr_dead_has(const OrrNode *node, const OrrId *shard, const OrrCellName *name)
 {
-    for (guint i = 0; i < node->moves->dead->len; i++) {
-        const Dead *dead = g_ptr_array_index(node->moves->dead, i);
+    return find_key(node, shard, name) != NULL;
+}
 
-        if (!dead->cleared && orr_id_equal(&dead->shard, shard) && lists(dead, name)) {
-            return true;
-        }
-    }
-    return false;
+bool
+orr_dead_is_overwritten(const OrrNode *node, const OrrId *shard, const OrrCellName *name)
+{
+    const Dead *dead = find_key(node, shard, name);
+
+    return dead != NULL &&
+           (dead->is_written || orr_abandoned_has(node->moves, name->slot, shard));
 }
 
 bool
@@ -222,6 +238,7 @@ orr_dead_add_key(OrrNode *node, const OrrId *shard, const OrrCellName *name, Orr
     }
     dead = entry_of_slot(node->moves, name->slot, shard);
     dead->number = 0; /* The answer to an earlier question does not cover this key. */
+    dead->is_written = true;
     g_array_append_val(dead->hashes, hash);
     publish(node, dead, out);
     return true;
@@ -281,16 +298,21 @@ orr_dead_encode(const OrrMoves *moves, GByteArray *table)
         const Dead *dead = g_ptr_array_index(moves->dead, i);
 
         for (guint k = 0; k < dead->hashes->len && !dead->cleared; k++) {
-            orr_open_add_entry(table, dead->slot, ORR_OPEN_DEAD_KEY, &dead->shard,
-                               g_array_index(dead->hashes, uint64_t, k));
+            orr_open_add_entry(table, dead->slot,
+                               dead->is_written ? ORR_OPEN_WRITTEN_KEY : ORR_OPEN_DEAD_KEY,
+                               &dead->shard, g_array_index(dead->hashes, uint64_t, k));
         }
     }
 }
 
 void
-orr_dead_restore(OrrMoves *moves, uint16_t slot, const OrrId *shard, uint64_t hash)
+orr_dead_restore(OrrMoves *moves, uint16_t slot, const OrrId *shard, uint64_t hash,
+                 bool is_written)
 {
-    g_array_append_val(entry_of_slot(moves, slot, shard)->hashes, hash);
+    Dead *dead = entry_of_slot(moves, slot, shard);
+
+    dead->is_written |= is_written;
+    g_array_append_val(dead->hashes, hash);
 }
 
 void

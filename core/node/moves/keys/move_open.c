@@ -205,8 +205,9 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
             add_gift(moves, &gift);
         } else if (slot < ORR_SLOT_COUNT && state == CALLED_OFF) {
             orr_slot_set_put(&moves->called_off, slot, true);
-        } else if (slot < ORR_SLOT_COUNT && state == ORR_OPEN_DEAD_KEY) {
-            orr_dead_restore(moves, slot, &peer, version);
+        } else if (slot < ORR_SLOT_COUNT &&
+                   (state == ORR_OPEN_DEAD_KEY || state == ORR_OPEN_WRITTEN_KEY)) {
+            orr_dead_restore(moves, slot, &peer, version, state == ORR_OPEN_WRITTEN_KEY);
         } else if (slot < ORR_SLOT_COUNT && state == ABANDONED) {
             orr_abandoned_add(moves, slot, &peer)->is_outdated |= version != 0;
         } else if (state == SEARCH) {

@@ -130,10 +130,19 @@ ask_giver(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     }
 }
 
+/* A source that has asked for a comparison may ignore MOVE_TAKE until it has the result. */
+static bool
+owes_comparison(const OrrNode *node, const OrrOpenSlot *open)
+{
+    return !open->checked && open->wanted != 0 && !orr_given_is_pending(node, open) &&
+           orr_move_primary(node, &open->peer) != NULL;
+}
+
 static void
 take(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 {
     if (!orr_node_leads(node) || node->now.mono_ns < open->again_at ||
+        owes_comparison(node, open) ||
         !orr_open_is_known(node, ORR_MATES_ALIVE, open->number)) {
         return;
     }

@@ -3,6 +3,7 @@
 
 #define OK "+OK\r\n"
 #define NIL "$-1\r\n"
+#define ANY_ID "0123456789012345678901234567890123456789"
 #define SECOND ORR_NS_PER_S
 
 /* The keys 0 and 1 are at the target, and key 2 is at the source. */
@@ -175,6 +176,55 @@ test_a_dead_target_revives_no_deleted_key(void)
         expect_closed_and_empty_target(box, source);
         box_free(box);
     }
+}
+
+/* The ledger lists an overwritten key also if MIGRATING has resumed the move. */
+static void
+test_a_resumed_move_lists_overwritten_keys(void)
+{
+    for (unsigned fails_over = 0; fails_over < 2; fails_over++) {
+        Box *box = rig_half_done();
+        const OrrId target = box_view(box, TARGET).id;
+        char line[] = "CLUSTER SETSLOT " SLOT " MIGRATING " ANY_ID;
+
+        abandon(box);
+        orr_id_format(&target, line + strlen(line) - ORR_ID_HEX_SIZE);
+        T_STR_EQ(ask(box, SOURCE, line), OK);
+        if (fails_over) {
+            T_STR_EQ(ask(box, SOURCE_REPLICA, "CLUSTER FAILOVER"), OK);
+            box_run(box, 3 * SECOND);
+        }
+        revive_target(box);
+
+        T_TRUE(strstr(ask(box, TARGET, "CLUSTER LEDGER"), "{b}0") != NULL ||
+               strstr(ask(box, TARGET_REPLICA, "CLUSTER LEDGER"), "{b}0") != NULL);
+        box_free(box);
+    }
+}
+
+/* A target that died while it asked for the slot returns its keys, too. */
+static void
+test_a_target_that_wants_the_slot_returns_its_keys(void)
+{
+    Box *box = rig_half_done();
+    const OrrId target = box_view(box, TARGET).id;
+    char line[] = "CLUSTER SETSLOT " SLOT " NODE " ANY_ID;
+
+    box_cut(box, SOURCE, TARGET, true);
+    orr_id_format(&target, line + strlen(line) - ORR_ID_HEX_SIZE);
+    (void)box_command(box, TARGET, line);
+    box_run(box, SECOND / 10);
+    box_kill(box, TARGET);
+    box_kill(box, TARGET_REPLICA);
+    box_heal(box);
+    box_run(box, SECOND);
+    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
+    T_STR_EQ(ask(box, SOURCE, "SET {b}0 new"), OK);
+    revive_target(box);
+
+    T_STR_EQ(ask(box, SOURCE, "GET {b}1"), "$6\r\nvalue1\r\n");
+    expect_closed_and_empty_target(box, SOURCE);
+    box_free(box);
 }
 
 /* A flush at the source also takes the keys at its dead target. */
@@ -382,6 +432,8 @@ static const Test tests[] = {
     TEST(test_a_rollback_outlasts_a_failover),
     TEST(test_a_rollback_is_called_off),
     TEST(test_a_dead_target_revives_no_deleted_key),
+    TEST(test_a_resumed_move_lists_overwritten_keys),
+    TEST(test_a_target_that_wants_the_slot_returns_its_keys),
     TEST(test_a_dead_target_undoes_no_flush),
     TEST(test_a_forgotten_target_revives_no_deleted_key),
     TEST(test_the_slot_stays_closed_after_a_failover),
