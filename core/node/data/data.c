@@ -229,6 +229,16 @@ orr_node_on_write_failed(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* Damage after the last mark passes for a torn write. Moved keys may be years old, so their
+ * mark does not wait for the next second. */
+static bool
+marks_at_once(const OrrNode *node)
+{
+    bool is_moving = node->transit.holds != NULL || node->transit.has_open_slots;
+
+    return node->data.log_file.closing || (is_moving && orr_log_pending(node->data.log) == 0);
+}
+
 static void
 on_log_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects *out)
 {
@@ -246,7 +256,7 @@ on_log_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects
         fail_log(node, out);
     } else if (!node->data.disk_failed) {
         orr_log_synced(node->data.log, op);
-        if (node->data.log_file.closing) {
+        if (marks_at_once(node)) {
             (void)orr_log_flush(node->data.log, 0, false, out);
         }
     }

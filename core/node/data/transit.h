@@ -23,6 +23,7 @@ typedef struct OrrTransit {
      * claim of that shard then neither deletes the keys nor is contested. `shard` NULL: with
      * any shard. The function is NULL while no range moves. */
     bool (*holds)(const OrrNode *node, uint16_t slot, const OrrId *shard);
+    bool has_open_slots;      /* Keys move one by one, to this shard or from it. */
     struct OrrRanges *ranges; /* NULL until the node takes part in a move of ranges */
 } OrrTransit;
 
