@@ -340,13 +340,27 @@ note_speaker(const OrrNode *node, OrrMember *peer, const OrrMessage *message,
  * It skips more than failovers use up, so that none of them gets a second winner. */
 #define EPOCHS_SKIPPED 100u
 
+/* A node with an empty disk may be a wiped voter. It abstains in the epoch that a peer has
+ * reached at their first contact, because it may have voted in that one. */
+static bool
+may_have_voted(const OrrNode *node, const OrrMember *peer, const OrrPulse *pulse)
+{
+    return !node->context.rebooted && peer->capabilities_of == 0 && pulse->log.id == 0 &&
+           pulse->current_epoch > MAX(node->election->vote_epoch, 1) &&
+           node->now.mono_ns - node->context.boot_ns < node->context.lease_length.longest_ns;
+}
+
 static void
-hear_epoch(OrrNode *node, const OrrPulse *pulse, OrrEffects *out)
+hear_epoch(OrrNode *node, const OrrMember *peer, const OrrPulse *pulse, OrrEffects *out)
 {
     bool skips = node->role.lost_epochs && pulse->log.id == 0;
 
     node->role.lost_epochs = false;
     orr_map_hear_epoch(node, pulse->current_epoch + (skips ? EPOCHS_SKIPPED : 0), out);
+    if (may_have_voted(node, peer, pulse)) {
+        node->election->vote_epoch = MIN(pulse->current_epoch, node->context.current_epoch);
+        node->election->vote_for = ORR_ID_NONE;
+    }
 }
 
 static void
@@ -362,7 +376,7 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
         orr_node_set_forgotten(node, false, out); /* a peer refuses a node that it bans */
     }
     orr_node_note_answer(node, from);
-    hear_epoch(node, pulse, out);
+    hear_epoch(node, peer, pulse, out);
     note_speaker(node, peer, message, orr_node_take_facts(node, pulse->facts, out));
     if (peer->capabilities_of == message->incarnation && lacks_raft(node, peer->capabilities)) {
         demand_raft(node, from, message, out); /* A member without the log has let it in. */
