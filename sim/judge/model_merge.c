@@ -83,6 +83,23 @@ note_split_sum(Item *item, int64_t deadline_ms)
     }
 }
 
+/* A member's increments stay one sum, also if the counter was deleted between them. */
+static bool
+continues_sum(const Item *item, const ModelWrite *write)
+{
+    const GPtrArray *writes = item->window->sight->key->writes;
+
+    for (guint i = 0; i < writes->len; i++) {
+        const ModelWrite *earlier = model_write_at(writes, i);
+
+        if (earlier->at_ns < write->at_ns && earlier->host == write->host &&
+            earlier->effect.act == MODEL_ADDS && names(earlier, item->name)) {
+            return true;
+        }
+    }
+    return sim_model_item(&write->before, item->name) != NULL;
+}
+
 /* A cache that is rebuilt forgets a counter to which it had added before, if its source has
  * evicted that, or seen it end. An increment with a new stamp no longer tells when it began. */
 static bool
@@ -92,9 +109,8 @@ may_be_forgotten(const Item *item, unsigned index)
     const ModelHost *hosts = item->window->sight->host->model->hosts;
 
     return item->window->is_cache && has(item->adds, index) &&
-           (sim_model_item(&write->before, item->name) != NULL ||
-            !item->window->trusts_clocks) &&
-           hosts[write->host].rebuilt_ns >= write->at_ns;
+           hosts[write->host].rebuilt_ns >= write->at_ns &&
+           (continues_sum(item, write) || !item->window->trusts_clocks);
 }
 
 /* A write after the deadline deletes the old life. In a cache, that delete can take concurrent
