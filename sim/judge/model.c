@@ -482,7 +482,7 @@ note_abandoned_slot(SimModel *model, const char *note)
     uint64_t slot = slot_of_note(note, ORR_NOTE_TAKES_SLOT);
 
     if (slot >= ORR_SLOT_COUNT || !model->was_assigned[slot]) {
-        slot = slot_of_note(note, "closes slot ");
+        slot = slot_of_note(note, ORR_NOTE_CLOSES_SLOT);
     }
     if (slot >= ORR_SLOT_COUNT) {
         return;

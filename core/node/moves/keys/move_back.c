@@ -14,6 +14,7 @@
 #include "node/moves/keys/move.h"
 
 #include "data/replication_node.h"
+#include "node/base/notes.h"
 
 #define RETURN_KEYS 1000u /* A transfer returns about this many keys. */
 
@@ -95,11 +96,12 @@ orr_back_on_closed(OrrNode *node, const OrrOpenSlot *open)
 static void
 ask_for_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 {
-    if (open->is_abandoned || orr_dead_is_forgotten(node, &open->peer)) {
+    if (open->is_abandoned) {
         close_source(node, open);
-    } else if (orr_dead_is(node, &open->peer) && may_abandon(node, open)) {
-        g_autofree char *note =
-            g_strdup_printf("closes slot %u without the keys at its dead target", open->slot);
+    } else if (orr_dead_is_forgotten(node, &open->peer) ||
+               (orr_dead_is(node, &open->peer) && may_abandon(node, open))) {
+        g_autofree char *note = g_strdup_printf(
+            ORR_NOTE_CLOSES_SLOT "%u without the keys at its dead target", open->slot);
 
         /* The next step closes the slot, so this note precedes the answers that it explains. */
         orr_node_trace(node, ORR_TRACE_NOTE, NULL, note, out);
