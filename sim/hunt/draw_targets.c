@@ -157,6 +157,7 @@ sim_draw_targets(SimDraw *self)
     const SimScenario *cluster = self->cluster;
     SimTemplates *lists = &self->templates;
     unsigned count = cluster->shard_count;
+    g_autoptr(GString) primaries = g_string_new(NULL);
     g_autoptr(GString) orphans = g_string_new(NULL);
 
     self->home = sim_templates_below(lists, count);
@@ -181,7 +182,9 @@ sim_draw_targets(SimDraw *self)
         sim_templates_add(lists, "any-primary", "primary of shard %s", cluster->shards[i].name);
         g_string_append_printf(orphans, " orphaned replica of shard %s",
                                cluster->shards[i].name);
+        g_string_append_printf(primaries, " primary of shard %s", cluster->shards[i].name);
     }
+    sim_templates_set(lists, "each-primary", primaries->str + 1);
     sim_templates_set(lists, "orphans", orphans->str + 1);
     sim_templates_add(lists, "election", "%ums..%ums", self->timeout_ms * 3 / 2,
                       4 * self->timeout_ms);

@@ -117,12 +117,13 @@ static const SimHuntRow overrides[] = {
     {0},
 };
 
-#define LEAVER "{leaver} except primary of shard {leaver-shard}"
+/* After CLUSTER REPLICATE the node may be the primary of any shard. */
+#define LEAVER "{leaver} except {each-primary}"
 #define LEAVE "leave " LEAVER
 /* A primary that is down may be removed. Its replica may then need an operator's consent. */
 #define FORCE_ORPHAN "; failover orphaned replica of shard {leaver-shard} force"
 #define END_LEAVE LEAVE FORCE_ORPHAN
-#define LEAVE_BOTH "leave {leavers} except primary of shard {leaver-shard}"
+#define LEAVE_BOTH "leave {leavers} except {each-primary}"
 
 static const SimHuntRow members[] = {
     {3, "join {spare}", HUNT_SPARES, 0, 0, NULL},
