@@ -133,6 +133,17 @@ may_end_with_evicted(const Item *item, unsigned index)
     return false;
 }
 
+/* In a cache the delete of a whole hash takes its old fields at once. A repair may bring that
+ * part of a RENAME before the new fields. */
+static bool
+may_lack_new_field(const Item *item, unsigned index)
+{
+    const ModelWindow *window = item->window;
+
+    return window->is_cache && item->name->size > 0 && !has(window->known, index) &&
+           is_whole(window->writes[index]);
+}
+
 static void
 find_fate(Item *item, unsigned index)
 {
@@ -158,7 +169,7 @@ find_fate(Item *item, unsigned index)
         item->must_go |= bit(index);
     }
     for (unsigned i = 1; i < window->count; i++) {
-        if (has(removers, i) && may_replace(item, i, index)) {
+        if ((has(removers, i) || may_lack_new_field(item, i)) && may_replace(item, i, index)) {
             item->may_go |= bit(index);
         }
         if (has((item->deletes | item->puts) & window->known, i) &&
