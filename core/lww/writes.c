@@ -278,6 +278,28 @@ has_recent_removal(const OrrLww *self, const OrrVersioned *value)
            !orr_marks_have(self->stable, removed);
 }
 
+/* True if a third member may get this member's next field before the write that began the life
+ * of its hash. It would then end that field at the deadline of the previous life. */
+static bool
+may_overtake(const OrrLww *self, const OrrVersioned *head)
+{
+    const OrrStamp *began = lww_part(head, 0);
+
+    if (self->peers->len < 2 || !orr_lww_is_set(began) ||
+        orr_id_equal(&began->node, &self->config.self) || orr_marks_have(self->stable, began)) {
+        return false;
+    }
+    for (size_t i = 0; i < head->share_count; i++) {
+        const OrrStamp *passed_on = &head->shares[i].stamp;
+
+        if (orr_id_equal(&passed_on->node, &self->config.self) &&
+            orr_mark_of(passed_on) > orr_mark_of(began)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Before a field is written: a string, an expired hash, or the expiry of an empty one goes.
  * Returns the expiry of the hash. */
 static int64_t
@@ -291,6 +313,10 @@ open_hash(OrrLww *self, const OrrLwwName *name)
          !orr_lww_has_live_field(self, name, self->now.wall_ms))) {
         begin_life(self, &head);
         return 0;
+    }
+    if (may_overtake(self, &head.value)) {
+        orr_lww_pass_on(self, &head, &head.value);
+        head = orr_lww_read(self, &whole);
     }
     return orr_versioned_expire_ms(&head.value);
 }
