@@ -300,6 +300,14 @@ may_overtake(const OrrLww *self, const OrrVersioned *head)
     return true;
 }
 
+static void
+pass_head_on(OrrLww *self, const Item *head)
+{
+    if (may_overtake(self, &head->value)) {
+        orr_lww_pass_on(self, head, &head->value);
+    }
+}
+
 /* Before a field is written: a string, an expired hash, or the expiry of an empty one goes.
  * Returns the expiry of the hash. */
 static int64_t
@@ -307,6 +315,7 @@ open_hash(OrrLww *self, const OrrLwwName *name)
 {
     OrrLwwName whole = lww_whole_key(name);
     Item head = orr_lww_read_current(self, &whole);
+    int64_t expire_ms = orr_versioned_expire_ms(&head.value);
 
     if (lww_has_value(&head.value) ||
         ((has_past(&head.value) || has_recent_removal(self, &head.value)) &&
@@ -314,11 +323,8 @@ open_hash(OrrLww *self, const OrrLwwName *name)
         begin_life(self, &head);
         return 0;
     }
-    if (may_overtake(self, &head.value)) {
-        orr_lww_pass_on(self, &head, &head.value);
-        head = orr_lww_read(self, &whole);
-    }
-    return orr_versioned_expire_ms(&head.value);
+    pass_head_on(self, &head);
+    return expire_ms;
 }
 
 /* `hash_expire_ms`: the new expiry of the hash of a field; NULL: it stays. */
@@ -431,10 +437,17 @@ take_expiry(OrrLww *self, OrrNow now, OrrLwwName name, int64_t expire_ms)
 {
     OrrStatus status = take(self, now, &name, &(OrrWrite){.expire_ms = expire_ms});
 
-    if (status == ORR_OK) {
-        set_expiry(self, &name, expire_ms);
+    if (status != ORR_OK) {
+        return status;
     }
-    return status;
+    if (name.is_field) { /* The operation carries the value of the field, too. */
+        OrrLwwName whole = lww_whole_key(&name);
+        Item head = orr_lww_read(self, &whole);
+
+        pass_head_on(self, &head);
+    }
+    set_expiry(self, &name, expire_ms);
+    return ORR_OK;
 }
 
 static OrrStatus

@@ -124,11 +124,10 @@ test_a_life_ends_after_its_writer_has_dropped_it(void)
     rig_clear(&rig);
 }
 
-/* A member gets an expiry, and the delete of that hash, only after the deadline. Its own
- * increment of a field goes. An increment of the new life, which came by a third member, stays.
- */
+/* A third member brings the new life of a hash before its old expiry. So the increment that was
+ * concurrent with the delete joins that life. */
 static void
-test_a_late_deadline_leaves_increments_after_the_delete(void)
+test_a_third_member_brings_a_new_life(void)
 {
     Rig rig;
 
@@ -148,9 +147,45 @@ test_a_late_deadline_leaves_increments_after_the_delete(void)
     rig_run(&rig, 8 * S);
 
     for (unsigned at = 0; at < rig.count; at++) {
-        T_STR_EQ(rig_hget(&rig, at, "h", "f"), "110");
+        T_STR_EQ(rig_hget(&rig, at, "h", "f"), "111");
     }
     rig_clear(&rig);
+}
+
+/* Member 1 is cut off from the writer of a new life, and gets a field of it from member 2. */
+static void
+test_a_field_brings_the_start_of_its_hash(void)
+{
+    for (unsigned sets_expiry = 0; sets_expiry < 2; sets_expiry++) {
+        OrrRecord expiry = {.kind = ORR_RECORD_EXPIRE_FIELD,
+                            .slot = orr_slot_of_key(orr_bytes_of_string("h")),
+                            .key = orr_bytes_of_string("h"),
+                            .field = orr_bytes_of_string("f")};
+        Rig rig;
+
+        begin(&rig, 3, BY_BACKLOG, 1);
+        rig_hset(&rig, 0, "h", "old", "1");
+        rig_expire(&rig, 0, "h", 2500);
+        rig_run(&rig, 2 * S);
+        rig.cut[0][1] = rig.cut[1][0] = true;
+        rig_set(&rig, 0, "h", NULL);
+        rig_hset(&rig, 0, "h", "f", "new");
+        rig_run(&rig, 100 * MS);
+        if (sets_expiry) {
+            T_EQ(orr_lww_apply(rig.members[2].lww, rig_now(&rig.members[2]), &expiry), ORR_OK);
+        } else {
+            rig_hset(&rig, 2, "h", "f", "new");
+        }
+        rig_run(&rig, 500 * MS);
+        rig_hset(&rig, 1, "h", "late", "1");
+        rig.cut[0][1] = rig.cut[1][0] = false;
+        rig_run(&rig, 8 * S);
+
+        for (unsigned at = 0; at < rig.count; at++) {
+            T_STR_EQ(rig_hget(&rig, at, "h", "f"), "new");
+        }
+        rig_clear(&rig);
+    }
 }
 
 static void
@@ -498,7 +533,8 @@ static const Test TESTS[] = {
     TEST(test_a_deadline_leaves_later_writes),
     TEST(test_expired_data_stays_away),
     TEST(test_a_renewal_keeps_the_key),
-    TEST(test_a_late_deadline_leaves_increments_after_the_delete),
+    TEST(test_a_third_member_brings_a_new_life),
+    TEST(test_a_field_brings_the_start_of_its_hash),
     TEST(test_a_life_ends_after_its_writer_has_dropped_it),
     TEST(test_survivors_of_a_delete_expire),
     TEST(test_a_stamp_ahead_begins_no_life),
