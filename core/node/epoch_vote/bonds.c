@@ -82,6 +82,7 @@ orr_bonds_restore(OrrNode *node, const OrrSavedState *saved)
     members->departures_kept = members->departures;
     members->voters_once = saved->voters;
     bonds_of(node)->departures_saved = members->departures;
+    bonds_of(node)->forgotten_saved = members->count - members->counting;
     bonds_of(node)->promised_at = saved->promises.size > 0 ? node->now.mono_ns : ORR_NEVER;
     bonds_of(node)->new_voter_saved = saved->new_voter;
     node->role.electors_saved = saved->electors.size / sizeof(OrrId);
@@ -163,13 +164,17 @@ on_departures_stored(void *owner, OrrStatus status, uint64_t departures, OrrNow 
     }
 }
 
-/* A voter that has left counts until the others know it. A node confirms it only from disk. */
+/* A voter that has left counts until the others know it. A node confirms it only from disk.
+ * Moves stop waiting for a forgotten replica, so a restart must not undo that FORGET, either.
+ */
 static void
 save_departures(OrrNode *node, bool in_time, OrrEffects *out)
 {
     const OrrMembers *members = node->context.members;
+    size_t forgotten = members->count - members->counting;
 
-    if (bonds_of(node)->departures_saved == members->departures ||
+    if ((bonds_of(node)->departures_saved == members->departures &&
+         bonds_of(node)->forgotten_saved == forgotten) ||
         (bonds_of(node)->departures_saved == NOT_SAVED && !in_time)) {
         return;
     }
@@ -177,6 +182,7 @@ save_departures(OrrNode *node, bool in_time, OrrEffects *out)
         orr_node_unpark(node); /* a FORGET may have waited for that */
     }
     bonds_of(node)->departures_saved = members->departures;
+    bonds_of(node)->forgotten_saved = forgotten;
     orr_persist_departed(node->persist, members, node->now.mono_ns);
     (void)orr_persist_commit(node->persist, node->now, on_departures_stored, node,
                              members->departures, out);

@@ -29,6 +29,7 @@ extern const OrrCoordinator orr_epoch_vote_coordinator;
 /* The state of bonds.c. */
 typedef struct OrrBonds {
     uint64_t claims_saved;     /* members->claims, when they were written last */
+    size_t forgotten_saved;    /* The disk lists this many forgotten members. */
     uint64_t departures_saved; /* members->departures, the same */
     bool new_voter_saved;      /* the disk says that this node's vote is a fresh one */
     OrrTime promised_at;       /* of the last promise on disk; ORR_NEVER: there is none */
