@@ -222,6 +222,9 @@ const SimHuntRow sim_hunt_consequences[] = {
     /* A node without its disk returns to the shard of its file, and may leave another one
        empty. */
     FOLLOWS(HUNT_NEEDS_REPAIR, HUNT_LOST_DISK | HUNT_CHANGES_SHARD),
+    /* A node that loses its disk during the switch waits for all seeds in its file. */
+    FOLLOWS(HUNT_NEEDS_REPAIR, HUNT_LOST_DISK | HUNT_SWITCHES | HUNT_REMOVED),
+    FOLLOWS(HUNT_NEEDS_REPAIR, HUNT_LOST_DISK | HUNT_SWITCHES | HUNT_ROAMS),
     FOLLOWS(HUNT_MOVES_WAIT, HUNT_NEEDS_REPAIR),
     FOLLOWS(HUNT_MOVES_WAIT, HUNT_PLANS | HUNT_OLD_NODES),
     FOLLOWS(HUNT_MOVES_WAIT, HUNT_PLANS | HUNT_ENDS_LWW | HUNT_PRIMARY),

@@ -73,6 +73,7 @@
 #define HUNT_CHANGES_SHARD HUNT_TRAIT(52) /* A replica is told to follow another shard. */
 #define HUNT_NEW_IDS HUNT_TRAIT(53)       /* A node returns under another id. */
 #define HUNT_LOST_SHARD HUNT_TRAIT(54)    /* All nodes of a shard lose their disks. */
+#define HUNT_SWITCHES HUNT_TRAIT(55)      /* The running cluster switches to Raft. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */

@@ -258,9 +258,10 @@ static const SimHuntRow changes[] = {
 
 /* The log is founded when the last member has the setting, while the others serve. */
 static const SimHuntRow switches[] = {
-    {8, "restart any except {node}" TO_RAFT, HUNT_NODES, UNSWITCHABLE, 0,
+    {8, "restart any except {node}" TO_RAFT, HUNT_NODES, UNSWITCHABLE, HUNT_SWITCHES,
      "restart any" TO_RAFT},
-    {8, "restart {{node}|{node}|any}" TO_RAFT, 0, UNSWITCHABLE, 0, "restart any" TO_RAFT},
+    {8, "restart {{node}|{node}|any}" TO_RAFT, 0, UNSWITCHABLE, HUNT_SWITCHES,
+     "restart any" TO_RAFT},
     {0},
 };
 
