@@ -25,7 +25,8 @@ orr_epoch_vote_standing(const EpochVote *self)
     }
     standing = orr_replication_kind(context->settings)->may_stand(context);
     if (standing == ORR_STANDING_YES &&
-        context->members->voters_there < orr_members_majority(context->members)) {
+        (context->knows_minority ||
+         context->members->voters_there < orr_members_majority(context->members))) {
         return ORR_STANDING_NO_QUORUM;
     }
     return standing;

@@ -80,6 +80,9 @@ typedef struct OrrContext {
     bool merges;      /* It runs lww, so it accepts writes without a lease. */
     bool misses_lww;  /* A failed member of another shard may run lww. */
     bool has_keys;    /* The node sets this together with `founding`. */
+    /* The node is new, a seed is silent, and it knows the owners of at most half of the slots.
+     */
+    bool knows_minority;
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

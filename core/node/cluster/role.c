@@ -72,6 +72,14 @@ may_have_lost_data(const OrrNode *node, const OrrMember *mate)
            mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate);
 }
 
+/* A replica that cannot run lww has a history that ended when this node began to write. */
+static bool
+is_left_behind(const OrrNode *node, const OrrMember *mate)
+{
+    return node->context.merges && !orr_member_can(mate, ORR_CAN_LWW) &&
+           orr_keyspace_count(node->keyspace) > 0;
+}
+
 /* A greater offset may also be of a history that a failover has ended. The primary finds that
  * out when the replica asks for data, and must not wait for the full copy, which may need its
  * writes. A primary that has lost all its data also waits for a replica that missed an epoch.
@@ -82,7 +90,8 @@ has_more_data(const OrrNode *node, const OrrMember *mate)
     return mate->pulse_at != 0 && mate->offset > node->context.offset &&
            (mate->shard_epoch == orr_node_self(node)->shard->epoch ||
             node->emptied.held != 0) &&
-           orr_node_waits_for_copy(node, mate) && !mate->probe.takes_our_data;
+           orr_node_waits_for_copy(node, mate) && !mate->probe.takes_our_data &&
+           !is_left_behind(node, mate);
 }
 
 /* A replica that has more of this history than its primary says that the primary lost data. */
@@ -122,12 +131,21 @@ may_be_replaced(const OrrNode *node)
            has_other_seeds(node);
 }
 
+static bool
+is_new_replica(const OrrNode *node)
+{
+    return (node->saved.voters == 0 || !node->context.rebooted) && !node->role.ready &&
+           node->config.slot_range_count == 0 && orr_node_self(node)->shard->slot_count > 0 &&
+           has_other_seeds(node);
+}
+
 /* Nodes that have lost their disks behind a cut know only each other, and would take themselves
  * for the majority. */
 bool
 orr_node_knows_minority(const OrrNode *node)
 {
-    return may_be_replaced(node) && node->meets.all_met_at == ORR_NOT_MET &&
+    return (may_be_replaced(node) || is_new_replica(node)) &&
+           node->meets.all_met_at == ORR_NOT_MET &&
            orr_slotmap_uncovered(node->context.slotmap) >= ORR_SLOT_COUNT / 2;
 }
 
