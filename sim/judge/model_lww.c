@@ -464,6 +464,25 @@ leave_lww(const ModelSight *sight)
     key->merges = false;
 }
 
+/* A power cut has taken the base from a member, and those that still had it are forgotten. */
+static bool
+has_left_with_base(const SimModel *model, const ModelKey *key)
+{
+    bool has_left = false;
+    bool is_lacking = false;
+
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        const ModelHost *host = &model->hosts[i];
+
+        if (host->shard == base_of(key)->shard && !is_member(host, key)) {
+            has_left = true;
+        } else if (is_member(host, key) && machine_of(host) != NULL && is_complete(host)) {
+            is_lacking |= !has_base(host, key);
+        }
+    }
+    return has_left && is_lacking;
+}
+
 /* A member of another shard serves the key. The move has waited for all members of the source.
  */
 static void
@@ -473,6 +492,7 @@ follow_move(const ModelSight *sight)
     const SimModel *model = sight->host->model;
 
     (void)is_adrift(model, key); /* by the members of the source */
+    key->is_adrift |= has_left_with_base(model, key);
     for (guint i = key->era; i < key->writes->len; i++) {
         ModelWrite *write = model_write_at(key->writes, i);
 
