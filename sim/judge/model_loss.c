@@ -263,15 +263,17 @@ has_sent_away(const ModelHost *host, const ModelKey *key)
                             ORR_ANY_TIME, &value) != ORR_OK;
 }
 
-/* A move does not wait for a replica whose process is dead. If a disk of the shard is lost
- * before that replica has caught up, the keys that came from other shards may have no copy
- * left. The same holds if an operator forgets the primary, and an empty replica replaces it. */
+/* A move does not wait for a replica whose process is dead, or for a replaced primary. If a
+ * disk of the shard is lost before that node has caught up, the keys that came from other
+ * shards may have no copy left. The same holds if an operator forgets the primary, and an empty
+ * replica replaces it. */
 static void
-risk_moved_writes(const ModelHost *host, const OrrId *shard)
+risk_moved_writes(const ModelHost *host, const OrrId *shard, bool was_replaced)
 {
     const SimModel *model = host->model;
     bool is_empty = orr_keyspace_count(orr_node_keyspace(host->host->node)) == 0;
     OrrTime wiped_ns = -1;
+    OrrTime missed_until_ns = 0;
 
     for (uint32_t i = 0; i < model->world->host_count; i++) {
         if (&model->hosts[i] != host && model->hosts[i].shard == host->shard) {
@@ -279,13 +281,17 @@ risk_moved_writes(const ModelHost *host, const OrrId *shard)
             wiped_ns = is_empty ? MAX(wiped_ns, model->hosts[i].forgotten_ns) : wiped_ns;
         }
     }
-    for (guint i = 0;
-         i < model->writes->len && host->host->boots > 1 && wiped_ns > host->absent_ns; i++) {
+    if (was_replaced && wiped_ns > host->served_ns) {
+        missed_until_ns = wiped_ns;
+    } else if (host->host->boots > 1 && wiped_ns > host->absent_ns) {
+        missed_until_ns = MIN(wiped_ns, host->restarted_ns);
+    }
+    for (guint i = 0; i < model->writes->len && missed_until_ns > 0; i++) {
         ModelWrite *write = model_write_at(model->writes, i);
 
         if ((write->shard != host->shard || host->lacks_slot[write->key->slot] ||
              has_sent_away(host, write->key)) &&
-            write->at_ns < MIN(wiped_ns, host->restarted_ns) &&
+            write->at_ns < missed_until_ns &&
             orr_slotmap_owns(sim_host_slotmap(host->host), write->key->slot, shard)) {
             write->risk = MODEL_AT_RISK;
             write->key->is_marked = true;
@@ -458,7 +464,9 @@ begin_term(ModelHost *host, const OrrNodeView *view, ModelShard *shard)
         /* Its copy may be from a former primary that has not heard of the failover. */
         risk_unreplicated_writes(host, &view->shard);
     }
-    risk_moved_writes(host, &view->shard);
+    risk_moved_writes(host, &view->shard,
+                      shard->leader != host->host->index &&
+                          host->served_ns > host->followed_ns);
     restore_writes(host);
     risk_last_writes(host, MODEL_IF_LISTED);
     shard->leader = host->host->index;
@@ -519,6 +527,7 @@ sim_model_look(ModelHost *host)
             host,
             MODEL_IF_LISTED); /* A new primary replaces the others' data before it serves. */
     }
+    host->served_ns = view.serving ? host->model->world->now_ns : host->served_ns;
     return view.serving;
 }
 

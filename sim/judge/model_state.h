@@ -223,6 +223,7 @@ typedef struct ModelHost {
     OrrTime died_ns;
     OrrTime absent_ns;   /* its last death at which it led or followed a primary; or -1 */
     OrrTime followed_ns; /* It was last seen to follow a primary at this time. */
+    OrrTime served_ns;   /* It was last seen to serve as primary at this time. */
     OrrTime restarted_ns;
     OrrTime no_sync_ns;  /* The node last ran with `appendfsync: no` at this time. */
     OrrTime unsynced_ns; /* writes from then on were not synced for certain at that restart */
