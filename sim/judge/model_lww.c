@@ -537,8 +537,10 @@ has_member_of_older_era(const ModelSight *sight)
 
     for (uint32_t i = 0; i < model->world->host_count; i++) {
         const ModelHost *host = &model->hosts[i];
+        bool may_merge =
+            machine_of(host) != NULL && machine_of(sight->host) != NULL && !host->is_forgotten;
 
-        if (host->shard == sight->host->shard && host->takes_writes &&
+        if (host->shard == sight->host->shard && (host->takes_writes || may_merge) &&
             sim_model_is_of_older_era(host)) {
             return true;
         }
@@ -568,7 +570,7 @@ sim_model_check(const ModelSight *sight)
     owner.is_primary =
         merges ? sight->host->takes_writes && is_complete(sight->host) : sight->is_primary;
     if (is_at_abandoned_target(sight) ||
-        (key->merges && owner.is_primary && has_member_of_older_era(sight))) {
+        ((key->merges || merges) && owner.is_primary && has_member_of_older_era(sight))) {
         key->is_ignored = true;
         return;
     }
