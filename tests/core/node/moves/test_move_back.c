@@ -188,7 +188,7 @@ test_a_resumed_move_lists_overwritten_keys(void)
         char line[] = "CLUSTER SETSLOT " SLOT " MIGRATING " ANY_ID;
 
         abandon(box);
-        orr_id_format(&target, line + strlen(line) - ORR_ID_HEX_SIZE);
+        orr_id_format(&target, line + strlen(line) - strlen(ANY_ID));
         T_STR_EQ(ask(box, SOURCE, line), OK);
         if (fails_over) {
             T_STR_EQ(ask(box, SOURCE_REPLICA, "CLUSTER FAILOVER"), OK);
@@ -211,7 +211,7 @@ test_a_target_that_wants_the_slot_returns_its_keys(void)
     char line[] = "CLUSTER SETSLOT " SLOT " NODE " ANY_ID;
 
     box_cut(box, SOURCE, TARGET, true);
-    orr_id_format(&target, line + strlen(line) - ORR_ID_HEX_SIZE);
+    orr_id_format(&target, line + strlen(line) - strlen(ANY_ID));
     (void)box_command(box, TARGET, line);
     box_run(box, SECOND / 10);
     box_kill(box, TARGET);
