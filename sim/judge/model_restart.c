@@ -95,6 +95,9 @@ sim_model_note_restart(ModelHost *host)
         /* The node may have older data again, whose replacement the others have evicted. */
         write->key->is_adrift |=
             harm != SIM_HARM_NONE && write->key->merges && write->key->gone_ns > MAX(own_ns, 0);
+        /* A disk that took no writes has not stored the evictions of that time. */
+        write->key->is_adrift |= was_stalled && write->shard == host->shard &&
+                                 write->key->merges && write->key->gone_ns > MAX(own_ns, 0);
         /* The node may have an expired counter again, and then ends its own increments. */
         write->key->is_adrift |= harm != SIM_HARM_NONE && write->merges &&
                                  write->host == host->host->index &&
