@@ -131,11 +131,31 @@ pin_script(SimDraft *piece, void *context)
                      strstr(piece->text, " answer") != NULL;
 }
 
+/* Without the operators' repairs a cluster may stay unserved although no node has a bug. A
+ * command counts as a repair if it comes after `settle` and is no fault with a duration. */
+static void
+pin_repair(SimDraft *piece, void *context)
+{
+    const OrrTime *settle_ns = context;
+    g_auto(GStrv) times = NULL;
+    OrrTime first_ns = 0;
+
+    if (piece->key == NULL || piece->text == NULL) {
+        return;
+    }
+    times = g_strsplit(piece->key, "..", 2);
+    piece->pinned |= times[0] != NULL && sim_phrase_time(times[0], &first_ns) &&
+                     first_ns >= *settle_ns && !g_str_has_prefix(piece->text, "expect ") &&
+                     strstr(piece->text, " restart after ") == NULL &&
+                     strstr(piece->text, " for ") == NULL;
+}
+
 void
 sim_shrink_mark_kept(SimShrink *self)
 {
     SimDraft *cluster = sim_draft_find(self->draft, "cluster");
     SimDraft *settle = sim_draft_find(self->draft, "settle");
+    SimDraft *timeline = sim_draft_find(self->draft, "timeline");
     const char *at = sim_draft_text(settle, "at");
     OrrTime settle_ns = 0;
 
@@ -154,5 +174,8 @@ sim_shrink_mark_kept(SimShrink *self)
     if (!sim_check_is_rule(self->reason.check) && at != NULL &&
         sim_phrase_time(at, &settle_ns) && settle_ns <= self->reason.at_ns) {
         sim_draft_find(settle, "at")->pinned = true;
+        if (!self->reason.safety && timeline != NULL) {
+            sim_draft_walk(timeline, pin_repair, &settle_ns);
+        }
     }
 }

@@ -124,6 +124,23 @@ timeline:
   - 3s: expect n1 answers GET k -> 1
   - 5s: expect n1 answers INCR k -> 3
 EOT
+cat >"$dir/repair.yaml" <<'EOT'
+scenario: a repair that does not suffice
+version: 1
+run: 20s
+cluster:
+  nodes: n1..n4
+  shards: {a: n1 n4, b: n2, c: n3}
+  settings: {node-timeout: 1s}
+timeline:
+  - 1s: pause n3  for 100ms
+  - 2s: admin n1..n3 CLUSTER DELSLOTS 7 8
+  - 6s..8s/1s: admin n2 CLUSTER ADDSLOTS 7
+  - 9s: stop n4  restart after 100ms
+settle: {at: 5s}
+eventually:
+  - within 10s of settle: every slot has exactly one owner
+EOT
 
 # keeps FILE MUST MUST-NOT ARGUMENTS...: the new file matches each line of MUST, and not MUST-NOT
 keeps() {
@@ -141,6 +158,7 @@ keeps premises $'clock n. wall jump 1s for\nslowlog-max' 'rebalance' --pin 'cloc
 # With so few runs, chance is written out and nothing else happens.
 keeps premises $'rebalance slots [0-9.]+ to n\nmono jump\ncut n. <-> n' 'random|exp |[0-9](m|ns)( |:|$)' --runs 2
 keeps heal $'loss n1\nheal lossy' 'pause'
+keeps repair $'DELSLOTS\nADDSLOTS 7' 'pause|stop n'
 keeps script $'SET k 1\nINCR k' 'run: 9s'
 "$orrery" shrink --pin 'kill n9' "$dir/heal.yaml" >"$dir/out" 2>&1
 [ $? -eq 64 ] && grep -q 'no line of .* contains `kill n9`' "$dir/out" || complain "a pin without a line is accepted"
