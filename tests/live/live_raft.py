@@ -132,9 +132,10 @@ def add_nodes_without_the_setting(nodes):
     for node in added:
         node.start()
     wait_for(lambda: all(ask(node.port, "PING") for node in added), PATIENCE)
-    code, text = cluster("add-node", address(plain), address(nodes[0]))
-    ask(nodes[0].port, "CLUSTER", "MEET", "127.0.0.1", witness.port, witness.bus)
-    check(code == 0 and wait_for(lambda: has_one_log(nodes + added), PATIENCE), "nodes without the setting follow the log", text)
+    for count, node in enumerate(added, 1):
+        code, text = cluster("add-node", address(node), address(nodes[0]))
+        check(code == 0 and wait_for(lambda: has_one_log(nodes + added[:count]), PATIENCE),
+              "a node without the setting follows the log", text)
     plain.process.kill()
     plain.process.wait()
     plain.start()

@@ -259,6 +259,15 @@ may_warm(OrrNode *node, const OrrClient *client, uint32_t flags)
     return true;
 }
 
+/* Tools take a witness for a primary, and `redis-cli --cluster add-node` sends each new primary
+ * FUNCTION RESTORE. No subcommand of FUNCTION changes anything. */
+static bool
+is_function_at_witness(const OrrNode *node, const OrrCommand *command)
+{
+    return command->parent != NULL && orr_node_self(node)->role == ORR_ROLE_WITNESS &&
+           strcmp(command->parent->name, "function") == 0;
+}
+
 /* What holds for a command once it is known to run here. */
 static bool
 may_run_now(OrrNode *node, const OrrCommandContext *context)
@@ -267,7 +276,7 @@ may_run_now(OrrNode *node, const OrrCommandContext *context)
     const OrrClient *client = context->client;
     uint32_t flags = orr_transaction_flags(context->client, command);
 
-    if ((flags & ORR_COMMAND_WRITE) != 0 &&
+    if ((flags & ORR_COMMAND_WRITE) != 0 && !is_function_at_witness(node, command) &&
         ((G_UNLIKELY(client->warming_bytes != 0) && !may_warm(node, client, flags)) ||
          !orr_route_may_write(node, flags))) {
         return false;
