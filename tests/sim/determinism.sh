@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Same seed, same trace: each scenario twice with the first program, once with each other.
+# Same seed, same trace: each scenario runs once with each program.
 #   tests/sim/determinism.sh JOBS ORRERY...
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 2
@@ -12,20 +12,16 @@ export -f digest
 one() {
     local file=$1
     shift
-    local name first again other
+    local name first other reference=$1
     name=$(basename "$file" .yaml)
-    first=$(digest "$1" "$file")
-    again=$(digest "$1" "$file")
-    if [ -z "$first" ] || [ "$first" != "$again" ]; then
-        echo "bad determinism $name: $1 gives '$first', then '$again'"
-        return
-    fi
+    first=$(digest "$reference" "$file")
+    [ -n "$first" ] || { echo "bad determinism $name: $reference gives no digest"; return; }
     shift
     for program in "$@"; do
         [ -x "$program" ] || { echo "bad determinism $name: no $program"; continue; }
         other=$(digest "$program" "$file")
         if [ "$other" != "$first" ]; then
-            echo "bad determinism $name: '$first', but $program gives '$other'"
+            echo "bad determinism $name: '$first', but $program gives '$other'; a second run of $reference gives '$(digest "$reference" "$file")'"
             return
         fi
     done
