@@ -113,6 +113,7 @@ struct OrrCommandContext {
     bool part;      /* of a key whose hash is spread by field: on all that this node has of it.
                        Whether the keys are there was asked before, of all nodes */
     bool primary;   /* writes are allowed: expired keys that are met are deleted */
+    bool merges;    /* The shard runs lww, which has lower limits on sizes. */
     bool no_touch;  /* a lookup does not count as use of the key */
     bool importing; /* an expiry in the past is stored, and deletes nothing */
     bool sees_expired;   /* lookups find keys and fields whose time is over */

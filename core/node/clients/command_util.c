@@ -1,5 +1,6 @@
 #include "node/clients/command_util.h"
 
+#include <orrery/lww.h>
 #include <orrery/slots.h>
 
 #include <glib.h>
@@ -101,6 +102,11 @@ orr_sizes_fit(OrrCommandContext *context, OrrBytes key, size_t field_size, size_
     }
     if (key.size > ORR_KEY_SIZE_MAX || field_size > ORR_KEY_SIZE_MAX) {
         orr_reply_error(context->reply, "ERR key or field name is too long");
+        return false;
+    }
+    if (context->merges && (key.size > ORR_LWW_KEY_SIZE_MAX ||
+                            key.size + field_size + value_size > ORR_LWW_VALUE_SIZE_MAX)) {
+        orr_reply_error(context->reply, ORR_ERROR_LWW_TOO_LARGE);
         return false;
     }
     return true;

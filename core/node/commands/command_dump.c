@@ -111,6 +111,7 @@ typedef struct Restore {
     int64_t frequency;
     bool fits; /* all strings are small enough */
     bool fields_expire;
+    size_t largest; /* bytes of the string, or of the largest field with its name */
 } Restore;
 
 static bool
@@ -181,6 +182,7 @@ measure_string(void *context, OrrBytes value)
     Restore *wish = context;
 
     wish->fits = wish->fits && value.size <= ORR_VALUE_SIZE_MAX;
+    wish->largest = value.size;
 }
 
 static void
@@ -189,6 +191,7 @@ measure_field(void *context, OrrBytes name, OrrBytes value, int64_t expire_ms)
     Restore *wish = context;
 
     wish->fields_expire |= expire_ms != 0;
+    wish->largest = MAX(wish->largest, name.size + value.size);
     wish->fits =
         wish->fits && name.size <= ORR_KEY_SIZE_MAX && value.size <= ORR_VALUE_SIZE_MAX;
 }
@@ -240,6 +243,9 @@ payload_is_good(OrrCommandContext *context, Restore *wish)
     }
     if (!wish->fits) {
         orr_reply_error(context->reply, ORR_ERROR_TOO_LARGE);
+        return false;
+    }
+    if (context->merges && !orr_sizes_fit(context, wish->key, 0, wish->largest)) {
         return false;
     }
     if (wish->fields_expire && !orr_fields_may_expire(context)) {

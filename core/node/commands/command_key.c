@@ -71,7 +71,35 @@ typedef struct Copy {
     OrrCommandContext *context;
     OrrBytes to;
     uint16_t slot;
+    bool fits;
 } Copy;
+
+static bool
+check_field(const OrrValue *field, void *context)
+{
+    Copy *copy = context;
+
+    copy->fits = copy->fits &&
+                 orr_sizes_fit(copy->context, copy->to, field->key.size, field->value.size);
+    return copy->fits;
+}
+
+/* Under lww a longer name can take a value over the limit. If so, the client is told. */
+static bool
+copy_fits(OrrCommandContext *context, OrrBytes from, const OrrValue *value, OrrBytes to)
+{
+    Copy copy = {.context = context, .to = to, .fits = true};
+
+    if (!context->merges || to.size <= from.size) {
+        return true;
+    }
+    if (value->type == ORR_KEY_STRING) {
+        return orr_sizes_fit(context, to, 0, value->value.size);
+    }
+    (void)orr_keyspace_scan_fields(context->keyspace, value->slot, from, 0, SIZE_MAX,
+                                   check_field, &copy);
+    return copy.fits;
+}
 
 static bool
 copy_field(const OrrValue *field, void *context)
@@ -88,7 +116,7 @@ static void
 copy_value(OrrCommandContext *context, OrrBytes from, const OrrValue *value, OrrBytes to,
            uint16_t slot)
 {
-    Copy copy = {context, to, slot};
+    Copy copy = {.context = context, .to = to, .slot = slot};
 
     if (value->type == ORR_KEY_STRING) {
         orr_emit_string(context, to, value->value, value->expire_ms);
@@ -116,6 +144,14 @@ copy_parts(OrrCommandContext *context, OrrBytes from, OrrBytes to)
     const OrrNode *node = orr_command_node(context);
     OrrValue value;
 
+    for (uint32_t slot = orr_whole_next(node, from, 0);
+         slot < ORR_SLOT_COUNT && context->merges;
+         slot = orr_whole_next(node, from, slot + 1)) {
+        if (orr_find_in(context, (uint16_t)slot, from, &value) == ORR_OK &&
+            !copy_fits(context, from, &value, to)) {
+            return;
+        }
+    }
     orr_whole_delete(context, to);
     for (uint32_t slot = orr_whole_next(node, from, 0); slot < ORR_SLOT_COUNT;
          slot = orr_whole_next(node, from, slot + 1)) {
@@ -123,6 +159,7 @@ copy_parts(OrrCommandContext *context, OrrBytes from, OrrBytes to)
             copy_value(context, from, &value, to, value.slot);
         }
     }
+    orr_reply_integer(context->reply, 1);
 }
 
 /* Its fields live on other nodes, too. To give them another name is two steps on each, and who
@@ -162,6 +199,9 @@ rename_key(OrrCommandContext *context, bool only_new)
     }
     if (only_new && orr_find(context, to, &other) == ORR_OK) {
         orr_reply_integer(context->reply, 0);
+        return;
+    }
+    if (!copy_fits(context, from, &value, to)) {
         return;
     }
     if (!same) {
@@ -238,14 +278,14 @@ run_copy(OrrCommandContext *context)
 
     if (context->part) {
         copy_parts(context, from, to);
-        orr_reply_integer(context->reply, 1);
         return;
     }
 
     bool copies = orr_find(context, from, &value) == ORR_OK &&
                   (replace || orr_find(context, to, &other) != ORR_OK);
 
-    if (copies && is_spread(context, &value, "spread-commands says refuse")) {
+    if (copies && (is_spread(context, &value, "spread-commands says refuse") ||
+                   !copy_fits(context, from, &value, to))) {
         return;
     }
     if (copies) {

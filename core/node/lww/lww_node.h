@@ -17,13 +17,10 @@
 #define ORR_NODE_LWW_NODE_H
 
 #include "node/base/map_change.h"
+#include "node/data/limits.h"
 #include "node/internal.h"
 
 #include <orrery/lww.h>
-
-#define ORR_ERROR_LWW_TOO_LARGE                                                                \
-    "ERR with replication lww key, field and value may have 2 MiB together, and the key "      \
-    "524286 bytes"
 
 /* The time for calls of node->lww.machine. Its records and messages leave at the end of the
  * step. */
