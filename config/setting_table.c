@@ -348,7 +348,8 @@ const ConfigSetting config_setting_table[] = {
             "slots with CLUSTER MIGRATION"},
     {YES_NO("import-mode", "import-mode", import_mode), .group = "Clients",
      .doc = "Keep expired keys and evict none, while a tool copies data into this node. After "
-            "CLIENT IMPORT-SOURCE ON the tool also sees expired keys"},
+            "CLIENT IMPORT-SOURCE ON the tool also sees expired keys; under lww it then cannot "
+            "write"},
     {WORD("rdb-version-check", "rdb-version-check", rdb_check_words, rdb_check_relaxed),
      .group = "Clients",
      .doc = "Whether RESTORE refuses values of an unknown version of the format (`strict`), or "

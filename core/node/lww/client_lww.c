@@ -58,6 +58,10 @@ refusal_of(const OrrNode *node, const OrrCommandContext *context)
                " writers, the limit of replication lww: bring back or forget absent members; "
                "if that is not enough, change the shard to async and back";
     }
+    if (context->sees_expired) {
+        return UNMERGED("A write after CLIENT IMPORT-SOURCE ON",
+                        "it could not revive an expired key. Import under async");
+    }
     if (is_named(context, "incrbyfloat")) {
         return UNMERGED("INCRBYFLOAT", "rounded sums cannot be merged. Use INCRBY");
     }

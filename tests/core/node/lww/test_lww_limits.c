@@ -1,6 +1,7 @@
 /* Nodes with `replication: lww`: long version vectors, giving up slots, unlisted losses. */
 #include "lww_box.h"
 
+#include "data/rdb.h"
 #include "lww/member.h"
 
 static OrrLww *
@@ -232,7 +233,91 @@ test_strings_are_held_once(void)
     box_free(box);
 }
 
+static void
+append_word(GString *request, OrrBytes word)
+{
+    g_string_append_printf(request, "$%zu\r\n", word.size);
+    g_string_append_len(request, (const char *)word.data, (gssize)word.size);
+    g_string_append(request, "\r\n");
+}
+
+/* Sends the words of `line`, with `bytes` in place of the word `@`. */
+static const char *
+say_with(Box *box, const char *line, OrrBytes bytes)
+{
+    g_auto(GStrv) words = g_strsplit(line, " ", -1);
+    g_autoptr(GString) request = g_string_new(NULL);
+    OrrEvent event = {.type = ORR_EVENT_REQUEST};
+
+    g_string_printf(request, "*%u\r\n", g_strv_length(words));
+    for (char **word = words; *word != NULL; word++) {
+        append_word(request, strcmp(*word, "@") == 0 ? bytes : orr_bytes_of_string(*word));
+    }
+    (void)box_command(box, 0, ""); /* This opens the connection. */
+    event.request.client = box->next_client;
+    event.request.bytes = orr_bytes(request->str, request->len);
+    T_EQ(box_event(box, 0, &event), ORR_OK);
+    box_run(box, 100 * MS);
+    return heard(box);
+}
+
+/* With the longer name, a value that fits under the source's name is over the limit. */
+static void
+test_refused_commands_change_nothing(void)
+{
+    static const char *const REFUSED[] = {
+        "RENAME {t}s {t}longer", "COPY {t}s {t}longer REPLACE", "RENAME {t}h {t}longer",
+        "COPY {t}h {t}longer REPLACE", "HSET {t}longer a new f @"};
+    g_autofree char *text = g_strnfill(ORR_LWW_VALUE_SIZE_MAX - 6, 'x');
+    OrrBytes value = orr_bytes_of_string(text);
+    Box *box = boot(1, lww_settings());
+
+    T_STR_EQ(say_with(box, "SET {t}s @", value), "OK");
+    T_STR_EQ(say_with(box, "HSET {t}h a 1 f @ z 1", value), "3");
+    T_STR_EQ(say(box, 0, "HSET {t}longer a old"), "1");
+
+    for (size_t i = 0; i < G_N_ELEMENTS(REFUSED); i++) {
+        T_HAS(say_with(box, REFUSED[i], value), "may have 2 MiB together");
+        T_STR_EQ(say(box, 0, "HGETALL {t}longer;EXISTS {t}s {t}h"), "a old 2");
+    }
+    for (int is_hash = 0; is_hash < 2; is_hash++) {
+        g_autoptr(GByteArray) dump = g_byte_array_new();
+
+        orr_rdb_begin(dump, is_hash ? ORR_RDB_HASH : ORR_RDB_STRING);
+        if (is_hash) {
+            orr_rdb_put_length(dump, 1);
+            orr_rdb_put_string(dump, orr_bytes_of_string("f"));
+        }
+        orr_rdb_put_string(dump, value);
+        orr_rdb_end(dump, 0);
+        T_HAS(say_with(box, "RESTORE {t}longer 0 @ REPLACE", orr_bytes(dump->data, dump->len)),
+              "may have 2 MiB together");
+    }
+    box_run(box, SECOND);
+    T_EVERYWHERE(box, "HGETALL {t}longer", "a old");
+    box_free(box);
+}
+
+/* The tool would see the expired counter, and the merge would not. */
+static void
+test_an_import_source_cannot_write(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box;
+
+    settings.import_mode = true;
+    box = boot(1, settings);
+    T_STR_EQ(say(box, 0, "SET n 5 PX 100"), "OK");
+    box_run(box, SECOND);
+
+    T_HAS(say(box, 0, "CLIENT IMPORT-SOURCE ON;INCR n"), "Import under async");
+    T_STR_EQ(say(box, 0, "CLIENT IMPORT-SOURCE OFF;INCR n"), "OK 1");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_refused_commands_change_nothing),
+    TEST(test_an_import_source_cannot_write),
     TEST(test_strings_are_held_once),
     TEST(test_no_token_for_unstored_writes),
     TEST(test_slots_stay_while_a_member_is_away),
