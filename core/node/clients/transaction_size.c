@@ -377,16 +377,21 @@ add_expired(Sizing *sizing, const OrrQueued *queued)
     }
 }
 
-/* True if the words are so few that nothing has to be looked at: each may be a record of its
- * own, and the end of a key that it names. */
+/* True if the words are so few that nothing has to be looked at. Each may be a record of its
+ * own, and the end of a key that it names. The record of a field repeats the name of its hash.
+ */
 static bool
 is_small(const OrrTransaction *transaction)
 {
     size_t words = transaction->size / sizeof(OrrBytes); /* that is counted for each */
+    size_t size = 2 * (transaction->size + words * (RECORD_SIZE + ORR_INTEGER_TEXT_SIZE));
 
-    return !transaction->builds_on_data &&
-           2 * (transaction->size + words * (RECORD_SIZE + ORR_INTEGER_TEXT_SIZE)) <=
-               ORR_GROUP_SIZE_MAX;
+    for (guint i = 0; i < transaction->queue->len && size <= ORR_GROUP_SIZE_MAX; i++) {
+        const OrrQueued *queued = g_ptr_array_index(transaction->queue, i);
+
+        size += queued->command->field_step > 0 ? queued->arg_count * queued->args[1].size : 0;
+    }
+    return !transaction->builds_on_data && size <= ORR_GROUP_SIZE_MAX;
 }
 
 bool

@@ -231,6 +231,29 @@ test_many_small_writes_are_all_done_or_none(void)
     box_free(box);
 }
 
+/* The record of each field repeats the name of its hash. */
+static void
+test_a_long_name_counts_for_each_field(void)
+{
+    static const char *const COMMANDS[][2] = {
+        {"hset", ""}, {"hdel", ""}, {"hexpire", " 9 fields 10000"}};
+    OrrSettings settings = fast();
+    Box *box = box_ready(1, 0, &settings);
+    g_autofree char *name = g_strnfill(1000, 'h');
+
+    for (size_t i = 0; i < G_N_ELEMENTS(COMMANDS); i++) {
+        g_autoptr(GString) line = g_string_new(NULL);
+
+        g_string_printf(line, "%s {t}%s%s", COMMANDS[i][0], name, COMMANDS[i][1]);
+        for (int field = 0; field < 10000; field++) {
+            g_string_append_printf(line, " %d", field);
+        }
+        T_TRUE(g_str_has_prefix(run_many(box, "set {t}n 1", line->str, 1), "-EXECABORT"));
+    }
+    T_FALSE(has(box, 0, "{t}n"));
+    box_free(box);
+}
+
 /* Whatever a transaction is made of: it is one record, or refused whole. A paranoid build,
  * which this is, stops where one is split. */
 static void
@@ -533,6 +556,7 @@ static const Test TESTS[] = {
     TEST(test_a_transaction_is_one_record),
     TEST(test_a_transaction_has_its_size),
     TEST(test_many_small_writes_are_all_done_or_none),
+    TEST(test_a_long_name_counts_for_each_field),
     TEST(test_sizes_are_never_too_small),
     TEST(test_a_transaction_stays_in_its_slot),
     TEST(test_a_transaction_takes_a_slot),
