@@ -92,14 +92,21 @@ free_some(OrrKeyspace *keyspace)
 }
 
 bool
-orr_keyspace_step(OrrKeyspace *keyspace, size_t budget)
+orr_keyspace_free_garbage(OrrKeyspace *keyspace, size_t budget)
 {
     size_t freed = 0;
 
-    (void)orr_large_free_some(keyspace);
     while (keyspace->garbage_count > 0 && freed < budget) {
         freed += free_some(keyspace);
     }
+    return freed > 0;
+}
+
+bool
+orr_keyspace_step(OrrKeyspace *keyspace, size_t budget)
+{
+    (void)orr_large_free_some(keyspace);
+    (void)orr_keyspace_free_garbage(keyspace, budget);
     return keyspace->garbage_count > 0 || keyspace->dying_count > 0;
 }
 

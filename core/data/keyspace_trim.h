@@ -1,4 +1,4 @@
-/* keyspace_trim.h - frees what an empty keyspace has kept for later. Private to the core. */
+/* keyspace_trim.h - frees what a keyspace has kept for later. Private to the core. */
 #ifndef ORR_DATA_KEYSPACE_TRIM_H
 #define ORR_DATA_KEYSPACE_TRIM_H
 
@@ -6,5 +6,7 @@
 
 /* Frees the tables of slots and the scratch buffer. Does nothing while there is a key. */
 void orr_keyspace_trim(OrrKeyspace *keyspace);
+/* Frees about `budget` removed entries. Returns false if there were none. */
+bool orr_keyspace_free_garbage(OrrKeyspace *keyspace, size_t budget);
 
 #endif

@@ -83,6 +83,8 @@ typedef struct OrrEraKind {
     bool (*take_room)(OrrNode *node, bool *has_room);
     /* The bytes that `maxmemory` limits. */
     size_t (*used)(const OrrNode *node);
+    /* The keyspace that counts for `used` beside the node's own; or NULL. */
+    OrrKeyspace *(*second_keyspace)(const OrrNode *node);
 
     /* A number that grows with each write of this node. */
     uint64_t (*position)(const OrrNode *node);

@@ -9,7 +9,8 @@
 #define AT_MOST 16384u   /* the same where much is: a large value takes the room of many */
 #define MUCH_DIVISOR 16u /* of maxmemory */
 #define PAUSE ORR_NS_PER_MS
-#define TRIES_MAX 16u /* keys looked at for one that may go */
+#define FREED_FOR_A_KEY 32u /* removed entries that are freed in place of one eviction */
+#define TRIES_MAX 16u       /* keys looked at for one that may go */
 
 static OrrAccess
 access_for(OrrEviction policy)
@@ -82,12 +83,24 @@ evict_one(OrrNode *node)
     return false;
 }
 
+/* The fields of a removed hash and the keys of a dropped slot count until they are freed. No
+ * key is evicted for their memory. */
+static bool
+free_garbage(OrrNode *node)
+{
+    const OrrEraKind *kind = node->era.kind;
+
+    return orr_keyspace_free_garbage(node->keyspace, FREED_FOR_A_KEY) ||
+           (kind->second_keyspace != NULL &&
+            orr_keyspace_free_garbage(kind->second_keyspace(node), FREED_FOR_A_KEY));
+}
+
 /* At most so many keys; false: no more can be given up. */
 static bool
 evict(OrrNode *node, size_t count)
 {
     while (excess(node) > 0 && count > 0) {
-        if (!evict_one(node)) {
+        if (!free_garbage(node) && !evict_one(node)) {
             /* The tables of empty slots alone can exceed a small limit. */
             orr_keyspace_trim(node->keyspace);
             return excess(node) == 0;

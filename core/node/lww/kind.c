@@ -22,11 +22,16 @@ evict(OrrNode *node, const OrrValue *victim)
     return orr_node_lww_evict(node, victim->key);
 }
 
+static OrrKeyspace *
+second_keyspace(const OrrNode *node)
+{
+    return orr_lww_store(node->lww.machine);
+}
+
 static size_t
 used(const OrrNode *node)
 {
-    return orr_keyspace_used(node->keyspace) +
-           orr_keyspace_used(orr_lww_store(node->lww.machine));
+    return orr_keyspace_used(node->keyspace) + orr_keyspace_used(second_keyspace(node));
 }
 
 /* Copies */
@@ -290,6 +295,7 @@ const OrrEraKind orr_era_lww = {
     .evict = evict,
     .take_room = orr_node_lww_take_room,
     .used = used,
+    .second_keyspace = second_keyspace,
     .position = own_position,
     .holders = holders,
     .ask_acks = ask_acks,
