@@ -1,5 +1,6 @@
 #include "data/keyspace_fetch.h"
 #include "data/keyspace_private.h"
+#include "data/keyspace_seed.h"
 
 #include <glib.h>
 
@@ -18,6 +19,12 @@ orr_keyspace_new(uint64_t seed)
     keyspace->store.seed = seed;
     keyspace->piece_size = ORR_PIECE_SIZE;
     return keyspace;
+}
+
+uint64_t
+orr_keyspace_seed(const OrrKeyspace *keyspace)
+{
+    return keyspace->store.seed;
 }
 
 const OrrSlotData *

@@ -1,6 +1,7 @@
 #include "data/replication_state.h"
 
 #include "base/like.h"
+#include "data/keyspace_seed.h"
 
 #include <orrery/slots.h>
 
@@ -422,8 +423,7 @@ on_full(OrrReplication *self, OrrNow now, const OrrSync *sync, const OrrLineage 
     }
     orr_replica_drop_copy(self);
     self->resumes_from = 0;
-    self->copies++;
-    self->copy.keyspace = orr_keyspace_new(self->config.keyspace_seed + self->copies);
+    self->copy.keyspace = orr_keyspace_new(orr_keyspace_seed(self->config.keyspace));
     if (self->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD) {
         orr_keyspace_note_parts(self->copy.keyspace);
     }

@@ -123,7 +123,6 @@ struct OrrReplication {
     uint64_t owed;   /* offset to be acknowledged as soon as it is on disk; 0: none */
     OrrTime in_sync_ns;
     Copy copy;
-    uint64_t copies;          /* of this boot, for their seeds */
     uint64_t settled_history; /* losses of these data are listed from settled_branch on */
     uint64_t settled_offset;
     uint64_t settled_branch;

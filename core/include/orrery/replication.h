@@ -102,7 +102,7 @@ typedef struct OrrReplicationConfig {
     /* The present keyspace. It belongs to the node and must exist until sink.replaced()
      * provides another. */
     OrrKeyspace *keyspace;
-    uint64_t keyspace_seed; /* seed for the second keyspace of a full copy */
+    uint64_t keyspace_seed; /* has no effect: a full copy gets the seed of `keyspace` */
     OrrSender *sender;      /* belongs to the node */
     OrrReplicationSink sink;
     /* Seeds random delays and the ids of histories. It must differ each time the node

@@ -161,7 +161,7 @@ orr_node_new_replication(OrrNode *node)
         .shard = orr_node_self(node)->shard->id,
         .settings = node->config.settings,
         .keyspace = node->keyspace,
-        .keyspace_seed = orr_rng_next(&node->context.rng),
+        .keyspace_seed = orr_rng_next(&node->context.rng), /* Stored seeds need this draw. */
         .sender = &node->sender,
         .sink = {node, on_applied, on_lineage_changed, on_replaced, on_behind},
         .seed = orr_rng_next(&node->context.rng),

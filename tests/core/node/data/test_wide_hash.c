@@ -8,19 +8,25 @@
 #define FIELDS 5000
 
 static Box *
-box_with_hash(void)
+fill_hash(Box *box)
 {
-    OrrSettings settings = orr_settings_default();
-    Box *box = box_new(1, 0, &settings);
     g_autoptr(GString) line = g_string_new("HSET h");
 
     box_boot_all(box);
-    box_run(box, ORR_NS_PER_S);
+    box_run(box, 6 * ORR_NS_PER_S);
     for (int i = 0; i < FIELDS; i++) {
         g_string_append_printf(line, " f%d 1", i);
     }
     T_STR_EQ(box_command(box, 0, line->str), ":5000\r\n");
     return box;
+}
+
+static Box *
+box_with_hash(void)
+{
+    OrrSettings settings = orr_settings_default();
+
+    return fill_hash(box_new(1, 0, &settings));
 }
 
 /* A field is made to look older than its key, so that a walk would remove it. It survives a new
@@ -109,9 +115,89 @@ test_memory_is_estimated(void)
     box_free(box);
 }
 
+/* The fields of an evicted hash are freed later. Their memory costs no other key its place. */
+static void
+test_an_evicted_hash_makes_room(void)
+{
+    for (int is_lww = 0; is_lww < 2; is_lww++) {
+        OrrSettings settings = orr_settings_default();
+        Box *box;
+
+        settings.replication = is_lww ? ORR_REPLICATION_LWW : ORR_REPLICATION_ASYNC;
+        settings.maxmemory_policy = ORR_EVICTION_VOLATILE_TTL;
+        settings.maxmemory_samples = 64;
+        box = fill_hash(box_new(1, 0, &settings));
+        T_EQ(number(box, "EXPIRE h 1000"), 1);
+        for (int i = 0; i < 10; i++) {
+            g_autofree char *line = g_strdup_printf("SET {h}%d v EX 9000", i);
+
+            T_STR_EQ(box_command(box, 0, line), "+OK\r\n");
+        }
+
+        box->nodes[0].node->config.settings.maxmemory =
+            orr_node_data_used(box->nodes[0].node) - 100000;
+        T_STR_EQ(box_command(box, 0, "SET {h}new v"), "+OK\r\n");
+        box_run(box, ORR_NS_PER_S);
+
+        T_EQ(number(box, "EXISTS h"), 0);
+        T_EQ(number(box, "DBSIZE"), 11);
+        box_free(box);
+    }
+}
+
+/* Adds the fields of one HSCAN to `names`, and returns the next cursor. */
+static uint64_t
+scan_replica(Box *box, uint64_t cursor, GHashTable *names)
+{
+    g_autofree char *line =
+        g_strdup_printf("READONLY\r\nHSCAN h %" G_GUINT64_FORMAT " COUNT 2000", cursor);
+    g_auto(GStrv) lines = NULL;
+
+    lines = g_strsplit(box_command(box, 1, line), "\r\n", -1);
+    T_REQUIRE(g_strv_length(lines) > 4);
+    for (char **name = lines; *name != NULL; name++) {
+        if (**name == 'f') {
+            g_hash_table_add(names, g_strdup(*name));
+        }
+    }
+    return g_ascii_strtoull(lines[3], NULL, 10);
+}
+
+static void
+test_a_cursor_survives_a_full_copy(void)
+{
+    g_autoptr(GHashTable) names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autofree char *line = g_strdup_printf("SET {h}big %060000d", 1);
+    OrrSettings settings = orr_settings_default();
+    const OrrKeyspace *before;
+    uint64_t cursor;
+    Box *box;
+
+    settings.backlog_size = 16384;
+    box = fill_hash(box_new(1, 1, &settings));
+    box_run(box, ORR_NS_PER_S);
+    cursor = scan_replica(box, 0, names);
+    before = box->nodes[1].node->keyspace;
+
+    box_cut(box, 0, 1, true);
+    box_run(box, 8 * ORR_NS_PER_S);
+    for (int i = 0; i < 3; i++) {
+        T_STR_EQ(box_command(box, 0, line), "+OK\r\n");
+    }
+    box_heal(box);
+    box_run(box, 5 * ORR_NS_PER_S);
+    T_TRUE(box->nodes[1].node->keyspace != before);
+    while (cursor != 0) {
+        cursor = scan_replica(box, cursor, names);
+    }
+
+    T_EQ(g_hash_table_size(names), FIELDS);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
-    TEST(test_expire_reads_no_field),
-    TEST(test_random_fields_are_drawn),
+    TEST(test_an_evicted_hash_makes_room), TEST(test_a_cursor_survives_a_full_copy),
+    TEST(test_expire_reads_no_field),      TEST(test_random_fields_are_drawn),
     TEST(test_memory_is_estimated),
 };
 
