@@ -86,21 +86,26 @@ run_role(OrrCommandContext *context)
     OrrNode *node = orr_command_node(context);
     const OrrMember *primary =
         orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
-    char ip[ORR_ADDRESS_TEXT_SIZE];
+    bool is_witness = orr_node_self(node)->role == ORR_ROLE_WITNESS;
+    char ip[ORR_ADDRESS_TEXT_SIZE] = "";
 
-    if (orr_node_is_primary(node) || primary == NULL) {
+    if (orr_node_is_primary(node) || (primary == NULL && is_witness)) {
         orr_reply_array(context->reply, 3);
         orr_reply_bulk_string(context->reply, "master");
         orr_reply_integer(context->reply, (int64_t)node->context.offset);
         reply_replicas(context);
         return;
     }
-    orr_address_format_ip(&primary->address, ip);
+    if (primary != NULL) {
+        orr_address_format_ip(&primary->address, ip);
+    }
     orr_reply_array(context->reply, 5);
     orr_reply_bulk_string(context->reply, "slave");
     orr_reply_bulk_string(context->reply, ip);
-    orr_reply_integer(context->reply, primary->address.port);
-    orr_reply_bulk_string(context->reply, node->context.loading ? "sync" : "connected");
+    orr_reply_integer(context->reply, primary != NULL ? primary->address.port : 0);
+    orr_reply_bulk_string(context->reply, primary == NULL         ? "connect"
+                                          : node->context.loading ? "sync"
+                                                                  : "connected");
     orr_reply_integer(context->reply, (int64_t)node->context.offset);
 }
 

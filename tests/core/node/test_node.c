@@ -265,6 +265,29 @@ test_role_names_the_replicas(void)
     box_free(box);
 }
 
+/* A recovery script chooses by ROLE where to force a failover. */
+static void
+test_role_of_a_replica_without_a_primary(void)
+{
+    OrrSettings settings = fast();
+    Box *box = box_new(3, 1, &settings);
+    g_autofree char *forget = NULL;
+
+    box_boot_all(box);
+    box_run(box, 5 * ORR_NS_PER_S);
+    forget = g_strdup_printf("CLUSTER FORGET %.40s", box_command(box, 0, "CLUSTER MYID") + 5);
+    box_kill(box, 0);
+    box_kill(box, 3);
+    box_boot(box, 3);
+    box_run(box, 5 * ORR_NS_PER_S);
+    (void)box_command(box, 1, forget);
+    box_run(box, 5 * ORR_NS_PER_S);
+
+    T_TRUE(g_str_has_prefix(box_command(box, 3, "ROLE"),
+                            "*5\r\n$5\r\nslave\r\n$0\r\n\r\n:0\r\n$7\r\nconnect\r\n"));
+    box_free(box);
+}
+
 /* Who waits for a replica (WAIT) is answered as soon as it has the write. */
 static void
 test_wait_ends_with_the_acknowledgement(void)
@@ -533,6 +556,7 @@ static const Test TESTS[] = {
     TEST(test_restart_keeps_identity_and_epochs),
     TEST(test_foreign_cluster_is_refused),
     TEST(test_role_names_the_replicas),
+    TEST(test_role_of_a_replica_without_a_primary),
     TEST(test_wait_ends_with_the_acknowledgement),
     TEST(test_replicas_take_no_writes),
     TEST(test_manual_failover),
