@@ -101,6 +101,8 @@ orr_node_set_forgotten(OrrNode *node, bool forgotten, OrrEffects *out)
         }
         orr_node_note_exclusion(node);
         node->role.forgotten = forgotten;
+        /* An admission ends the ban. The node may apply its FORGET from the log only later. */
+        node->role.banned_until = forgotten ? node->role.banned_until : 0;
         node->context.members->change++;
         orr_persist_self_forgotten(node->persist, forgotten);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
