@@ -135,9 +135,16 @@ static const SimHuntRow members[] = {
     {0},
 };
 
-#define ADD_AGAIN                                                                              \
-    "meet {leaver} via {members} except {leaver}; admin {leaver} CLUSTER REPLICATE "           \
-    "{leaver-mate}"
+#define MEET_AGAIN "meet {leaver} via {members} except {leaver}"
+
+/* A forgotten member keeps running, and is admitted again with its data. */
+static const SimHuntRow readmissions[] = {
+    {4, "forget " LEAVER " on {who}", HUNT_REPLICAS, 0, HUNT_REMOVED, MEET_AGAIN FORCE_ORPHAN},
+    {4, MEET_AGAIN, HUNT_REPLICAS | HUNT_REMOVED, 0, 0, NULL},
+    {0},
+};
+
+#define ADD_AGAIN MEET_AGAIN "; admin {leaver} CLUSTER REPLICATE {leaver-mate}"
 #define RESET "admin " LEAVER " CLUSTER RESET"
 
 /* A replica forgets its cluster and its data, and is added again. Meanwhile it is the primary
@@ -365,6 +372,7 @@ const SimHuntFeature sim_hunt_features[] = {
     {6, HUNT_OPERATION, overrides, 0},
     {15, HUNT_OPERATION, members, 0},
     {15, HUNT_OPERATION, members, HUNT_RAFT},
+    {12, HUNT_OPERATION, readmissions, 0},
     {10, HUNT_OPERATION, plans, 0},
     {55, HUNT_OPERATION, plans, HUNT_PRIMARY},
     {70, HUNT_OPERATION, plans, HUNT_LWW | HUNT_RAFT},
