@@ -124,6 +124,7 @@ Other differences from an ordinary hash:
 - *SET* on the name of such a hash does not delete the hash. Until you *DEL* it both exist: *GET* and *HGET* find theirs, *HGETALL*
   answers WRONGTYPE, and *DEL* deletes both.
 - *MULTI*, *HGETDEL* and the commands for the expiry of fields (*HEXPIRE*, *HTTL*, *HSETEX*, ...) work on fields of one slot.
+- *KEYS*, *SCAN* and *DBSIZE* count a hash once for each slot in which the node has fields of it. *HRANDFIELD* is refused.
 - *CLIENT TRACKING*, and *MIGRATE* to servers outside the cluster, are refused. Instead of *MIGRATE* use *DUMP* here and
   *RESTORE* there.
 - A command of more than 4 MiB that another node would have to run is refused, and so is one with fields of more than 4,096
