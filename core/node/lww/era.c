@@ -540,6 +540,44 @@ decide_writes(const OrrNode *node, uint8_t flags)
                : ORR_WRITES_AS_PRIMARY;
 }
 
+/* The tokens that the mates have told so far may lack the keys of a move. */
+static void
+ask_for_sources(OrrNode *node)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    g_byte_array_set_size(self->needed, 0);
+    self->source_at = node->now.mono_ns;
+    for (guint i = 0; i < self->mates->len; i++) {
+        OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
+
+        mate->era = mate->incarnation = mate->told_incarnation = 0;
+    }
+}
+
+/* Under raft, slots move into a shard without its forgotten members. So one that is admitted
+ * again fetches the data first, as a new member does. */
+static void
+follow_membership(OrrNode *node, OrrEffects *out)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    if (self->was_forgotten && !node->role.forgotten && !orr_lww_awaits_log(node)) {
+        self->was_forgotten = false;
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, ORR_NOTE_MEMBER_AGAIN, out);
+        if (self->filling && node->consensus != NULL) {
+            ask_for_sources(node);
+        }
+    }
+    self->was_forgotten |= node->role.forgotten;
+    if (self->was_forgotten && !self->filling && node->lww.machine != NULL &&
+        node->consensus != NULL) {
+        self->filling = true;
+        orr_era_log(node);
+        sync_era(node, out);
+    }
+}
+
 static void
 check_invariants(const OrrNode *node)
 {
@@ -560,11 +598,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     uint8_t flags;
 
     orr_node_lww_update_mates(node);
-    if (self->was_forgotten && !node->role.forgotten && !orr_lww_awaits_log(node)) {
-        self->was_forgotten = false;
-        orr_node_trace(node, ORR_TRACE_NOTE, NULL, ORR_NOTE_MEMBER_AGAIN, out);
-    }
-    self->was_forgotten |= node->role.forgotten;
+    follow_membership(node, out);
     if (self->has_strays && node->transit.holds == NULL && orr_node_leads(node)) {
         self->has_strays = false;
         node->role.strays = true;
@@ -577,7 +611,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
         self->was_blank = false;
         orr_era_log(node);
     }
-    if (self->filling && !orr_lww_awaits_log(node)) {
+    if (self->filling && !self->was_forgotten && !orr_lww_awaits_log(node)) {
         end_filling(node, out);
     }
     if (was_lww && node->lww.machine == NULL) {
