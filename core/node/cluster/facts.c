@@ -146,6 +146,9 @@ answer_for_self(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
                   record->incarnation == orr_node_self(node)->incarnation;
 
     if (record->state == ORR_MEMBER_FORGOTTEN) {
+        if (node->boot.incarnation_reserved >= record->incarnation + ORR_ADMIT_STEP) {
+            return; /* The node was admitted since, and is storing its new incarnation. */
+        }
         if (was_elected_since(node, record)) {
             refute(node, record->incarnation + ORR_ADMIT_STEP, out);
             return;
