@@ -390,6 +390,19 @@ is_browser(const OrrPipelined *item)
            (orr_word_is(item->args[0], "post") || orr_word_is(item->args[0], "host:"));
 }
 
+/* A paused node runs no part of a command, so the other nodes get theirs only after the pause.
+ */
+static bool
+waits_to_forward(OrrNode *node, OrrClient *client, const OrrPipelined *item)
+{
+    if (node->config.settings.hash_slot_by != ORR_HASH_SLOT_BY_FIELD || item->command == NULL ||
+        item->kind == ORR_SLOT_NONE || !orr_client_is_paused(node, item->command->flags)) {
+        return false;
+    }
+    orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_UNPAUSE, ORR_NEVER);
+    return true;
+}
+
 void
 orr_client_execute(OrrNode *node, OrrClient *client, const OrrPipelined *item)
 {
@@ -406,6 +419,10 @@ orr_client_execute(OrrNode *node, OrrClient *client, const OrrPipelined *item)
     client->last_command = context.command;
     if (is_browser(item)) {
         orr_client_kill(node, client, node->out);
+        return;
+    }
+    if (waits_to_forward(node, client, item)) {
+        client->asking = asking;
         return;
     }
     if (is_admitted(node, client, &context, item, asking)) {

@@ -143,6 +143,8 @@ run_words(OrrNode *node, OrrBytes words, unsigned flags, int protocol, GByteArra
         pipeline->count != 1 || item->command == NULL ||
         !orr_command_arity_fits(item->command, item->arg_count)) {
         orr_reply_error(node->reply, "ERR a forwarded command cannot be read");
+    } else if (orr_client_is_paused(node, item->command->flags)) {
+        orr_reply_error(node->reply, "TRYAGAIN the node's clients are paused");
     } else if (!all) {
         orr_client_execute(node, guest, item);
     } else if (orr_merge_kind(item->command) == ORR_MERGE_NONE || !orr_node_may_write(node)) {
