@@ -434,6 +434,38 @@ run_as_pipeline(OrrNode *node, OrrClient *client, const GPtrArray *queue)
     orr_reply_free(requests);
 }
 
+/* With `hash-slot-by: field`, a transaction reaches only the fields of one slot. So DEL, EXPIRE
+ * or PERSIST would change a part of a hash that exists, or that the transaction begins. */
+static bool
+changes_spread_hash(const OrrCommandContext *context, const GPtrArray *queue)
+{
+    g_autoptr(GHashTable) hashes = g_hash_table_new_full(hash_of, is_same, g_free, NULL);
+
+    for (guint i = 0; i < queue->len; i++) {
+        const OrrQueued *queued = g_ptr_array_index(queue, i);
+        const OrrCommand *command = queued->command;
+
+        if ((command->flags & ORR_COMMAND_WRITE) == 0 || command->first_key != 1 ||
+            (command->group != ORR_GROUP_HASH && command->group != ORR_GROUP_GENERIC)) {
+            continue;
+        }
+        for (size_t k = 1;
+             k < (command->last_key < 0 ? queued->arg_count : (size_t)command->last_key + 1);
+             k++) {
+            OrrWatched name = {.hash = orr_xxh3(queued->args[k], 0), .key = queued->args[k]};
+
+            if (command->group == ORR_GROUP_HASH) {
+                (void)g_hash_table_add(hashes, g_memdup2(&name, sizeof name));
+            } else if (orr_keyspace_next_part(context->keyspace, name.key, 0) <
+                           ORR_SLOT_COUNT ||
+                       g_hash_table_contains(hashes, &name)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static void
 run_exec(OrrCommandContext *context)
 {
@@ -453,6 +485,12 @@ run_exec(OrrCommandContext *context)
     } else if (!orr_transaction_fits(node, client)) {
         orr_reply_error(context->reply,
                         "EXECABORT Transaction discarded: " TOO_MUCH "make it two");
+    } else if (orr_hashes_are_spread(context) &&
+               changes_spread_hash(context, transaction->queue)) {
+        orr_reply_error(context->reply,
+                        "EXECABORT Transaction discarded: the fields of a hash are spread over "
+                        "the cluster (hash-slot-by: field). Send DEL, EXPIRE and other "
+                        "commands on the whole hash outside the transaction");
     } else if (waits_for_log(node, client) &&
                (client->reply_mode != ORR_REPLY_ON || client->subscriptions != NULL ||
                 client->tracker != NULL || client->monitor)) {
