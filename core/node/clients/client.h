@@ -70,6 +70,7 @@ typedef struct OrrClient {
     char *library_version;
     const OrrCommand *last_command;
     uint64_t written_offset; /* of its last write, in its shard's stream */
+    bool wrote_elsewhere;    /* Another node has run a write for it since its last WAIT. */
     OrrTime since;
     OrrTime active_at; /* when it last sent something */
     uint64_t commands;

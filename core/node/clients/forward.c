@@ -547,6 +547,23 @@ merge(const OrrForward *forward, OrrReply *reply)
                       (const unsigned *)(const void *)groups->data, answers->len, reply);
 }
 
+/* WAIT must cover the parts of a write that have run here, and cannot cover the others. */
+static void
+note_writes(const OrrNode *node, const OrrForward *forward)
+{
+    OrrClient *client = forward->writes ? orr_client_find(node, forward->client) : NULL;
+
+    for (guint i = 0; client != NULL && i < forward->parts->len; i++) {
+        const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
+
+        if (orr_id_equal(&part->asked_of, &node->sender.self)) {
+            client->written_offset = orr_copies_position(node);
+        } else {
+            client->wrote_elsewhere |= !says(part, "-") && !(part->all && says(part, ":0\r"));
+        }
+    }
+}
+
 /* False: there is more to be done. */
 static bool
 finish(OrrNode *node, OrrForward *forward)
@@ -557,6 +574,7 @@ finish(OrrNode *node, OrrForward *forward)
         orr_expiry_members_told(forward);
     }
     if (forward->then == NULL) {
+        note_writes(node, forward);
         merge(forward, node->reply);
     } else if (!orr_whole_is_refused(forward, node->reply)) {
         orr_whole_go_on(node, forward);

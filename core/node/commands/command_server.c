@@ -41,6 +41,13 @@ run_wait(OrrCommandContext *context)
         orr_reply_error(context->reply, "ERR timeout is negative");
         return;
     }
+    if (client->wrote_elsewhere) {
+        client->wrote_elsewhere = false;
+        orr_reply_error(context->reply,
+                        "ERR WAIT cannot confirm a write that another node has run "
+                        "(hash-slot-by: field): send the write and WAIT to the field's owner");
+        return;
+    }
     /* what it wrote before a CLUSTER RESET was of another history */
     client->written_offset = MIN(client->written_offset, orr_copies_position(node));
     acked = orr_copies_acked(node, client->written_offset);
