@@ -114,7 +114,7 @@ fields of several slots (*HGETALL*, *HLEN*, *HSCAN*; *HSET*, *HMGET* and *HDEL* 
 strings. With _spread-commands: refuse_ they are refused.
 
 These commands are atomic on each shard, but not in the whole cluster: another client may see the change on some shards only. If a
-shard fails, the client gets an error, the other shards may have run the command, and it can be repeated. Each part of
+shard fails or refuses (OOM, NOREPLICAS), the client gets its error, the other shards may have run the command, and it can be repeated. Each part of
 the hash judges *NX*, *XX*, *GT* and *LT* for itself, so repeat *EXPIRE* without them. While a slot has lost its owner, as after
 *CLUSTER DELSLOTS*, they are refused.
 
@@ -124,6 +124,9 @@ Other differences from an ordinary hash:
 - *SET* on the name of such a hash does not delete the hash. Until you *DEL* it both exist: *GET* and *HGET* find theirs, *HGETALL*
   answers WRONGTYPE, and *DEL* deletes both.
 - *MULTI*, *HGETDEL* and the commands for the expiry of fields (*HEXPIRE*, *HTTL*, *HSETEX*, ...) work on fields of one slot.
+  A transaction with *DEL*, *EXPIRE* or another write to a whole hash is refused if the node has fields of that hash; otherwise
+  such a command finds no key. *WATCH* sees only the fields that its node has.
+- *WAIT* answers with an error if another node has run a write of the connection since the last *WAIT*.
 - *KEYS*, *SCAN* and *DBSIZE* count a hash once for each slot in which the node has fields of it. *HRANDFIELD* is refused.
 - *CLIENT TRACKING*, and *MIGRATE* to servers outside the cluster, are refused. Instead of *MIGRATE* use *DUMP* here and
   *RESTORE* there.
@@ -161,7 +164,9 @@ requests, except subscribers and clients that wait for an answer. _tcp-keepalive
 seconds, and 512 may run at once.
 
 A client may send a long pipeline before it reads the answers. While more than 1 MiB of answers wait for a client, the node
-keeps the client's further requests, and runs them when the client takes answers or disconnects. Three settings limit the data
+keeps the client's further requests, and runs them when the client takes answers or disconnects. After a disconnect it
+drops them only from a command on that has to wait: for a pause, a key that is moving, or the other members of an _lww_ shard. A
+client that closes its sending side gets no further answers. Three settings limit the data
 that waits. Above a limit a client gets an error after its answers and is disconnected, and the log has a line about it:
 
 - _client-query-buffer-limit_ (_input-max_), 1 GiB: requests of one client

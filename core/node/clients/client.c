@@ -65,26 +65,30 @@ static bool
 leaves_commands(const OrrClient *client)
 {
     return client->waiting == ORR_CLIENT_WAITS_FOR_ROOM && orr_client_input_size(client) > 0 &&
-           client->export == NULL && !client->closing && !client->refused && !client->gone;
+           client->export == NULL && !client->closing && !client->refused;
 }
 
-/* A transaction that runs one command at a time must end, also without its client. */
+/* The node, and not the client, has put these commands off: behind a large value or an answer
+ * of a peer. A transaction that runs one command at a time must end, too. */
 static bool
-is_in_slow_transaction(const OrrClient *client)
+waits_with_commands(const OrrClient *client)
 {
-    return client->has_slow_transaction && !client->closing &&
-           (client->waiting == ORR_CLIENT_WAITS_FOR_PEER ||
-            client->waiting == ORR_CLIENT_WAITS_FOR_KEY);
+    bool is_delayed = client->waiting == ORR_CLIENT_WAITS_FOR_PEER ||
+                      client->waiting == ORR_CLIENT_WAITS_TO_WRITE;
+
+    if (client->closing || client->refused) {
+        return false;
+    }
+    return client->has_slow_transaction
+               ? is_delayed || client->waiting == ORR_CLIENT_WAITS_FOR_KEY
+               : is_delayed && orr_client_input_size(client) > 0;
 }
 
 static OrrStatus
 on_client_link_down(OrrNode *node, OrrClient *client)
 {
-    if (client != NULL && is_in_slow_transaction(client) && !client->gone) {
-        client->gone = true; /* orr_client_go_on() adds it to node->clients.gone */
-        return ORR_OK;
-    }
-    if (client == NULL || !leaves_commands(client)) {
+    if (client == NULL || client->gone ||
+        !(leaves_commands(client) || waits_with_commands(client))) {
         return on_client_down(node, client);
     }
     client->gone = true;
@@ -92,7 +96,9 @@ on_client_link_down(OrrNode *node, OrrClient *client)
     orr_pubsub_drop_client(node, client);
     orr_tracking_end(node, client);
     (void)g_ptr_array_remove(node->clients.monitors, client);
-    g_ptr_array_add(node->clients.gone, client);
+    if (client->waiting == ORR_CLIENT_WAITS_FOR_ROOM) { /* orr_client_go_on() adds the others */
+        g_ptr_array_add(node->clients.gone, client);
+    }
     return ORR_OK;
 }
 
@@ -106,7 +112,7 @@ orr_clients_run_gone(OrrNode *node, OrrEffects *out)
         client->waiting = ORR_CLIENT_GOES_ON;
         orr_client_process(node, client, out);
         g_clear_pointer(&client->rest, orr_reply_free);
-        if (is_in_slow_transaction(client)) {
+        if (waits_with_commands(client)) {
             (void)g_ptr_array_remove_index_fast(node->clients.gone, i);
         } else if (client->waiting != ORR_CLIENT_WAITS_FOR_ROOM ||
                    orr_client_input_size(client) == before) {

@@ -364,7 +364,88 @@ test_a_command_meets_a_question_that_ends(void)
     box_free(box);
 }
 
+/* The commands wait for the end of the pause, at the client's node and at an owner. */
+static void
+test_a_paused_node_runs_no_part(void)
+{
+    static const char *const COMMANDS[] = {"HSET u {a}x 1", "PEXPIRE u 90000", "DEL u"};
+    Box *box = rig(ORR_SPREAD_GATHER);
+
+    T_STR_EQ(ask(box, 0, "HSET u {a} 1 {b} 2"), ":2\r\n");
+    for (size_t i = 0; i < 2 * G_N_ELEMENTS(COMMANDS); i++) {
+        size_t paused = i < G_N_ELEMENTS(COMMANDS) ? 2 : 0;
+        OrrTime begin_ns = box->now_ns;
+        uint64_t offset = box_view(box, 2).offset;
+
+        T_STR_EQ(ask(box, paused, "CLIENT PAUSE 700 WRITE"), "+OK\r\n");
+        (void)box_command(box, 0, COMMANDS[i % G_N_ELEMENTS(COMMANDS)]);
+        box_run(box, 600 * ORR_NS_PER_MS);
+        T_STR_EQ(box->reply->str, "");
+        T_EQ(box_view(box, 2).offset, offset);
+        box_run(box, begin_ns + ORR_NS_PER_S - box->now_ns);
+        T_STR_EQ(box->reply->str, ":1\r\n");
+    }
+    box_free(box);
+}
+
+static void
+test_a_transaction_changes_no_whole_hash(void)
+{
+    static const char *const REFUSED[] = {"DEL {b}s {b}u", "PERSIST {b}u", "EXPIRE {b}u 9",
+                                          "HSET {b}new {b} 1\r\nEXPIRE {b}new 9"};
+    Box *box = rig(ORR_SPREAD_GATHER);
+
+    T_STR_EQ(ask(box, 0, "HSET {b}u {a} 1 {b} 2"), ":2\r\n");
+    for (size_t i = 0; i < G_N_ELEMENTS(REFUSED); i++) {
+        g_autofree char *line = g_strdup_printf("MULTI\r\n%s\r\nEXEC", REFUSED[i]);
+
+        T_TRUE(strstr(ask(box, 0, line), "-EXECABORT") != NULL);
+    }
+    T_STR_EQ(ask(box, 0, "HLEN {b}u"), ":2\r\n");
+    T_STR_EQ(ask(box, 0, "MULTI\r\nINCR {b}s\r\nEXPIRE {b}s 9\r\nHDEL {b}u {b}\r\nEXEC"),
+             "+OK\r\n+QUEUED\r\n+QUEUED\r\n+QUEUED\r\n*3\r\n:1\r\n:1\r\n:1\r\n");
+    box_free(box);
+}
+
+/* Node 3 is the replica of node 0. */
+static void
+test_wait_confirms_only_own_writes(void)
+{
+    Box *box = rig(ORR_SPREAD_GATHER);
+
+    (void)box_command(box, 0, "HSET u {a} 1\r\nWAIT 1 100\r\nSET b 1\r\nWAIT 1 100");
+    box_run(box, ORR_NS_PER_S);
+    T_TRUE(g_str_has_prefix(box->reply->str, ":1\r\n-ERR WAIT cannot confirm"));
+    T_TRUE(g_str_has_suffix(box->reply->str, "+OK\r\n:1\r\n"));
+
+    box_cut(box, 0, 3, true);
+    (void)box_command(box, 0, "DEL b\r\nWAIT 1 100");
+    box_run(box, ORR_NS_PER_S);
+    T_STR_EQ(box->reply->str, ":1\r\n:0\r\n");
+    box_free(box);
+}
+
+static void
+test_a_pipeline_outlives_its_connection(void)
+{
+    Box *box = rig(ORR_SPREAD_GATHER);
+    OrrEvent down = {.type = ORR_EVENT_LINK, .link.state = ORR_LINK_CLIENT_DOWN};
+
+    (void)box_command(box, 0, "HINCRBY u {a} 1\r\nHINCRBY u {a} 1\r\nHINCRBY u {a} 1");
+    down.link.client = box->next_client;
+    T_EQ(box_event(box, 0, &down), ORR_OK);
+    box_run(box, ORR_NS_PER_S);
+
+    T_STR_EQ(ask(box, 0, "HGET u {a}"), "$1\r\n3\r\n");
+    T_TRUE(strstr(ask(box, 0, "INFO clients"), "connected_clients:2\r") != NULL);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_paused_node_runs_no_part),
+    TEST(test_a_transaction_changes_no_whole_hash),
+    TEST(test_wait_confirms_only_own_writes),
+    TEST(test_a_pipeline_outlives_its_connection),
     TEST(test_any_node_serves_any_field),
     TEST(test_pipelines_keep_their_order),
     TEST(test_commands_over_all_fields_are_gathered),

@@ -202,8 +202,8 @@ test_a_replica_is_copied_between_values(void)
     box_free(box);
 }
 
-/* A client that goes while its value is half written leaves nothing behind, and the next one's
- * is written. */
+/* A client that is killed while its value is half written leaves nothing behind, and the next
+ * one's is written. */
 static void
 test_what_is_not_finished_is_given_up(void)
 {
@@ -213,6 +213,7 @@ test_what_is_not_finished_is_given_up(void)
     begin_set(box, "k", 'a');
     box_run(box, 3 * ORR_NS_PER_MS);
     T_EQ(orr_keyspace_coming(orr_node_keyspace(box->nodes[PRIMARY].node)), 1);
+    (void)box_command(box, PRIMARY, "CLIENT KILL TYPE normal");
     down.link.state = ORR_LINK_CLIENT_DOWN;
     down.link.client = FIRST;
     T_EQ(box_event(box, PRIMARY, &down), ORR_OK);
@@ -226,6 +227,28 @@ test_what_is_not_finished_is_given_up(void)
     box_run(box, ORR_NS_PER_S);
     T_STR_EQ(box->reply->str, "+OK\r\n");
     T_EQ(letter_at(box, REPLICA, "k"), 'b');
+    box_free(box);
+}
+
+/* A client may send its commands and close the connection without reading the answers. */
+static void
+test_commands_outlive_their_connection(void)
+{
+    Box *box = box_ready(1, ORR_APPENDFSYNC_ALWAYS);
+    OrrEvent next = {
+        .type = ORR_EVENT_REQUEST,
+        .request = {.client = FIRST, .bytes = orr_bytes_of_string("SET next 1\r\n")}};
+    OrrEvent down = {.type = ORR_EVENT_LINK,
+                     .link = {.state = ORR_LINK_CLIENT_DOWN, .client = FIRST}};
+
+    begin_set(box, "k", 'a');
+    T_EQ(box_event(box, PRIMARY, &next), ORR_OK);
+    T_EQ(box_event(box, PRIMARY, &down), ORR_OK);
+    box_run(box, ORR_NS_PER_S);
+
+    T_EQ(letter_at(box, REPLICA, "k"), 'a');
+    T_STR_EQ(box_command(box, PRIMARY, "GET next"), "$1\r\n1\r\n");
+    T_TRUE(strstr(box_command(box, PRIMARY, "INFO clients"), "connected_clients:2\r") != NULL);
     box_free(box);
 }
 
@@ -319,6 +342,7 @@ static const Test TESTS[] = {
     TEST(test_others_are_served_meanwhile),
     TEST(test_a_kill_at_any_moment_leaves_whole_values),
     TEST(test_a_replica_is_copied_between_values),
+    TEST(test_commands_outlive_their_connection),
     TEST(test_what_is_not_finished_is_given_up),
     TEST(test_bitop_lets_others_write),
     TEST(test_all_ways_to_write_lead_to_the_replica),
