@@ -90,6 +90,32 @@ refusal_of(const OrrNode *node, const OrrCommandContext *context)
     return NULL;
 }
 
+/* The commands of a transaction may have been queued before the change to lww. */
+static const char *
+refusal_of_write(const OrrNode *node, const OrrCommandContext *context)
+{
+    const OrrClient *client = context->client;
+    const char *refusal = NULL;
+
+    if ((context->command->flags & ORR_COMMAND_WRITE) != 0) {
+        return refusal_of(node, context);
+    }
+    if (client->transaction == NULL || !orr_transaction_is_exec(context->command)) {
+        return NULL;
+    }
+    for (guint i = 0; i < client->transaction->queue->len && refusal == NULL; i++) {
+        const OrrQueued *queued = g_ptr_array_index(client->transaction->queue, i);
+        OrrCommandContext inner = {.command = queued->command,
+                                   .args = queued->args,
+                                   .arg_count = queued->arg_count,
+                                   .sees_expired = context->sees_expired};
+
+        refusal =
+            (inner.command->flags & ORR_COMMAND_WRITE) != 0 ? refusal_of(node, &inner) : NULL;
+    }
+    return refusal;
+}
+
 /* The wait for room does not shorten a later wait for keys. */
 static bool
 waits_for_room(OrrNode *node, OrrClient *client)
@@ -109,8 +135,7 @@ waits_for_room(OrrNode *node, OrrClient *client)
 bool
 orr_client_lww_admits(OrrNode *node, const OrrCommandContext *context)
 {
-    const char *refusal =
-        (context->command->flags & ORR_COMMAND_WRITE) != 0 ? refusal_of(node, context) : NULL;
+    const char *refusal = refusal_of_write(node, context);
     OrrClient *client = context->client;
     bool needs_room =
         node->config.settings.maxmemory > 0 &&
