@@ -206,7 +206,7 @@ list_shortened(OrrLww *self, const OrrLwwName *name, const OrrVersioned *won,
     OrrStamp latest = orr_versioned_latest(won);
     int64_t expire_ms = orr_versioned_expire_ms(won);
 
-    if (won->write.kind == ORR_WRITE_STRING && orr_lww_is_set(replaced) &&
+    if (won->write.kind == ORR_WRITE_STRING &&
         (orr_mark_of(replaced) != orr_mark_of(&won->write.stamp) ||
          !orr_id_equal(&replaced->node, &won->write.stamp.node)) &&
         expiry->expire_ms != 0 && orr_stamp_compare(&expiry->stamp, &latest) > 0 &&

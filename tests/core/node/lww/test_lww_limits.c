@@ -315,7 +315,53 @@ test_an_import_source_cannot_write(void)
     box_free(box);
 }
 
+static void
+test_a_transaction_from_async_is_checked_again(void)
+{
+    OrrSettings settings = lww_settings();
+    OrrEvent exec = {.type = ORR_EVENT_REQUEST,
+                     .request.bytes = orr_bytes_of_string("EXEC\r\n")};
+    Box *box;
+
+    settings.replication = ORR_REPLICATION_ASYNC;
+    box = boot(1, settings);
+    T_STR_EQ(say(box, 0, "MULTI;SET {t}k v;INCRBYFLOAT {t}n 1.5"), "OK QUEUED QUEUED");
+    exec.request.client = box->next_client;
+    for (size_t i = 0; i < box->count; i++) {
+        OrrEvent change = {.type = ORR_EVENT_SETTINGS, .settings = &settings};
+
+        settings.active_replica = true;
+        T_EQ(box_event(box, i, &change), ORR_OK);
+    }
+    box_run(box, 5 * SECOND);
+
+    T_EQ(box_event(box, 0, &exec), ORR_OK);
+    box_run(box, 10 * MS);
+    T_HAS(heard(box), "INCRBYFLOAT is not available");
+    T_EVERYWHERE(box, "EXISTS {t}k {t}n", "0");
+    box_free(box);
+}
+
+/* The EXPIRE was meant for a counter or a hash, and ends the string that has replaced it. */
+static void
+test_an_expiry_of_another_type_is_a_conflict(void)
+{
+    Box *box = boot(1, lww_settings());
+
+    T_STR_EQ(say(box, 0, "INCR n;HSET h f 1"), "1 1");
+    isolate(box, 2);
+    T_STR_EQ(say(box, 2, "SET n for-counter;SET h for-hash"), "OK OK");
+    T_STR_EQ(say(box, 0, "EXPIRE n 60;EXPIRE h 60"), "1 1");
+    heal(box);
+
+    T_HAS(say(box, 2, "LWW CONFLICTS"), "for-counter");
+    T_HAS(say(box, 2, "LWW CONFLICTS"), "for-hash");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_transaction_from_async_is_checked_again),
+    TEST(test_an_expiry_of_another_type_is_a_conflict),
     TEST(test_refused_commands_change_nothing),
     TEST(test_an_import_source_cannot_write),
     TEST(test_strings_are_held_once),
