@@ -212,6 +212,7 @@ take_member(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
         break;
     case ORR_MERGE_MOVED:
         orr_node_trace(node, ORR_TRACE_MEMBER_MOVED, &record->id, NULL, out);
+        node->saved.members_count = 0; /* A new address is stored as soon as a new member. */
         orr_member_forget_evidence(member, context->settings, node->now.mono_ns, true);
         break;
     case ORR_MERGE_RETURNED:

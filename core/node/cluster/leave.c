@@ -39,9 +39,11 @@ look_at_replicas(const OrrNode *node)
 }
 
 /* Where the kind of coordination names the voters, the vote follows the primary later. */
-static bool
-is_needed_as_voter(const OrrMembers *members)
+bool
+orr_node_is_needed_as_voter(const OrrNode *node)
 {
+    const OrrMembers *members = node->context.members;
+
     return members->voters_named &&
            (!orr_members_is_settled(members) ||
             (members->voters == 1 && orr_members_is_voter(members, members->self)));
@@ -97,7 +99,7 @@ has_cause_to_stay(const OrrNode *node)
         return true;
     }
     if (!orr_node_is_primary(node)) {
-        return (node->role.successor_unsettled || is_needed_as_voter(node->context.members)) &&
+        return (node->role.successor_unsettled || orr_node_is_needed_as_voter(node)) &&
                orr_member_answers(primary) && primary->probe.refused_since == 0;
     }
     return (orr_node_leads(node) || orr_fence_is_short(node->role.fence)) &&

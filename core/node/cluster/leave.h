@@ -10,6 +10,8 @@ typedef struct OrrLeaving {
     OrrTime tell_at;  /* the next word to the one that is to take over */
 } OrrLeaving;
 
+/* True while the voters change, or if this node has the only vote of a Raft log. */
+bool orr_node_is_needed_as_voter(const OrrNode *node);
 OrrStatus orr_node_on_leave(OrrNode *node, OrrEffects *out);
 void orr_node_leave_time(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_leave_deadline(const OrrNode *node);

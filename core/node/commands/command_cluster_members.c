@@ -169,7 +169,10 @@ orr_cluster_failover(OrrCommandContext *context)
     orr_cluster_trace_admin(context);
     if (orr_node_is_primary(node)) {
         orr_reply_error(context->reply, "ERR You should send CLUSTER FAILOVER to a replica");
-    } else if (takes_over && orr_node_self(node)->role != ORR_ROLE_WITNESS) {
+    } else if (orr_node_self(node)->role == ORR_ROLE_WITNESS) {
+        orr_reply_error(context->reply,
+                        "ERR A witness has no data: send CLUSTER FAILOVER to a replica");
+    } else if (takes_over) {
         orr_cluster_change(context, &takeover);
     } else if (wish == ORR_FAILOVER_FORCE && has_yet_to_join(node)) {
         orr_reply_error(context->reply, "ERR This node has not joined its cluster yet, and "
@@ -205,8 +208,13 @@ orr_cluster_reset(OrrCommandContext *context)
                                         "containing keys");
         return;
     }
-    orr_cluster_trace_admin(context);
     client = orr_command_client(context);
+    /* Just after a failover, the former primary may still have the only vote. */
+    if (!orr_node_is_primary(node) && orr_node_is_needed_as_voter(node) &&
+        orr_client_park(node, client)) {
+        return;
+    }
+    orr_cluster_trace_admin(context);
     orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_PEER, ORR_NEVER);
     node->boot.reset(node, hard, client->id, node->out);
 }
