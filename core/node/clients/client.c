@@ -102,6 +102,22 @@ on_client_link_down(OrrNode *node, OrrClient *client)
     return ORR_OK;
 }
 
+/* Large values are written one at a time. Clients that time out and send them again would
+ * otherwise fill that queue without end. */
+static bool
+has_waited_too_long(OrrNode *node, OrrClient *client, OrrEffects *out)
+{
+    bool is_late =
+        client->waiting == ORR_CLIENT_WAITS_TO_WRITE && client->ahead == NULL &&
+        node->now.mono_ns - client->active_at > node->config.settings.node_timeout_ns;
+
+    if (is_late) {
+        orr_client_trace_refused(node, client,
+                                 "it has left, and its large value waits too long", out);
+    }
+    return is_late;
+}
+
 void
 orr_clients_run_gone(OrrNode *node, OrrEffects *out)
 {
@@ -112,7 +128,10 @@ orr_clients_run_gone(OrrNode *node, OrrEffects *out)
         client->waiting = ORR_CLIENT_GOES_ON;
         orr_client_process(node, client, out);
         g_clear_pointer(&client->rest, orr_reply_free);
-        if (waits_with_commands(client)) {
+        if (orr_client_input_size(client) < before) {
+            client->active_at = node->now.mono_ns;
+        }
+        if (waits_with_commands(client) && !has_waited_too_long(node, client, out)) {
             (void)g_ptr_array_remove_index_fast(node->clients.gone, i);
         } else if (client->waiting != ORR_CLIENT_WAITS_FOR_ROOM ||
                    orr_client_input_size(client) == before) {
