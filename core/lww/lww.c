@@ -276,6 +276,8 @@ orr_lww_set_members(OrrLww *lww, OrrNow now, const OrrId *members, size_t count)
     for (guint i = lww->peers->len; i-- > 0;) {
         if (!is_listed(&lww_peer_at(lww, i)->id, members, count)) {
             g_ptr_array_remove_index(lww->peers, i);
+            /* The next heartbeat stores which of its writes were seen. Nobody repeats them. */
+            lww->beat_at = now.mono_ns;
         }
     }
     for (size_t i = 0; i < count; i++) {
