@@ -553,6 +553,9 @@ sim_lww_on_trace(SimHost *host, const OrrTrace *trace)
 
     if (index < world->host_count && sim_lww_is_used(world)) {
         world->judge->lww->members[index].is_forgotten = forgets;
+        if (forgets) {
+            world->judge->lww->members[index].forgotten_ns = world->now_ns;
+        }
     }
 }
 

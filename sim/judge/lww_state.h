@@ -72,9 +72,10 @@ struct LwwMember {
     uint64_t conflicts; /* of its list, that were checked */
     OrrLwwView counted; /* its counters that are in SimLww */
     bool is_forgotten;
-    bool was_away;    /* Some peer has not heard it for lww-absent-max. */
-    bool was_rebuilt; /* in any life */
-    bool changed;     /* since `fingerprint` was made */
+    OrrTime forgotten_ns; /* when it was last forgotten; or 0 */
+    bool was_away;        /* Some peer has not heard it for lww-absent-max. */
+    bool was_rebuilt;     /* in any life */
+    bool changed;         /* since `fingerprint` was made */
     uint64_t fingerprint;
 };
 

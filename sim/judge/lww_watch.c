@@ -175,6 +175,10 @@ on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     if (expire_ms != 0 && expire_ms <= won->stamp.wall_ms) {
         return;
     }
+    /* The writer lists it. If a power cut has taken it there, the FORGET took the last copy. */
+    if (lost->writer != member && member->forgotten_ns > lost->at_ns) {
+        return;
+    }
     if (agrees(won, lost)) {
         lost->agreed_with = true;
     } else if (!lost->dropped && !lost->has_child && !lost->agreed_with) {
