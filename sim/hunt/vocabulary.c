@@ -222,6 +222,8 @@ const SimHuntRow sim_hunt_consequences[] = {
     /* A node without its disk returns to the shard of its file, and may leave another one
        empty. */
     FOLLOWS(HUNT_NEEDS_REPAIR, HUNT_LOST_DISK | HUNT_CHANGES_SHARD),
+    /* Only a node that knows of the ban can end it, and all of them may lose their disks. */
+    FOLLOWS(HUNT_NEEDS_REPAIR, HUNT_LOST_DISK | HUNT_READMITS | HUNT_FEW_NODES),
     /* A node that loses its disk during the switch waits for all seeds in its file. */
     FOLLOWS(HUNT_NEEDS_REPAIR, HUNT_LOST_DISK | HUNT_SWITCHES | HUNT_REMOVED),
     FOLLOWS(HUNT_NEEDS_REPAIR, HUNT_LOST_DISK | HUNT_SWITCHES | HUNT_ROAMS),

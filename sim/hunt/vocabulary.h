@@ -74,6 +74,7 @@
 #define HUNT_NEW_IDS HUNT_TRAIT(53)       /* A node returns under another id. */
 #define HUNT_LOST_SHARD HUNT_TRAIT(54)    /* All nodes of a shard lose their disks. */
 #define HUNT_SWITCHES HUNT_TRAIT(55)      /* The running cluster switches to Raft. */
+#define HUNT_READMITS HUNT_TRAIT(56)      /* A forgotten member is met again. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */

@@ -139,7 +139,8 @@ static const SimHuntRow members[] = {
 
 /* A forgotten member keeps running, and is admitted again with its data. */
 static const SimHuntRow readmissions[] = {
-    {4, "forget " LEAVER " on {who}", HUNT_REPLICAS, 0, HUNT_REMOVED, MEET_AGAIN FORCE_ORPHAN},
+    {4, "forget " LEAVER " on {who}", HUNT_REPLICAS, 0, HUNT_REMOVED | HUNT_READMITS,
+     MEET_AGAIN FORCE_ORPHAN},
     {4, MEET_AGAIN, HUNT_REPLICAS | HUNT_REMOVED, 0, 0, NULL},
     {0},
 };
