@@ -2,6 +2,7 @@
 #include "node/clients/forward.h"
 
 #include "node/clients/client.h"
+#include "node/clients/notify.h"
 #include "node/clients/tap.h"
 #include "node/moves/keys/move.h"
 
@@ -56,14 +57,17 @@ delete_one(OrrNode *node, const OrrCommandContext *context)
 {
     OrrCellName cell = {context->slot, context->args[1]};
     OrrValue value;
+    bool exists = orr_keyspace_get(node->keyspace, cell.slot, cell.key,
+                                   node->context.cluster_ms, &value) == ORR_OK;
 
     if (G_UNLIKELY(node->clients.tap != NULL)) {
         orr_tap_before(node, context);
     }
-    orr_reply_integer(node->reply,
-                      orr_keyspace_get(node->keyspace, cell.slot, cell.key,
-                                       node->context.cluster_ms, &value) == ORR_OK);
+    orr_reply_integer(node->reply, exists);
     orr_move_delete(node, &cell, node->out);
+    if (exists && orr_notify_is_on(node)) {
+        orr_notify_add(node, 'g', "del", cell.key);
+    }
     if (G_UNLIKELY(node->clients.tap != NULL)) {
         orr_tap_after(node, context, orr_reply_bytes(node->reply), orr_reply_size(node->reply));
     }
