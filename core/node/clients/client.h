@@ -63,6 +63,7 @@ typedef struct OrrClient {
     bool takes_redirects; /* CLIENT CAPA redirect */
     bool import_source;   /* with `import_mode` no key or field is expired for it */
     OrrReplyMode reply_mode;
+    bool drops_answer; /* CLIENT REPLY has silenced the command that waits. */
     /* CLIENT WARMING: its writes need so many free bytes below `maxmemory`; 0: it is off */
     uint64_t warming_bytes;
     char *name; /* these three: NULL if not set */
@@ -70,6 +71,7 @@ typedef struct OrrClient {
     char *library_version;
     const OrrCommand *last_command;
     uint64_t written_offset; /* of its last write, in its shard's stream */
+    uint64_t written_since;  /* OrrShard.since at that write */
     bool wrote_elsewhere;    /* Another node has run a write for it since its last WAIT. */
     OrrTime since;
     OrrTime active_at; /* when it last sent something */
@@ -199,6 +201,12 @@ orr_client_is_paused(const OrrNode *node, uint32_t flags)
     return node->now.mono_ns < node->data.paused_until &&
            (!node->clients.pause_writes_only || (flags & writes) != 0);
 }
+
+/* The client has just written at this node. */
+void orr_client_note_write(const OrrNode *node, OrrClient *client);
+/* True if the shard has had another primary since the client's last write, which may be lost.
+ * The client then has an error in node->reply, once. */
+bool orr_client_reports_failover(OrrNode *node, OrrClient *client);
 
 void orr_clients_pause(OrrNode *node, OrrTime until, bool writes_only);
 void orr_clients_unpause(OrrNode *node);

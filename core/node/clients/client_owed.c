@@ -48,11 +48,15 @@ orr_client_keep_owed(OrrNode *node, OrrClient *client)
 }
 
 static void
-fill(OrrOwed *owed, OrrBytes bytes)
+fill(OrrClient *client, OrrBytes bytes)
 {
-    orr_reply_insert_raw(owed->reply, g_array_index(owed->gaps, Gap, 0).at + owed->filled,
-                         bytes);
-    owed->filled += bytes.size;
+    OrrOwed *owed = client->owed;
+
+    if (!client->drops_answer) {
+        orr_reply_insert_raw(owed->reply, g_array_index(owed->gaps, Gap, 0).at + owed->filled,
+                             bytes);
+        owed->filled += bytes.size;
+    }
     g_array_remove_index(owed->gaps, 0);
 }
 
@@ -61,7 +65,7 @@ orr_client_pay(OrrNode *node, OrrClient *client, OrrBytes bytes)
 {
     OrrOwed *owed = client->owed;
 
-    fill(owed, bytes);
+    fill(client, bytes);
     while (owed->gaps->len > 0 && g_array_index(owed->gaps, Gap, 0).command != NULL) {
         OrrCommandContext context = orr_client_context(
             node, client, g_array_index(owed->gaps, Gap, 0).command, NULL, 0);
@@ -69,7 +73,7 @@ orr_client_pay(OrrNode *node, OrrClient *client, OrrBytes bytes)
         orr_reply_clear(node->reply);
         orr_reply_set_protocol(node->reply, client->protocol);
         orr_command_run(&context);
-        fill(owed, orr_reply_bytes(node->reply));
+        fill(client, orr_reply_bytes(node->reply));
     }
     if (owed->gaps->len > 0) {
         return false;
@@ -81,6 +85,7 @@ orr_client_pay(OrrNode *node, OrrClient *client, OrrBytes bytes)
         orr_reply_error(node->reply, ORR_ERROR_LOG_FAILED);
     }
     g_clear_pointer(&client->owed, orr_owed_free);
+    client->drops_answer = false; /* The rest are the answers of earlier commands. */
     return true;
 }
 

@@ -184,7 +184,7 @@ orr_client_call(OrrNode *node, OrrCommandContext *context)
     client->commands++;
     node->statistics.commands_processed++;
     if (context->writes > 0) {
-        client->written_offset = orr_copies_position(node);
+        orr_client_note_write(node, client);
     }
     if ((command->flags & ORR_COMMAND_READONLY) != 0) {
         node->statistics.keyspace_hits += context->hits;
@@ -451,7 +451,7 @@ orr_client_execute(OrrNode *node, OrrClient *client, const OrrPipelined *item)
     if (asking && orr_transaction_is_open(client)) {
         client->asking = true; /* said before MULTI it is for all of the transaction */
     }
-    if (client->reply_mode != ORR_REPLY_ON) {
+    if (client->reply_mode != ORR_REPLY_ON && !orr_client_reads_again(client)) {
         orr_session_hold_reply(node, client, context.command, at);
     }
     if (node->notices != NULL) {

@@ -16,8 +16,11 @@ orr_client_go_on(OrrNode *node, OrrClient *client, OrrEffects *out)
 {
     (void)g_ptr_array_remove(node->clients.waiting, client);
     client->waiting = ORR_CLIENT_GOES_ON;
-    if (client->gone) {
+    if (client->drops_answer || client->gone) {
+        client->drops_answer = false;
         orr_reply_clear(node->reply);
+    }
+    if (client->gone) {
         g_ptr_array_add(node->clients.gone, client);
         return;
     }
@@ -26,6 +29,35 @@ orr_client_go_on(OrrNode *node, OrrClient *client, OrrEffects *out)
         orr_node_answer(node, client->id, false, out);
     }
     orr_client_process(node, client, out);
+}
+
+/* WAIT */
+
+void
+orr_client_note_write(const OrrNode *node, OrrClient *client)
+{
+    client->written_offset = orr_copies_position(node);
+    client->written_since = orr_node_self(node)->shard->since;
+}
+
+/* The offsets of a new primary count other writes. Under lww each member counts its own. */
+static bool
+has_failed_over(const OrrNode *node, const OrrClient *client)
+{
+    return client->written_offset != 0 && !node->era.kind->merges &&
+           client->written_since != orr_node_self(node)->shard->since;
+}
+
+bool
+orr_client_reports_failover(OrrNode *node, OrrClient *client)
+{
+    if (!has_failed_over(node, client)) {
+        return false;
+    }
+    client->written_offset = 0;
+    orr_reply_error(node->reply, "UNBLOCKED The shard has failed over since the last write of "
+                                 "this connection, which may be lost");
+    return true;
 }
 
 /* Pauses */
@@ -62,7 +94,8 @@ is_over(const OrrNode *node, const OrrClient *client)
 {
     switch (client->waiting) {
     case ORR_CLIENT_WAITS_FOR_REPLICAS:
-        return node->now.mono_ns >= client->wait_until || has_replicas(node, client);
+        return node->now.mono_ns >= client->wait_until || has_replicas(node, client) ||
+               has_failed_over(node, client);
     case ORR_CLIENT_WAITS_FOR_UNPAUSE:
         return node->now.mono_ns >= node->data.paused_until;
     case ORR_CLIENT_WAITS_FOR_SAVE:
@@ -90,7 +123,9 @@ orr_client_end_wait(OrrNode *node, OrrClient *client, OrrEffects *out)
             orr_reply_error(node->reply, "UNBLOCKED client unblocked via CLIENT UNBLOCK");
             break;
         }
-        orr_reply_integer(node->reply, orr_copies_acked(node, client->wait_offset));
+        if (!orr_client_reports_failover(node, client)) {
+            orr_reply_integer(node->reply, orr_copies_acked(node, client->wait_offset));
+        }
         break;
     case ORR_CLIENT_WAITS_FOR_SAVE:
         if (node->data.save.failed) {
@@ -137,7 +172,8 @@ due_at(const OrrNode *node, const OrrClient *client)
     if (client->waiting == ORR_CLIENT_WAITS_FOR_SAVE) {
         return orr_node_is_saving(node) ? ORR_NEVER : 0;
     }
-    if (client->waiting == ORR_CLIENT_WAITS_FOR_REPLICAS && has_replicas(node, client)) {
+    if (client->waiting == ORR_CLIENT_WAITS_FOR_REPLICAS &&
+        (has_replicas(node, client) || has_failed_over(node, client))) {
         return 0;
     }
     return client->wait_until;

@@ -557,7 +557,7 @@ note_writes(const OrrNode *node, const OrrForward *forward)
         const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
 
         if (orr_id_equal(&part->asked_of, &node->sender.self)) {
-            client->written_offset = orr_copies_position(node);
+            orr_client_note_write(node, client);
         } else {
             client->wrote_elsewhere |= !says(part, "-") && !(part->all && says(part, ":0\r"));
         }

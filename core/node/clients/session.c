@@ -140,6 +140,7 @@ orr_session_hold_reply(OrrNode *node, OrrClient *client, const OrrCommand *comma
     if (!message) {
         orr_reply_truncate(node->reply, at);
     }
+    client->drops_answer = client->waiting != ORR_CLIENT_GOES_ON;
     switch (client->reply_mode) {
     case ORR_REPLY_ON:
     case ORR_REPLY_OFF:

@@ -203,7 +203,7 @@ on_migrated(OrrNode *node, uint64_t client_id, const char *error)
         return;
     }
     if (client != NULL) { /* a WAIT after MIGRATE covers the deletion of the keys */
-        client->written_offset = orr_replication_offset(node->replication);
+        orr_client_note_write(node, client);
     }
     orr_client_answer_later(node, client_id, error);
 }

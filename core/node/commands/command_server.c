@@ -48,6 +48,9 @@ run_wait(OrrCommandContext *context)
                         "(hash-slot-by: field): send the write and WAIT to the field's owner");
         return;
     }
+    if (orr_client_reports_failover(node, client)) {
+        return;
+    }
     /* what it wrote before a CLUSTER RESET was of another history */
     client->written_offset = MIN(client->written_offset, orr_copies_position(node));
     acked = orr_copies_acked(node, client->written_offset);

@@ -288,6 +288,37 @@ test_role_of_a_replica_without_a_primary(void)
     box_free(box);
 }
 
+/* The first client waits through the failover. The second asks when its node is primary again.
+ */
+static void
+test_wait_confirms_no_lost_write(void)
+{
+    OrrSettings settings = fast();
+    Box *box = box_new(3, 1, &settings);
+    OrrEvent wait = {.type = ORR_EVENT_REQUEST,
+                     .request.bytes = orr_bytes_of_string("WAIT 1 100\r\n")};
+
+    box_boot_all(box);
+    box_run(box, 5 * ORR_NS_PER_S);
+    for (size_t i = 1; i < box->count; i++) {
+        box_cut(box, 0, i, true);
+    }
+    T_STR_EQ(box_command(box, 0, "SET b lost"), "+OK\r\n");
+    wait.request.client = box->next_client;
+    T_STR_EQ(box_command(box, 0, "SET b lost\r\nWAIT 1 0"), "+OK\r\n");
+    box_run(box, 10 * ORR_NS_PER_S);
+    box_heal(box);
+    box_run(box, 5 * ORR_NS_PER_S);
+    T_TRUE(g_str_has_prefix(box->reply->str, "+OK\r\n-UNBLOCKED"));
+
+    T_STR_EQ(box_command(box, 0, "CLUSTER FAILOVER"), "+OK\r\n");
+    box_run(box, 5 * ORR_NS_PER_S);
+    T_STR_EQ(box_command(box, 0, "GET b"), "$-1\r\n");
+    T_EQ(box_event(box, 0, &wait), ORR_OK);
+    T_TRUE(g_str_has_prefix(box->reply->str, "$-1\r\n-UNBLOCKED"));
+    box_free(box);
+}
+
 /* Who waits for a replica (WAIT) is answered as soon as it has the write. */
 static void
 test_wait_ends_with_the_acknowledgement(void)
@@ -556,6 +587,7 @@ static const Test TESTS[] = {
     TEST(test_restart_keeps_identity_and_epochs),
     TEST(test_foreign_cluster_is_refused),
     TEST(test_role_names_the_replicas),
+    TEST(test_wait_confirms_no_lost_write),
     TEST(test_role_of_a_replica_without_a_primary),
     TEST(test_wait_ends_with_the_acknowledgement),
     TEST(test_replicas_take_no_writes),

@@ -441,7 +441,47 @@ test_a_pipeline_outlives_its_connection(void)
     box_free(box);
 }
 
+static void
+test_commands_that_wait_can_be_silent(void)
+{
+    static const char *const COMMANDS[] = {"HSET u {a} 1", "DEL b", "WAIT 5 50", "SAVE"};
+    Box *box = rig(ORR_SPREAD_GATHER);
+
+    for (size_t i = 0; i < G_N_ELEMENTS(COMMANDS); i++) {
+        g_autofree char *line =
+            g_strdup_printf("ECHO a\r\nCLIENT REPLY SKIP\r\n%s\r\nECHO b\r\nCLIENT REPLY "
+                            "OFF\r\n%s\r\nCLIENT REPLY ON",
+                            COMMANDS[i], COMMANDS[i]);
+
+        (void)box_command(box, 0, line);
+        box_run(box, ORR_NS_PER_S);
+        T_STR_EQ(box->reply->str, "$1\r\na\r\n$1\r\nb\r\n+OK\r\n");
+    }
+    box_free(box);
+}
+
+static void
+test_a_delete_sends_its_event(void)
+{
+    Box *box = rig(ORR_SPREAD_GATHER);
+    OrrSettings settings = box->nodes[2].config.settings;
+
+    g_strlcpy(settings.keyspace_events, "gE", sizeof settings.keyspace_events);
+    T_EQ(box_event(box, 2, &(OrrEvent){.type = ORR_EVENT_SETTINGS, .settings = &settings}),
+         ORR_OK);
+    T_STR_EQ(ask(box, 0, "HSET users {a} 1"), ":1\r\n");
+    (void)ask(box, 2, "SUBSCRIBE __keyevent@0__:del");
+
+    (void)box_command(box, 0, "DEL users");
+    box_run(box, 10 * ORR_NS_PER_MS);
+
+    T_TRUE(strstr(box->reply->str, "del\r\n$5\r\nusers\r\n") != NULL);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_commands_that_wait_can_be_silent),
+    TEST(test_a_delete_sends_its_event),
     TEST(test_a_paused_node_runs_no_part),
     TEST(test_a_transaction_changes_no_whole_hash),
     TEST(test_wait_confirms_only_own_writes),
