@@ -126,6 +126,7 @@ Other differences from an ordinary hash:
 - *MULTI*, *HGETDEL* and the commands for the expiry of fields (*HEXPIRE*, *HTTL*, *HSETEX*, ...) work on fields of one slot.
   A transaction with *DEL*, *EXPIRE* or another write to a whole hash is refused if the node has fields of that hash; otherwise
   such a command finds no key. *WATCH* sees only the fields that its node has.
+- Keyspace events of a command on the whole hash come once for each slot that has fields.
 - *WAIT* answers with an error if another node has run a write of the connection since the last *WAIT*.
 - *KEYS*, *SCAN* and *DBSIZE* count a hash once for each slot in which the node has fields of it. *HRANDFIELD* is refused.
 - *CLIENT TRACKING*, and *MIGRATE* to servers outside the cluster, are refused. Instead of *MIGRATE* use *DUMP* here and
@@ -165,7 +166,7 @@ seconds, and 512 may run at once.
 
 A client may send a long pipeline before it reads the answers. While more than 1 MiB of answers wait for a client, the node
 keeps the client's further requests, and runs them when the client takes answers or disconnects. After a disconnect it
-drops them only from a command on that has to wait: for a pause, a key that is moving, the other members of an _lww_ shard, or for
+drops them only from a command on that has to wait: for a pause, a key that is moving, *WAIT*, *SAVE*, *CONFIG SET*, the other members of an _lww_ shard, or for
 more than _node-timeout_ behind the large values of other clients. A
 client that closes its sending side gets no further answers. Three settings limit the data
 that waits. Above a limit a client gets an error after its answers and is disconnected, and the log has a line about it:
