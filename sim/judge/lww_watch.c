@@ -175,8 +175,10 @@ on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     if (expire_ms != 0 && expire_ms <= won->stamp.wall_ms) {
         return;
     }
-    /* The writer lists it. If a power cut has taken it there, the FORGET took the last copy. */
-    if (lost->writer != member && member->forgotten_ns > lost->at_ns) {
+    /* The member has been forgotten since. The write of another is listed there, unless the
+     * FORGET took its last copy. A delete may have met another delete, which is dropped by now.
+     */
+    if (member->forgotten_ns > lost->at_ns && (lost->writer != member || lost->is_delete)) {
         return;
     }
     if (agrees(won, lost)) {
