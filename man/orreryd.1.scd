@@ -126,6 +126,7 @@ Other differences from an ordinary hash:
 - *MULTI*, *HGETDEL* and the commands for the expiry of fields (*HEXPIRE*, *HTTL*, *HSETEX*, ...) work on fields of one slot.
   A transaction with *DEL*, *EXPIRE* or another write to a whole hash is refused if the node has fields of that hash; otherwise
   such a command finds no key. *WATCH* sees only the fields that its node has.
+- A command for a node under *CLIENT PAUSE* waits for 5 s or _node-timeout_, whichever is less, and then fails with IOERR.
 - Keyspace events of a command on the whole hash come once for each slot that has fields.
 - *WAIT* answers with an error if another node has run a write of the connection since the last *WAIT*.
 - *KEYS*, *SCAN* and *DBSIZE* count a hash once for each slot in which the node has fields of it. *HRANDFIELD* is refused.

@@ -147,13 +147,24 @@ forget(OrrClusterMap *map, const OrrMapEntry *entry)
     return ORR_MAP_ENTRY_ACCEPTED;
 }
 
+/* True if the primary of that shard has itself become a replica in another one. */
+static bool
+is_abandoned(OrrClusterMap *map, const OrrId *id)
+{
+    const OrrClusterShard *shard = orr_cluster_map_shard(map, id);
+    const OrrClusterMember *primary =
+        shard != NULL ? orr_cluster_map_member(map, &shard->record.primary) : NULL;
+
+    return primary != NULL && !orr_id_equal(&primary->shard, id);
+}
+
 static OrrMapEntryVerdict
 replicate(OrrClusterMap *map, const OrrMapEntry *entry)
 {
     const OrrClusterShard *own = orr_cluster_map_shard(map, &entry->shard);
     bool leads = own != NULL && orr_id_equal(&own->record.primary, &entry->proposer);
 
-    if (orr_id_is_none(&entry->subject) ||
+    if (orr_id_is_none(&entry->subject) || is_abandoned(map, &entry->subject) ||
         (leads && orr_slotmap_count(map->slots, &entry->shard) > 0)) {
         return ORR_MAP_ENTRY_NOT_ALLOWED;
     }
