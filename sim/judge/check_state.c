@@ -96,7 +96,9 @@ has_no_slots(SimWorld *world, uint32_t shard)
     for (uint32_t i = 0; i < world->host_count; i++) {
         SimHost *host = &world->hosts[i];
 
-        if (sim_host_lives(host)) {
+        /* A node without any owner in its map is new or was reset. */
+        if (sim_host_lives(host) &&
+            orr_slotmap_uncovered(sim_host_slotmap(host)) < ORR_SLOT_COUNT) {
             const OrrSlotMap *map = sim_host_slotmap(host);
 
             asked++;
