@@ -167,9 +167,9 @@ seconds, and 512 may run at once.
 
 A client may send a long pipeline before it reads the answers. While more than 1 MiB of answers wait for a client, the node
 keeps the client's further requests, and runs them when the client takes answers or disconnects. After a disconnect it
-drops them only from a command on that has to wait: for a pause, a key that is moving, *WAIT*, *SAVE*, *CONFIG SET*, the other members of an _lww_ shard, or for
-more than _node-timeout_ behind the large values of other clients. A
-client that closes its sending side gets no further answers. Three settings limit the data
+drops the rest of the requests if one has to wait for a pause, a key that is moving, *WAIT*, *SAVE*, *CONFIG SET*, or the other
+members of an _lww_ shard. It also does so after _node-timeout_ behind the large values of other clients. A client that closes its
+sending side gets no further answers. Three settings limit the data
 that waits. Above a limit a client gets an error after its answers and is disconnected, and the log has a line about it:
 
 - _client-query-buffer-limit_ (_input-max_), 1 GiB: requests of one client
