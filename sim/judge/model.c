@@ -466,6 +466,25 @@ note_return(const ModelHost *host, uint32_t index, bool is_complete)
     drop_bases(host);
 }
 
+/* A node has crashed before it stored a FORGET that no other node has heard of. */
+static void
+note_lost_forget(const ModelHost *host)
+{
+    const SimWorld *world = host->model->world;
+    OrrMemberView member;
+
+    for (size_t i = 0; sim_host_member(host->host, i, &member) == ORR_OK; i++) {
+        uint32_t index = sim_roster_index(world->names, SIM_ROSTER_NODE, &member.id);
+        ModelHost *other = index < world->host_count ? &host->model->hosts[index] : NULL;
+
+        if (other != NULL && other != host && other->is_forgotten &&
+            other->forgotten_only_by == host->host && member.state != ORR_MEMBER_FORGOTTEN) {
+            other->is_forgotten = false;
+            drop_bases(other);
+        }
+    }
+}
+
 /* The slot of a note that begins with the prefix; or ORR_SLOT_COUNT. */
 static uint64_t
 slot_of_note(const char *note, const char *prefix)
@@ -508,6 +527,7 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
     switch ((int)trace->kind) {
     case ORR_TRACE_BOOTED:
         self->is_blank |= trace->count == 1;
+        note_lost_forget(self);
         break;
     case ORR_TRACE_PROMOTED:
         self->term++;
@@ -526,6 +546,10 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
         other = sim_roster_index(host->world->names, SIM_ROSTER_NODE, &trace->other);
         if (other < host->world->host_count && other != host->index) {
             self->model->hosts[other].is_readmitted = false;
+        }
+        if (other < host->world->host_count) {
+            self->model->hosts[other].forgotten_only_by =
+                self->model->hosts[other].is_forgotten ? NULL : host;
         }
         if (other < host->world->host_count && !self->model->hosts[other].is_forgotten) {
             self->model->hosts[other].forgotten_ns = host->world->now_ns;

@@ -628,6 +628,18 @@ box_command(Box *box, size_t index, const char *line)
     return box->reply->str;
 }
 
+const char *
+box_ask(Box *box, size_t index, const char *line)
+{
+    OrrTime until = box->now_ns + 20 * ORR_NS_PER_S;
+
+    (void)box_command(box, index, line);
+    while (box->reply->len == 0 && box->now_ns < until) {
+        box_run(box, ORR_NS_PER_MS);
+    }
+    return box->reply->str;
+}
+
 static bool
 line_has(const char *line, const char *words)
 {

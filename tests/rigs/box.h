@@ -101,6 +101,8 @@ OrrNodeView box_view(Box *box, size_t index);
 int box_owner(Box *box, uint16_t slot);
 /* One inline command to a node; the whole answer. */
 const char *box_command(Box *box, size_t index, const char *line);
+/* The same, but the cluster runs until the answer comes, for 20 s at most. */
+const char *box_ask(Box *box, size_t index, const char *line);
 /* True if a line of the traces holds all the words of `text`, in order. */
 bool box_traced(const Box *box, const char *text);
 size_t box_trace_count(const Box *box, const char *text);

@@ -44,13 +44,7 @@ rig(void)
 static inline const char *
 ask(Box *box, size_t index, const char *line)
 {
-    OrrTime until = box->now_ns + PATIENCE;
-
-    (void)box_command(box, index, line);
-    while (box->reply->len == 0 && box->now_ns < until) {
-        box_run(box, ORR_NS_PER_MS);
-    }
-    return box->reply->str;
+    return box_ask(box, index, line);
 }
 
 static inline const char *

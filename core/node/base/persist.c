@@ -51,7 +51,7 @@ struct OrrPersist {
      * order, and after one that failed all of its file fail, whatever waits for a later one may
      * rely on the earlier. */
     uint64_t writing_op;
-    bool config_writing;
+    uint64_t config_op; /* the write of CONFIG that is under way, or 0 */
     /* The slots that the shard has owned since the stored CONFIG was made, and since the one
      * that is being written was made. STATE names their present owners. Otherwise, after a
      * power cut, the old claim that a peer remembers would bring a lost slot back. */
@@ -638,12 +638,18 @@ config_stored(void *owner, OrrStatus status, uint64_t argument, OrrNow now, OrrE
     OrrPersist *persist = owner;
 
     (void)now;
-    persist->config_writing = false;
+    persist->config_op = 0;
     orr_state_stored(persist->config, argument, status, out);
     if (status == ORR_OK) {
         orr_state_release(persist->config, TAG_OTHERS);
         persist->owned = persist->owned_next;
     }
+}
+
+uint64_t
+orr_persist_config_op(const OrrPersist *persist)
+{
+    return persist->config_op;
 }
 
 #define AHEAD 8 /* members between one that is fetched and one that is read */
@@ -653,9 +659,8 @@ orr_persist_config(OrrPersist *persist, const OrrContext *context, OrrTime now_n
                    OrrEffects *out)
 {
     const OrrMembers *members = context->members;
-    uint64_t op;
 
-    if (persist->config_writing) {
+    if (persist->config_op != 0) {
         return false;
     }
     for (size_t i = 0; i < members->count; i++) {
@@ -683,8 +688,8 @@ orr_persist_config(OrrPersist *persist, const OrrContext *context, OrrTime now_n
     set(persist->config, TAG_OF, context->sender->cluster.bytes, ORR_ID_SIZE);
     set_scratch(persist, persist->config, TAG_OTHERS);
     if (orr_state_pending(persist->config)) {
-        op = orr_gate_next_op(persist->gate);
-        persist->config_writing = true;
+        uint64_t op = persist->config_op = orr_gate_next_op(persist->gate);
+
         (void)orr_state_flush(persist->config, op, out);
         orr_gate_hold(persist->gate, op, config_stored, persist, op);
     }

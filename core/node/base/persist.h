@@ -134,5 +134,7 @@ void orr_persist_write(OrrPersist *persist, OrrNow now, OrrEffects *out);
  * yet; try again later. */
 bool orr_persist_config(OrrPersist *persist, const OrrContext *context, OrrTime now_ns,
                         OrrEffects *out);
+/* The op of that write while it is under way, for orr_gate_hold(); otherwise 0. */
+uint64_t orr_persist_config_op(const OrrPersist *persist);
 
 #endif

@@ -45,5 +45,7 @@ bool orr_cluster_propose(OrrCommandContext *context, const OrrMapChange *change,
                          OrrMapDone *later);
 /* The same for a command that answers OK, and nothing more. */
 void orr_cluster_change(OrrCommandContext *context, const OrrMapChange *change);
+/* Answers OK when the node's list of members is on its disk. */
+void orr_cluster_reply_when_saved(OrrCommandContext *context);
 
 #endif

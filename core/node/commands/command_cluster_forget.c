@@ -37,6 +37,26 @@ answers(const OrrMembers *members, const OrrMember *elector, const void *context
     return elector == members->self || orr_member_answers(elector);
 }
 
+/* Under raft the log has stored the change before the node applies it. */
+static void
+confirm(OrrCommandContext *context)
+{
+    if (orr_command_node(context)->consensus != NULL) {
+        orr_reply_ok(context->reply);
+    } else {
+        orr_cluster_reply_when_saved(context);
+    }
+}
+
+static void
+propose(OrrCommandContext *context, const OrrMapChange *change)
+{
+    orr_cluster_trace_admin(context);
+    if (orr_cluster_propose(context, change, NULL)) {
+        confirm(context);
+    }
+}
+
 /* FORGET */
 
 typedef enum Leave {
@@ -113,8 +133,7 @@ forget(OrrCommandContext *context, OrrMember *member)
     switch (leave) {
     case LEAVE_NOW:
     case LEAVE_BY_ITSELF:
-        orr_cluster_trace_admin(context);
-        orr_cluster_change(context, &change);
+        propose(context, &change);
         break;
     case LEAVE_LATER:
         if (!orr_client_park(node, orr_command_client(context))) {
@@ -151,7 +170,7 @@ orr_cluster_forget(OrrCommandContext *context)
     OrrMember *member;
 
     if (is_forgotten(node, context->args[2])) { /* others were told, and told it this node */
-        orr_reply_ok(context->reply);
+        confirm(context);
         return;
     }
     member = orr_cluster_parse_node(context, context->args[2]);
@@ -255,8 +274,7 @@ give_up(OrrCommandContext *context, size_t end)
 
         ids[i - 2] = member != NULL ? member->id : ORR_ID_NONE;
     }
-    orr_cluster_trace_admin(context);
-    orr_cluster_change(context, &change);
+    propose(context, &change);
 }
 
 void

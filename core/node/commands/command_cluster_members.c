@@ -321,11 +321,25 @@ orr_cluster_set_config_epoch(OrrCommandContext *context)
 }
 
 void
+orr_cluster_reply_when_saved(OrrCommandContext *context)
+{
+    OrrNode *node = orr_command_node(context);
+    OrrClient *client = orr_command_client(context);
+
+    if (orr_transaction_is_running(client)) { /* A transaction cannot wait. */
+        (void)orr_persist_config(node->persist, &node->context, node->now.mono_ns, node->out);
+        orr_reply_ok(context->reply);
+        return;
+    }
+    orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_PEER, ORR_NEVER);
+    orr_node_save_members_for(node, client->id, node->out);
+}
+
+void
 orr_cluster_saveconfig(OrrCommandContext *context)
 {
     OrrNode *node = orr_command_node(context);
 
     orr_node_save_identity(node, node->out);
-    (void)orr_persist_config(node->persist, &node->context, node->now.mono_ns, node->out);
-    orr_reply_ok(context->reply);
+    orr_cluster_reply_when_saved(context);
 }

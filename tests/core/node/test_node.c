@@ -444,7 +444,7 @@ test_forgotten_node_stays_out(void)
     for (size_t i = 0; i < 5; i++) {
         box_cut(box, 2, i, true);
     }
-    T_STR_EQ(box_command(box, 0, forget), "+OK\r\n");
+    T_STR_EQ(box_ask(box, 0, forget), "+OK\r\n");
     box_run(box, 10 * ORR_NS_PER_S);
     box_heal(box);
     for (int i = 0; i < 60; i++) {

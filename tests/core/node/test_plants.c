@@ -130,7 +130,7 @@ members_after_a_forgotten_one_knocked(uint64_t planted)
     uint32_t count;
 
     for (size_t i = 0; i < 5; i++) {
-        T_TRUE(g_str_has_prefix(box_command(box, i, command), "+OK"));
+        T_TRUE(g_str_has_prefix(box_ask(box, i, command), "+OK"));
     }
     box_run(box, 120 * N);
     count = box_view(box, 0).member_count;

@@ -11,7 +11,7 @@ forget(Box *box, size_t on, size_t whom)
 
     orr_id_format(&box->nodes[whom].config.id, id);
     line = g_strdup_printf("CLUSTER FORGET %s", id);
-    return box_command(box, on, line);
+    return box_ask(box, on, line);
 }
 
 /* Two primaries with slots, 0 and 1, one without, 2, and a replica of each. */
@@ -94,7 +94,40 @@ test_an_empty_node_replaces_a_forgotten_primary(void)
     }
 }
 
+/* The node is cut off, so only its own disk can tell it of the FORGET after the power cut. */
+static void
+test_forget_answers_when_it_is_stored(void)
+{
+    Box *box = two_owners();
+
+    box->nodes[0].silent = true;
+    box->nodes[0].disk_ns = 20 * ORR_NS_PER_MS;
+    T_STR_EQ(forget(box, 0, 4), "+OK\r\n");
+    box_cut_power(box, 0);
+    box_boot(box, 0);
+    box_run(box, ORR_NS_PER_S);
+
+    T_EQ(box_view(box, 0).member_count, 5);
+    box_free(box);
+}
+
+static void
+test_forget_says_that_the_disk_has_failed(void)
+{
+    Box *box = two_owners();
+
+    box->nodes[0].disk_fails = true;
+    T_TRUE(g_str_has_prefix(forget(box, 0, 4), "-MISCONF"));
+    T_TRUE(g_str_has_prefix(forget(box, 0, 4), "-MISCONF"));
+    T_TRUE(g_str_has_prefix(box_ask(box, 0, "CLUSTER SAVECONFIG"), "-MISCONF"));
+    box->nodes[0].disk_fails = false;
+    T_STR_EQ(forget(box, 0, 4), "+OK\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_forget_answers_when_it_is_stored),
+    TEST(test_forget_says_that_the_disk_has_failed),
     TEST(test_an_empty_node_replaces_a_forgotten_primary),
     TEST(test_forget_takes_those_without_slots_at_once),
     TEST(test_forget_tells_to_move_the_slots_first),
