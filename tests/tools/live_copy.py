@@ -3,15 +3,17 @@
 
     live_copy.py ORRERY ORRERYD
 """
+import json
 import os
 import pty
 import signal
 import subprocess
 import time
 
-from rigs.audit_rig import ORRERY, WORK, Cluster, Server, need_redis, orrery, report
+from rigs.audit_rig import ORRERY, WORK, Cluster, Server, need, need_redis, orrery, report
 from rigs.checks import check, finish
 from rigs.live_cluster import slot_of
+from rigs.live_nodes import spawn
 from rigs.resp import Connection
 
 
@@ -79,6 +81,18 @@ def copies():
     check((said["code"], said["failed"]) == (1, 1) and "lacks this type" in said["last_reason"], "a key that the target refuses is named", said)
 
 
+def notices_a_flush():
+    node = Cluster("orreryd", [1]).servers[0]
+    words = [ORRERY, "copy", source, node, "--namespace", "user", "-y", "--json", "--keys-per-second", 100, "--p99", 0]
+    process = spawn([str(word) for word in words], stdout=subprocess.PIPE)
+    need(lambda: node.ask("DBSIZE") > 0, "the copy begins")
+    process.send_signal(signal.SIGSTOP)
+    node.ask("FLUSHALL")
+    process.send_signal(signal.SIGCONT)
+    said = json.loads(process.communicate()[0])
+    check((process.returncode, said["result"], said["changed_primaries"]) == (1, "failed", 1), "a copy says that keys may be lost", said)
+
+
 def to_single_server():
     single = Server("redis", source.spare_port, ["--cluster-enabled", "no"])
     connection = Connection(single.port)
@@ -105,5 +119,6 @@ counts()
 asks_first()
 names_the_window()
 copies()
+notices_a_flush()
 to_single_server()
 finish()

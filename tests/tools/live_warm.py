@@ -308,6 +308,28 @@ def notices_mass_deletes(node):
     same(read_all(node), wanted, "all of them")
 
 
+def notices_a_flush_while_it_compares(node):
+    path, _ = table(600, "compared")
+    node.ask("FLUSHALL")
+    node.ask("CONFIG", "RESETSTAT")
+    process = begin(node, path, *SLOWLY, "--keys-per-second", 300, "--verify", "all")
+    need(lambda: b"cmdstat_dump:" in node.ask("INFO", "commandstats"), "the comparison begins")
+    process.send_signal(signal.SIGSTOP)
+    node.ask("CLUSTER", "FLUSHSLOT", slot_of(next(iter(read_all(node))).decode()))
+    process.send_signal(signal.SIGCONT)
+    has(outcome(process), "a flush during the comparison makes the run incomplete", code=1, result="incomplete")
+    has(warm(node, path), "and the same command loads the rest", code=0)
+    check(node.ask("DBSIZE") == 600, "so that all keys are there")
+
+
+def from_spread_hash(node):
+    source = Cluster("orreryd", [1, 1], "--hash-slot-by", "field")
+    source.run("HSET", "spread", *range(200))
+    node.ask("FLUSHALL")
+    has(warm(node, source), "a hash that is spread by field is one entry", code=0, entries=1, loaded=1)
+    check(node.ask("HLEN", "spread") == 100, "and arrives whole")
+
+
 def is_held(node, *words):
     """A run that has seen the node's INFO, and whose first write waits at the node."""
     node.ask("CLIENT", "PAUSE", 100000, "WRITE")
@@ -463,7 +485,7 @@ def on_files():
     node = Cluster("orreryd", [1]).servers[0]
     for part in (fills_by_priority, formats, bad_rows, large_rows, file_changes, rollback_selects_nothing, journal_has_one_source,
                  empty_source, source_is_flushed, counts_a_refusal_once, compares_unanswered_writes,
-                 outlives_a_flush, notices_mass_deletes, races, refusals):
+                 outlives_a_flush, notices_mass_deletes, notices_a_flush_while_it_compares, from_spread_hash, races, refusals):
         part(node)
 
 

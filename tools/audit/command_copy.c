@@ -89,19 +89,23 @@ count_evictions(SimServers *target, guint index)
 }
 
 static void
-copy_and_count_evictions(SimCopy *copy, const SimCensus *census)
+copy_and_count_losses(SimCopy *copy, const SimCensus *census)
 {
     SimServers *target = copy->walk->target;
     guint count = target->all->len;
     g_autofree uint64_t *before = g_new(uint64_t, count);
+    g_autofree uint64_t *stamps = g_new(uint64_t, count);
 
     for (guint i = 0; i < count; i++) {
         before[i] = count_evictions(target, i);
+        stamps[i] = sim_copy_stamp(target, sim_server(target, i), true);
     }
     sim_copy_run(copy, census);
     for (guint i = 0; i < count; i++) {
+        SimServer *server = sim_server(target, i);
         uint64_t after = count_evictions(target, i);
 
+        copy->shaken += server->is_primary && sim_copy_stamp(target, server, true) != stamps[i];
         copy->evicted += after - MIN(after, before[i]);
     }
 }
@@ -145,7 +149,12 @@ conclude(const SimCopy *copy, bool complete, bool started, GString *json)
         g_string_append_printf(text, "the target evicted " SIM_U64 " keys meanwhile\n",
                                copy->evicted);
     }
+    if (copy->shaken != 0) {
+        g_string_append(text, "a primary of the target has failed, changed or was flushed, so "
+                              "copied keys may be lost; the same command copies them again\n");
+    }
     sim_text_member(json, "result", result);
+    cli_json_uint(json, "changed_primaries", copy->shaken);
     cli_json_uint(json, "copied", copy->copied);
     cli_json_uint(json, "copied_bytes", copy->bytes);
     cli_json_uint(json, "by_values", copy->by_values);
@@ -200,8 +209,8 @@ count_and_copy(SimWalk *walk, const SimOptions *options)
 
     if (starts) {
         sim_walk_reconnect(walk);
-        copy_and_count_evictions(&copy, census);
-        complete = copy.evicted == 0 || may_evict;
+        copy_and_count_losses(&copy, census);
+        complete = (copy.evicted == 0 || may_evict) && copy.shaken == 0;
     }
     return conclude(&copy, complete, starts, json);
 }

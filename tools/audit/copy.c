@@ -5,6 +5,7 @@
 #include "cli/text.h"
 #include "data/rdb.h"
 #include "recipe.h"
+#include "value.h"
 
 #define TRIES 10u /* of one step of a key; the waits between them add up to about 10 s */
 #define BACK_OFF_US 10000u
@@ -274,4 +275,25 @@ sim_copy_keys(SimCopy *copy, const OrrBytes *keys, size_t count)
         jobs[i] = (Job){.key = keys[i], .stage = READ};
     }
     run_batch(copy, jobs, count);
+}
+
+uint64_t
+sim_copy_stamp(SimServers *servers, SimServer *server, bool with_failovers)
+{
+    static const char *const NAMES[] = {"\nrun_id:",
+                                        "\ncmdstat_flushall:",
+                                        "\ncmdstat_flushdb:",
+                                        "\ncmdstat_cluster|flushslot:",
+                                        "\nrole:",
+                                        "\nmaster_replid:"};
+    const char *info = sim_servers_call(servers, server, "INFO all")->text;
+    uint64_t stamp = 0;
+
+    for (size_t i = 0; info != NULL && i < G_N_ELEMENTS(NAMES) - (with_failovers ? 0 : 2);
+         i++) {
+        const char *field = strstr(info, NAMES[i]);
+
+        stamp += field != NULL ? sim_value_hash(orr_bytes(field, strcspn(field, ",\r")), 0) : 0;
+    }
+    return stamp;
 }

@@ -32,6 +32,8 @@ typedef struct SimCopy {
     uint64_t gone; /* deleted or expired at the source since they were counted */
     uint64_t failed;
     uint64_t evicted; /* by the target meanwhile; the caller counts them */
+    uint64_t
+        shaken; /* primaries of the target that may have lost keys; the caller counts them */
     uint64_t retries;
     GString *last_reason; /* of a failure; the caller creates and frees it */
     uint64_t *new_bytes;  /* by slot: of keys that the target lacks; the caller allocates it */
@@ -43,5 +45,8 @@ void sim_copy_look(SimCopy *copy, const SimCensus *census);
 void sim_copy_run(SimCopy *copy, const SimCensus *census);
 /* Copies at most SIM_WALK_BATCH_MAX keys of the selected databases, without pace. */
 void sim_copy_keys(SimCopy *copy, const OrrBytes *keys, size_t count);
+/* A number that changes when the server restarts or is flushed, and `with_failovers` also when
+ * it has stopped being a primary, if only for a while. */
+uint64_t sim_copy_stamp(SimServers *servers, SimServer *server, bool with_failovers);
 
 #endif

@@ -353,7 +353,13 @@ judge_losses(Run *self)
                         g_strdup("the source has restarted, failed over or was flushed, and "
                                  "lacks keys that it had; run again when it has them back"));
     }
-    if (missing > warm->compared / 2 || self->source_has_lost_keys) {
+    if (warm->status->shaken_slots > 0) {
+        g_ptr_array_add(warm->notes,
+                        g_strdup("a primary was flushed, has failed or has changed during the "
+                                 "comparison, so loaded keys may be lost; run again"));
+    }
+    if (missing > warm->compared / 2 || self->source_has_lost_keys ||
+        warm->status->shaken_slots > 0) {
         self->result = "incomplete";
         warm->journal->head.position = 0;
         (void)sim_journal_save_head(warm->journal, &warm->error);

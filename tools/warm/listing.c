@@ -1,6 +1,5 @@
 /* Servers as a source. Their keys are listed into a file first, so a run knows its total, can
  * order and resume like one from a file, and misses no key that moves at the source later. */
-#include "audit/value.h"
 #include "cli/fault.h"
 #include "cli/output.h"
 #include "warm.h"
@@ -11,6 +10,7 @@ typedef struct Listing {
     SimWarm *warm;
     FILE *file;
     bool hottest;
+    GHashTable *listed; /* of GBytes, if SCAN names a hash for each of its slots; or NULL */
 } Listing;
 
 /* Reading should not make keys look hot. */
@@ -56,22 +56,12 @@ recover(SimWarm *self, gint64 since_us, const char *why)
 uint64_t
 sim_warm_source_stamp(SimWarm *warm)
 {
-    static const char *const NAMES[] = {"\nrun_id:", "\ncmdstat_flushall:",
-                                        "\ncmdstat_flushdb:", "\ncmdstat_cluster|flushslot:"};
     uint64_t stamp = 0;
 
     for (guint i = 0; i < warm->servers->all->len; i++) {
         SimServer *server = sim_server(warm->servers, i);
-        const char *info = server->is_primary
-                               ? sim_servers_call(warm->servers, server, "INFO all")->text
-                               : NULL;
 
-        for (size_t n = 0; info != NULL && n < G_N_ELEMENTS(NAMES); n++) {
-            const char *field = strstr(info, NAMES[n]);
-
-            stamp +=
-                field != NULL ? sim_value_hash(orr_bytes(field, strcspn(field, ",\r")), 0) : 0;
-        }
+        stamp += server->is_primary ? sim_copy_stamp(warm->servers, server, false) : 0;
     }
     return stamp;
 }
@@ -115,9 +105,12 @@ write_names(void *context, SimServer *server, const OrrBytes *keys, size_t count
                        often[i]->type == ORR_ITEM_INTEGER ? often[i]->integer
                                                           : -MAX(idle[i]->integer, 0));
         }
-        (void)fprintf(listing->file, "*2\r\n$%zu\r\n", keys[i].size);
-        (void)fwrite(keys[i].data, 1, keys[i].size, listing->file);
-        (void)fprintf(listing->file, "\r\n$%zu\r\n%s\r\n", strlen(heat), heat);
+        if (listing->listed == NULL ||
+            g_hash_table_add(listing->listed, g_bytes_new(keys[i].data, keys[i].size))) {
+            (void)fprintf(listing->file, "*2\r\n$%zu\r\n", keys[i].size);
+            (void)fwrite(keys[i].data, 1, keys[i].size, listing->file);
+            (void)fprintf(listing->file, "\r\n$%zu\r\n%s\r\n", strlen(heat), heat);
+        }
         sim_answer_free(often[i]);
         sim_answer_free(idle[i]);
     }
@@ -128,6 +121,8 @@ scan_all(Listing *listing)
 {
     SimServers *servers = listing->warm->servers;
     SimWalk walk = *listing->warm->walk; /* with its pace and progress bar */
+    g_autoptr(GHashTable) listed =
+        g_hash_table_new_full(g_bytes_hash, g_bytes_equal, (GDestroyNotify)g_bytes_unref, NULL);
 
     walk.servers = servers;
     walk.probe = NULL;
@@ -137,6 +132,7 @@ scan_all(Listing *listing)
     walk.total = count_keys(listing->warm);
     for (guint i = 0; i < servers->all->len; i++) {
         if (sim_server(servers, i)->is_primary) {
+            listing->listed = sim_walk_is_spread(&walk, sim_server(servers, i)) ? listed : NULL;
             sim_walk_scan(&walk, sim_server(servers, i), write_names, listing);
         }
     }
@@ -171,7 +167,7 @@ sim_warm_list(SimWarm *warm, const char *path, bool hottest)
             warm->error->code = SIM_FAULT_IO;
             return false;
         }
-        scan_all(&(Listing){warm, sim_file_stream(file), hottest});
+        scan_all(&(Listing){warm, sim_file_stream(file), hottest, NULL});
 
         const SimServer *failed = find_trouble(warm->servers);
         g_autofree char *why = failed == NULL

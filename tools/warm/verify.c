@@ -179,17 +179,24 @@ audit_copies(SimWarm *self)
     }
 }
 
+/* The audit is part of the pass, so that its last survey notices a failover during both. */
+static bool
+compare_all(SimWarm *self)
+{
+    if (!check_primaries(self) || !sim_warm_drain(self)) {
+        return false;
+    }
+    if (!self->walk->servers->standalone) {
+        sim_walk_renew(self->walk);
+        audit_copies(self);
+    }
+    return !sim_walk_is_interrupted();
+}
+
 bool
 sim_warm_verify(SimWarm *warm)
 {
-    if (!sim_warm_run_passes(warm, check_primaries, false)) {
-        return false;
-    }
-    if (!warm->walk->servers->standalone) {
-        sim_walk_renew(warm->walk);
-        audit_copies(warm);
-    }
-    return !sim_walk_is_interrupted();
+    return sim_warm_run_passes(warm, compare_all, false);
 }
 
 static bool

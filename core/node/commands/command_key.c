@@ -72,6 +72,7 @@ typedef struct Copy {
     OrrBytes to;
     uint16_t slot;
     bool fits;
+    size_t records_size; /* bytes */
 } Copy;
 
 static bool
@@ -111,6 +112,16 @@ copy_field(const OrrValue *field, void *context)
     return true;
 }
 
+static bool
+measure_field(const OrrValue *field, void *context)
+{
+    Copy *copy = context;
+
+    copy->records_size +=
+        ORR_FIELD_RECORD_SIZE + copy->to.size + field->key.size + field->value.size;
+    return copy->records_size <= ORR_PART_SIZE_MAX;
+}
+
 /* `value` is what `from` holds; `to` is another key, which is not there. */
 static void
 copy_value(OrrCommandContext *context, OrrBytes from, const OrrValue *value, OrrBytes to,
@@ -120,10 +131,14 @@ copy_value(OrrCommandContext *context, OrrBytes from, const OrrValue *value, Orr
 
     if (value->type == ORR_KEY_STRING) {
         orr_emit_string(context, to, value->value, value->expire_ms);
-    } else {
-        (void)orr_keyspace_scan_fields(context->keyspace, value->slot, from, 0, SIZE_MAX,
-                                       copy_field, &copy);
+        return;
     }
+    (void)orr_keyspace_scan_fields(context->keyspace, value->slot, from, 0, SIZE_MAX,
+                                   measure_field, &copy);
+    orr_node_new_hash_begin(orr_command_node(context), copy.records_size);
+    (void)orr_keyspace_scan_fields(context->keyspace, value->slot, from, 0, SIZE_MAX,
+                                   copy_field, &copy);
+    orr_node_new_hash_end(orr_command_node(context), to, value->expire_ms);
 }
 
 static void

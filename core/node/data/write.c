@@ -48,6 +48,31 @@ orr_node_group_end(OrrNode *node, OrrEffects *out)
     }
 }
 
+void
+orr_node_new_hash_begin(OrrNode *node, size_t size)
+{
+    orr_node_group_begin(node);
+    /* The other half of a group is for the deletes of the same command. */
+    node->data.group.hides_hash = size > ORR_PART_SIZE_MAX / 2 && node->era.kind->streams &&
+                                  !node->data.group.measured &&
+                                  node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_KEY;
+}
+
+void
+orr_node_new_hash_end(OrrNode *node, OrrBytes key, int64_t expire_ms)
+{
+    if (node->data.group.hides_hash) {
+        OrrRecord record = {.kind = ORR_RECORD_EXPIRE,
+                            .slot = orr_slot_of_key(key),
+                            .key = key,
+                            .expire_ms = expire_ms};
+
+        node->data.group.hides_hash = false;
+        orr_node_write(node, &record, node->out);
+    }
+    orr_node_group_end(node, node->out);
+}
+
 OrrVersion
 orr_node_next_version(const OrrNode *node)
 {
@@ -90,7 +115,12 @@ write_versioned(OrrNode *node, OrrRecord *record, OrrEffects *out)
 {
     record->wall_ms = node->context.cluster_ms;
     if (node->data.group.depth > 0) {
-        gather(node, record, out);
+        OrrRecord passed = *record;
+
+        if (node->data.group.hides_hash && record->kind == ORR_RECORD_HASH_FIELD) {
+            passed.expire_ms = 1;
+        }
+        gather(node, &passed, out);
         node->data.version = MAX(node->data.version, record->version);
         apply(node, record);
     } else {

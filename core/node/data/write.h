@@ -8,6 +8,8 @@
 
 #include <glib.h>
 
+#define ORR_FIELD_RECORD_SIZE 64u /* bytes at most, without key, field and value */
+
 typedef struct OrrDataState {
     OrrLog *log; /* NULL while it loads */
     OrrLogLoader *loader;
@@ -33,7 +35,8 @@ typedef struct OrrDataState {
     struct {
         unsigned depth; /* > 0: records gather in record_buffer, behind a group's head */
         size_t count;
-        bool measured; /* a transaction runs, which is known to fit one group */
+        bool measured;   /* a transaction runs, which is known to fit one group */
+        bool hides_hash; /* See orr_node_new_hash_begin(). */
     } group;
     struct {              /* snapshots */
         uint64_t op;      /* the write of the one under way; 0: none is */
@@ -83,6 +86,11 @@ OrrVersion orr_node_next_version(const OrrNode *node);
  * another; a transaction, which must not be split, is measured first (transaction_size.h). */
 void orr_node_group_begin(OrrNode *node);
 void orr_node_group_end(OrrNode *node, OrrEffects *out);
+/* Between these, a command writes all fields of a new hash; their records have about `size`
+ * bytes. If they may not fit one group, log and replicas get the hash as expired, and a last
+ * record sets its real expiry. So a crash or failover leaves all fields or no key. */
+void orr_node_new_hash_begin(OrrNode *node, size_t size);
+void orr_node_new_hash_end(OrrNode *node, OrrBytes key, int64_t expire_ms);
 void orr_node_flush_data(OrrNode *node, OrrEffects *out);
 /* The log takes `storage-compression` from the settings. */
 void orr_node_set_compression(OrrNode *node);

@@ -83,6 +83,20 @@ let_go(OrrNode *node, GBytes *cell)
     node->moves->stir = true;
 }
 
+bool
+orr_away_takes_from(const OrrNode *node, OrrSlotRange range)
+{
+    for (guint i = 0; i < node->moves->away->len; i++) {
+        const OrrAway *away = g_ptr_array_index(node->moves->away, i);
+        uint16_t slot = orr_cell_name(cell_of(away, 0)).slot;
+
+        if (!away->copy && range.first <= slot && slot <= range.last) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The end */
 
 static void

@@ -1,4 +1,5 @@
 /* range_out.c - the source of a move until it decides. So long it may give up at any moment. */
+#include "node/moves/outside/away.h"
 #include "node/moves/ranges/range.h"
 
 #define STATE_PATIENCE_MIN (10 * ORR_NS_PER_S)
@@ -259,6 +260,18 @@ watch(OrrNode *node, OrrRangeMove *move)
     }
 }
 
+/* The delete that ends a MIGRATE to another cluster must reach the target, too. */
+static bool
+awaits_migrate(const OrrNode *node, const OrrRangeMove *move)
+{
+    for (guint i = 0; i < move->slots->len; i++) {
+        if (orr_away_takes_from(node, g_array_index(move->slots, OrrSlotRange, i))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 go_on(OrrNode *node, OrrRangeMove *move)
 {
@@ -274,7 +287,7 @@ go_on(OrrNode *node, OrrRangeMove *move)
     }
     orr_stream_send(node, stream, false);
     if (move->stored && !orr_stream_is_full(stream) && orr_node_leads(node) &&
-        orr_range_barrier_passed(node, move)) {
+        orr_range_barrier_passed(node, move) && !awaits_migrate(node, move)) {
         pause_writes(node, move);
     }
     repeat(node, move);

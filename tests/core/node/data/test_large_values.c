@@ -337,7 +337,51 @@ test_a_killed_client_gives_its_value_up(void)
     box_free(box);
 }
 
+static bool
+kill_primary_after_a_part(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    (void)from;
+    (void)message;
+    if (to == REPLICA && box->nodes[PRIMARY].node != NULL &&
+        box_view(box, REPLICA).key_count == 2) {
+        box_kill(box, PRIMARY);
+    }
+    return box->nodes[PRIMARY].node != NULL;
+}
+
+/* The copy has more than two groups of records. The replica gets only the first, or all. */
+static void
+test_a_failover_leaves_no_part_of_a_copied_hash(void)
+{
+    OrrSettings settings = orr_settings_default();
+    g_autofree char *value = g_strnfill(50000, 'v');
+
+    for (int is_cut = 0; is_cut < 2; is_cut++) {
+        Box *box = box_new(1, 1, &settings);
+
+        box_boot_all(box);
+        box_run(box, 5 * ORR_NS_PER_S);
+        for (int i = 0; i < 150; i++) {
+            g_autofree char *line = g_strdup_printf("HSET {h}from %d %s", i, value);
+
+            T_STR_EQ(box_ask(box, PRIMARY, line), ":1\r\n");
+        }
+        box_run(box, ORR_NS_PER_S);
+        box->on_frame = is_cut ? kill_primary_after_a_part : NULL;
+        T_STR_EQ(box_ask(box, PRIMARY, "COPY {h}from {h}to"), ":1\r\n");
+        box_run(box, ORR_NS_PER_S);
+        T_EQ(box->nodes[PRIMARY].node == NULL, is_cut);
+        T_STR_EQ(box_ask(box, REPLICA, "CLUSTER FAILOVER TAKEOVER"), "+OK\r\n");
+        box_run(box, 3 * ORR_NS_PER_S);
+
+        T_STR_EQ(box_ask(box, REPLICA, "HLEN {h}to"), is_cut ? ":0\r\n" : ":150\r\n");
+        T_STR_EQ(box_ask(box, REPLICA, "TTL {h}to"), is_cut ? ":-2\r\n" : ":-1\r\n");
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_failover_leaves_no_part_of_a_copied_hash),
     TEST(test_a_killed_client_gives_its_value_up),
     TEST(test_others_are_served_meanwhile),
     TEST(test_a_kill_at_any_moment_leaves_whole_values),

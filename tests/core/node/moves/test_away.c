@@ -290,7 +290,34 @@ test_passwords_are_secrets(void)
     }
 }
 
+static void
+test_a_move_of_the_slot_waits_for_the_answer(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = box_new(2, 0, &settings);
+    g_autofree char *move = NULL;
+
+    box_boot_all(box);
+    box_run(box, 5 * ORR_NS_PER_S);
+    move = g_strdup_printf("CLUSTER MIGRATESLOTS SLOTSRANGE 7629 7629 NODE %.40s",
+                           box_command(box, 1, "CLUSTER MYID") + 5);
+    T_STR_EQ(box_command(box, 0, "SET k v"), "+OK\r\n");
+    (void)box_command(box, 0, SERVER "k 0 60000");
+    T_EQ(box_call(box, 0, ORR_CALL_UP, ""), ORR_OK);
+    T_STR_EQ(box_ask(box, 0, move), "+OK\r\n");
+    box_run(box, 20 * ORR_NS_PER_S);
+    T_EQ(box_owner(box, 7629), 0);
+
+    say(box, "+OK\r\n");
+    box_run(box, ORR_NS_PER_S);
+
+    T_EQ(box_owner(box, 7629), 1);
+    T_STR_EQ(box_command(box, 1, "EXISTS k"), ":0\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_move_of_the_slot_waits_for_the_answer),
     TEST(test_a_key_goes_when_it_has_arrived),
     TEST(test_nothing_is_sent_to_who_refuses_the_password),
     TEST(test_a_write_waits_for_the_answer),
