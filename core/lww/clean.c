@@ -177,18 +177,22 @@ is_expiry_of_empty(const OrrLww *self, const Item *item)
 }
 
 typedef struct Emptied {
-    const Marks *confirmed; /* by the writer of the new field */
-    bool is_known;          /* all members had the expiry and the deletes before that write */
+    const Peer *writer; /* of the new field */
+    bool is_known;      /* all members had the expiry and the deletes before that write */
 } Emptied;
 
+/* After a restart only the floors tell that at once. */
 static void
 check_emptied(OrrLww *self, const Item *item, void *context)
 {
     Emptied *emptied = context;
+    const OrrVersioned *value = &item->value;
 
-    emptied->is_known &= !lww_has_value(&item->value) &&
-                         orr_lww_is_within(self->stable, &item->value) &&
-                         orr_lww_is_within(emptied->confirmed, &item->value);
+    emptied->is_known &=
+        !lww_has_value(value) && (orr_lww_is_within(self->floor, value) ||
+                                  orr_lww_is_within(emptied->writer->floor, value) ||
+                                  (orr_lww_is_within(self->stable, value) &&
+                                   orr_lww_is_within(emptied->writer->confirmed, value)));
 }
 
 /* A writer that still has the expiry of an empty hash ends it before the first new field. So
@@ -197,7 +201,7 @@ check_emptied(OrrLww *self, const Item *item, void *context)
 void
 orr_lww_follow_drop(OrrLww *self, const OrrLwwName *field, const Peer *writer)
 {
-    Emptied emptied = {writer->confirmed, true};
+    Emptied emptied = {writer, true};
     Item head;
 
     if (!has_cache(self) || writer->is_old ||
