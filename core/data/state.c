@@ -381,6 +381,10 @@ void
 orr_state_stored(OrrStateLog *state, uint64_t op, OrrStatus status, OrrEffects *out)
 {
     if (status != ORR_OK) {
+        if (op != 0 && op == state->begin_op) { /* The file has nothing that was promised. */
+            orr_effects_store(out, 0, state->kind, state->generation, ORR_STORE_REMOVE, false,
+                              ORR_BYTES_EMPTY);
+        }
         for (size_t i = 0; i <= ORR_STATE_TAG_STRICT; i++) {
             state->values[i].changed = state->values[i].bytes != NULL;
         }

@@ -33,6 +33,7 @@ static const char *const STANDING_NAMES[ORR_STANDINGS] = {
     [ORR_STANDING_DATA_UNKNOWN] = "cannot say how old its data is",
     [ORR_STANDING_DATA_OLD] = "its data is too old",
     [ORR_STANDING_NO_QUORUM] = "no majority of the voters answers it",
+    [ORR_STANDING_DISK_FAILED] = "its disk takes no writes",
 };
 
 const char *

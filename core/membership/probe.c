@@ -34,6 +34,7 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
         (uint8_t)((context->holds_slots ? ORR_PULSE_HOLDS_SLOTS : 0) |
                   (context->merges ? ORR_PULSE_MERGES : 0) |
                   (context->misses_lww ? ORR_PULSE_MISSES_LWW : 0) |
+                  (context->disk_failed ? ORR_PULSE_DISK_FAILED : 0) |
                   (context->merges && context->has_keys ? ORR_PULSE_HAS_KEYS : 0));
     pulse->host_ahead_ms = context->host_ahead_ms;
     orr_lease_length_fill(context, pulse);
@@ -311,6 +312,7 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
         same_slots && (pulse->flags & ORR_PULSE_PRIMARY) != 0 &&
         (pulse->more_flags & ORR_PULSE_HOLDS_SLOTS) == 0 &&
         pulse->voters_state != ORR_VOTERS_UNKNOWN; /* The pulse has its optional fields. */
+    peer->probe.disk_failed = (pulse->more_flags & ORR_PULSE_DISK_FAILED) != 0;
     peer->probe.merges = (pulse->more_flags & ORR_PULSE_MERGES) != 0;
     if ((pulse->more_flags & ORR_PULSE_MISSES_LWW) != 0) {
         assume_lww_of_failed(members);

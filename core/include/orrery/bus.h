@@ -294,6 +294,7 @@ ORR_API ORR_MUST_USE OrrStatus orr_fact_next(OrrBytes *rest, OrrFact *fact);
 #define ORR_PULSE_MERGES 2u
 #define ORR_PULSE_MISSES_LWW 4u
 #define ORR_PULSE_HAS_KEYS 8u /* Only a sender that runs lww sets it. */
+#define ORR_PULSE_DISK_FAILED 16u
 
 /* A primary asks the voters to agree to this before it serves new slots. */
 typedef struct OrrAccord {

@@ -83,6 +83,7 @@ typedef struct OrrContext {
     /* The node is new, a seed is silent, and it knows the owners of at most half of the slots.
      */
     bool knows_minority;
+    bool disk_failed; /* It cannot write its log, so it could not store its election either. */
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

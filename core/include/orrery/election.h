@@ -87,6 +87,7 @@ typedef enum OrrStanding {
     /* No majority of the voters answers the replica. It could not win, and its request would
      * only prevent its voters from voting for others. */
     ORR_STANDING_NO_QUORUM,
+    ORR_STANDING_DISK_FAILED, /* The replica could not store its election. */
     ORR_STANDINGS,
 } OrrStanding;
 

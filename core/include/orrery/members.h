@@ -111,6 +111,7 @@ typedef struct OrrProbe {
     bool may_have_won;
     /* Its latest request for data showed that this primary may replace what it has. */
     bool takes_our_data;
+    bool disk_failed; /* Its latest probe or answer said that it cannot write its log. */
     /* only used for members that are suspected, and to find slow ones */
     OrrTime refused_last;    /* when its host last refused a connection */
     OrrTime suspected_since; /* since when this node suspects it; 0: it does not */

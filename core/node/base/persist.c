@@ -652,6 +652,12 @@ orr_persist_config_op(const OrrPersist *persist)
     return persist->config_op;
 }
 
+bool
+orr_persist_config_has_failed(const OrrPersist *persist)
+{
+    return persist->config_op == 0 && orr_state_pending(persist->config);
+}
+
 #define AHEAD 8 /* members between one that is fetched and one that is read */
 
 bool

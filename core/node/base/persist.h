@@ -136,5 +136,6 @@ bool orr_persist_config(OrrPersist *persist, const OrrContext *context, OrrTime 
                         OrrEffects *out);
 /* The op of that write while it is under way, for orr_gate_hold(); otherwise 0. */
 uint64_t orr_persist_config_op(const OrrPersist *persist);
+bool orr_persist_config_has_failed(const OrrPersist *persist);
 
 #endif

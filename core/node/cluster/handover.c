@@ -82,7 +82,8 @@ orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message, 
             orr_node_send_handover(node, ORR_MESSAGE_HANDOVER_READY, peer, out);
         }
     } else if (from_primary && message->type == ORR_MESSAGE_HANDOVER) {
-        if (!node->context.loading && (handover->offset > 0 || !defers_to_mate(node))) {
+        if (!node->context.loading && !node->data.disk_failed &&
+            (handover->offset > 0 || !defers_to_mate(node))) {
             stand(node, ORR_VOTE_CONSENT, node->now.mono_ns + node->context.lease_length.own_ns,
                   out);
         }

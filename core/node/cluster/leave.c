@@ -27,7 +27,7 @@ look_at_replicas(const OrrNode *node)
         const OrrMember *member = orr_members_find(node->context.members, &view.id);
 
         if (member == NULL || view.copying || member->state != ORR_MEMBER_ALIVE ||
-            member->probe.refused_since != 0) {
+            member->probe.refused_since != 0 || member->probe.disk_failed) {
             continue;
         }
         result.following++;

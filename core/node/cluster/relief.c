@@ -26,7 +26,7 @@ wants_relief(const OrrNode *node)
     const OrrSettings *settings = &node->config.settings;
     bool slow = node->disk.lasting_ns != 0;
 
-    return (slow || orr_node_refuses_writes(node)) && orr_node_leads(node) &&
+    return (slow || node->data.disk_failed) && orr_node_leads(node) &&
            orr_node_self(node)->shard->slot_count > 0 && !ORR_NAIVE(settings, SICK_DISK_STAYS);
 }
 
@@ -38,10 +38,9 @@ next_replica(const OrrNode *node)
     OrrReplicaView view;
     const OrrMember *member;
 
-    orr_replication_view(node->replication, &data);
+    node->era.kind->view(node, &data);
     if (data.replica_count == 0 ||
-        orr_replication_replica(node->replication, node->disk.told % data.replica_count,
-                                &view) != ORR_OK) {
+        node->era.kind->replica(node, node->disk.told % data.replica_count, &view) != ORR_OK) {
         return NULL;
     }
     member = orr_members_find(node->context.members, &view.id);
@@ -91,7 +90,7 @@ orr_node_on_sick_disk(OrrNode *node, const OrrMember *peer, const OrrReport *rep
     const OrrMember *self = orr_node_self(node);
     OrrReplicationView data;
 
-    orr_replication_view(node->replication, &data);
+    node->era.kind->view(node, &data);
     if (report->suspicion != ORR_SUSPICION_SLOW || report->incarnation != peer->incarnation ||
         !orr_id_equal(&self->shard->primary, &peer->id) || self->role == ORR_ROLE_WITNESS ||
         !node->config.settings.failover || node->role.handover.waiting || data.loading ||

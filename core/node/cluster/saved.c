@@ -22,7 +22,8 @@ orr_node_saved_refresh(OrrNode *node)
         node->saved.epoch.failed = false;
         node->saved.epoch.saving = node->saved.epoch.saved;
     }
-    if (node->saved.members_change != node->context.members->change &&
+    if ((node->saved.members_change != node->context.members->change ||
+         orr_persist_config_has_failed(node->persist)) &&
         node->saved.members_at == ORR_NEVER) {
         node->saved.members_at =
             node->now.mono_ns + MAX(node->config.settings.node_timeout_ns,

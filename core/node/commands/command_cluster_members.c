@@ -172,6 +172,8 @@ orr_cluster_failover(OrrCommandContext *context)
     } else if (orr_node_self(node)->role == ORR_ROLE_WITNESS) {
         orr_reply_error(context->reply,
                         "ERR A witness has no data: send CLUSTER FAILOVER to a replica");
+    } else if (node->data.disk_failed && (context->arg_count == 2 || node->consensus != NULL)) {
+        orr_reply_error(context->reply, ORR_ERROR_DISK_FAILED);
     } else if (takes_over) {
         orr_cluster_change(context, &takeover);
     } else if (wish == ORR_FAILOVER_FORCE && has_yet_to_join(node)) {
@@ -206,6 +208,10 @@ orr_cluster_reset(OrrCommandContext *context)
         (orr_keyspace_count(context->keyspace) > 0 || orr_ranges_guard_copy(node))) {
         orr_reply_error(context->reply, "ERR CLUSTER RESET can't be called with master nodes "
                                         "containing keys");
+        return;
+    }
+    if (node->data.disk_failed) { /* The node would answer nobody until it is stored. */
+        orr_reply_error(context->reply, ORR_ERROR_DISK_FAILED);
         return;
     }
     client = orr_command_client(context);

@@ -6,12 +6,20 @@
 /* Saving: the log is on disk anyway; a snapshot makes it short. */
 
 static void
+refuse_save(OrrCommandContext *context)
+{
+    orr_reply_error(context->reply, orr_command_node(context)->data.disk_failed
+                                        ? ORR_ERROR_DISK_FAILED
+                                        : "ERR Background save already in progress");
+}
+
+static void
 run_save(OrrCommandContext *context)
 {
     OrrNode *node = orr_command_node(context);
 
     if (!orr_node_save(node, node->out)) {
-        orr_reply_error(context->reply, "ERR Background save already in progress");
+        refuse_save(context);
         return;
     }
     orr_client_wait(node, orr_command_client(context), ORR_CLIENT_WAITS_FOR_SAVE, ORR_NEVER);
@@ -30,7 +38,7 @@ run_bgsave(OrrCommandContext *context)
     } else if (schedule) {
         orr_reply_simple(context->reply, "Background saving scheduled");
     } else {
-        orr_reply_error(context->reply, "ERR Background save already in progress");
+        refuse_save(context);
     }
 }
 

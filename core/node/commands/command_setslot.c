@@ -272,8 +272,7 @@ awaits_replicas(OrrCommandContext *context, uint16_t slot, const OrrId *target)
                         "TRYAGAIN The replicas must first hear that the slot leaves, and a "
                         "transaction cannot wait. Repeat the command.");
     } else if (!orr_client_park(node, client)) {
-        orr_reply_error(context->reply,
-                        "ERR the replicas of this shard do not answer; try again");
+        orr_reply_error(context->reply, orr_open_why_unknown(node));
     }
     return true;
 }

@@ -211,8 +211,11 @@ static void
 fail_log(OrrNode *node, OrrEffects *out)
 {
     if (!node->data.disk_failed) {
-        orr_node_trace(node, ORR_TRACE_DISK_FAILED, NULL, "log: writes are refused", out);
         node->data.disk_failed = true;
+        orr_node_trace(node, ORR_TRACE_DISK_FAILED, NULL,
+                       orr_node_refuses_writes(node) ? "log: writes are refused"
+                                                     : "log: writes are kept in memory only",
+                       out);
         node->disk.told = 0;
         node->change++;
         node->data.log_file.restart_due = true;
@@ -318,6 +321,7 @@ end_save(OrrNode *node, OrrStatus status, OrrEffects *out)
     node->data.save.failed = status != ORR_OK;
     node->data.save.took_ns = node->now.mono_ns - node->data.save.began_at;
     if (status == ORR_OK) {
+        node->data.log_file.retried = 0;
         node->statistics.saves++;
         node->data.save.last_s = orr_node_wall_ms(node) / 1000;
     }
@@ -566,13 +570,23 @@ orr_node_sync_log(OrrNode *node, OrrEffects *out)
     sync_or_mark(node, out);
 }
 
+/* Recovery ignores the log of a failed attempt. It is removed, so that a disk that stays full
+ * does not cost a file and a descriptor each second. */
 void
 orr_node_retry_log(OrrNode *node, OrrEffects *out)
 {
-    if (node->data.log_file.restart_due && !orr_log_snapshotting(node->data.log) &&
-        orr_keyspace_coming(node->keyspace) == 0) {
-        restart_log(node, out);
+    uint32_t failed = orr_log_generation(node->data.log);
+
+    if (!node->data.log_file.restart_due || orr_log_snapshotting(node->data.log) ||
+        orr_keyspace_coming(node->keyspace) > 0) {
+        return;
     }
+    restart_log(node, out);
+    if (failed == node->data.log_file.retried) {
+        orr_effects_store(out, 0, ORR_FILE_LOG, failed, ORR_STORE_REMOVE, false,
+                          ORR_BYTES_EMPTY);
+    }
+    node->data.log_file.retried = orr_log_generation(node->data.log);
 }
 
 void
@@ -611,6 +625,7 @@ orr_node_sync_data_view(OrrNode *node)
     node->context.data_epoch = state.data_epoch;
     node->context.in_sync_ns = state.in_sync_ns;
     node->context.loading = state.loading;
+    node->context.disk_failed = node->data.disk_failed;
 }
 
 static void

@@ -8,6 +8,9 @@
 #define ORR_ERROR_LOG_FAILED                                                                   \
     "IOERR the disk of this node has failed, and the command may have run in part"
 
+#define ORR_ERROR_DISK_FAILED                                                                  \
+    "MISCONF The disk of this node takes no writes. Repair it and try again"
+
 typedef struct OrrDiskHealth {
     uint64_t op;        /* the write that is timed; 0: none is */
     OrrTime since;      /* it was given to the disk */

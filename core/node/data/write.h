@@ -24,6 +24,7 @@ typedef struct OrrDataState {
         uint64_t sync_op; /* the last sync of orr_node_sync_data() while it is under way */
         bool restart_due; /* the file cannot be written to any more */
         bool restarting;  /* it counts only with the snapshot that is being written */
+        uint32_t retried; /* the generation of an attempt to replace a failed log; or 0 */
         bool closing;     /* the process leaves */
         uint64_t offset;  /* promise.c: of the data, up to which it is on disk */
     } log_file;

@@ -190,6 +190,9 @@ judge_standing(const OrrNode *node)
     if (!context->settings->failover) {
         return ORR_STANDING_SWITCHED_OFF;
     }
+    if (context->disk_failed) { /* It could win, but would never apply that entry. */
+        return ORR_STANDING_DISK_FAILED;
+    }
     standing = replaces_forgotten_primary(node)
                    ? ORR_STANDING_YES
                    : orr_replication_kind(context->settings)->may_stand(context);

@@ -361,7 +361,7 @@ look_after_waits(OrrNode *node, OrrEffects *out)
                    orr_open_is_known(node, ORR_MATES_ELECTABLE, wait.number)) {
             answer_wait(node, i, NULL);
         } else if (node->now.mono_ns >= wait.until && wait.number > 0) {
-            answer_wait(node, i, "ERR the replicas of this shard do not answer; try again");
+            answer_wait(node, i, orr_open_why_unknown(node));
         } else if (node->now.mono_ns >= wait.until &&
                    orr_back_is_closing(orr_open_find(node->moves, wait.slot))) {
             answer_wait(node, i, ORR_ERROR_CLOSING);

@@ -351,6 +351,15 @@ bool orr_move_version(const OrrNode *node, const OrrCellName *cell, OrrVersion *
 
 /* True if these replicas have the table of this number. */
 bool orr_open_is_known(const OrrNode *node, OrrMateSet set, uint64_t number);
+
+/* The error for a client that has waited in vain for that. */
+static inline const char *
+orr_open_why_unknown(const OrrNode *node)
+{
+    return node->data.disk_failed ? ORR_ERROR_DISK_FAILED
+                                  : "ERR the replicas of this shard do not answer; try again";
+}
+
 /* orr_node_is_safe() for these replicas; a cache does not wait for them. */
 bool orr_mates_have(const OrrNode *node, OrrMateSet set, uint64_t offset);
 /* True if an electable replica has failed, so that a move would wait for it. Sets `id`. */

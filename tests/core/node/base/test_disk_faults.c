@@ -122,7 +122,28 @@ test_everysec(void)
     }
 }
 
+static void
+test_a_disk_that_stays_full_collects_no_files(void)
+{
+    Box *box = alone(ORR_APPENDFSYNC_ALWAYS);
+    guint before = box->nodes[0].files->len;
+
+    T_STR_EQ(box_ask(box, 0, "SET kept 1"), "+OK\r\n");
+    box->nodes[0].disk_fails = true;
+    (void)box_ask(box, 0, "SET refused 1");
+    box_run(box, 60 * N);
+    T_TRUE(box->nodes[0].files->len < before + 8);
+
+    box_kill(box, 0);
+    box->nodes[0].disk_fails = false;
+    box_boot(box, 0);
+    box_run(box, 2 * N);
+    T_STR_EQ(box_ask(box, 0, "GET kept"), "$1\r\n1\r\n");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_disk_that_stays_full_collects_no_files),
     TEST(test_always),
     TEST(test_everysec),
 };

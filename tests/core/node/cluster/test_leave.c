@@ -85,7 +85,74 @@ test_waiting_has_an_end(void)
     box_free(box);
 }
 
+static Box *
+cluster_with(OrrSettings settings)
+{
+    Box *box;
+
+    settings.node_timeout_ns = 2 * ORR_NS_PER_S;
+    box = box_new(3, 2, &settings);
+    box_boot_all(box);
+    box_run(box, 10 * ORR_NS_PER_S);
+    return box;
+}
+
+static void
+fill_disk(Box *box, size_t index)
+{
+    box->nodes[index].disk_fails = true;
+    (void)box_ask(box, OWNER, "SET x last");
+    box_run(box, 3 * ORR_NS_PER_S);
+}
+
+/* Nodes 5 and 8 are the replicas of the owner. */
+static void
+test_a_replica_with_a_full_disk_is_passed_over(void)
+{
+    for (size_t round = 0; round < 4; round++) {
+        OrrSettings settings = orr_settings_default();
+        size_t full = round % 2 == 0 ? 5 : 8;
+        Box *box;
+
+        settings.coordination = round < 2 ? ORR_COORDINATION_RAFT : settings.coordination;
+        box = cluster_with(settings);
+        fill_disk(box, full);
+        T_TRUE(g_str_has_prefix(box_ask(box, full, "CLUSTER FAILOVER"), "-MISCONF"));
+        T_TRUE(g_str_has_prefix(box_ask(box, full, "CLUSTER RESET"), "-MISCONF"));
+        T_TRUE(g_str_has_prefix(box_ask(box, full, "SAVE"), "-MISCONF"));
+
+        T_EQ(leave(box, OWNER), ORR_OK);
+        box_run(box, ORR_NS_PER_S);
+
+        T_EQ(box_owner(box, SLOT), full == 5 ? 8 : 5);
+        box_free(box);
+    }
+}
+
+static void
+test_a_primary_with_a_full_disk_hands_over(void)
+{
+    for (size_t round = 0; round < 2; round++) {
+        OrrSettings settings = orr_settings_default();
+        Box *box;
+
+        settings.replication = round == 0 ? ORR_REPLICATION_LWW : ORR_REPLICATION_ASYNC;
+        settings.appendfsync = round == 0 ? ORR_APPENDFSYNC_EVERYSEC : ORR_APPENDFSYNC_NO;
+        box = cluster_with(settings);
+
+        box->nodes[OWNER].disk_fails = true;
+        (void)box_command(box, OWNER, "BGSAVE");
+        box_run(box, 3 * ORR_NS_PER_S);
+
+        T_TRUE(g_str_has_prefix(box_command(box, 5, "ROLE"), "*3\r\n$6\r\nmaster") ||
+               g_str_has_prefix(box_command(box, 8, "ROLE"), "*3\r\n$6\r\nmaster"));
+        box_free(box);
+    }
+}
+
 static const Test tests[] = {
+    TEST(test_a_replica_with_a_full_disk_is_passed_over),
+    TEST(test_a_primary_with_a_full_disk_hands_over),
     TEST(test_a_replica_takes_over),
     TEST(test_nobody_takes_over),
     TEST(test_waiting_has_an_end),
