@@ -153,6 +153,21 @@ agrees(const LwwWrite *won, const LwwWrite *lost)
     return false;
 }
 
+/* A rebuild drops a delete that its source has seen. There it may have lost to another delete,
+ * whose conflict stands for both. */
+static bool
+has_listed_twin(const LwwMember *member, const LwwWrite *lost)
+{
+    for (guint i = 0; lost->is_delete && i < lost->item->writes->len; i++) {
+        const LwwWrite *other = lww_write_at(lost->item, i);
+
+        if (other->is_delete && other->listed && sim_lww_order(other, lost) > 0) {
+            return orr_lww_is_rebuilding(member->machine);
+        }
+    }
+    return false;
+}
+
 static void
 on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
 {
@@ -181,7 +196,7 @@ on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     if (member->forgotten_ns > lost->at_ns && (lost->writer != member || lost->is_delete)) {
         return;
     }
-    if (agrees(won, lost)) {
+    if (agrees(won, lost) || has_listed_twin(member, lost)) {
         lost->agreed_with = true;
     } else if (!lost->dropped && !lost->has_child && !lost->agreed_with) {
         g_ptr_array_add(member->world->judge->lww->unlisted, lost);
