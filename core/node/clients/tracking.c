@@ -58,9 +58,12 @@ clear_change(gpointer data)
 
 static void note_write(OrrNode *node, const OrrRecord *record);
 static void note_replaced(OrrNode *node);
+static void note_drop(OrrNode *node, OrrDrop why, OrrBytes key);
 
-static const OrrListener LISTENER = {
-    .on_write = note_write, .on_replicated = note_write, .on_replaced = note_replaced};
+static const OrrListener LISTENER = {.on_write = note_write,
+                                     .on_replicated = note_write,
+                                     .on_replaced = note_replaced,
+                                     .on_drop = note_drop};
 
 static OrrTracking *
 tracking_of(OrrNode *node)
@@ -242,6 +245,24 @@ note_replaced(OrrNode *node)
     g_hash_table_remove_all(tracking->entries);
 }
 
+/* 0: no client has asked for the change. A command also deletes the expired data that it meets.
+ */
+static uint64_t
+writer_of(const OrrNode *node, const OrrRecord *record)
+{
+    int64_t now_ms = node->context.cluster_ms;
+    OrrStatus found = ORR_OK;
+    OrrValue value;
+
+    if (record->kind == ORR_RECORD_DELETE) {
+        found = orr_keyspace_get(node->keyspace, record->slot, record->key, now_ms, &value);
+    } else if (record->kind == ORR_RECORD_DELETE_FIELD) {
+        found = orr_keyspace_get_field(node->keyspace, record->slot, record->key, record->field,
+                                       now_ms, &value);
+    }
+    return node->clients.running != NULL && found == ORR_OK ? node->clients.running->id : 0;
+}
+
 static void
 note_write(OrrNode *node, const OrrRecord *record)
 {
@@ -263,9 +284,20 @@ note_write(OrrNode *node, const OrrRecord *record)
     }
     if (tracking->broadcasts > 0) {
         Change change = {g_bytes_new(record->key.data, record->key.size),
-                         node->clients.running == NULL ? 0 : node->clients.running->id};
+                         writer_of(node, record)};
 
         g_array_append_val(tracking->changes, change);
+    }
+}
+
+/* The running command may have caused an eviction, but its client does not know. */
+static void
+note_drop(OrrNode *node, OrrDrop why, OrrBytes key)
+{
+    if (why == ORR_DROP_EVICTED && node->tracking->broadcasts > 0) {
+        Change change = {g_bytes_new(key.data, key.size), 0};
+
+        g_array_append_val(node->tracking->changes, change);
     }
 }
 
@@ -482,14 +514,16 @@ broadcast_to(OrrNode *node, OrrClient *client, GBytes *prefix, OrrEffects *out)
     bool own = (client->tracker->modes & ORR_TRACKING_NOLOOP) == 0;
     size_t head = orr_reply_size(message);
     size_t count = 0;
+    GBytes *told = NULL;
 
     for (guint i = 0; receiver != NULL && i < changes->len; i++) {
         const Change *change = &g_array_index(changes, Change, i);
-        bool again = i > 0 && g_bytes_equal(change->key, change[-1].key);
+        bool again = told != NULL && g_bytes_equal(change->key, told);
 
         if (!again && begins_with(change->key, prefix) &&
             (own || change->writer != client->id)) {
             orr_reply_bulk(message, orr_bytes_of_key(change->key));
+            told = change->key;
             count++;
         }
     }

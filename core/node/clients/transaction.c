@@ -86,7 +86,19 @@ orr_transaction_spoil(OrrClient *client)
 
 static void note_write(OrrNode *node, const OrrRecord *record);
 
-static const OrrListener LISTENER = {.on_write = note_write, .on_replicated = note_write};
+/* A full copy may change any key, and the version of a hash does not always show that. */
+static void
+note_replaced(OrrNode *node)
+{
+    for (guint i = 0; i < node->clients.watchers->len; i++) {
+        OrrClient *client = g_ptr_array_index(node->clients.watchers, i);
+
+        client->transaction->touched = true;
+    }
+}
+
+static const OrrListener LISTENER = {
+    .on_write = note_write, .on_replicated = note_write, .on_replaced = note_replaced};
 
 static void
 remove_watcher(OrrNode *node, OrrClient *client)

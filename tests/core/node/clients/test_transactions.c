@@ -550,7 +550,70 @@ test_shard_channels_follow_their_slot(void)
     box_free(box);
 }
 
+/* The change is not to the hash's first field, and reaches the replica only in a full copy. */
+static void
+test_a_full_copy_touches_watched_keys(void)
+{
+    OrrSettings settings = fast();
+    g_autofree char *filler = g_strnfill(20000, 'x');
+    g_autofree char *line = g_strdup_printf("set filler %s", filler);
+    Box *box;
+
+    settings.backlog_size = 4096;
+    box = box_ready(1, 1, &settings);
+    T_STR_EQ(say(box, 0, FIRST, "hset h name a balance 100"), ":2\r\n");
+    box_run(box, ORR_NS_PER_S);
+    T_STR_EQ(say(box, 1, FIRST + 1, "readonly\r\nwatch h"), "+OK\r\n+OK\r\n");
+    box_cut(box, 0, 1, true);
+    T_STR_EQ(say(box, 0, FIRST, "hincrby h balance 50"), ":150\r\n");
+    for (int i = 0; i < 20; i++) {
+        (void)box_ask(box, 0, line);
+        box_run(box, ORR_NS_PER_S);
+    }
+    box_heal(box);
+    box_run(box, 10 * ORR_NS_PER_S);
+    T_REQUIRE(box_traced(box, "sync-full-begun"));
+
+    T_STR_EQ(say(box, 1, FIRST + 1, "multi\r\nhget h balance\r\nexec"),
+             "+OK\r\n+QUEUED\r\n*-1\r\n");
+    box_free(box);
+}
+
+/* The read waits for the other member. */
+static void
+test_client_caching_holds_for_a_read_that_waits(void)
+{
+    OrrSettings settings = fast();
+    Box *box;
+
+    settings.replication = ORR_REPLICATION_LWW;
+    box = box_ready(1, 1, &settings);
+    (void)say(box, 0, FIRST, "hello 3\r\nlww read all\r\nclient tracking on optin");
+    (void)say(box, 0, FIRST, "client caching yes\r\nget k");
+    box_run(box, ORR_NS_PER_S);
+
+    T_TRUE(strstr(box_ask(box, 0, "set k v"), "invalidate") != NULL);
+    box_free(box);
+}
+
+static void
+test_noloop_hides_no_expiry(void)
+{
+    OrrSettings settings = fast();
+    Box *box = box_ready(1, 0, &settings);
+
+    (void)say(box, 0, FIRST, "hello 3\r\nclient tracking on bcast noloop");
+    T_STR_EQ(say(box, 0, FIRST, "set k v px 1"), "+OK\r\n");
+    box->now_ns += 2 * ORR_NS_PER_MS;
+
+    T_TRUE(strstr(say(box, 0, FIRST, "get k"), "invalidate") != NULL);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_full_copy_touches_watched_keys),
+    TEST(test_client_caching_holds_for_a_read_that_waits),
+    TEST(test_noloop_hides_no_expiry),
     TEST(test_replicas_never_show_half_a_transaction),
     TEST(test_recovery_never_shows_half_a_transaction),
     TEST(test_a_transaction_is_one_record),
