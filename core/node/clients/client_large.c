@@ -178,6 +178,12 @@ go_on_sending(OrrNode *node, const OrrAhead *ahead, const OrrCommandContext *con
     size_t budget = at_once(node);
 
     note_all_words(node, ahead->words, context);
+    node->data.ahead_copy_size = 0;
+    for (guint i = 0; i < ahead->words->len; i++) {
+        const Word *word = &g_array_index(ahead->words, Word, i);
+
+        node->data.ahead_copy_size += word->blob != NULL ? word->value.size : 0;
+    }
     for (guint i = 0; i < ahead->words->len; i++) {
         Word *word = &g_array_index(ahead->words, Word, i);
 
@@ -273,6 +279,22 @@ is_much(const OrrNode *node, const OrrCommandContext *context)
 }
 
 bool
+orr_large_exceeds_limit(const OrrNode *node, const OrrCommandContext *context)
+{
+    size_t limit = node->config.settings.maxmemory;
+
+    if (limit == 0 || context->request_size <= limit || !node->era.kind->streams) {
+        return false;
+    }
+    for (size_t i = 1; i < context->arg_count; i++) {
+        if (context->args[i].size > MAX(limit, at_once(node))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
 orr_large_must_wait(OrrNode *node, OrrCommandContext *context)
 {
     OrrClient *client = context->client;
@@ -308,6 +330,7 @@ orr_large_end(OrrNode *node, OrrClient *client)
         return;
     }
     node->data.ahead_client = 0;
+    node->data.ahead_copy_size = 0;
     for (guint i = 0; i < ahead->words->len && orr_node_may_write(node); i++) {
         const Word *word = &g_array_index(ahead->words, Word, i);
 

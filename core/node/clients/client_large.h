@@ -27,6 +27,8 @@ void orr_large_tidy(OrrNode *node, OrrEffects *out);
 /* True if large words of this command are still to go ahead: the client waits, and its command
  * is read once more. */
 bool orr_large_must_wait(OrrNode *node, OrrCommandContext *context);
+/* True if a word of the command is larger than `maxmemory`, so that no eviction can help. */
+bool orr_large_exceeds_limit(const OrrNode *node, const OrrCommandContext *context);
 /* The command has run, or will not: what it did not use is given up. */
 void orr_large_end(OrrNode *node, OrrClient *client);
 void orr_ahead_free(OrrAhead *ahead);

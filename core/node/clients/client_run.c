@@ -277,6 +277,11 @@ may_run_now(OrrNode *node, const OrrCommandContext *context)
     const OrrClient *client = context->client;
     uint32_t flags = orr_transaction_flags(context->client, command);
 
+    if ((flags & ORR_COMMAND_DENYOOM) != 0 && orr_large_exceeds_limit(node, context)) {
+        orr_reply_error(node->reply, "OOM command not allowed when used memory > 'maxmemory'. "
+                                     "This value alone is larger.");
+        return false;
+    }
     if ((flags & ORR_COMMAND_WRITE) != 0 && !is_function_at_witness(node, command) &&
         ((G_UNLIKELY(client->warming_bytes != 0) && !may_warm(node, client, flags)) ||
          !orr_route_may_write(node, flags))) {
@@ -457,7 +462,7 @@ orr_client_execute(OrrNode *node, OrrClient *client, const OrrPipelined *item)
     if (node->notices != NULL) {
         orr_notify_deliver(node, node->out);
     }
-    if (client->tracker != NULL) {
+    if (client->tracker != NULL && !orr_client_reads_again(client)) {
         orr_tracking_answered(node, client, context.command);
     }
 }

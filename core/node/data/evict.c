@@ -29,13 +29,15 @@ orr_node_mark_use(OrrNode *node)
                             (uint32_t)tick);
 }
 
-/* Bytes in use beyond maxmemory. */
+/* Bytes in use beyond maxmemory. The copy that a RENAME or COPY makes counts when it is whole:
+ * eviction could otherwise take its source. */
 static size_t
 excess(const OrrNode *node)
 {
     size_t maxmemory = node->config.settings.maxmemory;
     size_t used = maxmemory > 0 ? orr_node_data_used(node) : 0;
 
+    used -= MIN(used, node->data.ahead_copy_size);
     return used > maxmemory ? used - maxmemory : 0;
 }
 

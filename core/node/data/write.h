@@ -31,8 +31,9 @@ typedef struct OrrDataState {
     bool disk_failed;
     OrrTime paused_until; /* CLIENT PAUSE: no key expires or is evicted before */
     GByteArray *record_buffer;
-    uint64_t ahead_client; /* whose command has large words that go ahead; 0: none */
-    OrrVersion version;    /* of the last write */
+    uint64_t ahead_client;  /* whose command has large words that go ahead; 0: none */
+    size_t ahead_copy_size; /* bytes of the values that this command renames or copies */
+    OrrVersion version;     /* of the last write */
     struct {
         unsigned depth; /* > 0: records gather in record_buffer, behind a group's head */
         size_t count;

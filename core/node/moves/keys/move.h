@@ -110,6 +110,7 @@ typedef struct OrrOpenSlot {
     bool is_returned;    /* MIGRATING: the target has answered it. */
     bool returns_keys;   /* IMPORTING: the source has asked for the keys. */
     size_t keys_left;    /* The slot had this many keys when the last ones were sent back. */
+    guint keys_sent;     /* That transfer had this many. */
 } OrrOpenSlot;
 
 /* A move that was closed at its source while the target was dead. */

@@ -239,11 +239,19 @@ return_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
         OrrMigrate wish = {.target = source,
                            .timeout_ns = node->config.settings.node_timeout_ns};
 
-        /* After a transfer that failed, the next one waits. */
+        /* After a transfer that failed, the next one waits, and has half as many keys: the
+         * source may lack the room for all of them at once. */
         if (count != open->keys_left || node->now.mono_ns >= open->again_at) {
+            GPtrArray *cells = list_cells(node, open->slot, RETURN_KEYS);
+            guint most = count == open->keys_left ? open->keys_sent / 2 : open->keys_sent * 2;
+
+            if (open->keys_sent > 0 && cells->len > MAX(most, 1)) {
+                g_ptr_array_set_size(cells, (gint)MAX(most, 1));
+            }
+            open->keys_sent = cells->len;
             open->keys_left = count;
             open->again_at = node->now.mono_ns + ORR_MOVE_AGAIN;
-            orr_out_begin(node, &wish, list_cells(node, open->slot, RETURN_KEYS), out);
+            orr_out_begin(node, &wish, cells, out);
         }
     } else if (orr_in_is_clean(node, out) &&
                propose(node, ORR_MAP_MOVE_ABORT, open->slot, open->peer, ORR_NO_MAP_RECEIPT) &&

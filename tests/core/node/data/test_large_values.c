@@ -380,7 +380,40 @@ test_a_failover_leaves_no_part_of_a_copied_hash(void)
     }
 }
 
+static const char *
+set_bytes(Box *box, const char *key, size_t size)
+{
+    g_autofree char *value = g_strnfill(size, 'v');
+    g_autofree char *line = g_strdup_printf("*3\r\n$3\r\nSET\r\n$%zu\r\n%s\r\n$%zu\r\n%s",
+                                            strlen(key), key, size, value);
+
+    return box_ask(box, PRIMARY, line);
+}
+
+static void
+test_large_values_evict_nothing_in_vain(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.maxmemory = 8u << 20;
+    settings.maxmemory_policy = ORR_EVICTION_ALLKEYS_LRU;
+    box = box_new(1, 0, &settings);
+    box_boot_all(box);
+    box_run(box, 5 * ORR_NS_PER_S);
+    T_STR_EQ(set_bytes(box, "small", 100), "+OK\r\n");
+    T_STR_EQ(set_bytes(box, "{a}from", 6500000), "+OK\r\n");
+
+    T_TRUE(g_str_has_prefix(set_bytes(box, "huge", 9u << 20), "-OOM"));
+    T_STR_EQ(box_ask(box, PRIMARY, "RENAME {a}from {a}to"), "+OK\r\n");
+    box_run(box, 2 * ORR_NS_PER_S);
+
+    T_EQ(box_view(box, PRIMARY).key_count, 2);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_large_values_evict_nothing_in_vain),
     TEST(test_a_failover_leaves_no_part_of_a_copied_hash),
     TEST(test_a_killed_client_gives_its_value_up),
     TEST(test_others_are_served_meanwhile),

@@ -421,7 +421,37 @@ test_keys_reach_an_owner_that_raises_its_epoch(void)
     box_free(box);
 }
 
+/* The keys at the target take more than the source's whole limit. */
+static void
+test_a_cache_takes_back_more_than_it_holds(void)
+{
+    OrrSettings settings = orr_settings_default();
+    g_autofree char *value = g_strnfill(50000, 'v');
+    Box *box;
+
+    settings.maxmemory_policy = ORR_EVICTION_ALLKEYS_LRU;
+    box = rig_of(&settings, 0);
+    settings.maxmemory = 2u << 20;
+    T_EQ(box_event(box, SOURCE, &(OrrEvent){.type = ORR_EVENT_SETTINGS, .settings = &settings}),
+         ORR_OK);
+    open_slot(box);
+    for (int i = 0; i < 100; i++) {
+        g_autofree char *line = g_strdup_printf("SET {b}%d %s", i, value);
+
+        T_STR_EQ(asking(box, TARGET, line), OK);
+    }
+
+    (void)setslot(box, SOURCE, "STABLE", -1);
+    box_run(box, 10 * SECOND);
+
+    T_EQ(box_view(box, TARGET).key_count, 0);
+    T_TRUE(box_view(box, SOURCE).key_count > 20);
+    T_TRUE(strstr(ask(box, SOURCE, "CLUSTER NODES"), "[" SLOT) == NULL);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_cache_takes_back_more_than_it_holds),
     TEST(test_keys_reach_an_owner_that_raises_its_epoch),
     TEST(test_a_late_client_finds_its_key),
     TEST(test_a_slot_does_not_reopen_for_a_late_client),
