@@ -1,10 +1,12 @@
 #include "link.h"
+#include "log.h"
 
 #include <errno.h>
 #include <glib.h>
 #include <orrery/bus.h>
 
 #define HELLO_SIZE 10u
+#define TLS_HANDSHAKE 0x16 /* the first byte that a client of TLS sends */
 #define HELLO_VERSION 1u
 
 #define MAGIC_SIZE 4u
@@ -39,7 +41,8 @@ struct LiveLink {
     void *user;
     LiveDatagram *datagram;
     LiveListener *listener;
-    LiveTls *tls;      /* NULL: frames go as they are */
+    LiveTls *tls; /* NULL: frames go as they are */
+    bool has_warned_of_tls;
     GHashTable *peers; /* by address */
     GPtrArray *strangers;
     const LiveLinkFilter *filter; /* for tests, or NULL */
@@ -206,6 +209,10 @@ take_hello(Pipe *pipe)
     live_stream_peer(pipe->stream, &address);
     address.bus_port = (uint16_t)(data[6] | data[7] << 8);
     address.port = (uint16_t)(data[8] | data[9] << 8);
+    if (data[0] == TLS_HANDSHAKE && !link->has_warned_of_tls) {
+        link->has_warned_of_tls = true;
+        live_log(LIVE_LOG_WARNING, "a node connects with TLS: all need the same `tls-cluster`");
+    }
     if (memcmp(data, hello_magic(link), MAGIC_SIZE) != 0 || data[4] != HELLO_VERSION ||
         address.bus_port == 0 || is_cut(link, &address) ||
         (peer = find_or_add_peer(link, &address)) == NULL) {

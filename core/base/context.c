@@ -8,8 +8,10 @@ OrrTime
 orr_heartbeat_ns(const OrrContext *context)
 {
     const OrrSettings *settings = context->settings;
-    OrrTime heartbeat =
-        settings->heartbeat_ns > 0 ? settings->heartbeat_ns : settings->node_timeout_ns / 5;
+    /* With a longer heartbeat, each lease would end before its renewal. */
+    bool is_set =
+        settings->heartbeat_ns > 0 && settings->heartbeat_ns < settings->node_timeout_ns;
+    OrrTime heartbeat = is_set ? settings->heartbeat_ns : settings->node_timeout_ns / 5;
     OrrTime lease = context->lease_length.own_ns;
 
     if (orr_imitates(settings)) {

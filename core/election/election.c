@@ -34,6 +34,7 @@ static const char *const STANDING_NAMES[ORR_STANDINGS] = {
     [ORR_STANDING_DATA_OLD] = "its data is too old",
     [ORR_STANDING_NO_QUORUM] = "no majority of the voters answers it",
     [ORR_STANDING_DISK_FAILED] = "its disk takes no writes",
+    [ORR_STANDING_OTHER_VOTERS] = "its primary has another setting `voters`",
 };
 
 const char *

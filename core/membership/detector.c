@@ -115,7 +115,7 @@ orr_detector_on_link(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, Orr
         probe->echo_first =
             0; /* gone with the link: its age says nothing of who answers next */
     }
-    if (!detector->context->settings->process_evidence) {
+    if (!detector->context->settings->process_evidence || probe->moved_at != 0) {
         return;
     }
     if (peer->state != ORR_MEMBER_ALIVE) {

@@ -297,6 +297,10 @@ take_record(OrrMembers *members, OrrTime now_ns, OrrMember *member,
         member->ban_until = now_ns + (OrrTime)record->ban_s * ORR_NS_PER_S;
     }
     if (record->state != ORR_MEMBER_FORGOTTEN) {
+        if (orr_address_compare(&record->address, &member->address) != 0) {
+            member->probe.moved_at = now_ns;
+            member->probe.refused_since = 0;
+        }
         member->address = record->address;
         move_to_shard(members, member, shard);
         member->role = (OrrRole)record->role;

@@ -35,6 +35,9 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
                   (context->merges ? ORR_PULSE_MERGES : 0) |
                   (context->misses_lww ? ORR_PULSE_MISSES_LWW : 0) |
                   (context->disk_failed ? ORR_PULSE_DISK_FAILED : 0) |
+                  (context->settings->replication == ORR_REPLICATION_CACHE ? ORR_PULSE_IS_CACHE
+                                                                           : 0) |
+                  (context->settings->voters == ORR_VOTERS_ALL ? ORR_PULSE_ALL_VOTE : 0) |
                   (context->merges && context->has_keys ? ORR_PULSE_HAS_KEYS : 0));
     pulse->host_ahead_ms = context->host_ahead_ms;
     orr_lease_length_fill(context, pulse);
@@ -244,6 +247,7 @@ on_answer(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const OrrMessa
     orr_late_answered(detector, probe);
     probe->awaiting = 0;
     probe->refused_since = 0;
+    probe->moved_at = sent >= probe->moved_at ? 0 : probe->moved_at;
     probe->probe_again = ORR_NEVER;
     orr_verdict_answered(detector, now_ns, peer, out);
 }

@@ -225,6 +225,10 @@ go_on_loading(OrrNode *node, size_t budget, OrrEffects *out)
         return refuse_boot(
             node, "this directory has hashes, and needs `hash-slot-by` as it was", out);
     }
+    if (node->config.role == ORR_ROLE_WITNESS &&
+        (orr_keyspace_count(node->keyspace) > 0 || node->era.kind->merges)) {
+        return refuse_boot(node, "this directory has data, and needs `role` as it was", out);
+    }
     node->context.boot_ns = node->now.mono_ns;
     orr_node_begin_life(node, out);
     return ORR_OK;

@@ -4,6 +4,7 @@
 #include "node/base/proposals.h"
 #include "node/clients/forward.h"
 #include "node/clients/pubsub.h"
+#include "node/cluster/other_settings.h"
 #include "node/data/copies.h"
 #include "node/lww/client_lww.h"
 #include "node/lww/lww_node.h"
@@ -206,22 +207,30 @@ demand_raft(OrrNode *node, const OrrAddress *from, const OrrMessage *message, Or
            "it needs `coordination: raft` to join this cluster", out);
 }
 
-/* Returns true after a refusal. The stranger would look for the fields of hashes in other
- * slots. It learns the same from the answer to its MEET, so that both logs have the reason. */
+/* Returns true after a refusal. The sender would look for the fields of hashes in other slots.
+ * It learns the same from the answer to its probe, so that both logs have the reason. */
 static bool
 refuses_other_hash_slots(OrrNode *node, const OrrAddress *from, const OrrMessage *message,
                          OrrEffects *out)
 {
+    OrrMember *member = orr_members_find(node->context.members, &message->sender);
     uint64_t other = node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD
                          ? ORR_CAN_HASH_BY_KEY
                          : ORR_CAN_HASH_BY_FIELD;
+    bool is_known = member != NULL && member->capabilities_of == message->incarnation;
+    bool differs = member != NULL && member->probe.other_hash_slots_in != 0 &&
+                   member->probe.other_hash_slots_in == message->incarnation;
 
-    if (orr_message_body(message->type) != ORR_BODY_PULSE ||
-        orr_members_find(node->context.members, &message->sender) != NULL ||
-        (capabilities_in(message) & other) == 0) {
+    if (orr_message_body(message->type) == ORR_BODY_PULSE && (differs || !is_known)) {
+        differs = (capabilities_in(message) & other) != 0;
+        if (member != NULL) {
+            member->probe.other_hash_slots_in = differs ? message->incarnation : 0;
+        }
+    }
+    if (!differs) {
         return false;
     }
-    if (message->type == ORR_MESSAGE_MEET) {
+    if (deserves_refusal(node, message)) {
         orr_detector_welcome(node->detector, node->now.mono_ns, from, message, out);
     }
     refuse(node, from, message, ORR_REFUSAL_FOREIGN_CLUSTER,
@@ -378,6 +387,7 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     orr_node_note_answer(node, from);
     hear_epoch(node, peer, pulse, out);
     note_speaker(node, peer, message, orr_node_take_facts(node, pulse->facts, out));
+    orr_node_compare_settings(node, peer, pulse, out);
     if (peer->capabilities_of == message->incarnation && lacks_raft(node, peer->capabilities)) {
         demand_raft(node, from, message, out); /* A member without the log has let it in. */
     }

@@ -8,6 +8,7 @@ orr_epoch_vote_standing(const EpochVote *self)
 {
     const OrrContext *context = self->base.context;
     const OrrMember *me = context->members->self;
+    const OrrMember *primary = orr_members_primary_of(context->members, me->shard);
     OrrStanding standing;
 
     if (orr_member_is_primary(me) || me->role == ORR_ROLE_WITNESS || me->shard->epoch == 0 ||
@@ -22,6 +23,9 @@ orr_epoch_vote_standing(const EpochVote *self)
     }
     if (!context->settings->failover) {
         return ORR_STANDING_SWITCHED_OFF;
+    }
+    if (primary != NULL && primary->probe.has_other_voters) {
+        return ORR_STANDING_OTHER_VOTERS;
     }
     standing = orr_replication_kind(context->settings)->may_stand(context);
     if (standing == ORR_STANDING_YES &&

@@ -295,6 +295,9 @@ ORR_API ORR_MUST_USE OrrStatus orr_fact_next(OrrBytes *rest, OrrFact *fact);
 #define ORR_PULSE_MISSES_LWW 4u
 #define ORR_PULSE_HAS_KEYS 8u /* Only a sender that runs lww sets it. */
 #define ORR_PULSE_DISK_FAILED 16u
+/* These tell the sender's settings, if it announces its `hash-slot-by` as a capability. */
+#define ORR_PULSE_IS_CACHE 32u
+#define ORR_PULSE_ALL_VOTE 64u
 
 /* A primary asks the voters to agree to this before it serves new slots. */
 typedef struct OrrAccord {

@@ -88,6 +88,8 @@ typedef enum OrrStanding {
      * only prevent its voters from voting for others. */
     ORR_STANDING_NO_QUORUM,
     ORR_STANDING_DISK_FAILED, /* The replica could not store its election. */
+    /* Its primary has another setting `voters`, so its lease may outlast this election. */
+    ORR_STANDING_OTHER_VOTERS,
     ORR_STANDINGS,
 } OrrStanding;
 

@@ -111,7 +111,9 @@ typedef struct OrrProbe {
     bool may_have_won;
     /* Its latest request for data showed that this primary may replace what it has. */
     bool takes_our_data;
-    bool disk_failed; /* Its latest probe or answer said that it cannot write its log. */
+    bool keeps_data;       /* It has said that it is no cache. */
+    bool has_other_voters; /* It has said that its setting `voters` differs from this node's. */
+    bool disk_failed;      /* Its latest probe or answer said that it cannot write its log. */
     /* only used for members that are suspected, and to find slow ones */
     OrrTime refused_last;    /* when its host last refused a connection */
     OrrTime suspected_since; /* since when this node suspects it; 0: it does not */
@@ -126,7 +128,11 @@ typedef struct OrrProbe {
     OrrTime echo_last;   /* when the latest ECHO was sent */
     /* Until then a late ECHO may be due to a connection that still recovers from an outage. */
     OrrTime stalled_until;
-    struct OrrReports *reports; /* nodes that suspect it; or NULL */
+    /* When it got a new address; 0: it has answered there. Until then refused connections say
+     * nothing of its process, because the address may be wrong. */
+    OrrTime moved_at;
+    uint64_t other_hash_slots_in; /* the incarnation that has another `hash-slot-by`; or 0 */
+    struct OrrReports *reports;   /* nodes that suspect it; or NULL */
 } OrrProbe;
 
 typedef struct OrrMember {

@@ -24,6 +24,7 @@
  * heartbeats after the verdict, and among the majority that accuses is one of each majority
  * that grants. An owner that refutes the verdict gets new leases, and the voters that have
  * granted them hold up the accord (election/epoch_vote/accord.c). */
+#include "node/cluster/other_settings.h"
 #include "node/epoch_vote/kind.h"
 #include "node/moves/keys/move.h"
 
@@ -235,7 +236,8 @@ orr_node_heirs_time(OrrNode *node, OrrEffects *out)
     heirs_of(node)->inherit_at =
         now_ns + orr_heartbeat_ns(&node->context); /* if it cannot be now */
     heirs_of(node)->may_speak = false;
-    if (!orr_node_leads(node) || !orr_node_takes_slots(orr_node_self(node))) {
+    if (!orr_node_leads(node) || !orr_node_takes_slots(orr_node_self(node)) ||
+        orr_node_has_member_with_data(node)) {
         heirs_of(node)->speaks = false;
     } else if (may_speak) {
         share_out_dead(node, out);

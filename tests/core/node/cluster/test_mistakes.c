@@ -192,7 +192,154 @@ test_copied_directory_loses_no_writes(void)
     }
 }
 
+static void
+restart(Box *box, size_t index)
+{
+    box_kill(box, index);
+    box_boot(box, index);
+}
+
+/* The node still reaches the others and renews its lease, while its new port refuses them. */
+static void
+test_a_wrong_announced_port_makes_no_second_owner(void)
+{
+    for (int has_raft = 0; has_raft < 2; has_raft++) {
+        OrrSettings settings = orr_settings_default();
+        OrrEvent refusal = {.type = ORR_EVENT_LINK, .link.state = ORR_LINK_REFUSED};
+        Box *box;
+
+        settings.node_timeout_ns = 3 * N;
+        settings.coordination = has_raft ? ORR_COORDINATION_RAFT : settings.coordination;
+        box = box_new(3, 1, &settings);
+        box_boot_all(box);
+        box_run(box, 20 * N);
+        box->nodes[1].config.address.bus_port++;
+        refusal.link.peer = box->nodes[1].config.address;
+        restart(box, 1);
+        box_run(box, N / 10);
+        for (int step = 0; step < 600; step++) {
+            for (size_t i = 0; i < box->count; i++) {
+                T_EQ(box_event(box, i, &refusal), ORR_OK);
+            }
+            box_run(box, N / 20);
+            T_REQUIRE(box_owner(box, 7365) != -2);
+        }
+        T_EQ(box_owner(box, 7365), 4);
+        box_free(box);
+    }
+}
+
+static void
+test_a_member_with_data_does_not_become_a_witness(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_LWW);
+
+    box_boot(box, 5);
+    start_five(box);
+    box_kill(box, 4);
+    box->nodes[4].config.role = ORR_ROLE_WITNESS;
+
+    T_EQ(box_try_boot(box, 4), ORR_MALFORMED);
+    T_TRUE(box_traced(box, "needs `role` as it was"));
+    box_free(box);
+}
+
+static void
+test_a_cache_takes_no_slots_of_a_node_with_data(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.node_timeout_ns = N;
+    box = box_new(3, 0, &settings);
+    box->nodes[0].config.settings.replication = ORR_REPLICATION_CACHE;
+    box_boot_all(box);
+    box_run(box, 3 * N);
+    T_STR_EQ(box_ask(box, 1, "SET c kept"), "+OK\r\n");
+    box_kill(box, 1);
+    box_run(box, 10 * N);
+    box_boot(box, 1);
+    box_run(box, 3 * N);
+
+    T_STR_EQ(box_ask(box, 1, "GET c"), "$4\r\nkept\r\n");
+    T_TRUE(box_traced(box, "is no cache"));
+    box_free(box);
+}
+
+/* The primary is its own only voter, and the replicas are a majority of all. */
+static void
+test_other_voters_make_no_second_owner(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.node_timeout_ns = N;
+    box = box_new(1, 2, &settings);
+    box_boot_all(box);
+    for (size_t i = 1; i < 3; i++) {
+        box_run(box, 3 * N);
+        box->nodes[i].config.settings.voters = ORR_VOTERS_ALL;
+        restart(box, i);
+    }
+    box_run(box, 3 * N);
+    box->nodes[0].silent = true;
+    box_run(box, 8 * N);
+
+    T_EQ(box_owner(box, 0), 0);
+    T_TRUE(box_traced(box, "has another `voters`"));
+    box_free(box);
+}
+
+static void
+test_a_member_needs_the_same_hash_slot_by(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_ASYNC);
+
+    box_boot(box, 5);
+    start_five(box);
+    box->nodes[4].config.settings.hash_slot_by = ORR_HASH_SLOT_BY_FIELD;
+    restart(box, 4);
+    box_run(box, 3 * N);
+    (void)box_command(box, 4, "CLUSTER FAILOVER");
+    box_run(box, 3 * N);
+    T_EQ(box_owner(box, 7365), 1);
+    T_TRUE(box_traced(box, "2 frame-refused 5: it has another `hash-slot-by`"));
+    T_TRUE(box_traced(box, "5 frame-refused another `hash-slot-by`"));
+
+    box->nodes[4].config.settings.hash_slot_by = ORR_HASH_SLOT_BY_KEY;
+    restart(box, 4);
+    box_run(box, 3 * N);
+    (void)box_command(box, 4, "CLUSTER FAILOVER");
+    box_run(box, 3 * N);
+    T_EQ(box_owner(box, 7365), 4);
+    box_free(box);
+}
+
+static void
+test_a_heartbeat_above_the_timeout_is_ignored(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.node_timeout_ns = N;
+    settings.heartbeat_ns = 5 * N;
+    box = box_new(3, 0, &settings);
+    box_boot_all(box);
+    box_run(box, 10 * N);
+    for (int step = 0; step < 20; step++) {
+        box_run(box, N / 2);
+        T_EQ(box_owner(box, 0), 0);
+    }
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_wrong_announced_port_makes_no_second_owner),
+    TEST(test_a_member_with_data_does_not_become_a_witness),
+    TEST(test_a_cache_takes_no_slots_of_a_node_with_data),
+    TEST(test_other_voters_make_no_second_owner),
+    TEST(test_a_member_needs_the_same_hash_slot_by),
+    TEST(test_a_heartbeat_above_the_timeout_is_ignored),
     TEST(test_copied_slots_stay_with_their_data),
     TEST(test_hashes_need_their_hash_slot_by),
     TEST(test_a_stranger_needs_the_same_hash_slot_by),
