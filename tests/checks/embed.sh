@@ -7,7 +7,7 @@ cd "$(dirname "$0")/../.."
 root=$(realpath -m "$1")
 mkdir -p "$root"
 meson setup "$root/build" --prefix /usr --libdir lib -Dtests=false -Dbench=false \
-    -Dsimulator=false -Ddaemon=false --buildtype release -Doptimization=1 -Db_lto=true >/dev/null
+    -Dsimulator=false -Ddaemon=false --buildtype release -Doptimization=0 -Dprecompile=true -Db_lto=true >/dev/null
 meson compile -C "$root/build" >/dev/null
 DESTDIR="$root/sysroot" meson install -C "$root/build" >/dev/null
 export PKG_CONFIG_PATH="$root/sysroot/usr/lib/pkgconfig"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Same seed, same trace: each scenario runs once with each program. The many files of
-# scenarios/found take turns at the two slow programs that are built with -O0.
+# Same seed, same trace: each scenario runs once with each program. Programs that are built with -O0 are slow,
+# so the scenarios take turns at them, and long ones skip them. With ORR_TEST_ALL=1, as in `./dev sweep`, none does.
 #   tests/sim/determinism.sh JOBS ORRERY...
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 2
@@ -8,19 +8,23 @@ jobs=$1
 shift
 programs=("$@")
 
-digest() { timeout 600 "$1" run --json --seed 7 "$2" 2>/dev/null | tail -n 1 | grep -oE '"digest": ?"[0-9a-f]+"' | grep -oE '[0-9a-f]{8,}'; }
-export -f digest
+verdict() { timeout 600 "$1" run --json --seed 7 "$2" 2>/dev/null | tail -n 1; }
+digest_in() { grep -oE '"digest": ?"[0-9a-f]+"' | grep -oE '[0-9a-f]{8,}'; }
+digest() { verdict "$@" | digest_in; }
+export -f verdict digest_in digest
 one() {
     local file=$1
     shift
-    local name first other reference=$1 slow=0
+    local name said events first other reference=$1 slow=0
     name=$(basename "$file" .yaml)
-    first=$(digest "$reference" "$file")
+    said=$(verdict "$reference" "$file")
+    first=$(digest_in <<<"$said")
+    events=$(sed -n 's/.*"events":\([0-9]*\).*/\1/p' <<<"$said")
     [ -n "$first" ] || { echo "bad determinism $name: $reference gives no digest"; return; }
     shift
     for program in "$@"; do
         [ -x "$program" ] || { echo "bad determinism $name: no $program"; continue; }
-        if [[ $file == */found/* && $program == *-O0/* ]] && (((${#name} + ++slow) % 2)); then continue; fi
+        if [[ -z ${ORR_TEST_ALL:-} && $program == *-O0/* ]] && (((${#name} + ++slow) % 2 || events > 300000)); then continue; fi
         other=$(digest "$program" "$file")
         if [ "$other" != "$first" ]; then
             echo "bad determinism $name: '$first', but $program gives '$other'; a second run of $reference gives '$(digest "$reference" "$file")'"

@@ -18,9 +18,13 @@ for file in $(git ls-files 'scenarios/*.yaml'); do
     scenarios/scale/200-nodes.yaml) count=2 ;;
     scenarios/scale/1000-nodes.yaml) continue ;;
     esac
+    # A file that the hunt has found shows its fault with its own seed.
+    own=$(sed -n 's/^seed: \([0-9]\{3,\}\)$/\1/p' "$file")
+    [[ -z $own || $file != */found/* ]] && own= || count=$(((seeds + 1) / 2))
     command=sweep
     grep -q '^variants:' "$file" && command=compare
-    if timeout 600 "$orrery" "$command" "$file" --seeds "1..$count" -j "$jobs" --progress=never >"$out" 2>&1; then
+    if timeout 600 "$orrery" "$command" "$file" --seeds "1..$count" -j "$jobs" --progress=never >"$out" 2>&1 &&
+        { [ -z "$own" ] || timeout 600 "$orrery" run -q "$file" >"$out" 2>&1; }; then
         echo "ok scenario $name"
     else
         echo "bad scenario $name"
@@ -40,10 +44,10 @@ done
 timeout 900 "$planted" naive --list >/dev/null 2>&1 || exit 0
 for file in $(git ls-files 'scenarios/*.yaml' | xargs grep -l '^naive:'); do
     # most bugs show in the first seeds; those that hide get the usual twenty
-    timeout 600 "$planted" naive --seeds "1..$seeds" "$file" >"$out" 2>"$out.err1"
-    if ! grep -q '^ok' "$out" || grep -q '^bad' "$out"; then
-        timeout 600 "$planted" naive "$file" >"$out" 2>"$out.err1"
-    fi
+    for last in 1 "$seeds" 20; do
+        timeout 600 "$planted" naive --seeds "1..$last" "$file" >"$out" 2>"$out.err1"
+        grep -q '^ok' "$out" && ! grep -q '^bad' "$out" && break
+    done
     cat "$out.err1" >>"$out.err"
     while read -r verdict rest; do
         echo "$verdict naive $(basename "$file" .yaml): $rest"
