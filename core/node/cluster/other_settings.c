@@ -13,6 +13,9 @@ orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrPulse *pulse,
     bool has_other_voters = tells && !node->context.members->voters_named &&
                             all_vote != (settings->voters == ORR_VOTERS_ALL);
 
+    if (pulse->voters_state == ORR_VOTERS_UNKNOWN) {
+        return; /* The pulse lacks its optional fields. */
+    }
     if (has_other_voters && !peer->probe.has_other_voters) {
         orr_node_trace(node, ORR_TRACE_NOTE, &peer->id,
                        "has another `voters`: no replica replaces a primary that differs", out);

@@ -46,40 +46,6 @@ orr_node_saved_time(OrrNode *node, OrrEffects *out)
     }
 }
 
-static void
-on_members_stored(void *owner, OrrStatus status, uint64_t client, OrrNow now, OrrEffects *out)
-{
-    (void)now;
-    (void)out;
-    orr_client_answer_later(owner, client,
-                            status == ORR_OK
-                                ? NULL
-                                : "MISCONF The list of nodes could not be stored, so a restart "
-                                  "may undo its last changes. Repair the disk and try again");
-}
-
-static void
-store_members(void *owner, OrrStatus earlier, uint64_t client, OrrNow now, OrrEffects *out)
-{
-    OrrNode *node = owner;
-    bool has_begun = orr_persist_config(node->persist, &node->context, now.mono_ns, out);
-    uint64_t op = orr_persist_config_op(node->persist);
-
-    (void)earlier;
-    if (op == 0) {
-        on_members_stored(node, ORR_OK, client, now, out);
-    } else {
-        (void)orr_gate_hold(node->gate, op, has_begun ? on_members_stored : store_members, node,
-                            client);
-    }
-}
-
-void
-orr_node_save_members_for(OrrNode *node, uint64_t client, OrrEffects *out)
-{
-    store_members(node, ORR_OK, client, node->now, out);
-}
-
 /* Where no seeds are configured, all nodes that restart at once find each other by what is on
  * disk only: somebody new is written down soon, and what else changes when there is time. */
 void

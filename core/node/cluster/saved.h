@@ -24,8 +24,6 @@ void orr_node_saved_begin(OrrNode *node);
 void orr_node_saved_refresh(OrrNode *node);
 void orr_node_saved_time(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_saved_deadline(const OrrNode *node);
-/* Stores the members now, and then answers a client that waits for a peer. */
-void orr_node_save_members_for(OrrNode *node, uint64_t client, OrrEffects *out);
 /* Somebody new is written down soon. */
 void orr_node_hurry_members(OrrNode *node);
 /* The highest epoch that was heard goes to disk. */

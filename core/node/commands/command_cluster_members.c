@@ -326,6 +326,36 @@ orr_cluster_set_config_epoch(OrrCommandContext *context)
     orr_cluster_change(context, &change);
 }
 
+static void
+on_members_stored(void *owner, OrrStatus status, uint64_t client, OrrNow now, OrrEffects *out)
+{
+    (void)now;
+    (void)out;
+    orr_client_answer_later(owner, client,
+                            status == ORR_OK
+                                ? NULL
+                                : "MISCONF The list of nodes could not be stored, so a restart "
+                                  "may undo its last changes. Repair the disk and try again");
+}
+
+/* An earlier write that is still under way lacks the last changes, so another one follows it.
+ */
+static void
+store_members(void *owner, OrrStatus earlier, uint64_t client, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+    bool has_begun = orr_persist_config(node->persist, &node->context, now.mono_ns, out);
+    uint64_t op = orr_persist_config_op(node->persist);
+
+    (void)earlier;
+    if (op == 0) {
+        on_members_stored(node, ORR_OK, client, now, out);
+    } else {
+        (void)orr_gate_hold(node->gate, op, has_begun ? on_members_stored : store_members, node,
+                            client);
+    }
+}
+
 void
 orr_cluster_reply_when_saved(OrrCommandContext *context)
 {
@@ -338,7 +368,7 @@ orr_cluster_reply_when_saved(OrrCommandContext *context)
         return;
     }
     orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_PEER, ORR_NEVER);
-    orr_node_save_members_for(node, client->id, node->out);
+    store_members(node, ORR_OK, client->id, node->now, node->out);
 }
 
 void

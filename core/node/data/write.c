@@ -51,11 +51,13 @@ orr_node_group_end(OrrNode *node, OrrEffects *out)
 void
 orr_node_new_hash_begin(OrrNode *node, size_t size)
 {
-    orr_node_group_begin(node);
     /* The other half of a group is for the deletes of the same command. */
     node->data.group.hides_hash = size > ORR_PART_SIZE_MAX / 2 && node->era.kind->streams &&
                                   !node->data.group.measured &&
                                   node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_KEY;
+    if (node->data.group.hides_hash) {
+        orr_node_group_begin(node);
+    }
 }
 
 void
@@ -69,8 +71,8 @@ orr_node_new_hash_end(OrrNode *node, OrrBytes key, int64_t expire_ms)
 
         node->data.group.hides_hash = false;
         orr_node_write(node, &record, node->out);
+        orr_node_group_end(node, node->out);
     }
-    orr_node_group_end(node, node->out);
 }
 
 OrrVersion
