@@ -16,6 +16,7 @@ enum {
     BEAT_EVICTED = 1 << 6,
     BEAT_HURRY = 1 << 7, /* it asks for a heartbeat soon */
     BEAT_LEAVING = 1 << 8,
+    BEAT_UNSTORED = 1 << 9,
 };
 
 /* These flags and the purges follow the stored vectors, where 0.2.0 stops reading. */
@@ -288,6 +289,7 @@ send_beat(OrrLww *self, Peer *peer)
         bytes,
         (uint64_t)(BEAT_LIVES | cache_flags(self) | (peer->refusing ? BEAT_REFUSING : 0) |
                    (self->settled ? BEAT_SETTLED : 0) | (peer->ignored ? BEAT_REPEAT : 0) |
+                   (self->is_unstored ? BEAT_UNSTORED : 0) |
                    (self->is_leaving ? BEAT_LEAVING | BEAT_HURRY : 0)));
     orr_put_number(bytes, peer->incarnation);
     orr_put_number(bytes, (uint64_t)CLAMP(self->now.wall_ms, 0, MARK_WALL_MAX_MS));
@@ -364,6 +366,20 @@ orr_lww_is_leaving(const OrrLww *lww, const OrrId *member)
     return peer != NULL && peer->is_leaving;
 }
 
+void
+orr_lww_set_unstored(OrrLww *lww, bool is_unstored)
+{
+    lww->is_unstored = is_unstored;
+}
+
+bool
+orr_lww_is_unstored(const OrrLww *lww, const OrrId *member)
+{
+    const Peer *peer = orr_lww_find_peer(lww, member);
+
+    return peer != NULL && peer->is_unstored;
+}
+
 /* Receiving */
 
 static Beat
@@ -425,6 +441,7 @@ take_state(OrrLww *self, Peer *peer, const Beat *beat)
     peer->is_cache = (beat->flags & BEAT_CACHE) != 0;
     peer->is_full = (beat->flags & BEAT_FULL) != 0;
     peer->has_evicted = (beat->flags & BEAT_EVICTED) != 0;
+    peer->is_unstored = (beat->flags & BEAT_UNSTORED) != 0;
     peer->is_leaving = (beat->flags & BEAT_LEAVING) != 0;
     if ((beat->flags & BEAT_HURRY) != 0) {
         self->beat_at = MIN(self->beat_at, self->now.mono_ns + HURRY_NS / 2);

@@ -56,6 +56,10 @@ void orr_lww_begin_leave(OrrLww *lww, OrrNow now);
 bool orr_lww_has_passed_on(const OrrLww *lww, const OrrId *member);
 bool orr_lww_is_leaving(const OrrLww *lww, const OrrId *member);
 
+/* A member that cannot store its data acknowledges only in heartbeats, too, which say so. */
+void orr_lww_set_unstored(OrrLww *lww, bool is_unstored);
+bool orr_lww_is_unstored(const OrrLww *lww, const OrrId *member);
+
 /* A member that the others have forgotten */
 
 /* Visits the items with a write of this member that no peer is known to have. */

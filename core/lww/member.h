@@ -89,6 +89,7 @@ typedef struct Peer {
     bool is_full; /* and a cache */
     bool has_evicted;
     bool is_leaving;
+    bool is_unstored; /* See orr_lww_set_unstored(). */
     /* An earlier `seen` of it waits in `pending` until this member has all of it, too. */
     Marks *pending;
     OrrTime pending_at; /* ORR_NEVER: none waits */
@@ -211,6 +212,7 @@ struct OrrLww {
     GByteArray *stored_marks;
     bool had_stale_peer; /* Some peer had such operations before this start. */
     bool is_leaving;
+    bool is_unstored;  /* See orr_lww_set_unstored(). */
     Marks *to_pass_on; /* It is `seen` at the moment when the member began to leave. */
 
     struct {

@@ -277,7 +277,7 @@ orr_lww_send_acks(OrrLww *self)
     for (guint i = 0; i < self->peers->len; i++) {
         Peer *peer = lww_peer_at(self, i);
 
-        if (peer->needs_ack && !self->is_leaving) {
+        if (peer->needs_ack && !self->is_leaving && !self->is_unstored) {
             peer->needs_ack = false;
             orr_lww_begin_message(self, MESSAGE_ACK);
             orr_put_number(self->message, peer->incarnation);

@@ -142,7 +142,30 @@ test_a_disk_that_stays_full_collects_no_files(void)
     box_free(box);
 }
 
+static void
+test_wait_counts_no_lww_member_with_a_full_disk(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.replication = ORR_REPLICATION_LWW;
+    settings.appendfsync = ORR_APPENDFSYNC_ALWAYS;
+    box = box_new(1, 1, &settings);
+    box_boot_all(box);
+    box_run(box, 10 * N);
+    for (int round = 0; round < 6; round++) {
+        box->nodes[1].disk_fails = round < 5;
+
+        (void)box_command(box, 0, "SET k v\r\nWAIT 1 4000");
+        box_run(box, 5 * N);
+
+        T_STR_EQ(box->reply->str, round < 5 ? "+OK\r\n:0\r\n" : "+OK\r\n:1\r\n");
+    }
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_wait_counts_no_lww_member_with_a_full_disk),
     TEST(test_a_disk_that_stays_full_collects_no_files),
     TEST(test_always),
     TEST(test_everysec),
