@@ -106,6 +106,7 @@ typedef struct OrrOpenSlot {
     bool is_abandoned;
     bool has_warned;     /* TAKING: the log says that the slot is taken from a dead shard. */
     bool lacks_room;     /* This node has refused keys because of maxmemory. */
+    size_t unfit_limit;  /* A returning key alone has exceeded this maxmemory; or 0. */
     bool has_redirected; /* MIGRATING: a client may have been answered with ASK. */
     bool is_returned;    /* MIGRATING: the target has answered it. */
     bool returns_keys;   /* IMPORTING: the source has asked for the keys. */

@@ -272,6 +272,7 @@ admit(OrrNode *node, const OrrMember *peer, uint16_t slot)
     OrrOpenSlot *open = orr_open_find(node->moves, slot);
     bool imports = open != NULL && open->state != ORR_OPEN_MIGRATING &&
                    orr_id_equal(&open->peer, &peer->shard->id);
+    size_t limit = node->config.settings.maxmemory;
     char absent[ORR_ID_HEX_SIZE + 1];
 
     if (!orr_node_leads(node) || node->moves->in->len >= ORR_TRANSFERS_MAX ||
@@ -282,6 +283,10 @@ admit(OrrNode *node, const OrrMember *peer, uint16_t slot)
     }
     if (!imports && !orr_node_owns(node, slot)) {
         return ORR_MOVE_NOT_HERE;
+    }
+    /* Each further attempt of the rollback would empty the cache again. */
+    if (open != NULL && limit != 0 && limit <= open->unfit_limit) {
+        return ORR_MOVE_NO_ROOM;
     }
     if (orr_node_make_room(node)) {
         return ORR_MOVE_TAKEN;
@@ -446,6 +451,19 @@ complete(OrrNode *node, OrrArrival *arrival, OrrEffects *out)
     orr_replication_ask_acks(node->replication, node->now, out);
 }
 
+/* The node has nothing but a part of one key, which a rollback returns. */
+static void
+note_unfit_key(OrrNode *node, const OrrArrival *arrival)
+{
+    OrrOpenSlot *open = orr_open_find(node->moves, arrival->slot);
+    uint64_t count = orr_keyspace_count(node->keyspace);
+
+    if (orr_back_is_closing(open) && node->moves->in->len == 1 &&
+        count == arrival->cells->len && count <= 1) {
+        open->unfit_limit = node->config.settings.maxmemory;
+    }
+}
+
 void
 orr_in_on_chunk(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
@@ -485,6 +503,9 @@ orr_in_on_chunk(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects 
     if (verdict == ORR_MOVE_TAKEN) {
         orr_replication_expect_import(node->replication);
         verdict = take_records(node, arrival, move, out);
+    }
+    if (verdict == ORR_MOVE_NO_ROOM) {
+        note_unfit_key(node, arrival);
     }
     if (verdict != ORR_MOVE_TAKEN) {
         throw_away(node, arrival, out);

@@ -359,6 +359,7 @@ set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_
     open->abandon_at = 0;
     open->is_abandoned = false;
     open->lacks_room = false;
+    open->unfit_limit = 0;
     open->is_returned = false;
     open->returns_keys = false;
     open->state = state;

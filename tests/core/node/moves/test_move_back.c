@@ -450,7 +450,34 @@ test_a_cache_takes_back_more_than_it_holds(void)
     box_free(box);
 }
 
+static void
+test_a_key_that_never_fits_empties_no_cache_twice(void)
+{
+    OrrSettings settings = orr_settings_default();
+    OrrEvent change = {.type = ORR_EVENT_SETTINGS, .settings = &settings};
+    Box *box;
+
+    settings.maxmemory_policy = ORR_EVICTION_ALLKEYS_LRU;
+    box = rig_of(&settings, 0);
+    settings.maxmemory = 2u << 20;
+    T_EQ(box_event(box, SOURCE, &change), ORR_OK);
+    open_slot(box);
+    T_STR_EQ(asking(box, TARGET, "SETRANGE {b}0 5000000 x"), ":5000001\r\n");
+    (void)setslot(box, SOURCE, "STABLE", -1);
+
+    T_STR_EQ(ask(box, SOURCE, "SET f kept"), OK);
+    box_run(box, 10 * SECOND);
+    T_STR_EQ(ask(box, SOURCE, "EXISTS f"), ":1\r\n");
+
+    settings.maxmemory = 20u << 20;
+    T_EQ(box_event(box, SOURCE, &change), ORR_OK);
+    box_run(box, 10 * SECOND);
+    T_STR_EQ(ask(box, SOURCE, "STRLEN {b}0"), ":5000001\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_key_that_never_fits_empties_no_cache_twice),
     TEST(test_a_cache_takes_back_more_than_it_holds),
     TEST(test_keys_reach_an_owner_that_raises_its_epoch),
     TEST(test_a_late_client_finds_its_key),
