@@ -115,6 +115,9 @@ orr_detector_on_link(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, Orr
         probe->echo_first =
             0; /* gone with the link: its age says nothing of who answers next */
     }
+    if (state == ORR_LINK_REFUSED && probe->moved_at != 0) {
+        probe->moved_at = now_ns;
+    }
     if (!detector->context->settings->process_evidence || probe->moved_at != 0) {
         return;
     }

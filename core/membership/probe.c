@@ -247,7 +247,9 @@ on_answer(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const OrrMessa
     orr_late_answered(detector, probe);
     probe->awaiting = 0;
     probe->refused_since = 0;
-    probe->moved_at = sent >= probe->moved_at ? 0 : probe->moved_at;
+    if (sent - probe->moved_at > detector->context->settings->node_timeout_ns) {
+        probe->moved_at = 0;
+    }
     probe->probe_again = ORR_NEVER;
     orr_verdict_answered(detector, now_ns, peer, out);
 }

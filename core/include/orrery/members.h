@@ -128,8 +128,9 @@ typedef struct OrrProbe {
     OrrTime echo_last;   /* when the latest ECHO was sent */
     /* Until then a late ECHO may be due to a connection that still recovers from an outage. */
     OrrTime stalled_until;
-    /* When it got a new address; 0: it has answered there. Until then refused connections say
-     * nothing of its process, because the address may be wrong. */
+    /* When it got a new address, or that address last refused a connection. 0: it has answered
+     * a node timeout later. Until then refusals prove no death, since the address may be wrong.
+     */
     OrrTime moved_at;
     uint64_t other_hash_slots_in; /* the incarnation that has another `hash-slot-by`; or 0 */
     struct OrrReports *reports;   /* nodes that suspect it; or NULL */

@@ -217,6 +217,9 @@ test_a_wrong_announced_port_makes_no_second_owner(void)
         refusal.link.peer = box->nodes[1].config.address;
         restart(box, 1);
         box_run(box, N / 10);
+        box->nodes[1].address = refusal.link.peer; /* A few probes still reach it. */
+        box_run(box, N);
+        box->nodes[1].address.bus_port--;
         for (int step = 0; step < 600; step++) {
             for (size_t i = 0; i < box->count; i++) {
                 T_EQ(box_event(box, i, &refusal), ORR_OK);
