@@ -128,17 +128,23 @@ copy_value(OrrCommandContext *context, OrrBytes from, const OrrValue *value, Orr
            uint16_t slot)
 {
     Copy copy = {.context = context, .to = to, .slot = slot};
+    /* Without a client, the command runs on a bare keyspace, which has no log. */
+    OrrNode *node = context->client != NULL ? orr_command_node(context) : NULL;
 
     if (value->type == ORR_KEY_STRING) {
         orr_emit_string(context, to, value->value, value->expire_ms);
         return;
     }
-    (void)orr_keyspace_scan_fields(context->keyspace, value->slot, from, 0, SIZE_MAX,
-                                   measure_field, &copy);
-    orr_node_new_hash_begin(orr_command_node(context), copy.records_size);
+    if (node != NULL) {
+        (void)orr_keyspace_scan_fields(context->keyspace, value->slot, from, 0, SIZE_MAX,
+                                       measure_field, &copy);
+        orr_node_new_hash_begin(node, copy.records_size);
+    }
     (void)orr_keyspace_scan_fields(context->keyspace, value->slot, from, 0, SIZE_MAX,
                                    copy_field, &copy);
-    orr_node_new_hash_end(orr_command_node(context), to, value->expire_ms);
+    if (node != NULL) {
+        orr_node_new_hash_end(node, to, value->expire_ms);
+    }
 }
 
 static void
