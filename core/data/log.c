@@ -20,6 +20,7 @@ typedef enum SnapshotState {
 struct OrrLog {
     OrrId node;
     uint32_t generation;
+    uint64_t first_sequence; /* This generation begins with that entry. */
     BlockWriter pending;
     BlockWriter piece; /* of the snapshot */
     size_t size;
@@ -68,6 +69,7 @@ begin_generation(OrrLog *log, uint32_t generation, uint8_t flags, const OrrLogMe
                           log->node};
 
     log->generation = generation;
+    log->first_sequence = header.sequence;
     log->is_copy = (flags & FRAME_RESTART) != 0;
     orr_block_end_file(&log->pending);
     log->saved_before = saved_size(&log->pending);
@@ -257,6 +259,12 @@ void
 orr_log_synced(OrrLog *log, uint64_t op)
 {
     orr_frame_syncs_end(&log->syncs, op);
+}
+
+bool
+orr_log_has_synced_start(const OrrLog *log)
+{
+    return log->after != log->generation && log->syncs.stored >= log->first_sequence;
 }
 
 bool

@@ -6,6 +6,7 @@
 #include <orrery/slots.h>
 
 #include "data/block.h"
+#include "data/group_parts.h"
 #include "data/log_trailer.h"
 #include "wire/bytes.h"
 
@@ -38,6 +39,7 @@ struct OrrLogLoader {
     const OrrFile *file; /* being read; NULL: the next is to be opened */
     FrameReader reader;
     BlockReader blocks;
+    OrrGroupParts parts;
     uint64_t begin; /* the first entry of the file */
     uint64_t mark;  /* up to which entry it says to be stored */
     Cut cut;

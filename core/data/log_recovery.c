@@ -377,6 +377,7 @@ orr_log_loader_free(OrrLogLoader *self)
     if (self != NULL) {
         g_array_unref(self->files);
         orr_block_reader_clear(&self->blocks);
+        orr_group_parts_clear(&self->parts);
         g_free(self);
     }
 }

@@ -59,15 +59,23 @@ mark_of(const FrameEntry *entry)
 static OrrStatus
 take_record(OrrLogLoader *self, size_t at, OrrBytes record)
 {
-    if (self->file->kind == ORR_FILE_LOG) {
+    g_autofree uint8_t *joined = NULL;
+    OrrBytes ready;
+
+    if (self->file->kind != ORR_FILE_LOG) {
+        self->result.snapshot_records++;
+        return apply(self, at, record);
+    }
+    ready = orr_group_parts_add(&self->parts, record, &joined);
+    for (OrrBytes rest = ready; rest.size > 0;) {
+        OrrBytes next = orr_block_take_record(&rest);
+
         self->result.records++;
         if (self->sink.records != NULL) {
-            self->sink.records(self->sink.context, record);
+            self->sink.records(self->sink.context, next);
         }
-    } else {
-        self->result.snapshot_records++;
     }
-    return apply(self, at, record);
+    return apply(self, at, ready);
 }
 
 static OrrStatus
@@ -207,7 +215,8 @@ orr_replay_read_on(OrrLogLoader *self)
                                  "a broken entry with whole ones after it");
     }
     self->cut = (Cut){self->file, at};
-    self->result.torn_size += self->file->content.size - at;
+    self->result.torn_size += self->file->content.size - at + self->parts.size;
+    orr_group_parts_clear(&self->parts); /* No command continues in the next log. */
     return ORR_OK;
 }
 

@@ -12,5 +12,7 @@ void orr_log_add_trailer(OrrLog *log, OrrBytes bytes);
 /* The loader passes the trailer to `sink`, with the context of its other sink, before it reads
  * the logs. */
 void orr_log_loader_on_trailer(OrrLogLoader *loader, OrrLogTrailerSink sink);
+/* True if the beginning of the present generation is synced, and so is the log before it. */
+bool orr_log_has_synced_start(const OrrLog *log);
 
 #endif

@@ -2,6 +2,7 @@
 #include <orrery/slots.h>
 
 #include "data/crc32c.h"
+#include "data/group_parts.h"
 #include "wire/bytes.h"
 #include "wire/fields.h"
 
@@ -484,6 +485,13 @@ orr_group_size(size_t records_size)
 size_t
 orr_group_encode(OrrBytes records, OrrVersion version, int64_t wall_ms, uint8_t *buffer)
 {
+    return orr_group_encode_part(records, version, wall_ms, false, buffer);
+}
+
+size_t
+orr_group_encode_part(OrrBytes records, OrrVersion version, int64_t wall_ms, bool is_continued,
+                      uint8_t *buffer)
+{
     OrrWriter writer = {buffer, FRAME_SIZE};
 
     if (records.size > 0 && records.data != buffer + GROUP_HEAD_SIZE) {
@@ -492,7 +500,7 @@ orr_group_encode(OrrBytes records, OrrVersion version, int64_t wall_ms, uint8_t 
     orr_put_u64(&writer, version);
     orr_put_u8(&writer, ORR_RECORD_GROUP);
     orr_put_u64(&writer, (uint64_t)wall_ms);
-    orr_put_u64(&writer, (uint64_t)ORR_EXPIRE_NEVER);
+    orr_put_u64(&writer, (uint64_t)(is_continued ? ORR_GROUP_CONTINUED : ORR_EXPIRE_NEVER));
     orr_put_u32(&writer, 0);
     orr_put_u32(&writer, 0);
     orr_put_u32(&writer, (uint32_t)records.size);

@@ -7,11 +7,11 @@
 #define ITERATE_BUDGET 16u
 
 /* A copy holds finished values, and the stream holds later writes. The first half of a value
- * that is being written would be in neither. */
+ * that is being written would be in neither. A copy must not end within a command, either. */
 static bool
 is_half_written(const OrrReplication *self)
 {
-    return orr_keyspace_coming(self->config.keyspace) > 0;
+    return orr_keyspace_coming(self->config.keyspace) > 0 || self->is_group_open;
 }
 
 void

@@ -20,6 +20,13 @@ orr_replica_drop_copy(OrrReplication *self)
 {
     orr_keyspace_free(self->copy.keyspace);
     memset(&self->copy, 0, sizeof self->copy);
+    orr_group_parts_clear(&self->parts);
+}
+
+static uint64_t
+received_offset(const OrrReplication *self)
+{
+    return self->lineage.offset + self->parts.size;
 }
 
 void
@@ -150,11 +157,11 @@ send_ack(OrrReplication *self, OrrNow now, OrrEffects *out)
     if (loading) {
         sync.offset = self->copy.lineage.offset;
         sync.count = self->copy.chunks;
-    } else if (!is_stored(self)) {
-        sync.digest = self->lineage.offset;
-        sync.offset = self->stored;
+    } else if (!is_stored(self) || self->parts.size > 0) {
+        sync.digest = received_offset(self);
+        sync.offset = is_stored(self) ? self->lineage.offset : self->stored;
     }
-    self->told = self->lineage.offset;
+    self->told = received_offset(self);
     orr_sync_send(self, &self->address, loading ? ORR_MESSAGE_SYNC_ACK : ORR_MESSAGE_STREAM_ACK,
                   &sync, out);
     self->acked_ns = now.mono_ns;
@@ -174,7 +181,7 @@ ack_interval(const OrrReplication *self)
 static bool
 fills_window(const OrrReplication *self)
 {
-    return self->lineage.offset - self->told >= self->config.settings.sync_window_size / 4;
+    return received_offset(self) - self->told >= self->config.settings.sync_window_size / 4;
 }
 
 void
@@ -299,7 +306,7 @@ on_stream(OrrReplication *self, OrrNow now, const OrrSync *sync, OrrEffects *out
         return ORR_OK;
     }
     if (lineage->count == 0 || sync->history != lineage->histories[lineage->count - 1].id ||
-        sync->offset > lineage->offset) {
+        sync->offset > lineage->offset + self->parts.size) {
         orr_replica_wait(self, now, 0); /* a gap: nothing is applied out of order */
         orr_replica_step(self, now, out);
         return ORR_OK;
@@ -308,7 +315,9 @@ on_stream(OrrReplication *self, OrrNow now, const OrrSync *sync, OrrEffects *out
         return on_stream_while_loading(self, now, sync, out);
     }
 
-    OrrBytes fresh = skip_known(sync, self->lineage.offset);
+    g_autofree uint8_t *joined = NULL;
+    OrrBytes fresh =
+        orr_group_parts_add(&self->parts, skip_known(sync, received_offset(self)), &joined);
     size_t used = apply(self, self->config.keyspace, fresh);
 
     if (used > 0) {
@@ -365,6 +374,7 @@ on_continue(OrrReplication *self, OrrNow now, const OrrSync *sync, const OrrLine
         return;
     }
     self->counters.partial_syncs_in += self->asking != ASKING_FOLLOWS;
+    orr_group_parts_clear(&self->parts); /* The primary sends them again, if it has them. */
     adopt(self, theirs);
     follow_on(self, now);
     note_offset(self, now, sync->count);

@@ -11,6 +11,7 @@
 #define ORR_DATA_REPLICATION_STATE_H
 
 #include "data/backlog.h"
+#include "data/group_parts.h"
 #include "data/lineage.h"
 #include "data/replication_node.h"
 #include "data/sync_history.h"
@@ -90,8 +91,9 @@ struct OrrReplication {
     uint64_t start_offset; /* also following: of the primary's epoch */
     Replica *replicas;     /* in order of id */
     size_t replica_count;
-    bool dirty;      /* a flush has something to do */
-    size_t gathered; /* bytes appended since the last flush */
+    bool dirty;         /* a flush has something to do */
+    size_t gathered;    /* bytes appended since the last flush */
+    bool is_group_open; /* The command that writes now has further groups. */
     uint8_t *chunk;
     size_t chunk_used;
     size_t chunk_room;
@@ -123,6 +125,7 @@ struct OrrReplication {
     uint64_t owed;   /* offset to be acknowledged as soon as it is on disk; 0: none */
     OrrTime in_sync_ns;
     Copy copy;
+    OrrGroupParts parts; /* These records follow `lineage.offset`, and are not applied yet. */
     uint64_t settled_history; /* losses of these data are listed from settled_branch on */
     uint64_t settled_offset;
     uint64_t settled_branch;
@@ -172,6 +175,7 @@ void orr_replica_on_stored(OrrReplication *self, OrrNow now, OrrEffects *out);
 void orr_replica_wait(OrrReplication *self, OrrNow now, OrrTime delay_ns);
 /* The link broke, or the primary is silent. */
 void orr_replica_lost(OrrReplication *self, OrrNow now);
+/* Drops an unfinished copy, and the parts of an unfinished command. */
 void orr_replica_drop_copy(OrrReplication *self);
 
 /* Lists what this node has beyond the point where it parts from `theirs`, once. */

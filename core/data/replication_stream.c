@@ -123,6 +123,8 @@ stream_append(OrrReplication *self, OrrNow now, OrrBytes records, OrrEffects *ou
 
         g_return_val_if_fail(size > 0, ORR_INVALID);
         orr_sync_advance(self, orr_bytes(records.data, size));
+        self->is_group_open =
+            orr_group_is_open_after(orr_bytes(records.data, size), self->is_group_open);
         self->dirty = true;
         self->gathered += size;
         if (self->gathered >= gathered_max) {

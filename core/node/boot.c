@@ -4,6 +4,7 @@
 #include "membership/members.h"
 #include "node/base/coordinator.h"
 #include "node/cluster/apply.h"
+#include "node/cluster/other_settings.h"
 #include "node/internal.h"
 #include "node/lww/lww_node.h"
 #include "node/moves/keys/move.h"
@@ -66,6 +67,7 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     orr_lease_length_begin(context, node->now.mono_ns, saved->lease_length);
     node->saved.voters = saved->voters;
     node->coordinator->restore(node, saved);
+    orr_node_restore_settings(node, saved);
     node->emptied.held = saved->held;
     node->role.elected = saved->elected;
     node->role.forgotten =
@@ -229,6 +231,11 @@ go_on_loading(OrrNode *node, size_t budget, OrrEffects *out)
         (orr_keyspace_count(node->keyspace) > 0 || node->era.kind->merges)) {
         return refuse_boot(node, "this directory has data, and needs `role` as it was", out);
     }
+    if (orr_node_is_changing_voters(node)) {
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL,
+                       "has a new `voters`: waits until all members of its shard have answered",
+                       out);
+    }
     node->context.boot_ns = node->now.mono_ns;
     orr_node_begin_life(node, out);
     return ORR_OK;
@@ -267,6 +274,7 @@ reset(OrrNode *node, bool hard, uint64_t client, OrrEffects *out)
     context->rebooted = !hard; /* a new node has promised nothing to anybody */
     orr_persist_clear(node->persist, orr_node_drop_data(node, out));
     orr_persist_vote(node->persist, &next.vote);
+    orr_persist_settings(node->persist, node->saved.settings);
     orr_persist_host_ahead(node->persist, node->context.host_ahead_ms);
     node->boot.reset_by = client;
     orr_node_begin_life(node, out);

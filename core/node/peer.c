@@ -387,7 +387,7 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     orr_node_note_answer(node, from);
     hear_epoch(node, peer, pulse, out);
     note_speaker(node, peer, message, orr_node_take_facts(node, pulse->facts, out));
-    orr_node_compare_settings(node, peer, pulse, out);
+    orr_node_compare_settings(node, peer, message, out);
     if (peer->capabilities_of == message->incarnation && lacks_raft(node, peer->capabilities)) {
         demand_raft(node, from, message, out); /* A member without the log has let it in. */
     }

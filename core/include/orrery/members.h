@@ -111,9 +111,11 @@ typedef struct OrrProbe {
     bool may_have_won;
     /* Its latest request for data showed that this primary may replace what it has. */
     bool takes_our_data;
-    bool keeps_data;       /* It has said that it is no cache. */
-    bool has_other_voters; /* It has said that its setting `voters` differs from this node's. */
-    bool disk_failed;      /* Its latest probe or answer said that it cannot write its log. */
+    bool keeps_data;        /* It has said that it is no cache. */
+    bool has_other_voters;  /* Its setting `voters` differs from this node's, or may differ. */
+    bool has_told_settings; /* The two fields above are from a message of this life. */
+    uint8_t settings_answers; /* It has answered this many probes, counted up to two. */
+    bool disk_failed; /* Its latest probe or answer said that it cannot write its log. */
     /* only used for members that are suspected, and to find slow ones */
     OrrTime refused_last;    /* when its host last refused a connection */
     OrrTime suspected_since; /* since when this node suspects it; 0: it does not */

@@ -81,7 +81,9 @@ typedef enum OrrRecordKind {
     /* The writes of one transaction or of one command with several keys. `value` contains at
      * least one record, and no GROUP. Either all of them are applied or none: a group is one
      * entry of the log and is never split between frames. Its version and wall clock are those
-     * of its last record. */
+     * of its last record. A command that writes more than a group holds has several. All but
+     * the last have an `expire_ms` of 1, and replicas and recovery apply nothing before the
+     * last. */
     ORR_RECORD_GROUP = 7,
     /* The part of the large value `number` that begins at `offset`. An empty part means that
      * the value is given up. */

@@ -34,6 +34,7 @@ enum {
     TAG_ADDED = 24,
     TAG_LWW_MEMBER = 25,
     TAG_HASH_SLOT_BY = 26,
+    TAG_SETTINGS = 27,
     TAGS,                                  /* in STATE */
     TAG_FOLLOWS_RAFT = ORR_STATE_TAGS - 1, /* It is in STATE, too, and outlasts a reset. */
     TAG_OTHERS = 1,                        /* in CONFIG */
@@ -134,6 +135,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     OrrReader length = value_of(persist->state, TAG_LEASE_LENGTH);
     OrrReader host_ahead = value_of(persist->state, TAG_HOST_AHEAD);
     OrrReader elected = value_of(persist->state, TAG_ELECTED);
+    OrrReader settings = value_of(persist->state, TAG_SETTINGS);
     OrrFact fact;
 
     saved->found = !identity.failed;
@@ -143,6 +145,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     saved->incarnation = orr_take_u64(&life);
     saved->boots = orr_take_u64(&life);
     saved->current_epoch = orr_take_u64(&epoch);
+    saved->settings = orr_take_u8(&settings);
     saved->vote.epoch = orr_take_u64(&vote);
     saved->vote.candidate = orr_take_id(&vote);
     if (!shard.failed && orr_fact_next(&shard.rest, &fact) == ORR_OK &&
@@ -295,14 +298,40 @@ orr_persist_identity(OrrPersist *persist, const OrrId *id, const OrrId *cluster,
     set(persist->state, TAG_IDENTITY, text, writer.used);
 }
 
-void
-orr_persist_life(OrrPersist *persist, uint64_t incarnation, uint64_t boots)
+/* The newest log is stored with the life, so that a start of an earlier release removes it. */
+static void
+set_life(OrrPersist *persist, uint64_t incarnation, uint64_t boots, uint32_t newest_log)
 {
-    uint8_t text[16];
+    uint8_t text[20];
 
     orr_store_u64(text, incarnation);
     orr_store_u64(text + 8, boots);
+    orr_store_u32(text + 16, newest_log);
     set(persist->state, TAG_LIFE, text, sizeof text);
+}
+
+uint32_t
+orr_persist_get_newest_log(const OrrPersist *persist)
+{
+    OrrReader life = value_of(persist->state, TAG_LIFE);
+
+    (void)orr_take(&life, 16);
+    return orr_take_u32(&life);
+}
+
+void
+orr_persist_newest_log(OrrPersist *persist, uint32_t generation)
+{
+    OrrReader life = value_of(persist->state, TAG_LIFE);
+    uint64_t incarnation = orr_take_u64(&life);
+
+    set_life(persist, incarnation, orr_take_u64(&life), generation);
+}
+
+void
+orr_persist_life(OrrPersist *persist, uint64_t incarnation, uint64_t boots)
+{
+    set_life(persist, incarnation, boots, orr_persist_get_newest_log(persist));
     set(persist->state, TAG_HASH_SLOT_BY, &(uint8_t){(uint8_t)persist->settings->hash_slot_by},
         1);
 }
@@ -548,6 +577,12 @@ void
 orr_persist_has_lww_member(OrrPersist *persist, bool has_one)
 {
     set(persist->state, TAG_LWW_MEMBER, &(uint8_t){1}, has_one ? 1 : 0);
+}
+
+void
+orr_persist_settings(OrrPersist *persist, uint8_t bits)
+{
+    set(persist->state, TAG_SETTINGS, &bits, 1);
 }
 
 void

@@ -42,13 +42,14 @@ typedef struct OrrSavedState {
     OrrShardRecord shard_record; /* of its own shard, as it last knew */
     OrrBytes slots;              /* facts: the shard's slots, and those it lost lately; lent */
     bool moves_found;
-    OrrBytes moves;        /* its slots that are on the move: move.h; lent */
-    OrrBytes others;       /* facts out of CONFIG; lent */
-    OrrBytes promises;     /* ids of candidates that have its promise; lent */
-    OrrBytes electors;     /* ids of those who elected it, and may not know; lent */
-    OrrBytes claims;       /* facts: who became primary of other shards lately; lent */
-    uint32_t voters;       /* the most voters it knew at once; 0: not said */
-    bool new_voter;        /* its own vote was a fresh one: members.h */
+    OrrBytes moves;    /* its slots that are on the move: move.h; lent */
+    OrrBytes others;   /* facts out of CONFIG; lent */
+    OrrBytes promises; /* ids of candidates that have its promise; lent */
+    OrrBytes electors; /* ids of those who elected it, and may not know; lent */
+    OrrBytes claims;   /* facts: who became primary of other shards lately; lent */
+    uint32_t voters;   /* the most voters it knew at once; 0: not said */
+    bool new_voter;    /* its own vote was a fresh one: members.h */
+    uint8_t settings; /* These bits belong to other_settings.c. Earlier releases stored none. */
     OrrBytes departed;     /* ids of voters that have gone: members_voters.c; lent */
     OrrBytes forgotten;    /* facts: who had been forgotten then; lent */
     uint64_t lease_length; /* how long leases were: orr_lease_length_pack(); 0: not said */
@@ -86,6 +87,11 @@ void orr_persist_elected(OrrPersist *persist, uint64_t incarnation);
 /* True if the last start had another `hash-slot-by`. orr_persist_life() stores the setting. */
 bool orr_persist_has_other_hash_slots(const OrrPersist *persist);
 void orr_persist_has_lww_member(OrrPersist *persist, bool has_one);
+void orr_persist_settings(OrrPersist *persist, uint8_t bits);
+/* The disk has the log of this generation, so a start must find it or a later one. */
+void orr_persist_newest_log(OrrPersist *persist, uint32_t generation);
+/* Returns that generation, or 0. */
+uint32_t orr_persist_get_newest_log(const OrrPersist *persist);
 void orr_persist_follows_raft(OrrPersist *persist);
 void orr_persist_self_forgotten(OrrPersist *persist, bool forgotten);
 void orr_persist_held(OrrPersist *persist, uint64_t held);

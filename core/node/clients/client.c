@@ -49,6 +49,7 @@ on_client_down(OrrNode *node, OrrClient *client)
     orr_large_end(node, client);
     node->clients.input_size -= orr_client_input_size(client);
     (void)g_ptr_array_remove(node->clients.waiting, client);
+    (void)g_ptr_array_remove(node->clients.gone, client);
     (void)g_ptr_array_remove(node->clients.monitors, client);
     orr_pubsub_drop_client(node, client);
     orr_tracking_end(node, client);
@@ -135,7 +136,6 @@ orr_clients_run_gone(OrrNode *node, OrrEffects *out)
             (void)g_ptr_array_remove_index_fast(node->clients.gone, i);
         } else if (client->waiting != ORR_CLIENT_WAITS_FOR_ROOM ||
                    orr_client_input_size(client) == before) {
-            (void)g_ptr_array_remove_index_fast(node->clients.gone, i);
             (void)on_client_down(node, client);
         }
     }
@@ -489,7 +489,7 @@ orr_node_on_request(OrrNode *node, const OrrEvent *event, OrrEffects *out)
     OrrClient *client = orr_client_find(node, event->request.client);
     OrrBytes bytes = event->request.bytes;
 
-    if (client == NULL || client->closing) {
+    if (client == NULL || client->closing || client->gone) {
         return ORR_REFUSED;
     }
     node->statistics.input_bytes += bytes.size;

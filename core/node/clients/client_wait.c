@@ -6,6 +6,9 @@
 void
 orr_client_wait(OrrNode *node, OrrClient *client, OrrClientWait what, OrrTime until)
 {
+#ifdef ORR_PARANOID
+    g_assert(!g_ptr_array_find(node->clients.waiting, client, NULL));
+#endif
     client->waiting = what;
     client->wait_until = until;
     g_ptr_array_add(node->clients.waiting, client);

@@ -2,21 +2,93 @@
 
 #include "node/internal.h"
 
-void
-orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrPulse *pulse,
-                          OrrEffects *out)
-{
-    const OrrSettings *settings = &node->config.settings;
-    bool tells = (peer->capabilities & (ORR_CAN_HASH_BY_KEY | ORR_CAN_HASH_BY_FIELD)) != 0;
-    bool all_vote = (pulse->more_flags & ORR_PULSE_ALL_VOTE) != 0;
-    bool keeps_data = tells && (pulse->more_flags & ORR_PULSE_IS_CACHE) == 0;
-    bool has_other_voters = tells && !node->context.members->voters_named &&
-                            all_vote != (settings->voters == ORR_VOTERS_ALL);
+/* The first probe after a start lacks the settings, so only the second answer confirms them. */
+#define CONFIRMING_ANSWERS 2u
 
-    if (pulse->voters_state == ORR_VOTERS_UNKNOWN) {
-        return; /* The pulse lacks its optional fields. */
+/* These bits are stored in STATE. */
+enum {
+    PRIMARIES_VOTE = 1u << 0,
+    ALL_VOTE = 1u << 1,
+    HAS_OTHER_VOTERS = 1u << 2,
+    HAS_MEMBER_WITH_DATA = 1u << 3,
+};
+
+static unsigned
+own_voters(const OrrNode *node)
+{
+    return node->config.settings.voters == ORR_VOTERS_ALL ? ALL_VOTE : PRIMARIES_VOTE;
+}
+
+static void
+set_bits(OrrNode *node, unsigned mask, unsigned bits)
+{
+    node->saved.settings = (uint8_t)((node->saved.settings & ~mask) | bits);
+    orr_persist_settings(node->persist, node->saved.settings);
+}
+
+static bool
+is_other_with_data(const OrrNode *node, const OrrMember *member)
+{
+    return member != orr_node_self(node) && member->role != ORR_ROLE_WITNESS &&
+           orr_member_counts(member);
+}
+
+/* Earlier releases stored only the number of voters. */
+static bool
+had_fewer_voters(const OrrNode *node, const OrrSavedState *saved)
+{
+    return saved->settings == 0 && own_voters(node) == ALL_VOTE && saved->voters > 0 &&
+           saved->voters < node->context.members->counting;
+}
+
+void
+orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
+{
+    OrrMembers *members = node->context.members;
+    bool is_doubtful;
+
+    node->saved.settings = saved->settings;
+    if (saved->settings == 0 || node->consensus != NULL) {
+        orr_node_end_voters_change(node);
     }
-    if (has_other_voters && !peer->probe.has_other_voters) {
+    if (orr_node_is_changing_voters(node)) {
+        members->voters_once = 2 * MAX((uint32_t)members->count, saved->voters);
+    }
+    is_doubtful = node->consensus == NULL &&
+                  ((saved->settings & HAS_OTHER_VOTERS) != 0 ||
+                   orr_node_is_changing_voters(node) || had_fewer_voters(node, saved));
+    for (OrrMember *mate = members->self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        mate->probe.has_other_voters = is_doubtful && is_other_with_data(node, mate);
+    }
+    set_bits(node, HAS_OTHER_VOTERS,
+             (is_doubtful ? HAS_OTHER_VOTERS : 0) |
+                 (orr_node_may_lose_data(node) ? 0 : HAS_MEMBER_WITH_DATA));
+}
+
+static void
+store_differences(OrrNode *node, OrrEffects *out)
+{
+    unsigned mask = HAS_OTHER_VOTERS | HAS_MEMBER_WITH_DATA;
+    bool has_data = !orr_node_may_lose_data(node) || orr_node_has_member_with_data(node);
+    unsigned bits = has_data ? HAS_MEMBER_WITH_DATA : 0;
+
+    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (mate->probe.has_other_voters && is_other_with_data(node, mate)) {
+            bits |= HAS_OTHER_VOTERS;
+        }
+    }
+    if (bits != (node->saved.settings & mask)) {
+        set_bits(node, mask, bits);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    }
+}
+
+static void
+log_differences(OrrNode *node, const OrrMember *peer, bool has_other_voters, bool keeps_data,
+                OrrEffects *out)
+{
+    if (has_other_voters && !(peer->probe.has_other_voters && peer->probe.has_told_settings)) {
         orr_node_trace(node, ORR_TRACE_NOTE, &peer->id,
                        "has another `voters`: no replica replaces a primary that differs", out);
     }
@@ -24,22 +96,76 @@ orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrPulse *pulse,
         orr_node_trace(node, ORR_TRACE_NOTE, &peer->id,
                        "is no cache: the slots of dead nodes are not taken over", out);
     }
-    peer->probe.has_other_voters = has_other_voters;
-    peer->probe.keeps_data = keeps_data;
+}
+
+void
+orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *message,
+                          OrrEffects *out)
+{
+    const OrrPulse *pulse = &message->pulse;
+    OrrProbe *probe = &peer->probe;
+    bool tells = (peer->capabilities & (ORR_CAN_HASH_BY_KEY | ORR_CAN_HASH_BY_FIELD)) != 0;
+    bool all_vote = (pulse->more_flags & ORR_PULSE_ALL_VOTE) != 0;
+    bool keeps_data = tells && (pulse->more_flags & ORR_PULSE_IS_CACHE) == 0;
+    bool has_other_voters =
+        !node->context.members->voters_named &&
+        (tells ? all_vote != (own_voters(node) == ALL_VOTE) : probe->has_other_voters);
+
+    if (tells && pulse->voters_state == ORR_VOTERS_UNKNOWN) {
+        return; /* The pulse lacks its optional fields. */
+    }
+    if (message->type == ORR_MESSAGE_PONG && probe->settings_answers < CONFIRMING_ANSWERS) {
+        probe->settings_answers++;
+    }
+    if (probe->has_told_settings && probe->has_other_voters == has_other_voters &&
+        probe->keeps_data == keeps_data) {
+        return;
+    }
+    log_differences(node, peer, has_other_voters, keeps_data, out);
+    probe->has_told_settings = true;
+    probe->has_other_voters = has_other_voters;
+    probe->keeps_data = keeps_data;
+    store_differences(node, out);
 }
 
 bool
 orr_node_has_member_with_data(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
+    bool is_assumed = (node->saved.settings & HAS_MEMBER_WITH_DATA) != 0;
 
     for (size_t i = 0; i < members->count; i++) {
         const OrrMember *member = members->list[i];
 
-        if (member->probe.keeps_data && member->role != ORR_ROLE_WITNESS &&
-            orr_member_counts(member)) {
+        if ((member->probe.has_told_settings ? member->probe.keeps_data : is_assumed) &&
+            is_other_with_data(node, member)) {
             return true;
         }
     }
     return false;
+}
+
+bool
+orr_node_is_changing_voters(const OrrNode *node)
+{
+    return (node->saved.settings & own_voters(node)) == 0;
+}
+
+bool
+orr_node_mates_know_settings(const OrrNode *node)
+{
+    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (mate->probe.settings_answers < CONFIRMING_ANSWERS &&
+            is_other_with_data(node, mate)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void
+orr_node_end_voters_change(OrrNode *node)
+{
+    set_bits(node, PRIMARIES_VOTE | ALL_VOTE, own_voters(node));
 }

@@ -1,5 +1,5 @@
 /* other_settings.h - members whose settings differ from this node's, where all need the same.
- */
+ * A node stores what it knows of that, because a member may be dead after its restart. */
 #ifndef ORR_NODE_OTHER_SETTINGS_H
 #define ORR_NODE_OTHER_SETTINGS_H
 
@@ -7,11 +7,22 @@
 #include <orrery/members.h>
 #include <orrery/node.h>
 
+#include "node/base/persist.h"
+
+/* Call it when the members are restored. The next commit of STATE stores the result. */
+void orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved);
 /* Notes the `voters` and the `replication` of a member, and logs a new difference. */
-void orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrPulse *pulse,
+void orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *message,
                                OrrEffects *out);
-/* True if some member is known to be no cache. Its shard may have data that must not be lost.
- */
+/* True if some member may be no cache. Its shard may have data that must not be lost. */
 bool orr_node_has_member_with_data(const OrrNode *node);
+
+/* True after a start with another `voters`, until orr_node_end_voters_change(). The node has no
+ * majority meanwhile: the other members of its shard may still count the previous voters. */
+bool orr_node_is_changing_voters(const OrrNode *node);
+/* True if all other members of the shard have heard this node's settings. */
+bool orr_node_mates_know_settings(const OrrNode *node);
+/* The next commit of STATE stores the present value of `voters`. */
+void orr_node_end_voters_change(OrrNode *node);
 
 #endif

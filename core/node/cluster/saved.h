@@ -15,6 +15,7 @@ typedef struct OrrSaved {
     uint64_t members_change; /* members->change that is there, */
     size_t members_count;    /* and how many */
     uint32_t voters;         /* how many voters the disk says there are; 0: nothing yet */
+    uint8_t settings;        /* The disk has these bits of other_settings.c. */
     OrrTime own_length;      /* how long leases were, when it was written last */
     OrrTime longest_length;
 } OrrSaved;

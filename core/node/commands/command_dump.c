@@ -111,8 +111,7 @@ typedef struct Restore {
     int64_t frequency;
     bool fits; /* all strings are small enough */
     bool fields_expire;
-    size_t largest;      /* bytes of the string, or of the largest field with its name */
-    size_t records_size; /* bytes of the records of all fields */
+    size_t largest; /* bytes of the string, or of the largest field with its name */
 } Restore;
 
 static bool
@@ -192,7 +191,6 @@ measure_field(void *context, OrrBytes name, OrrBytes value, int64_t expire_ms)
     Restore *wish = context;
 
     wish->fields_expire |= expire_ms != 0;
-    wish->records_size += ORR_FIELD_RECORD_SIZE + wish->key.size + name.size + value.size;
     wish->largest = MAX(wish->largest, name.size + value.size);
     wish->fits =
         wish->fits && name.size <= ORR_KEY_SIZE_MAX && value.size <= ORR_VALUE_SIZE_MAX;
@@ -276,12 +274,9 @@ restore(OrrCommandContext *context, Restore *wish, bool exists)
         orr_emit_delete(context, wish->slot, wish->key);
     }
     if (!gone) {
-        OrrStatus status;
+        OrrStatus status = orr_rdb_read(context->args[3], &take);
 
-        orr_node_new_hash_begin(node, wish->records_size);
-        status = orr_rdb_read(context->args[3], &take);
         g_assert(status == ORR_OK); /* it was read before */
-        orr_node_new_hash_end(node, wish->key, wish->expire_ms);
     }
     orr_node_group_end(node, node->out);
 }

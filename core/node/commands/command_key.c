@@ -72,7 +72,6 @@ typedef struct Copy {
     OrrBytes to;
     uint16_t slot;
     bool fits;
-    size_t records_size; /* bytes */
 } Copy;
 
 static bool
@@ -112,39 +111,19 @@ copy_field(const OrrValue *field, void *context)
     return true;
 }
 
-static bool
-measure_field(const OrrValue *field, void *context)
-{
-    Copy *copy = context;
-
-    copy->records_size +=
-        ORR_FIELD_RECORD_SIZE + copy->to.size + field->key.size + field->value.size;
-    return copy->records_size <= ORR_PART_SIZE_MAX;
-}
-
 /* `value` is what `from` holds; `to` is another key, which is not there. */
 static void
 copy_value(OrrCommandContext *context, OrrBytes from, const OrrValue *value, OrrBytes to,
            uint16_t slot)
 {
     Copy copy = {.context = context, .to = to, .slot = slot};
-    /* Without a client, the command runs on a bare keyspace, which has no log. */
-    OrrNode *node = context->client != NULL ? orr_command_node(context) : NULL;
 
     if (value->type == ORR_KEY_STRING) {
         orr_emit_string(context, to, value->value, value->expire_ms);
         return;
     }
-    if (node != NULL) {
-        (void)orr_keyspace_scan_fields(context->keyspace, value->slot, from, 0, SIZE_MAX,
-                                       measure_field, &copy);
-        orr_node_new_hash_begin(node, copy.records_size);
-    }
     (void)orr_keyspace_scan_fields(context->keyspace, value->slot, from, 0, SIZE_MAX,
                                    copy_field, &copy);
-    if (node != NULL) {
-        orr_node_new_hash_end(node, to, value->expire_ms);
-    }
 }
 
 static void

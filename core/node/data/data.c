@@ -242,6 +242,21 @@ marks_at_once(const OrrNode *node)
     return node->data.log_file.closing || (is_moving && orr_log_pending(node->data.log) == 0);
 }
 
+/* No data file tells whether a later log existed. A log that still waits for its snapshot is
+ * not noted, because recovery removes it. */
+static void
+note_newest_log(OrrNode *node, OrrEffects *out)
+{
+    uint32_t generation = orr_log_generation(node->data.log);
+
+    if (generation != orr_persist_get_newest_log(node->persist) && node->life == ORR_LIFE_UP &&
+        !node->data.disk_failed && !node->data.log_file.restarting &&
+        orr_log_has_synced_start(node->data.log)) {
+        orr_persist_newest_log(node->persist, generation);
+        orr_persist_write(node->persist, node->now, out);
+    }
+}
+
 static void
 on_log_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects *out)
 {
@@ -259,6 +274,7 @@ on_log_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects
         fail_log(node, out);
     } else if (!node->data.disk_failed) {
         orr_log_synced(node->data.log, op);
+        note_newest_log(node, out);
         if (marks_at_once(node)) {
             (void)orr_log_flush(node->data.log, 0, false, out);
         }
@@ -434,7 +450,8 @@ orr_node_drop_data(OrrNode *node, OrrEffects *out)
     return orr_log_generation(node->data.log);
 }
 
-/* A new log holds what is written from its beginning on: no value may be half written then. */
+/* A new log holds what is written from its beginning on: no value or command may be half
+ * written then. */
 static void
 save_when_due(OrrNode *node)
 {
@@ -443,7 +460,8 @@ save_when_due(OrrNode *node)
     uint64_t op;
 
     if (!node->data.save.due || orr_keyspace_coming(node->keyspace) > 0 ||
-        orr_log_snapshotting(node->data.log) || node->data.log_file.restart_due) {
+        node->data.group.is_split || orr_log_snapshotting(node->data.log) ||
+        node->data.log_file.restart_due) {
         return;
     }
     node->data.save.due = false;

@@ -33,6 +33,21 @@ recover_deletes(void *context, OrrBytes trailer)
     orr_replication_restore_deletes(((OrrNode *)context)->replication, trailer);
 }
 
+static uint32_t
+find_missing_log(const OrrNode *node, const OrrEvent *event, const OrrLogOwner *owner)
+{
+    uint32_t newest = orr_persist_get_newest_log(node->persist);
+
+    for (size_t i = 0; i < event->boot.file_count; i++) {
+        const OrrFile *file = &event->boot.files[i];
+
+        if (file->kind == ORR_FILE_LOG && file->generation >= newest) {
+            return 0;
+        }
+    }
+    return newest >= owner->from ? newest : 0;
+}
+
 void
 orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *owner,
                        void (*on_meta)(OrrNode *node, OrrBytes meta))
@@ -45,6 +60,7 @@ orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *
     node->data.save.last_s = node->now.wall_ms / 1000;
     node->data.owner = owner->node;
     node->data.on_meta = on_meta;
+    node->data.missing_log = find_missing_log(node, event, owner);
     node->data.loader =
         orr_log_loader_new(event->boot.files, event->boot.file_count, owner,
                            node->config.settings.hash_slot_by, node->keyspace, &sink);
@@ -60,11 +76,16 @@ static void
 end_loading(OrrNode *node, const OrrLogRecovery *recovery, OrrEffects *out)
 {
     OrrTrace trace = orr_trace(ORR_TRACE_RECOVERED);
+    OrrLogRecovery files = *recovery;
     OrrLogMeta meta;
 
+    if (node->data.missing_log != 0) { /* All data files are gone; the numbers still go on. */
+        files.generation = node->data.missing_log;
+        files.oldest_generation = files.generation + 1;
+    }
     node->era.kind->meta(node, orr_replication_lineage(node->replication), &meta);
     node->data.version = MAX(recovery->version, orr_keyspace_version(node->keyspace));
-    node->data.log = orr_log_new(&node->data.owner, recovery, &meta);
+    node->data.log = orr_log_new(&node->data.owner, &files, &meta);
     orr_node_set_compression(node);
     /* Without any file, a node cannot tell its first start from the loss of its disk. A member
      * of lww need not wait for that reason: its writes merge with the old data. */
@@ -88,7 +109,15 @@ orr_node_load(OrrNode *node, size_t budget, OrrEffects *out)
     if (status == ORR_AGAIN) {
         return status;
     }
-    if (status == ORR_OK) {
+    if (status == ORR_OK && node->data.missing_log != 0 && recovery->oldest_generation != 0) {
+        g_autofree char *text =
+            g_strdup_printf("log.%u is missing: it has the latest writes. To start without "
+                            "them, make an empty file of that name",
+                            node->data.missing_log);
+
+        orr_node_trace(node, ORR_TRACE_STATE_REFUSED, NULL, text, out);
+        status = ORR_MALFORMED;
+    } else if (status == ORR_OK) {
         end_loading(node, recovery, out);
         if (node->era.change != NULL && !node->era.change->on_loaded(node)) {
             orr_node_trace(node, ORR_TRACE_STATE_REFUSED, NULL,

@@ -1,7 +1,10 @@
 /* write.c - a write's way: a version, the keyspace, the log, the replicas. */
+#include "data/group_parts.h"
 #include "node/data/large.h"
 #include "node/data/spread.h"
 #include "node/internal.h"
+
+#define TINY_PIECE_SIZE 1024u /* A smaller `piece-size` is meant for tests. */
 
 static void
 pass_on(OrrNode *node, OrrBytes record, OrrEffects *out)
@@ -12,21 +15,22 @@ pass_on(OrrNode *node, OrrBytes record, OrrEffects *out)
 
 /* What has been gathered goes on its way: one record as it is, several as a group. */
 static void
-close_group(OrrNode *node, OrrEffects *out)
+close_group(OrrNode *node, bool is_continued, OrrEffects *out)
 {
     GByteArray *buffer = node->data.record_buffer;
     size_t head = orr_group_size(0);
     OrrBytes records = orr_bytes(buffer->data + head, buffer->len - head);
 
-    if (node->data.group.count == 1) {
+    if (node->data.group.count == 1 && !is_continued && !node->data.group.is_split) {
         pass_on(node, records, out);
-    } else if (node->data.group.count > 1) {
-        size_t size = orr_group_encode(records, node->data.version, node->context.cluster_ms,
-                                       buffer->data);
+    } else if (node->data.group.count > 0) {
+        size_t size = orr_group_encode_part(
+            records, node->data.version, node->context.cluster_ms, is_continued, buffer->data);
 
         pass_on(node, orr_bytes(buffer->data, size), out);
     }
     node->data.group.count = 0;
+    node->data.group.is_split = is_continued;
     g_byte_array_set_size(buffer, (guint)head);
 }
 
@@ -44,34 +48,7 @@ orr_node_group_end(OrrNode *node, OrrEffects *out)
 {
     g_assert(node->data.group.depth > 0);
     if (--node->data.group.depth == 0) {
-        close_group(node, out);
-    }
-}
-
-void
-orr_node_new_hash_begin(OrrNode *node, size_t size)
-{
-    /* The other half of a group is for the deletes of the same command. */
-    node->data.group.hides_hash = size > ORR_PART_SIZE_MAX / 2 && node->era.kind->streams &&
-                                  !node->data.group.measured &&
-                                  node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_KEY;
-    if (node->data.group.hides_hash) {
-        orr_node_group_begin(node);
-    }
-}
-
-void
-orr_node_new_hash_end(OrrNode *node, OrrBytes key, int64_t expire_ms)
-{
-    if (node->data.group.hides_hash) {
-        OrrRecord record = {.kind = ORR_RECORD_EXPIRE,
-                            .slot = orr_slot_of_key(key),
-                            .key = key,
-                            .expire_ms = expire_ms};
-
-        node->data.group.hides_hash = false;
-        orr_node_write(node, &record, node->out);
-        orr_node_group_end(node, node->out);
+        close_group(node, false, out);
     }
 }
 
@@ -83,6 +60,16 @@ orr_node_next_version(const OrrNode *node)
     return MAX(node->data.version, floor) + 1;
 }
 
+/* A transaction is never split, because replicas of earlier releases would apply its parts. */
+static size_t
+group_size_max(const OrrNode *node)
+{
+    size_t piece_size = node->config.settings.piece_size;
+
+    return piece_size < TINY_PIECE_SIZE && !node->data.group.measured ? piece_size
+                                                                      : ORR_GROUP_SIZE_MAX;
+}
+
 /* Into the group under way; what does not fit it begins another. */
 static void
 gather(OrrNode *node, const OrrRecord *record, OrrEffects *out)
@@ -90,11 +77,12 @@ gather(OrrNode *node, const OrrRecord *record, OrrEffects *out)
     GByteArray *buffer = node->data.record_buffer;
     size_t size = orr_record_size(record);
 
-    if (buffer->len + size > orr_group_size(ORR_GROUP_SIZE_MAX)) {
+    if (node->data.group.count > 0 &&
+        buffer->len + size > orr_group_size(group_size_max(node))) {
 #ifdef ORR_PARANOID
         g_assert(!node->data.group.measured || !node->era.kind->streams);
 #endif
-        close_group(node, out);
+        close_group(node, true, out);
     }
     g_byte_array_set_size(buffer, buffer->len + (guint)size);
     (void)orr_record_encode(record, buffer->data + buffer->len - size);
@@ -117,12 +105,7 @@ write_versioned(OrrNode *node, OrrRecord *record, OrrEffects *out)
 {
     record->wall_ms = node->context.cluster_ms;
     if (node->data.group.depth > 0) {
-        OrrRecord passed = *record;
-
-        if (node->data.group.hides_hash && record->kind == ORR_RECORD_HASH_FIELD) {
-            passed.expire_ms = 1;
-        }
-        gather(node, &passed, out);
+        gather(node, record, out);
         node->data.version = MAX(node->data.version, record->version);
         apply(node, record);
     } else {
@@ -161,7 +144,7 @@ void
 orr_node_log_meta(OrrNode *node, const OrrLogMeta *meta)
 {
     if (node->data.group.depth > 0) {
-        close_group(node, node->out);
+        close_group(node, false, node->out);
     }
     orr_log_meta(node->data.log, meta);
 }

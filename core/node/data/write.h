@@ -8,14 +8,13 @@
 
 #include <glib.h>
 
-#define ORR_FIELD_RECORD_SIZE 64u /* bytes at most, without key, field and value */
-
 typedef struct OrrDataState {
     OrrLog *log; /* NULL while it loads */
     OrrLogLoader *loader;
     OrrCodecs codecs;
     void (*on_meta)(OrrNode *node, OrrBytes meta); /* while it loads */
-    OrrId owner;                                   /* that its data files bear */
+    uint32_t missing_log; /* STATE names this generation, and the files end before it; or 0. */
+    OrrId owner;          /* that its data files bear */
     GPtrArray *old_keyspaces; /* of OrrKeyspace: being freed, a little in each step */
     OrrTime sync_at;
     uint32_t forgotten_mates; /* The log was synced when so many were forgotten. */
@@ -37,8 +36,8 @@ typedef struct OrrDataState {
     struct {
         unsigned depth; /* > 0: records gather in record_buffer, behind a group's head */
         size_t count;
-        bool measured;   /* a transaction runs, which is known to fit one group */
-        bool hides_hash; /* See orr_node_new_hash_begin(). */
+        bool measured; /* a transaction runs, which is known to fit one group */
+        bool is_split; /* The last group that was passed on is continued. */
     } group;
     struct {              /* snapshots */
         uint64_t op;      /* the write of the one under way; 0: none is */
@@ -84,15 +83,11 @@ void orr_node_empty_keyspace(OrrNode *node);
 /* The version of the next write. */
 OrrVersion orr_node_next_version(const OrrNode *node);
 /* Between these, what is written becomes one record, so that neither a replica nor a recovery
- * ever shows half of it: ORR_RECORD_GROUP. They nest. What does not fit one group begins
- * another; a transaction, which must not be split, is measured first (transaction_size.h). */
+ * ever shows half of it: ORR_RECORD_GROUP. They nest. What does not fit one group continues in
+ * another (data/group_parts.h). A transaction must fit one, and is measured first
+ * (transaction_size.h). */
 void orr_node_group_begin(OrrNode *node);
 void orr_node_group_end(OrrNode *node, OrrEffects *out);
-/* Between these, a command writes all fields of a new hash; their records have about `size`
- * bytes. If they may not fit one group, log and replicas get the hash as expired, and a last
- * record sets its real expiry. So a crash or failover leaves all fields or no key. */
-void orr_node_new_hash_begin(OrrNode *node, size_t size);
-void orr_node_new_hash_end(OrrNode *node, OrrBytes key, int64_t expire_ms);
 void orr_node_flush_data(OrrNode *node, OrrEffects *out);
 /* The log takes `storage-compression` from the settings. */
 void orr_node_set_compression(OrrNode *node);

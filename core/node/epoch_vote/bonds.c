@@ -1,5 +1,6 @@
 /* bonds.c - what binds a node over its restarts: to whom it promised a shard, by whom it was
  * elected, how many have a vote. */
+#include "node/cluster/other_settings.h"
 #include "node/epoch_vote/kind.h"
 
 #define VOTERS_FEW 64u
@@ -120,6 +121,24 @@ knows_as_many(const OrrMembers *members)
     return known >= members->voters_once;
 }
 
+/* The stored number counts the voters of the previous setting, so the node counts anew. */
+static void
+end_voters_change(OrrNode *node, OrrEffects *out)
+{
+    OrrMembers *members = node->context.members;
+    bool is_ready = members->count >= node->saved.voters &&
+                    orr_node_mates_know_settings(node) && orr_detector_synced(node->detector);
+
+    if (is_ready || members->voters_once == 0) { /* FORGET-LOST ends the wait, too. */
+        members->voters_once = 0;
+        members->voters_change++;
+        node->saved.voters = orr_members_could_vote(members);
+        orr_persist_voters(node->persist, node->saved.voters, bonds_of(node)->new_voter_saved);
+        orr_node_end_voters_change(node);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    }
+}
+
 /* How many voters there are is kept, so that a restart with an older list of them does not take
  * a few for the majority. More of them goes to disk at once where that is cheap; fewer only
  * when this node knows what the others know. */
@@ -134,6 +153,10 @@ save_voters(OrrNode *node, bool in_time, OrrEffects *out)
                  orr_detector_synced(node->detector);
     bool counts;
 
+    if (orr_node_is_changing_voters(node)) {
+        end_voters_change(node, out);
+        return;
+    }
     if (members->voters_once > 0 && knows_as_many(members)) {
         members->voters_once = 0;
         members->voters_change++;

@@ -434,6 +434,10 @@ test_a_pipeline_outlives_its_connection(void)
     (void)box_command(box, 0, "HINCRBY u {a} 1\r\nHINCRBY u {a} 1\r\nHINCRBY u {a} 1");
     down.link.client = box->next_client;
     T_EQ(box_event(box, 0, &down), ORR_OK);
+    /* A host may still report room for answers. The commands would then run in two places. */
+    T_EQ(box_event(box, 0,
+                   &(OrrEvent){.type = ORR_EVENT_REQUEST, .request.client = down.link.client}),
+         ORR_REFUSED);
     box_run(box, ORR_NS_PER_S);
 
     T_STR_EQ(ask(box, 0, "HGET u {a}"), "$1\r\n3\r\n");

@@ -293,6 +293,138 @@ test_other_voters_make_no_second_owner(void)
     box_free(box);
 }
 
+static Box *
+one_shard_of_three(OrrVoters voters)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.node_timeout_ns = N;
+    settings.voters = voters;
+    box = box_new(1, 2, &settings);
+    box_boot_all(box);
+    box_run(box, 5 * N);
+    return box;
+}
+
+/* The primary or both replicas restart twice with the other value, behind a cut. */
+static void
+test_new_voters_behind_a_cut_make_no_second_owner(void)
+{
+    for (int is_primary = 0; is_primary < 2; is_primary++) {
+        Box *box = one_shard_of_three(is_primary ? ORR_VOTERS_ALL : ORR_VOTERS_PRIMARIES);
+
+        box_cut(box, 0, 1, true);
+        box_cut(box, 0, 2, true);
+        for (size_t turn = 0; turn < 6; turn++) {
+            size_t i = turn % 3;
+
+            if ((i == 0) == is_primary) {
+                box->nodes[i].config.settings.voters =
+                    is_primary ? ORR_VOTERS_PRIMARIES : ORR_VOTERS_ALL;
+                restart(box, i);
+                box_run(box, N / 2);
+            }
+        }
+        box_run(box, 8 * N);
+        (void)box_command(box, 1, "CLUSTER FAILOVER FORCE");
+        box_run(box, 8 * N);
+
+        T_TRUE(is_primary ? box_owner(box, 0) > 0 : box_owner(box, 0) == 0);
+        box_free(box);
+    }
+}
+
+/* The shard serves after each restart if the primary has `all` only while its replicas have it.
+ */
+static void
+test_voters_change_in_both_directions(void)
+{
+    static const size_t ORDERS[2][6] = {{0, 1, 2, 2, 1, 0}, {2, 1, 0, 0, 1, 2}};
+
+    for (size_t order = 0; order < 2; order++) {
+        Box *box = one_shard_of_three(ORR_VOTERS_ALL);
+
+        for (size_t turn = 0; turn < 6; turn++) {
+            size_t i = ORDERS[order][turn];
+
+            box->nodes[i].config.settings.voters =
+                turn < 3 ? ORR_VOTERS_PRIMARIES : ORR_VOTERS_ALL;
+            restart(box, i);
+            box_run(box, 5 * N);
+            T_TRUE(box_owner(box, 0) >= 0 || (order == 1 && turn % 3 != 2));
+        }
+        box_kill(box, (size_t)MAX(box_owner(box, 0), 0));
+        box_run(box, 5 * N);
+        T_TRUE(box_owner(box, 0) >= 0);
+        box_free(box);
+    }
+}
+
+static void
+test_a_restarted_cache_remembers_a_node_with_data(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.node_timeout_ns = N;
+    settings.replication = ORR_REPLICATION_CACHE;
+    box = box_new(3, 0, &settings);
+    box->nodes[1].config.settings.replication = ORR_REPLICATION_ASYNC;
+    box_boot_all(box);
+    box_run(box, 3 * N);
+    T_STR_EQ(box_ask(box, 1, "SET c kept"), "+OK\r\n");
+    box_kill(box, 1);
+    restart(box, 0);
+    restart(box, 2);
+    box_run(box, 10 * N);
+    box_boot(box, 1);
+    box_run(box, 3 * N);
+    T_STR_EQ(box_ask(box, 1, "GET c"), "$4\r\nkept\r\n");
+
+    box->nodes[1].config.settings.replication = ORR_REPLICATION_CACHE;
+    restart(box, 1);
+    box_run(box, 3 * N);
+    box_kill(box, 1);
+    restart(box, 0);
+    restart(box, 2);
+    box_run(box, 10 * N);
+    T_TRUE(box_owner(box, 7365) >= 0);
+    box_free(box);
+}
+
+static void
+test_a_missing_newest_log_is_refused(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = box_new(1, 0, &settings);
+    BoxNode *node = &box->nodes[0];
+
+    box_boot(box, 0);
+    box_run(box, 3 * N);
+    T_STR_EQ(box_ask(box, 0, "SET c old"), "+OK\r\n");
+    restart(box, 0);
+    box_run(box, 3 * N);
+    T_STR_EQ(box_ask(box, 0, "SET c new"), "+OK\r\n");
+    box_kill(box, 0);
+    T_TRUE(g_ptr_array_remove(node->files, box_find_file(node, ORR_FILE_LOG, 2, false)));
+    T_EQ(box_try_boot(box, 0), ORR_MALFORMED);
+    T_TRUE(box_traced(box, "log.2 is missing"));
+
+    (void)box_find_file(node, ORR_FILE_LOG, 2, true);
+    restart(box, 0);
+    box_run(box, 3 * N);
+    T_STR_EQ(box_ask(box, 0, "GET c"), "$3\r\nold\r\n");
+
+    box_kill(box, 0);
+    box_wipe(box, 0, true);
+    box_boot(box, 0);
+    restart(box, 0);
+    box_run(box, 3 * N);
+    T_STR_EQ(box_ask(box, 0, "DBSIZE"), ":0\r\n");
+    box_free(box);
+}
+
 static void
 test_a_member_needs_the_same_hash_slot_by(void)
 {
@@ -341,6 +473,10 @@ static const Test TESTS[] = {
     TEST(test_a_member_with_data_does_not_become_a_witness),
     TEST(test_a_cache_takes_no_slots_of_a_node_with_data),
     TEST(test_other_voters_make_no_second_owner),
+    TEST(test_new_voters_behind_a_cut_make_no_second_owner),
+    TEST(test_voters_change_in_both_directions),
+    TEST(test_a_restarted_cache_remembers_a_node_with_data),
+    TEST(test_a_missing_newest_log_is_refused),
     TEST(test_a_member_needs_the_same_hash_slot_by),
     TEST(test_a_heartbeat_above_the_timeout_is_ignored),
     TEST(test_copied_slots_stay_with_their_data),

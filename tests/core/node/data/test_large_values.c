@@ -340,42 +340,82 @@ test_a_killed_client_gives_its_value_up(void)
 static bool
 kill_primary_after_a_part(Box *box, size_t from, size_t to, const OrrMessage *message)
 {
+    bool is_alive = box->nodes[PRIMARY].node != NULL;
+
     (void)from;
-    (void)message;
-    if (to == REPLICA && box->nodes[PRIMARY].node != NULL &&
-        box_view(box, REPLICA).key_count == 2) {
+    if (is_alive && to == REPLICA && message->type == ORR_MESSAGE_STREAM &&
+        message->sync.records.size > ORR_PART_SIZE_MAX / 2) {
         box_kill(box, PRIMARY);
     }
-    return box->nodes[PRIMARY].node != NULL;
+    return is_alive;
 }
 
-/* The copy has more than two groups of records. The replica gets only the first, or all. */
-static void
-test_a_failover_leaves_no_part_of_a_copied_hash(void)
+/* The source needs three groups of records, and the destination has one field. */
+static Box *
+box_with_large_hash(size_t replicas)
 {
     OrrSettings settings = orr_settings_default();
     g_autofree char *value = g_strnfill(50000, 'v');
+    Box *box = box_new(1, replicas, &settings);
 
+    box_boot_all(box);
+    box_run(box, 5 * ORR_NS_PER_S);
+    for (int i = 0; i < 150; i++) {
+        g_autofree char *line = g_strdup_printf("HSET {h}from %d %s", i, value);
+
+        T_STR_EQ(box_ask(box, PRIMARY, line), ":1\r\n");
+    }
+    T_STR_EQ(box_ask(box, PRIMARY, "HSET {h}to old 1"), ":1\r\n");
+    box_run(box, 3 * ORR_NS_PER_S);
+    return box;
+}
+
+static void
+expect_renamed(Box *box, size_t index, bool is_renamed)
+{
+    T_STR_EQ(box_ask(box, index, "HLEN {h}to"), is_renamed ? ":150\r\n" : ":1\r\n");
+    T_STR_EQ(box_ask(box, index, "HLEN {h}from"), is_renamed ? ":0\r\n" : ":150\r\n");
+}
+
+/* The replica gets only the first group, or all. */
+static void
+test_a_failover_leaves_no_part_of_a_large_command(void)
+{
     for (int is_cut = 0; is_cut < 2; is_cut++) {
-        Box *box = box_new(1, 1, &settings);
+        Box *box = box_with_large_hash(1);
 
-        box_boot_all(box);
-        box_run(box, 5 * ORR_NS_PER_S);
-        for (int i = 0; i < 150; i++) {
-            g_autofree char *line = g_strdup_printf("HSET {h}from %d %s", i, value);
-
-            T_STR_EQ(box_ask(box, PRIMARY, line), ":1\r\n");
-        }
-        box_run(box, ORR_NS_PER_S);
         box->on_frame = is_cut ? kill_primary_after_a_part : NULL;
-        T_STR_EQ(box_ask(box, PRIMARY, "COPY {h}from {h}to"), ":1\r\n");
+        T_STR_EQ(box_ask(box, PRIMARY, "RENAME {h}from {h}to"), "+OK\r\n");
         box_run(box, ORR_NS_PER_S);
         T_EQ(box->nodes[PRIMARY].node == NULL, is_cut);
+        T_EQ(box_trace_count(box, "sync-partial"), 1);
         T_STR_EQ(box_ask(box, REPLICA, "CLUSTER FAILOVER TAKEOVER"), "+OK\r\n");
         box_run(box, 3 * ORR_NS_PER_S);
 
-        T_STR_EQ(box_ask(box, REPLICA, "HLEN {h}to"), is_cut ? ":0\r\n" : ":150\r\n");
-        T_STR_EQ(box_ask(box, REPLICA, "TTL {h}to"), is_cut ? ":-2\r\n" : ":-1\r\n");
+        expect_renamed(box, REPLICA, !is_cut);
+        box_free(box);
+    }
+}
+
+/* The log loses the end of the last group, or nothing. Later logs do not complete the command.
+ */
+static void
+test_a_crash_leaves_no_part_of_a_large_command(void)
+{
+    for (guint is_cut = 0; is_cut < 2; is_cut++) {
+        Box *box = box_with_large_hash(0);
+        GByteArray *log = box_find_file(&box->nodes[PRIMARY], ORR_FILE_LOG, 1, false)->bytes;
+
+        T_STR_EQ(box_command(box, PRIMARY, "RENAME {h}from {h}to"), "+OK\r\n");
+        box_kill(box, PRIMARY);
+        g_byte_array_set_size(log, log->len - 1000 * is_cut);
+        for (int start = 0; start < 2; start++) {
+            box_boot(box, PRIMARY);
+            box_run(box, 3 * ORR_NS_PER_S);
+            expect_renamed(box, PRIMARY, !is_cut);
+            T_STR_EQ(box_ask(box, PRIMARY, "MSET {h}a 1 {h}b 2"), "+OK\r\n");
+            box_kill(box, PRIMARY);
+        }
         box_free(box);
     }
 }
@@ -414,7 +454,8 @@ test_large_values_evict_nothing_in_vain(void)
 
 static const Test TESTS[] = {
     TEST(test_large_values_evict_nothing_in_vain),
-    TEST(test_a_failover_leaves_no_part_of_a_copied_hash),
+    TEST(test_a_failover_leaves_no_part_of_a_large_command),
+    TEST(test_a_crash_leaves_no_part_of_a_large_command),
     TEST(test_a_killed_client_gives_its_value_up),
     TEST(test_others_are_served_meanwhile),
     TEST(test_a_kill_at_any_moment_leaves_whole_values),
