@@ -162,7 +162,7 @@ check host names, set _announce-hostname_ on each node and _preferred-endpoint-t
 
 _maxclients_ limits connections; the node raises its limit of open files for them, and lowers
 _maxclients_ if it cannot. _timeout_ closes clients that send no
-requests, except subscribers and clients that wait for an answer. _tcp-keepalive_ detects dead hosts. A TLS handshake may take ten
+requests, except subscribers and clients that wait for an answer or have not read all of one. _tcp-keepalive_ detects dead hosts. A TLS handshake may take ten
 seconds, and 512 may run at once.
 
 A client may send a long pipeline before it reads the answers. While more than 1 MiB of answers wait for a client, the node

@@ -272,6 +272,8 @@ orr_log_flush(OrrLog *log, uint64_t op, bool sync, OrrEffects *out)
 {
     bool has_news = orr_log_pending(log) > 0;
 
+    /* A mark alone is worth no sync. The sync below does not count: it gets no answer. */
+    log->dirty = !sync && (has_news || log->dirty);
     if (!has_news && !sync && !wants_mark(log)) {
         if (!log->ends_with_mark) {
             return false;
@@ -292,9 +294,6 @@ orr_log_flush(OrrLog *log, uint64_t op, bool sync, OrrEffects *out)
     orr_effects_store(out, op, ORR_FILE_LOG, log->generation, ORR_STORE_APPEND, sync,
                       orr_bytes(log->pending.entries->data, log->pending.entries->len));
     log->size += log->pending.entries->len;
-    if (has_news || sync) { /* a mark alone is worth no sync */
-        log->dirty = !sync;
-    }
     log->pending.entries->len = 0; /* all that GLib would do, without its doing */
     return true;
 }

@@ -157,6 +157,7 @@ sim_draw_targets(SimDraw *self)
     const SimScenario *cluster = self->cluster;
     SimTemplates *lists = &self->templates;
     unsigned count = cluster->shard_count;
+    bool all_vote = cluster->settings.voters == ORR_VOTERS_ALL;
     g_autoptr(GString) primaries = g_string_new(NULL);
     g_autoptr(GString) orphans = g_string_new(NULL);
 
@@ -177,6 +178,8 @@ sim_draw_targets(SimDraw *self)
         sim_templates_add(lists, "store", "%s", cluster->stores[i].name);
     }
     choose_unique_nodes(self);
+    sim_templates_set(lists, "first-voters", all_vote ? "all" : "primaries");
+    sim_templates_set(lists, "other-voters", all_vote ? "primaries" : "all");
     sim_templates_set(lists, "first-fsync", FSYNCS[cluster->settings.appendfsync]);
     for (unsigned i = 0; i < count; i++) {
         sim_templates_add(lists, "any-primary", "primary of shard %s", cluster->shards[i].name);

@@ -273,6 +273,17 @@ static const SimHuntRow switches[] = {
     {0},
 };
 
+#define VOTERS_FIXED (HUNT_RAFT | HUNT_LOWEST_ID | HUNT_OLD_NODES)
+
+/* Operators begin to change `voters`, and take the change back when the faults are over. */
+static const SimHuntRow voter_changes[] = {
+    {8,
+     "restart {{node}|{primary}|{members}|replicas|primaries|any} with "
+     "voters={{other-voters}|{other-voters}|{first-voters}}",
+     HUNT_REPLICAS, VOTERS_FIXED, HUNT_FEW_VOTERS, "restart any with voters={first-voters}"},
+    {0},
+};
+
 static const SimHuntRow tuning[] = {
     /* While the nodes differ in this, a primary may hand over to a replica that syncs less. */
     {2, "admin {who} CONFIG SET appendfsync {fsync}", HUNT_TUNABLE, 0, HUNT_UNSYNCED,
@@ -392,5 +403,6 @@ const SimHuntFeature sim_hunt_features[] = {
     {50, HUNT_OPERATION, resets, HUNT_SMALL},
     {100, HUNT_OPERATION, manual_moves, HUNT_SMALL},
     {40, HUNT_OPERATION, other_depositions, HUNT_SMALL},
+    {8, HUNT_OPERATION, voter_changes, HUNT_TUNABLE},
     {0},
 };

@@ -59,7 +59,8 @@ may_expire_fields(const OrrCommandContext *context)
     for (size_t i = 0; !node->era.kind->merges && i < members->count; i++) {
         const OrrMember *member = members->list[i];
 
-        if (orr_member_counts(member) && !orr_member_can(member, ORR_CAN_READ_EXTRAS) &&
+        /* A new incarnation need not be a new process, so the last known capabilities count. */
+        if (orr_member_counts(member) && (member->capabilities & ORR_CAN_READ_EXTRAS) == 0 &&
             (member->capabilities_of >= member->incarnation ||
              orr_copies_is_attached(node, member))) {
             return false;

@@ -45,18 +45,19 @@ void
 orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
 {
     OrrMembers *members = node->context.members;
+    bool has_log = saved->consensus.size > 0; /* The log names the voters. */
     bool is_doubtful;
 
     node->saved.settings = saved->settings;
-    if (saved->settings == 0 || node->consensus != NULL) {
+    if (saved->settings == 0 || has_log) {
         orr_node_end_voters_change(node);
     }
     if (orr_node_is_changing_voters(node)) {
         members->voters_once = 2 * MAX((uint32_t)members->count, saved->voters);
     }
-    is_doubtful = node->consensus == NULL &&
-                  ((saved->settings & HAS_OTHER_VOTERS) != 0 ||
-                   orr_node_is_changing_voters(node) || had_fewer_voters(node, saved));
+    is_doubtful =
+        !has_log && ((saved->settings & HAS_OTHER_VOTERS) != 0 ||
+                     orr_node_is_changing_voters(node) || had_fewer_voters(node, saved));
     for (OrrMember *mate = members->self->shard->mates; mate != NULL; mate = mate->next_mate) {
         mate->probe.has_other_voters = is_doubtful && is_other_with_data(node, mate);
     }

@@ -5,6 +5,7 @@
  * reach: without one it would change nothing but names. That holds for replicas, too: behind a
  * cut one may have become primary, and a voter, meanwhile. FORGET-LOST is the way out
  * where that majority will never come back. */
+#include "node/cluster/other_settings.h"
 #include "node/commands/command_cluster.h"
 
 #define NAMED_MAX 64u /* in an error */
@@ -130,6 +131,13 @@ forget(OrrCommandContext *context, OrrMember *member)
                            .flags = leave == LEAVE_BY_ITSELF ? ORR_MAP_STEPS_ASIDE : 0u,
                            .forget = {&member->id, 1}};
 
+    if (leave != LEAVE_NOW && orr_node_is_changing_voters(node)) {
+        orr_reply_error(
+            context->reply,
+            "ERR Nothing was forgotten: this node has a new `voters`, and waits for its shard. "
+            "Ask another node, or restart this one with the previous value.");
+        return;
+    }
     switch (leave) {
     case LEAVE_NOW:
     case LEAVE_BY_ITSELF:

@@ -337,6 +337,9 @@ settle(OrrNode *node, OrrEffects *out)
 static void
 forget(OrrNode *node)
 {
+    if (node->lww.machine != NULL && node->lww.inside->started) {
+        orr_era_list_before_drop(node);
+    }
     orr_node_lww_free(node);
     orr_node_lww_configure(node);
     if (node->lww.inside != NULL) {

@@ -167,6 +167,8 @@ void orr_progress_on_report(OrrNode *node, const OrrMember *peer, const OrrMove 
 bool orr_progress_hears(const OrrNode *node, const OrrPlanRow *row);
 /* True if no source will move another slot. */
 bool orr_progress_is_over(const OrrNode *node);
+/* True if slots are left at a shard whose members are all forgotten. */
+bool orr_progress_has_forgotten_source(const OrrNode *node);
 OrrPlanCounts orr_progress_counts(const OrrNode *node);
 
 /* source.c */

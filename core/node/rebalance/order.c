@@ -156,7 +156,10 @@ end(const OrrNode *node, OrrKeptPlan *plan)
     plan->counts = orr_progress_counts(node);
     plan->slots_done = view.slots_done;
     plan->slots_given_up = view.slots_given_up;
-    if (node->rebalance->progress.elsewhere > 0 && plan->counts.reason[0] == '\0') {
+    if (orr_progress_has_forgotten_source(node)) {
+        g_strlcpy(plan->counts.reason, "all nodes of a source were forgotten",
+                  sizeof plan->counts.reason);
+    } else if (node->rebalance->progress.elsewhere > 0 && plan->counts.reason[0] == '\0') {
         g_strlcpy(plan->counts.reason, "slots of the plan were moved elsewhere meanwhile",
                   sizeof plan->counts.reason);
     }

@@ -6,6 +6,8 @@
  */
 #include "node/rebalance/keeper.h"
 
+#include "membership/members.h"
+
 #define REMINDER 1u
 #define REPORT_NS (250 * ORR_NS_PER_MS)   /* while a source moves slots; else four times this */
 #define PER_MEMBER_NS (5 * ORR_NS_PER_MS) /* large clusters report less often */
@@ -242,6 +244,33 @@ report(OrrNode *node, OrrEffects *out)
     orr_rebalance_wake(node, self->report_at);
 }
 
+/* A shard whose members are all forgotten moves no more slots. */
+static bool
+is_forgotten(const OrrNode *node, size_t row)
+{
+    const OrrShard *shard = orr_members_index_shard(node->context.members,
+                                                    orr_kept_shard(node->rebalance->plan, row));
+
+    for (const OrrMember *mate = shard != NULL ? shard->mates : NULL; mate != NULL;
+         mate = mate->next_mate) {
+        if (orr_member_counts(mate)) {
+            return false;
+        }
+    }
+    return shard != NULL && shard->mates != NULL;
+}
+
+bool
+orr_progress_has_forgotten_source(const OrrNode *node)
+{
+    for (size_t i = 0; i < row_count(node); i++) {
+        if (node->rebalance->progress.rows[i].left > 0 && is_forgotten(node, i)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool
 orr_progress_is_over(const OrrNode *node)
 {
@@ -255,7 +284,8 @@ orr_progress_is_over(const OrrNode *node)
                         row->report.left == row->left;
         bool silent = node->now.mono_ns - row->heard_at >= silence_ns;
 
-        if (row->gives && !finished && !(silent && (aborting || row->left == 0))) {
+        if (row->gives && !finished &&
+            !(silent && (aborting || row->left == 0 || is_forgotten(node, i)))) {
             return false;
         }
     }

@@ -468,7 +468,52 @@ test_a_heartbeat_above_the_timeout_is_ignored(void)
     box_free(box);
 }
 
+static void
+follow_first_shard(Box *box, size_t index)
+{
+    char line[64] = "CLUSTER REPLICATE ";
+
+    orr_id_format(&box->nodes[0].config.id, line + strlen(line));
+    T_STR_EQ(box_ask(box, index, line), "+OK\r\n");
+}
+
+static void
+test_an_lww_member_lists_what_it_drops(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_LWW);
+
+    box_boot(box, 5);
+    start_five(box);
+    T_STR_EQ(box_ask(box, 4, "SET {c}shared 1"), "+OK\r\n");
+    box_run(box, 2 * N);
+    box_cut(box, 1, 4, true);
+    T_STR_EQ(box_ask(box, 4, "SET {c}alone 1"), "+OK\r\n");
+    follow_first_shard(box, 4);
+
+    T_TRUE(strstr(box_ask(box, 4, "CLUSTER LEDGER"), "{c}alone") != NULL);
+    T_TRUE(strstr(box->reply->str, "{c}shared") == NULL);
+    box_free(box);
+}
+
+static void
+test_fields_expire_while_a_replica_changes_its_shard(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_ASYNC);
+
+    box_boot(box, 5);
+    start_five(box);
+    box_cut(box, 1, 4, true);
+    follow_first_shard(box, 4);
+    for (int step = 0; step < 20; step++) {
+        box_run(box, N / 20);
+        T_STR_EQ(box_ask(box, 1, "HSETEX {c}h PX 9000 FIELDS 1 f 1"), ":1\r\n");
+    }
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_an_lww_member_lists_what_it_drops),
+    TEST(test_fields_expire_while_a_replica_changes_its_shard),
     TEST(test_a_wrong_announced_port_makes_no_second_owner),
     TEST(test_a_member_with_data_does_not_become_a_witness),
     TEST(test_a_cache_takes_no_slots_of_a_node_with_data),

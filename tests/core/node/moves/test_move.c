@@ -405,7 +405,33 @@ test_moved_fields_are_still_their_hash(void)
     box_free(box);
 }
 
+/* The idle log of the replica syncs its last mark without an answer. That sync tells nothing.
+ */
+static void
+test_a_replica_that_attaches_late_syncs_the_delete(void)
+{
+    OrrSettings settings = orr_settings_default();
+    g_autofree char *line = NULL;
+    Box *box;
+
+    settings.appendfsync = ORR_APPENDFSYNC_NO;
+    box = rig_of(&settings, 1);
+    set_keys(box, 1);
+    open_slot(box);
+    box_kill(box, SOURCE_REPLICA);
+    line = migrate_line(box, "{b}0");
+    (void)box_command(box, SOURCE, line);
+    box_run(box, 50 * ORR_NS_PER_MS);
+    T_EQ(box->reply->len, 0);
+    box_boot(box, SOURCE_REPLICA);
+    box_run(box, 5 * ORR_NS_PER_S);
+
+    T_STR_EQ(box->reply->str, "+OK\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_replica_that_attaches_late_syncs_the_delete),
     TEST(test_a_slot_moves_with_its_keys),
     TEST(test_a_replica_sends_readers_after_keys),
     TEST(test_a_move_waits_for_few_syncs),

@@ -643,7 +643,30 @@ test_cache_hands_out_evenly(void)
     box_free(box);
 }
 
+static void
+test_a_plan_fails_when_its_source_is_forgotten(void)
+{
+    Box *box = filled();
+
+    T_STR_EQ(order(box, 0, "START" SLOW SOME), ":1\r\n");
+    box_run(box, S);
+    box_kill(box, SOURCE_REPLICA);
+    box_kill(box, SOURCE);
+    T_STR_EQ(end_at(box, 1, 30), "running");
+    for (size_t i = SOURCE; i <= SOURCE_REPLICA; i += SOURCE_REPLICA) {
+        char line[64] = "CLUSTER FORGET ";
+
+        orr_id_format(&box->nodes[i].config.id, line + strlen(line));
+        T_STR_EQ(ask(box, 1, line), "+OK\r\n");
+    }
+
+    T_STR_EQ(end_at(box, 1, 30), "failed");
+    T_STR_EQ(plan_at(box, 1).last_reason, "all nodes of a source were forgotten");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_plan_fails_when_its_source_is_forgotten),
     TEST(test_drain_and_fill),
     TEST(test_drain_is_remembered),
     TEST(test_any_node_may_die),
