@@ -131,6 +131,19 @@ on_append_denied(OrrRaft *self, RaftPeer *peer, const RaftMessage *reply)
     begin_probing(self, peer);
 }
 
+/* The member drops each piece after a gap. So a denial narrows the window to one piece, and
+ * progress widens it again. */
+static void
+adjust_window(const OrrRaft *self, RaftPeer *peer, const RaftMessage *reply)
+{
+    size_t progress = reply->offset - MIN(reply->offset, peer->received_size);
+
+    peer->window_size =
+        (reply->flags & RAFT_DENIED) != 0
+            ? 1
+            : MIN(peer->window_size + (progress + 3) / 4, self->config.window_size);
+}
+
 static void
 on_piece_answered(OrrRaft *self, RaftPeer *peer, const RaftMessage *reply)
 {
@@ -142,6 +155,7 @@ on_piece_answered(OrrRaft *self, RaftPeer *peer, const RaftMessage *reply)
         peer->sent_size = reply->offset;
         peer->probe_round = self->round;
     }
+    adjust_window(self, peer, reply);
     peer->probing = false;
     peer->received_size = reply->offset;
     peer->sent_size = MAX(peer->sent_size, peer->received_size);
@@ -298,10 +312,11 @@ send_snapshot(OrrRaft *self, size_t place)
         (peer->snapshot != self->state.snapshot && !orr_raft_is_recent(self, peer->heard_ns))) {
         orr_raft_snapshot_hold(&peer->snapshot, self->state.snapshot);
         peer->sent_size = peer->received_size = 0;
+        peer->window_size = self->config.window_size;
         begin_probing(self, peer);
     }
     while (takes_payload(peer) && peer->sent_size < peer->snapshot->size &&
-           peer->sent_size - peer->received_size < self->config.window_size) {
+           peer->sent_size - peer->received_size < peer->window_size) {
         RaftMessage piece = piece_of(peer->snapshot, peer->sent_size, self->config.batch_size);
 
         peer->sent_size += piece.payload.size;

@@ -58,6 +58,7 @@ typedef struct RaftPeer {
     RaftSnapshot *snapshot; /* being sent, or NULL */
     size_t sent_size;
     size_t received_size;
+    size_t window_size; /* This many bytes of the snapshot may be in flight. */
 
     /* A member has caught up if it reached its last goal in an election timeout (thesis
      * 4.2.1). */

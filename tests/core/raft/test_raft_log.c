@@ -327,7 +327,25 @@ test_an_outsider_fetches_from_a_follower(void)
     story_end(rig);
 }
 
+static void
+test_reordering_does_not_multiply_a_snapshot(void)
+{
+    Meter meter = {0};
+    Rig *rig = metered_story(3, &meter);
+
+    leave_behind(rig, 150);
+    meter = (Meter){0};
+    rig->network.latency_ns = HEARTBEAT_NS / 20;
+    rig->network.jitter_ns = HEARTBEAT_NS / 100;
+    rig_run(rig, TIMEOUT_NS);
+
+    T_EQ(rig->members[S3].commands, 150);
+    T_TRUE(meter.bytes <= 40000);
+    story_end(rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_reordering_does_not_multiply_a_snapshot),
     TEST(test_proposals_are_batched),
     TEST(test_the_window_bounds_a_slow_follower),
     TEST(test_a_lost_batch_is_sent_again),
