@@ -54,7 +54,8 @@ its full name is given, and the bus key never.
 the node runs: addresses, directory, identity, and settings that must be the same on all nodes at once.
 
 _node-timeout_ can be changed node by node, as *redis-cli --cluster set-timeout* does. A longer timeout takes effect for leases when
-all members know of it. A dead member delays that until it is back or forgotten.
+all members know of it. A dead member delays that until it is back or forgotten. With _coordination: raft_, a lease that was granted under
+a longer timeout runs to its end, so a primary that is cut off within that time is replaced only then.
 
 *CONFIG REWRITE* writes the present settings into the file, and keeps its comments and order. At the next start the command line
 still wins over the file.

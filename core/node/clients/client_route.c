@@ -371,7 +371,8 @@ orr_route_slot(OrrNode *node, const OrrCommandContext *context, bool asking, uin
             return may_run_as_owner(node, context, &slot, number);
         }
         if ((client->readonly || (flags & ORR_COMMAND_PUBSUB) != 0) && reads &&
-            !node->context.loading) {
+            !node->context.loading &&
+            ((flags & ORR_COMMAND_PUBSUB) != 0 || !orr_node_awaits_data(node))) {
             return may_run_as_replica(node, context, number);
         }
     }
@@ -413,6 +414,14 @@ orr_route_may_write(OrrNode *node, uint32_t flags)
     return true;
 }
 
+/* A client would take the answer of these commands for all keys of the shard. */
+static bool
+lists_all_keys(const OrrCommand *command)
+{
+    return strcmp(command->name, "scan") == 0 || strcmp(command->name, "keys") == 0 ||
+           strcmp(command->name, "sync") == 0;
+}
+
 G_GNUC_NO_INLINE static bool
 route_by_all_rules(OrrNode *node, const OrrCommandContext *context, OrrCommandSlot kind,
                    bool asking)
@@ -426,7 +435,8 @@ route_by_all_rules(OrrNode *node, const OrrCommandContext *context, OrrCommandSl
     }
     switch (kind) {
     case ORR_SLOT_NONE:
-        return true;
+        return !orr_node_awaits_data(node) || !lists_all_keys(context->command) ||
+               park(node, context, "LOADING This node waits for the data of its shard");
     case ORR_SLOT_CROSS:
         orr_reply_error(node->reply, "CROSSSLOT Keys in request don't hash to the same slot");
         return false;

@@ -67,6 +67,22 @@ orr_node_lost_data(const OrrNode *node)
                : 0;
 }
 
+bool
+orr_node_awaits_data(const OrrNode *node)
+{
+    if (orr_node_self(node)->shard->slot_count == 0) {
+        return false;
+    }
+    if (node->era.kind->merges) {
+        return node->context.loading;
+    }
+    if (!orr_node_is_primary(node)) {
+        return node->emptied.held != 0 && node->context.in_sync_ns < 0;
+    }
+    return node->role.fence == ORR_FENCE_BEHIND ||
+           (node->emptied.held != 0 && !node->role.has_led);
+}
+
 /* A primary without files may have replaced one whose replicas have yet to reach it. Their old
  * data counts for more than its first writes, which a failover could lose as well. */
 static void

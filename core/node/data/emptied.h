@@ -20,5 +20,7 @@ void orr_node_warn_of_loss(OrrNode *node, OrrEffects *out);
 uint64_t orr_node_lost_data(const OrrNode *node);
 /* An operator knows. */
 void orr_node_acknowledge_loss(OrrNode *node, OrrEffects *out);
+/* True if the node lacks data that another member of its shard has, or may have. */
+bool orr_node_awaits_data(const OrrNode *node);
 
 #endif

@@ -511,7 +511,38 @@ test_fields_expire_while_a_replica_changes_its_shard(void)
     box_free(box);
 }
 
+/* The primary or the replica loses its data files, and cannot reach the other one at first. */
+static void
+test_an_emptied_member_lists_no_keys(void)
+{
+    static const char *const LINES[] = {"SCAN 0", "KEYS *", "SYNC"};
+
+    for (unsigned form = 0; form < 4 * G_N_ELEMENTS(LINES); form++) {
+        Box *box = three_shards((form & 1u) != 0 ? ORR_REPLICATION_LWW : ORR_REPLICATION_ASYNC);
+        size_t index = (form & 2u) != 0 ? 4 : 1;
+
+        for (size_t i = 0; i < box->count; i++) {
+            box->nodes[i].config.settings.node_timeout_ns = 4 * N;
+        }
+        box_boot(box, 5);
+        start_five(box);
+        box_kill(box, index);
+        box_wipe(box, index, true);
+        box_cut(box, 1, 4, true);
+        box_boot(box, index);
+        box_run(box, N / 2);
+        T_TRUE(strstr(box_command(box, index, "READONLY\r\nGET c"), "$-1") == NULL);
+        T_TRUE(g_str_has_prefix(box_ask(box, index, LINES[form / 4]), "-LOADING"));
+
+        box_heal(box);
+        box_run(box, 10 * N);
+        T_STR_EQ(box_ask(box, index, "KEYS *"), "*1\r\n$1\r\nc\r\n");
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_an_emptied_member_lists_no_keys),
     TEST(test_an_lww_member_lists_what_it_drops),
     TEST(test_fields_expire_while_a_replica_changes_its_shard),
     TEST(test_a_wrong_announced_port_makes_no_second_owner),
