@@ -183,7 +183,11 @@ judge(const OrrReplication *self, const OrrLineage *asker)
 
     switch (branch.kinship) {
     case ORR_KINSHIP_NOTHING:
-        return self->backlog.start == 0 ? VERDICT_CONTINUE : VERDICT_COPY;
+        /* After the change from lww, a replica has data and an offset, but no history. */
+        if (!naive && asker->offset > (self->provisional ? 0 : self->lineage.offset)) {
+            return VERDICT_BEHIND;
+        }
+        return self->backlog.start == 0 && asker->offset == 0 ? VERDICT_CONTINUE : VERDICT_COPY;
     case ORR_KINSHIP_PREFIX:
         return reaches ? VERDICT_CONTINUE : VERDICT_COPY;
     case ORR_KINSHIP_AHEAD:

@@ -125,17 +125,22 @@ has_past(const OrrVersioned *value)
 }
 
 /* A removal whose stamp follows that of the item directly. So it wins over an expiry that
- * another member restores after a delete (life.c), and over no later write. */
+ * another member restores after a delete (life.c), and over no later write. With
+ * `is_blind`, it also ends the earlier fields that this member has evicted. */
 static void
-begin_life(OrrLww *self, const Item *item)
+begin_life(OrrLww *self, const Item *item, bool is_blind)
 {
     OrrStamp stamp = next_stamp(self);
     OrrWrite write = {.stamp = orr_versioned_latest(&item->value), .removed = stamp};
     OrrVersioned value;
+    OrrStatus status;
 
     write.stamp.incarnation++;
-    commit(self, orr_merge_write(self->merger, &item->value, &write, &value), &stamp, item,
-           &value);
+    status = orr_merge_write(self->merger, &item->value, &write, &value);
+    if (is_blind) {
+        value = orr_lww_with_note(self, &value, &stamp, NOTE_BLIND, orr_mark_of(&write.stamp));
+    }
+    commit(self, status, &stamp, item, &value);
 }
 
 static void
@@ -208,7 +213,7 @@ begin_counter(OrrLww *self, const Item *item)
     OrrStatus status;
 
     if (orr_mark_of(&cancelled.stamp) <= orr_mark_of(&write.stamp)) {
-        begin_life(self, item);
+        begin_life(self, item, false);
     } else if (!orr_lww_is_set(&write.stamp)) {
         set_expiry(self, &item->name, 0);
     } else {
@@ -308,19 +313,28 @@ pass_head_on(OrrLww *self, const Item *head)
     }
 }
 
+static bool
+has_expired(OrrLww *self, const OrrLwwName *name)
+{
+    Item item = orr_lww_read(self, name);
+
+    return !lww_has_value(&item.value) && lww_is_expired(&item.value, self->now.wall_ms);
+}
+
 /* Before a field is written: a string, an expired hash, or the expiry of an empty one goes.
  * Returns the expiry of the hash. */
 static int64_t
 open_hash(OrrLww *self, const OrrLwwName *name)
 {
     OrrLwwName whole = lww_whole_key(name);
+    bool is_blind = self->cache.evicted && has_expired(self, &whole);
     Item head = orr_lww_read_current(self, &whole);
     int64_t expire_ms = orr_versioned_expire_ms(&head.value);
 
     if (lww_has_value(&head.value) ||
-        ((has_past(&head.value) || has_recent_removal(self, &head.value)) &&
+        ((is_blind || has_past(&head.value) || has_recent_removal(self, &head.value)) &&
          !orr_lww_has_live_field(self, name, self->now.wall_ms))) {
-        begin_life(self, &head);
+        begin_life(self, &head, is_blind);
         return 0;
     }
     pass_head_on(self, &head);

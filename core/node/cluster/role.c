@@ -139,14 +139,31 @@ is_new_replica(const OrrNode *node)
            has_other_seeds(node);
 }
 
+/* A member has spoken, and its slot map has yet to arrive. */
+static bool
+lacks_slots_of_member(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (member->pulse_at != 0 && !member->probe.had_same_slots &&
+            orr_member_counts(member)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Nodes that have lost their disks behind a cut know only each other, and would take themselves
  * for the majority. */
 bool
 orr_node_knows_minority(const OrrNode *node)
 {
     return (may_be_replaced(node) || is_new_replica(node)) &&
-           node->meets.all_met_at == ORR_NOT_MET &&
-           orr_slotmap_uncovered(node->context.slotmap) >= ORR_SLOT_COUNT / 2;
+           orr_slotmap_uncovered(node->context.slotmap) >= ORR_SLOT_COUNT / 2 &&
+           (node->meets.all_met_at == ORR_NOT_MET || lacks_slots_of_member(node));
 }
 
 /* A cluster of which this node owns but a part: the others will come. Until then it cannot know

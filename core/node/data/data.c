@@ -436,6 +436,8 @@ orr_node_change_data(OrrNode *node, OrrEffects *out)
 {
     forget_data(node);
     orr_replication_reset(node->replication, &orr_node_self(node)->shard->id, node->keyspace);
+    node->emptied.is_catching_up = true;
+    node->context.in_sync_ns = -1;
     restart_log(node, out);
     return orr_log_generation(node->data.log);
 }

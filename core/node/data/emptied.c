@@ -46,6 +46,7 @@ orr_node_hear_of_data(OrrNode *node, uint64_t held, OrrEffects *out)
 void
 orr_node_note_missing_files(OrrNode *node)
 {
+    node->emptied.is_catching_up = true;
     if (node->emptied.held == 0 && !orr_node_may_lose_data(node)) {
         node->emptied.held = HELD_UNKNOWN;
         orr_persist_held(node->persist, HELD_UNKNOWN);
@@ -77,7 +78,8 @@ orr_node_awaits_data(const OrrNode *node)
         return node->context.loading;
     }
     if (!orr_node_is_primary(node)) {
-        return node->emptied.held != 0 && node->context.in_sync_ns < 0;
+        return (node->emptied.held != 0 || node->emptied.is_catching_up) &&
+               node->context.in_sync_ns < 0;
     }
     return node->role.fence == ORR_FENCE_BEHIND ||
            (node->emptied.held != 0 && !node->role.has_led);
@@ -97,6 +99,7 @@ orr_node_warn_of_loss(OrrNode *node, OrrEffects *out)
 {
     bool serves = node->role.has_led && orr_node_leads(node);
 
+    node->emptied.is_catching_up &= !serves && node->context.in_sync_ns < 0;
     if (node->emptied.provisional_until != 0 &&
         (node->now.mono_ns >= node->emptied.provisional_until || !orr_node_is_primary(node) ||
          !node->era.kind->streams)) {

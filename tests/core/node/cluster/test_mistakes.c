@@ -541,7 +541,56 @@ test_an_emptied_member_lists_no_keys(void)
     }
 }
 
+/* The key `b` is in the first shard. */
+static void
+test_a_moved_replica_answers_no_false_miss(void)
+{
+    for (int is_lww = 0; is_lww < 2; is_lww++) {
+        Box *box = three_shards(is_lww ? ORR_REPLICATION_LWW : ORR_REPLICATION_ASYNC);
+
+        box_boot(box, 5);
+        start_five(box);
+        T_STR_EQ(box_ask(box, 0, "SET b kept"), "+OK\r\n");
+        follow_first_shard(box, 4);
+        for (int step = 0; step < 1000; step++) {
+            T_REQUIRE(strstr(box_command(box, 4, "READONLY\r\nGET b"), "$-1") == NULL);
+            box_run(box, N / 1000);
+        }
+        T_TRUE(strstr(box_command(box, 4, "READONLY\r\nGET b"), "kept") != NULL);
+        box_free(box);
+    }
+}
+
+/* The replica has left lww, and has not got its full copy yet. */
+static void
+test_a_primary_is_emptied_as_lww_ends(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_LWW);
+
+    box_boot(box, 5);
+    start_five(box);
+    for (size_t i = 1; i < 5; i += 3) {
+        box->nodes[i].config.settings.replication = ORR_REPLICATION_ASYNC;
+        restart(box, i);
+    }
+    for (int step = 0;
+         step < 10000 && strstr(box_command(box, 4, "INFO lww"), "lww_active:1") != NULL;
+         step++) {
+        box_run(box, N / 2000);
+    }
+    box_kill(box, 1);
+    box_wipe(box, 1, true);
+    box_boot(box, 1);
+    box_run(box, 5 * N);
+
+    T_REQUIRE(box_owner(box, 7365) >= 0);
+    T_STR_EQ(box_ask(box, (size_t)box_owner(box, 7365), "GET c"), "$4\r\nkept\r\n");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_moved_replica_answers_no_false_miss),
+    TEST(test_a_primary_is_emptied_as_lww_ends),
     TEST(test_an_emptied_member_lists_no_keys),
     TEST(test_an_lww_member_lists_what_it_drops),
     TEST(test_fields_expire_while_a_replica_changes_its_shard),
