@@ -561,6 +561,15 @@ test_a_moved_replica_answers_no_false_miss(void)
     }
 }
 
+static bool
+drop_full_copies(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    (void)box;
+    (void)from;
+    (void)to;
+    return message->type != ORR_MESSAGE_SYNC_FULL;
+}
+
 /* The replica has left lww, and has not got its full copy yet. */
 static void
 test_a_primary_is_emptied_as_lww_ends(void)
@@ -569,15 +578,14 @@ test_a_primary_is_emptied_as_lww_ends(void)
 
     box_boot(box, 5);
     start_five(box);
+    box->on_frame = drop_full_copies;
     for (size_t i = 1; i < 5; i += 3) {
         box->nodes[i].config.settings.replication = ORR_REPLICATION_ASYNC;
         restart(box, i);
     }
-    for (int step = 0;
-         step < 10000 && strstr(box_command(box, 4, "INFO lww"), "lww_active:1") != NULL;
-         step++) {
-        box_run(box, N / 2000);
-    }
+    box_run(box, 5 * N);
+    T_TRUE(strstr(box_command(box, 4, "INFO lww"), "lww_active:1") == NULL);
+    box->on_frame = NULL;
     box_kill(box, 1);
     box_wipe(box, 1, true);
     box_boot(box, 1);
