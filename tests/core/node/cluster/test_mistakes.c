@@ -589,7 +589,7 @@ test_a_primary_is_emptied_as_lww_ends(void)
     box_kill(box, 1);
     box_wipe(box, 1, true);
     box_boot(box, 1);
-    box_run(box, 5 * N);
+    box_run(box, 3 * N);
 
     T_REQUIRE(box_owner(box, 7365) >= 0);
     T_STR_EQ(box_ask(box, (size_t)box_owner(box, 7365), "GET c"), "$4\r\nkept\r\n");
