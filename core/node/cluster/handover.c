@@ -35,14 +35,18 @@ stand(OrrNode *node, uint8_t flags, OrrTime until, OrrEffects *out)
 }
 
 /* An empty primary offers its shard to any replica with data. A replica that has not caught up
- * since its start leaves it to a mate that may have more, unless that mate stays silent. */
+ * since its start leaves it to a mate that may have more, unless that mate stays silent. A
+ * replica that has lost its own data since the offer also waits for a silent mate. */
 static bool
 defers_to_mate(const OrrNode *node)
 {
     const OrrMember *self = orr_node_self(node);
-    OrrTime since_ns = node->now.mono_ns - 2 * node->config.settings.node_timeout_ns;
+    bool is_empty = node->context.offset == 0;
+    OrrTime since_ns =
+        is_empty ? INT64_MIN : node->now.mono_ns - 2 * node->config.settings.node_timeout_ns;
 
-    if (node->context.offset == 0 || orr_fitness_of_self(&node->context) == ORR_STANDING_YES) {
+    if (is_empty ? node->emptied.held == 0
+                 : orr_fitness_of_self(&node->context) == ORR_STANDING_YES) {
         return false;
     }
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {

@@ -407,7 +407,8 @@ test_a_missing_newest_log_is_refused(void)
     box_run(box, 3 * N);
     T_STR_EQ(box_ask(box, 0, "SET c new"), "+OK\r\n");
     box_kill(box, 0);
-    T_TRUE(g_ptr_array_remove(node->files, box_find_file(node, ORR_FILE_LOG, 2, false)));
+    box_find_file(node, ORR_FILE_LOG, 2, false)->kind = ORR_FILE_RAFT;
+    box_drop_file(box, 0, ORR_FILE_RAFT);
     T_EQ(box_try_boot(box, 0), ORR_MALFORMED);
     T_TRUE(box_traced(box, "log.2 is missing"));
 
@@ -596,7 +597,49 @@ test_a_primary_is_emptied_as_lww_ends(void)
     box_free(box);
 }
 
+static bool
+drop_offers(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    (void)box;
+    (void)from;
+    (void)to;
+    return message->type != ORR_MESSAGE_HANDOVER;
+}
+
+/* An emptied primary offers its shard to a replica, which then loses its data, too. The other
+ * replica has them, and is down meanwhile. */
+static void
+test_an_emptied_replica_declines_an_old_offer(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.node_timeout_ns = N;
+    box = box_new(3, 2, &settings);
+    box_boot_all(box);
+    box_run(box, 3 * N);
+    T_STR_EQ(box_ask(box, 1, "SET c kept"), "+OK\r\n");
+    box_run(box, 2 * N);
+    box->on_frame = drop_offers;
+    box_kill(box, 7);
+    for (size_t i = 1; i < 5; i += 3) {
+        box_kill(box, i);
+        box_wipe(box, i, true);
+        box_boot(box, i);
+        box_run(box, N / 2);
+    }
+    box->on_frame = NULL;
+    box_run(box, 5 * N);
+    T_EQ(box_owner(box, 7365), -1);
+
+    box_boot(box, 7);
+    box_run(box, 5 * N);
+    T_STR_EQ(box_ask(box, 7, "GET c"), "$4\r\nkept\r\n");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_an_emptied_replica_declines_an_old_offer),
     TEST(test_a_moved_replica_answers_no_false_miss),
     TEST(test_a_primary_is_emptied_as_lww_ends),
     TEST(test_an_emptied_member_lists_no_keys),
