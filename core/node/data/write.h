@@ -83,9 +83,9 @@ void orr_node_empty_keyspace(OrrNode *node);
 /* The version of the next write. */
 OrrVersion orr_node_next_version(const OrrNode *node);
 /* Between these, what is written becomes one record, so that neither a replica nor a recovery
- * ever shows half of it: ORR_RECORD_GROUP. They nest. What does not fit one group continues in
- * another (data/group_parts.h). A transaction must fit one, and is measured first
- * (transaction_size.h). */
+ * ever shows half of it: ORR_RECORD_GROUP. They nest. Further records continue in another group
+ * (data/group_parts.h). A transaction must fit one, and is measured first (transaction_size.h).
+ */
 void orr_node_group_begin(OrrNode *node);
 void orr_node_group_end(OrrNode *node, OrrEffects *out);
 void orr_node_flush_data(OrrNode *node, OrrEffects *out);
