@@ -14,7 +14,7 @@
 typedef enum FrameType {
     FRAME_RECORD = 1,
     FRAME_META = 2,
-    FRAME_END = 3,   /* of a snapshot: count u64, trailer (log_trailer.h) */
+    FRAME_END = 3,   /* of a snapshot: count u64, trailer (log_node.h) */
     FRAME_VALUE = 4, /* of a state file: tag u8, bytes */
     /* In a log, a u64 says that all entries up to that one were on the disk, here and before.
      * A u32 says that the snapshot of that generation was whole. */

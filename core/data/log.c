@@ -2,7 +2,7 @@
 #include <orrery/log.h>
 
 #include "data/block.h"
-#include "data/log_trailer.h"
+#include "data/log_node.h"
 #include "wire/bytes.h"
 
 #define PIECE_MAX (256u << 10) /* bytes of a snapshot that are written at once, about */
@@ -261,10 +261,12 @@ orr_log_synced(OrrLog *log, uint64_t op)
     orr_frame_syncs_end(&log->syncs, op);
 }
 
-bool
-orr_log_has_synced_start(const OrrLog *log)
+uint64_t
+orr_log_synced_sequence(const OrrLog *log)
 {
-    return log->after != log->generation && log->syncs.stored >= log->first_sequence;
+    return log->after != log->generation && log->syncs.stored >= log->first_sequence
+               ? log->syncs.stored
+               : 0;
 }
 
 bool

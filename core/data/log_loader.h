@@ -7,7 +7,7 @@
 
 #include "data/block.h"
 #include "data/group_parts.h"
-#include "data/log_trailer.h"
+#include "data/log_node.h"
 #include "wire/bytes.h"
 
 typedef enum Phase {

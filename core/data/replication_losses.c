@@ -1,7 +1,7 @@
 #include "data/replication_state.h"
 
 #include "base/like.h"
-#include "data/log_trailer.h"
+#include "data/log_node.h"
 #include "wire/bytes.h"
 
 #include <orrery/slots.h>

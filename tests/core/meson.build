@@ -113,7 +113,9 @@ core_tests = {
     'leave',
     'reset',
     'meet',
-    'mistakes',
+    'other_shard',
+    'wrong_files',
+    'wrong_settings',
   ],
   'map': [
     'map',

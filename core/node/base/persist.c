@@ -81,40 +81,46 @@ orr_persist_identity(OrrPersist *persist, const OrrId *id, const OrrId *cluster,
     set(persist->state, TAG_IDENTITY, text, writer.used);
 }
 
-/* The newest log is stored with the life, so that a start of an earlier release removes it. */
+/* The end of the log is stored with the life, so that a start of an earlier release removes it.
+ */
 static void
-set_life(OrrPersist *persist, uint64_t incarnation, uint64_t boots, uint32_t newest_log)
+set_life(OrrPersist *persist, uint64_t incarnation, uint64_t boots, OrrLogEnd end)
 {
-    uint8_t text[20];
+    uint8_t text[28];
 
     orr_store_u64(text, incarnation);
     orr_store_u64(text + 8, boots);
-    orr_store_u32(text + 16, newest_log);
-    set(persist->state, TAG_LIFE, text, sizeof text);
+    orr_store_u32(text + 16, end.generation);
+    orr_store_u64(text + 20, end.sequence);
+    set(persist->state, TAG_LIFE, text, end.sequence != 0 ? sizeof text : 20);
 }
 
-uint32_t
-orr_persist_get_newest_log(const OrrPersist *persist)
+OrrLogEnd
+orr_persist_get_log_end(const OrrPersist *persist)
 {
     OrrReader life = value_of(persist->state, TAG_LIFE);
+    OrrLogEnd end;
 
     (void)orr_take(&life, 16);
-    return orr_take_u32(&life);
+    end.generation = orr_take_u32(&life);
+    end.sequence = orr_take_u64(&life);
+    return end;
 }
 
 void
-orr_persist_newest_log(OrrPersist *persist, uint32_t generation)
+orr_persist_log_end(OrrPersist *persist, OrrLogEnd end)
 {
     OrrReader life = value_of(persist->state, TAG_LIFE);
     uint64_t incarnation = orr_take_u64(&life);
 
-    set_life(persist, incarnation, orr_take_u64(&life), generation);
+    set_life(persist, incarnation, orr_take_u64(&life), end);
 }
 
 void
 orr_persist_life(OrrPersist *persist, uint64_t incarnation, uint64_t boots)
 {
-    set_life(persist, incarnation, boots, orr_persist_get_newest_log(persist));
+    set_life(persist, incarnation, boots,
+             (OrrLogEnd){.generation = orr_persist_get_log_end(persist).generation});
     set(persist->state, TAG_HASH_SLOT_BY, &(uint8_t){(uint8_t)persist->settings->hash_slot_by},
         1);
 }

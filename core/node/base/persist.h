@@ -20,6 +20,12 @@ typedef struct OrrSavedVote {
     OrrId candidate;
 } OrrSavedVote;
 
+/* A start must find at least this much of the log. A field is 0 if it is unknown. */
+typedef struct OrrLogEnd {
+    uint32_t generation;
+    uint64_t sequence; /* This entry was synced when the node was stopped. */
+} OrrLogEnd;
+
 /* The values that rebalance/ stores. */
 typedef enum OrrPlanValue {
     ORR_PLAN_VALUE_PLAN,
@@ -88,10 +94,8 @@ void orr_persist_elected(OrrPersist *persist, uint64_t incarnation);
 bool orr_persist_has_other_hash_slots(const OrrPersist *persist);
 void orr_persist_has_lww_member(OrrPersist *persist, bool has_one);
 void orr_persist_settings(OrrPersist *persist, uint8_t bits);
-/* The disk has the log of this generation, so a start must find it or a later one. */
-void orr_persist_newest_log(OrrPersist *persist, uint32_t generation);
-/* Returns that generation, or 0. */
-uint32_t orr_persist_get_newest_log(const OrrPersist *persist);
+void orr_persist_log_end(OrrPersist *persist, OrrLogEnd end);
+OrrLogEnd orr_persist_get_log_end(const OrrPersist *persist);
 void orr_persist_follows_raft(OrrPersist *persist);
 void orr_persist_self_forgotten(OrrPersist *persist, bool forgotten);
 void orr_persist_held(OrrPersist *persist, uint64_t held);

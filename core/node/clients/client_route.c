@@ -414,14 +414,6 @@ orr_route_may_write(OrrNode *node, uint32_t flags)
     return true;
 }
 
-/* A client would take the answer of these commands for all keys of the shard. */
-static bool
-lists_all_keys(const OrrCommand *command)
-{
-    return strcmp(command->name, "scan") == 0 || strcmp(command->name, "keys") == 0 ||
-           strcmp(command->name, "sync") == 0;
-}
-
 G_GNUC_NO_INLINE static bool
 route_by_all_rules(OrrNode *node, const OrrCommandContext *context, OrrCommandSlot kind,
                    bool asking)
@@ -435,7 +427,8 @@ route_by_all_rules(OrrNode *node, const OrrCommandContext *context, OrrCommandSl
     }
     switch (kind) {
     case ORR_SLOT_NONE:
-        return !orr_node_awaits_data(node) || !lists_all_keys(context->command) ||
+        return !orr_node_awaits_data(node) ||
+               (context->command->flags & ORR_COMMAND_LISTS_KEYS) == 0 ||
                park(node, context, "LOADING This node waits for the data of its shard");
     case ORR_SLOT_CROSS:
         orr_reply_error(node->reply, "CROSSSLOT Keys in request don't hash to the same slot");

@@ -325,7 +325,7 @@ run_replconf(OrrCommandContext *context)
 const OrrCommand orr_commands_export[] = {
     ROW("replconf", -1, ORR_COMMAND_LOADING | ORR_COMMAND_STALE | ORR_COMMAND_ALLOW_BUSY,
         "3.0.0", run_replconf, "Says what SYNC is wanted for."),
-    ROW("sync", 1, ORR_COMMAND_NO_ASYNC_LOADING | ORR_COMMAND_NO_MULTI, "1.0.0", run_sync,
-        "All data of this node as an RDB file."),
+    ROW("sync", 1, ORR_COMMAND_NO_ASYNC_LOADING | ORR_COMMAND_NO_MULTI | ORR_COMMAND_LISTS_KEYS,
+        "1.0.0", run_sync, "All data of this node as an RDB file."),
     ORR_COMMANDS_END,
 };

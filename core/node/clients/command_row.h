@@ -34,6 +34,8 @@ typedef enum OrrCommandFlag {
     ORR_COMMAND_LIKE_ADMIN = 1u << 29,
     ORR_COMMAND_JUDGES_SLOT = 1u << 23, /* its `run` says where its keys are: MIGRATE */
     ORR_COMMAND_NAMES_SLOT = 1u << 22,  /* its third word is the number of its slot */
+    ORR_COMMAND_LISTS_KEYS =
+        1u << 21, /* A client takes its answer for all keys of the shard. */
     /* for sessions; not flags for clients */
     ORR_COMMAND_AT_ONCE = 1u << 27,          /* never queued by MULTI */
     ORR_COMMAND_WHILE_SUBSCRIBED = 1u << 28, /* allowed to subscribers in RESP2 */

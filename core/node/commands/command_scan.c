@@ -278,9 +278,10 @@ const OrrCommand orr_commands_scan[] = {
      .summary = "How many keys this node has.",
      .since = "1.0.0",
      .run = run_dbsize},
-    ROW("keys", 2, ORR_COMMAND_DANGEROUS, "1.0.0", run_keys,
+    ROW("keys", 2, ORR_COMMAND_DANGEROUS | ORR_COMMAND_LISTS_KEYS, "1.0.0", run_keys,
         "All keys of this node that match a pattern."),
     ROW("randomkey", 1, 0, "1.0.0", run_randomkey, "A key of this node, by chance."),
-    ROW("scan", -2, 0, "2.8.0", run_scan, "Keys of this node, some at a time."),
+    ROW("scan", -2, ORR_COMMAND_LISTS_KEYS, "2.8.0", run_scan,
+        "Keys of this node, some at a time."),
     ORR_COMMANDS_END,
 };

@@ -1,6 +1,6 @@
 /* data.c - the data of a node as a whole: replication, the log, snapshots. See write.h. */
 #include "base/like.h"
-#include "data/log_trailer.h"
+#include "data/log_node.h"
 #include "data/replication_node.h"
 #include "node/data/copies.h"
 #include "node/internal.h"
@@ -242,17 +242,21 @@ marks_at_once(const OrrNode *node)
     return node->data.log_file.closing || (is_moving && orr_log_pending(node->data.log) == 0);
 }
 
-/* No data file tells whether a later log existed. A log that still waits for its snapshot is
- * not noted, because recovery removes it. */
+/* No data file tells whether a later log existed, or how long it was. A log that still waits
+ * for its snapshot is not noted, because recovery removes it. Only a node that stops notes the
+ * length, which would otherwise double the syncs. */
 static void
-note_newest_log(OrrNode *node, OrrEffects *out)
+note_log_end(OrrNode *node, OrrEffects *out)
 {
-    uint32_t generation = orr_log_generation(node->data.log);
+    uint64_t synced = orr_log_synced_sequence(node->data.log);
+    OrrLogEnd noted = orr_persist_get_log_end(node->persist);
+    OrrLogEnd end = {orr_log_generation(node->data.log),
+                     node->data.log_file.closing ? synced : 0};
 
-    if (generation != orr_persist_get_newest_log(node->persist) && node->life == ORR_LIFE_UP &&
-        !node->data.disk_failed && !node->data.log_file.restarting &&
-        orr_log_has_synced_start(node->data.log)) {
-        orr_persist_newest_log(node->persist, generation);
+    if ((end.generation != noted.generation || end.sequence != noted.sequence) && synced != 0 &&
+        node->life == ORR_LIFE_UP && !node->data.disk_failed &&
+        !node->data.log_file.restarting) {
+        orr_persist_log_end(node->persist, end);
         orr_persist_write(node->persist, node->now, out);
     }
 }
@@ -274,7 +278,7 @@ on_log_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEffects
         fail_log(node, out);
     } else if (!node->data.disk_failed) {
         orr_log_synced(node->data.log, op);
-        note_newest_log(node, out);
+        note_log_end(node, out);
         if (marks_at_once(node)) {
             (void)orr_log_flush(node->data.log, 0, false, out);
         }
@@ -578,6 +582,7 @@ void
 orr_node_close_log(OrrNode *node, OrrEffects *out)
 {
     node->data.log_file.closing = true;
+    note_log_end(node, out);
     sync_or_mark(node, out);
 }
 

@@ -1,5 +1,5 @@
 /* recovery.c - a node reads its snapshot and its logs when it starts. See write.h. */
-#include "data/log_trailer.h"
+#include "data/log_node.h"
 #include "data/replication_node.h"
 #include "node/data/copies.h"
 #include "node/internal.h"
@@ -36,7 +36,7 @@ recover_deletes(void *context, OrrBytes trailer)
 static uint32_t
 find_missing_log(const OrrNode *node, const OrrEvent *event, const OrrLogOwner *owner)
 {
-    uint32_t newest = orr_persist_get_newest_log(node->persist);
+    uint32_t newest = orr_persist_get_log_end(node->persist).generation;
 
     for (size_t i = 0; i < event->boot.file_count; i++) {
         const OrrFile *file = &event->boot.files[i];
@@ -68,6 +68,22 @@ orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *
     orr_log_loader_on_trailer(node->data.loader, recover_deletes);
     if (ORR_PLANTED(&node->config.settings, HOLES_REFUSED)) {
         orr_log_loader_refuse_holes(node->data.loader);
+    }
+}
+
+/* The node starts all the same: another member of its shard may have the missing writes. */
+static void
+warn_of_short_log(OrrNode *node, const OrrLogRecovery *recovery, OrrEffects *out)
+{
+    OrrLogEnd end = orr_persist_get_log_end(node->persist);
+
+    if (recovery->oldest_generation != 0 && recovery->sequence < end.sequence) {
+        g_autofree char *text = g_strdup_printf(
+            "log.%u was cut short since the last stop: its last %" G_GUINT64_FORMAT
+            " entries are missing",
+            end.generation, end.sequence - recovery->sequence);
+
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, text, out);
     }
 }
 
@@ -118,6 +134,7 @@ orr_node_load(OrrNode *node, size_t budget, OrrEffects *out)
         orr_node_trace(node, ORR_TRACE_STATE_REFUSED, NULL, text, out);
         status = ORR_MALFORMED;
     } else if (status == ORR_OK) {
+        warn_of_short_log(node, recovery, out);
         end_loading(node, recovery, out);
         if (node->era.change != NULL && !node->era.change->on_loaded(node)) {
             orr_node_trace(node, ORR_TRACE_STATE_REFUSED, NULL,

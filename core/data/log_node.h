@@ -1,0 +1,20 @@
+/* log_node.h - functions of the log that only the node uses. */
+#ifndef ORR_DATA_LOG_NODE_H
+#define ORR_DATA_LOG_NODE_H
+
+#include <orrery/log.h>
+
+/* A trailer is bytes of the caller that a snapshot carries in its last entry. Recovery does not
+ * apply them, and earlier releases skip them. */
+typedef void (*OrrLogTrailerSink)(void *context, OrrBytes trailer);
+
+/* Adds bytes to the trailer of the snapshot that is being written. */
+void orr_log_add_trailer(OrrLog *log, OrrBytes bytes);
+/* The loader passes the trailer to `sink`, with the context of its other sink, before it reads
+ * the logs. */
+void orr_log_loader_on_trailer(OrrLogLoader *loader, OrrLogTrailerSink sink);
+/* Returns the number of the last synced entry. The result is 0 until the beginning of the
+ * present generation is synced, and the log before it. */
+uint64_t orr_log_synced_sequence(const OrrLog *log);
+
+#endif

@@ -1,0 +1,93 @@
+/* An operator sends a replica to another shard with CLUSTER REPLICATE. */
+#include "small_cluster.h"
+
+static void
+test_last_copy_refuses_another_primary(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_ASYNC);
+    g_autofree char *replicate = NULL;
+    char id[ORR_ID_HEX_SIZE + 1];
+
+    orr_id_format(&box->nodes[0].config.id, id);
+    replicate = g_strconcat("CLUSTER REPLICATE ", id, NULL);
+    start_five(box);
+    box_kill(box, 1);
+    box_kill(box, 4);
+    box_boot(box, 4);
+    box_run(box, 3 * N);
+    T_TRUE(g_str_has_prefix(box_command(box, 4, replicate), "-ERR This replica may have"));
+
+    box_boot(box, 1);
+    box_run(box, 3 * N);
+    T_STR_EQ(box_command(box, 4, replicate), "+OK\r\n");
+    box_free(box);
+}
+
+static void
+follow_first_shard(Box *box, size_t index)
+{
+    char line[64] = "CLUSTER REPLICATE ";
+
+    orr_id_format(&box->nodes[0].config.id, line + strlen(line));
+    T_STR_EQ(box_ask(box, index, line), "+OK\r\n");
+}
+
+static void
+test_an_lww_member_lists_what_it_drops(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_LWW);
+
+    start_six(box);
+    T_STR_EQ(box_ask(box, 4, "SET {c}shared 1"), "+OK\r\n");
+    box_run(box, 2 * N);
+    box_cut(box, 1, 4, true);
+    T_STR_EQ(box_ask(box, 4, "SET {c}alone 1"), "+OK\r\n");
+    follow_first_shard(box, 4);
+
+    T_TRUE(strstr(box_ask(box, 4, "CLUSTER LEDGER"), "{c}alone") != NULL);
+    T_TRUE(strstr(box->reply->str, "{c}shared") == NULL);
+    box_free(box);
+}
+
+static void
+test_fields_expire_while_a_replica_changes_its_shard(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_ASYNC);
+
+    start_six(box);
+    box_cut(box, 1, 4, true);
+    follow_first_shard(box, 4);
+    for (int step = 0; step < 20; step++) {
+        box_run(box, N / 20);
+        T_STR_EQ(box_ask(box, 1, "HSETEX {c}h PX 9000 FIELDS 1 f 1"), ":1\r\n");
+    }
+    box_free(box);
+}
+
+/* The key `b` is in the first shard. */
+static void
+test_a_moved_replica_answers_no_false_miss(void)
+{
+    for (int is_lww = 0; is_lww < 2; is_lww++) {
+        Box *box = three_shards(is_lww ? ORR_REPLICATION_LWW : ORR_REPLICATION_ASYNC);
+
+        start_six(box);
+        T_STR_EQ(box_ask(box, 0, "SET b kept"), "+OK\r\n");
+        follow_first_shard(box, 4);
+        for (int step = 0; step < 1000; step++) {
+            T_REQUIRE(strstr(box_command(box, 4, "READONLY\r\nGET b"), "$-1") == NULL);
+            box_run(box, N / 1000);
+        }
+        T_TRUE(strstr(box_command(box, 4, "READONLY\r\nGET b"), "kept") != NULL);
+        box_free(box);
+    }
+}
+
+static const Test TESTS[] = {
+    TEST(test_last_copy_refuses_another_primary),
+    TEST(test_an_lww_member_lists_what_it_drops),
+    TEST(test_fields_expire_while_a_replica_changes_its_shard),
+    TEST(test_a_moved_replica_answers_no_false_miss),
+};
+
+T_MAIN("replicas that change their shard", TESTS)
