@@ -122,8 +122,8 @@ the hash judges *NX*, *XX*, *GT* and *LT* for itself, so repeat *EXPIRE* without
 Other differences from an ordinary hash:
 
 - *RENAME* is refused, because repeating it after a partial failure would lose fields. Use *COPY*, then *DEL*.
-- *SET* on the name of such a hash does not delete the hash. Until you *DEL* it both exist: *GET* and *HGET* find theirs, *HGETALL*
-  answers WRONGTYPE, and *DEL* deletes both.
+- *SET* or *RENAME* to the name of such a hash does not delete the hash, and *HSET* on the name of a string is refused only for fields of
+  the string's slot. Both then exist: *GET* and *HGET* find theirs, *HGETALL* answers WRONGTYPE, *EXPIRE* reaches both, and *DEL* deletes both.
 - *MULTI*, *HGETDEL* and the commands for the expiry of fields (*HEXPIRE*, *HTTL*, *HSETEX*, ...) work on fields of one slot.
   A transaction with *DEL*, *EXPIRE* or another write to a whole hash is refused if the node has fields of that hash; otherwise
   such a command finds no key. *WATCH* sees only the fields that its node has.
@@ -135,8 +135,9 @@ Other differences from an ordinary hash:
   *RESTORE* there.
 - A command of more than 4 MiB that another node would have to run is refused, and so is one with fields of more than 4,096
   slots.
-- When a shard gets its first field of a hash, it learns of the hash's expiry a moment later. If that node fails or the slot
-  moves before all shards have answered, its fields get no expiry until the next *EXPIRE*.
+- When a shard gets its first field of a hash, it learns of the hash's expiry a moment later. Its fields get no expiry until the
+  next *EXPIRE* if the node fails or the slot moves in that moment, or if no older field can be reached: they are all deleted by then,
+  or their shards are down for ten node timeouts, for 50 s, or past the deadline.
 - With _replication: lww_, *EXPIRE* and *PERSIST* of a hash need an answer from every member of every shard.
 
 # SECURITY

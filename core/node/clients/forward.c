@@ -443,7 +443,8 @@ ask(OrrNode *node, OrrForward *forward, OrrForwardPart *part, OrrEffects *out)
                     .body = orr_bytes(words, size)};
 
     move.flags = (uint8_t)(ORR_FORWARD_TIMED | (part->asking ? ORR_FORWARD_ASKING : 0u) |
-                           (part->all ? ORR_FORWARD_ALL : 0u));
+                           (part->all ? ORR_FORWARD_ALL : 0u) |
+                           (forward->asked != NULL ? ORR_FORWARD_ONLY_FIELDS : 0u));
     move.verdict = (uint8_t)protocol;
     if (owner != NULL) {
         part->asked_of = owner->id;
@@ -568,6 +569,10 @@ note_writes(const OrrNode *node, const OrrForward *forward)
 static bool
 finish(OrrNode *node, OrrForward *forward)
 {
+    if (forward->asked != NULL) {
+        orr_expiry_answered(node, forward);
+        return true;
+    }
     orr_reply_clear(node->reply);
     orr_reply_set_protocol(node->reply, forward->protocol);
     if (forward->asks_members) {
@@ -580,11 +585,7 @@ finish(OrrNode *node, OrrForward *forward)
         orr_whole_go_on(node, forward);
         return false;
     }
-    if (forward->asked != NULL) {
-        orr_expiry_answered(node, forward, orr_reply_bytes(node->reply));
-    } else {
-        orr_client_reply_later(node, forward->client, orr_reply_bytes(node->reply));
-    }
+    orr_client_reply_later(node, forward->client, orr_reply_bytes(node->reply));
     orr_reply_clear(node->reply);
     return true;
 }
@@ -604,6 +605,9 @@ look_after(OrrNode *node, OrrForward *forward, OrrEffects *out)
             ask(node, forward, part, out);
         }
         done &= part->done;
+    }
+    if (!done && forward->asked != NULL) {
+        orr_expiry_hurry(node, forward);
     }
     return done && (forward->asks_members || (orr_whole_is_covered(node, forward) &&
                                               !orr_expiry_tell_members(node, forward)));

@@ -37,6 +37,9 @@ enum {
     ORR_FORWARD_NEW_SHARD = 1u << 4,
     /* FORWARDED, after a change of an expiry: the sender has fields of the key. */
     ORR_FORWARD_HAS_FIELDS = 1u << 5,
+    /* FORWARD: the command leaves out a string of that name. Releases before 0.4.0 ignore this.
+     */
+    ORR_FORWARD_ONLY_FIELDS = ORR_FORWARD_HAS_FIELDS,
     /* FORWARDED, after a change of an expiry: all members of the sender's shard take writes. */
     ORR_FORWARD_MERGES = 1u << 6,
     /* FORWARDED, after a change of an expiry: the sender has a string of that name. */
@@ -152,7 +155,7 @@ bool orr_whole_is_under_way(const OrrNode *node, const OrrPipelined *item);
 /* Tells in the head of an answer what has moved here: `version` is a digest of the shard's
  * slots, and `index` the nanoseconds, plus one, since a part of the key has come or left; or 0.
  */
-void orr_whole_tell_moves(const OrrNode *node, OrrBytes key, OrrMove *answer);
+void orr_whole_tell_moves(const OrrNode *node, const OrrPipelined *item, OrrMove *answer);
 void orr_whole_hear_moves(const OrrNode *node, const OrrForward *forward, OrrForwardPart *part,
                           const OrrMove *answer);
 /* All parts are answered. False if slots or keys were handed over between two answers, so that
@@ -179,7 +182,9 @@ uint8_t orr_expiry_flags(const OrrNode *node, const OrrCommand *command, OrrByte
 bool orr_expiry_tell_members(const OrrNode *node, OrrForward *forward);
 /* The members have answered. If none has fields, those that are out of reach do not count. */
 void orr_expiry_members_told(OrrForward *forward);
-void orr_expiry_answered(OrrNode *node, OrrForward *forward, OrrBytes answer);
+/* Shortens the patience of a question once a shard has named an expiry. */
+void orr_expiry_hurry(const OrrNode *node, OrrForward *forward);
+void orr_expiry_answered(OrrNode *node, OrrForward *forward);
 void orr_expiry_drop(OrrForward *forward);
 
 /* forward_merge.c */

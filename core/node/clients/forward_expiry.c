@@ -20,6 +20,8 @@
 #define AT_ONCE 64u
 #define WAITING_MAX 65536u /* names; of more, nobody is asked */
 #define TRIES_MAX 10u
+#define STRAGGLER_WAIT                                                                         \
+    (100 * ORR_NS_PER_MS) /* The other shards have this long after one has named an expiry. */
 
 struct OrrAsked {
     GBytes *key;
@@ -197,19 +199,54 @@ apply(OrrNode *node, const OrrAsked *asked, int64_t expire_ms, int64_t wall_ahea
     }
     words = orr_forward_encode(args, G_N_ELEMENTS(args));
     data = g_bytes_get_data(words, &size);
-    orr_forward_run(node,
-                    &(OrrMove){.index = (uint64_t)wall_ahead_ms,
-                               .flags = ORR_FORWARD_ALL | ORR_FORWARD_TIMED,
-                               .body = orr_bytes(data, size)},
-                    answer);
+    orr_forward_run(
+        node,
+        &(OrrMove){.index = (uint64_t)wall_ahead_ms,
+                   .flags = ORR_FORWARD_ALL | ORR_FORWARD_TIMED | ORR_FORWARD_ONLY_FIELDS,
+                   .body = orr_bytes(data, size)},
+        answer);
+}
+
+/* Sets the latest expiry that a shard has named, or 0. Returns true if that decides the
+ * question: the parts of a hash have the same expiry, so one that names it stands for those
+ * that fail. */
+static bool
+read_answers(const OrrForward *forward, int64_t *expire_ms)
+{
+    bool has_all = forward->parts->len > 0;
+
+    *expire_ms = 0;
+    for (guint i = 0; i < forward->parts->len; i++) {
+        const OrrForwardPart *part = g_ptr_array_index(forward->parts, i);
+        OrrBytes answer = orr_bytes(part->answer->data, part->answer->len);
+        OrrItem item;
+
+        if (part->done && orr_item_read(&answer, &item) == ORR_OK &&
+            item.type == ORR_ITEM_INTEGER) {
+            *expire_ms = MAX(*expire_ms, item.integer);
+        } else {
+            has_all = false;
+        }
+    }
+    return has_all || *expire_ms > 0;
 }
 
 void
-orr_expiry_answered(OrrNode *node, OrrForward *forward, OrrBytes answer)
+orr_expiry_hurry(const OrrNode *node, OrrForward *forward)
+{
+    int64_t expire_ms;
+
+    if (read_answers(forward, &expire_ms)) {
+        forward->until = MIN(forward->until, node->now.mono_ns + STRAGGLER_WAIT);
+    }
+}
+
+void
+orr_expiry_answered(OrrNode *node, OrrForward *forward)
 {
     OrrAsked *asked = g_steal_pointer(&forward->asked);
-    OrrItem item;
-    bool known = orr_item_read(&answer, &item) == ORR_OK && item.type == ORR_ITEM_INTEGER;
+    int64_t expire_ms;
+    bool known = read_answers(forward, &expire_ms);
 
     node->forward.expiries->under_way--;
     known &= !asked->is_outdated;
@@ -217,8 +254,8 @@ orr_expiry_answered(OrrNode *node, OrrForward *forward, OrrBytes answer)
         asked->is_outdated = false;
         add(node, asked);
     } else {
-        if (known && item.integer > 0) {
-            apply(node, asked, item.integer, forward->wall_ahead_ms);
+        if (known && expire_ms > 0) {
+            apply(node, asked, expire_ms, forward->wall_ahead_ms);
         }
         free_asked(asked);
     }

@@ -101,9 +101,16 @@ next_slot(const OrrNode *node, const OrrPipelined *item, uint32_t from)
                                   : orr_whole_next(node, item->args[1], from);
 }
 
+static bool
+has_string(const OrrNode *node, uint32_t slot, OrrBytes key)
+{
+    return orr_keyspace_next_part(node->keyspace, key, slot) != slot;
+}
+
 /* On every object of the key; where there is none, once on nothing, for the answer to that. */
 static void
-run_all(OrrNode *node, OrrClient *guest, const OrrPipelined *item, GByteArray *answer)
+run_all(OrrNode *node, OrrClient *guest, const OrrPipelined *item, bool only_fields,
+        GByteArray *answer)
 {
     g_autoptr(GPtrArray) answers =
         g_ptr_array_new_with_free_func((GDestroyNotify)g_byte_array_unref);
@@ -112,11 +119,17 @@ run_all(OrrNode *node, OrrClient *guest, const OrrPipelined *item, GByteArray *a
 
     for (uint32_t slot = next_slot(node, item, 0); slot < ORR_SLOT_COUNT;
          slot = next_slot(node, item, slot + 1)) {
-        GByteArray *one = g_byte_array_new();
+        if (!only_fields || !has_string(node, slot, key)) {
+            GByteArray *one = g_byte_array_new();
 
-        run_one(node, guest, item, (uint16_t)slot);
-        take_reply(node, one);
-        g_ptr_array_add(answers, one);
+            run_one(node, guest, item, (uint16_t)slot);
+            take_reply(node, one);
+            g_ptr_array_add(answers, one);
+        }
+    }
+    if (answers->len == 0 && only_fields) {
+        orr_reply_integer(node->reply, -2);
+        return;
     }
     if (answers->len == 0) {
         run_one(node, guest, item, orr_slot_of_key(key));
@@ -161,12 +174,12 @@ run_words(OrrNode *node, OrrBytes words, unsigned flags, int protocol, GByteArra
         /* and the other node is told why */
     } else if (orr_whole_takes(item->command)) {
         orr_whole_run(node, guest, item);
-        orr_whole_tell_moves(node, item->args[1], &head);
+        orr_whole_tell_moves(node, item, &head);
     } else {
         orr_expiry_on_command(node, item->command, item->args[1]);
         head.flags = orr_expiry_flags(node, item->command, item->args[1]);
-        run_all(node, guest, item, answer);
-        orr_whole_tell_moves(node, item->args[1], &head);
+        run_all(node, guest, item, (flags & ORR_FORWARD_ONLY_FIELDS) != 0, answer);
+        orr_whole_tell_moves(node, item, &head);
     }
     take_reply(node, answer);
     return head;
@@ -192,10 +205,17 @@ void
 orr_forward_on_request(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEffects *out)
 {
     g_autoptr(GByteArray) answer = g_byte_array_new();
+    guint count = node->forward.list->len;
     OrrMove piece = orr_forward_run(node, move, answer);
-    OrrEffects *list = orr_node_promised(node, NULL, 0, out);
+    OrrEffects *list;
     size_t at = 0;
 
+    /* A question for the expiry leaves first: the client's next command may delete the only
+     * field that has it. */
+    if (node->forward.list->len > count) {
+        orr_forward_settle(node, out);
+    }
+    list = orr_node_promised(node, NULL, 0, out);
     piece.number = move->number;
     piece.slot = move->slot;
     do {

@@ -105,9 +105,10 @@ orr_whole_is_refused(const OrrForward *forward, OrrReply *reply)
 /* Slots that move meanwhile */
 
 void
-orr_whole_tell_moves(const OrrNode *node, OrrBytes key, OrrMove *answer)
+orr_whole_tell_moves(const OrrNode *node, const OrrPipelined *item, OrrMove *answer)
 {
-    OrrTime moved_at = orr_node_key_moved_at(node, key);
+    OrrTime moved_at = orr_node_key_moved_at(node, item->args[1]);
+    bool writes = (item->command->flags & ORR_COMMAND_WRITE) != 0;
 
     if (node->transit.ranges != NULL || orr_node_moves_wait(node)) {
         answer->version =
@@ -115,7 +116,7 @@ orr_whole_tell_moves(const OrrNode *node, OrrBytes key, OrrMove *answer)
             1u;
     }
     answer->index = moved_at != 0 ? (uint64_t)(node->now.mono_ns - moved_at) + 1 : 0;
-    answer->flags |= orr_node_fills_new_shard(node) ? ORR_FORWARD_NEW_SHARD : 0u;
+    answer->flags |= orr_node_fills_new_shard(node, writes) ? ORR_FORWARD_NEW_SHARD : 0u;
 }
 
 void

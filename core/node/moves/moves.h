@@ -70,8 +70,9 @@ bool orr_node_awaits_accord(const OrrNode *node, uint16_t slot);
 /* With `hash-slot-by: field`: the last time at which a part of this key, or of one with a
  * similar hash, has come or left in a move key by key; or 0. */
 OrrTime orr_node_key_moved_at(const OrrNode *node, OrrBytes key);
-/* True while keys move from here to a shard that owns no slots. */
-bool orr_node_fills_new_shard(const OrrNode *node);
+/* True while keys move from here to a shard that owns no slots. With `or_abandoned`, it is
+ * also true while such a shard is dead and may still return keys. */
+bool orr_node_fills_new_shard(const OrrNode *node, bool or_abandoned);
 /* The first slot from `from` on that moves key by key, or ORR_SLOT_COUNT. */
 uint32_t orr_node_next_open_slot(const OrrNode *node, uint16_t from);
 /* Makes this shard the owner of a slot. ORR_OK: it is. ORR_AGAIN: others are being asked, and

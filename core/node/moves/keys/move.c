@@ -201,8 +201,15 @@ orr_node_key_moved_at(const OrrNode *node, OrrBytes key)
 }
 
 bool
-orr_node_fills_new_shard(const OrrNode *node)
+orr_node_fills_new_shard(const OrrNode *node, bool or_abandoned)
 {
+    for (guint i = 0; or_abandoned && i < node->moves->abandoned->len; i++) {
+        const OrrAbandoned *move = &g_array_index(node->moves->abandoned, OrrAbandoned, i);
+
+        if (!move->is_outdated && orr_slotmap_count(node->context.slotmap, &move->shard) == 0) {
+            return true;
+        }
+    }
     for (guint i = 0; i < node->moves->open->len; i++) {
         const OrrOpenSlot *open = &g_array_index(node->moves->open, OrrOpenSlot, i);
 

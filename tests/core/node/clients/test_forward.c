@@ -483,7 +483,61 @@ test_a_delete_sends_its_event(void)
     box_free(box);
 }
 
+/* The string `{b}u` is at node 0. Either the string or the hash has an expiry. */
+static void
+test_a_string_and_a_hash_share_no_expiry(void)
+{
+    Box *box = rig(ORR_SPREAD_GATHER);
+
+    T_STR_EQ(ask(box, 0, "SET {b}u text PX 1000"), "+OK\r\n");
+    T_STR_EQ(ask(box, 0, "HSET {b}u {a} 1"), ":1\r\n");
+    T_STR_EQ(ask(box, 0, "HSET {b}u f1 3"), ":1\r\n");
+    T_STR_EQ(ask(box, 0, "HSET {b}v {a} 1"), ":1\r\n");
+    T_STR_EQ(ask(box, 0, "PEXPIRE {b}v 1000"), ":1\r\n");
+    T_STR_EQ(ask(box, 0, "SET {b}v text"), "+OK\r\n");
+    T_STR_EQ(ask(box, 0, "HSET {b}v f1 3"), ":1\r\n");
+    box_run(box, 2 * ORR_NS_PER_S);
+
+    T_STR_EQ(ask(box, 0, "HMGET {b}u {a} f1"), "*2\r\n$1\r\n1\r\n$1\r\n3\r\n");
+    T_STR_EQ(ask(box, 0, "GET {b}v"), "$4\r\ntext\r\n");
+    T_STR_EQ(ask(box, 0, "HGET {b}v f1"), "$-1\r\n");
+    box_free(box);
+}
+
+static void
+test_a_dead_shard_delays_no_expiry(void)
+{
+    Box *box = rig(ORR_SPREAD_GATHER);
+
+    T_STR_EQ(ask(box, 0, "HSET u {b} 1"), ":1\r\n");
+    T_STR_EQ(ask(box, 0, "PEXPIRE u 1000"), ":1\r\n");
+    box->nodes[2].silent = box->nodes[5].silent = true;
+    T_STR_EQ(ask(box, 1, "HSET u {c} 1"), ":1\r\n");
+    box_run(box, ORR_NS_PER_S);
+
+    T_STR_EQ(ask(box, 1, "HGET u {c}"), "$-1\r\n");
+    box_free(box);
+}
+
+/* The old field is deleted as soon as the new one is confirmed. */
+static void
+test_the_last_field_passes_its_expiry_on(void)
+{
+    Box *box = rig(ORR_SPREAD_GATHER);
+
+    T_STR_EQ(ask(box, 0, "HSET u {b} 1"), ":1\r\n");
+    T_STR_EQ(ask(box, 0, "EXPIRE u 100"), ":1\r\n");
+    (void)ask(box, 0, "HSET u {c} 1\r\nHDEL u {b}");
+    box_run(box, ORR_NS_PER_S);
+
+    T_STR_EQ(ask(box, 0, "TTL u"), ":99\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_string_and_a_hash_share_no_expiry),
+    TEST(test_a_dead_shard_delays_no_expiry),
+    TEST(test_the_last_field_passes_its_expiry_on),
     TEST(test_commands_that_wait_can_be_silent),
     TEST(test_a_delete_sends_its_event),
     TEST(test_a_paused_node_runs_no_part),

@@ -476,7 +476,42 @@ test_a_key_that_never_fits_empties_no_cache_twice(void)
     box_free(box);
 }
 
+/* The target owns no slots, so a command on a whole hash would not go to it. */
+static void
+test_a_spread_hash_waits_for_a_new_target(void)
+{
+    OrrSettings settings = orr_settings_default();
+    g_autofree char *line = NULL;
+    Box *box;
+
+    settings.node_timeout_ns = SECOND;
+    settings.hash_slot_by = ORR_HASH_SLOT_BY_FIELD;
+    box = box_new(1, 1, &settings);
+    box->nodes[TARGET].config.role = ORR_ROLE_PRIMARY;
+    box->nodes[TARGET].config.shard = box->nodes[TARGET].config.id;
+    box->nodes[TARGET].config.slot_range_count = 0;
+    box_boot_all(box);
+    box_run(box, 5 * SECOND);
+    T_STR_EQ(ask(box, SOURCE, "HSET h {b} 1 {c} 2"), ":2\r\n");
+    open_slot(box);
+    line = migrate_line(box, "h");
+    T_STR_EQ(ask(box, SOURCE, line), OK);
+    box_kill(box, TARGET);
+    box_run(box, 3 * SECOND);
+    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
+
+    T_STR_EQ(ask(box, SOURCE, "HLEN h"), ":1\r\n");
+    T_TRUE(g_str_has_prefix(ask(box, SOURCE, "DEL h"), "-IOERR"));
+
+    box_boot(box, TARGET);
+    T_STR_EQ(ask(box, SOURCE, "DEL h"), ":1\r\n");
+    box_run(box, 5 * SECOND);
+    T_STR_EQ(ask(box, SOURCE, "HLEN h"), ":0\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_spread_hash_waits_for_a_new_target),
     TEST(test_a_key_that_never_fits_empties_no_cache_twice),
     TEST(test_a_cache_takes_back_more_than_it_holds),
     TEST(test_keys_reach_an_owner_that_raises_its_epoch),
