@@ -34,32 +34,28 @@ stand(OrrNode *node, uint8_t flags, OrrTime until, OrrEffects *out)
     (void)orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, out);
 }
 
-/* An empty primary offers its shard to any replica with data. A replica that has not caught up
- * since its start leaves it to a mate that may have more, unless that mate stays silent. A
- * replica that has lost its own data since the offer also waits for a silent mate. */
-static bool
-defers_to_mate(const OrrNode *node)
+/* An empty primary offers its shard to any replica with data. The data of a replica that has
+ * not been in sync lately may be of any age, so it waits for a silent mate, too. */
+const OrrMember *
+orr_node_defers_to(const OrrNode *node)
 {
     const OrrMember *self = orr_node_self(node);
-    bool is_empty = node->context.offset == 0;
-    OrrTime since_ns =
-        is_empty ? INT64_MIN : node->now.mono_ns - 2 * node->config.settings.node_timeout_ns;
 
-    if (is_empty ? node->emptied.held == 0
-                 : orr_fitness_of_self(&node->context) == ORR_STANDING_YES) {
-        return false;
+    if (node->context.offset == 0 ? node->emptied.held == 0
+                                  : orr_fitness_of_self(&node->context) == ORR_STANDING_YES) {
+        return NULL;
     }
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        bool may_have_more = mate->pulse_at == 0 ? node->context.boot_ns > since_ns
-                                                 : mate->pulse_at > since_ns &&
-                                                       mate->offset > node->context.offset;
+        bool is_silent = mate->pulse_at == 0 || node->now.mono_ns - mate->pulse_at >
+                                                    node->config.settings.node_timeout_ns;
 
         if (mate != self && !orr_member_is_primary(mate) && orr_member_counts(mate) &&
-            mate->role != ORR_ROLE_WITNESS && may_have_more) {
-            return true;
+            mate->role != ORR_ROLE_WITNESS &&
+            (is_silent || mate->offset > node->context.offset)) {
+            return mate;
         }
     }
-    return false;
+    return NULL;
 }
 
 void
@@ -87,7 +83,7 @@ orr_node_on_handover(OrrNode *node, OrrMember *peer, const OrrMessage *message, 
         }
     } else if (from_primary && message->type == ORR_MESSAGE_HANDOVER) {
         if (!node->context.loading && !node->data.disk_failed &&
-            (handover->offset > 0 || !defers_to_mate(node))) {
+            (handover->offset > 0 || orr_node_defers_to(node) == NULL)) {
             stand(node, ORR_VOTE_CONSENT, node->now.mono_ns + node->context.lease_length.own_ns,
                   out);
         }

@@ -378,6 +378,16 @@ orr_node_is_forgotten(const OrrNode *node)
     return node->role.forgotten;
 }
 
+static bool
+follows_empty_primary(const OrrNode *node)
+{
+    const OrrMember *primary =
+        orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
+
+    return node->era.kind->streams && primary != NULL && orr_member_answers(primary) &&
+           primary->pulse_at != 0 && primary->offset == 0;
+}
+
 const char *
 orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
 {
@@ -399,7 +409,9 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
             return node->role.handover.ready ? "lacks the primary's last writes"
                                              : "the primary has not consented";
         }
-        return orr_election_wait_reason(node->election);
+        *awaited = follows_empty_primary(node) ? orr_node_defers_to(node) : NULL;
+        return *awaited != NULL ? "another replica may have newer data"
+                                : orr_election_wait_reason(node->election);
     }
     if (node->role.fence == ORR_FENCE_BEHIND) {
         *awaited = orr_members_find(node->context.members, &node->role.behind_replica);

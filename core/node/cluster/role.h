@@ -97,6 +97,8 @@ const char *orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
 bool orr_node_is_forgotten(const OrrNode *node);
 /* True while this primary must leave the shard to that replica, which has newer data. */
 bool orr_node_waits_for_copy(const OrrNode *node, const OrrMember *replica);
+/* Returns the replica to which this one leaves the offer of an empty primary, or NULL. */
+const OrrMember *orr_node_defers_to(const OrrNode *node);
 /* True while it knows only itself, but owns a part of the slots as one among others. */
 bool orr_node_is_part_of_more(const OrrNode *node);
 bool orr_node_knows_minority(const OrrNode *node);

@@ -234,7 +234,53 @@ test_a_short_log_is_reported(void)
     }
 }
 
+/* Replica 4 has missed a write, dead or cut off. Replica 7 has it and is down while the primary
+ * is emptied. The wait ends when replica 7 returns, or by an operator's command. */
+static void
+test_an_old_replica_waits_for_a_silent_one(void)
+{
+    for (unsigned form = 0; form < 12; form++) {
+        OrrSettings settings = quick_settings();
+        char forget[64] = "CLUSTER FORGET ";
+        bool is_cut_off = (form & 2u) != 0;
+        unsigned way = form / 4;
+        Box *box;
+
+        settings.coordination =
+            (form & 1u) != 0 ? ORR_COORDINATION_RAFT : settings.coordination;
+        box = box_new(3, 2, &settings);
+        box_boot_all(box);
+        box_run(box, 5 * N);
+        T_STR_EQ(box_ask(box, 1, "SET c old"), "+OK\r\n");
+        box_run(box, 2 * N);
+        box->nodes[4].silent = true;
+        T_STR_EQ(box_ask(box, 1, "SET c new"), "+OK\r\n");
+        box_run(box, 15 * N);
+        box_kill(box, 7);
+        restart_without_data(box, 1);
+        if (!is_cut_off) {
+            restart(box, 4);
+        }
+        box->nodes[4].silent = false;
+        box_run(box, 8 * N);
+        T_EQ(box_owner(box, 7365), -1);
+        T_TRUE(strstr(box_ask(box, 4, "INFO replication"), "may have newer data") != NULL);
+
+        orr_id_format(&box->nodes[7].config.id, forget + strlen(forget));
+        if (way == 0) {
+            box_boot(box, 7);
+        } else {
+            T_STR_EQ(box_ask(box, 4, way == 1 ? forget : "CLUSTER FAILOVER FORCE"), "+OK\r\n");
+        }
+        box_run(box, 5 * N);
+        T_STR_EQ(box_ask(box, way == 0 ? 7 : 4, "GET c"),
+                 way == 0 ? "$3\r\nnew\r\n" : "$3\r\nold\r\n");
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_an_old_replica_waits_for_a_silent_one),
     TEST(test_copied_directory_loses_no_writes),
     TEST(test_a_missing_newest_log_is_refused),
     TEST(test_an_emptied_member_lists_no_keys),
