@@ -40,9 +40,11 @@ lacks_data(const OrrContext *context, const OrrMember *primary, const OrrVoteReq
     uint64_t since = ORR_PLANTED(context->settings, BUMPS_FORGET) ? primary->shard_epoch
                                                                   : primary->shard->since;
     bool followed = request->data_epoch >= since;
+    bool is_heard =
+        primary->pulse_at != 0; /* Otherwise `offset_then` is from the disk, or 0. */
 
-    return primary->pulse_at != 0 && primary->shard_epoch == request->shard_epoch &&
-           request->offset < (followed ? primary->offset_then : primary->offset);
+    return primary->shard_epoch == request->shard_epoch &&
+           request->offset < (followed || !is_heard ? primary->offset_then : primary->offset);
 }
 
 /* Moves do not wait for a forgotten replica. One that was cut off until its ban had ended does

@@ -67,6 +67,7 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     orr_lease_length_begin(context, node->now.mono_ns, saved->lease_length);
     node->saved.voters = saved->voters;
     node->coordinator->restore(node, saved);
+    orr_persist_restore_offsets(node->persist, context->members);
     orr_node_restore_settings(node, saved);
     node->emptied.held = saved->held;
     node->role.elected = saved->elected;

@@ -38,6 +38,7 @@ enum {
     TAG_FOLLOWS_RAFT = ORR_STATE_TAGS - 1, /* It is in STATE, too, and outlasts a reset. */
     TAG_OTHERS = 1,                        /* in CONFIG */
     TAG_OF = 2,                            /* the cluster that they belong to */
+    TAG_OFFSETS = 3,                       /* See persist_offsets.c. */
 };
 
 struct OrrPersist {
@@ -58,6 +59,8 @@ struct OrrPersist {
     OrrSlotSet owned;
     OrrSlotSet owned_next;
 };
+
+void orr_persist_set_offsets(OrrPersist *persist, const OrrMembers *members);
 
 static inline OrrReader
 value_of(const OrrStateLog *log, uint8_t tag)

@@ -14,6 +14,17 @@ orr_node_saved_begin(OrrNode *node)
     node->saved.members_at = ORR_NEVER;
 }
 
+static bool
+is_config_outdated(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+
+    return node->saved.members_change != members->change ||
+           orr_persist_config_has_failed(node->persist) ||
+           (orr_members_is_voter(members, members->self) &&
+            orr_persist_has_old_offsets(node->persist, members));
+}
+
 /* With the housekeeping. */
 void
 orr_node_saved_refresh(OrrNode *node)
@@ -22,9 +33,7 @@ orr_node_saved_refresh(OrrNode *node)
         node->saved.epoch.failed = false;
         node->saved.epoch.saving = node->saved.epoch.saved;
     }
-    if ((node->saved.members_change != node->context.members->change ||
-         orr_persist_config_has_failed(node->persist)) &&
-        node->saved.members_at == ORR_NEVER) {
+    if (node->saved.members_at == ORR_NEVER && is_config_outdated(node)) {
         node->saved.members_at =
             node->now.mono_ns + MAX(node->config.settings.node_timeout_ns,
                                     (OrrTime)node->context.members->count * CONFIG_PAUSE);
