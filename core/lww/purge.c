@@ -4,6 +4,7 @@
  * with the marks. Until its walk reaches an item, each use of that item removes it first.
  */
 #include "lww/member.h"
+#include "wire/decimal.h"
 
 #include <orrery/slots.h>
 
@@ -89,9 +90,11 @@ remove_purged(OrrLww *self, const Item *item, void *context)
     (void)context;
     if (orr_lww_is_purged(self, &item->name, &item->value)) {
         OrrVersioned rest = orr_lww_after(self, &item->value, UINT64_MAX);
+        int64_t number;
+        bool may_count =
+            rest.share_count > 0 || orr_decimal_read(item->value.write.bytes, &number);
 
-        orr_lww_keep_only(self, item, &rest,
-                          rest.share_count > 0 ? orr_versioned_expire_ms(&rest) : 0);
+        orr_lww_keep_only(self, item, &rest, may_count ? orr_versioned_expire_ms(&rest) : 0);
     }
 }
 

@@ -238,15 +238,19 @@ list_conflicts(OrrLww *self, const OrrLwwName *name, const OrrVersioned *result)
 
 /* A string against a hash */
 
-/* The value with the stamp of its last write or increment. `text` is room for a count. */
+/* The value with the stamp of the last write or increment that is part of it. `text` is room
+ * for a count. */
 static OrrConflictSide
 last_of(const OrrVersioned *value, uint8_t *text)
 {
-    OrrConflictSide side = {value->write.stamp, ORR_WRITE_STRING, value->write.bytes};
+    OrrConflictSide side = {.kind = ORR_WRITE_STRING, .value = value->write.bytes};
     OrrReading reading = orr_versioned_read(value, -1);
 
+    if (value->write.kind == ORR_WRITE_STRING) {
+        side.stamp = value->write.stamp;
+    }
     for (size_t i = 0; i < value->share_count; i++) {
-        if (value->shares[i].count > 0 &&
+        if (lww_counts(&value->shares[i]) &&
             orr_stamp_compare(&value->shares[i].stamp, &side.stamp) > 0) {
             side.stamp = value->shares[i].stamp;
         }
@@ -336,7 +340,8 @@ typedef struct Sequel {
     bool repeats;  /* must_repeat() */
     Mark cleared;  /* fields up to this mark, likewise */
     int64_t lost_expire_ms;
-    bool valued; /* the item has got a value */
+    int64_t hash_expire_ms; /* The key had this expiry before it got a value. */
+    bool valued;            /* the item has got a value */
 } Sequel;
 
 static void
@@ -388,6 +393,14 @@ follow_merge(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
     }
     if (sequel->valued) {
         settle_type(self, name);
+    }
+    if (sequel->hash_expire_ms != 0) {
+        Item head = orr_lww_read(self, name);
+
+        if (!lww_has_value(&head.value) && orr_versioned_expire_ms(&head.value) == 0) {
+            orr_lww_restore_expiry(self, name,
+                                   sequel->hash_expire_ms); /* The string has lost. */
+        }
     }
 }
 
@@ -454,6 +467,9 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     sequel.valued = lww_has_value(&result) && !lww_has_value(&item->value);
     if (lww_is_deleted(&result) && !lww_is_expired(&item->value, self->now.wall_ms)) {
         sequel.lost_expire_ms = orr_versioned_expire_ms(&item->value);
+    }
+    if (sequel.valued && !name->is_field && !lww_is_expired(&item->value, self->now.wall_ms)) {
+        sequel.hash_expire_ms = orr_versioned_expire_ms(&item->value);
     }
     if (self->cache.evicted && self->cache.on_part != NULL && source->peer != NULL &&
         ((sequel.valued && name->is_field) || persists_hash(item, &result)) &&

@@ -102,6 +102,7 @@ core_tests = {
     'lww_map',
     'lww_moves',
     'lww_limits',
+    'lww_types',
   ],
   'node/cluster': [
     'voters',
