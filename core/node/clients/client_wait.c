@@ -92,13 +92,21 @@ has_replicas(const OrrNode *node, const OrrClient *client)
     return orr_copies_acked(node, client->wait_offset) >= client->wait_replicas;
 }
 
+/* A demoted primary has no replicas, also for a client that has not written. */
+static bool
+waits_in_vain(const OrrNode *node, const OrrClient *client)
+{
+    return has_failed_over(node, client) ||
+           (!node->era.kind->merges && !orr_node_is_primary(node));
+}
+
 static bool
 is_over(const OrrNode *node, const OrrClient *client)
 {
     switch (client->waiting) {
     case ORR_CLIENT_WAITS_FOR_REPLICAS:
         return node->now.mono_ns >= client->wait_until || has_replicas(node, client) ||
-               has_failed_over(node, client);
+               waits_in_vain(node, client);
     case ORR_CLIENT_WAITS_FOR_UNPAUSE:
         return node->now.mono_ns >= node->data.paused_until;
     case ORR_CLIENT_WAITS_FOR_SAVE:
@@ -176,7 +184,7 @@ due_at(const OrrNode *node, const OrrClient *client)
         return orr_node_is_saving(node) ? ORR_NEVER : 0;
     }
     if (client->waiting == ORR_CLIENT_WAITS_FOR_REPLICAS &&
-        (has_replicas(node, client) || has_failed_over(node, client))) {
+        (has_replicas(node, client) || waits_in_vain(node, client))) {
         return 0;
     }
     return client->wait_until;

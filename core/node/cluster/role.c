@@ -436,6 +436,7 @@ demote(OrrNode *node, OrrEffects *out)
     trace.other = orr_node_self(node)->shard->primary;
     trace.value = node->context.offset;
     orr_context_trace(&node->context, out, &trace);
+    orr_node_warn_of_old_successor(node, out);
     for (OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
         mate->probe.takes_our_data = false;

@@ -53,6 +53,23 @@ orr_node_note_missing_files(OrrNode *node)
     }
 }
 
+/* No ledger can list these writes, because no node has them. */
+void
+orr_node_warn_of_old_successor(OrrNode *node, OrrEffects *out)
+{
+    uint64_t kept = orr_node_self(node)->shard->start_offset;
+
+    if (node->era.kind->streams && node->context.offset == 0 &&
+        node->emptied.held > MAX(kept, HELD_UNKNOWN)) {
+        g_autofree char *text = g_strdup_printf(
+            "has lost its data, and its successor may lack the last %" G_GUINT64_FORMAT
+            " bytes of writes",
+            node->emptied.held - kept);
+
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, text, out);
+    }
+}
+
 void
 orr_node_acknowledge_loss(OrrNode *node, OrrEffects *out)
 {

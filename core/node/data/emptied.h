@@ -18,6 +18,8 @@ void orr_node_hear_of_data(OrrNode *node, uint64_t held, OrrEffects *out);
 /* The node has booted without a log. The boot's write stores that. */
 void orr_node_note_missing_files(OrrNode *node);
 void orr_node_warn_of_loss(OrrNode *node, OrrEffects *out);
+/* Call it when the node is demoted. */
+void orr_node_warn_of_old_successor(OrrNode *node, OrrEffects *out);
 /* How far they went, if this primary serves without them; or 0. */
 uint64_t orr_node_lost_data(const OrrNode *node);
 /* An operator knows. */

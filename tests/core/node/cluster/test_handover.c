@@ -367,7 +367,21 @@ test_restarted_voters_elect_no_old_replica(void)
     }
 }
 
+static void
+test_a_demotion_ends_each_wait(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = box_new(3, 1, &settings);
+
+    box_boot_all(box);
+    box_run(box, 10 * ORR_NS_PER_S);
+    T_STR_EQ(box_command(box, 4, "CLUSTER FAILOVER"), "+OK\r\n");
+    T_STR_EQ(box_ask(box, 1, "WAIT 2 0"), ":0\r\n");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_demotion_ends_each_wait),
     TEST(test_restarted_voters_elect_no_old_replica),
     TEST(test_consent_does_not_count_against_a_later_lease),
     TEST(test_consent_does_not_outlast_its_pause),

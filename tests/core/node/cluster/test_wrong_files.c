@@ -275,6 +275,7 @@ test_an_old_replica_waits_for_a_silent_one(void)
         box_run(box, 5 * N);
         T_STR_EQ(box_ask(box, way == 0 ? 7 : 4, "GET c"),
                  way == 0 ? "$3\r\nnew\r\n" : "$3\r\nold\r\n");
+        T_EQ(box_traced(box, "its successor may lack"), way != 0);
         box_free(box);
     }
 }
