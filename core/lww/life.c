@@ -168,13 +168,13 @@ end_field(OrrLww *self, const Item *field, void *context)
 {
     const Ends *ends = context;
     OrrVersioned rest = field->value;
-    Mark end = has_own_data(self, &rest) ? ends->own : ends->others;
 
     if (!cut(self, &rest, *ends)) {
         return;
     }
-    /* A member that lacked the end of the hash may have changed the field's expiry after it. */
-    if (!lww_has_value(&rest) && orr_mark_of(&rest.expiry.stamp) > end) {
+    /* A removal that followed the field's expiry would also take a concurrent HSET before it.
+     */
+    if (!lww_has_value(&rest) && orr_lww_is_set(&rest.expiry.stamp)) {
         orr_lww_remove_write(self, field);
     } else {
         orr_lww_keep_only(self, field, &rest,
@@ -274,7 +274,11 @@ orr_lww_end_before_merge(OrrLww *self, const Item *item, const OrrVersioned *new
     Mark written = orr_mark_of(lww_part(news, 0));
     Mark end = orr_lww_end_of(ours);
 
-    if (!overwrites(news, ours)) {
+    if (!overwrites(news, ours) && !lww_has_value(ours) && lww_has_value(news) &&
+        orr_stamp_compare(&news->expiry.stamp, &latest) > 0) {
+        /* A string that loses against these fields could take their expiry with it. */
+        orr_lww_end_fields(self, &item->name, end, end);
+    } else if (!overwrites(news, ours)) {
         /* Only the writer of an expiry knows that it has not renewed it since. But it may have
          * dropped a value that is stable here, and then corrects nothing. */
         if ((is_own(self, &latest) || orr_marks_have(self->stable, &latest) ||

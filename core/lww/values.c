@@ -274,13 +274,16 @@ contest_field(OrrLww *self, const Item *field, void *context)
     Item head = orr_lww_read_head(self, &field->name);
     OrrConflictSide of_string = last_of(&head.value, texts[0]);
     OrrConflictSide of_field = last_of(&field->value, texts[1]);
+    /* An earlier contest has moved the expiry into its removal. */
+    OrrStamp expiry_set = head.value.write.kind == ORR_WRITE_STRING
+                              ? head.value.expiry.stamp
+                              : orr_versioned_latest(&head.value);
 
     if (orr_stamp_compare(&of_field.stamp, &of_string.stamp) > 0) {
         list(self, &head.name,
              (OrrConflict){.lost = of_string, .won = of_field, .reason = ORR_MERGE_TYPE});
         contest->string_lost = true;
-        contest->hash_expires |=
-            orr_id_equal(&head.value.expiry.stamp.node, &of_field.stamp.node);
+        contest->hash_expires |= orr_id_equal(&expiry_set.node, &of_field.stamp.node);
     } else {
         list(self, &field->name,
              (OrrConflict){.lost = of_field, .won = of_string, .reason = ORR_MERGE_CLEARED});
@@ -312,7 +315,7 @@ settle_type(OrrLww *self, const OrrLwwName *name)
         OrrVersioned rest = orr_lww_after(self, &head.value, UINT64_MAX);
 
         orr_lww_keep_only(self, &head, &rest,
-                          contest.hash_expires ? head.value.expiry.expire_ms : 0);
+                          contest.hash_expires ? orr_versioned_expire_ms(&head.value) : 0);
     }
     orr_lww_show_key(self, name);
 }
@@ -340,8 +343,7 @@ typedef struct Sequel {
     bool repeats;  /* must_repeat() */
     Mark cleared;  /* fields up to this mark, likewise */
     int64_t lost_expire_ms;
-    int64_t hash_expire_ms; /* The key had this expiry before it got a value. */
-    bool valued;            /* the item has got a value */
+    bool valued; /* the item has got a value */
 } Sequel;
 
 static void
@@ -393,14 +395,6 @@ follow_merge(OrrLww *self, const OrrLwwName *name, const Sequel *sequel)
     }
     if (sequel->valued) {
         settle_type(self, name);
-    }
-    if (sequel->hash_expire_ms != 0) {
-        Item head = orr_lww_read(self, name);
-
-        if (!lww_has_value(&head.value) && orr_versioned_expire_ms(&head.value) == 0) {
-            orr_lww_restore_expiry(self, name,
-                                   sequel->hash_expire_ms); /* The string has lost. */
-        }
     }
 }
 
@@ -467,9 +461,6 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     sequel.valued = lww_has_value(&result) && !lww_has_value(&item->value);
     if (lww_is_deleted(&result) && !lww_is_expired(&item->value, self->now.wall_ms)) {
         sequel.lost_expire_ms = orr_versioned_expire_ms(&item->value);
-    }
-    if (sequel.valued && !name->is_field && !lww_is_expired(&item->value, self->now.wall_ms)) {
-        sequel.hash_expire_ms = orr_versioned_expire_ms(&item->value);
     }
     if (self->cache.evicted && self->cache.on_part != NULL && source->peer != NULL &&
         ((sequel.valued && name->is_field) || persists_hash(item, &result)) &&

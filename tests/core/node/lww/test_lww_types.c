@@ -9,7 +9,7 @@ typedef struct Case {
 
 /* With `is_long`, the backlogs overflow, and the members compare their data. */
 static Box *
-merge(const Case *test, bool is_long)
+cut(const Case *test, bool is_long)
 {
     OrrSettings settings = lww_settings();
     Box *box;
@@ -24,6 +24,14 @@ merge(const Case *test, bool is_long)
     for (size_t i = 0; i < 4 && is_long; i++) {
         (void)say(box, i % 2, "SETRANGE filler%zu 70000 x", i);
     }
+    return box;
+}
+
+static Box *
+merge(const Case *test, bool is_long)
+{
+    Box *box = cut(test, is_long);
+
     heal(box);
     return box;
 }
@@ -34,9 +42,6 @@ test_the_later_hash_stays_with_its_expiry(void)
     static const Case CASES[] = {
         {"PING", "INCR k;INCR k", "HSET k a 1 b 2;EXPIRE k 1000"},
         {"PING", "SET k 5;INCR k", "HSET k a 1 b 2;EXPIRE k 1000"},
-        {"HSET k old 0;EXPIRE k 1000", "SET k s EX 50", "HSET k a 1 b 2"},
-        {"HSET k old 0;EXPIRE k 1000", "SET k s", "HSET k a 1 b 2"},
-        {"HSET k old 0;EXPIRE k 1000", "DEL k;SET k s", "HSET k a 1 b 2"},
     };
 
     for (size_t i = 0; i < 2 * G_N_ELEMENTS(CASES); i++) {
@@ -79,7 +84,45 @@ test_increments_keep_their_expiry_in_a_flush(void)
     box_free(box);
 }
 
+static void
+test_expired_fields_stay_away(void)
+{
+    static const Case CASES[] = {
+        {"PING", "SET k s", "HSET k a 1;PEXPIRE k 500"},
+        {"PING", "INCR k", "HSET k a 1;PEXPIRE k 500"},
+    };
+
+    for (size_t i = 0; i < 2 * G_N_ELEMENTS(CASES); i++) {
+        Box *box = cut(&CASES[i / 2], i % 2 == 1);
+
+        (void)say(box, 0, "PEXPIRE k 500");
+        box_run(box, SECOND);
+        heal(box);
+        T_EVERYWHERE(box, "EXISTS k", "0");
+        box_free(box);
+    }
+}
+
+/* Member 0 gives the old field an expiry, and then its hash expires. Member 1 has begun a new
+ * hash. */
+static void
+test_an_expired_hash_takes_no_new_field(void)
+{
+    for (int is_long = 0; is_long < 2; is_long++) {
+        Box *box = cut(&(Case){"HSET k a 0;EXPIRE k 3", "PING", "DEL k;HSET k a new"}, is_long);
+
+        T_STR_EQ(say(box, 0, "HEXPIRE k 1000 FIELDS 1 a"), "1");
+        box_run(box, 3 * SECOND);
+        (void)say(box, 0, "HSET k b later");
+        heal(box);
+        T_EVERYWHERE(box, "HMGET k a b", "new later");
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_expired_fields_stay_away),
+    TEST(test_an_expired_hash_takes_no_new_field),
     TEST(test_the_later_hash_stays_with_its_expiry),
     TEST(test_a_lost_increment_names_its_writer),
     TEST(test_increments_keep_their_expiry_in_a_flush),
