@@ -2,8 +2,27 @@
 #include "election/fitness.h"
 
 #include "base/like.h"
+#include "membership/staleness.h"
 
 #include <glib.h>
+
+/* Once the primary is forgotten, old data is better than none, unless a replica has more. */
+static bool
+is_too_old(const OrrMembers *members, const OrrMember *replica, uint64_t offset)
+{
+    const OrrShard *shard = replica->shard;
+    bool has_hope = orr_members_primary_of(members, shard) != NULL;
+
+    if (offset >= orr_required_offset(shard)) {
+        return false;
+    }
+    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
+        has_hope |=
+            mate != replica && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate) &&
+            (mate->pulse_at == 0 || !orr_member_is_stale(mate)) && mate != members->self;
+    }
+    return has_hope;
+}
 
 OrrStanding
 orr_fitness_of_self(const OrrContext *context)
@@ -26,7 +45,8 @@ orr_fitness_of_self(const OrrContext *context)
         return orr_like_data_is_old(context) ? ORR_STANDING_DATA_OLD : ORR_STANDING_YES;
     }
     /* since its last word a primary cannot have written more than its lease allowed */
-    return last_word - context->in_sync_ns > orr_replica_validity_ns(settings)
+    return last_word - context->in_sync_ns > orr_replica_validity_ns(settings) ||
+                   is_too_old(context->members, context->members->self, context->offset)
                ? ORR_STANDING_DATA_OLD
                : ORR_STANDING_YES;
 }
@@ -39,12 +59,9 @@ lacks_data(const OrrContext *context, const OrrMember *primary, const OrrVoteReq
 {
     uint64_t since = ORR_PLANTED(context->settings, BUMPS_FORGET) ? primary->shard_epoch
                                                                   : primary->shard->since;
-    bool followed = request->data_epoch >= since;
-    bool is_heard =
-        primary->pulse_at != 0; /* Otherwise `offset_then` is from the disk, or 0. */
 
-    return primary->shard_epoch == request->shard_epoch &&
-           request->offset < (followed || !is_heard ? primary->offset_then : primary->offset);
+    return request->data_epoch < since && primary->pulse_at != 0 &&
+           primary->shard_epoch == request->shard_epoch && request->offset < primary->offset;
 }
 
 /* Moves do not wait for a forgotten replica. One that was cut off until its ban had ended does
@@ -132,6 +149,10 @@ orr_fitness_of_candidate(const OrrContext *context, OrrTime now_ns, const OrrMem
     }
     if (primary != NULL && (lacks_data(context, primary, request) ||
                             may_lack_moves(context, primary, candidate, request))) {
+        return ORR_VOTE_DENIED_DATA_OLDER;
+    }
+    if (is_too_old(context->members, candidate,
+                   useful_offset(candidate->shard, request->data_epoch, request->offset))) {
         return ORR_VOTE_DENIED_DATA_OLDER;
     }
     if (knows_newer_copy(context, now_ns, candidate, request)) {

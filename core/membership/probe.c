@@ -3,6 +3,7 @@
 
 #include "membership/coverage.h"
 #include "membership/lease_length.h"
+#include "membership/staleness.h"
 #include "membership/tell.h"
 #include "wire/contact.h"
 
@@ -30,7 +31,7 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
         orr_members_is_settled(context->members) ? ORR_VOTERS_SETTLED : ORR_VOTERS_CHANGING;
     pulse->cluster_ms = context->cluster_ms;
     pulse->plan_stamp = context->plan_stamp;
-    pulse->more_flags =
+    pulse->more_flags |=
         (uint8_t)((context->holds_slots ? ORR_PULSE_HOLDS_SLOTS : 0) |
                   (context->merges ? ORR_PULSE_MERGES : 0) |
                   (context->misses_lww ? ORR_PULSE_MISSES_LWW : 0) |
@@ -137,11 +138,17 @@ tell_with_probe(const OrrDetector *detector, OrrTime now_ns, const OrrMember *pe
     return extras;
 }
 
-/* A member that came back without data may know of none: so it is told. */
-static uint64_t
-held_by_shard_of(const OrrMember *peer)
+/* A member that came back without data may know of none, and a stale replica may not know how
+ * far its primary has got. */
+static void
+tell_of_missing_data(const OrrMember *peer, OrrPulse *pulse)
 {
-    return peer->pulse_at != 0 && peer->offset == 0 ? peer->shard->filled : 0;
+    if (peer->pulse_at != 0 && peer->offset == 0) {
+        pulse->held = peer->shard->filled;
+    } else if (peer->pulse_at != 0 && orr_member_is_stale(peer)) {
+        pulse->held = orr_required_offset(peer->shard);
+        pulse->more_flags |= ORR_PULSE_STALE;
+    }
 }
 
 void
@@ -153,7 +160,7 @@ orr_detector_probe(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, OrrEf
 
     orr_message_begin(&message, ORR_MESSAGE_PING, sizeof message.pulse);
     message.pulse.probe = (uint64_t)now_ns;
-    message.pulse.held = held_by_shard_of(peer);
+    tell_of_missing_data(peer, &message.pulse);
     if (detector->hooks != NULL) {
         with_shard = detector->hooks->fill_probe(detector->owner, now_ns, peer, &message.pulse);
     }
@@ -203,7 +210,7 @@ answer(OrrDetector *detector, OrrTime now_ns, const OrrAddress *to, OrrMember *p
     extras.is_to_stranger = false;
     orr_message_begin(&message, ORR_MESSAGE_PONG, sizeof message.pulse);
     message.pulse.probe = question->pulse.probe;
-    message.pulse.held = held_by_shard_of(peer);
+    tell_of_missing_data(peer, &message.pulse);
     if (detector->hooks != NULL) {
         detector->hooks->fill_answer(detector->owner, now_ns, peer, &question->pulse,
                                      &message.pulse);
@@ -274,6 +281,9 @@ note_offset(const OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const 
         peer->mid_at = now_ns;
     } else if (now_ns - peer->mid_at >= validity / 2) {
         peer->offset_then = peer->offset_mid;
+        if (orr_member_is_primary(peer) && pulse->shard_epoch >= peer->shard->since) {
+            orr_require_offset(peer->shard, peer->offset_then);
+        }
         peer->offset_mid = pulse->offset;
         peer->mid_at = now_ns;
     }
@@ -281,6 +291,19 @@ note_offset(const OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const 
     peer->shard->filled = MAX(peer->shard->filled, pulse->offset);
     if ((pulse->more_flags & ORR_PULSE_HAS_KEYS) != 0) {
         peer->shard->filled = MAX(peer->shard->filled, FILLED_BY_LWW);
+    }
+}
+
+/* A replica that was in sync lately knows better: the sender may speak of an ended history. */
+static void
+note_own_staleness(const OrrContext *context, OrrTime now_ns, const OrrPulse *pulse)
+{
+    OrrShard *shard = context->members->self->shard;
+
+    if ((pulse->more_flags & ORR_PULSE_STALE) != 0 &&
+        pulse->held > orr_required_offset(shard) &&
+        now_ns - context->in_sync_ns > orr_replica_validity_ns(context->settings) / 2) {
+        orr_require_offset(shard, pulse->held);
     }
 }
 
@@ -344,6 +367,7 @@ orr_detector_on_pulse(OrrDetector *detector, OrrTime now_ns, const OrrAddress *f
         detector->hooks->on_pulse(detector->owner, now_ns, peer, message);
     }
     note_offset(detector, now_ns, peer, pulse);
+    note_own_staleness(detector->context, now_ns, pulse);
     peer->shard_epoch = pulse->shard_epoch;
     peer->pulse_at = now_ns;
     orr_members_set_face(peer, pulse->hostname, pulse->tls_port,

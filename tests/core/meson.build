@@ -114,6 +114,7 @@ core_tests = {
     'leave',
     'reset',
     'meet',
+    'old_replicas',
     'other_shard',
     'wrong_files',
     'wrong_settings',

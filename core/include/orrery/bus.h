@@ -298,6 +298,8 @@ ORR_API ORR_MUST_USE OrrStatus orr_fact_next(OrrBytes *rest, OrrFact *fact);
 /* These tell the sender's settings, if it announces its `hash-slot-by` as a capability. */
 #define ORR_PULSE_IS_CACHE 32u
 #define ORR_PULSE_ALL_VOTE 64u
+/* `held` is an old offset of the receiver's primary, and the receiver seems to lack it. */
+#define ORR_PULSE_STALE 128u
 
 /* A primary asks the voters to agree to this before it serves new slots. */
 typedef struct OrrAccord {
@@ -356,7 +358,7 @@ typedef struct OrrPulse {
     OrrBytes hostname; /* valid for orr_hostname_is_valid() */
     OrrAccord accord;  /* with ORR_PULSE_ACCORD */
     /* Sent to a member that has no data: the greatest replication offset known of its shard.
-     * 0: none. */
+     * 0: none. See also ORR_PULSE_STALE. */
     uint64_t held;
     OrrBytes facts;
     uint8_t voters_state; /* OrrVotersState; optional field */

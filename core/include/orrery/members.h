@@ -71,6 +71,9 @@ typedef struct OrrShard {
     OrrTime dead_since;
     /* One bit, chosen by the id, is set for each member whose tombstone has expired. */
     uint64_t expired_bans;
+    /* A replica that does not have the data up to this offset may not replace the primary. */
+    uint64_t required_offset;
+    uint64_t required_since; /* `since` had this value when that offset was set. */
 } OrrShard;
 
 /* The detector's data about a member: see detector.h. Times are monotonic. */
@@ -176,7 +179,7 @@ typedef struct OrrMember {
     /* OrrMembers.seats_change when it was last seen to know the same voters */
     uint32_t seats_known;
     OrrProbe probe;
-    /* A replica that does not have the data up to this offset may not replace the member. */
+    /* A primary's value becomes the `required_offset` of its shard. */
     uint64_t offset_then;
     uint64_t ballot_epoch;
     OrrTime ban_until;   /* FORGOTTEN: when it may join again. FAILED: since when it is. */

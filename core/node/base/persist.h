@@ -147,9 +147,9 @@ bool orr_persist_config(OrrPersist *persist, const OrrContext *context, OrrTime 
 /* The op of that write while it is under way, for orr_gate_hold(); otherwise 0. */
 uint64_t orr_persist_config_op(const OrrPersist *persist);
 bool orr_persist_config_has_failed(const OrrPersist *persist);
-/* True if CONFIG is out of date about primaries whose replicas lag. */
+/* True if CONFIG is out of date about the shards that have a stale replica. */
 bool orr_persist_has_old_offsets(const OrrPersist *persist, const OrrMembers *members);
-/* Gives these primaries their stored offsets. Call it when the members are restored. */
+/* Gives these shards their required offsets. Call it when the members are restored. */
 void orr_persist_restore_offsets(const OrrPersist *persist, OrrMembers *members);
 
 #endif

@@ -1,18 +1,18 @@
-/* persist_offsets.c - CONFIG tells how far a primary had got while one of its replicas lagged.
+/* persist_offsets.c - CONFIG has the required offsets of the shards that have a stale replica.
  *
- * A voter denies a replica that lacks old writes of its primary (election/fitness.c). After a
- * restart it may never hear that primary again, and would elect a replica of any age.
+ * After a restart, a voter may never hear their primaries again, and would elect a replica of
+ * any age. See membership/staleness.h.
  *
- *     for each such primary: id | shard epoch u64 | offset u64
+ *     for each such shard: id | the epoch of its primary's election u64 | offset u64
  */
+#include "membership/staleness.h"
 #include "node/base/persist_private.h"
 
 static bool
-has_lagging_replica(const OrrMember *primary)
+has_stale_replica(const OrrMembers *members, const OrrShard *shard)
 {
-    for (const OrrMember *mate = primary->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != primary && mate->offset < primary->offset_then &&
-            mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate)) {
+    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != members->self && orr_member_is_stale(mate)) {
             return true;
         }
     }
@@ -25,14 +25,14 @@ encode(const OrrMembers *members)
     GByteArray *list = g_byte_array_new();
 
     for (size_t i = 0; i < members->shard_count; i++) {
-        const OrrMember *primary = orr_members_primary_of(members, members->shards[i]);
+        const OrrShard *shard = members->shards[i];
         uint8_t text[ORR_ID_SIZE + 16];
         OrrWriter writer = {text, 0};
 
-        if (primary != NULL && has_lagging_replica(primary)) {
-            orr_put_id(&writer, &primary->id);
-            orr_put_u64(&writer, primary->shard_epoch);
-            orr_put_u64(&writer, primary->offset_then);
+        if (has_stale_replica(members, shard)) {
+            orr_put_id(&writer, &shard->id);
+            orr_put_u64(&writer, shard->required_since);
+            orr_put_u64(&writer, shard->required_offset);
             g_byte_array_append(list, text, sizeof text);
         }
     }
@@ -72,13 +72,13 @@ orr_persist_restore_offsets(const OrrPersist *persist, OrrMembers *members)
 
     while (!list.failed && list.rest.size > 0) {
         OrrId id = orr_take_id(&list);
-        uint64_t epoch = orr_take_u64(&list);
+        uint64_t since = orr_take_u64(&list);
         uint64_t offset = orr_take_u64(&list);
-        OrrMember *primary = orr_members_find(members, &id);
+        OrrShard *shard = orr_members_shard(members, &id);
 
-        if (primary != NULL && !list.failed) {
-            primary->shard_epoch = epoch;
-            primary->offset_then = primary->offset_mid = offset;
+        if (shard != NULL && !list.failed) {
+            shard->required_since = since;
+            shard->required_offset = offset;
         }
     }
 }

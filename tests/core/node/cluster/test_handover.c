@@ -331,42 +331,6 @@ test_an_unsettled_primary_does_not_pause(void)
     finish_with_owner(box, 2);
 }
 
-/* The replica was cut off for longer than `replica-validity`. Then all other nodes lose power,
- * and its primary stays down. */
-static void
-test_restarted_voters_elect_no_old_replica(void)
-{
-    for (int has_raft = 0; has_raft < 2; has_raft++) {
-        OrrSettings settings = orr_settings_default();
-        Box *box;
-
-        settings.node_timeout_ns = ORR_NS_PER_S;
-        settings.coordination = has_raft ? ORR_COORDINATION_RAFT : settings.coordination;
-        box = box_new(3, 1, &settings);
-        box_boot_all(box);
-        box_run(box, 5 * ORR_NS_PER_S);
-        box->nodes[4].silent = true;
-        T_STR_EQ(box_ask(box, 1, "SET c kept"), "+OK\r\n");
-        box_run(box, 30 * ORR_NS_PER_S);
-        for (size_t i = 0; i < box->count; i++) {
-            if (i != 4) {
-                box_cut_power(box, i);
-            }
-            if (i != 4 && i != 1) {
-                box_boot(box, i);
-            }
-        }
-        box->nodes[4].silent = false;
-        box_run(box, 15 * ORR_NS_PER_S);
-        T_EQ(box_owner(box, 7365), -1);
-
-        box_boot(box, 1);
-        box_run(box, 5 * ORR_NS_PER_S);
-        T_STR_EQ(box_ask(box, 1, "GET c"), "$4\r\nkept\r\n");
-        box_free(box);
-    }
-}
-
 static void
 test_a_demotion_ends_each_wait(void)
 {
@@ -382,7 +346,6 @@ test_a_demotion_ends_each_wait(void)
 
 static const Test TESTS[] = {
     TEST(test_a_demotion_ends_each_wait),
-    TEST(test_restarted_voters_elect_no_old_replica),
     TEST(test_consent_does_not_count_against_a_later_lease),
     TEST(test_consent_does_not_outlast_its_pause),
     TEST(test_a_primary_is_bound_by_its_own_vote),

@@ -1,0 +1,36 @@
+/* staleness.h - the offset that a replica must have before it may replace its primary.
+ *
+ * It is an offset that the primary reported about `replica-validity` ago. It belongs to the
+ * shard, so it outlasts the primary. Nodes also tell it to a replica that lacks it, because
+ * those who decide on that replica may never have heard the primary. */
+#ifndef ORR_MEMBERSHIP_STALENESS_H
+#define ORR_MEMBERSHIP_STALENESS_H
+
+#include <orrery/context.h>
+
+/* A successor may have begun with less data, and so may its replicas. */
+static inline uint64_t
+orr_required_offset(const OrrShard *shard)
+{
+    return shard->required_since < shard->since && shard->start_offset < shard->required_offset
+               ? shard->start_offset
+               : shard->required_offset;
+}
+
+static inline void
+orr_require_offset(OrrShard *shard, uint64_t offset)
+{
+    shard->required_offset = offset;
+    shard->required_since = shard->since;
+}
+
+/* True if the member is a replica that lacked the required offset when it was last heard. */
+static inline bool
+orr_member_is_stale(const OrrMember *member)
+{
+    return member->offset < orr_required_offset(member->shard) &&
+           member->role != ORR_ROLE_WITNESS && orr_member_counts(member) &&
+           !orr_member_is_primary(member);
+}
+
+#endif
