@@ -229,6 +229,8 @@ const SimHuntRow sim_hunt_consequences[] = {
     FOLLOWS(HUNT_NEEDS_REPAIR, HUNT_LOST_DISK | HUNT_SWITCHES | HUNT_ROAMS),
     FOLLOWS(HUNT_MOVES_WAIT, HUNT_NEEDS_REPAIR),
     FOLLOWS(HUNT_MOVES_WAIT, HUNT_PLANS | HUNT_OLD_NODES),
+    /* A target of release 0.1.0 cannot return its keys. */
+    FOLLOWS(HUNT_MOVES_WAIT, HUNT_OPENS_BY_HAND | HUNT_OLD_NODES),
     FOLLOWS(HUNT_MOVES_WAIT, HUNT_PLANS | HUNT_ENDS_LWW | HUNT_PRIMARY),
     /* The simulated tool repeats a step for ever, also if the error lasts. */
     FOLLOWS(HUNT_MOVES_WAIT, HUNT_KEY_MOVES | HUNT_ENDS_LWW),

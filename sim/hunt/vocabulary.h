@@ -75,6 +75,8 @@
 #define HUNT_LOST_SHARD HUNT_TRAIT(54)    /* All nodes of a shard lose their disks. */
 #define HUNT_SWITCHES HUNT_TRAIT(55)      /* The running cluster switches to Raft. */
 #define HUNT_READMITS HUNT_TRAIT(56)      /* A forgotten member is met again. */
+#define HUNT_OPENS_BY_HAND                                                                     \
+    HUNT_TRAIT(57) /* An operator opens a slot, and later calls the move off. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */
