@@ -24,6 +24,7 @@ typedef struct Witness {
     uint32_t episode; /* open, or NO_EPISODE */
     OrrTime lease_end_ns;
     bool took_over;     /* An operator has sent it TAKEOVER since it was last demoted. */
+    bool was_forgotten; /* It has heard that the cluster has forgotten it. */
     OrrTime ordered_ns; /* an operator gave it an epoch then */
 } Witness;
 
@@ -183,7 +184,8 @@ check_numbers(SimInvariants *self, OrrTime now, uint32_t node, const OrrNodeView
                          view->current_epoch);
         check_never_down(self, now, node, "the epoch of the last vote", witness->vote_epoch,
                          view->vote_epoch);
-        if (shard == witness->shard) {
+        /* The log knows no epoch that a node has taken by force outside the cluster. */
+        if (shard == witness->shard && !(witness->took_over && witness->was_forgotten)) {
             check_never_down(self, now, node, "the shard's epoch on disk", witness->shard_epoch,
                              view->shard_epoch_kept);
         }
@@ -504,6 +506,8 @@ sim_invariants_trace(SimInvariants *self, OrrTime now, uint32_t node, const OrrT
         check_winner(self, now, node, trace);
     } else if (trace->kind == ORR_TRACE_VOTED) {
         check_vote(self, now, node, trace);
+    } else if (trace->kind == ORR_TRACE_MEMBER_FORGOTTEN) {
+        self->nodes[node].was_forgotten |= orr_id_equal(&trace->other, &self->nodes[node].id);
     } else if (trace->kind == ORR_TRACE_ADMIN && gives_epoch(trace->text)) {
         self->nodes[node].ordered_ns = now;
         self->nodes[node].took_over |= g_str_match_string("takeover", trace->text, FALSE);

@@ -255,9 +255,8 @@ orr_node_note_heirs(OrrNode *node, const OrrSlotRange *range)
                 node->role.fence == ORR_FENCE_NO_LEASE ||
                 node->role.fence == ORR_FENCE_NOT_PRIMARY;
 
-    if (orr_node_has_heirs(node) && away && node->drain.count < ORR_DRAINED_RANGES_MAX) {
-        node->drain.ranges[node->drain.count++] = *range;
-        node->drain.returning = true;
+    if (orr_node_has_heirs(node) && away) {
+        orr_drain_want_back(node, *range);
     }
 }
 

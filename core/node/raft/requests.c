@@ -279,6 +279,18 @@ prepare_bid(OrrNode *node, OrrLogRequest *request, OrrMapEntry *entry)
     return false;
 }
 
+/* The leader drops a malformed entry without a verdict, and later requests would wait for ever.
+ */
+static bool
+is_well_formed(const OrrMapEntry *entry)
+{
+    g_autoptr(GByteArray) bytes = g_byte_array_new();
+    OrrMapEntry decoded;
+
+    orr_map_entry_encode(entry, bytes);
+    return orr_map_entry_decode(orr_bytes(bytes->data, bytes->len), &decoded);
+}
+
 static void
 begin(OrrNode *node, OrrLogRequest *request)
 {
@@ -294,7 +306,8 @@ begin(OrrNode *node, OrrLogRequest *request)
         (entry.type == ORR_MAP_ENTRY_PRIMARY && !prepare_bid(node, request, &entry))) {
         return;
     }
-    if (entry.type == ORR_MAP_ENTRY_REPLICATE && !orr_node_may_leave_shard(node)) {
+    if ((entry.type == ORR_MAP_ENTRY_REPLICATE && !orr_node_may_leave_shard(node)) ||
+        !is_well_formed(&entry)) {
         orr_log_request_end(node, request, ORR_ERROR_MAP_REFUSED);
         return;
     }

@@ -151,19 +151,53 @@ note_drained(OrrNode *node)
     }
 }
 
+/* An owner and its heir that were both away have lost the same slots. If the one that gives
+ * them back went on asking, they would pass the slots to and fro. */
+static void
+stop_wanting(OrrDrain *drain, OrrSlotRange given)
+{
+    for (size_t i = drain->count; i-- > 0;) {
+        OrrSlotRange range = drain->ranges[i];
+
+        if (range.last < given.first || range.first > given.last) {
+            continue;
+        }
+        drain->ranges[i] = drain->ranges[--drain->count];
+        if (range.first < given.first) {
+            drain->ranges[drain->count++] =
+                (OrrSlotRange){range.first, (uint16_t)(given.first - 1)};
+        }
+        if (range.last > given.last && drain->count < ORR_DRAINED_RANGES_MAX) {
+            drain->ranges[drain->count++] =
+                (OrrSlotRange){(uint16_t)(given.last + 1), range.last};
+        }
+    }
+    drain->returning &= drain->count > 0;
+}
+
+/* The ranges must not overlap, because a change of the map names each slot once. */
+void
+orr_drain_want_back(OrrNode *node, OrrSlotRange range)
+{
+    stop_wanting(&node->drain, range);
+    if (node->drain.count < ORR_DRAINED_RANGES_MAX) {
+        node->drain.ranges[node->drain.count++] = range;
+    }
+    node->drain.returning = true;
+}
+
 void
 orr_node_restore_drained(OrrNode *node, OrrBytes facts)
 {
     OrrFact fact;
 
     node->drain.count = 0;
-    while (node->drain.count < ORR_DRAINED_RANGES_MAX &&
-           orr_fact_next(&facts, &fact) == ORR_OK) {
+    node->drain.returning = false;
+    while (orr_fact_next(&facts, &fact) == ORR_OK) {
         if (fact.kind == ORR_FACT_SLOTS) {
-            node->drain.ranges[node->drain.count++] = fact.slots.range;
+            orr_drain_want_back(node, fact.slots.range);
         }
     }
-    node->drain.returning = node->drain.count > 0;
 }
 
 static void
@@ -259,30 +293,6 @@ orr_drain_on_opened(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
         node->drain.count = 0;
         orr_node_trace(node, ORR_TRACE_NOTE, NULL, "has its slots back", out);
     }
-}
-
-/* An owner and its heir that were both away have lost the same slots. If the one that gives
- * them back went on asking, they would pass the slots to and fro. */
-static void
-stop_wanting(OrrDrain *drain, OrrSlotRange given)
-{
-    for (size_t i = drain->count; i-- > 0;) {
-        OrrSlotRange range = drain->ranges[i];
-
-        if (range.last < given.first || range.first > given.last) {
-            continue;
-        }
-        drain->ranges[i] = drain->ranges[--drain->count];
-        if (range.first < given.first) {
-            drain->ranges[drain->count++] =
-                (OrrSlotRange){range.first, (uint16_t)(given.first - 1)};
-        }
-        if (range.last > given.last && drain->count < ORR_DRAINED_RANGES_MAX) {
-            drain->ranges[drain->count++] =
-                (OrrSlotRange){(uint16_t)(given.last + 1), range.last};
-        }
-    }
-    drain->returning &= drain->count > 0;
 }
 
 void
