@@ -6,20 +6,23 @@
 
 #include <glib.h>
 
-/* Once the primary is forgotten, old data is better than none, unless a replica has more. */
+/* Once the primary is forgotten or has lost data, old data is better than none, unless a
+ * replica has more. */
 static bool
 is_too_old(const OrrMembers *members, const OrrMember *replica, uint64_t offset)
 {
     const OrrShard *shard = replica->shard;
-    bool has_hope = orr_members_primary_of(members, shard) != NULL;
+    bool has_hope =
+        orr_members_primary_of(members, shard) != NULL && !shard->primary_lacks_required;
 
     if (offset >= orr_required_offset(shard)) {
         return false;
     }
     for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
-        has_hope |=
-            mate != replica && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate) &&
-            (mate->pulse_at == 0 || !orr_member_is_stale(mate)) && mate != members->self;
+        has_hope |= mate != replica && !orr_member_is_primary(mate) &&
+                    mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate) &&
+                    (mate->pulse_at == 0 || !orr_member_is_stale(mate)) &&
+                    mate != members->self;
     }
     return has_hope;
 }

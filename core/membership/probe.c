@@ -138,14 +138,15 @@ tell_with_probe(const OrrDetector *detector, OrrTime now_ns, const OrrMember *pe
     return extras;
 }
 
-/* A member that came back without data may know of none, and a stale replica may not know how
- * far its primary has got. */
+/* A member that came back without data may know of none, and a stale member may not know how
+ * far its shard has got. */
 static void
 tell_of_missing_data(const OrrMember *peer, OrrPulse *pulse)
 {
     if (peer->pulse_at != 0 && peer->offset == 0) {
         pulse->held = peer->shard->filled;
-    } else if (peer->pulse_at != 0 && orr_member_is_stale(peer)) {
+    } else if (peer->pulse_at != 0 && orr_member_is_stale(peer) &&
+               (orr_member_is_primary(peer) || !peer->shard->primary_lacks_required)) {
         pulse->held = orr_required_offset(peer->shard);
         pulse->more_flags |= ORR_PULSE_STALE;
     }
@@ -274,6 +275,7 @@ static void
 note_offset(const OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const OrrPulse *pulse)
 {
     OrrTime validity = orr_replica_validity_ns(detector->context->settings);
+    bool leads = orr_member_is_primary(peer) && pulse->shard_epoch >= peer->shard->since;
 
     if (begins_anew(peer, pulse)) {
         peer->offset_then = 0;
@@ -281,13 +283,15 @@ note_offset(const OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const 
         peer->mid_at = now_ns;
     } else if (now_ns - peer->mid_at >= validity / 2) {
         peer->offset_then = peer->offset_mid;
-        if (orr_member_is_primary(peer) && pulse->shard_epoch >= peer->shard->since) {
+        if (leads) {
             orr_require_offset(peer->shard, peer->offset_then);
         }
         peer->offset_mid = pulse->offset;
         peer->mid_at = now_ns;
     }
     peer->offset = pulse->offset;
+    peer->shard->primary_lacks_required |=
+        leads && pulse->offset < orr_required_offset(peer->shard);
     peer->shard->filled = MAX(peer->shard->filled, pulse->offset);
     if ((pulse->more_flags & ORR_PULSE_HAS_KEYS) != 0) {
         peer->shard->filled = MAX(peer->shard->filled, FILLED_BY_LWW);
@@ -300,9 +304,11 @@ note_own_staleness(const OrrContext *context, OrrTime now_ns, const OrrPulse *pu
 {
     OrrShard *shard = context->members->self->shard;
 
-    if ((pulse->more_flags & ORR_PULSE_STALE) != 0 &&
-        pulse->held > orr_required_offset(shard) &&
-        now_ns - context->in_sync_ns > orr_replica_validity_ns(context->settings) / 2) {
+    if (context->in_sync_ns >= 0 &&
+        now_ns - context->in_sync_ns <= orr_replica_validity_ns(context->settings) / 2) {
+        shard->required_offset = MIN(shard->required_offset, context->offset);
+    } else if ((pulse->more_flags & ORR_PULSE_STALE) != 0 &&
+               pulse->held > orr_required_offset(shard)) {
         orr_require_offset(shard, pulse->held);
     }
 }

@@ -1,8 +1,9 @@
 /* staleness.h - the offset that a replica must have before it may replace its primary.
  *
  * It is an offset that the primary reported about `replica-validity` ago. It belongs to the
- * shard, so it outlasts the primary. Nodes also tell it to a replica that lacks it, because
- * those who decide on that replica may never have heard the primary. */
+ * shard, so it outlasts the primary. Nodes also tell it to a member that lacks it:
+ * those who decide on a replica may never have heard its primary, and a primary may have been
+ * restored from a backup. */
 #ifndef ORR_MEMBERSHIP_STALENESS_H
 #define ORR_MEMBERSHIP_STALENESS_H
 
@@ -22,15 +23,15 @@ orr_require_offset(OrrShard *shard, uint64_t offset)
 {
     shard->required_offset = offset;
     shard->required_since = shard->since;
+    shard->primary_lacks_required = false;
 }
 
-/* True if the member is a replica that lacked the required offset when it was last heard. */
+/* True if the member lacked the required offset when it was last heard. */
 static inline bool
 orr_member_is_stale(const OrrMember *member)
 {
     return member->offset < orr_required_offset(member->shard) &&
-           member->role != ORR_ROLE_WITNESS && orr_member_counts(member) &&
-           !orr_member_is_primary(member);
+           member->role != ORR_ROLE_WITNESS && orr_member_counts(member);
 }
 
 #endif

@@ -73,7 +73,8 @@ typedef struct OrrShard {
     uint64_t expired_bans;
     /* A replica that does not have the data up to this offset may not replace the primary. */
     uint64_t required_offset;
-    uint64_t required_since; /* `since` had this value when that offset was set. */
+    uint64_t required_since;     /* `since` had this value when that offset was set. */
+    bool primary_lacks_required; /* The primary has reported less since then. */
 } OrrShard;
 
 /* The detector's data about a member: see detector.h. Times are monotonic. */

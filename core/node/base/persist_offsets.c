@@ -12,8 +12,9 @@ static bool
 has_stale_replica(const OrrMembers *members, const OrrShard *shard)
 {
     for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != members->self && orr_member_is_stale(mate)) {
-            return true;
+        if (mate != members->self && !orr_member_is_primary(mate) &&
+            orr_member_is_stale(mate)) {
+            return !shard->primary_lacks_required;
         }
     }
     return false;

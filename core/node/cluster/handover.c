@@ -154,8 +154,8 @@ orr_node_failover(OrrNode *node, OrrFailoverWish wish, OrrEffects *out)
 
 /* Time */
 
-/* A primary that has lost all its data would serve an empty shard, so only an operator ends its
- * wait. Otherwise the last writes are at stake, as in any failover. */
+/* A primary that has lost all its data, or old ones, would serve without them, so only an
+ * operator ends its wait. Otherwise the last writes are at stake, as in any failover. */
 bool
 orr_node_waits_for_copy(const OrrNode *node, const OrrMember *replica)
 {
@@ -164,6 +164,7 @@ orr_node_waits_for_copy(const OrrNode *node, const OrrMember *replica)
         return false;
     }
     return node->context.offset == 0 || node->emptied.held != 0 ||
+           orr_node_lacks_old_data(node) ||
            node->now.mono_ns - replica->probe.heard <
                orr_replica_validity_ns(&node->config.settings);
 }

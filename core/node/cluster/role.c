@@ -6,6 +6,7 @@
  */
 #include "base/like.h"
 #include "election/kinds.h"
+#include "membership/staleness.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
 #include "node/data/copies.h"
@@ -64,12 +65,20 @@ mates_have_spoken(const OrrNode *node)
     return true;
 }
 
-/* The other members know that this empty node's shard had data, and this mate may have them. */
+bool
+orr_node_lacks_old_data(const OrrNode *node)
+{
+    return node->era.kind->streams && !orr_node_may_lose_data(node) &&
+           node->context.offset < orr_required_offset(orr_node_self(node)->shard);
+}
+
+/* The other members know that this node's shard had more data, and this mate may have them. */
 static bool
 may_have_lost_data(const OrrNode *node, const OrrMember *mate)
 {
-    return node->emptied.held != 0 && node->context.offset == 0 && mate->pulse_at == 0 &&
-           mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate);
+    return ((node->emptied.held != 0 && node->context.offset == 0) ||
+            orr_node_lacks_old_data(node)) &&
+           mate->pulse_at == 0 && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate);
 }
 
 /* A replica that cannot run lww has a history that ended when this node began to write. */

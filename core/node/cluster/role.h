@@ -95,6 +95,8 @@ void orr_node_update_fence(OrrNode *node, OrrEffects *out);
 const char *orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited);
 /* True if the node has heard that the cluster has forgotten it. */
 bool orr_node_is_forgotten(const OrrNode *node);
+/* True if other nodes know that the shard had more data than this node, and not only lately. */
+bool orr_node_lacks_old_data(const OrrNode *node);
 /* True while this primary must leave the shard to that replica, which has newer data. */
 bool orr_node_waits_for_copy(const OrrNode *node, const OrrMember *replica);
 /* Returns the replica to which this one leaves the offer of an empty primary, or NULL. */

@@ -149,7 +149,91 @@ test_the_old_replica_leads_the_log(void)
     }
 }
 
+static GByteArray *
+newest_log(Box *box, size_t index)
+{
+    const GPtrArray *files = box->nodes[index].files;
+    const BoxFile *newest = NULL;
+
+    for (guint i = 0; i < files->len; i++) {
+        const BoxFile *file = files->pdata[i];
+
+        if (file->kind == ORR_FILE_LOG &&
+            (newest == NULL || file->generation > newest->generation)) {
+            newest = file;
+        }
+    }
+    g_assert(newest != NULL);
+    return newest->bytes;
+}
+
+/* Both members get two values, and die. `sizes` are those of their logs after the first value.
+ */
+static Box *
+write_twice(bool has_raft, guint sizes[2])
+{
+    OrrSettings settings = quick_settings();
+    Box *box;
+
+    settings.replica_validity_ns = 10 * N;
+    settings.coordination = has_raft ? ORR_COORDINATION_RAFT : settings.coordination;
+    box = box_new(3, 1, &settings);
+    box_boot_all(box);
+    box_run(box, 5 * N);
+    T_STR_EQ(box_ask(box, 1, "SET c old"), "+OK\r\n");
+    box_run(box, 3 * N);
+    sizes[0] = newest_log(box, 1)->len;
+    sizes[1] = newest_log(box, 4)->len;
+    T_STR_EQ(box_ask(box, 1, "SET c new"), "+OK\r\n");
+    box_run(box, 12 * N);
+    box_kill(box, 1);
+    box_kill(box, 4);
+    return box;
+}
+
+static void
+test_a_replica_of_a_shorter_history_is_fit(void)
+{
+    for (int has_raft = 0; has_raft < 2; has_raft++) {
+        guint sizes[2];
+        Box *box = write_twice(has_raft, sizes);
+
+        g_byte_array_set_size(newest_log(box, 1), sizes[0]);
+        g_byte_array_set_size(newest_log(box, 4), sizes[1]);
+        box_boot(box, 1);
+        box_boot(box, 4);
+        box_run(box, 2 * N);
+        T_EQ(box_owner(box, 7365), 1);
+        box_kill(box, 1);
+        box_run(box, 3 * N);
+
+        T_STR_EQ(box_ask(box, 4, "GET c"), "$3\r\nold\r\n");
+        box_free(box);
+    }
+}
+
+static void
+test_an_old_primary_waits_for_its_replica(void)
+{
+    for (int has_raft = 0; has_raft < 2; has_raft++) {
+        guint sizes[2];
+        Box *box = write_twice(has_raft, sizes);
+
+        g_byte_array_set_size(newest_log(box, 1), sizes[0]);
+        box_boot(box, 1);
+        box_run(box, 15 * N);
+        T_EQ(box_owner(box, 7365), -1);
+
+        box_boot(box, 4);
+        box_run(box, 5 * N);
+        T_STR_EQ(box_ask(box, 4, "GET c"), "$3\r\nnew\r\n");
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_replica_of_a_shorter_history_is_fit),
+    TEST(test_an_old_primary_waits_for_its_replica),
     TEST(test_the_voters_restart),
     TEST(test_the_successor_fails_too),
     TEST(test_the_primary_takes_a_new_epoch),
