@@ -280,7 +280,36 @@ test_an_old_replica_waits_for_a_silent_one(void)
     }
 }
 
+/* The wiped primary first starts under `epoch-vote`, so its next start looks like a switch. */
+static void
+test_a_wiped_primary_founds_no_log_by_a_restart(void)
+{
+    OrrSettings settings = quick_settings();
+    Box *box;
+
+    settings.voters = ORR_VOTERS_ALL;
+    box = box_new(1, 2, &settings);
+    box_boot_all(box);
+    box_run(box, 5 * N);
+    box_kill(box, 0);
+    box_wipe(box, 0, false);
+    box->nodes[0].config.id.bytes[ORR_ID_SIZE - 1] ^= 0x80;
+    box->nodes[0].config.seeds = &box->nodes[1].address;
+    box->nodes[0].config.seed_count = 1;
+    box->nodes[0].silent = true;
+    box_boot(box, 0);
+    box_run(box, 5 * N);
+    box->nodes[0].config.settings.coordination = ORR_COORDINATION_RAFT;
+    restart(box, 0);
+    box_run(box, 5 * N);
+
+    T_TRUE(box_owner(box, 0) > 0);
+    T_TRUE(strstr(box_command(box, 0, "CLUSTER INFO"), "every seed") != NULL);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_wiped_primary_founds_no_log_by_a_restart),
     TEST(test_an_old_replica_waits_for_a_silent_one),
     TEST(test_copied_directory_loses_no_writes),
     TEST(test_a_missing_newest_log_is_refused),
