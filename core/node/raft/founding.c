@@ -121,13 +121,13 @@ answers(const OrrNode *node, const OrrMember *member)
            (member != NULL && member->probe.answered != 0 && orr_member_answers(member));
 }
 
-/* A switch does not wait for seeds, because its primaries know the members. That does not hold
- * for one that has yet to serve: it may have lost its disk. */
+/* A switch does not wait for seeds, because its primaries know the members, unless they are
+ * wiped. */
 static const OrrAddress *
 find_silent_seed(const OrrNode *node)
 {
     bool may_be_new =
-        node->consensus->saved.needs_log || (orr_node_is_primary(node) && !node->role.ready);
+        node->consensus->saved.needs_log || node->consensus->founding.may_be_wiped;
 
     for (size_t i = 0; i < node->config.seed_count && may_be_new; i++) {
         const OrrAddress *seed = &node->config.seeds[i];

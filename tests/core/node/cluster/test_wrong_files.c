@@ -294,7 +294,8 @@ test_a_wiped_primary_founds_no_log_by_a_restart(void)
     box_kill(box, 0);
     box_wipe(box, 0, false);
     box->nodes[0].config.id.bytes[ORR_ID_SIZE - 1] ^= 0x80;
-    box->nodes[0].config.seeds = &box->nodes[1].address;
+    g_free((void *)(uintptr_t)box->nodes[0].config.seeds);
+    box->nodes[0].config.seeds = g_memdup2(&box->nodes[1].address, sizeof(OrrAddress));
     box->nodes[0].config.seed_count = 1;
     box->nodes[0].silent = true;
     box_boot(box, 0);
