@@ -8,6 +8,8 @@
 #include "membership/staleness.h"
 #include "node/base/persist_private.h"
 
+#define ENTRY_SIZE (ORR_ID_SIZE + 16u)
+
 static bool
 has_stale_replica(const OrrMembers *members, const OrrShard *shard)
 {
@@ -20,48 +22,53 @@ has_stale_replica(const OrrMembers *members, const OrrShard *shard)
     return false;
 }
 
-static GByteArray *
-encode(const OrrMembers *members)
+/* Returns an empty entry for a shard that is not stored. */
+static OrrBytes
+encode(const OrrMembers *members, const OrrShard *shard, uint8_t text[ENTRY_SIZE])
 {
-    GByteArray *list = g_byte_array_new();
+    OrrWriter writer = {.used = 0};
 
-    for (size_t i = 0; i < members->shard_count; i++) {
-        const OrrShard *shard = members->shards[i];
-        uint8_t text[ORR_ID_SIZE + 16];
-        OrrWriter writer = {text, 0};
-
-        if (has_stale_replica(members, shard)) {
-            orr_put_id(&writer, &shard->id);
-            orr_put_u64(&writer, shard->required_since);
-            orr_put_u64(&writer, shard->required_offset);
-            g_byte_array_append(list, text, sizeof text);
-        }
+    writer.buffer = text;
+    if (has_stale_replica(members, shard)) {
+        orr_put_id(&writer, &shard->id);
+        orr_put_u64(&writer, shard->required_since);
+        orr_put_u64(&writer, shard->required_offset);
     }
-    return list;
-}
-
-static bool
-differs(const OrrPersist *persist, const GByteArray *list)
-{
-    return !orr_bytes_equal(value_of(persist->config, TAG_OFFSETS).rest,
-                            orr_bytes(list->data, list->len));
+    return orr_bytes(text, writer.used);
 }
 
 bool
 orr_persist_has_old_offsets(const OrrPersist *persist, const OrrMembers *members)
 {
-    g_autoptr(GByteArray) list = encode(members);
+    OrrBytes stored = value_of(persist->config, TAG_OFFSETS).rest;
+    size_t at = 0;
 
-    return differs(persist, list);
+    for (size_t i = 0; i < members->shard_count; i++) {
+        uint8_t text[ENTRY_SIZE];
+        OrrBytes entry = encode(members, members->shards[i], text);
+
+        if (entry.size > 0 && (at + entry.size > stored.size ||
+                               memcmp(stored.data + at, text, entry.size) != 0)) {
+            return true;
+        }
+        at += entry.size;
+    }
+    return at != stored.size;
 }
 
+/* The list is shorter than that of the members, so it fits. */
 void
 orr_persist_set_offsets(OrrPersist *persist, const OrrMembers *members)
 {
-    g_autoptr(GByteArray) list = encode(members);
+    if (orr_persist_has_old_offsets(persist, members)) {
+        g_autoptr(GByteArray) list = g_byte_array_new();
 
-    if (differs(persist,
-                list)) { /* The list is shorter than that of the members, so it fits. */
+        for (size_t i = 0; i < members->shard_count; i++) {
+            uint8_t text[ENTRY_SIZE];
+
+            g_byte_array_append(list, text,
+                                (guint)encode(members, members->shards[i], text).size);
+        }
         (void)orr_state_set(persist->config, TAG_OFFSETS, orr_bytes(list->data, list->len));
     }
 }
