@@ -66,6 +66,9 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     orr_node_set_face(node);
     orr_lease_length_begin(context, node->now.mono_ns, saved->lease_length);
     node->saved.voters = saved->voters;
+    node->meets.lacks_seed = (saved->voters == 0 || saved->lacks_seed) &&
+                             node->config.slot_range_count > 0 && node->config.seed_count > 0;
+    orr_persist_lacks_seed(node->persist, node->meets.lacks_seed);
     node->coordinator->restore(node, saved);
     orr_persist_restore_offsets(node->persist, context->members);
     orr_node_restore_settings(node, saved);

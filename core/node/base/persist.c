@@ -363,6 +363,12 @@ orr_persist_has_other_hash_slots(const OrrPersist *persist)
 }
 
 void
+orr_persist_lacks_seed(OrrPersist *persist, bool lacks_one)
+{
+    set(persist->state, TAG_LACKS_SEED, &(uint8_t){1}, lacks_one ? 1 : 0);
+}
+
+void
 orr_persist_has_lww_member(OrrPersist *persist, bool has_one)
 {
     set(persist->state, TAG_LWW_MEMBER, &(uint8_t){1}, has_one ? 1 : 0);

@@ -63,6 +63,7 @@ typedef struct OrrSavedState {
     OrrBytes added;        /* facts: new slots that it does not serve yet; lent */
     uint64_t elected;      /* the incarnation that its last election began; 0: not said */
     bool self_forgotten;   /* the node knew that the cluster had forgotten it */
+    bool lacks_seed;       /* See OrrMeets. */
     bool has_lww_member;   /* A member of another shard may run lww. */
     bool follows_raft;     /* It runs Raft without the setting, because its cluster does. */
     uint64_t held;         /* data of its shard that no copy has: emptied.c */
@@ -93,6 +94,7 @@ void orr_persist_elected(OrrPersist *persist, uint64_t incarnation);
 /* True if the last start had another `hash-slot-by`. orr_persist_life() stores the setting. */
 bool orr_persist_has_other_hash_slots(const OrrPersist *persist);
 void orr_persist_has_lww_member(OrrPersist *persist, bool has_one);
+void orr_persist_lacks_seed(OrrPersist *persist, bool lacks_one);
 void orr_persist_settings(OrrPersist *persist, uint8_t bits);
 void orr_persist_log_end(OrrPersist *persist, OrrLogEnd end);
 OrrLogEnd orr_persist_get_log_end(const OrrPersist *persist);

@@ -73,6 +73,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     saved->drained = value_of(persist->state, TAG_DRAINED).rest;
     saved->added = value_of(persist->state, TAG_ADDED).rest;
     saved->has_lww_member = value_of(persist->state, TAG_LWW_MEMBER).rest.size > 0;
+    saved->lacks_seed = value_of(persist->state, TAG_LACKS_SEED).rest.size > 0;
     saved->follows_raft = value_of(persist->state, TAG_FOLLOWS_RAFT).rest.size > 0;
     saved->consensus = value_of(persist->state, ORR_STATE_TAG_STRICT).rest;
     saved->others = read_others(persist, saved);

@@ -163,6 +163,10 @@ meet_again(OrrNode *node, OrrEffects *out)
     }
     node->meets.count = kept;
     node->meets.all_met_at = all_met ? change : ORR_NOT_MET;
+    if (all_met && node->meets.lacks_seed) {
+        node->meets.lacks_seed = false;
+        orr_persist_lacks_seed(node->persist, false); /* The next write stores it. */
+    }
 }
 
 void

@@ -21,6 +21,9 @@ typedef struct OrrMeets {
     OrrTime alone_at;    /* when it last was alone */
     bool settled;        /* it came to a cluster that was there before */
     bool seed_has_answered;
+    /* The node has `slots`, and with this disk it has never heard all its seeds. So it may be
+     * wiped, and lack members. Stored. */
+    bool lacks_seed;
     bool silence_told; /* that no seed answers */
     OrrMeet list[ORR_MEETS_MAX];
 } OrrMeets;

@@ -126,8 +126,7 @@ answers(const OrrNode *node, const OrrMember *member)
 static const OrrAddress *
 find_silent_seed(const OrrNode *node)
 {
-    bool may_be_new =
-        node->consensus->saved.needs_log || node->consensus->founding.may_be_wiped;
+    bool may_be_new = node->consensus->saved.needs_log || node->meets.lacks_seed;
 
     for (size_t i = 0; i < node->config.seed_count && may_be_new; i++) {
         const OrrAddress *seed = &node->config.seeds[i];

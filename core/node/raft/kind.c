@@ -238,10 +238,7 @@ restore_log(OrrNode *node, const OrrSavedState *saved)
         self->saved = read_saved(saved->consensus);
     }
     self->saved.needs_log |= !saved->found || saved->follows_raft;
-    self->founding =
-        (OrrFounding){.changed_at = node->now.mono_ns,
-                      .stored = true,
-                      .may_be_wiped = saved->voters == 0 && node->config.slot_range_count > 0};
+    self->founding = (OrrFounding){.changed_at = node->now.mono_ns, .stored = true};
     if (!saved->found && node->config.slot_range_count > 0) {
         /* This node may replace a lost one. The survivors get time to tell of their log. */
         self->founding.not_before = node->now.mono_ns + 2 * orr_heartbeat_ns(&node->context);

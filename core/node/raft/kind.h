@@ -149,8 +149,6 @@ typedef struct OrrFounding {
     OrrTime changed_at; /* of the last change of members or slots */
     bool stored;        /* this node's agreement is on disk */
     bool store_failed;  /* the disk has refused it */
-    bool may_be_wiped;  /* The node has `slots`, and had never served with this disk at its
-                           start. */
     /* At a primary: when it sent the last RENEW that each voter of the terms has answered. */
     OrrTime renewed[ORR_RAFT_VOTERS_MAX];
     /* only at the founder */
