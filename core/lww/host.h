@@ -60,6 +60,9 @@ bool orr_lww_is_leaving(const OrrLww *lww, const OrrId *member);
 void orr_lww_set_unstored(OrrLww *lww, bool is_unstored);
 bool orr_lww_is_unstored(const OrrLww *lww, const OrrId *member);
 
+/* While this is set, no item goes to another member. */
+void orr_lww_hold_items(OrrLww *lww, bool holds);
+
 /* A member that the others have forgotten */
 
 /* Visits the items with a write of this member that no peer is known to have. */

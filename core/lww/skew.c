@@ -376,10 +376,18 @@ latest_offered(const OrrLww *self)
     return latest;
 }
 
+void
+orr_lww_hold_items(OrrLww *lww, bool holds)
+{
+    lww->holds_items = holds;
+}
+
 bool
 orr_lww_offer(OrrLww *self, Peer *peer)
 {
-    for (guint i = 0; i < self->peers->len && self->restamp_by == 0; i++) {
+    bool may_go = self->restamp_by == 0 && !self->holds_items;
+
+    for (guint i = 0; i < self->peers->len && may_go; i++) {
         Peer *other = lww_peer_at(self, i);
 
         if (peer != NULL ? other == peer : lww_is_in_reach(self, other)) {
@@ -387,7 +395,7 @@ orr_lww_offer(OrrLww *self, Peer *peer)
             other->offered_at = self->now.mono_ns;
         }
     }
-    return self->restamp_by == 0;
+    return may_go;
 }
 
 static void

@@ -303,6 +303,13 @@ shows_own_expiry(const LwwMember *member, const LwwWrite *write, const OrrNewExp
            shows(member, write, &sim_lww_copy(write->item, write->writer)->expiry);
 }
 
+/* Such a write has reached neither a disk nor another member, so no stamp has decided on it. */
+static bool
+has_died_with_writer(const LwwWrite *write)
+{
+    return !write->has_spread && write->writer != NULL && write->life != write->writer->life;
+}
+
 static bool
 last_wins(SimWorld *world, LwwItem *item, char *why, size_t size)
 {
@@ -327,7 +334,7 @@ last_wins(SimWorld *world, LwwItem *item, char *why, size_t size)
             expiry = item->dropped_expiry;
         }
         if (write->parent == last && sim_lww_order(write, last) < 0 &&
-            write->removed.wall_ms == 0) {
+            write->removed.wall_ms == 0 && !has_died_with_writer(write)) {
             return no(why, size, "the write to %s of %.3f s loses to the one that it replaced",
                       item->text, (double)sim_world_scenario_ns(world, write->at_ns) / 1e9);
         }

@@ -273,9 +273,12 @@ sim_lww_write_in(const SimWorld *world, LwwItem *item, const OrrVersioned *value
 void
 sim_lww_hold(LwwMember *member, LwwItem *item, const OrrVersioned *value)
 {
-    const LwwWrite *write = sim_lww_write_in(member->world, item, value);
+    LwwWrite *write = sim_lww_write_in(member->world, item, value);
     LwwCopy *copy = sim_lww_copy(item, member);
 
+    if (write != NULL) {
+        write->has_spread |= write->writer != member || write->life != member->life;
+    }
     copy->held = write != NULL ? write : copy->held;
     item->last_held = write != NULL && write->removed.wall_ms == 0 ? write : item->last_held;
     copy->latest = sim_lww_order(write, copy->latest) > 0 ? write : copy->latest;

@@ -28,6 +28,8 @@ typedef struct LwwWrite {
     bool unseen;      /* found on a disk; its parent is unknown */
     bool by_outsider; /* Its writer was forgotten, so no move has carried it along. */
     bool has_child;
+    uint32_t life;    /* LwwMember.life of its writer */
+    bool has_spread;  /* Another member, or a later life of its writer, has held it. */
     bool outdated;    /* its stamp was refused, and a descendant got an earlier one */
     bool dropped;     /* by some member */
     bool has_expired; /* by the clock of a member that dropped it, which may go back later */

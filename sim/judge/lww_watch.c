@@ -92,6 +92,7 @@ on_written(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     write = sim_lww_add_write(world, item, made);
     write->parent = parent;
     write->writer = member;
+    write->life = member->life;
     write->by_outsider = member->is_forgotten;
     write->op =
         item->key != SIM_NONE ? g_array_index(world->judge->lww->ops, size_t, item->key) : 0;
@@ -238,6 +239,7 @@ on_restamped(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
         write = sim_lww_add_write(member->world, item, &change->after.write);
         write->parent = old;
         write->writer = member;
+        write->life = member->life;
         write->by_outsider = member->is_forgotten;
         write->op = old->op;
         write->at_ns = old->at_ns;

@@ -617,10 +617,8 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     if (was_lww && node->lww.machine == NULL) {
         orr_prepare_step(node); /* it may have followed against its wish */
     }
-    if (node->lww.machine != NULL) { /* With `always`, WAIT promises a second disk. */
-        orr_lww_set_unstored(node->lww.machine,
-                             node->data.disk_failed &&
-                                 node->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS);
+    if (node->lww.machine != NULL) {
+        orr_node_lww_follow_disk(node);
     }
     update_promise(node, out);
     flags = own_flags(node);

@@ -81,7 +81,8 @@ typedef struct OrrLwwInside {
     } agreed;
     uint64_t sync_op; /* not 0: messages wait until it has stored era, promise and agreement */
     bool has_listed;  /* orr_era_list_unshared_writes() has done its work. */
-    uint64_t incarnation; /* orr_lww_incarnation() at the last sync for a new one */
+    uint64_t incarnation;     /* orr_lww_incarnation() at the last sync for a new one */
+    uint64_t restamps_stored; /* OrrLwwView.restamped, as far as the disk has them */
 
     /* It has started without data files, or dropped its data, while it was set to lww. It has
      * not served since. Stored. */
@@ -204,6 +205,8 @@ void orr_era_list_before_drop(OrrNode *node);
 void orr_era_log(OrrNode *node);
 /* Syncs the part of the log that is flushed. Later messages to the mates wait for that. */
 void orr_node_lww_sync(OrrNode *node, OrrEffects *out);
+/* Tells the machine whether the log can be written. */
+void orr_node_lww_follow_disk(OrrNode *node);
 
 /* prepare.c */
 /* At the end of each step: begins, continues or drops the copy. */

@@ -17,6 +17,7 @@
  *     piece: "ORRM" | size of the marks u32 | position u32 | bytes
  */
 #include "data/replication_node.h"
+#include "lww/host.h"
 #include "node/lww/inside.h"
 #include "wire/bytes.h"
 
@@ -131,6 +132,25 @@ orr_node_lww_sync(OrrNode *node, OrrEffects *out)
         node->lww.inside->sync_op = op;
         (void)orr_gate_hold(node->gate, op, on_era_synced, node, op);
     }
+}
+
+/* New stamps leave only from the disk. Otherwise a restart would stamp the same writes again,
+ * and they would win over their successors. With `always`, WAIT promises a second disk. */
+void
+orr_node_lww_follow_disk(OrrNode *node)
+{
+    OrrLwwInside *self = node->lww.inside;
+    OrrLww *machine = node->lww.machine;
+    uint64_t restamped = orr_lww_counters(machine)->restamped;
+    bool lacks_log = node->data.disk_failed || node->data.log_file.restarting;
+
+    if (!lacks_log && self->sync_op == 0 && node->data.log_file.op == 0 &&
+        self->incarnation == orr_lww_incarnation(machine)) {
+        self->restamps_stored = restamped;
+    }
+    orr_lww_hold_items(machine, lacks_log && restamped != self->restamps_stored);
+    orr_lww_set_unstored(machine, node->data.disk_failed && node->config.settings.appendfsync ==
+                                                                ORR_APPENDFSYNC_ALWAYS);
 }
 
 /* Without its era, a node would follow a mate that has missed the change to async. */
