@@ -109,6 +109,17 @@ draw_between_ms(SimDraw *draw, unsigned least, unsigned most)
                                          (int64_t)draw->timeout_ms * most / 100);
 }
 
+/* Some faults last so long that a replica's data become too old for an election. */
+static unsigned
+draw_long_fault_ms(SimDraw *draw, unsigned least, unsigned most)
+{
+    unsigned lasts_ms = draw_between_ms(draw, least, most);
+
+    return sim_templates_chance(&draw->templates, is_small(draw) ? 20 : 8)
+               ? lasts_ms + 3000 + sim_templates_below(&draw->templates, 4000)
+               : lasts_ms;
+}
+
 static unsigned
 draw_near_moment_ms(Timeline *self)
 {
@@ -231,7 +242,7 @@ draw_episode(Timeline *self, unsigned begin_ms)
 {
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
-    unsigned lasts_ms = draw_between_ms(draw, 30, 350);
+    unsigned lasts_ms = draw_long_fault_ms(draw, 30, 350);
     unsigned end_ms = begin_ms + lasts_ms;
     unsigned at_ms = begin_ms + sim_templates_below(templates, lasts_ms);
 
@@ -262,7 +273,7 @@ draw_small_episode(Timeline *self, unsigned begin_ms)
 {
     SimDraw *draw = self->draw;
     SimTemplates *templates = &draw->templates;
-    unsigned lasts_ms = draw_between_ms(draw, 20, 400);
+    unsigned lasts_ms = draw_long_fault_ms(draw, 20, 400);
     unsigned end_ms = begin_ms + lasts_ms;
     unsigned at_ms = begin_ms + draw_span_ms(draw, lasts_ms / 2);
     unsigned early_ms = sim_templates_number(templates, "{0|2|2|50|250|310}");

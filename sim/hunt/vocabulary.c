@@ -55,7 +55,7 @@ const SimHuntRow sim_hunt_settings[] = {
     {4, "slow-threshold: {0|50}ms", 0, 0, 0, NULL},
     {25, "slow-window: {500ms|2s}", 0, 0, 0, NULL},
     {25, "slow-return: {1|3}s", 0, 0, 0, NULL},
-    {6, "replica-validity: {2|10|60}s", 0, 0, 0, NULL},
+    {30, "replica-validity: {1|1|1|2|2|10|60}s", 0, 0, 0, NULL},
     {10, "rank-delay: {0|100|2000}ms", 0, 0, 0, NULL},
     {4, "failover: no", 0, 0, 0, NULL},
     {3, "forget: {2|60}s", 0, 0, 0, NULL},

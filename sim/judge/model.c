@@ -252,6 +252,9 @@ sim_model_add_write(const ModelSight *sight, const ModelEffect *effect, const Mo
         .is_synced_first =
             sight->host->host->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS,
         .merges = orr_node_lww(sight->host->host->node) != NULL};
+    if (write->shard != SIM_NONE) {
+        write->service_ns = sim_model_shard(model, write->shard)->service_ns;
+    }
     write->risk = write->slot_version < model->free_at[key->slot] ? MODEL_AT_RISK : MODEL_SAFE;
     g_string_assign(model->scratch, sight->command != NULL ? "" : "an eviction");
     if (sight->command != NULL) {

@@ -3,7 +3,7 @@
  * Every write begins as safe. An event puts at risk only the writes that exist at that time:
  *
  *     a node begins to serve     the writes of the shard's other members that follow the last
- *                                one which this node was seen to have
+ *                                one which this node was seen to have, unless they are old
  *     a node restarts            its own writes that were not synced (model_restart.c)
  *     a node serves without      all that it lacks, if no other member has a copy or an
  *     a copy of the data         operator has forced it
@@ -12,11 +12,13 @@
 #include "invariant.h"
 #include "model_state.h"
 
+#include <orrery/context.h>
 #include <orrery/keyspace.h>
 #include <orrery/lww.h>
 #include <orrery/slotmap.h>
 
 #define PROGRESS_TRIES 64u /* writes that one look at a node's progress reads at most */
+#define LOOK_GAP_NS (ORR_NS_PER_S / 2) /* A longer time between two looks was no service. */
 
 ModelShard *
 sim_model_shard(SimModel *model, uint32_t shard)
@@ -324,6 +326,34 @@ risk_unreplicated_writes(const ModelHost *host, const OrrId *shard)
     }
 }
 
+/* True if the shard's better copies may have gone for good since that time. */
+static bool
+has_lost_member(const ModelHost *host, OrrTime since_ns)
+{
+    for (uint32_t i = 0; i < host->model->world->host_count; i++) {
+        const ModelHost *other = &host->model->hosts[i];
+
+        if (other != host && other->shard == host->shard &&
+            (other->wiped_ns >= since_ns || other->forgotten_ns >= since_ns)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* No replica may be elected without such a write. The voters learn of it within
+ * `replica-validity`; those that restart meanwhile begin to count again. */
+static bool
+is_old(const ModelHost *host, const ModelWrite *write)
+{
+    const OrrSettings *settings = &host->host->config.settings;
+    OrrTime age_ns = sim_model_shard(host->model, host->shard)->service_ns - write->service_ns;
+
+    return age_ns > 2 * (orr_replica_validity_ns(settings) + settings->node_timeout_ns) &&
+           !host->is_forced && !settings->unsafe_promotion &&
+           settings->like == ORR_LIKE_ORRERYD && !has_lost_member(host, write->at_ns);
+}
+
 static void
 risk_last_writes(ModelHost *host, ModelRisk risk)
 {
@@ -334,7 +364,8 @@ risk_last_writes(ModelHost *host, ModelRisk risk)
         ModelWrite *write = model_write_at(writes, host->marked);
 
         if (write->shard == host->shard && write->host != host->host->index && !write->merges &&
-            write->at_ns >= host->joined_ns && write->number > progress_of(host, write->host)) {
+            write->at_ns >= host->joined_ns && write->number > progress_of(host, write->host) &&
+            !is_old(host, write)) {
             write->risk = MAX(write->risk, risk);
         }
     }
@@ -518,7 +549,12 @@ sim_model_look(ModelHost *host)
         return view.serving;
     }
     shard->epoch = view.serving ? view.shard_epoch : shard->epoch;
-    shard->async_ns = view.serving ? host->model->world->now_ns : shard->async_ns;
+    if (view.serving) {
+        OrrTime passed_ns = host->model->world->now_ns - shard->async_ns;
+
+        shard->service_ns += passed_ns < LOOK_GAP_NS ? passed_ns : 0;
+        shard->async_ns += passed_ns;
+    }
     if (view.serving && (shard->leader != host->host->index || shard->term != host->term)) {
         begin_term(host, &view, shard);
     } else if (view.role == ORR_ROLE_PRIMARY && shard->leader != SIM_NONE &&

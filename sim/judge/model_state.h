@@ -138,7 +138,8 @@ typedef struct ModelWrite {
     uint32_t host;             /* SIM_NONE: no write, but the start or a base of model_lww.c */
     uint32_t shard;
     OrrTime at_ns;
-    int64_t clock_ms; /* of its node */
+    OrrTime service_ns; /* ModelShard.service_ns at that time */
+    int64_t clock_ms;   /* of its node */
     ModelEffect effect;
     ModelData after;
     ModelRisk risk;
@@ -243,10 +244,11 @@ typedef struct ModelHost {
 } ModelHost;
 
 typedef struct ModelShard {
-    uint32_t leader;  /* the host that served last, or SIM_NONE */
-    uint32_t term;    /* of that host */
-    uint64_t epoch;   /* in which it served */
-    OrrTime async_ns; /* when a primary last served it without lww */
+    uint32_t leader;    /* the host that served last, or SIM_NONE */
+    uint32_t term;      /* of that host */
+    uint64_t epoch;     /* in which it served */
+    OrrTime async_ns;   /* when a primary last served it without lww */
+    OrrTime service_ns; /* for how long primaries have served it so, in all */
 } ModelShard;
 
 /* The fastest clock of any node showed `ms` at `at_ns`, and none has shown more since. */
