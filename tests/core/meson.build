@@ -116,6 +116,7 @@ core_tests = {
     'meet',
     'old_replicas',
     'other_shard',
+    'wait',
     'wrong_files',
     'wrong_settings',
   ],

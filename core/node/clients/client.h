@@ -44,6 +44,17 @@ typedef struct OrrExport OrrExport;               /* export.h */
 typedef struct OrrAhead OrrAhead;                 /* client_large.h */
 typedef struct OrrOwed OrrOwed;                   /* client_owed.c */
 
+/* The last write of a connection, for WAIT. */
+typedef struct OrrLastWrite {
+    uint64_t offset; /* in its shard's stream; 0: there is none */
+    uint64_t since;  /* OrrShard.since at that time */
+    OrrId shard;
+    bool merges;      /* The shard ran lww. */
+    bool was_awaited; /* A WAIT has followed it. */
+    bool
+        follows_failover; /* A failover may have taken an earlier write, and no WAIT said so. */
+} OrrLastWrite;
+
 typedef struct OrrClient {
     uint64_t id;
     OrrAddress remote;
@@ -70,9 +81,8 @@ typedef struct OrrClient {
     char *library_name;
     char *library_version;
     const OrrCommand *last_command;
-    uint64_t written_offset; /* of its last write, in its shard's stream */
-    uint64_t written_since;  /* OrrShard.since at that write */
-    bool wrote_elsewhere;    /* Another node has run a write for it since its last WAIT. */
+    OrrLastWrite written;
+    bool wrote_elsewhere; /* Another node has run a write for it since its last WAIT. */
     OrrTime since;
     OrrTime active_at; /* when it last sent something */
     uint64_t commands;

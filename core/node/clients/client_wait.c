@@ -36,30 +36,42 @@ orr_client_go_on(OrrNode *node, OrrClient *client, OrrEffects *out)
 
 /* WAIT */
 
-void
-orr_client_note_write(const OrrNode *node, OrrClient *client)
-{
-    client->written_offset = orr_copies_position(node);
-    client->written_since = orr_node_self(node)->shard->since;
-}
-
-/* The offsets of a new primary count other writes. Under lww each member counts its own. */
+/* The offsets of a new primary, or of another shard, count other writes. Under lww each member
+ * counts its own. */
 static bool
 has_failed_over(const OrrNode *node, const OrrClient *client)
 {
-    return client->written_offset != 0 && !node->era.kind->merges &&
-           client->written_since != orr_node_self(node)->shard->since;
+    const OrrShard *shard = orr_node_self(node)->shard;
+    const OrrLastWrite *last = &client->written;
+
+    return last->offset != 0 &&
+           (last->follows_failover || !orr_id_equal(&last->shard, &shard->id) ||
+            (last->since != shard->since && !(last->merges && node->era.kind->merges)));
+}
+
+void
+orr_client_note_write(const OrrNode *node, OrrClient *client)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+
+    client->written = (OrrLastWrite){.offset = orr_copies_position(node),
+                                     .since = shard->since,
+                                     .shard = shard->id,
+                                     .merges = node->era.kind->merges,
+                                     .follows_failover = !client->written.was_awaited &&
+                                                         has_failed_over(node, client)};
 }
 
 bool
 orr_client_reports_failover(OrrNode *node, OrrClient *client)
 {
+    client->written.was_awaited = true;
     if (!has_failed_over(node, client)) {
         return false;
     }
-    client->written_offset = 0;
-    orr_reply_error(node->reply, "UNBLOCKED The shard has failed over since the last write of "
-                                 "this connection, which may be lost");
+    client->written.offset = 0;
+    orr_reply_error(node->reply, "UNBLOCKED The shard has failed over since a write of this "
+                                 "connection, which may be lost");
     return true;
 }
 

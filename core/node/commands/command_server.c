@@ -52,14 +52,14 @@ run_wait(OrrCommandContext *context)
         return;
     }
     /* what it wrote before a CLUSTER RESET was of another history */
-    client->written_offset = MIN(client->written_offset, orr_copies_position(node));
-    acked = orr_copies_acked(node, client->written_offset);
+    client->written.offset = MIN(client->written.offset, orr_copies_position(node));
+    acked = orr_copies_acked(node, client->written.offset);
     if (acked >= replicas || orr_transaction_is_running(client)) {
         orr_reply_integer(context->reply, acked);
         return;
     }
     client->wait_replicas = (uint32_t)MIN(replicas, (int64_t)UINT32_MAX);
-    client->wait_offset = client->written_offset;
+    client->wait_offset = client->written.offset;
     orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_REPLICAS,
                     timeout_ms == 0 || timeout_ms > (ORR_NEVER / 2 / ORR_NS_PER_MS)
                         ? ORR_NEVER

@@ -44,7 +44,6 @@ holders(const OrrNode *node, uint64_t offset)
 {
     OrrHolders found = {
         .disk = node->data.log_file.offset >= offset && !node->data.log_file.restarting,
-        .copies = orr_replication_acked(node->replication, offset),
         .all = ORR_MATES_ELECTABLE,
     };
 
@@ -52,6 +51,8 @@ holders(const OrrNode *node, uint64_t offset)
          mate = mate->next_mate) {
         if (!mate_has(node, mate, offset)) {
             found.all = orr_mates_without(node, found.all, mate);
+        } else {
+            found.copies += orr_member_counts(mate);
         }
     }
     return found;

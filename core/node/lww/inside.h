@@ -205,6 +205,8 @@ void orr_era_list_before_drop(OrrNode *node);
 void orr_era_log(OrrNode *node);
 /* Syncs the part of the log that is flushed. Later messages to the mates wait for that. */
 void orr_node_lww_sync(OrrNode *node, OrrEffects *out);
+/* True if another id answers at the address of this mate, which has then lost its files. */
+bool orr_node_lww_is_replaced(const OrrNode *node, const OrrId *id);
 /* Tells the machine whether the log can be written. */
 void orr_node_lww_follow_disk(OrrNode *node);
 

@@ -62,7 +62,8 @@ holders(const OrrNode *node, uint64_t position)
 
     for (size_t i = 0; orr_lww_peer(node->lww.machine, i, &peer) == ORR_OK; i++) {
         found.copies += is_connected(node, &peer) && peer.acked >= position &&
-                        (position == 0 || !orr_lww_is_unstored(node->lww.machine, &peer.id));
+                        (position == 0 || !orr_lww_is_unstored(node->lww.machine, &peer.id)) &&
+                        !orr_node_lww_is_replaced(node, &peer.id);
     }
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {

@@ -381,9 +381,8 @@ orr_node_lww_release(OrrNode *node, OrrEffects *out)
 
 /* Time */
 
-/* A member that returns with an empty directory has a new id. */
-static bool
-is_replaced(const OrrNode *node, const OrrId *id)
+bool
+orr_node_lww_is_replaced(const OrrNode *node, const OrrId *id)
 {
     const OrrMember *old = orr_members_find(node->context.members, id);
     const OrrMember *self = orr_node_self(node);
@@ -418,7 +417,7 @@ orr_node_lww_advise(const OrrNode *node, const OrrLwwPeerView *peer, char *text)
                    "a member cannot run lww and gets no data: upgrade or remove %s", id);
         return member->pulse_at != 0 && !orr_member_can(member, ORR_CAN_LWW);
     }
-    replaced = is_replaced(node, &peer->id);
+    replaced = orr_node_lww_is_replaced(node, &peer->id);
     g_snprintf(text, ORR_TRACE_TEXT_MAX + 1, "deletes are kept for a %s run CLUSTER FORGET %s",
                replaced ? "replaced member:" : "silent member; if it is gone,", id);
     return replaced || silent_ns >= GONE_NS;
