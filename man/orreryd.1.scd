@@ -103,6 +103,10 @@ Keys expire by a clock that all nodes share and that never steps. If the wall cl
 times that clients give or read (EXPIREAT, EXPIRETIME, TIME) follow within a heartbeat, and existing keys keep their remaining time.
 If only one host's clock is wrong, the others outvote it, and the decision _clock-held_ in the log says by how much it differs.
 
+A node that starts takes the shared clock from the nodes that have kept running. If all nodes restart, the majority decides, and until
+then a node deletes an expired key only when a client asks for it or memory is short; without a majority it waits a minute. A single
+node, a majority of wrong hosts, or the wrong one of two hosts that both restart, can still expire keys early or late.
+
 # HASHES SPREAD BY FIELD
 
 With _hash-slot-by: field_ each field of a hash has the slot of its own name, so one hash can use the whole cluster. Fields with the

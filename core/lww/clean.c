@@ -254,9 +254,18 @@ sweep_item(OrrLww *self, const Item *item, void *context)
 }
 
 void
+orr_lww_doubt_clock(OrrLww *lww, bool doubts)
+{
+    lww->doubts_clock = doubts;
+}
+
+void
 orr_lww_sweep(OrrLww *self)
 {
     self->sweep_at = self->now.mono_ns + SWEEP_STEP_NS;
+    if (self->doubts_clock && !orr_lww_is_pressed(self)) {
+        return;
+    }
     if (self->mortal > 0) {
         g_autoptr(GByteArray) names = g_byte_array_new();
         size_t before = self->view.keys;

@@ -75,6 +75,8 @@ void orr_lww_unshared_items(OrrLww *lww, OrrLwwItemFunc visit, void *context);
 bool orr_lww_catch_up(OrrLww *lww, OrrNow now);
 /* Shows such a key again. */
 void orr_lww_revive(OrrLww *lww, OrrBytes key);
+/* While this is set, expired data stays stored, because the clock may yet be set back. */
+void orr_lww_doubt_clock(OrrLww *lww, bool doubts);
 
 /* Removing many items in the background */
 

@@ -41,6 +41,7 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
                   (context->settings->voters == ORR_VOTERS_ALL ? ORR_PULSE_ALL_VOTE : 0) |
                   (context->merges && context->has_keys ? ORR_PULSE_HAS_KEYS : 0));
     pulse->host_ahead_ms = context->host_ahead_ms;
+    pulse->clock_is_new = context->clock_is_new;
     orr_lease_length_fill(context, pulse);
     pulse->facts = orr_bytes(facts, orr_gossip_fill(context->gossip, facts, room));
     pulse->tls_port = self->tls_port;
@@ -246,6 +247,7 @@ on_answer(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const OrrMessa
     ahead = message->pulse.cluster_ms + (now_ns - sent) / 2 / ORR_NS_PER_MS -
             detector->context->cluster_ms;
     peer->clock_ahead_ms = ahead;
+    peer->clock_is_new = message->pulse.clock_is_new != 0;
     if (ahead > ORR_CLOCK_STEP_MS || ahead < -ORR_CLOCK_STEP_MS) {
         detector->context->clocks_differ = true;
     }

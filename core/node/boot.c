@@ -348,6 +348,7 @@ orr_node_on_boot(OrrNode *node, const OrrEvent *event, OrrEffects *out)
         return refuse_boot(node, "`coordination: raft` needs `bus-extensions: yes`", out);
     }
     orr_cluster_clock_boot(&node->clock, node->now, saved.host_ahead_ms);
+    node->context.clock_is_new = true;
     node->context.host_ahead_ms = saved.host_ahead_ms;
     node->context.wall_ahead_ms = saved.host_ahead_ms;
     make_machines(node, &saved);

@@ -25,6 +25,7 @@ static const Field FIELDS[] = {
     FIELD(16, ORR_BODY_PULSE, pulse.plan_stamp),
     FIELD(17, ORR_BODY_PULSE, pulse.rival_epoch),
     FIELD(18, ORR_BODY_PULSE, pulse.more_flags),
+    FIELD(19, ORR_BODY_PULSE, pulse.clock_is_new),
     FIELD(32, ORR_BODY_PULSE, pulse.log.id),
     FIELD(33, ORR_BODY_PULSE, pulse.log.applied),
     FIELD(34, ORR_BODY_PULSE, pulse.log.reign),
@@ -36,7 +37,9 @@ static const Field FIELDS[] = {
 };
 
 #define FIELD_SIZE_MAX (2u + 8u) /* no field is an id so far */
-G_STATIC_ASSERT(G_N_ELEMENTS(FIELDS) * FIELD_SIZE_MAX + 2 <= ORR_FIELDS_SIZE_MAX);
+#define BYTE_FIELDS 4u           /* So many have one byte. */
+G_STATIC_ASSERT(G_N_ELEMENTS(FIELDS) * FIELD_SIZE_MAX - BYTE_FIELDS * 7 + 2 <=
+                ORR_FIELDS_SIZE_MAX);
 
 size_t
 orr_store_short(uint8_t *at, uint64_t value)

@@ -367,7 +367,8 @@ typedef struct OrrPulse {
      * field. */
     uint64_t rival_epoch;
     OrrPulseLog log;
-    uint8_t more_flags; /* optional field */
+    uint8_t more_flags;   /* optional field */
+    uint8_t clock_is_new; /* 1: OrrContext.clock_is_new; optional field */
 } OrrPulse;
 
 typedef enum OrrRefusal {

@@ -84,6 +84,9 @@ typedef struct OrrContext {
      */
     bool knows_minority;
     bool disk_failed; /* It cannot write its log, so it could not store its election either. */
+    /* The cluster clock comes from the host's clock at the start, and the other members have
+     * not confirmed it yet. */
+    bool clock_is_new;
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

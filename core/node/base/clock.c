@@ -1,17 +1,18 @@
 #include "node/base/clock.h"
 
 #include <glib.h>
+#include <orrery/slotmap.h>
 
 /* Of a drift, one part in so many is made good at each look; the last milliseconds only where
  * the clock is behind, so that a time to live is never longer than it was asked for. */
 #define FOLLOW 16
-#define HOSTS_MAX 64u             /* whose clocks are asked */
-#define TIE_NS (5 * ORR_NS_PER_S) /* an unconfirmed peer has corrected its clock by then */
+#define HOSTS_MAX 64u                /* whose clocks are asked */
+#define TIE_NS (5 * ORR_NS_PER_S)    /* the running members have answered by then */
+#define DOUBT_NS (60 * ORR_NS_PER_S) /* hosts that boot together have all started by then */
 
 void
 orr_cluster_clock_boot(OrrClusterClock *clock, OrrNow now, int64_t host_ahead_ms)
 {
-    clock->confirmed = false;
     clock->tied_at = 0;
     clock->base_mono_ns = now.mono_ns;
     clock->base_ms = now.wall_ms - host_ahead_ms;
@@ -65,39 +66,44 @@ is_heard(const OrrMembers *members, const OrrMember *member)
            member->probe.answered != 0;
 }
 
-/* The step of an unconfirmed clock that differs from its only peer. It has only the host's word
- * from the start, and the host may have been corrected since. If both hosts agree, it takes
- * their time. A peer that does not do the same is confirmed, and is followed. */
+/* How long the clock has differed from that of its only peer. */
+static OrrTime
+time_tied(OrrClusterClock *clock, OrrNow now, const OrrMember *peer)
+{
+    clock->tied_at = clock->tied_at != 0 ? clock->tied_at : now.mono_ns;
+    return peer->probe.answered - clock->tied_at;
+}
+
+/* The step of a new clock that differs from its only peer, whose clock is new, too. A host may
+ * have been corrected since the start. If both hosts agree, the clock takes their time. But a
+ * third member would decide better, so it gets time to answer. */
 static int64_t
-break_tie(OrrClusterClock *clock, OrrNow now, const OrrMember *peer)
+break_tie(OrrClusterClock *clock, OrrNow now, const OrrMembers *members, const OrrMember *peer)
 {
     int64_t host_ms = now.wall_ms - orr_cluster_clock_ms(clock, now);
-    bool hosts_agree = !is_step(host_ms - peer->clock_ahead_ms - peer->wall_ahead_ms);
 
+    if (members->counting > 2 && time_tied(clock, now, peer) < TIE_NS) {
+        return 0;
+    }
     if (!is_step(host_ms - peer->clock_ahead_ms)) {
         return peer->clock_ahead_ms;
     }
-    if (!hosts_agree || is_step(host_ms)) {
-        clock->tied_at = 0;
-        return hosts_agree ? host_ms : 0;
-    }
-    clock->tied_at = clock->tied_at != 0 ? clock->tied_at : now.mono_ns;
-    return peer->probe.answered - clock->tied_at >= TIE_NS ? peer->clock_ahead_ms : 0;
+    return is_step(host_ms - peer->clock_ahead_ms - peer->wall_ahead_ms) ? 0 : host_ms;
 }
 
 /* The step of a confirmed clock that differs from its only peer. If its own host agrees with
- * that peer, its monotonic clock has jumped. An unconfirmed peer yields first. */
+ * that peer, its monotonic clock has jumped. A peer of an earlier release does not say that its
+ * clock is new, and yields first. */
 static int64_t
 follow_host_and_peer(OrrClusterClock *clock, OrrNow now, const OrrMember *peer)
 {
     int64_t host_ms = now.wall_ms - orr_cluster_clock_ms(clock, now);
 
-    if (!is_step(peer->clock_ahead_ms) || is_step(host_ms - peer->clock_ahead_ms)) {
+    if (is_step(host_ms - peer->clock_ahead_ms)) {
         clock->tied_at = 0;
         return 0;
     }
-    clock->tied_at = clock->tied_at != 0 ? clock->tied_at : now.mono_ns;
-    return peer->probe.answered - clock->tied_at >= 2 * TIE_NS ? peer->clock_ahead_ms : 0;
+    return time_tied(clock, now, peer) >= 2 * TIE_NS ? peer->clock_ahead_ms : 0;
 }
 
 /* The step of a clock when half of the nodes have another time. The hosts decide between the
@@ -111,36 +117,81 @@ break_even_split(const int64_t *ahead, int64_t *hosts, size_t count)
     return is_step(median_of(hosts, count) - other) ? 0 : other;
 }
 
-/* By how much the median of all, this node included, is ahead of this node. */
-static int64_t
-median_ahead(OrrClusterClock *clock, OrrNow now, const OrrMembers *members, bool *differ)
-{
+/* The clocks of this node and of some peers, by how much they are ahead of its cluster clock.
+ */
+typedef struct Poll {
     int64_t ahead[HOSTS_MAX];
-    int64_t hosts[HOSTS_MAX];
-    const OrrMember *peer = NULL;
-    size_t count = 0;
-    int64_t median;
+    int64_t hosts[HOSTS_MAX]; /* the wall clocks */
+    size_t count;             /* The first is this node's. */
+    size_t agreeing;          /* peers */
+    const OrrMember *peer;    /* the last one */
+} Poll;
 
-    *differ = false;
-    hosts[count] = now.wall_ms - orr_cluster_clock_ms(clock, now);
-    ahead[count++] = 0;
-    for (size_t i = 0; i < members->count && count < G_N_ELEMENTS(ahead); i++) {
+static void
+poll_peers(Poll *poll, int64_t host_ms, const OrrMembers *members, bool are_new)
+{
+    *poll = (Poll){.hosts = {host_ms}, .count = 1};
+    for (size_t i = 0; i < members->count && poll->count < HOSTS_MAX; i++) {
         const OrrMember *member = members->list[i];
 
-        if (is_heard(members, member)) {
-            peer = member;
-            hosts[count] = member->clock_ahead_ms + member->wall_ahead_ms;
-            ahead[count++] = member->clock_ahead_ms;
-            *differ |= is_step(member->clock_ahead_ms);
-            clock->confirmed |= !is_step(member->clock_ahead_ms);
+        if (is_heard(members, member) && member->clock_is_new == are_new) {
+            poll->peer = member;
+            poll->hosts[poll->count] = member->clock_ahead_ms + member->wall_ahead_ms;
+            poll->ahead[poll->count++] = member->clock_ahead_ms;
+            poll->agreeing += !is_step(member->clock_ahead_ms);
         }
     }
-    if (count == 2) {
-        return (clock->confirmed ? follow_host_and_peer : break_tie)(clock, now, peer);
+}
+
+/* New clocks confirm each other only if no running member is likely to be unheard. The clock of
+ * a node without a cluster stays new. */
+static bool
+is_confirmed_by(const Poll *poll, const OrrContext *context, OrrTime now_ns)
+{
+    size_t members = MIN(context->members->counting, HOSTS_MAX);
+
+    return orr_slotmap_uncovered(context->slotmap) < ORR_SLOT_COUNT &&
+           (now_ns - context->boot_ns >= TIE_NS ? 2 * (poll->agreeing + 1) > members
+                                                : members > 1 && poll->agreeing + 1 >= members);
+}
+
+/* By how much the clock must step to agree with the peers that count. */
+static int64_t
+find_step(OrrClusterClock *clock, OrrNow now, OrrContext *context)
+{
+    int64_t host_ms = now.wall_ms - orr_cluster_clock_ms(clock, now);
+    int64_t median;
+    Poll poll;
+
+    poll_peers(&poll, host_ms, context->members, false);
+    if (context->clock_is_new && poll.count > 1) {
+        median = median_of(poll.ahead + 1, poll.count - 1);
+        context->clock_is_new = is_step(median);
+        clock->tied_at = 0;
+        return median;
+    }
+    if (context->clock_is_new) {
+        poll_peers(&poll, host_ms, context->members, true);
+        context->clock_is_new = !is_confirmed_by(&poll, context, now.mono_ns);
+    }
+    context->clocks_differ = poll.agreeing + 1 < poll.count;
+    if (poll.count == 2 && context->clocks_differ) {
+        return context->clock_is_new ? break_tie(clock, now, context->members, poll.peer)
+                                     : follow_host_and_peer(clock, now, poll.peer);
     }
     clock->tied_at = 0;
-    median = median_of(ahead, count);
-    return count % 2 == 0 && !is_step(median) ? break_even_split(ahead, hosts, count) : median;
+    median = median_of(poll.ahead, poll.count);
+    return poll.count % 2 == 0 && !is_step(median)
+               ? break_even_split(poll.ahead, poll.hosts, poll.count)
+               : median;
+}
+
+bool
+orr_cluster_clock_is_in_doubt(const OrrContext *context, OrrTime now_ns)
+{
+    return context->clock_is_new &&
+           (context->clocks_differ || (context->rebooted && context->members->counting > 1 &&
+                                       now_ns - context->boot_ns < DOUBT_NS));
 }
 
 /* By how much the wall clocks of the hosts are ahead of the cluster clock. One that was stepped
@@ -198,8 +249,8 @@ orr_cluster_clock_discipline(OrrClusterClock *clock, OrrNow now, OrrContext *con
 {
     int64_t drift;
 
-    if (context->clocks_differ || !clock->confirmed) {
-        int64_t ahead = median_ahead(clock, now, context->members, &context->clocks_differ);
+    if (context->clocks_differ || context->clock_is_new) {
+        int64_t ahead = find_step(clock, now, context);
 
         if (is_step(ahead)) {
             step_by(clock, context, ahead);

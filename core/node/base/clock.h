@@ -14,6 +14,9 @@
  * it was set; they are converted where a command is read or answered, so nothing that is stored
  * changes. The difference is kept on disk: after a restart the cluster clock begins where it
  * was.
+ *
+ * A host may be set while its node is down, so a clock is new after a start. It follows the
+ * peers whose clocks are not new, and they ignore it. If all are new, the majority decides.
  */
 #ifndef ORR_NODE_CLOCK_H
 #define ORR_NODE_CLOCK_H
@@ -23,8 +26,7 @@
 typedef struct OrrClusterClock {
     OrrTime base_mono_ns;
     int64_t base_ms;
-    bool confirmed;  /* it has agreed with a peer since the start */
-    OrrTime tied_at; /* since when it and both hosts have differed from its only peer; or 0 */
+    OrrTime tied_at; /* since when it has differed from its only peer; or 0 */
 } OrrClusterClock;
 
 /* `host_ahead_ms`, of context.h, is what the disk has of the life before, or 0. */
@@ -32,6 +34,8 @@ void orr_cluster_clock_boot(OrrClusterClock *clock, OrrNow now, int64_t host_ahe
 /* The microseconds in that millisecond. */
 int64_t orr_cluster_clock_us(const OrrClusterClock *clock, OrrNow now);
 int64_t orr_cluster_clock_ms(const OrrClusterClock *clock, OrrNow now);
+/* True while a new clock may yet be corrected. No key should be deleted by it without need. */
+bool orr_cluster_clock_is_in_doubt(const OrrContext *context, OrrTime now_ns);
 /* Once a heartbeat: follows drift, agrees with the peers, and sets context->wall_ahead_ms. */
 void orr_cluster_clock_discipline(OrrClusterClock *clock, OrrNow now, OrrContext *context,
                                   OrrEffects *out);

@@ -65,6 +65,7 @@ has_some(const OrrNode *node)
 {
     return orr_node_may_write(node) && !node->expiry.off &&
            !node->config.settings.import_mode &&
+           !orr_cluster_clock_is_in_doubt(&node->context, node->now.mono_ns) &&
            orr_keyspace_count_expiring(node->keyspace) +
                    orr_keyspace_count_expiring_fields(node->keyspace) >
                0;

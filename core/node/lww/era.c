@@ -619,6 +619,8 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     }
     if (node->lww.machine != NULL) {
         orr_node_lww_follow_disk(node);
+        orr_lww_doubt_clock(node->lww.machine,
+                            orr_cluster_clock_is_in_doubt(&node->context, node->now.mono_ns));
     }
     update_promise(node, out);
     flags = own_flags(node);

@@ -137,9 +137,96 @@ test_the_greatest_expiry_does_not_overflow(void)
     box_free(box);
 }
 
+static void
+restart_with_clock(Box *box, size_t node, int64_t ahead_ms)
+{
+    box_kill(box, node);
+    box->nodes[node].wall_ms = ahead_ms;
+    box_boot(box, node);
+}
+
+static void
+test_restarted_nodes_follow_the_running_one(void)
+{
+    Box *box = box_of_three();
+
+    (void)box_command(box, 2, "SET a 1 EX 100");
+    restart_with_clock(box, 0, HOUR_MS);
+    restart_with_clock(box, 1, HOUR_MS);
+    box_run(box, 20 * ORR_NS_PER_S);
+
+    T_TRUE(ABS(number(box, "TTL a") - 80) <= 2);
+    box_free(box);
+}
+
+/* The node has a majority, and so serves, before a third clock can outvote its own. */
+static void
+test_a_first_start_with_a_wrong_clock_deletes_nothing(void)
+{
+    Box *box = box_of_three();
+
+    (void)box_command(box, 2, "SET a 1 EX 100");
+    box_run(box, 2 * ORR_NS_PER_S);
+    box_kill(box, 0);
+    restart_with_clock(box, 1, 0);
+    restart_with_clock(box, 2, HOUR_MS);
+    box_run(box, 28 * ORR_NS_PER_S);
+    box_boot(box, 0);
+    box_run(box, 10 * ORR_NS_PER_S);
+
+    T_TRUE(ABS(number(box, "TTL a") - 60) <= 2);
+    box_free(box);
+}
+
+static void
+test_a_node_has_missed_the_setting_of_all_clocks(void)
+{
+    Box *box = box_of_three();
+
+    (void)box_command(box, 2, "SET a 1 EX 100");
+    box_kill(box, 0);
+    for (size_t i = 0; i < box->count; i++) {
+        box->nodes[i].wall_ms = HOUR_MS;
+    }
+    box_run(box, 5 * ORR_NS_PER_S);
+    box_kill(box, 1);
+    box_kill(box, 2);
+    box_boot(box, 0);
+    box_boot(box, 2);
+    box_run(box, 2 * ORR_NS_PER_S);
+    box_boot(box, 1);
+    box_run(box, 13 * ORR_NS_PER_S);
+
+    T_TRUE(ABS(number(box, "TTL a") - 80) <= 2);
+    box_free(box);
+}
+
+static void
+test_the_restarted_one_of_two_follows(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = box_new(2, 0, &settings);
+
+    box_boot_all(box);
+    box_run(box, 5 * ORR_NS_PER_S);
+    T_STR_EQ(box_command(box, 1, "SET a 1 EX 100"), "+OK\r\n");
+    box_run(box, 2 * ORR_NS_PER_S);
+    restart_with_clock(box, 1, HOUR_MS);
+    box_run(box, 10 * ORR_NS_PER_S);
+
+    T_STR_EQ(box_command(box, 1, "GET a"), "$1\r\n1\r\n");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
-    TEST(test_one_wrong_clock_is_outvoted),           TEST(test_a_majority_sets_the_clock),
-    TEST(test_a_set_clock_outlives_a_restart),        TEST(test_a_clock_that_comes_back),
+    TEST(test_restarted_nodes_follow_the_running_one),
+    TEST(test_a_first_start_with_a_wrong_clock_deletes_nothing),
+    TEST(test_a_node_has_missed_the_setting_of_all_clocks),
+    TEST(test_the_restarted_one_of_two_follows),
+    TEST(test_one_wrong_clock_is_outvoted),
+    TEST(test_a_majority_sets_the_clock),
+    TEST(test_a_set_clock_outlives_a_restart),
+    TEST(test_a_clock_that_comes_back),
     TEST(test_the_greatest_expiry_does_not_overflow),
 };
 
