@@ -110,7 +110,7 @@ name_with_mate(const SimScenario *cluster, unsigned replica)
     return g_strdup(cluster->nodes[replica].name);
 }
 
-/* Only one node of a run changes its address, and one or two replicas of one shard leave.
+/* Only two nodes of a run change their addresses, and one or two replicas of one shard leave.
  * Otherwise clients and voters might find nobody. */
 static void
 choose_unique_nodes(SimDraw *self)
@@ -118,9 +118,11 @@ choose_unique_nodes(SimDraw *self)
     const SimScenario *cluster = self->cluster;
     SimTemplates *lists = &self->templates;
     g_autofree char *roamer = sim_templates_expand(lists, "{any-node}");
+    g_autofree char *heir = sim_templates_expand(lists, "{any-node}");
     unsigned replicas = 0;
 
     sim_templates_set(lists, "roamer", roamer);
+    sim_templates_set(lists, "heir", heir);
     for (unsigned i = 0; i < cluster->node_count; i++) {
         const SimNodeSpec *node = &cluster->nodes[i];
 
@@ -191,7 +193,8 @@ sim_draw_targets(SimDraw *self)
     sim_templates_set(lists, "orphans", orphans->str + 1);
     sim_templates_add(lists, "election", "%ums..%ums", self->timeout_ms * 3 / 2,
                       4 * self->timeout_ms);
-    sim_templates_add(lists, "long", "%ums", 10 * self->timeout_ms);
+    sim_templates_add(lists, "long", "%ums",
+                      MAX(10 * self->timeout_ms, 4 * self->timeout_ms + 7001));
     sim_templates_add(lists, "shorter-timeout", "{%u|%u}", self->timeout_ms * 3 / 4,
                       self->timeout_ms);
     sim_templates_add(lists, "outage", "%ums..%ums", 4 * self->timeout_ms,

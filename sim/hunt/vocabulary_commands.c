@@ -91,6 +91,17 @@ static const SimHuntRow replacements[] = {
     {0},
 };
 
+/* A node gets the address that another one has just had, as pods do. */
+static const SimHuntRow addresses[] = {
+    {6, "rebind {heir} to address of {roamer}; rebind {roamer} to a new address", 0,
+     HUNT_FEW_NODES, HUNT_ROAMS, NULL},
+    {4,
+     "kill {roamer}" RESTART "; rebind {heir} to address of {roamer}; "
+     "rebind {roamer} to a new address",
+     0, HUNT_FEW_NODES, HUNT_ROAMS, NULL},
+    {0},
+};
+
 #define JUMP "wall jump {-2s..2s|-60s..60s|-3600s..3600s}"
 
 static const SimHuntRow clocks[] = {
@@ -154,6 +165,10 @@ static const SimHuntRow resets[] = {
     {4, RESET, HUNT_REPLICAS, HUNT_FORCED, HUNT_WIPED | HUNT_RESETS, ADD_AGAIN FORCE_ORPHAN},
     {4, RESET "; " ADD_AGAIN, HUNT_REPLICAS, HUNT_FORCED, HUNT_WIPED | HUNT_RESETS,
      ADD_AGAIN FORCE_ORPHAN},
+    {3, RESET " HARD", HUNT_REPLICAS, HUNT_FORCED, NEW_ID | HUNT_RESETS,
+     REPLACE "; " ADD_AGAIN},
+    {3, RESET " HARD; " ADD_AGAIN, HUNT_REPLICAS, HUNT_FORCED, NEW_ID | HUNT_RESETS,
+     REPLACE "; " ADD_AGAIN},
     {0},
 };
 
@@ -404,5 +419,6 @@ const SimHuntFeature sim_hunt_features[] = {
     {100, HUNT_OPERATION, manual_moves, HUNT_SMALL},
     {40, HUNT_OPERATION, other_depositions, HUNT_SMALL},
     {8, HUNT_OPERATION, voter_changes, HUNT_TUNABLE},
+    {8, HUNT_FAULT, addresses, 0},
     {0},
 };

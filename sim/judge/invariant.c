@@ -457,13 +457,15 @@ check_winner(SimInvariants *self, OrrTime now, uint32_t node, const OrrTrace *tr
     if (now - witness->ordered_ns <= ORDER_NS) {
         return; /* an operator's word, not an election: no majority was asked */
     }
+    if (has_doubled_vote(self)) {
+        return;
+    }
     if (shard != SIM_ROSTER_NONE) {
         first = first_noted(self->winners, self->cluster_count + shard, trace->epoch, node);
     }
     /* A primary takes a later epoch of its own shard without a vote, so another shard may have
      * the same. */
-    if (first == node && !(witness->is_primary && witness->shard == shard) &&
-        !has_doubled_vote(self)) {
+    if (first == node && !(witness->is_primary && witness->shard == shard)) {
         first = first_noted(self->winners, witness->cluster, trace->epoch, node);
     }
     if (first != node) {

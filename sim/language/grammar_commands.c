@@ -150,8 +150,8 @@ const SimRow sim_grammar_commands[] = {
     {SIM_COMMAND_FORGET, C, "forget <whom:target> on <who:target>",
      "An operator makes these nodes forget a member", "forget n6 on n1..n5", 0, NULL},
     {SIM_COMMAND_FORGET_OLD, C, "forget old ids on <who:target> [<choice=accepting loss>]",
-     "An operator makes these nodes forget the ids that `losing id` has ended. `accepting "
-     "loss` "
+     "An operator makes these nodes forget the ids that `losing id` or CLUSTER RESET HARD has "
+     "ended. `accepting loss` "
      "gives them up with CLUSTER FORGET-LOST, together with the nodes that `leave` has stopped",
      "forget old ids on any", 0, NULL},
     {SIM_COMMAND_MEET, C, "meet <whom:target> via <who:target>",

@@ -83,7 +83,7 @@ strike_disk(SimWorld *world, SimHost *host, const SimSentence *command, SimDiskF
         sim_disk_wipe(host->disk, SIM_WIPE_DATA);
         break;
     case SIM_DISK_LOSE_ID:
-        host->config.id = *sim_roster_renew(world->names, host->index);
+        host->config.id = *sim_roster_renew(world->names, host->index, NULL);
         G_GNUC_FALLTHROUGH;
     case SIM_DISK_LOSE_ALL:
         sim_disk_kill(host->disk, world->now_ns);

@@ -11,6 +11,7 @@ typedef struct Entry {
 
 struct SimRoster {
     GArray *kinds[SIM_ROSTER_KINDS]; /* of Entry */
+    bool has_own_ids;                /* A node has chosen an id, which has no number in it. */
     GArray *old;                     /* These entries have the former ids of nodes. */
 };
 
@@ -94,11 +95,16 @@ sim_roster_index(const SimRoster *names, SimRosterKind kind, const OrrId *id)
     for (unsigned i = 0; i < 4; i++) {
         number = number << 8 | id->bytes[i];
     }
-    if (id->bytes[4] != (uint8_t)kind || number == 0 || number > names->kinds[kind]->len ||
-        !orr_id_equal(id, sim_roster_id(names, kind, number - 1))) {
-        return SIM_ROSTER_NONE;
+    if (id->bytes[4] == (uint8_t)kind && number != 0 && number <= names->kinds[kind]->len &&
+        orr_id_equal(id, sim_roster_id(names, kind, number - 1))) {
+        return number - 1;
     }
-    return number - 1;
+    for (uint32_t i = 0; names->has_own_ids && i < names->kinds[kind]->len; i++) {
+        if (orr_id_equal(id, sim_roster_id(names, kind, i))) {
+            return i;
+        }
+    }
+    return SIM_ROSTER_NONE;
 }
 
 uint32_t
@@ -113,7 +119,7 @@ sim_roster_find(const SimRoster *names, SimRosterKind kind, const char *name)
 }
 
 const OrrId *
-sim_roster_renew(SimRoster *names, uint32_t node)
+sim_roster_renew(SimRoster *names, uint32_t node, const OrrId *own)
 {
     Entry *entry = &g_array_index(names->kinds[SIM_ROSTER_NODE], Entry, node);
     Entry old = {g_strconcat("old ", entry->text, NULL), entry->id};
@@ -121,6 +127,10 @@ sim_roster_renew(SimRoster *names, uint32_t node)
 
     g_array_append_val(names->old, old);
     memcpy(entry->id.bytes + PREFIX_SIZE, fresh.bytes, sizeof fresh.bytes - PREFIX_SIZE);
+    if (own != NULL) {
+        entry->id = *own;
+        names->has_own_ids = true;
+    }
     return &entry->id;
 }
 

@@ -39,8 +39,9 @@ const OrrId *sim_roster_id(const SimRoster *names, SimRosterKind kind, uint32_t 
 uint32_t sim_roster_index(const SimRoster *names, SimRosterKind kind, const OrrId *id);
 /* The number of the first thing called `name`, or SIM_ROSTER_NONE. O(n). */
 uint32_t sim_roster_find(const SimRoster *names, SimRosterKind kind, const char *name);
-/* The node gets another id, which is returned. Its old id has no number from now on. */
-const OrrId *sim_roster_renew(SimRoster *names, uint32_t node);
+/* The node gets another id, which is returned: `own`, unless that is NULL. Its old id has no
+ * number from now on. */
+const OrrId *sim_roster_renew(SimRoster *names, uint32_t node, const OrrId *own);
 /* Returns the id that was replaced last, or NULL. */
 const OrrId *sim_roster_last_old(const SimRoster *names);
 bool sim_roster_is_old(const SimRoster *names, const OrrId *id);

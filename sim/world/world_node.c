@@ -464,6 +464,16 @@ perform_ask(SimHost *host, const OrrEffect *effect)
     orr_reply_free(reply);
 }
 
+/* CLUSTER RESET HARD gives a node another id. */
+static void
+follow_id(SimHost *host, const OrrTrace *trace)
+{
+    if (trace->kind == ORR_TRACE_BOOTED && host->node != NULL &&
+        !orr_id_equal(&trace->node, &host->config.id)) {
+        host->config.id = *sim_roster_renew(host->world->names, host->index, &trace->node);
+    }
+}
+
 /* In order, before anything else happens: the contract of effects.h. */
 static void
 perform(SimHost *host, OrrEffects *effects)
@@ -490,6 +500,7 @@ perform(SimHost *host, OrrEffects *effects)
             perform_reply(host, effect);
             break;
         case ORR_EFFECT_TRACE:
+            follow_id(host, &effect->trace);
             sim_host_trace(host, &effect->trace);
             host->stops_unconfirmed |=
                 effect->trace.kind == ORR_TRACE_NOTE &&
