@@ -17,6 +17,9 @@ bool orr_replication_would_send(const OrrReplication *self, const OrrMessage *re
 void orr_replication_renew_copies(OrrReplication *self);
 /* A provisional primary gives way to a replica with unrelated data, however little that is. */
 void orr_replication_set_provisional(OrrReplication *self, bool provisional);
+/* The function gets each record of the stream before the keyspace does, with the context of the
+ * sink. */
+void orr_replication_watch(OrrReplication *self, OrrRecordFunc before_apply);
 /* The replica cannot say how old its data is until it has caught up with its primary again. */
 void orr_replication_forget_age(OrrReplication *self);
 /* If this replica waits for the answer to its SYNC_REQUEST, it repeats the request soon. */

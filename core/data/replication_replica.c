@@ -243,6 +243,12 @@ note_offset(OrrReplication *self, OrrNow now, uint64_t primary_offset)
 
 /* Applying */
 
+void
+orr_replication_watch(OrrReplication *self, OrrRecordFunc before_apply)
+{
+    self->before_apply = before_apply;
+}
+
 /* Applies whole records; returns the bytes of those that were sound. A group is decoded as a
  * whole before the first of its records is applied. */
 static size_t
@@ -255,6 +261,9 @@ apply(OrrReplication *self, OrrKeyspace *keyspace, OrrBytes records)
         if (!orr_sync_is_delete(record.kind) ||
             !ORR_PLANTED(&self->config.settings, DELETES_FORGOTTEN)) {
             orr_record_set_slot(&record, self->config.settings.hash_slot_by);
+            if (self->before_apply != NULL && keyspace == self->config.keyspace) {
+                self->before_apply(&record, self->config.sink.context);
+            }
             (void)orr_keyspace_apply(keyspace, &record); /* stale or absent: as it should be */
         }
     }

@@ -1,7 +1,7 @@
 /* listeners.h - the one way in which the data tell higher layers what happens to keys.
  *
- * Transactions, tracking, notifications, moves of ranges and the conversion to lww listen. A
- * listener joins the list only while it has work, so a write usually tests one flag.
+ * Transactions, tracking, notifications, exports, moves of ranges and the conversion to lww
+ * listen. A listener joins the list only while it has work, so a write usually tests one flag.
  */
 #ifndef ORR_NODE_LISTENERS_H
 #define ORR_NODE_LISTENERS_H
@@ -10,7 +10,7 @@
 #include <orrery/record.h>
 #include <orrery/slotmap.h>
 
-#define ORR_LISTENERS_MAX 9u /* at least as many as the node has */
+#define ORR_LISTENERS_MAX 10u /* at least as many as the node has */
 
 /* The reason why the node deletes data that no command has named. */
 typedef enum OrrDrop {
@@ -24,6 +24,8 @@ typedef enum OrrDrop {
 typedef struct OrrListener {
     /* This node is about to apply a record that it has made. */
     void (*on_write)(OrrNode *node, const OrrRecord *record);
+    /* This replica is about to apply a record of its primary. */
+    void (*on_replicating)(OrrNode *node, const OrrRecord *record);
     /* This replica has applied a record of its primary. The record's slot is not set. */
     void (*on_replicated)(OrrNode *node, const OrrRecord *record);
     /* Another keyspace has replaced all keys. */

@@ -33,7 +33,6 @@ free_client(OrrClient *client)
     orr_reply_free(client->rest);
     g_byte_array_unref(client->input);
     orr_request_parser_free(client->parser);
-    orr_export_free(client->export);
     g_free(client->name);
     g_free(client->library_name);
     g_free(client->library_version);
@@ -54,6 +53,7 @@ on_client_down(OrrNode *node, OrrClient *client)
     orr_pubsub_drop_client(node, client);
     orr_tracking_end(node, client);
     orr_transaction_end(node, client);
+    orr_export_end(node, client);
     node->clients.newest[client->id % ORR_NEWEST_CLIENTS] = NULL;
     g_hash_table_remove(node->clients.by_id, &client->id);
     free_client(client);
@@ -181,6 +181,7 @@ free_each(gpointer key, gpointer value, gpointer node)
     orr_pubsub_drop_client(node, value);
     orr_tracking_end(node, value);
     orr_transaction_end(node, value);
+    orr_export_end(node, value);
     free_client(value);
     return true;
 }
@@ -424,6 +425,12 @@ process(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrEffects *out)
 
     orr_reply_clear(node->reply);
     orr_reply_set_protocol(node->reply, client->protocol);
+    if (client->export != NULL && orr_export_has_failed(client->export)) {
+        orr_client_trace_refused(
+            node, client, "SYNC is broken off: slots were flushed, moved or replaced", out);
+        orr_client_kill(node, client, out);
+        return 0;
+    }
     if (client->export != NULL && !orr_export_go_on(node, client)) {
         client->waiting = ORR_CLIENT_WAITS_FOR_ROOM;
         answer_part(node, client->id, out);

@@ -42,6 +42,7 @@ orr_node_clients_begin(OrrNode *node)
     node->clients.waiting = g_ptr_array_new();
     node->clients.monitors = g_ptr_array_new();
     node->clients.watchers = g_ptr_array_new();
+    node->clients.exports = g_ptr_array_new();
     node->clients.gone = g_ptr_array_new();
     node->clients.pipeline = g_new0(OrrPipeline, 1);
     node->clients.pipeline->index = node->commands;
@@ -59,6 +60,7 @@ orr_node_clients_free(OrrNode *node)
     g_ptr_array_unref(node->clients.waiting);
     g_ptr_array_unref(node->clients.monitors);
     g_ptr_array_unref(node->clients.watchers);
+    g_ptr_array_unref(node->clients.exports);
     g_ptr_array_unref(node->clients.gone);
     g_free(node->clients.pipeline);
     orr_reply_free(node->reply);

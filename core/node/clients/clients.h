@@ -38,6 +38,7 @@ typedef struct OrrClients {
     OrrPipeline *pipeline;     /* of the client whose commands are being run */
     struct OrrClient *running; /* whose commands run just now, or NULL */
     GPtrArray *watchers;       /* of OrrClient that watch keys, in any order */
+    GPtrArray *exports;        /* of OrrExport */
     GPtrArray *monitors;       /* of OrrClient, in order of saying MONITOR */
     const struct OrrTap *tap;  /* tap.h; NULL outside of the simulator */
 } OrrClients;

@@ -8,15 +8,19 @@
  * The first is for those who say REPLCONF capa eof. Others must know the size before, so all is
  * gathered at once; that is refused where it is much.
  *
- * The file goes out in parts, as the client takes them. The names of a slot's keys are noted in
- * one go, and each key is written in one go, but for large values, which are kept and not
- * copied. So each key is in it once, as it was at some moment since the question, and neither a
- * slot nor a hash is too large. */
+ * The file goes out in parts, as the client takes them, and has the data of the moment of the
+ * command. So a key that has not had its turn goes into the file just before its first change.
+ * The names of a slot's keys are noted in one go, and each key is written in one go, but for
+ * large values, which are kept and not copied. The transfer fails if whole slots go before
+ * their turn, because the node would have to copy all their keys at once. */
 #include "data/rdb.h"
+#include "node/clients/bytes_key.h"
 #include "node/clients/command_util.h"
 #include "node/clients/export.h"
+#include "wire/bytes.h"
 
 #define MARK_SIZE 40u
+#define ENDED (ORR_SLOT_COUNT + 1u)       /* OrrExport.slot when all keys have had their turn */
 #define PART_SIZE (256u << 10)            /* bytes that are sent, or copied, at once */
 #define WHOLE_SIZE_MAX ((size_t)64 << 20) /* of memory, of which all is copied at once */
 
@@ -37,12 +41,16 @@ typedef struct Piece {
 } Piece;
 
 struct OrrExport {
-    uint32_t slot; /* whose keys are in `names` */
+    uint32_t slot; /* the one after that whose keys are in `names` */
     uint64_t checksum;
     char mark[MARK_SIZE + 1]; /* empty: the size was said */
     GQueue pieces;            /* of Piece */
     GQueue names;             /* of GBytes: the keys of the slot that are to come */
     bool field_expiry;        /* hashes are written with it */
+    bool has_failed;
+    /* Sets of GBytes: these keys are in the file, or did not exist at its moment. */
+    GHashTable *done_here;  /* in the slot of `names` */
+    GHashTable *done_ahead; /* in later slots */
 };
 
 static void
@@ -56,16 +64,6 @@ free_piece(gpointer data)
         g_byte_array_unref(piece->bytes);
     }
     g_free(piece);
-}
-
-void
-orr_export_free(OrrExport *export)
-{
-    if (export != NULL) {
-        g_queue_clear_full(&export->pieces, free_piece);
-        g_queue_clear_full(&export->names, (GDestroyNotify)g_bytes_unref);
-        g_free(export);
-    }
 }
 
 /* Where the next bytes go: no piece is much larger than a part. */
@@ -165,32 +163,116 @@ note_name(const OrrValue *value, void *context)
     return true;
 }
 
-/* The next key, if it is still there. False: that was the last. */
+/* Takes over `name`. */
+static void
+put_once(const OrrNode *node, OrrExport *export, uint16_t slot, GBytes *name)
+{
+    OrrBytes key = orr_bytes_of_key(name);
+    OrrValue value;
+
+    if (g_hash_table_contains(export->done_ahead, name) ||
+        g_hash_table_contains(export->done_here, name)) {
+        g_bytes_unref(name);
+        return;
+    }
+    g_hash_table_add(slot >= export->slot ? export->done_ahead : export->done_here, name);
+    if (orr_keyspace_get(node->keyspace, slot, key, node->context.cluster_ms, &value) ==
+        ORR_OK) {
+        put_key(node, export, &value);
+    }
+}
+
+/* Returns false if there is no further key. */
 static bool
 add_key(const OrrNode *node, OrrExport *export)
 {
-    GBytes *name;
-    OrrValue value;
-    gsize size;
-
     while (g_queue_is_empty(&export->names)) {
+        g_hash_table_remove_all(export->done_here);
         export->slot = orr_keyspace_next_slot(node->keyspace, export->slot);
         if (export->slot >= ORR_SLOT_COUNT) {
+            put_byte(export, OPCODE_END);
+            export->slot = ENDED;
             return false;
         }
         (void)orr_keyspace_scan_slot(node->keyspace, (uint16_t) export->slot++, 0, SIZE_MAX,
                                      node->context.cluster_ms, note_name, export);
     }
-    name = g_queue_pop_head(&export->names);
-    const uint8_t *data = g_bytes_get_data(name, &size);
-
-    if (orr_keyspace_get(node->keyspace, (uint16_t)(export->slot - 1), orr_bytes(data, size),
-                         node->context.cluster_ms, &value) == ORR_OK) {
-        put_key(node, export, &value);
-    }
-    g_bytes_unref(name);
+    put_once(node, export, (uint16_t)(export->slot - 1), g_queue_pop_head(&export->names));
     return true;
 }
+
+/* Changes during the transfer */
+
+static bool
+has_keys_to_come(const OrrNode *node, const OrrExport *export, uint32_t first, uint32_t last)
+{
+    return (export->names.length > 0 && export->slot > first && export->slot <= last + 1) ||
+           (export->slot <= last &&
+            orr_keyspace_next_slot(node->keyspace, MAX(first, export->slot)) <= last);
+}
+
+static void
+before_change(OrrNode *node, const OrrRecord *record)
+{
+    for (guint i = 0; i < node->clients.exports->len && record->kind != ORR_RECORD_PIECE; i++) {
+        OrrExport *export = g_ptr_array_index(node->clients.exports, i);
+
+        if (record->kind == ORR_RECORD_FLUSH) {
+            export->has_failed |=
+                record->value.size == 4 &&
+                has_keys_to_come(node, export, orr_load_u16(record->value.data),
+                                 orr_load_u16(record->value.data + 2));
+        } else if (record->slot + 1u >= export->slot && !export->has_failed) {
+            put_once(node, export, record->slot,
+                     g_bytes_new(record->key.data, record->key.size));
+        }
+    }
+}
+
+static void
+on_replaced(OrrNode *node)
+{
+    for (guint i = 0; i < node->clients.exports->len; i++) {
+        OrrExport *export = g_ptr_array_index(node->clients.exports, i);
+
+        export->has_failed |= export->slot != ENDED;
+    }
+}
+
+static const OrrListener LISTENER = {
+    .on_write = before_change, .on_replicating = before_change, .on_replaced = on_replaced};
+
+static OrrExport *
+begin_export(OrrNode *node)
+{
+    OrrExport *export = g_new0(OrrExport, 1);
+
+    export->done_here = g_hash_table_new_full(orr_bytes_key_hash, g_bytes_equal,
+                                              (GDestroyNotify)g_bytes_unref, NULL);
+    export->done_ahead = g_hash_table_new_full(orr_bytes_key_hash, g_bytes_equal,
+                                               (GDestroyNotify)g_bytes_unref, NULL);
+    g_ptr_array_add(node->clients.exports, export);
+    orr_listeners_set(&node->listeners, &LISTENER, true);
+    return export;
+}
+
+void
+orr_export_end(OrrNode *node, OrrClient *client)
+{
+    OrrExport *export = g_steal_pointer(&client->export);
+
+    if (export != NULL) {
+        (void)g_ptr_array_remove(node->clients.exports, export);
+        orr_listeners_set(&node->listeners, &LISTENER, node->clients.exports->len > 0);
+        g_queue_clear_full(&export->pieces, free_piece);
+        g_queue_clear_full(&export->names, (GDestroyNotify)g_bytes_unref);
+        g_hash_table_unref(export->done_here);
+        g_hash_table_unref(export->done_ahead);
+        g_free(export);
+    }
+}
+
+/* Sending */
 
 /* A part of the first piece goes into the answer. */
 static size_t
@@ -212,6 +294,12 @@ send_some(OrrExport *export, OrrReply *reply)
 }
 
 bool
+orr_export_has_failed(const OrrExport *export)
+{
+    return export->has_failed;
+}
+
+bool
 orr_export_go_on(OrrNode *node, OrrClient *client)
 {
     OrrExport *export = client->export;
@@ -219,20 +307,14 @@ orr_export_go_on(OrrNode *node, OrrClient *client)
     uint64_t checksum;
 
     while (sent < PART_SIZE) {
-        bool more = export->slot <= ORR_SLOT_COUNT;
-
-        while (more && g_queue_get_length(&export->pieces) < 2) {
-            more = add_key(node, export);
-        }
-        if (!more && export->slot == ORR_SLOT_COUNT) {
-            put_byte(export, OPCODE_END);
-            export->slot++;
+        while (export->slot != ENDED && g_queue_get_length(&export->pieces) < 2) {
+            (void)add_key(node, export);
         }
         if (g_queue_is_empty(&export->pieces)) {
             checksum = GUINT64_TO_LE(export->checksum);
             orr_reply_raw(node->reply, orr_bytes(&checksum, sizeof checksum));
             orr_reply_raw(node->reply, orr_bytes_of_string(export->mark));
-            g_clear_pointer(&client->export, orr_export_free);
+            orr_export_end(node, client);
             return true;
         }
         sent += send_some(export, node->reply);
@@ -248,8 +330,6 @@ gather_all(const OrrNode *node, OrrExport *export)
 
     while (add_key(node, export)) {
     }
-    put_byte(export, OPCODE_END);
-    export->slot = ORR_SLOT_COUNT + 1;
     for (GList *at = export->pieces.head; at != NULL; at = at->next) {
         const Piece *piece = at->data;
 
@@ -279,14 +359,12 @@ run_sync(OrrCommandContext *context)
     }
     if (!client->takes_marks && orr_keyspace_used(context->keyspace) > WHOLE_SIZE_MAX) {
         orr_reply_error(context->reply,
-                        "ERR more than 64 MiB are only sent after REPLCONF capa eof");
+                        "ERR more than 64 MiB are only sent after REPLCONF capa eof: "
+                        "use redis-cli --rdb");
         return;
     }
-    export = client->export = g_new0(OrrExport, 1);
-    g_queue_init(&export->pieces);
-    g_queue_init(&export->names);
-    /* Older tools read the file unless fields expire now. What begins to expire while the file
-     * is sent is in it as it was before. */
+    export = client->export = begin_export(orr_command_node(context));
+    /* Older tools can read the file unless fields expire. */
     export->field_expiry = orr_keyspace_count_expiring_fields(context->keyspace) > 0;
     g_byte_array_append(room(export), export->field_expiry ? VALKEY_9 : HEAD, sizeof HEAD);
     for (size_t i = 0; client->takes_marks && i < MARK_SIZE; i++) {

@@ -34,6 +34,14 @@ note_writes(OrrNode *node, OrrBytes records)
     }
 }
 
+static void
+before_apply(const OrrRecord *record, void *context)
+{
+    OrrNode *node = context;
+
+    ORR_TELL_LISTENERS(on_replicating, node, record);
+}
+
 static void save_when_due(OrrNode *node);
 
 static void
@@ -168,6 +176,7 @@ orr_node_new_replication(OrrNode *node)
     };
 
     node->replication = orr_replication_new(&config);
+    orr_replication_watch(node->replication, before_apply);
 }
 
 void

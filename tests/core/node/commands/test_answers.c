@@ -513,7 +513,95 @@ test_events_do_not_cut_answers(void)
     box_free(box);
 }
 
+#define FILE_KEYS 40
+
+/* Fills the first shard, and takes the first part of the file of this node as client 2. */
+static GString *
+begin_file(Box *box, size_t index)
+{
+    connect(box, 0, 1);
+    connect(box, index, 2);
+    for (int i = 0; i < FILE_KEYS; i++) {
+        g_autofree char *line =
+            g_strdup_printf("setrange {%s}old%02d 30000 x", i % 2 ? "b" : "f", i);
+
+        T_STR_EQ(say(box, 0, 1, line), ":30001\r\n");
+    }
+    box_run(box, ORR_NS_PER_S);
+    (void)say(box, index, 2, "replconf capa eof");
+    (void)say(box, index, 2, "sync");
+    T_EQ(box_event(box, index, &(OrrEvent){.type = ORR_EVENT_REQUEST, .request.client = 2}),
+         ORR_OK);
+    T_TRUE(box->reply->len < FILE_KEYS * 30000 / 2);
+    return g_string_new_len(box->reply->str, (gssize)box->reply->len);
+}
+
+/* Returns true if the file ends with its mark. */
+static bool
+take_rest(Box *box, size_t index, GString *file)
+{
+    for (int i = 0; i < FILE_KEYS; i++) {
+        g_string_truncate(box->reply, 0);
+        (void)box_event(box, index,
+                        &(OrrEvent){.type = ORR_EVENT_REQUEST, .request.client = 2});
+        g_string_append_len(file, box->reply->str, (gssize)box->reply->len);
+    }
+    return memcmp(file->str + strlen("$EOF:"), file->str + file->len - 40, 40) == 0;
+}
+
+static size_t
+count_in(const GString *file, const char *text)
+{
+    const char *end = file->str + file->len;
+    size_t count = 0;
+
+    for (const char *at = file->str;
+         (at = memmem(at, (size_t)(end - at), text, strlen(text))) != NULL; at++) {
+        count++;
+    }
+    return count;
+}
+
+/* All keys are renamed while the primary or its replica sends its file. */
+static void
+test_a_file_is_of_one_moment(void)
+{
+    for (size_t index = 0; index < 2; index++) {
+        Box *box = box_ready(1, 1);
+        g_autoptr(GString) file = begin_file(box, index);
+
+        for (int i = 0; i < FILE_KEYS; i++) {
+            const char *tag = i % 2 ? "b" : "f";
+            g_autofree char *line =
+                g_strdup_printf("rename {%s}old%02d {%s}new%02d", tag, i, tag, i);
+
+            T_STR_EQ(say(box, 0, 1, line), "+OK\r\n");
+        }
+        box_run(box, ORR_NS_PER_S);
+
+        T_TRUE(take_rest(box, index, file));
+        T_EQ(count_in(file, "}old"), FILE_KEYS);
+        T_EQ(count_in(file, "}new"), 0);
+        box_free(box);
+    }
+}
+
+static void
+test_a_file_fails_with_a_flush(void)
+{
+    Box *box = box_ready(1, 0);
+    g_autoptr(GString) file = begin_file(box, 0);
+
+    T_STR_EQ(say(box, 0, 1, "flushall"), "+OK\r\n");
+
+    T_TRUE(!take_rest(box, 0, file));
+    T_TRUE(box_traced(box, "SYNC is broken off"));
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_file_is_of_one_moment),
+    TEST(test_a_file_fails_with_a_flush),
     TEST(test_connections_are_filtered),
     TEST(test_slots_tell_their_keys),
     TEST(test_slots_tell_their_traffic),
