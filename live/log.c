@@ -233,7 +233,8 @@ add_number(Line *line, const char *label, uint64_t number)
 void
 live_log_trace(const OrrTrace *trace)
 {
-    LiveLogLevel level = level_of(trace->kind);
+    bool warns = trace->kind == ORR_TRACE_NOTE && trace->value == 1;
+    LiveLogLevel level = warns ? LIVE_LOG_WARNING : level_of(trace->kind);
     Line line;
 
     if (!orr_id_is_none(&trace->node)) {
@@ -247,7 +248,7 @@ live_log_trace(const OrrTrace *trace)
     add_id(&line, "shard", &trace->shard);
     add_number(&line, "epoch", trace->epoch);
     add_number(&line, "count", trace->count);
-    add_number(&line, "value", trace->value);
+    add_number(&line, "value", warns ? 0 : trace->value);
     if (trace->text_size > 0) {
         add_quoted(&line, trace->text);
     }

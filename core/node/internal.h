@@ -231,6 +231,7 @@ orr_node_unpark(OrrNode *node)
 
 void orr_node_trace(OrrNode *node, OrrTraceKind kind, const OrrId *other, const char *text,
                     OrrEffects *out);
+void orr_node_warn(OrrNode *node, const char *text, OrrEffects *out);
 /* A trace about this node's shard. */
 OrrTrace orr_node_shard_trace(const OrrNode *node, OrrTraceKind kind);
 /* The wall clock, as clients know it. */

@@ -64,7 +64,7 @@ typedef enum OrrTraceKind {
     ORR_TRACE_CLOCK_HELD,
     ORR_TRACE_DISK_FAILED, /* text: what was not written */
     ORR_TRACE_ADMIN,       /* text: a command of an administrator that changed something */
-    ORR_TRACE_NOTE,        /* text: any other message */
+    ORR_TRACE_NOTE,        /* text: any other message; value 1: it is a warning */
     /* text: address of the client and what it was not allowed to do */
     ORR_TRACE_CLIENT_REFUSED,
     /* shard, epoch: this primary serves without the data that the shard once had; value: the

@@ -1,7 +1,9 @@
-/* persist_offsets.c - CONFIG has the required offsets of the shards that have a stale replica.
+/* persist_offsets.c - CONFIG has the required offsets of the shards that have a stale replica,
+ * or whose members have all failed.
  *
  * After a restart, a voter may never hear their primaries again, and would elect a replica of
- * any age. See membership/staleness.h.
+ * any age. Nor could it tell a primary that returns from a backup that it lacks data. See
+ * membership/staleness.h.
  *
  *     for each such shard: id | the epoch of its primary's election u64 | offset u64
  */
@@ -22,6 +24,18 @@ has_stale_replica(const OrrMembers *members, const OrrShard *shard)
     return false;
 }
 
+static bool
+is_down(const OrrShard *shard)
+{
+    for (const OrrMember *mate = shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (orr_member_counts(mate) && mate->state != ORR_MEMBER_FAILED) {
+            return false;
+        }
+    }
+    return shard->mates != NULL && shard->mates->next_mate != NULL &&
+           shard->required_offset > 0;
+}
+
 /* Returns an empty entry for a shard that is not stored. */
 static OrrBytes
 encode(const OrrMembers *members, const OrrShard *shard, uint8_t text[ENTRY_SIZE])
@@ -29,7 +43,7 @@ encode(const OrrMembers *members, const OrrShard *shard, uint8_t text[ENTRY_SIZE
     OrrWriter writer = {.used = 0};
 
     writer.buffer = text;
-    if (has_stale_replica(members, shard)) {
+    if (has_stale_replica(members, shard) || is_down(shard)) {
         orr_put_id(&writer, &shard->id);
         orr_put_u64(&writer, shard->required_since);
         orr_put_u64(&writer, shard->required_offset);

@@ -16,6 +16,16 @@ orr_node_trace(OrrNode *node, OrrTraceKind kind, const OrrId *other, const char 
     orr_context_trace(&node->context, out, &trace);
 }
 
+void
+orr_node_warn(OrrNode *node, const char *text, OrrEffects *out)
+{
+    OrrTrace trace = orr_trace(ORR_TRACE_NOTE);
+
+    trace.value = 1;
+    orr_trace_set_text(&trace, orr_bytes_of_string(text));
+    orr_context_trace(&node->context, out, &trace);
+}
+
 OrrTrace
 orr_node_shard_trace(const OrrNode *node, OrrTraceKind kind)
 {

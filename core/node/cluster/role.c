@@ -72,12 +72,15 @@ orr_node_lacks_old_data(const OrrNode *node)
            node->context.offset < orr_required_offset(orr_node_self(node)->shard);
 }
 
-/* The other members know that this node's shard had more data, and this mate may have them. */
+/* This node or the other members know that its shard had more data, and this mate may have
+ * them. */
 static bool
 may_have_lost_data(const OrrNode *node, const OrrMember *mate)
 {
     return ((node->emptied.held != 0 && node->context.offset == 0) ||
-            orr_node_lacks_old_data(node)) &&
+            orr_node_lacks_old_data(node) ||
+            (node->emptied.has_short_log && node->era.kind->streams &&
+             !orr_node_may_lose_data(node))) &&
            mate->pulse_at == 0 && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate);
 }
 

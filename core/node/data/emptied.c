@@ -66,7 +66,7 @@ orr_node_warn_of_old_successor(OrrNode *node, OrrEffects *out)
             " bytes of writes",
             node->emptied.held - kept);
 
-        orr_node_trace(node, ORR_TRACE_NOTE, NULL, text, out);
+        orr_node_warn(node, text, out);
     }
 }
 

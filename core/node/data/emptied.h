@@ -8,6 +8,8 @@ typedef struct OrrEmptied {
     uint64_t held; /* how far its shard's data went that nobody has; 0: nothing is lost */
     bool told;
     bool has_heard;      /* This process was empty when it heard that its shard had data. */
+    bool has_short_log;  /* This process has found less of its log than the last one had synced.
+                          */
     bool is_catching_up; /* This process began without data, and has not been up to date since.
                           */
     OrrTime provisional_until; /* it has begun to serve without files; or 0 */

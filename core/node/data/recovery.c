@@ -83,7 +83,8 @@ warn_of_short_log(OrrNode *node, const OrrLogRecovery *recovery, OrrEffects *out
             " entries are missing",
             end.generation, end.sequence - recovery->sequence);
 
-        orr_node_trace(node, ORR_TRACE_NOTE, NULL, text, out);
+        orr_node_warn(node, text, out);
+        node->emptied.has_short_log = true;
     }
 }
 

@@ -213,6 +213,19 @@ test_a_replica_of_a_shorter_history_is_fit(void)
 }
 
 static void
+expect_wait_for_replica(Box *box)
+{
+    box_boot(box, 1);
+    box_run(box, 15 * N);
+    T_EQ(box_owner(box, 7365), -1);
+
+    box_boot(box, 4);
+    box_run(box, 5 * N);
+    T_STR_EQ(box_ask(box, 4, "GET c"), "$3\r\nnew\r\n");
+    box_free(box);
+}
+
+static void
 test_an_old_primary_waits_for_its_replica(void)
 {
     for (int has_raft = 0; has_raft < 2; has_raft++) {
@@ -220,18 +233,45 @@ test_an_old_primary_waits_for_its_replica(void)
         Box *box = write_twice(has_raft, sizes);
 
         g_byte_array_set_size(newest_log(box, 1), sizes[0]);
-        box_boot(box, 1);
-        box_run(box, 15 * N);
-        T_EQ(box_owner(box, 7365), -1);
-
-        box_boot(box, 4);
-        box_run(box, 5 * N);
-        T_STR_EQ(box_ask(box, 4, "GET c"), "$3\r\nnew\r\n");
-        box_free(box);
+        expect_wait_for_replica(box);
     }
 }
 
+static void
+test_an_old_primary_waits_after_a_restart_of_the_voters(void)
+{
+    for (int has_raft = 0; has_raft < 2; has_raft++) {
+        guint sizes[2];
+        Box *box = write_twice(has_raft, sizes);
+
+        g_byte_array_set_size(newest_log(box, 1), sizes[0]);
+        box_run(box, 10 * N);
+        restart_the_others(box);
+        expect_wait_for_replica(box);
+    }
+}
+
+static void
+test_a_primary_with_a_short_log_waits_for_its_replica(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_ASYNC);
+    guint size;
+
+    start_six(box);
+    size = newest_log(box, 1)->len;
+    T_STR_EQ(box_ask(box, 1, "SET c new"), "+OK\r\n");
+    box_run(box, 2 * N);
+    box_kill(box, 4);
+    (void)box_event(box, 1, &(OrrEvent){.type = ORR_EVENT_LEAVE});
+    box_run(box, 5 * N);
+    box_kill(box, 1);
+    g_byte_array_set_size(newest_log(box, 1), size);
+    expect_wait_for_replica(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_an_old_primary_waits_after_a_restart_of_the_voters),
+    TEST(test_a_primary_with_a_short_log_waits_for_its_replica),
     TEST(test_a_replica_of_a_shorter_history_is_fit),
     TEST(test_an_old_primary_waits_for_its_replica),
     TEST(test_the_voters_restart),
