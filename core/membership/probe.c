@@ -42,6 +42,7 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
                   (context->merges && context->has_keys ? ORR_PULSE_HAS_KEYS : 0));
     pulse->host_ahead_ms = context->host_ahead_ms;
     pulse->clock_is_new = context->clock_is_new;
+    pulse->clock_stepped_ms = context->clock_is_new ? context->clock_stepped_ms : 0;
     orr_lease_length_fill(context, pulse);
     pulse->facts = orr_bytes(facts, orr_gossip_fill(context->gossip, facts, room));
     pulse->tls_port = self->tls_port;
@@ -248,6 +249,7 @@ on_answer(OrrDetector *detector, OrrTime now_ns, OrrMember *peer, const OrrMessa
             detector->context->cluster_ms;
     peer->clock_ahead_ms = ahead;
     peer->clock_is_new = message->pulse.clock_is_new != 0;
+    peer->clock_stepped_ms = message->pulse.clock_stepped_ms;
     if (ahead > ORR_CLOCK_STEP_MS || ahead < -ORR_CLOCK_STEP_MS) {
         detector->context->clocks_differ = true;
     }

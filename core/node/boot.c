@@ -165,6 +165,8 @@ void
 orr_node_begin_life(OrrNode *node, OrrEffects *out)
 {
     node->life = ORR_LIFE_BOOTING;
+    node->context.clock_is_new = true; /* After a reset the node may join another cluster. */
+    node->context.clock_stepped_ms = 0;
     node->housekeeping_at = ORR_NEVER;
     node->boot.incarnation_reserved = node->sender.incarnation + ORR_INCARNATION_BLOCK;
     node->boot.incarnation_synced = node->boot.incarnation_reserved; /* when the life begins */
@@ -348,7 +350,6 @@ orr_node_on_boot(OrrNode *node, const OrrEvent *event, OrrEffects *out)
         return refuse_boot(node, "`coordination: raft` needs `bus-extensions: yes`", out);
     }
     orr_cluster_clock_boot(&node->clock, node->now, saved.host_ahead_ms);
-    node->context.clock_is_new = true;
     node->context.host_ahead_ms = saved.host_ahead_ms;
     node->context.wall_ahead_ms = saved.host_ahead_ms;
     make_machines(node, &saved);

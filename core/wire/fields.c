@@ -26,6 +26,7 @@ static const Field FIELDS[] = {
     FIELD(17, ORR_BODY_PULSE, pulse.rival_epoch),
     FIELD(18, ORR_BODY_PULSE, pulse.more_flags),
     FIELD(19, ORR_BODY_PULSE, pulse.clock_is_new),
+    FIELD(20, ORR_BODY_PULSE, pulse.clock_stepped_ms),
     FIELD(32, ORR_BODY_PULSE, pulse.log.id),
     FIELD(33, ORR_BODY_PULSE, pulse.log.applied),
     FIELD(34, ORR_BODY_PULSE, pulse.log.reign),

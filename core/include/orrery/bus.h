@@ -367,8 +367,10 @@ typedef struct OrrPulse {
      * field. */
     uint64_t rival_epoch;
     OrrPulseLog log;
-    uint8_t more_flags;   /* optional field */
-    uint8_t clock_is_new; /* 1: OrrContext.clock_is_new; optional field */
+    uint8_t more_flags; /* optional field */
+    /* optional fields: those of OrrContext */
+    uint8_t clock_is_new;
+    int64_t clock_stepped_ms;
 } OrrPulse;
 
 typedef enum OrrRefusal {

@@ -87,6 +87,7 @@ typedef struct OrrContext {
     /* The cluster clock comes from the host's clock at the start, and the other members have
      * not confirmed it yet. */
     bool clock_is_new;
+    int64_t clock_stepped_ms; /* by how much a new clock has followed its peers */
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

@@ -188,7 +188,9 @@ typedef struct OrrMember {
     bool named_voter;    /* with OrrMembers.voters_named: it has a vote */
     /* It was added at this time, and may have been forgotten before. 0: it was not. */
     OrrTime returned_at;
-    bool clock_is_new; /* OrrContext.clock_is_new, from its latest answer */
+    /* those of OrrContext, from its latest answer */
+    bool clock_is_new;
+    int64_t clock_stepped_ms;
 } OrrMember;
 
 /* The size of the part of an entry that is used while the member is healthy. */

@@ -66,6 +66,20 @@ is_heard(const OrrMembers *members, const OrrMember *member)
            member->probe.answered != 0;
 }
 
+/* Earlier releases do not say whether their clocks are new. */
+static bool
+is_confirmed(const OrrMember *member)
+{
+    return !member->clock_is_new && (orr_member_can(member, ORR_CAN_HASH_BY_KEY) ||
+                                     orr_member_can(member, ORR_CAN_HASH_BY_FIELD));
+}
+
+static bool
+may_be_confirmed(const OrrMember *member)
+{
+    return !member->clock_is_new;
+}
+
 /* How long the clock has differed from that of its only peer. */
 static OrrTime
 time_tied(OrrClusterClock *clock, OrrNow now, const OrrMember *peer)
@@ -74,21 +88,28 @@ time_tied(OrrClusterClock *clock, OrrNow now, const OrrMember *peer)
     return peer->probe.answered - clock->tied_at;
 }
 
-/* The step of a new clock that differs from its only peer, whose clock is new, too. A host may
- * have been corrected since the start. If both hosts agree, the clock takes their time. But a
- * third member would decide better, so it gets time to answer. */
+/* The step of a new clock that differs from its only peer, which is not known to be confirmed.
+ * A host may have been corrected since the start. If both hosts agree, the clock takes their
+ * time. But a third member would decide better, so it gets time to answer. A peer of an earlier
+ * release that does not take that time is confirmed, and is followed. */
 static int64_t
 break_tie(OrrClusterClock *clock, OrrNow now, const OrrMembers *members, const OrrMember *peer)
 {
     int64_t host_ms = now.wall_ms - orr_cluster_clock_ms(clock, now);
+    bool has_waited = time_tied(clock, now, peer) >= TIE_NS;
 
-    if (members->counting > 2 && time_tied(clock, now, peer) < TIE_NS) {
+    if (members->counting > 2 && !has_waited) {
         return 0;
     }
     if (!is_step(host_ms - peer->clock_ahead_ms)) {
         return peer->clock_ahead_ms;
     }
-    return is_step(host_ms - peer->clock_ahead_ms - peer->wall_ahead_ms) ? 0 : host_ms;
+    if (is_step(host_ms - peer->clock_ahead_ms - peer->wall_ahead_ms)) {
+        clock->tied_at = members->counting > 2 ? clock->tied_at : 0;
+        return 0;
+    }
+    return !is_step(host_ms) && has_waited && may_be_confirmed(peer) ? peer->clock_ahead_ms
+                                                                     : host_ms;
 }
 
 /* The step of a confirmed clock that differs from its only peer. If its own host agrees with
@@ -117,42 +138,51 @@ break_even_split(const int64_t *ahead, int64_t *hosts, size_t count)
     return is_step(median_of(hosts, count) - other) ? 0 : other;
 }
 
-/* The clocks of this node and of some peers, by how much they are ahead of its cluster clock.
- */
+/* The clocks of this node and of some peers, by how much they are ahead of its cluster clock. A
+ * new clock counts with the time with which it began. */
 typedef struct Poll {
     int64_t ahead[HOSTS_MAX];
     int64_t hosts[HOSTS_MAX]; /* the wall clocks */
     size_t count;             /* The first is this node's. */
-    size_t agreeing;          /* peers */
+    size_t in_favour;         /* of this node's present time */
+    bool differ;              /* The present time of a peer is another. */
     const OrrMember *peer;    /* the last one */
 } Poll;
 
+/* Without `counts`, all peers do. */
 static void
-poll_peers(Poll *poll, int64_t host_ms, const OrrMembers *members, bool are_new)
+poll_peers(Poll *poll, int64_t host_ms, const OrrContext *context,
+           bool (*counts)(const OrrMember *))
 {
+    const OrrMembers *members = context->members;
+
     *poll = (Poll){.hosts = {host_ms}, .count = 1};
+    poll->ahead[0] = context->clock_is_new ? -context->clock_stepped_ms : 0;
     for (size_t i = 0; i < members->count && poll->count < HOSTS_MAX; i++) {
         const OrrMember *member = members->list[i];
 
-        if (is_heard(members, member) && member->clock_is_new == are_new) {
+        if (is_heard(members, member) && (counts == NULL || counts(member))) {
             poll->peer = member;
             poll->hosts[poll->count] = member->clock_ahead_ms + member->wall_ahead_ms;
-            poll->ahead[poll->count++] = member->clock_ahead_ms;
-            poll->agreeing += !is_step(member->clock_ahead_ms);
+            poll->ahead[poll->count++] = member->clock_ahead_ms - member->clock_stepped_ms;
+            poll->differ |= is_step(member->clock_ahead_ms);
         }
+    }
+    for (size_t i = 0; i < poll->count; i++) {
+        poll->in_favour += !is_step(poll->ahead[i]);
     }
 }
 
 /* New clocks confirm each other only if no running member is likely to be unheard. The clock of
  * a node without a cluster stays new. */
 static bool
-is_confirmed_by(const Poll *poll, const OrrContext *context, OrrTime now_ns)
+is_decided(const Poll *poll, const OrrContext *context, OrrTime now_ns)
 {
     size_t members = MIN(context->members->counting, HOSTS_MAX);
 
     return orr_slotmap_uncovered(context->slotmap) < ORR_SLOT_COUNT &&
-           (now_ns - context->boot_ns >= TIE_NS ? 2 * (poll->agreeing + 1) > members
-                                                : members > 1 && poll->agreeing + 1 >= members);
+           ((members > 1 && poll->count >= members && !poll->differ) ||
+            (now_ns - context->boot_ns >= TIE_NS && 2 * poll->in_favour > members));
 }
 
 /* By how much the clock must step to agree with the peers that count. */
@@ -160,30 +190,34 @@ static int64_t
 find_step(OrrClusterClock *clock, OrrNow now, OrrContext *context)
 {
     int64_t host_ms = now.wall_ms - orr_cluster_clock_ms(clock, now);
-    int64_t median;
+    int64_t step;
     Poll poll;
 
-    poll_peers(&poll, host_ms, context->members, false);
+    poll_peers(&poll, host_ms, context,
+               context->clock_is_new ? is_confirmed : may_be_confirmed);
     if (context->clock_is_new && poll.count > 1) {
-        median = median_of(poll.ahead + 1, poll.count - 1);
-        context->clock_is_new = is_step(median);
+        step = median_of(poll.ahead + 1, poll.count - 1);
+        context->clock_is_new = is_step(step);
         clock->tied_at = 0;
-        return median;
+        return step;
     }
     if (context->clock_is_new) {
-        poll_peers(&poll, host_ms, context->members, true);
-        context->clock_is_new = !is_confirmed_by(&poll, context, now.mono_ns);
+        poll_peers(&poll, host_ms, context, NULL);
     }
-    context->clocks_differ = poll.agreeing + 1 < poll.count;
-    if (poll.count == 2 && context->clocks_differ) {
-        return context->clock_is_new ? break_tie(clock, now, context->members, poll.peer)
-                                     : follow_host_and_peer(clock, now, poll.peer);
+    context->clocks_differ = poll.differ;
+    clock->tied_at = poll.count == 2 && poll.differ ? clock->tied_at : 0;
+    if (poll.count <= 2) {
+        step = !poll.differ            ? 0
+               : context->clock_is_new ? break_tie(clock, now, context->members, poll.peer)
+                                       : follow_host_and_peer(clock, now, poll.peer);
+    } else {
+        step = median_of(poll.ahead, poll.count);
+        if (poll.count % 2 == 0 && !is_step(step)) {
+            step = break_even_split(poll.ahead, poll.hosts, poll.count);
+        }
     }
-    clock->tied_at = 0;
-    median = median_of(poll.ahead, poll.count);
-    return poll.count % 2 == 0 && !is_step(median)
-               ? break_even_split(poll.ahead, poll.hosts, poll.count)
-               : median;
+    context->clock_is_new &= is_step(step) || !is_decided(&poll, context, now.mono_ns);
+    return step;
 }
 
 bool
@@ -220,6 +254,7 @@ static void
 step_by(OrrClusterClock *clock, OrrContext *context, int64_t ms)
 {
     clock->base_ms += ms;
+    context->clock_stepped_ms += ms;
     for (size_t i = 0; i < context->members->count; i++) {
         context->members->list[i]->clock_ahead_ms -= ms;
     }

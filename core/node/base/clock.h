@@ -16,7 +16,8 @@
  * was.
  *
  * A host may be set while its node is down, so a clock is new after a start. It follows the
- * peers whose clocks are not new, and they ignore it. If all are new, the majority decides.
+ * peers whose clocks are not new, and they ignore it. If all are new, they take the median of
+ * the times with which they began, so the order of the starts does not matter.
  */
 #ifndef ORR_NODE_CLOCK_H
 #define ORR_NODE_CLOCK_H

@@ -218,7 +218,31 @@ test_the_restarted_one_of_two_follows(void)
     box_free(box);
 }
 
+static void
+test_two_wrong_clocks_start_first(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = box_new(5, 0, &settings);
+
+    box_boot_all(box);
+    box_run(box, 5 * ORR_NS_PER_S);
+    T_STR_EQ(box_command(box, 4, "SET a 1 EX 100"), "+OK\r\n");
+    box_run(box, 10 * ORR_NS_PER_S);
+    for (size_t i = 0; i < box->count; i++) {
+        box_kill(box, i);
+    }
+    for (size_t i = box->count; i-- > 0;) {
+        box->nodes[i].wall_ms = i >= 3 ? HOUR_MS : 0;
+        box_boot(box, i);
+        box_run(box, 8 * ORR_NS_PER_S);
+    }
+
+    T_STR_EQ(box_command(box, 4, "GET a"), "$1\r\n1\r\n");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_two_wrong_clocks_start_first),
     TEST(test_restarted_nodes_follow_the_running_one),
     TEST(test_a_first_start_with_a_wrong_clock_deletes_nothing),
     TEST(test_a_node_has_missed_the_setting_of_all_clocks),
