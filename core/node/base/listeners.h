@@ -33,6 +33,8 @@ typedef struct OrrListener {
     void (*on_drop)(OrrNode *node, OrrDrop why, OrrBytes key);
     /* This primary's shard is about to lose these slots. */
     void (*on_slots_lost)(OrrNode *node, OrrSlotRange range);
+    /* A move is about to hide the keys of this slot. */
+    void (*on_slot_hidden)(OrrNode *node, uint16_t slot);
 } OrrListener;
 
 typedef struct OrrListeners {

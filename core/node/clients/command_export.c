@@ -203,26 +203,39 @@ add_key(const OrrNode *node, OrrExport *export)
 
 /* Changes during the transfer */
 
-static bool
-has_keys_to_come(const OrrNode *node, const OrrExport *export, uint32_t first, uint32_t last)
+static void
+lose_slots(OrrNode *node, uint32_t first, uint32_t last)
 {
-    return (export->names.length > 0 && export->slot > first && export->slot <= last + 1) ||
-           (export->slot <= last &&
-            orr_keyspace_next_slot(node->keyspace, MAX(first, export->slot)) <= last);
+    for (guint i = 0; i < node->clients.exports->len; i++) {
+        OrrExport *export = g_ptr_array_index(node->clients.exports, i);
+
+        export->has_failed |=
+            (export->names.length > 0 && export->slot > first && export->slot <= last + 1) ||
+            (export->slot <= last &&
+             orr_keyspace_next_slot(node->keyspace, MAX(first, export->slot)) <= last);
+    }
+}
+
+static void
+on_slot_hidden(OrrNode *node, uint16_t slot)
+{
+    lose_slots(node, slot, slot);
 }
 
 static void
 before_change(OrrNode *node, const OrrRecord *record)
 {
-    for (guint i = 0; i < node->clients.exports->len && record->kind != ORR_RECORD_PIECE; i++) {
+    if (record->kind == ORR_RECORD_FLUSH && record->value.size == 4) {
+        lose_slots(node, orr_load_u16(record->value.data),
+                   orr_load_u16(record->value.data + 2));
+    }
+    if (record->kind == ORR_RECORD_FLUSH || record->kind == ORR_RECORD_PIECE) {
+        return;
+    }
+    for (guint i = 0; i < node->clients.exports->len; i++) {
         OrrExport *export = g_ptr_array_index(node->clients.exports, i);
 
-        if (record->kind == ORR_RECORD_FLUSH) {
-            export->has_failed |=
-                record->value.size == 4 &&
-                has_keys_to_come(node, export, orr_load_u16(record->value.data),
-                                 orr_load_u16(record->value.data + 2));
-        } else if (record->slot + 1u >= export->slot && !export->has_failed) {
+        if (record->slot + 1u >= export->slot && !export->has_failed) {
             put_once(node, export, record->slot,
                      g_bytes_new(record->key.data, record->key.size));
         }
@@ -239,8 +252,10 @@ on_replaced(OrrNode *node)
     }
 }
 
-static const OrrListener LISTENER = {
-    .on_write = before_change, .on_replicating = before_change, .on_replaced = on_replaced};
+static const OrrListener LISTENER = {.on_write = before_change,
+                                     .on_replicating = before_change,
+                                     .on_replaced = on_replaced,
+                                     .on_slot_hidden = on_slot_hidden};
 
 static OrrExport *
 begin_export(OrrNode *node)

@@ -468,9 +468,13 @@ hide_slots(OrrNode *node, OrrRangeMove *move)
     move->hidden_by = map;
     for (size_t i = 0; i < view->range_count; i++) {
         for (uint16_t slot = view->slots[i].first; slot <= view->slots[i].last; slot++) {
-            orr_keyspace_hide_slot(node->keyspace, slot,
-                                   all || !orr_slotmap_owns(node->context.slotmap, slot,
-                                                            orr_range_own_shard(node)));
+            bool hides = all || !orr_slotmap_owns(node->context.slotmap, slot,
+                                                  orr_range_own_shard(node));
+
+            if (hides) {
+                ORR_TELL_LISTENERS(on_slot_hidden, node, slot);
+            }
+            orr_keyspace_hide_slot(node->keyspace, slot, hides);
         }
     }
 }

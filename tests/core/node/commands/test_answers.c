@@ -521,6 +521,7 @@ begin_file(Box *box, size_t index)
 {
     connect(box, 0, 1);
     connect(box, index, 2);
+    box->next_client = 2;
     for (int i = 0; i < FILE_KEYS; i++) {
         g_autofree char *line =
             g_strdup_printf("setrange {%s}old%02d 30000 x", i % 2 ? "b" : "f", i);
@@ -599,7 +600,24 @@ test_a_file_fails_with_a_flush(void)
     box_free(box);
 }
 
+static void
+test_a_file_fails_when_its_slots_move(void)
+{
+    Box *box = box_ready(2, 0);
+    g_autoptr(GString) file = begin_file(box, 0);
+    char line[120] = "cluster migrateslots slotsrange 3000 4000 node ";
+
+    orr_id_format(&box->nodes[1].config.id, line + strlen(line));
+    T_STR_EQ(box_ask(box, 0, line), "+OK\r\n");
+    box_run(box, 5 * ORR_NS_PER_S);
+
+    T_EQ(box_owner(box, 3300), 1);
+    T_TRUE(!take_rest(box, 0, file));
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_file_fails_when_its_slots_move),
     TEST(test_a_file_is_of_one_moment),
     TEST(test_a_file_fails_with_a_flush),
     TEST(test_connections_are_filtered),
