@@ -230,6 +230,22 @@ sim_model_part(const ModelHost *host, OrrBytes name, uint16_t slot)
     return part;
 }
 
+/* True if an operator has assigned the slot anew, and the write is of the time before. A spread
+ * command also reaches the old keys at the target of a move that the new owner does not know.
+ */
+static bool
+is_in_lost_slot(const ModelSight *sight, const ModelWrite *write)
+{
+    const SimHost *host = sight->host->host;
+    uint64_t free_at = sight->host->model->free_at[write->key->slot];
+
+    return write->slot_version < free_at ||
+           (host->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD &&
+            write->parent->number != 0 && write->parent->slot_version < free_at &&
+            !orr_slotmap_owns(sim_host_slotmap(sight->host->host), write->key->slot,
+                              &host->view.shard));
+}
+
 ModelWrite *
 sim_model_add_write(const ModelSight *sight, const ModelEffect *effect, const ModelData *after)
 {
@@ -255,7 +271,7 @@ sim_model_add_write(const ModelSight *sight, const ModelEffect *effect, const Mo
     if (write->shard != SIM_NONE) {
         write->service_ns = sim_model_shard(model, write->shard)->service_ns;
     }
-    write->risk = write->slot_version < model->free_at[key->slot] ? MODEL_AT_RISK : MODEL_SAFE;
+    write->risk = is_in_lost_slot(sight, write) ? MODEL_AT_RISK : MODEL_SAFE;
     g_string_assign(model->scratch, sight->command != NULL ? "" : "an eviction");
     if (sight->command != NULL) {
         show_command(model->scratch, sight->command);

@@ -203,6 +203,12 @@ is_undisputed(const ModelWindow *window, unsigned carrier, int64_t deadline_ms,
             window->visible->type == MODEL_HASH) {
             return false;
         }
+        /* The end of a hash names only the fields that its member has. Those that were deleted
+         * before stay until that delete arrives. */
+        if (field == NULL && !has(window->known, i) && other->effect.act == MODEL_DELETES &&
+            knew(window, carrier, i) && window->visible->type == MODEL_HASH) {
+            return false;
+        }
         if (i != carrier && !knew(window, carrier, i) &&
             ((seen & ~other->knew) != 0 || (is_timely && sets_deadline(other, field)))) {
             return false;
