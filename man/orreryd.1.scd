@@ -127,7 +127,7 @@ Other differences from an ordinary hash:
 
 - *RENAME* is refused, because repeating it after a partial failure would lose fields. Use *COPY*, then *DEL*.
 - *SET* or *RENAME* to the name of such a hash does not delete the hash, and *HSET* on the name of a string is refused only for fields of
-  the string's slot. Both then exist: *GET* and *HGET* find theirs, *HGETALL* answers WRONGTYPE, *EXPIRE* reaches both, and *DEL* deletes both.
+  the string's slot. Both then exist: *GET* and *HGET* find theirs, *HGETALL* and *DUMP* answer WRONGTYPE, *EXPIRE* reaches both, and *DEL* deletes both.
 - *MULTI*, *HGETDEL* and the commands for the expiry of fields (*HEXPIRE*, *HTTL*, *HSETEX*, ...) work on fields of one slot.
   A transaction with *DEL*, *EXPIRE* or another write to a whole hash is refused if the node has fields of that hash; otherwise
   such a command finds no key. *WATCH* sees only the fields that its node has.

@@ -183,7 +183,8 @@ has_expiries(GByteArray *const *answers, size_t count)
     return false;
 }
 
-/* A string is in one place, and its payload as it should be. */
+/* A string is in one place, and its payload as it should be. No dump holds both a string and
+ * the fields of a hash with the same name. */
 static void
 merge_dumps(GByteArray *const *answers, size_t count, OrrReply *reply)
 {
@@ -191,6 +192,7 @@ merge_dumps(GByteArray *const *answers, size_t count, OrrReply *reply)
     g_autoptr(GByteArray) whole = g_byte_array_new();
     Fields fields = {.bytes = bytes, .expire = has_expiries(answers, count)};
     OrrRdbSink sink = {&fields, skip_string, add_field};
+    OrrBytes string = ORR_BYTES_EMPTY;
 
     for (size_t i = 0; i < count; i++) {
         OrrBytes rest = bytes_of(answers[i]);
@@ -201,13 +203,19 @@ merge_dumps(GByteArray *const *answers, size_t count, OrrReply *reply)
             continue;
         }
         if (item.text.data[0] == ORR_RDB_STRING) {
-            orr_reply_bulk(reply, item.text);
-            return;
-        }
-        if (orr_rdb_read(item.text, &sink) != ORR_OK) {
+            string = item.text;
+        } else if (orr_rdb_read(item.text, &sink) != ORR_OK) {
             orr_reply_error(reply, "ERR a node's answer cannot be read");
             return;
         }
+    }
+    if (string.size > 0 && fields.count > 0) {
+        orr_reply_error(reply, "WRONGTYPE This name is both a string and a hash");
+        return;
+    }
+    if (string.size > 0) {
+        orr_reply_bulk(reply, string);
+        return;
     }
     if (fields.count == 0) {
         orr_reply_null(reply);

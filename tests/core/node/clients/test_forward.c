@@ -534,7 +534,20 @@ test_the_last_field_passes_its_expiry_on(void)
     box_free(box);
 }
 
+static void
+test_a_dump_leaves_out_no_hash(void)
+{
+    Box *box = rig(ORR_SPREAD_GATHER);
+
+    T_STR_EQ(ask(box, 0, "HSET {b}1 {a} 1 {c} 3"), ":2\r\n");
+    T_STR_EQ(ask(box, 0, "SET {b}1 v"), "+OK\r\n");
+
+    T_TRUE(g_str_has_prefix(ask(box, 0, "DUMP {b}1"), "-WRONGTYPE"));
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_dump_leaves_out_no_hash),
     TEST(test_a_string_and_a_hash_share_no_expiry),
     TEST(test_a_dead_shard_delays_no_expiry),
     TEST(test_the_last_field_passes_its_expiry_on),
