@@ -425,9 +425,8 @@ process(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrEffects *out)
 
     orr_reply_clear(node->reply);
     orr_reply_set_protocol(node->reply, client->protocol);
-    if (client->export != NULL && orr_export_has_failed(client->export)) {
-        orr_client_trace_refused(
-            node, client, "SYNC is broken off: slots were flushed, moved or replaced", out);
+    if (client->export != NULL && orr_export_failure(client->export) != NULL) {
+        orr_client_trace_refused(node, client, orr_export_failure(client->export), out);
         orr_client_kill(node, client, out);
         return 0;
     }

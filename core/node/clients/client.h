@@ -49,10 +49,10 @@ typedef struct OrrLastWrite {
     uint64_t offset; /* in its shard's stream; 0: there is none */
     uint64_t since;  /* OrrShard.since at that time */
     OrrId shard;
-    bool merges;      /* The shard ran lww. */
-    bool was_awaited; /* A WAIT has followed it. */
-    bool
-        follows_failover; /* A failover may have taken an earlier write, and no WAIT said so. */
+    bool merges;     /* The shard ran lww. */
+    bool is_settled; /* WAIT has confirmed a copy of it, or has reported a failover. */
+    /* A failover may have taken an earlier write, and no WAIT said so. */
+    bool follows_failover;
 } OrrLastWrite;
 
 typedef struct OrrClient {
@@ -217,6 +217,8 @@ void orr_client_note_write(const OrrNode *node, OrrClient *client);
 /* True if the shard has had another primary since the client's last write, which may be lost.
  * The client then has an error in node->reply, once. */
 bool orr_client_reports_failover(OrrNode *node, OrrClient *client);
+/* Answers WAIT. */
+void orr_client_report_copies(OrrNode *node, OrrClient *client, uint32_t copies);
 
 void orr_clients_pause(OrrNode *node, OrrTime until, bool writes_only);
 void orr_clients_unpause(OrrNode *node);

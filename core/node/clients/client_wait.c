@@ -58,21 +58,27 @@ orr_client_note_write(const OrrNode *node, OrrClient *client)
                                      .since = shard->since,
                                      .shard = shard->id,
                                      .merges = node->era.kind->merges,
-                                     .follows_failover = !client->written.was_awaited &&
+                                     .follows_failover = !client->written.is_settled &&
                                                          has_failed_over(node, client)};
 }
 
 bool
 orr_client_reports_failover(OrrNode *node, OrrClient *client)
 {
-    client->written.was_awaited = true;
     if (!has_failed_over(node, client)) {
         return false;
     }
-    client->written.offset = 0;
+    client->written.is_settled = true;
     orr_reply_error(node->reply, "UNBLOCKED The shard has failed over since a write of this "
                                  "connection, which may be lost");
     return true;
+}
+
+void
+orr_client_report_copies(OrrNode *node, OrrClient *client, uint32_t copies)
+{
+    client->written.is_settled |= copies > 0;
+    orr_reply_integer(node->reply, copies);
 }
 
 /* Pauses */
@@ -147,7 +153,7 @@ orr_client_end_wait(OrrNode *node, OrrClient *client, OrrEffects *out)
             break;
         }
         if (!orr_client_reports_failover(node, client)) {
-            orr_reply_integer(node->reply, orr_copies_acked(node, client->wait_offset));
+            orr_client_report_copies(node, client, orr_copies_acked(node, client->wait_offset));
         }
         break;
     case ORR_CLIENT_WAITS_FOR_SAVE:

@@ -20,8 +20,10 @@
 #include "wire/bytes.h"
 
 #define MARK_SIZE 40u
-#define ENDED (ORR_SLOT_COUNT + 1u)       /* OrrExport.slot when all keys have had their turn */
-#define PART_SIZE (256u << 10)            /* bytes that are sent, or copied, at once */
+#define ENDED (ORR_SLOT_COUNT + 1u) /* OrrExport.slot when all keys have had their turn */
+#define PART_SIZE (256u << 10)      /* bytes that are sent, or copied, at once */
+#define EARLY_SIZE_MAX ((size_t)256 << 20) /* of OrrExport.early_size */
+#define NAME_SIZE 64u /* bytes that a name takes in a set, besides its own */
 #define WHOLE_SIZE_MAX ((size_t)64 << 20) /* of memory, of which all is copied at once */
 
 static const char REFUSAL[] =
@@ -47,7 +49,9 @@ struct OrrExport {
     GQueue pieces;            /* of Piece */
     GQueue names;             /* of GBytes: the keys of the slot that are to come */
     bool field_expiry;        /* hashes are written with it */
-    bool has_failed;
+    const char *failure;      /* why the file cannot be completed; or NULL */
+    size_t put_size;          /* bytes of all values so far, with their names */
+    size_t early_size;        /* bytes that changes have added, less those sent since */
     /* Sets of GBytes: these keys are in the file, or did not exist at its moment. */
     GHashTable *done_here;  /* in the slot of `names` */
     GHashTable *done_ahead; /* in later slots */
@@ -89,6 +93,7 @@ put_byte(OrrExport *export, uint8_t byte)
 static void
 put_value(OrrExport *export, const OrrValue *value)
 {
+    export->put_size += value->key.size + value->value.size;
     if (value->blob == NULL) {
         orr_rdb_put_string(room(export), value->value);
     } else {
@@ -163,8 +168,8 @@ note_name(const OrrValue *value, void *context)
     return true;
 }
 
-/* Takes over `name`. */
-static void
+/* Takes over `name`. Returns false if the key has had its turn. */
+static bool
 put_once(const OrrNode *node, OrrExport *export, uint16_t slot, GBytes *name)
 {
     OrrBytes key = orr_bytes_of_key(name);
@@ -173,13 +178,14 @@ put_once(const OrrNode *node, OrrExport *export, uint16_t slot, GBytes *name)
     if (g_hash_table_contains(export->done_ahead, name) ||
         g_hash_table_contains(export->done_here, name)) {
         g_bytes_unref(name);
-        return;
+        return false;
     }
     g_hash_table_add(slot >= export->slot ? export->done_ahead : export->done_here, name);
     if (orr_keyspace_get(node->keyspace, slot, key, node->context.cluster_ms, &value) ==
         ORR_OK) {
         put_key(node, export, &value);
     }
+    return true;
 }
 
 /* Returns false if there is no further key. */
@@ -197,7 +203,8 @@ add_key(const OrrNode *node, OrrExport *export)
         (void)orr_keyspace_scan_slot(node->keyspace, (uint16_t) export->slot++, 0, SIZE_MAX,
                                      node->context.cluster_ms, note_name, export);
     }
-    put_once(node, export, (uint16_t)(export->slot - 1), g_queue_pop_head(&export->names));
+    (void)put_once(node, export, (uint16_t)(export->slot - 1),
+                   g_queue_pop_head(&export->names));
     return true;
 }
 
@@ -209,10 +216,11 @@ lose_slots(OrrNode *node, uint32_t first, uint32_t last)
     for (guint i = 0; i < node->clients.exports->len; i++) {
         OrrExport *export = g_ptr_array_index(node->clients.exports, i);
 
-        export->has_failed |=
-            (export->names.length > 0 && export->slot > first && export->slot <= last + 1) ||
+        if ((export->names.length > 0 && export->slot > first && export->slot <= last + 1) ||
             (export->slot <= last &&
-             orr_keyspace_next_slot(node->keyspace, MAX(first, export->slot)) <= last);
+             orr_keyspace_next_slot(node->keyspace, MAX(first, export->slot)) <= last)) {
+            export->failure = "SYNC is broken off: slots were flushed or moved";
+        }
     }
 }
 
@@ -220,6 +228,22 @@ static void
 on_slot_hidden(OrrNode *node, uint16_t slot)
 {
     lose_slots(node, slot, slot);
+}
+
+static void
+put_early(const OrrNode *node, OrrExport *export, const OrrRecord *record)
+{
+    size_t before = export->put_size;
+
+    if (export->early_size > EARLY_SIZE_MAX) {
+        export->failure =
+            "SYNC is broken off: the client reads more slowly than the keys change";
+        g_queue_clear_full(&export->pieces, free_piece);
+        g_hash_table_remove_all(export->done_ahead);
+    } else if (put_once(node, export, record->slot,
+                        g_bytes_new(record->key.data, record->key.size))) {
+        export->early_size += export->put_size - before + record->key.size + NAME_SIZE;
+    }
 }
 
 static void
@@ -235,9 +259,8 @@ before_change(OrrNode *node, const OrrRecord *record)
     for (guint i = 0; i < node->clients.exports->len; i++) {
         OrrExport *export = g_ptr_array_index(node->clients.exports, i);
 
-        if (record->slot + 1u >= export->slot && !export->has_failed) {
-            put_once(node, export, record->slot,
-                     g_bytes_new(record->key.data, record->key.size));
+        if (record->slot + 1u >= export->slot && export->failure == NULL) {
+            put_early(node, export, record);
         }
     }
 }
@@ -248,7 +271,9 @@ on_replaced(OrrNode *node)
     for (guint i = 0; i < node->clients.exports->len; i++) {
         OrrExport *export = g_ptr_array_index(node->clients.exports, i);
 
-        export->has_failed |= export->slot != ENDED;
+        if (export->slot != ENDED) {
+            export->failure = "SYNC is broken off: the data were replaced";
+        }
     }
 }
 
@@ -302,16 +327,17 @@ send_some(OrrExport *export, OrrReply *reply)
     export->checksum = orr_crc64_of_more(export->checksum, part);
     orr_reply_raw(reply, part);
     piece->sent += part.size;
+    export->early_size -= MIN(export->early_size, part.size);
     if (piece->sent == all.size) {
         free_piece(g_queue_pop_head(&export->pieces));
     }
     return part.size;
 }
 
-bool
-orr_export_has_failed(const OrrExport *export)
+const char *
+orr_export_failure(const OrrExport *export)
 {
-    return export->has_failed;
+    return export->failure;
 }
 
 bool

@@ -7,8 +7,8 @@
 /* Adds the next part to the reply of a client that has an export. True: that was the last, and
  * the client has none any more. */
 bool orr_export_go_on(OrrNode *node, OrrClient *client);
-/* True if the file can no longer be completed. */
-bool orr_export_has_failed(const OrrExport *export);
+/* Why the file can no longer be completed; or NULL. */
+const char *orr_export_failure(const OrrExport *export);
 void orr_export_end(OrrNode *node, OrrClient *client);
 
 #endif

@@ -55,7 +55,7 @@ run_wait(OrrCommandContext *context)
     client->written.offset = MIN(client->written.offset, orr_copies_position(node));
     acked = orr_copies_acked(node, client->written.offset);
     if (acked >= replicas || orr_transaction_is_running(client)) {
-        orr_reply_integer(context->reply, acked);
+        orr_client_report_copies(node, client, acked);
         return;
     }
     client->wait_replicas = (uint32_t)MIN(replicas, (int64_t)UINT32_MAX);

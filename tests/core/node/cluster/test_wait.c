@@ -45,6 +45,7 @@ lose_a_write(Box *box)
     isolate(box, 0);
     T_STR_EQ(box_command(box, 0, "SET b lost"), "+OK\r\n");
     client = box->next_client;
+    T_STR_EQ(send_more(box, 0, client, "WAIT 1 10"), ":0\r\n");
     box_run(box, 5 * N);
     box_heal(box);
     box_run(box, 3 * N);
@@ -61,6 +62,7 @@ test_a_later_write_hides_no_failover(void)
     box_run(box, 3 * N);
     T_STR_EQ(send_more(box, 0, client, "SET {b}2 1"), "+OK\r\n");
 
+    T_TRUE(g_str_has_prefix(send_more(box, 0, client, "WAIT 1 10"), "-UNBLOCKED"));
     T_TRUE(g_str_has_prefix(send_more(box, 0, client, "WAIT 1 10"), "-UNBLOCKED"));
     T_STR_EQ(send_more(box, 0, client, "SET b again\r\nWAIT 1 0"), "+OK\r\n:1\r\n");
     box_free(box);

@@ -514,25 +514,27 @@ test_events_do_not_cut_answers(void)
 }
 
 #define FILE_KEYS 40
+#define WRITER 10001u /* clients */
+#define READER 10002u
 
-/* Fills the first shard, and takes the first part of the file of this node as client 2. */
+/* Fills the first shard, and takes the first part of the file of this node. */
 static GString *
 begin_file(Box *box, size_t index)
 {
-    connect(box, 0, 1);
-    connect(box, index, 2);
-    box->next_client = 2;
+    connect(box, 0, WRITER);
+    connect(box, index, READER);
     for (int i = 0; i < FILE_KEYS; i++) {
         g_autofree char *line =
             g_strdup_printf("setrange {%s}old%02d 30000 x", i % 2 ? "b" : "f", i);
 
-        T_STR_EQ(say(box, 0, 1, line), ":30001\r\n");
+        T_STR_EQ(say(box, 0, WRITER, line), ":30001\r\n");
     }
     box_run(box, ORR_NS_PER_S);
-    (void)say(box, index, 2, "replconf capa eof");
-    (void)say(box, index, 2, "sync");
-    T_EQ(box_event(box, index, &(OrrEvent){.type = ORR_EVENT_REQUEST, .request.client = 2}),
-         ORR_OK);
+    (void)say(box, index, READER, "replconf capa eof");
+    (void)say(box, index, READER, "sync");
+    T_EQ(
+        box_event(box, index, &(OrrEvent){.type = ORR_EVENT_REQUEST, .request.client = READER}),
+        ORR_OK);
     T_TRUE(box->reply->len < FILE_KEYS * 30000 / 2);
     return g_string_new_len(box->reply->str, (gssize)box->reply->len);
 }
@@ -544,7 +546,7 @@ take_rest(Box *box, size_t index, GString *file)
     for (int i = 0; i < FILE_KEYS; i++) {
         g_string_truncate(box->reply, 0);
         (void)box_event(box, index,
-                        &(OrrEvent){.type = ORR_EVENT_REQUEST, .request.client = 2});
+                        &(OrrEvent){.type = ORR_EVENT_REQUEST, .request.client = READER});
         g_string_append_len(file, box->reply->str, (gssize)box->reply->len);
     }
     return memcmp(file->str + strlen("$EOF:"), file->str + file->len - 40, 40) == 0;
@@ -576,7 +578,7 @@ test_a_file_is_of_one_moment(void)
             g_autofree char *line =
                 g_strdup_printf("rename {%s}old%02d {%s}new%02d", tag, i, tag, i);
 
-            T_STR_EQ(say(box, 0, 1, line), "+OK\r\n");
+            T_STR_EQ(say(box, 0, WRITER, line), "+OK\r\n");
         }
         box_run(box, ORR_NS_PER_S);
 
@@ -593,7 +595,7 @@ test_a_file_fails_with_a_flush(void)
     Box *box = box_ready(1, 0);
     g_autoptr(GString) file = begin_file(box, 0);
 
-    T_STR_EQ(say(box, 0, 1, "flushall"), "+OK\r\n");
+    T_STR_EQ(say(box, 0, WRITER, "flushall"), "+OK\r\n");
 
     T_TRUE(!take_rest(box, 0, file));
     T_TRUE(box_traced(box, "SYNC is broken off"));
@@ -616,7 +618,32 @@ test_a_file_fails_when_its_slots_move(void)
     box_free(box);
 }
 
+static void
+test_a_stalled_reader_loses_its_file(void)
+{
+    Box *box = box_ready(1, 0);
+    g_autoptr(GString) file = NULL;
+
+    T_STR_EQ(box_ask(box, 0, "setrange {a}0 1000000 x"), ":1000001\r\n");
+    for (int i = 1; i < 300; i++) {
+        g_autofree char *line = g_strdup_printf("copy {a}0 {a}%d", i);
+
+        T_STR_EQ(box_ask(box, 0, line), ":1\r\n");
+    }
+    file = begin_file(box, 0);
+    for (int i = 0; i < 300; i++) {
+        g_autofree char *line = g_strdup_printf("del {a}%d", i);
+
+        T_STR_EQ(box_ask(box, 0, line), ":1\r\n");
+    }
+
+    T_TRUE(!take_rest(box, 0, file));
+    T_TRUE(box_traced(box, "reads more slowly"));
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_stalled_reader_loses_its_file),
     TEST(test_a_file_fails_when_its_slots_move),
     TEST(test_a_file_is_of_one_moment),
     TEST(test_a_file_fails_with_a_flush),
