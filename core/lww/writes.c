@@ -114,6 +114,12 @@ orr_lww_keep_only(OrrLww *self, const Item *item, const OrrVersioned *rest, int6
             self->merger, &value,
             &(OrrVersioned){.shares = rest->shares, .share_count = rest->share_count}, &value);
     }
+    /* The end of an expired hash also takes the fields that this member has evicted. */
+    if (status == ORR_OK && self->cache.evicted && !item->name.is_field &&
+        !lww_has_value(&item->value) && lww_is_expired(&item->value, self->now.wall_ms)) {
+        value = orr_lww_with_note(self, &value, &stamp, NOTE_BLIND,
+                                  orr_mark_of(&value.write.stamp));
+    }
     commit(self, status, &stamp, item, &value);
 }
 
@@ -125,10 +131,9 @@ has_past(const OrrVersioned *value)
 }
 
 /* A removal whose stamp follows that of the item directly. So it wins over an expiry that
- * another member restores after a delete (life.c), and over no later write. With
- * `is_blind`, it also ends the earlier fields that this member has evicted. */
+ * another member restores after a delete (life.c), and over no later write. */
 static void
-begin_life(OrrLww *self, const Item *item, bool is_blind)
+begin_life(OrrLww *self, const Item *item)
 {
     OrrStamp stamp = next_stamp(self);
     OrrWrite write = {.stamp = orr_versioned_latest(&item->value), .removed = stamp};
@@ -137,9 +142,6 @@ begin_life(OrrLww *self, const Item *item, bool is_blind)
 
     write.stamp.incarnation++;
     status = orr_merge_write(self->merger, &item->value, &write, &value);
-    if (is_blind) {
-        value = orr_lww_with_note(self, &value, &stamp, NOTE_BLIND, orr_mark_of(&write.stamp));
-    }
     commit(self, status, &stamp, item, &value);
 }
 
@@ -213,7 +215,7 @@ begin_counter(OrrLww *self, const Item *item)
     OrrStatus status;
 
     if (orr_mark_of(&cancelled.stamp) <= orr_mark_of(&write.stamp)) {
-        begin_life(self, item, false);
+        begin_life(self, item);
     } else if (!orr_lww_is_set(&write.stamp)) {
         set_expiry(self, &item->name, 0);
     } else {
@@ -313,28 +315,19 @@ pass_head_on(OrrLww *self, const Item *head)
     }
 }
 
-static bool
-has_expired(OrrLww *self, const OrrLwwName *name)
-{
-    Item item = orr_lww_read(self, name);
-
-    return !lww_has_value(&item.value) && lww_is_expired(&item.value, self->now.wall_ms);
-}
-
 /* Before a field is written: a string, an expired hash, or the expiry of an empty one goes.
  * Returns the expiry of the hash. */
 static int64_t
 open_hash(OrrLww *self, const OrrLwwName *name)
 {
     OrrLwwName whole = lww_whole_key(name);
-    bool is_blind = self->cache.evicted && has_expired(self, &whole);
     Item head = orr_lww_read_current(self, &whole);
     int64_t expire_ms = orr_versioned_expire_ms(&head.value);
 
     if (lww_has_value(&head.value) ||
-        ((is_blind || has_past(&head.value) || has_recent_removal(self, &head.value)) &&
+        ((has_past(&head.value) || has_recent_removal(self, &head.value)) &&
          !orr_lww_has_live_field(self, name, self->now.wall_ms))) {
-        begin_life(self, &head, is_blind);
+        begin_life(self, &head);
         return 0;
     }
     pass_head_on(self, &head);

@@ -1,17 +1,17 @@
-# A member writes to an expired hash whose fields it has evicted
+# A member ends an expired hash whose fields it has evicted
 #
 # Source: the hunt, shrunk.
 #
-# Shows: the writer could not delete the old fields, and a member that had missed the expiry kept them.
+# Shows: that member could not delete the old fields, and a member that had missed the expiry kept them.
 #
 # Must hold: expired fields stay away.
 
 scenario: lww evicted hash begins a new life
 version: 1
 source: the hunt, shrunk
-shows: expired fields return after their hash was evicted and written again
+shows: expired fields return after their hash was evicted
 holds: the data model explains every answer
-seed: 2358212
+seed: 59
 run: 30s
 
 cluster:
