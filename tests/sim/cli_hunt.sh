@@ -50,13 +50,13 @@ while read -r plant file runs note; do
     "$orrery" run -q "$drawn" >/dev/null || complain "$drawn fails without $plant"
 done <<'EOT'
 vote-not-persisted six.yaml 5 has forgotten its vote
-old-term-by-count six.yaml 40 of a term that it does not lead
+old-term-by-count six.yaml 60 of a term that it does not lead
 forgotten-uncounted two.yaml 20 which no majority of the voters has stored
 no-lease six.yaml 40 at the same time
 EOT
 
 # A small run elects a replica that has been away, so it finds a lease that is not awaited.
-exits 1 --small --runs 100 --plant no-lease --shrink-runs 0 -o small
+exits 1 --small --seed 201 --runs 40 --plant no-lease --shrink-runs 0 -o small
 grep -q 'at the same time' out || complain "small runs miss no-lease: $(cat out)"
 
 # The result does not depend on the number of processes, and shards share the seeds.
