@@ -163,3 +163,14 @@ orr_fitness_of_candidate(const OrrContext *context, OrrTime now_ns, const OrrMem
     }
     return ORR_VOTE_GRANTED;
 }
+
+const OrrMember *
+orr_primary_with_other_voters(const OrrContext *context)
+{
+    const OrrMembers *members = context->members;
+    const OrrMember *primary = orr_members_primary_of(members, members->self->shard);
+
+    return primary != NULL && primary->probe.has_other_voters && !members->voters_named
+               ? primary
+               : NULL;
+}

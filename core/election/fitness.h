@@ -11,5 +11,8 @@ OrrStanding orr_fitness_of_self(const OrrContext *context);
 OrrVoteVerdict orr_fitness_of_candidate(const OrrContext *context, OrrTime now_ns,
                                         const OrrMember *candidate,
                                         const OrrVoteRequest *request);
+/* Returns this node's primary if its setting `voters` differs, or NULL. This node's voters have
+ * not granted that primary's lease, so they can replace it only with its consent. */
+const OrrMember *orr_primary_with_other_voters(const OrrContext *context);
 
 #endif

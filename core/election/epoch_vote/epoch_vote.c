@@ -5,6 +5,7 @@
  *                       `---- lost for certain, or out of time ------'
  */
 #include "election/epoch_vote/epoch_vote.h"
+#include "election/fitness.h"
 
 #include "base/like.h"
 #include "membership/lease_length.h"
@@ -249,6 +250,13 @@ stand(EpochVote *self, OrrNow now, OrrEffects *out)
 
     if ((self->flags & ORR_VOTE_CONSENT) != 0 && now.mono_ns > self->consent_until) {
         self->flags = 0; /* the primary may serve again before this could end */
+        move(self, IDLE);
+        return;
+    }
+    if ((self->flags & ORR_VOTE_CONSENT) == 0 &&
+        orr_primary_with_other_voters(context) != NULL) {
+        withdraw(self, out);
+        self->flags = 0;
         move(self, IDLE);
         return;
     }

@@ -2,13 +2,13 @@
 #include "base/like.h"
 #include "data/replication_kind.h"
 #include "election/epoch_vote/epoch_vote.h"
+#include "election/fitness.h"
 
 OrrStanding
 orr_epoch_vote_standing(const EpochVote *self)
 {
     const OrrContext *context = self->base.context;
     const OrrMember *me = context->members->self;
-    const OrrMember *primary = orr_members_primary_of(context->members, me->shard);
     OrrStanding standing;
 
     if (orr_member_is_primary(me) || me->role == ORR_ROLE_WITNESS || me->shard->epoch == 0 ||
@@ -24,7 +24,7 @@ orr_epoch_vote_standing(const EpochVote *self)
     if (!context->settings->failover) {
         return ORR_STANDING_SWITCHED_OFF;
     }
-    if (primary != NULL && primary->probe.has_other_voters) {
+    if (orr_primary_with_other_voters(context) != NULL) {
         return ORR_STANDING_OTHER_VOTERS;
     }
     standing = orr_replication_kind(context->settings)->may_stand(context);

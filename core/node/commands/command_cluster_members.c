@@ -1,5 +1,6 @@
 /* command_cluster_members.c - CLUSTER MEET, FORGET, REPLICATE, FAILOVER, RESET, ...: who
  * belongs to the cluster, and as what. */
+#include "election/fitness.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_cluster.h"
 #include "node/moves/ranges/ranges.h"
@@ -150,6 +151,7 @@ orr_cluster_failover(OrrCommandContext *context)
     OrrNode *node = orr_command_node(context);
     OrrFailoverWish wish = ORR_FAILOVER_NORMAL;
     OrrMapChange takeover = {.type = ORR_MAP_PRIMARY, .primary.way = ORR_PRIMARY_TAKEOVER};
+    const OrrMember *differing = orr_primary_with_other_voters(&node->context);
     bool takes_over = false;
 
     if (context->arg_count > 3) {
@@ -179,6 +181,11 @@ orr_cluster_failover(OrrCommandContext *context)
     } else if (wish == ORR_FAILOVER_FORCE && has_yet_to_join(node)) {
         orr_reply_error(context->reply, "ERR This node has not joined its cluster yet, and "
                                         "does not know the voters. Wait until a seed answers");
+    } else if (wish == ORR_FAILOVER_FORCE && differing != NULL &&
+               !orr_member_answers(differing)) {
+        orr_reply_error(context->reply,
+                        "ERR The primary is silent, may have another `voters`, and may still "
+                        "serve. Bring it back, or stop it and send CLUSTER FAILOVER TAKEOVER");
     } else if (wish == ORR_FAILOVER_FORCE && refuses_for_fuller_replica(context)) {
         return;
     } else if (orr_node_failover(node, wish, node->out) == ORR_OK) {

@@ -303,7 +303,32 @@ test_a_heartbeat_above_the_timeout_is_ignored(void)
     box_free(box);
 }
 
+/* The primary is its own only voter, so the votes of its replicas cannot end its lease. The
+ * first FORCE comes before the replica suspects the primary. */
+static void
+test_force_needs_the_voters_of_the_primary(void)
+{
+    Box *box = one_shard_of_three(ORR_VOTERS_ALL);
+
+    box->nodes[0].config.settings.voters = ORR_VOTERS_PRIMARIES;
+    restart(box, 0);
+    box_run(box, 5 * N);
+    box_cut(box, 0, 1, true);
+    box_cut(box, 0, 2, true);
+    (void)box_command(box, 1, "CLUSTER FAILOVER FORCE");
+    box_run(box, 8 * N);
+    T_EQ(box_owner(box, 0), 0);
+    T_TRUE(strstr(box_command(box, 1, "CLUSTER FAILOVER FORCE"), "`voters`") != NULL);
+
+    box_kill(box, 0);
+    T_STR_EQ(box_command(box, 1, "CLUSTER FAILOVER TAKEOVER"), "+OK\r\n");
+    box_run(box, 5 * N);
+    T_EQ(box_owner(box, 0), 1);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_force_needs_the_voters_of_the_primary),
     TEST(test_copied_slots_stay_with_their_data),
     TEST(test_hashes_need_their_hash_slot_by),
     TEST(test_a_stranger_needs_the_same_hash_slot_by),
