@@ -25,7 +25,7 @@ cluster:
 
 workload:
   - early: clients 2 rate 100/s keys unique mix set 1 until 1500ms
-  - late: clients 2 rate 10/s keys unique mix set 1 from 9s until 10s
+  - late: clients 8 rate 40/s keys unique mix set 1 from 9s until 10s
 
 timeline:
   - 2s: isolate n2 for 9s

@@ -1,6 +1,6 @@
 /* app.h - a user's program (orrery/app.h) in the place of an OrrNode.
  *
- *     world_node.c --event--> app.c --guard.h--> instance --effects--> world_node.c
+ *     world_node.c --event--> app.c --guard.h--> instance --effects--> world_effects.c
  *                               |           `--> replica, whose results are only compared
  *                               `--> app_values.c --changes--> listener
  *

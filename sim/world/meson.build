@@ -57,6 +57,7 @@ sim_sources += files(
   'world_ahead.c',
   'world_build.c',
   'world_know.c',
+  'world_effects.c',
   'world_node.c',
   'world_phase.c',
 )

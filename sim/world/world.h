@@ -6,9 +6,10 @@
  *                                                       |                     clients, story
  *                                                       `--> checks (only nodes that changed)
  *
- * The twin of the daemon's host: world_node.c delivers events to nodes and performs their
- * effects in the same order and by the same names. What a world knows is open to the modules
- * that judge and tell (check_*.c, report_*.c), and changed by world_*.c, fault_*.c, client_*.c.
+ * The twin of the daemon's host: world_node.c delivers events to nodes, and world_effects.c
+ * performs their effects in the same order and by the same names. What a world knows is open to
+ * the modules that judge and tell (check_*.c, report_*.c), and changed by world_*.c, fault_*.c,
+ * client_*.c.
  *
  * Time: virtual ns since the nodes booted. A scenario's 0 is `origin_ns`: where nodes begin as
  * a formed cluster, that is when they agree and the preload is done.
@@ -295,6 +296,10 @@ const OrrNodeView *sim_host_view(SimHost *host);
 bool sim_host_serves(const SimHost *host, uint16_t slot, uint64_t *version);
 /* An event for the node's processor: stepped at once when it is idle. */
 void sim_host_deliver(SimHost *host, const OrrEvent *event);
+/* Schedules the step for an event that waits in the host's inbox. */
+void sim_host_plan_processor(SimHost *host, const OrrEvent *event);
+/* Performs the effects in order, before anything else happens, as effects.h demands. */
+void sim_host_perform(SimHost *host, OrrEffects *effects);
 void sim_host_boot(SimHost *host);
 /* `asleep`: the host is suspended as a whole. */
 void sim_host_pause(SimHost *host, bool asleep);

@@ -1,4 +1,4 @@
-/* client.c - connections: bytes in, whole commands out of them, answers. */
+/* client.c - connections: a node reads whole commands from their bytes. */
 #include "node/clients/client.h"
 #include "node/clients/era_commands.h"
 
@@ -292,9 +292,6 @@ run_commands(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrStatus *status
     return used;
 }
 
-static void answer_part(OrrNode *node, uint64_t client, OrrEffects *out);
-static void send_rest(OrrClient *client, OrrEffects *out);
-
 /* What is not understood yet is kept. */
 static void
 keep_input(OrrNode *node, OrrClient *client, OrrBytes bytes)
@@ -341,7 +338,7 @@ end_refused(OrrNode *node, OrrClient *client, size_t size, OrrEffects *out)
 {
     client->refused_size += size;
     if (size == 0 && client->rest != NULL) {
-        send_rest(client, out);
+        orr_client_send_rest(client, out);
     } else if (client->rest == NULL || client->refused_size > REFUSED_SIZE_MAX) {
         orr_client_kill(node, client, out);
     }
@@ -432,7 +429,7 @@ process(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrEffects *out)
     }
     if (client->export != NULL && !orr_export_go_on(node, client)) {
         client->waiting = ORR_CLIENT_WAITS_FOR_ROOM;
-        answer_part(node, client->id, out);
+        orr_node_answer_part(node, client->id, out);
         return 0;
     }
     node->clients.running = client;
@@ -456,7 +453,7 @@ process(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrEffects *out)
         client->closing = true;
     }
     if (client->waiting == ORR_CLIENT_WAITS_FOR_ROOM) {
-        answer_part(node, client->id, out);
+        orr_node_answer_part(node, client->id, out);
     } else if (orr_reply_size(node->reply) > 0 || client->closing) {
         orr_node_answer(node, client->id, client->closing, out);
     }
@@ -482,7 +479,7 @@ static bool
 on_room(OrrClient *client, OrrEffects *out)
 {
     if (client->rest != NULL) {
-        send_rest(client, out);
+        orr_client_send_rest(client, out);
         return false;
     }
     client->waiting = ORR_CLIENT_GOES_ON;
@@ -526,127 +523,6 @@ orr_node_on_request(OrrNode *node, const OrrEvent *event, OrrEffects *out)
         orr_client_process(node, client, out);
     }
     return client->closing || check_input(node, client, out) ? ORR_OK : ORR_FULL;
-}
-
-/* Answers */
-
-#define ERROR_UNSAFE                                                                           \
-    "-NOREPLICAS Too few replicas have confirmed in time. Commands without an answer may "     \
-    "have "                                                                                    \
-    "taken effect\r\n"
-
-/* The connection closes after a failure, because the client would take the next answer for the
- * one that is left out. An error would be a part of the file for a client with an export. */
-static void
-on_answer_stored(void *owner, OrrStatus status, uint64_t id, OrrNow now, OrrEffects *out)
-{
-    OrrNode *node = owner;
-    OrrClient *client = orr_client_find(node, id);
-
-    (void)now;
-    if (status != ORR_OK && client != NULL && !client->closing) {
-        bool tells = status == ORR_REFUSED && client->export == NULL;
-
-        client->closing = true;
-        orr_effects_reply(out, id, tells ? orr_bytes_of_string(ERROR_UNSAFE) : ORR_BYTES_EMPTY,
-                          true);
-    }
-}
-
-static OrrEffects *
-list_for(OrrNode *node, uint64_t client, OrrEffects *out)
-{
-    return orr_node_promised(node, on_answer_stored, client, out);
-}
-
-/* A part of what is kept for it; the host tells when there is room for the next. */
-static void
-send_rest(OrrClient *client, OrrEffects *out)
-{
-    size_t size = MIN(orr_reply_left(client->rest), (size_t)ORR_CLIENT_ANSWER_MAX);
-
-    (void)orr_reply_read(client->rest, orr_effects_reserve(out, size), size);
-    orr_effects_commit_part(out, client->id, size);
-    if (orr_reply_left(client->rest) == 0) {
-        g_clear_pointer(&client->rest, orr_reply_free);
-    }
-}
-
-#define COPIED_MAX (64u << 20) /* bytes of an answer that are handed over at once */
-
-/* Answers with large values, and large ones, are kept by the client, and copied as it takes
- * them. */
-static bool
-keeps_answer(OrrNode *node, uint64_t id, OrrEffects *out)
-{
-    size_t size = orr_reply_left(node->reply);
-    OrrClient *client;
-
-    if ((size == orr_reply_size(node->reply) && size <= COPIED_MAX) ||
-        size <= ORR_CLIENT_ANSWER_MAX) {
-        return false;
-    }
-    client = orr_client_find(node, id);
-    if (client == NULL || client->closing || client->rest != NULL) {
-        return false;
-    }
-    node->statistics.output_bytes += size;
-    client->rest = node->reply;
-    client->waiting = ORR_CLIENT_WAITS_FOR_ROOM;
-    node->reply = orr_reply_new();
-    send_rest(client, list_for(node, id, out));
-    return true;
-}
-
-static void
-answer_part(OrrNode *node, uint64_t client, OrrEffects *out)
-{
-    OrrBytes bytes;
-
-    if (keeps_answer(node, client, out)) {
-        return;
-    }
-    bytes = orr_reply_bytes(node->reply);
-    node->statistics.output_bytes += bytes.size;
-    orr_effects_reply_part(list_for(node, client, out), client, bytes);
-    orr_reply_clear(node->reply);
-}
-
-void
-orr_node_answer(OrrNode *node, uint64_t client, bool close, OrrEffects *out)
-{
-    OrrBytes bytes;
-
-    if (keeps_answer(node, client, out)) {
-        return;
-    }
-    bytes = orr_reply_bytes(node->reply);
-
-    node->statistics.output_bytes += bytes.size;
-    orr_effects_reply(list_for(node, client, out), client, bytes, close);
-    orr_reply_clear(node->reply);
-}
-
-void
-orr_client_push(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrEffects *out)
-{
-    if (client->closing) {
-        return;
-    }
-    node->statistics.pushed_bytes += bytes.size;
-    client->output_bytes += client == node->clients.running ? 0 : bytes.size;
-    if (orr_transaction_is_running(client)) {
-        OrrTransaction *transaction = client->transaction;
-
-        if (transaction->pushed == NULL) {
-            transaction->pushed = orr_reply_new();
-        }
-        orr_reply_raw(transaction->pushed, bytes);
-    } else if (client == node->clients.running || client->rest != NULL) {
-        orr_reply_raw(client->rest != NULL ? client->rest : node->reply, bytes);
-    } else {
-        orr_effects_push(list_for(node, client->id, out), client->id, bytes);
-    }
 }
 
 void

@@ -166,6 +166,10 @@ GPtrArray *orr_clients_sorted(const OrrNode *node);
 void orr_client_kill(OrrNode *node, OrrClient *client, OrrEffects *out);
 /* A message the client did not ask for: goes out behind whatever it has been told. */
 void orr_client_push(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrEffects *out);
+/* Sends what `node->reply` holds as a part of an answer that continues. */
+void orr_node_answer_part(OrrNode *node, uint64_t client, OrrEffects *out);
+/* Sends the next part of `client->rest`. The host reports when it has room for another. */
+void orr_client_send_rest(OrrClient *client, OrrEffects *out);
 /* Reads on what a client has sent, up to a command that waits. */
 void orr_client_process(OrrNode *node, OrrClient *client, OrrEffects *out);
 

@@ -1,6 +1,7 @@
 # Connections: requests in, answers out, and what a connection keeps.
 core_sources += files(
   'client.c',
+  'client_answer.c',
   'client_filter.c',
   'client_idle.c',
   'client_large.c',

@@ -61,4 +61,13 @@ restart_without_data(Box *box, size_t index)
     box_boot(box, index);
 }
 
+static inline void
+follow(Box *box, size_t index, size_t primary)
+{
+    char line[64] = "CLUSTER REPLICATE ";
+
+    orr_id_format(&box->nodes[primary].config.id, line + strlen(line));
+    T_STR_EQ(box_ask(box, index, line), "+OK\r\n");
+}
+
 #endif

@@ -24,15 +24,6 @@ test_last_copy_refuses_another_primary(void)
 }
 
 static void
-follow_first_shard(Box *box, size_t index)
-{
-    char line[64] = "CLUSTER REPLICATE ";
-
-    orr_id_format(&box->nodes[0].config.id, line + strlen(line));
-    T_STR_EQ(box_ask(box, index, line), "+OK\r\n");
-}
-
-static void
 test_an_lww_member_lists_what_it_drops(void)
 {
     Box *box = three_shards(ORR_REPLICATION_LWW);
@@ -42,7 +33,7 @@ test_an_lww_member_lists_what_it_drops(void)
     box_run(box, 2 * N);
     box_cut(box, 1, 4, true);
     T_STR_EQ(box_ask(box, 4, "SET {c}alone 1"), "+OK\r\n");
-    follow_first_shard(box, 4);
+    follow(box, 4, 0);
 
     T_TRUE(strstr(box_ask(box, 4, "CLUSTER LEDGER"), "{c}alone") != NULL);
     T_TRUE(strstr(box->reply->str, "{c}shared") == NULL);
@@ -56,7 +47,7 @@ test_fields_expire_while_a_replica_changes_its_shard(void)
 
     start_six(box);
     box_cut(box, 1, 4, true);
-    follow_first_shard(box, 4);
+    follow(box, 4, 0);
     for (int step = 0; step < 20; step++) {
         box_run(box, N / 20);
         T_STR_EQ(box_ask(box, 1, "HSETEX {c}h PX 9000 FIELDS 1 f 1"), ":1\r\n");
@@ -73,7 +64,7 @@ test_a_moved_replica_answers_no_false_miss(void)
 
         start_six(box);
         T_STR_EQ(box_ask(box, 0, "SET b kept"), "+OK\r\n");
-        follow_first_shard(box, 4);
+        follow(box, 4, 0);
         for (int step = 0; step < 1000; step++) {
             T_REQUIRE(strstr(box_command(box, 4, "READONLY\r\nGET b"), "$-1") == NULL);
             box_run(box, N / 1000);

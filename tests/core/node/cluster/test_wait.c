@@ -17,15 +17,6 @@ send_more(Box *box, size_t index, uint64_t client, const char *line)
 }
 
 static void
-follow_second_shard(Box *box, size_t index)
-{
-    char line[80] = "CLUSTER REPLICATE ";
-
-    orr_id_format(&box->nodes[1].config.id, line + strlen(line));
-    T_STR_EQ(box_ask(box, index, line), "+OK\r\n");
-}
-
-static void
 isolate(Box *box, size_t index)
 {
     for (size_t i = 0; i < box->count; i++) {
@@ -97,7 +88,7 @@ test_another_shard_confirms_no_write(void)
     box_cut(box, 0, 3, true);
     T_STR_EQ(box_command(box, 3, "SET b lost"), "+OK\r\n");
     client = box->next_client;
-    follow_second_shard(box, 3);
+    follow(box, 3, 1);
     box_run(box, 5 * N);
 
     T_TRUE(g_str_has_prefix(send_more(box, 3, client, "WAIT 1 10"), "-UNBLOCKED"));
@@ -115,7 +106,7 @@ test_a_replica_that_has_left_does_not_count(void)
     client = box->next_client;
     box_run(box, N);
     T_STR_EQ(send_more(box, 0, client, "WAIT 1 10"), ":1\r\n");
-    follow_second_shard(box, 3);
+    follow(box, 3, 1);
     box_run(box, N);
 
     T_STR_EQ(send_more(box, 0, client, "WAIT 1 10"), ":0\r\n");
