@@ -203,6 +203,17 @@ orr_members_is_settled(const OrrMembers *members)
 }
 
 bool
+orr_members_was_voter(const OrrMembers *members)
+{
+    for (uint32_t i = 0; i < members->departed_count; i++) {
+        if (find_gone(members, &members->departed[i].id) == members->self) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
 orr_members_agree(const OrrMembers *members, OrrElectorTest *test, const void *context)
 {
     uint32_t count = orr_members_electors(members);

@@ -87,12 +87,24 @@ tell_mates(OrrNode *node)
 }
 
 static bool
+is_in_reach(const OrrMembers *members, const OrrMember *voter, const void *context)
+{
+    (void)context;
+    return voter == members->self ||
+           (orr_member_answers(voter) && voter->probe.refused_since == 0);
+}
+
+static bool
 has_cause_to_stay(const OrrNode *node)
 {
-    const OrrShard *shard = orr_node_self(node)->shard;
-    const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
+    const OrrMembers *members = node->context.members;
+    const OrrShard *shard = members->self->shard;
+    const OrrMember *primary = orr_members_primary_of(members, shard);
 
-    if (shard->slot_count == 0 || primary == NULL) {
+    if (shard->slot_count == 0) { /* The others may still need the vote of a drained primary. */
+        return orr_members_was_voter(members) && orr_members_agree(members, is_in_reach, NULL);
+    }
+    if (primary == NULL) {
         return false;
     }
     if (look_at_mates(node) == ORR_SHARING_UNDER_WAY) {

@@ -171,16 +171,33 @@ save_voters(OrrNode *node, bool in_time, OrrEffects *out)
     }
 }
 
+/* An operator may stop a drained primary at once, so the change must not wait for a heartbeat.
+ */
+static void
+tell_voters(OrrNode *node, OrrTime now_ns, OrrEffects *out)
+{
+    const OrrMembers *members = node->context.members;
+    bool was_voter = orr_members_was_voter(members);
+
+    for (uint32_t i = 0; i < orr_members_electors(members); i++) {
+        OrrElector elector = orr_members_elector(members, i);
+
+        if ((was_voter || !elector.now) && elector.member != NULL &&
+            elector.member != members->self && orr_member_answers(elector.member)) {
+            orr_detector_probe(node->detector, now_ns, elector.member, out);
+        }
+    }
+}
+
 static void
 on_departures_stored(void *owner, OrrStatus status, uint64_t departures, OrrNow now,
                      OrrEffects *out)
 {
     OrrNode *node = owner;
 
-    (void)now;
-    (void)out;
     if (status == ORR_OK) {
         node->context.members->departures_kept = departures;
+        tell_voters(node, now.mono_ns, out);
     } else {
         bonds_of(node)->departures_saved =
             NOT_SAVED; /* tried again with the next housekeeping */
