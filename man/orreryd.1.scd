@@ -105,7 +105,8 @@ If only one host's clock is wrong, the others outvote it, and the decision _cloc
 
 A node that starts takes the shared clock from the nodes that have kept running. If all nodes restart, the majority decides, and until
 then a node deletes an expired key only when a client asks for it or memory is short; without a majority it waits a minute. A single
-node, a majority of wrong hosts, or the wrong one of two hosts that both restart, can still expire keys early or late.
+node, a majority of wrong hosts, or the wrong one of two hosts that both restart, can still expire keys early or late. So can a node of 0.3.0 or
+earlier that restarts with a wrong clock. Beside only one such node, a node that starts follows an earlier time, but not a later one.
 
 # HASHES SPREAD BY FIELD
 

@@ -88,13 +88,29 @@ time_tied(OrrClusterClock *clock, OrrNow now, const OrrMember *peer)
     return peer->probe.answered - clock->tied_at;
 }
 
+/* True if a new clock follows its only peer although their hosts disagree. A node that joins
+ * with an empty disk has no deadlines of its own. A peer of an earlier release has probably
+ * kept running. If it has not, its earlier time at least ends no key too soon. */
+static bool
+yields_to(const OrrContext *context, const OrrMember *peer)
+{
+    const OrrMember *self = context->members->self;
+
+    if (!context->rebooted && !(orr_member_is_primary(self) && self->shard->slot_count > 0) &&
+        orr_member_is_primary(peer) && peer->shard->slot_count > 0) {
+        return true;
+    }
+    return may_be_confirmed(peer) && peer->capabilities_of != 0 && peer->clock_ahead_ms < 0;
+}
+
 /* The step of a new clock that differs from its only peer, which is not known to be confirmed.
  * A host may have been corrected since the start. If both hosts agree, the clock takes their
  * time. But a third member would decide better, so it gets time to answer. A peer of an earlier
  * release that does not take that time is confirmed, and is followed. */
 static int64_t
-break_tie(OrrClusterClock *clock, OrrNow now, const OrrMembers *members, const OrrMember *peer)
+break_tie(OrrClusterClock *clock, OrrNow now, const OrrContext *context, const OrrMember *peer)
 {
+    const OrrMembers *members = context->members;
     int64_t host_ms = now.wall_ms - orr_cluster_clock_ms(clock, now);
     bool has_waited = time_tied(clock, now, peer) >= TIE_NS;
 
@@ -106,7 +122,7 @@ break_tie(OrrClusterClock *clock, OrrNow now, const OrrMembers *members, const O
     }
     if (is_step(host_ms - peer->clock_ahead_ms - peer->wall_ahead_ms)) {
         clock->tied_at = members->counting > 2 ? clock->tied_at : 0;
-        return 0;
+        return yields_to(context, peer) ? peer->clock_ahead_ms : 0;
     }
     return !is_step(host_ms) && has_waited && may_be_confirmed(peer) ? peer->clock_ahead_ms
                                                                      : host_ms;
@@ -208,7 +224,7 @@ find_step(OrrClusterClock *clock, OrrNow now, OrrContext *context)
     clock->tied_at = poll.count == 2 && poll.differ ? clock->tied_at : 0;
     if (poll.count <= 2) {
         step = !poll.differ            ? 0
-               : context->clock_is_new ? break_tie(clock, now, context->members, poll.peer)
+               : context->clock_is_new ? break_tie(clock, now, context, poll.peer)
                                        : follow_host_and_peer(clock, now, poll.peer);
     } else {
         step = median_of(poll.ahead, poll.count);

@@ -241,7 +241,49 @@ test_two_wrong_clocks_start_first(void)
     box_free(box);
 }
 
+static void
+test_an_upgraded_node_follows_its_only_peer(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box;
+
+    settings.bus_extensions = false;
+    box = box_new(2, 0, &settings);
+    box_boot_all(box);
+    box_run(box, 5 * ORR_NS_PER_S);
+    T_STR_EQ(box_command(box, 1, "SET a 1 EX 100"), "+OK\r\n");
+    box_run(box, 2 * ORR_NS_PER_S);
+    box->nodes[1].config.settings.bus_extensions = true;
+    restart_with_clock(box, 1, HOUR_MS);
+    box_run(box, 10 * ORR_NS_PER_S);
+
+    T_STR_EQ(box_command(box, 1, "GET a"), "$1\r\n1\r\n");
+    box_free(box);
+}
+
+/* The primary has not run long enough to confirm its clock. */
+static void
+test_a_new_replica_follows_a_new_primary(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = box_new(1, 1, &settings);
+
+    box_boot(box, 0);
+    box_run(box, ORR_NS_PER_S);
+    box->nodes[1].wall_ms = HOUR_MS;
+    box_boot(box, 1);
+    box_run(box, 5 * ORR_NS_PER_S);
+    T_STR_EQ(box_command(box, 0, "SET a 1 EX 100"), "+OK\r\n");
+    T_STR_EQ(box_command(box, 1, "CLUSTER FAILOVER"), "+OK\r\n");
+    box_run(box, 5 * ORR_NS_PER_S);
+
+    T_STR_EQ(box_command(box, 1, "GET a"), "$1\r\n1\r\n");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_an_upgraded_node_follows_its_only_peer),
+    TEST(test_a_new_replica_follows_a_new_primary),
     TEST(test_two_wrong_clocks_start_first),
     TEST(test_restarted_nodes_follow_the_running_one),
     TEST(test_a_first_start_with_a_wrong_clock_deletes_nothing),
