@@ -12,6 +12,8 @@
 #include "warmer.h"
 #include "world.h"
 
+#include "node/base/notes.h"
+
 #include <settings_command.h>
 
 static void

@@ -11,8 +11,6 @@
 #include "tracing.h"
 #include "world.h"
 
-#include "node/clients/tap.h"
-
 #include <glib.h>
 #include <orrery/bus.h>
 
