@@ -94,7 +94,9 @@ orr_log_new(const OrrId *node, const OrrLogRecovery *recovery, const OrrLogMeta 
         log->oldest = MAX(recovery->oldest_generation, 1);
         log->ignored_from = recovery->ignored_from;
         log->ignored_to = newest;
-        log->synced_old = recovery->last_generation; /* newer ones may be empty */
+        /* Newer logs may be empty. A snapshot without a log is synced, too, and gets an empty
+         * one, so that a power cut cannot bring back a removed log. */
+        log->synced_old = MAX(recovery->last_generation, recovery->snapshot_generation);
         log->old_snapshot = recovery->snapshot_generation;
         log->unnoted_snapshot = log->oldest < log->old_snapshot ? log->old_snapshot : 0;
     }

@@ -94,6 +94,22 @@ is_in_reach(const OrrMembers *members, const OrrMember *voter, const void *conte
            (orr_member_answers(voter) && voter->probe.refused_since == 0);
 }
 
+/* The other shards may still need the vote of a node whose shard has given away its slots. */
+static bool
+must_pass_on_vote(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+    bool has_successor = false;
+
+    for (size_t i = 0; i < members->count && !has_successor; i++) {
+        has_successor = members->list[i]->shard->slot_count > 0 &&
+                        is_in_reach(members, members->list[i], NULL);
+    }
+    return has_successor && orr_members_agree(members, is_in_reach, NULL) &&
+           (orr_members_was_voter(members) || (orr_members_is_voter(members, members->self) &&
+                                               orr_node_is_needed_as_voter(node)));
+}
+
 static bool
 has_cause_to_stay(const OrrNode *node)
 {
@@ -101,8 +117,8 @@ has_cause_to_stay(const OrrNode *node)
     const OrrShard *shard = members->self->shard;
     const OrrMember *primary = orr_members_primary_of(members, shard);
 
-    if (shard->slot_count == 0) { /* The others may still need the vote of a drained primary. */
-        return orr_members_was_voter(members) && orr_members_agree(members, is_in_reach, NULL);
+    if (shard->slot_count == 0) {
+        return must_pass_on_vote(node);
     }
     if (primary == NULL) {
         return false;

@@ -182,6 +182,9 @@ clear_some(OrrNode *node, OrrRangeRound *round)
         node->frames.malformed++;
         round->cursor.done = true;
     }
+    if (orr_node_self(node)->shard->slot_count == 0) {
+        node->lww.inside->drained_at = orr_lww_position(node->lww.machine);
+    }
     node->transit.ranges->due = true;
     return false;
 }

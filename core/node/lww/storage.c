@@ -302,13 +302,26 @@ list_item(void *context, const OrrLwwName *name, const OrrVersioned *value)
     orr_replication_lose_write(node->replication, &record, node->out);
 }
 
+/* The deletes that end a drain are no client's writes, and the moves have carried all before
+ * them. */
+static void
+list_unshared(OrrNode *node)
+{
+    uint64_t drained_at = node->lww.inside->drained_at;
+
+    if (drained_at == 0 || drained_at != orr_lww_position(node->lww.machine) ||
+        orr_node_self(node)->shard->slot_count > 0) {
+        orr_lww_unshared_items(node->lww.machine, list_item, node);
+    }
+}
+
 void
 orr_era_list_unshared_writes(OrrNode *node)
 {
     OrrLwwInside *self = node->lww.inside;
 
     if (node->role.forgotten && !self->has_listed && self->started) {
-        orr_lww_unshared_items(node->lww.machine, list_item, node);
+        list_unshared(node);
     }
     self->has_listed = node->role.forgotten && self->started;
 }
@@ -317,7 +330,7 @@ void
 orr_era_list_before_drop(OrrNode *node)
 {
     if (!node->lww.inside->was_forgotten) {
-        orr_lww_unshared_items(node->lww.machine, list_item, node);
+        list_unshared(node);
     }
 }
 

@@ -572,7 +572,31 @@ test_a_snapshot_leaves_the_log_dirty(void)
     orr_keyspace_free(keyspace);
 }
 
+/* A power cut undoes a removal, unless a new file has taken the name. */
+static void
+test_a_removed_log_cannot_return(void)
+{
+    Disk disk = {{{NULL}}};
+    Disk older = {{{NULL}}};
+    OrrKeyspace *keyspace = orr_keyspace_new(2);
+    OrrLogRecovery recovery;
+
+    write_two_histories(&disk, true);
+    write_two_histories(&older, false);
+    disk.content[ORR_FILE_LOG][1] = g_steal_pointer(&older.content[ORR_FILE_LOG][1]);
+    g_clear_pointer(&disk.content[ORR_FILE_LOG][2], g_byte_array_unref);
+    T_EQ(recover(&disk, keyspace, &recovery), ORR_OK);
+    write_one_more(&disk, &recovery);
+
+    T_TRUE(disk.content[ORR_FILE_LOG][2] != NULL);
+    check_last_version(&disk, 61);
+    orr_keyspace_free(keyspace);
+    disk_free(&older);
+    disk_free(&disk);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_removed_log_cannot_return),
     TEST(test_a_snapshot_leaves_the_log_dirty),
     TEST(test_killed_at_any_moment),
     TEST(test_rotation_removes_old_files),

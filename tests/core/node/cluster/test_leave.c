@@ -150,40 +150,46 @@ test_a_primary_with_a_full_disk_hands_over(void)
     }
 }
 
-/* The previous voters must learn that the drained primary has no vote, and it is one of two.
- * With SIGTERM its first answers are lost. A kill comes a twentieth of a heartbeat later. */
+/* The voters must learn that the drained primary has no vote, and they need it for that. With
+ * SIGTERM its first messages are lost. A kill comes a twentieth of a heartbeat later. */
+static void
+stop_after_a_drain(OrrCoordination coordination, bool is_killed)
+{
+    OrrSettings settings = orr_settings_default();
+    char line[100] = "CLUSTER MIGRATESLOTS SLOTSRANGE 0 8191 NODE ";
+    Box *box;
+
+    settings.coordination = coordination;
+    box = box_new(2, 0, &settings);
+    box_boot_all(box);
+    box_run(box, 10 * ORR_NS_PER_S);
+    orr_id_format(&box->nodes[1].config.id, line + strlen(line));
+    T_STR_EQ(box_command(box, 0, line), "+OK\r\n");
+    for (int step = 0; step < 100000 && box_owner(box, 0) != 1; step++) {
+        box_run(box, ORR_NS_PER_MS / 20);
+    }
+    if (!is_killed) {
+        box_cut(box, 0, 1, true);
+        T_EQ(leave(box, 0), ORR_OK);
+    }
+    box_run(box, 50 * ORR_NS_PER_MS);
+    box_heal(box);
+    while (box_view(box, 0).handing_over) {
+        box_run(box, ORR_NS_PER_MS);
+    }
+    box_kill(box, 0);
+    box_run(box, 20 * ORR_NS_PER_S);
+
+    T_STR_EQ(box_ask(box, 1, "SET b 1"), "+OK\r\n");
+    box_free(box);
+}
+
 static void
 test_a_drained_primary_can_stop_at_once(void)
 {
-    for (int is_killed = 0; is_killed < 2; is_killed++) {
-        OrrSettings settings = orr_settings_default();
-        Box *box = box_new(2, 0, &settings);
-        char line[100] = "CLUSTER MIGRATESLOTS SLOTSRANGE 0 8191 NODE ";
-
-        box_boot_all(box);
-        box_run(box, 10 * ORR_NS_PER_S);
-        orr_id_format(&box->nodes[1].config.id, line + strlen(line));
-        T_STR_EQ(box_command(box, 0, line), "+OK\r\n");
-        for (int step = 0; step < 100000 && box_view(box, 0).voter_count > 1; step++) {
-            box_run(box, ORR_NS_PER_MS / 20);
-        }
-        if (is_killed) {
-            box_run(box, 50 * ORR_NS_PER_MS);
-        } else {
-            box_cut(box, 0, 1, true);
-            T_EQ(leave(box, 0), ORR_OK);
-            box_run(box, 50 * ORR_NS_PER_MS);
-            box_heal(box);
-        }
-        while (box_view(box, 0).handing_over) {
-            box_run(box, ORR_NS_PER_MS);
-        }
-        box_kill(box, 0);
-        box_run(box, 20 * ORR_NS_PER_S);
-
-        T_STR_EQ(box_ask(box, 1, "SET b 1"), "+OK\r\n");
-        box_free(box);
-    }
+    stop_after_a_drain(ORR_COORDINATION_EPOCH_VOTE, false);
+    stop_after_a_drain(ORR_COORDINATION_EPOCH_VOTE, true);
+    stop_after_a_drain(ORR_COORDINATION_RAFT, false);
 }
 
 static const Test tests[] = {

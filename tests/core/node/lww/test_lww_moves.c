@@ -552,7 +552,28 @@ test_refusals(void)
     box_free(box);
 }
 
+static void
+test_a_drained_member_lists_no_moved_key(void)
+{
+    OrrSettings settings = raft_settings();
+    Box *box = box_new(2, 0, &settings);
+
+    box_boot_all(box);
+    box_run(box, 6 * SECOND);
+    T_STR_EQ(say(box, 0, "SET {b}k v"), "OK");
+    (void)say(box, 0, "CLUSTER MIGRATESLOTS SLOTSRANGE 0 8191 NODE %s", id_of(box, 1));
+    box_run(box, SECOND / 5);
+    (void)say(box, 1, "CLUSTER FORGET %s", id_of(box, 0));
+    box_run(box, SECOND);
+
+    T_TRUE(box_traced(box, "forgotten"));
+    T_STR_EQ(box_command(box, 0, "CLUSTER LEDGER"), "*0\r\n");
+    T_STR_EQ(say(box, 1, "GET {b}k"), "v");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_drained_member_lists_no_moved_key),
     TEST(test_a_move_waits_for_a_member),
     TEST(test_a_forgotten_member_is_not_awaited),
     TEST(test_a_slot_moves_back),
