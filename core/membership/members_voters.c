@@ -203,10 +203,10 @@ orr_members_is_settled(const OrrMembers *members)
 }
 
 bool
-orr_members_was_voter(const OrrMembers *members)
+orr_members_is_elector(const OrrMembers *members)
 {
-    for (uint32_t i = 0; i < members->departed_count; i++) {
-        if (find_gone(members, &members->departed[i].id) == members->self) {
+    for (uint32_t i = 0; i < orr_members_electors(members); i++) {
+        if (orr_members_elector(members, i).member == members->self) {
             return true;
         }
     }

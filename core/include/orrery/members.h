@@ -443,8 +443,8 @@ ORR_API uint32_t orr_members_electors(const OrrMembers *members);
 ORR_API OrrElector orr_members_elector(const OrrMembers *members, uint32_t index);
 /* True if no change is in progress: the previous and the present voters are the same. */
 ORR_API bool orr_members_is_settled(const OrrMembers *members);
-/* True if this node has lost its vote in a change that is not settled. */
-ORR_API bool orr_members_was_voter(const OrrMembers *members);
+/* True if this node is one of the previous or the present voters. */
+ORR_API bool orr_members_is_elector(const OrrMembers *members);
 /* True if `test` is true for more than half of the previous voters, of the present voters, and
  * of both together. */
 ORR_API bool orr_members_agree(const OrrMembers *members, OrrElectorTest *test,

@@ -94,33 +94,37 @@ is_in_reach(const OrrMembers *members, const OrrMember *voter, const void *conte
            (orr_member_answers(voter) && voter->probe.refused_since == 0);
 }
 
-/* The other shards may still need the vote of a node whose shard has given away its slots. */
+/* The other nodes need this node's vote to end a change of the voters. Under Raft, that
+ * includes the change that takes the only vote from a drained primary. */
 static bool
 must_pass_on_vote(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
+    bool is_needed = members->voters_named ? members->self->shard->slot_count == 0 &&
+                                                 orr_node_is_needed_as_voter(node)
+                                           : !orr_members_is_settled(members);
     bool has_successor = false;
 
-    for (size_t i = 0; i < members->count && !has_successor; i++) {
-        has_successor = members->list[i]->shard->slot_count > 0 &&
-                        is_in_reach(members, members->list[i], NULL);
+    for (size_t i = 0; is_needed && i < members->count && !has_successor; i++) {
+        const OrrMember *member = members->list[i];
+
+        has_successor = member != members->self && member->shard->slot_count > 0 &&
+                        is_in_reach(members, member, NULL);
     }
-    return has_successor && orr_members_agree(members, is_in_reach, NULL) &&
-           (orr_members_was_voter(members) || (orr_members_is_voter(members, members->self) &&
-                                               orr_node_is_needed_as_voter(node)));
+    return has_successor && !node->role.forgotten && orr_members_is_elector(members) &&
+           orr_members_agree(members, is_in_reach, NULL);
 }
 
 static bool
 has_cause_to_stay(const OrrNode *node)
 {
-    const OrrMembers *members = node->context.members;
-    const OrrShard *shard = members->self->shard;
-    const OrrMember *primary = orr_members_primary_of(members, shard);
+    const OrrShard *shard = orr_node_self(node)->shard;
+    const OrrMember *primary = orr_members_primary_of(node->context.members, shard);
 
-    if (shard->slot_count == 0) {
-        return must_pass_on_vote(node);
+    if (must_pass_on_vote(node)) {
+        return true;
     }
-    if (primary == NULL) {
+    if (shard->slot_count == 0 || primary == NULL) {
         return false;
     }
     if (look_at_mates(node) == ORR_SHARING_UNDER_WAY) {

@@ -171,20 +171,19 @@ save_voters(OrrNode *node, bool in_time, OrrEffects *out)
     }
 }
 
-/* An operator may stop a drained primary at once, so the change must not wait for a heartbeat.
- */
+/* An operator may stop the next voter at once, so a change must not wait for a heartbeat. Many
+ * voters do not depend on one. */
 static void
 tell_voters(OrrNode *node, OrrTime now_ns, OrrEffects *out)
 {
     const OrrMembers *members = node->context.members;
-    bool was_voter = orr_members_was_voter(members);
+    uint32_t count = orr_members_electors(members);
 
-    for (uint32_t i = 0; i < orr_members_electors(members); i++) {
-        OrrElector elector = orr_members_elector(members, i);
+    for (uint32_t i = 0; i < count && count <= VOTERS_FEW; i++) {
+        OrrMember *voter = orr_members_elector(members, i).member;
 
-        if ((was_voter || !elector.now) && elector.member != NULL &&
-            elector.member != members->self && orr_member_answers(elector.member)) {
-            orr_detector_probe(node->detector, now_ns, elector.member, out);
+        if (voter != NULL && voter != members->self && orr_member_answers(voter)) {
+            orr_detector_probe(node->detector, now_ns, voter, out);
         }
     }
 }
@@ -197,7 +196,9 @@ on_departures_stored(void *owner, OrrStatus status, uint64_t departures, OrrNow 
 
     if (status == ORR_OK) {
         node->context.members->departures_kept = departures;
-        tell_voters(node, now.mono_ns, out);
+        if (node->context.members->departed_count > 0) {
+            tell_voters(node, now.mono_ns, out);
+        }
     } else {
         bonds_of(node)->departures_saved =
             NOT_SAVED; /* tried again with the next housekeeping */
@@ -220,6 +221,7 @@ save_departures(OrrNode *node, bool in_time, OrrEffects *out)
     }
     if (orr_members_is_settled(members)) {
         orr_node_unpark(node); /* a FORGET may have waited for that */
+        tell_voters(node, node->now.mono_ns, out);
     }
     bonds_of(node)->departures_saved = members->departures;
     bonds_of(node)->forgotten_saved = forgotten;

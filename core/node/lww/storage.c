@@ -309,8 +309,7 @@ list_unshared(OrrNode *node)
 {
     uint64_t drained_at = node->lww.inside->drained_at;
 
-    if (drained_at == 0 || drained_at != orr_lww_position(node->lww.machine) ||
-        orr_node_self(node)->shard->slot_count > 0) {
+    if (drained_at == 0 || drained_at != orr_lww_position(node->lww.machine)) {
         orr_lww_unshared_items(node->lww.machine, list_item, node);
     }
 }

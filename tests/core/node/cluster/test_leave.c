@@ -192,7 +192,37 @@ test_a_drained_primary_can_stop_at_once(void)
     stop_after_a_drain(ORR_COORDINATION_RAFT, false);
 }
 
+/* Two of the four voters go, one right after the other. */
+static void
+test_a_voter_stays_until_a_forget_is_settled(void)
+{
+    for (OrrTime pause_ns = 0; pause_ns < 10 * ORR_NS_PER_MS; pause_ns += ORR_NS_PER_MS / 2) {
+        OrrSettings settings = orr_settings_default();
+        char line[100] = "CLUSTER FORGET ";
+        Box *box;
+
+        settings.voters = ORR_VOTERS_ALL;
+        box = box_new(1, 3, &settings);
+        box_boot_all(box);
+        box_run(box, 10 * ORR_NS_PER_S);
+        box_kill(box, 3);
+        orr_id_format(&box->nodes[3].config.id, line + strlen(line));
+        (void)box_command(box, 2, line);
+        box_run(box, pause_ns);
+        (void)leave(box, 2);
+        while (box_view(box, 2).handing_over) {
+            box_run(box, ORR_NS_PER_MS);
+        }
+        box_kill(box, 2);
+        box_run(box, 20 * ORR_NS_PER_S);
+
+        T_STR_EQ(box_ask(box, 0, "SET b 1"), "+OK\r\n");
+        box_free(box);
+    }
+}
+
 static const Test tests[] = {
+    TEST(test_a_voter_stays_until_a_forget_is_settled),
     TEST(test_a_drained_primary_can_stop_at_once),
     TEST(test_a_replica_with_a_full_disk_is_passed_over),
     TEST(test_a_primary_with_a_full_disk_hands_over),
