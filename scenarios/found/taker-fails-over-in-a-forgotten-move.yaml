@@ -3,16 +3,16 @@
 # Source: orrery hunt.
 #
 # Shows: only the node that had got the command would have asked for the moved keys, so they stayed
-# hidden.
+# hidden. The taker fails over again before its replica has heard of the search.
 #
-# Must hold: the primary that sees the slot come from a dead shard asks for its keys.
+# Must hold: the member that sees the slot come from a dead shard asks for its keys.
 
 scenario: taker fails over in a forgotten move
 version: 1
 source: orrery hunt
 shows: hidden keys after a failover of the taker
 holds: the new owner fetches them
-seed: 7275
+seed: 52
 run: 24s
 
 cluster:

@@ -47,8 +47,10 @@ typedef struct OrrRoleState {
     bool strays;            /* and then drops keys of slots that it has lost */
     bool behind;            /* its data was lost; behind_replica has more */
     OrrUnknownMoves unknown_moves; /* It lasts until a search begins: move_missed.c */
-    bool promoted;                 /* since its boot it has won an epoch */
-    bool has_led;                  /* since its boot it has served, or has won an epoch */
+    /* A replica that is in sync after this time knows of its primary's search. */
+    OrrTime search_known_at;
+    bool promoted; /* since its boot it has won an epoch */
+    bool has_led;  /* since its boot it has served, or has won an epoch */
     bool forgotten;
     /* From then on a peer's answer ends `forgotten`. It is 0 if that comes from the disk. */
     OrrTime banned_until;

@@ -331,18 +331,24 @@ assigns_anew(const OrrNode *node, const OrrSlotsRecord *claim)
 }
 
 void
+orr_node_note_assignment(OrrNode *node)
+{
+    node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_OPERATOR;
+    node->role.search_known_at = node->now.mono_ns + node->config.settings.node_timeout_ns;
+}
+
+void
 orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *out)
 {
     OrrVersion written = node->data.version;
-    bool is_own = orr_node_is_primary(node) &&
-                  orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id);
+    bool is_own = orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id);
 
     node->transit.on_claim(node, claim, out);
     lose_slots(node, claim, wanted, out);
-    if (is_own && !wanted && orr_node_may_lose_data(node)) {
+    if (is_own && orr_node_is_primary(node) && !wanted && orr_node_may_lose_data(node)) {
         empty_gained_slots(node, claim, out);
     } else if (is_own && assigns_anew(node, claim)) {
-        node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_OPERATOR;
+        orr_node_note_assignment(node);
     }
     sync_drops(node, written, out);
 }

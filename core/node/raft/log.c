@@ -190,6 +190,18 @@ pass_effects_on(OrrNode *node, OrrEffects *out)
 
 /* Entries */
 
+/* The entry names a fence if it takes slots without their owner's consent. That owner may have
+ * moved keys to a third shard, and may be alive again by now. */
+static void
+note_taken_slots(OrrNode *node, const OrrMapEntry *entry)
+{
+    if (entry->type == ORR_MAP_ENTRY_SLOTS && entry->number > 0 && node->consensus->joined &&
+        orr_id_equal(&entry->subject, &orr_node_self(node)->shard->id) &&
+        !orr_node_may_lose_data(node)) {
+        orr_node_note_assignment(node);
+    }
+}
+
 /* A later release may write entries that this one cannot read, but only when all members say
  * that they can. So an unreadable entry is void at every node. */
 static void
@@ -201,9 +213,11 @@ apply_entry(OrrNode *node, const OrrRaftItem *item, OrrEffects *out)
         return;
     }
     if (orr_cluster_map_apply(node->consensus->map, item->index, &entry) ==
-            ORR_MAP_ENTRY_ACCEPTED &&
-        entry.type == ORR_MAP_ENTRY_FORGET) {
-        orr_follow_forget(node, &entry, out);
+        ORR_MAP_ENTRY_ACCEPTED) {
+        if (entry.type == ORR_MAP_ENTRY_FORGET) {
+            orr_follow_forget(node, &entry, out);
+        }
+        note_taken_slots(node, &entry);
     }
     orr_leader_announce(node, &entry, out);
 }

@@ -295,7 +295,7 @@ orr_missed_settle(OrrNode *node, OrrEffects *out)
         begin(node);
     }
     /* A replica that has caught up has the table of its primary. */
-    if (node->moves->reign > 0 || node->context.in_sync_ns >= 0) {
+    if (node->moves->reign > 0 || node->context.in_sync_ns >= node->role.search_known_at) {
         node->role.unknown_moves = ORR_UNKNOWN_MOVES_NONE;
     }
     if (is_searching(node) &&
