@@ -102,6 +102,26 @@ can_still_win(EpochVote *self)
     return possible >= orr_members_majority(members);
 }
 
+/* Lists the other voters if a change of this shard's primary moves a vote. Returns their
+ * number. */
+static size_t
+list_electors(const EpochVote *self, OrrId *voters)
+{
+    const OrrContext *context = self->base.context;
+    const OrrMembers *members = context->members;
+    size_t count = 0;
+
+    for (size_t i = 0; i < members->count; i++) {
+        if (members->list[i] != members->self &&
+            orr_members_is_voter(members, members->list[i])) {
+            voters[count++] = members->list[i]->id;
+        }
+    }
+    return context->settings->voters == ORR_VOTERS_ALL || orr_imitates(context->settings)
+               ? 0
+               : count;
+}
+
 /* Where primaries vote the claim that follows changes who has a vote: see
  * election/epoch_vote/lease.h. */
 static void
@@ -109,18 +129,23 @@ elect(EpochVote *self, OrrTime now_ns, OrrTime until_ns)
 {
     const OrrMembers *members = self->base.context->members;
     g_autofree OrrId *voters = g_new(OrrId, members->count);
-    size_t count = 0;
 
-    for (size_t i = 0; i < members->count; i++) {
-        if (orr_members_is_voter(members, members->list[i])) {
-            voters[count++] = members->list[i]->id;
-        }
+    orr_lease_elected(&self->leases, now_ns, until_ns, voters, list_electors(self, voters));
+}
+
+/* "Forced epochs" in lease.h. A primary without a replica has no successor. */
+static void
+bump(EpochVote *self, OrrNow now, bool is_forced, OrrEffects *out)
+{
+    const OrrMembers *members = self->base.context->members;
+    g_autofree OrrId *voters = g_new(OrrId, members->count);
+    bool has_mate = members->self->shard->mates->next_mate != NULL;
+
+    if (is_forced && has_mate && orr_members_is_voter(members, members->self)) {
+        orr_lease_bumped(&self->leases, now.mono_ns, voters, list_electors(self, voters));
     }
-    if (self->base.context->settings->voters == ORR_VOTERS_ALL ||
-        orr_imitates(self->base.context->settings)) {
-        count = 0;
-    }
-    orr_lease_elected(&self->leases, now_ns, until_ns, voters, count);
+    self->base.sink.won(self->base.sink.owner, now, orr_election_new_epoch(&self->base),
+                        ORR_NEVER, out);
 }
 
 static void
@@ -530,8 +555,7 @@ epoch_vote_step(OrrElection *election, OrrNow now, const OrrElectionInput *input
         take(self, now, out);
         break;
     case ORR_ELECTION_BUMP:
-        election->sink.won(election->sink.owner, now, orr_election_new_epoch(election),
-                           ORR_NEVER, out);
+        bump(self, now, (input->flags & ORR_VOTE_FORCE) != 0, out);
         break;
     }
     orr_epoch_vote_check_invariants(self);

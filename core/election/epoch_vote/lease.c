@@ -214,18 +214,39 @@ settle(OrrLeases *leases, OrrTime now_ns)
     leases->inherited_until = now_ns + leases->context->lease_length.longest_ns;
 }
 
-void
-orr_lease_elected(OrrLeases *leases, OrrTime since_ns, OrrTime until_ns, const OrrId *voters,
-                  size_t count)
+static void
+set_electors(OrrLeases *leases, OrrTime since_ns, OrrTime until_ns, const OrrId *voters,
+             size_t count)
 {
     g_free(leases->electors);
     leases->electors = g_memdup2(voters, count * sizeof voters[0]);
     leases->elector_count = count;
-    leases->has_taken_over = count == 0;
     leases->elected_at = since_ns;
+    leases->electors_until = until_ns;
+    leases->own_vote_until = 0;
+}
+
+void
+orr_lease_bumped(OrrLeases *leases, OrrTime now_ns, const OrrId *voters, size_t count)
+{
+    if (leases->elector_count == 0 && count > 0) {
+        OrrTime lease_until = orr_lease_end(leases, now_ns);
+
+        set_electors(leases, now_ns, ORR_NEVER, voters, count);
+        leases->electors = g_renew(OrrId, leases->electors, count + 1);
+        leases->electors[leases->elector_count++] = leases->context->members->self->id;
+        leases->own_vote_until = lease_until;
+    }
+}
+
+void
+orr_lease_elected(OrrLeases *leases, OrrTime since_ns, OrrTime until_ns, const OrrId *voters,
+                  size_t count)
+{
+    set_electors(leases, since_ns, until_ns, voters, count);
+    leases->has_taken_over = count == 0;
     leases->is_first_lease = true;
     leases->regained_at = 0;
-    leases->electors_until = until_ns;
     leases->inherited_until = since_ns + leases->context->lease_length.longest_ns;
     leases->lease_until = 0; /* that of an earlier life as primary */
     leases->unknown = true;
@@ -387,12 +408,13 @@ electors_asked_at(OrrLeases *leases, OrrTime now_ns)
         const OrrMember *voter =
             orr_members_find(leases->context->members, &leases->electors[i]);
 
-        if (voter == NULL || voter->state != ORR_MEMBER_FORGOTTEN) {
+        if (voter == NULL ||
+            (voter->state != ORR_MEMBER_FORGOTTEN && voter != leases->context->members->self)) {
             leases->scratch[count++] = voter == NULL ? 0 : voter->probe.leased;
         }
     }
     asked = count == 0 ? now_ns : asked_by(leases, count, count / 2 + 1);
-    if (asked > leases->elected_at) {
+    if (asked > leases->elected_at && !leases->context->claiming) {
         settle(leases, now_ns);
     }
     return asked;
@@ -496,6 +518,26 @@ is_bound_by_vote(const OrrLeases *leases, OrrTime now_ns)
     return now_ns < leases->bound_until;
 }
 
+/* True if this primary has forced its epoch, and now knows that it has no successor. `asked_ns`
+ * is when its lease was requested, if its own vote counts. */
+static bool
+is_forced_epoch_safe(const OrrLeases *leases, OrrTime now_ns, OrrTime asked_ns)
+{
+    const OrrMember *self = leases->context->members->self;
+    bool all_follow = true;
+
+    if (leases->context->claiming ||
+        !orr_id_equal(&leases->electors[leases->elector_count - 1], &self->id)) {
+        return false;
+    }
+    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        all_follow &= mate == self || !orr_member_counts(mate) ||
+                      mate->role == ORR_ROLE_WITNESS ||
+                      (mate->probe.is_replica && mate->shard_epoch == self->shard->epoch);
+    }
+    return all_follow || (now_ns < leases->own_vote_until && asked_ns > leases->elected_at);
+}
+
 /* The moment by which all whose word counts had been asked for what they have granted; or 0. */
 static OrrTime
 all_asked_at(OrrLeases *leases, OrrTime now_ns)
@@ -503,7 +545,8 @@ all_asked_at(OrrLeases *leases, OrrTime now_ns)
     OrrTime asked = is_bound_by_vote(leases, now_ns) ? 0 : majority_asked_at(leases, now_ns);
     OrrTime electors_asked;
 
-    if (leases->elector_count > 0 && now_ns >= leases->electors_until) {
+    if (leases->elector_count > 0 &&
+        (now_ns >= leases->electors_until || is_forced_epoch_safe(leases, now_ns, asked))) {
         settle(leases, now_ns);
     }
     if (leases->elector_count == 0) {

@@ -63,6 +63,12 @@
  * have been replaced or wiped. So a primary whose lease has lapsed also takes a greater epoch
  * if a mate falls silent before it has spoken again, and the cluster has used a later epoch.
  *
+ * Forced epochs. After BUMPEPOCH FORCE a primary may have deposed a successor, which has the
+ * same vote and does not know that. So its own vote counts only until the lease that it had
+ * would end. If no majority knows the new epoch by then, it waits until all members of its
+ * shard follow it, or until a majority of the other voters has granted a lease. It stores those
+ * as its electors, and its own id last, which marks the epoch as forced.
+ *
  * Planned failover. A primary that agrees to be replaced stops serving before it says so. Each
  * voter asks the primary itself, because it may have restarted and got a new lease since it
  * told the candidate. The answer counts until that voter grants it another lease, so a consent
@@ -108,6 +114,7 @@ typedef struct OrrLeases {
      * shard has sent a probe since, or has fallen silent. */
     OrrTime regained_at;
     OrrTime electors_until;  /* the electors are not needed after this */
+    OrrTime own_vote_until;  /* Until then any lease ends the need for the electors. */
     OrrTime inherited_until; /* end of the leases that this vote's previous holder granted */
     OrrTime bound_until;     /* end of a stored promise to a candidate that is not known */
     OrrTime rejoin_at;       /* of an imitation: it serves from then on, after a minority */
@@ -159,6 +166,8 @@ void orr_lease_release(OrrMember *candidate, uint64_t epoch);
  */
 void orr_lease_elected(OrrLeases *leases, OrrTime since_ns, OrrTime until_ns,
                        const OrrId *voters, size_t count);
+/* Call it before a forced epoch is claimed. `voters` are the other voters. */
+void orr_lease_bumped(OrrLeases *leases, OrrTime now_ns, const OrrId *voters, size_t count);
 /* After a victory: notes the replicas for which the previous primary may have voted. */
 void orr_lease_inherit_vote(OrrLeases *leases);
 /* False while this node is a primary whose electors may not know of its victory. */

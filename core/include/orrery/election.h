@@ -109,7 +109,7 @@ typedef struct OrrElectionInput {
     OrrElectionInputType type;
     const OrrMessage *message; /* VOTE_REQUEST, VOTE */
     OrrMember *peer;           /* the sender of the message */
-    uint8_t flags;             /* STAND: ORR_VOTE_FORCE, ORR_VOTE_CONSENT */
+    uint8_t flags;             /* STAND: ORR_VOTE_FORCE, ORR_VOTE_CONSENT; BUMP: the first */
     /* STAND with ORR_VOTE_CONSENT: the election must begin before this time. The primary's
      * consent ends a node timeout later. */
     OrrTime until;

@@ -136,6 +136,7 @@ orr_primary_decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
         }
 
         input.type = ORR_ELECTION_BUMP;
+        input.flags = change->primary.is_forced ? ORR_VOTE_FORCE : 0;
         break;
     case ORR_PRIMARY_SET_EPOCH:
         return set_epoch(node, change, out);

@@ -313,7 +313,24 @@ test_a_previous_voter_counts_towards_the_majority(void)
     box_free(box);
 }
 
+/* The primary renews its lease in time, so it can have no successor. */
+static void
+test_a_forced_epoch_needs_no_dead_voter(void)
+{
+    Box *box = formed(3, 1, ORR_VOTERS_PRIMARIES);
+
+    box_kill(box, 2);
+    box_kill(box, 5);
+    box_run(box, 3 * N);
+    T_TRUE(g_str_has_prefix(box_ask(box, 0, "CLUSTER BUMPEPOCH FORCE"), "+BUMPED"));
+    box_run(box, 3 * N);
+
+    T_EQ(box_owner(box, 0), 0);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_forced_epoch_needs_no_dead_voter),
     TEST(test_a_voter_falls_in_with_the_old_primary),
     TEST(test_a_voter_of_two_winners_hears_of_neither),
     TEST(test_a_voter_that_restarts_keeps_its_promise),
