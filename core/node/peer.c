@@ -401,7 +401,10 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
         node->coordinator->receive(node, peer, message, out);
     }
     orr_node_hear_of_data(node, pulse->held, out);
-    orr_detector_on_pulse(node->detector, now_ns, from, peer, message, out);
+    orr_detector_on_pulse(node->detector, now_ns, from, peer, message,
+                          pulse->reserves_epoch != 0
+                              ? orr_node_after_epoch(node, pulse->current_epoch, out)
+                              : out);
     if (node->context.clocks_differ && node->context.clock_is_new &&
         message->type == ORR_MESSAGE_PONG) {
         orr_node_set_clock(node, out); /* a member of lww already serves by this clock */

@@ -27,6 +27,7 @@ static const Field FIELDS[] = {
     FIELD(18, ORR_BODY_PULSE, pulse.more_flags),
     FIELD(19, ORR_BODY_PULSE, pulse.clock_is_new),
     FIELD(20, ORR_BODY_PULSE, pulse.clock_stepped_ms),
+    FIELD(21, ORR_BODY_PULSE, pulse.reserves_epoch),
     FIELD(32, ORR_BODY_PULSE, pulse.log.id),
     FIELD(33, ORR_BODY_PULSE, pulse.log.applied),
     FIELD(34, ORR_BODY_PULSE, pulse.log.reign),
@@ -38,7 +39,7 @@ static const Field FIELDS[] = {
 };
 
 #define FIELD_SIZE_MAX (2u + 8u) /* no field is an id so far */
-#define BYTE_FIELDS 4u           /* So many have one byte. */
+#define BYTE_FIELDS 5u           /* So many have one byte. */
 G_STATIC_ASSERT(G_N_ELEMENTS(FIELDS) * FIELD_SIZE_MAX - BYTE_FIELDS * 7 + 2 <=
                 ORR_FIELDS_SIZE_MAX);
 

@@ -44,6 +44,8 @@ request(void *owner, OrrTime now_ns, const OrrMember *peer, OrrPulse *probe)
     if (leases->elector_count > 0) {
         probe->flags |= ORR_PULSE_ELECTED;
     }
+    probe->reserves_epoch =
+        leases->context->reserved_epoch > leases->context->members->self->shard->epoch;
     orr_accord_ask(leases, probe);
     /* the voter may not know yet that this node is primary */
     return leases->lease_until <= now_ns || peer->probe.sent == 0;

@@ -371,6 +371,8 @@ typedef struct OrrPulse {
     /* optional fields: those of OrrContext */
     uint8_t clock_is_new;
     int64_t clock_stepped_ms;
+    /* Optional field of a PING: the receiver stores `current_epoch` before it answers. */
+    uint8_t reserves_epoch;
 } OrrPulse;
 
 typedef enum OrrRefusal {

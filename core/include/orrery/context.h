@@ -88,6 +88,7 @@ typedef struct OrrContext {
      * not confirmed it yet. */
     bool clock_is_new;
     int64_t clock_stepped_ms; /* by how much a new clock has followed its peers */
+    uint64_t reserved_epoch;  /* The primary claims this epoch once its lease is renewed. */
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

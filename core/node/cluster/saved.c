@@ -83,6 +83,27 @@ on_epoch_stored(void *owner, OrrStatus status, uint64_t epoch, OrrNow now, OrrEf
     }
 }
 
+static OrrEffects *
+store_epoch(OrrNode *node, OrrEffects *out)
+{
+    uint64_t epoch = node->context.current_epoch;
+
+    node->saved.epoch.saving = epoch;
+    node->saved.epoch.again_at = node->now.mono_ns + EPOCH_PAUSE;
+    orr_persist_epoch(node->persist, epoch);
+    return orr_persist_commit(node->persist, node->now, on_epoch_stored, node, epoch, out);
+}
+
+/* A node that cannot store its epoch answers all the same, because primaries need its leases.
+ */
+OrrEffects *
+orr_node_after_epoch(OrrNode *node, uint64_t epoch, OrrEffects *out)
+{
+    return node->saved.epoch.saved >= epoch || node->saved.epoch.failed
+               ? out
+               : store_epoch(node, out);
+}
+
 /* Epochs never go down, over restarts neither: each new one that is heard goes to disk; while
  * slots move, and each has an epoch of its own, only some of them. */
 void
@@ -93,10 +114,7 @@ orr_node_save_epoch(OrrNode *node, OrrEffects *out)
     if (epoch > node->saved.epoch.saving && node->now.mono_ns < node->saved.epoch.again_at) {
         node->rest_deadline = MIN(node->rest_deadline, node->saved.epoch.again_at);
     } else if (epoch > node->saved.epoch.saving) {
-        node->saved.epoch.saving = epoch;
-        node->saved.epoch.again_at = node->now.mono_ns + EPOCH_PAUSE;
-        orr_persist_epoch(node->persist, epoch);
-        (void)orr_persist_commit(node->persist, node->now, on_epoch_stored, node, epoch, out);
+        (void)store_epoch(node, out);
     }
 }
 

@@ -29,6 +29,9 @@ OrrTime orr_node_saved_deadline(const OrrNode *node);
 void orr_node_hurry_members(OrrNode *node);
 /* The highest epoch that was heard goes to disk. */
 void orr_node_save_epoch(OrrNode *node, OrrEffects *out);
+/* Returns the list for effects that must wait until this epoch, which the node knows, is
+ * stored. */
+OrrEffects *orr_node_after_epoch(OrrNode *node, uint64_t epoch, OrrEffects *out);
 OrrTime orr_node_epoch_deadline(const OrrNode *node);
 /* `in_time`: with the housekeeping, so a write that failed is tried again. */
 void orr_node_save_lease_length(OrrNode *node, bool in_time, OrrEffects *out);

@@ -71,7 +71,7 @@ orr_primary_reset(OrrNode *node)
     orr_gate_doom(node->gate, on_claim_stored);
     orr_vote_state(node)->reserved_epoch = 0;
     orr_vote_state(node)->bump = (OrrBump){0};
-    node->role.skipped_epoch = 0;
+    node->context.reserved_epoch = node->role.skipped_epoch = 0;
 }
 
 static bool
@@ -97,6 +97,7 @@ orr_primary_reserve_epoch(OrrNode *node)
 {
     uint64_t reserved = orr_election_new_epoch(node->election);
 
+    node->context.reserved_epoch = reserved;
     node->role.skipped_epoch = orr_election_new_epoch(node->election);
     orr_election_renew(node->election, node->now.mono_ns);
     return reserved;
