@@ -4,6 +4,7 @@
 #include "node/epoch_vote/kind.h"
 
 #define VOTERS_FEW 64u
+#define VOTERS_TOLD 7u
 #define NOT_SAVED UINT64_MAX /* the disk refused it */
 #define PROMISES_MAX 256u    /* on disk; of more at once a restart forgets the rest */
 
@@ -179,7 +180,7 @@ tell_voters(OrrNode *node, OrrTime now_ns, OrrEffects *out)
     const OrrMembers *members = node->context.members;
     uint32_t count = orr_members_electors(members);
 
-    for (uint32_t i = 0; i < count && count <= VOTERS_FEW; i++) {
+    for (uint32_t i = 0; i < count && count <= VOTERS_TOLD; i++) {
         OrrMember *voter = orr_members_elector(members, i).member;
 
         if (voter != NULL && voter != members->self && orr_member_answers(voter)) {
@@ -221,6 +222,9 @@ save_departures(OrrNode *node, bool in_time, OrrEffects *out)
     }
     if (orr_members_is_settled(members)) {
         orr_node_unpark(node); /* a FORGET may have waited for that */
+    }
+    if (orr_members_is_settled(members) &&
+        bonds_of(node)->departures_saved != members->departures) {
         tell_voters(node, node->now.mono_ns, out);
     }
     bonds_of(node)->departures_saved = members->departures;
