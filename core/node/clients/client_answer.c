@@ -39,7 +39,8 @@ orr_client_send_rest(OrrClient *client, OrrEffects *out)
     (void)orr_reply_read(client->rest, orr_effects_reserve(out, size), size);
     orr_effects_commit_part(out, client->id, size);
     if (orr_reply_left(client->rest) == 0) {
-        g_clear_pointer(&client->rest, orr_reply_free);
+        orr_reply_free(client->rest);
+        client->rest = NULL;
     }
 }
 
