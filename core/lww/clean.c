@@ -67,22 +67,34 @@ has_share_of_absent(const OrrLww *self, const OrrVersioned *value)
     return false;
 }
 
+/* True if `write` descends from a write of `node` that `marks` lacks. */
+static bool
+descends_beyond(const OrrWrite *write, const Marks *marks, const OrrId *node)
+{
+    OrrStamp next = {.node = *node};
+    Mark last = 0;
+
+    for (guint i = 0; i < marks->len; i++) {
+        if (orr_id_equal(&orr_marks_at(marks, i)->node, node)) {
+            last = MAX(last, orr_marks_at(marks, i)->mark);
+        }
+    }
+    orr_stamp_set_mark(&next, last + 1);
+    return orr_lww_descends(write, &next);
+}
+
 /* A write of an absent member may have come without those before it, so that `seen` lacks it.
- * If it was deleted, a rebuild would take it for new. */
+ * If it was deleted, a rebuild would take it for new. A write in `seen` may still be under way
+ * to a member that counts its writer as absent, and would conflict there with the next value.
+ */
 static bool
 replaces_unseen(const OrrLww *self, const OrrWrite *write)
 {
-    for (guint i = 0; self->some_absent && i < self->peers->len; i++) {
-        OrrStamp unseen = {.node = lww_peer_at(self, i)->id};
-        Mark seen = 0;
+    for (guint i = 0; orr_lww_is_set(&write->replaced) && i < self->peers->len; i++) {
+        const OrrId *peer = &lww_peer_at(self, i)->id;
 
-        for (guint k = 0; k < self->floor->len; k++) {
-            if (orr_id_equal(&orr_marks_at(self->floor, k)->node, &unseen.node)) {
-                seen = MAX(seen, orr_marks_at(self->floor, k)->mark);
-            }
-        }
-        orr_stamp_set_mark(&unseen, seen + 1);
-        if (orr_lww_descends(write, &unseen)) {
+        if (descends_beyond(write, self->floor, peer) &&
+            (self->some_absent || !descends_beyond(write, self->seen, peer))) {
             return true;
         }
     }
