@@ -38,6 +38,8 @@ const SimOption sim_hunt_options[] = {
      "Maximum number of simulations that shrink one failure; by default 300"},
     {"small", 0, NULL,
      "Draw small runs, in which a replica misses a change and is then elected"},
+    {"dense", 0, NULL,
+     "Draw dense runs, which repeat a few operators' commands among many faults"},
     {"print", 0, NULL, "Print the scenario of --seed, and run nothing"},
     SIM_OPTION_APP,
     {"set", 0, "KEY=VALUE", "Change a key of each cluster, or a setting of its nodes"},
@@ -485,12 +487,15 @@ read_options(const SimOptions *options, Hunt *self, SimSweepPlan *plan, uint64_t
         !read_time(options, self, plan)) {
         return false;
     }
-    if (overrides.app != NULL && sim_options_has(options, "small")) {
-        sim_options_usage("hunt",
-                          "with --app, the file sets the size of a run; leave --small out");
+    self->size = sim_options_has(options, "dense")   ? SIM_HUNT_DENSE
+                 : sim_options_has(options, "small") ? SIM_HUNT_SMALL
+                                                     : SIM_HUNT_FULL;
+    if (overrides.app != NULL && self->size != SIM_HUNT_FULL) {
+        sim_options_usage(
+            "hunt",
+            "with --app, the file sets the size of a run; leave --small and --dense out");
         return false;
     }
-    self->size = sim_options_has(options, "small") ? SIM_HUNT_SMALL : SIM_HUNT_FULL;
     self->sets = (SimOverrides){
         .sets = overrides.sets, .set_count = overrides.set_count, .app = overrides.app};
     self->causes = (SimCauses){

@@ -17,6 +17,7 @@ typedef enum SimHuntSize {
     SIM_HUNT_FULL,
     SIM_HUNT_SMALL, /* A run has few nodes, keys and episodes, and always a replica that lags.
                      */
+    SIM_HUNT_DENSE, /* A small cluster gets a few kinds of commands many times. */
 } SimHuntSize;
 
 /* Draws the scenario of this number, whose seed is the same number. `file` is a scenario whose

@@ -6,7 +6,8 @@
  *                                                       ^ the primary is taken away
  *
  * Each part may be missing. The last one shows what the other copies have missed. In a small
- * run the long fault always hits a replica, and the primary goes just as that fault ends.
+ * run the long fault always hits a replica, and the primary goes just as that fault ends. A
+ * dense run has no episodes: it repeats a few commands among faults that overlap.
  */
 #include "draw.h"
 
@@ -37,6 +38,12 @@ is_small(const SimDraw *draw)
     return (draw->traits & HUNT_SMALL) != 0;
 }
 
+static bool
+is_dense(const SimDraw *draw)
+{
+    return (draw->traits & HUNT_DENSE) != 0;
+}
+
 /* A small run has few commands, so its rare rows and features get a better chance. */
 static unsigned
 weight_of(const SimDraw *draw, const SimHuntRow *row)
@@ -47,8 +54,9 @@ weight_of(const SimDraw *draw, const SimHuntRow *row)
 static unsigned
 percent_of(const SimDraw *draw, const SimHuntFeature *feature)
 {
-    return is_small(draw) && feature->percent < 100 ? 15 + feature->percent / 2
-                                                    : feature->percent;
+    return is_small(draw) && !is_dense(draw) && feature->percent < 100
+               ? 15 + feature->percent / 2
+               : feature->percent;
 }
 
 /* Returns NULL if no row fits. */
@@ -72,6 +80,16 @@ pick(SimDraw *draw, const GPtrArray *rows)
 }
 
 static void
+add_some_rows(Timeline *self, const SimHuntFeature *feature)
+{
+    for (const SimHuntRow *row = feature->rows; row->weight != 0; row++) {
+        if (sim_templates_chance(&self->draw->templates, 60)) {
+            g_ptr_array_add(self->rows[feature->part], (gpointer)(uintptr_t)row);
+        }
+    }
+}
+
+static void
 switch_features_on(Timeline *self)
 {
     SimDraw *draw = self->draw;
@@ -79,14 +97,35 @@ switch_features_on(Timeline *self)
     while (pick(draw, self->rows[HUNT_FAULT]) == NULL) {
         for (const SimHuntFeature *feature = sim_hunt_features; feature->percent != 0;
              feature++) {
-            bool is_on = (feature->needs & ~draw->traits) == 0 &&
-                         sim_templates_chance(&draw->templates, percent_of(draw, feature));
-
-            for (const SimHuntRow *row = feature->rows; is_on && row->weight != 0; row++) {
-                if (sim_templates_chance(&draw->templates, 60)) {
-                    g_ptr_array_add(self->rows[feature->part], (gpointer)(uintptr_t)row);
-                }
+            if ((feature->needs & ~draw->traits) == 0 &&
+                sim_templates_chance(&draw->templates, percent_of(draw, feature))) {
+                add_some_rows(self, feature);
             }
+        }
+    }
+}
+
+/* Replaces the operations by those of one or two features. Rare features get the same chance as
+ * common ones. */
+static void
+narrow_operations(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    GPtrArray *rows = self->rows[HUNT_OPERATION];
+    unsigned wanted = sim_templates_number(&draw->templates, "{1|2|2}");
+    unsigned count = 0;
+
+    while (sim_hunt_features[count].percent != 0) {
+        count++;
+    }
+    g_ptr_array_set_size(rows, 0);
+    while (wanted > 0 || pick(draw, rows) == NULL) {
+        const SimHuntFeature *feature =
+            &sim_hunt_features[sim_templates_below(&draw->templates, count)];
+
+        if (feature->part == HUNT_OPERATION && (feature->needs & ~draw->traits) == 0) {
+            add_some_rows(self, feature);
+            wanted -= wanted > 0;
         }
     }
 }
@@ -351,9 +390,9 @@ static void
 draw_episodes(Timeline *self)
 {
     SimDraw *draw = self->draw;
-    bool is_dense = sim_templates_chance(&draw->templates, 25);
+    bool overlaps = sim_templates_chance(&draw->templates, 25);
     unsigned count = sim_templates_number(&draw->templates, is_small(draw) ? "{1|1|2|2|3}"
-                                                            : is_dense     ? "{4|8|12}"
+                                                            : overlaps     ? "{4|8|12}"
                                                                            : "{1|3|4|6|8}");
     unsigned at_ms = FIRST_MS;
 
@@ -361,8 +400,37 @@ draw_episodes(Timeline *self)
         unsigned end_ms =
             is_small(draw) ? draw_small_episode(self, at_ms) : draw_episode(self, at_ms);
 
-        at_ms = is_dense ? at_ms + draw_between_ms(draw, 0, 150)
+        at_ms = overlaps ? at_ms + draw_between_ms(draw, 0, 150)
                          : end_ms + draw_between_ms(draw, 50, 400);
+    }
+    draw->settle_ms = self->last_ms + draw_between_ms(draw, 0, 400);
+}
+
+static void
+draw_dense_commands(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    unsigned gap = sim_templates_number(templates, "{60|120|240}");
+    unsigned at_ms = FIRST_MS;
+
+    narrow_operations(self);
+    for (unsigned i = sim_templates_number(templates, "{30|45|60}"); i > 0; i--) {
+        unsigned choice = sim_templates_below(templates, 100);
+        unsigned lasts_ms = draw_between_ms(draw, 10, 400);
+
+        sim_draw_aim_at(draw, sim_templates_chance(templates, 50) ? draw->home : draw->away);
+        if (choice < 45) {
+            draw_command(self, HUNT_OPERATION, "{member}", at_ms, lasts_ms, NULL);
+        } else if (choice < 70) {
+            draw_command(self, HUNT_FAULT, "{{member}|{any-node}}", at_ms, lasts_ms, NULL);
+        } else if (choice < 85) {
+            draw_command(self, HUNT_LAG, "{member}", at_ms, lasts_ms, NULL);
+        } else {
+            draw_command(self, HUNT_DEPOSITION, "{primary}", at_ms, lasts_ms, NULL);
+        }
+        at_ms += sim_templates_chance(templates, 35) ? draw_span_ms(draw, draw->timeout_ms / 4)
+                                                     : draw_between_ms(draw, 0, gap);
     }
     draw->settle_ms = self->last_ms + draw_between_ms(draw, 0, 400);
 }
@@ -386,7 +454,11 @@ sim_draw_timeline(SimDraw *draw)
     }
     sim_templates_set(&draw->templates, "last-kind", ends_lww ? "lww" : "async");
     switch_features_on(&self);
-    draw_episodes(&self);
+    if (is_dense(draw)) {
+        draw_dense_commands(&self);
+    } else {
+        draw_episodes(&self);
+    }
     if (kinds != (draw->traits & (HUNT_LWW | HUNT_PRIMARY))) {
         draw->traits = ends_lww ? draw->traits | HUNT_ENDS_LWW : draw->traits & ~HUNT_ENDS_LWW;
     }

@@ -76,7 +76,9 @@
 #define HUNT_SWITCHES HUNT_TRAIT(55)      /* The running cluster switches to Raft. */
 #define HUNT_READMITS HUNT_TRAIT(56)      /* A forgotten member is met again. */
 #define HUNT_OPENS_BY_HAND                                                                     \
-    HUNT_TRAIT(57) /* An operator opens a slot, and later calls the move off. */
+    HUNT_TRAIT(57)                /* An operator opens a slot, and later calls the move off. */
+#define HUNT_DENSE HUNT_TRAIT(58) /* The user has asked for dense runs, which are small, too.  \
+                                   */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */

@@ -19,6 +19,7 @@ typedef struct Witness {
     uint64_t vote_epoch;
     uint64_t shard_epoch;
     uint32_t shard;
+    OrrId shard_id; /* A shard that CLUSTER RESET has made has no number. */
     bool is_primary;
     uint32_t cluster;
     uint32_t episode; /* open, or NO_EPISODE */
@@ -175,6 +176,7 @@ check_numbers(SimInvariants *self, OrrTime now, uint32_t node, const OrrNodeView
     Witness *witness = &self->nodes[node];
     uint32_t shard = sim_roster_index(self->names, SIM_ROSTER_SHARD, &view->shard);
     bool same = witness->known && orr_id_equal(&witness->id, &view->id);
+    bool same_shard = orr_id_equal(&witness->shard_id, &view->shard);
     uint64_t incarnation =
         same && view->incarnation == 0 ? witness->incarnation : view->incarnation;
 
@@ -185,7 +187,7 @@ check_numbers(SimInvariants *self, OrrTime now, uint32_t node, const OrrNodeView
         check_never_down(self, now, node, "the epoch of the last vote", witness->vote_epoch,
                          view->vote_epoch);
         /* The log knows no epoch that a node has taken by force outside the cluster. */
-        if (shard == witness->shard && !(witness->took_over && witness->was_forgotten)) {
+        if (same_shard && !(witness->took_over && witness->was_forgotten)) {
             check_never_down(self, now, node, "the shard's epoch on disk", witness->shard_epoch,
                              view->shard_epoch_kept);
         }
@@ -198,7 +200,7 @@ check_numbers(SimInvariants *self, OrrTime now, uint32_t node, const OrrNodeView
         witness->shard_epoch = view->shard_epoch_kept;
     } else if (!same) {
         sim_invariants_unstored(self, node);
-    } else if (shard != witness->shard) {
+    } else if (!same_shard) {
         witness->shard_epoch = 0;
     }
     witness->known = true;
@@ -207,6 +209,7 @@ check_numbers(SimInvariants *self, OrrTime now, uint32_t node, const OrrNodeView
     witness->took_over &= !witness->is_primary || view->role == ORR_ROLE_PRIMARY;
     witness->is_primary = view->role == ORR_ROLE_PRIMARY;
     witness->shard = shard;
+    witness->shard_id = view->shard;
     witness->cluster = sim_roster_index(self->names, SIM_ROSTER_CLUSTER, &view->cluster);
 }
 

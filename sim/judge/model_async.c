@@ -173,12 +173,29 @@ explain(const ModelSight *sight)
     }
 }
 
+/* Under lww a node logs no removal of an expired value. So it may store that value again after
+ * a restart, where no reader sees it. */
+static bool
+shows_base(const ModelSight *sight)
+{
+    const ModelWrite *tip = sight->key->tip;
+    ModelDraft visible;
+
+    if (tip->host != SIM_NONE || !tip->merges) {
+        return false;
+    }
+    sim_model_draft(&visible, sight->found);
+    sim_model_expire(&visible.data, MIN(sight->now_ms, tip->clock_ms));
+    return sim_model_is_result(sight->host->model, tip, &visible.data);
+}
+
 void
 sim_model_async_check(const ModelSight *sight)
 {
     ModelKey *key = sight->key;
 
-    if (!sim_model_is_result(sight->host->model, key->tip, sight->found)) {
+    if (!sim_model_is_result(sight->host->model, key->tip, sight->found) &&
+        !shows_base(sight)) {
         explain(sight);
     }
     if (sight->is_primary) {

@@ -7,9 +7,9 @@
  *                                                       `--> checks (only nodes that changed)
  *
  * The twin of the daemon's host: world_node.c delivers events to nodes, and world_effects.c
- * performs their effects in the same order and by the same names. What a world knows is open to
- * the modules that judge and tell (check_*.c, report_*.c), and changed by world_*.c, fault_*.c,
- * client_*.c.
+ * performs their effects in the same order and by the same names. The checks and reports
+ * (check_*.c, report_*.c) read the world's fields. Only world_*.c, fault_*.c and client_*.c
+ * change them.
  *
  * Time: virtual ns since the nodes booted. A scenario's 0 is `origin_ns`: where nodes begin as
  * a formed cluster, that is when they agree and the preload is done.
