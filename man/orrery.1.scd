@@ -199,6 +199,9 @@ _.yaml_ appended, comes first.
 *--small*
 	hunt: draw small runs, in which a replica misses a change and is then elected.
 
+*--dense*
+	hunt: draw dense runs, which repeat a few operators' commands among many faults.
+
 *--print*
 	hunt: print the scenario of _--seed_, and run nothing.
 
