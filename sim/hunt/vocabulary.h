@@ -77,8 +77,7 @@
 #define HUNT_READMITS HUNT_TRAIT(56)      /* A forgotten member is met again. */
 #define HUNT_OPENS_BY_HAND                                                                     \
     HUNT_TRAIT(57)                /* An operator opens a slot, and later calls the move off. */
-#define HUNT_DENSE HUNT_TRAIT(58) /* The user has asked for dense runs, which are small, too.  \
-                                   */
+#define HUNT_DENSE HUNT_TRAIT(58) /* The user has asked for dense runs. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */
