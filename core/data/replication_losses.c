@@ -360,10 +360,10 @@ void
 orr_replication_lose_after(OrrReplication *self, uint64_t offset, OrrEffects *out)
 {
     Listing listing = {.self = self, .out = out};
+    uint64_t to = self->lineage.count > 0 ? settled_from(self) : self->lineage.offset;
 
-    if (offset < self->lineage.offset && !ORR_NAIVE(&self->config.settings, LEDGER_SILENT)) {
-        walk(&listing, &self->backlog, MAX(offset, self->backlog.start), self->lineage.offset,
-             list);
+    if (offset < to && !ORR_NAIVE(&self->config.settings, LEDGER_SILENT)) {
+        walk(&listing, &self->backlog, MAX(offset, self->backlog.start), to, list);
         close_ledger(&listing, offset < self->backlog.start);
     }
 }

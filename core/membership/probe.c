@@ -27,8 +27,9 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
         pulse->members_digest = ~pulse->members_digest; /* it knows that once it is on disk */
     }
     pulse->slots_digest = orr_slotmap_digest(context->slotmap);
-    pulse->voters_state =
-        orr_members_is_settled(context->members) ? ORR_VOTERS_SETTLED : ORR_VOTERS_CHANGING;
+    pulse->voters_state = context->has_new_voters                    ? ORR_VOTERS_ON_TRIAL
+                          : orr_members_is_settled(context->members) ? ORR_VOTERS_SETTLED
+                                                                     : ORR_VOTERS_CHANGING;
     pulse->cluster_ms = context->cluster_ms;
     pulse->plan_stamp = context->plan_stamp;
     pulse->more_flags |=

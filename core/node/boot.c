@@ -238,9 +238,12 @@ go_on_loading(OrrNode *node, size_t budget, OrrEffects *out)
         return refuse_boot(node, "this directory has data, and needs `role` as it was", out);
     }
     if (orr_node_is_changing_voters(node)) {
-        orr_node_trace(node, ORR_TRACE_NOTE, NULL,
-                       "has a new `voters`: waits until all members of its shard have answered",
-                       out);
+        orr_node_trace(
+            node, ORR_TRACE_NOTE, NULL,
+            orr_node_may_lose_data(node)
+                ? "has a new `voters`: waits until all members have answered"
+                : "has a new `voters`: waits until all members of its shard have answered",
+            out);
     }
     node->context.boot_ns = node->now.mono_ns;
     orr_node_begin_life(node, out);
@@ -274,6 +277,7 @@ reset(OrrNode *node, bool hard, uint64_t client, OrrEffects *out)
         next.vote = (OrrSavedVote){node->election->vote_epoch, node->election->vote_for};
         next.lease_length = orr_lease_length_pack(&context->lease_length);
     }
+    orr_node_list_replaced_writes(node, out);
     orr_parts_reset(node, out);
     orr_node_free_machines(node);
     make_machines(node, &next);

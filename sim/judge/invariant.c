@@ -11,8 +11,9 @@
 #define ORDER_NS ORR_NS_PER_S /* an operator's order is carried out within this time */
 
 typedef struct Witness {
-    bool known; /* a view was seen since the disk was new */
-    OrrId id;   /* of the node that it was then: CLUSTER RESET HARD makes it another */
+    bool known;   /* a view was seen since the disk was new */
+    OrrId id;     /* of the node that it was then: CLUSTER RESET HARD makes it another */
+    uint32_t ids; /* The node has had this many ids, and each is another voter. */
     uint64_t incarnation;
     bool is_on_new_disk; /* The present process is the first after a wipe. */
     uint64_t current_epoch;
@@ -24,9 +25,10 @@ typedef struct Witness {
     uint32_t cluster;
     uint32_t episode; /* open, or NO_EPISODE */
     OrrTime lease_end_ns;
-    bool took_over;     /* An operator has sent it TAKEOVER since it was last demoted. */
-    bool was_forgotten; /* It has heard that the cluster has forgotten it. */
-    OrrTime ordered_ns; /* an operator gave it an epoch then */
+    bool took_over;         /* An operator has sent it TAKEOVER since it was last demoted. */
+    bool was_forgotten;     /* It has heard that the cluster has forgotten it. */
+    OrrTime ordered_ns;     /* an operator gave it an epoch then */
+    uint64_t ordered_epoch; /* A paused node may store this epoch much later. */
 } Witness;
 
 typedef struct Actor {
@@ -204,6 +206,7 @@ check_numbers(SimInvariants *self, OrrTime now, uint32_t node, const OrrNodeView
         witness->shard_epoch = 0;
     }
     witness->known = true;
+    witness->ids += !orr_id_equal(&witness->id, &view->id);
     witness->id = view->id;
     witness->incarnation = incarnation;
     witness->took_over &= !witness->is_primary || view->role == ORR_ROLE_PRIMARY;
@@ -457,7 +460,8 @@ check_winner(SimInvariants *self, OrrTime now, uint32_t node, const OrrTrace *tr
     uint32_t shard = sim_roster_index(self->names, SIM_ROSTER_SHARD, &trace->shard);
     uint32_t first = node;
 
-    if (now - witness->ordered_ns <= ORDER_NS) {
+    if (now - witness->ordered_ns <= ORDER_NS ||
+        (witness->is_primary && trace->epoch == witness->ordered_epoch)) {
         return; /* an operator's word, not an election: no majority was asked */
     }
     if (has_doubled_vote(self)) {
@@ -495,7 +499,8 @@ check_vote(SimInvariants *self, OrrTime now, uint32_t node, const OrrTrace *trac
     if (candidate == SIM_ROSTER_NONE) {
         return;
     }
-    uint32_t first = first_noted(self->votes, node, trace->epoch, candidate);
+    uint32_t voter = node + self->nodes[node].ids * self->node_count;
+    uint32_t first = first_noted(self->votes, voter, trace->epoch, candidate);
 
     if (first != candidate) {
         violate(self, now, SIM_CHECK_ONE_VOTE_PER_EPOCH,
@@ -515,6 +520,7 @@ sim_invariants_trace(SimInvariants *self, OrrTime now, uint32_t node, const OrrT
         self->nodes[node].was_forgotten |= orr_id_equal(&trace->other, &self->nodes[node].id);
     } else if (trace->kind == ORR_TRACE_ADMIN && gives_epoch(trace->text)) {
         self->nodes[node].ordered_ns = now;
+        self->nodes[node].ordered_epoch = self->nodes[node].current_epoch + 1;
         self->nodes[node].took_over |= g_str_match_string("takeover", trace->text, FALSE);
     }
 }

@@ -506,6 +506,36 @@ begin_term(ModelHost *host, const OrrNodeView *view, ModelShard *shard)
     host->is_forced = false;
 }
 
+static bool
+is_listed(const SimHistory *history, const ModelWrite *write)
+{
+    for (size_t i = sim_history_ledger_count(history); i-- > 0;) {
+        const SimLedgerLine *line = sim_history_ledger_at(history, i);
+
+        if (line->reported_ns >= write->at_ns &&
+            orr_bytes_equal(orr_bytes_of_string(line->key), write->key->name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A member of lww that goes to another shard lists the writes that only it had. */
+static void
+risk_listed_writes(const ModelHost *host)
+{
+    const SimModel *model = host->model;
+
+    for (guint i = 0; i < model->writes->len; i++) {
+        ModelWrite *write = model_write_at(model->writes, i);
+
+        if (write->merges && write->host == host->host->index &&
+            is_listed(model->world->history, write)) {
+            write->is_wiped = write->key->is_marked = true;
+        }
+    }
+}
+
 bool
 sim_model_look(ModelHost *host)
 {
@@ -520,6 +550,7 @@ sim_model_look(ModelHost *host)
     }
     if (number != host->shard) {
         host->shard = number;
+        risk_listed_writes(host);
         sim_model_begin_anew(host);
     }
     if (view.slots_digest != host->slots_digest) {
@@ -572,7 +603,8 @@ sim_model_is_left_behind(const ModelHost *host)
 {
     return host->is_forgotten && orr_node_lww(host->host->node) != NULL &&
            host->shard != SIM_NONE &&
-           sim_model_shard(host->model, host->shard)->async_ns > host->forgotten_ns;
+           sim_model_shard(host->model, host->shard)->async_ns >
+               MAX(host->forgotten_ns, host->lww_since_ns);
 }
 
 /* ---- the ledgers */
@@ -607,20 +639,6 @@ could_list(ModelHost *writer, const ModelWrite *write)
     }
     return view.role == ORR_ROLE_REPLICA && view.link_up && !view.loading &&
            !sim_faults_any_at(writer->model->world, writer->model->world->now_ns, ORR_NS_PER_S);
-}
-
-static bool
-is_listed(const SimHistory *history, const ModelWrite *write)
-{
-    for (size_t i = sim_history_ledger_count(history); i-- > 0;) {
-        const SimLedgerLine *line = sim_history_ledger_at(history, i);
-
-        if (line->reported_ns >= write->at_ns &&
-            orr_bytes_equal(orr_bytes_of_string(line->key), write->key->name)) {
-            return true;
-        }
-    }
-    return false;
 }
 
 void

@@ -23,17 +23,12 @@ is_off(const OrrLeases *leases)
 static bool
 may_serve_lost_slots(const OrrLeases *leases, OrrTime now_ns, const OrrMember *member)
 {
-    const OrrShard *shard = member->shard;
-
     if (member == leases->context->members->self || member->probe.had_same_slots ||
         member->probe.granted_until <= now_ns ||
         orr_detector_process_dead(leases->detector, member)) {
         return false;
     }
-    return orr_member_is_primary(member)
-               ? shard->slot_count == 0 || member->state == ORR_MEMBER_FAILED ||
-                     shard->since > 1
-               : member->probe.promised > shard->epoch;
+    return orr_member_is_primary(member) || member->probe.promised > member->shard->epoch;
 }
 
 /* The voter agrees with no heir until such a member knows of the loss, or its lease has ended.

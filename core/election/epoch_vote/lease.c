@@ -283,6 +283,7 @@ orr_lease_renew(OrrLeases *leases, OrrTime now_ns)
         orr_members_set_leased(leases->context->members, members->list[i], 0);
     }
     leases->renewed_at = now_ns;
+    leases->dropped_until = MAX(leases->dropped_until, leases->lease_until);
     leases->lease_until = 0;
     leases->lease_stale = true;
     leases->hurry_at = MIN(leases->hurry_at, now_ns);
@@ -610,6 +611,9 @@ is_newborn(const OrrContext *context, OrrTime now_ns)
 static void
 note_lapse(OrrLeases *leases, OrrTime now_ns, OrrTime before)
 {
+    bool had_lease =
+        before != 0 || (leases->dropped_until != 0 && leases->dropped_until <= now_ns);
+
     /* Clients wait for the new voters. A node that has just started learns of voters all the
      * time, and keeps its usual pace: those probes also spread the news of members. */
     if (leases->lease_until <= now_ns && before > now_ns &&
@@ -624,7 +628,8 @@ note_lapse(OrrLeases *leases, OrrTime now_ns, OrrTime before)
         leases->is_first_lease = false;
         leases->unknown = false;
         leases->cut_short_at = 0;
-    } else if (before != 0 && !leases->unknown && !is_newborn(leases->context, now_ns)) {
+        leases->dropped_until = 0;
+    } else if (had_lease && !leases->unknown && !is_newborn(leases->context, now_ns)) {
         orr_lease_renew(leases, now_ns);
         leases->unknown = true;
     }

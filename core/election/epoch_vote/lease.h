@@ -105,6 +105,7 @@ typedef struct OrrLeases {
     uint64_t lease_change; /* members->voters_change when it was computed */
     size_t elector_count;  /* 0: no electors to wait for */
     OrrTime renewed_at;    /* leases that were requested before this are void */
+    OrrTime dropped_until; /* The lease that orr_lease_renew() dropped ends then; or 0. */
     OrrTime accord_since;  /* probes sent after this ask for an accord; 0: none do */
     OrrTime cut_short_at;  /* when a change of voters ended the lease early; 0: it has not */
     OrrId *electors;       /* the voters that elected this node, until they know it */

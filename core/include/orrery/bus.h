@@ -314,6 +314,7 @@ typedef enum OrrVotersState {
     ORR_VOTERS_UNKNOWN = 0, /* the sender does not report it */
     ORR_VOTERS_SETTLED,
     ORR_VOTERS_CHANGING,
+    ORR_VOTERS_ON_TRIAL, /* The sender has a new `voters`, and may still go back to the old. */
 } OrrVotersState;
 
 #define ORR_PULSE_LOG_ALONE 1u /* the log has no other member */

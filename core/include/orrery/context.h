@@ -87,6 +87,7 @@ typedef struct OrrContext {
     /* The cluster clock comes from the host's clock at the start, and the other members have
      * not confirmed it yet. */
     bool clock_is_new;
+    bool has_new_voters;      /* The setting `voters` differs from the one on its disk. */
     int64_t clock_stepped_ms; /* by how much a new clock has followed its peers */
     uint64_t reserved_epoch;  /* The primary claims this epoch once its lease is renewed. */
 } OrrContext;

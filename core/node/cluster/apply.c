@@ -49,6 +49,7 @@ replicate(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
     if (!orr_id_equal(&record->id, &self->id)) {
         return orr_members_merge_member(node->context.members, node->now.mono_ns, record);
     }
+    orr_node_list_replaced_writes(node, out);
     orr_members_set_self(node->context.members, self->incarnation + 1, &self->address,
                          &record->shard);
     orr_node_set_incarnation(node, self->incarnation, out);

@@ -10,7 +10,7 @@ enum {
     PRIMARIES_VOTE = 1u << 0,
     ALL_VOTE = 1u << 1,
     HAS_OTHER_VOTERS = 1u << 2,
-    HAS_MEMBER_WITH_DATA = 1u << 3,
+    HAS_UNLIKE_MEMBER = 1u << 3,
 };
 
 static unsigned
@@ -52,7 +52,8 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
     if (saved->settings == 0 || has_log) {
         orr_node_end_voters_change(node);
     }
-    if (orr_node_is_changing_voters(node)) {
+    node->context.has_new_voters = orr_node_is_changing_voters(node);
+    if (node->context.has_new_voters) {
         members->voters_once = 2 * MAX((uint32_t)members->count, saved->voters);
     }
     is_doubtful =
@@ -63,15 +64,15 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
     }
     set_bits(node, HAS_OTHER_VOTERS,
              (is_doubtful ? HAS_OTHER_VOTERS : 0) |
-                 (orr_node_may_lose_data(node) ? 0 : HAS_MEMBER_WITH_DATA));
+                 (is_doubtful || !orr_node_may_lose_data(node) ? HAS_UNLIKE_MEMBER : 0));
 }
 
 static void
 store_differences(OrrNode *node, OrrEffects *out)
 {
-    unsigned mask = HAS_OTHER_VOTERS | HAS_MEMBER_WITH_DATA;
-    bool has_data = !orr_node_may_lose_data(node) || orr_node_has_member_with_data(node);
-    unsigned bits = has_data ? HAS_MEMBER_WITH_DATA : 0;
+    unsigned mask = HAS_OTHER_VOTERS | HAS_UNLIKE_MEMBER;
+    bool has_unlike = !orr_node_may_lose_data(node) || orr_node_has_unlike_member(node);
+    unsigned bits = has_unlike ? HAS_UNLIKE_MEMBER : 0;
 
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
@@ -108,9 +109,10 @@ orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *mess
     bool tells = (peer->capabilities & (ORR_CAN_HASH_BY_KEY | ORR_CAN_HASH_BY_FIELD)) != 0;
     bool all_vote = (pulse->more_flags & ORR_PULSE_ALL_VOTE) != 0;
     bool keeps_data = tells && (pulse->more_flags & ORR_PULSE_IS_CACHE) == 0;
-    bool has_other_voters =
-        !node->context.members->voters_named &&
-        (tells ? all_vote != (own_voters(node) == ALL_VOTE) : probe->has_other_voters);
+    bool differs = all_vote != (own_voters(node) == ALL_VOTE);
+    bool has_other_voters = !node->context.members->voters_named &&
+                            (tells ? differs || pulse->voters_state == ORR_VOTERS_ON_TRIAL
+                                   : probe->has_other_voters);
 
     if (tells && pulse->voters_state == ORR_VOTERS_UNKNOWN) {
         return; /* The pulse lacks its optional fields. */
@@ -122,7 +124,7 @@ orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *mess
         probe->keeps_data == keeps_data) {
         return;
     }
-    log_differences(node, peer, has_other_voters, keeps_data, out);
+    log_differences(node, peer, has_other_voters && (differs || !tells), keeps_data, out);
     probe->has_told_settings = true;
     probe->has_other_voters = has_other_voters;
     probe->keeps_data = keeps_data;
@@ -130,16 +132,17 @@ orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *mess
 }
 
 bool
-orr_node_has_member_with_data(const OrrNode *node)
+orr_node_has_unlike_member(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
-    bool is_assumed = (node->saved.settings & HAS_MEMBER_WITH_DATA) != 0;
+    bool is_assumed = (node->saved.settings & HAS_UNLIKE_MEMBER) != 0;
 
     for (size_t i = 0; i < members->count; i++) {
-        const OrrMember *member = members->list[i];
+        const OrrProbe *probe = &members->list[i]->probe;
+        bool differs = probe->keeps_data || probe->has_other_voters;
 
-        if ((member->probe.has_told_settings ? member->probe.keeps_data : is_assumed) &&
-            is_other_with_data(node, member)) {
+        if ((probe->has_told_settings ? differs : is_assumed) &&
+            is_other_with_data(node, members->list[i])) {
             return true;
         }
     }
@@ -153,12 +156,17 @@ orr_node_is_changing_voters(const OrrNode *node)
 }
 
 bool
-orr_node_mates_know_settings(const OrrNode *node)
+orr_node_successors_know_settings(const OrrNode *node)
 {
-    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
-         mate = mate->next_mate) {
-        if (mate->probe.settings_answers < CONFIRMING_ANSWERS &&
-            is_other_with_data(node, mate)) {
+    const OrrMembers *members = node->context.members;
+
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+        bool is_mate = member->shard == members->self->shard;
+        bool knows_later_epoch = is_mate && member->shard_epoch > member->shard->epoch;
+
+        if ((is_mate || orr_node_may_lose_data(node)) && is_other_with_data(node, member) &&
+            (member->probe.settings_answers < CONFIRMING_ANSWERS || knows_later_epoch)) {
             return false;
         }
     }

@@ -14,14 +14,16 @@ void orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved);
 /* Notes the `voters` and the `replication` of a member, and logs a new difference. */
 void orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *message,
                                OrrEffects *out);
-/* True if some member may be no cache. Its shard may have data that must not be lost. */
-bool orr_node_has_member_with_data(const OrrNode *node);
+/* True if some member may be no cache, or may count other voters. Its shard may have data that
+ * must not be lost, or a lease from a majority that this node does not recognise. */
+bool orr_node_has_unlike_member(const OrrNode *node);
 
 /* True after a start with another `voters`, until orr_node_end_voters_change(). The node has no
  * majority meanwhile: the other members of its shard may still count the previous voters. */
 bool orr_node_is_changing_voters(const OrrNode *node);
-/* True if all other members of the shard have heard this node's settings. */
-bool orr_node_mates_know_settings(const OrrNode *node);
+/* True if all members that could take this node's slots have heard its settings, and none knows
+ * a later primary. They are the other members of its shard, and in a cache all members. */
+bool orr_node_successors_know_settings(const OrrNode *node);
 /* The next commit of STATE stores the present value of `voters`. */
 void orr_node_end_voters_change(OrrNode *node);
 

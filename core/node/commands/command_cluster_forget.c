@@ -134,7 +134,7 @@ forget(OrrCommandContext *context, OrrMember *member)
     if (leave != LEAVE_NOW && orr_node_is_changing_voters(node)) {
         orr_reply_error(
             context->reply,
-            "ERR Nothing was forgotten: this node has a new `voters`, and waits for its shard. "
+            "ERR Nothing was forgotten: this node has a new `voters`, and waits for others. "
             "Ask another node, or restart this one with the previous value.");
         return;
     }

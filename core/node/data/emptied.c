@@ -71,6 +71,17 @@ orr_node_warn_of_old_successor(OrrNode *node, OrrEffects *out)
 }
 
 void
+orr_node_list_replaced_writes(OrrNode *node, OrrEffects *out)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+
+    if (node->era.kind->streams && !orr_node_is_primary(node) &&
+        node->context.data_epoch < shard->since) {
+        orr_replication_lose_after(node->replication, shard->start_offset, out);
+    }
+}
+
+void
 orr_node_acknowledge_loss(OrrNode *node, OrrEffects *out)
 {
     set_held(node, 0, out);

@@ -38,6 +38,12 @@ on_vote_stored(void *owner, OrrStatus status, uint64_t epoch, OrrNow now, OrrEff
     }
 }
 
+void
+orr_bonds_reset(OrrNode *node)
+{
+    orr_gate_doom(node->gate, on_vote_stored);
+}
+
 OrrEffects *
 orr_bonds_save_vote(void *owner, OrrNow now, uint64_t vote_epoch, const OrrId *candidate,
                     OrrEffects *out)
@@ -122,13 +128,28 @@ knows_as_many(const OrrMembers *members)
     return known >= members->voters_once;
 }
 
+/* Until then a start with the previous value waits for nobody, so no member may rely on the new
+ * one. */
+static void
+on_setting_stored(void *owner, OrrStatus status, uint64_t argument, OrrNow now, OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    (void)argument;
+    (void)now;
+    (void)out;
+    bonds_of(node)->stores_setting = false;
+    node->context.has_new_voters = status != ORR_OK;
+}
+
 /* The stored number counts the voters of the previous setting, so the node counts anew. */
 static void
 end_voters_change(OrrNode *node, OrrEffects *out)
 {
     OrrMembers *members = node->context.members;
     bool is_ready = members->count >= node->saved.voters &&
-                    orr_node_mates_know_settings(node) && orr_detector_synced(node->detector);
+                    orr_node_successors_know_settings(node) &&
+                    orr_detector_synced(node->detector);
 
     if (is_ready || members->voters_once == 0) { /* FORGET-LOST ends the wait, too. */
         members->voters_once = 0;
@@ -136,7 +157,8 @@ end_voters_change(OrrNode *node, OrrEffects *out)
         node->saved.voters = orr_members_could_vote(members);
         orr_persist_voters(node->persist, node->saved.voters, bonds_of(node)->new_voter_saved);
         orr_node_end_voters_change(node);
-        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+        bonds_of(node)->stores_setting = true;
+        (void)orr_persist_commit(node->persist, node->now, on_setting_stored, node, 0, out);
     }
 }
 
@@ -154,7 +176,8 @@ save_voters(OrrNode *node, bool in_time, OrrEffects *out)
                  orr_detector_synced(node->detector);
     bool counts;
 
-    if (orr_node_is_changing_voters(node)) {
+    if (orr_node_is_changing_voters(node) ||
+        (node->context.has_new_voters && in_time && !bonds_of(node)->stores_setting)) {
         end_voters_change(node, out);
         return;
     }

@@ -237,7 +237,7 @@ orr_node_heirs_time(OrrNode *node, OrrEffects *out)
         now_ns + orr_heartbeat_ns(&node->context); /* if it cannot be now */
     heirs_of(node)->may_speak = false;
     if (!orr_node_leads(node) || !orr_node_takes_slots(orr_node_self(node)) ||
-        orr_node_has_member_with_data(node)) {
+        orr_node_has_unlike_member(node)) {
         heirs_of(node)->speaks = false;
     } else if (may_speak) {
         share_out_dead(node, out);

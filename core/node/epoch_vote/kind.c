@@ -25,6 +25,7 @@ reset(OrrNode *node)
 {
     orr_change_clear(&orr_vote_state(node)->change);
     orr_primary_reset(node);
+    orr_bonds_reset(node);
 }
 
 static void

@@ -33,6 +33,7 @@ typedef struct OrrBonds {
     uint64_t departures_saved; /* members->departures, the same */
     bool new_voter_saved;      /* the disk says that this node's vote is a fresh one */
     OrrTime promised_at;       /* of the last promise on disk; ORR_NEVER: there is none */
+    bool stores_setting;       /* A new `voters` is being written. */
     bool writing;              /* claims */
     bool failed;
 } OrrBonds;
@@ -108,6 +109,7 @@ void orr_bump_settle(OrrNode *node, OrrEffects *out);
 OrrEffects *orr_bonds_save_vote(void *owner, OrrNow now, uint64_t vote_epoch,
                                 const OrrId *candidate, OrrEffects *out);
 void orr_bonds_store(OrrNode *node, OrrStoreMoment moment, OrrEffects *out);
+void orr_bonds_reset(OrrNode *node);
 void orr_bonds_restore(OrrNode *node, const OrrSavedState *saved);
 
 /* restore.c */

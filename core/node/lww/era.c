@@ -20,7 +20,8 @@
  * the writes of all replicas, and then their answers to the writes that they lacked
  * (lww/life.c). They then get a full copy. Once a replica has told the primary that it is
  * quiet, the primary may change at any moment. So if the replica is set back to lww, it stays
- * quiet until every mate has confirmed that news, also after a restart.
+ * quiet until every mate has confirmed that news, also after a restart. The primary stores the
+ * same promise before it changes, because its disk may fail to store the change.
  */
 #include "base/xxh3.h"
 #include "lww/host.h"
@@ -71,6 +72,8 @@ has_mate_with(const OrrNode *node, uint8_t mask, uint8_t flags)
 
 /* The promise to take no writes */
 
+static const char AWAITS_PROMISE[] = "the data files are being synced";
+
 static bool
 is_recalled(const OrrLwwInside *self)
 {
@@ -82,6 +85,14 @@ is_recalled(const OrrLwwInside *self)
     return self->heard.number <= self->era.number;
 }
 
+static bool
+is_change_near(const OrrNode *node)
+{
+    return orr_node_is_primary(node)
+               ? node->lww.inside->promised || node->lww.inside->obstacle == AWAITS_PROMISE
+               : has_mate_with(node, ORR_ERA_PRIMARY | ORR_ERA_WANTS_LWW, ORR_ERA_PRIMARY);
+}
+
 static void
 update_promise(OrrNode *node, OrrEffects *out)
 {
@@ -90,8 +101,7 @@ update_promise(OrrNode *node, OrrEffects *out)
 
     if (node->lww.machine == NULL) {
         self->recall = 0;
-    } else if (!orr_node_wants_lww(node) && !orr_node_is_primary(node) &&
-               has_mate_with(node, ORR_ERA_PRIMARY | ORR_ERA_WANTS_LWW, ORR_ERA_PRIMARY)) {
+    } else if (!orr_node_wants_lww(node) && is_change_near(node)) {
         self->promised = true;
         self->recall = 0;
     } else if (promised && self->recall == 0) {
@@ -228,13 +238,13 @@ own_flags(const OrrNode *node)
 {
     const OrrLwwInside *self = node->lww.inside;
     bool agrees = self->proposal != 0 || (has_agreed(self) && !node->data.disk_failed);
+    bool is_quiet = self->promised && self->recall == 0 && !orr_node_is_primary(node);
     /* A primary of an earlier release waits for a member that converts. */
     bool converts = orr_prepare_obstacle(node) != NULL || awaits_upgrade(node);
 
     return (uint8_t)((orr_node_wants_lww(node) ? ORR_ERA_WANTS_LWW : 0) |
                      (orr_node_lww_lacks_data(node) ? ORR_ERA_FILLING : 0) |
-                     (self->promised && self->recall == 0 ? ORR_ERA_QUIET : 0) |
-                     (converts ? ORR_ERA_CONVERTS : 0) |
+                     (is_quiet ? ORR_ERA_QUIET : 0) | (converts ? ORR_ERA_CONVERTS : 0) |
                      (orr_node_is_primary(node) ? ORR_ERA_PRIMARY : 0) |
                      (agrees ? ORR_ERA_AGREES : 0) | ORR_ERA_CAN_AGREE);
 }
@@ -357,9 +367,11 @@ find_obstacle(OrrNode *node, bool moves_keys)
     if (!may_convert(node) || orr_keyspace_coming(node->keyspace) > 0) {
         return "the data files are being written";
     }
-    return (moves_keys && node->lww.machine == NULL) || node->transit.holds != NULL
-               ? "slots are moving"
-               : NULL;
+    if ((moves_keys && node->lww.machine == NULL) || node->transit.holds != NULL) {
+        return "slots are moving";
+    }
+    return node->lww.machine != NULL && (!self->promised || self->sync_op != 0) ? AWAITS_PROMISE
+                                                                                : NULL;
 }
 
 static void
