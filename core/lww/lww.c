@@ -24,7 +24,9 @@ peer_new(const OrrLww *self, const OrrId *id)
         .confirmed = orr_marks_new(),
         .lacks_at = ORR_NEVER,
         .offered = self->recovered,
-        .asked = self->imported, /* no vector tells whether two imports are equal */
+        /* No vector tells whether two imports are equal. Nor does one tell that a forgotten
+         * member has a write which its writer has lost, and has counted as seen since. */
+        .asked = self->imported || self->now.mono_ns > self->born_at,
         .is_cache = !self->cache.among_others,
         .wanted = g_byte_array_new(),
         .cursor.done = true,

@@ -81,6 +81,18 @@ may_be_missed(const ModelWindow *window, unsigned index, int64_t deadline_ms)
     return !has(window->known, index);
 }
 
+/* A member behind a cut may have a write only through a later one of a third member. */
+static bool
+has_heard_of(const ModelWindow *window, unsigned index, unsigned earlier)
+{
+    for (unsigned i = earlier + 1; i < index; i++) {
+        if (knew(window, index, i) && knew(window, i, earlier)) {
+            return true;
+        }
+    }
+    return knew(window, index, earlier);
+}
+
 /* True if this delete did not know of some write before `index`, whose data has survived it. */
 static bool
 has_missed_data(const ModelWindow *window, unsigned delete, unsigned index)
@@ -88,7 +100,7 @@ has_missed_data(const ModelWindow *window, unsigned delete, unsigned index)
     for (unsigned i = 1; i < index && window->writes[delete]->effect.act == MODEL_DELETES;
          i++) {
         if (i != delete &&!knew(window, delete, i) && !knew(window, i, delete) &&
-            knew(window, index, i) && window->writes[i]->after.type != MODEL_NONE) {
+            has_heard_of(window, index, i) && window->writes[i]->after.type != MODEL_NONE) {
             return true;
         }
     }

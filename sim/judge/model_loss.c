@@ -590,9 +590,11 @@ sim_model_look(ModelHost *host)
         begin_term(host, &view, shard);
     } else if (view.role == ORR_ROLE_PRIMARY && shard->leader != SIM_NONE &&
                view.shard_epoch > shard->epoch && shard->leader != host->host->index) {
-        risk_last_writes(
-            host,
-            MODEL_IF_LISTED); /* A new primary replaces the others' data before it serves. */
+        /* A new primary replaces the others' data before it serves. */
+        risk_last_writes(host, MODEL_IF_LISTED);
+        if (host->is_forced && !host->has_copy) {
+            risk_own_slots(host, &view.shard);
+        }
     }
     host->served_ns = view.serving ? host->model->world->now_ns : host->served_ns;
     return view.serving;

@@ -198,10 +198,32 @@ test_hunt_draws_small_runs(void)
     }
 }
 
+/* A dense run is a valid scenario, and gives its small cluster several times as many steps. */
+static void
+test_hunt_draws_dense_runs(void)
+{
+    unsigned dense_steps = 0;
+    unsigned small_steps = 0;
+
+    for (uint64_t number = 1; number <= DRAWS / 6; number++) {
+        SimScenario *dense = scenario_of(number, SIM_HUNT_DENSE, NULL);
+        SimScenario *small = scenario_of(number, SIM_HUNT_SMALL, NULL);
+
+        g_assert(dense != NULL && small != NULL);
+        T_TRUE(dense->shard_count <= 4);
+        dense_steps += dense->action_count;
+        small_steps += small->action_count;
+        sim_scenario_free(dense);
+        sim_scenario_free(small);
+    }
+    T_TRUE(dense_steps > 2 * small_steps);
+}
+
 static const Test TESTS[] = {
     TEST(test_hunt_draws_the_whole_language),
     TEST(test_hunt_keeps_the_cluster_of_a_file),
     TEST(test_hunt_draws_small_runs),
+    TEST(test_hunt_draws_dense_runs),
 };
 
 T_MAIN("hunt", TESTS)

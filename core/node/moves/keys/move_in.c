@@ -184,6 +184,8 @@ orr_in_drop_all(OrrNode *node)
     while (arrivals->len > 0) {
         forget_arrival(node, g_ptr_array_index(arrivals, arrivals->len - 1));
     }
+    /* The keys stay. If this node is primary again, an abort must look for them. */
+    g_array_set_size(node->moves->done, 0);
 }
 
 static void
