@@ -141,6 +141,24 @@ knows_newer_copy(const OrrContext *context, OrrTime now_ns, const OrrMember *can
            fuller_replica(context, candidate, useful) != NULL;
 }
 
+/* An empty replica may have been in step with a primary that had lost its data. It never
+ * replaces a copy that is in reach, even if only an operator can promote that one. */
+static bool
+would_empty_shard(const OrrContext *context, const OrrMember *candidate,
+                  const OrrVoteRequest *request)
+{
+    const OrrMember *me = context->members->self;
+    const OrrMember *fuller = fuller_replica(context, candidate, 0);
+
+    if (request->offset != 0 || context->settings->replication == ORR_REPLICATION_CACHE ||
+        ORR_PLANTED(context->settings, OLDER_DATA_WIN)) {
+        return false;
+    }
+    return (fuller != NULL && orr_member_answers(fuller)) ||
+           (me->shard == candidate->shard && !orr_member_is_primary(me) && !me->no_failover &&
+            useful_offset(me->shard, context->data_epoch, context->offset) > 0);
+}
+
 OrrVoteVerdict
 orr_fitness_of_candidate(const OrrContext *context, OrrTime now_ns, const OrrMember *candidate,
                          const OrrVoteRequest *request)
@@ -158,7 +176,8 @@ orr_fitness_of_candidate(const OrrContext *context, OrrTime now_ns, const OrrMem
                    useful_offset(candidate->shard, request->data_epoch, request->offset))) {
         return ORR_VOTE_DENIED_DATA_OLDER;
     }
-    if (knows_newer_copy(context, now_ns, candidate, request)) {
+    if (knows_newer_copy(context, now_ns, candidate, request) ||
+        would_empty_shard(context, candidate, request)) {
         return ORR_VOTE_DENIED_COPY_OLDER;
     }
     return ORR_VOTE_GRANTED;

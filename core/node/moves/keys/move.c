@@ -222,6 +222,12 @@ orr_node_fills_new_shard(const OrrNode *node, bool or_abandoned)
 }
 
 bool
+orr_move_syncs_arrivals(const OrrNode *node)
+{
+    return !orr_node_may_lose_data(node) || !node->data.disk_failed;
+}
+
+bool
 orr_move_is_synced(OrrNode *node, uint64_t offset, OrrEffects *out)
 {
     if (orr_node_may_lose_data(node) ||

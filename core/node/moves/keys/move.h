@@ -343,6 +343,9 @@ void orr_move_note_moved(OrrNode *node, OrrBytes key);
 /* True if a power cut would not undo the data up to `offset`, or the settings allow that. If
  * not, it starts a sync. */
 bool orr_move_is_synced(OrrNode *node, uint64_t offset, OrrEffects *out);
+/* A cache syncs arriving keys, too, as long as its disk works. A power cut could otherwise
+ * leave a hash with only some of its fields. */
+bool orr_move_syncs_arrivals(const OrrNode *node);
 /* The greatest version of a key and of some of its fields; false: it is not there. */
 bool orr_move_version(const OrrNode *node, const OrrCellName *cell, OrrVersion *version);
 

@@ -427,7 +427,7 @@ on_arrival_stored(void *owner, OrrStatus status, uint64_t number, OrrNow now, Or
 static uint64_t
 op_of_arrival(OrrNode *node, OrrEffects *out)
 {
-    if (node->data.log_file.op != 0 || orr_node_may_lose_data(node) ||
+    if (node->data.log_file.op != 0 || !orr_move_syncs_arrivals(node) ||
         ORR_PLANTED(&node->config.settings, MOVED_UNREPLICATED)) {
         return node->data.log_file.op;
     }

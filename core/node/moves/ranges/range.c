@@ -271,7 +271,8 @@ orr_range_barrier_set(OrrNode *node, OrrRangeMove *move, bool sync)
 {
     orr_node_flush_data(node, node->out);
     move->barrier = (OrrRangeBarrier){.offset = orr_replication_offset(node->replication)};
-    if (sync && !orr_node_may_lose_data(node)) {
+    if (sync &&
+        (move->view.imports ? orr_move_syncs_arrivals(node) : !orr_node_may_lose_data(node))) {
         (void)orr_node_sync_data(node, node->out);
         move->barrier.op = MAX(node->data.log_file.op, node->data.log_file.sync_op);
     }
