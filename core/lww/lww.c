@@ -26,7 +26,7 @@ peer_new(const OrrLww *self, const OrrId *id)
         .offered = self->recovered,
         /* No vector tells whether two imports are equal. Nor does one tell that a forgotten
          * member has a write which its writer has lost, and has counted as seen since. */
-        .asked = self->imported || self->now.mono_ns > self->born_at,
+        .asked = self->imported || (self->now.mono_ns > self->born_at && self->seen->len > 0),
         .is_cache = !self->cache.among_others,
         .wanted = g_byte_array_new(),
         .cursor.done = true,
