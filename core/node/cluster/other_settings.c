@@ -67,11 +67,32 @@ orr_node_restore_settings(OrrNode *node, const OrrSavedState *saved)
                  (is_doubtful || !orr_node_may_lose_data(node) ? HAS_UNLIKE_MEMBER : 0));
 }
 
+/* A member that has been silent since this node's start counts as unlike if some member was so
+ * before that start. */
+static bool
+has_unlike_member(const OrrNode *node, bool needs_slots)
+{
+    const OrrMembers *members = node->context.members;
+    bool was_unlike = (node->saved.settings & HAS_UNLIKE_MEMBER) != 0;
+
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+        bool differs = member->probe.keeps_data || member->probe.has_other_voters;
+        bool is_assumed = was_unlike && (!needs_slots || member->shard->slot_count > 0);
+
+        if ((member->probe.has_told_settings ? differs : is_assumed) &&
+            is_other_with_data(node, member)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 store_differences(OrrNode *node, OrrEffects *out)
 {
     unsigned mask = HAS_OTHER_VOTERS | HAS_UNLIKE_MEMBER;
-    bool has_unlike = !orr_node_may_lose_data(node) || orr_node_has_unlike_member(node);
+    bool has_unlike = !orr_node_may_lose_data(node) || has_unlike_member(node, false);
     unsigned bits = has_unlike ? HAS_UNLIKE_MEMBER : 0;
 
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
@@ -134,19 +155,7 @@ orr_node_compare_settings(OrrNode *node, OrrMember *peer, const OrrMessage *mess
 bool
 orr_node_has_unlike_member(const OrrNode *node)
 {
-    const OrrMembers *members = node->context.members;
-    bool is_assumed = (node->saved.settings & HAS_UNLIKE_MEMBER) != 0;
-
-    for (size_t i = 0; i < members->count; i++) {
-        const OrrProbe *probe = &members->list[i]->probe;
-        bool differs = probe->keeps_data || probe->has_other_voters;
-
-        if ((probe->has_told_settings ? differs : is_assumed) &&
-            is_other_with_data(node, members->list[i])) {
-            return true;
-        }
-    }
-    return false;
+    return has_unlike_member(node, true);
 }
 
 bool
@@ -155,8 +164,8 @@ orr_node_is_changing_voters(const OrrNode *node)
     return (node->saved.settings & own_voters(node)) == 0;
 }
 
-bool
-orr_node_successors_know_settings(const OrrNode *node)
+const OrrMember *
+orr_node_unaware_successor(const OrrNode *node)
 {
     const OrrMembers *members = node->context.members;
 
@@ -167,10 +176,10 @@ orr_node_successors_know_settings(const OrrNode *node)
 
         if ((is_mate || orr_node_may_lose_data(node)) && is_other_with_data(node, member) &&
             (member->probe.settings_answers < CONFIRMING_ANSWERS || knows_later_epoch)) {
-            return false;
+            return member;
         }
     }
-    return true;
+    return NULL;
 }
 
 void

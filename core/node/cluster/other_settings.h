@@ -21,9 +21,9 @@ bool orr_node_has_unlike_member(const OrrNode *node);
 /* True after a start with another `voters`, until orr_node_end_voters_change(). The node has no
  * majority meanwhile: the other members of its shard may still count the previous voters. */
 bool orr_node_is_changing_voters(const OrrNode *node);
-/* True if all members that could take this node's slots have heard its settings, and none knows
- * a later primary. They are the other members of its shard, and in a cache all members. */
-bool orr_node_successors_know_settings(const OrrNode *node);
+/* A member that could take this node's slots, and has not heard its settings or knows a later
+ * primary; or NULL. These are the other members of its shard, and in a cache all members. */
+const OrrMember *orr_node_unaware_successor(const OrrNode *node);
 /* The next commit of STATE stores the present value of `voters`. */
 void orr_node_end_voters_change(OrrNode *node);
 

@@ -9,6 +9,7 @@
 #include "membership/staleness.h"
 #include "node/base/coordinator.h"
 #include "node/base/proposals.h"
+#include "node/cluster/other_settings.h"
 #include "node/data/copies.h"
 #include "node/internal.h"
 
@@ -424,6 +425,10 @@ orr_node_wait_reason(const OrrNode *node, const OrrMember **awaited)
         *awaited = follows_empty_primary(node) ? orr_node_defers_to(node) : NULL;
         return *awaited != NULL ? "another replica may have newer data"
                                 : orr_election_wait_reason(node->election);
+    }
+    if (orr_node_is_changing_voters(node) && orr_node_unaware_successor(node) != NULL) {
+        *awaited = orr_node_unaware_successor(node);
+        return "a member has not heard of its new `voters`";
     }
     if (node->role.fence == ORR_FENCE_BEHIND) {
         *awaited = orr_members_find(node->context.members, &node->role.behind_replica);

@@ -135,7 +135,8 @@ forget(OrrCommandContext *context, OrrMember *member)
         orr_reply_error(
             context->reply,
             "ERR Nothing was forgotten: this node has a new `voters`, and waits for others. "
-            "Ask another node, or restart this one with the previous value.");
+            "Ask another node, restart this one with the previous value, or give up a dead "
+            "member with CLUSTER FORGET-LOST.");
         return;
     }
     switch (leave) {

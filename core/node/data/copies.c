@@ -122,9 +122,10 @@ orr_copies_contact(const OrrNode *node, const OrrShard *shard)
         return NULL;
     }
     primary = orr_members_primary_of(node->context.members, shard);
-    /* Of other shards this node assumes that they are set as it is. */
-    if (!(shard == self->shard ? node->era.kind->merges
-                               : orr_replication_kind(&node->config.settings)->merges) ||
+    /* This node assumes that the others are set as it is. Replicas that are set to async accept
+     * no writes, and would send a client to each other. */
+    if (!orr_replication_kind(&node->config.settings)->merges ||
+        (shard == self->shard && !node->era.kind->merges) ||
         (primary != NULL && can_be_reached(node, primary))) {
         return primary;
     }

@@ -148,7 +148,7 @@ end_voters_change(OrrNode *node, OrrEffects *out)
 {
     OrrMembers *members = node->context.members;
     bool is_ready = members->count >= node->saved.voters &&
-                    orr_node_successors_know_settings(node) &&
+                    orr_node_unaware_successor(node) == NULL &&
                     orr_detector_synced(node->detector);
 
     if (is_ready || members->voters_once == 0) { /* FORGET-LOST ends the wait, too. */

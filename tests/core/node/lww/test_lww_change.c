@@ -660,7 +660,30 @@ test_random_changes(void)
     box_free(box);
 }
 
+/* Neither replica accepts writes, so they must not send a client to each other. */
+static void
+test_quiet_replicas_name_their_dead_primary(void)
+{
+    Box *box = boot_async();
+    g_autofree char *first = NULL;
+
+    all_want(box, true);
+    box_run(box, 3 * SECOND);
+    T_EQ(count_lww(box), 3);
+    box_kill(box, 0);
+    for (size_t i = 1; i < box->count; i++) {
+        box->nodes[i].config.settings.failover = false;
+        want(box, i, false);
+    }
+    box_run(box, 6 * SECOND);
+    first = g_strdup(say(box, 1, "SET k v"));
+    T_HAS(first, "CLUSTERDOWN");
+    T_STR_EQ(say(box, 2, "SET k v"), first);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_quiet_replicas_name_their_dead_primary),
     TEST(test_rolling_restarts),
     TEST(test_change_without_restart),
     TEST(test_crashes_during_a_change),
