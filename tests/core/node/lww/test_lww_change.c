@@ -677,7 +677,7 @@ test_quiet_replicas_name_their_dead_primary(void)
     }
     box_run(box, 6 * SECOND);
     first = g_strdup(say(box, 1, "SET k v"));
-    T_HAS(first, "CLUSTERDOWN");
+    T_HAS(first, "-MOVED 7629 10.0.0.1:");
     T_STR_EQ(say(box, 2, "SET k v"), first);
     box_free(box);
 }
