@@ -20,6 +20,8 @@ orr_follow_forget(OrrNode *node, const OrrMapEntry *entry, OrrEffects *out)
     uint8_t text[ORR_FACT_SIZE_MAX];
     OrrFact fact;
 
+    /* A node that never saw its JOIN applied will send the same one again. */
+    orr_consensus_peer(node, &entry->subject)->appended.term = 0;
     if (member == NULL || left_s <= 0) {
         return;
     }
