@@ -12,6 +12,7 @@
 
 #include "node/clients/client.h"
 #include "node/clients/command_util.h"
+#include "node/moves/keys/move.h"
 #include "node/moves/ranges/ranges.h"
 
 #define GOSSIP_TIME                                                                            \
@@ -277,17 +278,32 @@ next_object(const OrrNode *node, OrrBytes key, uint32_t from)
                : part;
 }
 
+static bool
+is_served(const OrrNode *node, uint16_t slot)
+{
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
+
+    return orr_id_equal(&view.shard, &orr_node_self(node)->shard->id) ||
+           view.state == ORR_SLOT_IMPORTING;
+}
+
+/* True if keys have moved here, and clients may not use them. They may be the only copies. */
+static bool
+hides_arrivals(const OrrNode *node, uint16_t slot)
+{
+    return !is_served(node, slot) && (node->transit.of_slot(node, slot) &
+                                      (ORR_TRANSIT_ARRIVES | ORR_TRANSIT_CALLED_OFF)) != 0;
+}
+
 uint32_t
 orr_whole_next(const OrrNode *node, OrrBytes key, uint32_t from)
 {
     uint32_t slot = next_object(node, key, from);
 
     for (; slot < ORR_SLOT_COUNT; slot = next_object(node, key, slot + 1)) {
-        OrrSlotView view = orr_slotmap_get(node->context.slotmap, (uint16_t)slot);
         OrrValue value;
 
-        if ((orr_id_equal(&view.shard, &orr_node_self(node)->shard->id) ||
-             view.state == ORR_SLOT_IMPORTING) &&
+        if (is_served(node, (uint16_t)slot) &&
             orr_keyspace_get(node->keyspace, (uint16_t)slot, key, node->context.cluster_ms,
                              &value) == ORR_OK) {
             break;
@@ -300,18 +316,20 @@ bool
 orr_whole_is_under_way(const OrrNode *node, const OrrPipelined *item)
 {
     bool writes = (item->command->flags & ORR_COMMAND_WRITE) != 0;
+    bool moves = orr_node_moves_keys(node) || node->moves->called_off.count > 0;
 
     if (orr_ranges_hold_any(node) >= (writes ? ORR_HOLD_SLOW : ORR_HOLD_ALL)) {
         return true;
     }
     /* A part of a command with any number of keys has one of them. */
-    for (int i = 1; orr_node_moves_keys(node) && i <= MAX(item->command->last_key, 1); i++) {
+    for (int i = 1; moves && i <= MAX(item->command->last_key, 1); i++) {
         OrrBytes key = item->args[i];
         uint32_t slot = next_object(node, key, 0);
 
         for (; slot < ORR_SLOT_COUNT; slot = next_object(node, key, slot + 1)) {
             if (orr_node_is_staged(node, (uint16_t)slot, key) ||
                 orr_node_is_unchecked(node, (uint16_t)slot) ||
+                hides_arrivals(node, (uint16_t)slot) ||
                 (writes && orr_node_is_frozen(node, (uint16_t)slot, key))) {
                 return true;
             }

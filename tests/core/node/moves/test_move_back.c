@@ -510,7 +510,30 @@ test_a_spread_hash_waits_for_a_new_target(void)
     box_free(box);
 }
 
+/* A target that got STABLE has the only copies, so no node can say what the keys are. */
+static void
+test_commands_on_all_parts_wait_for_hidden_keys(void)
+{
+    Box *box = rig_with(ORR_HASH_SLOT_BY_FIELD, 1);
+
+    set_keys(box, 1);
+    T_STR_EQ(ask(box, SOURCE, "HSET users b 1 a 2"), ":2\r\n");
+    open_slot(box);
+    T_STR_EQ(migrate(box, "users {b}0"), OK);
+    T_STR_EQ(setslot(box, TARGET, "STABLE", -1), OK);
+
+    T_TRUE(g_str_has_prefix(ask(box, OTHER, "HLEN users"), "-IOERR"));
+    T_TRUE(g_str_has_prefix(ask(box, OTHER, "DEL {b}0"), "-IOERR"));
+    T_STR_EQ(ask(box, OTHER, "EXISTS {b}none"), ":0\r\n");
+
+    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
+    T_STR_EQ(ask(box, OTHER, "HLEN users"), ":2\r\n");
+    T_STR_EQ(ask(box, OTHER, "DEL {b}0"), ":1\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_commands_on_all_parts_wait_for_hidden_keys),
     TEST(test_a_spread_hash_waits_for_a_new_target),
     TEST(test_a_key_that_never_fits_empties_no_cache_twice),
     TEST(test_a_cache_takes_back_more_than_it_holds),
