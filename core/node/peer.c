@@ -299,6 +299,14 @@ find_speaker(OrrNode *node, const OrrAddress *from, const OrrMessage *message, O
     if (member != NULL) {
         return member;
     }
+    /* A new node would take this one for its cluster, and its answers would end the ban. */
+    if (node->role.forgotten && (introduces || message->type == ORR_MESSAGE_PING) &&
+        (message->pulse.flags & ORR_PULSE_BLANK) != 0 &&
+        orr_slotmap_uncovered(node->context.slotmap) < ORR_SLOT_COUNT) {
+        refuse(node, from, message, ORR_REFUSAL_NOT_ME,
+               "this node is forgotten, and admits no new one", out);
+        return NULL;
+    }
     if (introduces || message->type == ORR_MESSAGE_PING) {
         member = admit(node, from, message, out);
     }
@@ -372,6 +380,26 @@ hear_epoch(OrrNode *node, const OrrMember *peer, const OrrPulse *pulse, OrrEffec
     }
 }
 
+/* A restarted node does not know when its ban ends, and `peer` may never have heard of it. */
+static bool
+is_ban_over(const OrrNode *node, const OrrMember *peer)
+{
+    const OrrMembers *members = node->context.members;
+
+    if (node->role.banned_until != 0) {
+        return node->now.mono_ns >= node->role.banned_until;
+    }
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        if (member != members->self && member != peer && orr_member_counts(member) &&
+            member->probe.answered <= node->context.boot_ns) {
+            return node->now.mono_ns - node->context.boot_ns >= node->config.settings.forget_ns;
+        }
+    }
+    return true;
+}
+
 static void
 on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessage *message,
          OrrEffects *out)
@@ -380,8 +408,7 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
     const OrrMember *self = orr_node_self(node);
     OrrTime now_ns = node->now.mono_ns;
 
-    if (node->role.forgotten && now_ns >= node->role.banned_until &&
-        message->type == ORR_MESSAGE_PONG) {
+    if (node->role.forgotten && message->type == ORR_MESSAGE_PONG && is_ban_over(node, peer)) {
         orr_node_set_forgotten(node, false, out); /* a peer refuses a node that it bans */
     }
     orr_node_note_answer(node, from);

@@ -357,6 +357,19 @@ close_timeline(Timeline *self)
         g_autofree char *line = g_strdup_printf("%ums: start %s", draw->settle_ms + 1, leaver);
 
         sim_draw_append(draw, "timeline", line);
+        /* TAKEOVER may have made it the only voter, unknown to the node that forgot it. */
+        if ((draw->traits & HUNT_TAKEOVER) != 0) {
+            g_ptr_array_add(self->closings, g_strdup("forget old ids on any accepting loss"));
+            g_ptr_array_add(
+                self->closings,
+                sim_templates_expand(&draw->templates, "failover {orphans} takeover"));
+        }
+    }
+    /* A primary of a cache that lost its slots may have left its replica for another shard. */
+    if ((draw->traits & (HUNT_CHANGES_SHARD | HUNT_CACHE)) ==
+        (HUNT_CHANGES_SHARD | HUNT_CACHE)) {
+        g_ptr_array_add(self->closings,
+                        sim_templates_expand(&draw->templates, "failover {orphans} force"));
     }
     /* In a small cluster, all seeds of a spare may have moved or left before it joins. */
     if ((draw->traits & LOSES_SEEDS) == LOSES_SEEDS) {

@@ -133,7 +133,9 @@ static const SimHuntRow overrides[] = {
 #define LEAVE "leave " LEAVER
 /* A primary that is down may be removed. Its replica may then need an operator's consent. */
 #define FORCE_ORPHAN "; failover orphaned replica of shard {leaver-shard} force"
-#define END_LEAVE LEAVE FORCE_ORPHAN
+/* Its replica may also have gone to another shard. */
+#define ADOPT "; adopt orphaned slots on random 1 of primaries"
+#define END_LEAVE LEAVE FORCE_ORPHAN ADOPT
 #define LEAVE_BOTH "leave {leavers} except {each-primary}"
 
 static const SimHuntRow members[] = {
@@ -141,7 +143,8 @@ static const SimHuntRow members[] = {
     {4, "join {spare} as replica of shard {shard}", HUNT_SPARES, 0, 0, NULL},
     {1, "meet {any-node} via {node}", HUNT_NODES, 0, 0, NULL},
     {2, LEAVE, HUNT_REPLICAS, 0, HUNT_REMOVED, END_LEAVE},
-    {2, LEAVE_BOTH, HUNT_REPLICAS | HUNT_MANY_VOTERS, 0, HUNT_REMOVED, LEAVE_BOTH FORCE_ORPHAN},
+    {2, LEAVE_BOTH, HUNT_REPLICAS | HUNT_MANY_VOTERS, 0, HUNT_REMOVED,
+     LEAVE_BOTH FORCE_ORPHAN ADOPT},
     {1, "forget " LEAVER " on {who}", HUNT_REPLICAS, 0, HUNT_REMOVED, END_LEAVE},
     {0},
 };

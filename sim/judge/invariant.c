@@ -460,8 +460,8 @@ check_winner(SimInvariants *self, OrrTime now, uint32_t node, const OrrTrace *tr
     uint32_t shard = sim_roster_index(self->names, SIM_ROSTER_SHARD, &trace->shard);
     uint32_t first = node;
 
-    if (now - witness->ordered_ns <= ORDER_NS ||
-        (witness->is_primary && trace->epoch == witness->ordered_epoch)) {
+    if (now - witness->ordered_ns <= ORDER_NS || ((witness->is_primary || witness->took_over) &&
+                                                  trace->epoch == witness->ordered_epoch)) {
         return; /* an operator's word, not an election: no majority was asked */
     }
     if (has_doubled_vote(self)) {

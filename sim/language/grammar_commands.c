@@ -154,6 +154,11 @@ const SimRow sim_grammar_commands[] = {
      "ended. `accepting loss` "
      "gives them up with CLUSTER FORGET-LOST, together with the nodes that `leave` has stopped",
      "forget old ids on any", 0, NULL},
+    {SIM_COMMAND_ADOPT_SLOTS, C, "adopt orphaned slots on <who:target>",
+     "An operator gives this primary the slots of shards that have no member left, without "
+     "their "
+     "keys, with CLUSTER DELSLOTSRANGE and ADDSLOTSRANGE",
+     "adopt orphaned slots on n1", 0, NULL},
     {SIM_COMMAND_MEET, C, "meet <whom:target> via <who:target>",
      "An operator introduces a node to a member", "meet n6 via n1", 0, NULL},
     {SIM_COMMAND_ADMIN, C, "admin <who:target> <text:command>",

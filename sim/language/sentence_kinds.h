@@ -51,12 +51,13 @@ typedef enum SimSentenceKind {
     SIM_COMMAND_CLOCK_DRIFT, /* WHO CHOICE AMOUNT: ppm, may be negative */
 
     /* operators */
-    SIM_COMMAND_FAILOVER,   /* WHO CHOICE: 0 normal, 1 force, 2 takeover */
-    SIM_COMMAND_BUMP_EPOCH, /* WHO */
-    SIM_COMMAND_FORGET,     /* WHOM on WHO */
-    SIM_COMMAND_FORGET_OLD, /* WHO [CHOICE: accepting loss] */
-    SIM_COMMAND_MEET,       /* WHOM via WHO */
-    SIM_COMMAND_ADMIN,      /* WHO TEXT: a command as redis-cli would send it */
+    SIM_COMMAND_FAILOVER,    /* WHO CHOICE: 0 normal, 1 force, 2 takeover */
+    SIM_COMMAND_BUMP_EPOCH,  /* WHO */
+    SIM_COMMAND_FORGET,      /* WHOM on WHO */
+    SIM_COMMAND_FORGET_OLD,  /* WHO [CHOICE: accepting loss] */
+    SIM_COMMAND_ADOPT_SLOTS, /* WHO */
+    SIM_COMMAND_MEET,        /* WHOM via WHO */
+    SIM_COMMAND_ADMIN,       /* WHO TEXT: a command as redis-cli would send it */
 
     /* clients */
     SIM_COMMAND_RATE,          /* WHO AMOUNT: clients now ask so often */

@@ -22,6 +22,7 @@ is_fault(SimSentenceKind kind)
     case SIM_COMMAND_BUMP_EPOCH:
     case SIM_COMMAND_FORGET:
     case SIM_COMMAND_FORGET_OLD:
+    case SIM_COMMAND_ADOPT_SLOTS:
     case SIM_COMMAND_MEET:
     case SIM_COMMAND_ADMIN:
     case SIM_COMMAND_REQUEST:

@@ -44,6 +44,29 @@ can_hand_over(SimHost *host)
     return view->role == ORR_ROLE_PRIMARY || view->merging;
 }
 
+/* A node that was started again may be unable to reach those that have forgotten it. */
+static bool
+is_forgotten_by_all(const SimWorld *world, const SimHost *host)
+{
+    const OrrId *id = sim_roster_id(world->names, SIM_ROSTER_NODE, host->index);
+    bool is_forgotten = false;
+    OrrMemberView member;
+
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        const SimHost *other = &world->hosts[i];
+
+        for (size_t k = 0; other != host && sim_host_runs(other) &&
+                           sim_host_member(other, k, &member) == ORR_OK;
+             k++) {
+            if (orr_id_equal(&member.id, id) && member.state != ORR_MEMBER_FORGOTTEN) {
+                return false;
+            }
+            is_forgotten |= orr_id_equal(&member.id, id);
+        }
+    }
+    return is_forgotten;
+}
+
 void
 sim_fault_leave(SimWorld *world, SimHost *host)
 {
@@ -71,7 +94,7 @@ sim_fault_try_leave(SimWorld *world, SimHost *host, uint64_t boots)
     } else if (!sim_host_runs(host) || host->processor_event != SIM_NO_EVENT ||
                sim_host_is_leaving(host)) {
         sim_queue_schedule(world->queue, &again);
-    } else if (host->stops_unconfirmed) {
+    } else if (host->stops_unconfirmed && !is_forgotten_by_all(world, host)) {
         sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
                        "%s is not removed: a replica lacks its last writes", host->spec->name);
         stop(world, host);

@@ -498,6 +498,9 @@ strike_host(SimWorld *world, SimStrike *strike, SimHost *host)
         sim_operator_forget_old_ids(world, host,
                                     sim_sentence_has(strike->command, SIM_PART_CHOICE));
         break;
+    case SIM_COMMAND_ADOPT_SLOTS:
+        sim_operator_adopt_slots(world, host);
+        break;
     case SIM_COMMAND_MEET:
         send_for_each(world, strike, host, "MEET");
         break;

@@ -165,16 +165,22 @@ next_target(SimWorld *world, const SimMover *mover, const SimHost *source)
     return mover->to;
 }
 
+static bool
+is_leaving(SimWorld *world, const SimMover *mover, uint32_t shard)
+{
+    SimHost *primary = sim_rebalancer_primary(world, shard);
+
+    return primary != NULL &&
+           orr_slotmap_get(sim_host_slotmap(primary), (uint16_t)mover->slot).state ==
+               ORR_SLOT_MIGRATING;
+}
+
 /* That also holds if the earlier run was taking the slot away from this run's destination. */
 static uint32_t
 next_source(SimWorld *world, const SimMover *mover)
 {
-    SimHost *target = sim_rebalancer_primary(world, mover->to);
-    bool leaves = target != NULL &&
-                  orr_slotmap_get(sim_host_slotmap(target), (uint16_t)mover->slot).state ==
-                      ORR_SLOT_MIGRATING;
-
-    return leaves && mover->holder == mover->from ? mover->to : mover->holder;
+    return mover->holder == mover->from && is_leaving(world, mover, mover->to) ? mover->to
+                                                                               : mover->holder;
 }
 
 static bool
@@ -214,12 +220,35 @@ find_end(SimWorld *world, SimMover *mover, SimSide side, SimSlotEnd *end)
     return true;
 }
 
+/* True if all nodes run, and each is in another shard. */
+static bool
+is_dissolved(SimWorld *world, uint32_t shard)
+{
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        SimHost *host = &world->hosts[i];
+
+        if (host->boots > 0 && !host->left &&
+            (!sim_host_runs(host) || sim_roster_index(world->names, SIM_ROSTER_SHARD,
+                                                      &sim_host_view(host)->shard) == shard)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static void
 start(SimWorld *world, SimMover *mover)
 {
     SimSlotEnd source;
     SimSlotEnd target;
 
+    if (is_dissolved(world, mover->from) || is_dissolved(world, mover->to)) {
+        mover->done = true;
+        sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
+                       "the move of slot %u is refused: a shard has no member left",
+                       mover->slot);
+        return;
+    }
     if ((mover->machine == NULL && !make_machine(world, mover)) ||
         !find_end(world, mover, SIM_SIDE_SOURCE, &source) ||
         !find_end(world, mover, SIM_SIDE_TARGET, &target)) {
@@ -316,8 +345,8 @@ on_failed(SimWorld *world, SimMover *mover, const char *reason)
     mover->repeats++;
     sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
                    "the move of slot %u begins anew: %s", mover->slot, reason);
-    /* The destination was down when the tool looked for an earlier run's open slot. */
-    if (mover->shards[SIM_SIDE_SOURCE] != mover->to && next_source(world, mover) == mover->to) {
+    /* The target was down when the tool looked for an open slot, or has opened it since. */
+    if (is_leaving(world, mover, mover->shards[SIM_SIDE_TARGET])) {
         g_clear_pointer(&mover->machine, sim_slot_move_free);
     }
     wake(world, mover, PAUSE_NS);

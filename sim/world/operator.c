@@ -4,6 +4,7 @@
 #include "listener.h"
 
 #include <glib.h>
+#include <orrery/slotmap.h>
 
 static void
 append_word(GString *text, const char *word)
@@ -25,10 +26,10 @@ deliver(SimHost *host, const GString *text)
     sim_host_deliver(host, &request);
 }
 
-void
-sim_operator_send(SimWorld *world, SimHost *host, const char *const *words, size_t count)
+/* Returns false if the node does not run. */
+static bool
+place_order(SimWorld *world, SimHost *host)
 {
-    GString *text;
     SimOrder order = {
         .host = host->index, .action = sim_faults_acting(world), .at_ns = world->now_ns};
 
@@ -37,9 +38,13 @@ sim_operator_send(SimWorld *world, SimHost *host, const char *const *words, size
     if (order.refused) {
         sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
                        "the operator finds %s not running", host->spec->name);
-        return;
     }
-    text = g_string_new(NULL);
+    return !order.refused;
+}
+
+static void
+append_command(const SimWorld *world, GString *text, const char *const *words, size_t count)
+{
     g_string_append_printf(text, "*%zu\r\n", count);
     for (size_t i = 0; i < count; i++) {
         uint32_t node = sim_roster_find(world->names, SIM_ROSTER_NODE, words[i]);
@@ -52,8 +57,17 @@ sim_operator_send(SimWorld *world, SimHost *host, const char *const *words, size
             append_word(text, hex);
         }
     }
-    deliver(host, text);
-    g_string_free(text, TRUE);
+}
+
+void
+sim_operator_send(SimWorld *world, SimHost *host, const char *const *words, size_t count)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+
+    if (place_order(world, host)) {
+        append_command(world, text, words, count);
+        deliver(host, text);
+    }
 }
 
 void
@@ -120,6 +134,46 @@ sim_operator_forget_old_ids(SimWorld *world, SimHost *host, bool as_lost)
         const char *const forget[] = {"CLUSTER", "FORGET", words->pdata[i]};
 
         sim_operator_send(world, host, forget, G_N_ELEMENTS(forget));
+    }
+}
+
+static bool
+knows_member_of(const SimHost *host, const OrrId *shard)
+{
+    OrrMemberView member;
+
+    for (size_t i = 0; sim_host_member(host, i, &member) == ORR_OK; i++) {
+        if (orr_id_equal(&member.shard, shard) && member.state != ORR_MEMBER_FORGOTTEN) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Both commands go over one connection, because under raft the first waits for the log. */
+void
+sim_operator_adopt_slots(SimWorld *world, SimHost *host)
+{
+    g_autoptr(GPtrArray) words = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GString) text = g_string_new(NULL);
+    OrrSlotsRecord run;
+
+    g_ptr_array_add(words, g_strdup("CLUSTER"));
+    g_ptr_array_add(words, g_strdup("DELSLOTSRANGE"));
+    for (uint32_t at = 0;
+         sim_host_runs(host) &&
+         orr_slotmap_next(sim_host_slotmap(host), &at, ORR_SLOT_COUNT - 1, &run) == ORR_OK;) {
+        if (!orr_id_is_none(&run.shard) && !knows_member_of(host, &run.shard)) {
+            g_ptr_array_add(words, g_strdup_printf("%u", run.range.first));
+            g_ptr_array_add(words, g_strdup_printf("%u", run.range.last));
+        }
+    }
+    if (words->len > 2 && place_order(world, host)) {
+        append_command(world, text, (const char *const *)words->pdata, words->len);
+        g_free(words->pdata[1]);
+        words->pdata[1] = g_strdup("ADDSLOTSRANGE");
+        append_command(world, text, (const char *const *)words->pdata, words->len);
+        deliver(host, text);
     }
 }
 

@@ -19,6 +19,8 @@ void sim_operator_send(SimWorld *world, SimHost *host, const char *const *words,
 void sim_operator_send_line(SimWorld *world, SimHost *host, const char *line);
 /* The node is told to forget those of its members that now run under another id. */
 void sim_operator_forget_old_ids(SimWorld *world, SimHost *host, bool as_lost);
+/* The node is told to take the slots of the shards of which it knows no member any more. */
+void sim_operator_adopt_slots(SimWorld *world, SimHost *host);
 /* A node answers operator number `client`. */
 void sim_operator_on_reply(SimWorld *world, SimHost *host, uint64_t client, OrrBytes bytes);
 

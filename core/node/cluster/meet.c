@@ -71,8 +71,10 @@ orr_node_knows_only_spares(const OrrNode *node)
     for (size_t i = 0; i < members->count && !node->meets.seed_has_answered; i++) {
         const OrrMember *member = members->list[i];
 
-        if (member != members->self && orr_member_counts(member) &&
-            (member->shard == members->self->shard || member->shard->slot_count > 0)) {
+        /* A forgotten member of this shard shows that an operator is replacing it. */
+        if (member != members->self &&
+            (member->shard == members->self->shard ||
+             (orr_member_counts(member) && member->shard->slot_count > 0))) {
             return false;
         }
     }

@@ -1,5 +1,7 @@
 /* command_cluster_slots.c - CLUSTER ADDSLOTS, DELSLOTS, SETSLOT, ...: who owns slots, and what
  * is in them. */
+#include "base/like.h"
+#include "election/kinds.h"
 #include "node/clients/bytes_key.h"
 #include "node/clients/transaction.h"
 #include "node/cluster/apply.h"
@@ -263,6 +265,37 @@ propose(OrrCommandContext *context, const GArray *claims)
     }
 }
 
+/* True if the command is refused, or waits. The majority may have given the slots to others,
+ * and a claim of this node would take them back, with old keys, when the cut heals. */
+static bool
+may_have_old_map(OrrCommandContext *context, const GArray *claims)
+{
+    OrrNode *node = orr_command_node(context);
+    OrrClient *client = orr_command_client(context);
+
+    if (claims->len == 0 || node->context.members->voters == 0 ||
+        node->election->kind->leases == NULL || node->context.members->voters_named ||
+        orr_imitates(&node->config.settings)) {
+        return false;
+    }
+    if (node->slots.majority_since == ORR_NEVER) {
+        orr_reply_error(
+            context->reply,
+            "NOQUORUM No majority of the voters answers this node, so no slot has changed. "
+            "If the others are lost for good, see CLUSTER FORGET-LOST.");
+        return true;
+    }
+    if (orr_node_leads(node) || !orr_node_is_primary(node) ||
+        !gives_up_own_slots(node, claims)) {
+        return false;
+    }
+    if (orr_transaction_is_running(client) || !orr_client_park(node, client)) {
+        orr_reply_error(context->reply,
+                        "TRYAGAIN This node does not serve, so it may have lost the slots");
+    }
+    return true;
+}
+
 static void
 change_slots(OrrCommandContext *context, bool pairs, bool add)
 {
@@ -272,7 +305,8 @@ change_slots(OrrCommandContext *context, bool pairs, bool add)
         orr_command_reply_arity(context->reply, context->command);
         return;
     }
-    if (!for_each_range(context, pairs, !add, add ? add_range : delete_range, claims)) {
+    if (!for_each_range(context, pairs, !add, add ? add_range : delete_range, claims) ||
+        may_have_old_map(context, claims)) {
         return;
     }
     propose(context, claims);

@@ -101,19 +101,21 @@ is_served_by_primary(const OrrNode *node)
     return false;
 }
 
-/* A node that hears of the claim may have missed that the slots were given up. A primary with
+/* A node that hears of the claim may have missed that the slots were given up, even by its own
+ * shard. A dead owner may have added them again behind a cut. A primary with
  * a lease does not hold them then, because that would delay every move. Under lww only a move
  * of ranges stops the members of the previous owner. */
 static bool
 may_be_added(const OrrNode *node, uint16_t slot, const OrrId *owner, bool is_own)
 {
     if (orr_id_equal(owner, &orr_node_self(node)->shard->id)) {
-        return false;
+        return !is_own && !orr_node_is_primary(node) && !node->era.kind->merges;
     }
     if (node->era.kind->merges) {
         return orr_ranges_of_slot(node, slot) == NULL;
     }
     return orr_id_is_none(owner) || (!is_own && !orr_node_is_primary(node)) ||
+           (is_own && !orr_node_may_lose_data(node) && orr_node_shard_is_dead(node, owner)) ||
            has_dead_lww_member(node, owner);
 }
 
@@ -214,6 +216,15 @@ outbid_silent_rivals(OrrNode *node, OrrEffects *out)
     }
 }
 
+/* Only a primary that leads can outbid, so a replica leaves that to its primary, or does it as
+ * the successor. */
+static bool
+must_outbid_later(const OrrNode *node)
+{
+    return node->coordinator == &orr_epoch_vote_coordinator && !node->era.kind->merges &&
+           !orr_node_leads(node) && has_silent_member(node);
+}
+
 void
 orr_added_settle(OrrNode *node, OrrEffects *out)
 {
@@ -226,8 +237,8 @@ orr_added_settle(OrrNode *node, OrrEffects *out)
         (!orr_node_leads(node) && !orr_fence_is_short(node->role.fence))) {
         restart_wait(node);
     }
-    if ((knows_members && !has_rival(node)) || is_served_by_primary(node) ||
-        node->now.mono_ns >= orr_vote_state(node)->added_until) {
+    if ((knows_members && !has_rival(node) && !must_outbid_later(node)) ||
+        is_served_by_primary(node) || node->now.mono_ns >= orr_vote_state(node)->added_until) {
         outbid_silent_rivals(node, out);
         node->slots.added = (OrrSlotSet){0};
         note_change(node);

@@ -185,7 +185,26 @@ test_a_key_moves_without_a_client(void)
     box_free(box);
 }
 
+static void
+test_a_minority_changes_no_slot(void)
+{
+    Box *box = rig_with(ORR_HASH_SLOT_BY_KEY, 0);
+
+    T_STR_EQ(ask(box, SOURCE, "CLUSTER DELSLOTS 0"), "+OK\r\n");
+    box_run(box, ORR_NS_PER_S);
+    box_cut(box, SOURCE, TARGET, true);
+    box_cut(box, SOURCE, OTHER, true);
+    box_run(box, 10 * ORR_NS_PER_S);
+
+    T_TRUE(g_str_has_prefix(ask(box, SOURCE, "CLUSTER ADDSLOTS 0"), "-NOQUORUM"));
+    T_TRUE(g_str_has_prefix(ask(box, SOURCE, "CLUSTER DELSLOTS " SLOT), "-NOQUORUM"));
+    T_EQ(believers(box, SOURCE), box->count);
+    T_STR_EQ(ask(box, TARGET, "CLUSTER ADDSLOTS 0"), "+OK\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_minority_changes_no_slot),
     TEST(test_a_claim_takes_effect_when_it_is_decided),
     TEST(test_a_refused_claim_changes_nothing),
     TEST(test_an_offered_slot_stays_empty),

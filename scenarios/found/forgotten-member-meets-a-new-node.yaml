@@ -1,0 +1,43 @@
+# A new node reaches only a forgotten member of an lww shard, which then restarts.
+#
+# Source: orrery hunt.
+#
+# Shows: the answers of the new node ended the ban, and the member took deletes that were lost.
+#
+# Must hold: a forgotten node admits no new one.
+
+scenario: forgotten member meets a new node
+version: 1
+source: orrery hunt
+shows: a forgotten node admits nobody
+holds: the model explains every answer
+seed: 2542284
+run: 40s
+cluster:
+  nodes: n1 n2 n4
+  shards: {a: n1 n2}
+  settings:
+    node-timeout: 2s
+    appendfsync: no
+    replication: lww
+    voters: all
+    require-full-coverage: yes
+    slow-window: 2s
+    lww-absent-max: 4s
+  spares: n4
+workload:
+  - fading: clients 1 rate 4/s keys uniform 20 preload 20 mix del 1 get 1
+timeline:
+  - 5s:  isolate n1 for 4s
+  - 9s:  isolate n1 for 6s
+  - 10s: join n4
+  - 10s: isolate n2 n1 for 10s
+  - 15s: restart n1
+  - 15s: forget n2 on n1
+  - 20s: isolate n1 for 4s
+  - 24s: isolate n1 for 6s
+  - 28s: restart n1 with replication=async
+  - 30s: isolate n1 for 5s
+  - 31s: restart n2
+always:
+  - the data model explains every answer and the final data
