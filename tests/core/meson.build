@@ -98,6 +98,7 @@ core_tests = {
     'lww_node',
     'lww_cache',
     'lww_change',
+    'lww_empty_primary',
     'lww_clocks',
     'lww_map',
     'lww_moves',

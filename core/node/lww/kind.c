@@ -61,7 +61,8 @@ holders(const OrrNode *node, uint64_t position)
     OrrLwwPeerView peer;
 
     for (size_t i = 0; orr_lww_peer(node->lww.machine, i, &peer) == ORR_OK; i++) {
-        found.copies += is_connected(node, &peer) && peer.acked >= position &&
+        found.copies += is_connected(node, &peer) && !peer.away_too_long &&
+                        peer.acked >= position &&
                         (position == 0 || !orr_lww_is_unstored(node->lww.machine, &peer.id)) &&
                         !orr_node_lww_is_replaced(node, &peer.id);
     }

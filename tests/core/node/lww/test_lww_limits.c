@@ -359,7 +359,51 @@ test_an_expiry_of_another_type_is_a_conflict(void)
     box_free(box);
 }
 
+static bool
+is_outdated(const Box *box, size_t index, size_t other)
+{
+    OrrLwwPeerView peer;
+
+    for (size_t i = 0; orr_lww_peer(orr_node_lww(box->nodes[index].node), i, &peer) == ORR_OK;
+         i++) {
+        if (orr_id_equal(&peer.id, &box->nodes[other].config.id)) {
+            return peer.away_too_long;
+        }
+    }
+    return false;
+}
+
+static void
+test_a_member_that_is_rebuilt_is_no_copy(void)
+{
+    OrrSettings settings = lww_settings();
+    Box *box;
+
+    settings.lww_absent_max_ns = SECOND;
+    box = boot(1, settings);
+    (void)say(box, 0, "SET k old");
+    isolate(box, 2);
+    T_STR_EQ(say(box, 0, "DEL k"), "1");
+    box_run(box, 11 * SECOND);
+    box->nodes[0].config.settings.min_replicas_to_write = 2;
+    T_EQ(box_event(box, 0,
+                   &(OrrEvent){.type = ORR_EVENT_SETTINGS,
+                               .settings = &box->nodes[0].config.settings}),
+         ORR_OK);
+    T_TRUE(is_outdated(box, 0, 2));
+
+    box_heal(box);
+    for (int i = 0; i < 100000 && is_outdated(box, 0, 2); i++) {
+        T_HAS(box_command(box, 0, "SET k new"), "NOREPLICAS");
+        box_run(box, MS / 4);
+    }
+    box_run(box, 2 * SECOND);
+    T_STR_EQ(say(box, 0, "SET k new"), "OK");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_member_that_is_rebuilt_is_no_copy),
     TEST(test_a_transaction_from_async_is_checked_again),
     TEST(test_an_expiry_of_another_type_is_a_conflict),
     TEST(test_refused_commands_change_nothing),
