@@ -27,6 +27,9 @@ fill_pulse(OrrDetector *detector, OrrPulse *pulse, uint8_t *facts, size_t room)
         pulse->members_digest = ~pulse->members_digest; /* it knows that once it is on disk */
     }
     pulse->slots_digest = orr_slotmap_digest(context->slotmap);
+    if (context->has_unsaved_slots) {
+        pulse->slots_digest = ~pulse->slots_digest;
+    }
     pulse->voters_state = context->has_new_voters                    ? ORR_VOTERS_ON_TRIAL
                           : orr_members_is_settled(context->members) ? ORR_VOTERS_SETTLED
                                                                      : ORR_VOTERS_CHANGING;

@@ -382,9 +382,12 @@ close_timeline(Timeline *self)
         bool is_repeated = !g_str_has_prefix(command, "restart") && !is_last_resort;
         unsigned first_ms = draw->settle_ms + (is_last_resort ? CLOSINGS - 1 : 1) * step_ms + i;
         unsigned last_ms = first_ms + (is_repeated ? (CLOSINGS - 1) * step_ms : 0);
-        g_autofree char *line = is_repeated ? g_strdup_printf("%ums..%ums/%ums: %s", first_ms,
-                                                              last_ms, step_ms, command)
-                                            : g_strdup_printf("%ums: %s", first_ms, command);
+        /* A plan that waits for earlier ones may begin seconds after the faults have ended. */
+        unsigned late_ms = g_str_has_prefix(command, "rebalance") ? 3 * step_ms : 0;
+        g_autofree char *line = is_repeated
+                                    ? g_strdup_printf("%ums..%ums/%ums: %s", first_ms,
+                                                      last_ms + late_ms, step_ms, command)
+                                    : g_strdup_printf("%ums: %s", first_ms, command);
 
         sim_draw_append(draw, "timeline", line);
         draw->closed_ms = MAX(draw->closed_ms, last_ms);

@@ -8,6 +8,8 @@
 
 typedef struct OrrWatched {
     uint16_t slot;
+    uint32_t openings; /* of the slot then */
+    uint64_t slot_version;
     OrrVersion version; /* of the key then; 0: it was not there */
     uint64_t hash;      /* of the key */
     OrrBytes key;       /* its bytes follow */
@@ -255,11 +257,14 @@ watches(const OrrTransaction *transaction, OrrBytes key, uint64_t hash)
 static void
 watch(OrrCommandContext *context, OrrTransaction *transaction, OrrBytes key)
 {
+    const OrrNode *node = orr_command_node(context);
     OrrWatched *watched = g_malloc(sizeof *watched + key.size);
     uint8_t *room = (uint8_t *)(watched + 1);
 
     watched->slot = orr_key_slot(context, key);
     watched->version = version_now(context, watched->slot, key);
+    watched->openings = node->transit.openings[watched->slot % ORR_OPENING_GROUPS];
+    watched->slot_version = orr_slotmap_get(node->context.slotmap, watched->slot).version;
     watched->hash = orr_xxh3(key, 0);
     if (key.size > 0) {
         memcpy(room, key.data, key.size);
@@ -324,6 +329,19 @@ run_unwatch(OrrCommandContext *context)
     orr_reply_ok(context->reply);
 }
 
+/* A key that exists is deleted here when it moves. One that does not exist can be created at
+ * another shard, and this node never hears of that. */
+static bool
+may_have_been_elsewhere(const OrrNode *node, const OrrWatched *watched)
+{
+    uint16_t slot = watched->slot;
+
+    return watched->version == 0 &&
+           (watched->slot_version != orr_slotmap_get(node->context.slotmap, slot).version ||
+            watched->openings != node->transit.openings[slot % ORR_OPENING_GROUPS] ||
+            (node->transit.of_slot(node, slot) & ORR_TRANSIT_LEAVES) != 0);
+}
+
 static bool
 was_touched(OrrCommandContext *context, const OrrTransaction *transaction)
 {
@@ -337,7 +355,8 @@ was_touched(OrrCommandContext *context, const OrrTransaction *transaction)
     while (g_hash_table_iter_next(&iter, &key, NULL)) {
         const OrrWatched *watched = key;
 
-        if (version_now(context, watched->slot, watched->key) != watched->version) {
+        if (version_now(context, watched->slot, watched->key) != watched->version ||
+            may_have_been_elsewhere(orr_command_node(context), watched)) {
             return true;
         }
     }

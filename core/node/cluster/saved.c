@@ -40,10 +40,28 @@ orr_node_saved_refresh(OrrNode *node)
     }
 }
 
+/* A node whose disk fails confirms the slots all the same, because their owner waits for it. */
+static void
+on_slots_stored(void *owner, OrrStatus status, uint64_t assignments, OrrNow now,
+                OrrEffects *out)
+{
+    OrrNode *node = owner;
+
+    (void)status;
+    (void)out;
+    if (assignments == node->saved.assignments) {
+        node->context.has_unsaved_slots = false;
+    } else {
+        node->saved.members_at = now.mono_ns;
+    }
+    node->change++;
+}
+
 void
 orr_node_saved_time(OrrNode *node, OrrEffects *out)
 {
     uint64_t change = node->context.members->change;
+    uint64_t assignments = 0;
 
     if (node->now.mono_ns < node->saved.members_at) {
         return;
@@ -52,6 +70,23 @@ orr_node_saved_time(OrrNode *node, OrrEffects *out)
     if (orr_persist_config(node->persist, &node->context, node->now.mono_ns, out)) {
         node->saved.members_change = change;
         node->saved.members_count = node->context.members->count;
+        assignments = node->saved.assignments;
+    }
+    if (orr_persist_config_op(node->persist) == 0) {
+        node->context.has_unsaved_slots = false;
+    } else if (node->context.has_unsaved_slots) {
+        (void)orr_gate_hold(node->gate, orr_persist_config_op(node->persist), on_slots_stored,
+                            node, assignments);
+    }
+}
+
+void
+orr_node_save_assignment(OrrNode *node)
+{
+    if (node->life == ORR_LIFE_UP && !node->context.members->voters_named) {
+        node->saved.assignments++;
+        node->saved.members_at = node->now.mono_ns;
+        node->context.has_unsaved_slots = true;
     }
 }
 

@@ -14,6 +14,7 @@ typedef struct OrrSaved {
     OrrTime members_at;      /* when the others are written to CONFIG; ORR_NEVER: nothing new */
     uint64_t members_change; /* members->change that is there, */
     size_t members_count;    /* and how many */
+    uint64_t assignments;    /* calls of orr_node_save_assignment() */
     uint32_t voters;         /* how many voters the disk says there are; 0: nothing yet */
     uint8_t settings;        /* The disk has these bits of other_settings.c. */
     OrrTime own_length;      /* how long leases were, when it was written last */
@@ -25,6 +26,9 @@ void orr_node_saved_begin(OrrNode *node);
 void orr_node_saved_refresh(OrrNode *node);
 void orr_node_saved_time(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_saved_deadline(const OrrNode *node);
+/* Slots were assigned without their previous owner, which would serve them again if the voters
+ * forgot that. So the node stores its map now, and confirms it to others only then. */
+void orr_node_save_assignment(OrrNode *node);
 /* Somebody new is written down soon. */
 void orr_node_hurry_members(OrrNode *node);
 /* The highest epoch that was heard goes to disk. */

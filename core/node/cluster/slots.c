@@ -343,6 +343,9 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
     OrrVersion written = node->data.version;
     bool is_own = orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id);
 
+    if (!is_own && assigns_anew(node, claim)) {
+        orr_node_save_assignment(node);
+    }
     node->transit.on_claim(node, claim, out);
     lose_slots(node, claim, wanted, out);
     if (is_own && orr_node_is_primary(node) && !wanted && orr_node_may_lose_data(node)) {

@@ -273,9 +273,8 @@ may_have_old_map(OrrCommandContext *context, const GArray *claims)
     OrrNode *node = orr_command_node(context);
     OrrClient *client = orr_command_client(context);
 
-    if (claims->len == 0 || node->context.members->voters == 0 ||
-        node->election->kind->leases == NULL || node->context.members->voters_named ||
-        orr_imitates(&node->config.settings)) {
+    if (node->context.members->voters == 0 || node->election->kind->leases == NULL ||
+        node->context.members->voters_named || orr_imitates(&node->config.settings)) {
         return false;
     }
     if (node->slots.majority_since == ORR_NEVER) {

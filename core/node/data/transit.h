@@ -5,6 +5,8 @@
 
 #include <orrery/node.h>
 
+#define ORR_OPENING_GROUPS 251u /* A prime, so that slots in even steps spread over all. */
+
 /* What a move of keys, one by one, does with a slot. */
 enum {
     ORR_TRANSIT_LEAVES = 1u << 0,
@@ -25,6 +27,8 @@ typedef struct OrrTransit {
     bool (*holds)(const OrrNode *node, uint16_t slot, const OrrId *shard);
     bool has_open_slots;      /* Keys move one by one, to this shard or from it. */
     struct OrrRanges *ranges; /* NULL until the node takes part in a move of ranges */
+    /* These count how often a slot was opened. The index is the slot modulo their number. */
+    uint32_t openings[ORR_OPENING_GROUPS];
 } OrrTransit;
 
 #endif

@@ -88,6 +88,7 @@ find_or_add(OrrNode *node, uint16_t slot)
     if (at == moves->open->len || g_array_index(moves->open, OrrOpenSlot, at).slot != slot) {
         g_array_insert_val(moves->open, at, fresh);
         orr_slot_set_put(&moves->once_open, slot, true);
+        node->transit.openings[slot % ORR_OPENING_GROUPS]++;
     }
     return &g_array_index(moves->open, OrrOpenSlot, at);
 }

@@ -203,7 +203,30 @@ test_a_minority_changes_no_slot(void)
     box_free(box);
 }
 
+/* The new owner stays down, so only the voter can tell the previous one. */
+static void
+test_a_voter_remembers_an_added_slot(void)
+{
+    Box *box = rig_with(ORR_HASH_SLOT_BY_KEY, 0);
+
+    T_STR_EQ(ask(box, SOURCE, "SET {b} old"), "+OK\r\n");
+    box_kill(box, SOURCE);
+    box_run(box, 30 * ORR_NS_PER_S);
+    T_STR_EQ(ask(box, TARGET, "CLUSTER DELSLOTS " SLOT), "+OK\r\n");
+    T_STR_EQ(ask(box, TARGET, "CLUSTER ADDSLOTS " SLOT), "+OK\r\n");
+    T_STR_EQ(ask(box, TARGET, "SET {b} new"), "+OK\r\n");
+    box_cut_power(box, TARGET);
+    box_cut_power(box, OTHER);
+
+    box_boot(box, OTHER);
+    box_boot(box, SOURCE);
+    box_run(box, 20 * ORR_NS_PER_S);
+    T_TRUE(ask(box, SOURCE, "GET {b}")[0] == '-');
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_voter_remembers_an_added_slot),
     TEST(test_a_minority_changes_no_slot),
     TEST(test_a_claim_takes_effect_when_it_is_decided),
     TEST(test_a_refused_claim_changes_nothing),

@@ -1,0 +1,99 @@
+/* WATCH of a key that does not exist, while its slot moves. */
+#include "range_rig.h"
+
+#define COMMITTED "+OK\r\n+QUEUED\r\n*1\r\n+OK\r\n"
+#define ABORTED "+OK\r\n+QUEUED\r\n*-1\r\n"
+
+/* Returns the connection. */
+static uint64_t
+watch(Box *box, const char *line)
+{
+    T_TRUE(g_str_has_prefix(ask(box, SOURCE, line), OK));
+    return box->next_client;
+}
+
+static const char *
+commit(Box *box, uint64_t client, const char *key)
+{
+    g_autofree char *text = g_strdup_printf("MULTI\r\nSET %s 1\r\nEXEC\r\n", key);
+    OrrEvent event = {.type = ORR_EVENT_REQUEST,
+                      .request = {.client = client, .bytes = orr_bytes_of_string(text)}};
+
+    g_string_truncate(box->reply, 0);
+    T_EQ(box_event(box, SOURCE, &event), ORR_OK);
+    box_run(box, 10 * MS);
+    return box->reply->str;
+}
+
+/* Other clients are now sent to the target, where they could create the key. */
+static void
+test_an_open_slot_aborts_the_watch(void)
+{
+    Box *box = rig();
+    uint64_t client;
+
+    set_keys(box, 1);
+    client = watch(box, "WATCH {b}lock {b}0");
+    open_slot(box);
+
+    T_STR_EQ(commit(box, client, "{b}0"), ABORTED);
+    box_free(box);
+}
+
+static void
+test_a_move_that_was_rolled_back_aborts_the_watch(void)
+{
+    Box *box = rig();
+    uint64_t client;
+
+    client = watch(box, "WATCH {b}lock");
+    open_slot(box);
+    T_STR_EQ(asking(box, TARGET, "SET {b}lock 1"), OK);
+    T_STR_EQ(asking(box, TARGET, "DEL {b}lock"), ":1\r\n");
+    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
+
+    T_STR_EQ(commit(box, client, "{b}lock"), ABORTED);
+    client = watch(box, "WATCH {b}lock");
+    T_STR_EQ(commit(box, client, "{b}lock"), COMMITTED);
+    box_free(box);
+}
+
+static void
+test_a_slot_that_was_away_aborts_the_watch(void)
+{
+    Box *box = rig();
+    uint64_t client;
+
+    client = watch(box, "WATCH {b}lock");
+    start(box, ORR_RANGE_UNLIMITED);
+    T_EQ(finish(box), ORR_RANGE_NO_FAILURE);
+    (void)ask(box, SOURCE, "CLUSTER MIGRATION IMPORT 0 3200 3300 3400");
+    box_run(box, SECOND);
+    T_EQ(box_owner(box, SLOT_NUMBER), SOURCE);
+
+    T_STR_EQ(commit(box, client, "{b}lock"), ABORTED);
+    box_free(box);
+}
+
+static void
+test_other_watches_outlast_a_move(void)
+{
+    Box *box = rig();
+    uint64_t client;
+
+    set_keys(box, 1);
+    client = watch(box, "WATCH {b}0\r\nWATCH {f}lock");
+    open_slot(box);
+
+    T_STR_EQ(commit(box, client, "{b}0"), COMMITTED);
+    box_free(box);
+}
+
+static const Test tests[] = {
+    TEST(test_an_open_slot_aborts_the_watch),
+    TEST(test_a_move_that_was_rolled_back_aborts_the_watch),
+    TEST(test_a_slot_that_was_away_aborts_the_watch),
+    TEST(test_other_watches_outlast_a_move),
+};
+
+T_MAIN("move_watch", tests)
