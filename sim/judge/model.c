@@ -479,6 +479,7 @@ note_return(const ModelHost *host, uint32_t index, bool is_complete)
         model->hosts[index].shard != host->shard) {
         return;
     }
+    model->hosts[index].returned_behind |= sim_model_is_left_behind(&model->hosts[index]);
     /* A node that has lost its disk since does not know of the FORGET. */
     is_complete |= host->wiped_ns > model->hosts[index].forgotten_ns;
     model->hosts[index].is_forgotten = model->hosts[index].is_readmitted = !is_complete;

@@ -472,6 +472,7 @@ note_kind(ModelHost *host, const OrrNodeView *view, const ModelShard *shard)
     bool ran_lww = host->runs_lww;
 
     host->runs_lww = orr_node_lww(host->host->node) != NULL;
+    host->returned_behind &= ran_lww;
     host->lww_since_ns = ran_lww ? host->lww_since_ns : host->model->world->now_ns;
     if (host->runs_lww && !ran_lww && view->role == ORR_ROLE_PRIMARY &&
         shard->leader != host->host->index) {
@@ -603,8 +604,8 @@ sim_model_look(ModelHost *host)
 bool
 sim_model_is_left_behind(const ModelHost *host)
 {
-    return host->is_forgotten && orr_node_lww(host->host->node) != NULL &&
-           host->shard != SIM_NONE &&
+    return (host->is_forgotten || host->returned_behind) &&
+           orr_node_lww(host->host->node) != NULL && host->shard != SIM_NONE &&
            sim_model_shard(host->model, host->shard)->async_ns >
                MAX(host->forgotten_ns, host->lww_since_ns);
 }

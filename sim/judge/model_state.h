@@ -212,6 +212,7 @@ typedef struct ModelHost {
     uint64_t copy_offset; /* It has a copy when its stream has passed this offset; or 0. */
     bool is_forgotten;
     const SimHost *forgotten_only_by; /* NULL if several nodes have forgotten it */
+    bool returned_behind; /* It was met again while it still ran lww, and its shard did not. */
     bool is_readmitted;   /* It is still forgotten, but a member takes its writes again. */
     bool was_left_out;    /* a base was sought without it, after `leave` */
     OrrTime forgotten_ns; /* when the first node forgot it */
