@@ -604,8 +604,11 @@ sim_model_look(ModelHost *host)
 bool
 sim_model_is_left_behind(const ModelHost *host)
 {
+    const OrrNode *node = host->host->node;
+
     return (host->is_forgotten || host->returned_behind) &&
-           orr_node_lww(host->host->node) != NULL && host->shard != SIM_NONE &&
+           (node != NULL ? orr_node_lww(node) != NULL : host->runs_lww) &&
+           host->shard != SIM_NONE &&
            sim_model_shard(host->model, host->shard)->async_ns >
                MAX(host->forgotten_ns, host->lww_since_ns);
 }

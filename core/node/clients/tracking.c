@@ -29,8 +29,10 @@ struct OrrTracking {
     GArray *due;
     GArray *changes;
     size_t clients;
-    size_t items;      /* readers of all entries */
-    size_t broadcasts; /* clients with BCAST */
+    size_t items;        /* readers of all entries */
+    size_t broadcasts;   /* clients with BCAST */
+    uint32_t moves_seen; /* OrrTransit.changes */
+    bool had_majority;
     OrrReply *message;
 };
 
@@ -79,6 +81,7 @@ tracking_of(OrrNode *node)
         tracking->changes = g_array_new(FALSE, FALSE, sizeof(Change));
         g_array_set_clear_func(tracking->changes, clear_change);
         tracking->message = orr_reply_new();
+        tracking->moves_seen = node->transit.changes;
         node->tracking = tracking;
         orr_listeners_set(&node->listeners, &LISTENER, true);
     }
@@ -301,11 +304,21 @@ note_drop(OrrNode *node, OrrDrop why, OrrBytes key)
     }
 }
 
+/* False if clients may write the key at another shard, which this node would not hear of. */
+static bool
+is_written_here(const OrrNode *node, OrrBytes key)
+{
+    uint16_t slot = orr_slot_of_key(key);
+    OrrValue value;
+
+    return orr_node_owns(node, slot) &&
+           ((node->transit.of_slot(node, slot) & ORR_TRANSIT_LEAVES) == 0 ||
+            orr_keyspace_get(node->keyspace, slot, key, ORR_ANY_TIME, &value) == ORR_OK);
+}
+
 void
 orr_tracking_slots_changed(OrrNode *node)
 {
-    const OrrShard *own = orr_node_self(node)->shard;
-
     if (node->tracking == NULL) {
         return;
     }
@@ -313,8 +326,7 @@ orr_tracking_slots_changed(OrrNode *node)
         Entry *entry = at->data;
 
         at = at->next;
-        if (!orr_slotmap_owns(node->context.slotmap,
-                              orr_slot_of_key(orr_bytes_of_key(entry->key)), &own->id)) {
+        if (!is_written_here(node, orr_bytes_of_key(entry->key))) {
             invalidate(node, entry, NULL);
         }
     }
@@ -550,11 +562,29 @@ broadcast(OrrNode *node, OrrEffects *out)
     g_array_set_size(node->tracking->changes, 0);
 }
 
+/* A node without a majority may be replaced, and would not hear of its successor's writes. */
+static void
+follow_cluster(OrrNode *node)
+{
+    OrrTracking *tracking = node->tracking;
+    bool has_majority = node->slots.majority_since != ORR_NEVER;
+
+    if (tracking->had_majority && !has_majority) {
+        note_replaced(node);
+    }
+    if (tracking->moves_seen != node->transit.changes) {
+        orr_tracking_slots_changed(node);
+    }
+    tracking->had_majority = has_majority;
+    tracking->moves_seen = node->transit.changes;
+}
+
 void
 orr_tracking_deliver(OrrNode *node, OrrEffects *out)
 {
     GArray *due = node->tracking->due;
 
+    follow_cluster(node);
     for (guint i = 0; i < due->len; i++) {
         tell(node, &g_array_index(due, Due, i), out);
     }

@@ -27,6 +27,7 @@ typedef struct OrrTransit {
     bool (*holds)(const OrrNode *node, uint16_t slot, const OrrId *shard);
     bool has_open_slots;      /* Keys move one by one, to this shard or from it. */
     struct OrrRanges *ranges; /* NULL until the node takes part in a move of ranges */
+    uint32_t changes;         /* This grows when a slot is opened or closed. */
     /* These count how often a slot was opened. The index is the slot modulo their number. */
     uint32_t openings[ORR_OPENING_GROUPS];
 } OrrTransit;

@@ -89,6 +89,7 @@ find_or_add(OrrNode *node, uint16_t slot)
         g_array_insert_val(moves->open, at, fresh);
         orr_slot_set_put(&moves->once_open, slot, true);
         node->transit.openings[slot % ORR_OPENING_GROUPS]++;
+        node->transit.changes++;
     }
     return &g_array_index(moves->open, OrrOpenSlot, at);
 }
@@ -451,6 +452,7 @@ orr_open_clear(OrrNode *node, uint16_t slot, OrrEffects *out)
                                  orr_keyspace_count_slot(node->keyspace, slot) > 0);
             node->role.strays |= is_orphaned;
             g_array_remove_index(moves->open, i);
+            node->transit.changes++;
             orr_open_changed(node, out);
             if (is_orphaned && orr_node_leads(node)) {
                 orr_node_drop_strays(node, out);

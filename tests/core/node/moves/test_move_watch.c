@@ -1,4 +1,4 @@
-/* WATCH of a key that does not exist, while its slot moves. */
+/* WATCH and CLIENT TRACKING of a key that clients may write at another node. */
 #include "range_rig.h"
 
 #define COMMITTED "+OK\r\n+QUEUED\r\n*1\r\n+OK\r\n"
@@ -89,7 +89,55 @@ test_other_watches_outlast_a_move(void)
     box_free(box);
 }
 
+#define TRACK "HELLO 3\r\nCLIENT TRACKING ON\r\n"
+
+static void
+test_an_open_slot_invalidates_a_missing_key(void)
+{
+    Box *box = rig();
+
+    set_keys(box, 1);
+    (void)ask(box, SOURCE, TRACK "GET {b}lock\r\nGET {b}0\r\nGET {f}lock");
+    T_TRUE(strstr(ask(box, SOURCE, "INFO stats"), "tracking_total_keys:3\r") != NULL);
+    open_slot(box);
+
+    T_TRUE(strstr(ask(box, SOURCE, "INFO stats"), "tracking_total_keys:2\r") != NULL);
+    box_free(box);
+}
+
+static void
+test_a_rollback_invalidates_at_the_target(void)
+{
+    Box *box = rig();
+
+    open_slot(box);
+    (void)ask(box, TARGET, TRACK "ASKING\r\nGET {b}lock");
+    T_TRUE(strstr(ask(box, TARGET, "INFO stats"), "tracking_total_keys:1\r") != NULL);
+    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
+
+    T_TRUE(strstr(ask(box, TARGET, "INFO stats"), "tracking_total_keys:0\r") != NULL);
+    box_free(box);
+}
+
+static void
+test_a_lost_majority_invalidates_all_keys(void)
+{
+    Box *box = rig();
+
+    (void)ask(box, SOURCE, TRACK "GET {b}lock");
+    for (size_t i = TARGET; i < box->count; i++) {
+        box_cut(box, SOURCE, i, true);
+    }
+    box_run(box, 7 * SECOND);
+
+    T_TRUE(strstr(box->reply->str, "invalidate\r\n_\r\n") != NULL);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_an_open_slot_invalidates_a_missing_key),
+    TEST(test_a_rollback_invalidates_at_the_target),
+    TEST(test_a_lost_majority_invalidates_all_keys),
     TEST(test_an_open_slot_aborts_the_watch),
     TEST(test_a_move_that_was_rolled_back_aborts_the_watch),
     TEST(test_a_slot_that_was_away_aborts_the_watch),
