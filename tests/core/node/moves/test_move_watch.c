@@ -89,6 +89,8 @@ test_other_watches_outlast_a_move(void)
     box_free(box);
 }
 
+/* The box collects the messages for all clients in one reply. */
+#define LOCK_INVALIDATED ">2\r\n$10\r\ninvalidate\r\n*1\r\n$7\r\n{b}lock\r\n"
 #define TRACK "HELLO 3\r\nCLIENT TRACKING ON\r\n"
 
 static void
@@ -99,8 +101,9 @@ test_an_open_slot_invalidates_a_missing_key(void)
     set_keys(box, 1);
     (void)ask(box, SOURCE, TRACK "GET {b}lock\r\nGET {b}0\r\nGET {f}lock");
     T_TRUE(strstr(ask(box, SOURCE, "INFO stats"), "tracking_total_keys:3\r") != NULL);
-    open_slot(box);
+    T_STR_EQ(setslot(box, TARGET, "IMPORTING", SOURCE), OK);
 
+    T_TRUE(g_str_has_prefix(setslot(box, SOURCE, "MIGRATING", TARGET), LOCK_INVALIDATED));
     T_TRUE(strstr(ask(box, SOURCE, "INFO stats"), "tracking_total_keys:2\r") != NULL);
     box_free(box);
 }
@@ -113,9 +116,8 @@ test_a_rollback_invalidates_at_the_target(void)
     open_slot(box);
     (void)ask(box, TARGET, TRACK "ASKING\r\nGET {b}lock");
     T_TRUE(strstr(ask(box, TARGET, "INFO stats"), "tracking_total_keys:1\r") != NULL);
-    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
 
-    T_TRUE(strstr(ask(box, TARGET, "INFO stats"), "tracking_total_keys:0\r") != NULL);
+    T_TRUE(g_str_has_prefix(setslot(box, SOURCE, "STABLE", -1), LOCK_INVALIDATED));
     box_free(box);
 }
 
