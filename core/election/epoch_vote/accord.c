@@ -83,7 +83,7 @@ orr_accord_agrees(OrrLeases *leases, OrrTime now_ns, const OrrMember *owner,
     if (orr_slotmap_shard_digest(context->slotmap, &owner->shard->id) != accord->slots) {
         return false; /* digests differ, so both will hear what they do not know */
     }
-    if (awaits_losers(leases, now_ns, owner)) {
+    if (context->has_unsaved_slots || awaits_losers(leases, now_ns, owner)) {
         return false;
     }
     if (orr_id_is_none(&accord->giver)) {

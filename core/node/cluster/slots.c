@@ -311,10 +311,10 @@ orr_node_shard_is_dead(const OrrNode *node, const OrrId *shard)
     return true;
 }
 
-/* True if the claim assigns a slot that an earlier owner has given up, or that it takes from
- * a dead one. A cache does the latter by itself, and without keys. */
+/* True if the claim assigns a slot that an earlier owner has given up, or, with `or_dead`, that
+ * it takes from a dead one. A cache does the latter by itself, and without keys. */
 static bool
-assigns_anew(const OrrNode *node, const OrrSlotsRecord *claim)
+assigns_anew(const OrrNode *node, const OrrSlotsRecord *claim, bool or_dead)
 {
     uint32_t cursor = claim->range.first;
     OrrSlotsRecord part;
@@ -323,7 +323,7 @@ assigns_anew(const OrrNode *node, const OrrSlotsRecord *claim)
            ORR_OK) {
         if (part.version != 0 && orr_claim_beats(claim, &part.shard, part.version) &&
             (orr_id_is_none(&part.shard) ||
-             (!orr_node_may_lose_data(node) && orr_node_shard_is_dead(node, &part.shard)))) {
+             (or_dead && orr_node_shard_is_dead(node, &part.shard)))) {
             return true;
         }
     }
@@ -343,14 +343,14 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
     OrrVersion written = node->data.version;
     bool is_own = orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id);
 
-    if (!is_own && assigns_anew(node, claim)) {
+    if (!is_own && assigns_anew(node, claim, true)) {
         orr_node_save_assignment(node);
     }
     node->transit.on_claim(node, claim, out);
     lose_slots(node, claim, wanted, out);
     if (is_own && orr_node_is_primary(node) && !wanted && orr_node_may_lose_data(node)) {
         empty_gained_slots(node, claim, out);
-    } else if (is_own && assigns_anew(node, claim)) {
+    } else if (is_own && assigns_anew(node, claim, !orr_node_may_lose_data(node))) {
         orr_node_note_assignment(node);
     }
     sync_drops(node, written, out);

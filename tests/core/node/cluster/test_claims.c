@@ -225,7 +225,39 @@ test_a_voter_remembers_an_added_slot(void)
     box_free(box);
 }
 
+static void
+test_a_voter_remembers_an_heir(void)
+{
+    OrrSettings settings = orr_settings_default();
+    size_t heir;
+    Box *box;
+
+    settings.replication = ORR_REPLICATION_CACHE;
+    box = rig_of(&settings, 0);
+    T_STR_EQ(ask(box, SOURCE, "SET {b} old"), "+OK\r\n");
+    box_run(box, 30 * ORR_NS_PER_S);
+    box_kill(box, SOURCE);
+    for (heir = TARGET; box->now_ns < 100 * ORR_NS_PER_S; heir = TARGET + OTHER - heir) {
+        box_run(box, 10 * ORR_NS_PER_MS);
+        if (strcmp(ask(box, heir, "SET {b} new"), "+OK\r\n") == 0) {
+            break;
+        }
+    }
+    T_STR_EQ(ask(box, heir, "GET {b}"), "$3\r\nnew\r\n");
+    box_kill(box, TARGET);
+    box_kill(box, OTHER);
+
+    box_boot(box, TARGET + OTHER - heir);
+    box_boot(box, SOURCE);
+    for (int i = 0; i < 100; i++) {
+        box_run(box, 100 * ORR_NS_PER_MS);
+        T_TRUE(strstr(ask(box, SOURCE, "GET {b}"), "old") == NULL);
+    }
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_voter_remembers_an_heir),
     TEST(test_a_voter_remembers_an_added_slot),
     TEST(test_a_minority_changes_no_slot),
     TEST(test_a_claim_takes_effect_when_it_is_decided),
