@@ -219,6 +219,16 @@ list_shortened(OrrLww *self, const OrrLwwName *name, const OrrVersioned *won,
     }
 }
 
+/* True if the writer may have deleted the item in a way that this member never hears of. */
+static bool
+may_lack_delete(const OrrLww *self, const OrrStamp *write)
+{
+    const Peer *writer = orr_lww_find_peer(self, &write->node);
+
+    return !self->settled ||
+           (writer != NULL && lww_is_outdated(self, self->seen, writer->floor));
+}
+
 static void
 list_conflicts(OrrLww *self, const OrrLwwName *name, const OrrVersioned *result)
 {
@@ -229,7 +239,8 @@ list_conflicts(OrrLww *self, const OrrLwwName *name, const OrrVersioned *result)
              (OrrConflict){.lost = side_of(&verdict->lost),
                            .won = side_of(&result->write),
                            .reason = verdict->reason,
-                           .certain = self->settled || verdict->first_won});
+                           .certain = verdict->first_won ||
+                                      !may_lack_delete(self, &result->write.stamp)});
     }
     if (result->share_count > 0 && orr_versioned_read(result, -1).kind == ORR_READING_STRING) {
         list_hidden_increments(self, name, result);

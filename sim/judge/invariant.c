@@ -522,6 +522,9 @@ sim_invariants_trace(SimInvariants *self, OrrTime now, uint32_t node, const OrrT
         self->nodes[node].ordered_ns = now;
         self->nodes[node].ordered_epoch = self->nodes[node].current_epoch + 1;
         self->nodes[node].took_over |= g_str_match_string("takeover", trace->text, FALSE);
+    } else if (trace->kind == ORR_TRACE_ADMIN && self->raft != NULL &&
+               g_str_match_string("reset", trace->text, FALSE)) {
+        sim_raft_rules_reset(self->raft, node);
     }
 }
 

@@ -16,6 +16,9 @@ typedef struct Deed {
 typedef struct Commit {
     uint64_t log_id; /* the key */
     OrrRaftPosition highest;
+    /* The leader of this term has dropped the log, perhaps in a step in which it committed. */
+    uint64_t dropped_term;
+    OrrRaftMembers dropped_members;
 } Commit;
 
 typedef struct Witness {
@@ -171,14 +174,17 @@ check_election(SimRaftRules *self, const OrrRaftTap *tap, OrrRaftPosition end,
 
 /* One step of a node may append a configuration before it commits, or after. */
 static void
-check_commit(SimRaftRules *self, const Witness *witness, const OrrRaftTap *tap)
+check_commit(SimRaftRules *self, const Witness *witness, const Commit *commit,
+             const OrrRaftTap *tap)
 {
+    bool is_repeated = !tap->leads && tap->commit.term == commit->dropped_term;
     Deed stored = {.term = tap->commit.term, .index = tap->commit.index};
 
-    if (!witness->last.leads || tap->commit.term != witness->last.term) {
+    if (!is_repeated && (!witness->last.leads || tap->commit.term != witness->last.term)) {
         breach(self, SIM_CHECK_COMMITTED_NEVER_CHANGE,
                "commits entry %" PRIu64 " of a term that it does not lead", tap->commit.index);
-    } else if (!majority_did(self, &witness->members, stored) &&
+    } else if (!majority_did(self, is_repeated ? &commit->dropped_members : &witness->members,
+                             stored) &&
                !majority_did(self, tap->members, stored)) {
         breach(self, SIM_CHECK_COMMITTED_NEVER_CHANGE,
                "commits entry %" PRIu64 ", which no majority of the voters has stored",
@@ -199,10 +205,27 @@ check_log(SimRaftRules *self, const Witness *witness, const OrrRaftTap *tap)
         check_election(self, tap, last->last, commit->highest);
     }
     if (tap->commit.index > (leads_on ? last->commit.index : commit->highest.index)) {
-        check_commit(self, witness, tap);
+        check_commit(self, witness, commit, tap);
     }
     if (tap->commit.index > commit->highest.index) {
         commit->highest = tap->commit;
+    }
+}
+
+void
+sim_raft_rules_reset(SimRaftRules *self, uint32_t node)
+{
+    const Witness *witness = &self->nodes[node];
+
+    if (witness->last.leads) {
+        Commit *commit = find_or_add(self->commits, &(Commit){.log_id = witness->last.log_id},
+                                     sizeof *commit);
+
+        /* That step may have been the end of its write. */
+        note_deed(self, (Deed){witness->last.disk, witness->last.last.term, 0,
+                               witness->last.last.index});
+        commit->dropped_term = witness->last.term;
+        commit->dropped_members = witness->members;
     }
 }
 

@@ -34,6 +34,8 @@ void sim_raft_rules_free(SimRaftRules *self);
  * broken; the result is lent until the next call. */
 const SimRaftBreach *sim_raft_rules_look(SimRaftRules *self, uint32_t node,
                                          const OrrRaftTap *tap);
+/* The node has carried out CLUSTER RESET, so the judge misses the Raft state of that step. */
+void sim_raft_rules_reset(SimRaftRules *self, uint32_t node);
 /* The node's disk has lost writes that it had confirmed, so its promises are void. If it comes
  * back under the same id, no leader of the run has to be complete. */
 void sim_raft_rules_wiped(SimRaftRules *self, uint32_t node);
