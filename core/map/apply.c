@@ -127,6 +127,15 @@ has_majorities_without(const OrrClusterMap *map, const OrrId *gone)
     return true;
 }
 
+static bool
+is_owner(const OrrClusterMap *map, const OrrClusterMember *member)
+{
+    const OrrClusterShard *shard = orr_cluster_map_shard(map, &member->shard);
+
+    return shard != NULL && orr_id_equal(&shard->record.primary, &member->id) &&
+           orr_slotmap_count(map->slots, &member->shard) > 0;
+}
+
 static OrrMapEntryVerdict
 forget(OrrClusterMap *map, const OrrMapEntry *entry)
 {
@@ -137,6 +146,9 @@ forget(OrrClusterMap *map, const OrrMapEntry *entry)
     }
     if (member == NULL) {
         return ORR_MAP_ENTRY_ACCEPTED;
+    }
+    if ((entry->flags & ORR_MAP_ENTRY_NO_OWNER) != 0 && is_owner(map, member)) {
+        return ORR_MAP_ENTRY_OUTDATED;
     }
     if (!has_majorities_without(map, &member->id)) {
         member->retiring = true;

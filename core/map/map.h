@@ -114,6 +114,7 @@ typedef enum OrrMapEntryType {
 } OrrMapEntryType;
 
 #define ORR_MAP_ENTRY_LEADS 1u     /* a flag of JOIN */
+#define ORR_MAP_ENTRY_NO_OWNER 1u  /* a flag of FORGET: the subject is no primary with slots */
 #define ORR_MAP_ENTRY_NEW_EPOCH 1u /* a flag of SLOTS: the versions are above all so far */
 
 /* Slots with one owner and version, and their next owner. */

@@ -436,6 +436,10 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
         message->type == ORR_MESSAGE_PONG) {
         orr_node_set_clock(node, out); /* a member of lww already serves by this clock */
     }
+    if (message->type == ORR_MESSAGE_PONG && peer->shard == self->shard &&
+        node->clients.parked > 0 && !orr_node_is_primary(node)) {
+        orr_node_unpark(node); /* CLUSTER REPLICATE waits for this answer. */
+    }
     orr_node_refute(node, out);
     orr_gossip_compare(node->context.gossip, now_ns, from, pulse, out);
     if (peer->shard == self->shard && orr_id_equal(&self->shard->primary, &peer->id) &&

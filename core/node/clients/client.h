@@ -243,6 +243,8 @@ void orr_owed_free(OrrOwed *owed);
 /* The command that is being judged or run is read again later: a key of it is under way. False:
  * that has lasted long enough, and it is to be answered. */
 bool orr_client_park(OrrNode *node, OrrClient *client);
+/* When the present command was first parked; now, if it was not. */
+OrrTime orr_client_parked_at(const OrrNode *node, const OrrClient *client);
 /* At the end of the step the client gets `reply`, and `requests` run as if it had sent them
  * next. */
 void orr_client_run_later(OrrNode *node, OrrClient *client, OrrBytes reply, OrrBytes requests);

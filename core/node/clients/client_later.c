@@ -57,6 +57,14 @@ orr_client_park(OrrNode *node, OrrClient *client)
     return true;
 }
 
+OrrTime
+orr_client_parked_at(const OrrNode *node, const OrrClient *client)
+{
+    return client->park_until == 0
+               ? node->now.mono_ns
+               : client->park_until - MIN(PARK_MAX, node->config.settings.node_timeout_ns);
+}
+
 static void
 try_parked(OrrNode *node, OrrEffects *out)
 {

@@ -75,10 +75,18 @@ deletes(const OrrCommand *command)
     return strstr(command->name, "del") != NULL || strcmp(command->name, "unlink") == 0;
 }
 
+/* `index` counts the keys of the command. */
+static bool
+writes_key(const OrrCommand *command, size_t index)
+{
+    return (command->flags & ORR_COMMAND_WRITE) != 0 &&
+           strcmp(command->name, index == 0 ? "copy" : "bitop") != 0;
+}
+
 /* Of a key that goes away, all may be read but that it has gone: should this node die before
  * its replicas know, it has not, and the other end throws away what it has. */
 static void
-count_key(OrrNode *node, const OrrCommand *command, uint16_t slot, OrrBytes key,
+count_key(OrrNode *node, const OrrCommand *command, size_t index, uint16_t slot, OrrBytes key,
           KeyCount *result)
 {
     bool writes = (command->flags & ORR_COMMAND_WRITE) != 0;
@@ -100,7 +108,7 @@ count_key(OrrNode *node, const OrrCommand *command, uint16_t slot, OrrBytes key,
     result->missing += missing;
     result->returned += missing && orr_node_has_returned(node, slot, key);
     result->under_way +=
-        (writes && !(missing && changes_only_expiry(command)) &&
+        (writes_key(command, index) && !(missing && changes_only_expiry(command)) &&
          !orr_node_lists_write(node, slot, key)) ||
         orr_node_is_staged(node, slot, key) ||
         (missing && writes && orr_node_holds_redirects(node, slot)) ||
@@ -124,7 +132,7 @@ count_keys_of(OrrNode *node, const OrrCommand *command, const OrrBytes *args, si
         (void)orr_command_keys(command, args, arg_count, many, count);
     }
     for (size_t i = 0; i < count; i++) {
-        count_key(node, command, slot, args[words[i]], result);
+        count_key(node, command, i, slot, args[words[i]], result);
     }
 }
 

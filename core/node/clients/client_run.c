@@ -182,6 +182,9 @@ orr_client_call(OrrNode *node, OrrCommandContext *context)
     if (client->tracker != NULL) {
         orr_tracking_note_read(node, context);
     }
+    if (G_UNLIKELY(context->deleted_nothing)) {
+        orr_node_note_deletion(node, context->slot, context->args[command->first_key]);
+    }
     client->commands++;
     node->statistics.commands_processed++;
     if (context->writes > 0) {

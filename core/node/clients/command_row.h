@@ -126,7 +126,8 @@ struct OrrCommandContext {
     uint32_t misses;
     uint32_t expired; /* keys met that had expired, and deleted */
     uint32_t expired_fields;
-    const char *told; /* the last event about a key, and which: notify.h */
+    bool deleted_nothing; /* It would have deleted its first key, or a field, but found none. */
+    const char *told;     /* the last event about a key, and which: notify.h */
     OrrBytes told_key;
     unsigned told_hash; /* events about its hash: notify.c */
     uint64_t extra_ns;  /* that the host will spend on it after the step: DEBUG SLEEP */

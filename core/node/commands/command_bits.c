@@ -404,6 +404,8 @@ run_bitop(OrrCommandContext *context)
         context->emit(context, &record);
     } else if (orr_find(context, record.key, &value) == ORR_OK) {
         orr_emit_delete(context, value.slot, record.key);
+    } else {
+        context->deleted_nothing = true;
     }
     orr_scratch_end(context, begin);
     orr_reply_integer(context->reply, (int64_t)size);

@@ -52,20 +52,50 @@ orr_cluster_meet(OrrCommandContext *context)
     orr_cluster_change(context, &(OrrMapChange){.type = ORR_MAP_MEET, .address = address});
 }
 
-/* A replica drops its keys when it leaves its shard, and lists none of them. */
+/* A replica drops its keys when it leaves its shard, and lists none of them. Only a member
+ * that has answered a probe from `since_ns` or later counts as another copy. */
 static bool
-may_have_last_copy(const OrrNode *node)
+may_have_last_copy(const OrrNode *node, OrrTime since_ns)
 {
     const OrrMember *self = orr_node_self(node);
 
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
         if (mate != self && mate->offset > 0 && orr_member_counts(mate) &&
-            orr_member_answers(mate)) {
+            orr_member_answers(mate) && mate->probe.answered >= since_ns) {
             return false;
         }
     }
     return !orr_node_is_primary(node) && !orr_node_may_lose_data(node) &&
            self->shard->slot_count > 0 && orr_keyspace_count(node->keyspace) > 0;
+}
+
+/* True if the command waits or is refused. The primary may have died a moment ago. */
+static bool
+keeps_last_copy(OrrCommandContext *context)
+{
+    OrrNode *node = orr_command_node(context);
+    OrrClient *client = orr_command_client(context);
+    OrrTime since_ns =
+        orr_transaction_is_running(client) ? 0 : orr_client_parked_at(node, client);
+
+    if (!may_have_last_copy(node, since_ns)) {
+        return false;
+    }
+    if (may_have_last_copy(node, 0) || !orr_client_park(node, client)) {
+        orr_reply_error(
+            context->reply,
+            "ERR This replica may have the last copy of its shard's keys. Keep them with "
+            "CLUSTER FAILOVER FORCE, or give them up with CLUSTER RESET");
+        return true;
+    }
+    for (OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (mate != orr_node_self(node) && orr_member_counts(mate) &&
+            mate->probe.sent < since_ns) {
+            orr_detector_probe(node->detector, node->now.mono_ns, mate, node->out);
+        }
+    }
+    return true;
 }
 
 void
@@ -93,11 +123,7 @@ orr_cluster_replicate(OrrCommandContext *context)
         orr_reply_error(context->reply, "ERR I can only replicate a master, not a replica.");
         return;
     }
-    if (member->shard != orr_node_self(node)->shard && may_have_last_copy(node)) {
-        orr_reply_error(
-            context->reply,
-            "ERR This replica may have the last copy of its shard's keys. Keep them with "
-            "CLUSTER FAILOVER FORCE, or give them up with CLUSTER RESET");
+    if (member->shard != orr_node_self(node)->shard && keeps_last_copy(context)) {
         return;
     }
     orr_cluster_trace_admin(context);

@@ -273,6 +273,7 @@ restore(OrrCommandContext *context, Restore *wish, bool exists)
     } else if (exists) {
         orr_emit_delete(context, wish->slot, wish->key);
     }
+    context->deleted_nothing = gone && !exists && wish->replace;
     if (!gone) {
         OrrStatus status = orr_rdb_read(context->args[3], &take);
 

@@ -408,6 +408,7 @@ set_field(OrrCommandContext *context, size_t word, const OrrValue *hash,
 
     if (options->expires && orr_expires_at_once(context, expire_ms)) {
         context->expired_fields++;
+        context->deleted_nothing |= !found;
         if (found) {
             orr_emit_delete_field(context, slot, key, name);
         }

@@ -104,6 +104,9 @@ request_forget(OrrNode *node, const OrrMapChange *change)
 
     request->ids = g_memdup2(change->forget.ids, change->forget.count * sizeof(OrrId));
     request->entry.subject = change->forget.ids[0];
+    if (member == NULL || !orr_member_is_primary(member) || member->shard->slot_count == 0) {
+        request->entry.flags = ORR_MAP_ENTRY_NO_OWNER;
+    }
     request->entry.number = member != NULL ? member->incarnation : 0;
     request->entry.until_ms = MAX(node->context.cluster_ms, 0) + ban_ns / ORR_NS_PER_MS;
     if ((change->flags & ORR_MAP_LOST) != 0 && node->consensus->phase == ORR_PHASE_LOG) {

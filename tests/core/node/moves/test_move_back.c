@@ -532,7 +532,25 @@ test_commands_on_all_parts_wait_for_hidden_keys(void)
     box_free(box);
 }
 
+static void
+test_a_key_that_is_only_read_returns(void)
+{
+    Box *box = rig_half_done();
+
+    box_kill(box, TARGET);
+    box_kill(box, TARGET_REPLICA);
+    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
+    T_STR_EQ(ask(box, SOURCE, "COPY {b}0 {b}copy"), ":0\r\n");
+    T_STR_EQ(ask(box, SOURCE, "BITOP OR {b}or {b}1"), ":0\r\n");
+
+    revive_target(box);
+
+    T_STR_EQ(ask(box, SOURCE, "EXISTS {b}0 {b}1"), ":2\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_key_that_is_only_read_returns),
     TEST(test_commands_on_all_parts_wait_for_hidden_keys),
     TEST(test_a_spread_hash_waits_for_a_new_target),
     TEST(test_a_key_that_never_fits_empties_no_cache_twice),

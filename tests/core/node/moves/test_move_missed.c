@@ -313,7 +313,26 @@ test_a_cache_drops_called_off_keys_of_a_dead_source(void)
     box_free(box);
 }
 
+static void
+test_an_overwrite_with_nothing_counts(void)
+{
+    Box *box = rig_half_done();
+    size_t owner;
+
+    box->on_frame = drop_searches;
+    owner = lose_all_disks(box);
+    T_STR_EQ(ask(box, owner, "BITOP AND {b}0 {b}3"), ":0\r\n");
+    T_STR_EQ(ask(box, owner, "HSETEX {b}1 PXAT 5 FIELDS 1 f 1"), ":1\r\n");
+    box->on_frame = NULL;
+    box_run(box, 2 * SECOND);
+
+    T_STR_EQ(ask(box, owner, "EXISTS {b}0 {b}1"), ":0\r\n");
+    T_STR_EQ(ask(box, owner, "EXISTS {b}2 {b}3"), ":2\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_an_overwrite_with_nothing_counts),
     TEST(test_the_keys_come_to_the_owner),
     TEST(test_writes_during_the_search_count),
     TEST(test_the_search_outlasts_its_primary),

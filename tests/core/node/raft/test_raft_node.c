@@ -473,7 +473,53 @@ test_absent_node_gets_a_snapshot(void)
     box_free(box);
 }
 
+/* The FORGET of a replica waits behind a cut while that replica is elected. */
+static void
+test_a_late_forget_spares_a_new_primary(void)
+{
+    Box *box = running(3, 1);
+    char line[64] = "CLUSTER FORGET ";
+    size_t asked = 1 + (size_t)tells(box, 1, "cluster_raft_role:leader");
+
+    orr_id_format(&box->nodes[3].config.id, line + strlen(line));
+    for (size_t i = 0; i < box->count; i++) {
+        box_cut(box, asked, i, true);
+    }
+    (void)box_command(box, asked, line);
+    box_kill(box, 0);
+    for (int i = 0; i < 300 && box_view(box, 3).role != ORR_ROLE_PRIMARY; i++) {
+        run(box, 10 * ORR_NS_PER_MS);
+    }
+    T_EQ(box_view(box, 3).role, ORR_ROLE_PRIMARY);
+    T_STR_EQ(box->reply->str, "");
+    box_heal(box);
+    run(box, 3 * N);
+
+    T_TRUE(g_str_has_prefix(box->reply->str, "-ERR The cluster did not agree"));
+    T_EQ(box_owner(box, 0), 3);
+    box_free(box);
+}
+
+static void
+test_a_replica_stays_when_its_primary_has_just_died(void)
+{
+    Box *box = running(3, 1);
+
+    T_STR_EQ(ask(box, 0, "SET b 1"), "+OK\r\n");
+    T_STR_EQ(ask(box, 1, "SET c 1"), "+OK\r\n");
+    run(box, N);
+    T_STR_EQ(ask_about(box, 4, "CLUSTER REPLICATE", 2), "+OK\r\n");
+    box_kill(box, 0);
+
+    T_TRUE(ask_about(box, 3, "CLUSTER REPLICATE", 1)[0] == '-');
+    run(box, 3 * N);
+    T_STR_EQ(ask(box, 3, "GET b"), "$1\r\n1\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_late_forget_spares_a_new_primary),
+    TEST(test_a_replica_stays_when_its_primary_has_just_died),
     TEST(test_sizes_have_their_voters),
     TEST(test_seven_voters_survive_three_failures),
     TEST(test_nothing_is_served_before_the_log),
