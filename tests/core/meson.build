@@ -134,6 +134,7 @@ core_tests = {
     'move_failures',
     'move_copies',
     'move_back',
+    'move_new_shard',
     'move_watch',
     'move_missed',
     'strays',

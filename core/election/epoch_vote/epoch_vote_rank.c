@@ -18,7 +18,7 @@ orr_epoch_vote_standing(const EpochVote *self)
     if (!orr_epoch_vote_primary_failed(context->members, me->shard)) {
         return ORR_STANDING_PRIMARY_ALIVE;
     }
-    if (me->shard->slot_count == 0) {
+    if (me->shard->slot_count == 0 && !context->moves_keys) {
         return ORR_STANDING_NO_SLOTS;
     }
     if (!context->settings->failover) {

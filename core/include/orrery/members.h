@@ -122,7 +122,7 @@ typedef struct OrrProbe {
     bool disk_failed; /* Its latest probe or answer said that it cannot write its log. */
     /* only used for members that are suspected, and to find slow ones */
     OrrTime refused_last;    /* when its host last refused a connection */
-    OrrTime suspected_since; /* since when this node suspects it; 0: it does not */
+    OrrTime suspected_since; /* unused */
     /* When it last reported that no majority of the voters answers it. 0: a majority does. */
     OrrTime fenced_at;
     OrrTime reported;   /* when this node last reported its suspicion */

@@ -48,9 +48,16 @@ on_slots_stored(void *owner, OrrStatus status, uint64_t assignments, OrrNow now,
     OrrNode *node = owner;
 
     (void)status;
-    (void)out;
     if (assignments == node->saved.assignments) {
+        const OrrShard *shard =
+            orr_members_shard(node->context.members, &node->saved.assigned_to);
+        OrrMember *primary =
+            shard != NULL ? orr_members_primary_of(node->context.members, shard) : NULL;
+
         node->context.has_unsaved_slots = false;
+        if (primary != NULL && primary != orr_node_self(node)) { /* It waits for this probe. */
+            orr_detector_probe(node->detector, now.mono_ns, primary, out);
+        }
     } else {
         node->saved.members_at = now.mono_ns;
     }
@@ -81,10 +88,11 @@ orr_node_saved_time(OrrNode *node, OrrEffects *out)
 }
 
 void
-orr_node_save_assignment(OrrNode *node)
+orr_node_save_assignment(OrrNode *node, const OrrId *shard)
 {
     if (node->life == ORR_LIFE_UP && !node->context.members->voters_named) {
         node->saved.assignments++;
+        node->saved.assigned_to = *shard;
         node->saved.members_at = node->now.mono_ns;
         node->context.has_unsaved_slots = true;
     }

@@ -15,6 +15,7 @@ typedef struct OrrSaved {
     uint64_t members_change; /* members->change that is there, */
     size_t members_count;    /* and how many */
     uint64_t assignments;    /* calls of orr_node_save_assignment() */
+    OrrId assigned_to;       /* the shard of the last one */
     uint32_t voters;         /* how many voters the disk says there are; 0: nothing yet */
     uint8_t settings;        /* The disk has these bits of other_settings.c. */
     OrrTime own_length;      /* how long leases were, when it was written last */
@@ -28,7 +29,7 @@ void orr_node_saved_time(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_saved_deadline(const OrrNode *node);
 /* Slots were assigned without their previous owner, which would serve them again if the voters
  * forgot that. So the node stores its map now, and confirms it to others only then. */
-void orr_node_save_assignment(OrrNode *node);
+void orr_node_save_assignment(OrrNode *node, const OrrId *shard);
 /* Somebody new is written down soon. */
 void orr_node_hurry_members(OrrNode *node);
 /* The highest epoch that was heard goes to disk. */

@@ -344,7 +344,7 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
     bool is_own = orr_id_equal(&claim->shard, &orr_node_self(node)->shard->id);
 
     if (!is_own && assigns_anew(node, claim, true)) {
-        orr_node_save_assignment(node);
+        orr_node_save_assignment(node, &claim->shard);
     }
     node->transit.on_claim(node, claim, out);
     lose_slots(node, claim, wanted, out);

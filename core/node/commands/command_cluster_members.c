@@ -66,7 +66,9 @@ may_have_last_copy(const OrrNode *node, OrrTime since_ns)
         }
     }
     return !orr_node_is_primary(node) && !orr_node_may_lose_data(node) &&
-           self->shard->slot_count > 0 && orr_keyspace_count(node->keyspace) > 0;
+           (self->shard->slot_count > 0 || node->context.moves_keys ||
+            orr_node_keeps_called_off(node)) &&
+           orr_keyspace_count(node->keyspace) > 0;
 }
 
 /* True if the command waits or is refused. The primary may have died a moment ago. */
@@ -75,8 +77,7 @@ keeps_last_copy(OrrCommandContext *context)
 {
     OrrNode *node = orr_command_node(context);
     OrrClient *client = orr_command_client(context);
-    OrrTime since_ns =
-        orr_transaction_is_running(client) ? 0 : orr_client_parked_at(node, client);
+    OrrTime since_ns = orr_client_parked_at(node, client);
 
     if (!may_have_last_copy(node, since_ns)) {
         return false;

@@ -246,7 +246,7 @@ orr_node_on_write_failed(OrrNode *node, OrrEffects *out)
 static bool
 marks_at_once(const OrrNode *node)
 {
-    bool is_moving = node->transit.holds != NULL || node->transit.has_open_slots;
+    bool is_moving = node->transit.holds != NULL || node->context.moves_keys;
 
     return node->data.log_file.closing || (is_moving && orr_log_pending(node->data.log) == 0);
 }

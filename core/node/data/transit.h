@@ -25,7 +25,6 @@ typedef struct OrrTransit {
      * claim of that shard then neither deletes the keys nor is contested. `shard` NULL: with
      * any shard. The function is NULL while no range moves. */
     bool (*holds)(const OrrNode *node, uint16_t slot, const OrrId *shard);
-    bool has_open_slots;      /* Keys move one by one, to this shard or from it. */
     struct OrrRanges *ranges; /* NULL until the node takes part in a move of ranges */
     uint32_t changes;         /* This grows when a slot is opened or closed. */
     /* These count how often a slot was opened. The index is the slot modulo their number. */

@@ -31,12 +31,9 @@ restart_wait(OrrNode *node)
 static bool
 may_be_rival(const OrrNode *node, const OrrMember *member)
 {
-    OrrTime suspected_ns = member->probe.suspected_since;
-    bool has_no_lease = suspected_ns != 0 && node->now.mono_ns - suspected_ns >
-                                                 node->context.lease_length.longest_ns;
     bool merges = node->era.kind->merges || member->probe.merges;
     bool is_gone = !merges && member->state == ORR_MEMBER_FAILED &&
-                   (orr_detector_process_dead(node->detector, member) || has_no_lease);
+                   orr_detector_process_dead(node->detector, member);
     bool may_serve =
         member->shard != orr_node_self(node)->shard &&
         (orr_member_is_primary(member) || (merges && member->role != ORR_ROLE_WITNESS));
@@ -102,9 +99,8 @@ is_served_by_primary(const OrrNode *node)
 }
 
 /* A node that hears of the claim may have missed that the slots were given up, even by its own
- * shard. A dead owner may have added them again behind a cut. A primary with
- * a lease does not hold them then, because that would delay every move. Under lww only a move
- * of ranges stops the members of the previous owner. */
+ * shard. A primary with a lease does not hold them then, because that would delay every move.
+ * Under lww only a move of ranges stops the members of the previous owner. */
 static bool
 may_be_added(const OrrNode *node, uint16_t slot, const OrrId *owner, bool is_own)
 {
@@ -115,7 +111,6 @@ may_be_added(const OrrNode *node, uint16_t slot, const OrrId *owner, bool is_own
         return orr_ranges_of_slot(node, slot) == NULL;
     }
     return orr_id_is_none(owner) || (!is_own && !orr_node_is_primary(node)) ||
-           (is_own && !orr_node_may_lose_data(node) && orr_node_shard_is_dead(node, owner)) ||
            has_dead_lww_member(node, owner);
 }
 
@@ -214,6 +209,26 @@ outbid_silent_rivals(OrrNode *node, OrrEffects *out)
         change = orr_map_slots((const void *)claims->data, claims->len, ORR_MAP_NEW_EPOCH);
         (void)orr_claims_decide(node, &change, out);
     }
+}
+
+/* A dead owner may have added its slots again behind a cut. The accord of the voters protects
+ * the new owner against two servers, so it needs no hold, but it must win later, too. */
+bool
+orr_added_outbid_dead(OrrNode *node, const OrrSlotsRecord *claims, size_t count)
+{
+    const OrrId *own = &orr_node_self(node)->shard->id;
+
+    for (size_t i = 0; i < count && !orr_node_may_lose_data(node); i++) {
+        OrrId owner = orr_slotmap_get(node->context.slotmap, claims[i].range.first).shard;
+
+        if (orr_id_equal(&claims[i].shard, own) && !orr_id_is_none(&owner) &&
+            !orr_node_is_in_transit(node, claims[i].range.first, NULL) &&
+            orr_node_shard_is_dead(node, &owner)) {
+            node->context.current_epoch += RIVAL_EPOCHS;
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Only a primary that leads can outbid, so a replica leaves that to its primary, or does it as

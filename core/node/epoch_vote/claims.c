@@ -50,12 +50,14 @@ orr_claims_decide(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
     size_t count = change->claim_count;
     g_autofree OrrSlotsRecord *claims = g_memdup2(change->claims, count * sizeof *claims);
     bool inherited = (change->flags & ORR_MAP_INHERITED) != 0;
+    bool outbids = orr_added_outbid_dead(node, claims, count);
 
     if (inherited) {
         (void)orr_election_new_epoch(node->election); /* skips the version of a last gift */
     }
     if (!orr_election_judge_claims(node->election, claims, count,
-                                   inherited || (change->flags & ORR_MAP_NEW_EPOCH) != 0)) {
+                                   inherited || outbids ||
+                                       (change->flags & ORR_MAP_NEW_EPOCH) != 0)) {
         return false;
     }
     obey(node, claims, count, change->flags, out);

@@ -129,6 +129,9 @@ void orr_added_hold(OrrNode *node, const OrrSlotsRecord *claim, bool is_own);
 /* True if this shard or another runs lww, as while the shards change to it one by one. */
 bool orr_added_meets_lww(const OrrNode *node);
 void orr_added_restore(OrrNode *node, OrrBytes facts);
+/* True if the claims take slots from a dead shard. The node has then skipped epochs, and the
+ * claims need a new one. */
+bool orr_added_outbid_dead(OrrNode *node, const OrrSlotsRecord *claims, size_t count);
 void orr_added_settle(OrrNode *node, OrrEffects *out);
 
 /* configured.c */

@@ -184,7 +184,7 @@ judge_standing(const OrrNode *node)
     if (!has_failed_primary(node, self->shard)) {
         return ORR_STANDING_PRIMARY_ALIVE;
     }
-    if (self->shard->slot_count == 0) {
+    if (self->shard->slot_count == 0 && !context->moves_keys) {
         return ORR_STANDING_NO_SLOTS;
     }
     if (!context->settings->failover) {

@@ -506,7 +506,7 @@ orr_node_moves_settle(OrrNode *node, OrrEffects *out)
 {
     OrrMoves *moves = node->moves;
 
-    node->transit.has_open_slots = moves->open->len > 0;
+    node->context.moves_keys = moves->open->len > 0;
     follow_role(node, out);
     orr_missed_settle(node, out);
     sync_for_primary(node, out);

@@ -19,7 +19,7 @@ test_last_copy_refuses_another_primary(void)
 
     box_boot(box, 1);
     box_run(box, 3 * N);
-    T_STR_EQ(box_command(box, 4, replicate), "+OK\r\n");
+    T_STR_EQ(box_ask(box, 4, replicate), "+OK\r\n");
     box_free(box);
 }
 
@@ -31,7 +31,7 @@ test_an_lww_member_lists_what_it_drops(void)
     start_six(box);
     T_STR_EQ(box_ask(box, 4, "SET {c}shared 1"), "+OK\r\n");
     box_run(box, 2 * N);
-    box_cut(box, 1, 4, true);
+    stop_replication(box);
     T_STR_EQ(box_ask(box, 4, "SET {c}alone 1"), "+OK\r\n");
     follow(box, 4, 0);
 
@@ -46,8 +46,9 @@ test_fields_expire_while_a_replica_changes_its_shard(void)
     Box *box = three_shards(ORR_REPLICATION_ASYNC);
 
     start_six(box);
-    box_cut(box, 1, 4, true);
+    stop_replication(box);
     follow(box, 4, 0);
+    box_cut(box, 1, 4, true);
     for (int step = 0; step < 20; step++) {
         box_run(box, N / 20);
         T_STR_EQ(box_ask(box, 1, "HSETEX {c}h PX 9000 FIELDS 1 f 1"), ":1\r\n");
