@@ -551,6 +551,9 @@ orr_node_on_promoted(OrrNode *node, bool unfollowed, OrrEffects *out)
     if (!node->role.followed.was_primary && node->context.in_sync_ns < 0) {
         node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;
     }
+    if (!node->role.followed.was_primary) {
+        node->role.promoted_at = node->now.mono_ns;
+    }
     trace.value = node->context.offset;
     orr_context_trace(&node->context, out, &trace);
     node->role.ready = true;

@@ -49,8 +49,9 @@ typedef struct OrrRoleState {
     OrrUnknownMoves unknown_moves; /* It lasts until a search begins: move_missed.c */
     /* A replica that is in sync after this time knows of its primary's search. */
     OrrTime search_known_at;
-    bool promoted; /* since its boot it has won an epoch */
-    bool has_led;  /* since its boot it has served, or has won an epoch */
+    bool promoted;       /* since its boot it has won an epoch */
+    OrrTime promoted_at; /* when this process last went from replica to primary; or 0 */
+    bool has_led;        /* since its boot it has served, or has won an epoch */
     bool forgotten;
     /* From then on a peer's answer ends `forgotten`. It is 0 if that comes from the disk. */
     OrrTime banned_until;

@@ -1,6 +1,17 @@
 #include "node/data/copies.h"
 
 #include "data/replication_node.h"
+#include "node/base/coordinator.h"
+
+/* Until then the previous primary may get a lease from voters that have not heard of this one,
+ * and depose it ("Rivals" in election/epoch_vote/lease.h). */
+static bool
+is_election_known(const OrrNode *node)
+{
+    return node->context.members->voters_named ||
+           (node->coordinator->may_hand_over(node) &&
+            orr_node_voters_answered(node, node->role.promoted_at));
+}
 
 /* A failed replica may only be cut off, and win the next election. But a new process and a
  * former primary start no election before they have caught up (election/fitness.c), unless
@@ -9,8 +20,9 @@ static bool
 could_be_elected(const OrrNode *node, const OrrMember *failed)
 {
     return node->config.settings.unsafe_promotion ||
-           (failed->probe.refused_since == 0 &&
-            !orr_replication_has_replaced(node->replication, &failed->id));
+           (orr_replication_has_replaced(node->replication, &failed->id)
+                ? !is_election_known(node)
+                : failed->probe.refused_since == 0);
 }
 
 bool

@@ -399,6 +399,10 @@ bool orr_out_is_under_way(const OrrTransfer *transfer);
 bool orr_out_recall(OrrNode *node, uint16_t slot, OrrEffects *out);
 /* True if keys of the slot are on their way from this node. */
 bool orr_out_is_sending(const OrrNode *node, uint16_t slot);
+/* False if the target is of the first release, and would lose when fields of this hash expire.
+ */
+bool orr_out_can_take(const OrrNode *node, const OrrMember *target, uint16_t slot,
+                      OrrBytes key);
 /* Begins a transfer of `cells`, which it takes over. The keys of the wish do not count. */
 void orr_out_begin(OrrNode *node, const OrrMigrate *wish, GPtrArray *cells, OrrEffects *out);
 /* The transfer under way with that object, or NULL. */

@@ -222,16 +222,28 @@ orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEffects
     return orr_in_is_clean(node, out);
 }
 
+/* A successor of the source may run the first release. */
+static bool
+can_take_all(const OrrNode *node, const OrrMember *source, const GPtrArray *cells)
+{
+    for (guint i = 0; i < cells->len; i++) {
+        OrrCellName cell = orr_cell_name(g_ptr_array_index(cells, i));
+
+        if (!orr_out_can_take(node, source, cell.slot, cell.key)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static void
 return_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 {
     const OrrMember *source = orr_move_primary(node, &open->peer);
     OrrMove answer = {.number = open->wanted, .slot = open->slot, .flags = ORR_CHECK_ALL};
 
-    /* A successor of the source that runs the first release would lose the expiry of fields. */
-    if (source == NULL || !orr_member_can(source, ORR_CAN_READ_EXTRAS) || !open->checked ||
-        !open->effective || !orr_node_leads(node) || orr_out_is_sending(node, open->slot) ||
-        orr_in_is_receiving(node, open->slot)) {
+    if (source == NULL || !open->checked || !open->effective || !orr_node_leads(node) ||
+        orr_out_is_sending(node, open->slot) || orr_in_is_receiving(node, open->slot)) {
         return;
     }
     if (orr_move_has_keys(node, open->slot)) {
@@ -251,7 +263,11 @@ return_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
             open->keys_sent = cells->len;
             open->keys_left = count;
             open->again_at = node->now.mono_ns + ORR_MOVE_AGAIN;
-            orr_out_begin(node, &wish, cells, out);
+            if (can_take_all(node, source, cells)) {
+                orr_out_begin(node, &wish, cells, out);
+            } else {
+                g_ptr_array_unref(cells);
+            }
         }
     } else if (orr_in_is_clean(node, out) &&
                propose(node, ORR_MAP_MOVE_ABORT, open->slot, open->peer, ORR_NO_MAP_RECEIPT) &&

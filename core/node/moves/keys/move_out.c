@@ -597,9 +597,8 @@ orr_node_migrate_slot(const OrrNode *node, const OrrMigrate *wish)
     return orr_slot_of_key(wish->keys[0]);
 }
 
-/* False: the target is of the first release, and would lose when fields of a hash expire. */
-static bool
-can_take(const OrrNode *node, const OrrMember *target, uint16_t slot, OrrBytes key)
+bool
+orr_out_can_take(const OrrNode *node, const OrrMember *target, uint16_t slot, OrrBytes key)
 {
     OrrValue value;
 
@@ -647,7 +646,7 @@ orr_node_migrate(OrrNode *node, const OrrMigrate *wish, OrrEffects *out)
         return ORR_MIGRATE_CLOSING;
     }
     for (size_t i = 0; i < wish->key_count; i++) {
-        if (!can_take(node, wish->target, slot, wish->keys[i])) {
+        if (!orr_out_can_take(node, wish->target, slot, wish->keys[i])) {
             return ORR_MIGRATE_OLD;
         }
         if (has(node, slot, wish->keys[i])) {
