@@ -177,6 +177,19 @@ orr_node_is_in_transit(const OrrNode *node, uint32_t slot, const OrrId *shard)
     return node->transit.holds != NULL && node->transit.holds(node, (uint16_t)slot, shard);
 }
 
+static inline bool
+orr_voter_has_answered(const OrrMembers *members, const OrrMember *voter, const void *since_ns)
+{
+    return voter == members->self || voter->probe.answered > *(const OrrTime *)since_ns;
+}
+
+/* True if a majority of the voters has answered probes that were sent after that time. */
+static inline bool
+orr_node_voters_answered(const OrrNode *node, OrrTime since_ns)
+{
+    return orr_members_agree(node->context.members, orr_voter_has_answered, &since_ns);
+}
+
 /* Slots may change hands without their keys, as in a cache. */
 static inline bool
 orr_node_may_lose_data(const OrrNode *node)

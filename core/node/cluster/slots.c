@@ -381,18 +381,6 @@ answers(const OrrMembers *members, const OrrMember *voter, const void *context)
     return orr_member_answers(voter);
 }
 
-static bool
-has_answered(const OrrMembers *members, const OrrMember *voter, const void *since_ns)
-{
-    return voter == members->self || voter->probe.answered > *(const OrrTime *)since_ns;
-}
-
-bool
-orr_node_voters_answered(const OrrNode *node, OrrTime since_ns)
-{
-    return orr_members_agree(node->context.members, has_answered, &since_ns);
-}
-
 /* Primaries that were just drained still count for a majority, and still grant leases. */
 static bool
 has_majority(const OrrMembers *members)

@@ -49,8 +49,6 @@ void orr_node_list_other_history(OrrNode *node, const OrrSlotRange *range, OrrEf
 /* True while this shard's slot is not served, because a majority may not know of it. */
 bool orr_node_awaits_heritage(const OrrNode *node, const OrrSlotView *slot);
 void orr_node_update_cluster_state(OrrNode *node, OrrEffects *out);
-/* True if a majority of the voters has answered probes that were sent after that time. */
-bool orr_node_voters_answered(const OrrNode *node, OrrTime since_ns);
 /* An operator has given this shard a slot without a move, so other shards may have keys of it.
  */
 void orr_node_note_assignment(OrrNode *node);
