@@ -71,13 +71,24 @@ may_have_last_copy(const OrrNode *node, OrrTime since_ns)
            orr_keyspace_count(node->keyspace) > 0;
 }
 
-/* True if the command waits or is refused. The primary may have died a moment ago. */
+/* A primary that has just died has closed its link. Under raft the command may take effect
+ * seconds later, so a replica that has just been cut off must not send it. */
+static bool
+needs_fresh_answer(const OrrNode *node)
+{
+    OrrReplicationView view;
+
+    orr_replication_view(node->replication, &view);
+    return node->context.members->voters_named || (node->era.kind->streams && !view.link_up);
+}
+
+/* True if the command waits or is refused. */
 static bool
 keeps_last_copy(OrrCommandContext *context)
 {
     OrrNode *node = orr_command_node(context);
     OrrClient *client = orr_command_client(context);
-    OrrTime since_ns = orr_client_parked_at(node, client);
+    OrrTime since_ns = needs_fresh_answer(node) ? orr_client_parked_at(node, client) : 0;
 
     if (!may_have_last_copy(node, since_ns)) {
         return false;

@@ -70,19 +70,4 @@ follow(Box *box, size_t index, size_t primary)
     T_STR_EQ(box_ask(box, index, line), "+OK\r\n");
 }
 
-static inline bool
-passes_only_probes(Box *box, size_t from, size_t to, const OrrMessage *message)
-{
-    (void)box;
-    return from % 3 != to % 3 || message->type == ORR_MESSAGE_PING ||
-           message->type == ORR_MESSAGE_PONG;
-}
-
-/* The two members of each shard answer each other's probes, and exchange nothing else. */
-static inline void
-stop_replication(Box *box)
-{
-    box->on_frame = passes_only_probes;
-}
-
 #endif

@@ -19,7 +19,7 @@ test_last_copy_refuses_another_primary(void)
 
     box_boot(box, 1);
     box_run(box, 3 * N);
-    T_STR_EQ(box_ask(box, 4, replicate), "+OK\r\n");
+    T_STR_EQ(box_command(box, 4, replicate), "+OK\r\n");
     box_free(box);
 }
 
@@ -31,7 +31,7 @@ test_an_lww_member_lists_what_it_drops(void)
     start_six(box);
     T_STR_EQ(box_ask(box, 4, "SET {c}shared 1"), "+OK\r\n");
     box_run(box, 2 * N);
-    stop_replication(box);
+    box_cut(box, 1, 4, true);
     T_STR_EQ(box_ask(box, 4, "SET {c}alone 1"), "+OK\r\n");
     follow(box, 4, 0);
 
@@ -46,9 +46,8 @@ test_fields_expire_while_a_replica_changes_its_shard(void)
     Box *box = three_shards(ORR_REPLICATION_ASYNC);
 
     start_six(box);
-    stop_replication(box);
-    follow(box, 4, 0);
     box_cut(box, 1, 4, true);
+    follow(box, 4, 0);
     for (int step = 0; step < 20; step++) {
         box_run(box, N / 20);
         T_STR_EQ(box_ask(box, 1, "HSETEX {c}h PX 9000 FIELDS 1 f 1"), ":1\r\n");
@@ -75,7 +74,25 @@ test_a_moved_replica_answers_no_false_miss(void)
     }
 }
 
+static void
+test_last_copy_stays_just_after_a_death(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_ASYNC);
+    char line[64] = "CLUSTER REPLICATE ";
+
+    orr_id_format(&box->nodes[0].config.id, line + strlen(line));
+    start_six(box);
+    box_kill(box, 1);
+    box_run(box, 5 * ORR_NS_PER_MS);
+
+    T_TRUE(box_ask(box, 4, line)[0] == '-');
+    box_run(box, 3 * N);
+    T_STR_EQ(box_ask(box, 4, "GET c"), "$4\r\nkept\r\n");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_last_copy_stays_just_after_a_death),
     TEST(test_last_copy_refuses_another_primary),
     TEST(test_an_lww_member_lists_what_it_drops),
     TEST(test_fields_expire_while_a_replica_changes_its_shard),

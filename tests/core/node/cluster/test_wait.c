@@ -85,7 +85,7 @@ test_another_shard_confirms_no_write(void)
     uint64_t client;
 
     start_six(box);
-    stop_replication(box);
+    box_cut(box, 0, 3, true);
     T_STR_EQ(box_command(box, 3, "SET b lost"), "+OK\r\n");
     client = box->next_client;
     follow(box, 3, 1);
