@@ -188,19 +188,59 @@ print_plants(void)
     putchar('\n');
 }
 
+static const char *const DECISIONS[] = {
+    [ORR_TRACE_BOOTED] = "The node has started.",
+    [ORR_TRACE_RECOVERED] = "It has read its data files.",
+    [ORR_TRACE_STATE_REFUSED] = "It refuses a damaged file.",
+    [ORR_TRACE_JOINED] = "It has joined a cluster.",
+    [ORR_TRACE_MEMBER_ADDED] = "It has learned of a new member.",
+    [ORR_TRACE_MEMBER_MOVED] = "It has learned a member's new address.",
+    [ORR_TRACE_MEMBER_FORGOTTEN] = "It has removed a member, or was removed itself.",
+    [ORR_TRACE_FRAME_REFUSED] = "It refuses a message, such as one of another cluster.",
+    [ORR_TRACE_SUSPECTED] = "It finds a peer silent, dead or slow.",
+    [ORR_TRACE_TRUSTED] = "It no longer suspects a peer.",
+    [ORR_TRACE_FAILED] = "It has learned that a majority suspects a peer.",
+    [ORR_TRACE_RECOVERED_PEER] = "It has learned that a failed peer is back.",
+    [ORR_TRACE_REFUTED] = "It tells the others that it has not failed.",
+    [ORR_TRACE_STOOD] = "The replica asks for votes.",
+    [ORR_TRACE_NOT_STANDING] = "The replica does not ask for votes, and says why.",
+    [ORR_TRACE_VOTED] = "It gives a candidate its vote.",
+    [ORR_TRACE_VOTE_DENIED] = "It denies a candidate its vote.",
+    [ORR_TRACE_ATTEMPT_EXPIRED] = "The candidate got no majority in time.",
+    [ORR_TRACE_PROMOTED] = "It becomes the primary of its shard.",
+    [ORR_TRACE_DEMOTED] = "The primary becomes a replica.",
+    [ORR_TRACE_EPOCH_COLLISION] = "Two nodes claim a shard in the same epoch.",
+    [ORR_TRACE_FENCED] = "The primary stops serving.",
+    [ORR_TRACE_SERVING] = "The primary serves again.",
+    [ORR_TRACE_SLOTS_CLAIMED] = "No node reports this decision.",
+    [ORR_TRACE_SLOTS_LOST] = "Another shard has taken slots of this one.",
+    [ORR_TRACE_CLUSTER_STATE] = "Its cluster_state changes to ok or fail.",
+    [ORR_TRACE_SYNC_FULL_BEGUN] = "The primary begins a full copy for a replica.",
+    [ORR_TRACE_SYNC_FULL_DONE] = "The full copy is complete.",
+    [ORR_TRACE_SYNC_PARTIAL] = "A replica continues from the backlog.",
+    [ORR_TRACE_SYNC_REFUSED] = "It refuses to copy to or from a peer.",
+    [ORR_TRACE_WRITE_DROPPED] = "It lists a lost write in its ledger.",
+    [ORR_TRACE_LEDGER_CLOSED] = "It has listed the writes that a failover has lost.",
+    [ORR_TRACE_SLOW] = "It has learned that a majority finds a peer slow.",
+    [ORR_TRACE_SLOW_OVER] = "A slow peer is fast again.",
+    [ORR_TRACE_CLOCK_HELD] = "It ignores a jump of its host's wall clock.",
+    [ORR_TRACE_DISK_FAILED] = "A write to its disk has failed.",
+    [ORR_TRACE_ADMIN] = "An operator's command has changed something.",
+    [ORR_TRACE_NOTE] = "It logs any other message.",
+    [ORR_TRACE_CLIENT_REFUSED] = "It refuses a client that lacks a permission.",
+    [ORR_TRACE_EMPTIED] = "The primary serves without the data that its shard once had.",
+};
+
+_Static_assert(G_N_ELEMENTS(DECISIONS) == ORR_TRACE_KINDS, "Each decision has a sentence.");
+
 static void
 print_decisions(void)
 {
-    g_autoptr(GString) names = g_string_new(NULL);
-
-    for (unsigned kind = 0; kind < ORR_TRACE_KINDS; kind++) {
-        g_string_append_printf(names, "%s%s", kind == 0 ? "" : ", ",
-                               orr_trace_kind_name((OrrTraceKind)kind));
-    }
     puts("Decisions of nodes, for `--json`, `WHO traces DECISION` and `crash WHO at "
          "DECISION`\n");
-    print_wrapped(names->str, 2);
-    putchar('\n');
+    for (unsigned kind = 0; kind < ORR_TRACE_KINDS; kind++) {
+        printf("  %-17s %s\n", orr_trace_kind_name((OrrTraceKind)kind), DECISIONS[kind]);
+    }
 }
 
 static void

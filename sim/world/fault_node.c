@@ -439,6 +439,43 @@ fail_over(SimWorld *world, SimStrike *strike, SimHost *host)
 
 /* ---- one host, one command */
 
+/* Sends the command of an operator to the host. */
+static void
+send_command(SimWorld *world, SimStrike *strike, SimHost *host)
+{
+    switch ((int)strike->command->kind) {
+    case SIM_COMMAND_FAILOVER:
+        fail_over(world, strike, host);
+        break;
+    case SIM_COMMAND_BUMP_EPOCH:
+        /* Valkey, Redis and earlier releases always force it, and refuse that word. */
+        sim_operator_send_line(
+            world, host, world->live != NULL ? "CLUSTER BUMPEPOCH" : "CLUSTER BUMPEPOCH FORCE");
+        break;
+    case SIM_COMMAND_FORGET:
+        send_for_each(world, strike, host, "FORGET");
+        break;
+    case SIM_COMMAND_FORGET_OLD:
+        sim_operator_forget_old_ids(world, host,
+                                    sim_sentence_has(strike->command, SIM_PART_CHOICE));
+        break;
+    case SIM_COMMAND_ADOPT_SLOTS:
+        sim_operator_adopt_slots(world, host);
+        break;
+    case SIM_COMMAND_MEET:
+        send_for_each(world, strike, host, "MEET");
+        break;
+    case SIM_COMMAND_REQUEST:
+        sim_app_request(host, strike->command->part[SIM_PART_TEXT].text, 0);
+        break;
+    case SIM_COMMAND_ADMIN:
+        sim_operator_send_line(world, host, strike->command->part[SIM_PART_TEXT].text);
+        break;
+    default:
+        break;
+    }
+}
+
 static void
 strike_host(SimWorld *world, SimStrike *strike, SimHost *host)
 {
@@ -483,34 +520,8 @@ strike_host(SimWorld *world, SimStrike *strike, SimHost *host)
     case SIM_COMMAND_TEAR_NEXT:
         arm(world, strike, host);
         break;
-    case SIM_COMMAND_FAILOVER:
-        fail_over(world, strike, host);
-        break;
-    case SIM_COMMAND_BUMP_EPOCH:
-        /* Valkey, Redis and earlier releases always force it, and refuse that word. */
-        sim_operator_send_line(
-            world, host, world->live != NULL ? "CLUSTER BUMPEPOCH" : "CLUSTER BUMPEPOCH FORCE");
-        break;
-    case SIM_COMMAND_FORGET:
-        send_for_each(world, strike, host, "FORGET");
-        break;
-    case SIM_COMMAND_FORGET_OLD:
-        sim_operator_forget_old_ids(world, host,
-                                    sim_sentence_has(strike->command, SIM_PART_CHOICE));
-        break;
-    case SIM_COMMAND_ADOPT_SLOTS:
-        sim_operator_adopt_slots(world, host);
-        break;
-    case SIM_COMMAND_MEET:
-        send_for_each(world, strike, host, "MEET");
-        break;
-    case SIM_COMMAND_REQUEST:
-        sim_app_request(host, strike->command->part[SIM_PART_TEXT].text, 0);
-        break;
-    case SIM_COMMAND_ADMIN:
-        sim_operator_send_line(world, host, strike->command->part[SIM_PART_TEXT].text);
-        break;
     default:
+        send_command(world, strike, host);
         break;
     }
 }

@@ -125,7 +125,36 @@ test_forget_says_that_the_disk_has_failed(void)
     box_free(box);
 }
 
+static void
+test_a_forgotten_node_admits_no_new_one(void)
+{
+    Box *box = two_owners();
+    BoxNode *newcomer = &box->nodes[2];
+
+    T_STR_EQ(forget(box, 0, 4), "+OK\r\n");
+    box_run(box, 2 * ORR_NS_PER_S);
+    box_kill(box, 2);
+    box_wipe(box, 2, false);
+    memset(newcomer->config.id.bytes, 0xff, 4);
+    for (size_t i = 0; i < box->count; i++) {
+        if (i != 2 && i != 4) {
+            box_cut(box, 2, i, true);
+        }
+    }
+    g_free((void *)(uintptr_t)newcomer->config.seeds);
+    newcomer->config.seeds = g_memdup2(&box->nodes[4].address, sizeof(OrrAddress));
+    newcomer->config.seed_count = 1;
+
+    box_boot(box, 2);
+    box_run(box, 5 * ORR_NS_PER_S);
+
+    T_EQ(box_view(box, 2).member_count, 1);
+    T_TRUE(box_traced(box, "admits no new one"));
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_forgotten_node_admits_no_new_one),
     TEST(test_forget_answers_when_it_is_stored),
     TEST(test_forget_says_that_the_disk_has_failed),
     TEST(test_an_empty_node_replaces_a_forgotten_primary),

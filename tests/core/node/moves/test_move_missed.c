@@ -313,6 +313,8 @@ test_a_cache_drops_called_off_keys_of_a_dead_source(void)
     box_free(box);
 }
 
+#define DUMP_OF_V "\"\\x00\\x01\\x76\\x09\\x00\\x41\\xfa\\x9f\\x7e\\x4d\\xbe\\xe9\\x7f\""
+
 static void
 test_an_overwrite_with_nothing_counts(void)
 {
@@ -323,11 +325,12 @@ test_an_overwrite_with_nothing_counts(void)
     owner = lose_all_disks(box);
     T_STR_EQ(ask(box, owner, "BITOP AND {b}0 {b}3"), ":0\r\n");
     T_STR_EQ(ask(box, owner, "HSETEX {b}1 PXAT 5 FIELDS 1 f 1"), ":1\r\n");
+    T_STR_EQ(ask(box, owner, "RESTORE {b}2 5 " DUMP_OF_V " ABSTTL REPLACE"), OK);
     box->on_frame = NULL;
     box_run(box, 2 * SECOND);
 
-    T_STR_EQ(ask(box, owner, "EXISTS {b}0 {b}1"), ":0\r\n");
-    T_STR_EQ(ask(box, owner, "EXISTS {b}2 {b}3"), ":2\r\n");
+    T_STR_EQ(ask(box, owner, "EXISTS {b}0 {b}1 {b}2"), ":0\r\n");
+    T_STR_EQ(ask(box, owner, "EXISTS {b}3"), ":1\r\n");
     box_free(box);
 }
 
