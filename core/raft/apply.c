@@ -85,9 +85,9 @@ index_before(const RaftLog *log, uint64_t last, size_t size)
 }
 
 /* A member keeps a quarter of a window of entries from before its snapshot in memory, so that a
- * follower that is a little behind needs no snapshot. A leader keeps up to `log_size_max` for
- * the members that answer: otherwise each snapshot could be outdated by the time it has
- * arrived. */
+ * follower that is a little behind needs no snapshot. For the members that answer, a leader
+ * keeps up to `log_size_max` and the size of its snapshot. A link that is faster than the
+ * proposals carries the snapshot before the log has grown by that much. */
 static uint64_t
 new_base(const OrrRaft *self)
 {
@@ -101,7 +101,8 @@ new_base(const OrrRaft *self)
             base = MIN(base, peer->snapshot != NULL ? peer->snapshot->index : peer->match);
         }
     }
-    uint64_t base_min = index_before(log, self->applied, self->config.log_size_max);
+    size_t kept_max = self->config.log_size_max + self->state.snapshot->size;
+    uint64_t base_min = index_before(log, self->applied, kept_max);
 
     return MAX(base, base_min);
 }

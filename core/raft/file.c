@@ -256,6 +256,15 @@ has_whole_header(OrrBytes content)
                orr_crc32c(0, orr_bytes(content.data, RAFT_FILE_HEAD - 4));
 }
 
+bool
+orr_raft_file_is_marked(OrrBytes content)
+{
+    const size_t heads = RAFT_FILE_HEAD + RAFT_BLOCK_HEAD;
+
+    return content.size > heads && has_whole_header(content) &&
+           content.size - heads > orr_load_u32(content.data + RAFT_FILE_HEAD + 4);
+}
+
 /* A power cut leaves some bytes of the header, and zeros in place of the others. */
 static bool
 has_torn_header(OrrBytes content, const uint8_t *header)
@@ -327,6 +336,7 @@ orr_raft_file_recover(const OrrFile *files, size_t count, OrrFileKind kind, cons
     orr_raft_log_init(&state->log);
     while (file != NULL && status == ORR_OK && state->disk == 0) {
         status = read_file(file, member, state, fault);
+        state->read_from = state->disk != 0 ? file->generation : 0;
         file = newest_below(files, count, kind, file->generation);
     }
     return status;

@@ -16,7 +16,7 @@
  * MARK has no body and repeats the sequence of the block before it. The member writes it when
  * that block is stored, and tells nobody of the block before the mark is stored, too. So a
  * broken block is damaged if its mark or a later block follows, and otherwise nothing depends
- * on it. OrrRaftConfig.one_sync gives up the wait for the mark.
+ * on it. OrrRaftConfig.one_sync gives up the wait for each mark but the first.
  */
 #ifndef ORR_RAFT_FILE_H
 #define ORR_RAFT_FILE_H
@@ -45,6 +45,7 @@ typedef struct RaftState {
     uint64_t commit; /* volatile in the paper; here it goes along with other writes */
     RaftLog log;
     RaftSnapshot *snapshot; /* or NULL */
+    uint32_t read_from;     /* the generation that recovery has read; 0: none */
 } RaftState;
 
 /* The position of a writer. */
@@ -92,5 +93,7 @@ void orr_raft_block_seal(uint8_t *block, uint32_t salt);
  * writes the reason to `fault`, which has RAFT_FAULT_SIZE bytes. */
 OrrStatus orr_raft_file_recover(const OrrFile *files, size_t count, OrrFileKind kind,
                                 const OrrId *member, RaftState *state, char *fault);
+/* True if the file has begun the mark of its first block, so that this block is synced. */
+bool orr_raft_file_is_marked(OrrBytes content);
 
 #endif

@@ -339,7 +339,8 @@ orr_raft_flush_follower(OrrRaft *self)
 void
 orr_raft_fetch(OrrRaft *raft, const OrrId *peer, const OrrAddress *address)
 {
-    raft->source = (RaftContact){*peer, *address, 0};
+    raft->source =
+        (RaftContact){*peer, address != NULL ? *address : (OrrAddress){.port = 0}, 0};
     raft->fetch_due = true;
     raft->due = true;
 }

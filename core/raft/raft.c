@@ -206,7 +206,9 @@ objection(const OrrRaft *self, const RaftMessage *message)
     }
     if (message->type == RAFT_FOUND && state->log_id == 0 &&
         message->index != orr_raft_founders_hash(self)) {
-        return "the sender has another list of founders";
+        return self->config.founder_count == 0
+                   ? "the sender wants to found a log, and this member has no list of founders"
+                   : "the sender has another list of founders";
     }
     if (message->type == RAFT_APPEND || message->type == RAFT_SNAPSHOT) {
         if (to_leader && !relayed) {

@@ -5,12 +5,48 @@
 #define FILE_SLACK (1u << 20) /* bytes by which a file may exceed twice its useful size */
 
 static void
-list_generations(OrrRaft *self, const OrrFile *files, size_t count)
+remove_file(OrrRaft *self, uint32_t generation)
+{
+    orr_effects_store(self->out, 0, self->config.file_kind, generation, ORR_STORE_REMOVE, false,
+                      ORR_BYTES_EMPTY);
+}
+
+static bool
+is_marked(const OrrRaft *self, const OrrFile *files, size_t count, uint32_t generation)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (files[i].kind == self->config.file_kind && files[i].generation == generation) {
+            return orr_raft_file_is_marked(files[i].content);
+        }
+    }
+    return false;
+}
+
+/* A start removes the files that it does not need before it writes, or interrupted starts would
+ * fill the disk. A file with a mark replaces all older ones. One without a mark has promised
+ * nothing, so the file just before it suffices. The new file then takes its generation: a power
+ * cut may undo the removal, and a greater generation would hide the new file. */
+static void
+sort_out_files(OrrRaft *self, const OrrFile *files, size_t count)
 {
     RaftStorage *storage = &self->storage;
+    uint32_t last = self->state.read_from;
+    uint32_t first = 0;
 
+    if (last == 0) {
+        last = UINT32_MAX;
+    } else if (is_marked(self, files, count, last)) {
+        first = last;
+    } else if (is_marked(self, files, count, last - 1)) {
+        first = --last;
+    }
     for (size_t i = 0; i < count; i++) {
-        if (files[i].kind == self->config.file_kind) {
+        if (files[i].kind != self->config.file_kind) {
+            continue;
+        }
+        if (files[i].generation < first || files[i].generation > last) {
+            remove_file(self, files[i].generation);
+        } else {
             g_array_append_val(storage->old_generations, files[i].generation);
             storage->file.generation = MAX(storage->file.generation, files[i].generation);
         }
@@ -43,7 +79,7 @@ orr_raft_recover(OrrRaft *self, const OrrFile *files, size_t count)
     }
     /* The file may have a torn end, and after a killed process its bytes may not be synced. So
      * nothing counts as stored until it is in a new file. */
-    list_generations(self, files, count);
+    sort_out_files(self, files, count);
     self->storage.new_file_due = true;
     self->storage.promises = 1;
     return ORR_OK;
@@ -90,13 +126,6 @@ orr_raft_unstore_after(OrrRaft *self, uint64_t index)
     self->following.verified = MIN(self->following.verified, index);
 }
 
-static void
-remove_file(OrrRaft *self, uint32_t generation)
-{
-    orr_effects_store(self->out, 0, self->config.file_kind, generation, ORR_STORE_REMOVE, false,
-                      ORR_BYTES_EMPTY);
-}
-
 /* The bytes are in the memory from orr_effects_reserve(). */
 static void
 append_to_file(OrrRaft *self, uint64_t op, size_t size)
@@ -114,8 +143,7 @@ write_mark(OrrRaft *self, uint64_t op)
 }
 
 /* A file takes no write after a failed one. The member removes a new file at once, because the
- * disk may be full. It keeps one with a whole first block: a power cut could bring that back,
- * and it would then hide a later file with a lower generation. */
+ * disk may be full, and the next attempt takes its generation. */
 static void
 on_write_failed(OrrRaft *self)
 {
@@ -124,8 +152,8 @@ on_write_failed(OrrRaft *self)
     if (!storage->failed) {
         orr_raft_note(self, NULL, "a write failed");
     }
-    if (storage->file.sequence == 1 && !storage->marking) {
-        remove_file(self, storage->file.generation);
+    if (storage->file.sequence == 1) {
+        remove_file(self, storage->file.generation--);
         storage->file.sequence = 0;
     }
     storage->failed = true;
@@ -160,7 +188,8 @@ orr_raft_on_stored(OrrRaft *self, OrrStatus status)
     bool promises_waited = !orr_raft_promises_stored(self);
 
     g_assert(storage->writing);
-    if (status == ORR_OK && !storage->marking && !self->config.one_sync) {
+    if (status == ORR_OK && !storage->marking &&
+        (!self->config.one_sync || storage->file.sequence == 1)) {
         storage->marking = true;
         write_mark(self, ++storage->op);
         return;

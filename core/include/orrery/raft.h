@@ -74,10 +74,10 @@ typedef enum OrrRaftDiscard {
 typedef struct OrrRaftConfig {
     OrrId self;
     uint64_t seed; /* draw it at random for each start: ids of disks and reads come from it */
-    /* The first members; copied. Each of them has the same list, in any order, and may keep it
-     * for later starts. They found a log whenever all of them run and none has a log. So a sole
-     * founder must drop the list once the group has grown. A member that is added later has no
-     * list. */
+    /* The first members, all voters; copied. Each of them has the same list, in any order, and
+     * may keep it for later starts. They found a log whenever all of them run and none has a
+     * log. So a sole founder must drop the list once the group has grown. A member that is
+     * added later has no list. */
     const OrrRaftMember *founders;
     size_t founder_count;
     /* A follower starts an election after one to two times this silence. All members need the
@@ -94,9 +94,9 @@ typedef struct OrrRaftConfig {
     OrrFileKind file_kind;   /* the machine owns all files of this kind; ORR_FILE_LOG */
     OrrRaftDiscard discard;
     /* A write takes two syncs: one for its bytes, and one for a mark that tells later damage
-     * from a torn write. With `one_sync` the mark is not synced. If a power cut or a full disk
-     * then takes the mark, and that write is damaged later, the member forgets its promises
-     * unnoticed. */
+     * from a torn write. With `one_sync` only the first mark of a file is synced. If a power
+     * cut or a full disk then takes the mark, and that write is damaged later, the member
+     * forgets its promises unnoticed. */
     bool one_sync;
     bool hold_joint;  /* a joint configuration lasts until orr_raft_end_joint() */
     uint64_t planted; /* bugs for the tests of the library; leave it 0 */
@@ -224,7 +224,7 @@ ORR_API ORR_MUST_USE OrrStatus orr_raft_transfer(OrrRaft *raft, const OrrId *to)
 
 /* Asks any holder of the log for the committed entries that this follower lacks, or for a
  * snapshot. Neither has to be in the configuration. The exchange ends when the follower has
- * caught up or a message is lost; call again while the peer is ahead. */
+ * caught up or a message is lost; call again while the peer is ahead. `address` may be NULL. */
 ORR_API void orr_raft_fetch(OrrRaft *raft, const OrrId *peer, const OrrAddress *address);
 
 /* Lets a follower or pre-candidate forget its leader now, and ask for pre-votes by `at_ns`, for

@@ -43,6 +43,15 @@ rig_disk_add(RigDisk *disk, uint32_t generation, OrrBytes bytes)
     g_array_append_val(disk->files, file);
 }
 
+static bool
+has_room(const RigDisk *disk, size_t size)
+{
+    for (size_t i = 0; i < disk->files->len; i++) {
+        size += file_at(disk, i)->removed ? 0 : file_at(disk, i)->bytes->len;
+    }
+    return !disk->full && (disk->room == 0 || size <= disk->room);
+}
+
 void
 rig_disk_store(Rig *rig, RigDisk *disk, const OrrEffect *effect)
 {
@@ -58,7 +67,7 @@ rig_disk_store(Rig *rig, RigDisk *disk, const OrrEffect *effect)
         rig_disk_add(disk, effect->store.generation, orr_bytes("", 0));
         file = file_at(disk, disk->files->len - 1);
     }
-    file->broken |= disk->full;
+    file->broken |= !has_room(disk, effect->store.bytes.size);
     if (!file->broken) {
         g_byte_array_append(file->bytes, effect->store.bytes.data,
                             (guint)effect->store.bytes.size);

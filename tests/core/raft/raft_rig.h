@@ -28,6 +28,7 @@ typedef struct RigDisk {
     GArray *files; /* RigFile */
     OrrTime latency_ns;
     bool full;
+    size_t room;  /* bytes that all files may have together; 0: no limit */
     bool stalled; /* the disk reports no result */
     uint64_t op;  /* the write under way, or 0 */
     uint32_t op_generation;

@@ -522,7 +522,44 @@ test_cached_checksums_follow_the_log(void)
     orr_raft_log_clear(&log);
 }
 
+/* The process ends in a compaction, and then in five starts, at each stage of the new file. */
+static void
+test_interrupted_writes_leave_room(void)
+{
+    enum { TORN, WHOLE, MARKED, STAGES };
+
+    for (unsigned stage = TORN; stage < STAGES; stage++) {
+        Rig *rig = story_of(1, 1);
+        RigDisk *disk = &rig->members[S1].disk;
+
+        rig->padding = 20000;
+        disk->room = 45000;
+        story_propose(rig, S1, 1, 8);
+        T_EQ(rig_compact(rig, S1), ORR_OK);
+        story_propose(rig, S1, 1, 8);
+        T_EQ(rig_compact(rig, S1), ORR_OK);
+        rig_time(rig, S1);
+        for (unsigned start = 0; start < 5; start++) {
+            if (stage == MARKED) {
+                OrrEvent stored = rig_disk_finish(disk);
+
+                T_EQ(rig_step(rig, S1, &stored), ORR_OK);
+            } else if (stage == TORN) {
+                g_byte_array_set_size(rig_disk_newest(disk)->bytes, 15000);
+            }
+            rig_kill(rig, S1);
+            T_EQ(rig_start(rig, S1), ORR_OK);
+        }
+        rig_run(rig, 3 * TIMEOUT_NS);
+
+        T_EQ(rig_leader(rig), S1);
+        T_EQ(rig->members[S1].commands, 2);
+        story_end(rig);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_interrupted_writes_leave_room),
     TEST(test_a_torn_write_is_dropped),
     TEST(test_no_flipped_bit_loses_an_entry_silently),
     TEST(test_a_damaged_file_is_refused_or_discarded),

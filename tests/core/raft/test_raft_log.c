@@ -344,7 +344,35 @@ test_reordering_does_not_multiply_a_snapshot(void)
     story_end(rig);
 }
 
+/* The log grows by more than `log_size_max` while the snapshot is under way. */
+static void
+test_a_snapshot_may_be_larger_than_the_log(void)
+{
+    Meter meter = {0};
+    Rig *rig = metered_story(3, &meter);
+
+    rig->padding = 500000;
+    rig_kill(rig, S3);
+    rig_run(rig, TIMEOUT_NS);
+    story_propose(rig, S1, 150, 87);
+    T_EQ(rig_compact(rig, S1), ORR_OK);
+    T_EQ(rig_start(rig, S3), ORR_OK);
+    rig->network.latency_ns = HEARTBEAT_NS / 2;
+    for (unsigned i = 0; i < 250; i++) {
+        story_propose(rig, S1, 10, 87);
+        rig_run(rig, HEARTBEAT_NS);
+        for (size_t member = S1; i % 10 == 0 && member <= S3; member++) {
+            rig_compact(rig, member);
+        }
+    }
+
+    T_TRUE(rig->members[S3].commands > 2600);
+    T_EQ(rig->members[S3].snapshots_taken, 1);
+    story_end(rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_snapshot_may_be_larger_than_the_log),
     TEST(test_reordering_does_not_multiply_a_snapshot),
     TEST(test_proposals_are_batched),
     TEST(test_the_window_bounds_a_slow_follower),
