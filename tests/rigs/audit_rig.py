@@ -152,10 +152,17 @@ class Cluster:
                 need(lambda: replica.ask("CLUSTER", "REPLICATE", primary.ask("CLUSTER", "MYID")) == b"OK", "a replica joins")
         need(lambda: all(server.is_ready() for server in self.servers) and
              self.servers[0].ask("CLUSTER", "NODES").count(b"slave") == sum(sizes) - len(sizes), "the cluster forms")
+        if kind != "orreryd":
+            need(self.has_distinct_epochs, "the epochs stop rising")
         self.client = Client([server.port for server in self.servers])
 
     def __str__(self):
         return self.servers[0].name
+
+    def has_distinct_epochs(self):
+        views = [{line.split()[0]: line.split()[6] for line in server.ask("CLUSTER", "NODES").splitlines() if b"master" in line}
+                 for server in self.servers]
+        return all(view == views[0] for view in views) and len(set(views[0].values())) == len(self.shards)
 
     def run(self, command, key, *words):
         answer = self.client.run(key, command, key, *words)

@@ -93,6 +93,64 @@ def notices_a_flush():
     check((process.returncode, said["result"], said["changed_primaries"]) == (1, "failed", 1), "a copy says that keys may be lost", said)
 
 
+def begin_slowly(*words):
+    return spawn([ORRERY, *words, "--json", "--timeout", "60s", "--keys-per-second", 1000, "--p99", 0],
+                 stdout=subprocess.PIPE, env={**os.environ, "XDG_STATE_HOME": WORK})
+
+
+def during_scan(cluster, words, action):
+    """Runs the action when the tool has read the first primary, and has not read all of the second."""
+    second = cluster.servers[1]
+    second.ask("CONFIG", "RESETSTAT")
+    process = begin_slowly(*words)
+    need(lambda: b"cmdstat_scan:" in second.ask("INFO", "commandstats"), "the second primary is scanned")
+    process.send_signal(signal.SIGSTOP)
+    action()
+    process.send_signal(signal.SIGCONT)
+    return {**json.loads(process.communicate()[0]), "code": process.returncode}
+
+
+def notices_moving_keys(kind):
+    cluster, node = Cluster(kind, [1, 1]), Cluster("orreryd", [1]).servers[0]
+    first, second = cluster.servers
+    keys = [f"{{a}}{i}" for i in range(2000)]
+    second.ask("MSET", *[word for key in keys for word in (key, 1)])
+    first.ask("CLUSTER", "SETSLOT", slot_of("a"), "IMPORTING", second.ask("CLUSTER", "MYID"))
+    second.ask("CLUSTER", "SETSLOT", slot_of("a"), "MIGRATING", first.ask("CLUSTER", "MYID"))
+
+    def migrate(some):
+        return lambda: second.ask("MIGRATE", "127.0.0.1", first.port, "", 0, 30000, "KEYS", *some)
+
+    has(during_scan(cluster, ["copy", cluster, node, "-y"], migrate(keys[:200])), f"{kind}: a copy notices keys that move", code=1, copied=0)
+    has(during_scan(cluster, ["warm", node, cluster], migrate(keys[200:400])), f"{kind}: warming lists them anew", code=0, loaded=2000)
+
+
+def notices_a_slot_that_returns():
+    cluster = Cluster("orreryd", [1, 1])
+    first, second = cluster.servers
+    second.ask("MSET", *[word for i in range(2000) for word in (f"{{a}}{i}", 1)])
+
+    def move_and_return():
+        for giver, taker in ((second, first), (first, second)):
+            need(lambda: giver.ask("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", 16383, 16383, "NODE", taker.ask("CLUSTER", "MYID")) == b"OK", "a move begins")
+            need(lambda: b"success" in giver.ask("CLUSTER", "GETSLOTMIGRATIONS")[0], "and ends")
+
+    said = during_scan(cluster, ["keys", cluster], move_and_return)
+    check(said["code"] != 0 and "may have moved" in said["warnings"][0], "a count notices a slot that has left and returned", said)
+
+
+def notices_a_flushed_source():
+    giver, taker = (Cluster("orreryd", [1]).servers[0] for _ in range(2))
+    giver.ask("MSET", *[word for i in range(1000) for word in (f"{{a}}{i}", 1)])
+    process = begin_slowly("copy", giver, taker, "-y")
+    need(lambda: taker.ask("DBSIZE") > 0, "the copy begins")
+    process.send_signal(signal.SIGSTOP)
+    giver.ask("FLUSHALL")
+    process.send_signal(signal.SIGCONT)
+    said = json.loads(process.communicate()[0])
+    check((process.returncode, said["source_failed"]) == (1, True), "a copy says that the source may have lost keys", said)
+
+
 def to_single_server():
     single = Server("redis", source.spare_port, ["--cluster-enabled", "no"])
     connection = Connection(single.port)
@@ -120,5 +178,9 @@ asks_first()
 names_the_window()
 copies()
 notices_a_flush()
+notices_moving_keys("redis")
+notices_moving_keys("orreryd")
+notices_a_slot_that_returns()
+notices_a_flushed_source()
 to_single_server()
 finish()

@@ -114,6 +114,16 @@ def kept(ports):
     check(steer(ports[5], "--abort", "--rollback")["result"] == "aborted" and owned(ports[4]) == before, "aborted, nothing has moved")
     steer(ports[0], "--attach", code=1)
 
+    steer(ports[0], "--detach", *window(2), *drain)
+    watcher = spawn([ORRERY, "rebalance", "--attach", "--progress", "always", at], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
+    watcher.stderr.read(1)  # The line of progress comes when the program watches the plan.
+    watcher.send_signal(signal.SIGSTOP)
+    steer(ports[0], "--abort", "--rollback")
+    first = steer(ports[0], "--detach", *window(2), *drain)
+    watcher.send_signal(signal.SIGCONT)
+    check("a newer one" in watcher.stderr.read() and watcher.wait() == 1, "a run whose plan was replaced has stopped")
+    steer(ports[0], "--abort", "--rollback")
+
     run = subprocess.Popen([ORRERY, "rebalance", "--progress", "always", "--keys-per-second", "20", "--p99", "0", *drain, at],
                            stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
     wait_for(lambda: owned(ports[4]) < before, 20)

@@ -46,7 +46,7 @@ if get_option('daemon')
       suite: ['tools', 'servers'], timeout: 240)
   endforeach
   test('live_copy', find_program('live_copy.py'), args: [orrery_exe, orreryd_exe],
-    suite: ['tools', 'servers'], timeout: 240)
+    suite: ['tools', 'servers'], timeout: 300)
   foreach part : ['databases', 'formats', 'vectors', 'limits', 'members']
     test('peers_tools_' + part, find_program('peers_tools.py'),
       args: [orrery_exe, orreryd_exe, part], suite: ['tools', 'servers'], timeout: 240)

@@ -151,6 +151,7 @@ SimCensus *
 sim_census_new(SimWalk *walk, bool measure)
 {
     SimCensus *self = g_new0(SimCensus, 1);
+    uint64_t moves = sim_servers_moves_stamp(walk->servers);
 
     self->walk = walk;
     self->keys = g_array_new(FALSE, FALSE, sizeof(SimCensusKey));
@@ -179,10 +180,11 @@ sim_census_new(SimWalk *walk, bool measure)
                                             row->server->trouble));
         }
     }
-    if (!sim_servers_are_unchanged(walk->servers)) {
-        g_ptr_array_add(
-            self->warnings,
-            g_strdup("slots may have changed their owner meanwhile; run the command again"));
+    if (!sim_servers_are_unchanged(walk->servers) ||
+        sim_servers_moves_stamp(walk->servers) != moves) {
+        g_ptr_array_add(self->warnings,
+                        g_strdup("keys may have moved between the primaries meanwhile; run the "
+                                 "command again when no slot moves"));
     }
     sim_walk_clear(walk);
     return self;

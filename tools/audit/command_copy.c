@@ -88,26 +88,52 @@ count_evictions(SimServers *target, guint index)
         sim_servers_call(target, sim_server(target, index), "INFO stats"), "evicted_keys");
 }
 
+/* Takes sim_copy_stamp() of each server; the caller frees the array. */
+static GArray *
+take_stamps(SimServers *servers)
+{
+    GArray *stamps = g_array_new(FALSE, FALSE, sizeof(uint64_t));
+
+    for (guint i = 0; i < servers->all->len; i++) {
+        uint64_t stamp = sim_copy_stamp(servers, sim_server(servers, i), true);
+
+        g_array_append_val(stamps, stamp);
+    }
+    return stamps;
+}
+
+static uint64_t
+count_changed_primaries(SimServers *servers, const GArray *stamps)
+{
+    uint64_t count = 0;
+
+    for (guint i = 0; i < stamps->len; i++) {
+        SimServer *server = sim_server(servers, i);
+
+        count += server->is_primary &&
+                 sim_copy_stamp(servers, server, true) != g_array_index(stamps, uint64_t, i);
+    }
+    return count;
+}
+
 static void
 copy_and_count_losses(SimCopy *copy, const SimCensus *census)
 {
     SimServers *target = copy->walk->target;
     guint count = target->all->len;
     g_autofree uint64_t *before = g_new(uint64_t, count);
-    g_autofree uint64_t *stamps = g_new(uint64_t, count);
+    g_autoptr(GArray) stamps = take_stamps(target);
 
     for (guint i = 0; i < count; i++) {
         before[i] = count_evictions(target, i);
-        stamps[i] = sim_copy_stamp(target, sim_server(target, i), true);
     }
     sim_copy_run(copy, census);
     for (guint i = 0; i < count; i++) {
-        SimServer *server = sim_server(target, i);
         uint64_t after = count_evictions(target, i);
 
-        copy->shaken += server->is_primary && sim_copy_stamp(target, server, true) != stamps[i];
         copy->evicted += after - MIN(after, before[i]);
     }
+    copy->shaken = count_changed_primaries(target, stamps);
 }
 
 static bool
@@ -153,7 +179,12 @@ conclude(const SimCopy *copy, bool complete, bool started, GString *json)
         g_string_append(text, "a primary of the target has failed, changed or was flushed, so "
                               "copied keys may be lost; the same command copies them again\n");
     }
+    if (copy->source_failed) {
+        g_string_append(text, "a primary of the source has failed, changed or was flushed, so "
+                              "it may have lost the keys that were gone\n");
+    }
     sim_text_member(json, "result", result);
+    cli_json_bool(json, "source_failed", copy->source_failed);
     cli_json_uint(json, "changed_primaries", copy->shaken);
     cli_json_uint(json, "copied", copy->copied);
     cli_json_uint(json, "copied_bytes", copy->bytes);
@@ -179,6 +210,7 @@ count_and_copy(SimWalk *walk, const SimOptions *options)
     g_autoptr(GString) json = cli_json_begin();
     g_autoptr(GString) reason = g_string_new("");
     g_autoptr(SimCensus) census = NULL;
+    g_autoptr(GArray) source_stamps = take_stamps(walk->servers);
     g_autofree uint64_t *new_bytes = g_new0(uint64_t, ORR_SLOT_COUNT);
     bool may_evict = sim_options_has(options, "evict");
     bool complete = false;
@@ -210,7 +242,9 @@ count_and_copy(SimWalk *walk, const SimOptions *options)
     if (starts) {
         sim_walk_reconnect(walk);
         copy_and_count_losses(&copy, census);
-        complete = (copy.evicted == 0 || may_evict) && copy.shaken == 0;
+        copy.source_failed =
+            copy.gone > 0 && count_changed_primaries(walk->servers, source_stamps) > 0;
+        complete = (copy.evicted == 0 || may_evict) && copy.shaken == 0 && !copy.source_failed;
     }
     return conclude(&copy, complete, starts, json);
 }

@@ -268,10 +268,11 @@ repair(SimAuditShard *shard)
         suspect->repaired = (verdict == SIM_AUDIT_EQUAL || verdict == SIM_AUDIT_CHANGING) &&
                             troubles == count_troubles(shard);
         if (!suspect->repaired) {
-            suspect->failure =
-                g_strdup(verdict == SIM_AUDIT_DIFFERENT
-                             ? "it was written again, and still differs"
-                             : "it was written again, but could not be compared afterwards");
+            suspect->failure = g_strdup(
+                verdict == SIM_AUDIT_DIFFERENT
+                    ? "it was written again, and still differs. A member that is cut off gets "
+                      "that write later"
+                    : "it was written again, but could not be compared afterwards");
         }
     }
 }

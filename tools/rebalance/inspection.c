@@ -114,6 +114,7 @@ note_error(SimInspection *self, uint32_t shard, const SimAnswer *answer)
     if (sim_answer_is_error(answer) && self->trouble == NULL) {
         self->trouble = g_strdup_printf("the keys of %s cannot be counted: %s",
                                         sim_shards_name(self->shards, shard), answer->text);
+        self->is_denied = self->nodes[shard].server->trouble == NULL;
     }
 }
 

@@ -29,6 +29,7 @@ typedef struct SimInspection {
     GArray *open;                   /* of SimPlanOpen; `node` is a shard */
     GArray *strays;                 /* of SimStray, after sim_inspection_find_strays() */
     char *trouble;                  /* the first count that failed; or NULL */
+    bool is_denied;                 /* The node has answered that count with an error. */
 } SimInspection;
 
 SimInspection *sim_inspection_new(SimShards *shards);

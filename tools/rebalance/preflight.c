@@ -236,10 +236,12 @@ sim_preflight_cluster(SimPreflight *self, const GPtrArray *under_way, GArray *op
     g_array_set_size(nodes->open, 0);
     sim_inspection_find_strays(self->inspection);
     if (self->inspection->trouble != NULL) {
-        sim_preflight_refuse(self, SIM_TOPIC_RIGHTS,
-                             "%s. The user needs CLUSTER "
-                             "COUNTKEYSINSLOT and SELECT",
-                             self->inspection->trouble);
+        bool denied = self->inspection->is_denied;
+
+        sim_preflight_refuse(self, denied ? SIM_TOPIC_RIGHTS : SIM_TOPIC_NODES, "%s. %s",
+                             self->inspection->trouble,
+                             denied ? "The user needs CLUSTER COUNTKEYSINSLOT and SELECT"
+                                    : "Try again when it answers");
         return;
     }
     sim_preflight_open_slots(self, moving, open);

@@ -224,7 +224,7 @@ follow(SimSteer *self, OrrRebalanceView *view, SimRebalanceOutcome *outcome, GEr
         heard_us = g_get_monotonic_time();
         looks = next.slots_done == view->slots_done ? looks + 1 : 0;
         if (next.version > view->version) {
-            g_set_error(error, SIM_FAULT, SIM_FAULT_DATA,
+            g_set_error(error, SIM_FAULT, SIM_EXIT_NOT_ALL,
                         "the plan has ended, and a newer one has replaced it; see --status");
             return false;
         }

@@ -161,6 +161,7 @@ sim_warm_list(SimWarm *warm, const char *path, bool hottest)
     note_databases(warm);
     greet(warm);
     for (uint64_t count = count_keys(warm);;) {
+        uint64_t moves = sim_servers_moves_stamp(warm->servers);
         SimFile *file = sim_file_new(path, &warm->error);
 
         if (file == NULL) {
@@ -175,7 +176,8 @@ sim_warm_list(SimWarm *warm, const char *path, bool hottest)
                                    : g_strdup_printf("%s: %s", failed->name, failed->trouble);
 
         if (failed == NULL && !sim_walk_is_interrupted() &&
-            sim_servers_are_unchanged(warm->servers)) {
+            sim_servers_are_unchanged(warm->servers) &&
+            sim_servers_moves_stamp(warm->servers) == moves) {
             warm->source_has_shrunk = count_keys(warm) < count;
             if (!sim_file_finish(file, &warm->error)) {
                 warm->error->code = SIM_FAULT_IO;

@@ -87,6 +87,7 @@ orr_info_stats(OrrInfo *info)
                     orr_ledger_total(orr_replication_ledger(info->node->replication)));
     orr_info_number(info, "orrery_ledger_incomplete_from",
                     orr_replication_ledger_gap(info->node->replication));
+    orr_info_number(info, "orrery_keys_moved_in", counts->keys_moved_in);
     orr_info_text(info, "orrery_moves_waiting", waiting);
 }
 
