@@ -649,6 +649,11 @@ sim_model_lww_write(const ModelSight *sight, const ModelEffect *effect, const Mo
         key->is_adrift |= is_unseen;
     }
     if (effect->act == MODEL_EVICTS) {
+        /* A source that has not heard of the move still has the key, and must not undo this. */
+        if (sight->host->takes_writes && is_complete(sight->host) &&
+            has_come_by_move(sight->host, key)) {
+            follow_move(sight);
+        }
         key->evicted_ns = key->gone_ns = model->world->now_ns;
         return;
     }
