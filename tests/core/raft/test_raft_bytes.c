@@ -558,7 +558,34 @@ test_interrupted_writes_leave_room(void)
     }
 }
 
+/* A power cut brings the previous file back, and a second one ends the next start. */
+static void
+test_one_sync_syncs_the_first_mark(void)
+{
+    Rig *rig = rig_new(2, 2, 1);
+    RigDisk *disk = &rig->members[S2].disk;
+
+    rig->members[S2].config.one_sync = true;
+    story_start(rig);
+    disk->full = true;
+    story_propose(rig, S1, 1, 8);
+    disk->full = false;
+    rig_run(rig, TIMEOUT_NS + HEARTBEAT_NS);
+    T_EQ(rig->members[S1].commands, 1);
+
+    for (guint i = 0; i < disk->files->len; i++) {
+        g_array_index(disk->files, RigFile, i).removed = false;
+    }
+    rig_cut_power(rig, S2, false);
+    T_EQ(rig_start(rig, S2), ORR_OK);
+    rig_cut_power(rig, S2, false);
+
+    T_EQ(recovered_index(rig), 3);
+    story_end(rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_one_sync_syncs_the_first_mark),
     TEST(test_interrupted_writes_leave_room),
     TEST(test_a_torn_write_is_dropped),
     TEST(test_no_flipped_bit_loses_an_entry_silently),

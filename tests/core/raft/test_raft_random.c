@@ -115,6 +115,21 @@ crash(Run *run, size_t member)
     }
 }
 
+/* The member ends again and again before, in and just after the first write of its start. */
+static void
+crash_in_starts(Run *run, size_t member)
+{
+    RigDisk *disk = &run->rig->members[member].disk;
+
+    for (uint64_t left = 2 + below(run, 6); left > 0; left--) {
+        disk->full = below(run, 4) == 0;
+        crash(run, member);
+        rig_start_all(run->rig);
+        rig_run(run->rig, (OrrTime)below(run, 3 * (uint64_t)disk->latency_ns / 2 + 1));
+    }
+    disk->full = false;
+}
+
 static void
 cut_all_power(Run *run, size_t member)
 {
@@ -260,6 +275,7 @@ static const Action ACTION_TABLE[] = {
     {"transfer", transfer, 6, 90},
     {"change members", change_members, 10, 90},
     {"crash", crash, 10, 40},
+    {"crash in starts", crash_in_starts, 4, 40},
     {"cut all power", cut_all_power, 1, 0},
     {"wipe", wipe, 1, 20},
     {"rot", rot, 1, 20},
