@@ -2,8 +2,9 @@
 #include "group/machine.h"
 
 #define LOOPBACK_MAX (4u << 20) /* bytes */
+#define RECIPIENT_SIZE 8u
 
-G_STATIC_ASSERT(GROUP_NAME_SIZE + ORR_GROUP_DATAGRAM_MAX <= GROUP_CONTENT_MAX);
+G_STATIC_ASSERT(RECIPIENT_SIZE + GROUP_NAME_SIZE + ORR_GROUP_DATAGRAM_MAX <= GROUP_CONTENT_MAX);
 
 void
 orr_group_put_name(OrrWriter *writer, const char *name)
@@ -64,17 +65,21 @@ orr_group_refuse(OrrGroup *self, const OrrAddress *from, const char *reason)
     return ORR_REFUSED;
 }
 
+/* A member that has taken over an address drops the messages for its previous holder. */
 static OrrStatus
 on_message(OrrGroup *self, OrrBytes content)
 {
     OrrReader reader = {content, false};
+    const uint8_t *recipient = orr_take(&reader, RECIPIENT_SIZE);
     char name[GROUP_NAME_SIZE];
 
     orr_group_take_name(&reader, name);
     if (reader.failed) {
         return ORR_MALFORMED;
     }
-    orr_group_add_news(self, ORR_GROUP_MESSAGE, name, reader.rest);
+    if (memcmp(recipient, self->sender.self.bytes, RECIPIENT_SIZE) == 0) {
+        orr_group_add_news(self, ORR_GROUP_MESSAGE, name, reader.rest);
+    }
     return ORR_OK;
 }
 
@@ -117,6 +122,9 @@ on_own_name(OrrGroup *self, const OrrAddress *from, const OrrMessage *message)
         message->publication.channel.data[0] == GROUP_NAME_CLAIM) {
         orr_group_on_name_claim(self, from, message->publication.message);
         return ORR_REFUSED;
+    }
+    if (orr_address_compare(from, &self->config.address) == 0) {
+        return ORR_REFUSED; /* This member has written to the previous holder of its address. */
     }
     return orr_group_refuse(self, from, "the name of this member; give each member its own");
 }
@@ -176,6 +184,17 @@ orr_group_deliver_loopback(OrrGroup *self)
     g_byte_array_set_size(self->loopback, 0);
 }
 
+/* The rest of the message is in `content` already. */
+static void
+send_content(OrrGroup *self, const OrrGroupMember *to, OrrEffects *out)
+{
+    OrrId id = orr_group_id_of(to->name);
+
+    memcpy(self->content->data, id.bytes, RECIPIENT_SIZE);
+    orr_group_publish(self, &to->address, GROUP_MESSAGE,
+                      orr_bytes(self->content->data, self->content->len), out);
+}
+
 OrrStatus
 orr_group_send(OrrGroup *group, const char *to, OrrBytes message, OrrEffects *out)
 {
@@ -191,20 +210,20 @@ orr_group_send(OrrGroup *group, const char *to, OrrBytes message, OrrEffects *ou
     if (to != NULL && member == own) {
         return send_to_self(group, message);
     }
-    g_byte_array_set_size(group->content, (guint)(GROUP_NAME_SIZE + message.size));
-    OrrWriter writer = {group->content->data, 0};
+    g_byte_array_set_size(group->content,
+                          (guint)(RECIPIENT_SIZE + GROUP_NAME_SIZE + message.size));
+    OrrWriter writer = {group->content->data, RECIPIENT_SIZE};
 
     orr_group_put_name(&writer, group->name);
     orr_put_bytes(&writer, message);
-    OrrBytes content = orr_bytes(writer.buffer, writer.used);
-
+    g_byte_array_set_size(group->content, (guint)writer.used);
     if (to != NULL) {
-        orr_group_publish(group, &member->address, GROUP_MESSAGE, content, out);
+        send_content(group, member, out);
         return ORR_OK;
     }
     for (size_t i = 0; (member = orr_group_member(group, i)) != NULL; i++) {
         if (member != own) {
-            orr_group_publish(group, &member->address, GROUP_MESSAGE, content, out);
+            send_content(group, member, out);
         }
     }
     return ORR_OK;

@@ -261,6 +261,9 @@ on_event(OrrGroup *self, const OrrEvent *event)
     case ORR_EVENT_LEAVE:
         return on_leave(self);
     case ORR_EVENT_SEEDS:
+        if (event->seeds.addresses == NULL && event->seeds.count > 0) {
+            return ORR_INVALID;
+        }
         orr_group_set_seeds(self, event->seeds.addresses, event->seeds.count);
         orr_group_begin_founding(self);
         break;

@@ -35,9 +35,9 @@
 #define GROUP_LONG_AGO (INT64_MIN / 2)
 #define GROUP_JUDGES_MAX 64u
 
-/* A name is its size as u8, then its characters. */
+/* A name is its size as u8, then its characters. A recipient is the first 8 bytes of its id. */
 typedef enum GroupChannel {
-    GROUP_MESSAGE = 1,           /* the sender's name | bytes of the application */
+    GROUP_MESSAGE = 1,           /* recipient | the sender's name | bytes of the application */
     GROUP_RAFT = 2,              /* the sender's election timeout u64 | a frame of Raft */
     GROUP_METADATA_REQUEST = 3,  /* for each member, the first bits of its id u32 */
     GROUP_METADATA = 4,          /* for each: name | incarnation u64 | size u16 | metadata */

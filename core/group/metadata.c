@@ -16,7 +16,7 @@
 bool
 orr_group_is_current(const GroupPeer *peer, const OrrMember *member)
 {
-    return peer != NULL && peer->incarnation >= member->incarnation;
+    return peer != NULL && peer->incarnation == member->incarnation;
 }
 
 /* Returns true if the metadata was news. */
@@ -31,7 +31,7 @@ take(OrrGroup *self, const OrrId *id, const char *name, uint64_t incarnation, Or
         g_strlcpy(peer->name, name, sizeof peer->name);
         peer->shown.name = peer->name;
         g_hash_table_insert(self->view.peers, &peer->id, peer);
-    } else if (incarnation <= peer->incarnation) {
+    } else if (incarnation == peer->incarnation) {
         return false;
     }
     peer->incarnation = incarnation;
@@ -175,7 +175,10 @@ orr_group_on_metadata(OrrGroup *self, const OrrAddress *from, OrrBytes content)
         OrrId id = orr_group_id_of(name);
         const OrrMember *member = orr_members_find(self->context.members, &id);
 
+        /* An earlier process may have had a greater incarnation. The member refutes only
+         * records, so metadata counts only with its record. */
         if (member != NULL && member != self->context.members->self &&
+            incarnation == member->incarnation &&
             take(self, &id, name, incarnation, orr_bytes(data, size))) {
             self->metadata.source = *from; /* it may have more */
         }

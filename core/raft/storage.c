@@ -143,7 +143,8 @@ write_mark(OrrRaft *self, uint64_t op)
 }
 
 /* A file takes no write after a failed one. The member removes a new file at once, because the
- * disk may be full, and the next attempt takes its generation. */
+ * disk may be full, and the next attempt takes its generation. It keeps one with a stored first
+ * block, which may hold the permission of a first start. */
 static void
 on_write_failed(OrrRaft *self)
 {
@@ -152,7 +153,7 @@ on_write_failed(OrrRaft *self)
     if (!storage->failed) {
         orr_raft_note(self, NULL, "a write failed");
     }
-    if (storage->file.sequence == 1) {
+    if (storage->file.sequence == 1 && !storage->marking) {
         remove_file(self, storage->file.generation--);
         storage->file.sequence = 0;
     }

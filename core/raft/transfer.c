@@ -120,6 +120,9 @@ orr_raft_transfer(OrrRaft *raft, const OrrId *to)
     size_t place = to != NULL ? orr_raft_members_find(&raft->members, to)
                               : best_successor(raft, UNHEALTHY);
 
+    if (to == NULL && place == RAFT_NOBODY) {
+        place = best_successor(raft, RAFT_BLOCKED);
+    }
     if (!can_succeed(raft, place)) {
         return ORR_NOT_FOUND;
     }

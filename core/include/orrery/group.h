@@ -66,7 +66,8 @@ typedef struct OrrGroupConfig {
     const char *secret;
     unsigned voters; /* 1 to ORR_GROUP_VOTERS_MAX; the default is 3 */
     /* A lease lasts 7/8 of this, and a failed leader has a successor after one to two times
-     * this. From 10 ms to an hour; the default is 1 s. A rolling restart may change it. */
+     * this. From 10 ms to an hour; the default is 1 s. A rolling restart may change it. Until
+     * it ends, only members with the same value elect a leader together. */
     OrrTime election_timeout_ns;
     /* A member that answers no probe for this long has failed. From 10 ms to an hour; the
      * default is 5 s. A member sends 20 probes in this time, and answers as many. */
@@ -98,10 +99,11 @@ ORR_API void orr_group_free(OrrGroup *group);
  * ORR_AGAIN      LEAVE: the leader hands over first. Keep passing events until the effect
  *                ORR_HOST_SHUTDOWN comes, within an election timeout.
  * ORR_MALFORMED  the frame is damaged, or is not of a group; it may be one of your own
- * ORR_REFUSED    the frame has another group name or secret; or BOOT has the files of another
- *                member or of a later release, and the process must stop. A TRACE says which.
+ * ORR_REFUSED    the frame has another group name, secret or election timeout; or BOOT has the
+ *                files of another member or of a later release, and the process must stop. A
+ *                TRACE says which.
  * ORR_INVALID    BOOT is not first or is repeated, or the monotonic clock is negative or went
- *                back
+ *                back; or SEEDS has a count and no addresses
  */
 ORR_API OrrStatus orr_group_step(OrrGroup *group, OrrNow now, const OrrEvent *event,
                                  OrrEffects *out);
@@ -129,7 +131,8 @@ typedef struct OrrGroupNews {
  * news that was not taken. */
 ORR_API bool orr_group_next(OrrGroup *group, OrrGroupNews *news);
 
-/* A living member. It and its pointers are valid until the next step. */
+/* A living member. It and its pointers are valid until the next step. New metadata may show
+ * here a moment before its news. */
 typedef struct OrrGroupMember {
     const char *name;
     OrrAddress address;
@@ -156,7 +159,7 @@ ORR_API OrrStatus orr_group_set_metadata(OrrGroup *group, OrrBytes metadata);
  *
  * ORR_OK
  * ORR_NOT_FOUND  no living member has that name
- * ORR_FULL       this member has sent itself 4 MiB since the last step
+ * ORR_FULL       this member's messages to itself since the last step would pass about 4 MiB
  * ORR_INVALID    more than ORR_GROUP_MESSAGE_MAX bytes
  */
 ORR_API OrrStatus orr_group_send(OrrGroup *group, const char *to, OrrBytes message,

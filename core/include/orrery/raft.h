@@ -211,9 +211,10 @@ ORR_API ORR_MUST_USE OrrStatus orr_raft_set_members(OrrRaft *raft, const OrrRaft
  */
 ORR_API ORR_MUST_USE OrrStatus orr_raft_end_joint(OrrRaft *raft, uint64_t index);
 
-/* Hands the leadership to the voter `to`, or with NULL to the healthy voter with the longest
- * log. The attempt ends after one election timeout. A leader does this on its own when it is no
- * longer a voter, and when its disk fails or takes more than an election timeout for a write.
+/* Hands the leadership to the voter `to`, or with NULL to the voter with the longest
+ * log; to a slow one only if no other answers. The attempt ends after one election timeout. A
+ * leader does this on its own when it is no longer a voter, and when its disk fails or takes
+ * more than an election timeout for a write.
  *
  * ORR_OK
  * ORR_REFUSED    this member is not the leader

@@ -319,7 +319,53 @@ test_arbitrary_content_is_harmless(void)
     T_EQ(rig_free(rig), 0);
 }
 
+static void
+test_a_message_reaches_no_heir_of_an_address(void)
+{
+    Rig *rig = formed(5);
+
+    rig_kill(rig, D);
+    rig_kill(rig, E);
+    rig->members[E].config.address = rig_address(D);
+    rig_start(rig, E);
+    rig_run(rig, S);
+
+    T_EQ(rig_send(rig, A, "d", orr_bytes_of_string("wrong")), ORR_OK);
+    T_EQ(rig_send(rig, A, "e", orr_bytes_of_string("right")), ORR_OK);
+    rig_run(rig, 3 * S);
+
+    T_TRUE(strstr(rig->members[E].news->str, "a:right") != NULL);
+    T_TRUE(strstr(rig->members[E].news->str, "a:wrong") == NULL);
+    T_TRUE(strstr(rig->members[E].traces->str, "the name of this member") == NULL);
+    T_EQ(rig_free(rig), 0);
+}
+
+/* That process had a greater incarnation than the present one. */
+static void
+test_late_metadata_of_an_earlier_process_is_ignored(void)
+{
+    static const uint8_t channel = 4;
+    static const uint8_t item[] = {1, 'b', 0, 0, 0, 0, 0, 0, 0, 1, 3, 0, 'o', 'l', 'd'};
+    Rig *rig = formed(3);
+    uint8_t frame[200];
+    OrrMessage message = {.type = ORR_MESSAGE_PUBLISH,
+                          .cluster = orr_id_of_name(orr_bytes_of_string("")),
+                          .sender = orr_id_of_name(orr_bytes_of_string("b"))};
+    OrrEvent event = {ORR_EVENT_RECEIVED, .received.from = rig_address(B)};
+
+    message.publication.channel = orr_bytes(&channel, 1);
+    message.publication.message = orr_bytes(item, sizeof item);
+    event.received.frame = orr_bytes(frame, orr_bus_encode(&message, frame));
+    T_EQ(rig_step(rig, A, &event), ORR_OK);
+    rig_run(rig, 10 * S);
+
+    T_EQ(orr_group_find(rig->members[A].group, "b")->metadata.size, 0);
+    T_EQ(rig_free(rig), 0);
+}
+
 static const Test tests[] = {
+    TEST(test_a_message_reaches_no_heir_of_an_address),
+    TEST(test_late_metadata_of_an_earlier_process_is_ignored),
     TEST(test_bad_configurations_are_explained),
     TEST(test_join_leave_and_failure_are_news),
     TEST(test_a_refusing_host_is_noticed_at_once),

@@ -347,7 +347,25 @@ test_a_late_vote_counts_for_nothing(void)
     story_end(rig);
 }
 
+static void
+test_a_slow_voter_succeeds_if_no_other_can(void)
+{
+    Rig *rig = story_of(2, 2);
+
+    rig->members[S2].disk.latency_ns = 2 * TIMEOUT_NS / 3;
+    story_propose(rig, S1, 1, 8);
+    rig_run(rig, 2 * TIMEOUT_NS);
+    rig->members[S2].disk.latency_ns = 0;
+
+    T_EQ(orr_raft_transfer(rig->members[S1].raft, NULL), ORR_OK);
+    rig_run(rig, HEARTBEAT_NS);
+
+    T_EQ(rig_leader(rig), S2);
+    story_end(rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_slow_voter_succeeds_if_no_other_can),
     TEST(test_a_single_member_needs_only_its_disk),
     TEST(test_a_failed_leader_is_replaced),
     TEST(test_hurried_members_stand_in_turns),
