@@ -124,19 +124,65 @@ def notices_moving_keys(kind):
     has(during_scan(cluster, ["copy", cluster, node, "-y"], migrate(keys[:200])), f"{kind}: a copy notices keys that move", code=1, copied=0)
     has(during_scan(cluster, ["warm", node, cluster], migrate(keys[200:400])), f"{kind}: warming lists them anew", code=0, loaded=2000)
 
+    def move_by_hand():
+        connection = Connection(first.port)
+        connection.ask("ASKING")
+        connection.ask("RESTORE", keys[400], 0, second.ask("DUMP", keys[400]))
+        second.ask("DEL", keys[400])
+
+    check(during_scan(cluster, ["keys", cluster], move_by_hand)["code"] != 0, f"{kind}: a count notices a key that a script moves")
+
+
+def move_slot(slot, giver, taker):
+    need(lambda: giver.ask("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", slot, slot, "NODE", taker.ask("CLUSTER", "MYID")) == b"OK", "a move begins")
+    need(lambda: b"success" in giver.ask("CLUSTER", "GETSLOTMIGRATIONS")[0], "and ends")
+
 
 def notices_a_slot_that_returns():
     cluster = Cluster("orreryd", [1, 1])
     first, second = cluster.servers
     second.ask("MSET", *[word for i in range(2000) for word in (f"{{a}}{i}", 1)])
-
-    def move_and_return():
-        for giver, taker in ((second, first), (first, second)):
-            need(lambda: giver.ask("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", 16383, 16383, "NODE", taker.ask("CLUSTER", "MYID")) == b"OK", "a move begins")
-            need(lambda: b"success" in giver.ask("CLUSTER", "GETSLOTMIGRATIONS")[0], "and ends")
-
-    said = during_scan(cluster, ["keys", cluster], move_and_return)
+    said = during_scan(cluster, ["keys", cluster], lambda: (move_slot(16383, second, first), move_slot(16383, first, second)))
     check(said["code"] != 0 and "may have moved" in said["warnings"][0], "a count notices a slot that has left and returned", said)
+
+
+def notices_an_old_view():
+    cluster = Cluster("orreryd", [2, 1, 1])
+    first, replica, second, third = cluster.servers
+    replica.cut_off([first, second, third])
+    check(report("keys", replica)["code"] == 0, "a node that is cut off may name the others")
+    move_slot(16383, third, second)
+    for command in ("keys", "audit"):
+        done = orrery(command, replica, "--timeout", "1s")
+        check(done.returncode != 0 and "disagree on the owners" in done.stdout, f"{command} notices that its view is old", done)
+
+
+def notices_members_that_differ():
+    cluster = Cluster("orreryd", [2], "--replication", "lww")
+    primary, member = cluster.servers
+    need(lambda: member.says("lww_takes_writes:1", "INFO", "lww") and member.ask("SET", "early", 1) == b"OK", "the member writes")
+    has(report("keys", primary), "the members of a shard are counted once", code=0, keys=1)
+    member.cut_off([primary])
+    member.ask("SET", "late", 1)
+    done = orrery("keys", primary)
+    check(done.returncode != 0 and f"lacks writes of the member {member}" in done.stdout, "a count notices writes that have not merged", done)
+
+
+def notices_a_new_primary():
+    giver = Cluster("orreryd", [1]).servers[0]
+    cluster = Cluster("orreryd", [1])
+    taker = cluster.servers[0]
+    newcomer = Server("orreryd", cluster.spare_port)
+    giver.ask("MSET", *[word for i in range(1000) for word in (f"{{a}}{i}", 1)])
+    process = begin_slowly("copy", giver, taker, "-y")
+    need(lambda: taker.ask("DBSIZE") > 0, "the copy begins")
+    process.send_signal(signal.SIGSTOP)
+    taker.ask("CLUSTER", "MEET", "127.0.0.1", newcomer.port)
+    move_slot(slot_of("a"), taker, newcomer)
+    need(lambda: newcomer.ask("FLUSHALL") == b"OK", "the new primary loses its keys")
+    process.send_signal(signal.SIGCONT)
+    said = json.loads(process.communicate()[0])
+    check((process.returncode, said["changed_primaries"]) == (1, 1), "a copy does not vouch for a primary that has joined", said)
 
 
 def notices_a_flushed_source():
@@ -181,6 +227,9 @@ notices_a_flush()
 notices_moving_keys("redis")
 notices_moving_keys("orreryd")
 notices_a_slot_that_returns()
+notices_an_old_view()
+notices_members_that_differ()
+notices_a_new_primary()
 notices_a_flushed_source()
 to_single_server()
 finish()

@@ -1,6 +1,7 @@
 #include "census.h"
 #include "cli/json.h"
 #include "cli/table.h"
+#include "remote/scan_check.h"
 
 #include <string.h>
 
@@ -108,12 +109,8 @@ compare_names(gconstpointer a, gconstpointer b, gpointer unused)
 static bool
 counts(const SimServers *servers, const SimServer *server)
 {
-    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
-        if (servers->owner[slot] == server) {
-            return true;
-        }
-    }
-    return server->is_primary && server->trouble == NULL;
+    return sim_server_owns_slots(servers, server) ||
+           (server->is_primary && server->trouble == NULL);
 }
 
 static void
@@ -151,7 +148,8 @@ SimCensus *
 sim_census_new(SimWalk *walk, bool measure)
 {
     SimCensus *self = g_new0(SimCensus, 1);
-    uint64_t moves = sim_servers_moves_stamp(walk->servers);
+    SimScanCheck check = sim_scan_check_begin(walk->servers);
+    g_autofree char *doubt = NULL;
 
     self->walk = walk;
     self->keys = g_array_new(FALSE, FALSE, sizeof(SimCensusKey));
@@ -180,11 +178,11 @@ sim_census_new(SimWalk *walk, bool measure)
                                             row->server->trouble));
         }
     }
-    if (!sim_servers_are_unchanged(walk->servers) ||
-        sim_servers_moves_stamp(walk->servers) != moves) {
-        g_ptr_array_add(self->warnings,
-                        g_strdup("keys may have moved between the primaries meanwhile; run the "
-                                 "command again when no slot moves"));
+    doubt = sim_scan_check_end(&check, walk->servers);
+    if (doubt != NULL) {
+        g_ptr_array_add(
+            self->warnings,
+            g_strdup_printf("%s; run the command again when that has ended", doubt));
     }
     sim_walk_clear(walk);
     return self;

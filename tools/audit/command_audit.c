@@ -5,6 +5,7 @@
 #include "audit.h"
 #include "cli/arguments.h"
 #include "commands.h"
+#include "remote/scan_check.h"
 
 #define LIMIT_DEFAULT 100u
 #define SAMPLE_MAX 100000000u
@@ -213,6 +214,7 @@ audit(SimAudit self, const SimOptions *options, GString *text, GString *json)
     g_autoptr(GPtrArray) gaps = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GString) keys_text = g_string_new("");
     g_autoptr(GString) keys_json = g_string_new("");
+    g_autofree char *doubt = NULL;
     const char *from = sim_options_get(options, "from");
     GError *error = NULL;
 
@@ -230,10 +232,9 @@ audit(SimAudit self, const SimOptions *options, GString *text, GString *json)
     self.began_ms = g_get_real_time() / 1000;
     find_shards(&self);
     compare_shards(&self);
-    if (!sim_servers_are_unchanged(self.walk->servers)) {
-        g_ptr_array_add(
-            gaps,
-            g_strdup("slots may have changed their owner meanwhile; run the audit again"));
+    doubt = sim_scan_check_owners(self.walk->servers);
+    if (doubt != NULL) {
+        g_ptr_array_add(gaps, g_strdup_printf("%s; run the audit again", doubt));
     }
     return sim_audit_summary(&self, text, json);
 }

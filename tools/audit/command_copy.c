@@ -102,11 +102,17 @@ take_stamps(SimServers *servers)
     return stamps;
 }
 
+/* A node that has joined meanwhile has no stamp, so it counts as changed. */
 static uint64_t
 count_changed_primaries(SimServers *servers, const GArray *stamps)
 {
     uint64_t count = 0;
 
+    for (guint i = stamps->len; i < servers->all->len; i++) {
+        const SimAnswer *id = sim_servers_call(servers, sim_server(servers, i), "CLUSTER MYID");
+
+        count += sim_servers_find(servers, sim_answer_string(id), NULL) == NULL;
+    }
     for (guint i = 0; i < stamps->len; i++) {
         SimServer *server = sim_server(servers, i);
 

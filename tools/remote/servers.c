@@ -323,39 +323,15 @@ sim_servers_are_unchanged(const SimServers *servers)
     return now != NULL;
 }
 
-static uint64_t
-count_calls(const SimAnswer *info, const char *row)
+bool
+sim_server_owns_slots(const SimServers *servers, const SimServer *server)
 {
-    g_autofree char *value = sim_answer_info(info, row);
-
-    return value != NULL && g_str_has_prefix(value, "calls=")
-               ? g_ascii_strtoull(value + strlen("calls="), NULL, 10)
-               : 0;
-}
-
-/* A move of whole slots raises the epoch. An orreryd also moves keys without a command. */
-uint64_t
-sim_servers_moves_stamp(SimServers *servers)
-{
-    uint64_t epoch = 0;
-    uint64_t moves = 0;
-
-    for (guint i = 0; !servers->standalone && i < servers->all->len; i++) {
-        SimServer *server = sim_server(servers, i);
-
-        if (server->is_primary) {
-            const SimAnswer *info = sim_servers_call(servers, server, "INFO all");
-            uint64_t known;
-
-            moves += count_calls(info, "cmdstat_restore-asking") +
-                     sim_answer_info_number(info, "orrery_keys_moved_in") +
-                     count_calls(info, "cmdstat_migrate");
-            known = sim_answer_info_number(sim_servers_call(servers, server, "CLUSTER INFO"),
-                                           "cluster_current_epoch");
-            epoch = MAX(epoch, known);
+    for (uint32_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        if (servers->owner[slot] == server) {
+            return true;
         }
     }
-    return epoch + moves;
+    return false;
 }
 
 void

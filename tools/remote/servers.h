@@ -59,9 +59,7 @@ SimServer *sim_servers_follow(SimServers *servers, const SimServer *from,
 void sim_servers_renew(SimServers **servers);
 /* Asks again; false if a slot has another owner now, or if no answer comes. */
 bool sim_servers_are_unchanged(const SimServers *servers);
-/* A number that changes when keys move between the primaries, also if all slots end with their
- * previous owners. A scan of one primary after the other may then have missed these keys. */
-uint64_t sim_servers_moves_stamp(SimServers *servers);
+bool sim_server_owns_slots(const SimServers *servers, const SimServer *server);
 /* Adds the databases in which a server has keys to a sorted set of uint32_t. */
 void sim_servers_databases(SimServers *servers, GArray *databases);
 /* Selects a database on all servers, and gives those up that refuse. */

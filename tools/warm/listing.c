@@ -2,6 +2,7 @@
  * order and resume like one from a file, and misses no key that moves at the source later. */
 #include "cli/fault.h"
 #include "cli/output.h"
+#include "remote/scan_check.h"
 #include "warm.h"
 
 #define RETRY_US 200000u
@@ -161,7 +162,7 @@ sim_warm_list(SimWarm *warm, const char *path, bool hottest)
     note_databases(warm);
     greet(warm);
     for (uint64_t count = count_keys(warm);;) {
-        uint64_t moves = sim_servers_moves_stamp(warm->servers);
+        SimScanCheck check = sim_scan_check_begin(warm->servers);
         SimFile *file = sim_file_new(path, &warm->error);
 
         if (file == NULL) {
@@ -172,12 +173,10 @@ sim_warm_list(SimWarm *warm, const char *path, bool hottest)
 
         const SimServer *failed = find_trouble(warm->servers);
         g_autofree char *why = failed == NULL
-                                   ? g_strdup("its slots keep moving")
+                                   ? sim_scan_check_end(&check, warm->servers)
                                    : g_strdup_printf("%s: %s", failed->name, failed->trouble);
 
-        if (failed == NULL && !sim_walk_is_interrupted() &&
-            sim_servers_are_unchanged(warm->servers) &&
-            sim_servers_moves_stamp(warm->servers) == moves) {
+        if (why == NULL && !sim_walk_is_interrupted()) {
             warm->source_has_shrunk = count_keys(warm) < count;
             if (!sim_file_finish(file, &warm->error)) {
                 warm->error->code = SIM_FAULT_IO;
@@ -186,7 +185,7 @@ sim_warm_list(SimWarm *warm, const char *path, bool hottest)
         }
         sim_file_drop(file);
         since_us = since_us != 0 ? since_us : g_get_monotonic_time();
-        if (!recover(warm, since_us, why)) {
+        if (why == NULL || !recover(warm, since_us, why)) {
             return false;
         }
     }

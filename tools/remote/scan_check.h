@@ -1,0 +1,23 @@
+/* scan_check.h - tells whether a scan of one primary after the other has seen all keys.
+ *
+ *     SimScanCheck check = sim_scan_check_begin(servers);
+ *     ... SCAN each primary ...
+ *     g_autofree char *doubt = sim_scan_check_end(&check, servers);
+ */
+#ifndef SIM_REMOTE_SCAN_CHECK_H
+#define SIM_REMOTE_SCAN_CHECK_H
+
+#include "servers.h"
+
+typedef struct SimScanCheck {
+    uint64_t moves;            /* This number changes when keys move between the primaries. */
+    const SimServer *unmerged; /* The primary lacks writes of this lww member; or NULL. */
+} SimScanCheck;
+
+SimScanCheck sim_scan_check_begin(SimServers *servers);
+/* Returns NULL, or why the scan may have missed keys. The caller frees the text. */
+char *sim_scan_check_end(const SimScanCheck *check, SimServers *servers);
+/* The same, but it only compares the owners of the slots. */
+char *sim_scan_check_owners(SimServers *servers);
+
+#endif
