@@ -317,8 +317,9 @@ typedef enum OrrVotersState {
     ORR_VOTERS_ON_TRIAL, /* The sender has a new `voters`, and may still go back to the old. */
 } OrrVotersState;
 
-#define ORR_PULSE_LOG_ALONE 1u /* the log has no other member */
-#define ORR_PULSE_LOG_FIT 2u   /* the sender is a replica whose data allow it to take over */
+#define ORR_PULSE_LOG_ALONE 1u   /* the log has no other member */
+#define ORR_PULSE_LOG_FIT 2u     /* the sender is a replica whose data allow it to take over */
+#define ORR_PULSE_LOG_BLOCKED 4u /* The disk of the sender takes no writes. */
 
 /* The optional fields of a pulse whose sender is in a Raft log. All are 0 otherwise. */
 typedef struct OrrPulseLog {

@@ -363,6 +363,18 @@ orr_persist_has_other_hash_slots(const OrrPersist *persist)
 }
 
 void
+orr_persist_raft_commit(OrrPersist *persist, const OrrSavedCommit *commit)
+{
+    uint8_t text[17];
+    OrrWriter writer = {text, 0};
+
+    orr_put_u64(&writer, commit->disk);
+    orr_put_u64(&writer, commit->index);
+    orr_put_u8(&writer, commit->has_others);
+    set(persist->state, TAG_RAFT_COMMIT, text, writer.used);
+}
+
+void
 orr_persist_lacks_seed(OrrPersist *persist, bool lacks_one)
 {
     set(persist->state, TAG_LACKS_SEED, &(uint8_t){1}, lacks_one ? 1 : 0);

@@ -35,6 +35,13 @@ typedef enum OrrPlanValue {
 } OrrPlanValue;
 
 /* What STATE held. `found` is false at the first boot of all. */
+/* A copy of what the Raft files hold. These cannot show that they have lost their end. */
+typedef struct OrrSavedCommit {
+    uint64_t disk;   /* OrrRaftStatus.disk; 0: the node has stored no commit */
+    uint64_t index;  /* That disk has the committed entries up to here. */
+    bool has_others; /* The log has other members. */
+} OrrSavedCommit;
+
 typedef struct OrrSavedState {
     bool found;
     OrrId id;
@@ -64,6 +71,7 @@ typedef struct OrrSavedState {
     uint64_t elected;      /* the incarnation that its last election began; 0: not said */
     bool self_forgotten;   /* the node knew that the cluster had forgotten it */
     bool lacks_seed;       /* See OrrMeets. */
+    OrrSavedCommit commit;
     bool has_lww_member;   /* A member of another shard may run lww. */
     bool follows_raft;     /* It runs Raft without the setting, because its cluster does. */
     uint64_t held;         /* data of its shard that no copy has: emptied.c */
@@ -94,6 +102,7 @@ void orr_persist_elected(OrrPersist *persist, uint64_t incarnation);
 /* True if the last start had another `hash-slot-by`. orr_persist_life() stores the setting. */
 bool orr_persist_has_other_hash_slots(const OrrPersist *persist);
 void orr_persist_has_lww_member(OrrPersist *persist, bool has_one);
+void orr_persist_raft_commit(OrrPersist *persist, const OrrSavedCommit *commit);
 void orr_persist_lacks_seed(OrrPersist *persist, bool lacks_one);
 void orr_persist_settings(OrrPersist *persist, uint8_t bits);
 void orr_persist_log_end(OrrPersist *persist, OrrLogEnd end);

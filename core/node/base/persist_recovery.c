@@ -14,6 +14,18 @@ read_others(const OrrPersist *persist, const OrrSavedState *saved)
     return value_of(persist->config, TAG_OTHERS).rest;
 }
 
+static OrrSavedCommit
+read_commit(const OrrPersist *persist)
+{
+    OrrReader reader = value_of(persist->state, TAG_RAFT_COMMIT);
+    OrrSavedCommit commit;
+
+    commit.disk = orr_take_u64(&reader);
+    commit.index = orr_take_u64(&reader);
+    commit.has_others = orr_take_u8(&reader) != 0;
+    return commit;
+}
+
 static void
 read_state(const OrrPersist *persist, OrrSavedState *saved)
 {
@@ -75,6 +87,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     saved->has_lww_member = value_of(persist->state, TAG_LWW_MEMBER).rest.size > 0;
     saved->lacks_seed = value_of(persist->state, TAG_LACKS_SEED).rest.size > 0;
     saved->follows_raft = value_of(persist->state, TAG_FOLLOWS_RAFT).rest.size > 0;
+    saved->commit = read_commit(persist);
     saved->consensus = value_of(persist->state, ORR_STATE_TAG_STRICT).rest;
     saved->others = read_others(persist, saved);
     saved->data = read_owner(persist);

@@ -29,6 +29,21 @@ orr_failover_is_fit(const OrrNode *node)
 
 /* The primary */
 
+bool
+orr_failover_can_commit(const OrrNode *node)
+{
+    const OrrMembers *members = node->context.members;
+    uint32_t blocked = 0;
+
+    for (uint32_t i = 0; i < members->voters; i++) {
+        const OrrMember *voter = members->grants[i].voter;
+
+        blocked += voter == members->self ? orr_raft_log_is_blocked(node)
+                                          : orr_consensus_peer(node, &voter->id)->is_blocked;
+    }
+    return blocked == 0 || members->voters - blocked >= orr_members_majority_now(members);
+}
+
 /* A bid can be committed at any later time. So a primary that has stopped for a replica does
  * not resume by its timer, but when the log refuses such bids (tests/models/handover.pml). */
 void

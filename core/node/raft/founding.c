@@ -148,6 +148,9 @@ find_gap(const OrrNode *node)
     if (node->consensus->saved.left_log != 0) {
         return ORR_FOUNDING_READY;
     }
+    if (node->consensus->commit.has_others && members->count == 1) {
+        return ORR_FOUNDING_MEMBERS_UNKNOWN;
+    }
     if (find_silent_seed(node) != NULL) {
         return ORR_FOUNDING_SEED_SILENT;
     }
@@ -224,6 +227,8 @@ orr_founding_wait_reason(const OrrNode *node)
         [ORR_FOUNDING_OTHER_MAP] = "all members to know the same members and slots",
         [ORR_FOUNDING_DISK] = "a write to the disk",
         [ORR_FOUNDING_LOG_EXISTS] = "the log that other members have",
+        [ORR_FOUNDING_MEMBERS_UNKNOWN] =
+            "a member of its lost log; if all are gone, add a node",
     };
     OrrFoundingObstacle obstacle = find_obstacle(node);
 

@@ -30,6 +30,11 @@ orr_consensus_wait_reason(const OrrNode *node)
         return self->phase == ORR_PHASE_LOG ? "it has not joined the Raft log yet"
                                             : "the cluster has no Raft log yet";
     }
+    if (self->joined && (failover->consents || failover->consent_sent) &&
+        !orr_consensus_yields(node) && orr_node_is_primary(node) &&
+        !orr_failover_can_commit(node)) {
+        return "the disks of the voters cannot store the end of its hand-over";
+    }
     if (!self->joined || orr_node_is_primary(node) || node->role.handover.waiting) {
         return NULL;
     }

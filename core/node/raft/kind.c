@@ -213,6 +213,7 @@ reset(OrrNode *node)
 
     gossip->reset(node);
     end_life(node);
+    node->consensus->commit = (OrrSavedCommit){0};
     *saved =
         (OrrConsensusSaved){.needs_log = true, .first_generation = saved->first_generation};
 }
@@ -236,6 +237,7 @@ restore_log(OrrNode *node, const OrrSavedState *saved)
 
     if (saved->file_count > 0) {
         self->saved = read_saved(saved->consensus);
+        self->commit = saved->commit;
     }
     self->saved.needs_log |= !saved->found || saved->follows_raft;
     self->founding = (OrrFounding){.changed_at = node->now.mono_ns, .stored = true};
@@ -288,8 +290,11 @@ store(OrrNode *node, OrrStoreMoment moment, OrrEffects *out)
 
     if (runs_epoch_vote(node)) {
         gossip->store(node, moment, out);
-    } else if (self->phase != ORR_PHASE_LOG &&
-               self->forgotten_saved != members->count - members->counting) {
+    } else if (self->phase == ORR_PHASE_LOG) {
+        if (moment == ORR_STORE_HOUSEKEEPING || node->leaving.until != 0) {
+            orr_raft_log_save_commit(node, out);
+        }
+    } else if (self->forgotten_saved != members->count - members->counting) {
         self->forgotten_saved = members->count - members->counting;
         orr_persist_departed(node->persist, members, node->now.mono_ns);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
@@ -600,7 +605,8 @@ deadline(const OrrNode *node)
 static bool
 may_hand_over(const OrrNode *node)
 {
-    return runs_epoch_vote(node) ? gossip->may_hand_over(node) : node->consensus->joined;
+    return runs_epoch_vote(node) ? gossip->may_hand_over(node)
+                                 : node->consensus->joined && orr_failover_can_commit(node);
 }
 
 static OrrTime

@@ -97,6 +97,7 @@ typedef struct OrrConsensusPeer {
     uint64_t applied;      /* the greatest index that it has reported */
     uint64_t lease_voters; /* OrrPulseLog.voters of its last PING */
     bool is_fit;           /* ORR_PULSE_LOG_FIT */
+    bool is_blocked;       /* ORR_PULSE_LOG_BLOCKED */
     uint64_t disk;         /* with which it has granted or agreed */
     OrrTime granted_until; /* this node's lease from it, less the margin */
     uint64_t fence;        /* OrrPulseLog.fence of its answers */
@@ -141,6 +142,7 @@ typedef enum OrrFoundingObstacle {
     ORR_FOUNDING_OTHER_MAP,
     ORR_FOUNDING_DISK,
     ORR_FOUNDING_LOG_EXISTS,
+    ORR_FOUNDING_MEMBERS_UNKNOWN,
     ORR_FOUNDING_OBSTACLES,
 } OrrFoundingObstacle;
 
@@ -219,6 +221,7 @@ typedef struct OrrFailover {
 typedef struct OrrConsensus {
     OrrPhase phase;
     OrrConsensusSaved saved;
+    OrrSavedCommit commit;
     bool due;               /* there is work for the next step */
     bool leaving;           /* the next step gives up the log */
     OrrTime log_seen_until; /* a peer has a log that this node could enter */
@@ -342,6 +345,10 @@ void orr_raft_log_void(OrrNode *node);
 void orr_raft_log_receive(OrrNode *node, const OrrMember *peer, OrrBytes frame,
                           OrrEffects *out);
 void orr_raft_log_fetch(OrrNode *node, const OrrMember *peer);
+/* Notes in STATE how far the files reach, if that has changed. */
+void orr_raft_log_save_commit(OrrNode *node, OrrEffects *out);
+/* True if the disk of this node takes no entries. */
+bool orr_raft_log_is_blocked(const OrrNode *node);
 void orr_raft_log_work(OrrNode *node, OrrEffects *out);
 OrrTime orr_raft_log_deadline(const OrrNode *node);
 /* Looks whether the leader is missing, and takes a changed node timeout. */
@@ -427,6 +434,8 @@ void orr_failover_work(OrrNode *node, OrrEffects *out);
 OrrLogRequest *orr_failover_bid(OrrNode *node, uint8_t flags, OrrEffects *out);
 /* A primary gives its consent to the log while it hands over, and withdraws it afterwards. */
 void orr_failover_tend_consent(OrrNode *node);
+/* False if too many voters have failed disks to commit a hand-over, or its withdrawal. */
+bool orr_failover_can_commit(const OrrNode *node);
 /* True if this node is a replica whose data and settings allow it to take over. */
 bool orr_failover_is_fit(const OrrNode *node);
 /* The leader's verdict on a bid. */

@@ -176,7 +176,8 @@ pulse_of(const OrrNode *node)
     return (OrrPulseLog){.id = orr_raft_status(self->log.raft).log_id,
                          .applied = self->map->index,
                          .flags = (self->map->members->len == 1 ? ORR_PULSE_LOG_ALONE : 0) |
-                                  (orr_failover_is_fit(node) ? ORR_PULSE_LOG_FIT : 0)};
+                                  (orr_failover_is_fit(node) ? ORR_PULSE_LOG_FIT : 0) |
+                                  (orr_raft_log_is_blocked(node) ? ORR_PULSE_LOG_BLOCKED : 0)};
 }
 
 static OrrPulseLog
@@ -206,6 +207,7 @@ take_answer(OrrNode *node, OrrTime sent_ns, const OrrId *voter, const OrrPulseLo
         return;
     }
     peer = orr_consensus_peer(node, voter);
+    peer->is_blocked = (answer->flags & ORR_PULSE_LOG_BLOCKED) != 0;
     if (peer->disk != answer->disk) {
         peer->disk = answer->disk;
         peer->granted_until = 0;

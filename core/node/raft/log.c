@@ -1,6 +1,7 @@
 /* log.c - the Raft machine in a node: its files, its frames, and its committed entries. */
 #include "node/raft/kind.h"
 
+#include "raft/founding.h"
 #include "raft/machine.h"
 
 #define TIMEOUT_SHARE 4              /* the election timeout is this part of the node timeout */
@@ -98,6 +99,36 @@ list_files(OrrNode *node, const OrrFile *files, size_t count, bool is_new, GArra
     return false;
 }
 
+void
+orr_raft_log_save_commit(OrrNode *node, OrrEffects *out)
+{
+    OrrConsensus *self = node->consensus;
+    OrrRaftStatus status = orr_raft_status(self->log.raft);
+    uint64_t index = MIN(status.commit_index, status.stored_index);
+
+    if (self->joined && index > (status.disk == self->commit.disk ? self->commit.index : 0)) {
+        self->commit = (OrrSavedCommit){status.disk, index, self->map->members->len > 1};
+        orr_persist_raft_commit(node->persist, &self->commit);
+        (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    }
+}
+
+/* Files that were cut short, or come from a backup, count as damaged. */
+static void
+check_end(OrrNode *node)
+{
+    const OrrSavedCommit *commit = &node->consensus->commit;
+    OrrRaftLog *log = &node->consensus->log;
+    OrrTrace trace = orr_trace(ORR_TRACE_STATE_REFUSED);
+
+    if (log->raft->state.disk == commit->disk && log->raft->state.log.last < commit->index) {
+        trace.node = node->sender.self;
+        orr_trace_set_text(&trace, orr_bytes_of_string("committed entries are missing"));
+        orr_effects_trace(log->effects, &trace);
+        orr_raft_leave_log(log->raft);
+    }
+}
+
 /* The effects wait until the node is up, because the files name an id that STATE must have. */
 const char *
 orr_raft_log_boot(OrrNode *node, const OrrFile *files, size_t count, bool is_new)
@@ -121,9 +152,17 @@ orr_raft_log_boot(OrrNode *node, const OrrFile *files, size_t count, bool is_new
                         .led_at = node->now.mono_ns};
     event.boot.files = (const void *)listed->data;
     event.boot.file_count = listed->len;
-    return step(node, &event) == ORR_OK
-               ? NULL
-               : "the files raft.* belong to another node, or to a later release";
+    if (step(node, &event) != ORR_OK) {
+        return "the files raft.* belong to another node, or to a later release";
+    }
+    check_end(node);
+    return NULL;
+}
+
+bool
+orr_raft_log_is_blocked(const OrrNode *node)
+{
+    return node->data.disk_failed || node->consensus->log.raft->storage.failed;
 }
 
 /* Effects */
@@ -162,6 +201,20 @@ store(OrrNode *node, const OrrEffect *effect, OrrEffects *out)
                       effect->store.sync, effect->store.bytes);
 }
 
+/* The node goes on without damaged files, as a voter that has lost its disk. */
+static void
+pass_trace_on(OrrTrace trace, OrrEffects *out)
+{
+    if (trace.kind == ORR_TRACE_STATE_REFUSED) {
+        g_autofree char *text = g_strdup_printf("gives up its files raft.*: %s", trace.text);
+
+        trace.kind = ORR_TRACE_NOTE;
+        trace.value = 1; /* The note is a warning. */
+        orr_trace_set_text(&trace, orr_bytes_of_string(text));
+    }
+    orr_effects_trace(out, &trace);
+}
+
 static void
 pass_effects_on(OrrNode *node, OrrEffects *out)
 {
@@ -178,11 +231,7 @@ pass_effects_on(OrrNode *node, OrrEffects *out)
         } else if (effect->type == ORR_EFFECT_STORE) {
             store(node, effect, out);
         } else {
-            OrrTrace trace = effect->trace;
-
-            /* The node goes on without damaged files, as a voter that has lost its disk. */
-            trace.kind = trace.kind == ORR_TRACE_STATE_REFUSED ? ORR_TRACE_NOTE : trace.kind;
-            orr_effects_trace(out, &trace);
+            pass_trace_on(effect->trace, out);
         }
     }
     orr_effects_clear(effects);

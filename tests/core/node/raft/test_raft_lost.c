@@ -247,7 +247,103 @@ test_second_log_is_announced(void)
     box_free(box);
 }
 
+static BoxFile *
+raft_file_of(Box *box, size_t index)
+{
+    GPtrArray *files = box->nodes[index].files;
+
+    for (guint i = 0; i < files->len; i++) {
+        if (((BoxFile *)files->pdata[i])->kind == ORR_FILE_RAFT) {
+            return files->pdata[i];
+        }
+    }
+    return NULL;
+}
+
+/* The source of a move is the only voter, and loses the entries of that move. Both nodes found
+ * a new log when they start without their Raft files. */
+static void
+test_a_shortened_file_counts_as_damaged(void)
+{
+    Box *box = running(2, 0);
+    size_t voter = box_view(box, 0).votes ? 0 : 1;
+    guint size = raft_file_of(box, voter)->bytes->len;
+    BoxFile *file;
+
+    T_STR_EQ(ask_about(box, voter,
+                       voter == 0 ? "CLUSTER MIGRATESLOTS SLOTSRANGE 0 0 NODE"
+                                  : "CLUSTER MIGRATESLOTS SLOTSRANGE 16383 16383 NODE",
+                       1 - voter),
+             "+OK\r\n");
+    run(box, N);
+    box_kill(box, voter);
+    file = raft_file_of(box, voter);
+    T_REQUIRE(file->bytes->len > size);
+    file->synced = g_byte_array_set_size(file->bytes, size)->len;
+
+    box_boot(box, voter);
+    run(box, 3 * N);
+
+    T_TRUE(box_traced(box, "gives up its files raft.*: committed entries are missing"));
+
+    for (size_t i = 0; i < 2; i++) {
+        box_kill(box, i);
+        box_drop_file(box, i, ORR_FILE_RAFT);
+    }
+    box_boot_all(box);
+    run(box, 3 * N);
+    T_TRUE(is_whole(box));
+    T_EQ(box_owner(box, voter == 0 ? 0 : ORR_SLOT_COUNT - 1), 1 - voter);
+    box_free(box);
+}
+
+/* The node is its own only seed, and has lost the list of the others, too. */
+static void
+test_a_founder_without_its_files_waits_for_the_others(void)
+{
+    Box *box = running(1, 2);
+
+    box_kill(box, 0);
+    run(box, 3 * N);
+    T_REQUIRE(box_owner(box, 0) > 0);
+    box_drop_file(box, 0, ORR_FILE_RAFT);
+    box_drop_file(box, 0, ORR_FILE_CONFIG);
+    box->nodes[0].silent = true;
+
+    box_boot(box, 0);
+    run(box, 3 * N);
+    T_TRUE(tells(box, 0, "a member of its lost log"));
+
+    box->nodes[0].silent = false;
+    run(box, 3 * N);
+    T_TRUE(is_whole(box));
+    box_free(box);
+}
+
+/* Of two nodes, only the primary votes. Of three, another voter has a full disk, too. */
+static void
+test_a_primary_stays_if_no_hand_over_can_be_stored(void)
+{
+    for (size_t replicas = 1; replicas <= 2; replicas++) {
+        Box *box = running(1, replicas);
+
+        box->nodes[2].disk_fails = replicas == 2;
+        T_STR_EQ(ask(box, 0, "SET x kept"), "+OK\r\n");
+        run(box, 2 * N);
+        box->nodes[0].disk_fails = true;
+        (void)ask(box, 0, "SET y lost");
+        run(box, 5 * N);
+
+        T_STR_EQ(ask(box, 0, "GET x"), "$4\r\nkept\r\n");
+        T_TRUE(g_str_has_prefix(ask(box, 0, "SET x 2"), "-MISCONF"));
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_shortened_file_counts_as_damaged),
+    TEST(test_a_founder_without_its_files_waits_for_the_others),
+    TEST(test_a_primary_stays_if_no_hand_over_can_be_stored),
     TEST(test_forget_lost_founds_a_new_log),
     TEST(test_empty_replacements_found_no_log),
     TEST(test_wiped_voter_is_replaced_at_once),
