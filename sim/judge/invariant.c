@@ -548,7 +548,8 @@ is_after_epoch(gpointer key, gpointer value, gpointer epoch)
     return (*(const uint64_t *)key & ((UINT64_C(1) << 44) - 1)) > *(const uint64_t *)epoch;
 }
 
-/* The nodes may use an epoch again if every disk that knew of it is lost. */
+/* The nodes may use an epoch or the version of a slot again if every disk that knew of it is
+ * lost. */
 static void
 forget_lost_epochs(SimInvariants *self)
 {
@@ -559,8 +560,10 @@ forget_lost_epochs(SimInvariants *self)
     }
     g_hash_table_foreach_remove(self->votes, is_after_epoch, &known);
     g_hash_table_foreach_remove(self->winners, is_after_epoch, &known);
-    if (g_hash_table_foreach_remove(self->acting, is_after_epoch, &known) > 0) {
-        for (size_t i = 0; i < (size_t)self->cluster_count * ORR_SLOT_COUNT; i++) {
+    bool lost_a_reign = g_hash_table_foreach_remove(self->acting, is_after_epoch, &known) > 0;
+
+    for (size_t i = 0; i < (size_t)self->cluster_count * ORR_SLOT_COUNT; i++) {
+        if (lost_a_reign || (self->slots[i].version & UINT32_MAX) > known) {
             self->slots[i].version = UINT64_MAX;
         }
     }
