@@ -81,7 +81,8 @@ open_file(OrrLogLoader *self, const OrrFile *file, FrameHeader *header)
                                  "not a file of this kind, or its header is broken");
     }
     if (!orr_id_is_none(&self->owner.node) && !orr_id_equal(&self->owner.node, &header->node)) {
-        return orr_replay_refuse(self, file, 0, "another node wrote it");
+        return orr_replay_refuse(
+            self, file, 0, "another node wrote it, or state.N is missing or has no entry");
     }
     orr_block_end_stream(&self->blocks.stream);
     self->file = file;
