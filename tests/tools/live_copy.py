@@ -6,6 +6,7 @@
 import json
 import os
 import pty
+import resource
 import signal
 import subprocess
 import time
@@ -166,6 +167,9 @@ def notices_members_that_differ():
     member.ask("SET", "late", 1)
     done = orrery("keys", primary)
     check(done.returncode != 0 and f"lacks writes of the member {member}" in done.stdout, "a count notices writes that have not merged", done)
+    resource.prlimit(member.process.pid, resource.RLIMIT_FSIZE, (1, resource.RLIM_INFINITY))
+    need(lambda: member.says("MISCONF", "SET", "last", 1), "the disk of the member fails")
+    check(report("keys", primary)["code"] != 0, "and so it does when the member gives no token")
 
 
 def notices_a_new_primary():

@@ -178,7 +178,7 @@ sim_census_new(SimWalk *walk, bool measure)
                                             row->server->trouble));
         }
     }
-    doubt = sim_scan_check_end(&check, walk->servers);
+    doubt = self->warnings->len == 0 ? sim_scan_check_end(&check, walk->servers) : NULL;
     if (doubt != NULL) {
         g_ptr_array_add(
             self->warnings,

@@ -141,11 +141,11 @@ sim_preflight_lock(SimPreflight *self, const SimLock *lock, SimLockResult result
                              "%s. Wait for its end, or stop it; a frozen run counts for %d s",
                              sim_lock_reason(lock), SIM_LOCK_IDLE_S);
     } else if (!self->allows_no_lock) {
-        sim_preflight_refuse(
-            self, SIM_TOPIC_OTHER_RUN,
-            "%s. Permit CLIENT LIST, SETNAME and GETNAME, or make sure that no "
-            "other run is at work and add --allow no-lock",
-            sim_lock_reason(lock));
+        sim_preflight_refuse(self, SIM_TOPIC_OTHER_RUN,
+                             "%s. The node must answer, and permit CLIENT LIST, SETNAME and "
+                             "GETNAME; or make sure that no "
+                             "other run is at work and add --allow no-lock",
+                             sim_lock_reason(lock));
     }
 }
 

@@ -66,7 +66,10 @@ has_unmerged_writes(SimServers *servers, SimServer *member)
     sim_servers_ask(servers, member, &token, "LWW TOKEN");
     sim_servers_wait(servers);
     if (sim_answer_is_error(token)) {
-        return sim_answer_has_code(token, "TRYAGAIN");
+        /* A member whose disk has failed gives no token, and takes no more writes. */
+        return sim_answer_has_code(token, "TRYAGAIN") ||
+               sim_answer_info_number(sim_servers_call(servers, member, "INFO lww"),
+                                      "lww_peers_behind") > 0;
     }
     sim_servers_ask(servers, member->primary, NULL, "LWW AFTER %b", sim_answer_bytes(token));
     lacks =
