@@ -74,6 +74,9 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     orr_node_restore_settings(node, saved);
     node->emptied.held = saved->held;
     node->role.elected = saved->elected;
+    if (saved->is_torn && saved->found) { /* The lost bytes may have opened a slot. */
+        node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;
+    }
     node->role.forgotten =
         saved->self_forgotten && (!orr_node_is_alone(node) || orr_node_is_part_of_more(node));
     orr_node_rebalance_restore(node);

@@ -72,6 +72,7 @@ typedef struct OrrSavedState {
     bool self_forgotten;   /* the node knew that the cluster had forgotten it */
     bool lacks_seed;       /* See OrrMeets. */
     OrrSavedCommit commit;
+    bool is_torn; /* STATE ends in bytes that a power cut or damage has made unreadable. */
     bool has_lww_member;   /* A member of another shard may run lww. */
     bool follows_raft;     /* It runs Raft without the setting, because its cluster does. */
     uint64_t held;         /* data of its shard that no copy has: emptied.c */

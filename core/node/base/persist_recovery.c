@@ -132,6 +132,7 @@ orr_persist_recover(OrrPersist *persist, const OrrFile *files, size_t count,
     if (orr_state_recover(persist->state, files, count, &torn, where) != ORR_OK) {
         return ORR_MALFORMED;
     }
+    saved->is_torn = torn > 0;
     if (orr_state_recover(persist->config, files, count, &torn, where) != ORR_OK) {
         where[0] = '\0'; /* only a help: what was read before the damage must do */
     }

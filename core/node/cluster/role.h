@@ -30,7 +30,7 @@ bool orr_fence_is_short(OrrFence fence);
 /* The reason why a primary may not know that keys of its slots have moved to another shard. */
 typedef enum OrrUnknownMoves {
     ORR_UNKNOWN_MOVES_NONE,
-    ORR_UNKNOWN_MOVES_BY_FAULT,    /* It lacks data of its predecessor. */
+    ORR_UNKNOWN_MOVES_BY_FAULT,    /* It lacks data of its predecessor, or of its own. */
     ORR_UNKNOWN_MOVES_BY_OPERATOR, /* It has got a slot without the consent of the last owner.
                                     */
 } OrrUnknownMoves;

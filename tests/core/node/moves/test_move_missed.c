@@ -334,7 +334,32 @@ test_an_overwrite_with_nothing_counts(void)
     box_free(box);
 }
 
+/* Zeros replace the entries that have opened the slot. */
+static void
+test_a_damaged_end_of_the_state_hides_no_keys(void)
+{
+    Box *box = rig();
+    GByteArray *state = box_find_file(&box->nodes[SOURCE], ORR_FILE_STATE, 1, false)->bytes;
+    guint whole = state->len;
+
+    move_half(box);
+    box_kill(box, SOURCE);
+    memset(state->data + whole, 0, state->len - whole);
+    box->on_frame = drop_searches;
+    box_boot(box, SOURCE);
+    box_run(box, 3 * SECOND);
+    T_STR_EQ(ask(box, SOURCE, "DEL {b}0"), ":0\r\n");
+    box->on_frame = NULL;
+    box_run(box, 3 * SECOND);
+
+    T_STR_EQ(ask(box, SOURCE, "EXISTS {b}0"), ":0\r\n");
+    T_STR_EQ(ask(box, SOURCE, "EXISTS {b}1 {b}2 {b}3 {b}4"), ":4\r\n");
+    T_EQ(box_view(box, TARGET).key_count, 0);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_damaged_end_of_the_state_hides_no_keys),
     TEST(test_an_overwrite_with_nothing_counts),
     TEST(test_the_keys_come_to_the_owner),
     TEST(test_writes_during_the_search_count),
