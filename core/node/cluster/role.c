@@ -553,6 +553,7 @@ orr_node_on_promoted(OrrNode *node, bool unfollowed, OrrEffects *out)
     }
     if (!node->role.followed.was_primary) {
         node->role.promoted_at = node->now.mono_ns;
+        orr_node_confirm_left_slots(node);
     }
     trace.value = node->context.offset;
     orr_context_trace(&node->context, out, &trace);

@@ -48,6 +48,49 @@ orr_node_is_foreign(const OrrNode *node, uint16_t slot)
            (node->transit.of_slot(node, slot) & ORR_TRANSIT_CALLED_OFF) == 0;
 }
 
+void
+orr_node_confirm_left_slots(OrrNode *node)
+{
+    if (node->context.in_sync_ns > node->strays.missed_at) {
+        node->strays.missed = (OrrSlotSet){0};
+    }
+}
+
+/* Keys stay after DELSLOTS. But a replica that was away cannot tell whether the slot has been
+ * at another shard before that, where clients may have deleted them. */
+static void
+note_left_slots(OrrNode *node, const OrrSlotsRecord *claim)
+{
+    const OrrId *own = &orr_node_self(node)->shard->id;
+    uint32_t cursor = claim->range.first;
+    OrrSlotsRecord part;
+
+    if (!node->era.kind->streams ||
+        (orr_id_is_none(&claim->shard) &&
+         node->now.mono_ns - node->context.in_sync_ns < 2 * orr_heartbeat_ns(&node->context))) {
+        return;
+    }
+    while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==
+           ORR_OK) {
+        if (orr_id_equal(&part.shard, own) &&
+            orr_claim_beats(claim, &part.shard, part.version)) {
+            orr_node_confirm_left_slots(node);
+            orr_slot_set_add_range(&node->strays.missed, part.range);
+            node->strays.missed_at = node->now.mono_ns;
+        }
+    }
+}
+
+static bool
+is_stray(const OrrNode *node, uint16_t slot)
+{
+    OrrSlotView view = orr_slotmap_get(node->context.slotmap, slot);
+
+    return orr_node_is_foreign(node, slot) ||
+           (orr_id_is_none(&view.shard) && orr_slot_set_has(&node->strays.missed, slot) &&
+            !is_moving(node, slot));
+}
+
 /* A primary that has restarted before its first write no longer knows whom it has followed. */
 static bool
 may_be_unfollowed(const OrrNode *node)
@@ -125,9 +168,9 @@ orr_node_drop_strays(OrrNode *node, OrrEffects *out)
         OrrSlotRange range = {(uint16_t)slot, (uint16_t)slot};
         bool taken = orr_slot_set_has(&strays->taken, slot);
 
-        if (orr_node_is_foreign(node, range.first)) {
+        if (is_stray(node, range.first)) {
             while (range.last + 1u < ORR_SLOT_COUNT &&
-                   orr_node_is_foreign(node, (uint16_t)(range.last + 1)) &&
+                   is_stray(node, (uint16_t)(range.last + 1)) &&
                    orr_slot_set_has(&strays->taken, range.last + 1u) == taken) {
                 range.last++;
             }
@@ -147,7 +190,7 @@ orr_node_drop_strays(OrrNode *node, OrrEffects *out)
         orr_replication_lose_deletes(node->replication, orr_node_self(node)->shard->since,
                                      is_foreign, node, out);
     }
-    strays->taken = (OrrSlotSet){0};
+    strays->taken = strays->missed = (OrrSlotSet){0};
     sync_drops(node, before, out);
 }
 
@@ -256,7 +299,11 @@ lose_slots(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, OrrEffects *
     uint32_t cursor = claim->range.first;
     OrrSlotsRecord part;
 
-    if (orr_id_equal(&claim->shard, &own->id) || !orr_node_is_primary(node)) {
+    if (orr_id_equal(&claim->shard, &own->id)) {
+        return;
+    }
+    if (!orr_node_is_primary(node)) {
+        note_left_slots(node, claim);
         return;
     }
     while (orr_slotmap_next(node->context.slotmap, &cursor, claim->range.last, &part) ==

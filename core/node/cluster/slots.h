@@ -28,12 +28,18 @@ typedef struct OrrStrays {
     uint64_t swept_in; /* the shard epoch in which they were last deleted */
     uint64_t taken_in; /* the shard epoch of the boot during which `taken` were lost */
     OrrSlotSet taken;  /* their keys are yet to go into the ledger */
+    /* As a replica, the node has heard that these slots have left. Its primary may have moved
+     * and deleted their keys. */
+    OrrSlotSet missed;
+    OrrTime missed_at; /* of the last such news */
 } OrrStrays;
 
 /* For apply.c: deletes the keys that a claim makes void, just before the map changes. `wanted`:
  * a node asked for the change, so slots that leave are no loss. */
 void orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted,
                             OrrEffects *out);
+/* Empties OrrStrays.missed if this replica has caught up since. */
+void orr_node_confirm_left_slots(OrrNode *node);
 /* True if another shard owns the slot, and no move explains keys of it at this node. */
 bool orr_node_is_foreign(const OrrNode *node, uint16_t slot);
 /* Nobody of it is left who could give a slot away. */
