@@ -4,6 +4,7 @@
 #include "model_state.h"
 
 #include <orrery/keyspace.h>
+#include <orrery/members.h>
 #include <orrery/slotmap.h>
 #include <orrery/slots.h>
 
@@ -505,6 +506,29 @@ note_lost_forget(const ModelHost *host)
     }
 }
 
+/* A node that was away may hear of a FORGET that its subject has refuted long ago. */
+static bool
+is_refuted_forget(const SimHost *host, const OrrId *id)
+{
+    const SimWorld *world = host->world;
+    uint32_t index = sim_roster_index(world->names, SIM_ROSTER_NODE, id);
+    const SimHost *subject = index < world->host_count ? &world->hosts[index] : NULL;
+    OrrMemberView member;
+    OrrNodeView view;
+
+    if (subject == NULL || subject->node == NULL) {
+        return false;
+    }
+    orr_node_view(subject->node, sim_host_now(subject).mono_ns, &view);
+    for (size_t i = 0; sim_host_member(host, i, &member) == ORR_OK; i++) {
+        if (orr_id_equal(&member.id, id)) {
+            return member.state == ORR_MEMBER_FORGOTTEN && orr_id_equal(&view.id, id) &&
+                   view.incarnation >= member.incarnation + ORR_ADMIT_STEP;
+        }
+    }
+    return false;
+}
+
 /* The slot of a note that begins with the prefix; or ORR_SLOT_COUNT. */
 static uint64_t
 slot_of_note(const char *note, const char *prefix)
@@ -563,6 +587,9 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
                     false);
         break;
     case ORR_TRACE_MEMBER_FORGOTTEN:
+        if (is_refuted_forget(host, &trace->other)) {
+            break;
+        }
         other = sim_roster_index(host->world->names, SIM_ROSTER_NODE, &trace->other);
         if (other < host->world->host_count && other != host->index) {
             self->model->hosts[other].is_readmitted = false;
