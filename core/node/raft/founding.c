@@ -89,6 +89,17 @@ has_busy_plan(const OrrNode *node)
     return view.waiting == ORR_REBALANCE_NO_WAIT;
 }
 
+/* An elector that has lost its disk confirms nothing without a log, so this wait ends. All
+ * members agree on the map, and thereby on the election. */
+static bool
+awaits_electors(const OrrNode *node)
+{
+    OrrTime since_ns = MAX(node->role.promoted_at, node->context.boot_ns);
+
+    return !orr_epoch_vote_coordinator.may_hand_over(node) &&
+           node->now.mono_ns - since_ns < 2 * node->config.settings.node_timeout_ns;
+}
+
 /* An open move of keys is no obstacle, because only its commit changes the map. Its other end
  * may be a node that serves only in a log. */
 static OrrFoundingObstacle
@@ -106,7 +117,7 @@ find_own_obstacle(const OrrNode *node)
         return ORR_FOUNDING_BUSY;
     }
     if (!self->saved.needs_log &&
-        (node->role.claim.pending || !orr_epoch_vote_coordinator.may_hand_over(node) ||
+        (node->role.claim.pending || awaits_electors(node) ||
          node->proposals.undecided->len > 0 || node->transit.holds != NULL ||
          node->slots.heritage_version != 0 || has_busy_plan(node))) {
         return ORR_FOUNDING_BUSY;
