@@ -171,6 +171,27 @@ lost_what_asker_has(const OrrReplication *self, const OrrLineage *asker,
             (branch->offset == self->lineage.offset && asker->offset > self->lineage.offset));
 }
 
+/* Returns the epoch of the last write, or 0. */
+static uint64_t
+epoch_of_last_write(const OrrLineage *lineage)
+{
+    size_t count = lineage->count;
+
+    while (count > 0 && lineage->histories[count - 1].start_offset >= lineage->offset) {
+        count--;
+    }
+    return count > 0 ? lineage->histories[count - 1].epoch : 0;
+}
+
+/* A primary that has lost its disk may have copied an older history before it heard of its own
+ * epoch. The asker then has writes of that epoch, and the primary has none. */
+static bool
+lost_own_epoch(const OrrReplication *self, const OrrLineage *asker)
+{
+    return epoch_of_last_write(&self->lineage) < self->epoch &&
+           epoch_of_last_write(asker) >= self->epoch;
+}
+
 static Verdict
 judge(const OrrReplication *self, const OrrLineage *asker)
 {
@@ -193,8 +214,10 @@ judge(const OrrReplication *self, const OrrLineage *asker)
     case ORR_KINSHIP_AHEAD:
         return naive ? VERDICT_COPY : VERDICT_BEHIND;
     case ORR_KINSHIP_DIVERGED:
-        return !naive && lost_what_asker_has(self, asker, &branch) ? VERDICT_BEHIND
-                                                                   : VERDICT_COPY;
+        return !naive && (lost_what_asker_has(self, asker, &branch) ||
+                          lost_own_epoch(self, asker))
+                   ? VERDICT_BEHIND
+                   : VERDICT_COPY;
     case ORR_KINSHIP_UNRELATED:
         /* a primary that was emptied knows nothing of the histories before */
         return !naive && asker->offset > (self->provisional ? 0 : self->lineage.offset) &&
