@@ -41,6 +41,8 @@ bool orr_lww_export_has_fields(OrrLww *lww, OrrBytes items);
  * entry of the list of conflicts. One step can add more entries than the list keeps. */
 typedef void (*OrrLwwListedFunc)(void *context);
 void orr_lww_watch_conflicts(OrrLww *lww, OrrLwwListedFunc on_listed);
+/* For a checker: true if the member has had this operation, or one that has replaced it. */
+bool orr_lww_has_seen(const OrrLww *lww, const OrrStamp *operation);
 
 /* The change to async */
 

@@ -17,6 +17,12 @@ orr_lww_is_within(const Marks *marks, const OrrVersioned *value)
     return true;
 }
 
+bool
+orr_lww_has_seen(const OrrLww *lww, const OrrStamp *operation)
+{
+    return orr_marks_have(lww->seen, operation);
+}
+
 void
 orr_lww_note_shown(OrrLww *self, const OrrVersioned *value)
 {

@@ -154,6 +154,23 @@ agrees(const LwwWrite *won, const LwwWrite *lost)
     return false;
 }
 
+/* True if the delete `lost` has reached another member and has met a later delete there. That
+ * member's item did not change, so the judge had no news of it. */
+static bool
+has_agreed_elsewhere(const LwwMember *member, const LwwWrite *lost)
+{
+    for (guint i = 0; i < lost->item->copies->len; i++) {
+        const LwwCopy *copy = &g_array_index(lost->item->copies, LwwCopy, i);
+        const OrrLww *other = lww_machine(&member->world->hosts[copy->host]);
+
+        if (copy->host != member->host && other != NULL && agrees(copy->latest, lost) &&
+            !sim_lww_descends(copy->latest, lost) && orr_lww_has_seen(other, &lost->stamp)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A rebuild drops a delete that its source has seen. There it may have lost to another delete,
  * whose conflict stands for both. */
 static bool
@@ -197,7 +214,8 @@ on_merged(LwwMember *member, LwwItem *item, const OrrLwwChange *change)
     if (member->forgotten_ns > lost->at_ns && (lost->writer != member || lost->is_delete)) {
         return;
     }
-    if (agrees(won, lost) || has_listed_twin(member, lost)) {
+    if (agrees(won, lost) || has_agreed_elsewhere(member, lost) ||
+        has_listed_twin(member, lost)) {
         lost->agreed_with = true;
     } else if (!lost->dropped && !lost->has_child && !lost->agreed_with) {
         g_ptr_array_add(member->world->judge->lww->unlisted, lost);

@@ -30,6 +30,7 @@ sim_sources += files(
   'model_data.c',
   'model_deadline.c',
   'model_flush.c',
+  'model_forget.c',
   'model_loss.c',
   'model_lww.c',
   'model_merge.c',

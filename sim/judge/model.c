@@ -1,10 +1,8 @@
 /* model.c - the keys and writes of the model, its notes, and what the world tells it. */
 #include "judge_state.h"
-#include "lww_judge.h"
 #include "model_state.h"
 
 #include <orrery/keyspace.h>
-#include <orrery/members.h>
 #include <orrery/slotmap.h>
 #include <orrery/slots.h>
 
@@ -346,19 +344,6 @@ sim_model_free(SimModel *model)
     g_free(model);
 }
 
-/* A node returns to its shard, and may have writes that no base of lww has. */
-static void
-drop_bases(const ModelHost *host)
-{
-    const SimModel *model = host->model;
-
-    for (guint i = 0; i < model->keys->len; i++) {
-        ModelKey *key = g_ptr_array_index(model->keys, i);
-
-        key->is_adrift |= key->merges && key->tip->shard == host->shard;
-    }
-}
-
 /* The member's data merges with that of the empty nodes that have served without it. */
 static void
 ignore_keys(const ModelHost *host)
@@ -383,7 +368,7 @@ sim_model_on_boot(SimHost *host)
         }
         if (self->was_left_out &&
             !self->is_forgotten) { /* the cluster has refused to forget it */
-            drop_bases(self);
+            sim_model_drop_bases(self);
         }
         if (sim_model_is_of_older_era(self)) {
             ignore_keys(self);
@@ -458,77 +443,6 @@ sim_model_on_new_id(SimHost *host)
     }
 }
 
-/* A forgotten member may have had the last copy of a write that its writer has lost. */
-static void
-mark_keys_of(const ModelHost *host)
-{
-    for (guint i = 0; i < host->model->keys->len; i++) {
-        ModelKey *key = g_ptr_array_index(host->model->keys, i);
-
-        key->is_marked |= key->merges && key->tip->shard == host->shard;
-    }
-}
-
-/* An operator has brought a forgotten node back. Under raft the members take its writes before
- * it has entered the log again. */
-static void
-note_return(const ModelHost *host, uint32_t index, bool is_complete)
-{
-    SimModel *model = host->model;
-
-    if (index >= model->world->host_count || !model->hosts[index].is_forgotten ||
-        model->hosts[index].shard != host->shard) {
-        return;
-    }
-    model->hosts[index].returned_behind |= sim_model_is_left_behind(&model->hosts[index]);
-    /* A node that has lost its disk since does not know of the FORGET. */
-    is_complete |= host->wiped_ns > model->hosts[index].forgotten_ns;
-    model->hosts[index].is_forgotten = model->hosts[index].is_readmitted = !is_complete;
-    drop_bases(host);
-}
-
-/* A node has crashed before it stored a FORGET that no other node has heard of. */
-static void
-note_lost_forget(const ModelHost *host)
-{
-    const SimWorld *world = host->model->world;
-    OrrMemberView member;
-
-    for (size_t i = 0; sim_host_member(host->host, i, &member) == ORR_OK; i++) {
-        uint32_t index = sim_roster_index(world->names, SIM_ROSTER_NODE, &member.id);
-        ModelHost *other = index < world->host_count ? &host->model->hosts[index] : NULL;
-
-        if (other != NULL && other != host && other->is_forgotten &&
-            other->forgotten_only_by == host->host && member.state != ORR_MEMBER_FORGOTTEN) {
-            other->is_forgotten = false;
-            drop_bases(other);
-        }
-    }
-}
-
-/* A node that was away may hear of a FORGET that its subject has refuted long ago. */
-static bool
-is_refuted_forget(const SimHost *host, const OrrId *id)
-{
-    const SimWorld *world = host->world;
-    uint32_t index = sim_roster_index(world->names, SIM_ROSTER_NODE, id);
-    const SimHost *subject = index < world->host_count ? &world->hosts[index] : NULL;
-    OrrMemberView member;
-    OrrNodeView view;
-
-    if (subject == NULL || subject->node == NULL) {
-        return false;
-    }
-    orr_node_view(subject->node, sim_host_now(subject).mono_ns, &view);
-    for (size_t i = 0; sim_host_member(host, i, &member) == ORR_OK; i++) {
-        if (orr_id_equal(&member.id, id)) {
-            return member.state == ORR_MEMBER_FORGOTTEN && orr_id_equal(&view.id, id) &&
-                   view.incarnation >= member.incarnation + ORR_ADMIT_STEP;
-        }
-    }
-    return false;
-}
-
 /* The slot of a note that begins with the prefix; or ORR_SLOT_COUNT. */
 static uint64_t
 slot_of_note(const char *note, const char *prefix)
@@ -562,16 +476,14 @@ void
 sim_model_on_trace(SimHost *host, const OrrTrace *trace)
 {
     ModelHost *self = host_of(host);
-    uint32_t other;
 
     if (self == NULL) {
         return;
     }
-    note_return(self, sim_lww_returning_member(host, trace), true);
+    sim_model_note_members(self, trace);
     switch ((int)trace->kind) {
     case ORR_TRACE_BOOTED:
         self->is_blank |= trace->count == 1;
-        note_lost_forget(self);
         break;
     case ORR_TRACE_PROMOTED:
         self->term++;
@@ -581,28 +493,6 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
         break;
     case ORR_TRACE_NOTE:
         note_abandoned_slot(self->model, trace->text);
-        break;
-    case ORR_TRACE_MEMBER_ADDED:
-        note_return(self, sim_roster_index(host->world->names, SIM_ROSTER_NODE, &trace->other),
-                    false);
-        break;
-    case ORR_TRACE_MEMBER_FORGOTTEN:
-        if (is_refuted_forget(host, &trace->other)) {
-            break;
-        }
-        other = sim_roster_index(host->world->names, SIM_ROSTER_NODE, &trace->other);
-        if (other < host->world->host_count && other != host->index) {
-            self->model->hosts[other].is_readmitted = false;
-        }
-        if (other < host->world->host_count) {
-            self->model->hosts[other].forgotten_only_by =
-                self->model->hosts[other].is_forgotten ? NULL : host;
-        }
-        if (other < host->world->host_count && !self->model->hosts[other].is_forgotten) {
-            self->model->hosts[other].forgotten_ns = host->world->now_ns;
-            self->model->hosts[other].is_forgotten = true;
-            mark_keys_of(&self->model->hosts[other]);
-        }
         break;
     default:
         break;

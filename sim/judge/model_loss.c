@@ -588,6 +588,7 @@ sim_model_look(ModelHost *host)
         shard->async_ns += passed_ns;
     }
     if (view.serving && (shard->leader != host->host->index || shard->term != host->term)) {
+        sim_model_note_new_forgets(host);
         begin_term(host, &view, shard);
     } else if (view.role == ORR_ROLE_PRIMARY && shard->leader != SIM_NONE &&
                view.shard_epoch > shard->epoch && shard->leader != host->host->index) {

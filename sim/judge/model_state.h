@@ -364,6 +364,16 @@ bool sim_model_is_flush(const OrrTapCommand *command);
 void sim_model_flush_before(ModelHost *host, const OrrTapCommand *command);
 void sim_model_flush_after(ModelHost *host, const OrrTapCommand *command, bool has_run);
 
+/* ---- model_forget.c */
+
+/* Takes notice of a FORGET or a return that the trace of the node reports. */
+void sim_model_note_members(const ModelHost *host, const OrrTrace *trace);
+/* Takes notice of a FORGET that the node has carried out in this step. The traces of a step
+ * arrive after its commands. */
+void sim_model_note_new_forgets(const ModelHost *host);
+/* A node returns to its shard, and may have writes that no base of lww has. */
+void sim_model_drop_bases(const ModelHost *host);
+
 /* ---- model_warm.c */
 
 void sim_model_warm_before(ModelHost *host, const OrrTapCommand *command);

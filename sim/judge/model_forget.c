@@ -1,0 +1,141 @@
+/* model_forget.c - which nodes an operator has forgotten, and which have returned. */
+#include "lww_judge.h"
+#include "model_state.h"
+
+#include <orrery/members.h>
+
+void
+sim_model_drop_bases(const ModelHost *host)
+{
+    const SimModel *model = host->model;
+
+    for (guint i = 0; i < model->keys->len; i++) {
+        ModelKey *key = g_ptr_array_index(model->keys, i);
+
+        key->is_adrift |= key->merges && key->tip->shard == host->shard;
+    }
+}
+
+/* A forgotten member may have had the last copy of a write that its writer has lost. */
+static void
+mark_keys_of(const ModelHost *host)
+{
+    for (guint i = 0; i < host->model->keys->len; i++) {
+        ModelKey *key = g_ptr_array_index(host->model->keys, i);
+
+        key->is_marked |= key->merges && key->tip->shard == host->shard;
+    }
+}
+
+/* An operator has brought a forgotten node back. Under raft the members take its writes before
+ * it has entered the log again. */
+static void
+note_return(const ModelHost *host, uint32_t index, bool is_complete)
+{
+    SimModel *model = host->model;
+
+    if (index >= model->world->host_count || !model->hosts[index].is_forgotten ||
+        model->hosts[index].shard != host->shard) {
+        return;
+    }
+    model->hosts[index].returned_behind |= sim_model_is_left_behind(&model->hosts[index]);
+    /* A node that has lost its disk since does not know of the FORGET. */
+    is_complete |= host->wiped_ns > model->hosts[index].forgotten_ns;
+    model->hosts[index].is_forgotten = model->hosts[index].is_readmitted = !is_complete;
+    sim_model_drop_bases(host);
+}
+
+/* A node has crashed before it stored a FORGET that no other node has heard of. */
+static void
+note_lost_forget(const ModelHost *host)
+{
+    const SimWorld *world = host->model->world;
+    OrrMemberView member;
+
+    for (size_t i = 0; sim_host_member(host->host, i, &member) == ORR_OK; i++) {
+        uint32_t index = sim_roster_index(world->names, SIM_ROSTER_NODE, &member.id);
+        ModelHost *other = index < world->host_count ? &host->model->hosts[index] : NULL;
+
+        if (other != NULL && other != host && other->is_forgotten &&
+            other->forgotten_only_by == host->host && member.state != ORR_MEMBER_FORGOTTEN) {
+            other->is_forgotten = false;
+            sim_model_drop_bases(other);
+        }
+    }
+}
+
+/* A node that was away may hear of a FORGET that its subject has refuted long ago. */
+static bool
+is_refuted_forget(const SimHost *host, const OrrId *id)
+{
+    const SimWorld *world = host->world;
+    uint32_t index = sim_roster_index(world->names, SIM_ROSTER_NODE, id);
+    const SimHost *subject = index < world->host_count ? &world->hosts[index] : NULL;
+    OrrMemberView member;
+    OrrNodeView view;
+
+    if (subject == NULL || subject->node == NULL) {
+        return false;
+    }
+    orr_node_view(subject->node, sim_host_now(subject).mono_ns, &view);
+    for (size_t i = 0; sim_host_member(host, i, &member) == ORR_OK; i++) {
+        if (orr_id_equal(&member.id, id)) {
+            return member.state == ORR_MEMBER_FORGOTTEN && orr_id_equal(&view.id, id) &&
+                   view.incarnation >= member.incarnation + ORR_ADMIT_STEP;
+        }
+    }
+    return false;
+}
+
+static void
+note_forget(const ModelHost *host, const OrrId *id)
+{
+    const SimWorld *world = host->model->world;
+    uint32_t index = sim_roster_index(world->names, SIM_ROSTER_NODE, id);
+    ModelHost *other;
+
+    if (index >= world->host_count || is_refuted_forget(host->host, id)) {
+        return;
+    }
+    other = &host->model->hosts[index];
+    other->is_readmitted &= other == host;
+    if (!other->is_forgotten) {
+        other->forgotten_only_by = host->host;
+        other->forgotten_ns = world->now_ns;
+        other->is_forgotten = true;
+        mark_keys_of(other);
+    } else if (other->forgotten_only_by != host->host) {
+        other->forgotten_only_by = NULL;
+    }
+}
+
+void
+sim_model_note_new_forgets(const ModelHost *host)
+{
+    const SimWorld *world = host->model->world;
+    OrrMemberView member;
+
+    for (size_t i = 0; sim_host_member(host->host, i, &member) == ORR_OK; i++) {
+        uint32_t index = sim_roster_index(world->names, SIM_ROSTER_NODE, &member.id);
+
+        if (member.state == ORR_MEMBER_FORGOTTEN && index < world->host_count &&
+            host->model->hosts[index].forgotten_ns == 0) {
+            note_forget(host, &member.id);
+        }
+    }
+}
+
+void
+sim_model_note_members(const ModelHost *host, const OrrTrace *trace)
+{
+    const SimRoster *names = host->model->world->names;
+
+    note_return(host, sim_lww_returning_member(host->host, trace), true);
+    if (trace->kind == ORR_TRACE_BOOTED) {
+        note_lost_forget(host);
+    } else if (trace->kind == ORR_TRACE_MEMBER_ADDED) {
+        note_return(host, sim_roster_index(names, SIM_ROSTER_NODE, &trace->other), false);
+    } else if (trace->kind == ORR_TRACE_MEMBER_FORGOTTEN) {
+        note_forget(host, &trace->other);
+    }
+}
