@@ -24,6 +24,17 @@ orr_lineage_newest(const OrrLineage *lineage)
     return count > 0 ? &lineage->histories[count - 1] : NULL;
 }
 
+const OrrHistory *
+orr_lineage_last_written(const OrrLineage *lineage)
+{
+    size_t count = lineage->count;
+
+    while (count > 0 && lineage->histories[count - 1].start_offset >= lineage->offset) {
+        count--;
+    }
+    return count > 0 ? &lineage->histories[count - 1] : NULL;
+}
+
 void
 orr_lineage_clip(OrrLineage *lineage)
 {

@@ -24,6 +24,8 @@ OrrBranch orr_lineage_compare(const OrrLineage *mine, const OrrLineage *theirs);
 /* The history that the offset lies in: a lineage may name later ones, which began on the
  * primary and have not been reached here. NULL for none. */
 const OrrHistory *orr_lineage_newest(const OrrLineage *lineage);
+/* The history of the last write. NULL for none. */
+const OrrHistory *orr_lineage_last_written(const OrrLineage *lineage);
 /* Forgets histories that were not reached. */
 void orr_lineage_clip(OrrLineage *lineage);
 /* Begins one at the present offset; an empty last one is replaced, the oldest forgotten. */

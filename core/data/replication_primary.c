@@ -175,12 +175,9 @@ lost_what_asker_has(const OrrReplication *self, const OrrLineage *asker,
 static uint64_t
 epoch_of_last_write(const OrrLineage *lineage)
 {
-    size_t count = lineage->count;
+    const OrrHistory *last = orr_lineage_last_written(lineage);
 
-    while (count > 0 && lineage->histories[count - 1].start_offset >= lineage->offset) {
-        count--;
-    }
-    return count > 0 ? lineage->histories[count - 1].epoch : 0;
+    return last != NULL ? last->epoch : 0;
 }
 
 /* A primary that has lost its disk may have copied an older history before it heard of its own

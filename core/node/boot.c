@@ -69,6 +69,8 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     node->meets.lacks_seed = (saved->voters == 0 || saved->lacks_seed) &&
                              node->config.slot_range_count > 0 && node->config.seed_count > 0;
     orr_persist_lacks_seed(node->persist, node->meets.lacks_seed);
+    node->strays.may_be_old = saved->has_old_strays;
+    orr_persist_old_strays(node->persist, saved->has_old_strays);
     node->coordinator->restore(node, saved);
     orr_persist_restore_offsets(node->persist, context->members);
     orr_node_restore_settings(node, saved);

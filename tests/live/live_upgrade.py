@@ -251,6 +251,30 @@ def start_cluster(program, name, ranges, count, *words):
     return nodes
 
 
+def keep_called_off_keys(old):
+    """The old program calls a move off. Its target is upgraded by a failover, and restarts twice."""
+    source, target, _, replica = nodes = start_cluster(old, "strays", ["0-8191", "8192-16383"], 4)
+    assert wait_for(lambda: agree(nodes), 60)
+    slot, owner = ask(source.port, "CLUSTER", "KEYSLOT", "{b}"), node_id(source.port)
+    assert wait_for(lambda: ask(source.port, "SET", "{b}moved", "only copy") == b"OK", 60)
+    assert ask(target.port, "CLUSTER", "SETSLOT", slot, "IMPORTING", owner) == b"OK"
+    assert ask(source.port, "CLUSTER", "SETSLOT", slot, "MIGRATING", node_id(target.port)) == b"OK"
+    assert ask(source.port, "MIGRATE", "127.0.0.1", target.port, "{b}moved", 0, 20000) == b"OK"
+    for node in source, target:
+        assert ask(node.port, "CLUSTER", "SETSLOT", slot, "STABLE") == b"OK"
+    for node in replica, replica, target, replica, nodes[2], source:
+        change(nodes, node, NEW, "a node starts the new program beside the keys of a move that was called off")
+    holder = next(node for node in (target, replica) if is_primary(node.port))
+    owner = next(node for node in nodes[::2] if is_primary(node.port))
+    check(wait_for(lambda: "old keys" in str(ask(holder.port, "CLUSTER", "SETSLOT", slot, "IMPORTING", node_id(owner.port))), 20),
+          "the target keeps the keys, and refuses an import that would bring them back")
+    if ORRERY:
+        done = run(ORRERY, "rebalance", "--take-back", "--yes", "--allow", "stray-keys", f"127.0.0.1:{owner.port}")
+        check(done.returncode == 0 and ask(owner.port, "GET", "{b}moved") == b"only copy", "the operator takes them back",
+              done.stdout.decode(errors="replace"))
+    end_children()
+
+
 def upgrade(old):
     nodes = start_cluster(old, "up", RANGES, 6)
     check(wait_for(lambda: agree(nodes), 20), "six nodes of the old release form a cluster")
@@ -397,6 +421,7 @@ def main():
         check_compressed_folder(old, "zstd")
         upgrade(old)
         end_children()
+        keep_called_off_keys(old)
         if VERSION == "0.2.0":
             switch_to_raft(old)
             end_children()

@@ -391,6 +391,10 @@ on_error(SimSlotMove *self)
         self->goal = FORWARD;
         self->claimed = true;
         sim_slot_round_begin(self, CLOSE_SOURCE);
+    } else if (says(self, OPEN_TARGET, "STRAYS") && self->order.was_open &&
+               !self->takes_strays) {
+        self->takes_strays = true; /* The preflight has found the keys, and was allowed to. */
+        sim_slot_round_begin(self, OPEN_TARGET);
     } else if (says(self, CLOSE_SOURCE, "SETSLOT only with")) {
         on_closed(self); /* A Redis node without slots becomes a replica. */
     } else if (says(self, CLOSE_SOURCE, "still hold keys") && self->order.is_redis) {

@@ -65,6 +65,7 @@ struct SimSlotMove {
     bool opened;          /* The source may be sending clients to the target. */
     bool claimed;         /* The target may own the slot. */
     bool shut;            /* The target was told to stop importing. */
+    bool takes_strays;    /* The target has old keys of the slot, and asks for consent. */
     bool unproven;        /* The receiver has to pass PROBE before the next MIGRATE. */
     uint32_t rechecks;    /* times that OPEN_SOURCE was repeated for an old `confirmed_ns` */
     OrrTime confirmed_ns; /* The source was the owner at or after this time. */

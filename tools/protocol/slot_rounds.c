@@ -123,7 +123,8 @@ say_step(SimSlotMove *self)
         set_slot(self, "NODE", SIM_SIDE_SOURCE);
         G_GNUC_FALLTHROUGH;
     case OPEN_TARGET:
-        set_slot(self, "IMPORTING", SIM_SIDE_SOURCE);
+        say(self, PLAIN, "CLUSTER SETSLOT %u IMPORTING %s %s", self->order.slot,
+            self->ends[SIM_SIDE_SOURCE].id, self->takes_strays ? "STRAYS" : "");
         break;
     case OPEN_SOURCE:
         set_slot(self, "MIGRATING", SIM_SIDE_TARGET);

@@ -375,6 +375,12 @@ orr_persist_raft_commit(OrrPersist *persist, const OrrSavedCommit *commit)
 }
 
 void
+orr_persist_old_strays(OrrPersist *persist, bool may_have)
+{
+    set(persist->state, TAG_OLD_STRAYS, &(uint8_t){1}, may_have ? 1 : 0);
+}
+
+void
 orr_persist_lacks_seed(OrrPersist *persist, bool lacks_one)
 {
     set(persist->state, TAG_LACKS_SEED, &(uint8_t){1}, lacks_one ? 1 : 0);

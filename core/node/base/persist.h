@@ -71,6 +71,7 @@ typedef struct OrrSavedState {
     uint64_t elected;      /* the incarnation that its last election began; 0: not said */
     bool self_forgotten;   /* the node knew that the cluster had forgotten it */
     bool lacks_seed;       /* See OrrMeets. */
+    bool has_old_strays;   /* See OrrStrays. */
     OrrSavedCommit commit;
     bool is_torn; /* STATE ends in bytes that a power cut or damage has made unreadable. */
     bool has_lww_member;   /* A member of another shard may run lww. */
@@ -104,6 +105,7 @@ void orr_persist_elected(OrrPersist *persist, uint64_t incarnation);
 bool orr_persist_has_other_hash_slots(const OrrPersist *persist);
 void orr_persist_has_lww_member(OrrPersist *persist, bool has_one);
 void orr_persist_raft_commit(OrrPersist *persist, const OrrSavedCommit *commit);
+void orr_persist_old_strays(OrrPersist *persist, bool may_have);
 void orr_persist_lacks_seed(OrrPersist *persist, bool lacks_one);
 void orr_persist_settings(OrrPersist *persist, uint8_t bits);
 void orr_persist_log_end(OrrPersist *persist, OrrLogEnd end);

@@ -86,6 +86,9 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     saved->added = value_of(persist->state, TAG_ADDED).rest;
     saved->has_lww_member = value_of(persist->state, TAG_LWW_MEMBER).rest.size > 0;
     saved->lacks_seed = value_of(persist->state, TAG_LACKS_SEED).rest.size > 0;
+    /* Earlier releases store no end of the log with the life. */
+    saved->has_old_strays = value_of(persist->state, TAG_OLD_STRAYS).rest.size > 0 ||
+                            (!life.failed && life.rest.size == 0);
     saved->follows_raft = value_of(persist->state, TAG_FOLLOWS_RAFT).rest.size > 0;
     saved->commit = read_commit(persist);
     saved->consensus = value_of(persist->state, ORR_STATE_TAG_STRICT).rest;

@@ -1,4 +1,5 @@
 /* slots.c - the keys of slots that change hands; the state of the cluster. */
+#include "data/lineage.h"
 #include "data/replication_node.h"
 #include "node/base/coordinator.h"
 #include "node/internal.h"
@@ -95,14 +96,11 @@ is_stray(const OrrNode *node, uint16_t slot)
 static bool
 may_be_unfollowed(const OrrNode *node)
 {
-    const OrrLineage *lineage = orr_replication_lineage(node->replication);
-    size_t count = lineage->count;
+    const OrrHistory *last =
+        orr_lineage_last_written(orr_replication_lineage(node->replication));
 
-    while (count > 0 && lineage->histories[count - 1].start_offset >= lineage->offset) {
-        count--;
-    }
-    return !node->role.promoted && count > 0 &&
-           lineage->histories[count - 1].epoch < orr_node_self(node)->shard->since;
+    return !node->role.promoted && last != NULL &&
+           last->epoch < orr_node_self(node)->shard->since;
 }
 
 /* This primary has replaced one that it never followed. That one may have given slots away
@@ -147,6 +145,32 @@ orr_node_list_other_history(OrrNode *node, const OrrSlotRange *range, OrrEffects
     }
 }
 
+static void
+keep_old_strays(OrrNode *node, OrrEffects *out)
+{
+    OrrStrays *strays = &node->strays;
+    OrrSlotSet kept = {0};
+
+    strays->may_be_old = false;
+    for (uint32_t at = orr_keyspace_next_slot(node->keyspace, 0);
+         at < ORR_SLOT_COUNT && node->era.kind->streams && !orr_node_may_lose_data(node);
+         at = orr_keyspace_next_slot(node->keyspace, at + 1)) {
+        uint16_t slot = (uint16_t)at;
+
+        strays->may_be_old |= orr_slotmap_get(node->context.slotmap, slot).version == 0;
+        orr_slot_set_put(&kept, slot,
+                         node->transit.of_slot(node, slot) == ORR_TRANSIT_CALLED_OFF ||
+                             (orr_node_is_foreign(node, slot) &&
+                              !orr_slot_set_has(&strays->taken, slot) &&
+                              !orr_slot_set_has(&strays->missed, slot)));
+    }
+    if (kept.count > 0) {
+        node->transit.keep_strays(node, &kept, out);
+    }
+    orr_persist_old_strays(node->persist, strays->may_be_old);
+    orr_persist_write(node->persist, node->now, out);
+}
+
 void
 orr_node_drop_strays(OrrNode *node, OrrEffects *out)
 {
@@ -159,6 +183,9 @@ orr_node_drop_strays(OrrNode *node, OrrEffects *out)
         return;
     }
     node->role.strays = false;
+    if (strays->may_be_old) {
+        keep_old_strays(node, out);
+    }
     /* A node that only suspects another history lists deletes if it also finds stray keys. */
     bool lists_deletes = node->role.unfollowed_in == epoch && strays->swept_in != epoch &&
                          has_other_history(node);

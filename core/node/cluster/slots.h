@@ -32,6 +32,9 @@ typedef struct OrrStrays {
      * and deleted their keys. */
     OrrSlotSet missed;
     OrrTime missed_at; /* of the last such news */
+    /* An earlier release has written the data, and this node has not served since. A move that
+     * was called off may have left the only copies of keys here. */
+    bool may_be_old;
 } OrrStrays;
 
 /* For apply.c: deletes the keys that a claim makes void, just before the map changes. `wanted`:

@@ -315,7 +315,8 @@ static const OrrCommand SUBCOMMANDS[] = {
     ROW("set-config-epoch", 3, ROLE, "<epoch>", "3.0.0", orr_cluster_set_config_epoch,
         "The first epoch of a node that is alone."),
     ROW("setslot", -4, CHANGE,
-        "<slot> (IMPORTING <node-id>|MIGRATING <node-id>|STABLE|NODE <node-id>) [TIMEOUT <ms>]",
+        "<slot> (IMPORTING <node-id> [STRAYS]|MIGRATING <node-id>|STABLE|NODE <node-id>) "
+        "[TIMEOUT <ms>]",
         "3.0.0", orr_cluster_setslot, "Opens, closes or reassigns a slot."),
     ROW("shards", 2, LOOK, NULL, "7.0.0", run_shards,
         "All shards, with their slots and nodes."),

@@ -13,6 +13,9 @@
     "ERR This node has imported keys of the slot, and their source no longer owns it. "        \
     "The new owner fetches them in a moment. If it does not, delete after ASKING those that "  \
     "clients have written since, then run redis-cli --cluster fix."
+#define ERROR_LEFT_OVER                                                                        \
+    "ERR This node has old keys of the slot, which clients may have deleted since. To use "    \
+    "them: orrery rebalance --take-back --allow stray-keys, or IMPORTING <node-id> STRAYS"
 
 /* The number of words before `TIMEOUT ms`, or of all words. */
 static size_t
@@ -184,6 +187,12 @@ has_keys_given_up(const OrrNode *node, uint16_t slot)
            orr_keyspace_count_slot(node->keyspace, slot) > 0;
 }
 
+static bool
+takes_strays(const OrrCommandContext *context)
+{
+    return context->arg_count == 6 && orr_word_is(context->args[5], "strays");
+}
+
 static void
 open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrBytes peer)
 {
@@ -217,6 +226,8 @@ open_slot(OrrCommandContext *context, uint16_t slot, OrrOpenState state, OrrByte
         orr_reply_error(context->reply, "ERR Target node is not a master of another shard");
     } else if (has_old_keys(node, slot)) {
         orr_reply_error(context->reply, ERROR_OLD_KEYS);
+    } else if (orr_node_has_left_over(node, slot) && !takes_strays(context)) {
+        orr_reply_error(context->reply, ERROR_LEFT_OVER);
     } else if (has_keys_given_up(node, slot)) {
         orr_reply_error(context->reply,
                         "ERR The slot has no owner, and this node still has its "
@@ -358,6 +369,8 @@ set_owner(OrrCommandContext *context, uint16_t slot, OrrBytes owner)
         leave_owner(context, slot);
     } else if (has_old_keys(node, slot)) {
         orr_reply_error(context->reply, ERROR_OLD_KEYS);
+    } else if (orr_node_has_left_over(node, slot)) {
+        orr_reply_error(context->reply, ERROR_LEFT_OVER);
     } else {
         take_slot(context, slot);
     }
@@ -433,7 +446,8 @@ orr_cluster_setslot(OrrCommandContext *context)
         close_slot(context, slot);
     } else if (orr_word_is(word, "migrating") && count_action(context) == 5) {
         open_slot(context, slot, ORR_OPEN_MIGRATING, context->args[4]);
-    } else if (orr_word_is(word, "importing") && count_action(context) == 5) {
+    } else if (orr_word_is(word, "importing") &&
+               (count_action(context) == 5 || takes_strays(context))) {
         open_slot(context, slot, ORR_OPEN_IMPORTING, context->args[4]);
     } else if (orr_word_is(word, "node") && count_action(context) == 5) {
         set_owner(context, slot, context->args[4]);

@@ -3,6 +3,8 @@
 #ifndef ORR_NODE_TRANSIT_H
 #define ORR_NODE_TRANSIT_H
 
+#include "node/base/slot_set.h"
+
 #include <orrery/node.h>
 
 #define ORR_OPENING_GROUPS 251u /* A prime, so that slots in even steps spread over all. */
@@ -21,6 +23,8 @@ typedef struct OrrTransit {
     unsigned (*of_slot)(const OrrNode *node, uint16_t slot);
     /* The claim is about to be applied. */
     void (*on_claim)(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out);
+    /* The keys of these slots of other shards stay until an operator decides about them. */
+    void (*keep_strays)(OrrNode *node, const OrrSlotSet *slots, OrrEffects *out);
     /* True if a move of ranges with that shard decides what becomes of the slot and its keys. A
      * claim of that shard then neither deletes the keys nor is contested. `shard` NULL: with
      * any shard. The function is NULL while no range moves. */

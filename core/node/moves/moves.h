@@ -42,6 +42,8 @@ void orr_node_slot_changed_hands(OrrNode *node, uint16_t slot, OrrEffects *out);
 bool orr_node_moves_keys(const OrrNode *node);
 /* True if this node has keys of an import that was called off. The source may ask for them. */
 bool orr_node_keeps_called_off(const OrrNode *node);
+/* True if an earlier release has left keys of another shard's slot here. */
+bool orr_node_has_left_over(const OrrNode *node, uint16_t slot);
 /* True while writers must not be sent to the slot's target: a replica that could be elected may
  * not know that the slot is open, or may still have their key. It would not look for their
  * writes there. */

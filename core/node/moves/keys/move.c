@@ -56,6 +56,30 @@ on_claim(OrrNode *node, const OrrSlotsRecord *claim, OrrEffects *out)
     }
 }
 
+static void
+keep_strays(OrrNode *node, const OrrSlotSet *slots, OrrEffects *out)
+{
+    g_autofree char *note = g_strdup_printf(
+        "keeps keys of %u slots of other shards; see `orrery keys`", slots->count);
+
+    for (uint16_t slot = 0; slot < ORR_SLOT_COUNT; slot++) {
+        if (orr_slot_set_has(slots, slot)) {
+            orr_slot_set_put(&node->moves->called_off, slot, true);
+            orr_slot_set_put(&node->moves->left_over, slot, true);
+        }
+    }
+    orr_node_trace(node, ORR_TRACE_NOTE, NULL, note, out);
+    orr_open_changed(node, out);
+}
+
+bool
+orr_node_has_left_over(const OrrNode *node, uint16_t slot)
+{
+    return orr_slot_set_has(&node->moves->left_over, slot) &&
+           of_slot(node, slot) == ORR_TRANSIT_CALLED_OFF &&
+           orr_keyspace_count_slot(node->keyspace, slot) > 0;
+}
+
 void
 orr_node_moves_begin(OrrNode *node)
 {
@@ -81,6 +105,7 @@ orr_node_moves_begin(OrrNode *node)
     node->transit.has_key = has_key;
     node->transit.of_slot = of_slot;
     node->transit.on_claim = on_claim;
+    node->transit.keep_strays = keep_strays;
 }
 
 void

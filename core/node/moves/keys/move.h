@@ -280,6 +280,9 @@ struct OrrMoves {
     /* An operator has closed these slots after keys had come. They may be the only copies, so
      * they stay until the slot is opened again. This is a part of the table. */
     OrrSlotSet called_off;
+    /* Of `called_off`: an earlier release has left their keys, and the owner has no list of
+     * those that were deleted since. So only an operator brings them back. */
+    OrrSlotSet left_over;
     /* SETSLOT NODE has asked for these slots when their owner's shard had failed already. */
     OrrSlotSet asked_of_dead;
     /* These slots may still be open in the table of a replica that can be elected. */

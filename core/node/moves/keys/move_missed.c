@@ -159,7 +159,8 @@ holds_keys_for(const OrrNode *node, uint16_t slot, const OrrId *owner)
     const OrrOpenSlot *open = orr_open_find(node->moves, slot);
 
     if (open == NULL) {
-        return orr_slot_set_has(&node->moves->called_off, slot);
+        return orr_slot_set_has(&node->moves->called_off, slot) &&
+               !orr_node_has_left_over(node, slot);
     }
     return open->state == ORR_OPEN_IMPORTING ||
            (open->state == ORR_OPEN_TAKING && orr_id_equal(&open->peer, owner));

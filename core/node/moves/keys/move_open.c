@@ -12,7 +12,8 @@
 #define OPEN_FORMAT 1u                               /* the first byte of a table */
 #define OPEN_ENTRY_SIZE (2u + 1u + ORR_ID_SIZE + 8u) /* bytes of one, encoded */
 #define GIVEN 4u                                     /* for a state: a gift */
-#define CALLED_OFF 9u                                /* for a state; range_table.c has 5 to 8 */
+/* range_table.c has the states 5 to 8. */
+#define CALLED_OFF 9u /* for a state; the version says whether the keys are left over */
 #define ABANDONED 11u /* for a state; the version says whether the move is outdated */
 #define SEARCH 12u    /* for a state; the version is OrrMoveSearch.groups */
 
@@ -129,7 +130,8 @@ orr_open_encode(const OrrNode *node)
     }
     for (uint16_t slot = 0; moves->called_off.count > 0 && slot < ORR_SLOT_COUNT; slot++) {
         if (orr_slot_set_has(&moves->called_off, slot)) {
-            orr_open_add_entry(bytes, slot, CALLED_OFF, &ORR_ID_NONE, 0);
+            orr_open_add_entry(bytes, slot, CALLED_OFF, &ORR_ID_NONE,
+                               orr_slot_set_has(&moves->left_over, slot));
         }
     }
     for (guint i = 0; i < moves->abandoned->len; i++) {
@@ -207,6 +209,7 @@ orr_open_decode(OrrNode *node, OrrBytes bytes)
             add_gift(moves, &gift);
         } else if (slot < ORR_SLOT_COUNT && state == CALLED_OFF) {
             orr_slot_set_put(&moves->called_off, slot, true);
+            orr_slot_set_put(&moves->left_over, slot, version != 0);
         } else if (slot < ORR_SLOT_COUNT &&
                    (state == ORR_OPEN_DEAD_KEY || state == ORR_OPEN_WRITTEN_KEY)) {
             orr_dead_restore(moves, slot, &peer, version, state == ORR_OPEN_WRITTEN_KEY);
@@ -450,6 +453,7 @@ orr_open_clear(OrrNode *node, uint16_t slot, OrrEffects *out)
                              open->state != ORR_OPEN_MIGRATING && !is_orphaned &&
                                  !orr_id_equal(&view.shard, &orr_node_self(node)->shard->id) &&
                                  orr_keyspace_count_slot(node->keyspace, slot) > 0);
+            orr_slot_set_put(&moves->left_over, slot, false);
             node->role.strays |= is_orphaned;
             g_array_remove_index(moves->open, i);
             node->transit.changes++;
