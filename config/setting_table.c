@@ -188,11 +188,12 @@ const ConfigSetting config_setting_table[] = {
             "vote, as in Redis Cluster. Must be the same on all nodes"},
     {WORD("replication", NULL, replication_words, replication), .group = "Decisions", FIXED,
      .doc =
-         "How writes are copied: `async` to replicas, `lww` among all members, or `cache`: not "
-         "at all. With `async` a "
+         "How writes are copied: `async` to replicas, `lww` among all members, or `cache`: "
+         "only if there are replicas. With `async` a "
          "primary acknowledges writes before its replicas have them; a failover can lose the "
          "last ones, and lists them. With `lww` every member of a shard accepts writes, also "
-         "when it is cut off, and the last write wins. With `cache` there are no replicas, and "
+         "when it is cut off, and the last write wins. With `cache` a shard needs no replicas, "
+         "and "
          "data may be lost"},
     {WORD("hash-slot-by", NULL, hash_slot_words, hash_slot_by), .group = "Decisions", FIXED,
      .doc = "`key`: a hash is in the slot of its key, as in Redis; `field`: each field is in a "

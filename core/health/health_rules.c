@@ -159,6 +159,14 @@ no_leader(const Case *c)
 }
 
 static Verdict
+data_loss(const Case *c)
+{
+    return c->sample->lost_bytes > 0
+               ? say(c, CERTAIN, "serves without data that its shard has lost")
+               : NORMAL;
+}
+
+static Verdict
 refusals(const Case *c)
 {
     if (c->sample->disk_fails) {
@@ -379,6 +387,8 @@ static const Rule RULES[ORR_ANOMALY_KINDS] = {
      "Check the node's host and network, or raise the node timeout"},
     {"no-leader", no_leader, OF_LIVE_NODE, 10,
      "Check that most voters run and can write; a new log needs all nodes and all slots"},
+    {"data-loss", data_loss, OF_LIVE_NODE, 1,
+     "Load the data again, then send the node CLUSTER LEDGER ACKNOWLEDGE"},
     {"refusals", refusals, OF_LIVE_NODE, 2,
      "INFO errorstats names the errors; check memory, disk and replicas"},
     {"lag", lag, OF_LIVE_NODE, 5,
@@ -418,7 +428,8 @@ orr_anomaly_advice(OrrAnomalyKind kind)
 OrrSeverity
 orr_anomaly_severity(OrrAnomalyKind kind)
 {
-    return kind == ORR_ANOMALY_SLOTS_UNSERVED || kind == ORR_ANOMALY_REFUSALS
+    return kind == ORR_ANOMALY_SLOTS_UNSERVED || kind == ORR_ANOMALY_DATA_LOSS ||
+                   kind == ORR_ANOMALY_REFUSALS
                ? ORR_SEVERITY_CRITICAL
                : ORR_SEVERITY_WARNING;
 }

@@ -8,8 +8,8 @@ const SimRow sim_grammar_alerts[] = {
     /* The choices are in the order of OrrAnomalyKind. */
     {SIM_CHECK_ALERT_FIRES, C,
      "an alert is firing [with <choice=node-down | restart | slots-unserved | partition | "
-     "failover | flapping | no-leader | refusals | lag | no-replica | hot-slot | latency | "
-     "memory | "
+     "failover | flapping | no-leader | data-loss | refusals | lag | no-replica | "
+     "hot-slot | latency | memory | "
      "connections | hit-rate | stuck-move | many-moved>] [about <who:target>]",
      "A monitor, which asks the nodes as `orrery monitor` does, has an open alert (with an "
      "anomaly of this kind, on one of these nodes)",

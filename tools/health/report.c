@@ -124,6 +124,21 @@ sim_report_severity(const OrrHealth *health)
     return worst != NULL ? worst->severity : ORR_SEVERITY_OK;
 }
 
+/* A node that was cut off may still take itself for a voter, so the newest list counts. */
+static unsigned
+count_voters_up(const OrrHealth *health, const OrrHealthRaft *newest)
+{
+    const OrrHealthNode *node = NULL;
+    unsigned count = 0;
+
+    for (size_t i = 0; (node = orr_health_node(health, i)) != NULL; i++) {
+        for (uint32_t k = 0; k < newest->voters && node->figure[ORR_FIGURE_UP] == 1; k++) {
+            count += orr_id_equal(&newest->voter[k], &node->member.id);
+        }
+    }
+    return count;
+}
+
 static RaftSurvey
 raft_survey_of(const OrrHealth *health)
 {
@@ -148,10 +163,10 @@ raft_survey_of(const OrrHealth *health)
         if (raft->applied > survey.applied) {
             survey.applied = raft->applied;
             survey.voters = raft->voters;
+            survey.voters_up = count_voters_up(health, raft);
         }
         least = MIN(least, raft->applied);
         survey.lag = MAX(survey.lag, MAX(raft->lag, survey.applied - least));
-        survey.voters_up += raft->votes;
     }
     return survey;
 }

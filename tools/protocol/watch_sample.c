@@ -33,6 +33,7 @@ static const Field FIELDS[] = {
     FIELD("maxclients", connections_max, NUMBER, NULL),
     FIELD("used_memory", memory_bytes, NUMBER, NULL),
     FIELD("maxmemory", memory_max_bytes, NUMBER, NULL),
+    FIELD("data_lost_bytes", lost_bytes, NUMBER, NULL),
     FIELD("master_repl_offset", offset, NUMBER, NULL),
     FIELD("rebalance_stalled_ms", stalled_ms, NUMBER, NULL),
     FIELD("errorstat_MOVED", moved, COUNT, NULL),
@@ -86,15 +87,26 @@ copy_line(char *to, size_t size, const char *value)
 }
 
 static void
+read_voters(OrrHealthRaft *raft, const char *ids)
+{
+    for (raft->voters = 0; raft->voters < G_N_ELEMENTS(raft->voter); raft->voters++) {
+        OrrBytes id = orr_bytes(ids, strcspn(ids, ",\r\n"));
+
+        if (orr_id_parse(id, &raft->voter[raft->voters]) != ORR_OK) {
+            return;
+        }
+        ids += id.size + (ids[id.size] == ',');
+    }
+}
+
+static void
 read_raft(OrrHealthRaft *raft, OrrBytes name, const char *value)
 {
     if (orr_bytes_equal(name, orr_bytes_of_string("cluster_raft_role"))) {
         raft->is_used = true;
         raft->leads = g_str_has_prefix(value, "leader");
-        raft->votes =
-            !g_str_has_prefix(value, "learner") && !g_str_has_prefix(value, "founding");
     } else if (orr_bytes_equal(name, orr_bytes_of_string("cluster_raft_voters"))) {
-        raft->voters = (uint32_t)((strcspn(value, "\r\n") + 1) / (ORR_ID_HEX_SIZE + 1));
+        read_voters(raft, value);
     } else if (orr_bytes_equal(name, orr_bytes_of_string("cluster_raft_waits_for"))) {
         copy_line(raft->waits_for, sizeof raft->waits_for, value);
     }

@@ -17,7 +17,7 @@
 #ifndef ORRERY_HEALTH_H
 #define ORRERY_HEALTH_H
 
-#include <orrery/types.h>
+#include <orrery/raft.h>
 
 ORR_BEGIN_DECLS
 
@@ -38,6 +38,7 @@ typedef enum OrrAnomalyKind {
     ORR_ANOMALY_FAILOVER,
     ORR_ANOMALY_FLAPPING,
     ORR_ANOMALY_NO_LEADER,
+    ORR_ANOMALY_DATA_LOSS,
     ORR_ANOMALY_REFUSALS,
     ORR_ANOMALY_LAG,
     ORR_ANOMALY_NO_REPLICA,
@@ -55,7 +56,7 @@ typedef enum OrrAnomalyKind {
 typedef enum OrrSeverity {
     ORR_SEVERITY_OK,
     ORR_SEVERITY_WARNING,
-    ORR_SEVERITY_CRITICAL, /* clients are refused */
+    ORR_SEVERITY_CRITICAL, /* clients are refused, or data is lost */
 } OrrSeverity;
 
 /* Figures of a node, and of the cluster. The comments say how the cluster's are made. */
@@ -97,9 +98,9 @@ typedef struct OrrHealthRaft {
     uint64_t applied; /* the index of the last entry */
     uint64_t lag;     /* entries that the node knows of, and has not applied */
     uint32_t voters;
+    OrrId voter[ORR_RAFT_VOTERS_MAX];
     bool is_used;
     bool leads;
-    bool votes;
     char waits_for[ORR_HEALTH_NAME_SIZE]; /* empty: the node has a log and a leader */
 } OrrHealthRaft;
 
@@ -119,6 +120,7 @@ typedef struct OrrHealthSample {
     uint64_t memory_bytes;
     uint64_t memory_max_bytes;
     uint64_t keys;
+    uint64_t lost_bytes; /* of its shard's data, until an operator acknowledges the loss */
     uint64_t offset;     /* of replication */
     uint64_t stalled_ms; /* a plan of the cluster has made no progress for so long */
     uint32_t open_slots; /* that it imports or migrates */

@@ -341,18 +341,62 @@ may_follow(const OrrNode *node, uint64_t log_id)
 }
 
 static void
-note_other_log(OrrNode *node, const OrrMember *peer)
+note_other_log(OrrNode *node, const OrrMember *peer, const char *note)
 {
     OrrConsensus *self = node->consensus;
 
     if (node->now.mono_ns >= self->other_log_until) {
-        orr_node_trace(node, ORR_TRACE_NOTE, &peer->id,
-                       "a member follows another Raft log: stop the nodes of one log, and run "
-                       "CLUSTER FORGET-LOST at the others",
-                       node->out);
+        orr_node_trace(node, ORR_TRACE_NOTE, &peer->id, note, node->out);
     }
     self->other_log_at = peer->id;
     self->other_log_until = node->now.mono_ns + 2 * node->config.settings.node_timeout_ns;
+}
+
+static bool
+hears_most_voters(const OrrNode *node)
+{
+    const OrrRaftMembers *voters = &node->consensus->map->voters;
+    int lead = 0;
+
+    for (size_t i = 0; i < voters->count; i++) {
+        const OrrMember *voter = orr_members_find(node->context.members, &voters->member[i].id);
+
+        if (voters->member[i].disk != 0) {
+            lead += voter != NULL && orr_member_answers(voter) ? 1 : -1;
+        }
+    }
+    return lead > 0;
+}
+
+/* A cluster that was restored from a backup writes other entries at the same positions of its
+ * log. A node that joined after the backup has the discarded ones. So the entries that admit a
+ * member must come from other nodes, as long as most voters answer. */
+static bool
+is_ahead_and_unlisted(const OrrNode *node, const OrrMember *peer, uint64_t applied)
+{
+    const OrrClusterMap *map = node->consensus->map;
+
+    return applied > map->index && orr_cluster_map_member(map, &peer->id) == NULL &&
+           hears_most_voters(node);
+}
+
+/* A deposed leader may be behind, too, but it steps down within a node timeout. */
+static void
+note_discarded_entries(OrrNode *node, const OrrMember *peer, uint64_t applied)
+{
+    OrrRaftStatus status = orr_raft_status(node->consensus->log.raft);
+    OrrConsensusPeer *row;
+
+    if (status.role != ORR_RAFT_LEADER || applied <= status.last_index) {
+        return;
+    }
+    row = orr_consensus_peer(node, &peer->id);
+    if (row->ahead_term != status.term) {
+        row->ahead_term = status.term;
+        row->ahead_since = node->now.mono_ns;
+    } else if (node->now.mono_ns - row->ahead_since > node->config.settings.node_timeout_ns) {
+        note_other_log(node, peer, "joined after this cluster's backup: empty its directory");
+    }
 }
 
 /* Two logs never merge. Only a log of one member is given up for another. */
@@ -361,7 +405,9 @@ orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLo
 {
     OrrConsensus *self = node->consensus;
 
-    if (may_follow(node, log->id)) {
+    if (may_follow(node, log->id) && is_ahead_and_unlisted(node, peer, log->applied)) {
+        note_discarded_entries(node, peer, log->applied);
+    } else if (may_follow(node, log->id)) {
         self->log_seen_until = node->now.mono_ns + node->config.settings.node_timeout_ns;
         self->greatest_index = MAX(self->greatest_index, log->applied);
         if (log->applied > self->map->index) {
@@ -376,7 +422,9 @@ orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLo
         self->leaving = self->due = true;
     } else if (log->id != 0 && self->phase == ORR_PHASE_LOG &&
                (log->flags & ORR_PULSE_LOG_ALONE) == 0) {
-        note_other_log(node, peer);
+        note_other_log(node, peer,
+                       "a member follows another Raft log: stop the nodes of one log, and run "
+                       "CLUSTER FORGET-LOST at the others");
     }
 }
 
@@ -413,7 +461,7 @@ receive_of_log(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEff
         peer =
             may_follow(node, head->number) ? orr_relay_receive(node, peer, &inner, out) : NULL;
     }
-    if (peer == NULL) {
+    if (peer == NULL || is_ahead_and_unlisted(node, peer, head->index)) {
         return;
     }
     if (head->flags == ORR_CONSENSUS_FRAME) {

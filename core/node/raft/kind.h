@@ -110,6 +110,8 @@ typedef struct OrrConsensusPeer {
         uint64_t ticket;
         uint64_t number;
     } appended;
+    uint64_t ahead_term; /* In this term it was unlisted, and ahead of this leader. */
+    OrrTime ahead_since;
     OrrTime overdue; /* when the last probe was sent that this voter has let wait too long */
 } OrrConsensusPeer;
 

@@ -67,6 +67,7 @@ typedef struct OrrPlanRow {
     uint32_t owed;     /* slots */
     uint32_t failures; /* in a row */
     OrrTime again_at;
+    uint32_t slots_max; /* in a batch, since the target was full; 0: no limit */
 } OrrPlanRow;
 
 typedef struct OrrPlanProgress {

@@ -169,6 +169,10 @@ fail(OrrNode *node, OrrRangeFailure failure, const char *reason)
     if (failure == ORR_RANGE_UNSUPPORTED) { /* a retry would get the same answer */
         target->failures = MAX(target->failures, self->plan->retries);
     }
+    /* A target can evict only its own keys, so a smaller batch may fit. */
+    if (failure == ORR_RANGE_TARGET_FULL && self->source.slots > 0) {
+        target->slots_max = MAX(self->source.slots / 2, 1);
+    }
     target->failures++;
     target->again_at =
         node->now.mono_ns + orr_rng_between(&node->context.rng, wait_ns / 2, wait_ns);
@@ -230,7 +234,11 @@ watch_move(OrrNode *node)
         return;
     }
     if (view != NULL && view->state == ORR_RANGE_DONE) {
-        node->rebalance->progress.rows[self->target].failures = 0;
+        OrrPlanRow *target = &node->rebalance->progress.rows[self->target];
+
+        target->failures = 0;
+        target->slots_max =
+            MIN(target->slots_max + (target->slots_max + 7) / 8, ORR_SLOT_COUNT);
     } else if (view != NULL && !plan->rolls_back) {
         fail(node, view->failure, view->message);
     }
@@ -263,7 +271,9 @@ batch_limit(const OrrNode *node, uint32_t slots)
 {
     OrrPaceSettings settings = own_settings(node);
     uint32_t level = orr_pace_level(node->rebalance->source.pace);
-    OrrPaceWork limit = {.slots = slots, .keys = BATCH_KEYS, .bytes = BATCH_BYTES};
+    uint32_t most = node->rebalance->progress.rows[node->rebalance->source.target].slots_max;
+    OrrPaceWork limit = {
+        .slots = most > 0 ? MIN(slots, most) : slots, .keys = BATCH_KEYS, .bytes = BATCH_BYTES};
 
     if (settings.strategy != ORR_PACE_IMMEDIATE) {
         limit.keys = MIN(limit.keys, settings.keys_per_s * level / ORR_PACE_STEPS);

@@ -118,6 +118,7 @@ static void is_full(Rig *rig) { rig->samples[0].memory_max_bytes = 105 << 20; }
 static void is_full_cache(Rig *rig) { is_full(rig); rig->samples[0].evicts = true; }
 static void is_crowded(Rig *rig) { rig->samples[0].connections = 400; }
 static void misses(Rig *rig) { rig->samples[0].misses += 800; }
+static void has_lost_data(Rig *rig) { rig->samples[0].lost_bytes = 1; }
 static void keeps_open(Rig *rig) { rig->samples[0].open_slots = 1; }
 static void moves_on(Rig *rig) { keeps_open(rig); rig->samples[0].open_slot = (uint16_t)rig->round; }
 static void redirects(Rig *rig) { rig->samples[0].moved += 300; }
@@ -140,6 +141,7 @@ test_each_fault_is_one_alert(void)
         {is_cut_off, "warning partition"},
         {takes_over, "warning failover"},
         {has_no_leader, "warning no-leader"},
+        {has_lost_data, "critical data-loss"},
         {refuses, "critical refusals"},
         {lags, "warning lag"},
         {is_hot, "warning hot-slot"},

@@ -93,6 +93,13 @@ orr_moves_describe_wait(const OrrNode *node)
         return g_strdup_printf("slot %u waits for replica %s to return or be forgotten", slot,
                                absent);
     }
+    if (move == NULL && open->state == ORR_OPEN_MIGRATING && !orr_back_is_closing(open) &&
+        orr_dead_is(node, &open->peer)) {
+        return g_strdup_printf("slot %u waits for its %s target; SETSLOT STABLE here closes it "
+                               "without the keys that have moved",
+                               slot,
+                               orr_dead_is_forgotten(node, &open->peer) ? "forgotten" : "dead");
+    }
     return g_strdup_printf("slot %u waits for %s", slot,
                            move != NULL ? wait_of_range(node, move) : wait_of_slot(node, open));
 }

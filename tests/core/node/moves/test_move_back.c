@@ -549,7 +549,22 @@ test_a_key_that_is_only_read_returns(void)
     box_free(box);
 }
 
+static void
+test_an_open_slot_names_its_dead_target(void)
+{
+    Box *box = rig_half_done();
+
+    box_kill(box, TARGET_REPLICA);
+    box_kill(box, TARGET);
+    box_run(box, 20 * SECOND);
+
+    T_TRUE(strstr(ask(box, SOURCE, "INFO stats"),
+                  "waits for its dead target; SETSLOT STABLE") != NULL);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_an_open_slot_names_its_dead_target),
     TEST(test_a_key_that_is_only_read_returns),
     TEST(test_commands_on_all_parts_wait_for_hidden_keys),
     TEST(test_a_spread_hash_waits_for_a_new_target),

@@ -340,7 +340,65 @@ test_a_primary_stays_if_no_hand_over_can_be_stored(void)
     }
 }
 
+static void
+copy_files(BoxNode *to, const BoxNode *from)
+{
+    for (guint i = 0; i < from->files->len; i++) {
+        const BoxFile *file = g_ptr_array_index(from->files, i);
+        BoxFile *copy = box_find_file(to, file->kind, file->generation, true);
+
+        copy->synced =
+            g_byte_array_append(copy->bytes, file->bytes->data, file->bytes->len)->len;
+    }
+}
+
+/* n4 joins after the backup, and takes over. It starts with or after the restored nodes. */
+static void
+test_a_node_from_after_the_backup_is_not_followed(void)
+{
+    for (OrrTime delay_ns = 0; delay_ns <= 3 * N; delay_ns += 3 * N) {
+        Box *box = box_of(1, 3, ORR_COORDINATION_RAFT);
+        Box *backup = box_of(1, 3, ORR_COORDINATION_RAFT);
+
+        for (size_t i = 0; i < 3; i++) {
+            box_boot(box, i);
+        }
+        run(box, 3 * N);
+        for (size_t i = 0; i < 3; i++) {
+            copy_files(&backup->nodes[i], &box->nodes[i]);
+        }
+        box_boot(box, 3);
+        run(box, 2 * N);
+        for (size_t i = 0; i < 8; i++) {
+            T_STR_EQ(ask(box, 2 + i % 2, "CLUSTER FAILOVER"), "+OK\r\n");
+        }
+        T_REQUIRE(box_owner(box, 0) == 3);
+        box_kill(box, 3);
+        for (size_t i = 0; i < 3; i++) {
+            box_kill(box, i);
+            box_wipe(box, i, false);
+            copy_files(&box->nodes[i], &backup->nodes[i]);
+        }
+
+        for (size_t i = 0; i < 3; i++) {
+            box_boot(box, i);
+        }
+        run(box, delay_ns);
+        box_boot(box, 3);
+        run(box, 4 * N);
+
+        T_TRUE(box_traced(box, "joined after this cluster's backup"));
+        box_kill(box, 3);
+        T_EQ(box_owner(box, 0), 0);
+        T_STR_EQ(ask(box, 1, "CLUSTER FAILOVER"), "+OK\r\n");
+        T_TRUE(is_whole(box) && box_owner(box, 0) == 1);
+        box_free(backup);
+        box_free(box);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_node_from_after_the_backup_is_not_followed),
     TEST(test_a_shortened_file_counts_as_damaged),
     TEST(test_a_founder_without_its_files_waits_for_the_others),
     TEST(test_a_primary_stays_if_no_hand_over_can_be_stored),

@@ -665,7 +665,25 @@ test_a_plan_fails_when_its_source_is_forgotten(void)
     box_free(box);
 }
 
+/* The first batch is larger than all the memory of the target. */
+static void
+test_batches_shrink_for_a_small_target(void)
+{
+    Box *box = rig();
+
+    for (int i = 0; i < KEYS; i++) {
+        T_STR_EQ(on_key(box, "SETRANGE", i, " 99999 v"), ":100000\r\n");
+    }
+    T_STR_EQ(ask(box, 1, "CONFIG SET maxmemory-policy allkeys-lru maxmemory 2mb"), "+OK\r\n");
+    T_STR_EQ(order(box, 0, "START STRATEGY immediate MOVE 0 3999 @0 @1"), ":1\r\n");
+
+    T_STR_EQ(end_at(box, 0, 30), "done");
+    T_TRUE(plan_at(box, 0).failures[ORR_REBALANCE_TARGET_FULL] > 0);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_batches_shrink_for_a_small_target),
     TEST(test_a_plan_fails_when_its_source_is_forgotten),
     TEST(test_drain_and_fill),
     TEST(test_drain_is_remembered),
