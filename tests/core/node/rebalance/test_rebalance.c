@@ -669,12 +669,16 @@ test_a_plan_fails_when_its_source_is_forgotten(void)
 static void
 test_batches_shrink_for_a_small_target(void)
 {
-    Box *box = rig();
+    OrrSettings settings = orr_settings_default();
+    Box *box = rig_of(&settings, 0);
 
     for (int i = 0; i < KEYS; i++) {
         T_STR_EQ(on_key(box, "SETRANGE", i, " 99999 v"), ":100000\r\n");
     }
-    T_STR_EQ(ask(box, 1, "CONFIG SET maxmemory-policy allkeys-lru maxmemory 2mb"), "+OK\r\n");
+    settings.maxmemory_policy = ORR_EVICTION_ALLKEYS_LRU;
+    settings.maxmemory = 2u << 20;
+    T_EQ(box_event(box, 1, &(OrrEvent){.type = ORR_EVENT_SETTINGS, .settings = &settings}),
+         ORR_OK);
     T_STR_EQ(order(box, 0, "START STRATEGY immediate MOVE 0 3999 @0 @1"), ":1\r\n");
 
     T_STR_EQ(end_at(box, 0, 30), "done");
