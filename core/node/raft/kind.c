@@ -122,12 +122,25 @@ begin_log(OrrNode *node)
     self->joined = false;
     self->is_listed = false;
     self->leaving = false;
+    self->is_forked = false;
     self->named = 0;
     self->greatest_index = 0;
     self->log_seen_until = 0;
     self->failover = (OrrFailover){.stand_at = ORR_NEVER};
     g_array_set_size(self->peers, 0);
     orr_raft_lease_begin(node);
+}
+
+/* The node goes on as after a start without its Raft files. */
+static void
+drop_log(OrrNode *node, OrrEffects *out)
+{
+    orr_raft_log_void(node);
+    begin_log(node);
+    (void)orr_raft_log_boot(node, NULL, 0, true);
+    orr_consensus_enter(node, ORR_PHASE_GOSSIP);
+    (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
+    orr_log_requests_clear(node, ORR_ERROR_MAP_UNDECIDED);
 }
 
 /* The node's tables stay. Gossip merges them with those of the other survivors by epochs and
@@ -144,12 +157,7 @@ leave_log(OrrNode *node, OrrEffects *out)
         orr_consensus_send(node, members->list[i], ORR_CONSENSUS_DISSOLVE, head, out);
     }
     self->saved.left_log = head.version;
-    orr_raft_log_void(node);
-    begin_log(node);
-    (void)orr_raft_log_boot(node, NULL, 0, true);
-    orr_consensus_enter(node, ORR_PHASE_GOSSIP);
-    (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);
-    orr_log_requests_clear(node, ORR_ERROR_MAP_UNDECIDED);
+    drop_log(node, out);
 }
 
 /* Life */
@@ -340,73 +348,16 @@ may_follow(const OrrNode *node, uint64_t log_id)
     return log_id != 0 && log_id != self->saved.left_log && !runs_epoch_vote(node);
 }
 
-static void
-note_other_log(OrrNode *node, const OrrMember *peer, const char *note)
-{
-    OrrConsensus *self = node->consensus;
-
-    if (node->now.mono_ns >= self->other_log_until) {
-        orr_node_trace(node, ORR_TRACE_NOTE, &peer->id, note, node->out);
-    }
-    self->other_log_at = peer->id;
-    self->other_log_until = node->now.mono_ns + 2 * node->config.settings.node_timeout_ns;
-}
-
-static bool
-hears_most_voters(const OrrNode *node)
-{
-    const OrrRaftMembers *voters = &node->consensus->map->voters;
-    int lead = 0;
-
-    for (size_t i = 0; i < voters->count; i++) {
-        const OrrMember *voter = orr_members_find(node->context.members, &voters->member[i].id);
-
-        if (voters->member[i].disk != 0) {
-            lead += voter != NULL && orr_member_answers(voter) ? 1 : -1;
-        }
-    }
-    return lead > 0;
-}
-
-/* A cluster that was restored from a backup writes other entries at the same positions of its
- * log. A node that joined after the backup has the discarded ones. So the entries that admit a
- * member must come from other nodes, as long as most voters answer. */
-static bool
-is_ahead_and_unlisted(const OrrNode *node, const OrrMember *peer, uint64_t applied)
-{
-    const OrrClusterMap *map = node->consensus->map;
-
-    return applied > map->index && orr_cluster_map_member(map, &peer->id) == NULL &&
-           hears_most_voters(node);
-}
-
-/* A deposed leader may be behind, too, but it steps down within a node timeout. */
-static void
-note_discarded_entries(OrrNode *node, const OrrMember *peer, uint64_t applied)
-{
-    OrrRaftStatus status = orr_raft_status(node->consensus->log.raft);
-    OrrConsensusPeer *row;
-
-    if (status.role != ORR_RAFT_LEADER || applied <= status.last_index) {
-        return;
-    }
-    row = orr_consensus_peer(node, &peer->id);
-    if (row->ahead_term != status.term) {
-        row->ahead_term = status.term;
-        row->ahead_since = node->now.mono_ns;
-    } else if (node->now.mono_ns - row->ahead_since > node->config.settings.node_timeout_ns) {
-        note_other_log(node, peer, "joined after this cluster's backup: empty its directory");
-    }
-}
-
 /* Two logs never merge. Only a log of one member is given up for another. */
 void
 orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLog *log)
 {
     OrrConsensus *self = node->consensus;
 
-    if (may_follow(node, log->id) && is_ahead_and_unlisted(node, peer, log->applied)) {
-        note_discarded_entries(node, peer, log->applied);
+    if (may_follow(node, log->id) && orr_forks_is_suspect(node, peer, log->applied)) {
+        orr_forks_note_suspect(node, peer, log->applied);
+    } else if (may_follow(node, log->id) && orr_forks_has_lost_entries(node, log->applied)) {
+        self->is_forked = self->due = true;
     } else if (may_follow(node, log->id)) {
         self->log_seen_until = node->now.mono_ns + node->config.settings.node_timeout_ns;
         self->greatest_index = MAX(self->greatest_index, log->applied);
@@ -422,9 +373,10 @@ orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLo
         self->leaving = self->due = true;
     } else if (log->id != 0 && self->phase == ORR_PHASE_LOG &&
                (log->flags & ORR_PULSE_LOG_ALONE) == 0) {
-        note_other_log(node, peer,
-                       "a member follows another Raft log: stop the nodes of one log, and run "
-                       "CLUSTER FORGET-LOST at the others");
+        orr_forks_note_other_log(
+            node, peer,
+            "a member follows another Raft log: stop the nodes of one log, and run "
+            "CLUSTER FORGET-LOST at the others");
     }
 }
 
@@ -461,7 +413,7 @@ receive_of_log(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEff
         peer =
             may_follow(node, head->number) ? orr_relay_receive(node, peer, &inner, out) : NULL;
     }
-    if (peer == NULL || is_ahead_and_unlisted(node, peer, head->index)) {
+    if (peer == NULL || orr_forks_is_suspect(node, peer, head->index)) {
         return;
     }
     if (head->flags == ORR_CONSENSUS_FRAME) {
@@ -618,6 +570,11 @@ work_once(OrrNode *node, OrrEffects *out)
     self->due = false;
     if (self->leaving) {
         leave_log(node, out);
+    } else if (self->is_forked) {
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL,
+                       "gives up its files raft.*: another copy of them has committed more",
+                       out);
+        drop_log(node, out);
     }
     gossip->time(node, out);
     if (self->phase != ORR_PHASE_LOG) {

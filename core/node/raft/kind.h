@@ -21,6 +21,7 @@
  *   relay.c     messages between voters without a direct link
  *   log.c       drives the Raft machine, and applies committed entries to the map
  *   follow.c    makes the node's tables equal to the map
+ *   forks.c     peers with another history
  *   propose.c   turns proposals into requests
  *   requests.c  sends one request at a time, until the map has its verdict
  *   leader.c    the leader checks and appends entries
@@ -226,6 +227,7 @@ typedef struct OrrConsensus {
     OrrSavedCommit commit;
     bool due;               /* there is work for the next step */
     bool leaving;           /* the next step gives up the log */
+    bool is_forked;         /* The next step drops this node's copy of the log. */
     OrrTime log_seen_until; /* a peer has a log that this node could enter */
     OrrId other_log_at;     /* This member follows another log; that news holds until the time
                                below. */
@@ -317,6 +319,15 @@ OrrMove orr_consensus_head(const OrrNode *node, OrrBytes body);
 void orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLog *log);
 /* A number above 0 that no other process is likely to draw. */
 uint64_t orr_consensus_nonce(OrrNode *node);
+
+/* forks.c */
+/* Warns of a peer with another history, in the log and in CLUSTER INFO. */
+void orr_forks_note_other_log(OrrNode *node, const OrrMember *peer, const char *note);
+/* True if this node must not take entries from a peer that has applied so many. */
+bool orr_forks_is_suspect(const OrrNode *node, const OrrMember *peer, uint64_t applied);
+void orr_forks_note_suspect(OrrNode *node, const OrrMember *peer, uint64_t applied);
+/* True if a peer with so many applied entries proves that this node's log has forked. */
+bool orr_forks_has_lost_entries(const OrrNode *node, uint64_t applied);
 
 /* founding.c */
 void orr_founding_work(OrrNode *node, OrrEffects *out);

@@ -2,6 +2,7 @@
 core_sources += files(
   'failover.c',
   'follow.c',
+  'forks.c',
   'founding.c',
   'info.c',
   'kind.c',

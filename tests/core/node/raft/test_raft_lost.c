@@ -397,7 +397,31 @@ test_a_node_from_after_the_backup_is_not_followed(void)
     }
 }
 
+/* The primary returns with a copy of its directory from before it handed over. */
+static void
+test_a_sole_voter_yields_to_a_fork(void)
+{
+    Box *box = running(1, 1);
+    BoxNode original = {.files = g_ptr_array_new()};
+
+    copy_files(&original, &box->nodes[0]);
+    T_STR_EQ(ask(box, 1, "CLUSTER FAILOVER"), "+OK\r\n");
+    run(box, 2 * N);
+    T_REQUIRE(box_owner(box, 0) == 1 && box_view(box, 1).log_leader);
+    box_kill(box, 0);
+    box_wipe(box, 0, false);
+    g_ptr_array_extend_and_steal(box->nodes[0].files, original.files);
+
+    box_boot(box, 0);
+    box_run(box, 3 * N);
+
+    T_TRUE(box_traced(box, "another copy of them has committed more"));
+    T_TRUE(is_whole(box) && box_owner(box, 0) == 1);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_sole_voter_yields_to_a_fork),
     TEST(test_a_node_from_after_the_backup_is_not_followed),
     TEST(test_a_shortened_file_counts_as_damaged),
     TEST(test_a_founder_without_its_files_waits_for_the_others),

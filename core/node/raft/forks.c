@@ -1,0 +1,81 @@
+/* forks.c - signs that a peer has another history: another log, or a fork of this one. A log
+ * forks when an operator restores or copies directories, which Raft itself cannot notice. */
+#include "node/raft/kind.h"
+
+void
+orr_forks_note_other_log(OrrNode *node, const OrrMember *peer, const char *note)
+{
+    OrrConsensus *self = node->consensus;
+
+    if (node->now.mono_ns >= self->other_log_until) {
+        orr_node_trace(node, ORR_TRACE_NOTE, &peer->id, note, node->out);
+    }
+    self->other_log_at = peer->id;
+    self->other_log_until = node->now.mono_ns + 2 * node->config.settings.node_timeout_ns;
+}
+
+static bool
+hears_most_voters(const OrrNode *node)
+{
+    const OrrRaftMembers *voters = &node->consensus->map->voters;
+    int lead = 0;
+
+    for (size_t i = 0; i < voters->count; i++) {
+        const OrrMember *voter = orr_members_find(node->context.members, &voters->member[i].id);
+
+        if (voters->member[i].disk != 0) {
+            lead += voter != NULL && orr_member_answers(voter) ? 1 : -1;
+        }
+    }
+    return lead > 0;
+}
+
+/* A cluster that was restored from a backup writes other entries at the same positions of its
+ * log. A node that joined after the backup has the discarded ones. So the entries that admit a
+ * member must come from other nodes, as long as most voters answer. */
+bool
+orr_forks_is_suspect(const OrrNode *node, const OrrMember *peer, uint64_t applied)
+{
+    const OrrClusterMap *map = node->consensus->map;
+
+    return applied > map->index && orr_cluster_map_member(map, &peer->id) == NULL &&
+           hears_most_voters(node);
+}
+
+/* A deposed leader may be behind, too, but it steps down within a node timeout. */
+void
+orr_forks_note_suspect(OrrNode *node, const OrrMember *peer, uint64_t applied)
+{
+    OrrRaftStatus status = orr_raft_status(node->consensus->log.raft);
+    OrrConsensusPeer *row;
+
+    if (status.role != ORR_RAFT_LEADER || applied <= status.last_index) {
+        return;
+    }
+    row = orr_consensus_peer(node, &peer->id);
+    if (row->ahead_term != status.term) {
+        row->ahead_term = status.term;
+        row->ahead_since = node->now.mono_ns;
+    } else if (node->now.mono_ns - row->ahead_since > node->config.settings.node_timeout_ns) {
+        orr_forks_note_other_log(node, peer,
+                                 "joined after this cluster's backup: empty its directory");
+    }
+}
+
+/* No entry is committed without a sole voter. If a peer has more, this node's directory is an
+ * old copy, or a copy of it has run. */
+bool
+orr_forks_has_lost_entries(const OrrNode *node, uint64_t applied)
+{
+    const OrrRaftMembers *members = orr_raft_members(node->consensus->log.raft);
+    OrrRaftStatus status = orr_raft_status(node->consensus->log.raft);
+    size_t voters = 0;
+
+    if (applied <= status.last_index || !status.voter || members->joint) {
+        return false;
+    }
+    for (size_t i = 0; i < members->count; i++) {
+        voters += members->member[i].disk != 0;
+    }
+    return voters == 1;
+}
