@@ -63,13 +63,20 @@ concerns_shard(const HealthAlert *alert, const HealthNode *node)
     return false;
 }
 
+/* These last until an operator acts, so an alert about an outage must not hide them. */
+static bool
+stands_alone(OrrAnomalyKind kind)
+{
+    return kind == ORR_ANOMALY_AUDIT || kind == ORR_ANOMALY_DATA_LOSS;
+}
+
 static bool
 belongs_to(const OrrHealth *self, const HealthAlert *alert, const HealthNode *node,
            OrrAnomalyKind kind)
 {
     OrrAnomalyKind cause = alert->view.cause.kind;
 
-    if (kind == ORR_ANOMALY_AUDIT || cause == ORR_ANOMALY_AUDIT) {
+    if (stands_alone(kind) || stands_alone(cause)) {
         return kind == cause;
     }
     if (self->round - alert->began_round > GROUP_ROUNDS) {

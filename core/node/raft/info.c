@@ -5,6 +5,16 @@
 
 #include <inttypes.h>
 
+/* This node was the only voter, and has lost or given up its Raft files. */
+static bool
+has_lost_only_vote(const OrrNode *node, const OrrRaftStatus *status)
+{
+    const OrrRaftMembers *voters = &node->consensus->map->voters;
+
+    return !status->voter && voters->count == 1 &&
+           orr_id_equal(&voters->member[0].id, &node->sender.self);
+}
+
 static const char *
 log_wait_reason(const OrrNode *node)
 {
@@ -16,6 +26,9 @@ log_wait_reason(const OrrNode *node)
     }
     if (status.voter && status.waits_for != NULL) {
         return status.waits_for;
+    }
+    if (has_lost_only_vote(node, &status)) {
+        return "a new log, as its only vote is lost: stop all nodes and remove raft.*";
     }
     return self->joined ? NULL : "a leader to commit the JOIN of this process";
 }

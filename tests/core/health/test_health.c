@@ -119,6 +119,7 @@ static void is_full_cache(Rig *rig) { is_full(rig); rig->samples[0].evicts = tru
 static void is_crowded(Rig *rig) { rig->samples[0].connections = 400; }
 static void misses(Rig *rig) { rig->samples[0].misses += 800; }
 static void has_lost_data(Rig *rig) { rig->samples[0].lost_bytes = 1; }
+static void restarts_empty(Rig *rig) { restarts(rig); has_lost_data(rig); }
 static void keeps_open(Rig *rig) { rig->samples[0].open_slots = 1; }
 static void moves_on(Rig *rig) { keeps_open(rig); rig->samples[0].open_slot = (uint16_t)rig->round; }
 static void redirects(Rig *rig) { rig->samples[0].moved += 300; }
@@ -504,7 +505,18 @@ test_extreme_numbers(void)
     rig_free(&rig);
 }
 
+static void
+test_lost_data_has_its_own_alert(void)
+{
+    Rig rig = rig_new(700);
+
+    play(&rig, 5, restarts_empty);
+    T_NOTICES(rig, "firing 1 warning restart;firing 2 critical data-loss;");
+    rig_free(&rig);
+}
+
 static const Test tests[] = {
+    TEST(test_lost_data_has_its_own_alert),
     TEST(test_each_fault_is_one_alert),
     TEST(test_normal_life_raises_nothing),
     TEST(test_a_node_is_compared_with_its_past),

@@ -285,6 +285,7 @@ test_a_shortened_file_counts_as_damaged(void)
     run(box, 3 * N);
 
     T_TRUE(box_traced(box, "gives up its files raft.*: committed entries are missing"));
+    T_TRUE(tells(box, voter, "its only vote is lost"));
 
     for (size_t i = 0; i < 2; i++) {
         box_kill(box, i);
