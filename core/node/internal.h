@@ -56,6 +56,7 @@
 #include "node/data/evict.h"
 #include "node/data/expiry.h"
 #include "node/data/promise.h"
+#include "node/data/replica_reads.h"
 #include "node/data/transit.h"
 #include "node/data/write.h"
 #include "node/lww/state.h"
@@ -153,6 +154,7 @@ struct OrrNode {
     OrrObserving observe;
     OrrMeets meets;
     OrrDrain drain;
+    OrrReplicaReads replica_reads;
     OrrStrays strays;
 };
 

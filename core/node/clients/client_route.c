@@ -380,7 +380,8 @@ orr_route_slot(OrrNode *node, const OrrCommandContext *context, bool asking, uin
         }
         if ((client->readonly || (flags & ORR_COMMAND_PUBSUB) != 0) && reads &&
             !node->context.loading &&
-            ((flags & ORR_COMMAND_PUBSUB) != 0 || !orr_node_awaits_data(node))) {
+            ((flags & ORR_COMMAND_PUBSUB) != 0 ||
+             (!orr_node_awaits_data(node) && !orr_replica_reads_doubts(node, number)))) {
             return may_run_as_replica(node, context, number);
         }
     }

@@ -404,6 +404,20 @@ assigns_anew(const OrrNode *node, const OrrSlotsRecord *claim, bool or_dead)
     return false;
 }
 
+/* Version 1 is that of configured slots, which come without a move. */
+static void
+note_gained_slots(OrrNode *node, const OrrSlotsRecord *claim)
+{
+    for (uint16_t slot = claim->range.first; slot <= claim->range.last; slot++) {
+        OrrSlotView before = orr_slotmap_get(node->context.slotmap, slot);
+
+        if (claim->version > 1 && orr_claim_beats(claim, &before.shard, before.version) &&
+            !orr_id_equal(&before.shard, &claim->shard) && node->life == ORR_LIFE_UP) {
+            orr_replica_reads_on_gain(node, slot);
+        }
+    }
+}
+
 void
 orr_node_note_assignment(OrrNode *node)
 {
@@ -419,6 +433,9 @@ orr_node_prepare_claim(OrrNode *node, const OrrSlotsRecord *claim, bool wanted, 
 
     if (!is_own && assigns_anew(node, claim, true)) {
         orr_node_save_assignment(node, &claim->shard);
+    }
+    if (is_own && !orr_node_is_primary(node)) {
+        note_gained_slots(node, claim);
     }
     node->transit.on_claim(node, claim, out);
     lose_slots(node, claim, wanted, out);

@@ -39,6 +39,7 @@ before_apply(const OrrRecord *record, void *context)
 {
     OrrNode *node = context;
 
+    orr_replica_reads_on_record(node, record);
     ORR_TELL_LISTENERS(on_replicating, node, record);
 }
 

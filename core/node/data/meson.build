@@ -9,6 +9,7 @@ core_sources += files(
   'large.c',
   'promise.c',
   'recovery.c',
+  'replica_reads.c',
   'spread.c',
   'stream.c',
   'write.c',

@@ -370,7 +370,65 @@ test_nonsense_ends_a_move_at_worst(void)
     box_free(box);
 }
 
+static bool
+cuts_off_target_replica(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    (void)box;
+    (void)message;
+    return from != TARGET || to != TARGET_REPLICA;
+}
+
+static void
+test_a_replica_that_missed_the_copy_sends_readers_on(void)
+{
+    Box *box = rig();
+
+    set_keys(box, 3);
+    box_kill(box, TARGET_REPLICA);
+    box_run(box, 9 * SECOND);
+    start(box, ORR_RANGE_UNLIMITED);
+    T_EQ(finish(box), ORR_RANGE_NO_FAILURE);
+    box->on_frame = cuts_off_target_replica;
+    box_boot(box, TARGET_REPLICA);
+    box_run(box, 3 * SECOND);
+
+    T_STR_EQ(ask(box, TARGET_REPLICA, "READONLY\r\nGET {b}1"),
+             OK "-MOVED 3300 10.0.0.2:7000\r\n");
+    box->on_frame = NULL;
+    box_run(box, 9 * SECOND);
+    T_STR_EQ(ask(box, TARGET_REPLICA, "READONLY\r\nGET {b}1"), OK "$6\r\nvalue1\r\n");
+    box_free(box);
+}
+
+static bool
+drops_news_for_replica(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    OrrBody body = orr_message_body(message->type);
+
+    (void)box;
+    return to != SOURCE_REPLICA || (from == SOURCE && body == ORR_BODY_SYNC);
+}
+
+static void
+test_a_replica_that_missed_the_new_owner_sends_readers_on(void)
+{
+    Box *box = rig();
+
+    set_keys(box, 3);
+    box_run(box, SECOND);
+    box->on_frame = drops_news_for_replica;
+    start(box, ORR_RANGE_UNLIMITED);
+    T_EQ(finish(box), ORR_RANGE_NO_FAILURE);
+    T_REQUIRE(box_view(box, SOURCE_REPLICA).key_count == 0);
+
+    T_STR_EQ(ask(box, SOURCE_REPLICA, "READONLY\r\nGET {b}1"),
+             OK "-MOVED 3300 10.0.0.1:7000\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_replica_that_missed_the_copy_sends_readers_on),
+    TEST(test_a_replica_that_missed_the_new_owner_sends_readers_on),
     TEST(test_both_dialects_move_slots),
     TEST(test_wrong_orders_are_refused),
     TEST(test_old_nodes_are_named),
