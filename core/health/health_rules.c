@@ -377,8 +377,9 @@ static const Rule RULES[ORR_ANOMALY_KINDS] = {
      "Start the node or mend its network; if it is gone for good, CLUSTER FORGET it"},
     {"restart", restart, OF_LIVE_NODE, 1, "Look for the reason in the node's log"},
     {"slots-unserved", slots_unserved, OF_CLUSTER, 2,
-     "Bring the owners back, or read in their replicas' logs why none takes over. Without "
-     "replicas, assign the slots"},
+     "Bring the owners and most voters back, or read in the replicas' logs why none takes "
+     "over. "
+     "Without replicas, assign the slots"},
     {"partition", partition, OF_LIVE_NODE, 2,
      "Check the network between the nodes, and that most primaries run"},
     {"failover", failover, OF_LIVE_NODE, 1,

@@ -213,7 +213,7 @@ orr_slotmap_next_touched(OrrSlotMap *map, OrrId *shard, uint32_t *count)
 }
 
 /* The claim with these, made if the one asked for last is another. It is freed when no slot
- * names it any more, so there are never more than slots, and one. */
+ * names it any more. */
 static uint16_t
 intern_claim(OrrSlotMap *map, uint16_t owner, uint64_t version)
 {
@@ -371,7 +371,8 @@ check_invariants(const OrrSlotMap *map, uint32_t slot)
 {
     g_assert(map->uncovered == shard_at(map, 0)->count);
     g_assert(map->moving <= ORR_SLOT_COUNT);
-    g_assert(map->claims->len <= ORR_SLOT_COUNT + 1);
+    /* Besides one claim for each slot there are entry 0 and the one that was just replaced. */
+    g_assert(map->claims->len <= ORR_SLOT_COUNT + 2);
     check_counts(map, slot);
 }
 

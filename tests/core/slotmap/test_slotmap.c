@@ -242,10 +242,29 @@ test_slots_change_hands_for_ever(void)
     orr_slotmap_free(map);
 }
 
+static void
+test_each_slot_may_have_its_own_version(void)
+{
+    OrrSlotMap *map = orr_slotmap_new();
+
+    for (uint32_t i = 0; i < 2 * ORR_SLOT_COUNT; i++) {
+        uint16_t slot = i % ORR_SLOT_COUNT;
+        OrrSlotsRecord claim = {{{(uint8_t)(1 + i % 3)}}, i + 1, {slot, slot}};
+
+        T_REQUIRE(orr_slotmap_claim(map, &claim) == 1);
+    }
+    T_EQ(orr_slotmap_get(map, 0).version, ORR_SLOT_COUNT + 1);
+    orr_slotmap_free(map);
+}
+
 static const Test TESTS[] = {
-    TEST(test_claims_converge),           TEST(test_late_claims_and_ties),
-    TEST(test_ranges_rebuild_the_map),    TEST(test_too_many_shards_are_refused),
-    TEST(test_state_ends_with_ownership), TEST(test_slots_change_hands_for_ever),
+    TEST(test_each_slot_may_have_its_own_version),
+    TEST(test_claims_converge),
+    TEST(test_late_claims_and_ties),
+    TEST(test_ranges_rebuild_the_map),
+    TEST(test_too_many_shards_are_refused),
+    TEST(test_state_ends_with_ownership),
+    TEST(test_slots_change_hands_for_ever),
 };
 
 T_MAIN("slotmap", TESTS)
