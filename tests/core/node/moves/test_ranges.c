@@ -384,6 +384,8 @@ test_a_replica_that_missed_the_copy_sends_readers_on(void)
     Box *box = rig();
 
     set_keys(box, 3);
+    T_STR_EQ(ask(box, TARGET, "SET c own"), OK);
+    box_run(box, 2 * SECOND);
     box_kill(box, TARGET_REPLICA);
     box_run(box, 9 * SECOND);
     start(box, ORR_RANGE_UNLIMITED);
