@@ -98,6 +98,7 @@ begin_new_log(OrrNode *node, const OrrLineage *lineage, OrrEffects *out)
     node->data.log_file.offset = lineage->offset;
     node->data.save.op = 0;
     orr_log_restart(node->data.log, &meta, out);
+    node->data.save.old_size = 0;
     orr_replication_save_deletes(node->replication, node->data.log);
     note_generation(node);
 }
@@ -490,6 +491,7 @@ save_when_due(OrrNode *node)
     orr_node_promise_after(node, op);
     node->data.save.began_at = node->now.mono_ns;
     node->data.save.changes = 0;
+    node->data.save.old_size = 0;
 }
 
 bool
@@ -515,7 +517,7 @@ orr_node_save(OrrNode *node, OrrEffects *out)
 static bool
 is_log_long(const OrrNode *node)
 {
-    size_t size = node->era.kind->log_growth(node);
+    size_t size = node->data.save.old_size + node->era.kind->log_growth(node);
 
     return size > node->config.settings.log_rotate_size && size > orr_node_data_used(node);
 }

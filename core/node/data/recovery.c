@@ -4,6 +4,8 @@
 #include "node/data/copies.h"
 #include "node/internal.h"
 
+#define LOGS_MAX 64u /* So many logs count as `log-rotate-size`, however short they are. */
+
 static void
 recover_meta(void *context, OrrBytes bytes)
 {
@@ -48,6 +50,21 @@ find_missing_log(const OrrNode *node, const OrrEvent *event, const OrrLogOwner *
     return newest >= owner->from ? newest : 0;
 }
 
+/* Each start begins a log. A short one counts for more, so that the files stay few. */
+static size_t
+size_of_logs(const OrrNode *node, const OrrEvent *event)
+{
+    size_t least = node->config.settings.log_rotate_size / LOGS_MAX;
+    size_t size = 0;
+
+    for (size_t i = 0; i < event->boot.file_count; i++) {
+        const OrrFile *file = &event->boot.files[i];
+
+        size += file->kind == ORR_FILE_LOG ? MAX(file->content.size, least) : 0;
+    }
+    return size;
+}
+
 void
 orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *owner,
                        void (*on_meta)(OrrNode *node, OrrBytes meta))
@@ -58,6 +75,7 @@ orr_node_begin_loading(OrrNode *node, const OrrEvent *event, const OrrLogOwner *
     orr_node_new_replication(node);
     orr_node_size_backlog(node);
     node->data.save.last_s = node->now.wall_ms / 1000;
+    node->data.save.old_size = size_of_logs(node, event);
     node->data.owner = owner->node;
     node->data.on_meta = on_meta;
     node->data.missing_log = find_missing_log(node, event, owner);

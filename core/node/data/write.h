@@ -47,6 +47,7 @@ typedef struct OrrDataState {
         bool due;         /* as soon as no value is half written */
         int64_t last_s;   /* wall clock, when the last one was done; before it, of the boot */
         bool failed;      /* the last one */
+        size_t old_size;  /* of the logs that earlier processes have written since then */
     } save;
     uint64_t memory_peak; /* the most bytes that keys and values took */
 } OrrDataState;

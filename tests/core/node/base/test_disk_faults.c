@@ -164,7 +164,26 @@ test_wait_counts_no_lww_member_with_a_full_disk(void)
     box_free(box);
 }
 
+static void
+test_restarts_do_not_pile_up_logs(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = box_new(1, 0, &settings);
+
+    for (int i = 1; i <= 100; i++) {
+        g_autofree char *count = g_strdup_printf(":%d\r\n", i);
+
+        box_boot(box, 0);
+        box_run(box, 100 * ORR_NS_PER_MS);
+        T_STR_EQ(box_ask(box, 0, "INCR starts"), count);
+        box_kill(box, 0);
+    }
+    T_TRUE(box->nodes[0].files->len < 70);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_restarts_do_not_pile_up_logs),
     TEST(test_wait_counts_no_lww_member_with_a_full_disk),
     TEST(test_a_disk_that_stays_full_collects_no_files),
     TEST(test_always),
