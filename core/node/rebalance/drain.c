@@ -134,6 +134,23 @@ orr_node_share_out(OrrNode *node, const OrrShard *from, OrrEffects *out)
                   inherited ? NULL : on_drained, out) != ORR_REFUSED;
 }
 
+/* Slots that have moved one by one have different versions, and must still make one range. */
+static void
+add_range(OrrDrain *drain, OrrSlotRange range)
+{
+    for (size_t i = drain->count; i-- > 0;) {
+        OrrSlotRange other = drain->ranges[i];
+
+        if (other.last + 1 == range.first || range.last + 1 == other.first) {
+            range = (OrrSlotRange){MIN(range.first, other.first), MAX(range.last, other.last)};
+            drain->ranges[i] = drain->ranges[--drain->count];
+        }
+    }
+    if (drain->count < ORR_DRAINED_RANGES_MAX) {
+        drain->ranges[drain->count++] = range;
+    }
+}
+
 static void
 note_drained(OrrNode *node)
 {
@@ -142,11 +159,10 @@ note_drained(OrrNode *node)
     OrrSlotsRecord part;
 
     node->drain.count = 0;
-    while (node->drain.count < ORR_DRAINED_RANGES_MAX &&
-           orr_slotmap_next(node->context.slotmap, &cursor, ORR_SLOT_COUNT - 1, &part) ==
-               ORR_OK) {
+    while (orr_slotmap_next(node->context.slotmap, &cursor, ORR_SLOT_COUNT - 1, &part) ==
+           ORR_OK) {
         if (orr_id_equal(&part.shard, &own->id)) {
-            node->drain.ranges[node->drain.count++] = part.range;
+            add_range(&node->drain, part.range);
         }
     }
 }
@@ -180,9 +196,7 @@ void
 orr_drain_want_back(OrrNode *node, OrrSlotRange range)
 {
     stop_wanting(&node->drain, range);
-    if (node->drain.count < ORR_DRAINED_RANGES_MAX) {
-        node->drain.ranges[node->drain.count++] = range;
-    }
+    add_range(&node->drain, range);
     node->drain.returning = true;
 }
 

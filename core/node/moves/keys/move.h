@@ -274,7 +274,10 @@ struct OrrMoves {
     GPtrArray *in;           /* of OrrArrival, in order of coming */
     GHashTable *staged;      /* GBytes -> OrrArrival; looked up, never iterated */
     GArray *done;            /* of OrrMate: the last transfer of each sender that is over */
-    OrrTime *moved_at; /* for orr_node_key_moved_at(), by the slot of a key's name; or NULL */
+    OrrTime *moved_at;  /* for orr_node_key_moved_at(), by the slot of a key's name; or NULL */
+    uint32_t questions; /* that have had no answer: see orr_check_take_turn() */
+    OrrTime questions_void_at;
+    uint32_t asking; /* open slots that are being compared or rolled back */
     bool in_batch;
     bool stir; /* something changed for those who wait */
     /* An operator has closed these slots after keys had come. They may be the only copies, so
@@ -502,6 +505,11 @@ void orr_abandoned_settle(OrrNode *node, bool is_due, OrrEffects *out);
 void orr_returned_add(OrrNode *node, const OrrCellName *cell);
 void orr_returned_age(OrrMoves *moves, OrrTime now_ns);
 void orr_returned_free(OrrMoves *moves);
+/* Each step looks at all open slots, so thousands of questions at once would stall both ends.
+ * Returns false if too many are unanswered; otherwise the caller asks one more. */
+bool orr_check_take_turn(OrrNode *node);
+/* The time at which a question of now is repeated. All other slots get their turn before. */
+OrrTime orr_check_again_at(const OrrNode *node);
 
 /* move_check.c */
 void orr_check_settle(OrrNode *node, OrrEffects *out);

@@ -138,7 +138,8 @@ look_after(OrrNode *node, OrrAbandoned *move, bool is_due, OrrEffects *out)
         (may_act && orr_dead_is_forgotten(node, &move->shard))) {
         outdate(node, move, out);
     }
-    if (!may_act || orr_move_primary(node, &move->shard) == NULL) {
+    if (!may_act || orr_move_primary(node, &move->shard) == NULL ||
+        !orr_check_take_turn(node)) {
         return;
     }
     if (move->is_outdated) {

@@ -110,11 +110,12 @@ ask_for_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     } else if (open->checked && node->now.mono_ns >= open->again_at &&
                orr_open_is_known(node, ORR_MATES_ELECTABLE, open->number) &&
                !orr_out_is_sending(node, open->slot) &&
-               !orr_dead_lists_slot(node, &open->peer, open->slot)) {
+               !orr_dead_lists_slot(node, &open->peer, open->slot) &&
+               orr_check_take_turn(node)) {
         uint8_t flags = ORR_CHECK_RETURN | (open->has_redirected ? ORR_CHECK_REDIRECTED : 0);
 
         open->rollback = open->rollback != 0 ? open->rollback : orr_move_next_number(node);
-        open->again_at = node->now.mono_ns + ORR_MOVE_AGAIN;
+        open->again_at = orr_check_again_at(node);
         orr_check_ask_all(
             node, &open->peer,
             (OrrMove){.number = open->rollback, .slot = open->slot, .flags = flags}, out);

@@ -15,6 +15,8 @@
 #include "data/replication_node.h"
 #include "wire/bytes.h"
 
+#define QUESTIONS_MAX 64u /* without an answer, if more slots than these are open */
+
 typedef enum CheckVerdict {
     CHECK_GONE = 1, /* the source has it no longer: serve it */
     CHECK_HERE,     /* the source has it: throw it away */
@@ -32,6 +34,35 @@ orr_node_is_unchecked(const OrrNode *node, uint16_t slot)
 }
 
 /* Asking */
+
+static bool
+is_crowded(const OrrMoves *moves)
+{
+    return moves->questions >= QUESTIONS_MAX &&
+           moves->open->len + moves->abandoned->len > QUESTIONS_MAX;
+}
+
+bool
+orr_check_take_turn(OrrNode *node)
+{
+    OrrMoves *moves = node->moves;
+
+    if (node->now.mono_ns >= moves->questions_void_at) {
+        moves->questions = 0;
+    }
+    if (is_crowded(moves)) {
+        return false;
+    }
+    moves->questions = MIN(moves->questions + 1, QUESTIONS_MAX);
+    moves->questions_void_at = node->now.mono_ns + ORR_MOVE_AGAIN;
+    return true;
+}
+
+OrrTime
+orr_check_again_at(const OrrNode *node)
+{
+    return node->now.mono_ns + ORR_MOVE_AGAIN * (1 + node->moves->asking / QUESTIONS_MAX);
+}
 
 static void
 add_u32(GByteArray *bytes, uint32_t value)
@@ -143,7 +174,7 @@ ask_slot(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
         }
     }
     open->asked = move.number;
-    open->again_at = node->now.mono_ns + ORR_MOVE_AGAIN;
+    open->again_at = orr_check_again_at(node);
     ask(node, &open->peer, &move, body, out);
 }
 
@@ -181,14 +212,15 @@ ask_target(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     const OrrMember *primary = orr_move_primary(node, &open->peer);
     OrrMove move = {.slot = open->slot, .flags = ORR_CHECK_ALL};
 
-    if (node->now.mono_ns < open->again_at || !orr_node_leads(node)) {
+    if (node->now.mono_ns < open->again_at || !orr_node_leads(node) ||
+        !orr_check_take_turn(node)) {
         return;
     }
     if (open->asked == 0) {
         open->asked = orr_move_next_number(node);
         open->asked_at = node->now.mono_ns;
     }
-    open->again_at = node->now.mono_ns + ORR_MOVE_AGAIN;
+    open->again_at = orr_check_again_at(node);
     move.number = open->asked;
     if (primary != NULL) {
         orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_CHECK, &move, out);
@@ -239,7 +271,8 @@ look_after(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     if (orr_keyspace_count_slot(node->keyspace, open->slot) == 0 ||
         (orr_dead_is(node, &open->peer) && is_with_third_shard(node, open))) {
         set_checked(node, open, out);
-    } else if (node->now.mono_ns >= open->again_at && orr_out_recall(node, open->slot, out)) {
+    } else if (node->now.mono_ns >= open->again_at && orr_out_recall(node, open->slot, out) &&
+               orr_check_take_turn(node)) {
         ask_slot(node, open, out);
     }
 }
@@ -247,6 +280,12 @@ look_after(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 void
 orr_check_settle(OrrNode *node, OrrEffects *out)
 {
+    node->moves->asking = 0;
+    for (guint i = 0; i < node->moves->open->len; i++) {
+        const OrrOpenSlot *open = &g_array_index(node->moves->open, OrrOpenSlot, i);
+
+        node->moves->asking += !open->checked || orr_back_is_closing(open);
+    }
     for (guint i = 0; i < node->moves->open->len; i++) {
         look_after(node, &g_array_index(node->moves->open, OrrOpenSlot, i), out);
     }
@@ -264,7 +303,7 @@ orr_check_deadline(const OrrNode *node)
             deadline = MIN(deadline, open->again_at);
         }
     }
-    return deadline;
+    return is_crowded(node->moves) ? MAX(deadline, node->moves->questions_void_at) : deadline;
 }
 
 /* Answering */
@@ -478,6 +517,7 @@ orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEff
     OrrOpenSlot *open;
     OrrArrival *arrival = orr_in_asked(node, move->number);
 
+    node->moves->questions -= node->moves->questions > 0;
     if (!orr_node_leads(node) || !orr_member_is_primary(peer)) {
         return;
     }

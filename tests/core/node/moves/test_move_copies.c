@@ -353,7 +353,51 @@ test_a_power_cut_returns_no_key_to_the_source(void)
     box_free(box);
 }
 
+typedef struct Questions {
+    OrrTime at_ns;
+    unsigned count;
+    unsigned most; /* at one moment */
+} Questions;
+
+static bool
+count_questions(Box *box, size_t from, size_t to, const OrrMessage *message)
+{
+    Questions *questions = box->context;
+
+    (void)to;
+    if (from == SOURCE_REPLICA && message->type == ORR_MESSAGE_MOVE_CHECK) {
+        questions->count = (box->now_ns == questions->at_ns ? questions->count : 0) + 1;
+        questions->at_ns = box->now_ns;
+        questions->most = MAX(questions->most, questions->count);
+    }
+    return true;
+}
+
+static void
+test_many_open_slots_are_compared_in_turns(void)
+{
+    Box *box = rig();
+    Questions questions = {0};
+
+    set_keys(box, 1);
+    for (unsigned slot = SLOT_NUMBER - 200; slot <= SLOT_NUMBER; slot++) {
+        T_STR_EQ(say(box, TARGET, "CLUSTER SETSLOT %u IMPORTING %s", slot, id_of(box, SOURCE)),
+                 OK);
+        T_STR_EQ(say(box, SOURCE, "CLUSTER SETSLOT %u MIGRATING %s", slot, id_of(box, TARGET)),
+                 OK);
+    }
+    box->on_frame = count_questions;
+    box->context = &questions;
+    box_kill(box, SOURCE);
+    box_run(box, 3 * SECOND);
+
+    T_EQ(questions.most, 64);
+    T_STR_EQ(ask(box, SOURCE_REPLICA, "GET {b}0"), "$6\r\nvalue0\r\n");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_many_open_slots_are_compared_in_turns),
     TEST(test_a_repaired_disk_is_acknowledged),
     TEST(test_a_range_needs_the_replica_of_the_target),
     TEST(test_keys_need_the_replicas_of_both_sides),

@@ -686,7 +686,36 @@ test_batches_shrink_for_a_small_target(void)
     box_free(box);
 }
 
+static void
+test_a_cache_gets_back_slots_of_many_versions(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = NULL;
+    uint32_t slots;
+
+    settings.replication = ORR_REPLICATION_CACHE;
+    box = rig_of(&settings, 0);
+    for (unsigned slot = 0; slot < 1100; slot++) {
+        char line[100];
+
+        orr_id_format(&box->nodes[1].config.id,
+                      line + sprintf(line, "CLUSTER SETSLOT %u NODE ", slot));
+        T_STR_EQ(ask(box, 0, line), "+OK\r\n");
+    }
+    box_run(box, 5 * S);
+    slots = slots_of(box, 1);
+    box_kill(box, 1);
+    box_run(box, 30 * S);
+    box_boot(box, 1);
+    box_run(box, 60 * S);
+
+    T_EQ(slots, 5461 + 1100);
+    T_EQ(slots_of(box, 1), slots);
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_cache_gets_back_slots_of_many_versions),
     TEST(test_batches_shrink_for_a_small_target),
     TEST(test_a_plan_fails_when_its_source_is_forgotten),
     TEST(test_drain_and_fill),
