@@ -31,7 +31,8 @@ orr_node_hear_of_data(OrrNode *node, uint64_t held, OrrEffects *out)
 {
     const OrrSettings *settings = &node->config.settings;
 
-    if (held <= node->emptied.held || node->context.offset != 0) {
+    if (held <= MAX(node->emptied.held, node->emptied.acknowledged) ||
+        node->context.offset != 0) {
         return;
     }
     if (!node->emptied.has_heard) { /* The table of open slots may have gone with the data. */
@@ -84,6 +85,7 @@ orr_node_list_replaced_writes(OrrNode *node, OrrEffects *out)
 void
 orr_node_acknowledge_loss(OrrNode *node, OrrEffects *out)
 {
+    node->emptied.acknowledged = MAX(node->emptied.acknowledged, orr_node_lost_data(node));
     set_held(node, 0, out);
 }
 
@@ -132,6 +134,10 @@ orr_node_warn_of_loss(OrrNode *node, OrrEffects *out)
         (node->now.mono_ns >= node->emptied.provisional_until || !orr_node_is_primary(node) ||
          !node->era.kind->streams)) {
         set_provisional(node, 0);
+    }
+    if (node->emptied.acknowledged != 0 &&
+        (!orr_node_is_primary(node) || orr_node_self(node)->shard->slot_count == 0)) {
+        node->emptied.acknowledged = 0; /* Its next shard may lose less. */
     }
     if (node->emptied.held == 0) {
         return;

@@ -6,6 +6,7 @@
 
 typedef struct OrrEmptied {
     uint64_t held; /* how far its shard's data went that nobody has; 0: nothing is lost */
+    uint64_t acknowledged; /* The members go on telling this amount until the first write. */
     bool told;
     bool has_heard;      /* This process was empty when it heard that its shard had data. */
     bool has_short_log;  /* This process has found less of its log than the last one had synced.

@@ -115,6 +115,8 @@ end_loading(OrrNode *node, const OrrLogRecovery *recovery, OrrEffects *out)
     OrrLogMeta meta;
 
     if (node->data.missing_log != 0) { /* All data files are gone; the numbers still go on. */
+        orr_node_warn(node, "starts without data: its files log.* and snapshot.* are gone",
+                      out);
         files.generation = node->data.missing_log;
         files.oldest_generation = files.generation + 1;
     }

@@ -182,7 +182,32 @@ test_restarts_do_not_pile_up_logs(void)
     box_free(box);
 }
 
+static void
+test_an_acknowledged_loss_stays_so_without_writes(void)
+{
+    OrrSettings settings = orr_settings_default();
+    Box *box = box_new(3, 0, &settings);
+
+    box_boot_all(box);
+    box_run(box, 10 * ORR_NS_PER_S);
+    T_STR_EQ(box_ask(box, 0, "SET b lost"), "+OK\r\n");
+    box_run(box, 20 * ORR_NS_PER_S);
+    box_kill(box, 0);
+    box_drop_file(box, 0, ORR_FILE_LOG);
+    box_boot(box, 0);
+    box_run(box, 20 * ORR_NS_PER_S);
+    T_TRUE(box_traced(box, "starts without data"));
+    T_REQUIRE(strstr(box_ask(box, 0, "INFO persistence"), "data_lost_bytes:0\r") == NULL);
+
+    T_STR_EQ(box_ask(box, 0, "CLUSTER LEDGER ACKNOWLEDGE"), "+OK\r\n");
+    box_run(box, 20 * ORR_NS_PER_S);
+
+    T_TRUE(strstr(box_ask(box, 0, "INFO persistence"), "data_lost_bytes:0\r") != NULL);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_an_acknowledged_loss_stays_so_without_writes),
     TEST(test_restarts_do_not_pile_up_logs),
     TEST(test_wait_counts_no_lww_member_with_a_full_disk),
     TEST(test_a_disk_that_stays_full_collects_no_files),
