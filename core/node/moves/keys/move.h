@@ -71,6 +71,14 @@ typedef enum OrrOpenState {
     ORR_OPEN_TAKING, /* importing, and the claim is being agreed upon */
 } OrrOpenState;
 
+/* A position in the comparison of a slot. A step of the scan whose keys exceed one frame is
+ * asked in pages, in the order of the keys' hashes. */
+typedef struct OrrCheckCursor {
+    uint64_t scan;
+    uint64_t step_end;  /* The pages hold only while the step ends here. */
+    uint64_t page_from; /* the first hash of the next page; 0: the step begins */
+} OrrCheckCursor;
+
 typedef struct OrrOpenSlot {
     uint16_t slot;
     OrrOpenState state;
@@ -92,7 +100,9 @@ typedef struct OrrOpenSlot {
     bool checked;        /* what the target has was compared with what the source has; ... */
     uint64_t peer_epoch; /* ... importing: in this epoch of its shard, */
     uint64_t wanted;     /* and when the source had asked for it by this number; or 0 */
-    uint64_t cursor;     /* of the comparison */
+    OrrCheckCursor cursor;
+    OrrCheckCursor next; /* after the answer to `asked` */
+    uint8_t patience;    /* doublings of the wait for that answer */
     uint64_t asked;      /* number of the question that is open, or 0 */
     OrrTime asked_at;    /* MIGRATING: for the first time */
     OrrTime again_at;

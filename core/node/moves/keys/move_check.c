@@ -12,9 +12,12 @@
  *                                       <-- MOVE_CHECKED, ORR_CHECK_ALL */
 #include "node/moves/keys/move.h"
 
+#include "base/xxh3.h"
 #include "data/replication_node.h"
 #include "wire/bytes.h"
 
+#define QUESTION_HEAD 16u /* bytes before a key */
+#define PATIENCE_MAX 6u
 #define QUESTIONS_MAX 64u /* without an answer, if more slots than these are open */
 
 typedef enum CheckVerdict {
@@ -134,7 +137,7 @@ orr_check_arrival(OrrNode *node, OrrArrival *arrival, OrrEffects *out)
     g_autoptr(GByteArray) body = g_byte_array_new();
     OrrMove move = {.number = orr_move_next_number(node), .slot = arrival->slot};
 
-    for (guint i = 0; i < arrival->cells->len; i++) {
+    for (guint i = 0; i < arrival->cells->len && body->len < ORR_MOVE_FRAME_MAX; i++) {
         OrrCellName cell = orr_cell_name(g_ptr_array_index(arrival->cells, i));
 
         add_question(node, &cell, body);
@@ -154,27 +157,63 @@ orr_check_ask_all(OrrNode *node, const OrrId *shard, OrrMove move, OrrEffects *o
     }
 }
 
+static uint64_t
+hash_of_cell(GBytes *cell)
+{
+    return orr_xxh3(orr_cell_name(cell).key, 0);
+}
+
+static gint
+compare_cells(gconstpointer a, gconstpointer b)
+{
+    uint64_t first = hash_of_cell(*(GBytes *const *)a);
+    uint64_t second = hash_of_cell(*(GBytes *const *)b);
+
+    return (first > second) - (first < second);
+}
+
+static bool
+fit_one_frame(const GPtrArray *cells)
+{
+    size_t size = 0;
+
+    for (guint i = 0; i < cells->len; i++) {
+        size += QUESTION_HEAD + orr_cell_name(g_ptr_array_index(cells, i)).key.size;
+    }
+    return size <= ORR_MOVE_FRAME_MAX;
+}
+
 /* Some keys of an importing slot, from where the comparison is. */
 static void
 ask_slot(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 {
-    g_autoptr(GPtrArray) keys = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
+    g_autoptr(GPtrArray) cells = g_ptr_array_new_with_free_func((GDestroyNotify)g_bytes_unref);
     g_autoptr(GByteArray) body = g_byte_array_new();
     OrrMove move = {.number = orr_move_next_number(node), .slot = open->slot};
+    uint64_t end =
+        orr_keyspace_scan_slot(node->keyspace, open->slot, open->cursor.scan,
+                               ORR_MOVE_CHECK_KEYS, ORR_ANY_TIME, orr_cell_collect, cells);
+    uint64_t from = end == open->cursor.step_end ? open->cursor.page_from : 0;
 
-    move.index =
-        orr_keyspace_scan_slot(node->keyspace, open->slot, open->cursor, ORR_MOVE_CHECK_KEYS,
-                               ORR_ANY_TIME, orr_cell_collect, keys);
-    for (guint i = 0; i < keys->len && body->len < ORR_MOVE_FRAME_MAX; i++) {
-        OrrCellName cell = orr_cell_name(g_ptr_array_index(keys, i));
+    if (!fit_one_frame(cells)) {
+        g_ptr_array_sort(cells, compare_cells);
+    }
+    open->next = (OrrCheckCursor){.scan = end};
+    for (guint i = 0; i < cells->len; i++) {
+        OrrCellName cell = orr_cell_name(g_ptr_array_index(cells, i));
+        uint64_t hash = hash_of_cell(g_ptr_array_index(cells, i));
 
-        add_question(node, &cell, body);
-        if (body->len >= ORR_MOVE_FRAME_MAX && i + 1 < keys->len) {
-            move.index = open->cursor; /* the others next time, when these are settled */
+        if (body->len > ORR_MOVE_FRAME_MAX && hash > from) {
+            open->next = (OrrCheckCursor){open->cursor.scan, end, hash};
+            break;
+        }
+        if (hash >= from) {
+            add_question(node, &cell, body);
         }
     }
     open->asked = move.number;
-    open->again_at = orr_check_again_at(node);
+    open->again_at =
+        MAX(orr_check_again_at(node), node->now.mono_ns + (ORR_MOVE_AGAIN << open->patience));
     ask(node, &open->peer, &move, body, out);
 }
 
@@ -257,7 +296,7 @@ look_after(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     }
     if (open->checked && shard->epoch != open->peer_epoch) {
         open->checked = false;
-        open->cursor = 0;
+        open->cursor = (OrrCheckCursor){0};
         open->again_at = 0;
     }
     if (open->checked) {
@@ -424,7 +463,7 @@ compare_all(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffect
         open->wanted = move->number;
         open->returns_keys = (move->flags & ORR_CHECK_RETURN) != 0;
         open->checked = false;
-        open->cursor = 0;
+        open->cursor = (OrrCheckCursor){0};
         open->again_at = 0;
     } else if (open->checked) {
         tell_source(node, open, out);
@@ -538,6 +577,10 @@ orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEff
         }
         return;
     }
+    /* A repeated question voids the answer to the first, so a slow link needs longer waits. */
+    if (open != NULL && open->asked > move->number && (move->flags & ORR_CHECK_ALL) == 0) {
+        open->patience = (uint8_t)MIN(open->patience + 1u, PATIENCE_MAX);
+    }
     if (open == NULL || open->asked != move->number || open->checked ||
         move->verdict == CHECK_OWNED || !orr_id_equal(&peer->shard->id, &open->peer)) {
         return;
@@ -549,9 +592,9 @@ orr_check_on_checked(OrrNode *node, OrrMember *peer, const OrrMove *move, OrrEff
     }
     open->asked = 0;
     if (take_verdicts(node, move, out)) {
-        open->cursor = move->index;
+        open->cursor = open->next;
         open->again_at = node->now.mono_ns;
-        if (open->cursor == 0) {
+        if (open->cursor.scan == 0 && open->cursor.page_from == 0) {
             set_checked(node, open, out);
         }
     }

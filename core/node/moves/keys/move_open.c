@@ -352,7 +352,7 @@ set(OrrNode *node, uint16_t slot, OrrOpenState state, const OrrId *peer, uint64_
             ? orr_abandoned_resume(moves, slot, peer) || open->rollback != 0
             : !orr_id_equal(&open->peer, peer)) {
         open->checked = false;
-        open->cursor = 0;
+        open->cursor = (OrrCheckCursor){0};
         open->wanted = 0;
         open->asked = 0;
     }

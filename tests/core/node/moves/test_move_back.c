@@ -563,7 +563,53 @@ test_an_open_slot_names_its_dead_target(void)
     box_free(box);
 }
 
+static const char *
+ask_about_long_key(Box *box, const char *command, int number, const char *rest)
+{
+    g_autofree char *line = g_strdup_printf("%s {b}%060000d%s", command, number, rest);
+
+    return ask(box, SOURCE, line);
+}
+
+/* The names exceed two frames. On the slow link an answer takes longer than the first wait. */
+static void
+test_long_keys_are_all_compared(void)
+{
+    for (OrrTime byte_ns = 0; byte_ns <= 200; byte_ns += 200) {
+        Box *box = rig();
+        int wrong = 0;
+
+        for (int i = 0; i < 50; i++) {
+            T_STR_EQ(ask_about_long_key(box, "SET", i, " v"), OK);
+        }
+        open_slot(box);
+        for (int i = 0; i < 50; i++) {
+            T_STR_EQ(ask_about_long_key(box, "MIGRATE 10.0.0.2 7000", i, " 0 5000"), OK);
+        }
+        box_kill(box, TARGET);
+        box_kill(box, TARGET_REPLICA);
+        box_run(box, 10 * SECOND);
+        T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
+        for (int i = 0; i < 50; i += 5) {
+            T_STR_EQ(ask_about_long_key(box, "DEL", i, ""), ":0\r\n");
+        }
+
+        box->byte_ns = byte_ns;
+        revive_target(box);
+        box_run(box, 30 * SECOND);
+
+        for (int i = 0; i < 50; i++) {
+            wrong += strcmp(ask_about_long_key(box, "GET", i, ""),
+                            i % 5 == 0 ? NIL : "$1\r\nv\r\n") != 0;
+        }
+        T_EQ(wrong, 0);
+        expect_closed_and_empty_target(box, SOURCE);
+        box_free(box);
+    }
+}
+
 static const Test tests[] = {
+    TEST(test_long_keys_are_all_compared),
     TEST(test_an_open_slot_names_its_dead_target),
     TEST(test_a_key_that_is_only_read_returns),
     TEST(test_commands_on_all_parts_wait_for_hidden_keys),
