@@ -528,6 +528,16 @@ on_changed(EpochVote *self, OrrNow now, OrrEffects *out)
     }
 }
 
+/* A primary that is behind repeats its wish each second. Slow voters would never answer in time
+ * if each wish began a new attempt. */
+static bool
+is_under_way(const EpochVote *self, const OrrElectionInput *wish)
+{
+    return self->state != IDLE && self->flags == wish->flags &&
+           (wish->flags & ORR_VOTE_CONSENT) != 0 &&
+           self->wished_in == self->base.context->members->self->shard->epoch;
+}
+
 static void
 epoch_vote_step(OrrElection *election, OrrNow now, const OrrElectionInput *input,
                 OrrEffects *out)
@@ -545,9 +555,12 @@ epoch_vote_step(OrrElection *election, OrrNow now, const OrrElectionInput *input
         on_vote(self, now, input->peer, &input->message->vote, out);
         break;
     case ORR_ELECTION_STAND:
+        self->consent_until = input->until;
+        if (is_under_way(self, input)) {
+            break;
+        }
         self->flags = input->flags;
         self->wished_in = self->base.context->members->self->shard->epoch;
-        self->consent_until = input->until;
         self->rank = 0;
         stand(self, now, out);
         break;
