@@ -58,9 +58,10 @@ sim_model_flush_before(ModelHost *host, const OrrTapCommand *command)
         flushed.is_certain &= slot.state != ORR_SLOT_MIGRATING;
         if (orr_node_lww(host->host->node) != NULL) {
             sim_model_expire(&found.data, command->now_ms);
-            /* The flush ends an expired life, although its renewal may be under way. */
+            /* The flush deletes an expired life as DEL would, so it wins over a renewal that is
+             * under way, and concurrent increments survive it. */
             key->is_adrift |= flushed.is_certain && found.data.type == MODEL_NONE &&
-                              sim_model_lacks_expiry_change(host, key);
+                              sim_model_lacks_write_of_expired(host, key, command->now_ms);
         }
         if (found.data.type != MODEL_NONE || slot.state == ORR_SLOT_IMPORTING) {
             flushed.found = sim_model_copy(&found.data);

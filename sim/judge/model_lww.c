@@ -154,12 +154,15 @@ is_adrift(const SimModel *model, ModelKey *key)
 }
 
 bool
-sim_model_lacks_expiry_change(const ModelHost *host, const ModelKey *key)
+sim_model_lacks_write_of_expired(const ModelHost *host, const ModelKey *key, int64_t now_ms)
 {
     for (guint i = key->base + 1; key->merges && i < key->writes->len; i++) {
         const ModelWrite *write = model_write_at(key->writes, i);
+        ModelAct act = write->effect.act;
+        bool has_expired = write->after.deadline_ms != 0 && write->after.deadline_ms <= now_ms;
 
-        if ((write->effect.act == MODEL_EXPIRES || write->effect.act == MODEL_EXPIRES_FIELDS) &&
+        if ((act == MODEL_EXPIRES || act == MODEL_EXPIRES_FIELDS ||
+             (act == MODEL_ADDS && has_expired)) &&
             !has_write(host, write)) {
             return true;
         }

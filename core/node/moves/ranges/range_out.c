@@ -177,11 +177,14 @@ orr_range_end_pause(OrrNode *node, OrrRangeMove *move)
     }
 }
 
-/* Clients wait this long for a move; they would be told TRYAGAIN after a node timeout. */
+/* Clients wait this long for a move; they would be told TRYAGAIN after a node timeout. The
+ * limit doubles with each retry, because a slow link or disk may need more time in every pause.
+ */
 static OrrTime
-pause_max(const OrrNode *node)
+pause_max(const OrrNode *node, const OrrRangeMove *move)
 {
-    return MIN(ORR_RANGE_PAUSE_MAX, node->config.settings.node_timeout_ns * 3 / 4);
+    return MIN(ORR_RANGE_PAUSE_MAX << move->view.retries,
+               node->config.settings.node_timeout_ns * 3 / 4);
 }
 
 static void
@@ -222,7 +225,7 @@ await_target(OrrNode *node, OrrRangeMove *move)
 {
     if (move->stored && orr_node_leads(node) && orr_range_is_listed_safely(node, move)) {
         hand_over(node, move);
-    } else if (node->now.mono_ns - move->out.paused_at < pause_max(node)) {
+    } else if (node->now.mono_ns - move->out.paused_at < pause_max(node, move)) {
         repeat(node, move);
     } else if (move->view.retries == ORR_RANGE_RETRIES_MAX) {
         orr_range_fail(node, move, move->stored ? ORR_RANGE_SOURCE_GONE : ORR_RANGE_TARGET_GONE,
@@ -250,7 +253,7 @@ watch(OrrNode *node, OrrRangeMove *move)
         orr_range_fail(node, move, ORR_RANGE_TARGET_GONE,
                        "The target does not answer, or is no longer the primary");
     } else if (orr_stream_is_full(move->out.stream) &&
-               orr_stream_stalled_ns(node, move->out.stream) > pause_max(node)) {
+               orr_stream_stalled_ns(node, move->out.stream) > pause_max(node, move)) {
         orr_range_fail(node, move, ORR_RANGE_TARGET_GONE,
                        "The target takes no writes, and clients wait for it");
     } else if (waits && node->now.mono_ns - view->state_since_ns > patience_ns &&
