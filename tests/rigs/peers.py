@@ -167,7 +167,10 @@ class Cluster:
     def __enter__(self):
         return self
 
-    def __exit__(self, *_):
+    def __exit__(self, failure, *_):
+        if failure is TimeoutError:
+            for server in self.running():
+                print(f"The log of {server} ends with:", *pathlib.Path(server.log).read_text(errors="replace").splitlines()[-30:], sep="\n")
         self.close()
 
     def __getitem__(self, number):
