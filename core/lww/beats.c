@@ -117,6 +117,12 @@ orr_lww_load_marks(OrrLww *self, OrrBytes marks)
 
 G_STATIC_ASSERT(4 * ORR_LWW_WRITERS_MAX <= MARKS_MAX);
 
+size_t
+orr_lww_writer_count(const OrrLww *lww)
+{
+    return lww->seen->len;
+}
+
 bool
 orr_lww_may_write(const OrrLww *lww)
 {
@@ -457,7 +463,8 @@ take_vectors(OrrLww *self, Peer *peer, const Beat *beat)
     if (orr_marks_cover(self->seen, self->read[3])) {
         orr_marks_raise(self->seen, orr_marks_fold(self->read[3]));
     }
-    if (orr_marks_cover(self->seen, peer->floor)) {
+    peer->has_known_floor = orr_marks_cover(self->seen, peer->floor);
+    if (peer->has_known_floor) {
         orr_marks_join(self->floor, peer->floor);
     }
     confirm(self, peer);

@@ -416,10 +416,10 @@ find_cause(const OrrLww *self, const Peer *peer, OrrLwwCause *cause)
     if (!lww_is_in_reach(self, peer) || !peer->knows_us || now < peer->retry_at) {
         return false;
     }
-    *cause = lww_is_outdated(self, self->seen, peer->floor) ? ORR_LWW_REBUILD
-             : peer->asked                                  ? ORR_LWW_ASKED
-             : has_gap(self, peer)                          ? ORR_LWW_GAP
-                                                            : ORR_LWW_BACKGROUND;
+    *cause = lww_is_below_floor(self, peer) ? ORR_LWW_REBUILD
+             : peer->asked                  ? ORR_LWW_ASKED
+             : has_gap(self, peer)          ? ORR_LWW_GAP
+                                            : ORR_LWW_BACKGROUND;
     if (*cause == ORR_LWW_REBUILD || *cause == ORR_LWW_ASKED) {
         return true;
     }

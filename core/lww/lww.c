@@ -446,7 +446,7 @@ orr_lww_is_rebuilding(const OrrLww *lww)
     bool rebuilding = lww->view.rebuilding;
 
     for (guint i = 0; i < lww->peers->len; i++) {
-        rebuilding |= lww_is_outdated(lww, lww->seen, lww_peer_at(lww, i)->floor);
+        rebuilding |= lww_is_below_floor(lww, lww_peer_at(lww, i));
     }
     return rebuilding;
 }

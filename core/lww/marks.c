@@ -57,21 +57,28 @@ orr_marks_have(const Marks *marks, const OrrStamp *stamp)
     return orr_marks_imply(marks, &entry);
 }
 
-/* True if the entry of `marks` at this index implies that of `other`. Vectors have their old
- * entries mostly in the same order, so this saves most searches. */
+/* As orr_marks_imply(), but the search begins at `*at` and leaves it at the entry that it has
+ * found. Vectors have their old entries mostly in the same order, so a walk through one vector
+ * takes linear time, also if the other has more entries, fewer or folded ones. */
 static bool
-implies_at(const Marks *marks, const Marks *other, guint index)
+implies_from(const Marks *marks, const MarkOf *entry, guint *at)
 {
-    return index < marks->len &&
-           spans(orr_marks_at(marks, index), orr_marks_at(other, index)) &&
-           orr_marks_at(marks, index)->mark >= orr_marks_at(other, index)->mark;
+    for (guint step = 0, i = *at; step < marks->len; step++, i++) {
+        i = i < marks->len ? i : 0;
+        if (spans(orr_marks_at(marks, i), entry) &&
+            orr_marks_at(marks, i)->mark >= entry->mark) {
+            *at = i;
+            return true;
+        }
+    }
+    return entry->mark == 0;
 }
 
 bool
 orr_marks_cover(const Marks *marks, const Marks *less)
 {
-    for (guint i = 0; i < less->len; i++) {
-        if (!implies_at(marks, less, i) && !orr_marks_imply(marks, orr_marks_at(less, i))) {
+    for (guint i = 0, at = 0; i < less->len; i++) {
+        if (!implies_from(marks, orr_marks_at(less, i), &at)) {
             return false;
         }
     }
@@ -114,8 +121,8 @@ orr_marks_copy(Marks *to, const Marks *from)
 void
 orr_marks_join(Marks *to, const Marks *from)
 {
-    for (guint i = 0; i < from->len; i++) {
-        if (!implies_at(to, from, i)) {
+    for (guint i = 0, at = 0; i < from->len; i++) {
+        if (!implies_from(to, orr_marks_at(from, i), &at)) {
             orr_marks_raise(to, *orr_marks_at(from, i));
         }
     }
@@ -125,15 +132,19 @@ orr_marks_join(Marks *to, const Marks *from)
 void
 orr_marks_meet(Marks *to, const Marks *with)
 {
-    for (guint i = to->len; i-- > 0;) {
-        MarkOf *entry = &g_array_index(to, MarkOf, i);
-        Mark mark = implies_at(with, to, i) ? entry->mark : reach(with, entry);
+    guint kept = 0;
 
-        entry->mark = MIN(entry->mark, mark);
-        if (entry->mark == 0) {
-            g_array_remove_index(to, i);
+    for (guint i = 0, at = 0; i < to->len; i++) {
+        MarkOf entry = *orr_marks_at(to, i);
+
+        if (!implies_from(with, &entry, &at)) {
+            entry.mark = reach(with, &entry);
+        }
+        if (entry.mark != 0) {
+            g_array_index(to, MarkOf, kept++) = entry;
         }
     }
+    g_array_set_size(to, kept);
 }
 
 MarkOf

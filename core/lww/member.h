@@ -79,11 +79,12 @@ typedef struct Peer {
     Marks *seen;
     Marks *stable;
     Marks *floor;
-    Mark start;        /* its backlog begins after this operation */
-    bool knows_us;     /* in this incarnation */
-    bool settled;      /* as OrrLww.settled */
-    bool is_old;       /* it runs 0.2.0 */
-    int64_t stable_ms; /* as in OrrLww */
+    bool has_known_floor; /* Our `seen` covers its floor, and only grows. */
+    Mark start;           /* its backlog begins after this operation */
+    bool knows_us;        /* in this incarnation */
+    bool settled;         /* as OrrLww.settled */
+    bool is_old;          /* it runs 0.2.0 */
+    int64_t stable_ms;    /* as in OrrLww */
     int64_t parted_ms;
     bool is_cache;
     bool is_full; /* and a cache */
@@ -300,6 +301,13 @@ static inline bool
 lww_is_outdated(const OrrLww *self, const Marks *seen, const Marks *floor)
 {
     return !orr_marks_cover(seen, floor) && !ORR_PLANTED(&self->config, NO_REBUILD);
+}
+
+/* True if this member may have items whose deletes the peer has dropped. */
+static inline bool
+lww_is_below_floor(const OrrLww *self, const Peer *peer)
+{
+    return !peer->has_known_floor && lww_is_outdated(self, self->seen, peer->floor);
 }
 
 static inline bool

@@ -300,8 +300,8 @@ orr_lww_on_operations(OrrLww *self, Peer *peer, OrrLwwReader *reader)
 
     seen.mark = orr_marks_get(self->seen, &peer->id, peer->incarnation);
     if (after > seen.mark || lww_is_outdated(self, peer->seen, self->floor) ||
-        lww_has_stale_operations(self, peer) ||
-        lww_is_outdated(self, self->seen, peer->floor) || lww_fetches_rebuild(self)) {
+        lww_has_stale_operations(self, peer) || lww_is_below_floor(self, peer) ||
+        lww_fetches_rebuild(self)) {
         peer->ignored = true;
         return ORR_OK; /* the peer repeats them, or a comparison fetches them */
     }

@@ -8,6 +8,7 @@
  * without knowing of each other. */
 #define ORR_LWW_WRITERS_MAX 2048
 
+size_t orr_lww_writer_count(const OrrLww *lww);
 /* False if a write of this member would add an entry beyond the limit. The host refuses the
  * writes of clients then. */
 bool orr_lww_may_write(const OrrLww *lww);

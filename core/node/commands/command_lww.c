@@ -1,4 +1,5 @@
 /* command_lww.c - LWW: conflicts, the other members, read levels and tokens; INFO lww. */
+#include "lww/writers.h"
 #include "node/commands/command.h"
 #include "node/commands/info.h"
 #include "node/lww/client_lww.h"
@@ -393,7 +394,9 @@ add_machine(OrrInfo *info, const OrrLww *machine)
     for (; orr_lww_peer(machine, peers, &peer) == ORR_OK; peers++) {
         behind += !peer.has_all;
     }
-    orr_info_number(info, "lww_takes_writes", orr_node_may_write(node));
+    orr_info_number(info, "lww_takes_writes",
+                    orr_node_may_write(node) && orr_lww_may_write(machine));
+    orr_info_number(info, "lww_writers", orr_lww_writer_count(machine));
     orr_info_number(info, "lww_rebuilding", orr_node_lww_lacks_data(node));
     orr_info_number(info, "lww_peers", peers);
     orr_info_number(info, "lww_peers_behind", behind);
