@@ -31,6 +31,18 @@ note_gap(OrrReplication *self, OrrVersion from)
     self->ledger_gap = self->ledger_gap == 0 ? from : MIN(self->ledger_gap, from);
 }
 
+/* The write is still counted, and the trace names it. */
+static void
+note_full(OrrReplication *self, OrrVersion version, OrrEffects *out)
+{
+    if (orr_ledger_total(self->ledger) == orr_ledger_count(self->ledger) + 1) {
+        orr_sync_trace(
+            self, ORR_TRACE_NOTE, &ORR_ID_NONE, 0, 0,
+            "has an incomplete ledger: it is full, and only the log names further writes", out);
+    }
+    note_gap(self, version);
+}
+
 OrrVersion
 orr_replication_ledger_gap(const OrrReplication *self)
 {
@@ -66,7 +78,7 @@ list(Listing *listing, const OrrRecord *record)
         note_lost_flush(self, record);
     }
     if (orr_ledger_add(self->ledger, &loss) != ORR_OK) {
-        note_gap(self, record->version); /* it is counted, and the trace still names it */
+        note_full(self, record->version, listing->out);
     }
     trace.node = self->config.self;
     trace.shard = self->config.shard;

@@ -182,9 +182,8 @@ add(OrrMoves *moves, uint16_t slot, const OrrId *shard, bool all)
     return dead;
 }
 
-/* The target answers only the last question about a slot, so a slot has one such entry. */
 static Dead *
-entry_of_slot(OrrMoves *moves, uint16_t slot, const OrrId *shard)
+find_slot(const OrrMoves *moves, uint16_t slot, const OrrId *shard)
 {
     for (guint i = 0; i < moves->dead->len; i++) {
         Dead *dead = g_ptr_array_index(moves->dead, i);
@@ -194,7 +193,16 @@ entry_of_slot(OrrMoves *moves, uint16_t slot, const OrrId *shard)
             return dead;
         }
     }
-    return add(moves, slot, shard, true);
+    return NULL;
+}
+
+/* The target answers only the last question about a slot, so a slot has one such entry. */
+static Dead *
+entry_of_slot(OrrMoves *moves, uint16_t slot, const OrrId *shard)
+{
+    Dead *dead = find_slot(moves, slot, shard);
+
+    return dead != NULL ? dead : add(moves, slot, shard, true);
 }
 
 static void
@@ -260,10 +268,12 @@ bool
 orr_dead_add_slot(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out)
 {
     size_t count = orr_keyspace_count_slot(node->keyspace, open->slot);
+    Dead *dead = find_slot(node->moves, open->slot, &open->peer);
+    size_t listed = dead != NULL ? dead->hashes->len : 0;
     uint64_t cursor = 0;
-    Dead *dead;
 
-    if (count == 0 || !has_room(node->moves, count)) {
+    /* An earlier primary may have listed these keys already. */
+    if (count == 0 || !has_room(node->moves, count - MIN(count, listed))) {
         return count == 0;
     }
     dead = entry_of_slot(node->moves, open->slot, &open->peer);

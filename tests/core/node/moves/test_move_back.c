@@ -608,7 +608,58 @@ test_long_keys_are_all_compared(void)
     }
 }
 
+/* The slot has more than half of the keys that the list for a dead target holds. */
+static void
+test_a_second_restart_lists_no_key_twice(void)
+{
+    Box *box = rig();
+
+    set_keys(box, 4200);
+    open_slot(box);
+    T_STR_EQ(migrate(box, "{b}0"), OK);
+    box_kill(box, TARGET);
+    box_kill(box, TARGET_REPLICA);
+    box_kill(box, SOURCE_REPLICA);
+    for (int round = 0; round < 2; round++) {
+        box_kill(box, SOURCE);
+        box_boot(box, SOURCE);
+        box_run(box, 20 * SECOND);
+        T_STR_EQ(ask(box, SOURCE, "SET {b}1 new"), OK);
+    }
+    box_free(box);
+}
+
+/* The names of the keys that the target drops exceed the 4 MiB of its ledger. */
+static void
+test_a_full_ledger_is_logged(void)
+{
+    Box *box = rig();
+
+    for (int i = 0; i < 72; i++) {
+        T_STR_EQ(ask_about_long_key(box, "SET", i, " old"), OK);
+    }
+    open_slot(box);
+    for (int i = 0; i < 72; i++) {
+        g_autofree char *key = g_strdup_printf("{b}%060000d", i);
+
+        T_STR_EQ(migrate(box, key), OK);
+    }
+    box_kill(box, TARGET);
+    box_kill(box, TARGET_REPLICA);
+    box_run(box, 10 * SECOND);
+    T_STR_EQ(setslot(box, SOURCE, "STABLE", -1), OK);
+    for (int i = 0; i < 72; i++) {
+        T_STR_EQ(ask_about_long_key(box, "SET", i, " new"), OK);
+    }
+    revive_target(box);
+
+    T_TRUE(box_traced(box, "incomplete ledger: it is full"));
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_a_second_restart_lists_no_key_twice),
+    TEST(test_a_full_ledger_is_logged),
     TEST(test_long_keys_are_all_compared),
     TEST(test_an_open_slot_names_its_dead_target),
     TEST(test_a_key_that_is_only_read_returns),
