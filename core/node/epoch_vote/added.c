@@ -119,6 +119,7 @@ note_change(OrrNode *node)
 {
     node->context.holds_slots = node->slots.added.count > 0;
     orr_persist_added(node->persist, &node->slots.added);
+    orr_vote_state(node)->skipped_at = 0;
     restart_wait(node);
 }
 
@@ -181,20 +182,12 @@ has_silent_member(const OrrNode *node)
     return false;
 }
 
-/* A silent member may have added the same slots, and may return with that claim at any time. So
- * this primary claims them again before it serves, RIVAL_EPOCHS ahead. A rival that has used
- * more epochs still wins. */
-static void
-outbid_silent_rivals(OrrNode *node, OrrEffects *out)
+static GArray *
+claims_to_repeat(const OrrNode *node)
 {
-    g_autoptr(GArray) claims = g_array_new(false, false, sizeof(OrrSlotsRecord));
+    GArray *claims = g_array_new(false, false, sizeof(OrrSlotsRecord));
     OrrSlotsRecord run;
-    OrrMapChange change;
 
-    if (node->coordinator != &orr_epoch_vote_coordinator || !orr_node_leads(node) ||
-        !has_silent_member(node)) {
-        return;
-    }
     for (uint32_t at = 0;
          orr_slotmap_next(node->context.slotmap, &at, ORR_SLOT_COUNT - 1, &run) == ORR_OK;) {
         if (orr_node_owns(node, run.range.first) && run.version > 1 &&
@@ -204,11 +197,46 @@ outbid_silent_rivals(OrrNode *node, OrrEffects *out)
             g_array_append_val(claims, run);
         }
     }
-    if (claims->len > 0) {
+    return claims;
+}
+
+/* Returns true once a majority has renewed the lease after the skip. Probes carry the epoch, so
+ * a successor is elected in a later one. */
+static bool
+skip_epochs(OrrNode *node)
+{
+    OrrVoteState *state = orr_vote_state(node);
+
+    if (state->skipped_at == 0) {
+        state->skipped_at = node->now.mono_ns;
         node->context.current_epoch += RIVAL_EPOCHS;
+    }
+    return node->role.lease_until >= state->skipped_at + node->context.lease_length.own_ns;
+}
+
+/* A silent member may have added the same slots, and may return with that claim at any time. So
+ * this primary claims them again before it serves, RIVAL_EPOCHS ahead. A rival that has used
+ * more epochs still wins. The voters learn of these epochs first: otherwise a claim that a cut
+ * has held back would later win over the moves of a successor. Returns false until then. */
+static bool
+outbid_silent_rivals(OrrNode *node, OrrEffects *out)
+{
+    g_autoptr(GArray) claims = NULL;
+    OrrMapChange change;
+
+    if (node->coordinator != &orr_epoch_vote_coordinator || !orr_node_leads(node) ||
+        !has_silent_member(node)) {
+        return true;
+    }
+    claims = claims_to_repeat(node);
+    if (claims->len > 0 && !skip_epochs(node)) {
+        return false;
+    }
+    if (claims->len > 0) {
         change = orr_map_slots((const void *)claims->data, claims->len, ORR_MAP_NEW_EPOCH);
         (void)orr_claims_decide(node, &change, out);
     }
+    return true;
 }
 
 /* A dead owner may have added its slots again behind a cut. The accord of the voters protects
@@ -244,17 +272,20 @@ void
 orr_added_settle(OrrNode *node, OrrEffects *out)
 {
     bool knows_members = orr_detector_synced(node->detector) || orr_node_is_alone(node);
+    /* The fence is that of the last step, and the process may have been paused since. */
+    bool has_lease = orr_node_leads(node) && node->now.mono_ns < node->role.lease_until;
+    bool has_waited;
 
     if (node->slots.added.count == 0) {
         return;
     }
-    if (orr_added_meets_lww(node) ||
-        (!orr_node_leads(node) && !orr_fence_is_short(node->role.fence))) {
+    if (orr_added_meets_lww(node) || (!has_lease && !orr_fence_is_short(node->role.fence))) {
         restart_wait(node);
     }
-    if ((knows_members && !has_rival(node) && !must_outbid_later(node)) ||
-        is_served_by_primary(node) || node->now.mono_ns >= orr_vote_state(node)->added_until) {
-        outbid_silent_rivals(node, out);
+    has_waited = (knows_members && !has_rival(node) && !must_outbid_later(node)) ||
+                 is_served_by_primary(node) ||
+                 (has_lease && node->now.mono_ns >= orr_vote_state(node)->added_until);
+    if (has_waited && outbid_silent_rivals(node, out)) {
         node->slots.added = (OrrSlotSet){0};
         note_change(node);
         (void)orr_persist_commit(node->persist, node->now, NULL, NULL, 0, out);

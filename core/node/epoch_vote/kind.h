@@ -58,6 +58,7 @@ typedef struct OrrVoteState {
     OrrAccordRequest accord;
     OrrHeirs heirs;
     OrrTime added_until; /* added.c: the end of the wait for rivals */
+    OrrTime skipped_at;  /* added.c: when this primary skipped the epochs of rivals; or 0 */
 
     OrrTime
         merging_members_at; /* merging_members.c looks at the members again after this time. */
