@@ -268,6 +268,44 @@ test_young_secret_is_no_lasting_error(void)
         sim_failure_remedy("AUTH from the source: -WRONGPASS invalid internal password"));
 }
 
+static void
+serve_epochs(Rig *rig, const char *target_epochs)
+{
+    g_autofree char *text = g_strdup_printf("cluster_state:ok\r\n%s\r\n", target_epochs);
+    g_autofree char *info = g_strdup_printf("$%zu\r\n%s\r\n", strlen(text), text);
+
+    serve(rig, "source CLUSTER SETSLOT 7 MIGRATING", OK);
+    serve(rig, "source CLUSTER INFO", "$38\r\ncluster_state:ok\r\ncluster_my_epoch:4\r\n\r\n");
+    serve(rig, "source INFO", OK);
+    serve(rig, "source CLUSTER GETKEYSINSLOT", NO_KEYS);
+    serve(rig, "target CLUSTER INFO", info);
+}
+
+/* The source has just imported a slot and raised its epoch to 4. */
+static void
+test_target_must_know_the_epoch_of_the_source(void)
+{
+    static const char *const UNAWARE = "cluster_current_epoch:3\r\ncluster_my_epoch:3";
+    Rig rig = {0};
+
+    start_on_redis(&rig, false);
+    serve(&rig, "target CLUSTER SETSLOT 7 IMPORTING", OK);
+    serve_epochs(&rig, UNAWARE);
+    serve_epochs(&rig, "cluster_current_epoch:4\r\ncluster_my_epoch:4");
+    serve_epochs(&rig, "cluster_current_epoch:4\r\ncluster_my_epoch:3");
+    serve(&rig, "target CLUSTER SETSLOT 7 NODE t", OK);
+    serve(&rig, "source CLUSTER SETSLOT 7 NODE t", OK);
+    ends_in(&rig, SIM_SLOT_MOVED);
+
+    rig = (Rig){0};
+    start_on_redis(&rig, false);
+    serve(&rig, "target CLUSTER SETSLOT 7 IMPORTING", OK);
+    for (int i = 0; i < 17; i++) {
+        serve_epochs(&rig, UNAWARE);
+    }
+    ends_in(&rig, SIM_SLOT_FAILED);
+}
+
 int
 main(int argc, char **argv)
 {
@@ -282,5 +320,6 @@ main(int argc, char **argv)
     g_test_add_func("/slot-move/restarted", test_restarted_node_is_not_trusted);
     g_test_add_func("/slot-move/owner-imports", test_owner_stops_importing);
     g_test_add_func("/slot-move/young-secret", test_young_secret_is_no_lasting_error);
+    g_test_add_func("/slot-move/epochs", test_target_must_know_the_epoch_of_the_source);
     return g_test_run();
 }

@@ -117,6 +117,18 @@ is_list_fresh(const SimSlotMove *self, OrrTime now_ns)
     return now_ns - self->confirmed_ns <= limit_ns << MIN(self->rechecks, RECHECKS_MAX);
 }
 
+/* A Redis target raises its epoch only above those that it has heard of. If the source's is not
+ * among them, a late heartbeat of the source takes the slot back, and the target deletes its
+ * keys. */
+static bool
+will_outrank_source(const SimSlotMove *self)
+{
+    const Epochs *target = &self->epochs[SIM_SIDE_TARGET];
+    uint64_t source = self->epochs[SIM_SIDE_SOURCE].own;
+
+    return source == 0 || (target->current >= source && target->own != source);
+}
+
 /* The source deletes its keys of the slot when it hears the target's claim. So a host that has
  * stood still since the last list asks again: the source may have a successor with new keys. */
 static void
@@ -124,7 +136,11 @@ on_empty(SimSlotMove *self, OrrTime now_ns)
 {
     if (self->goal == FORWARD && self->order.is_redis && self->step != CONFIRM_TARGET) {
         sim_slot_round_begin(self, CONFIRM_TARGET);
-    } else if (self->goal == FORWARD && !is_list_fresh(self, now_ns)) {
+    } else if (self->goal == FORWARD && !will_outrank_source(self) &&
+               self->rechecks >= RECHECKS_MAX) {
+        fail(self, SIM_FAILURE_MAP_CHANGED, "the target has not heard of the source's epoch");
+    } else if (self->goal == FORWARD &&
+               (!will_outrank_source(self) || !is_list_fresh(self, now_ns))) {
         self->rechecks++;
         self->confirmed_ns = now_ns;
         sim_slot_round_begin(self, OPEN_SOURCE);

@@ -46,6 +46,12 @@ typedef struct Copy {
     uint8_t digest[32]; /* SHA-256 */
 } Copy;
 
+/* From CLUSTER INFO of a Redis or Valkey node. */
+typedef struct Epochs {
+    uint64_t own;
+    uint64_t current;
+} Epochs;
+
 struct SimSlotMove {
     SimSlotOrder order;
     SimSlotStatus status;
@@ -71,6 +77,7 @@ struct SimSlotMove {
     OrrTime confirmed_ns; /* The source was the owner at or after this time. */
     OrrTime answered_ns;  /* the end of the last round */
     OrrTime round_ns;     /* the shortest round */
+    Epochs epochs[2];     /* by side */
 
     GArray *databases; /* of uint32_t: those that may still have keys */
     uint32_t database; /* of `keys` */

@@ -251,6 +251,9 @@ take(SimSlotMove *self, Kind kind, const SimAnswer *answer)
     case PLAIN:
         break;
     case STATE:
+        self->epochs[self->status.side] =
+            (Epochs){sim_answer_info_number(answer, "cluster_my_epoch"),
+                     sim_answer_info_number(answer, "cluster_current_epoch")};
         return error == NULL && strstr(sim_answer_string(answer), "cluster_state:ok") == NULL
                    ? SIM_FAILURE_NOT_OK
                    : error;
