@@ -144,6 +144,7 @@ core_tests = {
   ],
   'node/rebalance': [
     'rebalance',
+    'rebalance_pace',
   ],
   'node/clients': [
     'sessions',

@@ -5,13 +5,14 @@
 
 #include <inttypes.h>
 
-/* This node was the only voter, and has lost or given up its Raft files. */
+/* This node was the only voter, and has lost or given up its Raft files. If it has a leader, it
+ * is only applying entries of that time again. */
 static bool
 has_lost_only_vote(const OrrNode *node, const OrrRaftStatus *status)
 {
     const OrrRaftMembers *voters = &node->consensus->map->voters;
 
-    return !status->voter && voters->count == 1 &&
+    return !status->voter && orr_id_is_none(&status->leader) && voters->count == 1 &&
            orr_id_equal(&voters->member[0].id, &node->sender.self);
 }
 
