@@ -106,7 +106,9 @@ typedef struct OrrOpenSlot {
     uint64_t asked;      /* number of the question that is open, or 0 */
     OrrTime asked_at;    /* MIGRATING: for the first time */
     OrrTime again_at;
-    uint64_t rollback;  /* MIGRATING: the number of the request for the keys; or 0 */
+    uint64_t rollback;             /* MIGRATING: the number of the request for the keys; or 0 */
+    OrrId returner;                /* MIGRATING: That request went to this primary, */
+    uint64_t returner_incarnation; /* in this incarnation. */
     OrrTime abandon_at; /* MIGRATING: from then on a dead target is not waited for; or 0 */
     /* MIGRATING: the version of a MOVE_TAKE that waits for the replicas until that time; or 0
      */

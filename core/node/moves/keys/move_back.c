@@ -85,20 +85,35 @@ close_source(OrrNode *node, const OrrOpenSlot *open)
     }
 }
 
+/* A cache returns keys without waiting for its disk or its replicas. After a restart or a
+ * failover it may have them again, and would undo the deletes of clients at the source. */
+static bool
+may_return_twice(const OrrNode *node, const OrrOpenSlot *open)
+{
+    const OrrMember *primary = orr_move_primary(node, &open->peer);
+
+    return orr_node_may_lose_data(node) && open->rollback != 0 && primary != NULL &&
+           (!orr_id_equal(&primary->id, &open->returner) ||
+            primary->incarnation != open->returner_incarnation);
+}
+
 void
 orr_back_on_closed(OrrNode *node, const OrrOpenSlot *open)
 {
     if (orr_back_is_closing(open) && !open->is_returned) {
-        (void)orr_abandoned_add(node->moves, open->slot, &open->peer);
+        orr_abandoned_add(node->moves, open->slot, &open->peer)->is_outdated |=
+            orr_node_may_lose_data(node) && open->rollback != 0;
     }
 }
 
 static void
 ask_for_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 {
+    const OrrMember *primary = orr_move_primary(node, &open->peer);
+
     if (open->is_abandoned) {
         close_source(node, open);
-    } else if (orr_dead_is_forgotten(node, &open->peer) ||
+    } else if (may_return_twice(node, open) || orr_dead_is_forgotten(node, &open->peer) ||
                (orr_dead_is(node, &open->peer) && may_abandon(node, open))) {
         g_autofree char *note = g_strdup_printf(
             ORR_NOTE_CLOSES_SLOT "%u without the keys at its dead target", open->slot);
@@ -107,7 +122,7 @@ ask_for_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
         orr_node_trace(node, ORR_TRACE_NOTE, NULL, note, out);
         open->is_abandoned = true;
         node->moves->rollback_at = node->now.mono_ns;
-    } else if (open->checked && node->now.mono_ns >= open->again_at &&
+    } else if (primary != NULL && open->checked && node->now.mono_ns >= open->again_at &&
                orr_open_is_known(node, ORR_MATES_ELECTABLE, open->number) &&
                !orr_out_is_sending(node, open->slot) &&
                !orr_dead_lists_slot(node, &open->peer, open->slot) &&
@@ -115,6 +130,8 @@ ask_for_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
         uint8_t flags = ORR_CHECK_RETURN | (open->has_redirected ? ORR_CHECK_REDIRECTED : 0);
 
         open->rollback = open->rollback != 0 ? open->rollback : orr_move_next_number(node);
+        open->returner = primary->id;
+        open->returner_incarnation = primary->incarnation;
         open->again_at = orr_check_again_at(node);
         orr_check_ask_all(
             node, &open->peer,
