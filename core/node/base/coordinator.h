@@ -79,9 +79,8 @@ typedef struct OrrCoordinator {
     /* A heard claim is about to take these slots from this primary's shard. */
     void (*on_slots_taken)(OrrNode *node, const OrrSlotRange *range);
 
-    /* True if a primary decides alone to give a slot away, so that its successor may not know.
-     */
-    bool gives_alone;
+    /* True while a primary decides alone about its slots, so that others may not know. */
+    bool (*decides_alone)(const OrrNode *node);
     /* The target of a move serves the slots only when the kind has found the commit final. For
      * keys, the kind then calls orr_node_slot_changed_hands() from ORR_NOTICE_OPEN_SLOTS. This
      * is the time at which it wants that notice again. */

@@ -38,8 +38,7 @@ may_be_rival(const OrrNode *node, const OrrMember *member)
         member->shard != orr_node_self(node)->shard &&
         (orr_member_is_primary(member) || (merges && member->role != ORR_ROLE_WITNESS));
     /* Other voters could elect a replica that takes the slot for one of its own shard. */
-    bool votes = node->coordinator == &orr_epoch_vote_coordinator &&
-                 member != orr_node_self(node) &&
+    bool votes = node->coordinator->decides_alone(node) && member != orr_node_self(node) &&
                  node->config.settings.voters == ORR_VOTERS_ALL && orr_node_is_primary(node);
 
     return (may_serve || votes) && orr_member_counts(member) && !member->probe.had_same_slots &&
@@ -224,7 +223,7 @@ outbid_silent_rivals(OrrNode *node, OrrEffects *out)
     g_autoptr(GArray) claims = NULL;
     OrrMapChange change;
 
-    if (node->coordinator != &orr_epoch_vote_coordinator || !orr_node_leads(node) ||
+    if (!node->coordinator->decides_alone(node) || !orr_node_leads(node) ||
         !has_silent_member(node)) {
         return true;
     }
@@ -264,7 +263,7 @@ orr_added_outbid_dead(OrrNode *node, const OrrSlotsRecord *claims, size_t count)
 static bool
 must_outbid_later(const OrrNode *node)
 {
-    return node->coordinator == &orr_epoch_vote_coordinator && !node->era.kind->merges &&
+    return node->coordinator->decides_alone(node) && !node->era.kind->merges &&
            !orr_node_leads(node) && has_silent_member(node);
 }
 

@@ -70,6 +70,13 @@ receive(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *o
 }
 
 static bool
+decides_alone(const OrrNode *node)
+{
+    (void)node;
+    return true;
+}
+
+static bool
 may_hand_over(const OrrNode *node)
 {
     const OrrId *electors = NULL;
@@ -193,7 +200,7 @@ const OrrCoordinator orr_epoch_vote_coordinator = {
     .may_hand_over = may_hand_over,
     .shares_out_dead = orr_node_has_heirs,
     .on_slots_taken = orr_node_note_heirs,
-    .gives_alone = true,
+    .decides_alone = decides_alone,
     .open_slots_deadline = orr_given_deadline,
     .conclude_range = conclude_range,
     .receive_range = receive_range,

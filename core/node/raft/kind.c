@@ -614,6 +614,14 @@ may_hand_over(const OrrNode *node)
                                  : node->consensus->joined && orr_failover_can_commit(node);
 }
 
+/* A cluster that switches to raft needs the precautions of epoch-vote until it founds its log.
+ */
+static bool
+decides_alone(const OrrNode *node)
+{
+    return node->consensus->phase == ORR_PHASE_GOSSIP && !node->consensus->saved.needs_log;
+}
+
 static OrrTime
 open_slots_deadline(const OrrNode *node)
 {
@@ -654,6 +662,7 @@ const OrrCoordinator orr_raft_coordinator = {
     .may_hand_over = may_hand_over,
     .shares_out_dead = orr_node_has_heirs,
     .on_slots_taken = orr_node_note_heirs,
+    .decides_alone = decides_alone,
     .open_slots_deadline = open_slots_deadline,
     .conclude_range = conclude_range,
     .receive_range = receive_range,

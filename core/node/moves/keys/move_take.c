@@ -381,7 +381,7 @@ orr_take_prepare_gift(OrrNode *node, uint16_t slot, const OrrId *target)
     OrrOpenSlot *open = orr_open_find(node->moves, slot);
     char absent[ORR_ID_HEX_SIZE + 1];
 
-    if (!node->coordinator->gives_alone || orr_node_may_lose_data(node) ||
+    if (!node->coordinator->decides_alone(node) || orr_node_may_lose_data(node) ||
         !node->era.kind->streams || !has_electable_replica(node) ||
         ORR_PLANTED(&node->config.settings, GIVEN_UNTOLD)) {
         return true;
