@@ -25,7 +25,7 @@ timeline:
   - 0s: restart n1 with coordination=raft
   - 3s: cut n1 <-> n4
   - 3.1s: admin n1 CLUSTER SETSLOT 5458 NODE n2
-  - 7s: expect n1 answers GET kv:51008 -> nil
+  - 5s: expect n2 answers GET kv:51008 -> MOVED
 
 always:
   - at most one node serves writes of a slot
