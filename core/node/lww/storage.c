@@ -128,6 +128,8 @@ orr_node_lww_sync(OrrNode *node, OrrEffects *out)
 {
     uint64_t op = orr_node_sync_data(node, out);
 
+    /* The bytes may be in a write that is under way, as they always are with `always`. */
+    op = op != 0 ? op : MAX(node->data.log_file.op, node->data.log_file.sync_op);
     if (op != 0) {
         node->lww.inside->sync_op = op;
         (void)orr_gate_hold(node->gate, op, on_era_synced, node, op);
