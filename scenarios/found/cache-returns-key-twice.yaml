@@ -5,7 +5,7 @@
 # Shows: its replica had missed the return of a key, and returned it again after a client had
 # deleted it at the source.
 #
-# Must hold: the source takes no keys from a successor, and the delete lasts.
+# Must hold: the successor drops the keys of the open slot, and the delete lasts.
 
 scenario: cache returns key twice
 version: 1

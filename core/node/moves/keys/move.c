@@ -459,6 +459,7 @@ follow_role(OrrNode *node, OrrEffects *out)
         open->effective = reign > 0; /* keys may have left already */
         open->inherited = open->may_be_given = reign > 0;
         open->is_from_predecessor |= was_replica;
+        open->has_stale_keys |= was_replica && orr_node_may_lose_data(node);
         open->has_removal = true;
         open->removed_at = 0;
         if (reign > 0) {
@@ -541,6 +542,7 @@ orr_node_moves_settle(OrrNode *node, OrrEffects *out)
             orr_mates_tell(node, out);
         }
         put_into_effect(node);
+        orr_back_drop_stale_keys(node, out);
         orr_mates_follow_removals(node, out);
         orr_take_settle(node, out);
         orr_check_settle(node, out);

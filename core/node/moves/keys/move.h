@@ -87,6 +87,8 @@ typedef struct OrrOpenSlot {
     uint64_t number;  /* of the table in which it first stood so */
     bool inherited;   /* it is from a disk or a predecessor, and a replica may not know it */
     bool is_from_predecessor; /* It was open when this node became primary. */
+    bool has_stale_keys; /* A cache has got it from a disk or a predecessor, and not yet emptied
+                            it. */
     bool may_be_given; /* The predecessor, or this node before a restart, may have given it. */
     /* MIGRATING: a key may have gone, and the disk or a replica may still have it. */
     bool has_removal;
@@ -106,9 +108,7 @@ typedef struct OrrOpenSlot {
     uint64_t asked;      /* number of the question that is open, or 0 */
     OrrTime asked_at;    /* MIGRATING: for the first time */
     OrrTime again_at;
-    uint64_t rollback;             /* MIGRATING: the number of the request for the keys; or 0 */
-    OrrId returner;                /* MIGRATING: That request went to this primary, */
-    uint64_t returner_incarnation; /* in this incarnation. */
+    uint64_t rollback;  /* MIGRATING: the number of the request for the keys; or 0 */
     OrrTime abandon_at; /* MIGRATING: from then on a dead target is not waited for; or 0 */
     /* MIGRATING: the version of a MOVE_TAKE that waits for the replicas until that time; or 0
      */
@@ -490,6 +490,7 @@ bool orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEf
 /* `is_owned`: the peer has answered that it owns the slot. */
 void orr_back_on_checked(OrrNode *node, const OrrMember *peer, const OrrMove *answer,
                          bool is_owned);
+void orr_back_drop_stale_keys(OrrNode *node, OrrEffects *out);
 void orr_back_settle(OrrNode *node, OrrEffects *out);
 OrrTime orr_back_deadline(const OrrNode *node);
 

@@ -85,35 +85,20 @@ close_source(OrrNode *node, const OrrOpenSlot *open)
     }
 }
 
-/* A cache returns keys without waiting for its disk or its replicas. After a restart or a
- * failover it may have them again, and would undo the deletes of clients at the source. */
-static bool
-may_return_twice(const OrrNode *node, const OrrOpenSlot *open)
-{
-    const OrrMember *primary = orr_move_primary(node, &open->peer);
-
-    return orr_node_may_lose_data(node) && open->rollback != 0 && primary != NULL &&
-           (!orr_id_equal(&primary->id, &open->returner) ||
-            primary->incarnation != open->returner_incarnation);
-}
-
 void
 orr_back_on_closed(OrrNode *node, const OrrOpenSlot *open)
 {
     if (orr_back_is_closing(open) && !open->is_returned) {
-        orr_abandoned_add(node->moves, open->slot, &open->peer)->is_outdated |=
-            orr_node_may_lose_data(node) && open->rollback != 0;
+        (void)orr_abandoned_add(node->moves, open->slot, &open->peer);
     }
 }
 
 static void
 ask_for_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 {
-    const OrrMember *primary = orr_move_primary(node, &open->peer);
-
     if (open->is_abandoned) {
         close_source(node, open);
-    } else if (may_return_twice(node, open) || orr_dead_is_forgotten(node, &open->peer) ||
+    } else if (orr_dead_is_forgotten(node, &open->peer) ||
                (orr_dead_is(node, &open->peer) && may_abandon(node, open))) {
         g_autofree char *note = g_strdup_printf(
             ORR_NOTE_CLOSES_SLOT "%u without the keys at its dead target", open->slot);
@@ -122,7 +107,7 @@ ask_for_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
         orr_node_trace(node, ORR_TRACE_NOTE, NULL, note, out);
         open->is_abandoned = true;
         node->moves->rollback_at = node->now.mono_ns;
-    } else if (primary != NULL && open->checked && node->now.mono_ns >= open->again_at &&
+    } else if (open->checked && node->now.mono_ns >= open->again_at &&
                orr_open_is_known(node, ORR_MATES_ELECTABLE, open->number) &&
                !orr_out_is_sending(node, open->slot) &&
                !orr_dead_lists_slot(node, &open->peer, open->slot) &&
@@ -130,8 +115,6 @@ ask_for_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
         uint8_t flags = ORR_CHECK_RETURN | (open->has_redirected ? ORR_CHECK_REDIRECTED : 0);
 
         open->rollback = open->rollback != 0 ? open->rollback : orr_move_next_number(node);
-        open->returner = primary->id;
-        open->returner_incarnation = primary->incarnation;
         open->again_at = orr_check_again_at(node);
         orr_check_ask_all(
             node, &open->peer,
@@ -214,6 +197,36 @@ orr_back_list_loss(OrrNode *node, const OrrCellName *cell, OrrEffects *out)
     }
 }
 
+static void
+drop_cells(OrrNode *node, uint16_t slot, OrrEffects *out)
+{
+    g_autoptr(GPtrArray) cells = list_cells(node, slot, SIZE_MAX);
+
+    for (guint i = 0; i < cells->len; i++) {
+        OrrCellName cell = orr_cell_name(g_ptr_array_index(cells, i));
+
+        orr_in_resolve(node, &cell, false, out);
+    }
+}
+
+/* A cache sends keys away without waiting for its disk or its replicas. After a restart or a
+ * failover it may have them again, although clients have deleted them at the other shard. */
+void
+orr_back_drop_stale_keys(OrrNode *node, OrrEffects *out)
+{
+    GArray *slots = node->moves->open;
+
+    for (guint i = 0; i < slots->len && orr_node_may_lose_data(node) && orr_node_leads(node);
+         i++) {
+        OrrOpenSlot *open = &g_array_index(slots, OrrOpenSlot, i);
+
+        if (open->has_stale_keys) {
+            open->has_stale_keys = false;
+            drop_cells(node, open->slot, out);
+        }
+    }
+}
+
 bool
 orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEffects *out)
 {
@@ -223,14 +236,8 @@ orr_back_discard(OrrNode *node, const OrrMember *peer, uint16_t slot, OrrEffects
                                      : orr_slot_set_has(&node->moves->called_off, slot);
 
     if (has_old_keys && !orr_node_owns(node, slot)) {
-        g_autoptr(GPtrArray) cells = list_cells(node, slot, SIZE_MAX);
-
         orr_replication_lose_keys(node->replication, &(OrrSlotRange){slot, slot}, 0, out);
-        for (guint i = 0; i < cells->len; i++) {
-            OrrCellName cell = orr_cell_name(g_ptr_array_index(cells, i));
-
-            orr_in_resolve(node, &cell, false, out);
-        }
+        drop_cells(node, slot, out);
         orr_slot_set_put(&node->moves->called_off, slot, false);
         orr_open_changed(node, out);
         if (open != NULL) {

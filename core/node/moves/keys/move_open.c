@@ -272,7 +272,7 @@ orr_node_moves_sync(OrrNode *node, OrrEffects *out)
 bool
 orr_open_needs_sync(const OrrNode *node)
 {
-    for (guint i = 0; i < node->moves->open->len && !orr_node_may_lose_data(node); i++) {
+    for (guint i = 0; i < node->moves->open->len && orr_move_syncs_arrivals(node); i++) {
         if (g_array_index(node->moves->open, OrrOpenSlot, i).state != ORR_OPEN_TAKING) {
             return true;
         }
