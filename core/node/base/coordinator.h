@@ -91,7 +91,9 @@ typedef struct OrrCoordinator {
     /* Gets the messages ASK, OUTCOME, QUERY, OWNERS and DONE of a move of ranges. */
     void (*receive_range)(OrrNode *node, struct OrrRangeMessage *message);
 
-    /* These four may be NULL. */
+    /* These five may be NULL. */
+    /* True if this node has joined a log of which only its founder may have the first entry. */
+    bool (*awaits_founder)(const OrrNode *node);
     /* Returns true if only nodes with ORR_CAN_RAFT may join. */
     bool (*needs_raft)(const OrrNode *node);
     /* Says why the kind keeps this node from serving or from taking over; or NULL. */

@@ -5,6 +5,7 @@
  * reach: without one it would change nothing but names. That holds for replicas, too: behind a
  * cut one may have become primary, and a voter, meanwhile. FORGET-LOST is the way out
  * where that majority will never come back. */
+#include "node/base/coordinator.h"
 #include "node/cluster/other_settings.h"
 #include "node/commands/command_cluster.h"
 
@@ -289,7 +290,10 @@ give_up(OrrCommandContext *context, size_t end)
 void
 orr_cluster_forget_lost(OrrCommandContext *context)
 {
-    const OrrMembers *members = orr_command_node(context)->context.members;
+    const OrrNode *node = orr_command_node(context);
+    const OrrMembers *members = node->context.members;
+    bool awaits_founder =
+        node->coordinator->awaits_founder != NULL && node->coordinator->awaits_founder(node);
     bool accepted = orr_word_is(context->args[context->arg_count - 1], "accept-loss");
     size_t end = context->arg_count - accepted;
 
@@ -297,7 +301,7 @@ orr_cluster_forget_lost(OrrCommandContext *context)
         orr_command_reply_subcommand_syntax(context);
         return;
     }
-    if (orr_members_agree(members, answers, NULL) &&
+    if (!awaits_founder && orr_members_agree(members, answers, NULL) &&
         (members->voters_once == 0 ||
          members->voters_there >= orr_members_majority_now(members))) {
         orr_reply_error(context->reply,

@@ -15,6 +15,7 @@
  * The hold is stored, so it outlasts a restart. The other members of the shard cannot tell an
  * added slot from one that has moved. So they hold all that it gains, until their primary
  * reports that it serves these slots. A successor that has no such report waits by itself. */
+#include "election/kinds.h"
 #include "node/epoch_vote/kind.h"
 #include "node/moves/ranges/range.h"
 
@@ -228,7 +229,9 @@ outbid_silent_rivals(OrrNode *node, OrrEffects *out)
         return true;
     }
     claims = claims_to_repeat(node);
-    if (claims->len > 0 && !skip_epochs(node)) {
+    /* The map is frozen under another election while the members try to found a log. */
+    if (claims->len > 0 &&
+        (node->election->kind != &orr_election_epoch_vote || !skip_epochs(node))) {
         return false;
     }
     if (claims->len > 0) {

@@ -530,6 +530,8 @@ orr_founding_receive(OrrNode *node, OrrMember *peer, const OrrMove *head, OrrEff
         orr_founding_on_renewal(node, peer, head, out);
     } else if (head->flags == ORR_CONSENSUS_ABORT && is_own_abort(node, head)) {
         release(node, out);
+    } else if (head->flags == ORR_CONSENSUS_ABORT && head->version == self->saved.attempt) {
+        orr_founding_on_forgotten(node, &peer->id, out); /* The founder has lost its disk. */
     } else if (head->flags == ORR_CONSENSUS_REFUSE && self->founding.map != NULL &&
                head->version == self->saved.attempt && head->verdict < ORR_FOUNDING_OBSTACLES) {
         abort_attempt(node, (OrrFoundingObstacle)head->verdict, out);

@@ -614,12 +614,21 @@ may_hand_over(const OrrNode *node)
                                  : node->consensus->joined && orr_failover_can_commit(node);
 }
 
-/* A cluster that switches to raft needs the precautions of epoch-vote until it founds its log.
+/* A cluster that switches to raft needs the precautions of epoch-vote until it has its log,
+ * because an attempt to found it may be aborted.
  */
 static bool
 decides_alone(const OrrNode *node)
 {
-    return node->consensus->phase == ORR_PHASE_GOSSIP && !node->consensus->saved.needs_log;
+    return !node->consensus->saved.needs_log;
+}
+
+static bool
+awaits_founder(const OrrNode *node)
+{
+    OrrRaftStatus status = orr_raft_status(node->consensus->log.raft);
+
+    return status.log_id != 0 && status.last_index == 0 && orr_id_is_none(&status.leader);
 }
 
 static OrrTime
@@ -666,6 +675,7 @@ const OrrCoordinator orr_raft_coordinator = {
     .open_slots_deadline = open_slots_deadline,
     .conclude_range = conclude_range,
     .receive_range = receive_range,
+    .awaits_founder = awaits_founder,
     .needs_raft = needs_raft,
     .wait_reason = orr_consensus_wait_reason,
     .describe = orr_consensus_describe,
