@@ -362,7 +362,7 @@ sim_model_on_boot(SimHost *host)
 
     if (self != NULL) {
         orr_tap_attach(host->node, &self->tap);
-        self->term++;
+        sim_model_begin_term(self);
         if (host->boots > 1) {
             sim_model_note_restart(self);
         }
@@ -486,7 +486,7 @@ sim_model_on_trace(SimHost *host, const OrrTrace *trace)
         self->is_blank |= trace->count == 1;
         break;
     case ORR_TRACE_PROMOTED:
-        self->term++;
+        sim_model_begin_term(self);
         break;
     case ORR_TRACE_LEDGER_CLOSED:
         self->gap_ns = trace->value != 0 ? host->world->now_ns : self->gap_ns;

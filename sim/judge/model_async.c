@@ -63,6 +63,38 @@ cache_may_lose(const ModelSight *sight)
            (sight->key->seen_at != host->host->index || sight->key->seen_in != host->term);
 }
 
+static bool
+moves_to(const SimHost *source, uint16_t slot, const ModelHost *target)
+{
+    OrrSlotView view;
+
+    if (!sim_host_lives(source) || source->node == NULL || sim_host_slotmap(source) == NULL) {
+        return false;
+    }
+    view = orr_slotmap_get(sim_host_slotmap(source), slot);
+    return view.state == ORR_SLOT_MIGRATING &&
+           sim_roster_index(target->model->world->names, SIM_ROSTER_SHARD, &view.peer) ==
+               target->shard;
+}
+
+void
+sim_model_begin_term(ModelHost *host)
+{
+    const SimModel *model = host->model;
+
+    host->term++;
+    for (guint i = 0; i < model->keys->len &&
+                      orr_replication_kind(&host->host->config.settings)->may_lose_data;
+         i++) {
+        ModelKey *key = g_ptr_array_index(model->keys, i);
+        SimHost *source = key->seen_at != SIM_NONE ? model->hosts[key->seen_at].host : NULL;
+
+        if (source != NULL && source != host->host && moves_to(source, key->slot, host)) {
+            key->seen_at = SIM_NONE; /* The key may have moved to this host's shard unseen. */
+        }
+    }
+}
+
 /* The latest write that is lost without an excuse if the key has the result of `kept`. */
 static const ModelWrite *
 find_unexcused(const ModelSight *sight, const ModelWrite *kept)

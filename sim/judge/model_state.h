@@ -420,6 +420,8 @@ void sim_model_note_lost_copy(ModelHost *host, bool is_empty);
 
 /* ---- model_async.c */
 
+/* The host has started or become a primary, so as a cache it may have lost keys. */
+void sim_model_begin_term(ModelHost *host);
 /* True if the data can be the result of this write, less some parts that have expired. */
 bool sim_model_is_result(const SimModel *model, const ModelWrite *write, const ModelData *data);
 /* Checks the data, and moves the tip of the key to the write that explains it. */

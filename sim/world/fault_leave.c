@@ -41,7 +41,7 @@ can_hand_over(SimHost *host)
         return false;
     }
     view = sim_host_view(host);
-    return view->role == ORR_ROLE_PRIMARY || view->merging;
+    return view->role == ORR_ROLE_PRIMARY || orr_node_lww(host->node) != NULL;
 }
 
 /* A node that was started again may be unable to reach those that have forgotten it. */

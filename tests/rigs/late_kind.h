@@ -78,6 +78,13 @@ late_time(OrrNode *node, OrrEffects *out)
     late_free(first);
 }
 
+static inline bool
+late_decides_alone(const OrrNode *node)
+{
+    (void)node;
+    return false;
+}
+
 /* From now on the proposals of this node wait for late_decide(). */
 static inline void
 late_begin(Box *box, size_t index)
@@ -90,7 +97,7 @@ late_begin(Box *box, size_t index)
     late.real = node->coordinator;
     late.kind = *node->coordinator;
     late.kind.propose = late_propose;
-    late.kind.gives_alone = false;
+    late.kind.decides_alone = late_decides_alone;
     late.kind.time = late_time;
     node->coordinator = &late.kind;
 }
