@@ -9,7 +9,7 @@
 scenario: member set to async leaves
 version: 1
 source: a sweep of the moments of faults
-shows: `leave` loses a write
+shows: the command leave loses a write
 holds: the write reaches the primary
 seed: 1
 run: 14s
