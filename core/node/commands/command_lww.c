@@ -396,7 +396,6 @@ add_machine(OrrInfo *info, const OrrLww *machine)
     }
     orr_info_number(info, "lww_takes_writes",
                     orr_node_may_write(node) && orr_lww_may_write(machine));
-    orr_info_number(info, "lww_writers", orr_lww_writer_count(machine));
     orr_info_number(info, "lww_rebuilding", orr_node_lww_lacks_data(node));
     orr_info_number(info, "lww_peers", peers);
     orr_info_number(info, "lww_peers_behind", behind);
@@ -418,6 +417,7 @@ add_machine(OrrInfo *info, const OrrLww *machine)
     orr_info_number(info, "lww_keys_fetched", view.fetched);
     orr_info_number(info, "lww_compare_bytes", view.compare_bytes);
     orr_info_number(info, "lww_stream_bytes", view.stream_bytes);
+    orr_info_number(info, "lww_writers", orr_lww_writer_count(machine));
 }
 
 void

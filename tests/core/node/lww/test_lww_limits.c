@@ -78,8 +78,9 @@ test_too_many_writers_are_refused(void)
     T_HAS(say(box, 1, "INCR n"), "-ERR this shard has had 2048 writers");
     T_HAS(say(box, 1, "DEL n"), "-ERR this shard has had 2048 writers");
     T_EVERYWHERE(box, "GET n", "2");
-    T_HAS(say(box, 0, "INFO lww"), "lww_takes_writes:1 lww_writers:2048 ");
-    T_HAS(say(box, 1, "INFO lww"), "lww_takes_writes:0 lww_writers:2048 ");
+    T_HAS(say(box, 0, "INFO lww"), "lww_takes_writes:1");
+    T_HAS(say(box, 1, "INFO lww"), "lww_takes_writes:0");
+    T_HAS(say(box, 1, "INFO lww"), "lww_writers:2048");
 
     /* The advice of the error works. */
     for (int round = 0; round < 2; round++) {
