@@ -2,6 +2,7 @@
 core_sources += files(
   'copies.c',
   'data.c',
+  'data_files.c',
   'disk_health.c',
   'emptied.c',
   'evict.c',

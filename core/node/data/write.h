@@ -112,5 +112,11 @@ void orr_node_sync_data_view(OrrNode *node);
 /* Begins a snapshot, and a new generation of the log. False: one is being written. */
 bool orr_node_save(OrrNode *node, OrrEffects *out);
 bool orr_node_is_saving(const OrrNode *node);
+/* Begins the snapshot that has waited for the end of a value or a command. */
+void orr_node_save_when_due(OrrNode *node);
+/* Begins a snapshot if the log is long, and writes the next part of one. */
+void orr_node_snapshot_time(OrrNode *node, OrrEffects *out);
+/* Begins a log that replaces all earlier files once its snapshot is stored. */
+void orr_node_begin_log(OrrNode *node, const OrrLineage *lineage, OrrEffects *out);
 
 #endif
