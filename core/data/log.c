@@ -386,6 +386,26 @@ add_to_piece(const OrrRecord *record, void *context)
     log->snapshot_count++;
 }
 
+void
+orr_log_add_incomplete(OrrLog *log, const OrrKeyspace *keyspace)
+{
+    OrrRecord piece = {.kind = ORR_RECORD_PIECE, .version = orr_keyspace_version(keyspace)};
+
+    g_assert(log->snapshot == SNAPSHOT_WRITING);
+    for (size_t i = 0; i < orr_keyspace_coming(keyspace); i++) {
+        piece.number = orr_keyspace_coming_number(keyspace, i);
+
+        OrrBytes value = orr_blob_bytes(orr_keyspace_coming_blob(keyspace, piece.number));
+
+        for (piece.offset = 0; piece.offset < value.size; piece.offset += piece.value.size) {
+            piece.value =
+                orr_bytes(value.data + piece.offset,
+                          MIN(value.size - piece.offset, orr_keyspace_piece_size(keyspace)));
+            add_to_piece(&piece, log);
+        }
+    }
+}
+
 /* Large values make a piece of few records: none takes long to write. */
 static void
 add_records(OrrLog *log, const OrrKeyspace *keyspace, size_t budget)

@@ -10,6 +10,9 @@ typedef void (*OrrLogTrailerSink)(void *context, OrrBytes trailer);
 
 /* Adds bytes to the trailer of the snapshot that is being written. */
 void orr_log_add_trailer(OrrLog *log, OrrBytes bytes);
+/* Adds the pieces of the incomplete values to a snapshot that has just begun. The log beside it
+ * has only their later pieces. */
+void orr_log_add_incomplete(OrrLog *log, const OrrKeyspace *keyspace);
 /* The loader passes the trailer to `sink`, with the context of its other sink, before it reads
  * the logs. */
 void orr_log_loader_on_trailer(OrrLogLoader *loader, OrrLogTrailerSink sink);

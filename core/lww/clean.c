@@ -67,20 +67,22 @@ has_share_of_absent(const OrrLww *self, const OrrVersioned *value)
     return false;
 }
 
-/* True if `write` descends from a write of `node` that `marks` lacks. */
+/* True if `write` descends from a write of `node` that `marks` lacks. An incarnation with a
+ * fast clock has later marks than the next one, so its entry says nothing about that one. A
+ * member of 0.2.0 does not name the incarnation, and any entry of the node counts. */
 static bool
 descends_beyond(const OrrWrite *write, const Marks *marks, const OrrId *node)
 {
-    OrrStamp next = {.node = *node};
-    Mark last = 0;
+    OrrStamp ancestor = orr_lww_ancestor(write, node);
 
-    for (guint i = 0; i < marks->len; i++) {
-        if (orr_id_equal(&orr_marks_at(marks, i)->node, node)) {
-            last = MAX(last, orr_marks_at(marks, i)->mark);
+    for (guint i = 0; ancestor.incarnation == 0 && i < marks->len; i++) {
+        const MarkOf *entry = orr_marks_at(marks, i);
+
+        if (orr_id_equal(&entry->node, node) && entry->mark >= orr_mark_of(&ancestor)) {
+            return false;
         }
     }
-    orr_stamp_set_mark(&next, last + 1);
-    return orr_lww_descends(write, &next);
+    return !orr_marks_have(marks, &ancestor);
 }
 
 /* A write of an absent member may have come without those before it, so that `seen` lacks it.

@@ -116,13 +116,33 @@ orr_lww_succeed(const OrrMerger *merger, OrrWrite *write, const OrrWrite *old, u
     write->ancestors = inherit(merger, old, room);
 }
 
+OrrStamp
+orr_lww_ancestor(const OrrWrite *write, const OrrId *node)
+{
+    OrrStamp ancestor = {.node = *node};
+    uint64_t hash;
+
+    if (orr_id_equal(&write->replaced.node, node)) {
+        return write->replaced;
+    }
+    hash = write->ancestors.size > 0 ? hash_of(node) : 0;
+    for (size_t at = 0; at < write->ancestors.size; at += ANCESTOR_SIZE) {
+        uint64_t incarnation = incarnation_in(write->ancestors.data + at, hash);
+
+        if (incarnation < INCARNATIONS) {
+            ancestor.incarnation = incarnation;
+            orr_stamp_set_mark(&ancestor, little_endian_64(write->ancestors.data + at + 8));
+            break;
+        }
+    }
+    return ancestor;
+}
+
 /* A node whose clock was set back gives earlier times in a later incarnation. So a later time
  * alone does not show that a write of the same node came after `lost`. */
 bool
 orr_lww_descends(const OrrWrite *won, const OrrStamp *lost)
 {
-    uint64_t hash;
-
     if (orr_lww_same_origin(&won->stamp, lost) &&
         orr_mark_of(&won->stamp) > orr_mark_of(lost)) {
         return true;
@@ -131,16 +151,11 @@ orr_lww_descends(const OrrWrite *won, const OrrStamp *lost)
         return won->replaced.incarnation >= lost->incarnation &&
                orr_stamp_compare(&won->replaced, lost) >= 0;
     }
-    hash = won->ancestors.size > 0 ? hash_of(&lost->node) : 0;
-    for (size_t at = 0; at < won->ancestors.size; at += ANCESTOR_SIZE) {
-        uint64_t incarnation = incarnation_in(won->ancestors.data + at, hash);
 
-        if (incarnation < INCARNATIONS) {
-            return (incarnation == 0 || incarnation >= lost->incarnation) &&
-                   little_endian_64(won->ancestors.data + at + 8) >= MAX(orr_mark_of(lost), 1);
-        }
-    }
-    return false;
+    OrrStamp ancestor = orr_lww_ancestor(won, &lost->node);
+
+    return (ancestor.incarnation == 0 || ancestor.incarnation >= lost->incarnation) &&
+           orr_mark_of(&ancestor) >= MAX(orr_mark_of(lost), 1);
 }
 
 /* Merging */

@@ -27,6 +27,8 @@ void orr_lww_name_incarnations(OrrMerger *merger, bool names);
 /* Makes `write` a descendant of `old`. `room` takes ORR_ANCESTORS_MAX ancestors. */
 void orr_lww_succeed(const OrrMerger *merger, OrrWrite *write, const OrrWrite *old,
                      uint8_t *room);
+/* Returns the last write of `node` from which `write` descends, or a stamp without a time. */
+OrrStamp orr_lww_ancestor(const OrrWrite *write, const OrrId *node);
 /* True if `won` descends from the write `lost`, or from a later one of its node. */
 bool orr_lww_descends(const OrrWrite *won, const OrrStamp *lost);
 

@@ -240,8 +240,31 @@ on_snapshot_stored(void *owner, OrrStatus status, uint64_t op, OrrNow now, OrrEf
     }
 }
 
-/* A new log holds what is written from its beginning on: no value or command may be half
- * written then. */
+/* A new log waits for the end of a large value, because its snapshot would have to begin with
+ * all pieces so far, in one step. The rest may never come if the sender has failed. */
+static bool
+awaits_value(const OrrNode *node)
+{
+    return orr_keyspace_coming(node->keyspace) > 0 && !node->data.incomplete.is_stalled;
+}
+
+static void
+watch_incomplete_values(OrrNode *node)
+{
+    uint64_t progress = 0;
+
+    for (size_t i = 0; i < orr_keyspace_coming(node->keyspace); i++) {
+        uint64_t number = orr_keyspace_coming_number(node->keyspace, i);
+
+        progress +=
+            number + orr_blob_bytes(orr_keyspace_coming_blob(node->keyspace, number)).size;
+    }
+    node->data.incomplete.is_stalled =
+        progress != 0 && progress == node->data.incomplete.progress;
+    node->data.incomplete.progress = progress;
+}
+
+/* A new log holds what is written from its beginning on, so no command may be half written. */
 void
 orr_node_save_when_due(OrrNode *node)
 {
@@ -249,15 +272,15 @@ orr_node_save_when_due(OrrNode *node)
     OrrLogMeta meta;
     uint64_t op;
 
-    if (!node->data.save.due || orr_keyspace_coming(node->keyspace) > 0 ||
-        node->data.group.is_split || orr_log_snapshotting(node->data.log) ||
-        node->data.log_file.restart_due) {
+    if (!node->data.save.due || awaits_value(node) || node->data.group.is_split ||
+        orr_log_snapshotting(node->data.log) || node->data.log_file.restart_due) {
         return;
     }
     node->data.save.due = false;
     meta = meta_of(node, orr_replication_lineage(node->replication));
     op = orr_gate_next_op(node->gate);
     (void)orr_log_rotate(node->data.log, &meta, op, out);
+    orr_log_add_incomplete(node->data.log, node->era.kind->snapshot(node));
     orr_replication_save_deletes(node->replication, node->data.log);
     note_generation(node);
     (void)orr_gate_hold(node->gate, op, on_rotation_stored, node, op);
@@ -377,6 +400,7 @@ orr_node_sync_log(OrrNode *node, OrrEffects *out)
     node->data.sync_at = node->now.mono_ns + ORR_NS_PER_S;
     node->data.memory_peak = MAX(node->data.memory_peak, orr_node_data_used(node));
     orr_node_size_backlog(node);
+    watch_incomplete_values(node);
     sync_or_mark(node, out);
 }
 
@@ -388,10 +412,11 @@ orr_node_retry_log(OrrNode *node, OrrEffects *out)
     uint32_t failed = orr_log_generation(node->data.log);
 
     if (!node->data.log_file.restart_due || orr_log_snapshotting(node->data.log) ||
-        orr_keyspace_coming(node->keyspace) > 0) {
+        awaits_value(node)) {
         return;
     }
     orr_node_begin_log(node, orr_replication_lineage(node->replication), out);
+    orr_log_add_incomplete(node->data.log, node->era.kind->snapshot(node));
     if (failed == node->data.log_file.retried) {
         orr_effects_store(out, 0, ORR_FILE_LOG, failed, ORR_STORE_REMOVE, false,
                           ORR_BYTES_EMPTY);

@@ -49,6 +49,10 @@ typedef struct OrrDataState {
         bool failed;      /* the last one */
         size_t old_size;  /* of the logs that earlier processes have written since then */
     } save;
+    struct {               /* large values of which only some pieces are here */
+        uint64_t progress; /* This sum changes with each piece. */
+        bool is_stalled;   /* No piece has come for a second. */
+    } incomplete;
     uint64_t memory_peak; /* the most bytes that keys and values took */
 } OrrDataState;
 

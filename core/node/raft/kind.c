@@ -539,7 +539,8 @@ tick(OrrNode *node, OrrEffects *out)
     self->tick_at = node->now.mono_ns + orr_heartbeat_ns(&node->context) / 2;
     orr_raft_log_watch(node);
     orr_failover_note_overdue(node);
-    if (self->failover.standing == ORR_STANDING_NO_QUORUM) {
+    /* A replica's disk, its data and its links recover without a change of the members. */
+    if (self->failover.standing > ORR_STANDING_PRIMARY_ALIVE) {
         orr_failover_judge(node, out);
     }
     if (self->joined) {
