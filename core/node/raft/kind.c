@@ -360,6 +360,8 @@ orr_consensus_hear_of_log(OrrNode *node, const OrrMember *peer, const OrrPulseLo
         self->is_forked = self->due = true;
     } else if (may_follow(node, log->id)) {
         self->log_seen_until = node->now.mono_ns + node->config.settings.node_timeout_ns;
+        self->entries_seen_until =
+            log->applied > 0 ? self->log_seen_until : self->entries_seen_until;
         self->greatest_index = MAX(self->greatest_index, log->applied);
         if (log->applied > self->map->index) {
             orr_raft_log_fetch(node, peer);
@@ -624,12 +626,14 @@ decides_alone(const OrrNode *node)
     return !node->consensus->saved.needs_log;
 }
 
-static bool
-awaits_founder(const OrrNode *node)
+/* A voter that has lost its disk has no entry either, but it hears of the entries of others. */
+bool
+orr_consensus_awaits_founder(const OrrNode *node)
 {
     OrrRaftStatus status = orr_raft_status(node->consensus->log.raft);
 
-    return status.log_id != 0 && status.last_index == 0 && orr_id_is_none(&status.leader);
+    return status.log_id != 0 && status.last_index == 0 && orr_id_is_none(&status.leader) &&
+           node->now.mono_ns >= node->consensus->entries_seen_until;
 }
 
 static OrrTime
@@ -676,7 +680,7 @@ const OrrCoordinator orr_raft_coordinator = {
     .open_slots_deadline = open_slots_deadline,
     .conclude_range = conclude_range,
     .receive_range = receive_range,
-    .awaits_founder = awaits_founder,
+    .awaits_founder = orr_consensus_awaits_founder,
     .needs_raft = needs_raft,
     .wait_reason = orr_consensus_wait_reason,
     .describe = orr_consensus_describe,

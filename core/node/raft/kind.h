@@ -225,12 +225,13 @@ typedef struct OrrConsensus {
     OrrPhase phase;
     OrrConsensusSaved saved;
     OrrSavedCommit commit;
-    bool due;               /* there is work for the next step */
-    bool leaving;           /* the next step gives up the log */
-    bool is_forked;         /* The next step drops this node's copy of the log. */
-    OrrTime log_seen_until; /* a peer has a log that this node could enter */
-    OrrId other_log_at;     /* This member follows another log; that news holds until the time
-                               below. */
+    bool due;                   /* there is work for the next step */
+    bool leaving;               /* the next step gives up the log */
+    bool is_forked;             /* The next step drops this node's copy of the log. */
+    OrrTime log_seen_until;     /* a peer has a log that this node could enter */
+    OrrTime entries_seen_until; /* The same holds for a member that has applied an entry. */
+    OrrId other_log_at; /* This member follows another log; that news holds until the time
+                           below. */
     OrrTime other_log_until;
     OrrTime tick_at;
     /* Of the elections of `epoch-vote` and of lease.c, one is node->election, and one waits
@@ -462,6 +463,7 @@ void orr_raft_tend_ranges(OrrNode *node);
 void orr_raft_close_given_slots(OrrNode *node, OrrEffects *out);
 
 /* info.c */
+bool orr_consensus_awaits_founder(const OrrNode *node);
 const char *orr_consensus_wait_reason(const OrrNode *node);
 void orr_consensus_describe(const OrrNode *node, GString *text);
 void orr_consensus_view(const OrrNode *node, OrrNodeView *view);

@@ -222,7 +222,8 @@ find_objection(const OrrNode *node, const OrrMapChange *change)
         return ERROR_NO_MAJORITY;
     }
     if (change->type == ORR_MAP_FORGET && (change->flags & ORR_MAP_LOST) != 0 &&
-        node->consensus->map->index > 0 && hears_member_outside_log(node)) {
+        node->consensus->phase == ORR_PHASE_LOG && !orr_consensus_awaits_founder(node) &&
+        hears_member_outside_log(node)) {
         return ERROR_STRANGER;
     }
     if (change->type == ORR_MAP_SLOTS && !orr_node_is_primary(node) &&

@@ -59,9 +59,11 @@
 #define ORR_MOVE_AGAIN (100 * ORR_NS_PER_MS)   /* between repetitions of a question */
 #define ORR_MOVE_SILENCE (500 * ORR_NS_PER_MS) /* of a source, before a target asks */
 #define ORR_MOVE_CHECK_KEYS 256u               /* of one question */
-#define ORR_GIFTS_MAX 64u       /* slots given away that the table names; older are forgotten */
-#define ORR_DEAD_KEYS_MAX 8192u /* keys that move_dead.c lists; more wait for their target */
-#define ORR_OPEN_DEAD_KEY 10u   /* the state of such a key's entry in the table */
+#define ORR_GIFTS_MAX 64u /* slots given away that the table names; older are forgotten */
+/* move_dead.c lists this many keys; more wait for their target. A slot that is listed again
+ * after a restart counts only its additional keys, so the list can grow to twice this size. */
+#define ORR_DEAD_KEYS_MAX 8192u
+#define ORR_OPEN_DEAD_KEY 10u    /* the state of such a key's entry in the table */
 #define ORR_OPEN_WRITTEN_KEY 13u /* The same, if a client has written a key of the entry. */
 #define ORR_OPEN_CLOSING 1u /* A migrating slot has this `version` while it is rolled back. */
 

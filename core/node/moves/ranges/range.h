@@ -37,8 +37,10 @@
 /* Bytes of writes in the memory of a source that the target lacks; with more the move fails.
  * Clients are slowed down long before. */
 #define ORR_RANGE_BACKLOG_MAX (64u << 20)
-#define ORR_RANGE_PAUSE_MAX ORR_NS_PER_S /* then writes go on, and the source tries again */
-#define ORR_RANGE_RETRIES_MAX 5u         /* of the pause; then the move fails */
+/* After this pause writes go on, and the source tries again. The limit doubles with each retry,
+ * up to 3/4 of the node timeout. */
+#define ORR_RANGE_PAUSE_MAX ORR_NS_PER_S
+#define ORR_RANGE_RETRIES_MAX 5u /* of the pause; then the move fails */
 #define ORR_RANGE_NOT_AGREED "The cluster did not agree to the hand-over"
 
 enum {
