@@ -104,6 +104,7 @@ typedef struct OrrOpenSlot {
     bool checked;        /* what the target has was compared with what the source has; ... */
     uint64_t peer_epoch; /* ... importing: in this epoch of its shard, */
     uint64_t wanted;     /* and when the source had asked for it by this number; or 0 */
+    OrrId wanted_by;     /* This node has asked. Its successor may use the same number. */
     OrrCheckCursor cursor;
     OrrCheckCursor next; /* after the answer to `asked` */
     uint8_t patience;    /* doublings of the wait for that answer */

@@ -266,6 +266,7 @@ return_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
 {
     const OrrMember *source = orr_move_primary(node, &open->peer);
     OrrMove answer = {.number = open->wanted, .slot = open->slot, .flags = ORR_CHECK_ALL};
+    OrrId asker = open->wanted_by; /* Closing the slot frees `open`. */
 
     if (source == NULL || !open->checked || !open->effective || !orr_node_leads(node) ||
         orr_out_is_sending(node, open->slot) || orr_in_is_receiving(node, open->slot)) {
@@ -296,8 +297,10 @@ return_keys(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
         }
     } else if (orr_in_is_clean(node, out) &&
                propose(node, ORR_MAP_MOVE_ABORT, open->slot, open->peer, ORR_NO_MAP_RECEIPT) &&
-               orr_open_is_known(node, ORR_MATES_ALIVE, node->moves->number)) {
-        /* If a replica has yet to hear of this, the source's next question gets the answer. */
+               orr_open_is_known(node, ORR_MATES_ALIVE, node->moves->number) &&
+               orr_id_equal(&source->id, &asker)) {
+        /* If a replica has yet to hear of this, or the source has a new primary, the source's
+         * next question gets the answer. */
         orr_move_send(node, &source->address, ORR_MESSAGE_MOVE_CHECKED, &answer,
                       orr_node_promised(node, NULL, 0, out));
     }

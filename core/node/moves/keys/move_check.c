@@ -225,7 +225,7 @@ tell_source(OrrNode *node, const OrrOpenSlot *open, OrrEffects *out)
     OrrMove move = {.number = open->wanted, .slot = open->slot, .flags = ORR_CHECK_ALL};
 
     if (open->wanted != 0 && !open->returns_keys && primary != NULL &&
-        orr_in_is_clean(node, out)) {
+        orr_id_equal(&primary->id, &open->wanted_by) && orr_in_is_clean(node, out)) {
         orr_move_send(node, &primary->address, ORR_MESSAGE_MOVE_CHECKED, &move,
                       orr_node_promised(node, NULL, 0, out));
     }
@@ -459,8 +459,9 @@ compare_all(OrrNode *node, const OrrMember *peer, const OrrMove *move, OrrEffect
              orr_open_is_known(node, ORR_MATES_ALIVE, node->moves->number))) {
             orr_move_send(node, &peer->address, ORR_MESSAGE_MOVE_CHECKED, &answer, out);
         }
-    } else if (open->wanted != move->number) {
+    } else if (open->wanted != move->number || !orr_id_equal(&open->wanted_by, &peer->id)) {
         open->wanted = move->number;
+        open->wanted_by = peer->id;
         open->returns_keys = (move->flags & ORR_CHECK_RETURN) != 0;
         open->checked = false;
         open->cursor = (OrrCheckCursor){0};
