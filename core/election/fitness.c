@@ -32,7 +32,7 @@ orr_fitness_of_self(const OrrContext *context)
 {
     const OrrSettings *settings = context->settings;
     const OrrMember *primary =
-        orr_members_find(context->members, &context->members->self->shard->primary);
+        orr_members_primary_of(context->members, context->members->self->shard);
     OrrTime last_word = primary == NULL ? 0 : primary->pulse_at;
 
     if (context->loading) {

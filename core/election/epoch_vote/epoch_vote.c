@@ -497,6 +497,9 @@ on_changed(EpochVote *self, OrrNow now, OrrEffects *out)
     OrrStanding standing = orr_epoch_vote_standing(self);
 
     note_claim(self, now.mono_ns);
+    self->judge_at = standing == ORR_STANDING_YES || standing > ORR_STANDING_NO_SLOTS
+                         ? now.mono_ns + orr_heartbeat_ns(context)
+                         : ORR_NEVER;
     if (self->flags != 0 && self->state != IDLE) {
         if (context->members->self->shard->epoch == self->wished_in) {
             return; /* an administrator asked: the primary's state does not matter */
@@ -607,6 +610,9 @@ epoch_vote_time(OrrElection *election, OrrNow now, OrrEffects *out)
     }
     switch (self->state) {
     case IDLE:
+        if (now.mono_ns >= self->judge_at) {
+            on_changed(self, now, out);
+        }
         break;
     case WAITING:
         if (now.mono_ns >= self->stand_at) {
@@ -641,12 +647,13 @@ epoch_vote_deadline(const OrrElection *election)
     case ASKING:
         return MIN(self->leases.hurry_at, MIN(self->expires_at, self->ask_again_at));
     }
-    return self->leases.hurry_at;
+    return MIN(self->leases.hurry_at, self->judge_at);
 }
 
 static void
 epoch_vote_init(OrrElection *election)
 {
+    ((EpochVote *)election)->judge_at = ORR_NEVER;
     orr_leases_init(&((EpochVote *)election)->leases, election->context, election->detector);
 }
 
@@ -654,25 +661,6 @@ static void
 epoch_vote_clear(OrrElection *election)
 {
     orr_leases_clear(&((EpochVote *)election)->leases);
-}
-
-const char *
-orr_election_wait_reason(const OrrElection *election)
-{
-    const EpochVote *self = (const EpochVote *)election;
-
-    if (election->kind != &orr_election_epoch_vote) {
-        return NULL;
-    }
-    if (self->state == IDLE) {
-        return self->standing > ORR_STANDING_PRIMARY_ALIVE ? orr_standing_name(self->standing)
-                                                           : NULL;
-    }
-    if (self->refusal != ORR_VOTE_GRANTED) {
-        return orr_vote_verdict_name(self->refusal);
-    }
-    return self->state == ASKING ? "too few voters have answered"
-                                 : "other candidates ask first";
 }
 
 static uint64_t

@@ -3,6 +3,7 @@
 #include "data/replication_kind.h"
 #include "election/epoch_vote/epoch_vote.h"
 #include "election/fitness.h"
+#include "election/kinds.h"
 
 OrrStanding
 orr_epoch_vote_standing(const EpochVote *self)
@@ -34,6 +35,25 @@ orr_epoch_vote_standing(const EpochVote *self)
         return ORR_STANDING_NO_QUORUM;
     }
     return standing;
+}
+
+const char *
+orr_election_wait_reason(const OrrElection *election)
+{
+    const EpochVote *self = (const EpochVote *)election;
+
+    if (election->kind != &orr_election_epoch_vote) {
+        return NULL;
+    }
+    if (self->state == IDLE) {
+        return self->standing > ORR_STANDING_PRIMARY_ALIVE ? orr_standing_name(self->standing)
+                                                           : NULL;
+    }
+    if (self->refusal != ORR_VOTE_GRANTED) {
+        return orr_vote_verdict_name(self->refusal);
+    }
+    return self->state == ASKING ? "too few voters have answered"
+                                 : "other candidates ask first";
 }
 
 /* How many replicas of the shard have newer data, as their last probes said. Those that do not

@@ -210,7 +210,9 @@ typedef struct OrrTransfer {
 typedef struct OrrArrival {
     OrrId sender;
     uint64_t number;
-    OrrId shard; /* the sender's */
+    OrrId shard;          /* the sender's */
+    uint64_t incarnation; /* The sender had this incarnation and epoch at the first piece. */
+    uint64_t epoch;
     uint16_t slot;
     uint64_t next;  /* piece */
     uint64_t piece; /* number of the large value that comes just now, in our records; or 0 */

@@ -306,6 +306,8 @@ begin(OrrNode *node, const OrrMember *peer, const OrrMove *piece)
 
     arrival->sender = peer->id;
     arrival->number = piece->number;
+    arrival->incarnation = peer->incarnation;
+    arrival->epoch = peer->shard->epoch;
     arrival->shard = peer->shard->id;
     arrival->slot = piece->slot;
     if (orr_missed_has(node, &arrival->shard, piece->slot)) {
@@ -588,6 +590,21 @@ tell_when_room(OrrNode *node, OrrArrival *arrival, OrrEffects *out)
     }
 }
 
+/* True if an arrival has nothing to wait for. A question to the source would settle only its
+ * keys, and not a large value that has no key yet. If the sender does go on, it begins anew. */
+static bool
+is_orphaned(const OrrNode *node, const OrrArrival *arrival)
+{
+    const OrrMember *sender = orr_members_find(node->context.members, &arrival->sender);
+
+    if (arrival->whole) {
+        return arrival->told && arrival->cells->len == 0;
+    }
+    return sender == NULL || !orr_member_counts(sender) || sender->state == ORR_MEMBER_FAILED ||
+           sender->incarnation != arrival->incarnation ||
+           sender->shard->epoch != arrival->epoch;
+}
+
 void
 orr_in_settle(OrrNode *node, OrrEffects *out)
 {
@@ -602,7 +619,12 @@ orr_in_settle(OrrNode *node, OrrEffects *out)
         if (arrival->whole && !arrival->told) {
             tell_when_safe(node, arrival, out);
         }
-        if (node->now.mono_ns >= arrival->again_at) {
+        if (node->now.mono_ns >= arrival->again_at && is_orphaned(node, arrival)) {
+            if (!arrival->told) {
+                tell_lost(node, arrival, out);
+            }
+            throw_away(node, arrival, out);
+        } else if (node->now.mono_ns >= arrival->again_at) {
             arrival->again_at = node->now.mono_ns + ORR_MOVE_SILENCE;
             orr_check_arrival(node, arrival, out);
         }
