@@ -202,6 +202,9 @@ _.yaml_ appended, comes first.
 *--dense*
 	hunt: draw dense runs, which repeat a few operators' commands among many faults.
 
+*--unattended*
+	hunt: draw unattended runs, in which a node stays down and operators come late.
+
 *--print*
 	hunt: print the scenario of _--seed_, and run nothing.
 

@@ -40,6 +40,8 @@ const SimOption sim_hunt_options[] = {
      "Draw small runs, in which a replica misses a change and is then elected"},
     {"dense", 0, NULL,
      "Draw dense runs, which repeat a few operators' commands among many faults"},
+    {"unattended", 0, NULL,
+     "Draw unattended runs, in which a node stays down and operators come late"},
     {"print", 0, NULL, "Print the scenario of --seed, and run nothing"},
     SIM_OPTION_APP,
     {"set", 0, "KEY=VALUE", "Change a key of each cluster, or a setting of its nodes"},
@@ -487,13 +489,13 @@ read_options(const SimOptions *options, Hunt *self, SimSweepPlan *plan, uint64_t
         !read_time(options, self, plan)) {
         return false;
     }
-    self->size = sim_options_has(options, "dense")   ? SIM_HUNT_DENSE
-                 : sim_options_has(options, "small") ? SIM_HUNT_SMALL
-                                                     : SIM_HUNT_FULL;
+    self->size = sim_options_has(options, "dense")        ? SIM_HUNT_DENSE
+                 : sim_options_has(options, "small")      ? SIM_HUNT_SMALL
+                 : sim_options_has(options, "unattended") ? SIM_HUNT_UNATTENDED
+                                                          : SIM_HUNT_FULL;
     if (overrides.app != NULL && self->size != SIM_HUNT_FULL) {
-        sim_options_usage(
-            "hunt",
-            "with --app, the file sets the size of a run; leave --small and --dense out");
+        sim_options_usage("hunt", "with --app, the file sets the size of a run; leave --small, "
+                                  "--dense and --unattended out");
         return false;
     }
     self->sets = (SimOverrides){

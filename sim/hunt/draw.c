@@ -217,6 +217,10 @@ finish(SimDraw *self)
     set_milliseconds(self->draft, "run", probe_ms + PROBE_MS);
     set_milliseconds(sim_draw_section(self->draft, "settle", CONFIG_NODE_MAP), "at",
                      self->settle_ms);
+    sim_templates_add(&self->templates, "before-start", "%ums",
+                      self->settle_ms - MIN(self->settle_ms, 2000));
+    sim_templates_add(&self->templates, "before-operators", "%ums",
+                      self->settle_ms + self->alone_ms);
     sim_templates_add(&self->templates, "calm", "%ums", calm_ms);
     sim_templates_add(&self->templates, "moved", "%ums", moved_ms);
     if ((self->traits & HUNT_BULK) != 0 && self->timeout_ms > BULK_TIMEOUT_MAX_MS) {
@@ -291,7 +295,8 @@ sim_hunt_draw(uint64_t number, SimHuntSize size, const SimDraft *file, const Sim
 {
     SimDraw self = {.draft = sim_draft_new(CONFIG_NODE_MAP, NULL, NULL),
                     .traits = (size != SIM_HUNT_FULL ? HUNT_SMALL : 0) |
-                              (size == SIM_HUNT_DENSE ? HUNT_DENSE : 0)};
+                              (size == SIM_HUNT_DENSE ? HUNT_DENSE : 0) |
+                              (size == SIM_HUNT_UNATTENDED ? HUNT_UNATTENDED : 0)};
     g_autofree char *seed = g_strdup_printf("%" G_GUINT64_FORMAT, number);
     g_autofree char *name = g_strconcat("hunt ", seed, NULL);
 

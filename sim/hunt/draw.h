@@ -18,6 +18,7 @@ typedef enum SimHuntSize {
     SIM_HUNT_SMALL, /* A run has few nodes, keys and episodes, and always a replica that lags.
                      */
     SIM_HUNT_DENSE, /* A small cluster gets a few kinds of commands many times. */
+    SIM_HUNT_UNATTENDED, /* A node of a small cluster stays down, and operators come late. */
 } SimHuntSize;
 
 /* Draws the scenario of this number, whose seed is the same number. `file` is a scenario whose
@@ -41,6 +42,7 @@ typedef struct SimDraw {
     unsigned away;
     unsigned timeout_ms;
     unsigned settle_ms;
+    unsigned alone_ms;  /* No operator acts for this long, before `settle_ms` and after it. */
     unsigned closed_ms; /* The operators have given their last commands by then. */
 } SimDraw;
 

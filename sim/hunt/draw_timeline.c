@@ -7,7 +7,8 @@
  *
  * Each part may be missing. The last one shows what the other copies have missed. In a small
  * run the long fault always hits a replica, and the primary goes just as that fault ends. A
- * dense run has no episodes: it repeats a few commands among faults that overlap.
+ * dense run has no episodes: it repeats a few commands among faults that overlap. In an
+ * unattended run a node dies during an operation, and then nothing happens for a long time.
  */
 #include "draw.h"
 
@@ -83,7 +84,7 @@ static void
 add_some_rows(Timeline *self, const SimHuntFeature *feature)
 {
     for (const SimHuntRow *row = feature->rows; row->weight != 0; row++) {
-        if (sim_templates_chance(&self->draw->templates, 60)) {
+        if (sim_templates_chance(&self->draw->templates, 60) || feature->part == HUNT_DEATH) {
             g_ptr_array_add(self->rows[feature->part], (gpointer)(uintptr_t)row);
         }
     }
@@ -234,15 +235,23 @@ draw_command(Timeline *self, SimHuntPart part, const char *victims, unsigned at_
     }
 }
 
+/* Returns a trigger with this chance, or else NULL. */
+static char *
+draw_trigger(Timeline *self, unsigned percent)
+{
+    SimDraw *draw = self->draw;
+    const SimHuntRow *row = sim_templates_chance(&draw->templates, percent)
+                                ? pick(draw, self->rows[HUNT_TRIGGER])
+                                : NULL;
+
+    return row == NULL ? NULL : sim_templates_expand(&draw->templates, row->text);
+}
+
 static void
 draw_strike(Timeline *self)
 {
     SimDraw *draw = self->draw;
-    const SimHuntRow *row = sim_templates_chance(&draw->templates, 15)
-                                ? pick(draw, self->rows[HUNT_TRIGGER])
-                                : NULL;
-    g_autofree char *trigger =
-        row == NULL ? NULL : sim_templates_expand(&draw->templates, row->text);
+    g_autofree char *trigger = draw_trigger(self, 15);
     unsigned at_ms = draw_near_moment_ms(self);
     unsigned lasts_ms = sim_templates_chance(&draw->templates, 50)
                             ? 1 + draw_span_ms(draw, draw->timeout_ms)
@@ -348,8 +357,9 @@ close_timeline(Timeline *self)
 {
     SimDraw *draw = self->draw;
     unsigned step_ms = 2 * draw->timeout_ms + 500;
+    unsigned begin_ms = draw->settle_ms + draw->alone_ms;
 
-    draw->closed_ms = draw->settle_ms + step_ms;
+    draw->closed_ms = begin_ms + step_ms;
     /* A former primary may have been stopped before it had passed its vote on. The cluster
      * then refuses to forget it, so the operators start it before they try again. */
     if (self->stops_leaver && (draw->traits & HUNT_FEW_VOTERS) != 0) {
@@ -380,7 +390,7 @@ close_timeline(Timeline *self)
         const char *command = self->closings->pdata[i];
         bool is_last_resort = g_str_has_suffix(command, " takeover");
         bool is_repeated = !g_str_has_prefix(command, "restart") && !is_last_resort;
-        unsigned first_ms = draw->settle_ms + (is_last_resort ? CLOSINGS - 1 : 1) * step_ms + i;
+        unsigned first_ms = begin_ms + (is_last_resort ? CLOSINGS - 1 : 1) * step_ms + i;
         unsigned last_ms = first_ms + (is_repeated ? (CLOSINGS - 1) * step_ms : 0);
         /* A plan that waits for earlier ones may begin seconds after the faults have ended. */
         unsigned late_ms = g_str_has_prefix(command, "rebalance") ? 3 * step_ms : 0;
@@ -451,6 +461,37 @@ draw_dense_commands(Timeline *self)
     draw->settle_ms = self->last_ms + draw_between_ms(draw, 0, 400);
 }
 
+/* Any later event could make a node look again at what it waits for, and so hide that it would
+ * not do that by itself. */
+static void
+draw_unattended(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    unsigned lasts_ms = draw_between_ms(draw, 30, 500);
+    unsigned at_ms = FIRST_MS + sim_templates_below(templates, lasts_ms);
+    g_autofree char *trigger = NULL;
+
+    sim_draw_aim_at(draw, sim_templates_chance(templates, 50) ? draw->home : draw->away);
+    if (sim_templates_chance(templates, 60)) {
+        draw_command(self, HUNT_FAULT, "{{replica}|{replica}|{primary}|{any-node}}", FIRST_MS,
+                     lasts_ms, NULL);
+        g_array_set_size(self->moments, 0);
+    }
+    narrow_operations(self);
+    draw_operations(self, "{1|2|2|3}", at_ms, lasts_ms);
+    if (sim_templates_chance(templates, 40)) {
+        draw_command(self, HUNT_DEPOSITION, "{primary}", draw_near_moment_ms(self), lasts_ms,
+                     NULL);
+    }
+    trigger = draw_trigger(self, 25);
+    draw_command(self, HUNT_DEATH, "{{primary}|{primary}|{member}|{any-node}}",
+                 draw_near_moment_ms(self), 0, trigger);
+    draw->alone_ms = 5000 + 8 * draw->timeout_ms;
+    draw->settle_ms =
+        self->last_ms + sim_templates_number(templates, "{long}") + draw->alone_ms;
+}
+
 void
 sim_draw_timeline(SimDraw *draw)
 {
@@ -472,6 +513,8 @@ sim_draw_timeline(SimDraw *draw)
     switch_features_on(&self);
     if (is_dense(draw)) {
         draw_dense_commands(&self);
+    } else if ((draw->traits & HUNT_UNATTENDED) != 0) {
+        draw_unattended(&self);
     } else {
         draw_episodes(&self);
     }

@@ -185,6 +185,10 @@ const SimHuntRow sim_hunt_small_fleets[] = {
      0, HUNT_SHARED_KEYS, NULL},
     {100, "kv: clients 2  retries 0  " FEW_KEYS SMALL_MIX, 0, HUNT_SHARED_KEYS, 0, NULL},
     {30,
+     "big: clients 1  rate 10/s  keys uniform 3  only slots {first-slot}  mix set 1  value "
+     "100kB",
+     HUNT_UNATTENDED, HUNT_MAXMEMORY, HUNT_BULK, NULL},
+    {30,
      "fading: clients 1  rate 4/s  keys uniform 20  preload 20  only slots {busy-slots}  mix "
      "del 1 get 1",
      0, HUNT_REFUSALS, 0, NULL},
@@ -259,6 +263,10 @@ const SimHuntRow sim_hunt_expectations[] = {
     EXPECT("always: no stamp repeats or goes back", HUNT_LWW, HUNT_LWW_UNJUDGED),
     EXPECT("always: every conflict is listed", HUNT_LWW, HUNT_LWW_UNJUDGED),
     EXPECT("always: sums agree exactly when data do", HUNT_LWW, HUNT_LWW_UNJUDGED),
+    EXPECT("eventually: within 1900ms of {before-start}: every wait has a cause",
+           HUNT_UNATTENDED, HUNT_NEEDS_REPAIR),
+    EXPECT("eventually: within 1400ms of {before-operators}: every wait has a cause",
+           HUNT_UNATTENDED, HUNT_MOVES_WAIT),
     EXPECT(AFTER_FAULTS "all slots served", 0, HUNT_NEEDS_REPAIR),
     EXPECT(AFTER_MOVES "every slot has exactly one owner", 0, HUNT_NEEDS_REPAIR),
     EXPECT(AFTER_MOVES "all views agree", 0, HUNT_NEEDS_REPAIR),

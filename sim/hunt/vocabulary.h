@@ -78,6 +78,7 @@
 #define HUNT_OPENS_BY_HAND                                                                     \
     HUNT_TRAIT(57)                /* An operator opens a slot, and later calls the move off. */
 #define HUNT_DENSE HUNT_TRAIT(58) /* The user has asked for dense runs. */
+#define HUNT_UNATTENDED HUNT_TRAIT(59) /* The user has asked for unattended runs. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */
@@ -97,6 +98,7 @@ typedef enum SimHuntPart {
     HUNT_OPERATION,
     HUNT_DEPOSITION,
     HUNT_TRIGGER,
+    HUNT_DEATH,
     HUNT_PARTS,
 } SimHuntPart;
 

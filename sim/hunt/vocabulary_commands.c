@@ -366,6 +366,14 @@ static const SimHuntRow depositions[] = {
     {0},
 };
 
+/* The node stays down until the run settles. */
+static const SimHuntRow deaths[] = {
+    {3, "kill {node}", 0, 0, 0, NULL},
+    {3, "power off {node}", 0, 0, HUNT_POWER, NULL},
+    {1, "crash {node} at {decision}", 0, 0, 0, NULL},
+    {0},
+};
+
 static const SimHuntRow triggers[] = {
     {3, "when any {stands|votes|is promoted|is fenced|is declared failed|restarts} {delay}", 0,
      0, 0, NULL},
@@ -423,5 +431,6 @@ const SimHuntFeature sim_hunt_features[] = {
     {40, HUNT_OPERATION, other_depositions, HUNT_SMALL},
     {8, HUNT_OPERATION, voter_changes, HUNT_TUNABLE},
     {8, HUNT_FAULT, addresses, 0},
+    {100, HUNT_DEATH, deaths, HUNT_UNATTENDED},
     {0},
 };

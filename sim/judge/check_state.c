@@ -4,6 +4,7 @@
 #include "check_app.h"
 #include "check_movement.h"
 #include "check_views.h"
+#include "check_waits.h"
 #include "judge_state.h"
 #include "lww_judge.h"
 #include "movement.h"
@@ -110,15 +111,20 @@ has_no_slots(SimWorld *world, uint32_t shard)
     return asked > 0;
 }
 
+bool
+sim_check_lacks_server(SimWorld *world, uint32_t shard)
+{
+    return (shard < world->scenario->shard_count || sim_movement_has_slots(world, shard)) &&
+           !shard_is_served(world, shard) && !has_no_slots(world, shard);
+}
+
 static bool
 slots_served(SimWorld *world, const SimSentence *check, const Why *why)
 {
     uint32_t only = shard_of(world, check);
 
     for (uint32_t i = 0; i < sim_roster_count(world->names, SIM_ROSTER_SHARD); i++) {
-        if ((only == SIM_NONE || only == i) &&
-            (i < world->scenario->shard_count || sim_movement_has_slots(world, i)) &&
-            !shard_is_served(world, i) && !has_no_slots(world, i)) {
+        if ((only == SIM_NONE || only == i) && sim_check_lacks_server(world, i)) {
             return no(why, "nobody serves shard %s",
                       sim_roster_text(world->names, SIM_ROSTER_SHARD, i));
         }
@@ -412,6 +418,8 @@ sim_check_state(SimWorld *world, const SimSentence *check, char *text, size_t si
         return slots_served(world, check, &why);
     case SIM_CHECK_SLOTS_NOT_SERVED:
         return slots_not_served(world, check, &why);
+    case SIM_CHECK_WAITS_HAVE_CAUSE:
+        return sim_check_waits(world, text, size);
     case SIM_CHECK_EPOCHS_DISTINCT:
         return epochs_distinct(world, &why);
     case SIM_CHECK_IS_FAILED:

@@ -11,6 +11,7 @@ sim_sources += files(
   'check_service.c',
   'check_state.c',
   'check_views.c',
+  'check_waits.c',
   'invariant.c',
   'judge.c',
   'judge_end.c',

@@ -429,7 +429,8 @@ note_eviction(ModelHost *host, ModelKey *key)
     } else {
         sim_model_check(&sight);
     }
-    if (sight.found == &found.data && !may_evict(&host->host->config.settings, &found.data)) {
+    if (sight.found == &found.data && host->host->settings_due == 0 &&
+        !may_evict(&host->host->config.settings, &found.data)) {
         sim_model_fail(&sight, "a key is evicted against the policy", "expected it to stay");
     }
     sim_model_record(&sight, &(ModelEffect){.act = MODEL_EVICTS}, &(ModelData){0});

@@ -92,6 +92,7 @@ typedef struct SimHost {
     uint32_t boots;
     bool left;              /* it was told to leave, and stays away */
     bool stops_unconfirmed; /* It has warned that a replica lacks its last writes. */
+    uint32_t settings_due; /* So many changes of `config.settings` have not reached the node. */
     /* the processor */
     uint32_t slow_milli; /* everything takes this / 1000 as long */
     OrrTime busy_until_ns;

@@ -142,6 +142,7 @@ perform_ask(SimHost *host, const OrrEffect *effect)
         OrrEvent change = {.type = ORR_EVENT_SETTINGS, .settings = &settings};
 
         host->config.settings = settings;
+        host->settings_due++;
         sim_inbox_put(&host->inbox[1], &change);
     }
     event.answer.client = effect->ask.client;

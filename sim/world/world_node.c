@@ -161,6 +161,10 @@ step(SimHost *host, const OrrEvent *event)
     OrrStatus status;
 
     sim_tracing_event(world, host, event);
+    if (event->type == ORR_EVENT_BOOT) {
+        host->settings_due = 0;
+    }
+    host->settings_due -= event->type == ORR_EVENT_SETTINGS && host->settings_due > 0;
     orr_effects_clear(world->effects);
     status = host->node != NULL ? orr_node_step(host->node, now, event, world->effects)
                                 : sim_app_step(host, now, event, world->effects);

@@ -1,0 +1,146 @@
+#include "check_waits.h"
+
+#include "check_state.h"
+#include "check_views.h"
+#include "judge_state.h"
+
+#include "node/cluster/role.h"
+#include "node/moves/keys/move.h"
+
+#include <orrery/rebalance.h>
+
+#include <string.h>
+
+/* Only an operator or another copy of the data ends these waits (docs/failover.md). */
+static const char *const LASTING_REASONS[] = {
+    "its data is too old",
+    "cannot say how old its data is",
+    "its full copy is incomplete",
+    "its data is behind its replica's",
+    "another replica may have newer data",
+    "denied: the primary had newer data",
+    "a member has not heard of its new `voters`",
+    "its primary has another setting `voters`",
+    "forgotten by the cluster",
+    NULL,
+};
+
+/* The old id of a node that has lost its disk counts, too. */
+static bool
+is_member_down(SimWorld *world)
+{
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        SimHost *host = &world->hosts[i];
+
+        if (sim_host_runs(host) ? fresh_view(host)->failed_count > 0 : host->boots > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A primary that holds a lease shows that a majority of the voters is there. */
+static bool
+has_majority(SimWorld *world)
+{
+    for (uint32_t i = 0; i < sim_roster_count(world->names, SIM_ROSTER_SHARD); i++) {
+        if (sim_invariants_server(world->invariants, world->now_ns, i) != SIM_ROSTER_NONE) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static const char *
+reason_of(const SimHost *host)
+{
+    const OrrMember *awaited = NULL;
+    const char *reason = orr_node_wait_reason(host->node, &awaited);
+
+    return reason != NULL ? reason : "it gives no reason";
+}
+
+static bool
+has_cause(const SimHost *host)
+{
+    const char *reason = reason_of(host);
+
+    return g_strv_contains(LASTING_REASONS, reason) ||
+           (strcmp(reason, "failover is switched off") == 0 &&
+            !host->node->config.settings.failover);
+}
+
+/* Returns a running member of the shard, unless one of them has a cause to wait. */
+static const SimHost *
+find_idle_member(SimWorld *world, uint32_t shard)
+{
+    const SimHost *idle = NULL;
+
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        SimHost *host = &world->hosts[i];
+
+        if (sim_host_runs(host) && sim_roster_index(world->names, SIM_ROSTER_SHARD,
+                                                    &fresh_view(host)->shard) == shard) {
+            if (host->view.reading_files || has_cause(host)) {
+                return NULL;
+            }
+            idle = host;
+        }
+    }
+    return idle;
+}
+
+static bool
+shards_wait_with_cause(SimWorld *world, const Why *why)
+{
+    for (uint32_t i = 0; i < sim_roster_count(world->names, SIM_ROSTER_SHARD); i++) {
+        const SimHost *idle =
+            sim_check_lacks_server(world, i) ? find_idle_member(world, i) : NULL;
+
+        if (idle != NULL) {
+            return no(why, "%s does not serve its shard: %s",
+                      name_of(world, (uint32_t)(idle - world->hosts)), reason_of(idle));
+        }
+    }
+    return true;
+}
+
+static bool
+moves_go_on(SimWorld *world, const Why *why)
+{
+    for (uint32_t i = 0; i < sim_roster_count(world->names, SIM_ROSTER_SHARD); i++) {
+        if (sim_check_lacks_server(world, i)) {
+            return true;
+        }
+    }
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        SimHost *host = &world->hosts[i];
+        OrrRebalanceView plan;
+        g_autofree char *wait = NULL;
+
+        if (!sim_host_runs(host) || fresh_view(host)->reading_files) {
+            continue;
+        }
+        /* A gradual plan has a move under way at nearly every moment. */
+        orr_node_rebalance_view(host->node, &plan);
+        wait = orr_rebalance_is_active(plan.state) ? NULL : orr_moves_describe_wait(host->node);
+        if (wait != NULL && g_str_has_suffix(wait, "waits for the other shard")) {
+            return no(why, "%s says that %s", name_of(world, i), wait);
+        }
+    }
+    return true;
+}
+
+bool
+sim_check_waits(SimWorld *world, char *text, size_t size)
+{
+    Why why = {text, size};
+
+    if (world->live != NULL || world->app != NULL) {
+        return no(&why, "only simulated nodes of orreryd give their reasons");
+    }
+    if (is_member_down(world)) {
+        return !has_majority(world) || shards_wait_with_cause(world, &why);
+    }
+    return shards_wait_with_cause(world, &why) && moves_go_on(world, &why);
+}
