@@ -450,8 +450,10 @@ on_pulse(OrrNode *node, const OrrAddress *from, OrrMember *peer, const OrrMessag
             node->role.successor_unsettled = (pulse->flags & ORR_PULSE_ELECTED) != 0;
         }
     }
+    /* A pulse names no shard. A sender with a later incarnation may have left this one. */
     if (peer->shard == self->shard && (pulse->flags & ORR_PULSE_PRIMARY) != 0 &&
-        orr_node_is_primary(node) && pulse->shard_epoch == self->shard->epoch) {
+        message->incarnation == peer->incarnation && orr_node_is_primary(node) &&
+        pulse->shard_epoch == self->shard->epoch) {
         OrrMapChange twin = {
             .type = ORR_MAP_PRIMARY,
             .origin = ORR_MAP_HEARD,

@@ -25,6 +25,14 @@ static const char *const LASTING_REASONS[] = {
     NULL,
 };
 
+/* These waits end when a member that is down returns or is forgotten. */
+static const char *const REASONS_OF_ABSENCE[] = {
+    "another primary claims the same epoch",
+    "the cluster has no Raft log yet",
+    "it has not joined the Raft log yet",
+    NULL,
+};
+
 /* The old id of a node that has lost its disk counts, too. */
 static bool
 is_member_down(SimWorld *world)
@@ -33,6 +41,18 @@ is_member_down(SimWorld *world)
         SimHost *host = &world->hosts[i];
 
         if (sim_host_runs(host) ? fresh_view(host)->failed_count > 0 : host->boots > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Shards may stop until a change of `voters` has reached the last node. */
+static bool
+differ_in_voters(const SimWorld *world)
+{
+    for (uint32_t i = 1; i < world->host_count; i++) {
+        if (world->hosts[i].config.settings.voters != world->hosts[0].config.settings.voters) {
             return true;
         }
     }
@@ -66,6 +86,7 @@ has_cause(const SimHost *host)
     const char *reason = reason_of(host);
 
     return g_strv_contains(LASTING_REASONS, reason) ||
+           (g_strv_contains(REASONS_OF_ABSENCE, reason) && is_member_down(host->world)) ||
            (strcmp(reason, "failover is switched off") == 0 &&
             !host->node->config.settings.failover);
 }
@@ -138,6 +159,9 @@ sim_check_waits(SimWorld *world, char *text, size_t size)
 
     if (world->live != NULL || world->app != NULL) {
         return no(&why, "only simulated nodes of orreryd give their reasons");
+    }
+    if (differ_in_voters(world)) {
+        return true;
     }
     if (is_member_down(world)) {
         return !has_majority(world) || shards_wait_with_cause(world, &why);

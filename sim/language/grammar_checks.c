@@ -96,7 +96,8 @@ const SimRow sim_grammar_checks[] = {
      "(slots of <of:shard> | shard <of:shard> | all slots | every slot) [is] served",
      "Their owner accepts writes", "slots of shard a served within 10s of kill", STATE, NULL},
     {SIM_CHECK_WAITS_HAVE_CAUSE, C, "every wait has a cause",
-     "A shard is unserved only if its members are down, no majority is left, or a member names "
+     "A shard is unserved only if its members are down, no majority is left, nodes differ in "
+     "`voters`, or a member names "
      "a reason that needs an operator. While all nodes run, no move waits for the other shard. "
      "Check it some time after the last fault",
      "every wait has a cause", STATE, NULL},

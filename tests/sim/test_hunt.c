@@ -219,11 +219,31 @@ test_hunt_draws_dense_runs(void)
     T_TRUE(dense_steps > 2 * small_steps);
 }
 
+/* An unattended run has a death without a restart, and judges the waits before it settles. */
+static void
+test_hunt_draws_unattended_runs(void)
+{
+    unsigned judged = 0;
+
+    for (uint64_t number = 1; number <= DRAWS / 6; number++) {
+        SimDraft *draft = sim_hunt_draw(number, SIM_HUNT_UNATTENDED, NULL, NULL);
+        g_autofree char *text = sim_draft_write(draft, true);
+        SimScenario *scenario = scenario_of(number, SIM_HUNT_UNATTENDED, NULL);
+
+        T_TRUE(scenario != NULL);
+        T_TRUE(
+            g_regex_match_simple(": +(kill|power off|crash) (?!.*restart after)", text, 0, 0));
+        judged += strstr(text, "every wait has a cause") != NULL;
+        sim_scenario_free(scenario);
+        sim_draft_free(draft);
+    }
+    T_TRUE(judged > DRAWS / 6 * 3 / 4);
+}
+
 static const Test TESTS[] = {
-    TEST(test_hunt_draws_the_whole_language),
-    TEST(test_hunt_keeps_the_cluster_of_a_file),
-    TEST(test_hunt_draws_small_runs),
-    TEST(test_hunt_draws_dense_runs),
+    TEST(test_hunt_draws_the_whole_language), TEST(test_hunt_keeps_the_cluster_of_a_file),
+    TEST(test_hunt_draws_small_runs),         TEST(test_hunt_draws_dense_runs),
+    TEST(test_hunt_draws_unattended_runs),
 };
 
 T_MAIN("hunt", TESTS)

@@ -71,6 +71,8 @@ typedef struct OrrRoleState {
     struct {               /* its own, to its shard */
         bool pending;      /* waits for the disk */
         OrrTime until;     /* stored later than this, it is dropped */
+        bool is_renewal;   /* A primary has made it. It is dropped if that node learns of a
+                              successor. */
     } claim;
     struct {          /* as replica, asked to take over in peace */
         bool waiting; /* for the primary to pause */

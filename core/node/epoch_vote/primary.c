@@ -20,7 +20,7 @@ on_claim_stored(void *owner, OrrStatus status, uint64_t epoch, OrrNow now, OrrEf
     node->role.claim.pending = false;
     node->context.claiming = false;
     if (status != ORR_OK || self->shard->epoch >= epoch ||
-        now.mono_ns >= node->role.claim.until) {
+        now.mono_ns >= node->role.claim.until || (node->role.claim.is_renewal && !again)) {
         /* not on disk, or too late, or somebody was faster: then it never happened */
         orr_persist_shard(node->persist, self->shard);
         (void)orr_persist_commit(node->persist, now, NULL, NULL, 0, out);
@@ -53,6 +53,7 @@ orr_primary_on_won(void *owner, OrrNow now, uint64_t epoch, OrrTime until, OrrEf
     claim.start_offset = node->context.offset;
     node->role.claim.pending = true;
     node->role.claim.until = until;
+    node->role.claim.is_renewal = orr_node_is_primary(node);
     if (until != ORR_NEVER && !orr_node_is_primary(node)) { /* by a majority */
         orr_persist_elected(node->persist, self->incarnation + 1);
     }

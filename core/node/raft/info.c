@@ -39,8 +39,13 @@ orr_consensus_wait_reason(const OrrNode *node)
 {
     const OrrConsensus *self = node->consensus;
     const OrrFailover *failover = &self->failover;
+    const OrrMember *primary =
+        orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
+    /* No election takes place while a member waits for the result of a founding. */
+    bool is_held_up = self->phase != ORR_PHASE_GOSSIP &&
+                      (primary == NULL || primary->state == ORR_MEMBER_FAILED);
 
-    if (!self->joined && self->saved.needs_log && !orr_node_leads(node)) {
+    if (!self->joined && (self->saved.needs_log || is_held_up) && !orr_node_leads(node)) {
         return self->phase == ORR_PHASE_LOG ? "it has not joined the Raft log yet"
                                             : "the cluster has no Raft log yet";
     }
