@@ -169,6 +169,9 @@ orr_lww_set(OrrLww *lww, const OrrLwwConfig *config)
     lww->clock.ahead_max_ms =
         config->ahead_max_ms > 0 ? config->ahead_max_ms : ORR_HLC_AHEAD_MAX_MS;
     lww->config.backlog_size = config->backlog_size;
+    if (lww->config.compare_bytes_per_s != config->compare_bytes_per_s && !lww->compare.waits) {
+        lww->compare.next_at = lww->now.mono_ns; /* The pause for the old rate ends. */
+    }
     lww->config.compare_bytes_per_s = config->compare_bytes_per_s;
     lww->config.absent_max_ns = config->absent_max_ns;
     orr_conflicts_set_max(lww->conflicts, config->conflicts_max);

@@ -202,6 +202,8 @@ typedef struct OrrRaftLease {
     OrrTime older_until; /* under earlier ones, or under `epoch-vote` */
     bool stale;          /* `until` is to be counted again */
     bool untold;         /* the voters have yet to hear that the older lease is dropped */
+    /* The node timeout has grown, and the present lease may end before the next heartbeat. */
+    bool is_short;
     OrrTime hurry_at;
     OrrTime hurry_since; /* 0: nothing is urgent */
     /* as a node that wants slots of fenced shards */

@@ -281,6 +281,7 @@ count_grants(OrrNode *node)
     ask_self(node);
     self->stale = false;
     self->until = quorum_value(node, false);
+    self->is_short &= self->until - now_ns <= length / 2;
     if (self->older_until != 0 && self->until - now_ns > length / 2) {
         self->older_until = 0; /* so that a joint configuration can end early */
         self->untold = true;
@@ -372,8 +373,10 @@ orr_raft_lease_follow(OrrNode *node)
     const OrrClusterShard *shard = orr_consensus_led_shard(node);
     const OrrId *own = &orr_node_self(node)->shard->id;
     uint64_t reign = shard != NULL && !shard->fenced ? shard->reign : 0;
+    OrrTime length = node->context.lease_length.own_ns;
 
     set_lengths(node);
+    self->is_short |= node->context.lease_length.own_ns > length;
     node->consensus->failover.consents = shard != NULL && shard->consents;
     if (reign != self->reign || !orr_id_equal(own, &self->shard)) {
         orr_raft_lease_drop(node);
@@ -415,7 +418,7 @@ is_urgent(OrrNode *node)
     }
     return node->now.mono_ns < self->fence_until ||
            (self->reign != 0 && (!orr_raft_lease_is_held(node) || !node->role.ready ||
-                                 self->older_until > node->now.mono_ns));
+                                 self->is_short || self->older_until > node->now.mono_ns));
 }
 
 void

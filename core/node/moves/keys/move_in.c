@@ -605,6 +605,31 @@ is_orphaned(const OrrNode *node, const OrrArrival *arrival)
            sender->shard->epoch != arrival->epoch;
 }
 
+/* True if this node serves the slot without the sender's shard, which is dead and cannot say
+ * whether it still has the keys. */
+static bool
+is_given_up(const OrrNode *node, const OrrArrival *arrival)
+{
+    return orr_node_owns(node, arrival->slot) &&
+           orr_open_find(node->moves, arrival->slot) == NULL &&
+           orr_dead_is(node, &arrival->shard);
+}
+
+/* Keys that the sender knows to be here may be nowhere else, so they stay. */
+static void
+look_after_silent(OrrNode *node, OrrArrival *arrival, OrrEffects *out)
+{
+    if (!is_orphaned(node, arrival) && !is_given_up(node, arrival)) {
+        arrival->again_at = node->now.mono_ns + ORR_MOVE_SILENCE;
+        orr_check_arrival(node, arrival, out);
+    } else if (arrival->told) {
+        forget_arrival(node, arrival);
+    } else {
+        tell_lost(node, arrival, out);
+        throw_away(node, arrival, out);
+    }
+}
+
 void
 orr_in_settle(OrrNode *node, OrrEffects *out)
 {
@@ -619,14 +644,8 @@ orr_in_settle(OrrNode *node, OrrEffects *out)
         if (arrival->whole && !arrival->told) {
             tell_when_safe(node, arrival, out);
         }
-        if (node->now.mono_ns >= arrival->again_at && is_orphaned(node, arrival)) {
-            if (!arrival->told) {
-                tell_lost(node, arrival, out);
-            }
-            throw_away(node, arrival, out);
-        } else if (node->now.mono_ns >= arrival->again_at) {
-            arrival->again_at = node->now.mono_ns + ORR_MOVE_SILENCE;
-            orr_check_arrival(node, arrival, out);
+        if (node->now.mono_ns >= arrival->again_at) {
+            look_after_silent(node, arrival, out);
         }
     }
 }
