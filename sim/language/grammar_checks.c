@@ -98,7 +98,8 @@ const SimRow sim_grammar_checks[] = {
     {SIM_CHECK_WAITS_HAVE_CAUSE, C, "every wait has a cause",
      "A shard is unserved only if its members are down, no majority is left, nodes differ in "
      "`voters`, or a member names "
-     "a reason that needs an operator. While all nodes run, no move waits for the other shard. "
+     "a reason that needs an operator or an absent node. While all nodes run, no move waits "
+     "for the other shard. "
      "Check it some time after the last fault",
      "every wait has a cause", STATE, NULL},
     {SIM_CHECK_EPOCHS_DISTINCT, C, "epochs [of primaries] are distinct",
