@@ -80,6 +80,21 @@ reason_of(const SimHost *host)
     return reason != NULL ? reason : "it gives no reason";
 }
 
+/* A forgotten node keeps an old map, so only the primaries that serve are asked. */
+static bool
+has_lost_slots(const SimHost *host)
+{
+    for (uint32_t i = 0; i < host->world->host_count; i++) {
+        SimHost *other = &host->world->hosts[i];
+
+        if (sim_host_runs(other) && fresh_view(other)->serving &&
+            orr_slotmap_count(sim_host_slotmap(other), &host->view.shard) > 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool
 has_cause(const SimHost *host)
 {
@@ -87,6 +102,7 @@ has_cause(const SimHost *host)
 
     return g_strv_contains(LASTING_REASONS, reason) ||
            (g_strv_contains(REASONS_OF_ABSENCE, reason) && is_member_down(host->world)) ||
+           (strcmp(reason, "the shard owns no slots") == 0 && has_lost_slots(host)) ||
            (strcmp(reason, "failover is switched off") == 0 &&
             !host->node->config.settings.failover);
 }
