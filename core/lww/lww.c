@@ -15,6 +15,7 @@ peer_new(const OrrLww *self, const OrrId *id)
     *peer = (Peer){
         .id = *id,
         .known_at = self->now.mono_ns,
+        .known_ms = MAX(lww_wall_ms(self), self->clock.last.wall_ms),
         .heard_at = ORR_NEVER,
         .seen = orr_marks_new(),
         .stable = orr_marks_new(),

@@ -73,6 +73,7 @@ typedef struct Peer {
     OrrId id;
     uint64_t incarnation; /* of its last heartbeat; 0: none has come */
     OrrTime known_at;     /* when it became a peer */
+    int64_t known_ms;     /* This is the same moment by the cluster's clock. */
     OrrTime heard_at;     /* ORR_NEVER: not yet */
 
     /* of its last heartbeat */

@@ -235,6 +235,24 @@ may_lack_delete(const OrrLww *self, const OrrStamp *write)
            (writer != NULL && lww_is_outdated(self, self->seen, writer->floor));
 }
 
+/* True if a delete between the two writes may have been dropped. A delete stays while it is the
+ * only record of a peer's write, but it does not stay for the write of a forgotten member. */
+static bool
+may_have_dropped_delete(const OrrLww *self, const OrrStamp *lost)
+{
+    const Peer *writer = orr_lww_find_peer(self, &lost->node);
+
+    if (writer != NULL && writer->known_ms < lost->wall_ms) {
+        return false;
+    }
+    for (guint i = 0; i < self->floor->len; i++) {
+        if (orr_marks_at(self->floor, i)->mark > orr_mark_of(lost)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 list_conflicts(OrrLww *self, const OrrLwwName *name, const OrrVersioned *result)
 {
@@ -245,8 +263,9 @@ list_conflicts(OrrLww *self, const OrrLwwName *name, const OrrVersioned *result)
              (OrrConflict){.lost = side_of(&verdict->lost),
                            .won = side_of(&result->write),
                            .reason = verdict->reason,
-                           .certain = verdict->first_won ||
-                                      !may_lack_delete(self, &result->write.stamp)});
+                           .certain = verdict->first_won
+                                          ? !may_have_dropped_delete(self, &verdict->lost.stamp)
+                                          : !may_lack_delete(self, &result->write.stamp)});
     }
     if (result->share_count > 0 && orr_versioned_read(result, -1).kind == ORR_READING_STRING) {
         list_hidden_increments(self, name, result);
