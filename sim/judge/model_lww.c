@@ -143,6 +143,25 @@ sim_model_may_lose_base(const SimModel *model, const ModelKey *key)
     return false;
 }
 
+/* A power cut has taken the base from a member, and those that still had it are forgotten. */
+static bool
+has_left_with_base(const SimModel *model, const ModelKey *key)
+{
+    bool has_left = false;
+    bool is_lacking = false;
+
+    for (uint32_t i = 0; i < model->world->host_count; i++) {
+        const ModelHost *host = &model->hosts[i];
+
+        if (host->shard == base_of(key)->shard && !is_member(host, key)) {
+            has_left = true;
+        } else if (is_member(host, key) && machine_of(host) != NULL && is_complete(host)) {
+            is_lacking |= !has_base(host, key);
+        }
+    }
+    return has_left && is_lacking;
+}
+
 static bool
 is_adrift(const SimModel *model, ModelKey *key)
 {
@@ -349,8 +368,12 @@ sim_model_lww_settle(SimModel *model, ModelKey *key)
     ModelSight sight = {.key = key, .found = &agreed.data, .moment = "all members agree"};
     bool all_have_it = true;
 
-    if (key->is_ignored || !key->merges || era_is_over(model, key) ||
-        (!is_adrift(model, key) && key->base + 1 == key->writes->len)) {
+    if (key->is_ignored || !key->merges || era_is_over(model, key)) {
+        return;
+    }
+    key->is_adrift |=
+        !has_survivor(model, key, key->based_ns) && has_left_with_base(model, key);
+    if (!is_adrift(model, key) && key->base + 1 == key->writes->len) {
         return;
     }
     sight.host = find_agreement(model, key, &agreed, &all_have_it);
@@ -465,25 +488,6 @@ leave_lww(const ModelSight *sight)
     }
     set_base(sight, sight->found);
     key->merges = false;
-}
-
-/* A power cut has taken the base from a member, and those that still had it are forgotten. */
-static bool
-has_left_with_base(const SimModel *model, const ModelKey *key)
-{
-    bool has_left = false;
-    bool is_lacking = false;
-
-    for (uint32_t i = 0; i < model->world->host_count; i++) {
-        const ModelHost *host = &model->hosts[i];
-
-        if (host->shard == base_of(key)->shard && !is_member(host, key)) {
-            has_left = true;
-        } else if (is_member(host, key) && machine_of(host) != NULL && is_complete(host)) {
-            is_lacking |= !has_base(host, key);
-        }
-    }
-    return has_left && is_lacking;
 }
 
 /* A member of another shard serves the key. The move has waited for all members of the source.
