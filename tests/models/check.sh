@@ -11,7 +11,7 @@ cd "$work"
 cp "$model" model.pml
 spin -DLEASE="${LEASE:-1}" -a model.pml
 # A search by breadth finds the shortest counterexample.
-gcc -O1 -w -DSAFETY -DNOREDUCE -DBFS -DMEMLIM=2048 -o pan pan.c
+gcc -O1 -w -DSAFETY -DNOREDUCE -DBFS -DMEMLIM=3072 -o pan pan.c
 search() { WITHOUT=$1 ./pan -E -w22 >report 2>&1 || true; }
 
 mapfile -t rules < <(sed -n '/^\/\* The rules/,/^$/s/^#define \([A-Z_]* [0-9]*\).*/\1/p' model.pml)

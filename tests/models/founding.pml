@@ -5,13 +5,17 @@
  * primary that FOUND names, and member 1 is its replica. Two attempts to found may overlap or
  * follow each other, by one founder or by two. These must hold:
  *
- * - At most one log starts.
+ * - The members enter at most one log.
  * - A log does not start from a map that an election of epoch-vote changes, before or later.
  * - The primary does not serve after the old voters or the log have replaced it.
  *
  * A message that was sent can arrive at any later time and repeatedly. The model allows more than
  * the design: a member that has agreed still votes. That is safe, because the candidate must
  * agree, too.
+ *
+ * A member may give up the founder of attempt 0 at any time, as it does when that node is forgotten or
+ * has lost its disk. That founder may still start its log. The model does not cover a founder that
+ * lives and is the only voter of its log; only FORGET-LOST gives up such a node.
  */
 #ifndef LEASE
 #define LEASE 1 /* ticks; `./dev sweep` takes 2, so that timers overlap in part */
@@ -36,6 +40,8 @@
 #define BOTH_NEW 12      /* It also needs a lease of the voters in FOUND. */
 #define START_WAITS 13   /* For a lease length, a voter of the new log grants no other primary. */
 #define LOG_ENDS_RENEWAL 14 /* A voter in the log renews no lease of the founding. */
+#define ORPHAN_WAITS 15  /* A member that has given up the founder serves and stands only in a log. */
+#define ORPHAN_IGNORES 16 /* It takes no more messages of that founder. */
 
 byte without;
 #define RULE(rule) (without != rule)
@@ -44,6 +50,8 @@ byte without;
 bool started[2]; /* the founder has told of this result */
 bool aborted[2];
 byte agreed[2]; /* a bit for each member whose agreement was sent */
+byte orphans;   /* This has a bit for each member that has given up the founder of attempt 0. */
+byte entered;   /* This has a bit for each attempt whose log a member has entered. */
 
 /* The phase of a member is FREE, IN_LOG, or WAITING + the attempt that it has agreed to. */
 #define FREE 0
@@ -66,6 +74,7 @@ byte m;
 #define BIT(member) (1 << (member))
 #define MAJORITY(left) ((left[0] > 0) + (left[1] > 0) + (left[2] > 0) >= 2)
 #define NEW_LEASE (grant_left[LOG_VOTER] > 0)
+#define NEEDS_LOG(i) ((orphans & BIT(i)) && RULE(ORPHAN_WAITS))
 #define PRIMARY_SERVES \
     (MAJORITY(old_grant_left) || \
      (phase[PRIMARY] == FREE && MAJORITY(grant_left)) || \
@@ -79,10 +88,31 @@ byte m;
     ((phase[i] == FREE || (phase[i] >= WAITING && !RULE(ONE_AT_A_TIME))) && \
      (i != REPLICA || !elected || !RULE(SAME_MAP)))
 #define RELEASED(a) (aborted[a] || (aborted[1 - (a)] && !RULE(ABORT_NAMES)))
+#define HEARS_FOUNDER(i, a) (a == 1 || !(orphans & BIT(i)) || !RULE(ORPHAN_IGNORES))
+#define MAY_ENTER(i, a) \
+    (phase[i] != IN_LOG && ((entered & BIT(a)) || (started[a] && HEARS_FOUNDER(i, a))))
 
 inline agree(i, a) {
     phase[i] = WAITING + a;
     agreed[a] = agreed[a] | BIT(i)
+}
+
+/* A primary that gives up the founder drops its leases, and requests none without a log. */
+inline give_up(i) {
+    phase[i] = FREE;
+    orphans = orphans | BIT(i);
+    for (m : 0 .. MEMBERS - 1) {
+        grant_left[m] = (NEEDS_LOG(PRIMARY) -> 0 : grant_left[m]);
+        old_grant_left[m] = (NEEDS_LOG(PRIMARY) -> 0 : old_grant_left[m])
+    }
+    m = 0
+}
+
+inline enter(i, a) {
+    phase[i] = IN_LOG;
+    entered = entered | BIT(a);
+    orphans = orphans & ~BIT(i);
+    granted_left[i] = (RULE(START_WAITS) -> LEASE : granted_left[i])
 }
 
 inline tick() {
@@ -97,15 +127,15 @@ inline tick() {
 
 proctype member(byte i) {
     do
-    :: d_step { MAY_AGREE(i) -> agree(i, 0) }
+    :: d_step { MAY_AGREE(i) && HEARS_FOUNDER(i, 0) -> agree(i, 0) }
     :: d_step { MAY_AGREE(i) -> agree(i, 1) }
     :: d_step { phase[i] >= WAITING && (RELEASED(phase[i] - WAITING) || !RULE(NO_TIMER)) ->
             phase[i] = FREE }
-    :: d_step { phase[i] != IN_LOG && (started[0] || started[1]) ->
-            phase[i] = IN_LOG;
-            granted_left[i] = (RULE(START_WAITS) -> LEASE : granted_left[i]) }
+    :: d_step { phase[i] == WAITING -> give_up(i) }
+    :: d_step { MAY_ENTER(i, 0) -> enter(i, 0) }
+    :: d_step { MAY_ENTER(i, 1) -> enter(i, 1) }
     /* In the log only its voter grants, and its vote under epoch-vote binds it no longer. */
-    :: d_step { (phase[i] == IN_LOG -> i == LOG_VOTER && !replaced : !voted[i]) ->
+    :: d_step { !NEEDS_LOG(PRIMARY) && (phase[i] == IN_LOG -> i == LOG_VOTER && !replaced : !voted[i]) ->
             granted_left[i] = LEASE;
             grant_left[i] = LEASE;
             old_grant_left[i] = (phase[PRIMARY] == FREE -> LEASE : old_grant_left[i]) }
@@ -130,10 +160,11 @@ proctype others() {
     do
     :: d_step { tick() }
     :: d_step { voted[0] + voted[1] + voted[2] >= 2 &&
-                (phase[REPLICA] == FREE || (phase[REPLICA] >= WAITING && !RULE(MAP_FROZEN))) ->
+                ((phase[REPLICA] == FREE && !NEEDS_LOG(REPLICA)) ||
+                 (phase[REPLICA] >= WAITING && !RULE(MAP_FROZEN))) ->
             elected = true }
     :: d_step { phase[LOG_VOTER] == IN_LOG && granted_left[LOG_VOTER] == 0 -> replaced = true }
-    :: d_step { assert(!(started[0] && started[1]));
+    :: d_step { assert(entered != 3);
             assert(!(elected && (started[0] || started[1])));
             assert(!(PRIMARY_SERVES && (elected || replaced))) }
     od

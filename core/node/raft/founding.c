@@ -540,7 +540,8 @@ orr_founding_receive(OrrNode *node, OrrMember *peer, const OrrMove *head, OrrEff
 }
 
 /* Nobody else can tell the result of the attempt. The node stops serving, and then either finds
- * the log at other members or founds one with them. */
+ * the log at other members or founds one with them (ORPHAN_WAITS). It refuses the frames of a
+ * forgotten node, and those of a process that another has followed (ORPHAN_IGNORES). */
 void
 orr_founding_on_forgotten(OrrNode *node, const OrrId *id, OrrEffects *out)
 {
