@@ -220,11 +220,12 @@ orr_word_is(OrrBytes word, const char *name)
 
 /* Requests */
 
-/* A client gets a bounded part of its answers at once, whatever it asks for. */
+/* A client gets a bounded part of its answers and changes at once, whatever it asks for. */
 static bool
-has_answers_enough(const OrrNode *node)
+must_end_turn(const OrrNode *node)
 {
-    return orr_reply_left(node->reply) >= ORR_CLIENT_ANSWER_MAX;
+    return orr_reply_left(node->reply) >= ORR_CLIENT_ANSWER_MAX ||
+           node->clients.changes >= ORR_CLIENT_CHANGES_MAX;
 }
 
 /* Runs the commands of node->clients.pipeline up to one that waits; returns the bytes they
@@ -235,8 +236,8 @@ run_pipeline(OrrNode *node, OrrClient *client)
     const OrrPipeline *pipeline = node->clients.pipeline;
     size_t used = 0;
 
-    for (size_t i = 0;
-         i < pipeline->count && orr_client_reads(client) && !has_answers_enough(node); i++) {
+    for (size_t i = 0; i < pipeline->count && orr_client_reads(client) && !must_end_turn(node);
+         i++) {
         const OrrPipelined *item = &pipeline->commands[i];
 
         if (item->arg_count > 0) {
@@ -258,7 +259,7 @@ run_pipeline(OrrNode *node, OrrClient *client)
 static bool
 has_run_enough(const OrrNode *node, size_t used)
 {
-    return has_answers_enough(node) || used >= ORR_CLIENT_RUN_MAX;
+    return must_end_turn(node) || used >= ORR_CLIENT_RUN_MAX;
 }
 
 /* Runs what has come from a client, up to a command that waits; returns the bytes it took. */
@@ -433,6 +434,7 @@ process(OrrNode *node, OrrClient *client, OrrBytes bytes, OrrEffects *out)
         return 0;
     }
     node->clients.running = client;
+    node->clients.changes = 0;
     orr_meter_begin(node->meter);
     used = run_commands(node, client, bytes, &status);
     orr_meter_end(node->meter);

@@ -37,10 +37,11 @@ typedef struct OrrClients {
     OrrTime idle_at; /* the next look for clients that are silent */
     OrrPipeline *pipeline;     /* of the client whose commands are being run */
     struct OrrClient *running; /* whose commands run just now, or NULL */
-    GPtrArray *watchers;       /* of OrrClient that watch keys, in any order */
-    GPtrArray *exports;        /* of OrrExport */
-    GPtrArray *monitors;       /* of OrrClient, in order of saying MONITOR */
-    const struct OrrTap *tap;  /* tap.h; NULL outside of the simulator */
+    uint32_t changes; /* It has given this many commands that change the cluster in its turn. */
+    GPtrArray *watchers;      /* of OrrClient that watch keys, in any order */
+    GPtrArray *exports;       /* of OrrExport */
+    GPtrArray *monitors;      /* of OrrClient, in order of saying MONITOR */
+    const struct OrrTap *tap; /* tap.h; NULL outside of the simulator */
 } OrrClients;
 
 /* Logs and counters about clients and their commands. */

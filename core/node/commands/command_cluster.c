@@ -18,6 +18,7 @@ orr_cluster_trace_admin(OrrCommandContext *context)
 
     orr_trace_set_text(&trace, orr_bytes(text->str, text->len));
     orr_context_trace(&node->context, node->out, &trace);
+    node->clients.changes++;
 }
 
 bool

@@ -575,7 +575,40 @@ test_many_answers_come_in_parts(void)
     box_free(box);
 }
 
+static void
+test_pipelined_changes_take_turns(void)
+{
+    OrrSettings settings = fast();
+    Box *box = box_new(1, 0, &settings);
+    g_autoptr(GString) text = g_string_new(NULL);
+    OrrEvent event = {.type = ORR_EVENT_LINK};
+    unsigned turns = 0;
+
+    box_boot_all(box);
+    box_run(box, 5 * ORR_NS_PER_S);
+    for (unsigned slot = 0; slot < 640; slot++) {
+        g_string_append_printf(text, "CLUSTER DELSLOTS %u\r\n", 2 * slot);
+    }
+    event.link.state = ORR_LINK_CLIENT_UP;
+    event.link.client = 1000000;
+    T_EQ(box_event(box, 0, &event), ORR_OK);
+    event = (OrrEvent){.type = ORR_EVENT_REQUEST};
+    event.request.client = 1000000;
+    event.request.bytes = orr_bytes(text->str, text->len);
+    do {
+        T_EQ(box_event(box, 0, &event), ORR_OK);
+        box_run(box, 100 * ORR_NS_PER_MS);
+        event.request.bytes = ORR_BYTES_EMPTY;
+        turns++;
+    } while (box->more == 1000000 && turns < 1000);
+    T_EQ(turns, 10);
+    T_TRUE(strstr(box_command(box, 0, "CLUSTER INFO"), "cluster_slots_assigned:15744\r") !=
+           NULL);
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_pipelined_changes_take_turns),
     TEST(test_many_answers_come_in_parts),
     TEST(test_six_nodes_form_a_cluster),
     TEST(test_silent_primary_is_replaced),
