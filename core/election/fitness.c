@@ -6,6 +6,8 @@
 
 #include <glib.h>
 
+#define REFUTATION_MAX_NS (3 * ORR_NS_PER_S / 2)
+
 /* Once the primary is forgotten or has lost data, old data is better than none, unless a
  * replica has more. */
 static bool
@@ -192,4 +194,10 @@ orr_primary_with_other_voters(const OrrContext *context)
     return primary != NULL && primary->probe.has_other_voters && !members->voters_named
                ? primary
                : NULL;
+}
+
+OrrTime
+orr_refutation_ns(const OrrContext *context)
+{
+    return MIN(orr_heartbeat_ns(context) / 2, REFUTATION_MAX_NS);
 }

@@ -14,5 +14,7 @@ OrrVoteVerdict orr_fitness_of_candidate(const OrrContext *context, OrrTime now_n
 /* Returns this node's primary if its setting `voters` differs, or NULL. This node's voters have
  * not granted that primary's lease, so they can replace it only with its consent. */
 const OrrMember *orr_primary_with_other_voters(const OrrContext *context);
+/* A replica gives a primary that it has just begun to follow this long to refute a verdict. */
+OrrTime orr_refutation_ns(const OrrContext *context);
 
 #endif

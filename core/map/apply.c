@@ -347,6 +347,18 @@ replace_plan(OrrClusterMap *map, const OrrMapEntry *entry)
     return ORR_MAP_ENTRY_ACCEPTED;
 }
 
+/* An earlier primary may hold a lease of the present length until the shard is settled
+ * (SHORTER_SETTLED in tests/models/lease_length.pml). */
+static OrrMapEntryVerdict
+change_lease(const OrrClusterMap *map, OrrClusterShard *shard, uint32_t lease_ms)
+{
+    if (lease_ms < orr_cluster_map_lease_ms(map, shard) && !shard->settled) {
+        return ORR_MAP_ENTRY_OUTDATED;
+    }
+    shard->lease_ms = lease_ms;
+    return ORR_MAP_ENTRY_ACCEPTED;
+}
+
 /* All entries */
 
 static OrrMapEntryVerdict
@@ -361,6 +373,9 @@ apply_of_primary(OrrClusterMap *map, const OrrMapEntry *entry)
     }
     if (entry->type == ORR_MAP_ENTRY_MOVE_OPEN) {
         return open_move(map, entry);
+    }
+    if (entry->type == ORR_MAP_ENTRY_LEASE) {
+        return change_lease(map, shard, (uint32_t)CLAMP(entry->number, 1, UINT32_MAX));
     }
     if (resumes) {
         end_reign(map, shard);
@@ -395,6 +410,7 @@ apply_of_member(OrrClusterMap *map, const OrrMapEntry *entry)
     case ORR_MAP_ENTRY_MOVE_OPEN:
     case ORR_MAP_ENTRY_ERA:
     case ORR_MAP_ENTRY_CONSENT:
+    case ORR_MAP_ENTRY_LEASE:
         return apply_of_primary(map, entry);
     case ORR_MAP_ENTRY_SLOTS:
         return change_owners(map, entry);
@@ -403,9 +419,6 @@ apply_of_member(OrrClusterMap *map, const OrrMapEntry *entry)
         return close_move(map, entry);
     case ORR_MAP_ENTRY_PLAN:
         return replace_plan(map, entry);
-    case ORR_MAP_ENTRY_LEASE:
-        map->lease_ms = (uint32_t)CLAMP(entry->number, map->lease_ms, UINT32_MAX);
-        return ORR_MAP_ENTRY_ACCEPTED;
     case ORR_MAP_ENTRY_FOUND:
     case ORR_MAP_ENTRY_JOIN:
     case ORR_MAP_ENTRY_TYPES:

@@ -5,8 +5,9 @@
 #include "wire/bytes.h"
 
 #define FORMAT 1u
+#define FORMAT_WITH_LEASES 2u /* The length of each shard's leases follows the shards. */
 #define HEAD_SIZE (1u + 8u + 4u + 8u + 4u * 4u)
-#define ROW_SIZE_MAX (3u * ORR_ID_SIZE + 5u * 8u + 3u)
+#define ROW_SIZE_MAX (3u * ORR_ID_SIZE + 5u * 8u + 3u + 4u)
 
 OrrClusterMap *
 orr_cluster_map_new(void)
@@ -112,7 +113,35 @@ orr_cluster_map_has_consent(const OrrClusterShard *shard, uint64_t offset)
     return shard->consents && offset >= shard->consent_offset;
 }
 
+uint32_t
+orr_cluster_map_lease_ms(const OrrClusterMap *map, const OrrClusterShard *shard)
+{
+    return shard != NULL && shard->lease_ms != 0 ? shard->lease_ms : map->lease_ms;
+}
+
+uint32_t
+orr_cluster_map_longest_lease_ms(const OrrClusterMap *map)
+{
+    uint32_t longest_ms = 0;
+
+    for (guint i = 0; i < map->shards->len; i++) {
+        longest_ms = MAX(longest_ms, orr_cluster_map_lease_ms(map, row_at(map->shards, i)));
+    }
+    return longest_ms;
+}
+
 /* Encoding */
+
+static uint8_t
+format_of(const OrrClusterMap *map)
+{
+    for (guint i = 0; i < map->shards->len; i++) {
+        if (g_array_index(map->shards, OrrClusterShard, i).lease_ms != 0) {
+            return FORMAT_WITH_LEASES;
+        }
+    }
+    return FORMAT;
+}
 
 static void
 put_member(OrrWriter *writer, const OrrClusterMember *member)
@@ -157,10 +186,11 @@ encode_rows(const OrrClusterMap *map, GByteArray *bytes)
     guint start = bytes->len;
     guint rows = map->members->len + map->shards->len + map->moves->len;
     OrrWriter writer = {NULL, 0};
+    uint8_t format = format_of(map);
 
     g_byte_array_set_size(bytes, start + HEAD_SIZE + rows * ROW_SIZE_MAX + map->plan->len);
     writer.buffer = bytes->data + start;
-    orr_put_u8(&writer, FORMAT);
+    orr_put_u8(&writer, format);
     orr_put_u64(&writer, map->epoch);
     orr_put_u32(&writer, map->lease_ms);
     orr_put_u32(&writer, map->members->len);
@@ -170,6 +200,9 @@ encode_rows(const OrrClusterMap *map, GByteArray *bytes)
     orr_put_u32(&writer, map->shards->len);
     for (guint i = 0; i < map->shards->len; i++) {
         put_shard(&writer, row_at(map->shards, i));
+    }
+    for (guint i = 0; format == FORMAT_WITH_LEASES && i < map->shards->len; i++) {
+        orr_put_u32(&writer, g_array_index(map->shards, OrrClusterShard, i).lease_ms);
     }
     orr_put_u32(&writer, map->moves->len);
     for (guint i = 0; i < map->moves->len; i++) {
@@ -301,12 +334,16 @@ orr_cluster_map_decode(OrrClusterMap *map, OrrBytes bytes)
     OrrClusterMap before;
     const uint8_t *plan;
     uint32_t size;
+    uint8_t format = orr_take_u8(&reader);
 
-    reader.failed |= orr_take_u8(&reader) != FORMAT;
+    reader.failed |= format != FORMAT && format != FORMAT_WITH_LEASES;
     read->epoch = orr_take_u64(&reader);
     read->lease_ms = orr_take_u32(&reader);
     take_rows(&reader, read->members, ORR_CLUSTER_MEMBERS_MAX, take_member);
     take_rows(&reader, read->shards, ORR_CLUSTER_SHARDS_MAX, take_shard);
+    for (guint i = 0; format == FORMAT_WITH_LEASES && i < read->shards->len; i++) {
+        g_array_index(read->shards, OrrClusterShard, i).lease_ms = orr_take_u32(&reader);
+    }
     take_rows(&reader, read->moves, ORR_CLUSTER_MOVES_MAX, take_move);
     read->plan_stamp = orr_take_u64(&reader);
     size = orr_take_u32(&reader);

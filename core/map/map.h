@@ -60,6 +60,8 @@ typedef struct OrrClusterShard {
      * The consent ends with the primary's process, epoch or reign, or when it is withdrawn. */
     bool consents;
     uint64_t consent_offset;
+    uint32_t
+        lease_ms; /* orr_cluster_map_lease_ms() reads this. 0 stands for the map's value. */
 } OrrClusterShard;
 
 /* A move of ranges that may still be committed. */
@@ -73,7 +75,7 @@ typedef struct OrrClusterMove {
 typedef struct OrrClusterMap {
     uint64_t index;    /* of the last applied entry; 0: FOUND has not come */
     uint64_t epoch;    /* no epoch or version in the map is greater */
-    uint32_t lease_ms; /* no lease is longer; it only grows */
+    uint32_t lease_ms; /* A shard has this length of leases until its primary changes it. */
     GArray *members;   /* of OrrClusterMember; these three are ordered by their first field */
     GArray *shards;    /* of OrrClusterShard */
     GArray *moves;     /* of OrrClusterMove */
@@ -108,7 +110,7 @@ typedef enum OrrMapEntryType {
     ORR_MAP_ENTRY_PLAN, /* `bytes` replace the plan with the stamp `number`; empty: nothing does
                          */
     ORR_MAP_ENTRY_ERA,  /* primary: `number` */
-    ORR_MAP_ENTRY_LEASE,   /* leases may last `number` ms */
+    ORR_MAP_ENTRY_LEASE,   /* primary: the leases of its shard may last `number` ms */
     ORR_MAP_ENTRY_CONSENT, /* primary: `number` 1 gives it at `offset`, and 0 withdraws it */
     ORR_MAP_ENTRY_TYPES,
 } OrrMapEntryType;
@@ -157,6 +159,9 @@ void *orr_cluster_map_add(GArray *rows, const OrrId *id);
 bool orr_cluster_map_has_primary(const OrrClusterMap *map, const OrrClusterShard *shard);
 /* True if the primary has consented to a successor that has its writes up to `offset`. */
 bool orr_cluster_map_has_consent(const OrrClusterShard *shard, uint64_t offset);
+/* No primary of the shard counts on a grant for longer. `shard` may be NULL for a new one. */
+uint32_t orr_cluster_map_lease_ms(const OrrClusterMap *map, const OrrClusterShard *shard);
+uint32_t orr_cluster_map_longest_lease_ms(const OrrClusterMap *map);
 /* A number above 0 that changes when a member joins the shard, leaves it or restarts. O(n). */
 uint64_t orr_cluster_map_roster(const OrrClusterMap *map, const OrrId *shard);
 

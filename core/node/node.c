@@ -221,6 +221,7 @@ on_settings(OrrNode *node, const OrrSettings *settings, OrrEffects *out)
         MIN(node->housekeeping_at, node->now.mono_ns + orr_heartbeat_ns(&node->context));
     node->change++;
     node->context.members->change++; /* A setting such as `failover` may end a wait. */
+    node->coordinator->notice(node, ORR_NOTICE_SETTINGS, out);
     orr_node_show_face(node, out);
     orr_node_set_replication(node);
     orr_parts_configure(node);

@@ -95,8 +95,19 @@ orr_raft_set_timers(OrrRaft *raft, OrrTime election_timeout_ns, OrrTime heartbea
     if (orr_raft_config_fault(&config) != NULL) {
         return ORR_INVALID;
     }
+    bool is_shorter = election_timeout_ns < raft->config.election_timeout_ns;
+
     raft->config.election_timeout_ns = election_timeout_ns;
     raft->config.heartbeat_ns = heartbeat_ns;
+    if (is_shorter && raft->election_ns != ORR_NEVER) {
+        OrrTime before_ns = raft->election_ns;
+
+        orr_raft_restart_election_timer(raft);
+        raft->election_ns = MIN(raft->election_ns, before_ns);
+    }
+    if (raft->tick_ns != ORR_NEVER) {
+        raft->tick_ns = MIN(raft->tick_ns, raft->now_ns + heartbeat_ns);
+    }
     return ORR_OK;
 }
 

@@ -197,6 +197,9 @@ sim_draw_targets(SimDraw *self)
                       MAX(10 * self->timeout_ms, 4 * self->timeout_ms + 7001));
     sim_templates_add(lists, "shorter-timeout", "{%u|%u}", self->timeout_ms * 3 / 4,
                       self->timeout_ms);
+    sim_templates_add(lists, "first-timeout", "%u", self->timeout_ms);
+    sim_templates_add(lists, "longer-timeout", "{%u|%u}", 2 * self->timeout_ms,
+                      4 * self->timeout_ms);
     sim_templates_add(lists, "outage", "%ums..%ums", 4 * self->timeout_ms,
                       7 * self->timeout_ms);
     /* A plan would try a full target for an hour. */

@@ -316,6 +316,20 @@ static const SimHuntRow tuning[] = {
     {0},
 };
 
+#define SOME_SET "admin {any|any|{members}|{primary}|{node}} CONFIG SET "
+#define ALL_SET "admin any CONFIG SET "
+#define FIRST_TIMEOUT "cluster-node-timeout {first-timeout}"
+
+/* Operators hold failovers off for some work, and allow them again. */
+static const SimHuntRow maintenance[] = {
+    {6, SOME_SET "cluster-node-timeout {longer-timeout}", 0, HUNT_OLD_NODES, 0,
+     ALL_SET FIRST_TIMEOUT},
+    {6, SOME_SET FIRST_TIMEOUT, 0, HUNT_OLD_NODES, 0, NULL},
+    {2, SOME_SET "failover no", 0, 0, 0, ALL_SET "failover yes"},
+    {2, SOME_SET "failover yes", 0, 0, 0, NULL},
+    {0},
+};
+
 static const SimHuntRow stores[] = {
     {4, "store {store} {refuses 50%|latency 2s}" FOR, 0, 0, 0, NULL},
     {0},
@@ -432,5 +446,6 @@ const SimHuntFeature sim_hunt_features[] = {
     {8, HUNT_OPERATION, voter_changes, HUNT_TUNABLE},
     {8, HUNT_FAULT, addresses, 0},
     {100, HUNT_DEATH, deaths, HUNT_UNATTENDED},
+    {25, HUNT_OPERATION, maintenance, HUNT_SMALL | HUNT_TUNABLE},
     {0},
 };

@@ -73,8 +73,7 @@ wait_for_turn(EpochVote *self, OrrTime now_ns)
     if (orr_imitates(context->settings)) {
         self->stand_at = now_ns + orr_like_election_delay(context, self->rank, shard_rank);
     }
-    self->stand_at =
-        MAX(self->stand_at, self->claim_at + orr_heartbeat_ns(self->base.context) / 2);
+    self->stand_at = MAX(self->stand_at, self->claim_at + orr_refutation_ns(context));
     move(self, WAITING);
 }
 

@@ -30,8 +30,8 @@ typedef struct EpochVote {
     State state;
     OrrLeases leases;
     OrrStanding standing; /* as judged last: traced when it changes */
-    /* An idle replica of a failed primary judges its standing again at this time. A setting may
-     * change, or an operator's attempt end, without a change of the members. */
+    /* An idle replica of a failed primary judges its standing again at this time. An operator's
+     * attempt may end without a change of the members. */
     OrrTime judge_at;
     OrrTime stand_at;
     OrrTime asked_at;

@@ -234,7 +234,7 @@ ORR_API void orr_raft_fetch(OrrRaft *raft, const OrrId *peer, const OrrAddress *
  * follows. A host that calls it must not rely on OrrRaftStatus.lease_ns. */
 ORR_API void orr_raft_hurry(OrrRaft *raft, OrrTime at_ns);
 
-/* Changes these two values of the configuration, from the next start of each timer on. Until
+/* Changes these two values of the configuration, and shortens running timers to them. Until
  * all members have the same, OrrRaftStatus.lease_ns means nothing.
  *
  * ORR_OK

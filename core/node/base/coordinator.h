@@ -45,6 +45,7 @@ typedef enum OrrKindNotice {
     ORR_NOTICE_OPEN_SLOTS, /* a primary has worked on its moves of keys */
     ORR_NOTICE_PLAN,       /* the time of orr_rebalance_wake() has come */
     ORR_NOTICE_REFUSED,    /* the host of a member has refused a connection */
+    ORR_NOTICE_SETTINGS,   /* The settings have changed, and CHANGED follows in this step. */
 } OrrKindNotice;
 
 typedef struct OrrCoordinator {

@@ -51,6 +51,7 @@ notice(OrrNode *node, OrrKindNotice what, OrrEffects *out)
         orr_change_work(node, out);
         break;
     case ORR_NOTICE_REFUSED:
+    case ORR_NOTICE_SETTINGS:
         break;
     }
 }

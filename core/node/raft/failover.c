@@ -1,5 +1,6 @@
 /* failover.c - a replica of a failed primary bids for its shard, and the leader checks the bid.
  * The log orders the bids, so the first that the leader lets pass wins. */
+#include "election/fitness.h"
 #include "membership/detector.h"
 #include "node/base/proposals.h"
 #include "node/raft/kind.h"
@@ -287,7 +288,7 @@ orr_failover_judge(OrrNode *node, OrrEffects *out)
         }
     } else if (self->stand_at == ORR_NEVER) {
         self->stand_at = MAX(now_ns + rank_of(node) * node->config.settings.rank_delay_ns,
-                             self->epoch_at + orr_heartbeat_ns(&node->context) / 2);
+                             self->epoch_at + orr_refutation_ns(&node->context));
     }
 }
 

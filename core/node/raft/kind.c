@@ -521,6 +521,10 @@ notice(OrrNode *node, OrrKindNotice what, OrrEffects *out)
     } else if (what == ORR_NOTICE_FENCE && self->joined &&
                orr_consensus_yields(node) != self->failover.yields) {
         orr_failover_tend_consent(node);
+    } else if (what == ORR_NOTICE_SETTINGS) { /* These times may stem from a longer timeout. */
+        self->tick_at = self->founding.at = self->requests.again_at = node->now.mono_ns;
+        self->log.fetch_at = MIN(self->log.fetch_at, node->now.mono_ns);
+        self->failover.stand_at = ORR_NEVER;
     }
     if (runs_epoch_vote(node) || what == ORR_NOTICE_CHANGED || what == ORR_NOTICE_FENCE) {
         gossip->notice(node, what, out); /* epoch_vote/heirs.c says when a dead cache is due */

@@ -436,6 +436,8 @@ void orr_raft_lease_carry(OrrNode *node, OrrTime until);
 void orr_raft_lease_drop(OrrNode *node);
 /* Call it when the map has changed. */
 void orr_raft_lease_follow(OrrNode *node);
+/* The primary of the shard proposes its node timeout as the length of the shard's leases. */
+void orr_raft_lease_tend_length(OrrNode *node, const OrrClusterShard *shard);
 bool orr_raft_lease_is_held(OrrNode *node);
 /* True once a majority has no grant left for the shards that were fenced up to `index`. Until
  * then the node asks the voters. */

@@ -17,6 +17,8 @@
  *   the primary has had a lease. All earlier primaries have then stopped for good.
  * - A primary counts no lease from the moment at which it sends its consent to a planned
  *   failover until it has applied the end of that consent (tests/models/handover.pml).
+ * - The log has the length of each shard's leases, and its primary changes that. Those rules
+ *   are in tests/models/lease_length.pml.
  *
  * Source: Gray and Cheriton, "Leases", SOSP 1989.
  */
@@ -32,13 +34,14 @@
 typedef struct Grant {
     OrrId shard;
     OrrId holder;
+    OrrTime at;
     OrrTime until;
 } Grant;
 
 static OrrTime
-longest_ns(const OrrNode *node)
+longest_ns(const OrrNode *node, const OrrClusterShard *shard)
 {
-    return (OrrTime)node->consensus->map->lease_ms * ORR_NS_PER_MS;
+    return (OrrTime)orr_cluster_map_lease_ms(node->consensus->map, shard) * ORR_NS_PER_MS;
 }
 
 static bool
@@ -86,11 +89,11 @@ has_other_holder(const OrrNode *node, const OrrClusterShard *shard, const OrrId 
     if (shard->settled || ORR_PLANTED(&node->config.settings, NO_LEASE)) {
         return false;
     }
-    if (grant->until > node->now.mono_ns && !orr_id_equal(&grant->holder, asker) &&
-        !has_stopped(node, &grant->holder, shard)) {
+    if (MIN(grant->until, grant->at + longest_ns(node, shard)) > node->now.mono_ns &&
+        !orr_id_equal(&grant->holder, asker) && !has_stopped(node, &grant->holder, shard)) {
         return true;
     }
-    return node->now.mono_ns < self->since + longest_ns(node) &&
+    return node->now.mono_ns < self->since + longest_ns(node, shard) &&
            (orr_id_is_none(earlier) ||
             (!orr_id_equal(earlier, asker) && !has_stopped(node, earlier, shard)));
 }
@@ -122,11 +125,12 @@ grant_lease(OrrNode *node, const OrrMember *primary, const OrrPulseLog *request,
         return;
     }
     answer->reign = shard->reign;
-    answer->lease_ms = MIN(request->lease_ms, map->lease_ms);
+    answer->lease_ms = MIN(request->lease_ms, orr_cluster_map_lease_ms(map, shard));
     grant = orr_cluster_map_add(node->consensus->lease.grants, &shard->record.shard);
     grant->until = MAX(orr_id_equal(&grant->holder, &primary->id) ? grant->until : 0,
                        node->now.mono_ns + (OrrTime)answer->lease_ms * ORR_NS_PER_MS);
     grant->holder = primary->id;
+    grant->at = node->now.mono_ns;
 }
 
 static bool
@@ -199,7 +203,8 @@ static void
 take_answer(OrrNode *node, OrrTime sent_ns, const OrrId *voter, const OrrPulseLog *answer)
 {
     OrrRaftLease *self = &node->consensus->lease;
-    OrrTime length = (OrrTime)answer->lease_ms * ORR_NS_PER_MS;
+    OrrTime length = MIN((OrrTime)answer->lease_ms * ORR_NS_PER_MS,
+                         node->context.lease_length.own_ns); /* ANSWER_CAPPED */
     OrrConsensusPeer *peer;
 
     if (answer->disk == 0 || answer->id != pulse_of(node).id ||
@@ -350,19 +355,61 @@ orr_raft_lease_carry(OrrNode *node, OrrTime until)
     self->older_until = MAX(self->older_until, until);
 }
 
-/* Leases get longer only when the log has the new length, which restarted voters wait for. */
+/* The present lease serves only until the voters have granted a shorter one (SHORTER_DROPS). */
+static void
+replace_longer_lease(OrrNode *node)
+{
+    OrrRaftLease *self = &node->consensus->lease;
+    OrrTime until = MAX(self->older_until, self->until);
+
+    orr_raft_lease_drop(node);
+    self->older_until = until;
+    self->hurry_at = node->now.mono_ns;
+}
+
+/* Leases get longer only when the log has the new length (LONGER_APPLIED), and when no entry is
+ * under way that shortens them (PROPOSAL_CAPS). */
 static void
 set_lengths(OrrNode *node)
 {
     const OrrConsensus *self = node->consensus;
+    const OrrLogRequest *request = orr_log_request_find(node, ORR_MAP_ENTRY_LEASE, NULL);
     OrrLeaseLength *length = &node->context.lease_length;
     OrrTime wanted = orr_lease_length_wanted(&node->context);
+    OrrTime before = length->own_ns;
 
     if (self->joined) {
-        length->own_ns = MIN(wanted, longest_ns(node));
-        length->longest_ns = MAX(wanted, longest_ns(node));
+        OrrTime logged =
+            longest_ns(node, orr_cluster_map_shard(self->map, &orr_node_self(node)->shard->id));
+        OrrTime proposed =
+            request != NULL ? (OrrTime)request->entry.number * ORR_NS_PER_MS : logged;
+
+        length->own_ns = MIN(wanted, MIN(logged, proposed));
+        length->longest_ns = MAX(wanted, logged);
     } else if (self->phase != ORR_PHASE_LOG && self->saved.needs_log) {
         length->own_ns = length->longest_ns = wanted;
+    }
+    if (length->own_ns < before) {
+        replace_longer_lease(node);
+    }
+}
+
+/* The request has no time limit, because its entry may take effect at any time before its
+ * verdict. */
+void
+orr_raft_lease_tend_length(OrrNode *node, const OrrClusterShard *shard)
+{
+    OrrTime wanted = orr_lease_length_wanted(&node->context);
+    OrrTime logged = longest_ns(node, shard);
+    bool may_shorten = shard->settled && node->context.lease_length.own_ns <= wanted &&
+                       node->consensus->lease.older_until <= node->now.mono_ns;
+
+    if (!shard->fenced && (wanted > logged || (wanted < logged && may_shorten)) &&
+        orr_log_request_find(node, ORR_MAP_ENTRY_LEASE, NULL) == NULL) {
+        OrrLogRequest *request = orr_log_request_add(node, ORR_MAP_ENTRY_LEASE);
+
+        request->entry.number = (uint64_t)(wanted / ORR_NS_PER_MS);
+        request->until = ORR_NEVER;
     }
 }
 

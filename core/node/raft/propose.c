@@ -87,7 +87,9 @@ request_owners(OrrNode *node, const OrrMapChange *change)
         request->entry.subject = change->claims[i].shard;
     }
     /* A fence takes up to a lease length, and the verdict on the dead shard may be late. */
-    request->until += node->context.lease_length.longest_ns;
+    request->until +=
+        MAX(node->context.lease_length.longest_ns,
+            (OrrTime)orr_cluster_map_longest_lease_ms(node->consensus->map) * ORR_NS_PER_MS);
     return request;
 }
 
@@ -298,7 +300,6 @@ void
 orr_consensus_do_duties(OrrNode *node)
 {
     const OrrClusterShard *shard = orr_consensus_led_shard(node);
-    uint64_t wanted_ms = (uint64_t)(orr_lease_length_wanted(&node->context) / ORR_NS_PER_MS);
 
     orr_failover_tend_consent(node);
     if (shard == NULL) {
@@ -309,8 +310,6 @@ orr_consensus_do_duties(OrrNode *node)
     } else if (!shard->settled && orr_raft_lease_is_held(node)) {
         request_once(node, ORR_MAP_ENTRY_SERVING, shard->reign);
     }
-    if (wanted_ms > node->consensus->map->lease_ms) {
-        request_once(node, ORR_MAP_ENTRY_LEASE, wanted_ms);
-    }
+    orr_raft_lease_tend_length(node, shard);
     orr_raft_tend_ranges(node);
 }

@@ -203,7 +203,8 @@ void
 orr_voters_end_joint(OrrNode *node)
 {
     OrrConsensus *self = node->consensus;
-    OrrTime end_ns = self->joint_at + (OrrTime)self->map->lease_ms * ORR_NS_PER_MS;
+    OrrTime end_ns =
+        self->joint_at + (OrrTime)orr_cluster_map_longest_lease_ms(self->map) * ORR_NS_PER_MS;
 
     if (self->map->voters.joint && orr_raft_status(self->log.raft).role == ORR_RAFT_LEADER &&
         (node->now.mono_ns >= end_ns || have_all_renewed(node)) &&

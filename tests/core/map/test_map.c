@@ -111,7 +111,7 @@ test_tickets_count_once(void)
     T_EQ(apply(map, early), ORR_MAP_ENTRY_VOID);
 
     T_EQ(shard_of(map, 1)->record.epoch, 2);
-    T_EQ(map->lease_ms, 0);
+    T_EQ(shard_of(map, 1)->lease_ms, 0);
 }
 
 /* After a restart, nothing that the previous process sent has an effect, not even its JOIN. */
@@ -350,7 +350,42 @@ test_bytes_are_read_or_refused(void)
     }
 }
 
+static OrrMapEntryVerdict
+change_lease(OrrClusterMap *map, uint8_t proposer, uint32_t lease_ms)
+{
+    OrrMapEntry entry = entry_of(map, proposer, ORR_MAP_ENTRY_LEASE);
+
+    entry.number = lease_ms;
+    return apply(map, entry);
+}
+
+static void
+test_only_a_settled_primary_shortens_leases(void)
+{
+    g_autoptr(OrrClusterMap) map = three_members();
+    g_autoptr(OrrClusterMap) copy = orr_cluster_map_new();
+    g_autoptr(GByteArray) bytes = g_byte_array_new();
+    OrrMapEntry serving;
+
+    map->lease_ms = 2000;
+    T_EQ(change_lease(map, 1, 9000), ORR_MAP_ENTRY_ACCEPTED);
+    T_EQ(change_lease(map, 3, 1000), ORR_MAP_ENTRY_OUTDATED);
+    T_EQ(apply(map, entry_of(map, 3, ORR_MAP_ENTRY_PRIMARY)), ORR_MAP_ENTRY_ACCEPTED);
+    T_EQ(change_lease(map, 3, 1000), ORR_MAP_ENTRY_OUTDATED);
+    T_EQ(orr_cluster_map_longest_lease_ms(map), 9000);
+
+    serving = entry_of(map, 3, ORR_MAP_ENTRY_SERVING);
+    serving.number = shard_of(map, 1)->reign;
+    T_EQ(apply(map, serving), ORR_MAP_ENTRY_ACCEPTED);
+    T_EQ(change_lease(map, 3, 1000), ORR_MAP_ENTRY_ACCEPTED);
+    orr_cluster_map_encode(map, bytes);
+    T_REQUIRE(orr_cluster_map_decode(copy, orr_bytes(bytes->data, bytes->len)));
+    T_EQ(orr_cluster_map_lease_ms(copy, shard_of(copy, 1)), 1000);
+    T_EQ(orr_cluster_map_lease_ms(copy, shard_of(copy, 2)), 2000);
+}
+
 static const Test tests[] = {
+    TEST(test_only_a_settled_primary_shortens_leases),
     TEST(test_tickets_count_once),
     TEST(test_join_voids_the_previous_process),
     TEST(test_newcomer_takes_no_owned_slots),
