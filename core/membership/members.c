@@ -215,7 +215,7 @@ orr_members_new(const OrrSettings *settings, const OrrId *self, const OrrId *sha
     members->self = add_member(members, 0, &record);
     orr_members_set_capabilities(members->self, UINT64_MAX,
                                  settings->bus_extensions
-                                     ? ORR_CAN_ALL |
+                                     ? ORR_CAN_ALL | ORR_CAN_QUIESCE |
                                            (settings->hash_slot_by == ORR_HASH_SLOT_BY_FIELD
                                                 ? ORR_CAN_HASH_BY_FIELD
                                                 : ORR_CAN_HASH_BY_KEY)

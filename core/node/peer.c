@@ -8,6 +8,7 @@
 #include "node/data/copies.h"
 #include "node/lww/client_lww.h"
 #include "node/lww/lww_node.h"
+#include "node/lww/quiesce.h"
 #include "node/moves/keys/move.h"
 #include "node/rebalance/rebalance.h"
 
@@ -516,6 +517,8 @@ on_move(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *o
     } else if (message->type == ORR_MESSAGE_LWW_READ ||
                message->type == ORR_MESSAGE_LWW_VERSIONS) {
         orr_reads_on_message(node, peer, message);
+    } else if (message->type == ORR_MESSAGE_QUIESCE || message->type == ORR_MESSAGE_QUIESCED) {
+        orr_quiesce_on_message(node, peer, message, out);
     } else if (message->type == ORR_MESSAGE_MOVE_TAKE &&
                (message->move.flags & ORR_TAKE_DRAINED) != 0) {
         orr_node_give_back(node, peer, &message->move, out);

@@ -80,6 +80,8 @@ static const struct {
     [ORR_MESSAGE_LWW_VERSIONS] = {"lww-versions", ORR_BODY_MOVE},
     [ORR_MESSAGE_RAFT] = {"raft", ORR_BODY_MOVE},
     [ORR_MESSAGE_RAFT_DATA] = {"raft-data", ORR_BODY_MOVE},
+    [ORR_MESSAGE_QUIESCE] = {"quiesce", ORR_BODY_MOVE},
+    [ORR_MESSAGE_QUIESCED] = {"quiesced", ORR_BODY_MOVE},
 };
 
 const char *

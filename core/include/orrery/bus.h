@@ -72,6 +72,7 @@ ORR_BEGIN_DECLS
 /* A node announces its `hash-slot-by` with one of these. Earlier releases have neither. */
 #define ORR_CAN_HASH_BY_KEY (UINT64_C(1) << 7)
 #define ORR_CAN_HASH_BY_FIELD (UINT64_C(1) << 8)
+#define ORR_CAN_QUIESCE (UINT64_C(1) << 9) /* can read ORR_MESSAGE_QUIESCE... */
 /* The capabilities that this release has with any coordination. */
 #define ORR_CAN_ALL                                                                            \
     (ORR_CAN_READ_FIELDS | ORR_CAN_READ_EXTRAS | ORR_CAN_READ_CLAIMS | ORR_CAN_MOVE_RANGES |   \
@@ -158,6 +159,9 @@ typedef enum OrrMessageType {
     /* The log of the cluster map: node/raft/. Only for members with ORR_CAN_RAFT. */
     ORR_MESSAGE_RAFT,      /* fits a datagram, and uses the CONTROL lane */
     ORR_MESSAGE_RAFT_DATA, /* the same content, if it is larger */
+    /* These precede CLUSTER FORGET of an lww member. They need ORR_CAN_QUIESCE. */
+    ORR_MESSAGE_QUIESCE,  /* The receiver is to pause its writes and pass them on. */
+    ORR_MESSAGE_QUIESCED, /* Another member of the sender's shard has all its writes. */
     ORR_MESSAGE_TYPES,
 } OrrMessageType;
 

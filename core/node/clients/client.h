@@ -109,8 +109,9 @@ typedef struct OrrClient {
     /* waiting */
     OrrClientWait waiting;
     OrrTime wait_until;
-    OrrTime park_until; /* WAITS_FOR_KEY: no longer than this, however often; or 0 */
-    bool wait_refused;  /* CLIENT UNBLOCK ERROR */
+    OrrTime park_until;  /* WAITS_FOR_KEY: no longer than this, however often; or 0 */
+    OrrTime quiesced_in; /* The subject of its FORGET has answered in the wait with this end. */
+    bool wait_refused;   /* CLIENT UNBLOCK ERROR */
     uint32_t wait_replicas;
     uint64_t wait_offset;
 } OrrClient;
@@ -246,6 +247,8 @@ void orr_owed_free(OrrOwed *owed);
 /* The command that is being judged or run is read again later: a key of it is under way. False:
  * that has lasted long enough, and it is to be answered. */
 bool orr_client_park(OrrNode *node, OrrClient *client);
+/* A command is parked for this long at most. */
+OrrTime orr_client_park_ns(const OrrNode *node);
 /* When the present command was first parked; now, if it was not. */
 OrrTime orr_client_parked_at(const OrrNode *node, const OrrClient *client);
 /* At the end of the step the client gets `reply`, and `requests` run as if it had sent them

@@ -7,6 +7,7 @@
 
 #include "node/clients/bytes_key.h"
 #include "node/clients/forward.h"
+#include "node/clients/transaction.h"
 
 #define PARK_MAX (2 * ORR_NS_PER_S) /* then the client is told to try again itself */
 
@@ -38,15 +39,23 @@ new_answers(void)
 
 /* Parking */
 
+OrrTime
+orr_client_park_ns(const OrrNode *node)
+{
+    return MIN(PARK_MAX, node->config.settings.node_timeout_ns);
+}
+
 bool
 orr_client_park(OrrNode *node, OrrClient *client)
 {
     if (orr_forward_is_guest(node, client)) {
         return false; /* whoever forwarded it asks again */
     }
+    if (orr_transaction_is_running(client)) {
+        return false; /* EXEC has run the commands before this one. */
+    }
     if (client->park_until == 0) {
-        client->park_until =
-            node->now.mono_ns + MIN(PARK_MAX, node->config.settings.node_timeout_ns);
+        client->park_until = node->now.mono_ns + orr_client_park_ns(node);
     }
     if (node->now.mono_ns >= client->park_until) {
         client->park_until = 0;
@@ -60,9 +69,8 @@ orr_client_park(OrrNode *node, OrrClient *client)
 OrrTime
 orr_client_parked_at(const OrrNode *node, const OrrClient *client)
 {
-    return client->park_until == 0
-               ? node->now.mono_ns
-               : client->park_until - MIN(PARK_MAX, node->config.settings.node_timeout_ns);
+    return client->park_until == 0 ? node->now.mono_ns
+                                   : client->park_until - orr_client_park_ns(node);
 }
 
 static void

@@ -8,6 +8,7 @@
 #include "node/base/coordinator.h"
 #include "node/cluster/other_settings.h"
 #include "node/commands/command_cluster.h"
+#include "node/lww/quiesce.h"
 
 #define NAMED_MAX 64u /* in an error */
 
@@ -143,7 +144,9 @@ forget(OrrCommandContext *context, OrrMember *member)
     switch (leave) {
     case LEAVE_NOW:
     case LEAVE_BY_ITSELF:
-        propose(context, &change);
+        if (!orr_quiesce_must_wait(node, orr_command_client(context), member)) {
+            propose(context, &change);
+        }
         break;
     case LEAVE_LATER:
         if (!orr_client_park(node, orr_command_client(context))) {

@@ -127,7 +127,6 @@ orr_cluster_replicate(OrrCommandContext *context)
     }
     /* A new node is the primary of its shard only when this node has applied its entry. */
     if (node->consensus != NULL && member->shard->epoch == 0 &&
-        !orr_transaction_is_running(orr_command_client(context)) &&
         orr_client_park(node, orr_command_client(context))) {
         return;
     }

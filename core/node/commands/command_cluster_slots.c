@@ -288,7 +288,7 @@ may_have_old_map(OrrCommandContext *context, const GArray *claims)
         !gives_up_own_slots(node, claims)) {
         return false;
     }
-    if (orr_transaction_is_running(client) || !orr_client_park(node, client)) {
+    if (!orr_client_park(node, client)) {
         orr_reply_error(context->reply,
                         "TRYAGAIN This node does not serve, so it may have lost the slots");
     }

@@ -129,7 +129,7 @@ awaits_rollback(OrrCommandContext *context, uint16_t slot, const OrrId *target)
         !orr_abandoned_is_outdated(node->moves, slot, target) && !is_unknown) {
         return false;
     }
-    if (orr_transaction_is_running(client) || !orr_client_park(node, client)) {
+    if (!orr_client_park(node, client)) {
         orr_reply_error(context->reply,
                         is_unknown
                             ? "TRYAGAIN A shard has yet to say whether it has keys of the "
@@ -148,8 +148,7 @@ awaits_late_clients(OrrCommandContext *context, uint16_t slot)
     OrrClient *client = orr_command_client(context);
 
     return orr_open_find(node->moves, slot) == NULL &&
-           orr_node_has_returned(node, slot, ORR_WHOLE_SLOT) &&
-           !orr_transaction_is_running(client) && orr_client_park(node, client);
+           orr_node_has_returned(node, slot, ORR_WHOLE_SLOT) && orr_client_park(node, client);
 }
 
 /* NODE needs no new owner, and only closes the move. */

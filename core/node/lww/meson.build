@@ -9,6 +9,7 @@ core_sources += files(
   'lww_node.c',
   'moves.c',
   'prepare.c',
+  'quiesce.c',
   'status.c',
   'storage.c',
   'writes.c',
