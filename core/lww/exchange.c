@@ -254,11 +254,7 @@ is_unshared(const OrrLww *self, const OrrStamp *stamp)
         !orr_id_equal(&stamp->node, &self->config.self) || orr_marks_have(self->stable, stamp);
 
     for (guint i = 0; i < self->peers->len && !is_shared; i++) {
-        const Peer *peer = lww_peer_at(self, i);
-
-        is_shared = orr_marks_have(peer->seen, stamp) ||
-                    (stamp->incarnation == self->clock.last.incarnation &&
-                     orr_mark_of(stamp) <= peer->acked);
+        is_shared = orr_marks_have(lww_peer_at(self, i)->seen, stamp);
     }
     return !is_shared;
 }

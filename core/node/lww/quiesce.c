@@ -9,6 +9,8 @@
  * Both messages name the client in `number`, and its wait in `version`. */
 #include "node/lww/quiesce.h"
 
+#include "node/lww/inside.h"
+
 #define ASK_AGAIN (5 * ORR_NS_PER_MS)
 
 static void
@@ -40,9 +42,14 @@ static void
 on_request(OrrNode *node, const OrrMember *peer, const OrrMove *request, OrrEffects *out)
 {
     if (node->era.kind->merges && !node->role.forgotten) {
+        uint64_t position = node->era.kind->position(node);
+
         node->leaving.quiesced_until = node->now.mono_ns + orr_client_park_ns(node);
         orr_clients_pause(node, node->leaving.quiesced_until, true);
         node->era.kind->ask_acks(node, out);
+        if (node->era.kind->holders(node, position).copies > 0) {
+            node->lww.inside->drained_at = position;
+        }
     }
     if (!orr_node_is_passing_on_writes(node)) {
         send(node, peer, ORR_MESSAGE_QUIESCED,

@@ -305,7 +305,8 @@ list_item(void *context, const OrrLwwName *name, const OrrVersioned *value)
 }
 
 /* The deletes that end a drain are no client's writes, and the moves have carried all before
- * them. */
+ * them. A member that has quiesced has passed on its writes, though no heartbeat says so yet.
+ */
 static void
 list_unshared(OrrNode *node)
 {
