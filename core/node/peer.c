@@ -518,7 +518,7 @@ on_move(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *o
                message->type == ORR_MESSAGE_LWW_VERSIONS) {
         orr_reads_on_message(node, peer, message);
     } else if (message->type == ORR_MESSAGE_QUIESCE || message->type == ORR_MESSAGE_QUIESCED) {
-        orr_quiesce_on_message(node, peer, message, out);
+        orr_quiesce_on_message(node, peer, message);
     } else if (message->type == ORR_MESSAGE_MOVE_TAKE &&
                (message->move.flags & ORR_TAKE_DRAINED) != 0) {
         orr_node_give_back(node, peer, &message->move, out);

@@ -120,9 +120,6 @@ orr_node_set_forgotten(OrrNode *node, bool forgotten, OrrEffects *out)
         if (forgotten) {
             list_stranded_writes(node, out);
         }
-        if (node->data.paused_until == node->leaving.quiesced_until) {
-            node->data.paused_until = 0; /* The clients can now turn to other members. */
-        }
         orr_node_note_exclusion(node);
         node->role.forgotten = forgotten;
         /* An admission ends the ban. The node may apply its FORGET from the log only later. */

@@ -5,10 +5,9 @@
 #include <orrery/node.h>
 
 typedef struct OrrLeaving {
-    OrrTime until;          /* hands over, for that long at most; 0: it does not leave */
-    OrrTime again_at;       /* the next look at the replicas */
-    OrrTime tell_at;        /* the next word to the one that is to take over */
-    OrrTime quiesced_until; /* A pause of the clients with this end precedes a FORGET. */
+    OrrTime until;    /* hands over, for that long at most; 0: it does not leave */
+    OrrTime again_at; /* the next look at the replicas */
+    OrrTime tell_at;  /* the next word to the one that is to take over */
 } OrrLeaving;
 
 /* True while the voters change, or if this node has the only vote of a Raft log. */

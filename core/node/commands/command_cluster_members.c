@@ -3,6 +3,7 @@
 #include "election/fitness.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_cluster.h"
+#include "node/lww/quiesce.h"
 #include "node/moves/ranges/ranges.h"
 
 /* The port and, if it is not said, the one 10000 above it; false: no numbers, and the client is
@@ -137,6 +138,10 @@ orr_cluster_replicate(OrrCommandContext *context)
     if (member->shard != orr_node_self(node)->shard && keeps_last_copy(context)) {
         return;
     }
+    if (member->shard != orr_node_self(node)->shard && !orr_node_is_primary(node) &&
+        !orr_quiesce_self(node) && orr_client_park(node, orr_command_client(context))) {
+        return;
+    }
     orr_cluster_trace_admin(context);
     status = orr_node_prepare_replicate(node, &member->id, &change, node->out);
     if (status == ORR_OK) {
@@ -260,7 +265,8 @@ orr_cluster_reset(OrrCommandContext *context)
     }
     client = orr_command_client(context);
     /* Just after a failover, the former primary may still have the only vote. */
-    if (!orr_node_is_primary(node) && orr_node_is_needed_as_voter(node) &&
+    if (!orr_node_is_primary(node) &&
+        (!orr_quiesce_self(node) || orr_node_is_needed_as_voter(node)) &&
         orr_client_park(node, client)) {
         return;
     }

@@ -4,6 +4,7 @@
 #include "node/data/copies.h"
 #include "node/lww/client_lww.h"
 #include "node/lww/inside.h"
+#include "node/lww/quiesce.h"
 
 #define REACH_NS (2 * ORR_NS_PER_S) /* two heartbeats of a member */
 
@@ -328,6 +329,9 @@ settle(OrrNode *node, OrrEffects *out)
     if (node->lww.inside != NULL) {
         orr_era_list_unshared_writes(node);
     }
+    if (node->role.forgotten) {
+        orr_quiesce_end(node);
+    }
     if (orr_node_lww_settle(node, moves_keys, out)) {
         orr_node_lead_or_follow(node, out);
     }
@@ -342,6 +346,7 @@ forget(OrrNode *node)
     if (node->lww.machine != NULL && node->lww.inside->started) {
         orr_era_list_before_drop(node);
     }
+    orr_quiesce_end(node);
     orr_node_lww_free(node);
     orr_node_lww_configure(node);
     if (node->lww.inside != NULL) {

@@ -1,4 +1,4 @@
-/* quiesce.c - an lww member passes on its last writes before it is forgotten.
+/* quiesce.c - an lww member passes on its last writes before it leaves its shard.
  *
  * A member accepts writes until it hears of its CLUSTER FORGET, but the others refuse its
  * frames from the moment at which they hear of it. So the node that gets the command first
@@ -14,11 +14,11 @@
 #define ASK_AGAIN (5 * ORR_NS_PER_MS)
 
 static void
-send(OrrNode *node, const OrrMember *to, OrrMessageType type, OrrMove move, OrrEffects *out)
+send(OrrNode *node, const OrrMember *to, OrrMessageType type, uint64_t client, uint64_t wait)
 {
-    OrrMessage message = {.type = type, .move = move};
+    OrrMessage message = {.type = type, .move = {.number = client, .version = wait}};
 
-    orr_sender_send(&node->sender, out, &to->address, &message);
+    orr_sender_send(&node->sender, node->out, &to->address, &message);
 }
 
 bool
@@ -33,42 +33,47 @@ orr_quiesce_must_wait(OrrNode *node, OrrClient *client, const OrrMember *member)
         return false;
     }
     client->wait_until = MIN(client->wait_until, node->now.mono_ns + ASK_AGAIN);
-    send(node, member, ORR_MESSAGE_QUIESCE,
-         (OrrMove){.number = client->id, .version = (uint64_t)client->park_until}, node->out);
+    send(node, member, ORR_MESSAGE_QUIESCE, client->id, (uint64_t)client->park_until);
     return true;
 }
 
-static void
-on_request(OrrNode *node, const OrrMember *peer, const OrrMove *request, OrrEffects *out)
+bool
+orr_quiesce_self(OrrNode *node)
 {
-    if (node->era.kind->merges && !node->role.forgotten) {
-        uint64_t position = node->era.kind->position(node);
+    const OrrEraKind *kind = node->era.kind;
 
-        node->leaving.quiesced_until = node->now.mono_ns + orr_client_park_ns(node);
-        orr_clients_pause(node, node->leaving.quiesced_until, true);
-        node->era.kind->ask_acks(node, out);
-        if (node->era.kind->holders(node, position).copies > 0) {
-            node->lww.inside->drained_at = position;
-        }
+    if (!kind->merges || node->role.forgotten) {
+        return true;
     }
-    if (!orr_node_is_passing_on_writes(node)) {
-        send(node, peer, ORR_MESSAGE_QUIESCED,
-             (OrrMove){.number = request->number, .version = request->version}, out);
+    node->lww.inside->quiesced_until = node->now.mono_ns + orr_client_park_ns(node);
+    orr_clients_pause(node, node->lww.inside->quiesced_until, true);
+    kind->ask_acks(node, node->out);
+    if (kind->holders(node, kind->position(node)).copies > 0) {
+        node->lww.inside->drained_at = kind->position(node);
+    }
+    return !orr_node_is_passing_on_writes(node);
+}
+
+void
+orr_quiesce_end(OrrNode *node)
+{
+    if (node->lww.inside != NULL && node->data.paused_until != 0 &&
+        node->data.paused_until == node->lww.inside->quiesced_until) {
+        orr_clients_unpause(node);
     }
 }
 
 void
-orr_quiesce_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *message,
-                       OrrEffects *out)
+orr_quiesce_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *message)
 {
-    OrrClient *client;
+    const OrrMove *wait = &message->move;
+    OrrClient *client = orr_client_find(node, wait->number);
 
     if (message->type == ORR_MESSAGE_QUIESCE) {
-        on_request(node, peer, &message->move, out);
-        return;
-    }
-    client = orr_client_find(node, message->move.number);
-    if (client != NULL && (uint64_t)client->park_until == message->move.version) {
+        if (orr_quiesce_self(node)) {
+            send(node, peer, ORR_MESSAGE_QUIESCED, wait->number, wait->version);
+        }
+    } else if (client != NULL && (uint64_t)client->park_until == wait->version) {
         client->quiesced_in = client->park_until;
         orr_node_unpark(node);
     }
