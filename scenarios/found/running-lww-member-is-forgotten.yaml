@@ -12,7 +12,7 @@ version: 1
 source: a trial on real nodes
 shows: a member accepts writes until it hears that it is forgotten
 holds: no acknowledged write is lost
-seed: 1
+seed: 2
 run: 8s
 cluster:
   nodes: n1..n6

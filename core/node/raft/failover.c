@@ -54,6 +54,9 @@ orr_failover_tend_consent(OrrNode *node)
     const OrrClusterShard *shard = orr_consensus_led_shard(node);
     OrrLogRequest *request = orr_log_request_find(node, ORR_MAP_ENTRY_CONSENT, NULL);
 
+    /* The pause may stem from a longer node timeout. */
+    node->role.paused_until = MIN(
+        node->role.paused_until, node->now.mono_ns + 2 * node->context.lease_length.longest_ns);
     self->yields = orr_consensus_yields(node);
     if (self->yields) { /* clients also wait for the withdrawal */
         node->role.renewing_until = node->now.mono_ns + 2 * orr_heartbeat_ns(&node->context);
