@@ -5,9 +5,10 @@
  *                ^ ^ further faults strike near these moments
  *                                                       ^ the primary is taken away
  *
- * Each part may be missing. The last one shows what the other copies have missed. In a small
- * run the long fault always hits a replica, and the primary goes just as that fault ends. A
- * dense run has no episodes: it repeats a few commands among faults that overlap. In an
+ * Each part may be missing. The last one shows what the other copies have missed. In a relay, a
+ * second member is cut off before the first returns, while members restart or fail over. In a
+ * small run the long fault always hits a replica, and the primary goes just as that fault ends.
+ * A dense run has no episodes: it repeats a few commands among faults that overlap. In an
  * unattended run a node dies during an operation, and then nothing happens for a long time.
  */
 #include "draw.h"
@@ -84,7 +85,7 @@ static void
 add_some_rows(Timeline *self, const SimHuntFeature *feature)
 {
     for (const SimHuntRow *row = feature->rows; row->weight != 0; row++) {
-        if (sim_templates_chance(&self->draw->templates, 60) || feature->part == HUNT_DEATH) {
+        if (sim_templates_chance(&self->draw->templates, 60) || feature->part >= HUNT_DEATH) {
             g_ptr_array_add(self->rows[feature->part], (gpointer)(uintptr_t)row);
         }
     }
@@ -314,6 +315,30 @@ draw_episode(Timeline *self, unsigned begin_ms)
     return end_ms;
 }
 
+/* The member that returns meets the others without the one that knows most. Returns the time at
+ * which the second cut ends. */
+static unsigned
+draw_relay(Timeline *self, unsigned begin_ms)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    unsigned first_ms = draw_between_ms(draw, 20, (draw->traits & HUNT_LWW) != 0 ? 400 : 100);
+    unsigned second_ms = draw_between_ms(draw, 100, 300);
+    unsigned swap_ms = begin_ms + first_ms - sim_templates_below(templates, first_ms / 2 + 1);
+    unsigned shard = sim_templates_chance(templates, 50) ? draw->home : draw->away;
+
+    sim_draw_aim_at(draw, shard);
+    sim_draw_choose_replica(draw, shard);
+    draw_command(self, HUNT_RELAY_CUT, "{replica}", begin_ms, first_ms, NULL);
+    for (unsigned i = sim_templates_number(templates, "{1|2|3|4}"); i > 0; i--) {
+        draw_command(self, HUNT_RELAY_STEP, "{{primary}|{member}}",
+                     begin_ms + sim_templates_below(templates, first_ms), 0, NULL);
+    }
+    draw_command(self, HUNT_RELAY_CUT, "{{primary}|{primary}|{member}}", swap_ms, second_ms,
+                 NULL);
+    return swap_ms + second_ms;
+}
+
 /* A replica is away while something changes, and is elected before it has caught up. Returns
  * the time at which it is back. */
 static unsigned
@@ -423,8 +448,13 @@ draw_episodes(Timeline *self)
     unsigned at_ms = FIRST_MS;
 
     while (count-- > 0) {
-        unsigned end_ms =
-            is_small(draw) ? draw_small_episode(self, at_ms) : draw_episode(self, at_ms);
+        bool is_relay =
+            (draw->traits & HUNT_REPLICAS) != 0 && sim_templates_chance(&draw->templates, 20);
+        unsigned end_ms = is_relay         ? draw_relay(self, at_ms)
+                          : is_small(draw) ? draw_small_episode(self, at_ms)
+                                           : draw_episode(self, at_ms);
+
+        count += is_relay; /* A relay takes the place of no other episode. */
 
         at_ms = overlaps ? at_ms + draw_between_ms(draw, 0, 150)
                          : end_ms + draw_between_ms(draw, 50, 400);

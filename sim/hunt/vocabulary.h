@@ -98,7 +98,9 @@ typedef enum SimHuntPart {
     HUNT_OPERATION,
     HUNT_DEPOSITION,
     HUNT_TRIGGER,
-    HUNT_DEATH,
+    HUNT_DEATH, /* Every run has all rows of this part and the following ones. */
+    HUNT_RELAY_CUT,
+    HUNT_RELAY_STEP,
     HUNT_PARTS,
 } SimHuntPart;
 

@@ -380,6 +380,23 @@ static const SimHuntRow depositions[] = {
     {0},
 };
 
+static const SimHuntRow relay_cuts[] = {
+    {3, "isolate {node}{| with its clients}" FOR, 0, 0, 0, NULL},
+    {3, "{cut|cut|hold} {node} <-> any except shard {shard}" FOR, HUNT_SHARDS, HUNT_LWW, 0,
+     NULL},
+    {5,
+     "isolate {node}" FOR "; clock {node} " JUMP "  for {long}; kill {node}  restart after 0s",
+     HUNT_LWW, 0, 0, NULL},
+    {0},
+};
+
+static const SimHuntRow relay_steps[] = {
+    {5, "failover {replica}", HUNT_REPLICAS | HUNT_PRIMARY, 0, 0, NULL},
+    {2, "restart {node}", 0, 0, 0, NULL},
+    {3, "kill {node}  restart after 0s", 0, 0, 0, NULL},
+    {0},
+};
+
 /* The node stays down until the run settles. */
 static const SimHuntRow deaths[] = {
     {3, "kill {node}", 0, 0, 0, NULL},
@@ -446,6 +463,8 @@ const SimHuntFeature sim_hunt_features[] = {
     {8, HUNT_OPERATION, voter_changes, HUNT_TUNABLE},
     {8, HUNT_FAULT, addresses, 0},
     {100, HUNT_DEATH, deaths, HUNT_UNATTENDED},
+    {100, HUNT_RELAY_CUT, relay_cuts, HUNT_REPLICAS},
+    {100, HUNT_RELAY_STEP, relay_steps, HUNT_REPLICAS},
     {25, HUNT_OPERATION, maintenance, HUNT_SMALL | HUNT_TUNABLE},
     {0},
 };
