@@ -320,6 +320,7 @@ send_beat(OrrLww *self, Peer *peer)
 void
 orr_lww_beat(OrrLww *self)
 {
+    self->is_leaving &= self->now.mono_ns < self->leaves_until;
     self->cache.hurry_beats -= self->cache.hurry_beats > 0;
     self->beat_at = self->now.mono_ns +
                     (self->cache.hurry_beats > 0 || self->is_leaving ? HURRY_NS : BEAT_NS);
@@ -339,8 +340,9 @@ orr_lww_beat(OrrLww *self)
 /* Leaving */
 
 void
-orr_lww_begin_leave(OrrLww *lww, OrrNow now)
+orr_lww_begin_leave(OrrLww *lww, OrrNow now, OrrTime until)
 {
+    lww->leaves_until = MAX(lww->leaves_until, until);
     if (!lww->is_leaving) {
         lww->is_leaving = true;
         orr_marks_copy(lww->to_pass_on, lww->seen);

@@ -52,8 +52,9 @@ bool orr_lww_token_has(OrrLww *lww, OrrBytes token, OrrBytes seen);
 /* A member that leaves */
 
 /* From now on the member acknowledges operations only in heartbeats, which say that it leaves.
- * So no other member relies on it for more than it has at this moment. */
-void orr_lww_begin_leave(OrrLww *lww, OrrNow now);
+ * So no other member relies on it for more than it has at this moment. If it is still there at
+ * the time `until`, it stays. */
+void orr_lww_begin_leave(OrrLww *lww, OrrNow now, OrrTime until);
 /* True if `member` has all operations of third members that this one had at that moment. */
 bool orr_lww_has_passed_on(const OrrLww *lww, const OrrId *member);
 bool orr_lww_is_leaving(const OrrLww *lww, const OrrId *member);

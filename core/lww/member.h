@@ -215,6 +215,7 @@ struct OrrLww {
     bool is_known;   /* some peer has accepted this incarnation */
     GByteArray *stored_marks;
     bool had_stale_peer; /* Some peer had such operations before this start. */
+    OrrTime leaves_until;
     bool is_leaving;
     bool is_unstored;  /* See orr_lww_set_unstored(). */
     Marks *to_pass_on; /* It is `seen` at the moment when the member began to leave. */

@@ -159,9 +159,9 @@ typedef enum OrrMessageType {
     /* The log of the cluster map: node/raft/. Only for members with ORR_CAN_RAFT. */
     ORR_MESSAGE_RAFT,      /* fits a datagram, and uses the CONTROL lane */
     ORR_MESSAGE_RAFT_DATA, /* the same content, if it is larger */
-    /* These precede CLUSTER FORGET of an lww member. They need ORR_CAN_QUIESCE. */
+    /* These precede CLUSTER FORGET of a node that writes. They need ORR_CAN_QUIESCE. */
     ORR_MESSAGE_QUIESCE,  /* The receiver is to pause its writes and pass them on. */
-    ORR_MESSAGE_QUIESCED, /* Another member of the sender's shard has all its writes. */
+    ORR_MESSAGE_QUIESCED, /* `verdict` says how far the sender has got with that. */
     ORR_MESSAGE_TYPES,
 } OrrMessageType;
 

@@ -109,9 +109,11 @@ typedef struct OrrClient {
     /* waiting */
     OrrClientWait waiting;
     OrrTime wait_until;
-    OrrTime park_until;  /* WAITS_FOR_KEY: no longer than this, however often; or 0 */
-    OrrTime quiesced_in; /* The subject of its FORGET has answered in the wait with this end. */
-    bool wait_refused;   /* CLIENT UNBLOCK ERROR */
+    OrrTime park_until; /* WAITS_FOR_KEY: no longer than this, however often; or 0 */
+    /* The subject of its FORGET has given this OrrQuiescence in the wait with this end. */
+    OrrTime quiesced_in;
+    uint8_t quiescence;
+    bool wait_refused; /* CLIENT UNBLOCK ERROR */
     uint32_t wait_replicas;
     uint64_t wait_offset;
 } OrrClient;

@@ -77,12 +77,6 @@ look_at_mates(const OrrNode *node)
     return result;
 }
 
-bool
-orr_node_is_passing_on_writes(const OrrNode *node)
-{
-    return look_at_mates(node) == ORR_SHARING_UNDER_WAY;
-}
-
 /* The node calls this at each look, because the shard may change to lww while it leaves. */
 static void
 tell_mates(OrrNode *node)
@@ -133,7 +127,7 @@ has_cause_to_stay(const OrrNode *node)
     if (shard->slot_count == 0 || primary == NULL) {
         return false;
     }
-    if (orr_node_is_passing_on_writes(node)) {
+    if (look_at_mates(node) == ORR_SHARING_UNDER_WAY) {
         return true;
     }
     if (!orr_node_is_primary(node)) {

@@ -5,15 +5,14 @@
 #include <orrery/node.h>
 
 typedef struct OrrLeaving {
-    OrrTime until;    /* hands over, for that long at most; 0: it does not leave */
-    OrrTime again_at; /* the next look at the replicas */
-    OrrTime tell_at;  /* the next word to the one that is to take over */
+    OrrTime until;          /* hands over, for that long at most; 0: it does not leave */
+    OrrTime again_at;       /* the next look at the replicas */
+    OrrTime tell_at;        /* the next word to the one that is to take over */
+    OrrTime quiesced_until; /* A pause of the clients with this end is that of quiesce.c. */
 } OrrLeaving;
 
 /* True while the voters change, or if this node has the only vote of a Raft log. */
 bool orr_node_is_needed_as_voter(const OrrNode *node);
-/* True while an lww member waits until another one has all its writes. */
-bool orr_node_is_passing_on_writes(const OrrNode *node);
 OrrStatus orr_node_on_leave(OrrNode *node, OrrEffects *out);
 void orr_node_leave_time(OrrNode *node, OrrEffects *out);
 OrrTime orr_node_leave_deadline(const OrrNode *node);

@@ -144,7 +144,7 @@ forget(OrrCommandContext *context, OrrMember *member)
     switch (leave) {
     case LEAVE_NOW:
     case LEAVE_BY_ITSELF:
-        if (!orr_quiesce_must_wait(node, orr_command_client(context), member)) {
+        if (!orr_quiesce_before_forget(context, member)) {
             propose(context, &change);
         }
         break;

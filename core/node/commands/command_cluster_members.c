@@ -135,11 +135,8 @@ orr_cluster_replicate(OrrCommandContext *context)
         orr_reply_error(context->reply, "ERR I can only replicate a master, not a replica.");
         return;
     }
-    if (member->shard != orr_node_self(node)->shard && keeps_last_copy(context)) {
-        return;
-    }
-    if (member->shard != orr_node_self(node)->shard && !orr_node_is_primary(node) &&
-        !orr_quiesce_self(node) && orr_client_park(node, orr_command_client(context))) {
+    if (member->shard != orr_node_self(node)->shard &&
+        (keeps_last_copy(context) || orr_quiesce_before_replicate(context))) {
         return;
     }
     orr_cluster_trace_admin(context);
@@ -266,7 +263,7 @@ orr_cluster_reset(OrrCommandContext *context)
     client = orr_command_client(context);
     /* Just after a failover, the former primary may still have the only vote. */
     if (!orr_node_is_primary(node) &&
-        (!orr_quiesce_self(node) || orr_node_is_needed_as_voter(node)) &&
+        (orr_quiesce_self(node) != ORR_QUIESCE_DONE || orr_node_is_needed_as_voter(node)) &&
         orr_client_park(node, client)) {
         return;
     }

@@ -84,7 +84,6 @@ typedef struct OrrLwwInside {
     /* This is orr_lww_position() after a move has emptied the shard and deleted its keys, or
      * when this member has quiesced. */
     uint64_t drained_at;
-    OrrTime quiesced_until;   /* A pause of the clients with this end is that of quiesce.c. */
     uint64_t incarnation;     /* orr_lww_incarnation() at the last sync for a new one */
     uint64_t restamps_stored; /* OrrLwwView.restamped, as far as the disk has them */
 

@@ -90,7 +90,7 @@ good_copies(const OrrNode *node)
 static void
 begin_leave(OrrNode *node)
 {
-    orr_lww_begin_leave(node->lww.machine, orr_node_lww_now(node));
+    orr_lww_begin_leave(node->lww.machine, orr_node_lww_now(node), ORR_NEVER);
 }
 
 static OrrSharing

@@ -1,16 +1,24 @@
-/* quiesce.h - an lww member passes on its last writes before it leaves its shard. */
+/* quiesce.h - a node passes on its last writes before it leaves its shard. */
 #ifndef ORR_NODE_QUIESCE_H
 #define ORR_NODE_QUIESCE_H
 
 #include "node/clients/client.h"
 
-/* Returns true if the client's CLUSTER FORGET of this member waits, and will be run again. */
-bool orr_quiesce_must_wait(OrrNode *node, OrrClient *client, const OrrMember *member);
-void orr_quiesce_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *message);
-/* Pauses this member's writes for a moment. Returns false while it waits until another member
- * has them. Each message of a member wakes the parked clients. */
-bool orr_quiesce_self(OrrNode *node);
-/* Ends that pause when the member has left, so that its clients can turn to others. */
+/* These values are in messages. */
+typedef enum OrrQuiescence {
+    ORR_QUIESCE_DONE,      /* Waiting would pass on no more. */
+    ORR_QUIESCE_UNDER_WAY, /* Some member still lacks writes. */
+    ORR_QUIESCE_LAST_COPY, /* All other members of lww still lack data. */
+} OrrQuiescence;
+
+/* Each returns true if the command waits and will be run again, or has got an error. */
+bool orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member);
+bool orr_quiesce_before_replicate(OrrCommandContext *context);
+
+/* Pauses this node's writes for a moment. A message of an lww member wakes parked clients. */
+OrrQuiescence orr_quiesce_self(OrrNode *node);
+/* Ends that pause when the node has left, so that its clients can turn to others. */
 void orr_quiesce_end(OrrNode *node);
+void orr_quiesce_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *message);
 
 #endif
