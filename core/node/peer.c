@@ -4,11 +4,11 @@
 #include "node/base/proposals.h"
 #include "node/clients/forward.h"
 #include "node/clients/pubsub.h"
+#include "node/clients/quiesce.h"
 #include "node/cluster/other_settings.h"
 #include "node/data/copies.h"
 #include "node/lww/client_lww.h"
 #include "node/lww/lww_node.h"
-#include "node/lww/quiesce.h"
 #include "node/moves/keys/move.h"
 #include "node/rebalance/rebalance.h"
 

@@ -82,7 +82,7 @@ static void
 tell_mates(OrrNode *node)
 {
     if (node->era.kind->begin_leave != NULL) {
-        node->era.kind->begin_leave(node);
+        node->era.kind->begin_leave(node, ORR_NEVER);
     }
 }
 

@@ -6,9 +6,9 @@
  * cut one may have become primary, and a voter, meanwhile. FORGET-LOST is the way out
  * where that majority will never come back. */
 #include "node/base/coordinator.h"
+#include "node/clients/quiesce.h"
 #include "node/cluster/other_settings.h"
 #include "node/commands/command_cluster.h"
-#include "node/lww/quiesce.h"
 
 #define NAMED_MAX 64u /* in an error */
 

@@ -1,9 +1,9 @@
 /* command_cluster_members.c - CLUSTER MEET, FORGET, REPLICATE, FAILOVER, RESET, ...: who
  * belongs to the cluster, and as what. */
 #include "election/fitness.h"
+#include "node/clients/quiesce.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_cluster.h"
-#include "node/lww/quiesce.h"
 #include "node/moves/ranges/ranges.h"
 
 /* The port and, if it is not said, the one 10000 above it; false: no numbers, and the client is

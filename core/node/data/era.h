@@ -93,8 +93,9 @@ typedef struct OrrEraKind {
     void (*ask_acks)(OrrNode *node, OrrEffects *out);
     /* The number of copies that were heard within the node timeout. */
     uint32_t (*good_copies)(const OrrNode *node);
-    /* The node begins to leave. This and `handed_to` are NULL if only a primary writes. */
-    void (*begin_leave)(OrrNode *node);
+    /* The node begins to leave, and stays if it is still there at `until`. This and `handed_to`
+     * are NULL if only a primary writes. */
+    void (*begin_leave)(OrrNode *node, OrrTime until);
     /* Tells whether that member has confirmed all writes that the node must pass on. */
     OrrSharing (*handed_to)(const OrrNode *node, const OrrId *member);
     /* False, with an error in `reply`: a member is out of reach that may still take writes to

@@ -1,10 +1,10 @@
 /* kind.c - the tables of data/era.h through which the lower layers reach lww. */
 #include "lww/member.h"
+#include "node/clients/quiesce.h"
 #include "node/clients/tap.h"
 #include "node/data/copies.h"
 #include "node/lww/client_lww.h"
 #include "node/lww/inside.h"
-#include "node/lww/quiesce.h"
 
 #define REACH_NS (2 * ORR_NS_PER_S) /* two heartbeats of a member */
 
@@ -88,9 +88,9 @@ good_copies(const OrrNode *node)
 }
 
 static void
-begin_leave(OrrNode *node)
+begin_leave(OrrNode *node, OrrTime until)
 {
-    orr_lww_begin_leave(node->lww.machine, orr_node_lww_now(node), ORR_NEVER);
+    orr_lww_begin_leave(node->lww.machine, orr_node_lww_now(node), until);
 }
 
 static OrrSharing

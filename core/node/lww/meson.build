@@ -9,7 +9,6 @@ core_sources += files(
   'lww_node.c',
   'moves.c',
   'prepare.c',
-  'quiesce.c',
   'status.c',
   'storage.c',
   'writes.c',

@@ -311,8 +311,12 @@ static void
 list_unshared(OrrNode *node)
 {
     uint64_t drained_at = node->lww.inside->drained_at;
+    bool has_quiesced =
+        node->leaving.has_passed_on &&
+        node->now.mono_ns < MIN(node->leaving.quiesced_until, node->data.paused_until);
 
-    if (drained_at == 0 || drained_at != orr_lww_position(node->lww.machine)) {
+    if (!has_quiesced &&
+        (drained_at == 0 || drained_at != orr_lww_position(node->lww.machine))) {
         orr_lww_unshared_items(node->lww.machine, list_item, node);
     }
 }

@@ -7,10 +7,7 @@
  * because the command may fail.
  *
  * Both messages name the client in `number`, and its wait in `version`. */
-#include "node/lww/quiesce.h"
-
-#include "lww/host.h"
-#include "node/lww/inside.h"
+#include "node/clients/quiesce.h"
 
 #define ASK_AGAIN (5 * ORR_NS_PER_MS)
 #define ERROR_LAST_COPY                                                                        \
@@ -48,8 +45,7 @@ pass_on_to_members(OrrNode *node)
     bool has_holder = false;
     bool lags = false;
 
-    orr_lww_begin_leave(node->lww.machine, orr_node_lww_now(node),
-                        node->leaving.quiesced_until);
+    node->era.kind->begin_leave(node, node->leaving.quiesced_until);
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
         if (mate != self && mate->role != ORR_ROLE_WITNESS && is_in_reach(mate)) {
             OrrSharing sharing = node->era.kind->handed_to(node, &mate->id);
@@ -58,9 +54,7 @@ pass_on_to_members(OrrNode *node)
             lags |= sharing == ORR_SHARING_UNDER_WAY;
         }
     }
-    if (has_holder && !lags) {
-        node->lww.inside->drained_at = orr_lww_position(node->lww.machine);
-    }
+    node->leaving.has_passed_on = has_holder && !lags;
     return !lags        ? ORR_QUIESCE_DONE
            : has_holder ? ORR_QUIESCE_UNDER_WAY
                         : ORR_QUIESCE_LAST_COPY;
@@ -92,6 +86,7 @@ orr_quiesce_self(OrrNode *node)
         return ORR_QUIESCE_DONE;
     }
     node->leaving.quiesced_until = node->now.mono_ns + orr_client_park_ns(node);
+    node->leaving.has_passed_on = false;
     orr_clients_pause(node, node->leaving.quiesced_until, true);
     kind->ask_acks(node, node->out);
     return kind->merges ? pass_on_to_members(node) : pass_on_to_replicas(node);
