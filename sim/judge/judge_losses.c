@@ -9,6 +9,7 @@
 #include "warmer.h"
 
 #include "data/replication_kind.h"
+#include "node/cluster/role.h"
 
 #include <orrery/keyspace.h>
 #include <orrery/slots.h>
@@ -84,13 +85,14 @@ typedef struct Finals {
     uint32_t *owner; /* by cluster and slot: host, or SIM_NONE */
 } Finals;
 
-/* The final owner of a slot is the primary with the newest epoch whose own map says so. */
+/* The final owner of a slot is the primary with the newest epoch whose own map says so. A
+ * forgotten node keeps an old map, so it counts only if no other claims the slot. */
 static void
 find_owners(Finals *finals)
 {
     SimWorld *world = finals->world;
     size_t count = (size_t)world->scenario->cluster_count * ORR_SLOT_COUNT;
-    g_autofree uint64_t *epoch = g_new0(uint64_t, count);
+    g_autofree uint64_t *ranks = g_new0(uint64_t, count);
 
     for (size_t i = 0; i < count; i++) {
         finals->owner[i] = SIM_NONE;
@@ -104,6 +106,9 @@ find_owners(Finals *finals)
         if (view == NULL || view->role != ORR_ROLE_PRIMARY) {
             continue;
         }
+        uint64_t rank =
+            host->node != NULL && orr_node_is_forgotten(host->node) ? 0 : view->shard_epoch + 1;
+
         while (cursor < ORR_SLOT_COUNT &&
                orr_slotmap_next(sim_host_slotmap(host), &cursor, ORR_SLOT_COUNT - 1, &claim) ==
                    ORR_OK) {
@@ -111,9 +116,9 @@ find_owners(Finals *finals)
                  orr_id_equal(&claim.shard, &view->shard) && slot <= claim.range.last; slot++) {
                 size_t place = (size_t)host->spec->cluster * ORR_SLOT_COUNT + slot;
 
-                if (finals->owner[place] == SIM_NONE || view->shard_epoch > epoch[place]) {
+                if (finals->owner[place] == SIM_NONE || rank > ranks[place]) {
                     finals->owner[place] = i;
-                    epoch[place] = view->shard_epoch;
+                    ranks[place] = rank;
                 }
             }
         }

@@ -4,6 +4,8 @@
 #include "live.h"
 #include "setting.h"
 
+#include "data/replication_kind.h"
+
 #include <glib.h>
 #include <inttypes.h>
 
@@ -134,7 +136,8 @@ sim_report_setup(FILE *out, const SimWorld *world)
             settings->coordination == ORR_COORDINATION_RAFT; /* It ignores `voters`. */
 
         fprintf(out, "%s%s%s, %s, ", coordination, is_raft ? "" : ", voters ",
-                is_raft ? "" : voters, replication);
+                is_raft ? "" : voters,
+                orr_replication_kind(settings)->merges ? "lww" : replication);
     }
     fprintf(out, "node timeout %.3g s\n", (double)settings->node_timeout_ns / 1e9);
     if (world->live != NULL) {
