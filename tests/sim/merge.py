@@ -76,7 +76,7 @@ def test_sweep():
 
 
 def test_hunt():
-    words = ["hunt", "--runs", "4", "--shrink-runs", "0", "first.yaml"]
+    words = ["hunt", "--runs", "8", "--shrink-runs", "0", "first.yaml"]
     if "only in builds" not in orrery(*words, "--print", "--plant", "no-fencing").stderr:
         words += ["--plant", "no-fencing"]
     one = outcome(orrery(*words, "--json", "-o", "out"), "out")

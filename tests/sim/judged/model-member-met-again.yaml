@@ -7,7 +7,7 @@ cluster:
   shards: 1 x 1 primary + 1 replica
   settings: {replication: lww, node-timeout: 1s}
 timeline:
-  - 1s: cut n1 <-> n2  for 500ms
+  - 1s: cut n1 <-> n2  for 2s
   - 1200ms: expect n2 answers SET old 1 -> OK
   - 1300ms: forget n2 on n1
   - 6s: expect n1 answers GET old -> nil

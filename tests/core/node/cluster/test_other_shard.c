@@ -29,10 +29,12 @@ test_an_lww_member_lists_what_it_drops(void)
     Box *box = three_shards(ORR_REPLICATION_LWW);
 
     start_six(box);
-    T_STR_EQ(box_ask(box, 4, "SET {c}shared 1"), "+OK\r\n");
+    T_STR_EQ(box_ask(box, 4, "MSET {c}shared 1 {c}alone 1"), "+OK\r\n");
+    T_STR_EQ(box_ask(box, 4, "DEL c {c}shared"), ":2\r\n");
     box_run(box, 2 * N);
     box_cut(box, 1, 4, true);
-    T_STR_EQ(box_ask(box, 4, "SET {c}alone 1"), "+OK\r\n");
+    T_STR_EQ(box_ask(box, 4, "DEL {c}alone"), ":1\r\n");
+    box_run(box, 2 * N); /* Only a member without keys may leave behind a cut. */
     follow(box, 4, 0);
 
     T_TRUE(strstr(box_ask(box, 4, "CLUSTER LEDGER"), "{c}alone") != NULL);
@@ -91,7 +93,30 @@ test_last_copy_stays_just_after_a_death(void)
     box_free(box);
 }
 
+/* The refused command pauses the member's writes only for a moment. */
+static void
+test_an_lww_member_keeps_writes_that_nobody_else_has(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_LWW);
+    char replicate[64] = "CLUSTER REPLICATE ";
+
+    orr_id_format(&box->nodes[0].config.id, replicate + strlen(replicate));
+    start_six(box);
+    box_run(box, 2 * N);
+    box_cut(box, 1, 4, true);
+    T_STR_EQ(box_ask(box, 4, "SET {c}alone 1"), "+OK\r\n");
+    T_EQ(box_ask(box, 4, replicate)[0], '-');
+
+    box_heal(box);
+    T_STR_EQ(box_ask(box, 4, "SET {c}later 2"), "+OK\r\n");
+    box_run(box, 5 * N);
+    T_STR_EQ(box_ask(box, 1, "MGET {c}alone {c}later"), "*2\r\n$1\r\n1\r\n$1\r\n2\r\n");
+    T_STR_EQ(box_ask(box, 4, replicate), "+OK\r\n");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_an_lww_member_keeps_writes_that_nobody_else_has),
     TEST(test_last_copy_stays_just_after_a_death),
     TEST(test_last_copy_refuses_another_primary),
     TEST(test_an_lww_member_lists_what_it_drops),

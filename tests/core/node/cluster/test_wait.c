@@ -86,7 +86,9 @@ test_another_shard_confirms_no_write(void)
 
     start_six(box);
     box_cut(box, 0, 3, true);
-    T_STR_EQ(box_command(box, 3, "SET b lost"), "+OK\r\n");
+    box_run(box, 2 * N);
+    /* Only a member without keys may leave behind a cut. */
+    T_STR_EQ(box_command(box, 3, "SET b lost\r\nDEL b"), "+OK\r\n:1\r\n");
     client = box->next_client;
     follow(box, 3, 1);
     box_run(box, 5 * N);
