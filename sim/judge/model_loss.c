@@ -547,6 +547,7 @@ sim_model_look(ModelHost *host)
     orr_node_view(host->host->node, sim_host_now(host->host).mono_ns, &view);
     number = sim_roster_index(host->model->world->names, SIM_ROSTER_SHARD, &view.shard);
     if (orr_id_is_none(&view.shard) || number == SIM_ROSTER_NONE) {
+        host->has_copy &= orr_id_is_none(&view.shard); /* CLUSTER RESET has emptied it. */
         return false;
     }
     if (number != host->shard) {

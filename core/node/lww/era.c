@@ -185,12 +185,27 @@ orr_era_hear_proposal(OrrNode *node, OrrLwwMate *mate)
     }
 }
 
+/* The successor of a primary that has proposed the change may complete it. So the former
+ * primary is bound as if it had agreed, until it has the status of that successor. */
+static bool
+may_have_missed_change(const OrrNode *node)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+    const OrrLwwMate *successor = orr_node_lww_mate(node, &shard->primary);
+
+    return node->lww.inside->has_proposed && node->context.data_epoch < shard->since &&
+           successor != NULL && (successor->flags & ORR_ERA_PRIMARY) == 0;
+}
+
 /* The primary has not begun lww if this node has got async data that rule it out. */
 static void
 update_agreement(OrrNode *node, bool moves_keys, OrrEffects *out)
 {
     OrrLwwInside *self = node->lww.inside;
 
+    if (!has_agreed(self) && may_have_missed_change(node) && !orr_prepare_has_failed(node)) {
+        set_agreement(self, orr_node_self(node)->shard->primary, node->context.data_epoch);
+    }
     if (has_agreed(self) &&
         (orr_prepare_has_failed(node) ||
          (orr_node_is_primary(node) ? moves_keys
