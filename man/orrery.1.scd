@@ -205,6 +205,9 @@ _.yaml_ appended, comes first.
 *--unattended*
 	hunt: draw unattended runs, in which a node stays down and operators come late.
 
+*--routine*
+	hunt: draw routine runs, in which nothing fails and no write may be lost.
+
 *--print*
 	hunt: print the scenario of _--seed_, and run nothing.
 

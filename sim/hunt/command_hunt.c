@@ -42,6 +42,7 @@ const SimOption sim_hunt_options[] = {
      "Draw dense runs, which repeat a few operators' commands among many faults"},
     {"unattended", 0, NULL,
      "Draw unattended runs, in which a node stays down and operators come late"},
+    {"routine", 0, NULL, "Draw routine runs, in which nothing fails and no write may be lost"},
     {"print", 0, NULL, "Print the scenario of --seed, and run nothing"},
     SIM_OPTION_APP,
     {"set", 0, "KEY=VALUE", "Change a key of each cluster, or a setting of its nodes"},
@@ -492,10 +493,11 @@ read_options(const SimOptions *options, Hunt *self, SimSweepPlan *plan, uint64_t
     self->size = sim_options_has(options, "dense")        ? SIM_HUNT_DENSE
                  : sim_options_has(options, "small")      ? SIM_HUNT_SMALL
                  : sim_options_has(options, "unattended") ? SIM_HUNT_UNATTENDED
+                 : sim_options_has(options, "routine")    ? SIM_HUNT_ROUTINE
                                                           : SIM_HUNT_FULL;
     if (overrides.app != NULL && self->size != SIM_HUNT_FULL) {
         sim_options_usage("hunt", "with --app, the file sets the size of a run; leave --small, "
-                                  "--dense and --unattended out");
+                                  "--dense, --unattended and --routine out");
         return false;
     }
     self->sets = (SimOverrides){

@@ -296,6 +296,7 @@ sim_hunt_draw(uint64_t number, SimHuntSize size, const SimDraft *file, const Sim
     SimDraw self = {.draft = sim_draft_new(CONFIG_NODE_MAP, NULL, NULL),
                     .traits = (size != SIM_HUNT_FULL ? HUNT_SMALL : 0) |
                               (size == SIM_HUNT_DENSE ? HUNT_DENSE : 0) |
+                              (size == SIM_HUNT_ROUTINE ? HUNT_ROUTINE : 0) |
                               (size == SIM_HUNT_UNATTENDED ? HUNT_UNATTENDED : 0)};
     g_autofree char *seed = g_strdup_printf("%" G_GUINT64_FORMAT, number);
     g_autofree char *name = g_strconcat("hunt ", seed, NULL);

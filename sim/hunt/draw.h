@@ -19,6 +19,7 @@ typedef enum SimHuntSize {
                      */
     SIM_HUNT_DENSE, /* A small cluster gets a few kinds of commands many times. */
     SIM_HUNT_UNATTENDED, /* A node of a small cluster stays down, and operators come late. */
+    SIM_HUNT_ROUTINE,    /* Operators work on a small cluster, and nothing fails. */
 } SimHuntSize;
 
 /* Draws the scenario of this number, whose seed is the same number. `file` is a scenario whose

@@ -10,6 +10,7 @@
  * small run the long fault always hits a replica, and the primary goes just as that fault ends.
  * A dense run has no episodes: it repeats a few commands among faults that overlap. In an
  * unattended run a node dies during an operation, and then nothing happens for a long time.
+ * A routine run has no faults: operators give commands, and one node at a time stops or leaves.
  */
 #include "draw.h"
 
@@ -81,11 +82,23 @@ pick(SimDraw *draw, const GPtrArray *rows)
     return picked;
 }
 
+/* `restart` kills its nodes. */
+static bool
+may_lose_writes(const SimHuntRow *row)
+{
+    return (row->adds & (HUNT_FORCED | HUNT_FLUSHED | HUNT_WIPED | HUNT_REMOVED)) != 0 ||
+           g_str_has_prefix(row->text, "restart ");
+}
+
 static void
 add_some_rows(Timeline *self, const SimHuntFeature *feature)
 {
     for (const SimHuntRow *row = feature->rows; row->weight != 0; row++) {
-        if (sim_templates_chance(&self->draw->templates, 60) || feature->part >= HUNT_DEATH) {
+        bool is_barred = (self->draw->traits & HUNT_ROUTINE) != 0 &&
+                         feature->part == HUNT_OPERATION && may_lose_writes(row);
+
+        if (!is_barred &&
+            (sim_templates_chance(&self->draw->templates, 60) || feature->part >= HUNT_DEATH)) {
             g_ptr_array_add(self->rows[feature->part], (gpointer)(uintptr_t)row);
         }
     }
@@ -387,7 +400,8 @@ close_timeline(Timeline *self)
     draw->closed_ms = begin_ms + step_ms;
     /* A former primary may have been stopped before it had passed its vote on. The cluster
      * then refuses to forget it, so the operators start it before they try again. */
-    if (self->stops_leaver && (draw->traits & HUNT_FEW_VOTERS) != 0) {
+    if (self->stops_leaver &&
+        (draw->traits & (HUNT_FEW_VOTERS | HUNT_ROUTINE)) == HUNT_FEW_VOTERS) {
         g_autofree char *leaver = sim_templates_expand(&draw->templates, "{leaver}");
         g_autofree char *line = g_strdup_printf("%ums: start %s", draw->settle_ms + 1, leaver);
 
@@ -522,6 +536,28 @@ draw_unattended(Timeline *self)
         self->last_ms + sim_templates_number(templates, "{long}") + draw->alone_ms;
 }
 
+/* Each node is back, and has caught up, before the next one goes. */
+static void
+draw_routine(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    unsigned at_ms = FIRST_MS;
+
+    for (unsigned i = sim_templates_number(templates, "{1|2|3}"); i > 0; i--) {
+        unsigned lasts_ms = draw_between_ms(draw, 10, 300);
+
+        sim_draw_aim_at(draw, sim_templates_chance(templates, 50) ? draw->home : draw->away);
+        g_array_set_size(self->moments, 0);
+        g_array_append_val(self->moments, at_ms);
+        draw_operations(self, "{1|2|3|5}", at_ms, lasts_ms);
+        draw_command(self, HUNT_DEPARTURE, "{{primary}|{member}}", draw_near_moment_ms(self),
+                     lasts_ms, NULL);
+        at_ms = self->last_ms + lasts_ms + 1500 + 3 * draw->timeout_ms;
+    }
+    draw->settle_ms = self->last_ms + 2 * draw->timeout_ms;
+}
+
 void
 sim_draw_timeline(SimDraw *draw)
 {
@@ -545,6 +581,8 @@ sim_draw_timeline(SimDraw *draw)
         draw_dense_commands(&self);
     } else if ((draw->traits & HUNT_UNATTENDED) != 0) {
         draw_unattended(&self);
+    } else if ((draw->traits & HUNT_ROUTINE) != 0) {
+        draw_routine(&self);
     } else {
         draw_episodes(&self);
     }

@@ -35,6 +35,7 @@ const SimHuntWord sim_hunt_lists[] = {
 const SimHuntRow sim_hunt_settings[] = {
     {100, "node-timeout: {500ms|500ms|500ms|1s|1s|1s|1s|2s|2s|5s}", 0, 0, 0, NULL},
     {80, "node-timeout: 500ms", HUNT_SMALL, 0, 0, NULL},
+    {100, "node-timeout: {500ms|500ms|1s}", HUNT_ROUTINE, 0, 0, NULL},
     {100, "appendfsync: {always|always|always|everysec|everysec|no}", 0, 0, 0, NULL},
     {100, "replication: {async|async|async|async|async|async|lww|lww|lww|cache}", 0, 0, 0,
      NULL},
@@ -90,9 +91,12 @@ const SimHuntRow sim_hunt_machines[] = {
     {10,
      "network.default: latency lognormal 2ms p99 30ms  "
      "{loss 0.5%|loss 2%  duplicate 1%  reorder 2%|corrupt 0.05%}",
-     0, 0, HUNT_LOSSY, NULL},
+     0, HUNT_ROUTINE, HUNT_LOSSY, NULL},
+    /* Writes are under way for longer, and some nodes hear of a command before others. */
+    {60, "network.default: latency {normal 20ms 5ms|uniform 1ms 30ms}", HUNT_ROUTINE, 0, 0,
+     NULL},
     {70, "disk.default: sync exp {1|1|2|10}ms  torn {0|50|100}%", 0, 0, 0, NULL},
-    {1, "disk.default: sync exp 1ms  bitrot 10%", 0, 0, 0, NULL},
+    {1, "disk.default: sync exp 1ms  bitrot 10%", 0, HUNT_ROUTINE, 0, NULL},
     {25, "clocks.default: skew uniform -50ms 50ms{|  drift normal 0ppm 100ppm}", 0, 0, 0, NULL},
     {4, "store.db: capacity 500/s  latency exp 5ms", 0, HUNT_SMALL, 0, NULL},
     {0},
@@ -184,6 +188,10 @@ const SimHuntRow sim_hunt_small_fleets[] = {
     {80, "sites: clients 2  asks any member  shared  retries 0  " FEW_KEYS SMALL_MIX, HUNT_LWW,
      0, HUNT_SHARED_KEYS, NULL},
     {100, "kv: clients 2  retries 0  " FEW_KEYS SMALL_MIX, 0, HUNT_SHARED_KEYS, 0, NULL},
+    {100,
+     "log: clients 6  {||asks any member|pinned to {members}}  rate 120/s  keys unique  "
+     "mix set 1  timeout 1s",
+     HUNT_ROUTINE, 0, HUNT_NEW_KEYS, NULL},
     {30,
      "big: clients 1  rate 10/s  keys uniform 3  only slots {first-slot}  mix set 1  value "
      "100kB",
@@ -246,6 +254,7 @@ const SimHuntRow sim_hunt_consequences[] = {
     {                                                                                          \
         100, text, needs, unless, 0, NULL                                                      \
     }
+#define MAY_DROP_WRITES (HUNT_CACHE | HUNT_LOWEST_ID | HUNT_MAXMEMORY | HUNT_OLD_NODES)
 #define AFTER_FAULTS "eventually: within {calm} of settle: "
 #define AFTER_MOVES "eventually: within {moved} of settle: "
 
@@ -282,6 +291,10 @@ const SimHuntRow sim_hunt_expectations[] = {
     EXPECT("finally: every lost write is in the ledger unless incomplete", HUNT_SHORT_BACKLOG,
            HUNT_UNLISTED),
     EXPECT("finally: keys lost of old = 0", HUNT_OLD_KEYS, HUNT_UNLISTED | HUNT_FORCED),
+    EXPECT("finally: acknowledged writes lost of log = 0", HUNT_NEW_KEYS, MAY_DROP_WRITES),
+    EXPECT("finally: no acknowledged write is lost", HUNT_ROUTINE, MAY_DROP_WRITES | HUNT_LWW),
+    EXPECT("finally: keys lost of old = 0", HUNT_ROUTINE | HUNT_OLD_KEYS | HUNT_UNLISTED,
+           MAY_DROP_WRITES),
     EXPECT("finally: no increment is applied twice", 0, HUNT_RESENDS),
     EXPECT("finally: the last write wins", HUNT_LWW, HUNT_LWW_UNJUDGED | HUNT_UNLISTED),
     EXPECT("finally: session violations of carts = 0", HUNT_TOKENS,

@@ -79,6 +79,9 @@
     HUNT_TRAIT(57)                /* An operator opens a slot, and later calls the move off. */
 #define HUNT_DENSE HUNT_TRAIT(58) /* The user has asked for dense runs. */
 #define HUNT_UNATTENDED HUNT_TRAIT(59) /* The user has asked for unattended runs. */
+#define HUNT_ROUTINE HUNT_TRAIT(60)    /* The user has asked for routine runs. */
+#define HUNT_NEW_KEYS                                                                          \
+    HUNT_TRAIT(61) /* The fleet `log` of a routine run writes each key once. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */
@@ -101,6 +104,7 @@ typedef enum SimHuntPart {
     HUNT_DEATH, /* Every run has all rows of this part and the following ones. */
     HUNT_RELAY_CUT,
     HUNT_RELAY_STEP,
+    HUNT_DEPARTURE,
     HUNT_PARTS,
 } SimHuntPart;
 

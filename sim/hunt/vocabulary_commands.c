@@ -363,9 +363,9 @@ static const SimHuntRow elections[] = {
 
 /* The other end of a move or of a vote changes its primary meanwhile. */
 static const SimHuntRow other_depositions[] = {
-    {2, "{kill|stop} {any-primary}  restart after {election}", 0, 0, 0, NULL},
-    {1, "power off {any-primary}  restart after {election}", 0, 0, HUNT_POWER, NULL},
-    {2, "{isolate|pause} {any-primary}  for {election}", 0, 0, 0, NULL},
+    {2, "{kill|stop} {any-primary}  restart after {election}", 0, HUNT_ROUTINE, 0, NULL},
+    {1, "power off {any-primary}  restart after {election}", 0, HUNT_ROUTINE, HUNT_POWER, NULL},
+    {2, "{isolate|pause} {any-primary}  for {election}", 0, HUNT_ROUTINE, 0, NULL},
     {0},
 };
 
@@ -402,6 +402,19 @@ static const SimHuntRow deaths[] = {
     {3, "kill {node}", 0, 0, 0, NULL},
     {3, "power off {node}", 0, 0, HUNT_POWER, NULL},
     {1, "crash {node} at {decision}", 0, 0, 0, NULL},
+    {0},
+};
+
+/* In a routine run, one node at a time stops or leaves its shard, also if it is the primary. */
+static const SimHuntRow departures[] = {
+    {6, "stop {node} gracefully" RESTART, 0, 0, 0, NULL},
+    {3, "leave {leaver}", HUNT_REPLICAS, HUNT_REMOVED, HUNT_REMOVED, END_LEAVE},
+    {6, "forget {leaver} on {any-node}", HUNT_REPLICAS, HUNT_REMOVED, HUNT_REMOVED, END_LEAVE},
+    {3, "forget {leaver} on {any-node}", HUNT_REPLICAS, HUNT_REMOVED,
+     HUNT_REMOVED | HUNT_READMITS, MEET_AGAIN FORCE_ORPHAN},
+    {3, "admin " LEAVER " CLUSTER REPLICATE {any-member}", HUNT_REPLICAS, HUNT_REMOVED,
+     HUNT_REMOVED | HUNT_CHANGES_SHARD, NULL},
+    {3, RESET, HUNT_REPLICAS, HUNT_REMOVED, HUNT_REMOVED | HUNT_WIPED | HUNT_RESETS, ADD_AGAIN},
     {0},
 };
 
@@ -466,5 +479,6 @@ const SimHuntFeature sim_hunt_features[] = {
     {100, HUNT_RELAY_CUT, relay_cuts, HUNT_REPLICAS},
     {100, HUNT_RELAY_STEP, relay_steps, HUNT_REPLICAS},
     {25, HUNT_OPERATION, maintenance, HUNT_SMALL | HUNT_TUNABLE},
+    {100, HUNT_DEPARTURE, departures, HUNT_ROUTINE},
     {0},
 };
