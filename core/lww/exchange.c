@@ -247,14 +247,17 @@ orr_lww_items(OrrLww *lww, OrrBytes key, OrrLwwItemFunc visit, void *context)
     orr_lww_walk_key(lww, key, visit_item, &(Visitor){visit, context});
 }
 
+/* This member may have the last copy of a write whose author has left before it. */
 static bool
 is_unshared(const OrrLww *self, const OrrStamp *stamp)
 {
-    bool is_shared =
-        !orr_id_equal(&stamp->node, &self->config.self) || orr_marks_have(self->stable, stamp);
+    bool is_shared = orr_marks_have(self->stable, stamp);
 
     for (guint i = 0; i < self->peers->len && !is_shared; i++) {
-        is_shared = orr_marks_have(lww_peer_at(self, i)->seen, stamp);
+        const Peer *peer = lww_peer_at(self, i);
+
+        is_shared = !peer->is_leaving && (orr_id_equal(&stamp->node, &peer->id) ||
+                                          orr_marks_have(peer->seen, stamp));
     }
     return !is_shared;
 }

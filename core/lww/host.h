@@ -68,7 +68,7 @@ void orr_lww_hold_items(OrrLww *lww, bool holds);
 
 /* A member that the others have forgotten */
 
-/* Visits the items with a write of this member that no peer is known to have. */
+/* Visits the items with a write that no peer that stays is known to have. */
 void orr_lww_unshared_items(OrrLww *lww, OrrLwwItemFunc visit, void *context);
 
 /* Before a command */

@@ -14,6 +14,13 @@ orr_address_message(const OrrMember *to, OrrMessage *message)
     message->as_of_ns = to->pinged_ns;
 }
 
+/* A refused connection shows that a process has ended before its silence does. */
+static inline bool
+orr_member_is_in_reach(const OrrMember *member)
+{
+    return orr_member_answers(member) && member->probe.refused_since == 0;
+}
+
 static inline void
 orr_tell_member(OrrSender *sender, OrrEffects *out, const OrrMember *to, OrrMessage *message)
 {

@@ -98,6 +98,9 @@ note_forget(const ModelHost *host, const OrrId *id)
         return;
     }
     other = &host->model->hosts[index];
+    if (host->is_forgotten && !other->is_forgotten) {
+        return; /* The cluster refuses the frames of the node that has got the command. */
+    }
     other->is_readmitted &= other == host;
     if (!other->is_forgotten) {
         other->forgotten_only_by = host->host;

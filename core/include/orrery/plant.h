@@ -86,7 +86,8 @@
     X(LEADER_IGNORED, "leader-ignored", "a Raft voter votes although it hears a leader")       \
     X(OLD_TERM_BY_COUNT, "old-term-by-count",                                                  \
       "a Raft leader commits an earlier term by count")                                        \
-    X(ADDED_UNHELD, "added-unheld", "an added slot is served before other shards know of it")
+    X(ADDED_UNHELD, "added-unheld", "an added slot is served before other shards know of it")  \
+    X(FORGET_AT_ONCE, "forget-at-once", "FORGET does not wait for the last writes of a node")
 
 enum {
 #define ORR_PLANT_BIT(name, text, meaning) ORR_PLANT_BIT_##name,

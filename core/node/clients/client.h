@@ -58,6 +58,13 @@ typedef struct OrrLastWrite {
     bool follows_failover;
 } OrrLastWrite;
 
+/* These values are in messages. */
+typedef enum OrrQuiescence {
+    ORR_QUIESCE_DONE,      /* Waiting would pass on no more. */
+    ORR_QUIESCE_UNDER_WAY, /* Some member still lacks writes. */
+    ORR_QUIESCE_LAST_COPY, /* All other members still lack data. */
+} OrrQuiescence;
+
 typedef struct OrrClient {
     uint64_t id;
     OrrAddress remote;
@@ -110,9 +117,9 @@ typedef struct OrrClient {
     OrrClientWait waiting;
     OrrTime wait_until;
     OrrTime park_until; /* WAITS_FOR_KEY: no longer than this, however often; or 0 */
-    /* The subject of its FORGET has given this OrrQuiescence in the wait with this end. */
+    /* The subject of its FORGET has given this answer in the wait with this end. */
     OrrTime quiesced_in;
-    uint8_t quiescence;
+    OrrQuiescence quiescence;
     bool wait_refused; /* CLIENT UNBLOCK ERROR */
     uint32_t wait_replicas;
     uint64_t wait_offset;

@@ -58,8 +58,7 @@ orr_client_park(OrrNode *node, OrrClient *client)
         client->park_until = node->now.mono_ns + orr_client_park_ns(node);
     }
     if (node->now.mono_ns >= client->park_until) {
-        client->park_until = 0;
-        return false;
+        return false; /* A command that has several reasons to wait waits only once. */
     }
     orr_client_wait(node, client, ORR_CLIENT_WAITS_FOR_KEY, client->park_until);
     node->clients.parked++;

@@ -9,24 +9,19 @@
  * Both messages name the client in `number`, and its wait in `version`. */
 #include "node/clients/quiesce.h"
 
+#include "membership/tell.h"
+
 #define ASK_AGAIN (5 * ORR_NS_PER_MS)
 #define ERROR_LAST_COPY                                                                        \
-    "TRYAGAIN That would give up data that the other members of the lww shard are still "      \
-    "fetching. "                                                                               \
-    "Nothing has changed: try again later"
+    "TRYAGAIN That would give up data that no other member of the shard has yet. Nothing "     \
+    "has changed: try again later, or first forget the members that are gone for good"
 
 static void
 send(OrrNode *node, const OrrMember *to, OrrMessageType type, OrrMove move)
 {
     OrrMessage message = {.type = type, .move = move};
 
-    orr_sender_send(&node->sender, node->out, &to->address, &message);
-}
-
-static bool
-is_in_reach(const OrrMember *member)
-{
-    return orr_member_answers(member) && member->probe.refused_since == 0;
+    orr_tell_member(&node->sender, node->out, to, &message);
 }
 
 static bool
@@ -37,59 +32,66 @@ has_mates(const OrrMember *member)
 
 /* The node that leaves */
 
-/* The node waits for all members, because some of them may be about to leave, too. */
-static OrrQuiescence
-pass_on_to_members(OrrNode *node)
-{
-    const OrrMember *self = orr_node_self(node);
-    bool has_holder = false;
-    bool lags = false;
-
-    node->era.kind->begin_leave(node, node->leaving.quiesced_until);
-    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != self && mate->role != ORR_ROLE_WITNESS && is_in_reach(mate)) {
-            OrrSharing sharing = node->era.kind->handed_to(node, &mate->id);
-
-            has_holder |= sharing == ORR_SHARING_DONE;
-            lags |= sharing == ORR_SHARING_UNDER_WAY;
-        }
-    }
-    node->leaving.has_passed_on = has_holder && !lags;
-    return !lags        ? ORR_QUIESCE_DONE
-           : has_holder ? ORR_QUIESCE_UNDER_WAY
-                        : ORR_QUIESCE_LAST_COPY;
-}
-
-static OrrQuiescence
-pass_on_to_replicas(const OrrNode *node)
+/* A replica that has not asked for data yet will do so, unless this node is fenced. */
+static OrrSharing
+handed_to_replica(const OrrNode *node, const OrrMember *mate)
 {
     OrrReplicaView view;
 
+    if (mate->role != ORR_ROLE_REPLICA || mate->probe.disk_failed) {
+        return ORR_SHARING_IMPOSSIBLE;
+    }
     for (size_t i = 0; node->era.kind->replica(node, i, &view) == ORR_OK; i++) {
-        const OrrMember *replica = orr_members_find(node->context.members, &view.id);
-
-        if (replica != NULL && is_in_reach(replica) &&
-            (view.copying || view.acked_offset < node->era.kind->position(node))) {
-            return ORR_QUIESCE_UNDER_WAY;
+        if (orr_id_equal(&view.id, &mate->id)) {
+            return view.copying || view.acked_offset < node->era.kind->position(node)
+                       ? ORR_SHARING_UNDER_WAY
+                       : ORR_SHARING_DONE;
         }
     }
-    return ORR_QUIESCE_DONE;
+    return orr_node_leads(node) ? ORR_SHARING_UNDER_WAY : ORR_SHARING_IMPOSSIBLE;
+}
+
+/* The node waits for all members in reach, because some of them may be about to leave, too. */
+static OrrQuiescence
+pass_on_writes(OrrNode *node)
+{
+    const OrrEraKind *kind = node->era.kind;
+    const OrrMember *self = orr_node_self(node);
+    bool has_holder = false;
+    bool is_missed = false;
+    bool lags = false;
+
+    kind->ask_acks(node, node->out);
+    if (kind->merges) {
+        kind->begin_leave(node, node->leaving.quiesced_until);
+    }
+    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != self && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate)) {
+            OrrSharing sharing =
+                kind->merges ? kind->handed_to(node, &mate->id) : handed_to_replica(node, mate);
+
+            has_holder |= sharing == ORR_SHARING_DONE;
+            is_missed |= sharing == ORR_SHARING_UNDER_WAY;
+            lags |= sharing == ORR_SHARING_UNDER_WAY && orr_member_is_in_reach(mate);
+        }
+    }
+    node->leaving.has_passed_on = kind->merges && has_holder && !lags;
+    if (is_missed && !has_holder && (lags || orr_keyspace_count(node->keyspace) > 0)) {
+        return ORR_QUIESCE_LAST_COPY;
+    }
+    return lags ? ORR_QUIESCE_UNDER_WAY : ORR_QUIESCE_DONE;
 }
 
 OrrQuiescence
 orr_quiesce_self(OrrNode *node)
 {
-    const OrrEraKind *kind = node->era.kind;
-
     if (node->role.forgotten || orr_node_self(node)->shard->slot_count == 0 ||
-        !(kind->merges || orr_node_is_primary(node))) {
+        !(node->era.kind->merges || orr_node_is_primary(node))) {
         return ORR_QUIESCE_DONE;
     }
     node->leaving.quiesced_until = node->now.mono_ns + orr_client_park_ns(node);
-    node->leaving.has_passed_on = false;
     orr_clients_pause(node, node->leaving.quiesced_until, true);
-    kind->ask_acks(node, node->out);
-    return kind->merges ? pass_on_to_members(node) : pass_on_to_replicas(node);
+    return pass_on_writes(node);
 }
 
 void
@@ -127,10 +129,10 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
         member->probe.merges || node->era.kind->merges || orr_member_is_primary(member);
     bool has_answered = client->park_until != 0 && client->quiesced_in == client->park_until;
 
-    if (!may_write || member->shard->slot_count == 0 || !has_mates(member) ||
-        !is_in_reach(member) || (member->capabilities & ORR_CAN_QUIESCE) == 0 ||
-        !waits_or_refuses(context, has_answered ? (OrrQuiescence)client->quiescence
-                                                : ORR_QUIESCE_UNDER_WAY)) {
+    if (ORR_PLANTED(&node->config.settings, FORGET_AT_ONCE) || !may_write ||
+        member->shard->slot_count == 0 || !has_mates(member) ||
+        !orr_member_is_in_reach(member) || (member->capabilities & ORR_CAN_QUIESCE) == 0 ||
+        !waits_or_refuses(context, has_answered ? client->quiescence : ORR_QUIESCE_UNDER_WAY)) {
         return false;
     }
     if (client->waiting == ORR_CLIENT_WAITS_FOR_KEY) {
@@ -163,7 +165,7 @@ orr_quiesce_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *m
     } else if (client != NULL && (uint64_t)client->park_until == wait->version &&
                wait->verdict <= ORR_QUIESCE_LAST_COPY) {
         client->quiesced_in = client->park_until;
-        client->quiescence = wait->verdict;
+        client->quiescence = (OrrQuiescence)wait->verdict;
         if (wait->verdict == ORR_QUIESCE_DONE) {
             orr_node_unpark(node);
         }

@@ -4,13 +4,6 @@
 
 #include "node/clients/client.h"
 
-/* These values are in messages. */
-typedef enum OrrQuiescence {
-    ORR_QUIESCE_DONE,      /* Waiting would pass on no more. */
-    ORR_QUIESCE_UNDER_WAY, /* Some member still lacks writes. */
-    ORR_QUIESCE_LAST_COPY, /* All other members of lww still lack data. */
-} OrrQuiescence;
-
 /* Each returns true if the command waits and will be run again, or has got an error. */
 bool orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member);
 bool orr_quiesce_before_replicate(OrrCommandContext *context);

@@ -4,6 +4,7 @@
  * has no majority of its electors without it. Without a replica that follows, or a majority
  * that votes, it just goes. Under lww every member also waits until one that stays has its
  * data. */
+#include "membership/tell.h"
 #include "node/base/coordinator.h"
 #include "node/base/notes.h"
 #include "node/data/copies.h"
@@ -38,6 +39,21 @@ look_at_replicas(const OrrNode *node)
     return result;
 }
 
+/* A replica whose connection has just broken asks for the stream again in a moment. */
+static bool
+awaits_replica(const OrrNode *node)
+{
+    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (node->era.kind->streams && mate->role == ORR_ROLE_REPLICA &&
+            !mate->probe.disk_failed && orr_member_is_in_reach(mate) &&
+            !orr_copies_is_attached(node, mate)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Where the kind of coordination names the voters, the vote follows the primary later. */
 bool
 orr_node_is_needed_as_voter(const OrrNode *node)
@@ -66,7 +82,7 @@ look_at_mates(const OrrNode *node)
         if (mate == self || mate->role == ORR_ROLE_WITNESS || !orr_member_counts(mate)) {
             continue;
         }
-        if (orr_member_answers(mate) && mate->probe.refused_since == 0) {
+        if (orr_member_is_in_reach(mate)) {
             sharing = node->era.kind->handed_to(node, &mate->id);
         }
         if (sharing == ORR_SHARING_DONE) {
@@ -90,8 +106,7 @@ static bool
 is_in_reach(const OrrMembers *members, const OrrMember *voter, const void *context)
 {
     (void)context;
-    return voter == members->self ||
-           (orr_member_answers(voter) && voter->probe.refused_since == 0);
+    return voter == members->self || orr_member_is_in_reach(voter);
 }
 
 /* The other nodes need this node's vote to end a change of the voters. Under Raft, that
@@ -132,10 +147,10 @@ has_cause_to_stay(const OrrNode *node)
     }
     if (!orr_node_is_primary(node)) {
         return (node->role.successor_unsettled || orr_node_is_needed_as_voter(node)) &&
-               orr_member_answers(primary) && primary->probe.refused_since == 0;
+               orr_member_is_in_reach(primary);
     }
     return (orr_node_leads(node) || orr_fence_is_short(node->role.fence)) &&
-           look_at_replicas(node).following > 0;
+           (look_at_replicas(node).following > 0 || awaits_replica(node));
 }
 
 /* If the node never starts again, no ledger will list these writes. */

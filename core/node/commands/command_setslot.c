@@ -422,7 +422,6 @@ orr_cluster_setslot(OrrCommandContext *context)
     }
     /* The target may have seen the commit before this node, and answered the tool. */
     if (orr_map_holds(node, (OrrSlotRange){slot, slot}) &&
-        !orr_transaction_is_running(orr_command_client(context)) &&
         orr_client_park(node, orr_command_client(context))) {
         return;
     }
