@@ -254,7 +254,8 @@ const SimHuntRow sim_hunt_consequences[] = {
     {                                                                                          \
         100, text, needs, unless, 0, NULL                                                      \
     }
-#define MAY_DROP_WRITES (HUNT_CACHE | HUNT_LOWEST_ID | HUNT_MAXMEMORY | HUNT_OLD_NODES)
+#define MAY_DROP_WRITES                                                                        \
+    (HUNT_CACHE | HUNT_LOWEST_ID | HUNT_MAXMEMORY | HUNT_FORCED | HUNT_OLD_NODES)
 #define AFTER_FAULTS "eventually: within {calm} of settle: "
 #define AFTER_MOVES "eventually: within {moved} of settle: "
 

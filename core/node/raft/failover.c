@@ -270,17 +270,24 @@ note_standing(OrrNode *node, OrrStanding standing, OrrEffects *out)
 }
 
 /* A verdict on a primary that this node has just begun to follow may be older than its reign,
- * so that primary gets a moment to refute it. */
+ * so that primary gets a moment to refute it. So does a primary when a partition has just
+ * ended, because the voters then exchange their old suspicions. */
 void
 orr_failover_judge(OrrNode *node, OrrEffects *out)
 {
     OrrFailover *self = &node->consensus->failover;
     OrrLogRequest *bid = orr_log_request_find(node, ORR_MAP_ENTRY_PRIMARY, NULL);
+    const OrrMembers *members = node->context.members;
+    bool is_cut_off = members->voters_there < orr_members_majority_now(members);
     OrrTime now_ns = node->now.mono_ns;
 
+    if (self->is_cut_off && !is_cut_off) {
+        self->news_at = now_ns;
+    }
+    self->is_cut_off = is_cut_off;
     if (self->epoch != orr_node_self(node)->shard->epoch) {
         self->epoch = orr_node_self(node)->shard->epoch;
-        self->epoch_at = now_ns;
+        self->news_at = now_ns;
         self->stand_at = ORR_NEVER;
     }
     note_standing(node, judge_standing(node), out);
@@ -291,7 +298,21 @@ orr_failover_judge(OrrNode *node, OrrEffects *out)
         }
     } else if (self->stand_at == ORR_NEVER) {
         self->stand_at = MAX(now_ns + rank_of(node) * node->config.settings.rank_delay_ns,
-                             self->epoch_at + orr_refutation_ns(&node->context));
+                             self->news_at + orr_refutation_ns(&node->context));
+    }
+}
+
+void
+orr_failover_shorten_wait(OrrNode *node, OrrEffects *out)
+{
+    OrrFailover *self = &node->consensus->failover;
+    OrrTime stand_at = self->stand_at;
+
+    if (stand_at != ORR_NEVER) {
+        self->stand_at = ORR_NEVER;
+        orr_failover_judge(node, out);
+        self->stand_at =
+            self->stand_at != ORR_NEVER ? MIN(self->stand_at, stand_at) : ORR_NEVER;
     }
 }
 

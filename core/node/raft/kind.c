@@ -524,7 +524,7 @@ notice(OrrNode *node, OrrKindNotice what, OrrEffects *out)
     } else if (what == ORR_NOTICE_SETTINGS) { /* These times may stem from a longer timeout. */
         self->tick_at = self->founding.at = self->requests.again_at = node->now.mono_ns;
         self->log.fetch_at = MIN(self->log.fetch_at, node->now.mono_ns);
-        self->failover.stand_at = ORR_NEVER;
+        orr_failover_shorten_wait(node, out);
     }
     if (runs_epoch_vote(node) || what == ORR_NOTICE_CHANGED || what == ORR_NOTICE_FENCE) {
         gossip->notice(node, what, out); /* epoch_vote/heirs.c says when a dead cache is due */

@@ -216,7 +216,8 @@ typedef struct OrrFailover {
     OrrVoteVerdict denial; /* the leader's last */
     OrrTime stand_at;      /* or ORR_NEVER */
     uint64_t epoch;        /* of the shard */
-    OrrTime epoch_at;      /* since when this node knows it */
+    OrrTime news_at; /* This node has known that epoch, and reached a majority, since then. */
+    bool is_cut_off;
     /* as a primary */
     bool yields;       /* it was handing over at the last look */
     bool consents;     /* the map has its consent */
@@ -447,6 +448,9 @@ void orr_raft_lease_work(OrrNode *node, OrrEffects *out);
 /* failover.c */
 void orr_failover_note_overdue(OrrNode *node);
 void orr_failover_judge(OrrNode *node, OrrEffects *out);
+/* A replica that waits for its turn stands sooner if the new settings say so, and never later.
+ */
+void orr_failover_shorten_wait(OrrNode *node, OrrEffects *out);
 void orr_failover_work(OrrNode *node, OrrEffects *out);
 /* Requests PRIMARY for this node. `flags` are those of a vote request. */
 OrrLogRequest *orr_failover_bid(OrrNode *node, uint8_t flags, OrrEffects *out);
