@@ -81,7 +81,8 @@
 #define HUNT_UNATTENDED HUNT_TRAIT(59) /* The user has asked for unattended runs. */
 #define HUNT_ROUTINE HUNT_TRAIT(60)    /* The user has asked for routine runs. */
 #define HUNT_NEW_KEYS                                                                          \
-    HUNT_TRAIT(61) /* The fleet `log` of a routine run writes each key once. */
+    HUNT_TRAIT(61)               /* The fleet `log` of a routine run writes each key once. */
+#define HUNT_GONE HUNT_TRAIT(62) /* A node is stopped for good, and its ledger with it. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */
