@@ -345,11 +345,14 @@ orr_lww_begin_leave(OrrLww *lww, OrrNow now, OrrTime until)
     lww->leaves_until = MAX(lww->leaves_until, until);
     if (!lww->is_leaving) {
         lww->is_leaving = true;
+        lww->leaves_since = now.mono_ns;
         orr_marks_copy(lww->to_pass_on, lww->seen);
         lww->beat_at = now.mono_ns;
     }
 }
 
+/* The peer must have answered a heartbeat that says that this member leaves. So of two members
+ * that leave at once, at least one hears of the other. */
 bool
 orr_lww_has_passed_on(const OrrLww *lww, const OrrId *member)
 {
@@ -363,7 +366,7 @@ orr_lww_has_passed_on(const OrrLww *lww, const OrrId *member)
             return false;
         }
     }
-    return peer != NULL;
+    return peer != NULL && peer->answered_at >= lww->leaves_since;
 }
 
 bool
@@ -539,6 +542,7 @@ orr_lww_on_beat(OrrLww *self, Peer *peer, uint64_t incarnation, OrrLwwReader *re
     if (!peer->knows_us) {
         return ORR_OK;
     }
+    peer->answered_at = self->born_at + beat.your_time;
     orr_lww_measure(self, peer, beat.wall_ms,
                     self->now.mono_ns - self->born_at - beat.your_time - beat.held_ns);
     if (self->compare.waits && orr_id_equal(&self->compare.sync.peer, &peer->id) &&

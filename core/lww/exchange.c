@@ -251,7 +251,7 @@ orr_lww_items(OrrLww *lww, OrrBytes key, OrrLwwItemFunc visit, void *context)
 static bool
 is_unshared(const OrrLww *self, const OrrStamp *stamp)
 {
-    bool is_shared = orr_marks_have(self->stable, stamp);
+    bool is_shared = false;
 
     for (guint i = 0; i < self->peers->len && !is_shared; i++) {
         const Peer *peer = lww_peer_at(self, i);

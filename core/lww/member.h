@@ -128,7 +128,9 @@ typedef struct Peer {
 
     /* clocks */
     OrrTime its_time; /* in its last heartbeat; we return it */
-    OrrTime beat_at;  /* when that came */
+    OrrTime
+        answered_at; /* This member sent the last heartbeat that the peer has returned then. */
+    OrrTime beat_at; /* when that came */
     bool clock_known;
     int64_t clock_ms; /* its wall clock less our monotonic clock */
     int64_t clock_error_ms;
@@ -215,6 +217,7 @@ struct OrrLww {
     bool is_known;   /* some peer has accepted this incarnation */
     GByteArray *stored_marks;
     bool had_stale_peer; /* Some peer had such operations before this start. */
+    OrrTime leaves_since;
     OrrTime leaves_until;
     bool is_leaving;
     bool is_unstored;  /* See orr_lww_set_unstored(). */

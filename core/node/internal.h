@@ -213,6 +213,15 @@ orr_node_leads(const OrrNode *node)
     return node->role.fence == ORR_FENCE_NONE && orr_node_is_primary(node);
 }
 
+/* True if the member has let a probe wait so long that the link to it is probably cut. The
+ * failure detector takes longer for a suspicion. */
+static inline bool
+orr_member_is_overdue(const OrrNode *node, const OrrMember *member)
+{
+    return member->probe.awaiting != 0 &&
+           node->now.mono_ns - member->probe.awaiting > 2 * orr_heartbeat_ns(&node->context);
+}
+
 /* It may change the data of its shard: for clients, and where keys expire or are evicted. */
 static inline bool
 orr_node_may_write(const OrrNode *node)

@@ -10,6 +10,7 @@
 #include "node/clients/quiesce.h"
 
 #include "membership/tell.h"
+#include "node/data/copies.h"
 
 #define ASK_AGAIN (5 * ORR_NS_PER_MS)
 #define ERROR_LAST_COPY                                                                        \
@@ -24,12 +25,6 @@ send(OrrNode *node, const OrrMember *to, OrrMessageType type, OrrMove move)
     orr_tell_member(&node->sender, node->out, to, &message);
 }
 
-static bool
-has_mates(const OrrMember *member)
-{
-    return member->shard->mates != member || member->next_mate != NULL;
-}
-
 /* The node that leaves */
 
 /* A replica that has not asked for data yet will do so, unless this node is fenced. */
@@ -38,7 +33,7 @@ handed_to_replica(const OrrNode *node, const OrrMember *mate)
 {
     OrrReplicaView view;
 
-    if (mate->role != ORR_ROLE_REPLICA || mate->probe.disk_failed) {
+    if (mate->probe.disk_failed) {
         return ORR_SHARING_IMPOSSIBLE;
     }
     for (size_t i = 0; node->era.kind->replica(node, i, &view) == ORR_OK; i++) {
@@ -58,7 +53,7 @@ pass_on_writes(OrrNode *node)
     const OrrEraKind *kind = node->era.kind;
     const OrrMember *self = orr_node_self(node);
     bool has_holder = false;
-    bool is_missed = false;
+    bool is_absent = false;
     bool lags = false;
 
     kind->ask_acks(node, node->out);
@@ -69,14 +64,16 @@ pass_on_writes(OrrNode *node)
         if (mate != self && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate)) {
             OrrSharing sharing =
                 kind->merges ? kind->handed_to(node, &mate->id) : handed_to_replica(node, mate);
+            bool is_in_reach =
+                orr_member_is_in_reach(mate) && !orr_member_is_overdue(node, mate);
 
-            has_holder |= sharing == ORR_SHARING_DONE;
-            is_missed |= sharing == ORR_SHARING_UNDER_WAY;
-            lags |= sharing == ORR_SHARING_UNDER_WAY && orr_member_is_in_reach(mate);
+            has_holder |= is_in_reach && sharing == ORR_SHARING_DONE;
+            lags |= is_in_reach && sharing == ORR_SHARING_UNDER_WAY;
+            is_absent |= !is_in_reach;
         }
     }
     node->leaving.has_passed_on = kind->merges && has_holder && !lags;
-    if (is_missed && !has_holder && (lags || orr_keyspace_count(node->keyspace) > 0)) {
+    if (!has_holder && (lags || is_absent)) {
         return ORR_QUIESCE_LAST_COPY;
     }
     return lags ? ORR_QUIESCE_UNDER_WAY : ORR_QUIESCE_DONE;
@@ -127,10 +124,11 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
     OrrClient *client = orr_command_client(context);
     bool may_write =
         member->probe.merges || node->era.kind->merges || orr_member_is_primary(member);
+    bool is_orphan = orr_members_primary_of(node->context.members, member->shard) == NULL;
     bool has_answered = client->park_until != 0 && client->quiesced_in == client->park_until;
 
-    if (ORR_PLANTED(&node->config.settings, FORGET_AT_ONCE) || !may_write ||
-        member->shard->slot_count == 0 || !has_mates(member) ||
+    if (ORR_PLANTED(&node->config.settings, FORGET_AT_ONCE) || !(may_write || is_orphan) ||
+        member->shard->slot_count == 0 || orr_copies_is_last_member(member) ||
         !orr_member_is_in_reach(member) || (member->capabilities & ORR_CAN_QUIESCE) == 0 ||
         !waits_or_refuses(context, has_answered ? client->quiescence : ORR_QUIESCE_UNDER_WAY)) {
         return false;
@@ -158,10 +156,13 @@ orr_quiesce_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *m
     OrrClient *client = orr_client_find(node, wait->number);
 
     if (message->type == ORR_MESSAGE_QUIESCE) {
+        OrrQuiescence own = node->era.kind->streams && orr_copies_may_be_last(node, 0)
+                                ? ORR_QUIESCE_LAST_COPY
+                                : orr_quiesce_self(node);
+
         send(node, peer, ORR_MESSAGE_QUIESCED,
-             (OrrMove){.number = wait->number,
-                       .version = wait->version,
-                       .verdict = (uint8_t)orr_quiesce_self(node)});
+             (OrrMove){
+                 .number = wait->number, .version = wait->version, .verdict = (uint8_t)own});
     } else if (client != NULL && (uint64_t)client->park_until == wait->version &&
                wait->verdict <= ORR_QUIESCE_LAST_COPY) {
         client->quiesced_in = client->park_until;

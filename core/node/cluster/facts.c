@@ -63,19 +63,6 @@ was_elected_since(const OrrNode *node, const OrrMemberRecord *tombstone)
            !ORR_PLANTED(&node->config.settings, WINNERS_FORGOTTEN);
 }
 
-static bool
-is_last_member(const OrrNode *node)
-{
-    const OrrMember *self = orr_node_self(node);
-
-    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != self && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate)) {
-            return false;
-        }
-    }
-    return true;
-}
-
 /* A forgotten primary never copies from a successor. So it lists at once what that one may
  * lack, and the keys that an unfinished move has brought. The last member of a shard lists all
  * keys. */
@@ -85,7 +72,7 @@ list_stranded_writes(OrrNode *node, OrrEffects *out)
     if (!node->era.kind->streams || orr_node_may_lose_data(node)) {
         return;
     }
-    if (is_last_member(node)) {
+    if (orr_copies_is_last_member(orr_node_self(node))) {
         orr_replication_lose_keys(node->replication, &(OrrSlotRange){0, ORR_SLOT_COUNT - 1}, 0,
                                   out);
         return;

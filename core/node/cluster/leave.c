@@ -45,9 +45,9 @@ awaits_replica(const OrrNode *node)
 {
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
-        if (node->era.kind->streams && mate->role == ORR_ROLE_REPLICA &&
-            !mate->probe.disk_failed && orr_member_is_in_reach(mate) &&
-            !orr_copies_is_attached(node, mate)) {
+        if (node->era.kind->streams && !orr_member_is_primary(mate) &&
+            mate->role != ORR_ROLE_WITNESS && !mate->probe.disk_failed &&
+            orr_member_is_in_reach(mate) && !orr_copies_is_attached(node, mate)) {
             return true;
         }
     }

@@ -4,6 +4,7 @@
 #include "node/clients/quiesce.h"
 #include "node/clients/transaction.h"
 #include "node/commands/command_cluster.h"
+#include "node/data/copies.h"
 #include "node/moves/ranges/ranges.h"
 
 /* The port and, if it is not said, the one 10000 above it; false: no numbers, and the client is
@@ -53,25 +54,6 @@ orr_cluster_meet(OrrCommandContext *context)
     orr_cluster_change(context, &(OrrMapChange){.type = ORR_MAP_MEET, .address = address});
 }
 
-/* A replica drops its keys when it leaves its shard, and lists none of them. Only a member
- * that has answered a probe from `since_ns` or later counts as another copy. */
-static bool
-may_have_last_copy(const OrrNode *node, OrrTime since_ns)
-{
-    const OrrMember *self = orr_node_self(node);
-
-    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != self && mate->offset > 0 && orr_member_counts(mate) &&
-            orr_member_answers(mate) && mate->probe.answered >= since_ns) {
-            return false;
-        }
-    }
-    return !orr_node_is_primary(node) && !orr_node_may_lose_data(node) &&
-           (self->shard->slot_count > 0 || node->context.moves_keys ||
-            orr_node_keeps_called_off(node)) &&
-           orr_keyspace_count(node->keyspace) > 0;
-}
-
 /* A primary that has just died has closed its link. Under raft the command may take effect
  * seconds later, so a replica that has just been cut off must not send it. */
 static bool
@@ -83,7 +65,8 @@ needs_fresh_answer(const OrrNode *node)
     return node->context.members->voters_named || (node->era.kind->streams && !view.link_up);
 }
 
-/* True if the command waits or is refused. */
+/* A replica drops its keys when it leaves its shard, and lists none of them. True if the
+ * command waits or is refused. */
 static bool
 keeps_last_copy(OrrCommandContext *context)
 {
@@ -91,10 +74,10 @@ keeps_last_copy(OrrCommandContext *context)
     OrrClient *client = orr_command_client(context);
     OrrTime since_ns = needs_fresh_answer(node) ? orr_client_parked_at(node, client) : 0;
 
-    if (!may_have_last_copy(node, since_ns)) {
+    if (!orr_copies_may_be_last(node, since_ns)) {
         return false;
     }
-    if (may_have_last_copy(node, 0) || !orr_client_park(node, client)) {
+    if (orr_copies_may_be_last(node, 0) || !orr_client_park(node, client)) {
         orr_reply_error(
             context->reply,
             "ERR This replica may have the last copy of its shard's keys. Keep them with "

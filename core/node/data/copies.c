@@ -151,3 +151,34 @@ orr_copies_contact(const OrrNode *node, const OrrShard *shard)
     }
     return primary;
 }
+
+bool
+orr_copies_is_last_member(const OrrMember *member)
+{
+    for (const OrrMember *mate = member->shard->mates; mate != NULL; mate = mate->next_mate) {
+        if (mate != member && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool
+orr_copies_may_be_last(const OrrNode *node, OrrTime since_ns)
+{
+    const OrrMember *self = orr_node_self(node);
+
+    for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
+        bool lags = node->era.kind->streams && !orr_member_is_primary(mate) &&
+                    mate->offset < node->context.offset;
+
+        if (mate != self && mate->offset > 0 && !lags && orr_member_counts(mate) &&
+            orr_member_answers(mate) && mate->probe.answered >= since_ns) {
+            return false;
+        }
+    }
+    return !orr_node_is_primary(node) && !orr_node_may_lose_data(node) &&
+           (self->shard->slot_count > 0 || node->context.moves_keys ||
+            orr_node_keeps_called_off(node)) &&
+           orr_keyspace_count(node->keyspace) > 0;
+}

@@ -25,6 +25,12 @@ void orr_copies_note_request(const OrrNode *node, OrrMember *member, const OrrMe
 /* The offset up to which this primary knows all its replicas to have its stream. */
 uint64_t orr_copies_least_offset(const OrrNode *node);
 
+/* True if all other members of its shard are witnesses or forgotten. */
+bool orr_copies_is_last_member(const OrrMember *member);
+/* True if this node is a replica, and no other member may have its keys. Only a member that has
+ * answered a probe from `since_ns` or later counts as another copy. */
+bool orr_copies_may_be_last(const OrrNode *node, OrrTime since_ns);
+
 bool orr_mates_include(const OrrNode *node, OrrMateSet set, const OrrMember *member);
 /* The largest set within `set` that does not include the member. */
 OrrMateSet orr_mates_without(const OrrNode *node, OrrMateSet set, const OrrMember *member);

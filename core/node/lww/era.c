@@ -443,6 +443,11 @@ follow_era(OrrNode *node, OrrEffects *out)
         orr_era_list_before_drop(node);
         era = (OrrEra){era.number - 1, self->era.epoch, self->era.offset};
     }
+    /* The change to async has waited only for the writes of the members that took part in it.
+     */
+    if (!orr_era_is_lww(&self->heard) && node->lww.machine != NULL && !self->promised) {
+        orr_era_list_before_drop(node);
+    }
     if (orr_era_is_lww(&era) && node->lww.machine == NULL) {
         self->filling = context->offset == 0 || context->data_epoch < era.epoch ||
                         (context->data_epoch == era.epoch && context->offset < era.offset);

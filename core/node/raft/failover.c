@@ -150,7 +150,7 @@ orr_failover_note_overdue(OrrNode *node)
     for (uint32_t i = 0; i < members->voters; i++) {
         const OrrMember *voter = members->grants[i].voter;
 
-        if (orr_consensus_is_overdue(node, voter)) {
+        if (orr_member_is_overdue(node, voter)) {
             orr_consensus_peer(node, &voter->id)->overdue = voter->probe.awaiting;
         }
     }
@@ -166,7 +166,7 @@ reaches_majority(const OrrNode *node)
         const OrrMember *voter = members->grants[i].voter;
 
         overdue += orr_member_answers(voter) &&
-                   (orr_consensus_is_overdue(node, voter) ||
+                   (orr_member_is_overdue(node, voter) ||
                     orr_consensus_peer(node, &voter->id)->overdue > voter->probe.answered);
     }
     return members->voters_there >= orr_members_majority_now(members) + overdue;

@@ -286,15 +286,6 @@ orr_founding_is_switching(const OrrNode *node)
     return node->consensus->phase == ORR_PHASE_AGREED && !node->consensus->saved.needs_log;
 }
 
-/* True if the member has let a probe wait so long that the link to it is probably cut. The
- * failure detector takes longer for a suspicion. */
-static inline bool
-orr_consensus_is_overdue(const OrrNode *node, const OrrMember *member)
-{
-    return member->probe.awaiting != 0 &&
-           node->now.mono_ns - member->probe.awaiting > 2 * orr_heartbeat_ns(&node->context);
-}
-
 /* True while this primary has stopped for a replica. */
 static inline bool
 orr_consensus_yields(const OrrNode *node)

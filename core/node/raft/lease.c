@@ -108,7 +108,7 @@ seems_well(const OrrNode *node, const OrrMember *primary)
     return primary == orr_node_self(node) ||
            (primary->state == ORR_MEMBER_ALIVE && probe->refused_since == 0 &&
             !orr_detector_process_dead(node->detector, primary) &&
-            !orr_consensus_is_overdue(node, primary));
+            !orr_member_is_overdue(node, primary));
 }
 
 static void
