@@ -54,6 +54,14 @@ orr_cluster_meet(OrrCommandContext *context)
     orr_cluster_change(context, &(OrrMapChange){.type = ORR_MAP_MEET, .address = address});
 }
 
+static bool
+may_have_last_copy(const OrrNode *node, OrrTime since_ns)
+{
+    return orr_copies_may_be_last(node, since_ns) &&
+           (orr_node_self(node)->shard->slot_count > 0 || node->context.moves_keys ||
+            orr_node_keeps_called_off(node));
+}
+
 /* A primary that has just died has closed its link. Under raft the command may take effect
  * seconds later, so a replica that has just been cut off must not send it. */
 static bool
@@ -74,10 +82,10 @@ keeps_last_copy(OrrCommandContext *context)
     OrrClient *client = orr_command_client(context);
     OrrTime since_ns = needs_fresh_answer(node) ? orr_client_parked_at(node, client) : 0;
 
-    if (!orr_copies_may_be_last(node, since_ns)) {
+    if (!may_have_last_copy(node, since_ns)) {
         return false;
     }
-    if (orr_copies_may_be_last(node, 0) || !orr_client_park(node, client)) {
+    if (may_have_last_copy(node, 0) || !orr_client_park(node, client)) {
         orr_reply_error(
             context->reply,
             "ERR This replica may have the last copy of its shard's keys. Keep them with "

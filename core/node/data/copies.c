@@ -178,7 +178,5 @@ orr_copies_may_be_last(const OrrNode *node, OrrTime since_ns)
         }
     }
     return !orr_node_is_primary(node) && !orr_node_may_lose_data(node) &&
-           (self->shard->slot_count > 0 || node->context.moves_keys ||
-            orr_node_keeps_called_off(node)) &&
            orr_keyspace_count(node->keyspace) > 0;
 }
