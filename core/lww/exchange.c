@@ -256,8 +256,9 @@ is_unshared(const OrrLww *self, const OrrStamp *stamp)
     for (guint i = 0; i < self->peers->len && !is_shared; i++) {
         const Peer *peer = lww_peer_at(self, i);
 
-        is_shared = !peer->is_leaving && (orr_id_equal(&stamp->node, &peer->id) ||
-                                          orr_marks_have(peer->seen, stamp));
+        is_shared =
+            !peer->is_leaving && !peer->is_unstored &&
+            (orr_id_equal(&stamp->node, &peer->id) || orr_marks_have(peer->seen, stamp));
     }
     return !is_shared;
 }

@@ -33,9 +33,6 @@ handed_to_replica(const OrrNode *node, const OrrMember *mate)
 {
     OrrReplicaView view;
 
-    if (mate->probe.disk_failed) {
-        return ORR_SHARING_IMPOSSIBLE;
-    }
     for (size_t i = 0; node->era.kind->replica(node, i, &view) == ORR_OK; i++) {
         if (orr_id_equal(&view.id, &mate->id)) {
             return view.copying || view.acked_offset < node->era.kind->position(node)
@@ -64,16 +61,16 @@ pass_on_writes(OrrNode *node)
         if (mate != self && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate)) {
             OrrSharing sharing =
                 kind->merges ? kind->handed_to(node, &mate->id) : handed_to_replica(node, mate);
-            bool is_in_reach =
-                orr_member_is_in_reach(mate) && !orr_member_is_overdue(node, mate);
+            bool can_store = orr_member_is_in_reach(mate) && !mate->probe.disk_failed &&
+                             !orr_member_is_overdue(node, mate);
 
-            has_holder |= is_in_reach && sharing == ORR_SHARING_DONE;
-            lags |= is_in_reach && sharing == ORR_SHARING_UNDER_WAY;
-            is_absent |= !is_in_reach;
+            has_holder |= can_store && sharing == ORR_SHARING_DONE;
+            lags |= can_store && sharing == ORR_SHARING_UNDER_WAY;
+            is_absent |= !can_store;
         }
     }
     node->leaving.has_passed_on = kind->merges && has_holder && !lags;
-    if (!has_holder && (lags || is_absent)) {
+    if (!has_holder && (lags || is_absent) && !orr_node_may_lose_data(node)) {
         return ORR_QUIESCE_LAST_COPY;
     }
     return lags ? ORR_QUIESCE_UNDER_WAY : ORR_QUIESCE_DONE;

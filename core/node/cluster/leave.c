@@ -82,7 +82,7 @@ look_at_mates(const OrrNode *node)
         if (mate == self || mate->role == ORR_ROLE_WITNESS || !orr_member_counts(mate)) {
             continue;
         }
-        if (orr_member_is_in_reach(mate)) {
+        if (orr_member_is_in_reach(mate) && !mate->probe.disk_failed) {
             sharing = node->era.kind->handed_to(node, &mate->id);
         }
         if (sharing == ORR_SHARING_DONE) {

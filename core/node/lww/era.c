@@ -567,7 +567,7 @@ decide_writes(const OrrNode *node, uint8_t flags)
         return ORR_WRITES_NEVER;
     }
     return (flags & ORR_ERA_WANTS_LWW) != 0 && !node->lww.inside->promised &&
-                   !node->lww.inside->was_forgotten && !node->data.log_file.closing
+                   !node->lww.inside->may_be_over && !node->data.log_file.closing
                ? ORR_WRITES_ALWAYS
                : ORR_WRITES_AS_PRIMARY;
 }
@@ -587,6 +587,24 @@ ask_for_sources(OrrNode *node)
     }
 }
 
+/* Only a primary begins an era. Two members that were forgotten cannot vouch for each other. */
+static bool
+knows_era(const OrrNode *node)
+{
+    const OrrLwwInside *self = node->lww.inside;
+    const OrrId *primary = &orr_node_self(node)->shard->primary;
+    bool has_heard_all = true;
+    bool has_heard_primary = orr_node_leads(node);
+
+    for (guint i = 0; i < self->mates->len; i++) {
+        const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
+
+        has_heard_all &= mate->incarnation != 0;
+        has_heard_primary |= mate->incarnation != 0 && orr_id_equal(&mate->id, primary);
+    }
+    return (has_heard_all || has_heard_primary) && self->heard.number <= self->era.number;
+}
+
 /* Under raft, slots move into a shard without its forgotten members. So one that is admitted
  * again fetches the data first, as a new member does. */
 static void
@@ -597,16 +615,18 @@ follow_membership(OrrNode *node, OrrEffects *out)
     if (self->was_forgotten && !node->role.forgotten && !orr_lww_awaits_log(node)) {
         self->was_forgotten = false;
         orr_node_trace(node, ORR_TRACE_NOTE, NULL, ORR_NOTE_MEMBER_AGAIN, out);
-        if (self->filling && node->consensus != NULL) {
-            ask_for_sources(node);
-        }
+        ask_for_sources(node);
     }
     self->was_forgotten |= node->role.forgotten;
-    if (self->was_forgotten && !self->filling && node->lww.machine != NULL &&
-        node->consensus != NULL) {
-        self->filling = true;
+    if (self->was_forgotten && node->lww.machine != NULL &&
+        (!self->may_be_over || (!self->filling && node->consensus != NULL))) {
+        self->may_be_over = true;
+        self->filling |= node->consensus != NULL;
         orr_era_log(node);
         sync_era(node, out);
+    } else if (self->may_be_over && !self->was_forgotten && knows_era(node)) {
+        self->may_be_over = false;
+        orr_era_log(node);
     }
 }
 

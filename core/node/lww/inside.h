@@ -36,7 +36,8 @@ typedef struct OrrEra {
 #define ORR_ERA_AGREES 64u     /* as the primary, it proposes lww; otherwise it has agreed */
 #define ORR_ERA_CAN_AGREE 128u /* 0.2.0 does not */
 
-#define ORR_ERA_WAS_BLANK ORR_ERA_ASKS /* only in a meta */
+#define ORR_ERA_WAS_BLANK ORR_ERA_ASKS      /* only in a meta */
+#define ORR_ERA_MAY_BE_OVER ORR_ERA_PRIMARY /* the same */
 
 #define ORR_ERA_STILL_CONVERTS "a member still converts its data"
 
@@ -103,6 +104,9 @@ typedef struct OrrLwwInside {
     bool has_strays;
     /* The member is forgotten, or has yet to enter the log again. Its slots may have moved. */
     bool was_forgotten;
+    /* The shard may have changed to async while this member was forgotten. Until its mates deny
+     * that, the member takes no writes and starts no election. Stored. */
+    bool may_be_over;
     int64_t changed_ms; /* the time of a change to async, while it is logged or replayed */
     bool has_replayed_change; /* no snapshot had replaced the last change to async */
     bool started;             /* orr_lww_start() was called */

@@ -163,15 +163,17 @@ log_growth(const OrrNode *node)
 
 /* Views */
 
-/* The primary of a quiet member may have changed to async, and its writes would not merge. So
- * that member does not know the age of its data, and starts no election. */
+/* The primary of a quiet or readmitted member may have changed to async, and its writes would
+ * not merge. So that member does not know the age of its data, and starts no election. */
 static OrrReplicationState
 state(const OrrNode *node)
 {
     return (OrrReplicationState){.offset = orr_node_lww_offset(node),
                                  .data_epoch = orr_node_self(node)->shard->epoch,
                                  .in_sync_ns =
-                                     node->lww.inside->promised ? -1 : node->now.mono_ns,
+                                     node->lww.inside->promised || node->lww.inside->may_be_over
+                                         ? -1
+                                         : node->now.mono_ns,
                                  .loading = node->era.writes == ORR_WRITES_NEVER};
 }
 

@@ -68,6 +68,7 @@ encode(const OrrNode *node, OrrLogMeta *meta)
     orr_put_u8(&writer, (uint8_t)((self->filling ? ORR_ERA_FILLING : 0) |
                                   (self->promised ? ORR_ERA_QUIET : 0) |
                                   (self->was_blank ? ORR_ERA_WAS_BLANK : 0) |
+                                  (self->may_be_over ? ORR_ERA_MAY_BE_OVER : 0) |
                                   (self->has_proposed ? ORR_ERA_AGREES : 0) |
                                   (has_long_marks(self) ? MARKS_APART : 0)));
     orr_put_u32(&writer, (uint32_t)marks.size);
@@ -248,6 +249,7 @@ to_async(OrrNode *node, uint64_t base)
     self->started = false;
     self->filling = false;
     self->promised = false;
+    self->may_be_over = false;
     g_byte_array_set_size(self->flushed, 0);
     g_byte_array_set_size(self->marks, 0);
     g_byte_array_set_size(self->needed, 0);
@@ -335,7 +337,7 @@ orr_era_list_unshared_writes(OrrNode *node)
 void
 orr_era_list_before_drop(OrrNode *node)
 {
-    if (!node->lww.inside->was_forgotten) {
+    if (!node->lww.inside->was_forgotten && !node->lww.inside->may_be_over) {
         list_unshared(node);
     }
 }
@@ -414,6 +416,7 @@ orr_node_lww_recover(OrrNode *node, OrrBytes meta)
     self->filling = (flags & ORR_ERA_FILLING) != 0 && orr_era_is_lww(&era);
     self->promised = (flags & ORR_ERA_QUIET) != 0 && orr_era_is_lww(&era);
     self->was_blank = (flags & ORR_ERA_WAS_BLANK) != 0;
+    self->may_be_over = (flags & ORR_ERA_MAY_BE_OVER) != 0 && orr_era_is_lww(&era);
     self->has_proposed = (flags & ORR_ERA_AGREES) != 0;
     marks.size = orr_take_u32(&reader);
     marks.data = orr_take(&reader, marks.size);
