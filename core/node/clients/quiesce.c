@@ -138,12 +138,17 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
     return true;
 }
 
+/* An operator who has emptied a member may move it, although the others lack its deletes. */
 bool
 orr_quiesce_before_replicate(OrrCommandContext *context)
 {
     OrrNode *node = orr_command_node(context);
+    OrrQuiescence own = orr_node_is_primary(node) ? ORR_QUIESCE_DONE : orr_quiesce_self(node);
 
-    return !orr_node_is_primary(node) && waits_or_refuses(context, orr_quiesce_self(node));
+    if (own == ORR_QUIESCE_LAST_COPY && orr_keyspace_count(node->keyspace) == 0) {
+        own = ORR_QUIESCE_UNDER_WAY;
+    }
+    return waits_or_refuses(context, own);
 }
 
 void

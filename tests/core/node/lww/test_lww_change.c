@@ -422,7 +422,7 @@ test_reset_deletes_nothing(void)
     Box *box = boot(1, lww_settings());
 
     (void)say(box, 2, "SET k v");
-    T_STR_EQ(say(box, 2, "CLUSTER RESET HARD"), "OK");
+    T_STR_EQ(box_ask(box, 2, "CLUSTER RESET HARD"), "+OK\r\n");
     box_run(box, 5 * SECOND);
     T_STR_EQ(say(box, 2, "DBSIZE"), "0");
     T_STR_EQ(say(box, 0, "GET k"), "v");
