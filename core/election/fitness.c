@@ -82,6 +82,16 @@ may_lack_moves(const OrrContext *context, const OrrMember *primary, const OrrMem
            (back_ns < 0 || request->offset < primary->offset);
 }
 
+/* All members of one era of lww report the same offset. So the shard has left the candidate's
+ * era, while the candidate was forgotten. */
+static bool
+is_of_earlier_era(const OrrMember *primary, const OrrMember *candidate,
+                  const OrrVoteRequest *request)
+{
+    return candidate->pulse_at != 0 && candidate->probe.merges && primary->pulse_at != 0 &&
+           request->offset < primary->offset;
+}
+
 /* How far data go in the shard's present history: what a node wrote or copied before the
  * present owner's time, and beyond its beginning, belongs to no history that goes on. */
 static uint64_t
@@ -171,6 +181,7 @@ orr_fitness_of_candidate(const OrrContext *context, OrrTime now_ns, const OrrMem
         return ORR_VOTE_GRANTED; /* Their voters do not look at offsets. */
     }
     if (primary != NULL && (lacks_data(context, primary, request) ||
+                            is_of_earlier_era(primary, candidate, request) ||
                             may_lack_moves(context, primary, candidate, request))) {
         return ORR_VOTE_DENIED_DATA_OLDER;
     }

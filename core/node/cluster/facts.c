@@ -94,6 +94,7 @@ list_stranded_writes(OrrNode *node, OrrEffects *out)
 void
 orr_node_note_exclusion(OrrNode *node)
 {
+    node->role.was_excluded = true;
     orr_replication_forget_age(node->replication);
     orr_node_sync_data_view(node);
 }
@@ -169,6 +170,10 @@ answer_for_self(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
         node->role.banned_until =
             node->now.mono_ns + (record->ban_s + INT64_C(1)) * ORR_NS_PER_S;
         return;
+    }
+    /* An operator has admitted this node again before it heard of its FORGET. */
+    if (record->incarnation > node->boot.incarnation_reserved + ORR_ADMIT_STEP / 2) {
+        orr_node_note_exclusion(node);
     }
     orr_node_set_forgotten(node, false, out);
     warn_of_duplicate(node, record, out);

@@ -53,6 +53,7 @@ typedef struct OrrRoleState {
     OrrTime promoted_at; /* when this process last went from replica to primary; or 0 */
     bool has_led;        /* since its boot it has served, or has won an epoch */
     bool forgotten;
+    bool was_excluded; /* It was forgotten for some time. lww clears this when it has acted. */
     /* From then on a peer's answer ends `forgotten`. It is 0 if that comes from the disk. */
     OrrTime banned_until;
     OrrTime displaced_at; /* when it last heard of itself at another address; or 0 */

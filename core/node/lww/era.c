@@ -572,64 +572,6 @@ decide_writes(const OrrNode *node, uint8_t flags)
                : ORR_WRITES_AS_PRIMARY;
 }
 
-/* The tokens that the mates have told so far may lack the keys of a move. */
-static void
-ask_for_sources(OrrNode *node)
-{
-    OrrLwwInside *self = node->lww.inside;
-
-    g_byte_array_set_size(self->needed, 0);
-    self->source_at = node->now.mono_ns;
-    for (guint i = 0; i < self->mates->len; i++) {
-        OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
-
-        mate->era = mate->incarnation = mate->told_incarnation = 0;
-    }
-}
-
-/* Only a primary begins an era. Two members that were forgotten cannot vouch for each other. */
-static bool
-knows_era(const OrrNode *node)
-{
-    const OrrLwwInside *self = node->lww.inside;
-    const OrrId *primary = &orr_node_self(node)->shard->primary;
-    bool has_heard_all = true;
-    bool has_heard_primary = orr_node_leads(node);
-
-    for (guint i = 0; i < self->mates->len; i++) {
-        const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
-
-        has_heard_all &= mate->incarnation != 0;
-        has_heard_primary |= mate->incarnation != 0 && orr_id_equal(&mate->id, primary);
-    }
-    return (has_heard_all || has_heard_primary) && self->heard.number <= self->era.number;
-}
-
-/* Under raft, slots move into a shard without its forgotten members. So one that is admitted
- * again fetches the data first, as a new member does. */
-static void
-follow_membership(OrrNode *node, OrrEffects *out)
-{
-    OrrLwwInside *self = node->lww.inside;
-
-    if (self->was_forgotten && !node->role.forgotten && !orr_lww_awaits_log(node)) {
-        self->was_forgotten = false;
-        orr_node_trace(node, ORR_TRACE_NOTE, NULL, ORR_NOTE_MEMBER_AGAIN, out);
-        ask_for_sources(node);
-    }
-    self->was_forgotten |= node->role.forgotten;
-    if (self->was_forgotten && node->lww.machine != NULL &&
-        (!self->may_be_over || (!self->filling && node->consensus != NULL))) {
-        self->may_be_over = true;
-        self->filling |= node->consensus != NULL;
-        orr_era_log(node);
-        sync_era(node, out);
-    } else if (self->may_be_over && !self->was_forgotten && knows_era(node)) {
-        self->may_be_over = false;
-        orr_era_log(node);
-    }
-}
-
 static void
 check_invariants(const OrrNode *node)
 {
@@ -650,7 +592,9 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     uint8_t flags;
 
     orr_node_lww_update_mates(node);
-    follow_membership(node, out);
+    if (orr_era_follow_membership(node, out)) {
+        sync_era(node, out);
+    }
     if (self->has_strays && node->transit.holds == NULL && orr_node_leads(node)) {
         self->has_strays = false;
         node->role.strays = true;

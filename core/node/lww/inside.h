@@ -4,6 +4,7 @@
  *   lww_node.c  the machine of lww.h in the node: its life, its messages, time
  *   era.c       the change of a shard from async to lww, and back
  *   status.c    the message in which members tell each other their era
+ *   readmission.c  a forgotten member is admitted again
  *   prepare.c   converting the data in small steps, before that change
  *   storage.c   the data in either form, in memory and on disk
  *   writes.c    from the records of commands to operations of the machine
@@ -107,6 +108,7 @@ typedef struct OrrLwwInside {
     /* The shard may have changed to async while this member was forgotten. Until its mates deny
      * that, the member takes no writes and starts no election. Stored. */
     bool may_be_over;
+    uint64_t challenge; /* A mate that repeats this number denies it. 0: none is out. */
     int64_t changed_ms; /* the time of a change to async, while it is logged or replayed */
     bool has_replayed_change; /* no snapshot had replaced the last change to async */
     bool started;             /* orr_lww_start() was called */
@@ -181,6 +183,9 @@ bool orr_node_lww_advise(const OrrNode *node, const OrrLwwPeerView *peer, char *
 /* era.c */
 /* A status of the mate has arrived, and may begin or end an agreement to change to lww. */
 void orr_era_hear_proposal(OrrNode *node, OrrLwwMate *mate);
+
+/* readmission.c: returns true if the log has got a record that must be synced. */
+bool orr_era_follow_membership(OrrNode *node, OrrEffects *out);
 
 /* status.c */
 /* Sends the status to the mates that lack it; to all if the flags have changed. */

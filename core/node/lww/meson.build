@@ -9,6 +9,7 @@ core_sources += files(
   'lww_node.c',
   'moves.c',
   'prepare.c',
+  'readmission.c',
   'status.c',
   'storage.c',
   'writes.c',

@@ -1,7 +1,7 @@
 /* status.c - the message in which a member tells its mates its era, its wish and its last
  * FLUSHALL. era.c decides what follows from it.
  *
- *     body: recall or proposal u64 | echo u64 | flush_done u64 | size u32 | flushed | token
+ *     body: number to echo u64 | echo u64 | flush_done u64 | size u32 | flushed | token
  */
 #include "base/xxh3.h"
 #include "lww/host.h"
@@ -32,7 +32,9 @@ status_body(OrrNode *node, const OrrLwwMate *mate)
     g_byte_array_set_size(self->scratch,
                           STATUS_HEAD_SIZE + self->flushed->len + (guint)token.size);
     writer = (OrrWriter){self->scratch->data, 0};
-    orr_put_u64(&writer, self->proposal != 0 ? self->proposal : self->recall);
+    orr_put_u64(&writer, self->proposal != 0 ? self->proposal
+                         : self->recall != 0 ? self->recall
+                                             : self->challenge);
     orr_put_u64(&writer, mate->recall);
     orr_put_u64(&writer, orr_lww_compares_slots(node)
                              ? orr_lww_stored_slots(node)

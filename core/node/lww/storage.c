@@ -337,7 +337,7 @@ orr_era_list_unshared_writes(OrrNode *node)
 void
 orr_era_list_before_drop(OrrNode *node)
 {
-    if (!node->lww.inside->was_forgotten && !node->lww.inside->may_be_over) {
+    if (!node->lww.inside->was_forgotten) {
         list_unshared(node);
     }
 }

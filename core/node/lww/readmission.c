@@ -1,0 +1,94 @@
+/* readmission.c - a member of lww is forgotten, and then admitted again.
+ *
+ * Its shard has not waited for it meanwhile. The shard may have changed to async, so the member
+ * first asks its mates for their era. Under raft, slots may also have moved in, so the member
+ * fetches the data as a new one does.
+ */
+#include "node/base/notes.h"
+#include "node/lww/inside.h"
+
+/* The tokens that the mates have told so far may lack the keys of a move. */
+static void
+ask_for_sources(OrrNode *node)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    g_byte_array_set_size(self->needed, 0);
+    self->source_at = node->now.mono_ns;
+    for (guint i = 0; i < self->mates->len; i++) {
+        OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
+
+        mate->era = mate->incarnation = mate->told_incarnation = 0;
+    }
+}
+
+/* Only a primary begins an era, so two members that were forgotten cannot vouch for each other.
+ * A status without the challenge may have waited in the network since before the FORGET. */
+static bool
+knows_era(const OrrNode *node)
+{
+    const OrrLwwInside *self = node->lww.inside;
+    const OrrId *primary = &orr_node_self(node)->shard->primary;
+    bool has_heard_all = true;
+    bool has_heard_primary = orr_node_leads(node);
+
+    for (guint i = 0; i < self->mates->len; i++) {
+        const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
+        bool has_answered = mate->echo == self->challenge;
+
+        has_heard_all &= has_answered;
+        has_heard_primary |= has_answered && orr_id_equal(&mate->id, primary);
+    }
+    return (has_heard_all || has_heard_primary) && self->heard.number <= self->era.number;
+}
+
+static void
+ask_for_era(OrrNode *node)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    if (!self->may_be_over || self->was_forgotten) {
+        self->challenge = 0;
+        return;
+    }
+    if (self->challenge == 0) {
+        self->challenge = orr_rng_next(&node->context.rng) | 1;
+        orr_era_tell_again(node);
+    }
+    if (knows_era(node)) {
+        self->may_be_over = false;
+        self->challenge = 0;
+        orr_era_log(node);
+    }
+}
+
+bool
+orr_era_follow_membership(OrrNode *node, OrrEffects *out)
+{
+    OrrLwwInside *self = node->lww.inside;
+    bool has_raft = node->consensus != NULL;
+    bool was_excluded = node->role.was_excluded;
+    bool must_fill;
+    bool must_ask;
+    bool has_changed;
+
+    node->role.was_excluded = false;
+    if (self->was_forgotten && !node->role.forgotten && !orr_lww_awaits_log(node)) {
+        self->was_forgotten = false;
+        orr_node_trace(node, ORR_TRACE_NOTE, NULL, ORR_NOTE_MEMBER_AGAIN, out);
+        if (self->filling && has_raft) {
+            ask_for_sources(node);
+        }
+    }
+    self->was_forgotten |= node->role.forgotten;
+    must_fill = self->was_forgotten && has_raft && !self->filling;
+    must_ask = (was_excluded || self->was_forgotten) && !self->may_be_over;
+    has_changed = node->lww.machine != NULL && (must_fill || must_ask);
+    if (has_changed) {
+        self->may_be_over = true;
+        self->filling |= must_fill;
+        orr_era_log(node);
+    }
+    ask_for_era(node);
+    return has_changed;
+}
