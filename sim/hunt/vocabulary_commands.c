@@ -151,6 +151,8 @@ static const SimHuntRow members[] = {
 
 #define BOTH_KINDS (HUNT_LWW | HUNT_PRIMARY)
 #define LAST_KIND "restart any with replication={last-kind} active-replica=no"
+#define MATES_TO_ASYNC                                                                         \
+    "restart shard {leaver-shard} except {leaver} with replication=async active-replica=no"
 #define MEET_AGAIN "meet {leaver} via {members} except {leaver}"
 
 /* A forgotten member keeps running, and is admitted again with its data. */
@@ -160,11 +162,9 @@ static const SimHuntRow readmissions[] = {
     {4, MEET_AGAIN, HUNT_REPLICAS | HUNT_REMOVED, 0, 0, NULL},
     /* The shard changes its replication without the member, which returns as the primary goes.
      */
-    {4,
-     "forget " LEAVER " on {who}; restart shard {leaver-shard} except {leaver} with "
-                      "replication=async active-replica=no",
-     HUNT_REPLICAS | HUNT_TUNABLE | HUNT_LWW, HUNT_CACHE,
-     HUNT_REMOVED | HUNT_READMITS | BOTH_KINDS, MEET_AGAIN FORCE_ORPHAN "; " LAST_KIND},
+    {4, "forget " LEAVER " on {who}; " MATES_TO_ASYNC, HUNT_REPLICAS | HUNT_TUNABLE | HUNT_LWW,
+     HUNT_CACHE, HUNT_REMOVED | HUNT_READMITS | BOTH_KINDS,
+     MEET_AGAIN FORCE_ORPHAN "; " LAST_KIND},
     {8, "kill primary of shard {leaver-shard}  restart after {election}; " MEET_AGAIN,
      HUNT_READMITS, HUNT_ROUTINE, 0, NULL},
     {0},
