@@ -128,9 +128,9 @@ typedef struct Peer {
 
     /* clocks */
     OrrTime its_time; /* in its last heartbeat; we return it */
-    OrrTime
-        answered_at; /* This member sent the last heartbeat that the peer has returned then. */
-    OrrTime beat_at; /* when that came */
+    OrrTime beat_at;  /* when that came */
+    /* The peer has returned the heartbeat that this member sent at this time. */
+    OrrTime answered_at;
     bool clock_known;
     int64_t clock_ms; /* its wall clock less our monotonic clock */
     int64_t clock_error_ms;

@@ -443,8 +443,7 @@ follow_era(OrrNode *node, OrrEffects *out)
         orr_era_list_before_drop(node);
         era = (OrrEra){era.number - 1, self->era.epoch, self->era.offset};
     }
-    /* The change to async has waited only for the writes of the members that took part in it.
-     */
+    /* The change to async has waited only for the writes of the quiet members. */
     if (!orr_era_is_lww(&self->heard) && node->lww.machine != NULL && !self->promised) {
         orr_era_list_before_drop(node);
     }

@@ -108,7 +108,7 @@ typedef struct OrrLwwInside {
     /* The shard may have changed to async while this member was forgotten. Until its mates deny
      * that, the member takes no writes and starts no election. Stored. */
     bool may_be_over;
-    uint64_t challenge; /* A mate that repeats this number denies it. 0: none is out. */
+    uint64_t challenge; /* A mate's status is fresh if it repeats this number. */
     int64_t changed_ms; /* the time of a change to async, while it is logged or replayed */
     bool has_replayed_change; /* no snapshot had replaced the last change to async */
     bool started;             /* orr_lww_start() was called */
