@@ -433,6 +433,8 @@ sim_client_on_done(SimWorld *world, SimClient *client, const OrrRouterEffect *do
 
 /* ---- preload: keys that are there before the scenario's 0 */
 
+#define PRELOAD_PATIENCE_NS (60 * ORR_NS_PER_S)
+
 static uint32_t
 preload_share(const SimFleetState *fleet, const SimClient *client)
 {
@@ -471,7 +473,10 @@ static void
 next_of_preload(SimWorld *world, SimClient *client, bool repeat, uint32_t key)
 {
     if (repeat) { /* not yet served: again, a little later */
-        SimEvent event = {.at_ns = world->now_ns + 20 * ORR_NS_PER_MS,
+        /* A slow node answers none of a whole window in time, so the repeats spread out. */
+        OrrTime spread_ns = MAX(world->now_ns - PRELOAD_PATIENCE_NS, 0) / SIM_PRELOAD_WINDOW;
+        SimEvent event = {.at_ns = world->now_ns + 20 * ORR_NS_PER_MS +
+                                   spread_ns * (key % SIM_PRELOAD_WINDOW),
                           .kind = SIM_EVENT_CLIENT,
                           .target = client->index,
                           .arg = {SIM_CLIENT_PRELOAD, key}};

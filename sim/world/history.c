@@ -343,7 +343,10 @@ sim_history_ledger_add(SimHistory *history, const char *key, uint64_t version, i
     uint32_t known = GPOINTER_TO_UINT(g_hash_table_lookup(history->by_key, key));
 
     g_array_append_val(history->ledger, line);
-    if (known != 0 && key_at(history, known - 1)->ledger_lines < UINT32_MAX) {
+    /* A member of lww has no versions. It lists a key once for all its writes to that key. */
+    if (known != 0 && line.version == 0) {
+        key_at(history, known - 1)->ledger_lines = UINT32_MAX;
+    } else if (known != 0 && key_at(history, known - 1)->ledger_lines < UINT32_MAX) {
         key_at(history, known - 1)->ledger_lines++;
     }
 }
