@@ -300,8 +300,9 @@ const SimHuntRow sim_hunt_expectations[] = {
            MAY_DROP_WRITES),
     EXPECT("finally: no increment is applied twice", 0, HUNT_RESENDS),
     EXPECT("finally: the last write wins", HUNT_LWW, HUNT_LWW_UNJUDGED | HUNT_UNLISTED),
+    /* A token may name a write that has left with a forgotten member. */
     EXPECT("finally: session violations of carts = 0", HUNT_TOKENS,
-           HUNT_LWW_UNJUDGED | HUNT_UNLISTED),
+           HUNT_LWW_UNJUDGED | HUNT_UNLISTED | HUNT_REMOVED),
     {0},
 };
 
