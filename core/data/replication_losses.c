@@ -227,14 +227,18 @@ list_older_deletes(Listing *listing)
     walk(listing, &self->deletes, self->deletes.start, self->deletes.end, list_older_delete);
 }
 
+static bool
+is_settled(const OrrReplication *self)
+{
+    return self->settled_history == orr_lineage_newest(&self->lineage)->id &&
+           self->settled_offset == self->lineage.offset;
+}
+
 /* Where the part begins that is listed already: a second primary may have even less. */
 static uint64_t
 settled_from(const OrrReplication *self)
 {
-    return self->settled_history == orr_lineage_newest(&self->lineage)->id &&
-                   self->settled_offset == self->lineage.offset
-               ? self->settled_branch
-               : self->lineage.offset;
+    return is_settled(self) ? self->settled_branch : self->lineage.offset;
 }
 
 static void
@@ -277,8 +281,10 @@ orr_losses_settle(OrrReplication *self, const OrrLineage *theirs, OrrEffects *ou
     }
 
     uint64_t to = settled_from(self);
+    /* This history began with data, as after lww. The new primary may lack some of those. */
+    bool began_with_data = branch.kinship == ORR_KINSHIP_UNRELATED && branch.offset > 0;
 
-    if (branch.offset >= to) {
+    if (branch.offset >= to && (!began_with_data || is_settled(self))) {
         return;
     }
     self->settled_history = orr_lineage_newest(&self->lineage)->id;
@@ -294,8 +300,7 @@ orr_losses_settle(OrrReplication *self, const OrrLineage *theirs, OrrEffects *ou
         g_hash_table_unref(listing.in_backlog);
     }
     walk(&listing, &self->backlog, from, to, list);
-    /* This history began with data, as after lww. The new primary may lack some of those. */
-    if (branch.kinship == ORR_KINSHIP_UNRELATED && branch.offset > 0) {
+    if (began_with_data) {
         listing.after = 0;
         cut_short = true;
     }

@@ -17,6 +17,7 @@ enum {
     BEAT_HURRY = 1 << 7, /* it asks for a heartbeat soon */
     BEAT_LEAVING = 1 << 8,
     BEAT_UNSTORED = 1 << 9,
+    BEAT_DISK_FAILED = 1 << 10,
 };
 
 /* These flags and the purges follow the stored vectors, where 0.2.0 stops reading. */
@@ -83,6 +84,7 @@ orr_lww_store_marks(OrrLww *self)
     orr_put_marks(bytes, self->evicted);
     orr_put_number(bytes, stored_flags(self));
     orr_lww_put_purges(self, bytes);
+    g_array_set_size(self->receipt, 0);
     if (!orr_bytes_equal(orr_lww_bytes(bytes), orr_lww_bytes(self->stored_marks))) {
         g_byte_array_set_size(self->stored_marks, 0);
         orr_put_raw(self->stored_marks, orr_lww_bytes(bytes));
@@ -296,6 +298,7 @@ send_beat(OrrLww *self, Peer *peer)
         (uint64_t)(BEAT_LIVES | cache_flags(self) | (peer->refusing ? BEAT_REFUSING : 0) |
                    (self->settled ? BEAT_SETTLED : 0) | (peer->ignored ? BEAT_REPEAT : 0) |
                    (self->is_unstored ? BEAT_UNSTORED : 0) |
+                   (self->disk_failed ? BEAT_DISK_FAILED : 0) |
                    (self->is_leaving ? BEAT_LEAVING | BEAT_HURRY : 0)));
     orr_put_number(bytes, peer->incarnation);
     orr_put_number(bytes, (uint64_t)CLAMP(self->now.wall_ms, 0, MARK_WALL_MAX_MS));
@@ -378,9 +381,10 @@ orr_lww_is_leaving(const OrrLww *lww, const OrrId *member)
 }
 
 void
-orr_lww_set_unstored(OrrLww *lww, bool is_unstored)
+orr_lww_set_disk(OrrLww *lww, bool has_failed, bool acks_need_it)
 {
-    lww->is_unstored = is_unstored;
+    lww->disk_failed = has_failed;
+    lww->is_unstored = has_failed && acks_need_it;
 }
 
 bool
@@ -453,6 +457,7 @@ take_state(OrrLww *self, Peer *peer, const Beat *beat)
     peer->is_full = (beat->flags & BEAT_FULL) != 0;
     peer->has_evicted = (beat->flags & BEAT_EVICTED) != 0;
     peer->is_unstored = (beat->flags & BEAT_UNSTORED) != 0;
+    peer->disk_failed = (beat->flags & BEAT_DISK_FAILED) != 0;
     peer->is_leaving = (beat->flags & BEAT_LEAVING) != 0;
     if ((beat->flags & BEAT_HURRY) != 0) {
         self->beat_at = MIN(self->beat_at, self->now.mono_ns + HURRY_NS / 2);

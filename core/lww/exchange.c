@@ -87,6 +87,36 @@ orr_lww_token_has(OrrLww *lww, OrrBytes token, OrrBytes seen)
            orr_marks_cover(lww->read[0], lww->read[1]);
 }
 
+/* Receipts */
+
+/* The received operations may have replaced this member's last one, so that the store no longer
+ * tells its mark. */
+OrrBytes
+orr_lww_take_receipt(OrrLww *lww)
+{
+    MarkOf own = orr_marks_entry(&lww->clock.last);
+    OrrBytes result;
+
+    if (lww->receipt->len == 0) {
+        return ORR_BYTES_EMPTY;
+    }
+    own.mark = orr_marks_get(lww->seen, &own.node, own.incarnation);
+    orr_marks_raise(lww->receipt, own);
+    result = begin_result(lww, lww->receipt);
+    g_array_set_size(lww->receipt, 0);
+    return result;
+}
+
+bool
+orr_lww_load_receipt(OrrLww *lww, OrrBytes receipt)
+{
+    if (!read_token(receipt, lww->read[0])) {
+        return false;
+    }
+    orr_marks_join(lww->receipt, lww->read[0]);
+    return true;
+}
+
 /* Deleting the keys that another member has evicted */
 
 OrrBytes
@@ -257,7 +287,7 @@ is_unshared(const OrrLww *self, const OrrStamp *stamp)
         const Peer *peer = lww_peer_at(self, i);
 
         is_shared =
-            !peer->is_leaving && !peer->is_unstored &&
+            !peer->is_leaving && !peer->disk_failed &&
             (orr_id_equal(&stamp->node, &peer->id) || orr_marks_have(peer->seen, stamp));
     }
     return !is_shared;

@@ -21,6 +21,18 @@ bool orr_lww_is_rebuilding(const OrrLww *lww);
 /* Only the counters of the result are up to date. */
 const OrrLwwView *orr_lww_counters(const OrrLww *lww);
 
+/* The log */
+
+/* sink.store_marks() is called once a second. In between, a receipt says which operations have
+ * arrived since the last one; it is empty if none have. Without receipts, a member would after
+ * a crash take these operations for new if their writer offers them when their deletes are
+ * gone. */
+OrrBytes orr_lww_take_receipt(OrrLww *lww);
+/* Call it before the start, for each stored receipt. False: it is malformed. */
+bool orr_lww_load_receipt(OrrLww *lww, OrrBytes receipt);
+/* Calls sink.store_marks() now, if the marks have changed. */
+void orr_lww_store_marks(OrrLww *self);
+
 /* Eviction */
 
 /* A full member waits only for seconds for a silent one, if both are caches. */
@@ -59,8 +71,9 @@ void orr_lww_begin_leave(OrrLww *lww, OrrNow now, OrrTime until);
 bool orr_lww_has_passed_on(const OrrLww *lww, const OrrId *member);
 bool orr_lww_is_leaving(const OrrLww *lww, const OrrId *member);
 
-/* A member that cannot store its data acknowledges only in heartbeats, too, which say so. */
-void orr_lww_set_unstored(OrrLww *lww, bool is_unstored);
+/* Heartbeats say whether the member's disk has failed. If an acknowledgement promises that
+ * disk, the member is then "unstored", and acknowledges only in heartbeats, too. */
+void orr_lww_set_disk(OrrLww *lww, bool has_failed, bool acks_need_it);
 bool orr_lww_is_unstored(const OrrLww *lww, const OrrId *member);
 
 /* While this is set, no item goes to another member. */
@@ -68,7 +81,7 @@ void orr_lww_hold_items(OrrLww *lww, bool holds);
 
 /* A member that the others have forgotten */
 
-/* Visits the items with a write that no peer that stays is known to have. */
+/* Visits the items with a write that no peer that stays is known to have stored. */
 void orr_lww_unshared_items(OrrLww *lww, OrrLwwItemFunc visit, void *context);
 
 /* Before a command */

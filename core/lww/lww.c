@@ -63,10 +63,10 @@ static void
 make_buffers(OrrLww *self)
 {
     Marks **marks[] = {
-        &self->seen,      &self->stable,  &self->floor,          &self->shown,
-        &self->evicted,   &self->folded,  &self->compare.theirs, &self->compare.their_floor,
-        &self->read[0],   &self->read[1], &self->read[2],        &self->read[3],
-        &self->to_pass_on};
+        &self->seen,       &self->stable,  &self->floor,          &self->shown,
+        &self->evicted,    &self->folded,  &self->compare.theirs, &self->compare.their_floor,
+        &self->read[0],    &self->read[1], &self->read[2],        &self->read[3],
+        &self->to_pass_on, &self->receipt};
     GArray **shares[] = {&self->shares.item,     &self->shares.head,   &self->shares.walked,
                          &self->shares.received, &self->shares.ours,   &self->shares.theirs,
                          &self->shares.rest,     &self->shares.evicted};
@@ -215,6 +215,8 @@ orr_lww_start(OrrLww *lww, OrrNow now, OrrBytes marks)
     if (!orr_lww_load_marks(lww, marks) || !orr_lww_recover(lww)) {
         return ORR_MALFORMED;
     }
+    orr_marks_join(lww->seen, lww->receipt);
+    g_array_set_size(lww->receipt, 0);
     orr_lww_start_imported(lww, now);
     /* The disk has writes that the stored vectors lack. If their writer has lost them, only a
      * comparison brings them back, and the writer must not settle before that. */

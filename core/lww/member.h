@@ -91,7 +91,8 @@ typedef struct Peer {
     bool is_full; /* and a cache */
     bool has_evicted;
     bool is_leaving;
-    bool is_unstored; /* See orr_lww_set_unstored(). */
+    bool disk_failed;
+    bool is_unstored; /* See orr_lww_set_disk(). */
     /* An earlier `seen` of it waits in `pending` until this member has all of it, too. */
     Marks *pending;
     OrrTime pending_at; /* ORR_NEVER: none waits */
@@ -216,11 +217,13 @@ struct OrrLww {
     OrrTime born_at; /* of this incarnation */
     bool is_known;   /* some peer has accepted this incarnation */
     GByteArray *stored_marks;
+    Marks *receipt; /* See orr_lww_take_receipt(). Before the start it has the stored ones. */
     bool had_stale_peer; /* Some peer had such operations before this start. */
     OrrTime leaves_since;
     OrrTime leaves_until;
     bool is_leaving;
-    bool is_unstored;  /* See orr_lww_set_unstored(). */
+    bool disk_failed;
+    bool is_unstored;  /* See orr_lww_set_disk(). */
     Marks *to_pass_on; /* It is `seen` at the moment when the member began to leave. */
 
     struct {
@@ -558,8 +561,8 @@ void orr_lww_send_acks(OrrLww *self);
 
 /* beats.c */
 
-void orr_lww_store_marks(OrrLww *self);
-/* Reads them back; the clock gets the incarnation that stored them. False: malformed. */
+/* Reads the result of orr_lww_store_marks() back; the clock gets the incarnation that stored
+ * them. False: malformed. */
 bool orr_lww_load_marks(OrrLww *self, OrrBytes marks);
 /* False for a peer that has been silent for too long, if enough others are present; and for a
  * silent cache while orr_lww_is_pressed(). */

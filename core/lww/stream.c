@@ -317,7 +317,10 @@ orr_lww_on_operations(OrrLww *self, Peer *peer, OrrLwwReader *reader)
             (void)orr_get_versioned(reader, self->shares.received);
         }
     }
-    orr_marks_raise(self->seen, seen);
+    if (!orr_marks_imply(self->seen, &seen)) {
+        orr_marks_raise(self->seen, seen);
+        orr_marks_raise(self->receipt, seen);
+    }
     peer->needs_ack = true;
     self->ack_at = MIN(self->ack_at, self->now.mono_ns + ACK_NS);
     if (hurry) {

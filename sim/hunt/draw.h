@@ -41,6 +41,7 @@ typedef struct SimDraw {
     uint64_t traits;
     unsigned home; /* This shard has the busy slots, if all moves so far have succeeded. */
     unsigned away;
+    unsigned leaver_shard;
     unsigned timeout_ms;
     unsigned settle_ms;
     unsigned alone_ms;  /* No operator acts for this long, before `settle_ms` and after it. */

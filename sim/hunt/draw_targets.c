@@ -130,6 +130,7 @@ choose_unique_nodes(SimDraw *self)
             sim_templates_below(lists, ++replicas) == 0) {
             g_autofree char *leavers = name_with_mate(cluster, i);
 
+            self->leaver_shard = node->shard;
             sim_templates_set(lists, "leavers", leavers);
             sim_templates_set(lists, "leaver", node->name);
             sim_templates_set(lists, "leaver-mate",

@@ -8,6 +8,7 @@
  * Each part may be missing. The last one shows what the other copies have missed. In a relay, a
  * second member is cut off before the first returns, while members restart or fail over. In a
  * small run the long fault always hits a replica, and the primary goes just as that fault ends.
+ * In a readmission, a replica is forgotten, misses changes, and is met as its primary goes.
  * A dense run has no episodes: it repeats a few commands among faults that overlap. In an
  * unattended run a node dies during an operation, and then nothing happens for a long time.
  * A routine run has no faults: operators give commands, and one node at a time stops or leaves.
@@ -379,6 +380,36 @@ draw_small_episode(Timeline *self, unsigned begin_ms)
     return end_ms;
 }
 
+/* Returns the time at which the primary is back. */
+static unsigned
+draw_readmission(Timeline *self, unsigned begin_ms)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    unsigned ban_ms = begin_ms + draw_between_ms(draw, 0, 150);
+    unsigned change_ms = ban_ms + draw_between_ms(draw, 0, 150);
+    unsigned down_ms = change_ms + draw_long_fault_ms(draw, 0, 300);
+    unsigned back_ms = down_ms + draw_span_ms(draw, draw->timeout_ms);
+    unsigned lasts_ms = draw_between_ms(draw, 100, 600);
+
+    sim_draw_aim_at(draw, draw->leaver_shard);
+    g_array_set_size(self->moments, 0);
+    if (sim_templates_chance(templates, 70)) {
+        draw_command(self, HUNT_RELAY_CUT, "{leaver}", begin_ms, back_ms - begin_ms, NULL);
+    }
+    draw_command(self, HUNT_BAN, "{leaver}", ban_ms, 0, NULL);
+    if (sim_templates_chance(templates, 70)) {
+        draw_command(self, HUNT_MISSED_CHANGE, "{primary}", change_ms, 0, NULL);
+    }
+    draw_operations(self, "{0|0|1|2}", change_ms, down_ms - change_ms);
+    draw_command(self, HUNT_DEPOSITION, "{primary}", down_ms, lasts_ms, NULL);
+    draw_command(self, HUNT_RETURN, "{leaver}", back_ms + 1, 0, NULL);
+    for (unsigned i = sim_templates_number(templates, "{0|0|1|2}"); i > 0; i--) {
+        draw_strike(self);
+    }
+    return down_ms + lasts_ms;
+}
+
 static gint
 compare_lines(gconstpointer a, gconstpointer b)
 {
@@ -462,9 +493,12 @@ draw_episodes(Timeline *self)
     unsigned at_ms = FIRST_MS;
 
     while (count-- > 0) {
+        bool readmits =
+            self->rows[HUNT_BAN]->len > 0 && sim_templates_chance(&draw->templates, 50);
         bool is_relay =
             (draw->traits & HUNT_REPLICAS) != 0 && sim_templates_chance(&draw->templates, 20);
-        unsigned end_ms = is_relay         ? draw_relay(self, at_ms)
+        unsigned end_ms = readmits         ? draw_readmission(self, at_ms)
+                          : is_relay       ? draw_relay(self, at_ms)
                           : is_small(draw) ? draw_small_episode(self, at_ms)
                                            : draw_episode(self, at_ms);
 

@@ -106,6 +106,9 @@ typedef enum SimHuntPart {
     HUNT_RELAY_CUT,
     HUNT_RELAY_STEP,
     HUNT_DEPARTURE,
+    HUNT_BAN,
+    HUNT_MISSED_CHANGE,
+    HUNT_RETURN,
     HUNT_PARTS,
 } SimHuntPart;
 

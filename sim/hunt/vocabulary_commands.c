@@ -151,8 +151,6 @@ static const SimHuntRow members[] = {
 
 #define BOTH_KINDS (HUNT_LWW | HUNT_PRIMARY)
 #define LAST_KIND "restart any with replication={last-kind} active-replica=no"
-#define MATES_TO_ASYNC                                                                         \
-    "restart shard {leaver-shard} except {leaver} with replication=async active-replica=no"
 #define MEET_AGAIN "meet {leaver} via {members} except {leaver}"
 
 /* A forgotten member keeps running, and is admitted again with its data. */
@@ -160,13 +158,6 @@ static const SimHuntRow readmissions[] = {
     {4, "forget " LEAVER " on {who}", HUNT_REPLICAS, 0, HUNT_REMOVED | HUNT_READMITS,
      MEET_AGAIN FORCE_ORPHAN},
     {4, MEET_AGAIN, HUNT_REPLICAS | HUNT_REMOVED, 0, 0, NULL},
-    /* The shard changes its replication without the member, which returns as the primary goes.
-     */
-    {4, "forget " LEAVER " on {who}; " MATES_TO_ASYNC, HUNT_REPLICAS | HUNT_TUNABLE | HUNT_LWW,
-     HUNT_CACHE, HUNT_REMOVED | HUNT_READMITS | BOTH_KINDS,
-     MEET_AGAIN FORCE_ORPHAN "; " LAST_KIND},
-    {8, "kill primary of shard {leaver-shard}  restart after {election}; " MEET_AGAIN,
-     HUNT_READMITS, HUNT_ROUTINE, 0, NULL},
     {0},
 };
 
@@ -426,6 +417,28 @@ static const SimHuntRow departures[] = {
     {0},
 };
 
+#define OTHERS "{members} except {leaver}"
+
+/* These three tables make up the episode in which a forgotten member returns. */
+static const SimHuntRow bans[] = {
+    {1, "forget " LEAVER " on {{nodes}|{nodes}|{any-primary}} except {leaver}", HUNT_REPLICAS,
+     0, HUNT_REMOVED | HUNT_READMITS, MEET_AGAIN FORCE_ORPHAN},
+    {0},
+};
+
+static const SimHuntRow missed_changes[] = {
+    {3, "admin " OTHERS " CONFIG SET active-replica {no|no|yes}", HUNT_TUNABLE, HUNT_CACHE,
+     BOTH_KINDS, LAST_KIND},
+    {2, "restart " OTHERS " with replication={async|async|lww} active-replica=no", HUNT_TUNABLE,
+     HUNT_CACHE, BOTH_KINDS, LAST_KIND},
+    {0},
+};
+
+static const SimHuntRow returns[] = {
+    {1, "meet {leaver} via {{any-primary}|{any-node}|{nodes}} except {leaver}", 0, 0, 0, NULL},
+    {0},
+};
+
 static const SimHuntRow triggers[] = {
     {3, "when any {stands|votes|is promoted|is fenced|is declared failed|restarts} {delay}", 0,
      0, 0, NULL},
@@ -488,5 +501,9 @@ const SimHuntFeature sim_hunt_features[] = {
     {100, HUNT_RELAY_STEP, relay_steps, HUNT_REPLICAS},
     {25, HUNT_OPERATION, maintenance, HUNT_SMALL | HUNT_TUNABLE},
     {100, HUNT_DEPARTURE, departures, HUNT_ROUTINE},
+    {6, HUNT_BAN, bans, HUNT_REPLICAS},
+    {10, HUNT_BAN, bans, HUNT_REPLICAS | HUNT_TUNABLE},
+    {100, HUNT_MISSED_CHANGE, missed_changes, 0},
+    {100, HUNT_RETURN, returns, 0},
     {0},
 };

@@ -537,6 +537,20 @@ risk_listed_writes(const ModelHost *host)
     }
 }
 
+/* The others may change to async with writes that this member of lww has not received. They may
+ * also do so after the operator's command, while the member still tries to take over. */
+static void
+follow_force(ModelHost *host, const OrrNodeView *view, const ModelShard *shard)
+{
+    if (shard->async_ns <= host->lww_since_ns) {
+        host->is_forced &= view->role == ORR_ROLE_REPLICA &&
+                           host->model->world->now_ns < host->forced_until_ns;
+    } else if (host->is_forced && view->serving) {
+        risk_own_slots(host, &view->shard);
+        host->is_forced = false;
+    }
+}
+
 bool
 sim_model_look(ModelHost *host)
 {
@@ -572,13 +586,7 @@ sim_model_look(ModelHost *host)
     note_kind(host, &view, shard);
     if (host->runs_lww) {
         note_rebuild(host);
-        /* The others may have changed to async with writes that this member has not received.
-         */
-        host->is_forced &= shard->async_ns > host->lww_since_ns;
-        if (host->is_forced && view.serving) {
-            risk_own_slots(host, &view.shard);
-            host->is_forced = false;
-        }
+        follow_force(host, &view, shard);
         return view.serving;
     }
     shard->epoch = view.serving ? view.shard_epoch : shard->epoch;

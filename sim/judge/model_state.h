@@ -234,9 +234,10 @@ typedef struct ModelHost {
     OrrTime rebuilt_ns;  /* lww: when it was last seen in or after a new rebuild; or 0 */
     int64_t clock_ms;    /* its cluster clock in its last step */
     uint64_t rebuilds;   /* that its process had finished at the last look */
-    OrrTime gap_ns;      /* when it last called its ledger incomplete; or -1 */
-    GArray *progress;    /* of ModelProgress, in order of time */
-    guint marked;        /* writes that were compared with its progress */
+    OrrTime forced_until_ns; /* Under lww, that command counts until this time. */
+    OrrTime gap_ns;          /* when it last called its ledger incomplete; or -1 */
+    GArray *progress;        /* of ModelProgress, in order of time */
+    guint marked;            /* writes that were compared with its progress */
     /* It died without this slot. The keys may be its own shard's, and return by a later move.
      */
     bool lacks_slot[ORR_SLOT_COUNT];

@@ -55,6 +55,8 @@ note_operator(ModelHost *host, const OrrTapCommand *command)
         sim_model_risk_all(host->model);
     } else if (strcmp(command->name, "cluster|failover") == 0 && command->arg_count > 2) {
         host->is_forced = true;
+        host->forced_until_ns =
+            host->model->world->now_ns + 3 * host->host->config.settings.node_timeout_ns;
     } else if (is_setslot_node(command) && command->client >= SIM_OPERATOR_FIRST) {
         host->model->was_assigned[sim_model_slot_named(command->args[2])] = true;
     }

@@ -58,11 +58,11 @@ pass_on_writes(OrrNode *node)
         kind->begin_leave(node, node->leaving.quiesced_until);
     }
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != self && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate)) {
+        if (orr_copies_is_copy(node, mate)) {
             OrrSharing sharing =
                 kind->merges ? kind->handed_to(node, &mate->id) : handed_to_replica(node, mate);
-            bool can_store = orr_member_is_in_reach(mate) && !mate->probe.disk_failed &&
-                             !orr_member_is_overdue(node, mate);
+            bool can_store =
+                orr_copies_can_store(node, mate) && !orr_member_is_overdue(node, mate);
 
             has_holder |= can_store && sharing == ORR_SHARING_DONE;
             lags |= can_store && sharing == ORR_SHARING_UNDER_WAY;

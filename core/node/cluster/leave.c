@@ -46,8 +46,7 @@ awaits_replica(const OrrNode *node)
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
         if (node->era.kind->streams && !orr_member_is_primary(mate) &&
-            mate->role != ORR_ROLE_WITNESS && !mate->probe.disk_failed &&
-            orr_member_is_in_reach(mate) && !orr_copies_is_attached(node, mate)) {
+            orr_copies_can_store(node, mate) && !orr_copies_is_attached(node, mate)) {
             return true;
         }
     }
@@ -79,10 +78,10 @@ look_at_mates(const OrrNode *node)
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
         OrrSharing sharing = ORR_SHARING_IMPOSSIBLE;
 
-        if (mate == self || mate->role == ORR_ROLE_WITNESS || !orr_member_counts(mate)) {
+        if (!orr_copies_is_copy(node, mate)) {
             continue;
         }
-        if (orr_member_is_in_reach(mate) && !mate->probe.disk_failed) {
+        if (orr_copies_can_store(node, mate)) {
             sharing = node->era.kind->handed_to(node, &mate->id);
         }
         if (sharing == ORR_SHARING_DONE) {

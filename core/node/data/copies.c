@@ -1,6 +1,7 @@
 #include "node/data/copies.h"
 
 #include "data/replication_node.h"
+#include "membership/tell.h"
 #include "node/base/coordinator.h"
 
 /* Until then the previous primary may get a lease from voters that have not heard of this one,
@@ -86,11 +87,29 @@ orr_copies_note_request(const OrrNode *node, OrrMember *member, const OrrMessage
     }
 }
 
+bool
+orr_copies_is_copy(const OrrNode *node, const OrrMember *mate)
+{
+    return mate != orr_node_self(node) && mate->role != ORR_ROLE_WITNESS &&
+           orr_member_counts(mate);
+}
+
+bool
+orr_copies_can_store(const OrrNode *node, const OrrMember *mate)
+{
+    return orr_copies_is_copy(node, mate) && orr_member_is_in_reach(mate) &&
+           !mate->probe.disk_failed;
+}
+
+/* A replica whose disk has failed acknowledges writes that it loses when it restarts. */
 static uint64_t
 known_offset(const OrrNode *node, const OrrMember *mate)
 {
     OrrReplicaView view;
 
+    if (mate->probe.disk_failed) {
+        return 0;
+    }
     for (size_t i = 0; orr_replication_replica(node->replication, i, &view) == ORR_OK; i++) {
         if (orr_id_equal(&view.id, &mate->id) && !view.copying) {
             return view.acked_offset;
@@ -106,7 +125,7 @@ orr_copies_least_offset(const OrrNode *node)
     uint64_t least = node->context.offset;
 
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        if (mate != self && mate->role != ORR_ROLE_WITNESS && orr_member_counts(mate)) {
+        if (orr_copies_is_copy(node, mate)) {
             least = MIN(least, known_offset(node, mate));
         }
     }

@@ -25,6 +25,10 @@ void orr_copies_note_request(const OrrNode *node, OrrMember *member, const OrrMe
 /* The offset up to which this primary knows all its replicas to have its stream. */
 uint64_t orr_copies_least_offset(const OrrNode *node);
 
+/* True for another member of this node's shard that is neither a witness nor forgotten. */
+bool orr_copies_is_copy(const OrrNode *node, const OrrMember *mate);
+/* True for such a member if it is in reach and its disk works. */
+bool orr_copies_can_store(const OrrNode *node, const OrrMember *mate);
 /* True if all other members of its shard are witnesses or forgotten. */
 bool orr_copies_is_last_member(const OrrMember *member);
 /* True if this node is a replica, and no other member may have its keys. Only a member that has

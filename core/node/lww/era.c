@@ -566,7 +566,7 @@ decide_writes(const OrrNode *node, uint8_t flags)
         return ORR_WRITES_NEVER;
     }
     return (flags & ORR_ERA_WANTS_LWW) != 0 && !node->lww.inside->promised &&
-                   !node->lww.inside->may_be_over && !node->data.log_file.closing
+                   !node->lww.inside->doubts_era && !node->data.log_file.closing
                ? ORR_WRITES_ALWAYS
                : ORR_WRITES_AS_PRIMARY;
 }

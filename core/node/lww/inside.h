@@ -37,8 +37,8 @@ typedef struct OrrEra {
 #define ORR_ERA_AGREES 64u     /* as the primary, it proposes lww; otherwise it has agreed */
 #define ORR_ERA_CAN_AGREE 128u /* 0.2.0 does not */
 
-#define ORR_ERA_WAS_BLANK ORR_ERA_ASKS      /* only in a meta */
-#define ORR_ERA_MAY_BE_OVER ORR_ERA_PRIMARY /* the same */
+#define ORR_ERA_WAS_BLANK ORR_ERA_ASKS   /* only in a meta */
+#define ORR_ERA_IN_DOUBT ORR_ERA_PRIMARY /* the same */
 
 #define ORR_ERA_STILL_CONVERTS "a member still converts its data"
 
@@ -107,7 +107,7 @@ typedef struct OrrLwwInside {
     bool was_forgotten;
     /* The shard may have changed to async while this member was forgotten. Until its mates deny
      * that, the member takes no writes and starts no election. Stored. */
-    bool may_be_over;
+    bool doubts_era;
     uint64_t challenge; /* A mate's status is fresh if it repeats this number. */
     int64_t changed_ms; /* the time of a change to async, while it is logged or replayed */
     bool has_replayed_change; /* no snapshot had replaced the last change to async */
@@ -214,6 +214,7 @@ void orr_era_list_unshared_writes(OrrNode *node);
 void orr_era_list_before_drop(OrrNode *node);
 /* Appends the era and the marks to the log. */
 void orr_era_log(OrrNode *node);
+void orr_node_lww_log_receipt(OrrNode *node);
 /* Syncs the part of the log that is flushed. Later messages to the mates wait for that. */
 void orr_node_lww_sync(OrrNode *node, OrrEffects *out);
 /* True if another id answers at the address of this mate, which has then lost its files. */

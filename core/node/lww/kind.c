@@ -168,13 +168,12 @@ log_growth(const OrrNode *node)
 static OrrReplicationState
 state(const OrrNode *node)
 {
-    return (OrrReplicationState){.offset = orr_node_lww_offset(node),
-                                 .data_epoch = orr_node_self(node)->shard->epoch,
-                                 .in_sync_ns =
-                                     node->lww.inside->promised || node->lww.inside->may_be_over
-                                         ? -1
-                                         : node->now.mono_ns,
-                                 .loading = node->era.writes == ORR_WRITES_NEVER};
+    return (OrrReplicationState){
+        .offset = orr_node_lww_offset(node),
+        .data_epoch = orr_node_self(node)->shard->epoch,
+        .in_sync_ns =
+            node->lww.inside->promised || node->lww.inside->doubts_era ? -1 : node->now.mono_ns,
+        .loading = node->era.writes == ORR_WRITES_NEVER};
 }
 
 static void

@@ -338,6 +338,7 @@ orr_node_on_lww(OrrNode *node, const OrrMember *peer, const OrrMessage *message)
             orr_lww_received(node->lww.machine, orr_node_lww_now(node), &peer->id,
                              message->move.body) == ORR_MALFORMED;
         orr_node_group_end(node, node->out);
+        orr_node_lww_log_receipt(node);
         if (node->now.mono_ns >= node->data.paused_until) {
             (void)orr_lww_cache_make_room(node); /* the timer alone evicts too slowly */
         }

@@ -47,7 +47,7 @@ ask_for_era(OrrNode *node)
 {
     OrrLwwInside *self = node->lww.inside;
 
-    if (!self->may_be_over || self->was_forgotten) {
+    if (!self->doubts_era || self->was_forgotten) {
         self->challenge = 0;
         return;
     }
@@ -56,7 +56,7 @@ ask_for_era(OrrNode *node)
         orr_era_tell_again(node);
     }
     if (knows_era(node)) {
-        self->may_be_over = false;
+        self->doubts_era = false;
         self->challenge = 0;
         orr_era_log(node);
     }
@@ -82,10 +82,10 @@ orr_era_follow_membership(OrrNode *node, OrrEffects *out)
     }
     self->was_forgotten |= node->role.forgotten;
     must_fill = self->was_forgotten && has_raft && !self->filling;
-    must_ask = (was_excluded || self->was_forgotten) && !self->may_be_over;
+    must_ask = (was_excluded || self->was_forgotten) && !self->doubts_era;
     has_changed = node->lww.machine != NULL && (must_fill || must_ask);
     if (has_changed) {
-        self->may_be_over = true;
+        self->doubts_era = true;
         self->filling |= must_fill;
         orr_era_log(node);
     }

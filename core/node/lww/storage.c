@@ -15,6 +15,10 @@
  * Long marks have metas of their own. They replace the earlier marks with their last piece.
  *
  *     piece: "ORRM" | size of the marks u32 | position u32 | bytes
+ *
+ * A receipt follows the records of another member, and adds to the marks.
+ *
+ *     receipt: "ORRR" | bytes
  */
 #include "data/replication_node.h"
 #include "lww/host.h"
@@ -23,6 +27,7 @@
 
 #define MAGIC UINT32_C(0x4c52524f) /* no lineage has so many histories */
 #define MAGIC_PIECE UINT32_C(0x4d52524f)
+#define MAGIC_RECEIPT UINT32_C(0x5252524f)
 #define PIECE_SIZE_MAX (ORR_LOG_META_MAX - 64u) /* leaves room for either head */
 #define MARKS_APART 128u /* a flag beside ORR_ERA_*: the marks are in pieces */
 
@@ -68,7 +73,7 @@ encode(const OrrNode *node, OrrLogMeta *meta)
     orr_put_u8(&writer, (uint8_t)((self->filling ? ORR_ERA_FILLING : 0) |
                                   (self->promised ? ORR_ERA_QUIET : 0) |
                                   (self->was_blank ? ORR_ERA_WAS_BLANK : 0) |
-                                  (self->may_be_over ? ORR_ERA_MAY_BE_OVER : 0) |
+                                  (self->doubts_era ? ORR_ERA_IN_DOUBT : 0) |
                                   (self->has_proposed ? ORR_ERA_AGREES : 0) |
                                   (has_long_marks(self) ? MARKS_APART : 0)));
     orr_put_u32(&writer, (uint32_t)marks.size);
@@ -109,6 +114,22 @@ orr_era_log(OrrNode *node)
         encode(node, &meta);
     }
     orr_node_log_meta(node, &meta);
+}
+
+void
+orr_node_lww_log_receipt(OrrNode *node)
+{
+    OrrBytes receipt = orr_lww_take_receipt(node->lww.machine);
+
+    if (receipt.size > 0) {
+        OrrLogMeta meta;
+        OrrWriter writer = {meta.bytes, 0};
+
+        orr_put_u32(&writer, MAGIC_RECEIPT);
+        orr_put_bytes(&writer, receipt);
+        meta.size = writer.used;
+        orr_node_log_meta(node, &meta);
+    }
 }
 
 static void
@@ -152,8 +173,8 @@ orr_node_lww_follow_disk(OrrNode *node)
         self->restamps_stored = restamped;
     }
     orr_lww_hold_items(machine, lacks_log && restamped != self->restamps_stored);
-    orr_lww_set_unstored(machine, node->data.disk_failed && node->config.settings.appendfsync ==
-                                                                ORR_APPENDFSYNC_ALWAYS);
+    orr_lww_set_disk(machine, node->data.disk_failed,
+                     node->config.settings.appendfsync == ORR_APPENDFSYNC_ALWAYS);
 }
 
 /* Without its era, a node would follow a mate that has missed the change to async. */
@@ -166,6 +187,9 @@ orr_node_lww_note_generation(OrrNode *node)
         /* Older files stay until these pieces are synced, at the end of the snapshot. */
         for (guint at = 0; next_piece(node->lww.inside, &at, &meta);) {
             orr_log_meta(node->data.log, &meta);
+        }
+        if (node->lww.inside->started) {
+            orr_lww_store_marks(node->lww.machine); /* The receipts are in the older files. */
         }
         orr_conflict_log_all(node);
         node->lww.inside->log_head_size = orr_log_size(node->data.log);
@@ -249,7 +273,7 @@ to_async(OrrNode *node, uint64_t base)
     self->started = false;
     self->filling = false;
     self->promised = false;
-    self->may_be_over = false;
+    self->doubts_era = false;
     g_byte_array_set_size(self->flushed, 0);
     g_byte_array_set_size(self->marks, 0);
     g_byte_array_set_size(self->needed, 0);
@@ -402,7 +426,9 @@ orr_node_lww_recover(OrrNode *node, OrrBytes meta)
         return;
     }
     if (magic != MAGIC) {
-        if (node->lww.machine != NULL) {
+        if (node->lww.machine != NULL && magic == MAGIC_RECEIPT) {
+            node->lww.inside->damaged |= !orr_lww_load_receipt(node->lww.machine, reader.rest);
+        } else if (node->lww.machine != NULL) {
             orr_conflict_log_recover(node, meta);
         }
         return;
@@ -416,7 +442,7 @@ orr_node_lww_recover(OrrNode *node, OrrBytes meta)
     self->filling = (flags & ORR_ERA_FILLING) != 0 && orr_era_is_lww(&era);
     self->promised = (flags & ORR_ERA_QUIET) != 0 && orr_era_is_lww(&era);
     self->was_blank = (flags & ORR_ERA_WAS_BLANK) != 0;
-    self->may_be_over = (flags & ORR_ERA_MAY_BE_OVER) != 0 && orr_era_is_lww(&era);
+    self->doubts_era = (flags & ORR_ERA_IN_DOUBT) != 0 && orr_era_is_lww(&era);
     self->has_proposed = (flags & ORR_ERA_AGREES) != 0;
     marks.size = orr_take_u32(&reader);
     marks.data = orr_take(&reader, marks.size);

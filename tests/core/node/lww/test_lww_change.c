@@ -491,7 +491,32 @@ test_quiet_replicas_name_their_dead_primary(void)
     box_free(box);
 }
 
+/* The primary has no write of async to list, but the replica may lack its last ones of lww. */
+static void
+test_takeover_without_the_copy_is_in_the_ledger(void)
+{
+    Box *box = boot_async();
+
+    all_want(box, true);
+    box_run(box, 3 * SECOND);
+    all_want(box, false);
+    for (int i = 0; i < 100000 && orr_node_lww(box->nodes[1].node) != NULL; i++) {
+        box_run(box, MS / 20);
+    }
+    box_cut(box, 0, 1, true);
+    box_run(box, 100 * MS);
+    T_EQ(count_lww(box), 0);
+    T_HAS(say(box, 0, "INFO stats"), "orrery_ledger_incomplete_from:0");
+    T_HAS(say(box, 1, "CLUSTER FAILOVER TAKEOVER"), "OK");
+    box_heal(box);
+    box_run(box, 5 * SECOND);
+    T_EQ(box_owner(box, 0), 1);
+    T_HAS(say(box, 0, "INFO stats"), "orrery_ledger_incomplete_from:1");
+    box_free(box);
+}
+
 static const Test tests[] = {
+    TEST(test_takeover_without_the_copy_is_in_the_ledger),
     TEST(test_quiet_replicas_name_their_dead_primary),
     TEST(test_rolling_restarts),
     TEST(test_change_without_restart),
