@@ -277,20 +277,28 @@ orr_lww_items(OrrLww *lww, OrrBytes key, OrrLwwItemFunc visit, void *context)
     orr_lww_walk_key(lww, key, visit_item, &(Visitor){visit, context});
 }
 
-/* This member may have the last copy of a write whose author has left before it. */
+/* This member may have the last copy of a write whose author has left before it. A peer that
+ * has the write may have been forgotten, too, so all must have it. An author lists its own. */
 static bool
 is_unshared(const OrrLww *self, const OrrStamp *stamp)
 {
-    bool is_shared = false;
+    bool has_holder = false;
+    bool is_lacking = false;
 
-    for (guint i = 0; i < self->peers->len && !is_shared; i++) {
+    for (guint i = 0; i < self->peers->len; i++) {
         const Peer *peer = lww_peer_at(self, i);
+        bool has_stored = !peer->disk_failed && orr_marks_have(peer->seen, stamp);
 
-        is_shared =
-            !peer->is_leaving && !peer->disk_failed &&
-            (orr_id_equal(&stamp->node, &peer->id) || orr_marks_have(peer->seen, stamp));
+        if (peer->is_leaving) {
+            continue;
+        }
+        if (!peer->disk_failed && orr_id_equal(&stamp->node, &peer->id)) {
+            return false;
+        }
+        has_holder |= has_stored;
+        is_lacking |= !has_stored;
     }
-    return !is_shared;
+    return !has_holder || is_lacking;
 }
 
 static void

@@ -81,7 +81,7 @@ void orr_lww_hold_items(OrrLww *lww, bool holds);
 
 /* A member that the others have forgotten */
 
-/* Visits the items with a write that no peer that stays is known to have stored. */
+/* Visits the items with a write that some peer that stays may not have stored. */
 void orr_lww_unshared_items(OrrLww *lww, OrrLwwItemFunc visit, void *context);
 
 /* Before a command */

@@ -395,7 +395,8 @@ draw_readmission(Timeline *self, unsigned begin_ms)
     sim_draw_aim_at(draw, draw->leaver_shard);
     g_array_set_size(self->moments, 0);
     if (sim_templates_chance(templates, 70)) {
-        draw_command(self, HUNT_RELAY_CUT, "{leaver}", begin_ms, back_ms - begin_ms, NULL);
+        draw_command(self, HUNT_RELAY_CUT, "{{leaver}|{leaver}|{leavers}}", begin_ms,
+                     back_ms - begin_ms, NULL);
     }
     draw_command(self, HUNT_BAN, "{leaver}", ban_ms, 0, NULL);
     if (sim_templates_chance(templates, 70)) {

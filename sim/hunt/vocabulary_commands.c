@@ -136,7 +136,8 @@ static const SimHuntRow overrides[] = {
 /* Its replica may also have gone to another shard. */
 #define ADOPT "; adopt orphaned slots on random 1 of primaries"
 #define END_LEAVE LEAVE FORCE_ORPHAN ADOPT
-#define LEAVE_BOTH "leave {leavers} except {each-primary}"
+#define LEAVERS "{leavers} except {each-primary}"
+#define LEAVE_BOTH "leave " LEAVERS
 
 static const SimHuntRow members[] = {
     {3, "join {spare}", HUNT_SPARES, 0, 0, NULL},
@@ -146,6 +147,8 @@ static const SimHuntRow members[] = {
     {2, LEAVE_BOTH, HUNT_REPLICAS | HUNT_MANY_VOTERS, 0, HUNT_REMOVED | HUNT_GONE,
      LEAVE_BOTH FORCE_ORPHAN ADOPT},
     {1, "forget " LEAVER " on {who}", HUNT_REPLICAS, 0, HUNT_REMOVED, END_LEAVE},
+    {2, "isolate {leavers} with its clients" FOR "; forget " LEAVERS " on {leaver-mate}",
+     HUNT_REPLICAS | HUNT_MANY_VOTERS, 0, HUNT_REMOVED, LEAVE_BOTH FORCE_ORPHAN ADOPT},
     {0},
 };
 
@@ -423,6 +426,9 @@ static const SimHuntRow departures[] = {
 static const SimHuntRow bans[] = {
     {1, "forget " LEAVER " on {{nodes}|{nodes}|{any-primary}} except {leaver}", HUNT_REPLICAS,
      0, HUNT_REMOVED | HUNT_READMITS, MEET_AGAIN FORCE_ORPHAN},
+    {1, "forget " LEAVERS " on {{nodes}|{any-primary}} except {leavers}",
+     HUNT_REPLICAS | HUNT_MANY_VOTERS, 0, HUNT_REMOVED | HUNT_READMITS,
+     "meet {leavers} via {nodes} except {leavers}" FORCE_ORPHAN},
     {0},
 };
 
@@ -436,6 +442,8 @@ static const SimHuntRow missed_changes[] = {
 
 static const SimHuntRow returns[] = {
     {1, "meet {leaver} via {{any-primary}|{any-node}|{nodes}} except {leaver}", 0, 0, 0, NULL},
+    {2, "meet {leavers} via {{any-primary}|{nodes}} except {leavers}", HUNT_MANY_VOTERS, 0, 0,
+     NULL},
     {0},
 };
 

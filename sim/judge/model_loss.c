@@ -490,6 +490,9 @@ begin_term(ModelHost *host, const OrrNodeView *view, ModelShard *shard)
     bool may_lack_moves =
         host->host->config.settings.unsafe_promotion && host->forgotten_ns > 0;
 
+    if (may_lack_moves || (host->is_forced && host->forgotten_ns > 0)) {
+        shard->usurped_ns = host->model->world->now_ns;
+    }
     if (host->is_forced || may_lack_moves || (!host->has_copy && may_be_empty)) {
         risk_own_slots(host, &view->shard);
     } else if (!host->has_copy || (shard->leader == host->host->index && host->wiped_ns > 0)) {

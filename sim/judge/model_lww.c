@@ -536,18 +536,18 @@ bool
 sim_model_is_of_older_era(const ModelHost *host)
 {
     SimModel *model = host->model;
-    OrrTime wiped_ns = 0;
+    OrrTime usurped_ns = host->runs_lww ? sim_model_shard(model, host->shard)->usurped_ns : 0;
 
     for (uint32_t i = 0; i < model->world->host_count; i++) {
         if (model->hosts[i].shard == host->shard) {
-            wiped_ns = MAX(wiped_ns, model->hosts[i].wiped_ns);
+            usurped_ns = MAX(usurped_ns, model->hosts[i].wiped_ns);
         }
     }
     return host->runs_lww &&
-           host->lww_since_ns < MIN(sim_model_shard(model, host->shard)->async_ns, wiped_ns);
+           host->lww_since_ns < MIN(sim_model_shard(model, host->shard)->async_ns, usurped_ns);
 }
 
-/* A node without its data was forced to serve beside a member that has never left lww.
+/* A wiped or readmitted node was forced to serve beside a member that has never left lww.
  * Either side may win. */
 static bool
 has_member_of_older_era(const ModelSight *sight)

@@ -251,6 +251,7 @@ typedef struct ModelShard {
     uint64_t epoch;     /* in which it served */
     OrrTime async_ns;   /* when a primary last served it without lww */
     OrrTime service_ns; /* for how long primaries have served it so, in all */
+    OrrTime usurped_ns; /* A readmitted node was last forced to serve it at this time. */
 } ModelShard;
 
 /* The fastest clock of any node showed `ms` at `at_ns`, and none has shown more since. */

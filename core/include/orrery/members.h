@@ -140,6 +140,8 @@ typedef struct OrrProbe {
     OrrTime moved_at;
     uint64_t other_hash_slots_in; /* the incarnation that has another `hash-slot-by`; or 0 */
     struct OrrReports *reports;   /* nodes that suspect it; or NULL */
+    /* At this time it last reported the members that this node knew. 0: it never has. */
+    OrrTime same_members_at;
 } OrrProbe;
 
 typedef struct OrrMember {

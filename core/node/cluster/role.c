@@ -520,6 +520,12 @@ orr_node_update_role(OrrNode *node, OrrEffects *out)
     OrrAddress address = primary != NULL ? primary->address : (OrrAddress){{0}, 0, 0};
 
     sync_before_takeover(node, primary, out);
+    /* A former primary lists its lost writes when it follows a successor, but that one has
+     * left. */
+    if (primary == NULL && shard->slot_count == 0 && node->role.listed_in != shard->epoch) {
+        node->role.listed_in = shard->epoch;
+        orr_node_list_replaced_writes(node, out);
+    }
     if (shard->epoch == node->role.followed.epoch &&
         orr_id_equal(&shard->primary, &node->role.followed.primary) &&
         orr_address_compare(&address, &node->role.followed.address) == 0) {
@@ -582,6 +588,7 @@ orr_node_forget_role(OrrNode *node, OrrEffects *out)
     node->role.renewing_until = 0;
     node->role.served_epoch = 0;
     node->role.unfollowed_in = 0;
+    node->role.listed_in = 0;
     node->role.promoted = false;
     node->role.handover.waiting = false;
     node->role.handover.ready = false;

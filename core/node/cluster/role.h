@@ -39,6 +39,7 @@ typedef struct OrrRoleState {
     OrrFence fence;
     OrrTime lease_until;  /* as of the last look at the fence */
     OrrTime serves_until; /* the same, when it served last */
+    uint64_t listed_in;   /* In this epoch it has listed the writes of its abandoned shard. */
     /* The epoch in which it replaced a primary whose data it had never followed; or 0. */
     uint64_t unfollowed_in;
     uint64_t served_epoch;  /* the epoch in which it served last */

@@ -256,12 +256,14 @@ own_flags(const OrrNode *node)
     bool is_quiet = self->promised && self->recall == 0 && !orr_node_is_primary(node);
     /* A primary of an earlier release waits for a member that converts. */
     bool converts = orr_prepare_obstacle(node) != NULL || awaits_upgrade(node);
+    /* A readmitted primary may have been replaced, and must not vouch for the era. */
+    bool is_primary = orr_node_is_primary(node) && !self->doubts_era;
 
     return (uint8_t)((orr_node_wants_lww(node) ? ORR_ERA_WANTS_LWW : 0) |
                      (orr_node_lww_lacks_data(node) ? ORR_ERA_FILLING : 0) |
                      (is_quiet ? ORR_ERA_QUIET : 0) | (converts ? ORR_ERA_CONVERTS : 0) |
-                     (orr_node_is_primary(node) ? ORR_ERA_PRIMARY : 0) |
-                     (agrees ? ORR_ERA_AGREES : 0) | ORR_ERA_CAN_AGREE);
+                     (is_primary ? ORR_ERA_PRIMARY : 0) | (agrees ? ORR_ERA_AGREES : 0) |
+                     ORR_ERA_CAN_AGREE);
 }
 
 static bool
@@ -428,6 +430,16 @@ begin_era(OrrNode *node, OrrEffects *out)
     enter(node, &era, out);
 }
 
+/* The change has waited for all members but forgotten ones. Such a replica may have records
+ * that its primary has since lost in a power cut, under the same epoch and offsets as later
+ * ones. */
+static bool
+may_have_other_history(const OrrNode *node)
+{
+    return !orr_node_is_primary(node) && node->context.in_sync_ns < 0 &&
+           !has_agreed(node->lww.inside) && !node->lww.inside->has_proposed;
+}
+
 static void
 follow_era(OrrNode *node, OrrEffects *out)
 {
@@ -449,7 +461,8 @@ follow_era(OrrNode *node, OrrEffects *out)
     }
     if (orr_era_is_lww(&era) && node->lww.machine == NULL) {
         self->filling = context->offset == 0 || context->data_epoch < era.epoch ||
-                        (context->data_epoch == era.epoch && context->offset < era.offset);
+                        (context->data_epoch == era.epoch && context->offset < era.offset) ||
+                        (era.epoch != 0 && may_have_other_history(node));
         orr_node_acknowledge_loss(node, out); /* a mate has the data */
         orr_era_list_stray_writes(node, out);
     }

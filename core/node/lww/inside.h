@@ -109,6 +109,7 @@ typedef struct OrrLwwInside {
      * that, the member takes no writes and starts no election. Stored. */
     bool doubts_era;
     uint64_t challenge; /* A mate's status is fresh if it repeats this number. */
+    OrrTime challenged_at;
     int64_t changed_ms; /* the time of a change to async, while it is logged or replayed */
     bool has_replayed_change; /* no snapshot had replaced the last change to async */
     bool started;             /* orr_lww_start() was called */

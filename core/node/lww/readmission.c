@@ -22,8 +22,17 @@ ask_for_sources(OrrNode *node)
     }
 }
 
+static bool
+knows_same_members(const OrrMembers *members, const OrrMember *voter, const void *context)
+{
+    const OrrLwwInside *self = context;
+
+    return voter == members->self || voter->probe.same_members_at >= self->challenged_at;
+}
+
 /* Only a primary begins an era, so two members that were forgotten cannot vouch for each other.
- * A status without the challenge may have waited in the network since before the FORGET. */
+ * This member's list of mates, and their roles, may be as old as its FORGET. A status without
+ * the challenge may have waited in the network since then. */
 static bool
 knows_era(const OrrNode *node)
 {
@@ -37,8 +46,10 @@ knows_era(const OrrNode *node)
         bool has_answered = mate->echo == self->challenge;
 
         has_heard_all &= has_answered;
-        has_heard_primary |= has_answered && orr_id_equal(&mate->id, primary);
+        has_heard_primary |= has_answered && orr_id_equal(&mate->id, primary) &&
+                             (mate->flags & ORR_ERA_PRIMARY) != 0;
     }
+    has_heard_all &= orr_members_agree(node->context.members, knows_same_members, self);
     return (has_heard_all || has_heard_primary) && self->heard.number <= self->era.number;
 }
 
@@ -53,6 +64,7 @@ ask_for_era(OrrNode *node)
     }
     if (self->challenge == 0) {
         self->challenge = orr_rng_next(&node->context.rng) | 1;
+        self->challenged_at = node->now.mono_ns;
         orr_era_tell_again(node);
     }
     if (knows_era(node)) {
