@@ -276,6 +276,24 @@ has_room(const OrrNode *node)
            ORR_PLANTED(&node->config.settings, ANSWERS_ANSWERED);
 }
 
+/* The member hears no other news. It must know which of its mates are forgotten, too, before it
+ * lists the data that leave with it. */
+static void
+tell_forgotten(OrrNode *node, const OrrAddress *to, const OrrMember *member, OrrEffects *out)
+{
+    OrrFact facts[ORR_PULSE_FACTS_MAX];
+    size_t count = 0;
+
+    for (const OrrMember *mate = member->shard->mates;
+         mate != NULL && count + 1 < G_N_ELEMENTS(facts); mate = mate->next_mate) {
+        if (mate != member && mate->state == ORR_MEMBER_FORGOTTEN) {
+            facts[count++] = orr_member_fact(mate, node->now.mono_ns);
+        }
+    }
+    facts[count++] = orr_member_fact(member, node->now.mono_ns);
+    orr_gossip_send(node->context.gossip, to, facts, count, out);
+}
+
 /* The member that speaks, or NULL: it may not, or is not known yet. */
 static OrrMember *
 find_speaker(OrrNode *node, const OrrAddress *from, const OrrMessage *message, OrrEffects *out)
@@ -291,9 +309,7 @@ find_speaker(OrrNode *node, const OrrAddress *from, const OrrMessage *message, O
         }
         refuse(node, from, message, ORR_REFUSAL_FORGOTTEN, "forgotten", out);
         if (deserves_refusal(node, message)) {
-            OrrFact fact = orr_member_fact(member, node->now.mono_ns);
-
-            orr_gossip_send(node->context.gossip, from, &fact, 1, out);
+            tell_forgotten(node, from, member, out);
         }
         return NULL;
     }

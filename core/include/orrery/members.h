@@ -142,6 +142,7 @@ typedef struct OrrProbe {
     struct OrrReports *reports;   /* nodes that suspect it; or NULL */
     /* At this time it last reported the members that this node knew. 0: it never has. */
     OrrTime same_members_at;
+    OrrTime tombstone_at; /* A node last called it forgotten at this time; or 0. */
 } OrrProbe;
 
 typedef struct OrrMember {

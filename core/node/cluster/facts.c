@@ -72,7 +72,7 @@ list_stranded_writes(OrrNode *node, OrrEffects *out)
     if (!node->era.kind->streams || orr_node_may_lose_data(node)) {
         return;
     }
-    if (orr_copies_is_last_member(orr_node_self(node))) {
+    if (orr_copies_are_forgotten(node)) {
         orr_replication_lose_keys(node->replication, &(OrrSlotRange){0, ORR_SLOT_COUNT - 1}, 0,
                                   out);
         return;
@@ -210,6 +210,9 @@ take_member(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
     OrrMember *member = orr_members_find(context->members, &record->id);
     OrrFact fact;
 
+    if (member != NULL && record->state == ORR_MEMBER_FORGOTTEN) {
+        member->probe.tombstone_at = node->now.mono_ns;
+    }
     switch (merge) {
     case ORR_MERGE_KNOWN:
     case ORR_MERGE_REFUSED:

@@ -374,6 +374,10 @@ orr_node_update_fence(OrrNode *node, OrrEffects *out)
     if (node->role.fence == ORR_FENCE_NONE && node->era.writes != ORR_WRITES_ALWAYS) {
         orr_node_revoke_answers(node);
     }
+    if (node->role.fence == ORR_FENCE_NONE && node->role.has_led && node->era.kind->streams) {
+        node->role.last_led.epoch = node->context.data_epoch;
+        node->role.last_led.copied = orr_copies_least_offset(node);
+    }
     if (fence == ORR_FENCE_NONE) {
         orr_node_set_clock(node, out); /* before the first key expires by it */
         orr_node_drop_strays(node, out);
@@ -589,6 +593,7 @@ orr_node_forget_role(OrrNode *node, OrrEffects *out)
     node->role.served_epoch = 0;
     node->role.unfollowed_in = 0;
     node->role.listed_in = 0;
+    node->role.last_led.epoch = 0;
     node->role.promoted = false;
     node->role.handover.waiting = false;
     node->role.handover.ready = false;

@@ -84,6 +84,10 @@ typedef struct OrrRoleState {
         OrrTime until;
         OrrTime again_at; /* the primary is asked once more */
     } handover;
+    struct {            /* These values are from the moment at which it last stopped serving. */
+        uint64_t epoch; /* of its data */
+        uint64_t copied; /* All its replicas had its writes up to this offset. */
+    } last_led;
     struct { /* the shard record that the role is by */
         uint64_t epoch;
         OrrId primary;

@@ -183,6 +183,18 @@ orr_copies_is_last_member(const OrrMember *member)
 }
 
 bool
+orr_copies_are_forgotten(const OrrNode *node)
+{
+    for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (orr_copies_is_copy(node, mate) && mate->probe.tombstone_at != node->now.mono_ns) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool
 orr_copies_may_be_last(const OrrNode *node, OrrTime since_ns)
 {
     const OrrMember *self = orr_node_self(node);

@@ -78,7 +78,12 @@ orr_node_list_replaced_writes(OrrNode *node, OrrEffects *out)
 
     if (node->era.kind->streams && !orr_node_is_primary(node) &&
         node->context.data_epoch < shard->since) {
-        orr_replication_lose_after(node->replication, shard->start_offset, out);
+        bool has_led = node->context.data_epoch == node->role.last_led.epoch;
+
+        /* The shard's record tells only where the last of several successors began. */
+        orr_replication_lose_after(
+            node->replication,
+            MIN(shard->start_offset, has_led ? node->role.last_led.copied : UINT64_MAX), out);
     }
 }
 

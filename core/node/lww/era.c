@@ -85,6 +85,21 @@ is_recalled(const OrrLwwInside *self)
     return self->heard.number <= self->era.number;
 }
 
+/* The change to async has waited for the writes of the quiet members. But a member that does
+ * not know of its FORGET may have made its promise to a primary that was forgotten with it. */
+static bool
+was_waited_for(const OrrLwwInside *self)
+{
+    bool is_known = !self->is_promise_new;
+
+    for (guint i = 0; i < self->mates->len; i++) {
+        const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
+
+        is_known |= mate->knows_promise && mate->era > self->era.number;
+    }
+    return self->promised && is_known;
+}
+
 static bool
 is_change_near(const OrrNode *node)
 {
@@ -112,6 +127,10 @@ update_promise(OrrNode *node, OrrEffects *out)
         self->recall = 0;
     }
     if (self->promised != promised) {
+        self->is_promise_new = true;
+        for (guint i = 0; i < self->mates->len; i++) {
+            g_array_index(self->mates, OrrLwwMate, i).knows_promise = false;
+        }
         orr_era_log(node);
         sync_era(node, out);
     }
@@ -455,8 +474,7 @@ follow_era(OrrNode *node, OrrEffects *out)
         orr_era_list_before_drop(node);
         era = (OrrEra){era.number - 1, self->era.epoch, self->era.offset};
     }
-    /* The change to async has waited only for the writes of the quiet members. */
-    if (!orr_era_is_lww(&self->heard) && node->lww.machine != NULL && !self->promised) {
+    if (!orr_era_is_lww(&self->heard) && node->lww.machine != NULL && !was_waited_for(self)) {
         orr_era_list_before_drop(node);
     }
     if (orr_era_is_lww(&era) && node->lww.machine == NULL) {
@@ -465,6 +483,9 @@ follow_era(OrrNode *node, OrrEffects *out)
                         (era.epoch != 0 && may_have_other_history(node));
         orr_node_acknowledge_loss(node, out); /* a mate has the data */
         orr_era_list_stray_writes(node, out);
+        if (self->filling) {
+            orr_node_list_replaced_writes(node, out);
+        }
     }
     enter(node, &era, out);
 }

@@ -57,6 +57,7 @@ typedef struct OrrLwwMate {
     uint64_t recall;     /* its OrrLwwInside.recall */
     uint64_t echo;       /* this node's, as far as the mate has heard */
     bool advised;        /* the log says that it should be forgotten */
+    bool knows_promise; /* It has sent a status of this era since this member's last promise. */
 } OrrLwwMate;
 
 typedef struct OrrLwwInside {
@@ -110,7 +111,8 @@ typedef struct OrrLwwInside {
     bool doubts_era;
     uint64_t challenge; /* A mate's status is fresh if it repeats this number. */
     OrrTime challenged_at;
-    int64_t changed_ms; /* the time of a change to async, while it is logged or replayed */
+    bool is_promise_new; /* The member has made its promise since its start. */
+    int64_t changed_ms;  /* the time of a change to async, while it is logged or replayed */
     bool has_replayed_change; /* no snapshot had replaced the last change to async */
     bool started;             /* orr_lww_start() was called */
     OrrTime started_at;

@@ -140,6 +140,7 @@ orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
     mate->incarnation = message->incarnation;
     mate->era = era.number;
     mate->flags = status->flags;
+    mate->knows_promise |= era.number == self->era.number;
     orr_array_assign(mate->token, body.rest);
     follow_flush(node, mate, flushed);
     orr_era_hear_proposal(node, mate);

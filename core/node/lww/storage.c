@@ -22,6 +22,7 @@
  */
 #include "data/replication_node.h"
 #include "lww/host.h"
+#include "node/data/copies.h"
 #include "node/lww/inside.h"
 #include "wire/bytes.h"
 
@@ -341,8 +342,13 @@ list_unshared(OrrNode *node)
         node->leaving.has_passed_on &&
         node->now.mono_ns < MIN(node->leaving.quiesced_until, node->data.paused_until);
 
-    if (!has_quiesced &&
-        (drained_at == 0 || drained_at != orr_lww_position(node->lww.machine))) {
+    if (has_quiesced ||
+        (drained_at != 0 && drained_at == orr_lww_position(node->lww.machine))) {
+        return;
+    }
+    if (node->role.forgotten && orr_copies_are_forgotten(node)) {
+        orr_lww_slot_items(node->lww.machine, 0, ORR_KEYSPACE_SLOTS - 1, list_item, node);
+    } else {
         orr_lww_unshared_items(node->lww.machine, list_item, node);
     }
 }
