@@ -30,3 +30,4 @@ timeline:
 
 finally:
   - every lost write is in the ledger
+  - all slots served

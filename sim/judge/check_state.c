@@ -97,8 +97,10 @@ has_no_slots(SimWorld *world, uint32_t shard)
     for (uint32_t i = 0; i < world->host_count; i++) {
         SimHost *host = &world->hosts[i];
 
-        /* A node without any owner in its map is new or was reset. */
+        /* A node without any owner in its map is new or was reset. A forgotten one hears no
+         * news. */
         if (sim_host_lives(host) &&
+            (host->node == NULL || !orr_node_is_forgotten(host->node)) &&
             orr_slotmap_uncovered(sim_host_slotmap(host)) < ORR_SLOT_COUNT) {
             const OrrSlotMap *map = sim_host_slotmap(host);
 

@@ -482,10 +482,7 @@ follow_era(OrrNode *node, OrrEffects *out)
                         (context->data_epoch == era.epoch && context->offset < era.offset) ||
                         (era.epoch != 0 && may_have_other_history(node));
         orr_node_acknowledge_loss(node, out); /* a mate has the data */
-        orr_era_list_stray_writes(node, out);
-        if (self->filling) {
-            orr_node_list_replaced_writes(node, out);
-        }
+        orr_era_list_stray_writes(node, &era, out);
     }
     enter(node, &era, out);
 }

@@ -208,7 +208,7 @@ void orr_era_tell_again(OrrNode *node);
 void orr_era_enter(OrrNode *node, const OrrEra *era);
 /* Before the node follows its shard to lww: lists the async writes that it has taken since the
  * shard changed, in the loss ledger. */
-void orr_era_list_stray_writes(OrrNode *node, OrrEffects *out);
+void orr_era_list_stray_writes(OrrNode *node, const OrrEra *era, OrrEffects *out);
 /* Once the node hears that it is forgotten: lists the writes that only it has in the loss
  * ledger. */
 void orr_era_list_unshared_writes(OrrNode *node);

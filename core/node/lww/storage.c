@@ -298,15 +298,20 @@ is_any_slot(const void *context, uint16_t slot)
 }
 
 /* A primary that has taken no part in the change has served beside the members of lww: it lost
- * its disk, and was forced to, or knew none of them. Its writes lose against all of theirs. */
+ * its disk, and was forced to, or knew none of them. Its writes lose against all of theirs.
+ * It may have been replaced since. */
 void
-orr_era_list_stray_writes(OrrNode *node, OrrEffects *out)
+orr_era_list_stray_writes(OrrNode *node, const OrrEra *era, OrrEffects *out)
 {
-    if (orr_node_is_primary(node) && !node->lww.inside->has_proposed &&
+    bool drops_later_data = node->lww.inside->filling && node->context.data_epoch > era->epoch;
+
+    if ((orr_node_is_primary(node) || drops_later_data) && !node->lww.inside->has_proposed &&
         !orr_node_lww_must_begin(node)) {
         orr_replication_lose_keys(node->replication, &(OrrSlotRange){0, ORR_KEYSPACE_SLOTS - 1},
                                   0, out);
         orr_replication_lose_deletes(node->replication, UINT64_MAX, is_any_slot, NULL, out);
+    } else if (node->lww.inside->filling) {
+        orr_node_list_replaced_writes(node, out);
     }
 }
 
