@@ -11,6 +11,8 @@
 #include "mover.h"
 #include "warmer.h"
 
+#include "node/cluster/role.h"
+
 #include <inttypes.h>
 
 static uint32_t
