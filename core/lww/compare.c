@@ -420,13 +420,14 @@ find_cause(const OrrLww *self, const Peer *peer, OrrLwwCause *cause)
              : peer->asked                  ? ORR_LWW_ASKED
              : has_gap(self, peer)          ? ORR_LWW_GAP
                                             : ORR_LWW_BACKGROUND;
-    if (*cause == ORR_LWW_REBUILD || *cause == ORR_LWW_ASKED) {
+    /* A rebuild of the peer could drop the rest of a key that this member has evicted. */
+    if (*cause == ORR_LWW_REBUILD || (*cause == ORR_LWW_ASKED && self->cache.evicted)) {
         return true;
     }
     if (lww_is_outdated(self, peer->seen, self->floor)) {
         return false; /* it is rebuilt first */
     }
-    return *cause == ORR_LWW_GAP ||
+    return *cause == ORR_LWW_ASKED || *cause == ORR_LWW_GAP ||
            (self->config.compare_ns > 0 && !self->full &&
             (now >= self->compare.due_at ||
              (peer->difference != 0 && peer->difference != peer->looked_for &&

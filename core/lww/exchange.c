@@ -319,6 +319,12 @@ orr_lww_unshared_items(OrrLww *lww, OrrLwwItemFunc visit, void *context)
 }
 
 void
+orr_lww_forget_sums(OrrLww *lww, bool forgets)
+{
+    lww->forgets_sums = forgets;
+}
+
+void
 orr_lww_slot_items(OrrLww *lww, uint16_t first, uint16_t last, OrrLwwItemFunc visit,
                    void *context)
 {

@@ -84,6 +84,10 @@ void orr_lww_hold_items(OrrLww *lww, bool holds);
 /* Visits the items with a write that some peer that stays may not have stored. */
 void orr_lww_unshared_items(OrrLww *lww, OrrLwwItemFunc visit, void *context);
 
+/* The others do not keep deletes for such a member. While this is set, a rebuild drops the
+ * increments that continue a sum which they have deleted, because these would bring it back. */
+void orr_lww_forget_sums(OrrLww *lww, bool forgets);
+
 /* Before a command */
 
 /* Shows the writes that have outlasted a deadline since the last call. Returns true if the

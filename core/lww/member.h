@@ -184,6 +184,7 @@ struct OrrLww {
     GTree *due;     /* show.c: keys to show again at their deadlines */
     Mark recovered; /* the latest stamp at the start */
     bool doubts_clock;  /* See orr_lww_doubt_clock(). */
+    bool forgets_sums;  /* See orr_lww_forget_sums(). */
     bool holds_items;   /* See orr_lww_hold_items(). */
     OrrTime restamp_by; /* not 0: no item leaves, and by then wrong stamps are replaced */
 

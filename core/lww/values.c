@@ -54,9 +54,9 @@ orr_lww_without_dropped(const OrrLww *self, const OrrVersioned *value, const Orr
 {
     OrrStamp latest = orr_versioned_latest(held);
     OrrVersioned rest = *value;
-    /* A sum cannot be split. A cache forgets it, since the delete of its old part may be gone.
-     */
-    bool forgets = self->cache.is_one && orr_marks_have(seen, lww_part(value, 0));
+    /* A sum cannot be split, and the delete of its old part may be gone. */
+    bool forgets =
+        (self->cache.is_one || self->forgets_sums) && orr_marks_have(seen, lww_part(value, 0));
 
     if (orr_marks_have(seen, lww_part(value, 0)) &&
         orr_stamp_compare(lww_part(held, 0), lww_part(value, 0)) != 0) {

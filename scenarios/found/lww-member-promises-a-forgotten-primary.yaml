@@ -6,7 +6,7 @@
 # Shows: the replica told its old primary that it was quiet. So it took its writes for merged when
 # it heard of the change.
 #
-# Must hold: it lists them unless the member that reports the change knew that it was quiet.
+# Must hold: it lists them unless a primary has asked for them.
 
 scenario: lww member promises a forgotten primary
 version: 1

@@ -458,6 +458,10 @@ demote(OrrNode *node, OrrEffects *out)
     trace.value = node->context.offset;
     orr_context_trace(&node->context, out, &trace);
     orr_node_warn_of_old_successor(node, out);
+    if (!node->role.has_led) { /* It has restarted, and does not know what its replicas had. */
+        node->role.last_led.epoch = node->context.data_epoch;
+        node->role.last_led.copied = 0;
+    }
     for (OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
         mate->probe.takes_our_data = false;

@@ -85,21 +85,6 @@ is_recalled(const OrrLwwInside *self)
     return self->heard.number <= self->era.number;
 }
 
-/* The change to async has waited for the writes of the quiet members. But a member that does
- * not know of its FORGET may have made its promise to a primary that was forgotten with it. */
-static bool
-was_waited_for(const OrrLwwInside *self)
-{
-    bool is_known = !self->is_promise_new;
-
-    for (guint i = 0; i < self->mates->len; i++) {
-        const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
-
-        is_known |= mate->knows_promise && mate->era > self->era.number;
-    }
-    return self->promised && is_known;
-}
-
 static bool
 is_change_near(const OrrNode *node)
 {
@@ -127,10 +112,7 @@ update_promise(OrrNode *node, OrrEffects *out)
         self->recall = 0;
     }
     if (self->promised != promised) {
-        self->is_promise_new = true;
-        for (guint i = 0; i < self->mates->len; i++) {
-            g_array_index(self->mates, OrrLwwMate, i).knows_promise = false;
-        }
+        self->is_unasked = self->promised && !orr_node_leads(node);
         orr_era_log(node);
         sync_era(node, out);
     }
@@ -474,7 +456,9 @@ follow_era(OrrNode *node, OrrEffects *out)
         orr_era_list_before_drop(node);
         era = (OrrEra){era.number - 1, self->era.epoch, self->era.offset};
     }
-    if (!orr_era_is_lww(&self->heard) && node->lww.machine != NULL && !was_waited_for(self)) {
+    /* The change to async has waited only for the writes of the quiet members. */
+    if (!orr_era_is_lww(&self->heard) && node->lww.machine != NULL &&
+        (!self->promised || self->is_unasked)) {
         orr_era_list_before_drop(node);
     }
     if (orr_era_is_lww(&era) && node->lww.machine == NULL) {
@@ -570,7 +554,7 @@ end_filling(OrrNode *node, OrrEffects *out)
     }
     if (has_all ||
         (has_source && orr_lww_covers(machine, orr_array_bytes(self->needed)) == ORR_OK)) {
-        self->filling = false;
+        self->filling = self->refills = false;
         orr_era_log(node);
         sync_era(node, out); /* The fetched data are older than `appendfsync` may lose. */
         if (has_source && orr_keyspace_count(node->keyspace) > 0) {
@@ -637,7 +621,8 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
         self->was_blank = false;
         orr_era_log(node);
     }
-    if (self->filling && !self->was_forgotten && !orr_lww_awaits_log(node)) {
+    if (self->filling && !self->was_forgotten && !self->doubts_era &&
+        !orr_lww_awaits_log(node)) {
         end_filling(node, out);
     }
     if (was_lww && node->lww.machine == NULL) {
@@ -645,6 +630,7 @@ orr_node_lww_settle(OrrNode *node, bool moves_keys, OrrEffects *out)
     }
     if (node->lww.machine != NULL) {
         orr_node_lww_follow_disk(node);
+        orr_lww_forget_sums(node->lww.machine, self->refills);
         orr_lww_doubt_clock(node->lww.machine,
                             orr_cluster_clock_is_in_doubt(&node->context, node->now.mono_ns));
     }

@@ -37,8 +37,10 @@ typedef struct OrrEra {
 #define ORR_ERA_AGREES 64u     /* as the primary, it proposes lww; otherwise it has agreed */
 #define ORR_ERA_CAN_AGREE 128u /* 0.2.0 does not */
 
-#define ORR_ERA_WAS_BLANK ORR_ERA_ASKS   /* only in a meta */
-#define ORR_ERA_IN_DOUBT ORR_ERA_PRIMARY /* the same */
+#define ORR_ERA_WAS_BLANK ORR_ERA_ASKS    /* only in a meta */
+#define ORR_ERA_IN_DOUBT ORR_ERA_PRIMARY  /* the same */
+#define ORR_ERA_UNASKED ORR_ERA_CONVERTS  /* the same */
+#define ORR_ERA_REFILLS ORR_ERA_WANTS_LWW /* the same */
 
 #define ORR_ERA_STILL_CONVERTS "a member still converts its data"
 
@@ -57,7 +59,6 @@ typedef struct OrrLwwMate {
     uint64_t recall;     /* its OrrLwwInside.recall */
     uint64_t echo;       /* this node's, as far as the mate has heard */
     bool advised;        /* the log says that it should be forgotten */
-    bool knows_promise; /* It has sent a status of this era since this member's last promise. */
 } OrrLwwMate;
 
 typedef struct OrrLwwInside {
@@ -106,13 +107,16 @@ typedef struct OrrLwwInside {
     bool has_strays;
     /* The member is forgotten, or has yet to enter the log again. Its slots may have moved. */
     bool was_forgotten;
+    bool refills; /* It is `filling` for that reason, and has listed its own writes. Stored. */
     /* The shard may have changed to async while this member was forgotten. Until its mates deny
      * that, the member takes no writes and starts no election. Stored. */
     bool doubts_era;
     uint64_t challenge; /* A mate's status is fresh if it repeats this number. */
     OrrTime challenged_at;
-    bool is_promise_new; /* The member has made its promise since its start. */
-    int64_t changed_ms;  /* the time of a change to async, while it is logged or replayed */
+    /* The member is quiet, but no primary has asked it for its last writes yet. One that was
+     * forgotten with it never does, so a change to async may have left them out. Stored. */
+    bool is_unasked;
+    int64_t changed_ms; /* the time of a change to async, while it is logged or replayed */
     bool has_replayed_change; /* no snapshot had replaced the last change to async */
     bool started;             /* orr_lww_start() was called */
     OrrTime started_at;

@@ -53,6 +53,23 @@ knows_era(const OrrNode *node)
     return (has_heard_all || has_heard_primary) && self->heard.number <= self->era.number;
 }
 
+/* The token in `needed` may be from a status that has waited in the network. */
+static void
+need_fresh_tokens(OrrNode *node)
+{
+    OrrLwwInside *self = node->lww.inside;
+
+    for (guint i = 0; i < self->mates->len; i++) {
+        const OrrLwwMate *mate = &g_array_index(self->mates, OrrLwwMate, i);
+
+        if (mate->echo == self->challenge && (mate->flags & ORR_ERA_FILLING) == 0) {
+            orr_array_assign(self->needed, orr_lww_token_join(node->lww.machine,
+                                                              orr_array_bytes(self->needed),
+                                                              orr_array_bytes(mate->token)));
+        }
+    }
+}
+
 static void
 ask_for_era(OrrNode *node)
 {
@@ -68,6 +85,7 @@ ask_for_era(OrrNode *node)
         orr_era_tell_again(node);
     }
     if (knows_era(node)) {
+        need_fresh_tokens(node);
         self->doubts_era = false;
         self->challenge = 0;
         orr_era_log(node);
@@ -99,6 +117,7 @@ orr_era_follow_membership(OrrNode *node, OrrEffects *out)
     if (has_changed) {
         self->doubts_era = true;
         self->filling |= must_fill;
+        self->refills |= must_fill;
         orr_era_log(node);
     }
     ask_for_era(node);

@@ -140,7 +140,11 @@ orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
     mate->incarnation = message->incarnation;
     mate->era = era.number;
     mate->flags = status->flags;
-    mate->knows_promise |= era.number == self->era.number;
+    if (self->is_unasked && era.number == self->era.number &&
+        (status->flags & ORR_ERA_ASKS) != 0 && (status->flags & ORR_ERA_PRIMARY) != 0) {
+        self->is_unasked = false;
+        orr_era_log(node);
+    }
     orr_array_assign(mate->token, body.rest);
     follow_flush(node, mate, flushed);
     orr_era_hear_proposal(node, mate);

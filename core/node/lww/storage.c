@@ -75,6 +75,8 @@ encode(const OrrNode *node, OrrLogMeta *meta)
                                   (self->promised ? ORR_ERA_QUIET : 0) |
                                   (self->was_blank ? ORR_ERA_WAS_BLANK : 0) |
                                   (self->doubts_era ? ORR_ERA_IN_DOUBT : 0) |
+                                  (self->refills ? ORR_ERA_REFILLS : 0) |
+                                  (self->is_unasked ? ORR_ERA_UNASKED : 0) |
                                   (self->has_proposed ? ORR_ERA_AGREES : 0) |
                                   (has_long_marks(self) ? MARKS_APART : 0)));
     orr_put_u32(&writer, (uint32_t)marks.size);
@@ -272,8 +274,8 @@ to_async(OrrNode *node, uint64_t base)
     node->lww.machine = NULL;
     node->era.kind = &orr_era_stream;
     self->started = false;
-    self->filling = false;
-    self->promised = false;
+    self->filling = self->refills = false;
+    self->promised = self->is_unasked = false;
     self->doubts_era = false;
     g_byte_array_set_size(self->flushed, 0);
     g_byte_array_set_size(self->marks, 0);
@@ -452,6 +454,8 @@ orr_node_lww_recover(OrrNode *node, OrrBytes meta)
     flags = orr_take_u8(&reader);
     self->filling = (flags & ORR_ERA_FILLING) != 0 && orr_era_is_lww(&era);
     self->promised = (flags & ORR_ERA_QUIET) != 0 && orr_era_is_lww(&era);
+    self->is_unasked = (flags & ORR_ERA_UNASKED) != 0 && self->promised;
+    self->refills = (flags & ORR_ERA_REFILLS) != 0 && self->filling;
     self->was_blank = (flags & ORR_ERA_WAS_BLANK) != 0;
     self->doubts_era = (flags & ORR_ERA_IN_DOUBT) != 0 && orr_era_is_lww(&era);
     self->has_proposed = (flags & ORR_ERA_AGREES) != 0;
