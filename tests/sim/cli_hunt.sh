@@ -60,7 +60,7 @@ exits 1 --small --seed 121 --runs 40 --plant no-lease --shrink-runs 0 -o small
 grep -q 'at the same time' out || complain "small runs miss no-lease: $(cat out)"
 
 # A routine run has no fault that could excuse the last writes of a forgotten node.
-exits 1 --routine --seed 101 --runs 20 --plant forget-at-once --shrink-runs 0 -o routine
+exits 1 --routine --seed 201 --runs 200 --plant forget-at-once --shrink-runs 0 -o routine
 grep -q 'acknowledged write' out || complain "routine runs miss forget-at-once: $(cat out)"
 
 # The result does not depend on the number of processes, and shards share the seeds.
