@@ -227,6 +227,14 @@ list_older_deletes(Listing *listing)
     walk(listing, &self->deletes, self->deletes.start, self->deletes.end, list_older_delete);
 }
 
+static void
+list_beyond_backlog(Listing *listing)
+{
+    list_older_deletes(listing);
+    list_from_keyspace(listing);
+    g_hash_table_unref(listing->in_backlog);
+}
+
 static bool
 is_settled(const OrrReplication *self)
 {
@@ -295,9 +303,7 @@ orr_losses_settle(OrrReplication *self, const OrrLineage *theirs, OrrEffects *ou
         return;
     }
     if (cut_short) {
-        list_older_deletes(&listing);
-        list_from_keyspace(&listing);
-        g_hash_table_unref(listing.in_backlog);
+        list_beyond_backlog(&listing);
     }
     walk(&listing, &self->backlog, from, to, list);
     if (began_with_data) {
@@ -373,13 +379,30 @@ orr_replication_lose_keys(OrrReplication *self, const OrrSlotRange *range, OrrVe
     }
 }
 
-void
-orr_replication_lose_after(OrrReplication *self, uint64_t offset, OrrEffects *out)
+/* All writes after the offset have a greater version. */
+static OrrVersion
+version_before(const OrrLineage *lineage, uint64_t offset)
 {
-    Listing listing = {.self = self, .out = out};
+    OrrVersion version = 0;
+
+    for (size_t i = 0; i < lineage->count && lineage->histories[i].start_offset <= offset;
+         i++) {
+        version = lineage->histories[i].start_version;
+    }
+    return version;
+}
+
+void
+orr_replication_lose_after(OrrReplication *self, uint64_t offset, bool scans, OrrEffects *out)
+{
+    Listing listing = {.self = self, .out = out, .slots = {0, ORR_SLOT_COUNT - 1}};
     uint64_t to = self->lineage.count > 0 ? settled_from(self) : self->lineage.offset;
 
     if (offset < to && !ORR_NAIVE(&self->config.settings, LEDGER_SILENT)) {
+        if (scans && offset < self->backlog.start) {
+            listing.after = version_before(&self->lineage, offset);
+            list_beyond_backlog(&listing);
+        }
         walk(&listing, &self->backlog, MAX(offset, self->backlog.start), to, list);
         close_ledger(&listing, offset < self->backlog.start);
     }

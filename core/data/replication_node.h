@@ -54,8 +54,9 @@ void orr_replication_list_revived(OrrReplication *self, const OrrKeyspace *old,
 void orr_replication_lose_keys(OrrReplication *self, const OrrSlotRange *range,
                                OrrVersion after, OrrEffects *out);
 /* Lists the writes after this offset, and keeps them. The ledger counts as incomplete if the
- * backlog begins later. */
-void orr_replication_lose_after(OrrReplication *self, uint64_t offset, OrrEffects *out);
+ * backlog begins later. With `scans` it then also lists all keys that may be that new. */
+void orr_replication_lose_after(OrrReplication *self, uint64_t offset, bool scans,
+                                OrrEffects *out);
 /* Lists one write in the ledger. */
 void orr_replication_lose_write(OrrReplication *self, const OrrRecord *record, OrrEffects *out);
 /* 0: the loss ledger lists every write that this node has dropped. Otherwise writes of this

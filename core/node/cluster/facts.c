@@ -80,7 +80,9 @@ list_stranded_writes(OrrNode *node, OrrEffects *out)
     if (!orr_node_is_primary(node)) {
         return;
     }
-    orr_replication_lose_after(node->replication, orr_copies_least_offset(node), out);
+    /* After a wait for its replicas, only one that is down can lack old writes. */
+    orr_replication_lose_after(node->replication, orr_copies_least_offset(node),
+                               node->now.mono_ns >= node->leaving.quiesced_until, out);
     for (uint32_t slot = orr_keyspace_next_slot(node->keyspace, 0); slot < ORR_SLOT_COUNT;
          slot = orr_keyspace_next_slot(node->keyspace, slot + 1)) {
         if ((node->transit.of_slot(node, (uint16_t)slot) & ORR_TRANSIT_ARRIVES) != 0) {

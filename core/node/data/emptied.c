@@ -83,7 +83,8 @@ orr_node_list_replaced_writes(OrrNode *node, OrrEffects *out)
         /* The shard's record tells only where the last of several successors began. */
         orr_replication_lose_after(
             node->replication,
-            MIN(shard->start_offset, has_led ? node->role.last_led.copied : UINT64_MAX), out);
+            MIN(shard->start_offset, has_led ? node->role.last_led.copied : UINT64_MAX), true,
+            out);
     }
 }
 
