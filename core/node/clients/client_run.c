@@ -202,11 +202,13 @@ orr_client_call(OrrNode *node, OrrCommandContext *context)
     }
 }
 
-/* Of the commands that Redis runs while it loads, those that need neither data nor peers. */
+/* Of the commands that Redis runs while it loads, those that need neither data nor peers. If
+ * MULTI were refused, the rest of its transaction could run command by command. */
 static bool
 runs_while_loading(const OrrCommand *command)
 {
-    static const char *const OTHERS[] = {"info", "config|get", "shutdown", "time", "command"};
+    static const char *const OTHERS[] = {"info",    "config|get", "shutdown", "time",
+                                         "command", "multi",      "discard"};
 
     if ((command->flags & ORR_COMMAND_LOADING) == 0) {
         return false;

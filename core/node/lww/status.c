@@ -140,8 +140,10 @@ orr_era_on_status(OrrNode *node, OrrLwwMate *mate, const OrrMessage *message)
     mate->incarnation = message->incarnation;
     mate->era = era.number;
     mate->flags = status->flags;
-    if (self->is_unasked && era.number == self->era.number &&
-        (status->flags & ORR_ERA_ASKS) != 0 && (status->flags & ORR_ERA_PRIMARY) != 0) {
+    /* A primary of 0.2.0 waits for the writes without asking. */
+    if (self->is_unasked && (status->flags & ORR_ERA_PRIMARY) != 0 &&
+        ((status->flags & ORR_ERA_CAN_AGREE) == 0 ||
+         (era.number == self->era.number && (status->flags & ORR_ERA_ASKS) != 0))) {
         self->is_unasked = false;
         orr_era_log(node);
     }

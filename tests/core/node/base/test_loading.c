@@ -174,7 +174,42 @@ test_compression_needs_a_codec(void)
     box_free(box);
 }
 
+/* The command goes to the connection of the last says(). */
+static bool
+says_next(Box *box, const char *command, const char *answer)
+{
+    g_autofree char *line = g_strdup_printf("%s\r\n", command);
+    OrrEvent event = {.type = ORR_EVENT_REQUEST};
+
+    event.request.client = box->next_client;
+    event.request.bytes = orr_bytes_of_string(line);
+    g_string_truncate(box->reply, 0);
+    (void)box_event(box, 0, &event);
+    return strstr(box->reply->str, answer) != NULL;
+}
+
+static void
+test_transaction_across_the_end_of_loading(void)
+{
+    Box *box = box_with_data();
+
+    box_boot(box, 0);
+    T_TRUE(says(box, "MULTI", "+OK"));
+    T_TRUE(says_next(box, "EXEC", "-EXECABORT "));
+    T_TRUE(says_next(box, "MULTI", "+OK"));
+    T_TRUE(says_next(box, "SET {t}a 1", "-LOADING "));
+    while (box_view(box, 0).reading_files) {
+        (void)box_event(box, 0, &TIME);
+    }
+    box_run(box, 2 * ORR_NS_PER_S);
+    T_TRUE(says_next(box, "SET {t}b 1", "+QUEUED"));
+    T_TRUE(says_next(box, "EXEC", "-EXECABORT "));
+    T_TRUE(says_next(box, "EXISTS {t}a {t}b", ":0"));
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_transaction_across_the_end_of_loading),
     TEST(test_keys_without_their_state_are_refused),
     TEST(test_node_that_never_started_is_freed),
     TEST(test_clients_are_told),
