@@ -52,7 +52,7 @@ holders(const OrrNode *node, uint64_t offset)
         if (!mate_has(node, mate, offset)) {
             found.all = orr_mates_without(node, found.all, mate);
         } else {
-            found.copies += orr_member_counts(mate);
+            found.copies += orr_member_answers(mate); /* A silent one may have been reset. */
         }
     }
     return found;

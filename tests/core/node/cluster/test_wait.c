@@ -137,7 +137,25 @@ test_a_wiped_member_counts_once(void)
     box_free(box);
 }
 
+static void
+test_a_replica_that_was_reset_does_not_count(void)
+{
+    Box *box = three_shards(ORR_REPLICATION_ASYNC);
+    uint64_t client;
+
+    start_six(box);
+    T_STR_EQ(box_command(box, 0, "SET b 1"), "+OK\r\n");
+    client = box->next_client;
+    T_STR_EQ(send_more(box, 0, client, "WAIT 1 10"), ":1\r\n");
+    T_STR_EQ(box_ask(box, 3, "CLUSTER RESET"), "+OK\r\n");
+    box_run(box, 3 * N / 2);
+
+    T_STR_EQ(send_more(box, 0, client, "WAIT 1 10"), ":0\r\n");
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_replica_that_was_reset_does_not_count),
     TEST(test_a_later_write_hides_no_failover),
     TEST(test_the_change_to_lww_hides_no_failover),
     TEST(test_another_shard_confirms_no_write),
