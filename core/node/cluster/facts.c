@@ -78,6 +78,8 @@ list_stranded_writes(OrrNode *node, OrrEffects *out)
         return;
     }
     if (!orr_node_is_primary(node)) {
+        orr_node_list_replaced_writes(node,
+                                      out); /* It may not have reached its successor yet. */
         return;
     }
     /* After a wait for its replicas, only one that is down can lack old writes. */
