@@ -203,12 +203,14 @@ orr_client_call(OrrNode *node, OrrCommandContext *context)
 }
 
 /* Of the commands that Redis runs while it loads, those that need neither data nor peers. If
- * MULTI were refused, the rest of its transaction could run command by command. */
+ * MULTI or WATCH were refused, the rest of the transaction could run without them. */
 static bool
 runs_while_loading(const OrrCommand *command)
 {
-    static const char *const OTHERS[] = {"info",    "config|get", "shutdown", "time",
-                                         "command", "multi",      "discard"};
+    static const char *const OTHERS[] = {
+        "info",      "config|get", "shutdown",   "time",        "command",
+        "multi",     "discard",    "watch",      "unwatch",     "readonly",
+        "readwrite", "subscribe",  "psubscribe", "unsubscribe", "punsubscribe"};
 
     if ((command->flags & ORR_COMMAND_LOADING) == 0) {
         return false;
@@ -370,6 +372,9 @@ is_admitted(OrrNode *node, OrrClient *client, OrrCommandContext *context,
         return false;
     }
     kind = slot_of(node, client, item, &context->slot);
+    if (G_UNLIKELY(node->life != ORR_LIFE_UP)) {
+        kind = ORR_SLOT_NONE; /* WATCH has keys, and the node cannot route them yet. */
+    }
     context->slot_known = kind == ORR_SLOT_ONE && item->kind == ORR_SLOT_ONE;
     if (node->config.settings.hash_slot_by == ORR_HASH_SLOT_BY_FIELD &&
         orr_forward_takes(node, context, kind)) {

@@ -285,6 +285,11 @@ run_watch(OrrCommandContext *context)
                         orr_command_client(context));
         orr_listeners_set(&orr_command_node(context)->listeners, &LISTENER, true);
     }
+    if (orr_command_node(context)->life != ORR_LIFE_UP) {
+        transaction->touched = true; /* The rest of the files may change any key. */
+        orr_reply_ok(context->reply);
+        return;
+    }
     for (size_t i = 1; i < context->arg_count; i++) {
         if (watches(transaction, context->args[i], orr_xxh3(context->args[i], 0))) {
             continue;

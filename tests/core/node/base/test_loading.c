@@ -189,6 +189,15 @@ says_next(Box *box, const char *command, const char *answer)
 }
 
 static void
+finish_loading(Box *box)
+{
+    while (box_view(box, 0).reading_files) {
+        (void)box_event(box, 0, &TIME);
+    }
+    box_run(box, 2 * ORR_NS_PER_S);
+}
+
+static void
 test_transaction_across_the_end_of_loading(void)
 {
     Box *box = box_with_data();
@@ -198,17 +207,44 @@ test_transaction_across_the_end_of_loading(void)
     T_TRUE(says_next(box, "EXEC", "-EXECABORT "));
     T_TRUE(says_next(box, "MULTI", "+OK"));
     T_TRUE(says_next(box, "SET {t}a 1", "-LOADING "));
-    while (box_view(box, 0).reading_files) {
-        (void)box_event(box, 0, &TIME);
-    }
-    box_run(box, 2 * ORR_NS_PER_S);
+    finish_loading(box);
     T_TRUE(says_next(box, "SET {t}b 1", "+QUEUED"));
     T_TRUE(says_next(box, "EXEC", "-EXECABORT "));
     T_TRUE(says_next(box, "EXISTS {t}a {t}b", ":0"));
     box_free(box);
 }
 
+/* A transaction does not run if its keys were watched before they were loaded. */
+static void
+test_watch_across_the_end_of_loading(void)
+{
+    Box *box = box_with_data();
+
+    box_boot(box, 0);
+    T_TRUE(says(box, "WATCH a", "+OK"));
+    finish_loading(box);
+    T_TRUE(says_next(box, "MULTI\r\nSET a 1\r\nEXEC", "+QUEUED\r\n*-1"));
+    T_TRUE(says_next(box, "WATCH a\r\nMULTI\r\nEXISTS a\r\nEXEC", "*1\r\n:0"));
+    box_free(box);
+}
+
+/* A client that connects during the loading can set up its connection, as with Redis. */
+static void
+test_connections_are_set_up_while_loading(void)
+{
+    Box *box = box_with_data();
+
+    box_boot(box, 0);
+    T_TRUE(says(box, "READONLY", "+OK"));
+    T_TRUE(says_next(box, "SUBSCRIBE news", ":1"));
+    finish_loading(box);
+    T_TRUE(says(box, "PUBLISH news hello", ":1"));
+    box_free(box);
+}
+
 static const Test TESTS[] = {
+    TEST(test_watch_across_the_end_of_loading),
+    TEST(test_connections_are_set_up_while_loading),
     TEST(test_transaction_across_the_end_of_loading),
     TEST(test_keys_without_their_state_are_refused),
     TEST(test_node_that_never_started_is_freed),
