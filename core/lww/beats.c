@@ -197,6 +197,7 @@ advance(OrrLww *self)
             self->parted_ms = MAX(self->parted_ms, sent_ms + self->clock.ahead_max_ms);
             self->some_absent = true;
             peer->was_absent = true;
+            orr_lww_note_left_out(self, peer);
         }
     }
     orr_marks_meet(everywhere, self->stable);
@@ -540,6 +541,7 @@ orr_lww_on_beat(OrrLww *self, Peer *peer, uint64_t incarnation, OrrLwwReader *re
     peer->knows_us = beat.your_incarnation == self->clock.last.incarnation;
     self->is_known |= peer->knows_us;
     take_vectors(self, peer, &beat);
+    orr_lww_note_outdated(self, peer, was_outdated || may_be_outdated(self, peer));
     if (was_outdated) {
         peer->stale_until = orr_marks_get(peer->seen, &peer->id, incarnation);
     }

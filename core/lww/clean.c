@@ -257,6 +257,7 @@ sweep_item(OrrLww *self, const Item *item, void *context)
             orr_lww_drop(self, item, context);
         }
     } else if (may_go(self, value)) {
+        orr_lww_note_dropped(self, item);
         (is_expiry_of_empty(self, item) && !orr_lww_has_old_peer(self)
              ? orr_lww_remove
              : orr_lww_drop)(self, item, context);

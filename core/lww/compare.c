@@ -239,6 +239,7 @@ finish(OrrLww *self, Peer *peer)
     orr_lww_note_refill(self, peer);
     if (self->compare.sync.cause == ORR_LWW_REBUILD) {
         orr_lww_inherit_evictions(self, peer);
+        orr_lww_assume_dropped(self, self->compare.their_floor);
     }
     end(self, peer, true);
 }

@@ -89,6 +89,12 @@ orr_lww_token_has(OrrLww *lww, OrrBytes token, OrrBytes seen)
 
 /* Receipts */
 
+void
+orr_lww_use_receipts(OrrLww *lww)
+{
+    lww->logs_receipts = true;
+}
+
 /* The received operations may have replaced this member's last one, so that the store no longer
  * tells its mark. */
 OrrBytes

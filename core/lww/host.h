@@ -23,10 +23,11 @@ const OrrLwwView *orr_lww_counters(const OrrLww *lww);
 
 /* The log */
 
-/* sink.store_marks() is called once a second. In between, a receipt says which operations have
- * arrived since the last one; it is empty if none have. Without receipts, a member would after
- * a crash take these operations for new if their writer offers them when their deletes are
- * gone. */
+/* The log must say which operations have arrived. Otherwise a member would after a crash take
+ * them for new, if their writer offers them when their deletes are gone. So the member stores
+ * its marks after each batch. After this call the host stores receipts, which are smaller. */
+void orr_lww_use_receipts(OrrLww *lww);
+/* The operations that have arrived since the last receipt or marks; empty if none have. */
 OrrBytes orr_lww_take_receipt(OrrLww *lww);
 /* Call it before the start, for each stored receipt. False: it is malformed. */
 bool orr_lww_load_receipt(OrrLww *lww, OrrBytes receipt);

@@ -146,6 +146,7 @@ orr_lww_free_but_store(OrrLww *lww)
     g_ptr_array_unref(lww->purge.all);
     g_ptr_array_unref(lww->arrays);
     g_ptr_array_unref(lww->byte_arrays);
+    g_free(lww->dropped.table);
     g_free(lww);
     return store;
 }
@@ -215,6 +216,7 @@ orr_lww_start(OrrLww *lww, OrrNow now, OrrBytes marks)
     if (!orr_lww_load_marks(lww, marks) || !orr_lww_recover(lww)) {
         return ORR_MALFORMED;
     }
+    orr_lww_assume_dropped(lww, lww->floor);
     orr_marks_join(lww->seen, lww->receipt);
     g_array_set_size(lww->receipt, 0);
     orr_lww_start_imported(lww, now);
@@ -283,7 +285,9 @@ orr_lww_set_members(OrrLww *lww, OrrNow now, const OrrId *members, size_t count)
     lww->now = now;
     for (guint i = lww->peers->len; i-- > 0;) {
         if (!is_listed(&lww_peer_at(lww, i)->id, members, count)) {
+            orr_lww_note_left_out(lww, lww_peer_at(lww, i));
             g_ptr_array_remove_index(lww->peers, i);
+            lww->dropped.has_removed_peer = true;
             /* The next heartbeat stores which of its writes were seen. Nobody repeats them. */
             lww->beat_at = now.mono_ns;
         }
@@ -362,6 +366,9 @@ orr_lww_received(OrrLww *lww, OrrNow now, const OrrId *from, OrrBytes message)
         return ORR_OK;
     }
     status = dispatch(lww, peer, (MessageKind)kind, incarnation, &reader);
+    if (lww->receipt->len > 0 && !lww->logs_receipts) {
+        orr_lww_store_marks(lww);
+    }
     if (kind != MESSAGE_OPERATIONS && kind != MESSAGE_ACK) {
         orr_lww_compare_step(lww);
     }

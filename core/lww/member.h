@@ -11,6 +11,7 @@
  *   compare.c   asking for a comparison, and fetching what differs
  *   answers.c   answering that
  *   clean.c     deletes that every member has
+ *   dropped.c   writes that arrive after such a delete is gone
  *   purge.c     removing many items in the background
  *   evict.c     eviction
  *   skew.c      the clocks of the others; new stamps
@@ -102,7 +103,8 @@ typedef struct Peer {
     /* It may have made its operations up to here while it lacked a delete that is dropped here.
      * So their values are out of date, and a comparison replaces them. */
     Mark stale_until;
-    bool was_absent; /* `stable` has once left it out */
+    bool has_late_writes; /* It has lacked the floor, and had writes that are not here yet. */
+    bool was_absent;      /* `stable` has once left it out */
     /* Both have seen the same operations, and yet their digests differ by this much. */
     uint64_t difference;
     OrrTime differs_at;  /* since when */
@@ -219,6 +221,7 @@ struct OrrLww {
     bool is_known;   /* some peer has accepted this incarnation */
     GByteArray *stored_marks;
     Marks *receipt; /* See orr_lww_take_receipt(). Before the start it has the stored ones. */
+    bool logs_receipts;
     bool had_stale_peer; /* Some peer had such operations before this start. */
     OrrTime leaves_since;
     OrrTime leaves_until;
@@ -249,6 +252,14 @@ struct OrrLww {
         bool allowed;
         bool unlinks;
     } purge;
+
+    struct {
+        Mark until;  /* Any item may have had a delete up to this mark. */
+        Mark *table; /* It has the later ones, by the hashes of their items; or NULL. */
+        Mark parted; /* The last peer that was left out fell silent then; 0: unknown. */
+        bool has_removed_peer;
+        bool was_missed; /* Some peer has lacked an operation of the floor. */
+    } dropped;
 
     Compare compare;
     struct {
@@ -533,6 +544,8 @@ typedef struct Source {
 bool orr_lww_is_within(const Marks *marks, const OrrVersioned *value);
 /* Adds them to OrrLww.shown. */
 void orr_lww_note_shown(OrrLww *self, const OrrVersioned *value);
+/* True if the share has increments that a member with `seen` has had, or may have had. */
+bool orr_lww_began_within(const Marks *seen, const OrrCounterShare *share);
 /* `value` without the parts that a member has dropped, which has `seen` and holds `held`. */
 OrrVersioned orr_lww_without_dropped(const OrrLww *self, const OrrVersioned *value,
                                      const OrrVersioned *held, const Marks *seen,
@@ -602,6 +615,19 @@ void orr_lww_drop(OrrLww *self, const Item *item, void *context);
 void orr_lww_follow_drop(OrrLww *self, const OrrLwwName *field, const Peer *writer);
 /* Drops deletes that every member has, and counts the others. */
 void orr_lww_sweep(OrrLww *self);
+
+/* dropped.c */
+
+/* This member keeps no more deletes for the peer. */
+void orr_lww_note_left_out(OrrLww *self, const Peer *peer);
+/* Call it after each heartbeat, with whether the peer may lack a dropped delete. */
+void orr_lww_note_outdated(OrrLww *self, Peer *peer, bool is_outdated);
+/* Call it before a delete or an expired value is dropped. */
+void orr_lww_note_dropped(OrrLww *self, const Item *item);
+/* Any operation of `floor` may have been a delete that was dropped without this process. */
+void orr_lww_assume_dropped(OrrLww *self, const Marks *floor);
+/* The latest time of a dropped delete that may conflict with `news`; 0 if there was none. */
+Mark orr_lww_missed_delete(const OrrLww *self, const Item *item, const OrrVersioned *news);
 
 /* purge.c */
 

@@ -36,9 +36,8 @@ orr_lww_note_shown(OrrLww *self, const OrrVersioned *value)
 
 /* Dropped deletes */
 
-/* True if the share has increments that a member with `seen` has had, or may have had. */
-static bool
-began_within(const Marks *seen, const OrrCounterShare *share)
+bool
+orr_lww_began_within(const Marks *seen, const OrrCounterShare *share)
 {
     OrrStamp first = share->stamp;
 
@@ -69,8 +68,8 @@ orr_lww_without_dropped(const OrrLww *self, const OrrVersioned *value, const Orr
     g_array_set_size(shares, 0);
     for (size_t i = 0; i < value->share_count; i++) {
         const OrrCounterShare *share = &value->shares[i];
-        bool is_old =
-            orr_marks_have(seen, &share->stamp) || (forgets && began_within(seen, share));
+        bool is_old = orr_marks_have(seen, &share->stamp) ||
+                      (forgets && orr_lww_began_within(seen, share));
 
         if (!is_old || orr_lww_find_share(held, share) != NULL) {
             g_array_append_vals(shares, share, 1);
@@ -358,6 +357,23 @@ settle_type(OrrLww *self, const OrrLwwName *name)
 
 /* Merging */
 
+/* The value stays, since nobody knows any more whether the delete was of this item. */
+static void
+list_missed_delete(OrrLww *self, const Item *item, const OrrVersioned *news)
+{
+    Mark deleted = orr_lww_missed_delete(self, item, news);
+
+    if (deleted != 0) {
+        uint8_t text[NUMBER_TEXT_SIZE];
+        OrrConflict conflict = {.lost = {.stamp = self->clock.last, .kind = ORR_WRITE_DELETE},
+                                .won = last_of(news, text),
+                                .reason = ORR_MERGE_DROPPED};
+
+        orr_stamp_set_mark(&conflict.lost.stamp, deleted);
+        list(self, &item->name, conflict);
+    }
+}
+
 static bool
 is_ignored(OrrLww *self, const Item *item, const OrrVersioned *news, const Source *source)
 {
@@ -493,6 +509,9 @@ merge_values(OrrLww *self, const Item *item, const OrrVersioned *ours, const Orr
     sequel.repeats = order < 0 && must_repeat(self, ours, news);
     list_conflicts(self, name, &result);
     list_shortened(self, name, order > 0 ? news : ours, order > 0 ? ours : news);
+    if (self->dropped.was_missed || self->some_absent) {
+        list_missed_delete(self, item, news);
+    }
     orr_lww_note_shown(self, news);
     sequel.valued = lww_has_value(&result) && !lww_has_value(&item->value);
     if (lww_is_deleted(&result) && !lww_is_expired(&item->value, self->now.wall_ms)) {

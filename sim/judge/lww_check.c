@@ -264,13 +264,15 @@ sim_lww_is_ready(SimWorld *world)
 
 /* ---- the last write */
 
-/* A write may outlast a later one that was dropped while its member was away (lww.h). */
+/* A write may outlast a later one that was dropped while its member was away (lww.h). Unless
+ * that one was only evicted, a conflict must say so. */
 static bool
 may_stay(const SimLww *self, const LwwWrite *held, const LwwWrite *latest)
 {
     return held != NULL && latest->dropped && !sim_lww_descends(latest, held) &&
-           (held->writer != NULL ? held->writer->was_rebuilt || held->writer->was_away
-                                 : self->rebuilds > 0);
+           (held->item->has_late_write || held->is_delete || held->has_expired ||
+            !(latest->is_delete || latest->has_expired)) &&
+           (held->writer != NULL ? lww_was_left_out(held->writer) : self->rebuilds > 0);
 }
 
 /* `expiry` is the latest that was set by itself. */
@@ -567,7 +569,7 @@ sim_lww_on_trace(SimHost *host, const OrrTrace *trace)
 }
 
 /* A member may be away for one peer while it is in touch with another, and is not rebuilt then.
- */
+ * The limit may pass before the next look, a second from now. */
 static void
 note_absent_peers(SimWorld *world, SimHost *host)
 {
@@ -581,7 +583,9 @@ note_absent_peers(SimWorld *world, SimHost *host)
                 ? sim_host_now(host).mono_ns - peer.heard_ns
                 : world->now_ns - world->judge->lww->members[host->index].begun_ns;
 
-        if (index < world->host_count && silent_ns >= host->config.settings.lww_absent_max_ns) {
+        if (index < world->host_count &&
+            silent_ns + ORR_NS_PER_S >=
+                MAX(host->config.settings.lww_absent_max_ns, 3 * ORR_NS_PER_S)) {
             world->judge->lww->members[index].was_away = true;
         }
     }

@@ -49,8 +49,8 @@ bool sim_lww_last_write_wins(SimWorld *world, char *why, size_t size);
 
 typedef enum SimLwwFate {
     SIM_LWW_GONE,
-    /* It, or a write that replaced it, lost in a listed conflict, or is a delete or has
-     * expired, and was dropped before the older write of an absent member arrived. */
+    /* It, or a write that replaced it, lost in a listed conflict, also against the
+     * late write of an absent member. */
     SIM_LWW_LISTED,
     SIM_LWW_REPLACED, /* by an earlier request, which reached its node late */
 } SimLwwFate;

@@ -57,8 +57,9 @@ struct LwwItem {
     OrrTime written_ns;
     OrrNewExpiry dropped_expiry; /* the latest that some member has dropped with the item */
     bool expires;                /* it has had an expiry by itself */
-    bool counts;                 /* it has had increments */
-    uint64_t equal_in; /* SimLww.epoch in which it was found equal on all members; or 0 */
+    bool has_late_write; /* A member has listed that a write may have undone a delete. */
+    bool counts;         /* it has had increments */
+    uint64_t equal_in;   /* SimLww.epoch in which it was found equal on all members; or 0 */
 };
 
 struct LwwMember {
@@ -110,6 +111,13 @@ static inline OrrLww *
 lww_machine(const SimHost *host)
 {
     return host->node != NULL && sim_host_runs(host) ? orr_node_lww(host->node) : NULL;
+}
+
+/* True if the others may have dropped a delete without waiting for this member. */
+static inline bool
+lww_was_left_out(const LwwMember *member)
+{
+    return member->was_rebuilt || member->was_away || member->forgotten_ns != 0;
 }
 
 static inline LwwWrite *

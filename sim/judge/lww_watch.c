@@ -393,6 +393,25 @@ winner_of(const LwwItem *item, const OrrConflict *conflict, const LwwWrite *lost
 }
 
 static void
+check_late_write(const LwwMember *member, LwwItem *item)
+{
+    SimWorld *world = member->world;
+
+    item->has_late_write = true;
+    if (world->hosts[member->host].config.settings.maxmemory > 0) {
+        return; /* A full cache waits only for seconds. */
+    }
+    for (uint32_t i = 0; i < world->host_count; i++) {
+        if (lww_was_left_out(&world->judge->lww->members[i])) {
+            return;
+        }
+    }
+    sim_lww_violate(world, SIM_CHECK_CONFLICTS_LISTED,
+                    "%s lists a late write of %s, but all members were waited for",
+                    name_of(member), item->text);
+}
+
+static void
 check_listed(LwwMember *member, const OrrConflict *conflict)
 {
     SimWorld *world = member->world;
@@ -411,6 +430,10 @@ check_listed(LwwMember *member, const OrrConflict *conflict)
                         : remembers(conflict, won, lost) ? "the winner knew the loser"
                                                          : NULL;
 
+    if (conflict->reason == ORR_MERGE_DROPPED) {
+        check_late_write(member, item);
+        return;
+    }
     if (conflict->reason == ORR_MERGE_DEADLINE && lost != NULL) {
         fault = sim_lww_order_stamps(&conflict->won.stamp, &lost->stamp) <= 0
                     ? "the expiry is the earlier one"

@@ -430,6 +430,9 @@ sim_model_on_conflict(SimHost *host, const OrrConflict *conflict)
     const OrrStamp *lost = &conflict->lost.stamp;
     ModelText name = conflict->is_field ? sim_model_text(conflict->field) : (ModelText){0};
 
+    if (conflict->reason == ORR_MERGE_DROPPED) {
+        return;
+    }
     for (guint i = key != NULL ? key->base : 0; key != NULL && i < key->writes->len; i++) {
         ModelWrite *write = model_write_at(key->writes, i);
         const ModelItem *item = sim_model_item(&write->after, &name);

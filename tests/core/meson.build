@@ -69,6 +69,7 @@ core_tests = {
     'lww_expiry_random',
     'lww_faults',
     'lww_items',
+    'lww_late',
   ],
   'node': [
     'node',

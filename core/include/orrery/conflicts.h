@@ -35,7 +35,7 @@ typedef struct OrrConflict {
     /* False between a string and a field of a hash. They are different items, so it is possible
      * that the winner followed a delete of the loser that had not arrived yet. Also false if
      * the member has just restarted with the loser: a power cut may have taken such a delete.
-     */
+     * With ORR_MERGE_DROPPED, `lost` has the listing member and the latest possible time. */
     bool certain;
 } OrrConflict;
 

@@ -24,7 +24,7 @@
  * key back. If at least half of the members are present, they stop waiting for a member after
  * absent_max_ns. When that member returns, it is rebuilt: it drops every version that the
  * others have seen and no longer have. It keeps the writes that they have not seen, also where
- * a delete that is now forgotten would have won.
+ * a delete that is now forgotten would have won. The others list those as ORR_MERGE_DROPPED.
  *
  * Clocks. Members refuse stamps that are too far ahead of their own clocks. A member whose
  * clock is far from the median of all corrects it, gives new stamps to the writes that were

@@ -95,6 +95,7 @@ typedef enum OrrMergeReason {
     ORR_MERGE_CLEARED,  /* a later string removed the field */
     ORR_MERGE_TYPE,     /* a later field removed the string, or a text hides increments */
     ORR_MERGE_DEADLINE, /* a later expiry, set for another value, ends the string sooner */
+    ORR_MERGE_DROPPED,  /* the winner came late, and a delete of it may have been dropped */
 } OrrMergeReason;
 
 typedef enum OrrMergeRelation {

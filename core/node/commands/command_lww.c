@@ -160,6 +160,8 @@ reason_name(OrrMergeReason reason)
         return "later-field-over-string";
     case ORR_MERGE_DEADLINE:
         return "later-expiry-over-set";
+    case ORR_MERGE_DROPPED:
+        return "late-write-over-dropped-delete";
     }
     return "unknown";
 }

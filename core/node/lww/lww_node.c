@@ -192,6 +192,7 @@ orr_node_lww_start(OrrNode *node, bool prepared)
         return;
     }
     self->started = true;
+    orr_lww_use_receipts(node->lww.machine);
     orr_lww_cache_clear(node);
     orr_lww_cache_update(node);
     orr_lww_allow_purges(node->lww.machine, orr_node_wants_lww(node));

@@ -1,8 +1,8 @@
 /* readmission.c - a member of lww is forgotten, and then admitted again.
  *
  * Its shard has not waited for it meanwhile. The shard may have changed to async, so the member
- * first asks its mates for their era. Under raft, slots may also have moved in, so the member
- * fetches the data as a new one does.
+ * first asks its mates for their era. Slots may also have moved in, and deletes may have been
+ * dropped, so the member fetches the data as a new one does.
  */
 #include "node/base/notes.h"
 #include "node/lww/inside.h"
@@ -96,7 +96,6 @@ bool
 orr_era_follow_membership(OrrNode *node, OrrEffects *out)
 {
     OrrLwwInside *self = node->lww.inside;
-    bool has_raft = node->consensus != NULL;
     bool was_excluded = node->role.was_excluded;
     bool must_fill;
     bool must_ask;
@@ -106,12 +105,12 @@ orr_era_follow_membership(OrrNode *node, OrrEffects *out)
     if (self->was_forgotten && !node->role.forgotten && !orr_lww_awaits_log(node)) {
         self->was_forgotten = false;
         orr_node_trace(node, ORR_TRACE_NOTE, NULL, ORR_NOTE_MEMBER_AGAIN, out);
-        if (self->filling && has_raft) {
+        if (self->filling) {
             ask_for_sources(node);
         }
     }
     self->was_forgotten |= node->role.forgotten;
-    must_fill = self->was_forgotten && has_raft && !self->filling;
+    must_fill = self->was_forgotten && !self->filling;
     must_ask = (was_excluded || self->was_forgotten) && !self->doubts_era;
     has_changed = node->lww.machine != NULL && (must_fill || must_ask);
     if (has_changed) {
