@@ -207,6 +207,11 @@ end_reign(OrrClusterMap *map, OrrClusterShard *shard)
 static void
 begin_epoch(OrrClusterMap *map, OrrClusterShard *shard, const OrrMapEntry *entry)
 {
+    if (entry->type != ORR_MAP_ENTRY_BUMP) {
+        shard->bumped_from = 0;
+    } else if (shard->bumped_from == 0) {
+        shard->bumped_from = shard->record.epoch;
+    }
     map->epoch = MAX(map->epoch, entry->number) + 1;
     shard->record = (OrrShardRecord){entry->shard, entry->proposer, map->epoch, entry->offset};
     shard->consents = false;

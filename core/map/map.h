@@ -62,6 +62,9 @@ typedef struct OrrClusterShard {
     uint64_t consent_offset;
     uint32_t
         lease_ms; /* orr_cluster_map_lease_ms() reads this. 0 stands for the map's value. */
+    /* Only BUMP has changed the record since this epoch; 0: unknown. Snapshots and the digest
+     * leave this out, so no verdict may depend on it. */
+    uint64_t bumped_from;
 } OrrClusterShard;
 
 /* A move of ranges that may still be committed. */

@@ -86,9 +86,9 @@ follow_own_shard(OrrNode *node, const OrrClusterMember *row, OrrEffects *out)
 /* Primaries */
 
 static void
-follow_primary(OrrNode *node, const OrrShardRecord *record, OrrMapOrigin origin,
-               OrrEffects *out)
+follow_primary(OrrNode *node, const OrrClusterShard *row, OrrMapOrigin origin, OrrEffects *out)
 {
+    const OrrShardRecord *record = &row->record;
     const OrrShard *shard = orr_members_shard(node->context.members, &record->shard);
     OrrMapChange change = {.type = ORR_MAP_PRIMARY,
                            .origin = origin,
@@ -97,8 +97,11 @@ follow_primary(OrrNode *node, const OrrShardRecord *record, OrrMapOrigin origin,
 
     if (shard != NULL &&
         (shard->epoch != record->epoch || !orr_id_equal(&shard->primary, &record->primary))) {
-        /* Only the primary itself can tell its BUMPEPOCH from another election. */
-        if (shard->start_offset != record->start_offset && origin != ORR_MAP_STORED &&
+        bool is_bump = row->bumped_from != 0 && row->bumped_from <= shard->epoch;
+
+        /* The same primary may have been replaced and elected again since the last look. */
+        if (!is_bump && shard->start_offset != record->start_offset &&
+            origin != ORR_MAP_STORED &&
             !orr_id_equal(&record->primary, &orr_node_self(node)->id)) {
             change.flags |= ORR_MAP_ELECTED;
         }
@@ -118,7 +121,8 @@ drop_unmapped_primaries(OrrNode *node, OrrEffects *out)
 
         if (shard->epoch > 0 && shard != members->self->shard &&
             orr_cluster_map_shard(node->consensus->map, &shard->id) == NULL) {
-            follow_primary(node, &(OrrShardRecord){.shard = shard->id}, ORR_MAP_STORED, out);
+            follow_primary(node, &(OrrClusterShard){.record.shard = shard->id}, ORR_MAP_STORED,
+                           out);
         }
     }
 }
@@ -210,7 +214,7 @@ follow_tables(OrrNode *node, bool is_first, OrrEffects *out)
         const OrrClusterShard *shard = &g_array_index(map->shards, OrrClusterShard, i);
 
         if (shard != led) {
-            follow_primary(node, &shard->record, ORR_MAP_HEARD, out);
+            follow_primary(node, shard, ORR_MAP_HEARD, out);
         }
     }
     drop_unmapped_primaries(node, out);
@@ -218,7 +222,7 @@ follow_tables(OrrNode *node, bool is_first, OrrEffects *out)
         follow_slots(node, out);
     }
     if (led != NULL) { /* after its JOIN, only this process can have asked for the shard */
-        follow_primary(node, &led->record, is_first ? ORR_MAP_HEARD : ORR_MAP_PROPOSED, out);
+        follow_primary(node, led, is_first ? ORR_MAP_HEARD : ORR_MAP_PROPOSED, out);
     }
     orr_map_hear_epoch(node, map->epoch, out);
     follow_plan(node, out);
