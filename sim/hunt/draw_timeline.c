@@ -353,6 +353,29 @@ draw_relay(Timeline *self, unsigned begin_ms)
     return swap_ms + second_ms;
 }
 
+/* In this relay the second member can only receive, and the others restart before the first
+ * returns. So they do not know which writes the second has. Members of lww send a heartbeat
+ * each second, whatever the node timeout. Returns the time at which the second cut ends. */
+static unsigned
+draw_one_way_relay(Timeline *self, unsigned begin_ms)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    unsigned mute_ms = begin_ms + sim_templates_below(templates, 1000);
+    unsigned restart_ms = mute_ms + sim_templates_below(templates, 3000);
+    unsigned back_ms = restart_ms + 1 + draw_span_ms(draw, 1000);
+    unsigned end_ms = back_ms + sim_templates_below(templates, 4000);
+
+    sim_draw_aim_at(draw, draw->home);
+    sim_draw_choose_replica(draw, draw->home);
+    draw_command(self, HUNT_RELAY_CUT, "{replica}", begin_ms, back_ms - begin_ms, NULL);
+    draw_command(self, HUNT_ONE_WAY_CUT, "{{primary}|{primary}|{member}}", mute_ms,
+                 end_ms - mute_ms, NULL);
+    draw_command(self, HUNT_RELAY_STEP, "{{member}|shard {shard}|{members}}", restart_ms, 0,
+                 NULL);
+    return end_ms;
+}
+
 /* A replica is away while something changes, and is elected before it has caught up. Returns
  * the time at which it is back. */
 static unsigned
@@ -498,12 +521,15 @@ draw_episodes(Timeline *self)
             self->rows[HUNT_BAN]->len > 0 && sim_templates_chance(&draw->templates, 50);
         bool is_relay =
             (draw->traits & HUNT_REPLICAS) != 0 && sim_templates_chance(&draw->templates, 20);
+        bool is_one_way =
+            self->rows[HUNT_ONE_WAY_CUT]->len > 0 && sim_templates_chance(&draw->templates, 20);
         unsigned end_ms = readmits         ? draw_readmission(self, at_ms)
+                          : is_one_way     ? draw_one_way_relay(self, at_ms)
                           : is_relay       ? draw_relay(self, at_ms)
                           : is_small(draw) ? draw_small_episode(self, at_ms)
                                            : draw_episode(self, at_ms);
 
-        count += is_relay; /* A relay takes the place of no other episode. */
+        count += is_relay || is_one_way; /* A relay takes the place of no other episode. */
 
         at_ms = overlaps ? at_ms + draw_between_ms(draw, 0, 150)
                          : end_ms + draw_between_ms(draw, 50, 400);

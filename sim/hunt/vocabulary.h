@@ -104,6 +104,7 @@ typedef enum SimHuntPart {
     HUNT_TRIGGER,
     HUNT_DEATH, /* Every run has all rows of this part and the following ones. */
     HUNT_RELAY_CUT,
+    HUNT_ONE_WAY_CUT,
     HUNT_RELAY_STEP,
     HUNT_DEPARTURE,
     HUNT_BAN,

@@ -392,6 +392,12 @@ static const SimHuntRow relay_cuts[] = {
     {0},
 };
 
+/* The member receives writes, and their writers do not learn of that. */
+static const SimHuntRow one_way_cuts[] = {
+    {1, "{cut outbound of {node}|hold {node} -> any}" FOR, 0, 0, 0, NULL},
+    {0},
+};
+
 static const SimHuntRow relay_steps[] = {
     {5, "failover {replica}", HUNT_REPLICAS | HUNT_PRIMARY, 0, 0, NULL},
     {2, "restart {node}", 0, 0, 0, NULL},
@@ -513,5 +519,6 @@ const SimHuntFeature sim_hunt_features[] = {
     {10, HUNT_BAN, bans, HUNT_REPLICAS | HUNT_TUNABLE},
     {100, HUNT_MISSED_CHANGE, missed_changes, 0},
     {100, HUNT_RETURN, returns, 0},
+    {100, HUNT_ONE_WAY_CUT, one_way_cuts, HUNT_LWW | HUNT_REPLICAS},
     {0},
 };
