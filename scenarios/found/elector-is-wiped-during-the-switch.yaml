@@ -5,6 +5,9 @@
 # Shows: the elector waited for a log, and the founding waited for the elector.
 #
 # Must hold: the nodes found the log, and the primary serves.
+#
+# With `coordination: raft` the result differs: there is no switch, and n1 loses the only vote with
+# its disk. The shard waits for FORGET-LOST.
 
 scenario: elector is wiped during the switch
 version: 1

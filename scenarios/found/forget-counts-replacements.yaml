@@ -6,6 +6,9 @@
 # change could never settle. The id was no longer listed, and nobody served.
 #
 # Must hold: FORGET refuses, and FORGET-LOST ends the wait.
+#
+# With `coordination: raft` the result differs: of two nodes only the primary votes, so FORGET of
+# the replica succeeds.
 
 scenario: forget counts replacements
 version: 1

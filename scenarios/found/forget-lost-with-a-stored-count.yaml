@@ -7,6 +7,10 @@
 # answers.
 #
 # Must hold: FORGET-LOST ends the wait.
+#
+# With `coordination: raft` the result differs: all voters are lost, and n3 passes on a copy of
+# their log, which no node can enter. The operator must stop all nodes and remove their `raft.*`
+# files (docs/failover.md).
 
 scenario: forget lost with a stored count
 version: 1

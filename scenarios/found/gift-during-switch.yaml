@@ -6,6 +6,9 @@
 # its replica first. A successor would then not have defended the slot against that late gift.
 #
 # Must hold: the primary keeps the slot while its replica does not answer.
+#
+# With `coordination: raft` the result differs: there is no switch. The log orders the gift before
+# any failover, so the empty slot moves at once.
 
 scenario: gift during switch
 version: 1

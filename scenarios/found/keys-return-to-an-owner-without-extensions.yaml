@@ -5,6 +5,8 @@
 # Shows: the target kept the keys for ever, although none had a field that expires.
 #
 # Must hold: the keys come to the new owner.
+#
+# With `coordination: raft` the result differs: a node with `bus-extensions: no` does not start.
 
 scenario: keys return to an owner without extensions
 version: 1

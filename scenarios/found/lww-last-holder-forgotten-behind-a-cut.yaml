@@ -5,6 +5,9 @@
 # Shows: the second listed only its own writes.
 #
 # Must hold: it also lists the writes of the first.
+#
+# With `coordination: raft` the result differs: n7 fetches the writes from n1 before the log tells
+# it of the FORGET, so none is lost.
 
 scenario: lww last holder forgotten behind a cut
 version: 1

@@ -5,6 +5,8 @@
 # Shows: n1 has accepted writes, and restarts. n2 reports a greater offset, but can never take over.
 #
 # Must hold: n1 does not wait for n2, and asks the operator to upgrade or remove it.
+#
+# With `coordination: raft` the result differs: a node with `bus-extensions: no` does not start.
 
 scenario: lww primary beside an old replica
 version: 1

@@ -6,6 +6,8 @@
 # outdated. After a restart it waited for that replica for ever.
 #
 # Must hold: the primary serves again.
+#
+# With `coordination: raft` the result differs: a node with `bus-extensions: no` does not start.
 
 scenario: old replica ahead cannot copy
 version: 1
