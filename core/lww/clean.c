@@ -237,6 +237,14 @@ orr_lww_follow_drop(OrrLww *self, const OrrLwwName *field, const Peer *writer)
     }
 }
 
+/* Without this delete, an absent member's expiry of the old hash would take the new one. */
+static bool
+guards_new_hash(OrrLww *self, const Item *item)
+{
+    return self->some_absent && !item->name.is_field && !lww_has_value(&item->value) &&
+           !orr_lww_is_pressed(self) && orr_lww_has_live_field(self, &item->name, -1);
+}
+
 static void
 sweep_item(OrrLww *self, const Item *item, void *context)
 {
@@ -256,7 +264,7 @@ sweep_item(OrrLww *self, const Item *item, void *context)
         if (orr_lww_is_pressed(self) && may_go(self, value)) {
             orr_lww_drop(self, item, context);
         }
-    } else if (may_go(self, value)) {
+    } else if (may_go(self, value) && !guards_new_hash(self, item)) {
         orr_lww_note_dropped(self, item);
         (is_expiry_of_empty(self, item) && !orr_lww_has_old_peer(self)
              ? orr_lww_remove

@@ -151,28 +151,45 @@ drop_seen_data(OrrLww *self, const Item *item, void *later)
     }
 }
 
+typedef struct Fields {
+    bool has_old;  /* This member had one of them before the rebuild. */
+    bool has_ours; /* The source lacks one. */
+    bool has_theirs;
+} Fields;
+
 static void
-find_old_field(OrrLww *self, const Item *field, void *found)
+sort_field(OrrLww *self, const Item *field, void *context)
 {
-    *(bool *)found |=
-        lww_has_value(&field->value) && orr_lww_is_within(self->seen, &field->value);
+    Fields *fields = context;
+
+    if (lww_has_value(&field->value)) {
+        bool is_old = orr_lww_is_within(self->seen, &field->value);
+        bool is_ours = is_old && !orr_lww_is_within(self->compare.theirs, &field->value);
+
+        fields->has_old |= is_old;
+        fields->has_ours |= is_ours;
+        fields->has_theirs |= !is_ours;
+    }
 }
 
-/* A source that has evicted a hash lacks its expiry. That stays if a field does which this
- * member had before the rebuild; other fields may be those of a new life. */
+/* The source has evicted the hash, deleted it, or seen it expire. The fields that stay here
+ * keep their expiry, unless they join a new life before the deadline. */
 static void
 drop_seen_expiry(OrrLww *self, const Item *head, void *source)
 {
-    bool stays = false;
+    Fields fields = {0};
+    Item again;
 
-    if (((const Peer *)source)->has_evicted) {
-        orr_lww_walk_fields(self, &head->name, find_old_field, &stays);
+    orr_lww_walk_fields(self, &head->name, sort_field, &fields);
+    if (((const Peer *)source)->has_evicted ? fields.has_old
+                                            : fields.has_ours && !fields.has_theirs) {
+        return;
     }
-    if (!stays) {
-        Item again = orr_lww_read(self, &head->name);
-
-        drop_seen(self, &again, NULL);
+    if (fields.has_ours && lww_is_expired(&head->value, self->now.wall_ms)) {
+        orr_lww_end_fields(self, &head->name, orr_lww_end_of(&head->value), 0);
     }
+    again = orr_lww_read(self, &head->name);
+    drop_seen(self, &again, NULL);
 }
 
 static int

@@ -17,15 +17,43 @@ counter_of(const OrrLww *self, uint64_t hash, unsigned index)
 }
 
 static Mark
-time_in_table(const OrrLww *self, const OrrLwwName *name)
+time_in_table(const OrrLww *self, uint64_t hash)
 {
-    uint64_t hash;
+    return MIN(*counter_of(self, hash, 0), *counter_of(self, hash, 1));
+}
+
+static void
+raise_in_table(OrrLww *self, uint64_t hash, Mark mark)
+{
+    for (unsigned i = 0; i < 2; i++) {
+        *counter_of(self, hash, i) = MAX(*counter_of(self, hash, i), mark);
+    }
+}
+
+/* The complement of the result stands for all fields of the key. */
+static uint64_t
+hash_of_key(const OrrLww *self, const OrrLwwName *name)
+{
+    OrrLwwName whole = lww_whole_key(name);
+
+    return orr_lww_hash(self, &whole);
+}
+
+/* A write of a whole key conflicts with the writes of its fields, and so does its expiry. */
+static Mark
+last_dropped(const OrrLww *self, const OrrLwwName *name)
+{
+    uint64_t key;
+    Mark of_key;
+    Mark of_fields;
 
     if (self->dropped.table == NULL) {
-        return 0;
+        return self->dropped.until;
     }
-    hash = orr_lww_hash(self, name);
-    return MIN(*counter_of(self, hash, 0), *counter_of(self, hash, 1));
+    key = hash_of_key(self, name);
+    of_key = time_in_table(self, key);
+    of_fields = time_in_table(self, name->is_field ? orr_lww_hash(self, name) : ~key);
+    return MAX(self->dropped.until, MAX(of_key, of_fields));
 }
 
 void
@@ -54,8 +82,9 @@ void
 orr_lww_note_dropped(OrrLww *self, const Item *item)
 {
     OrrStamp latest = orr_versioned_latest(&item->value);
-    Mark mark = orr_mark_of(&latest);
-    uint64_t hash;
+    Mark mark = lww_is_expired(&item->value, self->now.wall_ms)
+                    ? orr_lww_end_of(&item->value)
+                    : MAX(orr_mark_of(&latest), orr_mark_of(&item->value.write.removed));
 
     if (!self->some_absent && !self->dropped.has_removed_peer) {
         self->dropped.until = MAX(self->dropped.until, mark);
@@ -64,9 +93,9 @@ orr_lww_note_dropped(OrrLww *self, const Item *item)
     if (self->dropped.table == NULL) {
         self->dropped.table = g_new0(Mark, 1u << TABLE_BITS);
     }
-    hash = orr_lww_hash(self, &item->name);
-    for (unsigned i = 0; i < 2; i++) {
-        *counter_of(self, hash, i) = MAX(*counter_of(self, hash, i), mark);
+    raise_in_table(self, orr_lww_hash(self, &item->name), mark);
+    if (item->name.is_field) {
+        raise_in_table(self, ~hash_of_key(self, &item->name), mark);
     }
 }
 
@@ -82,53 +111,38 @@ orr_lww_assume_dropped(OrrLww *self, const Marks *floor)
     }
 }
 
-/* True for a new operation whose writer may have lacked a dropped delete. */
+/* True for a new operation whose writer may have lacked a delete of that time. An operation
+ * that finds nothing here conflicts with every delete that its writer has missed: it may
+ * continue a deleted sum, or have got a later stamp when a wrong clock was corrected. */
 static bool
-may_be_late(const OrrLww *self, const OrrStamp *stamp)
+is_late(const OrrLww *self, const OrrStamp *stamp, Mark deleted, bool finds_nothing)
 {
     const Peer *writer = orr_lww_find_peer(self, &stamp->node);
+    bool has_missed = finds_nothing && writer != NULL && writer->has_late_writes &&
+                      self->dropped.parted <= deleted;
 
-    return !orr_marks_have(self->seen, stamp) &&
+    return (has_missed || orr_mark_of(stamp) <= deleted) &&
+           !orr_marks_have(self->seen, stamp) &&
            (writer == NULL || !orr_marks_cover(writer->confirmed, self->floor));
-}
-
-/* True if the share continues a sum that this member has had and deleted, and its writer may
- * lack that delete. */
-static bool
-revives_sum(const OrrLww *self, const Item *item, const OrrVersioned *news,
-            const OrrCounterShare *share)
-{
-    return orr_lww_find_share(&item->value, share) == NULL && !self->cache.evicted &&
-           orr_lww_start_of(share) != 0 && orr_lww_began_within(self->seen, share) &&
-           may_be_late(self, &share->stamp) &&
-           (share->known_count == 0 ||
-            time_in_table(self, &item->name) > orr_mark_of(&news->write.stamp));
-}
-
-/* A write conflicts with every delete that its writer has missed. Its stamp may be later than
- * these only because a wrong clock has been corrected. */
-static Mark
-earliest_conflict(const OrrLww *self, const Item *item, const OrrStamp *write)
-{
-    const Peer *writer = orr_lww_find_peer(self, &write->node);
-
-    return writer != NULL && writer->has_late_writes && item->digest == 0
-               ? MIN(orr_mark_of(write), self->dropped.parted)
-               : orr_mark_of(write);
 }
 
 Mark
 orr_lww_missed_delete(const OrrLww *self, const Item *item, const OrrVersioned *news)
 {
-    const OrrWrite *write = &news->write;
-    Mark deleted = MAX(self->dropped.until, time_in_table(self, &item->name));
-    bool is_late = write->kind == ORR_WRITE_STRING &&
-                   earliest_conflict(self, item, &write->stamp) <= deleted &&
-                   orr_stamp_compare(&write->stamp, &item->value.write.stamp) > 0 &&
-                   may_be_late(self, &write->stamp);
+    OrrStamp latest = orr_versioned_latest(&item->value);
+    Mark deleted = last_dropped(self, &item->name);
+    bool found = news->write.kind == ORR_WRITE_STRING &&
+                 orr_stamp_compare(&news->write.stamp, &item->value.write.stamp) > 0 &&
+                 is_late(self, &news->write.stamp, deleted, item->digest == 0);
 
-    for (size_t i = 0; i < news->share_count && deleted != 0; i++) {
-        is_late |= revives_sum(self, item, news, &news->shares[i]);
+    found |= news->expiry.expire_ms != 0 &&
+             orr_stamp_compare(&news->expiry.stamp, &latest) > 0 &&
+             is_late(self, &news->expiry.stamp, deleted, false);
+    for (size_t i = 0; i < news->share_count; i++) {
+        const OrrCounterShare *share = &news->shares[i];
+
+        found |= lww_counts(share) && orr_lww_find_share(&item->value, share) == NULL &&
+                 is_late(self, &share->stamp, deleted, true);
     }
-    return is_late ? deleted : 0;
+    return found ? deleted : 0;
 }

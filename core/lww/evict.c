@@ -226,6 +226,26 @@ orr_lww_note_blind(OrrLww *self, const OrrVersioned *old, OrrVersioned *value)
     }
 }
 
+/* This member has had every write from before the confirmed heartbeats, so the note takes no
+ * concurrent field that has followed the expiry. */
+void
+orr_lww_end_evicted_fields(OrrLww *self, const Item *head, OrrVersioned *removal)
+{
+    OrrStamp stamp = removal->write.removed;
+    Mark until = MIN(orr_mark_of(&stamp), orr_lww_end_of(&head->value));
+
+    if (!self->cache.evicted || head->name.is_field || lww_has_value(&head->value)) {
+        return;
+    }
+    for (guint i = 0; i < self->peers->len; i++) {
+        int64_t before_ms = CLAMP(lww_peer_at(self, i)->confirmed_ms - 1, 0, MARK_WALL_MAX_MS);
+
+        until = MIN(until, (Mark)before_ms << MARK_LOGICAL_BITS);
+    }
+    *removal = orr_lww_with_note(self, removal, &stamp, NOTE_BLIND,
+                                 MAX(until, orr_mark_of(&removal->write.stamp)));
+}
+
 /* The mark of a note stays when its write gets an earlier stamp (skew.c). */
 Mark
 orr_lww_blind_until(const OrrVersioned *value)
@@ -237,7 +257,7 @@ orr_lww_blind_until(const OrrVersioned *value)
             mark = MAX(mark, (Mark)value->shares[i].sum);
         }
     }
-    return MIN(mark, orr_mark_of(&value->write.stamp));
+    return MIN(mark, MAX(orr_mark_of(&value->write.stamp), orr_mark_of(&value->write.removed)));
 }
 
 void

@@ -544,8 +544,6 @@ typedef struct Source {
 bool orr_lww_is_within(const Marks *marks, const OrrVersioned *value);
 /* Adds them to OrrLww.shown. */
 void orr_lww_note_shown(OrrLww *self, const OrrVersioned *value);
-/* True if the share has increments that a member with `seen` has had, or may have had. */
-bool orr_lww_began_within(const Marks *seen, const OrrCounterShare *share);
 /* `value` without the parts that a member has dropped, which has `seen` and holds `held`. */
 OrrVersioned orr_lww_without_dropped(const OrrLww *self, const OrrVersioned *value,
                                      const OrrVersioned *held, const Marks *seen,
@@ -660,6 +658,9 @@ bool orr_lww_replace_evicted(OrrLww *self, const OrrVersioned *won, OrrVersioned
 Mark orr_lww_clears_evicted(const OrrLww *self, const OrrWrite *write);
 /* Adds NOTE_BLIND to a value that this member has just written over `old`, if it needs one. */
 void orr_lww_note_blind(OrrLww *self, const OrrVersioned *old, OrrVersioned *value);
+/* The same for a removal that takes the expiry in `head` away. Evicted fields of that hash
+ * would otherwise stay for good at a member that is out of reach. */
+void orr_lww_end_evicted_fields(OrrLww *self, const Item *head, OrrVersioned *removal);
 /* The latest mark of such a note; 0 if there is none. */
 Mark orr_lww_blind_until(const OrrVersioned *value);
 /* Takes the increments that a blind write in `side` has replaced out of the result of a merge.

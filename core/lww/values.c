@@ -36,8 +36,9 @@ orr_lww_note_shown(OrrLww *self, const OrrVersioned *value)
 
 /* Dropped deletes */
 
-bool
-orr_lww_began_within(const Marks *seen, const OrrCounterShare *share)
+/* True if the share has increments that a member with `seen` has had, or may have had. */
+static bool
+began_within(const Marks *seen, const OrrCounterShare *share)
 {
     OrrStamp first = share->stamp;
 
@@ -68,8 +69,8 @@ orr_lww_without_dropped(const OrrLww *self, const OrrVersioned *value, const Orr
     g_array_set_size(shares, 0);
     for (size_t i = 0; i < value->share_count; i++) {
         const OrrCounterShare *share = &value->shares[i];
-        bool is_old = orr_marks_have(seen, &share->stamp) ||
-                      (forgets && orr_lww_began_within(seen, share));
+        bool is_old =
+            orr_marks_have(seen, &share->stamp) || (forgets && began_within(seen, share));
 
         if (!is_old || orr_lww_find_share(held, share) != NULL) {
             g_array_append_vals(shares, share, 1);
@@ -369,6 +370,10 @@ list_missed_delete(OrrLww *self, const Item *item, const OrrVersioned *news)
                                 .won = last_of(news, text),
                                 .reason = ORR_MERGE_DROPPED};
 
+        if (!lww_has_value(news)) {
+            conflict.won =
+                (OrrConflictSide){news->expiry.stamp, ORR_WRITE_DELETE, ORR_BYTES_EMPTY};
+        }
         orr_stamp_set_mark(&conflict.lost.stamp, deleted);
         list(self, &item->name, conflict);
     }

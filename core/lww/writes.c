@@ -114,11 +114,8 @@ orr_lww_keep_only(OrrLww *self, const Item *item, const OrrVersioned *rest, int6
             self->merger, &value,
             &(OrrVersioned){.shares = rest->shares, .share_count = rest->share_count}, &value);
     }
-    /* The end of an expired hash also takes the fields that this member has evicted. */
-    if (status == ORR_OK && self->cache.evicted && !item->name.is_field &&
-        !lww_has_value(&item->value) && lww_is_expired(&item->value, self->now.wall_ms)) {
-        value = orr_lww_with_note(self, &value, &stamp, NOTE_BLIND,
-                                  orr_mark_of(&value.write.stamp));
+    if (status == ORR_OK && lww_is_expired(&item->value, self->now.wall_ms)) {
+        orr_lww_end_evicted_fields(self, item, &value);
     }
     commit(self, status, &stamp, item, &value);
 }
@@ -142,6 +139,9 @@ begin_life(OrrLww *self, const Item *item)
 
     write.stamp.incarnation++;
     status = orr_merge_write(self->merger, &item->value, &write, &value);
+    if (status == ORR_OK && orr_versioned_expire_ms(&item->value) != 0) {
+        orr_lww_end_evicted_fields(self, item, &value);
+    }
     commit(self, status, &stamp, item, &value);
 }
 

@@ -73,5 +73,10 @@ sim_lww_report(FILE *out, SimWorld *world)
                 " rebuilds, %" PRId64 " tombstones left\n",
                 self->conflicts->len, self->refused, self->rebuilds,
                 sim_lww_most_tombstones(world));
+        if (self->late_items > 0) {
+            fprintf(out,
+                    "               %" PRIu64 " keys or fields are listed for late writes\n",
+                    self->late_items);
+        }
     }
 }

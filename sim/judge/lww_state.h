@@ -104,6 +104,7 @@ struct SimLww {
     uint64_t running;    /* a hash of these */
     uint64_t refused;
     uint64_t rebuilds;
+    uint64_t late_items; /* with `has_late_write` */
 };
 
 /* The machine of a running host, or NULL. */

@@ -397,6 +397,7 @@ check_late_write(const LwwMember *member, LwwItem *item)
 {
     SimWorld *world = member->world;
 
+    world->judge->lww->late_items += !item->has_late_write;
     item->has_late_write = true;
     if (world->hosts[member->host].config.settings.maxmemory > 0) {
         return; /* A full cache waits only for seconds. */

@@ -498,14 +498,13 @@ test_no_conflict_with_a_dropped_life(void)
     }
 }
 
-/* A member restarts while it keeps a delete that an absent member lacks. The other's later
- * write is listed as a conflict all the same. */
+/* A member restarts before or after it drops a delete that an absent member lacks. The other's
+ * later write is listed as a conflict all the same. */
 static void
 test_a_conflict_after_a_restart(void)
 {
     for (int i = 0; i < 25; i++) {
         Rig rig;
-        size_t kept;
 
         begin(&rig, 2, BY_REBUILD, 1);
         rig_run(&rig, 500 * MS); /* so that heartbeats and cleaning take turns */
@@ -514,7 +513,6 @@ test_a_conflict_after_a_restart(void)
         rig_cut(&rig, 1, true);
         rig_set(&rig, 0, "k", NULL);
         rig_run(&rig, 200 * MS * (i + 1));
-        kept = rig_view(&rig, 0).keys;
         rig_stop(&rig, 0);
         rig_set(&rig, 1, "k", "later");
         rig_run(&rig, 5 * S);
@@ -524,12 +522,42 @@ test_a_conflict_after_a_restart(void)
         rig_run(&rig, 5 * S);
 
         T_STR_EQ(rig_get(&rig, 0, "k"), "later");
-        T_EQ(rig_conflicts(&rig, 0), kept);
+        T_EQ(rig_conflicts(&rig, 0), 1);
         rig_clear(&rig);
     }
 }
 
+/* A member evicts a hash that expires, and begins it anew behind a cut. The old fields of the
+ * other member do not stay for good, whether they came before the expiry or after it. */
+static void
+test_evicted_fields_do_not_outlive_their_expiry(void)
+{
+    Rig rig;
+
+    rig_fill(&rig, 2, 1);
+    rig_hset(&rig, 0, "h", "before", "1");
+    rig_expire(&rig, 0, "h", 30000);
+    rig_hset(&rig, 0, "h", "after", "1");
+    rig_run(&rig, 5 * ORR_NS_PER_S);
+    rig_cut(&rig, 1, true);
+    T_EQ(orr_lww_evict(rig.members[0].lww, orr_bytes_of_string("h")), ORR_OK);
+    rig_hset(&rig, 1, "h", "concurrent", "1");
+    rig_run(&rig, ORR_NS_PER_S);
+    rig_hset(&rig, 0, "h", "new", "1");
+    rig_cut(&rig, 1, false);
+    rig_run(&rig, 30 * ORR_NS_PER_S);
+
+    for (unsigned i = 0; i < 2; i++) {
+        T_STR_EQ(rig_hget(&rig, i, "h", "before"), "-");
+        T_STR_EQ(rig_hget(&rig, i, "h", "after"), "-");
+        T_STR_EQ(rig_hget(&rig, i, "h", "concurrent"), "1");
+        T_STR_EQ(rig_hget(&rig, i, "h", "new"), "1");
+    }
+    rig_clear(&rig);
+}
+
 static const Test TESTS[] = {
+    TEST(test_evicted_fields_do_not_outlive_their_expiry),
     TEST(test_a_deadline_leaves_later_writes),
     TEST(test_expired_data_stays_away),
     TEST(test_a_renewal_keeps_the_key),

@@ -25,10 +25,10 @@ is_listed(const Rig *rig, unsigned at, const char *key, const char *value)
     for (size_t i = 0; i < orr_conflicts_count(list); i++) {
         OrrConflict conflict = orr_conflicts_get(list, i);
 
-        if (orr_bytes_equal(conflict.key, orr_bytes_of_string(key))) {
+        if (orr_bytes_equal(conflict.key, orr_bytes_of_string(key)) &&
+            orr_bytes_equal(conflict.won.value, orr_bytes_of_string(value))) {
             return conflict.reason == ORR_MERGE_DROPPED && !conflict.certain &&
-                   conflict.lost.kind == ORR_WRITE_DELETE &&
-                   orr_bytes_equal(conflict.won.value, orr_bytes_of_string(value));
+                   conflict.lost.kind == ORR_WRITE_DELETE;
         }
     }
     return false;
@@ -148,7 +148,81 @@ test_a_crash_keeps_the_record_of_received_writes(void)
     rig_clear(&rig);
 }
 
+/* A late field and a late string are listed if the deleted key had the other type. */
+static void
+test_a_delete_of_another_type_is_listed(void)
+{
+    Rig rig;
+
+    miss_deletes(&rig);
+    rig_hset(&rig, LATE, "was a string", "f", "1");
+    rig_set(&rig, LATE, "was a hash", "2");
+    rig_run(&rig, 10 * MS);
+    rig_set(&rig, 0, "was a string", "x");
+    rig_set(&rig, 0, "was a string", NULL);
+    rig_hset(&rig, 0, "was a hash", "f", "x");
+    rig_hset(&rig, 0, "was a hash", "f", NULL);
+    rig_run(&rig, 8 * S);
+    bring_back(&rig);
+
+    T_TRUE(is_listed(&rig, 0, "was a string", "1"));
+    T_TRUE(is_listed(&rig, 0, "was a hash", "2"));
+    rig_clear(&rig);
+}
+
+/* A late expiry does not take a hash that was deleted and begun anew. If the delete was gone by
+ * then, the expiry is listed. */
+static void
+test_a_late_expiry_spares_a_new_hash(void)
+{
+    static const char *const keys[] = {"at once", "later"};
+    Rig rig;
+
+    miss_deletes(&rig);
+    for (unsigned i = 0; i < 2; i++) {
+        rig_hset(&rig, LATE, keys[i], "old", "1");
+        rig_expire(&rig, LATE, keys[i], 30000);
+        rig_run(&rig, 10 * MS);
+        rig_set(&rig, 0, keys[i], NULL);
+        rig_run(&rig, 8 * S * i);
+        rig_hset(&rig, 0, keys[i], "new", "2");
+    }
+    bring_back(&rig);
+    rig_run(&rig, 20 * S);
+
+    T_STR_EQ(rig_hget(&rig, 0, "at once", "new"), "2");
+    T_TRUE(is_listed(&rig, 0, "later", ""));
+    rig_clear(&rig);
+}
+
+/* A field that has expired at a removed member stays away, also beside a new hash. */
+static void
+test_an_expired_field_does_not_return(void)
+{
+    for (unsigned begins_anew = 0; begins_anew < 2; begins_anew++) {
+        Rig rig;
+
+        rig_fill(&rig, 3, 1);
+        rig_hset(&rig, 0, "h", "a", "1");
+        rig_expire(&rig, 0, "h", 6000);
+        rig_run(&rig, 5 * S);
+        rig_cut(&rig, LATE, true);
+        rig_hset(&rig, LATE, "h", "b", "2");
+        set_group(&rig, 2);
+        rig_run(&rig, 15 * S);
+        rig_hset(&rig, 0, begins_anew ? "h" : "other", "c", "3");
+        bring_back(&rig);
+
+        T_STR_EQ(rig_hget(&rig, 0, "h", "b"), "-");
+        T_STR_EQ(rig_hget(&rig, LATE, "h", "c"), begins_anew ? "3" : "-");
+        rig_clear(&rig);
+    }
+}
+
 static const Test TESTS[] = {
+    TEST(test_a_delete_of_another_type_is_listed),
+    TEST(test_a_late_expiry_spares_a_new_hash),
+    TEST(test_an_expired_field_does_not_return),
     TEST(test_undone_deletes_are_listed),
     TEST(test_undone_deletes_are_listed_after_a_restart),
     TEST(test_a_revived_sum_is_listed),
