@@ -75,6 +75,7 @@ make_machines(OrrNode *node, const OrrSavedState *saved)
     orr_persist_restore_offsets(node->persist, context->members);
     orr_node_restore_settings(node, saved);
     node->emptied.held = saved->held;
+    node->role.last_led.epoch = saved->last_led;
     node->role.elected = saved->elected;
     if (saved->is_torn && saved->found) { /* The lost bytes may have opened a slot. */
         node->role.unknown_moves = ORR_UNKNOWN_MOVES_BY_FAULT;

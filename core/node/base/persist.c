@@ -338,6 +338,15 @@ orr_persist_held(OrrPersist *persist, uint64_t held)
 }
 
 void
+orr_persist_last_led(OrrPersist *persist, uint64_t epoch)
+{
+    uint8_t text[8];
+
+    orr_store_u64(text, epoch);
+    set(persist->state, TAG_LAST_LED, text, sizeof text);
+}
+
+void
 orr_persist_elected(OrrPersist *persist, uint64_t incarnation)
 {
     uint8_t text[8];

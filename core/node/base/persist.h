@@ -77,6 +77,7 @@ typedef struct OrrSavedState {
     bool has_lww_member;   /* A member of another shard may run lww. */
     bool follows_raft;     /* It runs Raft without the setting, because its cluster does. */
     uint64_t held;         /* data of its shard that no copy has: emptied.c */
+    uint64_t last_led;     /* the epoch of its data at its last demotion; or 0 */
     int64_t host_ahead_ms; /* steps of the host's wall clock: clock.h */
     OrrLogOwner data;      /* which data files are its own; no id: none were written */
     OrrBytes consensus;    /* of `coordination: raft`; lent. Empty: the node never needed it */
@@ -113,6 +114,7 @@ OrrLogEnd orr_persist_get_log_end(const OrrPersist *persist);
 void orr_persist_follows_raft(OrrPersist *persist);
 void orr_persist_self_forgotten(OrrPersist *persist, bool forgotten);
 void orr_persist_held(OrrPersist *persist, uint64_t held);
+void orr_persist_last_led(OrrPersist *persist, uint64_t epoch);
 void orr_persist_identity(OrrPersist *persist, const OrrId *id, const OrrId *cluster,
                           const OrrId *shard);
 void orr_persist_life(OrrPersist *persist, uint64_t incarnation, uint64_t boots);

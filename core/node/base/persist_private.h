@@ -37,6 +37,7 @@ enum {
     TAG_LACKS_SEED = 28,
     TAG_RAFT_COMMIT = 29,
     TAG_OLD_STRAYS = 30,
+    TAG_LAST_LED = 31,
     TAGS,                                  /* in STATE */
     TAG_FOLLOWS_RAFT = ORR_STATE_TAGS - 1, /* It is in STATE, too, and outlasts a reset. */
     TAG_OTHERS = 1,                        /* in CONFIG */

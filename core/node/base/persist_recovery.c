@@ -39,6 +39,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     OrrReader length = value_of(persist->state, TAG_LEASE_LENGTH);
     OrrReader host_ahead = value_of(persist->state, TAG_HOST_AHEAD);
     OrrReader elected = value_of(persist->state, TAG_ELECTED);
+    OrrReader last_led = value_of(persist->state, TAG_LAST_LED);
     OrrReader settings = value_of(persist->state, TAG_SETTINGS);
     OrrFact fact;
 
@@ -81,6 +82,7 @@ read_state(const OrrPersist *persist, OrrSavedState *saved)
     if (!elected.failed) {
         saved->elected = orr_take_u64(&elected);
     }
+    saved->last_led = orr_take_u64(&last_led);
     saved->self_forgotten = value_of(persist->state, TAG_SELF_FORGOTTEN).rest.size > 0;
     saved->drained = value_of(persist->state, TAG_DRAINED).rest;
     saved->added = value_of(persist->state, TAG_ADDED).rest;

@@ -462,6 +462,9 @@ demote(OrrNode *node, OrrEffects *out)
         node->role.last_led.epoch = node->context.data_epoch;
         node->role.last_led.copied = 0;
     }
+    if (node->era.kind->streams) {
+        orr_persist_last_led(node->persist, node->context.data_epoch);
+    }
     for (OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
         mate->probe.takes_our_data = false;
