@@ -27,7 +27,8 @@ send(OrrNode *node, const OrrMember *to, OrrMessageType type, OrrMove move)
 
 /* The node that leaves */
 
-/* A replica that has not asked for data yet will do so, unless this node is fenced. */
+/* A replica that has not asked for data yet will do so, unless this node is fenced. One that
+ * has not answered during the pause may have lost its data since it acknowledged them. */
 static OrrSharing
 handed_to_replica(const OrrNode *node, const OrrMember *mate)
 {
@@ -35,7 +36,8 @@ handed_to_replica(const OrrNode *node, const OrrMember *mate)
 
     for (size_t i = 0; node->era.kind->replica(node, i, &view) == ORR_OK; i++) {
         if (orr_id_equal(&view.id, &mate->id)) {
-            return view.copying || view.acked_offset < node->era.kind->position(node)
+            return view.copying || view.heard_ns < node->leaving.quiesced_at ||
+                           view.acked_offset < node->era.kind->position(node)
                        ? ORR_SHARING_UNDER_WAY
                        : ORR_SHARING_DONE;
         }
@@ -82,6 +84,9 @@ orr_quiesce_self(OrrNode *node)
     if (node->role.forgotten || orr_node_self(node)->shard->slot_count == 0 ||
         !(node->era.kind->merges || orr_node_is_primary(node))) {
         return ORR_QUIESCE_DONE;
+    }
+    if (node->now.mono_ns >= node->leaving.quiesced_until) {
+        node->leaving.quiesced_at = node->now.mono_ns;
     }
     node->leaving.quiesced_until = node->now.mono_ns + orr_client_park_ns(node);
     orr_clients_pause(node, node->leaving.quiesced_until, true);
