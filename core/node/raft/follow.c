@@ -10,6 +10,22 @@
 
 /* Members */
 
+static void
+take_tombstone(OrrNode *node, const OrrMember *member, uint64_t incarnation, int64_t ban_s,
+               OrrEffects *out)
+{
+    OrrFact fact = orr_member_fact(member, node->now.mono_ns);
+    uint8_t text[ORR_FACT_SIZE_MAX];
+
+    fact.member.state = ORR_MEMBER_FORGOTTEN;
+    fact.member.incarnation = incarnation;
+    /* This node's clock may be behind. */
+    fact.member.ban_s =
+        (uint32_t)MIN(ban_s, node->config.settings.forget_ns / ORR_NS_PER_S + 1);
+    (void)orr_node_take_facts(node, orr_bytes(text, orr_fact_encode(&fact, text, sizeof text)),
+                              out);
+}
+
 /* The entry names the incarnation and the end of the ban. So it does no harm when it is applied
  * again at a boot, long after the node was admitted anew. */
 void
@@ -17,22 +33,36 @@ orr_follow_forget(OrrNode *node, const OrrMapEntry *entry, OrrEffects *out)
 {
     const OrrMember *member = orr_members_find(node->context.members, &entry->subject);
     int64_t left_s = (entry->until_ms - MAX(node->context.cluster_ms, 0) + 999) / 1000;
-    uint8_t text[ORR_FACT_SIZE_MAX];
-    OrrFact fact;
+    OrrConsensusPeer *peer = orr_consensus_peer(node, &entry->subject);
 
     /* A node that never saw its JOIN applied will send the same one again. */
-    orr_consensus_peer(node, &entry->subject)->appended.term = 0;
-    if (member == NULL || left_s <= 0) {
-        return;
+    peer->appended.term = 0;
+    peer->forgotten_incarnation = entry->number;
+    if (member != NULL && left_s > 0) {
+        take_tombstone(node, member, entry->number, left_s, out);
     }
-    fact = orr_member_fact(member, node->now.mono_ns);
-    fact.member.state = ORR_MEMBER_FORGOTTEN;
-    fact.member.incarnation = entry->number;
-    /* This node's clock may be behind. */
-    fact.member.ban_s =
-        (uint32_t)MIN(left_s, node->config.settings.forget_ns / ORR_NS_PER_S + 1);
-    (void)orr_node_take_facts(node, orr_bytes(text, orr_fact_encode(&fact, text, sizeof text)),
-                              out);
+}
+
+/* A node that was away for a whole ban still knows the dead member, and tells the others of it.
+ * The new ban lasts only until gossip has reached all. */
+void
+orr_follow_forget_again(OrrNode *node, OrrEffects *out)
+{
+    const OrrConsensus *self = node->consensus;
+
+    for (guint i = 0; i < self->peers->len; i++) {
+        const OrrConsensusPeer *peer = &g_array_index(self->peers, OrrConsensusPeer, i);
+        const OrrMember *member = peer->forgotten_incarnation != 0
+                                      ? orr_members_find(node->context.members, &peer->id)
+                                      : NULL;
+
+        if (member != NULL && member->state == ORR_MEMBER_FAILED &&
+            member->incarnation <= peer->forgotten_incarnation &&
+            orr_cluster_map_member(self->map, &peer->id) == NULL) {
+            take_tombstone(node, member, peer->forgotten_incarnation,
+                           1 + 2 * node->config.settings.node_timeout_ns / ORR_NS_PER_S, out);
+        }
+    }
 }
 
 /* The failure detector counts by the table. A voter that the table lacks is listed among the

@@ -550,6 +550,7 @@ tick(OrrNode *node, OrrEffects *out)
         orr_failover_judge(node, out);
     }
     if (self->joined) {
+        orr_follow_forget_again(node, out);
         orr_consensus_do_duties(node);
         orr_voters_work(node);
     }
