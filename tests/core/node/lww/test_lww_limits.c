@@ -154,9 +154,9 @@ test_slots_stay_while_a_member_is_away(void)
     box_free(box);
 }
 
-/* The cases that docs/lww.md names as unlisted. */
+/* Two deletes or two expiries are no conflict. A late write that undoes a delete is one. */
 static void
-test_unlisted_losses(void)
+test_listed_and_unlisted_losses(void)
 {
     OrrSettings settings = lww_settings();
     Box *box;
@@ -175,7 +175,9 @@ test_unlisted_losses(void)
     T_STR_EQ(say(box, 0, "DEL k"), "1");
     box_run(box, 20 * SECOND);
     heal(box);
-    T_EVERYWHERE(box, "GET k;LWW CONFLICTS", "new");
+    T_EVERYWHERE(box, "GET k", "new");
+    restart(box, 0);
+    T_HAS(say(box, 0, "LWW CONFLICTS MATCH k"), "late-write-over-dropped-delete certain 0");
     box_free(box);
 }
 
@@ -417,7 +419,7 @@ static const Test tests[] = {
     TEST(test_clients_wait_for_an_added_slot),
     TEST(test_long_vectors_survive_restarts),
     TEST(test_too_many_writers_are_refused),
-    TEST(test_unlisted_losses),
+    TEST(test_listed_and_unlisted_losses),
 };
 
 T_MAIN("lww_limits", tests)
