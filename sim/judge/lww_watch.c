@@ -403,7 +403,10 @@ check_late_write(const LwwMember *member, LwwItem *item)
         return; /* A full cache waits only for seconds. */
     }
     for (uint32_t i = 0; i < world->host_count; i++) {
-        if (lww_was_left_out(&world->judge->lww->members[i])) {
+        const OrrLww *machine = lww_machine(&world->hosts[i]);
+
+        if (lww_was_left_out(&world->judge->lww->members[i]) ||
+            (machine != NULL && orr_lww_is_rebuilding(machine))) {
             return;
         }
     }

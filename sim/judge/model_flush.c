@@ -59,7 +59,7 @@ sim_model_flush_before(ModelHost *host, const OrrTapCommand *command)
         if (orr_node_lww(host->host->node) != NULL) {
             sim_model_expire(&found.data, command->now_ms);
             /* The flush deletes an expired life as DEL would, so it wins over a renewal that is
-             * under way, and concurrent increments survive it. */
+             * under way, and concurrent increments and fields survive it. */
             key->is_adrift |= flushed.is_certain && found.data.type == MODEL_NONE &&
                               sim_model_lacks_write_of_expired(host, key, command->now_ms);
         }

@@ -181,7 +181,7 @@ sim_model_lacks_write_of_expired(const ModelHost *host, const ModelKey *key, int
         bool has_expired = write->after.deadline_ms != 0 && write->after.deadline_ms <= now_ms;
 
         if ((act == MODEL_EXPIRES || act == MODEL_EXPIRES_FIELDS ||
-             (act == MODEL_ADDS && has_expired)) &&
+             ((act == MODEL_ADDS || act == MODEL_PUTS_FIELDS) && has_expired)) &&
             !has_write(host, write)) {
             return true;
         }

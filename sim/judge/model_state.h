@@ -439,8 +439,8 @@ void sim_model_lww_write(const ModelSight *sight, const ModelEffect *effect,
                          const ModelData *after);
 /* Judges the key and gives it a new base, if all members agree on it. */
 void sim_model_lww_settle(SimModel *model, ModelKey *key);
-/* True if the member lacks a change of the expiry, or an increment whose deadline has passed.
- */
+/* True if the member lacks a change of the expiry, or an increment or field whose deadline
+ * has passed. */
 bool sim_model_lacks_write_of_expired(const ModelHost *host, const ModelKey *key,
                                       int64_t now_ms);
 bool sim_model_may_lose_base(const SimModel *model, const ModelKey *key);
