@@ -153,7 +153,7 @@ drop_seen_data(OrrLww *self, const Item *item, void *later)
 
 typedef struct Fields {
     bool has_old;  /* This member had one of them before the rebuild. */
-    bool has_ours; /* The source lacks one. */
+    bool has_ours; /* The source lacks one, or some of its increments. */
     bool has_theirs;
 } Fields;
 
@@ -164,11 +164,11 @@ sort_field(OrrLww *self, const Item *field, void *context)
 
     if (lww_has_value(&field->value)) {
         bool is_old = orr_lww_is_within(self->seen, &field->value);
-        bool is_ours = is_old && !orr_lww_is_within(self->compare.theirs, &field->value);
+        bool is_ours = !orr_lww_is_within(self->compare.theirs, &field->value);
 
         fields->has_old |= is_old;
         fields->has_ours |= is_ours;
-        fields->has_theirs |= !is_ours;
+        fields->has_theirs |= !is_ours || !is_old;
     }
 }
 

@@ -54,6 +54,7 @@ orr_lww_without_dropped(const OrrLww *self, const OrrVersioned *value, const Orr
 {
     OrrStamp latest = orr_versioned_latest(held);
     OrrVersioned rest = *value;
+    Mark expired = 0;
     /* A sum cannot be split, and the delete of its old part may be gone. */
     bool forgets =
         (self->cache.is_one || self->forgets_sums) && orr_marks_have(seen, lww_part(value, 0));
@@ -66,11 +67,17 @@ orr_lww_without_dropped(const OrrLww *self, const OrrVersioned *value, const Orr
         orr_stamp_compare(&latest, &value->expiry.stamp) < 0) {
         rest.expiry = (OrrNewExpiry){0};
     }
+    /* Expired increments must not join a new life. */
+    if (lww_is_expired(value, self->now.wall_ms) && lww_has_value(held) &&
+        orr_versioned_expire_ms(&rest) == 0) {
+        expired = orr_lww_end_of(value);
+    }
     g_array_set_size(shares, 0);
     for (size_t i = 0; i < value->share_count; i++) {
         const OrrCounterShare *share = &value->shares[i];
-        bool is_old =
-            orr_marks_have(seen, &share->stamp) || (forgets && began_within(seen, share));
+        bool is_old = (lww_counts(share) && orr_mark_of(&share->stamp) <= expired) ||
+                      orr_marks_have(seen, &share->stamp) ||
+                      (forgets && began_within(seen, share));
 
         if (!is_old || orr_lww_find_share(held, share) != NULL) {
             g_array_append_vals(shares, share, 1);
