@@ -197,7 +197,7 @@ advance(OrrLww *self)
             self->parted_ms = MAX(self->parted_ms, sent_ms + self->clock.ahead_max_ms);
             self->some_absent = true;
             peer->was_absent = true;
-            orr_lww_note_left_out(self, peer);
+            self->dropped.parted = peer->heard_mark;
         }
     }
     orr_marks_meet(everywhere, self->stable);

@@ -57,19 +57,9 @@ last_dropped(const OrrLww *self, const OrrLwwName *name)
 }
 
 void
-orr_lww_note_left_out(OrrLww *self, const Peer *peer)
-{
-    int64_t heard_ms =
-        peer->heard_at == ORR_NEVER
-            ? 0
-            : lww_wall_ms(self) - (self->now.mono_ns - peer->heard_at) / ORR_NS_PER_MS;
-
-    self->dropped.parted = (Mark)MAX(heard_ms, 0) << MARK_LOGICAL_BITS;
-}
-
-void
 orr_lww_note_outdated(OrrLww *self, Peer *peer, bool is_outdated)
 {
+    peer->heard_mark = orr_mark_of(&self->clock.last);
     self->dropped.was_missed |= is_outdated;
     if (is_outdated) {
         peer->has_late_writes |= !orr_lww_has_earlier(self, peer->seen, &peer->id, UINT64_MAX);
@@ -119,7 +109,7 @@ is_late(const OrrLww *self, const OrrStamp *stamp, Mark deleted, bool finds_noth
 {
     const Peer *writer = orr_lww_find_peer(self, &stamp->node);
     bool has_missed = finds_nothing && writer != NULL && writer->has_late_writes &&
-                      self->dropped.parted <= deleted;
+                      self->dropped.parted < deleted;
 
     return (has_missed || orr_mark_of(stamp) <= deleted) &&
            !orr_marks_have(self->seen, stamp) &&

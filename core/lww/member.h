@@ -103,6 +103,7 @@ typedef struct Peer {
     /* It may have made its operations up to here while it lacked a delete that is dropped here.
      * So their values are out of date, and a comparison replaces them. */
     Mark stale_until;
+    Mark heard_mark;      /* This member's hybrid clock stood here at its last heartbeat. */
     bool has_late_writes; /* It has lacked the floor, and had writes that are not here yet. */
     bool was_absent;      /* `stable` has once left it out */
     /* Both have seen the same operations, and yet their digests differ by this much. */
@@ -616,8 +617,6 @@ void orr_lww_sweep(OrrLww *self);
 
 /* dropped.c */
 
-/* This member keeps no more deletes for the peer. */
-void orr_lww_note_left_out(OrrLww *self, const Peer *peer);
 /* Call it after each heartbeat, with whether the peer may lack a dropped delete. */
 void orr_lww_note_outdated(OrrLww *self, Peer *peer, bool is_outdated);
 /* Call it before a delete or an expired value is dropped. */
