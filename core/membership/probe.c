@@ -356,8 +356,11 @@ note_what_it_knows(OrrDetector *detector, OrrTime now_ns, OrrMember *peer,
         same_slots && (pulse->flags & ORR_PULSE_PRIMARY) != 0 &&
         (pulse->more_flags & ORR_PULSE_HOLDS_SLOTS) == 0 &&
         pulse->voters_state != ORR_VOTERS_UNKNOWN; /* The pulse has its optional fields. */
-    peer->probe.disk_failed = (pulse->more_flags & ORR_PULSE_DISK_FAILED) != 0;
-    peer->probe.merges = (pulse->more_flags & ORR_PULSE_MERGES) != 0;
+    /* A MEET lacks these flags, because its sender does not know what the receiver can read. */
+    if (pulse->voters_state != ORR_VOTERS_UNKNOWN || !orr_member_can(peer, ORR_CAN_QUIESCE)) {
+        peer->probe.disk_failed = (pulse->more_flags & ORR_PULSE_DISK_FAILED) != 0;
+        peer->probe.merges = (pulse->more_flags & ORR_PULSE_MERGES) != 0;
+    }
     if ((pulse->more_flags & ORR_PULSE_MISSES_LWW) != 0) {
         assume_lww_of_failed(members);
     }
