@@ -5,6 +5,7 @@
  *        `---- a newer claim is heard ------+------- lease ran out -------'
  */
 #include "base/like.h"
+#include "data/lineage.h"
 #include "election/kinds.h"
 #include "membership/staleness.h"
 #include "node/base/coordinator.h"
@@ -93,6 +94,20 @@ is_left_behind(const OrrNode *node, const OrrMember *mate)
            orr_keyspace_count(node->keyspace) > 0;
 }
 
+/* A wiped primary may have copied an older history before it heard of its own epoch. That copy
+ * counts only up to where the epoch began. */
+static uint64_t
+offset_in_own_epoch(const OrrNode *node)
+{
+    const OrrShard *shard = orr_node_self(node)->shard;
+    const OrrHistory *last =
+        orr_lineage_last_written(orr_replication_lineage(node->replication));
+
+    return last != NULL && last->epoch < shard->epoch && !node->role.promoted
+               ? MIN(node->context.offset, shard->start_offset)
+               : node->context.offset;
+}
+
 /* A greater offset may also be of a history that a failover has ended. The primary finds that
  * out when the replica asks for data, and must not wait for the full copy, which may need its
  * writes. A primary that has lost all its data also waits for a replica that missed an epoch.
@@ -100,7 +115,7 @@ is_left_behind(const OrrNode *node, const OrrMember *mate)
 static bool
 has_more_data(const OrrNode *node, const OrrMember *mate)
 {
-    return mate->pulse_at != 0 && mate->offset > node->context.offset &&
+    return mate->pulse_at != 0 && mate->offset > offset_in_own_epoch(node) &&
            (mate->shard_epoch == orr_node_self(node)->shard->epoch ||
             node->emptied.held != 0) &&
            orr_node_waits_for_copy(node, mate) && !mate->probe.takes_our_data &&
