@@ -3,8 +3,8 @@
  *
  * While all members are waited for, no write arrives after a later delete is gone, and the time
  * of the last dropped delete suffices. Once a member is absent or removed, each delete raises
- * two counters of a table instead, as in a count-min sketch (Cormode and Muthukrishnan, 2005).
- * An answer can so be too late, but never too early.
+ * two counters of a table instead, as in a count-min sketch. So the table may give an item the
+ * time of another item's delete, but never an earlier time than its own.
  */
 #include "lww/member.h"
 
@@ -77,6 +77,8 @@ orr_lww_note_dropped(OrrLww *self, const Item *item)
                     : MAX(orr_mark_of(&latest), orr_mark_of(&item->value.write.removed));
 
     if (!self->some_absent && !self->dropped.has_removed_peer) {
+        /* A deadline in an idle shard must not seem to follow the next absence. */
+        mark = MIN(mark, orr_mark_of(&self->clock.last));
         self->dropped.until = MAX(self->dropped.until, mark);
         return;
     }

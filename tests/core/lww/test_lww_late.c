@@ -42,7 +42,9 @@ miss_deletes(Rig *rig)
     rig_restart_all(rig);
     rig_set(rig, 0, "session", "old");
     rig_hset(rig, 0, "cart", "milk", "1");
-    rig_run(rig, 5 * S);
+    rig_set(rig, 0, "gone before the cut", "old");
+    rig_expire(rig, 0, "gone before the cut", 1000);
+    rig_run(rig, 10 * S);
     rig_cut(rig, LATE, true);
     rig_set(rig, LATE, "session", "renewed");
     rig_hset(rig, LATE, "cart", "milk", "2");
