@@ -136,6 +136,13 @@ is_owner(const OrrClusterMap *map, const OrrClusterMember *member)
            orr_slotmap_count(map->slots, &member->shard) > 0;
 }
 
+static bool
+takes_last_member(const OrrClusterMap *map, const OrrMapEntry *entry, const OrrId *id)
+{
+    return (entry->flags & ORR_MAP_ENTRY_NOT_LAST) != 0 &&
+           orr_cluster_map_is_last_member(map, id);
+}
+
 static OrrMapEntryVerdict
 forget(OrrClusterMap *map, const OrrMapEntry *entry)
 {
@@ -147,7 +154,8 @@ forget(OrrClusterMap *map, const OrrMapEntry *entry)
     if (member == NULL) {
         return ORR_MAP_ENTRY_ACCEPTED;
     }
-    if ((entry->flags & ORR_MAP_ENTRY_NO_OWNER) != 0 && is_owner(map, member)) {
+    if (((entry->flags & ORR_MAP_ENTRY_NO_OWNER) != 0 && is_owner(map, member)) ||
+        takes_last_member(map, entry, &member->id)) {
         return ORR_MAP_ENTRY_OUTDATED;
     }
     if (!has_majorities_without(map, &member->id)) {
@@ -179,6 +187,9 @@ replicate(OrrClusterMap *map, const OrrMapEntry *entry)
     if (orr_id_is_none(&entry->subject) || is_abandoned(map, &entry->subject) ||
         (leads && orr_slotmap_count(map->slots, &entry->shard) > 0)) {
         return ORR_MAP_ENTRY_NOT_ALLOWED;
+    }
+    if (takes_last_member(map, entry, &entry->proposer)) {
+        return ORR_MAP_ENTRY_OUTDATED;
     }
     if (leads) {
         close_moves(map, &entry->shard);

@@ -6,8 +6,9 @@
 
 #define FORMAT 1u
 #define FORMAT_WITH_LEASES 2u /* The length of each shard's leases follows the shards. */
+#define FORMAT_WITH_BUMPS 3u  /* Each length is followed by `bumped_from`. */
 #define HEAD_SIZE (1u + 8u + 4u + 8u + 4u * 4u)
-#define ROW_SIZE_MAX (3u * ORR_ID_SIZE + 5u * 8u + 3u + 4u)
+#define ROW_SIZE_MAX (3u * ORR_ID_SIZE + 6u * 8u + 3u + 4u)
 
 OrrClusterMap *
 orr_cluster_map_new(void)
@@ -108,6 +109,21 @@ orr_cluster_map_has_primary(const OrrClusterMap *map, const OrrClusterShard *sha
 }
 
 bool
+orr_cluster_map_is_last_member(const OrrClusterMap *map, const OrrId *id)
+{
+    const OrrClusterMember *member = orr_cluster_map_member(map, id);
+
+    for (guint i = 0; member != NULL && i < map->members->len; i++) {
+        const OrrClusterMember *other = row_at(map->members, i);
+
+        if (other != member && orr_id_equal(&other->shard, &member->shard)) {
+            return false;
+        }
+    }
+    return member != NULL && orr_slotmap_count(map->slots, &member->shard) > 0;
+}
+
+bool
 orr_cluster_map_has_consent(const OrrClusterShard *shard, uint64_t offset)
 {
     return shard->consents && offset >= shard->consent_offset;
@@ -131,17 +147,6 @@ orr_cluster_map_longest_lease_ms(const OrrClusterMap *map)
 }
 
 /* Encoding */
-
-static uint8_t
-format_of(const OrrClusterMap *map)
-{
-    for (guint i = 0; i < map->shards->len; i++) {
-        if (g_array_index(map->shards, OrrClusterShard, i).lease_ms != 0) {
-            return FORMAT_WITH_LEASES;
-        }
-    }
-    return FORMAT;
-}
 
 static void
 put_member(OrrWriter *writer, const OrrClusterMember *member)
@@ -186,11 +191,10 @@ encode_rows(const OrrClusterMap *map, GByteArray *bytes)
     guint start = bytes->len;
     guint rows = map->members->len + map->shards->len + map->moves->len;
     OrrWriter writer = {NULL, 0};
-    uint8_t format = format_of(map);
 
     g_byte_array_set_size(bytes, start + HEAD_SIZE + rows * ROW_SIZE_MAX + map->plan->len);
     writer.buffer = bytes->data + start;
-    orr_put_u8(&writer, format);
+    orr_put_u8(&writer, FORMAT_WITH_BUMPS);
     orr_put_u64(&writer, map->epoch);
     orr_put_u32(&writer, map->lease_ms);
     orr_put_u32(&writer, map->members->len);
@@ -201,8 +205,9 @@ encode_rows(const OrrClusterMap *map, GByteArray *bytes)
     for (guint i = 0; i < map->shards->len; i++) {
         put_shard(&writer, row_at(map->shards, i));
     }
-    for (guint i = 0; format == FORMAT_WITH_LEASES && i < map->shards->len; i++) {
+    for (guint i = 0; i < map->shards->len; i++) {
         orr_put_u32(&writer, g_array_index(map->shards, OrrClusterShard, i).lease_ms);
+        orr_put_u64(&writer, g_array_index(map->shards, OrrClusterShard, i).bumped_from);
     }
     orr_put_u32(&writer, map->moves->len);
     for (guint i = 0; i < map->moves->len; i++) {
@@ -336,13 +341,16 @@ orr_cluster_map_decode(OrrClusterMap *map, OrrBytes bytes)
     uint32_t size;
     uint8_t format = orr_take_u8(&reader);
 
-    reader.failed |= format != FORMAT && format != FORMAT_WITH_LEASES;
+    reader.failed |= format < FORMAT || format > FORMAT_WITH_BUMPS;
     read->epoch = orr_take_u64(&reader);
     read->lease_ms = orr_take_u32(&reader);
     take_rows(&reader, read->members, ORR_CLUSTER_MEMBERS_MAX, take_member);
     take_rows(&reader, read->shards, ORR_CLUSTER_SHARDS_MAX, take_shard);
-    for (guint i = 0; format == FORMAT_WITH_LEASES && i < read->shards->len; i++) {
-        g_array_index(read->shards, OrrClusterShard, i).lease_ms = orr_take_u32(&reader);
+    for (guint i = 0; format >= FORMAT_WITH_LEASES && i < read->shards->len; i++) {
+        OrrClusterShard *shard = row_at(read->shards, i);
+
+        shard->lease_ms = orr_take_u32(&reader);
+        shard->bumped_from = format >= FORMAT_WITH_BUMPS ? orr_take_u64(&reader) : 0;
     }
     take_rows(&reader, read->moves, ORR_CLUSTER_MOVES_MAX, take_move);
     read->plan_stamp = orr_take_u64(&reader);

@@ -62,8 +62,7 @@ typedef struct OrrClusterShard {
     uint64_t consent_offset;
     uint32_t
         lease_ms; /* orr_cluster_map_lease_ms() reads this. 0 stands for the map's value. */
-    /* Only BUMP has changed the record since this epoch; 0: unknown. Snapshots and the digest
-     * leave this out, so no verdict may depend on it. */
+    /* Only BUMP has changed the record since this epoch; 0: unknown. */
     uint64_t bumped_from;
 } OrrClusterShard;
 
@@ -121,6 +120,8 @@ typedef enum OrrMapEntryType {
 #define ORR_MAP_ENTRY_LEADS 1u     /* a flag of JOIN */
 #define ORR_MAP_ENTRY_NO_OWNER 1u  /* a flag of FORGET: the subject is no primary with slots */
 #define ORR_MAP_ENTRY_NEW_EPOCH 1u /* a flag of SLOTS: the versions are above all so far */
+/* With this flag, FORGET or REPLICATE must not take the last member of a shard with slots. */
+#define ORR_MAP_ENTRY_NOT_LAST 2u
 
 /* Slots with one owner and version, and their next owner. */
 typedef struct OrrMapEntryPart {
@@ -160,6 +161,8 @@ OrrClusterMove *orr_cluster_map_move(const OrrClusterMap *map, const OrrId *name
 void *orr_cluster_map_add(GArray *rows, const OrrId *id);
 /* True if the primary that the shard names is a member of it. */
 bool orr_cluster_map_has_primary(const OrrClusterMap *map, const OrrClusterShard *shard);
+/* True if that member is the only one of a shard with slots. O(n). */
+bool orr_cluster_map_is_last_member(const OrrClusterMap *map, const OrrId *id);
 /* True if the primary has consented to a successor that has its writes up to `offset`. */
 bool orr_cluster_map_has_consent(const OrrClusterShard *shard, uint64_t offset);
 /* No primary of the shard counts on a grant for longer. `shard` may be NULL for a new one. */

@@ -597,6 +597,22 @@ draw_unattended(Timeline *self)
         self->last_ms + sim_templates_number(templates, "{long}") + draw->alone_ms;
 }
 
+/* Operators who do not know of each other take the members out of one shard. */
+static void
+draw_joint_departure(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    g_autofree char *members =
+        sim_templates_expand(&draw->templates, "{leavers} {leaver-mate}");
+    g_auto(GStrv) each = g_strsplit(members, " ", -1);
+
+    for (char **member = each; *member != NULL; member++) {
+        draw_command(self, HUNT_JOINT_DEPARTURE, *member,
+                     2 * FIRST_MS + draw_span_ms(draw, 200), 0, NULL);
+    }
+    draw->settle_ms = self->last_ms + 3 * draw->timeout_ms;
+}
+
 /* Each node is back, and has caught up, before the next one goes. */
 static void
 draw_routine(Timeline *self)
@@ -605,6 +621,11 @@ draw_routine(Timeline *self)
     SimTemplates *templates = &draw->templates;
     unsigned at_ms = FIRST_MS;
 
+    if ((draw->traits & HUNT_REPLICAS) != 0 && draw->cluster->shard_count > 2 &&
+        sim_templates_chance(templates, 30)) {
+        draw_joint_departure(self);
+        return;
+    }
     for (unsigned i = sim_templates_number(templates, "{1|2|3}"); i > 0; i--) {
         unsigned lasts_ms = draw_between_ms(draw, 10, 300);
 

@@ -426,6 +426,15 @@ static const SimHuntRow departures[] = {
     {0},
 };
 
+/* Each member of a shard gets one of these. A FORGET that comes last gives up the data. */
+static const SimHuntRow joint_departures[] = {
+    {1, "forget {node} on random 1 of {nodes} except {leavers} {leaver-mate}", 0, 0,
+     HUNT_REMOVED | HUNT_FORCED, "stop forgotten nodes" FORCE_ORPHAN ADOPT},
+    {1, "admin {node} CLUSTER REPLICATE {any-member}", 0, 0, HUNT_REMOVED | HUNT_CHANGES_SHARD,
+     NULL},
+    {0},
+};
+
 #define OTHERS "{members} except {leaver}"
 
 /* These three tables make up the episode in which a forgotten member returns. */
@@ -515,6 +524,7 @@ const SimHuntFeature sim_hunt_features[] = {
     {100, HUNT_RELAY_STEP, relay_steps, HUNT_REPLICAS},
     {25, HUNT_OPERATION, maintenance, HUNT_SMALL | HUNT_TUNABLE},
     {100, HUNT_DEPARTURE, departures, HUNT_ROUTINE},
+    {100, HUNT_JOINT_DEPARTURE, joint_departures, HUNT_ROUTINE},
     {6, HUNT_BAN, bans, HUNT_REPLICAS},
     {10, HUNT_BAN, bans, HUNT_REPLICAS | HUNT_TUNABLE},
     {100, HUNT_MISSED_CHANGE, missed_changes, 0},

@@ -249,6 +249,9 @@ read_role(SimParse *parse, bool *tried)
     if (take_words(parse, "orphaned", "replica")) {
         return of_shard(parse, SIM_TARGET_ORPHAN);
     }
+    if (take_words(parse, "forgotten", "nodes")) {
+        return target_new(parse, SIM_TARGET_FORGOTTEN, 0);
+    }
     if (take_words(parse, "owner", "of")) {
         return owner_of_slot(parse);
     }

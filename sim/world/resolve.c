@@ -166,6 +166,7 @@ sim_target_shard(SimWorld *world, const SimTarget *target)
     case SIM_TARGET_CLUSTER:
     case SIM_TARGET_ALL:
     case SIM_TARGET_OWNER:
+    case SIM_TARGET_FORGOTTEN:
     case SIM_TARGET_PRIMARIES:
     case SIM_TARGET_ALL_REPLICAS:
     case SIM_TARGET_VOTERS:
@@ -209,6 +210,8 @@ matches(SimWorld *world, const SimTarget *target, const SimHost *host)
         return view != NULL && view->role == ORR_ROLE_PRIMARY && host->spec->shard != SIM_NONE;
     case SIM_TARGET_ALL_REPLICAS:
         return view != NULL && view->role == ORR_ROLE_REPLICA;
+    case SIM_TARGET_FORGOTTEN:
+        return view != NULL && host->node != NULL && orr_node_is_forgotten(host->node);
     case SIM_TARGET_VOTERS:
         return votes_now(world, host);
     case SIM_TARGET_WITNESSES:

@@ -143,6 +143,9 @@ typedef struct OrrProbe {
     /* At this time it last reported the members that this node knew. 0: it never has. */
     OrrTime same_members_at;
     OrrTime tombstone_at; /* A node last called it forgotten at this time; or 0. */
+    /* It has told this node's departure of that time that it stays, or that it leaves. */
+    OrrTime stays_for;
+    OrrTime leaves_for;
 } OrrProbe;
 
 typedef struct OrrMember {

@@ -30,6 +30,7 @@ core_sources += files(
   'observe.c',
   'pipeline.c',
   'pubsub.c',
+  'departure.c',
   'quiesce.c',
   'session.c',
   'slot_use.c',

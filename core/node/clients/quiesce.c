@@ -10,11 +10,12 @@
 #include "node/clients/quiesce.h"
 
 #include "membership/tell.h"
+#include "node/clients/departure.h"
 #include "node/data/copies.h"
 
 #define ASK_AGAIN (5 * ORR_NS_PER_MS)
 #define ERROR_LAST_COPY                                                                        \
-    "TRYAGAIN That would give up data that no other member of the shard has yet. Nothing "     \
+    "TRYAGAIN That would give up data that no remaining member of the shard has. Nothing "     \
     "has changed: try again later, or first forget the members that are gone for good"
 
 static void
@@ -30,8 +31,9 @@ send(OrrNode *node, const OrrMember *to, OrrMessageType type, OrrMove move)
 /* A replica that has not asked for data yet will do so, unless this node is fenced. One that
  * has not answered during the pause may have lost its data since it acknowledged them. */
 static OrrSharing
-handed_to_replica(const OrrNode *node, const OrrMember *mate)
+handed_to_replica(OrrNode *node, const OrrMember *mate)
 {
+    OrrSharing stays = orr_departure_ask(node, mate);
     OrrReplicaView view;
 
     for (size_t i = 0; node->era.kind->replica(node, i, &view) == ORR_OK; i++) {
@@ -39,7 +41,7 @@ handed_to_replica(const OrrNode *node, const OrrMember *mate)
             return view.copying || view.heard_ns < node->leaving.quiesced_at ||
                            view.acked_offset < node->era.kind->position(node)
                        ? ORR_SHARING_UNDER_WAY
-                       : ORR_SHARING_DONE;
+                       : stays;
         }
     }
     return orr_node_leads(node) ? ORR_SHARING_UNDER_WAY : ORR_SHARING_IMPOSSIBLE;
@@ -68,7 +70,7 @@ pass_on_writes(OrrNode *node)
 
             has_holder |= can_store && sharing == ORR_SHARING_DONE;
             lags |= can_store && sharing == ORR_SHARING_UNDER_WAY;
-            is_absent |= !can_store;
+            is_absent |= !can_store || (!kind->merges && orr_departure_includes(node, mate));
         }
     }
     node->leaving.has_passed_on = kind->merges && has_holder && !lags;
@@ -81,9 +83,11 @@ pass_on_writes(OrrNode *node)
 OrrQuiescence
 orr_quiesce_self(OrrNode *node)
 {
-    if (node->role.forgotten || orr_node_self(node)->shard->slot_count == 0 ||
-        !(node->era.kind->merges || orr_node_is_primary(node))) {
+    if (node->role.forgotten || orr_node_self(node)->shard->slot_count == 0) {
         return ORR_QUIESCE_DONE;
+    }
+    if (!node->era.kind->merges && !orr_node_is_primary(node)) {
+        return orr_departure_of_replica(node);
     }
     if (node->now.mono_ns >= node->leaving.quiesced_until) {
         node->leaving.quiesced_at = node->now.mono_ns;
@@ -104,11 +108,21 @@ orr_quiesce_end(OrrNode *node)
 
 /* Commands */
 
+bool
+orr_quiesce_park(OrrNode *node, OrrClient *client)
+{
+    if (!orr_client_park(node, client)) {
+        return false;
+    }
+    client->wait_until = MIN(client->wait_until, node->now.mono_ns + ASK_AGAIN);
+    return true;
+}
+
 static bool
 waits_or_refuses(OrrCommandContext *context, OrrQuiescence quiescence)
 {
     if (quiescence != ORR_QUIESCE_DONE &&
-        orr_client_park(orr_command_node(context), orr_command_client(context))) {
+        orr_quiesce_park(orr_command_node(context), orr_command_client(context))) {
         return true;
     }
     if (quiescence == ORR_QUIESCE_LAST_COPY) {
@@ -118,27 +132,32 @@ waits_or_refuses(OrrCommandContext *context, OrrQuiescence quiescence)
 }
 
 /* A new incarnation may not have announced its capabilities yet, so those of the last one
- * count. */
+ * count. The last member of a shard may go, but it must know that it is the last: only then
+ * does it list its keys. */
 bool
 orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
 {
     OrrNode *node = orr_command_node(context);
     OrrClient *client = orr_command_client(context);
-    bool may_write =
-        member->probe.merges || node->era.kind->merges || orr_member_is_primary(member);
-    bool is_orphan = orr_members_primary_of(node->context.members, member->shard) == NULL;
+    const OrrMember *primary = orr_members_primary_of(node->context.members, member->shard);
     bool has_answered = client->park_until != 0 && client->quiesced_in == client->park_until;
+    OrrQuiescence answer = has_answered ? client->quiescence : ORR_QUIESCE_UNDER_WAY;
 
-    if (ORR_PLANTED(&node->config.settings, FORGET_AT_ONCE) || !(may_write || is_orphan) ||
-        member->shard->slot_count == 0 || orr_copies_is_last_member(member) ||
+    if (answer == ORR_QUIESCE_LAST_COPY && orr_copies_is_last_member(member)) {
+        answer = ORR_QUIESCE_UNDER_WAY;
+    }
+    if (ORR_PLANTED(&node->config.settings, FORGET_AT_ONCE) ||
+        member->role == ORR_ROLE_WITNESS || member->shard->slot_count == 0 ||
         !orr_member_is_in_reach(member) || (member->capabilities & ORR_CAN_QUIESCE) == 0 ||
-        !waits_or_refuses(context, has_answered ? client->quiescence : ORR_QUIESCE_UNDER_WAY)) {
+        !waits_or_refuses(context, answer)) {
         return false;
     }
     if (client->waiting == ORR_CLIENT_WAITS_FOR_KEY) {
-        client->wait_until = MIN(client->wait_until, node->now.mono_ns + ASK_AGAIN);
         send(node, member, ORR_MESSAGE_QUIESCE,
-             (OrrMove){.number = client->id, .version = (uint64_t)client->park_until});
+             (OrrMove){.number = client->id,
+                       .version = (uint64_t)client->park_until,
+                       .flags =
+                           primary != NULL && primary != member ? ORR_QUIESCE_HAS_PRIMARY : 0});
     }
     return true;
 }
@@ -156,16 +175,29 @@ orr_quiesce_before_replicate(OrrCommandContext *context)
     return waits_or_refuses(context, own);
 }
 
+/* True if the primary has been forgotten, and no other replica may have this one's data. */
+static bool
+is_needed_by_orphans(const OrrNode *node, const OrrMove *request)
+{
+    const OrrMember *self = orr_node_self(node);
+    bool has_primary = (request->flags & ORR_QUIESCE_HAS_PRIMARY) != 0 &&
+                       orr_members_primary_of(node->context.members, self->shard) != NULL;
+
+    return !has_primary && node->era.kind->streams && !orr_copies_is_last_member(self) &&
+           orr_copies_may_be_last(node, 0);
+}
+
 void
-orr_quiesce_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *message)
+orr_quiesce_on_message(OrrNode *node, OrrMember *peer, const OrrMessage *message)
 {
     const OrrMove *wait = &message->move;
     OrrClient *client = orr_client_find(node, wait->number);
 
-    if (message->type == ORR_MESSAGE_QUIESCE) {
-        OrrQuiescence own = node->era.kind->streams && orr_copies_may_be_last(node, 0)
-                                ? ORR_QUIESCE_LAST_COPY
-                                : orr_quiesce_self(node);
+    if ((wait->flags & ORR_QUIESCE_ASKS_MATE) != 0) {
+        orr_departure_on_message(node, peer, message);
+    } else if (message->type == ORR_MESSAGE_QUIESCE) {
+        OrrQuiescence own =
+            is_needed_by_orphans(node, wait) ? ORR_QUIESCE_LAST_COPY : orr_quiesce_self(node);
 
         send(node, peer, ORR_MESSAGE_QUIESCED,
              (OrrMove){

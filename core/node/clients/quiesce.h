@@ -10,8 +10,10 @@ bool orr_quiesce_before_replicate(OrrCommandContext *context);
 
 /* Pauses this node's writes for a moment. A message of an lww member wakes parked clients. */
 OrrQuiescence orr_quiesce_self(OrrNode *node);
+/* Parks a client as orr_client_park() does, but runs its command again very soon. */
+bool orr_quiesce_park(OrrNode *node, OrrClient *client);
 /* Ends that pause when the node has left, so that its clients can turn to others. */
 void orr_quiesce_end(OrrNode *node);
-void orr_quiesce_on_message(OrrNode *node, const OrrMember *peer, const OrrMessage *message);
+void orr_quiesce_on_message(OrrNode *node, OrrMember *peer, const OrrMessage *message);
 
 #endif

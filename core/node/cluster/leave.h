@@ -4,6 +4,14 @@
 
 #include <orrery/node.h>
 
+/* An operator's command may take this node out of its shard (clients/departure.c). */
+typedef struct OrrDeparture {
+    OrrId shard;
+    OrrTime since;
+    OrrTime until;
+    bool is_final; /* The command has been allowed to go on. */
+} OrrDeparture;
+
 typedef struct OrrLeaving {
     OrrTime until;          /* hands over, for that long at most; 0: it does not leave */
     OrrTime again_at;       /* the next look at the replicas */
@@ -11,6 +19,8 @@ typedef struct OrrLeaving {
     OrrTime quiesced_until; /* A pause of the clients with this end is that of quiesce.c. */
     OrrTime quiesced_at;    /* That pause began then. */
     bool has_passed_on;     /* Other members of lww have all writes from before that pause. */
+    OrrTime asked_until;    /* A member that leaves may count on this one until then. */
+    OrrDeparture departure;
 } OrrLeaving;
 
 /* True while the voters change, or if this node has the only vote of a Raft log. */

@@ -208,6 +208,9 @@ orr_cluster_failover(OrrCommandContext *context)
         orr_reply_error(context->reply, ORR_ERROR_DISK_FAILED);
     } else if (takes_over) {
         orr_cluster_change(context, &takeover);
+    } else if (node->role.forgotten) {
+        orr_reply_error(context->reply, "ERR This node was forgotten, and gets no votes. Admit "
+                                        "it with CLUSTER MEET at a member first");
     } else if (wish == ORR_FAILOVER_FORCE && has_yet_to_join(node)) {
         orr_reply_error(context->reply, "ERR This node has not joined its cluster yet, and "
                                         "does not know the voters. Wait until a seed answers");
@@ -255,7 +258,7 @@ orr_cluster_reset(OrrCommandContext *context)
     /* Just after a failover, the former primary may still have the only vote. */
     if (!orr_node_is_primary(node) &&
         (orr_quiesce_self(node) != ORR_QUIESCE_DONE || orr_node_is_needed_as_voter(node)) &&
-        orr_client_park(node, client)) {
+        orr_quiesce_park(node, client)) {
         return;
     }
     orr_cluster_trace_admin(context);

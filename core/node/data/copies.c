@@ -195,16 +195,22 @@ orr_copies_are_forgotten(const OrrNode *node)
 }
 
 bool
+orr_copies_has_our_data(const OrrNode *node, const OrrMember *mate)
+{
+    bool lags = node->era.kind->streams && !orr_member_is_primary(mate) &&
+                mate->offset < node->context.offset;
+
+    return mate != orr_node_self(node) && mate->offset > 0 && !lags &&
+           orr_member_counts(mate) && orr_member_answers(mate);
+}
+
+bool
 orr_copies_may_be_last(const OrrNode *node, OrrTime since_ns)
 {
     const OrrMember *self = orr_node_self(node);
 
     for (const OrrMember *mate = self->shard->mates; mate != NULL; mate = mate->next_mate) {
-        bool lags = node->era.kind->streams && !orr_member_is_primary(mate) &&
-                    mate->offset < node->context.offset;
-
-        if (mate != self && mate->offset > 0 && !lags && orr_member_counts(mate) &&
-            orr_member_answers(mate) && mate->probe.answered >= since_ns) {
+        if (orr_copies_has_our_data(node, mate) && mate->probe.answered >= since_ns) {
             return false;
         }
     }

@@ -34,6 +34,8 @@ bool orr_copies_is_last_member(const OrrMember *member);
 /* True if this node is the last member, or this step has brought the tombstones of all others.
  * Under raft, a forgotten node gets no more entries, so its table still has these members. */
 bool orr_copies_are_forgotten(const OrrNode *node);
+/* True for another member that answers, and is not known to lack data of this replica. */
+bool orr_copies_has_our_data(const OrrNode *node, const OrrMember *mate);
 /* True if this node is a replica, and no other member may have its keys. Only a member that has
  * answered a probe from `since_ns` or later counts as another copy. */
 bool orr_copies_may_be_last(const OrrNode *node, OrrTime since_ns);

@@ -1,5 +1,6 @@
 /* propose.c - the way of each type of proposal: to a request, to gossip, or to a refusal. */
 #include "membership/lease_length.h"
+#include "membership/tell.h"
 #include "node/base/proposals.h"
 #include "node/cluster/apply.h"
 #include "node/epoch_vote/kind.h"
@@ -109,6 +110,10 @@ request_forget(OrrNode *node, const OrrMapChange *change)
     if (member == NULL || !orr_member_is_primary(member) || member->shard->slot_count == 0) {
         request->entry.flags = ORR_MAP_ENTRY_NO_OWNER;
     }
+    if (member != NULL && orr_member_is_in_reach(member) && !orr_node_may_lose_data(node) &&
+        !orr_cluster_map_is_last_member(node->consensus->map, &member->id)) {
+        request->entry.flags |= ORR_MAP_ENTRY_NOT_LAST;
+    }
     request->entry.number = member != NULL ? member->incarnation : 0;
     request->entry.until_ms = MAX(node->context.cluster_ms, 0) + ban_ns / ORR_NS_PER_MS;
     if ((change->flags & ORR_MAP_LOST) != 0 && node->consensus->phase == ORR_PHASE_LOG) {
@@ -164,6 +169,9 @@ request_change(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
     case ORR_MAP_REPLICATE:
         request = orr_log_request_add(node, ORR_MAP_ENTRY_REPLICATE);
         request->entry.subject = change->member.shard;
+        if (orr_keyspace_count(node->keyspace) > 0 && !orr_node_may_lose_data(node)) {
+            request->entry.flags = ORR_MAP_ENTRY_NOT_LAST;
+        }
         break;
     case ORR_MAP_MOVE_OPEN:
         request = orr_log_request_add(node, ORR_MAP_ENTRY_MOVE_OPEN);

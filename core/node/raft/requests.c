@@ -15,6 +15,9 @@
 #define WAIT_PAUSE (10 * ORR_NS_PER_MS) /* between two looks at a fence or a consent */
 #define ERROR_NO_QUORUM                                                                        \
     "NOQUORUM This node has not reached the Raft leader; nothing has changed"
+#define ERROR_OTHER_ROLE                                                                       \
+    "ERR The cluster did not agree: the node has just become a primary with slots, or the "    \
+    "last member of its shard. Check CLUSTER NODES before you try again"
 #define ERROR_VOTER_NEEDED                                                                     \
     "TRYAGAIN The node is a voter without which no majority is left. Its vote is being moved"
 
@@ -355,6 +358,10 @@ on_verdict(OrrNode *node, OrrLogRequest *request, OrrMapEntryVerdict verdict, Or
         request->fenced = self->entry.subject;
     } else if (verdict == ORR_MAP_ENTRY_VOTER_NEEDED) {
         postpone(node, request, MIN(orr_heartbeat_ns(&node->context), BID_AGAIN_MAX));
+    } else if (verdict == ORR_MAP_ENTRY_OUTDATED &&
+               (self->entry.type == ORR_MAP_ENTRY_FORGET ||
+                self->entry.type == ORR_MAP_ENTRY_REPLICATE)) {
+        orr_log_request_end(node, request, ERROR_OTHER_ROLE);
     } else if (self->entry.type != ORR_MAP_ENTRY_PLAN ||
                (accepted && node->rebalance->plan->state != ORR_REBALANCE_STARTING)) {
         accepted = accepted && apply_at_proposer(node, request, out);

@@ -384,7 +384,56 @@ test_only_a_settled_primary_shortens_leases(void)
     T_EQ(orr_cluster_map_lease_ms(copy, shard_of(copy, 2)), 2000);
 }
 
+/* Of the two members of shard 1, the one whose entry comes second stays. */
+static void
+test_last_member_stays(void)
+{
+    for (unsigned first = 0; first < 2; first++) {
+        g_autoptr(OrrClusterMap) map = three_members();
+        OrrMapEntry entries[] = {entry_of(map, 2, ORR_MAP_ENTRY_FORGET),
+                                 entry_of(map, 3, ORR_MAP_ENTRY_REPLICATE)};
+
+        entries[0].subject = id_of(1);
+        entries[1].subject = id_of(2);
+        entries[0].flags = entries[1].flags = ORR_MAP_ENTRY_NOT_LAST;
+        T_EQ(apply(map, entries[first]), ORR_MAP_ENTRY_ACCEPTED);
+        T_EQ(apply(map, entries[!first]), ORR_MAP_ENTRY_OUTDATED);
+
+        entries[!first].flags = 0;
+        entries[!first].ticket++;
+        T_EQ(apply(map, entries[!first]), ORR_MAP_ENTRY_ACCEPTED);
+    }
+}
+
+/* The earlier formats lack the last fields of the table that follows the two shards. */
+static void
+test_each_format_is_read(void)
+{
+    const guint table = 17 + 3 * (2 * ORR_ID_SIZE + 18) + 4 + 2 * (3 * ORR_ID_SIZE + 43);
+    static const guint widths[] = {0, 4, 12};
+    g_autoptr(OrrClusterMap) map = three_members();
+
+    T_EQ(change_lease(map, 1, 9000), ORR_MAP_ENTRY_ACCEPTED);
+    T_EQ(apply(map, entry_of(map, 1, ORR_MAP_ENTRY_BUMP)), ORR_MAP_ENTRY_ACCEPTED);
+    for (uint8_t format = 1; format <= 3; format++) {
+        g_autoptr(OrrClusterMap) copy = orr_cluster_map_new();
+        g_autoptr(GByteArray) bytes = g_byte_array_new();
+        guint width = widths[format - 1];
+
+        orr_cluster_map_encode(map, bytes);
+        bytes->data[0] = format;
+        g_byte_array_remove_range(bytes, table + 12 + width, 12 - width);
+        g_byte_array_remove_range(bytes, table + width, 12 - width);
+        T_REQUIRE(orr_cluster_map_decode(copy, orr_bytes(bytes->data, bytes->len)));
+        T_TRUE(owns_slot_0(copy, 1));
+        T_EQ(shard_of(copy, 1)->lease_ms, format >= 2 ? 9000 : 0);
+        T_EQ(shard_of(copy, 1)->bumped_from, format == 3 ? 1 : 0);
+    }
+}
+
 static const Test tests[] = {
+    TEST(test_last_member_stays),
+    TEST(test_each_format_is_read),
     TEST(test_only_a_settled_primary_shortens_leases),
     TEST(test_tickets_count_once),
     TEST(test_join_voids_the_previous_process),

@@ -1,0 +1,31 @@
+# One operator forgets a primary while another sends its only replica to another shard.
+#
+# Source: a directed trial.
+#
+# Shows: each member counted on the copy of the other.
+#
+# Must hold: one command is refused, or the last member lists its keys.
+
+scenario: replica leaves while its primary is forgotten
+version: 1
+source: a directed trial
+shows: each member counted on the copy of the other
+holds: one command is refused, or the last member lists its keys
+seed: 1
+run: 9s
+cluster:
+  nodes: n1..n5
+  shards: {a: n1 n2, b: n3, c: n4, d: n5}
+  settings: {node-timeout: 1s}
+network:
+  default: latency uniform 1ms 30ms
+workload:
+  - log: clients 1  rate 30/s  keys unique  only shard a  mix set 1  until 1s
+timeline:
+  - 2s: forget n1 on n3
+  - 2.06s: admin n2 CLUSTER REPLICATE n4
+  - 5s: stop forgotten nodes
+  - 6s: adopt orphaned slots on n3
+finally:
+  - every lost write is in the ledger
+  - all slots served
