@@ -11,12 +11,12 @@ version: 1
 source: a directed trial
 shows: each member counted on the copy of the other
 holds: one command is refused, or the last member lists its keys
-seed: 1
+seed: 74
 run: 9s
 cluster:
   nodes: n1..n5
   shards: {a: n1 n2, b: n3, c: n4, d: n5}
-  settings: {node-timeout: 1s}
+  settings: {node-timeout: 1s, coordination: raft}
 network:
   default: latency uniform 1ms 30ms
 workload:

@@ -16,7 +16,7 @@ run: 9s
 cluster:
   nodes: n1..n5
   shards: {a: n1 n2, b: n3, c: n4, d: n5}
-  settings: {node-timeout: 1s}
+  settings: {node-timeout: 1s, coordination: raft}
 network:
   default: latency uniform 1ms 30ms
 workload:

@@ -279,11 +279,15 @@ draw(SimDraw *self, const SimDraft *file, const SimOverrides *sets)
     }
     sim_draw_targets(self);
     if (file == NULL) {
+        sim_draw_thin_shard(self);
         sim_draw_odd_nodes(self);
     }
     sim_draw_fleets(self);
     if (!parse(self, NULL)) {
         return false;
+    }
+    if ((self->traits & HUNT_FEW_VOTERS) != 0) {
+        self->traits &= ~HUNT_MANY_VOTERS;
     }
     sim_draw_timeline(self);
     finish(self);

@@ -46,6 +46,7 @@ typedef struct SimDraw {
     unsigned settle_ms;
     unsigned alone_ms;  /* No operator acts for this long, before `settle_ms` and after it. */
     unsigned closed_ms; /* The operators have given their last commands by then. */
+    OrrSlotRange busy;  /* The fleets keep their keys in these slots. */
 } SimDraw;
 
 static inline bool
@@ -77,6 +78,8 @@ uint64_t sim_draw_traits_of(const SimScenario *scenario);
 
 /* draw_targets.c */
 void sim_draw_targets(SimDraw *self);
+/* In one run of five, the moves give a shard its first slots, or take its last ones. */
+void sim_draw_thin_shard(SimDraw *self);
 /* Points the lists `{shard}`, `{member}`, `{primary}` and `{replica}` at a shard. */
 void sim_draw_aim_at(SimDraw *self, unsigned shard);
 /* Lets `{replica}` name one node of that shard, which is a replica at the start if it has any.

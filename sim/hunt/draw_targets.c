@@ -83,6 +83,7 @@ add_slots(SimDraw *self)
     unsigned last =
         first - 1 + ((self->traits & HUNT_SMALL) != 0 ? SMALL_BUSY_SLOTS : BUSY_SLOTS);
 
+    self->busy = (OrrSlotRange){(uint16_t)first, (uint16_t)last};
     sim_templates_add(lists, "busy-slots", "%u..%u", first, last);
     sim_templates_add(lists, "busy-range", "%u {%u|%u}", first, first, last);
     sim_templates_add(lists, "few-slots", "%u..{%u|%u|%u}", first, first + 3,
@@ -206,6 +207,49 @@ sim_draw_targets(SimDraw *self)
     /* A plan would try a full target for an hour. */
     sim_templates_add(lists, "plan", "{strategy}%s",
                       (self->traits & HUNT_MAXMEMORY) != 0 ? " retries 2" : "{||| retries 2}");
+}
+
+static void
+deal(SimDraw *self, unsigned shard, unsigned first, unsigned end)
+{
+    SimDraft *slots = sim_draw_section(self->draft, "cluster.slots", CONFIG_NODE_MAP);
+    const char *name = self->cluster->shards[shard].name;
+    const SimDraft *before = sim_draft_find(slots, name);
+    g_autofree char *text =
+        g_strdup_printf("%s %u..%u", before != NULL ? before->text : "", first, end - 1);
+
+    if (first < end) {
+        sim_draft_set(slots, name, g_strchug(text));
+    }
+}
+
+void
+sim_draw_thin_shard(SimDraw *self)
+{
+    const SimScenario *cluster = self->cluster;
+    unsigned count = cluster->shard_count;
+    unsigned choice = sim_templates_below(&self->templates, 10);
+    bool is_empty = choice == 0;
+    const SimShardSpec *thin = &cluster->shards[is_empty ? self->away : self->home];
+
+    if (count < 2 || choice > 1) {
+        return;
+    }
+    for (unsigned i = 0; i < count; i++) {
+        unsigned first = (i * ORR_SLOT_COUNT + count / 2) / count;
+        unsigned end = ((i + 1) * ORR_SLOT_COUNT + count / 2) / count;
+
+        if (&cluster->shards[i] != thin || is_empty) {
+            deal(self, &cluster->shards[i] == thin ? self->home : i, first, end);
+        } else {
+            deal(self, self->away, first, self->busy.first);
+            deal(self, i, self->busy.first, self->busy.last + 1u);
+            deal(self, self->away, self->busy.last + 1u, end);
+        }
+    }
+    sim_templates_set(&self->templates, "thin", cluster->nodes[thin->primary].name);
+    self->traits |= HUNT_THIN_SHARD;
+    self->traits |= count < 4 && (self->traits & HUNT_ALL_VOTE) == 0 ? HUNT_FEW_VOTERS : 0;
 }
 
 void

@@ -83,6 +83,7 @@
 #define HUNT_NEW_KEYS                                                                          \
     HUNT_TRAIT(61)               /* The fleet `log` of a routine run writes each key once. */
 #define HUNT_GONE HUNT_TRAIT(62) /* A node is stopped for good, and its ledger with it. */
+#define HUNT_THIN_SHARD HUNT_TRAIT(63) /* A shard has no slots, or only the busy ones. */
 
 typedef struct SimHuntRow {
     unsigned weight; /* A row without a weight ends the table. */

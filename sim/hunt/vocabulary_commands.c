@@ -219,6 +219,10 @@ static const SimHuntRow plans[] = {
 #define ADD_SLOT "admin primaries CLUSTER ADDSLOTS {one-slot}"
 
 static const SimHuntRow key_moves[] = {
+    {10, "migrate slots {busy-slots} from {source} to {target}", HUNT_THIN_SHARD, 0,
+     HUNT_KEY_MOVES, "{again}"},
+    {3, "admin {thin} CLUSTER REPLICATE {any-member}", HUNT_THIN_SHARD, 0,
+     HUNT_CHANGES_SHARD | HUNT_REMOVED, NULL},
     {10, "migrate slots {few-slots} from {source} to {target}", HUNT_SHARDS, 0, HUNT_KEY_MOVES,
      NULL},
     {3, "migrate slots {few-slots} from {source} to {target}" FOR, HUNT_SHARDS, 0,

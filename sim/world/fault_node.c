@@ -549,9 +549,12 @@ shard_of(SimWorld *world, SimStrike *strike, SimPart part)
 {
     const SimTarget *target = sim_sentence_target(strike->command, part);
     SimSet *nodes = sim_target_nodes(world, target, &strike->rng, NULL);
-    uint32_t shard =
-        nodes->len == 0 ? SIM_NONE : world->hosts[sim_set_at(nodes, 0)].spec->shard;
+    SimHost *host = nodes->len == 0 ? NULL : &world->hosts[sim_set_at(nodes, 0)];
+    uint32_t shard = host == NULL ? SIM_NONE : host->spec->shard;
 
+    if (shard == SIM_NONE && host != NULL && host->spec->spare && sim_host_view(host) != NULL) {
+        shard = sim_roster_index(world->names, SIM_ROSTER_SHARD, &sim_host_view(host)->shard);
+    }
     sim_set_free(part == SIM_PART_WHOM ? sim_strike_note_whom(strike, nodes) : nodes);
     return shard;
 }

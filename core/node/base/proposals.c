@@ -254,7 +254,8 @@ orr_proposals_settle(OrrNode *node, OrrEffects *out)
 
         if (node->now.mono_ns < own->until) {
             i++;
-        } else if (changes_owners(&own->change)) { /* its slots stay held */
+        } else if (changes_owners(&own->change) || own->change.type == ORR_MAP_REPLICATE) {
+            /* The slots stay held, and a primary that leaves stays fenced. */
             own->until = ORR_NEVER;
             own->receipt = ORR_NO_MAP_RECEIPT;
             tell(node, receipt, &own->change, ORR_ERROR_MAP_UNDECIDED);

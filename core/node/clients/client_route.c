@@ -41,6 +41,7 @@ reply_fenced(OrrNode *node, uint32_t flags)
         orr_reply_error(node->reply, "LOADING This node compares its data with the others");
         break;
     case ORR_FENCE_PAUSED:
+    case ORR_FENCE_LEAVING:
         orr_reply_error(node->reply, "TRYAGAIN This node hands its slots over to a replica");
         break;
     case ORR_FENCE_NONE:

@@ -83,7 +83,8 @@ pass_on_writes(OrrNode *node)
 OrrQuiescence
 orr_quiesce_self(OrrNode *node)
 {
-    if (node->role.forgotten || orr_node_self(node)->shard->slot_count == 0) {
+    if (node->role.forgotten ||
+        (orr_node_self(node)->shard->slot_count == 0 && !node->context.moves_keys)) {
         return ORR_QUIESCE_DONE;
     }
     if (!node->era.kind->merges && !orr_node_is_primary(node)) {
@@ -147,7 +148,8 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
         answer = ORR_QUIESCE_UNDER_WAY;
     }
     if (ORR_PLANTED(&node->config.settings, FORGET_AT_ONCE) ||
-        member->role == ORR_ROLE_WITNESS || member->shard->slot_count == 0 ||
+        member->role == ORR_ROLE_WITNESS ||
+        (member->shard->slot_count == 0 && orr_copies_is_last_member(member)) ||
         !orr_member_is_in_reach(member) || (member->capabilities & ORR_CAN_QUIESCE) == 0 ||
         !waits_or_refuses(context, answer)) {
         return false;
@@ -183,7 +185,8 @@ is_needed_by_orphans(const OrrNode *node, const OrrMove *request)
     bool has_primary = (request->flags & ORR_QUIESCE_HAS_PRIMARY) != 0 &&
                        orr_members_primary_of(node->context.members, self->shard) != NULL;
 
-    return !has_primary && node->era.kind->streams && !orr_copies_is_last_member(self) &&
+    return !has_primary && (self->shard->slot_count > 0 || node->context.moves_keys) &&
+           node->era.kind->streams && !orr_copies_is_last_member(self) &&
            orr_copies_may_be_last(node, 0);
 }
 

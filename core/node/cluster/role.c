@@ -23,6 +23,7 @@ static const char *const FENCE_NAMES[] = {
     [ORR_FENCE_PAUSED] = "hands over",
     [ORR_FENCE_RENEWING] = "is renewing its lease",
     [ORR_FENCE_COLLISION] = "another primary claims the same epoch",
+    [ORR_FENCE_LEAVING] = "is about to change its shard",
     [ORR_FENCE_FORGOTTEN] = "forgotten by the cluster",
 };
 
@@ -35,8 +36,8 @@ orr_fence_name(OrrFence fence)
 bool
 orr_fence_is_short(OrrFence fence)
 {
-    return fence == ORR_FENCE_PAUSED || fence == ORR_FENCE_BOOTING ||
-           fence == ORR_FENCE_RENEWING;
+    return fence == ORR_FENCE_PAUSED || fence == ORR_FENCE_LEAVING ||
+           fence == ORR_FENCE_BOOTING || fence == ORR_FENCE_RENEWING;
 }
 
 /* The planted bug: a node told by its configuration to copy itself does so. */
@@ -306,6 +307,9 @@ fence_at(OrrNode *node, OrrTime now_ns)
     }
     if (node->role.forgotten) {
         return ORR_FENCE_FORGOTTEN;
+    }
+    if (node->proposals.undecided->len > 0 && orr_map_is_undecided(node, ORR_MAP_REPLICATE)) {
+        return ORR_FENCE_LEAVING;
     }
     if (node->role.behind) {
         return ORR_FENCE_BEHIND;

@@ -19,6 +19,7 @@ typedef enum OrrFence {
     ORR_FENCE_RENEWING,  /* asks for its lease in the epoch that it took just now */
     ORR_FENCE_COLLISION, /* a twin claims the same epoch */
     ORR_FENCE_FORGOTTEN,
+    ORR_FENCE_LEAVING, /* Its CLUSTER REPLICATE is undecided, so it must stay empty. */
 } OrrFence;
 
 const char *orr_fence_name(OrrFence fence);

@@ -116,7 +116,7 @@ read_target(OrrCommandContext *context, OrrMigrate *wish)
 }
 
 static const OrrMember *
-find_member(OrrCommandContext *context, const OrrMigrate *wish)
+find_member(OrrCommandContext *context, const OrrMigrate *wish, bool is_forgotten)
 {
     const OrrMembers *members = orr_command_node(context)->context.members;
     OrrAddress address;
@@ -128,7 +128,7 @@ find_member(OrrCommandContext *context, const OrrMigrate *wish)
         const OrrMember *member = members->list[i];
 
         if ((member->address.port == wish->port || member->tls_port == wish->port) &&
-            orr_member_counts(member) &&
+            orr_member_counts(member) != is_forgotten &&
             memcmp(member->address.ip, address.ip, sizeof address.ip) == 0) {
             return member;
         }
@@ -278,6 +278,13 @@ may_go_away(OrrCommandContext *context, const OrrMigrate *wish)
                                         "migrate-outside is off");
         return false;
     }
+    if (orr_command_node(context)->context.moves_keys &&
+        find_member(context, wish, true) != NULL) {
+        orr_reply_error(context->reply,
+                        "ERR The target has been forgotten. Go on with its successor, or close "
+                        "the open slots with CLUSTER SETSLOT STABLE");
+        return false;
+    }
     for (size_t i = 0; orr_hashes_are_spread(context) && i < wish->key_count; i++) {
         if (orr_keyspace_get(context->keyspace, orr_slot_of_key(wish->keys[i]), wish->keys[i],
                              context->wall_ms, &value) != ORR_OK ||
@@ -310,7 +317,7 @@ run_migrate(OrrCommandContext *context)
         orr_reply_error(context->reply, ORR_ERROR_MIGRATE_IO);
         return;
     }
-    wish.target = find_member(context, &wish);
+    wish.target = find_member(context, &wish, false);
     if (wish.target != NULL ? member_takes(context, &wish) : may_go_away(context, &wish)) {
         begin(context, &wish);
     }

@@ -374,7 +374,10 @@ on_verdict(OrrNode *node, OrrLogRequest *request, OrrMapEntryVerdict verdict, Or
 static OrrTime
 end_of(const OrrLogRequest *request)
 {
-    return request->sent && request->parts->len > 0 ? ORR_NEVER : request->until;
+    return request->sent &&
+                   (request->parts->len > 0 || request->entry.type == ORR_MAP_ENTRY_REPLICATE)
+               ? ORR_NEVER
+               : request->until;
 }
 
 static OrrLogRequest *

@@ -180,6 +180,13 @@ orr_move_primary(const OrrNode *node, const OrrId *shard_id)
     return primary != NULL && primary->state == ORR_MEMBER_ALIVE ? primary : NULL;
 }
 
+bool
+orr_move_shard_has_ended(const OrrNode *node, const OrrId *shard)
+{
+    return orr_move_primary(node, shard) == NULL &&
+           orr_slotmap_count(node->context.slotmap, shard) == 0;
+}
+
 void
 orr_move_send(OrrNode *node, const OrrAddress *to, OrrMessageType type, const OrrMove *move,
               OrrEffects *out)
@@ -532,7 +539,11 @@ orr_node_moves_settle(OrrNode *node, OrrEffects *out)
 {
     OrrMoves *moves = node->moves;
 
-    node->context.moves_keys = moves->open->len > 0;
+    /* Only a primary ends a move of ranges, so one that has left must be replaced. */
+    node->context.moves_keys =
+        moves->open->len > 0 ||
+        (node->transit.holds != NULL &&
+         orr_members_primary_of(node->context.members, orr_node_self(node)->shard) == NULL);
     follow_role(node, out);
     orr_missed_settle(node, out);
     sync_for_primary(node, out);

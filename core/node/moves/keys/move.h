@@ -352,6 +352,8 @@ void orr_open_wait(OrrNode *node, OrrReceipt receipt, uint16_t slot, uint64_t nu
 void orr_open_answer(OrrNode *node, uint16_t slot, const char *error);
 /* The primary of a shard, as far as it is known and alive; or NULL. */
 OrrMember *orr_move_primary(const OrrNode *node, const OrrId *shard);
+/* True if the shard has neither a living primary nor a slot. */
+bool orr_move_shard_has_ended(const OrrNode *node, const OrrId *shard);
 void orr_move_send(OrrNode *node, const OrrAddress *to, OrrMessageType type,
                    const OrrMove *move, OrrEffects *out);
 /* The name of an object as bytes: a key of the tables above; the caller unrefs. */

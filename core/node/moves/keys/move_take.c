@@ -122,9 +122,11 @@ ask_giver(OrrNode *node, OrrOpenSlot *open, OrrEffects *out)
     OrrSlotView view = orr_slotmap_get(node->context.slotmap, open->slot);
     OrrMove move = {.slot = open->slot, .version = view.version, .flags = ORR_TAKE_GIVEN};
 
-    if (is_surely_dead(node, &open->peer)) {
-        orr_given_note(node, open,
-                       orr_members_shard(node->context.members, &open->peer)->epoch);
+    /* A shard that has given its last slot away elects no primary that could answer. */
+    if (is_surely_dead(node, &open->peer) || orr_move_shard_has_ended(node, &open->peer)) {
+        const OrrShard *giver = orr_members_shard(node->context.members, &open->peer);
+
+        orr_given_note(node, open, giver != NULL ? giver->epoch : 0);
     } else {
         ask(node, &open->peer, &move, out);
     }

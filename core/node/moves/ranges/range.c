@@ -320,8 +320,8 @@ orr_range_peer_is_gone(const OrrNode *node, const OrrRangeMove *move, uint64_t e
 bool
 orr_range_peer_is_lost(const OrrNode *node, const OrrRangeMove *move)
 {
-    return orr_move_primary(node, &move->shard) == NULL &&
-           (orr_slotmap_count(node->context.slotmap, &move->shard) == 0 ||
+    return orr_move_shard_has_ended(node, &move->shard) ||
+           (orr_move_primary(node, &move->shard) == NULL &&
             orr_node_shard_is_dead(node, &move->shard));
 }
 
