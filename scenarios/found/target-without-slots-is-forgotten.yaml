@@ -26,7 +26,7 @@ timeline:
   - 2.0000s: expect n1 answers MSET {b}K1 v1 {b}K2 v2
   - 3.0000s: migrate slots 3300..3301 from n1 to n7
   - 3.0420s: admin n5 CLUSTER FORGET n7
-  - 19.9800s: stop n7
+  - 19s: stop forgotten nodes
 always:
   - at most one node serves writes of a slot
 finally:
