@@ -606,6 +606,11 @@ draw_joint_departure(Timeline *self)
         sim_templates_expand(&draw->templates, "{leavers} {leaver-mate}");
     g_auto(GStrv) each = g_strsplit(members, " ", -1);
 
+    if (sim_templates_chance(&draw->templates, 50)) {
+        g_autofree char *failover = g_strdup_printf("admin %s CLUSTER FAILOVER", each[0]);
+
+        add_lines(self, failover, 2 * FIRST_MS - draw_span_ms(draw, 100), NULL);
+    }
     for (char **member = each; *member != NULL; member++) {
         draw_command(self, HUNT_JOINT_DEPARTURE, *member,
                      2 * FIRST_MS + draw_span_ms(draw, 200), 0, NULL);

@@ -123,6 +123,8 @@ static const SimHuntRow failovers[] = {
 static const SimHuntRow overrides[] = {
     {2, "failover {replica} takeover", HUNT_REPLICAS, 0, HUNT_TAKEOVER | HUNT_FORCED, NULL},
     {3, "{bump-epoch {node}|admin {{node}|{primary}} CLUSTER BUMPEPOCH}", 0, 0, 0, NULL},
+    {1, "admin {leaver} CLUSTER FAILOVER; admin {leaver} CLUSTER REPLICATE {any-member}",
+     HUNT_REPLICAS, 0, HUNT_REMOVED | HUNT_CHANGES_SHARD, NULL},
     {1, "admin {replica} CLUSTER REPLICATE {any-member}", HUNT_REPLICAS, 0,
      HUNT_REMOVED | HUNT_CHANGES_SHARD, NULL},
     {0},

@@ -203,6 +203,14 @@ withdraw(EpochVote *self, OrrEffects *out)
     }
 }
 
+static void
+cancel(EpochVote *self, OrrEffects *out)
+{
+    withdraw(self, out);
+    self->flags = 0;
+    move(self, IDLE);
+}
+
 /* Gives the epoch up, and tries the next after a while that grows with each loss. */
 static void
 try_again(EpochVote *self, OrrTime now_ns, OrrTime at_least, OrrEffects *out)
@@ -279,9 +287,7 @@ stand(EpochVote *self, OrrNow now, OrrEffects *out)
     }
     if ((self->flags & ORR_VOTE_CONSENT) == 0 &&
         orr_primary_with_other_voters(context) != NULL) {
-        withdraw(self, out);
-        self->flags = 0;
-        move(self, IDLE);
+        cancel(self, out);
         return;
     }
     self->epoch = ++context->current_epoch;
@@ -489,6 +495,16 @@ take(EpochVote *self, OrrNow now, OrrEffects *out)
 
 /* Doors */
 
+/* The votes and the wish for one shard must not make this node the primary of another. */
+static void
+follow_shard(EpochVote *self, OrrEffects *out)
+{
+    if (!orr_id_equal(&self->shard, &self->base.context->members->self->shard->id)) {
+        cancel(self, out);
+        self->shard = self->base.context->members->self->shard->id;
+    }
+}
+
 static void
 on_changed(EpochVote *self, OrrNow now, OrrEffects *out)
 {
@@ -503,9 +519,7 @@ on_changed(EpochVote *self, OrrNow now, OrrEffects *out)
         if (context->members->self->shard->epoch == self->wished_in) {
             return; /* an administrator asked: the primary's state does not matter */
         }
-        withdraw(self, out); /* there is another primary, whom nobody asked to go */
-        self->flags = 0;
-        move(self, IDLE);
+        cancel(self, out); /* there is another primary, whom nobody asked to go */
     }
     if (standing != self->standing) {
         self->standing = standing;
@@ -546,6 +560,7 @@ epoch_vote_step(OrrElection *election, OrrNow now, const OrrElectionInput *input
 {
     EpochVote *self = (EpochVote *)election;
 
+    follow_shard(self, out);
     switch (input->type) {
     case ORR_ELECTION_CHANGED:
         on_changed(self, now, out);
@@ -588,9 +603,7 @@ on_expired(EpochVote *self, OrrNow now, OrrEffects *out)
     trace.epoch = self->epoch;
     orr_context_trace(context, out, &trace);
     if (self->flags != 0) {
-        withdraw(self, out);
-        self->flags = 0;
-        move(self, IDLE);
+        cancel(self, out);
         return; /* an administrator's wish is not repeated */
     }
     if (orr_candidates_collide(context->settings)) {
@@ -604,6 +617,7 @@ epoch_vote_time(OrrElection *election, OrrNow now, OrrEffects *out)
 {
     EpochVote *self = (EpochVote *)election;
 
+    follow_shard(self, out);
     if (now.mono_ns >= self->leases.hurry_at) {
         orr_leases_time(&self->leases, now.mono_ns, out);
     }

@@ -42,6 +42,7 @@ typedef struct EpochVote {
     uint64_t epoch;     /* asked for */
     uint64_t withdrawn; /* the last that was given up: a vote for it comes too late */
     uint8_t flags;      /* of a wish: an administrator's, or the primary's own */
+    OrrId shard;        /* The attempt is for this shard. */
     uint64_t wished_in; /* the shard's epoch then: a wish is about the primary of that epoch */
     bool passed_on;     /* the voters were asked to have the owner yield, in this epoch */
     bool outdone;       /* a voter knows of newer data, in this epoch */

@@ -7,6 +7,8 @@
 #include "node/moves/keys/move.h"
 #include "node/moves/ranges/ranges.h"
 
+#define ERROR_CHANGES_SHARD "TRYAGAIN This node is about to change its shard"
+
 static bool
 redirect_to_shard(OrrNode *node, const OrrClient *client, const char *word, uint16_t slot,
                   const OrrId *shard_id)
@@ -40,8 +42,10 @@ reply_fenced(OrrNode *node, uint32_t flags)
     case ORR_FENCE_BOOTING:
         orr_reply_error(node->reply, "LOADING This node compares its data with the others");
         break;
-    case ORR_FENCE_PAUSED:
     case ORR_FENCE_LEAVING:
+        orr_reply_error(node->reply, ERROR_CHANGES_SHARD);
+        break;
+    case ORR_FENCE_PAUSED:
         orr_reply_error(node->reply, "TRYAGAIN This node hands its slots over to a replica");
         break;
     case ORR_FENCE_NONE:
@@ -237,6 +241,25 @@ waits_for_rivals(OrrNode *node, const OrrCommandContext *context, uint16_t numbe
                  "confirmed that. If it is gone, run CLUSTER FORGET");
 }
 
+/* This node has proposed to give up the slot or its shard. The result is as above. */
+static bool
+waits_for_decision(OrrNode *node, const OrrCommandContext *context, uint16_t number)
+{
+    bool writes;
+
+    if (node->proposals.undecided->len == 0) {
+        return false;
+    }
+    writes =
+        (orr_transaction_flags(context->client, context->command) & ORR_COMMAND_WRITE) != 0;
+    if (writes && orr_map_is_undecided(node, ORR_MAP_REPLICATE)) {
+        return !park(node, context, ERROR_CHANGES_SHARD);
+    }
+    return (writes || node->era.writes == ORR_WRITES_AS_PRIMARY) &&
+           orr_map_holds(node, (OrrSlotRange){number, number}) &&
+           !park(node, context, "TRYAGAIN The owner of the slot is being decided");
+}
+
 /* The slot is this shard's, and this node is its primary. */
 static bool
 may_run_as_owner(OrrNode *node, const OrrCommandContext *context, const OrrSlotView *slot,
@@ -257,11 +280,7 @@ may_run_as_owner(OrrNode *node, const OrrCommandContext *context, const OrrSlotV
     if (orr_node_awaits_heritage(node, slot)) {
         return park(node, context, "TRYAGAIN The slot has just come to this node");
     }
-    if (node->proposals.undecided->len > 0 &&
-        orr_map_holds(node, (OrrSlotRange){number, number})) {
-        return park(node, context, "TRYAGAIN The owner of the slot is being decided");
-    }
-    if (must_wait(node, context, number)) {
+    if (waits_for_decision(node, context, number) || must_wait(node, context, number)) {
         return false;
     }
     return slot->state != ORR_SLOT_MIGRATING ||
@@ -366,7 +385,8 @@ orr_route_slot(OrrNode *node, const OrrCommandContext *context, bool asking, uin
     }
     if (node->era.writes != ORR_WRITES_AS_PRIMARY) {
         return node->era.writes == ORR_WRITES_ALWAYS && orr_id_equal(&slot.shard, &own->id)
-                   ? !waits_for_rivals(node, context, number)
+                   ? !waits_for_rivals(node, context, number) &&
+                         !waits_for_decision(node, context, number)
                    : redirect_to_shard(node, client, "MOVED", number, &slot.shard);
     }
     if (node->config.settings.require_full_coverage && !node->slots.cluster_ok &&

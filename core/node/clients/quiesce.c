@@ -80,8 +80,17 @@ pass_on_writes(OrrNode *node)
     return lags ? ORR_QUIESCE_UNDER_WAY : ORR_QUIESCE_DONE;
 }
 
-OrrQuiescence
-orr_quiesce_self(OrrNode *node)
+/* The primary may have stepped aside for this node, and would wait for it in vain. */
+static bool
+is_taking_over(const OrrNode *node)
+{
+    return node->role.claim.pending || node->role.handover.waiting ||
+           (node->now.mono_ns < node->role.handover.bids_until &&
+            node->role.handover.bids_in == orr_node_self(node)->shard->epoch);
+}
+
+static OrrQuiescence
+prepare_to_leave(OrrNode *node)
 {
     if (node->role.forgotten ||
         (orr_node_self(node)->shard->slot_count == 0 && !node->context.moves_keys)) {
@@ -96,6 +105,14 @@ orr_quiesce_self(OrrNode *node)
     node->leaving.quiesced_until = node->now.mono_ns + orr_client_park_ns(node);
     orr_clients_pause(node, node->leaving.quiesced_until, true);
     return pass_on_writes(node);
+}
+
+OrrQuiescence
+orr_quiesce_self(OrrNode *node)
+{
+    OrrQuiescence result = prepare_to_leave(node);
+
+    return result == ORR_QUIESCE_DONE && is_taking_over(node) ? ORR_QUIESCE_UNDER_WAY : result;
 }
 
 void

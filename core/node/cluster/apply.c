@@ -50,6 +50,9 @@ replicate(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
         return orr_members_merge_member(node->context.members, node->now.mono_ns, record);
     }
     orr_node_list_replaced_writes(node, out);
+    node->role.handover.waiting = false;
+    node->role.handover.bids_until = 0;
+    node->role.has_changed_shard = true;
     orr_members_set_self(node->context.members, self->incarnation + 1, &self->address,
                          &record->shard);
     orr_node_set_incarnation(node, self->incarnation, out);

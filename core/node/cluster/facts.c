@@ -204,12 +204,26 @@ orr_node_retell(OrrNode *node, const OrrFact *fact)
     }
 }
 
+static bool
+leaves_own_shard(const OrrNode *node, const OrrMemberRecord *record)
+{
+    const OrrShard *own = orr_node_self(node)->shard;
+
+    for (const OrrMember *mate = own->mates; mate != NULL; mate = mate->next_mate) {
+        if (orr_id_equal(&mate->id, &record->id)) {
+            return !orr_id_equal(&own->id, &record->shard);
+        }
+    }
+    return false;
+}
+
 static void
 take_member(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
 {
     OrrContext *context = &node->context;
     OrrMapChange news = {.type = ORR_MAP_MEMBER, .origin = ORR_MAP_HEARD, .member = *record};
     uint32_t forgotten = (uint32_t)context->members->count - context->members->counting;
+    bool leaves_shard = leaves_own_shard(node, record);
     OrrMerge merge = orr_map_hear(node, &news, out);
     OrrMember *member = orr_members_find(context->members, &record->id);
     OrrFact fact;
@@ -253,6 +267,9 @@ take_member(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
     if (context->members->count - context->members->counting < forgotten &&
         orr_member_counts(member) && merge != ORR_MERGE_ADDED) {
         orr_node_trace(node, ORR_TRACE_MEMBER_ADDED, &record->id, NULL, out); /* once more */
+    }
+    if (leaves_shard) { /* After a restart, this node must not count on that copy. */
+        node->saved.members_at = node->now.mono_ns;
     }
     fact = orr_member_fact(member, node->now.mono_ns);
     orr_node_retell(node, &fact);

@@ -31,6 +31,8 @@ stand(OrrNode *node, uint8_t flags, OrrTime until, OrrEffects *out)
         .primary = {.way = ORR_PRIMARY_STAND, .vote_flags = flags, .until = until}};
 
     node->role.handover.waiting = false;
+    node->role.handover.bids_until = node->now.mono_ns + node->context.lease_length.own_ns;
+    node->role.handover.bids_in = orr_node_self(node)->shard->epoch;
     (void)orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, out);
 }
 

@@ -609,7 +609,7 @@ orr_node_forget_role(OrrNode *node, OrrEffects *out)
     node->role.claim.pending = false;
     node->context.claiming = false;
     node->role.ready = false;
-    node->role.has_led = false;
+    node->role.has_led = node->role.has_changed_shard = false;
     node->role.behind = false;
     node->role.forgotten = false;
     node->role.paused_until = 0;
@@ -655,7 +655,7 @@ orr_node_prepare_replicate(OrrNode *node, const OrrId *primary, OrrMapChange *ch
     if (target->shard == self->shard) {
         return ORR_EXISTS; /* who of a shard is primary is settled by election, not by a wish */
     }
-    if (!orr_node_may_leave_shard(node)) {
+    if (!orr_node_may_leave_shard(node) || node->role.claim.pending) {
         return ORR_REFUSED;
     }
     *change = (OrrMapChange){.type = ORR_MAP_REPLICATE,

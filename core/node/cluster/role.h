@@ -51,9 +51,10 @@ typedef struct OrrRoleState {
     OrrUnknownMoves unknown_moves; /* It lasts until a search begins: move_missed.c */
     /* A replica that is in sync after this time knows of its primary's search. */
     OrrTime search_known_at;
-    bool promoted;       /* since its boot it has won an epoch */
-    OrrTime promoted_at; /* when this process last went from replica to primary; or 0 */
-    bool has_led;        /* since its boot it has served, or has won an epoch */
+    bool promoted;          /* since its boot it has won an epoch */
+    OrrTime promoted_at;    /* when this process last went from replica to primary; or 0 */
+    bool has_led;           /* since its boot it has served, or has won an epoch */
+    bool has_changed_shard; /* This process has carried out a CLUSTER REPLICATE. */
     bool forgotten;
     bool was_excluded; /* It was forgotten for some time. lww clears this when it has acted. */
     /* From then on a peer's answer ends `forgotten`. It is 0 if that comes from the disk. */
@@ -83,7 +84,9 @@ typedef struct OrrRoleState {
         bool forced;     /* without an answer this node stands all the same */
         uint64_t offset; /* where the primary paused */
         OrrTime until;
-        OrrTime again_at; /* the primary is asked once more */
+        OrrTime again_at;   /* the primary is asked once more */
+        OrrTime bids_until; /* The election that followed may last until then, */
+        uint64_t bids_in;   /* unless the shard has left this epoch. */
     } handover;
     struct {            /* These values are from the moment at which it last stopped serving. */
         uint64_t epoch; /* of its data */

@@ -130,6 +130,13 @@ orr_cluster_replicate(OrrCommandContext *context)
         (keeps_last_copy(context) || orr_quiesce_before_replicate(context))) {
         return;
     }
+    if (member->shard != orr_node_self(node)->shard && node->role.claim.pending) {
+        if (!orr_quiesce_park(node, orr_command_client(context))) {
+            orr_reply_error(context->reply,
+                            "TRYAGAIN This node is storing a new epoch of its shard");
+        }
+        return;
+    }
     orr_cluster_trace_admin(context);
     status = orr_node_prepare_replicate(node, &member->id, &change, node->out);
     if (status == ORR_OK) {

@@ -350,7 +350,8 @@ orr_cluster_flushslots(OrrCommandContext *context)
     }
     while (orr_slotmap_next(node->context.slotmap, &cursor, ORR_SLOT_COUNT - 1, &part) ==
            ORR_OK) {
-        if (orr_id_equal(&part.shard, &own->id)) {
+        /* A replica has no slots of its own, and may be empty while its primary is not. */
+        if (orr_id_equal(&part.shard, &own->id) && orr_node_is_primary(node)) {
             delete_range(node, part.range, claims);
         }
     }

@@ -173,7 +173,8 @@ reaches_majority(const OrrNode *node)
 }
 
 /* An empty node replaces a primary that an operator has forgotten, if the other members of the
- * shard answer and are empty, too. */
+ * shard answer and are empty, too. A replica that has just been sent to the shard was meant to
+ * copy that primary. */
 static bool
 replaces_forgotten_primary(const OrrNode *node)
 {
@@ -185,7 +186,7 @@ replaces_forgotten_primary(const OrrNode *node)
             return false;
         }
     }
-    return node->context.offset == 0 &&
+    return node->context.offset == 0 && !node->role.has_changed_shard &&
            orr_cluster_map_member(node->consensus->map, &self->shard->primary) == NULL;
 }
 
