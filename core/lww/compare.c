@@ -158,7 +158,7 @@ typedef struct Fields {
 } Fields;
 
 static void
-sort_field(OrrLww *self, const Item *field, void *context)
+classify_field(OrrLww *self, const Item *field, void *context)
 {
     Fields *fields = context;
 
@@ -180,7 +180,7 @@ drop_seen_expiry(OrrLww *self, const Item *head, void *source)
     Fields fields = {0};
     Item again;
 
-    orr_lww_walk_fields(self, &head->name, sort_field, &fields);
+    orr_lww_walk_fields(self, &head->name, classify_field, &fields);
     if (((const Peer *)source)->has_evicted ? fields.has_old
                                             : fields.has_ours && !fields.has_theirs) {
         return;

@@ -38,6 +38,15 @@ set(OrrStateLog *log, uint8_t tag, const uint8_t *data, size_t size)
 }
 
 static void
+set_u64(OrrPersist *persist, uint8_t tag, uint64_t value)
+{
+    uint8_t text[8];
+
+    orr_store_u64(text, value);
+    set(persist->state, tag, text, sizeof text);
+}
+
+static void
 set_owner(OrrPersist *persist, const OrrLogOwner *owner)
 {
     uint8_t text[ORR_ID_SIZE + 4];
@@ -128,10 +137,7 @@ orr_persist_life(OrrPersist *persist, uint64_t incarnation, uint64_t boots)
 void
 orr_persist_epoch(OrrPersist *persist, uint64_t current_epoch)
 {
-    uint8_t text[8];
-
-    orr_store_u64(text, current_epoch);
-    set(persist->state, TAG_EPOCH, text, sizeof text);
+    set_u64(persist, TAG_EPOCH, current_epoch);
 }
 
 void
@@ -331,28 +337,19 @@ orr_persist_added(OrrPersist *persist, const OrrSlotSet *slots)
 void
 orr_persist_held(OrrPersist *persist, uint64_t held)
 {
-    uint8_t text[8];
-
-    orr_store_u64(text, held);
-    set(persist->state, TAG_HELD, text, sizeof text);
+    set_u64(persist, TAG_HELD, held);
 }
 
 void
 orr_persist_last_led(OrrPersist *persist, uint64_t epoch)
 {
-    uint8_t text[8];
-
-    orr_store_u64(text, epoch);
-    set(persist->state, TAG_LAST_LED, text, sizeof text);
+    set_u64(persist, TAG_LAST_LED, epoch);
 }
 
 void
 orr_persist_elected(OrrPersist *persist, uint64_t incarnation)
 {
-    uint8_t text[8];
-
-    orr_store_u64(text, incarnation);
-    set(persist->state, TAG_ELECTED, text, sizeof text);
+    set_u64(persist, TAG_ELECTED, incarnation);
 }
 
 void
@@ -416,10 +413,7 @@ orr_persist_follows_raft(OrrPersist *persist)
 void
 orr_persist_lease_length(OrrPersist *persist, uint64_t packed)
 {
-    uint8_t text[8];
-
-    orr_store_u64(text, packed);
-    set(persist->state, TAG_LEASE_LENGTH, text, sizeof text);
+    set_u64(persist, TAG_LEASE_LENGTH, packed);
 }
 
 void
