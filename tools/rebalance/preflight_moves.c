@@ -204,12 +204,14 @@ check_lww(Trials *self, SimServer *source, SimServer *target)
     bool at_source = runs_lww(self, source);
     bool at_target = runs_lww(self, target);
     const char *name = (at_source ? source : target)->name;
+    bool has_log =
+        (at_source || at_target) &&
+        sim_answer_info_number(call(self, source, "CLUSTER INFO"), "cluster_raft_applied") != 0;
 
-    if (!at_source && !at_target) {
+    if ((!at_source && !at_target) || source->trouble != NULL || target->trouble != NULL) {
         return;
     }
-    if (sim_answer_info_number(call(self, source, "CLUSTER INFO"), "cluster_raft_applied") ==
-        0) {
+    if (!has_log) {
         sim_preflight_refuse(
             self->check, SIM_TOPIC_NODES,
             "%s runs replication lww, with which slots move only under "
@@ -219,7 +221,7 @@ check_lww(Trials *self, SimServer *source, SimServer *target)
         sim_preflight_refuse(
             self->check, SIM_TOPIC_NODES,
             "%s runs replication lww, and %s does not. Give all members of both "
-            "shards the same setting",
+            "shards the same setting; if they have it, try again in a moment",
             name, (at_source ? target : source)->name);
     } else if (self->mover == &sim_mover_keys) {
         sim_preflight_refuse(

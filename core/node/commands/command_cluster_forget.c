@@ -194,6 +194,9 @@ orr_cluster_forget(OrrCommandContext *context)
         orr_reply_error(context->reply, "ERR I tried hard but I can't forget myself...");
     } else if (member->shard == orr_node_self(node)->shard && orr_member_is_primary(member)) {
         orr_reply_error(context->reply, "ERR Can't forget my master!");
+    } else if (node->role.forgotten) {
+        orr_reply_error(context->reply, "ERR Nothing was forgotten: this node has itself been "
+                                        "forgotten. Ask a member of the cluster");
     } else {
         forget(context, member);
     }

@@ -85,8 +85,7 @@ typedef struct OrrLwwInside {
     } agreed;
     uint64_t sync_op; /* not 0: messages wait until it has stored era, promise and agreement */
     bool has_listed;  /* orr_era_list_unshared_writes() has done its work. */
-    /* This is orr_lww_position() after a move has emptied the shard and deleted its keys. */
-    uint64_t drained_at;
+    bool is_drained;  /* A move has taken the last slots, and no others have begun to arrive. */
     uint64_t incarnation;     /* orr_lww_incarnation() at the last sync for a new one */
     uint64_t restamps_stored; /* OrrLwwView.restamped, as far as the disk has them */
 

@@ -182,9 +182,6 @@ clear_some(OrrNode *node, OrrRangeRound *round)
         node->frames.malformed++;
         round->cursor.done = true;
     }
-    if (orr_node_self(node)->shard->slot_count == 0) {
-        node->lww.inside->drained_at = orr_lww_position(node->lww.machine);
-    }
     node->transit.ranges->due = true;
     return false;
 }
@@ -518,6 +515,9 @@ settle(OrrNode *node, OrrRangeMove *move)
         move->round.roster != roster_of(node)) {
         begin(node, move);
     }
+    node->lww.inside->is_drained =
+        !move->view.imports && orr_node_self(node)->shard->slot_count == 0 &&
+        (node->lww.inside->is_drained || move->round.tasks == ONLY[CLEAR]);
     if (move->round.tasks != NULL) {
         (orr_node_is_primary(node) ? lead : follow)(node, move);
     }

@@ -344,13 +344,11 @@ list_item(void *context, const OrrLwwName *name, const OrrVersioned *value)
 static void
 list_unshared(OrrNode *node)
 {
-    uint64_t drained_at = node->lww.inside->drained_at;
     bool has_quiesced =
         node->leaving.has_passed_on &&
         node->now.mono_ns < MIN(node->leaving.quiesced_until, node->data.paused_until);
 
-    if (has_quiesced ||
-        (drained_at != 0 && drained_at == orr_lww_position(node->lww.machine))) {
+    if (has_quiesced || node->lww.inside->is_drained) {
         return;
     }
     if (node->role.forgotten && orr_copies_are_forgotten(node)) {
@@ -365,6 +363,7 @@ orr_era_list_unshared_writes(OrrNode *node)
 {
     OrrLwwInside *self = node->lww.inside;
 
+    self->is_drained &= orr_node_self(node)->shard->slot_count == 0;
     if (node->role.forgotten && !self->has_listed && self->started) {
         list_unshared(node);
     }
