@@ -252,7 +252,7 @@ waits_for_decision(OrrNode *node, const OrrCommandContext *context, uint16_t num
     }
     writes =
         (orr_transaction_flags(context->client, context->command) & ORR_COMMAND_WRITE) != 0;
-    if (writes && orr_map_is_undecided(node, ORR_MAP_REPLICATE)) {
+    if (writes && !orr_node_is_primary(node) && orr_map_is_undecided(node, ORR_MAP_REPLICATE)) {
         return !park(node, context, ERROR_CHANGES_SHARD);
     }
     return (writes || node->era.writes == ORR_WRITES_AS_PRIMARY) &&

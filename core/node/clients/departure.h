@@ -4,9 +4,8 @@
 
 #include "node/clients/client.h"
 
-/* QUIESCE and QUIESCED have these flags. */
-#define ORR_QUIESCE_ASKS_MATE 1u   /* The message is for orr_departure_on_message(). */
-#define ORR_QUIESCE_HAS_PRIMARY 2u /* The replica may go although its primary is silent. */
+/* QUIESCE and QUIESCED with this flag are for orr_departure_on_message(). */
+#define ORR_QUIESCE_ASKS_MATE 1u
 
 /* Asks whether the mate stays, and returns its answer so far: DONE if it does, IMPOSSIBLE if it
  * is leaving. From now on this node answers the same question with no, for a while. */

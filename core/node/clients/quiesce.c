@@ -70,7 +70,8 @@ pass_on_writes(OrrNode *node)
 
             has_holder |= can_store && sharing == ORR_SHARING_DONE;
             lags |= can_store && sharing == ORR_SHARING_UNDER_WAY;
-            is_absent |= !can_store || (!kind->merges && orr_departure_includes(node, mate));
+            is_absent |= !can_store || (kind->merges ? sharing == ORR_SHARING_IMPOSSIBLE
+                                                     : orr_departure_includes(node, mate));
         }
     }
     node->leaving.has_passed_on = kind->merges && has_holder && !lags;
@@ -157,15 +158,16 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
 {
     OrrNode *node = orr_command_node(context);
     OrrClient *client = orr_command_client(context);
-    const OrrMember *primary = orr_members_primary_of(node->context.members, member->shard);
+    bool may_write =
+        member->probe.merges || node->era.kind->merges || orr_member_is_primary(member);
+    bool is_orphan = orr_members_primary_of(node->context.members, member->shard) == NULL;
     bool has_answered = client->park_until != 0 && client->quiesced_in == client->park_until;
     OrrQuiescence answer = has_answered ? client->quiescence : ORR_QUIESCE_UNDER_WAY;
 
     if (answer == ORR_QUIESCE_LAST_COPY && orr_copies_is_last_member(member)) {
         answer = ORR_QUIESCE_UNDER_WAY;
     }
-    if (ORR_PLANTED(&node->config.settings, FORGET_AT_ONCE) ||
-        member->role == ORR_ROLE_WITNESS ||
+    if (ORR_PLANTED(&node->config.settings, FORGET_AT_ONCE) || !(may_write || is_orphan) ||
         (member->shard->slot_count == 0 && orr_copies_is_last_member(member)) ||
         !orr_member_is_in_reach(member) || (member->capabilities & ORR_CAN_QUIESCE) == 0 ||
         !waits_or_refuses(context, answer)) {
@@ -173,10 +175,7 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
     }
     if (client->waiting == ORR_CLIENT_WAITS_FOR_KEY) {
         send(node, member, ORR_MESSAGE_QUIESCE,
-             (OrrMove){.number = client->id,
-                       .version = (uint64_t)client->park_until,
-                       .flags =
-                           primary != NULL && primary != member ? ORR_QUIESCE_HAS_PRIMARY : 0});
+             (OrrMove){.number = client->id, .version = (uint64_t)client->park_until});
     }
     return true;
 }
@@ -194,15 +193,13 @@ orr_quiesce_before_replicate(OrrCommandContext *context)
     return waits_or_refuses(context, own);
 }
 
-/* True if the primary has been forgotten, and no other replica may have this one's data. */
+/* True if other members remain, but none of them may have the data of this replica. */
 static bool
-is_needed_by_orphans(const OrrNode *node, const OrrMove *request)
+is_needed_as_copy(const OrrNode *node)
 {
     const OrrMember *self = orr_node_self(node);
-    bool has_primary = (request->flags & ORR_QUIESCE_HAS_PRIMARY) != 0 &&
-                       orr_members_primary_of(node->context.members, self->shard) != NULL;
 
-    return !has_primary && (self->shard->slot_count > 0 || node->context.moves_keys) &&
+    return (self->shard->slot_count > 0 || node->context.moves_keys) &&
            node->era.kind->streams && !orr_copies_is_last_member(self) &&
            orr_copies_may_be_last(node, 0);
 }
@@ -217,7 +214,7 @@ orr_quiesce_on_message(OrrNode *node, OrrMember *peer, const OrrMessage *message
         orr_departure_on_message(node, peer, message);
     } else if (message->type == ORR_MESSAGE_QUIESCE) {
         OrrQuiescence own =
-            is_needed_by_orphans(node, wait) ? ORR_QUIESCE_LAST_COPY : orr_quiesce_self(node);
+            is_needed_as_copy(node) ? ORR_QUIESCE_LAST_COPY : orr_quiesce_self(node);
 
         send(node, peer, ORR_MESSAGE_QUIESCED,
              (OrrMove){

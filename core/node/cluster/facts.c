@@ -72,7 +72,7 @@ list_stranded_writes(OrrNode *node, OrrEffects *out)
     if (!node->era.kind->streams || orr_node_may_lose_data(node)) {
         return;
     }
-    if (orr_copies_are_forgotten(node)) {
+    if (orr_copies_are_gone(node)) {
         orr_replication_lose_keys(node->replication, &(OrrSlotRange){0, ORR_SLOT_COUNT - 1}, 0,
                                   out);
         return;

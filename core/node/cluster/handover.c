@@ -23,6 +23,13 @@ orr_node_send_handover(OrrNode *node, OrrMessageType type, const OrrMember *to, 
     orr_tell_member(&node->sender, out, to, &message);
 }
 
+void
+orr_node_note_bid(OrrNode *node)
+{
+    node->role.handover.bids_until = node->now.mono_ns + node->context.lease_length.own_ns;
+    node->role.handover.bids_in = orr_node_self(node)->shard->epoch;
+}
+
 static void
 stand(OrrNode *node, uint8_t flags, OrrTime until, OrrEffects *out)
 {
@@ -31,8 +38,7 @@ stand(OrrNode *node, uint8_t flags, OrrTime until, OrrEffects *out)
         .primary = {.way = ORR_PRIMARY_STAND, .vote_flags = flags, .until = until}};
 
     node->role.handover.waiting = false;
-    node->role.handover.bids_until = node->now.mono_ns + node->context.lease_length.own_ns;
-    node->role.handover.bids_in = orr_node_self(node)->shard->epoch;
+    orr_node_note_bid(node);
     (void)orr_map_propose(node, &change, ORR_NO_MAP_RECEIPT, out);
 }
 

@@ -55,6 +55,17 @@ orr_node_is_alone(const OrrNode *node)
     return members->counting == (orr_member_counts(members->self) ? 1 : 0);
 }
 
+bool
+orr_node_has_other_seeds(const OrrNode *node)
+{
+    for (size_t i = 0; i < node->config.seed_count; i++) {
+        if (orr_address_compare(&node->config.seeds[i], &node->config.address) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 orr_node_note_answer(OrrNode *node, const OrrAddress *from)
 {

@@ -43,5 +43,6 @@ void orr_node_note_answer(OrrNode *node, const OrrAddress *from);
 /* True if no seed has answered, and each known peer is in another shard without slots. Such
  * peers may be new nodes that know nothing of this node's cluster. */
 bool orr_node_knows_only_spares(const OrrNode *node);
+bool orr_node_has_other_seeds(const OrrNode *node);
 
 #endif

@@ -141,23 +141,12 @@ fuller_mate(const OrrNode *node)
     return fullest;
 }
 
-static bool
-has_other_seeds(const OrrNode *node)
-{
-    for (size_t i = 0; i < node->config.seed_count; i++) {
-        if (orr_address_compare(&node->config.seeds[i], &node->config.address) != 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* The node has never served with this disk, so a seed may have replaced it. */
 static bool
 may_be_replaced(const OrrNode *node)
 {
     return node->saved.voters == 0 && !node->role.ready && node->config.slot_range_count > 0 &&
-           has_other_seeds(node);
+           orr_node_has_other_seeds(node);
 }
 
 static bool
@@ -165,7 +154,7 @@ is_new_replica(const OrrNode *node)
 {
     return (node->saved.voters == 0 || !node->context.rebooted) && !node->role.ready &&
            node->config.slot_range_count == 0 && orr_node_self(node)->shard->slot_count > 0 &&
-           has_other_seeds(node);
+           orr_node_has_other_seeds(node);
 }
 
 /* A member has spoken, and its slot map has yet to arrive. */
@@ -206,7 +195,7 @@ orr_node_is_part_of_more(const OrrNode *node)
         return false; /* it was all alone when it was well */
     }
     if (!node->context.rebooted && node->config.settings.voters == ORR_VOTERS_ALL &&
-        has_other_seeds(node)) {
+        orr_node_has_other_seeds(node)) {
         return true; /* new, or without the disk that it had: those others vote, too */
     }
     if (may_be_replaced(node)) {
@@ -308,7 +297,8 @@ fence_at(OrrNode *node, OrrTime now_ns)
     if (node->role.forgotten) {
         return ORR_FENCE_FORGOTTEN;
     }
-    if (node->proposals.undecided->len > 0 && orr_map_is_undecided(node, ORR_MAP_REPLICATE)) {
+    if (orr_node_self(node)->shard->slot_count == 0 &&
+        orr_map_is_undecided(node, ORR_MAP_REPLICATE)) {
         return ORR_FENCE_LEAVING;
     }
     if (node->role.behind) {

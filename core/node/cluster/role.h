@@ -104,6 +104,8 @@ typedef struct OrrRoleState {
 void orr_node_update_role(OrrNode *node, OrrEffects *out);
 /* Tells the replication whether this node is primary or replica. */
 void orr_node_lead_or_follow(OrrNode *node, OrrEffects *out);
+/* This replica begins an election. Commands that would take it away wait for the result. */
+void orr_node_note_bid(OrrNode *node);
 void orr_node_update_fence(OrrNode *node, OrrEffects *out);
 /* Says why this primary does not serve, or why this replica has not taken over; NULL if it does
  * not wait. `*awaited` is the replica with newer data, or NULL. */

@@ -39,6 +39,10 @@ void orr_cluster_countkeysinslot(OrrCommandContext *context);
 void orr_cluster_getkeysinslot(OrrCommandContext *context);
 void orr_cluster_flushslot(OrrCommandContext *context);
 void orr_cluster_slot_stats(OrrCommandContext *context);
+/* True for a new node that has yet to hear from its seeds which slots have owners. */
+bool orr_cluster_may_lack_owners(const OrrNode *node);
+/* A command that gives up only empty slots calls this. True if it waits or is refused. */
+bool orr_cluster_may_lack_keys(OrrCommandContext *context);
 /* Proposes a change for the client. True: it is applied, and the caller replies. False: the
  * client has got an error, or waits until `later` answers it; NULL answers OK or the error. */
 bool orr_cluster_propose(OrrCommandContext *context, const OrrMapChange *change,

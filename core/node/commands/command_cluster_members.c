@@ -62,15 +62,20 @@ may_have_last_copy(const OrrNode *node, OrrTime since_ns)
             orr_node_keeps_called_off(node));
 }
 
-/* A primary that has just died has closed its link. Under raft the command may take effect
- * seconds later, so a replica that has just been cut off must not send it. */
+/* A primary that has just died has closed its link, and one behind a cut owes an answer. Under
+ * raft the command may take effect seconds later, so a replica that has just been cut off must
+ * not send it. */
 static bool
 needs_fresh_answer(const OrrNode *node)
 {
+    const OrrMember *primary =
+        orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
     OrrReplicationView view;
 
     orr_replication_view(node->replication, &view);
-    return node->context.members->voters_named || (node->era.kind->streams && !view.link_up);
+    return node->context.members->voters_named ||
+           (node->era.kind->streams &&
+            (!view.link_up || (primary != NULL && primary->probe.awaiting != 0)));
 }
 
 /* A replica drops its keys when it leaves its shard, and lists none of them. True if the
@@ -359,7 +364,10 @@ orr_cluster_set_config_epoch(OrrCommandContext *context)
         return;
     }
     epoch = (uint64_t)wanted + 1; /* orr_epoch_for_redis() says why */
-    if (!orr_node_is_alone(node)) {
+    /* A node with seeds may have lost its disk, and would outrank the owners of its data. */
+    if (!orr_node_is_alone(node) ||
+        (orr_node_has_other_seeds(node) &&
+         (!node->context.rebooted || orr_node_self(node)->shard->slot_count > 0))) {
         orr_reply_error(context->reply, "ERR The user can assign a config epoch only when the "
                                         "node does not know any other node.");
         return;

@@ -71,6 +71,14 @@ is_of_forgotten_shard(const OrrNode *node, const OrrSlotView *view)
     return !orr_id_is_none(&view->shard);
 }
 
+bool
+orr_cluster_may_lack_owners(const OrrNode *node)
+{
+    return orr_node_knows_minority(node) ||
+           (!node->context.rebooted && orr_node_self(node)->shard->slot_count == 0 &&
+            orr_node_has_other_seeds(node) && orr_node_knows_only_spares(node));
+}
+
 /* One slot of a command that adds or deletes; false: it may not, and the client is told. */
 static bool
 slot_fits(OrrCommandContext *context, uint32_t slot, bool must_be_owned, Named *named)
@@ -87,7 +95,7 @@ slot_fits(OrrCommandContext *context, uint32_t slot, bool must_be_owned, Named *
     } else if (orr_id_is_none(&view.shard) == must_be_owned) {
         why =
             must_be_owned ? "ERR Slot %u is already unassigned" : "ERR Slot %u is already busy";
-    } else if (!must_be_owned && orr_node_knows_minority(node)) {
+    } else if (!must_be_owned && orr_cluster_may_lack_owners(node)) {
         why = "TRYAGAIN Slot %u may have an owner: this node is new, and has not heard from "
               "its seeds";
     } else if ((named->bits[slot / 8] & bit) != 0) {
@@ -335,6 +343,24 @@ orr_cluster_delslotsrange(OrrCommandContext *context)
     change_slots(context, true, false);
 }
 
+bool
+orr_cluster_may_lack_keys(OrrCommandContext *context)
+{
+    OrrNode *node = orr_command_node(context);
+    bool is_starting = node->role.fence == ORR_FENCE_BOOTING &&
+                       (!orr_node_is_alone(node) || orr_node_has_other_seeds(node));
+
+    if (!orr_node_is_primary(node) || orr_node_self(node)->shard->slot_count == 0 ||
+        !(is_starting || orr_node_awaits_data(node))) {
+        return false;
+    }
+    if (!orr_client_park(node, orr_command_client(context))) {
+        orr_reply_error(context->reply, "TRYAGAIN A replica may have keys that this primary "
+                                        "lacks: see serving_waits_because in INFO replication");
+    }
+    return true;
+}
+
 void
 orr_cluster_flushslots(OrrCommandContext *context)
 {
@@ -346,6 +372,9 @@ orr_cluster_flushslots(OrrCommandContext *context)
 
     if (orr_keyspace_count(context->keyspace) > 0) {
         orr_reply_error(context->reply, "ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
+        return;
+    }
+    if (orr_cluster_may_lack_keys(context)) {
         return;
     }
     while (orr_slotmap_next(node->context.slotmap, &cursor, ORR_SLOT_COUNT - 1, &part) ==

@@ -321,7 +321,7 @@ give_slot(OrrCommandContext *context, uint16_t slot, const OrrMember *to)
                                         "still hold keys for this hash slot.");
         return;
     }
-    if (awaits_replicas(context, slot, &to->shard->id)) {
+    if (orr_cluster_may_lack_keys(context) || awaits_replicas(context, slot, &to->shard->id)) {
         return;
     }
     orr_cluster_trace_admin(context);
@@ -437,7 +437,7 @@ orr_cluster_setslot(OrrCommandContext *context)
                                             : "ERR Slot export in progress.");
     } else if (orr_node_awaits_accord(node, slot) && !orr_word_is(word, "node")) {
         orr_reply_error(context->reply, "ERR The slot is just changing hands; try again");
-    } else if (orr_node_knows_minority(node) && orr_word_is(word, "node")) {
+    } else if (orr_cluster_may_lack_owners(node) && orr_word_is(word, "node")) {
         orr_reply_error(context->reply, "TRYAGAIN The slot may have an owner: this node is "
                                         "new, and has not heard from its seeds");
     } else if (orr_word_is(word, "stable") && count_action(context) == 4) {

@@ -182,12 +182,24 @@ orr_copies_is_last_member(const OrrMember *member)
     return true;
 }
 
+/* The last probe of a primary that this node follows may be older than the first write. */
+static bool
+is_emptied_primary(const OrrNode *node, const OrrMember *mate)
+{
+    OrrReplicationView view;
+
+    node->era.kind->view(node, &view);
+    return orr_member_is_primary(mate) && mate->pulse_at != 0 && mate->offset == 0 &&
+           node->context.offset > 0 && !view.link_up;
+}
+
 bool
-orr_copies_are_forgotten(const OrrNode *node)
+orr_copies_are_gone(const OrrNode *node)
 {
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
-        if (orr_copies_is_copy(node, mate) && mate->probe.tombstone_at != node->now.mono_ns) {
+        if (orr_copies_is_copy(node, mate) && mate->probe.tombstone_at != node->now.mono_ns &&
+            !is_emptied_primary(node, mate)) {
             return false;
         }
     }

@@ -32,8 +32,9 @@ bool orr_copies_can_store(const OrrNode *node, const OrrMember *mate);
 /* True if all other members of its shard are witnesses or forgotten. */
 bool orr_copies_is_last_member(const OrrMember *member);
 /* True if this node is the last member, or this step has brought the tombstones of all others.
- * Under raft, a forgotten node gets no more entries, so its table still has these members. */
-bool orr_copies_are_forgotten(const OrrNode *node);
+ * Under raft, a forgotten node gets no more entries, so its table still has these members. A
+ * primary that has lost its data does not count either. */
+bool orr_copies_are_gone(const OrrNode *node);
 /* True for another member that answers, and is not known to lack data of this replica. */
 bool orr_copies_has_our_data(const OrrNode *node, const OrrMember *mate);
 /* True if this node is a replica, and no other member may have its keys. Only a member that has

@@ -351,7 +351,7 @@ list_unshared(OrrNode *node)
     if (has_quiesced || node->lww.inside->is_drained) {
         return;
     }
-    if (node->role.forgotten && orr_copies_are_forgotten(node)) {
+    if (node->role.forgotten && orr_copies_are_gone(node)) {
         orr_lww_slot_items(node->lww.machine, 0, ORR_KEYSPACE_SLOTS - 1, list_item, node);
     } else {
         orr_lww_unshared_items(node->lww.machine, list_item, node);

@@ -245,6 +245,7 @@ orr_failover_bid(OrrNode *node, uint8_t flags, OrrEffects *out)
     OrrLogRequest *request = orr_log_request_add(node, ORR_MAP_ENTRY_PRIMARY);
     OrrTrace trace = orr_node_shard_trace(node, ORR_TRACE_STOOD);
 
+    orr_node_note_bid(node);
     request->entry.flags = flags;
     request->entry.number = node->context.current_epoch;
     node->consensus->failover.denial = ORR_VOTE_GRANTED;

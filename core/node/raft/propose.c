@@ -13,6 +13,9 @@
 #define ERROR_STRANGER                                                                         \
     "ERR A node answers that is not in the Raft log, such as a replacement with an empty "     \
     "directory. Stop all such nodes and name them, too. Start them empty afterwards"
+#define ERROR_NOT_JOINED                                                                       \
+    "NOQUORUM This node has not joined the Raft log, and hears no majority. Ask another "      \
+    "node; if the others are lost for good, see CLUSTER FORGET-LOST"
 #define ERROR_NOT_PRIMARY "ERR Only the primary of a shard can give its slots away"
 
 /* The log holds neither the nodes that gossip has found, nor open moves of keys or of a cache:
@@ -269,12 +272,38 @@ is_for_gossip(const OrrNode *node, const OrrMapChange *change)
             (needs_no_log(change) && node->now.mono_ns >= self->log_seen_until));
 }
 
+/* This node has seen a log, and has heard no majority since. So that log may go on behind a
+ * cut, and only the subject would obey a FORGET that gossip spreads. */
+static bool
+forgets_behind_cut(const OrrNode *node, const OrrMapChange *change)
+{
+    const OrrMembers *members = node->context.members;
+    OrrTime until = node->consensus->log_seen_until;
+    uint32_t heard = 1;
+
+    if (change->type != ORR_MAP_FORGET || (change->flags & ORR_MAP_LOST) != 0 || until == 0) {
+        return false;
+    }
+    for (size_t i = 0; i < members->count; i++) {
+        const OrrMember *member = members->list[i];
+
+        heard += member != members->self && orr_member_counts(member) &&
+                 member->probe.answered > until - node->config.settings.node_timeout_ns;
+    }
+    return heard <= members->counting / 2;
+}
+
 void
 orr_consensus_propose(OrrNode *node, const OrrMapChange *change, OrrEffects *out)
 {
     const char *error;
     OrrLogRequest *request;
 
+    if (is_for_gossip(node, change) && node->consensus->saved.needs_log &&
+        forgets_behind_cut(node, change)) {
+        orr_map_answer(node, change, ERROR_NOT_JOINED);
+        return;
+    }
     give_up_founder(node, change, out);
     if (is_for_gossip(node, change) || is_local(change)) {
         orr_epoch_vote_coordinator.propose(node, change, out);

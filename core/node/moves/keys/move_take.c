@@ -520,7 +520,12 @@ orr_node_take_slot(OrrNode *node, uint16_t slot, OrrEffects *out)
     OrrStatus status;
 
     if (orr_id_is_none(&view.shard) || ORR_PLANTED(&node->config.settings, TAKEN_UNTOLD)) {
-        change = orr_map_slots(&claim, 1, ORR_MAP_NEW_EPOCH);
+        /* A new node may merely not have heard of the owner, so it claims as ADDSLOTS does. */
+        bool is_new = view.version == 0 && orr_slotmap_uncovered(node->context.slotmap) +
+                                                   orr_node_self(node)->shard->slot_count ==
+                                               ORR_SLOT_COUNT;
+
+        change = orr_map_slots(&claim, 1, is_new ? 0 : ORR_MAP_NEW_EPOCH);
         status = orr_map_propose(node, &change, (OrrMapReceipt){on_free_slot, slot, false}, out)
                      .status;
         if (status == ORR_OK) {

@@ -1,0 +1,27 @@
+# A primary has lost its data, and gets SETSLOT NODE just after its start.
+#
+# Source: a directed trial.
+#
+# Shows: it takes the slot for empty, and its replica drops the keys.
+#
+# Must hold: the key stays.
+
+scenario: emptied primary gives a slot away
+version: 1
+source: a directed trial
+shows: it takes the slot for empty, and its replica drops the keys
+holds: the key stays
+seed: 1
+run: 22s
+cluster:
+  nodes: n1..n5
+  shards: {b: n1, c: n2, d: n3, a: n4 n5}
+  slots: {b: 0..3299, a: 3300, c: 3301..9999, d: 10000..16383}
+  settings: {coordination: raft, node-timeout: 1s}
+network:
+  default: latency 15ms
+timeline:
+  - 2s: expect n4 answers SET b 1
+  - 3s: kill n4 losing data restart after 100ms
+  - 3.11s: admin n4 CLUSTER SETSLOT 3300 NODE n2
+  - 20s: expect n5 answers READONLY, GET b -> 1
