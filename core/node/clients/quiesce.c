@@ -168,7 +168,8 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
         answer = ORR_QUIESCE_UNDER_WAY;
     }
     if (ORR_PLANTED(&node->config.settings, FORGET_AT_ONCE) || !(may_write || is_orphan) ||
-        (member->shard->slot_count == 0 && orr_copies_is_last_member(member)) ||
+        ((member->shard->slot_count == 0 || orr_node_may_lose_data(node)) &&
+         orr_copies_is_last_member(member)) ||
         !orr_member_is_in_reach(member) || (member->capabilities & ORR_CAN_QUIESCE) == 0 ||
         !waits_or_refuses(context, answer)) {
         return false;

@@ -73,10 +73,13 @@ list_stranded_writes(OrrNode *node, OrrEffects *out)
         return;
     }
     if (orr_copies_are_gone(node)) {
+        node->leaving.watches_copies_until = 0;
         orr_replication_lose_keys(node->replication, &(OrrSlotRange){0, ORR_SLOT_COUNT - 1}, 0,
                                   out);
         return;
     }
+    node->leaving.watches_copies_until =
+        node->now.mono_ns + 2 * node->config.settings.node_timeout_ns;
     if (!orr_node_is_primary(node)) {
         orr_node_list_replaced_writes(node,
                                       out); /* It may not have reached its successor yet. */
@@ -381,5 +384,9 @@ orr_node_take_facts(OrrNode *node, OrrBytes facts, OrrEffects *out)
         }
     }
     node->in_bulk = false;
+    if (node->role.forgotten && node->now.mono_ns < node->leaving.watches_copies_until &&
+        orr_copies_are_gone(node)) {
+        list_stranded_writes(node, out);
+    }
     return speaker;
 }

@@ -20,6 +20,8 @@ typedef struct OrrLeaving {
     OrrTime quiesced_at;    /* That pause began then. */
     bool has_passed_on;     /* Other members of lww have all writes from before that pause. */
     OrrTime asked_until;    /* A member that leaves may count on this one until then. */
+    /* Until then a forgotten node may yet hear that the other members have left with it. */
+    OrrTime watches_copies_until;
     OrrDeparture departure;
 } OrrLeaving;
 

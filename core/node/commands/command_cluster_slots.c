@@ -71,12 +71,24 @@ is_of_forgotten_shard(const OrrNode *node, const OrrSlotView *view)
     return !orr_id_is_none(&view->shard);
 }
 
+/* A node that is a seed itself may be the first of its cluster. */
+static bool
+only_joins(const OrrNode *node)
+{
+    for (size_t i = 0; i < node->config.seed_count; i++) {
+        if (orr_address_compare(&node->config.seeds[i], &node->config.address) == 0) {
+            return false;
+        }
+    }
+    return node->config.seed_count > 0;
+}
+
 bool
 orr_cluster_may_lack_owners(const OrrNode *node)
 {
     return orr_node_knows_minority(node) ||
            (!node->context.rebooted && orr_node_self(node)->shard->slot_count == 0 &&
-            orr_node_has_other_seeds(node) && orr_node_knows_only_spares(node));
+            only_joins(node) && orr_node_knows_only_spares(node));
 }
 
 /* One slot of a command that adds or deletes; false: it may not, and the client is told. */
