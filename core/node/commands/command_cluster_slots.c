@@ -87,7 +87,7 @@ bool
 orr_cluster_may_lack_owners(const OrrNode *node)
 {
     return orr_node_knows_minority(node) ||
-           (!node->context.rebooted && orr_node_self(node)->shard->slot_count == 0 &&
+           (node->boot.count == 1 && orr_node_self(node)->shard->slot_count == 0 &&
             only_joins(node) && orr_node_knows_only_spares(node));
 }
 
