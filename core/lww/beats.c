@@ -356,7 +356,8 @@ orr_lww_begin_leave(OrrLww *lww, OrrNow now, OrrTime until)
 }
 
 /* The peer must have answered a heartbeat that says that this member leaves. So of two members
- * that leave at once, at least one hears of the other. */
+ * that leave at once, at least one hears of the other. A peer that has restarted may lack its
+ * own earlier writes. */
 bool
 orr_lww_has_passed_on(const OrrLww *lww, const OrrId *member)
 {
@@ -366,7 +367,8 @@ orr_lww_has_passed_on(const OrrLww *lww, const OrrId *member)
         const MarkOf *entry = orr_marks_at(lww->to_pass_on, i);
 
         if (!orr_id_equal(&entry->node, &lww->config.self) &&
-            !orr_id_equal(&entry->node, member) && !orr_marks_imply(peer->seen, entry)) {
+            !(orr_id_equal(&entry->node, member) && entry->incarnation == peer->incarnation) &&
+            !orr_marks_imply(peer->seen, entry)) {
             return false;
         }
     }

@@ -298,7 +298,8 @@ is_unshared(const OrrLww *self, const OrrStamp *stamp)
         if (peer->is_leaving) {
             continue;
         }
-        if (!peer->disk_failed && orr_id_equal(&stamp->node, &peer->id)) {
+        if (!peer->disk_failed && orr_id_equal(&stamp->node, &peer->id) &&
+            (has_stored || stamp->incarnation == peer->incarnation)) {
             return false;
         }
         has_holder |= has_stored;

@@ -1,4 +1,4 @@
-# A primary has lost its data, and forgets the replica that has the only copy.
+# A primary has lost its data, and an operator forgets the replica that has the only copy.
 #
 # Source: a directed trial.
 #
@@ -23,5 +23,5 @@ network:
 timeline:
   - 2s: expect n4 answers SET b 1
   - 3s: kill n4 losing data restart after 100ms
-  - 3.11s: admin n4 CLUSTER FORGET n5
+  - 3.14s: admin n2 CLUSTER FORGET n5
   - 20s: expect n5 answers CLUSTER LEDGER -> b*

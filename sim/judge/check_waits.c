@@ -103,6 +103,9 @@ has_cause(const SimHost *host)
     return g_strv_contains(LASTING_REASONS, reason) ||
            (g_strv_contains(REASONS_OF_ABSENCE, reason) && is_member_down(host->world)) ||
            (strcmp(reason, "the shard owns no slots") == 0 && has_lost_slots(host)) ||
+           (host->view.role == ORR_ROLE_PRIMARY &&
+            orr_slotmap_count(sim_host_slotmap(host), &host->view.shard) == 0 &&
+            has_lost_slots(host)) ||
            (strcmp(reason, "failover is switched off") == 0 &&
             !host->node->config.settings.failover);
 }

@@ -164,6 +164,11 @@ orr_quiesce_before_forget(OrrCommandContext *context, const OrrMember *member)
     bool has_answered = client->park_until != 0 && client->quiesced_in == client->park_until;
     OrrQuiescence answer = has_answered ? client->quiescence : ORR_QUIESCE_UNDER_WAY;
 
+    /* A primary that starts has yet to learn whether its mate has data that it has lost. */
+    if (node->role.fence == ORR_FENCE_BOOTING && member->shard == orr_node_self(node)->shard &&
+        orr_member_is_in_reach(member) && orr_quiesce_park(node, client)) {
+        return true;
+    }
     if (answer == ORR_QUIESCE_LAST_COPY && orr_copies_is_last_member(member)) {
         answer = ORR_QUIESCE_UNDER_WAY;
     }

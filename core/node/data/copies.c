@@ -4,6 +4,8 @@
 #include "membership/tell.h"
 #include "node/base/coordinator.h"
 
+#define OVERTAKEN_MAX (100 * ORR_NS_PER_MS) /* The stream overtakes a probe by less. */
+
 /* Until then the previous primary may get a lease from voters that have not heard of this one,
  * and depose it ("Rivals" in election/epoch_vote/lease.h). */
 static bool
@@ -182,15 +184,18 @@ orr_copies_is_last_member(const OrrMember *member)
     return true;
 }
 
-/* The last probe of a primary that this node follows may be older than the first write. */
+/* A probe may be older than the last write of the stream. After a power cut the link still
+ * seems to be up. */
 static bool
-is_emptied_primary(const OrrNode *node, const OrrMember *mate)
+is_primary_with_less(const OrrNode *node, const OrrMember *mate)
 {
     OrrReplicationView view;
 
     node->era.kind->view(node, &view);
-    return orr_member_is_primary(mate) && mate->pulse_at != 0 && mate->offset == 0 &&
-           node->context.offset > 0 && !view.link_up;
+    return orr_member_is_primary(mate) && mate->pulse_at != 0 &&
+           mate->offset < node->context.offset &&
+           (!view.link_up ||
+            (node->era.kind->streams && mate->pulse_at - view.heard_ns > OVERTAKEN_MAX));
 }
 
 bool
@@ -199,7 +204,7 @@ orr_copies_are_gone(const OrrNode *node)
     for (const OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
          mate = mate->next_mate) {
         if (orr_copies_is_copy(node, mate) && mate->probe.tombstone_at != node->now.mono_ns &&
-            !is_emptied_primary(node, mate)) {
+            !(mate->offset == 0 && is_primary_with_less(node, mate))) {
             return false;
         }
     }
@@ -209,8 +214,10 @@ orr_copies_are_gone(const OrrNode *node)
 bool
 orr_copies_has_our_data(const OrrNode *node, const OrrMember *mate)
 {
-    bool lags = node->era.kind->streams && !orr_member_is_primary(mate) &&
-                mate->offset < node->context.offset;
+    bool lags =
+        node->era.kind->streams && mate->offset < node->context.offset &&
+        (!orr_member_is_primary(mate) ||
+         (node->context.data_epoch >= mate->shard->since && is_primary_with_less(node, mate)));
 
     return mate != orr_node_self(node) && mate->offset > 0 && !lags &&
            orr_member_counts(mate) && orr_member_answers(mate);

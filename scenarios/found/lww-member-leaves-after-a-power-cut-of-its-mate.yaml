@@ -1,0 +1,28 @@
+# A power cut takes the last write of one member. The other is told to leave just after the restart.
+#
+# Source: a directed trial.
+#
+# Shows: the leaving member assumes that an author has its own writes.
+#
+# Must hold: it passes the write back first.
+
+scenario: lww member leaves after a power cut of its mate
+version: 1
+source: a directed trial
+shows: the leaving member assumes that an author has its own writes
+holds: it passes the write back first
+seed: 1
+run: 32s
+cluster:
+  nodes: n1..n5
+  shards: {b: n1, c: n2, d: n3, a: n4 n5}
+  slots: {b: 0..3299, a: 3300, c: 3301..9999, d: 10000..16383}
+  settings: {coordination: raft, node-timeout: 1s, active-replica: yes}
+network:
+  default: latency 15ms
+timeline:
+  - 1s: expect n4 answers SET {b}old 1
+  - 4.5s: expect n4 answers SET b 1, WAIT 1 200 -> 1
+  - 4.8s: power off n4 restart after 100ms
+  - 4.95s: admin n5 CLUSTER REPLICATE n2
+  - 30s: expect n4 answers READONLY, GET b -> 1
