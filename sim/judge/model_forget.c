@@ -59,6 +59,7 @@ note_lost_forget(const ModelHost *host)
         if (other != NULL && other != host && other->is_forgotten &&
             other->forgotten_only_by == host->host && member.state != ORR_MEMBER_FORGOTTEN) {
             other->is_forgotten = false;
+            other->forget_lost_ns = world->now_ns;
             sim_model_drop_bases(other);
         }
     }
@@ -104,7 +105,11 @@ note_forget(const ModelHost *host, const OrrId *id)
     other->is_readmitted &= other == host;
     if (!other->is_forgotten) {
         other->forgotten_only_by = host->host;
-        other->forgotten_ns = world->now_ns;
+        /* Under raft a node that boots applies the same FORGET again, from its log. */
+        if (other->forget_lost_ns == 0 ||
+            world->now_ns - other->forget_lost_ns > ORR_NS_PER_MS) {
+            other->forgotten_ns = world->now_ns;
+        }
         other->is_forgotten = true;
         mark_keys_of(other);
     } else if (other->forgotten_only_by != host->host) {

@@ -216,11 +216,12 @@ typedef struct ModelHost {
     bool is_readmitted;   /* It is still forgotten, but a member takes its writes again. */
     bool was_left_out;    /* a base was sought without it, after `leave` */
     OrrTime forgotten_ns; /* when the first node forgot it */
-    bool is_blank;        /* it has started without any file, and has had no copy since */
-    bool runs_lww;        /* at the last look */
-    bool takes_writes;    /* as of the last look */
-    bool is_forced;       /* an operator has told it to take over whatever it lacks */
-    bool was_harmed;      /* its disk has lost synced data, and it has not been stepped since */
+    OrrTime forget_lost_ns; /* At this time that node booted without the tombstone. */
+    bool is_blank;          /* it has started without any file, and has had no copy since */
+    bool runs_lww;          /* at the last look */
+    bool takes_writes;      /* as of the last look */
+    bool is_forced;         /* an operator has told it to take over whatever it lacks */
+    bool was_harmed; /* its disk has lost synced data, and it has not been stepped since */
     SimDiskHarm harm;
     OrrTime lww_since_ns;
     OrrTime died_ns;
