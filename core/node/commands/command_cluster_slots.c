@@ -71,7 +71,8 @@ is_of_forgotten_shard(const OrrNode *node, const OrrSlotView *view)
     return !orr_id_is_none(&view->shard);
 }
 
-/* A node that is a seed itself may be the first of its cluster. */
+/* A node that is a seed itself may be the first of its cluster. After CLUSTER RESET a node does
+ * not look for its seeds. */
 static bool
 only_joins(const OrrNode *node)
 {
@@ -80,7 +81,7 @@ only_joins(const OrrNode *node)
             return false;
         }
     }
-    return node->config.seed_count > 0;
+    return node->config.seed_count > 0 && node->meets.count > 0;
 }
 
 bool
