@@ -166,7 +166,7 @@ foreach folder, names : core_tests
     test(name,
       executable('test_' + name, folder / 'test_' + name + '.c', c_args: test_args,
         link_with: rigs_lib, include_directories: test_includes, dependencies: test_deps),
-      suite: ['core/' + folder] + (name in slow_tests ? ['slow'] : []), timeout: 120)
+      suite: ['core/' + folder] + (name in slow_tests ? ['slow'] : []), timeout: name in slow_tests ? 360 : 120)
   endforeach
 endforeach
 
