@@ -325,6 +325,44 @@ orr_lww_unshared_items(OrrLww *lww, OrrLwwItemFunc visit, void *context)
     orr_lww_walk_slots(lww, 0, ORR_SLOT_COUNT - 1, visit_unshared, &(Visitor){visit, context});
 }
 
+typedef struct Comparison {
+    Visitor visitor;
+    const Peer *peer;
+    const Marks *has;
+} Comparison;
+
+static void
+visit_lost(OrrLww *self, const Item *item, void *context)
+{
+    Comparison *with = context;
+
+    for (size_t i = 0; i < lww_part_count(&item->value); i++) {
+        const OrrStamp *stamp = lww_part(&item->value, i);
+
+        if (!orr_marks_have(with->has, stamp) && (orr_id_equal(&stamp->node, &with->peer->id) ||
+                                                  orr_marks_have(with->peer->seen, stamp))) {
+            visit_item(self, item, &with->visitor);
+            return;
+        }
+    }
+}
+
+void
+orr_lww_items_lost_by(OrrLww *lww, const OrrId *member, OrrBytes token, OrrLwwItemFunc visit,
+                      void *context)
+{
+    g_autoptr(GArray) has = orr_marks_new();
+
+    for (guint i = 0; i < lww->peers->len; i++) {
+        Comparison with = {{visit, context}, lww_peer_at(lww, i), has};
+
+        if (orr_id_equal(&with.peer->id, member) && read_token(token, has) &&
+            !orr_marks_cover(has, lww->seen)) {
+            orr_lww_walk_slots(lww, 0, ORR_SLOT_COUNT - 1, visit_lost, &with);
+        }
+    }
+}
+
 void
 orr_lww_forget_sums(OrrLww *lww, bool forgets)
 {

@@ -6,6 +6,7 @@
 #include "node/clients/pubsub.h"
 #include "node/clients/quiesce.h"
 #include "node/cluster/other_settings.h"
+#include "node/cluster/stranded.h"
 #include "node/data/copies.h"
 #include "node/lww/client_lww.h"
 #include "node/lww/lww_node.h"
@@ -310,6 +311,10 @@ find_speaker(OrrNode *node, const OrrAddress *from, const OrrMessage *message, O
         refuse(node, from, message, ORR_REFUSAL_FORGOTTEN, "forgotten", out);
         if (deserves_refusal(node, message)) {
             tell_forgotten(node, from, member, out);
+            if (((member->capabilities | capabilities_in(message)) &
+                 orr_node_self(node)->capabilities & ORR_CAN_QUIESCE) != 0) {
+                orr_stranded_send_summary(node, from, member, out);
+            }
         }
         return NULL;
     }
@@ -533,6 +538,9 @@ on_move(OrrNode *node, OrrMember *peer, const OrrMessage *message, OrrEffects *o
     } else if (message->type == ORR_MESSAGE_LWW_READ ||
                message->type == ORR_MESSAGE_LWW_VERSIONS) {
         orr_reads_on_message(node, peer, message);
+    } else if (message->type == ORR_MESSAGE_QUIESCED &&
+               (message->move.flags & ORR_QUIESCE_HAS_SUMMARY) != 0) {
+        orr_stranded_on_summary(node, peer, &message->move);
     } else if (message->type == ORR_MESSAGE_QUIESCE || message->type == ORR_MESSAGE_QUIESCED) {
         orr_quiesce_on_message(node, peer, message);
     } else if (message->type == ORR_MESSAGE_MOVE_TAKE &&

@@ -91,7 +91,7 @@ typedef struct OrrContext {
     int64_t clock_stepped_ms; /* by how much a new clock has followed its peers */
     uint64_t reserved_epoch;  /* The primary claims this epoch once its lease is renewed. */
     bool has_unsaved_slots;   /* Its disk lacks that slots were taken from their owner. */
-    bool moves_keys;          /* Keys move one by one to its shard, or from it. */
+    bool moves_keys;          /* Its shard may hold keys of a move that has not ended. */
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

@@ -146,6 +146,8 @@ typedef struct OrrProbe {
     /* It has told this node's departure of that time that it stays, or that it leaves. */
     OrrTime stays_for;
     OrrTime leaves_for;
+    bool has_sent_summary; /* This node is forgotten, and has compared its data with the member.
+                            */
 } OrrProbe;
 
 typedef struct OrrMember {

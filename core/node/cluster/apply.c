@@ -49,7 +49,7 @@ replicate(OrrNode *node, const OrrMemberRecord *record, OrrEffects *out)
     if (!orr_id_equal(&record->id, &self->id)) {
         return orr_members_merge_member(node->context.members, node->now.mono_ns, record);
     }
-    orr_node_list_replaced_writes(node, out);
+    (void)orr_node_list_replaced_writes(node, out);
     node->role.handover.waiting = false;
     node->role.handover.bids_until = 0;
     node->role.has_changed_shard = true;

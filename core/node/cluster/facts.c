@@ -2,7 +2,7 @@
 #include "data/replication_node.h"
 #include "membership/members.h"
 #include "node/base/coordinator.h"
-#include "node/data/copies.h"
+#include "node/cluster/stranded.h"
 #include "node/internal.h"
 
 static void
@@ -63,40 +63,6 @@ was_elected_since(const OrrNode *node, const OrrMemberRecord *tombstone)
            !ORR_PLANTED(&node->config.settings, WINNERS_FORGOTTEN);
 }
 
-/* A forgotten primary never copies from a successor. So it lists at once what that one may
- * lack, and the keys that an unfinished move has brought. The last member of a shard lists all
- * keys. */
-static void
-list_stranded_writes(OrrNode *node, OrrEffects *out)
-{
-    if (!node->era.kind->streams || orr_node_may_lose_data(node)) {
-        return;
-    }
-    if (orr_copies_are_gone(node)) {
-        node->leaving.watches_copies_until = 0;
-        orr_replication_lose_keys(node->replication, &(OrrSlotRange){0, ORR_SLOT_COUNT - 1}, 0,
-                                  out);
-        return;
-    }
-    node->leaving.watches_copies_until =
-        node->now.mono_ns + 2 * node->config.settings.node_timeout_ns;
-    if (!orr_node_is_primary(node)) {
-        orr_node_list_replaced_writes(node,
-                                      out); /* It may not have reached its successor yet. */
-        return;
-    }
-    /* After a wait for its replicas, only one that is down can lack old writes. */
-    orr_replication_lose_after(node->replication, orr_copies_least_offset(node),
-                               node->now.mono_ns >= node->leaving.quiesced_until, out);
-    for (uint32_t slot = orr_keyspace_next_slot(node->keyspace, 0); slot < ORR_SLOT_COUNT;
-         slot = orr_keyspace_next_slot(node->keyspace, slot + 1)) {
-        if ((node->transit.of_slot(node, (uint16_t)slot) & ORR_TRANSIT_ARRIVES) != 0) {
-            orr_replication_lose_keys(node->replication,
-                                      &(OrrSlotRange){(uint16_t)slot, (uint16_t)slot}, 0, out);
-        }
-    }
-}
-
 /* Moves do not wait for a forgotten replica, so it must catch up before it stands again. */
 void
 orr_node_note_exclusion(OrrNode *node)
@@ -113,7 +79,7 @@ orr_node_set_forgotten(OrrNode *node, bool forgotten, OrrEffects *out)
 {
     if (node->role.forgotten != forgotten) {
         if (forgotten) {
-            list_stranded_writes(node, out);
+            orr_stranded_on_forgotten(node, out);
         }
         orr_node_note_exclusion(node);
         node->role.forgotten = forgotten;
@@ -384,9 +350,8 @@ orr_node_take_facts(OrrNode *node, OrrBytes facts, OrrEffects *out)
         }
     }
     node->in_bulk = false;
-    if (node->role.forgotten && node->now.mono_ns < node->leaving.watches_copies_until &&
-        orr_copies_are_gone(node)) {
-        list_stranded_writes(node, out);
+    if (node->role.forgotten) {
+        orr_stranded_on_facts(node, out);
     }
     return speaker;
 }

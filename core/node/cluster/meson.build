@@ -10,4 +10,5 @@ core_sources += files(
   'role.c',
   'saved.c',
   'slots.c',
+  'stranded.c',
 )

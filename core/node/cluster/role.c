@@ -544,7 +544,7 @@ orr_node_update_role(OrrNode *node, OrrEffects *out)
      * left. */
     if (primary == NULL && shard->slot_count == 0 && node->role.listed_in != shard->epoch) {
         node->role.listed_in = shard->epoch;
-        orr_node_list_replaced_writes(node, out);
+        (void)orr_node_list_replaced_writes(node, out);
     }
     if (shard->epoch == node->role.followed.epoch &&
         orr_id_equal(&shard->primary, &node->role.followed.primary) &&

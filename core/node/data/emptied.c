@@ -71,7 +71,7 @@ orr_node_warn_of_old_successor(OrrNode *node, OrrEffects *out)
     }
 }
 
-void
+uint64_t
 orr_node_list_replaced_writes(OrrNode *node, OrrEffects *out)
 {
     const OrrShard *shard = orr_node_self(node)->shard;
@@ -79,13 +79,14 @@ orr_node_list_replaced_writes(OrrNode *node, OrrEffects *out)
     if (node->era.kind->streams && !orr_node_is_primary(node) &&
         node->context.data_epoch < shard->since) {
         bool has_led = node->context.data_epoch == node->role.last_led.epoch;
-
         /* The shard's record tells only where the last of several successors began. */
-        orr_replication_lose_after(
-            node->replication,
-            MIN(shard->start_offset, has_led ? node->role.last_led.copied : UINT64_MAX), true,
-            out);
+        uint64_t kept =
+            MIN(shard->start_offset, has_led ? node->role.last_led.copied : UINT64_MAX);
+
+        orr_replication_lose_after(node->replication, kept, true, out);
+        return node->context.offset - MIN(kept, node->context.offset);
     }
+    return 0;
 }
 
 void

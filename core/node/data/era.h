@@ -101,6 +101,12 @@ typedef struct OrrEraKind {
     /* False, with an error in `reply`: a member is out of reach that may still take writes to
      * the shard's slots. NULL: a lease rules that out. */
     bool (*reaches_writers)(const OrrNode *node, OrrReply *reply);
+    /* Says which writes the node has. `era` is 0 for a stream. False: the shard may have more.
+     */
+    bool (*summarize)(const OrrNode *node, uint64_t *era, GByteArray *summary);
+    /* Puts the writes into the ledger that the member's summary lacks; all if both are NULL. */
+    void (*list_missing)(OrrNode *node, const OrrId *member, const OrrMove *summary,
+                         OrrEffects *out);
 
     /* The keyspace that a snapshot contains. */
     OrrKeyspace *(*snapshot)(const OrrNode *node);

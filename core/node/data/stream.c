@@ -1,5 +1,6 @@
 /* stream.c - the row of era.h for `async` and `cache`: one primary streams to its replicas. */
 #include "base/like.h"
+#include "data/lineage.h"
 #include "data/replication_node.h"
 #include "node/data/copies.h"
 
@@ -118,6 +119,40 @@ digest(const OrrNode *node)
     return orr_replication_digest(node->replication);
 }
 
+static bool
+summarize(const OrrNode *node, uint64_t *era, GByteArray *summary)
+{
+    uint8_t bytes[ORR_LINEAGE_SIZE_MAX];
+    size_t size = orr_lineage_encode(orr_replication_lineage(node->replication), bytes);
+
+    *era = 0;
+    g_byte_array_append(summary, bytes, (guint)size);
+    return orr_node_leads(node);
+}
+
+static void
+list_missing(OrrNode *node, const OrrId *member, const OrrMove *summary, OrrEffects *out)
+{
+    const OrrLineage *own = orr_replication_lineage(node->replication);
+    OrrBranch branch = {.kinship = ORR_KINSHIP_UNRELATED};
+    OrrLineage theirs;
+
+    if (member != NULL) {
+        if (summary->epoch != 0 || orr_lineage_decode(summary->body, &theirs) != ORR_OK) {
+            return;
+        }
+        branch = orr_lineage_compare(own, &theirs);
+    }
+    if (branch.offset == 0 || branch.kinship == ORR_KINSHIP_UNRELATED) {
+        node->leaving.has_listed_all = true;
+        orr_replication_lose_keys(node->replication, &(OrrSlotRange){0, ORR_SLOT_COUNT - 1}, 0,
+                                  out);
+    } else if (branch.offset + node->leaving.listed_bytes < own->offset) {
+        node->leaving.listed_bytes = own->offset - branch.offset;
+        orr_replication_lose_after(node->replication, branch.offset, true, out);
+    }
+}
+
 const OrrEraKind orr_era_stream = {
     .streams = true,
     .write = orr_node_write_next,
@@ -127,6 +162,8 @@ const OrrEraKind orr_era_stream = {
     .holders = holders,
     .ask_acks = ask_acks,
     .good_copies = good_copies,
+    .summarize = summarize,
+    .list_missing = list_missing,
     .snapshot = snapshot,
     .meta = encode_meta,
     .log_growth = log_growth,

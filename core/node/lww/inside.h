@@ -215,6 +215,9 @@ void orr_era_list_stray_writes(OrrNode *node, const OrrEra *era, OrrEffects *out
 /* Once the node hears that it is forgotten: lists the writes that only it has in the loss
  * ledger. */
 void orr_era_list_unshared_writes(OrrNode *node);
+/* This is OrrEraKind.list_missing. */
+void orr_era_list_missing(OrrNode *node, const OrrId *member, const OrrMove *summary,
+                          OrrEffects *out);
 /* Lists the same writes of a member that drops its data and has not heard that it was
  * forgotten. */
 void orr_era_list_before_drop(OrrNode *node);

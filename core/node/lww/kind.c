@@ -137,6 +137,14 @@ reaches_writers(const OrrNode *node, OrrReply *reply)
     return true;
 }
 
+static bool
+summarize(const OrrNode *node, uint64_t *era, GByteArray *summary)
+{
+    *era = node->lww.inside->era.number;
+    orr_array_assign(summary, orr_lww_token(node->lww.machine));
+    return node->lww.inside->started && !orr_node_lww_lacks_data(node);
+}
+
 /* Data files */
 
 static OrrKeyspace *
@@ -308,6 +316,8 @@ const OrrEraKind orr_era_lww = {
     .begin_leave = begin_leave,
     .handed_to = handed_to,
     .reaches_writers = reaches_writers,
+    .summarize = summarize,
+    .list_missing = orr_era_list_missing,
     .snapshot = snapshot,
     .meta = encode_meta,
     .log_growth = log_growth,
