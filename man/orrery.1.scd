@@ -208,6 +208,9 @@ _.yaml_ appended, comes first.
 *--routine*
 	hunt: draw routine runs, in which nothing fails and no write may be lost.
 
+*--mistakes*
+	hunt: draw runs in which operators send commands to the wrong nodes.
+
 *--print*
 	hunt: print the scenario of _--seed_, and run nothing.
 

@@ -298,8 +298,9 @@ SimDraft *
 sim_hunt_draw(uint64_t number, SimHuntSize size, const SimDraft *file, const SimOverrides *sets)
 {
     SimDraw self = {.draft = sim_draft_new(CONFIG_NODE_MAP, NULL, NULL),
+                    .size = size,
                     .traits = (size != SIM_HUNT_FULL ? HUNT_SMALL : 0) |
-                              (size == SIM_HUNT_DENSE ? HUNT_DENSE : 0) |
+                              (size == SIM_HUNT_MISTAKES ? HUNT_MISTAKES : 0) |
                               (size == SIM_HUNT_ROUTINE ? HUNT_ROUTINE : 0) |
                               (size == SIM_HUNT_UNATTENDED ? HUNT_UNATTENDED : 0)};
     g_autofree char *seed = g_strdup_printf("%" G_GUINT64_FORMAT, number);

@@ -20,6 +20,7 @@ typedef enum SimHuntSize {
     SIM_HUNT_DENSE, /* A small cluster gets a few kinds of commands many times. */
     SIM_HUNT_UNATTENDED, /* A node of a small cluster stays down, and operators come late. */
     SIM_HUNT_ROUTINE,    /* Operators work on a small cluster, and nothing fails. */
+    SIM_HUNT_MISTAKES,   /* One node loses its data, and operators send commands to any node. */
 } SimHuntSize;
 
 /* Draws the scenario of this number, whose seed is the same number. `file` is a scenario whose
@@ -38,6 +39,7 @@ typedef struct SimDraw {
     SimTemplates templates;
     SimDraft *draft;
     SimScenario *cluster; /* The draft is parsed into this as soon as it has a cluster. */
+    SimHuntSize size;
     uint64_t traits;
     unsigned home; /* This shard has the busy slots, if all moves so far have succeeded. */
     unsigned away;
@@ -87,6 +89,9 @@ void sim_draw_aim_at(SimDraw *self, unsigned shard);
 void sim_draw_choose_replica(SimDraw *self, unsigned shard);
 /* Swaps `{source}` and `{target}`, so that the next move brings the slots back. */
 void sim_draw_swap_ends(SimDraw *self);
+
+/* draw_closing.c: appends these commands of operators, and the repairs that the traits need. */
+void sim_draw_closing(SimDraw *draw, GPtrArray *closings, bool stops_leaver);
 
 /* draw_timeline.c */
 void sim_draw_timeline(SimDraw *draw);

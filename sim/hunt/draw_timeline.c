@@ -12,14 +12,13 @@
  * A dense run has no episodes: it repeats a few commands among faults that overlap. In an
  * unattended run a node dies during an operation, and then nothing happens for a long time.
  * A routine run has no faults: operators give commands, and one node at a time stops or leaves.
+ * In a run with mistakes, one node restarts, mostly empty, and any node gets any command.
  */
 #include "draw.h"
 
 #include <string.h>
 
 #define FIRST_MS 1000u
-#define CLOSINGS 3u /* The cluster may not be ready for an operator's first attempt. */
-#define LOSES_SEEDS (HUNT_ROAMS | HUNT_REMOVED | HUNT_SPARES | HUNT_FEW_NODES)
 
 typedef struct Line {
     unsigned at_ms; /* Lines with a trigger have UINT_MAX. */
@@ -45,7 +44,7 @@ is_small(const SimDraw *draw)
 static bool
 is_dense(const SimDraw *draw)
 {
-    return (draw->traits & HUNT_DENSE) != 0;
+    return draw->size == SIM_HUNT_DENSE;
 }
 
 /* A small run has few commands, so its rare rows and features get a better chance. */
@@ -95,7 +94,7 @@ static void
 add_some_rows(Timeline *self, const SimHuntFeature *feature)
 {
     for (const SimHuntRow *row = feature->rows; row->weight != 0; row++) {
-        bool is_barred = (self->draw->traits & HUNT_ROUTINE) != 0 &&
+        bool is_barred = (self->draw->traits & (HUNT_ROUTINE | HUNT_MISTAKES)) != 0 &&
                          feature->part == HUNT_OPERATION && may_lose_writes(row);
 
         if (!is_barred &&
@@ -443,69 +442,6 @@ compare_lines(gconstpointer a, gconstpointer b)
     return (one > other) - (one < other);
 }
 
-/* The operators finish their work after the faults. Some runs then restart every node, so that
- * the checks see the files and not only the memory. */
-static void
-close_timeline(Timeline *self)
-{
-    SimDraw *draw = self->draw;
-    unsigned step_ms = 2 * draw->timeout_ms + 500;
-    unsigned begin_ms = draw->settle_ms + draw->alone_ms;
-
-    draw->closed_ms = begin_ms + step_ms;
-    /* A former primary may have been stopped before it had passed its vote on. The cluster
-     * then refuses to forget it, so the operators start it before they try again. */
-    if (self->stops_leaver &&
-        (draw->traits & (HUNT_FEW_VOTERS | HUNT_ROUTINE)) == HUNT_FEW_VOTERS) {
-        g_autofree char *leaver = sim_templates_expand(&draw->templates, "{leaver}");
-        g_autofree char *line = g_strdup_printf("%ums: start %s", draw->settle_ms + 1, leaver);
-
-        sim_draw_append(draw, "timeline", line);
-        /* TAKEOVER may have made it the only voter, unknown to the node that forgot it. */
-        if ((draw->traits & HUNT_TAKEOVER) != 0) {
-            g_ptr_array_add(self->closings, g_strdup("forget old ids on any accepting loss"));
-            g_ptr_array_add(
-                self->closings,
-                sim_templates_expand(&draw->templates, "failover {orphans} takeover"));
-        }
-    }
-    /* A primary of a cache that lost its slots may have left its replica for another shard. */
-    if ((draw->traits & (HUNT_CHANGES_SHARD | HUNT_CACHE)) ==
-        (HUNT_CHANGES_SHARD | HUNT_CACHE)) {
-        g_ptr_array_add(self->closings,
-                        sim_templates_expand(&draw->templates, "failover {orphans} force"));
-    }
-    /* In a small cluster, all seeds of a spare may have moved or left before it joins. */
-    if ((draw->traits & LOSES_SEEDS) == LOSES_SEEDS) {
-        g_ptr_array_add(self->closings,
-                        sim_templates_expand(&draw->templates, "meet {spares} via {roamer}"));
-    }
-    for (guint i = 0; i < self->closings->len; i++) {
-        const char *command = self->closings->pdata[i];
-        bool is_last_resort = g_str_has_suffix(command, " takeover");
-        bool is_repeated = !g_str_has_prefix(command, "restart") && !is_last_resort;
-        unsigned first_ms = begin_ms + (is_last_resort ? CLOSINGS - 1 : 1) * step_ms + i;
-        unsigned last_ms = first_ms + (is_repeated ? (CLOSINGS - 1) * step_ms : 0);
-        /* A plan that waits for earlier ones may begin seconds after the faults have ended. */
-        unsigned late_ms = g_str_has_prefix(command, "rebalance") ? 3 * step_ms : 0;
-        g_autofree char *line = is_repeated
-                                    ? g_strdup_printf("%ums..%ums/%ums: %s", first_ms,
-                                                      last_ms + late_ms, step_ms, command)
-                                    : g_strdup_printf("%ums: %s", first_ms, command);
-
-        sim_draw_append(draw, "timeline", line);
-        draw->closed_ms = MAX(draw->closed_ms, last_ms);
-    }
-    if ((draw->traits & HUNT_REMOVED) == 0 && sim_templates_chance(&draw->templates, 25)) {
-        g_autofree char *nodes = sim_templates_expand(&draw->templates, "{nodes}");
-        g_autofree char *line = NULL;
-
-        draw->closed_ms += step_ms;
-        line = g_strdup_printf("%ums: stop %s  restart after 100ms", draw->closed_ms, nodes);
-        sim_draw_append(draw, "timeline", line);
-    }
-}
-
 static void
 draw_episodes(Timeline *self)
 {
@@ -645,6 +581,40 @@ draw_routine(Timeline *self)
     draw->settle_ms = self->last_ms + 2 * draw->timeout_ms;
 }
 
+/* Only one node loses its data, and it does so first. So a copy of the old keys always remains,
+ * unless a command destroys it. */
+static void
+draw_mistakes(Timeline *self)
+{
+    SimDraw *draw = self->draw;
+    SimTemplates *templates = &draw->templates;
+    unsigned begin_ms = 3 * FIRST_MS;
+    unsigned lasts_ms = draw_between_ms(draw, 10, 500);
+    unsigned down_ms = 1 + draw_span_ms(draw, 2 * draw->timeout_ms);
+    unsigned moments[] = {begin_ms + down_ms, begin_ms + lasts_ms};
+    unsigned shard =
+        draw->cluster->shards[draw->home].node_count > 1 && sim_templates_chance(templates, 70)
+            ? draw->home
+            : draw->leaver_shard;
+
+    sim_draw_aim_at(draw, shard);
+    sim_draw_choose_replica(draw, shard);
+    g_array_append_vals(self->moments, moments, G_N_ELEMENTS(moments));
+    if (sim_templates_chance(templates, 70)) {
+        draw_command(self, HUNT_LAG, "{{replica}|{replica}|{member}}", begin_ms, lasts_ms,
+                     NULL);
+    }
+    draw_command(self, HUNT_MISHAP, "{{primary}|{member}}", begin_ms, down_ms, NULL);
+    for (unsigned i = sim_templates_number(templates, "{3|6|12|24}"); i > 0; i--) {
+        SimHuntPart part = sim_templates_chance(templates, 75) ? HUNT_MISTAKE : HUNT_OPERATION;
+        unsigned at_ms = draw_near_moment_ms(self);
+
+        draw_command(self, part, "{{member}|{member}|{any-node}}", MAX(at_ms, begin_ms + 50),
+                     down_ms, NULL);
+    }
+    draw->settle_ms = MAX(self->last_ms, begin_ms + lasts_ms) + 2 * draw->timeout_ms;
+}
+
 void
 sim_draw_timeline(SimDraw *draw)
 {
@@ -670,6 +640,8 @@ sim_draw_timeline(SimDraw *draw)
         draw_unattended(&self);
     } else if ((draw->traits & HUNT_ROUTINE) != 0) {
         draw_routine(&self);
+    } else if ((draw->traits & HUNT_MISTAKES) != 0) {
+        draw_mistakes(&self);
     } else {
         draw_episodes(&self);
     }
@@ -682,7 +654,7 @@ sim_draw_timeline(SimDraw *draw)
 
         sim_draw_append(draw, "timeline", text);
     }
-    close_timeline(&self);
+    sim_draw_closing(draw, closings, self.stops_leaver);
     for (unsigned part = 0; part < HUNT_PARTS; part++) {
         g_ptr_array_unref(self.rows[part]);
     }

@@ -5,6 +5,7 @@ sim_sources += files(
   'coverage.c',
   'draw.c',
   'draw_app.c',
+  'draw_closing.c',
   'draw_setup.c',
   'draw_targets.c',
   'draw_timeline.c',

@@ -76,8 +76,8 @@
 #define HUNT_SWITCHES HUNT_TRAIT(55)      /* The running cluster switches to Raft. */
 #define HUNT_READMITS HUNT_TRAIT(56)      /* A forgotten member is met again. */
 #define HUNT_OPENS_BY_HAND                                                                     \
-    HUNT_TRAIT(57)                /* An operator opens a slot, and later calls the move off. */
-#define HUNT_DENSE HUNT_TRAIT(58) /* The user has asked for dense runs. */
+    HUNT_TRAIT(57) /* An operator opens a slot, and later calls the move off. */
+#define HUNT_MISTAKES HUNT_TRAIT(58)   /* The user has asked for runs with mistakes. */
 #define HUNT_UNATTENDED HUNT_TRAIT(59) /* The user has asked for unattended runs. */
 #define HUNT_ROUTINE HUNT_TRAIT(60)    /* The user has asked for routine runs. */
 #define HUNT_NEW_KEYS                                                                          \
@@ -112,6 +112,8 @@ typedef enum SimHuntPart {
     HUNT_BAN,
     HUNT_MISSED_CHANGE,
     HUNT_RETURN,
+    HUNT_MISHAP,
+    HUNT_MISTAKE,
     HUNT_PARTS,
 } SimHuntPart;
 

@@ -468,6 +468,41 @@ static const SimHuntRow returns[] = {
     {0},
 };
 
+static const SimHuntRow mishaps[] = {
+    {4, "kill {node} losing data" RESTART, HUNT_REPLICAS, 0, HUNT_WIPED, NULL},
+    {3, "kill {node} losing disk" RESTART, HUNT_REPLICAS, 0, HUNT_WIPED | HUNT_LOST_DISK, NULL},
+    {2, "kill {node} losing id" RESTART, HUNT_REPLICAS, 0, NEW_ID, REPLACE},
+    {2, "kill {node}" RESTART, 0, 0, 0, NULL},
+    {0},
+};
+
+#define AT_NODE "admin {node} CLUSTER "
+#define SOMEONE "{{node}|{member}|{any-member}}"
+#define STABLE "admin primaries {set-slot} STABLE"
+
+/* None of these commands asks to give up data. A node carries each out safely, or refuses it.
+ */
+static const SimHuntRow mistakes[] = {
+    {4, AT_NODE "FAILOVER", 0, 0, 0, NULL},
+    {3, AT_NODE "REPLICATE {any-member}", 0, 0, HUNT_REMOVED | HUNT_CHANGES_SHARD, NULL},
+    {2, AT_NODE "{ADDSLOTS {one-slot}|ADDSLOTS {0|8000|16383}|ADDSLOTSRANGE {busy-range}}", 0,
+     0, 0, NULL},
+    {2, AT_NODE "FLUSHSLOTS", HUNT_OLD_KEYS, HUNT_THIN_SHARD | HUNT_CACHE, 0, NULL},
+    {3, AT_NODE "{BUMPEPOCH|SET-CONFIG-EPOCH {0|1|50}}", 0, 0, 0, NULL},
+    {4, "admin {node} {set-slot} NODE " SOMEONE, 0, 0, HUNT_KEY_MOVES, STABLE},
+    {4, "admin {node} {set-slot} {IMPORTING|MIGRATING} " SOMEONE, 0, 0,
+     HUNT_KEY_MOVES | HUNT_OPENS_BY_HAND, STABLE},
+    {2, AT_NODE "MIGRATESLOTS SLOTSRANGE {busy-range} NODE " SOMEONE, 0, 0, HUNT_PLANS, NULL},
+    {2, AT_NODE "MIGRATION IMPORT {busy-range}", 0, 0, HUNT_PLANS, NULL},
+    {2, "drain " SOMEONE " {plan} via {node}", HUNT_SHARDS, 0, HUNT_PLANS, FINISH_PLAN},
+    {2, "admin {node} {CLUSTER LEDGER ACKNOWLEDGE|CLUSTER SAVECONFIG|BGSAVE}", 0, 0, 0, NULL},
+    {2, "stop {node}{| gracefully}" RESTART, 0, 0, 0, NULL},
+    {1, "meet {any-node} via {node}", HUNT_NODES, 0, 0, NULL},
+    {2, "forget old ids on {node}", HUNT_NEW_IDS, 0, 0, NULL},
+    {2, "join {spare}{| as replica of shard {shard}}", HUNT_SPARES, 0, 0, NULL},
+    {0},
+};
+
 static const SimHuntRow triggers[] = {
     {3, "when any {stands|votes|is promoted|is fenced|is declared failed|restarts} {delay}", 0,
      0, 0, NULL},
@@ -536,5 +571,7 @@ const SimHuntFeature sim_hunt_features[] = {
     {100, HUNT_MISSED_CHANGE, missed_changes, 0},
     {100, HUNT_RETURN, returns, 0},
     {100, HUNT_ONE_WAY_CUT, one_way_cuts, HUNT_LWW | HUNT_REPLICAS},
+    {100, HUNT_MISHAP, mishaps, HUNT_MISTAKES},
+    {100, HUNT_MISTAKE, mistakes, HUNT_MISTAKES},
     {0},
 };

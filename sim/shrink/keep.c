@@ -150,6 +150,26 @@ pin_repair(SimDraft *piece, void *context)
                      strstr(piece->text, " for ") == NULL;
 }
 
+static void
+pin_text(SimDraft *piece, void *context)
+{
+    (void)context;
+    piece->pinned |= piece->text != NULL;
+}
+
+/* A node that loses its disk takes keys with it, unless a replica has had time to copy them. */
+static void
+keep_copies(SimShrink *self)
+{
+    SimDraft *shards = sim_draft_get(self->draft, "cluster.shards");
+
+    if (shards != NULL && g_str_has_prefix(self->reason.text, "keys lost") &&
+        sim_shrink_pin(self->draft, "losing")) {
+        sim_draft_walk(shards, pin_text, NULL);
+        self->keeps_times = true;
+    }
+}
+
 void
 sim_shrink_mark_kept(SimShrink *self)
 {
@@ -168,6 +188,7 @@ sim_shrink_mark_kept(SimShrink *self)
     if (cluster != NULL) {
         sim_draft_walk(cluster, mark_setting, NULL);
     }
+    keep_copies(self);
     if (self->reason.check == SIM_CHECK_ANSWERS) {
         sim_draft_walk(self->draft, pin_script, &self->reason);
     }

@@ -194,13 +194,17 @@ reduce(SimShrink *self)
         sim_shrink_sections(self);
         sim_shrink_lines(self);
         sim_shrink_commands(self);
-        sim_shrink_gaps(self);
+        if (!self->keeps_times) {
+            sim_shrink_gaps(self);
+        }
         sim_shrink_clauses(self);
     }
     self->runs_reserved = 0;
     sim_shrink_last_chance(self);
     sim_shrink_end(self, 0);
-    sim_shrink_round(self);
+    if (!self->keeps_times) {
+        sim_shrink_round(self);
+    }
     sim_shrink_sort_lines(self); /* Rounding may have changed their order. */
 }
 

@@ -36,6 +36,7 @@ typedef struct SimShrink {
     SimReason *others; /* what else failed in the file; of `other_count` */
     unsigned other_count;
     GPtrArray *drawn; /* of SimDrawn: by chance, in the file */
+    bool keeps_times; /* An earlier fault would explain the failure by itself. */
     unsigned runs;
     unsigned runs_reserved; /* of runs_max, for the passes that are still to come */
     double run_s;           /* real time of the first */

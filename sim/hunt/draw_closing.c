@@ -1,0 +1,65 @@
+/* The hunt draws the end of a timeline here, which follows the last fault. */
+#include "draw.h"
+
+#define CLOSINGS 3u /* The cluster may not be ready for an operator's first attempt. */
+#define LOSES_SEEDS (HUNT_ROAMS | HUNT_REMOVED | HUNT_SPARES | HUNT_FEW_NODES)
+
+/* The operators finish their work after the faults. Some runs then restart every node, so that
+ * the checks see the files and not only the memory. */
+void
+sim_draw_closing(SimDraw *draw, GPtrArray *closings, bool stops_leaver)
+{
+    unsigned step_ms = 2 * draw->timeout_ms + 500;
+    unsigned begin_ms = draw->settle_ms + draw->alone_ms;
+
+    draw->closed_ms = begin_ms + step_ms;
+    /* A former primary may have been stopped before it had passed its vote on. The cluster
+     * then refuses to forget it, so the operators start it before they try again. */
+    if (stops_leaver && (draw->traits & (HUNT_FEW_VOTERS | HUNT_ROUTINE)) == HUNT_FEW_VOTERS) {
+        g_autofree char *leaver = sim_templates_expand(&draw->templates, "{leaver}");
+        g_autofree char *line = g_strdup_printf("%ums: start %s", draw->settle_ms + 1, leaver);
+
+        sim_draw_append(draw, "timeline", line);
+        /* TAKEOVER may have made it the only voter, unknown to the node that forgot it. */
+        if ((draw->traits & HUNT_TAKEOVER) != 0) {
+            g_ptr_array_add(closings, g_strdup("forget old ids on any accepting loss"));
+            g_ptr_array_add(closings, sim_templates_expand(&draw->templates,
+                                                           "failover {orphans} takeover"));
+        }
+    }
+    /* A primary of a cache that lost its slots may have left its replica for another shard. */
+    if ((draw->traits & (HUNT_CHANGES_SHARD | HUNT_CACHE)) ==
+        (HUNT_CHANGES_SHARD | HUNT_CACHE)) {
+        g_ptr_array_add(closings,
+                        sim_templates_expand(&draw->templates, "failover {orphans} force"));
+    }
+    /* In a small cluster, all seeds of a spare may have moved or left before it joins. */
+    if ((draw->traits & LOSES_SEEDS) == LOSES_SEEDS) {
+        g_ptr_array_add(closings,
+                        sim_templates_expand(&draw->templates, "meet {spares} via {roamer}"));
+    }
+    for (guint i = 0; i < closings->len; i++) {
+        const char *command = closings->pdata[i];
+        bool is_last_resort = g_str_has_suffix(command, " takeover");
+        bool is_repeated = !g_str_has_prefix(command, "restart") && !is_last_resort;
+        unsigned first_ms = begin_ms + (is_last_resort ? CLOSINGS - 1 : 1) * step_ms + i;
+        unsigned last_ms = first_ms + (is_repeated ? (CLOSINGS - 1) * step_ms : 0);
+        /* A plan that waits for earlier ones may begin seconds after the faults have ended. */
+        unsigned late_ms = g_str_has_prefix(command, "rebalance") ? 3 * step_ms : 0;
+        g_autofree char *line = is_repeated
+                                    ? g_strdup_printf("%ums..%ums/%ums: %s", first_ms,
+                                                      last_ms + late_ms, step_ms, command)
+                                    : g_strdup_printf("%ums: %s", first_ms, command);
+
+        sim_draw_append(draw, "timeline", line);
+        draw->closed_ms = MAX(draw->closed_ms, last_ms);
+    }
+    if ((draw->traits & HUNT_REMOVED) == 0 && sim_templates_chance(&draw->templates, 25)) {
+        g_autofree char *nodes = sim_templates_expand(&draw->templates, "{nodes}");
+        g_autofree char *line = NULL;
+
+        draw->closed_ms += step_ms;
+        line = g_strdup_printf("%ums: stop %s  restart after 100ms", draw->closed_ms, nodes);
+        sim_draw_append(draw, "timeline", line);
+    }
+}
