@@ -223,8 +223,13 @@ run_ledger(OrrCommandContext *context)
             orr_reply_error(context->reply, "ERR syntax error");
             return;
         }
-        orr_node_acknowledge_loss(orr_command_node(context), orr_command_node(context)->out);
-        orr_reply_ok(context->reply);
+        if (orr_node_acknowledge_loss(orr_command_node(context),
+                                      orr_command_node(context)->out)) {
+            orr_reply_ok(context->reply);
+        } else {
+            orr_reply_error(context->reply, "TRYAGAIN A replica may still have the data: see "
+                                            "serving_waits_because in INFO replication");
+        }
         return;
     }
     for (size_t i = 0; i < count; i++) {

@@ -97,13 +97,7 @@ keeps_last_copy(OrrCommandContext *context)
             "CLUSTER FAILOVER FORCE, or give them up with CLUSTER RESET");
         return true;
     }
-    for (OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
-         mate = mate->next_mate) {
-        if (mate != orr_node_self(node) && orr_member_counts(mate) &&
-            mate->probe.sent < since_ns) {
-            orr_detector_probe(node->detector, node->now.mono_ns, mate, node->out);
-        }
-    }
+    (void)orr_copies_probe(node, since_ns);
     return true;
 }
 
@@ -187,6 +181,19 @@ refuses_for_fuller_replica(OrrCommandContext *context)
     return false;
 }
 
+/* The voters may still reach a primary that this node does not hear. */
+static bool
+would_empty_living_primary(const OrrNode *node)
+{
+    const OrrMember *primary =
+        orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
+
+    return node->era.kind->streams && !orr_node_may_lose_data(node) &&
+           node->context.offset == 0 && primary != NULL && primary->shard->slot_count > 0 &&
+           primary->state == ORR_MEMBER_ALIVE &&
+           (primary->pulse_at == 0 || primary->offset > 0);
+}
+
 void
 orr_cluster_failover(OrrCommandContext *context)
 {
@@ -231,6 +238,10 @@ orr_cluster_failover(OrrCommandContext *context)
         orr_reply_error(context->reply,
                         "ERR The primary is silent, may have another `voters`, and may still "
                         "serve. Bring it back, or stop it and send CLUSTER FAILOVER TAKEOVER");
+    } else if (wish == ORR_FAILOVER_FORCE && would_empty_living_primary(node)) {
+        orr_reply_error(context->reply,
+                        "ERR This node has no data, and its primary has not failed. Wait until "
+                        "it has copied the data, or stop that primary");
     } else if (wish == ORR_FAILOVER_FORCE && refuses_for_fuller_replica(context)) {
         return;
     } else if (orr_node_failover(node, wish, node->out) == ORR_OK) {

@@ -3,9 +3,11 @@
 #include "base/like.h"
 #include "election/kinds.h"
 #include "node/clients/bytes_key.h"
+#include "node/clients/quiesce.h"
 #include "node/clients/transaction.h"
 #include "node/cluster/apply.h"
 #include "node/commands/command_cluster.h"
+#include "node/data/copies.h"
 
 static void
 answer_client(OrrNode *node, uint64_t client, const OrrMapChange *change, const char *error)
@@ -88,7 +90,7 @@ bool
 orr_cluster_may_lack_owners(const OrrNode *node)
 {
     return orr_node_knows_minority(node) ||
-           (node->boot.count == 1 && orr_node_self(node)->shard->slot_count == 0 &&
+           (node->saved.voters == 0 && orr_node_self(node)->shard->slot_count == 0 &&
             only_joins(node) && orr_node_knows_only_spares(node));
 }
 
@@ -202,7 +204,8 @@ add_range(const OrrNode *node, OrrSlotRange range, GArray *claims)
     add_claim(node, range, &orr_node_self(node)->shard->id, claims);
 }
 
-/* Nobody but its owner gives a slot up, or anybody when nobody of the owner's shard is left. */
+/* Only the primary gives up a slot of its shard. Any node may take the slots of a dead shard.
+ */
 static void
 delete_range(const OrrNode *node, OrrSlotRange range, GArray *claims)
 {
@@ -210,8 +213,9 @@ delete_range(const OrrNode *node, OrrSlotRange range, GArray *claims)
     OrrSlotsRecord part;
 
     while (orr_slotmap_next(node->context.slotmap, &cursor, range.last, &part) == ORR_OK) {
-        if (orr_id_equal(&part.shard, &orr_node_self(node)->shard->id) ||
-            orr_node_shard_is_dead(node, &part.shard)) {
+        if (orr_id_equal(&part.shard, &orr_node_self(node)->shard->id)
+                ? orr_node_is_primary(node)
+                : orr_node_shard_is_dead(node, &part.shard)) {
             add_claim(node, part.range, &ORR_ID_NONE, claims);
         }
     }
@@ -230,14 +234,31 @@ gives_up_own_slots(const OrrNode *node, const GArray *claims)
     return false;
 }
 
-/* False: a member may still take writes to slots that leave, and the client is told. */
+/* False: a member may still take writes to slots that leave, so the command waits or is
+ * refused. */
 static bool
 reaches_all_writers(OrrCommandContext *context)
 {
-    const OrrNode *node = orr_command_node(context);
+    OrrNode *node = orr_command_node(context);
+    OrrClient *client = orr_command_client(context);
 
-    return node->era.kind->reaches_writers == NULL ||
-           node->era.kind->reaches_writers(node, context->reply);
+    if (node->era.kind->reaches_writers == NULL) {
+        return true;
+    }
+    if (!node->era.kind->reaches_writers(node, context->reply)) {
+        return false;
+    }
+    /* A cut may have begun since the last heartbeat. */
+    if (orr_transaction_is_running(client) ||
+        orr_copies_probe(node, orr_client_parked_at(node, client))) {
+        return true;
+    }
+    if (!orr_quiesce_park(node, client)) {
+        orr_reply_error(
+            context->reply,
+            "TRYAGAIN A member does not answer, and may still accept writes to these slots");
+    }
+    return false;
 }
 
 /* True if the claims give up a slot whose keys are partly elsewhere; the client is then told. A
@@ -392,8 +413,7 @@ orr_cluster_flushslots(OrrCommandContext *context)
     }
     while (orr_slotmap_next(node->context.slotmap, &cursor, ORR_SLOT_COUNT - 1, &part) ==
            ORR_OK) {
-        /* A replica has no slots of its own, and may be empty while its primary is not. */
-        if (orr_id_equal(&part.shard, &own->id) && orr_node_is_primary(node)) {
+        if (orr_id_equal(&part.shard, &own->id)) {
             delete_range(node, part.range, claims);
         }
     }

@@ -236,3 +236,20 @@ orr_copies_may_be_last(const OrrNode *node, OrrTime since_ns)
     return !orr_node_is_primary(node) && !orr_node_may_lose_data(node) &&
            orr_keyspace_count(node->keyspace) > 0;
 }
+
+bool
+orr_copies_probe(OrrNode *node, OrrTime since_ns)
+{
+    bool have_answered = true;
+
+    for (OrrMember *mate = orr_node_self(node)->shard->mates; mate != NULL;
+         mate = mate->next_mate) {
+        if (orr_copies_is_copy(node, mate) && mate->probe.answered < since_ns) {
+            have_answered = false;
+            if (mate->probe.sent < since_ns) {
+                orr_detector_probe(node->detector, node->now.mono_ns, mate, node->out);
+            }
+        }
+    }
+    return have_answered;
+}

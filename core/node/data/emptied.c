@@ -9,6 +9,7 @@
 
 #include "base/like.h"
 #include "data/replication_node.h"
+#include "node/data/copies.h"
 
 /* The node may have lost its data files, and no member has said how much they held. No record
  * is so short. The primary then waits for its replicas, but has no loss to report. */
@@ -89,11 +90,21 @@ orr_node_list_replaced_writes(OrrNode *node, OrrEffects *out)
     return 0;
 }
 
-void
+/* `held` also makes the node wait for its replicas, so it stays until that wait is over. */
+bool
 orr_node_acknowledge_loss(OrrNode *node, OrrEffects *out)
 {
-    node->emptied.acknowledged = MAX(node->emptied.acknowledged, orr_node_lost_data(node));
+    uint64_t lost = orr_node_lost_data(node);
+
+    if (lost == 0) {
+        return true;
+    }
+    if (orr_node_awaits_data(node) && !orr_copies_is_last_member(orr_node_self(node))) {
+        return false;
+    }
+    node->emptied.acknowledged = MAX(node->emptied.acknowledged, lost);
     set_held(node, 0, out);
+    return true;
 }
 
 uint64_t
