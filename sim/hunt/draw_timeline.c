@@ -82,20 +82,21 @@ pick(SimDraw *draw, const GPtrArray *rows)
     return picked;
 }
 
-/* `restart` kills its nodes. */
+/* `restart` kills its nodes, which may lose the last writes but no old keys. */
 static bool
-may_lose_writes(const SimHuntRow *row)
+loses_too_much(const SimDraw *draw, const SimHuntRow *row)
 {
-    return (row->adds & (HUNT_FORCED | HUNT_FLUSHED | HUNT_WIPED | HUNT_REMOVED)) != 0 ||
-           g_str_has_prefix(row->text, "restart ");
+    if ((row->adds & (HUNT_FORCED | HUNT_FLUSHED | HUNT_WIPED | HUNT_REMOVED)) != 0) {
+        return (draw->traits & (HUNT_ROUTINE | HUNT_MISTAKES)) != 0;
+    }
+    return (draw->traits & HUNT_ROUTINE) != 0 && g_str_has_prefix(row->text, "restart ");
 }
 
 static void
 add_some_rows(Timeline *self, const SimHuntFeature *feature)
 {
     for (const SimHuntRow *row = feature->rows; row->weight != 0; row++) {
-        bool is_barred = (self->draw->traits & (HUNT_ROUTINE | HUNT_MISTAKES)) != 0 &&
-                         feature->part == HUNT_OPERATION && may_lose_writes(row);
+        bool is_barred = feature->part == HUNT_OPERATION && loses_too_much(self->draw, row);
 
         if (!is_barred &&
             (sim_templates_chance(&self->draw->templates, 60) || feature->part >= HUNT_DEATH)) {
@@ -609,7 +610,10 @@ draw_mistakes(Timeline *self)
         SimHuntPart part = sim_templates_chance(templates, 75) ? HUNT_MISTAKE : HUNT_OPERATION;
         unsigned at_ms = draw_near_moment_ms(self);
 
-        draw_command(self, part, "{{member}|{member}|{any-node}}", MAX(at_ms, begin_ms + 50),
+        if (at_ms >= begin_ms + 200 && sim_templates_chance(templates, 10)) {
+            part = HUNT_LATE_MISTAKE;
+        }
+        draw_command(self, part, "{{member}|{member}|{any-node}}", MAX(at_ms, begin_ms + 1),
                      down_ms, NULL);
     }
     draw->settle_ms = MAX(self->last_ms, begin_ms + lasts_ms) + 2 * draw->timeout_ms;

@@ -299,8 +299,9 @@ const SimHuntRow sim_hunt_expectations[] = {
     EXPECT("finally: keys lost of old = 0", HUNT_ROUTINE | HUNT_OLD_KEYS | HUNT_UNLISTED,
            MAY_DROP_WRITES),
     EXPECT("finally: keys lost of old = 0", HUNT_MISTAKES | HUNT_OLD_KEYS | HUNT_UNLISTED,
-           MAY_DROP_WRITES),
-    EXPECT("finally: keys lost of spread = 0", HUNT_MISTAKES | HUNT_OLD_KEYS, MAY_DROP_WRITES),
+           MAY_DROP_WRITES | HUNT_NEEDS_REPAIR),
+    EXPECT("finally: keys lost of spread = 0", HUNT_MISTAKES | HUNT_OLD_KEYS,
+           MAY_DROP_WRITES | HUNT_NEEDS_REPAIR),
     EXPECT("finally: no increment is applied twice", 0, HUNT_RESENDS),
     EXPECT("finally: the last write wins", HUNT_LWW, HUNT_LWW_UNJUDGED | HUNT_UNLISTED),
     /* A token may name a write that has left with a forgotten member. */

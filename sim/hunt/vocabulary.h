@@ -114,6 +114,7 @@ typedef enum SimHuntPart {
     HUNT_RETURN,
     HUNT_MISHAP,
     HUNT_MISTAKE,
+    HUNT_LATE_MISTAKE,
     HUNT_PARTS,
 } SimHuntPart;
 

@@ -372,7 +372,8 @@ static const SimHuntRow elections[] = {
 /* The other end of a move or of a vote changes its primary meanwhile. */
 static const SimHuntRow other_depositions[] = {
     {2, "{kill|stop} {any-primary}  restart after {election}", 0, HUNT_ROUTINE, 0, NULL},
-    {1, "power off {any-primary}  restart after {election}", 0, HUNT_ROUTINE, HUNT_POWER, NULL},
+    {1, "power off {any-primary}  restart after {election}", 0, HUNT_ROUTINE | HUNT_MISTAKES,
+     HUNT_POWER, NULL},
     {2, "{isolate|pause} {any-primary}  for {election}", 0, HUNT_ROUTINE, 0, NULL},
     {0},
 };
@@ -484,7 +485,6 @@ static const SimHuntRow mishaps[] = {
  */
 static const SimHuntRow mistakes[] = {
     {4, AT_NODE "FAILOVER", 0, 0, 0, NULL},
-    {3, AT_NODE "REPLICATE {any-member}", 0, 0, HUNT_REMOVED | HUNT_CHANGES_SHARD, NULL},
     {2, AT_NODE "{ADDSLOTS {one-slot}|ADDSLOTS {0|8000|16383}|ADDSLOTSRANGE {busy-range}}", 0,
      0, 0, NULL},
     {2, AT_NODE "FLUSHSLOTS", HUNT_OLD_KEYS, HUNT_THIN_SHARD | HUNT_CACHE, 0, NULL},
@@ -498,8 +498,16 @@ static const SimHuntRow mistakes[] = {
     {2, "admin {node} {CLUSTER LEDGER ACKNOWLEDGE|CLUSTER SAVECONFIG|BGSAVE}", 0, 0, 0, NULL},
     {2, "stop {node}{| gracefully}" RESTART, 0, 0, 0, NULL},
     {1, "meet {any-node} via {node}", HUNT_NODES, 0, 0, NULL},
+    {2, "{isolate {node}|cut {link}|hold {link}}  for {{lasts}|{election}}", HUNT_NODES, 0, 0,
+     NULL},
     {2, "forget old ids on {node}", HUNT_NEW_IDS, 0, 0, NULL},
     {2, "join {spare}{| as replica of shard {shard}}", HUNT_SPARES, 0, 0, NULL},
+    {0},
+};
+
+/* A replica trusts the last frame of its primary for 0.1 s, so this command comes later. */
+static const SimHuntRow late_mistakes[] = {
+    {3, AT_NODE "REPLICATE {any-member}", 0, 0, HUNT_REMOVED | HUNT_CHANGES_SHARD, NULL},
     {0},
 };
 
@@ -573,5 +581,6 @@ const SimHuntFeature sim_hunt_features[] = {
     {100, HUNT_ONE_WAY_CUT, one_way_cuts, HUNT_LWW | HUNT_REPLICAS},
     {100, HUNT_MISHAP, mishaps, HUNT_MISTAKES},
     {100, HUNT_MISTAKE, mistakes, HUNT_MISTAKES},
+    {100, HUNT_LATE_MISTAKE, late_mistakes, HUNT_MISTAKES},
     {0},
 };

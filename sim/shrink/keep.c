@@ -195,7 +195,7 @@ sim_shrink_mark_kept(SimShrink *self)
     if (!sim_check_is_rule(self->reason.check) && at != NULL &&
         sim_phrase_time(at, &settle_ns) && settle_ns <= self->reason.at_ns) {
         sim_draft_find(settle, "at")->pinned = true;
-        if (!self->reason.safety && timeline != NULL) {
+        if ((!self->reason.safety || self->keeps_times) && timeline != NULL) {
             sim_draft_walk(timeline, pin_repair, &settle_ns);
         }
     }

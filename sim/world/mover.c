@@ -220,7 +220,20 @@ find_end(SimWorld *world, SimMover *mover, SimSide side, SimSlotEnd *end)
     return true;
 }
 
-/* True if all nodes run, and each is in another shard. */
+/* A shard without slots elects no successor for a primary that has gone to another shard. */
+static bool
+may_lead(SimWorld *world, SimHost *host, uint32_t shard)
+{
+    const OrrNodeView *view = sim_host_view(host);
+    uint32_t primary = sim_roster_index(world->names, SIM_ROSTER_NODE, &view->primary);
+
+    return sim_roster_index(world->names, SIM_ROSTER_SHARD, &view->shard) == shard &&
+           (orr_slotmap_count(sim_host_slotmap(host), &view->shard) > 0 ||
+            primary >= world->host_count || !sim_host_runs(&world->hosts[primary]) ||
+            orr_id_equal(&sim_host_view(&world->hosts[primary])->shard, &view->shard));
+}
+
+/* True if all nodes run, and none will be the primary of that shard. */
 static bool
 is_dissolved(SimWorld *world, uint32_t shard)
 {
@@ -228,8 +241,7 @@ is_dissolved(SimWorld *world, uint32_t shard)
         SimHost *host = &world->hosts[i];
 
         if (host->boots > 0 && !host->left &&
-            (!sim_host_runs(host) || sim_roster_index(world->names, SIM_ROSTER_SHARD,
-                                                      &sim_host_view(host)->shard) == shard)) {
+            (!sim_host_runs(host) || may_lead(world, host, shard))) {
             return false;
         }
     }
@@ -245,7 +257,7 @@ start(SimWorld *world, SimMover *mover)
     if (is_dissolved(world, mover->from) || is_dissolved(world, mover->to)) {
         mover->done = true;
         sim_story_addf(world->story, SIM_LINE_INJECTED, world->now_ns,
-                       "the move of slot %u is refused: a shard has no member left",
+                       "the move of slot %u is refused: a shard has no primary left",
                        mover->slot);
         return;
     }
