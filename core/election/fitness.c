@@ -43,7 +43,7 @@ orr_fitness_of_self(const OrrContext *context)
     if (settings->unsafe_promotion || ORR_PLANTED(settings, STALE_MAY_STAND)) {
         return ORR_STANDING_YES;
     }
-    if (context->in_sync_ns < 0) {
+    if (context->in_sync_ns < 0 || context->awaits_fuller_replica) {
         return ORR_STANDING_DATA_UNKNOWN;
     }
     if (orr_imitates(settings)) {

@@ -87,11 +87,12 @@ typedef struct OrrContext {
     /* The cluster clock comes from the host's clock at the start, and the other members have
      * not confirmed it yet. */
     bool clock_is_new;
-    bool has_new_voters;      /* The setting `voters` differs from the one on its disk. */
-    int64_t clock_stepped_ms; /* by how much a new clock has followed its peers */
-    uint64_t reserved_epoch;  /* The primary claims this epoch once its lease is renewed. */
-    bool has_unsaved_slots;   /* Its disk lacks that slots were taken from their owner. */
-    bool moves_keys;          /* Its shard may hold keys of a move that has not ended. */
+    bool has_new_voters;        /* The setting `voters` differs from the one on its disk. */
+    int64_t clock_stepped_ms;   /* by how much a new clock has followed its peers */
+    uint64_t reserved_epoch;    /* The primary claims this epoch once its lease is renewed. */
+    bool has_unsaved_slots;     /* Its disk lacks that slots were taken from their owner. */
+    bool awaits_fuller_replica; /* It is empty, and another replica may have the data. */
+    bool moves_keys;            /* Its shard may hold keys of a move that has not ended. */
 } OrrContext;
 
 /* If a clock differs by more than this from the expected time, it has jumped; a smaller

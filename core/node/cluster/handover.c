@@ -243,3 +243,10 @@ orr_node_handover_deadline(const OrrNode *node)
     }
     return deadline;
 }
+
+bool
+orr_node_awaits_fuller_replica(const OrrNode *node)
+{
+    return node->context.offset == 0 && node->era.kind->streams && node->emptied.has_heard &&
+           orr_node_defers_to(node) != NULL;
+}

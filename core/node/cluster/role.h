@@ -118,6 +118,9 @@ bool orr_node_lacks_old_data(const OrrNode *node);
 bool orr_node_waits_for_copy(const OrrNode *node, const OrrMember *replica);
 /* Returns the replica to which this one leaves the offer of an empty primary, or NULL. */
 const OrrMember *orr_node_defers_to(const OrrNode *node);
+/* True for an empty replica whose shard has had data, while another replica may have them. It
+ * may be in step with a primary that has lost them. */
+bool orr_node_awaits_fuller_replica(const OrrNode *node);
 /* True while it knows only itself, but owns a part of the slots as one among others. */
 bool orr_node_is_part_of_more(const OrrNode *node);
 bool orr_node_knows_minority(const OrrNode *node);

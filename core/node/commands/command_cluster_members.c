@@ -7,6 +7,8 @@
 #include "node/data/copies.h"
 #include "node/moves/ranges/ranges.h"
 
+#define JUST_HEARD (100 * ORR_NS_PER_MS)
+
 /* The port and, if it is not said, the one 10000 above it; false: no numbers, and the client is
  * told. */
 static bool
@@ -62,11 +64,11 @@ may_have_last_copy(const OrrNode *node, OrrTime since_ns)
             orr_node_keeps_called_off(node));
 }
 
-/* A primary that has just died has closed its link, and one behind a cut owes an answer. Under
+/* A primary that has just died has closed its link, and one behind a cut is silent. Under
  * raft the command may take effect seconds later, so a replica that has just been cut off must
  * not send it. */
 static bool
-needs_fresh_answer(const OrrNode *node)
+needs_fresh_answer(const OrrNode *node, const OrrClient *client)
 {
     const OrrMember *primary =
         orr_members_primary_of(node->context.members, orr_node_self(node)->shard);
@@ -75,7 +77,10 @@ needs_fresh_answer(const OrrNode *node)
     orr_replication_view(node->replication, &view);
     return node->context.members->voters_named ||
            (node->era.kind->streams &&
-            (!view.link_up || (primary != NULL && primary->probe.awaiting != 0)));
+            (!view.link_up ||
+             (primary != NULL && (primary->probe.awaiting != 0 ||
+                                  (node->now.mono_ns - primary->probe.heard > JUST_HEARD &&
+                                   !orr_transaction_is_running(client))))));
 }
 
 /* A replica drops its keys when it leaves its shard, and lists none of them. True if the
@@ -85,7 +90,8 @@ keeps_last_copy(OrrCommandContext *context)
 {
     OrrNode *node = orr_command_node(context);
     OrrClient *client = orr_command_client(context);
-    OrrTime since_ns = needs_fresh_answer(node) ? orr_client_parked_at(node, client) : 0;
+    OrrTime since_ns =
+        needs_fresh_answer(node, client) ? orr_client_parked_at(node, client) : 0;
 
     if (!may_have_last_copy(node, since_ns)) {
         return false;
