@@ -199,6 +199,7 @@ static bool
 has_data(SimHost *host)
 {
     return host->node != NULL && sim_host_runs(host) && !host->left &&
+           host->spec->role != ORR_ROLE_WITNESS &&
            orr_slotmap_count(sim_host_slotmap(host), &sim_host_view(host)->shard) > 0;
 }
 

@@ -86,12 +86,25 @@ only_joins(const OrrNode *node)
     return node->config.seed_count > 0 && node->meets.count > 0;
 }
 
+static bool
+is_new_and_empty(const OrrNode *node)
+{
+    return node->saved.voters == 0 && orr_node_self(node)->shard->slot_count == 0;
+}
+
+/* A seed has answered, and its slot map is on the way. */
+static bool
+is_learning_owners(const OrrNode *node)
+{
+    return is_new_and_empty(node) && orr_node_has_other_seeds(node) &&
+           !orr_node_is_alone(node) && !orr_detector_synced(node->detector);
+}
+
 bool
 orr_cluster_may_lack_owners(const OrrNode *node)
 {
-    return orr_node_knows_minority(node) ||
-           (node->saved.voters == 0 && orr_node_self(node)->shard->slot_count == 0 &&
-            only_joins(node) && orr_node_knows_only_spares(node));
+    return orr_node_knows_minority(node) || is_learning_owners(node) ||
+           (is_new_and_empty(node) && only_joins(node) && orr_node_knows_only_spares(node));
 }
 
 /* One slot of a command that adds or deletes; false: it may not, and the client is told. */
@@ -113,6 +126,8 @@ slot_fits(OrrCommandContext *context, uint32_t slot, bool must_be_owned, Named *
     } else if (!must_be_owned && orr_cluster_may_lack_owners(node)) {
         why = "TRYAGAIN Slot %u may have an owner: this node is new, and has not heard from "
               "its seeds";
+    } else if (!must_be_owned && !orr_node_is_primary(node)) {
+        why = "ERR Slot %u cannot be added at a replica: send the command to its primary";
     } else if ((named->bits[slot / 8] & bit) != 0) {
         why = "ERR Slot %u specified multiple times";
     }
@@ -344,6 +359,10 @@ change_slots(OrrCommandContext *context, bool pairs, bool add)
 
     if (pairs && context->arg_count % 2 != 0) {
         orr_command_reply_arity(context->reply, context->command);
+        return;
+    }
+    if (add && is_learning_owners(orr_command_node(context)) &&
+        orr_quiesce_park(orr_command_node(context), orr_command_client(context))) {
         return;
     }
     if (!for_each_range(context, pairs, !add, add ? add_range : delete_range, claims) ||
